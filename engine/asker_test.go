@@ -225,19 +225,12 @@ func TestSilenceDoesNotCountIfOnlyTheAskerHasTheRole(t *testing.T) {
 	a.CheckAudit()
 }
 
-func TestAnotherDistrictIsAskedOnlyWithItsConsent(t *testing.T) {
+func TestADistrictThatConsentsAnswersWithoutSeeingTheCase(t *testing.T) {
 	a := newAsking(t, askedBrigade, wardAskingBrigade)
-	request := a.ask("an")
-	consented := Monday.AddDate(0, 0, 7)
-	a.advance(consented)
-	if got := a.request(); !got.IsDeferred || got.Outcome != nil || len(a.Rows("brigade")) != 0 {
-		t.Fatalf("without consent: %+v", got)
-	}
 	a.Load(askedBrigade + "answers: [ward]\n")
-	a.advance(consented.Add(time.Minute))
-	c := a.CaseOf("brigade", request)
-	if c.Opened.Before(consented) || c.Outcome != nil || c.Holder.Unit != "prevention" || c.Holder.Vacant || a.request().Vacant {
-		t.Fatalf("with consent: opened %s, %+v", c.Opened, c.Holder)
+	request := a.ask("an")
+	if c := a.CaseOf("brigade", request); c.Outcome != nil || c.Holder.Unit != "prevention" || c.Holder.Vacant || a.request().Vacant {
+		t.Fatalf("with consent: %+v", c.Holder)
 	}
 	for officer, want := range map[string]bool{"an": true, "hoa": true, "gam": false, "khoa": false} {
 		if a.isWorkOf("brigade", officer, request) != want {
@@ -266,37 +259,50 @@ func TestAnotherDistrictIsAskedOnlyWithItsConsent(t *testing.T) {
 	a.MustBackUp(backup.Options{District: "brigade"}) // which must take the ward's procedure along
 }
 
-func TestARequestThatOpensAfterARestoreIsShownUnderItsNumber(t *testing.T) {
-	a := newAsking(t, askedBrigade, wardAskingBrigade)
-	request := a.ask("an")
-	a.advance(Monday.Add(time.Hour))
-	Must(t, ErrOf(backup.BeginEpoch(t.Context(), a.Engine, "ward")))
-	a.Load(askedBrigade + "answers: [ward]\n")
-	a.advance(Monday.Add(2 * time.Hour))
-	if got, want := a.request().Number, a.CaseOf("brigade", request).Number; got != want {
-		t.Errorf("the parent shows %s, want %s", got, want)
+func TestADistrictTakesARequestOnlyIfItConsentsAndHasTheUnit(t *testing.T) {
+	const inProvince = "province: delta\n"
+	for name, x := range map[string]struct {
+		districts []string
+		isTaken   bool
+	}{
+		"by name":          {[]string{askedBrigade + "answers: [ward]\n", wardAskingBrigade}, true},
+		"one province":     {[]string{askedBrigade + inProvince, wardAskingBrigade + inProvince}, true},
+		"no consent":       {[]string{askedBrigade, wardAskingBrigade}, false},
+		"another's name":   {[]string{askedBrigade + "answers: [town]\n", wardAskingBrigade}, false},
+		"another province": {[]string{askedBrigade + "province: coast\n", wardAskingBrigade + inProvince}, false},
+		"no such unit":     {[]string{askedBrigade + "answers: [ward]\n", Replaced(wardAskingBrigade, ":prevention", ":typo")}, false},
+		"no such district": {[]string{askedBrigade, Replaced(wardAskingBrigade, "brigade:", "nowhere:")}, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			a := newAsking(t, x.districts...)
+			a.ask("an")
+
+			// A consent that comes later opens nothing that was declined.
+			a.Load(askedBrigade + "answers: [ward]\n")
+			a.advance(Monday.Add(time.Hour))
+
+			isTaken := len(a.Rows("brigade")) == 1
+			if request := a.Row("ward", a.parent).Children[0]; isTaken != x.isTaken || request.IsDeclined == x.isTaken {
+				t.Errorf("taken: %t, and the parent has %+v", isTaken, request)
+			}
+			a.CheckAudit()
+		})
 	}
 }
 
-func TestARequestWaitsForTheUnitThatItNames(t *testing.T) {
-	a := newAsking(t, askedBrigade+"answers: [ward]\n", strings.Replace(wardAskingBrigade, ":prevention", ":typo", 1))
+func TestACopyOfAnAskedDistrictHasTheProcedureOfItsProvince(t *testing.T) {
+	a := newAsking(t, askedBrigade+"province: delta\n", wardAskingBrigade+"province: delta\n")
 	a.ask("an")
-	if got := a.request(); !got.IsDeferred || got.Outcome != nil {
-		t.Errorf("%+v", got)
-	}
+	a.MustBackUp(backup.Options{District: "brigade"})
 }
 
 func TestConsentFollowsAMerger(t *testing.T) {
 	a := newAsking(t, askedBrigade+"answers: [city]\n", wardAskingBrigade)
-	request := a.ask("an")
-	merged := Monday.AddDate(0, 0, 7)
-	a.advance(merged)
 	a.Load(strings.Replace(wardAskingBrigade, "district: ward", "district: city\ncontinues: ward", 1))
-	a.advance(merged.Add(time.Hour))
-	if c := a.Row("brigade", request); c.Ended() || c.Opened.Before(merged) {
-		t.Fatalf("opened at %s, and now %s", c.Opened, c.State)
-	}
-	a.advance(merged.AddDate(0, 0, 3))
+	Must(t, a.do("city", a.parent, engine.Command{Event: "consult", Actor: "an"}))
+	request := a.Row("ward", a.parent).Children[0].ID
+
+	a.advance(Monday.AddDate(0, 0, 3))
 	if got := a.Row("brigade", request).State; got != "silent" {
 		t.Errorf("after two working days: %s", got)
 	}

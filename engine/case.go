@@ -237,41 +237,38 @@ func (c call) askingOffice(ctx context.Context, described *presenter.Case) (stri
 	return "", nil
 }
 
-// earlierObjection returns [view.CaseDetail.EarlierObjection]: a notice for an open request for an opinion, if the same
-// office has a standing objection to the parent case. It reveals nothing of the parent but the office's own answer, and
-// is "" if the parent's district does not answer, or if the parent or the earlier request is missing or corrupt.
-func (c call) earlierObjection(ctx context.Context, described *presenter.Case) (string, error) {
+// objectionOfEarlierRound returns the notice for an open request for an opinion, if the same office has a standing
+// objection to the parent case. It reveals nothing of the parent but the office's own answer. It is nil if the parent's
+// district does not answer, or if the parent or the earlier request is missing or corrupt.
+func (c call) objectionOfEarlierRound(ctx context.Context, described *presenter.Case) (*view.Child, error) {
 	// The notice warns an officer who is about to answer, so an ended request needs none. It is only advice, so a
 	// silent parent district or a damaged relative drops it, and does not keep the officer from reading this request.
 	ref := described.File.Parent
 	if ref.Case == "" || described.File.Ended() || !c.Answers(ctx, ref.District) {
-		return "", nil
+		return nil, nil
 	}
 
 	parent, err := c.LoadCase(ctx, record.CaseKey(ref.District, ref.Case))
 	if errors.Is(err, ErrNotFound) || errors.Is(err, store.ErrCorrupt) {
-		return "", nil
+		return nil, nil
 	}
 	if err != nil {
-		return "", err
+		return nil, err
 	}
 
 	objection := described.EarlierObjection(parent.Case)
 	if objection == nil {
-		return "", nil
+		return nil, nil
 	}
 	earlier, err := c.LoadCase(ctx, record.CaseKey(objection.District, objection.ID))
 	if errors.Is(err, ErrNotFound) || errors.Is(err, store.ErrCorrupt) {
-		return "", nil
+		return nil, nil
 	}
 	if err != nil {
-		return "", err
+		return nil, err
 	}
 
-	cal := described.Calendar()
-	day := cal.Zone().FormatDate(cal.DateOf(objection.EndedAt))
-	notice := i18n.T("This office objected on %s, in request %s. That objection stands, and agreeing now lifts it.", day, earlier.Number)
-	return notice.In(described.Lang), nil
+	return new(described.OwnObjection(objection, earlier.Number)), nil
 }
 
 // addChildren adds the child cases and what concerns the parent, and says which of these relatives the caller may see.
@@ -280,9 +277,12 @@ func (c call) addChildren(ctx context.Context, doc *view.CaseDetail, described *
 	if err != nil {
 		return err
 	}
-	doc.EarlierObjection, err = c.earlierObjection(ctx, described)
+	objection, err := c.objectionOfEarlierRound(ctx, described)
 	if err != nil {
 		return err
+	}
+	if objection != nil {
+		doc.EarlierObjections = append(doc.EarlierObjections, *objection)
 	}
 
 	// A parent whose district's database does not answer is shown as not visible.
@@ -372,6 +372,7 @@ func (c call) addStoredNumber(ctx context.Context, doc *view.Child, key store.Ke
 }
 
 // addVacancy says whether nobody can take a child case: it has not been opened, or nobody in its unit may work on it.
+// It also gives an open child its own due date.
 func (c call) addVacancy(ctx context.Context, doc *view.Child, key store.Key) error {
 	child, err := c.LoadCase(ctx, key)
 	if errors.Is(err, ErrNotFound) { // the parent has requested it, but its district has not opened it yet
@@ -387,6 +388,14 @@ func (c call) addVacancy(ctx context.Context, doc *view.Child, key store.Key) er
 	}
 	if child.Ended() { // the parent has not recorded the end yet
 		return nil
+	}
+
+	// The child counts by its own calendar and pauses, so its due date replaces the one that the parent expects.
+	if timer := child.ResultTimer(); timer != nil {
+		doc.Due = nil
+		if !timer.Due.IsZero() {
+			doc.Due = &timer.Due
+		}
 	}
 
 	state, err := c.Districts.Register(ctx, key.District)
@@ -434,7 +443,15 @@ func (c call) addFollowers(ctx context.Context, doc *view.CaseDetail, key store.
 		return err
 	}
 	doc.Numbers, err = c.Numbers(ctx, related)
-	return err
+	if err != nil {
+		return err
+	}
+
+	// Who has objected to a hidden case is hidden too.
+	if doc.Follows != nil && doc.Numbers[*doc.Follows] == "" {
+		doc.EarlierObjections = []view.Child{}
+	}
+	return nil
 }
 
 // Deadlines returns the time limits of a case, the earliest first, with a day-by-day proof for those that the calendar

@@ -201,10 +201,11 @@ func (c call) addListedDetails(ctx context.Context, doc *view.ListedCase, own *p
 	if err != nil {
 		return err
 	}
-	doc.EarlierObjection, err = c.earlierObjection(ctx, own)
+	objection, err := c.objectionOfEarlierRound(ctx, own)
 	if err != nil {
 		return err
 	}
+	doc.HasObjected = objection != nil
 
 	doc.Latest = own.Latest()
 	doc.Lacks = own.Progress().Lacks

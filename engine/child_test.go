@@ -12,6 +12,7 @@ import (
 	"github.com/motcua/motcua/adapters/sqlite"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/backup"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
@@ -248,5 +249,21 @@ func TestAnErasureBehindAStuckMessageLetsTheWorkEnd(t *testing.T) {
 	defer cancel()
 	if err := e.RunOnce(ctx); !errors.Is(err, engine.ErrCorrupt) || ctx.Err() != nil {
 		t.Fatalf("RunOnce: %v, and its context: %v", err, ctx.Err())
+	}
+}
+
+func TestAChildThatOpensAfterARestoreIsShownUnderItsNumber(t *testing.T) {
+	c := VirtualCity(t)
+	c.Load(Replaced(Police, "answers: [ward]\n", ""))
+	parent := c.Open("").Case
+	c.MustDo(parent, "consult", "an", Monday.Add(time.Hour))
+	Must(t, c.Advance(t.Context(), Monday.Add(2*time.Hour)))
+	Must(t, ErrOf(backup.BeginEpoch(t.Context(), c.Engine, "ward")))
+
+	c.Load(Police)
+	Must(t, c.Advance(t.Context(), Monday.Add(3*time.Hour)))
+	child := c.CaseOf("ward", parent).Children[0]
+	if want := c.CaseOf("police", child.ID).Number; child.Number != want {
+		t.Errorf("the parent shows %s, want %s", child.Number, want)
 	}
 }

@@ -61,6 +61,18 @@ const (
 	// Exclude permanently bars Command.Officer from a confidential case. Whoever received or
 	// holds the case may do so, with a Reason.
 	Exclude = casefile.EventExclude
+	// AskRequest makes the request that the value "request" names, and replaces the current one of that name. That is
+	// a request which the procedure declares, whatever its condition says; Command.Unit may choose its unit. Or it is a
+	// unit, or "district:unit", which is asked for advice by the date in the value "due". It then gets all documents and
+	// values, and the case does not wait for its answer.
+	//
+	// Like the next two it needs a Reason, and is for the holder or a head above them.
+	AskRequest = casefile.EventRequestAsk
+	// ExtendRequest gives the open request "request" the later date "due". No clock of the case moves.
+	ExtendRequest = casefile.EventRequestExtend
+	// RecallRequest recalls the open request "request", unless the case requires it. Only a head can recall the steps
+	// of another office, which then fall to the desk.
+	RecallRequest = casefile.EventRequestRecall
 	// Erase removes the personal value Command.Field from a case, and from the related cases
 	// that received a copy. The head of the unit that holds or last held the case may erase,
 	// even after the case has ended. The journal records that the value existed and who erased
@@ -168,6 +180,8 @@ type Command struct {
 	// for the visit). The default is the most that the procedure allows. A date, such as
 	// "2026-04-30", selects the amount that ends on that date; if no amount does, the
 	// refusal names the nearest date that is possible.
+	//
+	// For Correct, an amount replaces the latest extension of its clock, and "none" removes it.
 	Amounts map[string]string
 	// At is the time of the decision; zero means now. Only a store with a virtual clock
 	// accepts another value.

@@ -1,6 +1,7 @@
 package engine_test
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -203,13 +204,20 @@ func TestAnOfficeThatIsAskedAgainSeesItsStandingObjection(t *testing.T) {
 	hoa := a.AsOfficer("brigade", "hoa").In(i18n.EN)
 	const stands = "This office objected on 02/03/2026, in request ward-260302-0001.1. That objection stands, and agreeing now lifts it."
 	for i, round := range []struct{ want, answer string }{{"", "object"}, {stands, "agree"}, {"", "agree"}} {
+		// An office that has agreed is asked again only about something new.
+		values := map[string]string{"about": fmt.Sprint("Owner ", i), engine.Reason: "Misspelt"}
+		Must(t, a.do("ward", a.parent, engine.Command{Event: engine.Correct, Actor: "chi", Values: values}))
 		request := a.ask("an")
 		c, err := hoa.Case(t.Context(), request)
 		Must(t, err)
 		work, err := hoa.Cases(t.Context(), engine.Query{Mine: "hoa", Details: true})
 		Must(t, err)
-		if c.EarlierObjection != round.want || work.Cases[0].EarlierObjection != round.want || c.IsParentVisible {
-			t.Errorf("round %d: %q, and in the work list %q", i+1, c.EarlierObjection, work.Cases[0].EarlierObjection)
+		var got string
+		for _, objection := range c.EarlierObjections {
+			got += objection.Objection
+		}
+		if got != round.want || work.Cases[0].HasObjected != (round.want != "") || c.IsParentVisible {
+			t.Errorf("round %d: %q, and in the work list %t", i+1, got, work.Cases[0].HasObjected)
 		}
 		if text := render.Text(c, i18n.EN); !strings.Contains(text, round.want) {
 			t.Errorf("round %d:\n%s", i+1, text)

@@ -99,10 +99,10 @@ func (c *damageCity) hasAlert() bool {
 
 // checkQueries checks that every query over the ward answers, that the lists have the case sound, and that each
 // response lacks the wanted cases.
-func (c *damageCity) checkQueries(when, sound string, want view.Damaged) {
+func (c *damageCity) checkQueries(when, sound string, want []view.DamagedCase) {
 	c.T.Helper()
 	ctx := c.T.Context()
-	check := func(what string, got view.Damaged, err error) {
+	check := func(what string, got []view.DamagedCase, err error) {
 		c.T.Helper()
 		if err != nil || !slices.Equal(got, want) {
 			c.T.Errorf("%s, %s: damaged %v, want %v; error %v", when, what, got, want, err)
@@ -174,14 +174,14 @@ func testDamagedJournal(t *testing.T, kind string, isSummarised, isRestarted boo
 		c.restart()
 	}
 
-	want := view.Damaged{{District: "ward", Number: broken.Number}}
+	want := []view.DamagedCase{{District: "ward", Number: broken.Number}}
 	c.checkQueries("at once", sound.Case, want)
 	c.work()
 	c.checkQueries("after background work", sound.Case, want)
 	if !c.hasAlert() {
 		t.Error("there is no alert")
 	}
-	for text, want := range map[string]view.Damaged{broken.Number: want, "Trần": {{District: "ward"}}} {
+	for text, want := range map[string][]view.DamagedCase{broken.Number: want, "Trần": {{District: "ward"}}} {
 		found, err := c.AsOfficer("ward", "an").Cases(ctx, engine.Query{Text: text})
 		if err != nil || !slices.Equal(found.AsOf.Damaged, want) {
 			t.Errorf("a search for %s: damaged %v, want %v; error %v", text, found.AsOf.Damaged, want, err)
@@ -274,7 +274,7 @@ func TestTheRelativesOfADamagedCaseStayUsable(t *testing.T) {
 
 			sound := c.OpenNow()
 			Must(t, c.Store.Advance(ctx, Monday.Add(2*time.Hour)))
-			c.checkQueries("later", sound, view.Damaged{{District: "ward", Number: numbers[relative]}})
+			c.checkQueries("later", sound, []view.DamagedCase{{District: "ward", Number: numbers[relative]}})
 			if relative != "child" {
 				c.MustDo(ids["child"], "agree", "an", Monday.Add(3*time.Hour))
 			} else {
@@ -292,7 +292,7 @@ func TestADamagedConfidentialCaseIsNotNamed(t *testing.T) {
 	Must(t, c.Store.Advance(ctx, Monday.Add(time.Hour)))
 	c.damage("garbage", broken.Case, 1)
 
-	want := view.Damaged{{District: "ward"}}
+	want := []view.DamagedCase{{District: "ward"}}
 	c.checkQueries("at once", sound.Case, want)
 	c.work()
 	c.checkQueries("after background work", sound.Case, want)
@@ -325,7 +325,7 @@ func TestACaseThatHasLostItsRowIsDamaged(t *testing.T) {
 			c.lose(broken.Case, "cases")
 			c.restart()
 
-			want := view.Damaged{{District: "ward"}}
+			want := []view.DamagedCase{{District: "ward"}}
 			c.checkQueries("at once", sound.Case, want)
 			c.work()
 			c.checkQueries("after background work", sound.Case, want)
@@ -346,7 +346,7 @@ func TestACaseOfWhichOnlyTheSummaryIsLeftIsDamaged(t *testing.T) {
 	c.restart()
 
 	found, err := c.Cases(ctx, engine.Query{})
-	if err != nil || len(found.Cases) != 1 || !slices.Equal(found.AsOf.Damaged, view.Damaged{{District: "ward"}}) {
+	if err != nil || len(found.Cases) != 1 || !slices.Equal(found.AsOf.Damaged, []view.DamagedCase{{District: "ward"}}) {
 		t.Errorf("%d cases, damaged %v; error %v", len(found.Cases), found.AsOf.Damaged, err)
 	}
 	c.work()
@@ -397,7 +397,7 @@ func TestABackupRaisesTheAlert(t *testing.T) {
 		if !errors.Is(err, want) {
 			t.Errorf("%s: %v, want %v", kind, err, want)
 		}
-		if want == nil && !slices.Equal(written.Damaged, view.Damaged{{District: "ward", Number: broken.Number}}) {
+		if want == nil && !slices.Equal(written.Damaged, []view.DamagedCase{{District: "ward", Number: broken.Number}}) {
 			t.Errorf("%s: damaged %v", kind, written.Damaged)
 		}
 
@@ -409,7 +409,7 @@ func TestABackupRaisesTheAlert(t *testing.T) {
 }
 
 // wantRestoredDamage restores a backup into an empty store, which must report the damage that the backup has.
-func wantRestoredDamage(t *testing.T, from store.Store, want view.Damaged) {
+func wantRestoredDamage(t *testing.T, from store.Store, want []view.DamagedCase) {
 	t.Helper()
 	config := sqlite.Config{Path: filepath.Join(t.TempDir(), "restored.db"), Mode: sqlite.Create, Virtual: true}
 	to, err := sqlite.Open(t.Context(), config)

@@ -146,6 +146,9 @@ func (x executor) otherDesksOptions(
 	if err := x.checkOtherDesk(ctx, req, described.Machine, described.File); err != nil {
 		return nil, err
 	}
+	if err := req.readDistricts(ctx, x, described.Machine, described.File); err != nil {
+		return nil, err
+	}
 
 	options, err := req.forms(described)
 	if err != nil {

@@ -127,7 +127,7 @@ func TestACaseThatDoesNotFitStaysBehind(t *testing.T) {
 		{"a recall", "pass", 1, "«Recall» would happen by itself at once"},
 		{"a new fact", "", 0, "relies on «Urgent»"},
 		{"a text size", "", 0, "«Size» is removed or has another type"},
-		{"longer", "consult", 0, "a child case is still open"},
+		{"longer", "consult", 0, "1 case would migrate"},
 	} {
 		c := CityRunning(t, ProcedureTexts["permit"])
 		id := c.Open("").Case

@@ -175,6 +175,35 @@ func TestCitusServesTheWardsBesideAWorkerThatIsDown(t *testing.T) {
 	}
 }
 
+func TestCitusDeliversStepsOnceWhileEitherWorkerIsDown(t *testing.T) {
+	cluster := pgtest.OwnCitus(t)
+	c := servedCity(t, cluster.Address("motcua"))
+	var names []string
+	for i := range 16 { // enough for both workers to get some
+		names = append(names, fmt.Sprint("w", i))
+		c.Load(officeFile(names[i], "commune"))
+	}
+
+	listed, err := c.Store.Directory(t.Context())
+	Must(t, err)
+	districtOn := map[string]string{} // by host
+	for _, district := range listed {
+		if slices.Contains(names, district.Name) {
+			districtOn[district.Host] = district.Name
+		}
+	}
+	ward, office := districtOn[cluster.Workers[0].Host()], districtOn[cluster.Workers[1].Host()]
+	if ward == "" || office == "" {
+		t.Fatalf("a worker has no district: %v", districtOn)
+	}
+
+	workerOf := map[string]*pgtest.Cluster{ward: cluster.Workers[0], office: cluster.Workers[1]}
+	checkStepsThroughOutages(c, ward, office, func(district string) (restore func()) {
+		Must(t, workerOf[district].Crash())
+		return func() { Must(t, workerOf[district].Start()) }
+	})
+}
+
 // freeze stops all processes of a server until the test ends, so that it accepts connections and
 // never answers.
 func freeze(t *testing.T, server *pgtest.Cluster) {

@@ -64,6 +64,9 @@ func (c *Client) Options(ctx context.Context, ref string, o Opening) (doc view.O
 	if err != nil {
 		return doc, err
 	}
+	if err := exec.Districts.AddDistrictChoices(ctx, subject.File.District, exec.Lang, doc.Options); err != nil {
+		return doc, err
+	}
 	doc.Zone = subject.Calendar().Zone()
 	doc.Version = subject.Machine.Version
 	// The caller is shown what a ruling on the case's time would change, before they make it.
@@ -257,6 +260,9 @@ func (x executor) loadForms(ctx context.Context, req *request, subject *presente
 	}
 
 	if err := x.findNumberHolder(ctx, req, subject.Machine, subject.File); err != nil {
+		return nil, err
+	}
+	if err := req.readDistricts(ctx, x, subject.Machine, subject.File); err != nil {
 		return nil, err
 	}
 

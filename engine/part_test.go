@@ -116,16 +116,26 @@ func TestTheSlipsOfAChildAreForTheApplicantsOwnCase(t *testing.T) {
 	for kind, due := range map[view.SlipKind]string{view.SlipSupplement: "12/03/2026", view.SlipReceipt: own.Due} {
 		slip, err := c.police.Slip(t.Context(), engine.SlipQuery{Kind: kind, Case: c.child(0)})
 		Must(t, err)
-		if slip.Case != c.receipt.Number || slip.Code != c.receipt.Code || slip.Procedure != own.Procedure || slip.Phone != "0900 111 222" || !strings.Contains(slip.Due, due) {
+		if slip.Case != c.receipt.Number || slip.Code != "" || slip.Procedure != own.Procedure || slip.Phone != "0900 111 222" || !strings.Contains(slip.Due, due) {
 			t.Errorf("%+v", slip)
 		}
 	}
 	slip, err := c.AsOfficer("police", "dung").Slip(t.Context(), engine.SlipQuery{Kind: view.SlipSupplement, Case: c.child(0)})
-	if err != nil || slip.Case != c.receipt.Number || slip.Code != c.receipt.Code || slip.Phone != "" {
+	if err != nil || slip.Case != c.receipt.Number || slip.Code != "" || slip.Phone != "" {
 		t.Errorf("for an officer who may not read the permit: %+v, %v", slip, err)
 	}
-	if receipt, err := c.police.ReceiptCode(t.Context(), c.child(0)); err != nil || receipt != c.receipt {
-		t.Errorf("%+v, %v", receipt, err)
+}
+
+// With the applicant's code, the asked office could read their case and upload documents in their name.
+func TestAChildNeverHandsOutTheApplicantsCode(t *testing.T) {
+	c := consultTwice(cityOfParts(t, PartTexts()))
+	own, err := c.AsOfficer("police", "dung").ReceiptCode(t.Context(), c.child(0))
+	Must(t, err)
+	if own.Number != c.receipt.Number+".1" {
+		t.Errorf("the child's number is %s", own.Number)
+	}
+	if _, err := c.Receipt(t.Context(), c.receipt.Number, own.Code, i18n.EN); !errors.Is(err, engine.ErrUnauthenticated) {
+		t.Errorf("the applicant's case, with the child's code: %v", err)
 	}
 }
 

@@ -1,7 +1,6 @@
 package engine
 
 import (
-	"cmp"
 	"context"
 	"crypto/hmac"
 	"crypto/sha256"
@@ -16,13 +15,14 @@ import (
 	"github.com/motcua/motcua/engine/internal/core/lookup"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/presenter"
+	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
 
 // ReceiptCode returns the number and the code with which [Engine.Receipt] finds a case, for a program that
-// tells the applicant itself. It needs the right to read the case's personal values. A child case gets the number and
-// the code on its receipt, which are usually those of the applicant's own case; see [Client.Slip].
+// tells the applicant itself. It needs the right to read the case's personal values. A child case has a number and a
+// code of its own. It never gives those of the applicant's case, with which its office could act as the applicant.
 func (c *Client) ReceiptCode(ctx context.Context, ref string) (doc view.ReceiptCode, err error) {
 	// Of the services that act for no officer, only one that acts for an applicant is admitted. With the code, a
 	// service that only works on tasks could act as the applicant.
@@ -44,8 +44,8 @@ func (c *Client) ReceiptCode(ctx context.Context, ref string) (doc view.ReceiptC
 		return doc, err
 	}
 
-	code, err := call.addRoot(ctx, subject)
-	return view.ReceiptCode{Number: cmp.Or(subject.Root, subject).Number, Code: code}, err
+	code, err := call.receiptCode(ctx, record.CaseKey(subject.File.District, subject.File.ID))
+	return view.ReceiptCode{Number: subject.Number, Code: code}, err
 }
 
 // Receipt returns, in a language, the public status of a case, given the number and the code on its
@@ -119,12 +119,10 @@ func (c call) findByReceipt(ctx context.Context, number, code string) (store.Key
 		WithHint("check the receipt, and type the whole number")
 }
 
-// ReceiptKey returns at most ten bytes that are the same for every way to write a number that
-// [Engine.Receipt] accepts, so that another spelling cannot bypass the limit on attempts.
-func ReceiptKey(number string) string {
-	_, end := lookup.SplitReceiptNumber(number)
-	return end
-}
+// ReceiptKey returns a short text that is the same for every way to write a whole number that [Engine.Receipt] accepts,
+// so that another spelling cannot bypass the limit on attempts. The number without the office's code has a key of its
+// own. Guesses at one office's number therefore lock out no applicant of another.
+func ReceiptKey(number string) string { return lookup.ReceiptKey(number) }
 
 // receiptAlphabet has no vowels, so that a code spells no word, and no letter that looks
 // like a digit or another letter.

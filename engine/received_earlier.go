@@ -82,6 +82,9 @@ func (x executor) tryReceipt(ctx context.Context, req *request) (tried triedRece
 	}
 	machine := empty.Machine
 	tried.request = req.splitOffReceipt(machine)
+	if err := req.readDistricts(ctx, x, machine, empty.Case); err != nil {
+		return triedReceipt{}, err
+	}
 
 	described, err := x.Read.DescribeFully(ctx, txn.StoredCase{Case: empty.Case, Machine: machine})
 	if err != nil {

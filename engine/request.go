@@ -52,7 +52,9 @@ type request struct {
 	duplicateOf string                     // the number of the case that the value DuplicateOf names; only for Void
 	migration   *casefile.MigrationRequest // only for Migrate
 
-	numberTakenBy string // see [executor.findNumberHolder]
+	numberTakenBy  string               // see [executor.findNumberHolder]
+	districtFaults map[string]i18n.Text // of the values that name districts, by field
+	classes        []string             // see [casefile.Command.Classes]
 
 	// These are only looked up if they may matter; see [executor.loadCorrectionInputs].
 	isFollowed, isOriginalVoided bool
@@ -295,11 +297,22 @@ func (r *request) conceal(name string, value []byte) (casefile.Commitment, error
 func (r *request) prepare(
 	file *casefile.Case, machine *procedure.Machine, cal *calendar.Calendar,
 ) (*casefile.Command, error) {
-	// The values of a ruling mean the same in every procedure, even in one that has a clock or a document of that name.
-	var ruling *casefile.RulingRequest
-	if casefile.IsRuling(machine, file, r.cmd.Event) {
+	// The values of a ruling, and of a command that manages a request, mean the same in every procedure, even in one
+	// that has a clock or a document of that name.
+	var (
+		ruling *casefile.RulingRequest
+		change casefile.RequestChange
+		err    error
+	)
+	switch {
+	case casefile.IsRuling(machine, file, r.cmd.Event):
 		ruling = parseRuling(r.cmd.Values, cal.Zone())
-	} else if err := r.cmd.separateAmounts(machine); err != nil {
+	case casefile.ManagesRequest(r.cmd.Event):
+		change, err = r.requestChange(cal.Zone())
+	default:
+		err = r.cmd.separateAmounts(machine)
+	}
+	if err != nil {
 		return nil, err
 	}
 
@@ -313,12 +326,14 @@ func (r *request) prepare(
 		Officer:          r.cmd.Officer,
 		Answer:           r.cmd.Answer,
 		Ruling:           ruling,
+		Request:          change,
 		Lacks:            r.cmd.Lacks,
 		Questions:        r.questions,
 		DuplicateOf:      r.duplicateOf,
 		NumberTakenBy:    r.numberTakenBy,
 		IsFollowed:       r.isFollowed,
 		IsOriginalVoided: r.isOriginalVoided,
+		Classes:          r.classes,
 		Migration:        r.migration,
 		Versions:         r.versions,
 		Disabled:         r.disabled,
@@ -379,6 +394,8 @@ func (r *request) addValues(cmd *casefile.Command, machine *procedure.Machine, c
 			// The original case has been looked up, and cmd.DuplicateOf has its number.
 		case cmd.Ruling != nil && isRulingValue(name):
 			// parseRuling has read it.
+		case casefile.ManagesRequest(cmd.Event) && (name == casefile.RequestName || name == casefile.RequestDue):
+			// requestChange has read it.
 		case name == Stated && takesStated(machine, cmd.Event):
 			stated, err := parseStatedTime(value, cal.Zone())
 			if err != nil {
@@ -419,9 +436,16 @@ func takesStated(machine *procedure.Machine, event string) bool {
 	return machine.Event(event) != nil && machine.Field(Stated) == nil
 }
 
-// amount converts one of Command.Amounts, which is a date or a limit.
+// amount converts one of Command.Amounts, which is a date or a limit. A correction may also give "none".
+//
+//i18n:keep vocabulary
 func (r *request) amount(clock string, cal *calendar.Calendar) (casefile.Amount, error) {
 	text := r.cmd.Amounts[clock]
+	isNone := slices.Contains([]string{"none", "không"}, strings.ToLower(strings.TrimSpace(text)))
+	if isNone && r.cmd.Event == Correct {
+		return casefile.Amount{Clock: clock}, nil
+	}
+
 	if date, ok := r.readTyped(procedure.Date, text, cal.Zone()); ok && r.cmd.Typed {
 		text = date
 	}
@@ -447,6 +471,10 @@ func (r *request) input(machine *procedure.Machine, cal *calendar.Calendar, name
 		// A value of the right type may still be unusable: a mistyped telephone number, or a local time that the zone
 		// skips. The latter shows only in the text as it was sent, so this comes before the conversion.
 		input.Fault = faultOf(field, input.Text, cal.Zone())
+		if fault, isFaulty := r.districtFaults[name]; isFaulty {
+			input.Fault = fault
+		}
+
 		switch {
 		case r.cmd.Typed: // a person wrote the value, in the notation of their language and district
 			if text, ok := r.readTyped(field.Type, input.Text, cal.Zone()); ok {

@@ -36,8 +36,8 @@ type SlipQuery struct {
 // names only the applicants whom the caller may read, and leaves out child cases, confidential cases and external
 // cases. It includes the cases that the district took in for others, as far as the caller may see them.
 //
-// The receipt and the supplement request of a child case carry the number and the code of the applicant's own case.
-// A request for an opinion carries its own, and a confidential case never those of an ordinary parent.
+// The receipt and the supplement request of a child case carry the number of the applicant's own case, but no code.
+// A request carries its own number and code, and so does a confidential child of an ordinary parent.
 //
 // An external case has only one slip: an apology, while its time limit runs. The reason and the new date are blank,
 // and so is the applicant unless the name was stored and the caller may read it. Nothing is recorded.
@@ -93,9 +93,15 @@ func (c call) ownCaseSlip(ctx context.Context, key store.Key, query *SlipQuery) 
 	// A supplement request carries the code too, because it may come before any receipt.
 	var code string
 	if query.Kind == view.SlipReceipt || query.Kind == view.SlipSupplement {
-		code, err = c.addRoot(ctx, subject)
-		if err != nil {
+		if err := c.addRoot(ctx, subject); err != nil {
 			return slip, false, err
+		}
+		// A slip that is addressed to the root has no code, or the child's office could act as the applicant there.
+		if subject.Root == nil {
+			code, err = c.receiptCode(ctx, record.CaseKey(subject.File.District, subject.File.ID))
+			if err != nil {
+				return slip, false, err
+			}
 		}
 	}
 	// A slip that is addressed to the root shows the root's applicant and values. The right to those is not required:
@@ -113,30 +119,26 @@ func (c call) ownCaseSlip(ctx context.Context, key store.Key, query *SlipQuery) 
 	return slip, ok, nil
 }
 
-// addRoot adds the Root of a child case, and returns the code with which the applicant looks up that root. A case
-// without a parent, a request for an opinion, and a confidential child of an ordinary case get no Root and their own
-// code.
-func (c call) addRoot(ctx context.Context, subject *presenter.Case) (code string, err error) {
-	own := record.CaseKey(subject.File.District, subject.File.ID)
-
-	// An opinion never deals with the applicant, so its office must not get the code and act as the applicant.
-	if subject.Machine.IsOpinion() {
-		return c.receiptCode(ctx, own)
+// addRoot adds the Root of a child case, to which its slips are addressed. A case without a parent, a request, and a
+// confidential child of an ordinary case get none.
+func (c call) addRoot(ctx context.Context, subject *presenter.Case) error {
+	if subject.Machine.IsRequest() { // a request never deals with the applicant
+		return nil
 	}
 
 	// RootOf returns the case itself if it has no parent. It also stops at a confidential child of an ordinary case,
 	// because the look-up of that parent does not show the child.
+	own := record.CaseKey(subject.File.District, subject.File.ID)
 	root, err := c.Read.RootOf(ctx, own)
 	if err != nil {
-		return "", err
+		return err
 	}
-	if root != own {
-		subject.Root, err = c.Read.Case(ctx, root)
-		if err != nil {
-			return "", err
-		}
+	if root == own {
+		return nil
 	}
-	return c.receiptCode(ctx, root)
+
+	subject.Root, err = c.Read.Case(ctx, root)
+	return err
 }
 
 // useLanguageOfForms makes the rest of a call Vietnamese if the district's forms are prescribed.

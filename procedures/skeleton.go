@@ -154,7 +154,7 @@ func staffing(desk, leaders, office string, runs []*procedure.Definition) []stri
 		}
 		fmt.Fprintf(&listed, "  %s: {}\n", definition.Name)
 
-		for _, role := range definition.Roles {
+		for _, role := range definition.HomeRoles() {
 			// A procedure does not say which unit has a role, so it is guessed from the name for the user to correct.
 			unit := office
 			if deskRole.MatchString(role.Name) {

@@ -561,7 +561,7 @@ type Actor struct {
 type Answer struct {
 	// Owner is a role: "one_stop", a rank, or rank@body.
 	Owner string `json:"owner"`
-	// IsOutside marks a body that no district binds. The desk asks it, and records its answer.
+	// IsOutside marks the role of another office, to which the case is sent for that step.
 	IsOutside bool `json:"outside"`
 }
 

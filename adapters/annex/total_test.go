@@ -69,12 +69,14 @@ func TestWhoeverKeepsTheirRowKeepsTheTotal(t *testing.T) {
 	}
 }
 
-// onePersonFor returns a district in which the officer "an" has every role of a procedure.
+// onePersonFor returns a district in which the officer "an" has every role of a procedure, except its offices.
 func onePersonFor(t *testing.T, m *procedure.Machine) *organisation.Timeline {
 	file := organisation.File{Units: []organisation.Unit{{ID: "office"}}}
 	var roles []string
 	for _, r := range m.Roles {
-		roles = append(roles, r.Name)
+		if !m.IsOffice(r.Name) { // the desk records the answers of the other offices
+			roles = append(roles, r.Name)
+		}
 	}
 	file.SetPost("office", "an", roles)
 	office, err := (*organisation.Timeline)(nil).With(1, time.Date(2025, 1, 1, 0, 0, 0, 0, time.UTC), calendar.Vietnam.Zone(), file.Facts())

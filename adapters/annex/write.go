@@ -356,7 +356,7 @@ func (t *table) format(name string, total amount, opts *Options) []byte {
 	file.legal(t.problems, opts)
 	// A YAML comment repeats the total, so that a later import can tell a correction by hand from an amendment.
 	file.line("follows: one-stop-3\n%s%s\nwithin: %s", source.TotalComment, total, quote(total.String()))
-	file.outsideRoles(t.steps)
+	file.offices(t.steps)
 
 	file.line("steps:")
 	for i := range t.steps {
@@ -397,25 +397,49 @@ func (f *procedureFile) legal(problems []i18n.Text, opts *Options) {
 	}
 }
 
-// outsideRoles writes a title for each outside body that its actor names. Pages and reports call the body by it.
-func (f *procedureFile) outsideRoles(steps []step) {
-	titled := map[string]bool{}
-	for _, s := range steps {
-		if !s.IsOutside || !s.namesBody() || s.home.is(consulted) {
-			continue
-		}
-		_, name := procedure.SplitRole(s.Owner)
-		title := bodyTitle(s.written)
-		if name == "" || title == "" || titled[name] {
+// offices declares the other offices that the steps are at. Pages and reports call each by its title.
+func (f *procedureFile) offices(steps []step) {
+	var declared []string
+	for i := range steps {
+		office := steps[i].otherOffice()
+		if office == "" || slices.Contains(declared, office) {
 			continue
 		}
 
-		if len(titled) == 0 {
+		if declared == nil {
 			f.line("roles:")
 		}
-		titled[name] = true
-		f.line("  %s: %s", ownerText(name), quote(title))
+		declared = append(declared, office)
+		f.line("  %s: %s", ownerText(office), quote(officeTitle(steps[i:], office)))
 	}
+}
+
+// otherOffice returns the name of the other office that does a step, or "" for a step of the table's own office.
+func (s *step) otherOffice() string {
+	if !s.IsOutside {
+		return ""
+	}
+
+	// All consulted bodies share one body in their roles. They are different offices, so their words name them.
+	_, name := procedure.SplitRole(s.Owner)
+	if name == "" || name == consulted.id() {
+		return cmp.Or(strings.ReplaceAll(NameOf(s.written), "-", "_"), consulted.id())
+	}
+	return name
+}
+
+// officeTitle returns the title of the office that the first of the steps is at: the body that one of its actors names,
+// or else the first actor as it is written.
+func officeTitle(steps []step, office string) string {
+	for i := range steps {
+		s := &steps[i]
+		namesOffice := s.otherOffice() == office && s.namesBody() && !s.home.is(consulted)
+		if title := bodyTitle(s.written); namesOffice && title != "" {
+			return title
+		}
+	}
+	//i18n:keep stored
+	return cmp.Or(steps[0].written, "Cơ quan phối hợp")
 }
 
 // step writes one entry under "steps:", without the optional keys for which the step has no value.
@@ -438,7 +462,7 @@ func (f *procedureFile) step(s *step) {
 		f.line("    decides: true")
 	}
 	if s.IsOutside {
-		f.line("    waits_for: agency")
+		f.line("    at: %s", ownerText(s.otherOffice()))
 	}
 	if s.within != "" {
 		f.line("    within: %s", quote(s.within))

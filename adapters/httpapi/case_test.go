@@ -196,3 +196,28 @@ func TestAnAuditorAdmitsAReader(t *testing.T) {
 		t.Errorf("the readers are %+v", doc.Readers)
 	}
 }
+
+func TestACorrectionTakesTheAmountsOfAMove(t *testing.T) {
+	w := newFixture(t)
+	extensible := strings.NewReplacer("version: 1", "version: 2",
+		"      submit:", "      search: {title: Tìm sổ | Search, at_most: 1, extends: {visit: 5 working days}}\n      submit:").Replace(extract)
+	_, err := admin.For(w.Operator()).Publish(t.Context(), engine.File{Name: "extract.yaml", Text: []byte(extensible)})
+	check(t, err)
+	w.load(t, strings.Replace(ward("xa-a", "An"), "version: 1", "version: 2", 1))
+
+	commands := "/api/v1/cases/" + w.open(t).Number + "/commands"
+	w.send(t, "xa-a/binh", http.MethodPost, commands, `{"event": "search"}`).expect(http.StatusOK)
+	for _, step := range []struct {
+		amount string
+		dueDay int // in November; the step's own two days end on the 18th
+	}{{"1 working day", 19}, {"none", 18}} {
+		request := `{"event": "correction.replace", "amounts": {"visit": "` + step.amount + `"}, "values": {"reason": "Nhầm"}}`
+		w.send(t, "xa-a/binh", http.MethodPost, commands, request).expect(http.StatusOK)
+
+		var confirmed view.Case
+		w.send(t, "xa-a/an", http.MethodPost, commands, `{"event": "correction.confirm"}`).expect(http.StatusOK, &confirmed)
+		if want := time.Date(2026, 11, step.dueDay, 10, 0, 0, 0, time.UTC); !confirmed.Due.Equal(want) {
+			t.Errorf("with %s the case is due %v, want %v", step.amount, confirmed.Due, want)
+		}
+	}
+}

@@ -29,3 +29,14 @@ func TestAWardDoesNotAppointTheAuditorOfAnother(t *testing.T) {
 	w.send(t, "xa-a/chi", http.MethodPut, "/api/v1/districts/xa-b", file).expect(http.StatusOK)
 	w.send(t, "xa-b/chi", http.MethodGet, "/api/v1/cases?district=xa-a", "").expect(http.StatusOK)
 }
+
+func TestARefusalNamesTheKeyThatAWardCannotChange(t *testing.T) {
+	w := newFixture(t)
+	for key, value := range map[string]string{"province": "tinh", "classes": "[remote]"} {
+		file := ward("xa-b", "Trần Văn An") + "\n" + key + ": " + value + "\n"
+		answer := w.send(t, "xa-b/chi", http.MethodPut, "/api/v1/districts/xa-b", file).expect(http.StatusForbidden)
+		if !strings.Contains(answer.Body.String(), " "+key+" ") {
+			t.Errorf("the refusal does not name %s: %s", key, answer.Body)
+		}
+	}
+}

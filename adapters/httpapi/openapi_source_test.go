@@ -236,7 +236,9 @@ func (s *sourceCode) faultCodes() []member {
 func (s *sourceCode) backedFields() map[string]string {
 	backed := map[string]string{}
 	note := func(p *packages.Package, owner types.Type, field string, value ast.Expr) {
-		if origin := s.origin(p.TypesInfo, value); origin != "" {
+		origin := s.origin(p.TypesInfo, value)
+		isAmongDistrictIDs := origin == "procedure.OtherDistrict" // no enum can list those
+		if origin != "" && !isAmongDistrictIDs {
 			backed[nameOf(owner)+"."+field] = origin
 		}
 	}

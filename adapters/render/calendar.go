@@ -84,6 +84,8 @@ type Year struct {
 	// towards time limits. It is omitted if there are none.
 	Counter []calendar.Sessions `json:"counter,omitempty"`
 
+	// Earlier has the hours that a district had before Sessions, as far as they reach into the year or beyond it.
+	Earlier []calendar.EarlierSessions `json:"-"`
 	// Grid has every day of the year, for drawing a wall calendar.
 	Grid calendar.Year `json:"-"`
 }
@@ -106,6 +108,8 @@ func NewYear(cal *calendar.Calendar, year calendar.Year) Year {
 		return Month{Month: int(m.Month), WorkingDays: m.WorkingDays, OpenMinutes: m.OpenMinutes}
 	}
 
+	endsBeforeYear := func(e calendar.EarlierSessions) bool { return e.Until.Year() < year.Year }
+
 	data := cal.Data()
 	return Year{
 		Year:        year.Year,
@@ -119,6 +123,7 @@ func NewYear(cal *calendar.Calendar, year calendar.Year) Year {
 		Closures:    nonNil(year.Closures),
 		Worked:      nonNil(year.Worked),
 		Source:      nonNil(slices.Clone(data.Source)), // a copy, in case a caller changes it
+		Earlier:     slices.DeleteFunc(slices.Clone(data.Earlier), endsBeforeYear),
 		Grid:        year,
 	}
 }
@@ -157,6 +162,12 @@ func yearText(year Year, lang i18n.Lang) string {
 			p.weekdayDate(day.Date), p.weekdayDate(day.For), inParentheses(day.Basis, "; ")))
 	}
 
+	for _, earlier := range year.Earlier {
+		until := p.weekdayDate(earlier.Until)
+		for _, s := range earlier.Sessions {
+			p.Line("%s", p.Say("Hours %s%s until %s: %s", s.Days, seasonNote(s), until, p.sessionHours(s)))
+		}
+	}
 	for _, s := range year.Sessions {
 		p.Line("%s", p.Say("Hours %s%s: %s", s.Days, seasonNote(s), p.sessionHours(s)))
 	}

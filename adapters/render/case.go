@@ -29,11 +29,23 @@ func (p *Printer) dueSuffix(c *view.Case, separator string) string {
 	return mark + result
 }
 
-func holderCell(c *view.Case) string {
-	if c.Holder == nil {
+// holderCell says who has a case, for a table.
+func (p *Printer) holderCell(c *view.Case) string {
+	switch {
+	case c.Holder == nil:
 		return "-"
+	case c.Holder.Office != nil:
+		return c.Holder.Office.Label + "; " + p.describeDesk(c.Holder)
 	}
 	return c.Holder.Label()
+}
+
+// describeDesk says what the holder does for a case that is at another office.
+func (p *Printer) describeDesk(holder *view.Holder) string {
+	if holder.Office.Request == nil {
+		return p.Say("%s records its answer", holder.Label())
+	}
+	return p.Say("%s follows up", holder.Label())
 }
 
 // absenceNote returns a suffix if the role is vacant or the officer is on leave.
@@ -80,7 +92,7 @@ func (p *Printer) summaryRows(c *view.Case) (rows [][]string) {
 	}
 	// An external case is known only from a list, which gives neither the holder's role nor a duty.
 	if c.External != nil {
-		row("Holder", holderCell(c))
+		row("Holder", p.holderCell(c))
 	} else {
 		row("Holder", p.describeHolder(c))
 		row("Duty", deref(c.Duty))
@@ -93,8 +105,14 @@ func (p *Printer) summaryRows(c *view.Case) (rows [][]string) {
 	return rows
 }
 
-// describeHolder names the officer, unit and role that hold c, which must be open and not external.
+// describeHolder names the officer, unit and role that hold c, or else the other office at which it is. c must be open
+// and not external.
 func (p *Printer) describeHolder(c *view.Case) string {
+	if office := c.Holder.Office; office != nil {
+		request := textIf(office.Request != nil, " ("+deref(office.Request)+")")
+		return office.Label + request + "; " + p.describeDesk(c.Holder) + p.absenceNote(c)
+	}
+
 	text := c.Holder.UnitTitle + " (" + c.Holder.RoleTitle + ")"
 	switch {
 	case c.Holder.Officer != nil:

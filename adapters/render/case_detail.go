@@ -44,8 +44,8 @@ func (p *Printer) writeOwnCase(detail *view.CaseDetail) {
 	)...)
 
 	p.writeDoubt("", detail.Doubt)
-	if detail.EarlierObjection != "" { // the office that is asked again should know that agreeing lifts its objection
-		p.Line("%s", detail.EarlierObjection)
+	for _, objection := range detail.EarlierObjections {
+		p.Line("%s", objection.Objection)
 	}
 	if delivery := detail.DeliveryText(); !delivery.IsZero() {
 		p.Line("%s.", delivery.In(p.Lang))
@@ -205,7 +205,7 @@ func (p *Printer) childStatus(child *view.Child) string {
 
 	// The answer to a request for an opinion is the state in which the request ended. It replaces the note on silence
 	// too, because silence has a state of its own, "Agreed by silence".
-	if _, opinion := procedure.SplitOpinion(child.Procedure); opinion != "" && child.Outcome != nil {
+	if _, opinion := procedure.SplitRequest(child.Procedure); opinion != "" && child.Outcome != nil {
 		status = child.StateTitle
 	}
 	if child.Replaced { // a later request counts instead, or the move that made this one was undone
@@ -233,7 +233,12 @@ func (p *Printer) clockRows(v *view.CaseDetail) (rows [][]string) {
 			text += p.Say("; promised: ") + view.FormatDue(*k.Promised, v.Zone)
 		}
 		text += textIf(k.Overdue, p.Say(" — overdue"))
-		rows = append(rows, []string{p.Say("Limit:"), cmp.Or(k.Title, k.Name) + ": " + text})
+
+		label := p.Say("Limit:")
+		if k.IsPeriod {
+			label = p.Say("clock::Period:")
+		}
+		rows = append(rows, []string{label, cmp.Or(k.Title, k.Name) + ": " + text})
 	}
 	return rows
 }

@@ -53,7 +53,7 @@ func (p *Printer) writeCoverageTable(coverage admin.Coverage) {
 			truncate(proc.Title, 48),
 			strings.Join(mapSlice(slices.Compact(versions), strconv.Itoa), ", "),
 			titleOf(coverage.Titles, deref(proc.Best)), // the most punctual district; blank if none has settled enough
-			fmt.Sprintf("%d/%d", len(proc.Districts), len(coverage.Districts)),
+			fmt.Sprintf("%d/%d", len(proc.Districts), len(proc.Districts)+len(proc.Lacking)),
 			FormatCount(int(sum.Cases)),
 			FormatCount(int(sum.Late)),
 			p.Percent(sum.Settled-sum.SettledLate, sum.Settled),

@@ -44,7 +44,7 @@ type Backup struct {
 	Epochs []view.Epoch `json:"epochs,omitempty"`
 
 	// Damaged has the cases that were copied with their damage.
-	Damaged view.Damaged `json:"-"`
+	Damaged []view.DamagedCase `json:"-"`
 	// Zone is the local time in which the text shows times.
 	Zone calendar.Zone `json:"-"`
 }

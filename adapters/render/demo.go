@@ -62,7 +62,6 @@ func demoText(d Demo, lang i18n.Lang) string {
 	}
 	p.Line("%s", p.Say("%d cases%s, %d journal entries; %d commands accepted, %d refused.",
 		d.Cases, children, d.Entries, d.Accepted, d.Refused))
-	p.Line("")
 	p.writeDemoDistricts(d.Districts)
 	return p.String()
 }
@@ -85,7 +84,8 @@ func (p *Printer) writeStory(story *Story) {
 	var handovers Table
 	for _, entry := range story.Handovers() {
 		day := story.Zone.Format(entry.At, "{day}")
-		handovers.Row(day, entry.By, entry.Brief.Action, "→ "+deref(entry.Holder).UnitTitle)
+		holder := deref(entry.Holder)
+		handovers.Row(day, entry.By, entry.Brief.Action, "→ "+cmp.Or(deref(holder.Office).Label, holder.UnitTitle))
 	}
 	if len(handovers) > 0 { // a case that has stayed in one unit has none, and needs no second empty line
 		p.Table("  ", 4, handovers...)

@@ -163,7 +163,11 @@ func (p *Printer) writeLoadEffects(loaded *admin.LoadedDistrict) {
 	// A moved due date that also makes its case no longer late is reported once, as the latter.
 	for _, due := range loaded.MovedDues {
 		isSame := func(other view.RecomputedDue) bool { return isSameChange(other, due) }
-		if !slices.ContainsFunc(loaded.NoLongerLate, isSame) {
+		switch {
+		case slices.ContainsFunc(loaded.NoLongerLate, isSame):
+		case loaded.On != nil && !loaded.DryRun: // the file is scheduled, and has moved nothing yet
+			p.Line("%s", p.Say("  case %s will then get a new due date. %s", due.Number, due.Message))
+		default:
 			p.Line("%s", p.Say("  case %s has a new due date. %s", due.Number, due.Message))
 		}
 	}

@@ -57,7 +57,7 @@ func (p *Printer) caseRows(list []view.ListedCase) [][]string {
 			state += " [" + c.External.System + "]"
 		}
 
-		holder := holderCell(c) + p.absenceNote(c)
+		holder := p.holderCell(c) + p.absenceNote(c)
 		row := []string{c.Number, c.DistrictTitle, procedureCell(c), state, holder, p.dueCell(c)}
 		if hasApplicants {
 			row = slices.Insert(row, 1, list[i].Applicant)

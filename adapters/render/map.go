@@ -1,6 +1,7 @@
 package render
 
 import (
+	"cmp"
 	_ "embed"
 	"fmt"
 	"slices"
@@ -84,8 +85,8 @@ type MapQueue struct {
 	StepLate int
 }
 
-// Map draws the process map of a procedure. Time runs down, with one card for each step and a lane for each role.
-// No two cards overlap, and no line crosses a card.
+// Map draws the process map of a procedure. Time runs down, with one card for each step and a lane for each role. A run
+// of steps at another office is one card, in that office's lane. No two cards overlap, and no line crosses a card.
 func Map(proc *view.Procedure, options MapOptions) ProcessMap {
 	subject := newMapSubject(proc, options)
 	drawn := mapSlice(subject.paths, subject.drawPath)
@@ -171,8 +172,12 @@ func (s *mapSubject) duration(seconds int64) string {
 	return view.WorkingSpan(time.Duration(seconds)*time.Second, s.Figures.Workday).In(s.Lang)
 }
 
+// roleOf returns who does a step: the role or the field that names another office, or else the step's owner.
+func roleOf(step procedure.Step) string { return cmp.Or(step.At, step.Owner) }
+
+// roleTitle returns the title of a result of roleOf.
 func (s *mapSubject) roleTitle(name string) string {
-	return s.proc.Machine.Role(name).Title.In(s.Lang)
+	return s.proc.Machine.OfficeTitle(name).In(s.Lang)
 }
 
 // unitTitles names the units that have some roles, each once. It omits a unit whose title is that of its role.
@@ -328,6 +333,10 @@ func (s *mapSubject) isBottleneck(step procedure.Step) bool {
 // stepNote says what is special about a step, or returns "".
 func (s *mapSubject) stepNote(step procedure.Step) string {
 	switch {
+	case step.At != "" && len(step.Steps) > 1: // the lane or the card names the office
+		return s.say("%d steps at another office", len(step.Steps))
+	case step.At != "":
+		return s.say("At another office")
 	case !step.Agency.IsZero():
 		return s.say("Waits for: %s", step.Agency)
 	case step.WaitsFor == procedure.WaitsForApplicant:

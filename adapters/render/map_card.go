@@ -40,13 +40,13 @@ type mapCard struct {
 // newStepCard returns the card of a step, with its size and its lane. Its top is 0.
 func (l *pathLayout) newStepCard(step procedure.Step) mapCard {
 	card := mapCard{Step: step, figures: l.Figures.Step(step.Name), queue: l.queue(step)}
-	card.lane, card.x = l.column(step.Owner)
+	card.lane, card.x = l.column(roleOf(step))
 	room := card.inner().length()
 
 	// The card names its role unless it stands in a lane that belongs to that role alone.
 	laneNamesRole := l.hasLanes() && len(l.lanes[card.lane]) == 1
 	card.text = slices.Concat(
-		wrap("m-note", textIf(!laneNamesRole, l.roleTitle(step.Owner)), room, 2),
+		wrap("m-note", textIf(!laneNamesRole, l.roleTitle(roleOf(step))), room, 2),
 		wrapEvenly("m-title", step.Title.In(l.Lang), room, maxCardLines),
 		wrap("m-note", l.stepNote(step), room, 3),
 	)
@@ -250,7 +250,7 @@ func (d *pathDrawing) describeStep(card mapCard) string {
 			d.say("map::90%% within %s", d.duration(*figures.P90Seconds))
 	}
 
-	return joinPhrases(". ", card.Number, card.Duty.In(d.Lang), d.roleTitle(card.Owner), d.stepNote(card.Step),
+	return joinPhrases(". ", card.Number, card.Duty.In(d.Lang), d.roleTitle(roleOf(card.Step)), d.stepNote(card.Step),
 		d.excessText(card), card.queue.Text, times, d.allowanceText(card))
 }
 

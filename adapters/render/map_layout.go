@@ -51,12 +51,13 @@ func chooseMapLanes(paths procedure.Paths) [][]string {
 	for _, laneOf := range []func(string) string{ownLane, officeLane} {
 		var lanes [][]string
 		for _, step := range paths.Steps() {
-			i := slices.IndexFunc(lanes, func(roles []string) bool { return laneOf(roles[0]) == laneOf(step.Owner) })
+			role := roleOf(step)
+			i := slices.IndexFunc(lanes, func(roles []string) bool { return laneOf(roles[0]) == laneOf(role) })
 			switch {
 			case i < 0:
-				lanes = append(lanes, []string{step.Owner})
-			case !slices.Contains(lanes[i], step.Owner):
-				lanes[i] = append(lanes[i], step.Owner)
+				lanes = append(lanes, []string{role})
+			case !slices.Contains(lanes[i], role):
+				lanes[i] = append(lanes[i], role)
 			}
 		}
 

@@ -78,9 +78,18 @@ func (t moveTable) stepGroup(step procedure.Step) MoveGroup {
 		limit = t.Say("map::time limit %s", limit)
 	}
 
+	holder := t.phrases.role(step.Owner)
+	if step.At != "" {
+		holder = t.drawn.roleTitle(step.At) + " · " + t.Say("%s follows up", holder)
+	}
+
 	group := MoveGroup{
 		Title: step.Number + ". " + step.Duty.In(t.Lang),
-		Notes: []string{joinPhrases(" · ", t.phrases.role(step.Owner), t.drawn.measuredAllowance(step), limit)},
+		Notes: []string{joinPhrases(" · ", holder, t.drawn.measuredAllowance(step), limit)},
+	}
+	if len(step.Steps) > 1 { // a single step would only repeat the title
+		duty := func(there procedure.OfficeStep) string { return there.Duty.In(t.Lang) }
+		group.Notes = append(group.Notes, joinMapped(step.Steps, " → ", duty))
 	}
 	for _, child := range t.state(step.Name).Opens {
 		line := procedurePrinter{NewPrinter(t.Lang), t.phrases}

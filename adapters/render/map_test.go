@@ -232,6 +232,48 @@ func TestBeyondSixLanesTheRolesOfAnOfficeShareOne(t *testing.T) {
 	}
 }
 
+const acrossOffices = `language: 1
+procedure: across
+version: 1
+title: Across
+legal: {basis: [Bylaw 1]}
+roles: {desk: Desk, land: Land office}
+data: {site: {type: district, title: Ward of the site}}
+open: {title: Receive, by: desk, needs: [site], to: survey}
+states:
+  survey:
+    at: land
+    owner: desk
+    duty: Survey
+    within: 8 working hours
+    steps:
+      measure: {within: 6 working hours, duty: Measure}
+      confirm_plan: {owner: head, within: 2 working hours, duty: Confirm}
+    moves: {surveyed: {title: Surveyed, to: posting}}
+  posting:
+    owner: desk
+    duty: Post it
+    waits_for: date
+    within: 15 days
+    moves: {posted: {title: Posted, after: expiry, to: inspect}}
+  inspect: {at: site, owner: desk, duty: Inspect, within: 1 working day, moves: {inspected: {title: Inspected, to: done}}}
+  done: {title: Done, outcome: done}
+`
+
+func TestARunAtAnotherOfficeIsOneCardInItsLane(t *testing.T) {
+	subject := newMapSubject(mustCompile(t, acrossOffices), MapOptions{Lang: "en"})
+	layout := newPathLayout(subject, subject.paths[0], wideMap)
+
+	var got []string
+	for _, card := range layout.cards[:len(layout.path.Steps)] {
+		got = append(got, subject.roleTitle(subject.lanes[card.lane][0])+": "+subject.stepNote(card.Step))
+	}
+	want := []string{"Land office: 2 steps at another office", "Desk: Waits for a date", "Ward of the site: At another office"}
+	if !slices.Equal(got, want) || len(subject.paths) != 1 {
+		t.Errorf("the main path, of %d, has the cards %q", len(subject.paths), got)
+	}
+}
+
 // In ownWithdrawal, the first step has its own move for an event of everywhere.
 const ownWithdrawal = `language: 1
 procedure: own

@@ -30,7 +30,7 @@ func missingText(m view.Missing, lang i18n.Lang) string {
 }
 
 // damagedText returns one line, or "" if no case is damaged.
-func damagedText(damaged view.Damaged, lang i18n.Lang) string {
+func damagedText(damaged []view.DamagedCase, lang i18n.Lang) string {
 	if len(damaged) == 0 {
 		return ""
 	}
@@ -42,7 +42,7 @@ func damagedText(damaged view.Damaged, lang i18n.Lang) string {
 }
 
 // damagedList names as many cases as missingText names districts, and counts the rest.
-func damagedList(damaged view.Damaged, lang i18n.Lang) string {
+func damagedList(damaged []view.DamagedCase, lang i18n.Lang) string {
 	var numbers []string
 	for _, c := range damaged {
 		if c.Number != "" {

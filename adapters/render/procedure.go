@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -35,7 +36,7 @@ func procedureText(proc view.Procedure, lang i18n.Lang) string {
 
 	w.Line("\n%s", w.Say("STATES"))
 	for _, state := range proc.States {
-		w.writeState(state)
+		w.writeState(state, proc.Machine.State(state.Name).Steps)
 	}
 	return w.String()
 }
@@ -118,6 +119,9 @@ func (w *procedurePrinter) writeInputs(proc view.Procedure) {
 func (w *procedurePrinter) writeClock(k view.ProcedureClock) {
 	w.line(1, "%s  %s: %s", k.Name, k.Title.In(w.Lang), k.Allowance.In(w.Lang))
 	w.writeField(3, "Basis", k.Basis...)
+	if k.IsPeriod {
+		w.line(3, "%s", w.Say("A period: it makes nobody late"))
+	}
 	if len(k.Starts) == 0 {
 		w.line(3, "%s", w.Say("Starts: when the case is opened"))
 	}
@@ -128,7 +132,8 @@ func (w *procedurePrinter) writeClock(k view.ProcedureClock) {
 }
 
 // writeState describes a state: its outcome if it is final, and otherwise who must do what by when, and the moves.
-func (w *procedurePrinter) writeState(state view.State) {
+// steps are those of the other office that works in it, if any.
+func (w *procedurePrinter) writeState(state view.State, steps []procedure.OfficeStep) {
 	w.Line("")
 	if state.Outcome != "" {
 		w.line(1, "%s  %s [%s: %s]", state.Name, state.Title.In(w.Lang), w.Say("final"), w.keyword(state.Outcome))
@@ -142,7 +147,14 @@ func (w *procedurePrinter) writeState(state view.State) {
 	w.line(3, "%s: %s", w.Say("Duty"), state.Duty.In(w.Lang))
 	w.line(3, "%s: %s", w.Say("Within"), state.Allowance.In(w.Lang))
 	w.writeNationalStatus(state)
-	w.writeField(3, "Waits for", w.keyword(state.WaitsFor))
+	if state.At != "" {
+		w.writeField(3, "At another office", w.phrases.office(state.At))
+	} else {
+		w.writeField(3, "Waits for", w.keyword(state.WaitsFor))
+	}
+	for _, step := range steps {
+		w.writeOfficeStep(step)
+	}
 	w.writeField(3, "Task", state.Task)
 	w.writeField(3, "Warnings", state.WarnAt...)
 	w.writeField(3, "May hand over to", mapSlice(state.ForwardTo, w.phrases.role)...)
@@ -155,9 +167,15 @@ func (w *procedurePrinter) writeState(state view.State) {
 	}
 }
 
+// writeOfficeStep describes a step that another office does.
+func (w *procedurePrinter) writeOfficeStep(step procedure.OfficeStep) {
+	notes := joinPhrases("; ", w.phrases.stepOwner(step.Owner), step.Within.Text().In(w.Lang))
+	w.line(5, "%s  %s (%s)", step.Name, step.Duty.In(w.Lang), notes)
+}
+
 // writeChild describes a child case that a state opens. One with a time to answer is a request for an opinion.
 func (w *procedurePrinter) writeChild(child view.ChildDefinition) {
-	role := w.phrases.role(child.At)
+	role := w.phrases.office(child.At)
 	when := textIf(child.When != "", w.Say(" if ")+child.WhenText.In(w.Lang))
 	if child.Within != "" {
 		request := w.Say("Asks for the opinion of «%s» within %s", role, child.WithinText.In(w.Lang))
@@ -208,7 +226,7 @@ func (w *procedurePrinter) moveNotes(move view.Move) (notes []string) {
 	if move.NoTakeBack {
 		notes = append(notes, w.Say("cannot be taken back"))
 	}
-	note("issues: ", joinMapped(move.Issues, ", ", w.keyword))
+	note("issues: ", joinMapped(move.Issues, ", ", w.phrases.issued))
 	note("extends: ", strings.Join(w.phrases.extensions(move), ", "))
 	note("suspends: ", deref(move.Suspends).In(w.Lang))
 	return notes

@@ -70,13 +70,18 @@ func TestADifferenceIsToldIfAndOnlyIfThereIsOne(t *testing.T) {
 	}
 }
 
-func TestAnotherOutsideBodyIsTold(t *testing.T) {
+func TestAnotherTitleOfAnOfficeIsTold(t *testing.T) {
 	text, _ := procedures.Load("record-answer")
 	before, _ := compile("p", text)
 	after, _ := compile("p", []byte(strings.Replace(string(text), "| Commune police", "| Provincial police", 1)))
 	got := render.NewProcedureDiff(before, after, i18n.EN).Differences
-	if len(got) != 1 || got[0].Was != "Commune police" || got[0].Is != "Provincial police" {
+	if len(got) != 4 { // the role, and the three states at that office
 		t.Error(got)
+	}
+	for _, difference := range got {
+		if difference.Was != "Commune police" || difference.Is != "Provincial police" {
+			t.Error(difference)
+		}
 	}
 }
 
@@ -168,5 +173,60 @@ func TestOnlyTheChangedLimitOfAnAllowanceIsTold(t *testing.T) {
 	}
 	if got, want := diff.Differences[0].Is, after.Clocks[0].Allowance.EN; got != want {
 		t.Errorf("the allowance is %q in the difference, and %q in the procedure", got, want)
+	}
+}
+
+func TestChangesAtAnotherOfficeAreTold(t *testing.T) {
+	const (
+		search = "      search: {duty: Search, within: 1 working day}\n"
+		sign   = "      sign: {duty: Sign, owner: head}\n"
+		found  = "      found: {title: Found, to: done}\n"
+		lost   = "      lost: {title: Lost, to: done}\n"
+		file   = "language: 1\nprocedure: p\nversion: 1\ntitle: P\nlegal: {basis: [Luật]}\n" +
+			"roles: {desk: Desk, archive: Archive, library: Archive}\nopen: {title: File, by: desk, to: away}\n" +
+			"states:\n  done: {title: Done, outcome: done}\n" +
+			"  away:\n    at: archive\n    owner: desk\n    duty: Find\n    within: 2 working days\n" +
+			"    steps:\n" + search + sign + "    moves:\n" + found + lost
+	)
+	before, _ := compile("p", []byte(file))
+	for _, c := range []struct{ was, is, path string }{
+		{"at: archive", "at: library", "states.away.at"},
+		{search + sign, sign + search, "states.away.steps"},
+		{found + lost, lost + found, "states.away.moves"},
+		{"owner: head", "owner: head@land", "states.away.steps.sign.owner"},
+		{"1 working day}", "4 working hours}", "states.away.steps.search.within"},
+		{"duty: Search", "duty: Look", "states.away.steps.search.duty"},
+		{"duty: Search", "duty: Search, decides: true", "states.away.steps.search.decides"},
+	} {
+		after, _ := compile("p", []byte(strings.Replace(file, c.was, c.is, 1)))
+		if got := render.NewProcedureDiff(before, after, i18n.EN).Differences; len(got) != 1 || got[0].Path != c.path {
+			t.Errorf("%q: got %v, want a difference at %s", c.is, got, c.path)
+		}
+	}
+
+	shown := render.Text(before, i18n.EN)
+	for _, want := range []string{"At another office: Archive", "search  Search (Responsible officer; 1 working day)"} {
+		if !strings.Contains(shown, want) {
+			t.Errorf("the procedure is shown without %q:\n%s", want, shown)
+		}
+	}
+}
+
+func TestAnIssuedDocumentIsToldByItsTitle(t *testing.T) {
+	const file = "language: 1\nprocedure: p\nversion: 1\ntitle: P\nlegal: {basis: [Luật]}\nfollows: one-stop-3\nwithin: 3 ngày\n" +
+		"documents: {revocation: Order to revoke}\n" +
+		"steps: {a: {owner: officer, duty: Revoke}, b: {owner: signer, duty: Sign, decides: true}}\n"
+	before, _ := compile("p", []byte(file))
+	after, _ := compile("p", []byte(strings.Replace(file, "Revoke}", "Revoke, issues: revocation}", 1)))
+
+	const want = "Order to revoke (if any)"
+	if told := render.Text(after, i18n.EN); !strings.Contains(told, "issues: notice, "+want) {
+		t.Errorf("the procedure is told as:\n%s", told)
+	}
+
+	differences := render.NewProcedureDiff(before, after, i18n.EN).Differences
+	i := slices.IndexFunc(differences, func(d render.Difference) bool { return strings.HasSuffix(d.Path, ".issues") })
+	if i < 0 || !strings.Contains(differences[i].Is, want) {
+		t.Error(differences)
 	}
 }

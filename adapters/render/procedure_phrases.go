@@ -51,6 +51,21 @@ func newProcedurePhrases(lang i18n.Lang, procedures ...view.Procedure) *procedur
 // role returns the title of a role or of a built-in actor such as "applicant".
 func (w *procedurePhrases) role(role string) string { return w.title(w.roles, role) }
 
+// office returns the title of the role or field that an at names.
+func (w *procedurePhrases) office(at string) string {
+	return w.title(slices.Concat(w.roles, w.inputs), at)
+}
+
+// stepOwner returns the title of a role in another office. One that no procedure declares has that of its rank.
+func (w *procedurePhrases) stepOwner(role string) string {
+	titles := slices.Clone(w.roles)
+	rank, _ := procedure.SplitRole(role)
+	if i := slices.IndexFunc(procedure.Ranks, func(r procedure.Named) bool { return r.Name == rank }); i >= 0 {
+		titles = append(titles, view.Named{Name: role, Title: procedure.Ranks[i].Title})
+	}
+	return w.title(titles, role)
+}
+
 // event returns the title of a move, in quotation marks.
 func (w *procedurePhrases) event(name string) string {
 	return "«" + w.title(w.moves, name) + "»"
@@ -60,6 +75,14 @@ func (w *procedurePhrases) event(name string) string {
 func (w *procedurePhrases) need(need string) string {
 	name, optional := strings.CutSuffix(need, "?")
 	return w.title(w.inputs, name) + textIf(optional, w.say(" (if any)"))
+}
+
+// issued returns the title of an element of [view.Move.Issues]. A declared document is written as in a need.
+func (w *procedurePhrases) issued(name string) string {
+	if procedure.IssuedDocument(name).IsAttachment() {
+		return w.need(name)
+	}
+	return w.keyword(name)
 }
 
 // nationalStatus returns the number and title of a state's national status, or "" if it has none.
@@ -123,7 +146,7 @@ func (w *procedurePhrases) branch(b view.Branch) string {
 		line += w.say("; needs: ") + joinMapped(b.Needs, ", ", w.need)
 	}
 	if len(b.Issues) > 0 {
-		line += w.say("; issues: ") + joinMapped(b.Issues, ", ", w.keyword)
+		line += w.say("; issues: ") + joinMapped(b.Issues, ", ", w.issued)
 	}
 	return line
 }

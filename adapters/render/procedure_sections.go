@@ -101,8 +101,7 @@ func sections(proc, titled view.Procedure, lang i18n.Lang) section {
 	children := w.declarationSections(proc)
 	children = append(children, w.moveSection("open", proc.Open, ""))
 	for _, state := range proc.States {
-		within := proc.Machine.State(state.Name).Within
-		children = append(children, w.stateSection(state, within))
+		children = append(children, w.stateSection(state, proc.Machine.State(state.Name)))
 	}
 	return section{properties: w.procedureProperties(proc), children: children}
 }
@@ -137,6 +136,10 @@ func (w *procedurePhrases) procedureProperties(proc view.Procedure) []property {
 
 // declarationSections returns a section for each role, document, data field and clock of a procedure.
 func (w *procedurePhrases) declarationSections(proc view.Procedure) (all []section) {
+	for _, class := range proc.Classes {
+		all = append(all, w.namedSection("classes.", class, "the class of districts"))
+	}
+
 	for _, role := range proc.Roles {
 		s := w.namedSection("roles.", role, "the role")
 		// A role written rank@body may take its title from the words of the published table (the key "written"). If
@@ -170,6 +173,7 @@ func (w *procedurePhrases) declarationSections(proc view.Procedure) (all []secti
 	for _, clock := range proc.Clocks {
 		all = append(all, w.namedSection("clocks.", clock.Named, "the time limit",
 			listProperty(".within", "", w.limits(proc.Machine.Clock(clock.Name).Within)),
+			textProperty(".deadline", "", textIf(clock.IsPeriod, w.say("A period: it makes nobody late"))),
 			listProperty(".basis", w.say("basis"), clock.Basis),
 			listProperty(".starts", w.say("starts on entering"), mapSlice(clock.Starts, w.stateTitle)),
 			listProperty(".stops", w.say("stops on entering"), mapSlice(clock.Stops, w.stateTitle)),
@@ -195,18 +199,28 @@ func (w *procedurePhrases) namedSection(prefix string, part view.Named, kind i18
 	return s
 }
 
-// stateSection returns the section of a state, with its child cases and its moves as children. within is its time
-// limit.
-func (w *procedurePhrases) stateSection(state view.State, within procedure.Allowance) section {
+// stateSection returns the section of a state, with its steps, its child cases and its moves as children. compiled is
+// the same state in the machine.
+func (w *procedurePhrases) stateSection(state view.State, compiled *procedure.State) section {
 	path := "states." + state.Name
 	title := w.stateTitle(state.Name)
 
 	var children []section
+	for _, step := range compiled.Steps {
+		children = append(children, w.stepSection(path+".steps."+step.Name, step))
+	}
 	for _, child := range state.Opens {
 		children = append(children, w.childSection(path+".opens."+child.Name, child))
 	}
 	for _, move := range state.Moves {
 		children = append(children, w.moveSection(path+".moves."+move.Event, move, title))
+	}
+
+	// The order of the steps and the office's first move are rules, which no section of a step or a move shows.
+	stepNames := joinMapped(compiled.Steps, " → ", func(step procedure.OfficeStep) string { return step.Name })
+	onward := ""
+	if request := compiled.Request(); request != nil {
+		onward = request.Answers[0]
 	}
 
 	// A state without a title uses its duty, whose change must not be reported twice. A final state has no duty.
@@ -218,18 +232,42 @@ func (w *procedurePhrases) stateSection(state view.State, within procedure.Allow
 		children: children,
 		// The owner appears twice, by title and by name, to catch a change between two roles with the same title.
 		properties: []property{
-			listProperty(".within", "", w.limits(within)),
+			listProperty(".within", "", w.limits(compiled.Within)),
 			textProperty(".owner", w.say("holder"), w.role(state.Owner)),
 			textProperty(".duty", w.say("duty"), w.text(state.Duty)),
 			textProperty(".title", w.say("title"), textIf(hasOwnTitle, state.Title.In(w.lang))),
 			textProperty(".owner", w.say("holder"), state.Owner),
 			textProperty(".waits_for", w.say("waits for"), w.keyword(state.WaitsFor)),
-			textProperty(".agency", w.say("outside body"), w.text(state.Agency)),
+			textProperty(".agency", w.say("other office"), w.text(state.Agency)),
+			textProperty(".at", w.say("label::at"), state.At),
+			textProperty(".steps", w.say("steps of that office"), stepNames),
+			textProperty(".moves", w.say("its last step makes the move"), onward),
 			textProperty(".task", w.say("task"), state.Task),
 			textProperty(".outcome", w.say("outcome"), w.keyword(state.Outcome)),
 			listProperty(".warn_at", w.say("warnings"), state.WarnAt),
 			listProperty(".forward_to", w.say("may hand over to"), mapSlice(state.ForwardTo, w.role)),
 			textProperty(".national_status", w.say("status on the national portal"), w.nationalStatus(state)),
+		},
+	}
+}
+
+// stepSection returns the section of a step that another office does.
+func (w *procedurePhrases) stepSection(path string, step procedure.OfficeStep) section {
+	need := func(n procedure.Need) string { return w.need(n.Name + textIf(n.Optional, "?")) }
+	title := step.Title.In(w.lang)
+	return section{
+		path:   path,
+		title:  title,
+		phrase: w.say("the step") + " «" + title + "»",
+		// The owner appears twice, by title and by name, to catch a change between two roles with the same title.
+		properties: []property{
+			listProperty(".within", "", w.limits(step.Within)),
+			textProperty(".owner", w.say("holder"), w.stepOwner(step.Owner)),
+			textProperty(".owner", w.say("holder"), step.Owner),
+			textProperty(".duty", w.say("duty"), step.Duty.In(w.lang)),
+			textProperty(".title", w.say("title"), textIf(step.Title != step.Duty, title)),
+			listProperty(".needs", w.say("needs"), mapSlice(step.Needs, need)),
+			textProperty(".decides", w.say("decides the case"), textIf(step.Decides, w.say("yes"))),
 		},
 	}
 }
@@ -241,17 +279,18 @@ func (w *procedurePhrases) childSection(path string, child view.ChildDefinition)
 	isOpinion := child.Within != ""
 	phrase := w.say("the child case") + " " + child.Name
 	if isOpinion {
-		phrase = w.say("the opinion of «%s»", w.role(child.At))
+		phrase = w.say("the opinion of «%s»", w.office(child.At))
 	}
 
 	return section{
 		path:   path,
 		title:  child.Name,
 		phrase: phrase,
-		// The condition appears twice: the file's notation catches a change that the prose does not show.
+		// The office and the condition appear twice: the file's notation catches a change that the prose does not show.
 		properties: []property{
 			textProperty(".procedure", w.say("procedure"), textIf(!isOpinion, child.Procedure)),
-			textProperty(".at", w.say("label::at"), w.role(child.At)),
+			textProperty(".at", w.say("label::at"), w.office(child.At)),
+			textProperty(".at", w.say("label::at"), child.At),
 			textProperty(".within", w.say("time to answer"), child.WithinText.In(w.lang)),
 			textProperty(".silence", w.say("if nobody answers"), textIf(child.Silence != "", w.say("silence counts as agreement"))),
 			textProperty(".when", w.say("if"), child.WhenText.In(w.lang)),
@@ -302,7 +341,8 @@ func (w *procedurePhrases) moveSection(path string, move view.Move, step string)
 		textProperty(".at_most", w.say("at most"), textIf(move.AtMost > 0, strconv.Itoa(move.AtMost))),
 		textProperty(".take_back", w.say("take-back"), textIf(move.NoTakeBack, w.say("forbidden"))),
 		textProperty(".after", w.say("automatic"), w.text(move.After)),
-		listProperty(".issues", w.say("issues"), mapSlice(move.Issues, w.keyword)),
+		listProperty(".issues", w.say("issues"), mapSlice(move.Issues, w.issued)),
+		listProperty(".issues", w.say("issues"), move.Issues),
 		listProperty(".extends", w.say("extends"), w.extensions(move)),
 		textProperty(".extends", w.say("extends"), formatMapping(move.Extends)),
 		textProperty(".suspends", w.say("suspends"), w.text(move.Suspends)),

@@ -64,14 +64,22 @@ func (s *Story) Headline(lang i18n.Lang) string {
 
 // Facts says who holds the case, when the applicant was to get the result, and where the time was lost.
 func (s *Story) Facts(lang i18n.Lang) []StoryFact {
-	p := NewPrinter(lang)
+	printer := NewPrinter(lang)
 	holder := StoryFact{
-		Question: p.Say("Who holds it now"),
-		Answer:   cmp.Or(s.Holder.OfficerLabel(), p.Say("Not claimed")),
+		Question: printer.Say("Who holds it now"),
+		Answer:   cmp.Or(s.Holder.OfficerLabel(), printer.Say("Not claimed")),
 		Detail:   s.Holder.UnitTitle,
 	}
+	if office := s.Holder.Office; office != nil {
+		holder.Answer = office.Label
+		holder.Detail = printer.Say("%s follows up", s.Holder.UnitTitle)
+	}
 
-	due := StoryFact{Question: p.Say("The applicant's due date"), Answer: p.Say("No due date"), IsOverdue: s.ResultOverdue}
+	due := StoryFact{
+		Question:  printer.Say("The applicant's due date"),
+		Answer:    printer.Say("No due date"),
+		IsOverdue: s.ResultOverdue,
+	}
 	if s.ResultDue != nil {
 		due.Answer = view.Capitalise(s.LongDue(s.Calendar, *s.ResultDue, s.AsOf.At).In(lang))
 	}
@@ -82,11 +90,11 @@ func (s *Story) Facts(lang i18n.Lang) []StoryFact {
 
 	// A punctual case has no shares of lateness, and some readers get no account. The heading of the picture is the
 	// answer then; it can also say that no time was lost.
-	lost := StoryFact{Question: p.Say("Where the time was lost"), Answer: s.Timeline.Heading}
+	lost := StoryFact{Question: printer.Say("Where the time was lost"), Answer: s.Timeline.Heading}
 	if shares := deref(s.Account).Shares; len(shares) > 0 {
 		largest := &shares[0]
 		lost.Answer = largest.Party.Title
-		lost.Detail = p.Say("%s over, %s of the delay", accountHours(largest.Seconds, lang), largest.PercentText())
+		lost.Detail = printer.Say("%s over, %s of the delay", accountHours(largest.Seconds, lang), largest.PercentText())
 	}
 	return []StoryFact{holder, due, lost}
 }

@@ -17,10 +17,10 @@ import (
 // Response lists the types that have a text.
 type Response interface {
 	view.Answer | view.AsOf | view.Audit | view.CaseDetail | view.CaseDues | view.Cases | view.Catalogue |
-		view.UntrustedClock | view.DailyReport | view.Damaged | view.Districts | view.Due | view.Epoch | view.Event |
-		view.Invitation | view.Migration | view.Missing | view.Options | view.PersonalValues | view.Procedure |
-		view.ProofCheck | view.Reassignment | view.ReceiptCode | view.RegisterHistory | view.Rights | view.Slip |
-		view.Token | view.Tokens |
+		view.UntrustedClock | view.DailyReport | []view.DamagedCase | view.Districts | view.Due | view.Epoch |
+		view.Event | view.Invitation | view.Migration | view.Missing | view.Options | view.PersonalValues |
+		view.Procedure | view.ProofCheck | view.Reassignment | view.ReceiptCode | view.RegisterHistory | view.Rights |
+		view.Slip | view.Token | view.Tokens |
 		admin.Approval | admin.ClockConfirmed | admin.Coverage | admin.DistrictFile | admin.Lint | admin.LoadResult |
 		admin.LookBack | admin.Rollout |
 		audit.CaseAudit | audit.Seal | audit.SealedLogs |
@@ -63,7 +63,7 @@ func TextOf(value any, lang i18n.Lang) (text string, ok bool) {
 		return untrustedClockText(response, lang), true
 	case view.DailyReport:
 		return dailyReportText(response, lang), true
-	case view.Damaged:
+	case []view.DamagedCase:
 		return damagedText(response, lang), true
 	case view.Districts:
 		return districtsText(response, lang), true

@@ -19,6 +19,7 @@ var daysOfWeek = []time.Weekday{
 func (c *change) editHours() error {
 	c.title = c.say("Office hours")
 	c.lead = c.say("Write the hours like 07:30-11:30, 13:30-17:00, and leave a closed day empty. The due dates of open cases are recalculated.")
+	c.lead += " " + c.say("The new hours apply from tomorrow, or from the date that you choose. Earlier days keep their hours.")
 
 	inForce := c.cal.Data()
 	// Sessions are the hours of the working days, and Counter those in which the counter opens on a weekly day of rest.

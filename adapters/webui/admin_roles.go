@@ -31,6 +31,8 @@ type neededRole struct {
 	needsPerson bool
 	// needsTwo is set if it holds a case at a step that whoever made an earlier one may not make.
 	needsTwo bool
+	// needsUnit is set unless the role is only that of another office, for which the desk can act.
+	needsUnit bool
 }
 
 // neededRoles returns each role of some procedures once, with what all of them need of it.
@@ -38,6 +40,12 @@ func (c *change) neededRoles(definitions []*procedure.Definition) []neededRole {
 	var roles []neededRole
 	for _, definition := range definitions {
 		for _, role := range definition.Roles {
+			// A role that only owns steps at another office is bound by that office's own district.
+			mayBeUnbound := definition.MayBeUnbound(role.Name)
+			if mayBeUnbound && !definition.IsOffice(role.Name) {
+				continue
+			}
+
 			i := slices.IndexFunc(roles, func(r neededRole) bool { return r.Name == role.Name })
 			if i < 0 {
 				i = len(roles)
@@ -49,14 +57,16 @@ func (c *change) neededRoles(definitions []*procedure.Definition) []neededRole {
 			needed.procedures = append(needed.procedures, definition.Title.In(c.lang))
 			needed.needsPerson = needed.needsPerson || needsPerson
 			needed.needsTwo = needed.needsTwo || needsTwo
+			needed.needsUnit = needed.needsUnit || !mayBeUnbound
 		}
 	}
 	return roles
 }
 
 // staffNeededFor reports whether a procedure needs an officer in a role, and whether it needs a second one. A unit is
-// enough for a role that owns no state and receives child cases, if these all run a procedure of their own, which has
-// its own roles. A second officer is taken to be needed if a state of the role has a move that excludes somebody.
+// enough for a role that owns no state and receives child cases, if these are all steps or run a procedure of
+// their own, and so have their own roles. A second officer is taken to be needed if a state of the role has a move that
+// excludes somebody.
 func staffNeededFor(definition *procedure.Definition, role string) (needsPerson, needsTwo bool) {
 	excludesSomebody := func(move procedure.MoveDef) bool { return len(move.NotBy) > 0 }
 
@@ -66,6 +76,7 @@ func staffNeededFor(definition *procedure.Definition, role string) (needsPerson,
 			owns = true
 			needsTwo = needsTwo || slices.ContainsFunc(state.Moves, excludesSomebody)
 		}
+		receives = receives || state.At == role
 		for _, child := range state.Opens {
 			if child.At == role {
 				receives = true
@@ -78,8 +89,9 @@ func staffNeededFor(definition *procedure.Definition, role string) (needsPerson,
 	return !onlyReceives, needsTwo
 }
 
-// outsideUnit stands for the bodies that do not work in this database, such as other communes or the police. It is
-// part of no other unit, so their time is charged to none of the ward's offices. An officer enters their answers.
+// outsideUnit holds the written child cases of bodies that do not work in this database, such as other communes. It is
+// part of no other unit, so their time is charged to none of the ward's offices. An officer enters their answers. An
+// office that only gets steps or opinions needs no such unit, because it can stay unbound.
 const outsideUnit = "outside"
 
 // outsideSecond names the question for a second officer who enters their answers.
@@ -118,6 +130,10 @@ func (c *change) fillRoles(list []*procedure.Definition, suggest func(neededRole
 			label = c.say("Who is «%s»?", role.Title.In(c.lang))
 			choices = slices.Concat(c.wholeUnits(), posts)
 		}
+		if !role.needsUnit {
+			c.askOffice(role, label, choices)
+			continue
+		}
 		in := c.choose("role."+role.Name, label, suggest(role), "", append(slices.Clip(choices), outside))
 		in.hint(c.someOf(role.procedures)).required()
 
@@ -145,6 +161,15 @@ func (c *change) fillRoles(list []*procedure.Definition, suggest func(neededRole
 	}
 
 	c.fillOutside(ofOutside, suggest)
+}
+
+// askOffice asks whether an office is one of the district's own units. Without an answer it stays unbound.
+func (c *change) askOffice(role neededRole, label string, choices []view.Choice) {
+	in := c.choose("role."+role.Name, label, "", c.say("Another body; the desk records its answers"), choices)
+	in.hint(c.someOf(role.procedures))
+	if answer := in.Value(); answer != "" {
+		c.giveRole(role, answer)
+	}
 }
 
 // taskProcedure is the shipped procedure by which the leaders give a task to a unit.

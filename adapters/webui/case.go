@@ -69,7 +69,10 @@ type documentRow struct {
 }
 
 // relatedCase is a parent, child, predecessor or follower of the case.
-type relatedCase struct{ Relation, Case, Number, State string }
+type relatedCase struct {
+	Relation, Case, Number, State string
+	Links                         []requestLink // for an open request
+}
 
 // showCase renders a case as it is, as it was (?entry or ?at), or as its full journal (?journal). ?do opens the form
 // of a move.
@@ -195,8 +198,8 @@ func (req *request) caseWarnings(c *view.CaseDetail) (warnings []string) {
 		warnings = append(warnings, req.say("Nobody there has this role; an administrator must add an officer or give the role to a substitute."))
 	}
 
-	if c.EarlierObjection != "" {
-		warnings = append(warnings, c.EarlierObjection)
+	for _, objection := range c.EarlierObjections {
+		warnings = append(warnings, objection.Objection)
 	}
 	if c.Doubt != "" {
 		warnings = append(warnings, sentence(c.Doubt))
@@ -379,6 +382,7 @@ func (req *request) relatives(c *view.CaseDetail) []relatedCase {
 		child := &c.Children[i]
 		// A child has no title if its procedure is not published.
 		add(cmp.Or(child.Title, req.say("Child case")), child.Number, req.describeChildState(child), child.IsVisible)
+		list[i].Links = req.requestLinks(c, child)
 	}
 
 	// The engine leaves out the followers that are hidden from the user. A hidden predecessor has no number, and so
@@ -410,6 +414,8 @@ func (req *request) describeChildState(child *view.Child) string {
 		state = req.say("nobody there can claim it")
 	case child.AwaitsApplicant:
 		state = req.say("waiting for the applicant")
+	case child.Due != nil && !child.Replaced:
+		state = req.say("open, due on %s", req.cal.Zone().FormatDate(req.cal.DueDate(*child.Due)))
 	default:
 		state = req.say("open")
 	}

@@ -31,7 +31,7 @@ type correctPage struct {
 type correctionForm struct {
 	moveForm
 	IsOpen bool
-	// Field is the value or document to replace. Until it is chosen, the form has only Choices.
+	// Field is the value, document or extended time limit to correct. Until it is chosen, the form has only Choices.
 	Field   string
 	Choices []correctable
 	Current string        // what the first input would replace
@@ -42,7 +42,7 @@ type correctionForm struct {
 	Consequence string
 }
 
-// correctable is a value or a document that can be replaced.
+// correctable is a value, a document or an extension that can be replaced.
 type correctable struct{ Title, Value, URL string }
 
 // mistakeKind is a kind of mistake, with the event that puts it right.
@@ -55,6 +55,7 @@ type mistakeKind struct {
 var mistakeKinds = []mistakeKind{
 	{engine.Correct, casefile.ValueField, i18n.T("A value is wrong or missing")},
 	{engine.Correct, casefile.DocumentField, i18n.T("A file is wrong or missing")},
+	{engine.Correct, casefile.AmountField, i18n.T("An extension is wrong")},
 	{procedure.ReissueEvent, "", i18n.T("The result is wrong and must be issued again")},
 	{engine.ReceivedEarlier, "", i18n.T("The case was received earlier")},
 	{engine.Void, "", i18n.T("It was entered by mistake, or twice")},
@@ -116,7 +117,7 @@ func isWrongCorrection(err error) bool { return isRefusal(err) || errors.Is(err,
 type effectRow struct{ Title, Old, Text, Aside string }
 
 func newEffectRow(e view.Effect) effectRow {
-	return effectRow{Title: e.Title, Old: e.Old, Text: e.Outcome, Aside: view.Capitalise(e.Aside)}
+	return effectRow{Title: view.Capitalise(e.Title), Old: e.Old, Text: e.Outcome, Aside: view.Capitalise(e.Aside)}
 }
 
 // oneLine returns the value of [correctionForm.Previewed].
@@ -174,7 +175,7 @@ func (req *request) renderCorrect(status int, c *view.CaseDetail, notice *banner
 		if err != nil {
 			return err
 		}
-		// The form that replaces a value or a file is empty if the case has nothing of that kind.
+		// The form that replaces a value, a file or an extension is empty if the case has nothing of that kind.
 		if len(form.Fields) > 0 || len(form.Choices) > 0 {
 			page.Kinds = append(page.Kinds, form)
 		}
@@ -186,8 +187,8 @@ func (req *request) renderCorrect(status int, c *view.CaseDetail, notice *banner
 	return req.render(status, "case_correct.html", page)
 }
 
-// newCorrectionForm returns the form for a kind of mistake. If that kind replaces a value or document and the case has
-// none to replace, the form has neither fields nor choices.
+// newCorrectionForm returns the form for a kind of mistake. If that kind replaces a field and the case has none to
+// replace, the form has neither fields nor choices.
 func (req *request) newCorrectionForm(
 	detail *view.CaseDetail, kind mistakeKind, option view.Option, given url.Values,
 ) (correctionForm, error) {
@@ -210,8 +211,8 @@ func (req *request) newCorrectionForm(
 
 	if kind.replaces != "" {
 		form.chooseField(detail, option.Fields, kind.replaces, given.Get("field"))
-		// No field of this kind is chosen. A link to this event that names no field opens the choice of a value. Values
-		// and documents share one event, so a link that does name a field is meant for the other form.
+		// No field of this kind is chosen. A link to this event that names no field opens the choice of a value. Values,
+		// documents and extensions share one event, so a link that does name a field is meant for another form.
 		if form.Field == "" {
 			form.IsOpen = form.IsOpen && !given.Has("field") && kind.replaces == casefile.ValueField
 			return form, nil
@@ -236,7 +237,8 @@ func (req *request) newCorrectionForm(
 	// The option offers every field of the case. Keep the chosen one and the reason.
 	if form.Field != "" {
 		option.Fields = slices.DeleteFunc(slices.Clone(option.Fields), func(x view.FormField) bool {
-			return x.Name != form.Field && x.Kind != casefile.ReasonField
+			isChosen := x.Name == form.Field && x.Kind == kind.replaces
+			return !isChosen && x.Kind != casefile.ReasonField
 		})
 		// The chosen field is the first, because the engine puts the reason last. The engine makes it optional, as
 		// one of many that could be corrected, but this form is there to replace it.
@@ -246,6 +248,10 @@ func (req *request) newCorrectionForm(
 	// A trial with incomplete input may be refused, which is no fault yet. After a POST, the banner has the refusal.
 	option.Refusal = nil
 	req.addFields(&form.moveForm, &option, given)
+	if kind.replaces == casefile.AmountField {
+		form.Fields[0].Title = req.say("Extension of «%s»", option.Fields[0].Title)
+		form.Fields[0].Advice = req.say("such as «2 working days», or «none» to remove it")
+	}
 
 	form.Preview = option.Preview
 	if form.Preview != nil { // postCorrect gets Previewed back, and knows from it that the user has seen this preview
@@ -262,7 +268,7 @@ func (f *correctionForm) chooseField(c *view.CaseDetail, all []view.FormField, k
 			continue
 		}
 
-		current := currentValue(c, field.Name)
+		current := cmp.Or(field.Granted, currentValue(c, field.Name))
 		if field.Name == name {
 			f.Field = field.Name
 			f.Current = current

@@ -155,3 +155,50 @@ func TestReceptionTakesADossierOfAnAbolishedProcedure(t *testing.T) {
 		"procedure": {"permit"}, "id": {"1"}, "value.owner": {"Trần Thị Nở"}, "received": form["received"], "value.reason": {"Mất điện"}, "later": {"1"},
 	}), http.StatusOK, "Chờ Nguyễn Văn An xác nhận")
 }
+
+// newExtended returns a ward with a case that was due on 23 November, and that was then given ten more days.
+func newExtended(t *testing.T) (act *fixture, number string) {
+	act = newFixtureWith(t, strings.NewReplacer(
+		"starts: [sign], ", "",
+		"      measure:", "      inspect: {title: Xác minh | Inspect, at_most: 1, extends: {legal: 10 working days}}\n      measure:",
+	).Replace(permit))
+	number = act.fileCase("Trần Thị Nở")
+	act.move(number, "binh", "inspect")
+	return act, number
+}
+
+func TestAnExtensionIsCorrectedOnThePage(t *testing.T) {
+	act, number := newExtended(t)
+	address := "/cases/" + number + "/correct?do=" + engine.Correct + "&field=legal"
+	act.expect(act.get("binh", "/cases/"+number+"/correct"), http.StatusOK, "Gia hạn nhầm", `href="`+address+`"`)
+	page := act.get("binh", address)
+	act.expect(page, http.StatusOK, "Đang ghi: <b>10 ngày làm việc</b>")
+
+	tooLong := url.Values{"amount.legal": {"11 ngày làm việc"}, "value.reason": {"Ghi nhầm"}}
+	act.expect(act.correct("binh", page, number, engine.Correct, tooLong), http.StatusUnprocessableEntity, "10 ngày làm việc")
+
+	input := url.Values{"amount.legal": {"không"}, "value.reason": {"Nhầm hồ sơ"}}
+	page = act.correct("binh", page, number, engine.Correct, input)
+	act.expect(page, http.StatusOK, "→ 23/11/2026 17:00")
+	page = act.correct("binh", page, number, engine.Correct, input)
+	act.expect(page, http.StatusOK, `id="pending"`, "10 ngày làm việc → không gia hạn")
+}
+
+func TestAnExtensionIsCorrectedInABrowser(t *testing.T) {
+	act, number := newExtended(t)
+	user := "binh"
+	b, site := act.browse(&user)
+	b.Scripts(false)
+	b.Open(site + "/cases/" + number + "/correct?do=" + engine.Correct + "&field=legal")
+	b.Type("Thời gian gia hạn", "2 ngày làm việc")
+	b.Type("Lý do", "Chỉ cần thêm hai ngày")
+	b.Submit("Xem trước")
+	b.Expect("26/11/2026") // the 24th is a holiday
+	b.Inspect("correct-extension")
+	b.Submit("Gửi")
+
+	user = "an"
+	b.Open(site + "/cases/" + number)
+	b.Submit("Xác nhận")
+	b.Expect("26/11")
+}

@@ -42,9 +42,13 @@ func (req *request) caseFacts(c *view.CaseDetail) []caseFact {
 	return []caseFact{outcome, req.dueFact(c)}
 }
 
-// holderFact names the officer who holds a case, or else the unit.
+// holderFact names the other office at which a case is, or else the officer who holds it, or else the unit.
 func (req *request) holderFact(c *view.CaseDetail) caseFact {
 	holder := deref(c.Holder)
+	if holder.Office != nil {
+		return caseFact{Label: req.say("Who holds it"), Value: holder.Office.Label, Note: req.describeDesk(&holder)}
+	}
+
 	fact := caseFact{Label: req.say("Who holds it"), Value: holder.OfficerLabel(), Note: holder.UnitTitle}
 
 	if fact.Value == "" {
@@ -56,6 +60,23 @@ func (req *request) holderFact(c *view.CaseDetail) caseFact {
 		}
 	}
 	return fact
+}
+
+// describeDesk says what the holder does for a case that is at another office.
+func (req *request) describeDesk(holder *view.Holder) string {
+	desk := cmp.Or(holder.OfficerLabel(), holder.UnitTitle)
+	if holder.Office.Request == nil {
+		return req.say("%s records its answer", desk)
+	}
+	return req.say("%s follows up", desk)
+}
+
+// placeOf names the other office at which a case is, or else the unit that holds it.
+func placeOf(holder *view.Holder) string {
+	if holder.Office != nil {
+		return holder.Office.Label
+	}
+	return holder.UnitTitle
 }
 
 // dutyFact says what the holder must do, and how the time limit of that step stands. For an external or a suspended
@@ -168,5 +189,5 @@ func (req *request) describeReadiness(c *view.CaseDetail) string {
 }
 
 func hasPausedClock(c *view.CaseDetail) bool {
-	return slices.ContainsFunc(c.Clocks, func(clock view.Clock) bool { return clock.Paused })
+	return slices.ContainsFunc(c.Clocks, func(clock view.Clock) bool { return clock.Paused && !clock.IsPeriod })
 }

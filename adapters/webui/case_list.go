@@ -272,7 +272,7 @@ func (req *request) findCases(client *engine.Client, q engine.Query) (view.Cases
 
 // noteDamaged adds to the damaged cases that the page lacks. Several queries of a page may meet the same case. Those
 // without a number cannot be told apart, so a district gets as many of them as any one query has met.
-func (req *request) noteDamaged(damaged view.Damaged) {
+func (req *request) noteDamaged(damaged []view.DamagedCase) {
 	unmatched := slices.Clone(req.damaged)
 	for _, c := range damaged {
 		if i := slices.Index(unmatched, c); i >= 0 {

@@ -60,7 +60,7 @@ func (q *caseQuery) params() []listParam {
 		{name: "outcome", text: &q.Outcome, label: "Outcome: %s"},
 		{name: "waits_for", text: (*string)(&q.WaitsFor), label: "Waits for: %s"},
 		{name: "other_waits", flag: &q.OtherWaits, label: "Waiting for an applicant, a date or a request"},
-		{name: "agency", text: &q.Agency, label: "Outside body: %s"},
+		{name: "agency", text: &q.Agency, label: "Another office: %s"},
 		{name: "task", text: &q.Task, label: "Task of a program: %s"},
 		{name: "taken_in_by", text: &q.TakenInBy, label: "Received by the desk of %s"},
 

@@ -100,7 +100,7 @@ func (req *request) newCaseRow(listed *view.ListedCase) caseRow {
 	if listed.AskingOffice != "" {
 		row.Tags = append(row.Tags, rowTag{Text: req.say("Asked by %s", listed.AskingOffice)})
 	}
-	if listed.EarlierObjection != "" {
+	if listed.HasObjected {
 		row.Tags = append(row.Tags, rowTag{req.say("Agreeing lifts the earlier objection"), "warning"})
 	}
 	if returns := deref(listed.Latest.Handover).Return; returns > 0 {
@@ -144,6 +144,8 @@ func (req *request) describeRowHolder(c *view.Case) (name, note string) {
 	isUser := deref(holder.Officer) == req.user.Officer && !req.isElsewhere(c.District)
 
 	switch {
+	case holder.Office != nil:
+		return holder.Office.Label, req.describeDesk(holder)
 	case isUser && holder.Returned:
 		return req.say("Me"), req.say("returned to me")
 	case isUser:

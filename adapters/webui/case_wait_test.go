@@ -9,15 +9,44 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// A posting offers no button while it runs. Afterwards it is the holder's work, and nobody is late.
-func TestAPostingSaysWhenItCanBeEnded(t *testing.T) {
-	const post = "  post: {owner: officer@kinh_te, within: 15 days, waits_for: date, pauses: true, event: posted, title: Kết thúc niêm yết, duty: Niêm yết}\n"
-	text := strings.Replace(licence, "  sign:", post+"  sign:", 1)
-	act := newFixtureOf(t, func(string) ([]byte, error) { return []byte(text), nil })
+// postedLicence has a posting that an officer ends, which only the long form can say.
+const postedLicence = `language: 1
+procedure: permit
+version: 1
+title: Cấp phép nuôi ong | Beekeeping licence
+legal: {basis: [15/QĐ-UBND]}
+roles: {one_stop: Một cửa, officer@kinh_te: Chuyên viên Phòng Kinh tế, signer: Lãnh đạo, clerk: Văn thư}
+clocks:
+  legal: {title: Thời hạn, basis: [15/QĐ-UBND], within: 10 working days, paused_in: [post]}
+open: {title: Tiếp nhận, by: one_stop, to: examine}
+states:
+  examine: {owner: officer@kinh_te, within: 5 working days, duty: Thẩm định, moves: {examine: {title: Xong, to: post}}}
+  post:
+    owner: officer@kinh_te
+    duty: Niêm yết
+    waits_for: date
+    within: 15 days
+    moves: {posted: {title: Kết thúc niêm yết, to: sign}}
+  sign: {owner: signer, within: 1 working day, duty: Ký, moves: {sign: {title: Ký, to: seal}}}
+  seal: {owner: clerk, within: 1 working day, duty: Đóng dấu, moves: {seal: {title: Xong, issues: result, to: done}}}
+  done: {title: Xong, outcome: done}
+`
+
+// newPosting returns a case of the given procedure that Bình examined on Monday, so that its posting has begun.
+func newPosting(t *testing.T, text string) (act *fixture, number string) {
+	act = newFixtureOf(t, func(string) ([]byte, error) { return []byte(text), nil })
 	act.load(licenceWard)
-	opened, err := act.in("xa-a").OpenCase(t.Context(), engine.Opening{Procedure: "permit", Command: engine.Command{Actor: "an"}})
+
+	opening := engine.Opening{Procedure: "permit", Command: engine.Command{Actor: "an"}}
+	opened, err := act.in("xa-a").OpenCase(t.Context(), opening)
 	act.check(err)
 	act.move(opened.Number, "binh", "examine")
+	return act, opened.Number
+}
+
+// A posting offers no button while it runs. Afterwards it is the holder's work, and nobody is late.
+func TestAPostingSaysWhenItCanBeEnded(t *testing.T) {
+	act, number := newPosting(t, postedLicence)
 	listed := func() view.ListedCase {
 		work, err := act.in("xa-a").Cases(t.Context(), engine.Query{Mine: "binh"})
 		act.check(err)
@@ -25,7 +54,7 @@ func TestAPostingSaysWhenItCanBeEnded(t *testing.T) {
 	}
 	const button = `value="posted"`
 
-	page := act.get("binh", "/cases/"+opened.Number)
+	page := act.get("binh", "/cases/"+number)
 	act.expect(page, http.StatusOK, "<b>Kết thúc niêm yết</b>: chưa hết thời gian chờ; việc này thực hiện được từ 00:00 ", "Đang chờ đến ngày", ", đến ")
 	act.expectNone(page, button)
 	act.expectNone(act.get("binh", "/"), button)
@@ -35,11 +64,27 @@ func TestAPostingSaysWhenItCanBeEnded(t *testing.T) {
 
 	act.check(act.Advance(t.Context(), monday.AddDate(0, 0, 17)))
 	act.check(act.RunOnce(t.Context()))
-	page = act.get("binh", "/cases/"+opened.Number)
+	page = act.get("binh", "/cases/"+number)
 	act.expect(page, http.StatusOK, button)
 	act.expectNone(page, "chưa hết thời gian chờ", "chờ đến ngày", `class="warning"`, `class="danger"`)
 	act.expect(act.get("binh", "/"), http.StatusOK, button)
 	if c := listed(); *c.Why == view.WhyWaiting || c.Due != nil {
 		t.Errorf("after the posting, the case is listed as %s, due %v", *c.Why, c.Due)
 	}
+}
+
+// The posting begins on Monday 16 November, so its fifteenth day is Tuesday 1 December.
+func TestAPostingOfTheShortFormEndsByItself(t *testing.T) {
+	const post = "  post: {waits_for: date, within: 15 ngày, duty: Niêm yết}\n"
+	act, number := newPosting(t, strings.Replace(licence, "  sign:", post+"  sign:", 1))
+
+	page := act.get("an", "/cases/"+number)
+	act.expect(page, http.StatusOK, "Đang chờ đến ngày", "đến hết thứ ba 01/12")
+	act.expectNone(page, `value="post"`)
+
+	act.check(act.Advance(t.Context(), monday.AddDate(0, 0, 16)))
+	act.check(act.RunOnce(t.Context()))
+	page = act.get("chi", "/cases/"+number)
+	act.expect(page, http.StatusOK, `value="sign"`)
+	act.expectNone(page, "chờ đến ngày", `class="warning"`, `class="danger"`)
 }

@@ -309,6 +309,7 @@ var consultingPermit = strings.NewReplacer(
 
 const policeFile = `language: 1
 district: cong-an
+answers: [xa-a]
 title: Công an | Police
 calendar: vietnam
 units:

@@ -26,7 +26,8 @@ type coveragePage struct {
 	layout
 	Notice                   *banner
 	Wards, Common, Differing int
-	InUse                    int // the procedures that some ward runs
+	InUse                    int  // the procedures that some ward runs
+	HasLevels                bool // some of those are not meant for every district
 	Sections                 []coverageSection
 }
 
@@ -88,6 +89,9 @@ func (req *request) renderCoverage(status int, notice *banner) error {
 		Differing: len(differing),
 		InUse:     len(common) + len(differing),
 	}
+	page.HasLevels = slices.ContainsFunc(doc.Procedures, func(p admin.ProcedureCoverage) bool {
+		return len(p.Districts) > 0 && len(p.Districts)+len(p.Lacking) < len(doc.Districts)
+	})
 
 	sections := []coverageSection{
 		{ID: "differing", Title: req.say("Still different"), Rows: append(builder.calendarRows(), differing...)},
@@ -171,7 +175,7 @@ func (c *coverage) procedureRows() (differing, waiting, common []coverageRow) {
 		row := c.newRow(proc, highest.Version)
 		row.Remarks = c.openCases(proc, highest.Version)
 		row.Links = c.migrations(proc, highest.Version)
-		if highest.Districts == len(c.doc.Districts) {
+		if slices.Contains(c.doc.Common, proc.Procedure) {
 			common = append(common, row)
 			continue
 		}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -64,6 +65,12 @@ func (req *request) showDemo() error {
 		Summary: req.say("Receive an application and print its receipt"),
 	}}
 
+	bounced, err := req.bouncedCaseRole(operator)
+	if err != nil {
+		return err
+	}
+	roles = append(roles, bounced)
+
 	mapURL := "/procedures/" + story.Procedure
 	page := demoPage{
 		layout:  req.newPublicLayout(req.say("A sample city")),
@@ -87,6 +94,34 @@ func (req *request) showDemo() error {
 		page.LookupURL = lookupURL("", receipt.Case, receipt.Code)
 	}
 	return req.render(http.StatusOK, "demo.html", page)
+}
+
+// bouncedCaseRole returns the button that opens a case which is in a loop and at another office now. The visitor sees
+// it as the head of the unit that sent it. The button has no officer if there is no such case.
+func (req *request) bouncedCaseRole(operator *engine.Client) (demoRole, error) {
+	list, err := operator.Cases(req.ctx(), engine.Query{Own: true, Circulating: true, WaitsFor: procedure.WaitsForAgency})
+	if err != nil {
+		return demoRole{}, err
+	}
+
+	// A case that has a request is never confidential, so it may be named to a visitor.
+	hasRequest := func(c view.ListedCase) bool { return deref(deref(c.Holder).Office).Request != nil }
+	i := slices.IndexFunc(list.Cases, hasRequest)
+	if i < 0 {
+		return demoRole{}, nil
+	}
+	bounced := &list.Cases[i]
+
+	district, err := operator.Within(bounced.District).District(req.ctx())
+	if err != nil {
+		return demoRole{}, err
+	}
+	_, head := headsAbove(&district, bounced.Holder.Unit)
+	return demoRole{
+		District: bounced.District, Officer: head, Next: caseURL(bounced.Number),
+		Title:   req.say("A case between two offices"),
+		Summary: district.Title + " ⇄ " + bounced.Holder.Office.Label,
+	}, nil
 }
 
 // headsAbove returns the chair of a sample district and the head of one of its units. Either may be "".

@@ -21,7 +21,8 @@ import (
 type editorTable struct {
 	*source.Table
 	Rows    []stepRow
-	Types   []view.Choice
+	Types   []view.Choice   // of a field
+	Waits   []view.Choice   // what a step can wait for
 	Sum     string          // of the steps; "" if they cannot be added up
 	Order   int             // of the sum against the total
 	Decides int             // the number of the deciding step; 0 unless there is exactly one
@@ -48,12 +49,23 @@ var cellNames = map[string]i18n.Text{
 	"steps":     i18n.T("Steps"),
 	"documents": i18n.T("Documents"),
 	"data":      i18n.T("Fields"),
+	"classes":   i18n.T("Classes of districts"),
 }
 
 var stepCellNames = map[string]i18n.Text{
-	"owner":  i18n.T("actor::Who"),
-	"within": i18n.T("Time"),
-	"duty":   i18n.T("Duty"),
+	"owner":     i18n.T("actor::Who"),
+	"within":    i18n.T("Time"),
+	"duty":      i18n.T("Duty"),
+	"at":        i18n.T("Other office"),
+	"waits_for": i18n.T("step::Wait"),
+	"issues":    i18n.T("Issued document"),
+}
+
+// waitKinds are the values of waits_for that the table offers.
+var waitKinds = []procedure.Named{
+	{Name: "", Title: i18n.T("No wait")},
+	{Name: string(procedure.WaitsForApplicant), Title: i18n.T("Waits for the applicant")},
+	{Name: string(procedure.WaitsForDate), Title: i18n.T("Waits out its time")},
 }
 
 var fieldTypes = []struct {
@@ -68,6 +80,7 @@ var fieldTypes = []struct {
 	{procedure.Instant, i18n.T("Date and time")},
 	{procedure.Boolean, i18n.T("Yes or no")},
 	{procedure.PersonalNumber, i18n.T("Personal number")},
+	{procedure.District, i18n.T("A district of the province")},
 }
 
 // addTable shows the file as a table, with an empty row where a step is being added and after the
@@ -92,6 +105,9 @@ func (req *request) addTable(page *editorPage, cells *source.Table) {
 	table.Fields = append(table.Fields, source.TableItem{Type: string(procedure.String), IsPersonal: true})
 	for _, fieldType := range fieldTypes {
 		table.Types = append(table.Types, view.Choice{Value: string(fieldType.name), Title: fieldType.title.In(req.lang)})
+	}
+	for _, kind := range waitKinds {
+		table.Waits = append(table.Waits, view.Choice{Value: kind.Name, Title: kind.Title.In(req.lang)})
 	}
 
 	if sum, order, ok := cells.Sum(); ok {
@@ -142,9 +158,19 @@ func (req *request) askForDecidingStep(p *editorPage) {
 
 // locate returns the id and the name of the cell that a path of the file lies in, or "" for both.
 func (t *editorTable) locate(path string, lang i18n.Lang) (cell, place string) {
-	// The path of a step's cell is steps.NAME.COLUMN. Pad a shorter path, so that it has three keys too.
-	keys := append(strings.Split(path, "."), "", "")
+	// The path of a step's cell is steps.NAME.COLUMN. Pad a shorter path, so that it has enough keys.
+	// The times of a class are at within_in.CLASS and steps.NAME.within_in.CLASS.
+	keys := append(strings.Split(path, "."), "", "", "")
 	step := slices.IndexFunc(t.Steps, func(s source.TableStep) bool { return keys[0] == "steps" && s.Name == keys[1] })
+
+	for _, class := range t.Classes {
+		switch {
+		case keys[0] == "within_in" && keys[1] == class.Name:
+			return "c-total-" + class.Name, say(lang, "Total time: %s", class.Title)
+		case step >= 0 && keys[2] == "within_in" && keys[3] == class.Name:
+			return fmt.Sprint("c-in", step+1, "-", class.Name), say(lang, "%s, step %d", class.Title, step+1)
+		}
+	}
 
 	if name, isCell := cellNames[keys[0]]; isCell && step < 0 {
 		return "c-" + keys[0], name.In(lang)
@@ -159,6 +185,19 @@ func (t *editorTable) locate(path string, lang i18n.Lang) (cell, place string) {
 func (t *editorTable) IsOwnType(x source.TableItem) bool {
 	return !hasChoice(t.Types, x.Type)
 }
+
+// IsOwnWait reports whether a step waits for something that only the file can choose.
+func (t *editorTable) IsOwnWait(row stepRow) bool { return !hasChoice(t.Waits, row.WaitsFor) }
+
+// IssuesUnknown reports whether a step issues a document that the file does not declare.
+func (t *editorTable) IssuesUnknown(row stepRow) bool {
+	isIssued := func(document source.TableItem) bool { return document.Name == row.Issues }
+	return row.Issues != "" && !slices.ContainsFunc(t.Documents, isIssued)
+}
+
+// ColumnsAfterNumber returns the number of columns of the steps, without that of their numbers: the office, who acts,
+// the time, one for each class, the decision and the buttons.
+func (t *editorTable) ColumnsAfterNumber() int { return 5 + len(t.Classes) }
 
 // applyCells writes the cells of a submitted table into the text of its form, and removes them.
 func (req *request) applyCells(form url.Values) error {
@@ -183,7 +222,8 @@ func (req *request) applyCells(form url.Values) error {
 
 	table.Documents = cells.items("documents")
 	table.Fields = cells.items("data")
-	table.Steps = cells.steps()
+	table.Classes = cells.classes()
+	table.Steps = cells.steps(table.Classes)
 
 	// A procedure that is still called placeholderName is named after its title, as soon as it has one of its own. It
 	// keeps the placeholder if the title yields no name, as when it has no word in Latin letters. The plain skeleton
@@ -228,15 +268,39 @@ func (c postedCells) items(key string) (items []source.TableItem) {
 	return items
 }
 
+// maxClassColumns bounds the classes that a submitted table is read with, since each has a cell in every step.
+const maxClassColumns = 64
+
+// classes returns the rows of the classes.
+func (c postedCells) classes() (classes []source.TableClass) {
+	for i, name := range firstN(c[cellPrefix+"classes"], maxClassColumns) {
+		classes = append(classes, source.TableClass{
+			Name:  name,
+			Title: c.text("classes.title", i),
+			Total: c.text("within_in."+name, 0),
+		})
+	}
+	return classes
+}
+
 // steps returns the rows of the steps, after removing one or moving one up if the user has pressed that button.
-func (c postedCells) steps() (steps []source.TableStep) {
+func (c postedCells) steps(classes []source.TableClass) (steps []source.TableStep) {
 	for i, name := range firstN(c[cellPrefix+"steps"], maxFormParts/4) {
+		withinIn := map[string]string{}
+		for _, class := range classes {
+			withinIn[class.Name] = c.text("steps.within_in."+class.Name, i)
+		}
+
 		steps = append(steps, source.TableStep{
-			Name:    name,
-			Who:     c.text("steps.owner", i),
-			Within:  c.text("steps.within", i),
-			Duty:    c.text("steps.duty", i),
-			Decides: c.isTicked("steps.decides", i),
+			Name:     name,
+			Who:      c.text("steps.owner", i),
+			Within:   c.text("steps.within", i),
+			Duty:     c.text("steps.duty", i),
+			Decides:  c.isTicked("steps.decides", i),
+			Office:   c.text("steps.at", i),
+			WithinIn: withinIn,
+			WaitsFor: c.text("steps.waits_for", i),
+			Issues:   c.text("steps.issues", i),
 		})
 	}
 

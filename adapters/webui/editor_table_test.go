@@ -157,3 +157,46 @@ func TestAnnexAccountsForEveryTable(t *testing.T) {
 	p.expect(post("Kính gửi"), 200, "<b>0 thủ tục mới</b>", "không thấy bảng nào", "Kính gửi</textarea>")
 	p.expect(p.get("an", p.sendSignedOut(p.upload("/editor/annex", url.Values{"pasted": {untimedTable}}, scan()), p.cookiesOf("an")...)), 200, "xét tuyển")
 }
+
+func TestOfficesWaitsAndClassesAreEditedInTheTable(t *testing.T) {
+	p := newFixture(t)
+	page := p.submit("an", "/editor", url.Values{"text": {committeeFile}})
+	press := func(edit func(url.Values), words ...string) {
+		t.Helper()
+		form := sent(page, "text")
+		edit(form)
+		page = p.submit("an", "/editor", form)
+		p.expect(page, 200, words...)
+	}
+
+	press(func(f url.Values) {
+		f["cell.classes"][0], f["cell.classes.title"][0] = "remote", "Miền núi"
+		f["cell.documents.title"][0] = "Tờ trình"
+		f["cell.steps.at"][3] = "Ủy ban tỉnh"
+		f["cell.steps.waits_for"][2] = "date"
+	})
+	press(func(f url.Values) {
+		f["cell.steps.within_in.remote"][0] = "sáu ngày"
+		f["cell.steps.issues"][1] = "to_trinh"
+		f.Set("cell.within_in.remote", "10 ngày làm việc")
+	}, "1 lỗi phải sửa", `<a href="#c-in1-remote">Miền núi, bước 1</a>`)
+	press(func(f url.Values) { f["cell.steps.within_in.remote"][0] = "6 ngày" },
+		`name="cell.steps.within_in.remote" value="6 ngày" list="limits"`) // a class takes only a limit, not "as step 1"
+
+	file := sent(page, "text").Get("text")
+	for _, part := range []string{
+		"classes: {remote: Miền núi}", "within_in: {remote: 10 ngày làm việc}", "Examine, within_in: {remote: 6 ngày}}",
+		"decides: true, issues: to_trinh}", "Send the case, waits_for: date}", "Approve, at: uy_ban_tinh}", "uy_ban_tinh: Ủy ban tỉnh",
+	} {
+		if !strings.Contains(file, part) {
+			t.Errorf("the file lacks %q:\n%s", part, file)
+		}
+	}
+
+	user := "an"
+	b, site := p.browse(&user)
+	b.Scripts(false)
+	b.Open(site + p.post(user, "/editor", url.Values{"text": {file}}).Header().Get("Location"))
+	b.Expect("Nhóm địa bàn")
+	b.Inspect("table-across")
+}

@@ -267,6 +267,9 @@ func (req *request) addFields(form *moveForm, option *view.Option, given url.Val
 	if isRuling(option) {
 		req.completeRulingForm(form)
 	}
+	if casefile.ManagesRequest(option.Event) {
+		req.completeRequestForm(form)
+	}
 }
 
 // restoreInput fills the field with what the user has sent for it, including the files that are stored already.

@@ -199,7 +199,7 @@ func (req *request) applicantStages(progress *view.Progress) []stage {
 
 	default:
 		work.Current = true
-		work.Note = req.say("At: %s", progress.Holder.UnitTitle)
+		work.Note = req.say("At: %s", placeOf(progress.Holder))
 	}
 	return []stage{received, work, result}
 }

@@ -73,7 +73,8 @@ func TestTheLookupTakesDocumentsForAChild(t *testing.T) {
 	p.expect(page, http.StatusOK, "<h2>Bản vẽ lối thoát nạn</h2>", "chưa rõ lối thoát nạn", "hết thứ tư 16/12", "23/11", `type="file"`)
 	p.expectNone(page, number+".", "Phạm Chi", "Khảo sát")
 	slip := "/cases/" + number + ".1/supplement_request"
-	p.expect(p.get("chi", slip), http.StatusOK, "<dd>"+number+"</dd>", code.Code, `href="/cases/`+number+`.1"`)
+	p.expect(p.get("chi", slip), http.StatusOK, "<dd>"+number+"</dd>", "mã tra cứu trên giấy tiếp nhận", `href="/cases/`+number+`.1"`)
+	p.expectNone(p.get("chi", slip), code.Code)
 	p.expect(p.get("an", "/cases/"+number), http.StatusOK, "Một phần của hồ sơ này đang chờ người nộp")
 	p.pictures("", at)
 	p.pictures("chi", slip)

@@ -137,7 +137,8 @@ func TestAResultWaitsForItsOwner(t *testing.T) {
 	p.expect(p.get("an", "/cases/"+number), http.StatusOK, "<b>Đã cấp</b>", "Có kết quả lúc 09:00 thứ hai 16/11", "<b>Sớm 5 ngày làm việc</b>", "Đã trả lúc 11:00 thứ tư 18/11")
 }
 
-// The number is taken as the slip prints it and as people type it, and no spelling wins further guesses.
+// The number is taken as the slip prints it and as people type it, and no spelling wins further guesses. Only the
+// number without the office's code is counted apart.
 func TestTheNumberInAnySpelling(t *testing.T) {
 	p := newFixtureWith(t, permitWithReceipt)
 	number := p.fileCase("Đỗ Minh")
@@ -150,7 +151,7 @@ func TestTheNumberInAnySpelling(t *testing.T) {
 	} {
 		p.expect(try(typed, letters[:4]+"-"+letters[4:]), http.StatusOK, number)
 		p.expect(try(typed, "BBBBBBBB"), http.StatusNotFound)
-		if key := engine.ReceiptKey(typed); key != engine.ReceiptKey(number) {
+		if key := engine.ReceiptKey(typed); key != engine.ReceiptKey(number) && key != engine.ReceiptKey("261116-0001") {
 			t.Errorf("guesses at %q are counted apart, as %q", typed, key)
 		}
 	}

@@ -319,13 +319,16 @@ func (b *meetingBuilder) overdueRows() ([]overdueRow, error) {
 func (b *meetingBuilder) overdueRow(c *view.ListedCase, shares []view.Share) overdueRow {
 	listed := b.newCaseRow(c)
 	holder := deref(c.Holder)
+	// The name is never "Me", because the page is handed round.
+	holderName := cmp.Or(deref(holder.Office).Label, holder.OfficerLabel(), holder.UnitTitle, holder.Unit)
+
 	row := overdueRow{
 		Delay:       listed.Left,
 		URL:         listed.URL,
 		Name:        cmp.Or(listed.Applicant, listed.Number),
 		Title:       shortTitle(c.Heading()),
 		Returns:     deref(c.Latest.Handover).Return,
-		Holder:      cmp.Or(holder.OfficerLabel(), holder.UnitTitle, holder.Unit), // never "Me": the page is handed round
+		Holder:      holderName,
 		Step:        c.StateTitle,
 		System:      listed.System,
 		LateAlready: listed.Cause,

@@ -229,18 +229,19 @@ func (req *request) newDistrictUse(shown *view.Procedure, version int, adoption 
 // describeOverallLimit words the time limit of the whole case, or returns "" unless there is exactly one.
 // If that limit is a date field of the case, the text is the field's title and isDate is true.
 func (req *request) describeOverallLimit(doc *view.Procedure) (text string, isDate bool) {
-	if len(doc.Clocks) != 1 || len(doc.Clocks[0].Within) != 1 {
+	deadlines := doc.Machine.Deadlines()
+	if len(deadlines) != 1 || len(deadlines[0].Within.Limits) != 1 {
 		return "", false
 	}
 
-	only := doc.Machine.Clocks[0].Within.Limits[0]
+	only := deadlines[0].Within.Limits[0]
 	switch {
 	case !only.UntilTitle.IsZero():
 		return view.Uncapitalise(only.UntilTitle.In(req.lang)), true
 	case only.Limit.Unit == calendar.SameDay:
 		return req.withinSameDay(only.Limit.Limit), false
 	}
-	return doc.Clocks[0].Allowance.In(req.lang), false
+	return deadlines[0].Within.Text().In(req.lang), false
 }
 
 // withinSameDay words a limit of the same day for a sentence that already says "within". In Vietnamese, the

@@ -33,7 +33,7 @@ type request struct {
 	home           view.District        // the user's district
 	cal            *calendar.Calendar   // of home
 	missing        view.Missing         // the districts that the page lacks
-	damaged        view.Damaged         // the cases that the page lacks; see noteDamaged
+	damaged        []view.DamagedCase   // the cases that the page lacks; see noteDamaged
 	// withheld, if not nil, is why the posted form is shown again instead of being executed.
 	withheld error
 }

@@ -129,10 +129,10 @@ func (w *walker) finish(id string) {
 // choose returns the first move that leads onward to another state and was taken least often, and
 // an officer who may make it. The event is "" if the case should wait.
 func (w *walker) choose(c *view.CaseDetail) (officer, event string) {
-	name, opinion := procedure.SplitOpinion(c.Procedure)
+	name, opinion := procedure.SplitRequest(c.Procedure)
 	d := w.definitions[slices.IndexFunc(w.definitions, func(d *procedure.Definition) bool { return d.Name == name })]
 	if opinion != "" {
-		d = d.Opinion(opinion)
+		d = d.Request(opinion)
 	}
 	moves := slices.Clone(d.States[slices.IndexFunc(d.States, func(s procedure.StateDef) bool { return s.Name == c.State })].Moves)
 	rank := func(m procedure.MoveDef) int {

@@ -36,6 +36,8 @@ applicants. If the file name ends in .gz, the file is compressed.
 The actor and the holder are separate attributes. org:resource is the officer who acted. org:group,
 org:role and motcua:holder are the unit, role and officer that hold the case after the entry; an ended
 case keeps its last holder. The ids of units and officers are prefixed with their district.
+While a case is at another office, org:group is that office, and the role and the officer are those
+that follow it up.
 
 Activities are named in the language of --lang. motcua:event is the name in the procedure file.`),
 		Example: "  motcua audit export --out city.xes.gz\n  motcua audit export --format ocel --district phuong-hoan-kiem --out ward.json",

@@ -45,7 +45,7 @@ type circulation struct {
 func (c *circulation) count(district string, journal []casefile.Entry) {
 	c.Cases++
 	c.Events += len(journal)
-	path := []string{journal[0].Holder.Unit}
+	path := []string{journal[0].Holder.Party()}
 	for _, e := range journal {
 		if e.Handover == (casefile.Handover{}) || e.Kind == casefile.RefusedByPolicy {
 			continue

@@ -21,6 +21,7 @@ func caseCmd(app *app) *cobra.Command {
 		caseOpenCmd(app), caseDoCmd(app), caseOptionsCmd(app),
 		caseShowCmd(app), caseDueCmd(app), caseListCmd(app), caseDocumentCmd(app), caseSlipCmd(app),
 		caseExtendCmd(app), caseCorrectCmd(app), caseVoidCmd(app), caseReopenCmd(app), caseConfirmCmd(app),
+		caseRequestCmd(app),
 		caseAnswerCmd(app), caseRuleCmd(app), caseEraseCmd(app), caseReassignCmd(app), caseMigrateCmd(app))
 }
 

@@ -3,10 +3,12 @@ package main
 import (
 	"context"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
+	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
 )
 
@@ -16,15 +18,18 @@ func caseCorrectCmd(app *app) *cobra.Command {
 	flags := newCorrectionFlags(engine.Correct)
 	cmd := flags.verb(app, &cobra.Command{
 		Use:   "correct CASE --reason TEXT",
-		Short: app.Say("Correct a field, a document or the time of receipt"),
+		Short: app.Say("Correct a field, a document, an extension or the time of receipt"),
 		Example: `  motcua case correct 0001 --as diep --set requester=` + app.Say("\"Mary Hall\"") +
 			` --reason ` + app.Say("\"The name was mistyped\"") + `
   motcua case correct 0001 --as diep --doc declaration=scan.pdf --reason ` + app.Say("\"The wrong file\"") + `
+  motcua case correct 0001 --as diep --extension legal="2 working days" --reason ` + app.Say("\"Two days were meant\"") + `
   motcua case correct 0001 --as diep --received 2026-03-02T09:00 --reason ` + app.Say("\"Taken on paper in a power cut\""),
 	})
 
 	flags.addValues(app, cmd)
 	app.Flags(cmd).Add(flags.parseReceived, "--received TIME", "Record that the case was received on paper at this earlier time, and count its time limits from then")
+	app.Flags(cmd).Add(flags.parseExtension, "--extension CLOCK=AMOUNT", "Replace the latest extension of a time limit; the AMOUNT \"none\" removes it (repeatable)")
+	cmd.MarkFlagsMutuallyExclusive("received", "extension")
 	cmd.MarkFlagsMutuallyExclusive("received", "doc")
 	cmd.MarkFlagsMutuallyExclusive("received", "on-paper")
 	return cmd
@@ -78,6 +83,21 @@ func (f *correctionFlags) verb(app *app, cmd *cobra.Command) *cobra.Command {
 func (f *correctionFlags) parseReceived(typed string) error {
 	f.Event = engine.ReceivedEarlier
 	return f.setter(engine.Stated)(typed)
+}
+
+// parseExtension takes the amount that is to replace the latest extension of a clock.
+func (f *correctionFlags) parseExtension(typed string) error {
+	clock, amount, _ := strings.Cut(typed, "=")
+	_, isRepeated := f.Amounts[clock]
+	if clock == "" || amount == "" || isRepeated {
+		return cli.BadInput("invalid --extension %q; expected CLOCK=AMOUNT, once for each clock", typed)
+	}
+
+	if f.Amounts == nil {
+		f.Amounts = map[string]string{}
+	}
+	f.Amounts[clock] = amount
+	return nil
 }
 
 // correct prints the preview of the command for the case in args[0], if there is one, and then sends the command. With

@@ -255,10 +255,14 @@ func (s *session) addDetails(ctx context.Context, answer *caseAnswer, result eng
 	answer.detail = after.StateTitle
 	if holder := after.Holder; holder != nil { // a case that has ended has none
 		answer.detail += " — "
-		if holder.Officer != nil { // otherwise the case is unclaimed, or with the applicant
-			answer.detail += holder.OfficerLabel() + ", "
+		switch {
+		case holder.Office != nil:
+			answer.detail += holder.Office.Label
+		case holder.Officer != nil:
+			answer.detail += holder.OfficerLabel() + ", " + holder.UnitTitle
+		default: // the case is unclaimed, or with the applicant
+			answer.detail += holder.UnitTitle
 		}
-		answer.detail += holder.UnitTitle
 	}
 	for _, effect := range after.Effects {
 		answer.detail += "; " + effect.Title + ": " + effect.Text

@@ -104,8 +104,8 @@ func (f *commandFlags) checkEvent() error {
 	// A move of the procedure may use --officer and --unit to name who gets the next step, so those two flags are
 	// checked only for built-in events.
 	isBuiltin := !casefile.BuiltinTitle(f.Event).IsZero()
-	// Of the built-in events, forward takes a unit. Units for child cases belong to a move that requests such cases.
-	hasNeedlessUnit := f.Unit != "" && f.Event != engine.Forward
+	// Of the built-in events, forward and request.ask take a unit. Only a move names the units of child cases.
+	hasNeedlessUnit := f.Unit != "" && f.Event != engine.Forward && f.Event != engine.AskRequest
 
 	var flag string
 	switch {

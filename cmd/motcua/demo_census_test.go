@@ -92,6 +92,7 @@ procedures: {permit: {version: 1}}
 	"police.yaml": {Data: []byte(`
 language: 1
 district: police
+answers: [ward]
 calendar: vietnam
 units:
   hq: {title: Police, head: dung, officers: {dung: [expert]}}

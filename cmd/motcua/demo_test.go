@@ -179,7 +179,7 @@ func TestDemoMakesAsManyDistrictsAsAsked(t *testing.T) {
 		}
 	}
 	const want = "phuong-hoan-kiem.yaml phuong-xuan-huong.yaml xa-dong-anh.yaml phuong-hoan-kiem-2.yaml phuong-xuan-huong-2.yaml thanh-pho.yaml " +
-		"xa-song-xanh.yaml xa-doi-che.yaml xa-ben-do.yaml xa-dong-lua.yaml xa-nui-may.yaml"
+		"xa-song-xanh.yaml xa-doi-che.yaml xa-ben-do.yaml xa-dong-lua.yaml xa-nui-may.yaml van-phong-dat-dai.yaml"
 	if got := strings.Join(names, " "); got != want {
 		t.Errorf("districts: %s", got)
 	}

@@ -54,7 +54,8 @@ func TestRecipes(t *testing.T) {
 	for title, stories := range map[string][]string{
 		"": {
 			"fire agree, parks agree, week, = consulting, roads agree, chair grant",
-			"fire object, parks agree, roads agree, !chair grant, chair rework, office consult, parks agree, roads agree, fire agree, chair grant",
+			"fire object, parks agree, roads agree, !chair grant, chair rework, office consult, " +
+				"!parks agree, !roads agree, = consulting, fire agree, chair grant",
 		},
 		"The first answer wins": {"roads agree, = granted, !fire object", "parks object, = refused"},
 		"Two of three": {
@@ -66,7 +67,8 @@ func TestRecipes(t *testing.T) {
 		"An advisory opinion": {"parks object, fire agree, roads agree, chair grant", "parks agree, fire agree, roads object, = decide, !chair grant"},
 		"Silence agrees": {
 			"fire agree, parks agree, week, chair grant",
-			"fire agree, parks agree, roads object, chair rework, office consult, fire agree, parks agree, week, = decide, !chair grant",
+			"fire agree, parks agree, roads object, chair rework, office consult, " +
+				"!fire agree, !parks agree, = consulting, week, = decide, !chair grant",
 		},
 		"Overruling with a reason": {"fire object, parks agree, roads agree, !chair grant, chair overrule, = granted"},
 	} {

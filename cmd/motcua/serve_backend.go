@@ -213,7 +213,7 @@ func (s *serve) markAttachments(ctx context.Context, eng *engine.Engine) error {
 func (a *app) newBackend(eng *engine.Engine, st store.Store) server.Backend {
 	return server.Backend{
 		Engine: eng, Database: a.DB, Docs: documentation(),
-		Backup: func(ctx context.Context, file string, options backup.Options) (view.Damaged, error) {
+		Backup: func(ctx context.Context, file string, options backup.Options) ([]view.DamagedCase, error) {
 			doc, err := a.Backup(ctx, eng, file, options)
 			return doc.Damaged, err
 		},

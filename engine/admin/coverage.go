@@ -23,6 +23,9 @@ import (
 // scheduled. It covers all districts, whichever the client's is, except offices that only oversee others. Districts
 // that do not answer are listed as missing in the response.
 //
+// A procedure is compared among the districts that run it, and those that would get it from an adoption for all
+// districts. So a department does not lack the procedures of communes, nor a commune those of a department.
+//
 // The caller needs [auth.OpProcedureShow]. The response has figures only for the districts in which the caller also
 // has [auth.OpReport]. Open cases are counted there, and also where the caller has [auth.OpProcedureAdopt].
 // Confidential cases are in no figure.
@@ -66,14 +69,12 @@ func (c Client) Coverage(ctx context.Context) (Coverage, error) {
 		return Coverage{}, errmap.Wrap(err)
 	}
 
-	// Without any district, every version would be run by 0 of 0, and every procedure would be listed as common.
-	isRunByAll := func(v VersionCoverage) bool { return len(covered) > 0 && v.Districts == len(covered) }
 	for _, versions := range groupByProcedure(published) {
 		coverage, err := call.coverageOf(ctx, versions, covered, withdrawals)
 		if err != nil {
 			return Coverage{}, err
 		}
-		if slices.ContainsFunc(coverage.Versions, isRunByAll) {
+		if coverage.isCommon() {
 			doc.Common = append(doc.Common, coverage.Procedure)
 		}
 		doc.Procedures = append(doc.Procedures, coverage)
@@ -201,7 +202,9 @@ func (c *call) coverageOf(
 		at := slices.IndexFunc(versions, func(v catalogue.Listed) bool { return v.Version == run.Version })
 		// No published version matches if the district does not run the procedure: its version is then 0.
 		if at < 0 {
-			doc.Lacking = append(doc.Lacking, district.District)
+			if isMeantFor(latest.Level, district.IsDepartment) {
+				doc.Lacking = append(doc.Lacking, district.District)
+			}
 			continue
 		}
 

@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"slices"
 	"strings"
 	"time"
 
@@ -14,7 +15,7 @@ type Coverage struct {
 	Districts  []string            `json:"districts"`         // the ids of all districts that are compared
 	Titles     map[string]string   `json:"district_titles"`   // their names, by id
 	Procedures []ProcedureCoverage `json:"procedures"`        // one element for each published procedure
-	Common     []string            `json:"common"`            // the procedures that all districts run in the same version
+	Common     []string            `json:"common"`            // the procedures that run in one version, and none lacks
 	Scheduled  []ScheduledAdoption `json:"scheduled"`         // the scheduled adoptions, the earliest first
 	Calendars  []CalendarCoverage  `json:"calendars"`         // the calendars in use, the most used first
 	Missing    view.Missing        `json:"missing,omitempty"` // the districts that could not be read, and so are not compared
@@ -26,7 +27,7 @@ type ProcedureCoverage struct {
 	Title     string             `json:"title"`     // the title of its latest version
 	Districts []DistrictCoverage `json:"districts"` // the districts that run it
 	Versions  []VersionCoverage  `json:"versions"`  // its published versions, in ascending order
-	Lacking   []string           `json:"lacking"`   // the ids of the districts that do not run it
+	Lacking   []string           `json:"lacking"`   // the ids of the districts that should run it, but do not
 	// Best is the id of the district with the highest on-time share among those with enough settled
 	// cases, or null.
 	Best *string `json:"best"`
@@ -85,6 +86,12 @@ type CalendarCoverage struct {
 	Calendar  string   `json:"calendar"`  // its name and edition, as name@edition
 	Title     string   `json:"title"`     // its title, in the reader's language
 	Districts []string `json:"districts"` // the ids of the districts
+}
+
+// isCommon reports whether the procedure is in force, in one version, and no district lacks it.
+func (c *ProcedureCoverage) isCommon() bool {
+	isRunByAll := func(v VersionCoverage) bool { return v.Districts == len(c.Districts) }
+	return len(c.Districts) > 0 && len(c.Lacking) == 0 && slices.ContainsFunc(c.Versions, isRunByAll)
 }
 
 // RunBy returns the ids of the districts that run a version.

@@ -74,6 +74,10 @@ type LoadOptions struct {
 // district whose auditors or administrators the file changes, and in every district whose units lose those roles. No
 // file may take the administration of its district away from its own author.
 //
+// Only a central administrator can change the district's province. The caller also needs the right in a district whose
+// office code the file takes, or whose title within the province. They need it in a district whose unit becomes auditor
+// or administrator too, unless that district consents and the caller is an officer of the file's own.
+//
 // LoadDistrict returns
 //
 //   - [engine.ErrInvalid] if the file has errors, all of which it carries as a [*source.Error];
@@ -184,12 +188,15 @@ func (c Client) loadDistrict(ctx context.Context, file engine.File, opts distric
 		return LoadResult{}, err
 	}
 
-	// The result says how many confidential cases stop being late, whoever may read them. So count them before those
-	// that the caller may not read are removed.
+	// A recorded file reports how many confidential cases stop being late, whoever may read them. A preview counts only
+	// those that the caller may read, or they could try one closure after another to find the others' due dates.
 	confidential := countConfidentialLifts(loaded.Adjusted)
 	loaded.Adjusted, err = call.Rights.WithoutHiddenMoves(ctx, loaded.Adjusted)
 	if err != nil {
 		return LoadResult{}, err
+	}
+	if isPreview := opts.DryRun || opts.On != 0; isPreview {
+		confidential = countConfidentialLifts(loaded.Adjusted)
 	}
 
 	doc, err := call.describeLoad(ctx, &loaded, opts.On)

@@ -41,7 +41,8 @@ type LoadedDistrict struct {
 	// NoLongerLate lists the time limits that open or ended cases had missed, and meet under the corrected
 	// calendar. It leaves out confidential cases.
 	NoLongerLate []view.RecomputedDue `json:"no_longer_late,omitempty"`
-	// ConfidentialNoLongerLate is the number of confidential cases that NoLongerLate leaves out.
+	// ConfidentialNoLongerLate is the number of confidential cases that NoLongerLate leaves out. For a dry run or a
+	// scheduled file, it counts only those that the caller may read.
 	ConfidentialNoLongerLate int `json:"confidential_no_longer_late,omitempty"`
 	// Unattended lists the open cases whose officer will be away, or whose unit will have nobody for
 	// them. Only a dry run has it.

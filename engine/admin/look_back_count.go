@@ -30,7 +30,7 @@ func newLookBackCounter(draft *procedure.Machine, def *procedure.Definition, lan
 		Clocks:    []LookBackLimit{},
 		Steps:     []LookBackLimit{},
 	}
-	for _, clock := range draft.Clocks {
+	for _, clock := range draft.Deadlines() {
 		doc.Clocks = append(doc.Clocks, LookBackLimit{Name: clock.Name, Title: clock.Title.In(lang)})
 	}
 	// The steps are those in which the office works, in the order of the file. A wait or an ending is not its work.
@@ -63,7 +63,7 @@ func (l *lookBackCounter) add(found *presenter.Case) error {
 
 	// A case is judged by the limits of the whole case. Only if it has none do the limits of its steps count. Its own
 	// version decides that, because the runs come from its journal, which has none for a clock that the draft adds.
-	hasClocks := len(found.Machine.Clocks) > 0
+	hasClocks := len(found.Machine.Deadlines()) > 0
 	countRuns(&l.doc.LookBackCount, runs, func(r *casefile.RecountedRun) bool {
 		isOfWholeCase := r.Timer != procedure.VisitClock
 		return isOfWholeCase == hasClocks
@@ -177,16 +177,16 @@ func (l *lookBackCounter) noteUndetermined(r *casefile.RecountedRun) {
 
 // compareClocks records the clocks that the draft and a recorded version do not have alike.
 func (l *lookBackCounter) compareClocks(was *procedure.Machine) {
-	for _, k := range l.draft.Clocks {
+	for _, k := range l.draft.Deadlines() {
 		switch old := was.Clock(k.Name); {
-		case old == nil:
+		case old == nil || old.IsPeriod:
 			l.cannotKnow("«%s» is not counted for the cases of version %d, which has no such time limit.", k.Title, was.Version)
 		case !k.RunsLike(old):
 			l.cannotKnow("«%s» starts, pauses or stops at other steps than in version %d; here it runs as it was recorded.", k.Title, was.Version)
 		}
 	}
 
-	for _, k := range was.Clocks {
+	for _, k := range was.Deadlines() {
 		if l.draft.Clock(k.Name) == nil {
 			l.cannotKnow("«%s» of version %d is not in the draft; here it keeps its recorded result.", k.Title, was.Version)
 		}

@@ -147,7 +147,7 @@ func localParts(l *lineage, m *procedure.Machine) (names []string) {
 	isLocal := func(unit string) bool { return !strings.Contains(unit, ":") }
 	for _, s := range m.States {
 		for _, ch := range s.Opens {
-			if ch.IsOpinion() {
+			if ch.IsRequest() {
 				continue
 			}
 			if ch.At == "" || slices.ContainsFunc(l.state.Timeline.Latest().BoundUnits(m.Name, ch.At), isLocal) {

@@ -40,7 +40,7 @@ type rollout struct {
 // findSubject finds the version of the procedure, and sets r.Version if the request names none. For a cancellation or a
 // withdrawal it leaves a Version of 0 as it is, because that means every version.
 func (r *rollout) findSubject(ctx context.Context) (err error) {
-	if parent, child := procedure.SplitOpinion(r.Procedure); child != "" {
+	if parent, child := procedure.SplitRequest(r.Procedure); child != "" {
 		return errs.New(errs.ErrInvalid, "an opinion comes with its procedure and is not adopted separately; name «%s» instead", parent)
 	}
 	// A version that is not published cannot have been adopted, so an undo does not publish a shipped file.
@@ -369,18 +369,13 @@ func (r *rollout) goesEverywhere() bool {
 // other levels. Only a central caller skips such a district: for any other, it may represent wards; see
 // districtsToRead.
 func (r *rollout) skipsDepartment(t *target) bool {
-	if !r.isCentral || r.subject.Level != "commune" || t.From != 0 {
-		return false
-	}
+	return r.isCentral && t.From == 0 && !isMeantFor(r.subject.Level, t.state.Timeline.Latest().IsDepartment())
+}
 
-	statesLevel := false
-	for _, u := range t.state.Timeline.Latest().Units() {
-		if u.Level == "commune" {
-			return false
-		}
-		statesLevel = statesLevel || u.Level != ""
-	}
-	return statesLevel
+// isMeantFor reports whether an adoption for all districts introduces a procedure of a level in a district that handles
+// cases. A procedure above the commune is introduced only where it is named, and one without a level everywhere.
+func isMeantFor(level string, isDepartment bool) bool {
+	return level == "" || (level == "commune" && !isDepartment)
 }
 
 // joinsStart reports whether a district is scheduled to start running the procedure in this version or a lower one. The

@@ -360,10 +360,25 @@ func (r *rollout) findObstacles(t *target) (isSame bool, err error) {
 	if t.To != 0 && !isSame {
 		t.obstacles = source.CheckAdoption(t.state.Timeline.Latest(), t.machine.Machine, t.machine.Definition)
 		r.checkCode(t)
+		t.listUnboundOffices()
 		r.warnOfScheduledFiles(t)
 		r.warnIfWithdrawn(t)
 	}
 	return isSame, nil
+}
+
+// listUnboundOffices warns of each office of the new version that the district has not bound. That is no obstacle, but
+// the office will get no request.
+func (t *target) listUnboundOffices() {
+	org := t.state.Timeline.Latest()
+	machine := t.machine.Machine
+	for _, role := range machine.Roles {
+		isUnbound := org.BoundUnits(machine.Name, role.Name) == nil
+		if isUnbound && machine.IsOffice(role.Name) && machine.MayBeUnbound(role.Name) {
+			warning := i18n.T("the office «%v» (%s) is not bound, so the desk will record its answers", role.Title, role.Name)
+			t.warnings = append(t.warnings, warning)
+		}
+	}
 }
 
 // checkCode refuses a procedure that is new to a district if the district runs or awaits another with the same national
@@ -524,7 +539,7 @@ func (r *rollout) checkCalendar(tgt *target) (isSame bool, err error) {
 
 	// The district keeps its own hours and closures on top of the new calendar. If they do not fit it, that is an
 	// obstacle in this district and not an error, so that the other districts are still checked.
-	rebased, _, err := districts.RebasedCalendar(tgt.state, tgt.Calendar)
+	rebased, err := districts.RebasedCalendar(tgt.state, tgt.Calendar, tgt.on, r.now)
 	if errors.Is(err, errs.ErrInvalid) {
 		tgt.obstacles.Others = append(tgt.obstacles.Others, i18n.ErrorText(err))
 		return false, nil
@@ -586,7 +601,8 @@ func (x *act) writeLineage(ctx context.Context, lin *lineage) (err error) {
 		return err
 	}
 	if len(immediate) > 0 { // unlike ReplacePlans, RecordAdoptions cannot take an empty list
-		if lin.adjusted, err = x.Districts.RecordAdoptions(ctx, lin.district, immediate, lin.by); err != nil {
+		lin.adjusted, err = x.Districts.RecordAdoptions(ctx, lin.district, immediate, 0, lin.by)
+		if err != nil {
 			return err
 		}
 	}

@@ -205,7 +205,10 @@ func (t trialHost) putInForce(ctx context.Context, district string, machine *pro
 	var units []organisation.Unit
 	run := organisation.Procedure{Name: machine.Name, Version: machine.Version}
 	for _, role := range machine.Roles {
-		if districts.IsStaffed(org, machine.Name, role.Name) {
+		// The office of a state gets no players. While it is unbound, the desk records its answers in the one case that
+		// a trial follows.
+		isOffice := slices.ContainsFunc(machine.States, func(s *procedure.State) bool { return s.At == role.Name })
+		if (isOffice && machine.MayBeUnbound(role.Name)) || districts.IsStaffed(org, machine.Name, role.Name) {
 			continue
 		}
 

@@ -8,6 +8,7 @@ import (
 	"iter"
 	"math"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/google/uuid"
@@ -48,6 +49,8 @@ type storeSource struct {
 	machines *catalogue.Machines
 	// hidesConfidential is set if the caller is no auditor.
 	hidesConfidential bool
+	// otherRegisters has, by district, the function that reads its register for OtherRegister.
+	otherRegisters sync.Map
 }
 
 // newSource returns a source for the given logs, up to where they end now.
@@ -118,6 +121,20 @@ func (s *storeSource) end(district string) store.District {
 func (s *storeSource) Register(district string) iter.Seq2[store.RegisterRecord, error] {
 	end := s.end(district).Register
 	return takeUntil(s.store.Register(s.ctx, district, 0), func(r store.RegisterRecord) bool { return r.Position > end })
+}
+
+// OtherRegister reads each register once, because many cases may name the same district.
+func (s *storeSource) OtherRegister(district string) *register.State {
+	read := sync.OnceValue(func() *register.State {
+		state, err := s.node.Registers.Refresh(s.ctx, district)
+		if err != nil {
+			return nil
+		}
+		return state
+	})
+
+	first, _ := s.otherRegisters.LoadOrStore(district, read)
+	return first.(func() *register.State)()
 }
 
 func (s *storeSource) Log(district string, after int64) iter.Seq2[store.Record, error] {

@@ -24,7 +24,7 @@ type Options = store.BackupOptions
 type Result struct {
 	store.BackupResult
 	// Damaged has the cases that [Write] has copied although an entry of theirs does not match its hash.
-	Damaged view.Damaged
+	Damaged []view.DamagedCase
 }
 
 // Write copies the engine's store into to, which must be empty and may be of any kind. The copy has the journals,

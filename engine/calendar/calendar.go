@@ -93,6 +93,7 @@ func normalise(d Data) Data {
 	// Unlike slices.Clone, these copies make an empty list nil, which for Sessions changes the JSON.
 	d.Sessions = append([]Sessions(nil), d.Sessions...)
 	d.Counter = append([]Sessions(nil), d.Counter...)
+	d.Earlier = append([]EarlierSessions(nil), d.Earlier...)
 	d.Closures = append([]Closure(nil), d.Closures...)
 	d.Worked = append([]WorkedDay(nil), d.Worked...)
 	d.Provisional = append([]int(nil), d.Provisional...)

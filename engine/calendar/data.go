@@ -33,6 +33,25 @@ type Data struct {
 	// Counter holds the hours in which a district's counter is open on weekly days of rest. No count
 	// depends on them. A calendar file has none; [Calendar.WithOverrides] sets them.
 	Counter []Sessions `json:"counter,omitempty"`
+	// Earlier holds the office hours that a district had before Sessions, the oldest first. A calendar file has none.
+	Earlier []EarlierSessions `json:"earlier,omitempty"`
+}
+
+// EarlierSessions are office hours that others have replaced. They apply up to a date, from the day after the
+// previous item of [Data.Earlier] if there is one.
+type EarlierSessions struct {
+	Until    Date       `json:"until"`    // the last date that has these hours
+	Sessions []Sessions `json:"sessions"` // as in Data
+}
+
+// sessionsAt returns the office hours that are in force on a date.
+func (d *Data) sessionsAt(date Date) []Sessions {
+	for _, earlier := range d.Earlier {
+		if date <= earlier.Until {
+			return earlier.Sessions
+		}
+	}
+	return d.Sessions
 }
 
 // Sessions gives the opening hours on some days of the week, for a season or the whole year. If
@@ -324,6 +343,9 @@ func checkData(d *Data) error {
 	if err := checkSessions(slices.Concat(d.Sessions, d.Counter)); err != nil {
 		return err
 	}
+	if err := checkEarlier(d.Earlier); err != nil {
+		return err
+	}
 	if err := checkChanges(d); err != nil {
 		return err
 	}
@@ -339,6 +361,19 @@ func checkSessions(list []Sessions) error {
 			return inputError("the sessions name no day of the week")
 		}
 		if err := checkHours(s.Hours); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// checkEarlier returns an *InputError unless the items are in the order of their dates, and have valid sessions.
+func checkEarlier(list []EarlierSessions) error {
+	for i, earlier := range list {
+		if i > 0 && earlier.Until <= list[i-1].Until {
+			return inputError("the office hours until %s are out of order", earlier.Until)
+		}
+		if err := checkSessions(earlier.Sessions); err != nil {
 			return err
 		}
 	}

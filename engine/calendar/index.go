@@ -40,7 +40,7 @@ func (c *Calendar) buildIndex() error {
 		if len(worked) > 0 && worked[0].Date == date {
 			weekday = worked[0].For.Weekday() // it takes the hours of the closed day's weekday
 		}
-		sessions := hoursOn(c.data.Sessions, date, weekday)
+		sessions := hoursOn(c.data.sessionsAt(date), date, weekday)
 		if len(closures) > 0 && closures[0].Date == date {
 			sessions = closures[0].remaining(sessions)
 		}

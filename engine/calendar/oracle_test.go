@@ -62,7 +62,13 @@ func (o *oracle) sessions(d time.Time) ([][2]time.Time, error) {
 	if like, ok := o.worked[key]; ok {
 		weekday = like.Weekday()
 	}
-	for _, s := range o.data.Sessions {
+	inForce := o.data.Sessions
+	for _, earlier := range slices.Backward(o.data.Earlier) {
+		if key <= earlier.Until.String() {
+			inForce = earlier.Sessions
+		}
+	}
+	for _, s := range inForce {
 		if !s.Days.Has(weekday) || !inSeason(s.Season.String(), d) {
 			continue
 		}

@@ -182,3 +182,31 @@ func TestIntoOfficeHours(t *testing.T) {
 		}
 	})
 }
+
+// The office hours change up to four times, within the weeks that the questions count or at the calendar's edge.
+func TestDatedHoursEqualOracle(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		d := drawData(t)
+		until := d.From - 2
+		for range rapid.IntRange(1, 4).Draw(t, "changes") {
+			until += calendar.Date(rapid.IntRange(1, 40).Draw(t, "days between"))
+			sessions := rapid.SliceOfN(rapid.Custom(drawSessions), 1, 3).Draw(t, "earlier sessions")
+			d.Earlier = append(d.Earlier, calendar.EarlierSessions{Until: until, Sessions: sessions})
+		}
+		c := must(t, d)
+
+		for range 12 {
+			// A question begins a few days before a change, so that most counts cross it.
+			change := rapid.SampledFrom(d.Earlier).Draw(t, "change").Until
+			near := d
+			near.From = change - 4
+			near.To = change + 2
+			q := drawQuestion(t, near)
+
+			got, err := c.Answer(q)
+			if diff := differs(newOracle(d), q, got, err); diff != "" {
+				t.Fatalf("%v from %v, pauses %v, restart %v: %s", q.Limit, q.Start, q.Pauses, q.Restart, diff)
+			}
+		}
+	})
+}

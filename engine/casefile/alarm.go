@@ -73,8 +73,7 @@ func (d *decider) nextAlarm(withWarnings bool) (alarm, error) {
 	if err := offerTimer(&d.c.Visit, state.WarnAt); err != nil {
 		return alarm{}, err
 	}
-	for i := range d.c.Clocks {
-		clock := &d.c.Clocks[i]
+	for clock := range d.c.clocksAndPeriods {
 		if !clock.Active {
 			continue
 		}
@@ -85,7 +84,11 @@ func (d *decider) nextAlarm(withWarnings bool) (alarm, error) {
 
 	// A suspended case makes no automatic move. It resumes by itself if the suspension has a due time.
 	if d.c.Suspended() {
-		if due := d.c.Suspension.Due; !due.IsZero() {
+		// A parent that no longer needs its request will not resume it, and the request must run in order to end.
+		if d.c.isSuspendedByParent() && d.c.Notified {
+			d.offer(&first, alarm{at: d.c.fold.notBefore, rank: rankResume, name: EventResume})
+		}
+		if due := d.c.Suspension.Due; !due.IsZero() && !d.c.isSuspensionProlonged() {
 			d.offer(&first, alarm{at: due.Add(calendar.Tick), rank: rankResume, name: EventResume})
 		}
 		return first, nil
@@ -210,8 +213,11 @@ func (d *decider) reminderAt(t *Timer, w *procedure.Warning) (time.Time, error) 
 func (d *decider) advanceWarningAt(timer *Timer, warning *procedure.Warning) (time.Time, error) {
 	// A warning cannot be subtracted from a date, or from a limit in another kind of unit, as with "3 days" before the
 	// end of "1 month". It then counts back from the due time, which is zero while it is not known. A percentage has no
-	// unit, and Compile rejects one for an "until" limit.
+	// unit.
 	isUntilDate := timer.Limit.Until != ""
+	if isUntilDate && warning.Percent > 0 { // only in a request, whose parent has given it such a limit
+		return time.Time{}, nil
+	}
 	hasOtherUnit := warning.Percent == 0 && warning.Limit.Unit.Kind() != timer.Limit.Unit.Kind()
 	if isUntilDate || hasOtherUnit {
 		due := timer.Due
@@ -232,6 +238,10 @@ func (d *decider) advanceWarningAt(timer *Timer, warning *procedure.Warning) (ti
 		return time.Time{}, nil
 	}
 	if warning.Percent > 0 {
+		// Nor can one be taken of these units. Compile rejects that, but a request gets its limit from its parent.
+		if unit := timer.Limit.Unit; unit == calendar.Month || unit == calendar.SameDay {
+			return time.Time{}, nil
+		}
 		return ignoreRange(d.cal.AtPercent(timer.Limit.Limit, warning.Percent, timer.Started, timer.Pauses))
 	}
 	// Counting forwards to that many units short of the limit takes the timer's pauses into account.
@@ -262,8 +272,8 @@ func pausesAfter(t *Timer) []calendar.Pause {
 	return p
 }
 
-// offerMoveAlarms offers the automatic moves of the current state and the move that the
-// parent's end calls for.
+// offerMoveAlarms offers the automatic moves of the current state, and those that the parent's end or another
+// office's answer calls for.
 func (d *decider) offerMoveAlarms(first *alarm, state *procedure.State) error {
 	asSoonAsPossible := d.c.fold.notBefore
 	// The event is set if the parent has ended or no longer needs this case, and the state has a move for that.
@@ -272,6 +282,8 @@ func (d *decider) offerMoveAlarms(first *alarm, state *procedure.State) error {
 		move := state.Move(event)
 		d.offer(first, alarm{at: asSoonAsPossible, rank: rankMove, name: event, move: move, byParent: true})
 	}
+
+	d.offerAnswer(first, state)
 
 	for _, mv := range state.Moves {
 		if !mv.Automatic() {
@@ -343,7 +355,7 @@ func (d *decider) nextEndedChild(event string) (time.Time, *Child) {
 	for i := range d.c.Children {
 		child := &d.c.Children[i]
 		endedInThisVisit := child.EndedSeq > d.c.fold.visitSeq
-		if endedInThisVisit && d.takesAnswerOf(child) && !d.isUsed(event, child.ID, time.Time{}) {
+		if endedInThisVisit && !child.IsSteps && d.takesAnswerOf(child) && !d.isUsed(event, child.ID, time.Time{}) {
 			return child.EndedAt, child
 		}
 	}
@@ -352,33 +364,34 @@ func (d *decider) nextEndedChild(event string) (time.Time, *Child) {
 
 // allChildrenEndedAt returns when the last child whose answer counts ended, but no time before fold.notBefore. It
 // returns zero if a current child is open, the move relies on a current child whose answer is in doubt, or the move is
-// used up. If reopened children have given new answers that count, use is tracked for the last of those children, which
-// is returned too.
+// used up. If children that were reopened, or requested during the visit, have given answers that count, use is tracked
+// for the last of those children, which is returned too.
 func (d *decider) allChildrenEndedAt(state *procedure.State, mv *procedure.Move) (last time.Time, endedAgain *Child) {
 	// If the children ended before this visit began, or there are none, the move is due as soon as possible.
 	last = d.c.fold.notBefore
 	for i := range d.c.Children {
 		child := &d.c.Children[i]
-		// Nobody waits for a request that was dropped or replaced, and so is not current. An answer is in doubt if it
+		// Nobody waits for a request that is advisory or is not current. An answer is in doubt if it
 		// was undone after this case had acted on it. A move that depends on it waits until a head has decided whether
 		// to roll this case back.
 		awaitsHead := child.IsInDoubt() && reliesOn(state, mv, child)
-		if d.c.IsCurrent(child) && (child.Open() || awaitsHead) {
+		if d.c.heeds(child) && (child.Open() || awaitsHead) {
 			return time.Time{}, nil
 		}
-		// A request that is not current does not affect the time of the move. Nor does one whose answer is in doubt, or
+		// Such a request does not affect the time of the move. Nor does one whose answer is in doubt, or
 		// for which the head has declined to roll this case back.
 		if !d.takesAnswerOf(child) {
 			continue
 		}
 
 		last = calendar.Later(last, child.EndedAt)
-		if child.wasReopened && (endedAgain == nil || child.EndedSeq > endedAgain.EndedSeq) {
+		isNewAnswer := child.wasReopened || child.requested > d.c.fold.visitSeq
+		if isNewAnswer && (endedAgain == nil || child.EndedSeq > endedAgain.EndedSeq) {
 			endedAgain = child
 		}
 	}
 
-	// A move that was used up on the first answers gets another chance with a reopened child's new one.
+	// A move that was used up on the first answers gets another chance with a new one.
 	usedFor := ""
 	if endedAgain != nil {
 		usedFor = endedAgain.ID

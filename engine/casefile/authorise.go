@@ -124,11 +124,11 @@ func (d *decider) isHolder(officer string) bool {
 
 // hasRole reports whether an officer has a role in a unit that is bound to it.
 func (d *decider) hasRole(officer, role string) bool {
-	if d.isAskedFromElsewhere() {
+	if d.isHeldInAnyRole() {
 		return d.view.HasRole(officer, d.c.Holder.Unit, organisation.AnyRole)
 	}
 
-	for _, unit := range d.view.BoundUnits(d.m.Name, role) {
+	for _, unit := range d.c.UnitsFor(d.m, d.view, role) {
 		if d.view.HasRole(officer, unit, role) {
 			return true
 		}
@@ -137,8 +137,8 @@ func (d *decider) hasRole(officer, role string) bool {
 }
 
 // checkRestrictions checks the separation of duties for the actor and the person they act for: not_by, and that
-// nobody gives an opinion for which they asked. It also checks that a program stays within its tasks, and that the move
-// is not used up (at_most).
+// nobody gives an opinion for which they asked or answers for an office that has the request. It also checks that a
+// program stays within its tasks, and that the move is not used up (at_most).
 func (d *decider) checkRestrictions(move *procedure.Move, whom string) error {
 	// A sender who can name any actor could evade not_by under a colleague's name. The applicant and a program each
 	// have one fixed id, so this concerns only officers.
@@ -146,6 +146,9 @@ func (d *decider) checkRestrictions(move *procedure.Move, whom string) error {
 		return d.refuse(CodeSeparation, textUnwitnessed)
 	}
 	if err := d.checkNotAsker(whom); err != nil {
+		return err
+	}
+	if err := d.checkNotLeftToOffice(move, whom); err != nil {
 		return err
 	}
 

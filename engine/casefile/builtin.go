@@ -47,6 +47,8 @@ const (
 	// supervising commands have names that are not reserved: in a state that has a move of the same name,
 	// that move is meant.
 	supervising
+	// requesting commands ask for, extend or recall a request.
+	requesting
 )
 
 // builtins has one row for each built-in command. Corrections and supervision are offered in this order.
@@ -68,6 +70,7 @@ func init() {
 		byReceiver      = []string{ByReceiver}
 		byEither        = []string{ByReceiver, procedure.ByHolder}
 		byEitherOrMaker = []string{ByReceiver, procedure.ByHolder, ByMaker}
+		byHolderOrHead  = []string{procedure.ByHolder, ByHead}
 		byAnyParty      = []string{ByOfficer, procedure.ByApplicant}
 	)
 
@@ -115,6 +118,22 @@ func init() {
 		{
 			event: EventAnswer, title: i18n.T("Answer a finding"), group: ordinaryWork, by: byRespondent, needs: reason,
 			authorise: (*decider).authoriseAnswer, take: (*decider).answerFindings,
+		},
+
+		{
+			event: EventRequestAsk, title: i18n.T("Ask an office"), group: requesting, by: byHolderOrHead, needs: reason,
+			check: (*decider).checkActive, authorise: (*decider).authoriseRequester,
+			take: (*decider).askRequest, form: (*decider).askRequestForm,
+		},
+		{
+			event: EventRequestExtend, title: i18n.T("Extend a request"), group: requesting, by: byHolderOrHead, needs: reason,
+			check: (*decider).checkActive, authorise: (*decider).authoriseRequester,
+			take: (*decider).extendRequest, form: (*decider).extendRequestForm,
+		},
+		{
+			event: EventRequestRecall, title: i18n.T("Recall a request"), group: requesting, by: byHolderOrHead, needs: reason,
+			check: (*decider).checkActive, authorise: (*decider).authoriseRequester,
+			take: (*decider).recallRequest, form: (*decider).recallRequestForm,
 		},
 
 		{
@@ -282,7 +301,8 @@ func (d *decider) checkBuiltinInput(b *builtin, e *Entry) error {
 	return d.checkRequired(b.needs)
 }
 
-// checkExtendsNoClock refuses a command that carries an amount for a clock. Only a declared move can extend one.
+// checkExtendsNoClock refuses a command that carries an amount for a clock. Only a declared move can extend one, and
+// only EventCorrect can correct that.
 func (d *decider) checkExtendsNoClock() error {
 	if len(d.cmd.Amounts) == 0 {
 		return nil

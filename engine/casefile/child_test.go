@@ -32,6 +32,7 @@ func (w *world) openChild(tb testing.TB, e *Entry, o ChildRequest) *world {
 	c := newWorld(tb, o.Procedure)
 	c.org = w.org
 	c.c = &Case{ID: o.ID, District: o.District, Applicant: w.c.Applicant, Parent: CaseRef{w.c.ID, w.c.District}}
+	c.c.Limit = o.Limit
 	cmd := &Command{Event: EventOpen, Actor: Parent, Unit: o.Unit, Documents: o.Documents}
 	for _, k := range o.Data {
 		cmd.Inputs = append(cmd.Inputs, k.Input())

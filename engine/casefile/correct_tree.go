@@ -135,6 +135,9 @@ func (d *decider) takePassed(now time.Time) error {
 func (c *Case) recordPassedOn(e *Entry) {
 	if ch := c.Child(e.Child.ID); ch != nil {
 		ch.corrected = e.Child.Seq
+		if ch.answer != nil { // a suspended case has yet to make the office's move, which would bring the wrong values
+			ch.answer = ch.answer.corrected(e.Data)
+		}
 	} else if e.Child.ID != "" {
 		c.fold.parentCorrected = e.Child.Seq
 	}

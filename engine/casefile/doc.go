@@ -106,8 +106,9 @@
 //     running limit is counted again from its start, and the first due date is kept. A limit that has
 //     run out does not change. If a new due date has passed, or an automatic move would follow, the
 //     case is not migrated.
-//   - Nor is a case migrated while it is suspended, has an open child or awaits a correction, or if
-//     its values do not fit the new version.
+//   - Nor is a case migrated while it is suspended or awaits a correction, or if its values do not fit the new version.
+//   - Its open requests finish under their own version. The new one must declare each of them, with every move by
+//     which it can answer.
 //
 // The time of receipt chooses the version. So the decision that carries out or declines an earlier
 // receipt also migrates the case, if [Command.Versions] says so. That version need not be in force any
@@ -149,6 +150,8 @@
 //
 //   - A new request replaces the earlier one of the same name, which is given notice if it is open. A replaced request
 //     triggers no move, is not awaited and returns no values. A request that is not repeated stays current.
+//   - An opinion that is open or agreed is repeated only if a value or document that goes with it has changed since it
+//     was sent, if its objection stands, or if the asker names another unit. A written procedure is always repeated.
 //   - An objection stands until a later request of the same name ends with the outcome done. Silence and a recall
 //     lift nothing, and neither does another unit that was asked before the objection came. Guards see a standing
 //     objection instead of the current request, except those of a move that follows any child.
@@ -157,6 +160,44 @@
 //   - If the case has acted on an answer that is then reopened, it takes the new values only if its head lets it
 //     return to the wait. Until the head has decided, guards see no new agreement, and a move after all children waits
 //     too, unless it only ends a wait for other requests and has no condition.
+//
+// # Work at another office
+//
+// A state with at waits for another office, which [Holder.Office] names. The office is the party of the handovers to
+// and from that state, and the holding unit only follows up. Entering the state makes one request, for all of the
+// office's steps. The request ends by choosing one of the state's moves, which the case makes at the same instant, with
+// the reason, values and documents that it needs. The loop policy counts such a return, but cannot refuse it. Leaving
+// the state in any other way recalls the request, and another value in the field that at names replaces it.
+//
+// The desk makes the office's moves whenever the case has no open request to it, and at no other time. There is none if
+// the office has no district, if that district has declined the request, if the case could not make the chosen move,
+// or if the case is confidential. An opinion that no district takes opens at home instead; see [DeskReason].
+//
+// # Required opinions
+//
+// An opinion is required if the case has entered a state that opens it, and its condition is true now or its objection
+// stands; see [Case.Requires].
+//
+//   - After any entry, the engine asks for the required opinions that have no current request, or only a recalled
+//     one. It writes a Stayed entry with [EventRequestAsk].
+//   - Once the case could reach its result without waiting for such an opinion, a Moved entry with the same event takes
+//     it to the last state in which it waited for requests, or else to the wait that it has bypassed. That is no return.
+//     A wait for the applicant's documents ends first, unless the move that ends it could give the result.
+//   - A move that gives the case its result is refused with [CodeRequired] if it leaves a required opinion unasked.
+//   - Nothing is asked after the result or the refusal, unless the case is on its way to another result.
+//
+// # Requests follow their case
+//
+// The holder, or a head above them, can make, extend and recall a request without a move; see [ManagesRequest].
+//
+//   - A recall leaves the case without a current request of that name. A required request cannot be recalled.
+//   - An advisory request goes to any unit, with all documents and values. Nothing waits for it or reads its answer.
+//   - An extension moves no clock of the case. A request that was late before it stays on record as late.
+//   - The open requests are suspended and resumed with their case. Each records that, or an extension, with effect from
+//     the time of the case's entry, however late the notice arrives. One that had suspended itself cannot resume before
+//     the case does. One that has been reopened since ignores the notice.
+//   - An opinion may end in silence before such a notice reaches it. That silence counts as a recall, and so does one
+//     that reaches a suspended case. The office is asked again as soon as the case runs.
 //
 // # Encoding
 //

@@ -178,9 +178,9 @@ func (d *decider) allowance(timer string) *procedure.Allowance {
 // allowanceIn is allowance for a visit to the given state.
 func (d *decider) allowanceIn(state, timer string) *procedure.Allowance {
 	if timer == procedure.VisitClock {
-		return &d.m.State(state).Within
+		return d.c.allowanceFor(&d.m.State(state).Within)
 	}
-	return &d.m.Clock(timer).Within
+	return d.c.allowanceFor(&d.m.Clock(timer).Within)
 }
 
 // baseLimit returns the limit of a timer without its extensions, or zero if it has none.

@@ -28,6 +28,7 @@ import (
 //	41 no take-back     45 service               46 reader {} *
 //	50 migration {}     51 issued file {} *      52 held by
 //	53 taken from       54 silence               55 ruling {}
+//	60 request {}       70 classes (text) *      71 place
 //
 // {} is a group and * a list. Numbers are uvarints, except that values and calendar limits are
 // signed. Enumerations are written by name, never by number. The codec's methods list the
@@ -149,6 +150,28 @@ func (c *codec) entry(prev *[32]byte, entry *Entry) {
 		c.ruling(entry.Ruling)
 		c.end()
 	}
+	c.requestChange(60, &entry.Request)
+
+	strs(c, 70, &entry.Classes)
+	str(c, 71, &entry.Place)
+}
+
+func (c *codec) requestChange(tag uint64, change *RequestChange) {
+	if !c.begin(tag) {
+		return
+	}
+
+	due := int64(change.Due)
+	str(c, 1, &change.Name)
+	c.signed(2, &due)
+	str(c, 3, &change.Unit)
+	if c.isReading {
+		change.Due = calendar.Date(due)
+		if int64(change.Due) != due {
+			c.fail("a date is out of range")
+		}
+	}
+	c.endOptional()
 }
 
 func (c *codec) ruling(ruling *Ruling) {
@@ -185,13 +208,20 @@ func (c *codec) childRequest(req *ChildRequest) {
 	c.data(7, &req.Data)
 	c.documents(8, &req.Documents)
 	officerIDs(c, 9, &req.Excluded)
+	c.boolean(10, &req.IsSteps)
+	str(c, 11, &req.AtDesk)
 	officerIDs(c, 20, &req.Askers)
+	c.limit(21, &req.Limit)
+	c.instant(22, &req.Due)
+	strs(c, 30, &req.Classes)
 }
 
 func (c *codec) childNotice(notice *ChildNotice) {
 	str(c, 1, &notice.ID)
 	str(c, 2, &notice.District)
 	c.boolean(3, &notice.Reopens)
+	str(c, 4, &notice.Change)
+	c.instant(5, &notice.Due)
 }
 
 func (c *codec) relativeEvent(tag uint64, event *RelativeEvent) {
@@ -203,6 +233,10 @@ func (c *codec) relativeEvent(tag uint64, event *RelativeEvent) {
 		str(c, 5, &event.Event)
 		num(c, 6, &event.Seq)
 		c.boolean(7, &event.WasActedOn)
+		c.boolean(8, &event.IsDeclined)
+		c.boolean(9, &event.IsSteps)
+		num(c, 20, &event.Followed)
+		c.boolean(21, &event.IsCrossed)
 		c.endOptional()
 	}
 }
@@ -251,6 +285,15 @@ func (c *codec) correction(correction *Correction) {
 	str(c, 7, &correction.DuplicateOf)
 	str(c, 8, &correction.RulesHash)
 	str(c, 9, &correction.TextsHash)
+
+	for i := 0; each(c, 10, &correction.Extensions, i); i++ {
+		corrected := &correction.Extensions[i]
+		str(c, 1, &corrected.Timer)
+		num(c, 2, &corrected.Entry)
+		c.calendarLimit(3, &corrected.Old)
+		c.calendarLimit(4, &corrected.New)
+		c.end()
+	}
 }
 
 func (c *codec) opening(field **Opening) {
@@ -274,7 +317,10 @@ func (c *codec) opening(field **Opening) {
 	c.tightened(11, &opening.Tightened)
 	c.predecessor(12, &opening.Predecessor)
 	str(c, 13, &opening.Key)
+	str(c, 18, &opening.AskedUnit)
+	str(c, 19, &opening.AtDesk)
 	officerIDs(c, 20, &opening.Askers)
+	c.limit(21, &opening.Limit)
 }
 
 func (c *codec) question(q *Question) {
@@ -308,6 +354,8 @@ func (c *codec) timerChange(change *TimerChange) {
 	c.limit(17, &change.BaseLimit)
 	c.limit(18, &change.FirstLimit)
 	num(c, 19, &change.Past)
+	num(c, 20, &change.Extension)
+	c.boolean(30, &change.IsPeriod)
 }
 
 // timer is hashed in the opening of a case that replaces a voided one.
@@ -374,6 +422,8 @@ func (c *codec) holderFields(h *Holder) {
 	str(c, 5, &h.Officer)
 	c.boolean(6, &h.Returned)
 	c.boolean(7, &h.AutoAssigned)
+	str(c, 8, &h.Office.Name)
+	str(c, 9, &h.Office.District)
 }
 
 func (c *codec) data(tag uint64, list *[]Datum) {
@@ -484,6 +534,15 @@ func (c *codec) predecessor(tag uint64, pred *Predecessor) {
 	c.tallies(16, &pred.Stops)
 	str(c, 17, &pred.Namesake)
 	str(c, 19, &pred.District) // tag 18 is retired
+	for i := 0; each(c, 20, &pred.Objections, i); i++ {
+		objection := &pred.Objections[i]
+		str(c, 1, &objection.Name)
+		str(c, 2, &objection.District)
+		str(c, 3, &objection.Unit)
+		c.instant(4, &objection.At)
+		str(c, 5, &objection.ID)
+		c.end()
+	}
 	c.endOptional()
 }
 

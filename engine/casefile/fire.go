@@ -27,6 +27,11 @@ func (d *decider) fireTimers(now time.Time) error {
 			}
 		}
 
+		// This comes before the alarms, so that a move after all children waits for the opinions that it asks for.
+		if err := d.followFacts(); err != nil {
+			return err
+		}
+
 		d.setFacts(nil, "", d.c.At)
 		next, err := d.nextAlarm(true)
 		if err != nil {
@@ -86,7 +91,9 @@ func (d *decider) recordDeadline(a *alarm) error {
 		}
 	case a.timer.Name == procedure.VisitClock && d.c.Wait != "":
 		// The case was waiting for somebody else or for a date, so its holder is not late. This applies only to the
-		// limit of the visit: a clock that runs out during a wait is overdue.
+		// limit of the visit: a deadline that runs out during a wait is overdue.
+		e.Deadline.Class = WaitOver
+	case d.m.IsPeriod(a.timer.Name):
 		e.Deadline.Class = WaitOver
 	default:
 		e.Deadline.Class = Overdue
@@ -104,14 +111,19 @@ func (d *decider) takeAutomatic(trigger *alarm) error {
 		return d.skipMove(trigger, Unobserved)
 	}
 
-	if err := d.chooseBranch(trigger.move, nil, trigger.at); err != nil {
+	input := d.inputOf(trigger)
+	if err := d.chooseBranch(trigger.move, input, trigger.at); err != nil {
 		return d.skipIfRefused(trigger, err)
+	}
+	if d.c.AtDesk == OfficeDeclined && d.endsInSilence(trigger) {
+		return d.skipMove(trigger, Unasked)
 	}
 	if d.endsUnanswerable(trigger) {
 		return d.skipMove(trigger, Vacant)
 	}
 
-	// chooseBranch does not count the move that a parent's end calls for as automatic, but no person makes it.
+	// chooseBranch does not count a move that the parent or another office calls for as automatic, but no person here
+	// makes it.
 	d.plan.isAutomatic = true
 	// A move without a destination stays in its visit, so it has no new holder and no deadlines to lift.
 	if d.plan.to != nil {
@@ -127,6 +139,14 @@ func (d *decider) takeAutomatic(trigger *alarm) error {
 	e := d.draftAlarm(trigger, Moved)
 	d.describeTrigger(e, trigger)
 	e.IsSilence = d.endsInSilence(trigger)
+	if e.IsSilence {
+		e.Child.Followed = d.c.fold.followed.count
+	}
+	if input != nil {
+		e.Reason = input.Reason
+		e.Data = append(e.Data, input.Data...)
+		e.Documents = append(e.Documents, input.Documents...)
+	}
 	if err := d.takeMove(e); err != nil {
 		d.drop()
 		return d.skipIfRefused(trigger, err)
@@ -137,7 +157,7 @@ func (d *decider) takeAutomatic(trigger *alarm) error {
 // endsInSilence reports whether the planned move is a timeout that ends a child case. The end of a wait for a date
 // is not such a timeout.
 func (d *decider) endsInSilence(a *alarm) bool {
-	isTimeout := !a.byParent && (a.move.After.Kind == procedure.TriggerLimit || d.triggerTimer(a.move) != nil)
+	isTimeout := a.move.Automatic() && (a.move.After.Kind == procedure.TriggerLimit || d.triggerTimer(a.move) != nil)
 	isChild := d.c.Parent.Case != ""
 	endsCase := d.plan.to != nil && d.plan.to.Final()
 	return isTimeout && isChild && endsCase && d.c.Wait != procedure.WaitsForDate

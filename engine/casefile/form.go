@@ -36,6 +36,8 @@ type Field struct {
 	Min, Max string
 	// MaxBytes bounds the UTF-8 length of a text. Zero means no bound.
 	MaxBytes int
+	// Granted is the extension that the AmountField of a correction would replace. It is zero for any other field.
+	Granted calendar.Limit
 }
 
 // Choice is a possible value of a field.
@@ -81,8 +83,9 @@ func (f *Field) isMissing() bool { return f.Need == Required && !f.Filled }
 // only that option is returned. An option that the actor may not choose has a Refusal. One that is not refused while
 // its form is built, and has all required fields filled in, is tried as a command and gets the Refusal of that trial,
 // if any. Declared values and documents that an option does not take are ignored here, and must be left out of the real
-// command. The officer of a move is checked only if cmd names that move. Unless cmd names it, a supervising command is
-// listed only for an officer who can give it. Apart from that, the actor Engine means anybody, and skips the trial and
+// command. The officer of a move is checked only if cmd names that move. Unless cmd names it, a supervising command, or
+// one that manages requests, is listed only for an officer who can give it.
+// Apart from that, the actor Engine means anybody, and skips the trial and
 // the checks of who may act.
 //
 // The other arguments and the error are as for DecideIn.
@@ -125,6 +128,7 @@ func (f *formBuilder) options(cmd *Command) []Option {
 		Options(f.m, f.org.At(f.now), f.c, f.now),
 		exhaustedOptions(f.m, f.c, cmd.Actor, f.now),
 		supervisionOptions(f.m, f.org, f.c, cmd, f.now),
+		requestOptions(f.m, f.org, f.c, cmd, f.now),
 		correctionOptions(f.m, f.c),
 	)
 	options = slices.DeleteFunc(options, cmd.disables)
@@ -221,7 +225,10 @@ func (f *formBuilder) commandFor(option *Option, cmd *Command) *Command {
 		// A built-in event keeps the extra documents, because a reopening takes those that the case was waiting for.
 		return f.c.hasExtraDocument(doc.Name) && option.Move != nil && !takesExtraDocuments(f.m, f.c, mv)
 	}
-	isOtherAmount := func(amount Amount) bool { return findExtension(mv, amount.Clock) == nil }
+	// Amounts are meant for a correction only if the command names it.
+	isOtherAmount := func(amount Amount) bool {
+		return cmd.Event != EventCorrect && findExtension(mv, amount.Clock) == nil
+	}
 
 	out := *cmd
 	out.Event = option.Event
@@ -267,6 +274,10 @@ func trimToForm(option *Option, cmd *Command) *Command {
 	}
 	if !isFilled(unitName, UnitField) {
 		out.Unit = ""
+		out.Request.Unit = ""
+	}
+	if !isFilled(RequestDue, ValueField) {
+		out.Request.Due = 0
 	}
 	// A move refuses a stated time that it does not take, so its trial must not carry one. A built-in command keeps the
 	// time, as it does in a correction's preview: checkOwnFields checks it for a correction, and the others ignore it.
@@ -414,12 +425,10 @@ func (d *decider) addMoveFields(option *Option, draft *Entry) error {
 // amountField returns the field that says by how much a move extends a timer.
 func (d *decider) amountField(extension *procedure.Extension) Field {
 	most := extension.Limit
-	most.CutOff = 0 // checkAmounts refuses an amount that has one
+	most.CutOff = 0 // checkAmount refuses an amount that has one
 
-	field := Field{Name: extension.Clock, Title: labelVisit, Kind: AmountField, Need: Optional, Max: LimitText(most)}
-	if clock := d.m.Clock(extension.Clock); clock != nil {
-		field.Title = clock.Title
-	}
+	title := d.timerTitle(extension.Clock)
+	field := Field{Name: extension.Clock, Title: title, Kind: AmountField, Need: Optional, Max: LimitText(most)}
 	field.Filled = slices.ContainsFunc(d.cmd.Amounts, func(a Amount) bool { return a.Clock == extension.Clock })
 	return field
 }
@@ -449,7 +458,7 @@ func (d *decider) addUnitFields(option *Option, now time.Time) error {
 	}
 
 	named := ""
-	bound := d.view.BoundUnits(d.m.Name, to.Owner)
+	bound := d.c.UnitsFor(d.m, d.view, to.Owner)
 	// A single bound unit needs no field. If there is none, assignHolder refuses below.
 	if len(bound) > 1 {
 		field := d.unitField(unitName, labelUnit, UnitField, bound, d.cmd.Unit)
@@ -483,7 +492,8 @@ func (d *decider) addChildUnitField(o *Option, child *procedure.Child) {
 	if err != nil {
 		return // the trial of the completed form reports a guard that fails
 	}
-	if !isRequested || child.At == "" || len(units) <= 1 {
+	staysAtDesk := child.IsSteps() && d.m.Confidential
+	if !isRequested || staysAtDesk || child.At == "" || len(units) <= 1 {
 		return
 	}
 

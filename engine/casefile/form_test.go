@@ -134,6 +134,9 @@ func (h *history) drawForm(r *rapid.T, tb testing.TB, now time.Time) (*Command, 
 		for i := range o.Fields {
 			if f := &o.Fields[i]; f.isMissing() || f.Need == Optional && !f.Filled && f.Name != DuplicateOfName && rapid.Bool().Draw(r, "optional") {
 				fillIn(r, cmd, f, now)
+				if ManagesRequest(cmd.Event) { // the choice of the request decides the other fields and their bounds
+					break
+				}
 			}
 		}
 	}
@@ -161,6 +164,7 @@ func fillIn(r *rapid.T, cmd *Command, f *Field, now time.Time) {
 		cmd.Amounts = append(cmd.Amounts, Amount{Clock: f.Name, Limit: l})
 	case UnitField:
 		cmd.Unit = text
+		cmd.Request.Unit = text
 	case ChildUnitField:
 		cmd.Units = append(cmd.Units, ChildUnit{f.Name, text})
 	case OfficerField:
@@ -176,7 +180,14 @@ func fillIn(r *rapid.T, cmd *Command, f *Field, now time.Time) {
 		if text == "" {
 			text = drawText(r, f, now)
 		}
-		cmd.Inputs = append(cmd.Inputs, Input{Name: f.Name, Text: text, Commitment: committed("x")})
+		switch isRequest := ManagesRequest(cmd.Event); {
+		case isRequest && f.Name == RequestName:
+			cmd.Request.Name = text
+		case isRequest && f.Name == RequestDue:
+			cmd.Request.Due, _ = calendar.ParseDate(text)
+		default:
+			cmd.Inputs = append(cmd.Inputs, Input{Name: f.Name, Text: text, Commitment: committed("x")})
+		}
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/organisation"
+	"github.com/motcua/motcua/engine/procedure"
 )
 
 // Holder is who holds a case: a unit in a role and, once the case is claimed, assigned or returned, one of its
@@ -27,10 +28,20 @@ type Holder struct {
 	// AutoAssigned reports that the unit's rule of assignment gave the case to Officer. Their colleagues may take it
 	// over as if it had returned.
 	AutoAssigned bool
+	// Office is the other office that has to do the current step, or zero. The unit then only follows up.
+	Office Office
 }
 
 // IsZero reports whether nobody holds the case.
 func (h Holder) IsZero() bool { return h == Holder{} }
+
+// Party returns the id of whoever has to do the current step: the [Office.ID] of another office, or else the unit.
+func (h Holder) Party() string {
+	if h.Office.IsZero() {
+		return h.Unit
+	}
+	return h.Office.ID()
+}
 
 // IsLocked reports whether an officer has claimed the case or a head has assigned it to them, so that their colleagues
 // cannot work on it.
@@ -75,24 +86,26 @@ func (d *decider) assignHolder(named string) error {
 		}
 		return nil
 	}
-	// An opinion that another district has asked for goes to the unit that it has named. This district's bindings of
-	// roles to units do not apply to it, because a role of the same name may mean something else here.
-	if d.isAskedFromElsewhere() {
+	if d.isHeldInAnyRole() {
 		return d.assignAskedUnit(named)
 	}
 
-	bound := d.view.BoundUnits(d.m.Name, to.Owner)
+	bound := d.c.UnitsFor(d.m, d.view, to.Owner)
 	named = d.view.CurrentUnit(named) // the successor, if the unit has been dissolved
 	if d.plan.isAutomatic && !slices.Contains(bound, named) {
 		named = "" // a parent or an imported log may name a unit that is not bound here
 	}
 	last := d.view.CurrentUnit(d.c.fold.lastUnit(to.Owner))
+	office := d.officeIn(to)
+	if !office.IsZero() && !slices.Contains(bound, last) && len(bound) > 0 {
+		last = bound[0] // the unit only follows up, so nobody has to choose it
+	}
 	unit, err := d.pickUnit(bound, named, last, to.Owner)
 	if err != nil {
 		return err
 	}
 
-	d.plan.holder = d.withUnitDetails(Holder{Unit: unit, Role: to.Owner})
+	d.plan.holder = d.withUnitDetails(Holder{Unit: unit, Role: to.Owner, Office: office})
 	d.returnToOfficer(to)
 
 	// A confidential case needs a reader in its next unit. Only a person can act on a refusal that says so.
@@ -206,11 +219,10 @@ func (f *foldState) recordHandover(h Handover, seq int64) {
 	f.handovers = append(f.handovers, lastHandover{pair, h.From, seq})
 }
 
-// newHandover describes the change from the holding unit to another. It is a return if
-// the move is marked sends_back and the last handover between the two units, of any
-// kind, went the other way.
+// newHandover describes the change from the party that has the case to another; see [Holder.Party]. It is a return if
+// the move is marked sends_back and the last handover between the two, of any kind, went the other way.
 func (d *decider) newHandover(to string, sendsBack bool) Handover {
-	from := d.c.Holder.Unit
+	from := d.c.Holder.Party()
 	if from == "" || to == "" || from == to {
 		return Handover{}
 	}
@@ -230,10 +242,12 @@ func (d *decider) newHandover(to string, sendsBack bool) Handover {
 // first such refusal for each pair of units in a visit.
 func (d *decider) checkLoopPolicy() error {
 	policy := d.m.LoopPolicy
-	if policy == nil {
+	// A desk only records the return that another office has made, so refusing it would undo nothing.
+	isOfficesMove := !d.c.Holder.Office.IsZero() && slices.Contains(d.plan.move.By, procedure.ByHolder)
+	if policy == nil || isOfficesMove {
 		return nil
 	}
-	handover := d.newHandover(d.plan.holder.Unit, d.plan.branch.SendsBack)
+	handover := d.newHandover(d.plan.holder.Party(), d.plan.branch.SendsBack)
 	if handover.ReturnNumber <= policy.AtMost {
 		return nil
 	}

@@ -337,6 +337,20 @@ func (d *decider) checkFutureDates(e *Entry) error {
 	return nil
 }
 
+// checkAmount refuses an amount that an extension does not allow.
+func (d *decider) checkAmount(amount calendar.Limit, extension *procedure.Extension) error {
+	// The amount is compared with the declared one by its N, so it must count in the same kind of unit. It may have no
+	// cut-off, because the extended limit keeps its own.
+	allowed := extension.Limit
+	isWellFormed := amount.Check() == nil && amount.CutOff == 0
+	if isWellFormed && amount.Unit.Kind() == allowed.Unit.Kind() && amount.N <= allowed.N {
+		return nil
+	}
+
+	refusal := d.refuse(CodeClock, textBadAmount(d.titleOf(extension.Clock), extension), extension.Clock)
+	return withArg(refusal, "limit", allowed.String())
+}
+
 // checkAmounts checks the command's extensions. Each must name a timer that the move extends and, unless it gives a
 // date, be of the declared kind and not exceed the declared amount. All extended timers must be active.
 func (d *decider) checkAmounts(mv *procedure.Move) error {
@@ -348,15 +362,8 @@ func (d *decider) checkAmounts(mv *procedure.Move) error {
 		if amount.Until != 0 {
 			continue // amountUntil checks a date
 		}
-
-		// The amount is compared with the declared one by its N, so it must count in the same kind of unit. It may have
-		// no cut-off, because the extended limit keeps its own.
-		allowed := extension.Limit
-		isWellFormed := amount.Limit.Check() == nil && amount.Limit.CutOff == 0
-		isAllowed := isWellFormed && amount.Limit.Unit.Kind() == allowed.Unit.Kind() && amount.Limit.N <= allowed.N
-		if !isAllowed {
-			refusal := d.refuse(CodeClock, textBadAmount(d.titleOf(amount.Clock), extension), amount.Clock)
-			return withArg(refusal, "limit", allowed.String())
+		if err := d.checkAmount(amount.Limit, extension); err != nil {
+			return err
 		}
 	}
 

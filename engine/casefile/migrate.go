@@ -165,7 +165,7 @@ func (d *decider) migrateTimers(e *Entry, from *procedure.Machine, by string) er
 	d.setFacts(nil, "", e.At)
 
 	was := decider{m: from, c: d.c}
-	for _, timer := range append([]Timer{d.c.Visit}, d.c.Clocks...) {
+	for _, timer := range slices.Concat([]Timer{d.c.Visit}, d.c.Clocks, d.c.Periods) {
 		change, err := d.migrateLimit(&timer, &was)
 		if err != nil {
 			return err
@@ -285,9 +285,9 @@ func (d *decider) recountMigrated(t *Timer, change *TimerChange) (dueDates, erro
 	return d.recount(&migrated, d.c.State)
 }
 
-// migratedTotal returns the only clock of the new version as the migration leaves it, or zero if it has not started.
+// migratedTotal returns the total of the new version as the migration leaves it, or zero if it has not started.
 func (d *decider) migratedTotal(was *decider) (Timer, error) {
-	clock := d.c.Clock(d.m.Clocks[0].Name)
+	clock := d.c.Clock(totalName(d.m))
 	if clock == nil {
 		return Timer{}, nil
 	}
@@ -343,9 +343,18 @@ func (d *decider) keepTightenedLimit(migration *Migration, t *Timer, newIndex in
 // an automatic move would fall due. Otherwise an administrator could make an office late, or make a case lapse, merely
 // by moving it to a version with a shorter limit.
 func (d *decider) checkNothingFollows(e *Entry, to *procedure.Machine) error {
-	trial := decider{m: to, cal: d.cal, c: d.c.Clone()}
+	trial := d.fork()
+	trial.m = to
 	if err := Apply(trial.c, e); err != nil {
 		return err
+	}
+
+	// The new version's conditions may require an opinion, for which the case would go back to its wait.
+	if err := trial.followFacts(); err != nil {
+		return err
+	}
+	if trial.c.Visits != d.c.Visits {
+		return d.refuseMigration("moves_at_once", textMovesAtOnce(to.State(trial.c.State).Title))
 	}
 
 	trial.setFacts(nil, "", e.At)

@@ -13,18 +13,14 @@ func (d *decider) obstacle(to *procedure.Machine) (code string, why i18n.Text) {
 	// The roles that may open a confidential case decide who counts as its receiver, and so may exclude its readers;
 	// see mayExclude. Those roles must not change.
 	hasOtherOpeners := to.Confidential && !slices.Equal(to.Open.By, d.m.Open.By)
-	isAwaited := func(child Child) bool { return child.Open() && !child.IsDropped }
 	switch {
 	case to.Confidential != d.m.Confidential || hasOtherOpeners:
 		return "other_readers", textOtherReaders
 
-	// A suspension, an awaited child and a pending correction were each begun under the old version's rules, and would
-	// have to be finished under the new ones. They are obstacles only until they are over. Nobody waits for a dropped
-	// child, whose request was cancelled.
+	// A suspension and a pending correction were begun under the old version's rules, and would have to be finished
+	// under the new ones. They are obstacles only until they are over.
 	case d.c.Suspended():
 		return "suspended", textIsSuspended
-	case slices.ContainsFunc(d.c.Children, isAwaited):
-		return "open_child", textOpenChild
 	case d.c.Pending != nil:
 		return "pending", textAwaitsHead
 
@@ -40,6 +36,7 @@ func (d *decider) obstacle(to *procedure.Machine) (code string, why i18n.Text) {
 		code string
 		find func(*procedure.Machine) i18n.Text
 	}{
+		{"open_child", d.requestObstacle},
 		{"objection", d.objectionObstacle},
 		{"current_step", d.stepObstacle},
 		{"earlier_step", d.pastObstacle},
@@ -70,7 +67,7 @@ func (d *decider) stepObstacle(to *procedure.Machine) i18n.Text {
 		return i18n.T("the new version has no step «%s»; map the step if it was renamed, or else the case must complete it first", was.Title)
 	}
 
-	isSameStep := is.Owner == was.Owner && is.WaitsFor == was.WaitsFor && is.Task == was.Task
+	isSameStep := is.Owner == was.Owner && is.WaitsFor == was.WaitsFor && is.Task == was.Task && is.At == was.At
 	if !isSameStep || opensMore(is, was) {
 		return i18n.T("in the new version, «%s» has another holder or waits for something else", was.Title)
 	}
@@ -324,6 +321,16 @@ func (d *decider) clockObstacle(to *procedure.Machine) i18n.Text {
 		if is == nil || losesLimit || !d.runsAlike(was, is, to) {
 			return i18n.T("in the new version, «%s» is removed, or starts, pauses or stops at other steps", was.Title)
 		}
+		if is.IsPeriod != was.IsPeriod { // it would hide a lateness, or create one
+			return i18n.T("«%s» is a deadline in only one of the two versions", was.Title)
+		}
+	}
+
+	// A migration starts no clock. A period that the case has missed would never expire, and a move may wait for that.
+	for _, clock := range to.Clocks {
+		if clock.IsPeriod && d.m.Clock(clock.Name) == nil && d.hasPassedStartOf(clock) {
+			return i18n.T("the new version adds the period «%s», which would have begun already", clock.Title)
+		}
 	}
 	return i18n.Text{}
 }
@@ -340,12 +347,7 @@ func (d *decider) runsAlike(was, is *procedure.Clock, to *procedure.Machine) boo
 		return false
 	}
 
-	// A clock that names no state starts with the opening.
-	wasEntered := func(state string) bool { return countOf(d.c.StateCounts, state) > 0 }
-	hasStarted := func(clock *procedure.Clock) bool {
-		return len(clock.Starts) == 0 || slices.ContainsFunc(clock.Starts, wasEntered)
-	}
-	if hasStarted(was) != hasStarted(is) {
+	if d.hasPassedStartOf(was) != d.hasPassedStartOf(is) {
 		return false
 	}
 
@@ -354,6 +356,13 @@ func (d *decider) runsAlike(was, is *procedure.Clock, to *procedure.Machine) boo
 	timer := d.c.Clock(was.Name)
 	isBetweenRuns := timer != nil && !timer.Active && !slices.Contains(was.Stops, d.c.State)
 	return !isBetweenRuns || areSame(was.Starts, is.Starts)
+}
+
+// hasPassedStartOf reports whether the case has been where a clock starts. One that names no state starts with the
+// opening.
+func (d *decider) hasPassedStartOf(clock *procedure.Clock) bool {
+	wasEntered := func(state string) bool { return countOf(d.c.StateCounts, state) > 0 }
+	return len(clock.Starts) == 0 || slices.ContainsFunc(clock.Starts, wasEntered)
 }
 
 // dataObstacle requires the new version to know what the case has, and the case to have what the new
@@ -414,7 +423,6 @@ var (
 	textNoAdministrator = i18n.T("only an administrator of the district may migrate a case")
 	textOtherReaders    = i18n.T("the new version would change who may read the case")
 	textIsSuspended     = i18n.T("the case is suspended")
-	textOpenChild       = i18n.T("a child case is still open")
 	textAwaitsHead      = i18n.T("a correction waits for confirmation")
 	textWaitIsOver      = i18n.T("the requested documents have arrived; the case must move on first")
 )

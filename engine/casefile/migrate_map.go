@@ -116,7 +116,14 @@ func (c *Case) renameStates(m StateMap) {
 
 	c.State = m.Rename(c.State)
 	for i := range c.Children {
-		c.Children[i].State = m.Rename(c.Children[i].State)
+		child := &c.Children[i]
+		child.State = m.Rename(child.State)
+		if child.IsSteps { // it is named like its state
+			child.Name = m.Rename(child.Name)
+		}
+	}
+	for i := range c.fold.entered {
+		c.fold.entered[i].state = m.Rename(c.fold.entered[i].state)
 	}
 
 	// The counts are sorted by name, so the list is built anew. A new name may have a count already, from a state

@@ -54,7 +54,7 @@ const (
 )
 
 // Options lists what anybody can do to a case: the moves of its state, then the built-in events.
-// Only [Forms] offers corrections.
+// Only [Forms] offers corrections, and the commands that manage requests.
 func Options(m *procedure.Machine, org *organisation.View, c *Case, now time.Time) (list []Option) {
 	switch {
 	case !c.Started():
@@ -66,7 +66,8 @@ func Options(m *procedure.Machine, org *organisation.View, c *Case, now time.Tim
 	}
 
 	for _, mv := range m.State(c.State).Moves {
-		if isManual(mv) && !isUsedUp(c, mv) {
+		isOnlyOffices := len(mv.By) == 1 && isLeftToOffice(m, c, mv)
+		if isManual(mv) && !isUsedUp(c, mv) && !isOnlyOffices {
 			list = append(list, optionOf(m, c, mv))
 		}
 	}
@@ -81,7 +82,7 @@ func optionsWhileSuspended(m *procedure.Machine, c *Case, now time.Time) (list [
 
 	// Whoever may suspend the case may also resume it.
 	resume := builtinOption(EventResume)
-	resume.By = m.State(c.State).Move(c.Suspension.Event).By
+	resume.By = c.suspendingMove(m.State(c.State)).By
 	return append(list, builtinOption(EventNote), resume)
 }
 

@@ -250,6 +250,7 @@ func (r *recounter) withoutIgnoredEffects(e *Entry) *Entry {
 	if slices.Contains(r.Without, e.Seq) {
 		e = new(*e)
 		e.Data = nil
+		e.Place = "" // so the case keeps its classes
 		e.TimerChanges = nil
 	}
 
@@ -296,7 +297,7 @@ func (r *recounter) noteChange(e *Entry, change *TimerChange) {
 	case TimerRecount:
 		r.noteRecount(e, change)
 	default:
-		if run != nil { // an inherited clock that had stopped in the voided case has no run here; see inherit
+		if run != nil { // a period has no run here, nor has an inherited clock that had stopped; see inherit
 			r.noteNewLimit(e, change, run)
 		}
 	}
@@ -304,6 +305,10 @@ func (r *recounter) noteChange(e *Entry, change *TimerChange) {
 
 // noteStart adds the run that a change starts, and ends the timer's previous run, which may be nil.
 func (r *recounter) noteStart(e *Entry, change *TimerChange, previous *recordedRun) {
+	if change.IsPeriod { // it makes nobody late, so it needs no recount
+		return
+	}
+
 	// The journal records no stop for a visit that another one follows, so this start is what ends it. A run that was
 	// stopped has its end already.
 	if previous != nil && previous.end.IsZero() {
@@ -342,7 +347,27 @@ func (r *recounter) noteNewLimit(e *Entry, change *TimerChange, run *recordedRun
 		}
 	case TimerExtend, TimerFollow:
 		run.extensions = append(run.extensions, extension{e.Seq, e.At, change.Added})
+	case TimerCorrectExtension:
+		run.correctExtension(change)
 	}
+}
+
+// correctExtension replaces or removes the extension that a change names. The change is not applied yet.
+func (run *recordedRun) correctExtension(change *TimerChange) {
+	for i, ext := range slices.Backward(run.extensions) {
+		if ext.seq != change.Extension {
+			continue
+		}
+		if change.Added == (calendar.Limit{}) {
+			run.extensions = slices.Delete(run.extensions, i, i+1)
+		} else {
+			run.extensions[i].added = change.Added
+		}
+		return
+	}
+
+	// The run is a step that began after the extension, so that time was a part of the limit with which it started.
+	run.recorded.N += change.Limit.N - run.timer.Limit.N
 }
 
 // migrateRun carries a run that is under way over to r.m, which the case is migrating to. The limit that the migration

@@ -34,7 +34,8 @@ func (r *recounter) judge(run *recordedRun, end time.Time) (time.Time, error) {
 		limit = run.tried
 		isWait = state != nil && !state.Works()
 	}
-	if isWait { // nobody is late when a wait runs out
+	isPeriod := r.m != nil && r.m.IsPeriod(run.Timer) // only in the tried version, or the run would not be here
+	if isWait || isPeriod {                           // nobody is late when these run out
 		return timer.Due, nil
 	}
 
@@ -125,7 +126,6 @@ func (r *recounter) judgeSuperseded(run *recordedRun) error {
 }
 
 // resolveShare replaces the tried share of a step by what the tried total would have allowed when the step began.
-// The total is the only clock of a procedure with shares.
 func (r *recounter) resolveShare(step *recordedRun) error {
 	began := step.timer.Started
 	endsAfterStepBegan := func(p calendar.Pause) bool { return p.Open() || p.To.After(began) }
@@ -136,7 +136,7 @@ func (r *recounter) resolveShare(step *recordedRun) error {
 	// the published time.
 	var total Timer
 	for _, run := range r.runs {
-		if run.Timer == r.m.Clocks[0].Name && run.seq <= step.seq && !run.IsUnknown {
+		if run.Timer == totalName(r.m) && run.seq <= step.seq && !run.IsUnknown {
 			total = Timer{Active: true, Limit: run.tried, Started: run.timer.Started}
 			total.Pauses = slices.DeleteFunc(slices.Clone(run.timer.Pauses), endsAfterStepBegan)
 		}

@@ -34,6 +34,7 @@ const (
 	CodeClock       Code = "clock"                // a limit cannot be changed so, a wait is not over, or a period cannot be ruled on
 	CodeGuard       Code = "guard"                // a guard is false, or a branch refuses
 	CodeGuardError  Code = "guard_error"          // a guard cannot be evaluated
+	CodeRequired    Code = "required"             // the case cannot do without an opinion
 	CodeNameTheUnit Code = "name_the_unit"        // a unit must be named, or the named one is not allowed
 	CodeLoopPolicy  Code = "loop_policy"          // the loop policy allows no more returns
 	CodeNumberTaken Code = "number_taken"         // another case has this number of a result, and no reason is given

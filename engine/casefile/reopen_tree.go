@@ -43,7 +43,7 @@ func (d *decider) childReopened(now time.Time) error {
 	e := d.draft(now, ChildReopened)
 	e.Event = EventChildReopened
 	e.Child = RelativeEvent{ID: child.ID, Seq: sender.Seq}
-	e.Child.WasActedOn = hasMovedOn && isCurrent && !child.isReturnDeclined && !isTooLate
+	e.Child.WasActedOn = hasMovedOn && d.c.heeds(child) && !child.isReturnDeclined && !isTooLate
 
 	// Replied means that the child was told that it is no longer needed, and stayed open. If it had ended by itself
 	// when that notice was undone, it has yet to learn that it is needed again. An ended parent does not need it, and
@@ -85,8 +85,10 @@ func (c *Case) undoEnding(ch *Child) {
 	ch.EndedAt = time.Time{}
 	ch.replaced = nil
 	ch.withheld = nil
+	ch.answer = nil
 	ch.IsSilent = false
 	ch.isRecalled = false
+	ch.isCrossed = false
 	ch.wasReopened = true
 
 	// The child's next ending may trigger the same automatic moves again.
@@ -228,6 +230,12 @@ func (d *decider) returnToWait(e *Entry) error {
 	e.Gap = Gap{From: now, To: now, Holder: wait.Holder, Wait: string(procedure.WaitsForChild)}
 	if d.c.Ended() {
 		e.Gap.From = d.c.Visit.Stopped
+	}
+
+	if d.c.Suspended() { // the return cancels the suspension too
+		if err := d.resumeRequests(e); err != nil {
+			return err
+		}
 	}
 
 	if err := d.restore(e, wait); err != nil {

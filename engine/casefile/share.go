@@ -8,6 +8,17 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
+// totalName returns the name of the clock that the steps of a procedure share: its only one that is no period. The
+// result means nothing for a procedure without shares.
+func totalName(m *procedure.Machine) string {
+	for _, clock := range m.Clocks {
+		if !clock.IsPeriod {
+			return clock.Name
+		}
+	}
+	return ""
+}
+
 // allowedOf returns the working minutes that a share of the total gives a step which begins at start. limit must be a
 // share, and total is the procedure's clock as it is at start. A share is a row of the published table
 // that divides the total among the steps; see [procedure.Limit].
@@ -60,18 +71,17 @@ func (d *decider) officeMinutesOfTotal(total *Timer) int64 {
 func PublishedTime(m *procedure.Machine, c *Case) (published calendar.Limit, isExcused bool) {
 	state := m.State(c.State)
 	// A case has no state before its opening. A final state has no limit, and a wait may have none.
-	if state == nil || len(state.Within.Limits) == 0 {
+	if state == nil || c.Visit.LimitIndex >= len(state.Within.Limits) {
 		return calendar.Limit{}, false
 	}
-	share := state.Within.Limits[0].Limit // a share is the only limit of its state
+	share := state.Within.Limits[c.Visit.LimitIndex].Limit
 	if !share.IsShare() {
 		return calendar.Limit{}, false
 	}
 
-	// The total is the only clock of a procedure with shares. Until it starts, the case has no limit for it, and it
-	// counts as zero.
+	// Until the total starts, the case has no limit for it, and it counts as zero.
 	var total procedure.Limit
-	if clock := c.Clock(m.Clocks[0].Name); clock != nil {
+	if clock := c.Clock(totalName(m)); clock != nil {
 		total = clock.Limit
 	}
 

@@ -63,7 +63,7 @@ func (s *Status) describeOpenCase(m *procedure.Machine, state *procedure.State, 
 
 	if c.Suspended() { // a suspension pauses every timer
 		s.Wait = WaitSuspended
-		s.NoDueReason = state.Move(c.Suspension.Event).Suspends.Reason
+		s.NoDueReason = c.suspendingMove(state).Suspends.Reason
 		return
 	}
 

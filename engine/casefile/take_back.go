@@ -82,13 +82,21 @@ func (e *Entry) isMove() bool {
 // states when the applicant came is final too, or taking it back would undo the due dates that count from then.
 func (e *Entry) isBinding() bool {
 	issuesDocument := len(e.Issued) > 0 || len(e.IssuedFiles) > 0
-	othersRelyOnIt := issuesDocument || len(e.ChildRequests) > 0 || e.Outcome != ""
+	recallsOffice := e.Kind == Moved && len(e.Notices) > 0
+	othersRelyOnIt := issuesDocument || len(e.ChildRequests) > 0 || recallsOffice || e.Outcome != ""
 	return othersRelyOnIt || e.NoTakeBack || !e.StatedSupply().IsZero()
 }
 
 // takeBack restores the case from the snapshot before its last move.
 func (c *Case) takeBack(e *Entry) {
-	c.copyFrom(c.fold.lastMove.before.Clone()) // cloned, because the snapshot is part of c
+	before := c.fold.lastMove.before.Clone() // cloned, because the snapshot is part of c
+	// The requests count the suspension and its undoing among the changes that they have followed, so the case must too.
+	if len(e.Notices) > 0 {
+		c.recordChanges(e)
+		before.Children = slices.Clone(c.Children)
+	}
+
+	c.copyFrom(before)
 	c.Holder = e.Holder
 	c.Seq = e.Seq
 	c.At = e.At
@@ -194,6 +202,13 @@ func (d *decider) takeBack(e *Entry) error {
 	e.Holder = d.withUnitDetails(before.Holder)
 	if before.State != d.c.State {
 		e.To = before.State
+	}
+
+	// The requests have been told of a suspension that is taken back. They keep the minutes for which it lasted.
+	if d.c.Suspended() {
+		if err := d.resumeRequests(e); err != nil {
+			return err
+		}
 	}
 	return d.emit(e)
 }

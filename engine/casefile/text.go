@@ -249,6 +249,18 @@ func textBadDate(clock i18n.Text, x *procedure.Extension, asked, nearest calenda
 	return i18n.T("«%s» cannot be extended to %s; the nearest possible date is %s (at most %s may be added)", clock, asked, nearest, x.Limit.Text())
 }
 
+func textNoExtension(timer i18n.Text) i18n.Text {
+	return i18n.T("«%s» is not running, or has no extension to correct", timer)
+}
+
+func textExtensionOutdated(timer i18n.Text) i18n.Text {
+	return i18n.T("«%s» has stopped or was extended again since this correction was requested", timer)
+}
+
+func textExtensionTooLate(timer i18n.Text) i18n.Text {
+	return i18n.T("«%s» has already run out, so a correction cannot lengthen its extension", timer)
+}
+
 func textNoDueToExtend(clock i18n.Text) i18n.Text {
 	return i18n.T("«%s» is paused or runs past the calendar, so it has no due date; give an amount instead of a date", clock)
 }

@@ -146,8 +146,10 @@ type TimerChange struct {
 	Limit      procedure.Limit
 	LimitIndex int
 	FirstDue   time.Time
-	// Added is the amount of an extension.
+	// Added is the amount of an extension. For TimerCorrectExtension it is the new amount, or zero for none.
 	Added calendar.Limit
+	// Extension is set for TimerCorrectExtension. It is the entry whose extension is corrected.
+	Extension int64
 	// OldDue and OldTarget are the times before an extension, a moved date or a recomputation.
 	OldDue, OldTarget time.Time
 	// Due and Target are the times in force after the change.
@@ -163,10 +165,12 @@ type TimerChange struct {
 	// voided case. For an inheritance it is the start of the run.
 	KeptStart time.Time
 	// BaseLimit and FirstLimit are set for a migration and for TimerFollow, like Limit; see Timer. BaseLimit is
-	// also set if a replacement chooses another limit for an inherited clock.
+	// also set if a replacement chooses another limit for an inherited clock, or a correction recounts a share.
 	BaseLimit, FirstLimit procedure.Limit
 	// Past is set for the recount of a past limit. It is that limit's position in Timer.Past, from 1.
 	Past int
+	// IsPeriod is set for the start of a clock that is no deadline; see Case.Periods.
+	IsPeriod bool
 }
 
 // TimerChangeKind names a change of a timer.
@@ -194,6 +198,9 @@ const (
 	// TimerCorrect sets the limit that corrected values choose, and counts it
 	// from the same start.
 	TimerCorrect TimerChangeKind = "correct"
+	// TimerCorrectExtension sets the limit that a corrected extension leaves, and counts it from the same start. It
+	// also adjusts a step that got time from the extension of a clock.
+	TimerCorrectExtension TimerChangeKind = "correct_extension"
 	// TimerPromise sets the promised date and leaves the due date unchanged.
 	TimerPromise TimerChangeKind = "promise"
 	// TimerRecompute recomputes the due dates under a corrected calendar.
@@ -212,7 +219,7 @@ func (c *Case) applyTimerChanges(e *Entry) string {
 		if reason := c.checkTimerChange(change); reason != "" {
 			return reason
 		}
-		timer := c.ensureTimer(change.Timer)
+		timer := c.ensureTimer(change)
 
 		// The automatic moves that an expiry has used up are tied to its due date. If the timer stays expired they must
 		// follow the new date, or they would fire again. A new run or a due date in the future ends the expiry, and a
@@ -225,6 +232,7 @@ func (c *Case) applyTimerChanges(e *Entry) string {
 		if c.keepsReplacedLimit(timer, change) {
 			timer.keepLimit(change, e)
 		}
+		c.recordGranted(timer, change, e)
 		c.changeTimer(timer, change, e)
 
 		// An officer may later state that the application came earlier. That moves the start of a clock which was
@@ -237,12 +245,18 @@ func (c *Case) applyTimerChanges(e *Entry) string {
 	return ""
 }
 
-// ensureTimer returns the named timer. It first adds a clock that the case does not have yet.
-func (c *Case) ensureTimer(name string) *Timer {
+// ensureTimer returns the timer of a change. It first adds a clock or a period that the case does not have yet.
+func (c *Case) ensureTimer(change *TimerChange) *Timer {
+	name := change.Timer
 	if timer := c.Timer(name); timer != nil {
 		return timer
 	}
-	c.Clocks = upsert(c.Clocks, name, Timer{Name: name}, func(t *Timer) string { return t.Name })
+
+	list := &c.Clocks
+	if change.IsPeriod {
+		list = &c.Periods
+	}
+	*list = upsert(*list, name, Timer{Name: name}, func(t *Timer) string { return t.Name })
 	return c.Clock(name)
 }
 
@@ -371,7 +385,7 @@ func (t *Timer) apply(change *TimerChange, at time.Time) {
 		t.pause(at)
 	case TimerResume:
 		t.resume(at)
-	case TimerExtend:
+	case TimerExtend, TimerCorrectExtension:
 		t.Limit = change.Limit
 	case TimerFollow:
 		t.Limit = change.Limit
@@ -381,7 +395,8 @@ func (t *Timer) apply(change *TimerChange, at time.Time) {
 		if change.LimitIndex != t.LimitIndex { // BaseLimit stood in for the limit at the old index
 			t.BaseLimit = procedure.Limit{}
 		}
-		// The change has a BaseLimit only if the replacement of a voided case chooses the limit of an inherited clock.
+		// The change has a BaseLimit only if the replacement of a voided case chooses the limit of an inherited clock, or
+		// a correction recounts a share of the total.
 		t.BaseLimit = cmp.Or(change.BaseLimit, t.BaseLimit)
 		t.Limit = change.Limit
 		t.LimitIndex = change.LimitIndex

@@ -30,12 +30,12 @@ func (d *decider) draftTimer(e *Entry, name string) *Timer {
 	return timer
 }
 
-// activeTimers returns the names of the visit's timer and of the active clocks.
+// activeTimers returns the names of the visit's timer and of the active clocks and periods.
 func (d *decider) activeTimers() []string {
 	names := []string{procedure.VisitClock}
-	for i := range d.c.Clocks {
-		if d.c.Clocks[i].Active {
-			names = append(names, d.c.Clocks[i].Name)
+	for clock := range d.c.clocksAndPeriods {
+		if clock.Active {
+			names = append(names, clock.Name)
 		}
 	}
 	return names
@@ -86,7 +86,7 @@ func (d *decider) updateClock(e *Entry, clock *procedure.Clock, to *procedure.St
 // startTimer adds the start of a run of a clock or a visit, with the limit that rule chooses. For a visit, stepLimit
 // may adjust that limit.
 func (d *decider) startTimer(draft *Entry, name string, run int, rule *procedure.Allowance, to *procedure.State) error {
-	index, limit, err := d.chooseLimit(rule)
+	index, limit, err := d.chooseLimit(d.c.allowanceFor(rule))
 	if err != nil {
 		return err
 	}
@@ -94,12 +94,13 @@ func (d *decider) startTimer(draft *Entry, name string, run int, rule *procedure
 	change := TimerChange{Timer: name, Kind: TimerStart, Run: run, Limit: limit, LimitIndex: index}
 	isVisit := name == procedure.VisitClock
 	if isVisit {
-		change.Limit, err = d.stepLimit(draft, limit, to)
+		change.Limit, err = d.stepLimit(draft, limit, to, draft.EffectiveAt())
 		if err != nil {
 			return err
 		}
 	} else {
 		change.KeptStart = d.keptStart(draft, run) // a clock may count from an earlier receipt, but a step does not
+		change.IsPeriod = d.m.IsPeriod(name)
 	}
 
 	// Start a copy of the timer, to find the due dates that the change must carry.
@@ -176,8 +177,8 @@ func (d *decider) moveUntilDates(e *Entry) error {
 	if err := d.moveUntilDate(e, &d.c.Visit); err != nil {
 		return err
 	}
-	for i := range d.c.Clocks {
-		if err := d.moveUntilDate(e, &d.c.Clocks[i]); err != nil {
+	for clock := range d.c.clocksAndPeriods {
+		if err := d.moveUntilDate(e, clock); err != nil {
 			return err
 		}
 	}
@@ -251,7 +252,7 @@ func (d *decider) promisedDatum(e *Entry) *Datum {
 	return nil
 }
 
-// suspend turns the draft into a suspension, which pauses every active timer.
+// suspend turns the draft into a suspension, which pauses every active timer and every open request.
 func (d *decider) suspend(e *Entry) error {
 	mv := d.plan.move
 	e.Kind = Suspended
@@ -267,6 +268,12 @@ func (d *decider) suspend(e *Entry) error {
 	}
 	e.Suspension.Due = due
 
+	d.suspendRequests(e)
+	return d.pauseAll(e)
+}
+
+// pauseAll adds to the draft a pause of every active timer.
+func (d *decider) pauseAll(e *Entry) error {
 	for _, name := range d.activeTimers() {
 		if err := d.pauseTimer(e, d.draftTimer(e, name), d.c.State); err != nil {
 			return err
@@ -275,12 +282,16 @@ func (d *decider) suspend(e *Entry) error {
 	return nil
 }
 
-// resume completes and emits the draft of a resumption. Every timer resumes, except
+// resume completes and emits the draft of a resumption. The open requests resume, and so does every timer except
 // those that the state itself or a finished wait keeps paused.
 func (d *decider) resume(e *Entry) error {
 	e.Event = EventResume
 	e.Suspension = d.c.Suspension // the journal records which suspension ends
 	d.setFacts(nil, "", e.At)     // a resumption sets no values, so "until" limits read their dates from the case
+
+	if err := d.resumeRequests(e); err != nil {
+		return err
+	}
 
 	state := d.c.State
 	if d.c.Supplied { // the clocks already behave as in the next state; see endWait

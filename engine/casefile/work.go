@@ -134,8 +134,8 @@ func (d *decider) planForward(time.Time) error {
 	unit := d.cmd.Unit
 	if unit != "" && d.c.mayGoTo(unit) {
 		for _, role := range rolesToForwardTo(state) {
-			if slices.Contains(d.view.BoundUnits(d.m.Name, role), unit) {
-				d.plan.holder = Holder{Unit: unit, Role: role}
+			if slices.Contains(d.c.UnitsFor(d.m, d.view, role), unit) {
+				d.plan.holder = Holder{Unit: unit, Role: role, Office: d.c.Holder.Office}
 				return d.checkSomebodyIsLeft(d.plan.holder, "")
 			}
 		}
@@ -166,7 +166,7 @@ func (d *decider) forward(e *Entry) error {
 	d.recordDeparture(e)
 
 	e.Holder = d.plan.holder
-	e.Handover = d.newHandover(e.Holder.Unit, false)
+	e.Handover = d.newHandover(e.Holder.Party(), false)
 	return d.emit(e)
 }
 
@@ -222,12 +222,15 @@ func (d *decider) checkResume(now time.Time) error {
 	if !d.c.Suspended() {
 		return d.refuseEvent()
 	}
+	if d.c.isSuspensionProlonged() {
+		return d.refuse(CodeSuspended, textParentSuspended)
+	}
 	return nil
 }
 
 // authoriseResume admits those who may make the move that suspended the case.
 func (d *decider) authoriseResume(now time.Time) (string, error) {
-	return d.authorise(d.m.State(d.c.State).Move(d.c.Suspension.Event).By, now)
+	return d.authorise(d.c.suspendingMove(d.m.State(d.c.State)).By, now)
 }
 
 func (d *decider) takeResume(e *Entry) error {
@@ -287,7 +290,7 @@ func (c *Case) mayGoTo(unit string) bool {
 func forwardTargets(m *procedure.Machine, org *organisation.View, state *procedure.State, c *Case) []string {
 	var units []string
 	for _, role := range rolesToForwardTo(state) {
-		for _, unit := range org.BoundUnits(m.Name, role) {
+		for _, unit := range c.UnitsFor(m, org, role) {
 			if c.mayGoTo(unit) && !slices.Contains(units, unit) {
 				units = append(units, unit)
 			}

@@ -352,7 +352,8 @@ func splitWords(s string) (words []string, err error) {
 	return words, nil
 }
 
-// districtFile returns a district file in which every role of the procedures has its own unit.
+// districtFile returns a district file in which every role of the procedures, except the office of a state, has its
+// own unit.
 // A role that owns a child case requested at another role is bound to that role's unit instead, because the child is
 // opened in the unit that was asked, and needs officers there.
 func districtFile(defs []*procedure.Definition) []byte {
@@ -393,11 +394,11 @@ func districtFile(defs []*procedure.Definition) []byte {
 	return []byte(file.String())
 }
 
-// allRoles returns the sorted roles of all procedures.
+// allRoles returns the sorted home roles of all procedures.
 func allRoles(defs []*procedure.Definition) []string {
 	var names []string
 	for _, d := range defs {
-		for _, r := range d.Roles {
+		for _, r := range d.HomeRoles() {
 			names = append(names, r.Name)
 		}
 	}

@@ -39,7 +39,7 @@ func (d missingApology) find(s *search) {
 // findOmitted finds a clock that ran out without an apology although the procedure let the holder issue one. Nobody
 // could issue one for a case that was not entered yet when it was owed.
 func (missingApology) findOmitted(s *search, e *history.Entry) {
-	if e.Kind != casefile.Expired || e.Refuted || e.Deadline.Timer == procedure.VisitClock {
+	if !e.IsOverdue() || e.Deadline.Timer == procedure.VisitClock {
 		return
 	}
 

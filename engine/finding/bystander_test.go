@@ -40,7 +40,7 @@ func TestASupplementThatIsEnteredLateIsTheDesksDelay(t *testing.T) {
 func newOpinion(t *testing.T, askers ...string) *world {
 	w := newWorld(t, "papers", standard(t))
 	w.addBoard()
-	w.machine = w.machine.Opinion("second")
+	w.machine = w.machine.Request("second")
 	w.c.Parent = casefile.CaseRef{Case: "p1", District: "d1"}
 	w.c.Askers = askers
 	w.do("04/05/2026 08:00 parent open")
@@ -121,7 +121,7 @@ func TestAClosureMovesTheDayOfTheApologyInAPastPeriod(t *testing.T) {
 
 			survey := finding.Survey{
 				Register: register,
-				Machine:  func(string) (*procedure.Machine, error) { return w.machine, nil },
+				Machine:  func(*casefile.Entry) (*procedure.Machine, error) { return w.machine, nil },
 				To:       at("10/02/2026 17:00"),
 			}
 			for i := range w.entries {

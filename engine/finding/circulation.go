@@ -203,6 +203,11 @@ func (repeatedConsultation) repetition(s *search, e *history.Entry) Finding {
 	var f Finding
 	for i := range e.ChildRequests {
 		request := &e.ChildRequests[i]
+		// A case that goes to an office for its steps is handed over, so the indicators of loops judge a repetition.
+		if request.IsSteps {
+			continue
+		}
+
 		answers, lastAnswered := s.earlierAnswers(e, request)
 		// Asking a unit is no repetition until it has given as many answers as at_most allows, or one without at_most.
 		if len(answers) < max(1, atMost(e)) {

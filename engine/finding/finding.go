@@ -65,11 +65,16 @@ type Finding struct {
 	Steps i18n.Text `json:"steps,omitzero"`
 }
 
-// Party is a unit, or one of its officers, involved in a finding.
+// Party is a unit, one of its officers, or another office, involved in a finding.
 type Party struct {
 	Part    Part   `json:"part"`              // how the party is involved
 	Unit    string `json:"unit"`              // the id of the unit; may be empty if an officer is named
 	Officer string `json:"officer,omitempty"` // the id of the officer; omitted if the whole unit is meant
+	// District is the district of another office, whose Unit is "district:name". It is omitted if that office has none.
+	// It is filled in only when the finding is shown.
+	District string `json:"district,omitempty"`
+	// Agency is the title of another office, in the reader's language. It is filled in only when the finding is shown.
+	Agency string `json:"agency,omitempty"`
 }
 
 // Part is how a party is involved in a finding.

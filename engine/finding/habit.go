@@ -447,7 +447,7 @@ func (d *afterCutOff) finish(s *officeScan) {
 func cutOffOf(e *history.Entry) int {
 	for i := range e.TimerChanges {
 		change := &e.TimerChanges[i]
-		if change.Kind == casefile.TimerStart && change.Limit.CutOff != 0 {
+		if change.Kind == casefile.TimerStart && !change.IsPeriod && change.Limit.CutOff != 0 {
 			return change.Limit.CutOff
 		}
 	}

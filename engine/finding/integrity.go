@@ -39,6 +39,11 @@ func (d dueMoved) find(s *search) {
 			if change.Kind == casefile.TimerStart {
 				delete(postponements, change.Timer)
 			}
+			// An extension that was removed has postponed nothing, so the move may be made again.
+			if change.Kind == casefile.TimerCorrectExtension && change.Added == (calendar.Limit{}) {
+				isRemoved := func(seq int64) bool { return seq == change.Extension }
+				postponements[change.Timer] = slices.DeleteFunc(postponements[change.Timer], isRemoved)
+			}
 			if postpones(e, change) {
 				d.findPostponement(s, e, change, postponements[change.Timer])
 				postponements[change.Timer] = append(postponements[change.Timer], e.Seq)
@@ -118,6 +123,9 @@ func (s *search) isActReported(e *history.Entry) bool {
 // office lost. A migration is not the holder's doing; the audit reports it.
 func postpones(e *history.Entry, change *casefile.TimerChange) bool {
 	if change.Timer == procedure.VisitClock || e.Kind == casefile.ChildEnded || e.Kind == casefile.Migrated {
+		return false
+	}
+	if e.Machine.IsPeriod(change.Timer) { // it is nobody's due date
 		return false
 	}
 	if change.Later || change.Kind == casefile.TimerExtend {

@@ -41,7 +41,7 @@ func (w *world) surveyed(from, to string) (found []finding.Finding) {
 	w.t.Helper()
 	s := finding.Survey{
 		Register: w,
-		Machine:  func(string) (*procedure.Machine, error) { return w.machine, nil },
+		Machine:  func(*casefile.Entry) (*procedure.Machine, error) { return w.machine, nil },
 		Link:     func(page []*finding.History) error { return history.Link(w.load, page...) },
 		From:     at(from),
 		To:       at(to),
@@ -320,7 +320,7 @@ func TestASurveyReadsAheadForTheCasesThatItDoesNotKeep(t *testing.T) {
 	var reads []int
 	s := finding.Survey{
 		Register: w,
-		Machine:  func(string) (*procedure.Machine, error) { return w.machine, nil },
+		Machine:  func(*casefile.Entry) (*procedure.Machine, error) { return w.machine, nil },
 		To:       at("31/12/2026 17:00"),
 		ReadAhead: func(page []*finding.History) ([][]*casefile.Entry, error) {
 			reads = append(reads, len(page))

@@ -150,12 +150,13 @@ func (d clockStopped) stoppedClock(s *search, e *history.Entry) string {
 	return ""
 }
 
-// clocksStoppedBy returns the clocks that an entry stops or pauses, as they were before it.
+// clocksStoppedBy returns the deadlines that an entry stops or pauses, as they were before it.
 func clocksStoppedBy(e *history.Entry) (clocks []*casefile.Timer) {
 	for i := range e.TimerChanges {
 		change := &e.TimerChanges[i]
 		clock := e.Before.Clock(change.Timer)
-		if clock != nil && (change.Kind == casefile.TimerPause || change.Kind == casefile.TimerStop) {
+		isDeadline := clock != nil && !e.Machine.IsPeriod(clock.Name)
+		if isDeadline && (change.Kind == casefile.TimerPause || change.Kind == casefile.TimerStop) {
 			clocks = append(clocks, clock)
 		}
 	}

@@ -225,8 +225,8 @@ func awaitedOffices(m *procedure.Machine, c *casefile.Case) []i18n.Text {
 		// A child does not record the role that was asked. The state that opened it declares that, unless it leaves the
 		// unit to the child's own procedure, and there is then no title to show.
 		for _, declared := range asking.Opens {
-			if role := m.Role(declared.At); role != nil && declared.Name == child.Name {
-				titles = append(titles, role.Title)
+			if declared.At != "" && declared.Name == child.Name {
+				titles = append(titles, m.OfficeTitle(declared.At))
 			}
 		}
 	}

@@ -28,8 +28,8 @@ import (
 // districts that it continues, because its cases may replace theirs.
 type Survey struct {
 	Register Register
-	// Machine looks a procedure up by its rules hash.
-	Machine func(rulesHash string) (*procedure.Machine, error)
+	// Machine returns the version to which an opening or a migration pins its case.
+	Machine func(pinning *casefile.Entry) (*procedure.Machine, error)
 	// Link gives a page of histories their requests and the voided cases that they replace. If it is nil, the findings
 	// are those of [Of].
 	Link func(page []*History) error
@@ -311,7 +311,7 @@ func (s *Survey) hasEndedForGood(h *history.History, seq int64) bool {
 func (s *Survey) historyOf(id string, e *casefile.Entry) (*history.History, error) {
 	// A history needs the version of a migration before the entry is appended.
 	if h := s.open[id]; h != nil && e.Migration != nil {
-		machine, err := s.Machine(e.Migration.RulesHash)
+		machine, err := s.Machine(e)
 		if err != nil {
 			return nil, err
 		}
@@ -322,15 +322,15 @@ func (s *Survey) historyOf(id string, e *casefile.Entry) (*history.History, erro
 	if e.Opening == nil {
 		return s.open[id], nil
 	}
-	return s.startHistory(id, e.Opening)
+	return s.startHistory(id, e)
 }
 
 // startHistory starts the history of a case that is being opened. It returns nil for a case of another procedure.
-func (s *Survey) startHistory(id string, opening *casefile.Opening) (*history.History, error) {
-	if s.Procedure != "" && opening.Procedure != s.Procedure {
+func (s *Survey) startHistory(id string, first *casefile.Entry) (*history.History, error) {
+	if s.Procedure != "" && first.Opening.Procedure != s.Procedure {
 		return nil, nil
 	}
-	machine, err := s.Machine(opening.RulesHash)
+	machine, err := s.Machine(first)
 	if err != nil {
 		return nil, err
 	}

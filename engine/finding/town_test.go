@@ -156,7 +156,8 @@ func (w *town) survey(s finding.Survey) *finding.Survey {
 		}
 	}
 	slices.SortStableFunc(w.log, func(a, b line) int { return cmp.Or(a.At.Compare(b.At), strings.Compare(a.id, b.id)) })
-	s.Register, s.Machine = w, func(rulesHash string) (*procedure.Machine, error) {
+	s.Register, s.Machine = w, func(e *casefile.Entry) (*procedure.Machine, error) {
+		rulesHash := e.Pins()
 		for _, m := range w.machines {
 			if m.RulesHash == rulesHash {
 				return m, nil

@@ -28,6 +28,12 @@ func (g *LevelTraffic) addCase(h *History, level history.Level) {
 
 	periods := chain(h.HoldingPeriods[level])
 	for i := range periods {
+		// Another office is no peer of this district's units and officers. Who had the case before it did not hand the
+		// case to whoever has it next, so the sequence begins again.
+		if periods[i].IsAtOffice() {
+			g.walk.Break()
+			continue
+		}
 		if i > 0 && (periods[i-1].Seq == openingSeq || !periods.isIdle(i-1)) { // opening a case is work
 			g.Work()
 		}

@@ -34,6 +34,7 @@ func (f *File) Check() []Fault {
 	}
 
 	check.checkCode(f.Code)
+	check.checkClasses(f.Classes)
 
 	checkNames(&check, "units.", f.Units, func(u *Unit) string { return u.ID })
 	for i := range f.Units {
@@ -52,6 +53,15 @@ func (c *checker) checkCode(code string) {
 	hasOtherCharacters := strings.Trim(code, "0123456789.ABCDEFGHIJKLMNOPQRSTUVWXYZ") != ""
 	if hasOtherCharacters || strings.HasSuffix(code, ".") {
 		c.fault("code", "code «%s» may contain only capital letters, digits and dots; write it as on the slip, such as 000.00.16.H29", code)
+	}
+}
+
+// checkClasses reports a class that no procedure could declare, and that would therefore silently change no limit.
+func (c *checker) checkClasses(classes []string) {
+	for i, class := range classes {
+		if strings.Trim(class, "abcdefghijklmnopqrstuvwxyz0123456789_") != "" {
+			c.fault("classes."+strconv.Itoa(i), "class «%s» may contain only lower-case letters, digits and _; write it as the procedures declare it", class)
+		}
 	}
 }
 

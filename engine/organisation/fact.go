@@ -14,8 +14,9 @@ type Kind string
 // The kinds of facts. Facts of one kind are told apart by their key.
 const (
 	CodeFact        Kind = "code"         // the prefix of the district's case numbers; no key
-	ProvinceFact    Kind = "province"     // the province within which desks receive applications for each other; no key
-	AnswersFact     Kind = "answers"      // the consent to be asked for opinions; key: a district that may ask
+	ProvinceFact    Kind = "province"     // the province, whose districts consent to each other; no key
+	ClassesFact     Kind = "classes"      // the classes of districts to which it belongs; no key
+	AnswersFact     Kind = "answers"      // the consent to another district; key: that district
 	UnitFact        Kind = "unit"         // a unit with its officers; key: the unit's id
 	LeaveFact       Kind = "leave"        // an officer's absence; key: "officer from"
 	BindingFact     Kind = "binding"      // the units of a role; key: "role" or "procedure/role"
@@ -57,6 +58,9 @@ func (f *File) Facts() []Fact {
 	}
 	if f.Province != "" {
 		add(ProvinceFact, "", f.Province)
+	}
+	if len(f.Classes) > 0 {
+		add(ClassesFact, "", slices.Compact(slices.Sorted(slices.Values(f.Classes))))
 	}
 	// A repeat in Answers is no error, but would give two facts one key. A repeat in Continues is an error that package
 	// source reports.

@@ -36,10 +36,13 @@ type File struct {
 	// 01/2018/TT-VPCP, art. 19). Case numbers begin with it or, if it is empty, with the district's
 	// name.
 	Code string
-	// Province lets the desks of other districts that name the same province receive applications for this one, and
-	// this one's desk for them. It may be empty.
+	// Province joins the districts that name the same one: they consent to each other, and their desks receive
+	// applications for each other. It may be empty.
 	Province string
-	// Answers names the other districts that may ask the units of this one for an opinion.
+	// Classes names the classes of districts to which this one belongs, such as "remote". A procedure may give them
+	// other time limits.
+	Classes []string
+	// Answers names the other districts to which this one consents, beside those of its province; see [View.ConsentsTo].
 	Answers []string
 	// Calendar names the base calendar, which the next four override; see [calendar.Overrides].
 	Calendar  string
@@ -47,8 +50,11 @@ type File struct {
 	Closures  []calendar.Closure
 	Worked    []calendar.WorkedDay
 	Announced []int
-	Units     []Unit
-	Leave     []Leave
+	// SessionsFrom is the first day of the file's office hours, or 0 for the first day that has not begun when the file
+	// takes effect. The register keeps the hours of each day, so an exported file does not repeat it.
+	SessionsFrom calendar.Date
+	Units        []Unit
+	Leave        []Leave
 	// Roles apply to every procedure that has no binding of its own for them.
 	Roles      []Binding
 	Procedures []Procedure

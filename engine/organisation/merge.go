@@ -72,6 +72,7 @@ func mergeFileFields(yields bool, base, edited, current *File) *File {
 		Title:      pick(yields, base.Title, edited.Title, current.Title),
 		Code:       pick(yields, base.Code, edited.Code, current.Code),
 		Province:   pick(yields, base.Province, edited.Province, current.Province),
+		Classes:    mergeSet(base.Classes, edited.Classes, current.Classes),
 		Answers:    mergeSet(base.Answers, edited.Answers, current.Answers),
 		Calendar:   pick(yields, base.Calendar, edited.Calendar, current.Calendar),
 		Continues:  mergeSet(base.Continues, edited.Continues, current.Continues),
@@ -83,6 +84,8 @@ func mergeFileFields(yields bool, base, edited, current *File) *File {
 		Leave:      mergeList(yields, base.Leave, edited.Leave, current.Leave, leaveKey, pick),
 		Roles:      mergeBindings(base.Roles, edited.Roles, current.Roles),
 		Procedures: mergeList(yields, base.Procedures, edited.Procedures, current.Procedures, procedureName, mergeProcedure),
+
+		SessionsFrom: pick(yields, base.SessionsFrom, edited.SessionsFrom, current.SessionsFrom),
 	}
 }
 

@@ -14,6 +14,7 @@ type View struct {
 	position    int64
 	code        string
 	province    string
+	classes     []string      // sorted; replaced and never modified
 	zone        calendar.Zone // for the local dates of leave
 	units       table[Unit]   // as recorded
 	resolved    []Unit        // the same units, with their divisions resolved
@@ -48,16 +49,43 @@ func (v *View) ContinuedBy() string {
 	return v.continuedBy[0].name
 }
 
-// Province returns the province within which desks receive applications for each other, or "".
+// Classes returns the classes of the district, sorted. The caller must not change the list.
+func (v *View) Classes() []string { return v.classes }
+
+// IsDepartment reports whether some of the district's units state a level, and none is of the commune level.
+func (v *View) IsDepartment() bool {
+	statesLevel := slices.ContainsFunc(v.resolved, func(u Unit) bool { return u.Level != "" })
+	return statesLevel && !slices.ContainsFunc(v.resolved, func(u Unit) bool { return u.Level == "commune" })
+}
+
+// Province returns the province whose districts consent to each other, and whose desks receive applications for each
+// other, or "".
 func (v *View) Province() string { return v.province }
 
-// Answers returns the other districts that may ask the units of this one for an opinion, sorted.
+// Answers returns the other districts to which this one consents by name, sorted; see [View.ConsentsTo].
 func (v *View) Answers() []string {
 	var names []string
 	for i := range v.answers {
 		names = append(names, v.answers[i].name)
 	}
 	return names
+}
+
+// ConsentsTo reports whether the district lets another one name it: send it requests and child cases, and delegate
+// roles to its units. asker is the organisation of that other district. It consents if both are in one province, or if
+// it answers a district of the asker's lineage, or belongs to that lineage itself.
+func (v *View) ConsentsTo(district string, asker *View) bool {
+	if v.province != "" && v.province == asker.province {
+		return true
+	}
+
+	// A district works on the cases of those that it continues, so consent that is given to one counts for both.
+	isOfLineage := func(name string) bool {
+		return name == district || name == asker.ContinuedBy() || slices.Contains(asker.Continues(), name)
+	}
+	joinedAsker := v.ContinuedBy() != "" && isOfLineage(v.ContinuedBy())
+	continuesAsker := slices.ContainsFunc(v.Continues(), isOfLineage)
+	return joinedAsker || continuesAsker || slices.ContainsFunc(v.Answers(), isOfLineage)
 }
 
 // Code returns the office's code on official documents, or "".
@@ -478,6 +506,7 @@ func (v *View) File(district string, people map[string]Person) *File {
 		Continues: v.Continues(),
 		Code:      v.code,
 		Province:  v.province,
+		Classes:   slices.Clone(v.classes),
 		Answers:   v.Answers(),
 		Leave:     v.Leave(),
 	}

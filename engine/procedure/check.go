@@ -11,29 +11,30 @@ import (
 
 // The expected values that C04 messages quote, in the form that the arguments of a fault have.
 var (
-	wantName      = i18n.T("a name of at most 64 lower-case letters, digits and _ (- in procedure names)").String()
-	wantCount     = i18n.T("a whole number of at least 1").String()
-	wantBasis     = i18n.T("a list of legal provisions").String()
-	wantRoles     = i18n.T("at least one role").String()
-	wantMove      = i18n.T("an open move with by, and with to or choose").String()
-	wantStates    = i18n.T("1 to 64 states").String()
-	wantMoves     = i18n.T("at most 32 moves").String()
-	wantWarnings  = i18n.T("at most 64 warnings").String()
-	wantChildren  = i18n.T("at most 64 child cases").String()
-	wantSuppliers = i18n.T("at most 64 procedures").String()
-	wantLimit     = i18n.T("a limit such as «5 working days»").String()
-	wantShared    = i18n.T("the name of a clock or a step with a limit of its own").String()
-	wantKind      = i18n.T("the same kind of unit as the limit, without a cut-off").String()
-	wantAmount    = i18n.T("an amount of time such as «2 working days», without a cut-off").String()
-	wantPublic    = i18n.T("a field that is not personal; personal values can always be searched").String()
-	wantPerson    = i18n.T("a move that a person or a program makes").String()
-	wantPercent   = i18n.T("1% to 100%, and not with months, years, same day or until").String()
-	wantDateField = i18n.T("a field of type date or instant").String()
-	wantWarnable  = i18n.T("a limit to warn about").String()
-	wantSlug      = i18n.T("values in lower-case letters").String()
-	wantStatus    = i18n.T("a national status code from 1 to 10").String()
-	wantShare     = i18n.T("a share of the total: the only limit of a state, at most the sum of the steps, in a procedure with exactly one clock").String()
-	wantOpener    = i18n.T("a role, applicant or parent").String()
+	wantName       = i18n.T("a name of at most 64 lower-case letters, digits and _ (- in procedure names)").String()
+	wantCount      = i18n.T("a whole number of at least 1").String()
+	wantBasis      = i18n.T("a list of legal provisions").String()
+	wantRoles      = i18n.T("at least one role").String()
+	wantMove       = i18n.T("an open move with by, and with to or choose").String()
+	wantStates     = i18n.T("1 to 64 states").String()
+	wantMoves      = i18n.T("at most 32 moves").String()
+	wantWarnings   = i18n.T("at most 64 warnings").String()
+	wantChildren   = i18n.T("at most 64 child cases").String()
+	wantSuppliers  = i18n.T("at most 64 procedures").String()
+	wantLimit      = i18n.T("a limit such as «5 working days»").String()
+	wantShared     = i18n.T("the name of a clock or a step with a limit of its own").String()
+	wantKind       = i18n.T("the same kind of unit as the limit, without a cut-off").String()
+	wantAmount     = i18n.T("an amount of time such as «2 working days», without a cut-off").String()
+	wantPublic     = i18n.T("a field that is not personal; personal values can always be searched").String()
+	wantNoDistrict = i18n.T("a field of another type; a district is never personal").String()
+	wantPerson     = i18n.T("a move that a person or a program makes").String()
+	wantPercent    = i18n.T("1% to 100%, and not with months, years, same day or until").String()
+	wantDateField  = i18n.T("a field of type date or instant").String()
+	wantWarnable   = i18n.T("a limit to warn about").String()
+	wantSlug       = i18n.T("values in lower-case letters").String()
+	wantStatus     = i18n.T("a national status code from 1 to 10").String()
+	wantShare      = i18n.T("a share of the total: at most the sum of the steps, in a procedure with exactly one clock that is a deadline").String()
+	wantOpener     = i18n.T("a role, applicant or parent").String()
 )
 
 // checkHeader checks the top-level keys and the declarations of roles, documents and fields.
@@ -49,8 +50,8 @@ func (c *compiler) checkHeader() {
 	}
 
 	switch {
-	case c.isDerived: // an opinion, whose name was generated from names that were checked in the parent
-	case strings.Contains(def.Name, opinionSeparator): // such names are reserved for opinions
+	case c.isDerived: // a request, whose name was generated from names that were checked in the parent
+	case strings.Contains(def.Name, requestSeparator): // such names are reserved for requests
 		c.fault("C10 derived", "procedure")
 	default:
 		c.checkSlug("procedure", def.Name, "-")
@@ -77,6 +78,9 @@ func (c *compiler) checkHeader() {
 		c.fault("C04", "states", "states", wantStates)
 	}
 
+	for _, class := range def.Classes {
+		c.checkTitle("classes."+class.Name, class.Title)
+	}
 	for _, role := range def.Roles {
 		c.checkTitle("roles."+role.Name, role.Title)
 	}
@@ -113,6 +117,10 @@ func (c *compiler) checkFieldDef(path string, field Field) {
 	}
 	if field.Search && field.Personal { // personal values can be searched without this key
 		c.fault("C04", path+".search", "search", wantPublic)
+	}
+
+	if field.Type == District && field.Personal { // it says where a request goes, which the journal shows
+		c.fault("C04", path+".personal", "personal", wantNoDistrict)
 	}
 
 	isEnum := field.Type == Enum
@@ -201,8 +209,8 @@ func isSlug(name, sep string) bool {
 
 // checkNames checks that every name is well formed (C04), and is neither reserved nor repeated in its namespace (C10).
 // States share a namespace with clocks, because a state may share the limit of either by its name. Documents share one
-// with fields, because needs names both. Roles and children each have their own. An event must be unique only in its
-// state, or among the moves of everywhere.
+// with fields, because needs names both. Classes, roles and children each have their own. An event must be unique only
+// in its state, or among the moves of everywhere.
 func (c *compiler) checkNames() {
 	def := c.def
 
@@ -224,6 +232,11 @@ func (c *compiler) checkNames() {
 		needs.declare("data."+field.Name, field.Name, NeedReason, NeedLacks)
 	}
 
+	classes := &namespace{compiler: c}
+	for _, class := range def.Classes {
+		classes.declare("classes."+class.Name, class.Name)
+	}
+
 	roles := &namespace{compiler: c}
 	for _, role := range def.Roles {
 		roles.declare("roles."+role.Name, role.Name, ByHolder, ByApplicant, ByParent, ByProgram)
@@ -240,6 +253,12 @@ func (c *compiler) checkNames() {
 			if !def.repeatsOpinion(state.Opens, i) {
 				children.declare("states."+state.Name+".opens."+child.Name, child.Name)
 			}
+		}
+	}
+	// The request of a state with at is named like the state.
+	for _, state := range def.States {
+		if state.At != "" && slices.Contains(children.used, state.Name) {
+			c.fault("C10", "states."+state.Name+".at")
 		}
 	}
 	c.checkEventNames("everywhere.", def.Everywhere)
@@ -353,12 +372,7 @@ func (c *compiler) checkRoleName(path, name string) {
 }
 
 func (c *compiler) checkEventName(path, name string) {
-	for _, m := range c.def.moves() {
-		if m.Event == name {
-			return
-		}
-	}
-	if name != OpenEvent {
+	if !c.def.hasEvent(name) && name != OpenEvent {
 		c.fault("C03 event", path, name)
 	}
 }

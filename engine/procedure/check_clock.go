@@ -23,7 +23,7 @@ func (s clockSpan) everStarts() bool { return slices.Contains(s.on, true) }
 // their state (C16), and clocks that stop in a working state where no other runs (C41).
 //
 // A wait without a limit, such as for a result to be collected, may last any time. A clock that ran on there would make
-// the case overdue although the office owes no work.
+// the case overdue although the office owes no work. A period may run on, because it makes nobody late.
 func (c *compiler) checkClockSpans(g *graph) []clockSpan {
 	spans := make([]clockSpan, len(c.m.Clocks))
 	for i, clock := range c.m.Clocks {
@@ -39,7 +39,7 @@ func (c *compiler) checkClockSpans(g *graph) []clockSpan {
 		// A working state without a limit is reported as C07.
 		isUnlimitedWait := len(state.Within.Limits) == 0 && !state.Works()
 		for i, clock := range c.m.Clocks {
-			if spans[i].running[s] && isUnlimitedWait {
+			if spans[i].running[s] && isUnlimitedWait && !clock.IsPeriod {
 				c.fault("C37", "states."+state.Name+".within", clock.Name, state.Name)
 			}
 		}
@@ -116,18 +116,25 @@ func (k *Clock) isOnAfter(s *State, on bool) bool {
 	}
 }
 
-// checkUntimed warns about a clock that stops in a working state where no other clock runs
+// checkUntimed warns about a deadline that stops in a working state where no other deadline runs
 // (C41).
 func (c *compiler) checkUntimed(g *graph, spans []clockSpan) {
+	var deadlines []clockSpan
+	for i, clock := range c.m.Clocks {
+		if !clock.IsPeriod {
+			deadlines = append(deadlines, spans[i])
+		}
+	}
+
 	for i, clock := range c.m.Clocks {
 		for s, state := range g.states {
-			if !slices.Contains(clock.Stops, state.Name) || !state.Works() {
+			if clock.IsPeriod || !slices.Contains(clock.Stops, state.Name) || !state.Works() {
 				continue
 			}
 
 			// A clock ends in one of its stops only if a case can arrive there with the clock on.
 			endsHere := g.isEnteredFrom(spans[i].on, s)
-			anotherRuns := slices.ContainsFunc(spans, func(span clockSpan) bool { return span.running[s] })
+			anotherRuns := slices.ContainsFunc(deadlines, func(span clockSpan) bool { return span.running[s] })
 			if endsHere && !anotherRuns {
 				c.warn("C41", "clocks."+clock.Name+".stops", clock.Name, state.Name)
 			}
@@ -162,6 +169,10 @@ func (l Limit) Length() int64 { return min(l.N, 1<<30) * unitLengths[l.Unit] }
 // It is no error, because published procedures do it. The clock binds all the same.
 func (c *compiler) checkDesignedPaths(g *graph, spans []clockSpan) {
 	for i, clock := range c.m.Clocks {
+		if clock.IsPeriod { // no work has to fit into it
+			continue
+		}
+
 		for index, guarded := range clock.Within.Limits {
 			// An until limit has no length to compare with. An invalid limit normally prevents the graph checks (C04),
 			// but gets here if the parser reported it under another code, such as C38.
@@ -375,9 +386,9 @@ func convertsExactly(from, to calendar.Unit) bool {
 	return !mixesWorkingTime && !mixesMonths
 }
 
-// checkAllowance checks each limit of a clock or state (C04), and that the last one, and only that, has no
+// checkAllowance checks each limit of a clock or state with checkItem, and that the last one, and only that, has no
 // guard (C15). The first limit that fits a case applies, so the last is the default.
-func (c *compiler) checkAllowance(path string, allowance AllowanceDef) {
+func (c *compiler) checkAllowance(path string, allowance AllowanceDef, checkItem func(path string, limit Limit)) {
 	if allowance.As != "" {
 		return // it shares the limits of the clock or state that As names, which are checked there
 	}
@@ -390,7 +401,7 @@ func (c *compiler) checkAllowance(path string, allowance AllowanceDef) {
 
 	for i, item := range allowance.Limits {
 		at := itemPath(path, i, count)
-		c.checkLimit(at, item.Limit)
+		checkItem(at, item.Limit)
 
 		isUnguarded := item.When == ""
 		isLast := i == count-1
@@ -420,10 +431,20 @@ func (c *compiler) checkLimit(path string, limit Limit) {
 	}
 }
 
+// checkLimitOrShare checks one limit of a state, which may be a share of the total.
+func (c *compiler) checkLimitOrShare(path string, limit Limit) {
+	if limit.IsShare() {
+		c.checkShare(path, limit)
+	} else {
+		c.checkLimit(path, limit)
+	}
+}
+
 // checkShare checks a state's share of the total (C04). A share is either some of the working minutes that all
-// steps add up to, or the rest. The total is the procedure's only clock, which must have a fixed length.
+// steps add up to, or the rest. The total is the only clock that is no period, and must have a fixed length.
 func (c *compiler) checkShare(path string, share Limit) {
-	hasTotal := len(c.def.Clocks) == 1 && !c.def.Clocks[0].Within.hasUntil()
+	deadlines := slices.DeleteFunc(slices.Clone(c.def.Clocks), func(k ClockDef) bool { return k.IsPeriod })
+	hasTotal := len(deadlines) == 1 && !deadlines[0].Within.hasUntil()
 
 	isInMinutes := share.Unit == calendar.WorkingMinute && share.CutOff == 0
 	isPart := isInMinutes && 0 < share.N && share.N <= share.Of && !share.IsRest
@@ -493,7 +514,7 @@ func (c *compiler) checkClocks() {
 		if len(clock.Within.Limits) == 0 { // unlike a waiting state, a clock cannot give a reason instead
 			c.fault("C04", path+".within", "within", wantLimit)
 		} else {
-			c.checkAllowance(path+".within", clock.Within)
+			c.checkAllowance(path+".within", clock.Within, c.checkLimit)
 		}
 
 		c.checkSet(path+".starts", clock.Starts, c.checkStateName)
@@ -505,12 +526,16 @@ func (c *compiler) checkClocks() {
 			// clock pause where the office works, which would hide the office's own time. That includes a state with
 			// a task, whose definition has no waits_for. checkStateName has reported an unknown state.
 			state := c.def.State(name)
-			doesNotWait := state != nil && state.WaitsFor == ""
+			doesNotWait := state != nil && !state.waits()
 			if clock.Within.hasUntil() || doesNotWait {
 				c.fault("C25", at, name)
 			}
 		})
-		c.checkWarnings(path+".warn_at", clock.WarnAt, clock.Within)
+		if clock.IsPeriod && len(clock.WarnAt) > 0 { // a period is nobody's due date
+			c.fault("C04", path+".warn_at", "warn_at", wantWarnable)
+		} else {
+			c.checkWarnings(path+".warn_at", clock.WarnAt, clock.Within)
+		}
 
 		starts := clock.Starts
 		// A clock without starts begins at the opening. checkHeader reports a missing opening.

@@ -17,7 +17,10 @@ func (c *compiler) checkGraph() {
 	c.checkSupplements(g)
 
 	spans := c.checkClockSpans(g)
-	c.checkKnown(g)
+	// The guards of a request have been checked in its parent, which knows what it passes.
+	if !c.isDerived {
+		c.checkKnown(g)
+	}
 	c.checkLateFacts(g, spans) // after checkKnown, because it skips the guards that have a fault already
 	c.checkTimedWaits(g)
 	c.checkDesignedPaths(g, spans)
@@ -109,7 +112,9 @@ func (c *compiler) checkCycles(g *graph) {
 	}
 
 	looksLikeProgress := func(e edge) bool {
-		return !e.branch.SendsBack && e.move.AtMost == 0 && g.states[e.from].WaitsFor == ""
+		from := g.states[e.from]
+		isWork := from.WaitsFor == "" || from.IsOfficeMove(e.move)
+		return !e.branch.SendsBack && e.move.AtMost == 0 && isWork
 	}
 	for _, loop := range g.cycles(looksLikeProgress) {
 		c.fault("C28", loop.closing.move.path, g.format(loop.states))
@@ -211,7 +216,8 @@ func (c *compiler) checkJoins(flow *graph) {
 
 	mayHaveChildren := make([]bool, len(flow.states))
 	for opener, state := range flow.states {
-		if len(state.Opens) == 0 {
+		// A run of steps needs no such move, because it makes the next move of its case itself.
+		if !slices.ContainsFunc(state.Opens, func(child Child) bool { return !child.IsSteps() }) {
 			continue
 		}
 
@@ -278,28 +284,45 @@ type usedNames struct {
 	facts []string // documents and fields
 }
 
-// addState adds the names that a state uses: in its roles, its limits, its children and its moves. It does not read
-// what a move issues. Issuing a document hands over a file and brings none in, so one that is only issued gets C36.
+// addState adds the names that a state uses: in its roles, limits, steps, children and moves. It does not read what a
+// move issues. Issuing a document hands over a file and brings none in, so one that is only issued gets C36.
 func (u *usedNames) addState(state *State) {
 	u.roles = append(u.roles, state.Owner)
 	u.roles = append(u.roles, state.ForwardTo...)
 	u.addAllowance(state.Within)
 
-	for _, child := range state.Opens {
-		u.roles = append(u.roles, child.At)
-		u.addGuard(child.When)
-
-		// One name of each pair is the child's own, and does not count here.
-		for _, pair := range child.With {
-			u.facts = append(u.facts, pair.From)
-		}
-		for _, pair := range child.Returns {
-			u.facts = append(u.facts, pair.To)
-		}
+	for _, step := range state.Steps {
+		u.roles = append(u.roles, step.Owner)
+		u.addAllowance(step.Within)
+		u.addNeeds(step.Needs)
 	}
-
+	for i := range state.Opens {
+		u.addChild(&state.Opens[i])
+	}
 	for _, move := range state.Moves {
 		u.addMove(move)
+	}
+}
+
+func (u *usedNames) addChild(child *Child) {
+	if child.IsAtField {
+		u.facts = append(u.facts, child.At)
+	} else {
+		u.roles = append(u.roles, child.At)
+	}
+	if child.IsSteps() { // it is given everything, which shows no use
+		return
+	}
+
+	u.addGuard(child.When)
+	u.addAllowance(child.Within)
+
+	// One name of each pair is the child's own, and does not count here.
+	for _, pair := range child.With {
+		u.facts = append(u.facts, pair.From)
+	}
+	for _, pair := range child.Returns {
+		u.facts = append(u.facts, pair.To)
 	}
 }
 

@@ -29,8 +29,14 @@ func (c *compiler) checkKnown(flow *graph) {
 
 		// Limits and children are evaluated when a case enters the state.
 		check.checkAllowance(path+".within", state.Within, known)
+		if c.def.isAtField(state.At) {
+			check.require(path+".at", known, state.At)
+		}
+		for _, step := range state.Steps {
+			check.checkAllowance(path+".steps."+step.Name+".within", step.Within, known)
+		}
 		for _, child := range state.Opens {
-			childPath := path + ".opens." + child.Name
+			childPath := child.path(state)
 			check.checkGuard(childPath+".when", child.When, known)
 			check.checkChild(childPath, child, known.with(ensuredBy(child.When)...))
 		}
@@ -272,11 +278,19 @@ func (kc knownCheck) checkAllowance(path string, allowance Allowance, known name
 	}
 }
 
-// checkChild checks the values that a child's opening requires from its parent.
+// checkChild checks the values that an opinion's office and limit read, or that the opening of a written child requires
+// from its parent.
 func (kc knownCheck) checkChild(path string, child Child, known nameSet) {
 	if child.IsOpinion() {
+		kc.checkAllowance(path+".within", child.Within, known)
+		if child.IsAtField {
+			kc.require(path+".at", known, child.At)
+		}
+	}
+	if child.IsRequest() {
 		return // every need of its opening is optional
 	}
+
 	childDef := kc.c.children(child.Procedure)
 	if childDef == nil || childDef.Open == nil {
 		return // reported as C34

@@ -74,7 +74,7 @@ func (m *Machine) lateApology() []Fault {
 	}
 
 	var lateClocks []string
-	for _, clock := range m.Clocks {
+	for _, clock := range m.Deadlines() {
 		hasLongLimit := false
 		warnsTooLate := false
 		for _, guarded := range clock.Within.Limits {

@@ -124,7 +124,7 @@ func (c *compiler) checkNeedsAndIssues(path string, needs []Need, issues []Issue
 
 	// A move issues a slip, such as a receipt, or the file that the case has for a declared document.
 	c.checkSet(path+".issues", toStrings(issues), func(at, name string) {
-		if !hasDocument(c.def.Documents, name) {
+		if document, _ := IssuedDocument(name).Document(); !hasDocument(c.def.Documents, document) {
 			checkOneOf(c, at, IssuedDocument(name), issuedDocuments)
 		}
 	})

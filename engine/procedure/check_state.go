@@ -44,8 +44,8 @@ func (c *compiler) checkFinalState(path string, state *StateDef) {
 	checkOneOf(c, path+".outcome", state.Outcome, outcomes)
 
 	hasWork := state.Owner != "" || !state.Duty.IsZero() || state.Within.isSet()
-	hasWait := state.WaitsFor != "" || state.Task != "" || !state.Agency.IsZero()
-	hasLists := len(state.ForwardTo)+len(state.WarnAt)+len(state.Opens)+len(state.Moves) > 0
+	hasWait := state.waits() || state.Task != "" || !state.Agency.IsZero()
+	hasLists := len(state.ForwardTo)+len(state.WarnAt)+len(state.Steps)+len(state.Opens)+len(state.Moves) > 0
 	if hasWork || hasWait || hasLists {
 		c.fault("C06 final", path)
 	}
@@ -54,7 +54,7 @@ func (c *compiler) checkFinalState(path string, state *StateDef) {
 }
 
 // checkOpenState checks that a state without an outcome has the keys that it needs, and checks its owner, what it waits
-// for, its limit, its warnings and forward_to.
+// for, its limit, its warnings, forward_to and its office.
 func (c *compiler) checkOpenState(path string, state *StateDef) {
 	c.checkRequiredKeys(path, state)
 
@@ -75,21 +75,17 @@ func (c *compiler) checkOpenState(path string, state *StateDef) {
 		c.fault("C04", path+".agency", "agency", "waits_for: agency")
 	}
 
-	// A share of the total must be the only limit. checkAllowance reports one in a longer list.
-	if limits := state.Within.Limits; len(limits) == 1 && limits[0].Limit.IsShare() {
-		c.checkShare(path+".within", limits[0].Limit)
-	} else {
-		c.checkAllowance(path+".within", state.Within)
-	}
+	c.checkAllowance(path+".within", state.Within, c.checkLimitOrShare)
 	c.checkWarnings(path+".warn_at", state.WarnAt, state.Within)
 	c.checkSet(path+".forward_to", state.ForwardTo, c.checkRoleName)
+	c.checkOffice(path, state)
 }
 
 // checkRequiredKeys checks that an open state has an owner, a duty and moves (C06). A waiting state also needs a
 // limit or the reason why it has none (C06). A state in which an office or a program works needs a limit (C07).
 func (c *compiler) checkRequiredKeys(path string, state *StateDef) {
-	// An unreadable waits_for was meant to make the state wait, so the state is checked as a waiting one.
-	waits := state.WaitsFor != "" || c.isUnreadable(path+".waits_for")
+	// An unreadable waits_for or at was meant to make the state wait, so the state is checked as a waiting one.
+	waits := state.waits() || c.isUnreadable(path+".waits_for") || c.isUnreadable(path+".at")
 	isUnstatedWait := waits && c.isMissing(path+".within", state.Within.isSet())
 	lacksKey := isUnstatedWait ||
 		c.isMissing(path+".owner", state.Owner != "") ||
@@ -114,6 +110,8 @@ func (c *compiler) checkRequiredKeys(path string, state *StateDef) {
 		c.fault("C07 task", path+".within")
 	case !waits:
 		c.fault("C07", path+".within")
+	case state.At != "" && len(c.def.Clocks) == 0: // its request could take a limit from nowhere
+		c.fault("C07 office", path+".within")
 	}
 }
 
@@ -124,9 +122,6 @@ func (c *compiler) checkChildren() {
 		for i := range state.Opens {
 			child := &state.Opens[i]
 			path := "states." + state.Name + ".opens." + child.Name
-			if child.At != "" {
-				c.checkRoleName(path+".at", child.At)
-			}
 
 			isOpinion := c.isMissing(path+".procedure", child.Procedure != "")
 			if isOpinion {
@@ -140,8 +135,11 @@ func (c *compiler) checkChildren() {
 
 // checkWrittenChild checks the declaration of a child that has a procedure file of its own, unlike an opinion.
 func (c *compiler) checkWrittenChild(path string, child *ChildDef) {
+	if child.At != "" {
+		c.checkRoleName(path+".at", child.At)
+	}
 	// Only an opinion has these keys. A written child takes its limits and its moves from its own file.
-	if child.Within != (Limit{}) || child.Silence != "" {
+	if child.Within.isSet() || child.Silence != "" {
 		c.fault("C34 written", path)
 	}
 
@@ -171,7 +169,7 @@ func (c *compiler) checkChild(path string, child *ChildDef) {
 	switch {
 	case child.Procedure == c.def.Name:
 		c.fault("C34 itself", path, child.Procedure)
-	case childDef == nil || childDef.Open == nil || strings.Contains(child.Procedure, opinionSeparator):
+	case childDef == nil || childDef.Open == nil || strings.Contains(child.Procedure, requestSeparator):
 		c.fault("C34 missing", path, child.Procedure)
 	case !slices.Contains(childDef.Open.By, ByParent):
 		c.fault("C34 parent", path, child.Procedure)

@@ -24,7 +24,7 @@ type compiler struct {
 	faults     []Fault
 	readFaults []Fault   // found earlier, by the parser
 	guards     *guardEnv // nil: guards are ignored
-	isDerived  bool      // def is that of an opinion, whose name no written procedure may have
+	isDerived  bool      // def is that of a request, whose name no written procedure may have
 	m          *Machine  // the result, set by build
 }
 
@@ -59,12 +59,14 @@ func (c *compiler) compile() (*Machine, []Fault) {
 	c.guards = newGuardEnv(c.def, c.children)
 	c.build()
 	c.checkChildren()
+	c.checkOpinionGuards()
+	c.checkStepGuards()
 	if !slices.ContainsFunc(slices.Concat(c.faults, c.readFaults), Fault.breaksGraph) {
 		c.checkGraph()
 	}
-	// The procedures of opinions are derived from this definition, so they could repeat its errors.
+	// The procedures of requests are derived from this definition, so they could repeat its errors.
 	if !hasErrors(c.faults) && !hasErrors(c.readFaults) {
-		c.buildOpinions() // may add errors
+		c.buildRequests() // may add errors
 	}
 
 	faults := sortFaults(c.faults)
@@ -144,12 +146,19 @@ func (c *compiler) build() {
 		Fee:          def.Fee,
 		Sector:       def.Sector,
 		Confidential: def.Confidential,
+		Classes:      sortedByName(def.Classes, func(n Named) string { return n.Name }),
 		Roles:        sortedByName(def.Roles, func(n Named) string { return n.Name }),
 		Documents:    sortedByName(def.Documents, func(d Document) string { return d.Name }),
 		Fields:       sortedByName(def.Data, func(f Field) string { return f.Name }),
 		Events:       c.buildEvents(),
 		LoopPolicy:   def.LoopPolicy,
 		states:       map[string]*State{},
+		isOffice:     map[string]bool{},
+		mayBeUnbound: map[string]bool{},
+	}
+	for _, role := range def.Roles {
+		machine.isOffice[role.Name] = def.IsOffice(role.Name)
+		machine.mayBeUnbound[role.Name] = def.MayBeUnbound(role.Name)
 	}
 	for i := range machine.Documents {
 		machine.Documents[i].ResultOf = sortedSet(machine.Documents[i].ResultOf)
@@ -208,6 +217,7 @@ func (c *compiler) buildClock(def ClockDef) *Clock {
 		Stops:    sortedSet(def.Stops),
 		PausedIn: sortedSet(def.PausedIn),
 		WarnAt:   sortedWarnings(def.WarnAt),
+		IsPeriod: def.IsPeriod,
 	}
 }
 
@@ -220,6 +230,7 @@ func (c *compiler) buildState(def *StateDef) *State {
 		Title:          cmp.Or(def.Title, def.Duty),
 		Owner:          def.Owner,
 		Duty:           def.Duty,
+		At:             def.At,
 		Within:         c.buildAllowance(path+".within", def.Within),
 		WaitsFor:       def.WaitsFor,
 		Agency:         def.Agency,
@@ -237,6 +248,9 @@ func (c *compiler) buildState(def *StateDef) *State {
 
 	for _, child := range sortedByName(def.Opens, func(o ChildDef) string { return o.Name }) {
 		state.Opens = append(state.Opens, c.buildChild(path+".opens."+child.Name, child))
+	}
+	if def.At != "" {
+		c.buildOffice(path, def, state)
 	}
 
 	state.Moves = c.buildStateMoves(path, def)
@@ -257,9 +271,10 @@ func (c *compiler) buildState(def *StateDef) *State {
 func (c *compiler) buildChild(path string, def ChildDef) Child {
 	return Child{
 		Name:      def.Name,
-		Procedure: cmp.Or(def.Procedure, opinionName(c.def.Name, def.Name)),
+		Procedure: cmp.Or(def.Procedure, requestName(c.def.Name, def.Name)),
 		At:        def.At,
-		Within:    normaliseLimit(def.Within),
+		IsAtField: c.def.isAtField(def.At),
+		Within:    c.buildAllowance(path+".within", def.Within),
 		Silence:   def.Silence,
 		When:      c.buildGuard(path+".when", def.When),
 		With:      sortedPairs(def.With),

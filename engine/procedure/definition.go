@@ -27,6 +27,7 @@ type Definition struct {
 	Fee          i18n.Text   // key fee
 	Sector       i18n.Text   // key sector
 	Confidential bool        // key confidential
+	Classes      []Named     // key classes
 	Roles        []Named     // key roles
 	Documents    []Document  // key documents
 	Data         []Field     // key data
@@ -85,6 +86,8 @@ type ClockDef struct {
 	Stops    []string
 	PausedIn []string
 	WarnAt   []Warning
+	// IsPeriod is set by deadline: false.
+	IsPeriod bool
 }
 
 // AllowanceDef is the value of within: either limits, or the reason why there is none. Both
@@ -114,6 +117,8 @@ type StateDef struct {
 	Title     i18n.Text
 	Owner     string
 	Duty      i18n.Text
+	At        string
+	Steps     []OfficeStepDef
 	Within    AllowanceDef
 	WaitsFor  WaitsFor
 	Agency    i18n.Text
@@ -132,8 +137,8 @@ type ChildDef struct {
 	Name      string
 	Procedure string // "" for an opinion
 	At        string
-	Within    Limit  // of an opinion
-	Silence   string // "agrees" if an opinion that is not given in time counts as agreement
+	Within    AllowanceDef // of an opinion
+	Silence   string       // "agrees" if an opinion that is not given in time counts as agreement
 	When      string
 	With      []Pair // from a name of this procedure to one of the child
 	Returns   []Pair // from a field of the child to one of this procedure
@@ -209,6 +214,30 @@ func (d *Definition) moves() iter.Seq2[string, *MoveDef] {
 func (d *Definition) State(name string) *StateDef {
 	return find(d.States, func(s StateDef) bool { return s.Name == name })
 }
+
+func (d *Definition) hasState(name string) bool { return d.State(name) != nil }
+
+func (d *Definition) hasEvent(name string) bool {
+	for _, move := range d.moves() {
+		if move.Event == name {
+			return true
+		}
+	}
+	return false
+}
+
+// eventTitle returns the title of an event, which any one of its moves may have.
+func (d *Definition) eventTitle(event string) i18n.Text {
+	for _, move := range d.moves() {
+		if move.Event == event && !move.Title.IsZero() {
+			return move.Title
+		}
+	}
+	return i18n.Text{}
+}
+
+// waits reports whether the time in a state is somebody else's: it has waits_for, or is at another office.
+func (s *StateDef) waits() bool { return s.WaitsFor != "" || s.At != "" }
 
 func (d *Definition) clock(name string) *ClockDef {
 	return find(d.Clocks, func(k ClockDef) bool { return k.Name == name })

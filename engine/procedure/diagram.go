@@ -20,15 +20,21 @@ func (s *State) label(m *Machine, lang i18n.Lang) []string {
 		limit := i18n.T("limit: %s", s.Within.Text())
 		lines = append(lines, owner.In(lang), limit.In(lang))
 	}
-	if s.WaitsFor != "" {
+	if s.At != "" {
+		lines = append(lines, i18n.T("at the office «%s»", s.Agency).In(lang))
+	} else if s.WaitsFor != "" {
 		lines = append(lines, waitLabels[s.WaitsFor].In(lang))
 	}
 
 	for _, child := range s.Opens {
+		if child.IsSteps() { // its office and its limit are the state's
+			continue
+		}
+
 		line := i18n.T("child %s: %s", child.Name, child.Procedure).In(lang)
 		// The name of an opinion's procedure is generated, so the office and its time tell the reader more.
 		if child.IsOpinion() {
-			line = i18n.T("asks %s for an opinion within %s", m.Role(child.At).Title, child.Within.Text()).In(lang)
+			line = i18n.T("asks %s for an opinion within %s", m.OfficeTitle(child.At), child.Within.Text()).In(lang)
 		}
 		if child.When != nil {
 			line += " [" + child.When.Text().In(lang) + "]"

@@ -20,6 +20,7 @@ func TestFaultsOfStates(t *testing.T) {
 		{"an outcome that does not exist", func(d *Definition) { d.stateDef("granted").Outcome = "great" }, `C04 states.granted.outcome [great] [cancelled, done, lapsed, refused, transferred, withdrawn]`},
 		{"a final state without a title", func(d *Definition) { d.stateDef("granted").Title = i18n.Text{} }, `C05 states.granted.title`},
 		{"a warning of words", func(d *Definition) { d.stateDef("collect").WarnAt = []Warning{{Percent: 50}} }, `C04 states.collect.warn_at [warn_at] [a limit to warn about]`},
+		{"a class that is not declared", func(d *Definition) { d.Clocks[0].Within.Limits[0].When = "'remote' in classes" }, `C03 clocks.legal.within.1.when [remote]`},
 		{"a guard on the last limit", func(d *Definition) { d.Clocks[0].Within.Limits[1].When = "data.floors > 1" }, `C15 clocks.legal.within.2`},
 		{"no guard on the first limit", func(d *Definition) { d.Clocks[0].Within.Limits[0].When = "" }, `C15 clocks.legal.within.1`},
 		{"a limit of nothing", func(d *Definition) { d.stateDef("sign").Within.Limits[0].Limit.N = 0 }, `C04 states.sign.within [0 days] [a limit such as «5 working days»]`},

@@ -70,7 +70,7 @@ C04 version [version] [a whole number of at least 1]`},
 		{"version 0", func(d *Definition) { d.Version = 0 }, `C04 version [version] [a whole number of at least 1]`},
 		{"an enum without values", func(d *Definition) { d.Data[2].Values = nil }, `C04 data.proposal.values [values] [values in lower-case letters]`},
 		{"values of something else", func(d *Definition) { d.Data[1].Values = []string{"a"} }, `C04 data.floors.values [values] [values in lower-case letters]`},
-		{"a type that does not exist", func(d *Definition) { d.Data[1].Type = "number" }, `C04 data.floors.type [number] [boolean, date, decimal, enum, instant, integer, money, personal_number, string]`},
+		{"a type that does not exist", func(d *Definition) { d.Data[1].Type = "number" }, `C04 data.floors.type [number] [boolean, date, decimal, district, enum, instant, integer, money, personal_number, string]`},
 		{"a value twice", func(d *Definition) { d.Data[2].Values = []string{"grant", "refuse", "grant"} }, `C10 data.proposal.values.3`},
 		{"a loop policy without words", func(d *Definition) { d.LoopPolicy.Refuse = i18n.Text{} }, `C30 loop_policy`},
 		{"a loop policy with nothing to count", func(d *Definition) {

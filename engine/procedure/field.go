@@ -45,10 +45,16 @@ const (
 
 	Decimal        Type = "decimal"
 	PersonalNumber Type = "personal_number"
+
+	// District is the id of a district of the same province, or "other" for any other office. It is never personal.
+	District Type = "district"
 )
 
+// OtherDistrict is the value of a [District] field for an office that is no district of this province.
+const OtherDistrict = "other"
+
 // fieldTypes lists every Type, sorted.
-var fieldTypes = []Type{Boolean, Date, Decimal, Enum, Instant, Integer, Money, PersonalNumber, String}
+var fieldTypes = []Type{Boolean, Date, Decimal, District, Enum, Instant, Integer, Money, PersonalNumber, String}
 
 // Text describes how to write a value of the type. It is empty for a String, which can be any
 // text, and for an Enum, whose field lists the values.
@@ -62,6 +68,8 @@ func (t Type) Text() i18n.Text {
 		return i18n.T("a number of at most 9 digits and 6 decimals, such as 1250.5")
 	case PersonalNumber:
 		return i18n.T("a personal number of 12 digits")
+	case District:
+		return i18n.T("the id of a district of the same province, or other")
 	case Boolean:
 		return i18n.T("true or false")
 	case Date:
@@ -96,6 +104,8 @@ func (t Type) Title() i18n.Text {
 		return i18n.T("decimal number")
 	case PersonalNumber:
 		return i18n.T("personal number")
+	case District:
+		return i18n.T("type::district")
 	case Boolean:
 		return i18n.T("yes or no")
 	case Date:
@@ -112,7 +122,7 @@ func (t Type) Title() i18n.Text {
 // unknown. Values are comparable.
 type Value struct {
 	Type Type
-	Text string    // String, Enum, PersonalNumber, Decimal (as "1250.5") and Date (as "2026-03-01")
+	Text string    // String, Enum, PersonalNumber, District, Decimal (as "1250.5") and Date (as "2026-03-01")
 	Int  int64     // Integer and Money; Boolean: 1 is true
 	Time time.Time // Instant, UTC, truncated to microseconds
 }

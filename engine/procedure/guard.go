@@ -51,6 +51,11 @@ type Facts interface {
 	// Overdue reports whether the journal records that a run of the clock was overdue, and that
 	// entry was not lifted.
 	Overdue(clock string) bool
+	// Expired reports whether the latest run of the clock has reached its end date. It is false
+	// for a clock that has not started.
+	Expired(clock string) bool
+	// Classes returns the classes of districts that the journal records for the case, sorted.
+	Classes() []string
 }
 
 // GuardReason is the reason why a guard could not be evaluated.
@@ -117,6 +122,22 @@ func (g *Guard) evalError(err error) *GuardError {
 // nothing.
 func (g *Guard) Reads(field string) bool {
 	return g != nil && slices.Contains(g.fields, field)
+}
+
+// mentions reports whether the guard uses one of the variables, such as visits. A nil or faulty guard uses none.
+func (g *Guard) mentions(variables ...string) bool {
+	if g == nil || g.expr == nil {
+		return false
+	}
+
+	var uses func(e ast.Expr) bool
+	uses = func(e ast.Expr) bool {
+		if e.Kind() == ast.IdentKind {
+			return slices.Contains(variables, e.AsIdent())
+		}
+		return slices.ContainsFunc(operands(e), uses)
+	}
+	return uses(g.expr)
 }
 
 // source returns g.Source, or "" for a nil guard.

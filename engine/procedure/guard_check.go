@@ -16,8 +16,8 @@ import (
 
 // guardCheck checks the syntax tree of a guard before type checking. It reports features of
 // CEL that guards may not use (C18), nested comprehensions (C19), reads of personal fields
-// (C20), and literals that cannot be a value of the fact they are compared with (C22). CEL
-// would accept these, or report them less clearly.
+// (C20), undeclared classes (C03), and literals that cannot be a value of the fact they are
+// compared with (C22). CEL would accept these, or report them less clearly.
 type guardCheck struct {
 	c      *compiler
 	path   string
@@ -55,6 +55,7 @@ func (gc *guardCheck) walk(expr ast.Expr, loop ast.ComprehensionExpr) {
 
 	case ast.SelectKind:
 		gc.checkFieldRead(expr)
+		gc.checkPeriodRead(expr)
 		if isRoot(expr.AsSelect().Operand()) {
 			return // a root is allowed here, but walking into it would report it
 		}
@@ -135,6 +136,30 @@ func (gc *guardCheck) checkComparison(call ast.CallExpr, loop ast.ComprehensionE
 		gc.checkLiterals(operands(right), gc.domain(left, loop))
 	case name == operators.In && isIdent(right, "outcomes"):
 		gc.checkLiterals([]ast.Expr{left}, outcomeField)
+	case name == operators.In && isIdent(right, "classes"):
+		if class, isLiteral := stringLiteral(left); isLiteral && findNamed(gc.c.def.Classes, class) == nil {
+			gc.fault("C03 class", class)
+		}
+	}
+}
+
+// stringLiteral returns the text of e if e is a literal string.
+func stringLiteral(e ast.Expr) (string, bool) {
+	if e.Kind() != ast.LiteralKind {
+		return "", false
+	}
+	text, isString := e.AsLiteral().(types.String)
+	return string(text), isString
+}
+
+// checkPeriodRead reports if e asks whether a period is overdue (C18), which it never is.
+func (gc *guardCheck) checkPeriodRead(e ast.Expr) {
+	name, isClock := selectedField(e.AsSelect().Operand(), "clocks")
+	if !isClock || e.AsSelect().FieldName() != "overdue" {
+		return
+	}
+	if clock := gc.c.def.clock(name); clock != nil && clock.IsPeriod {
+		gc.fault("C18", i18n.T("%s is no deadline, so it is never overdue, but it can be expired", name).String())
 	}
 }
 
@@ -218,7 +243,7 @@ func (f Field) accepts(literal ref.Val) bool {
 		case Date:
 			_, err := time.Parse(time.DateOnly, string(value))
 			return err == nil
-		case String, PersonalNumber:
+		case String, PersonalNumber, District:
 			return true
 		}
 	}

@@ -74,6 +74,7 @@ func newCELEnv(def *Definition) *cel.Env {
 		cel.CustomTypeProvider(newFactTypes(def)),
 		root("data"), root("visits"), root("count"), root("children"), root("clocks"),
 		cel.Variable("outcomes", types.NewListType(types.StringType)),
+		cel.Variable("classes", types.NewListType(types.StringType)),
 	)
 	if err != nil {
 		// Only the type provider depends on the definition, and setting it cannot fail, so the file is not at fault.
@@ -92,6 +93,8 @@ func (a *activation) ResolveName(name string) (any, bool) {
 		return a.facts, true
 	case "outcomes":
 		return types.NewStringList(types.DefaultTypeAdapter, toStrings(a.facts.Outcomes())), true
+	case "classes":
+		return types.NewStringList(types.DefaultTypeAdapter, a.facts.Classes()), true
 	}
 	return nil, false
 }
@@ -149,6 +152,7 @@ func newFactTypes(def *Definition) *factTypes {
 		},
 		"clock": {
 			"overdue": presentField(types.BoolType, func(c clockFacts) any { return c.facts.Overdue(c.name) }),
+			"expired": presentField(types.BoolType, func(c clockFacts) any { return c.facts.Expired(c.name) }),
 		},
 	}}
 }
@@ -209,7 +213,7 @@ func celType(t Type) *types.Type {
 		return types.BoolType
 	case Instant:
 		return types.TimestampType
-	case String, Enum, Date, PersonalNumber:
+	case String, Enum, Date, PersonalNumber, District:
 		return types.StringType
 	}
 	return types.DynType // an unknown type is reported as C04

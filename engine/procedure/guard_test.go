@@ -20,6 +20,8 @@ type vector struct {
 	Count    map[string]int64
 	Children map[string]struct{ State, Outcome string }
 	Overdue  map[string]bool
+	Expired  map[string]bool
+	Classes  []string
 	Want     any
 }
 
@@ -32,7 +34,8 @@ func vectorProcedure() *Definition {
 			{Name: "d", Type: Date}, {Name: "i", Type: Instant}, {Name: "j", Type: Instant},
 			{Name: "e", Type: Enum, Values: []string{"grant", "refuse"}}, {Name: "p", Type: String, Personal: true},
 		},
-		Clocks: []ClockDef{{Name: "legal"}},
+		Clocks:  []ClockDef{{Name: "legal"}},
+		Classes: []Named{{Name: "remote"}, {Name: "island"}},
 	}
 	d.States = []StateDef{{Name: "here", Moves: []MoveDef{{Event: "go"}}, Opens: []ChildDef{{Name: "one"}, {Name: "two"}}}}
 	return d
@@ -45,6 +48,8 @@ func (f facts) Has(field string) bool     { return f.Data[field] != nil }
 func (f facts) Visits(state string) int64 { return f.vector.Visits[state] }
 func (f facts) Count(event string) int64  { return f.vector.Count[event] }
 func (f facts) Overdue(clock string) bool { return f.vector.Overdue[clock] }
+func (f facts) Expired(clock string) bool { return f.vector.Expired[clock] }
+func (f facts) Classes() []string         { return f.vector.Classes }
 func (f facts) Child(n string) (string, Outcome) {
 	c := f.Children[n]
 	return c.State, Outcome(c.Outcome)

@@ -48,10 +48,13 @@ var outcomeTexts = map[string]i18n.Text{
 	string(Cancelled):   i18n.T("cancelled"),
 }
 
-// guardTitles returns the titles of the fields, clocks, states, children and events that a guard can name, under keys
-// such as "data.floors". A child whose procedure is unknown has none.
+// guardTitles returns the titles of the classes, fields, clocks, states, children and events that a guard can name,
+// under keys such as "data.floors". A child whose procedure is unknown has none.
 func guardTitles(def *Definition, children func(string) *Definition) map[string]i18n.Text {
 	titles := map[string]i18n.Text{}
+	for _, class := range def.Classes {
+		titles["classes."+class.Name] = class.Title
+	}
 	for _, field := range def.Data {
 		titles["data."+field.Name] = field.Title
 	}
@@ -110,7 +113,7 @@ func (d *describer) clause(e ast.Expr) i18n.Text {
 	return d.fail()
 }
 
-// call describes a logical operator, a comparison, or a test of the children's outcomes with "in".
+// call describes a logical operator, a comparison, or a test of the classes or the children's outcomes with "in".
 func (d *describer) call(call ast.CallExpr) i18n.Text {
 	op := call.FunctionName()
 	args := call.Args()
@@ -123,8 +126,12 @@ func (d *describer) call(call ast.CallExpr) i18n.Text {
 		return i18n.T("%s and %s", d.term(args[0], op), d.term(args[1], op))
 	case op == operators.LogicalOr:
 		return i18n.T("%s or %s", d.term(args[0], op), d.term(args[1], op))
+	case op == operators.LogicalNot && isClassTest(args[0]):
+		return i18n.T("the locality is not of the class “%s”", d.class(operands(args[0])[0]))
 	case op == operators.LogicalNot:
 		return d.fact(args[0], false)
+	case op == operators.In && isIdent(args[1], "classes"):
+		return i18n.T("the locality is of the class “%s”", d.class(args[0]))
 	case op == operators.In && isIdent(args[1], "outcomes"):
 		return i18n.T("a child case is %s", d.outcome(args[0]))
 	case slices.Contains(comparisons, op):
@@ -132,6 +139,20 @@ func (d *describer) call(call ast.CallExpr) i18n.Text {
 	}
 	// The conditional operator, functions on strings and "in" with any other list have no phrase.
 	return d.fail()
+}
+
+// isClassTest reports whether e is "X in classes".
+func isClassTest(e ast.Expr) bool {
+	return operator(e) == operators.In && isIdent(operands(e)[1], "classes")
+}
+
+// class returns the title of the class that the literal e names.
+func (d *describer) class(e ast.Expr) i18n.Text {
+	name, isLiteral := stringLiteral(e)
+	if !isLiteral {
+		return d.fail()
+	}
+	return d.titles["classes."+name]
 }
 
 func isAndOr(op string) bool { return op == operators.LogicalAnd || op == operators.LogicalOr }
@@ -186,17 +207,16 @@ func isPresenceTest(e, next ast.Expr) bool {
 }
 
 // fact affirms or denies one fact: a boolean field, the presence of a field, a visit, an event
-// or an overdue clock.
+// or a clock that has run out.
 func (d *describer) fact(e ast.Expr, affirm bool) i18n.Text {
 	// The negation of a compound, such as !(a && b), has no phrase.
 	if e.Kind() != ast.SelectKind {
 		return d.fail()
 	}
 
-	// In clocks.K.overdue, it is clocks.K that has a title. The second test tells it from a declared name, such as
-	// data.overdue.
+	// In clocks.K.overdue and clocks.K.expired, it is clocks.K that has a title.
 	selection := e.AsSelect()
-	if selection.FieldName() == "overdue" && selection.Operand().Kind() == ast.SelectKind {
+	if _, isOfClock := selectedField(selection.Operand(), "clocks"); isOfClock {
 		selection = selection.Operand().AsSelect()
 	}
 	root := selection.Operand().AsIdent()

@@ -43,6 +43,7 @@ func (m *Machine) Canonical() []byte {
 		"language":  m.Language,
 		"procedure": m.Name,
 		"version":   m.Version,
+		"classes":   mapSlice(m.Classes, func(c Named) string { return c.Name }),
 		"roles":     mapSlice(m.Roles, func(r Named) string { return r.Name }),
 		"documents": mapSlice(m.Documents, func(d Document) string { return d.Name }),
 		"data":      objectOf(m.Fields, func(f Field) (string, any) { return f.Name, f.form() }),
@@ -71,22 +72,33 @@ func (f Field) form() object {
 }
 
 func (k *Clock) form() object {
-	return compact(object{
+	form := compact(object{
 		"within":    mapSlice(k.Within.Limits, GuardedLimit.form),
 		"starts":    k.Starts,
 		"stops":     k.Stops,
 		"paused_in": k.PausedIn,
 		"warn_at":   mapSlice(k.WarnAt, Warning.form),
 	})
+
+	// A clock is a deadline by default, so it is false that must be written.
+	if k.IsPeriod {
+		form["deadline"] = false
+	}
+	return form
 }
 
 func (s *State) form() object {
-	// Time is charged to an outside body by its name, and stored sums use that name as their key. It is therefore a
+	// Time is charged to another office by its name, and stored sums use that name as their key. It is therefore a
 	// rule, which a correction of the texts must not change.
 	agency := compact(object{"vi": s.Agency.VI, "en": s.Agency.EN})
 
-	return compact(object{
+	// The request of a state with at follows from the state's other keys, except for the order of its answers.
+	written := slices.DeleteFunc(slices.Clone(s.Opens), func(c Child) bool { return c.IsSteps() })
+
+	form := compact(object{
 		"agency":     agency,
+		"at":         s.At,
+		"steps":      mapSlice(s.Steps, OfficeStep.form),
 		"outcome":    s.Outcome,
 		"owner":      s.Owner,
 		"within":     mapSlice(s.Within.Limits, GuardedLimit.form), // a stated wait has none
@@ -94,8 +106,24 @@ func (s *State) form() object {
 		"task":       s.Task,
 		"forward_to": s.ForwardTo,
 		"warn_at":    mapSlice(s.WarnAt, Warning.form),
-		"opens":      objectOf(s.Opens, func(c Child) (string, any) { return c.Name, c.form() }),
+		"opens":      objectOf(written, func(c Child) (string, any) { return c.Name, c.form() }),
 		"moves":      objectOf(s.Moves, func(m *Move) (string, any) { return m.Event, m.form() }),
+	})
+
+	if request := s.Request(); request != nil {
+		form["follows"] = stepsTemplate
+		form["onward"] = request.Answers[0]
+	}
+	return form
+}
+
+func (s OfficeStep) form() object {
+	return compact(object{
+		"name":    s.Name,
+		"owner":   s.Owner,
+		"within":  mapSlice(s.Within.Limits, GuardedLimit.form),
+		"needs":   mapSlice(s.Needs, Need.form),
+		"decides": s.Decides,
 	})
 }
 
@@ -112,7 +140,11 @@ func (c Child) form() object {
 
 	if c.IsOpinion() {
 		form["follows"] = opinionTemplate
-		form["within"] = c.Within.form()
+		limits := mapSlice(c.Within.Limits, GuardedLimit.form)
+		form["within"] = limits
+		if len(limits) == 1 {
+			form["within"] = limits[0]
+		}
 	}
 	return form
 }
@@ -241,6 +273,9 @@ func (m *Machine) Texts() []byte {
 	texts.setText("fee", m.Fee)
 	texts.setText("sector", m.Sector)
 
+	for _, class := range m.Classes {
+		texts.setText("classes."+class.Name, class.Title)
+	}
 	for _, role := range m.Roles {
 		texts.setText("roles."+role.Name, role.Title)
 	}
@@ -305,7 +340,16 @@ func (s *State) addTexts(texts object) {
 	texts.setText(path+".within", s.Within.Reason)
 	texts.set(path+".national_status", int(s.NationalStatus))
 
+	for _, step := range s.Steps {
+		if step.Title != step.Duty {
+			texts.setText(path+".steps."+step.Name, step.Title)
+		}
+		texts.setText(path+".steps."+step.Name+".duty", step.Duty)
+	}
 	for _, child := range s.Opens {
+		if child.IsSteps() { // it is named like the state
+			continue
+		}
 		texts[path+".opens."+child.Name] = "" // a child has no title: people read its name
 	}
 	for _, move := range s.Moves {

@@ -2,6 +2,7 @@ package procedure
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/motcua/motcua/engine/i18n"
 )
@@ -98,6 +99,12 @@ const (
 // IsAttachment reports whether d is none of the constants. It then names a declared document, whose attachment
 // the move issues.
 func (d IssuedDocument) IsAttachment() bool { return !slices.Contains(issuedDocuments, d) }
+
+// Document returns the name of the declared document that an attachment issues. isOptional means that d ends in a
+// question mark, and is issued only if the case has a file for it.
+func (d IssuedDocument) Document() (name string, isOptional bool) {
+	return strings.CutSuffix(string(d), "?")
+}
 
 // issuedDocuments lists the constants of IssuedDocument, sorted.
 var issuedDocuments = []IssuedDocument{Apology, Notice, Receipt, Refusal, Result, SupplementRequest}

@@ -12,7 +12,7 @@ import (
 // Limit is a time limit. It is a count in the calendar or, if Until is set, lasts until the value
 // of that date or instant field.
 //
-// The limit of a state may instead be a share of the total, which is the procedure's only clock. A case turns it into
+// The limit of a state may instead be a share of the total, which is the procedure's only deadline. A case turns it into
 // working minutes when it enters the state, so no journal holds a share.
 type Limit struct {
 	calendar.Limit

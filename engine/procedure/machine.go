@@ -29,13 +29,15 @@ type Machine struct {
 	// Sector is the field of work under which reports count its cases. It is zero if the file does not say.
 	Sector i18n.Text
 
+	// Classes are the classes of districts that its guards may test, such as remote communes.
+	Classes []Named
 	// Roles are the roles that own states and make moves. Each district binds them to its own units.
 	Roles []Named
 	// Documents are those that a move may need or issue.
 	Documents []Document
 	// Fields are the declared data fields. They omit the contact fields that [Machine.Field] also finds.
 	Fields []Field
-	// Clocks are the time limits of the whole case.
+	// Clocks are the time limits of the whole case, and its periods.
 	Clocks []*Clock
 	// Events are the events of all states, with their titles.
 	Events []Named
@@ -45,8 +47,9 @@ type Machine struct {
 	LoopPolicy *LoopPolicy
 	// States holds both the open and the final states.
 	States []*State
-	// Opinions are the procedures that are derived from the opinions which its states ask for.
-	Opinions []*Machine
+	// Requests are the procedures that are derived for its opinions and for its states with at. They omit that of an
+	// advisory opinion, which [Machine.Request] also finds.
+	Requests []*Machine
 
 	// Confidential hides a case from everybody who does not work on it, whatever their rank.
 	Confidential bool
@@ -56,8 +59,12 @@ type Machine struct {
 	// TextsHash is the SHA-256, in hexadecimal, of what people read.
 	TextsHash string
 
-	states map[string]*State
-	fsms   *fsmPool
+	states   map[string]*State
+	fsms     *fsmPool
+	advisory *Machine // the procedure of an advisory opinion, or nil if a case cannot ask for one
+
+	// What the definition's methods of these names answer for each role.
+	isOffice, mayBeUnbound map[string]bool
 }
 
 // Clock is a time limit of the whole case. If Starts is empty, it starts at the opening. A
@@ -71,6 +78,9 @@ type Clock struct {
 	Stops    []string
 	PausedIn []string
 	WarnAt   []Warning
+	// IsPeriod means that the clock only measures. Guards may ask whether it has expired, but it is nobody's due date,
+	// and makes nobody late.
+	IsPeriod bool
 }
 
 // RunsLike reports whether two clocks start, pause and stop in the same states.
@@ -85,13 +95,15 @@ type State struct {
 	Title     i18n.Text // defaults to the duty
 	Owner     string    // role
 	Duty      i18n.Text
+	At        string       // the role or district field that names the office which works here, or ""
+	Steps     []OfficeStep // that office's steps, in order; none stands for one step of an officer
 	Within    Allowance
-	WaitsFor  WaitsFor
-	Agency    i18n.Text // the outside body that the state waits for and charges its time to, or the zero Text
+	WaitsFor  WaitsFor  // WaitsForAgency if At is set
+	Agency    i18n.Text // the title of the office that the state waits for and charges its time to, or the zero Text
 	Task      string    // what a program does here, or ""; the state then waits for that program
 	ForwardTo []string  // roles
 	WarnAt    []Warning
-	Opens     []Child
+	Opens     []Child // includes the request of a state with At
 	Moves     []*Move // sorted by event; includes the moves of everywhere
 	Outcome   Outcome // "" for an open state
 	// NationalStatus is the status that the national portal shows for a case in this state.
@@ -102,13 +114,19 @@ type State struct {
 // Child is a child case that a state opens on entry.
 type Child struct {
 	Name      string
-	Procedure string // PARENT--NAME for an opinion
-	At        string // role whose unit first holds the child; "" uses the child's own binding
-	Within    Limit  // of an opinion
-	Silence   string // "agrees" if an opinion that is not given in time counts as agreement
+	Procedure string    // PARENT--NAME for a request
+	At        string    // role whose unit first holds the child; "" uses the child's own binding
+	IsAtField bool      // At is no role, but a field whose value is the district that gets the request
+	Within    Allowance // of a request; for a run of steps, that of its state
+	Silence   string    // "agrees" if an opinion that is not given in time counts as agreement
 	When      *Guard
 	With      []Pair // from a name of this procedure to one of the child, sorted by To
-	Returns   []Pair // from a field of the child to one of this procedure, sorted by To
+	// Returns copies fields of the child to fields of this procedure, and is sorted by To. A run of steps returns
+	// documents too.
+	Returns []Pair
+	// Answers are the events of the moves with which a run of steps can answer. Ending its last step makes the first,
+	// and the others are sorted. Any other child has none.
+	Answers []string
 }
 
 // Move is an event that a state accepts. A move without choose has exactly one branch, which
@@ -159,6 +177,17 @@ func (m *Machine) Clock(name string) *Clock {
 		}
 	}
 	return nil
+}
+
+// Deadlines returns the clocks that are no periods.
+func (m *Machine) Deadlines() []*Clock {
+	return slices.DeleteFunc(slices.Clone(m.Clocks), func(k *Clock) bool { return k.IsPeriod })
+}
+
+// IsPeriod reports whether name is that of a clock which only measures; see [Clock].
+func (m *Machine) IsPeriod(name string) bool {
+	clock := m.Clock(name)
+	return clock != nil && clock.IsPeriod
 }
 
 // Field returns the field with this name, or nil. It also finds the contact fields that the
@@ -229,9 +258,22 @@ func (m *Machine) NextOpenState(mv *Move) *State {
 	return nil
 }
 
+// Place is the name of the field that says in which district the land or business of a case lies.
+const Place = "place"
+
+// HasPlace reports whether a case takes its classes from the district in its field [Place]. A request does not,
+// because it has the classes of its case.
+func (m *Machine) HasPlace() bool {
+	field := m.Field(Place)
+	return field != nil && field.Type == District && !m.IsRequest()
+}
+
 // Reads reports whether a guard or a limit reads a field, or may do so in a child case that is
-// given its value.
+// given its value. [Place] counts as read if the procedure declares classes.
 func (m *Machine) Reads(field string) bool {
+	if field == Place && m.HasPlace() && len(m.Classes) > 0 {
+		return true
+	}
 	if m.Open.reads(field) {
 		return true
 	}
@@ -240,17 +282,21 @@ func (m *Machine) Reads(field string) bool {
 	}
 
 	moveReads := func(move *Move) bool { return move.reads(field) }
+	stepReads := func(step OfficeStep) bool { return step.Within.reads(field) }
 	childReads := func(child Child) bool { return m.childReads(&child, field) }
 	return slices.ContainsFunc(m.States, func(state *State) bool {
 		return state.Within.reads(field) ||
+			slices.ContainsFunc(state.Steps, stepReads) ||
 			slices.ContainsFunc(state.Moves, moveReads) ||
 			slices.ContainsFunc(state.Opens, childReads)
 	})
 }
 
-// childReads reports whether the guard of a child reads a field, or the child is given a value that it may read.
+// childReads reports whether a field decides if, where or for how long a child is asked, or the child is given a value
+// that it may read.
 func (m *Machine) childReads(child *Child, name string) bool {
-	if child.When.Reads(name) {
+	namesOffice := child.IsAtField && child.At == name
+	if namesOffice || child.When.Reads(name) || child.Within.reads(name) {
 		return true
 	}
 
@@ -259,9 +305,10 @@ func (m *Machine) childReads(child *Child, name string) bool {
 	return field != nil && !field.Personal && child.isGiven(name)
 }
 
-// isGiven reports whether the parent passes its field or document with this name to the child.
+// isGiven reports whether the file passes the field or document with this name to the child. A run of steps gets
+// whatever the case has, and relies on none of it.
 func (c *Child) isGiven(name string) bool {
-	return slices.ContainsFunc(c.With, func(p Pair) bool { return p.From == name })
+	return !c.IsSteps() && slices.ContainsFunc(c.With, func(p Pair) bool { return p.From == name })
 }
 
 // reads reports whether a guard, the trigger or the suspension of the move reads a field.

@@ -8,153 +8,105 @@ import (
 )
 
 const (
-	// opinionTemplate names the template from which an opinion is derived. Cases are pinned to what it yields, so
-	// its rules and its texts must never change. A change needs a new template.
-	opinionTemplate = "opinion-1"
-	// opinionSeparator stands between the parent's name and the child's in the name of a derived procedure.
-	opinionSeparator = "--"
 	// opinionDocument is the written answer.
 	opinionDocument = "opinion"
+	// agreedState is the final state of an opinion that agrees. No run of steps ends in a state of this name.
+	agreedState = "agreed"
 	// silenceAgrees is the only value of the key silence.
 	silenceAgrees = "agrees"
 )
 
-// SplitOpinion splits the name of an opinion's procedure, PARENT--NAME, into the parent's procedure and the name
-// of the child. Any other name is returned as it is, with an empty child.
-func SplitOpinion(name string) (parent, child string) {
-	parent, child, _ = strings.Cut(name, opinionSeparator)
-	return parent, child
+const (
+	// AdvisoryRequest is the child's part in the name of the procedure of an advisory opinion, which an officer asks of
+	// an office that the procedure does not name. No declared child can have this name, because of its hyphen.
+	AdvisoryRequest = "advisory-opinion"
+	// Adviser is the role that gives an advisory opinion. No district binds it: the request names a unit.
+	Adviser = "adviser"
+)
+
+// IsOpinion reports whether the procedure is that of an opinion, declared or advisory.
+func (m *Machine) IsOpinion() bool {
+	agreed := m.State(agreedState)
+	return m.IsRequest() && agreed != nil && agreed.Final()
 }
 
-// IsOpinion reports whether the procedure was derived from an opinion that another procedure asks for.
-func (m *Machine) IsOpinion() bool { return strings.Contains(m.Name, opinionSeparator) }
+// IsOpinion reports whether the child is an opinion.
+func (c *Child) IsOpinion() bool { return c.IsRequest() && !c.IsSteps() }
 
-// IsOpinion reports whether the child is an opinion, whose procedure is derived and not written.
-func (c *Child) IsOpinion() bool { return strings.Contains(c.Procedure, opinionSeparator) }
+// IsAdvisory reports whether the procedure is that of an advisory opinion.
+func (m *Machine) IsAdvisory() bool {
+	return strings.HasSuffix(m.Name, requestSeparator+AdvisoryRequest)
+}
 
-// Opinion returns the derived procedure of the child with a name, or nil if that child is no opinion.
-func (m *Machine) Opinion(child string) *Machine {
-	for _, opinion := range m.Opinions {
-		if opinion.Name == opinionName(m.Name, child) {
-			return opinion
-		}
+// Advisory returns the declaration of an advisory opinion, which gets all documents and values, and has neither an
+// office nor a limit. It is nil for a confidential procedure and for that of a request.
+func (m *Machine) Advisory() *Child {
+	if m.advisory == nil {
+		return nil
 	}
-	return nil
+
+	// Its opening takes each document and field of this procedure under the same name.
+	with := mapSlice(m.advisory.Open.Needs, func(n Need) Pair { return Pair{To: n.Name, From: n.Name} })
+	return &Child{Name: AdvisoryRequest, Procedure: m.advisory.Name, With: with}
 }
 
-// Opinion returns the derived definition of the child with a name, or nil if that child is no opinion.
-func (d *Definition) Opinion(child string) *Definition {
-	if o := d.child(child); o != nil && o.Procedure == "" {
-		return d.deriveOpinion(o)
+// takesAdvice reports whether a case of d may ask for an advisory opinion. The values of a confidential case must not
+// all leave its readers, and a request makes no requests of its own.
+func (d *Definition) takesAdvice() bool {
+	return !d.Confidential && !strings.Contains(d.Name, requestSeparator)
+}
+
+// deriveAdvisory returns the procedure of the advisory opinions that cases of d ask for.
+//
+//i18n:keep stored
+func (d *Definition) deriveAdvisory() *Definition {
+	role := Named{Name: Adviser, Title: i18n.Text{VI: "Cơ quan được hỏi ý kiến", EN: "Office consulted"}}
+	parts := opinionParts(&ChildDef{Name: AdvisoryRequest, With: d.everything()}, role)
+	parts.title = i18n.Text{
+		VI: "Ý kiến tham khảo về «" + d.Title.VI + "»",
+		EN: "Advisory opinion on «" + d.Title.EN + "»",
 	}
-	return nil
+	return d.deriveRequest(parts)
 }
 
-func opinionName(parent, child string) string { return parent + opinionSeparator + child }
-
-// child returns the first declaration of the child with a name, or nil.
-func (d *Definition) child(name string) *ChildDef {
-	for i := range d.States {
-		if o := find(d.States[i].Opens, func(o ChildDef) bool { return o.Name == name }); o != nil {
-			return o
-		}
-	}
-	return nil
-}
-
-// definitionOf returns the definition of a child, derived or written. It returns nil if lookup does not know it.
-func (d *Definition) definitionOf(o *ChildDef, lookup func(string) *Definition) *Definition {
-	if o.Procedure == "" {
-		return d.deriveOpinion(o)
-	}
-	return lookup(o.Procedure)
-}
-
-// deriveOpinion returns the procedure of an opinion that d asks for, by filling in the template. The dates of the
-// parent's rules are left out, because they concern when an application is received, not when an opinion is asked for.
+// deriveOpinion returns the procedure of an opinion that d declares.
 //
 //i18n:keep stored
 func (d *Definition) deriveOpinion(child *ChildDef) *Definition {
-	// The role is undeclared only in a faulty parent, whose guards still need the opinion's title and final states.
-	role := Named{Name: child.At, Title: i18n.Verbatim(child.At)}
-	if declared := findNamed(d.Roles, child.At); declared != nil {
-		role = *declared
+	office := d.officeTitle(child.At)
+	role := Named{Name: child.At, Title: office}
+	if d.isAtField(child.At) { // the field names only a district, whose own binding finds the officer
+		role.Name = RankOfficer
 	}
 
-	within := AllowanceDef{Limits: []LimitDef{{Limit: child.Within}}}
-	clock := ClockDef{
-		Name:   "answer",
-		Title:  i18n.Text{VI: "Thời hạn trả lời", EN: "Time limit to answer"},
-		Basis:  d.Legal.Basis,
-		Within: within,
+	parts := opinionParts(child, role)
+	parts.title = i18n.Text{
+		VI: "Ý kiến của " + office.VI + " về «" + d.Title.VI + "»",
+		EN: "Opinion of «" + office.EN + "» on «" + d.Title.EN + "»",
 	}
-	// No percentage can be taken of a limit such as "same day" or one in months, so that gets no warning.
-	if allowsPercent(within.Limits) {
-		clock.WarnAt = []Warning{{Percent: 75}}
-	}
-
-	opinion := &Definition{
-		Language: d.Language,
-		Name:     opinionName(d.Name, child.Name),
-		Version:  d.Version,
-		Title: i18n.Text{
-			VI: "Ý kiến của " + role.Title.VI + " về «" + d.Title.VI + "»",
-			EN: "Opinion of «" + role.Title.EN + "» on «" + d.Title.EN + "»",
-		},
-		Legal: Legal{
-			Basis:      d.Legal.Basis,
-			Decision:   d.Legal.Decision,
-			Source:     d.Legal.Source,
-			Unverified: d.Legal.Unverified,
-		},
-		Sector:       d.Sector,
-		Confidential: d.Confidential,
-		Roles:        []Named{role},
-		Documents: []Document{
-			{Name: opinionDocument, Title: i18n.Text{VI: "Văn bản trả lời", EN: "Written opinion"}},
-		},
-		Clocks: []ClockDef{clock},
-		Open: &MoveDef{
-			Title: i18n.Text{VI: "Đề nghị cho ý kiến", EN: "Ask for an opinion"},
-			By:    []string{ByParent},
-			To:    "asked",
-		},
-		States: opinionStates(child, within),
-	}
-	for _, pair := range child.With {
-		opinion.declarePassed(d, pair)
-	}
-
-	// The template's statuses are codes of Viet Nam's national portal. A parent that gives its own states none has no
-	// use for them in its opinions.
-	parentHasStatuses := slices.ContainsFunc(d.States, func(s StateDef) bool { return s.NationalStatus != 0 })
-	if !parentHasStatuses {
-		for i := range opinion.States {
-			opinion.States[i].NationalStatus = 0
-		}
-	}
-	return opinion
+	return d.deriveRequest(parts)
 }
 
-// opinionStates returns the states of the template: one in which the office is asked, and one for each way to end.
-// Their national statuses are 4 (being handled), 8 (handling stopped) and 10 (result handed over).
-// The move recall is made for the parent case, as when that ends or replaces the request with a new one.
+// opinionParts returns the parts of an opinion, except its title. It has one step, which role owns.
 //
 //i18n:keep stored
-func opinionStates(child *ChildDef, within AllowanceDef) []StateDef {
-	written := Need{Name: opinionDocument, Optional: true}
+func opinionParts(child *ChildDef, role Named) requestParts {
+	// An advisory opinion is given all the documents of its case, one of which may have this name.
+	answer := freeName(opinionDocument, func(name string) bool { return fillsName(child.With, name) })
+	written := Need{Name: answer, Optional: true}
+	within := nominalLimit(child.Within)
+
 	asked := StateDef{
-		Name:           "asked",
-		Owner:          child.At,
-		Duty:           i18n.Text{VI: "Nghiên cứu, cho ý kiến", EN: "Study the request and give an opinion"},
-		Within:         within,
-		NationalStatus: 4,
+		Name:   "asked",
+		Owner:  role.Name,
+		Duty:   i18n.Text{VI: "Nghiên cứu, cho ý kiến", EN: "Study the request and give an opinion"},
+		Within: AllowanceDef{Limits: []LimitDef{{Limit: within}}},
 		Moves: []MoveDef{
 			{
 				Event: "agree",
 				Title: i18n.Text{VI: "Đồng ý", EN: "Agree"},
 				Needs: []Need{written},
-				To:    "agreed",
+				To:    agreedState,
 			},
 			{
 				Event: "object",
@@ -162,19 +114,11 @@ func opinionStates(child *ChildDef, within AllowanceDef) []StateDef {
 				Needs: []Need{{Name: NeedReason}, written},
 				To:    "objected",
 			},
-			{
-				Event: "recall",
-				Title: i18n.Text{VI: "Không cần ý kiến nữa", EN: "No longer needed"},
-				By:    []string{ByParent},
-				To:    "recalled",
-			},
 		},
 	}
-
 	ends := []StateDef{
-		{Name: "agreed", Title: i18n.Text{VI: "Đã đồng ý", EN: "Agreed"}, Outcome: Done, NationalStatus: 10},
-		{Name: "objected", Title: i18n.Text{VI: "Không đồng ý", EN: "Objected"}, Outcome: Refused, NationalStatus: 8},
-		{Name: "recalled", Title: i18n.Text{VI: "Đã thu hồi", EN: "Recalled"}, Outcome: Cancelled, NationalStatus: 8},
+		{Name: agreedState, Title: i18n.Text{VI: "Đã đồng ý", EN: "Agreed"}, Outcome: Done},
+		{Name: "objected", Title: i18n.Text{VI: "Không đồng ý", EN: "Objected"}, Outcome: Refused},
 	}
 
 	// Silence ends in a state of its own, so that it can be told from an agreement that somebody gave. Without the
@@ -187,40 +131,29 @@ func opinionStates(child *ChildDef, within AllowanceDef) []StateDef {
 			To:    "silent",
 		})
 		ends = append(ends, StateDef{
-			Name:           "silent",
-			Title:          i18n.Text{VI: "Coi như đồng ý vì không trả lời", EN: "Agreed by silence"},
-			Outcome:        Done,
-			NationalStatus: 10,
+			Name:    "silent",
+			Title:   i18n.Text{VI: "Coi như đồng ý vì không trả lời", EN: "Agreed by silence"},
+			Outcome: Done,
 		})
 	}
-	return append([]StateDef{asked}, ends...)
-}
 
-// declarePassed declares a document or field that the parent passes to an opinion. The opening does not require it,
-// so a value that the parent lacks cannot keep the office from being asked.
-func (d *Definition) declarePassed(parent *Definition, pair Pair) {
-	if field := parent.field(pair.From); field != nil {
-		d.Data = append(d.Data, Field{
-			Name:     pair.To,
-			Title:    field.Title,
-			Type:     field.Type,
-			Values:   field.Values,
-			Titles:   field.Titles,
-			Personal: field.Personal,
-		})
+	return requestParts{
+		name:        child.Name,
+		openTitle:   i18n.Text{VI: "Đề nghị cho ý kiến", EN: "Ask for an opinion"},
+		recallTitle: i18n.Text{VI: "Không cần ý kiến nữa", EN: "No longer needed"},
+		within:      within,
+		roles:       []Named{role},
+		documents:   []Document{{Name: answer, Title: i18n.Text{VI: "Văn bản trả lời", EN: "Written opinion"}}},
+		with:        child.With,
+		steps:       []StateDef{asked},
+		ends:        ends,
 	}
-	if doc := find(parent.Documents, func(doc Document) bool { return doc.Name == pair.From }); doc != nil {
-		d.Documents = append(d.Documents, Document{Name: pair.To, Title: doc.Title})
-	}
-
-	d.Open.Needs = append(d.Open.Needs, Need{Name: pair.To, Optional: true})
 }
 
 // checkOpinion checks the declaration of a child without a procedure.
 func (c *compiler) checkOpinion(path string, child *ChildDef) {
-	hasLimit := child.Within != Limit{}
 	switch {
-	case c.isMissing(path+".at", child.At != "") || c.isMissing(path+".within", hasLimit):
+	case c.isMissing(path+".at", child.At != "") || c.isMissing(path+".within", child.Within.isSet()):
 		c.fault("C34 incomplete", path)
 	case len(child.Returns) > 0: // the template has no fields of its own to return
 		c.fault("C34 opinion", path+".returns")
@@ -228,13 +161,14 @@ func (c *compiler) checkOpinion(path string, child *ChildDef) {
 		c.fault("C34 differs", path, child.Name)
 	}
 
-	// An until limit would be read in the opinion's own case, which has at most optional copies of the parent's
-	// fields. A missing limit has been reported above.
-	if child.Within.Until != "" {
-		c.fault("C04", path+".within", child.Within.String(), wantLimit)
-	} else if hasLimit {
-		c.checkLimit(path+".within", child.Within)
+	if child.At != "" {
+		c.checkOfficeName(path+".at", child.At)
 	}
+	// Unlike a waiting state, an opinion cannot give a reason instead of a limit.
+	if child.Within.isSet() && len(child.Within.Limits) == 0 {
+		c.fault("C04", path+".within", "within", wantLimit)
+	}
+	c.checkAllowance(path+".within", child.Within, c.checkLimit)
 	if child.Silence != "" {
 		checkOneOf(c, path+".silence", child.Silence, []string{silenceAgrees})
 	}
@@ -255,37 +189,25 @@ func (c *compiler) checkOpinion(path string, child *ChildDef) {
 	}
 }
 
-// asksLike reports whether two declarations of an opinion yield the same procedure. Their guards may differ.
+// asksLike reports whether two declarations of an opinion ask the same of the same office. Their guards may differ.
 func (o *ChildDef) asksLike(other *ChildDef) bool {
+	isSameLimit := func(a, b LimitDef) bool {
+		return a.When == b.When && normaliseLimit(a.Limit) == normaliseLimit(b.Limit)
+	}
 	return o.At == other.At &&
 		o.Silence == other.Silence &&
-		normaliseLimit(o.Within) == normaliseLimit(other.Within) &&
+		slices.EqualFunc(o.Within.Limits, other.Within.Limits, isSameLimit) &&
 		slices.Equal(sortedPairs(o.With), sortedPairs(other.With))
 }
 
-// buildOpinions compiles the derived procedures of a definition that has no errors. checkOpinion should have found
-// whatever could be wrong with them; anything else is reported at the declaration.
-func (c *compiler) buildOpinions() {
+// checkOpinionGuards warns about an opinion whose guard reads visits (C61). Such a guard is meant to spare the office
+// a second round, which the engine does by itself. It would also let the opinion cease to be required.
+func (c *compiler) checkOpinionGuards() {
 	for _, state := range c.m.States {
 		for _, child := range state.Opens {
-			// A written child is compiled from its own file. Several states may ask for the same opinion, and share
-			// its procedure.
-			if !child.IsOpinion() || c.m.Opinion(child.Name) != nil {
-				continue
-			}
-
-			derived := &compiler{def: c.def.Opinion(child.Name), children: c.children, isDerived: true}
-			opinion, faults := derived.compile()
-			// The paths of a derived procedure are in no file, so the author is pointed at the declaration.
-			for _, fault := range faults {
-				fault.Path = "states." + state.Name + ".opens." + child.Name
-				c.add(fault)
-			}
-			if opinion != nil { // nil after an error, which fails the parent too
-				c.m.Opinions = append(c.m.Opinions, opinion)
+			if child.IsOpinion() && child.When.mentions("visits") {
+				c.warn("C61", child.path(state)+".when")
 			}
 		}
 	}
-
-	c.m.Opinions = sortedByName(c.m.Opinions, func(m *Machine) string { return m.Name })
 }

@@ -23,6 +23,12 @@ func (m *Machine) WithStatesRenamed(rename func(string) string) *Machine {
 		state := *old
 		state.Name = rename(old.Name)
 		state.Moves = mapSlice(old.Moves, func(move *Move) *Move { return move.withStatesRenamed(rename) })
+		state.Opens = mapSlice(old.Opens, func(child Child) Child {
+			if child.IsSteps() { // it is named like its state
+				child.Name = state.Name
+			}
+			return child
+		})
 		renamed.states[state.Name] = &state
 		return &state
 	})

@@ -33,7 +33,7 @@ type City struct {
 	Missing view.Missing `json:"missing,omitempty"`
 	// Damaged are the cases whose journals cannot be read. No list includes them, and the figures count them as they
 	// were last known, if at all.
-	Damaged view.Damaged `json:"damaged,omitempty"`
+	Damaged []view.DamagedCase `json:"damaged,omitempty"`
 	// Trend has the results of the six months up to the end of the period, or up to this month if
 	// that is earlier. The oldest comes first.
 	Trend []MonthCount `json:"trend"`

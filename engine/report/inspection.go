@@ -179,7 +179,7 @@ func (s *survey) inspection(query *InspectionQuery, rounds []caseRound, numbers 
 		}
 		// A row has room for one unit and one officer, so it shows the first party, if the finding names any.
 		if len(f.Parties) > 0 {
-			row.Unit = districtOf[f.Case].UnitTitleAt(f.Parties[0].Unit, f.Since)
+			row.Unit = cmp.Or(f.Parties[0].Agency, districtOf[f.Case].UnitTitleAt(f.Parties[0].Unit, f.Since))
 			row.Officer = districtOf[f.Case].OfficerAt(f.Parties[0].Officer, f.Since)
 		}
 		doc.Cases = append(doc.Cases, row)

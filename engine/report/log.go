@@ -48,11 +48,11 @@ func (c *call) readLog(ctx context.Context, query logQuery, visit func(uuid.UUID
 		// Only the first entry of a case has an Opening. It decides for the whole journal, because no migration changes
 		// whether a case is confidential.
 		if entry.Opening != nil && !query.withConfidential {
-			machine, err := c.Node.Machines.Get(ctx, entry.Opening.RulesHash)
+			version, err := c.Node.Machines.Pinned(ctx, &entry)
 			if err != nil {
 				return err
 			}
-			if machine.Confidential {
+			if version.Confidential {
 				omitted[rec.Case] = true
 			}
 		}

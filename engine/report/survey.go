@@ -98,7 +98,7 @@ func (c *call) newSurvey(ctx context.Context, d *presenter.District, base *findi
 		return nil, err
 	}
 
-	base.Machine = func(rulesHash string) (*procedure.Machine, error) { return c.Node.Machines.Get(ctx, rulesHash) }
+	base.Machine = func(e *casefile.Entry) (*procedure.Machine, error) { return c.pinnedBy(ctx, e) }
 	base.ReadAhead = func(page []*finding.History) ([][]*casefile.Entry, error) { return c.entriesAhead(ctx, page) }
 	s := &survey{District: d, others: map[string]*presenter.District{}, Survey: base, common: common}
 	for _, state := range d.Continued {
@@ -310,4 +310,15 @@ func (s *survey) indicator(version, id string) *indicator.Indicator {
 		framework = s.Continued[i].FrameworkVersion(version)
 	}
 	return framework.Indicator(id)
+}
+
+// pinnedBy returns the version to which an opening or a migration pins its case, with its latest texts.
+func (c *call) pinnedBy(ctx context.Context, entry *casefile.Entry) (*procedure.Machine, error) {
+	if entry.Opening == nil {
+		return c.Node.Machines.Get(ctx, entry.Pins())
+	}
+
+	// The procedure of a request is found only by its name and version.
+	found, err := c.Node.Machines.Find(ctx, entry.Opening.Procedure, entry.Opening.Version)
+	return found.Machine, err
 }

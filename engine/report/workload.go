@@ -44,17 +44,18 @@ type OfficerCount struct {
 	Cases int `json:"-"`
 }
 
-// BodyCount has the figures of an outside body.
+// BodyCount has the figures of another office.
 type BodyCount struct {
 	Title string // its name, in the reader's language
-	// Workload counts the cases that wait for it now.
+	// Workload counts the cases that are at that office now.
 	Workload
-	// Steps are the waits for it in the cases of the period, and the excess that is charged to it.
+	// Steps are the waits for it in the cases of the period, and the excess that is charged to it. They leave out the
+	// time for which it had a request, which counts in that request's own district.
 	Steps
 }
 
-// workloadOf returns the workload in which a pending case counts: that of the outside body for which it waits, that of
-// the other waits, or else that of its holder.
+// workloadOf returns the workload in which a pending case counts: that of the other office at which it is, whether or
+// not that office has a request, that of the other waits, or else that of its holder.
 func (a *activity) workloadOf(c *presenter.Case, summary *view.Case) *Workload {
 	if c.File.Wait == procedure.WaitsForAgency {
 		return &entryOf(a.bodies, account.AwaitedBody(c.Machine, c.File)).Workload

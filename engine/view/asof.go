@@ -19,7 +19,7 @@ type AsOf struct {
 	Missing Missing `json:"missing,omitempty"`
 	// Damaged are the cases that the response leaves out because their journals are damaged. They may or may not match
 	// the query.
-	Damaged Damaged `json:"damaged,omitempty"`
+	Damaged []DamagedCase `json:"damaged,omitempty"`
 	// Unsettled is the error of the cases that could not be brought up to At, or nil. The document shows them as they
 	// were written, except those in Damaged.
 	Unsettled error `json:"-"`
@@ -27,9 +27,6 @@ type AsOf struct {
 	// Zone is the local time in which the text shows times.
 	Zone calendar.Zone `json:"-"`
 }
-
-// Damaged lists cases whose journals cannot be read.
-type Damaged []DamagedCase
 
 // DamagedCase is a case whose journal cannot be read. It refuses all commands until it is restored from a backup, and an
 // audit names the damaged entry.

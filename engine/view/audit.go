@@ -206,14 +206,14 @@ const (
 	CheckSummary  Check = "summary"  // lists and counts agree with the journals
 	CheckNames    Check = "names"    // officers' names are those that the register commits to
 	CheckLists    Check = "lists"    // lists of official systems have their digests, and replaced none
-	CheckClosure  Check = "closure"  // no case is on time only because of the district's calendar
+	CheckClosure  Check = "closure"  // no case is on time only by the district's calendar, and no hours are backdated
 	CheckAdoption Check = "adoption" // no case is on time only because of the version that it was opened under
 	// CheckMigration means that no case is on time only because it was migrated, and none had a step waived.
 	CheckMigration  Check = "migration"
 	CheckCorrection Check = "correction" // no case is on time, or uncounted, only because of a correction
 	// CheckRefiling means that no case is on time, or rid of an objection, only because it was entered a second time.
 	CheckRefiling     Check = "refiling"
-	CheckRebinding    Check = "rebinding"     // no unit was given a role to agree in the place of one that had been asked
+	CheckRebinding    Check = "rebinding"     // no unit or desk answered in the place of an office that was asked
 	CheckRuling       Check = "ruling"        // no head has excused time, charged it to a unit, or revoked such a ruling
 	CheckLeave        Check = "leave"         // no officer acted on a case while they were on leave
 	CheckTitle        Check = "title"         // no unit took a title that another unit had

@@ -151,6 +151,22 @@ type Holder struct {
 	Back *time.Time `json:"back"`
 	// IsUnnamed reports that the reader is not told whether an officer has the case.
 	IsUnnamed bool `json:"unnamed,omitempty"`
+	// Office is the other office that has to do the current step, or null. The unit then only follows up.
+	Office *Office `json:"office"`
+}
+
+// Office is another office at which a case is.
+type Office struct {
+	Name  string `json:"name"`  // the role or field that names it in the procedure, or else the state that waits for it
+	Title string `json:"title"` // the title that the procedure gives it
+	// District is the id of the district that has the request. It is null while the desk acts for the office.
+	District *string `json:"district"`
+	// Request is the number of the open request, or null like District. In a journal, only the entry that makes the
+	// request has the two.
+	Request *string `json:"request"`
+
+	// Label names the office in a sentence. For a field, it says which district is meant.
+	Label string `json:"-"`
 }
 
 // Heading returns the title of the procedure, followed by the subject if there is one.

@@ -29,7 +29,10 @@ type CaseDetail struct {
 	// Values are the current values by field, in the format that a command uses. Personal values are included only if the
 	// caller may read them, and until they are erased.
 	Values map[string]string `json:"values"`
-	// Clocks are the time limits of the whole case that are running or have run.
+	// Classes are the classes of districts, such as "remote", by which the case chooses its time limits. They are those
+	// of the district in its field place, or else of its own district, as recorded when it opened or the place was given.
+	Classes []string `json:"classes"`
+	// Clocks are the time limits of the whole case that are running or have run, followed by its periods.
 	Clocks []Clock `json:"clocks"`
 	// Documents are the documents that were submitted, each with its latest attachments.
 	Documents []CaseDocument `json:"documents"`
@@ -89,9 +92,10 @@ type CaseDetail struct {
 	Settled *time.Time `json:"settled"`
 	// AskingOffice is the title of the unit that requested this case or, if that is in another district, of the district.
 	AskingOffice string `json:"asking_office,omitempty"`
-	// EarlierObjection tells the office that has this open request of its objection in an earlier round, which its
-	// agreement would lift. It is omitted if no such objection stands.
-	EarlierObjection string `json:"earlier_objection,omitempty"`
+	// EarlierObjections are what whoever decides should know, until the case is decided: the objections that stood in the
+	// case that this one follows or, in a request, the one that its office made in an earlier round. Each is the
+	// request that was objected to, with only its id, name, district and objection, and with the office as its title.
+	EarlierObjections []Child `json:"earlier_objections"`
 	// IsParentVisible reports that the caller may see the parent case.
 	IsParentVisible bool `json:"parent_visible,omitempty"`
 	// Timeline is the picture of the case: who had it, and where the time was lost.
@@ -172,6 +176,9 @@ type Clock struct {
 	Provisional bool `json:"provisional"`
 	// Stopped is when its last run ended, or null.
 	Stopped *time.Time `json:"stopped"`
+	// IsPeriod reports that the clock only measures. Due is then its end, and it is never overdue. It is omitted for a
+	// deadline.
+	IsPeriod bool `json:"period,omitempty"`
 }
 
 // Child is a case that another case opened.
@@ -189,6 +196,12 @@ type Child struct {
 	Outcome    *string `json:"outcome"`            // how it ended; null while it is open, and in an entry
 	Vacant     bool    `json:"vacant"`             // whether it is open, and nobody in its district can take it
 	IsDeferred bool    `json:"deferred,omitempty"` // whether it is vacant because its district has not accepted it yet
+	// Due is when its answer is or was due. It is null if that is not known, as while the request is suspended, for a
+	// written procedure that has ended, and in an entry.
+	Due *time.Time `json:"due"`
+	// Required reports that the parent cannot do without this opinion, so that it cannot be recalled. It is false for a
+	// request that was replaced, and in an entry.
+	Required bool `json:"required"`
 	// Replaced reports that a later request of the same name counts instead, or that the move which made this request
 	// was undone. It is false in an entry, as are the next two.
 	Replaced bool `json:"replaced"`

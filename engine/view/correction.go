@@ -18,7 +18,7 @@ type Correction struct {
 	Stated *time.Time `json:"stated,omitempty"`
 	// DuplicateOf is the number of the earlier case that a voided case duplicates.
 	DuplicateOf string        `json:"duplicate_of,omitempty"`
-	Changes     []ValueChange `json:"changes,omitempty"` // the values and documents that it replaces
+	Changes     []ValueChange `json:"changes,omitempty"` // the values, documents and extensions that it replaces
 }
 
 // Person is an officer.
@@ -27,9 +27,9 @@ type Person struct {
 	Name string `json:"name"` // their name, or the id if it is unknown
 }
 
-// ValueChange is a value or a document that a correction replaces.
+// ValueChange is a value, a document or an extension that a correction replaces.
 type ValueChange struct {
-	Name       string `json:"name"`                  // the name of the field or document
+	Name       string `json:"name"`                  // the name of the field, document or time limit
 	Title      string `json:"title"`                 // its label, in the reader's language
 	IsDocument bool   `json:"is_document,omitempty"` // whether it is a document
 	// Old is the value before, formatted for display. It is omitted for a document, and for a personal value that was

@@ -28,6 +28,8 @@ type District struct {
 	// Province is shared by the districts whose desks receive applications for each other. It is omitted if the
 	// district names none.
 	Province string `json:"province,omitempty"`
+	// Classes are the classes of districts to which it belongs, such as "remote". They are omitted if there are none.
+	Classes []string `json:"classes,omitempty"`
 	// ReceivesFor are the other districts of the province. They are set only in a [Districts] response about one district.
 	ReceivesFor []Choice `json:"-"`
 	// Epochs are the breaks in its history, such as restores, the oldest first. It is omitted if there

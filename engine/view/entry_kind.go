@@ -34,6 +34,7 @@ const (
 	EntryExplained           = casefile.Explained
 	EntryAnswerAccepted      = casefile.AnswerAccepted
 	EntryAnswerReturned      = casefile.AnswerReturned
+	EntryRequestChanged      = casefile.RequestChanged
 	EntryRuled               = casefile.Ruled
 	EntryAdmitted            = casefile.Admitted
 	EntryExcluded            = casefile.Excluded

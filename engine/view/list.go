@@ -60,8 +60,11 @@ type ListedCase struct {
 	// applicant must bring.
 	Latest Entry    `json:"-"`
 	Lacks  []string `json:"-"`
-	// AskingOffice and EarlierObjection are those of [CaseDetail], if the query asks for details.
-	AskingOffice, EarlierObjection string `json:"-"`
+	// AskingOffice is that of [CaseDetail], if the query asks for details.
+	AskingOffice string `json:"-"`
+	// HasObjected reports that the case is a request whose office has a standing objection from an earlier round. It is
+	// set only if the query asks for details.
+	HasObjected bool `json:"-"`
 	// FollowUp are the unanswered findings that go to the caller, loops first, if the query selects cases by them.
 	FollowUp []Finding `json:"-"`
 	// Queue is what the case waits for at the counter, or "".

@@ -76,6 +76,9 @@ type FormField struct {
 	MaxBytes int     `json:"max_bytes,omitempty"` // the longest text allowed, in bytes of UTF-8; omitted if unbounded
 	// IsAwaited reports that this is a document that the applicant was asked for and has not supplied yet.
 	IsAwaited bool `json:"awaited,omitempty"`
+	// Granted is the extension that an amount in a correction would replace, in the reader's language.
+	// It is omitted for other fields.
+	Granted string `json:"granted,omitempty"`
 }
 
 // Choice is a possible value of a field.

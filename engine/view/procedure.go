@@ -31,6 +31,8 @@ type Procedure struct {
 	Open       Move                `json:"open"`                  // the move that opens a case
 	LoopPolicy *LoopPolicy         `json:"loop_policy,omitempty"` // the limit on returns between two units, if it has one
 	States     []State             `json:"states"`                // its states, in the order of the file
+	// Classes are the classes of districts that its conditions may test. They are omitted if it declares none.
+	Classes []Named `json:"classes,omitempty"`
 	// Confidential reports whether its cases are closed to everybody who does not work on them.
 	Confidential bool `json:"confidential,omitempty"`
 
@@ -109,6 +111,8 @@ type ProcedureClock struct {
 	Stops     []string  `json:"stops"`     // the states on entering which it stops, if the case has not ended before
 	PausedIn  []string  `json:"paused_in"` // the states in which its time does not count
 	WarnAt    []string  `json:"warn_at"`   // when to warn: "80%", "1 working day before" or "2 days after"
+	// IsPeriod reports that the clock only measures, and makes nobody late. It is omitted for a deadline.
+	IsPeriod bool `json:"period,omitempty"`
 }
 
 // Limit is an allowance that applies under a condition.
@@ -135,7 +139,8 @@ type State struct {
 	Owner     string     `json:"owner,omitempty"`     // the role that holds a case here
 	Duty      *i18n.Text `json:"duty,omitempty"`      // what the holder must do
 	WaitsFor  string     `json:"waits_for,omitempty"` // what a case waits for here; omitted if the owner works
-	Agency    *i18n.Text `json:"agency,omitempty"`    // the outside body that it waits for, if the file names one
+	Agency    *i18n.Text `json:"agency,omitempty"`    // the title of the office that it waits for, if it has one
+	At        string     `json:"at,omitempty"`        // the role or field that names the office which works here
 	Task      string     `json:"task,omitempty"`      // the task that a program does here, if any
 	Allowance *i18n.Text `json:"allowance,omitempty"` // the time allowed for the step, in words
 	// Within are the time limits of the step; the first one whose condition holds applies.
@@ -153,9 +158,11 @@ type ChildDefinition struct {
 	Name string `json:"name"`
 	// Procedure is the name of the child's procedure; PARENT--NAME for an opinion.
 	Procedure string `json:"procedure"`
-	// At is the role whose unit first holds it; if omitted, its own procedure decides.
+	// At is the role whose unit first holds it, or the field that names its district. If it is omitted, its own
+	// procedure decides.
 	At string `json:"at,omitempty"`
-	// Within is the time allowed for an opinion, as the file writes it; omitted for any other child.
+	// Within is the time allowed for an opinion, as the file writes it. Of a list of limits it is the last, which is the
+	// default. It is omitted for any other child.
 	Within string `json:"within,omitempty"`
 	// Silence is "agrees" if an opinion that is not given in time counts as agreement.
 	Silence string `json:"silence,omitempty"`
@@ -232,6 +239,7 @@ func NewProcedure(machine *procedure.Machine, def *procedure.Definition) Procedu
 		Sector:       orNull(machine.Sector),
 		Fee:          orNull(shownFee(machine, def)),
 		Level:        machine.Level,
+		Classes:      mapSlice(def.Classes, newNamed),
 		Roles:        mapSlice(def.Roles, newNamed),
 		Documents:    []ProcedureDocument{},
 		Data:         []ProcedureField{},
@@ -306,6 +314,7 @@ func newProcedureClock(clock *procedure.Clock) ProcedureClock {
 		Stops:     nonNil(slices.Clone(clock.Stops)),
 		PausedIn:  nonNil(slices.Clone(clock.PausedIn)),
 		WarnAt:    mapSlice(clock.WarnAt, formatWarning),
+		IsPeriod:  clock.IsPeriod,
 	}
 }
 
@@ -331,8 +340,11 @@ func newState(state *procedure.State) State {
 	doc.WarnAt = mapSlice(state.WarnAt, formatWarning)
 
 	doc.ForwardTo = slices.Clone(state.ForwardTo)
+	doc.At = state.At
 	for _, child := range state.Opens {
-		doc.Opens = append(doc.Opens, newChildDefinition(child))
+		if !child.IsSteps() { // At stands for that
+			doc.Opens = append(doc.Opens, newChildDefinition(child))
+		}
 	}
 	doc.Moves = mapSlice(state.Moves, newMove)
 	return doc
@@ -344,7 +356,7 @@ func newChildDefinition(c procedure.Child) ChildDefinition {
 		When: guardSource(c.When), WhenText: guardText(c.When), With: pairMap(c.With), Returns: pairMap(c.Returns),
 	}
 	if c.IsOpinion() {
-		v.Within = c.Within.String()
+		v.Within = c.Within.Limits[len(c.Within.Limits)-1].Limit.String()
 		v.WithinText = c.Within.Text()
 	}
 	return v

@@ -171,6 +171,7 @@ var notInJSON = map[string]string{
 	"Span.Text":             "reason and party",
 	"Charge.Why":            "it is a wording of the spans of its row",
 	"Party.Title":           "the response of Client.District has the names",
+	"Office.Label":          "it is a wording of title and district",
 	"CaseDetail.Calendar":   "the response of Client.Calendar",
 	"CaseDetail.Ending":     "documents, decided, and what the entries of journal have issued",
 	"Progress.Calendar":     "zone",

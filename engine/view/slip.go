@@ -62,13 +62,14 @@ type Slip struct {
 	// the corrected values.
 	Corrected string `json:"corrected"`
 	// Code is printed on a receipt and a supplement request: eight letters with which anyone may look the case up.
+	// It is empty on the slip of a child case that has the number of the applicant's case.
 	Code string `json:"code"`
 
 	// Cases are the rows of the register. Next is the cursor of its next page, or "" on the last.
 	Cases []SlipCase `json:"-"`
 	Next  string     `json:"-"`
 	// Damaged are the cases that the register may lack because their journals are damaged.
-	Damaged Damaged `json:"-"`
+	Damaged []DamagedCase `json:"-"`
 }
 
 // Rows returns a label and a value for the main fields of the slip that are filled in, and for each of its Values.

@@ -5,7 +5,7 @@
 # conclusion and also issue the certificate (Law, art. 18(4); Circular 01/2019, art. 6(1)).
 language: 1
 procedure: disability-level
-version: 2
+version: 3
 code: "1.001699"
 title: "Xác định mức độ khuyết tật, cấp giấy xác nhận | Disability level and certificate"
 sector: Bảo trợ xã hội | Social assistance
@@ -26,6 +26,7 @@ roles:
   officer@van_hoa_xa_hoi: Chuyên viên Phòng Văn hóa - Xã hội | Officer of the division of social affairs
   council: Hội đồng xác định mức độ khuyết tật | Disability council
   signer: Chủ tịch Ủy ban nhân dân | Chairman of the People's Committee
+  medical_council: Hội đồng giám định y khoa | Medical board
 documents:
   application: Đơn đề nghị xác định mức độ khuyết tật | Application
   medical_papers: "Bệnh án, giấy tờ khám chữa bệnh | Medical papers"
@@ -97,7 +98,7 @@ states:
     national_status: 4
     owner: officer@van_hoa_xa_hoi
     duty: Theo dõi kết luận giám định y khoa | Follow up the medical board
-    waits_for: agency
+    at: medical_council
     within: Theo lịch của Hội đồng giám định y khoa | As the medical board sits
     moves:
       board_concluded: {title: Có kết luận giám định | The board has concluded, needs: [board_conclusion, level], to: post}

@@ -2,7 +2,7 @@
 # First land certificate. Not the office's time: fifteen days of public posting, the tax office, the owner's payment.
 language: 1
 procedure: first-land-certificate
-version: 2
+version: 3
 code: "1.013978"
 title: "Đăng ký, cấp Giấy chứng nhận đất lần đầu | First registration and certificate of land"
 sector: Đất đai | Land
@@ -24,6 +24,7 @@ roles:
   head@kinh_te: Lãnh đạo Phòng Kinh tế | Head of the economic division
   signer: Chủ tịch Ủy ban nhân dân | Chairman of the People's Committee
   clerk: Văn thư | Registry clerk
+  tax_office: Cơ quan thuế | Tax office
 documents:
   application: Đơn đăng ký đất đai (mẫu 15) | Application (form 15)
   land_papers: "Giấy tờ về quyền sử dụng đất, nếu có | Papers on the land, if any"
@@ -96,7 +97,7 @@ states:
     national_status: 4
     owner: officer@kinh_te
     duty: Theo dõi thông báo của cơ quan thuế | Follow up the tax notice
-    waits_for: agency
+    at: tax_office
     within: 5 working days
     warn_at: [1 working day after]
     moves:

@@ -3,7 +3,7 @@
 # Their 12 days do not fit into the 7 working days, and no text stops the clock meanwhile: lint warns (C35), as it should.
 language: 1
 procedure: house-construction-permit
-version: 4
+version: 5
 code: "1.013225"
 title: Cấp giấy phép xây dựng nhà ở riêng lẻ | Construction permit for a single house
 sector: Hoạt động xây dựng | Construction
@@ -89,8 +89,8 @@ states:
     duty: "Kiểm tra thực địa, lập biên bản | Visit the site, write the record"
     within: 1 working day
     opens:
-      fire: {at: fire_police, within: 12 days, silence: agrees, when: "data.floors > 6 && visits.inspect == 1", with: {question: application, drawings: drawings}}
-      network: {at: infrastructure, within: 12 days, silence: agrees, when: "data.near_infrastructure && visits.inspect == 1", with: {question: application, drawings: drawings}}
+      fire: {at: fire_police, within: 12 days, silence: agrees, when: data.floors > 6, with: {question: application, drawings: drawings}}
+      network: {at: infrastructure, within: 12 days, silence: agrees, when: data.near_infrastructure, with: {question: application, drawings: drawings}}
     moves:
       request_supplement: {needs: [reason, lacks], at_most: 1, issues: supplement_request, to: supplement}
       inspected: {title: Xong kiểm tra thực địa | Site inspected, needs: [site_record], to: consult}

@@ -2,7 +2,7 @@
 # The end of a household business. Its taxes come first: the tax office is asked, not the owner.
 language: 1
 procedure: household-business-closing
-version: 2
+version: 3
 code: "1.001266"
 title: Chấm dứt hoạt động hộ kinh doanh | Closing of a household business
 sector: Hộ kinh doanh | Household businesses
@@ -22,6 +22,7 @@ roles:
   one_stop: Bộ phận Một cửa | One-stop desk
   officer@kinh_te: Chuyên viên Phòng Kinh tế | Officer of the economic division
   head@kinh_te: Lãnh đạo Phòng Kinh tế | Head of the economic division
+  tax_office: Cơ quan thuế | Tax office
 documents:
   notice: Thông báo chấm dứt hoạt động | Notice of closing
   certificate: {title: Giấy chứng nhận đăng ký hộ kinh doanh | Registration certificate, result_of: household-business}
@@ -76,7 +77,7 @@ states:
     national_status: 4
     owner: officer@kinh_te
     duty: Theo dõi trả lời của cơ quan thuế | Follow up the tax office
-    waits_for: agency
+    at: tax_office
     within: 5 working days
     warn_at: [1 working day after]
     moves:

@@ -3,7 +3,7 @@
 # Between the tax form and the receipt of payment the office's clock stands still.
 language: 1
 procedure: land-transfer
-version: 2
+version: 3
 title: Đăng ký biến động đất đai do chuyển nhượng | Registration of a transfer of land
 sector: Đất đai | Land
 legal:
@@ -22,6 +22,7 @@ roles:
   one_stop: Bộ phận Một cửa | One-stop desk
   officer@van_phong_dang_ky: Viên chức Văn phòng đăng ký đất đai | Officer of the land registration office
   head@van_phong_dang_ky: Lãnh đạo Văn phòng đăng ký đất đai | Head of the land registration office
+  tax_office: Cơ quan thuế | Tax office
 documents:
   application: Đơn đăng ký biến động (mẫu 18) | Application (form 18)
   contract: Hợp đồng chuyển nhượng đã công chứng hoặc chứng thực | Notarised or certified contract
@@ -76,7 +77,7 @@ states:
     national_status: 4
     owner: officer@van_phong_dang_ky
     duty: Theo dõi thông báo của cơ quan thuế | Follow up the tax notice
-    waits_for: agency
+    at: tax_office
     within: 5 working days
     warn_at: [1 working day after]
     moves:

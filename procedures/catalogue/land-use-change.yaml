@@ -2,7 +2,7 @@
 # Change of land-use purpose: decided first, paid for next, and two results in the end, the decision and the certificate.
 language: 1
 procedure: land-use-change
-version: 2
+version: 3
 title: Chuyển mục đích sử dụng đất của cá nhân | Change of the purpose of land use
 sector: Đất đai | Land
 legal:
@@ -23,6 +23,7 @@ roles:
   officer@kinh_te: Chuyên viên Phòng Kinh tế | Officer of the economic division
   head@kinh_te: Lãnh đạo Phòng Kinh tế | Head of the economic division
   signer: Chủ tịch Ủy ban nhân dân | Chairman of the People's Committee
+  tax_office: Cơ quan thuế | Tax office
 documents:
   application: Đơn xin chuyển mục đích sử dụng đất | Application
   certificate: {title: Giấy chứng nhận đã cấp | The certificate, result_of: [first-land-certificate, land-transfer]}
@@ -98,7 +99,7 @@ states:
     national_status: 4
     owner: officer@kinh_te
     duty: "Theo dõi việc định giá đất, tính tiền | Follow up the land price and the fee"
-    waits_for: agency
+    at: tax_office
     within: 10 working days
     warn_at: [1 working day after]
     moves:

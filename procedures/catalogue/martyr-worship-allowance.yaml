@@ -2,7 +2,7 @@
 # Worship allowance for a martyr: five working days of the commune, then twelve of the province, and one date for the citizen.
 language: 1
 procedure: martyr-worship-allowance
-version: 2
+version: 3
 code: "1.010803"
 title: Trợ cấp thờ cúng liệt sĩ | Worship allowance for a martyr
 sector: Người có công | People with meritorious service
@@ -46,5 +46,5 @@ steps:
     within: 2 ngày
     event: send_up
     not_by: submit
-  province: {owner: signer@so_noi_vu, waits_for: agency, duty: Quyết định trợ cấp | Decide on the allowance, within: 12 ngày, event: decided, decides: true}
+  province: {at: so_noi_vu, owner: signer, duty: Quyết định trợ cấp | Decide on the allowance, within: 12 ngày, event: decided, decides: true}
   collect: {owner: one_stop, duty: Trả quyết định trợ cấp | Hand the decision over}

@@ -3,7 +3,7 @@
 # their inner steps, so its desk only records the answer. The parent says which part it is.
 language: 1
 procedure: record-answer
-version: 1
+version: 2
 title: Ghi nhận trả lời của cơ quan khác | Record another agency's answer
 sector: Nội bộ và phối hợp | Internal work
 legal:
@@ -11,6 +11,8 @@ legal:
   unverified: [thời hạn từng phần của hồ sơ liên thông]
 roles:
   one_stop: Bộ phận Một cửa | One-stop desk
+  commune_police: Công an cấp xã | Commune police
+  social_insurance: Bảo hiểm xã hội | Social insurance
 documents:
   signed: Văn bản đã ký | Signed document
 data:
@@ -38,8 +40,7 @@ states:
     national_status: 4
     owner: one_stop
     duty: Ghi nhận trả lời về việc đăng ký thường trú | Record the answer on the registration of the residence
-    waits_for: agency
-    agency: Công an cấp xã | Commune police
+    at: commune_police
     within:
       - {when: has(data.must_verify) && data.must_verify, within: 4 working days}
       - 2 working days
@@ -50,8 +51,7 @@ states:
     national_status: 4
     owner: one_stop
     duty: Ghi nhận trả lời về việc cấp thẻ căn cước | Record the answer on the identity card
-    waits_for: agency
-    agency: Công an cấp xã | Commune police
+    at: commune_police
     within: 2 working days
     moves:
       record_result: {needs: ["signed?", "result_number?"], issues: result, to: done}
@@ -60,8 +60,7 @@ states:
     national_status: 4
     owner: one_stop
     duty: Ghi nhận trả lời về việc cấp thẻ bảo hiểm y tế | Record the answer on the health-insurance card
-    waits_for: agency
-    agency: Bảo hiểm xã hội | Social insurance
+    at: social_insurance
     within: 2 working days
     moves:
       record_result: {needs: ["signed?", "result_number?"], issues: result, to: done}
@@ -70,8 +69,7 @@ states:
     national_status: 4
     owner: one_stop
     duty: Ghi nhận trả lời về việc xóa đăng ký thường trú | Record the answer on the removal of the residence
-    waits_for: agency
-    agency: Công an cấp xã | Commune police
+    at: commune_police
     within: 1 working day
     moves:
       record_result: {needs: ["signed?", "result_number?"], issues: result, to: done}
@@ -80,8 +78,7 @@ states:
     national_status: 4
     owner: one_stop
     duty: Ghi nhận trả lời về việc giải quyết chế độ tử tuất | Record the answer on the survivors' benefit
-    waits_for: agency
-    agency: Bảo hiểm xã hội | Social insurance
+    at: social_insurance
     within: 10 working days
     moves:
       record_result: {needs: ["signed?", "result_number?"], issues: result, to: done}

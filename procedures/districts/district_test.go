@@ -180,7 +180,7 @@ func TestChildrenFindTheirDesk(t *testing.T) {
 		for _, m := range all {
 			for _, s := range m.States {
 				for _, ch := range s.Opens {
-					if ch.IsOpinion() {
+					if ch.IsRequest() {
 						continue // its role and its binding are the parent's
 					}
 					child := all[ch.Procedure]

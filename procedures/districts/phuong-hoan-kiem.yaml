@@ -2,6 +2,7 @@
 language: 1
 district: phuong-hoan-kiem
 title: Phường Hoàn Kiếm | Hoan Kiem ward
+answers: [phuong-xuan-huong, xa-dong-anh]
 calendar: vietnam
 sessions:
   - {days: mon-fri, hours: ["08:00-12:00", "13:00-17:00"]}

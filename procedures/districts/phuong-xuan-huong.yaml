@@ -2,6 +2,7 @@
 language: 1
 district: phuong-xuan-huong
 title: Phường Xuân Hương | Xuan Huong ward
+answers: [phuong-hoan-kiem, xa-dong-anh]
 calendar: vietnam
 sessions:
   - {days: mon-fri, hours: ["07:30-11:30", "13:30-17:00"]}

@@ -2,6 +2,7 @@
 language: 1
 district: xa-dong-anh
 title: Xã Đông Anh | Dong Anh commune
+answers: [phuong-hoan-kiem, phuong-xuan-huong]
 calendar: vietnam
 sessions:
   - {days: mon-thu, hours: ["07:30-11:30", "13:00-17:00"]}

@@ -79,6 +79,11 @@ func testDemoMeasures(t *testing.T, site string, lang i18n.Lang, story []string)
 	b.Expect(i18n.T("Examination and decision").In(lang))
 
 	b.Open(site + "/demo")
+	b.Submit(i18n.T("A case between two offices").In(lang))
+	b.Expect("Lê Văn Bình", i18n.T("%s follows up", "Đỗ Gia Khánh").In(lang))
+	inspect("demo-land-office")
+
+	b.Open(site + "/demo")
 	b.Submit(i18n.T("View as the chair").In(lang))
 	inspect("demo-overview")
 	atMost("sheets of the printed week", b.Print("demo-week-"+string(lang)), 1)
@@ -97,6 +102,7 @@ func testDemoRoles(t *testing.T, site string) {
 	b.Expect("Dong Anh commune")
 	for _, role := range []struct{ button, officer, page string }{
 		{"Open this case", "Trần Văn Sang", "cases"},
+		{"A case between two offices", "Hoàng Thị Giang", "cases"},
 		{"Process map", "Nguyễn Đức Anh", "procedures"},
 		{"View as the chair", "Nguyễn Đức Anh", "city"},
 		{"View as the head of a unit", "Trần Văn Sang", ""},

@@ -86,6 +86,7 @@ var kinds = map[string]struct {
 	string(casefile.CodeGuard):       {http.StatusConflict, i18n.T("A condition is not met")},
 	string(casefile.CodeGuardError):  {http.StatusConflict, i18n.T("A condition cannot be evaluated")},
 	string(casefile.CodeNameTheUnit): {http.StatusUnprocessableEntity, i18n.T("A unit must be specified")},
+	string(casefile.CodeRequired):    {http.StatusConflict, i18n.T("An opinion is required")},
 	string(casefile.CodeLoopPolicy):  {http.StatusConflict, i18n.T("Sent back too often")},
 	string(casefile.CodeNumberTaken): {http.StatusConflict, i18n.T("Another result has this number")},
 	string(casefile.CodeNoFinding):   {http.StatusConflict, i18n.T("There is no such finding")},

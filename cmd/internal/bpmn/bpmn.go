@@ -136,7 +136,10 @@ func (g *drawing) columnOf(s *procedure.State) *column {
 	for _, child := range s.Opens {
 		note := g.say("Opens a child case: %s", child.Procedure)
 		if child.IsOpinion() { // its procedure has only a generated name, which would tell the reader nothing
-			note = g.say("Asks for the opinion of «%s» within %s", g.m.Role(child.At).Title, child.Within.Text())
+			note = g.say("Asks for the opinion of «%s» within %s", g.m.OfficeTitle(child.At), child.Within.Text())
+		}
+		if child.IsSteps() {
+			note = g.say("At the office «%s»", s.Agency)
 		}
 		c.notes = append(c.notes, note)
 	}

@@ -42,7 +42,7 @@ type Config struct {
 	Store store.Store
 	// Attachments may be nil; then papers are not kept.
 	Attachments store.Attachments
-	// Procedures returns the file of a procedure by name. The default is the shipped catalogue.
+	// Procedures returns the file of a procedure by name. The default is [World].
 	Procedures func(name string) ([]byte, error)
 	// Seed determines the whole simulation.
 	Seed uint64
@@ -66,6 +66,7 @@ type Config struct {
 	Live bool
 	// StoryAt, if set, adds one scripted application that is overdue and in a loop at that time, for [ChooseStory] to
 	// find. It needs the sample districts and nine working days. Its loop has no label, so a scored city must not set it.
+	// With [DemoDistricts], it also adds one that has bounced between a ward and the land office.
 	StoryAt time.Time
 	// Progress, if set, is called with the number of days since Start, which is not positive before it.
 	Progress func(day int)
@@ -110,7 +111,7 @@ type City struct {
 func New(ctx context.Context, config Config, files []File) (*City, error) {
 	config.Daily = cmp.Or(config.Daily, 3)
 	if config.Procedures == nil {
-		config.Procedures = procedures.Load
+		config.Procedures = World
 	}
 	framework, err := report.Framework("")
 	if err != nil {
@@ -281,6 +282,7 @@ func (c *City) scheduleInitialEvents() {
 	}
 	if !c.StoryAt.IsZero() {
 		c.scheduleStory()
+		c.scheduleLandCase()
 	}
 }
 

@@ -71,6 +71,7 @@ func (p *process) noteMove(option *casefile.Option, cmd *engine.Command, entry *
 	p.failures = 0
 	p.touchedAt = p.city.now
 	p.movesMade[option.Event] = true
+	p.lastMaker[option.Event] = cmp.Or(cmd.For, cmd.Actor)
 	p.noteActor(cmd)
 
 	branch := &option.Move.Branches[max(entry.Branch, 1)-1] // Branch counts from 1, and is 0 if the move has only one

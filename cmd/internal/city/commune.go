@@ -65,8 +65,9 @@ procedures:
 // DemoSize returns the number of districts in a demo that has each sample ward and each small commune once.
 func DemoSize() int { return len(procedures.Wards()) + len(communes) }
 
-// DemoDistricts returns n districts for a demo, and the city's offices. It is like [SampleDistricts], but takes the
-// small communes before it copies a ward. Their delays have no scenario, so a scored city must not include them.
+// DemoDistricts returns n districts for a demo, the city's offices and a provincial land office. It is like
+// [SampleDistricts], but takes the small communes before it copies a ward. Their delays have no scenario, so a scored
+// city must not include them.
 func DemoDistricts(n int) ([]File, error) {
 	small := communes[:min(max(n-len(procedures.Wards()), 0), len(communes))]
 	files, err := SampleDistricts(n - len(small))
@@ -78,7 +79,7 @@ func DemoDistricts(n int) ([]File, error) {
 		text := fmt.Appendf(nil, communeFile, m.id, m.title, m.chair, m.clerk, m.registrar)
 		files = append(files, File{Name: m.id + ".yaml", Text: text, Quiet: true, setUp: m.scheduleArrivals})
 	}
-	return files, nil
+	return withLandOffice(files), nil
 }
 
 // scheduleArrivals schedules the applications that the commune receives on its working days.

@@ -44,8 +44,8 @@ func SampleDistricts(n int) ([]File, error) {
 //go:embed world/*.yaml
 var world embed.FS
 
-// World returns the file of a procedure from world/, or else from the shipped catalogue. Use it as Config.Procedures
-// with [ScenarioDistrict], [HabitDistricts] and [DisruptedDistricts].
+// World returns the file of a procedure from world/, or else from the shipped catalogue. [ScenarioDistrict],
+// [HabitDistricts], [DisruptedDistricts] and [DemoDistricts] need it as Config.Procedures.
 func World(name string) ([]byte, error) {
 	if text, err := world.ReadFile("world/" + name + ".yaml"); err == nil {
 		return text, nil

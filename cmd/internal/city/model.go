@@ -43,9 +43,9 @@ func (c *City) publishText(ctx context.Context, name string, text []byte) (*mode
 	if machine == nil {
 		return nil, faults.Err()
 	}
-	for _, opinion := range machine.Opinions {
-		_, child := procedure.SplitOpinion(opinion.Name)
-		c.models[opinion.Name] = newModel(opinion, def.Opinion(child))
+	for _, opinion := range machine.Requests {
+		_, child := procedure.SplitRequest(opinion.Name)
+		c.models[opinion.Name] = newModel(opinion, def.Request(child))
 	}
 	return newModel(machine, def), nil
 }
@@ -60,9 +60,9 @@ func newModel(m *procedure.Machine, def *procedure.Definition) *model {
 }
 
 // isPlayed reports whether the city's people open cases of the procedure. Those that only a parent case opens come by
-// themselves, and confidential ones would show in no report.
+// themselves, and confidential ones would show in no report. That of the land office has only its scripted case.
 func (m *model) isPlayed() bool {
-	return !m.Confidential && !slices.Equal(m.Open.By, []string{procedure.ByParent})
+	return !m.Confidential && m.Name != landProcedure && !slices.Equal(m.Open.By, []string{procedure.ByParent})
 }
 
 // frequency returns the relative arrival rate. Procedures with short limits are requested most.

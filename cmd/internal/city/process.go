@@ -35,6 +35,7 @@ type process struct {
 
 	assignee     string            // the officer chosen for the current visit
 	lastAssignee map[string]string // by visitKey: who completed that visit last time
+	lastMaker    map[string]string // by event: who last made that move, or for whom it was made
 	failures     int               // consecutive attempts in which no move was accepted
 	children     []string          // ids of the child cases that have a process
 	childScript  func(*process)    // for the next child case; nil means routine
@@ -63,6 +64,7 @@ func (c *City) spawn(p *process, script func(*process)) {
 	p.file = casefile.Case{ID: p.id, District: p.district.name}
 	p.lastAssignee = map[string]string{}
 	p.pastRoles = map[string]bool{}
+	p.lastMaker = map[string]string{}
 	p.movesMade = map[string]bool{}
 	p.runs = map[string]*clockRun{}
 

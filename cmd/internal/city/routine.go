@@ -275,10 +275,25 @@ func (p *process) actor() (actor, onBehalfOf string) {
 	}
 
 	officer := cmp.Or(holder.Officer, p.assignee)
+	// A draft that another unit sends back returns to its reviewer, if they have the author's role. Its author takes it
+	// over, because not_by bars all who ever submitted it, and a unit of two would have nobody left to approve it.
+	if author := p.authorOfDraft(); holder.Returned && p.isAvailable(author) {
+		officer = author
+	}
 	if !p.isAvailable(officer) {
 		officer = p.chooseOfficer()
 	}
 	return p.actorFor(officer, p.city.now)
+}
+
+// authorOfDraft returns who last made a move of the current state that a not_by names, or "".
+func (p *process) authorOfDraft() string {
+	for _, mv := range p.current().Moves {
+		if author := p.lastMaker[mv.Event]; author != "" && p.Separates(mv.Event) {
+			return author
+		}
+	}
+	return ""
 }
 
 // tryIntervention sometimes lets somebody other than the holder act, such as an applicant who withdraws or a leader who

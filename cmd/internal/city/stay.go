@@ -121,7 +121,11 @@ func (p *process) stayFrom(at time.Time) (next stay, isOwed bool) {
 // getsRest reports whether the published table gives a state no time of its own.
 func (p *process) getsRest(name string) bool {
 	state := p.State(name)
-	return state != nil && len(state.Within.Limits) > 0 && state.Within.Limits[0].Limit.IsRest
+	if state == nil || len(state.Within.Limits) == 0 {
+		return false
+	}
+	limits := state.Within.Limits
+	return limits[len(limits)-1].Limit.IsRest // the simulated districts have no class, so the default applies
 }
 
 // limitOfVisit returns the working time that the visit of p.file has, by the calendar of an instant. It is at least the

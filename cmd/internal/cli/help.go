@@ -144,6 +144,7 @@ func DescribeFlag(f *pflag.Flag, lang i18n.Lang) string {
 // placeholders translates the names of arguments and of the values of flags.
 var placeholders = map[string]i18n.Msg{
 	"ADDRESS":   "placeholder::ADDRESS",
+	"AMOUNT":    "placeholder::AMOUNT",
 	"BASE":      "placeholder::BASE",
 	"CASE":      "placeholder::CASE",
 	"CLOCK":     "placeholder::CLOCK",

@@ -219,7 +219,7 @@ func newTally(machine *procedure.Machine) *tally {
 	for _, state := range machine.States {
 		t.states[state.Name] = &stateTotal{State: state.Name}
 	}
-	for _, clock := range machine.Clocks {
+	for _, clock := range machine.Deadlines() {
 		t.clocks[clock.Name] = &clockTotal{Clock: clock.Name}
 	}
 	return t
@@ -355,7 +355,7 @@ func (k *checker) Report() checkReport {
 	for _, state := range tally.m.States {
 		report.States = append(report.States, *tally.states[state.Name])
 	}
-	for _, clock := range tally.m.Clocks {
+	for _, clock := range tally.m.Deadlines() {
 		report.OverLimit = append(report.OverLimit, *tally.clocks[clock.Name])
 	}
 

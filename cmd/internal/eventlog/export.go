@@ -23,8 +23,8 @@ import (
 // to one that was opened too late to be included.
 //
 // The actor is not the holder: org:resource is the officer who acted, while org:group and org:role
-// are the unit and role that hold the case after the entry. Values, documents and the applicant are
-// not exported.
+// are the unit and role that hold the case after the entry. While the case is at another office,
+// org:group is that office. Values, documents and the applicant are not exported.
 type Export struct {
 	Store store.Store
 	// Districts and Case, if set, restrict the export. With Case, Districts must name only
@@ -259,7 +259,7 @@ func (j *Export) eventAttributes(
 	attrs = appendString(attrs, "lifecycle:transition", lifecycleTransitions[entry.Kind])
 	attrs = appendDate(attrs, "time:timestamp", entry.At)
 
-	attrs = appendString(attrs, "org:group", qualify(district, holder.Unit))
+	attrs = appendString(attrs, "org:group", qualify(district, holder.Party()))
 	attrs = appendString(attrs, "org:role", holder.Role)
 	attrs = appendActorAttributes(attrs, entry, district)
 	attrs = appendString(attrs, "motcua:holder", qualify(district, holder.Officer))
@@ -366,6 +366,7 @@ var lifecycleTransitions = map[casefile.Kind]string{
 	casefile.AnswerAccepted:      "complete",
 	casefile.AnswerReturned:      "complete",
 	casefile.Ruled:               "complete",
+	casefile.RequestChanged:      "complete",
 	casefile.Admitted:            "complete",
 	casefile.Excluded:            "complete",
 }
@@ -374,6 +375,9 @@ var lifecycleTransitions = map[casefile.Kind]string{
 func (j *Export) activity(e *casefile.Entry, titles map[string]i18n.Text) string {
 	if e.Correction != nil { // a request and its answer are stages of one activity
 		return j.title(titles, e.Correction.Event)
+	}
+	if e.IsFromParent() {
+		return j.title(systemActivities, string(e.Change()))
 	}
 	if lifecycleTransitions[e.Kind] != "" {
 		return j.title(titles, e.Event)
@@ -395,6 +399,9 @@ var systemActivities = map[string]i18n.Text{
 	string(casefile.ChildReopened):   i18n.T("Child case reopened"),
 	casefile.EventParentReopened:     i18n.T("Parent case reopened"),
 	casefile.EventParentEnded:        i18n.T("Parent case ended"),
+	casefile.EventParentSuspended:    i18n.T("Parent case suspended"),
+	casefile.EventParentResumed:      i18n.T("Parent case resumed"),
+	casefile.EventParentExtended:     i18n.T("Extended by the parent case"),
 	casefile.EventChildNotified:      i18n.T("Child case notified"),
 	string(casefile.Supplied):        i18n.T("Documents complete"),
 	string(casefile.NotTaken):        i18n.T("Automatic move not taken"),

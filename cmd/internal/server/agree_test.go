@@ -259,8 +259,9 @@ func (w *town) try(t *rapid.T) {
 	command, form := w.fill(t, &option)
 	form.Set("base", c.Base)
 	// What a correction replaces decides whether it must wait for another. The next unit decides which officers can be named.
-	// The period of a ruling decides who may make it.
-	dependsOnInput := casefile.IsCorrection(option.Event) || option.Event == engine.Rule || command.Unit != "" && command.Officer != ""
+	// The period of a ruling decides who may make it. The office to ask decides whether a date is needed.
+	dependsOnInput := casefile.IsCorrection(option.Event) || option.Event == engine.Rule ||
+		casefile.ManagesRequest(option.Event) || (command.Unit != "" && command.Officer != "")
 	if option.Possible && dependsOnInput {
 		option = decode[view.Options](w, w.send(reader, "/api/v1"+path+"/options", command)).Options[0]
 	}
@@ -317,6 +318,8 @@ func (w *town) valueFor(f *view.FormField) string {
 		return *f.Max
 	case f.Name == casefile.RulingHeldBy: // it has no choices, so nobody has held the case
 		return ""
+	case f.Name == casefile.RequestDue:
+		return *f.Min
 	case f.Name == "floors":
 		w.secrets++
 		return strconv.Itoa(3 + w.secrets)
@@ -388,11 +391,18 @@ func (w *town) addUndoneValues(reader, path string, api *httptest.ResponseRecord
 	}
 }
 
-// checkListsHide checks that no route about many cases shows more than the cases themselves do.
+// checkListsHide checks that no route about many cases shows more than the cases themselves do. A request is a case
+// too, and its office reads the values that were sent with it.
 func (w *town) checkListsHide(reader string) {
 	var readable []string
 	for _, number := range w.cases {
 		readable = append(readable, matches(secretPattern, w.send(reader, "/api/v1/cases/"+number, nil))...)
+
+		asking := decode[view.CaseDetail](w, w.send(seeAll[0], "/api/v1/cases/"+number, nil))
+		for _, request := range asking.Children {
+			response := w.send(reader, "/api/v1/cases/"+request.Number, nil)
+			readable = append(readable, matches(secretPattern, response)...)
+		}
 	}
 	for _, route := range []string{
 		"/", "/city", "/cases?district=xa-a", "/register?on=2026-11",

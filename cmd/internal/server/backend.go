@@ -24,7 +24,7 @@ type Backend struct {
 	// Database is the value of --db, for messages.
 	Database string
 	// Backup writes and verifies a copy of the database, atomically. It returns the cases that are damaged in both.
-	Backup func(ctx context.Context, file string, options backup.Options) (view.Damaged, error)
+	Backup func(ctx context.Context, file string, options backup.Options) ([]view.DamagedCase, error)
 	// NewExport returns an export of the journals of a district.
 	NewExport func(ctx context.Context, lang i18n.Lang, district string) (*eventlog.Export, error)
 	// Docs is the documentation, or nil.

@@ -32,7 +32,7 @@ type Backups struct {
 	// Engine has the database.
 	Engine *engine.Engine
 	// Write writes and verifies a backup, atomically. It returns the cases that are damaged in it.
-	Write func(ctx context.Context, file string) (view.Damaged, error)
+	Write func(ctx context.Context, file string) ([]view.DamagedCase, error)
 	// Log, if set, is told of the files that are left alone.
 	Log *slog.Logger
 

@@ -40,7 +40,7 @@ func newNightly(t *testing.T, folder string, s store.Store) nightly {
 		Store: s, Calendars: procedures.Calendar, Procedures: func(string) ([]byte, error) { return []byte(permit), nil },
 	})
 	must(t, err)
-	return nightly{t: t, Backups: &server.Backups{Folder: folder, Engine: eng, Write: func(ctx context.Context, file string) (view.Damaged, error) {
+	return nightly{t: t, Backups: &server.Backups{Folder: folder, Engine: eng, Write: func(ctx context.Context, file string) ([]view.DamagedCase, error) {
 		doc, err := (&cli.App{Out: io.Discard, Err: io.Discard}).Backup(ctx, eng, file, backup.Options{})
 		return doc.Damaged, err
 	}}}
@@ -71,9 +71,9 @@ func TestABackupWithADamagedCaseDisplacesNone(t *testing.T) {
 	}
 
 	write := b.Write
-	b.Write = func(ctx context.Context, file string) (view.Damaged, error) {
+	b.Write = func(ctx context.Context, file string) ([]view.DamagedCase, error) {
 		_, err := write(ctx, file)
-		return view.Damaged{{District: "ward"}}, err
+		return []view.DamagedCase{{District: "ward"}}, err
 	}
 	if kept := b.ensure(15); len(kept) != 15 {
 		t.Errorf("with damage, the folder has %q", kept)
@@ -89,7 +89,7 @@ func TestABackupWithADamagedCaseDisplacesNone(t *testing.T) {
 func TestACopyEachNight(t *testing.T) {
 	b := newNightly(t, t.TempDir(), nil).setUp()
 	made, broken, write := 0, false, b.Write
-	b.Write = func(ctx context.Context, file string) (view.Damaged, error) {
+	b.Write = func(ctx context.Context, file string) ([]view.DamagedCase, error) {
 		if broken {
 			return nil, errors.New("the disk is full")
 		}

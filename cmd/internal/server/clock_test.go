@@ -42,7 +42,7 @@ func TestAServerWithAnUntrustedClockSaysWhatToDo(t *testing.T) {
 	check(err)
 	folder := t.TempDir()
 	s, err := server.New(t.Context(), server.Settings{Backups: folder}, server.Backend{
-		Engine: eng, Backup: func(_ context.Context, file string, _ backup.Options) (view.Damaged, error) {
+		Engine: eng, Backup: func(_ context.Context, file string, _ backup.Options) ([]view.DamagedCase, error) {
 			return nil, os.WriteFile(file, nil, 0o600)
 		},
 	}, slog.New(slog.DiscardHandler))

@@ -34,7 +34,7 @@ func TestAWardsAuditorTakesItsAuditCopy(t *testing.T) {
 		_, err := admin.For(eng.Operator()).LoadDistrict(ctx, engine.File{Name: "district.yaml", Text: []byte(file)}, admin.LoadOptions{})
 		check(err)
 	}
-	s, err := server.New(ctx, server.Settings{}, server.Backend{Engine: eng, Backup: func(_ context.Context, file string, o backup.Options) (view.Damaged, error) {
+	s, err := server.New(ctx, server.Settings{}, server.Backend{Engine: eng, Backup: func(_ context.Context, file string, o backup.Options) ([]view.DamagedCase, error) {
 		if !o.ForAudit {
 			t.Error("the copy has personal values")
 		}

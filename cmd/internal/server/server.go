@@ -174,7 +174,7 @@ func (s *Server) apiConfig(
 }
 
 // writeBackup writes a backup, unless the database file is damaged. A failed backup displaces no older one.
-func (s *Server) writeBackup(ctx context.Context, file string) (view.Damaged, error) {
+func (s *Server) writeBackup(ctx context.Context, file string) ([]view.DamagedCase, error) {
 	if s.backend.SQLite != nil {
 		if _, err := s.backend.SQLite.Rescue(ctx); errors.Is(err, sqlite.ErrDamaged) {
 			return nil, err

@@ -38,6 +38,13 @@ func init() { // a paired run plays actions, so they cannot initialise the varia
 		{"misentry", 1, drawMisentry, (*world).misentry},
 		// round_actions_test.go
 		{"round", 60, drawRound, (*world).command},
+		// office_actions_test.go
+		{"office", 60, drawOfficeWork, (*world).command},
+		{"request", 5, drawCommand(among(requestEvents)), (*world).command},
+		{"extension", 4, drawExtension, (*world).command},
+		// delivery_actions_test.go
+		{"delay", 10, drawDelay, (*world).delay},
+		{"redeliver", 2, drawRedelivery, (*world).redeliver},
 		// program_actions_test.go
 		{"embed", 4, drawEmbedded, (*world).command},
 		// request_test.go
@@ -105,11 +112,11 @@ type swarm struct {
 func drawSwarm(d dice) (s swarm) {
 	chance := pick(d, 2, 3, 5)
 	for i, a := range actions {
-		if d.oneIn(chance) || slices.Contains([]string{"open", "move", "round", "wait", "answer", "send", "approve"}, a.name) {
+		if d.oneIn(chance) || slices.Contains([]string{"open", "move", "round", "office", "wait", "answer", "send", "approve"}, a.name) {
 			s.actions = append(s.actions, slices.Repeat([]*action{&actions[i]}, a.weight*pick(d, 1, 1, 2, 4))...)
 		}
 	}
-	s.procedures = shuffled(d, []string{"permit", "permit", "survey", "consent", "project", "complaint"})[:pick(d, 1, 1, 2)]
+	s.procedures = shuffled(d, []string{"permit", "permit", "survey", "consent", "project", "certificate", "certificate", "complaint"})[:pick(d, 1, 1, 2)]
 	s.edits = shuffled(d, sortedKeys(edits))[:1+d.IntN(4)]
 	return s
 }

@@ -12,7 +12,8 @@ import (
 )
 
 // namedActs: an act that improves a figure is named. If a case is on time, but late in a paired run in which the same work is
-// done without closures, adoptions and migrations, the audit lists it. So it does every case with an erasure or a ruling.
+// done without closures, new hours, adoptions and migrations, the audit lists it. So it does every case with an erasure
+// or a ruling.
 type namedActs struct{}
 
 func (*namedActs) afterStep(*world) {}
@@ -20,7 +21,7 @@ func (*namedActs) afterStep(*world) {}
 func (*namedActs) atEnd(w *world) {
 	steps := slices.Clone(w.steps)
 	for i, s := range steps {
-		if s.action() == "adopt" || s.action() == "migrate" || s.action() == "edit" && (s.get("what") == "close" || s.get("what") == "version") {
+		if s.action() == "adopt" || s.action() == "migrate" || slices.Contains([]string{"close", "hours", "version"}, s.get("what")) {
 			steps[i] = skip
 		}
 	}

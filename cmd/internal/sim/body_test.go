@@ -5,6 +5,7 @@ type formBody struct {
 	For        string            `json:"for,omitempty"`
 	Values     map[string]string `json:"values,omitempty"`
 	Documents  map[string]string `json:"documents,omitempty"`
+	Amounts    map[string]string `json:"amounts,omitempty"`
 	Lacks      []string          `json:"lacks,omitempty"`
 	Unit       string            `json:"unit,omitempty"`
 	Officer    string            `json:"officer,omitempty"`

@@ -44,7 +44,8 @@ func isCorrection(event string) bool { return strings.HasPrefix(event, "correcti
 func isRuled(e view.Entry) bool { return e.Kind == casefile.Ruled }
 
 func isMove(event string) bool {
-	return !isCorrection(event) && event != engine.Erase && !slices.Contains(routingEvents, event) && !slices.Contains(leadingEvents, event)
+	hasOwnAction := slices.Contains(slices.Concat(routingEvents, leadingEvents, requestEvents), event)
+	return !isCorrection(event) && event != engine.Erase && !hasOwnAction
 }
 
 // nextLabel returns the label of the next case, and whether the run may open one more.
@@ -59,11 +60,14 @@ func drawOpening(w *world, d dice, s step) (step, bool) {
 	switch {
 	case name == "complaint":
 		by = pick(d, "hoa", "lan")
-	case name == "permit" && d.oneIn(5):
+	case name == "permit" && d.oneIn(5), name == "certificate" && d.oneIn(4):
 		by = "xa-b/cuong"
 	}
 	s = s.with("case", label).with("procedure", name).with("by", by).with("phone", pick(d, "", "good", "good", "good", "good", "unknown"))
-	s = s.with("floors", d.maybe(2, map[string]string{"permit": "3"}[name])).with("files", d.maybe(3, "yes"))
+	s = s.with("floors", d.maybe(2, map[string]string{"permit": "3", "certificate": "3"}[name])).with("files", d.maybe(3, "yes"))
+	if name == "certificate" {
+		s = s.with("place", pick(d, places...))
+	}
 	if name == "permit" && by != applicant && d.oneIn(4) { // the desk receives for the other ward
 		other := map[string]string{wardA: wardB, wardB: wardA}[identityOf(by).District]
 		return w.maybeHeld(d, 10, s.with("in", other).with("via", d.maybe(3, "page"))), ok
@@ -152,6 +156,8 @@ func (w *world) fill(wr *write, option *view.Option) formBody {
 			form.Answer, _ = strconv.ParseInt(given, 10, 64) // a wrong one is refused
 		case casefile.LacksField:
 			form.Lacks = []string{given}
+		case casefile.AmountField:
+			form.Amounts = map[string]string{f.Name: strings.ReplaceAll(given, "_", " ")} // no move extends two limits
 		case casefile.DocumentField:
 			form.Documents[f.Name] = w.document(wr, f.Name)
 		case casefile.ValueField, casefile.ReasonField:
@@ -180,8 +186,12 @@ func (w *world) value(wr *write, f *view.FormField, given string) string {
 		return w.now.Add(-cmp.Or(wr.step.duration(f.Name), 72*time.Hour)).Format(time.RFC3339)
 	case f.Name == casefile.RulingTo:
 		return w.now.Add(-wr.step.duration(f.Name)).Format(time.RFC3339)
-	case f.Name == casefile.RulingHeldBy, f.Name == casefile.RulingCharge: // they are not personal
+	case f.Name == casefile.RequestDue: // it is given as days from today
+		return w.day(wr.step.number(f.Name))
+	case f.Name == casefile.RulingHeldBy, f.Name == casefile.RulingCharge, f.Name == casefile.RequestName: // they are not personal
 		return given
+	case f.Name == "place":
+		return cmp.Or(given, wardB)
 	case deref(f.Type) == "integer":
 		return cmp.Or(given, "1")
 	case f.Name == "extract": // it is not personal
@@ -216,6 +226,9 @@ func pageForm(f formBody) url.Values {
 	form := url.Values{"for": {f.For}, "unit": {f.Unit}, "officer": {f.Officer}, "answer": {strconv.FormatInt(f.Answer, 10)}, "lacks": f.Lacks}
 	for name, value := range f.Values {
 		form.Set("value."+name, value)
+	}
+	for name, amount := range f.Amounts {
+		form.Set("amount."+name, amount)
 	}
 	for name, unit := range f.ChildUnits {
 		form.Set("child."+name, unit)
@@ -282,11 +295,17 @@ func (w *world) drawOption(d dice, s step, label string, keep func(*view.Option)
 
 // drawArguments chooses among the inputs of a form.
 func drawArguments(d dice, s step, option *view.Option) step {
-	optional := filter(option.Fields, func(f view.FormField) bool { return f.Need != casefile.Required })
+	optional := filter(option.Fields, func(f view.FormField) bool {
+		return f.Need != casefile.Required && f.Kind != casefile.AmountField
+	})
 	surely := pick(d, optional...).Name // a correction must replace something
 	for _, f := range option.Fields {
 		switch key := argumentFor(&f); {
+		case f.Name == casefile.RequestDue:
+			s = s.with(key, drawDue(d, s))
 		case f.Name == engine.DuplicateOf, f.Kind == casefile.AmountField, f.Need != casefile.Required && f.Name != surely && !d.oneIn(3):
+		case f.Name == "place":
+			s = s.with(key, pick(d, places...))
 		case len(f.Choices) > 0:
 			s = s.with(key, pick(d, f.Choices...).Value)
 		case f.Name == engine.Stated:

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -62,7 +61,7 @@ func checkReaction(w *world, label string, r *rounds, e *casefile.Entry, changes
 	if awaited := r.awaited(); e.Event == "answered" && len(awaited) > 0 {
 		w.fail("entry %d of case %s ends the wait for all children, although %s has not answered", e.Seq, label, awaited[0].label)
 	}
-	isRefused := slices.ContainsFunc(r.current(), func(q *inquiry) bool { return q.outcome == procedure.Refused && !q.awaitsHead() })
+	isRefused := slices.ContainsFunc(r.current(), func(q *inquiry) bool { return q.isObjection() && !q.awaitsHead() })
 	if e.Event == "objected" && isRefused != (e.Kind == casefile.Moved) {
 		w.fail("entry %d of case %s is %s, but a current request has objected: %t", e.Seq, label, e.Kind, isRefused)
 	}

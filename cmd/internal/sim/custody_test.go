@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -26,7 +27,9 @@ func (x *custody) afterStep(w *world) {
 		if i < 0 {
 			w.fail("case %s is with %s, which is no unit", label, c.Holder.Unit)
 		}
-		able := filter(sortedKeys(units[i].Officers), func(id string) bool { return slices.Contains(units[i].Officers[id], c.Holder.Role) })
+		able := filter(sortedKeys(units[i].Officers), func(id string) bool {
+			return hasRole(units[i].Officers[id], c.Holder.Role)
+		})
 		if officer := c.Holder.Officer; len(able) == 0 && !c.Holder.Vacant || len(able) > 0 && c.Holder.Vacant && !isConfidential(c) || officer != nil && !slices.Contains(able, *officer) {
 			w.fail("case %s is with %q in %s, vacant: %t; the role is that of %v", label, deref(officer), c.Holder.Unit, c.Holder.Vacant, able)
 		}
@@ -35,6 +38,15 @@ func (x *custody) afterStep(w *world) {
 		}
 		x.checked[c.ID] = len(c.Journal)
 	}
+}
+
+// hasRole reports whether an officer with some roles can hold a case in a role. Any role in handling cases will do for an
+// opinion that another office has asked for.
+func hasRole(roles []string, role string) bool {
+	if role != organisation.AnyRole {
+		return slices.Contains(roles, role)
+	}
+	return slices.ContainsFunc(roles, func(own string) bool { return own != "administrator" && own != "auditor" })
 }
 
 // checkReturn checks the officer to whom the i-th entry of a case returns it, if it does.

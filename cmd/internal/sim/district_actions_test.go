@@ -78,6 +78,21 @@ var edits = map[string]func(w *world, wr *write, file mapping){
 	"close": func(w *world, wr *write, file mapping) {
 		file.add("closures", map[string]any{"date": w.day(wr.step.number("day")), "title": "Bão | Storm"})
 	},
+	// The office closes at another hour. With a day, the file says from when.
+	"hours": func(w *world, wr *write, file mapping) {
+		hours := []any{"08:00-12:00", "13:00-" + wr.step.get("until")}
+		file["sessions"] = []any{map[string]any{"days": "mon-fri", "hours": hours}}
+		if wr.step.has("day") {
+			file["sessions_from"] = w.day(wr.step.number("day"))
+		}
+	},
+	// An office is bound to another unit or, without one, becomes unbound.
+	"bind": func(_ *world, wr *write, file mapping) {
+		delete(file.at("roles"), wr.step.get("office"))
+		if wr.step.has("to") {
+			file.at("roles").add(wr.step.get("office"), wr.step.get("to"))
+		}
+	},
 	"version": func(_ *world, wr *write, file mapping) {
 		file.at("procedures", "permit")["version"] = 1 + (wr.step.number("day")+3)%3
 	},
@@ -142,6 +157,10 @@ func drawEdit(w *world, d dice, s step) (step, bool) {
 		s = s.with("officer", officer).with("day", d.IntN(3))
 	case "close", "version":
 		s = s.with("day", d.IntN(7)-3)
+	case "hours":
+		s = s.with("until", pick(d, "15:00", "17:00", "18:00")).with("day", d.maybe(2, fmt.Sprint(d.IntN(7)-3)))
+	case "bind":
+		s = s.with("office", pick(d, "brigade", "registry")).with("to", pick(d, "", "works", "city:registry", "city:police", "far:brigade"))
 	}
 	return w.maybeHeld(d, 4, s.with("on", d.maybe(5, pick(d, "1", "2")))), true
 }

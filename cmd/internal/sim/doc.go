@@ -2,9 +2,10 @@
 //
 // A run drives a whole server, with three districts in a SQLite file, on a virtual clock. From a seed it enables a
 // random subset of the actions, and draws a script of steps that concern a few cases. The steps mix the work of
-// officers and administrators with restarts, restores, lost files, failing peers, and writes that are prepared early
-// but sent late. After each step, the invariants are checked from outside: through public interfaces, through the
-// peers, and in the stored bytes. Some invariants play the script again with one difference, which is a paired run.
+// officers and administrators with restarts, restores, lost files, failing peers, writes that are prepared early
+// but sent late, and messages between cases that fail, cross or arrive again. After each step, the invariants are
+// checked from outside: through public interfaces, through the peers, and in the stored bytes. Some invariants play the
+// script again with one difference, which is a paired run.
 //
 // # Running it
 //
@@ -34,6 +35,7 @@
 //     procedures, and peer_test.go the mail server and the receiver of webhooks.
 //   - invariant_test.go lists the invariants. Each has a file of its name, whose first comment states it.
 //     round_test.go has the model of requests to other offices, which two of them share.
+//     planted_test.go shows that those about other offices notice a fault.
 //
 // # Adding a feature
 //

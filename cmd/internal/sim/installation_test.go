@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"path/filepath"
 
+	"github.com/motcua/motcua/adapters/sqlite"
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/cmd/internal/server"
 	"github.com/motcua/motcua/engine"
@@ -60,7 +61,8 @@ func (w *world) openEngine(database string, mode cli.OpenMode, plugins ...engine
 	attachments, err := app.Attachments(database)
 	w.check(err)
 	eng, err := engine.Open(w.ctx, engine.Config{
-		Store: st, Attachments: attachments, Calendars: procedures.Calendar, Log: w.logger(), Random: globalRandom{}, Plugins: plugins,
+		Store: faultyStore{st.(*sqlite.Store), w}, Attachments: attachments, Calendars: procedures.Calendar,
+		Log: w.logger(), Random: globalRandom{}, Plugins: plugins,
 	})
 	w.check(err)
 	return eng, st
@@ -77,7 +79,7 @@ func (w *world) install(database string) (*installation, error) {
 		w.fail("the settings are wrong: %v", faults)
 	}
 	eng, st := w.openEngine(database, cli.Create, audit.New(), notification.New(notifications), webhook.New(webhook.Config{Sender: settings.WebhookSender()}))
-	backend := server.Backend{Engine: eng, Backup: func(ctx context.Context, file string, options backup.Options) (view.Damaged, error) {
+	backend := server.Backend{Engine: eng, Backup: func(ctx context.Context, file string, options backup.Options) ([]view.DamagedCase, error) {
 		doc, err := newApp(database).Backup(ctx, eng, file, options)
 		return doc.Damaged, err
 	}}
@@ -86,7 +88,7 @@ func (w *world) install(database string) (*installation, error) {
 		return nil, errors.Join(err, st.Close())
 	}
 	in := &installation{store: st, engine: eng, handler: s.Handler, alerts: s.Alerts}
-	in.nightly = &server.Backups{Folder: settings.Backups, Engine: eng, Write: func(ctx context.Context, file string) (view.Damaged, error) {
+	in.nightly = &server.Backups{Folder: settings.Backups, Engine: eng, Write: func(ctx context.Context, file string) ([]view.DamagedCase, error) {
 		return backend.Backup(ctx, file, backup.Options{})
 	}}
 	in.access, err = signin.New(eng, signin.Config{})

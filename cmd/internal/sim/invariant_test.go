@@ -37,6 +37,9 @@ func newInvariants() map[string]invariant {
 		"hindsight":        &hindsight{},
 		"current-request":  &currentRequest{},
 		"objection":        &objection{},
+		"office":           &office{},
+		"required-opinion": &requiredOpinion{},
+		"silence":          &silence{},
 		"summaries":        &summaries{},
 	}
 }
@@ -53,6 +56,9 @@ type violation struct {
 	// step is the index of the step after which it was found.
 	step int
 }
+
+// String makes a violation readable if no guard catches it, as while the town is founded.
+func (v violation) String() string { return v.message }
 
 func (v violation) isLike(other violation) bool {
 	return v.invariant == other.invariant && v.kind == other.kind

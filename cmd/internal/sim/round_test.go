@@ -17,8 +17,10 @@ type inquiry struct {
 	outcome      procedure.Outcome
 	// ending is the move that ended it, from the child's own journal.
 	ending view.Entry
-	// isDropped is set once the move that made the request is undone.
+	// isDropped is set once the move that made the request is undone, or the steps are taken from their office.
 	isDropped bool
+	// isWithdrawn is set once an officer has recalled the request.
+	isWithdrawn bool
 	// doubted is the entry that recorded a false ending on which the parent has acted, until the parent returns. Otherwise it is 0.
 	doubted int64
 	// isDeclined is set once the head has decided that the parent does not return for that false ending.
@@ -33,6 +35,9 @@ func (q *inquiry) isSilent() bool { return q.ending.Event == "silence" }
 
 // isAgreed reports whether an officer has agreed.
 func (q *inquiry) isAgreed() bool { return q.ending.Event == "agree" }
+
+// isObjection reports whether an office has objected. An adviser's objection binds nobody.
+func (q *inquiry) isObjection() bool { return q.outcome == procedure.Refused && !q.IsAdvisory() }
 
 // awaitsHead reports whether the request was reopened and the parent's head has yet to decide about that. Until then,
 // its new answer must not move the parent.
@@ -51,6 +56,8 @@ type rounds struct {
 	// visits are the entries that entered a state, without those that were undone.
 	visits  []int64
 	version int
+	// office is the other office at which the parent is, or zero.
+	office casefile.Office
 	// pending is the request about which the head was last asked, or nil if the last correction was another.
 	pending *inquiry
 }
@@ -85,6 +92,10 @@ func (r *rounds) apply(w *world, e *casefile.Entry) {
 		if r.pending != nil {
 			r.pending.isDeclined = true
 		}
+	case casefile.RequestChanged:
+		if e.Event == casefile.EventRequestRecall {
+			q.isWithdrawn = true
+		}
 	case casefile.ChildEnded:
 		q.ended = e.Seq
 		q.outcome = e.Child.Outcome
@@ -98,11 +109,28 @@ func (r *rounds) apply(w *world, e *casefile.Entry) {
 		q.wasReopenedLate = !r.isCurrent(q)
 		q.undoEnding()
 	}
+	r.dropReplacedSteps(e)
+	r.office = e.Holder.Office
 	if e.Kind.ChangesState() {
 		r.visits = append(r.visits, e.Seq)
 	}
 	for _, request := range e.ChildRequests {
 		r.inquiries = append(r.inquiries, &inquiry{ChildRequest: request, label: w.labels[request.ID], asked: e.Seq})
+	}
+}
+
+// dropReplacedSteps drops the requests for the steps of the current visit if an entry takes those from their office: it
+// moves the case on before they are done, names another office, or asks for them again.
+func (r *rounds) dropReplacedSteps(e *casefile.Entry) {
+	steps := filter(r.inquiries, func(q *inquiry) bool { return q.IsSteps && q.asked >= slices.Max(r.visits) })
+	isOpen := slices.ContainsFunc(steps, func(q *inquiry) bool { return r.isCurrent(q) && q.ended == 0 })
+	asksForSteps := slices.ContainsFunc(e.ChildRequests, func(request casefile.ChildRequest) bool { return request.IsSteps })
+
+	movesOn := e.Kind.ChangesState() && e.Outcome == "" && isOpen
+	changesOffice := e.Kind == casefile.Stayed && e.Holder.Office != r.office
+	asksAgain := e.Kind == casefile.RequestChanged && asksForSteps
+	for _, q := range steps {
+		q.isDropped = q.isDropped || movesOn || changesOffice || asksAgain
 	}
 }
 
@@ -137,16 +165,22 @@ func (r *rounds) successors(q *inquiry) []*inquiry {
 	return filter(r.inquiries, func(later *inquiry) bool { return later.Name == q.Name && later.asked > q.asked && !later.isDropped })
 }
 
-func (r *rounds) isCurrent(q *inquiry) bool { return !q.isDropped && len(r.successors(q)) == 0 }
+func (r *rounds) isCurrent(q *inquiry) bool {
+	return !q.isDropped && !q.isWithdrawn && len(r.successors(q)) == 0
+}
 
 func (r *rounds) current() []*inquiry { return filter(r.inquiries, r.isCurrent) }
 
 // isHeeded reports whether the parent reacts to the end of a request and takes its values.
-func (r *rounds) isHeeded(q *inquiry) bool { return r.isCurrent(q) && q.doubted == 0 }
+func (r *rounds) isHeeded(q *inquiry) bool {
+	return r.isCurrent(q) && !q.IsAdvisory() && q.doubted == 0
+}
 
 // awaited returns the requests that keep a move after all children from being taken.
 func (r *rounds) awaited() []*inquiry {
-	return filter(r.inquiries, func(q *inquiry) bool { return r.isCurrent(q) && (q.ended == 0 || q.awaitsHead()) })
+	return filter(r.inquiries, func(q *inquiry) bool {
+		return r.isCurrent(q) && !q.IsAdvisory() && (q.ended == 0 || q.awaitsHead())
+	})
 }
 
 // objections returns the requests whose objection stands.
@@ -155,6 +189,6 @@ func (r *rounds) objections() []*inquiry {
 		lifts := func(later *inquiry) bool {
 			return later.isAgreed() && (later.District == q.District && later.Unit == q.Unit || later.asked > q.ended)
 		}
-		return q.outcome == procedure.Refused && !slices.ContainsFunc(r.successors(q), lifts)
+		return q.isObjection() && !slices.ContainsFunc(r.successors(q), lifts)
 	})
 }

@@ -3,6 +3,7 @@ package sim
 import (
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"hash/fnv"
 	"os"
@@ -54,6 +55,8 @@ type world struct {
 	receiver *receiver
 	worker   mode
 	witness  folder.Seals
+	// fault is that of the deliveries between cases. Only a step "delay" has one.
+	fault fault
 
 	swarm swarm
 	// steps are those played so far, and index is that of the current one.
@@ -156,7 +159,7 @@ func foundTown(t *testing.T) []byte {
 	w.check(w.start())
 	operator := admin.For(w.engine.Operator())
 	for version := 1; version <= 3; version++ {
-		for _, name := range []string{"opinion", "advice", "appraisal", "permit", "survey", "consent", "project", "complaint"} {
+		for _, name := range []string{"opinion", "advice", "appraisal", "permit", "survey", "consent", "project", "certificate", "complaint"} {
 			_, err := operator.Publish(w.ctx, w.procedureFile(name, version))
 			w.check(err)
 		}
@@ -284,10 +287,10 @@ func (w *world) pass(d time.Duration) {
 // planFailure matches the error about a scheduled change that later changes have made impossible.
 var planFailure = regexp.MustCompile(`^[\w-]+, \d{4}-\d\d-\d\d-`)
 
-// checkBackground fails if the background work has another error. One that is joined to the failure of a plan recurs in
-// the next step, because a plan fails only once.
+// checkBackground fails if the background work has another error than that, or than a planted fault. One that is joined
+// to either recurs in the next step, because a plan fails only once and a fault ends with its step.
 func (w *world) checkBackground(err error) {
-	if err == nil || planFailure.MatchString(err.Error()) {
+	if err == nil || planFailure.MatchString(err.Error()) || errors.Is(err, errDeliveryFails) {
 		return
 	}
 	w.check(err)

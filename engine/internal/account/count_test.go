@@ -1,6 +1,11 @@
 package account_test
 
-import "slices"
+import (
+	"fmt"
+	"maps"
+	"math"
+	"slices"
+)
 
 // This file counts the time of a case minute by minute, as a leader with a tally sheet would. It uses nothing of the
 // account, of package history or of the calendar, and reads no journal: the generator tells it what it has done.
@@ -23,7 +28,8 @@ type visit struct {
 	step    string
 	allowed int
 	// run is the latest run of the case clock when the visit began.
-	run      int
+	run int
+	// requests has those that were open when a wait for opinions began.
 	requests []*sheet
 }
 
@@ -39,6 +45,8 @@ type sheet struct {
 	decisions []decision
 	// askedUnit is set for a request in another district.
 	askedUnit string
+	// wait is the last wait of its case during which a request was open.
+	wait *visit
 }
 
 // tally is minutes by party. Officers have the form "unit/officer".
@@ -148,6 +156,10 @@ func chargesOfWait(row []minute) tally {
 	var largest float64
 	weights := tally{}
 	for _, request := range row[0].visit.requests {
+		if request.wait != row[0].visit {
+			continue
+		}
+
 		own := tally{}
 		for _, requestRow := range request.rows(end) {
 			for party, minutes := range chargesOf(requestRow, false) {
@@ -210,4 +222,24 @@ func (s *sheet) count(end, limit int) result {
 	}
 	r.Shares["procedure"] = max(r.Lateness-r.Shares.total(), 0)
 	return r
+}
+
+// differences lists where an account and the count disagree. The account rounds each part of a division to a second,
+// so a quarter of a minute is tolerated.
+func differences(got, want result) (all []string) {
+	compare := func(what string, got, want tally) {
+		parties := maps.Clone(got)
+		maps.Copy(parties, want)
+		for _, party := range slices.Sorted(maps.Keys(parties)) {
+			if !(math.Abs(got[party]-want[party]) < 0.25) { // written so that NaN is a difference
+				all = append(all, fmt.Sprintf("%s %q: %.2f, counted %.2f", what, party, got[party], want[party]))
+			}
+		}
+	}
+
+	compare("spans", got.Spans, want.Spans)
+	compare("charges", got.Charges, want.Charges)
+	compare("shares", got.Shares, want.Shares)
+	compare("lateness", tally{"": got.Lateness}, tally{"": want.Lateness})
+	return all
 }

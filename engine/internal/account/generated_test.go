@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"math"
 	"slices"
 	"strings"
 	"testing"
@@ -60,7 +59,7 @@ type generator struct {
 	sheet sheet
 	visit *visit
 	gaps  int
-	// open has the requests that have not ended, by name.
+	// open has the requests that have not ended, by name. It is nil until the case asks for its opinions.
 	open map[string]*sheet
 
 	run, extension int
@@ -80,7 +79,6 @@ func newGenerator(t *rapid.T) *generator {
 		ward:   newWardAskingProvince(t, edited(licence, "88 working hours", total)),
 		random: t,
 		did:    map[string]bool{},
-		open:   map[string]*sheet{},
 		run:    1,
 		file:   askingProvince,
 		staff:  maps.Clone(firstStaff),
@@ -161,8 +159,17 @@ func (g *generator) note(from int) {
 	}
 }
 
+// noteRequests puts a minute on the sheets of the open requests, unless they are suspended with their case.
 func (g *generator) noteRequests(at int) {
+	if g.isSuspended {
+		return
+	}
+
 	for name, request := range g.open {
+		if g.visit.step == "opinions" {
+			request.wait = g.visit
+		}
+
 		m := minute{at: at, visit: opinion, reason: "unassigned", party: request.askedUnit}
 		if name == "fire" {
 			m.reason, m.party, m.officer = g.whoHas("fire", "", at)
@@ -224,7 +231,10 @@ func (g *generator) enter(step string) {
 	g.isSettled = step == "collect"
 
 	if step == "opinions" {
-		g.open = map[string]*sheet{"fire": {}, "roads": {askedUnit: "province:highways"}}
+		// A second round repeats no opinion, because nobody objects and nothing that goes with one changes.
+		if g.open == nil {
+			g.open = map[string]*sheet{"fire": {}, "roads": {askedUnit: "province:highways"}}
+		}
 		g.visit.requests = slices.Collect(maps.Values(g.open))
 	}
 }
@@ -469,7 +479,13 @@ func (g *generator) reissue() {
 	}
 
 	g.noteGap(from, g.now, "waiting", "", 0)
-	g.open = nil
+	// Open requests outlast the result. A hand-over ends them, and they go on when it is undone.
+	if !isHandedOver {
+		for at := from; at < g.now; at++ {
+			g.noteRequests(at)
+		}
+	}
+
 	g.follow()
 	g.did["reissue"] = true
 	g.did["reissue after a hand-over"] = g.did["reissue after a hand-over"] || isHandedOver
@@ -517,26 +533,6 @@ func resultOf(a *account.Account) result {
 		r.Shares[name(share.Party)] += share.Time.Minutes()
 	}
 	return r
-}
-
-// differences lists where an account and the count disagree. The account rounds each part of a division to a second,
-// so a quarter of a minute is tolerated.
-func differences(got, want result) (all []string) {
-	compare := func(what string, got, want tally) {
-		parties := maps.Clone(got)
-		maps.Copy(parties, want)
-		for _, party := range slices.Sorted(maps.Keys(parties)) {
-			if !(math.Abs(got[party]-want[party]) < 0.25) { // written so that NaN is a difference
-				all = append(all, fmt.Sprintf("%s %q: %.2f, counted %.2f", what, party, got[party], want[party]))
-			}
-		}
-	}
-
-	compare("spans", got.Spans, want.Spans)
-	compare("charges", got.Charges, want.Charges)
-	compare("shares", got.Shares, want.Shares)
-	compare("lateness", tally{"": got.Lateness}, tally{"": want.Lateness})
-	return all
 }
 
 func TestTheAccountEqualsACountOfMinutes(t *testing.T) {

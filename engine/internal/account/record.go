@@ -53,7 +53,8 @@ func (r *recorder) record(h *history.History) {
 
 		// These entries change where the case is or what it waits for. If one takes effect before earlier entries, what
 		// was recorded after that instant no longer holds.
-		if e.Kind.ChangesState() || e.Kind == casefile.Supplied {
+		pausesWithParent := e.IsFromParent() && e.Kind != casefile.RequestChanged
+		if e.Kind.ChangesState() || e.Kind == casefile.Supplied || pausesWithParent {
 			r.cut(at)
 			now = at
 		}

@@ -9,6 +9,7 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/history"
+	"github.com/motcua/motcua/engine/procedure"
 )
 
 // Request is a child case, as a part of its parent's time.
@@ -25,8 +26,10 @@ type Request struct {
 	Account *Account
 
 	child history.Relative
-	// office is the title of the role that was asked, or else the name of the request.
+	// office is the title of the office that was asked, or else the name of the request.
 	office i18n.Text
+	// visit is the visit for whose steps the request was made. It is nil for any other request.
+	visit *Visit
 }
 
 // addRequest notes a request that an entry makes.
@@ -34,6 +37,9 @@ func (r *recorder) addRequest(e *history.Entry, made *casefile.ChildRequest) {
 	request := &Request{ChildRequest: made, From: whole(e.At), office: officeOf(e, made)}
 	request.child = r.history.Relatives[made.ID]
 	request.Number = request.child.Number
+	if made.IsSteps {
+		request.visit = r.visitOf(r.history.After(e))
+	}
 	if child := r.history.Case.Child(made.ID); child != nil && !child.Open() {
 		request.To = whole(child.EndedAt)
 	}
@@ -45,21 +51,43 @@ func (r *recorder) addRequest(e *history.Entry, made *casefile.ChildRequest) {
 	r.requests = append(r.requests, request)
 }
 
-// officeOf returns the title of the role that a request asks, or else its name.
+// officeOf returns the title of the office that a request asks, or else its name. Any state may declare the request,
+// because an opinion is also asked for outside the state that opens it.
 func officeOf(e *history.Entry, made *casefile.ChildRequest) i18n.Text {
-	if state := e.Machine.State(e.To); state != nil {
+	for _, state := range e.Machine.States {
 		for _, declared := range state.Opens {
-			if role := e.Machine.Role(declared.At); role != nil && declared.Name == made.Name {
-				return role.Title
+			if declared.Name == made.Name && declared.At != "" {
+				return e.Machine.OfficeTitle(declared.At)
 			}
 		}
 	}
 	return i18n.Verbatim(made.Name)
 }
 
-// isOpenDuring reports whether the request was open for some of a span.
-func (r *Request) isOpenDuring(span *Span) bool {
-	return r.From.Before(span.To) && (r.To.IsZero() || r.To.After(span.From))
+// isAwaitedIn reports whether the request was open for some of a span, and is what the case can have waited for then.
+// A case at another office waits only for the steps of that visit, although opinions may be open too. No case
+// waits for an advisory opinion.
+func (r *Request) isAwaitedIn(span *Span) bool {
+	if r.IsAdvisory() {
+		return false
+	}
+
+	isOpen := r.From.Before(span.To) && (r.To.IsZero() || r.To.After(span.From))
+	if r.IsSteps || span.Wait == string(procedure.WaitsForAgency) {
+		return isOpen && r.IsSteps && r.visit == span.Visit
+	}
+	return isOpen
+}
+
+// StepsRequestsIn returns the requests in which another office did the case's steps during a span, the earliest first.
+// There are several if one has replaced another.
+func (a *Account) StepsRequestsIn(span *Span) (requests []*Request) {
+	for _, request := range a.Requests {
+		if request.IsSteps && request.isAwaitedIn(span) {
+			requests = append(requests, request)
+		}
+	}
+	return requests
 }
 
 // arrivals returns when the requests so far reached their offices. That is later than they were made if another
@@ -83,11 +111,12 @@ func (r *Request) hasArrived(span *Span) bool {
 }
 
 // attributeWait returns the reason and the party of a span in which the case waited for requests. If some are open but
-// none of those has reached an office whose journal is here, the wait is one for an outside body.
-func (r *recorder) attributeWait(span *Span) Attribution {
-	outside := Attribution{Reason: Asked}
+// none of those has reached an office whose journal is here, the wait is one for an outside body. If none is open,
+// it returns otherwise.
+func (r *recorder) attributeWait(span *Span, otherwise Attribution) Attribution {
+	outside := otherwise
 	for _, request := range r.requests {
-		if !request.isOpenDuring(span) {
+		if !request.isAwaitedIn(span) {
 			continue
 		}
 		if request.hasArrived(span) {
@@ -107,7 +136,7 @@ func (a *Account) addRequests() {
 	for _, request := range a.Requests {
 		end := a.until
 		for _, row := range a.Rows {
-			if row.IsAsked() && slices.ContainsFunc(row.Spans, request.isOpenDuring) {
+			if row.IsAsked() && slices.ContainsFunc(row.Spans, request.isAwaitedIn) {
 				request.Wait = row
 				end = row.Spans[len(row.Spans)-1].To
 			}
@@ -154,7 +183,7 @@ func (a *Account) chargeToRequests(wait *Row) {
 func (a *Account) StepsAffectedByRequests() (steps []string) {
 	awaitsRequest := func(span *Span) bool {
 		isWait := span.Unruled.Reason == Asked || span.Unruled.Reason == Outside
-		return isWait && slices.ContainsFunc(a.Requests, func(r *Request) bool { return r.isOpenDuring(span) })
+		return isWait && slices.ContainsFunc(a.Requests, func(r *Request) bool { return r.isAwaitedIn(span) })
 	}
 
 	for _, row := range a.Rows {

@@ -131,25 +131,23 @@ func TestARequestInAnotherDistrict(t *testing.T) {
 	})
 }
 
-func TestTheWaitForAnOfficeThatNoRequestHasReachedIsOutsideTime(t *testing.T) {
+// The province declines the request at hour 14. The desk keeps it for the office, which has its 24 hours all the same.
+func TestTheWaitForAnOfficeThatDeclinedIsThatOfficesTime(t *testing.T) {
 	w := newWard(t, licence, province, askingProvince)
 	w.play(consults + `
 		50`)
-	const untilConsent = `
+	w.want(`
 		check 4/8
 		examine 10/32
-		opinions 4
-		opinions 32/24: Roads office 8`
-	w.want(untilConsent)
+		opinions 36: Roads office 12`)
 
-	// The consent of the province lets the request arrive, and changes nothing about the time before.
+	// A later consent of the province does not bring the request there.
 	w.load(province + consent)
 	w.play("51\n78")
 	w.want(`
 		check 4/8
 		examine 10/32
-		opinions 32: province:highways 4
-		opinions 32/24: Roads office 8`)
+		opinions 64: Roads office 40`)
 }
 
 func TestAWaitForARequestIsRuledOnInTheRequest(t *testing.T) {
@@ -162,5 +160,24 @@ func TestAWaitForARequestIsRuledOnInTheRequest(t *testing.T) {
 	refusal := a.CheckRuling("chair", &casefile.Ruling{From: wait.From, To: wait.To})
 	if refusal == nil || !strings.Contains(refusal.Reason.EN, "make the ruling in that request") {
 		t.Errorf("the refusal is %+v", refusal)
+	}
+}
+
+func TestAnAdvisoryRequestBelongsToNoWaitAndCountsInNoSum(t *testing.T) {
+	thirdDay := instant(20 * 60).Format(time.DateOnly) // it ends at hour 24
+	w := newWard(t, licence, wardFile)
+	w.play(consults + `
+		19 binh request.ask request=works reason due=` + thirdDay + `
+		37 minh agree in=roads
+		38`)
+	w.want(`
+		check 4/8
+		examine 10/32
+		opinions 23
+		sign 1/16`)
+
+	advice := account.Of(w.history()).Requests[2]
+	if advice.Wait != nil || !advice.Account.IsLate() || advice.Account.CountsOn() != 0 {
+		t.Errorf("the overdue advice has the wait %+v, and counts on day %d", advice.Wait, advice.Account.CountsOn())
 	}
 }

@@ -127,10 +127,10 @@ func (r *recorder) attribute(span *staffedSpan, m *procedure.Machine, c *casefil
 
 	unit := r.unit(c.Holder.Unit, span.sample)
 	switch {
-	case c.Wait == procedure.WaitsForAgency:
-		return Attribution{Reason: Outside, Party: AwaitedBody(m, c)}
+	case c.Wait == procedure.WaitsForAgency: // unless the office has a request, the desk acts for it
+		return r.attributeWait(&span.Span, Attribution{Reason: Outside, Party: AwaitedBody(m, c)})
 	case c.Wait == procedure.WaitsForChild:
-		return r.attributeWait(&span.Span)
+		return r.attributeWait(&span.Span, Attribution{Reason: Asked})
 	case c.Wait != "":
 		return Attribution{Reason: Waiting}
 	case span.IsVacant: // nobody in the unit could do the work, and it was for the unit above to arrange cover

@@ -74,7 +74,7 @@ func (r *recorder) visitOf(m *procedure.Machine, c *casefile.Case) *Visit {
 
 	visit.Machine = m
 	visit.State = m.State(c.State)
-	visit.isRest = GetsRest(visit.State)
+	visit.isRest = getsRestBy(visit.State, c.Visit.LimitIndex)
 	// The clock may have no due date, as in a pause that has not ended. The visit then keeps the total that it had.
 	if total := totalOf(r.history, c); total != nil {
 		visit.total = total
@@ -98,8 +98,14 @@ func restarts(c *casefile.Case) (n int) {
 }
 
 // GetsRest reports whether a step has no time of its own in the published table. Such steps share one [Row].
+// If classes of districts have tables of their own, it goes by the one for all other districts.
 func GetsRest(state *procedure.State) bool {
-	return state != nil && len(state.Within.Limits) > 0 && state.Within.Limits[0].Limit.IsRest
+	return state != nil && len(state.Within.Limits) > 0 && getsRestBy(state, len(state.Within.Limits)-1)
+}
+
+// getsRestBy is GetsRest for a visit that has the state's limit with the given index.
+func getsRestBy(state *procedure.State, index int) bool {
+	return state != nil && index < len(state.Within.Limits) && state.Within.Limits[index].Limit.IsRest
 }
 
 // allowanceOf returns the due date of the visit in which a case stands, and the working time until then. A step with a
@@ -121,7 +127,7 @@ func allowanceOf(h *history.History, m *procedure.Machine, c *casefile.Case) (du
 	// step that gets the rest of the total has no published time of its own; setAllowance works out what it is allowed.
 	published, _ := casefile.PublishedTime(m, c)
 	publishedTime := time.Duration(published.N) * time.Minute
-	if GetsRest(m.State(c.State)) || publishedTime <= allowed {
+	if getsRestBy(m.State(c.State), timer.LimitIndex) || publishedTime <= allowed {
 		return due, allowed
 	}
 

@@ -149,6 +149,7 @@ procedures: {permit: {version: 1}}
 language: 1
 district: %s
 calendar: always
+answers: [island, north, south]
 units:
   hq: {title: Công an | Police, head: dung, officers: {dung: [expert], dao: [expert]}}
 roles: {expert: [hq]}

@@ -96,13 +96,14 @@ func (a *Adoption) IsBehind(edition string, running int) bool {
 }
 
 // RecordAdoptions appends the adoptions of different procedures, or that of a calendar, to the registers of a lineage,
-// with one transaction for each register. It returns the cases that were adjusted, as in [Loaded].
+// with one transaction for each register. It returns the cases that were adjusted, as in [Loaded]. on is the date for
+// which the adoptions were scheduled, or 0.
 //
 // It writes the register of district last, because that register shows whether the work is complete. It returns
 // ErrInvalid if the district can no longer run a version, or if its own hours and closures do not fit the calendar, and
 // ErrConflict if the district's calendar changes during the adoption of a calendar.
 func (svc *Service) RecordAdoptions(
-	ctx context.Context, district string, list []*Adoption, by string,
+	ctx context.Context, district string, list []*Adoption, on calendar.Date, by string,
 ) ([]scheduler.Adjustment, error) {
 	initial, err := svc.Node.Registers.Refresh(ctx, district)
 	if err != nil {
@@ -114,7 +115,11 @@ func (svc *Service) RecordAdoptions(
 		kept keptOverrides
 	)
 	if base := list[0].Calendar; base != nil {
-		cal, kept, err = RebasedCalendar(initial, base)
+		kept, err = overridesOf(initial)
+		if err != nil {
+			return nil, err
+		}
+		cal, kept, err = withOverrides(base, kept.Overrides)
 		if err != nil {
 			return nil, err
 		}
@@ -132,7 +137,11 @@ func (svc *Service) RecordAdoptions(
 			if log == district && state.LatestCalendar().Version() != initial.LatestCalendar().Version() {
 				return nil, errs.New(errs.ErrConflict, "the district's calendar has just been changed")
 			}
-			records, err := state.RecordsForCalendar(cal, list[0].facts(state), by, now)
+			dated, err := keepEarlierHours(state, cal, hoursChange(cal, on, now))
+			if err != nil {
+				return nil, err
+			}
+			records, err := state.RecordsForCalendar(dated, list[0].facts(state), by, now)
 			if err != nil {
 				return nil, err
 			}
@@ -307,7 +316,7 @@ func (svc *Service) applyAdoptions(ctx context.Context, plans []Plan) (applied b
 
 	by := plans[0].By
 	if len(toRecord) > 0 { // all may be waiting or overtaken, and RecordAdoptions needs at least one
-		if _, err := svc.RecordAdoptions(ctx, state.District, toRecord, by); err != nil {
+		if _, err := svc.RecordAdoptions(ctx, state.District, toRecord, plans[0].Date(), by); err != nil {
 			return false, err
 		}
 	}

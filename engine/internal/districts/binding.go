@@ -89,6 +89,11 @@ func (o *organisations) redirectOthers(file *organisation.File, by string) error
 		return err
 	}
 
+	// In another district's register, a plain id would name one of that district's own officers.
+	if by != register.CommandLine && !strings.Contains(by, ":") {
+		by = file.District + ":" + by
+	}
+
 	for _, other := range lineages {
 		isBound := func(continued string) bool { return slices.Contains(other.Bound, continued) }
 		// The bindings of the file's own district come from the file. For the others, the metadata shows whether
@@ -105,7 +110,16 @@ func (o *organisations) redirectOthers(file *organisation.File, by string) error
 			if len(changes) == 0 { // the register is fresher than the metadata, and may have been rebound since
 				return nil, nil
 			}
-			return state.RecordsForFacts(changes, by, now)
+
+			records, err := state.RecordsForFacts(changes, by, now)
+			if err != nil {
+				return nil, err
+			}
+			earlier, err := o.currentDelegations(state, other.District)
+			if err != nil {
+				return nil, err
+			}
+			return state.WithOrigins(records, earlier, by, now)
 		}
 		if _, err := o.service.AppendToRegister(o.ctx, other.District, rebind); err != nil {
 			return err

@@ -1,8 +1,10 @@
 package districts
 
 import (
+	"cmp"
 	"encoding/json"
 	"strings"
+	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/errs"
@@ -14,14 +16,51 @@ import (
 )
 
 // RebasedCalendar returns the calendar that a district would have with data as the base under its own hours and
-// closures, and the description of that calendar. It writes nothing. If the two do not make a valid calendar, the
-// error is ErrInvalid.
-func RebasedCalendar(district *register.State, data *calendar.Data) (*calendar.Calendar, keptOverrides, error) {
+// closures. on is the date for which the change is scheduled, or 0 if it takes effect now. It writes nothing. If the two
+// do not make a valid calendar, the error is ErrInvalid.
+func RebasedCalendar(
+	district *register.State, data *calendar.Data, on calendar.Date, now time.Time,
+) (*calendar.Calendar, error) {
 	kept, err := overridesOf(district)
 	if err != nil {
-		return nil, keptOverrides{}, err
+		return nil, err
 	}
-	return withOverrides(data, kept.Overrides)
+	cal, _, err := withOverrides(data, kept.Overrides)
+	if err != nil {
+		return nil, err
+	}
+	return keepEarlierHours(district, cal, hoursChange(cal, on, now))
+}
+
+// hoursChange returns the change by which the office hours of a calendar apply from the first day that has not begun
+// when it takes effect. That is on, the date for which it is scheduled, even if it is recorded some time after
+// midnight. If on is 0, the calendar takes effect now.
+func hoursChange(cal *calendar.Calendar, on calendar.Date, now time.Time) register.HoursChange {
+	if on != 0 {
+		return register.HoursChange{From: on}
+	}
+	return register.HoursChange{From: cal.DateOf(now.Add(-calendar.Tick)) + 1} // at midnight, the new day has not begun
+}
+
+// keepEarlierHours returns a calendar as a register is to record it: with the hours that the register gives the days
+// before the change. Each register of a lineage has a past of its own. The error is ErrInvalid.
+func keepEarlierHours(
+	state *register.State, cal *calendar.Calendar, change register.HoursChange,
+) (*calendar.Calendar, error) {
+	dated, err := change.Apply(state.LatestCalendar(), cal)
+	if err != nil {
+		return nil, errs.Invalid(err)
+	}
+	return dated, nil
+}
+
+// calendarFor returns the calendar that the file puts in force in a register, if it is recorded now.
+func (f *checkedFile) calendarFor(state *register.State, now time.Time) (*calendar.Calendar, error) {
+	change := hoursChange(f.calendar, cmp.Or(f.opts.On, f.opts.plannedFor), now)
+	if f.SessionsFrom != 0 && !f.opts.KeepsRules {
+		change = register.HoursChange{From: f.SessionsFrom, IsStated: true}
+	}
+	return keepEarlierHours(state, f.calendar, change)
 }
 
 // BaseCalendarName returns the name of the calendar on which a district's calendar is based.
@@ -36,7 +75,7 @@ func CalendarEdition(d calendar.Data) string { return BaseCalendarName(d) + "@" 
 // keptOverrides is how a district's file described its calendar: as a base calendar and overrides of the district's
 // own hours and closures. The register holds it as JSON.
 type keptOverrides struct {
-	// Version is the version of the resulting calendar.
+	// Version is the version of the resulting calendar, without the hours of earlier days.
 	Version string `json:"version"`
 	// Name is the name of the base calendar. Base is nil if that calendar was adopted, or comes from Config.Calendars.
 	Name      string             `json:"name"`

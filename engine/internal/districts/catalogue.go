@@ -73,7 +73,7 @@ func (svc *Service) Procedure(ctx context.Context, name string, version int) (ca
 // version of its parent that asks for it.
 func (svc *Service) highestVersion(ctx context.Context, name string) (int, error) {
 	// If the store fails, Versions still returns the versions that are cached, and one of them may do.
-	parent, _ := procedure.SplitOpinion(name)
+	parent, _ := procedure.SplitRequest(name)
 	versions, readErr := svc.Node.Machines.Versions(ctx, parent)
 
 	for _, version := range slices.Backward(versions) {

@@ -41,7 +41,6 @@ type checkedFile struct {
 func (f *checkedFile) result() Loaded {
 	return Loaded{
 		registerUpdate: registerUpdate{District: f.District},
-		Calendar:       f.calendar.Version(),
 		Warnings:       f.warnings,
 	}
 }
@@ -150,12 +149,13 @@ func (o *organisations) checkProcedures(file *checkedFile, beside source.Lookup)
 }
 
 // checkAuthor replaces the name of a file's author with their id. It then checks the changes that depend on who makes
-// them: those to delegations, to logins, and to the author's own role as administrator.
+// them: those to central keys, to the code and title, to delegations, to logins, and to the author's own role as
+// administrator.
 func (o *organisations) checkAuthor(file *checkedFile) error {
 	// The operator is no officer, and the author of a scheduled file was identified when it was scheduled. Any other
 	// text that is not the id of a possible author may be an officer's name.
 	typed := file.opts.By
-	isTrusted := typed == register.CommandLine || file.opts.isPlanned
+	isTrusted := typed == register.CommandLine || file.opts.plannedFor != 0
 	if !isTrusted && !o.maySign(file.File, typed) {
 		id, found := o.resolveOfficer(file.District, typed)
 		if !found {
@@ -165,6 +165,15 @@ func (o *organisations) checkAuthor(file *checkedFile) error {
 		file.opts.By = id
 	}
 
+	if err := o.checkCentralKeys(file); err != nil {
+		return err
+	}
+	if err := o.checkCodeAndTitle(file); err != nil {
+		return err
+	}
+	if err := o.checkNewOverseers(file); err != nil {
+		return err
+	}
 	if err := o.checkDelegation(file.File, file.opts.By); err != nil {
 		return err
 	}

@@ -16,9 +16,12 @@ import (
 )
 
 // A district delegates when it binds the role of auditor or administrator to a unit of another lineage. The file of
-// that lineage then decides who has the role. Two rules follow:
+// that lineage then decides who has the role. Three rules follow:
 //
+//   - A district delegates by itself only to one that consents. Anything else needs an administrator of both.
 //   - Only somebody who administers the delegating district may change who its delegates are, or how they sign in.
+//     That does not hold if it has delegated by itself, because its file must not tie the hands of another district.
+//     A merger on either side does not change who has made a delegation.
 //   - A district cannot dismiss those who oversee it. That also needs an administrator of their lineage.
 
 // DelegatedPost returns the post that an officer has as a delegate in another lineage. home is the officer's own
@@ -43,8 +46,8 @@ func MayBeDelegate(org *organisation.View, officer string) bool {
 }
 
 // DelegatingDistricts returns the other lineages in which an officer of a district is auditor or administrator,
-// sorted. Whoever resets the officer's password or erases their login needs that right in these lineages too. An
-// unknown district gives an empty result.
+// sorted, except those that have delegated by themselves. Whoever resets the officer's password or erases their login
+// needs that right in these lineages too. An unknown district gives an empty result.
 func (svc *Service) DelegatingDistricts(ctx context.Context, district, officer string) ([]string, error) {
 	lineage, org, err := svc.LineageOf(ctx, district)
 	if errors.Is(err, errs.ErrNotFound) { // an unknown district has no officers who could be delegates
@@ -68,6 +71,44 @@ func (svc *Service) DelegatingDistricts(ctx context.Context, district, officer s
 
 	orgs := &organisations{service: svc, ctx: ctx}
 	return orgs.delegating(append(org.Continues(), lineage), includesOfficer)
+}
+
+// currentDelegations returns the delegations of a register, with the names that their units now have in a binding of
+// district.
+func (o *organisations) currentDelegations(state *register.State, district string) ([]register.Delegation, error) {
+	all := state.Delegations()
+	for i := range all {
+		all[i].Unit = o.currentUnit(all[i].Unit, district)
+	}
+	return all, errmap.Wrap(o.err)
+}
+
+// delegationsBefore returns the delegations that a file may take over: those of its district, whose register is own,
+// and those of the districts that it merges.
+func (o *organisations) delegationsBefore(file *organisation.File, own *register.State) ([]register.Delegation, error) {
+	all, err := o.currentDelegations(own, file.District)
+	if err != nil {
+		return nil, err
+	}
+
+	for _, district := range file.Continues {
+		// After its merger, a register only mirrors the continuing district's files, and does not keep their origins.
+		org := o.find(district) // nil after a failed read, whose error is returned below
+		if org == nil || org.ContinuedBy() != "" {
+			continue
+		}
+
+		state, err := o.service.Node.Registers.Get(o.ctx, district)
+		if err != nil {
+			return nil, errmap.Wrap(err)
+		}
+		merged, err := o.currentDelegations(state, file.District)
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, merged...)
+	}
+	return all, errmap.Wrap(o.err)
 }
 
 // delegate is an officer of one lineage who has a role in another.
@@ -104,12 +145,12 @@ func delegates(
 }
 
 // delegating returns the other lineages that delegate to the districts of one lineage, and whose delegated units
-// satisfy match.
+// satisfy match. It ignores the delegations that a lineage has made by itself.
 func (o *organisations) delegating(districts []string, match func(units map[string][]string) bool) ([]string, error) {
 	lineages, err := o.service.AllMetadata(o.ctx)
 	lineages = slices.DeleteFunc(lineages, func(lineage *register.Metadata) bool {
 		isOwn := slices.Contains(districts, lineage.District)
-		units := delegatedUnits(lineage.Overseers, districts)
+		units := delegatedUnits(lineage.AgreedOverseers(), districts)
 		return isOwn || len(units) == 0 || !match(units)
 	})
 	return DistrictsOf(lineages), cmp.Or(err, errmap.Wrap(o.err))
@@ -147,6 +188,57 @@ func (o *organisations) checkDelegation(file *organisation.File, by string) erro
 	}
 
 	return o.checkKeepsOverseers(file, home, officer)
+}
+
+// checkNewOverseers returns ErrDenied if a valid file gives the role of auditor or administrator to a unit of another
+// lineage, and its author may not do so; see [organisations.mayDelegate].
+func (o *organisations) checkNewOverseers(file *checkedFile) error {
+	if !file.opts.IsAlone { // the author administers every district
+		return nil
+	}
+	// A valid file describes the whole district, so previewing it on an empty timeline shows its bindings.
+	after, err := (*organisation.Timeline)(nil).Preview(file.File)
+	if err != nil {
+		return errs.Invalid(err)
+	}
+
+	lineage := append(o.allContinued(file.File), file.District)
+	overseers := register.Overseers(after)
+	for _, role := range slices.Sorted(maps.Keys(overseers)) {
+		var known []string
+		for _, log := range lineage {
+			if before := o.find(log); before != nil { // nil for a new district, or after a failed read
+				known = append(known, o.currentUnits(before.BoundUnits("", role), file.District)...)
+			}
+		}
+
+		for _, unit := range overseers[role] {
+			district, _, _ := strings.Cut(unit, ":")
+			isNew := !slices.Contains(known, unit) && !slices.Contains(lineage, district)
+			if !isNew || o.mayDelegate(file, after, district) {
+				continue
+			}
+			if o.err != nil { // a right or a consent that could not be read is not a missing one
+				return errmap.Wrap(o.err)
+			}
+			return errs.New(errs.ErrDenied, "the role «%s» cannot be given to «%s» without the consent of that district", role, unit).
+				WithHint("ask an administrator of both districts to load the file")
+		}
+	}
+	return errmap.Wrap(o.err)
+}
+
+// mayDelegate reports whether the author of a file may delegate to another district. after is the organisation that the
+// file describes. They may if they administer that district. Its consent is enough only for an officer of the
+// delegating district, because the register takes any other author for somebody who acts for both.
+func (o *organisations) mayDelegate(file *checkedFile, after *organisation.View, district string) bool {
+	home, officer := o.author(file.File, file.opts.By)
+	if o.administers(home, officer, district) {
+		return true
+	}
+
+	named := o.find(district)
+	return home == file.District && named != nil && named.ConsentsTo(file.District, after)
 }
 
 // checkKeepsOverseers returns ErrDenied if a valid file takes the role of auditor or administrator from an existing

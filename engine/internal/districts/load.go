@@ -30,14 +30,17 @@ type LoadOptions struct {
 	By string
 	// Alongside lists districts that need not exist yet. A binding to one of them gives no warning.
 	Alongside []string
-	// IsAlone says that the author does not administer all districts, and so cannot choose versions.
+	// IsAlone says that the author does not administer all districts, and so cannot choose versions, nor change a
+	// key of [checkKeepsCentralKeys].
 	IsAlone bool
 	// KeepsRules keeps the calendar and the indicators in force, even if this engine has other editions.
 	KeepsRules bool
 	// Amend, if set, changes the parsed file before it is checked against the store.
 	Amend func(*source.DistrictFile)
 
-	isPlanned bool // the author was checked when the file was scheduled
+	// plannedFor is the date of the scheduled file that is being checked again, or 0 for any other file. Its author was
+	// checked when it was scheduled.
+	plannedFor calendar.Date
 }
 
 // Loaded is the result of loading a district file.
@@ -150,6 +153,7 @@ func (svc *Service) record(ctx context.Context, file *checkedFile) (loaded Loade
 	if err != nil {
 		return Loaded{}, err
 	}
+	loaded.Calendar = svc.Node.Registers.Cached(file.District).LatestCalendar().Version()
 
 	// Each register has a transaction of its own. If this is interrupted, the next load writes the rest. The position
 	// in the options belongs to the register of the file's district, so these registers are not checked against it.
@@ -200,12 +204,18 @@ func (svc *Service) recordFile(
 			return nil, err
 		}
 
-		records, err := state.RecordsForFile(file, checked.calendar, checked.framework, by, now)
+		cal, err := checked.calendarFor(state, now)
 		if err != nil {
 			return nil, err
 		}
-		if file.District == checked.District { // a continued district keeps its own title
-			records, err = state.WithTitle(records, file.Title, by, now)
+		records, err := state.RecordsForFile(file, cal, checked.framework, by, now)
+		if err != nil {
+			return nil, err
+		}
+
+		// A continued district keeps its own title, and the origins of delegations are read only from the continuing one.
+		if file.District == checked.District {
+			records, err = svc.withTitleAndOrigins(ctx, state, records, file, by, now)
 			if err != nil {
 				return nil, err
 			}
@@ -214,6 +224,7 @@ func (svc *Service) recordFile(
 		if err != nil {
 			return nil, err
 		}
+
 		// A new district may have been given plans before it had a register to commit to them, and may have to begin
 		// in the epoch of a restored database. Both go into its first records.
 		if exists := state.Position > 0; exists {
@@ -227,6 +238,24 @@ func (svc *Service) recordFile(
 		return svc.withInheritedEpoch(ctx, state, records, by, now)
 	}
 	return svc.AppendWithNames(ctx, file.District, file.People(), by, changes)
+}
+
+// withTitleAndOrigins adds to the records of a file its title, and the origins of the delegations that it takes over.
+func (svc *Service) withTitleAndOrigins(
+	ctx context.Context, state *register.State, records []register.Record, file *organisation.File, by string,
+	now time.Time,
+) ([]register.Record, error) {
+	orgs := &organisations{service: svc, ctx: ctx}
+	earlier, err := orgs.delegationsBefore(file, state)
+	if err != nil {
+		return nil, err
+	}
+
+	records, err = state.WithOrigins(records, earlier, by, now)
+	if err != nil {
+		return nil, err
+	}
+	return state.WithTitle(records, file.Title, by, now)
 }
 
 // withInheritedEpoch adds to the first records of a district the epoch with which it must begin, if there is one. A

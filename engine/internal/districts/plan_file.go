@@ -192,7 +192,7 @@ func (svc *Service) checkPlan(ctx context.Context, plan *Plan) (_ *checkedFile, 
 
 // checkPlanAs checks a text in the place of a plan's file.
 func (svc *Service) checkPlanAs(ctx context.Context, p *Plan, text []byte, position int64) (*checkedFile, error) {
-	opts := LoadOptions{By: p.By, IsAlone: p.IsAlone, Position: position, isPlanned: true}
+	opts := LoadOptions{By: p.By, IsAlone: p.IsAlone, Position: position, plannedFor: p.Date()}
 	return svc.checkFile(ctx, source.File{Name: p.Name, Text: text, Beside: p.lookup}, opts)
 }
 

@@ -8,13 +8,14 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/errmap"
+	"github.com/motcua/motcua/engine/internal/node/scheduler"
 	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/procedure"
 )
 
 // preview returns what recording a file now would change. In a dry run it also finds the cases that
-// the file would touch. It writes nothing.
+// the file would touch and, if it is being scheduled, the due dates that its office hours will move. It writes nothing.
 func (svc *Service) preview(ctx context.Context, file *checkedFile) (Loaded, error) {
 	loaded := file.result()
 	for _, log := range append([]string{file.District}, file.Continues...) {
@@ -30,25 +31,49 @@ func (svc *Service) preview(ctx context.Context, file *checkedFile) (Loaded, err
 				return Loaded{}, err
 			}
 			loaded.Records = len(trial.records)
+			loaded.Calendar = trial.after.LatestCalendar().Version()
 			loaded.Position = trial.before.Position
 			if err := svc.describeChanges(ctx, &loaded, file, trial); err != nil {
 				return Loaded{}, err
 			}
 		}
 
-		// Finding the cases means reading them, so it is left to a dry run: preview also checks scheduled files, by
-		// whose date the cases will differ. A new district has no cases, and a file that adds no record changes none.
-		mayTouchCases := trial.before.Position != 0 && len(trial.records) > 0
-		if !file.opts.DryRun || !mayTouchCases {
-			continue
-		}
-		adjusted, err := svc.Node.Previewer.Preview(ctx, trial.before, trial.after)
+		adjusted, err := svc.previewCases(ctx, file, trial)
 		if err != nil {
 			return Loaded{}, errmap.Wrap(err)
 		}
 		loaded.Adjusted = append(loaded.Adjusted, adjusted...)
 	}
 	return loaded, nil
+}
+
+// previewCases returns what the trial of a file does to the cases of its register, as far as the author is to be told.
+func (svc *Service) previewCases(
+	ctx context.Context, file *checkedFile, trial fileTrial,
+) ([]scheduler.Adjustment, error) {
+	// A new district has no cases, and a file that adds no record changes none.
+	if trial.before.Position == 0 || len(trial.records) == 0 {
+		return nil, nil
+	}
+	if file.opts.DryRun {
+		return svc.Node.Previewer.Preview(ctx, trial.before, trial.after)
+	}
+
+	// By the date of a scheduled file, the cases will have other holders. But new hours move the due dates after that
+	// date whoever holds them, so the calendar alone is tried.
+	cal := trial.after.LatestCalendar()
+	if file.opts.On == 0 || register.HasSameHours(trial.before.LatestCalendar().Data(), cal.Data()) {
+		return nil, nil
+	}
+	records, err := trial.before.RecordsForCalendar(cal, nil, file.opts.By, trial.after.At)
+	if err != nil {
+		return nil, err
+	}
+	withCalendar, err := trial.before.With(records)
+	if err != nil {
+		return nil, err
+	}
+	return svc.Node.Previewer.Preview(ctx, trial.before, withCalendar)
 }
 
 // fileTrial has the records that a file would add to a register, and the register before and after them.
@@ -80,7 +105,11 @@ func (svc *Service) tryFile(ctx context.Context, checked *checkedFile, district 
 	if isContinued {
 		file = checked.ForContinued(district, before.Timeline.Latest())
 	}
-	records, err := before.RecordsForFile(file, checked.calendar, checked.framework, checked.opts.By, now)
+	cal, err := checked.calendarFor(before, now)
+	if err != nil {
+		return fileTrial{}, err
+	}
+	records, err := before.RecordsForFile(file, cal, checked.framework, checked.opts.By, now)
 	if err != nil {
 		return fileTrial{}, errmap.Wrap(err)
 	}

@@ -101,8 +101,11 @@ func (e *Entry) Agency() i18n.Text { return AgencyOf(e.Machine, e.Before) }
 
 // AgencyOf returns the outside body that a case waits for, or the zero Text. m is nil for an observed case.
 func AgencyOf(m *procedure.Machine, c *casefile.Case) i18n.Text {
-	if m == nil || m.State(c.State) == nil {
+	if m == nil || m.State(c.State) == nil || c.Ended() {
 		return i18n.Text{}
+	}
+	if c.AtDesk != "" { // the opinion's state is written as the office's own work, and so names no agency
+		return c.Holder.Office.Title(m)
 	}
 	return m.State(c.State).Agency
 }

@@ -72,7 +72,8 @@ func (r Route) IsReturn() bool { return r == SentBack || r == Corrected }
 // holder.
 func (e *Entry) IsArrival() bool {
 	was, is := &e.Before.Holder, &e.Holder
-	return e.Kind.ChangesState() || e.Kind == casefile.Reopened || is.Unit != was.Unit || is.Officer != was.Officer
+	isOtherHolder := is.Unit != was.Unit || is.Officer != was.Officer || is.Office != was.Office
+	return e.Kind.ChangesState() || e.Kind == casefile.Reopened || isOtherHolder
 }
 
 // IsReturnToWait reports whether the entry takes the case back to where a child's false ending had reached it.
@@ -98,8 +99,11 @@ func (e *Entry) RequestsSupplement() bool {
 	return slices.Contains(e.Issued, procedure.SupplementRequest)
 }
 
-// isReview reports whether the purpose of a state is to check the work of others.
+// isReview reports whether the purpose of a state is to check the work of colleagues. Another office is no colleague.
 func isReview(s *procedure.State) bool {
+	if s.WaitsFor == procedure.WaitsForAgency {
+		return false
+	}
 	return slices.ContainsFunc(s.Moves, func(m *procedure.Move) bool { return len(m.NotBy) > 0 })
 }
 
@@ -107,6 +111,10 @@ func isReview(s *procedure.State) bool {
 func (h *History) classify(entry *Entry) {
 	// These entries are no work on the case, so they have no route and bring no progress.
 	if entry.Kind.IsAnnotation() || entry.Kind.IsCorrection() {
+		return
+	}
+	// Another office has ended its steps. The move that follows brings its work, and tells whether it is a return.
+	if entry.Child.IsSteps {
 		return
 	}
 
@@ -160,7 +168,7 @@ func (h *History) classify(entry *Entry) {
 // routeOfForward returns the route of a forward at a time. It is Relieved if the holding unit no longer has the role.
 func (h *History) routeOfForward(at time.Time) Route {
 	holder := &h.Case.Holder
-	unitsWithRole := h.Register.Organisation().At(at).BoundUnits(h.Case.Procedure, holder.Role)
+	unitsWithRole := h.Case.UnitsFor(h.Machine, h.Register.Organisation().At(at), holder.Role)
 	if slices.Contains(unitsWithRole, holder.Unit) {
 		return Forwarded
 	}
@@ -227,7 +235,8 @@ type HoldingPeriod struct {
 	// At is the instant at which that entry took effect.
 	At time.Time
 	// Holder is the id of the officer, unit or division. Unit is the holding unit, and
-	// UnitLevel its level in the administration, such as "commune".
+	// UnitLevel its level in the administration, such as "commune". While the case is at another office, Holder and
+	// Unit are that office's casefile.Office.ID at every level, and UnitLevel is "".
 	Holder, Unit, UnitLevel string
 	// Route is how the case arrived.
 	Route Route
@@ -239,6 +248,12 @@ type HoldingPeriod struct {
 	Return int
 	// ProgressSeq is the last entry with progress, up to and including Seq.
 	ProgressSeq int64
+}
+
+// IsAtOffice reports whether another office had the case in the period.
+func (p *HoldingPeriod) IsAtOffice() bool {
+	_, isOffice := casefile.ParseOffice(p.Unit)
+	return isOffice
 }
 
 // handover is the entry that brought a case to a unit, and its route.
@@ -255,7 +270,8 @@ func (h *History) trackHolders(e *Entry) {
 
 	// A colleague has moved or forwarded another officer's case, which was not locked. A claim sets TakenFrom too, but
 	// not HeldBy, and begins its period as an ordinary arrival.
-	if e.TakenFrom != "" && e.HeldBy != "" {
+	// An officer who records the move of another office has not held the case.
+	if e.TakenFrom != "" && e.HeldBy != "" && e.Before.Holder.Office.IsZero() {
 		h.beginTakeOver(e)
 	}
 	if e.IsArrival() {
@@ -302,7 +318,15 @@ func (h *History) beginHoldingPeriods(entry *Entry) {
 	isDirect := entry.Kind == casefile.Moved || entry.Kind == casefile.Forwarded
 	isFromPool := h.pool.seq > 0 && !isDirect
 
-	for level, holder := range [NumLevels]string{entry.Holder.Officer, entry.Holder.Unit, entry.Holder.Division} {
+	// Another office has a period among the officers too. Without one, its return would seem to come from the officer
+	// who had sent the case there.
+	party := entry.Holder
+	if !party.Office.IsZero() {
+		office := party.Office.ID()
+		party = casefile.Holder{Officer: office, Unit: office, Division: office}
+	}
+
+	for level, holder := range [NumLevels]string{party.Officer, party.Unit, party.Division} {
 		periods := h.HoldingPeriods[level]
 		isUnchanged := len(periods) > 0 && periods[len(periods)-1].Holder == holder
 		// A level has no holder while, for example, the case lies in a pool. The last period then goes on, so an
@@ -315,8 +339,8 @@ func (h *History) beginHoldingPeriods(entry *Entry) {
 			Seq:         entry.Seq,
 			At:          entry.EffectiveAt(),
 			Holder:      holder,
-			Unit:        entry.Holder.Unit,
-			UnitLevel:   entry.Holder.Level,
+			Unit:        party.Unit,
+			UnitLevel:   party.Level,
 			Route:       entry.Route,
 			HandoverSeq: entry.Seq,
 			Return:      entry.Handover.ReturnNumber,
@@ -331,4 +355,11 @@ func (h *History) beginHoldingPeriods(entry *Entry) {
 		}
 		h.HoldingPeriods[level] = append(periods, next)
 	}
+}
+
+// IsMoveForOffice reports whether an officer of the case's own district has recorded a move of the other office at
+// which the case was.
+func (e *Entry) IsMoveForOffice() bool {
+	isDeskMove := e.Move != nil && e.ByOfficer() && e.For != casefile.Applicant
+	return isDeskMove && !e.Before.Holder.Office.IsZero() && e.Machine.State(e.Before.State).IsOfficeMove(e.Move)
 }

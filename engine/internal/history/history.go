@@ -337,16 +337,22 @@ func (h *History) snapshot() *casefile.Case {
 	c.EventCounts = nil
 	c.Children = nil
 
-	c.Clocks = make([]casefile.Timer, len(h.Case.Clocks))
-	for i := range c.Clocks {
-		c.Clocks[i] = h.Case.Clocks[i]
-		c.Clocks[i].Pauses = append([]calendar.Pause(nil), c.Clocks[i].Pauses...)
-		c.Clocks[i].Past = slices.Clone(c.Clocks[i].Past)
-	}
-
+	c.Clocks = cloneTimers(c.Clocks)
+	c.Periods = cloneTimers(c.Periods)
 	c.Visit.Pauses = append([]calendar.Pause(nil), c.Visit.Pauses...)
 	c.Visit.Past = slices.Clone(c.Visit.Past)
 	return &c
+}
+
+// cloneTimers returns copies of timers that share no list with them.
+func cloneTimers(timers []casefile.Timer) []casefile.Timer {
+	clones := make([]casefile.Timer, len(timers))
+	for i, timer := range timers {
+		timer.Pauses = append([]calendar.Pause(nil), timer.Pauses...)
+		timer.Past = slices.Clone(timer.Past)
+		clones[i] = timer
+	}
+	return clones
 }
 
 // ValueBefore returns the last value that a field was given before the entry with that

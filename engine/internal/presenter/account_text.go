@@ -80,6 +80,9 @@ func (w accountWriter) spanText(span *account.Span, party string) string {
 	case account.Waiting:
 		return w.waitTitle(span)
 	case account.Asked:
+		if !span.Holder.Office.IsZero() {
+			return w.say("At: %s", w.officeOfSpan(span))
+		}
 		return w.say("Waiting for the answers to requests")
 	case account.Held, account.Outside, account.Backlog:
 		return party

@@ -22,7 +22,7 @@ func WithoutOfficers(doc view.Case) view.Case {
 	return doc
 }
 
-// withoutOfficer returns a copy of a holder that names only the unit and the role. It returns nil for nil.
+// withoutOfficer returns a copy of a holder that names no officer. It returns nil for nil.
 func withoutOfficer(h *view.Holder) *view.Holder {
 	if h == nil {
 		return nil
@@ -33,6 +33,7 @@ func withoutOfficer(h *view.Holder) *view.Holder {
 		UnitTitle: h.UnitTitle,
 		Role:      h.Role,
 		RoleTitle: h.RoleTitle,
+		Office:    h.Office,
 		Vacant:    h.Vacant,
 		IsUnnamed: true,
 	}

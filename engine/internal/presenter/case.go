@@ -225,6 +225,11 @@ func (d *District) prompt(p *casefile.Prompt) view.Prompt {
 func (c *Case) currentHolder() *view.Holder {
 	holder := c.File.Holder
 	doc := c.Holder(holder)
+	// An agency that a state only waits for is named like that state, which a migration may have renamed.
+	if state := c.Machine.State(c.File.State); state.WaitsFor == procedure.WaitsForAgency && state.At == "" {
+		holder.Office.Name = state.Name
+	}
+	doc.Office = c.office(holder.Office, c.File.OpenStepsRequest())
 	// An opinion that another district asked for is held in AnyRole, which no procedure declares, so Role returns nil.
 	// The procedure of an opinion declares a single role, whose title is used then.
 	if role := c.Machine.Role(holder.Role); role != nil {
@@ -310,24 +315,26 @@ func (c *Case) waitReason(status *casefile.Status) string {
 	case c.File.Suspension.Due.IsZero():
 		return c.say("suspended")
 	}
-	return c.say("suspended until ") + c.File.Suspension.Due.UTC().Format(time.RFC3339)
+	return c.say("suspended until ") + c.FormatDue(c.File.Suspension.Due)
 }
 
 // emptyDetail returns the document of a case with every list empty.
 func emptyDetail(summary view.Case) view.CaseDetail {
 	return view.CaseDetail{
-		Case:      summary,
-		Values:    map[string]string{},
-		Clocks:    []view.Clock{},
-		Documents: []view.CaseDocument{},
-		Children:  []view.Child{},
-		Followers: []string{},
-		Numbers:   map[string]string{},
-		Next:      []view.Option{},
-		Findings:  []view.Finding{},
-		Cycles:    []view.DependencyCycle{},
-		Journal:   []view.Entry{},
-		Lists:     []view.ListRow{},
+		Case:              summary,
+		Values:            map[string]string{},
+		Classes:           []string{},
+		Clocks:            []view.Clock{},
+		Documents:         []view.CaseDocument{},
+		Children:          []view.Child{},
+		EarlierObjections: []view.Child{},
+		Followers:         []string{},
+		Numbers:           map[string]string{},
+		Next:              []view.Option{},
+		Findings:          []view.Finding{},
+		Cycles:            []view.DependencyCycle{},
+		Journal:           []view.Entry{},
+		Lists:             []view.ListRow{},
 	}
 }
 
@@ -342,8 +349,16 @@ func (c *Case) Detail() (view.CaseDetail, error) {
 	doc.Values = c.Values()
 	doc.Applicant = c.Applicant()
 	doc.Fields = c.fields(doc.Values)
+
+	doc.Classes = append(doc.Classes, c.File.Classes...)
 	for i := range c.File.Clocks {
 		doc.Clocks = append(doc.Clocks, c.clock(&c.File.Clocks[i]))
+	}
+	for i := range c.File.Periods {
+		period := c.clock(&c.File.Periods[i])
+		period.IsPeriod = true
+		period.Overdue = false
+		doc.Clocks = append(doc.Clocks, period)
 	}
 
 	doc.Journal = c.Journal()
@@ -360,6 +375,7 @@ func (c *Case) Detail() (view.CaseDetail, error) {
 	doc.Settled = timeOrNull(c.History.Settled)
 	doc.Decided = timeOrNull(c.History.Decided())
 	doc.HandedOver = timeOrNull(c.History.HandedOver())
+	doc.EarlierObjections = nonNil(c.objectionsToPredecessor())
 	doc.Timeline = c.timeline(&doc.Case)
 	doc.Stages = c.stages()
 	doc.Calendar = c.Calendar()

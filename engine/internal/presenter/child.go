@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 	"strconv"
+	"time"
 
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/procedure"
@@ -23,15 +24,23 @@ func (c *Case) Child(i int) view.Child {
 		State:           orNull(child.EndState),
 		Outcome:         orNull(string(child.Outcome)),
 		StateTitle:      c.title(c.childLabels(child.Procedure).States, child.EndState),
+		Due:             timeOrNull(child.Due),
+		Required:        c.File.IsCurrent(child) && c.File.Requires(c.Machine, child.Name),
 		Replaced:        !c.File.IsCurrent(child),
 		Silent:          child.IsSilent,
 		ObjectionStands: c.File.Objects(child),
+	}
+	if child.IsAdvisory() {
+		doc.Title += " (" + c.adviserTitle(child) + ")"
+	}
+	if child.Open() && c.File.Suspended() { // the request is paused too, and gets its new date when the case resumes
+		doc.Due = nil
 	}
 	if !doc.ObjectionStands {
 		return doc
 	}
 
-	day := c.Calendar().Zone().FormatDate(c.Calendar().DateOf(child.EndedAt))
+	day := c.dayOf(child.EndedAt)
 	doc.Objection = c.say("objected on %s, and the objection stands", day)
 	// The objector is named if possible. Unit is "" if the request did not name the unit to ask, and the titles of
 	// another district's units are not in this district's register.
@@ -42,14 +51,21 @@ func (c *Case) Child(i int) view.Child {
 	return doc
 }
 
+// adviserTitle names the unit of an advisory request. The titles of another district's units are not in this
+// district's register, so such a unit is written "district:unit".
+func (c *Case) adviserTitle(child *casefile.Child) string {
+	if child.District != c.File.District {
+		return child.Name
+	}
+	return c.UnitTitleAt(child.Unit, c.present())
+}
+
 // childNumber returns the number of a child. It has a mark if work may have been lost, as in a restore, between the
 // opening of the case and the request for the child.
 func (c *Case) childNumber(i int) string {
-	requestedAt := c.requestingEntry(c.File.Children[i].ID)
-
 	mark := ""
 	for _, epoch := range c.Register.Epochs() {
-		if requestedAt > 0 && epoch.Cause.IsLoss() && epoch.Record <= c.Entries[requestedAt-1].Register {
+		if epoch.Cause.IsLoss() && epoch.At.Before(c.File.Children[i].RequestedAt) {
 			mark = epoch.ChildMark(c.File.Opened)
 		}
 	}
@@ -71,6 +87,58 @@ func (c *Case) EarlierObjection(parent *casefile.Case) *casefile.Child {
 		}
 	}
 	return nil
+}
+
+// OwnObjection tells the office that has this request of its standing objection in the request with a number.
+func (c *Case) OwnObjection(earlier *casefile.Child, number string) view.Child {
+	day := c.dayOf(earlier.EndedAt)
+	return view.Child{
+		ID:              earlier.ID,
+		Name:            earlier.Name,
+		Title:           c.UnitTitle(c.File.Holder.Unit),
+		District:        earlier.District,
+		ObjectionStands: true,
+		Objection:       c.say("This office objected on %s, in request %s. That objection stands, and agreeing now lifts it.", day, number),
+	}
+}
+
+// objectionsToPredecessor describes the objections that stood in the case that this one follows. It returns none once
+// this case is decided or has ended.
+func (c *Case) objectionsToPredecessor() []view.Child {
+	if c.File.Ended() || !c.History.Decided().IsZero() {
+		return nil
+	}
+
+	return mapSlice(c.File.Predecessor.Objections, func(objection casefile.Objection) view.Child {
+		office := c.officeTitle(objection.Name)
+		day := c.dayOf(objection.At)
+		return view.Child{
+			ID:              objection.ID,
+			Name:            objection.Name,
+			Title:           office,
+			District:        objection.District,
+			ObjectionStands: true,
+			Objection:       c.say("%s objected to the earlier case on %s, and did not withdraw the objection.", office, day),
+		}
+	})
+}
+
+// dayOf formats the local date of an instant.
+func (c *Case) dayOf(at time.Time) string {
+	return c.Calendar().Zone().FormatDate(c.Calendar().DateOf(at))
+}
+
+// officeTitle returns the title of the office that the request with a name asks. The name stands in if this version of
+// the procedure has no such request, or names no office for it.
+func (c *Case) officeTitle(request string) string {
+	for _, state := range c.Machine.States {
+		for _, declared := range state.Opens {
+			if declared.Name == request && declared.At != "" {
+				return c.Machine.OfficeTitle(declared.At).In(c.Lang)
+			}
+		}
+	}
+	return request
 }
 
 // childTitle says what a child is for. That is the title of its procedure or, if one procedure serves for several
@@ -95,4 +163,31 @@ func (c *Case) childTitle(name, procedureName string) string {
 // childLabels returns the labels of a child's procedure. They are empty if it is not published.
 func (c *Case) childLabels(procedure string) *Labels {
 	return cmp.Or(c.ChildLabels[procedure], &Labels{})
+}
+
+// changedRequest completes the title of an entry that asks for, extends or recalls a request. It names the request,
+// unless the entry opens it, which a later clause says. It adds the date that the officer gave.
+func (c *Case) changedRequest(entry *casefile.Entry) string {
+	var text string
+	if entry.Child.ID != "" {
+		number, _ := c.childOf(entry)
+		text = " → " + number
+	}
+	if due := entry.Request.Due; due != 0 {
+		text += c.say(", to be answered by %s", c.Calendar().Zone().FormatDate(due))
+	}
+	return text
+}
+
+// followingAction says how the parent has changed the time of this request.
+func (c *Case) followingAction(entry *casefile.Entry) string {
+	switch entry.Change() {
+	case casefile.NoticeSuspends:
+		return c.say("the parent case is suspended")
+	case casefile.NoticeResumes:
+		return c.say("the parent case has resumed")
+	}
+
+	day := c.Calendar().Zone().FormatDate(entry.Request.Due)
+	return c.say("the parent case has extended the time to answer until %s", day)
 }

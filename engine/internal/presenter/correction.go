@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
@@ -44,7 +45,7 @@ func (c *Case) correction(entry *casefile.Entry) *view.Correction {
 
 	// The other events, such as voiding or reopening, are not described by old and new values.
 	if correction.Event == casefile.EventCorrect {
-		doc.Changes = c.valueChanges(entry)
+		doc.Changes = append(c.valueChanges(entry), mapSlice(correction.Extensions, c.extensionChange)...)
 	}
 	return doc
 }
@@ -77,6 +78,20 @@ func (c *Case) valueChanges(e *casefile.Entry) []view.ValueChange {
 		changes = append(changes, view.ValueChange{Name: attachment.Name, Title: title, IsDocument: true})
 	}
 	return changes
+}
+
+// extensionChange describes the correction of an extension like that of a value.
+func (c *Case) extensionChange(corrected casefile.CorrectedExtension) view.ValueChange {
+	change := view.ValueChange{
+		Name:  corrected.Timer,
+		Title: c.say("Extension of «%s»", c.limitTitle(corrected.Timer)),
+		Old:   corrected.Old.Text().In(c.Lang),
+		New:   c.say("no extension"),
+	}
+	if corrected.New != (calendar.Limit{}) {
+		change.New = corrected.New.Text().In(c.Lang)
+	}
+	return change
 }
 
 // readable formats a value for people. It returns "" for a personal one that is not in Private.

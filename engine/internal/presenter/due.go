@@ -93,7 +93,7 @@ func (c *Case) prove(doc *view.CaseDue, timer *casefile.Timer) error {
 		// BaseLimit is the limit without extensions. Only some changes set it, such as a migration or an extension
 		// together with a clock. While it is zero, Limit stands in, although that includes any extension of the step.
 		allowed := cmp.Or(timer.BaseLimit, timer.Limit).Limit
-		doc.Published = new(publishedTime(within.Limits[0].Limit, published, allowed).In(c.Lang))
+		doc.Published = new(publishedTime(within.Limits[timer.LimitIndex].Limit, published, allowed).In(c.Lang))
 	}
 	// The due time itself is still punctual, so the limit expires a tick later. Due is nil if there is no due date, as
 	// when a pause defers it.

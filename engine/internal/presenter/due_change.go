@@ -3,6 +3,7 @@ package presenter
 import (
 	"slices"
 
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/procedure"
@@ -78,8 +79,9 @@ func (c *Case) causes(e *casefile.Entry, change *casefile.TimerChange, t *casefi
 		why = c.startCause(e, change)
 	case change.Kind == casefile.TimerRecount && (change.Past > 0 || change.Run != t.Run):
 		return nil // it concerns a limit that no longer applies
-	case !change.OldDue.Equal(change.Due), change.Kind == casefile.TimerExtend:
-		// A TimerExtend is explained even if the due date is the same, as it is for a paused timer that has none.
+	case !change.OldDue.Equal(change.Due), change.Kind == casefile.TimerExtend, change.Kind == casefile.TimerCorrectExtension:
+		// An extension or its correction is explained even if the due date is the same, as it is for a paused timer that
+		// has none.
 		why = c.moveCause(e, change)
 	}
 
@@ -128,7 +130,8 @@ func (c *Case) restartCauses(e *casefile.Entry, change *casefile.TimerChange, t 
 func (c *Case) stepCause(change *casefile.TimerChange, t *casefile.Timer) string {
 	limits := c.Machine.State(c.File.State).Within.Limits
 	hasMigrated := len(c.File.Former) > 0
-	if change.Run != t.Run || change.LimitIndex >= len(limits) || hasMigrated {
+	hasGivenLimit := c.File.Limit != procedure.Limit{} // a request, whose parent has chosen the limit
+	if change.Run != t.Run || change.LimitIndex >= len(limits) || hasMigrated || hasGivenLimit {
 		return ""
 	}
 
@@ -173,11 +176,16 @@ func (c *Case) moveCause(e *casefile.Entry, change *casefile.TimerChange) string
 	case casefile.TimerExtend:
 		return c.say("extended by %s", change.Added.Text())
 	case casefile.TimerFollow:
+		if e.IsFromParent() {
+			return c.say("extended by the case that made the request")
+		}
 		return c.say("extended by %s, together with the case's time limit", hoursAndMinutes(change.Added))
 	case casefile.TimerMove: // the limit lasts until the date in a field, which got a new value
 		return c.say("date changed")
 	case casefile.TimerCorrect:
 		return c.say("a corrected value changed the limit")
+	case casefile.TimerCorrectExtension:
+		return c.correctedExtensionCause(change)
 	case casefile.TimerMigrate:
 		return c.say("the case migrated to another version")
 	case casefile.TimerRecompute:
@@ -191,4 +199,15 @@ func (c *Case) moveCause(e *casefile.Entry, change *casefile.TimerChange) string
 		return c.say("the case was received earlier")
 	}
 	return ""
+}
+
+// correctedExtensionCause is moveCause for a TimerCorrectExtension.
+func (c *Case) correctedExtensionCause(change *casefile.TimerChange) string {
+	switch {
+	case change.Timer == procedure.VisitClock: // the extension may be a clock's, whose amount the step does not have
+		return c.say("an extension was corrected")
+	case change.Added == calendar.Limit{}:
+		return c.say("the extension was removed by a correction")
+	}
+	return c.say("the extension was corrected to %s", change.Added.Text())
 }

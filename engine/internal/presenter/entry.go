@@ -43,6 +43,11 @@ func (c *Case) Latest() view.Entry {
 func (c *Case) journalEntry(e *casefile.Entry, reasons map[int64]string) view.Entry {
 	doc := c.Entry(e)
 	doc.ReasonText = reasons[e.Seq]
+	if c.isAnswerTaken(e) { // the reason and the new documents are shown once, with the move
+		doc.HasReason = false
+		doc.ReasonText = ""
+		doc.Documents = nil
+	}
 	doc.Erased = c.IsReadable && doc.HasReason && doc.ReasonText == ""
 	doc.Brief = c.brief(e, &doc)
 	return doc
@@ -54,6 +59,13 @@ func (c *Case) reasons() map[int64]string {
 	for _, p := range c.Private {
 		if (p.Name == procedure.NeedReason || p.Name == record.ErasureName) && len(p.Value) > 0 {
 			reasons[p.Seq] = string(p.Value)
+		}
+	}
+
+	// The reason for a move that another office has chosen is stored with the end of its request.
+	for i := range c.Entries {
+		if e := &c.Entries[i]; e.Child.ID != "" && !e.Reason.IsZero() && reasons[e.Seq] == "" {
+			reasons[e.Seq] = string(c.PrivateValue(procedure.NeedReason, e.Reason))
 		}
 	}
 	return reasons
@@ -104,6 +116,7 @@ func (c *Case) Entry(entry *casefile.Entry) view.Entry {
 	if !entry.Holder.IsZero() { // nobody holds a case that has ended
 		doc.Holder = new(c.holderAt(entry.Holder, entry.At))
 		doc.Holder.RoleTitle = c.Labels.Roles[entry.Holder.Role].In(c.Lang)
+		doc.Holder.Office = c.office(entry.Holder.Office, c.stepsRequestOf(entry))
 	}
 
 	if len(entry.Data) > 0 {
@@ -343,17 +356,22 @@ func (c *Case) briefAction(entry *casefile.Entry, doc *view.Entry) (what, to str
 	}
 
 	// The title of the event says what happened only if the event took place. An automatic entry that is no move, or a
-	// refusal, may name an event that did not, so those get their message, as does an entry without a title. The actor
-	// is left out of the message if doc.By names them already.
+	// refusal, may name an event that did not, so those get their message. So do an entry without a title and a change
+	// that the parent has made. The actor is left out of the message if doc.By names them already.
 	title := c.Labels.Events[entry.Event].In(c.Lang)
 	isAutomaticNote := entry.Actor == casefile.Engine && entry.Kind != casefile.Moved
-	if title == "" || isAutomaticNote || entry.Kind == casefile.RefusedByPolicy {
+	if title == "" || isAutomaticNote || entry.Kind == casefile.RefusedByPolicy || entry.IsFromParent() {
 		if doc.By == "" {
 			return doc.Message, ""
 		}
 		return c.messageWithoutActor(entry), ""
 	}
-	return title, c.briefDestination(entry, doc.Handover)
+
+	destination := c.briefDestination(entry, doc.Handover)
+	if clause := c.forOfficeClause(entry); clause != "" {
+		return title, clause + textIf(destination != "", "; "+destination)
+	}
+	return title, destination
 }
 
 // briefDestination names the officer, the answer or the unit to which an entry is directed, or returns "".
@@ -366,12 +384,15 @@ func (c *Case) briefDestination(e *casefile.Entry, handover *view.Handover) stri
 		return c.OfficerAt(e.Officer, e.At)
 	case e.Answer > 0:
 		return view.Citations([]int64{e.Answer}).In(c.Lang)
+	case e.Kind == casefile.RequestChanged && e.Child.ID != "":
+		number, _ := c.childOf(e)
+		return number
 	case handover == nil:
 		return ""
 	case handover.Return > 0:
-		return c.say("back to ") + c.UnitTitleAt(handover.To, e.At)
+		return c.say("back to ") + c.PartyTitleAt(handover.To, e.At)
 	}
-	return c.say("recipient::to ") + c.UnitTitleAt(handover.To, e.At)
+	return c.say("recipient::to ") + c.PartyTitleAt(handover.To, e.At)
 }
 
 // FormatDue formats a due time in the district's zone, and says if it is provisional.

@@ -37,6 +37,9 @@ func (c *Case) messageWithoutActor(e *casefile.Entry) string {
 	}
 
 	parts = append(parts, c.contentClauses(e)...)
+	if clause := c.forOfficeClause(e); clause != "" {
+		parts = append(parts, clause)
+	}
 	return strings.Join(parts, "; ")
 }
 
@@ -59,7 +62,7 @@ func (c *Case) channelClause(e *casefile.Entry) string {
 func (c *Case) handoverClauses(e *casefile.Entry) []string {
 	var clauses []string
 	if e.Kind.ChangesState() && e.Outcome == "" { // nobody holds a case that the entry has ended
-		clauses = append(clauses, c.say("held by ")+c.holderTitle(e))
+		clauses = append(clauses, c.say("held by ")+c.PartyTitleAt(e.Holder.Party(), e.At))
 	}
 	if e.TakenFrom != "" {
 		clauses = append(clauses, c.say("taken over from %s", c.OfficerAt(e.TakenFrom, e.At)))
@@ -110,6 +113,10 @@ func (c *Case) contentClauses(entry *casefile.Entry) []string {
 		clauses = append(clauses, c.say("this answer is used only if the case returns to its wait for this request"))
 	}
 
+	if entry.Child.IsCrossed {
+		clauses = append(clauses, c.say("this silence crossed a suspension or an extension, and does not count"))
+	}
+
 	for _, issued := range entry.Issued {
 		clauses = append(clauses, issuedTitles[issued].In(c.Lang))
 	}
@@ -119,6 +126,9 @@ func (c *Case) contentClauses(entry *casefile.Entry) []string {
 	for _, request := range entry.ChildRequests {
 		// There is no title if the child's procedure is not published.
 		title := cmp.Or(c.childTitle(request.Name, request.Procedure), request.Name)
+		if child := c.File.Child(request.ID); child != nil && child.IsAdvisory() {
+			title += " (" + c.adviserTitle(child) + ")"
+		}
 		clauses = append(clauses, c.say("opens child case: ")+title)
 	}
 	return clauses
@@ -220,7 +230,7 @@ func namesActor(e *casefile.Entry) bool {
 		casefile.Recomputed, casefile.Reorganised, casefile.Lifted, casefile.Expired, casefile.Warned, casefile.TargetMissed:
 		return e.Correction != nil
 	}
-	return true
+	return !e.IsFromParent()
 }
 
 // action describes what was done, or what happened automatically.
@@ -228,6 +238,22 @@ func (c *Case) action(entry *casefile.Entry) string {
 	// Whatever the kind of the entry, its event's title would not say what was corrected.
 	if entry.Correction != nil {
 		return c.correctionAction(entry)
+	}
+
+	// The engine asks by itself, and the reader is owed the reason.
+	if entry.Event == casefile.EventRequestAsk && entry.Actor == casefile.Engine {
+		if entry.Kind == casefile.Moved {
+			return c.say("a required opinion must be awaited") + " → " + c.titleOfTarget(entry.Seq, entry.To)
+		}
+		// Only a request that follows its place recalls another, or takes the case to another office.
+		if len(entry.Notices) > 0 || entry.Handover.To != "" {
+			return c.say("the place has changed, and with it the office that is asked")
+		}
+		return c.say("a required opinion is missing")
+	}
+
+	if entry.IsFromParent() {
+		return c.followingAction(entry)
 	}
 
 	event := c.title(c.Labels.Events, entry.Event)
@@ -244,6 +270,8 @@ func (c *Case) action(entry *casefile.Entry) string {
 		return event + " (" + view.Citations([]int64{entry.Answer}).In(c.Lang) + ")"
 	case casefile.Ruled:
 		return c.rulingAction(entry)
+	case casefile.RequestChanged:
+		return event + c.changedRequest(entry)
 	case casefile.Forwarded:
 		return event + " → " + c.holderTitle(entry)
 	case casefile.Suspended:
@@ -353,6 +381,8 @@ func (c *Case) deadline(e *casefile.Entry) string {
 		return c.say("still overdue: ") + what + ", " + due + ": " + holder
 	case e.Kind == casefile.Warned:
 		return c.say("before_title::due soon: ") + what + ", " + due + ": " + holder
+	case e.Deadline.Class == casefile.WaitOver && e.Deadline.Timer != procedure.VisitClock:
+		return c.say("period ended: %s, %s", what, due)
 	case e.Deadline.Class == casefile.WaitOver: // nobody is late when a wait runs out, so no holder is named
 		return c.say("waiting period ended, ") + due
 	case isStep:
@@ -403,7 +433,8 @@ func (c *Case) timerChange(change *casefile.TimerChange) string {
 		return what + c.say(" moved to ") + due()
 	case casefile.TimerExtend, casefile.TimerFollow:
 		return what + c.say(" extended until ") + due()
-	case casefile.TimerMove, casefile.TimerRecompute, casefile.TimerCorrect, casefile.TimerBackdate, casefile.TimerMigrate:
+	case casefile.TimerMove, casefile.TimerRecompute, casefile.TimerCorrect, casefile.TimerCorrectExtension,
+		casefile.TimerBackdate, casefile.TimerMigrate:
 		if change.Due.Equal(change.OldDue) { // a migration, for one, lists a timer even if its due date stays
 			return ""
 		}
@@ -419,6 +450,7 @@ var notTakenTexts = map[casefile.NotTakenReason]i18n.Text{
 	casefile.GuardFalse:  i18n.T("its condition was not met"),
 	casefile.GuardFailed: i18n.T("its condition could not be evaluated"),
 	casefile.Unbound:     i18n.T("no unit could take the case"),
+	casefile.Unasked:     i18n.T("the office's district had not taken the request"),
 	casefile.Vacant:      i18n.T("nobody was available to answer"),
 	casefile.Unobserved:  i18n.T("the log does not show it"),
 }

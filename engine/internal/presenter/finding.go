@@ -9,6 +9,7 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/internal/indicator"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/organisation"
@@ -88,7 +89,8 @@ func (c *Case) Proved() (docs []view.Finding) {
 // foundAt describes one of the findings of the case, without its answers.
 func (c *Case) foundAt(found []finding.Finding, i int) view.Finding {
 	f := &found[i]
-	doc := c.Finding(f, c.Register.FrameworkVersion(f.Framework).Indicator(f.Indicator), c.Machine)
+	foundBy := c.Register.FrameworkVersion(f.Framework).Indicator(f.Indicator)
+	doc := c.describeFinding(f, foundBy, c.Machine, c.History)
 	doc.ID = finding.ID(found, i)
 	return doc
 }
@@ -105,10 +107,18 @@ func questionCites(e *casefile.Entry) (cites []int64) {
 // Finding describes a finding of an indicator, without its id and answers. m is the procedure of its case, or nil for
 // a finding about an office.
 func (d *District) Finding(f *finding.Finding, ind *indicator.Indicator, m *procedure.Machine) view.Finding {
+	return d.describeFinding(f, ind, m, nil)
+}
+
+// describeFinding is [District.Finding] with the history of the case, which may be nil.
+func (d *District) describeFinding(
+	f *finding.Finding, ind *indicator.Indicator, m *procedure.Machine, h *history.History,
+) view.Finding {
 	// Parties go by the names that they had when the finding arose. A finding about an office has no Since, so the
 	// end of its period serves.
-	namer := findingNamer{district: d, machine: m, at: cmp.Or(f.Since, f.To)}
+	namer := findingNamer{district: d, machine: m, history: h, at: cmp.Or(f.Since, f.To)}
 	doc := newFinding(f)
+	doc.Parties = nonNil(mapSlice(f.Parties, namer.withOffice))
 	doc.Title = ind.Title.In(d.Lang)
 	doc.Severity = ind.Severity
 	doc.Message = f.Explain(ind, namer, d.Lang)
@@ -116,8 +126,9 @@ func (d *District) Finding(f *finding.Finding, ind *indicator.Indicator, m *proc
 		doc.Message = i18n.T("%s. The database was restored in that time, so work may be missing from the journal", doc.Message).In(d.Lang)
 	}
 
-	answerable := f.Answerable()
-	doc.Asked = mapSlice(answerable, func(p finding.Party) string { return namer.Party(p).In(d.Lang) })
+	// Another office can neither see nor answer a finding of this district, so it is not asked to.
+	answerable := slices.DeleteFunc(slices.Clone(f.Answerable()), isOtherOffice)
+	doc.Asked = nonNil(mapSlice(answerable, func(p finding.Party) string { return namer.Party(p).In(d.Lang) }))
 	doc.Respondents = mapSlice(answerable, namer.respondent)
 	for _, party := range answerable {
 		if id := d.respondentID(party); id != "" { // nobody answers for a unit that is gone or has no head
@@ -125,6 +136,11 @@ func (d *District) Finding(f *finding.Finding, ind *indicator.Indicator, m *proc
 		}
 	}
 	return doc
+}
+
+func isOtherOffice(p finding.Party) bool {
+	_, isOffice := casefile.ParseOffice(p.Unit)
+	return isOffice
 }
 
 // mayRestOnLostWork reports whether a restore lost a part of a finding's period. Work may then seem undone, or may have
@@ -153,7 +169,6 @@ func newFinding(f *finding.Finding) view.Finding {
 		Designed:       f.Designed,
 		Clock:          orNull(f.Timer),
 		Entries:        nonNil(f.Cites),
-		Parties:        nonNil(f.Parties),
 		Parameters:     ParameterMap(f.Parameters),
 		Asked:          []string{},
 		Answers:        []view.Entry{},
@@ -173,11 +188,25 @@ func ParameterMap(list []indicator.Parameter) map[string]string {
 type findingNamer struct {
 	district *District
 	machine  *procedure.Machine
-	at       time.Time // when the finding arose
+	history  *history.History // of the case, or nil
+	at       time.Time        // when the finding arose
 }
 
-// Party returns the title of a unit or the display name of an officer.
+// withOffice returns a party with its District and Agency, if it is another office.
+func (n findingNamer) withOffice(p finding.Party) finding.Party {
+	if office, isOffice := casefile.ParseOffice(p.Unit); isOffice && n.machine != nil {
+		p.District = office.District
+		p.Agency = office.Title(n.machine).In(n.district.Lang)
+	}
+	return p
+}
+
+// Party returns the title of a unit or of another office, or the display name of an officer.
 func (n findingNamer) Party(p finding.Party) i18n.Text {
+	if office, isOffice := casefile.ParseOffice(p.Unit); isOffice && n.machine != nil {
+		return i18n.Verbatim(n.district.officeLabel(office, n.machine, n.history))
+	}
+
 	title := i18n.Verbatim(n.district.UnitTitleAt(p.Unit, n.at))
 	officer := n.district.OfficerAt(p.Officer, n.at)
 

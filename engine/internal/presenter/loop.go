@@ -25,8 +25,8 @@ func (c *Case) IsCirculating() bool {
 }
 
 // Loop returns the two units between which the case came back most often, among those that a
-// finding of a loop names together. The first is the one that sent it first. Only Units, Cases,
-// Sent and Returned are set, and none of them if there are no such units. It needs History.
+// finding of a loop names together. The first is the one that sent it first. Only Units, Titles,
+// Cases, Sent and Returned are set, and none of them if there are no such units. It needs History.
 func (c *Case) Loop() view.Loop {
 	var loops []view.Loop
 	periods := c.History.HoldingPeriods[history.Units]
@@ -42,6 +42,7 @@ func (c *Case) Loop() view.Loop {
 		if loop.Returned > worst.Returned && slices.ContainsFunc(c.Found(), namesBothUnits) {
 			worst = loop
 			worst.Cases = 1
+			worst.Titles = [2]string{c.PartyTitleAt(loop.Units[0], c.present()), c.PartyTitleAt(loop.Units[1], c.present())}
 		}
 	}
 	return worst
@@ -89,6 +90,5 @@ func (d *District) WorstLoop(loops []view.Loop) *view.Loop {
 
 	l.District = d.Register.District
 	l.DistrictTitle = d.Title()
-	l.Titles = [2]string{d.UnitTitle(l.Units[0]), d.UnitTitle(l.Units[1])}
 	return &l
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/history"
@@ -127,6 +128,9 @@ func (c *Case) formField(field casefile.Field) view.FormField {
 		IsAwaited: field.Kind == casefile.DocumentField && slices.Contains(c.File.Lacks, field.Name),
 	}
 
+	if field.Granted != (calendar.Limit{}) {
+		doc.Granted = field.Granted.Text().In(c.Lang)
+	}
 	// An extra document is called by the words that asked for it. They are private, so package casefile lacks them.
 	if _, isExtra := casefile.ExtraDocumentTitle(field.Name); isExtra {
 		doc.Title = c.DocumentTitle(field.Name)

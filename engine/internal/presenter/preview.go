@@ -19,7 +19,7 @@ func (c *Case) preview(option *casefile.Option) *view.Preview {
 		Confirmers: mapSlice(preview.Confirmers, c.person),
 		Alone:      preview.Alone,
 	}
-	c.previewDues(doc, after)
+	c.previewDues(doc, preview.Event, after)
 
 	version, versionAside := c.versionEffect(option)
 	if !version.IsZero() {
@@ -56,11 +56,17 @@ func (c *Case) preview(option *casefile.Option) *view.Preview {
 }
 
 // previewDues adds the due dates that a correction would move, and the limits that it would change on active timers
-// without a due date. after is the case as the correction would leave it.
-func (c *Case) previewDues(doc *view.Preview, after *casefile.Case) {
+// without a due date. event is the correction, and after is the case as it would leave it.
+func (c *Case) previewDues(doc *view.Preview, event string, after *casefile.Case) {
 	for _, timer := range append(slices.Clip(after.Clocks), after.Visit) {
 		old := c.File.Timer(timer.Name)
 		if old == nil { // the correction would start this clock, so there is no date to compare with
+			continue
+		}
+
+		// A correction that takes the case back to its wait begins another step, and moves no date of the present one.
+		beginsStep := timer.Name == procedure.VisitClock && after.Visits > c.File.Visits
+		if beginsStep && event == casefile.EventCorrect {
 			continue
 		}
 
@@ -187,7 +193,7 @@ func (c *Case) versionEffect(option *casefile.Option) (outcome, aside i18n.Text)
 		i18n.T("it may keep that version's steps and time limits only if this time is confirmed")
 }
 
-// previewReach says how far new values reach: to which relatives, and not into the past.
+// previewReach says how far new values reach: which offices they make the case ask, and which relatives get them.
 func (c *Case) previewReach(doc *view.Preview, after *casefile.Case) {
 	// changed stands in for the entry that the correction would make.
 	changed := casefile.Entry{Seq: after.Seq, Rules: casefile.RulesEdition}
@@ -198,9 +204,10 @@ func (c *Case) previewReach(doc *view.Preview, after *casefile.Case) {
 		return slices.Contains(c.File.Documents, d)
 	})
 
+	c.previewRequests(doc, after)
 	isReadByRules := func(d casefile.Datum) bool { return c.Machine.Reads(d.Name) }
 	// The rules may have chosen the path so far by the old value. In its first visit, the case has no past steps.
-	if c.File.Visits > 1 && slices.ContainsFunc(changed.Data, isReadByRules) {
+	if c.keepsPathAndRequests(after) && c.File.Visits > 1 && slices.ContainsFunc(changed.Data, isReadByRules) {
 		aside := c.say("no step is repeated, and no child case is opened or closed")
 		addEffect(doc, c.say("Past steps"), c.say("They remain valid"), aside)
 	}
@@ -227,6 +234,30 @@ func (c *Case) previewReach(doc *view.Preview, after *casefile.Case) {
 			addEffect(doc, title, c.say("Ended with the old value"), c.say("ask its office to correct it"))
 		}
 	}
+}
+
+// previewRequests says which offices a correction would make the case ask, and whether the case would go back to wait
+// for them.
+func (c *Case) previewRequests(doc *view.Preview, after *casefile.Case) {
+	for _, request := range after.Children[len(c.File.Children):] {
+		var due string
+		if !request.Due.IsZero() {
+			due = c.say("its answer is due %s", c.FormatDue(request.Due))
+		}
+		addEffect(doc, c.officeTitle(request.Name), c.say("Will be asked"), due)
+	}
+
+	if after.Visits > c.File.Visits {
+		step := casefile.StatusOf(c.Machine, after).Title.In(c.Lang)
+		addEffect(doc, c.say("label::Case"), c.say("Goes back to «%s»", step), c.say("the steps after it are repeated"))
+	}
+}
+
+// keepsPathAndRequests reports whether a correction is sure to repeat no step, and to make or recall no request. A
+// suspended case follows its facts only when it resumes, so nothing is sure there.
+func (c *Case) keepsPathAndRequests(after *casefile.Case) bool {
+	keepsStep := after.Visits == c.File.Visits && after.Holder.Office == c.File.Holder.Office
+	return keepsStep && len(after.Children) == len(c.File.Children) && !after.Suspended()
 }
 
 // reopening says where a reopened case would stand, and what becomes of the time or the moves since.

@@ -230,6 +230,11 @@ func (r *changeDescriber) describeFact(change *register.Change) (string, error) 
 		return describeAs(change, func(_ string, old, now *string) string {
 			return r.nowAndBefore(r.Say("province whose desks receive for each other"), deref(old), deref(now))
 		})
+	case organisation.ClassesFact:
+		return describeAs(change, func(_ string, old, now *[]string) string {
+			list := func(classes *[]string) string { return strings.Join(deref(classes), ", ") }
+			return r.nowAndBefore(r.Say("classes of the district"), list(old), list(now))
+		})
 	case organisation.AnswersFact:
 		if isRemoved {
 			return r.Say("no longer accepts requests for opinions from %s", titleOf(r.units, change.Key)), nil

@@ -7,6 +7,7 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -23,8 +24,8 @@ func (r *changeDescriber) calendar(_ string, old, now *calendar.Data) string {
 	if edition(old) != edition(now) {
 		parts = append(parts, edition(now)+r.Say("; before: ")+edition(old))
 	}
-	if was, is := r.hours(old.Sessions), r.hours(now.Sessions); was != is {
-		parts = append(parts, r.nowAndBefore(r.Say("hours"), was, is))
+	if !register.HasSameHours(*old, *now) {
+		parts = append(parts, r.changedHours(old, now))
 	}
 	if was, is := r.hours(old.Counter), r.hours(now.Counter); was != is {
 		parts = append(parts, r.nowAndBefore(r.Say("counter hours"), was, is))
@@ -37,6 +38,20 @@ func (r *changeDescriber) calendar(_ string, old, now *calendar.Data) string {
 
 	r.calendarParts = parts
 	return what + ": " + strings.Join(parts, "; ")
+}
+
+// changedHours describes new office hours, or another first day for the same hours.
+func (r *changeDescriber) changedHours(old, now *calendar.Data) string {
+	what := r.Say("hours")
+	if len(now.Earlier) > 0 { // otherwise the hours apply to the whole calendar
+		what = r.Say("hours from %s", now.LocalZone().FormatDate(register.HoursBegan(*now)))
+	}
+
+	hours := r.hours(now.Sessions)
+	if hours == r.hours(old.Sessions) {
+		return what + ": " + hours
+	}
+	return r.nowAndBefore(what, r.hours(old.Sessions), hours)
 }
 
 // changedDays describes how two calendars differ in their closures, their swapped days and their provisional years.

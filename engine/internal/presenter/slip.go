@@ -477,8 +477,8 @@ func (c *Case) handovers() []view.SlipHandover {
 		to := &periods[i]
 		entry := &hist.Entries[to.Seq-1]
 		row := view.SlipHandover{
-			From:   c.UnitTitleAt(from.Holder, to.At),
-			To:     c.UnitTitleAt(to.Holder, to.At),
+			From:   c.PartyTitleAt(from.Holder, to.At),
+			To:     c.PartyTitleAt(to.Holder, to.At),
 			At:     c.slipTime(hist.Calendar, to.At),
 			Result: c.timeliness(from, to),
 			Note:   c.Labels.Events[entry.Event].In(c.Lang),
@@ -493,7 +493,7 @@ func (c *Case) handovers() []view.SlipHandover {
 		isLast := i+1 == len(periods)
 		for _, officer := range hist.HoldingPeriods[history.Officers] {
 			isDuringPeriod := !officer.At.Before(to.At) && (isLast || officer.At.Before(periods[i+1].At))
-			if officer.Unit == to.Holder && isDuringPeriod {
+			if officer.Unit == to.Holder && isDuringPeriod && !officer.IsAtOffice() {
 				row.Taker = c.OfficerAt(officer.Holder, officer.At)
 				break
 			}

@@ -124,7 +124,9 @@ func shortUnitTitle(title string) string {
 func (b *timelineBuilder) addCourse(summary *view.Case) {
 	b.addPath()
 	for _, request := range b.shown.Requests {
-		b.addRequest(request)
+		if !request.IsSteps { // steps at another office are a part of the path
+			b.addRequest(request)
+		}
 	}
 	b.addLoops()
 	b.addDue(summary)
@@ -134,12 +136,18 @@ func (b *timelineBuilder) addCourse(summary *view.Case) {
 	}
 }
 
-// addPath adds the segments of the case's own spans. Adjacent spans of one visit that would look alike, as before and
-// after a claim, share one.
+// addPath adds the segments of the case's spans. Adjacent spans of one visit that would look alike, as before and after
+// a claim, share one.
 func (b *timelineBuilder) addPath() {
 	var before *account.Span
 	for i := range b.shown.Spans {
 		span := &b.shown.Spans[i]
+		if span.Reason == account.Asked && !span.Holder.Office.IsZero() {
+			b.addStayAtOffice(before, span)
+			before = span
+			continue
+		}
+
 		key := b.keyOfSpan(span)
 		if key == (laneKey{}) { // nobody knows where the case was, as in a replaced case that cannot be read
 			continue
@@ -332,10 +340,19 @@ func (b *timelineBuilder) requestSegments(request *account.Request) (segments []
 func (b *timelineBuilder) requestStatus(request *account.Request) string {
 	file := b.c.History.Case
 	child := file.Child(request.ID)
+	if child == nil {
+		return b.c.say("In the voided case")
+	}
+
+	// A written child procedure may give this outcome to any of its ends, so there it does not show a recall.
+	_, derivedFor := procedure.SplitRequest(child.Procedure)
+	isCancelled := derivedFor != "" && child.Outcome == procedure.Cancelled && !child.IsSilent
 
 	switch {
-	case child == nil:
-		return b.c.say("In the voided case")
+	case child.IsDeclined:
+		return b.c.say("timeline::Not taken")
+	case child.IsWithdrawn || isCancelled:
+		return b.c.say("timeline::Recalled")
 	case child.Open() && !file.Ended():
 		return b.c.say("timeline::No answer yet")
 	case child.Open() || child.IsSilent:
@@ -403,7 +420,9 @@ func (b *timelineBuilder) addLoops() {
 // segmentOf returns the index of the segment in which the case was after an entry.
 func (b *timelineBuilder) segmentOf(seq int64) int {
 	for i, s := range slices.Backward(b.Segments) {
-		if s.Entry <= seq {
+		// All steps at another office have the entry that sent the case there, and that entry led to the first of them.
+		isLaterStep := i > 0 && b.Lanes[s.Lane].IsAsked && b.Segments[i-1].Entry == s.Entry
+		if s.Entry <= seq && !isLaterStep {
 			return i
 		}
 	}
@@ -455,14 +474,18 @@ const maxHeadingShares = 3
 // timelineHeading names the largest shares of a late case, or else the largest charges.
 func (c *Case) timelineHeading() string {
 	own := accountWriter{Case: c, shown: c.Account()}
-	if shares := own.shares(); len(shares) > 0 {
+	if shares := joinRequests(own.shares()); len(shares) > 0 {
 		largest := shares[:min(len(shares), maxHeadingShares)]
 		return c.say("The time was lost at: %s", joinMapped(largest, "; ", func(share view.Share) string {
 			return share.Party.Title + " " + share.PercentText()
 		}))
 	}
 
-	charges := chargesOf(own.shown)
+	var charges account.Charges
+	for _, charge := range chargesOf(own.shown) {
+		charge.Party.Request = "" // an office that had the case several times is named once
+		charges.Add(charge.Party, charge.Time)
+	}
 	if len(charges) == 0 {
 		return c.say("No unit has gone over its time")
 	}
@@ -472,6 +495,23 @@ func (c *Case) timelineHeading() string {
 	return c.say("A step took too long: %s", joinMapped(largest, "; ", func(charge account.Charge) string {
 		return own.charge(charge).Party.Title + " +" + c.hours(charge.Time)
 	}))
+}
+
+// joinRequests adds up the shares of parties with the same title, such as an office that was charged through several
+// requests. It returns the largest first.
+func joinRequests(shares []view.Share) (joined []view.Share) {
+	for _, share := range shares {
+		i := slices.IndexFunc(joined, func(s view.Share) bool { return s.Party.Title == share.Party.Title })
+		if i < 0 {
+			joined = append(joined, share)
+			continue
+		}
+		joined[i].Seconds += share.Seconds
+		joined[i].Percent += share.Percent
+	}
+
+	slices.SortStableFunc(joined, func(x, y view.Share) int { return cmp.Compare(y.Seconds, x.Seconds) })
+	return joined
 }
 
 // timeline returns the picture of an external case. Daily lists show who had it on each day, but neither the limits of

@@ -29,6 +29,7 @@ type Metadata struct {
 	ContinuedBy  string   `json:"continued_by,omitempty"`
 	Province     string   `json:"province,omitempty"`
 	OnlyOversees bool     `json:"only_oversees,omitempty"`
+	IsDepartment bool     `json:"is_department,omitempty"`
 	HasLeft      bool     `json:"has_left,omitempty"`
 	HasLists     bool     `json:"has_lists,omitempty"`
 	// Calendar, Edition and CalendarTitle are those of the calendar in force.
@@ -45,6 +46,8 @@ type Metadata struct {
 	Codes []string `json:"codes"`
 	// Overseers is [Overseers] of the latest organisation.
 	Overseers map[string][]string `json:"overseers,omitempty"`
+	// OneSided are those Overseers whom an officer of this lineage has appointed. They restrict nothing in their own.
+	OneSided map[string][]string `json:"one_sided,omitempty"`
 	// Bound are the other districts whose units it binds, sorted.
 	Bound []string `json:"bound,omitempty"`
 	// Runs are the procedures that it has ever run, sorted by name.
@@ -83,9 +86,11 @@ func (s *State) Metadata() *Metadata {
 		ContinuedBy:  org.ContinuedBy(),
 		Province:     org.Province(),
 		OnlyOversees: org.OnlyOversees(),
+		IsDepartment: org.IsDepartment(),
 		HasLeft:      s.HasLeft(),
 		HasLists:     s.evidence != nil,
 		Overseers:    Overseers(org),
+		OneSided:     s.oneSidedOverseers(),
 		Bound:        boundDistricts(s.Timeline.Facts()),
 		Withdrawals:  s.withdrawals,
 	}

@@ -54,6 +54,9 @@ type Record struct {
 	Overrides string
 	// Title is set in the first record, to the district's first title in JSON. Later titles have records of TitleKind.
 	Title string
+	// Origins is set in a binding that takes over delegations from before a merger. It maps their units, in JSON, to
+	// [Delegation.IsOneSided], which the author of this record does not decide.
+	Origins string
 	// Prev is the hash of the previous record, or zero for the first.
 	Prev [32]byte
 
@@ -76,6 +79,7 @@ const (
 	tagVirtual
 	tagOverrides
 	tagTitle
+	tagOrigins
 )
 
 // seal sets Bytes and Hash from the other fields.
@@ -100,6 +104,7 @@ func (r *Record) encode(dst []byte) []byte {
 	w.Bool(tagVirtual, r.Virtual)
 	w.Text(tagOverrides, r.Overrides)
 	w.Text(tagTitle, r.Title)
+	w.Text(tagOrigins, r.Origins)
 	return w.Bytes()
 }
 
@@ -119,6 +124,7 @@ func Decode(b []byte) (Record, error) {
 		Virtual:   r.Bool(tagVirtual),
 		Overrides: r.Text(tagOverrides),
 		Title:     r.Text(tagTitle),
+		Origins:   r.Text(tagOrigins),
 		Bytes:     b,
 		Hash:      journal.Hash(b),
 	}

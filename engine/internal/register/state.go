@@ -53,6 +53,7 @@ type State struct {
 	names      Names               // in force
 	namings    map[string][]naming // by officer, in the order of their records
 
+	delegations      []Delegation
 	withdrawals      []Withdrawal
 	schedule         Schedule
 	overrides        string // of the latest calendar
@@ -194,7 +195,7 @@ func (s *State) apply(rec *Record) (isFact bool, reason i18n.Text) {
 	case GapKind: // it puts nothing in force, but must be well formed
 		return false, rec.readBody(new(Gap))
 	default: // an unknown kind is taken for a fact too, and the timeline then refuses it
-		return true, i18n.Text{}
+		return true, s.noteDelegations(rec)
 	}
 }
 

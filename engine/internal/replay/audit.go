@@ -31,6 +31,9 @@ import (
 type Source interface {
 	Districts() ([]store.District, error)
 	Register(district string) iter.Seq2[store.RegisterRecord, error]
+	// OtherRegister returns the register of a district that a case names, or nil if the store lacks it or cannot read
+	// it. Damage there is a discrepancy of that district, and must not fail the audit of another.
+	OtherRegister(district string) *register.State
 	// Cases yields the case rows of a district, sorted by ID.
 	Cases(district string) iter.Seq2[store.Row, error]
 	// Read returns what is stored of some cases of one district, in their order.
@@ -316,6 +319,7 @@ func (a *audit) auditDistrict(district store.District) error {
 	a.noteLosses()
 	a.reportMissing()
 	a.reportRegister()
+	a.reportBackdatedHours()
 	a.reportTitles()
 	a.reportCases()
 	return nil
@@ -502,8 +506,12 @@ func (a *audit) auditDefinitions() error {
 
 		a.versions[version{stored.Procedure, stored.Version}] = machine.RulesHash
 
-		// The procedures of opinions have no rows of their own: they are derived from the one that asks.
-		for _, known := range append([]*procedure.Machine{machine}, machine.Opinions...) {
+		// The procedures of requests have no rows of their own: they are derived from the one that asks.
+		family := append([]*procedure.Machine{machine}, machine.Requests...)
+		if advisory := machine.Request(procedure.AdvisoryRequest); advisory != nil {
+			family = append(family, advisory)
+		}
+		for _, known := range family {
 			a.machines[known.RulesHash] = known
 			a.textsHashes[[2]string{known.RulesHash, known.TextsHash}] = true
 		}

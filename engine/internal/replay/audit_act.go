@@ -70,7 +70,8 @@ func (ca *caseAudit) findActs() error {
 		return err
 	}
 	ca.acts = slices.Concat(
-		ca.rulingActs(), ca.evidenceActs(), ca.liftingActs(), ca.rebindingActs(), bypassing, ca.leaveActs(),
+		ca.rulingActs(), ca.evidenceActs(), ca.liftingActs(), ca.rebindingActs(), ca.recallingActs(), bypassing,
+		ca.leaveActs(),
 	)
 
 	// These may have given the case more time. decisiveActs chooses among them by a recount, except that it always
@@ -322,7 +323,7 @@ func (ca *caseAudit) migrationActs() []act {
 // hasOtherLimits reports whether the choice between two versions can change the result of the case.
 func (ca *caseAudit) hasOtherLimits(before, after *procedure.Machine) bool {
 	// The limits of steps are not compared. They count for an open case, and in a procedure without clocks.
-	stepLimitsMatter := len(before.Clocks) == 0 || !ca.c.Ended()
+	stepLimitsMatter := len(before.Deadlines()) == 0 || !ca.c.Ended()
 	if stepLimitsMatter {
 		return true
 	}
@@ -332,9 +333,9 @@ func (ca *caseAudit) hasOtherLimits(before, after *procedure.Machine) bool {
 		return true
 	}
 
-	return slices.ContainsFunc(before.Clocks, func(was *procedure.Clock) bool {
+	return slices.ContainsFunc(before.Deadlines(), func(was *procedure.Clock) bool {
 		is := after.Clock(was.Name)
-		return is == nil || !was.RunsLike(is) || !was.Within.Equal(is.Within)
+		return is == nil || is.IsPeriod || !was.RunsLike(is) || !was.Within.Equal(is.Within)
 	})
 }
 
@@ -344,12 +345,12 @@ func underVersion(other, pinned *procedure.Machine) func(*casefile.Premises) {
 	// The journal has the runs of such a clock already. The recount must run the rest over the case's visits.
 	isRecorded := func(clock *procedure.Clock) bool {
 		own := pinned.Clock(clock.Name)
-		return own != nil && own.RunsLike(clock)
+		return own != nil && !own.IsPeriod && own.RunsLike(clock)
 	}
 
 	return func(premises *casefile.Premises) {
 		premises.Machine = other
-		premises.Clocks = slices.DeleteFunc(slices.Clone(other.Clocks), isRecorded)
+		premises.Clocks = slices.DeleteFunc(other.Deadlines(), isRecorded)
 	}
 }
 
@@ -362,8 +363,8 @@ func (ca *caseAudit) correctionActs() []act {
 		entry := &ca.entries[i]
 		switch entry.Kind {
 		case casefile.Corrected:
-			// A value that no guard or limit reads cannot have moved a due date.
-			if slices.ContainsFunc(entry.Data, isReadByRules) {
+			// A value that no guard or limit reads cannot have moved a due date, but a lengthened extension has.
+			if slices.ContainsFunc(entry.Data, isReadByRules) || entry.AllowsMoreTime() {
 				undo := ca.withoutCorrection(entry)
 				acts = append(acts, entryAct(view.CheckCorrection, entry, entry.Correction.By, textCorrected, undo))
 			}

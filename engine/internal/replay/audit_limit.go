@@ -11,6 +11,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // limitChanges holds the records of a district's register that may give cases more time. It is not changed once it is
@@ -27,6 +28,7 @@ type calendarChange struct {
 	before, after *calendar.Calendar
 	dates         []calendar.Date // that were open before, and have other hours after; sorted
 	text          i18n.Text
+	isFirst       bool // before is the auditor's calendar
 }
 
 // adoption is a record that put a version in force.
@@ -63,11 +65,12 @@ func (a *audit) newLimitChanges() limitChanges {
 			if dates := changedDates(before, after); len(dates) > 0 {
 				// Other regular hours change dates throughout the calendar, so a list of those would tell nothing.
 				text := i18n.T("set a calendar with its own working hours and closed days")
-				if hasSameSessions(before, after) {
+				if register.HasSameHours(before.Data(), after.Data()) {
 					text = describeDates(dates, after.DateOf(rec.At), a.zone, isFirst)
 				}
-				change := calendarChange{record: rec, before: before, after: after, dates: dates, text: text}
-				changes.calendars = append(changes.calendars, change)
+				changes.calendars = append(changes.calendars, calendarChange{
+					record: rec, before: before, after: after, dates: dates, text: text, isFirst: isFirst,
+				})
 			}
 			before = after
 		}
@@ -75,6 +78,29 @@ func (a *audit) newLimitChanges() limitChanges {
 
 	changes.copies = findCopies(changes.adoptions)
 	return changes
+}
+
+// reportBackdatedHours adds the records that changed the office hours of days that had begun. They change the working
+// time of ended cases as well as running time limits, so they are listed whether or not a case would have been late.
+func (a *audit) reportBackdatedHours() {
+	for _, change := range a.limitChanges.calendars {
+		after := change.after.Data()
+		if change.isFirst || register.HasSameHours(change.before.Data(), after) {
+			continue
+		}
+
+		// The same record may close the office on a past day, which is no change of its regular hours.
+		hasNewHours := func(date calendar.Date) bool {
+			return !slices.ContainsFunc(after.Closures, func(c calendar.Closure) bool { return c.Date == date })
+		}
+		first := slices.IndexFunc(change.dates, hasNewHours)
+		lastBegun := change.after.DateOf(change.record.At.Add(-calendar.Tick)) // at midnight, the new day has not begun
+		if first >= 0 && change.dates[first] <= lastBegun {
+			from := a.zone.FormatDate(change.dates[first])
+			what := i18n.T("changed the office hours of days that had begun, from %s", from)
+			a.reportRecord(view.CheckClosure, change.record, &tally{}, what)
+		}
+	}
 }
 
 // isAdoption reports whether a record puts a version in force. Its Key is then the procedure, and its Body the version.
@@ -113,13 +139,6 @@ func changedDates(before, after *calendar.Calendar) []calendar.Date {
 	return dates
 }
 
-// hasSameSessions reports whether two calendars have the same regular working days and hours.
-func hasSameSessions(a, b *calendar.Calendar) bool {
-	return slices.EqualFunc(a.Data().Sessions, b.Data().Sessions, func(x, y calendar.Sessions) bool {
-		return x.Days == y.Days && x.Season == y.Season && slices.Equal(x.Hours, y.Hours)
-	})
-}
-
 // touches reports whether the change concerns a date from one instant to another.
 func (c *calendarChange) touches(from, to time.Time) bool {
 	i, _ := slices.BinarySearch(c.dates, c.before.DateOf(from))
@@ -153,14 +172,18 @@ func (c *calendarChange) applyTo(cal *calendar.Calendar) (*calendar.Calendar, er
 	if err != nil {
 		return nil, err
 	}
-	if hasSameSessions(c.before, c.after) {
+	if register.HasSameHours(c.before.Data(), c.after.Data()) {
 		return withClosures, nil
 	}
 
 	// Overrides could not add a working day to the week, so the calendar is built anew.
 	data := withClosures.Data()
 	data.Sessions = c.after.Data().Sessions
-	return calendar.New(data)
+	withHours, err := calendar.New(data)
+	if err != nil {
+		return nil, err
+	}
+	return register.HoursChange{From: register.HoursBegan(c.after.Data()), IsStated: true}.Apply(cal, withHours)
 }
 
 // describeDates describes the sorted dates that a calendar has changed. today is when the calendar was recorded. Unless

@@ -3,34 +3,50 @@ package replay
 import (
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/journal"
 	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/internal/register"
 )
 
-// auditRequest checks the opening of an opinion against what must have preceded it: the request in its parent's journal
-// or, if another district asked, the consent of this one. An opinion is a child case in which an office is asked to
-// agree or object. Its askers are the officers who may not give it because they asked for it. No other case has any.
+// auditRequest checks the opening of a child case against what must have preceded it: the consent of this district if
+// another one sent it, or else, for an opinion, the request in its parent's journal. An opinion is a child case in
+// which an office is asked to agree or object. Its askers are the officers who may not give it because they asked for
+// it. No other case has any.
 func (ca *caseAudit) auditRequest(entry *casefile.Entry) error {
 	opening := entry.Opening
-	if !ca.m.IsOpinion() {
-		if len(opening.Askers) > 0 {
-			return ca.discrepancy(entry.Seq, askersDiffer(opening.Askers, nil))
-		}
-		return nil
+	if !ca.m.IsOpinion() && len(opening.Askers) > 0 {
+		return ca.discrepancy(entry.Seq, askersDiffer(opening.Askers, nil))
 	}
-	if opening.Parent.District != opening.District {
+	// The time of an opinion at the desk is charged to no unit, so a false mark would hide an office's lateness.
+	isFromElsewhere := opening.Parent.Case != "" && opening.Parent.District != opening.District
+	if opening.AtDesk != "" && (isFromElsewhere || !ca.m.IsOpinion()) {
+		return ca.discrepancy(entry.Seq, journal.Differs("at_desk", string(opening.AtDesk), ""))
+	}
+
+	if isFromElsewhere {
 		return ca.auditConsent(entry)
+	}
+	if !ca.m.IsRequest() {
+		return nil
 	}
 
 	request, err := ca.readRequest(opening)
 	if err != nil {
 		return err
 	}
-	if request == nil {
+	switch {
+	case request == nil && ca.m.IsSteps():
+		return ca.discrepancy(entry.Seq, i18n.T("the parent case has not asked for these steps"))
+	case request == nil:
 		return ca.discrepancy(entry.Seq, i18n.T("the parent case has not asked for this opinion"))
+	case opening.AtDesk != request.AtDesk:
+		return ca.discrepancy(entry.Seq, journal.Differs("at_desk", string(opening.AtDesk), string(request.AtDesk)))
+	case request.IsSteps && opening.AskedUnit != request.Unit:
+		return ca.discrepancy(entry.Seq, journal.Differs("unit", opening.AskedUnit, request.Unit))
 	}
 
 	// An asker of the form "district:id" is kept if that district is of this one's lineage. This register names the
@@ -52,15 +68,42 @@ func askersDiffer(got, want []string) i18n.Text {
 	return journal.Differs("askers", strings.Join(got, " "), strings.Join(want, " "))
 }
 
-// auditConsent checks that the district accepted requests for opinions when it took one, unless it was part of a merger
-// by then. It cannot check whose, because the mergers of the asking district are in other registers.
-func (ca *caseAudit) auditConsent(e *casefile.Entry) error {
-	org := ca.state.Timeline.At(e.At)
+// auditConsent checks that the district consented to the one that sent it a child case, when it opened that case. If
+// the sender's organisation of that time is not known, it can check only that the district consented to somebody.
+func (ca *caseAudit) auditConsent(entry *casefile.Entry) error {
+	org := ca.state.Timeline.At(entry.At)
+	sender := entry.Opening.Parent.District
+
 	isMerged := org.ContinuedBy() != "" || len(org.Continues()) > 0
-	if len(org.Answers()) == 0 && !isMerged {
-		return ca.discrepancy(e.Seq, i18n.T("another district asked for this opinion, although this district accepted no such requests"))
+	consents := org.Province() != "" || len(org.Answers()) > 0 || isMerged
+	if lineage := ca.lineageAt(sender, entry.At); lineage != nil {
+		consents = org.ConsentsTo(lineage.District, lineage.Timeline.At(entry.At))
+	}
+	if !consents {
+		return ca.discrepancy(entry.Seq, i18n.T("«%s» sent this case, although this district did not consent to it", sender))
 	}
 	return nil
+}
+
+// lineageAt returns the register that names the lineage of another district at an instant: its own, or that of the
+// district that continued it then. It returns nil if that register is not at hand, or may have lost records of that
+// time.
+func (a *audit) lineageAt(district string, at time.Time) *register.State {
+	isIntact := func(state *register.State) bool {
+		return state != nil && state.LossBefore(register.EndOfLog).At.Before(at)
+	}
+
+	state := a.OtherRegister(district)
+	if !isIntact(state) {
+		return nil
+	}
+	if successor := state.Timeline.At(at).ContinuedBy(); successor != "" {
+		state = a.OtherRegister(successor)
+	}
+	if !isIntact(state) {
+		return nil
+	}
+	return state
 }
 
 // readRequest returns the request for a child from its parent's journal, or nil.

@@ -100,7 +100,7 @@ func (r *recount) isWorseWithout(acts ...act) bool {
 	var actual, recounted, actualStep, recountedStep result
 	for _, run := range runs {
 		switch {
-		case run.Timer != procedure.VisitClock || len(r.m.Clocks) == 0:
+		case run.Timer != procedure.VisitClock || len(r.m.Deadlines()) == 0:
 			actual = max(actual, resultIf(run.WasLate, late))
 			recounted = max(recounted, resultIf(run.WouldBeLate, late))
 		case !r.c.Ended():

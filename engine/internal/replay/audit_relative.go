@@ -10,6 +10,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/journal"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -91,6 +92,37 @@ func (ca *caseAudit) feedPredecessor(past *casefile.PredecessorBuilder, district
 	return nil
 }
 
+// auditGivenLimit checks that an opening has the time limit with which its parent requested it. A case without a parent
+// must have none. The limit is not checked if this store lacks the request, as when the parent is in another database.
+func (ca *caseAudit) auditGivenLimit(entry *casefile.Entry) error {
+	opening := entry.Opening
+
+	var want procedure.Limit
+	if parent := opening.Parent; parent.Case != "" {
+		row, err := ca.rowOfRelative(parent, entry.Seq)
+		if err != nil {
+			return err
+		}
+		if row.Seq == 0 {
+			return nil
+		}
+
+		request, err := ca.readRequest(opening)
+		if err != nil {
+			return err
+		}
+		if request == nil {
+			return nil
+		}
+		want = request.Limit
+	}
+
+	if opening.Limit != want {
+		return ca.discrepancy(entry.Seq, journal.Differs("limit", opening.Limit, want))
+	}
+	return nil
+}
+
 // auditChildNumbers checks that the numbers of the case's children derive from its own.
 func (ca *caseAudit) auditChildNumbers() error {
 	for i := range ca.c.Children {
@@ -125,14 +157,19 @@ func (ca *caseAudit) auditChildNumbers() error {
 // rowOfChild returns the row of a child, which is zero if this store does not have the child. A malformed id is a
 // discrepancy at the parent's entry seq.
 func (ca *caseAudit) rowOfChild(child *casefile.Child, seq int64) (*store.Row, error) {
-	key, err := record.Key(cmp.Or(child.District, ca.row.District), child.ID)
+	return ca.rowOfRelative(casefile.CaseRef{Case: child.ID, District: child.District}, seq)
+}
+
+// rowOfRelative is rowOfChild for a child or the parent.
+func (ca *caseAudit) rowOfRelative(relative casefile.CaseRef, seq int64) (*store.Row, error) {
+	key, err := record.Key(cmp.Or(relative.District, ca.row.District), relative.Case)
 	if err != nil {
 		return nil, ca.discrepancy(seq, journal.Unreadable(err))
 	}
 
 	rows, err := ca.Rows([]store.Key{key})
 	if err != nil {
-		return nil, ca.attribute(err, child.ID, 1)
+		return nil, ca.attribute(err, relative.Case, 1)
 	}
 	return &rows[0], nil
 }
@@ -150,7 +187,11 @@ func (ca *caseAudit) auditSilence() error {
 		if err != nil {
 			return err
 		}
-		if ending != nil && ending.IsSilence != entry.IsSilence {
+		if ending == nil {
+			continue
+		}
+		// The number of changes that the child had followed decides whether its silence counts.
+		if ending.IsSilence != entry.IsSilence || ending.Child.Followed != entry.Child.Followed {
 			return ca.discrepancy(entry.Seq, i18n.T("this entry and the child case disagree on whether it ended in silence"))
 		}
 	}

@@ -12,13 +12,13 @@ import (
 // NoteDamaged returns the damaged cases of the named districts, or of all, in s. That is the store of n, or a backup
 // that was just made of it or restored into it. The background work of n then checks those cases in its own store, and
 // raises the alert if they are damaged there.
-func NoteDamaged(ctx context.Context, n *node.Node, s store.Store, districts []string) (view.Damaged, error) {
+func NoteDamaged(ctx context.Context, n *node.Node, s store.Store, districts []string) ([]view.DamagedCase, error) {
 	heads, err := s.Districts(ctx, districts...)
 	if err != nil {
 		return nil, err
 	}
 
-	var damaged view.Damaged
+	var damaged []view.DamagedCase
 	for _, head := range heads {
 		ids, err := record.AllDamaged(ctx, s, head.Name)
 		if err != nil {

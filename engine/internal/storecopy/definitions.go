@@ -70,10 +70,14 @@ func addAdoptedVersions(records []register.Record, versions map[catalogue.Versio
 	}
 }
 
-// admitsRequests reports whether a record may have let another district ask this one for an opinion.
+// admitsRequests reports whether a record may have let another district send this one a request.
 func admitsRequests(r register.Record) bool {
-	kind := organisation.Kind(r.Kind)
-	return kind == organisation.AnswersFact || kind == organisation.ContinuesFact || kind == organisation.ContinuedByFact
+	switch organisation.Kind(r.Kind) {
+	case organisation.ProvinceFact, organisation.AnswersFact, organisation.ContinuesFact, organisation.ContinuedByFact:
+		return true
+	default:
+		return false
+	}
 }
 
 // addAskingVersions adds to a set the versions from which the opinions in a district's log are derived. Its register
@@ -96,8 +100,8 @@ func addAskingVersions(ctx context.Context, s store.Store, district string, vers
 			continue
 		}
 
-		// An opinion's procedure is named after the one that asks for it. For any other name, opinion is "".
-		if asking, opinion := procedure.SplitOpinion(opening.Procedure); opinion != "" {
+		// A request's procedure is named after the one that asks. For any other name, request is "".
+		if asking, request := procedure.SplitRequest(opening.Procedure); request != "" {
 			versions[catalogue.Version{Name: asking, Number: opening.Version}] = true
 		}
 	}

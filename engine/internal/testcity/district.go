@@ -29,6 +29,7 @@ procedures:
 const Police = `
 language: 1
 district: police
+answers: [ward]
 calendar: vietnam
 units:
   hq: {title: Công an | Police, head: dung, officers: {dung: [expert]}}

@@ -158,7 +158,7 @@ func (in *installation) checkWardFile(t *testing.T) {
 	must(t, err)
 	ward, err := in.operator().District(t.Context())
 	must(t, err)
-	for name, version := range map[string]int{"birth-bundle": 4, "birth-registration": 4, "record-answer": 1} {
+	for name, version := range map[string]int{"birth-bundle": 4, "birth-registration": 4, "record-answer": 2} {
 		equal(t, "the file names "+name+" without a version", strings.Contains(text, name+": {}"), true)
 		equal(t, "the version of "+name, ward.Runs(name).Version, version)
 	}

@@ -258,7 +258,7 @@ func (a *Amendment) amendSteps(root, table *node, notes comments) {
 		}
 
 		a.reportDropped(step, old, steps)
-		dropNeeds(root, steps, step.value.get("needs").texts())
+		dropNeeds(root, steps, slices.Concat(step.value.get("needs").texts(), step.value.get("issues").texts()))
 		dropped = append(dropped, step)
 	}
 
@@ -305,18 +305,18 @@ func (a *Amendment) amendStep(step pair, row *node, stepNames map[string]string,
 		step.value.put("duty", row.get("duty"))
 	}
 
-	// The key written holds the table's words for who acts, from which the import derives the owner and, for an outside
-	// body, waits_for. While those words stay the same, so do both keys, which somebody may have corrected.
+	// The key written holds the table's words for who acts, from which the import derives the owner and, for another
+	// office, at. While those words stay the same, so do those keys and waits_for, which somebody may have corrected.
 	if !isSameText(step.value, row, "written") {
-		for _, key := range []string{"owner", "written", "waits_for"} {
+		for _, key := range []string{"at", "owner", "written", "waits_for"} {
 			step.value.put(key, row.get(key))
 		}
 	}
 }
 
 // reportDropped adds to a.Lost a step that no row continues, if it seems to have been added by hand. In any case it
-// adds the step's needs, not_by and back_to, and the not_by of other steps that name it. old and steps are the steps of
-// the file before and after the amendment.
+// adds the step's keys that an annex cannot express, and the not_by of other steps that name it. old and steps are the
+// steps of the file before and after the amendment.
 func (a *Amendment) reportDropped(dropped pair, old, steps *node) {
 	duty := bothLanguages(dropped.value.get("duty"))
 
@@ -329,7 +329,7 @@ func (a *Amendment) reportDropped(dropped pair, old, steps *node) {
 
 	// A table cannot express these keys, so no later import would bring them back.
 	var rules []string
-	for _, key := range []string{"needs", "not_by", "back_to"} {
+	for _, key := range []string{"needs", "issues", "within_in", "not_by", "back_to"} {
 		if value := dropped.value.get(key); value != nil {
 			rules = append(rules, key+": "+value.String())
 		}
@@ -397,7 +397,9 @@ func isSameLimit(a, b string) bool {
 func dropNeeds(root, steps *node, needs []string) {
 	for _, need := range needs {
 		name := strings.TrimSuffix(need, "?")
-		stepNeedsIt := func(step pair) bool { return listsNeed(step.value, name) }
+		stepNeedsIt := func(step pair) bool {
+			return listsNeed(step.value, name) || step.value.get("issues").String() == name
+		}
 		if listsNeed(root, name) || slices.ContainsFunc(steps.pairs, stepNeedsIt) {
 			continue
 		}

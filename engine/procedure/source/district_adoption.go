@@ -24,6 +24,7 @@ func CheckAdoption(org *organisation.View, machine *procedure.Machine, def *proc
 	for _, role := range machine.Roles {
 		units := org.BoundUnits(machine.Name, role.Name)
 		switch {
+		case units == nil && machine.MayBeUnbound(role.Name): // the desk acts for another office
 		case units == nil:
 			obstacles.Unbound = append(obstacles.Unbound, role.Name)
 		case len(VacantUnits(machine, role.Name, units, check.unit)) > 0:

@@ -183,7 +183,8 @@ func (c *districtCheck) reportUnknown(p *organisation.Procedure) {
 }
 
 // checkBindings checks that the procedure's entry binds only roles and bodies that the procedure has in this or another
-// version, that every role is bound, and that those which hold or move cases are bound within the district.
+// version, that every role but those of other offices is bound, and that those which hold or move cases are bound
+// within the district.
 func (c *districtCheck) checkBindings(entry *organisation.Procedure, machine *procedure.Machine) {
 	path := pathOf(entry)
 	names := c.addRoles(machine)
@@ -198,7 +199,7 @@ func (c *districtCheck) checkBindings(entry *organisation.Procedure, machine *pr
 	entryHasFault := c.hasFault(path, path)
 	for _, role := range machine.Roles {
 		at, units := c.boundUnits(entry, role.Name)
-		if units == nil {
+		if units == nil && !machine.MayBeUnbound(role.Name) {
 			// An earlier fault in the entry or in the binding may be why the role has no units. If there is no binding,
 			// at is the entry's own path, where the faults of this loop must not count.
 			bindingHasFault := at != path && c.hasFault(at, at)
@@ -303,8 +304,8 @@ func (f *Fault) setMissingDistrict(district string) {
 	f.Args = []string{district}
 }
 
-// checkForeignUnits warns about bindings to a district that is not loaded, or to a unit that it
-// does not have. Neither is an error, because that district's file may be loaded next.
+// checkForeignUnits warns about bindings to a district that is not loaded or does not consent, or to a unit that it
+// does not have. None is an error, because that district's file may be loaded next.
 func (c *districtCheck) checkForeignUnits(path string, bindings []organisation.Binding, inForce DistrictLookup) {
 	for _, binding := range bindings {
 		at := path + "." + binding.Role
@@ -317,11 +318,38 @@ func (c *districtCheck) checkForeignUnits(path string, bindings []organisation.B
 			other, _ := inForce(district)
 			if other == nil {
 				c.warnOfMissingDistrict(at, district)
-			} else if other.Unit(other.CurrentUnit(unit)) == nil {
+				continue
+			}
+
+			// Whether a file may delegate depends on its author, so the loader judges that.
+			isDelegation := binding.Role == organisation.Auditor || binding.Role == organisation.Administrator
+			consents := c.hasConsentOf(district, other)
+			switch {
+			case !consents && !isDelegation:
+				c.report(at, "«%[1]s» does not consent to this district, so no case arrives there; it must be in the same province, or name «%[2]s» under answers",
+					district, c.file.District).Warning = true
+			case other.Unit(other.CurrentUnit(unit)) != nil: // nothing is wrong
+			case consents:
 				c.warnOfMissingUnit(at, district, unit, other)
+			default: // a district that has not consented is not to have its units listed
+				c.report(at, "«%s» has no unit «%s»", district, unit).Warning = true
 			}
 		}
 	}
+}
+
+// hasConsentOf reports whether a district, whose organisation is org, consents to the one that the file describes.
+func (c *districtCheck) hasConsentOf(district string, org *organisation.View) bool {
+	if district == c.file.District || slices.Contains(c.file.Continues, district) {
+		return true
+	}
+
+	own, err := (*organisation.Timeline)(nil).Preview(c.file)
+	if err != nil { // such a file cannot be loaded
+		return false
+	}
+	// The file need not repeat the districts that it continues already, so the organisation in force is asked too.
+	return org.ConsentsTo(c.file.District, own) || org.ConsentsTo(c.file.District, c.current)
 }
 
 // warnOfMissingDistrict warns, once for each district, that a role is bound to one that is not loaded. The file's
@@ -345,7 +373,7 @@ func (c *districtCheck) warnOfMissingUnit(at, district, unit string, org *organi
 		ids = append(ids, existing.ID)
 	}
 
-	fault := c.report(at, "«%s» has no unit «%s», so cases would go to the first unit there that has the role; its units are: %s",
+	fault := c.report(at, "«%s» has no unit «%s»; its units are: %s",
 		district, unit, strings.Join(ids, ", "))
 	fault.Warning = true
 }
@@ -435,7 +463,8 @@ func (c *districtCheck) checkRoleNames() {
 	}
 
 	for _, binding := range c.file.Roles {
-		if !c.isBody(binding) {
+		// A district binds a body or another office once, possibly before it adopts a procedure that names it.
+		if !c.isBody(binding) && !isAnotherOffice(binding) {
 			checkName("roles."+binding.Role, binding.Role)
 		}
 	}
@@ -452,6 +481,11 @@ func (c *districtCheck) checkRoleNames() {
 			}
 		}
 	}
+}
+
+// isAnotherOffice reports whether a binding names a unit of another district, which is written DISTRICT:UNIT.
+func isAnotherOffice(binding organisation.Binding) bool {
+	return slices.ContainsFunc(binding.Units, func(unit string) bool { return strings.Contains(unit, ":") })
 }
 
 // isRoleInForce reports whether the district, as it is in force, binds a role or gives it to an officer.

@@ -21,10 +21,14 @@ func FormatDistrict(file *organisation.File) []byte {
 	top.set("continues", set(file.Continues))
 	top.set("code", scalar(file.Code))
 	top.set("province", scalar(file.Province))
+	top.set("classes", set(file.Classes))
 	top.set("answers", set(file.Answers))
 
 	top.set("calendar", scalar(file.Calendar))
 	top.nest("sessions", itemsOf(file.Sessions, formatSessions))
+	if file.SessionsFrom != 0 {
+		top.set("sessions_from", stringer(file.SessionsFrom))
+	}
 	top.set("announced", listOf(file.Announced, number))
 	top.nest("closures", itemsOf(file.Closures, formatClosure))
 	top.nest("worked", itemsOf(file.Worked, formatWorkedDay))

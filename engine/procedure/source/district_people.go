@@ -43,7 +43,7 @@ func VacantUnits(
 	}
 
 	// A request for an opinion would wait unseen in a vacant unit, even if the role has no work in m itself.
-	givesOpinion := slices.ContainsFunc(m.Opinions, func(opinion *procedure.Machine) bool {
+	givesOpinion := slices.ContainsFunc(m.Requests, func(opinion *procedure.Machine) bool {
 		return holds(opinion, role)
 	})
 	if givesOpinion {

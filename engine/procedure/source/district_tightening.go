@@ -69,6 +69,7 @@ func allowanceOf(m *procedure.Machine, name string) (within procedure.Allowance,
 	isWait := false
 	if clock := m.Clock(name); clock != nil {
 		within = clock.Within
+		isWait = clock.IsPeriod // like a wait, it is not the office's own time
 	} else if state := m.State(name); state != nil {
 		within = state.Within
 		isWait = !state.Works()
@@ -82,10 +83,10 @@ func allowanceOf(m *procedure.Machine, name string) (within procedure.Allowance,
 	return within, fixed, true
 }
 
-// tightenableNames returns the names of the clocks and working states.
+// tightenableNames returns the names of the deadlines and working states.
 func tightenableNames(m *procedure.Machine) []string {
 	var names []string
-	for _, clock := range m.Clocks {
+	for _, clock := range m.Deadlines() {
 		names = append(names, clock.Name)
 	}
 

@@ -35,6 +35,7 @@ func Format(def *procedure.Definition) []byte {
 		clocks.nest(clock.Name, formatClock(clock))
 	}
 
+	top.nest("classes", formatNamed(def.Classes))
 	top.nest("roles", formatNamed(def.Roles))
 	top.nest("documents", formatDocuments(def.Documents))
 	top.nest("data", data)
@@ -233,6 +234,9 @@ func formatClock(k procedure.ClockDef) (f form) {
 	f.set("stops", set(k.Stops))
 	f.set("paused_in", set(k.PausedIn))
 	f.set("warn_at", listOf(k.WarnAt, formatWarning))
+	if k.IsPeriod {
+		f.set("deadline", "false")
+	}
 	return f
 }
 
@@ -243,12 +247,19 @@ func formatState(state procedure.StateDef) (f form) {
 	f.set("national_status", number(int(state.NationalStatus)))
 	f.set("owner", scalar(state.Owner))
 	f.set("duty", phrase(state.Duty))
+	f.set("at", scalar(state.At))
 	f.set("waits_for", string(state.WaitsFor))
 	f.set("agency", phrase(state.Agency))
 	f.set("task", scalar(state.Task))
 	f.set("within", formatAllowance(state.Within))
 	f.set("warn_at", listOf(state.WarnAt, formatWarning))
 	f.set("forward_to", set(state.ForwardTo))
+
+	var steps form
+	for _, step := range state.Steps {
+		steps.set(step.Name, formatOfficeStep(step).flow())
+	}
+	f.nest("steps", steps)
 
 	var children form
 	for _, child := range state.Opens {
@@ -259,12 +270,20 @@ func formatState(state procedure.StateDef) (f form) {
 	return f
 }
 
+func formatOfficeStep(step procedure.OfficeStepDef) (f form) {
+	f.set("title", phrase(step.Title))
+	f.set("owner", scalar(step.Owner))
+	f.set("duty", phrase(step.Duty))
+	f.set("within", formatAllowance(step.Within))
+	f.set("needs", listOf(step.Needs, formatNeed))
+	f.set("decides", truth(step.Decides))
+	return f
+}
+
 func formatChild(child procedure.ChildDef) (f form) {
 	f.set("procedure", scalar(child.Procedure))
 	f.set("at", scalar(child.At))
-	if child.Within != (procedure.Limit{}) {
-		f.set("within", formatLimit(child.Within))
-	}
+	f.set("within", formatAllowance(child.Within))
 	f.set("silence", scalar(child.Silence))
 	f.set("when", scalar(child.When))
 	f.set("with", formatPairs(child.With))

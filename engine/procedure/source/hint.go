@@ -208,6 +208,10 @@ func candidates(def *procedure.Definition, f procedure.Fault) (names []string) {
 				names = append(names, move.Event)
 			}
 		}
+	case "class":
+		for _, class := range def.Classes {
+			names = append(names, class.Name)
+		}
 	case "clock":
 		for _, clock := range def.Clocks {
 			names = append(names, clock.Name)

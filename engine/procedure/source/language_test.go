@@ -13,8 +13,8 @@ var yamlBlock = regexp.MustCompile("(?s)```yaml\n(.*?)```")
 // belongs to a state, and is tried in the example of the long form.
 func TestTheProceduresOfTheReferenceLintClean(t *testing.T) {
 	blocks := yamlBlock.FindAllStringSubmatch(string(readFile(t, referencePath)), -1)
-	if len(blocks) != 3 {
-		t.Fatalf("%d examples in the reference, want 3", len(blocks))
+	if len(blocks) != 5 {
+		t.Fatalf("%d examples in the reference, want 5", len(blocks))
 	}
 	for _, block := range blocks {
 		text := block[1]

@@ -60,7 +60,7 @@ func (r *reader) limits(n *node, path string) []procedure.LimitDef {
 	// n is a list, but oneOrList gives a single item the path of the list, as the compiler's faults do.
 	r.oneOrList(n, path, func(item *node, at string) {
 		if item.kind != mapNode {
-			if limit, ok := r.limit(item, at, wantLimit); ok {
+			if limit, ok := r.listedLimit(item, at); ok {
 				list = append(list, procedure.LimitDef{Limit: limit})
 			}
 			return
@@ -80,8 +80,17 @@ func (r *reader) limits(n *node, path string) []procedure.LimitDef {
 func guardedLimitKeys(d *procedure.LimitDef) mapping {
 	return mapping{
 		key("when", guard(&d.When)),
-		key("within", decodeFunc(func(r *reader, n *node, path string) { d.Limit, _ = r.limit(n, path, wantLimit) })),
+		key("within", decodeFunc(func(r *reader, n *node, path string) { d.Limit, _ = r.listedLimit(n, path) })),
 	}
+}
+
+// listedLimit reads one limit of a list, and reports whether it is valid. It may be a share of the total, which
+// Compile refuses anywhere but in a state.
+func (r *reader) listedLimit(n *node, path string) (procedure.Limit, bool) {
+	if share, ok := parseShare(n.text); ok {
+		return share, true
+	}
+	return r.limit(n, path, wantLimit)
 }
 
 // limit reads one limit and reports whether it is valid.

@@ -23,6 +23,7 @@ const oneStop = "one-stop-3"
 const (
 	deskRole        = "one_stop"
 	officerRole     = "officer"
+	agencyRole      = "agency"
 	legalClock      = "legal"
 	arrivedState    = "arrived"
 	supplementState = "supplement"
@@ -44,7 +45,7 @@ var (
 
 	templateEvents = []string{
 		"accept", "decline", "request_supplement", "supplied", "lapse", "send_back", "give_result", "withdraw", "apologise",
-		"refuse", "propose_refusal", "record_refusal", "give_refusal", procedure.ReissueEvent,
+		"refuse", "propose_refusal", "return_case", "give_refusal", procedure.ReissueEvent,
 	}
 
 	standardRoles = []procedure.Named{
@@ -53,8 +54,9 @@ var (
 		{Name: "head", Title: i18n.Text{VI: "Lãnh đạo phòng", EN: "Head of the division"}},
 		{Name: "signer", Title: i18n.Text{VI: "Lãnh đạo", EN: "Signatory"}},
 		{Name: "clerk", Title: i18n.Text{VI: "Văn thư", EN: "Registry clerk"}},
-		{Name: "agency", Title: i18n.Text{VI: "Cơ quan phối hợp", EN: "Consulted agency"}},
+		{Name: agencyRole, Title: consultedAgency},
 	}
+	consultedAgency = i18n.Text{VI: "Cơ quan phối hợp", EN: "Consulted agency"}
 
 	deskOrApplicant = []string{procedure.ByApplicant, deskRole}
 	needsReason     = []procedure.Need{{Name: procedure.NeedReason}}
@@ -113,8 +115,8 @@ type expansion struct {
 	*shortForm
 	deciding        int      // the step that decides the case
 	issuing         int      // the step whose move issues the result: the clerk's after that, or else the same
-	askers          []string // the steps that may ask for a supplement
-	supplementWaits []string // for each asker, the state that waits for the applicant while the legal clock is off
+	askers          []int    // the steps that may ask for a supplement
+	supplementWaits []string // for each asker, the state that waits for the applicant
 	proposers       []int    // the steps that may propose a refusal
 }
 
@@ -122,9 +124,14 @@ type expansion struct {
 func (s *shortForm) expand() {
 	// Turn the rows of the table into steps, and declare what those use.
 	s.titleRoles()
+	s.declareImpliedOffices()
 	s.countRowTimes()
-	s.joinOutsideRows()
-	// A body or an outside office is declared only for its title. As a role, every district would have to bind it.
+	s.joinOfficeRows()
+	for i := range s.steps {
+		s.steps[i].state.Within = s.allowanceOf(s.steps[i].times)
+	}
+
+	// A body is declared only for its title. As a role, every district would have to bind it.
 	s.def.Roles = slices.DeleteFunc(s.def.Roles, func(r procedure.Named) bool { return s.isOnlyWritten(r.Name) })
 	// The hand-over is still among the steps here, so that its owner and its needs count like theirs.
 	s.addDeclarations()
@@ -162,7 +169,7 @@ func hasNeed(needs []procedure.Need, name string) bool {
 }
 
 // waits reports whether the holder of a step only follows up, while the time is somebody else's.
-func (x *step) waits() bool { return x.pauses || x.state.WaitsFor != "" }
+func (x *step) waits() bool { return x.pauses || x.state.WaitsFor != "" || x.isAtOffice() }
 
 // rank returns what the holder of a step counts as: a rank, or "" for the desk and for whoever only waits. A role of
 // the file's own counts as an officer.
@@ -179,12 +186,7 @@ func (x *step) rank() string {
 
 // lastOf returns the last step with a rank among those before end, or -1.
 func (s *shortForm) lastOf(rank string, end int) int {
-	for i, x := range slices.Backward(s.steps[:end]) {
-		if x.rank() == rank {
-			return i
-		}
-	}
-	return -1
+	return lastStep(s.steps[:end], func(row *step) bool { return row.rank() == rank })
 }
 
 // sealAfter returns the first clerk's step after the step signature, or that step itself if there is none.
@@ -209,38 +211,6 @@ func (x *expansion) examines(i int) bool {
 		return x.steps[i].rank() == procedure.RankOfficer
 	}
 	return i == slices.IndexFunc(x.steps, func(row step) bool { return !row.waits() })
-}
-
-// sendBack returns the move with which step i sends a case back, if it has one. Unless the file says otherwise, a
-// head or a signer sends back to the nearest earlier officer's step, until the result is signed.
-func (x *expansion) sendBack(i int) []procedure.MoveDef {
-	row := &x.steps[i]
-	to := row.backTo
-
-	isLeader := row.rank() == procedure.RankHead || row.rank() == procedure.RankSigner
-	if to == "" && isLeader && i <= x.deciding {
-		if officer := x.lastOf(procedure.RankOfficer, i); officer >= 0 {
-			to = x.steps[officer].state.Name
-		}
-	}
-	if to == "" && row.decides { // whatever its rank
-		to = x.returnOfDecision()
-	}
-
-	if to == "" {
-		return nil
-	}
-	return []procedure.MoveDef{sendBackTo(to)}
-}
-
-func sendBackTo(state string) procedure.MoveDef {
-	return procedure.MoveDef{
-		Event:     "send_back",
-		Title:     i18n.Text{VI: "Trả lại để sửa", EN: "Send back"},
-		Needs:     needsReason,
-		SendsBack: true,
-		To:        state,
-	}
 }
 
 // addOpening lets the desk receive an application. Online, the applicant or the desk files one instead, which the desk
@@ -304,13 +274,13 @@ func (x *expansion) addRow(i int) {
 	state := row.state
 	state.NationalStatus = statusBeingHandled
 
-	// A step that pauses the clock is a wait, for an agency unless the file says otherwise. Compile requires of a wait
-	// either a limit or a reason for having none.
-	if row.pauses {
+	// Compile lets a clock pause only in a state that waits, and requires there either a limit or a reason for having
+	// none. A step that does not say what it waits for waits for an agency that it does not name.
+	if row.pauses && !row.isAtOffice() {
 		state.WaitsFor = cmp.Or(state.WaitsFor, procedure.WaitsForAgency)
-		if len(state.Within.Limits) == 0 {
-			state.Within.Reason = cmp.Or(state.Within.Reason, notCounted)
-		}
+	}
+	if row.pauses && len(state.Within.Limits) == 0 {
+		state.Within.Reason = cmp.Or(state.Within.Reason, notCounted)
 	}
 
 	next := collectState
@@ -328,13 +298,12 @@ func (x *expansion) addRow(i int) {
 	state.Moves = append([]procedure.MoveDef{forward}, x.sendBack(i)...)
 
 	// Usually the examining steps propose a refusal, and the deciding step's owner signs it in a state of addRefusal.
-	// So the deciding step needs a move to refuse only if it is an outside body's, if it examines, or if no step does.
+	// So the deciding step needs a move to refuse only if it is at another office, if it examines, or if no step does.
 	switch {
-	case row.isOutside() && i == x.deciding: // the outside body refuses, and the desk only records it
-		record := refusal("record_refusal", "Ghi nhận từ chối", "Record a refusal", collectRefusalState)
-		state.Moves = append(state.Moves, record)
+	case row.isAtOffice() && row.decides: // that office signs its refusal itself
+		state.Moves = append(state.Moves, refusal("refuse", "Từ chối", "Refuse", collectRefusalState))
 	case x.examines(i):
-		state.Moves = append(state.Moves, x.askForSupplement(state.Name), x.refuse(i))
+		state.Moves = append(state.Moves, x.askForSupplement(i), x.refuse(i))
 	case row.decides && len(x.askers) == 0: // no step examines, because this one and all before it are waits
 		state.Moves = append(state.Moves, x.refuse(i))
 	}
@@ -343,7 +312,7 @@ func (x *expansion) addRow(i int) {
 }
 
 // preparesDraft reports whether step i is the last officer's step before the decision, or before the office's own
-// signature. The two differ only if an outside body decides.
+// signature. The two differ only if another office decides.
 func (x *expansion) preparesDraft(i int) bool {
 	if i == x.lastOf(procedure.RankOfficer, x.deciding) {
 		return true
@@ -369,7 +338,7 @@ func (s *shortForm) addStep(state procedure.StateDef) {
 // does the handing over.
 func decide(m procedure.MoveDef, issued procedure.IssuedDocument, final string) procedure.MoveDef {
 	m.Needs = withOptional(m.Needs, procedure.Signed, procedure.ResultNumber)
-	m.Issues = []procedure.IssuedDocument{issued}
+	m.Issues = append(slices.Clone(m.Issues), issued)
 	m.Choose = []procedure.BranchDef{{When: whenPart, To: final}, {To: m.To}}
 	m.To = ""
 	return m
@@ -386,14 +355,14 @@ func withOptional(needs []procedure.Need, names ...string) []procedure.Need {
 	return needs
 }
 
-// askForSupplement returns the move with which a step asks for what is missing, and notes the step among the askers.
+// askForSupplement returns the move with which step i asks for what is missing, and notes the step among the askers.
 // Each such step has its own wait, so that the case returns to it.
-func (x *expansion) askForSupplement(step string) procedure.MoveDef {
+func (x *expansion) askForSupplement(i int) procedure.MoveDef {
 	wait := supplementState
 	if len(x.askers) > 0 {
-		wait += "_" + step
+		wait += "_" + x.steps[i].state.Name
 	}
-	x.askers = append(x.askers, step)
+	x.askers = append(x.askers, i)
 	x.supplementWaits = append(x.supplementWaits, wait)
 
 	return procedure.MoveDef{
@@ -461,7 +430,7 @@ func (x *expansion) addSupplements() {
 			By:     deskOrApplicant,
 			Needs:  withOptional(nil, openingDocuments...),
 			Issues: []procedure.IssuedDocument{procedure.Receipt},
-			To:     x.askers[i],
+			To:     x.steps[x.askers[i]].state.Name,
 		}
 		lapse := procedure.MoveDef{
 			Event:  "lapse",

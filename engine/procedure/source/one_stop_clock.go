@@ -13,31 +13,39 @@ import (
 
 // This file is the part of [oneStop] that counts the total.
 
-// addClock adds the legal clock. It starts at the first counted step, and again from zero when a supplied case or a
-// wrong result returns to a counted step.
+// addClock adds the legal clock. It starts at the first counted step, and again from zero when a wrong result, or a
+// case that was supplied before the first wait, returns to a counted step.
 func (x *expansion) addClock() {
 	clock := procedure.ClockDef{
 		Name:   legalClock,
 		Title:  i18n.Text{VI: "Thời hạn giải quyết", EN: "Time limit to resolve"},
 		Basis:  x.def.Legal.Basis,
-		Within: x.within,
-		// The office owes no time while the applicant is to supply something or to collect the answer.
-		Stops:  slices.Concat(x.supplementWaits, []string{collectState, collectRefusalState}),
+		Within: x.allowanceOf(x.total),
 		WarnAt: x.warnAt,
 	}
 	if clock.WarnAt == nil {
-		clock.WarnAt = defaultWarning(x.within.Limits)
+		clock.WarnAt = defaultWarning(clock.Within.Limits)
 	}
 
-	afterReissue := x.firstCountedFrom(x.reissuingStep())
+	// The office owes no time while the applicant is to supply something or to collect the answer. After a wait, the
+	// earlier phases are not done again, so a supplement must not give their time a second time, and only pauses.
+	restarting := []string{x.firstCountedFrom(x.reissuingStep())}
+	for i, asker := range x.askers {
+		if lastStep(x.steps[:asker], (*step).isWait) >= 0 {
+			clock.PausedIn = append(clock.PausedIn, x.supplementWaits[i])
+		} else {
+			clock.Stops = append(clock.Stops, x.supplementWaits[i])
+			restarting = append(restarting, x.steps[asker].state.Name)
+		}
+	}
+	clock.Stops = append(clock.Stops, collectState, collectRefusalState)
+
 	for _, row := range x.steps {
 		name := row.state.Name
-		// A supplied case and a wrong result both come from a state that has stopped the clock. The first returns to
-		// the step that asked, and the second is counted from afterReissue, so those steps start the clock too.
 		switch {
 		case row.pauses:
 			clock.PausedIn = append(clock.PausedIn, name)
-		case len(clock.Starts) == 0 || slices.Contains(x.askers, name) || name == afterReissue:
+		case len(clock.Starts) == 0 || slices.Contains(restarting, name):
 			clock.Starts = append(clock.Starts, name)
 		}
 	}

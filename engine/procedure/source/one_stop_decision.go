@@ -3,6 +3,7 @@
 package source
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/motcua/motcua/engine/i18n"
@@ -50,12 +51,12 @@ func (s *shortForm) checkDecidingStep(r *reader) {
 	}
 }
 
-// ownSigner returns the step that signs the office's own refusals. That is the deciding step, unless an outside body
+// ownSigner returns the step that signs the office's own refusals. That is the deciding step, unless another office
 // decides. Then it is the office's signature before that step, or else any signer's or head's step. It returns -1 if
 // the office has none.
 func (s *shortForm) ownSigner() int {
 	deciding := s.decidingStep()
-	if !s.steps[deciding].isOutside() {
+	if !s.steps[deciding].isAtOffice() {
 		return deciding
 	}
 
@@ -80,23 +81,6 @@ func (s *shortForm) signerBefore(end int) int {
 	return s.lastOf(procedure.RankSigner, end)
 }
 
-// returnOfDecision returns the step to which the deciding step sends a case back: the nearest earlier step that
-// examines, or else the nearest at which the office works. It returns "" if there is neither.
-func (x *expansion) returnOfDecision() string {
-	for i := x.deciding - 1; i >= 0; i-- {
-		if x.examines(i) {
-			return x.steps[i].state.Name
-		}
-	}
-
-	for _, earlier := range slices.Backward(x.steps[:x.deciding]) {
-		if !earlier.waits() {
-			return earlier.state.Name
-		}
-	}
-	return ""
-}
-
 // refuseAsDecided returns the move with which the deciding step refuses without a proposal. The refusal is a decision
 // like the result, so the same people are barred from it and the same clerk issues it.
 func (x *expansion) refuseAsDecided() procedure.MoveDef {
@@ -119,8 +103,5 @@ func (x *expansion) reissue() procedure.MoveDef {
 // reissuingStep returns the step at which a wrong result is made again: the one to which the deciding step sends a case
 // back, or the deciding step itself if it sends none back.
 func (x *expansion) reissuingStep() string {
-	if returns := x.sendBack(x.deciding); len(returns) > 0 {
-		return returns[0].To
-	}
-	return x.steps[x.deciding].state.Name
+	return cmp.Or(x.returnOf(x.deciding), x.steps[x.deciding].state.Name)
 }

@@ -38,8 +38,9 @@ func earlyDocument(m *procedure.Machine, deciding, signer string) string {
 				next.isDecided = true
 			case "refuse", signRefusalState:
 				next.isSigned = signer == "" || state.Owner == signer
-			case "record_refusal":
-				next.isSigned = at.state == deciding
+				if state.At != "" { // of the other offices, only the one that decides may refuse
+					next.isSigned = at.state == deciding
+				}
 			case "decline": // the desk does not receive the application
 				next.isSigned = true
 			}
@@ -85,7 +86,8 @@ func TestNothingLeavesBeforeTheDecision(t *testing.T) {
 	times := []string{
 		"", "", ", within: 1 ngày", ", within: 1 ngày", ", within: 2 giờ", ", pauses: true", ", pauses: true, within: 5 days",
 		", waits_for: agency", ", waits_for: agency, within: 1 ngày", ", waits_for: agency, pauses: true",
-		", waits_for: date, within: 1 ngày", ", waits_for: applicant, pauses: true",
+		", at: agency, within: 1 ngày", ", waits_for: date, within: 1 ngày", ", waits_for: applicant",
+		", waits_for: date, within: 1 ngày, pauses: false",
 	}
 	rapid.Check(t, func(t *rapid.T) {
 		for range 10 {
@@ -94,14 +96,21 @@ func TestNothingLeavesBeforeTheDecision(t *testing.T) {
 			counted := rapid.IntRange(0, n-1).Draw(t, "counted")
 			var table, roles []string
 			isOutside := func(i int) bool { return strings.Contains(table[i], "agency") }
-			pauses := func(i int) bool { return strings.Contains(table[i], "pauses") }
+			isWait := func(i int) bool { return strings.Contains(table[i], "waits_for") && !isOutside(i) }
+			pauses := func(i int) bool { return strings.Contains(table[i], "pauses: true") }
+			office := func(i int) string {
+				if strings.Contains(table[i], "at: agency") {
+					return "agency"
+				}
+				return officeOfOwner(roles[i])
+			}
 			for i := range n {
 				roles = append(roles, rapid.SampledFrom(owners).Draw(t, "owner"))
 				table = append(table, "owner: "+roles[i]+rapid.SampledFrom(times).Draw(t, "time"))
-				if i == counted && pauses(i) {
+				if (i == counted && pauses(i)) || (isWait(i) && (i == counted || i == decider)) {
 					table[i] = "owner: " + roles[i]
 				}
-				if back := rapid.IntRange(0, 4*n).Draw(t, "back"); back < i && !isOutside(back) {
+				if back := rapid.IntRange(0, 4*n).Draw(t, "back"); back < i {
 					table[i] += fmt.Sprintf(", back_to: s%d", back+1)
 				}
 			}
@@ -114,7 +123,7 @@ func TestNothingLeavesBeforeTheDecision(t *testing.T) {
 			first, signer := decider, roles[decider]
 			if isOutside(decider) {
 				signer = ""
-				for first > 0 && isOutside(first-1) && pauses(first-1) == pauses(decider) {
+				for first > 0 && isOutside(first-1) && office(first-1) == office(decider) && pauses(first-1) == pauses(decider) {
 					first--
 				}
 			}
@@ -159,19 +168,19 @@ func TestTheMovesAroundTheDecidingStep(t *testing.T) {
 		{[]string{"officer", "clerk" + decides}, "s1 ask propose; s2 result back:s1; sign_refusal by clerk back:s1"},
 		{[]string{"officer", "signer, pauses: true" + decides}, "s1 ask propose; s2 result back:s1; sign_refusal by signer back:s1"},
 		{[]string{"signer, pauses: true" + decides, "one_stop"}, "s1 result refuse; s2"},
-		{[]string{"officer", outside, "signer" + decides}, "s1 ask propose; s2; s3 result back:s1; sign_refusal by signer back:s1"},
+		{[]string{"officer", outside, "signer" + decides}, "s1 ask propose; s2 return:s1; s3 result back:s1; sign_refusal by signer back:s1"},
 		{
 			[]string{"officer", "signer", "clerk", outside + decides, "signer@b"},
-			"s1 ask propose; s2 back:s1; s3; s4 result back:s1 record; s5; sign_refusal by signer back:s1; seal_refusal by clerk",
+			"s1 ask propose; s2 back:s1; s3; s4 result return:s1 refuse; s5; sign_refusal by signer back:s1; seal_refusal by clerk",
 		},
-		{[]string{"head", "officer", outside + decides}, "s1; s2 ask propose; s3 result back:s2 record; sign_refusal by head back:s2"},
-		{[]string{"officer", outside + decides}, "s1 ask refuse; s2 result back:s1 record"},
+		{[]string{"head", "officer", outside + decides}, "s1; s2 ask propose; s3 result return:s2 refuse; sign_refusal by head back:s2"},
+		{[]string{"officer", outside + decides}, "s1 ask refuse; s2 result return:s1 refuse"},
 	} {
 		var table, states []string
 		for _, owner := range x.owners {
 			table = append(table, "owner: "+owner)
 		}
-		short := map[string]string{"request_supplement": " ask", "refuse": " refuse", "propose_refusal": " propose", "record_refusal": " record"}
+		short := map[string]string{"request_supplement": " ask", "refuse": " refuse", "propose_refusal": " propose"}
 		file := rows("9 ngày", table...)
 		sound(t, file)
 		for _, s := range Read(file).Definition.States {
@@ -189,6 +198,9 @@ func TestTheMovesAroundTheDecidingStep(t *testing.T) {
 				}
 				if move.Event == "send_back" {
 					text += " back:" + move.To
+				}
+				if move.Event == "return_case" {
+					text += " return:" + move.To
 				}
 			}
 			states = append(states, text)

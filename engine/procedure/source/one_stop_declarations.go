@@ -49,19 +49,23 @@ func (s *shortForm) addDeclarations() {
 	})
 }
 
-// addStandardRoles declares the desk and each standard role that owns a step, unless the file does.
+// addStandardRoles declares the desk and each standard role that a step uses, unless the file does.
 func (s *shortForm) addStandardRoles() {
 	for _, role := range standardRoles {
-		isUsed := role.Name == deskRole || s.ownsStep(role.Name)
+		isUsed := role.Name == deskRole || s.usesRole(role.Name)
 		if isUsed && indexOfNamed(s.def.Roles, role.Name) < 0 {
 			s.def.Roles = append(s.def.Roles, role)
 		}
 	}
 }
 
-// ownsStep reports whether a role is the owner of any step.
-func (s *shortForm) ownsStep(role string) bool {
-	return slices.ContainsFunc(s.steps, func(row step) bool { return row.state.Owner == role })
+// usesRole reports whether a step needs the declaration of a role: as its owner, as its office, or as the owner of a
+// row in that office. A rank there needs none.
+func (s *shortForm) usesRole(role string) bool {
+	ownsRow := func(row procedure.OfficeStepDef) bool { return row.Owner == role && !hasRank(role) }
+	return slices.ContainsFunc(s.steps, func(x step) bool {
+		return x.state.Owner == role || x.state.At == role || slices.ContainsFunc(x.state.Steps, ownsRow)
+	})
 }
 
 // indexOfNamed returns the index of a name in list, or -1.

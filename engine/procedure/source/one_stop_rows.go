@@ -13,9 +13,6 @@ import (
 
 // This file is the part of [oneStop] that turns the rows of a table into steps.
 
-// isOutside reports whether the row is the work of a body that no district binds.
-func (x *step) isOutside() bool { return x.state.WaitsFor == procedure.WaitsForAgency }
-
 // declaredTitle returns the title that the file gives a role or a body under roles, or the zero Text.
 func (s *shortForm) declaredTitle(name string) i18n.Text {
 	if i := indexOfNamed(s.def.Roles, name); i >= 0 {
@@ -36,11 +33,14 @@ func (s *shortForm) titleRoles() {
 		}
 	}
 
-	for _, row := range s.steps {
+	// A rank in another office needs no declaration, and the case's district does not bind it.
+	isRankElsewhere := func(row step) bool { return row.isAtOffice() && hasRank(row.state.Owner) }
+	ownSteps := slices.DeleteFunc(slices.Clone(s.steps), isRankElsewhere)
+	for _, row := range ownSteps {
 		declare(row.state.Owner, row.written)
 	}
 
-	for _, row := range s.steps {
+	for _, row := range ownSteps {
 		rank, body := procedure.SplitRole(row.state.Owner)
 		i := indexOfNamed(procedure.Ranks, rank)
 		if i < 0 || body == "" { // not written rank@body with a known rank, so there is nothing to make a title of
@@ -52,9 +52,16 @@ func (s *shortForm) titleRoles() {
 	}
 }
 
-// isOnlyWritten reports whether a name under roles is a body or an outside role of the rows, and owns no step.
+// hasRank reports whether a role is a rank, or is written rank@body.
+func hasRank(role string) bool {
+	rank, _ := procedure.SplitRole(role)
+	return procedure.IsRank(rank)
+}
+
+// isOnlyWritten reports whether a name under roles is a body of the rows or a rank in another office, and no step
+// uses it as a role.
 func (s *shortForm) isOnlyWritten(name string) bool {
-	if s.ownsStep(name) {
+	if s.usesRole(name) {
 		return false
 	}
 	return slices.ContainsFunc(s.rows, func(row Row) bool {
@@ -63,135 +70,129 @@ func (s *shortForm) isOnlyWritten(name string) bool {
 	})
 }
 
-// joinOutsideRows makes one step of consecutive outside rows that all count or all pause. The desk holds it, and
-// waits for the body of the deciding row, if that is among them, or else of the first.
-func (s *shortForm) joinOutsideRows() {
-	var steps []step
+// declareImpliedOffices declares the offices that "waits_for: agency" stands for, unless the file does. Each gets its
+// title from the first of its rows.
+func (s *shortForm) declareImpliedOffices() {
 	for _, row := range s.steps {
-		if !row.isOutside() {
-			steps = append(steps, row)
-			continue
+		if row.impliesOffice && indexOfNamed(s.def.Roles, row.state.At) < 0 {
+			title := cmp.Or(row.written, s.declaredTitle(row.state.Owner), consultedAgency)
+			s.def.Roles = append(s.def.Roles, procedure.Named{Name: row.state.At, Title: title})
 		}
+	}
+}
 
+// joinOfficeRows makes one step of each run of consecutive rows at one office. The desk follows the run up, and its
+// rows become the steps of the request.
+func (s *shortForm) joinOfficeRows() {
+	var steps []step
+	stepOfRow := map[string]string{}
+	for _, row := range s.steps {
 		// A step either pauses the legal clock or does not, so rows that differ in that cannot be joined.
 		last := len(steps) - 1
-		continuesWait := last >= 0 && steps[last].isOutside() && steps[last].pauses == row.pauses
-		if continuesWait {
-			s.joinRow(&steps[last], row, steps[:last])
-			continue
-		}
+		continuesRun := row.isAtOffice() && last >= 0 &&
+			steps[last].state.At == row.state.At && steps[last].pauses == row.pauses
 
-		row.waitFor(s.agencyOf(row))
-		// A body that does not decide is only consulted: the desk records its answer, and the case goes on. It has no
-		// say in sending the case back, so its back_to is dropped, as in joinRow.
-		if !row.decides {
-			row.backTo = ""
+		// A row that has been joined is no state, so a return to it leads to its run.
+		row.backTo = stepOfRow[row.backTo]
+		switch {
+		case continuesRun:
+			s.joinRow(&steps[last], row)
+		case row.isAtOffice():
+			steps = append(steps, s.beginRun(row))
+		default:
+			steps = append(steps, row)
 		}
-		row.move.Title = i18n.Text{VI: "Ghi nhận kết quả", EN: "Record the result"}
-		steps = append(steps, row)
+		stepOfRow[row.state.Name] = steps[len(steps)-1].state.Name
 	}
 	s.steps = steps
 }
 
-// joinRow adds an outside row to the wait that precedes it. earlier are the steps before that wait.
-func (s *shortForm) joinRow(wait *step, row step, earlier []step) {
-	wait.state.Within = addTimes(wait.state.Within, row.state.Within)
-	wait.move.Needs = append(wait.move.Needs, row.move.Needs...)
-	if !row.decides {
-		return
+// beginRun returns the run whose first row is given.
+func (s *shortForm) beginRun(row step) step {
+	office := s.officeTitle(row.state.At)
+
+	run := row
+	run.state.Owner = deskRole
+	run.state.Title = i18n.Pairf("Chờ trả lời của %s", "Waiting for %s", office)
+	run.state.Duty = i18n.Pairf("Ghi nhận trả lời của %s", "Record the answer of %s", office)
+	run.move.Title = i18n.Text{VI: "Ghi nhận kết quả", EN: "Record the result"}
+	s.addRequestStep(&run, row)
+	return run
+}
+
+// joinRow adds a row to the run that precedes it.
+func (s *shortForm) joinRow(run *step, row step) {
+	s.addRequestStep(run, row)
+
+	times := timesByClass{}
+	for _, class := range s.columns() {
+		times[class] = addTimes(run.times.in(class), row.times.in(class))
 	}
+	run.times = times
 
-	wait.decides = true
-	wait.waitFor(s.agencyOf(row))
-
-	// The row may send back to one that has been joined, and so is no earlier step any more.
-	if slices.ContainsFunc(earlier, func(other step) bool { return other.state.Name == row.backTo }) {
-		wait.backTo = row.backTo
+	run.move.Needs = mergeNeeds(run.move.Needs, row.move.Needs)
+	run.move.NotBy = appendNew(run.move.NotBy, row.move.NotBy)
+	run.issues = appendNew(run.issues, row.issues)
+	run.decides = run.decides || row.decides
+	// A return within the run is the request's own affair.
+	if row.backTo != run.state.Name {
+		run.backTo = cmp.Or(row.backTo, run.backTo)
 	}
 }
 
-// agencyOf returns the title of the body that does an outside row.
-func (s *shortForm) agencyOf(row step) i18n.Text {
-	_, body := procedure.SplitRole(row.state.Owner)
-	unnamed := i18n.Text{VI: "Cơ quan phối hợp", EN: "Consulted agency"}
-	return cmp.Or(s.declaredTitle(body), row.written, s.declaredTitle(row.state.Owner), unnamed)
-}
-
-// waitFor makes a step the desk's wait for the answer of an outside body.
-func (x *step) waitFor(agency i18n.Text) {
-	x.state.Owner = deskRole
-	x.state.Agency = agency
-	x.state.Title = i18n.Pairf("Chờ trả lời của %s", "Waiting for %s", agency)
-	x.state.Duty = i18n.Pairf("Ghi nhận trả lời của %s", "Record the answer of %s", agency)
-}
-
-// addTimes returns the time of two outside rows together. A row whose time is not a single amount adds none.
-func addTimes(a, b procedure.AllowanceDef) procedure.AllowanceDef {
-	minutesA := rowMinutes(a)
-	minutesB := rowMinutes(b)
-	if minutesB == 0 {
-		return a
-	}
-	if minutesA == 0 {
-		return b
-	}
-
-	// Amounts of different units, and "same day", can be added only as office minutes.
-	sum := a.Limits[0].Limit
-	next := b.Limits[0].Limit
-	if sum.Unit != next.Unit || sum.Unit == calendar.SameDay {
-		return procedure.Within(minutesA+minutesB, calendar.WorkingMinute)
-	}
-	sum.N += next.N
-	return allowanceOfLimit(sum)
-}
-
-// rowMinutes returns the office minutes of a row. It is 0 unless the row has one limit that is an amount of time.
-func rowMinutes(a procedure.AllowanceDef) int64 {
-	if len(a.Limits) != 1 {
-		return 0
-	}
-	return a.Limits[0].Limit.OfficeMinutes()
-}
-
-// countRowTimes turns the time of each counted row, if it is a single amount, into a share of the total. Rows that
-// share one time divide it equally, and a row without a time gets the rest of the total.
-func (s *shortForm) countRowTimes() {
-	minutes := map[string]int64{} // that each row states itself
-	sharers := map[string]int64{} // the number of rows that use the time of each row
-	var sum int64
-	for _, row := range s.steps {
-		if row.pauses { // its time is not part of the total
-			continue
-		}
-
-		own := rowMinutes(row.state.Within)
-		minutes[row.state.Name] = own
-		sum += own
-		sharers[cmp.Or(row.state.Within.As, row.state.Name)]++
-	}
-
-	for i := range s.steps {
-		row := &s.steps[i]
-		// The legal clock is paused in such a row and has stopped at the hand-over, so neither has a share of the total.
-		if row.pauses || row.state.Name == collectState {
-			continue
-		}
-
-		within := row.state.Within
-		timeOf := cmp.Or(within.As, row.state.Name)
-		isStated := within.As != "" || len(within.Limits) > 0 || !within.Reason.IsZero()
-		// "as legal" asks for the time of the total itself, and so counts like a row without a time.
-		switch {
-		case minutes[timeOf] > 0:
-			// The division must not leave a row with no time at all.
-			share := calendar.Limit{N: max(minutes[timeOf]/sharers[timeOf], 1), Unit: calendar.WorkingMinute}
-			row.state.Within = allowanceOfLimit(procedure.Limit{Limit: share, Of: sum})
-		case timeOf == legalClock || !isStated:
-			row.state.Within = allowanceOfLimit(procedure.Limit{IsRest: true})
-		default:
-			// Any other time stays as it is written, such as a reason or a list of guarded limits. An "as" with an
-			// unknown name is left for the compiler to report.
+// addRequestStep adds a row to the steps of a run's request.
+func (s *shortForm) addRequestStep(run *step, row step) {
+	// The steps of a request divide its limit in proportion, so each states its published time, and not its share of
+	// the case's total. A row that gets the rest of that total states none.
+	published := timesByClass{}
+	for _, class := range s.columns() {
+		if minutes := rowMinutes(row.times.in(class)); minutes > 0 {
+			published[class] = procedure.Within(minutes, calendar.WorkingMinute)
 		}
 	}
+
+	run.state.Steps = append(run.state.Steps, procedure.OfficeStepDef{
+		Name:    row.state.Name,
+		Title:   row.state.Title,
+		Owner:   row.state.Owner,
+		Duty:    row.state.Duty,
+		Within:  s.allowanceOf(published),
+		Needs:   row.move.Needs,
+		Decides: row.decides,
+	})
+	s.origins["states."+run.state.Name+".steps."+row.state.Name] = "steps." + row.state.Name
+}
+
+// officeTitle returns the title of the role or the field that the key at names. For an undeclared name, which Compile
+// reports, it returns that of the standard role agency.
+func (s *shortForm) officeTitle(office string) i18n.Text {
+	if i := slices.IndexFunc(s.def.Data, func(f procedure.Field) bool { return f.Name == office }); i >= 0 {
+		return s.def.Data[i].Title
+	}
+	return cmp.Or(s.declaredTitle(office), consultedAgency)
+}
+
+// mergeNeeds returns the needs of two moves together, each once. What either of them requires is required.
+func mergeNeeds(needs, more []procedure.Need) []procedure.Need {
+	needs = slices.Clone(needs)
+	for _, need := range more {
+		i := slices.IndexFunc(needs, func(n procedure.Need) bool { return n.Name == need.Name })
+		if i < 0 {
+			needs = append(needs, need)
+		} else if !need.Optional {
+			needs[i].Optional = false
+		}
+	}
+	return needs
+}
+
+// appendNew returns a list with those of more names that it lacks.
+func appendNew(list, more []string) []string {
+	list = slices.Clone(list)
+	for _, name := range more {
+		if !slices.Contains(list, name) {
+			list = append(list, name)
+		}
+	}
+	return list
 }

@@ -18,11 +18,11 @@ func TestTheTemplateOfAnOpinionNeverChanges(t *testing.T) {
 	}
 	got := fmt.Sprintf("# rules_hash %s\n# texts_hash %s\n", m.RulesHash, m.TextsHash)
 	for _, child := range m.State("consult").Opens {
-		opinion := m.Opinion(child.Name)
+		opinion := m.Request(child.Name)
 		if m.IsOpinion() || !child.IsOpinion() || !opinion.IsOpinion() || opinion.Name != child.Procedure {
 			t.Errorf("%s: the child opens %s", opinion.Name, child.Procedure)
 		}
-		got += fmt.Sprintf("---\n# rules_hash %s\n# texts_hash %s\n%s", opinion.RulesHash, opinion.TextsHash, Format(d.Opinion(child.Name)))
+		got += fmt.Sprintf("---\n# rules_hash %s\n# texts_hash %s\n%s", opinion.RulesHash, opinion.TextsHash, Format(d.Request(child.Name)))
 	}
 	golden(t, strings.TrimSuffix(stallFile, ".yaml")+".long", got)
 
@@ -62,7 +62,10 @@ func TestFaultsOfAnOpinion(t *testing.T) {
 		{"no role", [2]string{road, "{within: 1 month}"}, "C34 incomplete " + path},
 		{"an unknown role", [2]string{road, "{at: roads, within: 1 month}"}, "C03 role " + path + ".at"},
 		{"an unreadable limit", [2]string{"1 month}", "soon}"}, "C04  " + path + ".within"},
-		{"a limit that reads a field", [2]string{"1 month}", "until goods}"}, "C04  " + path + ".within"},
+		{"a limit until a field that is no date", [2]string{"1 month}", "until goods}"}, "C04  " + path + ".within"},
+		{"a list of limits", [2]string{"1 month}", "[{when: data.goods == 'fuel', within: 2 days}, 1 month]}"}, ""},
+		{"a list without a default", [2]string{"1 month}", "[{when: data.goods == 'fuel', within: 2 days}]}"}, "C15  " + path + ".within"},
+		{"a reason for a limit", [2]string{"1 month}", "As soon as possible}"}, "C04  " + path + ".within"},
 		{"a limit beside a procedure", [2]string{"1 month}", "1 month, procedure: survey}"}, "C34 written " + path},
 		{"silence beside a procedure", [2]string{"within: 1 month}", "silence: agrees, procedure: survey}"}, "C34 written " + path},
 		{"returned values", [2]string{"1 month}", "1 month, returns: {goods: goods}}"}, "C34 opinion " + path + ".returns"},

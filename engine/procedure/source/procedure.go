@@ -178,6 +178,7 @@ func headerKeys(d *procedure.Definition) mapping {
 		key("legal", with(&d.Legal, (*reader).legal)),
 		key("fee", with(&d.Fee, (*reader).fee)),
 		key("confidential", boolean(&d.Confidential)),
+		key("classes", entries(&d.Classes, named)),
 		key("roles", entries(&d.Roles, named)),
 		key("documents", entries(&d.Documents, document)),
 		key("data", entries(&d.Data, fieldKeys)),
@@ -214,6 +215,7 @@ var sections = []section{
 	{branchKeys(&procedure.BranchDef{}), i18n.T("section::a branch of choose")},
 	{childKeys(&procedure.ChildDef{}, ""), i18n.T("section::a child case under opens")},
 	{loopPolicyKeys(&procedure.LoopPolicy{}), i18n.Verbatim("loop_policy")},
+	{officeStepKeys(&procedure.OfficeStepDef{}, ""), i18n.T("section::a step at another office")},
 }
 
 // shortSections are the mappings of a file in the short form.
@@ -256,7 +258,7 @@ func (r *reader) legal(n *node, path string) procedure.Legal {
 	return l
 }
 
-// named decodes a name with its text: a role, a value of an enum, or an entry of
+// named decodes a name with its text: a class, a role, a value of an enum, or an entry of
 // legal.differs.
 func named(x *procedure.Named, name string) decoder {
 	x.Name = name
@@ -324,6 +326,7 @@ func clockKeys(k *procedure.ClockDef, name string) mapping {
 		key("stops", words(&k.Stops)),
 		key("paused_in", words(&k.PausedIn)),
 		key("warn_at", with(&k.WarnAt, (*reader).warnings)),
+		key("deadline", decodeFunc(func(r *reader, n *node, path string) { k.IsPeriod = !r.boolean(n, path) })),
 	}
 }
 
@@ -337,6 +340,8 @@ func stateKeys(s *procedure.StateDef, name string) mapping {
 		key("title", text(&s.Title)),
 		key("owner", word(&s.Owner)),
 		key("duty", text(&s.Duty)),
+		key("at", word(&s.At)),
+		key("steps", entriesUpTo(maxStatesRead, &s.Steps, officeStepKeys)),
 		key("waits_for", word(&s.WaitsFor)),
 		key("agency", text(&s.Agency)),
 		key("task", word(&s.Task)),
@@ -350,12 +355,24 @@ func stateKeys(s *procedure.StateDef, name string) mapping {
 	}
 }
 
+func officeStepKeys(s *procedure.OfficeStepDef, name string) mapping {
+	s.Name = name
+	return mapping{
+		key("title", text(&s.Title)),
+		key("owner", word(&s.Owner)),
+		key("duty", text(&s.Duty)),
+		key("within", allowance(&s.Within, wantLimit)),
+		key("needs", with(&s.Needs, (*reader).needs)),
+		key("decides", boolean(&s.Decides)),
+	}
+}
+
 func childKeys(c *procedure.ChildDef, name string) mapping {
 	c.Name = name
 	return mapping{
 		key("procedure", word(&c.Procedure)),
 		key("at", word(&c.At)),
-		key("within", decodeFunc(func(r *reader, n *node, path string) { c.Within, _ = r.limit(n, path, wantLimit) })),
+		key("within", allowance(&c.Within, wantLimit)),
 		key("silence", word(&c.Silence)),
 		key("when", guard(&c.When)),
 		key("with", with(&c.With, (*reader).pairs)),

@@ -37,6 +37,7 @@ func TestTheReferenceHasExactlyTheKeysOfTheParser(t *testing.T) {
 		"In legal": sections[1].mapping, "In a document": sections[2].mapping, "In a field": sections[3].mapping,
 		"In a clock": sections[4].mapping, "In a state": sections[5].mapping, "In a move": sections[7].mapping,
 		"In a branch": sections[8].mapping, "In a child": sections[9].mapping, "In loop_policy": sections[10].mapping,
+		"In a step at another office": sections[11].mapping,
 	} {
 		var got []string
 		for _, item := range regexp.MustCompile("(?m)^- `(.*?)`:").FindAllStringSubmatch(reference(t, heading), -1) {

@@ -82,7 +82,7 @@ func TestTheSchemaKnowsExactlyTheKeysOfTheParser(t *testing.T) {
 			"step":  shortSections[1].mapping,
 			"legal": sections[1].mapping, "document": sections[2].mapping, "field": sections[3].mapping, "clock": sections[4].mapping, "state": sections[5].mapping,
 			"move": sections[6].mapping, "everywhereMove": sections[7].mapping, "branch": sections[8].mapping, "child": sections[9].mapping, "policy": sections[10].mapping,
-			"guardedLimit": limit,
+			"officeStep": sections[11].mapping, "guardedLimit": limit,
 		},
 		"district.schema.json": {
 			"": districtKeys(&organisation.File{}), "unit": unitKeys(&organisation.Unit{}), "officer": officerKeys(&organisation.Officer{}), "leave": leaveKeys(&organisation.Leave{}),

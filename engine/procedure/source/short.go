@@ -2,12 +2,10 @@ package source
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
-	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
 )
@@ -17,36 +15,55 @@ import (
 type shortForm struct {
 	// def holds the keys that both forms have, and after expand the whole procedure.
 	def    *procedure.Definition
-	online bool
-	within procedure.AllowanceDef
-	warnAt []procedure.Warning
-	needs  []procedure.Need
-	steps  []step
-	rows   []Row // the steps as they are written
+	online bool                // key online
+	total  timesByClass        // keys within and within_in
+	warnAt []procedure.Warning // key warn_at
+	needs  []procedure.Need    // key needs
+	steps  []step              // the rows, until expand joins those at another office
+	rows   []Row               // the steps as they are written
 
 	// origins maps a path of the expansion to the path of the short file that it comes from.
 	origins map[string]string
 }
 
-// step is one row of the table.
+// step is one row of the table, or a run of rows at another office.
 type step struct {
-	state   procedure.StateDef // its name, title, owner, duty, within and waits_for
+	state   procedure.StateDef // its name, title, owner, duty, at and waits_for; expand adds within and steps
 	move    procedure.MoveDef  // the move that ends it, without its destination
+	times   timesByClass       // keys within and within_in
 	written i18n.Text          // who acts, in the words of the table
-	pauses  bool
-	decides bool
-	backTo  string
+	issues  []string           // the documents that the applicant gets when it ends; a row has at most one
+	pauses  bool               // the total does not count its time
+	decides bool               // key decides
+	backTo  string             // key back_to
+
+	// impliesOffice means that "waits_for: agency" stands for the key at, so the office need not be declared.
+	impliesOffice bool
 }
+
+// timesByClass is the time of a step, or the total, under the name of each class of districts that has its own.
+type timesByClass map[string]procedure.AllowanceDef
+
+// anyClass is the key of a [timesByClass] for the value of within, which applies where no class has its own time.
+const anyClass = ""
+
+// isWait reports whether the step waits for the applicant or for a date.
+func (x *step) isWait() bool {
+	return x.state.WaitsFor == procedure.WaitsForApplicant || x.state.WaitsFor == procedure.WaitsForDate
+}
+
+// isAtOffice reports whether another office does the step.
+func (x *step) isAtOffice() bool { return x.state.At != "" }
 
 // Row says who acts in one step of a short file.
 type Row struct {
 	// Name is the name of the step.
 	Name string
-	// Owner is the role that acts.
+	// Owner is the role that acts. If IsOutside is set, it is a role in the other office.
 	Owner string
 	// Written says who acts in the Vietnamese words of the published table, or is "" if the file does not say.
 	Written string
-	// IsOutside means that the role belongs to an outside body, which no district binds.
+	// IsOutside means that another office does the step.
 	IsOutside bool
 	// Decides means that the step decides the case.
 	Decides bool
@@ -69,7 +86,7 @@ var notCounted = i18n.Text{VI: "Không tính thời gian", EN: "The time is not 
 // readShort reads a short file into def and expands it. If it finds an error before that, it returns nil, because
 // faults of the expansion would then only mislead.
 func (r *reader) readShort(root *node, def *procedure.Definition) *shortForm {
-	short := &shortForm{def: def, origins: map[string]string{
+	short := &shortForm{def: def, total: timesByClass{}, origins: map[string]string{
 		"states":               "follows",
 		"everywhere":           "follows",
 		"open":                 "follows",
@@ -97,7 +114,7 @@ func (r *reader) readShort(root *node, def *procedure.Definition) *shortForm {
 			Name:      step.state.Name,
 			Owner:     step.state.Owner,
 			Written:   step.written.VI,
-			IsOutside: step.isOutside(),
+			IsOutside: step.isAtOffice(),
 			Decides:   step.decides,
 		})
 	}
@@ -107,7 +124,7 @@ func (r *reader) readShort(root *node, def *procedure.Definition) *shortForm {
 }
 
 // withTotalFirst returns a copy of a file's top level that begins with the total, the key within. The total must
-// be decoded before the steps, because the unit of their limits depends on it: see [shortForm.inKindOfTotal].
+// be decoded before the steps, because the unit of their limits depends on it: see [shortForm.rowTime].
 func (s *shortForm) withTotalFirst(root *node) *node {
 	reordered := *root
 	reordered.pairs = slices.Clone(root.pairs)
@@ -116,13 +133,7 @@ func (s *shortForm) withTotalFirst(root *node) *node {
 		return &reordered
 	}
 
-	// A total in "giờ" means office hours, as it does in a step.
 	total := reordered.pairs[i]
-	//i18n:keep vocabulary
-	if strings.HasSuffix(strings.ToLower(total.value.text), " giờ") {
-		total.value = s.inKindOfTotal(total.value)
-	}
-
 	others := slices.Delete(reordered.pairs, i, i+1)
 	reordered.pairs = slices.Insert(others, 0, total)
 	return &reordered
@@ -152,10 +163,17 @@ func (s *shortForm) keys() mapping {
 	return append(headerKeys(s.def),
 		required("follows", decodeFunc((*reader).template)),
 		key("online", boolean(&s.online)),
-		required("within", allowance(&s.within, wantLimit)),
+		required("within", decodeFunc(func(r *reader, n *node, path string) {
+			s.total[anyClass] = r.allowance(totalInOfficeHours(n), path, wantLimit)
+		})),
+		key("within_in", decodeFunc(func(r *reader, n *node, path string) {
+			r.entries(n, path, func(class string, v *node, at string) {
+				s.total.set(r, class, at, r.allowance(totalInOfficeHours(v), at, wantLimit))
+			})
+		})),
 		key("warn_at", with(&s.warnAt, (*reader).warnings)),
 		key("needs", with(&s.needs, (*reader).needs)),
-		required("steps", entriesUpTo(maxSteps+1, &s.steps, s.stepKeys)),
+		required("steps", entriesUpTo(maxSteps+1, &s.steps, s.stepDecoder)),
 	)
 }
 
@@ -174,118 +192,6 @@ func (r *reader) template(n *node, path string) {
 	}
 	if name == "one-stop-1" {
 		f.Message = i18n.T("%v; also delete the keys examines, action and back_at_most, if a step has them", f.Message)
-	}
-}
-
-// stepKeys returns the keys of one step.
-func (s *shortForm) stepKeys(row *step, name string) mapping {
-	row.state.Name = name
-	return mapping{
-		key("title", text(&row.state.Title)),
-		required("owner", word(&row.state.Owner)),
-		required("duty", text(&row.state.Duty)),
-		key("within", s.stepTime(row)),
-		key("waits_for", word(&row.state.WaitsFor)),
-		key("pauses", decodeFunc(func(r *reader, n *node, path string) {
-			if r.boolean(n, path) { // false must not undo what within has set
-				row.pauses = true
-			}
-		})),
-		key("event", word(&row.move.Event)),
-		key("needs", with(&row.move.Needs, (*reader).needs)),
-		key("not_by", words(&row.move.NotBy)),
-		key("back_to", word(&row.backTo)),
-		key("written", text(&row.written)),
-		key("decides", boolean(&row.decides)),
-	}
-}
-
-// stepTime decodes the key within of a step: an allowance, or the words for a step that pauses the clock.
-func (s *shortForm) stepTime(row *step) decoder {
-	return decodeFunc(func(r *reader, n *node, path string) {
-		if strings.EqualFold(n.text, notCounted.VI) {
-			row.pauses = true
-			return
-		}
-		row.state.Within = r.allowance(s.inKindOfTotal(n), path, wantReason)
-
-		// The hours of a row are office hours in any language.
-		limits := row.state.Within.Limits
-		isInMinutes := len(limits) == 1 && limits[0].Limit.Unit == calendar.Minute
-		if isInMinutes && !daysOrWeeks.MatchString(n.text) {
-			limits[0].Limit.Unit = calendar.WorkingMinute
-		}
-	})
-}
-
-//i18n:keep vocabulary
-var daysOrWeeks = regexp.MustCompile(`(?i)day|week|ngày|tuần`)
-
-// inKindOfTotal returns the limit of a step with the "làm việc" (working) that tables leave out: after
-// "ngày" (days) under a total in working time, and after "giờ" (hours) and "phút" (minutes). It returns
-// any other value as it is.
-//
-//i18n:keep vocabulary
-func (s *shortForm) inKindOfTotal(n *node) *node {
-	_, unit, _ := strings.Cut(strings.ToLower(n.text), " ")
-	totalIsWorkingTime := len(s.within.Limits) > 0 && s.within.Limits[0].Limit.Unit.IsWorkingTime()
-	meansWorkingTime := unit == "giờ" || unit == "phút" || (unit == "ngày" && totalIsWorkingTime)
-	if n.kind != textNode || !meansWorkingTime {
-		return n
-	}
-
-	completed := *n
-	completed.text += " làm việc"
-	if _, ok := parseLimit(completed.text); !ok {
-		return n
-	}
-	return &completed
-}
-
-// maxSteps leaves room for the states of the template.
-const maxSteps = 56
-
-// check reports what would make the expansion meaningless. Compile checks everything else.
-func (s *shortForm) check(r *reader) {
-	if len(s.within.Limits) == 0 {
-		r.fault("C04", "within", "within", wantLimit)
-	}
-
-	isCounted := func(row step) bool { return !row.pauses && row.state.Name != collectState }
-	if len(s.steps) > maxSteps || !slices.ContainsFunc(s.steps, isCounted) {
-		r.fault("C04", "steps", "steps", i18n.T("1 to 56 steps, at least one of them with counted time").String())
-	}
-
-	s.checkDecidingStep(r)
-	s.checkStepNames(r)
-}
-
-// checkStepNames reports a step that has a reserved name, or whose back_to names no earlier step. It also reports a
-// hand-over that has a time or a back_to, or that an outside body does.
-func (s *shortForm) checkStepNames(r *reader) {
-	var earlier []string
-	for i, row := range s.steps {
-		name := row.state.Name
-		path := "steps." + name
-
-		// The template's names are reserved, except that the last step may describe the hand-over.
-		isHandOver := name == collectState && i == len(s.steps)-1
-		hasTime := len(row.state.Within.Limits) > 0 || row.state.Within.As != ""
-		// The template makes the hand-over a wait for the applicant, with no limit and with moves of its own. It would
-		// silently lose a time, a back_to or a wait for an agency. A pause loses nothing, because the clock has stopped
-		// there.
-		switch {
-		case isHandOver && (hasTime || row.backTo != "" || row.isOutside()):
-			r.fault("C10 reserved", path).Hint = i18n.T("collect is the wait for the applicant, whose time is not counted")
-		case !isHandOver && isTemplateName(name):
-			r.fault("C10 reserved", path)
-		}
-
-		if row.backTo != "" && !slices.Contains(earlier, row.backTo) {
-			fault := r.fault("C04", path+".back_to", row.backTo, i18n.T("the name of an earlier step").String())
-			fault.Hint = didYouMean(row.backTo, earlier)
-		}
-		earlier = append(earlier, name)
 	}
 }
 
@@ -341,5 +247,26 @@ func (s *shortForm) forward(i int, next string) procedure.MoveDef {
 		title = i18n.Pairf("Hoàn thành bước %s", "Finish step %s", strconv.Itoa(i+1))
 	}
 	move.Title = cmp.Or(move.Title, title)
+
+	// An intermediate result is a notice, with the file if the case has one.
+	if len(row.issues) > 0 {
+		move.Issues = []procedure.IssuedDocument{procedure.Notice}
+	}
+	for _, document := range row.issues {
+		move.Issues = append(move.Issues, procedure.IssuedDocument(document+"?"))
+	}
+
+	switch row.state.WaitsFor {
+	case procedure.WaitsForDate:
+		move.After = &procedure.Trigger{Kind: procedure.TriggerExpiry}
+	case procedure.WaitsForApplicant:
+		move.By = deskOrApplicant
+		if len(row.issues) > 0 { // the move accepts the file, so an applicant could have their own issued as the office's
+			move.By = []string{deskRole}
+		}
+		if row.state.Owner != deskRole { // whoever follows the wait up must be able to end it too
+			move.By = append(slices.Clone(move.By), procedure.ByHolder)
+		}
+	}
 	return move
 }

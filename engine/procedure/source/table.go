@@ -22,6 +22,11 @@ type Table struct {
 	Basis, Unverified    []string
 	Steps                []TableStep
 	Documents, Fields    []TableItem
+	// Classes are the classes of districts, each with a column of times.
+	Classes []TableClass
+	// Offices are the titles of what a step can be at: the file's offices and its fields of the type district. File
+	// ignores them.
+	Offices []string
 	// Roles are the titles of the roles of the file and of the template. File ignores them.
 	Roles []string
 	// Decider says in words who acts in the deciding step, or is empty unless exactly one step decides.
@@ -41,6 +46,24 @@ type TableStep struct {
 	Note              string // the annex's words for who acts, and the comment above it; File ignores it
 	// Decides marks the deciding step. Unless exactly one step has it, File leaves the choice as it was.
 	Decides bool
+	// Office is the title of the other office that does the step, or "".
+	Office string
+	// WithinIn has the limit for a class, under its name. A class without one has Within.
+	WithinIn map[string]string
+	// WaitsFor is the value of waits_for, and Issues the name of the document that the step issues. Each may be "".
+	WaitsFor, Issues string
+
+	isPaused bool // the file, as it was read, does not count the step towards the total
+}
+
+// TableClass is a class of districts in a [Table]. One without a title is left out of the file, with its times.
+type TableClass struct {
+	// Name is the word with which a district's file lists the class. File makes one of the title if it is empty.
+	Name string
+	// Title says which districts belong to the class.
+	Title string
+	// Total is the total in this class, or "" if it is that of the table.
+	Total string
 }
 
 // TableItem is a document or a field of a [Table]. One without a title is left out of the file.
@@ -77,6 +100,8 @@ func ReadTable(b []byte, lang i18n.Lang) *Table {
 	table.Fee = table.cell(root.get("fee"))
 
 	table.readSteps(root, commentsOf(root, r.lines))
+	table.readClasses(root)
+	table.readOffices(root)
 	table.readDecider(root)
 	table.Documents = table.items(root, "documents")
 	table.Fields = table.items(root, "data")
@@ -94,13 +119,18 @@ func (t *Table) readSteps(root *node, notes comments) {
 	steps := root.get("steps").entries()
 	for _, step := range steps {
 		row := TableStep{
-			Name:    step.key.text,
-			Who:     step.value.get("owner").String(),
-			Within:  t.cell(step.value.get("within")),
-			Duty:    t.cell(step.value.get("duty")),
-			Note:    step.value.get("written").String(),
-			Decides: step.value.isTrue("decides"),
+			Name:     step.key.text,
+			Who:      step.value.get("owner").String(),
+			Within:   t.cell(step.value.get("within")),
+			Duty:     t.cell(step.value.get("duty")),
+			Note:     step.value.get("written").String(),
+			Decides:  step.value.isTrue("decides"),
+			WaitsFor: step.value.get("waits_for").String(),
+			Issues:   step.value.get("issues").String(),
 		}
+		// A wait pauses the total unless it says otherwise.
+		isWait := row.WaitsFor == string(procedure.WaitsForApplicant) || row.WaitsFor == string(procedure.WaitsForDate)
+		row.isPaused = step.value.isTrue("pauses") || (isWait && !step.value.hasKey("pauses"))
 
 		// A table shows a role by its title, and another step by its number. An unknown name, which may be misspelt,
 		// is shown as the file has it.
@@ -130,8 +160,8 @@ func (t *Table) readDecider(root *node) {
 	step := root.get("steps").get(t.Steps[i].Name)
 	owner := step.get("owner").String()
 
-	// The expansion also has titles for roles that the file leaves undeclared. The fallbacks below are for an outside
-	// body, whose role the expansion does not keep, for a misspelt owner, and for a file that an error keeps from being
+	// The expansion also has titles for roles that the file leaves undeclared. The fallbacks below are for another
+	// office, whose rank the expansion does not keep, for a misspelt owner, and for a file that an error keeps from being
 	// expanded.
 	var roleTitle string
 	for _, role := range Read(t.text).Definition.Roles {
@@ -142,7 +172,10 @@ func (t *Table) readDecider(root *node) {
 
 	_, body := procedure.SplitRole(owner)
 	bodyTitle := t.cell(root.get("roles").get(body))
-	t.Decider = cmp.Or(roleTitle, t.cell(step.get("written")), bodyTitle, t.Steps[i].Who)
+	if step.hasKey("at") { // a role of that name would be one of the case's own district
+		roleTitle = ""
+	}
+	t.Decider = cmp.Or(roleTitle, t.cell(step.get("written")), t.Steps[i].Office, bodyTitle, t.Steps[i].Who)
 }
 
 // decidingStep returns the index of the step that decides, or -1 unless there is exactly one.
@@ -163,16 +196,17 @@ func fitsTable(root *node) bool {
 	}
 
 	// A section may be absent. One that is there must be a map, because Table.File edits it by key.
-	for _, key := range []string{"legal", "roles", "documents", "data", "steps"} {
+	for _, key := range []string{"legal", "roles", "classes", "within_in", "documents", "data", "steps"} {
 		if section := root.get(key); section != nil && section.kind != mapNode {
 			return false
 		}
 	}
 
-	// Each step and each field must be a map too. A role or a document may be just a title.
+	// Each step, its times by class and each field must be maps too. A role or a document may be just a title.
 	for _, key := range []string{"steps", "data"} {
 		for _, entry := range root.get(key).entries() {
-			if entry.value.kind != mapNode {
+			times := entry.value.get("within_in")
+			if entry.value.kind != mapNode || (times != nil && times.kind != mapNode) {
 				return false
 			}
 		}
@@ -256,10 +290,10 @@ func mapsWithNeeds(root *node) []*node {
 	return list
 }
 
-// Sum adds up the limits of the steps as a decision does, where a whole day is 8 hours, and formats the sum in the unit
-// of the total. order is negative, zero or positive if the sum is less than, equal to or more than the total. ok is
-// false if the total cannot be counted in minutes, if a step has a limit in months or "same day", or if no step adds
-// any time.
+// Sum adds up the limits of the counted steps as a decision does, where a whole day is 8 hours, and formats the sum in
+// the unit of the total. It ignores the classes. order is negative, zero or positive if the sum is less than, equal to
+// or more than the total. ok is false if the total cannot be counted in minutes, if a step has a limit in months or
+// "same day", or if no step adds any time.
 func (t *Table) Sum() (sum i18n.Text, order int, ok bool) {
 	total, totalIsCounted := officeMinutes(t.Total)
 	// The minutes of one unit of the total, such as 480 for "3 ngày", divide the sum below, and so must be known.
@@ -271,6 +305,10 @@ func (t *Table) Sum() (sum i18n.Text, order int, ok bool) {
 
 	var stepMinutes int64
 	for _, step := range t.Steps {
+		if step.isPaused {
+			continue
+		}
+
 		// A cell that parseLimit rejects, such as an empty one or "as step 2", adds nothing. One that it accepts but
 		// that cannot be counted in minutes makes the sum unknown.
 		minutes, isCounted := officeMinutes(step.Within)

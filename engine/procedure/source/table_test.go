@@ -19,7 +19,11 @@ func shortFiles(t testing.TB) [][]byte {
 		t.Fatal(err)
 	}
 	shipped, _ := procedures.Load("alcohol-retail-licence")
-	return [][]byte{everyKey, shipped, procedures.Skeleton("starter", i18n.VI)}
+	across, err := os.ReadFile("../../../procedures/testdata/short/across.yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	return [][]byte{everyKey, shipped, procedures.Skeleton("starter", i18n.VI), across}
 }
 
 func sortRole(who string) string {
@@ -74,6 +78,21 @@ func TestTableEdits(t *testing.T) {
 			x.Documents[1].IsOptional, x.Documents[2] = false, source.TableItem{Title: "Bản vẽ"}
 		},
 			"needs: [application, registration, supply_contract, shop_name, ban_ve];result_of", "premises"},
+		"a new office": {3, func(x *source.Table) { x.Steps[6].Office = "Kho bạc" }, "kho_bac: Kho bạc;at: kho_bac", "tax"},
+		"a known office": {3, func(x *source.Table) { x.Steps[2].Office, x.Steps[8].Office = "", "xã có khu vực biển" },
+			"confirm: {owner;Draft the decision, at: place", "xa_co"},
+		"a wait": {3, func(x *source.Table) {
+			x.Steps[5].WaitsFor, x.Steps[5].Who = "", "Văn thư"
+			x.Steps[8].WaitsFor = "applicant"
+		}, "posting: {within;Draft the decision, waits_for: applicant", "waits_for: date"},
+		"an issued document":        {1, func(x *source.Table) { x.Steps[0].Issues = "supply_contract" }, "issues: supply_contract", "supply_contract?"},
+		"a removed issued document": {3, func(x *source.Table) { x.Documents[1].Title = "" }, "agree:", "consent"},
+		"a time in a class": {3, func(x *source.Table) {
+			x.Steps[0].WithinIn["island"], x.Steps[1].WithinIn["island"], x.Classes[0].Total = "2 ngày", "", "18 ngày làm việc"
+		}, "within_in: {island: 2 ngày};within_in: {island: 18 ngày làm việc}", "5 ngày"},
+		"a class replaces another": {3, func(x *source.Table) {
+			x.Classes = []source.TableClass{{Name: "island"}, {Title: "Miền núi", Total: "20 ngày làm việc"}}
+		}, "classes: {mien_nui: Miền núi};within_in: {mien_nui: 20", "island:"},
 		"the top": {2, func(x *source.Table) {
 			x.Fee, x.Codes, x.Unverified, x.Online = "50000", []string{"1.000001", ""}, nil, true
 		},
@@ -153,7 +172,7 @@ func TestTableSum(t *testing.T) {
 // FuzzTable checks that whatever is typed into a table comes back as a table that shows it.
 func FuzzTable(f *testing.F) {
 	for i, file := range shortFiles(f) {
-		f.Add(file, []string{`a: "b" #c`, "no", "{[1, 2"}[i])
+		f.Add(file, []string{`a: "b" #c`, "no", "{[1, 2", "at: x"}[i])
 	}
 	f.Fuzz(func(t *testing.T, file []byte, typed string) {
 		table := source.ReadTable(file, i18n.VI)
@@ -161,7 +180,8 @@ func FuzzTable(f *testing.F) {
 			return
 		}
 		table.Title, table.Total, table.Basis = typed, typed, []string{typed}
-		table.Steps = append(table.Steps, source.TableStep{Who: typed, Within: typed, Duty: "a"})
+		table.Steps = append(table.Steps, source.TableStep{Office: typed, Who: typed, Within: typed, Duty: "a"})
+		table.Classes = append(table.Classes, source.TableClass{Name: typed, Title: typed, Total: typed})
 		table.Documents = append(table.Documents, source.TableItem{Title: typed, IsOptional: true})
 		written := table.File(sortRole)
 		again := source.ReadTable(written, i18n.VI)

@@ -17,7 +17,8 @@ import (
 // was read, byte for byte. Otherwise the keys that remain keep their comments, but the spacing is lost.
 //
 // A changed text replaces both languages; "Việt | English" gives two. A removed step is also removed from back_to and
-// not_by, and a removed document or field from needs. A role that loses its last step loses its declaration.
+// not_by, and a removed document or field from needs, issues and at. A role or an office that loses its last step loses
+// its declaration.
 //
 // A Who that has changed, is not empty, matches no role and is not written rank@body becomes a role's title; classify
 // maps its words to a role, or returns "". That role takes the title if it is the desk, has a body, or owns no other
@@ -126,18 +127,24 @@ func (n *node) take(name string) pair {
 	return entry
 }
 
-// putSteps writes the steps, their owners and which of them decides. It takes a removed step out of back_to and not_by.
+// putSteps writes the steps, their owners, their times in each class and which of them decides. It takes a removed step
+// out of back_to and not_by.
 func (t *Table) putSteps(root *node, classify func(string) string) {
 	old := cmp.Or(root.get("steps"), &node{kind: mapNode})
 	formerOwners := ownersOf(old)
 	asRead := slices.Clone(old.pairs)
-	rows := t.takeRows(old)
-	removed := old.pairs // takeRows has taken out the steps that stay
+	// The file keeps its old steps until the end, because putOffice tells offices from owners by them.
+	rest := &node{pairs: slices.Clone(old.pairs)}
+	rows := t.takeRows(rest)
+	removed := rest.pairs // takeRows has taken out the steps that stay
 
 	steps := &node{kind: mapNode, flow: old.flow}
 	for i, cells := range t.Steps {
 		if rows[i].key != nil { // an empty step has no entry, and is left out
 			putTimeAndDuty(rows[i].value, cells, asRead)
+			putOffice(root, rows[i].value, cells.Office)
+			putText(rows[i].value, "waits_for", cells.WaitsFor)
+			putIssued(root, rows[i].value, cells.Issues)
 			steps.pairs = append(steps.pairs, rows[i])
 		}
 	}
@@ -147,6 +154,7 @@ func (t *Table) putSteps(root *node, classify func(string) string) {
 	dropReferences(steps, removed)
 	t.putDecision(steps, rows)
 	root.putMap("steps", steps)
+	t.putClasses(root, rows)
 }
 
 // takeRows returns the file's entry for each step of the table: one taken out of old, a new one, or the zero pair
@@ -225,14 +233,14 @@ func dropUnusedRoles(root *node, former []string, steps *node) {
 	}
 }
 
-func (s TableStep) isEmpty() bool { return tidy(s.Who+s.Within+s.Duty) == "" }
+func (s TableStep) isEmpty() bool { return tidy(s.Office+s.Who+s.Within+s.Duty) == "" }
 
-// ownersOf returns the roles of the steps, and the bodies of those roles.
+// ownersOf returns the roles of the steps, the bodies of those roles, and the offices that the steps are at.
 func ownersOf(steps *node) (roles []string) {
 	for _, p := range steps.pairs {
 		role := p.value.get("owner").String()
 		_, body := procedure.SplitRole(role)
-		roles = append(roles, role, body)
+		roles = append(roles, role, body, p.value.get("at").String())
 	}
 	return roles
 }
@@ -325,6 +333,7 @@ func (t *Table) putItems(root *node) {
 	changes := map[string]string{}
 	documents := t.putSection(root, "documents", "paper", t.Documents, changes)
 	fields := t.putSection(root, "data", "field", t.Fields, changes)
+	dropRemovedItems(root, changes)
 	putNeeds(root, slices.Concat(documents, fields), changes)
 }
 
@@ -394,7 +403,7 @@ func putItem(section *node, item TableItem, isField bool) {
 
 	if isField {
 		putText(entry, "type", item.Type)
-		entry.putFlag("personal", item.IsPersonal)
+		entry.putFlag("personal", item.IsPersonal && item.Type != string(procedure.District)) // a district never is
 	}
 }
 
@@ -405,6 +414,8 @@ func putNeeds(root *node, all []string, changes map[string]string) {
 	hadOpeningList := root.hasKey("needs")
 	isListed := map[string]bool{}
 	for _, owner := range mapsWithNeeds(root) {
+		isListed[owner.get("issues").String()] = true // the step that issues a document also accepts it
+
 		var list []string
 		for _, need := range owner.get("needs").texts() {
 			name := strings.TrimSuffix(need, "?")

@@ -9,9 +9,9 @@ import "time"
 type Timeline struct {
 	// Heading names the largest shares of the lateness, or says that no time was lost.
 	Heading string
-	// Lanes are in the order in which the case first reached them, followed by the offices that were asked.
+	// Lanes are in the order in which the case first reached them, followed by the offices that were only consulted.
 	Lanes []Lane
-	// Segments are the path of the case, the earliest first. They do not overlap.
+	// Segments are the path of the case, the earliest first. They include steps at other offices, and do not overlap.
 	Segments []Segment
 	// Requests are the periods that other offices took to answer, the earliest first. They may overlap.
 	Requests []Segment
@@ -41,7 +41,7 @@ type Lane struct {
 	// Used is the time of the lane's bars, and Excess the sum of the party's charges. A unit whose officers have their
 	// own lanes may have a charge and no bar.
 	Used, Excess time.Duration
-	IsAsked      bool // the lane has requests to an office, which did not hold the case
+	IsAsked      bool // the lane has the time of an office that worked on a request: an opinion, or steps
 }
 
 // SegmentKind is the status of the case during a segment.

@@ -4,11 +4,11 @@ package wire
 // takes; the kind of a field says which member of Form carries it.
 type Form struct {
 	For        string            `json:"for,omitempty" maxLength:"128" doc:"Who the caller acts for: an officer on leave, or applicant"`
-	Values     map[string]string `json:"values,omitempty" doc:"Inputs of kind value and reason, by name, as strings without thousands separators: 2, 1250.5, true, 2026-12-01. The event rule takes from, to, held_by and charge, or else revoke" example:"{\"copies\": \"2\"}"`
+	Values     map[string]string `json:"values,omitempty" doc:"Inputs of kind value and reason, by name, as strings without thousands separators: 2, 1250.5, true, 2026-12-01. The event rule takes from, to, held_by and charge, or else revoke. The events request.ask, request.extend and request.recall take request, and the first two due" example:"{\"copies\": \"2\"}"`
 	Documents  map[string]string `json:"documents,omitempty" doc:"Attachments by document name. Each value is an id from POST /attachments, several ids separated by commas, or on_paper if the document was received on paper" example:"{\"original\": \"…\"}"`
 	Lacks      []string          `json:"lacks,omitempty" maxItems:"100" doc:"The documents requested from the applicant; for erase, the value to erase"`
 	Items      []string          `json:"items,omitempty" maxItems:"20" doc:"Other documents requested from the applicant, as free text; the case names them item-1, item-2 and so on"`
-	Amounts    map[string]string `json:"amounts,omitempty" doc:"How much to extend each time limit, by name; or its new due date, such as 2026-04-30. An omitted limit is extended by the maximum that the move allows" example:"{\"visit\": \"2 working days\"}"`
+	Amounts    map[string]string `json:"amounts,omitempty" doc:"How much to extend each time limit, by name; or its new due date, such as 2026-04-30. An omitted limit is extended by the maximum that the move allows. For correction.replace, an amount replaces the latest extension of the limit, and none removes it" example:"{\"visit\": \"2 working days\"}"`
 	Unit       string            `json:"unit,omitempty" maxLength:"64" doc:"The unit that gets the case next, if several could"`
 	ChildUnits map[string]string `json:"child_units,omitempty" doc:"The unit for each child case, by the child's name"`
 	Officer    string            `json:"officer,omitempty" maxLength:"128" doc:"For assign: the officer who gets the case; for ask_explanation: who is asked; for admit_reader: who is admitted; for exclude_officer: who is excluded"`

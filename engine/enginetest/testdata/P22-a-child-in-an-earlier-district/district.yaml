@@ -1,5 +1,6 @@
 language: 1
 district: cong-an
+answers: [phuong-mau]
 calendar: vietnam
 units:
   doi-ho-khau: {title: Đội hộ khẩu | Household registration squad, level: commune, head: dung, officers: {dung: [officer]}}

@@ -19,11 +19,11 @@ func (r *Reader) AddProcedure(ctx context.Context, c *presenter.Case) error {
 		return nil
 	}
 
-	published, err := r.Node.Machines.WithTexts(ctx, c.Machine.RulesHash, c.Machine.TextsHash)
+	definition, err := r.Node.Machines.DefinitionOf(ctx, c.Machine)
 	if err != nil {
 		return errmap.Wrap(err)
 	}
-	c.Definition = published.Definition
+	c.Definition = definition
 	c.Labels = r.LabelsOf(c.Machine)
 	c.ChildLabels = map[string]*presenter.Labels{}
 
@@ -43,7 +43,7 @@ func (r *Reader) AddProcedure(ctx context.Context, c *presenter.Case) error {
 func (r *Reader) addChildLabels(ctx context.Context, c *presenter.Case) error {
 	for i := range c.File.Children {
 		name := c.File.Children[i].Procedure
-		if labels := r.opinionLabels(c, name); labels != nil {
+		if labels := r.requestLabels(c, name); labels != nil {
 			c.ChildLabels[name] = labels
 			continue
 		}
@@ -60,22 +60,22 @@ func (r *Reader) addChildLabels(ctx context.Context, c *presenter.Case) error {
 	return nil
 }
 
-// opinionLabels returns the labels of an opinion's procedure in the versions that a case has had, where a later
+// requestLabels returns the labels of a request's procedure in the versions that a case has had, where a later
 // version takes precedence. It returns nil for a procedure that has a file of its own.
-func (r *Reader) opinionLabels(c *presenter.Case, name string) *presenter.Labels {
-	_, opinionName := procedure.SplitOpinion(name)
+func (r *Reader) requestLabels(c *presenter.Case, name string) *presenter.Labels {
+	_, requestName := procedure.SplitRequest(name)
 	versions := append(slices.Clip(c.Former), c.Machine)
 
 	var labels *presenter.Labels
 	for _, version := range versions {
-		opinion := version.Opinion(opinionName)
-		if opinion == nil {
+		request := version.Request(requestName)
+		if request == nil {
 			continue
 		}
 		if labels == nil {
-			labels = r.LabelsOf(opinion)
+			labels = r.LabelsOf(request)
 		} else {
-			labels = r.LabelsOf(opinion).Or(labels)
+			labels = r.LabelsOf(request).Or(labels)
 		}
 	}
 	return labels

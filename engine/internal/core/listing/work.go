@@ -94,11 +94,12 @@ func (b *builder) addOpenConfidential(ctx context.Context, district *presenter.D
 		return errmap.Wrap(err)
 	}
 
+	org := district.Organisation()
 	for _, name := range names {
 		// Skip the procedures that the district has never run, to save a query for each. An opinion is the exception if
 		// other districts may ask this one: its case is opened here, under a procedure that the asking district runs.
-		adoptedName, opinion := procedure.SplitOpinion(name)
-		mayBeAsked := opinion != "" && len(district.Organisation().Answers()) > 0
+		adoptedName, opinion := procedure.SplitRequest(name)
+		mayBeAsked := opinion != "" && (org.Province() != "" || len(org.Answers()) > 0)
 		if !mayBeAsked && len(district.Register.Timeline.Versions(adoptedName)) == 0 {
 			continue
 		}

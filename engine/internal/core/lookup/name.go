@@ -80,7 +80,7 @@ func (f *Finder) Officer(ctx context.Context, district, typed string) (string, e
 func (f *Finder) isID(ctx context.Context, noun errs.Noun, district, typed string) (bool, error) {
 	// Procedures are published for the whole store, so their ids can be checked without a district.
 	if noun == errs.NounProcedure {
-		published, _ := procedure.SplitOpinion(typed) // an opinion is stored within the procedure that asks for it
+		published, _ := procedure.SplitRequest(typed) // an opinion is stored within the procedure that asks for it
 		versions, err := f.Node.Machines.Versions(ctx, published)
 		if err != nil {
 			return false, errmap.Wrap(err)
@@ -350,7 +350,7 @@ func (f *Finder) addInForce(
 }
 
 // addPublished adds the published procedures or their states, in all versions, because cases may still run under
-// them. A procedureName other than "" limits it to that procedure.
+// them. A procedureName other than "" limits it to that procedure, which may be that of a request.
 func (f *Finder) addPublished(
 	ctx context.Context, candidates *match.Candidates, noun errs.Noun, procedureName string,
 ) error {
@@ -359,8 +359,9 @@ func (f *Finder) addPublished(
 		return errmap.Wrap(err)
 	}
 
+	parentName, requestName := procedure.SplitRequest(procedureName)
 	for i, version := range published {
-		if procedureName != "" && procedureName != version.Name {
+		if parentName != "" && parentName != version.Name {
 			continue
 		}
 
@@ -376,7 +377,12 @@ func (f *Finder) addPublished(
 		if err != nil {
 			return errmap.Wrap(err)
 		}
-		candidates.AddProcedure(noun, m, isSuperseded)
+		if requestName != "" { // its procedure is stored within the one that asks
+			m = m.Request(requestName)
+		}
+		if m != nil { // nil if this version has no such request
+			candidates.AddProcedure(noun, m, isSuperseded)
+		}
 	}
 	return nil
 }

@@ -19,9 +19,9 @@ var asDigits = strings.NewReplacer("o", "0", "l", "1", "i", "1")
 // dayAndCountLength is how many digits end a case number: six for the day, and four for the count within that day.
 const dayAndCountLength = len("2612010001")
 
-// SplitReceiptNumber reduces a typed number to letters and digits, and splits it before the ten
+// splitReceiptNumber reduces a typed number to letters and digits, and splits it before the ten
 // digits of its day and count.
-func SplitReceiptNumber(typed string) (office, end string) {
+func splitReceiptNumber(typed string) (office, end string) {
 	if groups := shortCount.FindStringSubmatch(typed); groups != nil {
 		day := groups[1]
 		count := strings.Repeat("0", 4-len(groups[2])) + groups[2]
@@ -34,8 +34,24 @@ func SplitReceiptNumber(typed string) (office, end string) {
 	return folded[:at], asDigits.Replace(folded[at:])
 }
 
-// numberLabels are what people copy from before a number, folded.
+// numberLabels are what people copy from before a number, folded. The first stands for no label.
 var numberLabels = []string{"", "so", "ma", "maso", "mahoso", "sohoso", "no"}
+
+// maxReceiptKey is the most bytes of a [ReceiptKey], which is kept in memory for whatever a stranger has typed.
+const maxReceiptKey = 64
+
+// ReceiptKey reduces a typed number to its letters and digits, without any label.
+func ReceiptKey(typed string) string {
+	office, end := splitReceiptNumber(typed)
+	office = leadingLabels.ReplaceAllString(office, "")
+
+	key := office + end
+	return strings.Clone(key[max(0, len(key)-maxReceiptKey):])
+}
+
+// leadingLabels matches all the [numberLabels] at the start of a text. An office's code may itself begin like a label,
+// so removing only one would leave different texts of the code with a label and without.
+var leadingLabels = regexp.MustCompilePOSIX("^(" + strings.Join(numberLabels[1:], "|") + ")+")
 
 // CasesOnReceipt returns the cases that a typed number or key names. The caller compares the receipt's eight-letter
 // code with that of each. So a text without the office's code must name only one case, or a single guess at the
@@ -65,7 +81,7 @@ func (f *Finder) CasesOnReceipt(ctx context.Context, typed string) ([]Found, err
 // casesByLooseNumber is CasesOnReceipt for a number that was copied inexactly: with other punctuation, with a label
 // before it, or without the office's code.
 func (f *Finder) casesByLooseNumber(ctx context.Context, typed string) ([]Found, error) {
-	office, end := SplitReceiptNumber(typed)
+	office, end := splitReceiptNumber(typed)
 	if len(end) < dayAndCountLength { // the count alone recurs every day, so it cannot identify a receipt
 		return nil, nil
 	}

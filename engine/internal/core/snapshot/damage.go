@@ -25,7 +25,7 @@ func (s *Snapshot) LeaveOutDamaged(key store.Key, number string, cause error) {
 }
 
 // DamagedCases returns the cases of [Snapshot.LeaveOutDamaged], sorted by district and number, and their errors.
-func (s *Snapshot) DamagedCases() (doc view.Damaged, err error) {
+func (s *Snapshot) DamagedCases() (doc []view.DamagedCase, err error) {
 	byNumber := func(a, b store.Key) int {
 		return cmp.Or(
 			cmp.Compare(a.District, b.District),

@@ -28,9 +28,8 @@ type Machines struct {
 	mu          sync.RWMutex
 	defs        []store.Definition      // those read so far, in the order of publication
 	byRulesHash map[string]Published    // with the latest texts
-	byTextsHash map[[2]string]Published // by rules hash and texts hash, if that is an earlier one
+	byTextsHash map[[2]string]Published // by rules hash and texts hash, if that is an earlier one or a request's
 	rulesHashes map[Version]string
-	opinions    map[string]opinionKey  // by the rules hash of the derived procedure
 	byFileHash  map[[32]byte]Published // those published by this process
 	listed      []Listed               // the result of List for the first listedDefs of defs
 	listedDefs  int
@@ -49,7 +48,6 @@ func New(s store.Definitions) *Machines {
 		byRulesHash: map[string]Published{},
 		byTextsHash: map[[2]string]Published{},
 		rulesHashes: map[Version]string{},
-		opinions:    map[string]opinionKey{},
 		byFileHash:  map[[32]byte]Published{},
 	}
 }
@@ -64,7 +62,6 @@ func (m *Machines) ClearCache() {
 	clear(m.byRulesHash)
 	clear(m.byTextsHash)
 	clear(m.rulesHashes)
-	clear(m.opinions)
 	clear(m.byFileHash)
 }
 
@@ -126,15 +123,16 @@ func (m *Machines) Mentioning(ctx context.Context, words ...string) (rulesHashes
 }
 
 // Get returns the machine of a rules hash, with its latest texts. A definition is compiled against the children
-// published before it, so that a procedure that was valid when published stays valid.
+// published before it, so that a procedure that was valid when published stays valid. It does not find the procedure of
+// a request; for the version of a case, use [Machines.Of] or [Machines.LatestOf].
 func (m *Machines) Get(ctx context.Context, rulesHash string) (*procedure.Machine, error) {
 	found, err := m.get(ctx, rulesHash)
 	return found.Machine, err
 }
 
-// WithTexts returns a version with the texts that a case or an entry names, so that later texts change no history. If
-// those texts are not stored, it returns the latest ones. A district that has joined another database may have left
-// its texts behind.
+// WithTexts returns a stored version with the texts that a case or an entry names, so that later texts change no
+// history. If those texts are not stored, it returns the latest ones. A district that has joined another database may
+// have left its texts behind.
 func (m *Machines) WithTexts(ctx context.Context, rulesHash, textsHash string) (Published, error) {
 	latest, err := m.get(ctx, rulesHash)
 	if err != nil {
@@ -144,6 +142,17 @@ func (m *Machines) WithTexts(ctx context.Context, rulesHash, textsHash string) (
 		return latest, nil
 	}
 
+	return m.cacheByTexts(rulesHash, textsHash, func() (Published, error) {
+		all, err := m.definitions(ctx)
+		if err != nil {
+			return Published{}, err
+		}
+		return compileWithTexts(all, latest, textsHash)
+	})
+}
+
+// cacheByTexts returns the procedure that is cached under two hashes, or else caches the one that find returns.
+func (m *Machines) cacheByTexts(rulesHash, textsHash string, find func() (Published, error)) (Published, error) {
 	key := [2]string{rulesHash, textsHash}
 	m.mu.RLock()
 	found, isCached := m.byTextsHash[key]
@@ -152,11 +161,7 @@ func (m *Machines) WithTexts(ctx context.Context, rulesHash, textsHash string) (
 		return found, nil
 	}
 
-	all, err := m.definitions(ctx)
-	if err != nil {
-		return Published{}, err
-	}
-	found, err = compileWithTexts(all, latest, textsHash)
+	found, err := find()
 	if err != nil {
 		return Published{}, err
 	}
@@ -170,10 +175,6 @@ func (m *Machines) WithTexts(ctx context.Context, rulesHash, textsHash string) (
 // compileWithTexts compiles the stored definition that has the rules of latest and another texts hash. It returns
 // latest if there is none.
 func compileWithTexts(all []store.Definition, latest Published, textsHash string) (Published, error) {
-	if latest.IsOpinion() {
-		return opinionWithTexts(all, latest, textsHash)
-	}
-
 	for i, def := range all {
 		if def.RulesHash == latest.RulesHash && def.TextsHash == textsHash {
 			return compileStored(all, i)
@@ -184,13 +185,39 @@ func compileWithTexts(all []store.Definition, latest Published, textsHash string
 
 // Of returns the version that a case is pinned to, with the case's texts.
 func (m *Machines) Of(ctx context.Context, c *casefile.Case) (*procedure.Machine, error) {
-	found, err := m.WithTexts(ctx, c.RulesHash, c.TextsHash)
+	found, err := m.pinned(ctx, Version{Name: c.Procedure, Number: c.Version}, c.RulesHash, c.TextsHash)
 	return found.Machine, err
 }
 
 // Pinned returns the version to which an opening or a migration pins its case, with the texts that the entry names.
 func (m *Machines) Pinned(ctx context.Context, e *casefile.Entry) (Published, error) {
-	return m.WithTexts(ctx, e.Pins(), e.TextsHash())
+	if opening := e.Opening; opening != nil {
+		return m.pinned(ctx, Version{Name: opening.Procedure, Number: opening.Version}, e.Pins(), e.TextsHash())
+	}
+	return m.WithTexts(ctx, e.Pins(), e.TextsHash()) // a request never migrates
+}
+
+// DefinitionOf returns the definition from which a machine was compiled.
+func (m *Machines) DefinitionOf(ctx context.Context, machine *procedure.Machine) (*procedure.Definition, error) {
+	version := Version{Name: machine.Name, Number: machine.Version}
+	found, err := m.pinned(ctx, version, machine.RulesHash, machine.TextsHash)
+	return found.Definition, err
+}
+
+// pinned returns a stored or a derived procedure by its hashes. Only a derived one needs its version.
+func (m *Machines) pinned(ctx context.Context, version Version, rulesHash, textsHash string) (Published, error) {
+	if version.isRequest() {
+		return m.requestWithTexts(ctx, version, rulesHash, textsHash)
+	}
+	return m.WithTexts(ctx, rulesHash, textsHash)
+}
+
+// LatestOf is [Machines.Of] with the latest texts.
+func (m *Machines) LatestOf(ctx context.Context, c *casefile.Case) (*procedure.Machine, error) {
+	if version := (Version{Name: c.Procedure, Number: c.Version}); version.isRequest() {
+		return m.latestRequest(ctx, version, c.RulesHash)
+	}
+	return m.Get(ctx, c.RulesHash)
 }
 
 // Former returns the versions that a case has migrated from, in that order. They have their latest texts.
@@ -210,14 +237,6 @@ func (m *Machines) get(ctx context.Context, rulesHash string) (Published, error)
 	if found := m.cached(rulesHash); found.Machine != nil {
 		return found, nil
 	}
-	// The procedure of an opinion is derived from its parent, which an earlier search may have found.
-	if key, isKnown := m.knownOpinion(rulesHash); isKnown {
-		parent, err := m.get(ctx, key.parent)
-		if err != nil {
-			return Published{}, err
-		}
-		return parent.opinionProcedure(key.child)
-	}
 
 	all, err := m.definitions(ctx)
 	if err != nil {
@@ -228,9 +247,7 @@ func (m *Machines) get(ctx context.Context, rulesHash string) (Published, error)
 			return m.compileAndCache(all, i)
 		}
 	}
-
-	// The procedure of an opinion has no definition of its own.
-	return m.searchOpinion(ctx, rulesHash)
+	return Published{}, fmt.Errorf("procedure of rules hash %q: %w", rulesHash, store.ErrNotFound)
 }
 
 // Compile compiles all[i] against the children published before it. all is in the order of
@@ -246,14 +263,14 @@ func compile(all []store.Definition, i int) (Published, error) {
 	return Published{Machine: machine, Definition: def, Warnings: faults}, faults.Err()
 }
 
-// Find returns a version of a procedure, or store.ErrNotFound. It also finds the procedure of an opinion.
+// Find returns a version of a procedure, or store.ErrNotFound. It also finds the procedure of a request.
 func (m *Machines) Find(ctx context.Context, name string, number int) (Published, error) {
-	if parentName, child := procedure.SplitOpinion(name); child != "" {
+	if parentName, child := procedure.SplitRequest(name); child != "" {
 		parent, err := m.Find(ctx, parentName, number)
 		if err != nil {
 			return Published{}, err
 		}
-		return parent.opinionProcedure(child)
+		return parent.requestProcedure(child)
 	}
 
 	rulesHash, err := m.rulesHashOf(ctx, Version{Name: name, Number: number})
@@ -289,7 +306,7 @@ func (m *Machines) rulesHashOf(ctx context.Context, version Version) (string, er
 }
 
 // Confidential returns the names of the procedures that have a confidential version, sorted, and whether one of
-// them has an ordinary version too. The opinions of the confidential versions are among the names.
+// them has an ordinary version too. The requests of the confidential versions are among the names.
 func (m *Machines) Confidential(ctx context.Context) (names []string, isMixed bool, err error) {
 	list, err := m.List(ctx)
 	if err != nil {
@@ -300,14 +317,14 @@ func (m *Machines) Confidential(ctx context.Context) (names []string, isMixed bo
 		if !list[i].Confidential {
 			continue
 		}
-		// An opinion is as confidential as its parent. The list does not show opinions, so the version is compiled.
+		// A request is as confidential as its parent. The list does not show requests, so the version is compiled.
 		machine, err := m.Get(ctx, list[i].RulesHash)
 		if err != nil {
 			return nil, false, err
 		}
 		names = append(names, machine.Name)
-		for _, opinion := range machine.Opinions {
-			names = append(names, opinion.Name)
+		for _, request := range machine.Requests {
+			names = append(names, request.Name)
 		}
 	}
 

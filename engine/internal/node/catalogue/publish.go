@@ -300,7 +300,7 @@ func childProcedures(m *procedure.Machine) []string {
 	for _, state := range m.States {
 		for i := range state.Opens {
 			name := state.Opens[i].Procedure
-			if !state.Opens[i].IsOpinion() && !slices.Contains(names, name) {
+			if !state.Opens[i].IsRequest() && !slices.Contains(names, name) {
 				names = append(names, name)
 			}
 		}

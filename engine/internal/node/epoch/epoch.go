@@ -384,7 +384,7 @@ func ordinaryNumber(ctx context.Context, db store.Store, machines *catalogue.Mac
 	if err != nil {
 		return "", false
 	}
-	machine, err := machines.Get(ctx, folded.Case.RulesHash)
+	machine, err := machines.LatestOf(ctx, folded.Case)
 	if err != nil {
 		return "", false
 	}

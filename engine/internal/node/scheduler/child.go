@@ -9,6 +9,7 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/internal/node/directory"
 	"github.com/motcua/motcua/engine/internal/node/txn"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/internal/register"
@@ -16,9 +17,11 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// openChild opens a child that msg requests, at the instant of the request. If the child's district did not accept it
-// then, the child is opened at the first instant at which it does; see [Courier.acceptedFrom]. Until then the parent
-// waits, because a missing child is no answer. A child whose opening is refused is reported to the parent as cancelled.
+// openChild opens a child that msg requests, at the instant of the request. A request, whose procedure is derived from
+// the parent's, is opened then or never; see [Courier.openRequest]. A child with a written procedure that its district
+// did not accept then is opened at the first instant at which it does; see [Courier.acceptedFrom]. Until then the
+// parent waits, because a missing child is no answer. A child whose opening is refused is reported to the parent as
+// cancelled.
 func (co *Courier) openChild(ctx context.Context, msg *Message, req *casefile.ChildRequest) error {
 	child, err := record.RelativeKey(msg.From, req.District, req.ID)
 	if err != nil {
@@ -29,6 +32,13 @@ func (co *Courier) openChild(ctx context.Context, msg *Message, req *casefile.Ch
 		return err
 	}
 	if exists { // the message has been delivered before
+		return nil
+	}
+
+	if isRequest(req.Procedure) {
+		if err := co.openRequest(ctx, msg, req, child); err != nil {
+			return co.handleUnopenedChild(ctx, msg, req, child, err)
+		}
 		return nil
 	}
 
@@ -47,6 +57,33 @@ func (co *Courier) openChild(ctx context.Context, msg *Message, req *casefile.Ch
 	return nil
 }
 
+// errDeclined means that a district does not take the requests of another.
+var errDeclined = errors.New("the district does not take this request")
+
+// openRequest opens a request at the instant of msg. It returns errDeclined if the request goes to another district
+// that has left this database, or did not consent at that instant. A late delivery therefore gets the same answer. The
+// opening itself is refused if the district has no unit for the request, or for one of its steps.
+func (co *Courier) openRequest(ctx context.Context, msg *Message, req *casefile.ChildRequest, child store.Key) error {
+	if req.District == msg.From.District {
+		return co.createChild(ctx, msg.From, child, req, msg.Entry.At)
+	}
+
+	read := co.registerReader()
+	asked, err := read(ctx, req.District)
+	if err != nil {
+		return err
+	}
+	at := directory.AfterLastRecord(asked, msg.Entry.At)
+	consentedAt, err := read.ConsentedFrom(ctx, asked, msg.From.District, at)
+	if err != nil {
+		return err
+	}
+	if asked.HasLeft() || !consentedAt.Equal(at) {
+		return errDeclined
+	}
+	return co.createChild(ctx, msg.From, child, req, at)
+}
+
 // caseExists reports whether a case has been opened.
 func (co *Courier) caseExists(ctx context.Context, key store.Key) (bool, error) {
 	if _, err := co.cases.CaseRow(ctx, key); err != nil {
@@ -56,8 +93,8 @@ func (co *Courier) caseExists(ctx context.Context, key store.Key) (bool, error) 
 }
 
 // handleUnopenedChild handles a failure to open a child. If the child is still missing and can never be opened, the
-// parent is told that it is cancelled. Any other failure that leaves it missing is returned, so that the opening is
-// tried again.
+// parent is told that it is cancelled and, if it is a request, declined. Any other failure that leaves it missing is
+// returned, so that the opening is tried again.
 func (co *Courier) handleUnopenedChild(
 	ctx context.Context, msg *Message, req *casefile.ChildRequest, child store.Key, failure error,
 ) error {
@@ -70,10 +107,10 @@ func (co *Courier) handleUnopenedChild(
 		return nil
 	}
 
-	// Another attempt would meet the same refusal, or again miss what the opening needs, such as its procedure. The
-	// parent would then wait for ever.
+	// Another attempt would meet the same refusal, or again miss what the opening needs, such as its district or its
+	// procedure. The parent would then wait for ever.
 	_, isRefused := errors.AsType[*casefile.Refusal](failure)
-	isPermanent := isRefused || errors.Is(failure, store.ErrNotFound)
+	isPermanent := isRefused || errors.Is(failure, errDeclined) || errors.Is(failure, store.ErrNotFound)
 	if !isPermanent {
 		return failure
 	}
@@ -81,6 +118,8 @@ func (co *Courier) handleUnopenedChild(
 	co.log.WarnContext(ctx, "cannot open a child case",
 		"district", msg.From.District, "case", msg.From.Case.String(), "child", req.Name, "reason", failure)
 	end := &casefile.ChildEnd{Case: req.ID, Outcome: procedure.Cancelled, At: msg.Entry.At}
+	// A declined request falls to the parent's desk. One that was for the desk already has nowhere to fall.
+	end.IsDeclined = isRequest(req.Procedure) && req.AtDesk == ""
 	cmd := &casefile.Command{Event: casefile.EventChildEnded, Actor: casefile.Engine, End: end}
 	return co.cases.Send(ctx, msg.From, cmd, msg.Entry.At, nil)
 }
@@ -93,6 +132,11 @@ func (co *Courier) createChild(
 	if err != nil {
 		return err
 	}
+	// The desk has acted for the office since, so a repeated delivery must not open the request, even if it now could.
+	if known := parent.Case.Child(req.ID); known != nil && known.IsDeclined {
+		return nil
+	}
+
 	// The request has only commitments to the private values that it hands on. Execute copies those for the child.
 	private, err := store.PrivateOf(ctx, co.store, parentKey.District, parentKey.Case)
 	if err != nil {
@@ -120,10 +164,18 @@ func (co *Courier) createChild(
 		Predecessor: casefile.Predecessor{Excluded: req.Excluded},
 		Parent:      casefile.CaseRef{Case: parent.Case.ID, District: parentKey.District},
 		Askers:      askers,
+		Limit:       req.Limit,
+		AtDesk:      req.AtDesk,
+	}
+	if req.IsSteps {
+		child.AskedUnit = req.Unit
 	}
 	opening := txn.Request{Key: key, At: at, Open: child, Procedure: req.Procedure, Number: number}
-	if isOpinion(req.Procedure) { // its procedure is derived from the parent's version
-		opening.Version = parent.Case.Version
+	if isRequest(req.Procedure) { // its procedure is derived from the parent's version
+		opening.Version, err = co.versionAtRequest(ctx, parentKey, parent.Case, req.ID)
+		if err != nil {
+			return err
+		}
 	}
 
 	cmd := &casefile.Command{
@@ -131,9 +183,16 @@ func (co *Courier) createChild(
 		Actor:     casefile.Parent,
 		Unit:      req.Unit,
 		Documents: req.Documents,
+		Classes:   req.Classes,
 	}
 	for i := range req.Data {
 		cmd.Inputs = append(cmd.Inputs, req.Data[i].Input())
+	}
+	if place := placeOfWritten(req); place != "" {
+		cmd.Classes, err = co.registerReader().ClassesOf(ctx, place, at)
+		if err != nil {
+			return err
+		}
 	}
 
 	result, err := co.cases.Execute(ctx, opening, cmd, private)
@@ -146,8 +205,23 @@ func (co *Courier) createChild(
 	return nil
 }
 
-// notifyChild tells a child that its parent has ended or was reopened. It does nothing if the child was
-// never opened or has ended itself.
+// placeOfWritten returns the place that a child with a written procedure is given, or "". Such a child records the
+// classes of that district, whereas a request has those of its case.
+func placeOfWritten(req *casefile.ChildRequest) string {
+	if _, derivedFor := procedure.SplitRequest(req.Procedure); derivedFor != "" {
+		return ""
+	}
+
+	for _, datum := range req.Data {
+		if datum.Name == procedure.Place && datum.Value.Type == procedure.District {
+			return datum.Value.Text
+		}
+	}
+	return ""
+}
+
+// notifyChild tells a child that its parent has ended or was reopened, or has changed its time. It does nothing if
+// the child was never opened or has ended itself.
 func (co *Courier) notifyChild(ctx context.Context, msg *Message, notice *casefile.ChildNotice) error {
 	child, err := record.RelativeKey(msg.From, notice.District, notice.ID)
 	if err != nil {
@@ -155,9 +229,14 @@ func (co *Courier) notifyChild(ctx context.Context, msg *Message, notice *casefi
 	}
 
 	cmd := &casefile.Command{Event: casefile.EventParentEnded, Actor: casefile.Parent, Sender: msg.sender()}
-	if notice.Reopens {
+	switch {
+	case notice.Change != "":
+		cmd.Event = string(notice.Change)
+		cmd.SentAt = msg.Entry.EffectiveAt()
+		cmd.Request.Due = msg.Entry.Request.Due
+	case notice.Reopens:
 		cmd.Event = casefile.EventParentReopened
-	} else {
+	default:
 		// The notice may end the child, and a child that has ended takes no corrections.
 		if _, err := co.sendCorrections(ctx, msg.From, child, msg.Entry.Seq, msg.Entry.At); err != nil {
 			return ignoreNotFound(err)
@@ -226,12 +305,15 @@ func (co *Courier) hasNoParent(ctx context.Context, key store.Key) bool {
 // childEndOf returns what a parent is told of a child that the entry ending has ended.
 func childEndOf(child *casefile.Case, ending *casefile.Entry) *casefile.ChildEnd {
 	end := &casefile.ChildEnd{
-		Case:     child.ID,
-		State:    child.State,
-		Outcome:  child.Outcome,
-		At:       ending.EffectiveAt(),
-		Data:     child.Data,
-		IsSilent: ending.IsSilence,
+		Case:      child.ID,
+		State:     child.State,
+		Outcome:   child.Outcome,
+		At:        ending.EffectiveAt(),
+		Data:      child.Data,
+		Documents: child.Documents,
+		Reason:    ending.Reason,
+		IsSilent:  ending.IsSilence,
+		Followed:  ending.Child.Followed,
 	}
 	if ending.Kind == casefile.Moved && ending.Actor == casefile.Parent {
 		end.Event = ending.Event
@@ -410,8 +492,8 @@ func isCorrectedAfter(corrections []casefile.Entry, name string, at time.Time) b
 	})
 }
 
-// isOpinion reports whether a procedure is derived from an opinion.
-func isOpinion(name string) bool {
-	_, child := procedure.SplitOpinion(name)
+// isRequest reports whether a procedure is that of a request, which is derived from the one that asks.
+func isRequest(name string) bool {
+	_, child := procedure.SplitRequest(name)
 	return child != ""
 }

@@ -88,11 +88,13 @@ func (s *Scheduler) applyRegisterChanges(
 		err = s.courier.openDeferredChildren(ctx, w.district)
 	}
 
-	// Another district may have consented to the requests of this one's successor, and can then open the
+	// This district may have joined a province or been merged. Another may consent to it now, and can then open the
 	// children that it has deferred.
-	if state.Timeline.Latest().ContinuedBy() != "" {
+	if org := state.Timeline.Latest(); org.Province() != "" || org.ContinuedBy() != "" {
 		for _, other := range s.workers.all() {
-			other.expectChildren(now)
+			if other.knownHead().HasDeferredChildren {
+				other.expectChildren(now)
+			}
 		}
 	}
 	return adjustments, err

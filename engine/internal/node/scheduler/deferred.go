@@ -19,30 +19,27 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// acceptedFrom returns the first instant, not before the request msg, at which the child's district runs a version of
-// the child's procedure that applies. It returns zero if there is none yet. The procedure of an opinion is derived from
-// the parent's, and no district adopts it. So the parent's own district accepts an opinion at once, and another when it
-// has consented.
+// acceptedFrom returns the first instant, not before the request msg, at which a district accepts a child that has a
+// written procedure: it runs a version that applies and, unless it is the parent's own, it consents to the parent's. It
+// returns zero if there is none yet.
 func (co *Courier) acceptedFrom(ctx context.Context, msg *Message, req *casefile.ChildRequest) (time.Time, error) {
 	requestedAt := msg.Entry.At
-	if isOpinion(req.Procedure) {
-		if !req.InOtherDistrict {
+	isAtHome := req.District == msg.From.District
+
+	// At home the cached register usually shows that the child is accepted, which spares a read of the store. Another
+	// district's may lack the withdrawal of its consent.
+	if isAtHome {
+		isAccepted, err := co.isAcceptedByCachedRegister(ctx, req, requestedAt)
+		if err != nil {
+			return time.Time{}, err
+		}
+		if isAccepted {
 			return requestedAt, nil
 		}
-		return co.registerReader().ConsentedFrom(ctx, msg.From.District, req, requestedAt)
 	}
 
-	// The cached register usually shows that the child is accepted, which spares a read of the store.
-	isAccepted, err := co.isAcceptedByCachedRegister(ctx, req, requestedAt)
-	if err != nil {
-		return time.Time{}, err
-	}
-	if isAccepted {
-		return requestedAt, nil
-	}
-
-	// The district or the version may have been recorded since the register was cached.
-	state, err := co.registerReader()(ctx, req.District)
+	read := co.registerReader()
+	state, err := read(ctx, req.District)
 	if errors.Is(err, directory.ErrNoDistrict) { // it may be created later, so the child waits instead of failing
 		return time.Time{}, nil
 	}
@@ -52,7 +49,26 @@ func (co *Courier) acceptedFrom(ctx context.Context, msg *Message, req *casefile
 	if state.HasLeft() { // the district has moved to another database, and takes no cases here
 		return time.Time{}, nil
 	}
-	return co.firstAcceptance(ctx, state, req, directory.AfterLastRecord(state, requestedAt))
+
+	// Either condition may end before the other begins, so they are tried in turn until both hold at one instant.
+	for from := directory.AfterLastRecord(state, requestedAt); !from.IsZero(); {
+		runsFrom, err := co.firstAcceptance(ctx, state, req, from)
+		if err != nil {
+			return time.Time{}, err
+		}
+		if runsFrom.IsZero() || isAtHome {
+			return runsFrom, nil
+		}
+
+		from, err = read.ConsentedFrom(ctx, state, msg.From.District, runsFrom)
+		if err != nil {
+			return time.Time{}, err
+		}
+		if from.Equal(runsFrom) {
+			return from, nil
+		}
+	}
+	return time.Time{}, nil
 }
 
 // registerReader returns how the courier reads the registers that decide whether a child opens. A query may open many
@@ -70,9 +86,6 @@ func (co *Courier) isAcceptedByCachedRegister(
 	ctx context.Context, req *casefile.ChildRequest, at time.Time,
 ) (bool, error) {
 	state, err := co.registers.Get(ctx, req.District)
-	if errors.Is(err, directory.ErrNoDistrict) { // it may be created later, so the child waits instead of failing
-		return false, nil
-	}
 	if err != nil {
 		return false, err
 	}

@@ -105,7 +105,7 @@ func (co *Courier) Deliver(ctx context.Context, msg *Message) (acted bool, err e
 		}
 		return true, nil
 	case casefile.Corrected:
-		return co.passOnCorrection(ctx, msg)
+		return co.deliverCorrection(ctx, msg)
 	case casefile.Excluded:
 		return co.PassExclusion(ctx, msg.From, entry)
 	}
@@ -133,6 +133,16 @@ func (co *Courier) Deliver(ctx context.Context, msg *Message) (acted bool, err e
 		return false, err
 	}
 	return acted || notified, nil
+}
+
+// deliverCorrection passes on the values that msg corrects, and then opens and recalls the requests that it replaces.
+func (co *Courier) deliverCorrection(ctx context.Context, msg *Message) (acted bool, err error) {
+	passedOn, err := co.passOnCorrection(ctx, msg)
+	if err != nil {
+		return false, err
+	}
+	delivered, err := co.deliverToChildren(ctx, msg)
+	return passedOn || delivered, err
 }
 
 // deliverToChildren opens the children that a message requests, and then delivers its notices to children. It reports

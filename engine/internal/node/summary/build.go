@@ -131,7 +131,7 @@ func (b *builder) historyOf(ctx context.Context, stored *store.Loaded) (*casefil
 		return nil, nil, err
 	}
 	file := folded.Case
-	machine, err := b.machines.Get(ctx, file.RulesHash)
+	machine, err := b.machines.LatestOf(ctx, file)
 	if err != nil {
 		return nil, nil, err
 	}

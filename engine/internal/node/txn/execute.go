@@ -8,6 +8,7 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -92,6 +93,9 @@ func committedTo(entry *casefile.Entry, values []store.PrivateValue) []store.Pri
 	}
 	for _, document := range entry.Documents {
 		add(document.Name, document.Commitment)
+	}
+	if !entry.Reason.IsZero() {
+		add(procedure.NeedReason, entry.Reason)
 	}
 	return found
 }

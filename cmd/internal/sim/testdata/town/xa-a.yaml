@@ -4,7 +4,7 @@ district: xa-a
 province: tinh
 calendar: vietnam
 units:
-  board: {title: Lãnh đạo | Board, head: chi, officers: {chi: [signer, adviser], cuong: [signer, adviser]}}
+  board: {title: Lãnh đạo | Board, head: chi, officers: {chi: [signer, adviser, waterworks], cuong: [signer, adviser, waterworks]}}
   desk: {title: Một cửa | Desk, parent: board, head: an, officers: {an: [desk], binh: [desk]}}
   guard: {title: Bảo vệ | Guard, officers: {my: [desk]}}
   inspection: {title: Xác minh | Inspection, head: uyen, officers: {uyen: [inspector], vinh: [inspector]}}
@@ -25,6 +25,9 @@ roles:
   reception: [reception]
   inspector: [inspection]
   police: ["city:police"]
+  brigade: ["city:police"]
+  waterworks: [board]
+  registry: ["city:registry"]
   auditor: ["city:inspectorate"]
   administrator: ["city:office"]
 procedures:
@@ -35,4 +38,5 @@ procedures:
   project: {version: 1}
   advice: {version: 1}
   appraisal: {version: 1}
+  certificate: {version: 1}
   complaint: {version: 1}

@@ -1,0 +1,136 @@
+package httpapi_test
+
+import (
+	"net/http"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
+)
+
+// boundary is a procedure that begins with a step at the survey office.
+const boundary = `language: 1
+procedure: boundary
+version: 1
+title: Boundary of a parcel
+legal: {basis: [Land law]}
+roles: {desk: Desk, survey: Survey office}
+data: {owner: {type: string, personal: true, title: Owner}}
+open: {title: Receive, by: desk, needs: [owner], to: measure}
+states:
+  measure: {at: survey, owner: desk, duty: Measure, within: 2 working days, moves: {measured: {title: Measured, to: done}}}
+  done: {title: Done, outcome: done}
+`
+
+// surveyOffice is the district that xa-c asks. Mai and Nga have namesakes there.
+const surveyOffice = `language: 1
+district: survey
+province: tinh
+calendar: vietnam
+units:
+  field: {title: Field, head: mai, officers: {mai: [head], nga: [officer]}}
+  board: {title: Board, officers: {oanh: [auditor], phuc: [administrator]}}
+roles: {officer: [field]}
+`
+
+// officeProbes are commands, besides sampleRequests, that an office might send to the case that has asked it.
+var officeProbes = []string{
+	`{"event": "measured"}`,
+	`{"event": "request.recall", "values": {"request": "measure", "reason": "so"}}`,
+	`{"event": "note", "values": {"reason": "so"}}`,
+	`{"event": "admit_reader", "officer": "survey:nga"}`,
+}
+
+// newAskingProvince returns a server on which xa-c has two cases at the survey office. The applicant of the
+// confidential one is called Zhidden.
+func newAskingProvince(t *testing.T) (p *province, asking, confidential engine.Result) {
+	stopped := make(chan struct{})
+	close(stopped) // so that feeds end at once
+	p = &province{fixture: newFixture(t, stopped)}
+	p.load(t, surveyOffice)
+	p.load(t, strings.Replace(provinceWard("xa-c", "tinh", "Ward"), "roles: {", `roles: {survey: ["survey:field"], `, 1))
+
+	secret := strings.Replace(boundary, "procedure: boundary", "procedure: dispute\nconfidential: true", 1)
+	files := []engine.File{{Name: "boundary.yaml", Text: []byte(boundary)}, {Name: "dispute.yaml", Text: []byte(secret)}}
+	_, err := admin.For(p.Operator().Within("xa-c")).Adopt(t.Context(), admin.Adoption{Files: files})
+	check(t, err)
+	check(t, p.Advance(t.Context(), monday.Add(time.Minute)))
+
+	open := func(procedure, owner string) engine.Result {
+		opened, err := p.As(engine.Identity{District: "xa-c", Officer: "mai"}).OpenCase(t.Context(), engine.Opening{
+			Procedure: procedure, Applicant: owner, Command: engine.Command{Values: map[string]string{"owner": owner}},
+		})
+		check(t, err)
+		return opened
+	}
+	asking, confidential = open("boundary", "Minh Served"), open("dispute", "Minh Zhidden")
+	check(t, p.RunOnce(t.Context()))
+	return p, asking, confidential
+}
+
+func TestEveryRouteOfTheAskingCaseRefusesTheAskedOffice(t *testing.T) {
+	p, asking, confidential := newAskingProvince(t)
+	refs := []string{asking.Number, asking.Case, confidential.Number, confidential.Case}
+
+	for _, officer := range []string{"mai", "nga", "oanh", "phuc"} {
+		session := p.sessionHeader(t, "survey", officer)
+		expectRefusal := func(method, path, body string) {
+			for _, ref := range refs {
+				if code, answer := p.try(t, session, method, path, body, ref); code != "denied" && code != "not_found" {
+					t.Errorf("%s: %s %s %s with %s is not refused: %.300s", officer, method, path, body, ref, answer)
+				}
+			}
+		}
+		for _, id := range slices.Concat(deskRights[takenInAlone], deskRights[nothing]) {
+			q := sampleRequests[id]
+			expectRefusal(q.method, q.path, q.body)
+		}
+		for _, body := range officeProbes {
+			expectRefusal(http.MethodPost, "/cases/{case}/commands", body)
+		}
+	}
+
+	// The office does have its request, with the case's values.
+	_, answer := p.try(t, p.sessionHeader(t, "survey", "nga"), http.MethodGet, "/cases/{case}.1/values", "", asking.Number)
+	if !strings.Contains(answer, "Minh Served") {
+		t.Errorf("the values of the request: %s", answer)
+	}
+}
+
+func TestNoRouteShowsAConfidentialCaseToTheAskedOffice(t *testing.T) {
+	p, asking, confidential := newAskingProvince(t)
+
+	// leaks sends every request about both districts as an officer, and returns the answers that tell of the case.
+	leaks := func(district, officer string) (found []string) {
+		session := p.sessionHeader(t, district, officer)
+		requests := slices.Clone(deskProbes)
+		for _, q := range sampleRequests {
+			requests = append(requests, q)
+		}
+		for _, q := range requests {
+			for _, about := range []string{"xa-c", "survey"} {
+				fill := strings.NewReplacer("{district}", about, "{taken}", asking.Number+".1")
+				for _, ref := range []string{asking.Number, confidential.Number} {
+					_, answer := p.try(t, session, q.method, fill.Replace(q.path), fill.Replace(q.body), ref)
+					isShown := func(secret string) bool { return strings.Contains(answer, secret) }
+					if slices.ContainsFunc([]string{"Zhidden", confidential.Number, confidential.Case}, isShown) {
+						found = append(found, q.method+" "+fill.Replace(q.path)+": "+answer)
+					}
+				}
+			}
+		}
+		return found
+	}
+
+	for _, officer := range []string{"mai", "nga", "oanh", "phuc"} {
+		for _, leak := range leaks("survey", officer) {
+			t.Errorf("%s: %.400s", officer, leak)
+		}
+	}
+	if len(leaks("xa-c", "mai")) == 0 {
+		t.Error("the walk does not notice that the officer who holds the case sees it")
+	}
+}

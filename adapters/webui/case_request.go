@@ -1,0 +1,67 @@
+package webui
+
+import (
+	"net/url"
+	"slices"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// requestLink opens the form that extends or recalls one request.
+type requestLink struct{ Title, URL string }
+
+// requestLinks returns the links to what the user can do to a child of a case.
+func (req *request) requestLinks(c *view.CaseDetail, child *view.Child) (links []requestLink) {
+	if child.Replaced { // the forms take a name, which stands for the current request
+		return nil
+	}
+
+	add := func(event, title string) {
+		if offersRequest(findOption(c.Next, event), child.Name) {
+			query := url.Values{"do": {event}, valuePrefix + casefile.RequestName: {child.Name}}
+			links = append(links, requestLink{title, caseURL(c.Number) + "?" + query.Encode() + "#do"})
+		}
+	}
+	add(engine.ExtendRequest, req.say("Give more time"))
+	add(engine.RecallRequest, req.say("request::Recall"))
+	return links
+}
+
+// offersRequest reports whether an option, which may be nil, is possible and has a request among its choices.
+func offersRequest(option *view.Option, name string) bool {
+	if option == nil || !option.Possible {
+		return false
+	}
+
+	isNamed := func(choice view.Choice) bool { return choice.Value == name }
+	return slices.ContainsFunc(option.Fields, func(field view.FormField) bool {
+		return field.Name == casefile.RequestName && slices.ContainsFunc(field.Choices, isNamed)
+	})
+}
+
+// completeRequestForm adapts the form that asks for, extends or recalls a request.
+func (req *request) completeRequestForm(form *moveForm) {
+	// A link fills the form in for its own request, and a saved draft would take the place of that.
+	form.HasNoDraft = true
+
+	// The form that asks has a date only if it can ask for advice.
+	isDue := func(field formField) bool { return field.Name == valuePrefix+casefile.RequestDue }
+	offersAdvice := form.Event == engine.AskRequest && slices.ContainsFunc(form.Fields, isDue)
+
+	for i := range form.Fields {
+		field := &form.Fields[i]
+		choosesRequest := field.Name == valuePrefix+casefile.RequestName
+		if choosesRequest && len(field.Choices) == 1 {
+			field.Given = []string{field.Choices[0].Value}
+		}
+
+		switch {
+		case choosesRequest && offersAdvice:
+			field.Advice = req.say("An adviser gets all documents and values, and the case does not wait for the answer.")
+		case isDue(*field) && field.Optional:
+			field.Advice = req.say("(only for advice)")
+		}
+	}
+}

@@ -1,0 +1,128 @@
+package city
+
+import (
+	"bytes"
+	"fmt"
+	"math"
+	"slices"
+
+	"github.com/motcua/motcua/engine"
+)
+
+// The demos have a provincial land office, which does some steps of one procedure for one ward.
+const (
+	landOffice    = "van-phong-dat-dai"
+	landWard      = "phuong-xuan-huong"
+	landProcedure = "parcel-split"
+)
+
+// withLandOffice adds the land office to the files of the sample districts, and has its ward run its procedure.
+func withLandOffice(files []File) []File {
+	const heading = "\nprocedures:\n"
+	adoption := fmt.Appendf(nil, "%s  %s: {roles: {land_office: [%q]}}\n", heading, landProcedure, landOffice+":dang-ky")
+
+	ward := &files[slices.IndexFunc(files, func(f File) bool { return f.Name == landWard+".yaml" })]
+	ward.Text = bytes.Replace(ward.Text, []byte(heading), adoption, 1)
+
+	office := worldFile(landOffice)
+	office.Quiet = true
+	return append(files, office)
+}
+
+// landMove is one move of the case that bounces between the ward and the land office.
+type landMove struct {
+	storyMove
+	// officer is the officer of the land office who makes the move in the case's request, or "" for a move of the ward.
+	officer string
+}
+
+// A man applies to divide his parcel. The ward sends the file on within hours each time. The land office returns it
+// three times, twice after its time is up, and has it again at the end.
+var (
+	landOpening = storyMove{9, 8, 30, "", map[string]string{"owner_name": "Lê Văn Bình"}}
+	landMoves   = []landMove{
+		{storyMove{9, 14, 0, "send", nil}, ""},
+		{storyMove{8, 10, 0, "return_case", because("Bản vẽ thiếu tọa độ các mốc ranh giới")}, "tuyet"},
+		{storyMove{8, 15, 0, "send", nil}, ""},
+		{storyMove{5, 8, 30, "appraise", nil}, "tuyet"},
+		{storyMove{5, 11, 0, "return_case", because("Phường xác nhận lại lối đi chung")}, "khoi"},
+		{storyMove{5, 15, 0, "send", nil}, ""},
+		{storyMove{2, 9, 30, "return_case", because("Bổ sung ý kiến của hộ giáp ranh")}, "tuyet"},
+		{storyMove{2, 15, 30, "send", nil}, ""},
+	}
+)
+
+func because(reason string) map[string]string { return map[string]string{engine.Reason: reason} }
+
+// scheduleLandCase schedules the case that bounces, unless the city has no land office or the simulation starts too
+// late for it. The case has no process, because the routine cannot play another office's steps. It therefore stays at
+// the land office after the last scripted move.
+func (c *City) scheduleLandCase() {
+	at := site{c.findDistrict(landWard), c.models[landProcedure]}
+	if at.model == nil || landOpening.timeIn(at.district).Before(Start) {
+		return
+	}
+
+	c.rng = newRand(c.Seed, math.MaxUint64-1) // a stream of its own, so that the other cases stay as they are
+	c.schedule(landOpening.timeIn(at.district), func() {
+		id := c.openLandCase(at)
+		if id == "" {
+			return
+		}
+		for _, move := range landMoves {
+			c.schedule(move.timeIn(at.district), func() { c.err = c.playLandMove(at, id, move) })
+		}
+	})
+}
+
+// openLandCase opens the case and returns its id. It returns "" if that is not possible, and leaves any failure in
+// c.err.
+func (c *City) openLandCase(at site) string {
+	clerks := at.receptionists()
+	if len(clerks) == 0 {
+		return ""
+	}
+
+	opening := engine.Opening{Procedure: landProcedure, Applicant: landOpening.values["owner_name"]}
+	opening.Actor, opening.For = at.actorFor(clerks[0], c.now)
+	opening.At = c.now
+	opening.Values = landOpening.values
+
+	result, _, err := c.send(func() (engine.Result, error) { return at.client.OpenCase(c.ctx, opening) })
+	c.err = err
+	return result.Case
+}
+
+// playLandMove makes one move of the case with an id, or of its request. A move that has become impossible, as after a
+// change of the ward's staff, is left out.
+func (c *City) playLandMove(ward site, id string, move landMove) error {
+	current, err := ward.client.Case(c.ctx, id)
+	if err != nil {
+		return err
+	}
+	holder := current.Holder
+	if holder == nil { // a visitor has ended the case
+		return nil
+	}
+
+	client := ward.client
+	cmd := engine.Command{Event: move.event, Actor: move.officer, At: c.now, Values: move.values}
+	officers := ward.availableOfficers(holder.Unit, holder.Role)
+	hasRequest := holder.Office != nil && holder.Office.Request != nil
+
+	switch {
+	case move.officer != "" && hasRequest:
+		client = c.Engine.Operator().Within(landOffice)
+		id = *holder.Office.Request
+	case move.officer == "" && len(officers) > 0: // units list their heads first, and this is no work for a head
+		cmd.Actor, cmd.For = ward.actorFor(officers[len(officers)-1], c.now)
+	default:
+		return nil
+	}
+
+	_, _, err = c.send(func() (engine.Result, error) { return client.Do(c.ctx, id, cmd) })
+	if err != nil {
+		return err
+	}
+	return c.sweep() // delivers the request, or its answer
+}

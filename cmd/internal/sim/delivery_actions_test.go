@@ -1,0 +1,128 @@
+package sim
+
+import (
+	"context"
+	"database/sql"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/motcua/motcua/adapters/sqlite"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// fault is what goes wrong with the deliveries between a case and its requests. It is "" if nothing does.
+type fault string
+
+const (
+	// undelivered means that the recipient's entry is not stored.
+	undelivered fault = "undelivered"
+	// unacknowledged means that it is stored, but that the sender is told of a failure.
+	unacknowledged fault = "unacknowledged"
+	// stopped means that the server stops before it has delivered anything.
+	stopped fault = "stopped"
+)
+
+var errDeliveryFails = fmt.Errorf("%w: a delivery fails", store.ErrUnavailable)
+
+// faultyStore is the store of a server whose deliveries have the fault of a world. Commands and timers work as ever.
+type faultyStore struct {
+	*sqlite.Store
+	w *world
+}
+
+func (s faultyStore) Commit(ctx context.Context, changes []store.Change) ([]store.Outcome, error) {
+	if s.w.fault == "" || !slices.ContainsFunc(changes, isDelivery) {
+		return s.Store.Commit(ctx, changes)
+	}
+	if s.w.fault == unacknowledged {
+		if _, err := s.Store.Commit(ctx, changes); err != nil {
+			return nil, err
+		}
+	}
+
+	// After an error of the whole call, the engine would sleep in real time before it tried again.
+	return slices.Repeat([]store.Outcome{{Kind: store.Failed, Err: errDeliveryFails}}, len(changes)), nil
+}
+
+// isDelivery reports whether a change records a message from a parent or a child.
+func isDelivery(change store.Change) bool {
+	return slices.ContainsFunc(change.Entries, func(record store.Record) bool {
+		_, e, _ := casefile.DecodeEntry(record.Bytes) // the engine has just encoded it
+		isOfRelative := e.Actor == casefile.Parent || e.Child.ID != ""
+		return isOfRelative && e.Command == ""
+	})
+}
+
+// crossing separates the two commands of a step "delay".
+const crossing = " crossing"
+
+// drawDelay draws a command in a case that makes requests, or in a request. Half of the time, it draws another in a
+// relative. None is confidential, because a paired run leaves those out.
+func drawDelay(w *world, d dice, s step) (step, bool) {
+	keep := func(o *view.Option) bool {
+		return o.Possible && (isMove(o.Event) || isCorrection(o.Event) || slices.Contains(requestEvents, o.Event))
+	}
+	tree := shuffled(d, w.caseTree(pick(d, w.parents()...)))
+	if len(tree) < 2 || isConfidential(w.cases[tree[0]]) {
+		return s, false
+	}
+
+	s = s.with("fault", pick(d, undelivered, undelivered, unacknowledged, stopped)).with("for", pick(d, "1m", "3h", "49h", "96h"))
+	s, ok := w.drawOption(d, s, tree[0], keep)
+	if second, isPossible := w.drawOption(d, crossing, tree[1], keep); isPossible && d.oneIn(2) {
+		s += second
+	}
+	return s, ok
+}
+
+// delay sends a command, and lets no delivery succeed for a while. The author of a crossing command has not seen the
+// first. The deliveries catch up before the step ends, so the invariants see what the delay has left behind.
+func (w *world) delay(s step) {
+	first, second, isCrossed := strings.Cut(string(s), crossing)
+	writes := []*write{w.prepareCommand(step(first))}
+	if isCrossed {
+		writes = append(writes, w.prepareCommand(step(s.action()+second)))
+	}
+
+	w.fault = fault(s.get("fault"))
+	for i, wr := range filter(writes, func(wr *write) bool { return wr != nil }) {
+		if i > 0 { // the first command may have changed what is possible
+			wr.offered = nil
+		}
+		w.deliver(wr)
+	}
+
+	if w.fault == stopped {
+		w.restart(step("restart").with("after", s.get("for")))
+	} else {
+		w.pass(0) // the first attempt precedes every timer
+		w.pass(s.duration("for"))
+	}
+	w.fault = ""
+	w.checkBackground(w.engine.RunOnce(w.ctx))
+}
+
+func drawRedelivery(w *world, _ dice, s step) (step, bool) { return s, len(w.parents()) > 0 }
+
+// redeliver restarts a server that has not saved how far it has delivered, so that every message arrives again.
+func (w *world) redeliver(step) {
+	w.stop()
+	db, err := sql.Open("sqlite", w.database())
+	w.check(err)
+	_, err = db.Exec(`delete from reader where reader = ?`, store.DeliveryCursor)
+	w.check(errors.Join(err, db.Close()))
+	w.check(w.start())
+
+	w.checkBackground(w.engine.RunOnce(w.ctx))
+	known := w.cases
+	w.observe()
+	for _, label := range sortedKeys(w.cases) {
+		if !w.isUnapproved && w.cases[label].Seq != deref(known[label]).Seq {
+			w.fail("a message that is delivered again changes case %s", label)
+		}
+	}
+}

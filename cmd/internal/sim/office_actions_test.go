@@ -1,0 +1,72 @@
+package sim
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// requestEvents are the built-in events of the action "request".
+var requestEvents = []string{casefile.EventRequestAsk, casefile.EventRequestExtend, casefile.EventRequestRecall}
+
+// declaredRequests are the names of the requests that the town's procedures declare. Any other name asks for advice.
+var declaredRequests = []string{"fire", "roads", "land", "water", "at_ward", "at_registry"}
+
+// places are the values of a certificate's field place. Ward B is listed twice, to be drawn more often.
+var places = []string{wardB, wardB, wardA, "other"}
+
+// The events that drawOfficeWork draws in a certificate and in its requests.
+var (
+	onwardEvents = []string{"agree", "check", "post", "enter", "posted", "registered", "resend", "sign"}
+	asideEvents  = slices.Concat(requestEvents, []string{
+		"halt", "object", "return_case", "send_back", "measure",
+		engine.Resume, engine.TakeBack, engine.Correct, engine.Reopen, engine.Confirm,
+	})
+)
+
+// drawOfficeWork draws a step in a certificate or in one of its requests. Most lead onward, because steps that are
+// drawn from all cases and events alike would seldom reach the result.
+func drawOfficeWork(w *world, d dice, s step) (step, bool) {
+	label := pick(d, w.labelsOf(func(c *view.CaseDetail) bool { return c.Procedure == "certificate" })...)
+	if label == "" {
+		return s, false
+	}
+
+	events := onwardEvents
+	if d.oneIn(2) {
+		events = shuffled(d, asideEvents)[:4]
+	}
+	s, ok := w.drawOption(d, s, pick(d, w.caseTree(label)...), func(o *view.Option) bool {
+		return o.Possible && slices.Contains(events, o.Event)
+	})
+	return w.maybeHeld(d, 12, s.with("via", d.maybe(4, "page"))), ok
+}
+
+// drawDue draws the number of days until the date of a request, or "" if the procedure gives that request its limit.
+func drawDue(d dice, s step) string {
+	isDeclared := slices.Contains(declaredRequests, s.get(casefile.RequestName))
+	if isDeclared && s.get("event") == casefile.EventRequestAsk {
+		return ""
+	}
+	return pick(d, "1", "3", "21")
+}
+
+func isAdvice(c *view.CaseDetail) bool { return strings.Contains(c.Procedure, "--advisory") }
+
+// drawExtension draws the extension of a permit or, if it has had one, a correction of its amount.
+func drawExtension(w *world, d dice, s step) (step, bool) {
+	label := pick(d, w.labelsOf(func(c *view.CaseDetail) bool { return c.Procedure == "permit" })...)
+	s, ok := w.drawOption(d, s, label, func(o *view.Option) bool {
+		hasAmount := slices.ContainsFunc(o.Fields, func(f view.FormField) bool { return f.Kind == casefile.AmountField })
+		return o.Possible && hasAmount
+	})
+
+	amounts := []string{"1_working_day", "2_working_days"}
+	if s.get("event") == engine.Correct {
+		amounts = append(amounts, "none")
+	}
+	return s.with("amount", pick(d, amounts...)).with("via", d.maybe(3, "page")), ok
+}

@@ -1,0 +1,62 @@
+package sim
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/motcua/motcua/engine/casefile"
+)
+
+// Each invariant about other offices accepts an honest run, and notices a fault that is planted in what it has observed.
+func TestPlantedFaultsAreNoticed(t *testing.T) {
+	const (
+		opened   = "open case=1 procedure=certificate by=binh place=xa-b\n"
+		atWard   = opened + "office case=1.1 by=chi event=agree\n"
+		unplaced = "open case=1 procedure=certificate by=binh place=other\noffice case=1.1 by=chi event=agree\n"
+		signed   = unplaced + "office case=1 by=binh event=posted\noffice case=1.2 by=city/rang event=enter\noffice case=1 by=chi event=sign\n"
+		silent   = opened + "office case=1 by=binh event=halt\nwait for=168h\n"
+	)
+	for _, c := range []struct {
+		name, invariant, script, want string
+		plant                         func(w *world)
+	}{
+		{"a request is lost", "office", atWard, "shows the request", func(w *world) { delete(w.cases, "1.2") }},
+		{"a replaced request stays open", "office", atWard + "request case=1 by=an event=request.ask request=at_ward\n", "for one step", func(w *world) {
+			w.cases["1.2"].Outcome = nil
+		}},
+		{"the desk cannot act without a request", "office", atWard, "its desk can act: false", func(w *world) {
+			delete(w.cases, "1.2")
+			w.cases["1"].Holder.Office.Request = nil
+		}},
+		{"the facts require more", "required-opinion", signed, "opinion fire", func(w *world) { w.cases["1"].Values["floors"] = "3" }},
+		{"an opinion is never opened", "required-opinion", signed, "opinion water", func(w *world) { delete(w.cases, "1.1") }},
+		{"a limit runs on", "silence", silent, "within a suspension", func(w *world) {
+			w.cases["1.1"].Ended = new(begin.Add(32 * time.Hour))
+		}},
+		{"a suspension never arrives", "silence", silent, "only 0 of 1", func(w *world) {
+			for i, e := range w.cases["1.1"].Journal {
+				if e.Kind == casefile.Suspended {
+					w.cases["1.1"].Journal[i].Event = ""
+				}
+			}
+		}},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			w := newWorld(t, []string{c.invariant})
+			defer w.close()
+			for _, s := range parseScript(c.script) {
+				w.play(s)
+			}
+			if len(w.violations) > 0 {
+				t.Fatal("the honest run fails: ", w.violations[0].message)
+			}
+
+			c.plant(w)
+			w.checkInvariants(invariant.afterStep)
+			if len(w.violations) != 1 || !strings.Contains(w.violations[0].message, c.want) {
+				t.Errorf("got the violations %v, want one with %q", w.violations, c.want)
+			}
+		})
+	}
+}

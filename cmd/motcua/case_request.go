@@ -1,0 +1,77 @@
+package main
+
+import (
+	"context"
+	"errors"
+
+	"github.com/spf13/cobra"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/casefile"
+)
+
+func caseRequestCmd(app *app) *cobra.Command {
+	flags := &requestFlags{commandFlags: newCommandFlags(engine.AskRequest)}
+	cmd := &cobra.Command{
+		Use:   "request CASE NAME --reason TEXT",
+		Short: app.Say("Ask another office, give it more time, or recall the request"),
+		Long: app.Say(`Ask for the request NAME of the procedure, whatever its condition says. It replaces the current one.
+With --due, extend that request while it is open. The time limits of the case do not move.
+
+If NAME is a UNIT or a DISTRICT:UNIT, --due asks that office for advice. It gets all documents and values,
+and the case does not wait for its answer.
+
+You must hold the case, or be a head above its holder. Only a head can recall a step from another office.`),
+		Example: `  motcua case request 0001 fire --as binh --due 2026-03-16 --reason ` + app.Say("\"They need a week more\"") + `
+  motcua case request 0001 fire --as binh --recall --reason ` + app.Say("\"Asked by mistake\""),
+		Args: cobra.ExactArgs(2),
+		RunE: app.update(flags.request),
+	}
+
+	flags.addForCase(app, cmd)
+	flags.addReason(app, cmd)
+	add := app.Flags(cmd)
+	add.Add(&flags.due, "--due DATE", "Extend the open request to this date, or ask for advice by then")
+	add.Add(&flags.Unit, "--unit UNIT", "Ask this unit, if the procedure's role has several")
+	add.Add(&flags.recalls, "--recall", "Recall a request that the case does not require")
+	cmd.MarkFlagsMutuallyExclusive("due", "unit", "recall")
+	return cmd
+}
+
+// requestFlags are the flags of case request.
+type requestFlags struct {
+	*commandFlags
+	due     string // as it was typed
+	recalls bool
+}
+
+// request sends the command about the request args[1] to the case args[0].
+func (f *requestFlags) request(ctx context.Context, s *session, args []string) error {
+	switch {
+	case f.recalls:
+		f.Event = engine.RecallRequest
+	case f.due != "":
+		f.Event = engine.ExtendRequest
+	}
+	if err := f.complete(ctx, s, args[0]); err != nil {
+		return s.printRefusal(err)
+	}
+	f.Values[casefile.RequestName] = args[1]
+	f.Values[casefile.RequestDue] = f.due
+
+	result, err := s.Do(ctx, f.ref, f.Command)
+	if f.Event == engine.ExtendRequest && mayMeanAdvice(err) {
+		f.Event = engine.AskRequest
+		result, err = s.Do(ctx, f.ref, f.Command)
+	}
+	return s.printAnswer(ctx, result, err)
+}
+
+// mayMeanAdvice reports whether an extension failed in a way that leaves --due its other meaning: no such request is
+// open, or --id is that of another command, as when the one that asked for advice is retried.
+func mayMeanAdvice(err error) bool {
+	if refused, ok := errors.AsType[*engine.RefusedError](err); ok {
+		return refused.Refusal.Code == casefile.CodeNoSuchMove
+	}
+	return errors.Is(err, engine.ErrConflict)
+}

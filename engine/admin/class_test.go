@@ -1,0 +1,29 @@
+package admin_test
+
+import (
+	"errors"
+	"testing"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
+	. "github.com/motcua/motcua/engine/internal/testcity"
+)
+
+func TestAWardCannotChangeItsOwnClasses(t *testing.T) {
+	p := virtualProvince(t)
+	load := func(district, officer, classes string) error {
+		client := p.As(engine.Identity{District: district, Officer: officer}).Within("a")
+		file := engine.File{Name: "a.yaml", Text: []byte(commune("a") + classes)}
+		_, err := admin.For(client).LoadDistrict(t.Context(), file, admin.LoadOptions{})
+		return err
+	}
+
+	if err := load("a", "quan", "classes: [remote]\n"); !errors.Is(err, engine.ErrDenied) {
+		t.Errorf("the ward gave itself a class: %v", err)
+	}
+	Must(t, load("province", "van", "classes: [remote, island]\n"))
+	Must(t, load("a", "quan", "classes: [island, remote]\n"))
+	if err := load("a", "quan", ""); !errors.Is(err, engine.ErrDenied) {
+		t.Errorf("the ward left its classes: %v", err)
+	}
+}

@@ -1,0 +1,54 @@
+package account_test
+
+import "testing"
+
+// licenceAtRoads has the roads office do the step that the tax office does in licence.
+var licenceAtRoads = edited(licence,
+	"waits_for: agency\n    agency: tax office",
+	"at: roads\n    steps: {assess: {owner: roads, duty: Assess, within: 24 working hours}}")
+
+// withoutRoads is the ward's file with the roads office unbound.
+var withoutRoads = edited(wardFile, ", roads: [roads]}\n", "}\n")
+
+func TestTheDelayOfStepsAtAnOfficeIsThatOffices(t *testing.T) {
+	t.Run("through its request", func(t *testing.T) {
+		w := newWard(t, licenceAtRoads, wardFile)
+		w.play(reachesBinh + `
+			14 binh refer
+			94 minh assess in=tax
+			95`)
+		w.want(`
+			check 4/8
+			examine 10/32
+			tax 80: roads 56
+			sign 1/16
+			late 7: roads 56 (100%)`)
+	})
+
+	t.Run("by its title, if the desk acts for it", func(t *testing.T) {
+		w := newWard(t, licenceAtRoads, withoutRoads)
+		w.play(reachesBinh + `
+			14 binh refer
+			94 binh assessed
+			95`)
+		w.want(`
+			check 4/8
+			examine 10/32
+			tax 80/24: Roads office 56
+			sign 1/16
+			late 7: Roads office 56 (100%)`)
+	})
+}
+
+func TestAnOpinionAtTheDeskIsNotTheDesksTime(t *testing.T) {
+	w := newWard(t, licence, withoutRoads)
+	w.play(consults + `
+		94 binh agree in=roads
+		95`)
+	w.want(`
+		check 4/8
+		examine 10/32
+		opinions 80: Roads office 56
+		sign 1/16
+		late 7: Roads office 56 (100%)`)
+}

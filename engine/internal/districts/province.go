@@ -1,0 +1,111 @@
+package districts
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+	"strings"
+
+	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// DistrictFaults returns the faults of the values that a command gives to fields of the type district, by field. Such
+// a value must be "other" or a district of the province of the case, which is in the district own. Decide cannot check
+// that, because it reads no other district.
+func (svc *Service) DistrictFaults(
+	ctx context.Context, own string, machine *procedure.Machine, values map[string]string,
+) (faults map[string]i18n.Text, err error) {
+	for _, field := range machine.Fields {
+		value := strings.TrimSpace(values[field.Name])
+		if field.Type != procedure.District || value == "" || value == procedure.OtherDistrict {
+			continue
+		}
+
+		isOfProvince, err := svc.sharesProvince(ctx, own, value)
+		if err != nil {
+			return nil, err
+		}
+		if isOfProvince {
+			continue
+		}
+
+		if faults == nil {
+			faults = map[string]i18n.Text{}
+		}
+		// An unknown district has the same fault, which therefore tells nobody what other provinces have.
+		faults[field.Name] = i18n.T("choose a district of this province, or «other»")
+	}
+	return faults, nil
+}
+
+// sharesProvince reports whether the district other exists, and is of the lineage or the province of own.
+func (svc *Service) sharesProvince(ctx context.Context, own, other string) (bool, error) {
+	ownLineage, ownOrg, err := svc.LineageOf(ctx, own)
+	if err != nil {
+		return false, err
+	}
+
+	lineage, org, err := svc.LineageOf(ctx, other)
+	if errors.Is(err, errs.ErrNotFound) {
+		return false, nil
+	}
+	if err != nil {
+		return false, err
+	}
+
+	isOfProvince := org.Province() != "" && org.Province() == ownOrg.Province()
+	return lineage == ownLineage || isOfProvince, nil
+}
+
+// AddDistrictChoices gives its choices to each field of the type district in the forms of a case of the district own.
+func (svc *Service) AddDistrictChoices(
+	ctx context.Context, own string, lang i18n.Lang, forms []view.Option,
+) (err error) {
+	var choices []view.Choice // read only if a form needs them
+	for _, form := range forms {
+		for i := range form.Fields {
+			field := &form.Fields[i]
+			if field.Type == nil || *field.Type != string(procedure.District) {
+				continue
+			}
+
+			if choices == nil {
+				choices, err = svc.districtChoices(ctx, own, lang)
+				if err != nil {
+					return err
+				}
+			}
+			field.Choices = choices
+		}
+	}
+	return nil
+}
+
+// districtChoices returns the districts of own's province that handle cases, sorted by title, and last "other".
+func (svc *Service) districtChoices(ctx context.Context, own string, lang i18n.Lang) ([]view.Choice, error) {
+	lineage, org, err := svc.LineageOf(ctx, own)
+	if err != nil {
+		return nil, err
+	}
+	all, err := svc.ReachableMetadata(ctx)
+	if err != nil {
+		return nil, err
+	}
+
+	var choices []view.Choice
+	for _, other := range all {
+		isOfProvince := other.Province != "" && other.Province == org.Province()
+		if (other.District == lineage || isOfProvince) && !other.OnlyOversees {
+			title := cmp.Or(other.Title.In(lang), other.District)
+			choices = append(choices, view.Choice{Value: other.District, Title: title})
+		}
+	}
+
+	byTitle := func(a, b view.Choice) int { return strings.Compare(i18n.Fold(a.Title), i18n.Fold(b.Title)) }
+	slices.SortFunc(choices, byTitle)
+	return append(choices, view.Choice{Value: procedure.OtherDistrict, Title: i18n.T("Somewhere else").In(lang)}), nil
+}

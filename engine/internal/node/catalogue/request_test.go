@@ -1,0 +1,73 @@
+package catalogue
+
+import (
+	"context"
+	"errors"
+	"strings"
+	"testing"
+
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/procedure/source"
+	"github.com/motcua/motcua/engine/store"
+)
+
+// shelf is a store of definitions that tests fill directly.
+type shelf struct {
+	store.Definitions
+	all []store.Definition
+}
+
+func (s *shelf) ListDefinitions(_ context.Context, after int) ([]store.Definition, error) {
+	return s.all[after:], nil
+}
+
+// add stores a file of version 1, and returns its machine.
+func (s *shelf) add(t *testing.T, file string) *procedure.Machine {
+	t.Helper()
+	m, _, faults := source.Procedure("file", []byte(file), nil)
+	if m == nil {
+		t.Fatal(faults.Err())
+	}
+	s.all = append(s.all, store.Definition{
+		Procedure: m.Name, Version: "1", RulesHash: m.RulesHash, TextsHash: m.TextsHash, Source: []byte(file),
+	})
+	return m
+}
+
+const extract = `language: 1
+procedure: extract
+version: 1
+title: Extract
+legal: {basis: [Rules]}
+roles: {desk: Desk, archive: Archive}
+open: {title: File, by: desk, to: search}
+states:
+  search: {at: archive, owner: desk, duty: Search, within: 2 days, moves: {found: {title: Found, to: done}}}
+  done: {title: Done, outcome: done}
+`
+
+func TestARequestIsFoundByTheVersionThatItNames(t *testing.T) {
+	stored := &shelf{}
+	first := stored.add(t, extract)
+	corrected := stored.add(t, strings.Replace(extract, "title: Extract", "title: Certified extract", 1))
+
+	for _, name := range []string{"search", procedure.AdvisoryRequest} {
+		request := first.Request(name)
+		c := &casefile.Case{Procedure: request.Name, Version: 1, RulesHash: request.RulesHash, TextsHash: request.TextsHash}
+
+		own, err := New(stored).Of(t.Context(), c)
+		if err != nil || own.Title != request.Title {
+			t.Errorf("%s is not found with its own texts: %v", name, err)
+		}
+		latest, err := New(stored).LatestOf(t.Context(), c)
+		if err != nil || latest.Title != corrected.Request(name).Title {
+			t.Errorf("%s is not found with the latest texts: %v", name, err)
+		}
+
+		c.RulesHash = first.RulesHash
+		if _, err := New(stored).Of(t.Context(), c); !errors.Is(err, store.ErrNotFound) {
+			t.Errorf("%s with other rules: got %v, want it not found", name, err)
+		}
+	}
+}

@@ -1,0 +1,64 @@
+package presenter
+
+import (
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/internal/account"
+	"github.com/motcua/motcua/engine/view/swimlane"
+)
+
+// addStayAtOffice adds to the path a span in which another office had the request for its steps. It draws those steps
+// in the lanes of that office's units, or else one bar in a lane for the whole office. before is the previous span of
+// the path, or nil.
+func (b *timelineBuilder) addStayAtOffice(before, stay *account.Span) {
+	var segments []swimlane.Segment
+	for _, request := range b.shown.StepsRequestsIn(stay) {
+		// The steps show their excess, which the picture without staff must not reveal.
+		if b.c.showsStepsOf(request) && !b.hidesStaff {
+			segments = append(segments, b.officeSteps(request, stay)...)
+		}
+	}
+	if len(segments) == 0 {
+		lane := b.laneOf(laneKey{title: b.c.officeOfSpan(stay), isAsked: true}, stay.To)
+		segments = append(segments, swimlane.Segment{Lane: lane, From: stay.From, To: stay.To, Title: b.c.stepTitle(stay)})
+	}
+
+	segments[0].Returned = before != nil && b.isReturn(before, stay, segments[0].Lane)
+	for i, segment := range segments {
+		segment.Entry = stay.Entry
+		b.Lanes[segment.Lane].Used += b.c.History.Calendar.Between(segment.From, segment.To)
+
+		isSameVisit := i > 0 || (before != nil && before.Visit == stay.Visit)
+		b.Segments = appendSegment(b.Segments, segment, isSameVisit)
+	}
+}
+
+// officeSteps returns the parts of a request's steps that lie within a span of its case. The request must have an
+// Account.
+func (b *timelineBuilder) officeSteps(request *account.Request, stay *account.Span) (segments []swimlane.Segment) {
+	for i := range request.Account.Spans {
+		step := &request.Account.Spans[i]
+		from := calendar.Later(step.From, stay.From)
+		to := calendar.Sooner(step.To, stay.To)
+		// In a gap, such as the time until a wrong answer was reopened, the request was in no step.
+		if !from.Before(to) || step.Visit == nil {
+			continue
+		}
+
+		// The lane is that of the unit that had the step. The party would also show the office's vacancies and rulings.
+		unit := account.Party{Kind: account.UnitParty, District: request.District, Unit: step.Holder.Unit}
+		lane := b.laneOf(laneKey{party: unit, isAsked: true}, to)
+		segment := swimlane.Segment{Lane: lane, From: from, To: to, Title: b.c.stepTitle(step)}
+
+		// A suspension has no row. OverAt is zero if the step never went over its time.
+		if row := rowOf(request.Account, step); row != nil && row.OverAt.Before(to) {
+			segment.OverAt = row.OverAt
+		}
+		segments = append(segments, segment)
+	}
+	return segments
+}
+
+// officeOfSpan names the other office at which the case was in a span of a visit.
+func (c *Case) officeOfSpan(span *account.Span) string {
+	return c.officeLabel(span.Holder.Office, span.Visit.Machine, c.History)
+}

@@ -1,0 +1,47 @@
+package replay_test
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/auth"
+	"github.com/motcua/motcua/engine/casefile"
+)
+
+// The opening is forged to come from a case of another district. The audit always fails, but blames the consent only
+// where there was none.
+func TestTheAuditChecksWhoseCaseADistrictTook(t *testing.T) {
+	const town = "language: 1\ndistrict: town\nprovince: delta\ncalendar: vietnam\nunits: {desk: {title: Desk}}\nroles: {}"
+	for name, x := range map[string]struct {
+		sender, consent string
+		hasConsented    bool
+	}{
+		"by name":                     {"town", "answers: [town]", true},
+		"one province":                {"town", "province: delta", true},
+		"to another district":         {"town", "answers: [village]", false},
+		"another province":            {"town", "province: coast", false},
+		"to somebody, sender unknown": {"abroad", "province: coast", true},
+		"to nobody, sender unknown":   {"abroad", "", false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := inMemory()
+			w := newWard(t, s)
+			w.play(load(monday.Add(-2*time.Hour), "", town), load(monday.Add(-time.Hour), "", wardFile+"\n"+x.consent+"\n"))
+
+			parent := casefile.CaseRef{Case: "01990000-0000-7000-8000-000000000001", District: x.sender}
+			w.start(forger{s, t, func(e *casefile.Entry) { e.Opening.Parent = parent }})
+			w.play(step{"open", monday, func(w *ward) error {
+				opening := engine.Opening{Procedure: "permit", Command: engine.Command{Values: map[string]string{"name": "Lê Hà"}}}
+				_, err := w.as("an", auth.SignedIn).OpenCase(w.Context(), opening)
+				return err
+			}})
+
+			verdict := auditOf(t, s, nil)
+			if verdict.OK || strings.Contains(verdict.FirstDiscrepancy.English, "did not consent") == x.hasConsented {
+				t.Errorf("%+v", verdict.FirstDiscrepancy)
+			}
+		})
+	}
+}
