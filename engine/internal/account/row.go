@@ -20,12 +20,13 @@ type Row struct {
 
 	// Used is the time of the spans.
 	Used time.Duration
-	// Allowed is the longest time that any of the visits was given. It is meaningful only if HasAllowance is set, which
-	// it is not for a wait for requests, or without any time limit.
-	Allowed      time.Duration
+	// Allowed is the longest time that any of the visits was given. It is meaningful only if HasAllowance is set.
+	Allowed time.Duration
+	// HasAllowance is false for a wait for requests, and without any time limit.
 	HasAllowance bool
-	// Excess is the time used beyond the allowance. Charges divide it, and add up to it exactly.
-	Excess  time.Duration
+	// Excess is the time used beyond the allowance.
+	Excess time.Duration
+	// Charges divide Excess, and add up to it exactly.
 	Charges Charges
 	// OverAt is when the excess began, to the minute. It is zero if there is none.
 	OverAt time.Time
