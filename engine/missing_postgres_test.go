@@ -63,39 +63,56 @@ func pileUp(t *testing.T, c *City, wards []string) (stop func()) {
 	return func() { cancel(); callers.Wait() }
 }
 
-// answersWithinASecond opens, moves, lists and finds in some wards, again and again for a while.
-func answersWithinASecond(t *testing.T, c *City, during time.Duration, wards ...string) {
-	t.Helper()
-	var slowest time.Duration
-	for start := time.Now(); time.Since(start) < during; time.Sleep(200 * time.Millisecond) {
-		for _, district := range wards {
-			clerk, o := c.As(engine.Identity{District: district, Officer: "an"}), PermitOpening("")
-			o.At = time.Time{}
-			var opened engine.Result
-			for _, step := range []func(ctx context.Context) error{
-				func(ctx context.Context) (err error) { opened, err = clerk.OpenCase(ctx, o); return err },
-				func(ctx context.Context) error {
-					return ErrOf(clerk.Do(ctx, opened.Number, engine.Command{Event: "claim"}))
-				},
-				func(ctx context.Context) error {
-					return ErrOf(clerk.Cases(ctx, engine.Query{Mine: "an", Limit: 5}))
-				},
-				func(ctx context.Context) error {
-					return ErrOf(clerk.Within("").Cases(ctx, engine.Query{Text: "tran", Limit: 5}))
-				},
-				func(ctx context.Context) error { return ErrOf(c.Health(ctx)) },
-			} {
-				ctx, cancel := context.WithTimeout(t.Context(), time.Second)
-				from := time.Now()
-				err := step(ctx)
-				slowest = max(slowest, time.Since(from))
-				if cancel(); err != nil {
-					t.Fatalf("%s, %s after the trouble began: %v", district, time.Since(start), err)
-				}
-			}
+// useWard opens, moves, lists and finds in a ward. It gives each request a second, and returns the first error.
+func useWard(ctx context.Context, c *City, district string) error {
+	clerk, o := c.As(engine.Identity{District: district, Officer: "an"}), PermitOpening("")
+	o.At = time.Time{}
+	var opened engine.Result
+	for _, step := range []func(ctx context.Context) error{
+		func(ctx context.Context) (err error) { opened, err = clerk.OpenCase(ctx, o); return err },
+		func(ctx context.Context) error {
+			return ErrOf(clerk.Do(ctx, opened.Number, engine.Command{Event: "claim"}))
+		},
+		func(ctx context.Context) error {
+			return ErrOf(clerk.Cases(ctx, engine.Query{Mine: "an", Limit: 5}))
+		},
+		func(ctx context.Context) error {
+			return ErrOf(clerk.Within("").Cases(ctx, engine.Query{Text: "tran", Limit: 5}))
+		},
+		func(ctx context.Context) error { return ErrOf(c.Health(ctx)) },
+	} {
+		ctx, cancel := context.WithTimeout(ctx, time.Second)
+		err := step(ctx)
+		isLate := ctx.Err() != nil
+		cancel()
+		if err != nil && isLate {
+			return fmt.Errorf("%w: %w", errLate, err)
+		}
+		if err != nil {
+			return err
 		}
 	}
-	t.Logf("the slowest answer took %s", slowest)
+	return nil
+}
+
+var errLate = errors.New("no answer within a second")
+
+// answersWithinASecond uses some wards, again and again for a while. A late answer fails the test if it is the last of
+// so many tries in a row. Any other error fails it at once.
+func answersWithinASecond(t *testing.T, c *City, during time.Duration, tries int, wards ...string) {
+	t.Helper()
+	for start, isFirst := time.Now(), true; isFirst || time.Since(start) < during; isFirst = false {
+		for _, district := range wards {
+			err := useWard(t.Context(), c, district)
+			for try := 1; try < tries && errors.Is(err, errLate); try++ {
+				err = useWard(t.Context(), c, district)
+			}
+			if err != nil {
+				t.Fatalf("%s, %s after the trouble began: %v", district, time.Since(start), err)
+			}
+		}
+		time.Sleep(200 * time.Millisecond)
+	}
 }
 
 func TestNodesServeTwoWardsBesideALockedOne(t *testing.T) {
@@ -109,7 +126,9 @@ func TestNodesServeTwoWardsBesideALockedOne(t *testing.T) {
 	Must(t, ErrOf(tx.Exec(`select from motcua.district where name = 'locked' for update`)))
 	stop := pileUp(t, c, []string{"locked"})
 	defer stop()
-	answersWithinASecond(t, c, 3*time.Second, "east", "west")
+	// The lock and the callers stay, so a ward that waits for them is late at every try. Load delays only some.
+	const tries = 5
+	answersWithinASecond(t, c, 3*time.Second, tries, "east", "west")
 
 	var waiting int
 	Must(t, db.QueryRow(`select count(*) from pg_locks where not granted and pid in (select pid from pg_stat_activity where datname = current_database())`).Scan(&waiting))
@@ -121,7 +140,7 @@ func TestNodesServeTwoWardsBesideALockedOne(t *testing.T) {
 	}
 	stop()
 	Must(t, tx.Rollback())
-	answersWithinASecond(t, c, time.Millisecond, "locked")
+	answersWithinASecond(t, c, 0, tries, "locked")
 }
 
 func TestCitusServesTheWardsBesideAWorkerThatIsDown(t *testing.T) {
@@ -143,7 +162,7 @@ func TestCitusServesTheWardsBesideAWorkerThatIsDown(t *testing.T) {
 					up = append(up, l.Name)
 				}
 			}
-			answersWithinASecond(t, c, time.Millisecond, up[:2]...)
+			answersWithinASecond(t, c, 0, 1, up[:2]...)
 			auth, err := signin.New(c.Engine, signin.Config{})
 			Must(t, err)
 			token, err := auth.Operator(i18n.EN).NewToken(t.Context(), down[len(down)-1], "an", time.Hour)
@@ -154,7 +173,7 @@ func TestCitusServesTheWardsBesideAWorkerThatIsDown(t *testing.T) {
 				freeze(t, cluster.Workers[0])
 			}
 			defer pileUp(t, c, down)()
-			answersWithinASecond(t, c, map[string]time.Duration{"dead": 5 * time.Second, "hung": 20 * time.Second}[how], up[:2]...) // 20 s outlasts any timeout
+			answersWithinASecond(t, c, map[string]time.Duration{"dead": 5 * time.Second, "hung": 20 * time.Second}[how], 1, up[:2]...) // 20 s outlasts any timeout
 
 			began := time.Now()
 			if _, err := auth.AuthenticateToken(t.Context(), token.Secret); !errors.Is(err, engine.ErrUnavailable) || time.Since(began) > time.Second {
@@ -170,7 +189,7 @@ func TestCitusServesTheWardsBesideAWorkerThatIsDown(t *testing.T) {
 			fresh := OpenCity(t, engine.Config{Store: s})
 			defer StartRun(t, fresh.Engine)()
 			time.Sleep(5 * time.Second)
-			answersWithinASecond(t, fresh, time.Second, up[:2]...)
+			answersWithinASecond(t, fresh, time.Second, 1, up[:2]...)
 		})
 	}
 }

@@ -83,10 +83,10 @@ func TestNumbersOfNodesThatAreKilled(t *testing.T) {
 					t.Error(err)
 					return
 				}
-				var kill *time.Timer
-				for lines := bufio.NewScanner(out); lines.Scan(); {
-					if kill == nil { // it works
-						kill = time.AfterFunc(time.Duration(300+150*n)*time.Millisecond, func() { _ = cmd.Process.Kill() })
+				const spared = 20 // openings before the countdown, so that a slow machine makes enough too
+				for heard, lines := 0, bufio.NewScanner(out); lines.Scan(); heard++ {
+					if heard == spared {
+						time.AfterFunc(time.Duration(300+150*n)*time.Millisecond, func() { _ = cmd.Process.Kill() })
 					}
 					var id, number string
 					if _, err := fmt.Sscan(lines.Text(), &id, &number); err != nil {

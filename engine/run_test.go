@@ -68,32 +68,34 @@ func TestANewTimerWakesTheSweeper(t *testing.T) {
 }
 
 func TestOneCasesFaultStopsNoOther(t *testing.T) {
-	c := VirtualCity(t)
-	broken := c.Open("").Case
-	sound := c.Open("").Case
-	var logged bytes.Buffer
-	wrong := &corruptCaseStore{Store: c.Store, id: broken}
-	e, err := engine.Open(t.Context(), engine.Config{Store: wrong, Log: slog.New(slog.NewTextHandler(&logged, nil)), Poll: time.Millisecond})
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := c.Store.Advance(t.Context(), Monday.AddDate(0, 0, 3)); err != nil {
-		t.Fatal(err)
-	}
-	if err := e.RunOnce(t.Context()); !errors.Is(err, engine.ErrCorrupt) {
-		t.Errorf("RunOnce: %v", err)
-	}
-	if got := EntryKinds(c.Entries("ward", sound)); got != "opened expired" {
-		t.Errorf("the sound case: %s", got)
-	}
-	ctx, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
-	defer cancel()
-	if err := e.Run(ctx); err != nil {
-		t.Errorf("run: %v", err)
-	}
-	if !strings.Contains(logged.String(), "background work failed") || strings.Contains(logged.String(), "Trần") {
-		t.Errorf("log: %s", logged.String())
-	}
+	synctest.Test(t, func(t *testing.T) {
+		c := VirtualCity(t)
+		broken := c.Open("").Case
+		sound := c.Open("").Case
+		var logged bytes.Buffer
+		wrong := &corruptCaseStore{Store: c.Store, id: broken}
+		e, err := engine.Open(t.Context(), engine.Config{Store: wrong, Log: slog.New(slog.NewTextHandler(&logged, nil)), Poll: time.Millisecond})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if err := c.Store.Advance(t.Context(), Monday.AddDate(0, 0, 3)); err != nil {
+			t.Fatal(err)
+		}
+		if err := e.RunOnce(t.Context()); !errors.Is(err, engine.ErrCorrupt) {
+			t.Errorf("RunOnce: %v", err)
+		}
+		if got := EntryKinds(c.Entries("ward", sound)); got != "opened expired" {
+			t.Errorf("the sound case: %s", got)
+		}
+		ctx, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
+		defer cancel()
+		if err := e.Run(ctx); err != nil {
+			t.Errorf("run: %v", err)
+		}
+		if !strings.Contains(logged.String(), "background work failed") || strings.Contains(logged.String(), "Trần") {
+			t.Errorf("log: %s", logged.String())
+		}
+	})
 }
 
 func TestALastingFailureDoesNotFloodTheLog(t *testing.T) {

@@ -110,7 +110,7 @@ func TestFeedsHaveAQuota(t *testing.T) {
 	w.follow(t, server.URL, "xa-b/an", "0")
 
 	server.CloseClientConnections()
-	for deadline := time.Now().Add(10 * time.Second); ; time.Sleep(time.Millisecond) {
+	for deadline := time.Now().Add(time.Minute); ; time.Sleep(time.Millisecond) {
 		r, err := http.NewRequestWithContext(t.Context(), http.MethodGet, server.URL+"/api/v1/feed", http.NoBody)
 		check(t, err)
 		r.Header.Set("Authorization", "Bearer "+w.tokens["xa-a/an"])

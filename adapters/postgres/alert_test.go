@@ -55,7 +55,12 @@ func TestAlertsNeedNoRequest(t *testing.T) {
 	db.MustExec(`alter system set synchronous_standby_names = '*'`)
 	must(t, errors.Join(cluster.Stop(), cluster.Start())) // so that every session has the setting
 	want()                                                // this call starts the probe
-	time.Sleep(200 * time.Millisecond)
+	await(t, "a probe that waits for the standby", func() bool {
+		ahead += probeInterval // a busy machine may give a probe up before it is sent, so another must be due
+		all, err := s.Alerts(ctx)
+		must(t, err)
+		return len(all) > 0
+	})
 	want("write_standby")
 	brief, cancel := context.WithTimeout(ctx, 300*time.Millisecond)
 	defer cancel()

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"os"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -19,8 +20,8 @@ type callerLog struct {
 	unknown *store.Change
 }
 
-// work moves cases of its own until the store fails.
-func work(t *testing.T, s *Store, district string) (w callerLog) {
+// work moves cases of its own until the store fails. It counts the acknowledged changes in wins.
+func work(t *testing.T, s *Store, district string, wins *atomic.Int64) (w callerLog) {
 	var c store.Change
 	for i := 0; ; i++ {
 		if i%5 == 0 {
@@ -41,6 +42,7 @@ func work(t *testing.T, s *Store, district string) (w callerLog) {
 			return w
 		}
 		w.won = append(w.won, c)
+		wins.Add(1)
 	}
 }
 
@@ -60,15 +62,17 @@ func TestACrashLosesNothingAcknowledged(t *testing.T) {
 	for round := range 3 {
 		const callers = 6
 		results := make([]callerLog, callers)
+		var wins atomic.Int64
 		var wg sync.WaitGroup
 		for w := range callers {
 			wg.Add(1)
 			go func() {
 				defer wg.Done()
 
-				results[w] = work(t, own, districts[w%2])
+				results[w] = work(t, own, districts[w%2], &wins)
 			}()
 		}
+		await(t, "the first commit", func() bool { return wins.Load() > 0 })
 		time.Sleep(time.Duration(400+100*round) * time.Millisecond)
 		if err := cluster.Crash(); err != nil {
 			t.Fatal(err)

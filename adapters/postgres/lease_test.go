@@ -31,10 +31,11 @@ func TestAMixedBatchDoesNotWaitForALockedDistrict(t *testing.T) {
 	for _, again := range []int64{0, 1} { // the same case twice takes the other function
 		id := uuid.New()
 		batch := []store.Change{move("d1", id, 0), move("d2", uuid.New(), 0), move("d1", id, 1)}[:2+again]
-		from := time.Now()
-		if _, err := s.Commit(ctx, batch); !errors.Is(err, store.ErrUnavailable) || time.Since(from) >= lockTimeout {
-			t.Errorf("after %v: %v, want unavailable at once", time.Since(from), err)
-		}
+		wantWithin(t, lockTimeout, func() {
+			if _, err := s.Commit(ctx, batch); !errors.Is(err, store.ErrUnavailable) {
+				t.Errorf("error %v, want unavailable", err)
+			}
+		})
 		if out, err := s.Commit(ctx, batch[:1]); err != nil || out[0].Kind != store.Won {
 			t.Errorf("alone: %v, %v", out, err)
 		}
@@ -49,13 +50,11 @@ func TestLookingAtALeaseWaitsForNobody(t *testing.T) {
 		t.Fatal(err)
 	}
 	lockDistrict(t, s, "d1")
-	from := time.Now()
-	if _, err := s.Lease(ctx, "d1", uuid.New(), time.Minute); !errors.Is(err, store.ErrFenced) {
-		t.Errorf("the lease of another: %v", err)
-	}
-	if waited := time.Since(from); waited > lockTimeout {
-		t.Errorf("it waited %v for the row", waited)
-	}
+	wantWithin(t, lockTimeout, func() {
+		if _, err := s.Lease(ctx, "d1", uuid.New(), time.Minute); !errors.Is(err, store.ErrFenced) {
+			t.Errorf("the lease of another: %v", err)
+		}
+	})
 }
 
 // Due returns just the id of an unreadable row, so that it does not block the others.

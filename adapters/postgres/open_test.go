@@ -398,17 +398,14 @@ func TestOpenEndsWithItsContext(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer p.Close()
-	p.CutOn("nspname", pgtest.CutBlackHole, 0)
-	short, cancel := context.WithTimeout(ctx, 300*time.Millisecond)
-	defer cancel()
-	from := time.Now()
-	_, err = Open(short, Config{URL: p.URL(), Mode: Create})
-	if waited := time.Since(from); waited > 5*time.Second {
-		t.Errorf("it took %v", waited)
-	}
-	if err == nil {
-		t.Error("it is open")
-	}
+	wantWithin(t, 5*time.Second, func() {
+		p.CutOn("nspname", pgtest.CutBlackHole, 0)
+		short, cancel := context.WithTimeout(ctx, 300*time.Millisecond)
+		defer cancel()
+		if _, err := Open(short, Config{URL: p.URL(), Mode: Create}); err == nil {
+			t.Error("it is open")
+		}
+	})
 }
 
 // denied reports whether the server refused for lack of a privilege.

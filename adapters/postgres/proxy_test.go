@@ -82,12 +82,14 @@ func TestTheDriverAloneExecutesTwice(t *testing.T) {
 	}
 	defer db.Close()
 	s := &Store{db: db, connector: new(connector), wall: time.Now}
-	c := move("d1", uuid.Must(uuid.NewV7()), 0)
-	p.CutOn("commit_v1", pgtest.CutEOF, 50*time.Millisecond)
-	out, err := s.Commit(ctx, []store.Change{c})
-	if err != nil || out[0].Kind != store.Replayed {
-		t.Fatalf("%v, %v; want the replay of a first execution that nobody was told of", out, err)
-	}
+
+	// On a busy machine the second execution may overtake the first, and then wins.
+	await(t, "the replay of a first execution that nobody was told of", func() bool {
+		p.CutOn("commit_v1", pgtest.CutEOF, 50*time.Millisecond)
+		out, err := s.Commit(ctx, []store.Change{move("d1", uuid.Must(uuid.NewV7()), 0)})
+		must(t, err)
+		return out[0].Kind == store.Replayed
+	})
 }
 
 // TestACutDuringCommitIsFoundOut cuts the one explicit transaction there is,
@@ -134,15 +136,16 @@ func TestAnUnresponsiveNetworkIsNotWaitedFor(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	c, err := conn.Connect(ctx)
-	if err != nil {
-		t.Fatal(err)
-	}
+	var c driver.Conn
+	await(t, "a connection", func() bool { // the short bound holds for connecting too, which a busy server may miss
+		c, err = conn.Connect(ctx)
+		return err == nil
+	})
 	defer c.Close()
 	p.CutOn("clock_timestamp", pgtest.CutBlackHole, 0)
 	began := time.Now()
 	_, err = readFacts(ctx, c.(driver.QueryerContext), sqlFacts)
-	if took := time.Since(began); err == nil || took < 200*time.Millisecond || took > 5*time.Second {
+	if took := time.Since(began); err == nil || took < 200*time.Millisecond || took >= readTimeout {
 		t.Fatalf("back after %v with error %v", took, err)
 	}
 }

@@ -265,7 +265,12 @@ func TestFunctionsNeverReadAWholeTable(t *testing.T) {
 	if err := s.Close(); err != nil { // counters are written when a session ends
 		t.Fatal(err)
 	}
-	time.Sleep(200 * time.Millisecond)
+	await(t, "the end of the store's sessions", func() bool {
+		var sessions int
+		must(t, watch.db.Get(&sessions, `select count(*) from pg_stat_activity
+			where datname = current_database() and application_name = 'motcua'`))
+		return sessions <= watch.db.Stats().OpenConnections
+	})
 	after, rows := scans(t, watch)
 	if after != before {
 		t.Errorf("%d scans of whole tables", after-before)

@@ -319,28 +319,37 @@ const textFaults = `[...document.querySelectorAll("svg text")].flatMap((text) =>
 	return isInside ? [] : text.textContent;
 }).join("; ")`
 
-func TestNoTextLeavesItsCardInABrowser(t *testing.T) {
-	b := browsertest.Start(t)
-
+// mapsPage returns a page with every map of a procedure, and with the text "planted", which leaves its card.
+func mapsPage(proc *view.Procedure, seed uint64) string {
 	var page strings.Builder
 	page.WriteString(`<!doctype html><meta charset="utf-8"><style>` + MapStyle + `</style>`)
-	for i, proc := range shippedProcedures(t) {
-		for _, lang := range []i18n.Lang{i18n.VI, i18n.EN} {
-			for _, figures := range []*report.ProcedureMap{nil, inventFigures(proc, uint64(i))} {
-				picture := Map(proc, MapOptions{Lang: lang, Figures: figures})
-				for _, path := range append(picture.Exceptions, picture.Main) {
-					page.WriteString(path.Wide + path.Phone)
-				}
+	for _, lang := range []i18n.Lang{i18n.VI, i18n.EN} {
+		for _, figures := range []*report.ProcedureMap{nil, inventFigures(proc, seed)} {
+			picture := Map(proc, MapOptions{Lang: lang, Figures: figures})
+			for _, path := range append(picture.Exceptions, picture.Main) {
+				page.WriteString(path.Wide + path.Phone)
 			}
 		}
 	}
 	page.WriteString(`<svg viewBox="0 0 99 99"><g class="m-step"><rect class="m-card" width="9" height="40"/>`)
 	page.WriteString(`<text y="20">planted</text></g></svg>`)
+	return page.String()
+}
 
-	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, &page) }))
+// Each procedure has its own page, because on a busy machine a page with all of them outlasts the browser's timeout.
+func TestNoTextLeavesItsCardInABrowser(t *testing.T) {
+	b := browsertest.Start(t)
+	pages := http.NewServeMux()
+	server := httptest.NewServer(pages)
 	defer server.Close()
-	b.Open(server.URL)
-	if got := b.Eval(textFaults); got != "planted" {
-		t.Errorf("these texts leave their room, and only the planted one should: %s", got)
+
+	for i, proc := range shippedProcedures(t) {
+		path, page := fmt.Sprint("/", i), mapsPage(proc, uint64(i))
+		pages.HandleFunc(path, func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, page) })
+
+		b.Open(server.URL + path)
+		if got := b.Eval(textFaults); got != "planted" {
+			t.Errorf("these texts leave their room, and only the planted one should: %s", got)
+		}
 	}
 }

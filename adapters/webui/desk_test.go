@@ -320,6 +320,7 @@ func TestAnApplicantIsAnsweredInOneAction(t *testing.T) {
 	} {
 		search := func(text string) {
 			b.Open(address + "/?lang=" + lang)
+			b.Eval("new Promise(requestAnimationFrame)") // a page sets its focus when it is first drawn
 			b.Press(text)
 			b.Press("Enter")
 		}

@@ -21,7 +21,7 @@ func TestHostileFilesAreRefusedQuickly(t *testing.T) {
 	if testing.Short() {
 		t.Skip("SKIPPED: -short reads no hostile files")
 	}
-	const timeout = 10 * time.Second // about one at worst, alone on one core
+	const limit = 10 * time.Second // of the processor; the worst file needs about one
 	files := map[string]string{}
 	for _, p := range hostile {
 		files[fmt.Sprintf("%q filling 256 KB", p)] = strings.Repeat(p, maxBytes/len(p))
@@ -45,13 +45,13 @@ func TestHostileFilesAreRefusedQuickly(t *testing.T) {
 	files["larger than 256 KB"] = strings.Repeat("a", maxBytes+1)
 	for name, text := range files {
 		t.Run(name, func(t *testing.T) {
-			begun := time.Now()
+			before := cpuTime(t)
 			m, d, faults := Procedure("x.yaml", []byte(text), nil)
 			district := faults
 			if !strings.Contains(name, "filling") { // those fail before their keys are read
 				district = District("x.yaml", []byte(text)).Faults()
 			}
-			if spent := time.Since(begun); spent > timeout {
+			if spent := cpuTime(t) - before; spent > limit {
 				t.Errorf("took %v", spent)
 			}
 			if m != nil || d == nil || faults.ErrorCount() == 0 || district.ErrorCount() == 0 {

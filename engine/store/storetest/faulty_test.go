@@ -6,6 +6,7 @@ import (
 	"reflect"
 	"slices"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/motcua/motcua/adapters/memory"
@@ -46,27 +47,29 @@ func TestTheNthCallFails(t *testing.T) {
 	} {
 		for _, hang := range []bool{false, true} {
 			t.Run(name, func(t *testing.T) {
-				ctx, cancel := context.WithTimeout(context.Background(), 50*time.Millisecond)
-				defer cancel()
-				f := storetest.NewFaulty(memory.New(memory.Config{}))
-				c.fault.Hang = hang
-				f.Inject(c.fault)
-				if _, err := f.Districts(ctx); err != nil || f.Fired() {
-					t.Fatalf("the first call: %v, struck %v", err, f.Fired())
-				}
-				err := f.Append(ctx, "d1", 0, register())
-				if !errors.Is(err, storetest.ErrInjected) || !errors.Is(err, store.ErrUnavailable) || !f.Fired() {
-					t.Fatalf("the second call: %v, struck %v", err, f.Fired())
-				}
-				if hang != errors.Is(err, context.DeadlineExceeded) {
-					t.Fatalf("hang %v, error %v", hang, err)
-				}
-				if got := registered(context.Background(), f); got != c.left {
-					t.Fatalf("%d records afterwards, want %d", got, c.left)
-				}
-				if want := []string{"Districts", "Append", "Register"}; !slices.Equal(f.Calls(), want) {
-					t.Fatalf("calls %q, want %q", f.Calls(), want)
-				}
+				synctest.Test(t, func(t *testing.T) {
+					ctx, cancel := context.WithTimeout(context.Background(), 50*time.Millisecond)
+					defer cancel()
+					f := storetest.NewFaulty(memory.New(memory.Config{}))
+					c.fault.Hang = hang
+					f.Inject(c.fault)
+					if _, err := f.Districts(ctx); err != nil || f.Fired() {
+						t.Fatalf("the first call: %v, struck %v", err, f.Fired())
+					}
+					err := f.Append(ctx, "d1", 0, register())
+					if !errors.Is(err, storetest.ErrInjected) || !errors.Is(err, store.ErrUnavailable) || !f.Fired() {
+						t.Fatalf("the second call: %v, struck %v", err, f.Fired())
+					}
+					if hang != errors.Is(err, context.DeadlineExceeded) {
+						t.Fatalf("hang %v, error %v", hang, err)
+					}
+					if got := registered(context.Background(), f); got != c.left {
+						t.Fatalf("%d records afterwards, want %d", got, c.left)
+					}
+					if want := []string{"Districts", "Append", "Register"}; !slices.Equal(f.Calls(), want) {
+						t.Fatalf("calls %q, want %q", f.Calls(), want)
+					}
+				})
 			})
 		}
 	}

@@ -1,9 +1,9 @@
 package bench
 
 import (
-	"context"
 	"errors"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/motcua/motcua/adapters/postgres/pgtest"
@@ -22,7 +22,7 @@ func TestRun(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			o := tiny
 			o.Stores, o.Time = []string{name}, 100*time.Millisecond // the timers then summarise every move that was made
-			o.Districts = []int{20}                                 // a whole round then covers twice the districts of a sweep, a margin that noise does not close
+			o.Districts = []int{20}
 			if name == "postgres" {
 				o.URL = pgtest.Start(t)
 			}
@@ -62,8 +62,13 @@ func TestRun(t *testing.T) {
 					t.Errorf("row %d: %v WAL, %v CPU", i, row.WAL, row.CPU)
 				}
 			}
-			if len(r.Timers) != 1 || r.Timers[0].Seconds <= 0 || r.Timers[0].EmptyAfter <= 0 || r.Timers[0].Round <= r.Timers[0].EmptyAfter || (r.Timers[0].EmptyHeld != nil) != (name == "postgres") {
-				t.Errorf("timers: %+v", r.Timers)
+			if len(r.Timers) != 1 {
+				t.Fatalf("timers: %+v", r.Timers)
+			}
+			timers := r.Timers[0]
+			isMeasured := min(timers.Seconds, timers.EmptyBefore, timers.EmptyAfter, timers.Round) > 0
+			if !isMeasured || (timers.EmptyHeld != nil) != (name == "postgres") {
+				t.Errorf("timers: %+v", timers)
 			}
 			if name == "postgres" {
 				if _, err := Run(t.Context(), o); !errors.Is(err, ErrInUse) {
@@ -137,10 +142,12 @@ func TestQuantileByNearestRank(t *testing.T) {
 }
 
 func TestAFaultEndsTheLoad(t *testing.T) {
-	wrong := errors.New("wrong")
-	from := time.Now()
-	_, err := runLoad(context.Background(), 4, time.Minute, time.Minute, func(int) error { return wrong })
-	if !errors.Is(err, wrong) || time.Since(from) > 30*time.Second {
-		t.Errorf("%v after %s", err, time.Since(from))
-	}
+	synctest.Test(t, func(t *testing.T) {
+		wrong := errors.New("wrong")
+		from := time.Now()
+		_, err := runLoad(t.Context(), 4, time.Minute, time.Minute, func(int) error { return wrong })
+		if !errors.Is(err, wrong) || time.Since(from) > 0 {
+			t.Errorf("%v after %s", err, time.Since(from))
+		}
+	})
 }
