@@ -159,7 +159,8 @@
 //   - A case with a standing objection cannot be voided, or migrate to a version that lacks the name.
 //   - If the case has acted on an answer that is then reopened, it takes the new values only if its head lets it
 //     return to the wait. Until the head has decided, guards see no new agreement, and a move after all children waits
-//     too, unless it only ends a wait for other requests and has no condition.
+//     too, unless it only ends a wait for other requests and has no condition. The head decides even if the request is
+//     replaced or recalled meanwhile.
 //
 // # Work at another office
 //

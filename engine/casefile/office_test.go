@@ -122,7 +122,8 @@ func (w *world) expectSameAgain(tb testing.TB) {
 	tb.Helper()
 	opening := w.journal[0].Opening
 	again := &world{m: w.m, cal: w.cal, org: w.org}
-	again.c = &Case{ID: opening.Case, District: opening.District, Applicant: opening.Applicant}
+	again.c = &Case{ID: opening.Case, District: opening.District, Applicant: opening.Applicant, Parent: opening.Parent}
+	again.c.Limit = opening.Limit
 
 	for len(again.journal) < len(w.journal) {
 		next := &w.journal[len(again.journal)]

@@ -145,10 +145,10 @@ func (d *decider) followParent(now time.Time) error {
 	if d.c.Ended() || d.cmd.Sender.Seq <= lastArrived {
 		return nil
 	}
-	// A change from before a reopening was meant for a request that has ended since. The parent sends an ended request
-	// no resumption, so a suspension that it took now could last for ever.
+	// A suspension from before a reopening was meant for a request that has ended since. The parent sends an ended
+	// request no resumption, so it could last for ever. A resumption or an extension from that time still holds.
 	precedesReopening := d.cmd.SentAt.Before(d.c.fold.followed.reopened) || d.cmd.Sender.Seq < d.c.fold.parentHeard
-	if precedesReopening {
+	if precedesReopening && d.cmd.Event == EventParentSuspended {
 		return nil
 	}
 

@@ -29,7 +29,7 @@ func requestOptions(
 		return nil
 	}
 
-	if m.Advisory() != nil || len(d.declaredChoices()) > 0 {
+	if len(d.declaredChoices()) > 0 || len(d.adviserChoices()) > 0 {
 		list = append(list, builtinOption(EventRequestAsk))
 	}
 	if len(d.extensibleChoices()) > 0 {
@@ -68,7 +68,12 @@ func (d *decider) askRequestForm(o *Option, refused error, now time.Time) error 
 // declaredChoices returns the declared requests that can be made now.
 func (d *decider) declaredChoices() (choices []Choice) {
 	for _, declared := range d.askableRequests() {
-		onlyDeskCanAct := declared.IsSteps() && (d.c.Holder.Office.District == "" || d.m.Confidential)
+		hasDistrict := len(d.unitsToAsk(declared)) > 0 // by today's binding, which may have changed during the visit
+		if declared.IsAtField {
+			hasDistrict = d.c.Holder.Office.District != ""
+		}
+
+		onlyDeskCanAct := declared.IsSteps() && (!hasDistrict || d.m.Confidential)
 		if !onlyDeskCanAct {
 			choices = append(choices, Choice{Value: declared.Name, Title: d.officeTitle(declared)})
 		}

@@ -362,26 +362,116 @@ func TestAnExtensionOfStepsGoesToTheCurrentStep(t *testing.T) {
 	w.due(t, procedure.VisitClock, "2026-03-02 14:00")
 }
 
+// hearChange gives a child a change that its parent has just made by the entry seq.
+func (w *world) hearChange(t *testing.T, when, event string, seq int64) {
+	t.Helper()
+	cmd := &Command{Event: event, Actor: Parent, Sender: Sender{w.c.Parent.Case, seq}, SentAt: at(when)}
+	if err := w.send(t, cmd, at(when)); err != nil {
+		t.Fatal(err)
+	}
+}
+
 func TestAChildThatSuspendedItselfResumesNoSoonerThanItsParent(t *testing.T) {
 	child := newWorld(t, banner)
 	child.c.Parent = CaseRef{Case: "parent", District: "d1"}
 	child.do(t, "2026-03-02 09:00", "duc open lit=false")
 	child.do(t, "2026-03-02 10:00", "duc halt reason=court")
 
-	follow := func(when, event string, seq int64) {
-		t.Helper()
-		cmd := &Command{Event: event, Actor: Parent, Sender: Sender{"parent", seq}, SentAt: at(when)}
-		if err := child.send(t, cmd, at(when)); err != nil {
-			t.Fatal(err)
-		}
-	}
-	follow("2026-03-03 09:00", EventParentSuspended, 5)
+	child.hearChange(t, "2026-03-03 09:00", EventParentSuspended, 5)
 	child.refused(t, "2026-03-04 09:00", "duc resume", CodeSuspended)
 
 	// Its own twenty days ran out in March.
-	follow("2026-04-06 09:00", EventParentResumed, 6)
+	child.hearChange(t, "2026-04-06 09:00", EventParentResumed, 6)
 	last := child.journal[len(child.journal)-1]
 	if last.Kind != Resumed || !last.EffectiveAt().Equal(at("2026-04-06 09:00")) {
 		t.Errorf("the last entry is %+v", last)
+	}
+}
+
+// hearOfReopening tells a request that its parent has ended by the entry seq, and was reopened by the next.
+func (w *world) hearOfReopening(t *testing.T, when string, seq int64) {
+	t.Helper()
+	for i, event := range []string{EventParentEnded, EventParentReopened} {
+		cmd := &Command{Event: event, Actor: Parent, Sender: Sender{w.c.Parent.Case, seq + int64(i)}}
+		if err := w.send(t, cmd, at(when)); err != nil {
+			t.Fatal(err)
+		}
+	}
+}
+
+func TestAReopeningOutdatesASuspensionButNoExtension(t *testing.T) {
+	w, safety := askingSafety(t)
+	w.manage(t, "2026-03-03 09:00", "duc request.extend safety 2026-03-13", "")
+	w.do(t, "2026-03-03 09:30", "duc halt reason=court")
+	safety.hearOfReopening(t, "2026-03-03 10:00", w.c.Seq+1)
+
+	w.deliver(t, "2026-03-03 11:00", 1, safety)
+	w.deliver(t, "2026-03-03 11:00", 2, safety)
+	safety.due(t, "answer", "2026-03-13 17:00")
+	safety.do(t, "2026-03-03 14:00", "phuc agree")
+	safety.expectSameAgain(t)
+}
+
+func TestAResumptionThatAReopeningHasOvertakenStillCounts(t *testing.T) {
+	child := newWorld(t, banner)
+	child.c.Parent = CaseRef{Case: "parent", District: "d1"}
+	child.do(t, "2026-03-02 09:00", "duc open lit=false")
+	child.do(t, "2026-03-02 10:00", "duc halt reason=court")
+
+	child.hearChange(t, "2026-03-03 09:00", EventParentSuspended, 5)
+	child.hearOfReopening(t, "2026-03-03 10:00", 7)
+	child.hearChange(t, "2026-03-03 11:00", EventParentResumed, 6)
+	child.do(t, "2026-03-04 09:00", "duc resume")
+}
+
+// offersToAsk returns the names among which an officer is offered to choose a request, and whether they get the offer.
+func (w *world) offersToAsk(t *testing.T, when, officer string) (names []string, isOffered bool) {
+	t.Helper()
+	options, err := Forms(w.m, fixedCalendar{w.cal}, w.org, w.c, &Command{Actor: officer}, at(when))
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	i := slices.IndexFunc(options, func(o Option) bool { return o.Event == EventRequestAsk })
+	if i < 0 {
+		return nil, false
+	}
+	for _, choice := range options[i].Fields[0].Choices {
+		names = append(names, choice.Value)
+	}
+	return names, true
+}
+
+func TestAskingIsNotOfferedIfThereIsNobodyToAsk(t *testing.T) {
+	withoutOpinion, _, _ := strings.Cut(boundary, "  consult:\n")
+	w := newWorld(t, withoutOpinion+"  consult: {title: Xong | Done, outcome: done}\n")
+	w.org = timeline(t, organisation.File{
+		District: "d1",
+		Units:    []organisation.Unit{{ID: "desk", Head: "dao", Officers: officers("dao:desk")}},
+		Roles:    []organisation.Binding{{Role: "desk", Units: []string{"desk"}}},
+	})
+	w.do(t, "2026-03-02 08:00", "dao open place=hill")
+
+	if names, isOffered := w.offersToAsk(t, "2026-03-02 09:00", "dao"); isOffered {
+		t.Errorf("asking is offered, with the choices %q", names)
+	}
+}
+
+func TestStepsAreOfferedOnceTheirOfficeIsBound(t *testing.T) {
+	w := atOffice(t, strings.Replace(boundary, "at: place", "at: registry", 1), "hill")
+	if names, _ := w.offersToAsk(t, "2026-03-02 09:10", "head"); slices.Contains(names, "measure") {
+		t.Errorf("before the binding, the choices are %q", names)
+	}
+
+	file := district
+	file.Roles = append(slices.Clone(file.Roles), organisation.Binding{Role: "registry", Units: []string{"hill:books"}})
+	w.org = timeline(t, file)
+	if names, _ := w.offersToAsk(t, "2026-03-02 09:20", "head"); !slices.Contains(names, "measure") {
+		t.Errorf("after the binding, the choices are %q", names)
+	}
+
+	w.manage(t, "2026-03-02 09:30", "head request.ask measure", "")
+	if office := w.c.Holder.Office; office.District != "hill" {
+		t.Errorf("the case is at %+v", office)
 	}
 }

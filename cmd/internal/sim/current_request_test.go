@@ -54,7 +54,11 @@ func checkReaction(w *world, label string, r *rounds, e *casefile.Entry, changes
 			w.fail("entry %d of case %s is triggered by %s, which is not current or is in doubt", e.Seq, label, q.label)
 		case !r.isHeeded(q) && changesValues && (e.Kind == casefile.ChildEnded || e.Kind == casefile.Corrected):
 			w.fail("entry %d of case %s takes a value from %s, which is not current or is in doubt", e.Seq, label, q.label)
-		case !r.isCurrent(q) && e.Kind == casefile.CorrectionRequested:
+		case !r.isCurrent(q) && e.Kind == casefile.ChildReopened && e.Child.WasActedOn:
+			w.fail("entry %d of case %s is put in doubt by %s, which is not current", e.Seq, label, q.label)
+		// The question may have waited behind another correction. It is still due if the request was replaced or recalled
+		// meanwhile, because only a head decides whether the moves that rest on a false answer stand.
+		case !r.isCurrent(q) && e.Kind == casefile.CorrectionRequested && !q.awaitsHead():
 			w.fail("entry %d of case %s asks the head about %s, which is not current", e.Seq, label, q.label)
 		}
 	}
