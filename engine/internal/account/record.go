@@ -58,6 +58,11 @@ func (r *recorder) record(h *history.History) {
 			r.cut(at)
 			now = at
 		}
+		if r.extendsOverdueStep(e, at) {
+			r.cut(at)
+			now = at
+			r.splitVisit(e, at)
+		}
 		r.addGap(e, gap)
 		r.note(e)
 	}

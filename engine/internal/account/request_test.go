@@ -181,3 +181,23 @@ func TestAnAdvisoryRequestBelongsToNoWaitAndCountsInNoSum(t *testing.T) {
 		t.Errorf("the overdue advice has the wait %+v, and counts on day %d", advice.Wait, advice.Account.CountsOn())
 	}
 }
+
+// Roads was due at hour 38. At hour 50 it gets until the close of that day, which is hour 56.
+func TestAnExtensionTakesNoExcessOffAnOfficeThatWasLate(t *testing.T) {
+	for answered, want := range map[string]string{
+		"54": `
+			asked 36/24: minh 12
+			asked 4/6
+			late 12: minh 12 (100%)`,
+		"59": `
+			asked 36/24: minh 12
+			asked 9/6: minh 3
+			late 15: minh 15 (100%)`,
+	} {
+		w := newWard(t, licence, wardFile)
+		w.play(consults + `
+			50 binh request.extend request=roads due=2026-03-10 reason
+			` + answered + ` minh agree in=roads`)
+		wantAccount(t, account.Of(w.history()).Requests[1].Account, want)
+	}
+}

@@ -1,6 +1,8 @@
 package account
 
 import (
+	"cmp"
+	"slices"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
@@ -10,7 +12,7 @@ import (
 )
 
 // Visit is one stay of a case in a state. The time after the requested documents have arrived is a visit of its own,
-// because the limit of the wait was the applicant's.
+// because the limit of the wait was the applicant's. So is the time that a parent grants to a step that is overdue.
 type Visit struct {
 	// Case is the id of the case in whose journal the visit is: that of the account, or one that it replaces.
 	Case string
@@ -34,6 +36,8 @@ type Visit struct {
 
 	// allowed is the working time until Due.
 	allowed time.Duration
+	// extended is set if the visit is the rest of an overdue step. It is when the parent granted more time.
+	extended time.Time
 	// round grows whenever a clock of the case starts afresh, and with each reissue, even if that starts no clock.
 	round int
 	// isRest reports that the step gets the rest of the total. total is the clock of the applicant's due date, or nil.
@@ -57,9 +61,13 @@ type visitKey struct {
 	isSupplied bool
 }
 
+func visitKeyOf(c *casefile.Case) visitKey {
+	return visitKey{number: c.Visits, started: c.Visit.Started.UnixMicro(), isSupplied: c.Supplied}
+}
+
 // visitOf returns the visit in which a case stands, and brings it up to date with that case.
 func (r *recorder) visitOf(m *procedure.Machine, c *casefile.Case) *Visit {
-	key := visitKey{number: c.Visits, started: c.Visit.Started.UnixMicro(), isSupplied: c.Supplied}
+	key := visitKeyOf(c)
 	visit := r.ownVisits[key]
 	if visit == nil {
 		visit = &Visit{Case: r.history.Case.ID, round: restarts(c) + r.reissues}
@@ -74,7 +82,7 @@ func (r *recorder) visitOf(m *procedure.Machine, c *casefile.Case) *Visit {
 
 	visit.Machine = m
 	visit.State = m.State(c.State)
-	visit.isRest = getsRestBy(visit.State, c.Visit.LimitIndex)
+	visit.isRest = getsRestBy(visit.State, c.Visit.LimitIndex) && visit.extended.IsZero()
 	// The clock may have no due date, as in a pause that has not ended. The visit then keeps the total that it had.
 	if total := totalOf(r.history, c); total != nil {
 		visit.total = total
@@ -85,8 +93,38 @@ func (r *recorder) visitOf(m *procedure.Machine, c *casefile.Case) *Visit {
 	// allowance for the holder.
 	if !c.Visit.Due.IsZero() && !c.Supplied {
 		visit.Due, visit.allowed = allowanceOf(r.history, m, c)
+		if from := visit.extended; !from.IsZero() {
+			visit.allowed = running(r.history.Calendar, from, calendar.Later(from, visit.Due), c.Visit.Pauses)
+		}
 	}
 	return visit
+}
+
+// extendsOverdueStep reports whether an entry is a parent's extension that gives time to a step which was overdue at
+// the instant at, when the extension takes effect.
+func (r *recorder) extendsOverdueStep(e *history.Entry, at time.Time) bool {
+	isOfStep := func(change casefile.TimerChange) bool { return change.Timer == procedure.VisitClock }
+	if e.Kind != casefile.RequestChanged || !e.IsFromParent() || !slices.ContainsFunc(e.TimerChanges, isOfStep) {
+		return false
+	}
+
+	due := r.visitOf(e.Machine, e.Before).Due
+	return !due.IsZero() && at.After(due)
+}
+
+// splitVisit ends the visit that an entry extends, and begins another at an instant. The first keeps the limits that it
+// had, so that the extension takes no excess off those who were late.
+func (r *recorder) splitVisit(e *history.Entry, at time.Time) {
+	overdue := r.visitOf(e.Machine, e.Before)
+	if overdue.total != nil {
+		total := *overdue.total
+		total.Due = cmp.Or(e.Before.Clock(total.Name).Due, total.Due)
+		overdue.total = &total
+	}
+
+	rest := &Visit{Case: overdue.Case, round: overdue.round, extended: at}
+	r.ownVisits[visitKeyOf(e.Before)] = rest
+	r.visits = append(r.visits, rest)
 }
 
 // restarts returns how often the clocks of a case have started afresh.
