@@ -158,7 +158,7 @@ func (d *decider) followParent(now time.Time) error {
 	e.Event = d.cmd.Event
 	e.Actor = Parent
 	e.Child = RelativeEvent{ID: d.c.Parent.Case, Seq: d.cmd.Sender.Seq}
-	if from := calendar.Later(d.cmd.SentAt, d.c.lastTimerChange()); from.Before(now) {
+	if from := calendar.Later(d.cmd.SentAt, d.c.earliestEffect(e.Event)); from.Before(now) {
 		e.Effective = from
 	}
 	d.setFacts(nil, "", e.At)
@@ -175,12 +175,15 @@ func (d *decider) followParent(now time.Time) error {
 	return d.emit(e)
 }
 
-// lastTimerChange returns when a timer of the case last started, paused or resumed. A late delivery takes effect no
-// earlier, so that the pauses of each timer stay in order.
-func (c *Case) lastTimerChange() time.Time {
-	last := c.Suspension.Since
+// earliestEffect returns the instant before which a late delivery cannot take effect, so that the pauses of each timer
+// stay in order. That is when a timer last started, paused or resumed. An extension adds no pause, and so may precede
+// the current step.
+func (c *Case) earliestEffect(event string) time.Time {
+	last := calendar.Later(c.Opened, c.Suspension.Since)
 	for _, timer := range append([]Timer{c.Visit}, c.Clocks...) {
-		last = calendar.Later(last, timer.Started)
+		if event != EventParentExtended {
+			last = calendar.Later(last, timer.Started)
+		}
 		for _, pause := range timer.Pauses {
 			last = calendar.Later(last, calendar.Later(pause.From, pause.To))
 		}

@@ -371,6 +371,20 @@ func (w *world) hearChange(t *testing.T, when, event string, seq int64) {
 	}
 }
 
+// The steps were due at 14:00. The office ends its first step at 15:00, and only then learns of the extension.
+func TestALateExtensionLiftsAnExpiryAlthoughTheOfficeHasMovedOn(t *testing.T) {
+	w := atOffice(t, boundary, "hill")
+	office := w.openLastRequest(t)
+	w.manage(t, "2026-03-02 10:00", "head request.extend measure 2026-03-02", "")
+	office.do(t, "2026-03-02 15:00", "han survey")
+	w.deliver(t, "2026-03-02 15:30", 1, office)
+
+	office.due(t, office.c.ResultTimer().Name, "2026-03-02 17:00")
+	if office.c.HasMissedLimit() {
+		t.Errorf("the clock is %+v", office.c.ResultTimer())
+	}
+}
+
 func TestAChildThatSuspendedItselfResumesNoSoonerThanItsParent(t *testing.T) {
 	child := newWorld(t, banner)
 	child.c.Parent = CaseRef{Case: "parent", District: "d1"}
