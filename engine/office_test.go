@@ -192,6 +192,31 @@ func TestARequestOfStepsOutlastsAnOutageOfEitherDistrict(t *testing.T) {
 	})
 }
 
+func TestARequestThatAnOutageHoldsUpHasItsTimeFromItsDelivery(t *testing.T) {
+	for outage, wantDelay := range map[time.Duration]time.Duration{time.Hour: 0, 72 * time.Hour: 72 * time.Hour} {
+		synctest.Test(t, func(t *testing.T) {
+			time.Sleep(time.Until(Monday))
+			c := AnotherNode(t, memory.New(memory.Config{}), nil)
+			c.Load(officeFile("survey", "province"))
+			c.Load(officeFile("ward", "commune", `survey: ["survey:field"]`))
+			adoptIn(c, "ward", boundaryTable)
+			time.Sleep(time.Second) // a record counts only after its instant
+
+			id := openBoundary(c, "ward")
+			moveIn(c, "ward", id, "prepare", "hung")
+			sent := c.Row("ward", id).OpenStepsRequest()
+			time.Sleep(outage)
+			Must(t, c.RunOnce(t.Context()))
+
+			request := c.Row("survey", sent.ID)
+			if delay := request.Opened.Sub(sent.RequestedAt); delay != wantDelay || request.HasMissedLimit() {
+				t.Errorf("after %v, the request opens %v late with the clocks %+v", outage, delay, request.Clocks)
+			}
+			c.CheckAudit()
+		})
+	}
+}
+
 // The classes of the place set the due date, so an opening must not guess them.
 func TestNoCaseOpensForAPlaceThatIsDown(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

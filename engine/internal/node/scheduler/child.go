@@ -17,11 +17,10 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// openChild opens a child that msg requests, at the instant of the request. A request, whose procedure is derived from
-// the parent's, is opened then or never; see [Courier.openRequest]. A child with a written procedure that its district
-// did not accept then is opened at the first instant at which it does; see [Courier.acceptedFrom]. Until then the
-// parent waits, because a missing child is no answer. A child whose opening is refused is reported to the parent as
-// cancelled.
+// openChild opens a child that msg requests. A request, whose procedure is derived from the parent's, is opened when it
+// arrives or never; see [Courier.openRequest]. A child with a written procedure is opened at the first instant from msg
+// at which its district accepts it; see [Courier.acceptedFrom]. Until then the parent waits, because a missing child is
+// no answer. A child whose opening is refused is reported to the parent as cancelled.
 func (co *Courier) openChild(ctx context.Context, msg *Message, req *casefile.ChildRequest) error {
 	child, err := record.RelativeKey(msg.From, req.District, req.ID)
 	if err != nil {
@@ -60,12 +59,16 @@ func (co *Courier) openChild(ctx context.Context, msg *Message, req *casefile.Ch
 // errDeclined means that a district does not take the requests of another.
 var errDeclined = errors.New("the district does not take this request")
 
-// openRequest opens a request at the instant of msg. It returns errDeclined if the request goes to another district
-// that has left this database, or did not consent at that instant. A late delivery therefore gets the same answer. The
-// opening itself is refused if the district has no unit for the request, or for one of its steps.
+// openRequest opens a request at the instant of its arrival. It returns errDeclined if the request goes to another
+// district that has left this database, or did not consent at that instant. The opening itself is refused if the
+// district has no unit for the request, or for one of its steps.
 func (co *Courier) openRequest(ctx context.Context, msg *Message, req *casefile.ChildRequest, child store.Key) error {
+	arrived, err := co.arrivalOf(ctx, msg)
+	if err != nil {
+		return err
+	}
 	if req.District == msg.From.District {
-		return co.createChild(ctx, msg.From, child, req, msg.Entry.At)
+		return co.createChild(ctx, msg.From, child, req, arrived)
 	}
 
 	read := co.registerReader()
@@ -73,7 +76,7 @@ func (co *Courier) openRequest(ctx context.Context, msg *Message, req *casefile.
 	if err != nil {
 		return err
 	}
-	at := directory.AfterLastRecord(asked, msg.Entry.At)
+	at := directory.AfterLastRecord(asked, arrived)
 	consentedAt, err := read.ConsentedFrom(ctx, asked, msg.From.District, at)
 	if err != nil {
 		return err
@@ -82,6 +85,27 @@ func (co *Courier) openRequest(ctx context.Context, msg *Message, req *casefile.
 		return errDeclined
 	}
 	return co.createChild(ctx, msg.From, child, req, at)
+}
+
+// promptDelivery is the longest delay with which a request still counts as having arrived when it was made.
+const promptDelivery = time.Hour
+
+// arrivalOf returns the instant from which an office has the request that msg makes. That is the instant of msg, unless
+// an outage has held it up. The office's time then begins now, or it could be late with, or be taken to agree to,
+// something that it has never seen. A query delivers at once, and the jump of a virtual clock is no outage.
+func (co *Courier) arrivalOf(ctx context.Context, msg *Message) (time.Time, error) {
+	if co.instantDelivery || co.clock.IsVirtual() {
+		return msg.Entry.At, nil
+	}
+
+	now, err := co.clock.Now(ctx)
+	if err != nil {
+		return time.Time{}, err
+	}
+	if now.Sub(msg.Entry.At) <= promptDelivery {
+		return msg.Entry.At, nil
+	}
+	return now, nil
 }
 
 // caseExists reports whether a case has been opened.
