@@ -107,11 +107,31 @@ func (*correctability) atEnd(w *world) {
 				}
 			}
 			for _, label := range tree {
+				allowForSuspension(w, m, m.after[label], pair.cases[label])
 				if got, want := standing(cmp.Or(m.after[label], new(view.CaseDetail))), standing(pair.cases[label]); got != want {
 					w.fail("after a corrected mistake, case %s has\n%s; without the mistake it has\n%s", label, got, want)
 				}
 			}
 		})
+	}
+}
+
+// allowForSuspension moves the due dates of a request in the paired run to those after a mistaken suspension of its
+// case, if the suspension explains the difference. The office could not work while it lasted, and so keeps that time.
+func allowForSuspension(w *world, m mistake, got, want *view.CaseDetail) {
+	isSuspension := func(e view.Entry) bool { return e.Event == casefile.EventParentSuspended }
+	if got == nil || len(filter(got.Journal, isSuspension)) <= len(filter(want.Journal, isSuspension)) {
+		return
+	}
+
+	cal, err := w.engine.Operator().Within(got.District).Calendar(w.ctx, "")
+	w.check(err)
+	lasted := w.steps[m.index].duration("for")
+	for i := range min(len(got.Clocks), len(want.Clocks)) {
+		is, was := deref(got.Clocks[i].Due), deref(want.Clocks[i].Due)
+		if !was.IsZero() && is.After(was) && cal.Between(was, is).Truncate(time.Second) <= lasted {
+			want.Clocks[i].Due = &is
+		}
 	}
 }
 
