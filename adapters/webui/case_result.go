@@ -15,8 +15,10 @@ var resultFields = []string{procedure.ResultNumber, procedure.CollectedBy, proce
 // addResult moves what belongs to the result, or to its draft, into a section of its own, and adds the dates.
 func (req *request) addResult(page *casePage, detail *view.CaseDetail) {
 	// What a reissue has withdrawn stays among the other documents and values.
-	fields := slices.DeleteFunc(slices.Clone(resultFields), func(name string) bool { return isWithdrawn(detail, name) })
-	showsSigned := !isWithdrawn(detail, procedure.Signed)
+	fields := slices.DeleteFunc(slices.Clone(resultFields), func(name string) bool {
+		return name == procedure.ResultNumber && detail.Ending.IsNumberWithdrawn
+	})
+	showsSigned := !detail.Ending.IsSignedWithdrawn
 
 	// Ending.Draft is nil once the case is decided or was sent back, and for a user who may not read the draft. Such a
 	// draft stays among the other documents.
@@ -54,26 +56,6 @@ func (req *request) addResult(page *casePage, detail *view.CaseDetail) {
 	page.Values = slices.DeleteFunc(page.Values, func(v valueRow) bool {
 		return v.name == procedure.IsPart || slices.Contains(fields, v.name)
 	})
-}
-
-// isWithdrawn reports whether a value or document of the result dates from before a reissue. A new result must replace
-// the signed file and the number, so that is so only until the next decision, or if that is a refusal.
-func isWithdrawn(c *view.CaseDetail, name string) bool {
-	if c.Decided != nil && !c.Ending.IsRefusal {
-		return false
-	}
-
-	for _, e := range slices.Backward(c.Journal) {
-		_, setsValue := e.Data[name]
-		namesIt := setsValue || slices.Contains(e.Documents, name)
-		if namesIt && !e.Kind.IsAnnotation() { // a request for a correction only proposes it
-			return false
-		}
-		if e.Event == procedure.ReissueEvent {
-			return true
-		}
-	}
-	return false
 }
 
 // undoHandOver returns the button that asks to reopen a case whose result was handed over, or nil.

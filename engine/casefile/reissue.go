@@ -30,9 +30,9 @@ func (c *Case) trackOutdated(e *Entry) {
 	}
 }
 
-// isWithdrawn reports whether a name is that of the result's number or of a document of the office, and the case has
+// IsWithdrawn reports whether a name is that of the result's number or of a document of the office, and the case has
 // not got it anew since a reissue. What the applicant handed in remains valid.
-func isWithdrawn(m *procedure.Machine, c *Case, name string) bool {
+func (c *Case) IsWithdrawn(m *procedure.Machine, name string) bool {
 	return slices.Contains(c.fold.outdated, name) && (name == procedure.ResultNumber || isOfficesOwn(m, name))
 }
 
@@ -45,7 +45,7 @@ func currentNeeds(m *procedure.Machine, c *Case, mv *procedure.Move, needs []pro
 
 	needs = slices.Clone(needs)
 	for i := range needs {
-		if isWithdrawn(m, c, needs[i].Name) {
+		if c.IsWithdrawn(m, needs[i].Name) {
 			needs[i].Optional = false
 		}
 	}

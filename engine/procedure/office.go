@@ -65,7 +65,8 @@ func (s *State) IsOfficeMove(move *Move) bool {
 // OfficeTitle returns the title of the role or field that an at names.
 func (m *Machine) OfficeTitle(at string) i18n.Text { return officeTitle(m.Roles, m.Fields, at) }
 
-func (d *Definition) officeTitle(at string) i18n.Text { return officeTitle(d.Roles, d.Data, at) }
+// OfficeTitle is [Machine.OfficeTitle] for a definition.
+func (d *Definition) OfficeTitle(at string) i18n.Text { return officeTitle(d.Roles, d.Data, at) }
 
 func officeTitle(roles []Named, fields []Field, at string) i18n.Text {
 	if role := findNamed(roles, at); role != nil {
@@ -75,6 +76,20 @@ func officeTitle(roles []Named, fields []Field, at string) i18n.Text {
 		return field.Title
 	}
 	return i18n.Verbatim(at) // in a faulty definition, whose guards still need the titles of its opinions
+}
+
+// RequestTitle returns the title of the office that the request with a name asks. Any state may declare the request,
+// because an opinion is also asked for outside the state that opens it. The name stands in if the procedure has no such
+// request, or names no office for it.
+func (m *Machine) RequestTitle(name string) i18n.Text {
+	for _, state := range m.States {
+		for _, declared := range state.Opens {
+			if declared.Name == name && declared.At != "" {
+				return m.OfficeTitle(declared.At)
+			}
+		}
+	}
+	return i18n.Verbatim(name)
 }
 
 // isAtField reports whether an at names a field. A role of the same name takes precedence.
@@ -99,7 +114,7 @@ func (s *StateDef) officeMoves() []*MoveDef {
 // buildOffice completes a state with at. For its own district, it is a wait for that office, which gets a request.
 func (c *compiler) buildOffice(path string, def *StateDef, state *State) {
 	state.WaitsFor = WaitsForAgency
-	state.Agency = c.def.officeTitle(def.At)
+	state.Agency = c.def.OfficeTitle(def.At)
 
 	for _, step := range def.Steps {
 		state.Steps = append(state.Steps, OfficeStep{
@@ -148,13 +163,13 @@ func (c *compiler) buildOffice(path string, def *StateDef, state *State) {
 func (m *MoveDef) allNeeds() []Need {
 	needs := m.Needs
 	for _, branch := range m.Choose {
-		needs = mergeNeeds(needs, branch.Needs)
+		needs = MergeNeeds(needs, branch.Needs)
 	}
 	return needs
 }
 
-// mergeNeeds returns the needs of both lists, each once. A need is optional unless one of the lists requires it.
-func mergeNeeds(needs, more []Need) []Need {
+// MergeNeeds returns the needs of both lists, each once. A need is optional unless one of the lists requires it.
+func MergeNeeds(needs, more []Need) []Need {
 	merged := slices.Clone(needs)
 	for _, need := range more {
 		if known := find(merged, func(n Need) bool { return n.Name == need.Name }); known != nil {
@@ -203,7 +218,7 @@ func (d *Definition) deriveSteps(state *StateDef) *Definition {
 		parts.ends = append(parts.ends, end)
 	}
 
-	dropRepeatedTitles(parts.steps)
+	DropRepeatedTitles(parts.steps, nil)
 	return d.deriveRequest(parts)
 }
 
@@ -219,13 +234,15 @@ func outcomeOf(answer *MoveDef) Outcome {
 	return Done
 }
 
-// dropRepeatedTitles leaves the title of each event at only its first move, as the language requires.
-func dropRepeatedTitles(states []StateDef) {
+// DropRepeatedTitles leaves the title of an event at only its first move, as the language requires. It does so for the
+// given events, or for all if events is nil.
+func DropRepeatedTitles(states []StateDef, events []string) {
 	titled := map[string]bool{}
 	for _, state := range states {
 		for i := range state.Moves {
 			move := &state.Moves[i]
-			if titled[move.Event] {
+			isSelected := events == nil || slices.Contains(events, move.Event)
+			if isSelected && titled[move.Event] {
 				move.Title = i18n.Text{}
 			}
 			titled[move.Event] = true
@@ -340,19 +357,24 @@ func (s *OfficeStepDef) minutes(column int) int64 {
 // maxButtonLength is the most characters of a step's title that also serve as the title of its move.
 const maxButtonLength = 60
 
-// forward returns the move that ends step i. That of the last step makes the case's onward move.
+// ForwardTitle returns the title of the move that ends a step, given the step's own title and its index.
 //
 //i18n:keep stored
+func ForwardTitle(step i18n.Text, i int) i18n.Text {
+	if len([]rune(step.VI)) > maxButtonLength {
+		return i18n.Pairf("Hoàn thành bước %s", "Finish step %s", strconv.Itoa(i+1))
+	}
+	return step
+}
+
+// forward returns the move that ends step i. That of the last step makes the case's onward move.
 func (r *stepRun) forward(i int) MoveDef {
 	step := r.steps[i]
-	move := MoveDef{Event: step.Name, Title: cmp.Or(step.Title, step.Duty), Needs: step.Needs}
+	move := MoveDef{Event: step.Name, Title: ForwardTitle(cmp.Or(step.Title, step.Duty), i), Needs: step.Needs}
 
 	isOtherAnswer := slices.ContainsFunc(r.answers[1:], func(answer *MoveDef) bool { return answer.Event == step.Name })
 	if IsReservedEvent(step.Name) || isOtherAnswer {
 		move.Event += "_done"
-	}
-	if len([]rune(move.Title.VI)) > maxButtonLength {
-		move.Title = i18n.Pairf("Hoàn thành bước %s", "Finish step %s", strconv.Itoa(i+1))
 	}
 
 	if i+1 < len(r.steps) {
@@ -362,7 +384,7 @@ func (r *stepRun) forward(i int) MoveDef {
 
 	onward := r.answers[0]
 	move.To = answerPrefix + onward.Event
-	move.Needs = mergeNeeds(move.Needs, slices.DeleteFunc(slices.Clone(onward.allNeeds()), r.isCollectedEarlier))
+	move.Needs = MergeNeeds(move.Needs, slices.DeleteFunc(slices.Clone(onward.allNeeds()), r.isCollectedEarlier))
 	return move
 }
 

@@ -73,7 +73,7 @@ func (d *Definition) deriveAdvisory() *Definition {
 //
 //i18n:keep stored
 func (d *Definition) deriveOpinion(child *ChildDef) *Definition {
-	office := d.officeTitle(child.At)
+	office := d.OfficeTitle(child.At)
 	role := Named{Name: child.At, Title: office}
 	if d.isAtField(child.At) { // the field names only a district, whose own binding finds the officer
 		role.Name = RankOfficer

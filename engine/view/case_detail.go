@@ -242,6 +242,9 @@ type Ending struct {
 	Draft []string
 	// IsRefusal reports that the case was decided by a refusal.
 	IsRefusal bool
+	// IsSignedWithdrawn and IsNumberWithdrawn report that the signed file and the result's number are still those that
+	// a reissue has withdrawn.
+	IsSignedWithdrawn, IsNumberWithdrawn bool
 }
 
 // CaseFile is one attachment of a document.

@@ -188,8 +188,8 @@ func (p *process) stepTimes(end time.Time) (steps []*stepTime) {
 		}
 
 		switch {
-		case kind == waitForRequests: // the wait takes over the excess of its child cases, up to its own length
-			t.excess = min(p.excessOfRequests(t, steps[i+1:]), t.used)
+		case kind == waitForRequests: // the wait takes over the excess of its child cases
+			t.excess = p.excessOfRequests(t, steps[:i], steps[i+1:])
 		case t.allowed != noLimit: // a step without any limit cannot have excess
 			t.excess = max(t.used-t.allowed, 0)
 		}
@@ -209,19 +209,27 @@ func (p *process) restOfTotal(t *stepTime, earlier []*stepTime) time.Duration {
 	}
 
 	rest := runningTime(p.cal, total.Started, total.Due, total.Pauses)
+	var takenByWaits time.Duration
 	for _, other := range earlier {
 		var used time.Duration
 		for _, s := range other.stays {
 			used += runningTime(p.cal, calendar.Later(s.from, total.Started), s.to, total.Pauses)
 		}
-		rest -= min(used, other.used-other.excess)
+
+		taken := min(used, other.used-other.excess)
+		if other.stays[0].step.kind == waitForRequests { // its excess may include the time of earlier waits
+			taken = max(taken, -takenByWaits)
+			takenByWaits += taken
+		}
+		rest -= taken
 	}
 	return max(rest, 0)
 }
 
 // excessOfRequests returns the largest excess that a request (a child case) of a wait had by the end of that wait. A
-// request belongs only to the last wait during which it was open, so that its excess does not count twice.
-func (p *process) excessOfRequests(wait *stepTime, later []*stepTime) (largest time.Duration) {
+// request belongs only to the last wait during which it was open, so that its excess does not count twice. It passes on
+// at most the length of that wait, and the time of its earlier waits that is not excess yet.
+func (p *process) excessOfRequests(wait *stepTime, earlier, later []*stepTime) (largest time.Duration) {
 	end := wait.stays[len(wait.stays)-1].to
 	for _, child := range p.file.Children {
 		request := p.city.findProcess(child.ID)
@@ -243,7 +251,14 @@ func (p *process) excessOfRequests(wait *stepTime, later []*stepTime) (largest t
 		for _, t := range request.stepTimes(end) {
 			excess += t.excess
 		}
-		largest = max(largest, excess)
+
+		var uncharged time.Duration
+		for _, t := range earlier {
+			if outlastsStartOf(t) && child.RequestedAt.Before(t.stays[len(t.stays)-1].to) {
+				uncharged += t.used - t.excess
+			}
+		}
+		largest = max(largest, min(excess, wait.used+max(uncharged, 0)))
 	}
 	return largest
 }

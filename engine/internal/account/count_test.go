@@ -45,8 +45,8 @@ type sheet struct {
 	decisions []decision
 	// askedUnit is set for a request in another district.
 	askedUnit string
-	// wait is the last wait of its case during which a request was open.
-	wait *visit
+	// waits are those of its case during which a request was open, in order.
+	waits []*visit
 }
 
 // tally is minutes by party. Officers have the form "unit/officer".
@@ -110,9 +110,9 @@ func (s *sheet) rows(end int) map[any][]minute {
 }
 
 // chargesOf divides the excess of a row. Officers are named only if namesOfficers is set.
-func chargesOf(row []minute, namesOfficers bool) tally {
+func (s *sheet) chargesOf(row []minute, namesOfficers bool) tally {
 	if row[0].reason == "asked" {
-		return chargesOfWait(row)
+		return s.chargesOfWait(row)
 	}
 
 	type holding struct {
@@ -150,23 +150,31 @@ func chargesOf(row []minute, namesOfficers bool) tally {
 }
 
 // chargesOfWait divides the excess of a wait for requests.
-func chargesOfWait(row []minute) tally {
+func (s *sheet) chargesOfWait(row []minute) tally {
 	end := row[len(row)-1].at + 1
 
 	var largest float64
 	weights := tally{}
 	for _, request := range row[0].visit.requests {
-		if request.wait != row[0].visit {
+		last := len(request.waits) - 1
+		if last < 0 || request.waits[last] != row[0].visit {
 			continue
 		}
 
 		own := tally{}
 		for _, requestRow := range request.rows(end) {
-			for party, minutes := range chargesOf(requestRow, false) {
+			for party, minutes := range request.chargesOf(requestRow, false) {
 				own[party] += minutes
 			}
 		}
-		largest = max(largest, own.total())
+
+		var uncharged float64
+		for _, wait := range request.waits[:last] {
+			if earlier := s.rows(end)[wait]; len(earlier) > 0 {
+				uncharged += float64(len(earlier)) - s.chargesOfWait(earlier).total()
+			}
+		}
+		largest = max(largest, min(own.total(), float64(len(row))+max(uncharged, 0)))
 
 		if request.askedUnit != "" {
 			own = tally{request.askedUnit: own.total()}
@@ -178,7 +186,7 @@ func chargesOfWait(row []minute) tally {
 
 	charges := tally{}
 	if largest > 0 {
-		charges.spread(min(largest, float64(len(row))), weights)
+		charges.spread(largest, weights)
 	}
 	return charges
 }
@@ -213,7 +221,7 @@ func (s *sheet) count(end, limit int) result {
 
 	for _, row := range s.rows(end) {
 		isShared := slices.ContainsFunc(row, func(m minute) bool { return isMissed[m.run] })
-		for party, minutes := range chargesOf(row, true) {
+		for party, minutes := range s.chargesOf(row, true) {
 			r.Charges[party] += minutes
 			if isShared {
 				r.Shares[party] += minutes

@@ -166,8 +166,8 @@ func (g *generator) noteRequests(at int) {
 	}
 
 	for name, request := range g.open {
-		if g.visit.step == "opinions" {
-			request.wait = g.visit
+		if g.visit.step == "opinions" && !slices.Contains(request.waits, g.visit) {
+			request.waits = append(request.waits, g.visit)
 		}
 
 		m := minute{at: at, visit: opinion, reason: "unassigned", party: request.askedUnit}

@@ -30,11 +30,13 @@ type Request struct {
 	office i18n.Text
 	// visit is the visit for whose steps the request was made. It is nil for any other request.
 	visit *Visit
+	// waits are all those during which it was open, in order. The last is Wait.
+	waits []*Row
 }
 
 // addRequest notes a request that an entry makes.
 func (r *recorder) addRequest(e *history.Entry, made *casefile.ChildRequest) {
-	request := &Request{ChildRequest: made, From: whole(e.At), office: officeOf(e, made)}
+	request := &Request{ChildRequest: made, From: whole(e.At), office: e.Machine.RequestTitle(made.Name)}
 	request.child = r.history.Relatives[made.ID]
 	request.Number = request.child.Number
 	if made.IsSteps {
@@ -49,19 +51,6 @@ func (r *recorder) addRequest(e *history.Entry, made *casefile.ChildRequest) {
 		request.To = calendar.Sooner(request.To, whole(r.history.Case.Visit.Stopped))
 	}
 	r.requests = append(r.requests, request)
-}
-
-// officeOf returns the title of the office that a request asks, or else its name. Any state may declare the request,
-// because an opinion is also asked for outside the state that opens it.
-func officeOf(e *history.Entry, made *casefile.ChildRequest) i18n.Text {
-	for _, state := range e.Machine.States {
-		for _, declared := range state.Opens {
-			if declared.Name == made.Name && declared.At != "" {
-				return e.Machine.OfficeTitle(declared.At)
-			}
-		}
-	}
-	return i18n.Verbatim(made.Name)
 }
 
 // isAwaitedIn reports whether the request was open for some of a span, and is what the case can have waited for then.
@@ -138,6 +127,7 @@ func (a *Account) addRequests() {
 		for _, row := range a.Rows {
 			if row.IsAsked() && slices.ContainsFunc(row.Spans, request.isAwaitedIn) {
 				request.Wait = row
+				request.waits = append(request.waits, row)
 				end = row.Spans[len(row.Spans)-1].To
 			}
 		}
@@ -161,7 +151,7 @@ func (a *Account) addRequests() {
 }
 
 // chargeToRequests sets the excess of a wait for requests, and divides it. Requests run side by side, so the excess is
-// the largest of theirs, up to the length of the wait, and five late opinions weigh no more than one.
+// the largest of theirs, up to the time waited for it, and five late opinions weigh no more than one.
 func (a *Account) chargeToRequests(wait *Row) {
 	var weights Charges
 	for _, request := range wait.Requests {
@@ -169,13 +159,23 @@ func (a *Account) chargeToRequests(wait *Row) {
 			continue
 		}
 
-		wait.Excess = max(wait.Excess, min(request.Account.Excess(), wait.Used))
+		wait.Excess = max(wait.Excess, min(request.Account.Excess(), wait.Used+request.waitedEarlier()))
 		for _, charge := range request.charges(request.Account) {
 			charge.Party.Request = request.Number
 			weights.Add(charge.Party, charge.Time)
 		}
 	}
 	wait.Charges.divide(wait.Excess, weights)
+}
+
+// waitedEarlier returns the time of the request's waits before its last, which must have been charged. Without that
+// time, a brief second wait would erase the delay of the first. What is already the excess of other requests is left
+// out, so that no hour is charged twice.
+func (r *Request) waitedEarlier() (sum time.Duration) {
+	for _, wait := range r.waits[:len(r.waits)-1] {
+		sum += wait.Used - wait.Excess
+	}
+	return max(sum, 0)
 }
 
 // StepsAffectedByRequests returns the steps whose rows depend on the journals of the requests: those in which the case

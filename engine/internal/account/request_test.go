@@ -55,6 +55,42 @@ func TestARequestThatOutlastsItsWaitIsMeasuredUntilTheWaitEnds(t *testing.T) {
 	}
 }
 
+func TestASecondWaitForARequestKeepsTheDelayOfTheFirst(t *testing.T) {
+	const again = `
+		86 binh proceed
+		87 chair back reason
+		88 binh consult
+		90 minh agree in=roads`
+
+	t.Run("alone", func(t *testing.T) {
+		w := newWard(t, licence, wardFile)
+		w.play(consults + again)
+		// Roads took 76 hours, where 24 are allowed.
+		w.want(`
+			check 4/8
+			examine 11/32
+			opinions 72
+			sign 1/16
+			opinions 2: roads 52
+			late 2: roads 52 (100%)`)
+	})
+
+	t.Run("without the hours that another request has taken", func(t *testing.T) {
+		w := newWard(t, licence, wardFile)
+		w.play(reachesBinh + `
+			14 binh consult
+			85 lam agree in=fire` + again)
+		// Fire is 47 hours over. That leaves 25 of the first wait and 2 of the second.
+		w.want(`
+			check 4/8
+			examine 11/32
+			opinions 72: fire 47
+			sign 1/16
+			opinions 2: roads 27
+			late 2: fire 47 (64%), roads 27 (36%)`)
+	})
+}
+
 func TestARequestOfAVoidedCaseStaysWithItsOffice(t *testing.T) {
 	w := newWard(t, licence, wardFile)
 	w.play(consults + `

@@ -24,7 +24,8 @@ type Row struct {
 	Allowed time.Duration
 	// HasAllowance is false for a wait for requests, and without any time limit.
 	HasAllowance bool
-	// Excess is the time used beyond the allowance.
+	// Excess is the time used beyond the allowance. In a wait for requests it can be more than Used, if the case has
+	// waited for one of them before.
 	Excess time.Duration
 	// Charges divide Excess, and add up to it exactly.
 	Charges Charges
@@ -156,12 +157,20 @@ func (a *Account) restOfTotal(last *Span, earlier []*Row) time.Duration {
 	}
 
 	rest := running(cal, total.Started, total.Due, total.Pauses)
+	var takenByWaits time.Duration
 	for _, row := range earlier {
 		var used time.Duration
 		for _, span := range row.Spans {
 			used += usedOfTotal(span)
 		}
-		rest -= min(used, row.Used-row.Excess)
+
+		taken := min(used, row.Used-row.Excess)
+		// A wait that has the excess of earlier waits gives their time back, as far as that was taken off this total.
+		if row.IsAsked() {
+			taken = max(taken, -takenByWaits)
+			takenByWaits += taken
+		}
+		rest -= taken
 	}
 
 	// A wait such as a public posting is in no row, but it is a step, and may have used some of the total. If it has a

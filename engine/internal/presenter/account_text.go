@@ -133,6 +133,9 @@ func (w accountWriter) howRequestsDivide(wait *account.Row) (sentences []string)
 	if wait.Excess == wait.Used {
 		sentences = append(sentences, w.say("The excess is at most the time waited."))
 	}
+	if wait.Excess > wait.Used {
+		sentences = append(sentences, w.say("The excess includes time from an earlier wait for the same request."))
+	}
 	return sentences
 }
 

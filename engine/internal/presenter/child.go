@@ -110,7 +110,7 @@ func (c *Case) objectionsToPredecessor() []view.Child {
 	}
 
 	return mapSlice(c.File.Predecessor.Objections, func(objection casefile.Objection) view.Child {
-		office := c.officeTitle(objection.Name)
+		office := c.Machine.RequestTitle(objection.Name).In(c.Lang)
 		day := c.dayOf(objection.At)
 		return view.Child{
 			ID:              objection.ID,
@@ -126,19 +126,6 @@ func (c *Case) objectionsToPredecessor() []view.Child {
 // dayOf formats the local date of an instant.
 func (c *Case) dayOf(at time.Time) string {
 	return c.Calendar().Zone().FormatDate(c.Calendar().DateOf(at))
-}
-
-// officeTitle returns the title of the office that the request with a name asks. The name stands in if this version of
-// the procedure has no such request, or names no office for it.
-func (c *Case) officeTitle(request string) string {
-	for _, state := range c.Machine.States {
-		for _, declared := range state.Opens {
-			if declared.Name == request && declared.At != "" {
-				return c.Machine.OfficeTitle(declared.At).In(c.Lang)
-			}
-		}
-	}
-	return request
 }
 
 // childTitle says what a child is for. That is the title of its procedure or, if one procedure serves for several

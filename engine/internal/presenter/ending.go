@@ -12,7 +12,7 @@ import (
 )
 
 // Ending says whether a decided case was refused. For any other, it lists the files of the current draft, if the caller
-// may read them.
+// may read them. It also says what a reissue has withdrawn.
 func (c *Case) Ending() view.Ending {
 	var hasDraft, isRefusal bool
 	isDraft := func(d casefile.Document) bool { return d.Name == procedure.Draft }
@@ -30,16 +30,21 @@ func (c *Case) Ending() view.Ending {
 		}
 	}
 
+	doc := view.Ending{
+		IsSignedWithdrawn: c.File.IsWithdrawn(c.Machine, procedure.Signed),
+		IsNumberWithdrawn: c.File.IsWithdrawn(c.Machine, procedure.ResultNumber),
+	}
+
 	// The decision supersedes the draft, which could be mistaken for it.
 	if isDecided := !c.History.Decided().IsZero(); isDecided {
-		return view.Ending{IsRefusal: isRefusal}
+		doc.IsRefusal = isRefusal
+		return doc
 	}
 
 	if !hasDraft || !c.IsReadable {
-		return view.Ending{}
+		return doc
 	}
 
-	var doc view.Ending
 	for _, document := range c.File.Documents {
 		if isDraft(document) {
 			for i := range document.Files.List() {

@@ -244,7 +244,7 @@ func (c *Case) previewRequests(doc *view.Preview, after *casefile.Case) {
 		if !request.Due.IsZero() {
 			due = c.say("its answer is due %s", c.FormatDue(request.Due))
 		}
-		addEffect(doc, c.officeTitle(request.Name), c.say("Will be asked"), due)
+		addEffect(doc, c.Machine.RequestTitle(request.Name).In(c.Lang), c.say("Will be asked"), due)
 	}
 
 	if after.Visits > c.File.Visits {

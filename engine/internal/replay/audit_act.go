@@ -70,8 +70,8 @@ func (ca *caseAudit) findActs() error {
 		return err
 	}
 	ca.acts = slices.Concat(
-		ca.rulingActs(), ca.evidenceActs(), ca.liftingActs(), ca.rebindingActs(), ca.recallingActs(), bypassing,
-		ca.leaveActs(),
+		ca.rulingActs(), ca.evidenceActs(), ca.liftingActs(), ca.rebindingActs(), ca.unbindingActs(),
+		ca.recallingActs(), bypassing, ca.leaveActs(),
 	)
 
 	// These may have given the case more time. decisiveActs chooses among them by a recount, except that it always

@@ -160,7 +160,7 @@ func (s *shortForm) expand() {
 	x.addClock()
 	x.addEverywhere()
 	x.declareEnding()
-	x.dropRepeatedTitles()
+	procedure.DropRepeatedTitles(x.def.States, templateEvents)
 	resolveShared(x.def)
 }
 
@@ -532,18 +532,4 @@ func (x *expansion) addEverywhere() {
 	}
 
 	x.def.Everywhere = []procedure.MoveDef{withdraw, apologise}
-}
-
-// dropRepeatedTitles leaves each event of the template its first title, since a file may give only one.
-func (x *expansion) dropRepeatedTitles() {
-	isTitled := map[string]bool{}
-	for _, state := range x.def.States {
-		for i := range state.Moves {
-			m := &state.Moves[i]
-			if isTitled[m.Event] && slices.Contains(templateEvents, m.Event) {
-				m.Title = i18n.Text{}
-			}
-			isTitled[m.Event] = true
-		}
-	}
 }

@@ -109,7 +109,9 @@ func (s *shortForm) joinOfficeRows() {
 
 // beginRun returns the run whose first row is given.
 func (s *shortForm) beginRun(row step) step {
-	office := s.officeTitle(row.state.At)
+	// The office may be a standard role, which addStandardRoles declares only later.
+	declared := procedure.Definition{Roles: slices.Concat(s.def.Roles, standardRoles), Data: s.def.Data}
+	office := declared.OfficeTitle(row.state.At)
 
 	run := row
 	run.state.Owner = deskRole
@@ -130,7 +132,7 @@ func (s *shortForm) joinRow(run *step, row step) {
 	}
 	run.times = times
 
-	run.move.Needs = mergeNeeds(run.move.Needs, row.move.Needs)
+	run.move.Needs = procedure.MergeNeeds(run.move.Needs, row.move.Needs)
 	run.move.NotBy = appendNew(run.move.NotBy, row.move.NotBy)
 	run.issues = appendNew(run.issues, row.issues)
 	run.decides = run.decides || row.decides
@@ -161,29 +163,6 @@ func (s *shortForm) addRequestStep(run *step, row step) {
 		Decides: row.decides,
 	})
 	s.origins["states."+run.state.Name+".steps."+row.state.Name] = "steps." + row.state.Name
-}
-
-// officeTitle returns the title of the role or the field that the key at names. For an undeclared name, which Compile
-// reports, it returns that of the standard role agency.
-func (s *shortForm) officeTitle(office string) i18n.Text {
-	if i := slices.IndexFunc(s.def.Data, func(f procedure.Field) bool { return f.Name == office }); i >= 0 {
-		return s.def.Data[i].Title
-	}
-	return cmp.Or(s.declaredTitle(office), consultedAgency)
-}
-
-// mergeNeeds returns the needs of two moves together, each once. What either of them requires is required.
-func mergeNeeds(needs, more []procedure.Need) []procedure.Need {
-	needs = slices.Clone(needs)
-	for _, need := range more {
-		i := slices.IndexFunc(needs, func(n procedure.Need) bool { return n.Name == need.Name })
-		if i < 0 {
-			needs = append(needs, need)
-		} else if !need.Optional {
-			needs[i].Optional = false
-		}
-	}
-	return needs
 }
 
 // appendNew returns a list with those of more names that it lacks.

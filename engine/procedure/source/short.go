@@ -3,7 +3,6 @@ package source
 import (
 	"cmp"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/motcua/motcua/engine/i18n"
@@ -241,12 +240,7 @@ func (s *shortForm) forward(i int, next string) procedure.MoveDef {
 		}
 	}
 
-	title := cmp.Or(row.state.Title, row.state.Duty)
-	if len([]rune(title.VI)) > 60 { // too long for a button
-		//i18n:keep stored
-		title = i18n.Pairf("Hoàn thành bước %s", "Finish step %s", strconv.Itoa(i+1))
-	}
-	move.Title = cmp.Or(move.Title, title)
+	move.Title = cmp.Or(move.Title, procedure.ForwardTitle(cmp.Or(row.state.Title, row.state.Duty), i))
 
 	// An intermediate result is a notice, with the file if the case has one.
 	if len(row.issues) > 0 {
