@@ -89,6 +89,7 @@
 //     Once confirmed, the case returns to the visit in which the child had ended, and its clocks
 //     count as if it had never left. Later moves and what they issued are cancelled, and the children that they
 //     requested are recalled. The time that each holder had the case, and a step that was late, stay on record.
+//   - A child that undoes an ending of its own ignores the notices of a recall that its parent sent before.
 //   - Reopening a parent reopens the children that its ending closed, with their former due dates. A time
 //     limit that ran out in between does not end such a child, unless it only waited for a date.
 //

@@ -42,7 +42,7 @@ type parentChanges struct {
 	// prolongs means that the parent's suspension found the request suspended already, and is still in force.
 	prolongs bool
 
-	reopened time.Time // when its own office last reopened it, or zero
+	reopened time.Time // when it last undid an ending of its own, or zero
 }
 
 // suspendRequests adds to the draft of a suspension a notice for each open request.
@@ -147,8 +147,8 @@ func (d *decider) followParent(now time.Time) error {
 	}
 	// A suspension from before a reopening was meant for a request that has ended since. The parent sends an ended
 	// request no resumption, so it could last for ever. A resumption or an extension from that time still holds.
-	precedesReopening := d.cmd.SentAt.Before(d.c.fold.followed.reopened) || d.cmd.Sender.Seq < d.c.fold.parentHeard
-	if precedesReopening && d.cmd.Event == EventParentSuspended {
+	isOutdated := d.precedesReopening() || d.cmd.Sender.Seq < d.c.fold.parentHeard
+	if isOutdated && d.cmd.Event == EventParentSuspended {
 		return nil
 	}
 

@@ -93,7 +93,7 @@ func compareFrontEnds(w *world, by string, c *view.CaseDetail) {
 		w.fail("%s is shown %v, but may not read personal values", by, inAPI)
 	case by == cityAuditor && !isConfidential(c) && !mayRead:
 		w.fail("the auditor may not read personal values")
-	case mayRead && isAdvice(c) && by == "my": // her unit may be asked for advice
+	case mayRead && by == "my" && w.isAskedOfGuard(c): // any unit may be asked for advice, and then gets all values
 	case mayRead && slices.Contains([]string{"my", "ich", "oanh"}, by) && !slices.ContainsFunc(w.steps, func(s step) bool { return s.get("officer") == by }):
 		w.fail("%s reads personal values without a post in any procedure", by)
 	case mayRead && by != cityAuditor && isElsewhere && !w.isAtDeskThatTookIn(by, c):

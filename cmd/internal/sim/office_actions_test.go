@@ -54,7 +54,14 @@ func drawDue(d dice, s step) string {
 	return pick(d, "1", "3", "21")
 }
 
-func isAdvice(c *view.CaseDetail) bool { return strings.Contains(c.Procedure, "--advisory") }
+// isAskedOfGuard reports whether a case is an advisory request that the guard of ward A holds or has held.
+func (w *world) isAskedOfGuard(c *view.CaseDetail) (hasHeld bool) {
+	if c.District != wardA || !strings.Contains(c.Procedure, "--advisory") {
+		return false
+	}
+	w.fold(c.ID, func(_ *casefile.Entry, file *casefile.Case) { hasHeld = hasHeld || file.Holder.Unit == "guard" })
+	return hasHeld
+}
 
 // drawExtension draws the extension of a permit or, if it has had one, a correction of its amount.
 func drawExtension(w *world, d dice, s step) (step, bool) {

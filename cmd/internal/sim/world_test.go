@@ -287,13 +287,30 @@ func (w *world) pass(d time.Duration) {
 // planFailure matches the error about a scheduled change that later changes have made impossible.
 var planFailure = regexp.MustCompile(`^[\w-]+, \d{4}-\d\d-\d\d-`)
 
-// checkBackground fails if the background work has another error than that, or than a planted fault. One that is joined
-// to either recurs in the next step, because a plan fails only once and a fault ends with its step.
+// checkBackground fails if the background work has an error that is not expected.
 func (w *world) checkBackground(err error) {
-	if err == nil || planFailure.MatchString(err.Error()) || errors.Is(err, errDeliveryFails) {
-		return
+	if err != nil && !w.isExpected(err) {
+		w.check(err)
 	}
-	w.check(err)
+}
+
+// isExpected reports whether each cause of an error is a planFailure, or the fault that deliveries have now.
+func (w *world) isExpected(err error) bool {
+	cause := errors.Unwrap(err)
+	switch outer := err.(type) { //nolint:errorlint // each level is examined by itself
+	case *engine.Error: // it unwraps to its kind too, which is no cause
+		cause = outer.Err
+	case interface{ Unwrap() []error }:
+		return !slices.ContainsFunc(outer.Unwrap(), func(part error) bool { return !w.isExpected(part) })
+	}
+
+	switch {
+	case planFailure.MatchString(err.Error()):
+		return true
+	case errors.Is(cause, errDeliveryFails):
+		return w.isExpected(cause)
+	}
+	return w.fault != "" && errors.Is(err, errDeliveryFails)
 }
 
 // observe reads the districts, and the cases that have changed.

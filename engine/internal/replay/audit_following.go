@@ -2,10 +2,12 @@ package replay
 
 import (
 	"slices"
+	"time"
 
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -18,17 +20,51 @@ func (ca *caseAudit) auditFollowing() error {
 			continue
 		}
 
-		sent, err := ca.parentEntry(entry.Child.Seq)
+		isRefuted, err := ca.isRefutedByParent(entry)
 		if err != nil {
 			return err
 		}
-		// If a restore of the parent's district has lost the entry, a later one may have taken its number.
-		isLost := sent == nil || sent.At.After(entry.At)
-		if !isLost && !sendsChange(sent, ca.c.ID, entry) {
+		if isRefuted {
 			return ca.discrepancy(entry.Seq, i18n.T("the parent case has not made this change to the time limit"))
 		}
 	}
 	return nil
+}
+
+// isRefutedByParent reports whether the parent's journal shows that it has not sent the change that an entry records.
+func (ca *caseAudit) isRefutedByParent(recorded *casefile.Entry) (bool, error) {
+	parent := ca.c.Parent
+	rows, err := ca.Rows([]store.Key{record.CaseKey(parent.District, parent.Case)})
+	if err != nil {
+		return false, ca.attribute(err, parent.Case, 1)
+	}
+	if rows[0].Seq < recorded.Child.Seq {
+		return !ca.mayLackEntry(parent.District, recorded.At), nil
+	}
+
+	sent, err := ca.parentEntry(&rows[0], recorded.Child.Seq)
+	if err != nil {
+		return false, err
+	}
+	switch {
+	case sent == nil: // the parent's own audit reports any damage
+		return false, nil
+	case sent.At.After(recorded.At): // it may have taken the number of an entry that is lost
+		return !ca.mayLackEntry(parent.District, recorded.At), nil
+	}
+	return !sendsChange(sent, ca.c.ID, recorded), nil
+}
+
+// mayLackEntry reports whether this store may lack an entry of a district that was delivered at an instant: the
+// district is kept in another database, or a restore has lost its work of that time.
+func (a *audit) mayLackEntry(district string, delivered time.Time) bool {
+	state := a.OtherRegister(district)
+	if state == nil || state.HasLeft() {
+		return true
+	}
+	return slices.ContainsFunc(state.Epochs(), func(epoch register.Epoch) bool {
+		return epoch.Cause.IsLoss() && !delivered.Before(epoch.Since) && !delivered.After(epoch.At)
+	})
 }
 
 // sendsChange reports whether an entry of a parent sends a child the change that the child's entry records.
@@ -40,21 +76,12 @@ func sendsChange(sent *casefile.Entry, child string, recorded *casefile.Entry) b
 	return hasNotice && !isBackdated && sent.Request.Due == recorded.Request.Due
 }
 
-// parentEntry returns an entry of the case's parent. It returns nil if it does not find that entry intact: the parent
-// may be in another database, or a restore may have lost the entry.
-func (ca *caseAudit) parentEntry(seq int64) (*casefile.Entry, error) {
-	parent := ca.c.Parent
-	rows, err := ca.Rows([]store.Key{record.CaseKey(parent.District, parent.Case)})
-	if err != nil {
-		return nil, ca.attribute(err, parent.Case, 1)
-	}
-	if rows[0].Seq < seq {
-		return nil, nil
-	}
-
-	for rec, err := range ca.Journal(&rows[0]) {
+// parentEntry returns an entry of the case's parent, whose row is given. It returns nil if it does not find that entry
+// intact.
+func (ca *caseAudit) parentEntry(row *store.Row, seq int64) (*casefile.Entry, error) {
+	for rec, err := range ca.Journal(row) {
 		if err != nil {
-			return nil, ca.attribute(err, parent.Case, rec.Seq)
+			return nil, ca.attribute(err, ca.c.Parent.Case, rec.Seq)
 		}
 		if rec.Seq != seq {
 			continue
@@ -62,7 +89,7 @@ func (ca *caseAudit) parentEntry(seq int64) (*casefile.Entry, error) {
 
 		entry, err := record.DecodeEntry(rec)
 		if err != nil {
-			break // the parent's own audit reports the damage
+			break
 		}
 		return &entry, nil
 	}

@@ -261,6 +261,8 @@ func (co *Courier) notifyChild(ctx context.Context, msg *Message, notice *casefi
 	case notice.Reopens:
 		cmd.Event = casefile.EventParentReopened
 	default:
+		cmd.SentAt = msg.Entry.At
+
 		// The notice may end the child, and a child that has ended takes no corrections.
 		if _, err := co.sendCorrections(ctx, msg.From, child, msg.Entry.Seq, msg.Entry.At); err != nil {
 			return ignoreNotFound(err)
