@@ -48,12 +48,20 @@ func (s faultyStore) Commit(ctx context.Context, changes []store.Change) ([]stor
 	return slices.Repeat([]store.Outcome{{Kind: store.Failed, Err: errDeliveryFails}}, len(changes)), nil
 }
 
-// isDelivery reports whether a change records a message from a parent or a child.
+// isDelivery reports whether a change records a message from a parent or a child. A move or a question to the head that
+// such a message calls for names the relative too, but may be stored later, with a command or by a timer.
 func isDelivery(change store.Change) bool {
 	return slices.ContainsFunc(change.Entries, func(record store.Record) bool {
 		_, e, _ := casefile.DecodeEntry(record.Bytes) // the engine has just encoded it
-		isOfRelative := e.Actor == casefile.Parent || e.Child.ID != ""
-		return isOfRelative && e.Command == ""
+		switch e.Kind {
+		case casefile.ChildEnded, casefile.ChildReopened, casefile.Notified:
+			return true
+		case casefile.Opened, casefile.Reopened, casefile.Excluded:
+			return e.Actor == casefile.Parent
+		case casefile.Corrected:
+			return e.Child.ID != ""
+		}
+		return e.IsFromParent()
 	})
 }
 
