@@ -102,8 +102,15 @@ func (ch *Child) pausesWith(pause calendar.Pause) []calendar.Pause {
 	return append(slices.Clip(ch.pauses), pause) // clipped, because copies of the case share the list
 }
 
-// recordChanges notes in the children the changes that an entry sends them. The case must not reflect the entry yet.
+// recordChanges notes in the children the changes that an entry sends them, and how long a suspension has lasted. The
+// case must not reflect the entry yet.
 func (c *Case) recordChanges(e *Entry) {
+	if c.Suspended() {
+		for i := range c.Children {
+			c.Children[i].suspendedUntil = e.EffectiveAt()
+		}
+	}
+
 	for _, notice := range e.Notices {
 		child := c.Child(notice.ID)
 		if child == nil || notice.Change == "" {
@@ -123,12 +130,13 @@ func (c *Case) recordChanges(e *Entry) {
 }
 
 // isCrossed reports whether an opinion ended in a silence that does not count: it had not followed every change that
-// the case has sent it, or the case is suspended.
+// the case has sent it, or the case has been suspended at any time since. The count alone would miss a request whose
+// reopening was still on its way, because the case sends nothing to one that it takes to have ended.
 func (d *decider) isCrossed(child *Child, end *ChildEnd) bool {
 	if !end.IsSilent || !declaration(d.m, child).IsOpinion() {
 		return false
 	}
-	return end.Followed < child.changes || d.c.Suspended()
+	return end.Followed < child.changes || d.c.Suspended() || end.At.Before(child.suspendedUntil)
 }
 
 // followParent records a change that the parent has made to the time of this request.

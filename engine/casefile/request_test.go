@@ -239,6 +239,30 @@ func TestASilenceThatCrossesASuspensionIsARecall(t *testing.T) {
 	w.newestRequest(t).due(t, "answer", "2026-03-16 17:00")
 }
 
+func TestASilenceCrossesASuspensionOfWhichAReopenedRequestWasNeverTold(t *testing.T) {
+	for silentAt, wantChildren := range map[string]int{"2026-03-06 17:00": 3, "2026-03-10 10:00": 2} {
+		w, safety := askingSafety(t)
+		w.manage(t, "2026-03-02 10:00", "duc request.ask power", "") // keeps the case waiting
+		arrives := func(when string, cmd *Command, seq int64) {
+			cmd.Sender = Sender{Case: safety.c.ID, Seq: seq}
+			if err := w.send(t, cmd, at(when)); err != nil {
+				t.Fatal(err)
+			}
+		}
+
+		agreement := &ChildEnd{Case: safety.c.ID, Outcome: procedure.Done, At: at("2026-03-03 09:00")}
+		arrives("2026-03-03 09:00", &Command{Event: EventChildEnded, End: agreement}, 2)
+		w.do(t, "2026-03-04 09:00", "duc halt reason=court")
+		w.do(t, "2026-03-10 09:00", "duc resume")
+
+		// The office is asked again only if its silence came before the resumption.
+		silence := &ChildEnd{Case: safety.c.ID, Outcome: procedure.Done, At: at(silentAt), IsSilent: true}
+		arrives("2026-03-10 11:00", &Command{Event: EventChildReopened}, 3)
+		arrives("2026-03-10 11:00", &Command{Event: EventChildEnded, End: silence}, 4)
+		w.isIn(t, "consult", wantChildren)
+	}
+}
+
 func TestASilenceThatCrossesAnExtensionIsARecall(t *testing.T) {
 	w, safety := askingSafety(t)
 	w.manage(t, "2026-03-06 16:00", "duc request.extend safety 2026-03-13", "")
