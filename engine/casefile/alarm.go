@@ -363,7 +363,7 @@ func (d *decider) nextEndedChild(event string) (time.Time, *Child) {
 }
 
 // allChildrenEndedAt returns when the last child whose answer counts ended, but no time before fold.notBefore. It
-// returns zero if a current child is open, the move relies on a current child whose answer is in doubt, or the move is
+// returns zero if an awaited child is open, the move relies on a current child whose answer is in doubt, or the move is
 // used up. If children that were reopened, or requested during the visit, have given answers that count, use is tracked
 // for the last of those children, which is returned too.
 func (d *decider) allChildrenEndedAt(state *procedure.State, mv *procedure.Move) (last time.Time, endedAgain *Child) {
@@ -371,16 +371,16 @@ func (d *decider) allChildrenEndedAt(state *procedure.State, mv *procedure.Move)
 	last = d.c.fold.notBefore
 	for i := range d.c.Children {
 		child := &d.c.Children[i]
-		// Nobody waits for a request that is advisory or is not current. An answer is in doubt if it
-		// was undone after this case had acted on it. A move that depends on it waits until a head has decided whether
-		// to roll this case back.
+		// Nobody waits for a request that is advisory or is not current, or for the steps of an earlier visit. An answer
+		// is in doubt if it was undone after this case had acted on it. A move that depends on it waits until a head has
+		// decided whether to roll this case back.
 		awaitsHead := child.IsInDoubt() && reliesOn(state, mv, child)
-		if d.c.heeds(child) && (child.Open() || awaitsHead) {
+		if d.c.heeds(child) && (d.c.isOpenRequest(child) || awaitsHead) {
 			return time.Time{}, nil
 		}
-		// Such a request does not affect the time of the move. Nor does one whose answer is in doubt, or
-		// for which the head has declined to roll this case back.
-		if !d.takesAnswerOf(child) {
+		// A request without an answer that counts does not affect the time of the move. An answer in doubt does not
+		// count, nor does one for which the head has declined to roll this case back.
+		if child.Open() || !d.takesAnswerOf(child) {
 			continue
 		}
 

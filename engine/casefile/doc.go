@@ -169,7 +169,8 @@
 // and from that state, and the holding unit only follows up. Entering the state makes one request, for all of the
 // office's steps. The request ends by choosing one of the state's moves, which the case makes at the same instant, with
 // the reason, values and documents that it needs. The loop policy counts such a return, but cannot refuse it. Leaving
-// the state in any other way recalls the request, and another value in the field that at names replaces it.
+// the state in any other way recalls the request, and another value in the field that at names replaces it. No later
+// step waits for a request that its office reopens after the case has left the state.
 //
 // The desk makes the office's moves whenever the case has no open request to it, and at no other time. There is none if
 // the office has no district, if that district has declined the request, if the case could not make the chosen move,

@@ -160,8 +160,14 @@ func (d *decider) requestSteps(entry *Entry, state *procedure.State) error {
 	if err != nil {
 		return err
 	}
-	if req.AtDesk == "" { // the desk needs no request, because it records the whole run with one move
-		entry.ChildRequests = append(entry.ChildRequests, req)
+	if req.AtDesk != "" { // the desk needs no request, because it records the whole run with one move
+		return nil
+	}
+	entry.ChildRequests = append(entry.ChildRequests, req)
+
+	// The office may have reopened the request of an earlier visit. recallSteps sees to that of this one.
+	if currentAmong(d.c.Children, req.Name) != d.c.StepsRequest() {
+		d.recallReplaced(entry, req.Name)
 	}
 	return nil
 }

@@ -283,16 +283,61 @@ func TestSendingACaseAgainRecallsAReopenedRequest(t *testing.T) {
 	office := w.openLastRequest(t)
 	office.do(t, "2026-03-02 09:20", "han give_back reason=no")
 	w.hearFrom(t, "2026-03-02 09:20", office)
-
-	reopened := &Command{Event: EventChildReopened, Sender: Sender{Case: office.c.ID, Seq: office.c.Seq + 1}}
-	if err := w.send(t, reopened, at("2026-03-02 09:30")); err != nil {
-		t.Fatal(err)
-	}
+	w.reopenedBy(t, "2026-03-02 09:30", office)
 
 	sent := w.do(t, "2026-03-02 09:40", "dao send")
 	if want := []ChildNotice{{ID: office.c.ID, District: "hill"}}; !slices.Equal(sent.Notices, want) {
 		t.Errorf("notices %+v", sent.Notices)
 	}
+}
+
+// reopenedBy tells the case that a request has undone its ending.
+func (w *world) reopenedBy(tb testing.TB, when string, office *world) {
+	tb.Helper()
+	reopened := &Command{Event: EventChildReopened, Sender: Sender{Case: office.c.ID, Seq: office.c.Seq + 1}}
+	if err := w.send(tb, reopened, at(when)); err != nil {
+		tb.Fatal(err)
+	}
+}
+
+func TestAnotherPlaceRecallsAReopenedRequestOfAnEarlierVisit(t *testing.T) {
+	w := atOffice(t, boundary, "hill")
+	correctPlace := func(when, place string) {
+		w.do(t, when, "duc "+EventCorrect+" reason=slip place="+place)
+		if w.c.Pending != nil {
+			w.do(t, when, "dao "+EventConfirm)
+		}
+	}
+	office := w.openLastRequest(t)
+	office.do(t, "2026-03-02 09:20", "han give_back reason=no")
+	w.hearFrom(t, "2026-03-02 09:20", office)
+
+	correctPlace("2026-03-02 09:25", procedure.OtherDistrict)
+	w.do(t, "2026-03-02 09:30", "dao send")
+	w.reopenedBy(t, "2026-03-02 09:35", office)
+	w.do(t, "2026-03-02 09:40", "dao "+EventDecline+" reason=no")
+
+	correctPlace("2026-03-02 09:45", "valley")
+	got := w.journal[len(w.journal)-1].Notices
+	if want := []ChildNotice{{ID: office.c.ID, District: "hill"}}; !slices.Equal(got, want) {
+		t.Errorf("notices %+v", got)
+	}
+}
+
+func TestAWaitDoesNotAwaitStepsThatWereReopened(t *testing.T) {
+	w := atOffice(t, boundary, "hill")
+	office := w.openLastRequest(t)
+	office.do(t, "2026-03-02 10:00", "han survey")
+	office.do(t, "2026-03-02 11:00", "le approve")
+	w.hearFrom(t, "2026-03-02 11:00", office)
+	w.reopenedBy(t, "2026-03-02 11:10", office)
+
+	books := w.c.Children[1].ID
+	w.hearEnd(t, "2026-03-02 11:20", &ChildEnd{Case: books, Outcome: procedure.Done, At: at("2026-03-02 11:20")})
+	if w.c.State != "done" || !w.c.Children[0].IsInDoubt() {
+		t.Errorf("the case is in %s, with the steps %+v", w.c.State, w.c.Children[0])
+	}
+	w.expectSameAgain(t)
 }
 
 func TestTheAskedUnitHoldsTheStepsForWhichItHasTheRole(t *testing.T) {

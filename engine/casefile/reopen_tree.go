@@ -268,15 +268,15 @@ func (d *decider) notifyOfReopening(e *Entry, before *Case) {
 // case ended or a later request replaced the child.
 func (d *decider) isNeededAgain(ch *Child, before *Case) bool {
 	c := d.c
-	lacksAnswer := ch.Open() || c.hasClosed(ch)
 
 	wasCurrent := isCurrentAmong(c.Children[:len(before.Children)], ch)
 	if wasCurrent {
 		hadNotice := c.Ended() || !c.IsCurrent(ch)
-		return hadNotice && (lacksAnswer || ch.isRecalled)
+		return (hadNotice && ch.Open()) || ch.isClosedAfter(before.Seq)
 	}
 
 	// A replaced request that its office had reopened was going on, so the ending gave it its first notice.
+	lacksAnswer := ch.Open() || c.hasClosed(ch)
 	if !c.Ended() || !lacksAnswer {
 		return false
 	}
@@ -299,7 +299,13 @@ func (c *Case) hasChildEndedSince(before *Case) bool {
 
 // hasClosed reports whether the ending of the case has closed a child.
 func (c *Case) hasClosed(ch *Child) bool {
-	return c.Ended() && ch.EndedSeq > c.fold.ending.seq && ch.isRecalled
+	return c.Ended() && ch.isClosedAfter(c.fold.ending.seq)
+}
+
+// isClosedAfter reports whether the case has learnt after an entry that its notice has ended the child. A crossed
+// silence only counts as a recall: the child has ended by itself, so no notice can reopen it.
+func (ch *Child) isClosedAfter(seq int64) bool {
+	return ch.EndedSeq > seq && ch.isRecalled && !ch.isCrossed
 }
 
 // passChildrenTo gives a snapshot that is about to replace the case what is known of the children now.

@@ -271,6 +271,23 @@ func TestASilenceThatCrossesAnExtensionIsARecall(t *testing.T) {
 	w.isIn(t, "consult", 2)
 }
 
+func TestAReopenedCaseAsksAgainAfterACrossedSilence(t *testing.T) {
+	const drop = "      drop: {title: Thôi | Drop, to: denied}\n"
+	w := newWorld(t, strings.Replace(banner, "      halt:", drop+"      halt:", 1))
+	w.do(t, "2026-03-02 09:00", "duc open lit=false")
+	safety := w.newestRequest(t)
+	w.manage(t, "2026-03-06 16:00", "duc request.extend safety 2026-03-13", "")
+	w.do(t, "2026-03-06 16:30", "duc drop")
+	w.deliver(t, "2026-03-09 08:00", 1, safety)
+	w.hear(t, "2026-03-09 08:00", safety)
+
+	w.do(t, "2026-03-09 09:00", "duc "+EventReopen+" reason=slip")
+	if w.c.Pending != nil {
+		w.do(t, "2026-03-09 09:00", "dao "+EventConfirm)
+	}
+	w.isIn(t, "consult", 2)
+}
+
 func TestAnExtensionKeepsOnlyTheLatenessBeforeIt(t *testing.T) {
 	for granted, wasLate := range map[string]bool{"2026-03-06 16:00": false, "2026-03-09 09:00": true} {
 		w, _ := askingSafety(t)

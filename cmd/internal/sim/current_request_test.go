@@ -84,7 +84,8 @@ func checkInquiry(w *world, c *view.CaseDetail, r *rounds, q *inquiry) {
 		}
 		return
 	}
-	if c.Outcome != nil {
+	// The steps of an earlier visit are not needed. They may have been recalled for a request that was dropped since.
+	if c.Outcome != nil || (q.IsSteps && !r.isOfThisVisit(q)) {
 		return
 	}
 	if child.State == "recalled" || child.Outcome == nil && isTold(child) {

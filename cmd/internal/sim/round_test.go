@@ -122,7 +122,7 @@ func (r *rounds) apply(w *world, e *casefile.Entry) {
 // dropReplacedSteps drops the requests for the steps of the current visit if an entry takes those from their office: it
 // moves the case on before they are done, names another office, or asks for them again.
 func (r *rounds) dropReplacedSteps(e *casefile.Entry) {
-	steps := filter(r.inquiries, func(q *inquiry) bool { return q.IsSteps && q.asked >= slices.Max(r.visits) })
+	steps := filter(r.inquiries, func(q *inquiry) bool { return q.IsSteps && r.isOfThisVisit(q) })
 	isOpen := slices.ContainsFunc(steps, func(q *inquiry) bool { return r.isCurrent(q) && q.ended == 0 })
 	asksForSteps := slices.ContainsFunc(e.ChildRequests, func(request casefile.ChildRequest) bool { return request.IsSteps })
 
@@ -146,7 +146,7 @@ func (r *rounds) undoFrom(seq int64) {
 		}
 	}
 	for _, q := range r.current() {
-		if q.isRecalled() {
+		if q.isRecalled() && q.ended >= seq {
 			q.undoEnding()
 		}
 	}
@@ -169,6 +169,8 @@ func (r *rounds) isCurrent(q *inquiry) bool {
 	return !q.isDropped && !q.isWithdrawn && len(r.successors(q)) == 0
 }
 
+func (r *rounds) isOfThisVisit(q *inquiry) bool { return q.asked >= slices.Max(r.visits) }
+
 func (r *rounds) current() []*inquiry { return filter(r.inquiries, r.isCurrent) }
 
 // isHeeded reports whether the parent reacts to the end of a request and takes its values.
@@ -176,10 +178,11 @@ func (r *rounds) isHeeded(q *inquiry) bool {
 	return r.isCurrent(q) && !q.IsAdvisory() && q.doubted == 0
 }
 
-// awaited returns the requests that keep a move after all children from being taken.
+// awaited returns the requests that keep a move after all children from being taken. Steps are not among them:
+// their answer is a move of their own state, and no such move in the town has a condition that could read it.
 func (r *rounds) awaited() []*inquiry {
 	return filter(r.inquiries, func(q *inquiry) bool {
-		return r.isCurrent(q) && !q.IsAdvisory() && (q.ended == 0 || q.awaitsHead())
+		return r.isCurrent(q) && !q.IsAdvisory() && !q.IsSteps && (q.ended == 0 || q.awaitsHead())
 	})
 }
 
