@@ -277,9 +277,9 @@ func TestChildrenAreNotifiedOfTheEnd(t *testing.T) {
 
 func TestAReopenedChildHeedsOnlyLaterNoticesOfTheEnd(t *testing.T) {
 	w, fire, _ := consulting(t)
-	tell := func(seq int64, sent, delivered string) {
+	tell := func(seq int64, delivered string) {
 		t.Helper()
-		cmd := &Command{Event: EventParentEnded, Actor: Parent, Sender: Sender{w.c.ID, seq}, SentAt: at(sent)}
+		cmd := &Command{Event: EventParentEnded, Actor: Parent, Sender: Sender{w.c.ID, seq}}
 		if err := fire.send(t, cmd, at(delivered)); err != nil {
 			t.Fatal(err)
 		}
@@ -287,15 +287,15 @@ func TestAReopenedChildHeedsOnlyLaterNoticesOfTheEnd(t *testing.T) {
 
 	// The answer crosses the notice, which arrives again after the reopening.
 	fire.do(t, "2026-03-03 10:00", "phuc agree finding=safe")
-	tell(5, "2026-03-03 09:59", "2026-03-03 10:01")
+	tell(5, "2026-03-03 10:01")
 	fire.do(t, "2026-03-03 11:00", "phuc "+EventReopen+" reason=slip")
 	fire.do(t, "2026-03-03 11:00", "head "+EventConfirm)
-	tell(5, "2026-03-03 09:59", "2026-03-03 12:00")
+	tell(5, "2026-03-03 12:00")
 	if fire.c.State != "asked" || fire.c.Notified {
 		t.Fatalf("after the repeated notice: %s", fire.kinds(len(fire.journal)))
 	}
 
-	tell(9, "2026-03-03 13:00", "2026-03-03 13:00")
+	tell(9, "2026-03-03 13:00")
 	if fire.c.State != "recalled" {
 		t.Errorf("after a later notice: %s", fire.kinds(len(fire.journal)))
 	}

@@ -89,7 +89,8 @@
 //     Once confirmed, the case returns to the visit in which the child had ended, and its clocks
 //     count as if it had never left. Later moves and what they issued are cancelled, and the children that they
 //     requested are recalled. The time that each holder had the case, and a step that was late, stay on record.
-//   - A child that undoes an ending of its own ignores the notices of a recall that its parent sent before.
+//   - A child records a notice of its parent even if it has ended, so a repeated delivery changes nothing after a
+//     reopening either. The reopened child follows an extension that had found it ended, but no recall or suspension.
 //   - Reopening a parent reopens the children that its ending closed, with their former due dates. A time
 //     limit that ran out in between does not end such a child, unless it only waited for a date.
 //
@@ -198,7 +199,7 @@
 //   - An extension moves no clock of the case. A request that was late before it stays on record as late.
 //   - The open requests are suspended and resumed with their case. Each records that, or an extension, with effect from
 //     the time of the case's entry, however late the notice arrives. One that had suspended itself cannot resume before
-//     the case does. One that has been reopened since ignores the notice.
+//     the case does. The case resumes every request that it has suspended, even one that has ended since.
 //   - An opinion may end in silence before such a notice reaches it. That silence counts as a recall, and so does one
 //     that reaches a suspended case. The office is asked again as soon as the case runs.
 //

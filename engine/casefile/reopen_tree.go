@@ -384,19 +384,15 @@ func (d *decider) parentReopened(now time.Time) error {
 		return fmt.Errorf("%w: %s", ErrNotRelated, EventParentReopened)
 	}
 
-	// There is nothing to undo unless the child was notified of its parent's end. A repeated or outdated delivery
-	// changes nothing, and an ending that the parent did not cause stands.
-	isOutdated := d.cmd.Sender.Seq <= d.c.fold.parentHeard
-	hasEndedByItself := d.c.Ended() && d.c.fold.ending.actor != Parent
-	if !d.c.Notified || isOutdated || hasEndedByItself {
+	if d.cmd.Sender.Seq <= d.c.fold.parentHeard { // the delivery is repeated or outdated
 		return nil
 	}
 
-	// A child that is still open only has its notice withdrawn.
+	// A child that is still open, or whose ending the parent did not cause, only has any notice withdrawn.
 	draft := d.draft(now, Notified)
 	draft.Event = EventParentReopened
 	draft.Child = RelativeEvent{ID: d.c.Parent.Case, Seq: d.cmd.Sender.Seq}
-	if !d.c.Ended() {
+	if !d.c.Ended() || d.c.fold.ending.actor != Parent {
 		return d.emit(draft)
 	}
 

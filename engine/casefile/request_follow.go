@@ -42,7 +42,12 @@ type parentChanges struct {
 	// prolongs means that the parent's suspension found the request suspended already, and is still in force.
 	prolongs bool
 
-	reopened time.Time // when it last undid an ending of its own, or zero
+	// missedDue is the date of an extension that found the request ended, until a reopening lets it follow that.
+	// missedFrom is when that extension takes effect.
+	missedDue  calendar.Date
+	missedFrom time.Time
+
+	reopened time.Time // when it was last reopened, or zero
 }
 
 // suspendRequests adds to the draft of a suspension a notice for each open request.
@@ -54,17 +59,21 @@ func (d *decider) suspendRequests(e *Entry) {
 	}
 }
 
-// resumeRequests adds a notice for each open request to a draft that ends the case's suspension.
-func (d *decider) resumeRequests(e *Entry) error {
+// resumeRequests adds a notice to a draft that ends the case's suspension, for each request that is open or was sent
+// that suspension. One that has ended may yet be reopened, and only then receive the suspension.
+func (d *decider) resumeRequests(e *Entry) (err error) {
 	for i := range d.c.Children {
 		child := &d.c.Children[i]
-		if !d.c.isOpenRequest(child) {
+		if !d.c.isOpenRequest(child) && !child.awaitsResumption {
 			continue
 		}
 
-		due, err := d.dueAfterPause(child, d.c.suspensionUntil(e))
-		if err != nil {
-			return err
+		due := child.Due
+		if child.Open() {
+			due, err = d.dueAfterPause(child, d.c.suspensionUntil(e))
+			if err != nil {
+				return err
+			}
 		}
 		notice := ChildNotice{ID: child.ID, District: child.District, Change: NoticeResumes, Due: due}
 		e.Notices = append(e.Notices, notice)
@@ -119,8 +128,13 @@ func (c *Case) recordChanges(e *Entry) {
 
 		child.changes++
 		switch notice.Change {
+		case NoticeSuspends:
+			child.awaitsResumption = true
 		case NoticeResumes:
-			child.pauses = child.pausesWith(c.suspensionUntil(e))
+			child.awaitsResumption = false
+			if child.Open() {
+				child.pauses = child.pausesWith(c.suspensionUntil(e))
+			}
 			child.Due = notice.Due
 		case NoticeExtends:
 			child.limit = procedure.Limit{}
@@ -150,28 +164,44 @@ func (d *decider) followParent(now time.Time) error {
 		lastArrived = d.c.fold.followed.extension
 	}
 	// The delivery may be repeated, or a later one of its kind may have overtaken it.
-	if d.c.Ended() || d.cmd.Sender.Seq <= lastArrived {
+	if d.cmd.Sender.Seq <= lastArrived {
 		return nil
 	}
-	// A suspension from before a reopening was meant for a request that has ended since. The parent sends an ended
-	// request no resumption, so it could last for ever. A resumption or an extension from that time still holds.
-	isOutdated := d.precedesReopening() || d.cmd.Sender.Seq < d.c.fold.parentHeard
-	if isOutdated && d.cmd.Event == EventParentSuspended {
+	return d.followChange(d.cmd, now)
+}
+
+// followMissedExtension gives a request that has just been reopened any extension that had found it ended.
+func (d *decider) followMissedExtension(now time.Time) error {
+	followed := d.c.fold.followed
+	if followed.missedDue == 0 {
 		return nil
 	}
 
+	missed := Command{Event: EventParentExtended, SentAt: followed.missedFrom}
+	missed.Sender.Seq = followed.extension
+	missed.Request.Due = followed.missedDue
+	return d.followChange(&missed, now)
+}
+
+// followChange emits the entry that records a delivery of the parent's change.
+func (d *decider) followChange(change *Command, now time.Time) error {
 	// The entry keeps this kind for an extension, and for a delivery that pauses or resumes no timer. That must still
 	// outdate older ones, and may begin or end a prolonged suspension; see isSuspensionProlonged.
 	e := d.draft(now, RequestChanged)
-	e.Event = d.cmd.Event
+	e.Event = change.Event
 	e.Actor = Parent
-	e.Child = RelativeEvent{ID: d.c.Parent.Case, Seq: d.cmd.Sender.Seq}
-	if from := calendar.Later(d.cmd.SentAt, d.c.earliestEffect(e.Event)); from.Before(now) {
+	e.Child = RelativeEvent{ID: d.c.Parent.Case, Seq: change.Sender.Seq}
+	if e.Event == EventParentExtended {
+		e.Request.Due = change.Request.Due
+	}
+	if from := calendar.Later(change.SentAt, d.c.earliestEffect(e.Event)); from.Before(now) {
 		e.Effective = from
 	}
 	d.setFacts(nil, "", e.At)
 
 	switch {
+	case d.c.Ended(): // no timer runs, but the record keeps a repeated delivery from acting after a reopening
+		return d.emit(e)
 	case e.Event == EventParentExtended:
 		return d.followExtension(e)
 	case e.Event == EventParentSuspended && !d.c.Suspended():
@@ -184,10 +214,14 @@ func (d *decider) followParent(now time.Time) error {
 }
 
 // earliestEffect returns the instant before which a late delivery cannot take effect, so that the pauses of each timer
-// stay in order. That is when a timer last started, paused or resumed. An extension adds no pause, and so may precede
-// the current step.
+// stay in order. That is when the case was last reopened, or a timer last started, paused or resumed. An extension adds
+// no pause, and so may precede a reopening or the current step.
 func (c *Case) earliestEffect(event string) time.Time {
 	last := calendar.Later(c.Opened, c.Suspension.Since)
+	if event != EventParentExtended {
+		last = calendar.Later(last, c.fold.followed.reopened)
+	}
+
 	for _, timer := range append([]Timer{c.Visit}, c.Clocks...) {
 		if event != EventParentExtended {
 			last = calendar.Later(last, timer.Started)
@@ -219,7 +253,6 @@ func (d *decider) followSuspension(e *Entry) error {
 // working time as the request does. A date that is not later by this district's calendar changes nothing.
 func (d *decider) followExtension(draft *Entry) error {
 	from := draft.EffectiveAt()
-	draft.Request.Due = d.cmd.Request.Due
 	due, err := ignoreRange(d.cal.CloseOf(draft.Request.Due.Civil()))
 	if err != nil {
 		return err
@@ -310,14 +343,21 @@ func (e *Entry) Change() NoticeChange {
 	return NoticeChange(e.Event)
 }
 
-// record notes a change of the parent that has arrived.
-func (f *parentChanges) record(e *Entry) {
-	f.count++
-	if e.Change() == NoticeExtends {
-		f.extension = e.Child.Seq
-	} else {
+// record notes a change of the parent that has arrived. A request that has ended does not follow it.
+func (f *parentChanges) record(e *Entry, hasEnded bool) {
+	if !hasEnded {
+		f.count++
+	}
+	if e.Change() != NoticeExtends {
 		f.suspension = e.Child.Seq
 		f.prolongs = e.Kind == RequestChanged && e.Change() == NoticeSuspends
+		return
+	}
+
+	f.extension = e.Child.Seq
+	f.missedDue, f.missedFrom = 0, time.Time{}
+	if hasEnded {
+		f.missedDue, f.missedFrom = e.Request.Due, e.EffectiveAt()
 	}
 }
 

@@ -111,10 +111,10 @@ func (w *world) deliver(t *testing.T, when string, nth int, request *world) {
 // hear gives a case the ending of its request.
 func (w *world) hear(t *testing.T, when string, request *world) {
 	t.Helper()
-	last := request.journal[len(request.journal)-1]
+	ending := request.journal[request.c.EndingSeq()-1]
 	end := &ChildEnd{
-		Case: request.c.ID, State: last.To, Outcome: last.Outcome, At: last.EffectiveAt(),
-		IsSilent: last.IsSilence, Followed: last.Child.Followed,
+		Case: request.c.ID, State: ending.To, Outcome: ending.Outcome, At: ending.EffectiveAt(),
+		IsSilent: ending.IsSilence, Followed: ending.Child.Followed,
 	}
 	if err := w.send(t, &Command{Event: EventChildEnded, End: end}, at(when)); err != nil {
 		t.Fatal(err)
@@ -454,15 +454,63 @@ func (w *world) hearOfReopening(t *testing.T, when string, seq int64) {
 	}
 }
 
-func TestAReopeningOutdatesASuspensionButNoExtension(t *testing.T) {
-	w, safety := askingSafety(t)
-	w.manage(t, "2026-03-03 09:00", "duc request.extend safety 2026-03-13", "")
-	w.do(t, "2026-03-03 09:30", "duc halt reason=court")
-	safety.hearOfReopening(t, "2026-03-03 10:00", w.c.Seq+1)
+// reopenAnswer undoes the answer of the safety office.
+func (w *world) reopenAnswer(t *testing.T, when string) {
+	t.Helper()
+	w.do(t, when, "phuc "+EventReopen+" reason=slip")
+	w.do(t, when, "head "+EventConfirm)
+}
 
+func TestAnExtensionHoldsAfterAReopeningWheneverItArrives(t *testing.T) {
+	for _, arrivesWhileEnded := range []bool{true, false} {
+		w, safety := askingSafety(t)
+		w.manage(t, "2026-03-03 09:00", "duc request.extend safety 2026-03-13", "")
+		safety.do(t, "2026-03-03 09:10", "phuc agree")
+		if arrivesWhileEnded {
+			w.deliver(t, "2026-03-03 09:20", 1, safety)
+		}
+		safety.reopenAnswer(t, "2026-03-03 10:00")
+		if !arrivesWhileEnded {
+			w.deliver(t, "2026-03-03 10:30", 1, safety)
+		}
+		safety.due(t, "answer", "2026-03-13 17:00")
+
+		seq := safety.c.Seq
+		w.deliver(t, "2026-03-03 11:00", 1, safety)
+		if safety.c.Seq != seq || safety.c.fold.followed.count != 1 {
+			t.Errorf("after the repeated extension: %s", safety.kinds(len(safety.journal)))
+		}
+		safety.expectSameAgain(t)
+	}
+}
+
+func TestNoticesThatFoundARequestEndedDoNothingWhenRepeated(t *testing.T) {
+	for _, event := range []string{EventParentSuspended, EventParentResumed, EventParentEnded, EventParentReopened} {
+		_, safety := askingSafety(t)
+		safety.do(t, "2026-03-03 09:00", "phuc agree")
+		safety.hearChange(t, "2026-03-03 10:00", event, 5)
+		safety.reopenAnswer(t, "2026-03-03 10:00")
+
+		seq := safety.c.Seq
+		safety.hearChange(t, "2026-03-03 10:00", event, 5)
+		if safety.c.Seq != seq || safety.c.Suspended() || safety.c.Notified {
+			t.Errorf("after %s: %s", event, safety.kinds(len(safety.journal)))
+		}
+		safety.expectSameAgain(t)
+	}
+}
+
+func TestARequestThatHasAnsweredIsStillResumed(t *testing.T) {
+	w, safety := askingSafety(t)
+	w.do(t, "2026-03-03 09:00", "duc halt reason=court")
+	safety.do(t, "2026-03-03 09:10", "phuc agree")
+	w.hear(t, "2026-03-03 09:10", safety)
+	w.do(t, "2026-03-03 09:30", "duc resume")
+
+	// Both notices are held up until after the reopening.
+	safety.reopenAnswer(t, "2026-03-03 10:00")
 	w.deliver(t, "2026-03-03 11:00", 1, safety)
 	w.deliver(t, "2026-03-03 11:00", 2, safety)
-	safety.due(t, "answer", "2026-03-13 17:00")
 	safety.do(t, "2026-03-03 14:00", "phuc agree")
 	safety.expectSameAgain(t)
 }

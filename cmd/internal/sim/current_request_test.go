@@ -98,12 +98,24 @@ func checkInquiry(w *world, c *view.CaseDetail, r *rounds, q *inquiry) {
 	}
 }
 
-// isTold reports whether the last that a child has heard from its parent is that it is no longer needed.
+// isTold reports whether the last that a child has heard from its parent is that it is no longer needed. Such a notice
+// has no effect if it finds the child ended.
 func isTold(child *view.CaseDetail) bool {
-	for _, e := range slices.Backward(child.Journal) {
-		if e.Event == casefile.EventParentEnded || e.Event == casefile.EventParentReopened {
-			return e.Event == casefile.EventParentEnded
+	var told, hasEnded bool
+	for _, e := range child.Journal {
+		switch {
+		case e.Outcome != "":
+			hasEnded = true
+		case e.Kind == casefile.Reopened:
+			hasEnded = false
+		}
+
+		if e.Event == casefile.EventParentEnded && !hasEnded {
+			told = true
+		}
+		if e.Event == casefile.EventParentReopened {
+			told = false
 		}
 	}
-	return false
+	return told
 }

@@ -245,7 +245,7 @@ func placeOfWritten(req *casefile.ChildRequest) string {
 }
 
 // notifyChild tells a child that its parent has ended or was reopened, or has changed its time. It does nothing if
-// the child was never opened or has ended itself.
+// the child was never opened.
 func (co *Courier) notifyChild(ctx context.Context, msg *Message, notice *casefile.ChildNotice) error {
 	child, err := record.RelativeKey(msg.From, notice.District, notice.ID)
 	if err != nil {
@@ -261,8 +261,6 @@ func (co *Courier) notifyChild(ctx context.Context, msg *Message, notice *casefi
 	case notice.Reopens:
 		cmd.Event = casefile.EventParentReopened
 	default:
-		cmd.SentAt = msg.Entry.At
-
 		// The notice may end the child, and a child that has ended takes no corrections.
 		if _, err := co.sendCorrections(ctx, msg.From, child, msg.Entry.Seq, msg.Entry.At); err != nil {
 			return ignoreNotFound(err)

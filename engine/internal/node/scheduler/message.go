@@ -52,7 +52,8 @@ func IsMessage(e *casefile.Entry, hasParent bool) bool {
 // concernsParent reports whether the parent of a case, if it has one, must learn of an entry.
 func concernsParent(e *casefile.Entry) bool {
 	endsCase := e.Outcome != ""
-	repliesToParentEnd := e.Kind == casefile.Notified && e.Event == casefile.EventParentEnded
+	isOpen := e.Holder != casefile.Holder{}
+	repliesToParentEnd := isOpen && e.Kind == casefile.Notified && e.Event == casefile.EventParentEnded
 	return endsCase || e.Kind == casefile.Reopened || repliesToParentEnd
 }
 
