@@ -325,3 +325,48 @@ func awaitState(c *City, district, id, state string) {
 		}
 	}
 }
+
+// The office is asked on Monday at 09:00, and has until Wednesday at 09:00. Two hours after that it gets until the close
+// of Thursday, which is 15 hours more. Its first step was due on Tuesday at 09:00, and so is now due on Wednesday at 17:00.
+func TestARequestThatIsExtendedWhenOverdueStaysLateInEveryView(t *testing.T) {
+	c := emptyCity(t)
+	c.Load(officeFile("survey", "province"))
+	c.Load(officeFile("ward", "commune", `survey: ["survey:field"]`))
+	adoptIn(c, "ward", boundaryTable)
+	Must(t, c.Advance(t.Context(), Monday))
+	id := openBoundary(c, "ward")
+	moveIn(c, "ward", id, "prepare", "hung")
+
+	Must(t, c.Advance(t.Context(), march(4, 11)))
+	values := map[string]string{"request": "measure", "due": "2026-03-05", "reason": "They need more time"}
+	extension := engine.Command{Event: engine.ExtendRequest, Actor: "son", Values: values}
+	Must(t, ErrOf(c.Within("ward").Do(t.Context(), id, extension)))
+	Must(t, c.RunOnce(t.Context()))
+
+	request := c.Row("ward", id).Children[0].ID
+	if got := dueDatesOf(c.CaseOf("ward", id)); got != "measure until Thu 5 17:00, of Tue 10 17:00" {
+		t.Errorf("the case: %s", got)
+	}
+	if got := dueDatesOf(c.CaseOf("survey", request)); got != "measure until Wed 4 17:00, of Thu 5 17:00" {
+		t.Errorf("the request: %s", got)
+	}
+
+	Must(t, c.Advance(t.Context(), march(5, 9)))
+	moveIn(c, "survey", request, "measure", "tam")
+	Must(t, c.Advance(t.Context(), march(5, 15)))
+	moveIn(c, "survey", request, "confirm", "thu")
+	Must(t, c.RunOnce(t.Context()))
+
+	answered := c.CaseOf("survey", request)
+	if got := answered.Timeline.ResultText; got != "2 hours early, after a delay of 2 h" {
+		t.Errorf("the request was answered %q", got)
+	}
+	if answered.Title != "Measure the parcel, for «Boundary of a parcel»" {
+		t.Errorf("the request has the title %q", answered.Title)
+	}
+
+	// The hour by which the first step missed its new date is a part of the ward's wait.
+	if row := c.CaseOf("ward", id).Children[0].Account.Steps[1]; row.Excess != 3600 || strings.Contains(row.Note, "no share") {
+		t.Errorf("the rest of the first step is %+v", row)
+	}
+}

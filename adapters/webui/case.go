@@ -406,6 +406,8 @@ func (req *request) describeChildState(child *view.Child) string {
 
 	var state string
 	switch {
+	case deref(child.Outcome) == string(procedure.Cancelled): // as by a recall, which is no answer
+		state = child.StateTitle
 	case child.Outcome != nil:
 		state = req.say("answered: %s", child.StateTitle)
 	case child.IsDeferred: // such a child is vacant too, so this comes first

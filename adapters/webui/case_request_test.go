@@ -59,5 +59,5 @@ func TestAnOfficerAsksExtendsAndRecallsOnTheCasePage(t *testing.T) {
 	act.check(act.Advance(t.Context(), hoursOn(2)))
 	page := act.get("binh", address)
 	act.expect(page, http.StatusOK, "Đã thu hồi")
-	act.expectNone(page, "Đã xong")
+	act.expectNone(page, "Đã xong", "đã trả lời: ")
 }

@@ -93,7 +93,7 @@ func (d *decider) dueAfterPause(child *Child, pause calendar.Pause) (due time.Ti
 	}
 
 	limit := child.limit
-	if wasExtended := limit.Unit == 0; wasExtended {
+	if child.wasExtended() {
 		limit, err = d.limitEndingAt(child.Due, child.RequestedAt, child.pauses)
 		if err != nil {
 			return time.Time{}, err
@@ -101,6 +101,9 @@ func (d *decider) dueAfterPause(child *Child, pause calendar.Pause) (due time.Ti
 	}
 	return d.limitDue(limit, child.RequestedAt, child.pausesWith(pause))
 }
+
+// wasExtended reports whether an extension has replaced the limit of a request by a date.
+func (ch *Child) wasExtended() bool { return ch.limit.Unit == 0 && !ch.Due.IsZero() }
 
 // pausesWith returns the pauses of a request with the part of another that comes after the request was made.
 func (ch *Child) pausesWith(pause calendar.Pause) []calendar.Pause {

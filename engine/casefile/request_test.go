@@ -401,6 +401,9 @@ func TestAnExtensionOfStepsGoesToTheCurrentStep(t *testing.T) {
 	office.due(t, procedure.VisitClock, "2026-03-02 17:00")
 	office.due(t, office.c.ResultTimer().Name, "2026-03-02 17:00")
 	w.due(t, procedure.VisitClock, "2026-03-02 14:00")
+	if s := StatusOf(w.m, w.c); !s.Due.Equal(at("2026-03-02 17:00")) || !s.StepDue.Equal(s.Due) {
+		t.Errorf("the asking case has the status %+v", s)
+	}
 }
 
 // hearChange gives a child a change that its parent has just made by the entry seq.

@@ -26,6 +26,9 @@ type Status struct {
 	// its timer.
 	Limit      time.Time
 	LimitTimer string
+	// StepDue is the due date of the current step, or of its request to another office once that has been extended. It
+	// is zero if there is none, and during a suspension.
+	StepDue time.Time
 	// Wait is whom the case waits for, or WaitSuspended. It is "" while the holder has to
 	// work.
 	Wait string
@@ -67,7 +70,14 @@ func (s *Status) describeOpenCase(m *procedure.Machine, state *procedure.State, 
 		return
 	}
 
-	s.addTimer(&c.Visit)
+	// An extension moves no timer of the asking case, but the office now has until the new date.
+	step := c.Visit
+	if request := c.OpenStepsRequest(); request != nil && request.wasExtended() {
+		step.Due = request.Due
+	}
+	s.StepDue = step.Due
+
+	s.addTimer(&step)
 	for i := range c.Clocks {
 		s.addTimer(&c.Clocks[i])
 	}

@@ -197,7 +197,11 @@ func (d *Definition) deriveSteps(state *StateDef) *Definition {
 		allowances = append(allowances, clock.Within)
 	}
 
+	// The texts of the state may speak for the asking case, as "Waiting for …" does, so a step's duty is preferred.
 	work := cmp.Or(state.Title, state.Duty)
+	if len(state.Steps) > 0 {
+		work = cmp.Or(state.Steps[0].Duty, work)
+	}
 	title := i18n.Text{VI: work.VI + ", thuộc «" + d.Title.VI + "»", EN: work.EN + ", for «" + d.Title.EN + "»"}
 	parts := requestParts{
 		name:        state.Name,

@@ -118,8 +118,10 @@ func (w accountWriter) rowNote(row *account.Row) string {
 		sentences = w.howPartiesDivide(row)
 	}
 
-	if w.shown.IsLate() && !w.shown.CountsTowardsLateness(row) {
-		sentences = append(sentences, w.say("The missed time limit was not running, so this excess is in no share."))
+	// A request passes all its excess on to the wait for it, whichever of its own limits it has missed.
+	if w.request == nil && w.shown.IsLate() && !w.shown.CountsTowardsLateness(row) {
+		sentences = append(sentences,
+			w.say("The missed time limit was not running, so this excess is in no share of this case's delay."))
 	}
 	return strings.Join(sentences, " ")
 }

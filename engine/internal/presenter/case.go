@@ -162,12 +162,11 @@ func (c *Case) addDueDates(doc *view.Case, status *casefile.Status) {
 
 	// The step gets either a due date or, in Wait, the reason why it has none.
 	// Once the requested documents have arrived, the holder must act next. The visit's timer measured the applicant's
-	// wait and is paused, so the earliest date of the clocks serves as that of the step. Otherwise the step has the
-	// visit's due date, except during a suspension, which pauses every timer.
+	// wait and is paused, so the earliest date of the clocks serves as that of the step.
 	if file.Supplied {
 		doc.StepDue = timeOrNull(status.Due)
-	} else if !file.Suspended() {
-		doc.StepDue = timeOrNull(file.Visit.Due)
+	} else {
+		doc.StepDue = timeOrNull(status.StepDue)
 	}
 	if doc.StepDue == nil {
 		doc.Wait = orNull(c.waitReason(status))

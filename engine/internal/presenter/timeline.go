@@ -452,6 +452,12 @@ func (b *timelineBuilder) addDue(summary *view.Case) {
 	}
 	b.Result = hist.Settled
 	b.ResultText = view.TimeSaved(hist.Calendar, hist.Settled, b.Due).In(b.c.Lang)
+
+	// An extension takes no lateness off the account, so "early" alone would contradict it.
+	wasLateBefore := b.shown.Lateness > 0 && b.shown.Missed[0].Due.Before(hist.Settled)
+	if wasLateBefore && !b.IsOverdue {
+		b.ResultText = b.c.say("%s, after a delay of %s", b.ResultText, b.c.hours(b.shown.Lateness))
+	}
 }
 
 // endedWithoutResult reports whether a case was withdrawn, cancelled or ended by silence, so that nothing was done

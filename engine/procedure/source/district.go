@@ -99,7 +99,7 @@ func districtKeys(f *organisation.File) mapping {
 		key("indicators", decodeFunc(ignoreIndicators)),
 		required("units", entries(&f.Units, unit)),
 		key("leave", items(&f.Leave, leaveKeys)),
-		required("roles", with(&f.Roles, (*reader).bindings)),
+		key("roles", with(&f.Roles, (*reader).bindings)),
 		key("procedures", with(&f.Procedures, (*reader).districtProcedures)),
 	}
 }
