@@ -213,7 +213,7 @@ const (
 	CheckCorrection Check = "correction" // no case is on time, or uncounted, only because of a correction
 	// CheckRefiling means that no case is on time, or rid of an objection, only because it was entered a second time.
 	CheckRefiling     Check = "refiling"
-	CheckRebinding    Check = "rebinding"     // no unit or desk answered in the place of an office that was asked
+	CheckRebinding    Check = "rebinding"     // no unit or desk answered in the place of another office
 	CheckRuling       Check = "ruling"        // no head has excused time, charged it to a unit, or revoked such a ruling
 	CheckLeave        Check = "leave"         // no officer acted on a case while they were on leave
 	CheckTitle        Check = "title"         // no unit took a title that another unit had

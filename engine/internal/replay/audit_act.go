@@ -69,8 +69,9 @@ func (ca *caseAudit) findActs() error {
 	if err != nil {
 		return err
 	}
+	rebinding := ca.rebindingActs()
 	ca.acts = slices.Concat(
-		ca.rulingActs(), ca.evidenceActs(), ca.liftingActs(), ca.rebindingActs(), ca.unbindingActs(),
+		ca.rulingActs(), ca.evidenceActs(), ca.liftingActs(), rebinding, ca.takeoverActs(rebinding),
 		ca.recallingActs(), bypassing, ca.leaveActs(),
 	)
 
