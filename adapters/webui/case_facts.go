@@ -45,7 +45,7 @@ func (req *request) caseFacts(c *view.CaseDetail) []caseFact {
 // holderFact names the other office at which a case is, or else the officer who holds it, or else the unit.
 func (req *request) holderFact(c *view.CaseDetail) caseFact {
 	holder := deref(c.Holder)
-	if holder.Office != nil {
+	if holder.AtOffice() != nil {
 		return caseFact{Label: req.say("Who holds it"), Value: holder.Office.Label, Note: req.describeDesk(&holder)}
 	}
 
@@ -73,7 +73,7 @@ func (req *request) describeDesk(holder *view.Holder) string {
 
 // placeOf names the other office at which a case is, or else the unit that holds it.
 func placeOf(holder *view.Holder) string {
-	if holder.Office != nil {
+	if holder.AtOffice() != nil {
 		return holder.Office.Label
 	}
 	return holder.UnitTitle

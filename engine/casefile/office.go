@@ -82,6 +82,26 @@ func (c *Case) OpenStepsRequest() *Child {
 	return nil
 }
 
+// RecalledSteps returns the request of steps that a head has recalled in the current visit, or nil if there is none or
+// the case has been sent to an office again since. The office was told to stop, so the step is the holder's own work.
+func (c *Case) RecalledSteps() *Child {
+	for i := len(c.Children) - 1; i >= 0 && c.Children[i].requested >= c.fold.visitSeq; i-- {
+		if child := &c.Children[i]; child.IsSteps && child.IsWithdrawn && !child.IsDropped {
+			return child
+		}
+	}
+	return nil
+}
+
+// Awaited returns what the holder waits for, or "" if the work is their own. It differs from Wait only in a step that
+// has fallen to the desk; see [Case.RecalledSteps].
+func (c *Case) Awaited() procedure.WaitsFor {
+	if c.Wait == procedure.WaitsForAgency && c.RecalledSteps() != nil {
+		return ""
+	}
+	return c.Wait
+}
+
 // dropStepsRequests drops every request of steps of the current visit. If only the last one were dropped, one that it
 // had replaced would count again.
 func (c *Case) dropStepsRequests() {

@@ -194,7 +194,7 @@ func actingHolder(part Part, e *history.Entry) Party {
 // isWorkOwed reports whether an office owes work on a case: it is open, not suspended
 // and not waiting.
 func isWorkOwed(c *casefile.Case) bool {
-	return c.Started() && !c.Ended() && !c.Suspended() && c.Wait == ""
+	return c.Started() && !c.Ended() && !c.Suspended() && c.Awaited() == ""
 }
 
 // isWithin reports whether the time between two instants is shorter than a limit.

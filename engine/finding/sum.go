@@ -205,6 +205,9 @@ func (s *Sum) queueOf(m *procedure.Machine, c *casefile.Case) *Queue {
 // awaitedOffices returns the title of the outside body that a case waits for or, if it waits for children, those of the
 // roles whose current requests are still open.
 func awaitedOffices(m *procedure.Machine, c *casefile.Case) []i18n.Text {
+	if c.RecalledSteps() != nil { // the state still names the office, but that was told to stop
+		return nil
+	}
 	if agency := history.AgencyOf(m, c); !agency.IsZero() {
 		return []i18n.Text{agency}
 	}
@@ -235,4 +238,4 @@ func awaitedOffices(m *procedure.Machine, c *casefile.Case) []i18n.Text {
 
 // isWorkState reports whether the case is in a state in which an office works, even if
 // it is suspended.
-func isWorkState(c *casefile.Case) bool { return c.Started() && !c.Ended() && c.Wait == "" }
+func isWorkState(c *casefile.Case) bool { return c.Started() && !c.Ended() && c.Awaited() == "" }

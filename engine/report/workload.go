@@ -57,10 +57,10 @@ type BodyCount struct {
 // workloadOf returns the workload in which a pending case counts: that of the other office at which it is, whether or
 // not that office has a request, that of the other waits, or else that of its holder.
 func (a *activity) workloadOf(c *presenter.Case, summary *view.Case) *Workload {
-	if c.File.Wait == procedure.WaitsForAgency {
+	if c.File.Awaited() == procedure.WaitsForAgency {
 		return &entryOf(a.bodies, account.AwaitedBody(c.Machine, c.File)).Workload
 	}
-	if c.File.Wait != "" {
+	if c.File.Awaited() != "" {
 		return &a.otherWaits
 	}
 

@@ -167,6 +167,16 @@ type Office struct {
 
 	// Label names the office in a sentence. For a field, it says which district is meant.
 	Label string `json:"-"`
+	// IsRecalled means that a head has recalled the step from the office, so that the desk has the case.
+	IsRecalled bool `json:"-"`
+}
+
+// AtOffice returns the other office that has the case. It is nil if there is none, or the step was recalled from it.
+func (h *Holder) AtOffice() *Office {
+	if h.Office == nil || h.Office.IsRecalled {
+		return nil
+	}
+	return h.Office
 }
 
 // Heading returns the title of the procedure, followed by the subject if there is one.

@@ -31,6 +31,8 @@ type visit struct {
 	run int
 	// requests has those that were open when a wait for opinions began.
 	requests []*sheet
+	// isRecalled is set for the desk's time after a head has recalled the step from another office.
+	isRecalled bool
 }
 
 // decision is a ruling. party is "excused" or a unit.
@@ -99,7 +101,7 @@ func (s *sheet) rows(end int) map[any][]minute {
 			continue
 		case m.visit == nil:
 			key = m.gap
-		case m.reason == "outside" || m.reason == "asked":
+		case m.reason == "outside" || m.reason == "asked" || m.visit.isRecalled:
 			key = m.visit
 		default:
 			key = stepOfRun{m.visit.step, m.visit.run}

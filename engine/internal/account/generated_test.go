@@ -21,7 +21,7 @@ const totalMinutes = 3607
 
 // The procedure and the ward, as the count knows them.
 var (
-	allowedHours = map[string]int{"check": 8, "examine": 32, "tax": 24, "sign": 16, "stamp": 8}
+	allowedHours = map[string]int{"check": 8, "examine": 32, "tax": 24, "survey": 24, "sign": 16, "stamp": 8}
 	firstStaff   = map[string][]string{
 		"desk": {"dao", "em"}, "land": {"an", "binh", "cuc"}, "works": {"giang", "hai"},
 		"board": {"chair"}, "registry": {"kim"}, "fire": {"lam"},
@@ -35,11 +35,26 @@ var (
 		},
 		"opinions": {"proceed"},
 		"tax":      {"assessed"},
+		"survey":   {"surveyed"},
 		"lacking":  {"supplied plan"},
 		"sign":     {"sign", "back reason", "back reason", "back reason"},
 		"stamp":    {"issue"},
 	}
 )
+
+// licenceWithSurvey lets the examiner send the case to the fire service for a step.
+var licenceWithSurvey = edited(licence,
+	"      refer: {", "      send: {title: Send for a survey, to: survey}\n      refer: {",
+	"  lacking:\n", `  survey:
+    owner: expert
+    duty: Await the survey
+    at: fire
+    steps: {measure: {owner: fire, duty: Measure, within: 24 working hours}}
+    within: 24 working hours
+    moves:
+      surveyed: {title: Surveyed, to: sign}
+  lacking:
+`)
 
 // absence is an officer's leave, in working minutes, from when it was entered.
 type absence struct {
@@ -76,7 +91,7 @@ type generator struct {
 func newGenerator(t *rapid.T) *generator {
 	total := fmt.Sprint(totalMinutes, " working minutes")
 	g := &generator{
-		ward:   newWardAskingProvince(t, edited(licence, "88 working hours", total)),
+		ward:   newWardAskingProvince(t, edited(licenceWithSurvey, "88 working hours", total)),
 		random: t,
 		did:    map[string]bool{},
 		run:    1,
@@ -149,7 +164,7 @@ func (g *generator) note(from int) {
 		case g.visit.step == "tax":
 			m.reason = "outside"
 			m.party = "tax office"
-		case g.visit.step == "opinions":
+		case g.visit.step == "opinions", g.visit.step == "survey" && !g.visit.isRecalled:
 			m.reason = "asked"
 		default:
 			m.reason, m.party, m.officer = g.whoHas(holder.Unit, holder.Officer, at)
@@ -256,7 +271,7 @@ func (g *generator) actor() string {
 func (g *generator) act() {
 	actions := []func(){
 		g.move, g.move, g.move, g.move, g.move, g.move, g.move, g.move, g.assign, g.assign, g.grantLeave, g.grantLeave,
-		g.dismiss, g.takeBack, g.endByMistake, g.void, g.stateEarlierReceipt, g.rule, g.rule,
+		g.dismiss, g.takeBack, g.endByMistake, g.void, g.stateEarlierReceipt, g.rule, g.rule, g.recallSurvey,
 	}
 	if len(g.open) > 0 {
 		actions = append(actions, g.answer, g.answer, g.answer, g.answer, g.answer, g.answer, g.ruleOnRequest)
@@ -308,6 +323,20 @@ func (g *generator) answer() {
 		delete(g.open, name)
 		g.follow()
 	}
+}
+
+// recallSurvey sends the case for a survey, which a head recalls before the fire service can be late.
+func (g *generator) recallSurvey() {
+	if g.visit.step != "examine" || !g.try("%s send", g.actor()) {
+		return
+	}
+	g.follow()
+	sent := g.pass(1 + g.number(960))
+	g.note(sent)
+
+	g.must(g.do("head request.recall request=survey reason"))
+	g.visit = &visit{step: "survey", allowed: g.visit.allowed - (g.now - sent), run: g.run, isRecalled: true}
+	g.did["recall"] = true
 }
 
 // grantLeave enters leave for an officer who has had none. It may have begun yesterday.
@@ -572,7 +601,7 @@ func TestTheGeneratorReachesEveryFeature(t *testing.T) {
 
 	for _, feature := range []string{
 		"ruled", "backlog", "unrecorded", "waiting", "outside", "asked", "vacant", "unassigned", "leave", "held",
-		"void", "reopening", "take-back", "earlier receipt", "late supplement", "restart", "revocation",
+		"void", "reopening", "take-back", "earlier receipt", "late supplement", "restart", "revocation", "recall",
 		"forward", "back", "prolong", "suspend", "proceed", "issue", "reissue", "reissue after a hand-over",
 		"share of fire", "share of province:highways", "share of tax office", "share of excused", "share of backlog",
 		"share of land/binh", "share of procedure",

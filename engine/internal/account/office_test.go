@@ -40,6 +40,68 @@ func TestTheDelayOfStepsAtAnOfficeIsThatOffices(t *testing.T) {
 	})
 }
 
+func TestRecalledStepsAreTheDesksTime(t *testing.T) {
+	const recalled = reachesBinh + `
+		14 binh refer
+		15 an assign officer=binh
+		15 an request.recall request=tax reason`
+
+	t.Run("with what is left of the limit", func(t *testing.T) {
+		w := newWard(t, licenceAtRoads, wardFile)
+		w.play(recalled + `
+			94 binh assessed
+			95`)
+		w.want(`
+			check 4/8
+			examine 10/32
+			tax 1
+			tax 79/23: binh 56
+			sign 1/16
+			late 7: binh 56 (100%)`)
+	})
+
+	t.Run("also after the desk has taken its move back", func(t *testing.T) {
+		w := newWard(t, licenceAtRoads, wardFile)
+		w.play(recalled + `
+			20 binh assessed
+			20 binh take_back
+			50`)
+		w.want(`
+			check 4/8
+			examine 10/32
+			tax 1
+			tax 35/23: binh 12`)
+	})
+
+	t.Run("until the office is asked again", func(t *testing.T) {
+		w := newWard(t, licenceAtRoads, wardFile)
+		w.play(recalled + `
+			45 an request.ask request=tax reason
+			50 an request.recall request=tax reason
+			52`)
+		w.want(`
+			check 4/8
+			examine 10/32
+			tax 6
+			tax 30/23: binh 7
+			tax 2/0: binh 2`)
+	})
+}
+
+func TestAnOfficeThatIsAskedTwiceHasOneShare(t *testing.T) {
+	w := newWard(t, licence, wardFile)
+	w.play(consults + `
+		54 an request.ask request=roads reason
+		94 minh agree in=roads
+		95`)
+	w.want(`
+		check 4/8
+		examine 10/32
+		opinions 80: roads 8, roads 8
+		sign 1/16
+		late 7: roads 16 (100%)`)
+}
+
 func TestAnOpinionAtTheDeskIsNotTheDesksTime(t *testing.T) {
 	w := newWard(t, licence, withoutRoads)
 	w.play(consults + `

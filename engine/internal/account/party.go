@@ -15,7 +15,7 @@ type Party struct {
 	District, Unit, Officer string
 	// Agency is the title of an outside body.
 	Agency i18n.Text
-	// Request is the number of the request through which a charge came, or "".
+	// Request is the number of the request through which a charge came, or "". A share names the first of several.
 	Request string
 }
 

@@ -102,7 +102,7 @@ func (r *recorder) addPeriod(m *procedure.Machine, c *casefile.Case, seq int64, 
 		return
 	}
 
-	span := Span{From: from, To: to, Entry: seq, Visit: r.visitOf(m, c), Holder: c.Holder, Wait: string(c.Wait)}
+	span := Span{From: from, To: to, Entry: seq, Visit: r.visitOf(m, c), Holder: c.Holder, Wait: string(c.Awaited())}
 	if c.Suspended() {
 		span.Wait = casefile.WaitSuspended
 	}

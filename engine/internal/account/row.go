@@ -9,7 +9,8 @@ import (
 
 // Row is the time of one step. All its visits add up, so a return, a forward or a reassignment renews no allowance. A
 // step gets a new row only when a clock of the case starts afresh, or the result is reissued. Each wait for others has
-// a row of its own, and so have each gap and the time that a parent grants to an overdue step.
+// a row of its own, and so have each gap, the time that a parent grants to an overdue step, and the desk's time after
+// the recall of a step.
 type Row struct {
 	// Step is "" for a gap. The steps that get the rest of the total share one row, which has the name of the first.
 	Step string
@@ -38,7 +39,7 @@ type Row struct {
 // IsAsked reports whether the row is a wait for requests.
 func (r *Row) IsAsked() bool { return r.Spans[0].Reason == Asked }
 
-// rowKey identifies a row. A wait sets visit and reason, the rest of an overdue step sets visit, a gap sets gap, and
+// rowKey identifies a row. A wait sets visit and reason, the remainder of a step sets visit, a gap sets gap, and
 // any other row sets round and either step or isRest.
 type rowKey struct {
 	step   string
@@ -100,7 +101,7 @@ func keyOf(span *Span, gapStart int) rowKey {
 		return rowKey{gap: gapKey{isGap: true, start: gapStart}}
 	case reason == Outside || reason == Asked: // the other office did not choose to be asked again
 		return rowKey{visit: visit, reason: reason}
-	case !visit.extended.IsZero():
+	case !visit.splitAt.IsZero():
 		return rowKey{visit: visit}
 	case visit.isRest:
 		return rowKey{isRest: true, round: visit.round}

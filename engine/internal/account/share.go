@@ -44,7 +44,7 @@ func (a *Account) addShares() {
 			continue
 		}
 		for _, charge := range row.Charges {
-			charges.Add(charge.Party, charge.Time)
+			charges.Add(charges.partyOfShare(charge.Party), charge.Time)
 		}
 	}
 	// Lateness that no excess explains is the procedure's, as when the limits of its steps do not fit into the total.
@@ -65,6 +65,20 @@ func (a *Account) addShares() {
 		before += charge.Time
 	}
 	slices.SortStableFunc(a.Shares, func(x, y Share) int { return cmp.Compare(y.Time, x.Time) })
+}
+
+// partyOfShare returns the party under which a charge joins the shares so far. A party that was charged through several
+// requests has one share for them all, which names the first. Its time in the case itself stays a share apart, because
+// only that is answered for here; see [Account.IsOwn].
+func (c Charges) partyOfShare(p Party) Party {
+	for _, earlier := range c {
+		same := p
+		same.Request = earlier.Party.Request
+		if p.Request != "" && same.Request != "" && same == earlier.Party {
+			return same
+		}
+	}
+	return p
 }
 
 // caseTimers returns the timers that limit the whole case.

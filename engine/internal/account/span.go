@@ -58,7 +58,8 @@ const (
 	Unrecorded Reason = "unrecorded"
 	// Waiting means that the case was suspended, or waited for the applicant, a date or a program. It is nobody's.
 	Waiting Reason = "waiting"
-	// Outside means that the case waited for an outside body, or for an office that no request had reached.
+	// Outside means that the case waited for an outside body, or for an office that no request had reached. A step that
+	// a head has recalled is no such wait, but the desk's work.
 	Outside Reason = "outside"
 	// Asked means that the case waited for requests, which have accounts of their own. The span is nobody's.
 	Asked Reason = "asked"

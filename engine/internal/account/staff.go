@@ -28,7 +28,7 @@ type staffedSpan struct {
 // one for requests. c is the case as it stood then.
 func (r *recorder) byStaff(span Span, c *casefile.Case) (parts []staffedSpan) {
 	// The staff do not matter while the holder waits for others. They do during a suspension, which the holder may end.
-	if c.Wait != "" && !c.Suspended() {
+	if c.Awaited() != "" && !c.Suspended() {
 		for _, part := range split(span, r.arrivals()) {
 			parts = append(parts, staffedSpan{Span: part, sample: sampleOf(&part)})
 		}
@@ -126,12 +126,12 @@ func (r *recorder) attribute(span *staffedSpan, m *procedure.Machine, c *casefil
 	}
 
 	unit := r.unit(c.Holder.Unit, span.sample)
-	switch {
-	case c.Wait == procedure.WaitsForAgency: // unless the office has a request, the desk acts for it
+	switch awaited := c.Awaited(); {
+	case awaited == procedure.WaitsForAgency: // unless the office has a request, the desk acts for it
 		return r.attributeWait(&span.Span, Attribution{Reason: Outside, Party: AwaitedBody(m, c)})
-	case c.Wait == procedure.WaitsForChild:
+	case awaited == procedure.WaitsForChild:
 		return r.attributeWait(&span.Span, Attribution{Reason: Asked})
-	case c.Wait != "":
+	case awaited != "":
 		return Attribution{Reason: Waiting}
 	case span.IsVacant: // nobody in the unit could do the work, and it was for the unit above to arrange cover
 		unit.Unit = unitAbove(r.history.Register.Organisation().At(span.sample), unit.Unit).ID

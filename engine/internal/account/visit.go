@@ -12,7 +12,8 @@ import (
 )
 
 // Visit is one stay of a case in a state. The time after the requested documents have arrived is a visit of its own,
-// because the limit of the wait was the applicant's. So is the time that a parent grants to a step that is overdue.
+// because the limit of the wait was the applicant's. So is the time that a parent grants to a step that is overdue,
+// and the time for which the desk has a step that was recalled from another office.
 type Visit struct {
 	// Case is the id of the case in whose journal the visit is: that of the account, or one that it replaces.
 	Case string
@@ -36,8 +37,9 @@ type Visit struct {
 
 	// allowed is the working time until Due.
 	allowed time.Duration
-	// extended is set if the visit is the rest of an overdue step. It is when the parent granted more time.
-	extended time.Time
+	// splitAt is set if the visit is the remainder of a step, and so is allowed only the time from then until Due. It is
+	// when the parent granted more time to an overdue step, or when a head recalled the step from another office.
+	splitAt time.Time
 	// round grows whenever a clock of the case starts afresh, and with each reissue, even if that starts no clock.
 	round int
 	// isRest reports that the step gets the rest of the total. total is the clock of the applicant's due date, or nil.
@@ -59,10 +61,26 @@ type visitKey struct {
 	number     int
 	started    int64
 	isSupplied bool
+	// recalled is the id of the request whose recall has left the step to the desk, or "".
+	recalled string
 }
 
 func visitKeyOf(c *casefile.Case) visitKey {
-	return visitKey{number: c.Visits, started: c.Visit.Started.UnixMicro(), isSupplied: c.Supplied}
+	key := visitKey{number: c.Visits, started: c.Visit.Started.UnixMicro(), isSupplied: c.Supplied}
+	if request := c.RecalledSteps(); request != nil {
+		key.recalled = request.ID
+	}
+	return key
+}
+
+// recallOf returns when an officer recalled the request with an id, or zero if none did.
+func recallOf(h *history.History, id string) time.Time {
+	for i := range h.Entries {
+		if e := &h.Entries[i]; e.Event == casefile.EventRequestRecall && e.Child.ID == id {
+			return whole(e.At)
+		}
+	}
+	return time.Time{}
 }
 
 // visitOf returns the visit in which a case stands, and brings it up to date with that case.
@@ -71,6 +89,9 @@ func (r *recorder) visitOf(m *procedure.Machine, c *casefile.Case) *Visit {
 	visit := r.ownVisits[key]
 	if visit == nil {
 		visit = &Visit{Case: r.history.Case.ID, round: restarts(c) + r.reissues}
+		if key.recalled != "" {
+			visit.splitAt = recallOf(r.history, key.recalled)
+		}
 		r.ownVisits[key] = visit
 		r.visits = append(r.visits, visit)
 	}
@@ -82,7 +103,7 @@ func (r *recorder) visitOf(m *procedure.Machine, c *casefile.Case) *Visit {
 
 	visit.Machine = m
 	visit.State = m.State(c.State)
-	visit.isRest = getsRestBy(visit.State, c.Visit.LimitIndex) && visit.extended.IsZero()
+	visit.isRest = getsRestBy(visit.State, c.Visit.LimitIndex) && visit.splitAt.IsZero()
 	// The clock may have no due date, as in a pause that has not ended. The visit then keeps the total that it had.
 	if total := totalOf(r.history, c); total != nil {
 		visit.total = total
@@ -93,7 +114,7 @@ func (r *recorder) visitOf(m *procedure.Machine, c *casefile.Case) *Visit {
 	// allowance for the holder.
 	if !c.Visit.Due.IsZero() && !c.Supplied {
 		visit.Due, visit.allowed = allowanceOf(r.history, m, c)
-		if from := visit.extended; !from.IsZero() {
+		if from := visit.splitAt; !from.IsZero() {
 			visit.allowed = running(r.history.Calendar, from, calendar.Later(from, visit.Due), c.Visit.Pauses)
 		}
 	}
@@ -122,7 +143,7 @@ func (r *recorder) splitVisit(e *history.Entry, at time.Time) {
 		overdue.total = &total
 	}
 
-	rest := &Visit{Case: overdue.Case, round: overdue.round, extended: at}
+	rest := &Visit{Case: overdue.Case, round: overdue.round, splitAt: at}
 	r.ownVisits[visitKeyOf(e.Before)] = rest
 	r.visits = append(r.visits, rest)
 }

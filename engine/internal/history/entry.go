@@ -12,7 +12,8 @@ import (
 // Entry is a journal entry together with its meaning for the case.
 type Entry struct {
 	*casefile.Entry
-	// Before is the case just before the entry, without values, documents, children and counts.
+	// Before is the case just before the entry, without values, documents and counts. Of its children it has only that
+	// of [casefile.Case.RecalledSteps].
 	Before *casefile.Case
 	// Machine is the version that Before is pinned to.
 	Machine *procedure.Machine

@@ -328,6 +328,7 @@ func (h *History) Wake() time.Time {
 
 // snapshot copies the current case. Apply changes timers in place, so they are cloned. The data, documents, lacks,
 // counts and children are dropped instead, so that the copy does not share them with the case.
+// Only the request of a recalled step is copied.
 func (h *History) snapshot() *casefile.Case {
 	c := *h.Case
 	c.Data = nil
@@ -336,6 +337,9 @@ func (h *History) snapshot() *casefile.Case {
 	c.StateCounts = nil
 	c.EventCounts = nil
 	c.Children = nil
+	if recalled := h.Case.RecalledSteps(); recalled != nil { // it decides whose work the step is
+		c.Children = []casefile.Child{*recalled}
+	}
 
 	c.Clocks = cloneTimers(c.Clocks)
 	c.Periods = cloneTimers(c.Periods)
