@@ -74,7 +74,7 @@ type ChargedCase struct {
 
 // addToWorkload counts a case if the officer holds it now. As in the overview, a case that waits is nobody's workload.
 func (w *officerWork) addToWorkload(c *presenter.Case) {
-	if !c.IsPending() || c.File.Wait != "" || c.File.Holder.Officer != w.officer {
+	if !c.IsPending() || c.File.Awaited() != "" || c.File.Holder.Officer != w.officer {
 		return
 	}
 

@@ -139,7 +139,7 @@ func (c *Case) Summary() view.Case {
 
 	doc.Holder = c.currentHolder()
 	doc.Duty = orNull(status.Duty.In(c.Lang))
-	doc.WaitsFor = orNull(string(file.Wait))
+	doc.WaitsFor = orNull(string(file.Awaited()))
 	doc.Task = file.Task(c.Machine) // "" unless the case waits for a program
 	if doc.Task != "" {
 		doc.TaskID = taskID(file, doc.Task)

@@ -115,7 +115,7 @@ func (c *Case) provedSummary() view.Case {
 	}
 
 	// A wait that has run out makes nobody late.
-	doc.Overdue = file.Visit.Expired && file.Wait == ""
+	doc.Overdue = file.Visit.Expired && file.Awaited() == ""
 	if file.IsResultOverdue() {
 		doc.Overdue = true
 		doc.ResultOverdue = true

@@ -83,7 +83,7 @@ func (b *builder) matchesAgency(item *Item) bool {
 	}
 	own := item.Own
 	waitsForAgency := own != nil && deref(item.View.WaitsFor) == string(procedure.WaitsForAgency)
-	return waitsForAgency && own.File.RecalledSteps() == nil && b.namesAgency(account.AwaitedBody(own.Machine, own.File))
+	return waitsForAgency && b.namesAgency(account.AwaitedBody(own.Machine, own.File))
 }
 
 // matchesFlags is the part of matchesQuery for the boolean filters.
