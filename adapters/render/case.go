@@ -34,7 +34,7 @@ func (p *Printer) holderCell(c *view.Case) string {
 	switch {
 	case c.Holder == nil:
 		return "-"
-	case c.Holder.AtOffice() != nil:
+	case c.AtOffice() != nil:
 		return c.Holder.Office.Label + "; " + p.describeDesk(c.Holder)
 	}
 	return c.Holder.Label()
@@ -108,7 +108,7 @@ func (p *Printer) summaryRows(c *view.Case) (rows [][]string) {
 // describeHolder names the officer, unit and role that hold c, or else the other office at which it is. c must be open
 // and not external.
 func (p *Printer) describeHolder(c *view.Case) string {
-	if office := c.Holder.AtOffice(); office != nil {
+	if office := c.AtOffice(); office != nil {
 		request := textIf(office.Request != nil, " ("+deref(office.Request)+")")
 		return office.Label + request + "; " + p.describeDesk(c.Holder) + p.absenceNote(c)
 	}

@@ -70,7 +70,7 @@ func (s *Story) Facts(lang i18n.Lang) []StoryFact {
 		Answer:   cmp.Or(s.Holder.OfficerLabel(), printer.Say("Not claimed")),
 		Detail:   s.Holder.UnitTitle,
 	}
-	if office := s.Holder.AtOffice(); office != nil {
+	if office := s.AtOffice(); office != nil {
 		holder.Answer = office.Label
 		holder.Detail = printer.Say("%s follows up", s.Holder.UnitTitle)
 	}

@@ -233,7 +233,7 @@ func (req *request) doneBanner(c *view.CaseDetail) *banner {
 	text := req.say("Recorded “%s”", shortTitle(entry.Brief.Action))
 	// A move that passes the case to another unit records its new holder, so the test of Holder is a precaution.
 	if entry.Handover != nil && entry.Holder != nil {
-		text += req.say(", handed to %s", placeOf(entry.Holder))
+		text += req.say(", handed to %s", placeOf(entry.Holder.Office, entry.Holder))
 	}
 	notice := newCaseBanner(c, text+":")
 

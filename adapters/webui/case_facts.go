@@ -45,7 +45,7 @@ func (req *request) caseFacts(c *view.CaseDetail) []caseFact {
 // holderFact names the other office at which a case is, or else the officer who holds it, or else the unit.
 func (req *request) holderFact(c *view.CaseDetail) caseFact {
 	holder := deref(c.Holder)
-	if holder.AtOffice() != nil {
+	if c.AtOffice() != nil {
 		return caseFact{Label: req.say("Who holds it"), Value: holder.Office.Label, Note: req.describeDesk(&holder)}
 	}
 
@@ -71,10 +71,10 @@ func (req *request) describeDesk(holder *view.Holder) string {
 	return req.say("%s follows up", desk)
 }
 
-// placeOf names the other office at which a case is, or else the unit that holds it.
-func placeOf(holder *view.Holder) string {
-	if holder.AtOffice() != nil {
-		return holder.Office.Label
+// placeOf names the other office at which a case is, or, if that is nil, the unit that holds it.
+func placeOf(office *view.Office, holder *view.Holder) string {
+	if office != nil {
+		return office.Label
 	}
 	return holder.UnitTitle
 }

@@ -144,7 +144,7 @@ func (req *request) describeRowHolder(c *view.Case) (name, note string) {
 	isUser := deref(holder.Officer) == req.user.Officer && !req.isElsewhere(c.District)
 
 	switch {
-	case holder.AtOffice() != nil:
+	case c.AtOffice() != nil:
 		return holder.Office.Label, req.describeDesk(holder)
 	case isUser && holder.Returned:
 		return req.say("Me"), req.say("returned to me")

@@ -199,7 +199,7 @@ func (req *request) applicantStages(progress *view.Progress) []stage {
 
 	default:
 		work.Current = true
-		work.Note = req.say("At: %s", placeOf(progress.Holder))
+		work.Note = req.say("At: %s", placeOf(progress.AtOffice(), progress.Holder))
 	}
 	return []stage{received, work, result}
 }

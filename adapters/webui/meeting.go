@@ -320,7 +320,7 @@ func (b *meetingBuilder) overdueRow(c *view.ListedCase, shares []view.Share) ove
 	listed := b.newCaseRow(c)
 	holder := deref(c.Holder)
 	// The name is never "Me", because the page is handed round.
-	holderName := cmp.Or(deref(holder.AtOffice()).Label, holder.OfficerLabel(), holder.UnitTitle, holder.Unit)
+	holderName := cmp.Or(deref(c.AtOffice()).Label, holder.OfficerLabel(), holder.UnitTitle, holder.Unit)
 
 	row := overdueRow{
 		Delay:       listed.Left,

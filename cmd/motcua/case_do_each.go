@@ -256,7 +256,7 @@ func (s *session) addDetails(ctx context.Context, answer *caseAnswer, result eng
 	if holder := after.Holder; holder != nil { // a case that has ended has none
 		answer.detail += " — "
 		switch {
-		case holder.AtOffice() != nil:
+		case after.AtOffice() != nil:
 			answer.detail += holder.Office.Label
 		case holder.Officer != nil:
 			answer.detail += holder.OfficerLabel() + ", " + holder.UnitTitle

@@ -42,7 +42,7 @@ type Case struct {
 	StepTarget *time.Time `json:"step_target"`
 	// Wait is why an open case has no StepDue, in words; otherwise null.
 	Wait *string `json:"wait"`
-	// WaitsFor is what the case waits for; null unless it is in a state of waiting.
+	// WaitsFor is what the case waits for; null unless it is in a state of waiting, and in a step that was recalled.
 	WaitsFor *string `json:"waits_for"`
 	// Task is the task that a program must now do for the case; omitted if there is none.
 	Task string `json:"task,omitempty"`
@@ -167,16 +167,14 @@ type Office struct {
 
 	// Label names the office in a sentence. For a field, it says which district is meant.
 	Label string `json:"-"`
-	// IsRecalled means that a head has recalled the step from the office, so that the desk has the case.
-	IsRecalled bool `json:"-"`
 }
 
 // AtOffice returns the other office that has the case. It is nil if there is none, or the step was recalled from it.
-func (h *Holder) AtOffice() *Office {
-	if h.Office == nil || h.Office.IsRecalled {
+func (c *Case) AtOffice() *Office {
+	if c.Holder == nil || c.WaitsFor == nil {
 		return nil
 	}
-	return h.Office
+	return c.Holder.Office
 }
 
 // Heading returns the title of the procedure, followed by the subject if there is one.

@@ -297,7 +297,7 @@ func (w *world) checkBackground(err error) {
 // isExpected reports whether each cause of an error is a planFailure, or the fault that deliveries have now.
 func (w *world) isExpected(err error) bool {
 	cause := errors.Unwrap(err)
-	switch outer := err.(type) { //nolint:errorlint // each level is examined by itself
+	switch outer := err.(type) { // each level is examined by itself
 	case *engine.Error: // it unwraps to its kind too, which is no cause
 		cause = outer.Err
 	case interface{ Unwrap() []error }:

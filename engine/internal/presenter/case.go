@@ -229,9 +229,6 @@ func (c *Case) currentHolder() *view.Holder {
 		holder.Office.Name = state.Name
 	}
 	doc.Office = c.office(holder.Office, c.File.OpenStepsRequest())
-	if doc.Office != nil {
-		doc.Office.IsRecalled = c.File.RecalledSteps() != nil
-	}
 	// An opinion that another district asked for is held in AnyRole, which no procedure declares, so Role returns nil.
 	// The procedure of an opinion declares a single role, whose title is used then.
 	if role := c.Machine.Role(holder.Role); role != nil {
