@@ -160,39 +160,6 @@ func TestTheReportSaysWhoDecides(t *testing.T) {
 	}
 }
 
-func TestAnAmendmentKeepsWhoDecides(t *testing.T) {
-	rows := []string{"Thẩm định;Chuyên viên", "Ký tờ trình;Giám đốc Sở Y tế", "Đóng dấu;Văn thư", "Xem xét, quyết định;UBND tỉnh"}
-	first := read(t, tableOf(title, rows...), Options{Decision: "1/QĐ"})
-	const mark = "    decides: true\n"
-	corrected := publish(first, mark, "", "owner: signer@so_y_te\n", "owner: signer@so_y_te\n"+mark)
-	for name, c := range map[string]struct {
-		published Catalogue
-		rows      []string
-		want      int
-		isKept    bool
-	}{
-		"another row is new":      {corrected, slices.Concat([]string{"Tiếp nhận;Một cửa"}, rows), 2, true},
-		"its row is gone":         {corrected, slices.Concat(rows[:1], rows[2:]), 2, false},
-		"the proposed row is new": {corrected, slices.Concat(rows, []string{"Ký;Chủ tịch UBND tỉnh"}), 4, false},
-	} {
-		t.Run(name, func(t *testing.T) {
-			p := read(t, tableOf(title, c.rows...), Options{Decision: "1/QĐ", Catalogue: c.published}).Procedures[0]
-			if p.IsUnchanged || !strings.Contains(string(p.Text), "version: 2\n") || !strings.Contains(string(p.Text), "follows: one-stop-3\n") {
-				t.Fatalf("it is not the next version:\n%s", p.Text)
-			}
-			isNamed := strings.Contains(fmt.Sprint(p.Problems), "the decision stays at line 6 as in the published version, although the table suggests line 8")
-			if got := decidingRow(t, p); got != c.want || isNamed != c.isKept {
-				t.Errorf("row %d decides, want %d: %q", got+1, c.want+1, p.Problems)
-			}
-			checkNoEarlyResult(t, p, c.want)
-		})
-	}
-	p := read(t, tableOf(title, rows...), Options{Decision: "1/QĐ", Catalogue: corrected}).Procedures[0]
-	if !p.IsUnchanged || !strings.Contains(p.Decider, "Giám đốc Sở Y tế") {
-		t.Errorf("the same annex undoes the correction: %s\n%s", p.Decider, p.Text)
-	}
-}
-
 func TestAPostingGetsARemark(t *testing.T) {
 	rows := strings.Split(inCommune+"Niêm yết công khai kết luận;Chuyên viên Phòng Kinh tế > Ký quyết định;Chủ tịch UBND xã"+handedOver, " > ")
 	p := read(t, tableOf(title, rows...), Options{}).Procedures[0]

@@ -166,67 +166,6 @@ func TestAnAmendmentIsRecognised(t *testing.T) {
 	}
 }
 
-func TestAnAmendmentKeepsNamesAndCorrections(t *testing.T) {
-	rows := []string{"Nhận đơn;Một cửa", "Xem xét;Trưởng phòng", "Thẩm định;Chuyên viên", "Xem xét;Trưởng phòng", "Ký duyệt;Chủ tịch UBND xã", "Đóng dấu;Văn thư"}
-	names := []string{"nhan_don", "xem_xet", "tham_dinh", "xem_xet_2", "ky_duyet", "dong_dau"}
-	c := publish(read(t, tableOf(title, rows...), Options{Decision: "1/QĐ"}),
-		"owner: officer\n", "owner: officer@kinh_te\n    needs: [anh]\n", "owner: signer\n", "owner: signer\n    not_by: tham_dinh\n",
-		"steps:\n", "fee: 5000\ndocuments: {don: Đơn, anh: Ảnh}\nsteps:\n")
-	amend := func(rows, want []string) Procedure {
-		t.Helper()
-		r := read(t, tableOf(title, rows...), Options{Decision: "2/QĐ", Catalogue: c})
-		var got []string
-		for _, row := range source.Read(r.Procedures[0].Text).Rows() {
-			got = append(got, row.Name)
-		}
-		if !slices.Equal(got, want) || len(r.Actors) > 0 {
-			t.Errorf("the steps are %v, want %v; new wordings: %v", got, want, r.Actors)
-		}
-		return r.Procedures[0]
-	}
-	if p := amend(rows, nil); !p.IsUnchanged {
-		t.Errorf("the same annex changes the procedure:\n%s", p.Text)
-	}
-	for i := range rows {
-		p := amend(slices.Delete(slices.Clone(rows), i, i+1), slices.Delete(slices.Clone(names), i, i+1))
-		for _, kept := range []string{"officer@kinh_te", "anh: Ảnh"} {
-			if bytes.Contains(p.Text, []byte(kept)) != (i != 2) || (len(p.Lost) > 0) != (i == 2 || i == 4) || !bytes.Contains(p.Text, []byte("fee: 5000")) {
-				t.Errorf("without row %d, lost: %v\n%s", i+1, p.Lost, p.Text)
-			}
-		}
-		amend(slices.Insert(slices.Clone(rows), i, "Kiểm tra;Chuyên viên"), slices.Insert(slices.Clone(names), i, "kiem_tra"))
-	}
-	amend(slices.Concat(rows[:1], []string{"Thẩm tra hồ sơ;Chuyên viên"}, rows[3:]), slices.Concat(names[:1], names[2:]))
-	amend(slices.Concat(rows[1:], rows[:1]), append(slices.Clone(names[1:]), "nhan_don_2"))
-}
-
-func TestAnAmendmentKeepsAnAddedTimeAndNamesAnAddedStep(t *testing.T) {
-	annex := title + head + one + two + "B3;Ký;Chủ tịch;Không quy định\n" + total
-	c := publish(read(t, annex, Options{}), "owner: signer\n", "owner: signer\n    within: 1 giờ\n")
-	if p := read(t, annex, Options{Catalogue: c}).Procedures[0]; !p.IsUnchanged {
-		t.Errorf("the time is lost:\n%s", p.Text)
-	}
-	c = publish(read(t, annex, Options{}), "steps:\n", "steps:\n  so_hoa: {owner: clerk, duty: Số hóa}\n")
-	if p := read(t, annex, Options{Catalogue: c}).Procedures[0]; fmt.Sprint(p.Lost) != "[the step «Số hóa», which was added by hand]" {
-		t.Error(p.Lost)
-	}
-}
-
-func TestAnAmendmentKeepsACorrectedTotal(t *testing.T) {
-	annex := tableOf(title, "Chuyên viên", "Chủ tịch UBND xã")
-	c := publish(read(t, annex, Options{Decision: "1/QĐ"}), `within: "2 ngày làm việc"`, `within: "3 ngày làm việc"`)
-	if p := read(t, annex, Options{Decision: "1/QĐ", Catalogue: c}).Procedures[0]; !p.IsUnchanged {
-		t.Errorf("the same annex changes the procedure:\n%s", p.Text)
-	}
-	if p := read(t, annex, Options{Decision: "2/QĐ", Catalogue: c}).Procedures[0]; !bytes.Contains(p.Text, []byte("within: 3 ngày")) || len(p.Problems) != 1 {
-		t.Errorf("the correction is not kept and named: %v\n%s", p.Problems, p.Text)
-	}
-	p := read(t, tableOf(title, "Chuyên viên"), Options{Decision: "2/QĐ", Catalogue: c}).Procedures[0]
-	if !bytes.Contains(p.Text, []byte(source.TotalComment+"1 ngày làm việc\nwithin: 1 ngày làm việc")) {
-		t.Errorf("the amended total is not taken:\n%s", p.Text)
-	}
-}
-
 func TestADoubtfulDivisionIsAsked(t *testing.T) {
 	for _, duty := range []string{"Lấy ý kiến phối hợp", "Xác minh"} {
 		annex := tableOf(title, "Chuyên viên", duty+";Chuyên viên Phòng Văn hóa", "Lãnh đạo phòng", "Chủ tịch UBND xã")
@@ -257,29 +196,6 @@ func TestADoubtfulSignatureIsNoted(t *testing.T) {
 	} {
 		if p := read(t, tableOf(title, strings.Split(rows, " > ")...), Options{}).Procedures[0]; len(p.Problems) != want {
 			t.Error(rows, p.Problems)
-		}
-	}
-}
-
-func TestAnAmendmentKeepsCorrectedRows(t *testing.T) {
-	annex := tableOf(title, "Thẩm định;Chuyên viên Phòng Kinh tế", "Ký;Chủ tịch UBND xã")
-	first := read(t, annex, Options{Decision: "1/QĐ"})
-	for _, c := range []struct{ old, corrected, row, amended string }{
-		{"owner: officer@kinh_te", "owner: officer@van_phong", "Công chức Phòng Kinh tế", "Công chức Phòng Văn hóa"},
-		{`duty: "Thẩm định"`, "duty: Thẩm tra", "Chuyên viên Phòng Kinh tế", ""},
-		{`within: "1 ngày"`, "within: 4 giờ", "Chuyên viên Phòng Kinh tế", ""},
-	} {
-		o := Options{Decision: "2/QĐ", Catalogue: publish(first, c.old, c.corrected)}
-		p := read(t, strings.Replace(annex, "Chuyên viên Phòng Kinh tế", c.row, 1), o).Procedures[0]
-		if !bytes.Contains(p.Text, []byte(c.corrected)) || !strings.Contains(fmt.Sprint(p.Problems), "stays") {
-			t.Errorf("%q is not kept and named: %v\n%s", c.corrected, p.Problems, p.Text)
-		}
-		changes := strings.NewReplacer("Thẩm định", "Thẩm định đơn", ";1 ngày", ";2 ngày")
-		if c.amended != "" {
-			changes = strings.NewReplacer("Chuyên viên Phòng Kinh tế", c.amended)
-		}
-		if p = read(t, changes.Replace(annex), o).Procedures[0]; p.IsUnchanged || bytes.Contains(p.Text, []byte(c.corrected)) {
-			t.Errorf("%q outlasts its amendment:\n%s", c.corrected, p.Text)
 		}
 	}
 }

@@ -82,7 +82,7 @@ func (t *table) procedure(name string, opts *Options) (Procedure, error) {
 	t.checkPostings()
 	// setDecision calls this function only for an amendment, to learn which row decides in the amended file.
 	decision := t.setDecision(func() int {
-		file := source.Amend(t.amends.file, t.format(name, total, opts), t.amends.next).File
+		file := source.Amend(t.amends.file, nil, t.format(name, total, opts), t.amends.next).File
 		return slices.IndexFunc(source.Read(file).Rows(), func(r source.Row) bool { return r.Decides })
 	})
 
@@ -122,7 +122,7 @@ func (t *table) procedure(name string, opts *Options) (Procedure, error) {
 // version is needed, it marks result as unchanged.
 func (t *table) makeAmendment(result *Procedure, opts *Options) {
 	old := t.amends
-	amended := source.Amend(old.file, result.Text, old.next)
+	amended := source.Amend(old.file, nil, result.Text, old.next)
 	result.Name = old.Name
 	result.Amends = old.Version
 	result.Text = amended.File
@@ -130,15 +130,7 @@ func (t *table) makeAmendment(result *Procedure, opts *Options) {
 		result.Lost = append(result.Lost, lost.In(opts.Lang))
 	}
 
-	// amended.Kept lists the corrections by hand that differ from the table. Another legal decision may mean to go back
-	// to what the table says, so they count as a change, which a person must verify.
 	isSameDecision := i18n.Fold(old.Decision) == i18n.Fold(opts.Decision)
-	if !isSameDecision {
-		for _, kept := range amended.Kept {
-			amended.IsChanged = true
-			t.note("%v stays as it was corrected by hand, because the table is unchanged there", kept)
-		}
-	}
 
 	// A procedure that stands needs no new version for a table that changes nothing. It stands if a district has
 	// adopted it. One of the province usually runs in no district, so it also stands if it is not withdrawn, except
@@ -354,8 +346,7 @@ func (t *table) format(name string, total amount, opts *Options) []byte {
 	file.line("title: %s", quote(t.fullTitle()))
 
 	file.legal(t.problems, opts)
-	// A YAML comment repeats the total, so that a later import can tell a correction by hand from an amendment.
-	file.line("follows: one-stop-3\n%s%s\nwithin: %s", source.TotalComment, total, quote(total.String()))
+	file.line("follows: one-stop-3\nwithin: %s", quote(total.String()))
 	file.offices(t.steps)
 
 	file.line("steps:")
@@ -449,9 +440,6 @@ func (f *procedureFile) step(s *step) {
 	if s.section != "" {
 		f.line("  # %s", s.section)
 	}
-	// A YAML comment records what the table says, so that a later import can tell a correction by hand from an
-	// amendment.
-	f.line("  %s%s", source.RowComment, strings.Join(strings.Fields(s.within+" | "+duty), " "))
 
 	f.line("  %s:\n    owner: %s", s.name, ownerText(s.Owner))
 	// From the actor as written, a later import learns which role has been confirmed for it: see Catalogue.confirmed.

@@ -2,7 +2,9 @@ package source
 
 import (
 	"bytes"
+	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
@@ -19,6 +21,24 @@ type Heading struct {
 	Decision     string        // as in [procedure.Legal]
 	From         calendar.Date // likewise
 	Confidential bool
+}
+
+// HasCodeOf reports whether two procedures share a national code at one level. A procedure without a level counts as a
+// commune's. A code also matches itself with a province's suffix, as in "1.000001.H05".
+func (h Heading) HasCodeOf(other Heading) bool {
+	isSameLevel := cmp.Or(h.Level, "commune") == cmp.Or(other.Level, "commune")
+	if h.Code == "" || other.Code == "" || !isSameLevel {
+		return false
+	}
+
+	for a := range strings.SplitSeq(h.Code, ", ") {
+		for b := range strings.SplitSeq(other.Code, ", ") {
+			if strings.HasPrefix(a+".", b+".") || strings.HasPrefix(b+".", a+".") {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // headingKeys are the top-level keys that make up a Heading.

@@ -20,6 +20,7 @@ type shortForm struct {
 	needs  []procedure.Need    // key needs
 	steps  []step              // the rows, until expand joins those at another office
 	rows   []Row               // the steps as they are written
+	annex  string              // key annex
 
 	// origins maps a path of the expansion to the path of the short file that it comes from.
 	origins map[string]string
@@ -75,6 +76,19 @@ func (p *Parsed) Rows() []Row {
 		return nil
 	}
 	return p.short.rows
+}
+
+// annexKey is the key under which an imported file keeps the rows of the worksheet that it was built from.
+const annexKey = "annex"
+
+// Annex returns the key annex of a short file: the rows of the worksheet that it was built from, as CSV. Only the next
+// import reads them. They are no part of the definition, and so of no hash and no comparison of versions. Annex returns
+// "" for a file without the key, and wherever [Parsed.Rows] returns nil.
+func (p *Parsed) Annex() string {
+	if p.short == nil {
+		return ""
+	}
+	return p.short.annex
 }
 
 // notCounted is what tables write in place of a limit for a step that pauses the clock.
@@ -173,6 +187,7 @@ func (s *shortForm) keys() mapping {
 		key("warn_at", with(&s.warnAt, (*reader).warnings)),
 		key("needs", with(&s.needs, (*reader).needs)),
 		required("steps", entriesUpTo(maxSteps+1, &s.steps, s.stepDecoder)),
+		key(annexKey, str(&s.annex)),
 	)
 }
 

@@ -109,7 +109,7 @@ func ReadTable(b []byte, lang i18n.Lang) *Table {
 }
 
 // readSteps sets t.Roles to the titles of the roles, and t.Steps to the cells of each step. A step's note joins its key
-// written and the comments above it, except a [RowComment].
+// written and the comments above it.
 func (t *Table) readSteps(root *node, notes comments) {
 	roles := rolesOf(root)
 	for _, role := range roles {
@@ -142,9 +142,7 @@ func (t *Table) readSteps(root *node, notes comments) {
 		}
 
 		for _, comment := range notes.above[step.key] {
-			if !strings.HasPrefix(comment, RowComment) { // that one only records the time and the duty as imported
-				row.Note = strings.TrimSpace(row.Note + " " + strings.TrimLeft(comment, "# "))
-			}
+			row.Note = strings.TrimSpace(row.Note + " " + strings.TrimLeft(comment, "# "))
 		}
 		t.Steps = append(t.Steps, row)
 	}

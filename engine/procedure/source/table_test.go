@@ -198,7 +198,7 @@ func TestAmendKeepsWhatAnAnnexDoesNotSay(t *testing.T) {
 		"every-key 7 [application proposal draft signed] 1.200.000 đồng false": shortFiles(t)[0],
 		"long 7 [a draft signed]  true":                                        []byte("language: 1\nprocedure: long\nversion: 4\nconfidential: true\ndocuments: {a: A, b: B}\nopen: {to: a, needs: [a]}\n"),
 	} {
-		_, d, faults := source.Procedure("", source.Amend(published, []byte(draft), 7).File, nil)
+		_, d, faults := source.Procedure("", source.Amend(published, nil, []byte(draft), 7).File, nil)
 		var attachments []string
 		for _, p := range d.Documents {
 			attachments = append(attachments, p.Name)
@@ -211,7 +211,7 @@ func TestAmendKeepsWhatAnAnnexDoesNotSay(t *testing.T) {
 
 func TestADraftWithoutLegalSourcesKeepsThePublishedBasis(t *testing.T) {
 	const draft = "language: 1\nprocedure: new\nversion: 1\ntitle: Mới\nfollows: one-stop-3\nwithin: 3 ngày\nsteps: {a: {owner: signer, duty: Ký, decides: true}}\n"
-	amended := source.Amend([]byte(draft+"legal: {basis: [Luật]}\n"), []byte(draft), 2).File
+	amended := source.Amend([]byte(draft+"legal: {basis: [Luật]}\n"), nil, []byte(draft), 2).File
 	if table := source.ReadTable(amended, i18n.VI); table == nil || fmt.Sprint(table.Basis) != "[Luật]" {
 		t.Errorf("the basis is lost in\n%s", amended)
 	}

@@ -149,6 +149,13 @@ func quoted(s string) string {
 // isBlock reports whether a node is written on lines of its own.
 func (n *node) isBlock() bool { return !n.flow && len(n.pairs)+len(n.items) > 0 }
 
+// isLiteral reports whether a node is a text of several lines that a block after | holds exactly. Such a block takes
+// its indentation from its first line, and loses the line breaks at its end.
+func (n *node) isLiteral() bool {
+	hasLines := n.kind == textNode && strings.Contains(n.text, "\n")
+	return hasLines && n.text == strings.TrimSpace(n.text) && !strings.ContainsFunc(n.text, isInvisible)
+}
+
 // comments holds the comments of a file by the key or item that they stand above or after. Those at the
 // end of the file stand above nil.
 type comments struct{ above, after map[*node][]string }
@@ -213,6 +220,13 @@ func (c comments) write(n *node) form {
 	}
 
 	for _, p := range n.pairs {
+		if p.value.isLiteral() {
+			writeLine(p.key, quoted(p.key.text)+": |")
+			for line := range strings.SplitSeq(p.value.text, "\n") {
+				lines = append(lines, "  "+line)
+			}
+			continue
+		}
 		if !p.value.isBlock() {
 			writeLine(p.key, quoted(p.key.text)+": "+p.value.inline())
 			continue
