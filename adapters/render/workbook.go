@@ -5,6 +5,7 @@ import (
 	"encoding/xml"
 	"fmt"
 	"io"
+	"strconv"
 	"strings"
 	"time"
 	"unicode/utf8"
@@ -13,14 +14,14 @@ import (
 )
 
 // sheet is a table of a workbook. The first row is its heading. A cell is an int, a float64, a string or a
-// calendar.Date, and there are at most 26 columns.
+// calendar.Date.
 type sheet struct {
 	name string
 	rows [][]any
 	bold map[int]bool // by index, the rows of totals
 }
 
-// sheetStyles is the style sheet of every workbook.
+// sheetStyles is the style sheet of a workbook of figures.
 const sheetStyles = `<styleSheet xmlns="` + sheetSchema + `"><numFmts><numFmt numFmtId="164" formatCode="dd/mm/yyyy"/></numFmts>` +
 	`<fonts><font><sz val="11"/><name val="Arial"/></font><font><b/><sz val="11"/><name val="Arial"/></font></fonts>` +
 	`<fills><fill><patternFill patternType="none"/></fill><fill><patternFill patternType="gray125"/></fill></fills>` +
@@ -37,11 +38,19 @@ const (
 	sheetType     = "application/vnd.openxmlformats-officedocument.spreadsheetml."
 )
 
-// writeWorkbook writes an .xlsx file (ECMA-376). Text is stored as inline strings, which are never read as
-// formulas.
+// writeWorkbook writes a workbook of figures.
 func writeWorkbook(out io.Writer, sheets ...sheet) error {
+	encoded := mapSlice(sheets, func(s sheet) encodedSheet { return encodedSheet{s.name, s.xml()} })
+	return packWorkbook(out, sheetStyles, encoded...)
+}
+
+// encodedSheet is the name of a sheet and its XML.
+type encodedSheet struct{ name, xml string }
+
+// packWorkbook writes an .xlsx file (ECMA-376). styles is the style sheet that the cells refer to.
+func packWorkbook(out io.Writer, styles string, sheets ...encodedSheet) error {
 	archive := zip.NewWriter(out)
-	for _, part := range workbookParts(sheets) {
+	for _, part := range workbookParts(styles, sheets) {
 		file, err := archive.Create(part.path)
 		if err != nil {
 			return err
@@ -57,7 +66,7 @@ func writeWorkbook(out io.Writer, sheets ...sheet) error {
 type workbookPart struct{ path, content string }
 
 // workbookParts returns the files that describe a workbook, followed by one for each sheet.
-func workbookParts(sheets []sheet) []workbookPart {
+func workbookParts(styles string, sheets []encodedSheet) []workbookPart {
 	var sheetTypes, sheetNames, sheetLinks string
 	var sheetParts []workbookPart
 	for i, s := range sheets {
@@ -66,7 +75,7 @@ func workbookParts(sheets []sheet) []workbookPart {
 		sheetTypes += `<Override PartName="/xl/worksheets/` + file + `" ContentType="` + sheetType + `worksheet+xml"/>`
 		sheetNames += fmt.Sprintf(`<sheet name="%s" sheetId="%d" r:id="r%[2]d"/>`, escape(s.name), id)
 		sheetLinks += fmt.Sprintf(`<Relationship Id="r%d" Type="%s/worksheet" Target="worksheets/%s"/>`, id, officeSchema, file)
-		sheetParts = append(sheetParts, workbookPart{"xl/worksheets/" + file, s.xml()})
+		sheetParts = append(sheetParts, workbookPart{"xl/worksheets/" + file, s.xml})
 	}
 
 	contentTypes := `<Types xmlns="` + packageSchema + `content-types">` +
@@ -88,15 +97,18 @@ func workbookParts(sheets []sheet) []workbookPart {
 		{"_rels/.rels", relationships(workbookLink)},
 		{"xl/workbook.xml", workbook},
 		{"xl/_rels/workbook.xml.rels", relationships(sheetLinks + stylesLink)},
-		{"xl/styles.xml", sheetStyles},
+		{"xl/styles.xml", styles},
 	}, sheetParts...)
 }
+
+// sheetStart begins the XML of a sheet whose first row stays in view.
+const sheetStart = `<worksheet xmlns="` + sheetSchema + `"><sheetViews><sheetView workbookViewId="0">` +
+	`<pane ySplit="1" topLeftCell="A2" activePane="bottomLeft" state="frozen"/></sheetView></sheetViews>`
 
 // xml returns the worksheet, with its heading frozen at the top.
 func (s *sheet) xml() string {
 	var out strings.Builder
-	out.WriteString(`<worksheet xmlns="` + sheetSchema + `"><sheetViews><sheetView workbookViewId="0">` +
-		`<pane ySplit="1" topLeftCell="A2" activePane="bottomLeft" state="frozen"/></sheetView></sheetViews><cols>`)
+	out.WriteString(sheetStart + `<cols>`)
 	for j := range s.rows[0] {
 		fmt.Fprintf(&out, `<col min="%d" max="%[1]d" width="%d" customWidth="1"/>`, j+1, s.width(j))
 	}
@@ -112,7 +124,7 @@ func (s *sheet) xml() string {
 
 		fmt.Fprintf(&out, `<row r="%d">`, i+1)
 		for j, cell := range row {
-			writeSheetCell(&out, fmt.Sprintf("%c%d", 'A'+j, i+1), style, cell)
+			writeSheetCell(&out, cellAddress(j, i), style, cell)
 		}
 		out.WriteString(`</row>`)
 	}
@@ -129,7 +141,17 @@ const (
 	boldDecimalCellStyle
 )
 
-// writeSheetCell writes the cell at an address such as "B2". A zero date leaves the cell empty.
+// cellAddress returns an address such as "B2" or "AA1". The column and the row count from 0.
+func cellAddress(column, row int) string {
+	letters := ""
+	for n := column + 1; n > 0; n = (n - 1) / 26 {
+		letters = string(rune('A'+(n-1)%26)) + letters
+	}
+	return letters + strconv.Itoa(row+1)
+}
+
+// writeSheetCell writes the cell at an address. Text is stored as an inline string, which is never read as a formula.
+// A zero date leaves the cell empty.
 func writeSheetCell(out *strings.Builder, address string, style int, cell any) {
 	switch cell := cell.(type) {
 	case string:
