@@ -16,6 +16,7 @@ const MaxFile = 32 << 20
 const (
 	maxUnzip   = 128 << 20 // bytes after unpacking
 	maxText    = 32 << 20  // bytes of text kept from a file
+	maxToken   = 4 << 20   // bytes of one tag or one text in XML or HTML; a tag's attributes take many times that
 	maxCells   = 2 << 20   // cells kept from a file
 	maxColumns = 256       // columns beyond this are ignored
 	maxParts   = 10_000    // files in an archive, and relationships of one of them
@@ -145,9 +146,11 @@ func (b *Book) fillMerged() error {
 
 			text := rows[top].Cells[merged.Column]
 			for i := top + 1; i < len(rows) && rows[i].Line <= merged.To; i++ {
-				rows[i].set(merged.Column, text)
-				filled++
-				if filled > maxCells { // ranges may overlap, so the size of the book does not bound the work
+				// The size of the book bounds neither the work, because ranges may overlap, nor the memory, because a
+				// range far to the right widens each of its rows.
+				added := rows[i].set(merged.Column, text)
+				filled += max(added, 1)
+				if filled > maxCells {
 					return ErrLarge
 				}
 			}

@@ -22,10 +22,13 @@ type markup struct {
 
 type attribute struct{ key, value []byte }
 
+// maxAttributes is how many attributes of a tag are kept. The tags that are read have far fewer.
+const maxAttributes = 100
+
 // walk calls visit for each token until it fails or the document ends.
 func walk(r io.Reader, isHTML bool, visit func(*markup) error) error {
 	m := &markup{Tokenizer: html.NewTokenizer(r), isHTML: isHTML}
-	m.SetMaxBuf(maxText)
+	m.SetMaxBuf(maxToken)
 	m.AllowCDATA(true)
 	for {
 		m.kind = m.Next()
@@ -34,7 +37,7 @@ func walk(r io.Reader, isHTML bool, visit func(*markup) error) error {
 			if m.Err() == io.EOF { //nolint:errorlint // a wrapped EOF is a read that failed, not the end
 				return nil
 			}
-			// A read has failed, as on a corrupt part of an archive, or one token is longer than maxText.
+			// A read has failed, as on a corrupt part of an archive, or one token is longer than maxToken.
 			return ErrDamaged
 		case html.StartTagToken, html.SelfClosingTagToken, html.EndTagToken:
 			m.readTag()
@@ -53,7 +56,7 @@ func (m *markup) readTag() {
 	m.name = name
 	m.empty = m.kind == html.SelfClosingTagToken
 	m.attrs = m.attrs[:0]
-	for more {
+	for more && len(m.attrs) < maxAttributes {
 		var a attribute
 		a.key, a.value, more = m.TagAttr()
 		m.attrs = append(m.attrs, a)
