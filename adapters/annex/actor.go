@@ -13,7 +13,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// This file reads one actor, that is, one cell of the column of who acts. owner.go completes it from its table.
+// This file is the dictionary of actors. It finds the rank and the bodies in one cell of the column of who acts.
 
 const desk = "one_stop"
 
@@ -121,9 +121,8 @@ func rankOf(text string) string {
 type body struct {
 	kind string // the words that say what it is, such as "so" or "phong"
 	name string // the words after them, such as "y_te"; "" in "Lãnh đạo Sở"
-	// initials are those of the name. They join an abbreviation, for which isShort is set, to what it stands for.
+	// initials are those of the name. They stand for one that is too long for a role.
 	initials string
-	isShort  bool
 }
 
 // The bodies that an actor can mean in many ways.
@@ -277,13 +276,12 @@ func (p phrase) name(kind string) (body, phrase) {
 			}
 			parts = append(parts, word)
 
-			// An abbreviation enters the initials whole, so that "VHXH" has those of "Văn hóa - Xã hội" and spellOut
-			// can join the two. If the phrase is all in capitals, only the lack of a vowel marks an abbreviation.
+			// An abbreviation enters the initials whole, so that "VHXH" has those of "Văn hóa - Xã hội".
+			// If the phrase is all in capitals, only the lack of a vowel marks an abbreviation.
 			// A single capital is none: it may be a syllable, as in "Y tế".
 			isInCapitals := len(word) > 1 && written == strings.ToUpper(written)
 			if isInCapitals && (hasLowerCase || !strings.ContainsAny(word, "aeiouy")) {
 				named.initials += word
-				named.isShort = true
 			} else {
 				named.initials += word[:1]
 			}
@@ -351,14 +349,6 @@ type mention struct {
 	isOfCommune, isOfProvince bool
 }
 
-// means reports whether two actors name the same rank and division, and the same agency if both name one.
-func (m *mention) means(other *mention) bool {
-	division, _ := m.division.inCommune()
-	otherDivision, _ := other.division.inCommune()
-	agenciesAgree := m.agency.is(other.agency) || m.agency.isZero() || other.agency.isZero()
-	return m.rank == other.rank && division.is(otherDivision) && agenciesAgree
-}
-
 // readActor returns the rank and the bodies that an actor names. Of several people it takes one rank (see rankOf), but
 // the bodies may come from any of them. An actor without a rank is an officer.
 func readActor(text string) mention {
@@ -394,8 +384,8 @@ func readActor(text string) mention {
 		// Nothing was recognised, so the words themselves name the body: see unknownKind. A bare "Phòng" has no body
 		// either, because readBodies drops it, but it means the table's own division. Like an empty cell, it stays a
 		// plain officer, whose body the table supplies.
-		firstWords := phrase(strings.Fields(shorten(plain, maxName+1)))
-		actor.agency, _ = firstWords.name(unknownKind)
+		beginning := phrase(strings.Fields(shorten(plain, maxName+1)))
+		actor.agency, _ = beginning.name(unknownKind)
 		// The body of a role must begin with a letter. If no word is left, or the first is a number, the actor joins
 		// the consulted bodies instead, which have a valid name and are outside.
 		if actor.agency.name == "" || actor.agency.name[0] <= '9' {
@@ -482,8 +472,7 @@ func (m *mention) placeAgency(plain string) {
 		m.agency = serviceCentre
 	case isAtDesk && m.rank == procedure.RankClerk && kind == serviceCentre.kind:
 		// "Văn thư Trung tâm Phục vụ hành chính công" issues the papers of the agency that has the case, and would
-		// otherwise count as another body. Without an agency, the clerk takes that of an earlier row or of the table:
-		// see agencyOf.
+		// otherwise count as another body. Without an agency, the clerk belongs to the signer before.
 		m.agency = body{}
 	case m.rank == "" && m.meansConsultedBodies(plain):
 		// An actor with a rank is a person in one body, even if its words mention consulting.
@@ -550,20 +539,12 @@ var communeDivisions = []struct {
 	}},
 }
 
-// inCommune returns the division of a commune that b is another name of, and whether there is one.
-func (b body) inCommune() (body, bool) {
+// inCommune returns the division of a commune that b is another name of, or else b.
+func (b body) inCommune() body {
 	for _, d := range communeDivisions {
 		if b.kind == d.body.kind && (d.names == nil || hasPrefix(b.name, d.names...)) {
-			return d.body, true
+			return d.body
 		}
 	}
-	return b, false
-}
-
-// RoleOf returns the role that an actor means by itself, such as "head@kinh_te".
-func RoleOf(text string) string {
-	t := &table{steps: []step{{mention: readActor(text)}}}
-	t.level, _ = t.levelOfRows()
-	t.propose(mention{})
-	return t.steps[0].Owner
+	return b
 }

@@ -8,7 +8,6 @@ import (
 
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -24,8 +23,6 @@ type published struct {
 	next        int  // the first free version number
 	isAdopted   bool // some district runs it or has scheduled it
 	isWithdrawn bool
-	table       *table   // its rows as they were written
-	answers     []Answer // the role of each row
 }
 
 // LoadCatalogue reads the procedures of a coverage with find, which is the method Procedure of an engine's client. Of
@@ -66,56 +63,24 @@ func LoadCatalogue(
 
 func (c *Catalogue) add(file []byte, next int, isAdopted bool) *published {
 	p := &published{Heading: source.ReadHeading(file), file: file, next: next, isAdopted: isAdopted}
-	p.table = &table{level: p.Level}
-	for _, row := range source.Read(file).Rows() {
-		p.table.steps = append(p.table.steps, step{name: row.Name, written: row.Written, mention: readActor(row.Written)})
-		p.answers = append(p.answers, Answer{row.Owner, row.IsOutside})
-	}
 	c.procedures = append(c.procedures, p)
 	return p
 }
 
-// confirmed returns the roles that each actor has in the catalogue, by its key. It also spells out the abbreviations in
-// the tables of an annex, which it changes in place.
-func (c Catalogue) confirmed(annex []*table) map[string][]Answer {
-	// Work on copies, because spellOut and propose change the steps.
-	var tables []*table
+// names returns a new set of the names of the procedures.
+func (c Catalogue) names() map[string]bool {
+	names := map[string]bool{}
 	for _, p := range c.procedures {
-		tables = append(tables, &table{level: p.Level, steps: slices.Clone(p.table.steps)})
+		names[p.Name] = true
 	}
-	spellOut(slices.Concat(tables, annex))
+	return names
+}
 
-	known := map[string][]Answer{}
-	for i, t := range tables {
-		t.propose(mention{})
-		for j, answer := range c.procedures[i].answers {
-			s := &t.steps[j]
-			actor := s.proposedActor()
-			if actor.Written == "" { // a row that names nobody confirms no actor
-				continue
-			}
-
-			keys := []string{actor.Key}
-			if actor.NamesBody {
-				// The key includes the role. The published role may differ from the proposed one, as when the table
-				// was told its body, so both keys lead to the answer.
-				s.Answer = answer
-				keys = append(keys, s.proposedActor().Key)
-			} else {
-				// The body is each table's own, so only the rank carries over.
-				rank, _ := procedure.SplitRole(answer.Owner)
-				answer = Answer{Owner: rank}
-			}
-
-			// Each role is listed once, because setOwners takes an actor as confirmed only if it has exactly one.
-			for _, key := range keys {
-				if !slices.Contains(known[key], answer) {
-					known[key] = append(known[key], answer)
-				}
-			}
-		}
+func levelText(level string) i18n.Text {
+	if cmp.Or(level, commune) == commune {
+		return i18n.T("a commune")
 	}
-	return known
+	return i18n.T("the province")
 }
 
 // match finds the procedure that each table amends, by its code and level or else by its title: see matchTable.
@@ -138,10 +103,11 @@ func (c Catalogue) match(tables []*table) {
 		for i, t := range rivals {
 			if i != winner {
 				t.amends = nil
-				t.note("several tables match «%s», so this one is a new procedure", p.Name)
+				t.amendsDoubt = i18n.T("several tables match «%s», so this one is a new procedure", p.Name)
 			}
 		}
 	}
+	c.checkTitles(tables)
 }
 
 // matchTable sets t.amends, without regard to the other tables.
@@ -159,9 +125,9 @@ func (c Catalogue) matchTable(t *table) {
 		t.amends = sameCode[0]
 	case len(sameTitle) == 1:
 		t.amends = sameTitle[0]
-		t.note("only by its title was it taken to amend «%s»", t.amends.Name)
+		t.amendsDoubt = i18n.T("only by its title was it taken to amend «%s»", t.amends.Name)
 	case len(sameCode) > 0 || len(sameTitle) > 0:
-		t.note("several procedures have its code or its title, so this table is a new procedure")
+		t.amendsDoubt = i18n.T("several procedures have its code or its title, so this table is a new procedure")
 	}
 }
 
@@ -179,7 +145,7 @@ func (c Catalogue) candidates(t *table) (sameCode, sameTitle []*published) {
 		case atItsLevel.HasCodeOf(p.Heading):
 			// One national code may have a procedure at each level, and neither amends the other.
 			title := shorten(p.Title.VI, 80)
-			t.note("«%s» has the same code but belongs to %v, so this table is a procedure of its own", title, levelText(p.Level))
+			t.amendsDoubt = i18n.T("«%s» has the same code but belongs to %v, so this table is a procedure of its own", title, levelText(p.Level))
 			continue
 		case bothHaveCodes || !p.hasLevelOf(t):
 			// Different codes or levels mean different procedures, even under the same title.
@@ -223,7 +189,7 @@ func (c Catalogue) checkTitles(tables []*table) {
 		if t.amends != nil {
 			// So far a table amends a procedure by its code or its exact title, so other words may mean a wrong code.
 			if likeness(titleWords(t.fullTitle()), titles[t.amends]) < 1 {
-				t.note("the code is that of «%s», so the table replaces and renames that procedure; check the code", t.amends.shortTitle())
+				t.amendsDoubt = i18n.T("the code is that of «%s», so the table replaces and renames that procedure; check the code", t.amends.shortTitle())
 			}
 			continue
 		}
@@ -237,11 +203,11 @@ func (c Catalogue) checkTitles(tables []*table) {
 		case len(near) == 1 && len(t.codes()) == 0:
 			t.amends = first
 			isAmended[first] = true
-			t.note("only by a similar title was it taken to amend «%s»; if it is another procedure, give it its code", first.shortTitle())
+			t.amendsDoubt = i18n.T("only by a similar title was it taken to amend «%s»; if it is another procedure, give it its code", first.shortTitle())
 		// With several near titles or its own code, the table stays new. It may have the code of first already, if
 		// several procedures or several tables share that code. match has noted that, and the advice would not help.
 		case !t.codeAndLevel().HasCodeOf(first.Heading):
-			t.note("«%s» (code: %s) exists already; if the table amends it, give the table that code and title", first.shortTitle(), cmp.Or(first.Code, "–"))
+			t.amendsDoubt = i18n.T("«%s» (code: %s) exists already; if the table amends it, give the table that code and title", first.shortTitle(), cmp.Or(first.Code, "–"))
 		}
 	}
 }
@@ -266,7 +232,7 @@ func (c Catalogue) nearTitles(t *table, titles map[*published]wordSet, isAmended
 		if !p.hasLevelOf(t) {
 			if t.isLevelGuessed && isSame {
 				level := cmp.Or(p.Level, commune) // a procedure without a level is a commune's
-				t.note("«%s» exists already for %v; if the table amends it, import it with the level «%s»", p.shortTitle(), levelText(level), level)
+				t.amendsDoubt = i18n.T("«%s» exists already for %v; if the table amends it, import it with the level «%s»", p.shortTitle(), levelText(level), level)
 			}
 			continue
 		}

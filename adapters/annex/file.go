@@ -55,6 +55,17 @@ func (r row) filled() []string {
 
 func (r row) text() string { return strings.Join(r.filled(), " ") }
 
+// cleaned is like filled, for a record whose cells have not been through cleanCell.
+func (r row) cleaned() []string {
+	var texts []string
+	for _, cell := range r.filled() {
+		if text := cleanCell(cell); text != "" {
+			texts = append(texts, text)
+		}
+	}
+	return texts
+}
+
 // omission is a part of a file that is not read.
 type omission struct {
 	line int
@@ -102,7 +113,7 @@ func rowsOf(s officefile.Sheet) []row {
 	for i, r := range s.Rows {
 		rows[i] = row{line: r.Line, cells: r.Cells[:min(len(r.Cells), maxColumns)]}
 		for j, c := range rows[i].cells {
-			rows[i].cells[j] = shorten(officefile.Clean(strings.ToValidUTF8(c[:min(len(c), 8*maxCell)], "")), maxCell)
+			rows[i].cells[j] = cleanCell(c)
 		}
 	}
 	for _, m := range s.Merged {
@@ -115,6 +126,12 @@ func rowsOf(s officefile.Sheet) []row {
 		}
 	}
 	return slices.DeleteFunc(rows, func(r row) bool { return len(r.filled()) == 0 })
+}
+
+// cleanCell returns the text of a cell in its normal form, with at most maxCell letters.
+func cleanCell(text string) string {
+	valid := strings.ToValidUTF8(text[:min(len(text), 8*maxCell)], "")
+	return shorten(officefile.Clean(valid), maxCell)
 }
 
 // readBook recognises the format of a file by its first bytes, and returns its cells.
@@ -194,9 +211,9 @@ func bookOf(records []row) (*officefile.Book, error) {
 func tableScore(records []row) int {
 	headings, labels := 0, 0
 	for _, r := range records {
-		if _, ok := readHeadings(r); ok {
+		if isHeading(r.cleaned()) {
 			headings++
-		} else if len(r.cells) > 1 && stepLabel().MatchString(words(r.cells[0])) {
+		} else if len(r.cells) > 1 && stepLabel().MatchString(cleanCell(r.cells[0])) {
 			labels++
 		}
 	}
@@ -276,9 +293,9 @@ func joinBroken(records []row) []row {
 	width := 0 // of the latest headings
 	for i := 0; i < len(records); i++ {
 		r := records[i]
-		if _, isHeadings := readHeadings(r); isHeadings {
+		if isHeading(r.cleaned()) {
 			width = len(r.cells)
-		} else if len(r.cells) > 1 && !isTotal(r) {
+		} else if len(r.cells) > 1 && !isTotal(r.cleaned()) {
 			following := records[i+1 : min(len(records), i+60)]
 			if cells, taken := extendCells(r.cells, following, width); len(cells) == width {
 				r.cells = cells
@@ -299,8 +316,8 @@ func extendCells(cells []string, following []row, width int) (extended []string,
 		if len(extended) >= width {
 			break
 		}
-		beginsStep := len(next.cells) > 1 && isLabel(next.cells[0])
-		if beginsStep || isTotal(next) {
+		beginsStep := len(next.cells) > 1 && isLabel(cleanCell(next.cells[0]))
+		if beginsStep || isTotal(next.cleaned()) {
 			break
 		}
 

@@ -9,10 +9,75 @@ import (
 	"strings"
 
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/i18n"
 )
 
-const working = " làm việc"
+// Words of the procedure language.
+const (
+	days    = "ngày"
+	working = " làm việc" // follows a unit
+	sameDay = "trong ngày"
+)
+
+// minutesPerDay is the length of a day as tables add it up.
+const minutesPerDay = 8 * 60
+
+// limit is what a cell in a column of times says.
+type limit struct {
+	// amount is its one length of time, or zero.
+	amount amount
+	// counted is the minutes that it adds to the sum of the steps.
+	counted int64
+	// isUncounted means that the total does not count it.
+	isUncounted bool
+	// isUnclear means that it has numbers which do not come to one limit. amount may still be the likeliest.
+	isUnclear bool
+}
+
+var (
+	// zeroTime matches a cell such as "0" or "0 ngày".
+	zeroTime = pattern(`^0+(?:[.,]0+)?(?: \D*)?$`)
+	// uncounted matches the words that keep a time out of the total.
+	uncounted = pattern(`(?i)không tính`)
+)
+
+// readLimit reads a cell in a column whose heading gives the unit, which may be "". A number alone is then in days.
+func readLimit(cell, unit string) limit {
+	if cell == "" || zeroTime().MatchString(cell) {
+		return limit{}
+	}
+	if found := sameDayLimit(cell); !found.isZero() {
+		return limit{amount: found, counted: found.minutes()}
+	}
+
+	found := oneAmount(cell, cmp.Or(unit, days))
+	// If the heading says working time, that also holds for a cell that does not repeat it.
+	if strings.HasSuffix(unit, working) {
+		found = found.inWorkingTime()
+	}
+
+	switch {
+	case uncounted().MatchString(cell):
+		return limit{amount: found, isUncounted: true}
+	case found.isZero(): // words alone, such as "Giờ hành chính", set no limit
+		return limit{isUnclear: strings.ContainsAny(cell, "0123456789")}
+	}
+	return limit{amount: found, counted: found.minutes(), isUnclear: namesAnother(cell, found)}
+}
+
+// cutOff matches the words of a time of day after which a case counts as the next day's.
+var cutOff = pattern(`\bsau (1\d) ?(?:gio|h)(?: ?([0-5]\d))?\b`)
+
+// sameDayLimit returns the limit of a text such as "Ngay trong ngày làm việc; nếu nhận sau 15 giờ thì…", or zero.
+func sameDayLimit(text string) amount {
+	plain := words(text)
+	if !begins(plain, "trong ngay", "ngay trong ngay") {
+		return amount{}
+	}
+	if match := cutOff().FindStringSubmatch(plain); match != nil {
+		return amount{unit: sameDay + ", giờ chốt " + match[1] + ":" + cmp.Or(match[2], "00")}
+	}
+	return amount{unit: sameDay}
+}
 
 // amount is a length of time in the words of the procedure language. "trong ngày" is a unit without a number.
 type amount struct{ number, unit string }
@@ -31,16 +96,32 @@ func (a amount) inWorkingTime() amount {
 	return a
 }
 
+// isInHours reports whether the unit is hours or minutes.
+func (a amount) isInHours() bool { return hasPrefix(a.unit, "giờ", "phút") }
+
+// inOfficeHours returns hours or minutes as working ones, since tables count 8 hours to the day. Days stay as they are,
+// because laws set limits in both kinds of day.
+func (a amount) inOfficeHours() amount {
+	if a.isInHours() {
+		return a.inWorkingTime()
+	}
+	return a
+}
+
 // minutes returns the length as tables add it up, where a day of any kind is 8 hours.
 func (a amount) minutes() int64 {
+	if strings.HasPrefix(a.unit, sameDay) {
+		return minutesPerDay // as the checks of a procedure count it
+	}
+
 	l, _ := calendar.ParseLimit(a.inWorkingTime().String()) // the zero amount has no length
 	switch l.Unit {
 	case calendar.WorkingMinute:
 		return l.N
 	case calendar.Month:
-		return l.N * 30 * 8 * 60
+		return l.N * 30 * minutesPerDay
 	}
-	return l.N * 8 * 60
+	return l.N * minutesPerDay
 }
 
 const numberForm = `\d+(?:[.,]\d+|/\d+)?|[½¼¾]`
@@ -92,10 +173,6 @@ func oneAmount(text, unit string) amount {
 	// A part that could not be read, such as the range "3-5 ngày", may be the real limit. More than two amounts are
 	// left to a person too, because the rules below combine only two.
 	if !ok || len(list) == 0 || len(list) > 2 {
-		return amount{}
-	}
-	// A same-day limit, or a time that "is not counted" ("không tính"), is no amount even if it has a number.
-	if sameDayLimit(text) != "" || begins(words(text), "khong tinh") {
 		return amount{}
 	}
 	if len(list) == 1 {
@@ -178,8 +255,38 @@ func mainAmounts(text, unit string) ([]amount, bool) {
 	return amountsIn(text, unit)
 }
 
-// usualWords matches what may stand around an amount without changing it.
-var usualWords = pattern(`^(?:(?:trong|thoi han|thoi gian|khong qua|toi da|vong) )*[\d ]*(?:ngay|gio|phut|tuan|thang|nam)?(?: lam viec)?$`)
+// firstAmount returns the first of mainAmounts, or zero.
+func firstAmount(text, unit string) amount {
+	list, _ := mainAmounts(text, unit)
+	if len(list) == 0 {
+		return amount{}
+	}
+	return list[0]
+}
+
+// hoursADay matches the factor in "5 ngày x 08 giờ".
+var hoursADay = pattern(`(?i)[x×*] ?0?8 ?(?:giờ|h\b)|\b0?8 ?giờ ?(?:[x×*]|/ ?ngày)`)
+
+// allAmounts returns the amounts in a text, including equivalents, but not the hours of a day.
+func allAmounts(text string) []amount {
+	list, _ := amountsIn(hoursADay().ReplaceAllString(text, " "), "")
+	return list
+}
+
+// namesAnother reports whether a text has an amount that is neither the equivalent of a nor a part of it.
+func namesAnother(text string, a amount) bool {
+	differs := func(other amount) bool { return other.minutes() != a.minutes() }
+	return slices.ContainsFunc(allAmounts(text), differs) && !compound().MatchString(inDigits(text))
+}
+
+// totalsIn returns the amounts that a text may give as a total, the likeliest first. A number alone is in the unit.
+func totalsIn(text, unit string) []amount {
+	if one := cmp.Or(sameDayLimit(text), oneAmount(text, unit)); !one.isZero() {
+		return append([]amount{one}, allAmounts(text)...)
+	}
+	main, _ := mainAmounts(text, unit)
+	return append(main, allAmounts(text)...)
+}
 
 // unitOfHeading returns the unit of the numbers in a column, such as "ngày làm việc", or "".
 func unitOfHeading(heading string) string {
@@ -201,16 +308,13 @@ func unitOfHeading(heading string) string {
 // amountOfMinutes returns a sum in the largest unit that fits: days and their quarters, whole hours, or minutes. With
 // inHours it does not use days, so that a sum of hours reads as the table's own numbers do.
 func amountOfMinutes(minutes int64, inHours, isWorking bool) amount {
-	const (
-		day     = 8 * 60
-		quarter = day / 4
-	)
+	const quarter = minutesPerDay / 4
 
 	result := amount{fmt.Sprint(minutes), "phút"}
 	switch {
 	case !inHours && minutes%quarter == 0:
-		fraction := []string{"", ",25", ",5", ",75"}[minutes%day/quarter]
-		result = amount{fmt.Sprint(minutes/day) + fraction, "ngày"}
+		fraction := []string{"", ",25", ",5", ",75"}[minutes%minutesPerDay/quarter]
+		result = amount{fmt.Sprint(minutes/minutesPerDay) + fraction, "ngày"}
 	case minutes%60 == 0:
 		result = amount{fmt.Sprint(minutes / 60), "giờ"}
 	}
@@ -221,187 +325,4 @@ func amountOfMinutes(minutes int64, inHours, isWorking bool) amount {
 		return result.inWorkingTime()
 	}
 	return result
-}
-
-// note records a problem of a table.
-func (t *table) note(msg i18n.Msg, args ...any) {
-	const most = 100
-	if len(t.problems) < most {
-		t.problems = append(t.problems, i18n.T(msg, args...))
-	} else if len(t.problems) == most {
-		t.problems = append(t.problems, i18n.T("and more"))
-	}
-}
-
-// readTotal returns the total that the table or the text above it states, or zero. closing is the row of the total, or
-// nil if the table has none.
-func (t *table) readTotal(closing *row) amount {
-	above := t.readTotalAbove()
-
-	var total amount
-	if closing != nil {
-		cell := closing.own(t.columns.time)
-		// A same-day limit is no length of time, so the comparisons and conversions below do not apply to it.
-		if limit := sameDayLimit(cell); limit != "" {
-			t.note("line %d: «%s» was read as %s", closing.line, shorten(cell, 200), limit)
-			return amount{unit: limit}
-		}
-		// If the heading names no unit, a bare number is taken to repeat the total above, and so gets its unit.
-		total = t.readTotalRow(closing, cmp.Or(t.columns.unit, above.unit))
-	}
-
-	switch {
-	case total.isZero():
-		total = above
-	case above.isZero(): // only the row states a total, so there is nothing to compare
-	case above.minutes() != total.minutes():
-		// Nothing shows which of the two is right. The table's own row is preferred, and the note asks for a check.
-		t.note("the text above the table says %s and its last row %s; the row was taken", above, total)
-	case above == total.inWorkingTime(): // the two agree, and the text above may add that it is working time
-		total = above
-	}
-
-	// Tables count a day as 8 hours, so a total in hours becomes office hours, with a note unless the table itself
-	// implies that. Plain days are a limit that laws do set, so they stay as published and a doubt is only noted.
-	switch {
-	case total.unit == "giờ" && (strings.HasSuffix(t.columns.unit, working) || t.countsEightHours(closing)):
-		total = total.inWorkingTime()
-	case total.unit == "giờ":
-		t.note("the total of %s is counted in office hours; to count around the clock, write «%s hours»", total, total.number)
-		total = total.inWorkingTime()
-	case total.unit == "ngày" && t.columns.unit == "ngày"+working:
-		t.note("the heading says working days but the total says %s; the total counts days off too", total)
-	}
-	return total
-}
-
-// readTotalAbove returns the first total in the title or the lines under it, or else the one in the heading of the time
-// column, or zero. It notes the other lines there that seem to state a limit.
-func (t *table) readTotalAbove() amount {
-	var total amount
-	for _, r := range t.about {
-		text := r.text()
-		stated := statedTotal().FindStringIndex(text)
-		if stated != nil && total.isZero() {
-			total = t.firstAmount(r.line, text[stated[0]:], "")
-			if !total.isZero() {
-				continue
-			}
-		}
-
-		amounts, _ := amountsIn(text, "")
-		isTitle := r.line == t.line
-		// A line that states a total is noted if it was not taken. Any other amount is noted only outside the title,
-		// because in the title it may be part of the procedure's name.
-		if stated != nil || (len(amounts) > 0 && !isTitle) {
-			t.note("line %d, above the table, mentions a time limit that was not used: «%s»", r.line, shorten(text, 200))
-		}
-	}
-	if !total.isZero() {
-		return total
-	}
-
-	// An amount in the heading may merely define the column's unit, as in "tính mỗi ngày 08 giờ" or "8 giờ/ngày". The
-	// signs of that are "mỗi" (each), "tính" (counted), "bằng" (equals), an equals sign and a slash.
-	heading := t.columns.headings.cell(t.columns.time)
-	if has(words(heading), "moi", "tinh", "bang") || strings.ContainsAny(heading, "=/") {
-		return amount{}
-	}
-	// With several amounts, or one that cannot be read, the heading does not show which is the total.
-	if amounts, ok := amountsIn(heading, ""); ok && len(amounts) == 1 {
-		return amounts[0]
-	}
-	return amount{}
-}
-
-// readTotalRow returns the amount in the row of the total, or zero. A number alone is in the given unit.
-func (t *table) readTotalRow(closing *row, unit string) amount {
-	// If the time column has no amount, as when the row's cells are merged, look in a last cell that is a number, or
-	// else in the whole row. "ngày" only lets a bare number count as an amount in this test.
-	text := closing.own(t.columns.time)
-	if amounts, _ := mainAmounts(text, "ngày"); len(amounts) == 0 {
-		text = closing.text()
-		cells := closing.filled()
-		if last := cells[len(cells)-1]; bareNumber().MatchString(last) {
-			text = last
-		}
-	}
-
-	total := t.firstAmount(closing.line, text, unit)
-	if total.isZero() {
-		t.note("line %d: cannot read the total «%s»", closing.line, shorten(text, 120))
-		return amount{}
-	}
-
-	// firstAmount may have seen just one cell. The rest of the row may confine the total to some cases, or leave some
-	// time out of it.
-	if label := strings.Replace(closing.text(), text, "", 1); hasProviso(label) {
-		t.noteReading(closing.line, closing.text(), total)
-	}
-	return total
-}
-
-// countsEightHours reports whether a total in hours was worked out from days, as in "5 ngày x 08 giờ".
-func (t *table) countsEightHours(closing *row) bool {
-	says := func(r row) bool { return has(words(r.text()), "x 08 gio", "x 8 gio", "08 gio ngay", "8 gio ngay") }
-	return slices.ContainsFunc(t.about, says) || (closing != nil && says(*closing))
-}
-
-// statedTotal matches where a title, or a line above a table, begins to state the total.
-var statedTotal = pattern(`(?i)thời (?:hạn|gian)(?: (?:giải quyết|thực hiện|xử lý)[^:\d]{0,60})?(?::| \d| là)|tổng (?:số )?(?:thời|ngày)|[(:–-] ?\d+(?:,\d+)? (?:ngày|giờ)`)
-
-// firstAmount returns the first amount of a text that states a total, or zero.
-func (t *table) firstAmount(line int, text, unit string) amount {
-	list, ok := mainAmounts(text, unit)
-	if len(list) == 0 {
-		return amount{}
-	}
-	switch {
-	case len(list) > 1 || !ok || namesAnother(text, list[0]):
-		t.note("line %d: «%s» names several limits; only %s was taken", line, shorten(text, 200), list[0])
-	case saysMore(text):
-		t.noteReading(line, text, list[0])
-	}
-	return list[0]
-}
-
-func (t *table) noteReading(line int, text string, a amount) {
-	t.note("line %d: «%s» was read as %s", line, shorten(text, 200), a)
-}
-
-var (
-	// hoursADay matches the factor in "5 ngày x 08 giờ", and countedFrom says when a limit starts.
-	hoursADay   = pattern(`[x×*] ?0?8 ?(?:giờ|h\b)|\b0?8 ?giờ ?(?:[x×*]|/ ?ngày)`)
-	countedFrom = pattern(`(?:kể|tính) từ[^,;()]*`)
-)
-
-// namesAnother reports whether a text has an amount that is not the equivalent of a.
-func namesAnother(text string, a amount) bool {
-	list, _ := amountsIn(hoursADay().ReplaceAllString(strings.ToLower(text), " "), "")
-	return slices.ContainsFunc(list, func(o amount) bool { return o.minutes() != a.minutes() })
-}
-
-// saysMore reports whether a text that states a total has a proviso, or other words after its amount
-// than those that say when it starts.
-func saysMore(text string) bool {
-	if hasProviso(text) {
-		return true
-	}
-
-	rest := hoursADay().ReplaceAllString(inDigits(text), " ")
-	rest = countedFrom().ReplaceAllString(rest, "")
-	aroundAmounts := amountForm().Split(rest, -1)
-	if len(aroundAmounts) <= 1 {
-		return false
-	}
-
-	afterAmount := titleCode().ReplaceAllString(strings.Join(aroundAmounts[1:], " "), "")
-	return !usualWords().MatchString(words(afterAmount))
-}
-
-// hasProviso reports whether a text leaves some time out of a limit, or confines it to some cases.
-func hasProviso(text string) bool {
-	plain := words(text)
-	leavesTimeOut := has(plain, "khong ke", "khong tinh", "khong bao gom", "chua ke", "chua tinh", "chua bao gom")
-	return leavesTimeOut || has(plain, "truong hop", "doi voi", "neu")
 }

@@ -158,19 +158,9 @@ func (req *request) readAnnex(page *annexPage, form *inputs) error {
 	page.Content = base64.RawURLEncoding.EncodeToString(content)
 	page.Decision.Values = []string{page.Report.Decision}
 
-	if err := req.addAnnexDrafts(page, form, options.Bodies); err != nil {
+	if err := req.addAnnexDrafts(page, form, nil); err != nil {
 		return err
 	}
-	// A new actor must be confirmed before a table that has it is published, so this is required only of a publisher.
-	isTaken := func(table int) bool { return page.Take.Has(strconv.Itoa(table)) }
-	for _, actor := range page.Report.Actors {
-		page.Actors = append(page.Actors, annexActor{
-			Actor:       actor,
-			IsConfirmed: form.posted.Has("right." + actor.Key),
-			IsRequired:  page.CanPublish && slices.ContainsFunc(actor.Tables, isTaken),
-		})
-	}
-
 	// If something was left out, the page offers the pasted text again for correction. Otherwise it is not needed.
 	if len(page.Report.LeftOut) == 0 {
 		page.Pasted = ""
@@ -185,20 +175,8 @@ func (req *request) annexOptions(page *annexPage, posted url.Values) annex.Optio
 		Decision: page.Decision.Value(),
 		From:     page.From.date(),
 		Level:    page.Level.Value(),
-		Body:     page.Body.Value(),
-		Bodies:   map[int]string{},
-		Answers:  map[string]annex.Answer{},
 	}
 
-	// An earlier preview has added an input for each new actor, and for the bodies of single tables.
-	for name := range posted {
-		value := strings.TrimSpace(i18n.Normalise(posted.Get(name)))
-		if actor, isAnswer := strings.CutPrefix(name, "owner."); isAnswer {
-			options.Answers[actor] = annex.Answer{Owner: value, IsOutside: posted.Has("outside." + actor)}
-		} else if table, err := strconv.Atoi(strings.TrimPrefix(name, "body.")); err == nil {
-			options.Bodies[table] = value
-		}
-	}
 	return options
 }
 
@@ -207,15 +185,14 @@ func (req *request) annexOptions(page *annexPage, posted url.Values) annex.Optio
 func (req *request) addAnnexDrafts(page *annexPage, form *inputs, bodies map[int]string) error {
 	var choices []view.Choice
 	var sound []string // the tables that have no problems and lose nothing, which are ticked at first
-	for _, table := range page.Report.Procedures {
+	for index, table := range page.Report.Procedures {
 		// An unchanged table gives the user nothing to choose, so it is just counted, and its problems are remarks.
 		if table.IsUnchanged {
 			page.Unchanged++
-			page.Remarks = slices.Compact(append(page.Remarks, table.Problems...))
 			continue
 		}
 
-		draft := annexDraft{Procedure: table, ID: strconv.Itoa(table.Index), Body: bodies[table.Index]}
+		draft := annexDraft{Procedure: table, ID: strconv.Itoa(index), Body: bodies[index]}
 		if table.Amends == 0 { // there is no earlier version to compare it with
 			page.New++
 		} else {
@@ -229,7 +206,7 @@ func (req *request) addAnnexDrafts(page *annexPage, form *inputs, bodies map[int
 
 		page.Drafts = append(page.Drafts, draft)
 		choices = append(choices, view.Choice{Value: draft.ID})
-		if len(table.Problems) == 0 && len(table.Lost) == 0 {
+		if !table.IsWithheld && len(table.Lost) == 0 {
 			sound = append(sound, draft.ID)
 		}
 	}
@@ -268,10 +245,10 @@ func (req *request) changesOf(table *annex.Procedure) ([]render.Difference, erro
 // them, for a decision that goes to chosen districts or has to wait for some.
 func (req *request) adoptAnnex(page *annexPage, form *inputs) error {
 	var adoption admin.Adoption
-	for _, table := range page.Report.Procedures {
+	for index, table := range page.Report.Procedures {
 		// An unchanged table has a text if this decision has published it, and its adoption may have been broken off.
 		isPublishedByDecision := table.IsUnchanged && table.Text != nil
-		if isPublishedByDecision || page.Take.Has(strconv.Itoa(table.Index)) {
+		if !table.IsWithheld && (isPublishedByDecision || page.Take.Has(strconv.Itoa(index))) {
 			adoption.Files = append(adoption.Files, engine.File{Name: table.Name + ".yaml", Text: table.Text})
 		}
 	}

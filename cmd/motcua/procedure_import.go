@@ -2,8 +2,10 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
-	"slices"
+	"path/filepath"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -11,18 +13,20 @@ import (
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/i18n"
 )
 
 // procedureImport is `motcua procedure import`.
 type procedureImport struct {
 	*app
-	options annex.Options
-	from    string // options.From, as it was typed
-	folder  string
+	options   annex.Options
+	from      string // options.From, as it was typed
+	folder    string
+	worksheet string // the file to which the worksheet is written, or "" for the default
 }
 
 // procedureImportCmd builds the command that turns the tables of an annex into procedure files. The command exits with
-// status 2 if no table became a procedure.
+// status 1 if a procedure is withheld, and with status 2 if there is none.
 func procedureImportCmd(app *app) *cobra.Command {
 	importer := &procedureImport{app: app}
 	cmd := &cobra.Command{
@@ -30,20 +34,25 @@ func procedureImportCmd(app *app) *cobra.Command {
 		Short: app.Say("Convert the annex of a decision into procedure files"),
 		Long: app.Say(`Convert the annex of a decision (.docx, .xlsx, .csv or text) into procedure files, one for each table.
 
+The command also writes a worksheet, which has the cells of the annex and says what each row and column is.
+A procedure about which there is a question is withheld, and the exit status is then 1. Answer the questions
+in the worksheet, and import that instead of the annex.
+
 If there is a database, a table with the same code and level as a published procedure becomes that
-procedure's next version. Wordings that were confirmed earlier keep their roles.`),
+procedure's next version, and the answers that were given for it are reused.`),
 		//i18n:keep sample
-		Example: `  motcua procedure import phu-luc.docx --out imported --decision "15/QĐ-UBND ngày 05/01/2027" --from 2027-02-01`,
-		Args:    cobra.ExactArgs(1),
-		RunE:    importer.run,
+		Example: `  motcua procedure import phu-luc.docx --out imported --decision "15/QĐ-UBND ngày 05/01/2027" --from 2027-02-01
+  motcua procedure import imported/worksheet.xlsx --out answered --decision "15/QĐ-UBND ngày 05/01/2027" --from 2027-02-01`,
+		Args: cobra.ExactArgs(1),
+		RunE: importer.run,
 	}
 
 	flags := app.Flags(cmd)
 	flags.Add(&importer.options.Decision, "--decision NUMBER", "Give the number and date of the decision (default: read from the annex)")
 	flags.Add(&importer.from, "--from DATE", "Give the date on which the decision takes effect")
-	flags.Add(&importer.options.Level, "--level LEVEL", "Use this level, commune or province, for tables that state none")
-	//i18n:keep sample
-	flags.Add(&importer.options.Body, "--body NAME", "Use this responsible body for tables that name none, such as «Sở Y tế»")
+	flags.Add(&importer.options.Level, "--level LEVEL", "Use this level, commune or province, for all procedures (default: read from the annex)")
+	flags.Add(&importer.worksheet, "--worksheet FILE", "Write the worksheet to this .xlsx or .csv file (default: worksheet.xlsx in the folder)")
+	flags.Add(&importer.options.Accept, "--accept", "Also write the procedures about which there are questions, as proposed")
 	flags.Require(&importer.folder, "--out FOLDER", "Write the files to this folder; existing files are not overwritten")
 	return cmd
 }
@@ -57,6 +66,9 @@ func (p *procedureImport) run(cmd *cobra.Command, args []string) (err error) {
 	}
 	if options.Level != "" && options.Level != "commune" && options.Level != "province" {
 		return cli.BadInput("invalid level %q; write commune or province", options.Level)
+	}
+	if ending := strings.ToLower(filepath.Ext(p.worksheet)); p.worksheet != "" && ending != ".xlsx" && ending != ".csv" {
+		return cli.BadInput("the name of the worksheet must end in .xlsx or .csv")
 	}
 
 	file := args[0]
@@ -72,27 +84,28 @@ func (p *procedureImport) run(cmd *cobra.Command, args []string) (err error) {
 	if err != nil {
 		return cli.ReadError(file, err)
 	}
-	if err := report.Save(p.folder); err != nil {
+
+	err = report.Save(p.folder, p.worksheet, p.Lang)
+	if refusal, isRefused := errors.AsType[i18n.Error](err); isRefused { // a name is taken, for example
+		return cli.BadInput("%v", refusal.Text())
+	}
+	if err != nil {
 		return cli.WriteError(p.folder, err)
 	}
 
 	if err := p.Print(report); err != nil {
 		return err
 	}
-	// No table became a procedure. The report has been printed, so the error only sets the exit status.
+
+	// The report has been printed, so these errors only set the exit status.
 	if len(report.Procedures) == 0 {
 		return cli.ErrBadInput
 	}
-	// The rest is advice for a person, which is left out with --json.
-	if p.JSON {
-		return nil
-	}
-
-	if report.Decision == "" {
+	if report.Decision == "" && !p.JSON {
 		fmt.Fprintln(p.Err, p.Say("The annex does not name its decision; give it with --decision."))
 	}
-	if slices.ContainsFunc(report.Procedures, func(imported annex.Procedure) bool { return imported.NeedsBody }) {
-		fmt.Fprintln(p.Err, p.Say("Some tables do not say which division or department acts; give it with --body."))
+	if report.Withheld() > 0 {
+		return cli.ErrRejected
 	}
 	return nil
 }

@@ -1,0 +1,140 @@
+//i18n:keep vocabulary
+
+package annex
+
+import (
+	"strings"
+
+	"github.com/motcua/motcua/engine/procedure"
+)
+
+// This file proposes an office and a role for one actor, from what the dictionary in actor.go finds in its words.
+
+// proposal is what the dictionary makes of an actor.
+type proposal struct {
+	role
+	// level is that of the office which the actor names, or "" if it names none or the office could serve either.
+	level string
+	// isKnown is false if the dictionary does not know how the actor begins, or which body it means.
+	isKnown bool
+}
+
+// provinceCommittee is the office of the province's committee, including its staff.
+const provinceCommittee = "ubnd_tinh"
+
+// applicant matches the words for whoever files the case.
+var applicant = pattern(`^(?:(?:to chuc|ca nhan|cong dan|doanh nghiep|nguoi nop(?: ho so)?|nguoi dan|nguoi yeu cau|nha dau tu|chu dau tu|hoac|va)(?: |$))+$`)
+
+// propose reads an actor alone, without regard to the rows around it.
+func propose(written string) proposal {
+	// The applicant files at the desk. But the row may as well be a wait, so somebody has to look at it.
+	if applicant().MatchString(words(written)) {
+		return proposal{role: role{owner: desk}}
+	}
+
+	actor := readActor(written)
+	if actor.rank == desk {
+		return proposal{role: role{owner: desk}, level: actor.level(), isKnown: true}
+	}
+
+	proposed := proposal{role: role{at: actor.office(), owner: actor.rank}, level: actor.level()}
+	proposed.isKnown = beginsWithKnownWords(written) && !actor.isVague(written)
+
+	division := actor.division
+	if proposed.at == "" || proposed.at == commune {
+		division = division.inCommune()
+	}
+	isBareCommittee := actor.agency.kind == "ubnd" && division.isZero() && rankOf(written) == ""
+	worksInDivision := actor.rank == procedure.RankOfficer || actor.rank == procedure.RankHead
+
+	switch {
+	case isBareCommittee:
+		proposed.owner = procedure.RankSigner
+	case worksInDivision && isName(division.id()):
+		proposed.owner += "@" + division.id()
+	}
+	return proposed
+}
+
+// office returns the office that an actor names, or "" if it could be any procedure's own.
+func (m *mention) office() string {
+	agency := m.agency
+	switch {
+	case m.isOfCommune && (agency.isZero() || agency.kind == "ubnd" || agency.kind == anyAgency.kind):
+		return commune
+	case agency.is(communeCommittee): // its words need not say "xã", as in "Văn phòng HĐND và UBND"
+		return commune
+	case agency.isCommittee() && agency.name == "tinh":
+		return provinceCommittee
+	case agency.needsName(), !isName(agency.id()):
+		return ""
+	}
+	return agency.id()
+}
+
+// level returns the level of the agency that an actor names, or "".
+func (m *mention) level() string {
+	agency := m.agency
+	isAnyStaff := agency.kind == anyAgency.kind && m.rank != procedure.RankSigner
+	isAnyCommittee := agency.isCommittee() && agency.name == ""
+
+	switch {
+	case m.rank == desk && agency.isZero(): // a desk receives the cases of both levels
+		return ""
+	case m.rank != desk && (m.isOfCommune || agency.is(communeCommittee)):
+		return commune
+	case agency.isZero(), agency.kind == unknownKind, agency.is(serviceCentre), isAnyStaff, isAnyCommittee:
+		return ""
+	}
+	return province
+}
+
+// endsWithAgency matches an actor such as "Lãnh đạo cơ quan", which means the procedure's own agency.
+var endsWithAgency = pattern(`(?i)cơ quan\PL*$`)
+
+// isVague reports whether an actor describes a body instead of naming it, as "Cơ quan chuyên môn về đất đai" does, or
+// names one that the dictionary does not know.
+func (m *mention) isVague(written string) bool {
+	describesAgency := has(words(written), "co quan") && !endsWithAgency().MatchString(written)
+	return m.agency.kind == unknownKind || (m.agency.kind == anyAgency.kind && describesAgency)
+}
+
+// beginsWithKnownWords reports whether an actor begins with a rank or with the kind of a body.
+func beginsWithKnownWords(written string) bool {
+	kind, _, _ := syllablesOf(inFull(written)).kind()
+	return kind != "" || rankOf(firstWords(written, 4)) != ""
+}
+
+// namesActor reports whether a cell has a rank or a body among its first words.
+func namesActor(cell string) bool {
+	beginning := firstWords(cell, 4)
+	if rankOf(beginning) != "" {
+		return true
+	}
+
+	actor := readActor(beginning)
+	namesAgency := !actor.agency.isZero() && actor.agency.kind != unknownKind && !actor.agency.is(consulted)
+	return namesAgency || !actor.division.isZero()
+}
+
+// namesBody reports whether an actor means the same people in every procedure. Otherwise it means the procedure's own.
+func namesBody(written string) bool {
+	actor := readActor(written)
+	return actor.rank == desk || !actor.division.isZero() || actor.office() != ""
+}
+
+// firstWords returns the first n words of a text.
+func firstWords(text string, n int) string {
+	list := strings.SplitN(text, " ", n+1)
+	return strings.Join(list[:min(len(list), n)], " ")
+}
+
+// RoleOf returns the role that an actor means by itself, such as "head@kinh_te". An actor that names an agency other
+// than a commune's committee, but no division, gets that agency as its body.
+func RoleOf(text string) string {
+	proposed := propose(text)
+	if proposed.at == "" || proposed.at == commune || strings.Contains(proposed.owner, "@") {
+		return proposed.owner
+	}
+	return proposed.owner + "@" + proposed.at
+}

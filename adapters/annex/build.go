@@ -1,0 +1,229 @@
+package annex
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/motcua/motcua/adapters/internal/officefile"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/procedure/source"
+)
+
+// This file begins the second half of the import, which follows the marks of the worksheet and changes none.
+
+// builder makes the report of a worksheet.
+type builder struct {
+	report *Report
+	opts   *Options
+	// takenNames has the names of the published procedures and of the tables so far.
+	takenNames map[string]bool
+	// open and answered collect Report.Doubts and Report.Answered.
+	open, answered *questions
+}
+
+// build checks the worksheet and builds its procedures. It writes the open doubts into the worksheet's rows, and sets
+// opts.Decision to that of the report. hidden has the parts of the annex that were not read.
+func (w *Worksheet) build(hidden []omission, opts *Options) *Report {
+	outline := w.outline(opts.Level)
+	// "Quyết định số 15/QĐ-UBND" is cut to begin with its number, as the result of findDecision does. Otherwise an
+	// amendment would take the two spellings for different decisions.
+	given := decisionLead().ReplaceAllString(officefile.Clean(opts.Decision), "")
+	opts.Decision = cmp.Or(given, findDecision(outline.entries))
+
+	report := &Report{Decision: opts.Decision, Worksheet: w, Procedures: []Procedure{}, LeftOut: []LeftOut{}}
+	report.Actors = outline.listActors()
+	report.Readings = outline.readings(len(w.Rows))
+
+	b := &builder{report: report, opts: opts, takenNames: opts.Catalogue.names(), open: newQuestions(), answered: newQuestions()}
+	for _, part := range hidden {
+		b.leaveOut(part.line, part.why)
+	}
+	b.leaveOutStrayRows(outline)
+
+	opts.Catalogue.match(outline.tables)
+	for _, t := range outline.tables {
+		if err := b.add(t); err != nil {
+			b.leaveOut(t.line(), i18n.T("«%s»: %v", t.title.excerpt(), err))
+		}
+	}
+
+	slices.SortStableFunc(report.LeftOut, func(a, b LeftOut) int { return a.Line - b.Line })
+	report.Doubts = b.open.sorted(w)
+	report.Answered = b.answered.sorted(w)
+	w.showDoubts(report.Doubts)
+	return report
+}
+
+func (b *builder) leaveOut(line int, why i18n.Text) {
+	b.report.LeftOut = append(b.report.LeftOut, LeftOut{Line: line, Why: why.In(b.opts.Lang)})
+}
+
+// leaveOutStrayRows reports what looks like part of a procedure, but belongs to no table.
+func (b *builder) leaveOutStrayRows(o *outline) {
+	firstHeading := slices.IndexFunc(o.entries, func(e *entry) bool { return e.Kind == KindHeading })
+	if firstHeading < 0 {
+		b.leaveOut(1, i18n.T("no row of headings was found; in the worksheet, give the kind «heading» to the row that names the columns"))
+		return
+	}
+
+	isHeadlessStep := func(e *entry) bool { return e.Kind == KindNote && e.hasLabel && len(e.filled()) > 2 }
+	if i := slices.IndexFunc(o.entries[:firstHeading], isHeadlessStep); i >= 0 {
+		b.leaveOut(o.entries[i].Line, i18n.T("these steps stand under no row of headings; in the worksheet, mark that row and empty their kinds"))
+	}
+	for _, title := range o.emptyTitles {
+		b.leaveOut(title.Line, i18n.T("«%s»: the title has neither steps nor cases", title.excerpt()))
+	}
+	if len(o.tables) == 0 && len(o.emptyTitles) == 0 {
+		b.leaveOut(o.entries[firstHeading].Line, i18n.T("no step was found under this row of headings"))
+	}
+}
+
+// add adds the procedure of a table to the report, with its doubts. The error says why it cannot become one.
+func (b *builder) add(t *table) error {
+	// A table that is left out takes its name too, so that the names of the others stay when it is corrected.
+	name := freeName(t.name(), "-", b.takenNames)
+	if t.isTooLong() {
+		return errTooLong
+	}
+
+	plan := t.plan()
+	plan.completeReadings(b.report.Readings)
+	if err := plan.checkFits(); err != nil {
+		return err
+	}
+
+	result := plan.procedure(name, b.opts)
+	t.amend(&result, b.opts)
+	if !result.IsUnchanged { // otherwise no new version is made
+		if err := lint(result.Text); err != nil {
+			return err
+		}
+	}
+
+	index := len(b.report.Procedures)
+	for _, found := range plan.doubts() {
+		if found.isAnswered {
+			b.answered.add(found, index, b.opts.Lang)
+			continue
+		}
+		b.open.add(found, index, b.opts.Lang)
+		result.IsWithheld = !b.opts.Accept
+	}
+	b.report.Procedures = append(b.report.Procedures, result)
+	return nil
+}
+
+// lint returns the first error of a procedure's file, or nil if it compiles.
+func lint(file []byte) error {
+	_, _, faults := source.Procedure("", file, nil)
+	for _, fault := range faults {
+		if !fault.Warning {
+			return i18n.NewError("%s %s", fault.Code, fault.Text())
+		}
+	}
+	return nil
+}
+
+// procedure returns the plan as a new procedure.
+func (p *plan) procedure(name string, opts *Options) Procedure {
+	result := Procedure{
+		Line:    p.line(),
+		Title:   p.fullTitle(),
+		Name:    name,
+		Level:   p.level,
+		TotalIn: map[string]string{},
+		Text:    p.file(name, opts),
+		Offices: p.offices(),
+	}
+	for _, e := range p.ownRows() {
+		result.Rows = append(result.Rows, e.index)
+	}
+
+	for _, b := range p.balances {
+		total := b.stated.String()
+		result.Sums = append(result.Sums, Sum{Class: b.class, Steps: b.steps.String(), Total: total, IsRight: b.isRight()})
+
+		switch {
+		case total == "": // the report gives only a published total, although the file falls back on the sum
+		case b.class == ordinary:
+			result.Total = &total
+		default:
+			result.TotalIn[b.class] = total
+		}
+	}
+
+	for _, s := range p.states {
+		result.Steps = append(result.Steps, Step{
+			Line:     s.row().Line,
+			Name:     s.name,
+			Time:     s.longest(ordinary).time(),
+			Written:  s.written(),
+			Owner:    s.owner,
+			At:       s.at,
+			WaitsFor: s.waitsFor(),
+			Within:   s.within,
+			Decides:  s.row().Decides,
+			Issues:   s.document(),
+			Row:      s.row().index,
+		})
+	}
+	return result
+}
+
+// listActors returns the actors in the order of their rows.
+func (o *outline) listActors() []Actor {
+	actors := []Actor{}
+	for _, e := range o.actors {
+		actors = append(actors, Actor{Written: e.actor, At: e.At, Owner: e.Owner, Row: e.index})
+	}
+	slices.SortFunc(actors, func(a, b Actor) int { return a.Row - b.Row })
+	return actors
+}
+
+// readings returns what the cells of each row say, for a worksheet with so many rows.
+func (o *outline) readings(count int) []Reading {
+	readings := slices.Repeat([]Reading{{Heading: -1}}, count)
+	for _, e := range o.entries {
+		reading := &readings[e.index]
+		reading.Number = e.number
+		reading.Duty = e.duty
+		reading.Actor = e.actor
+		reading.Time = e.time()
+		reading.TimeIn = maps.Clone(e.times)
+		delete(reading.TimeIn, ordinary)
+
+		if e.heading != nil {
+			reading.Heading = e.heading.index
+		}
+		if e.Kind == KindHeading {
+			readings[e.columns.index].Heading = e.index
+		}
+	}
+	for _, actor := range o.actors {
+		readings[actor.index].Actor = actor.actor
+	}
+	return readings
+}
+
+// completeReadings adds the roles and the limits of the states to the readings of their rows.
+func (p *plan) completeReadings(readings []Reading) {
+	for _, s := range p.states {
+		for _, e := range s.rows {
+			reading := &readings[e.index]
+			reading.At = s.at
+			reading.Owner = cmp.Or(s.owner, s.waitsFor())
+			reading.Within = s.within
+		}
+	}
+}
+
+// showDoubts writes the questions into their rows.
+func (w *Worksheet) showDoubts(doubts []Doubt) {
+	for _, question := range doubts {
+		for _, i := range question.Rows {
+			w.Rows[i].Doubt = strings.TrimSpace(w.Rows[i].Doubt + " " + question.Text)
+		}
+	}
+}

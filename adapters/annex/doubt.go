@@ -1,0 +1,282 @@
+package annex
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/motcua/motcua/engine/i18n"
+)
+
+// Doubt is a question about one or more rows of a worksheet. It closes when its cause is corrected, or when its rows
+// are checked.
+type Doubt struct {
+	// Code is one of the constants that begin with Doubt.
+	Code string `json:"code"`
+	// Lines are the lines of its rows in the annex, in ascending order. A row that the officer added has none.
+	Lines []int `json:"lines"`
+	// Text is the question, for a person.
+	Text string `json:"text"`
+	// Rows has the indexes of its rows in Worksheet.Rows.
+	Rows []int `json:"-"`
+	// Procedures has the indexes in Report.Procedures of those that it concerns.
+	Procedures []int `json:"-"`
+}
+
+// The codes of doubts.
+const (
+	DoubtColumn  = "column"  // there is a second column of times
+	DoubtActor   = "actor"   // an actor is not understood, or a step names nobody
+	DoubtRow     = "row"     // a row has no clear part in the procedure, or the title is missing
+	DoubtTime    = "time"    // a cell is not one limit
+	DoubtSum     = "sum"     // the total is missing, or differs from the sum of the steps
+	DoubtWait    = "wait"    // a wait is not of a usual sort
+	DoubtDecides = "decides" // another step may decide
+	DoubtAmends  = "amends"  // the table may amend another procedure, or none
+)
+
+// doubt is a question about one row, before it is joined with those of other rows.
+type doubt struct {
+	code string
+	row  *entry
+	// words is equal in the doubts of one code that make one question.
+	words string
+	text  i18n.Text
+	// isAnswered means that the officer has dealt with the row.
+	isAnswered bool
+}
+
+// checker finds the doubts of one table. It reads only the worksheet, so a wrong correction raises a doubt like a wrong
+// guess.
+type checker struct {
+	*plan
+	doubts []doubt
+}
+
+// doubts returns all doubts about the table, including those that are answered.
+func (p *plan) doubts() []doubt {
+	c := &checker{plan: p}
+	c.checkColumns()
+	c.checkTitle()
+	c.checkRows()
+	c.checkTotal()
+	c.checkDecision()
+	return c.doubts
+}
+
+// ask adds a doubt. It is one question with those of other rows that have the same code and words.
+func (c *checker) ask(code string, row *entry, words string, text i18n.Text) {
+	c.doubts = append(c.doubts, doubt{code: code, row: row, words: i18n.Fold(words), text: text, isAnswered: row.IsChecked})
+}
+
+// askAlone adds a doubt that concerns only this table.
+func (c *checker) askAlone(code string, row *entry, text i18n.Text) {
+	c.ask(code, row, "table "+strconv.Itoa(c.title.index), text)
+}
+
+// excerpt returns the beginning of what a row says, for a question.
+func (e *entry) excerpt() string {
+	return shorten(cmp.Or(e.duty, e.actor, strings.Join(e.filled(), " ")), 80)
+}
+
+// checkColumns asks about a second column of times under the headings of the steps.
+func (c *checker) checkColumns() {
+	var seen []*entry
+	for _, step := range c.steps() {
+		heading := step.heading
+		if heading == nil || slices.Contains(seen, heading) {
+			continue
+		}
+		seen = append(seen, heading)
+
+		if text := columnQuestion(heading); !text.IsZero() {
+			c.ask(DoubtColumn, heading.columns, text.EN, text)
+		}
+	}
+}
+
+// columnQuestion returns the question about a second column of times under a heading, or the zero text.
+func columnQuestion(heading *entry) i18n.Text {
+	if classes := heading.classes(); len(classes) > 0 {
+		title := shorten(heading.columnTitle(classes[0]), 120)
+		return i18n.T("There is a second column of times, «%s». Does it give the limits for a class of communes?", title)
+	}
+
+	// The ordinary times are expected in the first column that speaks of the time.
+	first := slices.IndexFunc(heading.Cells, timeHeading().MatchString)
+	if first >= 0 && first < slices.Index(heading.columns.Cells, MeansTime) {
+		taken := shorten(heading.columnTitle(ordinary), 120)
+		return i18n.T("There are two columns of times. Does «%s» apply instead of «%s»?", taken, shorten(heading.cell(first), 120))
+	}
+	return i18n.Text{}
+}
+
+func (c *checker) checkTitle() {
+	if !c.hasTitle() {
+		c.askAlone(DoubtRow, c.title, i18n.T("No title stands before the step «%s». Which row is the title?", c.title.excerpt()))
+	}
+	if !c.amendsDoubt.IsZero() {
+		c.askAlone(DoubtAmends, c.title, c.amendsDoubt)
+	}
+}
+
+// checkRows checks the steps and the waits, and the notes between them.
+func (c *checker) checkRows() {
+	first, last := c.stepSpan()
+	for i, e := range c.rows {
+		switch {
+		case e.Kind == KindAlternative && i < first:
+			c.ask(DoubtRow, e, e.duty, i18n.T("«%s» is an alternative, but no step stands above it. Is it a step?", e.excerpt()))
+		case e.isWork():
+			c.checkActor(e)
+			c.checkStep(e)
+		case e.Kind == KindWait:
+			c.checkWait(e, c.rows[i+1:])
+		case e.Kind == KindNote && first < i && i < last:
+			c.checkNote(e, c.rows[i-1])
+		}
+	}
+}
+
+// checkActor asks who does a step, unless the step has a role of its own or the dictionary knows its actor.
+func (c *checker) checkActor(step *entry) {
+	actor := c.actorOf(step)
+	switch {
+	case step.namesNobody() && step.Kind == KindStep: // an alternative has the actor of its step
+		c.ask(DoubtActor, step, step.duty, i18n.T("The step «%s» names nobody. Who does it?", step.excerpt()))
+	case step.Owner == "" && actor != nil && !actor.proposal.isKnown:
+		c.ask(DoubtActor, actor, actor.actor, i18n.T("Which office and which role does «%s» mean?", shorten(actor.actor, 120)))
+
+		// To replace the proposal is an answer too.
+		if marked := (role{at: actor.At, owner: actor.Owner}); marked != actor.proposal.role && marked.owner != "" {
+			c.doubts[len(c.doubts)-1].isAnswered = true
+		}
+	}
+}
+
+// checkStep asks about a step that says nothing, and about its times.
+func (c *checker) checkStep(step *entry) {
+	if step.duty == "" && step.time() == "" {
+		c.ask(DoubtRow, step, step.actor, i18n.T("The row of «%s» has neither a duty nor a time. Is it a step?", step.excerpt()))
+	}
+	c.checkTimes(step)
+}
+
+// checkTimes asks about each time of a row that the procedure uses, if it is not one limit.
+func (c *checker) checkTimes(e *entry) {
+	for _, used := range c.balances {
+		if cell := e.times[used.class]; e.limits[used.class].isUnclear {
+			c.ask(DoubtTime, e, cell, i18n.T("«%s» is not one time limit. Which limit applies?", shorten(cell, 120)))
+		}
+	}
+}
+
+// checkNote asks about a note between two steps, which the procedure would drop. A single text under a wait or another
+// note only goes on with that.
+func (c *checker) checkNote(note, above *entry) {
+	continues := (above.Kind == KindWait || above.Kind == KindNote) && len(note.filled()) == 1 && !above.isPageFurniture()
+	if !continues && !note.isPageFurniture() {
+		c.ask(DoubtRow, note, note.duty, i18n.T("«%s» stands between two steps. Is it a step, a wait, or only a note?", note.excerpt()))
+	}
+}
+
+// checkWait asks about a wait that is neither a posting nor ends when the applicant comes to the desk. A wait pauses the
+// total, so one that is really an office's work would hide that office's delay.
+func (c *checker) checkWait(wait *entry, below []*entry) {
+	next := slices.IndexFunc(below, (*entry).isWork)
+	endsAtDesk := next >= 0 && c.roles[below[next]].owner == desk
+
+	switch {
+	case wait.Owner == forDate && !wait.isPosting():
+		c.ask(DoubtWait, wait, wait.duty, i18n.T("«%s» is no public posting. Does the case have to wait for its whole time, outside the total?", wait.excerpt()))
+	case wait.Owner == forApplicant && !endsAtDesk:
+		c.ask(DoubtWait, wait, wait.duty, i18n.T("The step after «%s» is not at the one-stop desk. Does the case wait for the applicant there?", wait.excerpt()))
+	}
+}
+
+// checkTotal asks about the first class in which the steps do not add up to the total.
+func (c *checker) checkTotal() {
+	wrong := slices.IndexFunc(c.balances, func(b balance) bool { return !b.isRight() })
+	if wrong < 0 {
+		c.checkTimes(c.totalRow)
+		return
+	}
+
+	found := c.balances[wrong]
+	var text i18n.Text
+	switch {
+	case found.stated.isZero():
+		text = i18n.T("No total is stated. Is it %s, the sum of the steps?", found.steps)
+	case found.steps.isZero():
+		text = i18n.T("The total is %s, but no step has a time. Is that right?", found.stated)
+	default:
+		text = i18n.T("The steps add up to %s, but the total is %s. Which is right?", found.steps, found.stated)
+	}
+	if found.class != ordinary {
+		text = i18n.T("In the column «%s»: %v", shorten(c.classTitle(found.class), 120), text)
+	}
+	c.askAlone(DoubtSum, c.totalRow, text)
+}
+
+// checkDecision asks about the deciding step, unless it is the proposed one and that is beyond doubt.
+func (c *checker) checkDecision() {
+	marked := c.decidingStep()
+	proposed, isSure := c.proposeDecision(c.roles)
+	if marked == proposed && isSure {
+		return
+	}
+
+	text := i18n.T("Is the final result signed in the step «%s»? No result leaves before that step.", marked.excerpt())
+	c.ask(DoubtDecides, marked, marked.actor+marked.duty, text)
+}
+
+// questions joins the doubts that have the same code and words.
+type questions struct {
+	list []Doubt
+	// positions has the index in list for a code and its words.
+	positions map[[2]string]int
+	// hasRow is set for an index in list and one of its Rows.
+	hasRow map[[2]int]bool
+}
+
+func newQuestions() *questions {
+	return &questions{list: []Doubt{}, positions: map[[2]string]int{}, hasRow: map[[2]int]bool{}}
+}
+
+// add adds a doubt about the procedure with the given index. Procedures come in the order of their indexes.
+func (q *questions) add(found doubt, procedure int, lang i18n.Lang) {
+	key := [2]string{found.code, found.words}
+	position, isAsked := q.positions[key]
+	if !isAsked {
+		position = len(q.list)
+		q.positions[key] = position
+		q.list = append(q.list, Doubt{Code: found.code, Lines: []int{}, Text: found.text.In(lang)})
+	}
+
+	question := &q.list[position]
+	if n := len(question.Procedures); n == 0 || question.Procedures[n-1] != procedure {
+		question.Procedures = append(question.Procedures, procedure)
+	}
+	if pair := [2]int{position, found.row.index}; !q.hasRow[pair] {
+		q.hasRow[pair] = true
+		question.Rows = append(question.Rows, found.row.index)
+	}
+}
+
+// sorted returns the questions with their lines, in the order of their first lines.
+func (q *questions) sorted(sheet *Worksheet) []Doubt {
+	for i := range q.list {
+		question := &q.list[i]
+		for _, index := range question.Rows {
+			if line := sheet.Rows[index].Line; line != 0 {
+				question.Lines = append(question.Lines, line)
+			}
+		}
+		slices.Sort(question.Lines)
+		question.Lines = slices.Compact(question.Lines)
+	}
+
+	slices.SortStableFunc(q.list, func(a, b Doubt) int { return slices.Compare(a.Lines, b.Lines) })
+	return q.list
+}

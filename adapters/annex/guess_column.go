@@ -1,0 +1,242 @@
+package annex
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/motcua/motcua/engine/i18n"
+)
+
+//i18n:keep vocabulary
+var (
+	// timeWords matches a text that speaks of a time limit, and timeHeading one that does so near its beginning.
+	timeWords   = pattern(`(?i)thời (?:gian|hạn)`)
+	timeHeading = pattern(`(?i)^.{0,21}thời (?:gian|hạn)`)
+	// leadingAmount matches a cell that begins with a length of time.
+	leadingAmount = pattern(`(?i)^(?:` + numberForm + `) ?(?:\([^\d()]+\) ?)?(?:ngày|giờ|phút|tháng)`)
+)
+
+// isHeading reports whether a row with these texts names the columns: it has three or more, of which one speaks of the
+// time, and none is a number.
+func isHeading(texts []string) bool {
+	if len(texts) < 3 || !slices.ContainsFunc(texts, timeHeading().MatchString) {
+		return false
+	}
+	isOfStep := func(text string) bool { return stepLabel().MatchString(text) || isTime(text) }
+	return !totalWords().MatchString(texts[0]) && !slices.ContainsFunc(texts, isOfStep)
+}
+
+// isTime reports whether a cell is a number, or begins with a length of time.
+func isTime(cell string) bool {
+	return bareNumber().MatchString(cell) || leadingAmount().MatchString(cell)
+}
+
+// guessHeadings marks the headings among the rows without a kind, and gives each heading its key. It reports whether
+// the worksheet has any.
+func (w *Worksheet) guessHeadings() (found bool) {
+	for i := range w.Rows {
+		current := &w.Rows[i]
+		if current.Kind == "" && isHeading(current.filled()) {
+			current.Kind = KindHeading
+		}
+		if current.Kind != KindHeading {
+			continue
+		}
+
+		found = true
+		if current.Key == "" {
+			current.Key = headingKey(current)
+		}
+	}
+	return found
+}
+
+// headingKey returns the same key for headings that have the same words in the same columns.
+func headingKey(heading *Row) string {
+	var folded []string
+	for _, text := range trimCells(heading.Cells) {
+		folded = append(folded, i18n.Fold(text))
+	}
+	return keyOf(strings.Join(folded, "|"))
+}
+
+// guessColumns puts a row of KindColumns under each heading that lacks one, and removes such a row from under anything
+// else. Equal headings get the same meanings, which are guessed from the rows under all of them.
+func (w *Worksheet) guessColumns() {
+	samples := w.samples()
+
+	var rows []Row
+	for i, current := range w.Rows {
+		isStray := current.Kind == KindColumns && (i == 0 || w.Rows[i-1].Kind != KindHeading)
+		if !isStray {
+			rows = append(rows, current)
+		}
+		if current.Kind != KindHeading || w.hasColumnsUnder(i) {
+			continue
+		}
+
+		sample := samples[headingKey(&current)]
+		if sample.meanings == nil {
+			sample.guessMeanings()
+		}
+		rows = append(rows, Row{Line: current.Line, Kind: KindColumns, Cells: slices.Clone(sample.meanings)})
+	}
+	w.Rows = rows
+}
+
+// sample is a heading with the rows from which the meanings of its columns are guessed.
+type sample struct {
+	heading  *Row
+	rows     []*Row   // those under the heading and its repetitions that have three or more texts
+	meanings []string // nil until they are guessed
+}
+
+// maxSample is the most rows of a sample. More would take longer, and hardly change what most cells are.
+const maxSample = 2000
+
+// samples returns a sample for each headingKey.
+func (w *Worksheet) samples() map[string]*sample {
+	samples := map[string]*sample{}
+	var current *sample
+	for i := range w.Rows {
+		r := &w.Rows[i]
+		switch {
+		case r.Kind == KindHeading:
+			key := headingKey(r)
+			if samples[key] == nil {
+				samples[key] = &sample{heading: r}
+			}
+			current = samples[key]
+		case current == nil, r.Kind == KindColumns, len(current.rows) == maxSample:
+		case len(r.filled()) >= 3:
+			current.rows = append(current.rows, r)
+		}
+	}
+	return samples
+}
+
+// share returns the part of the rows, from 0 to 1, whose cell in a column has a text that passes a test.
+func (s *sample) share(column int, test func(string) bool) float64 {
+	passed := 0
+	for _, r := range s.rows {
+		if text := r.cell(column); text != "" && test(text) {
+			passed++
+		}
+	}
+	return float64(passed) / float64(max(len(s.rows), 1))
+}
+
+// guessMeanings takes each column for what most of its cells are.
+func (s *sample) guessMeanings() {
+	width := len(trimCells(s.heading.Cells))
+	for _, r := range s.rows {
+		width = max(width, len(trimCells(r.Cells)))
+	}
+	s.meanings = slices.Repeat([]string{MeansNothing}, width)
+
+	var full []int // the columns that are left, and have a text in most rows
+	for column := range width {
+		filled := s.share(column, func(string) bool { return true })
+		switch {
+		case s.isUnderTimeHeading(column):
+			s.guessTime(column)
+		case s.share(column, isLabel) > 0.6*filled:
+			s.meanings[column] = MeansNumber
+		case filled > 0.5:
+			full = append(full, column)
+		}
+	}
+	s.guessActorsAndDuty(full)
+}
+
+// isUnderTimeHeading reports whether the heading of a column speaks of the time. Such a heading may span a second
+// column, which then has none of its own.
+func (s *sample) isUnderTimeHeading(column int) bool {
+	if s.heading.cell(column) == "" && column > 0 && s.share(column, isTime) > 0.5 {
+		column--
+	}
+	return timeHeading().MatchString(s.heading.cell(column))
+}
+
+// guessTime gives a meaning to a column whose heading speaks of the time. The first is the ordinary time. A later one
+// is usually for remote communes, but one with shorter times gives them after a reduction, and so is the one in force.
+func (s *sample) guessTime(column int) {
+	first := slices.Index(s.meanings, MeansTime)
+	switch {
+	case first < 0:
+		s.meanings[column] = MeansTime
+	case s.share(column, isTime) <= 0.3: // it holds remarks on the time
+	case s.isShorter(column, first):
+		s.meanings[first] = MeansNothing
+		s.meanings[column] = MeansTime
+	default:
+		meaning := MeansTime + ":remote"
+		if slices.Contains(s.meanings, meaning) {
+			meaning = fmt.Sprint(meaning, "_", column+1)
+		}
+		s.meanings[column] = meaning
+	}
+}
+
+// isShorter reports whether the times of a column are shorter than those of another more often than they are longer. A
+// time of 0 is not compared, because it stands for no other limit.
+func (s *sample) isShorter(column, other int) bool {
+	otherUnit := unitOfHeading(s.heading.cell(other))
+	unit := cmp.Or(unitOfHeading(s.heading.cell(column)), otherUnit)
+
+	balance := 0
+	for _, r := range s.rows {
+		minutes := readLimit(r.cell(column), unit).counted
+		otherMinutes := readLimit(r.cell(other), otherUnit).counted
+		if minutes > 0 && otherMinutes > 0 {
+			balance += cmp.Compare(minutes, otherMinutes)
+		}
+	}
+	return balance < 0
+}
+
+// guessActorsAndDuty gives meanings to the full columns. The one that names actors most often is the actor, and so is
+// any that nearly always does, as when the person and the office have a column each. The first other one is the duty.
+func (s *sample) guessActorsAndDuty(full []int) {
+	shares := map[int]float64{}
+	for _, column := range full {
+		shares[column] = s.share(column, namesActor)
+	}
+	byShare := func(a, b int) int { return cmp.Compare(shares[a], shares[b]) }
+
+	for _, column := range full {
+		switch {
+		case column == slices.MaxFunc(full, byShare), shares[column] > 0.8:
+			s.meanings[column] = MeansActor
+		case !slices.Contains(s.meanings, MeansDuty):
+			s.meanings[column] = MeansDuty
+		}
+	}
+}
+
+// emptyMergedCells empties the cells that only repeat the one above, with which they are merged, so that a time counts
+// once. An actor and a duty stay, because they apply to each of their rows. merged is as for [Worksheet.guess].
+func (w *Worksheet) emptyMergedCells(merged []uint32) {
+	var heading, columns Row
+	for i := 0; i < len(w.Rows) && len(merged) > 0; i++ {
+		current := &w.Rows[i]
+		if current.Kind == KindColumns { // the annex does not have this row, and so merged has nothing for it
+			heading = w.Rows[i-1]
+			columns = *current
+			continue
+		}
+
+		for column, text := range current.Cells {
+			isMerged := merged[0]&(1<<column) != 0
+			meaning := columns.cell(column)
+			// The cells of a heading may reach down into a row of subheadings.
+			applies := (meaning == MeansActor || meaning == MeansDuty) && text != heading.cell(column)
+			if isMerged && !applies && current.Kind != KindHeading {
+				current.Cells[column] = ""
+			}
+		}
+		merged = merged[1:]
+	}
+}

@@ -1,0 +1,213 @@
+package annex
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/motcua/motcua/engine/i18n"
+)
+
+// outline is a worksheet divided into procedures, by the kinds of its rows alone. It points into the worksheet, and is
+// out of date once a row is inserted or removed, or a title, a heading or a meaning changes.
+type outline struct {
+	entries []*entry          // the rows of the annex
+	actors  map[string]*entry // the rows of KindActor, by actorKey
+	tables  []*table          // the procedures, each of which has a step
+	// emptyTitles are the titles that have neither steps nor cases.
+	emptyTitles []*entry
+}
+
+// table is the rows of one procedure.
+type table struct {
+	// title is the row of its title or, if that is missing, its first step.
+	title *entry
+	// parents are the titles of which it is a case, the outermost first.
+	parents []*entry
+	// rows are those after the title, up to the next title.
+	rows []*entry
+	// actors are those of the whole worksheet.
+	actors map[string]*entry
+
+	// level is commune or province. isLevelGuessed is set if neither the options nor a line of the annex gave it.
+	level          string
+	isLevelGuessed bool
+
+	// amends is the procedure of which it is the next version, or nil. amendsDoubt asks about that, or is zero.
+	amends      *published
+	amendsDoubt i18n.Text
+}
+
+// The levels of a procedure. In a worksheet, commune is also the office of a commune's committee.
+const (
+	commune  = "commune"
+	province = "province"
+)
+
+// outline divides the worksheet into procedures. level is that of all of them, or "".
+func (w *Worksheet) outline(level string) *outline {
+	result := &outline{entries: w.entries(), actors: w.actors()}
+
+	all := result.divide(level)
+	isParent := map[*entry]bool{}
+	for _, t := range all {
+		for _, parent := range t.parents {
+			isParent[parent] = true
+		}
+	}
+
+	for _, t := range all {
+		switch {
+		case len(t.steps()) > 0:
+			result.tables = append(result.tables, t)
+		case !isParent[t.title]:
+			result.emptyTitles = append(result.emptyTitles, t.title)
+		}
+	}
+	for _, t := range result.tables {
+		if t.isLevelGuessed {
+			t.level = t.levelOfSteps()
+		}
+	}
+	return result
+}
+
+// actors reads the rows of KindActor. Of several with the same words, the first counts.
+func (w *Worksheet) actors() map[string]*entry {
+	actors := map[string]*entry{}
+	for i := range w.Rows {
+		if w.Rows[i].Kind != KindActor {
+			continue
+		}
+		written := w.Rows[i].cell(0)
+		if key := actorKey(written); key != "" && actors[key] == nil {
+			actors[key] = &entry{Row: &w.Rows[i], index: i, actor: written, proposal: propose(written)}
+		}
+	}
+	return actors
+}
+
+// actorKey returns the same text for actors that differ only in case, accents and punctuation.
+func actorKey(written string) string { return i18n.Fold(written) }
+
+// divide returns a table for each title, even one without steps, and one for the steps before the first title.
+func (o *outline) divide(givenLevel string) (tables []*table) {
+	var current *table
+	var open []*entry // the latest title and its parents
+	statedLevel := ""
+
+	for _, e := range o.entries {
+		if !e.isWork() {
+			statedLevel = cmp.Or(levelIn(e.duty), statedLevel)
+		}
+		begin := func(parents []*entry) {
+			level := cmp.Or(givenLevel, statedLevel)
+			current = &table{title: e, parents: parents, actors: o.actors, level: level, isLevelGuessed: level == ""}
+			tables = append(tables, current)
+		}
+
+		switch {
+		case e.Kind == KindTitle:
+			isClosed := func(earlier *entry) bool { return titleDepth(earlier) >= titleDepth(e) }
+			open = slices.DeleteFunc(open, isClosed)
+			begin(slices.Clone(open))
+			open = append(open, e)
+		case current != nil:
+			current.rows = append(current.rows, e)
+		case e.Kind == KindStep:
+			begin(nil)
+			current.rows = []*entry{e}
+		}
+	}
+	return tables
+}
+
+// titleDepth returns how deeply a title is nested: 1 for "2" or no number, 2 for "2.1", and most for a letter.
+func titleDepth(title *entry) int {
+	const ofLetter = 9
+	switch {
+	case title.number == "":
+		return 1
+	case beginsWithDigit(title.number):
+		return strings.Count(title.number, ".") + 1
+	}
+	return ofLetter
+}
+
+// levelIn returns the level that a text names in capitals, or "" if it names none or both.
+//
+//i18n:keep vocabulary
+func levelIn(text string) string {
+	ofCommune := strings.Contains(text, "CẤP XÃ")
+	ofProvince := strings.Contains(text, "CẤP TỈNH")
+	switch {
+	case ofCommune == ofProvince:
+		return ""
+	case ofCommune:
+		return commune
+	}
+	return province
+}
+
+// hasTitle reports whether a row of KindTitle stands before the table.
+func (t *table) hasTitle() bool { return t.title.Kind == KindTitle }
+
+// line returns the line of the table's title.
+func (t *table) line() int { return t.title.Line }
+
+// steps returns the rows of KindStep.
+func (t *table) steps() []*entry {
+	return slices.DeleteFunc(slices.Clone(t.rows), func(e *entry) bool { return e.Kind != KindStep })
+}
+
+// stepSpan returns the positions in t.rows of the first step and of the last.
+func (t *table) stepSpan() (first, last int) {
+	steps := t.steps()
+	return slices.Index(t.rows, steps[0]), slices.Index(t.rows, steps[len(steps)-1])
+}
+
+// ownRows returns the title and the rows up to the last that is no note or heading. What follows those introduces the
+// next procedure, or closes the annex.
+func (t *table) ownRows() []*entry {
+	end := len(t.rows)
+	for t.rows[end-1].Kind == KindNote || t.rows[end-1].Kind == KindHeading {
+		end--
+	}
+	if !t.hasTitle() {
+		return t.rows[:end]
+	}
+	return slices.Concat([]*entry{t.title}, t.rows[:end])
+}
+
+// actorOf returns the row of the actor that a step names, or nil.
+func (t *table) actorOf(step *entry) *entry { return t.actors[actorKey(step.actor)] }
+
+// keptRows returns copies of the rows of a worksheet that builds just this table, without their lines and doubts.
+func (t *table) keptRows() []Row {
+	var actors, rows []*entry
+	var heading *entry // the last one in rows
+	for _, e := range slices.Concat(t.parents, t.ownRows()) {
+		if e.Kind == KindHeading { // it is added with the first row that needs it
+			continue
+		}
+		if !e.isParagraph() && e.heading != heading {
+			heading = e.heading
+			rows = append(rows, heading, heading.columns)
+		}
+		rows = append(rows, e)
+
+		if actor := t.actorOf(e); e.isWork() && actor != nil && !slices.Contains(actors, actor) {
+			actors = append(actors, actor)
+		}
+	}
+
+	var kept []Row
+	for _, e := range slices.Concat(actors, rows) {
+		copied := *e.Row
+		copied.Line = 0
+		copied.Doubt = ""
+		copied.Cells = slices.Clone(copied.Cells)
+		kept = append(kept, copied)
+	}
+	return kept
+}

@@ -1,0 +1,224 @@
+package annex
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/motcua/motcua/engine/i18n"
+)
+
+// maxSteps is the most steps and waits of the short form.
+const maxSteps = 56
+
+// collect is the name of the hand-over.
+const collect = "collect"
+
+// plan is what the marks of a table come to. The doubts, the file and the report are all made from it.
+type plan struct {
+	*table
+	roles    map[*entry]role // of the steps and alternatives
+	totalRow *entry          // the row that states the total, or else the title
+	balances []balance       // the ordinary one, and then one for each class that has its own limits
+	states   []*state        // the steps and waits of the procedure, in order
+}
+
+// state is a step or a wait of the procedure.
+type state struct {
+	// rows has its row, and then those of its alternatives.
+	rows []*entry
+	name string
+	role // zero in a wait
+	// within is the value of that key, or "". withinIn has the limits of the classes in which it differs.
+	within   string
+	withinIn map[string]string
+	// pauses is set if a step has a limit, but the total does not count it.
+	pauses bool
+}
+
+// row returns the state's own row.
+func (s *state) row() *entry { return s.rows[0] }
+
+func (s *state) isWait() bool { return s.row().Kind == KindWait }
+
+// waitsFor returns what a wait waits for, or "" for a step.
+func (s *state) waitsFor() string {
+	if !s.isWait() {
+		return ""
+	}
+	return s.row().Owner
+}
+
+// duty returns the duties of the state's rows. A state needs one, so whatever else a row says stands in.
+func (s *state) duty() string {
+	var duties []string
+	for _, e := range s.rows {
+		duties = append(duties, cmp.Or(e.duty, e.actor, strings.Join(e.filled(), " ")))
+	}
+	return cmp.Or(strings.Join(duties, " / "), impliedWait) // only a wait that the officer added can be without words
+}
+
+// longest returns the first of the state's rows that has the longest time in a class.
+func (s *state) longest(class string) *entry {
+	return slices.MaxFunc(s.rows, func(a, b *entry) int {
+		return cmp.Compare(a.limitIn(class).counted, b.limitIn(class).counted)
+	})
+}
+
+// plan works out the roles, the totals and the states of a table.
+func (t *table) plan() *plan {
+	result := &plan{table: t, roles: t.roles()}
+	result.totalRow, result.balances = t.balances()
+
+	var step *state // the last one so far
+	for _, e := range t.rows {
+		switch {
+		case e.Kind == KindStep:
+			step = &state{rows: []*entry{e}, role: result.roles[e]}
+			result.states = append(result.states, step)
+		case e.Kind == KindWait:
+			result.states = append(result.states, &state{rows: []*entry{e}})
+		case e.Kind == KindAlternative && step != nil:
+			step.rows = append(step.rows, e)
+		}
+	}
+
+	result.nameStates()
+	result.setLimits()
+	return result
+}
+
+// nameStates names each state after the first words of its duty, and the hand-over collect.
+func (p *plan) nameStates() {
+	taken := map[string]bool{}
+	for _, s := range p.states {
+		s.name = freeName(keyName(s.duty(), "buoc"), "_", taken)
+	}
+
+	// The hand-over comes after the case is settled. A last step with a time of its own stays a timed step.
+	last := p.states[len(p.states)-1]
+	isAtOwnDesk := last.role == role{owner: desk}
+	hasWork := last.row().Decides || last.row().Issues != "" || last.longest(ordinary).minutes() > 0
+	if isAtOwnDesk && !hasWork {
+		last.name = collect
+	}
+}
+
+// keyName returns a name from the first words of a text. It has at least two parts, so that it is no reserved word,
+// and begins with the prefix if the text has fewer.
+func keyName(text, prefix string) string {
+	parts := strings.Split(cmp.Or(NameOf(unnumbered(text)), prefix), "-")
+	if len(parts) == 1 {
+		return prefix + "_" + parts[0]
+	}
+	return strings.Join(parts[:min(len(parts), 4)], "_")
+}
+
+// freeName returns the stem or, if that is taken, the stem with a separator and the first free number from 2. It adds
+// the result to taken.
+func freeName(stem, separator string, taken map[string]bool) string {
+	name := stem
+	for n := 2; taken[name]; n++ {
+		name = fmt.Sprint(stem, separator, n)
+	}
+	taken[name] = true
+	return name
+}
+
+// notCounted is the limit of a step that pauses the total for as long as it takes.
+//
+//i18n:keep stored
+const notCounted = "Không tính thời gian"
+
+// setLimits gives each state its limits. A step without any is bound only by the total.
+func (p *plan) setLimits() {
+	var timed *state // the step whose limit an empty cell shares, or nil
+	for _, s := range p.states {
+		own := s.longest(ordinary)
+		time := own.limits[ordinary]
+
+		switch {
+		case s.name == collect:
+		case s.waitsFor() == forDate:
+			s.within = own.waitLength().String()
+		case s.isWait(): // the applicant has no limit
+		case own.time() == "" && timed != nil && timed.at == s.at:
+			// An empty cell under a limit means that one merged cell covers both rows.
+			s.within = "as " + timed.name
+			continue
+		case time.isUncounted && time.amount.isZero():
+			s.within = notCounted
+		default:
+			s.within = time.amount.String()
+			s.pauses = time.isUncounted
+			p.setClassLimits(s)
+		}
+
+		timed = nil
+		if !s.isWait() && time.counted > 0 {
+			timed = s
+		}
+	}
+}
+
+// setClassLimits gives a step the limits of the classes in which it differs from the ordinary one.
+func (p *plan) setClassLimits(s *state) {
+	s.withinIn = map[string]string{}
+	usual := s.longest(ordinary).limits[ordinary].amount
+	for _, used := range p.balances[1:] {
+		own := s.longest(used.class).limitIn(used.class).amount
+		if !own.isZero() && own.minutes() != usual.minutes() {
+			s.withinIn[used.class] = own.String()
+		}
+	}
+}
+
+// classTitle returns the heading of a class's column, or else the name of the class.
+func (p *plan) classTitle(class string) string {
+	return cmp.Or(p.steps()[0].heading.columnTitle(class), class)
+}
+
+// offices returns the other offices at which steps are done, except the commune, which a field names.
+func (p *plan) offices() []Office {
+	var offices []Office
+	actors := map[string][]string{}
+	for _, s := range p.states {
+		if s.at == "" || s.at == place {
+			continue
+		}
+		if actors[s.at] == nil {
+			offices = append(offices, Office{Name: s.at})
+		}
+		actors[s.at] = append(actors[s.at], s.row().actor)
+	}
+
+	for i, office := range offices {
+		offices[i].Title = officeTitle(office.Name, actors[office.Name])
+	}
+	return offices
+}
+
+// checkFits returns an error if the short form cannot express the table.
+func (p *plan) checkFits() error {
+	if len(p.states) > maxSteps {
+		return errTooLong
+	}
+	if p.balances[0].binding().isZero() {
+		return i18n.NewError("neither a step nor a total has a time limit; add a row with the total")
+	}
+
+	for _, s := range p.states {
+		if s.waitsFor() == forDate && s.within == "" {
+			return i18n.NewError("the wait «%s» is for a date, but has no duration; write one in its column of times", s.row().excerpt())
+		}
+		for _, alternative := range s.rows[1:] {
+			if !alternative.namesNobody() && p.roles[alternative] != s.role {
+				return i18n.NewError("different people act in the alternatives «%s» and «%s», so the table needs a branch; write this procedure in the long form", s.row().excerpt(), alternative.excerpt())
+			}
+		}
+	}
+	return nil
+}
+
+var errTooLong = i18n.NewError("the table has more than %d steps", maxSteps)

@@ -1,0 +1,363 @@
+package annex
+
+import (
+	"bytes"
+	"cmp"
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+
+	"github.com/motcua/motcua/engine/i18n"
+)
+
+// Report says what became of an annex or a worksheet.
+type Report struct {
+	// Decision is that of the options or of the annex, or "" if neither names one.
+	Decision string `json:"decision"`
+	// WorksheetFile is the path of the worksheet, once [Report.Save] has run.
+	WorksheetFile string `json:"worksheet"`
+	// Procedures are the tables that compile, including those that are withheld.
+	Procedures []Procedure `json:"procedures"`
+	// Actors lists each wording of who acts once.
+	Actors []Actor `json:"actors"`
+	// Doubts are the open questions.
+	Doubts []Doubt `json:"doubts"`
+	// LeftOut lists the parts of the file that did not become procedures.
+	LeftOut []LeftOut `json:"left_out"`
+
+	// Worksheet is complete, and shows the open doubts in its rows.
+	Worksheet *Worksheet `json:"-"`
+	// Readings has one entry for each of Worksheet.Rows.
+	Readings []Reading `json:"-"`
+	// Answered are the questions that the officer has closed, although their causes remain.
+	Answered []Doubt `json:"-"`
+
+	content []byte // the file that was read
+}
+
+// Procedure is a table that became a procedure which compiles.
+type Procedure struct {
+	// Line is that of its own title.
+	Line int `json:"line"`
+	// Title begins with the titles of which it is a case.
+	Title string `json:"title"`
+	// Name is the name of the procedure.
+	Name string `json:"name"`
+	// Level is "commune" or "province".
+	Level string `json:"level"`
+	// File is the path to which [Report.Save] wrote Text, or nil.
+	File *string `json:"file"`
+	// Total is the published total as a limit, such as "10 ngày làm việc", or nil if there is none.
+	Total *string `json:"total"`
+	// TotalIn has the published totals for classes of districts.
+	TotalIn map[string]string `json:"total_in"`
+	// Steps are its steps and waits, in order.
+	Steps []Step `json:"steps"`
+
+	// Amends is the published version on which it builds, or 0 for a new procedure.
+	Amends int `json:"amends,omitempty"`
+	// IsUnchanged reports that the table changes nothing in that version.
+	IsUnchanged bool `json:"unchanged,omitempty"`
+	// Lost names what the table removes from that version, beyond rows.
+	Lost []string `json:"lost,omitempty"`
+
+	// Text is the procedure's file. For an unchanged procedure it is the published file if that belongs to the same
+	// decision, and otherwise nil.
+	Text []byte `json:"-"`
+	// IsWithheld means that Text is only a proposal, which must be neither written nor published, because a doubt about
+	// it is open.
+	IsWithheld bool `json:"-"`
+	// Rows has the indexes in Worksheet.Rows of its title and of its own rows.
+	Rows []int `json:"-"`
+	// Sums begins with the ordinary times, and goes on with each class that has its own.
+	Sums []Sum `json:"-"`
+	// Offices are the other offices that it declares.
+	Offices []Office `json:"-"`
+}
+
+// Step is a step or a wait of a procedure. A step and its alternatives are one Step.
+type Step struct {
+	// Line is that of its row.
+	Line int `json:"line"`
+	// Name is its name in the procedure's file.
+	Name string `json:"name"`
+	// Time is as printed. Of alternatives, it is the longest.
+	Time string `json:"time"`
+	// Written says who acts, in the words of the annex.
+	Written string `json:"written,omitempty"`
+	// Owner is the role that acts.
+	Owner string `json:"owner,omitempty"`
+	// At is the other office that does the step, or "".
+	At string `json:"at,omitempty"`
+	// WaitsFor is "applicant" or "date" in a wait.
+	WaitsFor string `json:"waits_for,omitempty"`
+	// Within is the value of that key in the file, or "".
+	Within string `json:"within,omitempty"`
+	// Decides marks the one step before which no result leaves.
+	Decides bool `json:"decides,omitempty"`
+	// Issues is the name of its intermediate result, or "".
+	Issues string `json:"issues,omitempty"`
+	// Row is the index of its row in Worksheet.Rows.
+	Row int `json:"-"`
+}
+
+// Sum compares the steps of a procedure with its total.
+type Sum struct {
+	// Class is the class of districts, or "" for the ordinary times.
+	Class string
+	// Steps is the sum of the steps, such as "20 ngày", or "" if they have no times.
+	Steps string
+	// Total is the published total, or "".
+	Total string
+	// IsRight reports that the two are equal.
+	IsRight bool
+}
+
+// Office is another office at which steps are done.
+type Office struct {
+	// Name is the name that a district binds.
+	Name string
+	// Title is what pages call the office.
+	Title string
+}
+
+// Actor is a wording of who acts, with the marks of its row.
+type Actor struct {
+	// Written is the wording.
+	Written string `json:"written"`
+	// At is its office, or "" for each procedure's own.
+	At string `json:"at"`
+	// Owner is its role in that office.
+	Owner string `json:"owner"`
+	// Row is the index of its row in Worksheet.Rows.
+	Row int `json:"-"`
+}
+
+// Reading says how a row of the worksheet is understood.
+type Reading struct {
+	// Number is the row's number, such as "3.1", without "Bước".
+	Number string
+	// Duty is what is done in a step, and the text of a title, a phase, a wait or a note.
+	Duty string
+	// Actor says who acts, as written.
+	Actor string
+	// Time is the ordinary time, as printed.
+	Time string
+	// TimeIn has the printed times of classes.
+	TimeIn map[string]string
+	// Heading is the index in Worksheet.Rows of the heading above the row, or -1.
+	Heading int
+	// At is the office of a step as the procedure's file has it, or "" for the procedure's own.
+	At string
+	// Owner is the role of a step, or what a wait waits for.
+	Owner string
+	// Within is the limit of a step or a wait as the file has it, or "".
+	Within string
+}
+
+// LeftOut is a table, or another part of the file, that did not become a procedure.
+type LeftOut struct {
+	// Line is where it begins.
+	Line int `json:"line"`
+	// Why is the reason, for a person.
+	Why string `json:"why"`
+}
+
+// Withheld returns the number of procedures that are withheld.
+func (r *Report) Withheld() (count int) {
+	for _, p := range r.Procedures {
+		if p.IsWithheld {
+			count++
+		}
+	}
+	return count
+}
+
+// Save writes the procedures that are not withheld into a folder, and the worksheet to a file, by default
+// worksheet.xlsx in that folder. It creates the folders, and sets the paths in the report.
+//
+// No file is ever overwritten. If a name is taken by other content, Save writes nothing and returns an error. The
+// exception is the very worksheet that was read, which just stays as it is.
+func (r *Report) Save(folder, worksheet string, lang i18n.Lang) error {
+	worksheet = cmp.Or(worksheet, filepath.Join(folder, "worksheet.xlsx"))
+	sheet, err := r.Worksheet.File(worksheet, lang)
+	if err != nil {
+		return err
+	}
+
+	var files []outputFile
+	if input := (outputFile{worksheet, r.content}); !input.isWritten() {
+		files = append(files, outputFile{worksheet, sheet})
+	}
+	r.WorksheetFile = worksheet
+
+	for i := range r.Procedures {
+		p := &r.Procedures[i]
+		if p.Text != nil && !p.IsWithheld {
+			p.File = new(filepath.Join(folder, p.Name+".yaml"))
+			files = append(files, outputFile{*p.File, p.Text})
+		}
+	}
+	return writeAll(files)
+}
+
+// outputFile is a file that is to be written.
+type outputFile struct {
+	path    string
+	content []byte
+}
+
+// writeAll writes the files that do not exist yet, after checking that the others have the right content.
+func writeAll(files []outputFile) error {
+	var missing []outputFile
+	for _, file := range files {
+		_, err := os.Lstat(file.path)
+		switch {
+		case errors.Is(err, fs.ErrNotExist):
+			missing = append(missing, file)
+		case err != nil:
+			return err
+		case !file.isWritten():
+			return i18n.NewError("%s exists already with other content, so nothing was written; choose another place, or remove that file", file.path)
+		}
+	}
+
+	for _, file := range missing {
+		if err := file.create(); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// isWritten reports whether the file exists with its content. One that cannot be read does not.
+func (f outputFile) isWritten() bool {
+	existing, err := os.ReadFile(f.path)
+	if err != nil {
+		return false
+	}
+	return bytes.Equal(existing, f.content)
+}
+
+// create writes the file and its folder. It fails if the file exists.
+func (f outputFile) create() error {
+	if err := os.MkdirAll(filepath.Dir(f.path), 0o755); err != nil {
+		return err
+	}
+
+	file, err := os.OpenFile(f.path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o644)
+	if err != nil {
+		return err
+	}
+	_, err = file.Write(f.content)
+	return errors.Join(err, file.Close())
+}
+
+// Text returns the report for a terminal, after [Report.Save]. The questions come last, where they stay in view.
+func (r *Report) Text(lang i18n.Lang) string {
+	out := &reportPrinter{lang: lang}
+
+	written := 0
+	for _, p := range r.Procedures {
+		out.procedure(&p)
+		if !p.IsWithheld && !p.IsUnchanged {
+			written++
+		}
+	}
+	for _, left := range r.LeftOut {
+		out.say("line %d: left out: %s", left.Line, left.Why)
+	}
+
+	if len(r.Actors) > 0 {
+		out.paragraph("Who acts:")
+	}
+	for _, actor := range r.Actors {
+		out.actor(actor)
+	}
+
+	if len(r.Doubts) > 0 {
+		out.paragraph("Questions:")
+	}
+	for _, question := range r.Doubts {
+		out.doubt(question)
+	}
+
+	out.paragraph("Written: %d. Withheld: %d. Left out: %d.", written, r.Withheld(), len(r.LeftOut))
+	if r.Withheld() > 0 {
+		out.say("Answer in %s: correct each row in doubt, or put x in its column «checked». Then import that file.", r.WorksheetFile)
+	} else {
+		out.say("The worksheet is %s. To correct something, change it there and import that file.", r.WorksheetFile)
+	}
+	return strings.Join(out.lines, "\n") + "\n"
+}
+
+// reportPrinter collects the lines of [Report.Text].
+type reportPrinter struct {
+	lang  i18n.Lang
+	lines []string
+}
+
+// say translates a message and adds it as a line.
+func (out *reportPrinter) say(msg i18n.Msg, args ...any) {
+	out.lines = append(out.lines, i18n.T(msg, args...).In(out.lang))
+}
+
+// paragraph is like say, after an empty line.
+func (out *reportPrinter) paragraph(msg i18n.Msg, args ...any) {
+	out.lines = append(out.lines, "")
+	out.say(msg, args...)
+}
+
+// procedure adds the lines about one procedure.
+func (out *reportPrinter) procedure(p *Procedure) {
+	total := i18n.T("not given")
+	if p.Total != nil {
+		total = i18n.Verbatim(*p.Total)
+	}
+
+	switch {
+	case p.IsWithheld:
+		out.say("line %d: %s is withheld", p.Line, p.Name)
+		return
+	case p.IsUnchanged:
+		out.say("line %d: %s is unchanged", p.Line, p.Name)
+	default:
+		out.say("line %d: %s (steps: %d, total: %s)", p.Line, *cmp.Or(p.File, &p.Name), len(p.Steps), total)
+	}
+
+	if p.Amends > 0 && !p.IsUnchanged {
+		out.say("  amends %s, version %d", p.Name, p.Amends)
+	}
+	// A commune's level is the default, so only the exception is pointed out.
+	if p.Level == province {
+		out.say("  a procedure of the province")
+	}
+	for _, lost := range p.Lost {
+		out.say("  ! lost: %s", lost)
+	}
+}
+
+func (out *reportPrinter) actor(actor Actor) {
+	written := shorten(actor.Written, 100)
+	if actor.At == "" {
+		out.say("  %s: %s", written, actor.Owner)
+	} else {
+		out.say("  %s: %s at %s", written, actor.Owner, actor.At)
+	}
+}
+
+func (out *reportPrinter) doubt(question Doubt) {
+	var lines []string
+	for _, line := range question.Lines {
+		lines = append(lines, strconv.Itoa(line))
+	}
+
+	if len(lines) == 0 {
+		out.say("  an added row: %s", question.Text)
+	} else {
+		out.say("  line %s: %s", shorten(strings.Join(lines, ", "), 60), question.Text)
+	}
+}

@@ -1,0 +1,175 @@
+package annex
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// This file turns the marks of actors and steps into the roles of one procedure.
+
+// role says who does a step.
+type role struct {
+	at    string // the office
+	owner string // the role in that office: the desk, a rank, or rank@division
+}
+
+// place is the field that names the commune where the matter of a province's case lies.
+const place = "place"
+
+func (r role) rank() string {
+	rank, _ := procedure.SplitRole(r.owner)
+	return rank
+}
+
+// onlyDelivers reports whether the role is the desk or a clerk, who examine nothing.
+func (r role) onlyDelivers() bool { return r.owner == desk || r.rank() == procedure.RankClerk }
+
+// namesNobody reports whether a step has neither an actor nor marks in place of one.
+func (e *entry) namesNobody() bool { return e.actor == "" && e.At == "" && e.Owner == "" }
+
+// markedRole returns what the worksheet says of a step: its own marks, or else those of its actor. The default is an
+// officer of the procedure's own office.
+func (t *table) markedRole(step *entry) role {
+	marked := role{at: step.At, owner: step.Owner}
+	if actor := t.actorOf(step); actor != nil {
+		marked = role{at: cmp.Or(step.At, actor.At), owner: cmp.Or(step.Owner, actor.Owner)}
+	}
+
+	marked.owner = cmp.Or(marked.owner, procedure.RankOfficer)
+	if marked.at == place { // the officer has written it as the procedure's file does
+		marked.at = commune
+	}
+	return marked
+}
+
+// roles returns the role of each step and alternative as the procedure's file has it. The office is "" for the
+// procedure's own, and place for a commune in a procedure of the province.
+func (t *table) roles() map[*entry]role {
+	work := filter(t.rows, (*entry).isWork)
+	home := t.home()
+
+	marked := make([]role, len(work))
+	signedAt := "" // the office of the last signer so far
+	for i, step := range work {
+		who := t.markedRole(step)
+		switch {
+		case who.rank() == procedure.RankSigner:
+			signedAt = who.at
+		case who.rank() == procedure.RankClerk: // a clerk seals what the signer before has signed
+			who.at = cmp.Or(who.at, signedAt)
+		}
+
+		switch who.at {
+		case home:
+			who.at = ""
+		case commune:
+			who.at = place
+		}
+		marked[i] = who
+	}
+
+	roles := map[*entry]role{}
+	for i, step := range work {
+		roles[step] = withDivision(marked, i)
+	}
+	return roles
+}
+
+// withDivision returns roles[i]. An officer or a head without a division gets that of the nearest colleague in the
+// same office, and at equal distance that of the one above.
+func withDivision(roles []role, i int) role {
+	own := roles[i]
+	if own.owner != procedure.RankOfficer && own.owner != procedure.RankHead {
+		return own
+	}
+
+	for distance := 1; distance < len(roles); distance++ {
+		for _, j := range []int{i - distance, i + distance} {
+			if j < 0 || j >= len(roles) || roles[j].at != own.at {
+				continue
+			}
+			if _, division := procedure.SplitRole(roles[j].owner); division != "" {
+				own.owner += "@" + division
+				return own
+			}
+		}
+	}
+	return own
+}
+
+// home returns the procedure's own office, or "" if no row names it. For the province, that is the one which a title
+// names, or else the first of those with most steps.
+func (t *table) home() string {
+	if t.level == commune {
+		return commune
+	}
+	for _, title := range slices.Backward(t.titles()) {
+		if title.At != "" {
+			return title.At
+		}
+	}
+
+	// These take part in the procedures of every department.
+	neverHome := []string{"", commune, provinceCommittee, consulted.id()}
+	var offices []string
+	counts := map[string]int{}
+	for _, step := range t.steps() {
+		if at := t.markedRole(step).at; !slices.Contains(neverHome, at) {
+			offices = append(offices, at)
+			counts[at]++
+		}
+	}
+	if len(offices) == 0 {
+		return ""
+	}
+	return slices.MaxFunc(offices, func(a, b string) int { return counts[a] - counts[b] })
+}
+
+// levelOfSteps returns the level of the first office that a step names, or commune if there is none. But if a commune
+// signs last, it has only asked the offices before, such as the tax office.
+func (t *table) levelOfSteps() string {
+	first := ""
+	lastSigner := role{}
+	for _, step := range t.steps() {
+		who := t.markedRole(step)
+		if who.rank() == procedure.RankSigner {
+			lastSigner = who
+		}
+
+		switch actor := t.actorOf(step); {
+		case first != "":
+		case actor != nil && actor.proposal.at == who.at: // the words say more than the mark, as in "Lãnh đạo Sở"
+			first = actor.proposal.level
+		case who.at == commune:
+			first = commune
+		case who.at != "":
+			first = province
+		}
+	}
+
+	if lastSigner.at == commune {
+		return commune
+	}
+	return cmp.Or(first, commune)
+}
+
+// officeTitle returns the title of an office at which some steps are done: the body as their actors name it, or else
+// the first actor, or else the office's name in words.
+func officeTitle(office string, actors []string) string {
+	for _, actor := range actors {
+		// An actor whose words do not name this office, because the officer has moved it there, gives no title.
+		if title := bodyTitle(actor); title != "" && propose(actor).at == office {
+			return title
+		}
+	}
+	for _, actor := range actors {
+		if actor != "" && propose(actor).at == office {
+			return shorten(actor, 80)
+		}
+	}
+	return view.Capitalise(strings.ReplaceAll(office, "_", " "))
+}
