@@ -11,13 +11,45 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Limits on what is kept of a file.
+// Limits on a file. A province's 2,000 procedures in one annex would stay within them.
 const (
-	maxRows    = 200_000
-	maxColumns = 32
-	maxCell    = 4000    // letters
-	maxLine    = 1 << 20 // bytes
+	maxRows       = 50_000
+	maxColumns    = 32       // the others are ignored
+	maxCell       = 4000     // letters; the rest is cut off
+	maxText       = 16 << 20 // bytes in all cells together
+	maxLine       = 1 << 20  // bytes in a line of delimited text
+	maxSeparators = 1 << 20  // in delimited text
 )
+
+// textBudget counts the bytes in the cells of a file. The size of the file does not bound them, because the text of
+// a merged cell is repeated in each of its rows.
+type textBudget int
+
+// spend adds the cells of a row. It returns an error once there are more than maxText bytes.
+func (b *textBudget) spend(cells []string) error {
+	for _, text := range cells {
+		*b += textBudget(len(text))
+	}
+	if *b > maxText {
+		return officefile.ErrLarge
+	}
+	return nil
+}
+
+// cleanCell returns the text of a cell as it is hashed and compared. A cell of an annex and the same cell in a
+// worksheet give the same text, whichever format carried them.
+func cleanCell(raw string) string {
+	// Only the start is cleaned, as the rest would be cut off anyway. Eight bytes hold a letter with its accents.
+	text := officefile.Clean(strings.ToValidUTF8(raw[:min(len(raw), 8*maxCell)], ""))
+	if strings.Contains(text, "'") {
+		text = officefile.Clean(formulaGuard().ReplaceAllString(text, "$1$2"))
+	}
+	return shorten(text, maxCell)
+}
+
+// formulaGuard matches the apostrophe that render.CSV puts before what could begin a formula. It takes all apostrophes
+// there, even the annex's own, so that a text is the same however often it was written and read.
+var formulaGuard = pattern(`(^|;)'[' ]*?([ "]*[-=+@])`)
 
 // row is a line of the file that has some text.
 type row struct {
@@ -84,12 +116,19 @@ func readSheets(content []byte) (sheets [][]row, skipped []omission, err error) 
 	}
 
 	count := 0
+	var budget textBudget
 	for _, sheet := range book.Sheets {
 		// The limit is on the size of the whole file, so hidden sheets count too: readBook holds them like the others.
 		count += len(sheet.Rows)
 		if count > maxRows {
 			return nil, nil, officefile.ErrLarge
 		}
+		for _, r := range sheet.Rows {
+			if err := budget.spend(r.Cells); err != nil {
+				return nil, nil, err
+			}
+		}
+
 		if sheet.IsHidden {
 			skipped = append(skipped, omission{1, i18n.T("the sheet %q is hidden", shorten(sheet.Name, 80))})
 			continue
@@ -128,10 +167,15 @@ func rowsOf(s officefile.Sheet) []row {
 	return slices.DeleteFunc(rows, func(r row) bool { return len(r.filled()) == 0 })
 }
 
-// cleanCell returns the text of a cell in its normal form, with at most maxCell letters.
-func cleanCell(text string) string {
-	valid := strings.ToValidUTF8(text[:min(len(text), 8*maxCell)], "")
-	return shorten(officefile.Clean(valid), maxCell)
+// The first bytes of office files.
+var (
+	zipMark      = []byte("PK")               // a ZIP archive, as .docx and .xlsx are
+	compoundMark = []byte("\xD0\xCF\x11\xE0") // the container of .xls and .doc
+)
+
+// isOfficeFile reports whether a file begins like a document or a workbook, and so is no plain text.
+func isOfficeFile(content []byte) bool {
+	return bytes.HasPrefix(content, zipMark) || bytes.HasPrefix(content, compoundMark)
 }
 
 // readBook recognises the format of a file by its first bytes, and returns its cells.
@@ -139,9 +183,9 @@ func readBook(b []byte) (*officefile.Book, error) {
 	switch {
 	case len(b) > officefile.MaxFile:
 		return nil, officefile.ErrLarge
-	case bytes.HasPrefix(b, []byte("PK")): // a ZIP archive, as .docx and .xlsx are
+	case bytes.HasPrefix(b, zipMark):
 		return officefile.ReadPackage(b)
-	case bytes.HasPrefix(b, []byte("\xD0\xCF\x11\xE0")): // the container of .xls and .doc
+	case bytes.HasPrefix(b, compoundMark):
 		book, err := officefile.ReadXLS(b)
 		if err != nil {
 			// An old Word file is the likeliest cause. ReadXLS would advise saving it as .xlsx, whereas errFormat names
@@ -150,7 +194,8 @@ func readBook(b []byte) (*officefile.Book, error) {
 		}
 		return book, nil
 	}
-	text := strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(officefile.Decode(b))
+
+	text := decodeText(b)
 	start := strings.TrimSpace(text[:min(len(text), 4096)])
 	// A NUL near the start marks binary data. That, and a file that begins like PDF, RTF, HTML or XML, is refused,
 	// because the advice of errFormat helps more than a report that no table was found.
@@ -160,21 +205,43 @@ func readBook(b []byte) (*officefile.Book, error) {
 	return readText(text)
 }
 
-// readText splits text at the separator that yields the most rows of headings.
-func readText(text string) (*officefile.Book, error) {
-	// The text may be split several times, so its size is checked before that work is done.
+// decodeText returns the text of a file, with "\n" for each kind of line end.
+func decodeText(content []byte) string {
+	return strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(officefile.Decode(content))
+}
+
+// checkTextSize refuses delimited text that would take too much memory to split.
+func checkTextSize(text string) error {
 	if strings.Count(text, "\n") > maxRows {
-		return nil, officefile.ErrLarge
+		return officefile.ErrLarge
 	}
 	for line := range strings.Lines(text) {
 		if len(line) > maxLine {
-			return nil, officefile.ErrLarge
+			return officefile.ErrLarge
 		}
+	}
+
+	// The length of a line does not bound the cells of a row, which quoted line ends can carry through the whole file.
+	for _, separator := range separators {
+		if strings.Count(text, string(separator)) > maxSeparators {
+			return officefile.ErrLarge
+		}
+	}
+	return nil
+}
+
+// separators has the characters that may stand between the cells of an annex in plain text.
+const separators = "\t|,;"
+
+// readText splits text at the separator that yields the most rows of headings.
+func readText(text string) (*officefile.Book, error) {
+	if err := checkTextSize(text); err != nil {
+		return nil, err
 	}
 
 	best := &officefile.Book{} // text without any separator has no table, which Read reports
 	bestScore := -1
-	for _, separator := range "\t|,;" {
+	for _, separator := range separators {
 		if !strings.ContainsRune(text, separator) {
 			continue
 		}
@@ -322,7 +389,8 @@ func extendCells(cells []string, following []row, width int) (extended []string,
 		}
 
 		// Up to its first separator, the line is another paragraph of the last cell.
-		extended[len(extended)-1] += " " + shorten(next.cells[0], maxCell)
+		last := len(extended) - 1
+		extended[last] = shorten(extended[last], maxCell) + " " + shorten(next.cells[0], maxCell)
 		extended = append(extended, next.cells[1:]...)
 		taken++
 	}

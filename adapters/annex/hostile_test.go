@@ -1,0 +1,149 @@
+package annex
+
+import (
+	"archive/zip"
+	"bytes"
+	"errors"
+	"io"
+	"runtime"
+	"strings"
+	"testing"
+
+	"github.com/motcua/motcua/engine/i18n"
+)
+
+// repeated is a piece of XML and how often it stands in a part.
+type repeated struct {
+	xml   string
+	times int
+}
+
+func once(xml string) repeated { return repeated{xml, 1} }
+
+// packed returns a ZIP archive with some small parts, and one at path that consists of the pieces.
+func packed(t testing.TB, parts map[string]string, path string, pieces []repeated) string {
+	t.Helper()
+	var out bytes.Buffer
+	archive := zip.NewWriter(&out)
+	write := func(path string, pieces ...repeated) {
+		part, err := archive.Create(path)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, piece := range pieces {
+			for range piece.times {
+				_, _ = io.WriteString(part, piece.xml) // Close reports any error
+			}
+		}
+	}
+
+	for name, xml := range parts {
+		write(name, once(xml))
+	}
+	write(path, pieces...)
+	if err := archive.Close(); err != nil {
+		t.Fatal(err)
+	}
+	return out.String()
+}
+
+// docxOf returns a Word document whose body consists of the pieces.
+func docxOf(t testing.TB, body ...repeated) string {
+	t.Helper()
+	parts := map[string]string{"_rels/.rels": `<Relationship Id="a" Type="x/officeDocument" Target="word/document.xml"/>`}
+	return packed(t, parts, "word/document.xml", append(body, once("</w:body>")))
+}
+
+// xlsxOf returns a workbook whose only sheet consists of the pieces.
+func xlsxOf(t testing.TB, sheet ...repeated) string {
+	t.Helper()
+	parts := map[string]string{
+		"_rels/.rels":                `<Relationship Id="a" Type="x/officeDocument" Target="xl/workbook.xml"/>`,
+		"xl/workbook.xml":            `<sheet name="A" r:id="b"/>`,
+		"xl/_rels/workbook.xml.rels": `<Relationship Id="b" Type="x/worksheet" Target="sheet.xml"/>`,
+	}
+	return packed(t, parts, "xl/sheet.xml", sheet)
+}
+
+// xlsxRow returns a row of a sheet with the cells of a line of CSV, which has no quotes.
+func xlsxRow(line string) string {
+	const start, end = `<c t="inlineStr"><is><t>`, `</t></is></c>`
+	return "<row>" + start + strings.ReplaceAll(strings.TrimSpace(line), ",", end+start) + end + "</row>"
+}
+
+// docxCell returns a cell of a Word table with some properties.
+func docxCell(properties, text string) string {
+	return "<w:tc><w:tcPr>" + properties + "</w:tcPr><w:p><w:t>" + text + "</w:t></w:p></w:tc>"
+}
+
+const sheetHeading = "line,key,kind,at,owner,decides,issues,checked,doubt\n"
+
+// allocated reads a file, and returns how many bytes that allocated, including those that were freed again.
+func allocated(content string) (size uint64, err error) {
+	file := []byte(content)
+	var before, after runtime.MemStats
+	runtime.ReadMemStats(&before)
+	_, err = Read(file, Options{Lang: i18n.EN})
+	runtime.ReadMemStats(&after)
+	return after.TotalAlloc - before.TotalAlloc, err
+}
+
+func TestHostileFileTakesBoundedMemory(t *testing.T) {
+	if testing.Short() {
+		t.Skip("SKIPPED: -short reads no hostile files")
+	}
+	const large, damaged = "too large", "damaged"
+	long := strings.Repeat("ễ ", maxCell/2)
+	heading := once(xlsxRow(sheetHeading))
+	table, endTable := once("<w:tbl>"), once("</w:tbl>")
+	document := docxOf(t, once("<w:p><w:t>a</w:t></w:p>"))
+
+	// want is a part of the error, or "" for a file that is odd but small enough to be read.
+	for name, c := range map[string]struct{ content, want string }{
+		"a zip bomb":          {docxOf(t, repeated{"<a>" + strings.Repeat(" ", 1<<16), 2100}), large},
+		"a text without end":  {docxOf(t, repeated{strings.Repeat("a", 1<<16), 100}), damaged},
+		"endless attributes":  {docxOf(t, once("<w:p"), repeated{strings.Repeat(" a", 1<<16), 200}), damaged},
+		"a cut archive":       {document[:len(document)/2], damaged},
+		"a table without end": {docxOf(t, table, once("<w:tr>"+docxCell("", "a")+"</w:tr>")), damaged},
+		"endless cells":       {docxOf(t, table, repeated{"</w:tc>", 600_000}), large},
+		"endless spans": {docxOf(t, table, repeated{
+			`<w:tr><w:gridBefore w:val="2000000000"/>` + docxCell(`<w:gridSpan w:val="9000000000000000000"/>`, "a") +
+				docxCell(`<w:gridSpan w:val="-7"/>`, "b") + "</w:tr>", 1000,
+		}, endTable), ""},
+		"a long cell of Word, merged downwards": {docxOf(t, table,
+			once("<w:tr>"+docxCell(`<w:vMerge w:val="restart"/>`, long)+"</w:tr>"),
+			repeated{"<w:tr>" + docxCell("<w:vMerge/>", "") + docxCell("", "1") + "</w:tr>", 5000},
+			endTable), large},
+		"a long cell of a worksheet, merged downwards": {xlsxOf(t, heading,
+			once(xlsxRow(",,note,,,,,,,"+long)), repeated{xlsxRow("1"), 5000}, once(`<mergeCell ref="J2:J1048576"/>`)), large},
+		"a merged cell far to the right": {xlsxOf(t,
+			once(`<row><c r="IV1"><v>1</v></c></row>`), repeated{xlsxRow("1"), 200_000}, once(`<mergeCell ref="IV1:IV1048576"/>`)), large},
+		"all merged over all": {xlsxOf(t,
+			repeated{xlsxRow("1"), 1000}, repeated{`<mergeCell ref="A1:XFD1048576"/>`, 10_000}), large},
+		"a row far below":          {xlsxOf(t, heading, once(`<row r="9000000000000"><c><v>1</v></c></row>`)), large},
+		"rows out of order":        {xlsxOf(t, heading, once(`<row r="-1"><c><v>1</v></c></row>`)), damaged},
+		"too many rows":            {xlsxOf(t, repeated{xlsxRow("1"), maxRows + 1}), large},
+		"a wide row of a workbook": {xlsxOf(t, heading, once(xlsxRow(",,note,,,,,,"+strings.Repeat(",a", 20_000)))), ""},
+		"a wide row of text":       {sheetHeading + ",,note,,,,,," + strings.Repeat(",a", 100_000), ""},
+		"a row over many lines":    {sheetHeading + strings.Repeat(strings.Repeat(",", 1<<19)+"\"\n\"", 20), large},
+		"a line without end":       {strings.Repeat("a", 2<<20), large},
+		"lines without end":        {sheetHeading + strings.Repeat("1\n", 1<<20), large},
+		"another archive":          {packed(t, nil, "a", nil), "not a spreadsheet"},
+		"an old Word file":         {string(compoundMark) + strings.Repeat("\x00", 600), "save it as .docx"},
+		"a PDF":                    {"%PDF-1.7\n", "save it as .docx"},
+	} {
+		size, err := allocated(c.content)
+		_, isInWords := errors.AsType[i18n.Error](err)
+		if c.want == "" && err != nil {
+			t.Errorf("%s: %v", name, err)
+		}
+		if c.want != "" && (!isInWords || !strings.Contains(err.Error(), c.want)) {
+			t.Errorf("%s: %v, want %q", name, err, c.want)
+		}
+
+		const most = 256 << 20
+		if size > most {
+			t.Errorf("%s allocates %d MiB", name, size>>20)
+		}
+	}
+}

@@ -1,0 +1,157 @@
+package annex
+
+import (
+	"bytes"
+	"slices"
+	"unicode/utf8"
+
+	"github.com/motcua/motcua/adapters/render"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/procedure"
+)
+
+// workbook returns the worksheet as an .xlsx file. In any language but Vietnamese it has the English words.
+func (w *Worksheet) workbook(lang i18n.Lang) ([]byte, error) {
+	translate := glossary.english
+	if lang.Known() == i18n.VI {
+		translate = glossary.vietnamese
+	}
+
+	records := w.Records()
+	sheet := render.TextSheet{Name: translate(sheetWords, "worksheet"), Columns: w.markLayout(translate)}
+	meanings := translateAll(w.meaningChoices(), meaningWords, translate)
+	for column := range len(records[0]) - len(markColumns) {
+		sheet.Columns = append(sheet.Columns, render.TextColumn{Width: w.columnWidth(column), RowChoices: meanings})
+	}
+
+	for i, record := range records[1:] {
+		translateMarks(record, translate)
+		record[kindColumn] = translate(kindWords, record[kindColumn])
+		sheet.Rows = append(sheet.Rows, rowLayout(w.Rows[i], record))
+	}
+
+	var out bytes.Buffer
+	if err := sheet.Write(&out); err != nil {
+		return nil, err
+	}
+	return out.Bytes(), nil
+}
+
+// markLayout returns the nine columns, with their widths and choices.
+func (w *Worksheet) markLayout(translate func(glossary, string) string) []render.TextColumn {
+	var kinds []string
+	for _, kind := range slices.Concat(Kinds, []Kind{KindColumns, KindActor}) {
+		kinds = append(kinds, string(kind))
+	}
+
+	// The officer may name another office or division, so those lists only suggest.
+	offices := []string{commune}
+	owners := []string{
+		desk, procedure.RankOfficer, procedure.RankHead, procedure.RankSigner, procedure.RankClerk, forApplicant, forDate,
+	}
+	for _, r := range w.Rows {
+		offices = addChoice(offices, r.At)
+		owners = addChoice(owners, r.Owner)
+	}
+
+	layouts := map[string]render.TextColumn{
+		"line":    {Width: 6},
+		"key":     {Width: 14, IsHidden: true}, // it means nothing to a person
+		"kind":    {Width: 15, Choices: translateAll(kinds, kindWords, translate), IsClosed: true},
+		"at":      {Width: 13, Choices: translateAll(offices, officeWords, translate)},
+		"owner":   {Width: 23, Choices: translateAll(owners, ownerWords, translate)},
+		"decides": {Width: 8, Choices: []string{tick}},
+		"issues":  {Width: 11},
+		"checked": {Width: 9, Choices: []string{tick}},
+		"doubt":   {Width: 32},
+	}
+	var columns []render.TextColumn
+	for _, name := range markColumns {
+		column := layouts[name]
+		column.Title = translate(headingWords, name)
+		columns = append(columns, column)
+	}
+	return columns
+}
+
+// meaningChoices returns the usual meanings of a column, and the others that the worksheet has.
+func (w *Worksheet) meaningChoices() []string {
+	meanings := []string{MeansNumber, MeansDuty, MeansActor, MeansTime, MeansTime + ":remote", MeansNothing}
+	for _, r := range w.Rows {
+		if r.Kind != KindColumns {
+			continue
+		}
+		for _, meaning := range r.Cells {
+			meanings = addChoice(meanings, meaning)
+		}
+	}
+	return meanings
+}
+
+// addChoice adds a choice to a list, unless it is empty or there already, or the list is longer than anybody reads.
+func addChoice(choices []string, choice string) []string {
+	const most = 30
+	if choice == "" || len(choices) >= most || slices.Contains(choices, choice) {
+		return choices
+	}
+	return append(choices, choice)
+}
+
+// translateAll returns the words as translate gives them.
+func translateAll(words []string, g glossary, translate func(glossary, string) string) []string {
+	translated := make([]string, len(words))
+	for i, word := range words {
+		translated[i] = translate(g, word)
+	}
+	return translated
+}
+
+// columnWidth returns the width of one of the annex's columns, in characters. Its longest text in a step fits into
+// about two lines, within limits. Other rows do not count, because their text can span columns.
+func (w *Worksheet) columnWidth(column int) int {
+	const least, most = 12, 48
+	width := least
+	hasSteps := false
+	for _, r := range w.Rows {
+		if r.Kind != KindStep {
+			continue
+		}
+		hasSteps = true
+		if column < len(r.Cells) {
+			width = max(width, utf8.RuneCountInString(r.Cells[column])*2/3)
+		}
+	}
+
+	if !hasSteps { // no heading was found, and any column may have sentences
+		return most * 2 / 3
+	}
+	return min(width, most)
+}
+
+// rowLayout returns a row with the look of its kind. A doubt outshines that.
+func rowLayout(r Row, cells []string) render.TextRow {
+	layout := render.TextRow{Cells: cells}
+	switch r.Kind {
+	case KindTitle:
+		layout.IsBold = true
+		layout.Tint = render.TintBlue
+	case KindHeading:
+		layout.IsBold = true
+		layout.Tint = render.TintGrey
+	case KindColumns:
+		layout.HasChoices = true
+		layout.Tint = render.TintGrey
+	case KindPhase, KindTotal:
+		layout.IsBold = true
+	}
+	if r.Doubt != "" {
+		layout.Tint = render.TintYellow
+	}
+
+	// In these rows each cell has the meaning of its column, and an empty one may have to be filled in.
+	isTabular := slices.Contains([]Kind{KindStep, KindAlternative, KindHeading, KindColumns}, r.Kind)
+	if !isTabular {
+		layout.SpansFrom = len(markColumns)
+	}
+	return layout
+}

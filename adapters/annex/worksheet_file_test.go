@@ -1,0 +1,271 @@
+package annex
+
+import (
+	"bytes"
+	"encoding/csv"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	"github.com/xuri/excelize/v2"
+	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/unicode/norm"
+
+	"github.com/motcua/motcua/engine/i18n"
+)
+
+// answeredSheet has every kind of mark, and texts that a spreadsheet would like to take for numbers or formulas.
+// In a file, Rows[i] is in row i+2.
+func answeredSheet() *Worksheet {
+	return &Worksheet{Rows: []Row{
+		{Line: 4, Key: "k1", Kind: KindActor, At: "commune", Owner: "officer@kinh_te", Cells: []string{"Đầu mối"}},
+		{Line: 1, Key: "k2", Kind: KindTitle, Cells: []string{"1. Cấp phép chặt hạ, dịch chuyển cây xanh (1.000001)"}},
+		{Line: 2, Key: "k3", Kind: KindHeading, Cells: []string{"TT", "Công việc", "Ai", "Thời gian (ngày)", "Đảo", "Ghi chú"}},
+		{Line: 2, Kind: KindColumns, IsChecked: true, Cells: []string{"number", "duty", "actor", "time", "time:island", "-"}},
+		{Line: 3, Key: "k4", Kind: KindStep, Owner: "one_stop", Cells: []string{"01", "- Nhận; + ghi \"sổ\"", "Một cửa", "0,5", "1/2", "=1+1"}},
+		{Line: 4, Key: "k5", Kind: KindStep, At: "thue", Issues: "@Thông báo", Cells: []string{"3.10", "bước", "Đầu mối", "02", "3", "-5"}},
+		{Kind: KindWait, Owner: "applicant", Doubt: "Ai chờ?", Cells: []string{"", "Nộp thuế <&>"}},
+		{Line: 6, Key: "k6", Kind: KindStep, Decides: true, Cells: []string{"4", "Ký", "Chủ tịch", "1", "1", "+1"}},
+	}}
+}
+
+func fileOf(t testing.TB, w *Worksheet, name string, lang i18n.Lang) []byte {
+	t.Helper()
+	content, err := w.File(name, lang)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return content
+}
+
+// checkReadsAs fails unless the file is a worksheet with the rows of want, apart from their doubts.
+func checkReadsAs(t *testing.T, content []byte, want *Worksheet) {
+	t.Helper()
+	got, isWorksheet, err := readWorksheet(content)
+	noError(t, err)
+	if !isWorksheet {
+		t.Fatal("the file is not recognised")
+	}
+
+	want = &Worksheet{Rows: slices.Clone(want.Rows)}
+	for i := range want.Rows {
+		want.Rows[i].Doubt = ""
+	}
+	if diff := cmp.Diff(filledCells(want), filledCells(got)); diff != "" {
+		t.Error(diff)
+	}
+}
+
+// filledCells returns the records of a worksheet without the empty cells at their ends.
+func filledCells(w *Worksheet) [][]string {
+	records := w.Records()
+	for i := range records {
+		for len(records[i]) > 0 && records[i][len(records[i])-1] == "" {
+			records[i] = records[i][:len(records[i])-1]
+		}
+	}
+	return records
+}
+
+// openWorkbook opens the workbook of answeredSheet with another implementation than ours.
+func openWorkbook(t *testing.T, lang i18n.Lang) (book *excelize.File, sheet string) {
+	t.Helper()
+	book, err := excelize.OpenReader(bytes.NewReader(fileOf(t, answeredSheet(), "w.xlsx", lang)))
+	noError(t, err)
+	t.Cleanup(func() { noError(t, book.Close()) })
+	return book, book.GetSheetName(0)
+}
+
+func saved(t *testing.T, book *excelize.File) []byte {
+	t.Helper()
+	out, err := book.WriteToBuffer()
+	noError(t, err)
+	return out.Bytes()
+}
+
+func TestWorksheetFileIsReadBack(t *testing.T) {
+	for _, name := range []string{"w.csv", "W.XLSX"} {
+		for _, lang := range []i18n.Lang{i18n.VI, i18n.EN} {
+			checkReadsAs(t, fileOf(t, answeredSheet(), name, lang), answeredSheet())
+		}
+	}
+	if _, err := answeredSheet().File("w.ods", i18n.EN); err == nil {
+		t.Error("an unknown ending is accepted")
+	}
+}
+
+func TestWorksheetCSVIsEnglishAndHasNoFormula(t *testing.T) {
+	text := string(fileOf(t, answeredSheet(), "w.csv", i18n.VI))
+	for _, want := range []string{
+		"\ufeffline,key,kind,at,owner,decides,issues,checked,doubt",
+		",columns,,,,,x,,number,duty,actor,time,time:island,'-\n",
+		`,01,"'- Nhận;' + ghi ""sổ""",Một cửa,"0,5",1/2,'=1+1` + "\n",
+		",'@Thông báo,",
+	} {
+		if !strings.Contains(text, want) {
+			t.Errorf("no %q in\n%s", want, text)
+		}
+	}
+}
+
+// Officers keep workbooks, so these words must stay readable.
+func TestWorkbookIsInVietnamese(t *testing.T) {
+	book, sheet := openWorkbook(t, i18n.VI)
+	rows, err := book.GetRows(sheet)
+	noError(t, err)
+	for row, want := range map[int]string{
+		1: "dòng|mã dòng|loại dòng|cơ quan|vai trò|quyết định|kết quả trung gian|đã kiểm tra|câu hỏi",
+		2: "4|k1|người thực hiện|cấp xã|chuyên viên@kinh_te|||||Đầu mối",
+		5: "2||ý nghĩa cột|||||x||số thứ tự|công việc|người thực hiện|thời hạn|thời hạn:island|-",
+		8: "||chờ||người nộp hồ sơ||||Ai chờ?||Nộp thuế <&>",
+	} {
+		if got := strings.TrimRight(strings.Join(rows[row-1], "|"), "|"); got != want {
+			t.Errorf("row %d is %s, want %s", row, got, want)
+		}
+	}
+}
+
+func TestWorkbookIsMadeForCorrecting(t *testing.T) {
+	book, sheet := openWorkbook(t, i18n.EN)
+	panes, err := book.GetPanes(sheet)
+	noError(t, err)
+	if !panes.Freeze || panes.YSplit != 1 {
+		t.Errorf("the heading is not frozen: %+v", panes)
+	}
+
+	// J6 is "01", O6 is "=1+1", K8 has a doubt, and M20 is in a row that the officer may add.
+	for cell, isTinted := range map[string]bool{"J6": false, "O6": false, "K8": true, "M20": false} {
+		formula, err := book.GetCellFormula(sheet, cell)
+		noError(t, err)
+		id, err := book.GetCellStyle(sheet, cell)
+		noError(t, err)
+		style, err := book.GetStyle(id)
+		noError(t, err)
+
+		const textFormat = 49
+		if formula != "" || style.NumFmt != textFormat || !style.Alignment.WrapText {
+			t.Errorf("%s is no wrapped text: formula %q, %+v", cell, formula, style)
+		}
+		if hasFill := style.Fill.Pattern != 0; hasFill != isTinted {
+			t.Errorf("%s has the fill %+v", cell, style.Fill)
+		}
+	}
+
+	validations, err := book.GetDataValidations(sheet)
+	noError(t, err)
+	choices := map[string]string{}
+	for _, v := range validations {
+		choices[v.Sqref] = strings.Trim(v.Formula1, `"`)
+	}
+	for cells, want := range map[string]string{
+		"C2:C1048576": "title,heading,phase,step,alternative,wait,total,note,columns,actor",
+		"D2:D1048576": "commune,thue",
+		"E2:E1048576": "one_stop,officer,head,signer,clerk,applicant,date,officer@kinh_te",
+		"H2:H1048576": "x",
+		"N5":          "number,duty,actor,time,time:remote,-,time:island",
+	} {
+		if choices[cells] != want {
+			t.Errorf("%s offers %q, want %q", cells, choices[cells], want)
+		}
+	}
+}
+
+func TestWorkbookIsReadAfterEditing(t *testing.T) {
+	book, sheet := openWorkbook(t, i18n.VI)
+	noError(t, book.SetCellStr(sheet, "C8", "Ghi chú "))
+	noError(t, book.SetCellStr(sheet, "E8", ""))
+	noError(t, book.SetCellStr(sheet, "E7", "Head@kinh_te"))
+	noError(t, book.SetCellDefault(sheet, "M9", "1.1000000000000001"))
+	noError(t, book.SetRowVisible(sheet, 6, false)) // as a filter does
+	noError(t, book.InsertRows(sheet, 7, 2))
+	_, err := book.NewSheet("Nháp")
+	noError(t, err)
+	noError(t, book.SetCellStr("Nháp", "A1", "hỏi lại Sở"))
+	noError(t, book.MoveSheet("Nháp", sheet))
+
+	want := answeredSheet()
+	want.Rows[6].Kind = KindNote
+	want.Rows[6].Owner = ""
+	want.Rows[5].Owner = "head@kinh_te"
+	want.Rows[7].Cells[3] = "1.1"
+	checkReadsAs(t, saved(t, book), want)
+}
+
+func TestWorkbookIsReadAfterSavingAsText(t *testing.T) {
+	book, sheet := openWorkbook(t, i18n.VI)
+	rows, err := book.GetRows(sheet)
+	noError(t, err)
+	delimited := func(separator rune) string {
+		var out strings.Builder
+		table := csv.NewWriter(&out)
+		table.Comma = separator
+		table.UseCRLF = true
+		noError(t, table.WriteAll(rows))
+		return out.String()
+	}
+	utf16, err := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String(delimited('\t'))
+	noError(t, err)
+
+	for name, text := range map[string]string{
+		"semicolons and a BOM": "\ufeff" + delimited(';'),
+		"commas":               delimited(','),
+		"Unicode text":         utf16,
+		"separate accents":     norm.NFD.String(delimited(',')),
+		"a quoted heading":     strings.Replace(delimited(','), "dòng,mã dòng", `"dòng","mã dòng"`, 1),
+	} {
+		t.Run(name, func(t *testing.T) { checkReadsAs(t, []byte(text), answeredSheet()) })
+	}
+}
+
+func TestSpoiltWorksheetIsRefused(t *testing.T) {
+	edited := func(edit func(book *excelize.File, sheet string) error) string {
+		book, sheet := openWorkbook(t, i18n.VI)
+		noError(t, edit(book, sheet))
+		return string(saved(t, book))
+	}
+	const heading = "line,key,kind,at,owner,decides,issues,checked,doubt\n"
+
+	for name, c := range map[string]struct{ content, want string }{
+		"a deleted column": {
+			edited(func(book *excelize.File, sheet string) error { return book.RemoveCol(sheet, "D") }),
+			"cell D1 must be «at»",
+		},
+		"an unknown kind after empty rows": {
+			edited(func(book *excelize.File, sheet string) error { return book.SetCellStr(sheet, "C15", "bướm") }),
+			"C15",
+		},
+		"an open quote": {heading + "1,,note\n2,,note,,,,,,,\"a\n3,,note\n", "row 3 of the worksheet has a quotation mark"},
+		"a code page":   {heading + "1,,note,,,,,,,Ti?p nh?n c\xf4ng v?n\n", "lost Vietnamese letters"},
+	} {
+		_, err := Read([]byte(c.content), Options{Lang: i18n.EN})
+		if err == nil || !strings.Contains(i18n.ErrorText(err).EN, c.want) {
+			t.Errorf("%s: %v, want %q", name, err, c.want)
+		}
+	}
+}
+
+func TestCleanCellRemovesTheGuardOfAFormula(t *testing.T) {
+	for raw, want := range map[string]string{
+		"'=1":        "=1",
+		"''+ Ký":     "+ Ký",
+		"' @a":       "@a",
+		"Nhận;' - a": "Nhận; - a",
+		`'"-a`:       `"-a`,
+		"M'Đrắk":     "M'Đrắk",
+		"'＝1":        "=1",
+		"'＠a;'＋;'－":  "@a;+;-",
+		"'a' - b":    "'a' - b",
+	} {
+		if got := cleanCell(raw); got != want {
+			t.Errorf("%q is read as %q, want %q", raw, got, want)
+		}
+	}
+}
+
+func noError(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
