@@ -120,7 +120,9 @@ func namesActor(cell string) bool {
 // namesBody reports whether an actor means the same people in every procedure. Otherwise it means the procedure's own.
 func namesBody(written string) bool {
 	actor := readActor(written)
-	return actor.rank == desk || !actor.division.isZero() || actor.office() != ""
+	// The dictionary proposes an office for any words that it does not know, although they may name none.
+	namesOffice := actor.office() != "" && beginsWithKnownWords(written)
+	return actor.rank == desk || !actor.division.isZero() || namesOffice
 }
 
 // firstWords returns the first n words of a text.

@@ -1,32 +1,38 @@
 package annex
 
 import (
+	"bytes"
+	"encoding/csv"
+	"fmt"
+	"strings"
+
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure/source"
 )
 
-// amend turns result, which has the table as a first version, into the next version of t.amends. If no new
-// version is needed, it marks result as unchanged.
+// amend completes a procedure whose Text is the draft of the table. It adds the rows that the next import will need,
+// and makes the draft the next version of the procedure that the table amends, if there is one.
 func (t *table) amend(result *Procedure, opts *Options) {
+	result.Text = appendKeptRows(result.Text, t.keptRows())
 	old := t.amends
 	if old == nil {
 		return
 	}
 
-	amended := source.Amend(old.file, nil, result.Text, old.next)
+	amended := source.Amend(old.file, old.base(opts), result.Text, old.next)
 	result.Name = old.Name
 	result.Amends = old.Version
 	result.Text = amended.File
+	result.Steps = stepsAsAmended(result.Steps, amended.Steps)
 	for _, lost := range amended.Lost {
 		result.Lost = append(result.Lost, lost.In(opts.Lang))
 	}
-
-	isSameDecision := i18n.Fold(old.Decision) == i18n.Fold(opts.Decision)
 
 	// A procedure that stands needs no new version for a table that changes nothing. It stands if a district has
 	// adopted it. One of the province usually runs in no district, so it also stands if it is not withdrawn, except
 	// against its own decision, which may be imported again to correct the date. A procedure that does not stand gets a
 	// new version to adopt, unless this import only repeats the decision and the date.
+	isSameDecision := i18n.Fold(old.Decision) == i18n.Fold(opts.Decision)
 	stands := old.isAdopted || (old.Level == province && !old.isWithdrawn && !isSameDecision)
 	isSameImport := isSameDecision && old.From == opts.From
 	result.IsUnchanged = !amended.IsChanged && (stands || isSameImport)
@@ -34,10 +40,89 @@ func (t *table) amend(result *Procedure, opts *Options) {
 		return
 	}
 
-	result.Text = nil
 	// If this decision has published the procedure already, its adoption may have been broken off. The caller gets the
 	// published file, so that importing the annex again can finish the adoption.
+	result.Text = nil
 	if isSameDecision {
 		result.Text = old.file
 	}
+}
+
+// base returns the file that the kept rows build, or nil if there are none. Where the published file differs from it,
+// somebody has edited that by hand.
+func (p *published) base(opts *Options) []byte {
+	if p.table == nil {
+		return nil
+	}
+	return p.table.draft(p.Name, opts)
+}
+
+// stepsAsAmended returns the steps of a report with the names and the values that they have in the amended file.
+func stepsAsAmended(steps []Step, amended map[string]source.AmendedStep) (kept []Step) {
+	if amended == nil { // nothing was merged
+		return steps
+	}
+
+	for _, step := range steps {
+		inFile, isKept := amended[step.Name]
+		if !isKept { // it was removed by hand
+			continue
+		}
+
+		step.Name = inFile.Name
+		step.Written = inFile.Written
+		step.Owner = inFile.Owner
+		step.At = inFile.At
+		step.WaitsFor = inFile.WaitsFor
+		step.Within = inFile.Within
+		step.Issues = inFile.Issues
+		step.Decides = inFile.Decides
+		kept = append(kept, step)
+	}
+	return kept
+}
+
+// appendKeptRows appends the key annex to a file. The CSV has no byte order mark and no apostrophes against formulas,
+// because no spreadsheet opens it.
+func appendKeptRows(file []byte, rows []Row) []byte {
+	var text bytes.Buffer
+	writer := csv.NewWriter(&text)
+	for _, record := range (&Worksheet{Rows: rows}).Records() {
+		_ = writer.Write(trimCells(record)) // a buffer takes everything
+	}
+	writer.Flush()
+
+	file = append(file, "annex: |\n"...)
+	for line := range bytes.Lines(text.Bytes()) {
+		file = fmt.Appendf(file, "  %s", line)
+	}
+	return file
+}
+
+// keptTable reads the value of the key annex. Anybody may have edited it, so it is checked like a worksheet. If it does
+// not build one procedure, the result is nil, and the file counts as written by hand: an error would keep every annex
+// from being imported.
+func keptTable(text, level string) *table {
+	reader := csv.NewReader(strings.NewReader(text))
+	reader.FieldsPerRecord = -1 // rows have no empty cells at their end
+	records, err := reader.ReadAll()
+	if err != nil {
+		return nil
+	}
+	sheet, err := ParseWorksheet(records)
+	if err != nil {
+		return nil
+	}
+	if err := sheet.guess(nil, Catalogue{}, level); err != nil {
+		return nil
+	}
+
+	tables := sheet.outline(level).tables
+	if len(tables) != 1 || tables[0].isTooLong() {
+		return nil
+	}
+	if err := tables[0].plan().checkFits(); err != nil {
+		return nil
+	}
+	return tables[0]
 }

@@ -18,6 +18,7 @@ import (
 // merged is nil, or has row.merged for each row of a worksheet that was just made of an annex. The catalogue's answers
 // replace the guesses, and level is as in [Options].
 func (w *Worksheet) guess(merged []uint32, catalogue Catalogue, level string) error {
+	catalogue.reuseHeadings(w)
 	if !w.guessHeadings() {
 		return nil // the rows stay without kinds, so that all are guessed once the officer has marked a heading
 	}
@@ -209,9 +210,9 @@ func titlesAmong(gap []*entry, hasTitlesInside, isFirst bool) []*entry {
 	return nil
 }
 
-// filter returns the entries that pass a test.
-func filter(entries []*entry, test func(*entry) bool) []*entry {
-	return slices.DeleteFunc(slices.Clone(entries), func(e *entry) bool { return !test(e) })
+// filter returns the items that pass a test.
+func filter[T any](items []T, test func(T) bool) []T {
+	return slices.DeleteFunc(slices.Clone(items), func(item T) bool { return !test(item) })
 }
 
 // addActors is like [Worksheet.addActors], and keeps g.wasEmpty in step with the rows.

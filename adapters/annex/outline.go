@@ -179,6 +179,17 @@ func (t *table) ownRows() []*entry {
 	return slices.Concat([]*entry{t.title}, t.rows[:end])
 }
 
+// closingNotes returns the notes after ownRows that look like a step or a total. The guess would take them for one
+// again, so the next import needs to know that the officer has not.
+func (t *table) closingNotes() []*entry {
+	own := t.ownRows()
+	last := own[len(own)-1]
+	return filter(t.rows, func(e *entry) bool {
+		looksCounted := e.actor != "" || e.hasLabel || isTotal(e.filled())
+		return e.index > last.index && e.Kind == KindNote && looksCounted
+	})
+}
+
 // actorOf returns the row of the actor that a step names, or nil.
 func (t *table) actorOf(step *entry) *entry { return t.actors[actorKey(step.actor)] }
 
@@ -186,7 +197,7 @@ func (t *table) actorOf(step *entry) *entry { return t.actors[actorKey(step.acto
 func (t *table) keptRows() []Row {
 	var actors, rows []*entry
 	var heading *entry // the last one in rows
-	for _, e := range slices.Concat(t.parents, t.ownRows()) {
+	for _, e := range slices.Concat(t.parents, t.ownRows(), t.closingNotes()) {
 		if e.Kind == KindHeading { // it is added with the first row that needs it
 			continue
 		}

@@ -61,7 +61,7 @@ type Procedure struct {
 	Amends int `json:"amends,omitempty"`
 	// IsUnchanged reports that the table changes nothing in that version.
 	IsUnchanged bool `json:"unchanged,omitempty"`
-	// Lost names what the table removes from that version, beyond rows.
+	// Lost names what was written by hand in that version, and is not in the new one.
 	Lost []string `json:"lost,omitempty"`
 
 	// Text is the procedure's file. For an unchanged procedure it is the published file if that belongs to the same

@@ -24,6 +24,23 @@ type Amendment struct {
 	IsChanged bool
 	// Lost names what was written by hand in the published file and is not in File.
 	Lost []i18n.Text
+	// Steps says what each step of the draft has become in File, under its name in the draft. It lacks a step that was
+	// removed by hand.
+	Steps map[string]AmendedStep
+}
+
+// AmendedStep is a step of an amended file. Each field but Name holds the key of that name, or is zero without it.
+type AmendedStep struct {
+	// Name is the name of the step.
+	Name string
+	// Written, Owner and At say who acts.
+	Written, Owner, At string
+	// WaitsFor and Within say what the step waits for, and how long it may take.
+	WaitsFor, Within string
+	// Issues is the name of the document that the step issues.
+	Issues string
+	// Decides means that the step decides the case.
+	Decides bool
 }
 
 // Amend makes the given version of a published file by a three-way merge. base is what the rows of the former annex
@@ -37,7 +54,7 @@ type Amendment struct {
 // base is nil for a file that was not built from an annex. The draft then wins in every key that it has, and the steps
 // that it lacks are dropped. A file in the long form loses all its steps and rules, but keeps what its opening needs.
 //
-// If the published file cannot be read, or the draft is not a short file, the draft is returned as it is.
+// If the published file cannot be read, or the draft is not a short file, File is the draft, and Steps is nil.
 func Amend(published, base, draft []byte, version int) Amendment {
 	publishedReader, file := parseYAML("", published)
 	draftReader, next := parseYAML("", draft)
@@ -52,15 +69,16 @@ func Amend(published, base, draft []byte, version int) Amendment {
 	maps.Copy(notes.above, draftNotes.above)
 	maps.Copy(notes.after, draftNotes.after)
 
-	var m merger
+	var merge merger
 	before := substanceOf(file)
 	_, former := parseYAML("", base)
 	if !hasTable(file) { // the long form, or a malformed short file
 		file = keepOpening(file)
 		former = nil
-		m.lose(i18n.T("the steps and rules of the version that was written by hand; its fee and the documents and fields of its opening stay"))
+		merge.lose(i18n.T("the steps and rules of the version that was written by hand; its fee and the documents and fields of its opening stay"))
 	}
 
+	draftNames := keysOf(next.get("steps")) // before the steps are renamed
 	isRestated := false
 	if hasTable(former) {
 		nameAsPublished(former, next, file)
@@ -70,12 +88,40 @@ func Amend(published, base, draft []byte, version int) Amendment {
 	} else {
 		nameAsPublished(nil, next, file)
 		former = assumeBase(file, next)
-		m.isBaseAssumed = true
+		merge.isBaseAssumed = true
 	}
 
-	m.mergeFile(file, former, next)
+	merge.mergeFile(file, former, next)
 	putAmount(file, "version", strconv.Itoa(version))
-	return Amendment{File: []byte(notes.file(file)), IsChanged: isRestated || substanceOf(file) != before, Lost: m.lost}
+	return Amendment{
+		File:      []byte(notes.file(file)),
+		IsChanged: isRestated || substanceOf(file) != before,
+		Lost:      merge.lost,
+		Steps:     amendedSteps(file.get("steps"), draftNames, keysOf(next.get("steps"))),
+	}
+}
+
+// amendedSteps returns [Amendment.Steps]. The two lists name the steps of the draft before and after the merge.
+func amendedSteps(steps *node, draftNames, names []string) map[string]AmendedStep {
+	amended := map[string]AmendedStep{}
+	for i, name := range names {
+		step := steps.get(name)
+		if step == nil {
+			continue
+		}
+
+		amended[draftNames[i]] = AmendedStep{
+			Name:     name,
+			Written:  step.get("written").String(),
+			Owner:    step.get("owner").String(),
+			At:       step.get("at").String(),
+			WaitsFor: step.get("waits_for").String(),
+			Within:   step.get("within").String(),
+			Issues:   step.get("issues").String(),
+			Decides:  step.isTrue("decides"),
+		}
+	}
+	return amended
 }
 
 // hasTable reports whether a tree, which may be nil, is a short file with steps that can be merged by key.
@@ -129,8 +175,8 @@ func assumeRow(step, row *node) *node {
 		return base
 	}
 
-	// If the annex names the same actor as before, another owner was probably a correction. Without the key in the base,
-	// replacing it is reported.
+	// If the annex names the same actor as before, another owner was probably a correction. Without the key in the
+	// base, replacing it is reported.
 	if step.hasKey("written") && isSameText(step, row, "written") {
 		base.put("owner", nil)
 	}

@@ -56,8 +56,8 @@ func renameSteps(rows, old []pair, continued []int) {
 		switch {
 		case continued[i] >= 0:
 			row.key.text = old[continued[i]].key.text
-		// Versions are compared by name, so a new row must not take that of an old step. The hand-over is the exception:
-		// the template recognises it by its name.
+		// Versions are compared by name, so a new row must not take that of an old step. The hand-over is the
+		// exception: the template recognises it by its name.
 		case name != collectState && oldSteps.hasKey(name):
 			row.key.text = freeName(name, 2, isTaken)
 		}

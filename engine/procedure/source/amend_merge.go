@@ -8,9 +8,9 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// This file has the three-way merge of [Amend]. Throughout it, file is a part of the published file, which is changed in
-// place, and base and draft are the same part as the former and the new annex build it. A step has the same name in all
-// three: see [nameAsPublished].
+// This file has the three-way merge of [Amend]. Throughout it, file is a part of the published file, which is changed
+// in place, and base and draft are the same part as the former and the new annex build it. A step has the same name in
+// all three: see [nameAsPublished].
 
 // merger merges one file.
 type merger struct {

@@ -164,6 +164,10 @@ func TestAmendMergesThreeWays(t *testing.T) {
 				t.Errorf("the merged file does not compile: %v", faults)
 			}
 
+			if count, ok := got.Steps["kiem"]; ok && (count.Name != "b2" || count.Within != "3 ngày") {
+				t.Errorf("the reworded step has become %+v", count)
+			}
+
 			var lost []string
 			for _, text := range got.Lost {
 				lost = append(lost, text.In(i18n.EN))

@@ -1,0 +1,230 @@
+package annex
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/procedure/source"
+)
+
+// This file finds the published procedure that each table amends.
+
+// pairing is a table with a published procedure that it might amend, and what the two have in common.
+type pairing struct {
+	table     *table
+	procedure *published
+
+	hasSameLevel bool
+	hasSameCode  bool    // they share a national code
+	hasOtherCode bool    // both have codes, but share none
+	hasSameTitle bool    // ignoring case, accents and punctuation
+	likeness     float64 // of their titles: see [likeness]
+	sharedRows   int     // the number of the table's rows whose keys the procedure has kept
+}
+
+// match sets amends and amendsDoubt in each table. A procedure is amended by at most one table, because only one can
+// become its next version.
+func (c Catalogue) match(tables []*table) {
+	open := c.pairings(tables)
+
+	// The cases of one procedure share its code, so the titles that agree are settled first, for all tables.
+	slices.SortStableFunc(open, byEvidence)
+	for i := slices.IndexFunc(open, pairing.isSure); i >= 0; i = slices.IndexFunc(open, pairing.isSure) {
+		open[i].table.amends = open[i].procedure
+		open = withoutSettled(open, open[i].table)
+	}
+
+	// Of the remaining tables, the one with the most similar title chooses first.
+	slices.SortStableFunc(open, func(a, b pairing) int { return cmp.Compare(b.likeness, a.likeness) })
+	for _, suggests := range []func(pairing) bool{pairing.isByCode, pairing.isByTitle} {
+		for i := slices.IndexFunc(open, suggests); i >= 0; i = slices.IndexFunc(open, suggests) {
+			t := open[i].table
+			candidates := filter(open, func(p pairing) bool { return p.table == t && suggests(p) })
+			// Districts run an adopted procedure, so it outranks those that were only published.
+			if adopted := filter(candidates, func(p pairing) bool { return p.procedure.isAdopted }); len(adopted) > 0 {
+				candidates = adopted
+			}
+
+			candidates[0].propose(len(candidates) > 1)
+			open = withoutSettled(open, t)
+		}
+	}
+}
+
+// withoutSettled removes the pairings of a table, and those of the procedure that it amends.
+func withoutSettled(open []pairing, t *table) []pairing {
+	return slices.DeleteFunc(open, func(p pairing) bool { return p.table == t || p.procedure == t.amends })
+}
+
+// pairings compares each table with each procedure, and returns the pairs that have a code or much of a title in
+// common.
+func (c Catalogue) pairings(tables []*table) (related []pairing) {
+	identities := make([][]identity, len(c.procedures))
+	for i, p := range c.procedures {
+		identities[i] = p.identities()
+	}
+
+	for _, t := range tables {
+		own := t.identity()
+		for i, p := range c.procedures {
+			// All tables without a title get the same one, so only their steps tell them apart.
+			if !t.hasTitle() && !t.hasStepsOf(p.table) {
+				continue
+			}
+
+			pair := pairing{table: t, procedure: p, hasSameLevel: cmp.Or(t.level, commune) == cmp.Or(p.Level, commune)}
+			for _, other := range identities[i] {
+				pair.compare(own, other)
+			}
+			if pair.hasSameCode || pair.hasSameTitle || pair.likeness >= nearTitle {
+				pair.sharedRows = sharedRows(t, p.table)
+				related = append(related, pair)
+			}
+		}
+	}
+	return related
+}
+
+// identity is what a table or a procedure is recognised by.
+type identity struct {
+	code  source.Heading // only its Code is set
+	title string         // folded
+	words wordSet        // of the title
+}
+
+func newIdentity(code, title string) identity {
+	return identity{code: source.Heading{Code: code}, title: i18n.Fold(title), words: titleWords(title)}
+}
+
+func (t *table) identity() identity { return newIdentity(strings.Join(t.codes(), ", "), t.fullTitle()) }
+
+// identities returns that of the file, and that of its rows. The two differ if the title or the code was edited by
+// hand.
+func (p *published) identities() []identity {
+	all := []identity{newIdentity(p.Code, p.Title.VI)}
+	if p.table != nil {
+		all = append(all, p.table.identity())
+	}
+	return all
+}
+
+// compare records what the table has in common with one of the procedure's identities.
+func (p *pairing) compare(own, other identity) {
+	bothHaveCodes := own.code.Code != "" && other.code.Code != ""
+	p.hasSameCode = p.hasSameCode || own.code.HasCodeOf(other.code)
+	p.hasOtherCode = !p.hasSameCode && (p.hasOtherCode || bothHaveCodes)
+	p.hasSameTitle = p.hasSameTitle || (own.title != "" && own.title == other.title)
+	p.likeness = max(p.likeness, likeness(own.words, other.words))
+}
+
+// isSure reports whether the table amends the procedure beyond doubt. One national code may have a procedure at each
+// level, and neither amends the other.
+func (p pairing) isSure() bool {
+	agreesInTitle := p.hasSameTitle || (p.hasSameCode && p.likeness == 1)
+	return p.hasSameLevel && agreesInTitle && !p.hasOtherCode
+}
+
+// isByCode reports whether the code suggests that the table amends the procedure.
+func (p pairing) isByCode() bool { return p.hasSameLevel && p.hasSameCode }
+
+// isByTitle reports whether the title suggests that the table amends the procedure.
+func (p pairing) isByTitle() bool {
+	// The same title at the other level suggests that the level was guessed wrongly.
+	if !p.hasSameLevel {
+		return p.table.isLevelGuessed && p.hasSameTitle
+	}
+	// Procedures of one field have similar titles, so a near title is no evidence against two codes. A title with the
+	// same words still counts, because one of the codes may be wrong.
+	return p.likeness == 1 || (p.likeness >= nearTitle && !p.hasOtherCode)
+}
+
+// propose raises the doubt about a pairing that is not sure. It lets the table amend the procedure if nothing speaks
+// against that but the title. hasRival means that another procedure fits as well.
+func (p pairing) propose(hasRival bool) {
+	t := p.table
+	title := shorten(p.procedure.Title.VI, 120)
+
+	switch {
+	case !p.hasSameLevel:
+		t.amendsDoubt = i18n.T("«%s» is published for another level. Is this a new procedure? If it amends that one, name the level when you import it.", title)
+	case hasRival:
+		t.amendsDoubt = i18n.T("Several published procedures have this code or a similar title, such as «%s». Is this a new procedure? If it amends one, give it that title.", title)
+	case p.hasOtherCode:
+		t.amendsDoubt = i18n.T("«%s» is published with the code %s. Is this a new procedure? If it amends that one, give it that code.", title, p.procedure.Code)
+	case p.hasSameCode:
+		t.amends = p.procedure
+		t.amendsDoubt = i18n.T("The code is that of «%s», but the title differs. Does this replace that procedure? If not, correct the code.", title)
+	default:
+		t.amends = p.procedure
+		t.amendsDoubt = i18n.T("Only the title is like that of «%s». Does this replace that procedure? If not, give it a code or a title of its own.", title)
+	}
+}
+
+// byEvidence orders sure pairings, the best first. It matters if several tables or several procedures have one title.
+func byEvidence(a, b pairing) int {
+	return cmp.Or(
+		trueFirst(a.hasSameTitle, b.hasSameTitle),
+		trueFirst(a.hasSameCode, b.hasSameCode),
+		trueFirst(a.procedure.isAdopted, b.procedure.isAdopted),
+		cmp.Compare(b.sharedRows, a.sharedRows),
+	)
+}
+
+// trueFirst compares two flags so that true sorts before false.
+func trueFirst(a, b bool) int {
+	switch {
+	case a == b:
+		return 0
+	case a:
+		return -1
+	}
+	return 1
+}
+
+// sharedRows counts the rows of a table whose keys a former table has too. former may be nil.
+func sharedRows(t, former *table) int {
+	if former == nil {
+		return 0
+	}
+
+	hasKey := map[string]bool{}
+	for _, row := range former.rows {
+		hasKey[row.Key] = row.Key != ""
+	}
+	return len(filter(t.rows, func(row *entry) bool { return hasKey[row.Key] }))
+}
+
+// hasStepsOf reports whether a table has just the steps of a former one, which may be nil.
+func (t *table) hasStepsOf(former *table) bool {
+	return former != nil && slices.EqualFunc(t.steps(), former.steps(), (*entry).isSameAs)
+}
+
+// nearTitle is the least likeness of two titles that may name one procedure.
+const nearTitle = 0.8
+
+// wordSet holds the different words of a title.
+type wordSet map[string]bool
+
+// titleWords returns the words of a title, without those that tell no procedure from another.
+func titleWords(title string) wordSet {
+	set := wordSet{}
+	for word := range strings.FieldsSeq(words(title)) {
+		if !has(word, "giay", "viec", "va", "ve") {
+			set[word] = true
+		}
+	}
+	return set
+}
+
+// likeness returns the share of their words that two titles have in common, from 0 to 1.
+func likeness(a, b wordSet) float64 {
+	shared := 0
+	for word := range a {
+		if b[word] {
+			shared += 2
+		}
+	}
+	return float64(shared) / float64(max(len(a)+len(b), 1))
+}

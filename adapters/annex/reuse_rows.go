@@ -1,0 +1,120 @@
+package annex
+
+import (
+	"slices"
+)
+
+// This file reuses the answers that hold only within the amended procedure, because equal words mean different things
+// elsewhere.
+
+// maxPairs bounds the pairs of a row and a former row that are compared for one table. Only a hostile file has more,
+// and its rows keep the guess.
+const maxPairs = 500 * 500
+
+// reuseRows gives each table of a worksheet the answers of the procedure that it amends.
+func (c Catalogue) reuseRows(sheet *Worksheet, level string) {
+	if len(c.imported()) == 0 {
+		return
+	}
+
+	matchedTables := func() []*table {
+		tables := sheet.outline(level).tables
+		c.match(tables)
+		return tables
+	}
+
+	// Each of these changes how the worksheet is read, so the next one needs a new outline.
+	reuseOwnColumns(sheet, matchedTables())
+	c.restoreTitles(sheet, matchedTables())
+	dropFalseTitles(matchedTables())
+
+	tables := matchedTables()
+	changes := rowChanges{before: map[int][]Row{}, isRemoved: map[int]bool{}}
+	isOpen := map[*entry]bool{} // the parent titles whose check lapses for some case
+	for _, t := range tables {
+		keepsSum := false
+		if t.amendsImport() && len(t.rows)*len(t.amends.table.rows) <= maxPairs {
+			keepsSum = newContinuation(t).reuse(changes)
+		}
+
+		for _, parent := range t.parents {
+			isOpen[parent] = isOpen[parent] || !keepsSum || !t.hadChecked(parent)
+			parent.IsChecked = !isOpen[parent]
+		}
+	}
+	sheet.Rows = changes.apply(sheet.Rows)
+
+	// This comes last, because a row may only now have become a step.
+	reuseOwnActors(matchedTables())
+}
+
+// amendsImport reports whether the table amends a procedure that has kept its rows.
+func (t *table) amendsImport() bool { return t.amends != nil && t.amends.table != nil }
+
+// hadChecked reports whether a parent title is checked in the procedure that the table amends.
+func (t *table) hadChecked(parent *entry) bool {
+	return slices.ContainsFunc(t.amends.table.parents, func(p *entry) bool { return p.IsChecked && parent.isSameAs(p) })
+}
+
+// restoreTitles gives a table without a title the one that the officer added to the same steps. Nothing else could
+// tell which procedure it amends.
+func (c Catalogue) restoreTitles(w *Worksheet, tables []*table) {
+	changes := rowChanges{before: map[int][]Row{}}
+	for _, t := range tables {
+		if t.hasTitle() {
+			continue
+		}
+
+		same := filter(c.imported(), func(p *published) bool {
+			hasAddedTitle := p.table.hasTitle() && p.table.title.Key == ""
+			return hasAddedTitle && t.hasStepsOf(p.table)
+		})
+		if len(same) == 1 {
+			title := same[0].table.title
+			changes.insert(t.title.index, *title.Row, title.cellsUnder(t.title.heading))
+		}
+	}
+	w.Rows = changes.apply(w.Rows)
+}
+
+// dropFalseTitles joins the tables that the guess has split at a row to which the officer had given another kind.
+func dropFalseTitles(tables []*table) {
+	var above *table // the nearest table above that stays one
+	for _, t := range tables {
+		if above == nil || !above.amendsImport() || t.amendsImport() {
+			above = t
+			continue
+		}
+
+		formerRows := above.amends.table.rows
+		if i := slices.IndexFunc(formerRows, t.title.isSameAs); i >= 0 {
+			t.title.Kind = formerRows[i].Kind
+		} else {
+			above = t
+		}
+	}
+}
+
+// rowChanges are rows to insert and to remove, by their index in the worksheet. They are applied together, because the
+// entries of an outline point into the worksheet's rows.
+type rowChanges struct {
+	before    map[int][]Row // the index after the last row stands for the end
+	isRemoved map[int]bool
+}
+
+// insert adds a row with the given cells before an index.
+func (c rowChanges) insert(index int, row Row, cells []string) {
+	row.Cells = cells
+	c.before[index] = append(c.before[index], row)
+}
+
+// apply returns the rows with the changes.
+func (c rowChanges) apply(rows []Row) (changed []Row) {
+	for i, row := range rows {
+		changed = append(changed, c.before[i]...)
+		if !c.isRemoved[i] {
+			changed = append(changed, row)
+		}
+	}
+	return append(changed, c.before[len(rows)]...)
+}
