@@ -36,7 +36,13 @@ func (w *Worksheet) build(hidden []omission, opts *Options) *Report {
 	report.Actors = outline.listActors()
 	report.Readings = outline.readings(len(w.Rows))
 
-	b := &builder{report: report, opts: opts, takenNames: opts.Catalogue.names(), open: newQuestions(), answered: newQuestions()}
+	b := &builder{
+		report:     report,
+		opts:       opts,
+		takenNames: opts.Catalogue.names(),
+		open:       newQuestions(),
+		answered:   newQuestions(),
+	}
 	for _, part := range hidden {
 		b.leaveOut(part.line, part.why)
 	}

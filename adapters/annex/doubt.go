@@ -1,7 +1,6 @@
 package annex
 
 import (
-	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -67,7 +66,8 @@ func (p *plan) doubts() []doubt {
 
 // ask adds a doubt. It is one question with those of other rows that have the same code and words.
 func (c *checker) ask(code string, row *entry, words string, text i18n.Text) {
-	c.doubts = append(c.doubts, doubt{code: code, row: row, words: i18n.Fold(words), text: text, isAnswered: row.IsChecked})
+	found := doubt{code: code, row: row, words: strings.ToLower(words), text: text, isAnswered: row.IsChecked}
+	c.doubts = append(c.doubts, found)
 }
 
 // askAlone adds a doubt that concerns only this table.
@@ -76,9 +76,7 @@ func (c *checker) askAlone(code string, row *entry, text i18n.Text) {
 }
 
 // excerpt returns the beginning of what a row says, for a question.
-func (e *entry) excerpt() string {
-	return shorten(cmp.Or(e.duty, e.actor, strings.Join(e.filled(), " ")), 80)
-}
+func (e *entry) excerpt() string { return shorten(e.text(), 80) }
 
 // checkColumns asks about a second column of times under the headings of the steps.
 func (c *checker) checkColumns() {
@@ -181,17 +179,17 @@ func (c *checker) checkNote(note, above *entry) {
 	}
 }
 
-// checkWait asks about a wait that is neither a posting nor ends when the applicant comes to the desk. A wait pauses the
-// total, so one that is really an office's work would hide that office's delay.
+// checkWait asks about a wait that is neither a posting nor ends when the applicant comes to the desk. A wait pauses
+// the total, so one that is really an office's work would hide that office's delay.
 func (c *checker) checkWait(wait *entry, below []*entry) {
 	next := slices.IndexFunc(below, (*entry).isWork)
 	endsAtDesk := next >= 0 && c.roles[below[next]].owner == desk
 
 	switch {
 	case wait.Owner == forDate && !wait.isPosting():
-		c.ask(DoubtWait, wait, wait.duty, i18n.T("«%s» is no public posting. Does the case have to wait for its whole time, outside the total?", wait.excerpt()))
+		c.ask(DoubtWait, wait, forDate+wait.duty, i18n.T("«%s» is no public posting. Does the case have to wait for its whole time, outside the total?", wait.excerpt()))
 	case wait.Owner == forApplicant && !endsAtDesk:
-		c.ask(DoubtWait, wait, wait.duty, i18n.T("The step after «%s» is not at the one-stop desk. Does the case wait for the applicant there?", wait.excerpt()))
+		c.ask(DoubtWait, wait, forApplicant+wait.duty, i18n.T("The step after «%s» is not at the one-stop desk. Does the case wait for the applicant there?", wait.excerpt()))
 	}
 }
 
@@ -228,7 +226,7 @@ func (c *checker) checkDecision() {
 	}
 
 	text := i18n.T("Is the final result signed in the step «%s»? No result leaves before that step.", marked.excerpt())
-	c.ask(DoubtDecides, marked, marked.actor+marked.duty, text)
+	c.ask(DoubtDecides, marked, actorKey(marked.actor)+" "+i18n.Fold(marked.duty), text)
 }
 
 // questions joins the doubts that have the same code and words.

@@ -180,6 +180,9 @@ func (e *entry) classes() (classes []string) {
 	return classes
 }
 
+// text returns the duty or, if that is empty, whatever else the row says.
+func (e *entry) text() string { return cmp.Or(e.duty, e.actor, strings.Join(e.filled(), " ")) }
+
 // time returns the ordinary time as it is printed.
 func (e *entry) time() string { return e.times[ordinary] }
 

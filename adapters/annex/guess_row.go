@@ -40,11 +40,12 @@ func (g *guesser) guessRows(tables []*table) {
 //i18n:keep stored
 const impliedWait = "Chờ người nộp hồ sơ"
 
-// isTooLong reports whether a table has far more steps and times than a procedure can have. The rules that try rows
-// against each other would then take too long.
+// isTooLong reports whether a table has far more rows than a procedure can have. The rules that try rows against each
+// other would then take too long. Notes after the table do not count, unless they have times.
 func (t *table) isTooLong() bool {
-	counts := func(e *entry) bool { return e.isWork() || e.Kind == KindTotal || e.time() != "" }
-	return len(filter(t.rows, counts)) > 4*maxSteps
+	const most = 10 * maxSteps
+	hasTime := func(e *entry) bool { return e.time() != "" }
+	return len(t.ownRows()) > most || len(filter(t.rows, hasTime)) > most
 }
 
 // condition matches a text that begins with a condition, and captures that up to a colon or else to the end.

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // maxSteps is the most steps and waits of the short form.
@@ -50,11 +51,19 @@ func (s *state) waitsFor() string {
 	return s.row().Owner
 }
 
-// duty returns the duties of the state's rows. A state needs one, so whatever else a row says stands in.
+// written returns who does a step, in the words of the annex, or "" for a wait.
+func (s *state) written() string {
+	if s.isWait() {
+		return ""
+	}
+	return s.row().actor
+}
+
+// duty returns the texts of the state's rows.
 func (s *state) duty() string {
 	var duties []string
 	for _, e := range s.rows {
-		duties = append(duties, cmp.Or(e.duty, e.actor, strings.Join(e.filled(), " ")))
+		duties = append(duties, e.text())
 	}
 	return cmp.Or(strings.Join(duties, " / "), impliedWait) // only a wait that the officer added can be without words
 }
@@ -143,7 +152,7 @@ func (p *plan) setLimits() {
 		case s.waitsFor() == forDate:
 			s.within = own.waitLength().String()
 		case s.isWait(): // the applicant has no limit
-		case own.time() == "" && timed != nil && timed.at == s.at:
+		case own.time() == "" && timed != nil:
 			// An empty cell under a limit means that one merged cell covers both rows.
 			s.within = "as " + timed.name
 			continue
@@ -176,7 +185,11 @@ func (p *plan) setClassLimits(s *state) {
 
 // classTitle returns the heading of a class's column, or else the name of the class.
 func (p *plan) classTitle(class string) string {
-	return cmp.Or(p.steps()[0].heading.columnTitle(class), class)
+	title := cmp.Or(p.steps()[0].heading.columnTitle(class), class)
+	if title == strings.ToUpper(title) { // pages would shout a heading in capitals
+		title = view.Capitalise(strings.ToLower(title))
+	}
+	return title
 }
 
 // offices returns the other offices at which steps are done, except the commune, which a field names.
@@ -221,4 +234,4 @@ func (p *plan) checkFits() error {
 	return nil
 }
 
-var errTooLong = i18n.NewError("the table has more than %d steps", maxSteps)
+var errTooLong = i18n.NewError("the table is too long; a procedure has at most %d steps", maxSteps)

@@ -259,13 +259,8 @@ func (f outputFile) create() error {
 // Text returns the report for a terminal, after [Report.Save]. The questions come last, where they stay in view.
 func (r *Report) Text(lang i18n.Lang) string {
 	out := &reportPrinter{lang: lang}
-
-	written := 0
 	for _, p := range r.Procedures {
 		out.procedure(&p)
-		if !p.IsWithheld && !p.IsUnchanged {
-			written++
-		}
 	}
 	for _, left := range r.LeftOut {
 		out.say("line %d: left out: %s", left.Line, left.Why)
@@ -285,12 +280,7 @@ func (r *Report) Text(lang i18n.Lang) string {
 		out.doubt(question)
 	}
 
-	out.paragraph("Written: %d. Withheld: %d. Left out: %d.", written, r.Withheld(), len(r.LeftOut))
-	if r.Withheld() > 0 {
-		out.say("Answer in %s: correct each row in doubt, or put x in its column «checked». Then import that file.", r.WorksheetFile)
-	} else {
-		out.say("The worksheet is %s. To correct something, change it there and import that file.", r.WorksheetFile)
-	}
+	out.summary(r)
 	return strings.Join(out.lines, "\n") + "\n"
 }
 
@@ -359,5 +349,22 @@ func (out *reportPrinter) doubt(question Doubt) {
 		out.say("  an added row: %s", question.Text)
 	} else {
 		out.say("  line %s: %s", shorten(strings.Join(lines, ", "), 60), question.Text)
+	}
+}
+
+// summary adds the counts, and says what to do next.
+func (out *reportPrinter) summary(r *Report) {
+	written := 0
+	for _, p := range r.Procedures {
+		if !p.IsWithheld && !p.IsUnchanged { // an unchanged one gets no new version
+			written++
+		}
+	}
+
+	out.paragraph("Written: %d. Withheld: %d. Left out: %d.", written, r.Withheld(), len(r.LeftOut))
+	if r.Withheld() > 0 {
+		out.say("Answer in %s: correct each row in doubt, or put x in its column «checked». Then import that file.", r.WorksheetFile)
+	} else {
+		out.say("The worksheet is %s. To correct something, change it there and import that file.", r.WorksheetFile)
 	}
 }

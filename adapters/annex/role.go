@@ -132,29 +132,40 @@ func (t *table) home() string {
 // levelOfSteps returns the level of the first office that a step names, or commune if there is none. But if a commune
 // signs last, it has only asked the offices before, such as the tax office.
 func (t *table) levelOfSteps() string {
-	first := ""
-	lastSigner := role{}
+	var first, ofDesk string
+	var lastSigner role
 	for _, step := range t.steps() {
 		who := t.markedRole(step)
 		if who.rank() == procedure.RankSigner {
 			lastSigner = who
 		}
 
-		switch actor := t.actorOf(step); {
-		case first != "":
-		case actor != nil && actor.proposal.at == who.at: // the words say more than the mark, as in "Lãnh đạo Sở"
-			first = actor.proposal.level
-		case who.at == commune:
-			first = commune
-		case who.at != "":
-			first = province
+		// The desk of a department may also receive cases for communes, so it counts only as a last resort.
+		if who.owner == desk {
+			ofDesk = cmp.Or(ofDesk, t.levelOf(step))
+		} else {
+			first = cmp.Or(first, t.levelOf(step))
 		}
 	}
 
 	if lastSigner.at == commune {
 		return commune
 	}
-	return cmp.Or(first, commune)
+	return cmp.Or(first, ofDesk, commune)
+}
+
+// levelOf returns the level of the office that a step names, or "".
+func (t *table) levelOf(step *entry) string {
+	at := t.markedRole(step).at
+	switch actor := t.actorOf(step); {
+	case actor != nil && actor.proposal.at == at: // the words may say more than the mark, as "Lãnh đạo Sở" does
+		return actor.proposal.level
+	case at == "":
+		return ""
+	case at == commune:
+		return commune
+	}
+	return province
 }
 
 // officeTitle returns the title of an office at which some steps are done: the body as their actors name it, or else

@@ -126,9 +126,9 @@ func findDecision(entries []*entry) string {
 		}
 
 		number := strings.ReplaceAll(match[1], " ", "")
-		if day, month, year := match[2], match[3], match[4]; day != "" {
+		if hasDate := match[2] != ""; hasDate {
 			//i18n:keep stored
-			number += fmt.Sprintf(" ngày %02s/%02s/%s", day, month, year)
+			number += fmt.Sprintf(" ngày %02s/%02s/%s", match[2], match[3], match[4])
 		}
 		return number
 	}

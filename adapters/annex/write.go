@@ -126,49 +126,44 @@ func (s *state) document() string {
 	return name
 }
 
-// state writes one entry under "steps:", without the keys for which the state has no value.
-func (f *procedureFile) state(s *state) {
-	f.line("  %s:", s.name)
-	word := func(key, value string) {
-		if value != "" {
-			f.line("    %s: %s", key, value)
-		}
+// state writes one entry under "steps:".
+func (f *procedureFile) state(step *state) {
+	f.line("  %s:", step.name)
+	f.word("owner", step.owner)
+	f.word("waits_for", step.waitsFor())
+	f.quoted("written", step.written())
+	if step.row().Decides {
+		f.word("decides", "true")
 	}
-	text := func(key, value string) {
-		if value != "" {
-			word(key, quote(value))
-		}
-	}
+	f.word("at", step.at)
+	f.word("issues", step.document())
 
-	word("owner", s.owner)
-	word("waits_for", s.waitsFor())
-	text("written", s.written())
-	if s.row().Decides {
-		word("decides", "true")
+	f.quoted("within", step.within)
+	if step.pauses {
+		f.word("pauses", "true")
 	}
-	word("at", s.at)
-	word("issues", s.document())
-
-	text("within", s.within)
-	if s.pauses {
-		word("pauses", "true")
-	}
-	f.classLimits(s)
+	f.classLimits(step)
 
 	// The title is the duty, shortened and without its number. It is left out if it equals the duty, its default.
-	duty := s.duty()
+	duty := step.duty()
 	if title := shorten(unnumbered(duty), 60); title != duty {
-		text("title", title)
+		f.quoted("title", title)
 	}
-	text("duty", duty)
+	f.quoted("duty", duty)
 }
 
-// written returns who does a step, in the words of the annex, or "" for a wait.
-func (s *state) written() string {
-	if s.isWait() {
-		return ""
+// word writes a key of a step with a value that needs no quotes, unless that is "".
+func (f *procedureFile) word(key, value string) {
+	if value != "" {
+		f.line("    %s: %s", key, value)
 	}
-	return s.row().actor
+}
+
+// quoted is like word, for any text.
+func (f *procedureFile) quoted(key, text string) {
+	if text != "" {
+		f.word(key, quote(text))
+	}
 }
 
 func (f *procedureFile) classLimits(s *state) {

@@ -1,0 +1,143 @@
+package annex
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/motcua/motcua/engine/i18n"
+)
+
+// rowAt returns the first row of the annex that has a line.
+func rowAt(t *testing.T, report *Report, line int) *Row {
+	t.Helper()
+	i := slices.IndexFunc(report.Worksheet.Rows, func(r Row) bool { return r.Line == line && r.Kind != KindActor })
+	if i < 0 {
+		t.Fatalf("no row has line %d", line)
+	}
+	return &report.Worksheet.Rows[i]
+}
+
+// reimported returns the report of the worksheet of a report, as it stands now.
+func reimported(t *testing.T, report *Report) *Report {
+	t.Helper()
+	file, err := report.Worksheet.File("w.csv", i18n.EN)
+	must(t, err)
+	return imported(t, string(file))
+}
+
+func TestABadCellIsNamed(t *testing.T) {
+	for want, rows := range map[string]string{
+		"A2": "ba,,step",
+		"C2": ",,bước đi",
+		"D2": ",,actor,Sở Y tế",
+		"E2": ",,step,,boss",
+		"E3": ",,note,,date\n,,wait,,signer",
+		"F3": ",,step,,,x\n,,step,,,x",
+		"H2": ",,step,,,,,yes",
+		"J2": ",,columns,,,,,,,when",
+		"K2": ",,columns,,,,,,,time,time:Vùng sâu",
+		"L2": ",,columns,,,,,,,time,duty,time",
+	} {
+		records := [][]string{markColumns}
+		for row := range strings.SplitSeq(rows, "\n") {
+			records = append(records, strings.Split(row, ","))
+		}
+
+		_, err := ParseWorksheet(records)
+		if err == nil || !strings.Contains(err.Error(), "cell "+want) {
+			t.Errorf("%q: got %v, want cell %s", rows, err, want)
+		}
+	}
+}
+
+func TestDoubts(t *testing.T) {
+	const unknown = title + head + "B1;Đếm;Đầu mối;0,5 ngày\n" + two + total
+	checkAll(t, map[string][]string{
+		"a sum that differs": {title + head + two + total, begin + "*signer(2,5 ngày)", "sum[4]"},
+		"no total":           {title + head + two, "1 Cấp phép, : *signer(2,5 ngày)", "sum[1]"},
+		"a total with two limits": {
+			title + head + one + two + "Tổng;;;03 ngày làm việc (vùng sâu 9 ngày)\n",
+			plainly, "time[5]",
+		},
+		"a class without a total": {
+			title + "TT;Việc;Ai;Thời gian;Thời gian ở đảo\n1;Ký;Chủ tịch;3;5\n" + total,
+			"1 Cấp phép, 03 ngày lv, remote : *signer(3 ngày)", "column[2]", "sum[4]",
+		},
+		"a note in two paragraphs": {title + head + one + "Lưu ý\nHồ sơ giấy\n" + two + total, plainly, "row[4]"},
+		"equal words are one question": {
+			title + head + one + "Lưu ý\n" + two + total + title + head + one + "Lưu ý\n" + two + total,
+			plainly, "7" + plainly[1:], "row[4 10]",
+		},
+		"an unknown actor": {unknown, begin + "dau_moi/officer(0,5 ngày) *signer(2,5 ngày)", "actor[3]"},
+	})
+
+	t.Run("to correct an actor answers its question", func(t *testing.T) {
+		report := imported(t, unknown)
+		report.Worksheet.Rows[0].At = ""
+		check(t, reimported(t, report), begin+"officer(0,5 ngày) *signer(2,5 ngày)")
+	})
+}
+
+func TestWhatIsMarkedStaysAndTheRestIsGuessedAgain(t *testing.T) {
+	t.Run("a heading that the guess has missed", func(t *testing.T) {
+		report := imported(t, title+"TT;Việc;Ai;Bao lâu\n"+one+two+total)
+		rowAt(t, report, 2).Kind = KindHeading
+
+		// The heading does not speak of the time, so the officer has to mark that column too.
+		report = reimported(t, report)
+		columns := slices.IndexFunc(report.Worksheet.Rows, func(r Row) bool { return r.Kind == KindColumns })
+		report.Worksheet.Rows[columns].Cells[3] = MeansTime
+		check(t, reimported(t, report), plainly)
+	})
+
+	t.Run("an emptied kind and decision", func(t *testing.T) {
+		report := imported(t, plain)
+		rowAt(t, report, 4).Kind = ""
+		rowAt(t, report, 4).Decides = false
+		check(t, reimported(t, report), plainly)
+	})
+
+	t.Run("a step that was made a note", func(t *testing.T) {
+		report := imported(t, plain)
+		rowAt(t, report, 3).Kind = KindNote
+		check(t, reimported(t, report), begin+"*signer(2,5 ngày)", "sum[5]")
+	})
+
+	t.Run("a removed wait", func(t *testing.T) {
+		report := imported(t, title+head+"B1;Xét;Chuyên viên;1 ngày\nĐợt 2\n"+one+two+"Tổng;;;4 ngày\n")
+		report.Worksheet.Rows = slices.DeleteFunc(report.Worksheet.Rows, func(r Row) bool { return r.Kind == KindWait })
+		check(t, reimported(t, report), "1 Cấp phép, 4 ngày: officer(1 ngày) one_stop(0,5 ngày) *signer(2,5 ngày)")
+	})
+
+	t.Run("an earlier check does not accept a new decision", func(t *testing.T) {
+		report := imported(t, plain)
+		rowAt(t, report, 3).IsChecked = true
+		rowAt(t, report, 4).Kind = KindNote
+		check(t, reimported(t, report), begin+"*one_stop(0,5 ngày)", "decides[3]", "sum[5]")
+	})
+}
+
+func TestAKeyIgnoresTheNumberButNotTheTime(t *testing.T) {
+	keyOfStep := func(step string) string { return rowAt(t, imported(t, title+head+step+total), 3).Key }
+
+	key := keyOfStep("B2;Ký;Chủ tịch;0,5 ngày\n")
+	if keyOfStep("B7;KÝ.;Chủ tịch;0,5 ngày\n") != key {
+		t.Error("another number changes the key")
+	}
+	if keyOfStep("B2;Ký;Chủ tịch;05 ngày\n") == key {
+		t.Error("5 days have the key of half a day")
+	}
+}
+
+func TestAStepIssuesItsIntermediateResult(t *testing.T) {
+	report := imported(t, annexOf("Ký thu hồi;Chủ tịch;1", "Ký cấp lại;Chủ tịch;2")+total)
+	rowAt(t, report, 3).Issues = "Quyết định thu hồi"
+
+	file := string(reimported(t, report).Procedures[0].Text)
+	for _, want := range []string{`  quyet_dinh_thu_hoi: "Quyết định thu hồi"`, "    issues: quyet_dinh_thu_hoi"} {
+		if !strings.Contains(file, want+"\n") {
+			t.Errorf("the file lacks %q:\n%s", want, file)
+		}
+	}
+}
