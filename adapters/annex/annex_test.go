@@ -166,7 +166,9 @@ func TestWordFile(t *testing.T) {
 	must(t, err)
 	report := imported(t, string(content))
 
-	check(t, report, "WORD")
+	check(t, report,
+		"3 Cấp phép chặt hạ cây xanh, 6 ngày lv: one_stop(0,5 ngày lv) officer(3 ngày lv) officer(1 ngày lv) head(1,5 ngày lv) *signer(as xem_xet)",
+		"12 Cấp lại giấy phép, 03 ngày lv: one_stop(1 ngày lv) *signer(2 ngày lv) collect")
 	if !strings.HasPrefix(report.Decision, "12/QĐ-UBND") {
 		t.Errorf("the decision is %q", report.Decision)
 	}

@@ -273,14 +273,14 @@ func bookOf(records []row) (*officefile.Book, error) {
 	return book, nil
 }
 
-// tableScore measures how much the records look like tables of steps. Rows that begin with the label of a step only
+// tableScore measures how much the records look like tables of steps. Rows with the number of a step in a cell only
 // break a tie between equal numbers of rows of headings.
 func tableScore(records []row) int {
 	headings, labels := 0, 0
 	for _, r := range records {
-		if isHeading(r.cleaned()) {
+		if texts := r.cleaned(); isHeading(texts) {
 			headings++
-		} else if len(r.cells) > 1 && stepLabel().MatchString(cleanCell(r.cells[0])) {
+		} else if len(texts) > 2 && slices.ContainsFunc(texts, isLabel) {
 			labels++
 		}
 	}

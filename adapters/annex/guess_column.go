@@ -136,10 +136,16 @@ func (s *sample) guessMeanings() {
 	}
 	s.meanings = slices.Repeat([]string{MeansNothing}, width)
 
+	// A heading that the officer has marked need not speak of the time.
+	if !slices.ContainsFunc(s.heading.Cells, timeHeading().MatchString) {
+		s.guessUnnamedTime()
+	}
+
 	var full []int // the columns that are left, and have a text in most rows
 	for column := range width {
 		filled := s.share(column, func(string) bool { return true })
 		switch {
+		case s.meanings[column] == MeansTime:
 		case s.isUnderTimeHeading(column):
 			s.guessTime(column)
 		case s.share(column, isLabel) > 0.6*filled:
@@ -149,6 +155,16 @@ func (s *sample) guessMeanings() {
 		}
 	}
 	s.guessActorsAndDuty(full)
+}
+
+// guessUnnamedTime gives the ordinary times to the last column that mostly has numbers or lengths of time, if any.
+func (s *sample) guessUnnamedTime() {
+	for column := range slices.Backward(s.meanings) {
+		if s.share(column, isTime) > 0.5 {
+			s.meanings[column] = MeansTime
+			return
+		}
+	}
 }
 
 // isUnderTimeHeading reports whether the heading of a column speaks of the time. Such a heading may span a second

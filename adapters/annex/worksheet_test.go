@@ -83,11 +83,6 @@ func TestWhatIsMarkedStaysAndTheRestIsGuessedAgain(t *testing.T) {
 	t.Run("a heading that the guess has missed", func(t *testing.T) {
 		report := imported(t, title+"TT;Việc;Ai;Bao lâu\n"+one+two+total)
 		rowAt(t, report, 2).Kind = KindHeading
-
-		// The heading does not speak of the time, so the officer has to mark that column too.
-		report = reimported(t, report)
-		columns := slices.IndexFunc(report.Worksheet.Rows, func(r Row) bool { return r.Kind == KindColumns })
-		report.Worksheet.Rows[columns].Cells[3] = MeansTime
 		check(t, reimported(t, report), plainly)
 	})
 
