@@ -96,8 +96,8 @@ func check(t *testing.T, report *Report, want ...string) {
 	}
 }
 
-// checkAll runs a test for each annex, which is followed by the lines wanted.
-func checkAll(t *testing.T, cases map[string][]string) {
+// checkAnnexes runs a test for each annex, which is followed by the lines wanted.
+func checkAnnexes(t *testing.T, cases map[string][]string) {
 	for name, c := range cases {
 		t.Run(name, func(t *testing.T) { check(t, imported(t, c[0]), c[1:]...) })
 	}

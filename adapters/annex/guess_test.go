@@ -4,7 +4,7 @@ import "testing"
 
 func TestAColumnMeansWhatMostOfItsCellsAre(t *testing.T) {
 	const twoTimes = title + "TT;Việc;Ai;Thời gian;Thời gian khác\n"
-	checkAll(t, map[string][]string{
+	checkAnnexes(t, map[string][]string{
 		"plain": {plain, plainly},
 		"another order, and unknown words": {
 			title + "Thời hạn;Ai;Mục;Việc\n0,5 ngày;Một cửa;Bước 1;Nhận\n2,5 ngày;Chủ tịch;Bước 2;Ký\n03 ngày làm việc;;Tổng cộng;\n",
@@ -44,7 +44,7 @@ func TestStepsAndAlternatives(t *testing.T) {
 		ifNew = "B2;Trường hợp mới: xét;Chuyên viên;2 ngày\n"
 		signs = "B3;Ký;Chủ tịch;0,5 ngày\n" + total
 	)
-	checkAll(t, map[string][]string{
+	checkAnnexes(t, map[string][]string{
 		"a duty that begins like a total": {
 			title + head + "1;Tổng hợp ý kiến;Chuyên viên;0,5 ngày\n" + two + total,
 			begin + "officer(0,5 ngày) *signer(2,5 ngày)",
@@ -71,7 +71,7 @@ func TestStepsAndAlternatives(t *testing.T) {
 
 func TestTitlesStandBeforeAFirstStep(t *testing.T) {
 	const steps = ": one_stop(0,5 ngày) *signer(2,5 ngày)"
-	checkAll(t, map[string][]string{
+	checkAnnexes(t, map[string][]string{
 		"cases above their tables": {
 			title + "a) Cấp mới\n" + head + one + two + total + "b) Cấp lại\n" + head + one + two + total,
 			"2 Cấp phép. Cấp mới, 03 ngày lv" + steps, "7 Cấp phép. Cấp lại, 03 ngày lv" + steps,
@@ -95,7 +95,7 @@ func TestTitlesStandBeforeAFirstStep(t *testing.T) {
 }
 
 func TestSumsSettleTheRest(t *testing.T) {
-	checkAll(t, map[string][]string{
+	checkAnnexes(t, map[string][]string{
 		"a phase is the sum of its steps": {title + head + one + "Tại xã;;;2,5 ngày\n" + two + total, plainly},
 		"subtotals":                       {title + head + one + "Cộng;;;0,5 ngày\n" + two + "Cộng;;;2,5 ngày\n" + total, plainly},
 		"the amount that adds up is the total": {
@@ -127,7 +127,7 @@ func TestAWaitStandsBetweenSteps(t *testing.T) {
 		atDesk  = "Giai đoạn 2;;;2 ngày\nB1;Nhận;Một cửa;1 ngày\nB2;Ký;Chủ tịch;1 ngày\n" + total
 		resumed = begin + "signer(1 ngày) applicant one_stop(1 ngày) *signer(1 ngày)"
 	)
-	checkAll(t, map[string][]string{
+	checkAnnexes(t, map[string][]string{
 		"a posting": {
 			before + "Trong 2 ngày phải niêm yết, kéo dài 15 ngày\nB1;Ký;Chủ tịch;2 ngày\n" + total,
 			begin + "signer(1 ngày) date(15 ngày) *signer(2 ngày)",

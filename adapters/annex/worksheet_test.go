@@ -53,7 +53,7 @@ func TestABadCellIsNamed(t *testing.T) {
 
 func TestDoubts(t *testing.T) {
 	const unknown = title + head + "B1;Đếm;Đầu mối;0,5 ngày\n" + two + total
-	checkAll(t, map[string][]string{
+	checkAnnexes(t, map[string][]string{
 		"a sum that differs": {title + head + two + total, begin + "*signer(2,5 ngày)", "sum[4]"},
 		"no total":           {title + head + two, "1 Cấp phép, : *signer(2,5 ngày)", "sum[1]"},
 		"a total with two limits": {
