@@ -8,7 +8,7 @@ import (
 // ReadPackage reads a Word document (.docx) or, if the file is not one, a workbook as [ReadXLSX]
 // does. A document becomes one sheet, in which each paragraph outside tables and each row of a
 // table is a line. Text that a tracked change inserts is included, and text that one deletes is not.
-// Numbers that Word generates for lists are not part of the text.
+// A paragraph of an automatic list begins with its number, as Word shows it. Bullets are left out.
 func ReadPackage(content []byte) (*Book, error) {
 	zipped, err := openArchive(content)
 	if err != nil {
@@ -25,7 +25,12 @@ func ReadPackage(content []byte) (*Book, error) {
 		return ReadXLSX(content)
 	}
 
-	reader := &wordReader{book: &Book{}}
+	lists, err := readNumbering(zipped, mainPart)
+	if err != nil {
+		return nil, err
+	}
+
+	reader := &wordReader{book: &Book{}, lists: lists}
 	if err := zipped.walkPart(mainPart, reader.visit); err != nil {
 		return nil, err
 	}
@@ -51,6 +56,9 @@ type wordReader struct {
 	skipped string
 	nested  int
 
+	lists *numbering // the document's automatic lists
+	item  listItem   // the place in a list that the properties of the current paragraph give it
+
 	depth   int          // of tables
 	rows    [][]wordCell // of the current table, not yet written
 	row     []wordCell
@@ -68,7 +76,7 @@ type wordCell struct {
 }
 
 // leftOut lists the elements that hold an earlier state of the document, or a copy of some text.
-var leftOut = []string{"fallback", "movefrom", "tcprchange", "trprchange"}
+var leftOut = []string{"fallback", "movefrom", "pprchange", "tcprchange", "trprchange"}
 
 // visit reads one token of the document. In Word's XML, t holds text and p is a paragraph. An empty element, such as
 // <p/>, has no end tag.
@@ -106,9 +114,31 @@ func (w *wordReader) visit(token *markup) error {
 		w.skipped = string(token.name)
 		w.nested = 1
 	default:
+		w.visitList(token)
 		return w.visitTable(token)
 	}
 	return nil
+}
+
+// visitList finds a paragraph's list among its properties, and writes its number where they end, before its text.
+func (w *wordReader) visitList(token *markup) {
+	switch {
+	case token.opens("ppr"):
+		w.item = listItem{}
+	case token.opens("pstyle"): // the style comes first, so the paragraph's own list and level prevail
+		w.item = w.lists.styles[token.attr("val")]
+	case token.opens("numid"):
+		w.item.list = token.attr("val")
+	case token.opens("ilvl"):
+		w.item.level = levelOf(token, "val")
+	case token.opens("del"): // among the properties, it says that a tracked change deletes the paragraph
+		w.item = listItem{}
+	case token.closes("ppr") && !w.deleted:
+		if number := w.lists.next(w.item); number != "" {
+			n, _ := w.text.WriteString(number + " ")
+			w.size += n
+		}
+	}
 }
 
 // skip passes over a token inside an element that is left out, and finds the end of that element.
