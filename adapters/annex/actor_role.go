@@ -3,6 +3,7 @@
 package annex
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/motcua/motcua/engine/procedure"
@@ -17,10 +18,15 @@ type proposal struct {
 	level string
 	// isKnown is false if the dictionary does not know how the actor begins, or which body it means.
 	isKnown bool
+	// agency and division are the bodies from which the office and the role were made. Either may be zero.
+	agency, division body
 }
 
 // provinceCommittee is the office of the province's committee, including its staff.
 const provinceCommittee = "ubnd_tinh"
+
+// taxOffice is the office that assesses what an applicant owes.
+const taxOffice = "thue"
 
 // applicant matches the words for whoever files the case.
 var applicant = pattern(`^(?:(?:to chuc|ca nhan|cong dan|doanh nghiep|nguoi nop(?: ho so)?|nguoi dan|nguoi yeu cau|nha dau tu|chu dau tu|hoac|va)(?: |$))+$`)
@@ -44,6 +50,9 @@ func propose(written string) proposal {
 	if proposed.at == "" || proposed.at == commune {
 		division = division.inCommune()
 	}
+	proposed.agency = actor.agency
+	proposed.division = division
+
 	isBareCommittee := actor.agency.kind == "ubnd" && division.isZero() && rankOf(written) == ""
 	worksInDivision := actor.rank == procedure.RankOfficer || actor.rank == procedure.RankHead
 
@@ -54,6 +63,45 @@ func propose(written string) proposal {
 		proposed.owner += "@" + division.id()
 	}
 	return proposed
+}
+
+// isAbbreviated reports whether the name of b is written only in initials, as in "Sở NN&MT".
+func (b body) isAbbreviated() bool {
+	return len(b.initials) > 1 && strings.ReplaceAll(b.name, "_", "") == b.initials
+}
+
+// spellOut gives a body that is abbreviated in some proposals the name that the others have in full, so that it does
+// not become two bodies. An abbreviation that fits several names stays.
+func spellOut(proposals []proposal) {
+	type abbreviation struct{ kind, initials string }
+	inFull := map[abbreviation][]string{} // the different ids of the bodies that it could stand for
+	for _, proposed := range proposals {
+		for _, named := range []body{proposed.agency, proposed.division} {
+			short := abbreviation{named.kind, named.initials}
+			if !named.isAbbreviated() && !slices.Contains(inFull[short], named.id()) {
+				inFull[short] = append(inFull[short], named.id())
+			}
+		}
+	}
+	spelled := func(named body) string {
+		if ids := inFull[abbreviation{named.kind, named.initials}]; named.isAbbreviated() && len(ids) == 1 {
+			return ids[0]
+		}
+		return named.id()
+	}
+
+	for i := range proposals {
+		proposed := &proposals[i]
+		if !proposed.isKnown { // a mark that differs from the dictionary's would pass for the officer's answer
+			continue
+		}
+		if proposed.at == proposed.agency.id() {
+			proposed.at = spelled(proposed.agency)
+		}
+		if strings.Contains(proposed.owner, "@") {
+			proposed.owner = proposed.rank() + "@" + spelled(proposed.division)
+		}
+	}
 }
 
 // office returns the office that an actor names, or "" if it could be any procedure's own.

@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"unicode"
+	"unicode/utf8"
 
 	"github.com/motcua/motcua/engine/i18n"
 )
@@ -59,6 +61,7 @@ func (p *plan) doubts() []doubt {
 	c.checkColumns()
 	c.checkTitle()
 	c.checkRows()
+	c.checkCutRows()
 	c.checkTotal()
 	c.checkDecision()
 	return c.doubts
@@ -114,9 +117,58 @@ func (c *checker) checkTitle() {
 	if !c.hasTitle() {
 		c.askAlone(DoubtRow, c.title, i18n.T("No title stands before the step «%s». Which row is the title?", c.title.excerpt()))
 	}
+	if rival := c.rivalTitle(); rival != nil {
+		text := i18n.T("Is «%s» the title, or is it «%s»?", c.title.excerpt(), rival.excerpt())
+		c.askAlone(DoubtRow, c.title, text)
+	}
 	if !c.amendsDoubt.IsZero() {
 		c.askAlone(DoubtAmends, c.title, c.amendsDoubt)
 	}
+}
+
+// rivalTitle returns a row between a title without a number and the first step that could as well be the title, or nil.
+// That is a note, or a phase that no other phase follows. A row with a colon only gives a detail, such as the code.
+func (c *checker) rivalTitle() *entry {
+	if !c.hasTitle() || c.title.number != "" {
+		return nil
+	}
+
+	first, _ := c.stepSpan()
+	hasLaterPhase := slices.ContainsFunc(c.rows[first:], func(e *entry) bool { return e.Kind == KindPhase })
+	for _, e := range c.rows[:first] {
+		hasNoPart := e.Kind == KindNote || (e.Kind == KindPhase && !hasLaterPhase)
+		if hasNoPart && e.mayNameProcedure() && e.hasLowerCase() && !strings.Contains(e.duty, ":") {
+			return e
+		}
+	}
+	return nil
+}
+
+// checkCutRows asks about each row that seems to be the rest of the step above it, as a page of a PDF leaves it. The
+// sum does not show such a row, because only one half has the time.
+func (c *checker) checkCutRows() {
+	_, last := c.stepSpan()
+	var above *entry // the last row so far, apart from those of a page's break
+	for i, e := range c.rows {
+		if e.Kind == KindHeading || e.isPageFurniture() {
+			continue
+		}
+
+		// checkNote asks about the notes between the steps.
+		mayBeRest := e.Kind == KindStep || (e.Kind == KindNote && i > last)
+		if mayBeRest && above != nil && above.isWork() && goesOnWith(e, above) {
+			text := i18n.T("«%s» seems to be the rest of the row above. Is it a row of its own?", e.excerpt())
+			c.ask(DoubtRow, e, e.duty, text)
+		}
+		above = e
+	}
+}
+
+// goesOnWith reports whether a row reads like the second half of a step.
+func goesOnWith(e, step *entry) bool {
+	initial, _ := utf8.DecodeRuneInString(e.duty)
+	lacksTime := e.time() == "" || step.time() == ""
+	return e.number == "" && unicode.IsLower(initial) && lacksTime
 }
 
 // checkRows checks the steps and the waits, and the notes between them.

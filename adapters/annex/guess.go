@@ -149,6 +149,16 @@ func (g *guesser) guessTitles(entries []*entry) {
 		previous = e
 		start = i + 1
 	}
+
+	// A last table may have lost all its steps. Its title is marked too, so that the report names it as left out.
+	rest := entries[start:]
+	if slices.ContainsFunc(rest, func(e *entry) bool { return e.Kind == KindHeading || isTitleInside(e) }) {
+		for _, title := range titlesAmong(rest, hasTitlesInside, previous == nil) {
+			if g.isOpen(title, KindNote) && title.number != "" {
+				title.Kind = KindTitle
+			}
+		}
+	}
 }
 
 // mayBeTitle reports whether a row is a note or a title. The titles that are marked already take part in the search, so
@@ -197,18 +207,27 @@ func titlesAmong(gap []*entry, hasTitlesInside, isFirst bool) []*entry {
 		if numbered := filter(above, isNumbered); len(numbered) > 0 {
 			return numbered
 		}
-		// Lines in capitals name the annex or a field of work.
-		isOrdinary := func(e *entry) bool { return e.duty != strings.ToUpper(e.duty) }
-		if i := slices.IndexFunc(above, isOrdinary); i >= 0 {
-			return above[i : i+1]
+		names := filter(above, (*entry).mayNameProcedure)
+		if i := slices.IndexFunc(names, (*entry).hasLowerCase); i >= 0 {
+			return names[i : i+1]
 		}
-		return above[len(above)-1:]
+		return names[max(len(names)-1, 0):]
 
 	case !hasTitlesInside && followsTotal: // the next procedure goes on under the same heading
 		return filter(gap, func(e *entry) bool { return mayBeTitle(e) && isNumbered(e) && len(e.filled()) == 1 })
 	}
 	return nil
 }
+
+// mayNameProcedure reports whether a line without a number could be a title. A page's number cannot, nor a remark in
+// brackets, nor a line that begins by speaking of the time.
+func (e *entry) mayNameProcedure() bool {
+	statesTime := timeWords().MatchString(firstWords(strings.TrimLeft(e.duty, "-+*• "), 2))
+	return !e.isPageFurniture() && !strings.HasPrefix(e.duty, "(") && !statesTime
+}
+
+// hasLowerCase reports whether a line is not in capitals, as those that name the annex or a field of work are.
+func (e *entry) hasLowerCase() bool { return e.duty != strings.ToUpper(e.duty) }
 
 // filter returns the items that pass a test.
 func filter[T any](items []T, test func(T) bool) []T {
@@ -232,6 +251,7 @@ func (w *Worksheet) addActors(entries []*entry) (at, count int) {
 	}
 
 	var added []Row
+	var proposals []proposal // one for each of added
 	for _, e := range entries {
 		key := actorKey(e.actor)
 		if !e.isWork() || isListed[key] {
@@ -239,15 +259,14 @@ func (w *Worksheet) addActors(entries []*entry) (at, count int) {
 		}
 		isListed[key] = true
 
-		proposed := propose(e.actor)
-		added = append(added, Row{
-			Line:  e.Line,
-			Key:   keyOf(key),
-			Kind:  KindActor,
-			At:    proposed.at,
-			Owner: proposed.owner,
-			Cells: []string{cleanCell(e.actor)},
-		})
+		proposals = append(proposals, propose(e.actor))
+		added = append(added, Row{Line: e.Line, Key: keyOf(key), Kind: KindActor, Cells: []string{cleanCell(e.actor)}})
+	}
+
+	spellOut(proposals)
+	for i, proposed := range proposals {
+		added[i].At = proposed.at
+		added[i].Owner = proposed.owner
 	}
 
 	for at < len(w.Rows) && w.Rows[at].Kind == KindActor {

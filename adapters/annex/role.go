@@ -114,7 +114,7 @@ func (t *table) home() string {
 	}
 
 	// These take part in the procedures of every department.
-	neverHome := []string{"", commune, provinceCommittee, consulted.id()}
+	neverHome := []string{"", commune, provinceCommittee, taxOffice, consulted.id()}
 	var offices []string
 	counts := map[string]int{}
 	for _, step := range t.steps() {
@@ -123,10 +123,37 @@ func (t *table) home() string {
 			counts[at]++
 		}
 	}
+
+	// A department that is only called "Sở" competes too. Otherwise the only office with a name would become the own
+	// office of a procedure in which it has a single step.
+	if kind, count := t.unnamedAgency(); kind != "" {
+		yields := func(at string) bool { return counts[at] < count && !strings.HasPrefix(at, kind+"_") }
+		offices = slices.DeleteFunc(offices, yields)
+	}
 	if len(offices) == 0 {
 		return ""
 	}
 	return slices.MaxFunc(offices, func(a, b string) int { return counts[a] - counts[b] })
+}
+
+// unnamedAgency returns the kind of the first agency that a step of the own office mentions without its name, as in
+// "Lãnh đạo Sở", or "". It also counts the steps of the own office that mention such an agency or a division.
+func (t *table) unnamedAgency() (kind string, count int) {
+	for _, step := range t.steps() {
+		actor := t.actorOf(step)
+		if who := t.markedRole(step); actor == nil || who.at != "" || who.owner == desk {
+			continue
+		}
+
+		agency := actor.proposal.agency
+		if !agency.isUnspecified() {
+			kind = cmp.Or(kind, agency.kind)
+		}
+		if !agency.isUnspecified() || !actor.proposal.division.isZero() {
+			count++
+		}
+	}
+	return kind, count
 }
 
 // levelOfSteps returns the level of the first office that a step names, or commune if there is none. But if a commune
@@ -173,7 +200,9 @@ func (t *table) levelOf(step *entry) string {
 func officeTitle(office string, actors []string) string {
 	for _, actor := range actors {
 		// An actor whose words do not name this office, because the officer has moved it there, gives no title.
-		if title := bodyTitle(actor); title != "" && propose(actor).at == office {
+		proposed := propose(actor)
+		isSpelledOut := proposed.agency.isAbbreviated() && strings.HasPrefix(office, proposed.agency.kind+"_")
+		if title := bodyTitle(actor); title != "" && (proposed.at == office || isSpelledOut) {
 			return title
 		}
 	}

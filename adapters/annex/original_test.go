@@ -1,0 +1,237 @@
+package annex_test
+
+import (
+	"encoding/json"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	"github.com/google/go-cmp/cmp/cmpopts"
+
+	"github.com/motcua/motcua/adapters/annex"
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/i18n"
+)
+
+// definitions is the folder of the real annexes, which are kept outside the repository.
+const definitions = "../../../shared/definitions/"
+
+// originalCase is what two readers found in one case of the original annex. Its numbers are lines.
+type originalCase struct {
+	No          string
+	Line        int
+	Total       string
+	RemoteTotal string `json:"remote_total"`
+	Phases      []int
+	Steps       []int
+	Waits       []originalWait
+	Decides     int
+	TaxOffice   []int `json:"tax_office"`
+	LandOffice  []int `json:"land_office"`
+}
+
+// originalWait is a wait that follows the step at the line After.
+type originalWait struct {
+	After  int
+	For    string
+	Within string
+}
+
+// readOriginal imports the Word annex of a province's 26 land procedures for communes, and returns its right values.
+// Without the files it skips the test.
+func readOriginal(t *testing.T) (*annex.Report, []originalCase) {
+	const name = definitions + "annexes/quang-ninh-295-communes"
+	content, err := os.ReadFile(name + ".docx")
+	if err != nil {
+		t.Skipf("NOT CHECKED: %v", err)
+	}
+	report, err := annex.Read(content, annex.Options{Lang: i18n.EN})
+	must(t, err)
+
+	var facts struct{ Cases []originalCase }
+	text, err := os.ReadFile(name + ".json")
+	must(t, err)
+	must(t, json.Unmarshal(text, &facts))
+	if len(report.Procedures) != len(facts.Cases) {
+		t.Fatalf("want %d procedures:\n%s", len(facts.Cases), report.Text(i18n.EN))
+	}
+	return report, facts.Cases
+}
+
+// answerOriginal gives the five answers that the original annex needs, in the worksheet of its report.
+func answerOriginal(report *annex.Report) {
+	type place struct {
+		kind annex.Kind
+		line int
+	}
+	answers := map[place]annex.Row{
+		{annex.KindColumns, 5}: {IsChecked: true},
+		{annex.KindActor, 10}:  {At: "commune", Owner: "officer@kinh_te", IsChecked: true},
+		{annex.KindActor, 11}:  {At: "commune", Owner: "head@kinh_te", IsChecked: true},
+		{annex.KindTitle, 264}: {IsChecked: true},
+		{annex.KindStep, 409}:  {At: "van_phong_dang_ky", Owner: "officer"},
+	}
+
+	for i := range report.Worksheet.Rows {
+		row := &report.Worksheet.Rows[i]
+		if answer, found := answers[place{row.Kind, row.Line}]; found {
+			row.At = answer.At
+			row.Owner = answer.Owner
+			row.IsChecked = answer.IsChecked
+		}
+	}
+}
+
+func TestTheOriginalAnnexAsksFiveQuestions(t *testing.T) {
+	report, _ := readOriginal(t)
+
+	// They are about the division and its head, a step that names nobody, the second column of times, and case 11,
+	// whose remote steps take 20 days of 15.
+	equal(t, "the questions", questions(report), "actor [10]; actor [11]; actor [409]; column [5]; sum [264]")
+	equal(t, "procedures withheld", report.Withheld(), 26)
+	equal(t, "parts left out", len(report.LeftOut), 0)
+	equal(t, "the decision", report.Decision, "295/QĐ-VP.UBND.KSTT ngày 10/07/2026")
+}
+
+func TestTheOriginalAnnexIsReadRight(t *testing.T) {
+	guessed, cases := readOriginal(t)
+	answerOriginal(guessed)
+	answered := readAgain(t, guessed)
+	equal(t, "the questions after the answers", questions(answered), "")
+	equal(t, "procedures written", len(answered.Procedures)-answered.Withheld(), 26)
+
+	sameLimit := cmp.FilterPath(func(path cmp.Path) bool {
+		return slices.Contains([]string{".Total", ".RemoteTotal", ".Within"}, path.Last().String())
+	}, cmp.Transformer("limit", func(text string) calendar.Limit { return limit(t, text) }))
+
+	for i, want := range cases {
+		t.Run(want.No, func(t *testing.T) {
+			got := factsOf(answered, answered.Procedures[i])
+			got.No = want.No
+			if diff := cmp.Diff(want, got, sameLimit, cmpopts.EquateEmpty()); diff != "" {
+				t.Errorf("(-want +got):\n%s", diff)
+			}
+			equal(t, "the level", answered.Procedures[i].Level, "commune")
+			checkNoEarlyResult(t, answered.Procedures[i], want.Decides)
+
+			// The guess alone was right, except for the office of the step that names nobody.
+			before := factsOf(guessed, guessed.Procedures[i])
+			before.No = want.No
+			before.LandOffice = got.LandOffice
+			equal(t, "the guess", before, got)
+		})
+	}
+}
+
+// factsOf describes an imported procedure as the readers described the cases of the original annex.
+func factsOf(report *annex.Report, p annex.Procedure) originalCase {
+	facts := originalCase{Line: p.Line, Total: totalOf(p), RemoteTotal: p.TotalIn["remote"]}
+	for _, index := range p.Rows {
+		row := report.Worksheet.Rows[index]
+		if row.Kind == annex.KindPhase && strings.Contains(strings.Join(row.Cells, " "), "Giai đoạn") {
+			facts.Phases = append(facts.Phases, row.Line)
+		}
+	}
+
+	for _, step := range p.Steps {
+		if step.WaitsFor != "" {
+			after := facts.Steps[len(facts.Steps)-1]
+			facts.Waits = append(facts.Waits, originalWait{after, step.WaitsFor, step.Within})
+			continue
+		}
+
+		facts.Steps = append(facts.Steps, step.Line)
+		if step.Decides {
+			facts.Decides = step.Line
+		}
+		if step.At == "thue" {
+			facts.TaxOffice = append(facts.TaxOffice, step.Line)
+		} else if step.At != "" {
+			facts.LandOffice = append(facts.LandOffice, step.Line)
+		}
+	}
+	return facts
+}
+
+// Each case is damaged in an annex of its own, because importing all 26 for every step would take minutes.
+func TestALostOrRepeatedStepWithholdsItsProcedure(t *testing.T) {
+	report, _ := readOriginal(t)
+	const beginning = "THỦ TỤC CẤP XÃ\nSTT\tTT\tCông việc\tBộ phận xử lý\tThời gian\n"
+
+	var previous []string
+	tried := map[string]bool{}
+	for _, p := range report.Procedures {
+		lines, timed := printWithoutDoubts(report, p)
+		body := strings.Join(lines[1:], "")
+		if tried[body] { // several cases differ only in their titles
+			continue
+		}
+		tried[body] = true
+		equal(t, fmt.Sprint("the questions about line ", p.Line), questions(read(t, beginning+lines[0]+body)), "")
+
+		for _, i := range timed {
+			// Without its first step, a case could pass for the rest of the case before it.
+			var above []string
+			if i == timed[0] {
+				above = previous
+			}
+			for damage, damaged := range map[string][]string{
+				"lost":     slices.Concat(above, lines[:i], lines[i+1:]),
+				"repeated": slices.Concat(above, lines[:i+1], lines[i:]),
+			} {
+				titleLine := strings.Count(beginning, "\n") + len(above) + 1
+				if writesStepAfter(read(t, beginning+strings.Join(damaged, "")), titleLine) {
+					t.Errorf("the case at line %d is written although this step is %s: %s", p.Line, damage, lines[i])
+				}
+			}
+		}
+		previous = lines
+	}
+}
+
+// printWithoutDoubts prints the rows of a case of the original annex with tabs, and without the causes of its five
+// questions. It also returns the indexes of the steps that have a time.
+func printWithoutDoubts(report *annex.Report, p annex.Procedure) (lines []string, timed []int) {
+	knownActors := strings.NewReplacer("Cơ quan chuyên môn về nông nghiệp và môi trường", "Phòng Kinh tế")
+	for _, index := range p.Rows {
+		row := report.Worksheet.Rows[index]
+		if row.Key == "" { // a wait that the import inserted
+			continue
+		}
+
+		reading := report.Readings[index]
+		actor := knownActors.Replace(reading.Actor)
+		if row.Line == 409 {
+			actor = "Văn phòng Đăng ký đất đai"
+		}
+		if row.Kind == annex.KindStep && reading.Within != "" {
+			timed = append(timed, len(lines))
+		}
+		label := ""
+		if row.Kind == annex.KindStep || row.Kind == annex.KindTitle {
+			label = strings.TrimSpace(row.Cells[1] + " " + stepLabel(row))
+		}
+		lines = append(lines, strings.Join([]string{"", label, reading.Duty, actor, reading.Time}, "\t")+"\n")
+	}
+	return lines, timed
+}
+
+// stepLabel returns the cell of a row that says "Bước 3", or "".
+func stepLabel(row annex.Row) string {
+	for _, cell := range row.Cells {
+		if strings.HasPrefix(cell, "Bước ") {
+			return cell
+		}
+	}
+	return ""
+}
+
+// writesStepAfter reports whether a procedure that is not withheld has a step below a line.
+func writesStepAfter(report *annex.Report, line int) bool {
+	return slices.ContainsFunc(report.Procedures, func(p annex.Procedure) bool {
+		return !p.IsWithheld && p.Steps[len(p.Steps)-1].Line > line
+	})
+}
