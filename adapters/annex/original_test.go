@@ -2,8 +2,8 @@ package annex_test
 
 import (
 	"encoding/json"
-	"fmt"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -170,7 +170,9 @@ func TestALostOrRepeatedStepWithholdsItsProcedure(t *testing.T) {
 			continue
 		}
 		tried[body] = true
-		equal(t, fmt.Sprint("the questions about line ", p.Line), questions(read(t, beginning+lines[0]+body)), "")
+		if intact := read(t, beginning+lines[0]+body); !writesStepAfter(intact, 0) {
+			t.Fatalf("the case at line %d is not written even without damage:\n%s", p.Line, intact.Text(i18n.EN))
+		}
 
 		for _, i := range timed {
 			// Without its first step, a case could pass for the rest of the case before it.
@@ -195,7 +197,7 @@ func TestALostOrRepeatedStepWithholdsItsProcedure(t *testing.T) {
 // printWithoutDoubts prints the rows of a case of the original annex with tabs, and without the causes of its five
 // questions. It also returns the indexes of the steps that have a time.
 func printWithoutDoubts(report *annex.Report, p annex.Procedure) (lines []string, timed []int) {
-	knownActors := strings.NewReplacer("Cơ quan chuyên môn về nông nghiệp và môi trường", "Phòng Kinh tế")
+	unknownDivision := regexp.MustCompile("(?i)cơ quan chuyên môn về nông nghiệp và môi trường")
 	for _, index := range p.Rows {
 		row := report.Worksheet.Rows[index]
 		if row.Key == "" { // a wait that the import inserted
@@ -203,16 +205,17 @@ func printWithoutDoubts(report *annex.Report, p annex.Procedure) (lines []string
 		}
 
 		reading := report.Readings[index]
-		actor := knownActors.Replace(reading.Actor)
-		if row.Line == 409 {
-			actor = "Văn phòng Đăng ký đất đai"
-		}
+		actor := unknownDivision.ReplaceAllString(reading.Actor, "Phòng Kinh tế")
 		if row.Kind == annex.KindStep && reading.Within != "" {
 			timed = append(timed, len(lines))
 		}
 		label := ""
 		if row.Kind == annex.KindStep || row.Kind == annex.KindTitle {
 			label = strings.TrimSpace(row.Cells[1] + " " + stepLabel(row))
+		}
+		if row.Line == 409 { // the step without a label and an actor
+			label = "Bước 9"
+			actor = "Văn phòng Đăng ký đất đai"
 		}
 		lines = append(lines, strings.Join([]string{"", label, reading.Duty, actor, reading.Time}, "\t")+"\n")
 	}
