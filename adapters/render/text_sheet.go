@@ -26,6 +26,8 @@ type TextColumn struct {
 	Width int
 	// IsHidden keeps the column out of sight. A spreadsheet program still saves it.
 	IsHidden bool
+	// StopsSpans keeps the empty cells of the column from being merged, so that they can be filled in.
+	StopsSpans bool
 	// Choices are offered in each cell below the heading. They must not contain a comma or a quote.
 	Choices []string
 	// IsClosed makes the spreadsheet program refuse a text that is not among the choices.
@@ -163,19 +165,17 @@ func (s *TextSheet) writeRow(out *strings.Builder, index int, row TextRow) (merg
 		}
 	}
 
-	// A spreadsheet program fits the height of a row to its text, but overlooks merged cells.
-	height := ""
-	if len(merged) > 0 {
-		const pointsPerLine, mostPoints = 13, 409
-		height = fmt.Sprintf(` ht="%d" customHeight="1"`, min(lines*pointsPerLine+2, mostPoints))
-	}
+	// Not every spreadsheet program fits the rows to their text on opening. Those that do overlook merged cells, so the
+	// height of such a row is fixed.
+	const pointsPerLine, mostPoints = 13, 409
+	height := min(lines*pointsPerLine+3, mostPoints)
+	fmt.Fprintf(out, `<row r="%d" ht="%d" customHeight="%t">`, index+1, height, len(merged) > 0)
 
-	fmt.Fprintf(out, `<row r="%d"%s>`, index+1, height)
 	for j, text := range cells {
-		if text != "" {
-			writeSheetCell(out, cellAddress(j, index), row.style(), text)
-		} else if row.Tint != TintNone { // other empty cells have the style of their column
+		if text == "" {
 			fmt.Fprintf(out, `<c r="%s" s="%d"/>`, cellAddress(j, index), row.style())
+		} else {
+			writeSheetCell(out, cellAddress(j, index), row.style(), text)
 		}
 	}
 	out.WriteString(`</row>`)
@@ -183,7 +183,7 @@ func (s *TextSheet) writeRow(out *strings.Builder, index int, row TextRow) (merg
 }
 
 // span returns the last column that the text in a column covers, and the width that it has then. It takes no more
-// empty cells than it needs for one line, so that the others can still be filled in.
+// empty cells than it needs for one line.
 func (s *TextSheet) span(cells []string, column, spansFrom int) (last, width int) {
 	last = column
 	width = s.Columns[column].Width
@@ -191,7 +191,8 @@ func (s *TextSheet) span(cells []string, column, spansFrom int) (last, width int
 		return last, width
 	}
 
-	for last+1 < len(cells) && cells[last+1] == "" && wrappedLines(cells[column], width) > 1 {
+	isFree := func(next int) bool { return next < len(cells) && cells[next] == "" && !s.Columns[next].StopsSpans }
+	for isFree(last+1) && wrappedLines(cells[column], width) > 1 {
 		last++
 		width += s.Columns[last].Width
 	}

@@ -22,14 +22,15 @@ func TestChoicesFitExcelsLimit(t *testing.T) {
 }
 
 func TestLongTextTakesTheEmptyCellsItNeeds(t *testing.T) {
-	sheet := TextSheet{Columns: []TextColumn{{Width: 10}, {Width: 10}, {Width: 10}, {Width: 10}, {Width: 10}}}
+	sheet := TextSheet{Columns: []TextColumn{{Width: 10}, {Width: 10}, {Width: 10}, {Width: 10}, {Width: 10, StopsSpans: true}}}
 	short, long := strings.Repeat("a", 15), strings.Repeat("a", 100)
 	for name, c := range map[string]struct {
 		row  TextRow
 		want string
 	}{
 		"one more cell":        {TextRow{Cells: []string{"", short}, SpansFrom: 1}, `<mergeCell ref="B2:C2"/>`},
-		"up to the next text":  {TextRow{Cells: []string{"", long, "", "", "5"}, SpansFrom: 1}, `<mergeCell ref="B2:D2"/>`},
+		"up to the next text":  {TextRow{Cells: []string{"", long, "", "5"}, SpansFrom: 1}, `<mergeCell ref="B2:C2"/>`},
+		"up to StopsSpans":     {TextRow{Cells: []string{"", long}, SpansFrom: 1}, `<mergeCell ref="B2:D2"/>`},
 		"before SpansFrom":     {TextRow{Cells: []string{long}, SpansFrom: 1}, ""},
 		"a row that never may": {TextRow{Cells: []string{"", long}}, ""},
 	} {
