@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure/source"
 )
@@ -82,15 +83,14 @@ func stepsAsAmended(steps []Step, amended map[string]source.AmendedStep) (kept [
 	return kept
 }
 
-// appendKeptRows appends the key annex to a file. The CSV has no byte order mark and no apostrophes against formulas,
-// because no spreadsheet opens it.
+// appendKeptRows appends the key annex to a file.
 func appendKeptRows(file []byte, rows []Row) []byte {
 	var text bytes.Buffer
-	writer := csv.NewWriter(&text)
+	writer := render.NewCSV(&text)
 	for _, record := range (&Worksheet{Rows: rows}).Records() {
-		_ = writer.Write(trimCells(record)) // a buffer takes everything
+		_ = writer.Write(trimCells(record)...) // a buffer takes everything
 	}
-	writer.Flush()
+	_ = writer.Flush()
 
 	file = append(file, "annex: |\n"...)
 	for line := range bytes.Lines(text.Bytes()) {

@@ -42,9 +42,6 @@ type Options struct {
 // MaxFile is the largest file that [Read] accepts, in bytes.
 const MaxFile = officefile.MaxFile
 
-// maxTables is above the number of procedures in a whole province.
-const maxTables = 5000
-
 // Read reads an annex or a worksheet, guesses what is not marked, and builds the procedures. An annex is a Word
 // document (.docx), a workbook, or text whose cells are separated by commas, semicolons, tabs or bars. The content
 // decides the format. An error is an [i18n.Error], and means that the whole file is refused; a table that cannot be
@@ -64,6 +61,11 @@ func Read(content []byte, opts Options) (*Report, error) {
 	}
 	if err != nil {
 		return nil, err
+	}
+
+	// The guess adds rows, and a worksheet that could not be read again would be of no use.
+	if len(sheet.Rows) >= maxRows {
+		return nil, officefile.ErrLarge
 	}
 
 	report := sheet.build(hidden, &opts)

@@ -17,8 +17,8 @@ import (
 type builder struct {
 	report *Report
 	opts   *Options
-	// takenNames has the names of the published procedures and of the tables so far.
-	takenNames map[string]bool
+	// names knows those of the published procedures and of the tables so far.
+	names *namer
 	// open and answered collect Report.Doubts and Report.Answered.
 	open, answered *questions
 }
@@ -27,6 +27,11 @@ type builder struct {
 // opts.Decision to that of the report. hidden has the parts of the annex that were not read.
 func (w *Worksheet) build(hidden []omission, opts *Options) *Report {
 	outline := w.outline(opts.Level)
+	// Without a heading no cell has a meaning, and the guess has neither counted the tables nor marked who decides.
+	if !slices.ContainsFunc(w.Rows, func(r Row) bool { return r.Kind == KindHeading }) {
+		outline.tables = nil
+	}
+
 	// "Quyết định số 15/QĐ-UBND" is cut to begin with its number, as the result of findDecision does. Otherwise an
 	// amendment would take the two spellings for different decisions.
 	given := decisionLead().ReplaceAllString(officefile.Clean(opts.Decision), "")
@@ -37,11 +42,11 @@ func (w *Worksheet) build(hidden []omission, opts *Options) *Report {
 	report.Readings = outline.readings(len(w.Rows))
 
 	b := &builder{
-		report:     report,
-		opts:       opts,
-		takenNames: opts.Catalogue.names(),
-		open:       newQuestions(),
-		answered:   newQuestions(),
+		report:   report,
+		opts:     opts,
+		names:    newNamer("-", opts.Catalogue.names()),
+		open:     newQuestions(),
+		answered: newQuestions(),
 	}
 	for _, part := range hidden {
 		b.leaveOut(part.line, part.why)
@@ -89,7 +94,7 @@ func (b *builder) leaveOutStrayRows(o *outline) {
 // add adds the procedure of a table to the report, with its doubts. The error says why it cannot become one.
 func (b *builder) add(t *table) error {
 	// A table that is left out takes its name too, so that the names of the others stay when it is corrected.
-	name := freeName(t.name(), "-", b.takenNames)
+	name := b.names.take(t.name())
 	if t.isTooLong() {
 		return errTooLong
 	}
@@ -225,11 +230,14 @@ func (p *plan) completeReadings(readings []Reading) {
 	}
 }
 
-// showDoubts writes the questions into their rows.
+// showDoubts writes the questions into their rows, as long as the cell has room. A parent that states the total has a
+// question for each of its cases.
 func (w *Worksheet) showDoubts(doubts []Doubt) {
 	for _, question := range doubts {
 		for _, i := range question.Rows {
-			w.Rows[i].Doubt = strings.TrimSpace(w.Rows[i].Doubt + " " + question.Text)
+			if shown := &w.Rows[i].Doubt; len(*shown) < maxCell {
+				*shown = strings.TrimSpace(*shown + " " + question.Text)
+			}
 		}
 	}
 }

@@ -11,31 +11,6 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Limits on a file. A province's 2,000 procedures in one annex would stay within them.
-const (
-	maxRows       = 50_000
-	maxColumns    = 32       // the others are ignored
-	maxCell       = 4000     // letters; the rest is cut off
-	maxText       = 16 << 20 // bytes in all cells together
-	maxLine       = 1 << 20  // bytes in a line of delimited text
-	maxSeparators = 1 << 20  // in delimited text
-)
-
-// textBudget counts the bytes in the cells of a file. The size of the file does not bound them, because the text of
-// a merged cell is repeated in each of its rows.
-type textBudget int
-
-// spend adds the cells of a row. It returns an error once there are more than maxText bytes.
-func (b *textBudget) spend(cells []string) error {
-	for _, text := range cells {
-		*b += textBudget(len(text))
-	}
-	if *b > maxText {
-		return officefile.ErrLarge
-	}
-	return nil
-}
-
 // cleanCell returns the text of a cell as it is hashed and compared. A cell of an annex and the same cell in a
 // worksheet give the same text, whichever format carried them.
 func cleanCell(raw string) string {
@@ -208,26 +183,6 @@ func readBook(b []byte) (*officefile.Book, error) {
 // decodeText returns the text of a file, with "\n" for each kind of line end.
 func decodeText(content []byte) string {
 	return strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(officefile.Decode(content))
-}
-
-// checkTextSize refuses delimited text that would take too much memory to split.
-func checkTextSize(text string) error {
-	if strings.Count(text, "\n") > maxRows {
-		return officefile.ErrLarge
-	}
-	for line := range strings.Lines(text) {
-		if len(line) > maxLine {
-			return officefile.ErrLarge
-		}
-	}
-
-	// The length of a line does not bound the cells of a row, which quoted line ends can carry through the whole file.
-	for _, separator := range separators {
-		if strings.Count(text, string(separator)) > maxSeparators {
-			return officefile.ErrLarge
-		}
-	}
-	return nil
 }
 
 // separators has the characters that may stand between the cells of an annex in plain text.

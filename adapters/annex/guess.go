@@ -37,8 +37,8 @@ func (w *Worksheet) guess(merged []uint32, catalogue Catalogue, level string) er
 	catalogue.reuseActors(w)
 
 	tables := w.outline(level).tables
-	if len(tables) > maxTables {
-		return i18n.NewError("the file has more than %d tables; split it into several", maxTables)
+	if err := checkTables(tables); err != nil {
+		return err
 	}
 	guesser.guessRows(tables)
 	catalogue.reuseRows(w, level)

@@ -40,14 +40,6 @@ func (g *guesser) guessRows(tables []*table) {
 //i18n:keep stored
 const impliedWait = "Chờ người nộp hồ sơ"
 
-// isTooLong reports whether a table has far more rows than a procedure can have. The rules that try rows against each
-// other would then take too long. Notes after the table do not count, unless they have times.
-func (t *table) isTooLong() bool {
-	const most = 10 * maxSteps
-	hasTime := func(e *entry) bool { return e.time() != "" }
-	return len(t.ownRows()) > most || len(filter(t.rows, hasTime)) > most
-}
-
 // condition matches a text that begins with a condition, and captures that up to a colon or else to the end.
 //
 //i18n:keep vocabulary
@@ -95,9 +87,12 @@ func isSumOf(e *entry, below []*entry) bool {
 	if e.minutes() == 0 {
 		return false
 	}
+
+	var running runningSum
 	for i, last := range below {
+		running.add(last, ordinary)
 		endsRun := last.isWork() && (i+1 == len(below) || !below[i+1].isWork())
-		if endsRun && sum(below[:i+1], ordinary) == e.minutes() {
+		if endsRun && running.minutes() == e.minutes() {
 			return true
 		}
 	}
@@ -121,8 +116,11 @@ func headsFirstStep(note, next *entry) bool {
 // mendSum changes the kind of one row if that makes the steps add up to a stated total. A note with a time may be a
 // step that names nobody, and a step may only sum up its own sub-steps.
 func (g *guesser) mendSum(t *table) {
-	stated := t.statedTotals()
-	addsUp := func() bool { return len(matching(stated, sum(t.rows, ordinary))) > 0 }
+	isStated := map[int64]bool{} // by minutes
+	for _, stated := range t.statedTotals() {
+		isStated[stated.amount.minutes()] = true
+	}
+	addsUp := func() bool { return isStated[sum(t.rows, ordinary)] }
 	if addsUp() {
 		return
 	}

@@ -6,6 +6,8 @@ import (
 	"errors"
 	"io"
 	"runtime"
+	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -94,6 +96,7 @@ func TestHostileFileTakesBoundedMemory(t *testing.T) {
 	}
 	const large, damaged = "too large", "damaged"
 	long := strings.Repeat("ễ ", maxCell/2)
+	smallTable := marked(KindTitle, "1.1,Cấp lại") + marked(KindStep, "1,Ký,Ai")
 	heading := once(xlsxRow(sheetHeading))
 	table, endTable := once("<w:tbl>"), once("</w:tbl>")
 	document := docxOf(t, once("<w:p><w:t>a</w:t></w:p>"))
@@ -120,17 +123,20 @@ func TestHostileFileTakesBoundedMemory(t *testing.T) {
 			once(`<row><c r="IV1"><v>1</v></c></row>`), repeated{xlsxRow("1"), 200_000}, once(`<mergeCell ref="IV1:IV1048576"/>`)), large},
 		"all merged over all": {xlsxOf(t,
 			repeated{xlsxRow("1"), 1000}, repeated{`<mergeCell ref="A1:XFD1048576"/>`, 10_000}), large},
-		"a row far below":          {xlsxOf(t, heading, once(`<row r="9000000000000"><c><v>1</v></c></row>`)), large},
-		"rows out of order":        {xlsxOf(t, heading, once(`<row r="-1"><c><v>1</v></c></row>`)), damaged},
-		"too many rows":            {xlsxOf(t, repeated{xlsxRow("1"), maxRows + 1}), large},
-		"a wide row of a workbook": {xlsxOf(t, heading, once(xlsxRow(",,note,,,,,,"+strings.Repeat(",a", 20_000)))), ""},
-		"a wide row of text":       {sheetHeading + ",,note,,,,,," + strings.Repeat(",a", 100_000), ""},
-		"a row over many lines":    {sheetHeading + strings.Repeat(strings.Repeat(",", 1<<19)+"\"\n\"", 20), large},
-		"a line without end":       {strings.Repeat("a", 2<<20), large},
-		"lines without end":        {sheetHeading + strings.Repeat("1\n", 1<<20), large},
-		"another archive":          {packed(t, nil, "a", nil), "not a spreadsheet"},
-		"an old Word file":         {string(compoundMark) + strings.Repeat("\x00", 600), "save it as .docx"},
-		"a PDF":                    {"%PDF-1.7\n", "save it as .docx"},
+		"a row far below":             {xlsxOf(t, heading, once(`<row r="9000000000000"><c><v>1</v></c></row>`)), large},
+		"rows out of order":           {xlsxOf(t, heading, once(`<row r="-1"><c><v>1</v></c></row>`)), damaged},
+		"too many rows":               {xlsxOf(t, repeated{xlsxRow("1"), maxRows + 1}), large},
+		"a wide row of a workbook":    {xlsxOf(t, heading, once(xlsxRow(",,note,,,,,,"+strings.Repeat(",a", 20_000)))), ""},
+		"a wide row of text":          {sheetHeading + ",,note,,,,,," + strings.Repeat(",a", 100_000), ""},
+		"a row over many lines":       {sheetHeading + strings.Repeat(strings.Repeat(",", 1<<19)+"\"\n\"", 20), large},
+		"too many tables":             {markedHeading + strings.Repeat(smallTable, maxTables+1), "more than 5000 tables"},
+		"a long parent of many cases": {markedHeading + marked(KindTitle, "1,"+long) + strings.Repeat(smallTable, 3000), large},
+		"a long actor of many tables": {markedHeading + marked(KindActor, "Ai,"+long) + strings.Repeat(smallTable, 3000), large},
+		"a line without end":          {strings.Repeat("a", 2<<20), large},
+		"lines without end":           {sheetHeading + strings.Repeat("1\n", 1<<20), large},
+		"another archive":             {packed(t, nil, "a", nil), "not a spreadsheet"},
+		"an old Word file":            {string(compoundMark) + strings.Repeat("\x00", 600), "save it as .docx"},
+		"a PDF":                       {"%PDF-1.7\n", "save it as .docx"},
 	} {
 		size, err := allocated(c.content)
 		_, isInWords := errors.AsType[i18n.Error](err)
@@ -145,5 +151,100 @@ func TestHostileFileTakesBoundedMemory(t *testing.T) {
 		if size > most {
 			t.Errorf("%s allocates %d MiB", name, size>>20)
 		}
+	}
+}
+
+const (
+	tableHeading = "TT,Công việc,Người thực hiện,Thời gian\n"
+	// markedHeading is the start of a worksheet, up to the meanings of its first heading.
+	markedHeading = sheetHeading + ",,heading,,,,,,," + tableHeading + ",,columns,,,,,,,number,duty,actor,time\n"
+)
+
+// marked returns a row of a worksheet with a kind and the cells of the annex.
+func marked(kind Kind, cells string) string { return ",," + string(kind) + ",,,,,,," + cells + "\n" }
+
+// Work that grows with the square of the rows would allocate 16 times as much for 4 times as many.
+func TestWorkGrowsInProportionToTheFile(t *testing.T) {
+	if testing.Short() {
+		t.Skip("SKIPPED: -short reads no hostile files")
+	}
+	const step = "1,Ký,Chủ tịch,1 ngày\n"
+
+	// Each file is a start and a repeated part, in which # stands for the number of the repetition.
+	for name, c := range map[string]struct{ start, part string }{
+		"steps of one table":   {tableHeading, "Bước #,Xét,Công chức #,1 ngày\n"},
+		"notes with times":     {tableHeading + step, ",Chờ,,# ngày\n2,Xét,Công chức,1 ngày\n"},
+		"different headings":   {"", "TT,Việc #,Ai,Thời gian\n"},
+		"equal titles":         {markedHeading, marked(KindTitle, "1. Cấp phép") + marked(KindStep, "1,Ký,Chủ tịch")},
+		"titles without steps": {markedHeading, marked(KindTitle, "1.# Cấp phép")},
+		"waits":                {markedHeading + marked(KindStep, "1,Ký,Chủ tịch,1 ngày"), marked(KindWait, ",Chờ #")},
+	} {
+		file := func(repetitions int) string {
+			text := []string{c.start}
+			for i := range repetitions {
+				text = append(text, strings.ReplaceAll(c.part, "#", strconv.Itoa(i+1)))
+			}
+			return strings.Join(text, "")
+		}
+
+		small, err := allocated(file(1000))
+		must(t, err)
+		large, err := allocated(file(4000))
+		must(t, err)
+		if large > 6*small {
+			t.Errorf("%s: 4 times the rows allocate %d times as much", name, large/small)
+		}
+	}
+}
+
+// The rules that try rows against each other allocate nothing, so their bound is shown by the number of rows.
+func TestRowsOfATableAreBounded(t *testing.T) {
+	start := markedHeading + marked(KindTitle, "1. Cấp phép")
+	step := marked(KindStep, "1,Ký,Chủ tịch,1 ngày")
+	notes := strings.Repeat(marked(KindNote, "Mẫu đơn"), 1000)
+
+	report, err := Read([]byte(start+step+notes+step), Options{Lang: i18n.EN})
+	must(t, err)
+	if len(report.LeftOut) != 1 || !strings.Contains(report.LeftOut[0].Why, "the table is too long") {
+		t.Errorf("with notes between its steps, the table is not left out: %v", report.LeftOut)
+	}
+
+	report, err = Read([]byte(start+step+notes), Options{Lang: i18n.EN})
+	must(t, err)
+	if len(report.Procedures) != 1 {
+		t.Errorf("with notes after its steps, the table is left out: %v", report.LeftOut)
+	}
+	if rows := len(report.Worksheet.outline("").tables[0].rows); rows != 1+maxClosingNotes {
+		t.Errorf("the table has %d rows", rows)
+	}
+}
+
+func TestParentsOfACaseAreBounded(t *testing.T) {
+	text := markedHeading
+	for depth := range 100 {
+		text += marked(KindTitle, "Bước 1"+strings.Repeat(".1", depth)+" Cấp phép")
+	}
+	sheet, _, err := readWorksheet([]byte(text + marked(KindStep, "1,Ký,Chủ tịch,1 ngày")))
+	must(t, err)
+	if parents := len(sheet.outline("").tables[0].parents); parents != 7 {
+		t.Errorf("the case has %d parents", parents)
+	}
+}
+
+func TestQuestionsOfARowAreBounded(t *testing.T) {
+	question := Doubt{Text: "Which is right?", Rows: []int{0}}
+	sheet := &Worksheet{Rows: []Row{{}}}
+	sheet.showDoubts(slices.Repeat([]Doubt{question}, maxTables))
+	if size := len(sheet.Rows[0].Doubt); size > maxCell+len(question.Text) {
+		t.Errorf("the cell has %d bytes", size)
+	}
+}
+
+func TestStepsWithoutAnyHeadingAreNotBuilt(t *testing.T) {
+	text := sheetHeading + marked(KindTitle, "1. Cấp phép (3 ngày)") + marked(KindStep, "Ký")
+	report, err := Read([]byte(text), Options{Lang: i18n.EN})
+	must(t, err)
+	if len(report.Procedures) != 0 || len(report.LeftOut) != 1 {
+		t.Errorf("procedures %v, left out %v", report.Procedures, report.LeftOut)
 	}
 }

@@ -27,35 +27,49 @@ type pairing struct {
 // match sets amends and amendsDoubt in each table. A procedure is amended by at most one table, because only one can
 // become its next version.
 func (c Catalogue) match(tables []*table) {
-	open := c.pairings(tables)
+	pairings := c.pairings(tables)
+	isSettled := map[*table]bool{}
+	isAmended := map[*published]bool{}
+	isOpen := func(p pairing) bool { return !isSettled[p.table] && !isAmended[p.procedure] }
+	settle := func(t *table) {
+		isSettled[t] = true
+		isAmended[t.amends] = true
+	}
 
 	// The cases of one procedure share its code, so the titles that agree are settled first, for all tables.
-	slices.SortStableFunc(open, byEvidence)
-	for i := slices.IndexFunc(open, pairing.isSure); i >= 0; i = slices.IndexFunc(open, pairing.isSure) {
-		open[i].table.amends = open[i].procedure
-		open = withoutSettled(open, open[i].table)
+	slices.SortStableFunc(pairings, byEvidence)
+	for _, p := range pairings {
+		if isOpen(p) && p.isSure() {
+			p.table.amends = p.procedure
+			settle(p.table)
+		}
 	}
 
 	// Of the remaining tables, the one with the most similar title chooses first.
-	slices.SortStableFunc(open, func(a, b pairing) int { return cmp.Compare(b.likeness, a.likeness) })
+	slices.SortStableFunc(pairings, func(a, b pairing) int { return cmp.Compare(b.likeness, a.likeness) })
 	for _, suggests := range []func(pairing) bool{pairing.isByCode, pairing.isByTitle} {
-		for i := slices.IndexFunc(open, suggests); i >= 0; i = slices.IndexFunc(open, suggests) {
-			t := open[i].table
-			candidates := filter(open, func(p pairing) bool { return p.table == t && suggests(p) })
-			// Districts run an adopted procedure, so it outranks those that were only published.
-			if adopted := filter(candidates, func(p pairing) bool { return p.procedure.isAdopted }); len(adopted) > 0 {
-				candidates = adopted
-			}
+		suggested := filter(pairings, suggests)
+		ofTable := map[*table][]pairing{}
+		for _, p := range suggested {
+			ofTable[p.table] = append(ofTable[p.table], p)
+		}
 
-			candidates[0].propose(len(candidates) > 1)
-			open = withoutSettled(open, t)
+		for _, p := range suggested {
+			if isOpen(p) {
+				proposeBest(filter(ofTable[p.table], isOpen))
+				settle(p.table)
+			}
 		}
 	}
 }
 
-// withoutSettled removes the pairings of a table, and those of the procedure that it amends.
-func withoutSettled(open []pairing, t *table) []pairing {
-	return slices.DeleteFunc(open, func(p pairing) bool { return p.table == t || p.procedure == t.amends })
+// proposeBest proposes one of a table's pairings, which are in the order of their likeness.
+func proposeBest(candidates []pairing) {
+	// Districts run an adopted procedure, so it outranks those that were only published.
+	if adopted := filter(candidates, func(p pairing) bool { return p.procedure.isAdopted }); len(adopted) > 0 {
+		candidates = adopted
+	}
+	candidates[0].propose(len(candidates) > 1)
 }
 
 // pairings compares each table with each procedure, and returns the pairs that have a code or much of a title in

@@ -24,7 +24,7 @@ type table struct {
 	title *entry
 	// parents are the titles of which it is a case, the outermost first.
 	parents []*entry
-	// rows are those after the title, up to the next title.
+	// rows are those after the title, up to the next title, with at most maxClosingNotes notes at their end.
 	rows []*entry
 	// actors are those of the whole worksheet.
 	actors map[string]*entry
@@ -59,6 +59,7 @@ func (w *Worksheet) outline(level string) *outline {
 	for _, t := range all {
 		switch {
 		case len(t.steps()) > 0:
+			t.dropDistantNotes()
 			result.tables = append(result.tables, t)
 		case !isParent[t.title]:
 			result.emptyTitles = append(result.emptyTitles, t.title)
@@ -129,7 +130,8 @@ func titleDepth(title *entry) int {
 	case title.number == "":
 		return 1
 	case beginsWithDigit(title.number):
-		return strings.Count(title.number, ".") + 1
+		// A label such as "Bước 1.1.1" can have any depth, and so could give a case thousands of parents.
+		return min(strings.Count(title.number, ".")+1, ofLetter-1)
 	}
 	return ofLetter
 }
@@ -169,14 +171,20 @@ func (t *table) stepSpan() (first, last int) {
 // ownRows returns the title and the rows up to the last that is no note or heading. What follows those introduces the
 // next procedure, or closes the annex.
 func (t *table) ownRows() []*entry {
+	own := t.rows[:t.ownEnd()]
+	if !t.hasTitle() {
+		return own
+	}
+	return slices.Concat([]*entry{t.title}, own)
+}
+
+// ownEnd returns the position in t.rows after the last row that is no note or heading.
+func (t *table) ownEnd() int {
 	end := len(t.rows)
 	for t.rows[end-1].Kind == KindNote || t.rows[end-1].Kind == KindHeading {
 		end--
 	}
-	if !t.hasTitle() {
-		return t.rows[:end]
-	}
-	return slices.Concat([]*entry{t.title}, t.rows[:end])
+	return end
 }
 
 // closingNotes returns the notes after ownRows that look like a step or a total. The guess would take them for one

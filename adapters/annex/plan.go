@@ -100,9 +100,9 @@ func (t *table) plan() *plan {
 
 // nameStates names each state after the first words of its duty, and the hand-over collect.
 func (p *plan) nameStates() {
-	taken := map[string]bool{}
+	names := newNamer("_", map[string]bool{})
 	for _, s := range p.states {
-		s.name = freeName(keyName(s.duty(), "buoc"), "_", taken)
+		s.name = names.take(keyName(s.duty(), "buoc"))
 	}
 
 	// The hand-over comes after the case is settled. A last step with a time of its own stays a timed step.
@@ -124,14 +124,27 @@ func keyName(text, prefix string) string {
 	return strings.Join(parts[:min(len(parts), 4)], "_")
 }
 
-// freeName returns the stem or, if that is taken, the stem with a separator and the first free number from 2. It adds
-// the result to taken.
-func freeName(stem, separator string, taken map[string]bool) string {
+// namer hands out names that differ from each other.
+type namer struct {
+	separator string          // between a stem and its number
+	taken     map[string]bool // the names that are no longer free
+	// lastNumber has the last number that was tried for a stem. Without it, thousands of equal titles would each try
+	// all the numbers before their own.
+	lastNumber map[string]int
+}
+
+func newNamer(separator string, taken map[string]bool) *namer {
+	return &namer{separator: separator, taken: taken, lastNumber: map[string]int{}}
+}
+
+// take returns the stem or, if that is taken, the stem with the first free number from 2.
+func (n *namer) take(stem string) string {
 	name := stem
-	for n := 2; taken[name]; n++ {
-		name = fmt.Sprint(stem, separator, n)
+	for n.taken[name] {
+		n.lastNumber[stem] = max(n.lastNumber[stem]+1, 2)
+		name = fmt.Sprint(stem, n.separator, n.lastNumber[stem])
 	}
-	taken[name] = true
+	n.taken[name] = true
 	return name
 }
 

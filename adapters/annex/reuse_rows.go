@@ -7,10 +7,6 @@ import (
 // This file reuses the answers that hold only within the amended procedure, because equal words mean different things
 // elsewhere.
 
-// maxPairs bounds the pairs of a row and a former row that are compared for one table. Only a hostile file has more,
-// and its rows keep the guess.
-const maxPairs = 500 * 500
-
 // reuseRows gives each table of a worksheet the answers of the procedure that it amends.
 func (c Catalogue) reuseRows(sheet *Worksheet, level string) {
 	if len(c.imported()) == 0 {
@@ -33,7 +29,7 @@ func (c Catalogue) reuseRows(sheet *Worksheet, level string) {
 	isOpen := map[*entry]bool{} // the parent titles whose check lapses for some case
 	for _, t := range tables {
 		keepsSum := false
-		if t.amendsImport() && len(t.rows)*len(t.amends.table.rows) <= maxPairs {
+		if t.amendsImport() && !t.isTooLong() && !t.amends.table.isTooLong() {
 			keepsSum = newContinuation(t).reuse(changes)
 		}
 

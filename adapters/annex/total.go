@@ -6,21 +6,32 @@ import (
 	"strings"
 )
 
-// sum returns the counted minutes of the steps among some rows, in a class. Of a step and its alternatives, the
-// longest counts.
+// sum returns the counted minutes of the steps among some rows, in a class.
 func sum(rows []*entry, class string) (minutes int64) {
-	var longest int64 // of the current step and its alternatives so far
+	var running runningSum
 	for _, e := range rows {
-		if e.Kind == KindStep {
-			minutes += longest
-			longest = 0
-		}
-		if e.isWork() {
-			longest = max(longest, e.limitIn(class).counted)
-		}
+		running.add(e, class)
 	}
-	return minutes + longest
+	return running.minutes()
 }
+
+// runningSum adds up the steps among consecutive rows. Of a step and its alternatives, the longest counts.
+type runningSum struct {
+	earlier int64 // the minutes before the current step
+	longest int64 // of the current step and its alternatives so far
+}
+
+func (s *runningSum) add(e *entry, class string) {
+	if e.Kind == KindStep {
+		s.earlier += s.longest
+		s.longest = 0
+	}
+	if e.isWork() {
+		s.longest = max(s.longest, e.limitIn(class).counted)
+	}
+}
+
+func (s *runningSum) minutes() int64 { return s.earlier + s.longest }
 
 // statement is an amount that may be the total of a table.
 type statement struct {

@@ -21,7 +21,11 @@ func (w *Worksheet) workbook(lang i18n.Lang) ([]byte, error) {
 	sheet := render.TextSheet{Name: translate(sheetWords, "worksheet"), Columns: w.markLayout(translate)}
 	meanings := translateAll(w.meaningChoices(), meaningWords, translate)
 	for column := range len(records[0]) - len(markColumns) {
-		sheet.Columns = append(sheet.Columns, render.TextColumn{Width: w.columnWidth(column), RowChoices: meanings})
+		sheet.Columns = append(sheet.Columns, render.TextColumn{
+			Width:      w.columnWidth(column),
+			StopsSpans: w.hasTimesIn(column), // a wait or a note may need a time
+			RowChoices: meanings,
+		})
 	}
 
 	for i, record := range records[1:] {
@@ -57,11 +61,11 @@ func (w *Worksheet) markLayout(translate func(glossary, string) string) []render
 	layouts := map[string]render.TextColumn{
 		"line":    {Width: 6},
 		"key":     {Width: 14, IsHidden: true}, // it means nothing to a person
-		"kind":    {Width: 15, Choices: translateAll(kinds, kindWords, translate), IsClosed: true},
-		"at":      {Width: 13, Choices: translateAll(offices, officeWords, translate)},
-		"owner":   {Width: 23, Choices: translateAll(owners, ownerWords, translate)},
+		"kind":    {Width: 17, Choices: translateAll(kinds, kindWords, translate), IsClosed: true},
+		"at":      {Width: 16, Choices: translateAll(offices, officeWords, translate)},
+		"owner":   {Width: 21, Choices: translateAll(owners, ownerWords, translate)},
 		"decides": {Width: 8, Choices: []string{tick}},
-		"issues":  {Width: 11},
+		"issues":  {Width: 12},
 		"checked": {Width: 9, Choices: []string{tick}},
 		"doubt":   {Width: 32},
 	}
@@ -106,26 +110,31 @@ func translateAll(words []string, g glossary, translate func(glossary, string) s
 	return translated
 }
 
-// columnWidth returns the width of one of the annex's columns, in characters. Its longest text in a step fits into
-// about two lines, within limits. Other rows do not count, because their text can span columns.
+// columnWidth returns the width of one of the annex's columns, in characters. It follows the average text of the steps,
+// within limits. Other rows do not count, because their text can span columns.
 func (w *Worksheet) columnWidth(column int) int {
 	const least, most = 12, 48
-	width := least
-	hasSteps := false
+	var steps, letters int
 	for _, r := range w.Rows {
-		if r.Kind != KindStep {
-			continue
-		}
-		hasSteps = true
-		if column < len(r.Cells) {
-			width = max(width, utf8.RuneCountInString(r.Cells[column])*2/3)
+		if r.Kind == KindStep {
+			steps++
+			letters += utf8.RuneCountInString(r.cell(column))
 		}
 	}
 
-	if !hasSteps { // no heading was found, and any column may have sentences
+	if steps == 0 { // no heading was found, and any column may have sentences
 		return most * 2 / 3
 	}
-	return min(width, most)
+	average := letters / steps
+	return min(max(average*5/4, least), most)
+}
+
+// hasTimesIn reports whether one of the annex's columns has times under any heading.
+func (w *Worksheet) hasTimesIn(column int) bool {
+	return slices.ContainsFunc(w.Rows, func(r Row) bool {
+		_, isTime := classOf(r.cell(column))
+		return r.Kind == KindColumns && isTime
+	})
 }
 
 // rowLayout returns a row with the look of its kind. A doubt outshines that.

@@ -43,7 +43,7 @@ func fileOf(t testing.TB, w *Worksheet, name string, lang i18n.Lang) []byte {
 func checkReadsAs(t *testing.T, content []byte, want *Worksheet) {
 	t.Helper()
 	got, isWorksheet, err := readWorksheet(content)
-	noError(t, err)
+	must(t, err)
 	if !isWorksheet {
 		t.Fatal("the file is not recognised")
 	}
@@ -72,15 +72,15 @@ func filledCells(w *Worksheet) [][]string {
 func openWorkbook(t *testing.T, lang i18n.Lang) (book *excelize.File, sheet string) {
 	t.Helper()
 	book, err := excelize.OpenReader(bytes.NewReader(fileOf(t, answeredSheet(), "w.xlsx", lang)))
-	noError(t, err)
-	t.Cleanup(func() { noError(t, book.Close()) })
+	must(t, err)
+	t.Cleanup(func() { must(t, book.Close()) })
 	return book, book.GetSheetName(0)
 }
 
 func saved(t *testing.T, book *excelize.File) []byte {
 	t.Helper()
 	out, err := book.WriteToBuffer()
-	noError(t, err)
+	must(t, err)
 	return out.Bytes()
 }
 
@@ -113,7 +113,7 @@ func TestWorksheetCSVIsEnglishAndHasNoFormula(t *testing.T) {
 func TestWorkbookIsInVietnamese(t *testing.T) {
 	book, sheet := openWorkbook(t, i18n.VI)
 	rows, err := book.GetRows(sheet)
-	noError(t, err)
+	must(t, err)
 	for row, want := range map[int]string{
 		1: "dòng|mã dòng|loại dòng|cơ quan|vai trò|quyết định|kết quả trung gian|đã kiểm tra|câu hỏi",
 		2: "4|k1|người thực hiện|cấp xã|chuyên viên@kinh_te|||||Đầu mối",
@@ -129,7 +129,7 @@ func TestWorkbookIsInVietnamese(t *testing.T) {
 func TestWorkbookIsMadeForCorrecting(t *testing.T) {
 	book, sheet := openWorkbook(t, i18n.EN)
 	panes, err := book.GetPanes(sheet)
-	noError(t, err)
+	must(t, err)
 	if !panes.Freeze || panes.YSplit != 1 {
 		t.Errorf("the heading is not frozen: %+v", panes)
 	}
@@ -137,11 +137,11 @@ func TestWorkbookIsMadeForCorrecting(t *testing.T) {
 	// J6 is "01", O6 is "=1+1", K8 has a doubt, and M20 is in a row that the officer may add.
 	for cell, isTinted := range map[string]bool{"J6": false, "O6": false, "K8": true, "M20": false} {
 		formula, err := book.GetCellFormula(sheet, cell)
-		noError(t, err)
+		must(t, err)
 		id, err := book.GetCellStyle(sheet, cell)
-		noError(t, err)
+		must(t, err)
 		style, err := book.GetStyle(id)
-		noError(t, err)
+		must(t, err)
 
 		const textFormat = 49
 		if formula != "" || style.NumFmt != textFormat || !style.Alignment.WrapText {
@@ -153,7 +153,7 @@ func TestWorkbookIsMadeForCorrecting(t *testing.T) {
 	}
 
 	validations, err := book.GetDataValidations(sheet)
-	noError(t, err)
+	must(t, err)
 	choices := map[string]string{}
 	for _, v := range validations {
 		choices[v.Sqref] = strings.Trim(v.Formula1, `"`)
@@ -173,16 +173,16 @@ func TestWorkbookIsMadeForCorrecting(t *testing.T) {
 
 func TestWorkbookIsReadAfterEditing(t *testing.T) {
 	book, sheet := openWorkbook(t, i18n.VI)
-	noError(t, book.SetCellStr(sheet, "C8", "Ghi chú "))
-	noError(t, book.SetCellStr(sheet, "E8", ""))
-	noError(t, book.SetCellStr(sheet, "E7", "Head@kinh_te"))
-	noError(t, book.SetCellDefault(sheet, "M9", "1.1000000000000001"))
-	noError(t, book.SetRowVisible(sheet, 6, false)) // as a filter does
-	noError(t, book.InsertRows(sheet, 7, 2))
+	must(t, book.SetCellStr(sheet, "C8", "Ghi chú "))
+	must(t, book.SetCellStr(sheet, "E8", ""))
+	must(t, book.SetCellStr(sheet, "E7", "Head@kinh_te"))
+	must(t, book.SetCellDefault(sheet, "M9", "1.1000000000000001"))
+	must(t, book.SetRowVisible(sheet, 6, false)) // as a filter does
+	must(t, book.InsertRows(sheet, 7, 2))
 	_, err := book.NewSheet("Nháp")
-	noError(t, err)
-	noError(t, book.SetCellStr("Nháp", "A1", "hỏi lại Sở"))
-	noError(t, book.MoveSheet("Nháp", sheet))
+	must(t, err)
+	must(t, book.SetCellStr("Nháp", "A1", "hỏi lại Sở"))
+	must(t, book.MoveSheet("Nháp", sheet))
 
 	want := answeredSheet()
 	want.Rows[6].Kind = KindNote
@@ -195,17 +195,17 @@ func TestWorkbookIsReadAfterEditing(t *testing.T) {
 func TestWorkbookIsReadAfterSavingAsText(t *testing.T) {
 	book, sheet := openWorkbook(t, i18n.VI)
 	rows, err := book.GetRows(sheet)
-	noError(t, err)
+	must(t, err)
 	delimited := func(separator rune) string {
 		var out strings.Builder
 		table := csv.NewWriter(&out)
 		table.Comma = separator
 		table.UseCRLF = true
-		noError(t, table.WriteAll(rows))
+		must(t, table.WriteAll(rows))
 		return out.String()
 	}
 	utf16, err := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String(delimited('\t'))
-	noError(t, err)
+	must(t, err)
 
 	for name, text := range map[string]string{
 		"semicolons and a BOM": "\ufeff" + delimited(';'),
@@ -221,7 +221,7 @@ func TestWorkbookIsReadAfterSavingAsText(t *testing.T) {
 func TestSpoiltWorksheetIsRefused(t *testing.T) {
 	edited := func(edit func(book *excelize.File, sheet string) error) string {
 		book, sheet := openWorkbook(t, i18n.VI)
-		noError(t, edit(book, sheet))
+		must(t, edit(book, sheet))
 		return string(saved(t, book))
 	}
 	const heading = "line,key,kind,at,owner,decides,issues,checked,doubt\n"
@@ -260,12 +260,5 @@ func TestCleanCellRemovesTheGuardOfAFormula(t *testing.T) {
 		if got := cleanCell(raw); got != want {
 			t.Errorf("%q is read as %q, want %q", raw, got, want)
 		}
-	}
-}
-
-func noError(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
 	}
 }
