@@ -173,6 +173,42 @@ func namesBody(written string) bool {
 	return actor.rank == desk || !actor.division.isZero() || namesOffice
 }
 
+// tier is how high an office stands.
+type tier int
+
+const (
+	tierCommune    tier = iota
+	tierDepartment      // any agency of a province but its committee
+	tierProvince        // the province's committee
+	tierMinistry
+)
+
+// ministry is the kind of body that a ministry is.
+const ministry = "bo"
+
+// highestTierIn returns the tier of the highest department, province's committee or ministry that the beginning of a
+// text names, or else tierCommune.
+func highestTierIn(text string) tier {
+	highest := tierCommune
+	for rest := syllablesOf(text); len(rest) > 0; {
+		kind, _, length := rest.kind()
+		switch {
+		case rest[0] == strings.ToLower(rest[0]): // it is no name: "01 bộ hồ sơ" is a set of papers
+		case kind == ministry:
+			return tierMinistry
+		case kind == "so":
+			highest = max(highest, tierDepartment)
+		case body{kind: kind}.isCommittee():
+			// The level takes up to two more syllables, as "cấp tỉnh" does.
+			if name := rest[:min(len(rest), length+2)]; propose(strings.Join(name, " ")).at == provinceCommittee {
+				highest = tierProvince
+			}
+		}
+		rest = rest[max(length, 1):]
+	}
+	return highest
+}
+
 // firstWords returns the first n words of a text.
 func firstWords(text string, n int) string {
 	list := strings.SplitN(text, " ", n+1)

@@ -1,13 +1,15 @@
 package annex
 
 import (
+	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/motcua/motcua/engine/procedure"
 )
 
 // This file says which step decides. The guess proposes that step, and the check compares it with the marked one. A
-// step that is too early would let a result leave before its decision, so in doubt the later one is proposed.
+// step that is too early would let a result leave before its decision, so whatever leaves room for that is asked about.
 
 // decidingStep returns the first step that is marked as deciding, or nil.
 func (t *table) decidingStep() *entry {
@@ -20,7 +22,7 @@ func (t *table) decidingStep() *entry {
 }
 
 // proposeDecision returns the step that seems to decide, and whether that is beyond doubt. It is so for the last
-// signer, if only delivery follows and the signer does not pass the case on.
+// signer, if only delivery follows, the signer does not pass the case on, and no higher office may have the last word.
 func (t *table) proposeDecision(roles map[*entry]role) (proposed *entry, isSure bool) {
 	steps := t.steps()
 	if last := steps[len(steps)-1]; len(steps) > 1 && mayBeHandOver(last, roles[last]) {
@@ -44,7 +46,49 @@ func (t *table) proposeDecision(roles map[*entry]role) (proposed *entry, isSure 
 			return step, false
 		}
 	}
-	return candidate, len(signers) > 0 && !passesOn(candidate)
+	if len(signers) == 0 || passesOn(candidate) {
+		return candidate, false
+	}
+	return candidate, !t.mayGoHigher(candidate) && !t.mayOnlyHandOver(candidate, signers)
+}
+
+// mayGoHigher reports whether the last signer's step, or a later one, names an office above that signer. An annex need
+// not have a row for the office to which it sends the case.
+func (t *table) mayGoHigher(signature *entry) bool {
+	steps := t.steps()
+	signedIn := t.tierOf(signature)
+	for _, step := range steps[slices.Index(steps, signature):] {
+		named := highestTierIn(step.duty)
+		// The desk of a higher office only delivers, like any other.
+		if step != signature && t.markedRole(step).owner != desk {
+			named = max(named, highestTierIn(step.actor))
+		}
+		if named > signedIn {
+			return true
+		}
+	}
+	return false
+}
+
+// mayOnlyHandOver reports whether the last signer is a bare committee, after a signer of a higher office. Such a
+// committee often only brings that office's result to the applicant.
+func (t *table) mayOnlyHandOver(last *entry, signers []*entry) bool {
+	isHigher := func(signer *entry) bool { return t.tierOf(signer) > t.tierOf(last) }
+	return last.namesNoRank() && slices.ContainsFunc(signers, isHigher)
+}
+
+// tierOf returns the tier of the office that does a step.
+func (t *table) tierOf(step *entry) tier {
+	at := t.markedRole(step).at
+	switch {
+	case strings.HasPrefix(at, ministry+"_"):
+		return tierMinistry
+	case at == provinceCommittee:
+		return tierProvince
+	case cmp.Or(t.levelOf(step), t.level) == province:
+		return tierDepartment
+	}
+	return tierCommune
 }
 
 // mayBeHandOver reports whether the last step of a table counts as delivery, whatever came before it.
@@ -52,7 +96,10 @@ func mayBeHandOver(last *entry, who role) bool {
 	if who.rank() == procedure.RankSigner || passesOn(last) {
 		return false
 	}
-	return who.owner == desk || last.minutes() == 0
+
+	// A time that the total does not count is still a time.
+	time := last.limits[ordinary]
+	return who.owner == desk || (time.amount.isZero() && !time.isUnclear)
 }
 
 // isDelivery reports whether a step after a signature only brings the result to the applicant.

@@ -195,7 +195,7 @@ func (c *checker) checkActor(step *entry) {
 	switch {
 	case step.namesNobody() && step.Kind == KindStep: // an alternative has the actor of its step
 		c.ask(DoubtActor, step, step.duty, i18n.T("The step «%s» names nobody. Who does it?", step.excerpt()))
-	case step.Owner == "" && actor != nil && !actor.proposal.isKnown:
+	case step.Owner == "" && actor != nil && (!actor.proposal.isKnown || c.isUnnamedOutsider(step)):
 		c.ask(DoubtActor, actor, actor.actor, i18n.T("Which office and which role does «%s» mean?", shorten(actor.actor, 120)))
 
 		// To replace the proposal is an answer too.
@@ -203,6 +203,13 @@ func (c *checker) checkActor(step *entry) {
 			c.doubts[len(c.doubts)-1].isAnswered = true
 		}
 	}
+}
+
+// isUnnamedOutsider reports whether a step of a commune's procedure is done by another agency that has no name, as in
+// "Lãnh đạo Sở" and "Lãnh đạo nhà trường". Without an office, the step would go to the commune's own staff.
+func (c *checker) isUnnamedOutsider(step *entry) bool {
+	who := c.markedRole(step)
+	return c.level == commune && c.levelOf(step) == province && who.at == "" && who.owner != desk
 }
 
 // checkStep asks about a step that says nothing, and about its times.

@@ -161,6 +161,8 @@ func TestReadLimit(t *testing.T) {
 		{"Trước 15 giờ", "", limit{isUnclear: true}},
 		{"Trong ngày, sau 15 giờ thì hôm sau", "", limit{amount: amount{"", "trong ngày, giờ chốt 15:00"}, counted: 480}},
 		{"15 ngày (không tính)", "", limit{amount: amount{"15", days}, isUncounted: true}},
+		{"3-5 ngày (không tính)", "", limit{isUncounted: true, isUnclear: true}},
+		{"Không tính, theo Điều 5", "", limit{isUncounted: true}},
 		{"0 ngày", "", limit{}},
 		{"Giờ hành chính", "", limit{}},
 	} {

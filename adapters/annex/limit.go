@@ -57,7 +57,9 @@ func readLimit(cell, unit string) limit {
 
 	switch {
 	case uncounted().MatchString(cell):
-		return limit{amount: found, isUncounted: true}
+		// Such a cell need not give a limit, and a number in it may be that of an article.
+		amounts, ok := mainAmounts(cell, "")
+		return limit{amount: found, isUncounted: true, isUnclear: found.isZero() && (!ok || len(amounts) > 0)}
 	case found.isZero(): // words alone, such as "Giờ hành chính", set no limit
 		return limit{isUnclear: strings.ContainsAny(cell, "0123456789")}
 	}

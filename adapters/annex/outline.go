@@ -98,7 +98,8 @@ func (o *outline) divide(givenLevel string) (tables []*table) {
 	statedLevel := ""
 
 	for _, e := range o.entries {
-		if !e.isWork() {
+		// A phase may name a level too, but only to say where its own steps are done.
+		if e.Kind == KindNote || e.Kind == KindTitle {
 			statedLevel = cmp.Or(levelIn(e.duty), statedLevel)
 		}
 		begin := func(parents []*entry) {

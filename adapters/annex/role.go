@@ -31,6 +31,9 @@ func (r role) onlyDelivers() bool { return r.owner == desk || r.rank() == proced
 // namesNobody reports whether a step has neither an actor nor marks in place of one.
 func (e *entry) namesNobody() bool { return e.actor == "" && e.At == "" && e.Owner == "" }
 
+// namesNoRank reports whether neither the words of a step's actor nor a mark of its own give it a rank.
+func (e *entry) namesNoRank() bool { return e.Owner == "" && rankOf(e.actor) == "" }
+
 // markedRole returns what the worksheet says of a step: its own marks, or else those of its actor. The default is an
 // officer of the procedure's own office.
 func (t *table) markedRole(step *entry) role {
@@ -163,7 +166,9 @@ func (t *table) levelOfSteps() string {
 	var lastSigner role
 	for _, step := range t.steps() {
 		who := t.markedRole(step)
-		if who.rank() == procedure.RankSigner {
+		// After another signer, a bare committee may only hand over the result.
+		mayHandOver := lastSigner != role{} && step.namesNoRank()
+		if who.rank() == procedure.RankSigner && !mayHandOver {
 			lastSigner = who
 		}
 

@@ -60,6 +60,7 @@ func TestRolesOfAProcedure(t *testing.T) {
 		"Công chức xã > Chủ tịch UBND xã > Giám đốc Sở Nội vụ > Văn thư":                                "commune: officer signer so_noi_vu/signer so_noi_vu/clerk",
 		"Một cửa > Chuyên viên > Lãnh đạo Sở > Chủ tịch UBND tỉnh > Văn thư":                            "province: one_stop officer signer ubnd_tinh/signer ubnd_tinh/clerk",
 		"Cơ quan thuế > Chi cục Kiểm lâm > UBND cấp xã > Lãnh đạo Chi cục Kiểm lâm > Văn thư > Một cửa": "province: thue/officer officer place/signer signer clerk one_stop",
+		"Giám đốc Sở Nội vụ > UBND cấp xã":                                                              "province: signer place/signer",
 		"Quầy Sở Nội vụ > Chuyên viên > Trưởng phòng":                                                   "province: one_stop officer head",
 	} {
 		var rows []string
@@ -75,6 +76,18 @@ func TestRolesOfAProcedure(t *testing.T) {
 		if got != want {
 			t.Errorf("%s\n got %s\nwant %s", actors, got, want)
 		}
+	}
+}
+
+func TestADepartmentWithoutANameIsNotTheCommune(t *testing.T) {
+	annex := annexOf("Xét;Công chức xã;1 ngày", "Ký;Lãnh đạo Sở;2 ngày") + total
+	check(t, imported(t, annex), begin+"officer(1 ngày) *signer(2 ngày)", "actor[4]")
+}
+
+func TestAPhaseGivesNoLevel(t *testing.T) {
+	annex := "THỦ TỤC CẤP TỈNH\n" + title + head + one + "TẠI CẤP XÃ;;;2,5 ngày\n" + two + total + plain
+	if level := imported(t, annex).Procedures[1].Level; level != province {
+		t.Errorf("the procedure after the phase has the level %s", level)
 	}
 }
 
@@ -97,6 +110,14 @@ func TestTheLastSignerDecidesIfOnlyDeliveryFollows(t *testing.T) {
 		"a step that names nobody":    examined + signs + "?Xem xét;;1 > Đóng dấu;Văn thư;1",
 		"a signer who submits":        examined + "?Ký, trình UBND tỉnh;Lãnh đạo Sở;1 > Đóng dấu;Văn thư;1",
 		"no signer":                   examined + "?Duyệt;Trưởng phòng;1 > Đóng dấu;Văn thư;1",
+		"the desk sends it up":        examined + "?Ký;Lãnh đạo Sở;1 > Chuyển hồ sơ đến UBND tỉnh phê duyệt;Một cửa;1",
+		"a clerk sends it up":         examined + "?" + signs + "Gửi Sở Nội vụ;Văn thư;1",
+		"a signer asks a ministry":    examined + "?Ký văn bản đề nghị Bộ Tư pháp;Chủ tịch UBND tỉnh;1",
+		"a ministry without a time":   examined + "?Ký;Lãnh đạo Sở;1 > Giải quyết;Bộ Tư pháp;Không quy định",
+		"no higher office":            examined + "*Ký;Lãnh đạo Sở;1 > Gửi Sở Y tế, UBND xã, Bộ phận Một cửa 01 bộ;Văn thư;1",
+		"a committee that hands over": examined + "Ký;Lãnh đạo Sở;1 > ?Trả kết quả;UBND cấp xã;1",
+		"a higher committee":          examined + "Ký;Lãnh đạo Sở;1 > *Quyết định;UBND tỉnh;1",
+		"a last time is not counted":  examined + signs + "?Cấp thẻ;Bảo hiểm xã hội;10 ngày (không tính)",
 		"after a wait":                examined + "Ký;Chủ tịch;1\nNiêm yết 15 ngày > ?Lưu;Chuyên viên;1",
 	} {
 		t.Run(name, func(t *testing.T) {
