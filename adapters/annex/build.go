@@ -51,14 +51,7 @@ func (w *Worksheet) build(hidden []omission, opts *Options) *Report {
 	for _, part := range hidden {
 		b.leaveOut(part.line, part.why)
 	}
-	b.leaveOutStrayRows(outline)
-
-	opts.Catalogue.match(outline.tables)
-	for _, t := range outline.tables {
-		if err := b.add(t); err != nil {
-			b.leaveOut(t.line(), i18n.T("«%s»: %v", t.title.excerpt(), err))
-		}
-	}
+	b.addTables(outline)
 
 	slices.SortStableFunc(report.LeftOut, func(a, b LeftOut) int { return a.Line - b.Line })
 	report.Doubts = b.open.sorted(w)
@@ -71,14 +64,27 @@ func (b *builder) leaveOut(line int, why i18n.Text) {
 	b.report.LeftOut = append(b.report.LeftOut, LeftOut{Line: line, Why: why.In(b.opts.Lang)})
 }
 
-// leaveOutStrayRows reports what looks like part of a procedure, but belongs to no table.
-func (b *builder) leaveOutStrayRows(o *outline) {
+// addTables adds each table to the report, as a procedure or as left out.
+func (b *builder) addTables(o *outline) {
+	// Without a heading no column has a meaning, so even rows that are marked as steps make no procedure.
 	firstHeading := slices.IndexFunc(o.entries, func(e *entry) bool { return e.Kind == KindHeading })
 	if firstHeading < 0 {
 		b.leaveOut(1, i18n.T("no row of headings was found; in the worksheet, give the kind «heading» to the row that names the columns"))
 		return
 	}
+	b.leaveOutStrayRows(o, firstHeading)
 
+	b.opts.Catalogue.match(o.tables)
+	for _, t := range o.tables {
+		if err := b.add(t); err != nil {
+			b.leaveOut(t.line(), i18n.T("«%s»: %v", t.title.excerpt(), err))
+		}
+	}
+}
+
+// leaveOutStrayRows reports what looks like part of a procedure, but belongs to no table. firstHeading is a position in
+// o.entries.
+func (b *builder) leaveOutStrayRows(o *outline, firstHeading int) {
 	isHeadlessStep := func(e *entry) bool { return e.Kind == KindNote && e.hasLabel && len(e.filled()) > 2 }
 	if i := slices.IndexFunc(o.entries[:firstHeading], isHeadlessStep); i >= 0 {
 		b.leaveOut(o.entries[i].Line, i18n.T("these steps stand under no row of headings; in the worksheet, mark that row and empty their kinds"))

@@ -239,8 +239,12 @@ func (c *checker) checkNote(note, above *entry) {
 }
 
 // checkWait asks about a wait that is neither a posting nor ends when the applicant comes to the desk. A wait pauses
-// the total, so one that is really an office's work would hide that office's delay.
+// the total, so one that is really an office's work would hide that office's delay. It also asks about its times.
 func (c *checker) checkWait(wait *entry, below []*entry) {
+	if wait.Owner == forDate { // the applicant has no limit, so that time is not used
+		c.checkTimes(wait)
+	}
+
 	next := slices.IndexFunc(below, (*entry).isWork)
 	endsAtDesk := next >= 0 && c.roles[below[next]].owner == desk
 

@@ -228,9 +228,13 @@ func (e *entry) postingLength() amount {
 }
 
 // waitLength returns the duration in the row's time cell, or else that of its posting, or zero.
-func (e *entry) waitLength() amount {
-	if e.time() == "" {
+func (e *entry) waitLength() amount { return e.waitLengthIn(ordinary) }
+
+// waitLengthIn is like waitLength, for the time cell of a class.
+func (e *entry) waitLengthIn(class string) amount {
+	cell := cmp.Or(e.times[class], e.time())
+	if cell == "" {
 		return e.postingLength()
 	}
-	return cmp.Or(firstAmount(e.time(), cmp.Or(e.heading.units[ordinary], days)), e.postingLength())
+	return cmp.Or(firstAmount(cell, cmp.Or(e.heading.units[class], days)), e.postingLength())
 }

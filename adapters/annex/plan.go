@@ -68,6 +68,22 @@ func (s *state) duty() string {
 	return cmp.Or(strings.Join(duties, " / "), impliedWait) // only a wait that the officer added can be without words
 }
 
+// issues returns the title of the first intermediate result among the state's rows, or "".
+func (s *state) issues() (title string) {
+	for _, e := range s.rows {
+		title = cmp.Or(title, e.Issues)
+	}
+	return title
+}
+
+// amountIn returns the length of a step or of a wait for a date in a class, or zero.
+func (s *state) amountIn(class string) amount {
+	if !s.isWait() {
+		return s.longest(class).limitIn(class).amount
+	}
+	return s.row().waitLengthIn(class)
+}
+
 // longest returns the first of the state's rows that has the longest time in a class.
 func (s *state) longest(class string) *entry {
 	return slices.MaxFunc(s.rows, func(a, b *entry) int {
@@ -108,10 +124,15 @@ func (p *plan) nameStates() {
 	// The hand-over comes after the case is settled. A last step with a time of its own stays a timed step.
 	last := p.states[len(p.states)-1]
 	isAtOwnDesk := last.role == role{owner: desk}
-	hasWork := last.row().Decides || last.row().Issues != "" || last.longest(ordinary).minutes() > 0
+	hasWork := last.row().Decides || last.issues() != "" || p.hasTime(last)
 	if isAtOwnDesk && !hasWork {
 		last.name = collect
 	}
+}
+
+// hasTime reports whether a step adds to the sum in any class.
+func (p *plan) hasTime(s *state) bool {
+	return slices.ContainsFunc(p.balances, func(b balance) bool { return sum(s.rows, b.class) > 0 })
 }
 
 // keyName returns a name from the first words of a text. It has at least two parts, so that it is no reserved word,
@@ -164,8 +185,9 @@ func (p *plan) setLimits() {
 		case s.name == collect:
 		case s.waitsFor() == forDate:
 			s.within = own.waitLength().String()
+			p.setClassLimits(s)
 		case s.isWait(): // the applicant has no limit
-		case own.time() == "" && timed != nil:
+		case own.time() == "" && timed != nil && !p.hasTime(s):
 			// An empty cell under a limit means that one merged cell covers both rows.
 			s.within = "as " + timed.name
 			continue
@@ -184,12 +206,12 @@ func (p *plan) setLimits() {
 	}
 }
 
-// setClassLimits gives a step the limits of the classes in which it differs from the ordinary one.
+// setClassLimits gives a state the limits of the classes in which it differs from the ordinary one.
 func (p *plan) setClassLimits(s *state) {
 	s.withinIn = map[string]string{}
-	usual := s.longest(ordinary).limits[ordinary].amount
+	usual := s.amountIn(ordinary)
 	for _, used := range p.balances[1:] {
-		own := s.longest(used.class).limitIn(used.class).amount
+		own := s.amountIn(used.class)
 		if !own.isZero() && own.minutes() != usual.minutes() {
 			s.withinIn[used.class] = own.String()
 		}

@@ -126,18 +126,25 @@ func ParseWorksheet(records [][]string) (*Worksheet, error) {
 	}
 
 	sheet := &Worksheet{}
-	decidingRow := 0 // of the spreadsheet, in the current procedure
+	// These are rows of the spreadsheet: that of the last step so far, and that of the step which decides its procedure.
+	stepRow, decidingRow := 0, 0
 	for i := 1; i < len(records); i++ {
 		parser := newRowParser(records[i], i+1)
 		parsed := parser.row()
 
+		if parsed.Kind == KindStep {
+			stepRow = parser.number
+		}
+
+		// The mark of an alternative counts as that of its step.
+		decides := parsed.Decides && (parsed.Kind == KindStep || parsed.Kind == KindAlternative)
 		switch {
 		case parsed.Kind == KindTitle, parsed.Kind == "": // a row without a kind may turn out to be a title
-			decidingRow = 0
-		case parsed.Kind == KindStep && parsed.Decides && decidingRow != 0:
+			stepRow, decidingRow = 0, 0
+		case decides && decidingRow != 0 && decidingRow != stepRow:
 			parser.refuse("decides", i18n.T("row %d decides this procedure already; only one step can", decidingRow))
-		case parsed.Kind == KindStep && parsed.Decides:
-			decidingRow = parser.number
+		case decides:
+			decidingRow = stepRow
 		}
 		if parser.err != nil {
 			return nil, parser.err

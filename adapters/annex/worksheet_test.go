@@ -34,6 +34,8 @@ func TestABadCellIsNamed(t *testing.T) {
 		"E2": ",,step,,boss",
 		"E3": ",,note,,date\n,,wait,,signer",
 		"F3": ",,step,,,x\n,,step,,,x",
+		"F4": ",,step,,,x\n,,step\n,,alternative,,,x",
+		"F5": ",,step,,,x\n,,alternative,,,x\n,,wait\n,,step,,,x",
 		"H2": ",,step,,,,,yes",
 		"J2": ",,columns,,,,,,,when",
 		"K2": ",,columns,,,,,,,time,time:Vùng sâu",
@@ -69,6 +71,10 @@ func TestDoubts(t *testing.T) {
 			title + head + one + "Lưu ý\n" + two + total + title + head + one + "Lưu ý\n" + two + total,
 			plainly, "7" + plainly[1:], "row[4 10]",
 		},
+		"a wait with two limits": {
+			title + head + one + ";Niêm yết;;15 ngày hoặc 30 ngày\n" + two + total,
+			begin + "one_stop(0,5 ngày) date(15 ngày) *signer(2,5 ngày)", "time[4]",
+		},
 		"an unknown actor": {unknown, begin + "dau_moi/officer(0,5 ngày) *signer(2,5 ngày)", "actor[3]"},
 	})
 
@@ -97,6 +103,12 @@ func TestWhatIsMarkedStaysAndTheRestIsGuessedAgain(t *testing.T) {
 		report := imported(t, plain)
 		rowAt(t, report, 3).Kind = KindNote
 		check(t, reimported(t, report), begin+"*signer(2,5 ngày)", "sum[5]")
+	})
+
+	t.Run("a heading that was made a note", func(t *testing.T) {
+		report := imported(t, plain)
+		rowAt(t, report, 2).Kind = KindNote
+		check(t, reimported(t, report), "left out: 1")
 	})
 
 	t.Run("a removed wait", func(t *testing.T) {
@@ -134,5 +146,44 @@ func TestAStepIssuesItsIntermediateResult(t *testing.T) {
 		if !strings.Contains(file, want+"\n") {
 			t.Errorf("the file lacks %q:\n%s", want, file)
 		}
+	}
+}
+
+func TestAnAlternativeIssuesForItsStep(t *testing.T) {
+	report := imported(t, annexOf("Ký thu hồi;Chủ tịch;1", "Ký hủy;Chủ tịch;1", "Ký cấp lại;Chủ tịch;2")+total)
+	rowAt(t, report, 4).Kind = KindAlternative
+	rowAt(t, report, 4).Issues = "Quyết định hủy"
+
+	if got := reimported(t, report).Procedures[0].Steps[0].Issues; got != "quyet_dinh_huy" {
+		t.Errorf("the step issues %q", got)
+	}
+}
+
+func TestEveryRowKeepsTheTimeOfAClass(t *testing.T) {
+	const above = title + "TT;Việc;Ai;Thời gian;Thời gian ở đảo\n" +
+		"B1;Tiếp nhận;Bộ phận Một cửa;1;1\nB2;Xét;Chuyên viên;1;2\n"
+	for name, c := range map[string]struct{ rows, want string }{
+		"a posting": {
+			";Niêm yết;;15 ngày;30 ngày\nB3;Ký;Chủ tịch;1;1\nTổng;;;3;4\n",
+			"30 ngày",
+		},
+		"a step without an ordinary time": {
+			"B3;Đi thực địa;Trưởng phòng;;6\nB4;Ký;Chủ tịch;1;1\nTổng;;;3;10\n",
+			"6 ngày",
+		},
+		"a hand-over without an ordinary time": {
+			"B3;Ký;Chủ tịch;1;1\nB4;Trả;Bộ phận Một cửa;;6\nTổng;;;3;10\n",
+			"6 ngày",
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			report := imported(t, above+c.rows)
+			if len(report.Procedures) != 1 {
+				t.Fatal(report.LeftOut)
+			}
+			if file := string(report.Procedures[0].Text); !strings.Contains(file, "      remote: "+quote(c.want)) {
+				t.Errorf("the file lacks the limit %s:\n%s", c.want, file)
+			}
+		})
 	}
 }

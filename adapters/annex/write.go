@@ -107,13 +107,13 @@ func (f *procedureFile) declarations() {
 			f.line("documents:")
 		}
 		declared = append(declared, name)
-		f.line("  %s: %s", name, quote(s.row().Issues))
+		f.line("  %s: %s", name, quote(s.issues()))
 	}
 }
 
 // document returns the name of the intermediate result that the state issues, or "".
 func (s *state) document() string {
-	title := s.row().Issues
+	title := s.issues()
 	if title == "" {
 		return ""
 	}
