@@ -96,11 +96,12 @@ func (row publishedRow) end(start time.Time) time.Time {
 	return at
 }
 
-// tableRun is one way of running a land table in the district "home".
+// tableRun is one way of running a table in the district "home".
 type tableRun struct {
 	name, level, table string
-	class              string // of the case, or ""
-	isBound            bool   // every other office is a district; otherwise none is
+	class              string   // of the case, or ""
+	isBound            bool     // every other office is a district; otherwise none is
+	roles              []string // more entries for the roles of "home"
 }
 
 // districtOfOffice returns the id of the district that an office is, if it is bound.
@@ -133,7 +134,7 @@ func (run tableRun) open(c *City, rows []publishedRow) (id string) {
 			bindings = append(bindings, fmt.Sprintf(`%s: ["%s:land"]`, office, district))
 		}
 	}
-	c.Load(officeFile("home", run.level, bindings...) + classes)
+	c.Load(officeFile("home", run.level, slices.Concat(run.roles, bindings)...) + classes)
 	adoptIn(c, "home", run.table)
 
 	Must(c.T, c.Advance(c.T.Context(), Monday))
