@@ -139,8 +139,8 @@ func compile(t testing.TB, p annex.Procedure) *procedure.Machine {
 	for _, step := range p.Steps {
 		inReport = append(inReport, fmt.Sprint(step.Name, step.At != "", step.Decides))
 	}
-	for _, row := range source.Read(p.Text).Rows() {
-		inFile = append(inFile, fmt.Sprint(row.Name, row.IsOutside, row.Decides))
+	for _, row := range source.ReadTable(p.Text, i18n.VI).Steps {
+		inFile = append(inFile, fmt.Sprint(row.Name, row.Office != "", row.Decides))
 	}
 	equal(t, "the steps of the file", inFile, inReport)
 	return machine

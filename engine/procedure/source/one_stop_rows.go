@@ -64,9 +64,9 @@ func (s *shortForm) isOnlyWritten(name string) bool {
 	if s.usesRole(name) {
 		return false
 	}
-	return slices.ContainsFunc(s.rows, func(row Row) bool {
-		_, body := procedure.SplitRole(row.Owner)
-		return name == row.Owner || name == body
+	return slices.ContainsFunc(s.owners, func(owner string) bool {
+		_, body := procedure.SplitRole(owner)
+		return name == owner || name == body
 	})
 }
 

@@ -19,7 +19,7 @@ type shortForm struct {
 	warnAt []procedure.Warning // key warn_at
 	needs  []procedure.Need    // key needs
 	steps  []step              // the rows, until expand joins those at another office
-	rows   []Row               // the steps as they are written
+	owners []string            // the owners of the rows as they are written
 	annex  string              // key annex
 
 	// origins maps a path of the expansion to the path of the short file that it comes from.
@@ -55,35 +55,12 @@ func (x *step) isWait() bool {
 // isAtOffice reports whether another office does the step.
 func (x *step) isAtOffice() bool { return x.state.At != "" }
 
-// Row says who acts in one step of a short file.
-type Row struct {
-	// Name is the name of the step.
-	Name string
-	// Owner is the role that acts. If IsOutside is set, it is a role in the other office.
-	Owner string
-	// Written says who acts in the Vietnamese words of the published table, or is "" if the file does not say.
-	Written string
-	// IsOutside means that another office does the step.
-	IsOutside bool
-	// Decides means that the step decides the case.
-	Decides bool
-}
-
-// Rows returns the steps of a short file as they are written, before the template joins any. It returns nil for the
-// long form and for a file that an error has kept from being expanded. The caller must not change them.
-func (p *Parsed) Rows() []Row {
-	if p.short == nil {
-		return nil
-	}
-	return p.short.rows
-}
-
 // annexKey is the key under which an imported file keeps the rows of the worksheet that it was built from.
 const annexKey = "annex"
 
 // Annex returns the key annex of a short file: the rows of the worksheet that it was built from, as CSV. Only the next
 // import reads them. They are no part of the definition, and so of no hash and no comparison of versions. Annex returns
-// "" for a file without the key, and wherever [Parsed.Rows] returns nil.
+// "" for a file without the key, for the long form, and for a file that an error has kept from being expanded.
 func (p *Parsed) Annex() string {
 	if p.short == nil {
 		return ""
@@ -121,15 +98,9 @@ func (r *reader) readShort(root *node, def *procedure.Definition) *shortForm {
 		return nil
 	}
 
-	// The expansion joins steps and changes their owners, so keep them as they are written.
+	// The expansion joins steps and changes their owners, so keep those as they are written.
 	for _, step := range short.steps {
-		short.rows = append(short.rows, Row{
-			Name:      step.state.Name,
-			Owner:     step.state.Owner,
-			Written:   step.written.VI,
-			IsOutside: step.isAtOffice(),
-			Decides:   step.decides,
-		})
+		short.owners = append(short.owners, step.state.Owner)
 	}
 
 	short.expand()
