@@ -175,6 +175,11 @@ func assumeRow(step, row *node) *node {
 		return base
 	}
 
+	// A row that states its time also says whether the total counts it.
+	if row.hasKey("within") {
+		base.put("pauses", step.get("pauses"))
+	}
+
 	// If the annex names the same actor as before, another owner was probably a correction. Without the key in the
 	// base, replacing it is reported.
 	if step.hasKey("written") && isSameText(step, row, "written") {

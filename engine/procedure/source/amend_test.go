@@ -146,6 +146,9 @@ func TestAmendMergesThreeWays(t *testing.T) {
 			byHand:    []string{review, visit + review, "owner: head", "owner: head@kinh_te"},
 			lost:      "at the step «Soát giấy»: owner: head@kinh_te / the step «Thăm trại», which the annex does not have",
 		},
+		"without a base, a step that the annex counts no longer pauses": {
+			hasNoBase: true, byHand: []string{"Đếm thùng", "Đếm thùng, pauses: true"},
+		},
 		"without a base, the same file": {hasNoBase: true, isUnchanged: true},
 	} {
 		t.Run(name, func(t *testing.T) {
