@@ -1,0 +1,65 @@
+package annex
+
+import (
+	"bytes"
+	"strings"
+	"testing"
+
+	"github.com/motcua/motcua/adapters/memory"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/i18n"
+)
+
+func TestTheCatalogueIsLoadedFromAStore(t *testing.T) {
+	ctx := t.Context()
+	eng, err := engine.Open(ctx, engine.Config{Store: memory.New(memory.Config{Virtual: true})})
+	if err != nil {
+		t.Fatal(err)
+	}
+	operator := admin.For(eng.Operator())
+
+	publish := func(file []byte) {
+		t.Helper()
+		if _, err := operator.Publish(ctx, engine.File{Name: "goats.yaml", Text: file}); err != nil {
+			t.Fatal(err)
+		}
+	}
+	read := func(annex, decision string) Procedure {
+		t.Helper()
+		coverage, err := operator.Coverage(ctx)
+		if err != nil {
+			t.Fatal(err)
+		}
+		catalogue, err := LoadCatalogue(ctx, coverage, eng.Operator().Procedure)
+		if err != nil {
+			t.Fatal(err)
+		}
+		report, err := Read([]byte(annex), Options{Lang: i18n.EN, Decision: decision, Catalogue: catalogue})
+		if err != nil {
+			t.Fatal(err)
+		}
+		return report.Procedures[0]
+	}
+
+	const decision = "15/QĐ-UBND ngày 05/01/2026"
+	first := read(goats, decision).Text
+	publish(first)
+
+	// Like a comment, the key annex is in no hash. So this is the same definition, and the stored file stays.
+	file, _, _ := bytes.Cut(first, []byte("annex: |"))
+	publish(file)
+	if again := read(goats, decision); !again.IsUnchanged || !bytes.Equal(again.Text, first) {
+		t.Fatalf("the same annex gives\n%s", again.Text)
+	}
+
+	// A version that names no decision and runs nowhere is only a draft. It takes a number, but is not amended.
+	draft := strings.NewReplacer("version: 1", "version: 2\nfee: 5000", `decision: "`+decision+`"`, "basis: [Luật]")
+	publish([]byte(draft.Replace(string(first))))
+
+	longer := strings.NewReplacer("3 ngày", "4 ngày", "6 ngày", "7 ngày").Replace(goats)
+	next := read(longer, "9/QĐ-UBND ngày 05/01/2027")
+	if next.Amends != 1 || !bytes.Contains(next.Text, []byte("version: 3")) || bytes.Contains(next.Text, []byte("fee:")) {
+		t.Errorf("amends %d with\n%s", next.Amends, next.Text)
+	}
+}
