@@ -124,6 +124,7 @@ func (c *continuation) reuse(changes rowChanges) (keepsSum bool) {
 		}
 	}
 
+	c.correctParents()
 	c.reuseTitle(keepsSum)
 	c.restoreAddedRows(changes, keepsSum)
 	c.dropRemovedWaits(changes)
@@ -185,6 +186,16 @@ func (c *continuation) hasNewStepAfter(i, j int) bool {
 	return false
 }
 
+// correctParents gives the unchanged parent titles their former corrections.
+func (c *continuation) correctParents() {
+	formerParents := c.table.amends.table.parents
+	for _, parent := range c.table.parents {
+		if j := slices.IndexFunc(formerParents, parent.isSameAs); j >= 0 {
+			parent.takeCorrections(formerParents[j])
+		}
+	}
+}
+
 // reuseTitle gives the title the answers of the former one, if it is the same row.
 func (c *continuation) reuseTitle(keepsSum bool) {
 	title := c.table.title
@@ -203,6 +214,11 @@ func (c *continuation) reuseTitle(keepsSum bool) {
 func (c *continuation) restoreAddedRows(changes rowChanges, keepsSum bool) {
 	for j, former := range c.former {
 		if former.Key != "" || slices.Contains(c.origin, j) {
+			continue
+		}
+
+		// The guess inserts a wait for the sake of the phase after it, so it must not outlive that row.
+		if former.duty == impliedWait && !slices.Contains(c.origin, j+1) {
 			continue
 		}
 

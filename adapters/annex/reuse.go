@@ -103,10 +103,16 @@ func (c Catalogue) reuseTitles(w *Worksheet) {
 		if known[key] == nil && row.Kind == KindNote {
 			key = row.wording()
 		}
-		if answer, ok := known.agreed(key); ok {
-			row.Kind = KindTitle
-			row.At = answer.At
-			row.takeCorrections(examples[key])
+		answer, ok := known.agreed(key)
+		if !ok {
+			continue
+		}
+
+		row.Kind = KindTitle
+		row.At = answer.At
+		// The example may be of another procedure, whose spelling is no reason to replace this row's number.
+		if example := examples[key]; !row.readsLike(example) {
+			row.Cells = example.cellsUnder(row.heading)
 		}
 	}
 }
@@ -150,7 +156,7 @@ func reuseOwnActors(tables []*table) {
 	known := answers{}
 	isUnanswered := map[string]bool{} // in some table
 	for _, t := range tables {
-		for _, step := range t.steps() {
+		for _, step := range filter(t.rows, (*entry).isWork) {
 			key := actorKey(step.actor)
 			if former := t.formerActor(key); former != nil {
 				known[key] = append(known[key], *former.Row)
@@ -161,7 +167,7 @@ func reuseOwnActors(tables []*table) {
 	}
 
 	for _, t := range tables {
-		for _, step := range t.steps() {
+		for _, step := range filter(t.rows, (*entry).isWork) {
 			key := actorKey(step.actor)
 			actor := t.actors[key]
 			former := t.formerActor(key)
@@ -223,10 +229,12 @@ func (e *entry) isSameAs(former *entry) bool {
 	return hasSameKey || e.readsLike(former)
 }
 
-// takeCorrections gives an unchanged row the cells of the former one, if the officer had corrected them. Otherwise the
-// row keeps its own, whose number may be another.
+// takeCorrections gives an unchanged row the cells of the former one, if the two differ in their times or in the
+// spelling of their words. Otherwise the row keeps its own, whose number may be another.
 func (e *entry) takeCorrections(former *entry) {
-	if !e.readsLike(former) {
+	// Neither a key nor readsLike sees accents, which are what an officer corrects most often.
+	isSpelledAlike := unnumbered(e.duty) == unnumbered(former.duty) && e.actor == former.actor
+	if !isSpelledAlike || !e.readsLike(former) {
 		e.Cells = former.cellsUnder(e.heading)
 	}
 }

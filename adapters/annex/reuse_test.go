@@ -315,6 +315,40 @@ func TestCorrectedAndAddedRowsAreTakenOver(t *testing.T) {
 	}
 }
 
+func TestCorrectedAccentsAreTakenOver(t *testing.T) {
+	r := newRegistry(t)
+	annex := r.changed(goats, "Kiểm đếm", "Kiểm đém", "thả núi", "thả nui")
+	annex = r.changed(annex, goatsHeading, "1.1. Cap lần đầu\n"+goatsHeading)
+	first := r.read(annex)
+	r.row(first, "Kiểm đém").Cells[1] = "Kiểm đếm đàn dê"
+	r.row(first, "1. Cấp").Cells[0] = strings.TrimSpace(goatsTitle)
+	r.row(first, "1.1. Cap").Cells[0] = "1.1. Cấp lần đầu"
+	r.publish(first)
+	r.wantNoChange(annex)
+}
+
+func TestAnImpliedWaitGoesWithItsPhase(t *testing.T) {
+	const (
+		firstPhase  = "I;Cấp thẻ tạm;;6 ngày\n"
+		secondPhase = "II;Đổi thẻ chính thức;;2 ngày\n" +
+			"B1;Nhận thẻ tạm;Bộ phận Một cửa;1 ngày\nB2;Ký thẻ chính thức;Chủ tịch UBND xã;1 ngày\n"
+	)
+	r := newRegistry(t)
+	annex := r.changed(goats, "6 ngày làm", "8 ngày làm", goatsSign, goatsSign+secondPhase)
+	annex = r.changed(annex, goatsHeading, goatsHeading+firstPhase)
+	const once = "one_stop officer@kinh_te head@kinh_te signer"
+	if got := whoActs(r.publish(r.read(annex)).Procedures[0]); got != once+" applicant one_stop signer" {
+		t.Fatalf("at first: %s", got)
+	}
+	r.wantNoChange(annex)
+
+	next := r.read(goats)
+	r.wantDoubts(next, "")
+	if got := whoActs(next.Procedures[0]); got != once {
+		t.Errorf("got %s, want %s", got, once)
+	}
+}
+
 func TestALastStepThatWasMadeANoteStaysOne(t *testing.T) {
 	r := newRegistry(t)
 	annex := goats + "B5;Lưu trữ theo quy định;Văn thư;\n"
