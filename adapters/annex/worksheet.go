@@ -126,8 +126,8 @@ func ParseWorksheet(records [][]string) (*Worksheet, error) {
 	}
 
 	sheet := &Worksheet{}
-	// These are rows of the spreadsheet: that of the last step so far, and that of the step which decides its procedure.
-	stepRow, decidingRow := 0, 0
+	stepRow := 0     // the spreadsheet's row of the last step so far, in the current procedure
+	decidingRow := 0 // and that of its deciding step
 	for i := 1; i < len(records); i++ {
 		parser := newRowParser(records[i], i+1)
 		parsed := parser.row()
@@ -140,7 +140,8 @@ func ParseWorksheet(records [][]string) (*Worksheet, error) {
 		decides := parsed.Decides && (parsed.Kind == KindStep || parsed.Kind == KindAlternative)
 		switch {
 		case parsed.Kind == KindTitle, parsed.Kind == "": // a row without a kind may turn out to be a title
-			stepRow, decidingRow = 0, 0
+			stepRow = 0
+			decidingRow = 0
 		case decides && decidingRow != 0 && decidingRow != stepRow:
 			parser.refuse("decides", i18n.T("row %d decides this procedure already; only one step can", decidingRow))
 		case decides:
