@@ -1,14 +1,14 @@
 package webui
 
 import (
+	"bytes"
 	"cmp"
+	"compress/flate"
 	"encoding/base64"
 	"errors"
 	"io"
 	"net/http"
-	"net/url"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/motcua/motcua/adapters/annex"
@@ -17,44 +17,58 @@ import (
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
 )
 
-// annexPage takes the annex of a decision, and previews what the decision does. One confirmation publishes its
-// procedures and puts them in force. The server keeps no state: the annex travels in the form.
+// annexPage takes the annex of a decision, lets the user correct its worksheet, and previews what the decision does.
+// One confirmation publishes its procedures and puts them in force. The server keeps no state: the worksheet travels
+// in the form.
 type annexPage struct {
 	layout
 	rolloutPart
-	Notice *banner
-	Pasted string
-	// Content is the annex in base64, once it has been read.
-	Content                     string
-	Decision, From, Level, Body *input
-	Report                      *annex.Report
-	Actors                      []annexActor
-	Drafts                      []annexDraft // the tables that are new or amend a procedure
-	Take                        *input       // the drafts that are published
-	New, Amended, Unchanged     int
-	Unticked                    int
-	Remarks                     []string // on the unchanged tables
-	CanPublish                  bool
-	HasFiles                    bool // something is to be published
+	Notice     *banner // a refusal, or nil
+	CanPublish bool    // the user may preview and publish
+	Pasted     string  // a pasted text that gave no procedure, offered again for correction
+	// Decision, From and Level ask for what an annex may leave out.
+	Decision, From, Level *input
+
+	Report    *annex.Report // nil until an annex has been read
+	Worksheet string        // that of Report, as packWorksheet writes it
+	Tab       string        // one of the annexTab constants
+
+	Questions  []annexQuestion  // the open ones, at most maxAnnexQuestions
+	Answered   []annexQuestion  // those that the user has confirmed
+	Actors     []annexActor     // only on their tab
+	Procedures []annexProcedure // those of Report
+	Unbound    []string         // the titles of the offices that no district has bound
+	Table      *annexTable      // the rows on show; nil in the preview, and for a worksheet without rows
+
+	// Of the procedures, Withheld have an open question. The others are New, Amended or Unchanged.
+	Withheld, New, Amended, Unchanged int
+
+	HasFiles  bool // the preview has something to publish or adopt
+	KeepsDate bool // From differs from the date of an unchanged procedure, which this decision has published
 }
 
-// annexDraft is a table with the questions about it.
-type annexDraft struct {
+// The tabs of the page.
+const (
+	annexTabQuestions  = "questions"
+	annexTabActors     = "actors"
+	annexTabProcedures = "procedures"
+	annexTabPreview    = "preview"
+)
+
+// annexProcedure is a procedure of the annex.
+type annexProcedure struct {
 	annex.Procedure
-	ID, Body string
-	Changes  []render.Difference
+	Changes []render.Difference // from the version that it amends
 }
 
-// annexActor is a new actor with its confirmation, which is required if a ticked table has it.
-type annexActor struct {
-	annex.Actor
-	IsConfirmed, IsRequired bool
-}
+// Ready counts the procedures without an open question.
+func (p annexPage) Ready() int { return p.New + p.Amended + p.Unchanged }
 
-// showAnnex shows the form for an annex and, once one is posted, what it contains. A user who may publish can also
+// showAnnex shows the form for an annex and, once one is posted, its worksheet. A user who may publish can also
 // preview its adoption and confirm it.
 func (req *request) showAnnex() error {
 	if err := req.client.Can(req.ctx(), auth.OpProcedureLint, ""); err != nil {
@@ -67,18 +81,17 @@ func (req *request) showAnnex() error {
 	}
 	status := http.StatusOK
 	err := req.processAnnexForm(&page)
+	// A form that waited for a sign-in is shown again, whichever button sent it.
+	wantsWorkbook := page.Report != nil && req.r.PostForm.Has("download") && req.withheld == nil
 	switch {
-	case isRolloutRefusal(err): // it is shown with the form, so that the user keeps their answers
+	case isRolloutRefusal(err): // it is shown with the form, so that the user keeps their worksheet
 		status, page.Notice = req.rejection(err)
 	case err != nil:
 		return err
+	case wantsWorkbook:
+		return req.sendWorkbook(page.Report.Worksheet)
 	case page.IsDone && page.Wards == 0: // published but not adopted, which the decision's page offers next
 		return req.redirect(decisionURL(page.Report.Decision))
-	case !page.CanPublish && page.isSingleDraft(): // nothing is left to do: open the editor if the draft fits a URL
-		editorURL := packedURL("/editor", url.Values{"text": {string(page.Drafts[0].Text)}})
-		if len(editorURL) <= maxURLLength {
-			return req.redirect(editorURL)
-		}
 	}
 
 	// Stale says that the user has confirmed an outdated preview. The page has one banner, and a refusal goes first.
@@ -86,35 +99,42 @@ func (req *request) showAnnex() error {
 	return req.render(status, "editor_annex.html", page)
 }
 
-// isSingleDraft reports whether the annex has only one table, and that table is a draft.
-func (p *annexPage) isSingleDraft() bool {
-	return len(p.Drafts) == 1 && len(p.Report.Procedures)+len(p.Report.LeftOut) == 1
-}
-
-// processAnnexForm adds the questions to the page, and acts on the answers if the form was posted.
-// The page has its questions even after an error, so that it can be shown with the refusal.
+// processAnnexForm fills the page, and acts on the form if it was posted. After a refusal, the page has as much as
+// could be read.
 func (req *request) processAnnexForm(page *annexPage) error {
 	form := inputs{language: req.lang}
-	var parseErr error
-	if req.r.Method == http.MethodPost {
-		parseErr = req.parseUpload()
-		form.posted = req.r.PostForm
-	}
-	req.askAboutAnnex(page, &form)
-	if parseErr != nil {
-		return parseErr
-	}
-	if form.posted == nil { // a GET only shows the empty form
+	if req.r.Method != http.MethodPost {
+		req.askAboutAnnex(page, &form)
 		return nil
 	}
 
-	if err := req.readAnnex(page, &form); err != nil {
+	err := req.parseUpload()
+	form.posted = req.r.PostForm
+	req.askAboutAnnex(page, &form)
+	if err != nil {
 		return err
 	}
-	if !page.CanPublish { // such a user only sees the drafts, and gets no preview of their adoption
-		return nil
+
+	focus, readErr := req.readAnnex(page)
+	if page.Report == nil {
+		return readErr
 	}
-	return req.adoptAnnex(page, &form)
+
+	// "show" is the button of a tab, and "tab" the one that was open.
+	page.Tab = cmp.Or(form.posted.Get("show"), form.posted.Get("tab"))
+	mayPreview := page.CanPublish && readErr == nil
+	isPreview := page.Tab == annexTabPreview && mayPreview
+	if !isPreview && page.Tab != annexTabActors && page.Tab != annexTabProcedures {
+		page.Tab = annexTabQuestions
+	}
+
+	if err := req.describeAnnex(page, focus); err != nil {
+		return err
+	}
+	if isPreview {
+		return req.adoptAnnex(page, &form)
+	}
+	return readErr
 }
 
 // askAboutAnnex asks for what an annex may leave out.
@@ -129,90 +149,200 @@ func (req *request) askAboutAnnex(page *annexPage, form *inputs) {
 		{Value: "province", Title: req.say("Province")},
 	}
 	page.Level = form.choose("level", req.say("Level"), "", req.say("As each table shows"), levels)
-	page.Body = form.ask("body", "text", req.say("Body of the tables that name none"), "")
-	//i18n:keep sample
-	page.Body.hint(req.say("like Phòng Kinh tế"))
 }
 
-// readAnnex adds the tables and the new actors of the submitted annex to the page.
-func (req *request) readAnnex(page *annexPage, form *inputs) error {
+// readAnnex sets the page's report: that of a new file or text, or else of the form's worksheet with the form's
+// corrections. If the file or the corrections are refused, the page keeps the worksheet that the form has brought.
+func (req *request) readAnnex(page *annexPage) (annexFocus, error) {
+	options, err := req.annexOptions(page)
+	if err != nil {
+		return annexFocus{}, err
+	}
+
+	posted := req.r.PostForm
+	if packed := posted.Get("worksheet"); packed != "" {
+		content, err := unpackWorksheet(packed)
+		if err != nil {
+			return annexFocus{}, err
+		}
+		if err := page.read(content, options); err != nil {
+			return annexFocus{}, err
+		}
+		if !posted.Has("upload") {
+			return page.correct(posted, options)
+		}
+	}
+
 	content, err := req.submittedAnnex(page)
 	if err != nil {
-		return err
+		return annexFocus{}, err
 	}
+	return annexFocus{}, page.read(content, options)
+}
 
-	options := req.annexOptions(page, form.posted)
+// annexOptions returns the options for reading an annex, with the published procedures that it may amend.
+func (req *request) annexOptions(page *annexPage) (annex.Options, error) {
 	coverage, err := admin.For(req.client).Coverage(req.ctx())
 	if err != nil {
-		return err
+		return annex.Options{}, err
 	}
-	if options.Catalogue, err = annex.LoadCatalogue(req.ctx(), coverage, req.client.Procedure); err != nil {
-		return err
+	catalogue, err := annex.LoadCatalogue(req.ctx(), coverage, req.client.Procedure)
+	if err != nil {
+		return annex.Options{}, err
 	}
 
-	if page.Report, err = annex.Read(content, options); err != nil {
-		// Read fails only if it refuses the whole file. As ErrInvalid, its message is shown with the form instead of
-		// on an error page.
-		return &engine.Error{Kind: engine.ErrInvalid, Message: i18n.ErrorText(err)}
-	}
-	page.Content = base64.RawURLEncoding.EncodeToString(content)
-	page.Decision.Values = []string{page.Report.Decision}
+	return annex.Options{
+		Lang:      req.lang,
+		Decision:  page.Decision.Value(),
+		From:      page.From.date(),
+		Level:     page.Level.Value(),
+		Catalogue: catalogue,
+	}, nil
+}
 
-	if err := req.addAnnexDrafts(page, form, nil); err != nil {
-		return err
+// submittedAnnex returns the uploaded file or the pasted text. It stores nothing.
+func (req *request) submittedAnnex(page *annexPage) ([]byte, error) {
+	page.Pasted = req.r.PostFormValue("pasted")
+	isPasted := strings.TrimSpace(page.Pasted) != ""
+	file, _, err := req.r.FormFile("annex")
+	if err != nil { // the form has no file
+		if isPasted {
+			return []byte(page.Pasted), nil
+		}
+		return nil, badRequest(nil, "paste a table or choose a file")
 	}
-	// If something was left out, the page offers the pasted text again for correction. Otherwise it is not needed.
-	if len(page.Report.LeftOut) == 0 {
-		page.Pasted = ""
+	if isPasted {
+		return nil, badRequest(nil, "there is both pasted text and a file; send one at a time")
+	}
+
+	content, err := io.ReadAll(file)
+	return content, errors.Join(err, file.Close())
+}
+
+// read replaces the page's report by that of an annex or a worksheet. It changes nothing if the file is refused.
+func (p *annexPage) read(content []byte, options annex.Options) error {
+	report, err := annex.Read(content, options)
+	if err != nil {
+		return refusedAnnex(err)
+	}
+
+	p.Report = report
+	p.Decision.Values = []string{report.Decision}
+	if len(report.Procedures) > 0 {
+		p.Pasted = ""
 	}
 	return nil
 }
 
-// annexOptions returns the answers of the posted form as options for reading the annex, without the catalogue.
-func (req *request) annexOptions(page *annexPage, posted url.Values) annex.Options {
-	options := annex.Options{
-		Lang:     req.lang,
-		Decision: page.Decision.Value(),
-		From:     page.From.date(),
-		Level:    page.Level.Value(),
-	}
-
-	return options
+// refusedAnnex turns an error of the package annex into an ErrInvalid, whose message is shown with the form instead of
+// on an error page.
+func refusedAnnex(err error) error {
+	return &engine.Error{Kind: engine.ErrInvalid, Message: i18n.ErrorText(err)}
 }
 
-// addAnnexDrafts counts the tables of the report, and asks which of the new and amending ones to take.
-// bodies has the bodies that the user has entered, by the index of their table.
-func (req *request) addAnnexDrafts(page *annexPage, form *inputs, bodies map[int]string) error {
-	var choices []view.Choice
-	var sound []string // the tables that have no problems and lose nothing, which are ticked at first
-	for index, table := range page.Report.Procedures {
-		// An unchanged table gives the user nothing to choose, so it is just counted, and its problems are remarks.
-		if table.IsUnchanged {
+// worksheetCSV returns a worksheet as a file that [annex.Read] takes.
+func worksheetCSV(sheet *annex.Worksheet) ([]byte, error) {
+	return sheet.File("worksheet.csv", i18n.EN)
+}
+
+// packWorksheet returns a worksheet as the value of one hidden input. An input for each cell would exceed the number
+// of values that a form may have. It is compressed because every button sends it.
+func packWorksheet(sheet *annex.Worksheet) (string, error) {
+	content, err := worksheetCSV(sheet)
+	if err != nil {
+		return "", err
+	}
+
+	var packed bytes.Buffer
+	compressor, _ := flate.NewWriter(&packed, flate.DefaultCompression) // fails only for an invalid level
+	// Writes to a Buffer cannot fail.
+	_, _ = compressor.Write(content)
+	_ = compressor.Close()
+	return base64.RawURLEncoding.EncodeToString(packed.Bytes()), nil
+}
+
+// unpackWorksheet is the inverse of packWorksheet. It stops one byte beyond the limit of a file, which is enough for
+// [annex.Read] to refuse the worksheet as too large.
+func unpackWorksheet(packed string) ([]byte, error) {
+	decompressor := flate.NewReader(base64.NewDecoder(base64.RawURLEncoding, strings.NewReader(packed)))
+	content, err := io.ReadAll(io.LimitReader(decompressor, annex.MaxFile+1))
+	if err != nil {
+		return nil, unreadableForm(err)
+	}
+	return content, nil
+}
+
+// sendWorkbook responds with a worksheet as an Excel file in the user's language.
+func (req *request) sendWorkbook(sheet *annex.Worksheet) error {
+	const name = "worksheet.xlsx"
+	file, err := sheet.File(name, req.lang)
+	if err != nil {
+		return err
+	}
+
+	req.w.Header().Set("Content-Type", "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet")
+	req.w.Header().Set("Content-Disposition", `attachment; filename="`+name+`"`)
+	_, _ = req.w.Write(file) // a failed write means that the client has gone
+	return nil
+}
+
+// describeAnnex adds to the page what its tab shows of the report.
+func (req *request) describeAnnex(page *annexPage, focus annexFocus) error {
+	var err error
+	page.Worksheet, err = packWorksheet(page.Report.Worksheet)
+	if err != nil {
+		return err
+	}
+	if err := req.addAnnexProcedures(page); err != nil {
+		return err
+	}
+
+	sheet := newWorksheetView(page.Report, req.lang, focus)
+	if page.Tab == annexTabActors || page.Tab == annexTabPreview {
+		page.Unbound, err = req.unboundOffices(sheet)
+		if err != nil {
+			return err
+		}
+	}
+
+	switch page.Tab {
+	case annexTabPreview:
+		return nil
+	case annexTabQuestions:
+		page.Questions = sheet.openQuestions()
+		page.Answered = sheet.answeredQuestions()
+	case annexTabActors:
+		page.Actors = sheet.actors()
+	}
+	page.Table = sheet.table()
+	return nil
+}
+
+// addAnnexProcedures lists and counts the procedures of the report.
+func (req *request) addAnnexProcedures(page *annexPage) error {
+	showsChanges := page.Tab == annexTabProcedures || page.Tab == annexTabPreview
+	for _, table := range page.Report.Procedures {
+		switch {
+		case table.IsWithheld:
+			page.Withheld++
+		case table.IsUnchanged:
 			page.Unchanged++
-			continue
+		case table.Amends > 0:
+			page.Amended++
+		default:
+			page.New++
 		}
 
-		draft := annexDraft{Procedure: table, ID: strconv.Itoa(index), Body: bodies[index]}
-		if table.Amends == 0 { // there is no earlier version to compare it with
-			page.New++
-		} else {
-			page.Amended++
+		listed := annexProcedure{Procedure: table}
+		if showsChanges && table.Amends > 0 && !table.IsUnchanged {
 			changes, err := req.changesOf(&table)
 			if err != nil {
 				return err
 			}
-			draft.Changes = changes
+			listed.Changes = changes
 		}
-
-		page.Drafts = append(page.Drafts, draft)
-		choices = append(choices, view.Choice{Value: draft.ID})
-		if !table.IsWithheld && len(table.Lost) == 0 {
-			sound = append(sound, draft.ID)
-		}
+		page.Procedures = append(page.Procedures, listed)
 	}
-
-	page.Take = form.tick("take", "", sound, choices)
-	page.Unticked = len(page.Drafts) - len(page.Take.Values)
 	return nil
 }
 
@@ -240,16 +370,46 @@ func (req *request) changesOf(table *annex.Procedure) ([]render.Difference, erro
 	return slices.DeleteFunc(diff.Differences, isOfDecision), nil
 }
 
-// adoptAnnex previews the adoption of the ticked tables, and of those that the decision has published already. It
-// publishes and adopts them only once a complete form confirms that preview. The form may instead ask just to publish
-// them, for a decision that goes to chosen districts or has to wait for some.
+// unboundOffices returns the titles of the offices at which the procedures have steps, and which none of the districts
+// that the user can see has bound. Such an office gets no request, and the desk records its answers.
+func (req *request) unboundOffices(sheet *worksheetView) ([]string, error) {
+	all, err := req.client.Within("").Districts(req.ctx())
+	if err != nil {
+		return nil, err
+	}
+
+	var titles []string
+	for _, table := range sheet.report.Procedures {
+		for _, office := range table.Offices {
+			bindsIt := func(d view.District) bool {
+				return slices.Contains(d.Bound, office.Name) || len(d.Runs(table.Name).Roles[office.Name]) > 0
+			}
+			// A district's file binds an office by its name, so the administrator needs that too.
+			title := sheet.officeTitle(office.Name) + " (" + office.Name + ")"
+			if !slices.Contains(titles, title) && !slices.ContainsFunc(all.Districts, bindsIt) {
+				titles = append(titles, title)
+			}
+		}
+	}
+	return titles, nil
+}
+
+// adoptAnnex previews the adoption of the procedures that are not withheld. It publishes and adopts them only once a
+// complete form confirms that preview. The form may instead ask just to publish them, for a decision that goes to
+// chosen districts or has to wait for some.
 func (req *request) adoptAnnex(page *annexPage, form *inputs) error {
 	var adoption admin.Adoption
-	for index, table := range page.Report.Procedures {
-		// An unchanged table has a text if this decision has published it, and its adoption may have been broken off.
-		isPublishedByDecision := table.IsUnchanged && table.Text != nil
-		if !table.IsWithheld && (isPublishedByDecision || page.Take.Has(strconv.Itoa(index))) {
-			adoption.Files = append(adoption.Files, engine.File{Name: table.Name + ".yaml", Text: table.Text})
+	from := page.From.date()
+	for _, table := range page.Report.Procedures {
+		// An unchanged procedure has a text only if this decision has published it. It is included then, because its
+		// adoption may have been broken off.
+		if table.IsWithheld || table.Text == nil {
+			continue
+		}
+
+		adoption.Files = append(adoption.Files, engine.File{Name: table.Name + ".yaml", Text: table.Text})
+		if table.IsUnchanged && from != 0 && source.ReadHeading(table.Text).From != from {
+			page.KeepsDate = true
 		}
 	}
 	page.HasFiles = adoption.Files != nil
@@ -261,7 +421,8 @@ func (req *request) adoptAnnex(page *annexPage, form *inputs) error {
 	page.Decision.IsRequired = true
 	var incomplete error
 	if form.posted.Has("sure") || form.posted.Has("publish") {
-		incomplete = page.checkAnswers(form)
+		page.Decision.required()
+		incomplete = form.check()
 	}
 
 	switch {
@@ -279,42 +440,4 @@ func (req *request) adoptAnnex(page *annexPage, form *inputs) error {
 	// An incomplete form is shown again with its preview. The page has one banner, so the missing answers come first.
 	err := req.rollOut(&page.rolloutPart, form, adoption)
 	return cmp.Or(incomplete, err)
-}
-
-// checkAnswers marks a missing decision, and returns an ErrInvalid unless the form is complete.
-func (p *annexPage) checkAnswers(form *inputs) error {
-	p.Decision.required()
-	isUnconfirmed := func(actor annexActor) bool { return actor.IsRequired && !actor.IsConfirmed }
-	if slices.ContainsFunc(p.Actors, isUnconfirmed) {
-		return badRequest(nil, "nothing is recorded yet: confirm each new wording")
-	}
-	return form.check()
-}
-
-// submittedAnnex returns the uploaded file, the pasted text, or the annex of an earlier preview. It stores nothing.
-func (req *request) submittedAnnex(page *annexPage) (content []byte, err error) {
-	// A browser does not send a file twice, so the form of a preview carries the annex in a hidden input.
-	if carried := req.r.PostFormValue("content"); carried != "" {
-		content, err = base64.RawURLEncoding.DecodeString(carried)
-		if err != nil {
-			return nil, unreadableForm(err)
-		}
-		return content, nil
-	}
-
-	page.Pasted = req.r.PostFormValue("pasted")
-	isPasted := strings.TrimSpace(page.Pasted) != ""
-	file, _, err := req.r.FormFile("annex")
-	if err != nil { // the form has no file
-		if isPasted {
-			return []byte(page.Pasted), nil
-		}
-		return nil, badRequest(nil, "paste a table or choose a file")
-	}
-	if isPasted {
-		return nil, badRequest(nil, "there is both pasted text and a file; send one at a time")
-	}
-
-	content, err = io.ReadAll(file)
-	return content, errors.Join(err, file.Close())
 }

@@ -58,7 +58,7 @@ roles: {one_stop: mot-cua, signer: lanh-dao, clerk: lanh-dao, kinh_te: kt, van_h
 	return p
 }
 
-// decisionAnnex has n tables of two divisions. Together they have seven wordings.
+// decisionAnnex has n tables of two divisions. They raise no question.
 func decisionAnnex(n int) (annex string) {
 	for i := 1; i <= n; i++ {
 		annex += fmt.Sprintf("%[1]d. Cấp phép loại %[1]d (Mã TTHC: 1.9000%02[1]d)\nTT;Nội dung công việc;Trách nhiệm;Thời gian\n"+
@@ -69,7 +69,7 @@ func decisionAnnex(n int) (annex string) {
 	return annex
 }
 
-// A decision takes five actions and one for each new wording, without YAML, shell or scripts.
+// A decision takes six actions, without YAML, shell or scripts.
 func TestADecisionIsOneAct(t *testing.T) {
 	tables, wards := 4, 3
 	if os.Getenv("MOTCUA_PROVINCE") != "" {
@@ -105,13 +105,10 @@ func TestADecisionIsOneAct(t *testing.T) {
 	b.Type("Quyết định", "15/QĐ-UBND ngày 10/11/2026")
 	b.Type("Có hiệu lực từ", "2026-11-18")
 	b.Submit("Đọc bảng")
-	b.Expect(fmt.Sprintf("%d thủ tục mới; bỏ qua 1 phần", tables), "Có hiệu lực từ 18/11/2026")
+	b.Expect(fmt.Sprintf("Đã đọc %d thủ tục; bỏ qua 1 phần", tables))
+	b.Submit("Xem trước việc áp dụng")
+	b.Expect(fmt.Sprintf("%d thủ tục mới", tables), "Có hiệu lực từ 18/11/2026")
 	b.Inspect("annex")
-	for _, wording := range []string{
-		"Bộ phận Một cửa", "Trưởng phòng", "Chuyên viên Phòng Kinh tế", "Chuyên viên Phòng Văn hóa - Xã hội", "Công an xã", "Chủ tịch UBND xã", "Văn thư",
-	} {
-		b.Click("Đúng: " + wording)
-	}
 	b.Submit("Công bố và áp dụng")
 	b.Expect(fmt.Sprintf(recorded, wards))
 	expectInForce(map[int]int{})
@@ -124,6 +121,7 @@ func TestADecisionIsOneAct(t *testing.T) {
 	b.Upload("Or choose a file", writePage(t, "sua-doi.txt", amended))
 	b.Type("Decision", "16/QĐ-UBND")
 	b.Submit("Read the tables")
+	b.Submit("Preview the adoption")
 	b.Expect(fmt.Sprintf("0 new procedures, 1 amended, %d unchanged", tables-1))
 	b.Inspect("amendment")
 	b.Submit("Publish and put in force")
@@ -221,41 +219,13 @@ func TestEditorLooksBack(t *testing.T) {
 	p.expect(p.submit("khoa", "/editor", draft), 200, "cần quyền xem báo cáo", "within: 1 working day")
 }
 
-// Nothing is published before each wording is confirmed, and a table in which something was guessed needs a tick.
-func TestAnAnnexNeedsItsConfirmations(t *testing.T) {
-	p := newProvince(t, 1)
-	page := p.post(jurist, "/editor/annex", url.Values{"pasted": {decisionAnnex(2) + strings.ReplaceAll(treeAnnex, "\t", ";")}})
-	p.expect(page, 200, "1 trên 1 địa phương chưa sẵn sàng", "1 bảng chưa đánh dấu", `value="officer@kinh_te"`)
-	form := sent(page, "content")
-	form.Set("publish", "1")
-	p.expect(p.post(jurist, "/editor/annex", form), http.StatusUnprocessableEntity, "xác nhận từng cách ghi mới")
-	for name := range form {
-		if key, isWording := strings.CutPrefix(name, "owner."); isWording {
-			form.Set("right."+key, "on")
-			form.Set(name, strings.Replace(form.Get(name), "kinh_te", "dia_chinh", 1))
-		}
-	}
-	p.expect(p.post(jurist, "/editor/annex", form), http.StatusUnprocessableEntity, "Hãy điền vào đây")
-	form.Set("decision", "12/QĐ-UBND")
-	p.expect(p.post("an", "/editor/annex", form), 200)
-	if page := p.get(jurist, "/coverage"); strings.Contains(page.text, "12/QĐ-UBND") {
-		t.Error("it was published too early")
-	}
-	p.expect(p.submit(jurist, "/editor/annex", form), 200, "Quyết định 12/QĐ-UBND", "2 thủ tục", "chưa sẵn sàng")
-	p.expect(p.get(jurist, "/editor?from=cap-phep-loai-1-1-900001"), 200, "owner: head@dia_chinh")
-}
-
 func TestAnAnnexSaysWhatItLeavesAsItIs(t *testing.T) {
 	p := newProvinceWithBodies(t, 1)
 	ofProvince := strings.NewReplacer("loại 1", "của sở", "1.900001", "1.900009", "Chủ tịch UBND xã", "Giám đốc Sở Y tế").Replace(decisionAnnex(1))
-	annex := url.Values{"pasted": {decisionAnnex(1) + ofProvince}, "decision": {"12/QĐ-UBND"}, "from": {"2027-02-01"}}
+	annex := url.Values{"pasted": {decisionAnnex(1) + "THỦ TỤC CẤP TỈNH\n" + ofProvince}, "decision": {"12/QĐ-UBND"}, "from": {"2027-02-01"}}
+	annex.Set("show", "preview")
 	page := p.post(jurist, "/editor/annex", annex)
-	form := sent(page, "content")
-	for name := range form {
-		if key, isWording := strings.CutPrefix(name, "owner."); isWording {
-			form.Set("right."+key, "on")
-		}
-	}
+	form := annexForm(page)
 	form.Set("sure", confirmation.FindStringSubmatch(page.text)[1])
 	p.expect(p.post(jurist, "/editor/annex", form), 200, "Đã ghi cho", "1 trên 2 thủ tục đã công bố nhưng chưa đưa đến địa phương nào")
 	annex.Set("from", "2027-01-04")
@@ -279,8 +249,8 @@ func TestPagesBuildOnTheVersionInForce(t *testing.T) {
 	_, err := admin.For(p.Operator()).Publish(t.Context(), engine.File{Name: "permit.yaml", Text: []byte(later)})
 	p.check(err)
 	p.expect(p.get(jurist, "/editor?from=permit"), 200, "version: 7", "within: 5 working days", "So với phiên bản 1")
-	annex := strings.Replace(treeAnnex, "cấp phép chặt hạ cây xanh (Mã TTHC: 1.002693)", "cấp giấy phép", 1) + untimedTable
-	p.expect(p.post(jurist, "/editor/annex", url.Values{"pasted": {annex}}), 200, "procedure: permit\nversion: 7\n", "phiên bản 1 đã công bố")
+	annex := strings.Replace(decisionAnnex(1), "Cấp phép loại 1 (Mã TTHC: 1.900001)", "Cấp giấy phép", 1)
+	p.expect(p.post(jurist, "/editor/annex", url.Values{"pasted": {annex}, "show": {"procedures"}}), 200, "procedure: permit\nversion: 7\n", "phiên bản 1 đã công bố")
 	if page := p.get(jurist, "/procedures/permit"); page.Code != 200 || strings.Contains(page.text, "60 ngày") {
 		t.Error(page.text)
 	}

@@ -47,6 +47,8 @@ type District struct {
 	Names map[string]string `json:"names"`
 	// Roles maps the names of roles to their titles.
 	Roles map[string]string `json:"role_titles"`
+	// Bound are the roles, bodies and offices that the district binds for all procedures, even if none uses them yet.
+	Bound []string `json:"-"`
 	// Elsewhere holds the names of the other districts, and of their units, that this one refers to.
 	// Its keys are "district" and "district:unit".
 	Elsewhere map[string]string `json:"elsewhere"`

@@ -122,6 +122,10 @@ func (d *District) Document(runs []*procedure.Machine) view.District {
 		Procedures:  []view.DistrictProcedure{},
 	}
 
+	for _, binding := range org.File(doc.District, nil).Roles {
+		doc.Bound = append(doc.Bound, binding.Role)
+	}
+
 	for id, person := range d.Names.Officers {
 		// An officer may have a login and no name.
 		if person.Name != "" {

@@ -1,0 +1,318 @@
+package webui
+
+import (
+	"maps"
+	"net/url"
+	"reflect"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/motcua/motcua/adapters/annex"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/procedure"
+)
+
+// This file applies the form of the annex page to its worksheet. Each control changes the cells that the user could
+// also change in the workbook.
+//
+// An input is named FIELD.ROWS, or cell.ROWS.COLUMN for a cell of the annex. ROWS are indexes into the worksheet that
+// the form carries, joined by "-", so one input answers a question for all its rows.
+
+// The fields of a row that an input can change.
+const (
+	annexFieldAt      = "at"
+	annexFieldCell    = "cell"
+	annexFieldDecides = "decides" // ROWS decide now, and the value names the rows that shall decide instead
+	annexFieldIssues  = "issues"
+	annexFieldKind    = "kind"
+	annexFieldOwner   = "owner"
+	// These two take an office or a role in words, if the lists do not offer it. Inputs are applied in the order of
+	// their names, so they prevail over the lists.
+	annexFieldTypedAt    = "typed_at"
+	annexFieldTypedOwner = "typed_owner"
+)
+
+// What a wait waits for, which its owner says.
+const (
+	waitsForApplicant = string(procedure.WaitsForApplicant)
+	waitsForDate      = string(procedure.WaitsForDate)
+)
+
+// annexFocus is the place in a worksheet that the user has asked for. The zero value leaves the choice to the page.
+type annexFocus struct {
+	row       int  // the page shows the part that has this row
+	hasRow    bool // row is set
+	edited    int  // the row whose cells are shown as inputs
+	hasEdited bool // edited is set
+}
+
+// correct applies the posted form to the page's worksheet, and reads the result like an uploaded file. If that is
+// refused, the page keeps its report.
+func (p *annexPage) correct(posted url.Values, options annex.Options) (annexFocus, error) {
+	before := p.Report
+	draft := newCorrection(before.Worksheet.Rows)
+	draft.apply(posted)
+	focus := draft.focus(posted)
+	rows := draft.result(posted)
+	if reflect.DeepEqual(rows, before.Worksheet.Rows) {
+		return focus, nil
+	}
+
+	content, err := worksheetCSV(&annex.Worksheet{Rows: rows})
+	if err != nil {
+		return focus, err
+	}
+	if err := p.read(content, options); err != nil {
+		return focus, err
+	}
+
+	// A new actor gets a row at the top, which moves the rows of the annex down.
+	actorRows := countActorRows(rows)
+	shift := countActorRows(p.Report.Worksheet.Rows) - actorRows
+	for _, index := range []*int{&focus.row, &focus.edited} {
+		if *index >= actorRows {
+			*index += shift
+		}
+	}
+	return focus, nil
+}
+
+func countActorRows(rows []annex.Row) (count int) {
+	for _, row := range rows {
+		if row.Kind == annex.KindActor {
+			count++
+		}
+	}
+	return count
+}
+
+// correction is a worksheet while a form is applied to it.
+type correction struct {
+	shown []annex.Row // as the form showed them; never changed
+	rows  []annex.Row // with the changes so far, at the same indexes
+	// decidesInstead maps the ROWS of an input that has moved the decision to those that decide now.
+	decidesInstead map[string]string
+}
+
+func newCorrection(shown []annex.Row) *correction {
+	rows := slices.Clone(shown)
+	for i := range rows {
+		rows[i].Cells = slices.Clone(rows[i].Cells)
+	}
+	return &correction{shown: shown, rows: rows, decidesInstead: map[string]string{}}
+}
+
+// joinRows returns indexes as the ROWS of an input or a button.
+func joinRows(indexes ...int) string {
+	texts := make([]string, len(indexes))
+	for i, index := range indexes {
+		texts[i] = strconv.Itoa(index)
+	}
+	return strings.Join(texts, "-")
+}
+
+// indexes is the inverse of joinRows. It leaves out whatever is no row of the worksheet.
+func (c *correction) indexes(joined string) (indexes []int) {
+	for text := range strings.SplitSeq(joined, "-") {
+		index, err := strconv.Atoi(text)
+		if err != nil {
+			continue
+		}
+		if index < len(c.rows) { // "-" separates, so no index is negative
+			indexes = append(indexes, index)
+		}
+	}
+	return indexes
+}
+
+// index returns the one row that a button names, if it names one.
+func (c *correction) index(value string) (index int, ok bool) {
+	indexes := c.indexes(value)
+	if len(indexes) != 1 {
+		return 0, false
+	}
+	return indexes[0], true
+}
+
+// apply makes the changes of all inputs, and then that of the button which confirms or reopens a question.
+func (c *correction) apply(posted url.Values) {
+	for _, name := range slices.Sorted(maps.Keys(posted)) {
+		field, place, _ := strings.Cut(name, ".")
+		joined, column, _ := strings.Cut(place, ".")
+		for _, value := range posted[name] {
+			c.applyInput(field, joined, column, strings.TrimSpace(i18n.Normalise(value)))
+		}
+	}
+
+	c.confirm(posted.Get("confirm"))
+	for _, i := range c.indexes(posted.Get("reopen")) {
+		c.rows[i].IsChecked = false
+	}
+}
+
+// applyInput applies one input to its rows, unless the user has left it as it was shown. The same cell can have an
+// input in a question and another in the table, and the untouched one must not undo the other.
+func (c *correction) applyInput(field, joined, column, value string) {
+	indexes := c.indexes(joined)
+	if len(indexes) == 0 {
+		return
+	}
+	if field == annexFieldDecides {
+		c.moveDecision(joined, value)
+		return
+	}
+
+	shown := &c.shown[indexes[0]] // an input for several rows shows the first
+	for _, i := range indexes {
+		row := &c.rows[i]
+		switch {
+		case field == annexFieldKind && annex.Kind(value) != shown.Kind:
+			c.setKind(i, annex.Kind(value))
+		case field == annexFieldAt && value != shown.At:
+			row.At = value
+		case field == annexFieldOwner && value != shown.Owner:
+			row.Owner = value
+		case field == annexFieldIssues && value != shown.Issues:
+			row.Issues = value
+		case field == annexFieldTypedAt && value != "":
+			row.At = strings.ReplaceAll(annex.NameOf(value), "-", "_")
+		case field == annexFieldTypedOwner && value != "":
+			row.Owner = annex.RoleOf(value)
+		case field == annexFieldCell:
+			setCell(row, shown, column, value)
+		}
+	}
+}
+
+// maxAnnexColumns bounds the column that an input can name, and so the memory that a forged form can claim. It is
+// above what a worksheet may have.
+const maxAnnexColumns = 64
+
+// setCell sets a cell of the annex in a row, unless the value is that of the row which its input showed.
+func setCell(row, shown *annex.Row, columnText, value string) {
+	column, err := strconv.Atoi(columnText)
+	if err != nil {
+		return
+	}
+	if column < 0 || column >= maxAnnexColumns || value == cellOf(shown, column) {
+		return
+	}
+
+	for len(row.Cells) <= column {
+		row.Cells = append(row.Cells, "")
+	}
+	row.Cells[column] = value
+}
+
+// cellOf returns a cell of the annex, or "" if the row is shorter.
+func cellOf(row *annex.Row, column int) string {
+	if column >= len(row.Cells) {
+		return ""
+	}
+	return row.Cells[column]
+}
+
+// setKind changes the kind of a row, and drops the marks that the new kind cannot have. Otherwise the worksheet would
+// be refused for cells that the page no longer shows.
+func (c *correction) setKind(i int, kind annex.Kind) {
+	row := &c.rows[i]
+	if row.Kind == annex.KindTitle {
+		// The steps below now join the procedure above, and a procedure has only one deciding step.
+		for above := i - 1; above >= 0 && c.rows[above].Kind != annex.KindTitle; above-- {
+			c.rows[above].Decides = false
+		}
+	}
+
+	if kind == annex.KindHeading {
+		// The rows below may have become notes only for want of this heading, so they are guessed again.
+		for below := i + 1; below < len(c.rows) && c.rows[below].Kind == annex.KindNote; below++ {
+			c.rows[below].Kind = ""
+		}
+	}
+
+	if !isStepKind(row.Kind) || !isStepKind(kind) {
+		row.At = ""
+		row.Owner = ""
+		row.Issues = ""
+	}
+	if kind == annex.KindWait {
+		row.Owner = waitsForApplicant
+	}
+	row.Kind = kind
+	row.Decides = false
+	row.IsChecked = false // it accepted the row as another kind
+}
+
+// isStepKind reports whether somebody acts in rows of a kind.
+func isStepKind(kind annex.Kind) bool { return kind == annex.KindStep || kind == annex.KindAlternative }
+
+// moveDecision takes the decision from some steps and gives it to others.
+func (c *correction) moveDecision(from, to string) {
+	if to == from {
+		return
+	}
+
+	for _, i := range c.indexes(from) {
+		c.rows[i].Decides = false
+	}
+	for _, i := range c.indexes(to) {
+		c.rows[i].Decides = true
+	}
+	c.decidesInstead[from] = to
+}
+
+// confirm checks the rows of a question. It leaves a row unchecked if the same form corrects it: the correction closes
+// the question by itself, and a check would also accept any other doubt about that row unseen.
+func (c *correction) confirm(joined string) {
+	if instead, isMoved := c.decidesInstead[joined]; isMoved {
+		joined = instead
+	}
+
+	for _, i := range c.indexes(joined) {
+		row := &c.rows[i]
+		shown := &c.shown[i]
+		hasOtherMarks := row.Kind != shown.Kind || row.At != shown.At || row.Owner != shown.Owner
+		isCorrected := hasOtherMarks || !slices.Equal(row.Cells, shown.Cells)
+		needsCheck := row.Kind == annex.KindColumns // a second column of times is asked about whatever it means
+		if needsCheck || !isCorrected {
+			row.IsChecked = true
+		}
+	}
+}
+
+// focus returns the place that the form asks for.
+func (c *correction) focus(posted url.Values) (focus annexFocus) {
+	if !posted.Has("confirm") { // after an answer, the page moves on to a procedure that is still withheld
+		focus.row, focus.hasRow = c.index(posted.Get("part"))
+	}
+	if row, ok := c.index(posted.Get("open")); ok {
+		focus = annexFocus{row: row, hasRow: true}
+	}
+
+	focus.edited, focus.hasEdited = c.index(posted.Get("edit"))
+	if above, ok := c.index(posted.Get("add")); ok {
+		focus.edited = above + 1
+		focus.hasEdited = true
+	}
+	return focus
+}
+
+// result returns the corrected rows, with the row that the form adds and without the one that it removes.
+func (c *correction) result(posted url.Values) []annex.Row {
+	above, isAdding := c.index(posted.Get("add"))
+	removed, isRemoving := c.index(posted.Get("remove"))
+
+	rows := make([]annex.Row, 0, len(c.rows)+1)
+	for i, row := range c.rows {
+		hasLostHeading := row.Kind == annex.KindColumns && i > 0 && c.rows[i-1].Kind != annex.KindHeading
+		isRemoved := isRemoving && i == removed
+		if !hasLostHeading && !isRemoved {
+			rows = append(rows, row)
+		}
+		if isAdding && i == above {
+			rows = append(rows, annex.Row{Kind: annex.KindStep})
+		}
+	}
+	return rows
+}
