@@ -122,6 +122,9 @@ func (req *request) processAnnexForm(page *annexPage) error {
 
 	// "show" is the button of a tab, and "tab" the one that was open.
 	page.Tab = cmp.Or(form.posted.Get("show"), form.posted.Get("tab"))
+	if focus.refused != nil { // the refused inputs are on the tab that was open
+		page.Tab = form.posted.Get("tab")
+	}
 	mayPreview := page.CanPublish && readErr == nil
 	isPreview := page.Tab == annexTabPreview && mayPreview
 	if !isPreview && page.Tab != annexTabActors && page.Tab != annexTabProcedures {

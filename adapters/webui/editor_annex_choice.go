@@ -157,14 +157,28 @@ func (v *worksheetView) meaningTitle(meaning string) string {
 
 // field returns a text input for a field of some rows.
 func (v *worksheetView) field(field string, rows []int, label, value string) *input {
-	return &input{Name: field + "." + joinRows(rows...), Kind: "text", Label: label, Values: []string{value}}
+	return v.textInput(field+"."+joinRows(rows...), label, value)
 }
 
 // cell returns a text input for a cell of the annex in some rows.
 func (v *worksheetView) cell(rows []int, column int, label string) *input {
-	in := v.field(annexFieldCell, rows, label, cellOf(&v.rows[rows[0]], column))
-	in.Name += "." + strconv.Itoa(column)
-	return in
+	name := annexFieldCell + "." + joinRows(rows...) + "." + strconv.Itoa(column)
+	return v.textInput(name, label, cellOf(&v.rows[rows[0]], column))
+}
+
+func (v *worksheetView) textInput(name, label, value string) *input {
+	return &input{Name: name, Kind: "text", Label: label, Values: []string{v.takeEntered(name, value)}}
+}
+
+// takeEntered returns what a refused form had in an input, or else the worksheet's value. A question and the table can
+// have inputs of one name. Each takes the next value, so they must be made in the order of the page.
+func (v *worksheetView) takeEntered(name, value string) string {
+	entered := v.focus.refused[name]
+	if len(entered) == 0 {
+		return value
+	}
+	v.focus.refused[name] = entered[1:]
+	return entered[0]
 }
 
 // asList turns an input into a list of values. The list always has the input's own value, or else sending the form

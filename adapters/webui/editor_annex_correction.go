@@ -1,6 +1,7 @@
 package webui
 
 import (
+	"cmp"
 	"maps"
 	"net/url"
 	"reflect"
@@ -45,10 +46,12 @@ type annexFocus struct {
 	hasRow    bool // row is set
 	edited    int  // the row whose cells are shown as inputs
 	hasEdited bool // edited is set
+	// refused has the inputs of a form whose corrections were refused, so that the page shows them again; otherwise nil.
+	refused url.Values
 }
 
 // correct applies the posted form to the page's worksheet, and reads the result like an uploaded file. If that is
-// refused, the page keeps its report.
+// refused, the page keeps its report, and the focus is that of the page which sent the form.
 func (p *annexPage) correct(posted url.Values, options annex.Options) (annexFocus, error) {
 	before := p.Report
 	draft := newCorrection(before.Worksheet.Rows)
@@ -59,12 +62,14 @@ func (p *annexPage) correct(posted url.Values, options annex.Options) (annexFocu
 		return focus, nil
 	}
 
-	content, err := worksheetCSV(&annex.Worksheet{Rows: rows})
-	if err != nil {
-		return focus, err
+	if err := p.readRows(rows, options); err != nil {
+		return draft.formerFocus(posted), err
 	}
-	if err := p.read(content, options); err != nil {
-		return focus, err
+	if reopenChangedFigures(before, p.Report) {
+		if err := p.readRows(p.Report.Worksheet.Rows, options); err != nil {
+			p.Report = before
+			return draft.formerFocus(posted), err
+		}
 	}
 
 	// A new actor gets a row at the top, which moves the rows of the annex down.
@@ -76,6 +81,37 @@ func (p *annexPage) correct(posted url.Values, options annex.Options) (annexFocu
 		}
 	}
 	return focus, nil
+}
+
+// readRows is like read, for the rows of a worksheet.
+func (p *annexPage) readRows(rows []annex.Row, options annex.Options) error {
+	content, err := worksheetCSV(&annex.Worksheet{Rows: rows})
+	if err != nil {
+		return err
+	}
+	return p.read(content, options)
+}
+
+// reopenChangedFigures unchecks the rows whose checks would accept a time or a sum about which the user was never
+// asked, and reports whether there are any. Otherwise a total that was kept once would hide every later slip in a step.
+func reopenChangedFigures(before, after *annex.Report) (hasReopened bool) {
+	wasAsked := map[string]bool{} // by the text of a question, which quotes its figures
+	for _, doubt := range slices.Concat(before.Doubts, before.Answered) {
+		wasAsked[doubt.Text] = true
+	}
+
+	for _, doubt := range after.Answered {
+		hasFigures := doubt.Code == annex.DoubtSum || doubt.Code == annex.DoubtTime
+		if !hasFigures || wasAsked[doubt.Text] {
+			continue
+		}
+
+		for _, i := range doubt.Rows {
+			after.Worksheet.Rows[i].IsChecked = false
+		}
+		hasReopened = true
+	}
+	return hasReopened
 }
 
 func countActorRows(rows []annex.Row) (count int) {
@@ -176,7 +212,8 @@ func (c *correction) applyInput(field, joined, column, value string) {
 		case field == annexFieldIssues && value != shown.Issues:
 			row.Issues = value
 		case field == annexFieldTypedAt && value != "":
-			row.At = strings.ReplaceAll(annex.NameOf(value), "-", "_")
+			// Words that give no name stay as they are, to be refused. An empty name would mean the procedure's own office.
+			row.At = cmp.Or(strings.ReplaceAll(annex.NameOf(value), "-", "_"), value)
 		case field == annexFieldTypedOwner && value != "":
 			row.Owner = annex.RoleOf(value)
 		case field == annexFieldCell:
@@ -273,7 +310,8 @@ func (c *correction) confirm(joined string) {
 		row := &c.rows[i]
 		shown := &c.shown[i]
 		hasOtherMarks := row.Kind != shown.Kind || row.At != shown.At || row.Owner != shown.Owner
-		isCorrected := hasOtherMarks || !slices.Equal(row.Cells, shown.Cells)
+		hasLostDecision := shown.Decides && !row.Decides
+		isCorrected := hasOtherMarks || hasLostDecision || !slices.Equal(row.Cells, shown.Cells)
 		needsCheck := row.Kind == annex.KindColumns // a second column of times is asked about whatever it means
 		if needsCheck || !isCorrected {
 			row.IsChecked = true
@@ -295,6 +333,14 @@ func (c *correction) focus(posted url.Values) (focus annexFocus) {
 		focus.edited = above + 1
 		focus.hasEdited = true
 	}
+	return focus
+}
+
+// formerFocus returns the place that the form's own page showed, with all that the user has entered there.
+func (c *correction) formerFocus(posted url.Values) annexFocus {
+	focus := annexFocus{refused: maps.Clone(posted)}
+	focus.row, focus.hasRow = c.index(posted.Get("shown_part"))
+	focus.edited, focus.hasEdited = c.index(posted.Get("shown_editor"))
 	return focus
 }
 

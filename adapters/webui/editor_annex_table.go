@@ -144,9 +144,11 @@ func (v *worksheetView) table() *annexTable {
 	if part.procedure != nil {
 		steps = part.procedure.Steps
 	}
+	var deciding string // the value of the radio button that is on
 	for _, step := range steps {
 		if step.Decides {
 			table.Decides = annexFieldDecides + "." + joinRows(step.Row)
+			deciding = v.takeEntered(table.Decides, joinRows(step.Row))
 			heading = v.report.Readings[step.Row].Heading // the part may end with the heading of the next
 		}
 	}
@@ -157,6 +159,7 @@ func (v *worksheetView) table() *annexTable {
 			continue
 		}
 		row := v.row(i, classes)
+		row.Decides = joinRows(i) == deciding
 		row.MayDecide = row.Kind == annex.KindStep && table.Decides != "" && slices.Contains(part.procedure.Rows, i)
 		table.Rows = append(table.Rows, row)
 	}

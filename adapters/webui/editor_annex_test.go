@@ -11,7 +11,6 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -54,13 +53,21 @@ func (act *fixture) pressAnnex(officer string, page response, fields ...string) 
 	return act.post(officer, annexURL, form)
 }
 
-var confirmButton = regexp.MustCompile(`name="confirm" value="([^"]*)"`)
+// buttonValues returns the values of the buttons on a page that have a name.
+func buttonValues(page response, name string) (values []string) {
+	for e := range parsePage(page).Descendants() {
+		if e.Data == "button" && attribute(e, "name") == name {
+			values = append(values, attribute(e, "value"))
+		}
+	}
+	return values
+}
 
 // confirmAll accepts what the import proposes in each open question of a page.
 func (act *fixture) confirmAll(officer string, page response) response {
 	act.t.Helper()
-	for _, button := range confirmButton.FindAllStringSubmatch(page.text, -1) {
-		page = act.pressAnnex(officer, page, "confirm", button[1])
+	for _, rows := range buttonValues(page, "confirm") {
+		page = act.pressAnnex(officer, page, "confirm", rows)
 		act.expect(page, http.StatusOK)
 	}
 	return page
@@ -215,11 +222,17 @@ func TestOnlyWhatIsReadyIsPublished(t *testing.T) {
 			t.Errorf("%q gets a workbook: %t", who, isWorkbook)
 		}
 	}
+
+	form := annexForm(page)
+	form.Set("publish", "1")
+	form.Set("decision", "12/QĐ-UBND")
+	p.expect(p.get(jurist, annexURL+"?"+form.Encode()), http.StatusOK)
 	if files := p.publishedFiles(); len(files) != 0 {
 		t.Fatalf("%d procedures were published too early", len(files))
 	}
 
-	p.expect(p.pressAnnex(jurist, page, publish...), http.StatusSeeOther)
+	// The command's --accept has no counterpart in the form.
+	p.expect(p.pressAnnex(jurist, page, append(publish, "accept", "1")...), http.StatusSeeOther)
 	files := p.publishedFiles()
 	if len(files) != 2 || files["cap-phep-loai-1-1-900001"] == "" || files["cap-phep-loai-2-1-900002"] == "" {
 		t.Errorf("published: %v", files)
@@ -246,7 +259,17 @@ func TestAnOfficeThatNoDistrictHasBoundIsNamed(t *testing.T) {
 func TestAnnexAccountsForEveryTable(t *testing.T) {
 	p := newFixture(t)
 	post := func(text string) response { return p.post("an", annexURL, url.Values{"pasted": {text}}) }
-	p.expect(post(strings.Repeat(treeAnnex, 12)+"2. Thủ tục xét tuyển\t\t\t3 ngày\n"), 200, "Đã đọc 12 thủ tục", "cộng lại là 4 ngày")
+	amendment := strings.Replace(treeAnnex, "cấp phép chặt hạ cây xanh (Mã TTHC: 1.002693)", "cấp giấy phép", 1)
+	page := post(strings.Repeat(treeAnnex, 12) + untimedTable + amendment)
+	p.expect(page, 200, "Đã đọc 13 thủ tục", "cộng lại là 4 ngày", "bỏ qua 1 phần", "Dòng 98", "xét tuyển")
+
+	// A title opens its procedure, whose file is then in the form for the editor.
+	page = p.pressAnnex("an", p.confirmAll("an", page), "show", "procedures")
+	p.expect(page, 200, "13 thủ tục đã sẵn sàng", "phiên bản 1 đã công bố")
+	titles := buttonValues(page, "open")
+	p.expect(p.pressAnnex("an", page, "open", titles[11]), 200, "procedure: cap-phep-chat-ha-cay-xanh-1-002693-12\n")
+	p.expect(p.pressAnnex("an", page, "open", titles[12]), 200, "procedure: permit\nversion: 2\n")
+
 	p.expect(post("%PDF-1.7 Quyết định"), http.StatusUnprocessableEntity, "hãy lưu thành .docx", "%PDF-1.7 Quyết định</textarea>")
 	p.expect(post(" "), http.StatusUnprocessableEntity, "Hãy dán bảng")
 	p.expect(post("Kính gửi"), 200, "Đã đọc 0 thủ tục", "bỏ qua 1 phần", "Kính gửi</textarea>")
@@ -272,6 +295,14 @@ func TestAFaultyWorksheetIsRefused(t *testing.T) {
 
 	forged := []string{"kind.9999", "step", "cell.8.999999999", "x", "cell.8.-1", "x", "edit", "9999", "add", "-", "part", "x"}
 	p.expect(p.pressAnnex("an", page, forged...), http.StatusOK, "2 thủ tục đã sẵn sàng")
+	for row := range 16 {
+		for _, kind := range []string{"actor", "columns", "heading", "title", "alternative", "wait", ""} {
+			got := p.pressAnnex("an", page, fmt.Sprint("kind.", row), kind, "edit", fmt.Sprint(row))
+			if got.Code != http.StatusOK && got.Code != refused {
+				t.Errorf("row %d as %q: status %d", row, kind, got.Code)
+			}
+		}
+	}
 
 	var bomb bytes.Buffer
 	compressor, err := flate.NewWriter(&bomb, flate.BestSpeed)
@@ -328,6 +359,7 @@ func TestAnOriginalAnnexIsAnsweredInTheBrowser(t *testing.T) {
 		b.Submit("Xác nhận")
 	}
 	b.Expect("còn 2 câu hỏi", "24 thủ tục đã sẵn sàng")
+	b.Inspect("annex-questions-vi")
 
 	b.Submit("Người thực hiện")
 	b.Inspect("annex-actors")
