@@ -39,6 +39,21 @@ type Options struct {
 	Catalogue Catalogue
 }
 
+// flags names, as the command line does, the options that are set and that go into the procedures but not into the
+// worksheet.
+func (o *Options) flags() (names []string) {
+	if o.Level != "" {
+		names = append(names, "--level")
+	}
+	if o.Decision != "" {
+		names = append(names, "--decision")
+	}
+	if o.From != 0 {
+		names = append(names, "--from")
+	}
+	return names
+}
+
 // MaxFile is the largest file that [Read] accepts, in bytes.
 const MaxFile = officefile.MaxFile
 
@@ -68,7 +83,9 @@ func Read(content []byte, opts Options) (*Report, error) {
 		return nil, officefile.ErrLarge
 	}
 
+	flags := opts.flags() // before build fills in the annex's own decision
 	report := sheet.build(hidden, &opts)
+	report.flags = flags
 	report.content = content
 	return report, nil
 }

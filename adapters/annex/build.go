@@ -182,7 +182,7 @@ func (p *plan) procedure(name string, opts *Options) Procedure {
 			WaitsFor: s.waitsFor(),
 			Within:   s.within,
 			Decides:  s.row().Decides,
-			Issues:   s.document(),
+			Issues:   s.document,
 			Row:      s.row().index,
 		})
 	}

@@ -101,6 +101,9 @@ func (c *checker) checkColumns() {
 func columnQuestion(heading *entry) i18n.Text {
 	if classes := heading.classes(); len(classes) > 0 {
 		title := shorten(heading.columnTitle(classes[0]), 120)
+		if title == "" {
+			return i18n.T("There is a second column of times, without a title. Does it give the limits for a class of communes?")
+		}
 		return i18n.T("There is a second column of times, «%s». Does it give the limits for a class of communes?", title)
 	}
 
@@ -108,6 +111,9 @@ func columnQuestion(heading *entry) i18n.Text {
 	first := slices.IndexFunc(heading.Cells, timeHeading().MatchString)
 	if first >= 0 && first < slices.Index(heading.columns.Cells, MeansTime) {
 		taken := shorten(heading.columnTitle(ordinary), 120)
+		if taken == "" {
+			return i18n.T("There are two columns of times. Does the second apply instead of the first?")
+		}
 		return i18n.T("There are two columns of times. Does «%s» apply instead of «%s»?", taken, shorten(heading.cell(first), 120))
 	}
 	return i18n.Text{}
@@ -261,6 +267,7 @@ func (c *checker) checkTotal() {
 	wrong := slices.IndexFunc(c.balances, func(b balance) bool { return !b.isRight() })
 	if wrong < 0 {
 		c.checkTimes(c.totalRow)
+		c.checkKindOfDay()
 		return
 	}
 
@@ -278,6 +285,19 @@ func (c *checker) checkTotal() {
 		text = i18n.T("In the column «%s»: %v", shorten(c.classTitle(found.class), 120), text)
 	}
 	c.askAlone(DoubtSum, c.totalRow, text)
+}
+
+// checkKindOfDay asks about a total of plain days in a column of working time. Unlike a step, the total does not take
+// the heading's unit: it is often the law's limit in calendar days, which working days would lengthen.
+func (c *checker) checkKindOfDay() {
+	for _, b := range c.balances {
+		isInColumn := c.totalRow.times[b.class] != ""
+		if isInColumn && b.stated.under(c.totalRow.heading.units[b.class]) != b.stated {
+			text := i18n.T("The heading says working time, but the total says only «ngày». Does the total count days off too? If not, add «làm việc» to it.")
+			c.ask(DoubtSum, c.totalRow, text.EN, text)
+			return
+		}
+	}
 }
 
 // checkDecision asks about the deciding step, unless it is the proposed one and that is beyond doubt.

@@ -164,7 +164,13 @@ func (e *entry) columnTitle(class string) string {
 
 // readUnits sets the units of a heading. A class whose column names none has that of the ordinary times.
 func (e *entry) readUnits() {
-	e.units = map[string]string{ordinary: unitOfHeading(e.columnTitle(ordinary))}
+	// Ordinary times without a title stand under a cell about the time that spans their column.
+	title := e.columnTitle(ordinary)
+	if spanning := slices.IndexFunc(e.Cells, timeHeading().MatchString); title == "" && spanning >= 0 {
+		title = e.Cells[spanning]
+	}
+
+	e.units = map[string]string{ordinary: unitOfHeading(title)}
 	for _, class := range e.classes() {
 		e.units[class] = cmp.Or(unitOfHeading(e.columnTitle(class)), e.units[ordinary])
 	}
@@ -236,5 +242,6 @@ func (e *entry) waitLengthIn(class string) amount {
 	if cell == "" {
 		return e.postingLength()
 	}
-	return cmp.Or(firstAmount(cell, cmp.Or(e.heading.units[class], days)), e.postingLength())
+	unit := e.heading.units[class]
+	return cmp.Or(firstAmount(cell, cmp.Or(unit, days)).under(unit), e.postingLength())
 }

@@ -46,11 +46,44 @@ func (w *Worksheet) guessHeadings() (found bool) {
 		}
 
 		found = true
+		if i+1 < len(w.Rows) && w.Rows[i+1].Kind == "" {
+			current.joinSubheadings(&w.Rows[i+1])
+		}
 		if current.Key == "" {
 			current.Key = headingKey(current)
 		}
 	}
 	return found
+}
+
+// joinSubheadings completes a heading whose cell about the time spans several columns, which the row below names. Each
+// of those columns gets both texts, because either may give the unit, and only the lower tells the columns apart.
+func (r *Row) joinSubheadings(below *Row) {
+	first := slices.IndexFunc(r.Cells, timeHeading().MatchString)
+	if first < 0 || below.cell(first) == "" {
+		return
+	}
+	end := first + 1
+	for r.cell(end) == "" && below.cell(end) != "" {
+		end++
+	}
+	if end == first+1 || slices.ContainsFunc(below.Cells[first:end], isTime) {
+		return
+	}
+
+	// Elsewhere a row of subheadings is empty, or repeats the cells of the heading that are merged downwards.
+	for column, text := range below.Cells {
+		isSpanned := first <= column && column < end
+		if !isSpanned && text != "" && text != r.cell(column) {
+			return
+		}
+	}
+
+	spanning := r.Cells[first]
+	r.Cells = slices.Concat(r.Cells, make([]string, max(end-len(r.Cells), 0)))
+	for column := first; column < end; column++ {
+		r.Cells[column] = cleanCell(spanning + " – " + below.Cells[column])
+	}
 }
 
 // headingKey returns the same key for headings that have the same words in the same columns.

@@ -49,12 +49,7 @@ func readLimit(cell, unit string) limit {
 		return limit{amount: found, counted: found.minutes()}
 	}
 
-	found := oneAmount(cell, cmp.Or(unit, days))
-	// If the heading says working time, that also holds for a cell that does not repeat it.
-	if strings.HasSuffix(unit, working) {
-		found = found.inWorkingTime()
-	}
-
+	found := oneAmount(cell, cmp.Or(unit, days)).under(unit)
 	switch {
 	case uncounted().MatchString(cell):
 		// Such a cell need not give a limit, and a number in it may be that of an article.
@@ -94,6 +89,15 @@ func (a amount) isWorking() bool { return strings.HasSuffix(a.unit, working) }
 func (a amount) inWorkingTime() amount {
 	if a.unit == "ngày" || a.unit == "giờ" || a.unit == "phút" {
 		a.unit += working
+	}
+	return a
+}
+
+// under returns the amount as it is meant in a column whose heading gives the unit, which may be "". If the heading
+// says working time, that also holds for a cell that does not repeat it.
+func (a amount) under(unit string) amount {
+	if strings.HasSuffix(unit, working) {
+		return a.inWorkingTime()
 	}
 	return a
 }

@@ -8,6 +8,8 @@ import (
 
 	"github.com/motcua/motcua/adapters/annex"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -106,8 +108,8 @@ B3;Ký hợp đồng;Chủ tịch UBND xã;2 ngày
 Tổng;;;3 ngày làm việc
 `))
 	isPaused := slices.Contains(compile(t, p).Clock("legal").PausedIn, p.Steps[1].Name)
-	if !isPaused && !p.IsWithheld {
-		t.Errorf("the tax office's five days use up the total of three, and nothing is asked:\n%s", p.Text)
+	if !isPaused {
+		t.Errorf("the tax office's five days use up the total of three:\n%s", p.Text)
 	}
 }
 
@@ -229,4 +231,88 @@ func catalogueOf(t *testing.T, p annex.Procedure) annex.Catalogue {
 	catalogue, err := annex.LoadCatalogue(t.Context(), coverage, find)
 	must(t, err)
 	return catalogue
+}
+
+func TestATotalOfPlainDaysUnderWorkingDaysIsAskedAbout(t *testing.T) {
+	const table = `1. Đặt tên ngõ
+Bước;Công việc;Người làm;Thời gian (ngày làm việc);Thời gian ở xã đảo
+B1;Nhận đề nghị;Bộ phận Một cửa;1 ngày;1 ngày
+;Niêm yết danh sách;;10 ngày;
+B2;Ký quyết định;Chủ tịch UBND xã;2 ngày;4 ngày
+Tổng;;;`
+	for totals, want := range map[string]string{
+		"3 ngày;5":               "column [2]; sum [6]",
+		"3 ngày làm việc;5 ngày": "column [2]; sum [6]",
+		"3 ngày làm việc;5":      "column [2]",
+	} {
+		equal(t, totals, questions(read(t, table+totals)), want)
+	}
+
+	p := only(t, read(t, table+"3 ngày;5"))
+	equal(t, "the total", totalOf(p), "3 ngày")
+	equal(t, "a step", p.Steps[0].Within, "1 ngày làm việc")
+	equal(t, "the wait", p.Steps[1].Within, "10 ngày làm việc")
+}
+
+func TestAHeadingThatSpansTwoColumnsOfTimes(t *testing.T) {
+	const steps = "B1;Nhận đơn;Bộ phận Một cửa;8;4\nB2;Ký giấy;Chủ tịch UBND xã;16;8\nTổng;;;24;12\n"
+	for name, c := range map[string]struct{ heading, question string }{
+		"the unit above": {
+			"Thời gian (giờ);\n;;;Theo quy định;Sau cắt giảm\n",
+			"Does «Thời gian (giờ) – Sau cắt giảm» apply instead of «Thời gian (giờ) – Theo quy định»?",
+		},
+		"the unit below": {
+			"Thời gian;\nBước;Công việc;Người làm;Cũ (giờ);Mới (giờ)\n",
+			"Does «Thời gian – Mới (giờ)» apply instead of «Thời gian – Cũ (giờ)»?",
+		},
+		"no subheadings": {"Thời gian (giờ);\n", "Does the second apply instead of the first?"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			guessed := read(t, "1. Treo băng rôn\nBước;Công việc;Người làm;"+c.heading+steps)
+			for _, report := range []*annex.Report{guessed, readAgain(t, guessed)} {
+				if questions(report) != "column [2]" {
+					t.Fatal(report.Text(i18n.EN))
+				}
+				equal(t, "the question", report.Doubts[0].Text, "There are two columns of times. "+c.question)
+				equal(t, "the total", totalOf(only(t, report)), "12 giờ làm việc")
+			}
+		})
+	}
+}
+
+func TestIntermediateResultsThatBeginAlikeStayApart(t *testing.T) {
+	report := read(t, `1. Cho thuê ki-ốt
+Bước;Công việc;Người làm;Thời gian
+B1;Báo tiền thuê;Chuyên viên;1 ngày
+B2;Báo tiền cọc;Chuyên viên;1 ngày
+B3;Báo lại tiền thuê;Chuyên viên;1 ngày
+B4;Ký hợp đồng;Chủ tịch UBND xã;1 ngày
+Tổng;;;4 ngày
+`)
+	const beginning = "Thông báo về việc thực hiện nghĩa vụ tài chính đối với "
+	rowWith(t, report, "Báo tiền thuê").Issues = beginning + "tiền thuê"
+	rowWith(t, report, "Báo tiền cọc").Issues = beginning + "tiền cọc"
+	rowWith(t, report, "Báo lại").Issues = beginning + "Tiền thuê"
+
+	p := only(t, readAgain(t, report))
+	const name = "thong_bao_ve_viec_thuc_hien_nghia_vu_tai"
+	got := []string{p.Steps[0].Issues, p.Steps[1].Issues, p.Steps[2].Issues}
+	equal(t, "the documents", got, []string{name, name + "_2", name})
+	equal(t, "the second is declared", strings.Contains(string(p.Text), beginning+"tiền cọc\""), true)
+}
+
+func TestTheReportNamesTheFlagsToRepeat(t *testing.T) {
+	const table = `(Kèm theo Quyết định số 15/QĐ-UBND ngày 05/01/2027)
+1. Treo băng rôn
+Bước;Công việc;Người làm;Thời gian
+B1;Ký chấp thuận;Chủ tịch UBND xã;1 ngày
+`
+	text := func(opts annex.Options) string {
+		report, err := annex.Read([]byte(table), opts)
+		must(t, err)
+		return report.Text(i18n.EN)
+	}
+	all := annex.Options{Level: "commune", Decision: "8/QĐ-UBND", From: calendar.DateOf(2027, 2, 1)}
+	equal(t, "with flags", strings.Contains(text(all), "repeat --level, --decision, --from when"), true)
+	equal(t, "without flags", strings.Contains(text(annex.Options{}), "repeat"), false)
 }

@@ -30,7 +30,9 @@ type state struct {
 	// rows has its row, and then those of its alternatives.
 	rows []*entry
 	name string
-	role // zero in a wait
+	// document is the name of the intermediate result that it issues, or "".
+	document string
+	role     // zero in a wait
 	// within is the value of that key, or "". withinIn has the limits of the classes in which it differs.
 	within   string
 	withinIn map[string]string
@@ -110,6 +112,7 @@ func (t *table) plan() *plan {
 	}
 
 	result.nameStates()
+	result.nameDocuments()
 	result.setLimits()
 	return result
 }
@@ -128,6 +131,28 @@ func (p *plan) nameStates() {
 	if isAtOwnDesk && !hasWork {
 		last.name = collect
 	}
+}
+
+// nameDocuments names the intermediate results. Two states issue the same one if their titles differ at most in case.
+func (p *plan) nameDocuments() {
+	names := newNamer("_", map[string]bool{})
+	byTitle := map[string]string{}
+	for _, s := range p.states {
+		title := strings.ToLower(s.issues())
+		if title != "" && byTitle[title] == "" {
+			byTitle[title] = names.take(documentStem(title))
+		}
+		s.document = byTitle[title]
+	}
+}
+
+// documentStem returns a name from all the words of a title that fit, because the titles of documents begin alike.
+func documentStem(title string) string {
+	stem := strings.ReplaceAll(NameOf(title), "-", "_")
+	if !strings.Contains(stem, "_") { // one word alone could be reserved
+		return keyName(title, "giay")
+	}
+	return stem
 }
 
 // hasTime reports whether a step adds to the sum in any class.

@@ -35,7 +35,8 @@ type Report struct {
 	// Answered are the questions that the officer has closed, although their causes remain.
 	Answered []Doubt `json:"-"`
 
-	content []byte // the file that was read
+	content []byte   // the file that was read
+	flags   []string // the flags that must be repeated when the worksheet is imported
 }
 
 // Procedure is a table that became a procedure which compiles.
@@ -366,5 +367,8 @@ func (out *reportPrinter) summary(r *Report) {
 		out.say("Answer in %s: correct each row in doubt, or put x in its column «checked». Then import that file.", r.WorksheetFile)
 	} else {
 		out.say("The worksheet is %s. To correct something, change it there and import that file.", r.WorksheetFile)
+	}
+	if len(r.flags) > 0 {
+		out.say("The worksheet keeps no flags, so repeat %s when you import it.", strings.Join(r.flags, ", "))
 	}
 }

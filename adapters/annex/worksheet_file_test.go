@@ -224,7 +224,6 @@ func TestSpoiltWorksheetIsRefused(t *testing.T) {
 		must(t, edit(book, sheet))
 		return string(saved(t, book))
 	}
-	const heading = "line,key,kind,at,owner,decides,issues,checked,doubt\n"
 
 	for name, c := range map[string]struct{ content, want string }{
 		"a deleted column": {
@@ -235,8 +234,8 @@ func TestSpoiltWorksheetIsRefused(t *testing.T) {
 			edited(func(book *excelize.File, sheet string) error { return book.SetCellStr(sheet, "C15", "bướm") }),
 			"C15",
 		},
-		"an open quote": {heading + "1,,note\n2,,note,,,,,,,\"a\n3,,note\n", "row 3 of the worksheet has a quotation mark"},
-		"a code page":   {heading + "1,,note,,,,,,,Ti?p nh?n c\xf4ng v?n\n", "lost Vietnamese letters"},
+		"an open quote": {sheetHeading + "1,,note\n2,,note,,,,,,,\"a\n3,,note\n", "row 3 of the worksheet has a quotation mark"},
+		"a code page":   {sheetHeading + "1,,note,,,,,,,Ti?p nh?n c\xf4ng v?n\n", "lost Vietnamese letters"},
 	} {
 		_, err := Read([]byte(c.content), Options{Lang: i18n.EN})
 		if err == nil || !strings.Contains(i18n.ErrorText(err).EN, c.want) {

@@ -99,7 +99,7 @@ func (f *procedureFile) declarations() {
 
 	var declared []string
 	for _, s := range f.plan.states {
-		name := s.document()
+		name := s.document
 		if name == "" || slices.Contains(declared, name) {
 			continue
 		}
@@ -109,21 +109,6 @@ func (f *procedureFile) declarations() {
 		declared = append(declared, name)
 		f.line("  %s: %s", name, quote(s.issues()))
 	}
-}
-
-// document returns the name of the intermediate result that the state issues, or "".
-func (s *state) document() string {
-	title := s.issues()
-	if title == "" {
-		return ""
-	}
-
-	// The titles of documents begin alike, so all the words that fit are used. One word alone could be reserved.
-	name := strings.ReplaceAll(NameOf(title), "-", "_")
-	if !strings.Contains(name, "_") {
-		return keyName(title, "giay")
-	}
-	return name
 }
 
 // state writes one entry under "steps:".
@@ -136,7 +121,7 @@ func (f *procedureFile) state(step *state) {
 		f.word("decides", "true")
 	}
 	f.word("at", step.at)
-	f.word("issues", step.document())
+	f.word("issues", step.document)
 
 	f.quoted("within", step.within)
 	if step.pauses {
