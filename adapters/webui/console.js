@@ -225,10 +225,12 @@ document.querySelector("#faults")?.addEventListener("click", (e) => {
   file.setSelectionRange(at, at + file.value.slice(at).match(/^[^\s:]*/)[0].length);
 });
 
-// Disable the buttons of a submitted form, so that it is sent only once.
+// Disable the buttons of a submitted form, so that it is sent only once. They stay enabled if the answer will not
+// replace the page: it opens in another tab, or is a download, which the button announces with data-stays.
 const enable = (form, enabled) => [...form.elements].forEach((e) => e.matches("button") && (e.disabled = !enabled));
 addEventListener("submit", (e) => {
   noteSubmit(e.target);
+  if (e.target.getAttribute("target") === "_blank") return;
   const stays = e.submitter?.hasAttribute("data-stays");
   setTimeout(() => (stays ? (dirty = false) : enable(e.target, false))); // a download has saved the edits
 });

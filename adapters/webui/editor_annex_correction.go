@@ -55,7 +55,15 @@ type annexFocus struct {
 func (p *annexPage) correct(posted url.Values, options annex.Options) (annexFocus, error) {
 	before := p.Report
 	draft := newCorrection(before.Worksheet.Rows)
+	if inputBytes(posted) > annex.MaxFile {
+		return draft.formerFocus(posted), unreadableForm(nil)
+	}
+
 	draft.apply(posted)
+	if draft.acceptsNobody(before.Doubts) {
+		return draft.formerFocus(posted), badRequest(nil, "choose the role that does the step which names nobody")
+	}
+
 	focus := draft.focus(posted)
 	rows := draft.result(posted)
 	if reflect.DeepEqual(rows, before.Worksheet.Rows) {
@@ -81,6 +89,24 @@ func (p *annexPage) correct(posted url.Values, options annex.Options) (annexFocu
 		}
 	}
 	return focus, nil
+}
+
+// inputBytes measures the work that a form's inputs ask for. An input is applied to each of its rows, so a small forged
+// form could otherwise fill the memory and keep the server busy.
+func inputBytes(posted url.Values) (size int64) {
+	for name, values := range posted {
+		_, place, isInput := strings.Cut(name, ".")
+		if !isInput {
+			continue
+		}
+
+		joined, column, _ := strings.Cut(place, ".")
+		rows := int64(strings.Count(joined, "-") + 1)
+		for _, value := range values {
+			size += rows * int64(len(column)+len(value))
+		}
+	}
+	return size
 }
 
 // readRows is like read, for the rows of a worksheet.
@@ -180,6 +206,7 @@ func (c *correction) apply(posted url.Values) {
 			c.applyInput(field, joined, column, strings.TrimSpace(i18n.Normalise(value)))
 		}
 	}
+	c.dropJoinedDecisions()
 
 	c.confirm(posted.Get("confirm"))
 	for _, i := range c.indexes(posted.Get("reopen")) {
@@ -254,13 +281,6 @@ func cellOf(row *annex.Row, column int) string {
 // be refused for cells that the page no longer shows.
 func (c *correction) setKind(i int, kind annex.Kind) {
 	row := &c.rows[i]
-	if row.Kind == annex.KindTitle {
-		// The steps below now join the procedure above, and a procedure has only one deciding step.
-		for above := i - 1; above >= 0 && c.rows[above].Kind != annex.KindTitle; above-- {
-			c.rows[above].Decides = false
-		}
-	}
-
 	if kind == annex.KindHeading {
 		// The rows below may have become notes only for want of this heading, so they are guessed again.
 		for below := i + 1; below < len(c.rows) && c.rows[below].Kind == annex.KindNote; below++ {
@@ -279,6 +299,22 @@ func (c *correction) setKind(i int, kind annex.Kind) {
 	row.Kind = kind
 	row.Decides = false
 	row.IsChecked = false // it accepted the row as another kind
+}
+
+// dropJoinedDecisions takes the decision from the steps above each row that is no longer a title. The steps below that
+// row join their procedure, and a procedure has only one deciding step.
+func (c *correction) dropJoinedDecisions() {
+	isJoined := false
+	for i := range slices.Backward(c.rows) {
+		switch {
+		case c.rows[i].Kind == annex.KindTitle:
+			isJoined = false
+		case c.shown[i].Kind == annex.KindTitle:
+			isJoined = true
+		case isJoined:
+			c.rows[i].Decides = false
+		}
+	}
 }
 
 // isStepKind reports whether somebody acts in rows of a kind.
@@ -317,6 +353,15 @@ func (c *correction) confirm(joined string) {
 			row.IsChecked = true
 		}
 	}
+}
+
+// acceptsNobody reports whether the form has checked a step that names nobody, instead of saying who does it. The page
+// proposes no role for such a step, so the user would accept one unseen.
+func (c *correction) acceptsNobody(open []annex.Doubt) bool {
+	isCheckedStep := func(i int) bool { return c.rows[i].Kind == annex.KindStep && c.rows[i].IsChecked }
+	return slices.ContainsFunc(open, func(doubt annex.Doubt) bool {
+		return doubt.Code == annex.DoubtActor && slices.ContainsFunc(doubt.Rows, isCheckedStep)
+	})
 }
 
 // focus returns the place that the form asks for.

@@ -134,3 +134,20 @@ func TestAKeptTotalIsAskedAboutAgainWhenItsSumChanges(t *testing.T) {
 	s.press("cell.8.3", "20 ngày")
 	s.expectOpen("11")
 }
+
+func TestAStepThatNamesNobodyNeedsAnAnswer(t *testing.T) {
+	s := openAnnex(newFixture(t), "Chuyên viên Phòng Kinh tế", "") // with one actor fewer, the step is row 7
+	s.press("confirm", "7")
+	s.expect(s.page, http.StatusUnprocessableEntity, "Hãy chọn vai trò")
+	s.expectOpen("7")
+
+	s.press("owner.7", "head", "confirm", "7")
+	s.expectFile("owner: head")
+}
+
+func TestAFormCannotMultiplyALongValueByALongListOfRows(t *testing.T) {
+	s := openAnnex(newFixture(t))
+	page := s.pressAnnex("an", s.page, "kind."+strings.Repeat("8-", 20_000)+"8", strings.Repeat("x", 20_000))
+	s.expect(page, http.StatusUnprocessableEntity, "quá lớn")
+	s.expectNone(page, "«xxx")
+}

@@ -63,11 +63,17 @@ func buttonValues(page response, name string) (values []string) {
 	return values
 }
 
-// confirmAll accepts what the import proposes in each open question of a page.
+// confirmAll accepts what the import proposes in each open question of a page. It gives a step that names nobody to an
+// officer.
 func (act *fixture) confirmAll(officer string, page response) response {
 	act.t.Helper()
 	for _, rows := range buttonValues(page, "confirm") {
-		page = act.pressAnnex(officer, page, "confirm", rows)
+		fields := []string{"confirm", rows}
+		if roles := annexForm(page)["owner."+rows]; len(roles) > 0 && roles[0] == "" {
+			fields = append(fields, "owner."+rows, "officer")
+		}
+
+		page = act.pressAnnex(officer, page, fields...)
 		act.expect(page, http.StatusOK)
 	}
 	return page
@@ -168,6 +174,32 @@ func TestTheBrowserAndAWorkbookGiveEqualFiles(t *testing.T) {
 			t.Errorf("the browser gives\n%s\nand the workbook\n%s", got[name], want[name])
 		}
 	}
+}
+
+func TestAnAnnexKeepsItsButtonsWhileItsPageStays(t *testing.T) {
+	user := jurist
+	b, site := newProvince(t, 1).browse(&user)
+	b.Open(site + annexURL + "?lang=en")
+	b.Type("Paste the tables", plainAnnex)
+	b.Submit("Read the tables")
+
+	// The forms are submitted but not sent, so that the browser saves no file and opens no tab.
+	b.Eval(`addEventListener("submit", (e) => e.preventDefault())`)
+	for _, button := range []string{"Download the worksheet", "Try it in the editor"} {
+		b.Click(button)
+		const disabled = `new Promise((f) => setTimeout(f)).then(() => document.querySelectorAll("button:disabled").length)`
+		if got := b.Eval(disabled); got != "0" {
+			t.Fatalf("«%s» has disabled %s buttons, want 0", button, got)
+		}
+	}
+
+	// The ward is not ready, and the preview still names the procedure.
+	b.Open(site + annexURL + "?lang=en")
+	b.Type("Paste the tables", plainAnnex)
+	b.Submit("Read the tables")
+	b.Submit("Preview the adoption")
+	b.Expect("cannot run it yet", "New procedures that would be published Cấp phép đào đường")
+	b.Inspect("annex-refused")
 }
 
 // correctLandWorkbook makes in the workbook of landAnnex the corrections that the test above makes in the browser.
