@@ -8,6 +8,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/procedure"
 )
 
 // Doubt is a question about one or more rows of a worksheet. It closes when its cause is corrected, or when its rows
@@ -33,7 +34,7 @@ const (
 	DoubtTime    = "time"    // a cell is not one limit
 	DoubtSum     = "sum"     // the total is missing, or differs from the sum of the steps
 	DoubtWait    = "wait"    // a wait is not of a usual sort
-	DoubtDecides = "decides" // another step may decide
+	DoubtDecides = "decides" // another step may decide, or the hand-over comes first
 	DoubtAmends  = "amends"  // the table may amend another procedure, or none
 )
 
@@ -64,6 +65,7 @@ func (p *plan) doubts() []doubt {
 	c.checkCutRows()
 	c.checkTotal()
 	c.checkDecision()
+	c.checkEarlyResults()
 	return c.doubts
 }
 
@@ -300,16 +302,36 @@ func (c *checker) checkKindOfDay() {
 	}
 }
 
-// checkDecision asks about the deciding step, unless it is the proposed one and that is beyond doubt.
+// checkDecision asks about the deciding step, unless it is the proposed one and that is beyond doubt. Even then it asks
+// if the hand-over seems to come first.
 func (c *checker) checkDecision() {
 	marked := c.decidingStep()
+	words := actorKey(marked.actor) + " " + i18n.Fold(marked.duty)
 	proposed, isSure := c.proposeDecision(c.roles)
-	if marked == proposed && isSure {
-		return
-	}
+	early := c.earlyHandOver()
 
-	text := i18n.T("Is the final result signed in the step «%s»? No result leaves before that step.", marked.excerpt())
-	c.ask(DoubtDecides, marked, actorKey(marked.actor)+" "+i18n.Fold(marked.duty), text)
+	switch {
+	case marked != proposed || !isSure:
+		text := i18n.T("Is the final result signed in the step «%s»? No result leaves before that step.", marked.excerpt())
+		c.ask(DoubtDecides, marked, words, text)
+	case early != nil:
+		text := i18n.T("The desk's last step, «%s», stands before the deciding step «%s». If it hands over the result, move its row down. Is the order right?", early.excerpt(), marked.excerpt())
+		c.ask(DoubtDecides, marked, words+" after "+i18n.Fold(early.duty), text)
+	}
+}
+
+// checkEarlyResults asks about each intermediate result that the desk issues before anybody has signed or decided.
+func (c *checker) checkEarlyResults() {
+	for _, s := range c.states {
+		if s.rank() == procedure.RankSigner || s.row().Decides {
+			return
+		}
+		if s.owner == desk && s.issues() != "" {
+			step := s.row()
+			text := i18n.T("The desk issues «%s» in the step «%s», before anybody has signed. May that document leave unsigned?", shorten(s.issues(), 80), step.excerpt())
+			c.ask(DoubtRow, step, step.duty+" issues "+s.issues(), text)
+		}
+	}
 }
 
 // questions joins the doubts that have the same code and words.

@@ -28,6 +28,8 @@ type table struct {
 	rows []*entry
 	// actors are those of the whole worksheet.
 	actors map[string]*entry
+	// spellers has, for each office, the first of those actors whose words name it.
+	spellers map[string]*entry
 
 	// level is commune or province. isLevelGuessed is set if neither the options nor a line of the annex gave it.
 	level          string
@@ -65,7 +67,10 @@ func (w *Worksheet) outline(level string) *outline {
 			result.emptyTitles = append(result.emptyTitles, t.title)
 		}
 	}
+
+	spellers := spellersOf(result.actors)
 	for _, t := range result.tables {
+		t.spellers = spellers
 		if t.isLevelGuessed {
 			t.level = t.levelOfSteps()
 		}
@@ -86,6 +91,18 @@ func (w *Worksheet) actors() map[string]*entry {
 		}
 	}
 	return actors
+}
+
+// spellersOf returns, for each office, the first of the actors whose words name it.
+func spellersOf(actors map[string]*entry) map[string]*entry {
+	spellers := map[string]*entry{}
+	for _, actor := range actors {
+		office := actor.proposal.at
+		if first := spellers[office]; first == nil || actor.index < first.index {
+			spellers[office] = actor
+		}
+	}
+	return spellers
 }
 
 // actorKey returns the same text for actors that differ only in case, accents and punctuation.
@@ -218,6 +235,14 @@ func (t *table) keptRows() []Row {
 
 		if actor := t.actorOf(e); e.isWork() && actor != nil && !slices.Contains(actors, actor) {
 			actors = append(actors, actor)
+		}
+	}
+
+	// An actor of another table may give an office its title.
+	plan := t.plan()
+	for _, office := range plan.offices() {
+		if speller := plan.borrowedSpeller(office.Name); speller != nil && !slices.Contains(actors, speller) {
+			actors = append(actors, speller)
 		}
 	}
 

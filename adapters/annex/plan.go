@@ -255,21 +255,39 @@ func (p *plan) classTitle(class string) string {
 // offices returns the other offices at which steps are done, except the commune, which a field names.
 func (p *plan) offices() []Office {
 	var offices []Office
-	actors := map[string][]string{}
 	for _, s := range p.states {
-		if s.at == "" || s.at == place {
+		isListed := slices.ContainsFunc(offices, func(o Office) bool { return o.Name == s.at })
+		if s.at == "" || s.at == place || isListed {
 			continue
 		}
-		if actors[s.at] == nil {
-			offices = append(offices, Office{Name: s.at})
-		}
-		actors[s.at] = append(actors[s.at], s.row().actor)
-	}
 
-	for i, office := range offices {
-		offices[i].Title = officeTitle(office.Name, actors[office.Name])
+		actors := p.actorsAt(s.at)
+		if speller := p.borrowedSpeller(s.at); speller != nil {
+			actors = []string{speller.actor}
+		}
+		inWords := view.Capitalise(strings.ReplaceAll(s.at, "_", " "))
+		offices = append(offices, Office{Name: s.at, Title: cmp.Or(officeTitle(s.at, actors), inWords)})
 	}
 	return offices
+}
+
+// actorsAt returns who does the steps at an office, in the words of the annex.
+func (p *plan) actorsAt(office string) (actors []string) {
+	for _, s := range p.states {
+		if s.at == office {
+			actors = append(actors, s.written())
+		}
+	}
+	return actors
+}
+
+// borrowedSpeller returns the row of an actor that names an office, if the steps at that office give it no title.
+// Otherwise, or without such a row, it returns nil.
+func (p *plan) borrowedSpeller(office string) *entry {
+	if officeTitle(office, p.actorsAt(office)) != "" {
+		return nil
+	}
+	return p.spellers[office]
 }
 
 // checkFits returns an error if the short form cannot express the table.

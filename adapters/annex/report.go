@@ -62,7 +62,7 @@ type Procedure struct {
 	Amends int `json:"amends,omitempty"`
 	// IsUnchanged reports that the table changes nothing in that version.
 	IsUnchanged bool `json:"unchanged,omitempty"`
-	// Lost names what was written by hand in that version, and is not in the new one.
+	// Lost names what was written by hand in that version and is not in the new one, and the waits that are removed.
 	Lost []string `json:"lost,omitempty"`
 
 	// Text is the procedure's file. For an unchanged procedure it is the published file if that belongs to the same
@@ -355,14 +355,18 @@ func (out *reportPrinter) doubt(question Doubt) {
 
 // summary adds the counts, and says what to do next.
 func (out *reportPrinter) summary(r *Report) {
-	written := 0
+	var written, unchanged int
 	for _, p := range r.Procedures {
-		if !p.IsWithheld && !p.IsUnchanged { // an unchanged one gets no new version
+		switch {
+		case p.IsWithheld:
+		case p.IsUnchanged: // it gets no new version, although the folder may have its published file
+			unchanged++
+		default:
 			written++
 		}
 	}
 
-	out.paragraph("Written: %d. Withheld: %d. Left out: %d.", written, r.Withheld(), len(r.LeftOut))
+	out.paragraph("Written: %d. Unchanged: %d. Withheld: %d. Left out: %d.", written, unchanged, r.Withheld(), len(r.LeftOut))
 	if r.Withheld() > 0 {
 		out.say("Answer in %s: correct each row in doubt, or put x in its column «checked». Then import that file.", r.WorksheetFile)
 	} else {

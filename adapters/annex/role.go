@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"github.com/motcua/motcua/engine/procedure"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // This file turns the marks of actors and steps into the roles of one procedure.
@@ -201,7 +200,7 @@ func (t *table) levelOf(step *entry) string {
 }
 
 // officeTitle returns the title of an office at which some steps are done: the body as their actors name it, or else
-// the first actor, or else the office's name in words.
+// the first actor who belongs to it by name, or else "".
 func officeTitle(office string, actors []string) string {
 	for _, actor := range actors {
 		// An actor whose words do not name this office, because the officer has moved it there, gives no title.
@@ -216,5 +215,5 @@ func officeTitle(office string, actors []string) string {
 			return shorten(actor, 80)
 		}
 	}
-	return view.Capitalise(strings.ReplaceAll(office, "_", " "))
+	return ""
 }

@@ -143,7 +143,7 @@ func ParseWorksheet(records [][]string) (*Worksheet, error) {
 			stepRow = 0
 			decidingRow = 0
 		case decides && decidingRow != 0 && decidingRow != stepRow:
-			parser.refuse("decides", i18n.T("row %d decides this procedure already; only one step can", decidingRow))
+			parser.refuse("decides", i18n.T("row %d decides this procedure already, and only one step can; perhaps a title is missing between them, or the rows are out of order and must be sorted by the column «line»", decidingRow))
 		case decides:
 			decidingRow = stepRow
 		}

@@ -22,7 +22,8 @@ type Amendment struct {
 	// IsChanged reports whether the annex has changed, or File differs from the published file. The version, the legal
 	// sources and the key annex do not count.
 	IsChanged bool
-	// Lost names what was written by hand in the published file and is not in File.
+	// Lost names what was written by hand in the published file and is not in File, and the waits that the annex
+	// removes.
 	Lost []i18n.Text
 	// Steps says what each step of the draft has become in File, under its name in the draft. It lacks a step that was
 	// removed by hand.

@@ -266,12 +266,17 @@ func (m *merger) mergeDecision(steps *node, present, former, next string) {
 	}
 }
 
-// reportDropped reports what was written by hand in a step that the annex drops, and the not_by of the remaining steps
-// that name it. former is the step in the base.
+// reportDropped reports a wait that the annex drops, what was written by hand in a dropped step, and the not_by of the
+// remaining steps that name it. former is the step in the base.
 func (m *merger) reportDropped(dropped pair, former, steps *node) {
-	// An imported step has the key written, unless it is a wait or the annex does not say who acts. An assumed base has
-	// every step of the file, so only this tells that it may not come from an annex.
-	if m.isBaseAssumed && !dropped.value.hasKey("written") {
+	switch {
+	// A wait lies outside the total, so no sum shows that it is gone.
+	case dropped.value.hasKey("waits_for"):
+		m.lose(i18n.T("the wait «%v», which the annex does not have", dutyOf(dropped.value)))
+
+	// An imported step has the key written, unless the annex does not say who acts. An assumed base has every step of
+	// the file, so only this tells that it may not come from an annex.
+	case m.isBaseAssumed && !dropped.value.hasKey("written"):
 		m.lose(i18n.T("the step «%v», which the annex does not have", dutyOf(dropped.value)))
 	}
 
