@@ -52,33 +52,20 @@ func (t *table) proposeDecision(roles map[*entry]role) (proposed *entry, isSure 
 	return candidate, !t.mayGoHigher(candidate) && !t.mayOnlyHandOver(candidate, signers)
 }
 
-// earlyHandOver returns the last step of the desk if it seems to hand over the result before the decision, or else nil.
+// earlyHandOver returns a step of the desk or a clerk that says it hands over the result before the decision, or nil.
 func (p *plan) earlyHandOver() *entry {
-	last := len(p.states) - 1
-	for last >= 0 && p.states[last].owner != desk {
-		last--
-	}
 	deciding := slices.IndexFunc(p.states, func(s *state) bool { return s.row().Decides })
-	if last < 1 || last >= deciding {
-		return nil
+	for _, s := range slices.Backward(p.states[:deciding]) {
+		if s.isWait() { // what is handed over before a wait is an intermediate result
+			return nil
+		}
+
+		// Only the first words count, because the desk's own name, "tiếp nhận và trả kết quả", has them too.
+		if s.onlyDelivers() && begins(words(unnumbered(s.row().duty)), "tra ket qua", "trao ket qua", "giao ket qua") {
+			return s.row()
+		}
 	}
-
-	step := p.states[last]
-
-	// The desk only receives the case before anybody else has worked, and where a phase begins. Around a wait, it hands
-	// over an intermediate result, or receives the case again.
-	opensPhase := p.rows[slices.Index(p.rows, step.row())-1].Kind == KindPhase
-	followsWork := slices.ContainsFunc(p.states[:last], func(s *state) bool { return s.owner != desk })
-	isAroundWait := slices.ContainsFunc(p.states[last-1:deciding], (*state).isWait)
-
-	// If an officer examines the case afterwards, the desk has only passed it on, as it does to another office.
-	isExaminer := func(s *state) bool { return s.rank() == procedure.RankOfficer }
-	isPassedOn := slices.ContainsFunc(p.states[last:deciding], isExaminer) || passesOn(step.row())
-
-	if !followsWork || opensPhase || isAroundWait || isPassedOn {
-		return nil
-	}
-	return step.row()
+	return nil
 }
 
 // mayGoHigher reports whether the last signer's step, or a later one, names an office above that signer. An annex need

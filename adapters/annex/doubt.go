@@ -135,7 +135,7 @@ func (c *checker) checkTitle() {
 }
 
 // rivalTitle returns a row between a title without a number and the first step that could as well be the title, or nil.
-// That is a note, or a phase that no other phase follows. A row with a colon only gives a detail, such as the code.
+// That is a note, or a phase that no other phase follows.
 func (c *checker) rivalTitle() *entry {
 	if !c.hasTitle() || c.title.number != "" {
 		return nil
@@ -145,11 +145,18 @@ func (c *checker) rivalTitle() *entry {
 	hasLaterPhase := slices.ContainsFunc(c.rows[first:], func(e *entry) bool { return e.Kind == KindPhase })
 	for _, e := range c.rows[:first] {
 		hasNoPart := e.Kind == KindNote || (e.Kind == KindPhase && !hasLaterPhase)
-		if hasNoPart && e.mayNameProcedure() && e.hasLowerCase() && !strings.Contains(e.duty, ":") {
+		if hasNoPart && e.mayNameProcedure() && e.hasLowerCase() && !e.isDetailOf(c.title) {
 			return e
 		}
 	}
 	return nil
+}
+
+// isDetailOf reports whether a line only gives a detail of the procedure with the given title, such as its code or its
+// field. A line with a colon does, unless it has words besides a code and there is reason to take them for the name.
+func (e *entry) isDetailOf(title *entry) bool {
+	mayGiveName := plainTitle(e.duty) != "" && (e.isLabelledName() || title.isSerial())
+	return strings.Contains(e.duty, ":") && !mayGiveName
 }
 
 // checkCutRows asks about each row that seems to be the rest of the step above it, as a page of a PDF leaves it. The
@@ -315,7 +322,7 @@ func (c *checker) checkDecision() {
 		text := i18n.T("Is the final result signed in the step «%s»? No result leaves before that step.", marked.excerpt())
 		c.ask(DoubtDecides, marked, words, text)
 	case early != nil:
-		text := i18n.T("The desk's last step, «%s», stands before the deciding step «%s». If it hands over the result, move its row down. Is the order right?", early.excerpt(), marked.excerpt())
+		text := i18n.T("The step «%s» stands before the deciding step «%s». If it hands over the result, move its row down. Is the order right?", early.excerpt(), marked.excerpt())
 		c.ask(DoubtDecides, marked, words+" after "+i18n.Fold(early.duty), text)
 	}
 }

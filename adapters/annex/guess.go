@@ -208,15 +208,25 @@ func titlesAmong(gap []*entry, hasTitlesInside, isFirst bool) []*entry {
 			return numbered
 		}
 		names := filter(above, (*entry).mayNameProcedure)
-		if i := slices.IndexFunc(names, (*entry).hasLowerCase); i >= 0 {
-			return names[i : i+1]
-		}
-		return names[max(len(names)-1, 0):]
+		return likeliestTitle(names)
 
 	case !hasTitlesInside && followsTotal: // the next procedure goes on under the same heading
 		return filter(gap, func(e *entry) bool { return mayBeTitle(e) && isNumbered(e) && len(e.filled()) == 1 })
 	}
 	return nil
+}
+
+// likeliestTitle returns one of the lines that may name a procedure, or none if there are none.
+func likeliestTitle(names []*entry) []*entry {
+	first := slices.IndexFunc(names, (*entry).hasLowerCase)
+	if first < 0 {
+		return names[max(len(names)-1, 0):]
+	}
+
+	if labelled := filter(names, (*entry).isLabelledName); len(labelled) > 0 && names[first].isSerial() {
+		return labelled[:1]
+	}
+	return names[first : first+1]
 }
 
 // mayNameProcedure reports whether a line without a number could be a title. A page's number cannot, nor a remark in

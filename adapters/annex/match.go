@@ -20,6 +20,7 @@ type pairing struct {
 	hasSameCode  bool    // they share a national code
 	hasOtherCode bool    // both have codes, but share none
 	hasSameTitle bool    // ignoring case, accents and punctuation
+	hasOtherLead bool    // see [table.hasOtherLeadThan]
 	likeness     float64 // of their titles: see [likeness]
 	sharedRows   int     // the number of the table's rows whose keys the procedure has kept
 }
@@ -94,6 +95,7 @@ func (c Catalogue) pairings(tables []*table) (related []pairing) {
 			}
 			if pair.hasSameCode || pair.hasSameTitle || pair.likeness >= nearTitle {
 				pair.sharedRows = sharedRows(t, p.table)
+				pair.hasOtherLead = t.hasOtherLeadThan(p.table)
 				related = append(related, pair)
 			}
 		}
@@ -137,7 +139,10 @@ func (p *pairing) compare(own, other identity) {
 // level, and neither amends the other.
 func (p pairing) isSure() bool {
 	agreesInTitle := p.hasSameTitle || (p.hasSameCode && p.likeness == 1)
-	return p.hasSameLevel && agreesInTitle && !p.hasOtherCode
+
+	// Without a common code, the title may be a mere label, and the lines under it may name another procedure.
+	isContradicted := p.hasOtherCode || (p.hasOtherLead && !p.hasSameCode)
+	return p.hasSameLevel && agreesInTitle && !isContradicted
 }
 
 // isByCode reports whether the code suggests that the table amends the procedure.
@@ -213,6 +218,31 @@ func sharedRows(t, former *table) int {
 // hasStepsOf reports whether a table has just the steps of a former one, which may be nil.
 func (t *table) hasStepsOf(former *table) bool {
 	return former != nil && slices.EqualFunc(t.steps(), former.steps(), (*entry).isSameAs)
+}
+
+// hasOtherLeadThan reports whether a table and a former one, which may be nil, each have a line in their lead that the
+// other lacks. A line that was only added or removed contradicts nothing.
+func (t *table) hasOtherLeadThan(former *table) bool {
+	if former == nil {
+		return false
+	}
+
+	exceeds := func(a, b []string) bool {
+		return slices.ContainsFunc(a, func(line string) bool { return !slices.Contains(b, line) })
+	}
+	own, other := t.lead(), former.lead()
+	return exceeds(own, other) && exceeds(other, own)
+}
+
+// lead returns the folded lines between the title and the first step that could name the procedure.
+func (t *table) lead() (lines []string) {
+	first, _ := t.stepSpan()
+	for _, e := range t.rows[:first] {
+		if (e.Kind == KindNote || e.Kind == KindPhase) && e.mayNameProcedure() {
+			lines = append(lines, i18n.Fold(e.duty))
+		}
+	}
+	return lines
 }
 
 // nearTitle is the least likeness of two titles that may name one procedure.

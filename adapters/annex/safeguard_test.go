@@ -14,7 +14,10 @@ func TestAHandOverBeforeTheDecisionIsAskedAbout(t *testing.T) {
 		"before the signature":  {handOver + goatsSign, "decides"},
 		"before sealing too":    {handOver + goatsSign + "B6;Đóng dấu;Văn thư;0 ngày\n", "decides"},
 		"after the signature":   {goatsSign + handOver, ""},
-		"before it and after":   {handOver + goatsSign + handOver, ""},
+		"before it and after":   {handOver + goatsSign + handOver, "decides"},
+		"before a closing row":  {handOver + goatsSign + "B6;Lưu hồ sơ;Bộ phận Một cửa;0 ngày\n", "decides"},
+		"by a clerk":            {"B5;Trả kết quả cho công dân;Văn thư;0 ngày\n" + goatsSign, "decides"},
+		"the desk's name":       {"B5;Bộ phận tiếp nhận và trả kết quả chuyển hồ sơ;Văn thư;0 ngày\n" + goatsSign, ""},
 		"before a wait":         {handOver + posting + goatsSign, ""},
 		"the desk only submits": {"B5;Trình ký;Bộ phận Một cửa;0 ngày\n" + goatsSign, ""},
 	} {
@@ -25,6 +28,46 @@ func TestAHandOverBeforeTheDecisionIsAskedAbout(t *testing.T) {
 			r.publish(checkAll(report))
 		})
 	}
+}
+
+func TestASerialNumberGivesWayToTheName(t *testing.T) {
+	r := newRegistry(t)
+	annex := r.changed(goats, goatsTitle, "Quy trình số 11\nTên thủ tục: Cấp phép vỉa hè (2.000011.H47)\n")
+	if got := r.publish(r.read(annex)).Procedures[0].Name; got != "cap-phep-via-he-2-000011" {
+		t.Errorf("the name is %s", got)
+	}
+	r.wantNoChange(annex)
+
+	other := r.read(r.changed(annex, "Cấp phép vỉa hè (2.000011.H47)", "Đăng ký khai tử"))
+	if other.Procedures[0].Amends != 0 {
+		t.Error("another procedure with the same serial number amends the first")
+	}
+}
+
+func TestALineWithAColonMayBeTheTitle(t *testing.T) {
+	for lines, doubts := range map[string]string{
+		"Quy trình số 11\nVề việc: Cấp thẻ\n":       "row",
+		"Quy trình nội bộ\nTên thủ tục: Cấp thẻ\n":  "row",
+		"Quy trình số 11\nMã TTHC: 1.900077\n":      "",
+		"Cấp thẻ cho đàn dê\nLĩnh vực: Chăn nuôi\n": "",
+	} {
+		t.Run(lines, func(t *testing.T) {
+			r := newRegistry(t)
+			r.wantDoubts(r.read(r.changed(goats, goatsTitle, lines)), doubts)
+		})
+	}
+}
+
+func TestAnEqualTitleOverOtherLinesIsAskedAbout(t *testing.T) {
+	r := newRegistry(t)
+	annex := r.changed(goats, goatsTitle, "Quy trình nội bộ\nVề việc: Cấp thẻ\n")
+	r.publish(r.read(annex))
+	r.wantNoChange(annex)
+
+	other := r.changed(annex, "Cấp thẻ", "Đăng ký khai tử", "Kiểm đếm đàn dê", "Xác minh")
+	r.wantDoubts(r.read(other), "amends")
+	r.publish(checkAll(r.read(other)))
+	r.wantNoChange(other)
 }
 
 func TestADocumentThatTheDeskIssuesUnsignedIsAskedAbout(t *testing.T) {

@@ -20,6 +20,20 @@ var (
 	titleTime = pattern(`(?i)[ .(–-]+(?:tổng )?thời (?:gian|hạn) (?:giải quyết|thực hiện)(?:[^:]{0,20}:| \d).*$`)
 )
 
+//i18n:keep vocabulary
+var (
+	// serial matches a line of a few words and a number, such as "Quy trình số 11".
+	serial = pattern(`^(?:\pL+:? ){1,5}\d{1,3}(?:\.\d{1,2})*[.:]?$`)
+	// labelledName matches a line that says it gives the name of the procedure.
+	labelledName = pattern(`(?i)^tên (?:thủ tục|tthc)[^:]{0,20}: ?\S`)
+)
+
+// isSerial reports whether a line seems only to number its table.
+func (e *entry) isSerial() bool { return serial().MatchString(e.duty) }
+
+// isLabelledName reports whether a line reads like "Tên thủ tục: Cấp phép".
+func (e *entry) isLabelledName() bool { return labelledName().MatchString(e.duty) }
+
 // nationalCode matches the code of a procedure, without a province's suffix.
 var nationalCode = pattern(`\b\d\.\d{6}\b`)
 
