@@ -302,6 +302,7 @@ func (c *checker) checkKindOfDay() {
 	for _, b := range c.balances {
 		isInColumn := c.totalRow.times[b.class] != ""
 		if isInColumn && b.stated.under(c.totalRow.heading.units[b.class]) != b.stated {
+			//i18n:keep vocabulary
 			text := i18n.T("The heading says working time, but the total says only «ngày». Does the total count days off too? If not, add «làm việc» to it.")
 			c.ask(DoubtSum, c.totalRow, text.EN, text)
 			return
