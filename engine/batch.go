@@ -149,6 +149,9 @@ func (c *Client) findBatch(ctx context.Context, batch *Batch) ([]batchTarget, er
 
 // isForOneCase reports whether a command has something that several cases cannot share.
 func (c *Command) isForOneCase() bool {
+	if c.splitInput() != nil {
+		return false
+	}
 	for name := range c.Values {
 		isTermOfRuling := c.Event == Rule && isRulingValue(name) && name != casefile.RulingRevoke
 		if name != Reason && !isTermOfRuling {

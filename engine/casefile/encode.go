@@ -475,10 +475,10 @@ func (c *codec) calendarLimit(tag uint64, limit *calendar.Limit) {
 		return
 	}
 
-	unitName := limit.Unit.String()
+	UnitName := limit.Unit.String()
 	cutOff := int64(limit.CutOff)
 	c.signed(1, &limit.N)
-	str(c, 2, &unitName)
+	str(c, 2, &UnitName)
 	c.signed(3, &cutOff)
 
 	if c.isReading {
@@ -486,11 +486,11 @@ func (c *codec) calendarLimit(tag uint64, limit *calendar.Limit) {
 
 		// Search for the name from Minute, which is the last unit, down to 0, which is no unit.
 		limit.Unit = calendar.Minute
-		for limit.Unit > 0 && limit.Unit.String() != unitName {
+		for limit.Unit > 0 && limit.Unit.String() != UnitName {
 			limit.Unit--
 		}
-		if limit.Unit.String() != unitName {
-			c.fail("unknown unit %q", unitName)
+		if limit.Unit.String() != UnitName {
+			c.fail("unknown unit %q", UnitName)
 		}
 	}
 	c.endOptional()

@@ -294,7 +294,7 @@ func (d *decider) ask(e *Entry) error {
 	e.Kind = Asked
 	e.Officer = cmp.Or(d.cmd.Officer, d.defaultAsked())
 	if !slices.Contains(d.askable(e.For), e.Officer) {
-		return d.refuse(CodeNeeds, textBadAsked, officerName)
+		return d.refuse(CodeNeeds, textBadAsked, OfficerName)
 	}
 	return d.emit(e)
 }
@@ -317,7 +317,7 @@ func (d *decider) review(e *Entry, verdict Kind) error {
 	case e.Answer == 0 && len(reviewable) == 1: // the only answer need not be named
 		e.Answer = reviewable[0]
 	case d.c.fold.openAnswer(e.Answer) == nil:
-		return d.refuse(CodeNeeds, textNameTheAnswer, answerName)
+		return d.refuse(CodeNeeds, textNameTheAnswer, AnswerName)
 	case !slices.Contains(reviewable, e.Answer):
 		return d.refuse(CodeSeparation, textOwnAnswer)
 	}
@@ -368,7 +368,7 @@ func (d *decider) askForm(o *Option, refused error, _ time.Time) error {
 
 // reviewForm puts the choice of the answer at the top of the form that accepts or returns one. It passes refused on.
 func (d *decider) reviewForm(o *Option, refused error, _ time.Time) error {
-	field := Field{Name: answerName, Title: labelAnswer, Kind: AnswerField, Need: Required, Filled: d.cmd.Answer != 0}
+	field := Field{Name: AnswerName, Title: labelAnswer, Kind: AnswerField, Need: Required, Filled: d.cmd.Answer != 0}
 	for _, seq := range d.reviewable(o.For) {
 		value := strconv.FormatInt(seq, 10)
 		field.Choices = append(field.Choices, Choice{value, i18n.T("entry %s", value)})

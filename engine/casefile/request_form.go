@@ -51,7 +51,7 @@ func (d *decider) askRequestForm(o *Option, refused error, now time.Time) error 
 	named := d.cmd.Request.Name
 	if declared := d.askableRequest(named); declared != nil {
 		if units := d.unitsToAsk(declared); len(units) > 1 {
-			fields = append(fields, d.unitField(unitName, labelUnit, UnitField, units, d.cmd.Request.Unit))
+			fields = append(fields, d.unitField(UnitName, labelUnit, UnitField, units, d.cmd.Request.Unit))
 		}
 	} else if d.m.Advisory() != nil {
 		due := d.requestDueField(now)

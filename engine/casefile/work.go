@@ -91,7 +91,7 @@ func (d *decider) checkAssignee(now time.Time) error {
 	officer := d.cmd.Officer
 	if officer == "" || d.isShutOut(officer) || !d.view.HasRole(officer, holder.Unit, holder.Role) {
 		reason := textBadAssignee(d.unitTitle(holder.Unit), d.holderRoleTitle(), d.presentOfficers(now))
-		return d.refuseWithNames(CodeNeeds, reason, officerName)
+		return d.refuseWithNames(CodeNeeds, reason, OfficerName)
 	}
 	if err := d.refuseIfAsker(officer); err != nil {
 		return err
@@ -174,7 +174,7 @@ func (d *decider) forward(e *Entry) error {
 // the actor, or nil.
 func (d *decider) forwardForm(o *Option, refused error, now time.Time) error {
 	targets := forwardTargets(d.m, d.view, d.m.State(d.c.State), d.c)
-	field := d.unitField(unitName, labelUnit, UnitField, targets, d.cmd.Unit)
+	field := d.unitField(UnitName, labelUnit, UnitField, targets, d.cmd.Unit)
 	o.Fields = append(o.Fields, field)
 	if refused != nil {
 		return refused

@@ -17,6 +17,18 @@ type RefusedError struct {
 	// Detail is the refusal as a response, in the client's language. If somebody else changed the case first, it
 	// has the entries after engine.Command.Base.
 	Detail view.RefusalDetail
+	// Fields lists every bad input if the code is "needs", and is empty otherwise.
+	Fields []FieldError
+}
+
+// FieldError says what is wrong with one key of engine.Command.Input.
+type FieldError struct {
+	// Field is the key.
+	Field string `json:"field"`
+	// Code is "missing", "invalid" or "not_accepted".
+	Code casefile.Problem `json:"code"`
+	// Detail is a sentence that names the input by its title, in the client's language.
+	Detail string `json:"detail"`
 }
 
 // Error returns the case and the reason in English.

@@ -135,10 +135,16 @@ func (s *Snapshot) BackupInfo(ctx context.Context) (store.Copy, error) {
 
 // Refused returns a refusal as an error, with its details.
 func (s *Snapshot) Refused(district, id string, refusal *casefile.Refusal) *errs.RefusedError {
+	var fields []errs.FieldError
+	for _, bad := range refusal.Fields {
+		fields = append(fields, errs.FieldError{Field: bad.Key, Code: bad.Problem, Detail: bad.Reason.In(s.Lang)})
+	}
+
 	return &errs.RefusedError{
 		District: district,
 		Case:     id,
 		Refusal:  refusal,
 		Detail:   presenter.Refusal(refusal, s.Lang),
+		Fields:   fields,
 	}
 }
