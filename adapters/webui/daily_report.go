@@ -26,7 +26,7 @@ const (
 // RenderDailyReport writes the daily report as one self-contained HTML file, in the language that [i18n.Lang.Known]
 // returns for l.
 func RenderDailyReport(w io.Writer, m *externallist.DailyReport, l i18n.Lang) error {
-	return execute(w, "daily_report.html", l, newDailyReportPage(view.NewDailyReport(m), l, false))
+	return templates.Execute(w, "daily_report.html", l, newDailyReportPage(view.NewDailyReport(m), l, false))
 }
 
 // newDailyReportPage builds the digest. If a server shows it, cases link to their pages, and the overview around it
@@ -389,7 +389,7 @@ type UnreadableFile struct {
 // RenderUnreadable writes the page that replaces the daily report when a file cannot be read. It
 // shows the columns found and needed, and how to map an unknown one.
 func RenderUnreadable(w io.Writer, u UnreadableFile, l i18n.Lang) error {
-	return execute(w, "daily_report_unreadable.html", l, struct {
+	return templates.Execute(w, "daily_report_unreadable.html", l, struct {
 		File, Why string
 		Columns   []string
 	}{u.File, u.Reason.In(l), u.Columns})

@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"slices"
 
+	"github.com/motcua/motcua/adapters/internal/slip"
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/procedure"
@@ -91,7 +92,7 @@ func (req *request) showDemo() error {
 		return err
 	}
 	if receipt.Code != "" {
-		page.LookupURL = lookupURL("", receipt.Case, receipt.Code)
+		page.LookupURL = slip.LookupURL("", receipt.Case, receipt.Code)
 	}
 	return req.render(http.StatusOK, "demo.html", page)
 }

@@ -333,7 +333,7 @@ func (req *request) noteVisit() time.Time {
 	}
 
 	userPrefix := url.QueryEscape(req.user.Officer) + "@"
-	setCookie(req.w, visitCookie, userPrefix+req.now.UTC().Format(time.RFC3339Nano), "/", aboutAYear)
+	web.SetCookie(req.w, visitCookie, userPrefix+req.now.UTC().Format(time.RFC3339Nano), "/", web.AboutAYear)
 
 	cookie, err := req.r.Cookie(visitCookie)
 	if err != nil {

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/view"
@@ -22,7 +23,7 @@ type layout struct {
 	HasSearch       bool     // false at the counter, which has its own
 	Day, Clock      string
 	SearchText      string // the content of the search box
-	OtherLanguages  []languageLink
+	OtherLanguages  []web.LanguageLink
 	UntrustedClock  string // says that the clock is in doubt
 	MayConfirmClock bool
 	Epoch           string // says that work was lost lately, or that the district has moved away
@@ -126,14 +127,14 @@ func (req *request) newLayout(title, tab string) layout {
 
 	req.addNavigation(&header, tab)
 	if req.r.Method != http.MethodPost { // the link would lose what was posted
-		header.OtherLanguages = req.otherLanguages()
+		header.OtherLanguages = web.OtherLanguages(req.r)
 	}
 	return header
 }
 
 // newPublicLayout returns the layout of a page that needs no sign-in.
 func (req *request) newPublicLayout(title string) layout {
-	return layout{Title: title, OtherLanguages: req.otherLanguages()}
+	return layout{Title: title, OtherLanguages: web.OtherLanguages(req.r)}
 }
 
 // epochNoticeLife is how long every page names the lost hours. The audit page always does.

@@ -7,6 +7,7 @@ import (
 	"net/url"
 	"slices"
 
+	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/calendar"
@@ -139,9 +140,9 @@ func (req *request) loadLists(part *listsPart) error {
 func (req *request) rememberApplicantsChoice(keepsApplicants bool) {
 	maxAge := -1
 	if keepsApplicants {
-		maxAge = aboutAYear
+		maxAge = web.AboutAYear
 	}
-	setCookie(req.w, applicantsCookie, "keep", "/", maxAge)
+	web.SetCookie(req.w, applicantsCookie, "keep", "/", maxAge)
 }
 
 // completeLists adds what the user may know of the lists of a district, and may do with them.

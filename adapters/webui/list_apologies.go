@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"slices"
 
+	"github.com/motcua/motcua/adapters/internal/slip"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/external"
@@ -21,7 +22,7 @@ type apologiesPage struct {
 	layout
 	Latest string // the date of the list
 	Inputs []*input
-	Slips  []slipPage
+	Slips  []slip.Sheet
 }
 
 // showApologies prints the apologies for the external cases of the URL (?case) or, at first, for the overdue ones that
@@ -47,13 +48,13 @@ func (req *request) showApologies() error {
 	for _, code := range codes {
 		// ErrNotFound means that the case is unknown or has no apology, as when its list gives it no running due date.
 		// The form reports that, and the other apologies are still printed.
-		slip, err := req.client.Slip(req.ctx(), engine.SlipQuery{Kind: view.SlipApology, Case: code})
+		letter, err := req.client.Slip(req.ctx(), engine.SlipQuery{Kind: view.SlipApology, Case: code})
 		if err != nil && !errors.Is(err, engine.ErrNotFound) {
 			return err
 		}
 		// The URL can also name one of the engine's own cases. Its apology is on record, which shows in its having a
 		// date already, and must not be printed with another date or reason.
-		isOnRecord := slip.Due != ""
+		isOnRecord := letter.Due != ""
 		if errors.Is(err, engine.ErrNotFound) || isOnRecord {
 			ticked.refuse("Case %s needs no apology.", code)
 			continue
@@ -62,12 +63,12 @@ func (req *request) showApologies() error {
 		if !ticked.offers(code) { // the URL can name a case that askApologyCases does not offer
 			ticked.Choices = append(ticked.Choices, view.Choice{Value: code, Title: externallist.Number(code)})
 		}
-		slip.Reason = reason.Value()
+		letter.Reason = reason.Value()
 		if due != 0 {
 			newDate := i18n.T("weekday_and_date::%s %s", i18n.Weekday(due.Weekday()), req.cal.Zone().FormatDate(due))
-			slip.Due = newDate.In(slip.Language)
+			letter.Due = newDate.In(letter.Language)
 		}
-		page.Slips = append(page.Slips, slipPage{Slip: slip})
+		page.Slips = append(page.Slips, slip.Sheet{Slip: letter})
 	}
 
 	return req.render(http.StatusOK, "list_apologies.html", page)

@@ -3,10 +3,10 @@ package webui
 import (
 	"cmp"
 	"net/http"
-	"net/url"
 	"strings"
 	"time"
 
+	"github.com/motcua/motcua/adapters/internal/slip"
 	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
@@ -18,7 +18,7 @@ import (
 // lookupPage tells anyone who holds a receipt where the case is and what they must do. It
 // names no person.
 type lookupPage struct {
-	OtherLanguages  []languageLink
+	OtherLanguages  []web.LanguageLink
 	Number, Letters string
 	Error           string
 	IsSent          bool // the applicant has just sent documents
@@ -51,11 +51,6 @@ func (req *request) siteURL() string {
 	return cmp.Or(strings.TrimSuffix(req.PublicURL, "/"), scheme+req.r.Host)
 }
 
-// lookupURL returns the target of the QR code on a receipt.
-func lookupURL(site, number, letters string) string {
-	return site + buildURL("/lookup", url.Values{"number": {number}, "letters": {letters}})
-}
-
 // showLookup shows the public look-up page. A wrong number and wrong letters get the same response.
 func (req *request) showLookup() error {
 	query := req.r.URL.Query()
@@ -79,7 +74,7 @@ func (req *request) lookUp(status int, page lookupPage) error {
 }
 
 func (req *request) renderLookup(status int, p lookupPage) error {
-	p.OtherLanguages = req.otherLanguages()
+	p.OtherLanguages = web.OtherLanguages(req.r)
 	return req.render(status, "lookup.html", p)
 }
 
@@ -124,7 +119,7 @@ func (p *lookupPage) fill(req *request, progress *view.Progress) {
 	p.Hours = req.say("Open on %s %s: %s", weekday, view.ShortDate(day).In(req.lang), formatHours(cal.Hours(day)))
 	p.CounterHours = req.counterHours(cal, cal.DateOf(progress.Now))
 
-	p.SupplyURL = lookupURL("", progress.Number, p.Letters) + "&base=" + progress.Base
+	p.SupplyURL = slip.LookupURL("", progress.Number, p.Letters) + "&base=" + progress.Base
 	p.MaxFileMB = engine.MaxSupplyFileSize >> 20
 	p.MaxFiles = engine.MaxSupplyFiles
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/motcua/motcua/adapters/internal/slip"
 	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine"
 )
@@ -25,7 +26,7 @@ func (req *request) supply() error {
 	if err != nil {
 		return req.renderFailedSupply(lookupPage{Number: number, Letters: letters}, err)
 	}
-	return req.redirect(lookupURL("", number, letters) + "&sent=1")
+	return req.redirect(slip.LookupURL("", number, letters) + "&sent=1")
 }
 
 // renderFailedSupply shows the look-up page with the reason why no document was received.

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"net/http"
 
+	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/notification"
@@ -73,7 +74,7 @@ func (req *request) askNotifications(
 
 	language := form.ask("language", "select", req.say("Language of the notifications"), string(settings.Language))
 	for _, lang := range i18n.Languages() {
-		language.Choices = append(language.Choices, view.Choice{Value: string(lang), Title: languageName(lang)})
+		language.Choices = append(language.Choices, view.Choice{Value: string(lang), Title: web.LanguageName(lang)})
 	}
 	settings.Language = i18n.Lang(language.Value())
 

@@ -6,6 +6,7 @@ import (
 	"html/template"
 	"time"
 
+	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/auth"
@@ -153,7 +154,7 @@ func (req *request) mapPeriods(current view.Period) (periods []mapPeriod) {
 	add := func(period view.Period, title string) {
 		query := req.r.URL.Query()
 		query.Set("period", string(period))
-		periods = append(periods, mapPeriod{Title: title, URL: withQuery(req.r, query), IsCurrent: period == current})
+		periods = append(periods, mapPeriod{Title: title, URL: web.WithQuery(req.r, query), IsCurrent: period == current})
 	}
 
 	today := req.cal.DateOf(req.now)

@@ -425,7 +425,7 @@ func (req *request) postReception() error {
 		}
 		return err
 	}
-	setCookie(req.w, procedureCookie, opening.Procedure, "/reception", aboutTwelveDays)
+	web.SetCookie(req.w, procedureCookie, opening.Procedure, "/reception", aboutTwelveDays)
 
 	hasReceipt := slices.Contains(opened.Entry.Issued, procedure.Receipt)
 	if !hasReceipt && form.Get("later") == "" {

@@ -1,12 +1,10 @@
 package webui
 
 import (
-	"bytes"
 	"context"
 	"net/http"
 	"net/url"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/motcua/motcua/adapters/internal/web"
@@ -114,25 +112,9 @@ func (req *request) actorIn(c *view.Case) string {
 
 func caseURL(number string) string { return "/cases/" + url.PathEscape(number) }
 
-// pageBuffers holds the buffers of render.
-var pageBuffers = sync.Pool{New: func() any { return new(bytes.Buffer) }}
-
-// render writes a page. It buffers the output, so that nothing is sent if the template
-// fails.
+// render responds with a page. Nothing is sent if the template fails.
 func (req *request) render(status int, name string, model any) error {
-	body := pageBuffers.Get().(*bytes.Buffer)
-	defer pageBuffers.Put(body)
-	body.Reset()
-	if err := execute(body, name, req.lang, model); err != nil {
-		return err
-	}
-
-	header := req.w.Header()
-	header.Set("Content-Type", "text/html; charset=utf-8")
-	header.Set("Content-Security-Policy", "default-src 'self'; base-uri 'none'; form-action 'self'; frame-ancestors 'none'; object-src 'none'")
-	req.w.WriteHeader(status)
-	_, _ = req.w.Write(web.RequestOf(req.ctx()).Rebase(body.Bytes())) // a failed write means that the client has gone
-	return nil
+	return templates.Respond(req.w, req.r, status, name, req.lang, model)
 }
 
 // redirect sends the browser to another page. It returns nil, so that a handler can end with it.
@@ -145,69 +127,5 @@ func buildURL(path string, q url.Values) string {
 	return (&url.URL{Path: path, RawQuery: q.Encode()}).String()
 }
 
-// withQuery returns the address of a request with another query. An escaped slash stays escaped.
-func withQuery(r *http.Request, q url.Values) string {
-	return (&url.URL{Path: r.URL.Path, RawPath: r.URL.RawPath, RawQuery: q.Encode()}).String()
-}
-
-// Cookie lifetimes in seconds.
-const (
-	aboutAYear      = 1 << 25
-	aboutTwelveDays = 1 << 20
-)
-
-// setCookie sets a cookie that scripts cannot read. maxAge is as in [http.Cookie].
-func setCookie(w http.ResponseWriter, name, value, path string, maxAge int) {
-	http.SetCookie(w, &http.Cookie{
-		Name:     name,
-		Value:    value,
-		Path:     path,
-		MaxAge:   maxAge,
-		HttpOnly: true,
-		SameSite: http.SameSiteLaxMode,
-	})
-}
-
-// switchLanguage handles ?lang= by storing the choice in a cookie and redirecting to the
-// same page. It reports whether it has responded.
-func switchLanguage(w http.ResponseWriter, r *http.Request) bool {
-	query := r.URL.Query()
-	if !query.Has("lang") {
-		return false
-	}
-
-	lang := i18n.Lang(query.Get("lang")).Known()
-	setCookie(w, web.LanguageCookie, string(lang), "/", aboutAYear)
-	query.Del("lang")
-	http.Redirect(w, r, withQuery(r, query), http.StatusSeeOther)
-	return true
-}
-
-// languageLink leads to the current page in another language.
-type languageLink struct {
-	Lang      i18n.Lang
-	Name, URL string
-}
-
-// otherLanguages returns a link for each language but the current one.
-func (req *request) otherLanguages() []languageLink {
-	q := req.r.URL.Query()
-	var links []languageLink
-	for _, l := range i18n.Languages() {
-		if l == req.lang {
-			continue
-		}
-		q.Set("lang", string(l))
-		links = append(links, languageLink{Lang: l, Name: languageName(l), URL: withQuery(req.r, q)})
-	}
-	return links
-}
-
-// languageName returns what a language calls itself, or its code if its catalogue does not say.
-func languageName(l i18n.Lang) string {
-	name := say(l, "name_of_this_language::English")
-	if l != i18n.EN && name == "English" {
-		return string(l)
-	}
-	return name
-}
+// aboutTwelveDays is the lifetime of a cookie, in seconds.
+const aboutTwelveDays = 1 << 20

@@ -14,6 +14,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine"
 )
 
@@ -82,7 +83,7 @@ func (h *savedForms) sign(text string) string {
 // markOwner gives ownerCookie to the browser of a signed-in officer.
 func (h *savedForms) markOwner(w http.ResponseWriter, r *http.Request, who engine.Identity) {
 	if owner := h.ownerOf(who); h.sender(r) != owner {
-		setCookie(w, ownerCookie, owner, "/", 0)
+		web.SetCookie(w, ownerCookie, owner, "/", 0)
 	}
 }
 

@@ -177,7 +177,7 @@ func (s *server) mountProcedurePages(mux *http.ServeMux) {
 // error, the error page is rendered.
 func (s *server) handle(handler func(*request) error) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
-		if switchLanguage(w, r) { // the request only chose a language, and has been answered
+		if web.SwitchLanguage(w, r) { // the request only chose a language, and has been answered
 			return
 		}
 
@@ -213,7 +213,7 @@ func (s *server) entranceURL(w http.ResponseWriter, r *http.Request) string {
 // handlePublic adapts the handler of a page that needs no sign-in.
 func (s *server) handlePublic(handler func(*request) error) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
-		if switchLanguage(w, r) {
+		if web.SwitchLanguage(w, r) {
 			return
 		}
 

@@ -2,14 +2,12 @@ package webui
 
 import (
 	"cmp"
-	"html/template"
 	"io"
 	"net/http"
 	"net/url"
 	"strconv"
-	"strings"
 
-	"github.com/motcua/motcua/adapters/render"
+	"github.com/motcua/motcua/adapters/internal/slip"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
@@ -20,24 +18,16 @@ import (
 // are prescribed by law.
 type slipPage struct {
 	layout
-	Slip    view.Slip
+	slip.Sheet
 	CaseURL string // "" for the register
 	// Next is the move that the user can make at once, from the receipt.
 	Next *moveButton
 	// CorrectURL is set on a receipt, where a mistake is often noticed first, if the user can correct the case.
 	CorrectURL string
-	// Letters and QRCode let the applicant look the case up at Site.
-	Letters, Site string
-	QRCode        template.HTML
 
-	// For the register: On is the day or month shown, Month the month that contains it, and
-	// First the number of the first row.
+	// For the register: On is the day or month shown, and Month the month that contains it.
 	On, Month, NextURL string
-	First              int
 }
-
-// Row returns the number of the register row with index i.
-func (p slipPage) Row(i int) int { return p.First + i }
 
 // slipTitles holds the titles of slips for page titles.
 var slipTitles = map[view.SlipKind]i18n.Text{
@@ -61,7 +51,7 @@ func (req *request) showSlip() error {
 
 	// If entry is missing or is no number, seq is 0, which means the latest slip.
 	seq, _ := strconv.ParseInt(req.r.URL.Query().Get("entry"), 10, 64)
-	slip, err := req.client.Slip(req.ctx(), engine.SlipQuery{Kind: kind, Case: ref, Entry: seq})
+	filled, err := req.client.Slip(req.ctx(), engine.SlipQuery{Kind: kind, Case: ref, Entry: seq})
 	if err != nil {
 		return err
 	}
@@ -70,11 +60,11 @@ func (req *request) showSlip() error {
 	if req.IsInternal { // applicants cannot open the look-up
 		site = ""
 	}
-	page, err := newSlipPage(&slip, site)
+	sheet, err := slip.New(&filled, site)
 	if err != nil {
 		return err
 	}
-	page.layout = req.newLayout(title.In(req.lang), "")
+	page := slipPage{layout: req.newLayout(title.In(req.lang), ""), Sheet: sheet}
 	page.CaseURL = caseURL(ref) // the slip of a child case may carry the number of the applicant's case instead
 
 	if kind == view.SlipReceipt {
@@ -103,27 +93,10 @@ func (req *request) addReceiptActions(page *slipPage, ref string) error {
 	return nil
 }
 
-func newSlipPage(slip *view.Slip, site string) (p slipPage, err error) {
-	p = slipPage{Slip: *slip, Letters: slip.Code, Site: strings.TrimSuffix(site, "/")}
-	if slip.Code == "" || site == "" {
-		return p, nil
-	}
-	code, err := render.QRCode(lookupURL(site, slip.Case, slip.Code))
-	if err != nil {
-		return slipPage{}, err
-	}
-	p.QRCode = template.HTML(code)
-	return p, nil
-}
-
 // RenderSlip writes the slip of a case as a self-contained page for printing. site is the server's
 // public address, for the look-up on a receipt. If it is empty, the receipt has no QR code.
-func RenderSlip(w io.Writer, slip *view.Slip, site string) error {
-	p, err := newSlipPage(slip, site)
-	if err != nil {
-		return err
-	}
-	return execute(w, "slipAlone", slip.Language, p)
+func RenderSlip(w io.Writer, filled *view.Slip, site string) error {
+	return slip.Write(w, filled, site)
 }
 
 // registerPageSize is the number of cases on a page of the register.
@@ -143,7 +116,7 @@ func (req *request) showRegister() error {
 		layout: req.newLayout(slipTitles[view.SlipRegister].In(req.lang), ""),
 		On:     on,
 		Month:  from.String()[:len("2006-01")],
-		First:  max(first, 1),
+		Sheet:  slip.Sheet{First: max(first, 1)},
 	}
 	page.Slip, err = req.client.Slip(req.ctx(), engine.SlipQuery{
 		Kind:  view.SlipRegister,

@@ -5,20 +5,17 @@ import (
 	"crypto/sha256"
 	"embed"
 	"encoding/hex"
-	"fmt"
 	"html/template"
-	"io"
 	"io/fs"
 	"net/http"
 	"path"
 	"strings"
 	"sync"
-	"text/template/parse"
 	"time"
 
+	"github.com/motcua/motcua/adapters/internal/slip"
 	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/adapters/render"
-	"github.com/motcua/motcua/engine/i18n"
 )
 
 var (
@@ -32,88 +29,11 @@ var (
 	icon []byte
 )
 
-// templates holds the parsed templates for each language. They are parsed on first use,
-// which halves the start-up time of a program that renders no page. In a template, say
-// takes an [i18n.Msg] and its arguments. So does sayVI, for the prescribed forms, which are
-// in Vietnamese on a page of any language.
-var templates = sync.OnceValue(func() map[i18n.Lang]func() *template.Template {
-	all := map[i18n.Lang]func() *template.Template{}
-	for _, l := range i18n.Languages() {
-		all[l] = lazyTemplates(l)
-	}
-	return all
+var templates = web.NewTemplates(templateFiles, template.FuncMap{
+	"effect":     newEffectRow,
+	"inlineHead": inlineHead,
+	"linkedHead": linkedHead,
 })
-
-// lazyTemplates returns a function that gives the templates of a language. It parses them on its first call.
-func lazyTemplates(l i18n.Lang) func() *template.Template {
-	return sync.OnceValue(func() *template.Template {
-		funcs := template.FuncMap{
-			"say":        func(msg i18n.Msg, args ...any) string { return say(l, msg, args...) },
-			"sayVI":      func(msg i18n.Msg, args ...any) string { return say(i18n.VI, msg, args...) },
-			"lang":       func() i18n.Lang { return l },
-			"effect":     newEffectRow,
-			"inlineHead": inlineHead,
-			"linkedHead": linkedHead,
-		}
-		all := template.Must(template.New("").Funcs(funcs).ParseFS(templateFiles, "*.html"))
-
-		for _, t := range all.Templates() {
-			if t.Tree != nil { // the unnamed root template has no text
-				translate(t.Tree.Root, l)
-			}
-		}
-		return all
-	})
-}
-
-// translate replaces each action that is just say with one string by its text, so that it costs no
-// calls by reflection whenever a page is written.
-func translate(list *parse.ListNode, l i18n.Lang) {
-	if list == nil { // a branch without an else, or a node that is no branch
-		return
-	}
-
-	for i, node := range list.Nodes {
-		var branch parse.BranchNode
-		switch n := node.(type) {
-		case *parse.IfNode:
-			branch = n.BranchNode
-		case *parse.WithNode:
-			branch = n.BranchNode
-		case *parse.RangeNode:
-			branch = n.BranchNode
-		case *parse.ActionNode:
-			if msg, ok := constantText(n.Pipe); ok {
-				escaped := template.HTMLEscapeString(msg.In(l)) // html/template does not escape a text node
-				list.Nodes[i] = &parse.TextNode{NodeType: parse.NodeText, Pos: n.Pos, Text: []byte(escaped)}
-			}
-		}
-
-		translate(branch.List, l)
-		translate(branch.ElseList, l)
-	}
-}
-
-// constantText returns the text of a pipeline that is just say with one string.
-func constantText(pipe *parse.PipeNode) (_ i18n.Msg, ok bool) {
-	args := pipe.Cmds[0].Args
-	if len(pipe.Decl) > 0 || len(pipe.Cmds) > 1 || len(args) != 2 || args[0].String() != "say" {
-		return "", false
-	}
-	msg, ok := args[1].(*parse.StringNode)
-	if !ok {
-		return "", false
-	}
-	return i18n.Msg(msg.Text), true
-}
-
-// execute runs the named template.
-func execute(w io.Writer, name string, l i18n.Lang, model any) error {
-	if err := templates()[l.Known()]().ExecuteTemplate(w, name, model); err != nil {
-		return fmt.Errorf("the page cannot be written: %w", err)
-	}
-	return nil
-}
 
 // assetPrefix is the path of the style sheet, the script, the icon and the guide's pictures. Their names
 // contain a hash of their content, so browsers can cache them for ever.
@@ -167,13 +87,14 @@ func serveAsset(w http.ResponseWriter, r *http.Request) {
 	http.ServeContent(w, r, path.Base(r.URL.Path), time.Time{}, bytes.NewReader(content))
 }
 
-// styleSheet returns the complete style sheet: the shared base, the picture of a case, the process map, and
-// the files of the folder style in the order of their names.
+// styleSheet returns the complete style sheet: the shared base, the picture of a case, the process map, the slips,
+// and the files of the folder style in the order of their names.
 func styleSheet() string {
 	var sheet strings.Builder
 	sheet.WriteString(web.Style)
 	sheet.WriteString(render.TimelineStyle)
 	sheet.WriteString(render.MapStyle)
+	sheet.WriteString(slip.Style)
 
 	names, _ := fs.Glob(styleFiles, "style/*.css") // the pattern is valid
 	for _, name := range names {

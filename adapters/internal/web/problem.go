@@ -1,6 +1,6 @@
-// Package web has what the API and the web UI share: the one table from an error to its
-// code, HTTP status and title, the id, base path, language and time limit of a request, the base
-// style sheet, and the hashes of a Content-Security-Policy.
+// Package web has what the API, the web UI and the public pages share: the one table from an error to its
+// code, HTTP status and title, the id, base path, language and time limit of a request, templates in every
+// language, the base style sheet, downloads, and the hashes of a Content-Security-Policy.
 package web
 
 import (
