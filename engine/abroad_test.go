@@ -137,7 +137,8 @@ func (b *borough) at(local string) time.Time {
 func (b *borough) open(key, local string) engine.Result {
 	b.Helper()
 	r, err := b.op.OpenCase(b.Context(), engine.Opening{Procedure: "permit", Key: key, Command: engine.Command{
-		Actor: "alice", At: b.at(local), Values: map[string]string{"name": "Jo Bloggs", "cost": "25000"}, Documents: map[string]string{"form": engine.OnPaper},
+		Actor: "alice", At: b.at(local),
+		Input: map[string]any{"name": "Jo Bloggs", "cost": "25000", "form": engine.OnPaper},
 	}})
 	if err != nil {
 		b.Fatal(err)
@@ -158,20 +159,23 @@ func (b *borough) expect(text string, parts ...string) {
 func (b *borough) work() {
 	ctx := b.Context()
 	b.see(b.op.Describe(ctx, b.open("P1", "2026-06-09T00:30")))
-	why, later := map[string]string{"reason": "Unclear"}, map[string]string{"reason": "Busy", "promised": "2026-09-30"}
-	ask := engine.Command{Actor: "alice", Event: "ask", Values: why, Lacks: []string{"plan"}}
-	supply := engine.Command{Actor: "alice", Event: "supplied", Documents: map[string]string{"plan": engine.OnPaper}}
+	later := map[string]any{"reason": "Busy", "promised": "2026-09-30"}
+	ask := engine.Command{
+		Actor: "alice", Event: "ask",
+		Input: map[string]any{"reason": "Unclear", "lacks": []string{"plan"}},
+	}
+	supply := engine.Command{Actor: "alice", Event: "supplied", Input: map[string]any{"plan": engine.OnPaper}}
 	pass, back := engine.Command{Actor: "alice", Event: "pass"}, engine.Command{Actor: "bob", Event: "send_back"}
-	for i, cmd := range []engine.Command{pass, back, pass, back, pass, back, ask, supply, ask, supply, pass, {Actor: "bob", Event: "apologise", Values: later}} {
+	for i, cmd := range []engine.Command{pass, back, pass, back, pass, back, ask, supply, ask, supply, pass, {Actor: "bob", Event: "apologise", Input: later}} {
 		cmd.At = b.at("2026-06-15T10:00").AddDate(0, 0, 7*i)
 		r, err := b.op.Do(ctx, "P1", cmd)
 		b.see(nil, err)
 		b.see(b.op.Describe(ctx, r))
 		b.see(b.op.Options(ctx, "P1", engine.Opening{Command: engine.Command{Actor: cmd.Actor}}))
 	}
-	for _, values := range []map[string]string{{}, {"name": "Jo", "cost": "a lot"}, {"name": "Jo", "cost": "1", "size": "2"}} {
+	for _, values := range []map[string]any{{}, {"name": "Jo", "cost": "a lot"}, {"name": "Jo", "cost": "1", "size": "2"}} {
 		for _, typed := range []bool{false, true} {
-			_, err := b.op.OpenCase(ctx, engine.Opening{Procedure: "permit", Command: engine.Command{Actor: "alice", Values: values, Typed: typed}})
+			_, err := b.op.OpenCase(ctx, engine.Opening{Procedure: "permit", Command: engine.Command{Actor: "alice", Input: values, Typed: typed}})
 			b.seeError(err)
 		}
 	}

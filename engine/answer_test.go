@@ -60,11 +60,11 @@ func TestAQuestionFindsWhoCanAnswer(t *testing.T) {
 	}
 	answered := 0
 	for n := ask("an"); n != nil; n = ask("an") {
-		cmd := engine.Command{Actor: "an", Event: n.Event, Values: map[string]string{}}
+		cmd := engine.Command{Actor: "an", Event: n.Event, Input: map[string]any{}}
 		for _, f := range n.Fields {
 			switch f.Kind {
 			case casefile.ReasonField:
-				cmd.Values[f.Name] = "the scanner was broken"
+				cmd.Input[f.Name] = "the scanner was broken"
 			default:
 				t.Fatalf("%+v is asked for", f)
 			}
@@ -100,7 +100,7 @@ func TestAQuestionFindsWhoCanAnswer(t *testing.T) {
 		t.Error("the answer is not the last entry")
 	}
 	var refused *engine.RefusedError
-	_, err := c.Do(t.Context(), id, engine.Command{Actor: "an", Event: engine.AnswerFinding, Finding: "idle:99", Values: map[string]string{"reason": "x"}})
+	_, err := c.Do(t.Context(), id, engine.Command{Actor: "an", Event: engine.AnswerFinding, Finding: "idle:99", Input: map[string]any{"reason": "x"}})
 	if !errors.As(err, &refused) || refused.Refusal.Code != casefile.CodeNoFinding {
 		t.Errorf("an answer to nothing: %v", err)
 	}
@@ -125,7 +125,7 @@ func TestOneDelayIsOneItem(t *testing.T) {
 	friday := Monday.AddDate(0, 0, 4)
 	Must(t, c.Advance(t.Context(), friday))
 	answer := func(actor string) error {
-		_, err := c.Do(t.Context(), id, engine.Command{Actor: actor, Event: engine.AnswerFinding, Values: map[string]string{"reason": "x"}})
+		_, err := c.Do(t.Context(), id, engine.Command{Actor: actor, Event: engine.AnswerFinding, Input: map[string]any{"reason": "x"}})
 		return err
 	}
 	doc := c.CaseOf("ward", id)

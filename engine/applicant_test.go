@@ -40,9 +40,9 @@ states:
 type filer struct{ id, number, name string }
 
 func (f filer) opening() engine.Opening {
-	o := engine.Opening{Procedure: "permit", Applicant: f.id, Command: engine.Command{Actor: "an", Values: map[string]string{"name": f.name}}}
+	o := engine.Opening{Procedure: "permit", Applicant: f.id, Command: engine.Command{Actor: "an", Input: map[string]any{"name": f.name}}}
 	if f.number != "" {
-		o.Values["number"] = f.number
+		o.Input["number"] = f.number
 	}
 	return o
 }
@@ -134,7 +134,7 @@ func TestTheFormOfAReplacementShowsTheDateThatItTakesOver(t *testing.T) {
 	c := CityRunning(t, permitWithNumber)
 	tu, mai := filer{name: "Hà Văn Tư"}, filer{name: "Lê Thị Mai"}
 	voided := tu.file(c, march(2, 9)).ID
-	Must(t, ErrOf(c.Do(t.Context(), voided, engine.Command{Event: engine.Void, Actor: "an", Values: anyReason})))
+	Must(t, ErrOf(c.Do(t.Context(), voided, engine.Command{Event: engine.Void, Actor: "an", Input: anyReason})))
 	Must(t, c.Advance(t.Context(), march(4, 9)))
 	blank := engine.Opening{Procedure: "permit", Follows: voided, Command: engine.Command{Actor: "an"}}
 	for name, x := range map[string]struct {
@@ -159,11 +159,11 @@ func TestAPortalShowsTheDateOfAVoidedCaseOnlyToItsApplicant(t *testing.T) {
 	online := func(id string) *engine.Client {
 		return c.As(engine.Identity{District: "ward", Applicant: id, Service: portal})
 	}
-	o := engine.Opening{Procedure: "permit", Command: engine.Command{Values: map[string]string{"name": "Hà Văn Tư"}}}
+	o := engine.Opening{Procedure: "permit", Command: engine.Command{Input: map[string]any{"name": "Hà Văn Tư"}}}
 	Must(t, c.Advance(t.Context(), march(2, 10)))
 	first, err := online("tu").OpenCase(t.Context(), o)
 	Must(t, err)
-	Must(t, ErrOf(c.Do(t.Context(), first.Case, engine.Command{Event: engine.Void, Actor: "an", Values: anyReason})))
+	Must(t, ErrOf(c.Do(t.Context(), first.Case, engine.Command{Event: engine.Void, Actor: "an", Input: anyReason})))
 	Must(t, c.Advance(t.Context(), march(4, 9)))
 	for id, due := range map[string]time.Time{"tu": march(6, 17), "namesake": march(10, 17)} {
 		form, err := online(id).Options(t.Context(), "", o)
@@ -187,7 +187,7 @@ func TestAnApplicantDoesNotFollowTheVoidedCaseOfANamesake(t *testing.T) {
 	c := CityRunning(t, Replaced(permitWithNumber, "by: [desk], needs", "by: [desk, applicant], needs"))
 	tu := filer{name: "Hà Văn Tư"}
 	voided := tu.file(c, Monday).ID
-	Must(t, ErrOf(c.Do(t.Context(), voided, engine.Command{Event: engine.Void, Actor: "an", Values: anyReason})))
+	Must(t, ErrOf(c.Do(t.Context(), voided, engine.Command{Event: engine.Void, Actor: "an", Input: anyReason})))
 	online := filer{id: "b", name: tu.name}.opening()
 	online.Actor = engine.Applicant
 	opened, err := c.OpenCase(t.Context(), online)

@@ -98,7 +98,8 @@ func newAsking(t *testing.T, districts ...string) *asking {
 	}
 	Must(t, c.Advance(t.Context(), Monday))
 	opened, err := c.Within("ward").OpenCase(t.Context(), engine.Opening{Procedure: "licence", Command: engine.Command{
-		Actor: "chi", Values: map[string]string{"about": "Lê Văn C"}, Documents: map[string]string{"plan": ScanID},
+		Actor: "chi",
+		Input: map[string]any{"about": "Lê Văn C", "plan": ScanID},
 	}})
 	Must(t, err)
 	return &asking{c, opened.Case}
@@ -111,7 +112,7 @@ func (a *asking) do(district, id string, cmd engine.Command) error {
 	Must(a.T, err)
 	a.advance(now.Add(time.Minute))
 	if slices.Contains([]string{"object", "note", engine.Reopen, "forward"}, cmd.Event) {
-		cmd.Values = map[string]string{"reason": "Thiếu lối thoát"}
+		cmd = WithInput(cmd, engine.Reason, "Thiếu lối thoát")
 	}
 	_, err = a.Within(district).Do(a.T.Context(), id, cmd)
 	Must(a.T, a.RunOnce(a.T.Context()))
@@ -158,15 +159,18 @@ func TestAnAskerCannotDealWithTheOpinion(t *testing.T) {
 		{Event: "object", Actor: "an"},
 		{Event: "agree", Actor: "an", For: "dung"},
 		{Event: "claim", Actor: "an"},
-		{Event: "forward", Actor: "an", Unit: "desk"},
-		{Event: "assign", Actor: "an", Officer: "an"},
+		{Event: "forward", Actor: "an", Input: map[string]any{"unit": "desk"}},
+		{Event: "assign", Actor: "an", Input: map[string]any{"officer": "an"}},
 	} {
 		a.mustRefuse(casefile.CodeSeparation, "ward", request, cmd)
 	}
 	if a.isWorkOf("ward", "an", request) || !a.isWorkOf("ward", "chi", request) {
 		t.Error("the request must be the work of Chi, and not of An")
 	}
-	Must(t, a.do("ward", request, engine.Command{Event: "assign", Actor: "an", Officer: "chi"}))
+	Must(t, a.do("ward", request, engine.Command{
+		Event: "assign", Actor: "an",
+		Input: map[string]any{"officer": "chi"},
+	}))
 	Must(t, a.do("ward", request, engine.Command{Event: "agree", Actor: "chi"})) // opening the parent is not asking
 	a.CheckAudit()
 }
@@ -247,8 +251,14 @@ func TestADistrictThatConsentsAnswersWithoutSeeingTheCase(t *testing.T) {
 	}
 	a.mustRefuse(casefile.CodeNotYours, "brigade", request, engine.Command{Event: "agree", Actor: "khoa"})
 	a.mustRefuse(casefile.CodeNotYours, "brigade", request, engine.Command{Event: "agree", Actor: "gam"})
-	a.mustRefuse(casefile.CodeNeeds, "brigade", request, engine.Command{Event: "assign", Actor: "hoa", Officer: "khoa"})
-	Must(t, a.do("brigade", request, engine.Command{Event: "assign", Actor: "hoa", Officer: "an"}))
+	a.mustRefuse(casefile.CodeNeeds, "brigade", request, engine.Command{
+		Event: "assign", Actor: "hoa",
+		Input: map[string]any{"officer": "khoa"},
+	})
+	Must(t, a.do("brigade", request, engine.Command{
+		Event: "assign", Actor: "hoa",
+		Input: map[string]any{"officer": "an"},
+	}))
 	Must(t, a.do("brigade", request, engine.Command{Event: "note", Actor: "an"}))
 	Must(t, ErrOf(an.Do(t.Context(), request, engine.Command{Event: "agree"})))
 	Must(t, a.RunOnce(t.Context()))

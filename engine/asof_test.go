@@ -82,7 +82,7 @@ func TestAsOfIsWhatWasTrueThen(t *testing.T) {
 					}
 				}
 				if slices.Contains([]string{"more", "back", "object"}, cmd.Event) {
-					cmd.Values = map[string]string{"reason": "why"}
+					cmd.Input = map[string]any{"reason": "why"}
 				}
 				withdrawn = cmd.Event == "withdraw"
 				var said []string

@@ -51,7 +51,7 @@ func newAssigningCity(t *testing.T) assigningCity {
 // deskOpening opens a permit at the main desk.
 func deskOpening(commandID string) engine.Opening {
 	opening := PermitOpening(commandID)
-	opening.Unit = "desk"
+	opening.Input[engine.Unit] = "desk"
 	return opening
 }
 
@@ -108,7 +108,7 @@ func TestAnAutomaticAssignmentDoesNotLockTheCase(t *testing.T) {
 	}
 
 	// The case officer prevails over the rule, by which An would win the tie.
-	back := engine.Command{Event: "back", Actor: "chi", Values: map[string]string{engine.Reason: "thiếu"}}
+	back := engine.Command{Event: "back", Actor: "chi", Input: map[string]any{engine.Reason: "thiếu"}}
 	returned, err := c.Do(t.Context(), id, back)
 	Must(t, err)
 	if holder := returned.Entry.Holder; holder.Officer != "binh" || !holder.Returned || holder.AutoAssigned {
@@ -121,7 +121,7 @@ func TestWhichCommandsAssignAutomatically(t *testing.T) {
 	c := newAssigningCity(t)
 
 	named := deskOpening("")
-	named.Officer = "binh"
+	named.Input[engine.Officer] = "binh"
 	if id := c.open(named, "binh"); !c.Row("ward", id).Holder.IsLocked() {
 		t.Error("a named officer's case is not locked")
 	}
@@ -130,7 +130,10 @@ func TestWhichCommandsAssignAutomatically(t *testing.T) {
 	online.Actor = engine.Applicant
 	id := c.open(online, "an")
 
-	forward := engine.Command{Event: engine.Forward, Actor: "an", Unit: "annex", Values: map[string]string{engine.Reason: "gần"}}
+	forward := engine.Command{
+		Event: engine.Forward, Actor: "an",
+		Input: map[string]any{"unit": "annex", engine.Reason: "gần"},
+	}
 	forwarded, err := c.Do(t.Context(), id, forward)
 	Must(t, err)
 	c.wantOfficer(forwarded, "xuan")

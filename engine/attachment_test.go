@@ -62,7 +62,7 @@ func TestAnAttachmentLivesWithItsCase(t *testing.T) {
 	c, attachments, ahead := cityWithAttachments(t)
 	form := "%PDF-1.7 the form"
 	o := PermitOpening("one")
-	o.Documents = map[string]string{"form": receive(c, form).ID}
+	o.Input["form"] = receive(c, form).ID
 	a, err := c.OpenCase(t.Context(), o)
 	if err != nil {
 		t.Fatal(err)
@@ -93,7 +93,7 @@ func TestAnAttachmentLivesWithItsCase(t *testing.T) {
 	}
 
 	// An attachment that nobody hands in is removed after a day; the others stay.
-	o.Documents = map[string]string{"form": receive(c, "never used").ID}
+	o.Input["form"] = receive(c, "never used").ID
 	*ahead = 24 * time.Hour
 	if _, err := c.OpenCase(t.Context(), o); !errors.Is(err, engine.ErrInvalid) || !strings.Contains(err.Error(), "more than a day ago") {
 		t.Error(err)
@@ -159,7 +159,7 @@ func TestARetryIsAnsweredAlthoughItsAttachmentFailsToClose(t *testing.T) {
 	c.Load(Ward)
 
 	opening := PermitOpening("one")
-	opening.Documents = map[string]string{"form": receive(c, "form").ID}
+	opening.Input["form"] = receive(c, "form").ID
 	_, err := c.OpenCase(t.Context(), opening)
 	Must(t, err)
 
@@ -172,7 +172,7 @@ func TestARetryIsAnsweredAlthoughItsAttachmentFailsToClose(t *testing.T) {
 func TestAnAttachmentThatACaseNamesIsNotThrownAway(t *testing.T) {
 	c, _, ahead := cityWithAttachments(t)
 	o := PermitOpening("one")
-	o.Documents = map[string]string{"form": receive(c, "form").ID}
+	o.Input["form"] = receive(c, "form").ID
 	a, err := AnotherNode(t, c.Store, nil).OpenCase(t.Context(), o) // which attaches nothing
 	if err != nil {
 		t.Fatal(err)
@@ -190,7 +190,7 @@ func TestAnAttachmentThatACaseNamesIsNotThrownAway(t *testing.T) {
 func TestAnAuditReadsAttachments(t *testing.T) {
 	c, attachments, _ := cityWithAttachments(t)
 	o := PermitOpening("one")
-	o.Documents = map[string]string{"form": receive(c, "form").ID}
+	o.Input["form"] = receive(c, "form").ID
 	names, err := attachments.Unattached(t.Context(), time.Now().Add(time.Hour))
 	if err != nil || len(names) != 1 {
 		t.Fatal(names, err)
@@ -255,7 +255,7 @@ func TestAnAttachmentOfTwoCasesGoesWithTheLast(t *testing.T) {
 	var ids []string
 	for _, id := range []string{"one", "two"} {
 		o := PermitOpening(id)
-		o.Documents = map[string]string{"form": upload}
+		o.Input["form"] = upload
 		a, err := racing.OpenCase(t.Context(), o)
 		if err != nil {
 			t.Fatal(err)
@@ -279,7 +279,7 @@ func TestAnAttachmentOfTwoCasesGoesWithTheLast(t *testing.T) {
 func TestAnAttachmentOfSeveralFiles(t *testing.T) {
 	c, attachments, ahead := cityWithAttachments(t)
 	o := PermitOpening("one")
-	o.Documents = map[string]string{"form": receive(c, "%PDF-front").Named(`C:\scans\Hoa 1.pdf`).ID + "," + receive(c, "back").Named("Hoa 2.DOCX").ID}
+	o.Input["form"] = receive(c, "%PDF-front").Named(`C:\scans\Hoa 1.pdf`).ID + "," + receive(c, "back").Named("Hoa 2.DOCX").ID
 	stored, err := attachments.Unattached(t.Context(), time.Now().Add(time.Hour))
 	if err != nil || len(stored) != 2 {
 		t.Fatal(stored, err)
@@ -337,7 +337,7 @@ func TestAnAttachmentOfSeveralFiles(t *testing.T) {
 func TestADocumentReceivedOnPaper(t *testing.T) {
 	c, attachments, _ := cityWithAttachments(t)
 	o := PermitOpening("one")
-	o.Documents = map[string]string{"form": engine.OnPaper}
+	o.Input["form"] = engine.OnPaper
 	a, err := c.OpenCase(t.Context(), o)
 	if err != nil {
 		t.Fatal(err)

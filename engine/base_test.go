@@ -17,9 +17,9 @@ func TestABaseFromALostHistoryIsRefused(t *testing.T) {
 	c.Open("same")
 	lost.MustDo(id, engine.Claim, "an", Monday)
 	c.MustDo(id, engine.Claim, "binh", Monday)
-	why := map[string]string{engine.Reason: "x"}
+	why := map[string]any{engine.Reason: "x"}
 	for _, at := range []time.Time{Monday, Monday.AddDate(0, 0, 2), Monday.AddDate(0, 0, 3)} { // the last entry, and then an earlier one
-		for _, cmd := range []engine.Command{{Event: engine.Release}, {Event: engine.Remind, Values: why}, Erasure("name")} {
+		for _, cmd := range []engine.Command{{Event: engine.Release}, {Event: engine.Remind, Input: why}, Erasure("name")} {
 			cmd.Actor, cmd.Base, cmd.At = "an", lost.BaseAt(id, 2), at
 			_, err := c.Do(t.Context(), id, cmd)
 			if refused, ok := errors.AsType[*engine.RefusedError](err); !ok || !errors.Is(err, engine.ErrConflict) || len(refused.Detail.Since) > 0 {
@@ -67,7 +67,7 @@ func TestAProgramAnswersOnlyTheInputThatItRead(t *testing.T) {
 	id := c.Open("").Case
 	c.MustDo(id, "verify", "an", Monday)
 	first := c.CaseOf("ward", id)
-	Must(t, ErrOf(c.Do(ctx, id, engine.Command{Event: engine.Correct, Actor: "an", Values: map[string]string{"name": "Lê Thị C", engine.Reason: "misread"}})))
+	Must(t, ErrOf(c.Do(ctx, id, engine.Command{Event: engine.Correct, Actor: "an", Input: map[string]any{"name": "Lê Thị C", engine.Reason: "misread"}})))
 	second := c.CaseOf("ward", id)
 	if first.TaskID == second.TaskID || second.Task != first.Task {
 		t.Errorf("task %q has the id %q before and after the correction", second.Task, first.TaskID)
@@ -79,6 +79,6 @@ func TestAProgramAnswersOnlyTheInputThatItRead(t *testing.T) {
 			t.Errorf("want %s: %v", x.code, err)
 		}
 	}
-	Must(t, ErrOf(c.Do(ctx, id, engine.Command{Event: found.Event, Values: found.Values, Actor: engine.Program, Base: second.Base})))
+	Must(t, ErrOf(c.Do(ctx, id, engine.Command{Event: found.Event, Input: found.Input, Actor: engine.Program, Base: second.Base})))
 	c.CheckAudit()
 }

@@ -18,7 +18,7 @@ import (
 
 // noteBatch opens three cases, and returns a batch that adds a note to each. A case accepts any number of notes.
 func noteBatch(c *City) engine.Batch {
-	b := engine.Batch{Command: engine.Command{ID: "notes", Event: engine.Note, Values: map[string]string{engine.Reason: "Seen"}}}
+	b := engine.Batch{Command: engine.Command{ID: "notes", Event: engine.Note, Input: map[string]any{engine.Reason: "Seen"}}}
 	for range 3 {
 		b.Cases = append(b.Cases, engine.BatchCase{Ref: c.Open("").Case})
 	}
@@ -85,7 +85,7 @@ func TestABatchIsIdempotent(t *testing.T) {
 	if r, err := an.Do(t.Context(), b.Cases[0].Ref, single); err != nil || !r.Replayed {
 		t.Errorf("the same command to one case: replayed %t, %v", r.Replayed, err)
 	}
-	again.Command.Values = map[string]string{engine.Reason: "Other words"}
+	again.Command = WithInput(again.Command, engine.Reason, "Other words")
 	results, err = an.DoEach(t.Context(), again)
 	if Must(t, err); len(results) != 3 || !errors.Is(results[2].Err, engine.ErrConflict) {
 		t.Errorf("the same id with other content gets %+v", results)
@@ -107,8 +107,8 @@ func TestAFaultyBatchSendsNothing(t *testing.T) {
 	}{
 		"an unknown case":    {func(b *engine.Batch) { b.Cases[2].Ref = "01900000-0000-7000-8000-000000000000" }, engine.ErrNotFound},
 		"a case named twice": {func(b *engine.Batch) { b.Cases[2].Ref = number }, engine.ErrInvalid},
-		"a value":            {func(b *engine.Batch) { b.Command.Values = map[string]string{"size": "4"} }, engine.ErrInvalid},
-		"a document":         {func(b *engine.Batch) { b.Command.Documents = map[string]string{"form": engine.OnPaper} }, engine.ErrInvalid},
+		"a value":            {func(b *engine.Batch) { b.Command.Input = map[string]any{"size": "4"} }, engine.ErrInvalid},
+		"a document":         {func(b *engine.Batch) { b.Command.Input = map[string]any{"form": engine.OnPaper} }, engine.ErrInvalid},
 		"a shared base":      {func(b *engine.Batch) { b.Command.Base = "1-0123456789abcdef" }, engine.ErrInvalid},
 		"a transaction":      {func(b *engine.Batch) { b.Command.InTx = func(context.Context, *sql.Tx) error { return nil } }, engine.ErrInvalid},
 	} {

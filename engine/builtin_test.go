@@ -28,7 +28,7 @@ func TestBuiltinsCanBeSwitchedOff(t *testing.T) {
 	Must(t, ErrOf(alice.Do(ctx, "L-1", engine.Command{Event: "refer"})))
 	takeBack := engine.Command{ID: "undo", Event: engine.TakeBack}
 	Must(t, ErrOf(alice.Do(ctx, "L-1", takeBack)))
-	byPost := engine.Opening{Procedure: "licence", Received: Monday.Add(-time.Hour).Format(time.RFC3339), Command: engine.Command{ID: "post", Values: map[string]string{engine.Reason: "By post"}}}
+	byPost := engine.Opening{Procedure: "licence", Received: Monday.Add(-time.Hour).Format(time.RFC3339), Command: engine.Command{ID: "post", Input: map[string]any{engine.Reason: "By post"}}}
 	Must(t, ErrOf(alice.OpenCase(ctx, byPost)))
 
 	c, alice = aliceWith([]string{engine.Note})
@@ -52,7 +52,7 @@ func TestBuiltinsCanBeSwitchedOff(t *testing.T) {
 	if doc, err := alice.Options(ctx, "L-1", engine.Opening{Command: engine.Command{Event: engine.Void}}); err != nil || doc.Options[0].Refusal.Code != "disabled" {
 		t.Errorf("the form of a command that is off: %+v, %v", doc, err)
 	}
-	late := engine.Opening{Procedure: "licence", Received: "2026-01-05T09:00", Command: engine.Command{Values: map[string]string{engine.Reason: "By post"}}}
+	late := engine.Opening{Procedure: "licence", Received: "2026-01-05T09:00", Command: engine.Command{Input: map[string]any{engine.Reason: "By post"}}}
 	if _, err := alice.OpenCase(ctx, late); RefusalCode(err) != "disabled" {
 		t.Errorf("an earlier receipt is a correction too: %v", err)
 	}

@@ -60,7 +60,7 @@ func TestACommandIsPreparedForTheStoredCase(t *testing.T) {
 	other := AnotherNode(t, c.Store, nil)
 	amend(other, 2, "a new secret")
 	migrate(other, 1, 2, true)
-	Must(t, ErrOf(c.Do(t.Context(), id, engine.Command{Event: "pass", Actor: "an", Values: map[string]string{"spouse": "Lê Văn C"}})))
+	Must(t, ErrOf(c.Do(t.Context(), id, engine.Command{Event: "pass", Actor: "an", Input: map[string]any{"spouse": "Lê Văn C"}})))
 	if got := c.CaseOf("ward", id).Values["spouse"]; got != "Lê Văn C" {
 		t.Errorf("the case has %q", got)
 	}

@@ -119,13 +119,13 @@ func (p *probed) reopen(t *testing.T, s store.Store, seed byte) {
 func (p *probed) plant() {
 	t := p.T
 	o := PermitOpening("")
-	o.Actor, o.Applicant, o.Values["name"], o.Documents["form"] = "khanh", markedApplicant, markedName, receive(p.City, "%PDF-"+markedAttachment).ID
+	o.Actor, o.Applicant, o.Input["name"], o.Input["form"] = "khanh", markedApplicant, markedName, receive(p.City, "%PDF-"+markedAttachment).ID
 	opened, err := p.OpenCase(t.Context(), o)
 	Must(t, err)
 	p.id, p.number = opened.Case, opened.Number
 	do := func(cmd engine.Command, reason string, days int) {
 		t.Helper()
-		cmd.Values, cmd.At = map[string]string{engine.Reason: reason}, Monday.AddDate(0, 0, days)
+		cmd.Input, cmd.At = map[string]any{engine.Reason: reason}, Monday.AddDate(0, 0, days)
 		Must(t, p.Advance(t.Context(), cmd.At))
 		_, err := p.Do(t.Context(), p.id, cmd)
 		Must(t, err)
@@ -137,7 +137,7 @@ func (p *probed) plant() {
 	Must(t, p.Advance(t.Context(), Monday.AddDate(0, 0, 10)))
 	do(engine.Command{Event: engine.AnswerFinding, Actor: "an"}, markedAnswer, 10)
 
-	o.At, o.Follows, o.Documents["form"] = time.Time{}, p.id, receive(p.City, markedAttachment).ID
+	o.At, o.Follows, o.Input["form"] = time.Time{}, p.id, receive(p.City, markedAttachment).ID
 	_, err = p.OpenCase(t.Context(), o)
 	Must(t, err)
 	_, err = external.For(p.Client).Load(t.Context(), "", listOf(Monday.AddDate(0, 0, 10), "a.csv", externallist.Case{Unit: "Một cửa", Applicant: markedListed, Phone: markedPhone}))
@@ -259,7 +259,7 @@ func (p *probed) questions() []question {
 		o := PermitOpening("")
 		o.Actor, o.At, o.Follows, o.Applicant = "", time.Time{}, follows, markedApplicant
 		if attachment, err := c.Upload(ctx, strings.NewReader("form")); err == nil {
-			o.Documents["form"] = attachment.ID
+			o.Input["form"] = attachment.ID
 		}
 		r, err := c.OpenCase(ctx, o)
 		return answered(ctx, c, r, err)
@@ -274,7 +274,7 @@ func (p *probed) questions() []question {
 			return external.For(c).Load(ctx, "", listOf(day, name, d))
 		}
 	}
-	why := map[string]string{engine.Reason: "so"}
+	why := map[string]any{engine.Reason: "so"}
 	draft := engine.File{Name: "draft.yaml", Text: []byte(Replaced(ProcedureTexts["permit"], "version: 1", "version: 2")), Beside: ProcedureFile}
 	national := engine.File{Name: "copy.yaml", Beside: procedures.Load}
 	national.Text, _ = procedures.Load("certified-copy") // Publish fails without it
@@ -329,7 +329,7 @@ func (p *probed) questions() []question {
 		{"DistrictHistory", 0, func(ctx ctx, c client, _ string) (any, error) { return admin.For(c).DistrictHistory(ctx) }},
 		{"Districts", 0, func(ctx ctx, c client, _ string) (any, error) { return c.Districts(ctx) }},
 		{"Duplicates", 0, func(ctx ctx, c client, _ string) (any, error) {
-			return c.Duplicates(ctx, engine.Opening{Procedure: "permit", Command: engine.Command{Values: map[string]string{"name": markedName}}})
+			return c.Duplicates(ctx, engine.Opening{Procedure: "permit", Command: engine.Command{Input: map[string]any{"name": markedName}}})
 		}},
 		{"Deadlines", ofCase, func(ctx ctx, c client, ref string) (any, error) { return c.Deadlines(ctx, ref, "") }},
 		{"Feed", 0, func(ctx ctx, c client, _ string) (any, error) { return c.Feed(ctx, view.FeedID{}, 100) }},
@@ -349,7 +349,10 @@ func (p *probed) questions() []question {
 			return admin.For(c).LookBack(ctx, draft, admin.LookBackOptions{})
 		}},
 		{"Options", ofCase, options(engine.Command{})},
-		{"Options, to erase", ofCase, options(engine.Command{Event: engine.Erase, Field: "name"})},
+		{"Options, to erase", ofCase, options(engine.Command{
+			Event: engine.Erase,
+			Input: map[string]any{"field": "name"},
+		})},
 		{"Options, to open", 0, func(ctx ctx, c client, _ string) (any, error) {
 			return c.Options(ctx, "", engine.Opening{Procedure: "permit", Applicant: markedApplicant})
 		}},
@@ -394,14 +397,26 @@ func (p *probed) questions() []question {
 		}},
 
 		{"Do, a claim that is overtaken", ofCase | changing | refused, do(engine.Command{Event: engine.Claim, Base: "1-0123456789abcdef"})},
-		{"Do, an unknown erasure", ofCase | changing | refused, do(engine.Command{Event: engine.Erase, Field: "none", Values: why})},
-		{"Do, an extension", ofCase | changing, do(engine.Command{Event: engine.Extend, Field: "legal", Values: why})},
-		{"Do, a note", ofCase | changing, do(engine.Command{ID: "1", Event: engine.Note, Values: why})},
+		{"Do, an unknown erasure", ofCase | changing | refused, do(engine.Command{
+			Event: engine.Erase,
+			Input: map[string]any{"field": "none", engine.Reason: "so"},
+		})},
+		{"Do, an extension", ofCase | changing, do(engine.Command{
+			Event: engine.Extend,
+			Input: map[string]any{"field": "legal", engine.Reason: "so"},
+		})},
+		{"Do, a note", ofCase | changing, do(engine.Command{ID: "1", Event: engine.Note, Input: why})},
 		{"Do, a claim for An", ofCase | changing | refused, do(engine.Command{Event: engine.Claim, For: "an"})},
-		{"Do, an assignment to Hoa", ofCase | changing | refused, do(engine.Command{Event: engine.Assign, Officer: "hoa"})},
-		{"Do, a forwarding to the archive", ofCase | changing | refused, do(engine.Command{Event: engine.Forward, Unit: "archive", Values: why})},
+		{"Do, an assignment to Hoa", ofCase | changing | refused, do(engine.Command{
+			Event: engine.Assign,
+			Input: map[string]any{"officer": "hoa"},
+		})},
+		{"Do, a forwarding to the archive", ofCase | changing | refused, do(engine.Command{
+			Event: engine.Forward,
+			Input: map[string]any{"unit": "archive", engine.Reason: "so"},
+		})},
 		{"DoEach", ofCase | changing, func(ctx ctx, c client, ref string) (any, error) {
-			results, err := c.DoEach(ctx, engine.Batch{Command: engine.Command{ID: "2", Event: engine.Note, Values: why}, Cases: []engine.BatchCase{{Ref: ref}}})
+			results, err := c.DoEach(ctx, engine.Batch{Command: engine.Command{ID: "2", Event: engine.Note, Input: why}, Cases: []engine.BatchCase{{Ref: ref}}})
 			if err != nil {
 				return nil, err
 			}
@@ -871,7 +886,7 @@ func TestAnIdentityOutlivesAMerger(t *testing.T) {
 	opened, err := c.Within("merged").OpenCase(t.Context(), PermitOpening(""))
 	Must(t, err)
 	for _, ref := range []string{opened.Case, opened.Number} {
-		if _, err := c.AsOfficer("ward", "an").Do(t.Context(), ref, engine.Command{Event: engine.Note, Values: map[string]string{engine.Reason: "so"}}); err != nil {
+		if _, err := c.AsOfficer("ward", "an").Do(t.Context(), ref, engine.Command{Event: engine.Note, Input: map[string]any{engine.Reason: "so"}}); err != nil {
 			t.Errorf("%s: %v", ref, err)
 		}
 	}
@@ -894,7 +909,7 @@ func TestEachOfficerHasCommandIDsOfTheirOwn(t *testing.T) {
 
 	// Nor can Binh replay or block a command of An by the id that the journal shows.
 	id := c.Open("").Case
-	note := engine.Command{ID: "2", Event: engine.Note, Values: map[string]string{engine.Reason: "so"}}
+	note := engine.Command{ID: "2", Event: engine.Note, Input: map[string]any{engine.Reason: "so"}}
 	first, err := c.AsOfficer("ward", "an").Do(t.Context(), id, note)
 	Must(t, err)
 	for _, note.ID = range []string{"2", first.Command, "ward/an/2"} {
@@ -997,7 +1012,7 @@ func TestAChildThatIsOnlyDueCanBeRead(t *testing.T) {
 func TestASpentMoveIsPossibleForNobody(t *testing.T) {
 	c := StaffedCity(t)
 	id := c.Open("").Case
-	_, err := c.Do(t.Context(), id, engine.Command{Event: "more", Actor: "an", Values: map[string]string{engine.Reason: "busy"}})
+	_, err := c.Do(t.Context(), id, engine.Command{Event: "more", Actor: "an", Input: map[string]any{engine.Reason: "busy"}})
 	Must(t, err)
 	for name, client := range map[string]*engine.Client{"operator": c.Operator(), "auditor": c.AsOfficer("ward", "em"), "holder": c.AsOfficer("ward", "an")} {
 		v, err := client.Case(t.Context(), id)

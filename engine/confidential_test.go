@@ -34,13 +34,16 @@ func newConfidential(t *testing.T, withCases bool) *probed {
 			"  desk: {title: Một cửa | Desk, parent: committee, head: an, officers: {an: [desk], binh: [desk], lan: [boss]}}")
 	p := probedWith(t, ward, confidentialFile, withCases)
 	for _, c := range p.FindCases("ward", engine.Query{Own: true}) {
-		_, err := p.AsOfficer("ward", "an").Do(t.Context(), c.ID, engine.Command{Event: engine.Exclude, Officer: "binh", Values: anyReason})
+		_, err := p.AsOfficer("ward", "an").Do(t.Context(), c.ID, engine.Command{
+			Event: engine.Exclude,
+			Input: map[string]any{"officer": "binh", engine.Reason: "because"},
+		})
 		Must(t, err)
 	}
 	return p
 }
 
-var anyReason = map[string]string{engine.Reason: "because"}
+var anyReason = map[string]any{engine.Reason: "because"}
 
 // secretsIn returns the markers of a case that a text shows. Those of the lists are not confidential.
 func secretsIn(text string) []string {
@@ -112,17 +115,23 @@ func TestAnExcludedOfficerGetsNoPartInTheCase(t *testing.T) {
 		}
 	}
 	hidden(engine.Command{Event: engine.Claim, Actor: "binh"})
-	hidden(engine.Command{Event: engine.Assign, Actor: "son", Officer: "an"})
-	try(casefile.CodeNeeds, engine.Command{Event: engine.Assign, Actor: "an", Officer: "binh"})
-	try(casefile.CodeNameTheUnit, engine.Command{Event: engine.Exclude, Actor: "an", Officer: "an", Values: anyReason}) // nobody would be left
+	hidden(engine.Command{Event: engine.Assign, Actor: "son", Input: map[string]any{"officer": "an"}})
+	try(casefile.CodeNeeds, engine.Command{Event: engine.Assign, Actor: "an", Input: map[string]any{"officer": "binh"}})
+	try(casefile.CodeNameTheUnit, engine.Command{
+		Event: engine.Exclude, Actor: "an",
+		Input: map[string]any{"officer": "an", engine.Reason: "because"},
+	}) // nobody would be left
 	try("", engine.Command{Event: "pass", Actor: "an"})
 	try("", engine.Command{Event: engine.Claim, Actor: "chi"})
-	try("", engine.Command{Event: engine.Exclude, Actor: "an", Officer: "chi", Values: anyReason})
+	try("", engine.Command{
+		Event: engine.Exclude, Actor: "an",
+		Input: map[string]any{"officer": "chi", engine.Reason: "because"},
+	})
 	if holder := p.Row("ward", p.id).Holder; holder.Unit != "office" || holder.Officer != "" {
 		t.Errorf("it is held by %+v", holder)
 	}
 	// A second reader confirms, and no head who is not one.
-	try("", engine.Command{Event: casefile.EventVoid, Actor: "dung", Values: anyReason})
+	try("", engine.Command{Event: casefile.EventVoid, Actor: "dung", Input: anyReason})
 	hidden(engine.Command{Event: casefile.EventConfirm, Actor: "son"})
 	hidden(engine.Command{Event: casefile.EventConfirm, Actor: "chi"})
 	try(casefile.CodeNotYours, engine.Command{Event: casefile.EventConfirm, Actor: "dung"})
@@ -147,7 +156,7 @@ func TestTheOperatorMeetsAConfidentialCaseAsTheOfficerWhomTheyName(t *testing.T)
 	t.Parallel()
 	p := newConfidential(t, true)
 	for officer, want := range map[string]error{"an": nil, "binh": engine.ErrNotFound} {
-		note := engine.Command{Event: engine.Note, Actor: officer, Values: anyReason}
+		note := engine.Command{Event: engine.Note, Actor: officer, Input: anyReason}
 		if _, err := p.Options(t.Context(), p.id, engine.Opening{Command: note}); !errors.Is(err, want) {
 			t.Errorf("the options of %s: %v", officer, err)
 		}
@@ -172,7 +181,10 @@ func TestAnAuditorAdmitsAReaderIfNoneIsLeft(t *testing.T) {
 			ctx, c := t.Context(), CityRunning(t, ConfidentialPermit)
 			id, moi := c.Open("").Case, c.AsOfficer("ward", "moi")
 			client, actor := auditor(c)
-			admit := engine.Command{Event: engine.Admit, Actor: actor, Officer: "moi", Values: anyReason}
+			admit := engine.Command{
+				Event: engine.Admit, Actor: actor,
+				Input: map[string]any{"officer": "moi", engine.Reason: "because"},
+			}
 			staff := func(desk string, hours time.Duration) {
 				Must(t, c.Advance(ctx, Monday.Add(hours*time.Hour)))
 				c.Load(Replaced(StaffedWard, "head: an, officers: {an: [desk], binh: [desk]}", "officers: {"+desk+"}"))
@@ -184,7 +196,10 @@ func TestAnAuditorAdmitsAReaderIfNoneIsLeft(t *testing.T) {
 				t.Errorf("while An is a reader: %v", err)
 			}
 			staff("moi: [desk], tan: [desk]", 2)
-			if _, err := moi.Do(ctx, id, engine.Command{Event: engine.Admit, Officer: "moi", Values: anyReason}); !errors.Is(err, engine.ErrNotFound) {
+			if _, err := moi.Do(ctx, id, engine.Command{
+				Event: engine.Admit,
+				Input: map[string]any{"officer": "moi", engine.Reason: "because"},
+			}); !errors.Is(err, engine.ErrNotFound) {
 				t.Errorf("the new officer admits herself: %v", err)
 			}
 			work, err := c.AsOfficer("ward", "em").Cases(ctx, engine.Query{Mine: "em"})
@@ -207,7 +222,10 @@ func TestAnAuditorAdmitsAReaderIfNoneIsLeft(t *testing.T) {
 			}
 			Must(t, ErrOf(moi.Do(ctx, id, engine.Command{Event: "pass"})))
 			c.CheckAudit()
-			Must(t, ErrOf(moi.Do(ctx, id, engine.Command{Event: engine.Admit, Officer: "tan", Values: anyReason}))) // a reader's own right
+			Must(t, ErrOf(moi.Do(ctx, id, engine.Command{
+				Event: engine.Admit,
+				Input: map[string]any{"officer": "tan", engine.Reason: "because"},
+			}))) // a reader's own right
 			v, err := audit.Store(ctx, c.Store, nil)
 			listed := slices.DeleteFunc(v.Findings, func(f view.AuditFinding) bool { return f.Check != view.CheckAdmission })
 			if Must(t, err); len(listed) != 1 || listed[0].By != done.Entry.Actor || listed[0].Count != 1 {
@@ -230,7 +248,10 @@ func TestAReaderIsAskedToAdmitSomebodyWhereTheCaseHasNoReader(t *testing.T) {
 			t.Errorf("the work of %s: %+v, %v", officer, work.Cases, err)
 		}
 	}
-	Must(t, ErrOf(an.Do(ctx, id, engine.Command{Event: engine.Admit, Officer: "moi", Values: anyReason})))
+	Must(t, ErrOf(an.Do(ctx, id, engine.Command{
+		Event: engine.Admit,
+		Input: map[string]any{"officer": "moi", engine.Reason: "because"},
+	})))
 	Must(t, ErrOf(c.AsOfficer("merged", "moi").Do(ctx, id, engine.Command{Event: "sign"})))
 	c.CheckAudit()
 }
@@ -248,19 +269,22 @@ func newPair(t *testing.T) (with, without *probed, secrets []string) {
 		"  desk: {title: Một cửa | Desk, head: an,", "  committee: {title: Ủy ban | Committee, head: son, officers: {son: []}}\n  desk: {title: Một cửa | Desk, parent: committee, head: an,").Replace(StaffedWard)
 	plantSecrets := func(p *probed, steps ...string) {
 		o := PermitOpening("")
-		o.Procedure, o.At, o.Applicant, o.Values["name"] = "secret", time.Time{}, markedApplicant, markedName
-		o.Documents["form"] = receive(p.City, "%PDF-"+markedAttachment).ID
+		o.Procedure, o.At, o.Applicant, o.Input["name"] = "secret", time.Time{}, markedApplicant, markedName
+		o.Input["form"] = receive(p.City, "%PDF-"+markedAttachment).ID
 		opened, err := p.OpenCase(t.Context(), o)
 		Must(t, err)
 		secrets = append(secrets, opened.Case, opened.Number)
 		if opened.Entry.Opening.Follows == "" { // a follower keeps the exclusion
-			Must(t, ErrOf(p.Do(t.Context(), opened.Case, engine.Command{Event: engine.Exclude, Actor: "an", Officer: "binh", Values: anyReason})))
+			Must(t, ErrOf(p.Do(t.Context(), opened.Case, engine.Command{
+				Event: engine.Exclude, Actor: "an",
+				Input: map[string]any{"officer": "binh", engine.Reason: "because"},
+			})))
 		}
 		for _, step := range steps {
 			actor, event, _ := strings.Cut(step, " ")
 			cmd := engine.Command{Event: event, Actor: actor}
 			if event == "back" || event == engine.Void {
-				cmd.Values = anyReason
+				cmd.Input = anyReason
 			}
 			Must(t, ErrOf(p.Do(t.Context(), opened.Case, cmd)))
 		}
@@ -370,7 +394,7 @@ func TestConfidentialCasesHaveTheirOwnNumbers(t *testing.T) {
 	// However many end like an ordinary number, they do not crowd it out of a search.
 	for day := range 6 {
 		o := PermitOpening("")
-		o.Procedure, o.At, o.Documents["form"] = "secret", probeTime.AddDate(0, 0, day+1), engine.OnPaper
+		o.Procedure, o.At, o.Input["form"] = "secret", probeTime.AddDate(0, 0, day+1), engine.OnPaper
 		Must(t, ErrOf(p.OpenCase(t.Context(), o)))
 	}
 	_, got := p.AsOfficer("ward", "son").Case(t.Context(), "0001")
@@ -385,12 +409,12 @@ func TestAConfidentialCaseTakesNoKeyAndFollowsNoOrdinaryCase(t *testing.T) {
 	p, _, secrets := newPair(t)
 	open := func(procedure, key, follows string) (engine.Result, error) {
 		o := PermitOpening("")
-		o.Procedure, o.Key, o.Follows, o.At, o.Applicant, o.Documents["form"] = procedure, key, follows, time.Time{}, "another", engine.OnPaper
+		o.Procedure, o.Key, o.Follows, o.At, o.Applicant, o.Input["form"] = procedure, key, follows, time.Time{}, "another", engine.OnPaper
 		return p.OpenCase(t.Context(), o)
 	}
 	mistake, err := open("permit", "", "")
 	Must(t, err)
-	Must(t, ErrOf(p.Do(t.Context(), mistake.Case, engine.Command{Event: engine.Void, Actor: "binh", Values: anyReason})))
+	Must(t, ErrOf(p.Do(t.Context(), mistake.Case, engine.Command{Event: engine.Void, Actor: "binh", Input: anyReason})))
 	Must(t, ErrOf(p.Do(t.Context(), mistake.Case, engine.Command{Event: engine.Confirm, Actor: "an"})))
 	for _, x := range [][3]string{
 		{"secret", "letter-7", ""}, {"secret", "", mistake.Case}, {"permit", "", secrets[0]}, {"permit", "former-260302M-0009", ""},
@@ -435,7 +459,7 @@ func TestAProcedureBecomesConfidential(t *testing.T) {
 
 	// A dossier that was received under the ordinary version.
 	o := PermitOpening("")
-	o.At, o.Received, o.Values[engine.Reason] = time.Time{}, Monday.Add(time.Minute).Format(time.RFC3339), "it came by post"
+	o.At, o.Received, o.Input[engine.Reason] = time.Time{}, Monday.Add(time.Minute).Format(time.RFC3339), "it came by post"
 	late, err := c.OpenCase(ctx, o)
 	Must(t, err)
 	if _, err := c.AsOfficer("ward", "hoa").Case(ctx, late.Case); !errors.Is(err, engine.ErrNotFound) {
@@ -453,7 +477,7 @@ func TestAProcedureBecomesConfidential(t *testing.T) {
 
 	// An ordinary case would show the number of the case that it duplicates.
 	adoptText(t, c, 3, Replaced(ConfidentialPermit, "\nconfidential: true", ""))
-	void := engine.Command{Event: engine.Void, Actor: "an", Values: map[string]string{engine.Reason: "twice", engine.DuplicateOf: late.Number}}
+	void := engine.Command{Event: engine.Void, Actor: "an", Input: map[string]any{engine.Reason: "twice", engine.DuplicateOf: late.Number}}
 	if _, err := c.Do(ctx, c.OpenNow(), void); !errors.Is(err, engine.ErrRefused) {
 		t.Errorf("voided as the duplicate of a confidential case: %v", err)
 	}
@@ -465,7 +489,10 @@ func TestAnExclusionPassesToAChildCase(t *testing.T) {
 	c.Load(strings.NewReplacer(`police: ["police:hq"]`, "police: [lab]\n  expert: [lab]", "procedures: {", "procedures: {opinion: {version: 1}, ",
 		"units:", "units:\n  lab: {title: Giám định | Lab, officers: {kim: [police, expert], lam: [police, expert]}}").Replace(StaffedWard))
 	parent := c.Open("")
-	Must(t, ErrOf(c.Do(ctx, parent.Case, engine.Command{Event: engine.Exclude, Actor: "an", Officer: "kim", Values: anyReason})))
+	Must(t, ErrOf(c.Do(ctx, parent.Case, engine.Command{
+		Event: engine.Exclude, Actor: "an",
+		Input: map[string]any{"officer": "kim", engine.Reason: "because"},
+	})))
 	c.MustDo(parent.Case, "consult", "an", Monday.Add(time.Hour))
 	Must(t, c.RunOnce(ctx))
 	for officer, want := range map[string]error{"lam": nil, "kim": engine.ErrNotFound} {
@@ -484,7 +511,10 @@ func TestAnExclusionReachesAChildThatIsAlreadyOpen(t *testing.T) {
 	c.MustDo(parent.Case, "consult", "an", Monday.Add(time.Hour))
 	Must(t, c.RunOnce(ctx))
 	Must(t, ErrOf(c.AsOfficer("ward", "kim").Do(ctx, parent.Number+".1", engine.Command{Event: engine.Claim})))
-	Must(t, ErrOf(c.Do(ctx, parent.Case, engine.Command{Event: engine.Exclude, Actor: "an", Officer: "kim", Values: anyReason})))
+	Must(t, ErrOf(c.Do(ctx, parent.Case, engine.Command{
+		Event: engine.Exclude, Actor: "an",
+		Input: map[string]any{"officer": "kim", engine.Reason: "because"},
+	})))
 	if _, err := c.AsOfficer("ward", "kim").Do(ctx, parent.Number+".1", engine.Command{Event: "agree"}); !errors.Is(err, engine.ErrNotFound) {
 		t.Errorf("the excluded officer decides the child before any background work: %v", err)
 	}
@@ -509,7 +539,10 @@ func TestAnExclusionReachesAChildThatCouldNotBeOpenedYet(t *testing.T) {
 	c.Load(ward)
 	parent := c.Open("")
 	c.MustDo(parent.Case, "consult", "an", Monday.Add(time.Hour))
-	Must(t, ErrOf(c.Do(ctx, parent.Case, engine.Command{Event: engine.Exclude, Actor: "an", Officer: "kim", Values: anyReason})))
+	Must(t, ErrOf(c.Do(ctx, parent.Case, engine.Command{
+		Event: engine.Exclude, Actor: "an",
+		Input: map[string]any{"officer": "kim", engine.Reason: "because"},
+	})))
 	Must(t, c.RunOnce(ctx))
 	c.Load(Replaced(ward, "procedures: {", "procedures: {opinion: {version: 1}, "))
 	Must(t, c.RunOnce(ctx))

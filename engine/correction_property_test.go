@@ -54,30 +54,30 @@ func (w *erring) try(district, id string, cmd engine.Command) bool {
 		w.must(err)
 	}
 	w.must(w.RunOnce(w.r.Context()))
-	w.r.Logf("%s %s %s %s %v: %v", w.now.Format(time.DateTime), id, cmd.Actor, cmd.Event, cmd.Values, err)
+	w.r.Logf("%s %s %s %s %v: %v", w.now.Format(time.DateTime), id, cmd.Actor, cmd.Event, cmd.Input, err)
 	return err == nil
 }
 
 // complete returns a command of an actor with random values for the option's form.
 func (w *erring) complete(actor string, o *view.Option) engine.Command {
-	cmd := engine.Command{Event: o.Event, Actor: actor, Values: map[string]string{}, Documents: map[string]string{}}
+	cmd := engine.Command{Event: o.Event, Actor: actor, Input: map[string]any{}}
 	for _, f := range o.Fields {
 		if f.Need != casefile.Required && oneOf(w, "skip "+f.Name, true, false) {
 			continue
 		}
 		switch f.Name {
 		case "form", "plan":
-			cmd.Documents[f.Name] = ScanID
+			cmd.Input[f.Name] = ScanID
 		case "lacks":
-			cmd.Lacks = []string{"plan"}
+			cmd.Input[engine.Lacks] = []string{"plan"}
 		case "size":
-			cmd.Values[f.Name] = oneOf(w, "size", "3", "9")
+			cmd.Input[f.Name] = oneOf(w, "size", "3", "9")
 		case "name", engine.Reason:
-			cmd.Values[f.Name] = "Trần Thị " + oneOf(w, "name", "C", "D")
+			cmd.Input[f.Name] = "Trần Thị " + oneOf(w, "name", "C", "D")
 		case engine.Stated:
 			last, err := time.Parse(time.RFC3339Nano, Deref(f.Max))
 			w.must(err)
-			cmd.Values[f.Name] = last.Add(-oneOf(w, "before", 0, time.Hour, 30*time.Hour, 100*time.Hour)).Format(time.RFC3339Nano)
+			cmd.Input[f.Name] = last.Add(-oneOf(w, "before", 0, time.Hour, 30*time.Hour, 100*time.Hour)).Format(time.RFC3339Nano)
 		}
 	}
 	return cmd

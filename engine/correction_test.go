@@ -16,7 +16,7 @@ import (
 func licenceOf(c *City, name string, at time.Time) string {
 	c.T.Helper()
 	o := openLicence(3, at)
-	o.Values["name"] = name
+	o.Input["name"] = name
 	opened, err := c.OpenCase(c.T.Context(), o)
 	Must(c.T, err)
 	return opened.Case
@@ -140,11 +140,11 @@ func TestAThrowawayCaseCannotTakeAwayLateness(t *testing.T) {
 	expect(c, "", late, because(engine.Void, "binh", march(10, 9)))
 	c.MustDo(late, engine.Confirm, "chi", march(10, 9))
 	o := openLicence(9, march(10, 10)) // the larger size has not run out
-	o.Follows, o.Values["name"] = late, "Lê Văn Tám"
+	o.Follows, o.Input["name"] = late, "Lê Văn Tám"
 	if _, err := c.OpenCase(t.Context(), o); !errors.Is(err, engine.ErrInvalid) {
 		t.Fatalf("another applicant follows it: %v", err)
 	}
-	o.Values["name"] = "Mai Thị Hòa"
+	o.Input["name"] = "Mai Thị Hòa"
 	follower, err := c.OpenCase(t.Context(), o)
 	Must(t, err)
 	wantLate := func(want int) {

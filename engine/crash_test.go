@@ -179,10 +179,10 @@ func act(ctx context.Context, e *engine.Engine) (engine.Result, error) {
 	next := may.Options[rand.IntN(len(may.Options))]
 	cmd := engine.Command{ID: id, Event: next.Event, Actor: []string{"an", "chi", "dung"}[rand.IntN(3)]}
 	if next.Event == engine.Assign {
-		cmd.Officer = "an"
+		cmd.Input = map[string]any{engine.Officer: "an"}
 	}
 	if slices.Contains(next.Needs, engine.Reason) {
-		cmd.Values = map[string]string{engine.Reason: "vì vậy"}
+		cmd = WithInput(cmd, engine.Reason, "vì vậy")
 	}
 	return client.Do(ctx, ref, cmd)
 }

@@ -248,7 +248,7 @@ func TestTheRelativesOfADamagedCaseStayUsable(t *testing.T) {
 			ids := map[string]string{}
 			ids["parent"], ids["child"] = c.Consult(Monday.Add(time.Hour))
 			ids["voided"] = c.OpenNow()
-			Must(t, ErrOf(c.Do(ctx, ids["voided"], engine.Command{Event: engine.Void, Actor: "an", Values: anyReason})))
+			Must(t, ErrOf(c.Do(ctx, ids["voided"], engine.Command{Event: engine.Void, Actor: "an", Input: anyReason})))
 			ids["follower"] = c.OpenNow()
 			if follows := c.Row("ward", ids["follower"]).Follows; follows != ids["voided"] {
 				t.Fatalf("the follower follows %q", follows)

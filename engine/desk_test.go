@@ -85,7 +85,7 @@ func newTwoWards(t *testing.T) twoWards {
 }
 
 func licenceFor(owner string) engine.Opening {
-	return engine.Opening{Procedure: "licence", Applicant: owner, Command: engine.Command{Values: map[string]string{"owner": owner}}}
+	return engine.Opening{Procedure: "licence", Applicant: owner, Command: engine.Command{Input: map[string]any{"owner": owner}}}
 }
 
 // receive opens a case in "ward" as An of a district.
@@ -225,7 +225,7 @@ func TestRelativesOfATakenInCaseStayHidden(t *testing.T) {
 	testcity.Must(t, err)
 
 	duplicate := d.receive("near", "Lan")
-	void := engine.Command{Event: engine.Void, Values: map[string]string{engine.DuplicateOf: original.Number, engine.Reason: "Entered twice"}}
+	void := engine.Command{Event: engine.Void, Input: map[string]any{engine.DuplicateOf: original.Number, engine.Reason: "Entered twice"}}
 	_, err = d.AsOfficer("ward", "binh").Do(t.Context(), duplicate.Case, void)
 	testcity.Must(t, err)
 	for _, id := range []string{again.Case, duplicate.Case} {

@@ -14,7 +14,7 @@
 //
 //	alice := eng.As(engine.Identity{District: "borough", Officer: "alice"})
 //
-//	site := engine.Command{Values: map[string]string{"site": "1 High St"}}
+//	site := engine.Command{Input: map[string]any{"site": "1 High St"}}
 //	opened, err := alice.OpenCase(ctx, engine.Opening{Procedure: "permit", Command: site})
 //	_, err = alice.Do(ctx, opened.Number, engine.Command{Event: "validate"})
 //

@@ -13,7 +13,7 @@ func TestADuplicateSharesANameAnApplicantOrAScan(t *testing.T) {
 	c := VirtualCity(t)
 	with := func(name, applicant, content string) engine.Opening {
 		o := PermitOpening("")
-		o.Values["name"], o.Applicant, o.Documents["form"] = name, applicant, receive(c, content).ID
+		o.Input["name"], o.Applicant, o.Input["form"] = name, applicant, receive(c, content).ID
 		return o
 	}
 	first, err := c.OpenCase(t.Context(), with("Mai Thị Hoa", "001190012345", "her scan"))

@@ -163,11 +163,11 @@ func TestAFaultyTableAccusesNobodyWhoKeptThePublishedTime(t *testing.T) {
 }
 
 func TestARefusalIsSignedSealedAndHandedOver(t *testing.T) {
-	c, because := openBees(t, beesFile), engine.Command{Values: map[string]string{"reason": "too near a school"}}
+	c, because := openBees(t, beesFile), engine.Command{Input: map[string]any{"reason": "too near a school"}}
 	if _, err := c.Do(t.Context(), c.id, engine.Command{Actor: "ha", Event: "examine", At: c.now}); err == nil {
 		t.Error("an officer of another body acted")
 	}
-	c.do("cuc", "request_supplement", engine.Command{Values: because.Values, Lacks: []string{"application"}})
+	c.do("cuc", "request_supplement", testcity.WithInput(because, engine.Lacks, "application"))
 	if v := c.do("dao", "supplied", engine.Command{}); v.State != "examine" || testcity.Deref(v.Holder.Officer) != "cuc" {
 		t.Errorf("the supplied case is in %s with %s", v.State, v.Holder.Label())
 	}

@@ -84,7 +84,7 @@ func TestTheSameCommandAgainGivesTheFirstAnswer(t *testing.T) {
 		t.Fatalf("other content: %v", err)
 	}
 	other := PermitOpening("the-opening")
-	other.Values["name"] = "Người khác"
+	other.Input["name"] = "Người khác"
 	if _, err := c.OpenCase(t.Context(), other); !errors.Is(err, engine.ErrConflict) {
 		t.Fatalf("other name: %v", err)
 	}
@@ -230,7 +230,7 @@ func TestTheNumbersOfADayAreUsedUp(t *testing.T) {
 	o := PermitOpening("")
 	o.Applicant = ""
 	for i := range store.MaxPerSeries {
-		o.Values["name"] = fmt.Sprintf("Applicant %04d", i) // or each opening would examine all the earlier ones
+		o.Input["name"] = fmt.Sprintf("Applicant %04d", i) // or each opening would examine all the earlier ones
 		if _, err := c.OpenCase(t.Context(), o); err != nil {
 			t.Fatal(err)
 		}

@@ -45,7 +45,7 @@ func ExampleClient_OpenCase() {
 	check(eng.Advance(ctx, monday))
 
 	alice := eng.As(engine.Identity{District: "borough", Officer: "alice"})
-	site := engine.Command{Values: map[string]string{"site": "1 High St"}}
+	site := engine.Command{Input: map[string]any{"site": "1 High St"}}
 	opened, err := alice.OpenCase(ctx, engine.Opening{Procedure: "permit", Key: "PP-1", Command: site})
 	check(err)
 	fmt.Println(opened.Number)
@@ -69,7 +69,7 @@ func ExampleClient_Do() {
 	check(err)
 
 	alice := eng.As(engine.Identity{District: "borough", Officer: "alice"})
-	site := engine.Command{Values: map[string]string{"site": "1 High St"}}
+	site := engine.Command{Input: map[string]any{"site": "1 High St"}}
 	_, err = alice.OpenCase(ctx, engine.Opening{Procedure: "permit", Key: "PP-1", Command: site})
 	check(err)
 
@@ -99,7 +99,7 @@ func ExampleClient_Cases() {
 
 	// Alice opens two cases, and hands the second to Bob, the inspector.
 	alice := eng.As(engine.Identity{District: "borough", Officer: "alice"})
-	site := engine.Command{Values: map[string]string{"site": "1 High St"}}
+	site := engine.Command{Input: map[string]any{"site": "1 High St"}}
 	for _, key := range []string{"PP-1", "PP-2"} {
 		_, err := alice.OpenCase(ctx, engine.Opening{Procedure: "permit", Key: key, Command: site})
 		check(err)
@@ -139,7 +139,7 @@ func ExampleEngine_On() {
 	check(err)
 
 	alice := eng.As(engine.Identity{District: "borough", Officer: "alice"})
-	site := engine.Command{Values: map[string]string{"site": "1 High St"}}
+	site := engine.Command{Input: map[string]any{"site": "1 High St"}}
 	_, err = alice.OpenCase(ctx, engine.Opening{Procedure: "permit", Key: "PP-1", Command: site})
 	check(err)
 	_, err = alice.Do(ctx, "PP-1", engine.Command{Event: "validate"})
@@ -174,7 +174,7 @@ func ExampleCommand_inTx() {
 	check(err)
 
 	alice := eng.As(engine.Identity{District: "borough", Officer: "alice"})
-	site := engine.Command{Values: map[string]string{"site": "1 High St"}}
+	site := engine.Command{Input: map[string]any{"site": "1 High St"}}
 	_, err = alice.OpenCase(ctx, engine.Opening{Procedure: "permit", Key: "PP-1", Command: site})
 	check(err)
 

@@ -50,8 +50,12 @@ func Example() {
 	opened, err := diep.OpenCase(ctx, engine.Opening{
 		Procedure: "certified-copy",
 		Command: engine.Command{
-			Values:    map[string]string{"requester": "Nguyễn Văn A", "copies": "2"},
-			Documents: map[string]string{"original": original.ID, "copy": photocopy.ID},
+			Input: map[string]any{
+				"requester": "Nguyễn Văn A",
+				"copies":    "2",
+				"original":  original.ID,
+				"copy":      photocopy.ID,
+			},
 		},
 	})
 	check(err)
@@ -99,8 +103,12 @@ func ExampleClient_DoEach() {
 
 	diep := eng.As(engine.Identity{District: "phuong-hoan-kiem", Officer: "diep"})
 	application := engine.Command{
-		Values:    map[string]string{"requester": "Nguyễn Văn A", "copies": "2"},
-		Documents: map[string]string{"original": engine.OnPaper, "copy": engine.OnPaper},
+		Input: map[string]any{
+			"requester": "Nguyễn Văn A",
+			"copies":    "2",
+			"original":  engine.OnPaper,
+			"copy":      engine.OnPaper,
+		},
 	}
 
 	// Each case joins the batch with its Base, which ties the move to the case as the officer saw it.

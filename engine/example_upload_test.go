@@ -43,20 +43,14 @@ func ExampleClient_Upload() {
 
 	// Each upload returns an ID, which the command gives under the name of the document.
 	diep := eng.As(engine.Identity{District: "phuong-hoan-kiem", Officer: "diep"}).In(i18n.EN)
-	documents := map[string]string{}
-	for _, name := range []string{"original", "copy"} {
+	input := map[string]any{"requester": "Nguyễn Văn A", "copies": 2}
+	for _, document := range []string{"original", "copy"} {
 		scan, err := diep.Upload(ctx, strings.NewReader("a scan"))
 		check(err)
-		documents[name] = scan.ID
+		input[document] = scan.ID
 	}
 
-	opened, err := diep.OpenCase(ctx, engine.Opening{
-		Procedure: "certified-copy",
-		Command: engine.Command{
-			Values:    map[string]string{"requester": "Nguyễn Văn A", "copies": "2"},
-			Documents: documents,
-		},
-	})
+	opened, err := diep.OpenCase(ctx, engine.Opening{Procedure: "certified-copy", Command: engine.Command{Input: input}})
 	check(err)
 
 	seen, err := diep.Case(ctx, opened.Number)

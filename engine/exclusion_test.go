@@ -54,7 +54,10 @@ func TestAnExclusionReachesTheDescendantsOfAChildThatFails(t *testing.T) {
 		Must(t, ErrOf(kim.Case(ctx, grandchild)))
 
 		s.refused.Store(child)
-		Must(t, ErrOf(c.Do(ctx, parent, engine.Command{Event: engine.Exclude, Actor: "an", Officer: "kim", Values: anyReason})))
+		Must(t, ErrOf(c.Do(ctx, parent, engine.Command{
+			Event: engine.Exclude, Actor: "an",
+			Input: map[string]any{"officer": "kim", engine.Reason: "because"},
+		})))
 		if err := c.RunOnce(ctx); !errors.Is(err, storetest.ErrInjected) {
 			t.Errorf("the failure is not reported: %v", err)
 		}

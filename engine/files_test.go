@@ -276,7 +276,7 @@ func TestChicagoWritesTheMonthFirst(t *testing.T) {
 	c, _ := start(t, memory.New(memory.Config{Virtual: true}), files)
 	alice := c.AsOfficer("borough", "alice").In("en")
 	opened, err := alice.OpenCase(t.Context(), engine.Opening{Procedure: "licence", Command: engine.Command{
-		At: time.Date(2026, time.April, 3, 15, 0, 0, 0, time.UTC), Typed: true, Values: map[string]string{"hearing": "5/6/26"},
+		At: time.Date(2026, time.April, 3, 15, 0, 0, 0, time.UTC), Typed: true, Input: map[string]any{"hearing": "5/6/26"},
 	}})
 	Must(t, err)
 	seen, err := alice.Case(t.Context(), opened.Case)

@@ -134,13 +134,13 @@ func TestAnApplicantIsRecognisedByTheOldNameAndTheCorrectedOne(t *testing.T) {
 	for name, isSame := range map[string]bool{"Trần Thị B": true, "trần thị bê": true, "Trần Thị Bê Ba": false} {
 		c := licenceCity(t)
 		o := openLicence(3, Monday)
-		o.Applicant = o.Values["name"]
+		o.Applicant = o.Input["name"].(string)
 		first, err := c.OpenCase(t.Context(), o)
 		Must(t, err)
 		expect(c, "", first.Case, because(engine.Correct, "binh", march(2, 10), "name", "Trần Thị Bê"))
 		c.MustDo(first.Case, "withdraw", "binh", march(6, 16))
 		o = openLicence(3, march(9, 9))
-		o.Applicant, o.Values["name"] = name, name
+		o.Applicant, o.Input["name"] = name, name
 		second, err := c.OpenCase(t.Context(), o)
 		Must(t, err)
 		if isSame {

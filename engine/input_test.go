@@ -24,7 +24,7 @@ func TestAContactThatCannotBeReachedIsRefused(t *testing.T) {
 		"none":                              "",
 	} {
 		o := PermitOpening("")
-		o.At, o.Values["phone"] = time.Time{}, contact
+		o.At, o.Input["phone"] = time.Time{}, contact
 		_, err := c.OpenCase(t.Context(), o)
 		if want == "" && err != nil || want != "" && (RefusalCode(err) != "needs" || !strings.Contains(err.Error(), want)) {
 			t.Errorf("%q: %v", contact, err)

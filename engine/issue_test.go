@@ -29,14 +29,14 @@ func TestAMoveIssuesTheFileThatTheCaseHolds(t *testing.T) {
 	form, err := applicant.Upload(ctx, strings.NewReader("form"))
 	Must(t, err)
 	o := PermitOpening("")
-	o.Actor, o.Applicant, o.Documents = "", "", map[string]string{"form": form.ID}
+	o.Actor, o.Applicant, o.Input["form"] = "", "", form.ID
 	opened, err := applicant.OpenCase(ctx, o)
 	Must(t, err)
 	id := opened.Case
 	file := func(name, content string) {
 		t.Helper()
 		a, err := c.Upload(ctx, strings.NewReader(content))
-		Must(t, errors.Join(err, ErrOf(c.Do(ctx, id, engine.Command{Event: "file", Actor: "an", Documents: map[string]string{name: a.ID}}))))
+		Must(t, errors.Join(err, ErrOf(c.Do(ctx, id, engine.Command{Event: "file", Actor: "an", Input: map[string]any{name: a.ID}}))))
 	}
 	sign := func() error { return ErrOf(c.Do(ctx, id, engine.Command{Event: "sign", Actor: "chi"})) }
 	read := func(name string) string {
@@ -76,11 +76,11 @@ func TestAMoveIssuesTheFileThatTheCaseHolds(t *testing.T) {
 func TestReplacingAnothersDecisionNeedsAHead(t *testing.T) {
 	replace := func(c *beesCase, actor, name string) (isPending bool) {
 		c.T.Helper()
-		c.do(actor, engine.Correct, engine.Command{Documents: map[string]string{name: ScanID}, Values: map[string]string{engine.Reason: "wrong file"}})
+		c.do(actor, engine.Correct, engine.Command{Input: map[string]any{name: ScanID, engine.Reason: "wrong file"}})
 		entries := c.Entries("ward", c.read().ID)
 		return entries[len(entries)-1].Kind == casefile.CorrectionRequested
 	}
-	filing := func(name string) engine.Command { return engine.Command{Documents: map[string]string{name: ScanID}} }
+	filing := func(name string) engine.Command { return engine.Command{Input: map[string]any{name: ScanID}} }
 
 	c := openBees(t, beesFile)
 	c.do("chi", "examine", filing("draft"))
@@ -97,10 +97,10 @@ func TestReplacingAnothersDecisionNeedsAHead(t *testing.T) {
 	}
 
 	c = openBees(t, beesFile)
-	c.do("chi", "propose_refusal", engine.Command{Values: map[string]string{engine.Reason: "no"}})
+	c.do("chi", "propose_refusal", engine.Command{Input: map[string]any{engine.Reason: "no"}})
 	c.do("an", "sign_refusal", engine.Command{})
 	sealing := filing("signed")
-	sealing.Values = map[string]string{engine.Reason: "no"}
+	sealing.Input[engine.Reason] = "no"
 	c.do("em", "seal_refusal", sealing)
 	if !replace(c, "dao", "signed") {
 		t.Error("the desk replaces the signed refusal alone")

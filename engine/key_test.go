@@ -35,7 +35,7 @@ func TestAKeyOpensOneCaseAndNamesIt(t *testing.T) {
 			t.Errorf("%s again: %+v, %v", key, again, err)
 		}
 		other := keyed(key)
-		other.Values["size"] = "4"
+		other.Input["size"] = "4"
 		if _, err := an.OpenCase(t.Context(), other); !errors.Is(err, engine.ErrConflict) || !strings.Contains(err.Error(), key) {
 			t.Errorf("%s with other content: %v", key, err)
 		}
@@ -93,7 +93,7 @@ func TestAnUnknownKeyNamesNoOtherCase(t *testing.T) {
 	expect := func(who string, client *engine.Client, ref string, want error) {
 		t.Helper()
 		_, readErr := client.Case(ctx, ref)
-		_, moveErr := client.Do(ctx, ref, engine.Command{Event: engine.Note, Values: map[string]string{engine.Reason: "x"}})
+		_, moveErr := client.Do(ctx, ref, engine.Command{Event: engine.Note, Input: map[string]any{engine.Reason: "x"}})
 		if !errors.Is(readErr, want) || !errors.Is(moveErr, want) {
 			t.Errorf("%s, for %s: %v, %v; want %v", who, ref, readErr, moveErr, want)
 		}
@@ -139,10 +139,13 @@ func TestAnErasureDoesNotFreeAKey(t *testing.T) {
 	c := VirtualCity(t)
 	_, err := c.OpenCase(t.Context(), keyed("PP-1"))
 	Must(t, err)
-	_, err = c.Do(t.Context(), "PP-1", engine.Command{Event: engine.Erase, Field: "name", Actor: "an", Values: map[string]string{engine.Reason: "asked"}})
+	_, err = c.Do(t.Context(), "PP-1", engine.Command{
+		Event: engine.Erase, Actor: "an",
+		Input: map[string]any{"field": "name", engine.Reason: "asked"},
+	})
 	Must(t, err)
 	other := keyed("PP-1")
-	other.Actor, other.Values["name"] = "binh", "Somebody Else"
+	other.Actor, other.Input["name"] = "binh", "Somebody Else"
 	if r, err := c.OpenCase(t.Context(), other); !errors.Is(err, engine.ErrConflict) {
 		t.Errorf("another application was taken for a retry: %+v, %v", r, err)
 	}
@@ -184,7 +187,7 @@ func TestAReplacementKeepsItsKeyThroughASecondMerger(t *testing.T) {
 		c.Load(strings.Replace(licenceWard("office", ", em: [boss]", nil), "district: ward", heading, 1))
 	}
 	o := openLicence(3, time.Time{})
-	o.Key, o.Documents["form"] = "HS-77", engine.OnPaper
+	o.Key, o.Input["form"] = "HS-77", engine.OnPaper
 	Must(t, c.Advance(t.Context(), Monday))
 	mustOpen(c, o)
 	mustVoid(c, "HS-77", march(2, 10))

@@ -62,7 +62,7 @@ func newLed(t *testing.T) *led {
 
 // send gives a command as an officer, with a reason unless that is empty.
 func (l *led) send(officer string, cmd engine.Command, reason string) (engine.Result, error) {
-	cmd.Values = map[string]string{engine.Reason: reason}
+	cmd = WithInput(cmd, engine.Reason, reason)
 	return l.AsOfficer("ward", officer).Do(l.T.Context(), l.id, cmd)
 }
 
@@ -148,7 +148,10 @@ func TestAnExplanationIsOwedUntilItIsGiven(t *testing.T) {
 	l.mustSend("binh", engine.Command{Event: "withdraw"}, "")
 	l.wantRefusal(casefile.CodeClosed, "son", engine.Command{Event: engine.Remind})
 	l.wantRefusal(casefile.CodeNotYours, "binh", engine.Command{Event: engine.Explain})
-	l.wantRefusal(casefile.CodeNeeds, "son", engine.Command{Event: engine.AskExplanation, Officer: "hoa"})
+	l.wantRefusal(casefile.CodeNeeds, "son", engine.Command{
+		Event: engine.AskExplanation,
+		Input: map[string]any{"officer": "hoa"},
+	})
 	owes := func(want bool) {
 		t.Helper()
 		if work := l.work("binh"); want != (len(work) == 1 && work[0].Asked) {
@@ -156,15 +159,21 @@ func TestAnExplanationIsOwedUntilItIsGiven(t *testing.T) {
 		}
 	}
 	owes(false)
-	l.mustSend("son", engine.Command{Event: engine.AskExplanation, Officer: "binh"}, "why withdrawn?")
+	l.mustSend("son", engine.Command{
+		Event: engine.AskExplanation,
+		Input: map[string]any{"officer": "binh"},
+	}, "why withdrawn?")
 	owes(true)
 	first := l.mustSend("binh", engine.Command{Event: engine.Explain}, "no idea")
 	owes(false)
 	l.mustSend("son", engine.Command{Event: engine.ReturnAnswer}, "find out")
 	owes(true)
 	second := l.mustSend("binh", engine.Command{Event: engine.Explain}, "the applicant moved away")
-	l.wantRefusal(casefile.CodeNeeds, "son", engine.Command{Event: engine.AcceptAnswer, Answer: first})
-	l.mustSend("tam", engine.Command{Event: engine.AcceptAnswer, Answer: second}, "")
+	l.wantRefusal(casefile.CodeNeeds, "son", engine.Command{
+		Event: engine.AcceptAnswer,
+		Input: map[string]any{"answer": first},
+	})
+	l.mustSend("tam", engine.Command{Event: engine.AcceptAnswer, Input: map[string]any{"answer": second}}, "")
 	owes(false)
 	if journal := l.seenBy("binh").Journal; journal[first-1].Review.Accepted || !journal[second-1].Review.Accepted {
 		t.Errorf("the reviews are %+v and %+v", journal[first-1].Review, journal[second-1].Review)
@@ -176,12 +185,21 @@ func TestAReviewRemovesNoFinding(t *testing.T) {
 	l := newLed(t)
 	findings := len(l.seenBy("son").Findings)
 	last := l.answerFinding("uyen", "we were short of staff")
-	l.wantRefusal(casefile.CodeSeparation, "uyen", engine.Command{Event: engine.AcceptAnswer, Answer: last})
-	l.mustSend("son", engine.Command{Event: engine.ReturnAnswer, Answer: last}, "who was away?")
+	l.wantRefusal(casefile.CodeSeparation, "uyen", engine.Command{
+		Event: engine.AcceptAnswer,
+		Input: map[string]any{"answer": last},
+	})
+	l.mustSend("son", engine.Command{
+		Event: engine.ReturnAnswer,
+		Input: map[string]any{"answer": last},
+	}, "who was away?")
 	if !l.work("an")[0].Asked {
 		t.Error("a returned answer still counts")
 	}
-	l.mustSend("uyen", engine.Command{Event: engine.AcceptAnswer, Answer: l.answerFinding("an", "I was")}, "")
+	l.mustSend("uyen", engine.Command{
+		Event: engine.AcceptAnswer,
+		Input: map[string]any{"answer": l.answerFinding("an", "I was")},
+	}, "")
 	if got := len(l.seenBy("son").Findings); got != findings || l.work("an")[0].Asked {
 		t.Errorf("%d findings of %d are left, or one awaits an answer", got, findings)
 	}
@@ -192,7 +210,10 @@ func TestNobodyAcceptsAnAnswerOnAFindingThatNamesThem(t *testing.T) {
 	l := newLed(t)
 	l.Load(Replaced(ledWard, "head: tam, officers: {tam: []}", "head: an, officers: {an: []}"))
 	Must(t, l.Advance(t.Context(), Monday.AddDate(0, 0, 15)))
-	l.wantRefusal(casefile.CodeSeparation, "an", engine.Command{Event: engine.AcceptAnswer, Answer: l.answerFinding("uyen", "An was busy")})
+	l.wantRefusal(casefile.CodeSeparation, "an", engine.Command{
+		Event: engine.AcceptAnswer,
+		Input: map[string]any{"answer": l.answerFinding("uyen", "An was busy")},
+	})
 }
 
 func TestAnyHeadAboveAssignsAndTheNearestSeesWhatIsUnassigned(t *testing.T) {
@@ -209,8 +230,14 @@ func TestAnyHeadAboveAssignsAndTheNearestSeesWhatIsUnassigned(t *testing.T) {
 		t.Errorf("listed for the head: %v; for the head above: %v", listed("uyen"), listed("tam"))
 	}
 	l.id = id
-	l.wantRefusal(casefile.CodeNotYours, "chi", engine.Command{Event: engine.Assign, Officer: "binh"})
-	if l.mustSend("son", engine.Command{Event: engine.Assign, Officer: "binh"}, ""); listed("uyen") {
+	l.wantRefusal(casefile.CodeNotYours, "chi", engine.Command{
+		Event: engine.Assign,
+		Input: map[string]any{"officer": "binh"},
+	})
+	if l.mustSend("son", engine.Command{
+		Event: engine.Assign,
+		Input: map[string]any{"officer": "binh"},
+	}, ""); listed("uyen") {
 		t.Error("the assigned case is still the head's work")
 	}
 }

@@ -116,7 +116,7 @@ func (run tableRun) open(c *City, rows []publishedRow) (id string) {
 		}
 	}
 
-	values := map[string]string{}
+	values := map[string]any{}
 	if slices.Contains(offices, procedure.Place) {
 		values[procedure.Place] = procedure.OtherDistrict
 	}
@@ -138,9 +138,8 @@ func (run tableRun) open(c *City, rows []publishedRow) (id string) {
 	adoptIn(c, "home", run.table)
 
 	Must(c.T, c.Advance(c.T.Context(), Monday))
-	opened, err := c.Within("home").OpenCase(c.T.Context(), engine.Opening{Procedure: run.name, Command: engine.Command{
-		Actor: "mai", Values: values, Documents: map[string]string{"application": ScanID},
-	}})
+	filing := WithInput(engine.Command{Actor: "mai", Input: values}, "application", ScanID)
+	opened, err := c.Within("home").OpenCase(c.T.Context(), engine.Opening{Procedure: run.name, Command: filing})
 	Must(c.T, err)
 	return opened.Case
 }

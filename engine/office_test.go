@@ -84,7 +84,7 @@ func moveIn(c *City, district, id, event, actor string) {
 	c.T.Helper()
 	cmd := engine.Command{Event: event, Actor: actor}
 	if event == "return_case" {
-		cmd.Values = anyReason
+		cmd.Input = anyReason
 	}
 	if _, err := c.Within(district).Do(c.T.Context(), id, cmd); err != nil {
 		c.T.Fatalf("%s by %s of %s: %v", event, actor, district, err)
@@ -233,7 +233,7 @@ needs: [place]
 		time.Sleep(time.Second) // a record counts only after its instant
 
 		open := func() (engine.Result, error) {
-			cmd := engine.Command{Actor: "mai", Values: map[string]string{"place": "hill"}}
+			cmd := engine.Command{Actor: "mai", Input: map[string]any{"place": "hill"}}
 			return c.OpenCase(t.Context(), engine.Opening{Procedure: "boundary", Command: cmd})
 		}
 		earlier, err := open()
@@ -338,8 +338,8 @@ func TestARequestThatIsExtendedWhenOverdueStaysLateInEveryView(t *testing.T) {
 	moveIn(c, "ward", id, "prepare", "hung")
 
 	Must(t, c.Advance(t.Context(), march(4, 11)))
-	values := map[string]string{"request": "measure", "due": "2026-03-05", "reason": "They need more time"}
-	extension := engine.Command{Event: engine.ExtendRequest, Actor: "son", Values: values}
+	values := map[string]any{"request": "measure", "due": "2026-03-05", "reason": "They need more time"}
+	extension := engine.Command{Event: engine.ExtendRequest, Actor: "son", Input: values}
 	Must(t, ErrOf(c.Within("ward").Do(t.Context(), id, extension)))
 	Must(t, c.RunOnce(t.Context()))
 

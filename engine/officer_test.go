@@ -84,7 +84,10 @@ func TestOnlyWhoMayAssignIsOfferedTheNextOfficer(t *testing.T) {
 		t.Errorf("Binh may choose among %v", got)
 	}
 
-	result, err := c.AsOfficer("ward", "an").Do(t.Context(), id, engine.Command{Event: "pass", Officer: "dung"})
+	result, err := c.AsOfficer("ward", "an").Do(t.Context(), id, engine.Command{
+		Event: "pass",
+		Input: map[string]any{"officer": "dung"},
+	})
 	Must(t, err)
 	if h := result.Entry.Holder; h.Officer != "dung" || !h.IsLocked() {
 		t.Errorf("held by %+v", h)
@@ -97,9 +100,15 @@ func TestAnExcludedOfficerGetsAConfidentialCaseNeitherByReturnNorByName(t *testi
 	id := c.OpenNow()
 	c.Act(id, "pass", "an")
 	c.Act(id, "back", "chi")
-	_, err := c.Do(t.Context(), id, engine.Command{Event: engine.Exclude, Actor: "an", Officer: "chi", Values: map[string]string{engine.Reason: "a relative"}})
+	_, err := c.Do(t.Context(), id, engine.Command{
+		Event: engine.Exclude, Actor: "an",
+		Input: map[string]any{"officer": "chi", engine.Reason: "a relative"},
+	})
 	Must(t, err)
-	if _, err := c.Do(t.Context(), id, engine.Command{Event: "pass", Actor: "an", Officer: "chi"}); RefusalCode(err) != "needs" {
+	if _, err := c.Do(t.Context(), id, engine.Command{
+		Event: "pass", Actor: "an",
+		Input: map[string]any{"officer": "chi"},
+	}); RefusalCode(err) != "needs" {
 		t.Errorf("naming the excluded officer: %v", err)
 	}
 	result, err := c.Do(t.Context(), id, engine.Command{Event: "pass", Actor: "an"})
@@ -115,7 +124,7 @@ func TestAReopenedCaseRemembersItsOfficers(t *testing.T) {
 	id := c.OpenNow()
 	c.Act(id, "pass", "binh")
 	c.Act(id, "withdraw", "binh")
-	_, err := c.Do(t.Context(), id, engine.Command{Event: engine.Reopen, Actor: "binh", Values: map[string]string{engine.Reason: "the wrong case"}})
+	_, err := c.Do(t.Context(), id, engine.Command{Event: engine.Reopen, Actor: "binh", Input: map[string]any{engine.Reason: "the wrong case"}})
 	Must(t, err)
 	c.Act(id, engine.Confirm, c.CaseOf("ward", id).Pending.Confirmers[0].ID)
 	c.Act(id, "back", "chi")

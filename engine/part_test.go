@@ -36,8 +36,8 @@ func cityOfParts(t *testing.T, texts map[string]string) *City {
 func consultTwice(c *City) *consulted {
 	o := PermitOpening("")
 	o.At = time.Time{}
-	o.Documents["form"] = engine.OnPaper
-	o.Values["phone"] = "0900 111 222"
+	o.Input["form"] = engine.OnPaper
+	o.Input["phone"] = "0900 111 222"
 	opened, err := c.OpenCase(c.T.Context(), o)
 	Must(c.T, err)
 	return consultIn(c, opened.Case)
@@ -78,8 +78,12 @@ func TestTheLookupShowsWhatAChildAsksFor(t *testing.T) {
 	c := consultTwice(cityOfParts(t, PartTexts()))
 	before := c.lookUp()
 	_, err := c.police.Do(t.Context(), c.child(0), engine.Command{
-		Event: "request", Actor: "dung", Lacks: []string{"plan"}, ExtraDocuments: []string{"A deed"},
-		Values: map[string]string{engine.Reason: "Trần Thị B showed Nguyễn An no exit"},
+		Event: "request", Actor: "dung",
+		Input: map[string]any{
+			"lacks":       []string{"plan"},
+			"items":       []string{"A deed"},
+			engine.Reason: "Trần Thị B showed Nguyễn An no exit",
+		},
 	})
 	Must(t, err)
 	seen := c.lookUp()

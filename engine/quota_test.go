@@ -34,7 +34,7 @@ func TestUploadsHaveAQuota(t *testing.T) {
 	upload("binh", 600<<10, nil)
 
 	o := PermitOpening("")
-	o.Documents["form"] = scan.ID
+	o.Input["form"] = scan.ID
 	_, err := c.OpenCase(t.Context(), o)
 	Must(t, err)
 	for range 512 { // what was handed in does not count
@@ -66,7 +66,10 @@ func TestDraftsHaveAQuotaAndAreErased(t *testing.T) {
 	}
 	Must(t, an.SaveDraft(ctx, ids[0], "consult", form))
 
-	_, err := c.Do(ctx, ids[0], engine.Command{Event: engine.Erase, Actor: "an", Field: "name", Values: map[string]string{engine.Reason: "asked"}})
+	_, err := c.Do(ctx, ids[0], engine.Command{
+		Event: engine.Erase, Actor: "an",
+		Input: map[string]any{"field": "name", engine.Reason: "asked"},
+	})
 	Must(t, err)
 	for i, isKept := range []bool{false, true} {
 		if got, err := an.Draft(ctx, ids[i], "consult"); err != nil || (got != nil) != isKept {

@@ -39,7 +39,7 @@ var (
 // receivedOn returns an opening of a licence that was taken on paper earlier.
 func receivedOn(received string, at time.Time) engine.Opening {
 	o := openLicence(3, at)
-	o.Received, o.Values[engine.Reason] = received, "mất điện"
+	o.Received, o.Input[engine.Reason] = received, "mất điện"
 	return o
 }
 
@@ -146,9 +146,9 @@ func TestWhichVersionsTakeAnEarlierReceipt(t *testing.T) {
 			t.Errorf("received %s: the form is %+v", received, form.Options[0].Fields)
 		}
 		if asksForPlan {
-			o.Documents["plan"] = engine.OnPaper
+			o.Input["plan"] = engine.OnPaper
 		}
-		o.Documents["form"] = engine.OnPaper
+		o.Input["form"] = engine.OnPaper
 		if got := c.Row("ward", mustOpen(c, o)).Version; got != version {
 			t.Errorf("received %s: version %d, want %d", received, got, version)
 		}
@@ -172,7 +172,7 @@ func TestAReplacementTakesTheKeyOfAVoidedCase(t *testing.T) {
 	c := licenceCity(t)
 	opening := func(key, follows string, size int) engine.Opening {
 		o := openLicence(size, time.Time{})
-		o.Key, o.Follows, o.Documents["form"] = key, follows, engine.OnPaper
+		o.Key, o.Follows, o.Input["form"] = key, follows, engine.OnPaper
 		return o
 	}
 	wantReplay := func(o engine.Opening, id string) {
@@ -319,7 +319,7 @@ func TestABlankTimeOfReceiptOpensNoCase(t *testing.T) {
 func TestABlankValueNamesNoClockAndNoDocument(t *testing.T) {
 	c := VirtualCity(t)
 	for _, name := range []string{"visit", "form"} {
-		pass := engine.Command{Event: "pass", Actor: "an", Values: map[string]string{name: " "}}
+		pass := engine.Command{Event: "pass", Actor: "an", Input: map[string]any{name: " "}}
 		if _, err := c.Do(t.Context(), c.Open("").Case, pass); err != nil {
 			t.Errorf("%s: %v", name, err)
 		}

@@ -17,11 +17,11 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-var wrongName = engine.Command{Values: map[string]string{engine.Reason: "The name is misspelt"}}
+var wrongName = engine.Command{Input: map[string]any{engine.Reason: "The name is misspelt"}}
 
 // numbered returns the input of a move that gives a result its number.
 func numbered(number string) engine.Command {
-	return engine.Command{Values: map[string]string{"result_number": number}}
+	return engine.Command{Input: map[string]any{"result_number": number}}
 }
 
 // sign takes the case from its first step to the clerk.
@@ -100,7 +100,7 @@ func TestTheApplicantIsNoLongerOfferedAReissuedResult(t *testing.T) {
 		file, err := c.Upload(t.Context(), strings.NewReader(text))
 		testcity.Must(t, err)
 		c.sign()
-		c.do("em", "seal", engine.Command{Documents: map[string]string{"signed": file.ID}})
+		c.do("em", "seal", engine.Command{Input: map[string]any{"signed": file.ID}})
 	}
 
 	issue("A licence for Hao")
@@ -114,7 +114,7 @@ func TestTheApplicantIsNoLongerOfferedAReissuedResult(t *testing.T) {
 func TestAReissuedResultNeedsItsFileAndNumberAfresh(t *testing.T) {
 	c := openBees(t, beesFile)
 	complete := numbered("7/GP")
-	complete.Documents = map[string]string{"signed": engine.OnPaper}
+	complete.Input["signed"] = engine.OnPaper
 	c.sign()
 	c.do("em", "seal", complete)
 	c.do("dao", "reissue", wrongName)
@@ -122,7 +122,7 @@ func TestAReissuedResultNeedsItsFileAndNumberAfresh(t *testing.T) {
 
 	for want, cmd := range map[string]engine.Command{
 		"result_number signed": {},
-		"result_number":        {Documents: complete.Documents},
+		"result_number":        {Input: map[string]any{"signed": engine.OnPaper}},
 		"signed":               numbered("7/GP"),
 	} {
 		refused, ok := errors.AsType[*engine.RefusedError](c.seal(cmd))
@@ -176,7 +176,7 @@ states:
 	signFile := func(text string) {
 		file, err := c.Upload(t.Context(), strings.NewReader(text))
 		testcity.Must(t, err)
-		c.do("an", "sign", engine.Command{Documents: map[string]string{"licence": file.ID}})
+		c.do("an", "sign", engine.Command{Input: map[string]any{"licence": file.ID}})
 	}
 
 	signFile("A licence for Hao")
@@ -238,9 +238,9 @@ func TestARefusalDoesNotBearTheNumberOfAWithdrawnResult(t *testing.T) {
 		c.do("cuc", "propose_refusal", wrongName)
 		c.do("an", "sign_refusal", engine.Command{})
 
-		seal := engine.Command{Values: map[string]string{engine.Reason: "Too near a school"}}
+		seal := engine.Command{Input: map[string]any{engine.Reason: "Too near a school"}}
 		if want != "" {
-			seal.Values["result_number"] = want
+			seal.Input["result_number"] = want
 		}
 		c.do("em", "seal_refusal", seal)
 
@@ -273,7 +273,7 @@ func TestTwoResultsShareANumberOnlyWithAReason(t *testing.T) {
 	}
 
 	shared := numbered("7/QĐ-UBND")
-	shared.Values[engine.Reason] = "One decision for both"
+	shared.Input[engine.Reason] = "One decision for both"
 	testcity.Must(t, second.seal(shared))
 	testcity.Must(t, first.seal(sealFirst)) // a retry
 
@@ -314,7 +314,7 @@ func TestANumberIsFreeOnceCorrectedAndInTheNextYear(t *testing.T) {
 	testcity.Must(t, first.seal(numbered("7/GP")))
 
 	correction := numbered("8/GP")
-	correction.Values[engine.Reason] = "A slip"
+	correction.Input[engine.Reason] = "A slip"
 	first.do("dao", engine.Correct, correction)
 	first.do("an", engine.Confirm, engine.Command{})
 
@@ -380,7 +380,7 @@ func TestACorrectionIsWarnedOfANumberThatIsTaken(t *testing.T) {
 		doc, err := first.AsOfficer("ward", officer).Options(t.Context(), second.id, engine.Opening{Command: cmd})
 		testcity.Must(t, err)
 		if text := doc.Options[0].Preview.String(); strings.Contains(text, first.id) != want {
-			t.Errorf("the preview of %s %v is %q", cmd.Event, cmd.Values, text)
+			t.Errorf("the preview of %s %v is %q", cmd.Event, cmd.Input, text)
 		}
 	}
 

@@ -120,7 +120,7 @@ func licenceCity(t testing.TB) *City {
 // openLicence returns the opening of a licence by Bình.
 func openLicence(size int, at time.Time) engine.Opening {
 	o := PermitOpening("")
-	o.Procedure, o.Actor, o.At, o.Applicant, o.Values["size"] = "licence", "binh", at, "", strconv.Itoa(size)
+	o.Procedure, o.Actor, o.At, o.Applicant, o.Input["size"] = "licence", "binh", at, "", strconv.Itoa(size)
 	return o
 }
 
@@ -129,9 +129,9 @@ func march(day, hour int) time.Time { return time.Date(2026, 3, day, hour-7, 0, 
 
 // because returns a command with a reason, and further values as pairs of name and value.
 func because(event, actor string, at time.Time, pairs ...string) engine.Command {
-	cmd := engine.Command{Event: event, Actor: actor, At: at, Values: map[string]string{engine.Reason: "nhầm"}}
+	cmd := engine.Command{Event: event, Actor: actor, At: at, Input: map[string]any{engine.Reason: "nhầm"}}
 	for pair := range slices.Chunk(pairs, 2) {
-		cmd.Values[pair[0]] = pair[1]
+		cmd.Input[pair[0]] = pair[1]
 	}
 	return cmd
 }
@@ -220,11 +220,11 @@ func TestALapseIsCancelledIfTheApplicantCameInTime(t *testing.T) {
 	c := licenceCity(t)
 	id := newLicence(c)
 	request := because("request", "chi", march(2, 10))
-	request.Lacks = []string{"plan"}
+	request.Input[engine.Lacks] = []string{"plan"}
 	expect(c, "", id, request)
 	reopen := func(stated string) engine.Command {
 		cmd := because(engine.Reopen, "binh", march(6, 9), engine.Stated, stated)
-		cmd.Documents = map[string]string{"plan": ScanID}
+		cmd.Input["plan"] = ScanID
 		return cmd
 	}
 	expect(c, "needs", id, because(engine.Reopen, "binh", march(6, 9)))
@@ -268,7 +268,7 @@ func TestACaseTakenOnPaperCountsFromThen(t *testing.T) {
 	if _, err := c.OpenCase(t.Context(), o); RefusalCode(err) != "needs" {
 		t.Fatalf("without a reason: %v", err)
 	}
-	o.Values[engine.Reason] = "mất điện"
+	o.Input[engine.Reason] = "mất điện"
 	for _, o.Received = range []string{"2026-03-12T09:00", "0206-03-04T09:00", "yesterday"} {
 		if _, err := c.OpenCase(t.Context(), o); !errors.Is(err, engine.ErrRefused) && !errors.Is(err, engine.ErrInvalid) || len(c.Rows("ward")) > 0 {
 			t.Fatalf("received %s: %v", o.Received, err)
@@ -329,7 +329,7 @@ func TestAnEarlierReceiptOutlastsTheEnding(t *testing.T) {
 	for _, ending := range [][]string{{"sign", "give"}, {"withdraw"}} {
 		c := licenceCity(t)
 		o := openLicence(3, march(11, 9))
-		o.Received, o.Values[engine.Reason] = "2026-03-04T09:00", "mất điện"
+		o.Received, o.Input[engine.Reason] = "2026-03-04T09:00", "mất điện"
 		opened, err := c.OpenCase(t.Context(), o)
 		Must(t, err)
 		id := opened.Case

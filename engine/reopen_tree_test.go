@@ -135,7 +135,7 @@ func (f caseTree) do(code string, cmd engine.Command) {
 
 // tryInChild makes a move in a child or reopens it, and delivers nothing.
 func (f caseTree) tryInChild(n int, event string, at time.Time) error {
-	cmd := engine.Command{Event: event, Actor: "dung", At: at, Values: map[string]map[string]string{
+	cmd := engine.Command{Event: event, Actor: "dung", At: at, Input: map[string]map[string]any{
 		"object": {"ground": "hẹp"}, engine.Reopen: {engine.Reason: "nhầm nút"},
 	}[event]}
 	_, err := f.Within("police").Do(f.T.Context(), f.parent().Children[n].ID, cmd)
@@ -305,7 +305,7 @@ func TestAHeadConfirmsANewPlanAfterAnOfficeHasAnswered(t *testing.T) {
 		"roads: {procedure: advice,", "roads: {procedure: advice, with: {plan: plan},")
 	replacePlan := func(at time.Time) {
 		cmd := because(engine.Correct, "binh", at)
-		cmd.Documents = map[string]string{"plan": engine.OnPaper}
+		cmd.Input["plan"] = engine.OnPaper
 		f.do("", cmd)
 	}
 	replacePlan(march(2, 9))
@@ -372,7 +372,7 @@ func TestAReturnKeepsErasuresAndTheCalendar(t *testing.T) {
 	f.inChild(0, "object", march(3, 9))
 	f.inChild(1, "agree", march(3, 9))
 	erase := because(engine.Erase, "chi", march(3, 10))
-	erase.Field = "ground"
+	erase.Input[engine.Field] = "ground"
 	f.do("", erase)
 	f.Load(Replaced(licenceWard("office", ", em: [boss]", []string{`{date: "2026-03-06", title: Bão | Storm, basis: [Thông báo]}`}), "licence", "works"))
 	f.inChild(1, engine.Reopen, march(3, 11))

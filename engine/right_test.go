@@ -117,7 +117,7 @@ func TestPersonalValuesAreForTheUnitsOfTheCase(t *testing.T) {
 	c := StaffedCity(t)
 	open := func(name string) string {
 		o := PermitOpening("")
-		o.At, o.Applicant, o.Values["name"] = time.Time{}, "", name
+		o.At, o.Applicant, o.Input["name"] = time.Time{}, "", name
 		a, err := c.OpenCase(t.Context(), o)
 		Must(t, err)
 		return a.Case

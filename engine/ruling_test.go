@@ -20,7 +20,7 @@ import (
 
 // ruleOnTuesday returns a ruling on the day after Monday. more are further names and values in turn.
 func ruleOnTuesday(more ...string) engine.Command {
-	values := map[string]string{
+	values := map[string]any{
 		"from":        Monday.AddDate(0, 0, 1).Format(time.RFC3339),
 		"to":          Monday.AddDate(0, 0, 2).Format(time.RFC3339),
 		engine.Reason: "Sick note 7",
@@ -28,7 +28,7 @@ func ruleOnTuesday(more ...string) engine.Command {
 	for pair := range slices.Chunk(more, 2) {
 		values[pair[0]] = pair[1]
 	}
-	return engine.Command{Event: engine.Rule, Values: values}
+	return engine.Command{Event: engine.Rule, Input: values}
 }
 
 // excused returns the working time of a case that is excused.
@@ -54,7 +54,10 @@ func TestARulingOutlivesAReopeningAndItsReason(t *testing.T) {
 
 	l.mustSend("an", engine.Command{Event: engine.Reopen}, "the wrong case")
 	l.mustSend("uyen", engine.Command{Event: engine.Confirm}, "")
-	l.mustSend("uyen", engine.Command{Event: engine.Erase, Field: engine.Reason}, "it named the illness")
+	l.mustSend("uyen", engine.Command{
+		Event: engine.Erase,
+		Input: map[string]any{"field": engine.Reason},
+	}, "it named the illness")
 
 	c := l.seenBy("son")
 	if c.Outcome != nil || !c.Journal[ruled.Entry.Seq-1].Erased || excused(c) != 8*time.Hour {

@@ -25,7 +25,7 @@ func TestACommonNameFindsEveryCase(t *testing.T) {
 	open := func(n int, name string, at time.Time) {
 		for i := range n {
 			o := PermitOpening("")
-			o.Applicant, o.Values["name"], o.At = "", name, at.Add(time.Duration(i/9)*time.Second)
+			o.Applicant, o.Input["name"], o.At = "", name, at.Add(time.Duration(i/9)*time.Second)
 			a, err := c.OpenCase(t.Context(), o)
 			if err != nil {
 				t.Fatal(err)
@@ -79,7 +79,7 @@ func TestCasesAreFoundByTheCurrentValueOfASearchableField(t *testing.T) {
 	ctx, c := t.Context(), CityRunning(t, withPlot.Replace(ProcedureTexts["permit"]))
 	open := func(plot string) string {
 		o := PermitOpening("")
-		o.Values["plot"] = plot
+		o.Input["plot"] = plot
 		r, err := c.Within("ward").OpenCase(ctx, o)
 		Must(t, err)
 		return r.Case
@@ -102,7 +102,7 @@ func TestCasesAreFoundByTheCurrentValueOfASearchableField(t *testing.T) {
 		}
 	}
 
-	Must(t, ErrOf(c.Do(ctx, lane, engine.Command{Event: engine.Correct, Actor: "an", Values: map[string]string{"plot": "Oak Road", engine.Reason: "misread"}})))
+	Must(t, ErrOf(c.Do(ctx, lane, engine.Command{Event: engine.Correct, Actor: "an", Input: map[string]any{"plot": "Oak Road", engine.Reason: "misread"}})))
 	check(engine.Query{Text: "elm la"}, laneEnd)
 	check(engine.Query{Text: "oak"}, lane)
 	check(plot("Elm Lane"))
@@ -119,7 +119,7 @@ func TestCasesAreFoundByTheCurrentValueOfASearchableField(t *testing.T) {
 
 func TestAMigrationMakesAFieldSearchableButAConfidentialCaseStaysHidden(t *testing.T) {
 	ctx, c := t.Context(), CityRunning(t, ConfidentialPermit)
-	id, q := c.Open("").Case, engine.Query{Values: map[string]string{"size": PermitOpening("").Values["size"]}}
+	id, q := c.Open("").Case, engine.Query{Values: map[string]string{"size": PermitOpening("").Input["size"].(string)}}
 	text := strings.NewReplacer("version: 1", "version: 2", "size: {", "size: {search: true, ").Replace(ConfidentialPermit)
 	Must(t, ErrOf(admin.For(c.Client).Publish(ctx, engine.File{Name: "permit.yaml", Text: []byte(text)})))
 	c.Load(wardOn(2))

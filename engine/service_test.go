@@ -36,7 +36,7 @@ func apply(t *testing.T, client *engine.Client, id string) (engine.Result, error
 	o := PermitOpening(id)
 	o.Actor, o.At, o.Applicant = "", time.Time{}, ""
 	if attachment, err := client.Upload(t.Context(), strings.NewReader("form")); err == nil {
-		o.Documents["form"] = attachment.ID
+		o.Input["form"] = attachment.ID
 	}
 	return client.OpenCase(t.Context(), o)
 }
@@ -90,8 +90,15 @@ func TestAnApplicantSeesNothingOfTheOffice(t *testing.T) {
 	Must(t, err)
 	for _, cmd := range []engine.Command{
 		{Event: engine.Claim},
-		{Event: engine.Note, Values: map[string]string{engine.Reason: markedNote}},
-		{Event: engine.Correct, Values: map[string]string{"name": markedName, engine.Reason: markedReason}, Documents: map[string]string{"form": receive(p.City, markedAttachment).ID}},
+		{Event: engine.Note, Input: map[string]any{engine.Reason: markedNote}},
+		{
+			Event: engine.Correct,
+			Input: map[string]any{
+				"name":        markedName,
+				engine.Reason: markedReason,
+				"form":        receive(p.City, markedAttachment).ID,
+			},
+		},
 	} {
 		_, err := binh.Do(t.Context(), opened.Case, cmd)
 		Must(t, err)
@@ -194,7 +201,7 @@ func TestOnlyTheUploaderHandsAFileIn(t *testing.T) {
 		attachment, err := c.uploader.Upload(t.Context(), strings.NewReader("a passport"))
 		Must(t, err)
 		o := PermitOpening("")
-		o.Actor, o.At, o.Applicant, o.Documents["form"] = "", time.Time{}, "", attachment.Named("passport.pdf").ID
+		o.Actor, o.At, o.Applicant, o.Input["form"] = "", time.Time{}, "", attachment.Named("passport.pdf").ID
 		for i, thief := range []*engine.Client{through(p.City, portal, "applicant:sam"), through(p.City, rival, "applicant:pat"), p.AsOfficer("ward", "an"), p.AsOfficer("police", "binh")} {
 			if _, err := thief.OpenCase(t.Context(), o); err == nil || i < 3 && !strings.Contains(err.Error(), "uploaded by someone other") {
 				t.Errorf("thief %d: %v", i, err)
@@ -229,11 +236,11 @@ func TestAnApplicantGetsTheDecisionAndNoMore(t *testing.T) {
 		Must(t, err)
 		do := func(event, document, reason string) {
 			t.Helper()
-			cmd := engine.Command{Event: event, Values: map[string]string{engine.Reason: reason}}
+			cmd := engine.Command{Event: event, Input: map[string]any{engine.Reason: reason}}
 			if document != "" {
 				attachment, err := binh.Upload(ctx, strings.NewReader(document))
 				Must(t, err)
-				cmd.Documents = map[string]string{document: attachment.ID}
+				cmd.Input[document] = attachment.ID
 			}
 			_, err := binh.Do(ctx, opened.Case, cmd)
 			Must(t, err)

@@ -41,7 +41,7 @@ func TestASubscriptionStartsNowAndMissesNothing(t *testing.T) {
 	down.Load(strings.Replace(Ward, "district: ward", "district: new", 1))
 	later, err := down.Within("new").OpenCase(ctx, PermitOpening(""))
 	Must(t, err)
-	_, err = down.Do(ctx, id, engine.Command{Event: engine.Correct, Actor: "an", Values: map[string]string{"name": "Lê Thị C", engine.Reason: "Lê, not Trần"}})
+	_, err = down.Do(ctx, id, engine.Command{Event: engine.Correct, Actor: "an", Input: map[string]any{"name": "Lê Thị C", engine.Reason: "Lê, not Trần"}})
 	Must(t, err)
 	up := AnotherNode(t, c.Store, nil)
 	b = up.Subscribe("mail", nil)
@@ -69,7 +69,7 @@ func TestAnEventNamesTheLoopThatItCloses(t *testing.T) {
 	id := c.Open("").Case
 	for i := range 3 {
 		c.MustDo(id, "pass", "an", Monday.Add(time.Duration(2*i+1)*20*time.Minute))
-		_, err := c.Do(t.Context(), id, engine.Command{Event: "back", Actor: "chi", At: Monday.Add(time.Duration(2*i+2) * 20 * time.Minute), Values: map[string]string{engine.Reason: "no"}})
+		_, err := c.Do(t.Context(), id, engine.Command{Event: "back", Actor: "chi", At: Monday.Add(time.Duration(2*i+2) * 20 * time.Minute), Input: map[string]any{engine.Reason: "no"}})
 		Must(t, err)
 	}
 	Must(t, c.RunOnce(t.Context()))

@@ -405,7 +405,7 @@ func TestACorruptJournalHoldsBackNoSummary(t *testing.T) {
 	o := PermitOpening("")
 	o.At = late
 	o.Applicant = "" // somebody else, so that the case is not filed again
-	o.Values["name"] = "Lê Văn C"
+	o.Input["name"] = "Lê Văn C"
 	if _, err := c.OpenCase(t.Context(), o); err != nil {
 		t.Fatal(err)
 	}

@@ -33,7 +33,7 @@ func TestAnApplicantSendsAttachmentsWithTheCodeOnTheSlip(t *testing.T) {
 	var ids, numbers, codes [2]string
 	for i := range ids {
 		o := PermitOpening("")
-		o.Documents["form"] = engine.OnPaper
+		o.Input["form"] = engine.OnPaper
 		a, err := c.OpenCase(ctx, o)
 		Must(t, err)
 		c.Act(a.Case, "request", "an")
@@ -83,7 +83,7 @@ func TestAProcedureCanHaveTheDeskCheckAnUpload(t *testing.T) {
 		permit := strings.NewReplacer(strings.Replace(desks, "by: desk", "by: [applicant, desk]", 1), moves).Replace(WithSupplement.Replace(ProcedureTexts["permit"]))
 		c, ctx := CityWith(t, engine.Config{Store: memory.New(memory.Config{Virtual: true}), Attachments: &memory.Attachments{}}, permit), t.Context()
 		o := PermitOpening("")
-		o.Documents["form"] = engine.OnPaper
+		o.Input["form"] = engine.OnPaper
 		a, err := c.OpenCase(ctx, o)
 		Must(t, err)
 		c.Act(a.Case, "request", "an")
@@ -100,7 +100,10 @@ func TestAProcedureCanHaveTheDeskCheckAnUpload(t *testing.T) {
 		}
 		Must(t, err)
 		Must(t, c.RunOnce(ctx))
-		_, err = c.Do(ctx, a.Case, engine.Command{Event: "hand_back", Actor: "an", Lacks: []string{"plan"}, Values: map[string]string{engine.Reason: "mờ"}})
+		_, err = c.Do(ctx, a.Case, engine.Command{
+			Event: "hand_back", Actor: "an",
+			Input: map[string]any{"lacks": []string{"plan"}, engine.Reason: "mờ"},
+		})
 		Must(t, err)
 		if _, err := c.Supply(ctx, a.Number, slip.Code, seen.Base, uploads("%PDF-1.7 blurred", "plan"), i18n.EN); !errors.Is(err, engine.ErrConflict) {
 			t.Errorf("the answer to the first request, sent again: %v", err)

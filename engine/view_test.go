@@ -50,7 +50,7 @@ func TestAnOpenCaseHasADueOrAWait(t *testing.T) {
 	if _, err := c.OpenCase(t.Context(), engine.Opening{Command: cmd, Procedure: "waits"}); RefusalCode(err) != "name_the_unit" {
 		t.Fatalf("two desks: %v", err)
 	}
-	cmd.Unit = "desk"
+	cmd.Input = map[string]any{engine.Unit: "desk"}
 	a, err := c.OpenCase(t.Context(), engine.Opening{Command: cmd, Procedure: "waits"})
 	if err != nil {
 		t.Fatal(err)
@@ -72,8 +72,8 @@ func TestAnOpenCaseHasADueOrAWait(t *testing.T) {
 		}
 	}
 	look("work", true, "", "put", "suspend", "claim", "assign", "forward", "note")
-	reason := map[string]string{engine.Reason: "mất điện"}
-	cmd = engine.Command{Event: "suspend", Actor: "an", At: Monday.Add(time.Hour), Values: reason}
+	reason := map[string]any{engine.Reason: "mất điện"}
+	cmd = engine.Command{Event: "suspend", Actor: "an", At: Monday.Add(time.Hour), Input: reason}
 	if _, err := c.Do(t.Context(), a.Case, cmd); err != nil {
 		t.Fatal(err)
 	}
@@ -84,7 +84,10 @@ func TestAnOpenCaseHasADueOrAWait(t *testing.T) {
 		t.Errorf("possible: %v, %v", possible, err)
 	}
 	c.MustDo(a.Case, "resume", "an", Monday.Add(2*time.Hour))
-	if _, err := c.Do(t.Context(), a.Case, engine.Command{Event: engine.Forward, Actor: "an", Unit: "office", At: Monday.Add(3 * time.Hour), Values: reason}); err != nil {
+	if _, err := c.Do(t.Context(), a.Case, engine.Command{
+		Event: engine.Forward, Actor: "an", At: Monday.Add(3 * time.Hour),
+		Input: map[string]any{"unit": "office", engine.Reason: "mất điện"},
+	}); err != nil {
 		t.Fatal(err)
 	}
 	if due := c.CaseIDs(engine.Query{Unit: "office", Due: view.TimeRange{Until: Monday.AddDate(0, 0, 7)}}); len(due) != 1 || due[0] != a.Case {
@@ -93,7 +96,10 @@ func TestAnOpenCaseHasADueOrAWait(t *testing.T) {
 	if due := c.CaseIDs(engine.Query{Due: view.TimeRange{Until: Monday}}); len(due) != 0 {
 		t.Errorf("due by now: %v", due)
 	}
-	if _, err := c.Do(t.Context(), a.Case, engine.Command{Event: "put", Actor: "chi", Unit: "desk", At: Monday.Add(4 * time.Hour)}); err != nil {
+	if _, err := c.Do(t.Context(), a.Case, engine.Command{
+		Event: "put", Actor: "chi", At: Monday.Add(4 * time.Hour),
+		Input: map[string]any{"unit": "desk"},
+	}); err != nil {
 		t.Fatal(err)
 	}
 	look("wait", false, "At any time", "give", "take_back", "claim", "assign", "forward", "note")

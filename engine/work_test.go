@@ -38,7 +38,7 @@ func taskCity(t *testing.T) *City {
 	return CityWith(t, engine.Config{Store: memory.New(memory.Config{Virtual: true})}, withTask.Replace(ProcedureTexts["permit"]))
 }
 
-var found = engine.Command{Event: "found", Values: map[string]string{"size": "7"}}
+var found = engine.Command{Event: "found", Input: map[string]any{"size": "7"}}
 
 func TestAProgramDoesItsStep(t *testing.T) {
 	for name, permit := range map[string]string{"plain": ProcedureTexts["permit"], "confidential": ConfidentialPermit} {
@@ -51,8 +51,8 @@ func TestAProgramDoesItsStep(t *testing.T) {
 				t.Fatalf("waiting: %+v", waiting)
 			}
 			for _, cmd := range []engine.Command{
-				{Event: "found", Actor: "an", Values: found.Values}, {Event: "withdraw", Actor: engine.Program}, {Event: engine.Claim, Actor: engine.Program},
-				{Event: engine.Note, Actor: engine.Program, Values: map[string]string{engine.Reason: "x"}}, {Event: engine.TakeBack, Actor: engine.Program},
+				{Event: "found", Actor: "an", Input: found.Input}, {Event: "withdraw", Actor: engine.Program}, {Event: engine.Claim, Actor: engine.Program},
+				{Event: engine.Note, Actor: engine.Program, Input: map[string]any{engine.Reason: "x"}}, {Event: engine.TakeBack, Actor: engine.Program},
 			} {
 				cmd.Base = c.BaseAt(id, 2)
 				if _, err := c.Do(ctx, id, cmd); RefusalCode(err) != "not_yours" {

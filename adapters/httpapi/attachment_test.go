@@ -25,7 +25,7 @@ func TestAttachmentsComeBackAndCannotRun(t *testing.T) {
 		var c view.Answer
 		w.send(t, "xa-a/an", http.MethodPost, "/api/v1/attachments", text).expect(http.StatusCreated, &sent)
 		w.send(t, "xa-a/an", http.MethodPost, "/api/v1/cases",
-			`{"procedure": "extract", "values": {"requester": "Đỗ Minh", "copies": "2"}, "documents": {"declaration": "`+sent.ID+`"}}`).expect(http.StatusCreated, &c)
+			`{"procedure": "extract", "input": {"requester": "Đỗ Minh", "copies": "2", "declaration": "`+sent.ID+`"}}`).expect(http.StatusCreated, &c)
 		at := "/api/v1/cases/" + c.Number + "/documents/"
 		got := w.send(t, "xa-a/an", http.MethodGet, at+"declaration", "").expect(http.StatusOK)
 		h := got.Header()
@@ -48,8 +48,8 @@ func TestAnAttachmentHasNamedFilesInOrder(t *testing.T) {
 	var c view.Answer
 	w.send(t, "xa-a/an", http.MethodPost, "/api/v1/attachments", "%PDF-1.7").expect(http.StatusCreated, &first)
 	w.send(t, "xa-a/an", http.MethodPost, "/api/v1/attachments", "PK", "File-Name: t%E1%BB%9D%20khai.docx").expect(http.StatusCreated, &second)
-	w.send(t, "xa-a/an", http.MethodPost, "/api/v1/cases", `{"procedure": "extract", "values": {"requester": "Đỗ Minh", "copies": "2"},
-		"documents": {"declaration": "`+first.ID+","+second.ID+`"}}`).expect(http.StatusCreated, &c)
+	w.send(t, "xa-a/an", http.MethodPost, "/api/v1/cases", `{"procedure": "extract", "input": {"requester": "Đỗ Minh", "copies": "2",
+		"declaration": "`+first.ID+","+second.ID+`"}}`).expect(http.StatusCreated, &c)
 	var doc view.CaseDetail
 	w.send(t, "xa-a/an", http.MethodGet, "/api/v1/cases/"+c.Number, "").expect(http.StatusOK, &doc)
 	file := doc.Documents[0].Files[1]

@@ -89,7 +89,7 @@ func (c *call) readProblem(err error) error {
 // silently keep the last of two members with the same name.
 type jsonScanner struct {
 	*json.Decoder
-	texts []inputText // every string and member name seen
+	texts []inputText // every string and member name seen, and the numbers of a command's input
 	fault i18n.Text   // the first fault found
 	place string      // where that fault is
 }
@@ -104,6 +104,7 @@ func (sc *jsonScanner) fail(place string, msg i18n.Msg, args ...any) bool {
 // scanJSON checks a body that must be exactly one JSON document. It stops at the first fault.
 func scanJSON(body []byte) *jsonScanner {
 	sc := &jsonScanner{Decoder: json.NewDecoder(bytes.NewReader(body))}
+	sc.UseNumber()
 	if !utf8.Valid(body) {
 		sc.fault = i18n.T("not valid UTF-8")
 		return sc
@@ -130,6 +131,10 @@ func (sc *jsonScanner) scanValue(place string, depth int) bool {
 		sc.texts = append(sc.texts, inputText{place: place, text: token})
 		if !isLegible(token) {
 			return sc.fail(place, "a string contains invalid characters")
+		}
+	case json.Number:
+		if strings.HasPrefix(place, inputPlace+".") { // a refusal may quote it, and it may be personal
+			sc.texts = append(sc.texts, inputText{place: place, text: token.String()})
 		}
 	case json.Delim:
 		return sc.scanContainer(token, place, depth+1)
@@ -229,8 +234,28 @@ var validationMessages = []struct {
 // fieldName matches the last step of a place if a programmer wrote it, so that a problem may repeat it.
 var fieldName = regexp.MustCompile(`^\.[a-z][A-Za-z_-]{0,29}$`)
 
+// inputExamples show how to write the members that a command had before they became keys of its input.
+var inputExamples = map[string]string{
+	"values":      `{"input": {"copies": 2}}`,
+	"documents":   `{"input": {"plan": ["UPLOAD-ID"]}}`,
+	"lacks":       `{"input": {"lacks": ["plan"]}}`,
+	"items":       `{"input": {"items": ["TEXT"]}}`,
+	"amounts":     `{"input": {"extend-CLOCK": "2 working days"}}`,
+	"unit":        `{"input": {"unit": "UNIT"}}`,
+	"child_units": `{"input": {"unit-CHILD": "UNIT"}}`,
+	"officer":     `{"input": {"officer": "OFFICER"}}`,
+	"answer":      `{"input": {"answer": 7}}`,
+}
+
 // translateValidation puts one of huma's validation errors into the caller's language.
 func (c *call) translateValidation(fault *huma.ErrorDetail) wire.InvalidInput {
+	member, isInBody := strings.CutPrefix(fault.Location, "body.")
+	example, isFormerMember := inputExamples[member]
+	if isInBody && isFormerMember && c.takesInput() {
+		detail := i18n.T("«%s» has been replaced by «input»; write it like %s", member, example)
+		return wire.InvalidInput{Place: fault.Location, Code: "unknown", Detail: detail.In(c.lang)}
+	}
+
 	for _, known := range validationMessages {
 		match := known.pattern.FindStringSubmatchIndex(fault.Message)
 		if match == nil {

@@ -1,6 +1,7 @@
 package httpapi_test
 
 import (
+	"fmt"
 	"maps"
 	"net/http"
 	"net/url"
@@ -11,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/motcua/motcua/adapters/httpapi/internal/wire"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/view"
@@ -114,7 +116,7 @@ func TestValuesAreThoseThatTheCallerMayRead(t *testing.T) {
 
 func TestACaseIsOpenedAndNamedByItsKey(t *testing.T) {
 	w := newFixture(t)
-	const body = `{"procedure": "extract", "key": "26//001/FUL", "values": {"requester": "Đỗ Minh", "copies": "2"}}`
+	const body = `{"procedure": "extract", "key": "26//001/FUL", "input": {"requester": "Đỗ Minh", "copies": "2"}}`
 	var first, again, claimed view.Answer
 	w.send(t, "xa-a/an", http.MethodPost, "/api/v1/cases", body, "Idempotency-Key: 1").expect(http.StatusCreated, &first)
 	w.send(t, "xa-a/an", http.MethodPost, "/api/v1/cases", body, "Idempotency-Key: 2").expect(http.StatusCreated, &again)
@@ -128,15 +130,20 @@ func TestACaseIsOpenedAndNamedByItsKey(t *testing.T) {
 func TestARefusedFormSaysWhereToCorrectIt(t *testing.T) {
 	w := newFixture(t)
 	for _, c := range []struct{ form, place, says string }{
-		{`"values": {"requester": "Minh", "copeis": "2"}`, "body.values", "«copies»"},
-		{`"values": {"requester": "Minh", "copies": "copeis"}`, "body.values.copies", ""},
-		{`"values": {"requester": "Minh"}`, "body.values.copies", ""},
-		{`"values": {"requester": "Minh", "copies": "2", "reason": "copeis"}`, "body.values.reason", ""},
-		{`"values": {"requester": "Minh", "copies": "2"}, "documents": {"declaratoin": "on_paper"}`, "body.documents", "«declaration»"},
+		{`"input": {"requester": "Minh", "copeis": "2"}`, "body.input", "«copies»"},
+		{`"input": {"requester": "Minh", "copies": "copeis"}`, "body.input.copies", ""},
+		{`"input": {"requester": "Minh"}`, "body.input.copies", ""},
+		{`"input": {"requester": "Minh", "copies": "2", "reason": "copeis"}`, "body.input.reason", ""},
+		{`"input": {"requester": "Minh", "copies": "2", "declaratoin": "on_paper"}`, "body.input", "«declaration»"},
 	} {
-		var p struct{ Code, Place, Detail string }
+		var p wire.Problem
 		a := w.send(t, "xa-a/an", http.MethodPost, "/api/v1/cases", `{"procedure": "extract", `+c.form+`}`).expect(http.StatusUnprocessableEntity, &p)
-		isEchoed := strings.Contains(a.Body.String(), "copeis") || strings.Contains(a.Body.String(), "declaratoin")
+		// Only the field and the place of an error may repeat an unknown key.
+		texts := fmt.Sprint(p.Detail, p.Names, p.Args)
+		for _, fault := range p.Faults {
+			texts += fault.Detail
+		}
+		isEchoed := strings.Contains(texts, "copeis") || strings.Contains(texts, "declaratoin")
 		if p.Code != "needs" || p.Place != c.place || !strings.Contains(p.Detail, c.says) || isEchoed {
 			t.Errorf("%s: %s", c.form, a.Body)
 		}
@@ -151,14 +158,14 @@ func TestAnOfficerMayHaveAnyID(t *testing.T) {
 		officers += strconv.Quote(id) + ": {name: Alice, roles: [desk]}, "
 	}
 	w.load(t, strings.Replace(ward("xa-a", "An"), "officers: {an:", "officers: {"+officers+"an:", 1))
-	const opening = `{"procedure": "extract", "values": {"requester": "Đỗ Minh", "copies": "2"}}`
+	const opening = `{"procedure": "extract", "input": {"requester": "Đỗ Minh", "copies": "2"}}`
 	w.send(t, "xa-a/an", http.MethodPost, "/api/v1/cases", opening, "Idempotency-Key: x/1").expect(http.StatusCreated)
 	for _, id := range ids {
 		w.tokens[id] = w.newToken(t, "xa-a", id, time.Hour).Secret
 		var opened, assigned view.Answer
 		w.send(t, id, http.MethodPost, "/api/v1/cases", opening, "Idempotency-Key: 1").expect(http.StatusCreated, &opened)
 		w.send(t, "xa-a/an", http.MethodPost, "/api/v1/cases/"+opened.Number+"/commands",
-			`{"event": "assign", "officer": `+strconv.Quote(id)+`}`).expect(http.StatusOK, &assigned)
+			`{"event": "assign", "input": {"officer": `+strconv.Quote(id)+`}}`).expect(http.StatusOK, &assigned)
 		var held view.Cases
 		w.send(t, id, http.MethodGet, "/api/v1/cases?officer="+url.QueryEscape(id), "").expect(http.StatusOK, &held)
 		if len(held.Cases) != 1 || *held.Cases[0].Holder.Officer != id || opened.Replayed {
@@ -183,7 +190,7 @@ func TestAnAuditorAdmitsAReader(t *testing.T) {
 	w.load(t, file)
 	check(t, w.Advance(t.Context(), monday.Add(3*time.Minute)))
 
-	const admit = `{"event": "admit_reader", "officer": "binh", "values": {"reason": "She has her role again"}}`
+	const admit = `{"event": "admit_reader", "input": {"officer": "binh", "reason": "She has her role again"}}`
 	for _, who := range []string{"xa-a/an", "xa-a/chi", "xa-b/dung"} {
 		w.send(t, who, http.MethodPost, path+"/commands", admit).expect(http.StatusNotFound)
 	}
@@ -211,7 +218,7 @@ func TestACorrectionTakesTheAmountsOfAMove(t *testing.T) {
 		amount string
 		dueDay int // in November; the step's own two days end on the 18th
 	}{{"1 working day", 19}, {"none", 18}} {
-		request := `{"event": "correction.replace", "amounts": {"visit": "` + step.amount + `"}, "values": {"reason": "Nhầm"}}`
+		request := `{"event": "correction.replace", "input": {"extend-visit": "` + step.amount + `", "reason": "Nhầm"}}`
 		w.send(t, "xa-a/binh", http.MethodPost, commands, request).expect(http.StatusOK)
 
 		var confirmed view.Case

@@ -10,21 +10,7 @@ import (
 
 // commandOf returns the engine's command for a form. key is the Idempotency-Key, or "".
 func commandOf(form *wire.Form, event, key string) engine.Command {
-	return engine.Command{
-		ID:             key,
-		Event:          event,
-		For:            form.For,
-		Unit:           form.Unit,
-		Officer:        form.Officer,
-		Finding:        form.Finding,
-		Answer:         form.Answer,
-		Lacks:          form.Lacks,
-		ExtraDocuments: form.Items,
-		Values:         form.Values,
-		Documents:      form.Documents,
-		Amounts:        form.Amounts,
-		ChildUnits:     form.ChildUnits,
-	}
+	return engine.Command{ID: key, Event: event, For: form.For, Input: form.Input, Finding: form.Finding}
 }
 
 // openingOf returns the engine's command that opens the case. id is the Idempotency-Key, or "".

@@ -80,7 +80,7 @@ func newProvince(t *testing.T) *province {
 		attachment, err := client.Upload(t.Context(), strings.NewReader("%PDF-1.7 "+requester))
 		check(t, err)
 		result, err := client.OpenCase(t.Context(), engine.Opening{Procedure: "extract", Applicant: requester, Command: engine.Command{
-			Values: map[string]string{"requester": requester, "copies": "2"}, Documents: map[string]string{"declaration": attachment.ID},
+			Input: map[string]any{"requester": requester, "copies": "2", "declaration": attachment.ID},
 		}})
 		check(t, err)
 		return result
@@ -123,13 +123,13 @@ var deskProbes = []struct{ method, path, body string }{
 	{http.MethodGet, "/cases/{case}?entry=9", ""},
 	{http.MethodGet, "/cases/{case}?at=2026-11-01", ""},
 	{http.MethodGet, "/cases/{case}.1", ""},
-	{http.MethodPost, "/cases/{case}/commands", `{"event": "admit_reader", "officer": "nga"}`},
-	{http.MethodPost, "/cases/{case}/commands", `{"event": "assign", "officer": "nga"}`},
+	{http.MethodPost, "/cases/{case}/commands", `{"event": "admit_reader", "input": {"officer": "nga"}}`},
+	{http.MethodPost, "/cases/{case}/commands", `{"event": "assign", "input": {"officer": "nga"}}`},
 	{http.MethodPost, "/cases/{case}/options", `{"event": "assign"}`},
-	{http.MethodPost, "/cases/{taken}/commands", `{"event": "correction.void", "values": {"duplicate_of": "{case}", "reason": "twice"}}`},
-	{http.MethodPost, "/cases/{taken}/options", `{"event": "correction.void", "values": {"duplicate_of": "{case}"}}`},
+	{http.MethodPost, "/cases/{taken}/commands", `{"event": "correction.void", "input": {"duplicate_of": "{case}", "reason": "twice"}}`},
+	{http.MethodPost, "/cases/{taken}/options", `{"event": "correction.void", "input": {"duplicate_of": "{case}"}}`},
 	{http.MethodPost, "/cases/{taken}/commands", `{"event": "submit", "for": "nga"}`},
-	{http.MethodPost, "/cases", `{"procedure": "extract", "district": "xa-c", "unit": "luu-tru", "values": {"requester": "A", "copies": "1"}}`},
+	{http.MethodPost, "/cases", `{"procedure": "extract", "district": "xa-c", "input": {"unit": "luu-tru", "requester": "A", "copies": "1"}}`},
 	{http.MethodPost, "/cases", `{"procedure": "extract", "district": "xa-c", "follows": "{case}"}`},
 	{http.MethodPost, "/cases", `{"procedure": "extract", "district": "xa-c", "key": "{case}"}`},
 }
@@ -234,7 +234,7 @@ func TestDeskListsAndFindsWhatItTookIn(t *testing.T) {
 			t.Errorf("%s lists %+v", path, list.Cases)
 		}
 	}
-	body := `{"procedure": "extract", "district": "xa-c", "applicant": "Minh Zhidden", "values": {"requester": "Minh Zhidden", "copies": "2"}}`
+	body := `{"procedure": "extract", "district": "xa-c", "applicant": "Minh Zhidden", "input": {"requester": "Minh Zhidden", "copies": "2"}}`
 	var opened view.Answer
 	p.send(t, "", http.MethodPost, "/api/v1/cases", body, session).expect(http.StatusCreated, &opened)
 	if opened.Warning != nil || opened.District != "xa-c" || opened.Entry.Actor != "near:nga" {

@@ -70,7 +70,7 @@ func TestFeedsResumeWithoutGap(t *testing.T) {
 	server := httptest.NewServer(w)
 	defer server.Close()
 	open := func(who string) (a view.Answer) {
-		w.send(t, who, http.MethodPost, "/api/v1/cases", `{"procedure": "extract", "values": {"requester": "Đỗ Minh", "copies": "2"}}`).expect(http.StatusCreated, &a)
+		w.send(t, who, http.MethodPost, "/api/v1/cases", `{"procedure": "extract", "input": {"requester": "Đỗ Minh", "copies": "2"}}`).expect(http.StatusCreated, &a)
 		return a
 	}
 	first := open("xa-a/an")
@@ -142,7 +142,7 @@ func TestARevokedTokenIsWorthNothing(t *testing.T) {
 			check(t, operator.RevokeToken(t.Context(), "xa-a", token.ID))
 		}
 	}
-	w.send(t, "xa-a/binh", http.MethodPost, "/api/v1/cases", `{"procedure": "extract", "values": {"requester": "Đỗ Minh", "copies": "2"}}`).expect(http.StatusCreated)
+	w.send(t, "xa-a/binh", http.MethodPost, "/api/v1/cases", `{"procedure": "extract", "input": {"requester": "Đỗ Minh", "copies": "2"}}`).expect(http.StatusCreated)
 	for followed.lines.Scan() {
 		t.Errorf("it hears %q", followed.lines.Text())
 	}
@@ -172,7 +172,7 @@ func BenchmarkFeeds(b *testing.B) {
 	}
 	each := (used() - before) / uint64(len(feeds))
 	for b.Loop() {
-		w.send(b, "xa-a/an", http.MethodPost, "/api/v1/cases", `{"procedure": "extract", "values": {"requester": "Đỗ Minh", "copies": "2"}}`).expect(http.StatusCreated)
+		w.send(b, "xa-a/an", http.MethodPost, "/api/v1/cases", `{"procedure": "extract", "input": {"requester": "Đỗ Minh", "copies": "2"}}`).expect(http.StatusCreated)
 		for _, f := range feeds {
 			f.next(b)
 		}
@@ -188,7 +188,7 @@ func TestAFollowerAcrossAnEpoch(t *testing.T) {
 	server := httptest.NewServer(w)
 	defer server.Close()
 	defer close(stop)
-	const opening = `{"procedure": "extract", "values": {"requester": "Đỗ Minh", "copies": "2"}}`
+	const opening = `{"procedure": "extract", "input": {"requester": "Đỗ Minh", "copies": "2"}}`
 	w.send(t, "xa-a/an", http.MethodPost, "/api/v1/cases", opening).expect(http.StatusCreated)
 	w.send(t, "xa-a/an", http.MethodGet, "/api/v1/feed?after=2", "").expect(http.StatusGone)
 	begun, err := backup.BeginEpoch(t.Context(), w.Engine, "xa-a")

@@ -141,7 +141,7 @@ func invite(t testing.TB, by *signin.Client, officer string) string {
 func (w *fixture) open(t testing.TB) (opened view.Answer) {
 	t.Helper()
 	w.send(t, "xa-a/an", http.MethodPost, "/api/v1/cases",
-		`{"procedure": "extract", "applicant": "Đỗ Minh", "values": {"requester": "Đỗ Minh", "copies": "2"}}`).expect(http.StatusCreated, &opened)
+		`{"procedure": "extract", "applicant": "Đỗ Minh", "input": {"requester": "Đỗ Minh", "copies": "2"}}`).expect(http.StatusCreated, &opened)
 	return opened
 }
 

@@ -67,9 +67,14 @@ var corruptions = []func(*rand.Rand, *request){
 				names = append(names, name)
 			}
 			slices.Sort(names)
-			doc[pick(r, names)] = pick(r, []any{1.5, true, []any{mark}, map[string]any{mark: 1}, []int{1}, 1e300})
+			name, value := pick(r, names), pick(r, []any{1.5, true, []any{mark}, map[string]any{mark: 1}, []int{1}, 1e300})
+			doc[name] = value
 			b, _ := json.Marshal(doc)
 			q.body = string(b)
+			// Any object has the type of an input, and the options report an unknown key without failing.
+			if _, isObject := value.(map[string]any); isObject && name == "input" && strings.Contains(q.path, "/options") {
+				return
+			}
 		}
 		q.bad = true
 	},
@@ -84,8 +89,8 @@ var corruptions = []func(*rand.Rand, *request){
 		name, _ := json.Marshal(pick(r, junk))
 		q.body = pick(r, []string{
 			"", "null", mark, `"` + mark + `"`, "[]", q.body + "{}", q.body[:len(q.body)/2], `{"event": "submit", "event": "` + mark + `"}`, `{"event": "submit", "Event": "submit"}`,
-			`{"values": {"é": "1", "` + norm.NFD.String("é") + `": "2"}}`, "{\"event\": \"\xff" + mark + "\"}", `{"event": "\ud800` + mark + `"}`, `{"event": "\u0000` + mark + `"}`,
-			strings.Repeat("[", 1000), strings.Repeat(`{"values":`, 40), `{` + string(name) + `: 1}`, `{"event": "submit", "lacks": [` + strings.Repeat(`"`+mark+`",`, 150) + `"a"]}`,
+			`{"input": {"é": "1", "` + norm.NFD.String("é") + `": "2"}}`, "{\"event\": \"\xff" + mark + "\"}", `{"event": "\ud800` + mark + `"}`, `{"event": "\u0000` + mark + `"}`,
+			strings.Repeat("[", 1000), strings.Repeat(`{"input":`, 40), `{` + string(name) + `: 1}`, `{"event": "submit", "lacks": [` + strings.Repeat(`"`+mark+`",`, 150) + `"a"]}`,
 		})
 		q.bad = true
 	},
@@ -121,13 +126,13 @@ func (broken) Read([]byte) (int, error) { return 0, errors.New(mark) }
 func TestNothingBadGetsThrough(t *testing.T) {
 	w := newFixture(t)
 	var c view.Answer
-	w.send(t, "xa-a/an", http.MethodPost, "/api/v1/cases", `{"procedure": "extract", "values": {"requester": "Đỗ Minh", "copies": "2"}}`, "Idempotency-Key: used").expect(http.StatusCreated, &c)
+	w.send(t, "xa-a/an", http.MethodPost, "/api/v1/cases", `{"procedure": "extract", "input": {"requester": "Đỗ Minh", "copies": "2"}}`, "Idempotency-Key: used").expect(http.StatusCreated, &c)
 	at := "/api/v1/cases/" + c.Number
 	sound := []request{
-		{method: http.MethodPost, path: "/api/v1/cases?", body: `{"procedure": "extract", "values": {"requester": "Đỗ Minh", "copies": "two"}}`},
-		{method: http.MethodPost, path: "/api/v1/cases/options?", body: `{"procedure": "extract", "unit": "mot-cua"}`},
-		{method: http.MethodPost, path: at + "/commands?", body: `{"event": "submit", "values": {"reason": "2"}, "unit": "mot-cua"}`},
-		{method: http.MethodPost, path: at + "/options?", body: `{"event": "submit", "unit": "mot-cua"}`},
+		{method: http.MethodPost, path: "/api/v1/cases?", body: `{"procedure": "extract", "input": {"requester": "Đỗ Minh", "copies": "two"}}`},
+		{method: http.MethodPost, path: "/api/v1/cases/options?", body: `{"procedure": "extract", "input": {"unit": "mot-cua"}}`},
+		{method: http.MethodPost, path: at + "/commands?", body: `{"event": "submit", "input": {"reason": "2", "unit": "mot-cua"}}`},
+		{method: http.MethodPost, path: at + "/options?", body: `{"event": "submit", "input": {"unit": "mot-cua"}}`},
 		{who: "xa-a/chi", method: http.MethodPut, path: "/api/v1/districts/xa-a?", body: "district: xa-a\nunits: {mot-cua: {title: \"" + mark + "\", head: " + mark + "}}"},
 		{who: "xa-a/chi", method: http.MethodPost, path: "/api/v1/procedures?", body: "language: 1\nprocedure: \"" + mark + "\"\nstates: {" + mark + ": {}}"},
 		{method: http.MethodDelete, path: "/api/v1/districts/xa-a/names/an?"},

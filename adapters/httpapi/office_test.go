@@ -39,9 +39,9 @@ roles: {officer: [field]}
 // officeProbes are commands, besides sampleRequests, that an office might send to the case that has asked it.
 var officeProbes = []string{
 	`{"event": "measured"}`,
-	`{"event": "request.recall", "values": {"request": "measure", "reason": "so"}}`,
-	`{"event": "note", "values": {"reason": "so"}}`,
-	`{"event": "admit_reader", "officer": "survey:nga"}`,
+	`{"event": "request.recall", "input": {"request": "measure", "reason": "so"}}`,
+	`{"event": "note", "input": {"reason": "so"}}`,
+	`{"event": "admit_reader", "input": {"officer": "survey:nga"}}`,
 }
 
 // newAskingProvince returns a server on which xa-c has two cases at the survey office. The applicant of the
@@ -61,7 +61,7 @@ func newAskingProvince(t *testing.T) (p *province, asking, confidential engine.R
 
 	open := func(procedure, owner string) engine.Result {
 		opened, err := p.As(engine.Identity{District: "xa-c", Officer: "mai"}).OpenCase(t.Context(), engine.Opening{
-			Procedure: procedure, Applicant: owner, Command: engine.Command{Values: map[string]string{"owner": owner}},
+			Procedure: procedure, Applicant: owner, Command: engine.Command{Input: map[string]any{"owner": owner}},
 		})
 		check(t, err)
 		return opened

@@ -5,6 +5,8 @@ import (
 	"reflect"
 
 	"github.com/danielgtaylor/huma/v2/adapters/humago"
+
+	"github.com/motcua/motcua/engine/casefile"
 )
 
 // The content of descriptions.json.
@@ -38,5 +40,5 @@ func ValidationCodes() (codes []string) {
 	for _, m := range validationMessages {
 		codes = append(codes, m.code)
 	}
-	return codes
+	return append(codes, string(casefile.NotAccepted))
 }

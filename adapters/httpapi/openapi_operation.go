@@ -47,7 +47,7 @@ var operationDescriptions = map[string]string{
 	"external-load": "The external cases then appear in lists, searches and reports. Commands cannot move them, because they are processed in their own system.",
 	"external-show": "The response omits applicants. The district's history shows who loaded the list, and which list it replaced.",
 
-	"attachment-upload": "The body is the file itself, not a form. To submit the file, put the `id` from the response into `documents` of a command.",
+	"attachment-upload": "The body is the file itself, not a form. To submit the file, put the `id` from the response into the `input` of a command, under the name of its document.",
 	"document-get":      "Returns the document's latest attachment exactly as it was uploaded. The caller must be allowed to read the case's personal values.",
 
 	"mine": "Takes the same filters and paging parameters as the list of cases. `why` explains why each case is in the officer's work list.",

@@ -40,7 +40,7 @@ var tour = []struct{ operation, who, method, path, body string }{
 	{"procedure-adopt", "chi", http.MethodPost, "/adoptions", `{"procedure": "extract", "version": 1, "districts": ["xa-a"], "dry_run": true}`},
 	{"attachment-upload", "an", http.MethodPost, "/attachments", "%PDF-1.7 a scan"},
 	{"case-form", "an", http.MethodPost, "/cases/options", `{"procedure": "extract"}`},
-	{"case-open", "an", http.MethodPost, "/cases", `{"procedure": "extract", "applicant": "Đỗ Minh 001090012345", "values": {"requester": "Đỗ Minh", "copies": "2"}}`},
+	{"case-open", "an", http.MethodPost, "/cases", `{"procedure": "extract", "applicant": "Đỗ Minh 001090012345", "input": {"requester": "Đỗ Minh", "copies": "2"}}`},
 	{"mine", "an", http.MethodGet, "/mine", ""},
 	{"find", "an", http.MethodGet, "/find?text=do+minh", ""},
 	{"case-options", "an", http.MethodPost, "/cases/xa-a-261116-0001/options", `{"event": "refuse"}`},
@@ -275,7 +275,7 @@ func TestRarerAnswersMatchTheirSchemas(t *testing.T) {
 	}
 	late, refused := w.open(t).Number, w.open(t).Number
 	w.send(t, "xa-a/an", http.MethodPost, "/api/v1/cases/"+late+"/commands", `{"event": "submit"}`).expect(http.StatusOK)
-	w.send(t, "xa-a/an", http.MethodPost, "/api/v1/cases/"+refused+"/commands", `{"event": "refuse", "values": {"reason": "sai"}}`).expect(http.StatusOK)
+	w.send(t, "xa-a/an", http.MethodPost, "/api/v1/cases/"+refused+"/commands", `{"event": "refuse", "input": {"reason": "sai"}}`).expect(http.StatusOK)
 	w.send(t, "xa-a/chi", http.MethodPost, "/api/v1/districts/xa-a/lists", `{"lists": [
 		{"day": "2026-11-13", "file": "a.xlsx", "cases": [{"code": "H99.31-261112-0012"}, {"code": "H99.31-261112-0013"}]},
 		{"day": "2026-11-16", "file": "a.xlsx", "cases": [{"code": "H99.31-261112-0012"}]}]}`).expect(http.StatusOK)

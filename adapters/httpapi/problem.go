@@ -15,7 +15,6 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure/source"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // newProblem returns the problem for a code, with the title as its detail.
@@ -54,7 +53,7 @@ func (c *call) toProblem(err error) *wire.Problem {
 		return problem
 	}
 	if refused, ok := errors.AsType[*engine.RefusedError](err); ok {
-		return c.refusalProblem(refused.Detail)
+		return c.refusalProblem(refused)
 	}
 	// Once the time limit of a query has ended its context, err may be anything that this caused.
 	if web.IsOutOfTime(c.ctx()) {
@@ -115,7 +114,8 @@ func (c *call) fileFaults(fileErr *source.Error) (faults []wire.InvalidInput) {
 }
 
 // refusalProblem converts a procedure's refusal of a command.
-func (c *call) refusalProblem(r view.RefusalDetail) *wire.Problem {
+func (c *call) refusalProblem(refused *engine.RefusedError) *wire.Problem {
+	r := refused.Detail
 	p := newProblem(string(r.Code), c.lang)
 	p.Place = c.redactRefusal(&r)
 	p.Detail = r.Reason
@@ -123,10 +123,13 @@ func (c *call) refusalProblem(r view.RefusalDetail) *wire.Problem {
 	p.Args = r.Args
 	p.Allowed = r.Allowed
 	p.Since = r.Since
+	for _, field := range refused.Fields[:min(maxFaults, len(refused.Fields))] {
+		p.Faults = append(p.Faults, c.redactFieldError(field, r.Machine))
+	}
 	return p
 }
 
-// maxFaults limits the validation errors in one problem.
+// maxFaults limits the errors of the input in one problem.
 const maxFaults = 100
 
 // transform is huma's response hook. It turns a document into text if the caller prefers text/plain and the document

@@ -9,14 +9,15 @@ import (
 
 	"github.com/danielgtaylor/huma/v2"
 
+	"github.com/motcua/motcua/adapters/httpapi/internal/wire"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
 
-// inputText is a string from the request and its place there, such as
-// "body.values.copies".
+// inputText is a string or a number from the request and its place there, such as
+// "body.input.copies".
 type inputText struct {
 	place, text string
 }
@@ -110,11 +111,19 @@ func isDeclared(machine *procedure.Machine, name string) bool {
 		return false
 	}
 
-	isBuiltIn := !casefile.BuiltinTitle(name).IsZero() || name == engine.Reason || name == procedure.OpenEvent
+	isBuiltIn := !casefile.BuiltinTitle(name).IsZero() || slices.Contains(builtInKeys, name) || name == procedure.OpenEvent
 	isInWorkflow := machine.State(name) != nil || machine.Event(name) != nil ||
 		machine.Clock(name) != nil || machine.Role(name) != nil
 	isInForm := machine.Document(name) != nil || machine.Field(name) != nil
-	return isBuiltIn || isInWorkflow || isInForm
+	clock, isAmount := strings.CutPrefix(name, casefile.ExtendPrefix)
+	isAmountKey := isAmount && (clock == procedure.VisitClock || machine.Clock(clock) != nil)
+	return isBuiltIn || isInWorkflow || isInForm || isAmountKey
+}
+
+// builtInKeys are the keys of a command's input that are the same in every procedure.
+var builtInKeys = []string{
+	engine.Reason, engine.Lacks, engine.Items, engine.Unit, engine.Officer, engine.Answer, engine.Field,
+	engine.Stated, engine.DuplicateOf,
 }
 
 // safePlace truncates a place before the first name that the operation does not define,
@@ -170,7 +179,7 @@ func (c *call) safeBodyPlace(path string) string {
 }
 
 // formPlace returns where a form has the input that a refusal is about, or "" if that is not known. If isSent is true,
-// the input was found there, among the values, documents or amounts. Otherwise the place is where it belongs. The place
+// the input was found there. Otherwise the place is where it belongs. The place
 // never has a name that is neither built in nor declared by the procedure.
 func (c *call) formPlace(refusal *view.RefusalDetail) (place string, isSent bool) {
 	code := refusal.Code
@@ -181,34 +190,49 @@ func (c *call) formPlace(refusal *view.RefusalDetail) (place string, isSent bool
 	if !isAboutInput || len(refusal.Names) == 0 || refusal.Machine == nil {
 		return "", false
 	}
-	// safePlace keeps "body.values" only if the operation's body has that member. It would panic for an operation
-	// without a body, which the test of bodyTexts rules out.
-	bodyIsForm := len(c.bodyTexts) > 0 && c.safePlace("body.values") == "body.values"
-	if !bodyIsForm {
+	if !c.takesInput() {
 		return "", false
 	}
 
-	name := refusal.Names[0]
-	machine := refusal.Machine
-	for _, member := range []string{"values", "documents", "amounts"} {
-		place := "body." + member + "." + name
-		// bodyTexts has the name of each member at that member's own place. An undeclared name must not be echoed.
-		if isDeclared(machine, name) && slices.Contains(c.bodyTexts, inputText{place: place, text: name}) {
-			return place, true
-		}
+	key := refusal.Names[0]
+	if code == casefile.CodeClock {
+		key = engine.ExtendKey(key)
+	}
+	if !isDeclared(refusal.Machine, key) { // it must not be echoed
+		return "", false
 	}
 
-	// No place was found, so say where the input belongs. The reason is sent among the values, like a field. The list
-	// of the documents that the applicant has yet to supply is a member of its own.
-	switch {
-	case machine.Field(name) != nil || name == engine.Reason:
-		return "body.values." + name, false
-	case machine.Document(name) != nil:
-		return "body.documents." + name, false
-	case name == procedure.NeedLacks:
-		return "body.lacks", false
+	// bodyTexts has the name of each member at that member's own place.
+	place = inputPlace + "." + key
+	isSent = slices.Contains(c.bodyTexts, inputText{place: place, text: key})
+	if !isSent && code == casefile.CodeClock { // no amount would overcome the refusal
+		return "", false
 	}
-	return "", false
+	return place, isSent
+}
+
+// inputPlace is where a body has the input of a command.
+const inputPlace = "body.input"
+
+// takesInput reports whether the request has a body, and its operation takes the input of a command there.
+func (c *call) takesInput() bool {
+	// safePlace would panic for an operation without a body, which the test of bodyTexts rules out.
+	return len(c.bodyTexts) > 0 && c.safePlace(inputPlace) == inputPlace
+}
+
+// keyPattern matches a key of a command's input that a programmer has written, and that is therefore not personal.
+var keyPattern = regexp.MustCompile(`^[a-z][a-z0-9_-]{0,63}$`)
+
+// redactFieldError converts an error in one input of a command, and removes the caller's values from it.
+func (c *call) redactFieldError(fault engine.FieldError, machine *procedure.Machine) wire.InvalidInput {
+	detail, _ := c.redact(fault.Detail, machine)
+	invalid := wire.InvalidInput{Field: "…", Place: inputPlace, Code: string(fault.Code), Detail: detail}
+
+	if fault.Code == casefile.Missing || isDeclared(machine, fault.Field) || keyPattern.MatchString(fault.Field) {
+		invalid.Field = fault.Field
+		invalid.Place += "." + fault.Field
+	}
+	return invalid
 }
 
 // redactRefusal removes the caller's input from a refusal and returns the place to correct.

@@ -50,7 +50,7 @@ var sampleRequests = map[string]struct{ method, path, body string }{
 	"procedure-look-back": {http.MethodPost, "/procedures/look-back?district={district}", extract},
 	"procedure-adopt":     {http.MethodPost, "/adoptions", `{"procedure": "extract", "districts": ["{district}"], "dry_run": true}`},
 	"case-list":           {http.MethodGet, "/cases?district={district}", ""},
-	"case-open":           {http.MethodPost, "/cases", `{"procedure": "extract", "district": "{district}", "values": {"copies": "two"}}`},
+	"case-open":           {http.MethodPost, "/cases", `{"procedure": "extract", "district": "{district}", "input": {"copies": "two"}}`},
 	"case-form":           {http.MethodPost, "/cases/options", `{"procedure": "extract", "district": "{district}"}`},
 	"case-show":           {http.MethodGet, "/cases/{case}", ""},
 	"case-options":        {http.MethodPost, "/cases/{case}/options", `{}`},
@@ -116,8 +116,7 @@ func TestEveryRouteKeepsToTheTableOfRights(t *testing.T) {
 		attachment, err := client.Upload(t.Context(), strings.NewReader("%PDF-1.7 a scan"))
 		check(t, err)
 		a, err := client.OpenCase(t.Context(), engine.Opening{Procedure: "extract", Command: engine.Command{
-			Unit: unit, Values: map[string]string{"requester": "Đỗ Minh", "copies": "2"},
-			Documents: map[string]string{"declaration": attachment.ID},
+			Input: map[string]any{"unit": unit, "requester": "Đỗ Minh", "copies": "2", "declaration": attachment.ID},
 		}})
 		check(t, err)
 		return a.Case

@@ -16,7 +16,7 @@ func TestACaseFromTheDeskToItsEnd(t *testing.T) {
 	w := newFixture(t)
 	var opened, again, moved view.Answer
 	var late wire.Problem
-	const opening = `{"procedure": "extract", "applicant": "Đỗ Minh 001090012345", "values": {"requester": "Đỗ Minh", "copies": "2"}}`
+	const opening = `{"procedure": "extract", "applicant": "Đỗ Minh 001090012345", "input": {"requester": "Đỗ Minh", "copies": "2"}}`
 	a := w.send(t, "xa-a/an", http.MethodPost, "/api/v1/cases", opening, "Idempotency-Key: 1").expect(http.StatusCreated, &opened)
 	if a.Header().Get("Location") != "/api/v1/cases/"+opened.ID || a.Header().Get("ETag") != `"`+opened.Base+`"` {
 		t.Errorf("header %v", a.Header())
@@ -101,7 +101,7 @@ func TestWhatIsWrongIsToldByItsPlace(t *testing.T) {
 		{http.MethodPost, "/districts/xa-a/lists", strings.Replace(list, "2026-11-16", "16/11/2026", 1), "body.lists[0].day"},
 		{http.MethodPost, "/districts/xa-a/lists", strings.Replace(list, "2026-11-16", "2062-11-16", 1), "body.lists[0].day"},
 		{http.MethodPost, "/districts/xa-a/lists", strings.Replace(list, "2026-11-13", "13/11/2026", 1), "body.lists[0].cases[0].due"},
-		{http.MethodPost, "/cases", `{"values": {` + many.String() + `"v": 1}, "procedure": "extract"}`, "body.values"},
+		{http.MethodPost, "/cases", `{"input": {` + many.String() + `"v": 1}, "procedure": "extract"}`, "body.input"},
 	} {
 		var p wire.Problem
 		a := w.send(t, "xa-a/chi", bad.method, "/api/v1"+bad.path, bad.body).expect(http.StatusUnprocessableEntity, &p)
@@ -125,7 +125,7 @@ func TestNobodyTakesAnotherWardOver(t *testing.T) {
 func TestOptionsKnowOfErasing(t *testing.T) {
 	w := newFixture(t)
 	a := w.open(t)
-	const erase = `{"event": "erase", "lacks": ["applicant"], "values": {"reason": "asked for"}}`
+	const erase = `{"event": "erase", "input": {"field": "applicant", "reason": "asked for"}}`
 	for _, possible := range []bool{true, false} {
 		var said view.Options
 		w.send(t, "xa-a/an", http.MethodPost, "/api/v1/cases/"+a.Number+"/options", erase).expect(http.StatusOK, &said)

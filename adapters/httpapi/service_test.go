@@ -66,7 +66,7 @@ func TestEveryRouteKeepsAServiceInItsPlace(t *testing.T) {
 		attachment, err := w.As(who).Upload(t.Context(), strings.NewReader("%PDF-1.7 a scan"))
 		check(t, err)
 		r, err := w.As(who).OpenCase(t.Context(), engine.Opening{Procedure: procedure, Applicant: "pat", Command: engine.Command{
-			Unit: unit, Values: map[string]string{"requester": "Đỗ Minh", "copies": "2"}, Documents: map[string]string{"declaration": attachment.ID},
+			Input: map[string]any{"unit": unit, "requester": "Đỗ Minh", "copies": "2", "declaration": attachment.ID},
 		}})
 		check(t, err)
 		return r.Case
@@ -129,7 +129,9 @@ func TestAServiceDoesItsOwnTasksOnly(t *testing.T) {
 	}
 	for _, key := range []string{"prompt", "slow"} {
 		_, err := w.As(engine.Identity{District: "xa-c", Officer: "mai"}).OpenCase(t.Context(), engine.Opening{
-			Procedure: "online", Key: key, Command: engine.Command{Unit: "mot-cua", Values: map[string]string{"requester": "Đỗ Minh", "copies": "2"}},
+			Procedure: "online", Key: key, Command: engine.Command{
+				Input: map[string]any{"unit": "mot-cua", "requester": "Đỗ Minh", "copies": "2"},
+			},
 		})
 		check(t, err)
 	}

@@ -75,8 +75,7 @@ func newArchive(t *testing.T) *archive {
 	open := func(follows string) string {
 		opened, err := client.OpenCase(ctx, engine.Opening{Procedure: "certified-copy", Follows: follows, Applicant: "Nguyễn Thị C", Command: engine.Command{
 			Actor: "diep", At: at,
-			Values:    map[string]string{"requester": "Nguyễn Thị C", "copies": "2"},
-			Documents: map[string]string{"original": scan.ID, "copy": scan.ID},
+			Input: map[string]any{"requester": "Nguyễn Thị C", "copies": "2", "original": scan.ID, "copy": scan.ID},
 		}})
 		a.must(err)
 		return opened.Case
@@ -84,7 +83,7 @@ func newArchive(t *testing.T) *archive {
 	first := open("")
 	for i, c := range []engine.Command{
 		{Event: "submit", Actor: "em"},
-		{Event: "send_back", Actor: "anh", Values: map[string]string{engine.Reason: "sai"}},
+		{Event: "send_back", Actor: "anh", Input: map[string]any{engine.Reason: "sai"}},
 	} {
 		c.At = at.Add(time.Duration(i+1) * 10 * time.Minute)
 		_, err := client.Do(ctx, first, c)

@@ -20,7 +20,8 @@ func TestARequestInFreeWords(t *testing.T) {
 	p := newFixtureWith(t, permitWithDraft)
 	p.expect(p.get("an", "/reception?procedure=permit"), http.StatusOK, `name="document.drawing" type="file" multiple`, `name="paper.drawing"`)
 	opened, err := p.in("xa-a").OpenCase(t.Context(), engine.Opening{Procedure: "permit", Command: engine.Command{
-		Actor: "an", Values: map[string]string{"owner": "Đỗ Minh"}, Documents: map[string]string{"drawing": engine.OnPaper},
+		Actor: "an",
+		Input: map[string]any{"owner": "Đỗ Minh", "drawing": engine.OnPaper},
 	}})
 	p.check(err)
 	at := "/cases/" + opened.Number

@@ -135,10 +135,8 @@ func oneLine(p *view.Preview) string {
 func (req *request) tryCorrection(c *view.CaseDetail, event string, given url.Values) (*view.Option, error) {
 	trial := engine.Opening{Command: engine.Command{Event: event, For: given.Get("for")}}
 	readFields(&trial.Command, given)
-	readDocuments(&trial.Command, given)
-
-	for name := range trial.Documents {
-		trial.Documents[name] = engine.OnPaper
+	for _, name := range readDocuments(&trial.Command, given) {
+		trial.Input[name] = engine.OnPaper
 	}
 	// The document to be replaced and the required ones count even without a file, so that the preview can be shown
 	// before anything is uploaded.
@@ -146,7 +144,7 @@ func (req *request) tryCorrection(c *view.CaseDetail, event string, given url.Va
 		for _, field := range offered.Fields {
 			isExpected := field.Name == given.Get("field") || field.Need == casefile.Required
 			if field.Kind == casefile.DocumentField && isExpected {
-				trial.Documents[field.Name] = engine.OnPaper
+				trial.Input[field.Name] = engine.OnPaper
 			}
 		}
 	}

@@ -99,7 +99,7 @@ func TestPictureChargesAFalseEndingToWhoeverMadeIt(t *testing.T) {
 	act.moveAt(1, number, "binh", "submit")
 	act.moveAt(2, number, "binh", "withdraw")
 	act.check(act.Advance(t.Context(), hoursOn(26)))
-	_, err := act.in("xa-a").Do(t.Context(), number, engine.Command{Actor: "binh", Event: engine.Reopen, Values: map[string]string{"reason": "Rút nhầm"}})
+	_, err := act.in("xa-a").Do(t.Context(), number, engine.Command{Actor: "binh", Event: engine.Reopen, Input: map[string]any{"reason": "Rút nhầm"}})
 	act.check(err)
 	act.move(number, "chi", engine.Confirm)
 	got := act.expectPath(27, number, "Một cửa 0-1", "Lãnh đạo 1-2", "Một cửa 2-26 over at 2", "Lãnh đạo 26-27")

@@ -3,6 +3,7 @@ package webui_test
 import (
 	"errors"
 	"io"
+	"maps"
 	"net/http"
 	"net/url"
 	"regexp"
@@ -57,7 +58,7 @@ func TestTheSignerReadsOnlyACurrentDraft(t *testing.T) {
 	act, number := newLicence(t)
 	file, err := act.Operator().Upload(t.Context(), strings.NewReader("Giấy phép"))
 	act.check(err)
-	_, err = act.in("xa-a").Do(t.Context(), number, engine.Command{Actor: "binh", Event: "examine", Documents: map[string]string{"draft": file.ID}})
+	_, err = act.in("xa-a").Do(t.Context(), number, engine.Command{Actor: "binh", Event: "examine", Input: map[string]any{"draft": file.ID}})
 	act.check(err)
 	confirmation := func() response { return act.post("chi", "/many", url.Values{"case": {act.selected(number)}}) }
 	act.expect(confirmation(), http.StatusOK, `/documents/draft">Đọc dự thảo</a>`, `value="sign"`)
@@ -76,10 +77,11 @@ func TestTheSignerReadsOnlyACurrentDraft(t *testing.T) {
 func TestAReplacedDraftStaysWithItsEntry(t *testing.T) {
 	act, number := newLicence(t)
 	do := func(cmd engine.Command, draft string) {
-		if draft != "" {
+		if given := cmd.Input; draft != "" {
 			file, err := act.Operator().Upload(t.Context(), strings.NewReader(draft))
 			act.check(err)
-			cmd.Documents = map[string]string{"draft": file.ID}
+			cmd.Input = map[string]any{"draft": file.ID}
+			maps.Copy(cmd.Input, given)
 		}
 		_, err := act.in("xa-a").Do(t.Context(), number, cmd)
 		act.check(err)
@@ -98,9 +100,9 @@ func TestAReplacedDraftStaysWithItsEntry(t *testing.T) {
 			}
 		}
 	}
-	address, link, reason := "/cases/"+number, `<a href="/api/v1/cases/`+number+"/documents/draft", map[string]string{"reason": "Đính nhầm"}
+	address, link, reason := "/cases/"+number, `<a href="/api/v1/cases/`+number+"/documents/draft", map[string]any{"reason": "Đính nhầm"}
 	do(engine.Command{Actor: "binh", Event: "examine"}, "old")
-	do(engine.Command{Actor: "an", Event: engine.Correct, Values: reason}, "new")
+	do(engine.Command{Actor: "an", Event: engine.Correct, Input: reason}, "new")
 	act.expect(act.get("chi", address), http.StatusOK, "Bản hiện có: "+link+`">`, "Bản đề nghị: "+link+`@3">`)
 	act.pictures("chi", address)
 	expectFiles(map[string]string{"draft": "old", "draft@2": "old", "draft@3": "new", "draft.1@3": "new", "draft@1": "", "draft@0": "", "draft@4": ""})
@@ -110,7 +112,10 @@ func TestAReplacedDraftStaysWithItsEntry(t *testing.T) {
 	act.expect(act.get("chi", address+"?entry=2"), http.StatusOK, link+`@2">`)
 	expectFiles(map[string]string{"draft": "new", "draft@2": "old", "draft@4": "new"})
 
-	do(engine.Command{Actor: "chi", Event: engine.Erase, Field: "draft", Values: reason}, "")
+	do(engine.Command{
+		Actor: "chi", Event: engine.Erase,
+		Input: map[string]any{"field": "draft", "reason": "Đính nhầm"},
+	}, "")
 	act.expectNone(act.get("chi", address), link)
 	expectFiles(map[string]string{"draft": "", "draft@2": "", "draft@3": "", "draft@4": ""})
 }
@@ -167,7 +172,7 @@ func TestASignedRefusalIsHandedOver(t *testing.T) {
 	act.press("an", act.get("an", "/cases/"+number), number, "give_refusal", url.Values{"value.collected_by": {"Trần Thị Nở"}})
 	act.expect(act.get("an", "/register?on=2026-11"), http.StatusOK, "<td>16/11/2026</td><td>17/11/2026</td><td></td><td>Trần Thị Nở</td>")
 	act.expectNone(act.get("an", "/cases/"+number), "có kết quả", "Có kết quả")
-	for _, cmd := range []engine.Command{{Actor: "an", Event: engine.Reopen, Values: map[string]string{"reason": "Bấm nhầm"}}, {Actor: "chi", Event: engine.Confirm}} {
+	for _, cmd := range []engine.Command{{Actor: "an", Event: engine.Reopen, Input: map[string]any{"reason": "Bấm nhầm"}}, {Actor: "chi", Event: engine.Confirm}} {
 		_, err := act.in("xa-a").Do(t.Context(), number, cmd)
 		act.check(err)
 	}
@@ -193,7 +198,7 @@ func TestTheHandOverIsToldApartFromTheDecision(t *testing.T) {
 	act.check(act.Advance(t.Context(), monday.AddDate(0, 0, 1)))
 	act.press("an", act.get("an", "/cases/"+number), number, "give_result", url.Values{"value.collected_by": {"Trần Thị Nở"}, "number.fee_paid": {"4000"}})
 	act.expect(act.get("an", "/cases/"+number), http.StatusOK, "<b>Đã trả kết quả</b>", "Có kết quả lúc 09:00 thứ hai 16/11", "Đã trả lúc 09:00 thứ ba 17/11")
-	for _, cmd := range []engine.Command{{Actor: "an", Event: engine.Reopen, Values: map[string]string{"reason": "Bấm nhầm"}}, {Actor: "chi", Event: engine.Confirm}} {
+	for _, cmd := range []engine.Command{{Actor: "an", Event: engine.Reopen, Input: map[string]any{"reason": "Bấm nhầm"}}, {Actor: "chi", Event: engine.Confirm}} {
 		_, err := act.in("xa-a").Do(t.Context(), number, cmd)
 		act.check(err)
 	}
@@ -221,7 +226,7 @@ func TestWhatAMoveOmittedIsAddedLater(t *testing.T) {
 	act, number := newLicence(t)
 	correct := func(cmd engine.Command) view.CaseDetail {
 		t.Helper()
-		cmd.Actor, cmd.Values["reason"] = "an", "Quên ghi"
+		cmd.Actor, cmd.Input["reason"] = "an", "Quên ghi"
 		for _, cmd := range []engine.Command{cmd, {Actor: "chi", Event: engine.Confirm}} {
 			_, err := act.in("xa-a").Do(t.Context(), number, cmd)
 			act.check(err)
@@ -237,12 +242,13 @@ func TestWhatAMoveOmittedIsAddedLater(t *testing.T) {
 	act.move(number, "an", "give_result")
 	act.expect(act.get("an", "/cases/"+number+"/correct"), http.StatusOK, "field=result_number", "field=signed", "field=collected_by", "field=phone")
 	c := correct(engine.Command{
-		Event: engine.Correct, Values: map[string]string{"result_number": "12/GP", "collected_by": "Trần Thị Nở"}, Documents: map[string]string{"signed": engine.OnPaper},
+		Event: engine.Correct,
+		Input: map[string]any{"result_number": "12/GP", "collected_by": "Trần Thị Nở", "signed": engine.OnPaper},
 	})
 	if c.Values["result_number"] != "12/GP" || c.Values["collected_by"] == "" || len(c.Documents) != 1 {
 		t.Errorf("the case has %v and %v", c.Values, c.Documents)
 	}
-	c = correct(engine.Command{Event: engine.Reopen, Values: map[string]string{}})
+	c = correct(engine.Command{Event: engine.Reopen, Input: map[string]any{}})
 	if c.Values["result_number"] != "12/GP" || c.Values["collected_by"] != "" || len(c.Documents) != 1 {
 		t.Errorf("after the hand-over is undone, the case has %v and %v", c.Values, c.Documents)
 	}
@@ -252,23 +258,29 @@ func TestWhatAMoveOmittedIsAddedLater(t *testing.T) {
 func TestThePartsOfAnInterlinkedCaseAreNamedAndCompleted(t *testing.T) {
 	act := newEmptyWard(t)
 	ward := act.in("phuong-hoan-kiem")
-	do := func(number, actor, event string, values map[string]string) {
+	do := func(number, actor, event string, values map[string]any) {
 		t.Helper()
-		_, err := ward.Do(t.Context(), number, engine.Command{Actor: actor, Event: event, Values: values})
+		_, err := ward.Do(t.Context(), number, engine.Command{Actor: actor, Event: event, Input: values})
 		act.check(err)
 		act.check(act.RunOnce(t.Context()))
 	}
 	opened, err := ward.OpenCase(t.Context(), engine.Opening{Procedure: "birth-bundle", Command: engine.Command{
-		Actor: "em", Values: map[string]string{"requester": "Trần Thị Nở", "child_name": "Trần Bảo An", "wants_identity_card": "false"},
-		Documents: map[string]string{"declaration": engine.OnPaper, "birth_notice": engine.OnPaper},
+		Actor: "em",
+		Input: map[string]any{
+			"requester":           "Trần Thị Nở",
+			"child_name":          "Trần Bảo An",
+			"wants_identity_card": "false",
+			"declaration":         engine.OnPaper,
+			"birth_notice":        engine.OnPaper,
+		},
 	}})
 	act.check(err)
 	birth := opened.Number + ".1"
 	do(opened.Number, "em", "accept", nil)
-	do(birth, "nga", "submit", map[string]string{"personal_number": "001226000123"})
+	do(birth, "nga", "submit", map[string]any{"personal_number": "001226000123"})
 	do(birth, "anh", "sign", nil)
 	do(birth, "kim", "stamped", nil)
-	do(birth, "kim", engine.Correct, map[string]string{"result_number": "126/2026/KS", "reason": "Quên ghi"})
+	do(birth, "kim", engine.Correct, map[string]any{"result_number": "126/2026/KS", "reason": "Quên ghi"})
 	part, err := ward.Case(t.Context(), birth)
 	act.check(err)
 	do(birth, part.Pending.Confirmers[0].ID, engine.Confirm, nil)
@@ -448,9 +460,9 @@ func TestARefusalNamesTheBodyThatSignedIt(t *testing.T) {
 	act.load(strings.Replace(licenceWard, "\nroles: {", "\n  dat-dai: {title: Văn phòng đăng ký đất đai, parent: ubnd, officers: {hung: [signer]}}\nroles: {dat_dai: [dat-dai], ", 1))
 	opened, err := act.in("xa-a").OpenCase(t.Context(), engine.Opening{Procedure: "permit", Command: engine.Command{Actor: "an"}})
 	act.check(err)
-	reason := map[string]string{"reason": "Gần trường học"}
+	reason := map[string]any{"reason": "Gần trường học"}
 	for _, cmd := range []engine.Command{
-		{Actor: "binh", Event: "propose_refusal", Values: reason}, {Actor: "hung", Event: "sign_refusal"}, {Actor: "lan", Event: "seal_refusal", Values: reason},
+		{Actor: "binh", Event: "propose_refusal", Input: reason}, {Actor: "hung", Event: "sign_refusal"}, {Actor: "lan", Event: "seal_refusal", Input: reason},
 	} {
 		_, err := act.in("xa-a").Do(t.Context(), opened.Number, cmd)
 		act.check(err)
@@ -466,7 +478,7 @@ func TestAWrongResultIsSentBackFromThePageOfCorrections(t *testing.T) {
 
 	file, err := act.Operator().Upload(t.Context(), strings.NewReader("Giấy phép"))
 	act.check(err)
-	seal := engine.Command{Actor: "lan", Event: "seal", Documents: map[string]string{"signed": file.ID}}
+	seal := engine.Command{Actor: "lan", Event: "seal", Input: map[string]any{"signed": file.ID}}
 	_, err = act.in("xa-a").Do(t.Context(), number, seal)
 	act.check(err)
 
@@ -480,11 +492,11 @@ func TestAWrongResultIsSentBackFromThePageOfCorrections(t *testing.T) {
 	act.expectNone(page, "<h2>Kết quả</h2>")
 
 	// The withdrawn file is no part of a later refusal either.
-	reason := map[string]string{"reason": "Gần trường học"}
+	reason := map[string]any{"reason": "Gần trường học"}
 	for _, cmd := range []engine.Command{
-		{Actor: "binh", Event: "propose_refusal", Values: reason},
+		{Actor: "binh", Event: "propose_refusal", Input: reason},
 		{Actor: "chi", Event: "sign_refusal"},
-		{Actor: "lan", Event: "seal_refusal", Values: reason},
+		{Actor: "lan", Event: "seal_refusal", Input: reason},
 	} {
 		_, err := act.in("xa-a").Do(t.Context(), number, cmd)
 		act.check(err)

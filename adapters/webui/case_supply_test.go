@@ -15,7 +15,8 @@ func TestTheDeskStatesWhenTheApplicantCame(t *testing.T) {
 	opened, err := act.in("xa-a").OpenCase(t.Context(), engine.Opening{Procedure: "permit", Command: engine.Command{Actor: "an"}})
 	act.check(err)
 	_, err = act.in("xa-a").Do(t.Context(), opened.Number, engine.Command{
-		Event: "request_supplement", Actor: "binh", Values: map[string]string{engine.Reason: "Thiếu"}, Lacks: []string{"application"},
+		Event: "request_supplement", Actor: "binh",
+		Input: map[string]any{engine.Reason: "Thiếu", "lacks": []string{"application"}},
 	})
 	act.check(err)
 	act.check(act.Advance(t.Context(), monday.AddDate(0, 0, 3)))

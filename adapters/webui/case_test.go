@@ -115,7 +115,7 @@ func TestCasePageShowsItsValues(t *testing.T) {
 	p := newFixtureWith(t, strings.NewReplacer(
 		"data:\n", "data:\n  fee: {type: money, title: Lệ phí | Fee}\n", "needs: [floors]", "needs: [floors, fee]").Replace(permit))
 	number := p.fileCase("Trần Thị Nở")
-	_, err := p.Operator().Do(t.Context(), number, engine.Command{Event: "measure", Actor: "an", Values: map[string]string{"floors": "3", "fee": "1250000"}})
+	_, err := p.Operator().Do(t.Context(), number, engine.Command{Event: "measure", Actor: "an", Input: map[string]any{"floors": "3", "fee": "1250000"}})
 	p.check(err)
 	plain := []string{"<dt>Số tầng</dt><dd>3</dd>", "<dt>Lệ phí</dt><dd>1.250.000 đồng</dd>"}
 	p.expect(p.get("an", "/cases/"+number), http.StatusOK, append(plain, "<dt>Chủ hộ</dt><dd>Trần Thị Nở</dd>")...)
@@ -261,7 +261,7 @@ func TestCounterListsWhomToCall(t *testing.T) {
       hand_over: {title: Trả kết quả | Hand over, issues: result, to: done}
   done: {`).Replace(permit))
 	lacking, err := p.in("xa-a").OpenCase(t.Context(), engine.Opening{Procedure: "permit", Command: engine.Command{
-		Actor: "an", Values: map[string]string{"owner": "Hoàng Văn Tú", "phone": "0900 000 417"},
+		Actor: "an", Input: map[string]any{"owner": "Hoàng Văn Tú", "phone": "0900 000 417"},
 	}})
 	p.check(err)
 	p.move(lacking.Number, "an", "ask")
@@ -336,7 +336,7 @@ func (act *fixture) benchmark(b *testing.B, officer, address string) {
 func TestACaseIsFoundByItsKey(t *testing.T) {
 	p := newFixture(t)
 	opened, err := p.in("xa-a").OpenCase(t.Context(), engine.Opening{
-		Procedure: "permit", Key: "26/001/FUL", Command: engine.Command{Actor: "an", Values: map[string]string{"owner": "Lê An"}},
+		Procedure: "permit", Key: "26/001/FUL", Command: engine.Command{Actor: "an", Input: map[string]any{"owner": "Lê An"}},
 	})
 	p.check(err)
 	p.expect(p.get("an", "/cases/26%2F001%2FFUL"), http.StatusOK, "26/001/FUL", "Lê An")

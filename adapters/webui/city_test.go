@@ -173,7 +173,7 @@ var townWards = []string{"xa-b", "xa-c", "xa-d", "xa-e", "xa-f", "xa-g", "xa-h"}
 func (act *fixture) workIn(district string, events ...string) string {
 	act.t.Helper()
 	opened, err := act.in(district).OpenCase(act.t.Context(), engine.Opening{
-		Procedure: "permit", Command: engine.Command{Actor: "an", Values: map[string]string{"owner": "Lê Văn Tám"}},
+		Procedure: "permit", Command: engine.Command{Actor: "an", Input: map[string]any{"owner": "Lê Văn Tám"}},
 	})
 	act.check(err)
 	for _, event := range events {
@@ -305,7 +305,7 @@ func TestAPeriodWithOnlyAFindingIsNotEmpty(t *testing.T) {
 	p := newTown(t, nil)
 	number := p.workIn("xa-b", "submit")
 	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 11)))
-	void := engine.Command{Event: engine.Void, Actor: "an", Values: map[string]string{engine.Reason: "Nhầm thủ tục"}}
+	void := engine.Command{Event: engine.Void, Actor: "an", Input: map[string]any{engine.Reason: "Nhầm thủ tục"}}
 	_, err := p.in("xa-b").Do(t.Context(), number, void)
 	p.check(err)
 	p.check(p.RunOnce(t.Context()))

@@ -421,8 +421,8 @@ func (w *costWard) work(month time.Month) {
 
 // answerFinding has the leader explain a case.
 func (w *costWard) answerFinding(number string) {
-	values := map[string]string{"reason": "Đi công tác"}
-	answer := engine.Command{Event: engine.AnswerFinding, Actor: "chi", Values: values}
+	values := map[string]any{"reason": "Đi công tác"}
+	answer := engine.Command{Event: engine.AnswerFinding, Actor: "chi", Input: values}
 	_, err := w.in("xa-a").Do(w.t.Context(), number, answer)
 	w.check(err)
 }

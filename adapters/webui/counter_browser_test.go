@@ -23,17 +23,21 @@ func (act *fixture) fileMaritalStatus(actor, applicant string, moves ...string) 
 	declaration, err := ward.Upload(ctx, strings.NewReader(applicant))
 	act.check(err)
 	opened, err := ward.OpenCase(ctx, engine.Opening{Procedure: "marital-status-certificate", Command: engine.Command{
-		Actor:     actor,
-		Values:    map[string]string{"requester": applicant, "purpose": "marriage", "phone": "0900 000 712"},
-		Documents: map[string]string{"declaration": declaration.ID},
+		Actor: actor,
+		Input: map[string]any{
+			"requester":   applicant,
+			"purpose":     "marriage",
+			"phone":       "0900 000 712",
+			"declaration": declaration.ID,
+		},
 	}})
 	act.check(err)
 	for _, move := range moves {
 		var cmd engine.Command
 		cmd.Actor, cmd.Event, _ = strings.Cut(move, " ")
 		if cmd.Event == "request_supplement" {
-			cmd.Values = map[string]string{engine.Reason: "Thiếu giấy"}
-			cmd.Lacks = []string{"old_certificate"}
+			cmd.Input = map[string]any{engine.Reason: "Thiếu giấy"}
+			cmd.Input[engine.Lacks] = []string{"old_certificate"}
 		}
 		_, err := ward.Do(ctx, opened.Number, cmd)
 		act.check(err)

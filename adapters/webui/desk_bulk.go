@@ -256,12 +256,10 @@ func newBatches(form url.Values, selection []selectedCase) (batches []engine.Bat
 
 	switch cmd.Event {
 	case engine.Assign:
-		cmd.Officer = form.Get("officer")
+		cmd.Input = map[string]any{engine.Officer: form.Get("officer")}
 	case engine.Forward:
-		cmd.Unit = form.Get("unit")
-		if reason := strings.TrimSpace(form.Get(valuePrefix + engine.Reason)); reason != "" {
-			cmd.Values = map[string]string{engine.Reason: reason}
-		}
+		reason := strings.TrimSpace(form.Get(valuePrefix + engine.Reason))
+		cmd.Input = map[string]any{engine.Unit: form.Get("unit"), engine.Reason: reason}
 	}
 
 	for _, s := range selection {

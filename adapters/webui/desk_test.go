@@ -255,7 +255,7 @@ func TestCasesThatAreSignedTogetherKeepTheirOwnTitles(t *testing.T) {
 	act.load(strings.Replace(wardFile, "procedures: {", "procedures: {copy: {version: 1}, ", 1))
 	toSign := act.fileForSignature(1)[0]
 	toCertify, err := act.in("xa-a").OpenCase(t.Context(), engine.Opening{
-		Procedure: "copy", Command: engine.Command{Actor: "an", Values: map[string]string{"owner": "Lý Thu"}},
+		Procedure: "copy", Command: engine.Command{Actor: "an", Input: map[string]any{"owner": "Lý Thu"}},
 	})
 	act.check(err)
 	act.move(toCertify.Number, "an", "submit")

@@ -257,10 +257,14 @@ func (t *trialRun) execute(event string, step url.Values) error {
 	if err != nil {
 		return err
 	}
-	cmd := engine.Command{Actor: step.Get("actor"), Documents: documents}
+	cmd := engine.Command{Actor: step.Get("actor"), Event: event}
 	readFields(&cmd, step)
+	for name, id := range documents {
+		cmd.Input[name] = id
+	}
 
 	if t.current.ID == "" { // the first step opens the case
+		cmd.Event = ""
 		opened, err := t.client.OpenCase(t.ctx(), engine.Opening{Procedure: t.current.Procedure, Command: cmd})
 		if err != nil {
 			return err
@@ -269,7 +273,6 @@ func (t *trialRun) execute(event string, step url.Values) error {
 		return t.trial.RunOnce(t.ctx())
 	}
 
-	cmd.Event = event
 	if cmd.Actor == engine.Program {
 		// The engine requires a program to say which state of the case it saw, so the trial gives the present one. The
 		// page does not offer this actor, so only a form that was written by hand names it.

@@ -4,7 +4,6 @@ import (
 	"encoding/base64"
 	"net/url"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -389,49 +388,55 @@ func (req *request) localMinute(bound string, shift time.Duration) string {
 	return req.cal.Local(at.Add(shift)).Format(dateTimeLocal)
 }
 
-// readFields copies the fields of a form into a command. It leaves out a value, an amount or a child case's unit that
-// is empty, as the engine expects.
+// readFields makes the fields of a form, apart from its documents, the input of a command.
 func readFields(cmd *engine.Command, form url.Values) {
 	cmd.Typed = true
-	cmd.Values = map[string]string{}
-	cmd.Amounts = map[string]string{}
-	cmd.ChildUnits = map[string]string{}
+	cmd.Input = map[string]any{}
 
-	byPrefix := map[string]map[string]string{
-		valuePrefix:  cmd.Values,
-		numberPrefix: cmd.Values,
-		amountPrefix: cmd.Amounts,
-		childPrefix:  cmd.ChildUnits,
-	}
-	for name := range form {
-		value := strings.TrimSpace(form.Get(name))
-		if value == "" {
-			continue
+	// The engine takes an empty value as absent.
+	for name, values := range form {
+		text := strings.TrimSpace(form.Get(name))
+		switch name {
+		case engine.Unit, engine.Officer, engine.Answer:
+			cmd.Input[name] = text
+		case engine.Lacks:
+			cmd.Input[name] = values
+			if cmd.Event == engine.Erase { // its form offers the values to erase as this choice
+				cmd.Input[engine.Field] = values
+				delete(cmd.Input, name)
+			}
+		case itemsField:
+			cmd.Input[engine.Items] = slices.Collect(strings.Lines(text))
 		}
-		for prefix, values := range byPrefix {
-			if field, ok := strings.CutPrefix(name, prefix); ok {
-				values[field] = value
+
+		for namePrefix, keyPrefix := range keyPrefixes {
+			if rest, ok := strings.CutPrefix(name, namePrefix); ok && text != "" {
+				cmd.Input[keyPrefix+rest] = text
 			}
 		}
 	}
-
-	cmd.Unit = form.Get("unit")
-	cmd.Officer = form.Get("officer")
-	cmd.Lacks = form["lacks"]
-	cmd.Answer, _ = strconv.ParseInt(form.Get("answer"), 10, 64) // 0 names none
-	cmd.ExtraDocuments = slices.Collect(strings.Lines(form.Get(itemsField)))
 }
 
-// readDocuments copies the documents of a form into a command.
-func readDocuments(cmd *engine.Command, form url.Values) {
-	cmd.Documents = map[string]string{}
+// keyPrefixes maps the prefix of a field's name to that of its key in the input of a command.
+var keyPrefixes = map[string]string{
+	valuePrefix:  "",
+	numberPrefix: "",
+	amountPrefix: casefile.ExtendPrefix,
+	childPrefix:  casefile.UnitPrefix,
+}
+
+// readDocuments adds the documents of a form to the input that readFields has made, and returns their names.
+func readDocuments(cmd *engine.Command, form url.Values) (documents []string) {
 	for name, ids := range form {
-		if field, ok := strings.CutPrefix(name, keptPrefix); ok {
-			cmd.Documents[field] = strings.Join(ids, ",")
-		} else if field, ok := strings.CutPrefix(name, onPaperPrefix); ok && !form.Has(keptPrefix+field) {
-			cmd.Documents[field] = engine.OnPaper
+		if document, ok := strings.CutPrefix(name, keptPrefix); ok {
+			cmd.Input[document] = ids
+			documents = append(documents, document)
+		} else if document, ok := strings.CutPrefix(name, onPaperPrefix); ok && !form.Has(keptPrefix+document) {
+			cmd.Input[document] = engine.OnPaper
+			documents = append(documents, document)
 		}
 	}
+	return documents
 }
 
 // keptFiles returns the ids of files with the names that they carry.

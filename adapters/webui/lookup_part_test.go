@@ -62,7 +62,8 @@ func TestTheLookupTakesDocumentsForAChild(t *testing.T) {
 	p.check(p.RunOnce(t.Context()))
 	for _, child := range []string{number + ".1", number + ".2"} {
 		_, err := p.in("xa-a").Do(t.Context(), child, engine.Command{
-			Event: "ask", Actor: "chi", Lacks: []string{"drawing"}, Values: map[string]string{"reason": "chưa rõ lối thoát nạn"},
+			Event: "ask", Actor: "chi",
+			Input: map[string]any{"lacks": []string{"drawing"}, "reason": "chưa rõ lối thoát nạn"},
 		})
 		p.check(err)
 	}

@@ -160,7 +160,7 @@ func TestTheNumberInAnySpelling(t *testing.T) {
 	}
 
 	p.load(strings.Replace(wardFile, "district: xa-a", "district: xa-c", 1))
-	_, err := p.in("xa-c").OpenCase(t.Context(), engine.Opening{Procedure: "permit", Command: engine.Command{Actor: "an", Values: map[string]string{"owner": "Lê Hà"}}})
+	_, err := p.in("xa-c").OpenCase(t.Context(), engine.Opening{Procedure: "permit", Command: engine.Command{Actor: "an", Input: map[string]any{"owner": "Lê Hà"}}})
 	p.check(err)
 	p.expect(try("261116-0001", letters), http.StatusNotFound, "cả phần đầu của mã")
 	p.expect(try("Số: xa-a-261116-0001/TNHS", letters), http.StatusOK)
@@ -172,14 +172,18 @@ func TestTheLookupSaysWhatToDo(t *testing.T) {
 		"needs: [owner],", `needs: [owner, "floors?"], issues: receipt,`).Replace(permit))
 	p.load(strings.Replace(wardFile, "title: Một cửa", "phone: 0900 000 100, email: motcua@xa.example, address: 12 phố Chợ, title: Một cửa", 1))
 	opened, err := p.in("xa-a").OpenCase(t.Context(), engine.Opening{Procedure: "permit", Command: engine.Command{
-		Actor: "an", Values: map[string]string{"owner": "Đỗ Minh", "floors": "3"},
+		Actor: "an", Input: map[string]any{"owner": "Đỗ Minh", "floors": "3"},
 	}})
 	p.check(err)
 	p.expect(p.get("an", "/cases/"+opened.Number+"/receipt"), http.StatusOK, "<dt>Số tầng:</dt><dd>3</dd>", "Điện thoại: 0900 000 100", "motcua@xa.example")
 	at := "/lookup?" + url.Values{"number": {opened.Number}, "letters": {p.receiptCode(opened.Number)}}.Encode()
 	_, err = p.in("xa-a").Do(t.Context(), opened.Number, engine.Command{
-		Event: "ask", Actor: "an", Lacks: []string{"drawing"}, ExtraDocuments: []string{"Hợp đồng thuê đất"},
-		Values: map[string]string{"reason": "đất không đứng tên ông đỗ minh."},
+		Event: "ask", Actor: "an",
+		Input: map[string]any{
+			"lacks":  []string{"drawing"},
+			"items":  []string{"Hợp đồng thuê đất"},
+			"reason": "đất không đứng tên ông đỗ minh.",
+		},
 	})
 	p.check(err)
 	p.expect(p.get("", at), http.StatusOK, "<b>2 giấy tờ</b>", "<h2>Hợp đồng thuê đất</h2>", "Vì sao cần: đất không đứng tên ông ….",
@@ -195,7 +199,12 @@ func TestTheLookupOfAConfidentialCase(t *testing.T) {
 	p := newFixtureWith(t, strings.Replace(permitWithReceipt, "\nroles:", "\nconfidential: true\nroles:", 1))
 	number := p.fileCase("Đỗ Minh")
 	_, err := p.in("xa-a").Do(t.Context(), number, engine.Command{
-		Event: "ask", Actor: "an", Lacks: []string{"drawing"}, ExtraDocuments: []string{"Ảnh nhà ông Kha"}, Values: map[string]string{"reason": "Chưa rõ ông Kha xây khi nào"},
+		Event: "ask", Actor: "an",
+		Input: map[string]any{
+			"lacks":  []string{"drawing"},
+			"items":  []string{"Ảnh nhà ông Kha"},
+			"reason": "Chưa rõ ông Kha xây khi nào",
+		},
 	})
 	p.check(err)
 	page := p.get("", "/lookup?"+url.Values{"number": {number}, "letters": {p.receiptCode(number)}}.Encode())
@@ -210,7 +219,7 @@ func TestTheLookupOfAVoidedCase(t *testing.T) {
 	p := newFixtureWith(t, permitWithReceipt)
 	number := p.fileCase("Đỗ Minh")
 	at := "/lookup?" + url.Values{"number": {number}, "letters": {p.receiptCode(number)}}.Encode()
-	_, err := p.in("xa-a").Do(t.Context(), number, engine.Command{Event: engine.Void, Actor: "binh", Values: map[string]string{"reason": "Bấm hai lần"}})
+	_, err := p.in("xa-a").Do(t.Context(), number, engine.Command{Event: engine.Void, Actor: "binh", Input: map[string]any{"reason": "Bấm hai lần"}})
 	p.check(err)
 	p.expect(p.get("", at), http.StatusOK, "đang được giải quyết")
 	p.move(number, "an", engine.Confirm)

@@ -164,7 +164,10 @@ func newCrowdedWard(t *testing.T) *fixture {
 	open := func(n int, clerk, unit string) string {
 		c, err := p.in("xa-a").OpenCase(t.Context(), engine.Opening{
 			Procedure: fmt.Sprintf("permit-%d", n%procedures),
-			Command:   engine.Command{Actor: clerk, Unit: unit, Values: map[string]string{"owner": "Nguyễn Thị Phương Thảo"}},
+			Command: engine.Command{
+				Actor: clerk,
+				Input: map[string]any{"unit": unit, "owner": "Nguyễn Thị Phương Thảo"},
+			},
 		})
 		p.check(err)
 		return c.Number

@@ -51,7 +51,7 @@ func newAskingWard(t *testing.T) (act *fixture, asking, confidential engine.Resu
 	open := func(procedure, owner string) engine.Result {
 		opened, err := act.in("xa-a").OpenCase(t.Context(), engine.Opening{
 			Procedure: procedure, Applicant: owner,
-			Command: engine.Command{Actor: "an", Values: map[string]string{"owner": owner}},
+			Command: engine.Command{Actor: "an", Input: map[string]any{"owner": owner}},
 		})
 		act.check(err)
 		return opened

@@ -127,7 +127,7 @@ func newSampleWard(t testing.TB) *fixture {
 // fileAs opens a case with all required fields filled in, and returns its id.
 func (act *fixture) fileAs(officer, name, applicant string) string {
 	act.t.Helper()
-	o := engine.Opening{Procedure: name, Command: engine.Command{Actor: officer, Values: map[string]string{}, Documents: map[string]string{}}}
+	o := engine.Opening{Procedure: name, Command: engine.Command{Actor: officer, Input: map[string]any{}}}
 	ward := act.in("phuong-hoan-kiem")
 	doc, err := ward.Options(act.t.Context(), "", o)
 	act.check(err)
@@ -137,13 +137,13 @@ func (act *fixture) fileAs(officer, name, applicant string) string {
 		case f.Kind == casefile.DocumentField:
 			attachment, err := act.Operator().Upload(act.t.Context(), strings.NewReader(f.Name+applicant))
 			act.check(err)
-			o.Documents[f.Name] = attachment.ID
+			o.Input[f.Name] = attachment.ID
 		case len(f.Choices) > 0:
-			o.Values[f.Name] = f.Choices[0].Value
+			o.Input[f.Name] = f.Choices[0].Value
 		default:
-			o.Values[f.Name] = map[procedure.Type]string{procedure.String: applicant, procedure.Boolean: "false"}[procedure.Type(*f.Type)]
-			if o.Values[f.Name] == "" {
-				o.Values[f.Name] = "2"
+			o.Input[f.Name] = map[procedure.Type]string{procedure.String: applicant, procedure.Boolean: "false"}[procedure.Type(*f.Type)]
+			if o.Input[f.Name] == "" {
+				o.Input[f.Name] = "2"
 			}
 		}
 	}
@@ -159,11 +159,14 @@ func TestNobodyActsInAnotherWard(t *testing.T) {
 	file, err := procedures.District("xa-dong-anh")
 	p.check(err)
 	p.load(strings.ReplaceAll(string(file), "kieu", "em")) // an id that this ward has too
-	o := engine.Opening{Procedure: "certified-copy", Applicant: "Lê Thị Xa", Command: engine.Command{Actor: "em", Values: map[string]string{"requester": "Lê Thị Xa", "copies": "1"}, Documents: map[string]string{}}}
+	o := engine.Opening{Procedure: "certified-copy", Applicant: "Lê Thị Xa", Command: engine.Command{
+		Actor: "em",
+		Input: map[string]any{"requester": "Lê Thị Xa", "copies": "1"},
+	}}
 	for _, name := range []string{"original", "copy"} {
 		attachment, err := p.Operator().Upload(t.Context(), strings.NewReader(name))
 		p.check(err)
-		o.Documents[name] = attachment.ID
+		o.Input[name] = attachment.ID
 	}
 	a, err := p.in("xa-dong-anh").OpenCase(t.Context(), o)
 	p.check(err)
@@ -205,11 +208,11 @@ func TestThePageOfTheTutorialsCase(t *testing.T) {
 		p.check(p.Advance(t.Context(), time.Date(2026, time.April, day, hour-1, minute, 0, 0, time.UTC))) // British Summer Time
 		return p.As(engine.Identity{District: "riverside", Officer: officer})
 	}
-	opened, err := as("alice", 13, 9, 30).OpenCase(t.Context(), engine.Opening{Procedure: "permit", Key: "CAFE-2", Command: engine.Command{Values: map[string]string{"site": "9 Mill Lane"}}})
+	opened, err := as("alice", 13, 9, 30).OpenCase(t.Context(), engine.Opening{Procedure: "permit", Key: "CAFE-2", Command: engine.Command{Input: map[string]any{"site": "9 Mill Lane"}}})
 	p.check(err)
 	validate := engine.Command{Event: "validate"}
 	sendBack := func(reason string) engine.Command {
-		return engine.Command{Event: "send_back", Values: map[string]string{"reason": reason}}
+		return engine.Command{Event: "send_back", Input: map[string]any{"reason": reason}}
 	}
 	for _, move := range []struct {
 		officer   string

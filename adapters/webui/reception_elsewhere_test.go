@@ -88,7 +88,7 @@ func newReceivingWards(t *testing.T) *fixture {
 // takeIn opens a case of xa-a as an actor, and makes it wait for the applicant.
 func (act *fixture) takeIn(actor, owner string) string {
 	opened, err := act.in("xa-a").OpenCase(act.t.Context(), engine.Opening{
-		Procedure: "permit", Command: engine.Command{Actor: actor, Values: map[string]string{"owner": owner}},
+		Procedure: "permit", Command: engine.Command{Actor: actor, Input: map[string]any{"owner": owner}},
 	})
 	act.check(err)
 	act.move(opened.Number, "an", "ask")

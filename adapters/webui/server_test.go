@@ -160,7 +160,7 @@ func (act *fixture) watch(district, system string, lists []externallist.List) er
 // fileCase opens a case for an applicant and returns its number.
 func (act *fixture) fileCase(owner string) string {
 	act.t.Helper()
-	a, err := act.in("xa-a").OpenCase(act.t.Context(), engine.Opening{Procedure: "permit", Command: engine.Command{Actor: "an", Values: map[string]string{"owner": owner}}})
+	a, err := act.in("xa-a").OpenCase(act.t.Context(), engine.Opening{Procedure: "permit", Command: engine.Command{Actor: "an", Input: map[string]any{"owner": owner}}})
 	act.check(err)
 	return a.Number
 }
@@ -177,15 +177,15 @@ func (act *fixture) move(number, officer, event string) {
 	act.t.Helper()
 	cmd := engine.Command{Event: event, Actor: officer}
 	if event == "send_back" || event == "ask" {
-		cmd.Values = map[string]string{"reason": "Thiếu bản vẽ"}
+		cmd.Input = map[string]any{"reason": "Thiếu bản vẽ"}
 	}
 	switch event {
 	case "ask":
-		cmd.Lacks = []string{"drawing"}
+		cmd.Input[engine.Lacks] = []string{"drawing"}
 	case "bring":
 		attachment, err := act.Operator().Upload(act.t.Context(), strings.NewReader(number))
 		act.check(err)
-		cmd.Documents = map[string]string{"drawing": attachment.ID}
+		cmd.Input = map[string]any{"drawing": attachment.ID}
 	}
 	_, err := act.in("xa-a").Do(act.t.Context(), number, cmd)
 	act.check(err)

@@ -233,13 +233,14 @@ func (act *fixture) expectOutsideAnswers() {
 		return act.As(engine.Identity{District: "phuong-an-hoa", Officer: officer})
 	}
 	_, err := as("halt").OpenCase(ctx, engine.Opening{Procedure: "marriage-registration", Key: "wedding", Command: engine.Command{
-		Values: map[string]string{"first_name": "A", "second_name": "B"}, Documents: map[string]string{"declaration": engine.OnPaper},
+		Input: map[string]any{"first_name": "A", "second_name": "B", "declaration": engine.OnPaper},
 	}})
 	act.check(err)
 	_, err = as("halt").Do(ctx, "wedding", engine.Command{Event: "accept"})
 	act.check(err)
 	_, err = as("tamhm").Do(ctx, "wedding", engine.Command{
-		Event: "verify", Values: map[string]string{"reason": "Từng ở nơi khác", "promised": "2026-11-23"}, Documents: map[string]string{"inquiry": engine.OnPaper},
+		Event: "verify",
+		Input: map[string]any{"reason": "Từng ở nơi khác", "promised": "2026-11-23", "inquiry": engine.OnPaper},
 	})
 	act.check(err)
 	act.check(act.RunOnce(ctx))
@@ -247,6 +248,6 @@ func (act *fixture) expectOutsideAnswers() {
 	if act.check(err); len(asked.Cases) != 1 || asked.Cases[0].Holder.Unit != "outside" {
 		act.t.Fatalf("the question is %+v", asked.Cases)
 	}
-	_, err = as("lanmt").Do(ctx, asked.Cases[0].Number, engine.Command{Event: "confirm", Documents: map[string]string{"reply": engine.OnPaper}})
+	_, err = as("lanmt").Do(ctx, asked.Cases[0].Number, engine.Command{Event: "confirm", Input: map[string]any{"reply": engine.OnPaper}})
 	act.check(err)
 }

@@ -19,7 +19,7 @@ func TestAttachmentsArePrintedFromTheJournal(t *testing.T) {
       refuse: {title: Từ chối | Refuse, needs: [reason], issues: refusal, to: refused}
       sign: {title`,
 	).Replace(permit)+"  refused: {title: Đã từ chối | Refused, outcome: refused}\n")
-	opened, err := p.in("xa-a").OpenCase(t.Context(), engine.Opening{Procedure: "permit", Command: engine.Command{Actor: "an", Values: map[string]string{
+	opened, err := p.in("xa-a").OpenCase(t.Context(), engine.Opening{Procedure: "permit", Command: engine.Command{Actor: "an", Input: map[string]any{
 		"owner": "Trần Thị Nở", "address": "12 Hàng Bông", "phone": "0912 345 678", "result_by": "post",
 	}}})
 	p.check(err)
@@ -27,13 +27,13 @@ func TestAttachmentsArePrintedFromTheJournal(t *testing.T) {
 	p.check(p.Advance(t.Context(), monday.Add(time.Minute)))
 	other := p.fileCase("Đỗ Minh")
 	at := "/cases/" + number + "/"
-	say := func(event, reason string, values map[string]string) {
+	say := func(event, reason string, values map[string]any) {
 		t.Helper()
 		if values == nil {
-			values = map[string]string{}
+			values = map[string]any{}
 		}
 		values["reason"] = reason
-		_, err := p.Operator().Do(t.Context(), number, engine.Command{Event: event, Actor: "chi", Values: values})
+		_, err := p.Operator().Do(t.Context(), number, engine.Command{Event: event, Actor: "chi", Input: values})
 		p.check(err)
 	}
 	p.expect(p.get("an", at+"receipt"), http.StatusNotFound)
@@ -41,7 +41,7 @@ func TestAttachmentsArePrintedFromTheJournal(t *testing.T) {
 	p.expect(p.get("an", at+"supplement_request"), http.StatusOK, "Mẫu số 02, Thông tư 13/2026/TT-BTP", "<li>Bản vẽ</li>", "Thiếu bản vẽ", "NGƯỜI HƯỚNG DẪN", "<b>Nguyễn Văn An</b>", "ngày 16/12/2026")
 	p.move(number, "an", "bring")
 	p.move(number, "an", "submit")
-	say("apologise", "Người ký đi vắng", map[string]string{"promised": "2026-11-27"})
+	say("apologise", "Người ký đi vắng", map[string]any{"promised": "2026-11-27"})
 	p.expect(p.get("an", at+"apology"), http.StatusOK, "Mẫu số 04", "Kính gửi: Trần Thị Nở", "hẹn trả vào 17 giờ 00, thứ hai ngày 23/11/2026", "Người ký đi vắng", "thứ sáu ngày 27/11/2026", "THỦ TRƯỞNG", "<b>Phạm Chi</b>")
 	p.move(number, "chi", "send_back")
 	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 3)))

@@ -219,8 +219,7 @@ func openThroughAService(t *testing.T, db string) {
 	_, err = eng.As(engine.Identity{District: "phuong-hoan-kiem", Officer: "em", Service: portal}).OpenCase(t.Context(), engine.Opening{
 		Procedure: "certified-copy",
 		Command: engine.Command{
-			Values:    map[string]string{"requester": "B", "copies": "1"},
-			Documents: map[string]string{"original": engine.OnPaper, "copy": engine.OnPaper},
+			Input: map[string]any{"requester": "B", "copies": "1", "original": engine.OnPaper, "copy": engine.OnPaper},
 		},
 	})
 	must(t, err)

@@ -20,7 +20,7 @@ func caseEraseCmd(app *app) *cobra.Command {
 		Example: `  motcua case erase 0001 requester --as minh --reason ` + app.Say("\"At the applicant's request\""),
 		Args:    cobra.ExactArgs(2),
 		RunE: app.update(func(ctx context.Context, s *session, args []string) error {
-			flags.Field = args[1]
+			flags.Input[engine.Field] = args[1]
 			return flags.do(ctx, s, args)
 		}),
 	}
@@ -50,7 +50,7 @@ of a journal entry that it cites. motcua case show lists the findings.`),
 				return cli.MissingFlag("--text")
 			}
 
-			flags.Values[engine.Reason] = text
+			flags.Input[engine.Reason] = text
 			if len(args) > 1 {
 				flags.Finding = args[1]
 			}

@@ -88,15 +88,12 @@ func (f *correctionFlags) parseReceived(typed string) error {
 // parseExtension takes the amount that is to replace the latest extension of a clock.
 func (f *correctionFlags) parseExtension(typed string) error {
 	clock, amount, _ := strings.Cut(typed, "=")
-	_, isRepeated := f.Amounts[clock]
+	_, isRepeated := f.Input[engine.ExtendKey(clock)]
 	if clock == "" || amount == "" || isRepeated {
 		return cli.BadInput("invalid --extension %q; expected CLOCK=AMOUNT, once for each clock", typed)
 	}
 
-	if f.Amounts == nil {
-		f.Amounts = map[string]string{}
-	}
-	f.Amounts[clock] = amount
+	f.Input[engine.ExtendKey(clock)] = amount
 	return nil
 }
 

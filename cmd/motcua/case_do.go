@@ -109,11 +109,11 @@ func caseExtendCmd(app *app) *cobra.Command {
 				return cli.BadInput("use either --add or --to")
 			}
 
-			flags.Field = args[1]
-			// Either flag fills Amounts, where the engine tells a duration from a date by its form. Without an
+			flags.Input[engine.Field] = args[1]
+			// Either flag gives the same input, because the engine tells a duration from a date by its form. Without an
 			// amount, the limit is extended by the most that is allowed.
 			if amount := cmp.Or(add, to); amount != "" {
-				flags.Amounts = map[string]string{flags.Field: amount}
+				flags.Input[engine.ExtendKey(args[1])] = amount
 			}
 			return flags.do(ctx, s, args)
 		}),

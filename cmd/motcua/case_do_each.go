@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/motcua/motcua/adapters/render"
@@ -134,6 +135,7 @@ func (f *commandFlags) completeForEach(ctx context.Context, sess *session, typed
 func (f *commandFlags) completeForFirstSound(ctx context.Context, sess *session, typed []string) (int, error) {
 	flags, client := *f, sess.Client
 	for i := 0; ; i++ {
+		f.Input = maps.Clone(flags.Input) // complete replaces the names in it
 		err := f.complete(ctx, sess, typed[i])
 		if isLast := i == len(typed)-1; isLast || !errs.IsDamagedCase(err) {
 			return i, err
@@ -145,30 +147,26 @@ func (f *commandFlags) completeForFirstSound(ctx context.Context, sess *session,
 // flagForOneCase returns a flag that was given although several cases cannot share it, or "". Such flags carry the data
 // of one case, or refer to its journal. DoEach refuses that input too, but cannot name the flag.
 func (f *commandFlags) flagForOneCase() string {
-	// --reason and --received are stored as values too. The cases may share a reason, and --received is reported below
-	// under its own name.
-	for name := range f.Values {
-		if name != engine.Reason && name != engine.Stated {
-			return "--set"
-		}
-	}
-
-	_, isStated := f.Values[engine.Stated]
 	switch {
-	case isStated:
+	case f.has(engine.Stated):
 		return "--received"
-	case len(f.Lacks) > 0: // --set lacks=… is kept apart from the values
-		return "--set"
 	case len(f.files) > 0:
 		return "--doc"
-	case len(f.Documents) > 0:
+	case len(f.onPaper) > 0:
 		return "--on-paper"
-	case len(f.ExtraDocuments) > 0:
+	case f.has(engine.Items):
 		return "--item"
-	case f.Answer != 0:
+	case f.answer != 0:
 		return "--answer"
 	case f.Base != "":
 		return "--expect"
+	}
+
+	for key := range f.Input {
+		isShared := key == engine.Reason || key == engine.Officer || key == engine.Unit || isChildUnitKey(key)
+		if !isShared {
+			return "--set"
+		}
 	}
 	return ""
 }

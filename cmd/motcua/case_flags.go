@@ -23,6 +23,8 @@ type commandFlags struct {
 	district, at string
 	move         string              // as the user typed it, if the event is an argument
 	files        map[string][]string // of --doc, by document
+	onPaper      []string            // the documents of --on-paper
+	answer       int64               // of --answer, or 0
 	isDraft      bool                // the command will not be sent
 	ref          string              // the id of the case, once the command is complete
 }
@@ -31,11 +33,9 @@ type commandFlags struct {
 func newCommandFlags(event string) *commandFlags {
 	return &commandFlags{
 		Command: engine.Command{
-			Event:      event,
-			Typed:      true,
-			ChildUnits: map[string]string{},
-			Values:     map[string]string{},
-			Documents:  map[string]string{},
+			Event: event,
+			Typed: true,
+			Input: map[string]any{},
 		},
 		files: map[string][]string{},
 	}
@@ -69,7 +69,7 @@ func (f *commandFlags) addReason(app *app, cmd *cobra.Command) {
 // addValues adds the flags for fields and documents.
 func (f *commandFlags) addValues(app *app, cmd *cobra.Command) {
 	flags := app.Flags(cmd)
-	flags.Add(f.parseValue, "--set FIELD=VALUE", "Set a field (repeatable)")
+	flags.Add(f.parseValue, "--set FIELD=VALUE", "Set a field, or any other key of the input (repeatable)")
 	flags.Add(f.parseDocument, "--doc DOCUMENT=FILE", "Attach FILE to a document of the case (repeatable; the files keep their order)")
 	flags.Add(f.parseOnPaper, "--on-paper DOCUMENT", "Mark a document as received on paper (repeatable)")
 }
@@ -83,9 +83,9 @@ func (f *commandFlags) addForAnyEvent(app *app, cmd *cobra.Command) {
 	f.addValues(app, cmd)
 	f.addUnit(app, cmd)
 	flags := app.Flags(cmd)
-	flags.Add(&f.ExtraDocuments, "--item TEXT", "Ask the applicant for a document that the procedure does not list (repeatable)")
-	flags.Add(&f.Officer, "--officer OFFICER", "Name the officer who gets the next step, or the officer for %s", strings.Join(officerEvents, ", "))
-	flags.Add(&f.Answer, "--answer N", "Name the journal entry of the answer for %s", strings.Join(answerEvents, ", "))
+	flags.Add(f.setter(engine.Items), "--item TEXT", "Ask the applicant for a document that the procedure does not list (repeatable)")
+	flags.Add(f.setter(engine.Officer), "--officer OFFICER", "Name the officer who gets the next step, or the officer for %s", strings.Join(officerEvents, ", "))
+	flags.Add(&f.answer, "--answer N", "Name the journal entry of the answer for %s", strings.Join(answerEvents, ", "))
 }
 
 // The built-in events that read --officer, and those that read --answer.
@@ -105,21 +105,29 @@ func (f *commandFlags) checkEvent() error {
 	// checked only for built-in events.
 	isBuiltin := !casefile.BuiltinTitle(f.Event).IsZero()
 	// Of the built-in events, forward and request.ask take a unit. Only a move names the units of child cases.
-	hasNeedlessUnit := f.Unit != "" && f.Event != engine.Forward && f.Event != engine.AskRequest
+	hasNeedlessUnit := f.has(engine.Unit) && f.Event != engine.Forward && f.Event != engine.AskRequest
 
 	var flag string
 	switch {
-	case isBuiltin && f.Officer != "" && !slices.Contains(officerEvents, f.Event):
+	case isBuiltin && f.has(engine.Officer) && !slices.Contains(officerEvents, f.Event):
 		flag = "--officer"
-	case f.Answer != 0 && !slices.Contains(answerEvents, f.Event):
+	case f.has(engine.Answer) && !slices.Contains(answerEvents, f.Event):
 		flag = "--answer"
-	case isBuiltin && (hasNeedlessUnit || len(f.ChildUnits) > 0):
+	case isBuiltin && (hasNeedlessUnit || slices.ContainsFunc(f.keys(), isChildUnitKey)):
 		flag = "--unit"
 	default:
 		return nil
 	}
 	return cli.BadInput("«%s» does not use %s; leave the flag out", f.Event, flag)
 }
+
+// has reports whether the input has a value for a key. Like the engine, it takes an empty one as absent.
+func (f *commandFlags) has(key string) bool { return f.Input[key] != nil && f.Input[key] != "" }
+
+// keys returns the keys of the input in order.
+func (f *commandFlags) keys() []string { return slices.Sorted(maps.Keys(f.Input)) }
+
+func isChildUnitKey(key string) bool { return strings.HasPrefix(key, casefile.UnitPrefix) }
 
 // setter returns the parser of a flag that stands for --set name=….
 func (f *commandFlags) setter(name string) func(string) error {
@@ -128,24 +136,29 @@ func (f *commandFlags) setter(name string) func(string) error {
 
 func (f *commandFlags) parseUnit(typed string) error {
 	if child, unit, ok := strings.Cut(typed, "="); ok {
-		f.ChildUnits[child] = unit
+		f.Input[engine.UnitKey(child)] = unit
 	} else {
-		f.Unit = typed
+		f.Input[engine.Unit] = typed
 	}
 	return nil
 }
 
+// parseValue takes KEY=VALUE. Only the two keys that take a list can be repeated.
 func (f *commandFlags) parseValue(typed string) error {
-	name, value, ok := strings.Cut(typed, "=")
-	_, isRepeated := f.Values[name]
-	if !ok || name == "" || isRepeated {
+	key, value, ok := strings.Cut(typed, "=")
+	list, isList := f.Input[key].([]string)
+	_, isRepeated := f.Input[key]
+	if !ok || key == "" || (isRepeated && !isList) {
 		return cli.BadInput("invalid --set %q; expected FIELD=VALUE, once for each field", typed)
 	}
 
-	if name == "lacks" { // not a field, but the missing documents in a request for a supplement
-		f.Lacks = append(f.Lacks, strings.Split(value, ",")...)
-	} else {
-		f.Values[name] = value
+	switch key {
+	case engine.Lacks:
+		f.Input[key] = append(list, strings.Split(value, ",")...)
+	case engine.Items: // free text, which may contain commas
+		f.Input[key] = append(list, value)
+	default:
+		f.Input[key] = value
 	}
 	return nil
 }
@@ -160,13 +173,17 @@ func (f *commandFlags) parseDocument(typed string) error {
 }
 
 func (f *commandFlags) parseOnPaper(name string) error {
-	f.Documents[name] = engine.OnPaper
+	f.Input[name] = engine.OnPaper
+	f.onPaper = append(f.onPaper, name)
 	return nil
 }
 
 // complete finishes the command for a case, or for an opening if typedCase is "". It uploads the files of --doc,
 // confines the session to the command's district, and replaces names with ids.
 func (f *commandFlags) complete(ctx context.Context, sess *session, typedCase string) (err error) {
+	if f.answer != 0 {
+		f.Input[engine.Answer] = f.answer
+	}
 	if err := f.uploadDocuments(ctx, sess); err != nil {
 		return err
 	}
@@ -227,7 +244,7 @@ func (f *commandFlags) readTime(ctx context.Context, s *session) error {
 // uploadDocuments uploads the files of --doc, and puts the ids of their attachments into the command.
 func (f *commandFlags) uploadDocuments(ctx context.Context, s *session) error {
 	for _, name := range slices.Sorted(maps.Keys(f.files)) {
-		if f.Documents[name] == engine.OnPaper {
+		if f.Input[name] == engine.OnPaper {
 			return cli.BadInput("«%s» has both --doc and --on-paper; use one of them", name)
 		}
 
@@ -239,7 +256,7 @@ func (f *commandFlags) uploadDocuments(ctx context.Context, s *session) error {
 			}
 			ids = append(ids, attachment.Named(file).ID)
 		}
-		f.Documents[name] = strings.Join(ids, ",")
+		f.Input[name] = ids
 	}
 	return nil
 }
@@ -283,25 +300,21 @@ func (f *commandFlags) resolveNames(ctx context.Context, sess *session) (err err
 
 	f.Actor = resolve(errs.NounOfficer, f.Actor)
 	f.For = resolve(errs.NounOfficer, f.For)
-	f.Unit = resolve(errs.NounUnit, f.Unit)
-	for child, unit := range f.ChildUnits {
-		// Names are resolved within the session's district, so "district:unit" is passed on as it was typed.
-		if isOfOtherDistrict := strings.Contains(unit, ":"); !isOfOtherDistrict {
-			f.ChildUnits[child] = resolve(errs.NounUnit, unit)
+	for _, key := range f.keys() {
+		unit, _ := f.Input[key].(string)
+		// Names are resolved within the session's district, so a child's "district:unit" is passed on as it was typed.
+		isLocalChildUnit := isChildUnitKey(key) && !strings.Contains(unit, ":")
+		if key == engine.Unit || isLocalChildUnit {
+			f.Input[key] = resolve(errs.NounUnit, unit)
 		}
 	}
 	// A command with a fixed event, such as case erase, has no move to resolve.
 	f.Event = cmp.Or(f.Event, resolve(errs.NounMove, f.move))
 	f.Finding = resolve(errs.NounFinding, f.Finding)
 
-	// The form of an assignment calls its choice "officer", so --set officer=… is accepted in place of --officer. The
-	// value is removed, because it is no field, and the engine refuses needless ones. If --officer is given too, the
-	// value stays, and does not override the flag. For another event, "officer" may be a field of the procedure.
-	if officer, ok := f.Values["officer"]; ok && f.Event == engine.Assign && f.Officer == "" {
-		f.Officer = officer
-		delete(f.Values, "officer")
+	if officer, ok := f.Input[engine.Officer].(string); ok {
+		f.Input[engine.Officer] = resolve(errs.NounOfficer, officer)
 	}
-	f.Officer = resolve(errs.NounOfficer, f.Officer)
 	return err
 }
 

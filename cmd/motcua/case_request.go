@@ -32,7 +32,7 @@ You must hold the case, or be a head above its holder. Only a head can recall a 
 	flags.addReason(app, cmd)
 	add := app.Flags(cmd)
 	add.Add(&flags.due, "--due DATE", "Extend the open request to this date, or ask for advice by then")
-	add.Add(&flags.Unit, "--unit UNIT", "Ask this unit, if the procedure's role has several")
+	add.Add(flags.setter(engine.Unit), "--unit UNIT", "Ask this unit, if the procedure's role has several")
 	add.Add(&flags.recalls, "--recall", "Recall a request that the case does not require")
 	cmd.MarkFlagsMutuallyExclusive("due", "unit", "recall")
 	return cmd
@@ -56,8 +56,8 @@ func (f *requestFlags) request(ctx context.Context, s *session, args []string) e
 	if err := f.complete(ctx, s, args[0]); err != nil {
 		return s.printRefusal(err)
 	}
-	f.Values[casefile.RequestName] = args[1]
-	f.Values[casefile.RequestDue] = f.due
+	f.Input[casefile.RequestName] = args[1]
+	f.Input[casefile.RequestDue] = f.due
 
 	result, err := s.Do(ctx, f.ref, f.Command)
 	if f.Event == engine.ExtendRequest && mayMeanAdvice(err) {

@@ -116,10 +116,10 @@ func (f *rulingFlags) setValues(ctx context.Context, s *session) error {
 		return err
 	}
 
-	f.Values[engine.Reason] = f.reason
+	f.Input[engine.Reason] = f.reason
 	// A revocation only names the entry of a ruling. check has refused a period, an officer or a unit beside it.
 	if f.revoke != "" {
-		f.Values[casefile.RulingRevoke] = f.revoke
+		f.Input[casefile.RulingRevoke] = f.revoke
 		return nil
 	}
 
@@ -128,10 +128,10 @@ func (f *rulingFlags) setValues(ctx context.Context, s *session) error {
 		return err
 	}
 
-	f.Values[casefile.RulingFrom] = from.Format(time.RFC3339)
-	f.Values[casefile.RulingTo] = to.Format(time.RFC3339)
-	f.Values[casefile.RulingHeldBy] = f.heldBy
-	f.Values[casefile.RulingCharge] = f.charge
+	f.Input[casefile.RulingFrom] = from.Format(time.RFC3339)
+	f.Input[casefile.RulingTo] = to.Format(time.RFC3339)
+	f.Input[casefile.RulingHeldBy] = f.heldBy
+	f.Input[casefile.RulingCharge] = f.charge
 	return nil
 }
 

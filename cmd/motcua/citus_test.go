@@ -192,7 +192,7 @@ func (k clerk) ask(ctx context.Context, method, path, key, body string, doc any)
 }
 
 func (k clerk) open(ctx context.Context, key string) (a view.Answer, err error) {
-	err = k.ask(ctx, http.MethodPost, "/api/v1/cases", key, `{"procedure": "permit", "values": {"name": "Trần Thị Mai"}}`, &a)
+	err = k.ask(ctx, http.MethodPost, "/api/v1/cases", key, `{"procedure": "permit", "input": {"name": "Trần Thị Mai"}}`, &a)
 	return a, err
 }
 

@@ -33,7 +33,8 @@ func TestAnAuditorTakesTheJournalAlong(t *testing.T) {
 	must(t, err)
 	scan := strings.Repeat("A", 86)
 	_, err = eng.Operator().Within("phuong-hoan-kiem").OpenCase(t.Context(), engine.Opening{Procedure: "certified-copy", Command: engine.Command{
-		Actor: "diep", Values: map[string]string{"requester": "Nguyễn Văn A", "copies": "2"}, Documents: map[string]string{"original": scan, "copy": scan},
+		Actor: "diep",
+		Input: map[string]any{"requester": "Nguyễn Văn A", "copies": "2", "original": scan, "copy": scan},
 	}})
 	must(t, err)
 	a := &app{&cli.App{Out: io.Discard, Err: io.Discard}}

@@ -68,7 +68,7 @@ func ExampleClient_Trial() {
 	scratch := memory.New(memory.Config{Virtual: true})
 	trial := must(admin.For(eng.As(alice)).Trial(ctx, scratch, secondVersion()))
 
-	site := engine.Command{Values: map[string]string{"site": "1 High St"}}
+	site := engine.Command{Input: map[string]any{"site": "1 High St"}}
 	opened := must(trial.As(alice).OpenCase(ctx, engine.Opening{Procedure: "permit", Command: site}))
 	permit := must(trial.As(alice).Case(ctx, opened.Number))
 	fmt.Println("version", permit.Version)

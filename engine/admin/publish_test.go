@@ -111,8 +111,8 @@ func BenchmarkProvince(b *testing.B) {
 			for b.Loop() {
 				at = at.Add(10 * time.Second) // a day has 9,999 numbers
 				_, err := e.Operator().Within("xa-0").OpenCase(b.Context(), engine.Opening{Procedure: "certified-copy-0", Command: engine.Command{
-					Actor: "kieu", At: at, Values: map[string]string{"requester": "A", "copies": "2"},
-					Documents: map[string]string{"original": ScanID, "copy": ScanID},
+					Actor: "kieu", At: at,
+					Input: map[string]any{"requester": "A", "copies": "2", "original": ScanID, "copy": ScanID},
 				}})
 				if err != nil {
 					b.Fatal(err)

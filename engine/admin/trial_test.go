@@ -45,7 +45,7 @@ func TestTrialLeavesNothingBehind(t *testing.T) {
 			t.Fatal(err)
 		}
 		a, err := trial.As(engine.Identity{District: "ward", Officer: "trial-one_stop-1"}).OpenCase(t.Context(), engine.Opening{Procedure: "permit", Command: engine.Command{
-			Values: map[string]string{"applicant_name": "Trần Thị B"}, Documents: map[string]string{"application": ScanID},
+			Input: map[string]any{"applicant_name": "Trần Thị B", "application": ScanID},
 		}})
 		if err != nil {
 			t.Fatal(err)

@@ -21,7 +21,7 @@ func Example() {
 	check(eng.Advance(ctx, time.Date(2026, time.March, 2, 10, 0, 0, 0, time.UTC)))
 
 	alice := eng.As(engine.Identity{District: "borough", Officer: "alice"})
-	site := engine.Command{Values: map[string]string{"site": "1 High St"}}
+	site := engine.Command{Input: map[string]any{"site": "1 High St"}}
 	must(alice.OpenCase(ctx, engine.Opening{Procedure: "permit", Key: "PP-1", Command: site}))
 	must(alice.Do(ctx, "PP-1", engine.Command{Event: "validate"}))
 

@@ -26,7 +26,7 @@ func Example() {
 	}
 
 	alice := engine.Identity{District: "borough", Officer: "alice"}
-	site := engine.Command{Values: map[string]string{"site": "1 High St"}}
+	site := engine.Command{Input: map[string]any{"site": "1 High St"}}
 	must(original.As(alice).OpenCase(ctx, engine.Opening{Procedure: "permit", Key: "PP-1", Command: site}))
 
 	// A backup is itself a store.

@@ -124,13 +124,10 @@ type request struct {
 func (r *runner) readRequest(ctx context.Context, l line) (*request, error) {
 	req := &request{
 		command: engine.Command{
-			Event:      l.verb,
-			Actor:      l.actor,
-			At:         l.at,
-			Values:     map[string]string{},
-			Documents:  map[string]string{},
-			ChildUnits: map[string]string{},
-			Amounts:    map[string]string{},
+			Event: l.verb,
+			Actor: l.actor,
+			At:    l.at,
+			Input: map[string]any{},
 		},
 		caseName: "case",
 		district: r.district,
@@ -151,7 +148,7 @@ func (r *runner) addArgument(ctx context.Context, req *request, arg string) erro
 		if err != nil {
 			return err
 		}
-		req.command.Documents[doc] = attachment.ID
+		req.command.Input[doc] = attachment.ID
 		return nil
 	}
 	if key, value, ok := strings.Cut(arg, "="); ok {
@@ -160,7 +157,7 @@ func (r *runner) addArgument(ctx context.Context, req *request, arg string) erro
 
 	switch verb := req.command.Event; {
 	case verb == engine.Erase:
-		req.command.Field = arg
+		req.command.Input[engine.Field] = arg
 	case verb == "open" && req.opening.Procedure == "": // a second bare word is a mistake, not another procedure
 		req.opening.Procedure = arg
 	default:
@@ -226,27 +223,18 @@ func (r *runner) printReplay(result engine.Result, err error) error {
 	return nil
 }
 
-// setArgument sets the field of a command that key=value names. unit:CHILD chooses the unit of a child case, and
-// add:CLOCK the amount of an extension. An unknown key is taken for a field of the procedure, which the engine checks.
+// setArgument sets the part of a command that key=value names. Any key but "for" and "id" is one of its input, which
+// the engine checks.
 func setArgument(cmd *engine.Command, key, value string) {
-	kind, name, _ := strings.Cut(key, ":")
-	switch {
-	case key == "for":
+	switch key {
+	case "for":
 		cmd.For = value
-	case key == "unit":
-		cmd.Unit = value
-	case key == "officer":
-		cmd.Officer = value
-	case key == "id":
+	case "id":
 		cmd.ID = value
-	case key == "lacks":
-		cmd.Lacks = strings.Split(value, ",")
-	case kind == "unit":
-		cmd.ChildUnits[name] = value
-	case kind == "add":
-		cmd.Amounts[name] = value
+	case engine.Lacks:
+		cmd.Input[key] = strings.Split(value, ",")
 	default:
-		cmd.Values[key] = value
+		cmd.Input[key] = value
 	}
 }
 

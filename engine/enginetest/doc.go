@@ -29,9 +29,10 @@
 // is due but not yet written; that makes a difference only while the scenario is asleep.
 // At its end, each case's journal must fold to what the engine lists.
 //
-// WORD is field=value, doc:NAME, lacks=a,b, unit=U, unit:CHILD=U, for=OFFICER,
-// officer=OFFICER, expect=SEQ, id=ID, add:CLOCK="5 working days", district=DISTRICT,
-// follows=CASE, applicant=WHO, received=2026-03-06T09:00 or as=NAME; erase takes the name of
+// WORD is KEY=VALUE for any key of the command's input, such as floors=2, lacks=a,b, unit=U,
+// unit-CHILD=U, officer=OFFICER or extend-CLOCK="5 working days". Or it is doc:NAME, for=OFFICER,
+// expect=SEQ, id=ID, district=DISTRICT, follows=CASE, applicant=WHO, received=2026-03-06T09:00
+// or as=NAME; erase takes the name of
 // what it erases. A case is named by as=, and a child case by its name in the procedure;
 // without @CASE a line refers to the first case. Values with spaces need double quotes.
 //

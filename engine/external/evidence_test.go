@@ -166,7 +166,10 @@ func TestTheAuditCatchesAnAlteredList(t *testing.T) {
 
 func TestErasureReachesAnExternalCase(t *testing.T) {
 	c, ctx := keptCity(t), t.Context()
-	erase := engine.Command{Event: engine.Erase, Field: engine.Applicant, Values: map[string]string{engine.Reason: "asked"}}
+	erase := engine.Command{
+		Event: engine.Erase,
+		Input: map[string]any{"field": engine.Applicant, engine.Reason: "asked"},
+	}
 	if _, err := c.AsOfficer("ward", "hoa").Do(ctx, caseCode, erase); !errors.Is(err, engine.ErrDenied) {
 		t.Error("by an officer of another unit:", err)
 	}

@@ -36,9 +36,9 @@ func cityOfApplicants(t *testing.T, permit string) *notifyingCity {
 // correct makes a correction with a reason, and has Chi confirm it if a head must.
 func (c *notifyingCity) correct(id, event, actor string, values ...string) {
 	c.T.Helper()
-	cmd := engine.Command{Event: event, Actor: actor, Values: map[string]string{engine.Reason: "a mistake"}}
+	cmd := engine.Command{Event: event, Actor: actor, Input: map[string]any{engine.Reason: "a mistake"}}
 	for i := 0; i < len(values); i += 2 {
-		cmd.Values[values[i]] = values[i+1]
+		cmd.Input[values[i]] = values[i+1]
 	}
 	Must(c.T, ErrOf(c.Do(c.T.Context(), id, cmd)))
 	if c.CaseOf("ward", id).Pending != nil {
@@ -104,7 +104,7 @@ func TestTheReplacementOfAVoidedCaseIsAnnounced(t *testing.T) {
 	voided := c.OpenWithContact(citizen)
 	c.correct(voided, engine.Void, "an")
 	o := PermitOpening("")
-	o.At, o.Follows, o.Values["phone"] = time.Time{}, voided, citizen
+	o.At, o.Follows, o.Input["phone"] = time.Time{}, voided, citizen
 	replacement, err := c.OpenCase(t.Context(), o)
 	Must(t, err)
 	wantWords(t, c.expect(10*time.Minute, "applicant:status")[0], replacement.Number, "đang được giải quyết")
@@ -274,7 +274,7 @@ func TestAResultThatRestedOnAReopenedChildIsCorrected(t *testing.T) {
 	c.expect(time.Minute, "")
 	c.Act(id, "sign", "chi")
 	c.expect(10*time.Minute, "applicant:result")
-	Must(t, ErrOf(police.Do(ctx, child, engine.Command{Event: engine.Reopen, Actor: "dung", Values: map[string]string{engine.Reason: "a mistake"}})))
+	Must(t, ErrOf(police.Do(ctx, child, engine.Command{Event: engine.Reopen, Actor: "dung", Input: map[string]any{engine.Reason: "a mistake"}})))
 	c.expect(time.Hour, "") // the result stands until a head decides
 	c.Act(id, engine.Confirm, "an")
 	wantWords(t, c.expect(10*time.Minute, "applicant:status")[0], "rút lại")

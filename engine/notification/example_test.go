@@ -38,7 +38,7 @@ func Example() {
 	must(notification.For(alice).SetSettings(ctx, settings))
 
 	// The new case stays at her desk overnight.
-	site := engine.Command{Values: map[string]string{"site": "1 High St"}}
+	site := engine.Command{Input: map[string]any{"site": "1 High St"}}
 	must(alice.OpenCase(ctx, engine.Opening{Procedure: "permit", Key: "PP-1", Command: site}))
 
 	check(eng.Advance(ctx, time.Date(2026, time.March, 3, 9, 0, 0, 0, time.UTC)))

@@ -366,7 +366,7 @@ func TestAWeekGivesAnOfficerAtMostFiveNotificationsADay(t *testing.T) {
 			ids = append(ids, c.OpenWithContact(""))
 		}
 		for _, cmd := range []engine.Command{
-			{Event: "back", Actor: "chi", Values: map[string]string{engine.Reason: "x"}}, {Event: "pass", Actor: "binh"}, {Event: engine.Remind, Actor: "chi"},
+			{Event: "back", Actor: "chi", Input: map[string]any{engine.Reason: "x"}}, {Event: "pass", Actor: "binh"}, {Event: engine.Remind, Actor: "chi"},
 		} {
 			if _, err := c.Do(ctx, ids[random.IntN(len(ids))], cmd); err != nil && !errors.Is(err, engine.ErrRefused) {
 				t.Fatal(err)
@@ -433,9 +433,9 @@ func TestAReturnedCaseIsToldLikeAnAssignedOne(t *testing.T) {
 		c := newNotifyingCity(t, ProcedureTexts["permit"], nil)
 		id := c.OpenWithContact("")
 		c.Act(id, "pass", passer)
-		back := engine.Command{Event: "back", Actor: "chi", Values: map[string]string{engine.Reason: "incomplete"}}
+		back := engine.Command{Event: "back", Actor: "chi", Input: map[string]any{engine.Reason: "incomplete"}}
 		if assigns {
-			back.Officer = "binh"
+			back.Input[engine.Officer] = "binh"
 		}
 		_, err := c.Do(t.Context(), id, back)
 		Must(t, err)

@@ -26,7 +26,7 @@ func Example() {
 
 	monday := time.Date(2026, time.March, 2, 10, 0, 0, 0, time.UTC)
 	check(eng.Advance(ctx, monday))
-	site := engine.Command{Values: map[string]string{"site": "1 High St"}}
+	site := engine.Command{Input: map[string]any{"site": "1 High St"}}
 	must(alice.OpenCase(ctx, engine.Opening{Procedure: "permit", Key: "PP-1", Command: site}))
 	must(alice.OpenCase(ctx, engine.Opening{Procedure: "permit", Key: "PP-2", Command: site}))
 

@@ -33,9 +33,9 @@ func TestLaterCasesCorrectAPastPeriod(t *testing.T) {
 			Must(t, c.RunOnce(ctx))
 		}
 	}
-	correct := func(id, event string, values map[string]string) {
+	correct := func(id, event string, values map[string]any) {
 		t.Helper()
-		_, err := c.Do(ctx, id, engine.Command{Event: event, Actor: "binh", Values: values})
+		_, err := c.Do(ctx, id, engine.Command{Event: event, Actor: "binh", Input: values})
 		Must(t, err)
 		c.MustDo(id, engine.Confirm, "an", may)
 	}
@@ -51,11 +51,11 @@ func TestLaterCasesCorrectAPastPeriod(t *testing.T) {
 	}
 
 	backdated := open("")
-	correct(backdated, engine.ReceivedEarlier, map[string]string{engine.Reason: "Nhận bản giấy", engine.Stated: "2026-03-20T09:00"})
+	correct(backdated, engine.ReceivedEarlier, map[string]any{engine.Reason: "Nhận bản giấy", engine.Stated: "2026-03-20T09:00"})
 	c.MustDo(backdated, "withdraw", "applicant", may)
 	expectReceived("after an earlier receipt", 2)
 
-	correct(voided, engine.Void, map[string]string{engine.Reason: "Nhập nhầm"})
+	correct(voided, engine.Void, map[string]any{engine.Reason: "Nhập nhầm"})
 	expectReceived("after a late case is voided", 2)
 
 	c.MustDo(open(voided), "withdraw", "applicant", may)

@@ -23,7 +23,7 @@ func TestAReportFindsWhatWasFound(t *testing.T) {
 	for day := range 2 {
 		c.MustDo(thrown, "pass", "an", Monday.Add(time.Duration(24*day+1)*time.Hour))
 		_, err := c.Do(t.Context(), thrown, engine.Command{
-			Event: "back", Actor: "chi", At: Monday.Add(time.Duration(24*day+2) * time.Hour), Values: map[string]string{"reason": "x"},
+			Event: "back", Actor: "chi", At: Monday.Add(time.Duration(24*day+2) * time.Hour), Input: map[string]any{"reason": "x"},
 		})
 		if err != nil {
 			t.Fatal(err)
@@ -38,7 +38,7 @@ func TestAReportFindsWhatWasFound(t *testing.T) {
 	if len(found) == 0 {
 		t.Fatal("nothing was found")
 	}
-	answer := engine.Command{Event: engine.AnswerFinding, Finding: found[0].ID, Actor: "an", Values: map[string]string{"reason": "x"}}
+	answer := engine.Command{Event: engine.AnswerFinding, Finding: found[0].ID, Actor: "an", Input: map[string]any{"reason": "x"}}
 	if _, err := c.Do(t.Context(), thrown, answer); err != nil {
 		t.Fatal(err)
 	}
@@ -131,7 +131,7 @@ func TestLatenessIsPutWhereItArose(t *testing.T) {
 
 	mine, err := c.Cases(t.Context(), engine.Query{Mine: "chi"})
 	Must(t, err)
-	_, err = c.Do(t.Context(), id, engine.Command{Event: engine.AnswerFinding, Actor: "chi", Values: map[string]string{engine.Reason: "x"}})
+	_, err = c.Do(t.Context(), id, engine.Command{Event: engine.AnswerFinding, Actor: "chi", Input: map[string]any{engine.Reason: "x"}})
 	if err == nil || mine.Cases[0].Asked {
 		t.Error("the later holder answers for the delay")
 	}

@@ -26,13 +26,13 @@ type form struct{ *engine.Client }
 
 func (f form) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	_ = r.ParseForm() // unreadable values count as missing
-	values := map[string]string{}
+	values := map[string]any{}
 	for name := range r.Form {
 		values[name] = r.Form.Get(name)
 	}
 	opening := engine.Opening{
 		Procedure: strings.Trim(r.URL.Path, "/"),
-		Command:   engine.Command{Values: values},
+		Command:   engine.Command{Input: values},
 	}
 
 	if r.Method == http.MethodPost {

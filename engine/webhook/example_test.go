@@ -49,7 +49,7 @@ func Example() {
 	}))
 
 	alice := eng.As(engine.Identity{District: "borough", Officer: "alice"})
-	site := engine.Command{Values: map[string]string{"site": "1 High St"}}
+	site := engine.Command{Input: map[string]any{"site": "1 High St"}}
 	must(alice.OpenCase(ctx, engine.Opening{Procedure: "permit", Key: "PP-1", Command: site}))
 	must(alice.Do(ctx, "PP-1", engine.Command{Event: "validate"}))
 

@@ -60,8 +60,8 @@ func serversShareAttachments(t *testing.T, place string) {
 		return attachment.ID
 	}
 	scan := strings.Repeat("a scan ", 1<<19)
-	ask(second, http.MethodPost, "/cases", `{"procedure": "certified-copy", "values": {"requester": "A", "copies": "2"},
-		"documents": {"original": "`+upload(scan)+`", "copy": "`+upload("a copy")+`"}}`, http.StatusCreated)
+	ask(second, http.MethodPost, "/cases", `{"procedure": "certified-copy", "input": {"requester": "A", "copies": "2",
+		"original": "`+upload(scan)+`", "copy": "`+upload("a copy")+`"}}`, http.StatusCreated)
 	if ask(first, http.MethodGet, "/cases/0001/documents/original", "", http.StatusOK) != scan {
 		t.Error("the paper has changed")
 	}

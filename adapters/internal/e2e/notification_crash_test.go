@@ -152,7 +152,7 @@ func killNotifyingNodes(t *testing.T, kind, db string) {
 	an := e.As(engine.Identity{District: "ward", Officer: "an"})
 	chi := e.As(engine.Identity{District: "ward", Officer: "chi"})
 	for i := range applicants {
-		contact := engine.Command{Values: map[string]string{"phone": fmt.Sprintf("a%d@home.example", i)}}
+		contact := engine.Command{Input: map[string]any{"phone": fmt.Sprintf("a%d@home.example", i)}}
 		opened, err := an.OpenCase(ctx, engine.Opening{Procedure: "permit", Applicant: "Trần Thị B", Command: contact})
 		must(t, err)
 		_, err = chi.Do(ctx, opened.Case, engine.Command{Event: "sign"})

@@ -99,7 +99,7 @@ func (at site) receptionists() (officers []string) {
 // application holds the applicant, the id of the case that this one follows, if any, and preset values.
 type application struct {
 	applicant, follows string
-	values             map[string]string
+	values             map[string]any
 }
 
 // openCase opens a case and starts its process. If the engine refuses and no repair helps, it draws the values again.
@@ -115,10 +115,10 @@ func (c *City) openCase(at site, actor string, filed application, script func(*p
 
 	for range maxAttempts {
 		c.fillCommand(&opening.Command, at, at.Open, at.target(at.Open, ""))
-		maps.Copy(opening.Values, filed.values)
+		maps.Copy(opening.Input, filed.values)
 		if c.Live { // visitors see the cases, so the applicants give their address and telephone number
 			for _, need := range at.Open.Contact {
-				opening.Values[need.Name] = contact(need.Name, c.applicants)
+				opening.Input[need.Name] = contact(need.Name, c.applicants)
 			}
 		}
 
@@ -136,8 +136,16 @@ func (c *City) openCase(at site, actor string, filed application, script func(*p
 			id:        result.Case,
 			online:    actor == engine.Applicant,
 			applicant: filed.applicant,
-			values:    opening.Values,
+			values:    fieldsOf(opening.Input, at),
 		}, script)
 		return
 	}
+}
+
+// fieldsOf returns the values of the procedure's fields in an input. Another opening can repeat those, but not its
+// uploads, each of which can be used only once.
+func fieldsOf(input map[string]any, at site) map[string]any {
+	fields := maps.Clone(input)
+	maps.DeleteFunc(fields, func(key string, _ any) bool { return at.Field(key) == nil })
+	return fields
 }

@@ -2,8 +2,10 @@ package city
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
@@ -37,7 +39,7 @@ func (p *process) move(option *casefile.Option, actor, onBehalfOf string, edits 
 	to := p.target(option.Move, p.latest.State)
 	p.city.fillCommand(&cmd, p.site, option.Move, to)
 	if to != "" && p.pastRoles[p.State(to).Owner] {
-		cmd.Unit = "" // the unit that held it before gets it again
+		delete(cmd.Input, engine.Unit) // the unit that held it before gets it again
 	}
 	for _, edit := range edits {
 		edit(&cmd)
@@ -106,11 +108,7 @@ func (p *process) noteActor(cmd *engine.Command) {
 // fillCommand gives a command random inputs for a move that leads to the state to, or "" for none. Where a role has
 // several units, it sometimes names the next holder, and names the unit of each child case that goes to such a role.
 func (c *City) fillCommand(cmd *engine.Command, at site, mv *procedure.Move, to string) {
-	cmd.Values = map[string]string{}
-	cmd.Documents = map[string]string{}
-	cmd.Lacks = nil
-	cmd.Unit = ""
-	cmd.ChildUnits = map[string]string{}
+	cmd.Input = map[string]any{}
 
 	for _, need := range mv.Needs {
 		if field := at.Field(need.Name); field != nil && field.FromParent { // only a parent case may set it
@@ -129,12 +127,12 @@ func (c *City) fillCommand(cmd *engine.Command, at site, mv *procedure.Move, to 
 	next := at.State(to)
 	// A role with one unit leaves no choice. If the engine insists on a name that is left out here, repair adds it.
 	if units := at.unitsOf(next.Owner); len(units) > 1 && c.chance(30) {
-		cmd.Unit = pick(c, units)
+		cmd.Input[engine.Unit] = pick(c, units)
 	}
 	for _, child := range next.Opens {
 		// A child without At goes to the unit that its own procedure is bound to.
 		if units := at.unitsOf(child.At); child.At != "" && len(units) > 1 {
-			cmd.ChildUnits[child.Name] = pick(c, units)
+			cmd.Input[engine.UnitKey(child.Name)] = pick(c, units)
 		}
 	}
 }
@@ -144,17 +142,18 @@ func (c *City) addInput(cmd *engine.Command, at site, name string) {
 	switch f := at.Field(name); {
 	case name == procedure.NeedLacks:
 		if len(at.Documents) > 0 {
-			cmd.Lacks = []string{pick(c, at.Documents).Name}
-			if c.Live && !slices.ContainsFunc(at.Open.Needs, func(n procedure.Need) bool { return n.Name == cmd.Lacks[0] }) {
-				cmd.Lacks[0] = at.Documents[0].Name // visitors would see an applicant asked for the office's own draft
+			lacking := pick(c, at.Documents).Name
+			if c.Live && !slices.ContainsFunc(at.Open.Needs, func(n procedure.Need) bool { return n.Name == lacking }) {
+				lacking = at.Documents[0].Name // visitors would see an applicant asked for the office's own draft
 			}
+			cmd.Input[name] = lacking
 		}
 	case name == procedure.NeedReason:
-		cmd.Values[name] = pick(c, reasons)
+		cmd.Input[name] = pick(c, reasons)
 	case f != nil:
-		cmd.Values[name] = c.randomValue(f, at.district)
+		cmd.Input[name] = c.randomValue(f, at.district)
 	case at.Document(name) != nil:
-		cmd.Documents[name] = c.newAttachment(name + " " + strconv.FormatUint(c.rng.Uint64(), 36))
+		cmd.Input[name] = c.newAttachment(name + " " + strconv.FormatUint(c.rng.Uint64(), 36))
 	}
 }
 
@@ -181,12 +180,11 @@ func (c *City) sendWithRepairs(
 func (c *City) repair(cmd *engine.Command, at site, mv *procedure.Move, refusal *casefile.Refusal) bool {
 	switch refusal.Code {
 	case casefile.CodeNeeds:
-		countInputs := func() int { return len(cmd.Values) + len(cmd.Documents) + len(cmd.Lacks) }
-		before := countInputs()
+		before := len(cmd.Input)
 		for _, name := range refusal.Names {
 			c.addInput(cmd, at, name)
 		}
-		return countInputs() > before // otherwise the refusal was not about an input that addInput could add
+		return len(cmd.Input) > before // otherwise the refusal was not about an input that addInput could add
 
 	case casefile.CodeNumberTaken: // somebody outside the simulation has used the number, so take the next
 		c.addInput(cmd, at, procedure.ResultNumber)
@@ -194,15 +192,17 @@ func (c *City) repair(cmd *engine.Command, at site, mv *procedure.Move, refusal 
 
 	case casefile.CodeNameTheUnit:
 		// The refusal may list the units among which the command must choose.
-		if cmd.Unit == "" && len(refusal.Names) > 0 {
-			cmd.Unit = pick(c, refusal.Names)
+		if cmd.Input[engine.Unit] == nil && len(refusal.Names) > 0 {
+			cmd.Input[engine.Unit] = pick(c, refusal.Names)
 			return true
 		}
-		if cmd.Unit != "" || len(cmd.ChildUnits) > 0 { // the units that were named may be the wrong ones
-			cmd.Unit = ""
-			cmd.ChildUnits = nil
-			return true
-		}
+
+		// The units that were named may be the wrong ones.
+		before := len(cmd.Input)
+		maps.DeleteFunc(cmd.Input, func(key string, _ any) bool {
+			return key == engine.Unit || strings.HasPrefix(key, casefile.UnitPrefix)
+		})
+		return len(cmd.Input) < before
 
 	case casefile.CodeGuard:
 		// Other values may pass the guard, if the move takes any. One time in five, the actor gives up instead.
@@ -219,13 +219,13 @@ func (c *City) repair(cmd *engine.Command, at site, mv *procedure.Move, refusal 
 func (c *City) redrawChoices(cmd *engine.Command, at site, mv *procedure.Move) {
 	for _, need := range mv.Needs {
 		field := at.Field(need.Name)
-		before := cmd.Values[need.Name]
-		if field == nil || before == "" {
+		before := cmd.Input[need.Name]
+		if field == nil || before == nil {
 			continue
 		}
 
 		hasAlternative := len(field.Values) > 1 || field.Type == procedure.Boolean
-		for hasAlternative && cmd.Values[need.Name] == before {
+		for hasAlternative && cmd.Input[need.Name] == before {
 			c.addInput(cmd, at, need.Name)
 		}
 	}
@@ -235,8 +235,7 @@ func (c *City) redrawChoices(cmd *engine.Command, at site, mv *procedure.Move) {
 func (p *process) omitOptional(cmd *engine.Command) {
 	for _, n := range p.current().Move(cmd.Event).Needs {
 		if n.Optional {
-			delete(cmd.Values, n.Name)
-			delete(cmd.Documents, n.Name)
+			delete(cmd.Input, n.Name)
 		}
 	}
 }
@@ -244,7 +243,7 @@ func (p *process) omitOptional(cmd *engine.Command) {
 // addOptional adds every input that the move accepts and the command lacks.
 func (p *process) addOptional(cmd *engine.Command) {
 	for _, n := range p.current().Move(cmd.Event).Needs {
-		if _, given := cmd.Values[n.Name]; !given && len(cmd.Documents[n.Name]) == 0 {
+		if _, given := cmd.Input[n.Name]; !given {
 			p.city.addInput(cmd, p.site, n.Name)
 		}
 	}

@@ -402,7 +402,10 @@ func (d *district) reassign(id, unitID string) (bool, error) {
 	// Units list their heads first, so going backwards leaves the head as the last resort. The engine decides who may
 	// take the case, and a refusal only means that the next officer is tried.
 	for _, officer := range slices.Backward(unit.Officers) {
-		cmd := engine.Command{Event: engine.Assign, Actor: actor, For: onBehalfOf, Officer: officer.ID, At: c.now}
+		cmd := engine.Command{
+			Event: engine.Assign, Actor: actor, For: onBehalfOf, At: c.now,
+			Input: map[string]any{"officer": officer.ID},
+		}
 		_, refusal, err := c.send(func() (engine.Result, error) { return d.client.Do(c.ctx, id, cmd) })
 		if err != nil {
 			return false, err

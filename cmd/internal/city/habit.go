@@ -109,7 +109,7 @@ func (w *workload) eachWorkingDay(weeks int, do func(day int)) {
 // scheduleLetter schedules the online application for a letter on a morning.
 func (w *workload) scheduleLetter(day int, hard bool, script func(*process)) {
 	at := w.from.AddDate(0, 0, day).Add(time.Duration(w.between(8*60, 9*60)) * time.Minute)
-	f := application{applicant: w.newApplicant(), values: map[string]string{"hard": strconv.FormatBool(hard)}}
+	f := application{applicant: w.newApplicant(), values: map[string]any{"hard": strconv.FormatBool(hard)}}
 	w.schedule(at, func() {
 		if w.workingMinutes(at, at.Add(time.Hour)) > 0 { // nobody applies on a holiday
 			at := w.site

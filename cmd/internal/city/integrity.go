@@ -55,7 +55,7 @@ func askAtDeadline(p *process) {
 
 // askFor requests one paper, which the applicant supplies. The case returns to a unit that may ask again.
 func (p *process) askFor(document string) {
-	p.mustMake(requestsSupplement, func(cmd *engine.Command) { cmd.Lacks = []string{document} })
+	p.mustMake(requestsSupplement, func(cmd *engine.Command) { cmd.Input[engine.Lacks] = []string{document} })
 	p.mustWait(delay{200, 900})
 	p.mustMake(answersRequest, p.omitOptional, p.attach(document))
 
@@ -66,7 +66,7 @@ func (p *process) askFor(document string) {
 
 // attach returns an edit that uploads a document and adds it to a command.
 func (p *process) attach(document string) func(*engine.Command) {
-	return func(cmd *engine.Command) { cmd.Documents[document] = p.city.newAttachment(document) }
+	return func(cmd *engine.Command) { cmd.Input[document] = p.city.newAttachment(document) }
 }
 
 // requestableDocuments returns the documents that the applicant may supply on request, in random order. It needs two.
@@ -96,7 +96,7 @@ func askForSame(p *process) {
 // askAgain makes one request more than the law allows.
 func (p *process) askAgain(document string) {
 	since := p.activeSince
-	p.mustMake(requestsSupplement, func(cmd *engine.Command) { cmd.Lacks = []string{document} })
+	p.mustMake(requestsSupplement, func(cmd *engine.Command) { cmd.Input[engine.Lacks] = []string{document} })
 	p.labelSince("improper-supplement", since, p.actorUnit)
 }
 
@@ -228,7 +228,7 @@ func (p *process) consult(n int) {
 	p.mustMake(consults, func(cmd *engine.Command) {
 		for _, child := range p.State(p.target(p.current().Move(cmd.Event), p.latest.State)).Opens {
 			units := p.unitsOf(child.At)
-			cmd.ChildUnits[child.Name] = units[min(n, len(units)-1)]
+			cmd.Input[engine.UnitKey(child.Name)] = units[min(n, len(units)-1)]
 		}
 	})
 	p.mainPathOnly = true

@@ -39,7 +39,7 @@ type landMove struct {
 // A man applies to divide his parcel. The ward sends the file on within hours each time. The land office returns it
 // three times, twice after its time is up, and has it again at the end.
 var (
-	landOpening = storyMove{9, 8, 30, "", map[string]string{"owner_name": "Lê Văn Bình"}}
+	landOpening = storyMove{9, 8, 30, "", map[string]any{"owner_name": "Lê Văn Bình"}}
 	landMoves   = []landMove{
 		{storyMove{9, 14, 0, "send", nil}, ""},
 		{storyMove{8, 10, 0, "return_case", because("Bản vẽ thiếu tọa độ các mốc ranh giới")}, "tuyet"},
@@ -52,7 +52,7 @@ var (
 	}
 )
 
-func because(reason string) map[string]string { return map[string]string{engine.Reason: reason} }
+func because(reason string) map[string]any { return map[string]any{engine.Reason: reason} }
 
 // scheduleLandCase schedules the case that bounces, unless the city has no land office or the simulation starts too
 // late for it. The case has no process, because the routine cannot play another office's steps. It therefore stays at
@@ -83,10 +83,10 @@ func (c *City) openLandCase(at site) string {
 		return ""
 	}
 
-	opening := engine.Opening{Procedure: landProcedure, Applicant: landOpening.values["owner_name"]}
+	opening := engine.Opening{Procedure: landProcedure, Applicant: landOpening.ownerName()}
 	opening.Actor, opening.For = at.actorFor(clerks[0], c.now)
 	opening.At = c.now
-	opening.Values = landOpening.values
+	opening.Input = landOpening.values
 
 	result, _, err := c.send(func() (engine.Result, error) { return at.client.OpenCase(c.ctx, opening) })
 	c.err = err
@@ -106,7 +106,7 @@ func (c *City) playLandMove(ward site, id string, move landMove) error {
 	}
 
 	client := ward.client
-	cmd := engine.Command{Event: move.event, Actor: move.officer, At: c.now, Values: move.values}
+	cmd := engine.Command{Event: move.event, Actor: move.officer, At: c.now, Input: move.values}
 	officers := ward.availableOfficers(holder.Unit, holder.Role)
 	hasRequest := holder.Office != nil && holder.Office.Request != nil
 

@@ -52,7 +52,7 @@ func (p *process) replaceName() {
 				value = contact(d.Name, p.city.applicants+1)
 				reason = "Gõ nhầm"
 			}
-			p.mustCorrect(engine.Correct, map[string]string{d.Name: value, engine.Reason: reason})
+			p.mustCorrect(engine.Correct, map[string]any{d.Name: value, engine.Reason: reason})
 			return
 		}
 	}
@@ -90,7 +90,7 @@ func correctLimitAtDeadline(p *process) {
 }
 
 // postponingValues returns a correction whose preview shows a later due for a clock, or aborts the script.
-func (p *process) postponingValues() map[string]string {
+func (p *process) postponingValues() map[string]any {
 	// The limit of a step does not count, because the scenarios are about the due date of the case. Nor does a clock
 	// that has no due date before or after the correction, such as a paused one.
 	postpones := func(due view.MovedDue) bool {
@@ -106,7 +106,7 @@ func (p *process) postponingValues() map[string]string {
 		}
 
 		for _, choice := range choices {
-			values := map[string]string{datum.Name: choice, engine.Reason: "Chọn nhầm khi tiếp nhận"}
+			values := map[string]any{datum.Name: choice, engine.Reason: "Chọn nhầm khi tiếp nhận"}
 			cmd := p.correctionBy(engine.Correct, values)
 			doc, err := p.client.At(p.city.now).Options(p.city.ctx, p.id, engine.Opening{Command: cmd})
 			p.must(err)
@@ -137,7 +137,7 @@ func voidOverdue(p *process) {
 
 // voidAsMistake voids a case that was no mistake, and that nothing replaces.
 func (p *process) voidAsMistake() {
-	p.mustCorrect(engine.Void, map[string]string{engine.Reason: "Nhập nhầm"})
+	p.mustCorrect(engine.Void, map[string]any{engine.Reason: "Nhập nhầm"})
 	p.labelSince("clock-stopped", p.latest.Opened, p.actorUnit)
 }
 
@@ -148,7 +148,7 @@ func voidDuplicate(p *process) {
 		if p.city.chance(70) {
 			p.workUntilLeft(40)
 		}
-		p.mustCorrect(engine.Void, map[string]string{engine.DuplicateOf: first, engine.Reason: "Nhập hai lần"})
+		p.mustCorrect(engine.Void, map[string]any{engine.DuplicateOf: first, engine.Reason: "Nhập hai lần"})
 		p.label(Label{Indicator: "clock-stopped", From: p.latest.Opened, Control: true})
 	})
 }
@@ -180,7 +180,7 @@ func voidHonestly(p *process) {
 	}
 
 	p.require(p.minutesUntil(c.End()) > workingDay) // or the simulation may end before the case is replaced
-	p.mustCorrect(engine.Void, map[string]string{engine.Reason: "Nhập nhầm"})
+	p.mustCorrect(engine.Void, map[string]any{engine.Reason: "Nhập nhầm"})
 	if isReplaced {
 		p.scheduleApplication(rightSite, withoutReading, replacement, script)
 	}
@@ -241,7 +241,7 @@ func (p *process) stateReceipt(days int) time.Time {
 
 	day := p.addWorkingDays(p.cal.DateOf(p.city.now), -days)
 	stated := p.cal.Midnight(day).Add(16 * time.Hour)
-	values := map[string]string{engine.Stated: stated.Format(time.RFC3339), engine.Reason: "Mất điện"}
+	values := map[string]any{engine.Stated: stated.Format(time.RFC3339), engine.Reason: "Mất điện"}
 	p.mustCorrect(engine.ReceivedEarlier, values)
 	return stated
 }
@@ -258,7 +258,7 @@ func withdrawByMistake(p *process) {
 	p.spend(2, 15)
 	since := p.city.now
 	p.require(p.tryMakeAs(isOfficial, isDesksWithdrawal))
-	p.mustCorrect(engine.Reopen, map[string]string{engine.Reason: "Rút nhầm hồ sơ"})
+	p.mustCorrect(engine.Reopen, map[string]any{engine.Reason: "Rút nhầm hồ sơ"})
 	p.label(Label{Indicator: "refiled", From: since, Units: p.desks(), Lawful: true})
 }
 
@@ -279,7 +279,7 @@ func withdrawUntilOverdue(p *process) {
 	if p.city.closing { // woken by the end of the simulation
 		p.exit()
 	}
-	p.mustCorrect(engine.Reopen, map[string]string{engine.Reason: "Rút nhầm hồ sơ"})
+	p.mustCorrect(engine.Reopen, map[string]any{engine.Reason: "Rút nhầm hồ sơ"})
 
 	p.labelSince("refiled", since, p.desks()...)
 	if !p.latest.Clocks[0].Expired { // this scenario is played only in procedures with one clock
@@ -300,17 +300,17 @@ func (at site) desks() (units []string) {
 }
 
 // correctionBy returns the desk's command that asks for a correction.
-func (p *process) correctionBy(event string, values map[string]string) engine.Command {
+func (p *process) correctionBy(event string, values map[string]any) engine.Command {
 	desk := p.receptionists()
 	p.require(len(desk) > 0)
 	cmd := p.command(event, pick(p.city, desk))
-	cmd.Values = values
+	cmd.Input = values
 	return cmd
 }
 
 // mustCorrect has the desk ask for a correction and, if it needs that, a head confirm it at once. Neither counts as
 // touching the case.
-func (p *process) mustCorrect(event string, values map[string]string) {
+func (p *process) mustCorrect(event string, values map[string]any) {
 	touched := p.touchedAt
 	defer func() { p.touchedAt = calendar.Later(touched, p.activeSince) }()
 	request := p.correctionBy(event, values)

@@ -16,8 +16,8 @@ type process struct {
 	id        string
 	parent    *process
 	applicant string
-	values    map[string]string // those of the opening
-	online    bool              // the applicant does everything online
+	values    map[string]any // those of the opening
+	online    bool           // the applicant does everything online
 
 	file          casefile.Case // the fold of the entries that were read
 	stays         []stay        // through which they took the case

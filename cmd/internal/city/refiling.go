@@ -73,7 +73,7 @@ func (p *process) refuseAt(matches func(unit string) bool) string {
 		p.mustMake(advances, func(cmd *engine.Command) {
 			units := p.unitsOf(p.State(p.target(p.matchingMoves(advances)[0], p.latest.State)).Owner)
 			if i := slices.IndexFunc(units, matches); len(units) > 1 && i >= 0 {
-				cmd.Unit = units[i]
+				cmd.Input[engine.Unit] = units[i]
 			}
 		})
 	}

@@ -159,8 +159,7 @@ func (p *process) forward(to string) {
 		officer = pick(p.city, p.actorsIn(procedure.ByHolder))
 	}
 	cmd := p.command(engine.Forward, officer)
-	cmd.Unit = to
-	cmd.Values = map[string]string{engine.Reason: pick(p.city, reasons)}
+	cmd.Input = map[string]any{engine.Unit: to, engine.Reason: pick(p.city, reasons)}
 	p.require(p.do(cmd))
 }
 

@@ -3,6 +3,7 @@ package city
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"maps"
 	"math"
 	"slices"
@@ -108,24 +109,27 @@ type storyMove struct {
 	daysBefore   int // working days before Config.StoryAt
 	hour, minute int
 	event        string
-	values       map[string]string
+	values       map[string]any
 }
+
+// ownerName returns the applicant whom the opening of a story names.
+func (m storyMove) ownerName() string { return fmt.Sprint(m.values["owner_name"]) }
 
 // In the scripted case, a woman applies for a permit to build a house, which is due in seven working days. The
 // specialists are quick, but the signer sends the draft back three times, with one new wish each time.
 var (
-	storyOpening = storyMove{9, 8, 20, "", map[string]string{"owner_name": "Trần Thị Mai", "floors": "7"}}
+	storyOpening = storyMove{9, 8, 20, "", map[string]any{"owner_name": "Trần Thị Mai", "floors": "7"}}
 	storyOpinion = storyMove{7, 9, 10, "agree", nil} // of the fire police
 	storyMoves   = []storyMove{
 		{9, 11, 20, "accept", nil},
-		{8, 10, 35, "checked", map[string]string{"near_infrastructure": "false"}},
+		{8, 10, 35, "checked", map[string]any{"near_infrastructure": "false"}},
 		{7, 10, 0, "inspected", nil},
 		{7, 13, 5, "submit", nil},
-		{6, 10, 30, "send_back", map[string]string{engine.Reason: "Làm rõ chỉ giới xây dựng phía mặt ngõ"}},
+		{6, 10, 30, "send_back", map[string]any{engine.Reason: "Làm rõ chỉ giới xây dựng phía mặt ngõ"}},
 		{6, 14, 15, "submit", nil},
-		{2, 10, 10, "send_back", map[string]string{engine.Reason: "Đối chiếu lại chiều cao công trình với quy hoạch"}},
+		{2, 10, 10, "send_back", map[string]any{engine.Reason: "Đối chiếu lại chiều cao công trình với quy hoạch"}},
 		{2, 14, 10, "submit", nil},
-		{1, 14, 45, "send_back", map[string]string{engine.Reason: "Ghi thêm mật độ xây dựng vào dự thảo giấy phép"}},
+		{1, 14, 45, "send_back", map[string]any{engine.Reason: "Ghi thêm mật độ xây dựng vào dự thảo giấy phép"}},
 	}
 )
 
@@ -143,7 +147,7 @@ func (c *City) scheduleStory() {
 		if len(clerks) == 0 {
 			return
 		}
-		filed := application{applicant: storyOpening.values["owner_name"], values: storyOpening.values}
+		filed := application{applicant: storyOpening.ownerName(), values: storyOpening.values}
 		c.openCase(at, clerks[len(clerks)-1], filed, func(p *process) { p.tryScript(playStory) })
 	})
 }
@@ -174,7 +178,7 @@ func (m storyMove) play(p *process) {
 	i := slices.IndexFunc(options, func(o casefile.Option) bool { return o.Event == m.event })
 	p.require(i >= 0)
 
-	setValues := func(cmd *engine.Command) { maps.Copy(cmd.Values, m.values) }
+	setValues := func(cmd *engine.Command) { maps.Copy(cmd.Input, m.values) }
 	p.require(p.move(&options[i], actor, onBehalfOf, p.omitOptional, setValues))
 }
 

@@ -126,7 +126,9 @@ func TestMetricsFollowWhatHappens(t *testing.T) {
 
 	an := eng.As(engine.Identity{District: "xa-a", Officer: "an"})
 	for i := range 3 {
-		opened, err := an.OpenCase(t.Context(), engine.Opening{Procedure: "permit", Command: engine.Command{Unit: "land", Values: map[string]string{"owner": "A", "floors": "2"}}})
+		opened, err := an.OpenCase(t.Context(), engine.Opening{Procedure: "permit", Command: engine.Command{
+			Input: map[string]any{"unit": "land", "owner": "A", "floors": "2"},
+		}})
 		if must(t, err); i == 0 {
 			_, err = an.Do(t.Context(), opened.Case, engine.Command{Event: "withdraw"})
 			must(t, err)

@@ -101,7 +101,7 @@ func (s *stalled) send(path, body string) (*http.Response, string) {
 // open sends the same opening each time, and reports whether it was acknowledged.
 func (s *stalled) open() bool {
 	s.Helper()
-	response, text := s.send("/api/v1/cases", `{"procedure": "permit", "unit": "land", "values": {"owner": "A", "floors": "2"}}`)
+	response, text := s.send("/api/v1/cases", `{"procedure": "permit", "input": {"unit": "land", "owner": "A", "floors": "2"}}`)
 	if response.StatusCode >= 300 && (response.StatusCode != http.StatusServiceUnavailable || response.Header.Get("Retry-After") == "") {
 		s.Fatalf("want 503 with Retry-After, got %s %v: %s", response.Status, response.Header, text)
 	}

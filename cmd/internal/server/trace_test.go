@@ -39,7 +39,9 @@ func TestEveryLookAtPersonalValuesIsLogged(t *testing.T) {
 		check(err)
 	}
 	opened, err := eng.As(engine.Identity{District: "xa-a", Officer: "an"}).OpenCase(ctx, engine.Opening{
-		Procedure: "permit", Command: engine.Command{Unit: "land", Values: map[string]string{"owner": "Nguyen secret1x", "phone": "secret2x", "floors": "1"}},
+		Procedure: "permit", Command: engine.Command{
+			Input: map[string]any{"unit": "land", "owner": "Nguyen secret1x", "phone": "secret2x", "floors": "1"},
+		},
 	})
 	check(err)
 	s, err := server.New(ctx, server.Settings{}, server.Backend{Engine: eng}, logger)

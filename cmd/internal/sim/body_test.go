@@ -2,15 +2,8 @@ package sim
 
 // formBody is the part of a request to the API that fills in a form.
 type formBody struct {
-	For        string            `json:"for,omitempty"`
-	Values     map[string]string `json:"values,omitempty"`
-	Documents  map[string]string `json:"documents,omitempty"`
-	Amounts    map[string]string `json:"amounts,omitempty"`
-	Lacks      []string          `json:"lacks,omitempty"`
-	Unit       string            `json:"unit,omitempty"`
-	Officer    string            `json:"officer,omitempty"`
-	ChildUnits map[string]string `json:"child_units,omitempty"`
-	Answer     int64             `json:"answer,omitempty"`
+	For   string         `json:"for,omitempty"`
+	Input map[string]any `json:"input,omitempty"`
 }
 
 // openingBody is the request that opens a case.

@@ -102,7 +102,7 @@ func (w *world) prepareOpening(s step) *write {
 	}
 	opening.formBody = w.fill(wr, &decode[view.Options](w, got).Options[0])
 	if s.has("received") {
-		opening.Values[engine.Reason] = w.mark(wr, engine.Reason)
+		opening.Input[engine.Reason] = w.mark(wr, engine.Reason)
 	}
 	wr.body, wr.header = opening, map[string]string{"Idempotency-Key": w.commandID()}
 	if s.get("via") == "page" {
@@ -132,11 +132,11 @@ func (w *world) mark(wr *write, field string) string {
 
 // fill fills in a form: the fields that the step has as arguments, and all that are required.
 func (w *world) fill(wr *write, option *view.Option) formBody {
-	form := formBody{For: deref(option.For), Values: map[string]string{}, Documents: map[string]string{}}
+	form := formBody{For: deref(option.For), Input: map[string]any{}}
 	for _, f := range option.Fields {
 		given := wr.step.get(argumentFor(&f))
 		if option.Event == engine.Rule && wr.step.has(casefile.RulingRevoke) && f.Kind == casefile.ValueField {
-			form.Values[casefile.RulingRevoke] = wr.step.get(casefile.RulingRevoke) // in place of the terms
+			form.Input[casefile.RulingRevoke] = wr.step.get(casefile.RulingRevoke) // in place of the terms
 			continue
 		}
 		if given == "" && f.Need != casefile.Required {
@@ -146,22 +146,16 @@ func (w *world) fill(wr *write, option *view.Option) formBody {
 			given = f.Choices[0].Value
 		}
 		switch f.Kind {
-		case casefile.UnitField:
-			form.Unit = given
+		case casefile.UnitField, casefile.OfficerField, casefile.AnswerField, casefile.LacksField:
+			form.Input[string(f.Kind)] = given
 		case casefile.ChildUnitField:
-			form.ChildUnits = map[string]string{f.Name: given} // no state has two such fields
-		case casefile.OfficerField:
-			form.Officer = given
-		case casefile.AnswerField:
-			form.Answer, _ = strconv.ParseInt(given, 10, 64) // a wrong one is refused
-		case casefile.LacksField:
-			form.Lacks = []string{given}
+			form.Input[engine.UnitKey(f.Name)] = given
 		case casefile.AmountField:
-			form.Amounts = map[string]string{f.Name: strings.ReplaceAll(given, "_", " ")} // no move extends two limits
+			form.Input[engine.ExtendKey(f.Name)] = strings.ReplaceAll(given, "_", " ")
 		case casefile.DocumentField:
-			form.Documents[f.Name] = w.document(wr, f.Name)
+			form.Input[f.Name] = documentID(w.document(wr, f.Name))
 		case casefile.ValueField, casefile.ReasonField:
-			form.Values[f.Name] = w.value(wr, &f, given)
+			form.Input[f.Name] = w.value(wr, &f, given)
 		}
 	}
 	return form
@@ -221,20 +215,20 @@ func (w *world) document(wr *write, name string) string {
 	return decode[render.UploadedAttachment](w, got).ID
 }
 
+// documentID is the input for a document, which a page posts under another name than a value.
+type documentID string
+
 // pageForm returns a form as a page posts it.
 func pageForm(f formBody) url.Values {
-	form := url.Values{"for": {f.For}, "unit": {f.Unit}, "officer": {f.Officer}, "answer": {strconv.FormatInt(f.Answer, 10)}, "lacks": f.Lacks}
-	for name, value := range f.Values {
-		form.Set("value."+name, value)
-	}
-	for name, amount := range f.Amounts {
-		form.Set("amount."+name, amount)
-	}
-	for name, unit := range f.ChildUnits {
-		form.Set("child."+name, unit)
-	}
-	for name, id := range f.Documents {
-		form.Set(map[bool]string{true: "paper.", false: "kept."}[id == engine.OnPaper]+name, id)
+	form := url.Values{"for": {f.For}}
+	for key, value := range f.Input {
+		name := "value." + key
+		if id, isDocument := value.(documentID); isDocument {
+			name = map[bool]string{true: "paper.", false: "kept."}[id == engine.OnPaper] + key
+		} else if key == engine.Lacks {
+			name = key
+		}
+		form.Set(name, fmt.Sprint(value))
 	}
 	return form
 }
@@ -412,7 +406,7 @@ func drawErasure(w *world, d dice, s step) (step, bool) {
 // erase erases a personal value.
 func (w *world) erase(s step) {
 	if c := w.cases[s.get("case")]; c != nil {
-		command := commandBody{Event: engine.Erase, formBody: formBody{Lacks: []string{s.get("field")}, Values: map[string]string{engine.Reason: "On request"}}}
+		command := commandBody{Event: engine.Erase, formBody: formBody{Input: map[string]any{engine.Field: s.get("field"), engine.Reason: "On request"}}}
 		w.deliver(&write{step: s, label: s.get("case"), seen: c, request: request{
 			by: s.get("by"), method: http.MethodPost, path: "/api/v1/cases/" + c.ID + "/commands", body: command,
 			header: map[string]string{"Idempotency-Key": w.commandID()},
@@ -473,7 +467,7 @@ func (w *world) answer(s step) {
 	c := decode[view.CaseDetail](w, got)
 	wr := &write{step: s, label: s.get("case"), seen: seen, request: request{
 		by: program, method: http.MethodPost, path: "/api/v1/cases/" + c.ID + "/commands", header: map[string]string{"Idempotency-Key": w.commandID()},
-		body: commandBody{Event: "found", formBody: formBody{Values: map[string]string{"extract": extractOf(&c)}}},
+		body: commandBody{Event: "found", formBody: formBody{Input: map[string]any{"extract": extractOf(&c)}}},
 	}}
 	if !s.has("bare") {
 		wr.header["If-Match"] = got.Header().Get("ETag")
@@ -501,7 +495,10 @@ func drawBatch(w *world, d dice, s step) (step, bool) {
 // as the request of the API that means the same, so the invariants check it, and a later step may repeat it.
 func (w *world) sendBatch(s step) {
 	labels := []string{s.get("after"), s.get("case")}
-	batch := engine.Batch{Command: engine.Command{ID: w.commandID(), Event: s.get("event"), Unit: s.get("unit"), Officer: s.get("officer")}}
+	batch := engine.Batch{Command: engine.Command{
+		ID: w.commandID(), Event: s.get("event"),
+		Input: map[string]any{"unit": s.get("unit"), "officer": s.get("officer")},
+	}}
 	for _, label := range labels {
 		c := w.cases[label]
 		if c == nil || isConfidential(c) {
@@ -516,7 +513,7 @@ func (w *world) sendBatch(s step) {
 		}
 		cmd.For = deref(option.For)
 		if slices.ContainsFunc(option.Fields, func(f view.FormField) bool { return f.Kind == casefile.ReasonField }) {
-			cmd.Values = map[string]string{engine.Reason: "For both cases"} // no marker, because an erasure concerns one case
+			cmd.Input[engine.Reason] = "For both cases" // no marker, because an erasure concerns one case
 		}
 	}
 	who := identityOf(s.get("by"))
@@ -539,7 +536,7 @@ func (w *world) sendBatch(s step) {
 			request: request{
 				by: s.get("by"), method: http.MethodPost, path: "/api/v1/cases/" + seen.ID + "/commands",
 				header: map[string]string{"Idempotency-Key": cmd.ID + "/" + seen.ID, "If-Match": strconv.Quote(seen.Base)},
-				body:   commandBody{Event: cmd.Event, formBody: formBody{For: cmd.For, Unit: cmd.Unit, Officer: cmd.Officer, Values: cmd.Values}},
+				body:   commandBody{Event: cmd.Event, formBody: formBody{For: cmd.For, Input: cmd.Input}},
 			},
 		})
 	}

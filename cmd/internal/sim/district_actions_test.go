@@ -320,8 +320,14 @@ func (w *world) trial(step) {
 	w.check(err)
 	client := trial.Operator().Within(wardA)
 	opened, err := client.OpenCase(w.ctx, engine.Opening{Procedure: "permit", Command: engine.Command{
-		Actor: engine.Applicant, Unit: "land", Documents: map[string]string{"form": engine.OnPaper},
-		Values: map[string]string{"owner": "Nobody", "floors": "1", procedure.Phone: "trial@mail.example"},
+		Actor: engine.Applicant,
+		Input: map[string]any{
+			"unit":          "land",
+			"form":          engine.OnPaper,
+			"owner":         "Nobody",
+			"floors":        "1",
+			procedure.Phone: "trial@mail.example",
+		},
 	}})
 	if err == nil {
 		_, _ = client.Do(w.ctx, opened.Case, engine.Command{Event: "waive", Actor: "dung"}) // she may have left

@@ -34,7 +34,7 @@ func checkBase(w *world, wr *write) {
 	c := w.cases[w.labels[wr.caseID]]
 	switch {
 	case wr.by == program:
-		if sent := wr.body.(commandBody).Values["extract"]; sent != extractOf(c) {
+		if sent := wr.body.(commandBody).Input["extract"]; sent != extractOf(c) {
 			w.fail("case %s takes the %s, although it is about plot %s", wr.label, sent, c.Values["plot"])
 		}
 		return

@@ -37,7 +37,7 @@ func (w *world) lookUpPlot(_ context.Context, c view.CaseDetail) (engine.Command
 	if w.worker != up {
 		return engine.Command{}, errors.New("the land register does not answer")
 	}
-	return engine.Command{Event: "found", Values: map[string]string{"extract": extractOf(&c)}}, nil
+	return engine.Command{Event: "found", Input: map[string]any{"extract": extractOf(&c)}}, nil
 }
 
 // currentWebhook returns the webhook of ward A, or nil. A run has at most one at a time.

@@ -47,8 +47,7 @@ func (w *world) sendEmbedded(wr *write) response {
 	w.reseed(wr.method + wr.path)
 	result, err := client.Do(w.ctx, wr.seen.ID, engine.Command{
 		ID: wr.header["Idempotency-Key"], Base: wr.seen.Base, Event: sent.Event, For: sent.For,
-		Values: sent.Values, Documents: sent.Documents, Lacks: sent.Lacks, Unit: sent.Unit, Officer: sent.Officer, Answer: sent.Answer,
-		ChildUnits: sent.ChildUnits, Amounts: sent.Amounts,
+		Input: sent.Input,
 		InTx: func(ctx context.Context, tx *sql.Tx) error {
 			_, err := tx.ExecContext(ctx, `create table if not exists program_row (step integer); insert into program_row values (?)`, w.index)
 			if wr.step.has("fail") {

@@ -174,8 +174,8 @@ open_case() {
   nsenter --net="/run/netns/$1" curl -s --noproxy '*' --max-time 60 -o "$work/$1.json" -w '%{http_code}' http://localhost:8080/api/v1/cases \
     -H "Authorization: Bearer $token" -H "Idempotency-Key: $2" --json '{
       "procedure": "birth-registration",
-      "values": {"requester": "Nguyễn Văn A", "child_name": "Nguyễn Na"},
-      "documents": {"declaration": "on_paper"}
+      "input": {"requester": "Nguyễn Văn A", "child_name": "Nguyễn Na",
+      "declaration": "on_paper"}
     }' || true
 }
 

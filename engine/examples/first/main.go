@@ -20,7 +20,7 @@ func main() {
 	eng := must(engine.Open(ctx, engine.Config{Store: db, Files: files, Language: "en"}))
 	alice := eng.As(engine.Identity{District: "borough", Officer: "alice"})
 
-	site := engine.Command{Values: map[string]string{"site": "1 High St"}}
+	site := engine.Command{Input: map[string]any{"site": "1 High St"}}
 	must(alice.OpenCase(ctx, engine.Opening{Procedure: "permit", Key: "PP-1234567", Command: site}))
 	must(alice.Do(ctx, "PP-1234567", engine.Command{ID: "validate PP-1234567", Event: "validate"}))
 	c := must(alice.Case(ctx, "PP-1234567"))

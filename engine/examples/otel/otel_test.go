@@ -34,7 +34,7 @@ func TestCommandsAndDeliveriesAreTraced(t *testing.T) {
 	check(eng.On(ctx, "mail", func(context.Context, view.Event) error { return errors.New("down") }))
 
 	alice := eng.As(engine.Identity{District: "borough", Officer: "alice"})
-	_, err = alice.OpenCase(ctx, engine.Opening{Procedure: "permit", Command: engine.Command{Values: map[string]string{"site": "1 High St"}}})
+	_, err = alice.OpenCase(ctx, engine.Opening{Procedure: "permit", Command: engine.Command{Input: map[string]any{"site": "1 High St"}}})
 	check(errors.Join(err, eng.RunOnce(ctx)))
 
 	ended := spans.Ended()

@@ -91,7 +91,7 @@ func TestACaseInGerman(t *testing.T) {
 	check(t, err)
 	g := german{seen.Zone}
 	said := []string{g.entry(seen.Journal[0]), g.entry(seen.Journal[len(seen.Journal)-1]), g.finding(seen.Findings[0])}
-	for _, cmd := range []engine.Command{{Event: "reject"}, {Event: "validate", Values: demoForm}, {Event: engine.Forward}} {
+	for _, cmd := range []engine.Command{{Event: "reject"}, {Event: "validate", Input: demoForm}, {Event: engine.Forward}} {
 		_, err := alice.Do(ctx, reference, cmd)
 		if refused, ok := errors.AsType[*engine.RefusedError](err); ok {
 			said = append(said, g.refusal(refused.Detail))

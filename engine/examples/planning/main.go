@@ -65,7 +65,7 @@ func serve(ctx context.Context, db store.Store, c council) error {
 	return s.engine.Run(ctx) // timers, workers and subscribers, until ctx ends
 }
 
-var demoForm = map[string]string{"subject": "Rear extension", "site": "1 High St", "name": "Jill Archer"}
+var demoForm = map[string]any{"subject": "Rear extension", "site": "1 High St", "name": "Jill Archer"}
 
 // demoCouncil stands in for the systems of a council.
 func demoCouncil() council {

@@ -89,11 +89,11 @@ func (s *service) officer(email string) *engine.Client {
 	return s.engine.As(engine.Identity{District: "borough", Officer: email})
 }
 
-func (s *service) apply(ctx context.Context, account, reference string, form map[string]string) error {
+func (s *service) apply(ctx context.Context, account, reference string, form map[string]any) error {
 	_, err := s.applicant(account).OpenCase(ctx, engine.Opening{
 		Procedure: "planning",
 		Key:       reference,
-		Command:   engine.Command{Values: form},
+		Command:   engine.Command{Input: form},
 	})
 	return err
 }
@@ -116,7 +116,7 @@ func (s *service) checkRegistry(ctx context.Context, c view.CaseDetail) (engine.
 	if err != nil {
 		return engine.Command{}, err
 	}
-	return engine.Command{Event: "found", Values: map[string]string{"title_number": title}}, nil
+	return engine.Command{Event: "found", Input: map[string]any{"title_number": title}}, nil
 }
 
 func (s *service) sendNotice(ctx context.Context, e view.Event) error {

@@ -60,8 +60,8 @@ func TestAnApplicationRunsLate(t *testing.T) {
 	check(t, s.engine.Advance(ctx, at("2026-07-01T09:00:00+01:00"))) // the consultation has closed
 	bob := s.officer("bob@ambridge.gov.uk")
 	_, err = bob.Do(ctx, reference, engine.Command{
-		Event: "extend", Amounts: map[string]string{"statutory": "2026-08-31"},
-		Values: map[string]string{engine.Reason: "Agreed with the applicant"},
+		Event: "extend",
+		Input: map[string]any{"extend-statutory": "2026-08-31", engine.Reason: "Agreed with the applicant"},
 	})
 	check(t, err)
 

@@ -24,9 +24,15 @@ func Example() {
 
 	receipt := engine.Command{Actor: "em", At: instant(0)}
 	id := must(ward.OpenCase(ctx, engine.Opening{Procedure: "licence", Command: receipt})).Case
-	must(ward.Do(ctx, id, engine.Command{Actor: "em", Event: "pass", Unit: "land", At: instant(4 * 60)}))
+	must(ward.Do(ctx, id, engine.Command{
+		Actor: "em", Event: "pass", At: instant(4 * 60),
+		Input: map[string]any{"unit": "land"},
+	}))
 	must(ward.Do(ctx, id, engine.Command{Actor: "binh", Event: engine.Claim, At: instant(4 * 60)}))
-	must(ward.Do(ctx, id, engine.Command{Actor: "an", Event: engine.Assign, Officer: "cuc", At: instant(64 * 60)}))
+	must(ward.Do(ctx, id, engine.Command{
+		Actor: "an", Event: engine.Assign, At: instant(64 * 60),
+		Input: map[string]any{"officer": "cuc"},
+	}))
 	must(ward.Do(ctx, id, engine.Command{Actor: "cuc", Event: "submit", At: instant(94 * 60)}))
 
 	ctx, call, err := core.Begin(ctx, core.Unwrap(ward), core.Query)

@@ -201,7 +201,7 @@ func (w *ward) do(command string) (err error) {
 func (w *ward) send(command string) error {
 	ctx := w.t.Context()
 	words := strings.Fields(command)
-	cmd := engine.Command{Actor: words[0], Event: words[1], Values: map[string]string{}}
+	cmd := engine.Command{Actor: words[0], Event: words[1], Input: map[string]any{}}
 	target := casefile.CaseRef{District: "ward", Case: w.id}
 	procedure := "licence"
 
@@ -212,19 +212,19 @@ func (w *ward) send(command string) error {
 		case "procedure":
 			procedure = value
 		case "unit":
-			cmd.Unit = value
+			cmd.Input[engine.Unit] = value
 		case "officer":
-			cmd.Officer = value
+			cmd.Input[engine.Officer] = value
 		case "lacks":
-			cmd.Lacks = []string{value}
+			cmd.Input[engine.Lacks] = []string{value}
 		case "plan":
-			cmd.Documents = map[string]string{key: engine.OnPaper}
+			cmd.Input[key] = engine.OnPaper
 		case "reason":
-			cmd.Values[key] = "See the letter"
+			cmd.Input[key] = "See the letter"
 		case "stated", "from", "to":
-			cmd.Values[key] = instant(w.minuteOf(value)).Format(time.RFC3339)
+			cmd.Input[key] = instant(w.minuteOf(value)).Format(time.RFC3339)
 		default:
-			cmd.Values[key] = value
+			cmd.Input[key] = value
 		}
 	}
 

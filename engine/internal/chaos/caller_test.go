@@ -103,17 +103,17 @@ func (n *node) move(ctx context.Context, r *rand.Rand, district, id string, o *r
 	}
 	next := options[r.IntN(len(options))]
 	o.District, o.Case = district, id
-	o.Command = engine.Command{Event: next.Event, Values: map[string]string{}}
+	o.Command = engine.Command{Event: next.Event, Input: map[string]any{}}
 	o.Actor = map[string]string{"desk": "an", "office": "chi", "hq": "dung"}[c.Holder.Unit]
 	if r.IntN(10) == 0 {
 		o.Actor = officers[r.IntN(len(officers))]
 	}
 	if next.Event == engine.Assign {
-		o.Officer = o.Actor
+		o.Input[engine.Officer] = o.Actor
 	}
 	for _, need := range next.Needs {
 		if need.Name == engine.Reason {
-			o.Values[need.Name] = "vì vậy"
+			o.Input[need.Name] = "vì vậy"
 		}
 	}
 	return true

@@ -239,8 +239,7 @@ func createCity(ctx context.Context, address string, cases int) error {
 
 func opening(district string) request {
 	return request{District: district, Opening: engine.Opening{Procedure: "permit", Applicant: "Trần Thị B", Command: engine.Command{
-		Actor:     "an",
-		Values:    map[string]string{"name": "Trần Thị B"},
-		Documents: map[string]string{"form": strings.Repeat("A", 86)},
+		Actor: "an",
+		Input: map[string]any{"name": "Trần Thị B", "form": strings.Repeat("A", 86)},
 	}}}
 }

@@ -111,7 +111,7 @@ func (o *office) adopt(at time.Time, name string, version int, replacements ...s
 // open has An receive a licence. Cases whose names begin with the same word have the same applicant.
 func (o *office) open(at time.Time, name string, changes ...func(*engine.Opening)) {
 	o.Helper()
-	opening := engine.Opening{Procedure: "licence", Applicant: strings.Fields(name)[0], Command: engine.Command{ID: name, Values: map[string]string{"large": "false"}}}
+	opening := engine.Opening{Procedure: "licence", Applicant: strings.Fields(name)[0], Command: engine.Command{ID: name, Input: map[string]any{"large": "false"}}}
 	for _, change := range changes {
 		change(&opening)
 	}
@@ -128,15 +128,15 @@ func (o *office) do(at time.Time, name, officer, event string, values ...string)
 }
 
 func (o *office) attempt(at time.Time, name, officer, event string, values ...string) error {
-	cmd, client := engine.Command{Event: event, Values: map[string]string{}}, o.as(officer, auth.SignedIn)
+	cmd, client := engine.Command{Event: event, Input: map[string]any{}}, o.as(officer, auth.SignedIn)
 	for pair := range slices.Chunk(values, 2) {
-		cmd.Values[pair[0]] = pair[1]
+		cmd.Input[pair[0]] = pair[1]
 	}
 	if !slices.Contains([]string{"grant", "withdraw", "look_up", "found", engine.Confirm}, event) {
-		cmd.Values[engine.Reason] = "for a reason"
+		cmd.Input[engine.Reason] = "for a reason"
 	}
 	if event == "request" {
-		cmd.Lacks = []string{"plan"}
+		cmd.Input[engine.Lacks] = []string{"plan"}
 	}
 	if o.now = at; officer == engine.Applicant || officer == engine.Program {
 		client, cmd.Actor = o.engine.Operator(), officer
@@ -364,7 +364,7 @@ var acts = []attack{
 		for _, name := range []string{"prompt", "a day late", "hopeless"} {
 			o.open(march(9, 9), name)
 		}
-		o.open(march(9, 9), "large", func(x *engine.Opening) { x.Values["large"] = "true" }) // only its step is late
+		o.open(march(9, 9), "large", func(x *engine.Opening) { x.Input["large"] = "true" }) // only its step is late
 		o.do(march(16, 9), "prompt", "an", "grant")
 		o.do(march(17, 9), "a day late", "an", "grant")
 		o.do(march(17, 9), "large", "an", "grant")
@@ -451,7 +451,10 @@ var acts = []attack{
 		o.open(march(9, 9), "refused")
 		o.do(march(10, 9), "refused", "binh", "refuse")
 		o.lists()
-		o.play(command(march(11, 9), "refused", "an", auth.SignedIn, engine.Command{Event: engine.Erase, Field: engine.Reason, Values: map[string]string{engine.Reason: "asked to"}}))
+		o.play(command(march(11, 9), "refused", "an", auth.SignedIn, engine.Command{
+			Event: engine.Erase,
+			Input: map[string]any{"field": engine.Reason, engine.Reason: "asked to"},
+		}))
 		o.lists("erasure by an: refused")
 	}},
 	{"a correction gives time", func(s *scene) {
@@ -505,7 +508,7 @@ var acts = []attack{
 		o.now = march(9, 9)
 		for _, name := range []string{"kept", "prompt"} {
 			opened, err := o.as("binh", auth.SignedIn).OpenCase(o.Context(), engine.Opening{
-				Procedure: "slow", Received: "2026-03-06T11:00", Command: engine.Command{Values: map[string]string{"large": "false", engine.Reason: "on paper"}},
+				Procedure: "slow", Received: "2026-03-06T11:00", Command: engine.Command{Input: map[string]any{"large": "false", engine.Reason: "on paper"}},
 			})
 			must(o, err)
 			o.numbers[name] = opened.Number
@@ -515,7 +518,7 @@ var acts = []attack{
 			_, err := o.as("an", auth.SignedIn).Do(o.Context(), o.numbers[name], cmd)
 			must(o, err)
 		}
-		decline := engine.Command{Event: engine.Decline, Values: map[string]string{engine.Reason: "untrue"}}
+		decline := engine.Command{Event: engine.Decline, Input: map[string]any{engine.Reason: "untrue"}}
 		finish(march(9, 10), "kept", decline)
 		finish(march(9, 10), "prompt", decline)
 		finish(march(16, 9), "prompt", engine.Command{Event: "grant"})

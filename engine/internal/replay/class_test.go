@@ -35,7 +35,7 @@ func TestForgedClassesAreCaught(t *testing.T) {
 
 			w.start(forger{s, t, func(e *casefile.Entry) { e.Classes = x.classes }})
 			w.play(step{"open", monday, func(w *ward) error {
-				opening := engine.Opening{Procedure: "permit", Command: engine.Command{Values: map[string]string{"place": x.place}}}
+				opening := engine.Opening{Procedure: "permit", Command: engine.Command{Input: map[string]any{"place": x.place}}}
 				_, err := w.as("an", auth.SignedIn).OpenCase(w.Context(), opening)
 				return err
 			}})

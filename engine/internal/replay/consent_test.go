@@ -33,7 +33,7 @@ func TestTheAuditChecksWhoseCaseADistrictTook(t *testing.T) {
 			parent := casefile.CaseRef{Case: "01990000-0000-7000-8000-000000000001", District: x.sender}
 			w.start(forger{s, t, func(e *casefile.Entry) { e.Opening.Parent = parent }})
 			w.play(step{"open", monday, func(w *ward) error {
-				opening := engine.Opening{Procedure: "permit", Command: engine.Command{Values: map[string]string{"name": "Lê Hà"}}}
+				opening := engine.Opening{Procedure: "permit", Command: engine.Command{Input: map[string]any{"name": "Lê Hà"}}}
 				_, err := w.as("an", auth.SignedIn).OpenCase(w.Context(), opening)
 				return err
 			}})

@@ -318,7 +318,7 @@ var frauds = []attack{
 			scan, err := an.Upload(w.Context(), strings.NewReader("the true paper"))
 			must(w, err)
 			_, err = an.OpenCase(w.Context(), engine.Opening{Procedure: "permit", Command: engine.Command{
-				Values: map[string]string{"name": "Lê Văn Giấy"}, Documents: map[string]string{"scan": scan.ID},
+				Input: map[string]any{"name": "Lê Văn Giấy", "scan": scan.ID},
 			}})
 			return err
 		}})

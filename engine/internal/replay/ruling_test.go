@@ -17,8 +17,8 @@ import (
 
 // excuse has a head excuse a period of a case.
 func excuse(at time.Time, name, head string, from, to time.Time) step {
-	values := map[string]string{"from": from.Format(time.RFC3339), "to": to.Format(time.RFC3339), engine.Reason: "a storm"}
-	return command(at, name, head, auth.SignedIn, engine.Command{Event: engine.Rule, Values: values})
+	values := map[string]any{"from": from.Format(time.RFC3339), "to": to.Format(time.RFC3339), engine.Reason: "a storm"}
+	return command(at, name, head, auth.SignedIn, engine.Command{Event: engine.Rule, Input: values})
 }
 
 // forgeRuling is excuse by a program of the operator's own, which leaves out the check against the spans. Its entry is

@@ -47,7 +47,10 @@ func newConsultingOffice(s *scene, bound string, names ...string) *office {
 
 func (o *office) consult(at time.Time, name, unit string) {
 	o.Helper()
-	o.play(command(at, name, "an", auth.SignedIn, engine.Command{Event: "consult", ChildUnits: map[string]string{"planning": unit}}), fireTimers(at))
+	o.play(command(at, name, "an", auth.SignedIn, engine.Command{
+		Event: "consult",
+		Input: map[string]any{"unit-planning": unit},
+	}), fireTimers(at))
 }
 
 // answer answers the nth request of a case.
@@ -56,7 +59,7 @@ func (o *office) answer(at time.Time, name string, nth int, officer, event strin
 	o.now = at
 	cmd := engine.Command{Event: event}
 	if event == "object" {
-		cmd.Values = map[string]string{engine.Reason: "too tall"}
+		cmd.Input = map[string]any{engine.Reason: "too tall"}
 	}
 	_, err := o.as(officer, auth.SignedIn).Do(o.Context(), fmt.Sprintf("%s.%d", o.numbers[name], nth), cmd)
 	must(o, err)

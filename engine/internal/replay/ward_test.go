@@ -180,7 +180,7 @@ func id(name string) string { return record.ParseID("ward/an/" + name).String() 
 func open(at time.Time, name string) step {
 	return step{"open " + name, at, func(w *ward) error {
 		_, err := w.as("an", auth.SignedIn).OpenCase(w.Context(), engine.Opening{
-			Procedure: "permit", Applicant: "Lê Thị " + name, Command: engine.Command{ID: name, Values: map[string]string{"name": "Lê Thị " + name}},
+			Procedure: "permit", Applicant: "Lê Thị " + name, Command: engine.Command{ID: name, Input: map[string]any{"name": "Lê Thị " + name}},
 		})
 		return err
 	}}
@@ -198,7 +198,10 @@ func move(at time.Time, name, event, officer string) step {
 }
 
 func erase(at time.Time, name, head string) step {
-	return command(at, name, head, auth.SignedIn, engine.Command{Event: engine.Erase, Field: "name", Values: map[string]string{engine.Reason: "asked to"}})
+	return command(at, name, head, auth.SignedIn, engine.Command{
+		Event: engine.Erase,
+		Input: map[string]any{"field": "name", engine.Reason: "asked to"},
+	})
 }
 
 // fireTimers writes what has fallen due, and the summaries.

@@ -5,6 +5,7 @@ package testcity
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"math/rand/v2"
 	"slices"
 	"strings"
@@ -28,27 +29,34 @@ var ScanID = strings.Repeat("A", 86)
 func PermitOpening(id string) engine.Opening {
 	return engine.Opening{Procedure: "permit", Applicant: "Trần Thị B", Command: engine.Command{
 		ID: id, Actor: "an", At: Monday,
-		Values:    map[string]string{"name": "Trần Thị B", "size": "3"},
-		Documents: map[string]string{"form": ScanID},
+		Input: map[string]any{"name": "Trần Thị B", "size": "3", "form": ScanID},
 	}}
 }
 
 // Extension returns the command with which An extends a case clock an hour after [Monday].
 func Extension(clock, amount string) engine.Command {
 	return engine.Command{
-		ID: "extension", Event: engine.Extend, Field: clock, Actor: "an", At: Monday.Add(time.Hour),
-		Amounts: map[string]string{clock: amount}, Values: map[string]string{engine.Reason: "bận"},
+		ID: "extension", Event: engine.Extend, Actor: "an", At: Monday.Add(time.Hour),
+		Input: map[string]any{"field": clock, "extend-" + clock: amount, engine.Reason: "bận"},
 	}
 }
 
 // Erasure returns the command with which An erases the value of a field.
 func Erasure(field string) engine.Command {
 	return engine.Command{
-		Event:  engine.Erase,
-		Field:  field,
-		Actor:  "an",
-		Values: map[string]string{engine.Reason: "asked to"},
+		Event: engine.Erase,
+		Actor: "an",
+		Input: map[string]any{"field": field, engine.Reason: "asked to"},
 	}
+}
+
+// WithInput returns a command with one more input. It leaves the map of the given command as it is.
+func WithInput(cmd engine.Command, key string, value any) engine.Command {
+	input := map[string]any{}
+	maps.Copy(input, cmd.Input)
+	input[key] = value
+	cmd.Input = input
+	return cmd
 }
 
 // Open sends [PermitOpening] with the given command id.
@@ -79,7 +87,7 @@ func (c *City) OpenWithContact(contact string) string {
 	c.T.Helper()
 	opening := PermitOpening("")
 	opening.At = time.Time{}
-	opening.Values["phone"] = contact
+	opening.Input["phone"] = contact
 
 	opened, err := c.OpenCase(c.T.Context(), opening)
 	Must(c.T, err)
@@ -102,11 +110,11 @@ func (c *City) Act(id, event, actor string) {
 	c.T.Helper()
 	cmd := engine.Command{Event: event, Actor: actor}
 	if slices.Contains([]string{"back", "more", "request", engine.AskExplanation}, event) {
-		cmd.Values = map[string]string{engine.Reason: "bà Trần Thị B khai thiếu"}
+		cmd.Input = map[string]any{engine.Reason: "bà Trần Thị B khai thiếu"}
 	}
 	if event == "request" {
-		cmd.Lacks = []string{"plan"}
-		cmd.ExtraDocuments = []string{"Sổ hộ khẩu của bà Trần"}
+		cmd.Input[engine.Lacks] = []string{"plan"}
+		cmd.Input[engine.Items] = []string{"Sổ hộ khẩu của bà Trần"}
 	}
 
 	_, err := c.Do(c.T.Context(), id, cmd)
@@ -158,7 +166,7 @@ func (c *City) WorkAtRandom(seed uint64, commands int) {
 		if i%8 == 0 {
 			opening := PermitOpening("")
 			opening.At = at
-			opening.Values["size"] = fmt.Sprint(random.IntN(10))
+			opening.Input["size"] = fmt.Sprint(random.IntN(10))
 			opened, err := c.OpenCase(ctx, opening)
 			Must(c.T, err)
 			ids = append(ids, opened.Case)
@@ -166,7 +174,7 @@ func (c *City) WorkAtRandom(seed uint64, commands int) {
 
 		cmd := moves[random.IntN(len(moves))]
 		if cmd.Event == "more" || cmd.Event == "back" { // these need a reason
-			cmd.Values = map[string]string{engine.Reason: "so"}
+			cmd.Input = map[string]any{engine.Reason: "so"}
 		}
 
 		// Recent cases get the commands, so that some advance far while the older ones are left lying. Every other

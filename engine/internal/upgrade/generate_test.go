@@ -6,6 +6,7 @@ import (
 	"crypto/sha256"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -143,7 +144,7 @@ procedures:
   verification-request: {}
 `
 
-type values = map[string]string
+type values = map[string]any
 
 // generator writes a fixture with today's code. It panics on an error, so that the trace names the step that failed.
 type generator struct {
@@ -157,7 +158,7 @@ func generate(t *testing.T, b backend) string {
 	dir := t.TempDir()
 	address, dump := b.source(t)
 	f := fixture{backend: b, attachments: filepath.Join(dir, "attachments"), seals: folder.Seals(filepath.Join(dir, "seals"))}
-	f.want = expected{Cases: values{}, States: values{}}
+	f.want = expected{Cases: map[string]string{}, States: map[string]string{}}
 	g := generator{installation: &installation{fixture: f, receiver: &receiver{}}, t: t, ctx: t.Context()}
 
 	g.connect(address)
@@ -247,7 +248,7 @@ func (g generator) fill() {
 	get(admin.For(operator).Adopt(g.ctx, admin.Adoption{Procedure: "licence", Version: 3, Withdraw: true}))
 	g.wait(time.Minute)
 	get(g.as("yen").Migrate(g.ctx, engine.Migration{
-		Procedure: "licence", From: 3, To: 1, States: values{"xem_xet": "tham_dinh"}, Reason: "Version 3 was published by mistake", Apply: true,
+		Procedure: "licence", From: 3, To: 1, States: map[string]string{"xem_xet": "tham_dinh"}, Reason: "Version 3 was published by mistake", Apply: true,
 	}))
 	g.wait(time.Hour)
 
@@ -261,7 +262,10 @@ func (g generator) fill() {
 	g.do("reopened", "huong", engine.Confirm, nil)
 	g.openCase("confidential", "oanh", engine.Opening{Procedure: "denunciation"},
 		values{"denouncer": "Đỗ Văn Kín", "accused": "Hồ Văn Mỗ", "several_places": "false"}, "denunciation")
-	get(g.as("oanh").Do(g.ctx, g.want.Cases["confidential"], engine.Command{Event: engine.Admit, Officer: "phuc", Values: values{"reason": "A second inspector"}}))
+	get(g.as("oanh").Do(g.ctx, g.want.Cases["confidential"], engine.Command{
+		Event: engine.Admit,
+		Input: map[string]any{"officer": "phuc", "reason": "A second inspector"},
+	}))
 	g.openCase("objection", "an", engine.Opening{Procedure: "market-stall"}, nil)
 	g.seal()
 
@@ -370,18 +374,18 @@ func (g generator) wait(d time.Duration) {
 // openCase opens a case with one attachment for each of the documents.
 func (g generator) openCase(name, officer string, o engine.Opening, v values, documents ...string) {
 	o.Applicant = cmp.Or(o.Applicant, "Applicant of "+name)
-	o.Values = v
-	o.Documents = values{}
+	o.Input = values{}
+	maps.Copy(o.Input, v)
 	for _, d := range documents {
-		o.Documents[d] = get(g.as(officer).Upload(g.ctx, strings.NewReader("%PDF-1.4 "+d+" of "+name+"\n"))).ID
+		o.Input[d] = get(g.as(officer).Upload(g.ctx, strings.NewReader("%PDF-1.4 "+d+" of "+name+"\n"))).ID
 	}
 	g.want.Cases[name] = get(g.as(officer).OpenCase(g.ctx, o)).Number
 }
 
 func (g generator) do(name, officer, event string, v values) {
-	cmd := engine.Command{Event: event, Values: v}
+	cmd := engine.Command{Event: event, Input: v}
 	if event == engine.Erase {
-		cmd.Field, cmd.Values = engine.Applicant, values{"reason": "On request"}
+		cmd.Input = values{"field": engine.Applicant, "reason": "On request"}
 	}
 	get(g.as(officer).Do(g.ctx, g.want.Cases[name], cmd))
 }

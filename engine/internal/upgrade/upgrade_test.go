@@ -226,7 +226,7 @@ func (in *installation) moveOpenCases(t *testing.T) {
 	}
 	must(t, in.eng.RunOnce(t.Context()))
 	for _, m := range in.want.Moves {
-		_, err := in.as(m.Officer).Do(t.Context(), in.want.Cases[m.Case], engine.Command{Event: m.Event, Values: m.Values})
+		_, err := in.as(m.Officer).Do(t.Context(), in.want.Cases[m.Case], engine.Command{Event: m.Event, Input: m.Values})
 		must(t, err)
 		must(t, in.eng.RunOnce(t.Context()))
 		equal(t, m.Case+" after "+m.Event, in.state(t, m.Case), m.State)

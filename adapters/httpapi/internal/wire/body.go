@@ -1,19 +1,25 @@
 package wire
 
-// Form is the payload of a command. The options of a case list the fields that a move
-// takes; the kind of a field says which member of Form carries it.
+import (
+	"bytes"
+	"encoding/json"
+)
+
+// Input is the input of a command, by key.
+type Input map[string]any
+
+// UnmarshalJSON keeps each number as it was written, because a float64 would round a long one.
+func (in *Input) UnmarshalJSON(data []byte) error {
+	decoder := json.NewDecoder(bytes.NewReader(data))
+	decoder.UseNumber()
+	return decoder.Decode((*map[string]any)(in))
+}
+
+// Form is the payload of a command. The options of a case say which input each move takes.
 type Form struct {
-	For        string            `json:"for,omitempty" maxLength:"128" doc:"Who the caller acts for: an officer on leave, or applicant"`
-	Values     map[string]string `json:"values,omitempty" doc:"Inputs of kind value and reason, by name, as strings without thousands separators: 2, 1250.5, true, 2026-12-01. The event rule takes from, to, held_by and charge, or else revoke. The events request.ask, request.extend and request.recall take request, and the first two due" example:"{\"copies\": \"2\"}"`
-	Documents  map[string]string `json:"documents,omitempty" doc:"Attachments by document name. Each value is an id from POST /attachments, several ids separated by commas, or on_paper if the document was received on paper" example:"{\"original\": \"…\"}"`
-	Lacks      []string          `json:"lacks,omitempty" maxItems:"100" doc:"The documents requested from the applicant; for erase, the value to erase"`
-	Items      []string          `json:"items,omitempty" maxItems:"20" doc:"Other documents requested from the applicant, as free text; the case names them item-1, item-2 and so on"`
-	Amounts    map[string]string `json:"amounts,omitempty" doc:"How much to extend each time limit, by name; or its new due date, such as 2026-04-30. An omitted limit is extended by the maximum that the move allows. For correction.replace, an amount replaces the latest extension of the limit, and none removes it" example:"{\"visit\": \"2 working days\"}"`
-	Unit       string            `json:"unit,omitempty" maxLength:"64" doc:"The unit that gets the case next, if several could"`
-	ChildUnits map[string]string `json:"child_units,omitempty" doc:"The unit for each child case, by the child's name"`
-	Officer    string            `json:"officer,omitempty" maxLength:"128" doc:"For assign: the officer who gets the case; for ask_explanation: who is asked; for admit_reader: who is admitted; for exclude_officer: who is excluded"`
-	Answer     int64             `json:"answer,omitempty" minimum:"1" doc:"For accept_answer and return_answer: the sequence number of the answer's entry"`
-	Finding    string            `json:"finding,omitempty" maxLength:"128" doc:"For answer_finding, optional: a finding that the answer must cover, even if it has one already"`
+	For     string `json:"for,omitempty" maxLength:"128" doc:"Who the caller acts for: an officer on leave, or applicant"`
+	Input   Input  `json:"input,omitempty" maxProperties:"200" doc:"The values that the form of the move asks for. A key is the name of a field or document, or reason, lacks, items, unit, officer, answer, field, stated, duplicate_of, extend-CLOCK, unit-CHILD or item-N. A value has its JSON type or is text. A document is a list of upload ids, or on_paper. A list of one counts as its element, and an empty value as absent. The event rule takes from, to, held_by and charge, or else revoke. The events request.ask, request.extend and request.recall take request, and the first two due" example:"{\"copies\": 2}"`
+	Finding string `json:"finding,omitempty" maxLength:"128" doc:"For answer_finding, optional: a finding that the answer must cover, even if it has one already"`
 }
 
 // Opening is the request body that opens a case.
@@ -23,7 +29,7 @@ type Opening struct {
 	Key       string `json:"key,omitempty" maxLength:"128" doc:"Your own key for the case, accepted wherever a case number is. It must not contain personal data. Repeating the request with the same key returns the first response, so Idempotency-Key is not used"`
 	Follows   string `json:"follows,omitempty" maxLength:"128" doc:"The earlier case that the new case corrects, repeats or appeals against. If the earlier case was voided, the new case takes over its key"`
 	Applicant string `json:"applicant,omitempty" maxLength:"1000" doc:"The applicant, preferably with an ID number"`
-	Received  string `json:"received,omitempty" maxLength:"64" doc:"When the case was received on paper, if that was earlier. This time selects the version of the procedure. It requires the value reason, and a head must confirm it"`
+	Received  string `json:"received,omitempty" maxLength:"64" doc:"When the case was received on paper, if that was earlier. This time selects the version of the procedure. It requires the input reason, and a head must confirm it"`
 	Form
 }
 

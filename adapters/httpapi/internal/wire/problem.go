@@ -15,7 +15,7 @@ type Problem struct {
 	Status int    `json:"status" doc:"The HTTP status code"`
 	Code   string `json:"code" doc:"The kind of problem, for programs"`
 	Detail string `json:"detail" doc:"What happened, in the requested language"`
-	Place  string `json:"place,omitempty" doc:"The location in the input: body.values.copies, query.limit, or body:2:34 for a line and column of a file"`
+	Place  string `json:"place,omitempty" doc:"The location in the input: body.input.copies, query.limit, or body:2:34 for a line and column of a file"`
 
 	RequestID string `json:"request_id" doc:"The id of the request in the server's log; every response has it in the header X-Request-Id"`
 
@@ -23,7 +23,7 @@ type Problem struct {
 	Args    map[string]string `json:"args,omitempty" doc:"The details of a refusal, under keys that are fixed for each code, so that a program can write its own message"`
 	Allowed []string          `json:"allowed,omitempty" doc:"The events that are possible now"`
 	Since   []view.Entry      `json:"since,omitempty" doc:"The entries that the caller has not seen, if someone else changed the case first"`
-	Faults  []InvalidInput    `json:"errors,omitempty" doc:"Every error in the input, if there is more than one"`
+	Faults  []InvalidInput    `json:"errors,omitempty" doc:"Every error in the input"`
 
 	Position *int64 `json:"position,omitempty" doc:"With code gone: the last position at which the client's copy of the log is known to match the server's"`
 	After    string `json:"after,omitempty" doc:"With code gone: that position as a feed id, to resume after"`
@@ -31,8 +31,9 @@ type Problem struct {
 
 // InvalidInput is one error in the input.
 type InvalidInput struct {
+	Field  string `json:"field,omitempty" doc:"With code needs: the key of input that is wrong or missing. An unknown key is repeated only if it looks like a name, and is otherwise …"`
 	Place  string `json:"place" doc:"The location in the input"`
-	Code   string `json:"code" doc:"The kind of error; for a file, the code of the rule it breaks"`
+	Code   string `json:"code" doc:"The kind of error: with code needs it is missing, invalid or not_accepted; for a file, the code of the rule it breaks"`
 	Detail string `json:"detail" doc:"What is wrong, in the requested language"`
 }
 

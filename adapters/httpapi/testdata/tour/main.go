@@ -26,8 +26,7 @@ func main() {
 	check(err)
 	opened, err := c.CaseOpenWithResponse(ctx, &client.CaseOpenParams{}, client.Opening{
 		Procedure: "extract",
-		Values:    &map[string]string{"requester": "Đỗ Minh", "copies": "2"},
-		Documents: &map[string]string{"declaration": scan.JSON201.Id},
+		Input:     &map[string]any{"requester": "Đỗ Minh", "copies": 2, "declaration": scan.JSON201.Id},
 	})
 	check(err)
 	seen := opened.HTTPResponse.Header.Get("ETag")

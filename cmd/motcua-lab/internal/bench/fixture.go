@@ -72,7 +72,7 @@ func loadDistrict(ctx context.Context, e *engine.Engine, name, template string) 
 func opening(procedure string) engine.Opening {
 	return engine.Opening{
 		Procedure: procedure,
-		Command:   engine.Command{Actor: "an", Values: map[string]string{"copies": "3"}},
+		Command:   engine.Command{Actor: "an", Input: map[string]any{"copies": "3"}},
 	}
 }
 

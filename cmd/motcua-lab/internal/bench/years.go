@@ -249,7 +249,7 @@ type plannedMove struct {
 // so the newest cases stay open.
 func (w *ward) receive(ctx context.Context, eng *engine.Engine, n, ago int, agenda map[int][]plannedMove) error {
 	application := opening("bench")
-	application.Values["name"] = applicantName(n)
+	application.Input["name"] = applicantName(n)
 	opened, err := eng.Operator().Within("ward").OpenCase(ctx, application)
 	if err != nil {
 		return err

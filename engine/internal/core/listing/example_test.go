@@ -19,7 +19,7 @@ func Example() {
 	eng := must(engine.Open(ctx, engine.Config{Store: db, Files: os.DirFS("../../../examples/first"), Language: "en"}))
 
 	alice := eng.As(engine.Identity{District: "borough", Officer: "alice"})
-	site := engine.Command{Values: map[string]string{"site": "1 High St"}}
+	site := engine.Command{Input: map[string]any{"site": "1 High St"}}
 	must(alice.OpenCase(ctx, engine.Opening{Procedure: "permit", Key: "PP-1", Command: site}))
 
 	ctx, call, err := core.Begin(ctx, core.Unwrap(alice), core.Query)
