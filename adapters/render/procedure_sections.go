@@ -156,7 +156,10 @@ func (w *procedurePhrases) declarationSections(proc view.Procedure) (all []secti
 	for _, document := range proc.Documents {
 		resultOf := strings.Join(slices.Sorted(slices.Values(document.ResultOf)), ", ")
 		all = append(all, w.namedSection("documents.", document.Named, "the document",
-			textProperty(".result_of", w.say("result of"), resultOf)))
+			textProperty(".result_of", w.say("result of"), resultOf),
+			textProperty(".accept", w.say("types of files"), strings.Join(document.Accept, ", ")),
+			textProperty(".max_size", w.say("largest file"), procedure.Size(document.MaxSize).String()),
+			textProperty(".help", w.say("label::help"), w.text(document.Help))))
 	}
 
 	for _, field := range proc.Data {
@@ -164,9 +167,14 @@ func (w *procedurePhrases) declarationSections(proc view.Procedure) (all []secti
 		kind := procedure.Type(field.Type).Title().In(w.lang) +
 			textIf(len(values) > 0, " "+field.ValueList(values, w.lang)) +
 			textIf(field.Personal, w.say(", personal")) +
-			textIf(field.FromParent, w.say(", from the parent case")) +
 			textIf(field.Search, w.say(", searchable"))
-		all = append(all, w.namedSection("data.", field.Named, "the field", textProperty(".type", w.say("type"), kind)))
+		all = append(all, w.namedSection("data.", field.Named, "the field",
+			textProperty(".type", w.say("type"), kind),
+			textProperty(".by", w.say("filled in by"), w.filler(field.By)),
+			textProperty(".min", w.say("minimum"), field.Min),
+			textProperty(".max", w.say("maximum"), field.Max),
+			textProperty(".pattern", w.say("pattern"), field.Pattern),
+			textProperty(".help", w.say("label::help"), w.text(field.Help))))
 	}
 
 	// The length of a limit has no label, because "title: 5 days instead of 7 days" is clear without one.
@@ -181,6 +189,19 @@ func (w *procedurePhrases) declarationSections(proc view.Procedure) (all []secti
 			listProperty(".warn_at", w.say("warnings"), clock.WarnAt)))
 	}
 	return all
+}
+
+// filler says in words whose field it is, or returns "" for a field without the key by.
+func (w *procedurePhrases) filler(by string) string {
+	switch by {
+	case procedure.ByApplicant:
+		return w.say("the applicant")
+	case procedure.ByOffice:
+		return w.say("filler::the office")
+	case procedure.ByParent:
+		return w.say("the parent case")
+	}
+	return ""
 }
 
 // namedSection returns the section of a part of some kind, such as "the role". The part's title is its last property.

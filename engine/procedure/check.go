@@ -87,6 +87,7 @@ func (c *compiler) checkHeader() {
 	for _, doc := range def.Documents {
 		c.checkTitle("documents."+doc.Name, doc.Title)
 		c.checkResultOf("documents."+doc.Name+".result_of", doc.ResultOf)
+		c.checkFiles("documents."+doc.Name, &doc)
 	}
 	for _, field := range def.Data {
 		c.checkFieldDef("data."+field.Name, field)
@@ -115,6 +116,8 @@ func (c *compiler) checkFieldDef(path string, field Field) {
 	if !checkOneOf(c, path+".type", field.Type, fieldTypes) {
 		return // without a valid type there is no telling whether the field should have values
 	}
+	c.checkFieldInput(path, &field)
+
 	if field.Search && field.Personal { // personal values can be searched without this key
 		c.fault("C04", path+".search", "search", wantPublic)
 	}

@@ -117,8 +117,8 @@ func (c *compiler) checkNeedsAndIssues(path string, needs []Need, issues []Issue
 	// If a move required a field that only a parent case sets, nobody else could make the move.
 	for i, need := range needs {
 		field := c.def.field(need.Name)
-		if field != nil && field.FromParent && !need.Optional {
-			c.fault("C04", indexPath(path+".needs", i), need.Name, need.Name+"? (from_parent)")
+		if field != nil && field.By == ByParent && !need.Optional {
+			c.fault("C04", indexPath(path+".needs", i), need.Name, need.Name+"? (by: parent)")
 		}
 	}
 

@@ -47,15 +47,6 @@ type Named struct {
 	Title i18n.Text
 }
 
-// Document is a document that a move may need.
-type Document struct {
-	Name  string
-	Title i18n.Text
-	// ResultOf names the procedures that produce the document; any one of them will do.
-	// It is empty if applicants get the document elsewhere.
-	ResultOf []string
-}
-
 // Legal is the legal basis of a procedure.
 type Legal struct {
 	Basis      []string // the provisions relied on

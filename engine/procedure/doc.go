@@ -31,9 +31,11 @@
 // forms are canonical JSON (RFC 8785). The grammar of the canonical form is:
 //
 //	procedure = {"classes": [NAME], "clocks": {NAME: clock}, "confidential": true, "data": {NAME: field},
-//	             "documents": [NAME], "language": INT, "loop_policy": {"at_most": INT}, "open": move,
-//	             "procedure": NAME, "roles": [NAME], "states": {NAME: state}, "version": INT}
-//	field     = {"personal": true, "type": TYPE, "values": [NAME]}
+//	             "documents": [NAME], "files": {DOCUMENT: files}, "language": INT, "loop_policy": {"at_most": INT},
+//	             "open": move, "procedure": NAME, "roles": [NAME], "states": {NAME: state}, "version": INT}
+//	field     = {"by": WORD, "max": NUMBER, "min": NUMBER, "pattern": REGEXP, "personal": true, "search": true,
+//	             "type": TYPE, "values": [NAME]}
+//	files     = {"accept": [WORD], "max_size": BYTES}
 //	clock     = {"deadline": false, "paused_in": [STATE], "starts": [STATE], "stops": [STATE], "warn_at": [warning],
 //	             "within": [guarded]}
 //	state     = {"agency": {"en": TEXT, "vi": TEXT}, "at": OFFICE, "follows": "steps-1", "forward_to": [ROLE],
@@ -64,6 +66,8 @@
 // its hash. The name of another office is the only text in the canonical form, because time
 // is charged to that name.
 //
+// A NUMBER is a string, without trailing zeros in its fraction. "files" omits the default types and the default size.
+//
 // A stated wait has no "within". Only a state with "at" has "follows", "steps" and "onward", which is the first of
 // the office's moves in the file. Its "agency" is the office's title, and its request is not among its "opens".
 //
@@ -72,6 +76,7 @@
 //	title, code, level, fee, open, loop_policy.refuse, classes.C, roles.R, events.E
 //	legal.basis.N, legal.decision, legal.source, legal.from, legal.to, legal.unverified.N, legal.differs.RULE
 //	documents.D, documents.D.result_of.N         procedure names, sorted
+//	documents.D.help, data.F.help
 //	data.F, data.F.values.V, clocks.K, clocks.K.basis.N
 //	states.S                                     only if the title differs from the duty
 //	states.S.duty, states.S.agency

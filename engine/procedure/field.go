@@ -8,14 +8,26 @@ import (
 
 // Field declares a data field of the case.
 type Field struct {
-	Name     string
-	Title    i18n.Text
-	Type     Type
-	Values   []string             // members of an Enum, in the order of the file
-	Titles   map[string]i18n.Text // by value; empty if the file lists only names
-	Personal bool                 // the journal gets a commitment, never the value
-	// FromParent marks a field that only a parent case sets. No form asks for it.
-	FromParent bool
+	// Name is what needs and guards call the field.
+	Name string
+	// Title is its label in a form.
+	Title i18n.Text
+	// Help tells people how to fill it. It is zero if the file does not say.
+	Help i18n.Text
+	// Type is the type of its values.
+	Type Type
+	// Values are the members of an Enum, in the order of the file.
+	Values []string
+	// Titles has the title of each member. It is empty if the file lists only names.
+	Titles map[string]i18n.Text
+	// Min and Max bound a number, or the characters of a String. Each is a number such as "-5" or "0.5", or "".
+	Min, Max string
+	// Pattern is a regular expression that the whole of a String must match, or "". See [Field.CheckLimits].
+	Pattern string
+	// By says whose field it is: ByApplicant, ByOffice, ByParent or "". See [Field.MayFill].
+	By string
+	// Personal gives the journal a commitment, never the value.
+	Personal bool
 	// Search lets cases be found by the value of a field that is not personal.
 	Search bool
 }
@@ -142,6 +154,12 @@ const (
 	FeePaid      = "fee_paid"      // the amount that was paid, which cannot be negative
 	IsPart       = "is_part"       // set by a parent case, so that its part ends when it is decided
 )
+
+// FeeDue is the name of the Money field that says how much the applicant has to pay.
+const FeeDue = "fee_due"
+
+// Online is the name of the Boolean field that says whether the applicant opened the case. See [Field.IsOnline].
+const Online = "online"
 
 // The names of the [ContactFields].
 const (

@@ -46,6 +46,7 @@ func (m *Machine) Canonical() []byte {
 		"classes":   mapSlice(m.Classes, func(c Named) string { return c.Name }),
 		"roles":     mapSlice(m.Roles, func(r Named) string { return r.Name }),
 		"documents": mapSlice(m.Documents, func(d Document) string { return d.Name }),
+		"files":     compact(objectOf(m.Documents, func(d Document) (string, any) { return d.Name, d.form() })),
 		"data":      objectOf(m.Fields, func(f Field) (string, any) { return f.Name, f.form() }),
 		"clocks":    objectOf(m.Clocks, func(k *Clock) (string, any) { return k.Name, k.form() }),
 		"open":      m.Open.form(),
@@ -63,12 +64,37 @@ func (m *Machine) Canonical() []byte {
 // form returns the field's part of the canonical form, as the methods below do for their types.
 func (f Field) form() object {
 	return compact(object{
-		"type":        f.Type,
-		"values":      sortedSet(f.Values),
-		"personal":    f.Personal,
-		"from_parent": f.FromParent,
-		"search":      f.Search,
+		"type":     f.Type,
+		"values":   sortedSet(f.Values),
+		"personal": f.Personal,
+		"search":   f.Search,
+		"by":       f.By,
+		"min":      boundForm(f.Min),
+		"max":      boundForm(f.Max),
+		"pattern":  f.Pattern,
 	})
+}
+
+// boundForm returns a bound without trailing zeros in its fraction, so that 0.5 and 0.50 give the same hash.
+func boundForm(bound string) string {
+	if shortest, isDecimal := ParseDecimal(bound); isDecimal {
+		return shortest
+	}
+	return bound // none, or a whole number that is too long for a Decimal
+}
+
+// form returns the document's limits on files. It is empty if they are the defaults, even if the file states those.
+func (d Document) form() object {
+	var undeclared *Document
+
+	form := object{}
+	if !slices.Equal(d.FileTypes(), undeclared.FileTypes()) {
+		form["accept"] = sortedSet(d.Accept)
+	}
+	if d.MaxFileSize() != undeclared.MaxFileSize() {
+		form["max_size"] = d.MaxSize
+	}
+	return form
 }
 
 func (k *Clock) form() object {
@@ -281,11 +307,13 @@ func (m *Machine) Texts() []byte {
 	}
 	for _, doc := range m.Documents {
 		texts.setText("documents."+doc.Name, doc.Title)
+		texts.setText("documents."+doc.Name+".help", doc.Help)
 		// No decision reads result_of, so it is hashed with the texts and not with the rules.
 		texts.setItems("documents."+doc.Name+".result_of", doc.ResultOf)
 	}
 	for _, field := range m.Fields {
 		texts.setText("data."+field.Name, field.Title)
+		texts.setText("data."+field.Name+".help", field.Help)
 		for _, value := range field.Values {
 			texts.setText("data."+field.Name+".values."+value, field.Titles[value])
 		}

@@ -115,6 +115,7 @@ const (
 	ByApplicant = "applicant" // in by: the applicant or their representative
 	ByParent    = "parent"    // in by: the parent case
 	ByProgram   = "program"   // in by: the program that does the state's task
+	ByOffice    = "office"    // only in the by of a field: officers and programs
 	NeedReason  = "reason"    // in needs: free text, always treated as personal
 	NeedLacks   = "lacks"     // in needs: the declared documents that are missing
 	VisitClock  = "visit"     // in extends: the limit of the current visit

@@ -138,17 +138,15 @@ func (d *Definition) deriveRequest(parts requestParts) *Definition {
 // so a value that the parent lacks cannot keep the office from being asked.
 func (d *Definition) declarePassed(parent *Definition, pair Pair) {
 	if field := parent.field(pair.From); field != nil {
-		d.Data = append(d.Data, Field{
-			Name:     pair.To,
-			Title:    field.Title,
-			Type:     field.Type,
-			Values:   field.Values,
-			Titles:   field.Titles,
-			Personal: field.Personal,
-		})
+		// The field keeps its limits, because the other office may change the value and return it to the parent.
+		passed := *field
+		passed.Name = pair.To
+		passed.By = "" // that office may fill whatever its steps need
+		passed.Search = false
+		d.Data = append(d.Data, passed)
 	}
 	if doc := find(parent.Documents, func(doc Document) bool { return doc.Name == pair.From }); doc != nil {
-		d.Documents = append(d.Documents, Document{Name: pair.To, Title: doc.Title})
+		d.Documents = append(d.Documents, Document{Name: pair.To, Title: doc.Title, Help: doc.Help})
 	}
 
 	d.Open.Needs = append(d.Open.Needs, Need{Name: pair.To, Optional: true})

@@ -75,7 +75,10 @@ type Named struct {
 // ProcedureDocument is a document that can be submitted.
 type ProcedureDocument struct {
 	Named
-	ResultOf []string `json:"result_of,omitempty"` // the names of the procedures, any of which produces it
+	Help     *i18n.Text `json:"help,omitempty"`      // what to hand in, if the procedure says
+	ResultOf []string   `json:"result_of,omitempty"` // the names of the procedures, any of which produces it
+	Accept   []string   `json:"accept"`              // the types of the files that an applicant may upload, such as "pdf"
+	MaxSize  int64      `json:"max_size"`            // the most bytes of such a file
 }
 
 // ProcedureField is a data field.
@@ -86,9 +89,14 @@ type ProcedureField struct {
 	Titles map[string]i18n.Text `json:"value_titles,omitempty"` // the titles of those values that have one, by value
 
 	// Personal reports whether it is personal data, which few may read and which can be erased.
-	Personal   bool `json:"personal"`
-	FromParent bool `json:"from_parent,omitempty"` // whether only a parent case gives it, so that no form asks for it
-	Search     bool `json:"search,omitempty"`      // whether cases can be found by its value
+	Personal bool `json:"personal"`
+	Search   bool `json:"search,omitempty"` // whether cases can be found by its value
+
+	Help    *i18n.Text `json:"help,omitempty"`    // how to fill it, if the procedure says
+	Min     string     `json:"min,omitempty"`     // the least number, or the fewest characters of a string
+	Max     string     `json:"max,omitempty"`     // the greatest number, or the most characters of a string
+	Pattern string     `json:"pattern,omitempty"` // a regular expression that the whole string must match
+	By      string     `json:"by,omitempty"`      // whose field it is: "applicant", "office" or "parent"
 }
 
 // ValueList joins values of the field with commas. A value that has a title is written as "title (value)".
@@ -255,19 +263,10 @@ func NewProcedure(machine *procedure.Machine, def *procedure.Definition) Procedu
 	}
 
 	for _, document := range def.Documents {
-		named := Named{document.Name, document.Title}
-		doc.Documents = append(doc.Documents, ProcedureDocument{named, slices.Clone(document.ResultOf)})
+		doc.Documents = append(doc.Documents, newProcedureDocument(&document))
 	}
 	for _, field := range def.Data {
-		doc.Data = append(doc.Data, ProcedureField{
-			Named{field.Name, field.Title},
-			string(field.Type),
-			slices.Clone(field.Values),
-			maps.Clone(field.Titles),
-			field.Personal,
-			field.FromParent,
-			field.Search,
-		})
+		doc.Data = append(doc.Data, newProcedureField(&field))
 	}
 
 	for _, clock := range def.Clocks {
@@ -277,6 +276,32 @@ func NewProcedure(machine *procedure.Machine, def *procedure.Definition) Procedu
 		doc.States = append(doc.States, newState(machine.State(state.Name)))
 	}
 	return doc
+}
+
+func newProcedureDocument(document *procedure.Document) ProcedureDocument {
+	return ProcedureDocument{
+		Named:    Named{document.Name, document.Title},
+		Help:     orNull(document.Help),
+		ResultOf: slices.Clone(document.ResultOf),
+		Accept:   mapSlice(document.FileTypes(), func(t procedure.FileType) string { return string(t) }),
+		MaxSize:  int64(document.MaxFileSize()),
+	}
+}
+
+func newProcedureField(field *procedure.Field) ProcedureField {
+	return ProcedureField{
+		Named:    Named{field.Name, field.Title},
+		Type:     string(field.Type),
+		Values:   slices.Clone(field.Values),
+		Titles:   maps.Clone(field.Titles),
+		Personal: field.Personal,
+		Search:   field.Search,
+		Help:     orNull(field.Help),
+		Min:      field.Min,
+		Max:      field.Max,
+		Pattern:  field.Pattern,
+		By:       field.By,
+	}
 }
 
 // ReceiptEvent returns the event that issues the receipt of a new case: procedure.OpenEvent, or

@@ -38,8 +38,8 @@ data:
   collected_by: {type: string, personal: true, title: Người nhận | Collected by}
   postal_code: {type: string, personal: true, title: Mã vận đơn bưu chính | Postal tracking code}
   fee_paid: {type: money, title: "Phí, lệ phí đã thu | Fee paid"}
-  bundle_must_verify: {type: boolean, from_parent: true, title: Có nội dung phải xác minh | Something must be verified} # given by earlier versions of the bundle
-  is_part: {type: boolean, from_parent: true, title: Thuộc hồ sơ liên thông | Part of an interlinked case}
+  bundle_must_verify: {type: boolean, by: parent, title: Có nội dung phải xác minh | Something must be verified} # given by earlier versions of the bundle
+  is_part: {type: boolean, by: parent, title: Thuộc hồ sơ liên thông | Part of an interlinked case}
 clocks:
   legal:
     title: Thời hạn đăng ký | Time limit for the registration

@@ -26,7 +26,7 @@ documents:
 data:
   requester: {type: string, personal: true, title: Họ tên người lo mai táng | Name of who arranges the funeral}
   deceased_number: {type: personal_number, personal: true, title: Số định danh của người chết | Personal number of the deceased}
-  bundled: {type: boolean, from_parent: true, title: Thuộc nhóm liên thông khai tử | In a death bundle} # given by earlier versions of the bundle
+  bundled: {type: boolean, by: parent, title: Thuộc nhóm liên thông khai tử | In a death bundle} # given by earlier versions of the bundle
 follows: one-stop-3
 online: true
 within: 3 ngày làm việc

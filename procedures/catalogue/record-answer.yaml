@@ -16,12 +16,12 @@ roles:
 documents:
   signed: Văn bản đã ký | Signed document
 data:
-  residence: {type: boolean, from_parent: true, title: Đăng ký thường trú | Registration of the residence}
-  identity_card: {type: boolean, from_parent: true, title: Cấp thẻ căn cước | Identity card}
-  insurance_card: {type: boolean, from_parent: true, title: Cấp thẻ bảo hiểm y tế | Health-insurance card}
-  removal: {type: boolean, from_parent: true, title: Xóa đăng ký thường trú | Removal of the residence}
-  survivor_benefit: {type: boolean, from_parent: true, title: Chế độ tử tuất | Survivors' benefit}
-  must_verify: {type: boolean, from_parent: true, title: Có nội dung phải xác minh | Something must be verified}
+  residence: {type: boolean, by: parent, title: Đăng ký thường trú | Registration of the residence}
+  identity_card: {type: boolean, by: parent, title: Cấp thẻ căn cước | Identity card}
+  insurance_card: {type: boolean, by: parent, title: Cấp thẻ bảo hiểm y tế | Health-insurance card}
+  removal: {type: boolean, by: parent, title: Xóa đăng ký thường trú | Removal of the residence}
+  survivor_benefit: {type: boolean, by: parent, title: Chế độ tử tuất | Survivors' benefit}
+  must_verify: {type: boolean, by: parent, title: Có nội dung phải xác minh | Something must be verified}
   result_number: {type: string, title: Số văn bản | Number of the document}
 open:
   title: Gửi cơ quan giải quyết | Send to the agency

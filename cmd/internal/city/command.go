@@ -111,7 +111,7 @@ func (c *City) fillCommand(cmd *engine.Command, at site, mv *procedure.Move, to 
 	cmd.Input = map[string]any{}
 
 	for _, need := range mv.Needs {
-		if field := at.Field(need.Name); field != nil && field.FromParent { // only a parent case may set it
+		if field := at.Field(need.Name); field != nil && field.By == procedure.ByParent { // only a parent case may set it
 			continue
 		}
 		// A reason is filled in whenever the move takes one. Other optional inputs vary from case to case.

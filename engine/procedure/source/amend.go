@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/procedure"
 )
 
 // UnnamedDecision stands in the legal basis of an imported table until its decision is named.
@@ -227,15 +228,15 @@ func keepOpening(long *node) *node {
 	}
 
 	// Keep the documents and fields that open.needs names; a short file has no such key, and keeps none. Each name is
-	// declared in at most one of the two sections. A field with the key from_parent is taken to be set by a parent
-	// case, and is dropped: no form asks for it, and the rules that read it are lost.
+	// declared in at most one of the two sections. A field that only a parent case sets is dropped: no form asks for
+	// it, and the rules that read it are lost.
 	var needs []string
 	for _, section := range []string{"documents", "data"} {
 		kept := &node{kind: mapNode}
 		for _, need := range long.get("open").get("needs").texts() {
 			name := strings.TrimSuffix(need, "?")
 			declaration := long.get(section).get(name)
-			if declaration != nil && declaration.get("from_parent") == nil {
+			if declaration != nil && declaration.get("by").String() != procedure.ByParent {
 				kept.put(name, declaration)
 				needs = append(needs, need)
 			}

@@ -75,6 +75,12 @@ func mergeKeys(file, base, draft *node, skipped []string) (replaced []string) {
 			continue
 		}
 
+		// An annex gives a document only its title. The help and the limits that were added by hand stay.
+		if present.get("title") != nil && next != nil && next.kind == textNode {
+			putText(present, "title", next.text)
+			continue
+		}
+
 		// The file may say the same in its own way, such as a title in both languages.
 		if isSameValue(present, next) {
 			continue

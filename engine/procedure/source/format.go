@@ -57,9 +57,17 @@ func Format(def *procedure.Definition) []byte {
 // formatDocuments writes a document that has only a title as that title, and any other as a map.
 func formatDocuments(documents []procedure.Document) (f form) {
 	for _, document := range documents {
+		var details form
+		details.set("help", phrase(document.Help))
+		details.set("result_of", set(document.ResultOf))
+		details.set("accept", set(document.Accept))
+		if document.MaxSize != 0 {
+			details.set("max_size", document.MaxSize.String())
+		}
+
 		value := phrase(document.Title)
-		if len(document.ResultOf) > 0 {
-			value = form{"title: " + value, "result_of: " + set(document.ResultOf)}.flow()
+		if len(details) > 0 {
+			value = append(form{"title: " + value}, details...).flow()
 		}
 		f.set(document.Name, value)
 	}
@@ -220,10 +228,24 @@ func formatField(field procedure.Field) (f form) {
 	}
 
 	f.set("personal", truth(field.Personal))
-	f.set("from_parent", truth(field.FromParent))
 	f.set("search", truth(field.Search))
+	f.set("by", scalar(field.By))
+	f.set("min", formatBound(field.Min))
+	f.set("max", formatBound(field.Max))
+	f.set("pattern", scalar(field.Pattern))
+
 	f.set("title", phrase(field.Title))
+	f.set("help", phrase(field.Help))
 	return f
+}
+
+// formatBound writes a min or a max as a number. Anything else, which only a definition built in Go can have, is
+// written as a text, for the reader to report.
+func formatBound(bound string) string {
+	if plainNumber.MatchString(bound) {
+		return bound
+	}
+	return scalar(bound)
 }
 
 func formatClock(k procedure.ClockDef) (f form) {

@@ -3,6 +3,7 @@ package source
 import (
 	"encoding"
 	"slices"
+	"strings"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
@@ -84,6 +85,11 @@ func (m mapping) reportMissing(r *reader, path string, given []string) {
 // reportUnknownKey reports a key that the map at path does not have. If it looks like a misspelling of one of the
 // valid keys, reportUnknownKey returns that key, and otherwise "".
 func (r *reader) reportUnknownKey(path, key string, valid []string) (meant string) {
+	if key == "from_parent" && strings.HasPrefix(path, "data.") { // files of earlier releases have it
+		r.fault("C01 from_parent", joinPath(path, key), key)
+		return ""
+	}
+
 	fault := r.fault("C01", joinPath(path, key), excerpt(key))
 
 	meant = nearest(key, valid)

@@ -84,7 +84,7 @@ var (
 			Title: i18n.Text{VI: "Phí, lệ phí đã thu", EN: "Fee paid"},
 		},
 		{
-			Name: procedure.IsPart, Type: procedure.Boolean, FromParent: true,
+			Name: procedure.IsPart, Type: procedure.Boolean, By: procedure.ByParent,
 			Title: i18n.Text{VI: "Thuộc hồ sơ liên thông", EN: "Part of an interlinked case"},
 		},
 	}

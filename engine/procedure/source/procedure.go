@@ -278,7 +278,13 @@ func document(d *procedure.Document, name string) decoder {
 }
 
 func documentKeys(d *procedure.Document) mapping {
-	return mapping{key("title", text(&d.Title)), key("result_of", words(&d.ResultOf))}
+	return mapping{
+		key("title", text(&d.Title)),
+		key("help", text(&d.Help)),
+		key("result_of", words(&d.ResultOf)),
+		key("accept", with(&d.Accept, (*reader).fileTypes)),
+		key("max_size", with(&d.MaxSize, (*reader).size)),
+	}
 }
 
 func fieldKeys(f *procedure.Field, name string) mapping {
@@ -289,9 +295,13 @@ func fieldKeys(f *procedure.Field, name string) mapping {
 			f.Values, f.Titles = r.enumValues(n, path)
 		})),
 		key("personal", boolean(&f.Personal)),
-		key("from_parent", boolean(&f.FromParent)),
 		key("search", boolean(&f.Search)),
+		key("by", word(&f.By)),
+		key("min", with(&f.Min, (*reader).bound)),
+		key("max", with(&f.Max, (*reader).bound)),
+		key("pattern", with(&f.Pattern, (*reader).pattern)),
 		key("title", text(&f.Title)),
+		key("help", text(&f.Help)),
 	}
 }
 

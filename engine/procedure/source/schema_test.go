@@ -52,7 +52,7 @@ func plain(n *node) any {
 			list = append(list, plain(v))
 		}
 		return list
-	case intNode:
+	case intNode, numberNode:
 		return json.Number(n.text)
 	case boolNode:
 		return n.text == "true"

@@ -18,7 +18,7 @@ import (
 //
 // A changed text replaces both languages; "Việt | English" gives two. A removed step is also removed from back_to and
 // not_by, and a removed document or field from needs, issues and at. A role or an office that loses its last step loses
-// its declaration.
+// its declaration. A field whose type changes loses its min, max and pattern.
 //
 // A Who that has changed, is not empty, matches no role and is not written rank@body becomes a role's title; classify
 // maps its words to a role, or returns "". That role takes the title if it is the desk, has a body, or owns no other
@@ -401,10 +401,18 @@ func putItem(section *node, item TableItem, isField bool) {
 		putText(entry, "title", item.Title)
 	}
 
-	if isField {
-		putText(entry, "type", item.Type)
-		entry.putFlag("personal", item.IsPersonal && item.Type != string(procedure.District)) // a district never is
+	if !isField {
+		return
 	}
+
+	// A table has no cells for the limits, which another type would refuse or read differently.
+	typeChanged := putText(entry, "type", item.Type)
+	if typeChanged {
+		for _, limit := range []string{"min", "max", "pattern"} {
+			entry.put(limit, nil)
+		}
+	}
+	entry.putFlag("personal", item.IsPersonal && item.Type != string(procedure.District)) // a district never is
 }
 
 // putNeeds applies the changes of [Table.putSection] to every list of needs. all names every document and field.

@@ -266,10 +266,11 @@ func position(t *token.Token) Position {
 type nodeKind uint8
 
 const (
-	textNode  nodeKind = iota // a string, quoted or not
-	intNode                   // a whole number in decimal digits
-	boolNode                  // true or false
-	emptyNode                 // the value of a key without one
+	textNode   nodeKind = iota // a string, quoted or not
+	intNode                    // a whole number in decimal digits
+	numberNode                 // a number with a sign or a fraction, which only the min and the max of a field may be
+	boolNode                   // true or false
+	emptyNode                  // the value of a key without one
 	mapNode
 	listNode
 	invalidNode // unusable, and already reported
@@ -419,8 +420,9 @@ func (r *reader) buildScalar(parsed ast.Node, path string) *node {
 	return value
 }
 
-// classifyScalar turns an unquoted text into a number if [isDecimal] accepts it, or into a boolean if it is true or
-// false. It rejects any other that YAML readers may not take for a string, and any text with an invisible character.
+// classifyScalar turns an unquoted text into a number if [isDecimal] accepts it or it is a valid bound, or into a
+// boolean if it is true or false. It rejects any other that YAML readers may not take for a string, and any text with
+// an invisible character.
 func (r *reader) classifyScalar(n *node, tok *token.Token, path string) {
 	const yamlIndicators = "!%&*@`|>{}[]#\"',"
 	firstByte := n.text[:min(1, len(n.text))]
@@ -428,6 +430,8 @@ func (r *reader) classifyScalar(n *node, tok *token.Token, path string) {
 	switch {
 	case n.plain && isDecimal(n.text):
 		n.kind = intNode
+	case n.plain && isBound(path) && plainNumber.MatchString(n.text):
+		n.kind = numberNode
 	case n.plain && (n.text == "true" || n.text == "false"):
 		n.kind = boolNode
 	case n.plain && isAmbiguous(n.text):

@@ -6,7 +6,7 @@ title: Góp ý | Advice
 legal: {basis: [Luật Xây dựng 2014]}
 roles: {adviser: Cơ quan được hỏi | Adviser}
 data:
-  owner: {type: string, personal: true, from_parent: true, title: Chủ hộ | Owner}
+  owner: {type: string, personal: true, by: parent, title: Chủ hộ | Owner}
   figure: {type: integer, title: Số liệu | Figure}
 open: {title: Hỏi | Ask, by: parent, needs: ["owner?"], to: asked}
 states:
