@@ -61,9 +61,9 @@ func TestAQuestionFindsWhoCanAnswer(t *testing.T) {
 	answered := 0
 	for n := ask("an"); n != nil; n = ask("an") {
 		cmd := engine.Command{Actor: "an", Event: n.Event, Input: map[string]any{}}
-		for _, f := range n.Fields {
-			switch f.Kind {
-			case casefile.ReasonField:
+		for _, f := range n.Form {
+			switch f.Name {
+			case engine.Reason:
 				cmd.Input[f.Name] = "the scanner was broken"
 			default:
 				t.Fatalf("%+v is asked for", f)

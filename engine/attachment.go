@@ -25,6 +25,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/node/txn"
 	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -40,9 +41,8 @@ type Attachment struct {
 	ID string
 	// Name is the file name given to [Attachment.Named], or "". It is personal data.
 	Name string
-	// Type is the media type. Pictures and PDFs, which browsers display safely, are detected by
-	// their first bytes, and office documents also by name. Any other file is
-	// "application/octet-stream".
+	// Type is the media type. That of a picture, a PDF, a docx or an xlsx is read from the bytes, whatever the name.
+	// Other office documents are known by their name. Any other file is "application/octet-stream".
 	Type string
 	Size int64 // in bytes
 	// Inline is set if a browser may display the file. Otherwise it must be offered as a download.
@@ -59,11 +59,16 @@ func (a Attachment) Named(name string) Attachment {
 		a.ID += "." + base64.RawURLEncoding.EncodeToString([]byte(a.Name))
 	}
 
-	// The type of an inline file was detected from its content, and a name does not override it.
-	if !a.Inline {
-		a.Type = cmp.Or(officeTypes[extension(a.Name)], unknownType)
+	// A name does not override the type that the content shows.
+	if !a.isRecognised() {
+		a.Type = cmp.Or(officeTypes[extension(a.Name)], attachment.UnknownType)
 	}
 	return a
+}
+
+// isRecognised reports whether the type of the attachment was read from its bytes.
+func (a Attachment) isRecognised() bool {
+	return a.Inline || a.Type == procedure.DOCX.MediaType() || a.Type == procedure.XLSX.MediaType()
 }
 
 // cleanFileName returns the last 200 characters of a file's name, without folders and control characters.
@@ -83,15 +88,11 @@ func extension(name string) string {
 	return ext
 }
 
-const unknownType = "application/octet-stream"
-
-// officeTypes are the types of documents that a browser saves and never displays, by extension.
+// officeTypes are the types of the office documents that are known only by their extension. A browser saves them.
 var officeTypes = map[string]string{
-	".doc":  "application/msword",
-	".docx": "application/vnd.openxmlformats-officedocument.wordprocessingml.document",
-	".odt":  "application/vnd.oasis.opendocument.text",
-	".xls":  "application/vnd.ms-excel",
-	".xlsx": "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet",
+	".doc": "application/msword",
+	".odt": "application/vnd.oasis.opendocument.text",
+	".xls": "application/vnd.ms-excel",
 }
 
 // AttachmentFile is an attachment that is open for reading. The caller must close it.
@@ -146,14 +147,14 @@ func receive(
 
 	// write copies the content, and only then knows the name to store it under, which depends on its digest.
 	var (
-		file   = record.File{Salt: bindSalt(salt, uploader)}
-		source = &errorReader{Reader: content}
-		head   fileHead
-		size   int64
+		file     = record.File{Salt: bindSalt(salt, uploader)}
+		source   = &errorReader{Reader: content}
+		detector attachment.TypeDetector
+		size     int64
 	)
 	write := func(w io.Writer) (storedName string, err error) {
 		hash := sha256.New()
-		size, err = io.Copy(io.MultiWriter(w, hash, &head), source)
+		size, err = io.Copy(io.MultiWriter(w, hash, &detector), source)
 		if err != nil {
 			return "", err
 		}
@@ -178,7 +179,7 @@ func receive(
 
 	id := base64.RawURLEncoding.EncodeToString(slices.Concat(file.Salt, file.Digest))
 	received := Attachment{ID: id, Size: size}
-	received.Type, received.Inline = head.contentType()
+	received.Type, received.Inline = detector.ContentType()
 	return received, attachment.Wrap(err)
 }
 
@@ -194,51 +195,6 @@ func (r *errorReader) Read(b []byte) (int, error) {
 		r.err = err
 	}
 	return n, err
-}
-
-// fileHead keeps the first bytes written to it.
-type fileHead struct {
-	b [12]byte
-	n int
-}
-
-func (h *fileHead) Write(b []byte) (int, error) {
-	h.n += copy(h.b[h.n:], b)
-	return len(b), nil
-}
-
-// inlineTypes are the types that browsers display without running anything, by their magic
-// bytes. A dot matches any byte.
-var inlineTypes = []struct{ magic, name string }{
-	{"\xff\xd8\xff", "image/jpeg"},
-	{"\x89PNG\r\n\x1a\n", "image/png"},
-	{"GIF87a", "image/gif"},
-	{"GIF89a", "image/gif"},
-	{"RIFF....WEBP", "image/webp"},
-	{"%PDF-", "application/pdf"},
-}
-
-// contentType returns the media type that the first bytes show, and whether a browser may display such a file.
-func (h *fileHead) contentType() (name string, inline bool) {
-	for _, known := range inlineTypes {
-		if h.beginsWith(known.magic) {
-			return known.name, true
-		}
-	}
-	return unknownType, false
-}
-
-// beginsWith reports whether the file begins with some magic bytes, in which a dot matches any byte.
-func (h *fileHead) beginsWith(magic string) bool {
-	if h.n < len(magic) {
-		return false
-	}
-	for i := range len(magic) {
-		if magic[i] != '.' && magic[i] != h.b[i] {
-			return false
-		}
-	}
-	return true
 }
 
 // parseAttachment returns the files in a value of Command.Documents: IDs separated by commas, or OnPaper, which has
@@ -379,9 +335,15 @@ func (c call) openDocumentFile(
 // downloadExtension returns the extension for a download: that of the detected type if there is one, and otherwise
 // that of the file's own name.
 func downloadExtension(a Attachment) string {
-	if !a.Inline {
+	switch {
+	case !a.isRecognised():
 		return extension(a.Name)
+	case a.Type == procedure.DOCX.MediaType():
+		return ".docx"
+	case a.Type == procedure.XLSX.MediaType():
+		return ".xlsx"
 	}
+
 	_, subtype, _ := strings.Cut(a.Type, "/")
 	return "." + strings.Replace(subtype, "jpeg", "jpg", 1)
 }
@@ -484,18 +446,13 @@ func (c call) openAttachmentFile(
 		return nil, attachment.Wrap(err)
 	}
 
-	// The type is detected from the first bytes. A file may be shorter than that.
-	var head fileHead
-	_, err = io.CopyN(&head, stored, int64(len(head.b)))
-	if err != nil && !errors.Is(err, io.EOF) {
-		return nil, errors.Join(attachment.Wrap(err), stored.Close())
-	}
-	if _, err := stored.Seek(0, io.SeekStart); err != nil {
+	var detector attachment.TypeDetector
+	if err := detector.Sample(stored, stored.Size); err != nil {
 		return nil, errors.Join(attachment.Wrap(err), stored.Close())
 	}
 
 	file := &AttachmentFile{Attachment: Attachment{Size: stored.Size}, ReadSeekCloser: stored}
-	file.Type, file.Inline = head.contentType()
+	file.Type, file.Inline = detector.ContentType()
 	file.Attachment = file.Named(name)
 	file.ID = "" // Named has made one of the name alone, which no command could use
 	return file, nil

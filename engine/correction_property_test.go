@@ -61,8 +61,8 @@ func (w *erring) try(district, id string, cmd engine.Command) bool {
 // complete returns a command of an actor with random values for the option's form.
 func (w *erring) complete(actor string, o *view.Option) engine.Command {
 	cmd := engine.Command{Event: o.Event, Actor: actor, Input: map[string]any{}}
-	for _, f := range o.Fields {
-		if f.Need != casefile.Required && oneOf(w, "skip "+f.Name, true, false) {
+	for _, f := range o.Form {
+		if !f.Required && oneOf(w, "skip "+f.Name, true, false) {
 			continue
 		}
 		switch f.Name {
@@ -75,7 +75,7 @@ func (w *erring) complete(actor string, o *view.Option) engine.Command {
 		case "name", engine.Reason:
 			cmd.Input[f.Name] = "Trần Thị " + oneOf(w, "name", "C", "D")
 		case engine.Stated:
-			last, err := time.Parse(time.RFC3339Nano, Deref(f.Max))
+			last, err := time.Parse(time.RFC3339Nano, f.Max)
 			w.must(err)
 			cmd.Input[f.Name] = last.Add(-oneOf(w, "before", 0, time.Hour, 30*time.Hour, 100*time.Hour)).Format(time.RFC3339Nano)
 		}

@@ -9,7 +9,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -181,7 +180,7 @@ func act(ctx context.Context, e *engine.Engine) (engine.Result, error) {
 	if next.Event == engine.Assign {
 		cmd.Input = map[string]any{engine.Officer: "an"}
 	}
-	if slices.Contains(next.Needs, engine.Reason) {
+	if reason := next.Form.Field(engine.Reason); reason != nil && reason.Required {
 		cmd = WithInput(cmd, engine.Reason, "vì vậy")
 	}
 	return client.Do(ctx, ref, cmd)

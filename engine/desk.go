@@ -157,7 +157,7 @@ func (x executor) otherDesksOptions(
 
 	// A list just omits what the desk may not do. A request for one event, or for the opening, is told why not.
 	asksForOne := req.cmd.Event != "" || !described.File.Started()
-	isOfficerField := func(field casefile.Field) bool { return field.Kind == casefile.OfficerField }
+	isOfficerField := func(field casefile.Field) bool { return field.Key() == Officer }
 
 	var offered []casefile.Option
 	for _, option := range options {

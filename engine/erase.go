@@ -147,6 +147,19 @@ func (x executor) selectErased(ctx context.Context, req *request, described *pre
 	return erasable, nil
 }
 
+// offerErasable gives the form of [Erase] its choices, unless the actor may not erase.
+func offerErasable(option *casefile.Option, erasable match.Candidates) {
+	i := slices.IndexFunc(option.Fields, func(field casefile.Field) bool { return field.Key() == Field })
+	if i < 0 || (option.Refusal != nil && option.Refusal.Code == casefile.CodeNotYours) {
+		return
+	}
+
+	field := &option.Fields[i]
+	for _, candidate := range erasable {
+		field.Choices = append(field.Choices, casefile.Choice{Value: candidate.ID, Title: candidate.Title})
+	}
+}
+
 // identifiesApplicant reports whether the private value with a name is among those that erasing [Applicant] removes.
 // nameField is the field with the applicant's name.
 func identifiesApplicant(name, nameField string) bool {

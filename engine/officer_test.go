@@ -8,7 +8,6 @@ import (
 
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/view"
@@ -68,9 +67,9 @@ func TestOnlyWhoMayAssignIsOfferedTheNextOfficer(t *testing.T) {
 	choices := func(officer string) (values []string) {
 		doc, err := c.AsOfficer("ward", officer).Options(t.Context(), id, engine.Opening{Command: engine.Command{Event: "pass"}})
 		Must(t, err)
-		for _, f := range doc.Options[0].Fields {
+		for _, f := range doc.Options[0].Form {
 			for _, choice := range f.Choices {
-				if f.Kind == casefile.OfficerField && f.Need == casefile.Optional {
+				if f.Name == engine.Officer && !f.Required {
 					values = append(values, choice.Value)
 				}
 			}

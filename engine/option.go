@@ -13,6 +13,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/core/casereader"
 	"github.com/motcua/motcua/engine/internal/errmap"
+	"github.com/motcua/motcua/engine/internal/match"
 	"github.com/motcua/motcua/engine/internal/node/directory"
 	"github.com/motcua/motcua/engine/internal/node/txn"
 	"github.com/motcua/motcua/engine/internal/presenter"
@@ -244,8 +245,10 @@ func (x executor) loadForms(ctx context.Context, req *request, subject *presente
 	// The errors of the lookups that mayLookUp guards would describe the case to an outsider, which is a service that
 	// acts for no officer. The empty case of an opening has nothing to look up.
 	mayLookUp := subject.File.Started() && !x.Who.IsOutsider()
-	if mayLookUp && event == Erase && req.cmd.Field != "" { // without a Field, nothing is chosen for erasure yet
-		if _, err := x.selectErased(ctx, req, subject); err != nil {
+	var erasable match.Candidates
+	if mayLookUp && event == Erase {
+		var err error
+		if erasable, err = x.selectErased(ctx, req, subject); err != nil {
 			return nil, err
 		}
 	}
@@ -269,6 +272,9 @@ func (x executor) loadForms(ctx context.Context, req *request, subject *presente
 	options, err := req.forms(subject)
 	if err != nil {
 		return nil, errmap.Wrap(err)
+	}
+	if event == Erase {
+		offerErasable(&options[0], erasable)
 	}
 
 	// The form of an answer needs the case's findings, which the call above did not have, so it is built separately.

@@ -41,7 +41,7 @@ func TestOptionsNameWhatIsNotThere(t *testing.T) {
 		}
 	}
 	list, err := ask("ward", "", "certified-copy")
-	if err != nil || len(list) != 1 || list[0].Event != casefile.EventOpen || list[0].Refusal != nil || len(list[0].Fields) == 0 {
+	if err != nil || len(list) != 1 || list[0].Event != casefile.EventOpen || list[0].Refusal != nil || len(list[0].Form) == 0 {
 		t.Errorf("to open: %+v, %v", list, err)
 	}
 	if s, err := admin.Progress(t.Context(), c.Engine); err != nil || s.Positions["ward"] != 0 {

@@ -142,8 +142,8 @@ func TestWhichVersionsTakeAnEarlierReceipt(t *testing.T) {
 		Must(t, c.Advance(t.Context(), o.At))
 		form, err := c.Options(t.Context(), "", o)
 		Must(t, err)
-		if slices.ContainsFunc(form.Options[0].Fields, func(f view.FormField) bool { return f.Name == "plan" }) != asksForPlan {
-			t.Errorf("received %s: the form is %+v", received, form.Options[0].Fields)
+		if (form.Options[0].Form.Field("plan") != nil) != asksForPlan {
+			t.Errorf("received %s: the form is %+v", received, form.Options[0].Form)
 		}
 		if asksForPlan {
 			o.Input["plan"] = engine.OnPaper

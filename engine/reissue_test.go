@@ -134,8 +134,8 @@ func TestAReissuedResultNeedsItsFileAndNumberAfresh(t *testing.T) {
 	draft := engine.Opening{Command: engine.Command{Event: "seal"}}
 	doc, err := c.AsOfficer("ward", "em").Options(t.Context(), c.id, draft)
 	testcity.Must(t, err)
-	for _, field := range doc.Options[0].Fields {
-		if field.Need != casefile.Required {
+	for _, field := range doc.Options[0].Form {
+		if !field.Required {
 			t.Errorf("the form has %+v", field)
 		}
 	}
@@ -301,8 +301,8 @@ func TestTheFormAsksForAReasonOnlyIfTheNumberIsTaken(t *testing.T) {
 		testcity.Must(t, err)
 
 		option := doc.Options[0]
-		isReason := func(f view.FormField) bool { return f.Kind == casefile.ReasonField }
-		if option.Possible == isTaken || slices.ContainsFunc(option.Fields, isReason) != isTaken {
+		isReason := func(f view.FormField) bool { return f.Name == engine.Reason }
+		if option.Possible == isTaken || slices.ContainsFunc(option.Form, isReason) != isTaken {
 			t.Errorf("with %s, the option is %+v", number, option)
 		}
 	}

@@ -104,9 +104,9 @@ func (c call) rulingEffects(ctx context.Context, after *presenter.Case, entry *c
 
 // addRulingPreview adds its effect to the option of a ruling, once the form is complete and the ruling is possible.
 func addRulingPreview(req *request, subject *presenter.Case, options []view.Option) {
-	isMissing := func(field view.FormField) bool { return field.Need == casefile.Required && !field.Given }
+	isMissing := func(field view.FormField) bool { return field.Required && !field.IsGiven }
 	for i := range options {
-		if option := &options[i]; option.Possible && !slices.ContainsFunc(option.Fields, isMissing) {
+		if option := &options[i]; option.Possible && !slices.ContainsFunc(option.Form, isMissing) {
 			request := parseRuling(req.cmd.Values, subject.Calendar().Zone())
 			option.Preview = subject.RulingPreview(&request.Ruling)
 		}

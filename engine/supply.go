@@ -13,6 +13,7 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/attachment"
 	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/presenter"
@@ -196,8 +197,8 @@ func (e *Engine) receiveScan(ctx context.Context, sender string, file Upload) (A
 	limited := &io.LimitedReader{R: file.Content, N: MaxSupplyFileSize + 1} // the last byte proves the file too large
 	buffered := bufio.NewReader(limited)
 
-	var head fileHead
-	first, err := buffered.Peek(len(head.b))
+	var head attachment.TypeDetector
+	first, err := buffered.Peek(16)
 	if err != nil && !errors.Is(err, io.EOF) { // EOF only says that the file is shorter than the head
 		return Attachment{}, err
 	}
@@ -205,7 +206,7 @@ func (e *Engine) receiveScan(ctx context.Context, sender string, file Upload) (A
 		return Attachment{}, errs.New(ErrInvalid, "the file «%s» is empty", name).WithHint("scan or save it again")
 	}
 	_, _ = head.Write(first) // never fails
-	if _, isScan := head.contentType(); !isScan {
+	if _, isScan := head.ContentType(); !isScan {
 		return Attachment{}, errs.New(ErrInvalid, "the file «%s» is not a picture (JPEG, PNG) or a PDF", name)
 	}
 

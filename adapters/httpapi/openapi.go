@@ -24,6 +24,7 @@ import (
 	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/engine/view/form"
 )
 
 // dateSchema and momentSchema supply the schemas of calendar.Date and externallist.Moment, so
@@ -51,6 +52,10 @@ func (s *server) humaConfig() huma.Config {
 	schemas := huma.NewMapRegistry(schemaPrefix, schemaName)
 	schemas.RegisterTypeAlias(reflect.TypeFor[calendar.Date](), reflect.TypeFor[dateSchema]())
 	schemas.RegisterTypeAlias(reflect.TypeFor[externallist.Moment](), reflect.TypeFor[momentSchema]())
+	// These write their JSON by themselves, and are described by what they write.
+	schemas.RegisterTypeAlias(reflect.TypeFor[view.Form](), reflect.TypeFor[form.Schema]())
+	schemas.RegisterTypeAlias(reflect.TypeFor[form.Properties](), reflect.TypeFor[map[string]form.Property]())
+	schemas.RegisterTypeAlias(reflect.TypeFor[json.Number](), reflect.TypeFor[float64]())
 
 	return huma.Config{
 		OpenAPI: &huma.OpenAPI{

@@ -78,13 +78,12 @@ func enumSchema(name string, described description) *huma.Schema {
 }
 
 // describeProperty returns the complete schema of a field, given the one that huma has made.
-// A pointer may be null unless it is omitted instead. A slice is never null unless its field
-// has the tag nullable:"true".
+// A pointer may be null unless it is omitted instead. A slice is never null.
 func describeProperty(schema *huma.Schema, field reflect.StructField, described propertyDescription) *huma.Schema {
 	if described.Description != "" {
 		schema.Description = described.Description
 	}
-	// By default huma marks a slice as nullable, even a nested one. That is undone here, and the tag decides below.
+	// By default huma marks a slice as nullable, even a nested one.
 	for array := schema; array.Type == huma.TypeArray; array = array.Items {
 		array.Nullable = false
 	}
@@ -100,7 +99,7 @@ func describeProperty(schema *huma.Schema, field reflect.StructField, described 
 
 	isPointer := field.Type.Kind() == reflect.Pointer
 	isOmittedIfNil := strings.Contains(field.Tag.Get("json"), ",omit")
-	schema.Nullable = field.Tag.Get("nullable") == "true" || (isPointer && !isOmittedIfNil)
+	schema.Nullable = isPointer && !isOmittedIfNil
 
 	// A reference has no type of its own to which null could be added.
 	if schema.Nullable && schema.Ref != "" {

@@ -190,7 +190,7 @@ func TestEverythingIsDescribedInEnglish(t *testing.T) {
 	}
 }
 
-// A client need not look for null in any list but the one in which null means something.
+// A client need not look for null in any list.
 func TestArraysAreNotNullable(t *testing.T) {
 	var nullable []string
 	for name, schema := range readDescription(t).Components.Schemas {
@@ -200,7 +200,7 @@ func TestArraysAreNotNullable(t *testing.T) {
 			}
 		}
 	}
-	if want := []string{"FormField.choices"}; !slices.Equal(nullable, want) {
-		t.Errorf("the nullable arrays are %q, want %q", nullable, want)
+	if len(nullable) > 0 {
+		t.Errorf("these arrays are nullable: %q", nullable)
 	}
 }

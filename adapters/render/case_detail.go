@@ -126,8 +126,7 @@ func (p *Printer) writeNext(v *view.CaseDetail) {
 		}
 
 		by := textIf(len(move.ByTitles) > 0, " — "+strings.Join(move.ByTitles, "; "))
-		// Needs are the names of the move's inputs, which the reader gives with the command.
-		needs := textIf(len(move.Needs) > 0, " ["+strings.Join(move.Needs, ", ")+"]")
+		needs := formKeys(move.Form)
 		if move.Possible {
 			possible.Row(move.Event, move.Title+by+needs)
 		} else {

@@ -2,12 +2,8 @@ package render
 
 import (
 	"strings"
-	"time"
 
-	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -26,7 +22,7 @@ func optionsText(options view.Options, lang i18n.Lang) string {
 	for i := range options.Options {
 		option := &options.Options[i]
 		if option.Possible {
-			p.writeOption(option, options.Zone)
+			p.writeOption(option)
 		} else {
 			refused.Row(option.Event, option.Title+": "+option.Refusal.Reason)
 		}
@@ -40,9 +36,9 @@ func optionsText(options view.Options, lang i18n.Lang) string {
 }
 
 // writeOption writes a possible command with its form, and the effects that it would have.
-func (p *Printer) writeOption(option *view.Option, zone calendar.Zone) {
+func (p *Printer) writeOption(option *view.Option) {
 	p.Line("%s — %s", option.Event, option.Title)
-	p.Table("  ", 3, mapSlice(option.Fields, func(f view.FormField) []string { return p.formFieldRow(&f, zone) })...)
+	p.Table("  ", 3, mapSlice(option.Form, p.formFieldRow)...)
 	if option.Preview != nil {
 		p.writeEffects(option.Preview.Effects)
 	}
@@ -55,37 +51,33 @@ func (p *Printer) writeEffects(effects []view.Effect) {
 	}
 }
 
-// formFieldRow returns the name of a field, whether it must be given, and which values it takes.
-func (p *Printer) formFieldRow(field *view.FormField, zone calendar.Zone) []string {
+// formFieldRow returns the key of a field, whether it must be given, and which values it takes.
+func (p *Printer) formFieldRow(field view.FormField) []string {
 	var need string
-	// A field that the draft command fills in keeps its Need, but the user has nothing left to supply for it.
 	switch {
-	case field.Given:
+	case field.IsGiven: // it may be required, but the user has nothing left to supply for it
 		need = p.Say("provided")
-	case field.Need == casefile.Required:
+	case field.Required:
 		need = p.Say("required")
-	case field.Need == casefile.Optional:
-		need = p.Say("optional")
-	case field.Need == casefile.Conditional:
+	case field.IsConditional:
 		need = p.Say("depends on other fields")
+	default:
+		need = p.Say("optional")
 	}
 
 	about := field.Title
-	if choices := p.fieldChoices(field); len(choices) > 0 {
+	if choices := p.fieldChoices(&field); len(choices) > 0 {
 		about += ": " + strings.Join(choices, ", ")
 	}
-	if field.Min != nil {
-		about += p.Say(", from ") + formatBound(*field.Min, zone)
-	}
-	if field.Max != nil {
-		about += p.Say(", at most ") + p.fieldMaximum(field, zone)
+	if advice := strings.TrimSpace(field.Limits + " " + field.Help); advice != "" {
+		about += ". " + advice
 	}
 	return []string{field.Name, need, about}
 }
 
 // fieldChoices says how a value of the field's type is typed or, if the type has no such text, lists the choices.
 func (p *Printer) fieldChoices(field *view.FormField) []string {
-	if howToType := procedure.Type(deref(field.Type)).TypedText(); !howToType.IsZero() {
+	if howToType := field.ValueType.TypedText(); !howToType.IsZero() {
 		return []string{howToType.In(p.Lang)}
 	}
 
@@ -96,26 +88,9 @@ func (p *Printer) fieldChoices(field *view.FormField) []string {
 	return choices
 }
 
-// fieldMaximum formats field.Max, which must not be nil. For a reader who does not use English, an amount of time is
-// translated, and followed by the form to type.
-func (p *Printer) fieldMaximum(field *view.FormField, zone calendar.Zone) string {
-	maximum := formatBound(*field.Max, zone)
-	if field.Kind != casefile.AmountField || p.Lang.Known() == i18n.EN {
-		return maximum
-	}
-
-	limit, err := calendar.ParseLimit(maximum)
-	if err != nil {
-		return maximum
-	}
-	return limit.Text().In(p.Lang) + " (" + maximum + ")"
-}
-
-// formatBound shows a bound that is a time in the given zone, and leaves any other bound as it is.
-func formatBound(bound string, zone calendar.Zone) string {
-	at, err := time.Parse(time.RFC3339Nano, bound)
-	if err != nil {
-		return bound
-	}
-	return view.FormatTime(at, zone)
+// formKeys lists the keys of a form in brackets, with "?" after those that are not required. It returns "" for an
+// empty form.
+func formKeys(form view.Form) string {
+	keys := mapSlice(form, func(field view.FormField) string { return field.Name + textIf(!field.Required, "?") })
+	return textIf(len(keys) > 0, " ["+strings.Join(keys, ", ")+"]")
 }

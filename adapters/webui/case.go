@@ -308,7 +308,7 @@ func (req *request) addMoves(page *casePage, detail *view.CaseDetail) {
 			button.Title = req.say("Give it to somebody else")
 		}
 		// A move that ends the case in that way opens its form even if it has no fields, so that the user confirms it.
-		if len(option.Fields) > 0 || endsCase {
+		if len(option.Form) > 0 || endsCase {
 			button.FormURL = formURL(detail.Number, option.Event)
 		}
 
@@ -344,7 +344,7 @@ func (req *request) addMoves(page *casePage, detail *view.CaseDetail) {
 
 // extrasOf returns the form of an onward move that can be made without any input although it takes some, or else nil.
 func (req *request) extrasOf(m *moveButton, option *view.Option) *moveForm {
-	if !option.Onward || len(option.Fields) == 0 || needsInput(option) {
+	if !option.Onward || len(option.Form) == 0 || needsInput(option) {
 		return nil
 	}
 	form := &moveForm{moveButton: *m}

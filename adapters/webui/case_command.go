@@ -125,15 +125,16 @@ func (req *request) renderRefusal(ref string, cause error) error {
 		return err
 	}
 
-	// A cause that is no RefusedError, such as a failed upload, has only a message.
-	refusal := &view.RefusalDetail{Reason: view.Capitalise(req.reasonOf(cause))}
-	if refused, ok := errors.AsType[*engine.RefusedError](cause); ok {
-		refusal = &refused.Detail
+	refused, ok := errors.AsType[*engine.RefusedError](cause)
+	if !ok { // another cause, such as a failed upload, has only a message
+		refused = &engine.RefusedError{Detail: view.RefusalDetail{Reason: view.Capitalise(req.reasonOf(cause))}}
 	}
-	notice := newCaseBanner(&detail, req.explainRefusal(refusal, form))
-	notice.Since = refusal.Since
+	form.markBadFields(refused.Fields)
+	notice := newCaseBanner(&detail, req.explainRefusal(refused, form))
+	notice.Since = refused.Detail.Since
+	notice.badFields = refused.Fields
 	// If others got there first, the user made no mistake, so the banner lists their entries and is no error.
-	if len(refusal.Since) > 0 {
+	if len(notice.Since) > 0 {
 		notice.Text = req.say("The case changed in the meantime, so nothing was recorded:")
 	} else {
 		notice.IsError = true
@@ -191,30 +192,20 @@ func newCaseBanner(c *view.CaseDetail, text string) *banner {
 	return &banner{Text: text, Number: externallist.Number(c.Number), URL: caseURL(c.Number), Applicant: c.Applicant}
 }
 
-// explainRefusal returns the reason for a refusal as a sentence. If the refusal is about empty fields of the form, it
+// explainRefusal returns the reason for a refusal as a sentence. If it is only about missing fields of the form, it
 // names them by their labels.
-func (req *request) explainRefusal(refusal *view.RefusalDetail, form *moveForm) string {
-	var missing []string
-	for _, name := range refusal.Names {
-		// The refusal has the bare name, while that of the input may have a prefix such as "value." or "document.".
-		i := slices.IndexFunc(form.Fields, func(x formField) bool { return strings.HasSuffix("."+x.Name, "."+name) })
-		if i < 0 { // a refusal may also name what is no input of this form, such as a clock, a unit or an event
-			continue
+func (req *request) explainRefusal(refused *engine.RefusedError, form *moveForm) string {
+	var labels []string
+	for _, bad := range refused.Fields {
+		if field := form.field(bad.Field); field != nil && bad.Code == casefile.Missing {
+			labels = append(labels, view.Uncapitalise(field.Title))
 		}
-		field := &form.Fields[i]
-		if strings.TrimSpace(strings.Join(field.Given, "")) != "" {
-			return sentence(refusal.Reason) // it says what is wrong with the value
-		}
-		missing = append(missing, view.Uncapitalise(field.Title))
 	}
 
-	// The labels replace the engine's reason only for CodeNeeds, which is about the input. Every name must have one,
-	// because a partial list would mislead.
-	allHaveLabels := len(missing) > 0 && len(missing) == len(refusal.Names)
-	if refusal.Code == casefile.CodeNeeds && allHaveLabels {
-		return req.say("Please check: %s.", strings.Join(missing, ", "))
+	if len(labels) == 0 || len(labels) < len(refused.Fields) { // a partial list would mislead
+		return sentence(refused.Detail.Reason)
 	}
-	return sentence(refusal.Reason)
+	return req.say("Please check: %s.", strings.Join(labels, ", "))
 }
 
 // doneBanner confirms the user's entry in a case that the query of a redirect names (?done and

@@ -48,14 +48,36 @@ type correctable struct{ Title, Value, URL string }
 // mistakeKind is a kind of mistake, with the event that puts it right.
 type mistakeKind struct {
 	event    string
-	replaces casefile.FieldKind // set if the user must choose one field of this kind
+	replaces fieldGroup // set if the user must choose one field of this group
 	title    i18n.Text
 }
 
+// fieldGroup is a part of the form of [engine.Correct] that the page offers by itself.
+type fieldGroup string
+
+const (
+	valueFields     fieldGroup = "values"
+	documentFields  fieldGroup = "documents"
+	extensionFields fieldGroup = "extensions"
+)
+
+// groupOf returns the group of a field, or "" for the reason.
+func groupOf(field *view.FormField) fieldGroup {
+	switch {
+	case field.Name == engine.Reason:
+		return ""
+	case field.IsDocument():
+		return documentFields
+	case strings.HasPrefix(field.Name, casefile.ExtendPrefix):
+		return extensionFields
+	}
+	return valueFields
+}
+
 var mistakeKinds = []mistakeKind{
-	{engine.Correct, casefile.ValueField, i18n.T("A value is wrong or missing")},
-	{engine.Correct, casefile.DocumentField, i18n.T("A file is wrong or missing")},
-	{engine.Correct, casefile.AmountField, i18n.T("An extension is wrong")},
+	{engine.Correct, valueFields, i18n.T("A value is wrong or missing")},
+	{engine.Correct, documentFields, i18n.T("A file is wrong or missing")},
+	{engine.Correct, extensionFields, i18n.T("An extension is wrong")},
 	{procedure.ReissueEvent, "", i18n.T("The result is wrong and must be issued again")},
 	{engine.ReceivedEarlier, "", i18n.T("The case was received earlier")},
 	{engine.Void, "", i18n.T("It was entered by mistake, or twice")},
@@ -141,9 +163,9 @@ func (req *request) tryCorrection(c *view.CaseDetail, event string, given url.Va
 	// The document to be replaced and the required ones count even without a file, so that the preview can be shown
 	// before anything is uploaded.
 	if offered := findOption(c.Next, event); offered != nil {
-		for _, field := range offered.Fields {
-			isExpected := field.Name == given.Get("field") || field.Need == casefile.Required
-			if field.Kind == casefile.DocumentField && isExpected {
+		for _, field := range offered.Form {
+			isExpected := field.Name == given.Get("field") || field.Required
+			if field.IsDocument() && isExpected {
 				trial.Input[field.Name] = engine.OnPaper
 			}
 		}
@@ -172,6 +194,9 @@ func (req *request) renderCorrect(status int, c *view.CaseDetail, notice *banner
 		form, err := req.newCorrectionForm(c, kind, *option, given)
 		if err != nil {
 			return err
+		}
+		if form.IsOpen && notice != nil {
+			form.markBadFields(notice.badFields)
 		}
 		// The form that replaces a value, a file or an extension is empty if the case has nothing of that kind.
 		if len(form.Fields) > 0 || len(form.Choices) > 0 {
@@ -208,11 +233,11 @@ func (req *request) newCorrectionForm(
 	}
 
 	if kind.replaces != "" {
-		form.chooseField(detail, option.Fields, kind.replaces, given.Get("field"))
+		form.chooseField(detail, option.Form, kind.replaces, given.Get("field"))
 		// No field of this kind is chosen. A link to this event that names no field opens the choice of a value. Values,
 		// documents and extensions share one event, so a link that does name a field is meant for another form.
 		if form.Field == "" {
-			form.IsOpen = form.IsOpen && !given.Has("field") && kind.replaces == casefile.ValueField
+			form.IsOpen = form.IsOpen && !given.Has("field") && kind.replaces == valueFields
 			return form, nil
 		}
 		form.IsOpen = true
@@ -234,20 +259,19 @@ func (req *request) newCorrectionForm(
 
 	// The option offers every field of the case. Keep the chosen one and the reason.
 	if form.Field != "" {
-		option.Fields = slices.DeleteFunc(slices.Clone(option.Fields), func(x view.FormField) bool {
-			isChosen := x.Name == form.Field && x.Kind == kind.replaces
-			return !isChosen && x.Kind != casefile.ReasonField
+		option.Form = slices.DeleteFunc(slices.Clone(option.Form), func(x view.FormField) bool {
+			return x.Name != form.Field && x.Name != engine.Reason
 		})
 		// The chosen field is the first, because the engine puts the reason last. The engine makes it optional, as
 		// one of many that could be corrected, but this form is there to replace it.
-		option.Fields[0].Need = casefile.Required
+		option.Form[0].Required = true
 	}
 	option.Title = form.Title
 	// A trial with incomplete input may be refused, which is no fault yet. After a POST, the banner has the refusal.
 	option.Refusal = nil
 	req.addFields(&form.moveForm, &option, given)
-	if kind.replaces == casefile.AmountField {
-		form.Fields[0].Title = req.say("Extension of «%s»", option.Fields[0].Title)
+	if kind.replaces == extensionFields {
+		form.Fields[0].Title = req.say("Extension of «%s»", option.Form[0].Title)
 		form.Fields[0].Advice = req.say("such as «2 working days», or «none» to remove it")
 	}
 
@@ -258,11 +282,11 @@ func (req *request) newCorrectionForm(
 	return form, nil
 }
 
-// chooseField goes through the fields of one kind. The one with the name becomes the form's Field, and the others
+// chooseField goes through the fields of one group. The one with the name becomes the form's Field, and the others
 // its Choices.
-func (f *correctionForm) chooseField(c *view.CaseDetail, all []view.FormField, kind casefile.FieldKind, name string) {
+func (f *correctionForm) chooseField(c *view.CaseDetail, all view.Form, group fieldGroup, name string) {
 	for _, field := range all {
-		if field.Kind != kind {
+		if groupOf(&field) != group {
 			continue
 		}
 

@@ -169,15 +169,15 @@ func newExtended(t *testing.T) (act *fixture, number string) {
 
 func TestAnExtensionIsCorrectedOnThePage(t *testing.T) {
 	act, number := newExtended(t)
-	address := "/cases/" + number + "/correct?do=" + engine.Correct + "&field=legal"
+	address := "/cases/" + number + "/correct?do=" + engine.Correct + "&field=extend-legal"
 	act.expect(act.get("binh", "/cases/"+number+"/correct"), http.StatusOK, "Gia hạn nhầm", `href="`+address+`"`)
 	page := act.get("binh", address)
 	act.expect(page, http.StatusOK, "Đang ghi: <b>10 ngày làm việc</b>")
 
-	tooLong := url.Values{"amount.legal": {"11 ngày làm việc"}, "value.reason": {"Ghi nhầm"}}
+	tooLong := url.Values{"value.extend-legal": {"11 ngày làm việc"}, "value.reason": {"Ghi nhầm"}}
 	act.expect(act.correct("binh", page, number, engine.Correct, tooLong), http.StatusUnprocessableEntity, "10 ngày làm việc")
 
-	input := url.Values{"amount.legal": {"không"}, "value.reason": {"Nhầm hồ sơ"}}
+	input := url.Values{"value.extend-legal": {"không"}, "value.reason": {"Nhầm hồ sơ"}}
 	page = act.correct("binh", page, number, engine.Correct, input)
 	act.expect(page, http.StatusOK, "→ 23/11/2026 17:00")
 	page = act.correct("binh", page, number, engine.Correct, input)
@@ -189,7 +189,7 @@ func TestAnExtensionIsCorrectedInABrowser(t *testing.T) {
 	user := "binh"
 	b, site := act.browse(&user)
 	b.Scripts(false)
-	b.Open(site + "/cases/" + number + "/correct?do=" + engine.Correct + "&field=legal")
+	b.Open(site + "/cases/" + number + "/correct?do=" + engine.Correct + "&field=extend-legal")
 	b.Type("Thời gian gia hạn", "2 ngày làm việc")
 	b.Type("Lý do", "Chỉ cần thêm hai ngày")
 	b.Submit("Xem trước")

@@ -131,7 +131,7 @@ func (req *request) findingStep(detail *view.CaseDetail, found []view.Finding, r
 		return nil
 	}
 	// The first field chooses whom to ask, and its choices need not all be respondents of this family.
-	for _, officer := range ask.Fields[0].Choices {
+	for _, officer := range ask.Form[0].Choices {
 		isAsked := slices.ContainsFunc(detail.Prompts, func(p view.Prompt) bool {
 			return p.Kind == casefile.Asked && p.Officer == officer.Value
 		})

@@ -105,7 +105,7 @@ func (req *request) addReviewNotes(page *casePage, detail *view.CaseDetail) {
 	}
 
 	// The first field chooses the answer. Its choices are the entry numbers of the answers that the user can accept.
-	for _, choice := range accept.Fields[0].Choices {
+	for _, choice := range accept.Form[0].Choices {
 		seq, _ := strconv.ParseInt(choice.Value, 10, 64) // the engine wrote it
 		answer := &detail.Journal[seq-1]
 

@@ -36,7 +36,7 @@ func offersRequest(option *view.Option, name string) bool {
 	}
 
 	isNamed := func(choice view.Choice) bool { return choice.Value == name }
-	return slices.ContainsFunc(option.Fields, func(field view.FormField) bool {
+	return slices.ContainsFunc(option.Form, func(field view.FormField) bool {
 		return field.Name == casefile.RequestName && slices.ContainsFunc(field.Choices, isNamed)
 	})
 }

@@ -183,7 +183,7 @@ func (req *request) addCounterMoves(row *caseRow, c *view.ListedCase, from strin
 		// separate link to them.
 		if needsInput(option) {
 			row.Move.FormURL = rowFormURL(from, c.Number, option.Event)
-		} else if len(option.Fields) > 0 {
+		} else if len(option.Form) > 0 {
 			row.ExtrasURL = rowFormURL(from, c.Number, option.Event)
 		}
 	}
@@ -211,8 +211,8 @@ func (req *request) checkSupplement(ref string, move engine.Command) error {
 	}
 
 	var missing []string
-	for _, field := range option.Fields {
-		if field.IsAwaited && !field.Given {
+	for _, field := range option.Form {
+		if field.IsAwaited && !field.IsGiven {
 			missing = append(missing, field.Title)
 		}
 	}

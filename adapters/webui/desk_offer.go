@@ -24,9 +24,9 @@ func offerOf(c *view.ListedCase) (offer bulkOffer, principal string) {
 		switch {
 		case !option.Possible:
 		case option.Event == engine.Assign:
-			offer.Officers = choicesOf(option, casefile.OfficerField)
+			offer.Officers = choicesOf(option, engine.Officer)
 		case option.Event == engine.Forward:
-			offer.Units = choicesOf(option, casefile.UnitField)
+			offer.Units = choicesOf(option, engine.Unit)
 		case isBulkEvent(&c.Case, option) && (offer.Events == nil || deref(option.For) == principal):
 			principal = deref(option.For)
 			offer.Events = append(offer.Events, view.Choice{Value: option.Event, Title: shortTitle(option.Title)})
@@ -44,14 +44,9 @@ func isBulkEvent(c *view.Case, option *view.Option) bool {
 	return isHoldersMove(c, option) || option.Event == engine.Claim || option.Event == engine.Release
 }
 
-// choicesOf returns the choices of an option's field of one kind.
-func choicesOf(option *view.Option, kind casefile.FieldKind) []view.Choice {
-	for _, field := range option.Fields {
-		if field.Kind == kind {
-			return field.Choices
-		}
-	}
-	return nil
+// choicesOf returns the choices of an option's field, or nil if its form has no field with that key.
+func choicesOf(option *view.Option, key string) []view.Choice {
+	return deref(option.Form.Field(key)).Choices
 }
 
 // anyOffer returns what at least one of the cases allows.

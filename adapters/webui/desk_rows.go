@@ -127,7 +127,7 @@ func (b *deskBuilder) addMove(row *caseRow, c *view.ListedCase) {
 	case option != nil:
 		row.Move = b.deskButton(c, option)
 		// The button makes such a move in one click, so a second link is needed to reach its optional fields.
-		hasOnlyOptionalFields := row.Move.FormURL == "" && len(option.Fields) > 0
+		hasOnlyOptionalFields := row.Move.FormURL == "" && len(option.Form) > 0
 		if hasOnlyOptionalFields {
 			row.ExtrasURL = rowFormURL(row.Move.From, c.Number, option.Event)
 		}

@@ -333,7 +333,8 @@ func (t *trialRun) explainStep(err error, f *moveForm) (string, error) {
 		if f == nil {
 			f = &moveForm{}
 		}
-		return t.explainRefusal(&refused.Detail, f), nil
+		f.markBadFields(refused.Fields)
+		return t.explainRefusal(refused, f), nil
 	case errors.Is(t.ctx().Err(), context.DeadlineExceeded):
 		return t.say("The trial run takes too long; choose an earlier time."), nil
 	case errors.Is(err, engine.ErrInvalid) || errors.Is(err, engine.ErrNotFound):

@@ -52,9 +52,9 @@ func isHoldersMove(c *view.Case, option *view.Option) bool {
 
 // needsInput reports whether a move cannot be made by its button alone.
 func needsInput(option *view.Option) bool {
-	return slices.ContainsFunc(option.Fields, func(field view.FormField) bool {
-		isSentByButton := field.Kind == casefile.ReasonField && option.Reason != ""
-		mustBeEntered := field.Need != casefile.Optional && !isSentByButton
+	return slices.ContainsFunc(option.Form, func(field view.FormField) bool {
+		isSentByButton := field.Name == engine.Reason && option.Reason != ""
+		mustBeEntered := (field.Required || field.IsConditional) && !isSentByButton
 		return field.IsAwaited || mustBeEntered
 	})
 }
@@ -90,11 +90,30 @@ func (f *moveForm) Extras() []formField {
 	return slices.DeleteFunc(slices.Clone(f.Fields), func(field formField) bool { return !field.IsExtra() })
 }
 
-// formField is one input of a form. Name determines the part of the command that it
-// fills.
+// markBadFields shows at each field what a refusal says about it.
+func (f *moveForm) markBadFields(bad []engine.FieldError) {
+	for _, problem := range bad {
+		if field := f.field(problem.Field); field != nil {
+			field.Problem = sentence(problem.Detail)
+			f.Refusal = "" // it would say the same, as the form was loaded with the same input
+		}
+	}
+}
+
+// field returns the field for a key of the command's input, or nil.
+func (f *moveForm) field(key string) *formField {
+	if i := slices.IndexFunc(f.Fields, func(field formField) bool { return field.key == key }); i >= 0 {
+		return &f.Fields[i]
+	}
+	return nil
+}
+
+// formField is one input of a form.
 type formField struct {
+	key         string // in the command's input
 	Name, Title string
-	Hint        string
+	Hint        string // stands under the title, and has the help and the limits
+	Problem     string // why the engine has refused the input, or ""
 	Advice      string // follows the title, and says what to enter
 	Input       string // text, long, number, date, instant, file, one, many, or signed for a reason that is only shown
 	Unit        string // of a number, or ""
@@ -114,21 +133,23 @@ type formField struct {
 // Has reports whether a choice is selected.
 func (f *formField) Has(value string) bool { return slices.Contains(f.Given, value) }
 
-// IsExtra reports whether the field is optional and empty.
+// IsExtra reports whether the field is optional and empty, and was not refused.
 func (f *formField) IsExtra() bool {
-	return f.Optional && !f.IsOnPaper && len(f.Kept) == 0 && strings.Join(f.Given, "") == ""
+	isEmpty := !f.IsOnPaper && len(f.Kept) == 0 && strings.Join(f.Given, "") == ""
+	return f.Optional && isEmpty && f.Problem == ""
 }
 
-// Prefixes of field names, which say where in the command a value goes.
+// Prefixes that tell the inputs of a command from the other fields of a page's form. A key of the input follows.
 const (
 	valuePrefix    = "value."
 	numberPrefix   = "number." // a value that is a number
-	amountPrefix   = "amount."
-	childPrefix    = "child."
 	documentPrefix = "document."
 	keptPrefix     = "kept."  // the id of a file that is stored, and not handed in yet
 	onPaperPrefix  = "paper." // the check box of a document that was received on paper
 )
+
+// unprefixedKeys are the engine's own choices, whose fields are named by the key alone.
+var unprefixedKeys = []string{engine.Unit, engine.Officer, engine.Answer, engine.Lacks}
 
 // itemsField holds the documents that a supplement request names in free words.
 const itemsField = "lacks.items"
@@ -180,9 +201,7 @@ func isPossible(options []view.Option, event string) bool {
 
 // lacksInput reports whether a required field of an option was not given.
 func lacksInput(option *view.Option) bool {
-	return slices.ContainsFunc(option.Fields, func(field view.FormField) bool {
-		return field.Need == casefile.Required && !field.Given
-	})
+	return slices.ContainsFunc(option.Form, func(field view.FormField) bool { return field.Required && !field.IsGiven })
 }
 
 // findOption returns the option for an event, or nil.
@@ -230,33 +249,18 @@ func (req *request) addFields(form *moveForm, option *view.Option, given url.Val
 	}
 
 	// A move of the procedure may name the next officer or leave that open. A built-in event has no such default.
-	// Erase and HandBack are about documents that the case already has, so they cannot name new ones.
 	isProcedureMove := casefile.BuiltinTitle(option.Event).IsZero()
-	takesExtraDocuments := option.Event != engine.Erase && option.Event != engine.HandBack
-	for i := range option.Fields {
-		field := req.newField(&option.Fields[i])
+	for i := range option.Form {
+		field := req.newField(&option.Form[i])
 		field.restoreInput(given)
 
-		switch kind := option.Fields[i].Kind; {
-		case kind == casefile.OfficerField && isProcedureMove:
+		switch {
+		case field.Name == engine.Officer && isProcedureMove:
 			field.offerDefault(req.say("Nobody in particular: whoever had it last, or else the unit"))
-		case kind == casefile.ReasonField && form.Reason != "":
+		case field.key == engine.Reason && form.Reason != "":
 			field.presetReason(form.Reason, form.IsSigned)
-		case kind == casefile.ReasonField && isNumberTaken:
+		case field.key == engine.Reason && isNumberTaken:
 			field.Advice = req.say("(only if one decision covers both cases)")
-		case kind == casefile.LacksField && takesExtraDocuments:
-			// The procedure's own documents, if it has any, are ticked. Others are named in free text.
-			hasChoices := len(field.Choices) > 0
-			if hasChoices {
-				form.Fields = append(form.Fields, field)
-			}
-			field = formField{
-				Name:     itemsField,
-				Title:    req.say("Other documents, one on each line"),
-				Input:    "long",
-				Optional: hasChoices,
-				Given:    given[itemsField],
-			}
 		}
 		form.Fields = append(form.Fields, field)
 	}
@@ -304,47 +308,44 @@ func (f *formField) offerDefault(title string) {
 // newField returns the empty input for a field that the engine asks for.
 func (req *request) newField(asked *view.FormField) formField {
 	field := formField{
+		key:      asked.Name,
 		Name:     valuePrefix + asked.Name,
 		Title:    asked.Title,
+		Hint:     strings.TrimSpace(asked.Limits + " " + asked.Help),
 		Input:    "text",
-		Optional: asked.Need != casefile.Required,
+		Unit:     asked.Unit,
+		Optional: !asked.Required,
 		Choices:  asked.Choices,
-		Min:      deref(asked.Min),
-		Max:      deref(asked.Max),
+		Min:      asked.Min,
+		Max:      asked.Max,
+	}
+	if slices.Contains(unprefixedKeys, asked.Name) {
+		field.Name = asked.Name
 	}
 
-	// readFields and readDocuments tell by the name where in the command an answer goes.
-	switch asked.Kind {
-	case casefile.ReasonField:
+	switch {
+	case asked.IsDocument():
+		field.askForFiles(asked.IsAwaited)
+	case asked.Name == engine.Items:
+		field.Name = itemsField
+		field.Title = req.say("Other documents, one on each line")
 		field.Input = "long"
-	case casefile.DocumentField:
-		field.Name = documentPrefix + asked.Name
-		field.Input = "file"
-		field.OnPaper = onPaperPrefix + asked.Name
-		field.IsAwaited = asked.IsAwaited
-		// A document that the applicant was asked for is not shown as optional, even if the move can do without it.
-		field.Optional = field.Optional && !asked.IsAwaited
-		// The office's own papers are not received, so they need no box "received on paper". A required one keeps
-		// the box, because otherwise the move could not be made without a file.
-		isWrittenByOffice := asked.Name == procedure.Draft || asked.Name == procedure.Signed
-		if field.Optional && isWrittenByOffice {
-			field.OnPaper = ""
-		}
-	case casefile.LacksField:
-		field.Name = "lacks"
+	case asked.Type == view.TypeArray:
 		field.Input = "many"
-	case casefile.AmountField:
-		field.Name = amountPrefix + asked.Name
-	case casefile.UnitField:
-		field.Name = "unit"
-	case casefile.ChildUnitField:
-		field.Name = childPrefix + asked.Name
-	case casefile.OfficerField:
-		field.Name = "officer"
-	case casefile.AnswerField:
-		field.Name = "answer"
-	case casefile.ValueField:
-		req.adaptToType(&field, asked)
+	case asked.IsLong:
+		field.Input = "long"
+	case asked.Format == view.DateFormat:
+		field.Input = "date"
+	case asked.Format == view.DateTimeFormat:
+		// The input takes whole minutes. Round both bounds inwards, so that it allows nothing outside them.
+		field.Input = "instant"
+		field.Min = req.localMinute(field.Min, time.Minute-calendar.Tick)
+		field.Max = req.localMinute(field.Max, 0)
+	case asked.Type == view.TypeBoolean:
+		field.IsYesOrNo = true
+	case isNumber(asked):
+		field.Name = numberPrefix + asked.Name
+		field.Input = "number"
 	}
 
 	if len(field.Choices) > 0 && field.Input != "many" {
@@ -353,28 +354,24 @@ func (req *request) newField(asked *view.FormField) formField {
 	return field
 }
 
-// adaptToType turns the text input for a value into the input that suits the value's type.
-func (req *request) adaptToType(field *formField, asked *view.FormField) {
-	switch valueType := procedure.Type(*asked.Type); valueType {
-	case procedure.Integer, procedure.Money, procedure.Decimal:
-		field.Name = numberPrefix + asked.Name
-		field.Input = "number"
-		// Money has no currency of its own, so one is shown only in Viet Nam, and not if the title already names it.
-		currency := req.say("VND")
-		isInVND := valueType == procedure.Money && req.cal.Zone().IsVietnam()
-		if isInVND && !strings.Contains(asked.Title, "("+currency+")") {
-			field.Unit = currency
-		}
-	case procedure.Date:
-		field.Input = "date"
-	case procedure.Instant:
-		// The input takes whole minutes. Round both bounds inwards, so that it allows nothing outside them.
-		field.Input = "instant"
-		field.Min = req.localMinute(field.Min, time.Minute-calendar.Tick)
-		field.Max = req.localMinute(field.Max, 0)
-	case procedure.Boolean:
-		field.IsYesOrNo = true
-		field.Choices = []view.Choice{{Value: "true", Title: req.say("Yes")}, {Value: "false", Title: req.say("No")}}
+// isNumber reports whether a field asks for a numeric value. The choice of an answer is an integer too, but no value.
+func isNumber(field *view.FormField) bool {
+	return field.ValueType != "" && (field.Type == view.TypeInteger || field.Type == view.TypeNumber)
+}
+
+// askForFiles turns the field into that of a document. isAwaited says that the applicant was asked for it.
+func (f *formField) askForFiles(isAwaited bool) {
+	f.Name = documentPrefix + f.key
+	f.Input = "file"
+	f.IsAwaited = isAwaited
+	// A document that the applicant was asked for is not shown as optional, even if the move can do without it.
+	f.Optional = f.Optional && !isAwaited
+
+	// The office's own papers are not received, so they need no box "received on paper". A required one keeps the box,
+	// because otherwise the move could not be made without a file.
+	isWrittenByOffice := f.key == procedure.Draft || f.key == procedure.Signed
+	if !f.Optional || !isWrittenByOffice {
+		f.OnPaper = onPaperPrefix + f.key
 	}
 }
 
@@ -401,28 +398,16 @@ func readFields(cmd *engine.Command, form url.Values) {
 			cmd.Input[name] = text
 		case engine.Lacks:
 			cmd.Input[name] = values
-			if cmd.Event == engine.Erase { // its form offers the values to erase as this choice
-				cmd.Input[engine.Field] = values
-				delete(cmd.Input, name)
-			}
 		case itemsField:
 			cmd.Input[engine.Items] = slices.Collect(strings.Lines(text))
 		}
 
-		for namePrefix, keyPrefix := range keyPrefixes {
-			if rest, ok := strings.CutPrefix(name, namePrefix); ok && text != "" {
-				cmd.Input[keyPrefix+rest] = text
+		for _, prefix := range []string{valuePrefix, numberPrefix} {
+			if key, ok := strings.CutPrefix(name, prefix); ok && text != "" {
+				cmd.Input[key] = text
 			}
 		}
 	}
-}
-
-// keyPrefixes maps the prefix of a field's name to that of its key in the input of a command.
-var keyPrefixes = map[string]string{
-	valuePrefix:  "",
-	numberPrefix: "",
-	amountPrefix: casefile.ExtendPrefix,
-	childPrefix:  casefile.UnitPrefix,
 }
 
 // readDocuments adds the documents of a form to the input that readFields has made, and returns their names.
@@ -451,11 +436,10 @@ func keptFiles(ids []string) (files []view.Choice) {
 
 // commandFields returns the fields of a form that belong to the command itself.
 func commandFields(form url.Values) url.Values {
-	unprefixed := []string{"unit", "officer", "lacks", "answer"}
 	fields := url.Values{}
 	for name, values := range form {
 		hasPrefix := strings.Contains(name, ".")
-		if hasPrefix || slices.Contains(unprefixed, name) {
+		if hasPrefix || slices.Contains(unprefixedKeys, name) {
 			fields[name] = values
 		}
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/adapters/render"
+	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -167,4 +168,6 @@ type banner struct {
 	Undo      *moveButton
 	// ReceiptURL is set if the action has issued a receipt, or corrected a case that has one.
 	ReceiptURL string
+	// badFields are the inputs that a refusal names, for a page that builds its form anew.
+	badFields []engine.FieldError
 }

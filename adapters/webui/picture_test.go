@@ -22,10 +22,10 @@ import (
 	"github.com/motcua/motcua/adapters/webui"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/signin"
+	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -131,17 +131,19 @@ func (act *fixture) fileAs(officer, name, applicant string) string {
 	ward := act.in("phuong-hoan-kiem")
 	doc, err := ward.Options(act.t.Context(), "", o)
 	act.check(err)
-	for _, f := range doc.Options[0].Fields {
+	for _, f := range doc.Options[0].Form {
 		switch {
-		case f.Need == casefile.Optional:
-		case f.Kind == casefile.DocumentField:
+		case !f.Required && !f.IsConditional:
+		case f.IsDocument():
 			attachment, err := act.Operator().Upload(act.t.Context(), strings.NewReader(f.Name+applicant))
 			act.check(err)
 			o.Input[f.Name] = attachment.ID
+		case f.Type == view.TypeBoolean:
+			o.Input[f.Name] = false
 		case len(f.Choices) > 0:
 			o.Input[f.Name] = f.Choices[0].Value
 		default:
-			o.Input[f.Name] = map[procedure.Type]string{procedure.String: applicant, procedure.Boolean: "false"}[procedure.Type(*f.Type)]
+			o.Input[f.Name] = map[procedure.Type]string{procedure.String: applicant}[f.ValueType]
 			if o.Input[f.Name] == "" {
 				o.Input[f.Name] = "2"
 			}

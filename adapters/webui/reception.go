@@ -53,9 +53,10 @@ func (p *reception) ProcedureURL(name string) string {
 	return buildURL("/reception", params)
 }
 
-// IsUnusual reports whether the user has filled in something that is folded away at first.
+// IsUnusual reports whether the user has filled in, or must mend, something that is folded away at first.
 func (p *reception) IsUnusual() bool {
-	return p.Received != "" || slices.ContainsFunc(p.Circumstances, func(f formField) bool { return f.Has("true") })
+	mustShow := func(f formField) bool { return f.Has("true") || f.Problem != "" }
+	return p.Received != "" || slices.ContainsFunc(p.Circumstances, mustShow)
 }
 
 // procedureCookie remembers the last procedure used.
@@ -502,7 +503,8 @@ func (req *request) renderRefusedOpening(name string, cause error) error {
 	refused, isRefused := errors.AsType[*engine.RefusedError](cause)
 	switch {
 	case isRefused:
-		notice.Text = req.explainRefusal(&refused.Detail, form)
+		form.markBadFields(refused.Fields)
+		notice.Text = req.explainRefusal(refused, form)
 	case errors.Is(cause, engine.ErrConflict): // the form's command id was used with other content
 		notice.Text = req.say("Nothing was recorded: this page was already used to receive a different case. If this is a new case, click the button again.")
 	default:

@@ -113,7 +113,7 @@ func init() {
 		{
 			event: EventErase, title: i18n.T("Erase personal data"), group: ordinaryWork, by: byHead, needs: reason,
 			hasOwnInput: true, // because its Documents name what to erase, and are not handed in
-			authorise:   (*decider).authoriseErase, take: (*decider).erase,
+			authorise:   (*decider).authoriseErase, take: (*decider).erase, form: (*decider).eraseForm,
 		},
 		{
 			event: EventAnswer, title: i18n.T("Answer a finding"), group: ordinaryWork, by: byRespondent, needs: reason,

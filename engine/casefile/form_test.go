@@ -1,8 +1,10 @@
 package casefile
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -150,24 +152,24 @@ func fillIn(r *rapid.T, cmd *Command, f *Field, now time.Time) {
 	if len(f.Choices) > 0 {
 		text = rapid.SampledFrom(f.Choices).Draw(r, f.Name).Value
 	}
-	switch f.Kind {
-	case DocumentField:
+	switch f.kind {
+	case documentField:
 		cmd.Documents = append(cmd.Documents, Document{Name: f.Name, Commitment: committed(f.Name)})
-	case LacksField:
+	case lacksField:
 		cmd.Lacks = []string{text}
-	case AmountField:
+	case amountField:
 		l, err := calendar.ParseLimit(f.Max)
 		if err != nil {
 			r.Fatalf("%s: %v", f.Name, err)
 		}
 		l.N = rapid.Int64Range(min(1, l.N), l.N).Draw(r, f.Name)
 		cmd.Amounts = append(cmd.Amounts, Amount{Clock: f.Name, Limit: l})
-	case UnitField:
+	case unitField:
 		cmd.Unit = text
 		cmd.Request.Unit = text
-	case ChildUnitField:
+	case childUnitField:
 		cmd.Units = append(cmd.Units, ChildUnit{f.Name, text})
-	case OfficerField:
+	case officerField:
 		cmd.Officer = text
 	default:
 		if f.Name == StatedName { // the engine parses this value, so it is no input of the procedure
@@ -217,7 +219,9 @@ func drawText(r *rapid.T, f *Field, now time.Time) string {
 	from := now.Add(-400 * day)
 	switch f.Type {
 	case procedure.Integer, procedure.Money:
-		return fmt.Sprint(rapid.Int64Range(0, 1<<40).Draw(r, f.Name))
+		least, _ := strconv.ParseInt(cmp.Or(f.Min, "0"), 10, 64)
+		most, _ := strconv.ParseInt(cmp.Or(f.Max, "1099511627776"), 10, 64)
+		return fmt.Sprint(rapid.Int64Range(least, most).Draw(r, f.Name))
 	case procedure.PersonalNumber:
 		return fmt.Sprintf("001090%06d", rapid.IntRange(1, 999999).Draw(r, f.Name))
 	case procedure.Boolean:
@@ -233,5 +237,10 @@ func drawText(r *rapid.T, f *Field, now time.Time) string {
 		}
 		return from.Add(time.Duration(rapid.Int64Range(0, int64(600*day)).Draw(r, f.Name))).Format(time.RFC3339Nano)
 	}
-	return strings.Repeat("ă", rapid.IntRange(1, max(f.MaxBytes, 20)/2).Draw(r, f.Name))
+	least, most := 1, 10
+	if f.Declared != nil {
+		least, most = f.Declared.Length()
+		least = max(least, 1)
+	}
+	return strings.Repeat("ă", rapid.IntRange(least, most).Draw(r, f.Name))
 }

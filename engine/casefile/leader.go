@@ -368,7 +368,7 @@ func (d *decider) askForm(o *Option, refused error, _ time.Time) error {
 
 // reviewForm puts the choice of the answer at the top of the form that accepts or returns one. It passes refused on.
 func (d *decider) reviewForm(o *Option, refused error, _ time.Time) error {
-	field := Field{Name: AnswerName, Title: labelAnswer, Kind: AnswerField, Need: Required, Filled: d.cmd.Answer != 0}
+	field := Field{Name: AnswerName, Title: labelAnswer, kind: answerField, Need: Required, Filled: d.cmd.Answer != 0}
 	for _, seq := range d.reviewable(o.For) {
 		value := strconv.FormatInt(seq, 10)
 		field.Choices = append(field.Choices, Choice{value, i18n.T("entry %s", value)})

@@ -51,7 +51,7 @@ func (d *decider) askRequestForm(o *Option, refused error, now time.Time) error 
 	named := d.cmd.Request.Name
 	if declared := d.askableRequest(named); declared != nil {
 		if units := d.unitsToAsk(declared); len(units) > 1 {
-			fields = append(fields, d.unitField(UnitName, labelUnit, UnitField, units, d.cmd.Request.Unit))
+			fields = append(fields, d.unitField(UnitName, labelUnit, unitField, units, d.cmd.Request.Unit))
 		}
 	} else if d.m.Advisory() != nil {
 		due := d.requestDueField(now)
@@ -151,7 +151,7 @@ func (d *decider) openRequestChoices(passes func(*Child) bool) (choices []Choice
 // requestField returns the required choice of RequestChange.Name.
 func (d *decider) requestField(title i18n.Text, choices []Choice) Field {
 	return Field{
-		Name: RequestName, Title: title, Kind: ValueField, Type: procedure.String, Need: Required,
+		Name: RequestName, Title: title, kind: valueField, Type: procedure.String, Need: Required,
 		Filled: d.cmd.Request.Name != "", Choices: choices,
 	}
 }
@@ -165,7 +165,7 @@ func (d *decider) requestDueField(after time.Time) Field {
 	}
 
 	return Field{
-		Name: RequestDue, Title: labelRequestDue, Kind: ValueField, Type: procedure.Date, Need: Required,
+		Name: RequestDue, Title: labelRequestDue, kind: valueField, Type: procedure.Date, Need: Required,
 		Filled: d.cmd.Request.Due != 0, Min: first.String(),
 	}
 }

@@ -33,7 +33,7 @@ func (d *decider) checkResultNumber(draft *Entry) error {
 // addReasonForNumber adds the reason to the form of a move whose number is taken, unless the form has it already.
 func (d *decider) addReasonForNumber(option *Option, now time.Time) {
 	isTaken := d.cmd.NumberTakenBy != "" && d.hasInput(procedure.ResultNumber)
-	hasReason := slices.ContainsFunc(option.Fields, func(f Field) bool { return f.Kind == ReasonField })
+	hasReason := slices.ContainsFunc(option.Fields, func(f Field) bool { return f.kind == reasonField })
 	if !isTaken || hasReason {
 		return
 	}

@@ -189,7 +189,7 @@ func (d *decider) rulingForm(o *Option, refused error, now time.Time) error {
 	if request.Revokes != 0 {
 		o.Title = i18n.T("Revoke the ruling")
 		fields = []Field{{
-			Name: RulingRevoke, Title: labelRevoke, Kind: ValueField, Type: procedure.Integer,
+			Name: RulingRevoke, Title: labelRevoke, kind: valueField, Type: procedure.Integer,
 			Need: Required, Filled: true,
 		}}
 	} else {
@@ -203,8 +203,8 @@ func (d *decider) rulingForm(o *Option, refused error, now time.Time) error {
 
 // termFields returns the fields for the terms of a ruling.
 func (d *decider) termFields(given *Ruling, now time.Time) []Field {
-	bound := Field{Kind: ValueField, Type: procedure.Instant, Need: Required, Max: now.UTC().Format(time.RFC3339Nano)}
-	name := Field{Kind: ValueField, Type: procedure.String, Need: Optional}
+	bound := Field{kind: valueField, Type: procedure.Instant, Need: Required, Max: now.UTC().Format(time.RFC3339Nano)}
+	name := Field{kind: valueField, Type: procedure.String, Need: Optional}
 	field := func(f Field, name string, title i18n.Text, isFilled bool) Field {
 		f.Name = name
 		f.Title = title

@@ -212,9 +212,14 @@ func textIllTyped(f *procedure.Field) i18n.Text {
 	case procedure.Enum:
 		want = i18n.T("one of: %s", strings.Join(f.Values, ", "))
 	case procedure.String:
-		want = i18n.T("text of at most %d bytes", maxTextBytes)
+		_, most := f.Length()
+		want = i18n.T("text of at most %d characters", most)
 	}
 	return i18n.T("«%s» must be %s", f.Title, want)
+}
+
+func textOutOfLimits(f *procedure.Field, fault i18n.Text) i18n.Text {
+	return i18n.T("«%s» %s", f.Title, fault)
 }
 
 func textUnreadable(f *procedure.Field) i18n.Text {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
 )
@@ -174,7 +175,7 @@ func (d *decider) forward(e *Entry) error {
 // the actor, or nil.
 func (d *decider) forwardForm(o *Option, refused error, now time.Time) error {
 	targets := forwardTargets(d.m, d.view, d.m.State(d.c.State), d.c)
-	field := d.unitField(UnitName, labelUnit, UnitField, targets, d.cmd.Unit)
+	field := d.unitField(UnitName, labelUnit, unitField, targets, d.cmd.Unit)
 	o.Fields = append(o.Fields, field)
 	if refused != nil {
 		return refused
@@ -321,6 +322,20 @@ func (d *decider) questionsTo(person string) []Question {
 		}
 	}
 	return questions
+}
+
+// eraseForm puts the choice of what to erase at the top of the form, and passes refused on. The field has no choices,
+// because only the caller knows which personal values remain.
+func (d *decider) eraseForm(o *Option, refused error, _ time.Time) error {
+	o.Fields = slices.Insert(o.Fields, 0, Field{
+		Name:   FieldName,
+		Title:  i18n.T("What to erase"),
+		kind:   valueField,
+		Type:   procedure.String,
+		Need:   Required,
+		Filled: len(d.cmd.Documents) > 0,
+	})
+	return refused
 }
 
 // erase completes and emits the draft of a person's command to erase personal values.

@@ -17,7 +17,7 @@ import (
 )
 
 var page = template.Must(template.New("").Parse(`<h1>{{.Title}}</h1><form method="post">
-{{range .Fields}}<label>{{.Title}} <input name="{{.Name}}" {{if eq (print .Need) "required"}}required{{end}}></label>
+{{range .Form}}<label>{{.Title}} <input name="{{.Name}}" {{if .Required}}required{{end}}></label>
 {{end}}<button>{{.Title}}</button></form>
 `))
 

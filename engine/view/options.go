@@ -4,7 +4,6 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/casefile"
 )
 
 // Option is a command that can be tried now.
@@ -23,13 +22,11 @@ type Option struct {
 	By []string `json:"by"`
 	// ByTitles describes each element of By in words.
 	ByTitles []string `json:"by_titles"`
-	// Needs lists the names of its inputs. Those that end in "?" are optional.
-	Needs []string `json:"needs"`
 	// For is whom the caller would act for: an officer's id or "applicant". It is null if they would
 	// act for themselves.
 	For *string `json:"for"`
-	// Fields are the inputs of its form, given the values filled in so far.
-	Fields []FormField `json:"fields"`
+	// Form describes its input, given the values filled in so far.
+	Form Form `json:"form"`
 	// Possible reports whether the caller can do it, once all required fields are given.
 	Possible bool `json:"possible"`
 	// Refusal says why it is not possible. It is null if it is.
@@ -57,34 +54,6 @@ type Option struct {
 	IsSpent bool `json:"spent,omitempty"`
 	// IsApology reports that the move issues an apology with a new date.
 	IsApology bool `json:"apology,omitempty"`
-}
-
-// FormField is one input of a form.
-type FormField struct {
-	Name  string             `json:"name"`  // the name of the value, document, clock or child case that is asked for
-	Title string             `json:"title"` // its label, in the reader's language
-	Kind  casefile.FieldKind `json:"kind"`  // what is asked for, and so which part of the command carries it
-	Type  *string            `json:"type"`  // the type of a value; null for other kinds
-	Need  casefile.FieldNeed `json:"need"`  // whether it must be filled in
-	Given bool               `json:"given"` // whether the draft of the command already fills it in
-	// Choices are the only values that are accepted. They are null if any value of the type is.
-	Choices []Choice `json:"choices" nullable:"true"`
-	// Min is the least date, time or amount allowed, written like the value, or null.
-	Min *string `json:"min"`
-	// Max is the greatest date, time or amount allowed, written like the value, or null.
-	Max      *string `json:"max"`
-	MaxBytes int     `json:"max_bytes,omitempty"` // the longest text allowed, in bytes of UTF-8; omitted if unbounded
-	// IsAwaited reports that this is a document that the applicant was asked for and has not supplied yet.
-	IsAwaited bool `json:"awaited,omitempty"`
-	// Granted is the extension that an amount in a correction would replace, in the reader's language.
-	// It is omitted for other fields.
-	Granted string `json:"granted,omitempty"`
-}
-
-// Choice is a possible value of a field.
-type Choice struct {
-	Value string `json:"value"` // what to send in the command
-	Title string `json:"title"` // what to show to people
 }
 
 // Options lists the commands for a case, or for opening one.

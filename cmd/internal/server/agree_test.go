@@ -206,11 +206,8 @@ func matches(pattern *regexp.Regexp, response *httptest.ResponseRecorder) []stri
 
 // formBody is the part of a request to the API that fills in a form.
 type formBody struct {
-	For     string            `json:"for,omitempty"`
-	Values  map[string]string `json:"values,omitempty"`
-	Unit    string            `json:"unit,omitempty"`
-	Officer string            `json:"officer,omitempty"`
-	Answer  int64             `json:"answer,omitempty"`
+	For   string            `json:"for,omitempty"`
+	Input map[string]string `json:"input,omitempty"`
 }
 
 // openingBody is the request that opens a case.
@@ -229,8 +226,8 @@ func (w *town) open(t *rapid.T) {
 	if len(w.cases) == 2 {
 		t.Skip()
 	}
-	opening := openingBody{Procedure: "permit", formBody: formBody{Unit: "land", Values: map[string]string{
-		"owner": "Nguyen " + w.secret(), "phone": w.secret(), "floors": rapid.SampledFrom([]string{"1", "3"}).Draw(t, "floors"),
+	opening := openingBody{Procedure: "permit", formBody: formBody{Input: map[string]string{
+		"unit": "land", "owner": "Nguyen " + w.secret(), "phone": w.secret(), "floors": rapid.SampledFrom([]string{"1", "3"}).Draw(t, "floors"),
 	}}}
 	w.cases = append(w.cases, decode[view.Answer](w, w.send("xa-a/an", "/api/v1/cases", opening)).Number)
 }
@@ -261,7 +258,7 @@ func (w *town) try(t *rapid.T) {
 	// What a correction replaces decides whether it must wait for another. The next unit decides which officers can be named.
 	// The period of a ruling decides who may make it. The office to ask decides whether a date is needed.
 	dependsOnInput := casefile.IsCorrection(option.Event) || option.Event == engine.Rule ||
-		casefile.ManagesRequest(option.Event) || (command.Unit != "" && command.Officer != "")
+		casefile.ManagesRequest(option.Event) || (command.Input[engine.Unit] != "" && command.Input[engine.Officer] != "")
 	if option.Possible && dependsOnInput {
 		option = decode[view.Options](w, w.send(reader, "/api/v1"+path+"/options", command)).Options[0]
 	}
@@ -279,32 +276,23 @@ func (w *town) try(t *rapid.T) {
 
 // fill fills in the form of a move, for the API and for the page.
 func (w *town) fill(t *rapid.T, option *view.Option) (commandBody, url.Values) {
-	command, form := commandBody{Event: option.Event, formBody: formBody{Values: map[string]string{}}}, url.Values{"do": {option.Event}}
+	command, form := commandBody{Event: option.Event, formBody: formBody{Input: map[string]string{}}}, url.Values{"do": {option.Event}}
 	if option.For != nil {
 		command.For = *option.For
 		form.Set("for", command.For)
 	}
-	for _, f := range option.Fields {
-		if f.Name == engine.DuplicateOf {
+	for _, f := range option.Form {
+		if f.Name == engine.DuplicateOf || f.Name == engine.Items {
 			continue
 		}
+		var value string
 		if len(f.Choices) == 0 {
-			command.Values[f.Name] = w.valueFor(&f)
-			form.Set("value."+f.Name, command.Values[f.Name])
-			continue
+			value = w.valueFor(&f)
+		} else {
+			value = rapid.SampledFrom(f.Choices).Draw(t, f.Name).Value
 		}
-		choice := rapid.SampledFrom(f.Choices).Draw(t, f.Name).Value
-		switch form.Set(string(f.Kind), choice); f.Kind {
-		case casefile.ValueField:
-			command.Values[f.Name] = choice
-			form.Set("value."+f.Name, choice)
-		case casefile.UnitField:
-			command.Unit = choice
-		case casefile.OfficerField:
-			command.Officer = choice
-		case casefile.AnswerField:
-			command.Answer, _ = strconv.ParseInt(choice, 10, 64) // a wrong one is refused
-		}
+		command.Input[f.Name] = value
+		form.Set("value."+f.Name, value)
 	}
 	return command, form
 }
@@ -315,11 +303,11 @@ func (w *town) valueFor(f *view.FormField) string {
 	case f.Name == engine.Stated, f.Name == casefile.RulingFrom:
 		return "2026-11-13T15:00" // the Friday before the first case
 	case f.Name == casefile.RulingTo:
-		return *f.Max
+		return f.Max
 	case f.Name == casefile.RulingHeldBy: // it has no choices, so nobody has held the case
 		return ""
 	case f.Name == casefile.RequestDue:
-		return *f.Min
+		return f.Min
 	case f.Name == "floors":
 		w.secrets++
 		return strconv.Itoa(3 + w.secrets)

@@ -133,47 +133,50 @@ func (w *world) mark(wr *write, field string) string {
 // fill fills in a form: the fields that the step has as arguments, and all that are required.
 func (w *world) fill(wr *write, option *view.Option) formBody {
 	form := formBody{For: deref(option.For), Input: map[string]any{}}
-	for _, f := range option.Fields {
+	for _, f := range option.Form {
 		given := wr.step.get(argumentFor(&f))
-		if option.Event == engine.Rule && wr.step.has(casefile.RulingRevoke) && f.Kind == casefile.ValueField {
+		if option.Event == engine.Rule && wr.step.has(casefile.RulingRevoke) && f.ValueType != "" {
 			form.Input[casefile.RulingRevoke] = wr.step.get(casefile.RulingRevoke) // in place of the terms
 			continue
 		}
-		if given == "" && f.Need != casefile.Required {
+		if given == "" && !f.Required {
 			continue
 		}
 		if given == "" && len(f.Choices) > 0 {
 			given = f.Choices[0].Value
 		}
-		switch f.Kind {
-		case casefile.UnitField, casefile.OfficerField, casefile.AnswerField, casefile.LacksField:
-			form.Input[string(f.Kind)] = given
-		case casefile.ChildUnitField:
-			form.Input[engine.UnitKey(f.Name)] = given
-		case casefile.AmountField:
-			form.Input[engine.ExtendKey(f.Name)] = strings.ReplaceAll(given, "_", " ")
-		case casefile.DocumentField:
+		switch {
+		case isExtension(f):
+			form.Input[f.Name] = strings.ReplaceAll(given, "_", " ")
+		case f.IsDocument():
 			form.Input[f.Name] = documentID(w.document(wr, f.Name))
-		case casefile.ValueField, casefile.ReasonField:
+		case f.ValueType != "", f.Name == engine.Reason:
 			form.Input[f.Name] = w.value(wr, &f, given)
+		default:
+			form.Input[f.Name] = given
 		}
 	}
 	return form
 }
 
+func isExtension(f view.FormField) bool { return strings.HasPrefix(f.Name, casefile.ExtendPrefix) }
+
 // argumentFor returns the key of the argument that fills in a field.
 func argumentFor(f *view.FormField) string {
-	if f.Kind == casefile.ValueField || f.Kind == casefile.ReasonField || f.Kind == casefile.DocumentField {
-		return f.Name
+	switch {
+	case isExtension(*f):
+		return "amount"
+	case strings.HasPrefix(f.Name, casefile.UnitPrefix):
+		return "child_unit"
 	}
-	return string(f.Kind)
+	return f.Name
 }
 
 // value returns what to enter in a field. A stated time is given as the time before the latest that is allowed.
 func (w *world) value(wr *write, f *view.FormField, given string) string {
 	switch {
 	case f.Name == engine.Stated:
-		latest, err := time.Parse(time.RFC3339Nano, cmp.Or(deref(f.Max), w.now.Format(time.RFC3339Nano)))
+		latest, err := time.Parse(time.RFC3339Nano, cmp.Or(f.Max, w.now.Format(time.RFC3339Nano)))
 		w.check(err)
 		return latest.Add(-cmp.Or(wr.step.duration(f.Name), time.Hour)).Format(time.RFC3339)
 	case f.Name == casefile.RulingFrom: // both ends of a ruling's period are given as the time before now
@@ -186,7 +189,7 @@ func (w *world) value(wr *write, f *view.FormField, given string) string {
 		return given
 	case f.Name == "place":
 		return cmp.Or(given, wardB)
-	case deref(f.Type) == "integer":
+	case f.ValueType == procedure.Integer:
 		return cmp.Or(given, "1")
 	case f.Name == "extract": // it is not personal
 		return fmt.Sprint("extract of step ", w.index+1)
@@ -289,15 +292,15 @@ func (w *world) drawOption(d dice, s step, label string, keep func(*view.Option)
 
 // drawArguments chooses among the inputs of a form.
 func drawArguments(d dice, s step, option *view.Option) step {
-	optional := filter(option.Fields, func(f view.FormField) bool {
-		return f.Need != casefile.Required && f.Kind != casefile.AmountField
+	optional := filter(option.Form, func(f view.FormField) bool {
+		return !f.Required && !isExtension(f) && f.Name != engine.Items
 	})
 	surely := pick(d, optional...).Name // a correction must replace something
-	for _, f := range option.Fields {
+	for _, f := range option.Form {
 		switch key := argumentFor(&f); {
 		case f.Name == casefile.RequestDue:
 			s = s.with(key, drawDue(d, s))
-		case f.Name == engine.DuplicateOf, f.Kind == casefile.AmountField, f.Need != casefile.Required && f.Name != surely && !d.oneIn(3):
+		case f.Name == engine.DuplicateOf, f.Name == engine.Items, isExtension(f), !f.Required && f.Name != surely && !d.oneIn(3):
 		case f.Name == "place":
 			s = s.with(key, pick(d, places...))
 		case len(f.Choices) > 0:
@@ -308,9 +311,9 @@ func drawArguments(d dice, s step, option *view.Option) step {
 			s = s.with(key, pick(d, "26h", "72h", "720h"))
 		case f.Name == casefile.RulingTo:
 			s = s.with(key, d.maybe(2, "1h"))
-		case deref(f.Type) == "integer":
+		case f.ValueType == procedure.Integer:
 			s = s.with(key, 1+d.IntN(4))
-		case f.Need != casefile.Required:
+		case !f.Required:
 			s = s.with(key, "yes")
 		}
 	}
@@ -359,9 +362,9 @@ func (w *world) prepareCommand(s step) *write {
 	if got := w.call(wr.by, http.MethodPost, address+"/options", command); got.ok() {
 		wr.offered = &decode[view.Options](w, got).Options[0]
 		// An optional field that is filled in can make others required. The option is possible only once those are given too.
-		wr.offered.Possible = wr.offered.Possible && !slices.ContainsFunc(wr.offered.Fields, func(f view.FormField) bool {
-			wasRequired := slices.ContainsFunc(c.Next[i].Fields, func(first view.FormField) bool { return first.Name == f.Name && first.Need == casefile.Required })
-			return f.Need == casefile.Required && !f.Given && !wasRequired
+		wr.offered.Possible = wr.offered.Possible && !slices.ContainsFunc(wr.offered.Form, func(f view.FormField) bool {
+			wasRequired := slices.ContainsFunc(c.Next[i].Form, func(first view.FormField) bool { return first.Name == f.Name && first.Required })
+			return f.Required && !f.IsGiven && !wasRequired
 		})
 	}
 	wr.path, wr.body = "/api/v1"+address+"/commands", command
@@ -482,10 +485,10 @@ func drawBatch(w *world, d dice, s step) (step, bool) {
 	if len(labels) < 2 {
 		return s, false
 	}
-	shared := []casefile.FieldKind{casefile.ReasonField, casefile.UnitField, casefile.OfficerField}
+	shared := []string{engine.Reason, engine.Unit, engine.Officer}
 	return w.drawOption(d, s.with("after", labels[1]), labels[0], func(o *view.Option) bool {
-		needsMore := slices.ContainsFunc(o.Fields, func(f view.FormField) bool {
-			return f.Need == casefile.Required && !slices.Contains(shared, f.Kind)
+		needsMore := slices.ContainsFunc(o.Form, func(f view.FormField) bool {
+			return f.Required && !slices.Contains(shared, f.Name)
 		})
 		return o.Possible && !needsMore && (isMove(o.Event) || slices.Contains(routingEvents, o.Event))
 	})
@@ -512,7 +515,7 @@ func (w *world) sendBatch(s step) {
 			continue
 		}
 		cmd.For = deref(option.For)
-		if slices.ContainsFunc(option.Fields, func(f view.FormField) bool { return f.Kind == casefile.ReasonField }) {
+		if option.Form.Field(engine.Reason) != nil {
 			cmd.Input[engine.Reason] = "For both cases" // no marker, because an erasure concerns one case
 		}
 	}

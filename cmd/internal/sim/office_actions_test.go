@@ -67,7 +67,7 @@ func (w *world) isAskedOfGuard(c *view.CaseDetail) (hasHeld bool) {
 func drawExtension(w *world, d dice, s step) (step, bool) {
 	label := pick(d, w.labelsOf(func(c *view.CaseDetail) bool { return c.Procedure == "permit" })...)
 	s, ok := w.drawOption(d, s, label, func(o *view.Option) bool {
-		hasAmount := slices.ContainsFunc(o.Fields, func(f view.FormField) bool { return f.Kind == casefile.AmountField })
+		hasAmount := slices.ContainsFunc(o.Form, isExtension)
 		return o.Possible && hasAmount
 	})
 

@@ -92,7 +92,7 @@ var onlyImports = map[string][]string{
 	"adapters/render":    slices.Concat(viewAndPure, responseUsers["adapters/render"]),
 }
 
-var viewAndPure = slices.Concat([]string{"engine/view", "engine/view/swimlane"}, pure)
+var viewAndPure = slices.Concat([]string{"engine/view", "engine/view/form", "engine/view/swimlane"}, pure)
 
 // frontEnds parse a request, call a client and render the response. They are the only adapters that may
 // import package engine or, apart from responseUsers, a feature.

@@ -1,4 +1,5 @@
-// Package attachment makes sure that all engines on one store keep their uploaded files in the same place.
+// Package attachment makes sure that all engines on one store keep their uploaded files in the same place. It also
+// reads the type of a file from its bytes.
 //
 // The first engine leaves a mark, a small file with a random name, among the attachments, and records
 // that name in the store. An engine that cannot find the mark has another folder or bucket, or one that

@@ -63,13 +63,13 @@ func (svc *Service) sharesProvince(ctx context.Context, own, other string) (bool
 
 // AddDistrictChoices gives its choices to each field of the type district in the forms of a case of the district own.
 func (svc *Service) AddDistrictChoices(
-	ctx context.Context, own string, lang i18n.Lang, forms []view.Option,
+	ctx context.Context, own string, lang i18n.Lang, options []view.Option,
 ) (err error) {
 	var choices []view.Choice // read only if a form needs them
-	for _, form := range forms {
-		for i := range form.Fields {
-			field := &form.Fields[i]
-			if field.Type == nil || *field.Type != string(procedure.District) {
+	for _, option := range options {
+		for i := range option.Form {
+			field := &option.Form[i]
+			if field.ValueType != procedure.District {
 				continue
 			}
 

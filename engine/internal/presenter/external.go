@@ -251,8 +251,7 @@ func (d *ExternalCase) Options(officer string) []view.Option {
 		ByTitles: []string{d.say("a head of or above the holding unit")},
 		Builtin:  true,
 		Possible: true,
-		Needs:    []string{},
-		Fields:   []view.FormField{},
+		Form:     view.Form{},
 	}}
 }
 

@@ -3,9 +3,7 @@ package presenter
 import (
 	"cmp"
 	"slices"
-	"strconv"
 
-	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/history"
@@ -85,8 +83,7 @@ func (c *Case) option(o *casefile.Option, needs []procedure.Need) view.Option {
 		By:       nonNil(o.By),
 		For:      orNull(o.For),
 		ByTitles: mapSlice(o.By, func(by string) string { return c.actorTitle(o, by) }),
-		Needs:    mapSlice(o.Needs, func(n procedure.Need) string { return n.Name + textIf(n.Optional, "?") }),
-		Fields:   mapSlice(o.Fields, c.formField),
+		Form:     c.form(o, needs),
 		Possible: o.Refusal == nil,
 		IsSpent:  o.IsSpent,
 	}
@@ -104,57 +101,6 @@ func (c *Case) option(o *casefile.Option, needs []procedure.Need) view.Option {
 	// The officers and rulings to choose from are found in History. Without it, the form does not get them.
 	if casefile.IsRuling(c.Machine, c.File, o.Event) && c.History != nil {
 		c.addRulingChoices(&doc)
-	}
-
-	position := func(f *view.FormField) int {
-		return indexOrLen(needs, func(n procedure.Need) bool { return n.Name == f.Name })
-	}
-	slices.SortStableFunc(doc.Fields, func(a, b view.FormField) int { return cmp.Compare(position(&a), position(&b)) })
-	return doc
-}
-
-// formField describes one input of an option's form.
-func (c *Case) formField(field casefile.Field) view.FormField {
-	doc := view.FormField{
-		Name:      field.Name,
-		Title:     field.Title.In(c.Lang),
-		Kind:      field.Kind,
-		Type:      orNull(string(field.Type)),
-		Need:      field.Need,
-		Given:     field.Filled,
-		Min:       orNull(field.Min),
-		Max:       orNull(field.Max),
-		MaxBytes:  field.MaxBytes,
-		IsAwaited: field.Kind == casefile.DocumentField && slices.Contains(c.File.Lacks, field.Name),
-	}
-
-	if field.Granted != (calendar.Limit{}) {
-		doc.Granted = field.Granted.Text().In(c.Lang)
-	}
-	// An extra document is called by the words that asked for it. They are private, so package casefile lacks them.
-	if _, isExtra := casefile.ExtraDocumentTitle(field.Name); isExtra {
-		doc.Title = c.DocumentTitle(field.Name)
-	}
-
-	for _, choice := range field.Choices {
-		title := choice.Title.In(c.Lang)
-
-		// Package casefile knows neither the names of officers nor private values, so some titles are completed here.
-		switch field.Kind {
-		case casefile.OfficerField:
-			title = cmp.Or(c.NameAt(choice.Value, c.present()), title)
-		case casefile.AnswerField:
-			// The choice is the number of an answer's entry, as package casefile has formatted it, so it parses. Its
-			// author can be named only if that entry is in Entries.
-			if seq, _ := strconv.Atoi(choice.Value); seq <= len(c.Entries) {
-				title = c.actor(&c.Entries[seq-1]) + ", " + title
-			}
-		case casefile.LacksField:
-			if _, isExtra := casefile.ExtraDocumentTitle(choice.Value); isExtra {
-				title = c.DocumentTitle(choice.Value)
-			}
-		}
-		doc.Choices = append(doc.Choices, view.Choice{Value: choice.Value, Title: cmp.Or(title, choice.Value)})
 	}
 	return doc
 }

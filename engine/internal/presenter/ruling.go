@@ -99,8 +99,8 @@ func timeOf(charges account.Charges, party account.Party) time.Duration {
 // addRulingChoices gives the form of a ruling the choices that only the history shows: the officers who have held the
 // case, and the rulings that stand.
 func (c *Case) addRulingChoices(doc *view.Option) {
-	for i := range doc.Fields {
-		switch field := &doc.Fields[i]; field.Name {
+	for i := range doc.Form {
+		switch field := &doc.Form[i]; field.Name {
 		case casefile.RulingHeldBy:
 			field.Choices = c.holdingOfficers()
 		case casefile.RulingRevoke:

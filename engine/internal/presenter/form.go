@@ -1,0 +1,271 @@
+package presenter
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// form describes the inputs of an option, in the order of needs. Those that needs does not list come last.
+func (c *Case) form(option *casefile.Option, needs []procedure.Need) view.Form {
+	position := func(field casefile.Field) int {
+		return indexOrLen(needs, func(need procedure.Need) bool { return need.Name == field.Key() })
+	}
+	fields := slices.Clone(option.Fields)
+	slices.SortStableFunc(fields, func(a, b casefile.Field) int { return cmp.Compare(position(a), position(b)) })
+
+	form := view.Form{}
+	for i := range fields {
+		field := c.formField(&fields[i])
+		// EventHandBack is about documents that the case already has, so it cannot name new ones.
+		if field.Name == procedure.NeedLacks && option.Event != casefile.EventHandBack {
+			form = append(form, c.requestFields(field)...)
+		} else {
+			form = append(form, field)
+		}
+	}
+	return form
+}
+
+// requestFields returns the fields in which documents are requested: lacks for the known ones, and a list that names
+// others in free text. If there is no known document to choose, that list takes the place of lacks.
+func (c *Case) requestFields(lacks view.FormField) []view.FormField {
+	items := view.FormField{
+		Name:      casefile.ItemsName,
+		Title:     c.say("Other documents"),
+		Type:      view.TypeArray,
+		MaxItems:  casefile.MaxItems,
+		MaxLength: casefile.MaxItemLength,
+	}
+	if len(lacks.Choices) > 0 {
+		return []view.FormField{lacks, items}
+	}
+
+	items.Required = lacks.Required
+	items.IsConditional = lacks.IsConditional
+	items.IsGiven = lacks.IsGiven
+	return []view.FormField{items}
+}
+
+// formField describes one input of an option's form.
+func (c *Case) formField(asked *casefile.Field) view.FormField {
+	field := view.FormField{
+		Name:          asked.Key(),
+		Title:         asked.Title.In(c.Lang),
+		Type:          view.TypeString,
+		Required:      asked.Need == casefile.Required,
+		Min:           asked.Min,
+		Max:           asked.Max,
+		ValueType:     asked.Type,
+		IsConditional: asked.Need == casefile.Conditional,
+		IsGiven:       asked.Filled,
+	}
+	for _, choice := range asked.Choices {
+		title := cmp.Or(c.choiceTitle(asked, choice), choice.Value)
+		field.Choices = append(field.Choices, view.Choice{Value: choice.Value, Title: title})
+	}
+
+	switch {
+	case asked.Type != "":
+		c.describeValue(&field, asked.Declared)
+	case asked.IsDocument():
+		c.describeDocument(&field, asked.HasFileLimits)
+	case strings.HasPrefix(field.Name, casefile.ExtendPrefix):
+		c.describeExtension(&field, asked.Granted)
+	case field.Name == procedure.NeedReason:
+		field.IsLong = true
+	case field.Name == procedure.NeedLacks:
+		field.Type = view.TypeArray
+	case field.Name == casefile.AnswerName:
+		field.Type = view.TypeInteger
+	}
+
+	// An empty text counts as absent, so a validator must refuse it too.
+	isFreeText := field.IsLong || (asked.Type == procedure.String && len(field.Choices) == 0)
+	if isFreeText && field.Required {
+		field.MinLength = max(field.MinLength, 1)
+	}
+	return field
+}
+
+// choiceTitle returns the title of a choice, or "". Package casefile knows neither the names of officers nor private
+// values, so some titles are completed here.
+func (c *Case) choiceTitle(asked *casefile.Field, choice casefile.Choice) string {
+	title := choice.Title.In(c.Lang)
+	if asked.Type != "" { // it is a value, whatever its name
+		return title
+	}
+
+	switch asked.Key() {
+	case casefile.OfficerName:
+		return cmp.Or(c.NameAt(choice.Value, c.present()), title)
+	case casefile.AnswerName:
+		// The choice is the number of an answer's entry, as package casefile has formatted it, so it parses. Its
+		// author can be named only if that entry is in Entries.
+		if seq, _ := strconv.Atoi(choice.Value); seq <= len(c.Entries) {
+			return c.actor(&c.Entries[seq-1]) + ", " + title
+		}
+	case procedure.NeedLacks:
+		if _, isExtra := casefile.ExtraDocumentTitle(choice.Value); isExtra {
+			return c.DocumentTitle(choice.Value)
+		}
+	}
+	return title
+}
+
+// describeValue gives the field of a value its type, help and limits. declared is nil for a value of the engine's own.
+func (c *Case) describeValue(field *view.FormField, declared *procedure.Field) {
+	if declared != nil {
+		field.Help = declared.Help.In(c.Lang)
+	}
+
+	switch field.ValueType {
+	case procedure.Integer:
+		field.Type = view.TypeInteger
+	case procedure.Money:
+		field.Type = view.TypeInteger
+		field.Unit = c.currency(field.Title)
+	case procedure.Decimal:
+		field.Type = view.TypeNumber
+	case procedure.Boolean:
+		field.Type = view.TypeBoolean
+		field.Choices = []view.Choice{{Value: "true", Title: c.say("Yes")}, {Value: "false", Title: c.say("No")}}
+	case procedure.Date:
+		field.Format = view.DateFormat
+	case procedure.Instant:
+		field.Format = view.DateTimeFormat
+	case procedure.PersonalNumber:
+		field.Pattern = "^[0-9]{12}$"
+	}
+
+	if field.ValueType == procedure.String && declared != nil {
+		field.MinLength, field.MaxLength = declared.Length()
+		field.Pattern = declared.AnchoredPattern()
+		field.Limits = c.lengthSentence(field)
+	} else {
+		field.Limits = c.rangeSentence(field)
+	}
+}
+
+// currency returns the unit of an amount of money. Money has no currency of its own, so there is one only in Viet Nam,
+// and not if the title already names it.
+func (c *Case) currency(title string) string {
+	unit := c.say("VND")
+	if !c.Calendar().Zone().IsVietnam() || strings.Contains(title, "("+unit+")") {
+		return ""
+	}
+	return unit
+}
+
+// lengthSentence states the declared bounds of a text. The bound that all texts have is not worth a sentence.
+func (c *Case) lengthSentence(field *view.FormField) string {
+	hasMin := field.MinLength > 1
+	hasMax := field.MaxLength < procedure.MaxLength
+
+	switch {
+	case hasMin && field.MinLength == field.MaxLength:
+		return c.say("Exactly %d characters.", field.MinLength)
+	case hasMin && hasMax:
+		return c.say("From %d to %d characters.", field.MinLength, field.MaxLength)
+	case hasMin:
+		return c.say("At least %d characters.", field.MinLength)
+	case hasMax:
+		return c.say("At most %d characters.", field.MaxLength)
+	}
+	return ""
+}
+
+// rangeSentence states the bounds of a number, a date or a time.
+func (c *Case) rangeSentence(field *view.FormField) string {
+	least := c.bound(field.Min, field.Format)
+	most := c.bound(field.Max, field.Format)
+	isTime := field.Format != ""
+
+	switch {
+	case least != "" && most != "":
+		return c.say("From %s to %s.", least, most)
+	case least != "" && isTime:
+		return c.say("Not before %s.", least)
+	case most != "" && isTime:
+		return c.say("Not after %s.", most)
+	case least != "" && least != "0": // nobody needs to be told that a count or a fee is not negative
+		return c.say("At least %s.", least)
+	case most != "":
+		return c.say("At most %s.", most)
+	}
+	return ""
+}
+
+// bound writes the bound of a field as people read it. It returns "" if there is none.
+func (c *Case) bound(text, format string) string {
+	if text == "" {
+		return ""
+	}
+
+	// The engine has written the bound, so it parses.
+	zone := c.Calendar().Zone()
+	switch format {
+	case view.DateFormat:
+		date, _ := calendar.ParseDate(text)
+		return zone.FormatDate(date)
+	case view.DateTimeFormat:
+		at, _ := time.Parse(time.RFC3339Nano, text)
+		return view.FormatTime(at, zone)
+	}
+	return i18n.Number(text).In(c.Lang)
+}
+
+// describeDocument makes a field take the files of a document. hasFileLimits is as in [casefile.Field].
+func (c *Case) describeDocument(field *view.FormField, hasFileLimits bool) {
+	declared := c.Machine.Document(field.Name)
+	if declared != nil {
+		field.Help = declared.Help.In(c.Lang)
+	} else {
+		// An extra document is called by the words that asked for it. They are private, so package casefile lacks them.
+		field.Title = c.DocumentTitle(field.Name)
+	}
+
+	field.Type = view.TypeArray
+	field.MaxItems = record.MaxFiles
+	field.Accept = mapSlice(declared.FileTypes(), procedure.FileType.MediaType)
+	field.MaxBytes = int64(declared.MaxFileSize())
+	field.IsAwaited = slices.Contains(c.File.Lacks, field.Name)
+	if hasFileLimits {
+		field.Limits = c.say("%s, up to %s each.", FileTypeNames(declared).In(c.Lang), declared.MaxFileSize().String())
+	}
+}
+
+// FileTypeNames lists the types of file that a document accepts, as in "PDF, JPEG or PNG". The document is nil for an
+// extra one.
+func FileTypeNames(document *procedure.Document) i18n.Text {
+	names := mapSlice(document.FileTypes(), func(t procedure.FileType) string { return strings.ToUpper(string(t)) })
+	last := len(names) - 1
+	if last == 0 {
+		return i18n.Verbatim(names[0])
+	}
+	return i18n.T("%s or %s", strings.Join(names[:last], ", "), names[last])
+}
+
+// describeExtension states the most by which a field extends a time limit. granted is as in [casefile.Field].
+func (c *Case) describeExtension(field *view.FormField, granted calendar.Limit) {
+	if granted != (calendar.Limit{}) {
+		field.Granted = granted.Text().In(c.Lang)
+	}
+
+	// Not every language can be typed, so a translation is followed by the form that is always understood.
+	most := field.Max
+	if c.Lang.Known() != i18n.EN {
+		limit, _ := calendar.ParseLimit(most) // package casefile has written it, so it parses
+		most = limit.Text().In(c.Lang) + " (" + most + ")"
+	}
+	field.Limits = c.say("At most %s.", most)
+}
