@@ -76,7 +76,7 @@ const (
 
 // factorSeed returns the seed that the browser holds, or "".
 func (s *server) factorSeed(r *http.Request) string {
-	c, err := r.Cookie(s.cookieName(r) + seedCookieSuffix)
+	c, err := r.Cookie(web.CookieName(r, seedCookieSuffix))
 	if err != nil {
 		return ""
 	}
@@ -128,7 +128,7 @@ func (s *server) showInvitation(w http.ResponseWriter, r *http.Request, secret s
 	}
 	page.Name, page.District = displayNames(rosters, invitation.Identity, web.PageLanguage(r))
 
-	seed := s.newCookie(r, s.cookieName(r)+seedCookieSuffix, invitation.Seed)
+	seed := web.NewCookie(r, web.CookieName(r, seedCookieSuffix), invitation.Seed)
 	seed.MaxAge = seedLife
 	http.SetCookie(w, seed)
 	s.renderSignIn(w, r, http.StatusOK, page, formErr)
@@ -150,7 +150,7 @@ func (s *server) setPassword(w http.ResponseWriter, r *http.Request) {
 		s.showInvitation(w, r, invitation, err)
 		return
 	}
-	s.clearCookie(w, r, s.cookieName(r)+seedCookieSuffix)
+	web.ClearCookie(w, r, web.CookieName(r, seedCookieSuffix))
 	http.Redirect(w, r, s.landingURL(localURL(r.PostForm.Get("next"))), http.StatusSeeOther)
 }
 

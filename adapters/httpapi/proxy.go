@@ -43,7 +43,8 @@ func (s *server) arrive(r *http.Request) *http.Request {
 	if !s.isProxy(peer.Addr()) || !plainID().MatchString(id) {
 		id = fmt.Sprintf("%016x", rand.Uint64())
 	}
-	r = r.WithContext(web.WithRequest(r.Context(), web.Request{ID: id, Base: s.base, Language: s.Language}))
+	request := web.Request{ID: id, Base: s.base, IsSecure: s.isSecure(r), Language: s.Language}
+	r = r.WithContext(web.WithRequest(r.Context(), request))
 
 	if hasPeer {
 		r.RemoteAddr = s.clientAddress(peer.Addr(), r.Header).String()

@@ -9,6 +9,9 @@ import (
 	"github.com/motcua/motcua/engine"
 )
 
+// officerCookie is the suffix of the cookie that holds an officer's session.
+const officerCookie = ""
+
 // identify returns the sender of a request, from its bearer token or session cookie.
 // Without either, or with a session that is not valid, it returns the zero Identity and no error.
 func (s *server) identify(r *http.Request) (engine.Identity, error) {
@@ -17,7 +20,7 @@ func (s *server) identify(r *http.Request) (engine.Identity, error) {
 		return s.Access.AuthenticateToken(r.Context(), secret)
 	}
 
-	cookie, err := r.Cookie(s.cookieName(r))
+	cookie, err := r.Cookie(web.CookieName(r, officerCookie))
 	if err != nil { // there is no such cookie
 		return engine.Identity{}, nil
 	}
@@ -62,39 +65,6 @@ func (s *server) baseURL(r *http.Request) string {
 	return "http://" + r.Host + s.base
 }
 
-// cookieName returns the name of the session cookie. Over HTTPS the __Host- prefix makes
-// browsers accept the cookie from this host only. They allow that prefix only for a cookie
-// of the whole host, which the other programs there would be sent too.
-func (s *server) cookieName(r *http.Request) string {
-	switch {
-	case !s.isSecure(r):
-		return "motcua"
-	case s.base != "":
-		return "__Secure-motcua"
-	}
-	return "__Host-motcua"
-}
-
-// newCookie returns a cookie that scripts cannot read and that accompanies cross-site
-// requests only when the user follows a link.
-func (s *server) newCookie(r *http.Request, name, value string) *http.Cookie {
-	return &http.Cookie{
-		Name:     name,
-		Value:    value,
-		Path:     "/",
-		HttpOnly: true,
-		Secure:   s.isSecure(r),
-		SameSite: http.SameSiteLaxMode,
-	}
-}
-
-// clearCookie tells the browser to delete a cookie.
-func (s *server) clearCookie(w http.ResponseWriter, r *http.Request, name string) {
-	c := s.newCookie(r, name, "")
-	c.MaxAge = -1
-	http.SetCookie(w, c)
-}
-
 // replaceSession ends the browser's current session and sets the cookie of a new one.
 func (s *server) replaceSession(w http.ResponseWriter, r *http.Request, secret string, who engine.Identity) error {
 	if err := s.endSession(r); err != nil {
@@ -106,9 +76,9 @@ func (s *server) replaceSession(w http.ResponseWriter, r *http.Request, secret s
 	}
 
 	stateOf(r).caller = who
-	http.SetCookie(w, s.newCookie(r, s.cookieName(r), secret))
+	http.SetCookie(w, web.NewCookie(r, web.CookieName(r, officerCookie), secret))
 	if device != "" {
-		cookie := s.newCookie(r, s.cookieName(r)+deviceCookieSuffix, device)
+		cookie := web.NewCookie(r, web.CookieName(r, deviceCookieSuffix), device)
 		cookie.MaxAge = deviceLife
 		http.SetCookie(w, cookie)
 	}
@@ -124,7 +94,7 @@ const (
 
 // device returns the browser's value of signin.Credentials.Device.
 func (s *server) device(r *http.Request) string {
-	c, err := r.Cookie(s.cookieName(r) + deviceCookieSuffix)
+	c, err := r.Cookie(web.CookieName(r, deviceCookieSuffix))
 	if err != nil {
 		return ""
 	}
@@ -133,7 +103,7 @@ func (s *server) device(r *http.Request) string {
 
 // endSession ends the browser's session, if it has one.
 func (s *server) endSession(r *http.Request) error {
-	old, err := r.Cookie(s.cookieName(r))
+	old, err := r.Cookie(web.CookieName(r, officerCookie))
 	if err != nil {
 		return nil
 	}

@@ -153,7 +153,7 @@ func (s *server) signOut(w http.ResponseWriter, r *http.Request) {
 		s.writeError(w, r, err)
 		return
 	}
-	s.clearCookie(w, r, s.cookieName(r))
+	web.ClearCookie(w, r, web.CookieName(r, officerCookie))
 	http.Redirect(w, r, "/sign-in", http.StatusSeeOther)
 }
 

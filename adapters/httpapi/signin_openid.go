@@ -16,6 +16,7 @@ import (
 	"github.com/coreos/go-oidc/v3/oidc"
 	"golang.org/x/oauth2"
 
+	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/i18n"
 )
@@ -132,7 +133,7 @@ func (s *server) beginOpenID(w http.ResponseWriter, r *http.Request) {
 	nonce := rand.Text()
 	verifier := oauth2.GenerateVerifier()
 	next := url.QueryEscape(localURL(r.URL.Query().Get("next")))
-	cookie := s.newCookie(r, s.cookieName(r)+flowCookieSuffix, strings.Join([]string{state, nonce, verifier, next}, "/"))
+	cookie := web.NewCookie(r, web.CookieName(r, flowCookieSuffix), strings.Join([]string{state, nonce, verifier, next}, "/"))
 	cookie.MaxAge = int((10 * time.Minute).Seconds())
 	http.SetCookie(w, cookie)
 
@@ -142,7 +143,7 @@ func (s *server) beginOpenID(w http.ResponseWriter, r *http.Request) {
 
 // finishOpenID handles the provider's callback and starts a session.
 func (s *server) finishOpenID(w http.ResponseWriter, r *http.Request) {
-	s.clearCookie(w, r, s.cookieName(r)+flowCookieSuffix)
+	web.ClearCookie(w, r, web.CookieName(r, flowCookieSuffix))
 	next, err := s.signInByCallback(w, r)
 	if err != nil {
 		s.Log.WarnContext(r.Context(), "sign-in through the identity provider failed", "error", err)
@@ -221,7 +222,7 @@ type openIDFlow struct {
 // readOpenIDFlow returns the sign-in that this browser has begun. It fails unless the callback has that sign-in's
 // state.
 func (s *server) readOpenIDFlow(r *http.Request) (openIDFlow, error) {
-	cookie, err := r.Cookie(s.cookieName(r) + flowCookieSuffix)
+	cookie, err := r.Cookie(web.CookieName(r, flowCookieSuffix))
 	if err != nil {
 		return openIDFlow{}, err
 	}

@@ -15,6 +15,8 @@ type Request struct {
 	// Base is the path under which browsers see the server, such as "/motcua", or "". Handlers and
 	// templates write paths without it.
 	Base string
+	// IsSecure reports whether the browser used HTTPS, directly or through a proxy.
+	IsSecure bool
 	// Language is the server's, for a request that asks for none.
 	Language i18n.Lang
 }
