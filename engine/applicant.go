@@ -24,9 +24,9 @@ const (
 	// resubmissionWindow is how long after a withdrawal or refusal the applicant's next case
 	// counts as a resubmission.
 	resubmissionWindow = 30 * 24 * time.Hour
-	// maxApplicantCases is how many earlier cases of an applicant are considered.
+	// maxApplicantCases is how many cases a search for an applicant finds.
 	maxApplicantCases = 20
-	// maxNamesakes is how many cases with one name, number or scan are examined.
+	// maxNamesakes is how many cases with one name, number, handle or scan are examined.
 	maxNamesakes = 200
 	// maxLatestEntries is how many entries an opening reads for the endings that no summary shows yet.
 	maxLatestEntries = 100
@@ -44,7 +44,7 @@ type earlierCase struct {
 
 // earlierCases selects from rows the cases of an opening's applicant that may have ended recently, and that the caller
 // may know of. Those of namesakes come last, because recognise links the first case that fits, and a surer match
-// should win. byHandle is the result of casesByHandle.
+// should win. byHandle are the cases that have the handle of Opening.Applicant.
 func (m applicantMatcher) earlierCases(
 	ctx context.Context, req *request, who applicant, rows []store.Row, byHandle []store.Key,
 ) ([]earlierCase, error) {
@@ -85,7 +85,7 @@ func (m applicantMatcher) earlierCases(
 			continue
 		}
 
-		isHidden, err := m.Rights.Hides(ctx, key)
+		isHidden, err := m.isHiddenFromSender(ctx, earlier)
 		if err != nil {
 			return nil, err
 		}
@@ -104,6 +104,18 @@ func (m applicantMatcher) earlierCases(
 		}
 	}
 	return append(own, namesakes...), nil
+}
+
+// isHiddenFromSender reports whether the sender of an opening must not learn of an earlier case. An account's opening
+// is sent as the operator, but may follow only that account's cases: anybody can type another person's number.
+func (m applicantMatcher) isHiddenFromSender(ctx context.Context, earlier txn.StoredCase) (bool, error) {
+	key := record.CaseKey(earlier.District, earlier.ID)
+	if !m.Applicant.IsSet() {
+		return m.Rights.Hides(ctx, key)
+	}
+
+	isOwn, err := m.IsApplicantsCase(ctx, earlier)
+	return !isOwn, err
 }
 
 // readSound reads the cases of the rows that isWanted selects, in order. It leaves out the damaged ones, because another
@@ -137,35 +149,6 @@ func mayHaveEndedRecently(row *store.Row, now time.Time) bool {
 	outcome := procedure.Outcome(row.Outcome)
 	mayBeFiledAgain := mayResubmit(outcome) || outcome == procedure.Cancelled
 	return mayBeFiledAgain && now.Sub(row.At) <= resubmissionWindow
-}
-
-// casesByHandle returns the cases that Opening.Applicant has under the procedure of the opening, at most
-// maxApplicantCases from each log of the lineage. The store finds them by a keyed hash; see [applicantMatcher.handle].
-func (m applicantMatcher) casesByHandle(ctx context.Context, req *request) ([]store.Key, error) {
-	if req.opening.Applicant == "" {
-		return nil, nil
-	}
-	logs, err := m.Districts.Logs(ctx, req.key.District)
-	if err != nil {
-		return nil, err
-	}
-
-	var keys []store.Key
-	for _, log := range logs {
-		handle, err := m.handle(ctx, req, log) // each district has its own secret
-		if err != nil {
-			return nil, err
-		}
-		ids, err := m.Store.CasesByHandle(ctx, log, handle, maxApplicantCases)
-		if err != nil {
-			return nil, err
-		}
-
-		for _, id := range ids {
-			keys = append(keys, store.Key{District: log, Case: id})
-		}
-	}
-	return keys, nil
 }
 
 // similarCases returns the cases of a lineage that may be an applicant's, hidden ones included: those that their
@@ -227,7 +210,7 @@ func (m applicantMatcher) searchApplicant(
 	ctx context.Context, req *request, log string, who applicant,
 ) ([]uuid.UUID, error) {
 	// searchEach keeps hidden cases from using up the limit. It may miss the latest cases of an id that has many, but
-	// casesByHandle finds those of this procedure.
+	// the handle finds those.
 	ids, err := m.searchEach(ctx, log, who.ids, maxApplicantCases)
 	if err != nil {
 		return nil, err
@@ -530,12 +513,3 @@ func (m applicantMatcher) isResubmitted(ctx context.Context, earlier earlierCase
 
 // mayResubmit reports whether an outcome lets the applicant hand the case in again.
 func mayResubmit(o procedure.Outcome) bool { return o == procedure.Withdrawn || o == procedure.Refused }
-
-// handle returns the keyed hash by which the cases of an opening's applicant and procedure are found in a district.
-func (m applicantMatcher) handle(ctx context.Context, req *request, district string) ([]byte, error) {
-	secret, err := m.Secret(ctx, district)
-	if err != nil {
-		return nil, err
-	}
-	return record.Handle(secret, req.opening.Procedure, req.opening.Applicant), nil
-}

@@ -126,6 +126,11 @@ func (c *Client) Upload(ctx context.Context, r io.Reader) (Attachment, error) {
 		attachments = nil
 	}
 
+	// Each applicant has a quota of their own, so that one cannot use up that of a whole portal.
+	if call.Applicant.IsSet() {
+		return c.engine.receiveWithinQuota(ctx, call.Person(), applicantUploadQuota, r, call.Person())
+	}
+
 	// The quota limits what one sender keeps in the store, so it is pointless if nothing is stored. The operator is the
 	// program that runs the engine and may upload for any officer, so it has no quota, and anybody may use its files.
 	if attachments == nil || call.IsOperator {

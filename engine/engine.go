@@ -22,6 +22,7 @@ type Engine struct {
 	observe     func(Observation) // Config.Observe
 	uploadQuota int64             // Config.UploadQuota
 	uploads     uploadLedger
+	filings     filingLocks
 }
 
 // engineHandle lets the features reach the core. It is an alias so that the embedded field is not exported.

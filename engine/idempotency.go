@@ -61,7 +61,7 @@ func (x executor) checkIsRetry(
 	// command may be anybody's. The digest tells officers apart by the actor, but applicants only by Opening.Applicant,
 	// and two services may use the same one for different people.
 	hasKey := req.newCase != nil && req.newCase.Key != ""
-	if hasKey && x.Who.IsApplicant() && first.Service != req.service.Name {
+	if hasKey && req.cmd.Actor == Applicant && req.service != nil && first.Service != req.service.Name {
 		return errKeyInUse(req.newCase.Key)
 	}
 

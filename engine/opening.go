@@ -78,6 +78,17 @@ func (c *Client) openCase(ctx context.Context, opening Opening) (Result, error) 
 		return Result{}, err
 	}
 
+	if exec.Applicant.IsSet() {
+		// Without the lock, the simultaneous openings of an account would all count the same earlier ones.
+		filing := c.engine.filings.of(exec.Person())
+		filing.Lock()
+		defer filing.Unlock()
+
+		if err := exec.checkFiling(ctx, req, district); err != nil {
+			return Result{}, err
+		}
+	}
+
 	// Naming the applicant is optional. The id is personal data, so the journal gets a commitment, and the id itself
 	// is stored as a private value that can be erased.
 	if opening.Applicant != "" {

@@ -127,21 +127,23 @@ func errMayNotFollow() error {
 // matches by name alone is not followed, but only recorded for the finding refiled.
 func (x executor) recognise(ctx context.Context, req *request) error {
 	matcher := x.applicants()
+	district := req.newCase.District
 	if req.opening.Applicant != "" {
-		handle, err := matcher.handle(ctx, req, req.newCase.District)
+		secret, err := x.Secret(ctx, district)
 		if errors.Is(err, store.ErrNotFound) {
 			return nil // no such district, which the opening will report
 		}
 		if err != nil {
 			return err
 		}
+		handle := record.Handle(secret, req.opening.Applicant)
 		req.private = append(req.private, store.PrivateValue{Name: store.HandleName, Value: handle})
 	}
 	if req.newCase.Follows != "" { // the caller has named the case to follow
 		return nil
 	}
 
-	byHandle, err := matcher.casesByHandle(ctx, req)
+	byHandle, err := x.CasesByHandle(ctx, district, req.opening.Applicant, maxNamesakes)
 	if err != nil {
 		return err
 	}

@@ -2,27 +2,23 @@ package engine
 
 import (
 	"context"
-	"crypto/hmac"
-	"crypto/sha256"
-	"encoding/binary"
-	"errors"
-	"strings"
 
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/core/lookup"
-	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/record"
-	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
 
-// ReceiptCode returns the number and the code with which [Engine.Receipt] finds a case, for a program that
-// tells the applicant itself. It needs the right to read the case's personal values. A child case has a number and a
-// code of its own. It never gives those of the applicant's case, with which its office could act as the applicant.
+// ReceiptCode returns the number and the code of the applicant's receipt, for a program that tells the applicant
+// itself. For a child case they are those of the applicant's own case. A request to another office has none, which is
+// ErrNotFound.
+//
+// The code opens the applicant's papers. So it needs the right to read personal values both in the case that ref names
+// and in the applicant's own.
 func (c *Client) ReceiptCode(ctx context.Context, ref string) (doc view.ReceiptCode, err error) {
 	// Of the services that act for no officer, only one that acts for an applicant is admitted. With the code, a
 	// service that only works on tasks could act as the applicant.
@@ -44,8 +40,39 @@ func (c *Client) ReceiptCode(ctx context.Context, ref string) (doc view.ReceiptC
 		return doc, err
 	}
 
-	code, err := call.receiptCode(ctx, record.CaseKey(subject.File.District, subject.File.ID))
-	return view.ReceiptCode{Number: subject.Number, Code: code}, err
+	key, exists, err := call.CaseOnReceipt(ctx, record.CaseKey(subject.File.District, subject.File.ID))
+	if err != nil {
+		return doc, err
+	}
+	if !exists {
+		return doc, errs.New(ErrNotFound, "a request to another office has no receipt")
+	}
+	onReceipt, err := call.Read.Case(ctx, key)
+	if err != nil {
+		return doc, err
+	}
+
+	code, err := call.codeForCaller(ctx, onReceipt)
+	if err != nil {
+		return doc, err
+	}
+	if code == "" {
+		return doc, call.Rights.Denied(auth.OpCasePersonal)
+	}
+	return view.ReceiptCode{Number: onReceipt.Number, Code: code}, nil
+}
+
+// codeForCaller returns the code of the case on an applicant's receipt, or "" if the caller may not read the personal
+// values of that case. With the code they could open its papers, and act as the applicant.
+func (c call) codeForCaller(ctx context.Context, onReceipt *presenter.Case) (string, error) {
+	mayRead, err := c.Rights.MayRead(ctx, onReceipt.Machine, onReceipt.File)
+	if err != nil {
+		return "", err
+	}
+	if !mayRead {
+		return "", nil
+	}
+	return c.ReceiptCode(ctx, record.CaseKey(onReceipt.File.District, onReceipt.File.ID))
 }
 
 // Receipt returns, in a language, the public status of a case, given the number and the code on its
@@ -72,7 +99,7 @@ func (e *Engine) Receipt(ctx context.Context, number, code string, lang i18n.Lan
 // readReceipt reads the case of [Engine.Receipt], with its parts: the descendants that need something from the
 // applicant. The caller must be the operator.
 func (c call) readReceipt(ctx context.Context, number, code string) (*presenter.Case, error) {
-	key, err := c.findByReceipt(ctx, number, code)
+	key, err := c.ByReceipt(ctx, number, code)
 	if err != nil {
 		return nil, err
 	}
@@ -97,54 +124,7 @@ func (c call) readReceipt(ctx context.Context, number, code string) (*presenter.
 	return subject, nil
 }
 
-// findByReceipt returns the case that has a number and a code. An unknown number gives the same error as a wrong
-// code, so that the answer does not reveal which numbers exist.
-func (c call) findByReceipt(ctx context.Context, number, code string) (store.Key, error) {
-	candidates, err := c.Find.CasesOnReceipt(ctx, number)
-	if err != nil && !errors.Is(err, ErrNotFound) {
-		return store.Key{}, err
-	}
-
-	code = strings.ToUpper(i18n.Fold(code))
-	for _, candidate := range candidates {
-		want, err := c.receiptCode(ctx, candidate.Key)
-		if err != nil {
-			return store.Key{}, err
-		}
-		if hmac.Equal([]byte(want), []byte(code)) {
-			return candidate.Key, nil
-		}
-	}
-	return store.Key{}, errs.New(ErrUnauthenticated, "no case matches that number and eight-letter code").
-		WithHint("check the receipt, and type the whole number")
-}
-
 // ReceiptKey returns a short text that is the same for every way to write a whole number that [Engine.Receipt] accepts,
 // so that another spelling cannot bypass the limit on attempts. The number without the office's code has a key of its
 // own. Guesses at one office's number therefore lock out no applicant of another.
 func ReceiptKey(number string) string { return lookup.ReceiptKey(number) }
-
-// receiptAlphabet has no vowels, so that a code spells no word, and no letter that looks
-// like a digit or another letter.
-const receiptAlphabet = "BCDFGHJKLMNPQRSTVWXZ"
-
-// receiptCode returns the eight letters that are printed with a case's number on its
-// receipt. With both, anyone may look up the case without signing in. The code is derived
-// from the district's secret, so one receipt does not reveal the code of another.
-func (c call) receiptCode(ctx context.Context, key store.Key) (string, error) {
-	secret, err := c.Secret(ctx, key.District)
-	if err != nil {
-		return "", errmap.Wrap(err)
-	}
-	mac := hmac.New(sha256.New, secret)
-	mac.Write([]byte("receipt " + key.Case.String()))
-
-	const radix = uint64(len(receiptAlphabet))
-	n := binary.BigEndian.Uint64(mac.Sum(nil))
-	letters := make([]byte, 8)
-	for i := range letters {
-		letters[i] = receiptAlphabet[n%radix]
-		n /= radix
-	}
-	return string(letters), nil
-}

@@ -31,14 +31,13 @@ func (c *Client) admitOutsiders() *Client {
 // applicantsCommandID returns the id under which an applicant's Command.ID is journalled. It differs from that of any
 // other caller. It is keyed with the district's secret, so that the journal does not reveal who the applicant is.
 func (x executor) applicantsCommandID(ctx context.Context, id string) (uuid.UUID, error) {
-	who := x.Who
-	secret, err := x.Secret(ctx, who.District)
+	secret, err := x.Secret(ctx, x.Within)
 	if err != nil {
-		return uuid.Nil, errmap.NotFound(err, errmap.NoDistrict(who.District))
+		return uuid.Nil, errmap.NotFound(err, errmap.NoDistrict(x.Within))
 	}
 
 	mac := hmac.New(sha256.New, secret)
-	fmt.Fprintf(mac, "command %q %q", who.Person(), id)
+	fmt.Fprintf(mac, "command %q %q", x.Person(), id)
 	return record.ParseID(hex.EncodeToString(mac.Sum(nil))), nil
 }
 
@@ -46,6 +45,9 @@ func (x executor) applicantsCommandID(ctx context.Context, id string) (uuid.UUID
 // service that acts for nobody may not open a case.
 func (x executor) nameApplicant(opening *Opening) error {
 	opening.Applicant = norm.NFC.String(opening.Applicant)
+	if x.Applicant.IsSet() {
+		opening.Applicant = x.Applicant.ID()
+	}
 	if !x.Who.IsOutsider() {
 		return nil
 	}

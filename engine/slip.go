@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"cmp"
 	"context"
 
 	"github.com/motcua/motcua/engine/auth"
@@ -36,8 +37,9 @@ type SlipQuery struct {
 // names only the applicants whom the caller may read, and leaves out child cases, confidential cases and external
 // cases. It includes the cases that the district took in for others, as far as the caller may see them.
 //
-// The receipt and the supplement request of a child case carry the number of the applicant's own case, but no code.
-// A request carries its own number and code, and so does a confidential child of an ordinary parent.
+// The receipt and the supplement request of a child case carry the number of the applicant's own case. They carry its
+// code only if the caller may read the personal values of that case too. A confidential child of an ordinary parent
+// has a number and a code of its own. A request to another office has its own number, and no code.
 //
 // An external case has only one slip: an apology, while its time limit runs. The reason and the new date are blank,
 // and so is the applicant unless the name was stored and the caller may read it. Nothing is recorded.
@@ -92,16 +94,14 @@ func (c call) ownCaseSlip(ctx context.Context, key store.Key, query *SlipQuery) 
 
 	// A supplement request carries the code too, because it may come before any receipt.
 	var code string
-	if query.Kind == view.SlipReceipt || query.Kind == view.SlipSupplement {
+	carriesCode := query.Kind == view.SlipReceipt || query.Kind == view.SlipSupplement
+	if carriesCode && !subject.Machine.IsRequest() { // a request never deals with the applicant
 		if err := c.addRoot(ctx, subject); err != nil {
 			return slip, false, err
 		}
-		// A slip that is addressed to the root has no code, or the child's office could act as the applicant there.
-		if subject.Root == nil {
-			code, err = c.receiptCode(ctx, record.CaseKey(subject.File.District, subject.File.ID))
-			if err != nil {
-				return slip, false, err
-			}
+		code, err = c.codeForCaller(ctx, cmp.Or(subject.Root, subject))
+		if err != nil {
+			return slip, false, err
 		}
 	}
 	// A slip that is addressed to the root shows the root's applicant and values. The right to those is not required:
@@ -119,13 +119,9 @@ func (c call) ownCaseSlip(ctx context.Context, key store.Key, query *SlipQuery) 
 	return slip, ok, nil
 }
 
-// addRoot adds the Root of a child case, to which its slips are addressed. A case without a parent, a request, and a
-// confidential child of an ordinary case get none.
+// addRoot adds the Root of a child case, to which its slips are addressed. A case without a parent and a confidential
+// child of an ordinary case get none.
 func (c call) addRoot(ctx context.Context, subject *presenter.Case) error {
-	if subject.Machine.IsRequest() { // a request never deals with the applicant
-		return nil
-	}
-
 	// RootOf returns the case itself if it has no parent. It also stops at a confidential child of an ordinary case,
 	// because the look-up of that parent does not show the child.
 	own := record.CaseKey(subject.File.District, subject.File.ID)

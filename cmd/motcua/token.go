@@ -36,9 +36,14 @@ or when the officer no longer holds a post.
 With --service, the token is for a program that has its own users, such as a portal. Each request names
 the user in the header "Acting-For: OFFICER" or "Acting-For: applicant:ID", and the journal records both
 the service and the user. motcua trusts that header. A service with --acts-for heads can therefore sign
-as a head, and act as both people in a move that needs two.`),
-		Example: "  motcua token new --as an --for 90d\n  motcua token new --service portal --procedure certified-copy --acts-for applicants",
-		Args:    cobra.NoArgs,
+as a head, and act as both people in a move that needs two.
+
+A service that acts only for applicants needs no --procedure, and then offers every procedure that is not
+confidential. With --province it does so in every district of that province, and no administrator there
+can use its name.`),
+		Example: "  motcua token new --as an --for 90d\n  motcua token new --service portal --procedure certified-copy --acts-for applicants\n" +
+			"  motcua token new --service province-portal --acts-for applicants --province ha-noi",
+		Args: cobra.NoArgs,
 		RunE: app.withAccess(cli.Existing, func(ctx context.Context, s *session, access *signin.Client, _ []string) error {
 			duration, err := parseLifetime(lifetime)
 			if err != nil {
@@ -78,6 +83,7 @@ as a head, and act as both people in a move that needs two.`),
 	flags.Add(&service.name, "--service NAME", "Issue the token to a service of this name, not to an officer")
 	flags.Add(&service.procedures, "--procedure NAME,...", "Let the service access the cases of these procedures")
 	flags.Add(&service.actsFor, "--acts-for applicants,officers,heads", "Let the service act for applicants, officers, or heads (officers and their heads)")
+	flags.Add(&service.province, "--province NAME", "Let the service act for applicants in every district of this province")
 	flags.Add(&service.tasks, "--task NAME,...", "Let the service do these tasks")
 	flags.Add(&lifetime, "--for DURATION", "Make the token expire after this long, such as 90d or 12h")
 	return cmd
@@ -95,20 +101,20 @@ func (f *officerFlags) issue(
 
 // serviceFlags describe a service.
 type serviceFlags struct {
-	name                       string
+	name, province             string
 	procedures, tasks, actsFor []string
 }
 
 // hasGrants reports whether a flag says what the service may do.
 func (f *serviceFlags) hasGrants() bool {
-	return len(f.procedures) > 0 || len(f.tasks) > 0 || len(f.actsFor) > 0
+	return len(f.procedures) > 0 || len(f.tasks) > 0 || len(f.actsFor) > 0 || f.province != ""
 }
 
 // issue creates a token for the service, in the district that the user typed.
 func (f *serviceFlags) issue(
 	ctx context.Context, s *session, access *signin.Client, typedDistrict string, lifetime time.Duration,
 ) (view.Token, error) {
-	service := auth.Service{Name: f.name, Procedures: f.procedures, Tasks: f.tasks}
+	service := auth.Service{Name: f.name, Procedures: f.procedures, Tasks: f.tasks, Province: f.province}
 	for _, whom := range f.actsFor {
 		switch whom {
 		case "applicants":
@@ -120,6 +126,11 @@ func (f *serviceFlags) issue(
 		default:
 			return view.Token{}, cli.BadInput("--acts-for must be applicants, officers or heads")
 		}
+	}
+
+	// The token of a province needs no district, whereas Resolve would insist on one.
+	if f.province != "" && typedDistrict == "" {
+		return access.NewServiceToken(ctx, "", service, lifetime)
 	}
 
 	district, err := s.Resolve(ctx, errs.NounDistrict, engine.Scope{}, typedDistrict)

@@ -1,6 +1,11 @@
 package auth
 
-import "github.com/motcua/motcua/engine/casefile"
+import (
+	"slices"
+
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/procedure"
+)
 
 // Identity identifies the caller: an officer of a district, or a [Service] and whom it acts for. The engine trusts
 // it, so it must come from a sign-in, such as that of package signin. The zero Identity may do nothing.
@@ -33,7 +38,8 @@ type Identity struct {
 type Service struct {
 	// Name is journalled with its commands, so it must not be personal. It must not be empty.
 	Name string
-	// Procedures names the procedures whose cases the service may access. Empty means none.
+	// Procedures names the procedures whose cases the service may access. Empty means none, except for
+	// applicants, who may then use every procedure that is not confidential.
 	Procedures []string
 	// Tasks are the names of the tasks that it does.
 	Tasks []string
@@ -45,6 +51,31 @@ type Service struct {
 	ForHeads bool
 	// ForApplicants lets it act for applicants.
 	ForApplicants bool
+	// Province, or else District, says where it acts for applicants. With neither it does so in every district. The
+	// service of a token always has one of them.
+	Province, District string
+}
+
+// PublicPages is the name of the service as which the server's own public pages act. No token can take it, because the
+// name of a token's service has no dot. This service opens cases only in the districts that set apply_online.
+const PublicPages = "motcua.public"
+
+// Serves reports whether the service acts for applicants in a district, which belongs to a province or to none ("").
+func (s *Service) Serves(district, province string) bool {
+	switch {
+	case !s.ForApplicants:
+		return false
+	case s.Province != "":
+		return province == s.Province
+	default:
+		return s.District == "" || district == s.District
+	}
+}
+
+// Offers reports whether the service's applicants may open and see the cases of a procedure.
+func (s *Service) Offers(m *procedure.Machine) bool {
+	isListed := len(s.Procedures) == 0 || slices.Contains(s.Procedures, m.Name)
+	return s.ForApplicants && isListed && !m.Confidential
 }
 
 // Channel is the entry point through which a command came. It is a string: one of the constants below, or empty.

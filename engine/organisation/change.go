@@ -77,6 +77,8 @@ func (v *View) apply(change Fact) (err error) {
 		v.code, err = parseTextBody(body)
 	case ProvinceFact:
 		v.province, err = parseTextBody(body)
+	case ApplyOnlineFact:
+		v.applyOnline, err = ParseBody[bool](cmp.Or(body, "false")) // a removal switches it off
 	case ClassesFact:
 		v.classes, err = ParseBody[[]string](cmp.Or(body, "null")) // a removal leaves no class
 	case AnswersFact:

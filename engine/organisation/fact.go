@@ -15,6 +15,7 @@ type Kind string
 const (
 	CodeFact        Kind = "code"         // the prefix of the district's case numbers; no key
 	ProvinceFact    Kind = "province"     // the province, whose districts consent to each other; no key
+	ApplyOnlineFact Kind = "apply online" // that the public pages take applications; no key
 	ClassesFact     Kind = "classes"      // the classes of districts to which it belongs; no key
 	AnswersFact     Kind = "answers"      // the consent to another district; key: that district
 	UnitFact        Kind = "unit"         // a unit with its officers; key: the unit's id
@@ -58,6 +59,9 @@ func (f *File) Facts() []Fact {
 	}
 	if f.Province != "" {
 		add(ProvinceFact, "", f.Province)
+	}
+	if f.ApplyOnline {
+		add(ApplyOnlineFact, "", true)
 	}
 	if len(f.Classes) > 0 {
 		add(ClassesFact, "", slices.Compact(slices.Sorted(slices.Values(f.Classes))))

@@ -39,6 +39,8 @@ type File struct {
 	// Province joins the districts that name the same one: they consent to each other, and their desks receive
 	// applications for each other. It may be empty.
 	Province string
+	// ApplyOnline lets applicants who have signed in apply on the server's own public pages.
+	ApplyOnline bool
 	// Classes names the classes of districts to which this one belongs, such as "remote". A procedure may give them
 	// other time limits.
 	Classes []string

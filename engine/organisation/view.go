@@ -14,6 +14,7 @@ type View struct {
 	position    int64
 	code        string
 	province    string
+	applyOnline bool
 	classes     []string      // sorted; replaced and never modified
 	zone        calendar.Zone // for the local dates of leave
 	units       table[Unit]   // as recorded
@@ -61,6 +62,9 @@ func (v *View) IsDepartment() bool {
 // Province returns the province whose districts consent to each other, and whose desks receive applications for each
 // other, or "".
 func (v *View) Province() string { return v.province }
+
+// ApplyOnline reports whether the server's own public pages take applications for the district.
+func (v *View) ApplyOnline() bool { return v.applyOnline }
 
 // Answers returns the other districts to which this one consents by name, sorted; see [View.ConsentsTo].
 func (v *View) Answers() []string {
@@ -502,13 +506,14 @@ func (v *View) leaveBoundaries(people []string, from, to time.Time) []time.Time 
 // it shares with the view.
 func (v *View) File(district string, people map[string]Person) *File {
 	file := &File{
-		District:  district,
-		Continues: v.Continues(),
-		Code:      v.code,
-		Province:  v.province,
-		Classes:   slices.Clone(v.classes),
-		Answers:   v.Answers(),
-		Leave:     v.Leave(),
+		District:    district,
+		Continues:   v.Continues(),
+		Code:        v.code,
+		Province:    v.province,
+		ApplyOnline: v.applyOnline,
+		Classes:     slices.Clone(v.classes),
+		Answers:     v.Answers(),
+		Leave:       v.Leave(),
 	}
 
 	// The units are taken as recorded, so that the file does not spell out the divisions that they only inherit.

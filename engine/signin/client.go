@@ -169,8 +169,22 @@ func (c *Client) tokens(ctx context.Context, op auth.Operation, district string)
 		return nil, err
 	}
 
+	// Without a district, all tokens are there already.
+	if c.isOperator() && district != "" {
+		covering, err := c.access.provinceTokens(ctx, district)
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, covering...)
+	}
+
 	var allowed []grant
 	for _, token := range all {
+		// The administrator of the district that keeps it must not be able to cut a whole province off.
+		if token.isOfProvince() && !c.isOperator() {
+			continue
+		}
+
 		needed := op
 		// A service's token belongs to no officer, so listing or revoking it takes the right to issue such tokens.
 		if token.Service != nil {

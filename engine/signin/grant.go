@@ -48,14 +48,27 @@ func (g *grant) id() string { return g.name[:idLength] }
 
 // identity returns as whom a grant lets somebody in.
 func (g *grant) identity() engine.Identity {
-	return engine.Identity{District: g.district, Officer: g.Officer, Service: (*auth.Service)(g.Service)}
+	who := engine.Identity{District: g.district, Officer: g.Officer}
+	if g.Service == nil {
+		return who
+	}
+
+	who.Service = new(auth.Service(*g.Service))
+	// A service that names no place at all would act for applicants everywhere.
+	if !g.isOfProvince() {
+		who.Service.District = g.district
+	}
+	return who
 }
 
+// isOfProvince reports whether a grant is the token of a service that covers a province. Its district only keeps it.
+func (g *grant) isOfProvince() bool { return g.Service != nil && g.Service.Province != "" }
+
 // hasHolder reports whether the officer of a grant has served since it was issued or, for a service,
-// whether its district still stands alone.
+// whether its district still stands alone. The token of a province outlasts a merger of the district that keeps it.
 func (g *grant) hasHolder(roster Roster) bool {
 	if g.Service != nil {
-		return roster.Organisation != nil && roster.Organisation.ContinuedBy() == ""
+		return roster.Organisation != nil && (roster.Organisation.ContinuedBy() == "" || g.isOfProvince())
 	}
 	return roster.HasServedSince(g.Officer, g.Created)
 }

@@ -20,7 +20,11 @@ import (
 
 // NewServiceToken creates a token with which a program acts as a service in the lineage of a district. It is like
 // [Client.NewToken], and is listed and revoked alike. A service that works in several districts has a token from
-// each. To replace a token, issue another under the same name.
+// each, unless it has a Province. To replace a token, issue another under the same name.
+//
+// The token of a province is only for applicants, and also covers the districts that join the province later. It
+// reserves its name there for good, so that no administrator can use it. Only the operator issues, lists and revokes
+// such a token. One district of the province records and keeps it: the one given, or else the first by id.
 //
 // The operator or a signed-in administrator may issue one. An administrator's ends when they no longer administer the
 // district. Only the operator may grant ForHeads; for anybody else it is ErrDenied. It is ErrConflict if an
@@ -31,6 +35,17 @@ func (c *Client) NewServiceToken(
 	ctx context.Context, district string, service auth.Service, life time.Duration,
 ) (view.Token, error) {
 	district = cmp.Or(district, c.who.District)
+	service.District = "" // that of the token counts
+	if service.Province != "" {
+		return c.newProvinceToken(ctx, district, service, life)
+	}
+	return c.newServiceToken(ctx, district, service, life)
+}
+
+// newServiceToken is [Client.NewServiceToken] once the district that keeps the token is known.
+func (c *Client) newServiceToken(
+	ctx context.Context, district string, service auth.Service, life time.Duration,
+) (view.Token, error) {
 	client := c.engine.Within(district)
 	if err := client.Can(ctx, auth.OpTokenService, ""); err != nil {
 		return view.Token{}, err
@@ -68,6 +83,12 @@ func (c *Client) NewServiceToken(
 
 var serviceName = regexp.MustCompile(`^[a-z][a-z0-9-]{0,39}$`)
 
+// isOnlyForApplicants reports whether a service acts for applicants, and does nothing else.
+func isOnlyForApplicants(service *auth.Service) bool {
+	actsForStaff := service.ForOfficers || service.ForHeads
+	return service.ForApplicants && !actsForStaff && len(service.Tasks) == 0
+}
+
 // checkService returns ErrInvalid for a service that makes no sense in the client's district.
 func checkService(ctx context.Context, client *engine.Client, service *auth.Service) error {
 	invalid := func(msg i18n.Msg, args ...any) error {
@@ -77,7 +98,7 @@ func checkService(ctx context.Context, client *engine.Client, service *auth.Serv
 	switch {
 	case !serviceName.MatchString(service.Name):
 		return invalid("a service's name has up to 40 lower-case letters, digits and hyphens, such as planning-portal")
-	case len(service.Procedures) == 0:
+	case len(service.Procedures) == 0 && !isOnlyForApplicants(service):
 		return invalid("name the procedures that the service deals with")
 	case !service.ForOfficers && !service.ForApplicants && len(service.Tasks) == 0:
 		return invalid("specify whom the service acts for, or which tasks it does")
@@ -140,8 +161,17 @@ func (c *Client) checkNameForOperator(ctx context.Context, district, name string
 }
 
 // checkNameForAdministrator refuses a name that the operator has ever used in the lineage. It reads the registers and
-// not the stored tokens, because an administrator can revoke the operator's token.
+// not the stored tokens, because an administrator can revoke the operator's token. It also refuses a name that is
+// reserved in the district's province.
 func (c *Client) checkNameForAdministrator(ctx context.Context, district, name string) error {
+	isReserved, err := c.access.isReservedInProvince(ctx, district, name)
+	if err != nil {
+		return err
+	}
+	if isReserved {
+		return errServiceNameTaken(nameIsOperators)
+	}
+
 	lineage, err := c.access.lineageDistricts(ctx, district)
 	if err != nil {
 		return err
@@ -166,22 +196,33 @@ func (c *Client) checkNameForAdministrator(ctx context.Context, district, name s
 			return err
 		}
 		if slices.ContainsFunc(history.Changes, isOperatorsToken) {
-			return errServiceNameTaken(i18n.T("that name belongs to a service that the server's operator has authorised"))
+			return errServiceNameTaken(nameIsOperators)
 		}
 	}
 	return nil
 }
+
+var nameIsOperators = i18n.T("that name belongs to a service that the server's operator has authorised")
 
 func errServiceNameTaken(message i18n.Text) error {
 	return &engine.Error{Kind: engine.ErrConflict, Message: message, Hint: i18n.T("choose another name")}
 }
 
 // checkIssuer returns ErrUnauthenticated if the administrator who issued a service's token has left
-// since, or no longer administers its district. They have seen its secret.
+// since, or no longer administers its district. They have seen its secret. So it does if the name is
+// reserved in the district's province, as when the district has joined it since.
 func (a *Access) checkIssuer(ctx context.Context, token *grant) error {
 	issuer := token.By
 	if issuer.Officer == "" { // the operator
 		return nil
+	}
+
+	isReserved, err := a.isReservedInProvince(ctx, token.district, token.Service.Name)
+	if err != nil {
+		return err
+	}
+	if isReserved {
+		return &engine.Error{Kind: engine.ErrUnauthenticated, Message: nameIsOperators, Hint: i18n.T("ask for a new token")}
 	}
 
 	hasServed, err := a.hasServedSince(ctx, issuer.District, issuer.Officer, token.Created)

@@ -28,6 +28,8 @@ type District struct {
 	// Province is shared by the districts whose desks receive applications for each other. It is omitted if the
 	// district names none.
 	Province string `json:"province,omitempty"`
+	// ApplyOnline reports that the district lets applicants apply on the server's own public pages.
+	ApplyOnline bool `json:"apply_online,omitempty"`
 	// Classes are the classes of districts to which it belongs, such as "remote". They are omitted if there are none.
 	Classes []string `json:"classes,omitempty"`
 	// ReceivesFor are the other districts of the province. They are set only in a [Districts] response about one district.

@@ -113,6 +113,8 @@ var (
 	// Withdrawal has an item NAME@VERSION for each procedure version that has been withdrawn from all districts. It
 	// tells a load whether to consult the registers, which decide.
 	Withdrawal = declare("withdrawal", ToBackup, Nobody)
+	// ReservedService has an item NAME@PROVINCE for each service that the operator has authorised for a province.
+	ReservedService = declare("reserved-service", ToBackup, Nobody)
 	// Pause holds until when an unreachable destination gets no message, under the name of the destination.
 	Pause = declare("pause", Never, Nobody)
 	// AuditQueue holds the audits that are queued or running, under DISTRICT or DISTRICT/auditors.

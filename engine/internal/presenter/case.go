@@ -56,6 +56,8 @@ type Case struct {
 	Parts []Part
 	// HasUnreadParts is set if there may be more Parts, in a district that does not answer.
 	HasUnreadParts bool
+	// DescendantHasResultFile is set if a descendant has a file of the result. It is read only where Message needs it.
+	DescendantHasResultFile bool
 	// Root is the ancestor whose receipt the applicant holds. It is read only for a slip, and is otherwise nil.
 	Root *Case
 

@@ -110,6 +110,7 @@ func (d *District) Document(runs []*procedure.Machine) view.District {
 		Continues:   slices.Clone(org.Continues()),
 		ContinuedBy: org.ContinuedBy(),
 		Province:    org.Province(),
+		ApplyOnline: org.ApplyOnline(),
 		Classes:     slices.Clone(org.Classes()),
 		Position:    d.Register.Position,
 		Calendar:    d.Calendar().Version(),

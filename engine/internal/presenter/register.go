@@ -230,6 +230,11 @@ func (r *changeDescriber) describeFact(change *register.Change) (string, error) 
 		return describeAs(change, func(_ string, old, now *string) string {
 			return r.nowAndBefore(r.Say("province whose desks receive for each other"), deref(old), deref(now))
 		})
+	case organisation.ApplyOnlineFact:
+		if isRemoved {
+			return r.Say("no longer takes applications on the public pages"), nil
+		}
+		return r.Say("takes applications on the public pages"), nil
 	case organisation.ClassesFact:
 		return describeAs(change, func(_ string, old, now *[]string) string {
 			list := func(classes *[]string) string { return strings.Join(deref(classes), ", ") }

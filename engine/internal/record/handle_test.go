@@ -12,15 +12,15 @@ import (
 
 func TestOneApplicantHasOneHandle(t *testing.T) {
 	secret, name := []byte("secret"), "Nguyễn Thị Ánh, 001190012345"
-	want := record.Handle(secret, "permit", name)
+	want := record.Handle(secret, name)
 	for _, same := range []string{"  NGUYỄN THỊ  ÁNH, 001190012345\n", norm.NFD.String(name), norm.NFD.String("nguyễn thị ÁNH,\u00a0001190012345")} {
-		if !bytes.Equal(record.Handle(secret, "permit", same), want) {
+		if !bytes.Equal(record.Handle(secret, same), want) {
 			t.Errorf("%q has another handle", same)
 		}
 	}
 	for what, other := range map[string][]byte{
-		"person": record.Handle(secret, "permit", "Nguyễn Thị Anh, 001190012345"), "procedure": record.Handle(secret, "copy", name),
-		"district": record.Handle([]byte("other"), "permit", name),
+		"person":   record.Handle(secret, "Nguyễn Thị Anh, 001190012345"),
+		"district": record.Handle([]byte("other"), name),
 	} {
 		if bytes.Equal(other, want) {
 			t.Errorf("another %s has the same handle", what)

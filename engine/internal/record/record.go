@@ -376,18 +376,16 @@ func searchValuesOfOne(m *procedure.Machine, e *casefile.Entry, private store.Pr
 	return nil
 }
 
-// Handle returns the value that identifies an applicant's cases under one procedure. It is an HMAC
+// Handle returns the value that identifies an applicant's cases in a district, whatever their procedure. It is an HMAC
 // under the district's secret, so it reveals nothing by itself. Case, spacing, look-alikes and
 // Unicode composition do not affect it. It is stored as a private value of the opening, and must be
 // erased with the applicant.
-func Handle(secret []byte, procedure, applicant string) []byte {
+func Handle(secret []byte, applicant string) []byte {
 	normalised := norm.NFC.String(strings.ToLower(i18n.Plain(applicant)))
-	w := journal.NewWriter(nil)
-	w.Text(1, procedure)
-	w.Text(2, strings.Join(strings.Fields(normalised), " "))
 
+	// The prefix sets the handle apart from everything else that is derived from the secret, such as a receipt's code.
 	mac := hmac.New(sha256.New, secret)
-	mac.Write(w.Bytes())
+	mac.Write([]byte("handle " + strings.Join(strings.Fields(normalised), " ")))
 	return mac.Sum(nil)
 }
 

@@ -28,6 +28,7 @@ type Metadata struct {
 	Continues    []string `json:"continues,omitempty"`
 	ContinuedBy  string   `json:"continued_by,omitempty"`
 	Province     string   `json:"province,omitempty"`
+	ApplyOnline  bool     `json:"apply_online,omitempty"`
 	OnlyOversees bool     `json:"only_oversees,omitempty"`
 	IsDepartment bool     `json:"is_department,omitempty"`
 	HasLeft      bool     `json:"has_left,omitempty"`
@@ -85,6 +86,7 @@ func (s *State) Metadata() *Metadata {
 		Continues:    org.Continues(),
 		ContinuedBy:  org.ContinuedBy(),
 		Province:     org.Province(),
+		ApplyOnline:  org.ApplyOnline(),
 		OnlyOversees: org.OnlyOversees(),
 		IsDepartment: org.IsDepartment(),
 		HasLeft:      s.HasLeft(),

@@ -226,7 +226,7 @@ func (ca *caseAudit) deriveSearchValues(values []store.PrivateValue) []store.Pri
 	isChild := ca.c.Parent.Case != ""
 	for _, value := range values {
 		if value.Name == record.ApplicantName && len(value.Value) > 0 && !isChild {
-			handle := record.Handle(ca.secret, machine.Name, string(value.Value))
+			handle := record.Handle(ca.secret, string(value.Value))
 			derived = append(derived, store.PrivateValue{Seq: value.Seq, Name: store.HandleName, Value: handle})
 		}
 	}

@@ -88,6 +88,7 @@ func districtKeys(f *organisation.File) mapping {
 		key("continues", words(&f.Continues)),
 		key("code", word(&f.Code)),
 		key("province", word(&f.Province)),
+		key("apply_online", boolean(&f.ApplyOnline)),
 		key("classes", words(&f.Classes)),
 		key("answers", words(&f.Answers)),
 		required("calendar", word(&f.Calendar)),

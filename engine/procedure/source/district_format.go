@@ -21,6 +21,7 @@ func FormatDistrict(file *organisation.File) []byte {
 	top.set("continues", set(file.Continues))
 	top.set("code", scalar(file.Code))
 	top.set("province", scalar(file.Province))
+	top.set("apply_online", truth(file.ApplyOnline))
 	top.set("classes", set(file.Classes))
 	top.set("answers", set(file.Answers))
 

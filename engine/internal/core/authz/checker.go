@@ -46,6 +46,9 @@ func (c *Checker) CheckCaller(ctx context.Context) error {
 		return errs.New(errs.ErrUnauthenticated, "the caller is not known").WithHint("sign in")
 	}
 
+	if c.Applicant.IsSet() {
+		return c.Applicant.Check()
+	}
 	if c.Who.Service == nil {
 		return nil
 	}

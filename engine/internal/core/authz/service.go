@@ -132,9 +132,12 @@ func isOpenToWorkers(op auth.Operation) bool {
 // isOpenToApplicants reports whether a service that acts for an applicant can have the right to an operation.
 func isOpenToApplicants(op auth.Operation) bool { return op == auth.OpCaseOpen || isOpenToWorkers(op) }
 
-// CheckOpening returns ErrDenied if the caller is a service that may not open a case of a procedure.
+// CheckOpening returns ErrDenied if the caller, or the applicant's service, is a service that may not open a case of a
+// procedure.
 func (c *Checker) CheckOpening(m *procedure.Machine) error {
-	if c.Who.Service != nil && !c.Who.Covers(m) {
+	isClosedToCaller := c.Who.Service != nil && !c.Who.Covers(m)
+	isClosedToApplicant := c.Applicant.Service != nil && !c.Applicant.Service.Offers(m)
+	if isClosedToCaller || isClosedToApplicant {
 		return errs.New(errs.ErrDenied, "this service may not open cases of that procedure")
 	}
 	return nil

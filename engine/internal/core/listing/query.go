@@ -11,7 +11,6 @@ import (
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/errmap"
-	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -196,9 +195,6 @@ func (l *Lister) checkSearchable(ctx context.Context, procedure, field string) e
 	}
 }
 
-// maxPortalCases is how many cases of one applicant and procedure are listed.
-const maxPortalCases = 1000
-
 // ConfineQuery narrows a query to what the caller may list, if that is a service. It returns ErrDenied if a service
 // without an officer uses a filter that needs one or, as a worker, names none of its own tasks.
 func (l *Lister) ConfineQuery(ctx context.Context, query *view.Query) (err error) {
@@ -241,32 +237,12 @@ func needsOfficer(q *view.Query) bool {
 // that this service did not open for them. Without an error the result is never nil, because a nil Query.IDs selects
 // all cases.
 func (l *Lister) applicantsCases(ctx context.Context) ([]string, error) {
-	who := l.Who
-	logs, err := l.Districts.Logs(ctx, who.District)
-	if err != nil {
-		return nil, err
-	}
-
+	keys, err := l.CasesOfAccount(ctx, l.Who.District, l.Who.Applicant)
 	caseIDs := []string{}
-	for _, log := range logs {
-		secret, err := l.Secret(ctx, log)
-		if err != nil {
-			return nil, errmap.Wrap(err)
-		}
-
-		for _, name := range who.Service.Procedures {
-			// The store indexes a case by a keyed hash of its procedure and applicant, under the secret of its log.
-			handle := record.Handle(secret, name, who.Applicant)
-			ids, err := l.Store.CasesByHandle(ctx, log, handle, maxPortalCases)
-			if err != nil {
-				return nil, errmap.Wrap(err)
-			}
-			for _, id := range ids {
-				caseIDs = append(caseIDs, id.String())
-			}
-		}
+	for _, key := range keys {
+		caseIDs = append(caseIDs, key.Case.String())
 	}
-	return caseIDs, nil
+	return caseIDs, err
 }
 
 // parseQuery validates the query, and parses its order and cursor.

@@ -15,6 +15,8 @@ type Request struct {
 	Who Caller
 	// IsOperator reports that the caller is the operator, who has every right.
 	IsOperator bool
+	// Applicant is the applicant for whom the operator acts, if it is set.
+	Applicant Applicant
 	// Lang is the language of the response.
 	Lang i18n.Lang
 	// Within is the district that the caller asks about, or "" for all that they may see.
@@ -51,6 +53,15 @@ func (s *Source) Operator() Request {
 	request := s.As(auth.Identity{Channel: s.Config.OperatorChannel})
 	request.IsOperator = true
 	return request
+}
+
+// Person names whoever sends the request apart from all others: the applicant if there is one, or else the caller. It
+// may be personal.
+func (r Request) Person() string {
+	if r.Applicant.IsSet() {
+		return r.Applicant.Person()
+	}
+	return r.Who.Person()
 }
 
 // In returns a copy of the request that asks for a response in a language.

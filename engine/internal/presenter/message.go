@@ -1,0 +1,159 @@
+package presenter
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// The values of [procedure.ResultBy] with which the applicant need not come for the result.
+const (
+	resultByPost = "post"
+	resultOnline = "online"
+)
+
+// Message tells the applicant in a few sentences how their case stands, and what they have to do. It is the headline
+// of every page and notification. A notification may reach a stranger, so it has no reason and no person's name.
+//
+// The case needs its history, its Parts and its private values; see also DescendantHasResultFile.
+func (c *Case) Message() string {
+	progress := c.Progress()
+	switch {
+	case progress.IsVoided:
+		return c.say("This case was entered in error or twice, and is cancelled. That is not a refusal of your application.")
+	case c.File.Ended():
+		return c.endingMessage(progress.StateTitle)
+	}
+
+	// A case can need the applicant although it is decided, as for a fee. Its result cannot be had until then.
+	isWaiting := c.NeedsApplicant() || len(c.Parts) > 0
+	if progress.IsReady && !isWaiting {
+		return c.readyMessage(progress.CollectFrom)
+	}
+
+	var sentences []string
+	isApologetic := c.hasApologised() && !progress.IsReady
+	if isApologetic {
+		sentences = append(sentences, c.say("We apologise for the delay."))
+	}
+	switch {
+	case isWaiting:
+		sentences = append(sentences, c.waitMessage(&progress))
+	case !slices.ContainsFunc(c.Entries, func(e casefile.Entry) bool { return e.ByOfficer() }):
+		sentences = append(sentences, c.say("We have received your application."))
+	case !isApologetic:
+		sentences = append(sentences, c.say("The case is being processed."))
+	}
+
+	// While the case waits for the applicant, the date depends on them. That of an apology is given all the same.
+	if progress.Promised != nil && (isApologetic || !isWaiting) {
+		sentences = append(sentences, c.promiseMessage(&progress))
+	}
+	return strings.Join(sentences, " ")
+}
+
+// endingMessage is Message for a case that has ended in the state of that title.
+func (c *Case) endingMessage(stateTitle string) string {
+	message := c.say("The case is closed: %s.", stateTitle)
+	if c.isDeliveredOnline() {
+		message += " " + c.say("You can download the result.")
+	}
+	return message
+}
+
+// readyMessage is Message for a case that only waits for a unit to hand its result over.
+func (c *Case) readyMessage(unit string) string {
+	switch {
+	case c.isDeliveredOnline():
+		return c.say("The result is ready, and you can download it.")
+	case c.Values()[procedure.ResultBy] == resultByPost:
+		return c.say("The result is ready, and will be sent to you by post.")
+	default:
+		return c.say("The result is ready. Please bring your receipt to collect it from: %s.", unit)
+	}
+}
+
+// waitMessage says what the case or one of its Parts needs from the applicant, and by when.
+func (c *Case) waitMessage(progress *view.Progress) string {
+	if len(progress.Lacks) > 0 {
+		message := c.say("We need more from you before we can continue.")
+		if progress.AwaitedBy != nil {
+			message += " " + c.say("Please supply what is missing by %s.", c.dueInWords(*progress.AwaitedBy))
+		}
+		return message
+	}
+
+	message := c.say("The case is waiting for you: %s.", progress.Awaits)
+	if progress.AwaitedBy != nil {
+		message += " " + c.say("Please do so by %s.", c.dueInWords(*progress.AwaitedBy))
+	}
+	return message
+}
+
+// promiseMessage gives the promised date of a case that has one.
+func (c *Case) promiseMessage(progress *view.Progress) string {
+	due := c.dueInWords(*progress.Promised)
+	switch {
+	case progress.IsLate:
+		return c.say("The result was due by %s, and is late.", due)
+	case progress.PromisedBefore != nil:
+		return c.say("The result is now due by %s.", due)
+	default:
+		return c.say("The result is due by %s.", due)
+	}
+}
+
+func (c *Case) dueInWords(due time.Time) string {
+	return view.LongDue(c.Calendar(), due, c.Now).In(c.Lang)
+}
+
+// hasApologised reports whether the office has issued an apology for a delay, and has not taken it back.
+func (c *Case) hasApologised() bool {
+	return slices.ContainsFunc(casefile.WithoutTakenBack(c.Entries), func(e casefile.Entry) bool {
+		return slices.Contains(e.Issued, procedure.Apology)
+	})
+}
+
+// WantsResultOnline reports whether the applicant has chosen to get the result online, and can: the receipt of a
+// confidential case opens no file. It needs the private values.
+func (c *Case) WantsResultOnline() bool {
+	return !c.Machine.Confidential && c.Values()[procedure.ResultBy] == resultOnline
+}
+
+// isDeliveredOnline reports whether the applicant wants the result online, and the office has attached a file for it.
+func (c *Case) isDeliveredOnline() bool {
+	return c.WantsResultOnline() && (c.HasResultFile() || c.DescendantHasResultFile)
+}
+
+// HasResultFile reports whether a file was issued with the decision of the case or after it, and is still kept. It
+// needs the history and the private values.
+func (c *Case) HasResultFile() bool {
+	isKeptFile := func(document casefile.Document) bool {
+		issued := c.issued(document.Name)
+		if issued == nil {
+			return false
+		}
+		files, _, _ := record.DecodeFiles(record.Find(c.Private, issued.Commitment))
+		return len(files) > 0 // there are none if it is on paper, or was erased
+	}
+
+	isDecided := false
+	for _, e := range casefile.WithoutTakenBack(c.Entries) {
+		decides := slices.Contains(e.Issued, procedure.Result) || slices.Contains(e.Issued, procedure.Refusal)
+		if decides && slices.ContainsFunc(e.Documents, isKeptFile) {
+			return true
+		}
+
+		// A file that was issued before the decision, such as a draft, is no result.
+		isDecided = isDecided || decides
+		if isDecided && slices.ContainsFunc(e.IssuedFiles, isKeptFile) {
+			return true
+		}
+	}
+	return false
+}

@@ -1,0 +1,125 @@
+package signin
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/auth"
+	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/internal/kv"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// newProvinceToken is [Client.NewServiceToken] for a service that has a Province. keeper is the district that is to
+// keep the token, or "".
+func (c *Client) newProvinceToken(
+	ctx context.Context, keeper string, service auth.Service, life time.Duration,
+) (view.Token, error) {
+	// No service has this right, so isOperator can tell afterwards.
+	if err := c.engine.Can(ctx, auth.OpTokenNew, ""); err != nil {
+		return view.Token{}, err
+	}
+	if !c.isOperator() {
+		return view.Token{}, errs.New(engine.ErrDenied, "an administrator cannot issue a token for a whole province").
+			WithHint("ask the server's operator")
+	}
+	if !isOnlyForApplicants(&service) {
+		return view.Token{}, errs.New(engine.ErrInvalid, "the token of a province can act only for applicants")
+	}
+
+	members, err := c.access.districtsOfProvince(ctx, service.Province)
+	if err != nil {
+		return view.Token{}, err
+	}
+	switch {
+	case len(members) == 0:
+		return view.Token{}, errs.New(engine.ErrInvalid, "no district names the province «%s»", service.Province)
+	case keeper == "":
+		keeper = members[0]
+	case !slices.Contains(members, keeper):
+		return view.Token{}, errs.New(engine.ErrInvalid, "that district is not in the province «%s»", service.Province)
+	}
+
+	for _, district := range members {
+		if err := c.checkNameForOperator(ctx, district, service.Name); err != nil {
+			return view.Token{}, err
+		}
+	}
+
+	// The name is reserved last, so that a refused request reserves nothing. If that fails, the secret is withheld.
+	token, err := c.newServiceToken(ctx, keeper, service, life)
+	if err != nil {
+		return view.Token{}, err
+	}
+	reservation := reservationName(service.Province, service.Name)
+	if err := kv.ReservedService.Put(ctx, c.access.items, kv.WholeStore, reservation, true); err != nil {
+		return view.Token{}, err
+	}
+	return token, nil
+}
+
+// districtsOfProvince returns the lineages of a province that this database runs, sorted. It fails if any district
+// cannot be read, because that may be one of them.
+func (a *Access) districtsOfProvince(ctx context.Context, province string) ([]string, error) {
+	all, err := a.host.Districts.AllMetadata(ctx)
+	if err != nil {
+		return nil, err
+	}
+
+	var members []string
+	for _, meta := range all {
+		if meta.Province == province && !meta.HasLeft {
+			members = append(members, meta.District)
+		}
+	}
+	return members, nil
+}
+
+// isReservedInProvince reports whether the operator has ever issued a token for a district's province under a name.
+func (a *Access) isReservedInProvince(ctx context.Context, district, name string) (bool, error) {
+	_, org, err := a.host.Districts.LineageOf(ctx, district)
+	if err != nil {
+		return false, err
+	}
+	if org.Province() == "" {
+		return false, nil
+	}
+	return kv.ReservedService.Has(ctx, a.items, kv.WholeStore, reservationName(org.Province(), name))
+}
+
+// reservationName returns the name of the item that reserves the name of a service in a province.
+func reservationName(province, service string) string { return service + "@" + province }
+
+// provinceTokens returns the tokens that cover a district, but that another district of its province keeps.
+func (a *Access) provinceTokens(ctx context.Context, district string) ([]grant, error) {
+	lineage, org, err := a.host.Districts.LineageOf(ctx, district)
+	if err != nil {
+		return nil, err
+	}
+	if org.Province() == "" {
+		return nil, nil
+	}
+	members, err := a.districtsOfProvince(ctx, org.Province())
+	if err != nil {
+		return nil, err
+	}
+
+	var covering []grant
+	for _, member := range members {
+		if member == lineage {
+			continue
+		}
+		tokens, err := a.listGrants(ctx, kv.Token, member)
+		if err != nil {
+			return nil, err
+		}
+		for _, token := range tokens {
+			if token.isOfProvince() && token.Service.Province == org.Province() {
+				covering = append(covering, token)
+			}
+		}
+	}
+	return covering, nil
+}
