@@ -457,6 +457,9 @@ func (c call) addFollowers(ctx context.Context, doc *view.CaseDetail, key store.
 // Deadlines returns the time limits of a case, the earliest first, with a day-by-day proof for those that the calendar
 // can count. clock selects one limit by name or title ("visit" for the step). If clock is empty, Deadlines returns
 // all active limits or, for an ended case, the last run of each clock.
+//
+// The caller needs the right [auth.OpCaseShow], or must be the desk that took the case in for another district. A
+// service that acts for no officer gets ErrDenied.
 func (c *Client) Deadlines(ctx context.Context, ref, clock string) (doc view.CaseDues, err error) {
 	ctx, call, err := c.admitDesks().begin(ctx, core.Query)
 	if err != nil {

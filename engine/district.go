@@ -175,6 +175,8 @@ func (c call) districtResponse(ctx context.Context, name string) (view.District,
 // Procedures returns every published version with its latest texts, sorted by procedure and
 // version, with the districts that open new cases under it. A client that was confined by
 // [Client.Within] reads only its own district.
+//
+// Every officer may call it, whatever their post. A service that acts for no officer gets ErrDenied.
 func (c *Client) Procedures(ctx context.Context) (view.Catalogue, error) {
 	ctx, call, err := c.begin(ctx, core.RegisterQuery)
 	if err != nil {

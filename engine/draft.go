@@ -35,6 +35,9 @@ type draft struct {
 // form deletes the draft. Nobody else can read a draft. It expires after a week, and is deleted when
 // anything in the case is erased.
 //
+// The caller needs the right [auth.OpCaseDo] in the case's district, so a desk keeps no draft for a case that it took
+// in for another. A service that acts for no officer gets ErrDenied.
+//
 // The error is ErrInvalid for an event that is not among the case's next ones or a draft of more
 // than 64 KiB as JSON, and ErrQuota if the caller has 50 other drafts in the district whose log has the case.
 func (c *Client) SaveDraft(ctx context.Context, ref, event string, form map[string][]string) error {

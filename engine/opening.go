@@ -56,8 +56,9 @@ func (c *Client) openCase(ctx context.Context, opening Opening) (Result, error) 
 	if err := exec.nameApplicant(&opening); err != nil {
 		return Result{}, err
 	}
-	if opening.Event != "" {
-		return Result{}, errs.New(ErrInvalid, "a command that opens a case must not name an event")
+	// The option of an opening has this event, so a caller who sends an option back names it.
+	if opening.Event != "" && opening.Event != casefile.EventOpen {
+		return Result{}, errs.New(ErrInvalid, "a command that opens a case can name no event but «open»")
 	}
 
 	opening.Event = casefile.EventOpen

@@ -33,6 +33,9 @@ type SlipQuery struct {
 // forms are prescribed, so their text is Vietnamese. Elsewhere it is in the client's language.
 // If the case has no such slip, the error is ErrNotFound.
 //
+// The caller needs the right [auth.OpCaseShow], or must be the desk that took the case in for another district. The
+// register needs [auth.OpCaseList]. A service that acts for no officer gets ErrDenied.
+//
 // A slip that names the applicant needs the right to read personal values; the control sheet names none. The register
 // names only the applicants whom the caller may read, and leaves out child cases, confidential cases and external
 // cases. It includes the cases that the district took in for others, as far as the caller may see them.

@@ -170,7 +170,7 @@ func (s *server) serveOpenAPI() error {
 	for _, name := range []string{"V2ErrorModel", "V2ErrorDetail"} { // huma's own; transform replaces them with Problem
 		delete(schemas.Map(), name)
 	}
-	schemas.Schema(reflect.TypeFor[view.NewEpoch](), true, "") // webhooks get it, but no operation returns it
+	describeWebhooks(api)
 	if err := describeSchemas(schemas); err != nil {
 		return err
 	}

@@ -64,9 +64,9 @@ var operationDescriptions = map[string]string{
 
 	"notifications-show": "The e-mail address comes from the district file. Notifications are sent only if the server's operator has configured a mail server or a gateway.",
 	"notifications-set":  "Replaces all of the caller's settings. With no topics, the caller gets no notifications.",
-	"webhook-add": "From now on, each journal entry of the district's cases is posted as `{type, timestamp, data}`, where `data` is an event as in the feed. " +
+	"webhook-add": "From now on, each journal entry of the district's cases is posted as an `EntryPost`, whose `data` is an event as in the feed. " +
 		"Requests are signed according to Standard Webhooks. Delivery is at least once, and in order within each case. Confidential cases are omitted. " +
-		"After a restore, an event of type `district.epoch` gives the last position that was recovered; its `data` has the schema `NewEpoch`.",
+		"After a restore, an event of type `district.epoch` gives the last position that was recovered; it is an `EpochPost`.",
 	"webhook-list": "While a receiver is failing, the cases that have events for it are parked, and their events are retried until it recovers. " +
 		"If the receiver responds with 400, 409, 413 or 422, the event is rejected and is retried only on request. " +
 		"The exception is `district.epoch`, which cannot be rejected: the webhook is paused until the receiver accepts it.",

@@ -1,6 +1,12 @@
 package httpapi
 
-import "github.com/motcua/motcua/engine/webhook"
+import (
+	"reflect"
+
+	"github.com/danielgtaylor/huma/v2"
+
+	"github.com/motcua/motcua/engine/webhook"
+)
 
 func (c *call) listWebhooks(
 	in *struct {
@@ -60,4 +66,32 @@ func (c *call) retryWebhook(in *webhookParams) (doc webhook.Webhooks, err error)
 		return doc, err
 	}
 	return webhook.For(client).List(c.ctx())
+}
+
+// describeWebhooks adds to the OpenAPI description the requests that the server sends to a webhook.
+func describeWebhooks(api *huma.OpenAPI) {
+	header := func(name, description string) *huma.Param {
+		text := &huma.Schema{Type: huma.TypeString}
+		return &huma.Param{Name: name, In: "header", Required: true, Description: description, Schema: text}
+	}
+	post := func(summary string, body reflect.Type) *huma.PathItem {
+		return &huma.PathItem{Post: &huma.Operation{
+			Summary:  summary,
+			Security: []map[string][]string{{}}, // the signature takes the place of a token
+			Parameters: []*huma.Param{
+				header("webhook-id", "The id of the event, which is the same at every delivery"),
+				header("webhook-timestamp", "When the request was sent, in seconds since 1970"),
+				header("webhook-signature", "The signature of the request, according to Standard Webhooks"),
+			},
+			RequestBody: &huma.RequestBody{Required: true, Content: map[string]*huma.MediaType{
+				"application/json": {Schema: api.Components.Schemas.Schema(body, true, "")},
+			}},
+			Responses: map[string]*huma.Response{"2XX": {Description: "The event is delivered"}},
+		}}
+	}
+
+	api.Webhooks = map[string]*huma.PathItem{
+		"entry": post("An entry was added to the journal of a case", reflect.TypeFor[webhook.EntryPost]()),
+		"epoch": post("A restore or a failover may have lost entries", reflect.TypeFor[webhook.EpochPost]()),
+	}
 }

@@ -264,7 +264,7 @@ func (t *trialRun) execute(event string, step url.Values) error {
 	}
 
 	if t.current.ID == "" { // the first step opens the case
-		cmd.Event = ""
+		cmd.Event = procedure.OpenEvent
 		opened, err := t.client.OpenCase(t.ctx(), engine.Opening{Procedure: t.current.Procedure, Command: cmd})
 		if err != nil {
 			return err

@@ -199,7 +199,6 @@ func (r *runner) setOption(req *request, key, value string) error {
 func (r *runner) openCase(ctx context.Context, req *request) error {
 	opening := req.opening
 	opening.Command = req.command
-	opening.Command.Event = ""
 	result, err := r.client.Within(req.district).OpenCase(ctx, opening)
 	if err != nil {
 		return err

@@ -1,7 +1,11 @@
 // Package enginetest runs scenarios: short texts in which people act on cases at stated times,
-// followed by the entries that result. A lawyer can read them, and a test compares every line. They
-// run as [engine.Engine.Operator], over a store in memory with a virtual clock. The package is for
-// tests and benchmarks only.
+// followed by the entries that result. A lawyer can read them, and a test compares every line. The
+// package is for tests and benchmarks only.
+//
+// A scenario tests procedures, and not the program that embeds them. [Run] opens an engine of its own, over a
+// store in memory with a virtual clock, so none of the program's handlers, workers or plugins is called. A line
+// whose actor is "program" makes the move of a worker. Every line is sent as [engine.Engine.Operator] in the name of
+// its actor, so the procedure decides who may move, but no token and no right to read is checked.
 //
 // A scenario is a folder with scenario.txt, the procedures that it opens (NAME.yaml; the
 // shipped one is used if there is none), and optionally a district.yaml:
@@ -13,8 +17,9 @@
 //	show
 //	  check, held by checker, owes "...", due 13/03/2026 17:00
 //
-// Lines that begin with two spaces are the engine's results; go test -update regenerates
-// them. All other lines are commands:
+// Lines that begin with two spaces are the engine's results. [Run] returns the text with these lines
+// regenerated, and changes no file. Compare that text with scenario.txt, or write it there to accept
+// the new results. All other lines are commands:
 //
 //	DATE TIME ACTOR EVENT [@CASE] [WORD]...   a command (open takes a procedure)
 //	DATE TIME sweep                           advances the clock and fires timers

@@ -17,7 +17,7 @@ type Query struct {
 	// An ended case that awaits an answer or a confirmation is included for 90 days after its last entry.
 	Text string
 	Mine string
-	// Values selects the cases in which each named field has exactly that value now, written as Command.Values takes it
+	// Values selects the cases in which each named field has exactly that value now, written as Command.Input takes it
 	// in its plainest form: "2026-03-02", "1500", "true". Only a field that is declared with search: true matches. A name
 	// that no version of Procedure, or of any procedure, declares so is an ErrInvalid.
 	Values map[string]string

@@ -70,13 +70,6 @@ func (p *poster) newSubscription(hook *storedWebhook) *subscription.Subscription
 	}
 }
 
-// envelope is the body of a post.
-type envelope struct {
-	Type      string    `json:"type"`
-	Timestamp time.Time `json:"timestamp"`
-	Data      any       `json:"data"`
-}
-
 // post sends an entry or an epoch to a webhook. It skips what the webhook does not get, and everything once the webhook
 // has been removed.
 func (p *poster) post(ctx context.Context, hook *storedWebhook, delivery subscription.Delivery) error {
@@ -86,13 +79,13 @@ func (p *poster) post(ctx context.Context, hook *storedWebhook, delivery subscri
 		return err
 	}
 
-	message := envelope{Type: "case." + string(event.Entry.Kind), Timestamp: event.Entry.At, Data: event}
+	var message any = EntryPost{Type: "case." + string(event.Entry.Kind), Timestamp: event.Entry.At, Data: event}
 	isWanted := hook.gets(event.Procedure, event.IsConfidential)
 	// An epoch belongs to no procedure. The webhook gets every epoch that may have lost work and began after it was
 	// added. Its subscription may also deliver an earlier one, if no entry was written in between, but the receiver has
 	// nothing to drop for that.
 	if epoch := event.NewEpoch; epoch != nil {
-		message = envelope{Type: "district.epoch", Timestamp: epoch.At, Data: epoch}
+		message = EpochPost{Type: "district.epoch", Timestamp: epoch.At, Data: *epoch}
 		isWanted = epoch.At.After(hook.Added)
 	}
 	if !isWanted {

@@ -25,6 +25,7 @@ type Form struct {
 // Opening is the request body that opens a case.
 type Opening struct {
 	Procedure string `json:"procedure" minLength:"1" maxLength:"64" doc:"The name of the procedure" example:"certified-copy"`
+	Event     string `json:"event,omitempty" enum:"open" doc:"The event of an opening's option, which may be sent back or left out"`
 	District  string `json:"district,omitempty" maxLength:"64" doc:"The district; defaults to the caller's"`
 	Key       string `json:"key,omitempty" maxLength:"128" doc:"Your own key for the case, accepted wherever a case number is. It must not contain personal data. Repeating the request with the same key returns the first response, so Idempotency-Key is not used"`
 	Follows   string `json:"follows,omitempty" maxLength:"128" doc:"The earlier case that the new case corrects, repeats or appeals against. If the earlier case was voided, the new case takes over its key"`
