@@ -109,7 +109,7 @@ func (s *session) printRefusal(err error) error {
 	}
 
 	if s.app.JSON {
-		return errors.Join(s.app.PrintJSON(refusedCommand{Error: refused.Detail}), err)
+		return errors.Join(s.app.PrintJSON(refusedCommand{Error: refused.Detail, Errors: refused.Fields}), err)
 	}
 	if s.isActorUnknown && refused.Refusal.Code == casefile.CodeNotYours {
 		return cli.ErrRejected // the user has been told the real reason already
@@ -142,4 +142,6 @@ func (s *session) warnIfResultIsPast(ctx context.Context, result *engine.Result)
 // refusedCommand is the result of a command that was refused.
 type refusedCommand struct {
 	Error view.RefusalDetail `json:"error"`
+	// Errors lists every bad input, as a problem of the HTTP API does.
+	Errors []engine.FieldError `json:"errors,omitempty"`
 }

@@ -31,9 +31,9 @@ type Problem struct {
 
 // InvalidInput is one error in the input.
 type InvalidInput struct {
-	Field  string `json:"field,omitempty" doc:"With code needs: the key of input that is wrong or missing. An unknown key is repeated only if it looks like a name, and is otherwise …"`
+	Field  string `json:"field,omitempty" doc:"For a refused command: the key of input that is wrong or missing. An unknown key is repeated only if it looks like a name, and is otherwise …"`
 	Place  string `json:"place" doc:"The location in the input"`
-	Code   string `json:"code" doc:"The kind of error: with code needs it is missing, invalid or not_accepted; for a file, the code of the rule it breaks"`
+	Code   string `json:"code" doc:"The kind of error: for a refused command, missing, invalid or not_accepted; for a file, the code of the rule it breaks"`
 	Detail string `json:"detail" doc:"What is wrong, in the requested language"`
 }
 
