@@ -77,7 +77,8 @@ var layers = [][]string{
 
 // features stand on packages engine and core. Each can be read, tested or left out alone.
 var features = []string{
-	"engine/signin", "engine/admin", "engine/audit", "engine/backup", "engine/external", "engine/notification", "engine/report", "engine/webhook",
+	"engine/signin", "engine/admin", "engine/applicant", "engine/audit", "engine/backup", "engine/external",
+	"engine/notification", "engine/report", "engine/webhook",
 }
 
 // importsInLayer lists the exceptions to the rule that the groups of a layer do not import each other.

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -128,32 +127,4 @@ func (c *Case) WantsResultOnline() bool {
 // isDeliveredOnline reports whether the applicant wants the result online, and the office has attached a file for it.
 func (c *Case) isDeliveredOnline() bool {
 	return c.WantsResultOnline() && (c.HasResultFile() || c.DescendantHasResultFile)
-}
-
-// HasResultFile reports whether a file was issued with the decision of the case or after it, and is still kept. It
-// needs the history and the private values.
-func (c *Case) HasResultFile() bool {
-	isKeptFile := func(document casefile.Document) bool {
-		issued := c.issued(document.Name)
-		if issued == nil {
-			return false
-		}
-		files, _, _ := record.DecodeFiles(record.Find(c.Private, issued.Commitment))
-		return len(files) > 0 // there are none if it is on paper, or was erased
-	}
-
-	isDecided := false
-	for _, e := range casefile.WithoutTakenBack(c.Entries) {
-		decides := slices.Contains(e.Issued, procedure.Result) || slices.Contains(e.Issued, procedure.Refusal)
-		if decides && slices.ContainsFunc(e.Documents, isKeptFile) {
-			return true
-		}
-
-		// A file that was issued before the decision, such as a draft, is no result.
-		isDecided = isDecided || decides
-		if isDecided && slices.ContainsFunc(e.IssuedFiles, isKeptFile) {
-			return true
-		}
-	}
-	return false
 }

@@ -36,7 +36,11 @@ func (c *Case) NeedsApplicant() bool {
 	if len(c.File.Lacks) > 0 || c.History.Settled.IsZero() {
 		return true
 	}
-	return c.Machine.State(c.File.State).NationalStatus.NeedsApplicant()
+
+	// No office owes work any more, but the applicant may have to pay or answer before the hand-over.
+	state := c.Machine.State(c.File.State)
+	leadsOn := func(move *procedure.Move) bool { return isByApplicant(move) && c.Machine.NextOpenState(move) != nil }
+	return state.NationalStatus.NeedsApplicant() || state.Task != "" || slices.ContainsFunc(state.Moves, leadsOn)
 }
 
 // Waiting returns the case, if it waits for the applicant, and then its Parts, the earliest due first.

@@ -7,13 +7,16 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/errmap"
+	"github.com/motcua/motcua/engine/internal/node/txn"
 	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 )
 
 // AddParts adds the current, open descendants of a case that need something from the applicant, without their
-// personal values. It leaves out a confidential descendant and those below it, unless the case is confidential too.
+// personal values. It leaves out requests to other offices and, unless the case is confidential too, a confidential
+// descendant, each with the cases below it.
 func (r *Reader) AddParts(ctx context.Context, root *presenter.Case) error {
 	if root.File.Ended() {
 		return nil
@@ -36,35 +39,18 @@ func (r *Reader) addPartsFrom(
 	if !child.Open() || !parent.IsCurrent(child) {
 		return nil
 	}
-	// Another district that cannot be read now does not fail the call. The case is marked as incomplete instead. The
-	// root's own district has just been read, so it is not asked.
-	if child.District != root.File.District && !r.Answers(ctx, child.District) {
-		root.HasUnreadParts = true
-		return nil
-	}
-
-	key := record.CaseKey(child.District, child.ID)
-	stored, err := r.LoadCase(ctx, key)
-	if errors.Is(err, errs.ErrNotFound) { // it has not been opened yet, or is kept in another database
-		return nil
-	}
-	if errors.Is(err, errs.ErrCorrupt) { // like an unreachable part, a damaged one does not fail the call
-		root.HasUnreadParts = true
-		return nil
-	}
+	stored, isShown, err := r.loadDescendant(ctx, root, child)
 	if err != nil {
 		return err
 	}
-	// Whoever may see an ordinary case must not learn from its parts what a confidential one needs. A child is tested
-	// for its end again, because the parent's journal may not have recorded that yet.
-	isHiddenFromRoot := stored.Machine.Confidential && !root.Machine.Confidential
-	if stored.Case.Ended() || isHiddenFromRoot {
+	// A child is tested for its end again, because the parent's journal may not have recorded that yet.
+	if !isShown || stored.Case.Ended() {
 		return nil
 	}
 
 	// The history is built only if the state of the case suggests that it may need the applicant.
 	if presenter.MayNeedApplicant(stored.Case) {
-		part, err := r.Case(ctx, key)
+		part, err := r.Case(ctx, record.CaseKey(child.District, child.ID))
 		if err != nil {
 			return err
 		}
@@ -79,6 +65,76 @@ func (r *Reader) addPartsFrom(
 		}
 	}
 	return nil
+}
+
+// loadDescendant reads a descendant of root, and reports whether the applicant of root may learn of it. If it cannot
+// be read now, it marks root as incomplete instead of failing.
+func (r *Reader) loadDescendant(
+	ctx context.Context, root *presenter.Case, child *casefile.Child,
+) (stored txn.StoredCase, isShown bool, err error) {
+	if _, request := procedure.SplitRequest(child.Procedure); request != "" { // it is a matter between offices
+		return stored, false, nil
+	}
+	// The root's own district has just been read, so it is not asked.
+	if child.District != root.File.District && !r.Answers(ctx, child.District) {
+		root.HasUnreadParts = true
+		return stored, false, nil
+	}
+
+	stored, err = r.LoadCase(ctx, record.CaseKey(child.District, child.ID))
+	if errors.Is(err, errs.ErrNotFound) { // it has not been opened yet, or is kept in another database
+		return stored, false, nil
+	}
+	if errors.Is(err, errs.ErrCorrupt) {
+		root.HasUnreadParts = true
+		return stored, false, nil
+	}
+	if err != nil {
+		return stored, false, err
+	}
+
+	// Whoever may see an ordinary case must not learn from its parts what a confidential one needs.
+	isHiddenFromRoot := stored.Machine.Confidential && !root.Machine.Confidential
+	return stored, !isHiddenFromRoot, nil
+}
+
+// Descendant is a child of a case, or a case below such a child. It has its history.
+type Descendant struct {
+	*presenter.Case
+	// IsCurrent is false if it, or a case above it, was dropped or replaced by a later one.
+	IsCurrent bool
+}
+
+// GivesResult reports whether the descendant has a result for the applicant, who gets it once the whole case is ready.
+// The result of one in which the applicant has no move is for its parent's office.
+func (d Descendant) GivesResult() bool { return d.IsCurrent && d.HasMoveForApplicant() && d.HasResult() }
+
+// Descendants reads all the descendants of a case that its applicant may learn of, also those that have ended, without
+// their personal values. It leaves out the same cases as [Reader.AddParts].
+func (r *Reader) Descendants(ctx context.Context, root *presenter.Case) ([]Descendant, error) {
+	// The loop appends the children of each case that it visits, and so visits those too.
+	all := []Descendant{{Case: root, IsCurrent: true}}
+	for i := 0; i < len(all); i++ {
+		parent := all[i]
+		for j := range parent.File.Children {
+			child := &parent.File.Children[j]
+			_, isShown, err := r.loadDescendant(ctx, root, child)
+			if err != nil {
+				return nil, err
+			}
+			if !isShown {
+				continue
+			}
+
+			read, err := r.Case(ctx, record.CaseKey(child.District, child.ID))
+			if err != nil {
+				return nil, err
+			}
+			isCurrent := parent.IsCurrent && parent.File.IsCurrent(child) && !child.IsDropped
+			all = append(all, Descendant{Case: read, IsCurrent: isCurrent})
+		}
+	}
+	return all[1:], nil
 }
 
 // RootOf returns the case whose receipt the applicant of a case holds: its topmost ancestor, or the case itself if it

@@ -75,6 +75,19 @@ func (r *Reader) LoadPrivate(ctx context.Context, page []*presenter.Case) error 
 	return nil
 }
 
+// AddPrivateToEach is [Reader.AddPrivate] for a page of distinct cases. In a query it makes one read for each district.
+func (r *Reader) AddPrivateToEach(ctx context.Context, page []*presenter.Case) error {
+	if err := r.LoadPrivate(ctx, page); err != nil {
+		return err
+	}
+	for _, c := range page {
+		if err := r.AddPrivate(ctx, c); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 // RequirePrivate is AddPrivate for a response that is useless without the personal values. It returns ErrDenied if the
 // caller may not read them, and ErrNotFound if the store is an audit copy.
 func (r *Reader) RequirePrivate(ctx context.Context, c *presenter.Case) error {

@@ -1,0 +1,203 @@
+package applicant
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/internal/presenter"
+	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// Action is something that the applicant can do now.
+type Action struct {
+	// ID names the action for one request of the office. It is opaque, and safe in a URL.
+	ID string `json:"id"`
+	// Event is the name of the procedure's move, such as "withdraw".
+	Event string `json:"event"`
+	// Title is the label of its button.
+	Title string `json:"title"`
+	// Form describes its input.
+	Form view.Form `json:"form"`
+}
+
+// Do takes an action of a case or of one of its asks, and returns the case after it. input has the answers to the
+// action's form, as in engine.Command.Input. Bad input is an *engine.RefusedError, whose Fields list every mistake.
+//
+// The action's id makes the call idempotent. The same input again is a retry, which succeeds and changes nothing, even
+// after the action has gone. Other input is then ErrConflict. So is the id of an action whose case has been moved or
+// corrected since, because the input may answer an earlier request. The office's notes and assignments do not count.
+func (c *Client) Do(ctx context.Context, ref, action string, input map[string]any) (Case, error) {
+	_, call, read, err := c.open(ctx, ref)
+	if err != nil {
+		return Case{}, err
+	}
+	target, event := c.findMove(read, action)
+	if target == nil && read.root.HasUnreadParts { // it may be an action of the descendant that cannot be read
+		return Case{}, errUnreachable()
+	}
+	if target == nil {
+		return Case{}, errNoAction()
+	}
+
+	// An action that is no longer offered is still sent, because only the engine knows whether this is a retry. It gets
+	// a base that the case cannot have, so the engine accepts nothing else.
+	isOffered := action == actionID(target, event) && c.offers(read.root, target, event)
+	base := target.Base()
+	if !isOffered {
+		base = record.NewBase(target.File.Seq+1, target.Head).String()
+	}
+
+	cmd := engine.Command{ID: action, Event: event, Base: base, Input: input}
+	_, err = c.sender(target.File.District).Do(ctx, target.File.ID, cmd)
+	switch {
+	case err == nil:
+		return c.caseAt(ctx, keyOf(read.root))
+	case errors.Is(err, errs.ErrConflict):
+		return Case{}, errChanged()
+	case errors.Is(err, errs.ErrRefused) && !isOffered:
+		return Case{}, errChanged()
+	case errors.Is(err, errs.ErrNotFound): // a query shows a child that is requested, before it is opened in the store
+		return Case{}, errUnreachable()
+	default:
+		return Case{}, refusalForApplicant(call, read.root.File.District, read.root.Number, err)
+	}
+}
+
+// findMove returns the case or descendant, and the event, that the id of an action names. The move need not be
+// possible now, but it must be one that the caller could ever be offered. If there is none, the case is nil.
+func (c *Client) findMove(read *tree, action string) (*presenter.Case, string) {
+	members := []*presenter.Case{read.root}
+	for _, descendant := range read.descendants {
+		members = append(members, descendant.Case)
+	}
+
+	wanted, _, _ := strings.Cut(action, "-")
+	for _, member := range members {
+		for _, state := range member.Machine.States {
+			for _, move := range state.Moves {
+				isOfTree := member == read.root || member.IsAnswer(state, move)
+				if isOfTree && c.mayMake(member, move) && moveID(member, move.Event) == wanted {
+					return member, move.Event
+				}
+			}
+		}
+	}
+	return nil, ""
+}
+
+// mayMake reports whether a move of a case's procedure is for the caller.
+func (c *Client) mayMake(member *presenter.Case, move *procedure.Move) bool {
+	// Officers can read the code on a receipt, and could otherwise be rid of a case in its applicant's name.
+	if c.who.IsReceipt() && member.Withdraws(move) {
+		return false
+	}
+	return slices.Contains(move.By, procedure.ByApplicant)
+}
+
+// offers reports whether an event of root, or of its descendant member, is for the caller in its present state. The
+// procedure may still refuse it.
+func (c *Client) offers(root, member *presenter.Case, event string) bool {
+	state := member.Machine.State(member.File.State)
+	move := state.Move(event)
+	if move == nil || member.File.Ended() || !c.mayMake(member, move) {
+		return false
+	}
+	if member.File.ID == root.File.ID {
+		return true
+	}
+
+	// A descendant offers nothing but the answers to its ask.
+	isAsking := slices.ContainsFunc(root.Parts, func(part presenter.Part) bool { return part.File.ID == member.File.ID })
+	return isAsking && member.IsAnswer(state, move)
+}
+
+// addActions adds the actions to the summary of a case, and to its asks.
+func (c *Client) addActions(ctx context.Context, root *presenter.Case, doc *Case) error {
+	ownActions, err := c.actions(ctx, root, root)
+	if err != nil {
+		return err
+	}
+
+	// An action of the case itself answers its ask, if it has one, or else stays with the case.
+	ownAnswers := []Action{}
+	doc.Actions = []Action{}
+	for _, action := range ownActions {
+		state := root.Machine.State(root.File.State)
+		if root.NeedsApplicant() && root.IsAnswer(state, state.Move(action.Event)) {
+			ownAnswers = append(ownAnswers, action)
+		} else {
+			doc.Actions = append(doc.Actions, action)
+		}
+	}
+
+	for i, waiting := range root.Asking() { // in the order of doc.Asks
+		if waiting == root {
+			doc.Asks[i].Actions = ownAnswers
+			continue
+		}
+		doc.Asks[i].Actions, err = c.actions(ctx, root, waiting)
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// actions returns what the caller can do now in root, or in its descendant member. The result is not nil.
+func (c *Client) actions(ctx context.Context, root, member *presenter.Case) ([]Action, error) {
+	actions := []Action{}
+	isOffered := func(move *procedure.Move) bool { return c.offers(root, member, move.Event) }
+	if !slices.ContainsFunc(member.Machine.State(member.File.State).Moves, isOffered) {
+		return actions, nil // which spares the query for the forms
+	}
+
+	options, err := c.sender(member.File.District).Options(ctx, member.Number, engine.Opening{})
+	if err != nil {
+		return nil, err
+	}
+	for _, option := range options.Options {
+		if !option.Possible || !c.offers(root, member, option.Event) {
+			continue
+		}
+
+		// The operator's form has an officer's words for each extra document, even in a confidential case.
+		for i, field := range option.Form {
+			if field.IsDocument() {
+				option.Form[i].Title = member.DocumentTitle(field.Name)
+			}
+		}
+		actions = append(actions, Action{
+			ID:    actionID(member, option.Event),
+			Event: option.Event,
+			Title: option.Title,
+			Form:  option.Form,
+		})
+	}
+	return actions, nil
+}
+
+// actionID returns the id of a move of a case as it stands. Its first part always names that move. The second changes
+// whenever what is asked may have changed. It includes more than the entry's sequence number, because after a restore
+// another entry may get the same one.
+func actionID(member *presenter.Case, event string) string {
+	last := member.LastChange()
+	return moveID(member, event) + "-" + opaqueID(member.File.ID, last.Seq, last.At.UnixMicro(), last.Command)
+}
+
+func moveID(member *presenter.Case, event string) string { return opaqueID(member.File.ID, event) }
+
+// opaqueID returns a short hash of some facts about a case. It reveals none of them, because an applicant is never
+// given the id of a case.
+func opaqueID(caseID string, facts ...any) string {
+	hash := sha256.Sum256(fmt.Appendf(nil, "%s %#v", caseID, facts))
+	return hex.EncodeToString(hash[:8])
+}

@@ -1,0 +1,221 @@
+package applicant_test
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/applicant"
+)
+
+func TestSupplementMustBeComplete(t *testing.T) {
+	forBoth(t, func(v *visitor) {
+		v.accept()
+		v.office("request", input{"reason": "Two are missing", "lacks": []string{"plan", "photo"}, "items": "Gas certificate"})
+
+		ask := v.seen().Asks[0]
+		v.want("the ask", []any{ask.Reason, day(ask.Due), ask.Amount}, "[Two are missing 12 Mar <nil>]")
+		v.want("its documents", ask.Documents,
+			"[{item-1 Gas certificate true} {photo Photograph true} {plan Plan of the stalls true}]")
+		v.want("the title in the form", ask.Actions[0].Form.Field("item-1").Title, "Gas certificate")
+
+		supplied := v.action("supplied")
+		missing := func(answers input) []string {
+			return slices.Sorted(slices.Values(badFields(errOf(v.try(supplied, answers)))))
+		}
+		v.want("an empty supplement", missing(nil), "[item-1:missing photo:missing plan:missing]")
+		v.want("a part of it", missing(input{"plan": v.scan(v.client)}), "[item-1:missing photo:missing]")
+		v.want("documents still asked for", len(v.seen().Asks[0].Documents), 3)
+
+		whole := input{"plan": v.scan(v.client), "photo": v.scan(v.client), "item-1": v.scan(v.client)}
+		v.want("the whole supplement", v.do(supplied, whole).Status, applicant.InProgress)
+		v.want("its retry", v.do(supplied, whole).Status, applicant.InProgress)
+		v.want("the request stays among the papers", v.papers(), "supplement_request, receipt")
+		v.city.CheckAudit()
+	})
+}
+
+func TestAskHoldsOnlyTheAnswersOfItsState(t *testing.T) {
+	forBoth(t, func(v *visitor) {
+		others := func(ofAccount ...string) []string {
+			if v.isReceipt { // it cannot withdraw, under any name
+				return nil
+			}
+			return ofAccount
+		}
+
+		v.accept()
+		v.want("with a move whose guard is false", events(v.seen().Actions), others("withdraw"))
+
+		v.office("request", input{"reason": "Where?", "lacks": "plan"})
+		seen := v.seen()
+		v.want("the answers", events(seen.Asks[0].Actions), "[supplied]")
+		v.want("the other actions", events(seen.Actions), others("give_up", "withdraw"))
+
+		v.office("supplied", input{"plan": engine.OnPaper})
+		v.office("show", input{"draft": v.pdf("draft"), "reason": marker})
+		ask := v.seen().Asks[0]
+		v.want("an ask without documents", []any{ask.Title, ask.Reason, ask.Documents, events(ask.Actions)},
+			"[Read the draft  [] [agree object]]")
+
+		after := v.do(v.action("agree"), nil)
+		v.want("a move outside a wait", events(after.Actions), append([]string{"amend"}, others("withdraw")...))
+	})
+}
+
+func TestOnlyAnAccountWithdraws(t *testing.T) {
+	w := newWorld(t)
+	owner := w.file(w.application(w.account("ann"), "town"), false)
+	withdraw := owner.action("withdraw")
+
+	w.wantError("a receipt", errOf(w.holder(owner.number).try(withdraw, nil)), engine.ErrNotFound)
+	w.want("the account", owner.do(withdraw, nil).Outcome, "withdrawn")
+	w.want("its retry", owner.do(withdraw, nil).Outcome, "withdrawn")
+	w.want("the papers", owner.papers(), "stop_notice")
+}
+
+func TestActionIDIsBaseAndIdempotencyKey(t *testing.T) {
+	forBoth(t, func(v *visitor) {
+		v.accept()
+		v.office("show", input{"draft": v.pdf("first")})
+		ofTakenBack := v.action("object")
+		v.office(engine.TakeBack, nil)
+		v.office("show", input{"draft": v.pdf("second")})
+		v.wantError("for a request that has changed", errOf(v.try(ofTakenBack, input{"reason": "No"})), engine.ErrConflict)
+
+		object, agree := v.action("object"), v.action("agree")
+		v.want("bad input", badFields(errOf(v.try(object, input{"remark": "x", "reason": "No"}))), "[remark:not_accepted]")
+		v.office(engine.Note, input{"reason": marker})
+		v.want("after a note of the office", v.do(object, input{"reason": "No"}).Status, applicant.InProgress)
+
+		// The same wait begins again, and the old ids must not answer it.
+		v.office("show", input{"draft": v.pdf("third")})
+		entries := v.entries(v.number)
+		v.want("a late retry", v.do(object, input{"reason": "No"}).Status, applicant.Waiting)
+		v.wantError("other input", errOf(v.try(object, input{"reason": "Never"})), engine.ErrConflict)
+		v.wantError("no input", errOf(v.try(object, nil)), engine.ErrConflict)
+		v.wantError("the other answer", errOf(v.try(agree, nil)), engine.ErrConflict)
+		for _, invented := range []string{"", "agree", "note", "0123456789abcdef-0123456789abcdef"} {
+			v.wantError("an invented id", errOf(v.try(invented, nil)), engine.ErrNotFound)
+		}
+		v.want("entries", v.entries(v.number), entries)
+	})
+}
+
+func TestAnswerAfterTheWaitHasLapsed(t *testing.T) {
+	forBoth(t, func(v *visitor) {
+		v.accept()
+		v.office("request", input{"reason": "Where?", "lacks": "plan"})
+		supplied, plan := v.action("supplied"), v.scan(v.client)
+
+		v.wait(12 * 24 * time.Hour)
+		v.wantError("too late", errOf(v.try(supplied, input{"plan": plan})), engine.ErrConflict)
+		v.want("the outcome", v.seen().Outcome, "lapsed")
+	})
+}
+
+func TestApplicantAnswersChildCases(t *testing.T) {
+	forBoth(t, func(v *visitor) {
+		v.accept()
+		v.office("consult", nil)
+		seen := v.seen()
+		v.want("while the children work", []any{seen.Status, len(seen.Asks)}, "[in_progress 0]")
+		ownActions := events(seen.Actions)
+
+		east, west := v.child("east"), v.child("west")
+		v.act("sam", east, "request", input{"reason": "Whose land?", "lacks": "deed", "memo": v.pdf(marker)})
+		v.act("sam", west, "show", input{"map": v.pdf("map"), "reason": marker})
+
+		seen = v.seen()
+		var asks []any
+		for _, ask := range seen.Asks {
+			asks = append(asks, []any{day(ask.Due), ask.Title, ask.Reason, events(ask.Actions)})
+		}
+		v.want("the asks", asks, "[[5 Mar Check the map  [agree]] [12 Mar Send the missing documents Whose land? [supplied]]]")
+		v.want("a child adds no other action", events(seen.Actions), ownActions)
+		v.want("the papers", v.papers(), "map, supplement_request, receipt")
+
+		supplied, deed := v.action("supplied"), input{"deed": v.scan(v.client)}
+		err := errOf(v.try(supplied, nil))
+		v.want("an empty supplement", badFields(err), "[deed:missing]")
+		v.want("the refusal names the child", strings.Contains(err.Error(), east), false)
+
+		v.want("asks after one answer", len(v.do(supplied, deed).Asks), 1)
+		v.want("the child's state", v.city.Row("county", east).State, "study")
+		v.want("after both", v.do(v.action("agree"), nil).Status, applicant.InProgress)
+		v.want("the papers stay", v.papers(), "map, supplement_request, receipt")
+
+		v.act("sam", east, "finish", nil)
+		v.want("a retry after the child's end", v.do(supplied, deed).Status, applicant.InProgress)
+		v.city.CheckAudit()
+	})
+}
+
+func TestReplacedChildAsksNothing(t *testing.T) {
+	forBoth(t, func(v *visitor) {
+		v.accept()
+		v.office("consult", nil)
+		v.act("sam", v.child("east"), "show", input{"map": v.pdf("map")})
+		agree := v.action("agree")
+
+		v.office("go_on", nil)
+		v.office("consult", nil)
+		v.want("asks", len(v.seen().Asks), 0)
+		v.wantError("the old answer", errOf(v.try(agree, nil)), engine.ErrConflict)
+	})
+}
+
+func TestRequestToAnotherOfficeShowsNothing(t *testing.T) {
+	forBoth(t, func(v *visitor) {
+		v.accept()
+		v.office("ask_police", nil)
+
+		seen := v.seen()
+		v.want("the case", []any{seen.Status, len(seen.Asks), v.papers()}, "[in_progress 0 receipt]")
+
+		// An office that does not answer is not even missed.
+		v.store.Inject(down("county"))
+		v.want("incomplete", v.seen().Incomplete, false)
+	})
+}
+
+func TestUnreachableChild(t *testing.T) {
+	forBoth(t, func(v *visitor) {
+		v.accept()
+		v.office("consult", nil)
+		v.act("sam", v.child("east"), "show", input{"map": v.pdf("map")})
+		agree, paper := v.action("agree"), v.seen().Papers[0].ID
+
+		v.store.Inject(down("county"))
+		seen, err := v.client.Case(t.Context(), v.number)
+		v.ok(err)
+		v.want("the case", []any{seen.Incomplete, len(seen.Asks)}, "[true 0]")
+		v.wantError("its action", errOf(v.try(agree, nil)), engine.ErrUnavailable)
+		v.wantError("its paper", errOf(v.client.File(t.Context(), v.number, paper)), engine.ErrUnavailable)
+	})
+}
+
+func TestUpload(t *testing.T) {
+	forBoth(t, func(v *visitor) {
+		upload := func(name, content string) (applicant.Upload, error) {
+			return v.client.Upload(t.Context(), name, strings.NewReader(content))
+		}
+		v.accept()
+		if v.isReceipt {
+			v.wantError("while no action takes a file", errOf(upload("a.pdf", "%PDF-1.7")), engine.ErrDenied)
+		}
+
+		v.office("request", input{"reason": "Where?", "lacks": "plan"})
+		uploaded, err := upload(`C:\scans\plan.exe`, "%PDF-1.7")
+		v.ok(err)
+		v.want("a PDF", []any{uploaded.Name, uploaded.Type, uploaded.Size}, "[plan.exe application/pdf 8]")
+		for _, name := range []string{"plan.pdf", "plan.docx"} {
+			v.wantError("a disguised "+name, errOf(upload(name, "<script>")), engine.ErrInvalid)
+		}
+
+		strangers := input{"plan": v.scan(v.account("bob"))}
+		v.want("another person's upload", badFields(errOf(v.try(v.action("supplied"), strangers))), "[plan:invalid]")
+	})
+}

@@ -1,0 +1,124 @@
+package applicant_test
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/applicant"
+	"github.com/motcua/motcua/engine/auth"
+)
+
+func TestOffers(t *testing.T) {
+	w := newWorld(t)
+	ctx, anybody := t.Context(), w.account("")
+
+	districts, err := anybody.Districts(ctx)
+	w.ok(err)
+	w.want("the districts of the province", districts.Districts, "[{town Ambridge shire false}]")
+
+	// The town also runs an internal task and a confidential procedure.
+	list, err := anybody.Offers(ctx, "town")
+	w.ok(err)
+	w.checkPublic(list)
+	var offers []any
+	for _, offer := range list.Offers {
+		offers = append(offers, []any{offer.Procedure, offer.Online, offer.Fee, offer.Within, offer.Documents})
+	}
+	w.want("the offers", offers, "[[copy false   []] [licence true 40 pounds a stall 10 working days "+
+		"[{form Application form true} {plan Plan of the stalls false}]]]")
+
+	licence, err := anybody.Offer(ctx, "town", "licence")
+	w.ok(err)
+	w.want("the form", []bool{licence.Form.Field("name").Required, licence.Form.Field("stalls").Required}, "[true false]")
+	atDesk, err := anybody.Offer(ctx, "town", "copy")
+	w.ok(err)
+	w.want("an offer of the desk has a form", atDesk.Form != nil, false)
+
+	for _, name := range []string{"chore", "report", "licence--police", "survey", "nothing"} {
+		w.wantError(name, errOf(anybody.Offer(ctx, "town", name)), engine.ErrNotFound)
+		application := applicant.Application{District: "town", Procedure: name}
+		w.wantError("applying for "+name, errOf(w.account("ann").Apply(ctx, application)), engine.ErrNotFound)
+	}
+	for _, district := range []string{"county", "nowhere", ""} {
+		w.wantError("the offers of "+district, errOf(anybody.Offers(ctx, district)), engine.ErrNotFound)
+	}
+
+	// The county runs only children, and this service deals with none of the town's online procedures.
+	narrow := &auth.Service{Name: "portal", Procedures: []string{"copy", "survey", "report"}, ForApplicants: true}
+	for district, want := range map[string]int{"county": 0, "town": 1} {
+		list, err := applicant.WithAccount(w.city.Engine, narrow, "").Offers(ctx, district)
+		w.ok(err)
+		w.want("offers of "+district, len(list.Offers), want)
+	}
+}
+
+func TestWhoMayApply(t *testing.T) {
+	w := newWorld(t)
+	ctx := t.Context()
+	holder := w.file(w.application(w.account("ann"), "town"), true)
+	application := w.application(w.account("ann"), "town")
+
+	worker := applicant.WithAccount(w.city.Engine, &auth.Service{Name: "portal", Tasks: []string{"payment"}}, "ann")
+	for name, client := range map[string]*applicant.Client{"no id": w.account(""), "a worker": worker} {
+		w.wantError(name+" applies", errOf(client.Apply(ctx, application)), engine.ErrDenied)
+		w.wantError(name+" lists", errOf(client.Cases(ctx)), engine.ErrDenied)
+		w.wantError(name+" reads", errOf(client.Case(ctx, holder.number)), engine.ErrDenied)
+		w.wantError(name+" uploads", errOf(client.Upload(ctx, "", strings.NewReader("%PDF-1.7"))), engine.ErrDenied)
+	}
+	w.wantError("a receipt applies", errOf(holder.client.Apply(ctx, application)), engine.ErrDenied)
+
+	atDesk := applicant.Application{District: "town", Procedure: "copy"}
+	w.wantError("an offer of the desk", errOf(w.account("ann").Apply(ctx, atDesk)), engine.ErrDenied)
+}
+
+func TestApplyListsEveryBadInput(t *testing.T) {
+	w := newWorld(t)
+	application := applicant.Application{District: "town", Procedure: "licence", Input: input{"stalls": "many", "fee_paid": 1}}
+
+	err := errOf(w.account("ann").Apply(t.Context(), application))
+	w.wantError("the refusal", err, engine.ErrRefused)
+	w.want("its fields", slices.Sorted(slices.Values(badFields(err))),
+		"[fee_paid:not_accepted form:missing name:missing stalls:invalid]")
+}
+
+func TestApplyIsIdempotent(t *testing.T) {
+	tests := map[string]struct{ key, id string }{
+		"key":  {key: "order-1"},
+		"id":   {id: "form-1"},
+		"both": {key: "order-1", id: "form-1"},
+	}
+	for name, test := range tests {
+		t.Run(name, func(t *testing.T) {
+			w := newWorld(t)
+			by := func(client *applicant.Client) applicant.Application {
+				application := w.application(client, "town")
+				application.Key, application.ID = test.key, test.id
+				return application
+			}
+			ann := w.account("ann")
+			application := by(ann)
+			first := w.file(application, false)
+			first.accept()
+
+			again, err := ann.Apply(t.Context(), application)
+			w.ok(err)
+			w.want("a retry", []any{again.Number, again.Key, again.Status}, []any{first.number, test.key, applicant.InProgress})
+			w.wantError("other content", errOf(ann.Apply(t.Context(), by(ann))), engine.ErrConflict)
+
+			// A key is the district's, whereas an id is each applicant's own.
+			otherPortal := &auth.Service{Name: "other", ForApplicants: true}
+			for _, stranger := range []*applicant.Client{w.account("bob"), applicant.WithAccount(w.city.Engine, otherPortal, "ann")} {
+				theirs, err := stranger.Apply(t.Context(), by(stranger))
+				if test.key != "" {
+					w.wantError("a stranger with her key", err, engine.ErrConflict)
+				} else {
+					w.ok(err)
+				}
+				w.want("a stranger gets her case", theirs.Number == first.number, false)
+			}
+			w.city.CheckAudit()
+		})
+	}
+}

@@ -1,0 +1,247 @@
+package applicant
+
+import (
+	"context"
+	"slices"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/internal/core"
+	"github.com/motcua/motcua/engine/internal/errmap"
+	"github.com/motcua/motcua/engine/internal/presenter"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// Districts are the districts in which a service acts.
+type Districts struct {
+	// Districts are sorted by id.
+	Districts []District `json:"districts"`
+	// Missing are those that cannot be read now, and are therefore left out.
+	Missing view.Missing `json:"missing,omitempty"`
+}
+
+// District is an office to which people can apply.
+type District struct {
+	// District is its id.
+	District string `json:"district"`
+	// Title is its name.
+	Title string `json:"title"`
+	// Province is the id of its province, or "".
+	Province string `json:"province"`
+	// ApplyOnline reports that motcua's own public pages may take applications for it. A portal does not need that.
+	ApplyOnline bool `json:"apply_online"`
+}
+
+// Offers are the procedures that a district offers to the public.
+type Offers struct {
+	// Offers are sorted by the name of the procedure, and have no form.
+	Offers []Offer `json:"offers"`
+}
+
+// Offer is a procedure as somebody who wants to apply sees it.
+type Offer struct {
+	// Procedure is its name.
+	Procedure string `json:"procedure"`
+	// Title is its title.
+	Title string `json:"title"`
+	// Documents are those that an application has.
+	Documents []Document `json:"documents"`
+	// Fee says in words what it costs. It is "" if the procedure does not say.
+	Fee string `json:"fee"`
+	// Within says in words how long the office may take. It is "" if the procedure has no time limit.
+	Within string `json:"within"`
+	// Online reports that the procedure lets applicants file by themselves. Otherwise they must come to the desk.
+	Online bool `json:"online"`
+	// Form describes the input of an application. It is omitted in a list, and unless Online is set.
+	Form view.Form `json:"form,omitzero"`
+
+	// Code is the procedure's code in the national catalogue, or "".
+	Code string `json:"-"`
+}
+
+// Document is a document that the applicant brings.
+type Document struct {
+	// Name is its key in the input.
+	Name string `json:"name"`
+	// Title is what people call it.
+	Title string `json:"title"`
+	// Required is false if it is optional, or is needed only in some cases.
+	Required bool `json:"required"`
+}
+
+// Districts lists the districts in which the caller's service acts. It leaves out those that have been merged into
+// another, and those that only oversee others. A receipt gets ErrDenied.
+func (c *Client) Districts(ctx context.Context) (Districts, error) {
+	ctx, call, err := c.beginAsService(ctx)
+	if err != nil {
+		return Districts{}, err
+	}
+	served, err := call.DistrictsOf(ctx, c.who.Service)
+	if err != nil {
+		return Districts{}, err
+	}
+
+	list := Districts{Districts: []District{}, Missing: call.MissingDistricts()}
+	titleOf := call.Districts.TitleLookup(ctx, len(served))
+	for _, district := range served {
+		if district.OnlyOversees {
+			continue
+		}
+		list.Districts = append(list.Districts, District{
+			District:    district.District,
+			Title:       titleOf(district.District).In(call.Lang),
+			Province:    district.Province,
+			ApplyOnline: district.ApplyOnline,
+		})
+	}
+	return list, nil
+}
+
+// Offers lists the procedures for which people can apply to a district, as far as the caller's service deals with
+// them. Internal tasks, requests between offices and confidential procedures are no offers. A district that the service
+// does not serve, or that has been merged into another, is ErrNotFound. A receipt gets ErrDenied.
+func (c *Client) Offers(ctx context.Context, district string) (Offers, error) {
+	ctx, call, err := c.beginAsService(ctx)
+	if err != nil {
+		return Offers{}, err
+	}
+	described, machines, err := c.offered(ctx, call, district)
+	if err != nil {
+		return Offers{}, err
+	}
+	if described.Organisation().ContinuedBy() != "" {
+		return Offers{}, errmap.NoDistrict(district)
+	}
+
+	list := Offers{Offers: make([]Offer, len(machines))}
+	for i, machine := range machines {
+		list.Offers[i], err = offerOf(ctx, call, described, machine)
+		if err != nil {
+			return Offers{}, err
+		}
+	}
+	return list, nil
+}
+
+// Offer returns one of the [Client.Offers] of a district, with its form. Any other procedure is ErrNotFound.
+func (c *Client) Offer(ctx context.Context, district, procedure string) (Offer, error) {
+	ctx, call, err := c.beginAsService(ctx)
+	if err != nil {
+		return Offer{}, err
+	}
+	described, machine, err := c.findOffer(ctx, call, district, procedure)
+	if err != nil {
+		return Offer{}, err
+	}
+	if described.Organisation().ContinuedBy() != "" {
+		return Offer{}, errmap.NoDistrict(district)
+	}
+
+	offer, err := offerOf(ctx, call, described, machine)
+	if err != nil {
+		return Offer{}, err
+	}
+	if !offer.Online {
+		return offer, nil
+	}
+
+	// The form is the same for every applicant, and a service reads it before it knows for whom it acts.
+	opening := engine.Opening{Procedure: procedure, Command: engine.Command{Actor: engine.Applicant}}
+	options, err := c.operator.Within(district).Options(ctx, "", opening)
+	if err != nil {
+		return Offer{}, refusalForApplicant(call, district, "", err)
+	}
+	offer.Form = append(view.Form{}, options.Options[0].Form...) // not nil, so that an empty form is not omitted
+	return offer, nil
+}
+
+// beginAsService starts a call that reads no case, and that a receipt may not make.
+func (c *Client) beginAsService(ctx context.Context) (context.Context, *core.Call, error) {
+	if c.who.IsReceipt() {
+		return ctx, nil, errs.New(errs.ErrDenied, "a receipt opens only its own case").
+			WithHint("sign in to apply")
+	}
+	return c.begin(ctx, core.RegisterQuery)
+}
+
+// offered returns a district of the caller's service, and its offers in the version that a new case gets. It does not
+// refuse a district that has been merged into another, because an application from before may still be retried there.
+func (c *Client) offered(
+	ctx context.Context, call *core.Call, district string,
+) (*presenter.District, []*procedure.Machine, error) {
+	isServed, err := call.IsServedBy(ctx, c.who.Service, district)
+	if err != nil {
+		return nil, nil, err
+	}
+	if !isServed {
+		return nil, nil, errmap.NoDistrict(district)
+	}
+
+	described, err := call.District(ctx, district)
+	if err != nil {
+		return nil, nil, err
+	}
+	runs, err := call.Districts.Procedures(ctx, described.Organisation())
+	if err != nil {
+		return nil, nil, err
+	}
+	now, err := call.Now(ctx)
+	if err != nil {
+		return nil, nil, err
+	}
+
+	today := described.Calendar().DateOf(now)
+	return described, slices.DeleteFunc(runs, func(machine *procedure.Machine) bool {
+		isForPublic := isOnline(machine) || machine.IsReceivedAnywhere()
+		isInForce := machine.Legal.From <= today
+		return !isForPublic || !isInForce || !c.who.Service.Offers(machine)
+	}), nil
+}
+
+// findOffer is [Client.offered] for one procedure.
+func (c *Client) findOffer(
+	ctx context.Context, call *core.Call, district, name string,
+) (*presenter.District, *procedure.Machine, error) {
+	described, machines, err := c.offered(ctx, call, district)
+	if err != nil {
+		return nil, nil, err
+	}
+
+	i := slices.IndexFunc(machines, func(machine *procedure.Machine) bool { return machine.Name == name })
+	if i < 0 {
+		return nil, nil, errs.New(errs.ErrNotFound, "this district does not offer that procedure").
+			About(errs.NounProcedure)
+	}
+	return described, machines[i], nil
+}
+
+func isOnline(machine *procedure.Machine) bool {
+	return slices.Contains(machine.Open.By, procedure.ByApplicant)
+}
+
+// offerOf describes a procedure of a district, without its form.
+func offerOf(
+	ctx context.Context, call *core.Call, district *presenter.District, machine *procedure.Machine,
+) (Offer, error) {
+	empty := &presenter.Case{District: district, Machine: machine, File: new(casefile.Case)}
+	if err := call.Read.AddProcedure(ctx, empty); err != nil {
+		return Offer{}, err
+	}
+
+	offer := Offer{
+		Procedure: machine.Name,
+		Title:     machine.Title.In(call.Lang),
+		Documents: []Document{},
+		Fee:       machine.Fee.In(call.Lang),
+		Within:    empty.TimeAllowed(),
+		Online:    isOnline(machine),
+		Code:      machine.Code,
+	}
+	for _, need := range empty.OpeningDocuments() {
+		document := Document{Name: need.Name, Title: empty.DocumentTitle(need.Name), Required: !need.Optional}
+		offer.Documents = append(offer.Documents, document)
+	}
+	return offer, nil
+}

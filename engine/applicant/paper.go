@@ -1,0 +1,205 @@
+package applicant
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/core"
+	"github.com/motcua/motcua/engine/internal/presenter"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// FileKind is the Kind of a [Paper] that is a file.
+const FileKind = "file"
+
+// Paper is a slip or a file that the office has issued to the applicant.
+type Paper struct {
+	// ID names it for [Client.Slip] or [Client.File]. It is opaque, and safe in a URL.
+	ID string `json:"id"`
+	// Kind is the kind of a slip, such as "receipt" or "apology", or else "file".
+	Kind string `json:"kind"`
+	// Document is the name of a file's document, such as "signed". It is "" for a slip.
+	Document string `json:"document"`
+	// Title is what people call it.
+	Title string `json:"title"`
+	// Issued is when it was issued.
+	Issued time.Time `json:"issued"`
+	// Reason is the reason that a slip states, or "".
+	Reason string `json:"reason"`
+}
+
+// issuedPaper is a paper with the case or descendant that issued it.
+type issuedPaper struct {
+	presenter.Paper
+	issuer *presenter.Case
+}
+
+func (p *issuedPaper) id() string {
+	if p.IsFile() {
+		return opaqueID(p.issuer.File.ID, p.Document.Name, p.Document.Commitment[:], p.Position)
+	}
+	return opaqueID(p.issuer.File.ID, string(p.Slip), p.Seq, p.At.UnixMicro())
+}
+
+func (p *issuedPaper) describe(zone calendar.Zone) Paper {
+	kind := string(p.Slip)
+	if p.IsFile() {
+		kind = FileKind
+	}
+	return Paper{
+		ID:       p.id(),
+		Kind:     kind,
+		Document: p.Document.Name,
+		Title:    p.Title,
+		Issued:   zone.Local(p.At),
+		Reason:   p.Reason,
+	}
+}
+
+// Slip returns a paper that is a slip, filled in. In Viet Nam the forms are prescribed, so its text is Vietnamese
+// whatever the client's language. The id of a file is ErrNotFound.
+func (c *Client) Slip(ctx context.Context, ref, paper string) (view.Slip, error) {
+	ctx, call, read, err := c.open(ctx, ref)
+	if err != nil {
+		return view.Slip{}, err
+	}
+	if read.root.Calendar().Zone().IsVietnam() && call.Lang != i18n.VI {
+		return c.In(i18n.VI).Slip(ctx, ref, paper)
+	}
+
+	found, err := c.findPaper(ctx, call, read, paper)
+	if err != nil {
+		return view.Slip{}, err
+	}
+	if found.issuer != read.root {
+		found.issuer.Root = read.root // the slip is addressed to the case that the applicant knows
+	}
+	slip, isSlip := found.issuer.Slip(found.Slip, found.Seq)
+	if !isSlip {
+		return view.Slip{}, errNoPaper()
+	}
+
+	slip.Reason = found.Reason // an officer's slip also has the reason of an acceptance, which is the office's own
+	if found.Slip == view.SlipReceipt || found.Slip == view.SlipSupplement {
+		slip.Code, err = call.ReceiptCode(ctx, keyOf(read.root))
+	}
+	return slip, err
+}
+
+// File opens a paper that is a file. The caller must close it, and must serve it only as a download, under the name
+// SaveAs. Opening it records nothing, so the desk still records the hand-over. The id of a slip is ErrNotFound.
+func (c *Client) File(ctx context.Context, ref, paper string) (*engine.AttachmentFile, error) {
+	ctx, call, read, err := c.open(ctx, ref)
+	if err != nil {
+		return nil, err
+	}
+	found, err := c.findPaper(ctx, call, read, paper)
+	if err != nil {
+		return nil, err
+	}
+	if !found.IsFile() {
+		return nil, errNoPaper()
+	}
+
+	// The name includes the entry that brought the file, because the office may have filed another under it since.
+	issuer := found.issuer
+	name := fmt.Sprintf("%s.%d@%d", found.Document.Name, found.Position, issuer.EntryThatBrought(found.Document))
+	stored, err := c.operator.Within(issuer.File.District).Attachment(ctx, issuer.File.ID, name)
+	if errors.Is(err, errs.ErrNotFound) { // it was erased just now, or this store keeps no files
+		return nil, errNoPaper()
+	}
+	if err != nil {
+		return nil, withoutDetails(err)
+	}
+
+	// The name that an officer gave the file is left out, and so are the id and the number of a descendant.
+	return &engine.AttachmentFile{
+		Attachment:     engine.Attachment{Type: stored.Type, Size: stored.Size},
+		ReadSeekCloser: stored.ReadSeekCloser,
+		SaveAs:         read.root.Number + strings.TrimPrefix(stored.SaveAs, issuer.Number),
+	}, nil
+}
+
+// findPaper returns the paper with an id, among those that the caller may open.
+func (c *Client) findPaper(ctx context.Context, call *core.Call, read *tree, id string) (*issuedPaper, error) {
+	papers, err := c.papers(ctx, call, read)
+	if err != nil {
+		return nil, withoutDetails(err)
+	}
+	for i := range papers {
+		if papers[i].id() == id {
+			return &papers[i], nil
+		}
+	}
+
+	if read.root.HasUnreadParts { // it may be a paper of the descendant that cannot be read
+		return nil, errUnreachable()
+	}
+	return nil, errNoPaper()
+}
+
+// papers returns the papers of a case and its descendants that the caller may open, the latest first.
+func (c *Client) papers(ctx context.Context, call *core.Call, read *tree) ([]issuedPaper, error) {
+	root := read.root
+	if root.Machine.Confidential {
+		return nil, nil
+	}
+
+	var papers []issuedPaper
+	for _, paper := range root.Papers() {
+		papers = append(papers, issuedPaper{Paper: paper, issuer: root})
+	}
+	fromDescendants, err := papersOfDescendants(ctx, call, read)
+	if err != nil {
+		return nil, err
+	}
+	papers = append(papers, fromDescendants...)
+
+	// Whoever finds a receipt must not get a result that its applicant meant to collect in person.
+	if c.who.IsReceipt() && !root.WantsResultOnline() {
+		papers = slices.DeleteFunc(papers, func(paper issuedPaper) bool { return paper.IsResult })
+	}
+
+	slices.SortStableFunc(papers, func(a, b issuedPaper) int { return b.At.Compare(a.At) })
+	return papers, nil
+}
+
+// papersOfDescendants returns what the descendants of a case have issued to its applicant.
+func papersOfDescendants(ctx context.Context, call *core.Call, read *tree) ([]issuedPaper, error) {
+	root := read.root
+	status := statusOf(root)
+	isWholeReady := (status == Ready || status == Ended) && !root.History.Decided().IsZero()
+
+	var papers []issuedPaper
+	for _, descendant := range read.descendants {
+		// What a descendant issues is for its parent's office, unless it deals with the applicant itself.
+		if !descendant.HasMoveForApplicant() {
+			continue
+		}
+		if err := call.Read.AddPrivate(ctx, descendant.Case); err != nil {
+			return nil, err
+		}
+
+		// The applicant's own case acknowledges, apologises and refuses for all its parts, and decides when their
+		// results are handed over.
+		showsResult := isWholeReady && descendant.GivesResult()
+		for _, paper := range descendant.Papers() {
+			isShown := paper.Slip == view.SlipSupplement || paper.IsFile()
+			if paper.IsResult {
+				isShown = showsResult
+			}
+			if isShown {
+				papers = append(papers, issuedPaper{Paper: paper, issuer: descendant.Case})
+			}
+		}
+	}
+	return papers, nil
+}

@@ -1,0 +1,135 @@
+package applicant_test
+
+import (
+	"testing"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/applicant"
+)
+
+func TestResultIsDeliveredOnline(t *testing.T) {
+	forBoth(t, func(v *visitor) {
+		v.accept()
+		v.office("grant", input{"signed": []string{v.pdf("page 1"), v.pdf("page 2")}})
+		entries := v.entries(v.number)
+
+		v.want("the papers", v.papers(), "page 1, page 2, receipt")
+		seen := v.seen()
+		second, receipt := seen.Papers[1], seen.Papers[2]
+		v.want("a file", []string{second.Kind, second.Document, second.Title}, "[file signed Signed licence (file 2 of 2)]")
+		v.wantError("a file as a slip", errOf(v.client.Slip(t.Context(), v.number, second.ID)), engine.ErrNotFound)
+		v.wantError("a slip as a file", errOf(v.client.File(t.Context(), v.number, receipt.ID)), engine.ErrNotFound)
+
+		v.want("downloading records nothing", []any{v.entries(v.number), seen.Status}, []any{entries, applicant.Ready})
+		v.office("give", nil)
+		v.want("after the hand-over", v.papers(), "page 1, page 2, receipt")
+	})
+}
+
+func TestReceiptOpensNoResultThatIsCollected(t *testing.T) {
+	for _, resultBy := range []string{"", "post"} {
+		w := newWorld(t)
+		application := w.application(w.account("ann"), "town")
+		application.Input["result_by"] = resultBy
+		owner := w.file(application, false)
+		owner.accept()
+		owner.office("show", input{"draft": w.pdf("draft")})
+		owner.do(owner.action("agree"), nil)
+		owner.office("grant", input{"signed": w.pdf("licence")})
+
+		holder := w.holder(owner.number)
+		w.want("the account's papers", owner.papers(), "licence, draft, receipt")
+		w.want("the receipt's papers", holder.papers(), "draft, receipt")
+		result := owner.seen().Papers[0].ID
+		w.wantError("the result by its id", errOf(holder.client.File(t.Context(), owner.number, result)), engine.ErrNotFound)
+	}
+}
+
+func TestPapersThatNoLongerStand(t *testing.T) {
+	tests := []struct {
+		name, event string
+		answers     input
+	}{
+		{"take-back", engine.TakeBack, nil},
+		{"reissue", "reissue", input{"reason": marker}},
+		{"erasure", engine.Erase, input{"field": "signed", "reason": marker}},
+	}
+	for _, test := range tests {
+		t.Run(test.name, func(t *testing.T) {
+			forBoth(t, func(v *visitor) {
+				v.accept()
+				v.office("show", input{"draft": v.pdf("draft")})
+				v.do(v.action("agree"), nil)
+				v.office("grant", input{"signed": v.pdf("licence")})
+				result := v.seen().Papers[0].ID
+
+				v.office(test.event, test.answers)
+				v.want("the papers", v.papers(), "draft, receipt")
+				v.wantError("the old link", errOf(v.client.File(t.Context(), v.number, result)), engine.ErrNotFound)
+			})
+		})
+	}
+}
+
+func TestOnlyIssuedFilesArePapers(t *testing.T) {
+	forBoth(t, func(v *visitor) {
+		v.accept()
+		v.office("show", input{"draft": v.pdf("first")})
+		v.do(v.action("agree"), nil)
+
+		v.office("redraft", input{"draft": v.pdf(marker)})
+		v.want("after a draft that was only filed", v.papers(), "first, receipt")
+		v.office(engine.Correct, input{"draft": v.pdf(marker + " too"), "reason": marker})
+		v.want("after its correction", v.papers(), "first, receipt")
+
+		v.office("show", input{"draft": v.pdf("second")})
+		v.want("after another issue", v.papers(), "second, first, receipt")
+		v.office(engine.Correct, input{"draft": v.pdf("mended"), "reason": marker})
+		v.want("after its correction", v.papers(), "mended, first, receipt")
+
+		v.do(v.action("agree"), nil)
+		v.office("grant", input{"signed": engine.OnPaper})
+		v.want("with a result on paper", v.papers(), "mended, first, receipt")
+	})
+}
+
+func TestResultsOfChildrenComeWithTheWhole(t *testing.T) {
+	forBoth(t, func(v *visitor) {
+		v.accept()
+		v.office("consult", nil)
+		v.act("sam", v.child("east"), "finish", input{"signed": v.pdf(marker + " of a replaced child")})
+		v.office("go_on", nil)
+
+		v.office("consult", nil)
+		v.act("sam", v.child("east"), "finish", input{"signed": v.pdf("east"), "reason": marker})
+		v.act("sam", v.child("west"), "refuse", input{"signed": v.pdf(marker + " refusal"), "reason": marker})
+		v.act("sam", v.child("entry"), "finish", input{"signed": v.pdf(marker + " between offices")})
+		v.want("before the whole is ready", v.papers(), "receipt")
+
+		v.office("grant", input{"signed": v.pdf("licence")})
+		v.want("once it is", v.papers(), "licence, east, receipt")
+		v.office("reissue", input{"reason": marker})
+		v.want("during a reissue", v.papers(), "receipt")
+	})
+}
+
+func TestConfidentialCase(t *testing.T) {
+	w := newWorld(t)
+	opening := engine.Opening{Procedure: "report", Applicant: "ann", Command: engine.Command{Actor: "alice"}}
+	opened, err := w.city.Operator().Within("town").OpenCase(t.Context(), opening)
+	w.ok(err)
+	w.wantError("an account", errOf(w.account("ann").Case(t.Context(), opened.Number)), engine.ErrNotFound)
+
+	v := w.holder(opened.Number)
+	v.office("request", input{"reason": marker, "lacks": "proof", "items": marker + " diary"})
+	seen := v.seen()
+	w.want("the ask", []any{seen.Status, len(seen.Asks[0].Documents), len(seen.Papers)}, "[waiting 2 0]")
+
+	supplied := v.action("supplied")
+	w.want("an empty supplement", len(badFields(errOf(v.try(supplied, nil)))), 2)
+	v.do(supplied, input{"proof": w.scan(v.client), "item-1": w.scan(v.client)})
+
+	v.office("refuse", input{"reason": marker})
+	seen = v.seen()
+	w.want("refused", []any{seen.Outcome, seen.Reason, len(seen.Papers)}, "[refused  0]")
+}

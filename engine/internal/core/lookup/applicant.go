@@ -1,0 +1,28 @@
+package lookup
+
+import (
+	"context"
+	"strings"
+
+	"github.com/motcua/motcua/engine/store"
+)
+
+// CasesByNumberOrKey returns the cases of some logs whose whole number is ref or, if there is none, whose key it is.
+// It does not check whose they are.
+func (f *Finder) CasesByNumberOrKey(ctx context.Context, ref string, logs []string) ([]store.Key, error) {
+	if len(logs) == 0 {
+		return nil, nil
+	}
+
+	find := firstOf(f.casesByNumber, f.casesByKey)
+	found, err := find(ctx, strings.TrimSpace(ref), func() ([]string, error) { return logs, nil })
+	if err != nil {
+		return nil, err
+	}
+
+	keys := make([]store.Key, len(found))
+	for i := range found {
+		keys[i] = found[i].Key
+	}
+	return keys, nil
+}

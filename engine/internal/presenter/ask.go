@@ -1,0 +1,169 @@
+package presenter
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/procedure"
+)
+
+// statusToPay is the national status of a case whose applicant has to pay.
+const statusToPay procedure.NationalStatus = 6
+
+// Asking returns the case, if it needs the applicant, and its Parts. The earliest due comes first.
+func (c *Case) Asking() []*Case {
+	var all []*Case
+	if c.NeedsApplicant() {
+		all = append(all, c)
+	}
+	for _, part := range c.Parts {
+		all = append(all, part.Case)
+	}
+
+	slices.SortStableFunc(all, func(a, b *Case) int { return CompareTimes(a.File.Visit.Due, b.File.Visit.Due) })
+	return all
+}
+
+// AskTitle says what a case that needs the applicant is waiting for.
+func (c *Case) AskTitle() string {
+	state := c.Machine.State(c.File.State)
+	fee, _ := c.FeeToPay()
+	switch {
+	case len(c.File.Lacks) > 0:
+		return c.say("Send the missing documents")
+	case fee != nil:
+		return c.say("Pay the fee")
+	case state.NationalStatus.NeedsApplicant(): // its standard words suit better than a title that is meant for officers
+		return state.NationalStatus.Text().In(c.Lang)
+	default:
+		return state.Title.In(c.Lang)
+	}
+}
+
+// AskReason returns what the office wrote to the applicant when it last asked them for something in the current state,
+// or "". The reason of a move that requests no document and issues no letter is the office's own. It needs Private.
+func (c *Case) AskReason() string {
+	for _, e := range slices.Backward(casefile.WithoutTakenBack(c.Entries)) {
+		isLetter := slices.Contains(e.Issued, procedure.SupplementRequest) || slices.Contains(e.Issued, procedure.Notice)
+		if len(e.Lacks) > 0 || isLetter {
+			return c.reasons()[e.Seq]
+		}
+		if e.Kind.ChangesState() { // an earlier request belongs to another wait
+			break
+		}
+	}
+	return ""
+}
+
+// FeeToPay returns the fee that the case is waiting for, also as people write it. It returns nil and "" unless the
+// state waits for a payment and the fee is set.
+func (c *Case) FeeToPay() (amount *int64, text string) {
+	state := c.Machine.State(c.File.State)
+	isPayment := state.Task != "" || state.NationalStatus == statusToPay
+	field := c.Machine.Field(procedure.FeeDue)
+	if !isPayment || field == nil || field.Type != procedure.Money {
+		return nil, ""
+	}
+
+	written := c.Values()[procedure.FeeDue]
+	fee, err := strconv.ParseInt(written, 10, 64)
+	if err != nil { // the field has no value
+		return nil, ""
+	}
+	return &fee, c.written(procedure.FeeDue, written)
+}
+
+// IsAnswer reports whether a move of a state could answer what that state asks of the applicant. One that withdraws
+// the case does not, nor does one that the procedure offers everywhere. It needs Definition.
+func (c *Case) IsAnswer(state *procedure.State, move *procedure.Move) bool {
+	isOfEvent := func(own procedure.MoveDef) bool { return own.Event == move.Event }
+	return slices.ContainsFunc(c.Definition.State(state.Name).Moves, isOfEvent) && !c.Withdraws(move)
+}
+
+// Withdraws reports whether a move can end the case as withdrawn.
+func (c *Case) Withdraws(move *procedure.Move) bool {
+	return slices.ContainsFunc(move.Branches, func(branch procedure.Branch) bool {
+		return branch.To != "" && c.Machine.State(branch.To).Outcome == procedure.Withdrawn
+	})
+}
+
+// HasMoveForApplicant reports whether the applicant has a move in any state of the case's procedure.
+func (c *Case) HasMoveForApplicant() bool {
+	return slices.ContainsFunc(c.Machine.States, func(state *procedure.State) bool {
+		return slices.ContainsFunc(state.Moves, isByApplicant)
+	})
+}
+
+func isByApplicant(move *procedure.Move) bool { return slices.Contains(move.By, procedure.ByApplicant) }
+
+// LastChange returns the last entry that may have changed what the case asks of the applicant, or what they have been
+// shown. The office's notes, assignments and timers that only warn are no such entries. It needs Entries.
+func (c *Case) LastChange() *casefile.Entry {
+	for i := range slices.Backward(c.Entries) {
+		switch e := &c.Entries[i]; e.Kind {
+		case casefile.Moved, casefile.Stayed, casefile.Observed, casefile.Supplied, casefile.HandedBack,
+			casefile.TakenBack, casefile.Corrected, casefile.Reopened, casefile.Migrated:
+			return e
+		}
+	}
+	return &c.Entries[0]
+}
+
+// IsTakenUp reports whether an officer or the office's program has acted on the case, and not taken that back.
+func (c *Case) IsTakenUp() bool {
+	return slices.ContainsFunc(casefile.WithoutTakenBack(c.Entries), func(e casefile.Entry) bool {
+		return e.ByOfficer() || e.Actor == casefile.Program
+	})
+}
+
+// StandingReason returns the reason that the applicant was given for the refusal of the case or, while an office still
+// owes work, for its latest apology. It returns "" if there is neither. It needs Private.
+func (c *Case) StandingReason() string {
+	// A refusal that was sent back to be made again no longer stands.
+	if refusal := c.refusal(); refusal != nil && refusal.Seq > c.History.LastReissue() {
+		return c.reasonForApplicant(refusal)
+	}
+	if !c.History.Settled.IsZero() {
+		return ""
+	}
+
+	for _, e := range slices.Backward(casefile.WithoutTakenBack(c.Entries)) {
+		if slices.Contains(e.Issued, procedure.Apology) {
+			return c.reasons()[e.Seq]
+		}
+	}
+	return ""
+}
+
+// OpeningDocuments returns the documents of an application, in the order of its form. One that only a branch of the
+// opening needs is optional. It needs Definition.
+func (c *Case) OpeningDocuments() []procedure.Need {
+	var documents []procedure.Need
+	for _, need := range c.openingNeeds() {
+		isListed := slices.ContainsFunc(documents, func(other procedure.Need) bool { return other.Name == need.Name })
+		if isListed || c.Machine.Document(need.Name) == nil {
+			continue
+		}
+
+		isAlwaysNeeded := slices.Contains(c.Machine.Open.Needs, procedure.Need{Name: need.Name})
+		documents = append(documents, procedure.Need{Name: need.Name, Optional: !isAlwaysNeeded})
+	}
+	return documents
+}
+
+// TimeAllowed says in words how long the procedure lets the office take, or returns "" if it has no deadline. If it has
+// several, each is given with its title.
+func (c *Case) TimeAllowed() string {
+	deadlines := slices.DeleteFunc(slices.Clone(c.Machine.Clocks), func(k *procedure.Clock) bool { return k.IsPeriod })
+	if len(deadlines) == 1 {
+		return deadlines[0].Within.Text().In(c.Lang)
+	}
+
+	limits := mapSlice(deadlines, func(clock *procedure.Clock) string {
+		return i18n.T("%s: %s", clock.Title, clock.Within.Text()).In(c.Lang)
+	})
+	return strings.Join(limits, ". ")
+}

@@ -1,0 +1,160 @@
+package presenter
+
+import (
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// Paper is a slip, or one file of a document, that a case has issued.
+type Paper struct {
+	// Seq is the entry that issued it.
+	Seq int64
+	// At is the time of that entry.
+	At time.Time
+	// Title is what people call it.
+	Title string
+
+	// Slip is the kind of a slip. It is "" for a file.
+	Slip view.SlipKind
+	// Reason is the reason that a slip states to the applicant, or "".
+	Reason string
+
+	// Document is the attachment to which a file belongs. It is zero for a slip.
+	Document casefile.Document
+	// Position counts the files of Document from 1.
+	Position int
+	// IsResult reports that a file is the signed document, or was issued with the result or the refusal, or after it.
+	IsResult bool
+}
+
+// IsFile reports whether the paper is a file, and not a slip.
+func (p *Paper) IsFile() bool { return p.Slip == "" }
+
+// Papers returns what the case has issued, the latest first. It leaves out what a move issued that was taken back, a
+// decision that was reissued since, and a document that has no file or was erased. It needs History and Private.
+func (c *Case) Papers() []Paper {
+	entries := casefile.WithoutTakenBack(c.Entries)
+	papers := c.issuedSlips(entries)
+	for _, document := range c.issuedDocuments(entries) {
+		papers = append(papers, c.filesOf(document)...)
+	}
+
+	// The sort is stable, so that the files of a document stay in their order.
+	slices.SortStableFunc(papers, func(a, b Paper) int { return int(b.Seq - a.Seq) })
+	return papers
+}
+
+// issuedSlips returns the slips that some entries of the case have issued, and that still stand.
+func (c *Case) issuedSlips(entries []casefile.Entry) []Paper {
+	lastReissue := c.History.LastReissue()
+
+	var slips []Paper
+	for i := range entries {
+		e := &entries[i]
+		for _, kind := range issuedSlips(e) {
+			if kind == view.SlipRefusal && e.Seq < lastReissue {
+				continue
+			}
+
+			slip := Paper{Seq: e.Seq, At: e.At, Slip: kind, Title: plainTitles[kind].In(c.Lang)}
+			if kind != view.SlipReceipt { // the form of a receipt has no reason, so one that was entered is internal
+				slip.Reason = c.reasonForApplicant(e)
+			}
+			slips = append(slips, slip)
+		}
+	}
+	return slips
+}
+
+// issuedDocuments returns one Paper, without title and position, for each attachment that some entries of the case
+// have issued and that still stands. A move issues the documents that it names, and those that it brings together with
+// the result or a refusal. A correction replaces an issued attachment, but a later move that files another under the
+// same name does not issue that one.
+func (c *Case) issuedDocuments(entries []casefile.Entry) []Paper {
+	lastReissue := c.History.LastReissue()
+	current := map[string]casefile.Document{} // the latest attachment so far, by the name of its document
+
+	var issued []Paper
+	isDecided := false // whether a result or a refusal has been issued, and not reissued
+	for i := range entries {
+		e := &entries[i]
+		if e.Kind == casefile.Corrected {
+			replaceCorrected(issued, e, current)
+		}
+		// An erasure lists what it erased, and a request for a correction what it only proposes.
+		bringsDocuments := e.Kind == casefile.Corrected || (!e.Kind.IsCorrection() && e.Kind != casefile.Erased)
+		if bringsDocuments {
+			for _, document := range e.Documents {
+				current[document.Name] = document
+			}
+		}
+
+		isDecision := slices.Contains(e.Issued, procedure.Result) || slices.Contains(e.Issued, procedure.Refusal)
+		isReissue := c.History.Entries[e.Seq-1].Reissues
+		isDecided = isDecision || (isDecided && !isReissue)
+
+		documents := e.IssuedFiles
+		if isDecision {
+			documents = slices.Concat(documents, e.Documents)
+		}
+		for _, document := range documents {
+			// An attachment that is issued again is listed once, as of its last issue.
+			issued = slices.DeleteFunc(issued, func(earlier Paper) bool { return earlier.Document == document })
+			isResult := isDecided || document.Name == procedure.Signed
+			issued = append(issued, Paper{Seq: e.Seq, At: e.At, Document: document, IsResult: isResult})
+		}
+	}
+	return slices.DeleteFunc(issued, func(paper Paper) bool { return paper.IsResult && paper.Seq < lastReissue })
+}
+
+// replaceCorrected gives the issued papers the attachments that a correction has put in place of theirs. current has
+// the attachments that the case had before the correction.
+func replaceCorrected(issued []Paper, correction *casefile.Entry, current map[string]casefile.Document) {
+	for _, corrected := range correction.Documents {
+		for i := range issued {
+			if issued[i].Document == current[corrected.Name] {
+				issued[i].Document = corrected
+			}
+		}
+	}
+}
+
+// filesOf returns one Paper for each file of an issued document.
+func (c *Case) filesOf(document Paper) []Paper {
+	// There are no files if the document came on paper, or was erased.
+	files, _, _ := record.DecodeFiles(record.Find(c.Private, document.Document.Commitment))
+
+	papers := make([]Paper, len(files))
+	for i := range papers {
+		papers[i] = document
+		papers[i].Position = i + 1
+		papers[i].Title = c.DocumentTitle(document.Document.Name)
+		if len(files) > 1 {
+			papers[i].Title = c.say("%s (file %d of %d)", papers[i].Title, i+1, len(files))
+		}
+	}
+	return papers
+}
+
+// EntryThatBrought returns the sequence number of the first entry that has an attachment, or 0.
+func (c *Case) EntryThatBrought(document casefile.Document) int64 {
+	for i := range c.Entries {
+		if slices.Contains(c.Entries[i].Documents, document) {
+			return c.Entries[i].Seq
+		}
+	}
+	return 0
+}
+
+// HasResult reports whether the case is decided, and was not refused.
+func (c *Case) HasResult() bool { return !c.History.Decided().IsZero() && c.refusal() == nil }
+
+// HasResultFile reports whether one of the [Case.Papers] is a file of the decision.
+func (c *Case) HasResultFile() bool {
+	return slices.ContainsFunc(c.Papers(), func(paper Paper) bool { return paper.IsResult })
+}
