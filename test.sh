@@ -82,7 +82,7 @@ postgres() {
   need pgbouncer pgbouncer || skip "the tests through a pooler: pgbouncer is not installed, and may not be installed by this user"
 }
 
-# server installs what the tests of the server use: curl, jq, a browser and a certificate authority.
+# server installs what the tests of the server use: curl, jq, a browser, a certificate authority and an OpenID provider.
 server() {
   if ! need curl curl || ! need jq jq; then
     skip "the commands in the documentation: curl or jq is not installed, and may not be installed by this user"
@@ -91,6 +91,7 @@ server() {
     skip "the pages in a browser: Chromium is not installed, and may not be installed by this user"
   need certutil libnss3-tools || skip "a ward's set-up in a browser: certutil is not installed, and may not be installed by this user"
   need pebble pebble || skip "certificates by ACME: Pebble is not installed, and may not be installed by this user"
+  node_modules oidc-provider@8.8.1 || skip "sign-in against a real OpenID provider: oidc-provider cannot be installed with npm"
   node_modules axe-core@4.14.1 || skip "whether pages are accessible: axe-core cannot be installed with npm"
 }
 

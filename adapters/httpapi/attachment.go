@@ -2,9 +2,9 @@ package httpapi
 
 import (
 	"context"
+	"io"
 	"mime"
 	"net/http"
-	"net/url"
 	"strings"
 	"time"
 
@@ -17,55 +17,53 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-const (
-	// maxAttachmentBytes limits an upload. A scan of many pages takes tens of megabytes.
-	maxAttachmentBytes = 256 << 20
-	// attachmentTimeout limits an upload or download, allowing for a slow connection.
-	attachmentTimeout = 15 * time.Minute
-)
+// maxAttachmentBytes limits an upload. A scan of many pages takes tens of megabytes.
+const maxAttachmentBytes = 256 << 20
 
 // binaryContent describes a request or response body that is a file of any type.
 var binaryContent = map[string]*huma.MediaType{
 	"application/octet-stream": {Schema: &huma.Schema{Type: huma.TypeString, Format: "binary"}},
 }
 
-// mountUpload mounts the upload of an attachment. The body is streamed to the store of attachments, not buffered here.
-func mountUpload(s *server, op huma.Operation) {
-	op.RequestBody = &huma.RequestBody{Required: true, Content: binaryContent}
-	op.DefaultStatus = http.StatusCreated
-	handle((*call).uploadAttachment)(s, op)
+// handleUpload is handle for an upload. The body is streamed to the store of attachments, not buffered here.
+func handleUpload[O any](handler func(*call, *wire.FileNameParam) (O, error)) func(*server, huma.Operation) {
+	return func(s *server, op huma.Operation) {
+		op.RequestBody = &huma.RequestBody{Required: true, Content: binaryContent}
+		op.DefaultStatus = http.StatusCreated
+		handle(handler)(s, op)
+	}
 }
 
-func (c *call) uploadAttachment(
-	in *struct {
-		Name string `header:"File-Name" maxLength:"2000" doc:"The name of the file, percent-encoded if it is not ASCII" example:"to-khai.docx"`
-	},
-) (doc render.UploadedAttachment, err error) {
+// beginUpload returns the file in the body. The engine passes on an error of that reader unchanged, and readProblem
+// then gives an oversized or slow upload a problem of its own.
+func (c *call) beginUpload() (io.Reader, error) {
 	// A multipart form would be stored whole, as if it were the file.
 	contentType := strings.ToLower(c.r.Header.Get("Content-Type"))
 	if strings.HasPrefix(contentType, "multipart/") {
 		problem := newProblem(web.CodeContentType, c.lang)
 		problem.Detail = i18n.T("send the file itself as the body, not a form; with curl: --data-binary @FILE").In(c.lang)
-		return doc, problem
+		return nil, problem
 	}
 
 	// A large file on a slow connection needs more time than other requests.
+	limitBodyTime(c.w, web.TransferTimeout)
 	control := http.NewResponseController(c.w)
-	_ = control.SetReadDeadline(time.Now().Add(attachmentTimeout)) // not every connection supports deadlines
-	_ = control.SetWriteDeadline(time.Now().Add(attachmentTimeout))
-	uploaded, err := c.client.Upload(c.ctx(), http.MaxBytesReader(c.w, c.r.Body, maxAttachmentBytes))
+	_ = control.SetWriteDeadline(time.Now().Add(web.TransferTimeout)) // not every connection supports deadlines
+	return http.MaxBytesReader(c.w, c.r.Body, maxAttachmentBytes), nil
+}
+
+func (c *call) uploadAttachment(in *wire.FileNameParam) (doc render.UploadedAttachment, err error) {
+	content, err := c.beginUpload()
 	if err != nil {
-		// Upload passes on an error of the body unchanged, so an oversized or slow upload gets a problem of its own.
+		return doc, err
+	}
+	uploaded, err := c.client.Upload(c.ctx(), content)
+	if err != nil {
 		return doc, c.readProblem(err)
 	}
 
-	// A name that is not validly percent-encoded, such as "100%.pdf", is taken as it is.
-	name := in.Name
-	if decoded, err := url.PathUnescape(name); err == nil {
-		name = decoded
-	}
 	// The name becomes part of the id, which is how it reaches the command that submits the file.
-	uploaded = uploaded.Named(name)
+	uploaded = uploaded.Named(in.FileName())
 	return render.UploadedAttachment{ID: uploaded.ID, Type: uploaded.Type, Size: uploaded.Size}, nil
 }
 
@@ -96,7 +94,7 @@ func mountDownload(s *server, op huma.Operation) {
 			r, w := humago.Unwrap(ctx)
 			web.LiftTimeLimit(c.ctx()) // a download may take longer than the limit of a query
 			control := http.NewResponseController(w)
-			_ = control.SetWriteDeadline(time.Now().Add(attachmentTimeout)) // not every connection supports deadlines
+			_ = control.SetWriteDeadline(time.Now().Add(web.TransferTimeout)) // not every connection supports deadlines
 
 			policy := "sandbox; default-src 'none'"
 			if attachment.Type == "application/pdf" { // Chromium does not display a PDF in a sandbox

@@ -25,18 +25,27 @@ import (
 
 // Limits on request bodies, other than attachments.
 const (
-	maxBodyBytes      = 1 << 20
-	maxAnonymousBytes = 16 << 10 // without a sign-in
-	maxJSONDepth      = 16
-	bodyTimeout       = 10 * time.Second
+	maxBodyBytes       = 1 << 20
+	maxApplicantBytes  = 256 << 10
+	maxAnonymousBytes  = 16 << 10 // without a sign-in
+	maxApplicantValues = 1000     // in JSON, objects and arrays included
+	maxJSONDepth       = 16
+	maxNameBytes       = 256 // of a member in JSON
+	bodyTimeout        = 10 * time.Second
 )
 
 // readBody buffers and checks the body before huma parses it, so that oversized, slow or ambiguous input gets a
 // precise problem. It also records the body's strings, so that redact can keep them out of error messages.
 func (c *call) readBody(isJSON bool) error {
-	// The body is held in memory, so an anonymous caller gets a far lower limit.
+	// The body is held in memory, so the public gets far lower limits. A value takes more memory than its few bytes,
+	// because it is recorded with its place.
 	limit := int64(maxBodyBytes)
-	if isAnonymous := c.caller.District == ""; isAnonymous {
+	maxValues := maxBodyBytes // which no body can reach
+	switch {
+	case c.applicant != nil:
+		limit = maxApplicantBytes
+		maxValues = maxApplicantValues
+	case c.caller.District == "":
 		limit = maxAnonymousBytes
 	}
 
@@ -59,7 +68,7 @@ func (c *call) readBody(isJSON bool) error {
 		return nil
 	}
 
-	scanned := scanJSON(body)
+	scanned := scanJSON(body, maxValues)
 	c.bodyTexts = scanned.texts
 	if !scanned.fault.IsZero() {
 		problem := newProblem(web.CodeBody, c.lang)
@@ -92,6 +101,8 @@ type jsonScanner struct {
 	texts []inputText // every string and member name seen, and the numbers of a command's input
 	fault i18n.Text   // the first fault found
 	place string      // where that fault is
+
+	valuesLeft int // how many more the document may have
 }
 
 // fail records a fault and returns false.
@@ -102,8 +113,8 @@ func (sc *jsonScanner) fail(place string, msg i18n.Msg, args ...any) bool {
 }
 
 // scanJSON checks a body that must be exactly one JSON document. It stops at the first fault.
-func scanJSON(body []byte) *jsonScanner {
-	sc := &jsonScanner{Decoder: json.NewDecoder(bytes.NewReader(body))}
+func scanJSON(body []byte, maxValues int) *jsonScanner {
+	sc := &jsonScanner{Decoder: json.NewDecoder(bytes.NewReader(body)), valuesLeft: maxValues}
 	sc.UseNumber()
 	if !utf8.Valid(body) {
 		sc.fault = i18n.T("not valid UTF-8")
@@ -121,6 +132,11 @@ func scanJSON(body []byte) *jsonScanner {
 
 // scanValue reads one JSON value and reports whether it is acceptable. depth counts the objects and arrays around it.
 func (sc *jsonScanner) scanValue(place string, depth int) bool {
+	if sc.valuesLeft == 0 {
+		return sc.fail("body", "there are too many values")
+	}
+	sc.valuesLeft--
+
 	token, err := sc.Token()
 	if err != nil {
 		return sc.fail(place, "not valid JSON")
@@ -182,6 +198,9 @@ func (sc *jsonScanner) scanMemberName(objectPlace string, seen map[string]bool) 
 	// object, because such a name cannot be shown.
 	if !isLegible(name) {
 		return "", sc.fail(objectPlace, "not valid JSON")
+	}
+	if len(name) > maxNameBytes { // it would be copied into the place of every value below it
+		return "", sc.fail(objectPlace, "the name of a field is too long")
 	}
 	place = objectPlace + "." + name
 

@@ -61,11 +61,6 @@ func (c *call) showReceiptCode(in *struct{ wire.CaseParam }) (doc view.ReceiptCo
 	return c.client.ReceiptCode(c.ctx(), in.Case)
 }
 
-// lookUp takes the code in the body, to keep it out of the URL, which proxies log.
-func (c *call) lookUp(in *struct{ Body view.ReceiptCode }) (doc view.Progress, err error) {
-	return c.Access.Receipt(c.ctx(), in.Body.Number, in.Body.Code, c.r.RemoteAddr, c.lang)
-}
-
 // queryCases returns one page of cases. The caller may set in query whose work is wanted, what to search for, or a
 // sample to draw; the rest comes from in.
 func (c *call) queryCases(in *wire.ListParams, query engine.Query) (doc view.Cases, err error) {

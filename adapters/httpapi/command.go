@@ -46,7 +46,7 @@ func (c *call) answer(result engine.Result, err error) (doc view.Answer, _ error
 	}
 
 	doc, err = c.client.Describe(c.ctx(), result)
-	c.createdID = doc.ID
+	c.location = "/cases/" + doc.ID
 	c.base = doc.Base
 	return doc, err
 }

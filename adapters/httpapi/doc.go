@@ -14,7 +14,11 @@
 //
 //	go test ./adapters/httpapi -run FollowTheSource -update
 //
-// Every caller is an officer of a district, identified by a bearer token or a session
+// The operations under /api/v1/applicant call an applicant.Client instead, for a service's account or for a receipt in
+// Basic authentication; cmd/motcua/docs/portal.md is their guide. Only so many requests for them and for the public
+// pages are served at once, so that a flood leaves room for the staff.
+//
+// Every other caller is an officer or a service, identified by a bearer token or a session
 // cookie. These request headers matter:
 //
 //   - Idempotency-Key: a command that is sent again with the same key and content gets

@@ -13,6 +13,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/applicant"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
@@ -22,8 +23,9 @@ import (
 type call struct {
 	*server
 	// client asks the engine as the caller, in their language, and about the district and the
-	// instant that the request names.
+	// instant that the request names. In the applicant's operations it is nil, and applicant is set instead.
 	client    *engine.Client
+	applicant *applicant.Client
 	operation *huma.Operation
 	r         *http.Request
 	w         http.ResponseWriter
@@ -32,8 +34,8 @@ type call struct {
 	bodyTexts []inputText // the strings of a JSON body, or the whole of a file
 
 	// Handlers set these for the response headers.
-	createdID string // for Location
-	base      string // for ETag
+	location string // for Location, relative to apiPrefix
+	base     string // for ETag
 }
 
 func (c *call) ctx() context.Context { return c.r.Context() }
@@ -53,20 +55,43 @@ func (s *server) beginCall(ctx huma.Context, next func(huma.Context)) {
 	r, w := humago.Unwrap(ctx)
 	c := &call{server: s, operation: ctx.Operation(), r: r, w: w, caller: stateOf(r).caller, lang: web.Language(r)}
 
-	isAnonymous := c.caller.District == ""
-	if isAnonymous && !isPublic(c.operation) {
-		s.reject(w, r, web.CodeSignedOut)
+	if err := c.chooseClient(); err != nil {
+		s.writeError(w, r, err)
 		return
 	}
-	c.client = s.engine.As(c.caller).In(c.lang)
-
 	if err := c.checkInput(); err != nil {
 		s.writeError(w, r, err)
 		return
 	}
 
+	// The command line prints none of the applicant's documents, so they have no form as text.
+	if c.applicant != nil && s.prefersPlainText(ctx) {
+		r.Header = r.Header.Clone()
+		r.Header.Del("Accept")
+	}
+
 	w.Header().Set("Content-Language", string(c.lang))
 	next(huma.WithValue(ctx, callKey{}, c))
+}
+
+// chooseClient sets the client with which the operation asks the engine. It fails for an unknown caller, unless the
+// operation is public.
+func (c *call) chooseClient() error {
+	if isApplicantAPI(c.r.URL.Path) {
+		client, err := c.applicantClient()
+		if err != nil {
+			return err
+		}
+		c.applicant = client.In(c.lang)
+		return nil
+	}
+
+	isAnonymous := c.caller.District == ""
+	if isAnonymous && !isPublic(c.operation) {
+		return newProblem(web.CodeSignedOut, c.lang)
+	}
+	c.client = c.engine.As(c.caller).In(c.lang)
+	return nil
 }
 
 // checkInput makes the checks of the query and the body that come before huma's.
@@ -129,10 +154,10 @@ func handle[I, O any](handler func(*call, *I) (O, error)) func(*server, huma.Ope
 			}
 
 			out := &response[O]{Status: op.DefaultStatus, Body: doc}
-			// Only a case that was just opened gets a Location. Other commands set createdID too, but do not respond
-			// with 201. An upload responds with 201, but sets no createdID.
-			if c.createdID != "" && out.Status == http.StatusCreated {
-				out.Location = apiPrefix + "/cases/" + c.createdID
+			// Only a case that was just opened gets a Location. Other commands set location too, but do not respond
+			// with 201. An upload responds with 201, but sets no location.
+			if c.location != "" && out.Status == http.StatusCreated {
+				out.Location = apiPrefix + c.location
 			}
 			// base is set after a command, and by showCase for a case as it is now. The client can return it in
 			// If-Match, so that its next command fails if the case has changed meanwhile.

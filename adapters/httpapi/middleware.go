@@ -130,7 +130,7 @@ func isLoopback(host string) bool {
 }
 
 // authenticate is the middleware that identifies the caller and logs the request afterwards. It rejects a bad token,
-// and a misuse of the header Acting-For, in which a service names the officer or applicant for whom it acts. It lets
+// and a misuse of the header Acting-For, in which a service names the person for whom it acts. It lets
 // anonymous requests through; handlers decide whether they need a caller.
 func (s *server) authenticate(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -146,6 +146,11 @@ func (s *server) authenticate(next http.Handler) http.Handler {
 			r = r.WithContext(ctx)
 		}
 		defer func() { s.logRequest(r, state, w, time.Since(began)) }()
+
+		if isPublicPage(r.URL.Path) || isApplicantAPI(r.URL.Path) {
+			s.servePublic(next, w, r)
+			return
+		}
 
 		var err error
 		state.caller, err = s.identify(r)
@@ -164,8 +169,7 @@ func (s *server) authenticate(next http.Handler) http.Handler {
 		// request when the deadline passed.
 		isAnonymous := state.caller.District == ""
 		if isAnonymous && r.ContentLength != 0 {
-			control := http.NewResponseController(w)
-			_ = control.SetReadDeadline(time.Now().Add(bodyTimeout)) // not every connection supports deadlines
+			limitBodyTime(w, bodyTimeout)
 		}
 		next.ServeHTTP(w, r)
 	})
@@ -173,7 +177,10 @@ func (s *server) authenticate(next http.Handler) http.Handler {
 
 // requestState holds the caller of a request, who changes with a sign-in.
 type requestState struct {
+	// caller is an officer or a service, or zero.
 	caller engine.Identity
+	// account is the applicant for whom the service acts, or who is signed in to the public pages, or "".
+	account string
 }
 
 type requestStateKey struct{}
@@ -218,7 +225,7 @@ func (s *server) logRequest(r *http.Request, state *requestState, w http.Respons
 	// An anonymous caller has no district. A service that acts for nobody has no officer, and is logged as the program.
 	if who := &state.caller; who.District != "" {
 		actor := cmp.Or(who.Officer, engine.Program)
-		if who.Applicant != "" { // an applicant's id is personal, and must not be logged
+		if state.account != "" { // an applicant's id is personal, and must not be logged
 			actor = engine.Applicant
 		}
 		attrs = append(attrs, slog.String("who", who.District+"/"+actor), slog.String("channel", string(who.Channel)))

@@ -71,6 +71,10 @@ func (s *server) humaConfig() huma.Config {
 				Schemas: schemas,
 				SecuritySchemes: map[string]*huma.SecurityScheme{
 					"token": {Type: "http", Scheme: "bearer", Description: "A token from `motcua token new`"},
+					"receipt": {
+						Type: "http", Scheme: "basic",
+						Description: "The case number and the code on a receipt, as user name and password. The server never sends a challenge for it",
+					},
 					"session": {
 						Type: "apiKey", In: "cookie", Name: "__Host-motcua",
 						Description: "The session cookie of a signed-in browser; under a path it is named __Secure-motcua, and without HTTPS motcua",
@@ -126,27 +130,32 @@ func (o *operation) describe(s *server) huma.Operation {
 		Summary:         o.summary.EN,
 		Description:     operationDescriptions[o.id],
 		Tags:            []string{o.tag()},
-		BodyReadTimeout: -1, // readBody sets both limits instead, or uploadAttachment for an upload
+		BodyReadTimeout: -1, // readBody sets both limits instead, or beginUpload for an upload
 		MaxBodyBytes:    -1,
 		DefaultStatus:   http.StatusOK,
 		Responses:       map[string]*huma.Response{"4XX": problem, "5XX": problem},
 	}
 
 	switch o.id {
-	case "case-open":
+	case "case-open", "applicant-apply":
 		op.DefaultStatus = http.StatusCreated
 	case "audit-request": // the audit runs in the background, after the response
 		op.DefaultStatus = http.StatusAccepted
 	}
 
-	if o.right == anybody {
+	switch o.right {
+	case anybody:
 		op.Security = []map[string][]string{{}} // in OpenAPI, an empty requirement makes credentials optional
+	case portals:
+		op.Security = []map[string][]string{{"token": {}}}
+	case applicants:
+		op.Security = []map[string][]string{{"token": {}}, {"receipt": {}}}
 	}
 	return op
 }
 
-// isPublic reports whether an operation needs no sign-in. Only then does it override the API's security.
-func isPublic(op *huma.Operation) bool { return op.Security != nil }
+// isPublic reports whether an operation needs no sign-in.
+func isPublic(op *huma.Operation) bool { return len(op.Security) == 1 && len(op.Security[0]) == 0 }
 
 // tag returns the OpenAPI tag of an operation: the first segment of its path.
 func (o *operation) tag() string { return strings.Split(o.path, "/")[1] }
@@ -184,9 +193,12 @@ func (s *server) serveOpenAPI() error {
 		s.addExample(o, examples[o.id])
 		// A service may name in the header Acting-For whom it acts for. That is read before an operation begins, so
 		// huma does not know of it.
-		if auth.IsOpenToServices(o.right) {
-			op := s.humaOperation(o)
-			op.Parameters = append(op.Parameters, actingForParam())
+		op := s.humaOperation(o)
+		switch {
+		case o.right == portals || o.right == applicants:
+			op.Parameters = append(op.Parameters, actingForApplicantParam())
+		case auth.IsOpenToServices(o.right):
+			op.Parameters = append(op.Parameters, actingForOfficerParam())
 		}
 	}
 
@@ -300,8 +312,13 @@ func (s *server) renderDocs(examples map[string]example) (map[i18n.Lang][]byte, 
 
 // rightTitle says, for the reference page, which right an operation requires.
 func (o *operation) rightTitle() i18n.Text {
-	if o.right == anybody {
+	switch o.right {
+	case anybody:
 		return i18n.T("none; no sign-in is needed")
+	case portals:
+		return i18n.T("a service that acts for applicants")
+	case applicants:
+		return i18n.T("a service that acts for applicants, or a receipt")
 	}
 
 	for _, right := range auth.Rights {

@@ -42,8 +42,23 @@ var operationDescriptions = map[string]string{
 	"case-due":     "Explains each time limit day by day: which time was counted, which was not and why, and the legal basis.",
 	"case-values":  "Only auditors, the units that hold or have held the case, and the heads above those units may read its personal values. Erased values are omitted.",
 	"case-receipt": "Anyone who has the case number and the code can follow the case without signing in, so give them only to the applicant.",
-	"lookup": "Requires no sign-in, and returns no names. An unknown number and a wrong code both get status 401. " +
-		"Failed attempts are rate-limited by case number and by client address.",
+
+	"applicant-districts": "Needs no `Acting-For`. A district that cannot be reached is named under `missing`.",
+	"applicant-offers":    "Needs no `Acting-For`. An offer that is not `online` can be applied for only at the desk.",
+	"applicant-offer":     "Needs no `Acting-For`. The `form` is a JSON Schema of the `input` of an application.",
+	"applicant-upload": "The body is the file itself, not a form. Its type is read from its bytes, and a file of no accepted type gets status 422. " +
+		"Only the same applicant can use the `id`. A receipt can upload only while one of its actions takes a file.",
+	"applicant-apply": "Needs `Acting-For`. Send a `key` or an `Idempotency-Key`, so that a retry cannot open a second case. " +
+		"If the input is refused, `errors` names every bad field.",
+	"applicant-cases": "Lists the cases that a service of this name has opened for this applicant, newest first, without actions and papers. " +
+		"A district that cannot be reached is named under `missing`. A receipt lists its one case.",
+	"applicant-case": "Another person's case gets status 404. With a receipt, an unknown number and a wrong code both get 401. " +
+		"Failed attempts are limited by case number and by client address, and then get 429.",
+	"applicant-do": "The action's id is also its idempotency key, so the same input again is a retry, even after the action has gone. " +
+		"Other input, or a request that has changed, gets status 409. If the input is refused, `errors` names every bad field.",
+	"applicant-paper": "A paper of the kind `file` comes as a download. Any other is a slip, which comes as JSON or, " +
+		"with `Accept: text/html`, as a self-contained page for printing. Nothing is recorded.",
+
 	"external-load": "The external cases then appear in lists, searches and reports. Commands cannot move them, because they are processed in their own system.",
 	"external-show": "The response omits applicants. The district's history shows who loaded the list, and which list it replaced.",
 

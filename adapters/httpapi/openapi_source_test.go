@@ -57,6 +57,7 @@ func (s *sourceCode) closedSets() []closedSet {
 	}
 	faultCodes := s.faultCodes()
 	return []closedSet{
+		ofType("ApplicantStatus", "How a case stands for its applicant.", "applicant.Status"),
 		ofType("AuditCheck", "One of the checks of an audit, and what it verifies.", "view.Check"),
 		ofType("AuditState", "How far the audit of a district has come.", "audit.AuditState"),
 		ofType("EpochCause", "Why an epoch began.", "register.Cause", "view.Epoch.Cause", "view.NewEpoch.Cause"),
@@ -80,14 +81,20 @@ func (s *sourceCode) closedSets() []closedSet {
 		ofType("RefusalCode", "Why a command is not possible.", "casefile.Code"),
 		ofType("RolloutStatus", "What an adoption did in a district.", "admin.RolloutStatus"),
 		ofType("Severity", "How serious a finding is, the most serious first.", "indicator.Severity"),
+		ofType("SlipKind", "A printed form of the one-stop desk.", "view.SlipKind"),
 		ofType("TimerChangeKind", "What an entry did to a time limit.", "casefile.TimerChangeKind", "view.TimerChange.Kind"),
 		ofType("ValueUnit", "The unit of a figure in a reading.", "finding.ValueUnit"),
 		ofType("Verdict", "How a figure compares with that of the others.", "report.Verdict"),
 		ofType("WaitsFor", "What a case waits for.", "procedure.WaitsFor", "view.Case.WaitsFor", "view.State.WaitsFor", "?waits_for"),
 		ofType("Why", "Why a case is among an officer's work.", "view.Why"),
+		{"ApplicantOutcome", "How a case ended, or the empty text while it is open.",
+			slices.Concat([]member{{value: ""}}, s.constants["procedure.Outcome"]), []string{"applicant.Case.Outcome"}},
+		{"ApplicantPaperKind", "The kind of a slip, or else a file.",
+			slices.Concat(s.constants["view.SlipKind"], s.untyped("applicant.FileKind")), []string{"applicant.Paper.Kind"}},
 		{"CaseOutcome", "How a case ended. The last two values apply only to external cases.",
 			slices.Concat(s.constants["procedure.Outcome"], s.untyped("view.Outcome*")), []string{"view.Case.Outcome", "?outcome"}},
 		{"FaultCode", "A rule that a procedure file or a district file can break.", faultCodes, []string{"admin.Fault.Code"}},
+		{"FormPropertyType", "The JSON type of a field of a form.", s.untyped("view.Type*"), []string{"form.Property.Type"}},
 		{"InputFaultCode", "What is wrong with a part of a request or, in a file, which rule is broken.",
 			slices.Concat(membersOf(httpapi.ValidationCodes()), faultCodes), []string{"wire.InvalidInput.Code"}},
 		{"NationalStatus", "The status of a case on the national public service portal.", statuses, []string{"view.State.NationalStatus"}},
@@ -236,7 +243,8 @@ func (s *sourceCode) backedFields() map[string]string {
 	note := func(p *packages.Package, owner types.Type, field string, value ast.Expr) {
 		origin := s.origin(p.TypesInfo, value)
 		isAmongDistrictIDs := origin == "procedure.OtherDistrict" // no enum can list those
-		if origin != "" && !isAmongDistrictIDs {
+		isStartOfPlace := origin == "httpapi.inputPlace"
+		if origin != "" && !isAmongDistrictIDs && !isStartOfPlace {
 			backed[nameOf(owner)+"."+field] = origin
 		}
 	}

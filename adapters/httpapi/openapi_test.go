@@ -27,7 +27,7 @@ import (
 
 var update = flag.Bool("update", false, "write examples.json and descriptions.json anew")
 
-// tour calls every operation, in the order of a case's life.
+// tour calls every operation of the staff, in the order of a case's life.
 var tour = []struct{ operation, who, method, path, body string }{
 	{"district-list", "an", http.MethodGet, "/districts", ""},
 	{"district-show", "an", http.MethodGet, "/districts/xa-a", ""},
@@ -51,7 +51,6 @@ var tour = []struct{ operation, who, method, path, body string }{
 	{"case-due", "an", http.MethodGet, "/cases/xa-a-261116-0001/due", ""},
 	{"case-values", "an", http.MethodGet, "/cases/xa-a-261116-0001/values", ""},
 	{"case-receipt", "an", http.MethodGet, "/cases/xa-a-261116-0001/receipt", ""},
-	{"lookup", "an", http.MethodPost, "/lookup", "{receipt}"},
 	{"case-list", "an", http.MethodGet, "/cases?open=true", ""},
 	{"external-load", "chi", http.MethodPost, "/districts/xa-a/lists", `{"system": "Đất đai", "lists": [{"day": "2026-11-16", "file": "dat-dai.xlsx", "cases": [
 		{"code": "H99.31-261112-0012", "unit": "Phòng Kinh tế", "status": "Đang xử lý", "due": "2026-11-13", "procedure": "Đăng ký biến động"}]}]}`},
@@ -108,15 +107,31 @@ func TestAnswersAreAsDescribed(t *testing.T) {
 	var examples map[string]example
 	check(t, json.Unmarshal(text, &examples))
 	answers := map[string]example{}
+	record := func(operation, method, path, body string, a response) {
+		if a.Code >= 300 {
+			t.Fatalf("%s: %d %s", operation, a.Code, a.Body)
+		}
+		e := example{Path: path, Response: secrets.ReplaceAll(a.Body.Bytes(), []byte("${1}${2}…"))}
+		if json.Valid([]byte(body)) {
+			e.Request = json.RawMessage(body)
+		} else if body != "" {
+			e.Request, _ = json.Marshal(body) // a plain string
+		}
+		answers[operation] = e
+		schema := w.schemaOf(t, httptest.NewRequest(method, "/api/v1"+path, nil), a.Code)
+		if err := validate(schema, examples[operation].Response); err != nil && !*update {
+			t.Errorf("the example of %s is not as described; write it anew with go test -run AsDescribed -update: %v", operation, err)
+		}
+		if schema.Validate(map[string]any{}) == nil {
+			t.Errorf("%s may be answered with anything", operation)
+		}
+	}
 	var made view.Token
 	invitation := invite(t, w.people.Operator(i18n.EN), "binh")
 	_, err = w.people.SetPassword(t.Context(), invitation, "", "ngựa đúng pin ghim", "")
 	check(t, err)
 	for _, s := range tour {
 		path := strings.NewReplacer("{plan}", w.planIn(t, s.path, "xa-a"), "{webhook}", w.webhookIn(t, s.path, "xa-a"), "{token}", made.ID, "{digest}", w.listDigest(t, "xa-a")).Replace(s.path)
-		if s.body == "{receipt}" {
-			s.body = string(answers["case-receipt"].Response)
-		}
 		if s.operation == "audit-latest" {
 			check(t, w.RunOnce(t.Context()))
 		}
@@ -130,27 +145,12 @@ func TestAnswersAreAsDescribed(t *testing.T) {
 			s.body = `{"base": "` + shown.Base + `"}`
 		}
 		a := w.send(t, "", s.method, "/api/v1"+path, s.body, w.sessionHeader(t, "xa-a", s.who))
-		if a.Code >= 300 {
-			t.Fatalf("%s: %d %s", s.operation, a.Code, a.Body)
-		}
+		record(s.operation, s.method, path, s.body, a)
 		if s.operation == "token-new" {
 			check(t, json.Unmarshal(a.Body.Bytes(), &made))
 		}
-		e := example{Path: path, Response: secrets.ReplaceAll(a.Body.Bytes(), []byte("${1}${2}…"))}
-		if json.Valid([]byte(s.body)) {
-			e.Request = json.RawMessage(s.body)
-		} else if s.body != "" {
-			e.Request, _ = json.Marshal(s.body) // a plain string
-		}
-		answers[s.operation] = e
-		schema := w.schemaOf(t, httptest.NewRequest(s.method, "/api/v1"+path, nil), a.Code)
-		if err := validate(schema, examples[s.operation].Response); err != nil && !*update {
-			t.Errorf("the example of %s is not as described; write it anew with go test -run AsDescribed -update: %v", s.operation, err)
-		}
-		if schema.Validate(map[string]any{}) == nil {
-			t.Errorf("%s may be answered with anything", s.operation)
-		}
 	}
+	tourAsApplicant(t, record)
 	if n := len(readDescription(t).operations()); n != len(answers)+2 { // the feed and the download have no JSON response
 		t.Errorf("%d operations, %d examples", n, len(answers))
 	}

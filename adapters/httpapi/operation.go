@@ -19,8 +19,15 @@ type operation struct {
 	summary i18n.Text
 }
 
-// anybody is the right of an operation that needs no sign-in.
-const anybody auth.Operation = "anybody"
+// The rights of the operations that are not in the table auth.Rights.
+const (
+	// anybody needs no sign-in.
+	anybody auth.Operation = "anybody"
+	// portals are services that act for applicants.
+	portals auth.Operation = "portals"
+	// applicants come through such a service, or with a receipt.
+	applicants auth.Operation = "applicants"
+)
 
 // operations defines the routes, the OpenAPI description and the reference page, which
 // keeps this order.
@@ -135,9 +142,44 @@ var operations = []operation{
 		"case-receipt", http.MethodGet, "/cases/{case}/receipt", auth.OpCasePersonal, handle((*call).showReceiptCode),
 		i18n.T("Show the code with which the applicant can look up the case"),
 	},
+
+	// applicant.go
 	{
-		"lookup", http.MethodPost, "/lookup", anybody, handle((*call).lookUp),
-		i18n.T("Look up a case by the number and the code on its receipt"),
+		"applicant-districts", http.MethodGet, "/applicant/districts", portals, handle((*call).listServedDistricts),
+		i18n.T("List the districts that a portal serves"),
+	},
+	{
+		"applicant-offers", http.MethodGet, "/applicant/districts/{district}/offers", portals, handle((*call).listOffers),
+		i18n.T("List what a district offers to applicants, with documents, fees and times"),
+	},
+	{
+		"applicant-offer", http.MethodGet, "/applicant/districts/{district}/offers/{procedure}", portals,
+		handle((*call).showOffer),
+		i18n.T("Show an offer with its form"),
+	},
+	{
+		"applicant-upload", http.MethodPost, "/applicant/uploads", applicants, handleUpload((*call).uploadAsApplicant),
+		i18n.T("Upload a file, for an application or an action"),
+	},
+	{
+		"applicant-apply", http.MethodPost, "/applicant/cases", portals, handle((*call).apply),
+		i18n.T("File an application"),
+	},
+	{
+		"applicant-cases", http.MethodGet, "/applicant/cases", applicants, handle((*call).listOwnCases),
+		i18n.T("List an applicant's cases"),
+	},
+	{
+		"applicant-case", http.MethodGet, "/applicant/cases/{case}", applicants, handle((*call).showOwnCase),
+		i18n.T("Show an applicant's case, with its asks, actions and papers"),
+	},
+	{
+		"applicant-do", http.MethodPost, "/applicant/cases/{case}/actions/{id}", applicants, handle((*call).takeAction),
+		i18n.T("Take an action as the applicant"),
+	},
+	{
+		"applicant-paper", http.MethodGet, "/applicant/cases/{case}/papers/{id}", applicants, mountPaper,
+		i18n.T("Get a slip or a file that was issued to the applicant"),
 	},
 
 	// district.go
@@ -152,7 +194,7 @@ var operations = []operation{
 
 	// attachment.go
 	{
-		"attachment-upload", http.MethodPost, "/attachments", auth.OpCaseOpen, mountUpload,
+		"attachment-upload", http.MethodPost, "/attachments", auth.OpCaseOpen, handleUpload((*call).uploadAttachment),
 		i18n.T("Upload an attachment, for a command to submit as a document"),
 	},
 	{

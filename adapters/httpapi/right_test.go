@@ -60,7 +60,6 @@ var sampleRequests = map[string]struct{ method, path, body string }{
 	"case-due":            {http.MethodGet, "/cases/{case}/due", ""},
 	"case-values":         {http.MethodGet, "/cases/{case}/values", ""},
 	"case-receipt":        {http.MethodGet, "/cases/{case}/receipt", ""},
-	"lookup":              {http.MethodPost, "/lookup", "{receipt}"},
 	"attachment-upload":   {http.MethodPost, "/attachments", "%PDF-1.7 a scan"},
 	"document-get":        {http.MethodGet, "/cases/{case}/documents/declaration", ""},
 	"mine":                {http.MethodGet, "/mine?district={district}&as={officer}", ""},
@@ -94,6 +93,16 @@ var sampleRequests = map[string]struct{ method, path, body string }{
 	"token-revoke":        {http.MethodDelete, "/tokens/{token}?district={district}", ""},
 	"password-change":     {http.MethodPut, "/password", `{"current_password": "wrong", "new_password": "wrong"}`},
 	"invitation-new":      {http.MethodPost, "/invitations", `{"officer": "{officer}", "district": "{district}"}`},
+
+	"applicant-districts": {http.MethodGet, "/applicant/districts", ""},
+	"applicant-offers":    {http.MethodGet, "/applicant/districts/{district}/offers", ""},
+	"applicant-offer":     {http.MethodGet, "/applicant/districts/{district}/offers/stall", ""},
+	"applicant-upload":    {http.MethodPost, "/applicant/uploads", "%PDF-1.7 a scan"},
+	"applicant-apply":     {http.MethodPost, "/applicant/cases", `{"district": "xa-p", "procedure": "stall"}`},
+	"applicant-cases":     {http.MethodGet, "/applicant/cases", ""},
+	"applicant-case":      {http.MethodGet, "/applicant/cases/{case}", ""},
+	"applicant-do":        {http.MethodPost, "/applicant/cases/{case}/actions/1", `{}`},
+	"applicant-paper":     {http.MethodGet, "/applicant/cases/{case}/papers/1", ""},
 }
 
 // subject is the target of a request.
@@ -134,7 +143,6 @@ func TestEveryRouteKeepsToTheTableOfRights(t *testing.T) {
 		w.send(t, "", http.MethodPost, "/api/v1/districts/xa-c/audits", "", w.sessionHeader(t, "xa-c", who))
 	}
 	digest := w.listDigest(t, "xa-c")
-	receipt := w.send(t, "xa-b/an", http.MethodGet, "/api/v1/cases/"+elsewhere+"/receipt", "").Body.String()
 	roles := map[string]func(*auth.Right) auth.Reach{
 		"mai":  func(r *auth.Right) auth.Reach { return r.Officer },
 		"lan":  func(r *auth.Right) auth.Reach { return r.Head },
@@ -147,8 +155,11 @@ func TestEveryRouteKeepsToTheTableOfRights(t *testing.T) {
 			t.Errorf("nobody tries %s: add a request to it", id)
 			continue
 		}
+		if isForApplicants(right) { // TestApplicantsAndStaffKeepToTheirOwnRoutes tries these
+			continue
+		}
 		if right == "anybody" {
-			if a := w.send(t, "", q.method, "/api/v1"+q.path, strings.Replace(q.body, "{receipt}", receipt, 1)); a.Code != http.StatusOK {
+			if a := w.send(t, "", q.method, "/api/v1"+q.path, q.body); a.Code != http.StatusOK {
 				t.Errorf("%s needs a sign-in: %d", id, a.Code)
 			}
 			continue

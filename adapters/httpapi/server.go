@@ -54,11 +54,19 @@ type Config struct {
 	// Pages, if set, handles the remaining paths outside /api. It can call [Caller] to learn
 	// who is signed in.
 	Pages http.Handler
+	// Public, if set, handles the pages for applicants: /lookup, /public and the paths under /public. It can call
+	// [Account] to learn who is signed in. No officer is signed in there.
+	Public http.Handler
+	// IsInternal says that applicants cannot reach PublicURL, so their slips do not lead there.
+	IsInternal bool
 	// Stopping, if set, ends all open feeds when it is closed.
 	Stopping <-chan struct{}
-	// OpenID, if set, is an identity provider that people can use instead of a password.
+	// OpenID, if set, is an identity provider that officers can use instead of a password.
 	OpenID *OpenID
-	// Demo lets visitors from this machine sign in as any officer with one click.
+	// ApplicantOpenID, if set, is the identity provider with which applicants sign in to Public.
+	ApplicantOpenID *OpenID
+	// Demo lets visitors from this machine sign in with one click: as any officer or, without ApplicantOpenID, as a
+	// sample citizen.
 	Demo bool
 }
 
@@ -68,14 +76,17 @@ type server struct {
 	sealer *audit.Sealer
 	mux    *http.ServeMux
 	api    huma.API
-	openID *openIDClient // nil without OpenID
+	// openID and applicantOpenID are nil without Config.OpenID and Config.ApplicantOpenID.
+	openID, applicantOpenID *openIDClient
+	// publicQuota counts the requests of applicants by their address, and portalQuota those of services by name.
+	publicQuota, portalQuota *quota
 	// host and base are the host name and the path in PublicURL; origins detects cross-origin requests.
 	host, base string
 	origins    *http.CrossOriginProtection
 	tails      tails
 }
 
-// New returns a handler for /api/, the sign-in pages and Config.Pages. It is safe for
+// New returns a handler for /api/, the sign-in pages, Config.Pages and Config.Public. It is safe for
 // concurrent use. The caller still owns the engine and must call its Run method.
 func New(eng *engine.Engine, config Config) (http.Handler, error) {
 	if eng == nil || config.Access == nil {
@@ -91,16 +102,15 @@ func New(eng *engine.Engine, config Config) (http.Handler, error) {
 		mux:     http.NewServeMux(),
 		origins: http.NewCrossOriginProtection(),
 		tails:   tails{all: map[tailKey]*tail{}},
+
+		publicQuota: newQuota(maxPublicRequests, maxRequestsPerAddress),
+		portalQuota: newQuota(maxPortalRequests, maxRequestsPerPortal),
 	}
 	if err := srv.parseAddresses(); err != nil {
 		return nil, err
 	}
-	if config.OpenID != nil {
-		client, err := newOpenIDClient(config.OpenID)
-		if err != nil {
-			return nil, err
-		}
-		srv.openID = client
+	if err := srv.addProviders(); err != nil {
+		return nil, err
 	}
 
 	srv.api = humago.NewWithPrefix(srv.mux, apiPrefix, srv.humaConfig())
@@ -112,8 +122,23 @@ func New(eng *engine.Engine, config Config) (http.Handler, error) {
 		return nil, err
 	}
 	srv.mountSignIn()
+	srv.mountApplicantSignIn()
 
 	return srv.protect(srv.authenticate(http.HandlerFunc(srv.route))), nil
+}
+
+// addProviders makes a client for each identity provider that is configured.
+func (s *server) addProviders() (err error) {
+	if s.OpenID != nil {
+		s.openID, err = newOpenIDClient(s.OpenID, officersAudience(s.OpenID.Claim))
+		if err != nil {
+			return err
+		}
+	}
+	if s.ApplicantOpenID != nil {
+		s.applicantOpenID, err = newOpenIDClient(s.ApplicantOpenID, applicantsAudience)
+	}
+	return err
 }
 
 // parseAddresses checks PublicURL and Origins, and keeps them in the form that requests are compared with.
@@ -160,9 +185,8 @@ func (s *server) route(w http.ResponseWriter, r *http.Request) {
 		s.mux.ServeHTTP(w, r) // unlike handler, the mux sets the request's pattern and path values
 		return
 	}
-	// An unknown path of the API gets a problem that a program can read, and not a page.
-	if !isAPI(r) && s.Pages != nil {
-		s.Pages.ServeHTTP(w, r)
+	if pages := s.pagesFor(r); pages != nil {
+		pages.ServeHTTP(w, r)
 		return
 	}
 
@@ -175,6 +199,17 @@ func (s *server) route(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	s.reject(w, r, web.CodeNoRoute)
+}
+
+// pagesFor returns the handler of a path that the mux does not know, or nil.
+func (s *server) pagesFor(r *http.Request) http.Handler {
+	switch {
+	case isAPI(r): // it gets a problem that a program can read, and not a page
+		return nil
+	case isPublicPage(r.URL.Path):
+		return s.Public
+	}
+	return s.Pages
 }
 
 func isAPI(r *http.Request) bool { return strings.HasPrefix(r.URL.Path, "/api/") }

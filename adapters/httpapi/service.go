@@ -20,41 +20,63 @@ const (
 	applicantPrefix = engine.Applicant + ":"
 )
 
-// actingForParam describes that header. It is read before an operation begins, so no input has it.
-func actingForParam() *huma.Param {
+// actingForOfficerParam describes that header. It is read before an operation begins, so no input has it.
+func actingForOfficerParam() *huma.Param {
 	return &huma.Param{
-		Name: actingForHeader, In: "header", Schema: &huma.Schema{Type: huma.TypeString}, Example: "applicant:u-4711",
-		Description: "Only with the token of a service: the id of the officer for whom it acts, or applicant: and the service's own id " +
-			"for an applicant. Either id may be percent-encoded. Without it, the service does its own tasks",
+		Name: actingForHeader, In: "header", Schema: &huma.Schema{Type: huma.TypeString}, Example: "diep",
+		Description: "Only with the token of a service: the id of the officer for whom it acts, which may be percent-encoded. " +
+			"Without it, the service does its own tasks",
 	}
 }
 
-// addActingFor returns the sender of a request with whom they say that they act for. The header of an anonymous
-// request is ignored. Otherwise only a service may send it. One that is empty, malformed or repeated is refused, so
-// that a program's bug does not make it act as somebody else. Beside an error it returns who unchanged, for the log.
+// actingForApplicantParam describes the header in the applicant's operations.
+func actingForApplicantParam() *huma.Param {
+	return &huma.Param{
+		Name: actingForHeader, In: "header", Schema: &huma.Schema{Type: huma.TypeString}, Example: "applicant:u-4711",
+		Description: "With the token of a service: `applicant:` and the service's own id for the person, which may be percent-encoded. " +
+			"Without it, the service reads only districts and offers",
+	}
+}
+
+// addActingFor returns the sender of a request with the officer whom they say that they act for. The header of an
+// anonymous request is ignored. Otherwise only a service may send it, and may not name an applicant, who has operations
+// of their own. Beside an error it returns who unchanged, for the log.
 func addActingFor(r *http.Request, who engine.Identity) (engine.Identity, error) {
-	values := r.Header.Values(actingForHeader)
+	hasHeader := len(r.Header.Values(actingForHeader)) > 0
 	isAnonymous := who.District == ""
 	// An anonymous caller gains nothing from the header, and should hear that they are not signed in, not a denial.
-	if len(values) == 0 || isAnonymous {
+	if !hasHeader || isAnonymous {
 		return who, nil
 	}
 	if who.Service == nil {
 		return who, actingForProblem(r, web.CodeDenied, "only the token of a service can act for somebody")
 	}
 
-	id, isApplicant, ok := parseActingFor(values[0])
-	if !ok || len(values) > 1 {
-		return who, actingForProblem(r, web.CodeInvalid,
-			"must be the id of one officer, or applicant: followed by the id of one applicant")
+	id, isApplicant, err := readActingFor(r)
+	if err != nil {
+		return who, err
+	}
+	if isApplicant {
+		return who, actingForProblem(r, web.CodeDenied, "a service acts for an applicant only under /api/v1/applicant")
+	}
+	who.Officer = id
+	return who, nil
+}
+
+// readActingFor returns the id in the request's Acting-For header, or "" if there is no such header. One that is empty,
+// malformed or repeated is refused, so that a program's bug does not make it act as somebody else.
+func readActingFor(r *http.Request) (id string, isApplicant bool, err error) {
+	values := r.Header.Values(actingForHeader)
+	if len(values) == 0 {
+		return "", false, nil
 	}
 
-	if isApplicant {
-		who.Applicant = id
-	} else {
-		who.Officer = id
+	id, isApplicant, ok := parseActingFor(values[0])
+	if !ok || len(values) > 1 {
+		return "", false, actingForProblem(r, web.CodeInvalid,
+			"must be the id of one officer, or applicant: followed by the id of one applicant")
 	}
-	return who, nil
+	return id, isApplicant, nil
 }
 
 // maxActingForID limits the id in an Acting-For header, in bytes before it is decoded.

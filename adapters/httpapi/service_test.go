@@ -71,26 +71,29 @@ func TestEveryRouteKeepsAServiceInItsPlace(t *testing.T) {
 		check(t, err)
 		return r.Case
 	}
-	own := open(engine.Identity{District: "xa-c", Service: &portal, Applicant: "pat"}, "online", "mot-cua")
+	own := open(engine.Identity{District: "xa-c", Service: &portal, Officer: "mai"}, "online", "mot-cua")
 	foreign, elsewhere := open(engine.Identity{District: "xa-c", Officer: "mai"}, "extract", "mot-cua"), open(engine.Identity{District: "xa-b", Officer: "an"}, "extract", "")
 
 	forTasks := []string{"procedure-show", "case-show", "case-options", "case-do", "case-values", "attachment-upload", "document-get"} // and case-list with its task
-	forApplicants := append([]string{"case-list", "case-open", "case-form", "case-receipt"}, forTasks...)
 	forOfficers := append([]string{
 		"district-list", "district-show", "district-calendar", "procedure-list", "coverage", "case-reassign", "case-due", "mine", "find",
-	}, forApplicants...)
+		"case-list", "case-open", "case-form", "case-receipt",
+	}, forTasks...)
 	for _, caller := range []struct {
 		service, whom string
 		routes        []string
 	}{
-		{"portal", "mai", forOfficers}, {"trusted", "lan", forOfficers}, {"portal", "applicant:pat", forApplicants}, {"robot", "", forTasks},
+		{"portal", "mai", forOfficers}, {"trusted", "lan", forOfficers}, {"robot", "", forTasks},
 		{"portal", "lan", nil}, {"trusted", "oanh", nil}, {"trusted", "phuc", nil}, {"trusted", "an", nil}, {"trusted", "xa-b:an", nil},
-		{"trusted", "applicant:pat", nil}, {"portal", "", nil}, {"robot", "mai", nil}, {"robot", "applicant:pat", nil},
+		{"portal", "applicant:pat", nil}, {"trusted", "applicant:pat", nil}, {"portal", "", nil}, {"robot", "mai", nil}, {"robot", "applicant:pat", nil},
 		{"revoked", "mai", nil}, {"xa-a/an", "binh", nil},
 	} {
 		for id, right := range httpapi.RightsOf() {
 			q, isTried := sampleRequests[id]
 			if !isTried || right == "anybody" { // the test of the table of rights reports the first
+				continue
+			}
+			if isForApplicants(right) { // TestApplicantsAndStaffKeepToTheirOwnRoutes tries these
 				continue
 			}
 			expect := func(what string, isAllowed bool, district, procedure, ref string) {
@@ -218,22 +221,5 @@ func TestAnAdministratorIssuesAService(t *testing.T) {
 	// Whoever saw its secret takes it along when they go.
 	w.load(t, strings.Replace(ward("xa-a", "An"), "[signer, administrator]", "[signer]", 1))
 	w.send(t, "portal", http.MethodGet, "/api/v1/cases", "", "Acting-For: binh").expect(http.StatusUnauthorized)
-	w.send(t, "national", http.MethodGet, "/api/v1/cases", "", "Acting-For: applicant:pat").expect(http.StatusOK)
-}
-
-func TestAnybodyLooksUpACaseByItsReceipt(t *testing.T) {
-	w := newFixture(t)
-	receipt := w.send(t, "xa-a/an", http.MethodGet, "/api/v1/cases/"+w.open(t).Number+"/receipt", "").expect(http.StatusOK).Body.String()
-	var progress view.Progress
-	found := w.send(t, "", http.MethodPost, "/api/v1/lookup", receipt).expect(http.StatusOK, &progress)
-	if progress.State != "examine" || strings.Contains(found.Body.String(), "Minh") {
-		t.Errorf("the public sees %s", found.Body)
-	}
-	status := http.StatusUnauthorized
-	for tries := 0; status == http.StatusUnauthorized && tries < 100; tries++ {
-		status = w.send(t, "", http.MethodPost, "/api/v1/lookup", `{"number": "`+progress.Number+`", "code": "BBBBBBBB"}`).Code
-	}
-	if status != http.StatusTooManyRequests {
-		t.Errorf("guessing ends with %d", status)
-	}
+	w.send(t, "national", http.MethodGet, "/api/v1/applicant/cases", "", "Acting-For: applicant:pat").expect(http.StatusOK)
 }

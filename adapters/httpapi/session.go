@@ -12,11 +12,16 @@ import (
 // officerCookie is the suffix of the cookie that holds an officer's session.
 const officerCookie = ""
 
+// bearerToken returns the token in the header Authorization, if that has the scheme Bearer.
+func bearerToken(r *http.Request) (secret string, ok bool) {
+	scheme, secret, _ := strings.Cut(r.Header.Get("Authorization"), " ")
+	return secret, strings.EqualFold(scheme, "Bearer")
+}
+
 // identify returns the sender of a request, from its bearer token or session cookie.
 // Without either, or with a session that is not valid, it returns the zero Identity and no error.
 func (s *server) identify(r *http.Request) (engine.Identity, error) {
-	scheme, secret, _ := strings.Cut(r.Header.Get("Authorization"), " ")
-	if strings.EqualFold(scheme, "Bearer") {
+	if secret, hasToken := bearerToken(r); hasToken {
 		return s.Access.AuthenticateToken(r.Context(), secret)
 	}
 

@@ -84,6 +84,11 @@ users open.`),
 	flags.Add(&s.OpenID.TokenURL, "--openid-token-url URL", "Use this token endpoint; requires --openid-auth-url")
 	flags.Add(&s.OpenID.KeysURL, "--openid-keys-url URL", "Use this endpoint for signing keys; requires --openid-auth-url")
 
+	flags.Add(&s.ApplicantOpenID.Issuer, "--applicant-openid-issuer URL", "Sign applicants in with this OpenID Connect provider, so that they can apply where a district has apply_online; the redirect path is /public/sign-in/back")
+	flags.Add(&s.ApplicantOpenID.ClientID, "--applicant-openid-client ID", "Use this client id at the applicants' provider")
+	cli.MarkSecret(flags.Add(&s.ApplicantOpenID.ClientSecret, "--applicant-openid-secret SECRET",
+		"Use this client secret at the applicants' provider; prefer setting MOTCUA_APPLICANT_OPENID_SECRET"))
+
 	flags.Add(&s.Systems, "--systems NAME=URL,...", "Link external cases to the systems that manage them, named as in external load --system")
 	flags.Add(&s.config, "--config FILE", "Read settings from this YAML file")
 	flags.Add(&s.Demo, "--demo", "Serve a live sample city in which you can sign in as anyone (this machine only); it runs in memory unless --db is on the command line")

@@ -22,7 +22,7 @@ const FileKind = "file"
 
 // Paper is a slip or a file that the office has issued to the applicant.
 type Paper struct {
-	// ID names it for [Client.Slip] or [Client.File]. It is opaque, and safe in a URL.
+	// ID is what to ask for in order to get the slip or the file. It is opaque, and safe in a URL.
 	ID string `json:"id"`
 	// Kind is the kind of a slip, such as "receipt" or "apology", or else "file".
 	Kind string `json:"kind"`

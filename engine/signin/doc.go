@@ -28,6 +28,8 @@
 //     One that an administrator issued never acts for a head, never makes a move that needs a second person, and ends
 //     with that administrator's post. The register says who issued it and for what, each of its entries names it, and
 //     an audit counts those under officers' names.
+//   - An applicant's session on the public pages signs no officer in. Signing out, or signing in again, ends it on
+//     every node.
 //   - A set-up link creates one district, and only in a store that has none: see [Access.SetUp].
 //   - An invitation does not reveal the second factor. Each browser that opens the link is
 //     offered a random secret of its own.

@@ -54,10 +54,10 @@ type Slip struct {
 	Before        string         `json:"before"`              // the date promised before an apology
 	Signer        string         `json:"signer"`              // the name of who signs
 	Handovers     []SlipHandover `json:"handovers,omitempty"` // the rows of the control sheet
-	// ResultNumber is the number of a signed refusal, and SignerTitle the capacity in which it was signed, such as
-	// "KT. CHỦ TỊCH". Each is omitted if it is not known.
+	// ResultNumber is the number of a signed refusal. It is omitted if it is not known.
 	ResultNumber string `json:"result_number,omitempty"`
-	SignerTitle  string `json:"signer_title,omitempty"`
+	// SignerTitle is the capacity in which it was signed, such as "KT. CHỦ TỊCH". It is omitted if it is not known.
+	SignerTitle string `json:"signer_title,omitempty"`
 	// Corrected is the day of the last correction since the slip was issued, or "". The slip has
 	// the corrected values.
 	Corrected string `json:"corrected"`

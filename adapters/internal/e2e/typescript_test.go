@@ -43,6 +43,17 @@ export function planted(c: components["schemas"]["CaseDetail"]) {
   // @ts-expect-error: the event is missing
   connect("").POST("/cases/{case}/commands", { params: asRead(c), body: {} });
 }
+
+export function plantedInPortal(c: components["schemas"]["ApplicantCase"]) {
+  // @ts-expect-error: no such status
+  c.status === "approved";
+  // @ts-expect-error: no such kind of paper
+  c.papers?.[0].kind === "invoice";
+  // @ts-expect-error: not every ask has an amount
+  c.asks[0].amount.toFixed();
+  // @ts-expect-error: the district is missing
+  connect("").POST("/applicant/cases", { body: { procedure: "planning" } });
+}
 `
 
 // The TypeScript section of the HTTP guide is followed as it stands: a client is generated from the

@@ -3,6 +3,7 @@ package server
 import (
 	"context"
 	"log/slog"
+	"slices"
 	"time"
 
 	"github.com/motcua/motcua/adapters/render"
@@ -42,6 +43,10 @@ func StartDemo(
 	if err != nil {
 		return nil, nil, err
 	}
+	for i := range files { // so that the sample citizen can apply wherever something is on offer
+		files[i].Text = slices.Concat(files[i].Text, []byte("\napply_online: true\n"))
+	}
+
 	town, err := city.New(ctx, city.Config{
 		Store:        st,
 		Attachments:  attachments,

@@ -25,7 +25,7 @@ import (
 func TestAnAnonymousBodyIsSmall(t *testing.T) {
 	s, err := server.New(t.Context(), server.Settings{}, server.Backend{Engine: newNightly(t, "", nil).setUp().Engine}, slog.New(slog.DiscardHandler))
 	must(t, err)
-	for _, path := range []string{"/api/v1/lookup", "/sign-in", "/password"} {
+	for _, path := range []string{"/sign-in", "/password"} {
 		for size, isTooLarge := range map[int]bool{16 << 10: false, 16<<10 + 1: true} {
 			r := httptest.NewRequest(http.MethodPost, "http://localhost"+path, strings.NewReader(strings.Repeat("x", size)))
 			r.Header.Set("Content-Type", "application/x-www-form-urlencoded")

@@ -156,6 +156,7 @@ func (s *Server) apiConfig(
 		Access:         access,
 		Pages:          pages,
 		PublicURL:      settings.PublicURL,
+		IsInternal:     settings.isInternal(),
 		Hosts:          settings.Hosts,
 		Origins:        settings.Origins,
 		TrustedProxies: proxies,
@@ -169,6 +170,9 @@ func (s *Server) apiConfig(
 		provider := settings.OpenID
 		provider.Title = i18n.Verbatim(settings.OpenIDTitle)
 		config.OpenID = &provider
+	}
+	if settings.ApplicantOpenID.Issuer != "" {
+		config.ApplicantOpenID = &settings.ApplicantOpenID
 	}
 	return config, nil
 }

@@ -40,6 +40,9 @@ type Settings struct {
 	Language       i18n.Lang         // of answers to requests that ask for none
 	Demo           bool              // the engine is that of [StartDemo], and anyone can sign in as anyone
 
+	// ApplicantOpenID is the provider with which applicants sign in. Without its Issuer, only a demo lets them apply.
+	ApplicantOpenID httpapi.OpenID
+
 	NotificationSettings
 
 	https *HTTPSListener
@@ -61,6 +64,10 @@ func (s *Settings) Check() (faults []i18n.Text) {
 	// Without an issuer, New would silently ignore the other OpenID settings.
 	if s.OpenID != (httpapi.OpenID{}) && s.OpenID.Issuer == "" {
 		fault("--openid-issuer is required with the other --openid flags")
+	}
+	isComplete := s.ApplicantOpenID.Issuer != "" && s.ApplicantOpenID.ClientID != ""
+	if s.ApplicantOpenID != (httpapi.OpenID{}) && !isComplete {
+		fault("applicants' sign-in needs both --applicant-openid-issuer and --applicant-openid-client")
 	}
 
 	faults = append(faults, s.checkAddresses()...)

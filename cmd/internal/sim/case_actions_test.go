@@ -91,6 +91,9 @@ func (w *world) open(s step) {
 
 // prepareOpening asks for the form of an opening and fills it in. It returns nil if the sender gets no form.
 func (w *world) prepareOpening(s step) *write {
+	if s.get("by") == applicant {
+		return w.prepareApplication(s)
+	}
 	wr := &write{request: request{by: s.get("by"), method: http.MethodPost, path: "/api/v1/cases"}, step: s, label: s.get("case")}
 	opening := openingBody{Procedure: s.get("procedure"), District: s.get("in"), Key: s.get("key"), Follows: deref(w.cases[s.get("follows")]).ID}
 	if s.has("received") {
@@ -111,6 +114,24 @@ func (w *world) prepareOpening(s step) *write {
 		form.Set("district", opening.District)
 		wr.path, wr.body, wr.header = "/reception", form, nil
 	}
+	return wr
+}
+
+// applicationPath is where the portal files an application.
+const applicationPath = "/api/v1/applicant/cases"
+
+// prepareApplication is prepareOpening for an applicant, who fills in the form of an offer.
+func (w *world) prepareApplication(s step) *write {
+	got := w.call(applicant, http.MethodGet, "/applicant/districts/"+wardA+"/offers/"+s.get("procedure"), nil)
+	if !got.ok() {
+		return nil
+	}
+	offer := decode[struct{ Form view.Form }](w, got)
+
+	wr := &write{request: request{by: applicant, method: http.MethodPost, path: applicationPath}, step: s, label: s.get("case")}
+	answers := w.fill(wr, &view.Option{Form: offer.Form})
+	wr.body = openingBody{Procedure: s.get("procedure"), District: wardA, Key: s.get("key"), formBody: answers}
+	wr.header = map[string]string{"Idempotency-Key": w.commandID()}
 	return wr
 }
 
@@ -208,8 +229,12 @@ func (w *world) document(wr *write, name string) string {
 	if !wr.step.has("files") && wr.by != applicant {
 		return engine.OnPaper
 	}
+	path := "/api/v1/attachments"
+	if wr.by == applicant {
+		path = "/api/v1/applicant/uploads"
+	}
 	got := w.send(request{
-		by: wr.by, method: http.MethodPost, path: "/api/v1/attachments", body: []byte("%PDF-1.7 " + w.mark(wr, name)),
+		by: wr.by, method: http.MethodPost, path: path, body: []byte("%PDF-1.7 " + w.mark(wr, name)),
 		header: map[string]string{"Content-Type": "application/pdf", "File-Name": wr.markers[name] + ".pdf"},
 	})
 	if !got.ok() {

@@ -185,6 +185,8 @@ func (w *world) deliver(wr *write) {
 	if next, err := got.Result().Location(); err == nil && got.Code == http.StatusSeeOther { // a page redirects to the case, or to its receipt
 		wr.caseID = w.readCase(strings.Split(next.Path, "/")[2]).ID
 		wr.seq, _ = strconv.ParseInt(cmp.Or(next.Query().Get("seq"), "1"), 10, 64)
+	} else if wr.path == applicationPath {
+		wr.caseID, wr.seq = w.readCase(decode[struct{ Number string }](w, got).Number).ID, 1
 	} else {
 		answer := decode[view.Answer](w, got)
 		wr.caseID, wr.seq, wr.isReplay = answer.ID, answer.Entry.Seq, answer.Replayed

@@ -121,6 +121,8 @@ var (
 	AuditQueue = declare("audit-queue", Never, Nobody)
 	// AuditResult holds the last audit that has ended, under the same name. It refers to officers only by id.
 	AuditResult = declare("audit-result", Never, Nobody)
+	// ApplicantSession holds each applicant's latest session on the public pages, under the hash of their account.
+	ApplicantSession = declare("applicant-session", Never, Nobody)
 	// Subscribed has an item, under the name of a subscription, once that subscription has its cursors.
 	Subscribed = declare("subscribed", ToBackup, Nobody)
 	// SubscriptionsChanged gets a new random value, under the empty name, whenever running engines

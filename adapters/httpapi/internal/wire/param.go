@@ -1,5 +1,7 @@
 package wire
 
+import "net/url"
+
 // DistrictParam is embedded in the input of operations with {district} in their path.
 type DistrictParam struct {
 	District string `path:"district" maxLength:"64" doc:"The id of a district" example:"phuong-hoan-kiem"`
@@ -81,4 +83,18 @@ type ListParams struct {
 	Order         string   `query:"order" enum:"opened,due,changed,-opened,-due,-changed,urgency" doc:"The time to sort by; a leading - puts the latest first. With urgency, overdue cases come first, and the others follow by their earliest deadline"`
 	Limit         int      `query:"limit" minimum:"1" maximum:"500" default:"100" doc:"The maximum number of cases per page"`
 	After         string   `query:"after" maxLength:"256" doc:"The value of next from the previous page; use the same order"`
+}
+
+// FileNameParam is the input of an upload, whose body is the file.
+type FileNameParam struct {
+	Name string `header:"File-Name" maxLength:"2000" doc:"The name of the file, percent-encoded if it is not ASCII" example:"to-khai.docx"`
+}
+
+// FileName returns the decoded name. One that is not validly percent-encoded, such as "100%.pdf", is taken as it is.
+func (p *FileNameParam) FileName() string {
+	decoded, err := url.PathUnescape(p.Name)
+	if err != nil {
+		return p.Name
+	}
+	return decoded
 }

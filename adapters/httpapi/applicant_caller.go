@@ -1,0 +1,71 @@
+package httpapi
+
+import (
+	"net/http"
+	"strings"
+
+	"github.com/motcua/motcua/adapters/internal/web"
+	"github.com/motcua/motcua/engine/applicant"
+	"github.com/motcua/motcua/engine/i18n"
+)
+
+// applicantPath is the path, relative to apiPrefix, under which the applicant's operations lie.
+const applicantPath = "/applicant"
+
+// isApplicantAPI reports whether the path of a request belongs to the applicant's operations.
+func isApplicantAPI(path string) bool { return strings.HasPrefix(path, apiPrefix+applicantPath+"/") }
+
+// identifyPortal records in the request's state the service whose token it has, and the account for which that service
+// acts, if any. It refuses an officer's token, and a service that says that it acts for an officer.
+func (s *server) identifyPortal(r *http.Request, token string) error {
+	who, err := s.Access.AuthenticateToken(r.Context(), token)
+	if err != nil {
+		return err
+	}
+	state := stateOf(r)
+	state.caller = who
+
+	if who.Service == nil {
+		lang := web.Language(r)
+		problem := newProblem(web.CodeDenied, lang)
+		problem.Detail = i18n.T("only a receipt or the token of a service can be used here").In(lang)
+		return problem
+	}
+
+	id, isApplicant, err := readActingFor(r)
+	if err != nil {
+		return err
+	}
+	if id != "" && !isApplicant {
+		return actingForProblem(r, web.CodeDenied, "here a service acts only for applicants; write applicant: before the id")
+	}
+	state.account = id
+	return nil
+}
+
+// The longest number and code of a receipt that are looked up, in bytes. The limit on attempts keeps each number in
+// memory.
+const (
+	maxReceiptNumber = 128
+	maxReceiptCode   = 32
+)
+
+// applicantClient returns the client of the service that identifyPortal has found, or else of the receipt in the
+// request's Basic authentication.
+func (c *call) applicantClient() (*applicant.Client, error) {
+	if service := c.caller.Service; service != nil {
+		return applicant.WithAccount(c.engine, service, stateOf(c.r).account), nil
+	}
+
+	number, code, hasReceipt := c.r.BasicAuth()
+	if !hasReceipt || len(number) > maxReceiptNumber || len(code) > maxReceiptCode {
+		return nil, newProblem(web.CodeSignedOut, c.lang)
+	}
+
+	var client *applicant.Client
+	err := c.Access.TryReceipt(c.ctx(), number, c.r.RemoteAddr, func() (err error) {
+		client, err = applicant.WithReceipt(c.ctx(), c.engine, number, code)
+		return err
+	})
+	return client, err
+}

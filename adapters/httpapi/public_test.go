@@ -1,0 +1,131 @@
+package httpapi_test
+
+import (
+	"bufio"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/motcua/motcua/adapters/httpapi"
+)
+
+// Requests for the public pages hang until there is room for no more. Staff and portals do not notice.
+func TestAFloodLeavesRoomForTheStaff(t *testing.T) {
+	w := newPortalFixture(t)
+	arrived, released := make(chan struct{}), make(chan struct{})
+	node := w.newNode(t, httpapi.Config{Public: http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		if r.URL.Path == "/public/hang" {
+			arrived <- struct{}{}
+			<-released
+		}
+	})})
+	status := func(address, path, token string) int {
+		r := httptest.NewRequest(http.MethodGet, site+path, nil)
+		r.RemoteAddr = net.JoinHostPort(address, "1")
+		if token != "" {
+			r.Header.Set("Authorization", "Bearer "+token)
+		}
+		out := httptest.NewRecorder()
+		node.ServeHTTP(out, r)
+		return out.Code
+	}
+	expect := func(want int, address, path, token string) {
+		t.Helper()
+		if got := status(address, path, token); got != want {
+			t.Errorf("%s gets %d for %s, want %d", address, got, path, want)
+		}
+	}
+	var flood sync.WaitGroup
+	occupy := func(network int) {
+		for host := range 32 {
+			flood.Go(func() { status(fmt.Sprintf("2001:db8:%d::%d", network, host), "/public/hang", "") })
+			<-arrived
+		}
+	}
+
+	occupy(0)
+	expect(http.StatusServiceUnavailable, "2001:db8::ffff", "/public", "")
+	expect(http.StatusOK, "192.0.2.1", "/public", "")
+
+	for network := 1; network < 8; network++ {
+		occupy(network)
+	}
+	for _, path := range []string{"/public", "/lookup", "/api/v1/applicant/cases"} {
+		expect(http.StatusServiceUnavailable, "192.0.2.1", path, "")
+	}
+	expect(http.StatusServiceUnavailable, "192.0.2.1", "/public", w.tokens["portal"])
+	expect(http.StatusOK, "192.0.2.1", "/api/v1/applicant/districts", w.tokens["portal"])
+	expect(http.StatusOK, "2001:db8::1", "/api/v1/cases", w.tokens["xa-a/an"])
+	expect(http.StatusOK, "2001:db8::1", "/sign-in", "")
+	expect(http.StatusOK, "2001:db8::1", "/cases", "")
+
+	close(released)
+	flood.Wait()
+	expect(http.StatusOK, "2001:db8::1", "/public", "")
+}
+
+// The clock of this test is virtual.
+func TestAStrangersSlowBodyKeepsNoConnection(t *testing.T) {
+	w := newFixture(t)
+	synctest.Test(t, func(t *testing.T) {
+		client, connection := net.Pipe()
+		listener := make(singleListener, 1)
+		listener <- connection
+		server := &http.Server{Handler: w, ReadTimeout: time.Minute}
+		go func() { _ = server.Serve(listener) }()
+		defer close(listener)
+
+		began := time.Now()
+		_, err := fmt.Fprint(client, "POST /api/v1/applicant/uploads HTTP/1.1\r\nHost: localhost\r\nContent-Length: 1000\r\n\r\n%PDF")
+		check(t, err)
+		answer, err := io.ReadAll(bufio.NewReader(client))
+		check(t, err)
+		if took := time.Since(began); !strings.HasPrefix(string(answer), "HTTP/1.1 401") || took > 2*time.Second {
+			t.Errorf("the connection ends after %v, with: %s", took, answer)
+		}
+	})
+}
+
+// endless is a PDF file without an end. It counts the bytes that were read.
+type endless struct{ read int }
+
+func (e *endless) Read(p []byte) (int, error) {
+	clear(p)
+	if e.read == 0 {
+		copy(p, "%PDF-1.7 ")
+	}
+	e.read += len(p)
+	return len(p), nil
+}
+
+func TestHugeRequestsOfApplicantsAreCutOff(t *testing.T) {
+	w := newPortalFixture(t)
+	for _, c := range []struct {
+		path, token string
+		mayRead     int
+	}{{"/uploads", "", 0}, {"/uploads", w.tokens["portal"], 201 << 20}, {"/cases", w.tokens["portal"], 257 << 10}} {
+		body := new(endless)
+		r := httptest.NewRequest(http.MethodPost, "http://localhost/api/v1/applicant"+c.path, body)
+		if c.token != "" {
+			r.Header.Set("Authorization", "Bearer "+c.token)
+			r.Header.Set("Acting-For", "applicant:hoa")
+		}
+		out := httptest.NewRecorder()
+		w.ServeHTTP(out, r)
+		if out.Code/100 != 4 || body.read > c.mayRead {
+			t.Errorf("%s reads %d bytes, and answers %d %s", c.path, body.read, out.Code, out.Body)
+		}
+	}
+
+	// Each of these is small, but would take far more memory than its bytes.
+	for _, input := range []string{`"a": [` + strings.Repeat(`"",`, 1000) + `""]`, `"` + strings.Repeat("a", 257) + `": 1`} {
+		w.account("hoa").post(t, "/cases", `{"district": "xa-p", "procedure": "stall", "input": {`+input+`}}`).expect(http.StatusBadRequest)
+	}
+}
