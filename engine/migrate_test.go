@@ -31,7 +31,7 @@ import (
 var amendments = map[string][]string{
 	"longer":       {"within: 5 working days,", "within: 9 working days,"},
 	"shorter":      {"within: 5 working days,", "within: 3 working days,"},
-	"chosen":       {"within: 5 working days,", "within: [{when: data.size > 4, within: 12 working days}, 4 working days],"},
+	"chosen":       {"within: 5 working days,", "within: [{when: data.size > 4, within: 12 working days}, 4 working days],", "size: {", "size: {by: applicant, "},
 	"in hours":     {"within: 5 working days,", "within: 60 working hours,", "legal: 3 working days", "legal: 8 working hours", "[1 working day after]", "[50%]"},
 	"longer steps": {"    within: 1 working day\n", "    within: 2 working days\n"},
 	"shorter wait": {"within: 5 days", "within: 2 days"},

@@ -27,6 +27,7 @@ func readText(t *testing.T, file string) string {
 func untestedBlocks(t *testing.T, guide string) (untested []string) {
 	files, err := filepath.Glob("examples/*/*.*")
 	Must(t, err)
+	files = append(files, "../procedures/examples/archive-search.yaml")
 	var examples []string
 	for _, file := range append(files, "example_test.go", "i18n/example_test.go", "../adapters/postgres/example_test.go") {
 		examples = append(examples, indentation.ReplaceAllString("\n"+readText(t, file), ""))
@@ -46,6 +47,7 @@ func TestGuidesShowTheExamples(t *testing.T) {
 		t.Error("the README does not show the first program whole")
 	}
 	guide := readText(t, "../cmd/motcua/docs/go.md") + readText(t, "../cmd/motcua/docs/reference/library.md")
+	guide += readText(t, "../cmd/motcua/docs/payment.md")
 	for _, block := range untestedBlocks(t, guide) {
 		t.Errorf("no example has this block of the guide:\n%s", block)
 	}

@@ -37,6 +37,9 @@ const (
 // stored and logged, so it must quote no personal value. Retries end when the state's time limit
 // fires its move "after: expiry". The time in the state is charged to no officer. A task that no
 // published version of a procedure has is an ErrNotFound. The other errors are as for On.
+//
+// A payment, whose state has a task but waits for the applicant, is an ErrInvalid, and no worker is ever called for
+// one. Its program sends the move with [Client.Do] when the bank confirms; see the guide cmd/motcua/docs/payment.md.
 func (e *Engine) Work(
 	ctx context.Context, task string, h func(context.Context, view.CaseDetail) (Command, error),
 ) error {
@@ -74,7 +77,8 @@ func (e *Engine) Work(
 }
 
 // checkTask returns ErrNotFound, with the nearest names, unless a published procedure has the task. A worker for a
-// misspelt task would otherwise wait unnoticed.
+// misspelt task would otherwise wait unnoticed. It returns ErrInvalid if the task is only that of payments, for which a
+// worker would run at once, before anybody has paid.
 func (e *Engine) checkTask(ctx context.Context, task string) error {
 	// Only the files that contain the word "task" are compiled, because compiling a whole catalogue takes seconds.
 	candidates, err := e.core.Node.Machines.Mentioning(ctx, "task")
@@ -83,19 +87,27 @@ func (e *Engine) checkTask(ctx context.Context, task string) error {
 	}
 
 	var known match.Candidates
+	isPayment := false
 	for _, rulesHash := range candidates {
 		machine, err := e.core.Node.Machines.Get(ctx, rulesHash)
 		if err != nil {
 			return errmap.Wrap(err)
 		}
 		for _, state := range machine.States {
-			if state.Task == task {
+			switch {
+			case state.IsPayment():
+				isPayment = isPayment || state.Task == task
+			case state.Task == task:
 				return nil
-			}
-			if state.Task != "" {
+			case state.Task != "":
 				known.Add(state.Task, false, i18n.Text{})
 			}
 		}
+	}
+
+	if isPayment {
+		return errs.New(ErrInvalid, "the task «%s» waits for the applicant to pay, so no worker can do it", task).
+			WithHint("send its move as the program when the bank confirms the payment")
 	}
 	return known.Unknown(errs.NounTask, task)
 }
@@ -110,13 +122,13 @@ func concernsTask(entry *casefile.Entry) bool {
 	}
 }
 
-// awaitsTask reports whether the case of a delivery waits for a task now.
+// awaitsTask reports whether the case of a delivery waits for the program of a task now.
 func (e *Engine) awaitsTask(ctx context.Context, delivery subscription.Delivery, task string) (bool, error) {
 	stored, err := e.core.LoadCase(ctx, store.Key{District: delivery.District, Case: delivery.Case})
 	if err != nil {
 		return false, err
 	}
-	return stored.Task(stored.Machine) == task, nil
+	return stored.Wait == procedure.WaitsForProgram && stored.Task(stored.Machine) == task, nil
 }
 
 // runTask calls a worker and makes its move, unless the case no longer waits for the task. If the move is refused and
@@ -137,12 +149,15 @@ func (e *Engine) runTask(
 		if err != nil {
 			return err
 		}
+
+		// A payment may have the same task as a program's step.
+		awaitsProgram := current.WaitsFor != nil && *current.WaitsFor == string(procedure.WaitsForProgram)
 		switch {
 		case current.Seq < delivery.Seq:
 			// A query sees no entry that is later than this engine's clock, and another engine's may be ahead. The
 			// delivery must be retried, because the older state could lack the task, which would then be dropped.
 			return errs.New(ErrUnavailable, "this engine's clock has not reached the entry yet")
-		case current.Task != task:
+		case current.Task != task || !awaitsProgram:
 			return nil
 		case current.Seq == refusedAt || run == maxTaskRuns:
 			// Either the case is unchanged, so the move itself was at fault, or the case keeps changing. The error

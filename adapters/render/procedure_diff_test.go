@@ -96,6 +96,29 @@ func TestAnotherLevelAndDecisionAreTold(t *testing.T) {
 	}
 }
 
+func TestEveryKeyOfAFormIsTold(t *testing.T) {
+	const file = "language: 1\nprocedure: p\nversion: 1\ntitle: P\nlegal: {basis: [Luật]}\nfollows: one-stop-3\n" +
+		"documents: {plan: {title: Plan}}\ndata: {plot: {type: string, title: Plot}}\n" +
+		"within: 3 ngày\nsteps: {a: {owner: officer, duty: Examine, decides: true}}\n"
+	before, _ := compile("p", []byte(file))
+	after, _ := compile("p", []byte(strings.NewReplacer(
+		"title: Plan", "title: Plan, accept: pdf, max_size: 5 MB, help: To scale",
+		"title: Plot", "title: Plot, by: office, min: 2, max: 9, pattern: a+, help: Letters").Replace(file)))
+
+	var got []string
+	for _, d := range render.NewProcedureDiff(before, after, i18n.EN).Differences {
+		got = append(got, d.Path+": "+d.Was+" > "+d.Is)
+	}
+	want := []string{
+		"documents.plan.accept: pdf, jpeg, png > pdf", "documents.plan.max_size: 20 MB > 5 MB",
+		"documents.plan.help:  > To scale", "data.plot.by:  > the office", "data.plot.min:  > 2", "data.plot.max:  > 9",
+		"data.plot.pattern:  > a+", "data.plot.help:  > Letters",
+	}
+	if !slices.Equal(got, want) {
+		t.Errorf("got %q", got)
+	}
+}
+
 func TestACorrectedOwnerIsToldFromItsWording(t *testing.T) {
 	const file = "language: 1\nprocedure: p\nversion: 1\ntitle: P\nlegal: {basis: [Luật]}\nfollows: one-stop-3\nwithin: 3 ngày\n" +
 		"steps: {xem_xet: {owner: officer@kinh_te, written: Chuyên viên Phòng Kinh tế, duty: Xét, decides: true}}\n"

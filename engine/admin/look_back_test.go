@@ -23,6 +23,7 @@ func lookBack(t *testing.T, c *engine.Client, draft string) admin.LookBack {
 func TestTheLookBackAgreesWithRunningTheDraft(t *testing.T) {
 	was := ProcedureTexts["permit"]
 	is := Replaced(was, "within: 5 working days,", "within: [{when: data.size > 4, within: 2 working days}, 8 working days],")
+	is = Replaced(is, "size: {", "size: {by: applicant, ")
 	is = Replaced(is, "Ký | Sign\n    within: 1 working day", "Ký | Sign\n    within: 20 working hours")
 	counts := func(doc admin.LookBack, of func(admin.LookBackCount) int) (all []int) {
 		for _, l := range slices.Concat([]admin.LookBackLimit{{LookBackCount: doc.LookBackCount}}, doc.Clocks, doc.Steps) {

@@ -25,6 +25,7 @@ func (c *compiler) checkGraph() {
 	c.checkTimedWaits(g)
 	c.checkDesignedPaths(g, spans)
 
+	c.checkApplicant()
 	c.checkUsed()
 	c.checkDependencies()
 	c.checkLaw()

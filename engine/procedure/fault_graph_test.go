@@ -40,6 +40,7 @@ C08 states.granted`},
 			s := d.stateDef("check")
 			s.Moves = append(s.Moves, MoveDef{Event: "auto", Title: t2("x"), After: &Trigger{Kind: TriggerExpiry}, To: "inspect"})
 			d.Open.Needs = append(d.Open.Needs, Need{Name: "inspect_on"})
+			d.field("inspect_on").By = ByApplicant
 		}, `C17 states.inspect.moves.missed [check → inspect → check]`},
 		{"a circle that nothing marks", func(d *Definition) {
 			m := d.moveDef("sign", "send_back")
@@ -157,6 +158,7 @@ C35W clocks.legal.within [check → consult → draft → sign] [about 46 days] 
 			d.moveDef("check", "extend").To = "consult"
 			d.moveDef("check", "extend").Extends = nil
 			d.Open.Needs = append(d.Open.Needs, Need{Name: "inspect_on"}, Need{Name: "proposal"})
+			d.field("inspect_on").By = ByApplicant
 		}, `C35W clocks.legal.within [check → consult → inspect (excluding the wait until inspect_on) → draft → sign] [32 days] [legal] [30 days]`},
 		{"limits under one guard are compared with each other", func(d *Definition) {
 			d.stateDef("sign").Within = AllowanceDef{Limits: []LimitDef{{When: "data.remote", Limit: lim("39 days")}, {Limit: lim("24 days")}}}

@@ -137,6 +137,7 @@ C04 clocks.whole.within [within] [a limit such as «5 working days»]`},
 			d.Clocks[1].Within.Limits[0].Limit = Limit{Until: "promised"}
 			d.Clocks[1].PausedIn = []string{"supplement"}
 			d.Open.Needs = append(d.Open.Needs, Need{Name: "promised"})
+			d.field("promised").By = ByApplicant
 		}, `C25 clocks.whole.paused_in [supplement]`},
 		{"it runs where nothing is limited", func(d *Definition) { d.Clocks[0].Stops = nil }, `C37 states.collect.within [legal] [collect]`},
 		{"it ends while the office works on without any", func(d *Definition) {

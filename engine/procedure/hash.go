@@ -305,6 +305,7 @@ func (m *Machine) Texts() []byte {
 	for _, role := range m.Roles {
 		texts.setText("roles."+role.Name, role.Title)
 	}
+
 	for _, doc := range m.Documents {
 		texts.setText("documents."+doc.Name, doc.Title)
 		texts.setText("documents."+doc.Name+".help", doc.Help)

@@ -51,12 +51,12 @@ func permit() *Definition {
 		},
 		Data: []Field{
 			{Name: "owner_name", Type: String, Personal: true, Title: t2("Owner")},
-			{Name: "floors", Type: Integer, Title: t2("Floors")},
+			{Name: "floors", Type: Integer, By: ByApplicant, Title: t2("Floors")},
 			{Name: "proposal", Type: Enum, Values: []string{"grant", "refuse"}, Title: t2("Proposal")},
 			{Name: "promised", Type: Date, Title: t2("Promised date")},
 			{Name: "inspect_on", Type: Instant, Title: t2("Inspection")},
-			{Name: "remote", Type: Boolean, Title: t2("Remote area")},
-			{Name: "area_note", Type: String, Title: t2("Note")},
+			{Name: "remote", Type: Boolean, By: ByApplicant, Title: t2("Remote area")},
+			{Name: "area_note", Type: String, By: ByApplicant, Title: t2("Note")},
 		},
 		Clocks: []ClockDef{
 			{Name: "legal", Title: t2("Time limit"), Basis: []string{"Điều 102 khoản 1"},

@@ -44,7 +44,8 @@ type Case struct {
 	Wait *string `json:"wait"`
 	// WaitsFor is what the case waits for; null unless it is in a state of waiting, and in a step that was recalled.
 	WaitsFor *string `json:"waits_for"`
-	// Task is the task that a program must now do for the case; omitted if there is none.
+	// Task is the task that a program must now do for the case, or the payment that it may confirm; omitted if
+	// there is none.
 	Task string `json:"task,omitempty"`
 	// TaskID identifies this run of the task by its step and its input; it is the same after a failure.
 	TaskID string `json:"task_id,omitempty"`

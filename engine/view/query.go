@@ -44,7 +44,7 @@ type Query struct {
 	// Agency selects the cases that wait for the outside body with that title. With ExcessIn it narrows the excess
 	// instead, to that which is charged to the body.
 	Agency string
-	// Task selects the cases that wait for a program to do that task.
+	// Task selects the cases that wait for a program to do that task, or to confirm that payment.
 	Task string
 	// TakenInBy selects the cases that the desk of that district, or of one that it continues, received for other
 	// districts. A query about that very district lists them across its province. An unknown district is an ErrInvalid.

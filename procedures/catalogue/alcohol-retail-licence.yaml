@@ -23,12 +23,22 @@ roles:
   officer@kinh_te: Chuyên viên Phòng Kinh tế | Officer of the economic division
   head@kinh_te: Lãnh đạo Phòng Kinh tế | Head of the economic division
 documents:
-  application: Đơn đề nghị cấp giấy phép | Application
-  registration: {title: Giấy chứng nhận đăng ký kinh doanh | Business registration, result_of: household-business}
-  premises: Giấy tờ về địa điểm kinh doanh | Right to use the shop
-  supply_contract: Hợp đồng hoặc thư xác nhận của nhà cung cấp | Contract or letter of a supplier
+  application:
+    title: Đơn đề nghị cấp giấy phép | Application
+    help: "Điền theo mẫu, ký tên, rồi chụp hoặc quét đủ các trang. | Fill in the prescribed form, sign it, and photograph or scan every page."
+  registration:
+    title: Giấy chứng nhận đăng ký kinh doanh | Business registration
+    help: "Của hộ kinh doanh, hợp tác xã hoặc doanh nghiệp đứng tên cửa hàng. | That of the household business, cooperative or company that runs the shop."
+    result_of: household-business
+  premises:
+    title: Giấy tờ về địa điểm kinh doanh | Right to use the shop
+    help: "Ví dụ hợp đồng thuê, mượn hoặc giấy chứng nhận quyền sử dụng đất. | For example the lease, or the certificate of the right to use the land."
+  supply_contract:
+    title: Hợp đồng hoặc thư xác nhận của nhà cung cấp | Contract or letter of a supplier
+    help: "Của thương nhân sản xuất, phân phối hoặc bán buôn rượu. | From a producer, distributor or wholesaler of spirits."
 data:
-  shop_name: {type: string, title: Tên cửa hàng | Name of the shop}
+  shop_name: {type: string, max: 200, title: Tên cửa hàng | Name of the shop,
+    help: "Tên ghi trên biển hiệu, sẽ in vào giấy phép. | The name on the sign, which the licence will show."}
 follows: one-stop-3
 online: true
 within: 10 ngày làm việc

@@ -17,16 +17,26 @@ roles:
   one_stop: Bộ phận Một cửa | One-stop desk
   civil_status: Người làm công tác hộ tịch | Person in charge of civil status
 documents:
-  declaration: Tờ khai điện tử liên thông | Electronic declaration for all of them
-  birth_notice: Giấy chứng sinh | Birth notice of the hospital
-  householder_consent: Ý kiến đồng ý của chủ hộ | Consent of the householder
+  declaration:
+    title: Tờ khai điện tử liên thông | Electronic declaration for all of them
+    help: "Điền theo mẫu, ký tên, rồi chụp hoặc quét đủ các trang. | Fill in the prescribed form, sign it, and photograph or scan every page."
+  birth_notice:
+    title: Giấy chứng sinh | Birth notice of the hospital
+    help: "Do cơ sở y tế nơi trẻ sinh ra cấp. | Issued by the hospital or clinic where the child was born."
+  householder_consent:
+    title: Ý kiến đồng ý của chủ hộ | Consent of the householder
+    help: "Chỉ cần khi trẻ không đăng ký thường trú cùng cha hoặc mẹ. | Only needed if the child will not be registered at a parent's residence."
 data:
-  requester: {type: string, personal: true, title: Họ tên người yêu cầu | Name of the requester}
-  child_name: {type: string, personal: true, title: Họ tên trẻ | Name of the child}
+  requester: {type: string, personal: true, max: 100, title: Họ tên người yêu cầu | Name of the requester,
+    help: "Ghi đầy đủ, có dấu, đúng như trên thẻ căn cước. | In full and with accents, as on the identity card."}
+  child_name: {type: string, personal: true, max: 100, title: Họ tên trẻ | Name of the child,
+    help: "Họ, chữ đệm và tên sẽ ghi vào giấy khai sinh. Hãy kiểm tra kỹ dấu. | The full name for the birth certificate. Check the accents carefully."}
   personal_number: {type: personal_number, personal: true, title: Số định danh cá nhân | Personal identification number}
   online: {type: boolean, title: Nộp trực tuyến | Filed online}
-  wants_identity_card: {type: boolean, title: Cấp thẻ căn cước | Wants the identity card}
-  must_verify: {type: boolean, title: Có nội dung phải xác minh | Something must be verified}
+  wants_identity_card: {type: boolean, by: applicant, title: Cấp thẻ căn cước | Wants the identity card,
+    help: "Trẻ dưới 14 tuổi được cấp thẻ căn cước nếu gia đình có nhu cầu, không bắt buộc. | A child under 14 gets an identity card only if the family wants one."}
+  must_verify: {type: boolean, by: office, title: Có nội dung phải xác minh | Something must be verified,
+    help: "Nếu phải xác minh, thời hạn là 5 ngày làm việc thay vì 3. | If so, the time limit is 5 working days instead of 3."}
   promised: {type: date, title: Ngày hẹn lại | New date}
   result_number: {type: string, title: Số văn bản | Number of the document}
   collected_by: {type: string, personal: true, title: Người nhận | Collected by}
@@ -53,8 +63,9 @@ states:
     duty: "Kiểm tra, tiếp nhận hoặc yêu cầu bổ sung | Check it, receive it or ask for what is missing"
     within: 8 working hours
     moves:
-      accept: {title: "Tiếp nhận, chuyển các cơ quan | Accept, pass to the offices", issues: receipt, to: birth}
-      request_supplement: {title: Yêu cầu bổ sung (một lần) | Ask for what is missing (once), needs: [reason, lacks], at_most: 1, issues: supplement_request, to: supplement}
+      # Only the desk gives must_verify. It must do so before the receipt, which after a request comes with supplied.
+      accept: {title: "Tiếp nhận, chuyển các cơ quan | Accept, pass to the offices", needs: ["must_verify?"], issues: receipt, to: birth}
+      request_supplement: {title: Yêu cầu bổ sung (một lần) | Ask for what is missing (once), needs: [reason, lacks, "must_verify?"], at_most: 1, issues: supplement_request, to: supplement}
       decline: {title: Không tiếp nhận | Decline, needs: [reason], issues: refusal, to: declined}
   birth:
     national_status: 4

@@ -22,8 +22,8 @@ documents:
   refusal_record: Biên bản về bản chính bị tẩy xóa hoặc giả mạo | Record of an erased or forged original
   signed: Văn bản đã ký | Signed document
 data:
-  requester: {type: string, personal: true, title: Họ tên người yêu cầu | Name of the requester}
-  copies: {type: integer, title: Số bản sao | Number of copies}
+  requester: {type: string, personal: true, max: 100, title: Họ tên người yêu cầu | Name of the requester}
+  copies: {type: integer, min: 1, title: Số bản sao | Number of copies}
   result_number: {type: string, title: Số văn bản | Number of the document}
   collected_by: {type: string, personal: true, title: Người nhận | Collected by}
   postal_code: {type: string, personal: true, title: Mã vận đơn bưu chính | Postal tracking code}
@@ -35,8 +35,7 @@ clocks:
     within: same day cut-off 15:00
     starts: [compare]
     stops: [collect, collect_refusal]
-open: {title: Tiếp nhận | Receive, by: one_stop, needs: [original, copy, requester, copies], issues: receipt,
-  choose: [{when: data.copies < 1, refuse: Số bản ít nhất là 1 | At least one copy must be asked for}, {to: compare}]}
+open: {title: Tiếp nhận | Receive, by: one_stop, needs: [original, copy, requester, copies], issues: receipt, to: compare}
 everywhere:
   withdraw: {title: Rút yêu cầu | Withdraw, by: [applicant, one_stop], except: [stamp, collect, seal_refusal, collect_refusal], to: withdrawn}
 states:

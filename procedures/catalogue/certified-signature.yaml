@@ -16,9 +16,11 @@ fee: 10.000 đồng/trường hợp | 10,000 VND each
 roles:
   signer: Người ký chứng thực | Certifying signatory
 documents:
-  paper: Giấy tờ sẽ ký | The paper to be signed
+  paper:
+    title: Giấy tờ sẽ ký | The paper to be signed
+    help: "Chưa ký trước: phải ký trước mặt người chứng thực. | Do not sign it yet: you must sign in front of the certifying officer."
 data:
-  requester: {type: string, personal: true, title: Họ tên người yêu cầu | Name of the requester}
+  requester: {type: string, personal: true, max: 100, title: Họ tên người yêu cầu | Name of the requester}
 follows: one-stop-3
 within: same day cut-off 15:00
 steps:

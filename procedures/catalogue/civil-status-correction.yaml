@@ -24,14 +24,22 @@ roles:
   signer: Lãnh đạo Ủy ban nhân dân | Leader of the People's Committee
   clerk: Văn thư | Registry clerk
 documents:
-  declaration: "Tờ khai thay đổi, cải chính, bổ sung hộ tịch | Declaration"
-  grounds: Giấy tờ chứng minh căn cứ | Proof of the grounds
-  child_consent: Ý kiến đồng ý của người từ đủ 9 tuổi | Consent of a child of nine or more
+  declaration:
+    title: "Tờ khai thay đổi, cải chính, bổ sung hộ tịch | Declaration"
+    help: "Điền theo mẫu, ký tên, rồi chụp hoặc quét đủ các trang. | Fill in the prescribed form, sign it, and photograph or scan every page."
+  grounds:
+    title: Giấy tờ chứng minh căn cứ | Proof of the grounds
+    help: "Giấy tờ ghi thông tin đúng, ví dụ giấy chứng sinh hoặc giấy khai sinh của cha, mẹ. | A paper that shows the right details, such as the birth notice or a parent's birth certificate."
+  child_consent:
+    title: Ý kiến đồng ý của người từ đủ 9 tuổi | Consent of a child of nine or more
+    help: "Chỉ cần khi đổi họ, tên cho trẻ từ đủ 9 tuổi. | Only needed to change the name of a child who is nine or older."
   draft: Dự thảo văn bản | Draft
   signed: Văn bản đã ký | Signed document
 data:
-  requester: {type: string, personal: true, title: Họ tên người yêu cầu | Name of the requester}
-  kind: {type: enum, values: {addition: Bổ sung thông tin | Addition, correction: Cải chính | Correction, ethnicity: Xác định lại dân tộc | Ethnicity}, title: "Bổ sung, cải chính hay xác định lại dân tộc | Addition, correction or ethnicity"}
+  requester: {type: string, personal: true, max: 100, title: Họ tên người yêu cầu | Name of the requester,
+    help: "Ghi đầy đủ, có dấu, đúng như trên thẻ căn cước. | In full and with accents, as on the identity card."}
+  kind: {type: enum, values: {addition: Bổ sung thông tin | Addition, correction: Cải chính | Correction, ethnicity: Xác định lại dân tộc | Ethnicity}, by: applicant, title: "Bổ sung, cải chính hay xác định lại dân tộc | Addition, correction or ethnicity",
+    help: "Bổ sung là ghi thêm thông tin còn thiếu; cải chính là sửa thông tin đã ghi sai. Thời hạn giải quyết tùy theo việc bạn chọn. | An addition fills in what is missing, and a correction mends what is wrong. The time limit depends on your choice."}
   promised: {type: date, title: Ngày hẹn lại | New date}
   result_number: {type: string, title: Số văn bản | Number of the document}
   collected_by: {type: string, personal: true, title: Người nhận | Collected by}

@@ -25,13 +25,18 @@ roles:
   signer: Lãnh đạo Ủy ban nhân dân | Leader of the People's Committee
   clerk: Văn thư | Registry clerk
 documents:
-  declaration: Tờ khai cấp bản sao trích lục | Declaration
+  declaration:
+    title: Tờ khai cấp bản sao trích lục | Declaration
+    help: "Điền theo mẫu, ký tên, rồi chụp hoặc quét đủ các trang. | Fill in the prescribed form, sign it, and photograph or scan every page."
   draft: Dự thảo văn bản | Draft
   signed: Văn bản đã ký | Signed document
 data:
-  requester: {type: string, personal: true, title: Họ tên người yêu cầu | Name of the requester}
-  event: {type: enum, values: {birth: Khai sinh | Birth, marriage: Kết hôn | Marriage, death: Khai tử | Death, other: Việc khác | Another}, title: Việc hộ tịch | Civil-status event}
-  copies: {type: integer, title: Số bản | Number of copies}
+  requester: {type: string, personal: true, max: 100, title: Họ tên người yêu cầu | Name of the requester,
+    help: "Ghi đầy đủ, có dấu, đúng như trên thẻ căn cước. | In full and with accents, as on the identity card."}
+  event: {type: enum, values: {birth: Khai sinh | Birth, marriage: Kết hôn | Marriage, death: Khai tử | Death, other: Việc khác | Another}, title: Việc hộ tịch | Civil-status event,
+    help: "Việc đã đăng ký mà bạn cần bản sao trích lục. | The registered event of which you need an extract."}
+  copies: {type: integer, min: 1, max: 100, title: Số bản | Number of copies,
+    help: "Phí, nếu có, tính theo từng bản. | Any fee is charged for each copy."}
   result_number: {type: string, title: Số văn bản | Number of the document}
   collected_by: {type: string, personal: true, title: Người nhận | Collected by}
   postal_code: {type: string, personal: true, title: Mã vận đơn bưu chính | Postal tracking code}
@@ -43,8 +48,7 @@ clocks:
     within: same day cut-off 15:00
     starts: [look_up]
     stops: [collect, collect_refusal]
-open: {title: Nộp yêu cầu | File, by: [applicant, one_stop], needs: [declaration, requester, event, copies],
-  choose: [{when: data.copies < 1, refuse: Số bản ít nhất là 1 | At least one copy must be asked for}, {to: arrived}]}
+open: {title: Nộp yêu cầu | File, by: [applicant, one_stop], needs: [declaration, requester, event, copies], to: arrived}
 everywhere:
   withdraw: {title: Rút yêu cầu | Withdraw, by: [applicant, one_stop], except: [stamp, collect, seal_refusal, collect_refusal], to: withdrawn}
 states:

@@ -23,15 +23,25 @@ roles:
   civil_status: Người làm công tác hộ tịch | Person in charge of civil status
   officer@van_hoa_xa_hoi: Chuyên viên Phòng Văn hóa - Xã hội | Officer of the division of social affairs
 documents:
-  declaration: Tờ khai điện tử liên thông | Electronic declaration for all of them
-  death_notice: Giấy báo tử hoặc giấy tờ thay thế | Death notice or what replaces it
+  declaration:
+    title: Tờ khai điện tử liên thông | Electronic declaration for all of them
+    help: "Điền theo mẫu, ký tên, rồi chụp hoặc quét đủ các trang. | Fill in the prescribed form, sign it, and photograph or scan every page."
+  death_notice:
+    title: Giấy báo tử hoặc giấy tờ thay thế | Death notice or what replaces it
+    help: "Do cơ sở y tế hoặc cơ quan có thẩm quyền cấp, nếu gia đình có. | Issued by the hospital or the competent authority, if the family has one."
 data:
-  requester: {type: string, personal: true, title: Họ tên người yêu cầu | Name of the requester}
-  deceased_name: {type: string, personal: true, title: Họ tên người chết | Name of the deceased}
-  deceased_number: {type: personal_number, personal: true, title: Số định danh của người chết | Personal number of the deceased}
-  wants_funeral_support: {type: boolean, title: Đề nghị hỗ trợ mai táng cho đối tượng bảo trợ xã hội | Wants the funeral costs of a person on social support}
-  wants_survivor_benefit: {type: boolean, title: Đề nghị chế độ tử tuất của bảo hiểm xã hội | Wants the survivor benefit of the social insurance}
-  must_verify: {type: boolean, title: Phải xác minh việc chết | The death must be verified}
+  requester: {type: string, personal: true, max: 100, title: Họ tên người yêu cầu | Name of the requester,
+    help: "Ghi đầy đủ, có dấu, đúng như trên thẻ căn cước. | In full and with accents, as on the identity card."}
+  deceased_name: {type: string, personal: true, max: 100, title: Họ tên người chết | Name of the deceased,
+    help: "Ghi đầy đủ, có dấu, đúng như trên thẻ căn cước. | In full and with accents, as on the identity card."}
+  deceased_number: {type: personal_number, personal: true, title: Số định danh của người chết | Personal number of the deceased,
+    help: "12 chữ số trên thẻ căn cước của người đã mất. | The 12 digits on the identity card of the person who has died."}
+  wants_funeral_support: {type: boolean, by: applicant, title: Đề nghị hỗ trợ mai táng cho đối tượng bảo trợ xã hội | Wants the funeral costs of a person on social support,
+    help: "Chọn «Có» nếu người mất đang hưởng trợ cấp xã hội hằng tháng. Thời hạn giải quyết có thể dài hơn. | Choose «Yes» if the deceased received a monthly social allowance. The case may then take longer."}
+  wants_survivor_benefit: {type: boolean, by: applicant, title: Đề nghị chế độ tử tuất của bảo hiểm xã hội | Wants the survivor benefit of the social insurance,
+    help: "Chọn «Có» nếu người mất đã đóng bảo hiểm xã hội hoặc đang hưởng lương hưu. Thời hạn giải quyết sẽ dài hơn. | Choose «Yes» if the deceased paid social insurance or drew a pension. The case then takes longer."}
+  must_verify: {type: boolean, by: office, title: Phải xác minh việc chết | The death must be verified,
+    help: "Nếu phải xác minh, việc đăng ký khai tử có 3 ngày làm việc. | If so, the death is registered within 3 working days."}
   promised: {type: date, title: Ngày hẹn lại | New date}
   result_number: {type: string, title: Số văn bản | Number of the document}
   collected_by: {type: string, personal: true, title: Người nhận | Collected by}
@@ -58,8 +68,9 @@ states:
     duty: "Kiểm tra, tiếp nhận hoặc yêu cầu bổ sung | Check it, receive it or ask for what is missing"
     within: 8 working hours
     moves:
-      accept: {title: "Tiếp nhận, chuyển các cơ quan | Accept, pass to the offices", issues: receipt, to: death}
-      request_supplement: {title: Yêu cầu bổ sung (một lần) | Ask for what is missing (once), needs: [reason, lacks], at_most: 1, issues: supplement_request, to: supplement}
+      # Only the desk gives must_verify. It must do so before the receipt, which after a request comes with supplied.
+      accept: {title: "Tiếp nhận, chuyển các cơ quan | Accept, pass to the offices", needs: ["must_verify?"], issues: receipt, to: death}
+      request_supplement: {title: Yêu cầu bổ sung (một lần) | Ask for what is missing (once), needs: [reason, lacks, "must_verify?"], at_most: 1, issues: supplement_request, to: supplement}
       decline: {title: Không tiếp nhận | Decline, needs: [reason], issues: refusal, to: declined}
   death:
     national_status: 4

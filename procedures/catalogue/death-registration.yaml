@@ -25,14 +25,20 @@ roles:
   clerk: Văn thư | Registry clerk
   elsewhere: Ủy ban nhân dân cấp xã khác | Another commune
 documents:
-  declaration: Tờ khai đăng ký khai tử | Declaration of death
-  death_notice: Giấy báo tử hoặc giấy tờ thay thế | Death notice or what replaces it
+  declaration:
+    title: Tờ khai đăng ký khai tử | Declaration of death
+    help: "Điền theo mẫu, ký tên, rồi chụp hoặc quét đủ các trang. | Fill in the prescribed form, sign it, and photograph or scan every page."
+  death_notice:
+    title: Giấy báo tử hoặc giấy tờ thay thế | Death notice or what replaces it
+    help: "Do cơ sở y tế hoặc cơ quan có thẩm quyền cấp, nếu gia đình có. | Issued by the hospital or the competent authority, if the family has one."
   inquiry: Văn bản đề nghị xác minh | Request for verification
   draft: Dự thảo văn bản | Draft
   signed: Văn bản đã ký | Signed document
 data:
-  requester: {type: string, personal: true, title: Họ tên người đi đăng ký | Name of the person who registers}
-  deceased_name: {type: string, personal: true, title: Họ tên người chết | Name of the deceased}
+  requester: {type: string, personal: true, max: 100, title: Họ tên người đi đăng ký | Name of the person who registers,
+    help: "Ghi đầy đủ, có dấu, đúng như trên thẻ căn cước. | In full and with accents, as on the identity card."}
+  deceased_name: {type: string, personal: true, max: 100, title: Họ tên người chết | Name of the deceased,
+    help: "Ghi đầy đủ, có dấu, đúng như trên thẻ căn cước. | In full and with accents, as on the identity card."}
   promised: {type: date, title: Ngày hẹn lại | New date}
   result_number: {type: string, title: Số văn bản | Number of the document}
   collected_by: {type: string, personal: true, title: Người nhận | Collected by}

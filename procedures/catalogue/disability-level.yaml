@@ -28,14 +28,19 @@ roles:
   signer: Chủ tịch Ủy ban nhân dân | Chairman of the People's Committee
   medical_council: Hội đồng giám định y khoa | Medical board
 documents:
-  application: Đơn đề nghị xác định mức độ khuyết tật | Application
-  medical_papers: "Bệnh án, giấy tờ khám chữa bệnh | Medical papers"
+  application:
+    title: Đơn đề nghị xác định mức độ khuyết tật | Application
+    help: "Điền theo mẫu, ký tên, rồi chụp hoặc quét đủ các trang. | Fill in the prescribed form, sign it, and photograph or scan every page."
+  medical_papers:
+    title: "Bệnh án, giấy tờ khám chữa bệnh | Medical papers"
+    help: "Giấy tờ về khám, điều trị hoặc phẫu thuật liên quan đến khuyết tật, nếu có. | Any records of examinations, treatment or surgery that concern the disability."
   minutes: Biên bản họp Hội đồng | Minutes of the council
   board_conclusion: Kết luận của Hội đồng giám định y khoa | Conclusion of the medical board
   draft: Dự thảo văn bản | Draft
   signed: Văn bản đã ký | Signed document
 data:
-  applicant_name: {type: string, personal: true, title: Họ tên người khuyết tật | Name of the person}
+  applicant_name: {type: string, personal: true, max: 100, title: Họ tên người khuyết tật | Name of the person,
+    help: "Ghi đầy đủ, có dấu, đúng như trên thẻ căn cước. | In full and with accents, as on the identity card."}
   quorum: {type: boolean, title: Có mặt từ hai phần ba thành viên | Two thirds of the members are present}
   level: {type: enum, values: {none: Không khuyết tật | No disability, mild: Nhẹ | Mild, severe: Nặng | Severe, very_severe: Đặc biệt nặng | Very severe}, title: Mức độ khuyết tật | Level}
   promised: {type: date, title: Ngày hẹn lại | New date}

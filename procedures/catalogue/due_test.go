@@ -71,14 +71,9 @@ func day(t *testing.T, s string) time.Time {
 func dueOf(t *testing.T, name, facts string, course []string, limit string) time.Time {
 	t.Helper()
 	dir := t.TempDir()
-	write := func(file string, b []byte) {
-		if err := os.WriteFile(filepath.Join(dir, file), b, 0o600); err != nil {
-			t.Fatal(err)
-		}
-	}
 	p := newPeople(t, name)
 	if district, err := os.ReadFile(filepath.Join("testdata", name, "district.yaml")); err == nil {
-		write("district.yaml", district)
+		writeFile(t, dir, "district.yaml", district)
 		p.district = source.District("district.yaml", district).File
 	}
 	var script strings.Builder
@@ -91,9 +86,10 @@ func dueOf(t *testing.T, name, facts string, course []string, limit string) time
 		said := strings.Join(words[4:], " ")
 		switch event := words[0]; event {
 		case "filed", "received":
-			script.WriteString(at + p.does("open "+name, "", p.Open, facts) + "\n")
+			atOpening, atAcceptance := p.splitFacts(facts)
+			script.WriteString(at + p.does("open "+name, "", p.Open, atOpening) + "\n")
 			if first := p.States[0]; first.Name == "arrived" && event == "received" {
-				script.WriteString(at + p.does("accept", first.Owner, &first.Moves[0], "") + "\n")
+				script.WriteString(at + p.does("accept", first.Owner, &first.Moves[0], atAcceptance) + "\n")
 			}
 		case "sweep":
 			script.WriteString(at + "sweep\n")
@@ -102,7 +98,7 @@ func dueOf(t *testing.T, name, facts string, course []string, limit string) time
 			script.WriteString(at + p.does(event, owner, move, said) + "\n")
 		}
 	}
-	write("scenario.txt", []byte(script.String()))
+	writeFile(t, dir, "scenario.txt", []byte(script.String()))
 	played, err := enginetest.Run(t.Context(), dir, enginetest.Config{
 		Procedures: shipped.Load, Calendars: shipped.Calendar,
 	})
@@ -138,6 +134,21 @@ func newPeople(t *testing.T, name string) *people {
 		t.Fatal(err)
 	}
 	return &people{Definition: d}
+}
+
+// splitFacts keeps from an applicant's opening the facts that only the desk may give, when it accepts the case.
+func (p *people) splitFacts(facts string) (atOpening, atAcceptance string) {
+	for fact := range strings.FieldsSeq(facts) {
+		isOfDesk := slices.ContainsFunc(p.Data, func(f procedure.Field) bool {
+			return strings.HasPrefix(fact, f.Name+"=") && f.By == procedure.ByOffice
+		})
+		if isOfDesk && p.Open.By[0] == procedure.ByApplicant {
+			atAcceptance += " " + fact
+		} else {
+			atOpening += " " + fact
+		}
+	}
+	return strings.TrimSpace(atOpening), strings.TrimSpace(atAcceptance)
 }
 
 // move returns the last state in the file that offers an event. If a paper can be requested

@@ -34,7 +34,7 @@ documents:
   decision: Quyết định giải quyết khiếu nại | Decision on the complaint
 data:
   complainant: {type: string, personal: true, title: Người khiếu nại | Complainant}
-  remote_area: {type: boolean, title: "Vùng sâu, vùng xa | Remote area"}
+  remote_area: {type: boolean, by: office, title: "Vùng sâu, vùng xa | Remote area"}
   views_differ: {type: boolean, title: Yêu cầu và kết quả xác minh còn khác nhau | Claim and findings differ}
   dialogue_on: {type: instant, title: Thời điểm đối thoại | Time of the dialogue}
 clocks:

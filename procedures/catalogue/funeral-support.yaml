@@ -21,11 +21,18 @@ roles:
   officer@van_hoa_xa_hoi: Chuyên viên Phòng Văn hóa - Xã hội | Officer of the division of social affairs
   signer: Lãnh đạo Ủy ban nhân dân | Leader of the People's Committee
 documents:
-  declaration: Tờ khai đề nghị hỗ trợ chi phí mai táng | Declaration
-  death_extract: {title: Trích lục khai tử | Extract of the death registration, result_of: death-registration}
+  declaration:
+    title: Tờ khai đề nghị hỗ trợ chi phí mai táng | Declaration
+    help: "Điền theo mẫu, ký tên, rồi chụp hoặc quét đủ các trang. | Fill in the prescribed form, sign it, and photograph or scan every page."
+  death_extract:
+    title: Trích lục khai tử | Extract of the death registration
+    help: "Không cần nếu cơ quan tra cứu được việc khai tử trong cơ sở dữ liệu. | Not needed if the office can look the death up in its databases."
+    result_of: death-registration
 data:
-  requester: {type: string, personal: true, title: Họ tên người lo mai táng | Name of who arranges the funeral}
-  deceased_number: {type: personal_number, personal: true, title: Số định danh của người chết | Personal number of the deceased}
+  requester: {type: string, personal: true, max: 100, title: Họ tên người lo mai táng | Name of who arranges the funeral,
+    help: "Ghi đầy đủ, có dấu, đúng như trên thẻ căn cước. | In full and with accents, as on the identity card."}
+  deceased_number: {type: personal_number, personal: true, title: Số định danh của người chết | Personal number of the deceased,
+    help: "12 chữ số trên thẻ căn cước của người đã mất. | The 12 digits on the identity card of the person who has died."}
   bundled: {type: boolean, by: parent, title: Thuộc nhóm liên thông khai tử | In a death bundle} # given by earlier versions of the bundle
 follows: one-stop-3
 online: true

@@ -32,17 +32,28 @@ roles:
   fire_police: Cảnh sát phòng cháy và chữa cháy | Fire police
   infrastructure: Đơn vị quản lý hạ tầng | Owner of the infrastructure
 documents:
-  application: Đơn đề nghị cấp giấy phép xây dựng | Application
-  land_title: Giấy tờ chứng minh quyền sử dụng đất | Proof of the right to use the land
-  drawings: Bản vẽ thiết kế xây dựng | Construction drawings
-  neighbour_undertaking: Cam kết bảo đảm an toàn công trình liền kề | Undertaking for the neighbouring buildings
+  application:
+    title: Đơn đề nghị cấp giấy phép xây dựng | Application
+    help: "Điền theo mẫu, ký tên, rồi chụp hoặc quét đủ các trang. | Fill in the prescribed form, sign it, and photograph or scan every page."
+  land_title:
+    title: Giấy tờ chứng minh quyền sử dụng đất | Proof of the right to use the land
+    help: "Ví dụ giấy chứng nhận quyền sử dụng đất, đủ các trang. | For example the land-use certificate, with all its pages."
+  drawings:
+    title: Bản vẽ thiết kế xây dựng | Construction drawings
+    help: "Mặt bằng trên lô đất, mặt bằng các tầng, mặt đứng, mặt cắt, móng và sơ đồ đấu nối điện, nước. | The site plan, floor plans, elevations, sections, foundations, and the connections for power and water."
+    max_size: 50 MB
+  neighbour_undertaking:
+    title: Cam kết bảo đảm an toàn công trình liền kề | Undertaking for the neighbouring buildings
+    help: "Chỉ cần khi nhà xây sát công trình khác. | Only needed if the house will adjoin another building."
   site_record: Biên bản kiểm tra thực địa | Record of the site visit
   guidance: Văn bản hướng dẫn hoàn thiện hồ sơ | Written guidance
   draft: Dự thảo văn bản | Draft
   signed: Văn bản đã ký | Signed document
 data:
-  owner_name: {type: string, personal: true, title: Họ tên chủ đầu tư | Owner}
-  floors: {type: integer, title: Số tầng | Floors}
+  owner_name: {type: string, personal: true, max: 100, title: Họ tên chủ đầu tư | Owner,
+    help: "Ghi đầy đủ, có dấu, đúng như trên thẻ căn cước. | In full and with accents, as on the identity card."}
+  floors: {type: integer, min: 1, max: 100, title: Số tầng | Floors,
+    help: "Số tầng theo bản vẽ, kể cả tầng trệt. | As in the drawings, counting the ground floor."}
   near_infrastructure: {type: boolean, title: Ảnh hưởng hạ tầng kỹ thuật | Touches public infrastructure}
   promised: {type: date, title: Ngày hẹn lại | New date}
   result_number: {type: string, title: Số văn bản | Number of the document}
@@ -57,8 +68,7 @@ clocks:
     starts: [check, review]
     stops: [supplement, collect, collect_refusal]
     warn_at: [50%, 1 working day before]
-open: {title: Nộp hồ sơ | File, by: [applicant, one_stop], needs: [application, land_title, drawings, "neighbour_undertaking?", owner_name, floors],
-  choose: [{when: data.floors < 1, refuse: Số tầng ít nhất là 1 | A house has at least one floor}, {to: arrived}]}
+open: {title: Nộp hồ sơ | File, by: [applicant, one_stop], needs: [application, land_title, drawings, "neighbour_undertaking?", owner_name, floors], to: arrived}
 everywhere:
   withdraw: {title: Rút hồ sơ | Withdraw, by: [applicant, one_stop], except: [stamp, collect, seal_refusal, collect_refusal], to: withdrawn}
   apologise: {title: "Xin lỗi, hẹn lại ngày trả | Apologise, give a new date", needs: [reason, promised], at_most: 1, issues: apology, except: [arrived, supplement, collect, collect_refusal]}
@@ -80,7 +90,7 @@ states:
     moves:
       checked: {title: Hồ sơ đạt | The dossier is in order, needs: [near_infrastructure], to: inspect}
       request_supplement: {needs: [reason, lacks], at_most: 1, issues: supplement_request, to: supplement}
-      guide: {title: Hướng dẫn hoàn thiện bằng văn bản | Give written guidance, when: count.request_supplement > 0, needs: [guidance], at_most: 1, issues: notice}
+      guide: {title: Hướng dẫn hoàn thiện bằng văn bản | Give written guidance, when: count.request_supplement > 0, needs: [guidance], at_most: 1, issues: [notice, guidance]}
       complete: {title: Nộp theo hướng dẫn | Complete after the guidance, by: [applicant, one_stop], when: count.guide > 0, needs: [drawings]}
       propose_refusal: {title: Trình từ chối | Propose a refusal, needs: [reason, "draft?"], to: sign_refusal}
   inspect:

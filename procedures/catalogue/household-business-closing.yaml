@@ -24,13 +24,19 @@ roles:
   head@kinh_te: Lãnh đạo Phòng Kinh tế | Head of the economic division
   tax_office: Cơ quan thuế | Tax office
 documents:
-  notice: Thông báo chấm dứt hoạt động | Notice of closing
-  certificate: {title: Giấy chứng nhận đăng ký hộ kinh doanh | Registration certificate, result_of: household-business}
+  notice:
+    title: Thông báo chấm dứt hoạt động | Notice of closing
+    help: "Điền theo mẫu, ký tên, rồi chụp hoặc quét đủ các trang. | Fill in the prescribed form, sign it, and photograph or scan every page."
+  certificate:
+    title: Giấy chứng nhận đăng ký hộ kinh doanh | Registration certificate
+    help: "Giấy chứng nhận của hộ kinh doanh sẽ chấm dứt hoạt động. | The certificate of the business that is closing."
+    result_of: household-business
   tax_reply: Trả lời của cơ quan thuế về nghĩa vụ thuế | The tax office's answer on the taxes
   draft: Dự thảo văn bản | Draft
   signed: Văn bản đã ký | Signed document
 data:
-  owner_name: {type: string, personal: true, title: Họ tên chủ hộ | Name of the owner}
+  owner_name: {type: string, personal: true, max: 100, title: Họ tên chủ hộ | Name of the owner,
+    help: "Ghi đầy đủ, có dấu, đúng như trên thẻ căn cước. | In full and with accents, as on the identity card."}
   taxes_settled: {type: boolean, title: Đã hoàn thành nghĩa vụ thuế | The taxes are settled}
   promised: {type: date, title: Ngày hẹn lại | New date}
   result_number: {type: string, title: Số văn bản | Number of the document}

@@ -20,16 +20,25 @@ roles:
   head@kinh_te: Lãnh đạo Phòng Kinh tế | Head of the economic division
   clerk: Văn thư | Registry clerk
 documents:
-  application: Giấy đề nghị đăng ký hộ kinh doanh | Application
-  family_minutes: Biên bản họp thành viên hộ gia đình | Minutes of the family members
-  authorisation: Văn bản ủy quyền của các thành viên | Authorisation by the members
+  application:
+    title: Giấy đề nghị đăng ký hộ kinh doanh | Application
+    help: "Điền theo mẫu, ký tên, rồi chụp hoặc quét đủ các trang. | Fill in the prescribed form, sign it, and photograph or scan every page."
+  family_minutes:
+    title: Biên bản họp thành viên hộ gia đình | Minutes of the family members
+    help: "Chỉ cần khi nhiều thành viên hộ gia đình cùng đăng ký. | Only needed if several members of the family register the business together."
+  authorisation:
+    title: Văn bản ủy quyền của các thành viên | Authorisation by the members
+    help: "Chỉ cần khi nhiều thành viên hộ gia đình cùng đăng ký. | Only needed if several members of the family register the business together."
   tax_reply: Kết quả đối chiếu với cơ quan thuế | Result of the comparison with the tax office
   draft: Dự thảo văn bản | Draft
   signed: Văn bản đã ký | Signed document
 data:
-  owner_name: {type: string, personal: true, title: Họ tên chủ hộ | Name of the owner}
-  business_name: {type: string, title: Tên hộ kinh doanh | Name of the business}
-  capital: {type: money, title: Vốn kinh doanh | Capital}
+  owner_name: {type: string, personal: true, max: 100, title: Họ tên chủ hộ | Name of the owner,
+    help: "Ghi đầy đủ, có dấu, đúng như trên thẻ căn cước. | In full and with accents, as on the identity card."}
+  business_name: {type: string, max: 200, title: Tên hộ kinh doanh | Name of the business,
+    help: "Gồm cụm từ «Hộ kinh doanh» và tên riêng của hộ. | The words «Hộ kinh doanh», followed by the name that you choose."}
+  capital: {type: money, min: 1, title: Vốn kinh doanh | Capital,
+    help: "Tổng số vốn do chủ hộ tự kê khai, tính bằng đồng. | The whole capital in đồng, as the owner declares it."}
   promised: {type: date, title: Ngày hẹn lại | New date}
   result_number: {type: string, title: Số văn bản | Number of the document}
   collected_by: {type: string, personal: true, title: Người nhận | Collected by}
@@ -43,8 +52,7 @@ clocks:
     starts: [examine]
     stops: [supplement, collect, collect_refusal]
     warn_at: [1 working day before]
-open: {title: Nộp hồ sơ | File, by: [applicant, one_stop], needs: [application, owner_name, business_name, capital, "family_minutes?", "authorisation?"],
-  choose: [{when: data.capital < 1, refuse: Vốn kinh doanh phải lớn hơn 0 | The capital must be more than 0}, {to: arrived}]}
+open: {title: Nộp hồ sơ | File, by: [applicant, one_stop], needs: [application, owner_name, business_name, capital, "family_minutes?", "authorisation?"], to: arrived}
 everywhere:
   withdraw: {title: Rút hồ sơ | Withdraw, by: [applicant, one_stop], except: [issue, collect, seal_refusal, collect_refusal], to: withdrawn}
   apologise: {title: "Xin lỗi, hẹn lại ngày trả | Apologise, give a new date", needs: [reason, promised], at_most: 1, issues: apology, except: [arrived, supplement, collect, collect_refusal]}

@@ -24,16 +24,27 @@ roles:
   head@van_phong_dang_ky: Lãnh đạo Văn phòng đăng ký đất đai | Head of the land registration office
   tax_office: Cơ quan thuế | Tax office
 documents:
-  application: Đơn đăng ký biến động (mẫu 18) | Application (form 18)
-  contract: Hợp đồng chuyển nhượng đã công chứng hoặc chứng thực | Notarised or certified contract
-  certificate: {title: Giấy chứng nhận đã cấp | The certificate, result_of: [first-land-certificate, land-transfer]}
+  application:
+    title: Đơn đăng ký biến động (mẫu 18) | Application (form 18)
+    help: "Điền theo mẫu, ký tên, rồi chụp hoặc quét đủ các trang. | Fill in the prescribed form, sign it, and photograph or scan every page."
+  contract:
+    title: Hợp đồng chuyển nhượng đã công chứng hoặc chứng thực | Notarised or certified contract
+    help: "Đủ các trang, kể cả lời chứng của công chứng viên hoặc người chứng thực. | Every page, including the statement of the notary or the certifying officer."
+  certificate:
+    title: Giấy chứng nhận đã cấp | The certificate
+    help: "Chụp hoặc quét tất cả các trang, kể cả trang bổ sung. | Photograph or scan every page, including any that were added."
+    result_of: [first-land-certificate, land-transfer]
   tax_notice: Thông báo nghĩa vụ tài chính | Tax notice
-  payment_proof: Chứng từ nộp tiền | Proof of payment
+  payment_proof:
+    title: Chứng từ nộp tiền | Proof of payment
+    help: "Giấy nộp tiền vào ngân sách nhà nước hoặc xác nhận của ngân hàng, đủ số tiền trên thông báo. Cán bộ sẽ đối chiếu trước khi trả kết quả. | The Treasury's receipt or the bank's confirmation, for the whole amount on the notice. An officer checks it before you get the result."
   draft: Dự thảo văn bản | Draft
   signed: Văn bản đã ký | Signed document
 data:
-  buyer: {type: string, personal: true, title: Họ tên bên nhận | Name of the buyer}
-  remote_area: {type: boolean, title: "Vùng sâu, vùng xa | Remote area"}
+  buyer: {type: string, personal: true, max: 100, title: Họ tên bên nhận | Name of the buyer,
+    help: "Ghi đầy đủ, có dấu, đúng như trên thẻ căn cước. | In full and with accents, as on the identity card."}
+  remote_area: {type: boolean, by: office, title: "Vùng sâu, vùng xa | Remote area",
+    help: "Nếu thửa đất ở vùng sâu, vùng xa, thời hạn dài thêm 10 ngày làm việc. | If the land lies in a remote area, the time limit is 10 working days longer."}
   promised: {type: date, title: Ngày hẹn lại | New date}
   result_number: {type: string, title: Số văn bản | Number of the document}
   collected_by: {type: string, personal: true, title: Người nhận | Collected by}
@@ -44,13 +55,13 @@ clocks:
     title: Thời hạn đăng ký | Time limit for the registration
     basis: ["Nghị định 101/2024/NĐ-CP; Nghị định 151/2025/NĐ-CP"]
     within:
-      - {when: data.remote_area, within: 18 working days}
+      - {when: has(data.remote_area) && data.remote_area, within: 18 working days}
       - 8 working days
     starts: [appraise, draft]
     stops: [supplement, collect, collect_refusal]
     paused_in: [tax, payment]
     warn_at: [50%, 1 working day before]
-open: {title: Nộp hồ sơ | File, by: [applicant, one_stop], needs: [application, contract, certificate, buyer, remote_area], to: arrived}
+open: {title: Nộp hồ sơ | File, by: [applicant, one_stop], needs: [application, contract, certificate, buyer, "remote_area?"], to: arrived}
 everywhere:
   withdraw: {title: Rút hồ sơ | Withdraw, by: [applicant, one_stop], except: [collect, collect_refusal], to: withdrawn}
   apologise: {title: "Xin lỗi, hẹn lại ngày trả | Apologise, give a new date", needs: [reason, promised], at_most: 1, issues: apology, except: [arrived, supplement, payment, collect, collect_refusal]}
@@ -61,8 +72,9 @@ states:
     duty: "Kiểm tra, tiếp nhận hoặc yêu cầu bổ sung | Check it, receive it or ask for what is missing"
     within: 8 working hours
     moves:
-      accept: {title: "Tiếp nhận, chuyển chi nhánh | Accept, pass to the branch", issues: receipt, to: appraise}
-      request_supplement: {title: Yêu cầu bổ sung (một lần) | Ask for what is missing (once), needs: [reason, lacks], at_most: 1, issues: supplement_request, to: supplement}
+      # Only the desk gives remote_area. It must do so before the receipt, which after a request comes with supplied.
+      accept: {title: "Tiếp nhận, chuyển chi nhánh | Accept, pass to the branch", needs: ["remote_area?"], issues: receipt, to: appraise}
+      request_supplement: {title: Yêu cầu bổ sung (một lần) | Ask for what is missing (once), needs: [reason, lacks, "remote_area?"], at_most: 1, issues: supplement_request, to: supplement}
       decline: {title: Không tiếp nhận | Decline, needs: [reason], issues: refusal, to: declined}
   appraise:
     national_status: 4
@@ -81,7 +93,7 @@ states:
     within: 5 working days
     warn_at: [1 working day after]
     moves:
-      assessed: {title: Có thông báo nghĩa vụ tài chính | The tax notice has come, needs: [tax_notice], issues: notice, to: payment}
+      assessed: {title: Có thông báo nghĩa vụ tài chính | The tax notice has come, needs: [tax_notice], issues: [notice, tax_notice], to: payment}
   payment:
     national_status: 6
     owner: one_stop
@@ -89,15 +101,17 @@ states:
     waits_for: applicant
     within: 1 year
     moves:
-      paid: {title: Đã nộp tiền | Paid, by: [applicant, one_stop], needs: [payment_proof], to: draft}
+      # The money goes to the Treasury. The applicant only hands in its receipt, which the next step must check.
+      paid: {title: Nộp chứng từ nộp tiền | Hand in the proof of payment, by: [applicant, one_stop], needs: [payment_proof], to: draft}
       unpaid: {title: Không nộp tiền | Never paid, after: expiry, issues: notice, to: lapsed}
   draft:
     national_status: 4
     owner: officer@van_phong_dang_ky
-    duty: "Ghi biến động, dự thảo Giấy chứng nhận | Record the change, draft the certificate"
+    duty: "Đối chiếu chứng từ nộp tiền, ghi biến động, dự thảo Giấy chứng nhận | Check the proof of payment, record the change, draft the certificate"
     within: 3 working days
     moves:
       submit: {title: Trình ký | Submit for signature, needs: ["draft?"], to: sign}
+      reject_proof: {title: Chứng từ chưa hợp lệ | The proof of payment is not valid, needs: [reason], issues: notice, sends_back: true, to: payment}
   sign:
     national_status: 4
     owner: head@van_phong_dang_ky

@@ -25,16 +25,25 @@ roles:
   signer: Chủ tịch Ủy ban nhân dân | Chairman of the People's Committee
   tax_office: Cơ quan thuế | Tax office
 documents:
-  application: Đơn xin chuyển mục đích sử dụng đất | Application
-  certificate: {title: Giấy chứng nhận đã cấp | The certificate, result_of: [first-land-certificate, land-transfer]}
+  application:
+    title: Đơn xin chuyển mục đích sử dụng đất | Application
+    help: "Điền theo mẫu, ký tên, rồi chụp hoặc quét đủ các trang. | Fill in the prescribed form, sign it, and photograph or scan every page."
+  certificate:
+    title: Giấy chứng nhận đã cấp | The certificate
+    help: "Chụp hoặc quét tất cả các trang, kể cả trang bổ sung. | Photograph or scan every page, including any that were added."
+    result_of: [first-land-certificate, land-transfer]
   site_record: Biên bản kiểm tra thực địa | Record of the site visit
   tax_notice: Thông báo tiền sử dụng đất | Notice of the land-use fee
-  payment_proof: Chứng từ nộp tiền | Proof of payment
+  payment_proof:
+    title: Chứng từ nộp tiền | Proof of payment
+    help: "Giấy nộp tiền vào ngân sách nhà nước hoặc xác nhận của ngân hàng, đủ số tiền trên thông báo. Cán bộ sẽ đối chiếu trước khi trả kết quả. | The Treasury's receipt or the bank's confirmation, for the whole amount on the notice. An officer checks it before you get the result."
   draft: Dự thảo văn bản | Draft
   signed: Văn bản đã ký | Signed document
 data:
-  owner_name: {type: string, personal: true, title: Họ tên người sử dụng đất | Name of the land user}
-  remote_area: {type: boolean, title: "Vùng sâu, vùng xa | Remote area"}
+  owner_name: {type: string, personal: true, max: 100, title: Họ tên người sử dụng đất | Name of the land user,
+    help: "Ghi đầy đủ, có dấu, đúng như trên thẻ căn cước. | In full and with accents, as on the identity card."}
+  remote_area: {type: boolean, by: office, title: "Vùng sâu, vùng xa | Remote area",
+    help: "Nếu thửa đất ở vùng sâu, vùng xa, thời hạn dài thêm 10 ngày làm việc. | If the land lies in a remote area, the time limit is 10 working days longer."}
   fits_plan: {type: boolean, title: Phù hợp quy hoạch | Fits the land-use plan}
   promised: {type: date, title: Ngày hẹn lại | New date}
   result_number: {type: string, title: Số văn bản | Number of the document}
@@ -46,13 +55,13 @@ clocks:
     title: Thời hạn giải quyết | Time limit
     basis: ["Luật Đất đai 2024, Điều 227; Nghị định 151/2025/NĐ-CP"]
     within:
-      - {when: data.remote_area, within: 25 working days}
+      - {when: has(data.remote_area) && data.remote_area, within: 25 working days}
       - 15 working days
     starts: [check, update]
     stops: [supplement, collect, collect_refusal]
     paused_in: [pricing, payment]
     warn_at: [50%, 1 working day before]
-open: {title: Nộp hồ sơ | File, by: [applicant, one_stop], needs: [application, certificate, owner_name, remote_area], to: arrived}
+open: {title: Nộp hồ sơ | File, by: [applicant, one_stop], needs: [application, certificate, owner_name, "remote_area?"], to: arrived}
 everywhere:
   withdraw: {title: Rút hồ sơ | Withdraw, by: [applicant, one_stop], except: [update, collect, collect_refusal], to: withdrawn}
   apologise: {title: "Xin lỗi, hẹn lại ngày trả | Apologise, give a new date", needs: [reason, promised], at_most: 1, issues: apology, except: [arrived, supplement, payment, collect, collect_refusal]}
@@ -63,8 +72,9 @@ states:
     duty: "Kiểm tra, tiếp nhận hoặc yêu cầu bổ sung | Check it, receive it or ask for what is missing"
     within: 8 working hours
     moves:
-      accept: {title: Tiếp nhận | Accept, issues: receipt, to: check}
-      request_supplement: {title: Yêu cầu bổ sung (một lần) | Ask for what is missing (once), needs: [reason, lacks], at_most: 1, issues: supplement_request, to: supplement}
+      # Only the desk gives remote_area. It must do so before the receipt, which after a request comes with supplied.
+      accept: {title: Tiếp nhận | Accept, needs: ["remote_area?"], issues: receipt, to: check}
+      request_supplement: {title: Yêu cầu bổ sung (một lần) | Ask for what is missing (once), needs: [reason, lacks, "remote_area?"], at_most: 1, issues: supplement_request, to: supplement}
       decline: {title: Không tiếp nhận | Decline, needs: [reason], issues: refusal, to: declined}
   check:
     national_status: 4
@@ -103,7 +113,7 @@ states:
     within: 10 working days
     warn_at: [1 working day after]
     moves:
-      assessed: {title: Có thông báo tiền sử dụng đất | The notice of the fee has come, needs: [tax_notice], issues: notice, to: payment}
+      assessed: {title: Có thông báo tiền sử dụng đất | The notice of the fee has come, needs: [tax_notice], issues: [notice, tax_notice], to: payment}
   payment:
     national_status: 6
     owner: one_stop
@@ -111,14 +121,16 @@ states:
     waits_for: applicant
     within: Người sử dụng đất nộp khi nào thì tính tiếp khi đó | The office goes on when it is paid
     moves:
-      paid: {title: Đã nộp tiền | Paid, by: [applicant, one_stop], needs: [payment_proof], to: update}
+      # The money goes to the Treasury. The applicant only hands in its receipt, which the next step must check.
+      paid: {title: Nộp chứng từ nộp tiền | Hand in the proof of payment, by: [applicant, one_stop], needs: [payment_proof], to: update}
   update:
     national_status: 4
     owner: officer@kinh_te
-    duty: "Cập nhật hồ sơ địa chính, Giấy chứng nhận | Update the land records and the certificate"
+    duty: "Đối chiếu chứng từ nộp tiền, cập nhật hồ sơ địa chính, Giấy chứng nhận | Check the proof of payment, update the land records and the certificate"
     within: 5 working days
     moves:
       updated: {title: Đã cập nhật | Updated, needs: ["signed?", "result_number?"], issues: result, to: collect}
+      reject_proof: {title: Chứng từ chưa hợp lệ | The proof of payment is not valid, needs: [reason], issues: notice, sends_back: true, to: payment}
   collect:
     national_status: 9
     owner: one_stop

@@ -85,7 +85,7 @@ func TestNumbersHaveALeastValue(t *testing.T) {
 				if f == nil || f.Type != procedure.Integer && f.Type != procedure.Money || f.Name == procedure.FeePaid { // the engine refuses a negative fee
 					continue
 				}
-				if !slices.ContainsFunc(mv.Branches, func(b procedure.Branch) bool {
+				if f.Min != "1" && !slices.ContainsFunc(mv.Branches, func(b procedure.Branch) bool {
 					return !b.Refuse.IsZero() && b.When != nil && strings.Contains(b.When.Source, "data."+n.Name+" < 1")
 				}) {
 					t.Errorf("%s, %s: any %s will do", m.Name, mv.Event, n.Name)

@@ -25,15 +25,24 @@ roles:
   clerk: Văn thư | Registry clerk
   elsewhere: Ủy ban nhân dân nơi từng cư trú | Commune of a former residence
 documents:
-  declaration: Tờ khai cấp giấy xác nhận tình trạng hôn nhân | Declaration
-  old_certificate: {title: Giấy xác nhận đã cấp | The earlier certificate, result_of: marital-status-certificate}
+  declaration:
+    title: Tờ khai cấp giấy xác nhận tình trạng hôn nhân | Declaration
+    help: "Điền theo mẫu, ký tên, rồi chụp hoặc quét đủ các trang. | Fill in the prescribed form, sign it, and photograph or scan every page."
+  old_certificate:
+    title: Giấy xác nhận đã cấp | The earlier certificate
+    help: "Chỉ cần khi xin cấp lại vì giấy trước đã hết hạn hoặc dùng cho mục đích khác. | Only needed if an earlier certificate has expired or was for another purpose."
+    result_of: marital-status-certificate
   inquiry: Văn bản đề nghị xác minh | Request for verification
-  undertaking: Văn bản cam đoan về tình trạng hôn nhân | Undertaking on the marital status
+  undertaking:
+    title: Văn bản cam đoan về tình trạng hôn nhân | Undertaking on the marital status
+    help: "Tự viết và ký, nêu rõ tình trạng hôn nhân trong thời gian chưa xác minh được. | Write and sign it yourself. State your marital status for the time that could not be verified."
   draft: Dự thảo văn bản | Draft
   signed: Văn bản đã ký | Signed document
 data:
-  requester: {type: string, personal: true, title: Họ tên người yêu cầu | Name of the requester}
-  purpose: {type: enum, values: {marriage: Kết hôn | Marriage, property: Giao dịch tài sản | Property, other: Việc khác | Something else}, title: Mục đích sử dụng | Purpose}
+  requester: {type: string, personal: true, max: 100, title: Họ tên người yêu cầu | Name of the requester,
+    help: "Ghi đầy đủ, có dấu, đúng như trên thẻ căn cước. | In full and with accents, as on the identity card."}
+  purpose: {type: enum, values: {marriage: Kết hôn | Marriage, property: Giao dịch tài sản | Property, other: Việc khác | Something else}, title: Mục đích sử dụng | Purpose,
+    help: "Giấy xác nhận chỉ dùng được cho mục đích ghi trên giấy. | The certificate is valid only for the purpose that it states."}
   places: {type: integer, title: "Số nơi phải hỏi (1 đến 3) | Communes to ask (1 to 3)"}
   promised: {type: date, title: Ngày hẹn lại | New date}
   result_number: {type: string, title: Số văn bản | Number of the document}

@@ -27,18 +27,31 @@ roles:
   signer: Lãnh đạo Ủy ban nhân dân | Leader of the People's Committee
   elsewhere: Ủy ban nhân dân cấp xã khác | Another commune
 documents:
-  declaration: Tờ khai đăng ký kết hôn có chữ ký hai bên | Declaration signed by both
-  foreign_status: Giấy tờ nước ngoài chứng minh tình trạng hôn nhân | Foreign proof of being unmarried
-  health_certificate: Giấy xác nhận của cơ sở y tế về khả năng nhận thức | Medical certificate of the capacity to consent
-  passport: Bản sao hộ chiếu | Copy of the passport
-  single_status: {title: Giấy xác nhận tình trạng hôn nhân | Certificate of marital status, result_of: marital-status-certificate}
+  declaration:
+    title: Tờ khai đăng ký kết hôn có chữ ký hai bên | Declaration signed by both
+    help: "Cả hai bên cùng ký vào một tờ khai. | Both of you sign the same declaration."
+  foreign_status:
+    title: Giấy tờ nước ngoài chứng minh tình trạng hôn nhân | Foreign proof of being unmarried
+    help: "Do cơ quan có thẩm quyền nước ngoài cấp và còn giá trị, kèm bản dịch tiếng Việt có chứng thực. | Issued by the foreign authority and still valid, with a certified Vietnamese translation."
+  health_certificate:
+    title: Giấy xác nhận của cơ sở y tế về khả năng nhận thức | Medical certificate of the capacity to consent
+    help: "Của cả hai bên, do cơ sở y tế Việt Nam hoặc nước ngoài cấp. | For both of you, from a Vietnamese or a foreign clinic."
+  passport:
+    title: Bản sao hộ chiếu | Copy of the passport
+    help: "Trang có ảnh và thông tin cá nhân của bên là người nước ngoài. | The page with the photograph and details of the foreign partner."
+  single_status:
+    title: Giấy xác nhận tình trạng hôn nhân | Certificate of marital status
+    help: "Chỉ cần khi cơ quan không tra cứu được tình trạng hôn nhân trong cơ sở dữ liệu. | Only needed if the office cannot look the marital status up in its databases."
+    result_of: marital-status-certificate
   interview: Biên bản làm việc với hai bên | Record of the interview
   inquiry: Văn bản đề nghị xác minh | Request for verification
   draft: Dự thảo văn bản | Draft
   signed: Văn bản đã ký | Signed document
 data:
-  first_name: {type: string, personal: true, title: Họ tên bên nam | Name of the man}
-  second_name: {type: string, personal: true, title: Họ tên bên nữ | Name of the woman}
+  first_name: {type: string, personal: true, max: 100, title: Họ tên bên nam | Name of the man,
+    help: "Ghi đầy đủ, đúng như trên thẻ căn cước hoặc hộ chiếu. | In full, as on the identity card or passport."}
+  second_name: {type: string, personal: true, max: 100, title: Họ tên bên nữ | Name of the woman,
+    help: "Ghi đầy đủ, đúng như trên thẻ căn cước hoặc hộ chiếu. | In full, as on the identity card or passport."}
   promised: {type: date, title: Ngày hẹn lại | New date}
   result_number: {type: string, title: Số văn bản | Number of the document}
   collected_by: {type: string, personal: true, title: Người nhận | Collected by}

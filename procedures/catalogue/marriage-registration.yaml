@@ -25,14 +25,21 @@ roles:
   signer: Lãnh đạo Ủy ban nhân dân | Leader of the People's Committee
   elsewhere: Ủy ban nhân dân cấp xã khác | Another commune
 documents:
-  declaration: Tờ khai đăng ký kết hôn có chữ ký hai bên | Declaration signed by both
-  single_status: {title: Giấy xác nhận tình trạng hôn nhân | Certificate of marital status, result_of: marital-status-certificate}
+  declaration:
+    title: Tờ khai đăng ký kết hôn có chữ ký hai bên | Declaration signed by both
+    help: "Cả hai bên cùng ký vào một tờ khai. | Both of you sign the same declaration."
+  single_status:
+    title: Giấy xác nhận tình trạng hôn nhân | Certificate of marital status
+    help: "Chỉ cần khi cơ quan không tra cứu được tình trạng hôn nhân trong cơ sở dữ liệu. | Only needed if the office cannot look the marital status up in its databases."
+    result_of: marital-status-certificate
   inquiry: Văn bản đề nghị xác minh | Request for verification
   draft: Dự thảo văn bản | Draft
   signed: Văn bản đã ký | Signed document
 data:
-  first_name: {type: string, personal: true, title: Họ tên bên nam | Name of the man}
-  second_name: {type: string, personal: true, title: Họ tên bên nữ | Name of the woman}
+  first_name: {type: string, personal: true, max: 100, title: Họ tên bên nam | Name of the man,
+    help: "Ghi đầy đủ, có dấu, đúng như trên thẻ căn cước. | In full and with accents, as on the identity card."}
+  second_name: {type: string, personal: true, max: 100, title: Họ tên bên nữ | Name of the woman,
+    help: "Ghi đầy đủ, có dấu, đúng như trên thẻ căn cước. | In full and with accents, as on the identity card."}
   promised: {type: date, title: Ngày hẹn lại | New date}
   result_number: {type: string, title: Số văn bản | Number of the document}
   collected_by: {type: string, personal: true, title: Người nhận | Collected by}

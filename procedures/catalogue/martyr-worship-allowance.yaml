@@ -22,11 +22,18 @@ roles:
   signer: Lãnh đạo Ủy ban nhân dân | Leader of the People's Committee
   so_noi_vu: Sở Nội vụ | Department of Home Affairs
 documents:
-  application: Đơn đề nghị hưởng trợ cấp thờ cúng | Application
-  family_authorisation: Văn bản ủy quyền của thân nhân | The family's authorisation of one worshipper
-  martyr_certificate: Bản sao Bằng Tổ quốc ghi công | Copy of the martyr's certificate
+  application:
+    title: Đơn đề nghị hưởng trợ cấp thờ cúng | Application
+    help: "Điền theo mẫu, ký tên, rồi chụp hoặc quét đủ các trang. | Fill in the prescribed form, sign it, and photograph or scan every page."
+  family_authorisation:
+    title: Văn bản ủy quyền của thân nhân | The family's authorisation of one worshipper
+    help: "Thân nhân liệt sĩ cùng ký để cử một người thờ cúng. | Signed by the martyr's relatives, who name one of them to worship."
+  martyr_certificate:
+    title: Bản sao Bằng Tổ quốc ghi công | Copy of the martyr's certificate
+    help: "Chụp rõ họ tên liệt sĩ và số bằng. | The martyr's name and the number must be legible."
 data:
-  worshipper: {type: string, personal: true, title: Họ tên người thờ cúng | Name of the worshipper}
+  worshipper: {type: string, personal: true, max: 100, title: Họ tên người thờ cúng | Name of the worshipper,
+    help: "Ghi đầy đủ, có dấu, đúng như trên thẻ căn cước. | In full and with accents, as on the identity card."}
 follows: one-stop-3
 online: true
 within: 17 ngày làm việc

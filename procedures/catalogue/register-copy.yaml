@@ -20,13 +20,19 @@ roles:
   signer: Lãnh đạo Ủy ban nhân dân | Leader of the People's Committee
   clerk: Văn thư | Registry clerk
 documents:
-  request: Văn bản yêu cầu cấp bản sao | Request for a copy
-  authorisation: Giấy ủy quyền hoặc giấy tờ chứng minh quan hệ | Authorisation or proof of kinship
+  request:
+    title: Văn bản yêu cầu cấp bản sao | Request for a copy
+    help: "Nêu loại giấy tờ cần bản sao, kèm số và ngày cấp nếu còn nhớ. | Say which paper you need a copy of, with its number and date if you know them."
+  authorisation:
+    title: Giấy ủy quyền hoặc giấy tờ chứng minh quan hệ | Authorisation or proof of kinship
+    help: "Chỉ cần khi xin bản sao giấy tờ của người khác. | Only needed for a copy of somebody else's paper."
   draft: Dự thảo văn bản | Draft
   signed: Văn bản đã ký | Signed document
 data:
-  requester: {type: string, personal: true, title: Họ tên người yêu cầu | Name of the requester}
-  copies: {type: integer, title: Số bản | Number of copies}
+  requester: {type: string, personal: true, max: 100, title: Họ tên người yêu cầu | Name of the requester,
+    help: "Ghi đầy đủ, có dấu, đúng như trên thẻ căn cước. | In full and with accents, as on the identity card."}
+  copies: {type: integer, min: 1, max: 100, title: Số bản | Number of copies,
+    help: "Phí, nếu có, tính theo từng bản. | Any fee is charged for each copy."}
   result_number: {type: string, title: Số văn bản | Number of the document}
   collected_by: {type: string, personal: true, title: Người nhận | Collected by}
   postal_code: {type: string, personal: true, title: Mã vận đơn bưu chính | Postal tracking code}
@@ -38,8 +44,7 @@ clocks:
     within: same day cut-off 15:00
     starts: [look_up]
     stops: [collect, collect_refusal]
-open: {title: Nộp yêu cầu | File, by: [applicant, one_stop], needs: [request, requester, copies, "authorisation?"],
-  choose: [{when: data.copies < 1, refuse: Số bản ít nhất là 1 | At least one copy must be asked for}, {to: arrived}]}
+open: {title: Nộp yêu cầu | File, by: [applicant, one_stop], needs: [request, requester, copies, "authorisation?"], to: arrived}
 everywhere:
   withdraw: {title: Rút yêu cầu | Withdraw, by: [applicant, one_stop], except: [stamp, collect, seal_refusal, collect_refusal], to: withdrawn}
 states:

@@ -24,14 +24,20 @@ roles:
   head@van_hoa_xa_hoi: Lãnh đạo Phòng Văn hóa - Xã hội | Head of the division of social affairs
   signer: Lãnh đạo Ủy ban nhân dân | Leader of the People's Committee
 documents:
-  declaration: Tờ khai đề nghị trợ giúp xã hội | Declaration
-  grounds: {title: Giấy xác nhận khuyết tật hoặc căn cứ khác | Disability certificate or other ground, result_of: disability-level}
+  declaration:
+    title: Tờ khai đề nghị trợ giúp xã hội | Declaration
+    help: "Điền theo mẫu, ký tên, rồi chụp hoặc quét đủ các trang. | Fill in the prescribed form, sign it, and photograph or scan every page."
+  grounds:
+    title: Giấy xác nhận khuyết tật hoặc căn cứ khác | Disability certificate or other ground
+    help: "Giấy tờ cho thấy người hưởng thuộc diện được trợ giúp, nếu có. | Any paper that shows why the beneficiary qualifies."
+    result_of: disability-level
   posting_record: Biên bản kết thúc niêm yết | Record of the posting
   findings: Kết luận về khiếu nại | Conclusion on the objection
   draft: Dự thảo văn bản | Draft
   signed: Văn bản đã ký | Signed document
 data:
-  beneficiary: {type: string, personal: true, title: Họ tên người hưởng | Name of the beneficiary}
+  beneficiary: {type: string, personal: true, max: 100, title: Họ tên người hưởng | Name of the beneficiary,
+    help: "Ghi đầy đủ, có dấu, đúng như trên thẻ căn cước. | In full and with accents, as on the identity card."}
   promised: {type: date, title: Ngày hẹn lại | New date}
   result_number: {type: string, title: Số văn bản | Number of the document}
   collected_by: {type: string, personal: true, title: Người nhận | Collected by}

@@ -25,14 +25,14 @@ roles:
   dispatch: Bộ phận in và gửi | Dispatch desk
   expert: Người góp ý nội bộ | Internal expert
 data:
-  deadline: {type: instant, title: Hạn quyết định đã ghi vào sổ | Deadline to decide as registered}
+  deadline: {type: instant, by: office, title: Hạn quyết định đã ghi vào sổ | Deadline to decide as registered}
 clocks:
   legal:
     title: Thời hạn quyết định | Time limit to decide
     basis: ["Wabo, artikel 3.9: acht weken, eenmaal te verlengen met zes weken"]
     within: until deadline
     warn_at: [5 days before]
-open: {title: Ghi nhận hồ sơ đến | Record the receipt, by: [applicant, handler], needs: [deadline], issues: receipt, to: check}
+open: {title: Ghi nhận hồ sơ đến | Record the receipt, by: handler, needs: [deadline], issues: receipt, to: check}
 everywhere:
   judge_advice:
     title: Xét có cần ý kiến không | Judge whether advice is needed
@@ -166,7 +166,7 @@ states:
     waits_for: applicant
     within: 4 weeks
     moves:
-      supplied: {title: Đã bổ sung | Supplied, by: [applicant, handler], needs: [deadline], to: assess}
+      supplied: {title: Đã bổ sung | Supplied, by: handler, needs: [deadline], to: assess}
       set_aside: {title: Không xem xét | Set aside, needs: [reason], issues: refusal, to: set_aside}
   taken_up: {title: Chuyển xem xét nội dung | Passed to the examination, outcome: done, national_status: 10}
   unlicensed: {title: Không cần giấy phép | No permit needed, outcome: done, national_status: 10}

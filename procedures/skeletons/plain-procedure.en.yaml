@@ -13,12 +13,13 @@ legal:
 roles: {desk: Reception, officer: Case officer, signer: Manager}
 
 documents:                   # papers
-  application: Application
+  application: {title: Application, help: Sign it before you scan it., accept: [pdf, jpeg, png], max_size: 20 MB}
   decision: Decision letter
 
 data:                        # fields of the case; personal: the journal does not keep the value
-  applicant_name: {type: string, personal: true, title: Name of the applicant}
-  fee: {type: decimal, title: Fee paid}   # the type money takes only whole amounts
+  applicant_name: {type: string, personal: true, max: 100, title: Name of the applicant, help: As in your passport.}
+  fee: {type: decimal, min: 0, by: office, title: Fee paid}   # by: office keeps it out of the applicant's form; money takes only whole amounts
+  # postcode: {type: string, pattern: '[A-Z0-9 ]{5,8}', title: Postcode, help: In capitals.}   # a pattern needs help
 
 clocks:                      # limits of the whole case
   statutory: {title: Time for a decision, basis: ["The Act, section …"], within: 28 days, starts: [assess], warn_at: [7 days before]}

@@ -21,9 +21,13 @@ within: 5 ngày làm việc      # the total; it counts again from zero when a s
 documents:                   # papers; the receipt needs those that no step needs
   application: Đơn đề nghị | Application
   draft: Dự thảo kết quả | Draft result
+  # A document may also have help, and limit an applicant's files:
+  # plan: {title: Bản vẽ | Plan, help: Tỷ lệ 1/100 | At a scale of 1 to 100, accept: [pdf], max_size: 50 MB}
 
 data:                        # fields of the case; personal: the journal does not keep the value
   applicant_name: {type: string, personal: true, title: Họ tên người nộp | Name of the applicant}
+  # A field may also have help, min, max and pattern. «by: office» keeps it out of the applicant's form:
+  # floors: {type: integer, min: 1, max: 7, by: applicant, title: Số tầng | Floors, help: Kể cả tầng trệt | With the ground floor}
   # Address, telephone and how the result is collected need no line: every receipt asks for them.
 
 steps:                       # in order: who holds the case, what they must do, and by when

@@ -20,9 +20,13 @@ within: 5 ngày làm việc      # tổng thời hạn; nhận đủ bổ sung t
 documents:                   # giấy tờ; giấy nào không bước nào cần thì phải có khi tiếp nhận
   application: Đơn đề nghị | Application
   draft: Dự thảo kết quả | Draft result
+  # Giấy tờ còn có thể có lời hướng dẫn, và giới hạn tệp mà người nộp tải lên:
+  # plan: {title: Bản vẽ | Plan, help: Tỷ lệ 1/100 | At a scale of 1 to 100, accept: [pdf], max_size: 50 MB}
 
 data:                        # dữ liệu của hồ sơ; personal: nhật ký không giữ giá trị
   applicant_name: {type: string, personal: true, title: Họ tên người nộp | Name of the applicant}
+  # Trường còn có thể có help, min, max và pattern. Có «by: office» thì biểu mẫu của người nộp không hỏi:
+  # floors: {type: integer, min: 1, max: 7, by: applicant, title: Số tầng | Floors, help: Kể cả tầng trệt | With the ground floor}
   # Địa chỉ, điện thoại và cách nhận kết quả không cần ghi: giấy tiếp nhận nào cũng hỏi.
 
 steps:                       # theo thứ tự: ai giữ hồ sơ, phải làm gì, trong bao lâu

@@ -110,8 +110,12 @@ func (p *process) noteActor(cmd *engine.Command) {
 func (c *City) fillCommand(cmd *engine.Command, at site, mv *procedure.Move, to string) {
 	cmd.Input = map[string]any{}
 
+	filler := procedure.ByOffice
+	if cmd.Actor == engine.Applicant {
+		filler = procedure.ByApplicant
+	}
 	for _, need := range mv.Needs {
-		if field := at.Field(need.Name); field != nil && field.By == procedure.ByParent { // only a parent case may set it
+		if field := at.Field(need.Name); field != nil && !field.MayFill(filler) {
 			continue
 		}
 		// A reason is filled in whenever the move takes one. Other optional inputs vary from case to case.

@@ -62,7 +62,7 @@ func (c *Case) AskReason() string {
 // state waits for a payment and the fee is set.
 func (c *Case) FeeToPay() (amount *int64, text string) {
 	state := c.Machine.State(c.File.State)
-	isPayment := state.Task != "" || state.NationalStatus == statusToPay
+	isPayment := state.IsPayment() || state.NationalStatus == statusToPay
 	field := c.Machine.Field(procedure.FeeDue)
 	if !isPayment || field == nil || field.Type != procedure.Money {
 		return nil, ""

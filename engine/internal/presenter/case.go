@@ -142,7 +142,7 @@ func (c *Case) Summary() view.Case {
 	doc.Holder = c.currentHolder()
 	doc.Duty = orNull(status.Duty.In(c.Lang))
 	doc.WaitsFor = orNull(string(file.Awaited()))
-	doc.Task = file.Task(c.Machine) // "" unless the case waits for a program
+	doc.Task = file.Task(c.Machine) // "" unless the case waits for a program or a payment
 	if doc.Task != "" {
 		doc.TaskID = taskID(file, doc.Task)
 	}

@@ -27,6 +27,10 @@ func (c *Case) Queue() view.Queue {
 		return ""
 	}
 
+	if state.IsPayment() { // even if paying completes the case, there is nothing to hand over yet
+		return view.QueueSupplements
+	}
+
 	// The applicant is awaited either to bring something or to collect the result. The moves of the state tell which.
 	// It is a supplement if a move lets the case go on and none completes it. Anything else counts as a result to
 	// collect, even if no move completes the case, as with a refusal.

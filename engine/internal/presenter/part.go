@@ -40,7 +40,7 @@ func (c *Case) NeedsApplicant() bool {
 	// No office owes work any more, but the applicant may have to pay or answer before the hand-over.
 	state := c.Machine.State(c.File.State)
 	leadsOn := func(move *procedure.Move) bool { return isByApplicant(move) && c.Machine.NextOpenState(move) != nil }
-	return state.NationalStatus.NeedsApplicant() || state.Task != "" || slices.ContainsFunc(state.Moves, leadsOn)
+	return state.NationalStatus.NeedsApplicant() || state.IsPayment() || slices.ContainsFunc(state.Moves, leadsOn)
 }
 
 // Waiting returns the case, if it waits for the applicant, and then its Parts, the earliest due first.

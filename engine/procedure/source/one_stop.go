@@ -233,17 +233,19 @@ func (x *expansion) addOpening() {
 		return
 	}
 
-	// Here the receipt comes with the acceptance. A part skips the acceptance, and with it that receipt.
+	// Here the receipt comes with the acceptance. A part skips the acceptance, and with it that receipt, so its parent
+	// gives what the acceptance needs.
 	def.Open = &procedure.MoveDef{
 		Title:  i18n.Text{VI: "Nộp hồ sơ", EN: "File"},
 		By:     []string{procedure.ByApplicant, deskRole, procedure.ByParent},
 		Needs:  needs,
-		Choose: []procedure.BranchDef{{When: whenPart, To: first}, {To: arrivedState}},
+		Choose: []procedure.BranchDef{{When: whenPart, Needs: x.acceptNeeds, To: first}, {To: arrivedState}},
 	}
 
 	accept := procedure.MoveDef{
 		Event:  "accept",
 		Title:  i18n.Text{VI: "Tiếp nhận", EN: "Accept"},
+		Needs:  x.acceptNeeds,
 		Issues: receipt,
 		To:     first,
 	}

@@ -15,6 +15,7 @@ import (
 // needs. A file without documents gets an optional document, and a file without fields an optional field.
 func (s *shortForm) addDeclarations() {
 	s.addStandardRoles()
+	s.acceptNeeds = s.findAcceptNeeds()
 	// The default comes first, because it would otherwise require the documents and fields that are added below.
 	if s.needs == nil {
 		s.needs = s.defaultOpeningNeeds()
@@ -74,22 +75,42 @@ func indexOfNamed(list []procedure.Named, name string) int {
 }
 
 // defaultOpeningNeeds returns what the opening needs if the file does not say: each document and field that no
-// step needs.
+// step needs, and the desk does not give when it accepts the application. A parent's field is optional.
 func (s *shortForm) defaultOpeningNeeds() []procedure.Need {
 	var needs []procedure.Need
-	addUnlessStepNeeds := func(name string) {
-		if !slices.ContainsFunc(s.steps, func(row step) bool { return hasNeed(row.move.Needs, name) }) {
-			needs = append(needs, procedure.Need{Name: name})
+	for _, document := range s.def.Documents {
+		if !s.stepNeeds(document.Name) {
+			needs = append(needs, procedure.Need{Name: document.Name})
 		}
 	}
 
-	for _, document := range s.def.Documents {
-		addUnlessStepNeeds(document.Name)
-	}
 	for _, field := range s.def.Data {
-		addUnlessStepNeeds(field.Name)
+		if !s.stepNeeds(field.Name) && !hasNeed(s.acceptNeeds, field.Name) {
+			needs = append(needs, procedure.Need{Name: field.Name, Optional: field.By == procedure.ByParent})
+		}
 	}
 	return needs
+}
+
+// findAcceptNeeds returns what the desk must give when it accepts an online application: the office's fields that the
+// file asks for nowhere else. The opening cannot require them, because an applicant could then not make it.
+func (s *shortForm) findAcceptNeeds() []procedure.Need {
+	if !s.online {
+		return nil
+	}
+
+	var needs []procedure.Need
+	for _, field := range s.def.Data {
+		if field.By == procedure.ByOffice && !hasNeed(s.needs, field.Name) && !s.stepNeeds(field.Name) {
+			needs = append(needs, procedure.Need{Name: field.Name})
+		}
+	}
+	return needs
+}
+
+// stepNeeds reports whether a step needs a document or a field.
+func (s *shortForm) stepNeeds(name string) bool {
+	return slices.ContainsFunc(s.steps, func(row step) bool { return hasNeed(row.move.Needs, name) })
 }
 
 // declareEnding declares the documents and fields of the ending that a move needs, unless the file does.

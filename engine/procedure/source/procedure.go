@@ -96,6 +96,12 @@ func (p *Parsed) Compile(
 	machine, compileFaults := procedure.Compile(def, others.find, readFaults...)
 
 	for _, f := range compileFaults {
+		// The template gives a step its draft, which is for the signer, and the author cannot move it to another step.
+		isTemplatesDraft := p.short != nil && f.Code == "C71" && f.Args[0] == procedure.Draft
+		if isTemplatesDraft {
+			continue
+		}
+
 		f.Hint = hintFor(def, f, others.broken)
 		if p.short != nil { // the compiler saw the expansion, which is not in the file
 			f.Path = p.short.origin(f.Path)

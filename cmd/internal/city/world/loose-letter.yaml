@@ -15,7 +15,7 @@ documents:
   study: Kết quả nghiên cứu | Study
   draft: Dự thảo | Draft
 data:
-  hard: {type: boolean, title: Việc khó | Hard to answer}
+  hard: {type: boolean, by: applicant, title: Việc khó | Hard to answer}
 clocks:
   reply:
     title: Thời hạn trả lời | Time limit to reply

@@ -14,7 +14,7 @@ documents:
   drawings: Bản vẽ | Drawings
 data:
   owner_name: {type: string, personal: true, title: Họ tên | Name}
-  floors: {type: integer, title: Số tầng | Floors}
+  floors: {type: integer, by: applicant, title: Số tầng | Floors}
   proposal: {type: enum, values: [grant, refuse], title: Đề xuất | Proposal}
   inspect_on: {type: date, title: Ngày kiểm tra | Day of inspection}
   promised: {type: date, title: Ngày hẹn lại | Promised date}

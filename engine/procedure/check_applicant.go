@@ -1,0 +1,120 @@
+package procedure
+
+import "slices"
+
+// This file checks what an applicant can give to a case (C70), and gets from it (C71).
+
+// checkApplicant runs those checks on the opening and on the moves of every state.
+func (c *compiler) checkApplicant() {
+	c.checkApplicantsInput(c.m.Open)
+	for _, state := range c.m.States {
+		for _, move := range state.Moves {
+			c.checkApplicantsInput(move)
+			c.checkIssuedBeforeWait(state, move)
+		}
+	}
+}
+
+// checkApplicantsInput checks the fields of a move that an applicant can make (C70).
+func (c *compiler) checkApplicantsInput(move *Move) {
+	if !slices.Contains(move.By, ByApplicant) {
+		return
+	}
+
+	c.checkApplicantsNeeds(move, move.path, move.Needs)
+	for _, branch := range move.Branches {
+		// A branch that tests what a parent case has set is taken to be for that case's part, which no applicant opens.
+		isForParent := func(field Field) bool { return field.By == ByParent && branch.When.Reads(field.Name) }
+		if !slices.ContainsFunc(c.m.Fields, isForParent) {
+			c.checkApplicantsNeeds(move, branch.path, branch.Needs)
+		}
+	}
+}
+
+// checkApplicantsNeeds checks the needs of an applicant's move, or of its branch at path. A field must not move a time
+// limit unless its author has said that it is the applicant's, and must not be required if they cannot give it.
+func (c *compiler) checkApplicantsNeeds(move *Move, path string, needs []Need) {
+	for _, need := range needs {
+		field := c.m.Field(need.Name)
+		if field == nil || field.By == ByParent { // checkNeedsAndIssues reports a parent's field that is required
+			continue
+		}
+
+		mayFill := field.MayFill(ByApplicant)
+		isSetByEngine := move == c.m.Open && field.IsOnline()
+		switch {
+		case mayFill && field.By == "" && c.m.limitReads(field.Name):
+			c.fault("C70", "data."+field.Name, field.Name)
+		case !mayFill && !need.Optional && !isSetByEngine:
+			c.fault("C70 office", path+".needs", field.Name)
+		}
+	}
+}
+
+// limitReads reports whether a field chooses or ends a time limit of the procedure: that of a clock, a state, a step at
+// another office, a request, an automatic move or a suspension. Reading the classes of [Place] does not count.
+func (m *Machine) limitReads(field string) bool {
+	if slices.ContainsFunc(m.Clocks, func(clock *Clock) bool { return clock.Within.reads(field) }) {
+		return true
+	}
+
+	return slices.ContainsFunc(m.States, func(state *State) bool {
+		return state.Within.reads(field) ||
+			slices.ContainsFunc(state.Steps, func(step OfficeStep) bool { return step.Within.reads(field) }) ||
+			slices.ContainsFunc(state.Opens, func(child Child) bool { return child.Within.reads(field) }) ||
+			slices.ContainsFunc(state.Moves, func(move *Move) bool { return move.lastsUntil(field) })
+	})
+}
+
+// checkIssuedBeforeWait warns about a document that the office brings with a move, and then keeps from the applicant
+// who has to act next (C71).
+func (c *compiler) checkIssuedBeforeWait(from *State, move *Move) {
+	// What comes from the applicant, or from the desk while the case waits for them, they have already.
+	if from.WaitsFor == WaitsForApplicant || slices.Contains(move.By, ByApplicant) {
+		return
+	}
+
+	for _, branch := range move.Branches {
+		to := c.m.State(branch.To)
+		if to == nil || !c.m.asksApplicant(to) {
+			continue
+		}
+
+		issued := slices.Concat(move.Issues, branch.Issues)
+		for _, need := range slices.Concat(move.Needs, branch.Needs) {
+			isOfOffice := c.m.Document(need.Name) != nil && !c.m.Open.takes(need.Name)
+			if isOfOffice && !issuesDocument(issued, need.Name) {
+				c.warn("C71", move.path, need.Name)
+			}
+		}
+	}
+}
+
+// asksApplicant reports whether a state waits for the applicant to do more than collect the answer: to pay, to make a
+// move of the state's own, or to do something after which the case goes on.
+func (m *Machine) asksApplicant(state *State) bool {
+	if state.WaitsFor != WaitsForApplicant {
+		return false
+	}
+
+	return state.IsPayment() || slices.ContainsFunc(state.Moves, func(move *Move) bool {
+		isApplicants := !move.everywhere && slices.Contains(move.By, ByApplicant)
+		return isApplicants || m.NextOpenState(move) != nil
+	})
+}
+
+// takes reports whether the move or one of its branches has a name among its needs.
+func (m *Move) takes(name string) bool {
+	hasName := func(need Need) bool { return need.Name == name }
+	return slices.ContainsFunc(m.Needs, hasName) ||
+		slices.ContainsFunc(m.Branches, func(b Branch) bool { return slices.ContainsFunc(b.Needs, hasName) })
+}
+
+// issuesDocument reports whether the applicant gets a document of a move with these issues. A result and a refusal
+// come with every document of their move.
+func issuesDocument(issues []IssuedDocument, document string) bool {
+	return slices.ContainsFunc(issues, func(issued IssuedDocument) bool {
+		name, _ := issued.Document()
+		return issued == Result || issued == Refusal || name == document
+	})
+}

@@ -1,0 +1,240 @@
+package source
+
+import (
+	"bytes"
+	"strings"
+	"testing"
+
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/procedure"
+)
+
+// well is a short file with every key that says what a form accepts.
+const well = `language: 1
+procedure: well
+version: 1
+title: Permit for a well
+legal: {basis: [Water Act]}
+follows: one-stop-3
+online: true
+within: [{when: data.protected, within: 9 working days}, 5 working days]
+documents:
+  plan: {title: Plan, help: Show the boundary, accept: [xlsx, pdf], max_size: 500 KB}
+data:
+  depth: {type: decimal, min: -0.5, max: 120, by: applicant, title: Depth, help: In metres}
+  plot: {type: string, max: 12, pattern: '[A-Z]{2}\d+|none', title: Plot, help: Such as AB12}
+  protected: {type: boolean, by: office, title: Protected area}
+steps:
+  check: {owner: officer, duty: Check, decides: true}
+`
+
+// drilling is a long file in which the applicant is asked for something.
+const drilling = `language: 1
+procedure: drilling
+version: 1
+title: Drilling
+legal: {basis: [Water Act]}
+roles: {desk: Desk}
+classes: {dry: Dry districts}
+documents: {plan: Plan, terms: Terms}
+data:
+  urgent: {type: boolean, title: Urgent}
+  day: {type: date, title: Day}
+  place: {type: district, title: Place}
+  online: {type: boolean, title: Online}
+  fee_paid: {type: money, title: Paid}
+open: {title: Apply, by: [applicant, desk], needs: [plan, urgent, day, place, online, "fee_paid?"], to: check}
+states:
+  check:
+    owner: desk
+    duty: Check
+    within: [{when: "'dry' in classes", within: 9 days}, 5 days]
+    moves:
+      offer: {title: Offer, needs: [terms, "plan?"], issues: terms, to: wait}
+  wait:
+    owner: desk
+    duty: Wait
+    waits_for: applicant
+    within: 30 days
+    moves:
+      agree: {title: Agree, by: [applicant, desk], to: done}
+  done: {title: Done, outcome: done}
+`
+
+// lint returns the code and the path of each fault of a file.
+func lint(file string) string {
+	_, _, faults := Procedure("p.yaml", []byte(file), nil)
+	var found []string
+	for _, f := range faults {
+		found = append(found, f.Code+" "+f.Path)
+	}
+	return strings.Join(found, "; ")
+}
+
+func mustCompile(t *testing.T, file string) *procedure.Machine {
+	t.Helper()
+	m, _, faults := Procedure("p.yaml", []byte(file), nil)
+	if len(faults) > 0 {
+		t.Fatalf("%s%s", formatFaults(faults), file)
+	}
+	return m
+}
+
+func TestTheKeysOfAFormAreRead(t *testing.T) {
+	m := mustCompile(t, well)
+	plan, depth, plot := m.Document("plan"), m.Field("depth"), m.Field("plot")
+	if types := plan.FileTypes(); len(types) != 2 || types[0] != procedure.PDF || plan.MaxFileSize() != 512_000 {
+		t.Errorf("%+v", plan)
+	}
+	if depth.Min != "-0.5" || depth.Max != "120" || plot.AnchoredPattern() != `^(?:[A-Z]{2}\d+|none)$` {
+		t.Errorf("%+v\n%+v", depth, plot)
+	}
+
+	// The template asks the desk for the office's field, and not the applicant.
+	accept := m.State("arrived").Move("accept")
+	if len(accept.Needs) != 1 || accept.Needs[0] != (procedure.Need{Name: "protected"}) {
+		t.Errorf("accept needs %v", accept.Needs)
+	}
+
+	_, schema := readSchema(t, "procedure.schema.json")
+	if err := validate(t, schema, "well.yaml", []byte(well)); err != nil {
+		t.Error(err)
+	}
+}
+
+func TestHelpIsATextAndTheOtherKeysAreRules(t *testing.T) {
+	before := mustCompile(t, well)
+	for _, tc := range []struct {
+		old, replacement string
+		rules, texts     bool // whether each hash changes
+	}{
+		{"Show the boundary", "Show the house", false, true},
+		{"In metres", "In feet", false, true},
+		{"[xlsx, pdf]", "pdf", true, false},
+		{"500 KB", "2 MB", true, false},
+		{"min: -0.5", "min: 0", true, false},
+		{"max: 12,", "max: 13,", true, false},
+		{"|none", "", true, false},
+		{"by: applicant, ", "", true, false},
+		{"[xlsx, pdf]", "[pdf, xlsx]", false, false},
+		{"min: -0.5", `min: "-0.50"`, false, false},
+	} {
+		after := mustCompile(t, edited(t, well, tc.old, tc.replacement))
+		if (after.RulesHash != before.RulesHash) != tc.rules || (after.TextsHash != before.TextsHash) != tc.texts {
+			t.Errorf("%+v", tc)
+		}
+	}
+}
+
+func TestTheKeysOfAFormSurviveEveryEditor(t *testing.T) {
+	want := mustCompile(t, well)
+
+	table := ReadTable([]byte(well), i18n.EN)
+	table.Basis = []string{"Rivers Act"}
+	const annex = "language: 1\nprocedure: well\nversion: 1\ntitle: Permit for a well\nlegal: {basis: [Water Act]}\n" +
+		"follows: one-stop-3\ndocuments: {plan: Plan}\nsteps:\n  check: {owner: officer, duty: Check, decides: true}\n"
+	retitled := []byte(edited(t, annex, "plan: Plan", "plan: Map"))
+
+	for editor, file := range map[string][]byte{
+		"the formatter":    Format(Read([]byte(well)).Definition),
+		"the table":        table.File(nil),
+		"a first annex":    Amend([]byte(well), nil, []byte(annex), 1).File,
+		"an amended annex": Amend([]byte(well), []byte(annex), retitled, 1).File,
+	} {
+		got := mustCompile(t, string(file))
+		hasHelp := got.Document("plan").Help.EN == "Show the boundary" && got.Field("depth").Help.EN == "In metres"
+		if got.RulesHash != want.RulesHash || !hasHelp {
+			t.Errorf("%s gives\n%s", editor, file)
+		}
+		if editor == "an amended annex" && got.Document("plan").Title.EN != "Map" {
+			t.Errorf("the new title is lost:\n%s", file)
+		}
+	}
+
+	table.Fields[1].Type = "date"
+	if file := table.File(nil); lint(string(file)) != "" || !bytes.Contains(file, []byte("Such as AB12")) {
+		t.Errorf("another type gives\n%s", file)
+	}
+}
+
+func TestFaultsInTheKeysOfAForm(t *testing.T) {
+	for _, tc := range [][3]string{
+		{"[xlsx, pdf]", "[pdf, gif]", "C04 documents.plan.accept.2"},
+		{"[xlsx, pdf]", "[]", "C04 documents.plan.accept"},
+		{"500 KB", "500", "C04 documents.plan.max_size"},
+		{"500 KB", "201 MB", "C04 documents.plan.max_size"},
+		{"min: -0.5", "min: deep", "C04 data.depth.min"},
+		{"min: -0.5", "min: 0.1234567", "C04 data.depth.min"},
+		{"min: -0.5", "min: 121", "C04 data.depth.max"},
+		{"type: decimal", "type: integer", "C04 data.depth.min"},
+		{"by: office", "max: 1, by: office", "C04 data.protected.max"},
+		{"max: 12,", "max: 4001,", "C04 data.plot.max"},
+		{"max: 120", "pattern: a", "C04 data.depth.pattern"},
+		{"|none", "(?i)", "C04 data.plot.pattern"},
+		{", help: Such as AB12", "", "C04 data.plot.help"},
+		{"by: applicant", "by: desk", "C04 data.depth.by"},
+		{"depth: {", "fee_due: {", "C04 data.fee_due.by"},
+		{"by: applicant", "by: parent", ""},
+		{"by: applicant", "from_parent: true", "C01 data.depth.from_parent"},
+		{"by: office, ", "", "C70 data.protected"},
+		{"by: office", "by: applicant", ""},
+		{"online: true", "online: true\nneeds: [plan, depth, plot, protected]", "C70 needs"},
+	} {
+		if got := lint(edited(t, well, tc[0], tc[1])); got != tc[2] {
+			t.Errorf("%s: got %q, want %q", tc[1], got, tc[2])
+		}
+	}
+
+	_, _, faults := Procedure("p.yaml", []byte(edited(t, well, "by: applicant", "from_parent: true")), nil)
+	if !strings.Contains(formatFaults(faults), "write «by: parent»") {
+		t.Error(formatFaults(faults))
+	}
+}
+
+func TestWhatAnApplicantGivesAndGets(t *testing.T) {
+	const (
+		ifUrgent  = "[{when: data.urgent, within: 1 day}, 30 days]"
+		asPayment = "task: fee\n    within: 30 days"
+	)
+	for _, tc := range []struct {
+		want  string
+		edits []string
+	}{
+		{"", nil},
+		{"C70 data.urgent", []string{"30 days", ifUrgent}},
+		{"", []string{"30 days", ifUrgent, "by: [applicant, desk], needs", "by: desk, needs"}},
+		{"C70 data.day", []string{"30 days", "until day"}},
+		{"", []string{"30 days", "until day", "type: date", "type: date, by: applicant"}},
+		{"C70 data.place", []string{"'dry' in classes", "'dry' in classes || data.place == 'other'"}},
+		{"", []string{"30 days", "[{when: data.online, within: 1 day}, 30 days]"}},
+		{"C70 open.needs", []string{`"fee_paid?"`, "fee_paid"}},
+		{"C70 open.needs", []string{"title: Urgent", "by: office, title: Urgent"}},
+		{"C70 states.wait.moves.agree.needs", []string{"title: Agree", "title: Agree, needs: online"}},
+
+		{"C71 states.check.moves.offer", []string{"issues: terms", "issues: notice"}},
+		{"", []string{"issues: terms", `issues: "terms?"`}},
+		{"", []string{"issues: terms", "issues: result"}},
+		{"", []string{"issues: terms", "issues: notice", "Agree, by: [applicant, desk]", "Hand over"}},
+
+		{"", []string{"within: 30 days", asPayment, "Agree, by: [applicant,", "Paid, by: [program,"}},
+		{"C48 states.wait.moves.agree.by", []string{"within: 30 days", asPayment, "Agree, by: [", "Paid, by: [program, "}},
+	} {
+		if got := lint(edited(t, drilling, tc.edits...)); got != tc.want {
+			t.Errorf("%q: got %q, want %q", tc.edits, got, tc.want)
+		}
+	}
+}
+
+func TestTheTemplatesOwnDraftNeedsNoIssuing(t *testing.T) {
+	file := edited(t, well, "Check, decides: true}", `Check}
+  pay: {waits_for: applicant, duty: Pay}
+  sign: {owner: signer, duty: Sign, decides: true}`)
+	if got := lint(file); got != "" {
+		t.Error(got)
+	}
+
+	file = edited(t, file, "documents:", "documents:\n  bill: Bill", "duty: Check", "duty: Check, needs: [bill]")
+	if got := lint(file); got != "C71 steps.check" {
+		t.Error(got)
+	}
+}

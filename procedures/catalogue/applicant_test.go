@@ -1,0 +1,169 @@
+package catalogue_test
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/motcua/motcua/engine/enginetest"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/procedure/source"
+	shipped "github.com/motcua/motcua/procedures"
+)
+
+// applicantsMoves returns the moves of a procedure that an applicant can make, including the opening.
+func applicantsMoves(m *procedure.Machine) []*procedure.Move {
+	moves := []*procedure.Move{m.Open}
+	for _, state := range m.States {
+		moves = append(moves, state.Moves...)
+	}
+	return slices.DeleteFunc(moves, func(mv *procedure.Move) bool { return !slices.Contains(mv.By, procedure.ByApplicant) })
+}
+
+func TestAnApplicantGetsHelpWithEveryQuestion(t *testing.T) {
+	for _, m := range machines(t) {
+		for _, move := range applicantsMoves(m) {
+			for _, need := range move.Needs {
+				document, field := m.Document(need.Name), m.Field(need.Name)
+				isAsked := field != nil && field.MayFill(procedure.ByApplicant)
+				switch {
+				case document != nil && !document.Help.HasVietnamese(), isAsked && !field.Help.HasVietnamese():
+					t.Errorf("%s: %s has no help in both languages", m.Name, need.Name)
+				case isAsked && field.Type == procedure.String && field.Max == "":
+					t.Errorf("%s: %s has no max", m.Name, need.Name)
+				}
+			}
+		}
+	}
+}
+
+// An applicant's word never settles a payment: they hand in a proof, which the next step can reject.
+func TestAnOfficerChecksEveryProofOfPayment(t *testing.T) {
+	const paymentDue = 6 // the national status
+	for _, m := range machines(t) {
+		for _, state := range m.States {
+			if state.NationalStatus != paymentDue {
+				continue
+			}
+
+			paid := m.SupplementMove(state)
+			next := m.NextOpenState(paid)
+			returns := func(mv *procedure.Move) bool { return mv.Branches[0].To == state.Name }
+			if !slices.Contains(paid.Needs, procedure.Need{Name: "payment_proof"}) || !slices.ContainsFunc(next.Moves, returns) {
+				t.Errorf("%s: %s needs no proof, or %s cannot reject it", m.Name, paid.Event, next.Name)
+			}
+		}
+	}
+}
+
+// Each offer is filed with every answer to each of its questions, and then accepted. The dates must differ only for
+// the fields that are marked as the applicant's, and do so for those listed here.
+func TestAnApplicantMovesTheDueDateOnlyWithTheirOwnFields(t *testing.T) {
+	want := []string{"civil-status-correction.kind", "death-bundle.wants_survivor_benefit"}
+
+	var moving []string
+	for _, m := range machines(t) {
+		if !slices.Contains(m.Open.By, procedure.ByApplicant) {
+			continue
+		}
+
+		for _, need := range slices.Concat(m.Open.Needs, m.Open.Contact) {
+			field := m.Field(need.Name)
+			if field == nil { // a document
+				continue
+			}
+
+			dates := receiptDates(t, m.Name, field)
+			switch {
+			case !field.MayFill(procedure.ByApplicant) && len(dates) > 0:
+				t.Errorf("%s takes %s from an applicant", m.Name, field.Name)
+			case field.MayFill(procedure.ByApplicant) && len(dates) == 0:
+				t.Errorf("%s refuses every answer to %s", m.Name, field.Name)
+			case len(dates) > 1 && field.By != procedure.ByApplicant:
+				t.Errorf("%s: %s gives the dates %v", m.Name, field.Name, dates)
+			case len(dates) > 1:
+				moving = append(moving, m.Name+"."+field.Name)
+			}
+		}
+	}
+	if !slices.Equal(moving, want) {
+		t.Errorf("the date moves with %v, want %v", moving, want)
+	}
+}
+
+// answers returns values of a field that differ as much as its type allows.
+func answers(field *procedure.Field) []string {
+	switch field.Type {
+	case procedure.Boolean:
+		return []string{"false", "true"}
+	case procedure.Enum:
+		return field.Values
+	case procedure.PersonalNumber:
+		return []string{"001226000001", "079150000002"}
+	}
+
+	if field.Name == procedure.Phone {
+		return []string{"0912345678", "an@example.org"}
+	}
+	return []string{"1", "99"}
+}
+
+// clockStart matches the start of a timer in the result of a scenario, and captures its name.
+var clockStart = regexp.MustCompile(`; (\w+) start due [^;]*`)
+
+// receiptDates files an application with each answer to a field, lets the desk accept those that are not refused, and
+// returns the different dates that their clocks get.
+func receiptDates(t *testing.T, name string, field *procedure.Field) (dates []string) {
+	t.Helper()
+	p := newPeople(t, name)
+	dir := t.TempDir()
+	if district, err := os.ReadFile(filepath.Join("testdata", name, "district.yaml")); err == nil {
+		writeFile(t, dir, "district.yaml", district)
+		p.district = source.District("district.yaml", district).File
+	}
+
+	const at = "02/11/2026 09:00 "
+	var script strings.Builder
+	for i, answer := range answers(field) {
+		fmt.Fprintf(&script, "%s%s as=c%d\n", at, p.does("open "+name, "", p.Open, field.Name+"="+answer), i)
+		if field.MayFill(procedure.ByApplicant) {
+			fmt.Fprintf(&script, "%s%s accept @c%d\n", at, p.officer("one_stop"), i)
+		}
+	}
+	writeFile(t, dir, "scenario.txt", []byte(script.String()))
+
+	played, err := enginetest.Run(t.Context(), dir, enginetest.Config{Procedures: shipped.Load, Calendars: shipped.Calendar})
+	if err != nil {
+		t.Fatalf("%s: %v\n%s", name, err, played)
+	}
+	for line := range strings.Lines(string(played)) {
+		if !field.MayFill(procedure.ByApplicant) && strings.Contains(line, " by applicant") {
+			return []string{line}
+		}
+		if !strings.Contains(line, "[receipt]") {
+			continue
+		}
+
+		var clocks string
+		for _, start := range clockStart.FindAllStringSubmatch(line, -1) {
+			if start[1] != procedure.VisitClock {
+				clocks += start[0]
+			}
+		}
+		dates = append(dates, clocks)
+	}
+
+	slices.Sort(dates)
+	return slices.Compact(dates)
+}
+
+func writeFile(t *testing.T, dir, name string, text []byte) {
+	t.Helper()
+	if err := os.WriteFile(filepath.Join(dir, name), text, 0o600); err != nil {
+		t.Fatal(err)
+	}
+}
