@@ -454,7 +454,7 @@ func (m applicantMatcher) applicantIn(
 // applicantOfOpening returns the applicant of a case to open. If its procedure cannot be found they
 // are unknown, and the opening will say why.
 func (m applicantMatcher) applicantOfOpening(ctx context.Context, req *request) applicant {
-	if req.opening.Applicant == "" && len(req.cmd.Values) == 0 {
+	if req.opening.Applicant == "" && len(req.input) == 0 {
 		return applicant{}
 	}
 
@@ -476,8 +476,8 @@ func (m applicantMatcher) applicantOfOpening(ctx context.Context, req *request) 
 func (r *request) applicant(described *presenter.Case) applicant {
 	var who applicant
 	who.add(described, record.ApplicantName, r.opening.Applicant)
-	for name, value := range r.cmd.Values {
-		who.add(described, name, value)
+	for name, value := range r.input {
+		who.add(described, name, value.Text())
 	}
 	return who
 }

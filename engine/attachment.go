@@ -30,13 +30,13 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// OnPaper, as a value of Command.Documents, is an officer's statement that the document was received on paper. It
+// OnPaper, as a value of Command.Input, is an officer's statement that the document was received on paper. It
 // satisfies a move's needs as a file does.
 const OnPaper = "on_paper"
 
 // Attachment is an uploaded file.
 type Attachment struct {
-	// ID is the value for Command.Documents. Only the uploader can use the ID, unless the uploader is the operator.
+	// ID is the value for Command.Input. Only the uploader can use the ID, unless the uploader is the operator.
 	// Anyone who has the ID can prove the attachment's content, so the ID must not appear in URLs or logs.
 	ID string
 	// Name is the file name given to [Attachment.Named], or "". It is personal data.
@@ -202,7 +202,7 @@ func (r *errorReader) Read(b []byte) (int, error) {
 	return n, err
 }
 
-// parseAttachment returns the files in a value of Command.Documents: IDs separated by commas, or OnPaper, which has
+// parseAttachment returns the files in a value of Command.Input: IDs separated by commas, or OnPaper, which has
 // none. The ID of a file holds its salt and digest and, after a dot, its name if it has one. ok is false if an ID is
 // malformed.
 func parseAttachment(text string) (files []record.File, ok bool) {

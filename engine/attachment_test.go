@@ -88,14 +88,14 @@ func TestAnAttachmentLivesWithItsCase(t *testing.T) {
 		t.Errorf("%+v, %v", again, err)
 	}
 	o.ID = "other"
-	if _, err := c.OpenCase(t.Context(), o); !errors.Is(err, engine.ErrInvalid) || !strings.Contains(err.Error(), "already been submitted") {
+	if _, err := c.OpenCase(t.Context(), o); RefusalCode(err) != "needs" || !strings.Contains(err.Error(), "already been submitted") {
 		t.Error(err)
 	}
 
 	// An attachment that nobody hands in is removed after a day; the others stay.
 	o.Input["form"] = receive(c, "never used").ID
 	*ahead = 24 * time.Hour
-	if _, err := c.OpenCase(t.Context(), o); !errors.Is(err, engine.ErrInvalid) || !strings.Contains(err.Error(), "more than a day ago") {
+	if _, err := c.OpenCase(t.Context(), o); RefusalCode(err) != "needs" || !strings.Contains(err.Error(), "more than a day ago") {
 		t.Error(err)
 	}
 	left := func(want int) {

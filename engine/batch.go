@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"strings"
 
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/casefile"
@@ -15,9 +16,9 @@ import (
 
 // Batch asks to send the same command to several cases.
 type Batch struct {
-	// Command is sent to each case. It may have an Event, an Actor, For, Unit, ChildUnits, Officer, At and the value
-	// [Reason]. [Rule] may have its values too, except "revoke". Any other input belongs to a single case, and so do
-	// Base and InTx.
+	// Command is sent to each case. It may have an Event, an Actor, For, At and the inputs [Reason], [Officer],
+	// [Unit] and those of [UnitKey]. [Rule] may have its own too, except "revoke". Any other input belongs to a single
+	// case, and so do Finding, Base and InTx.
 	//
 	// If it has an ID, the command to each case has that ID followed by "/" and the id of the case.
 	Command Command
@@ -107,14 +108,14 @@ func (c *Client) findBatch(ctx context.Context, batch *Batch) ([]batchTarget, er
 		return nil, err
 	}
 
-	if batch.Command.isForOneCase() {
+	// Besides checking the command, this limits the operator's lookups below to what the officer it names may see.
+	req, err := exec.draftRequest(batch.Command)
+	if err != nil {
+		return nil, err
+	}
+	if req.isForOneCase() {
 		return nil, errs.New(ErrInvalid, "several cases can share only a reason, an officer and a unit").
 			WithHint("send any other input to each case separately")
-	}
-
-	// Besides checking the command, this limits the operator's lookups below to what the officer it names may see.
-	if _, err := exec.draftRequest(batch.Command); err != nil {
-		return nil, err
 	}
 
 	// Command.At needs a virtual clock, and a virtual clock that has not started needs Command.At. Either fault fails
@@ -147,21 +148,16 @@ func (c *Client) findBatch(ctx context.Context, batch *Batch) ([]batchTarget, er
 	return cases, nil
 }
 
-// isForOneCase reports whether a command has something that several cases cannot share.
-func (c *Command) isForOneCase() bool {
-	if c.splitInput() != nil {
-		return false
-	}
-	for name := range c.Values {
-		isTermOfRuling := c.Event == Rule && isRulingValue(name) && name != casefile.RulingRevoke
-		if name != Reason && !isTermOfRuling {
+// isForOneCase reports whether a request has something that several cases cannot share.
+func (r *request) isForOneCase() bool {
+	for key := range r.input {
+		isShared := key == Reason || key == Officer || key == Unit || strings.HasPrefix(key, casefile.UnitPrefix)
+		isTermOfRuling := r.cmd.Event == Rule && isRulingValue(key) && key != casefile.RulingRevoke
+		if !isShared && !isTermOfRuling {
 			return true
 		}
 	}
-
-	hasDocuments := len(c.Documents) > 0 || len(c.Lacks) > 0 || len(c.ExtraDocuments) > 0
-	namesPartOfCase := c.Answer != 0 || c.Finding != "" || c.Field != "" || len(c.Amounts) > 0
-	return hasDocuments || namesPartOfCase || c.Base != "" || c.InTx != nil
+	return r.cmd.Finding != "" || r.cmd.Base != "" || r.cmd.InTx != nil
 }
 
 // concernsOneCase reports whether an error rejects one command for certain, and says nothing about the next case.

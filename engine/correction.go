@@ -13,7 +13,7 @@ import (
 // request if the two are not duplicates. Only the later of two is voided, so that the earlier receipt and its due
 // date stay.
 func (x executor) findOriginal(ctx context.Context, req *request) error {
-	ref := strings.TrimSpace(req.cmd.Values[DuplicateOf])
+	ref := strings.TrimSpace(req.input.Text(DuplicateOf))
 	if ref == "" {
 		return nil
 	}
@@ -79,6 +79,7 @@ func (x executor) findOriginal(ctx context.Context, req *request) error {
 		Event:  Void,
 		State:  duplicate.State,
 		Names:  []string{DuplicateOf},
+		Fields: []casefile.FieldError{{Key: DuplicateOf, Problem: casefile.Invalid, Reason: why}},
 		Reason: why,
 	})
 }

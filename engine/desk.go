@@ -90,7 +90,7 @@ func (x executor) checkOtherDesk(ctx context.Context, req *request, m *procedure
 	cmd := &req.cmd
 	isMove := cmd.Event == "" || cmd.Event == casefile.EventOpen || m.Event(cmd.Event) != nil
 	standsInForOfficer := cmd.For != "" && cmd.For != Applicant
-	namesOfficer := cmd.Officer != "" || standsInForOfficer
+	namesOfficer := req.input.Has(Officer) || standsInForOfficer
 	statesTime := req.opening != nil && req.opening.Received != ""
 	hasKey := req.opening != nil && req.opening.Key != ""
 

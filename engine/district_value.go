@@ -16,7 +16,7 @@ func (r *request) readDistricts(
 	ctx context.Context, x executor, machine *procedure.Machine, file *casefile.Case,
 ) (err error) {
 	r.classes = nil // an earlier attempt to commit may have set them
-	r.districtFaults, err = x.Districts.DistrictFaults(ctx, r.key.District, machine, r.cmd.Values)
+	r.districtFaults, err = x.Districts.DistrictFaults(ctx, r.key.District, machine, r.input)
 	if err != nil {
 		return err
 	}
@@ -24,7 +24,7 @@ func (r *request) readDistricts(
 		return nil
 	}
 
-	place := casefile.ForeignPlace(machine, file, r.cmd.Event, strings.TrimSpace(r.cmd.Values[procedure.Place]))
+	place := casefile.ForeignPlace(machine, file, r.cmd.Event, strings.TrimSpace(r.input.Text(procedure.Place)))
 	if place == "" {
 		return nil
 	}

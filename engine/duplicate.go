@@ -131,8 +131,8 @@ func hasAnyScan(private, scans []store.PrivateValue) bool {
 
 // scans returns the search values of the files of an opening.
 func (r *request) scans() (wanted []store.PrivateValue) {
-	for name, ids := range r.cmd.Documents {
-		files, _ := parseAttachment(ids) // the opening itself reports a malformed one
+	for name, value := range r.input {
+		files, _ := filesOf(value) // any other value has none
 		wanted = append(wanted, record.ScanSearchValues(name, files)...)
 	}
 	return wanted

@@ -198,7 +198,7 @@ func TestExtendToADate(t *testing.T) {
 			t.Errorf("to %s: %v", date, err)
 		}
 	}
-	if _, err := c.Do(t.Context(), id, Extension("legal", "11/3/2026")); !errors.Is(err, engine.ErrInvalid) {
+	if _, err := c.Do(t.Context(), id, Extension("legal", "11/3/2026")); RefusalCode(err) != "needs" {
 		t.Errorf("a program writes the day first: %v", err)
 	}
 	typed := Extension("legal", "11/3/2026")

@@ -37,13 +37,8 @@ func (x executor) erase(ctx context.Context, req *request) (Result, error) {
 
 	result, err := x.execute(ctx, req)
 	if err != nil {
-		// If the command named nothing that can be erased, its refusal lists what can. A missing reason has the same
-		// code, but then req.erase is not empty.
-		refused, isRefusal := errors.AsType[*RefusedError](err)
-		matchedNothing := isRefusal && refused.Refusal.Code == casefile.CodeNeeds && len(req.erase) == 0
-		if matchedNothing && len(erasable) > 0 {
-			refused.Refusal.Reason = i18n.T("%v; remaining: %v", refused.Refusal.Reason, erasable.List(len(erasable)))
-			refused.Detail.Reason = refused.Refusal.Reason.In(x.Lang)
+		if refused, isRefusal := errors.AsType[*RefusedError](err); isRefusal && len(req.erase) == 0 {
+			req.explainNothingErased(refused, erasable)
 		}
 		return result, err
 	}
@@ -51,6 +46,25 @@ func (x executor) erase(ctx context.Context, req *request) (Result, error) {
 	// If this is interrupted, the background work completes it when it delivers the entry.
 	err = x.Node.Cases.Erase(ctx, req.key, &result.Entry)
 	return result, errmap.Wrap(err)
+}
+
+// explainNothingErased completes the refusal of an erasure that has selected no value, if that is why it was refused.
+// The decision knows neither whether the command named anything, nor what could be erased.
+func (r *request) explainNothingErased(refused *RefusedError, erasable match.Candidates) {
+	refusal := refused.Refusal
+	i := slices.IndexFunc(refusal.Fields, func(bad casefile.FieldError) bool { return bad.Key == Field })
+	if i < 0 {
+		return
+	}
+
+	if !r.input.Has(Field) {
+		refusal.Fields[i].Problem = casefile.Missing
+		refused.Fields[i].Code = casefile.Missing
+	}
+	if len(erasable) > 0 {
+		refusal.Reason = i18n.T("%v; remaining: %v", refusal.Reason, erasable.List(len(erasable)))
+		refused.Detail.Reason = refusal.Reason.In(r.lang)
+	}
 }
 
 // eraseExternal erases the applicant's name and telephone number from all lists of an external case, including lists
@@ -75,12 +89,12 @@ func (x executor) eraseExternal(ctx context.Context, ref string, req *request) (
 	var erasable match.Candidates
 	erasable.Add(Applicant, false, i18n.T("Applicant"))
 	erasable.Add(procedure.Phone, false, i18n.T("Telephone"))
-	if _, err := erasable.Find("", req.cmd.Field); err != nil {
+	if _, err := erasable.Find("", req.input.Text(Field)); err != nil {
 		return Result{}, errs.New(ErrInvalid, "an external case has only the personal values «applicant» and «phone»")
 	}
 
 	// The reason is kept in the register, and no decision of a journal checks it, so its limits are checked here.
-	reason := req.cmd.Values[Reason]
+	reason := req.input.Text(Reason)
 	if strings.TrimSpace(reason) == "" || utf8.RuneCountInString(reason) > 300 {
 		return Result{}, errs.New(ErrInvalid, "an erasure needs a reason of up to 300 characters")
 	}
@@ -109,7 +123,7 @@ func (x executor) eraseExternal(ctx context.Context, ref string, req *request) (
 	return result, err
 }
 
-// selectErased sets req.erase to the stored values that Command.Field names. It returns everything that
+// selectErased sets req.erase to the stored values that the input [Field] names. It returns everything that
 // could be erased.
 func (x executor) selectErased(ctx context.Context, req *request, described *presenter.Case) (match.Candidates, error) {
 	private, err := store.PrivateOf(ctx, x.Store, req.key.District, req.key.Case)
@@ -121,7 +135,7 @@ func (x executor) selectErased(ctx context.Context, req *request, described *pre
 	erasable := erasableValues(described.Machine, private, nameField)
 
 	// The command may give a title instead of a name. If nothing is selected, the decision refuses the command.
-	field := req.cmd.Field
+	field := req.input.Text(Field)
 	if name, err := erasable.Find("", field); err == nil {
 		field = name
 	}

@@ -25,6 +25,3 @@ type Error = errs.Error
 // RefusedError reports that the procedure refused a command. Get it with errors.As, as a *RefusedError. Its field
 // Detail has the code, the reason and the events that would be allowed. [errs.RefusedError] describes the rest.
 type RefusedError = errs.RefusedError
-
-// FieldError is an element of RefusedError.Fields: one bad key of Command.Input. [errs.FieldError] describes it.
-type FieldError = errs.FieldError

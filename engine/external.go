@@ -81,7 +81,7 @@ func (x executor) remindExternal(ctx context.Context, ref string, req *request) 
 		return Result{}, x.Refused(found.District, code, refusal)
 	}
 	// A text could hold personal data, and unlike a case's reasons it could not be erased from the register.
-	if req.cmd.Values[Reason] != "" {
+	if req.input.Has(Reason) {
 		return Result{}, errs.New(ErrInvalid, "a reminder about an external case cannot have a text")
 	}
 

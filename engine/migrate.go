@@ -286,7 +286,7 @@ func (x *migrator) migrateCase(ctx context.Context, stored txn.StoredCase, by st
 
 // newRequest returns the request that migrates a case now.
 func (x *migrator) newRequest(ctx context.Context, by string, key store.Key) (*request, error) {
-	req, err := x.draftRequest(Command{Values: map[string]string{Reason: x.Reason}})
+	req, err := x.draftRequest(Command{Input: map[string]any{Reason: x.Reason}})
 	if err != nil {
 		return nil, err
 	}

@@ -31,6 +31,13 @@ import (
 // followed; it can only give the new case the finding refiled. A confidential case is never linked by name, nor is a
 // voided one when applicants file by themselves.
 //
+// # An incomplete application
+//
+// An officer may name documents of the opening in the input [Lacks], with a [Reason], instead of bringing them. The
+// case is then opened, and the same officer makes the supplement request of its first state, which issues the written
+// request. If that would be refused, no case is opened. These are two commands, and a retry completes the second if it
+// was interrupted. The case cannot go on without those documents, whoever hands them in.
+//
 // # Receiving for another district
 //
 // An officer may also open a case [Client.Within] another district that names the same province, if they have one of
@@ -119,10 +126,20 @@ func (c *Client) openCase(ctx context.Context, opening Opening) (Result, error) 
 	if opening.Received != "" {
 		execute = exec.openReceivedEarlier
 	}
+
+	// So is the request for the documents that an application lacks.
+	if err := req.tryRequestOfLacks(ctx, exec); err != nil {
+		return Result{}, err
+	}
 	result, err := execute(ctx, req)
 	if err != nil {
 		return Result{}, err
 	}
+	result, err = req.requestLacks(ctx, exec, result)
+	if err != nil {
+		return Result{}, err
+	}
+
 	result.opening = req // for Describe, which looks for likely duplicates
 	return result, nil
 }

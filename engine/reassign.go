@@ -144,7 +144,7 @@ func (c *Client) beginReassignment(
 func (c *Client) assignEach(
 	ctx context.Context, cases []view.ListedCase, officer string,
 ) ([]*view.RefusalDetail, error) {
-	batch := Batch{Command: Command{Event: Assign, Officer: officer}}
+	batch := Batch{Command: Command{Event: Assign, Input: map[string]any{Officer: officer}}}
 	for _, listed := range cases {
 		batch.Cases = append(batch.Cases, BatchCase{Ref: listed.ID, Base: listed.Base})
 	}
@@ -186,7 +186,8 @@ func (c *Client) tryAssignEach(
 		}
 
 		for i, subject := range subjects {
-			refusal, err := exec.tryCommand(ctx, subject, Command{Event: Assign, Officer: officer, Base: page[i].Base})
+			assignment := Command{Event: Assign, Input: map[string]any{Officer: officer}, Base: page[i].Base}
+			refusal, err := exec.tryCommand(ctx, subject, assignment)
 			if err != nil {
 				return nil, err
 			}

@@ -4,9 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/google/uuid"
@@ -16,15 +14,13 @@ import (
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/errmap"
-	"github.com/motcua/motcua/engine/internal/node/directory"
 	"github.com/motcua/motcua/engine/internal/node/txn"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
 
-// openReceivedEarlier opens a case and states its earlier receipt. These are two commands, and the
-// id of the second derives from the first, so that a retry completes what was interrupted.
+// openReceivedEarlier opens a case and states its earlier receipt. These are two commands.
 func (x executor) openReceivedEarlier(ctx context.Context, req *request) (Result, error) {
 	// No case is opened if its receipt would be refused.
 	receipt, err := x.tryReceipt(ctx, req)
@@ -41,13 +37,7 @@ func (x executor) openReceivedEarlier(ctx context.Context, req *request) (Result
 		return Result{}, err
 	}
 
-	// The result has the entry of the opening, but the case after both commands. A replay carries no case.
-	if stated.after != nil {
-		opened.after = stated.after
-		opened.head = stated.head
-		opened.machine = stated.machine
-	}
-	return opened, nil
+	return opened.followedBy(stated), nil
 }
 
 // addReceiptPreview adds to the option of an opening what its earlier receipt would do, or why
@@ -91,23 +81,10 @@ func (x executor) tryReceipt(ctx context.Context, req *request) (tried triedRece
 		return triedReceipt{}, err
 	}
 	state := described.Register
-	now := directory.AfterLastRecord(state, req.now)
-
-	// decide takes a copy of the request, because prepare changes it and the original may still be sent.
-	decide := func(trial request, before *casefile.Case) (*casefile.Case, error) {
-		trial.private = nil // prepare would append to the array that the copy shares with the original
-		cmd, err := trial.prepare(empty.Case, machine, empty.Calendar)
-		if err != nil {
-			return nil, err
-		}
-		var decision casefile.Decision
-		err = casefile.DecideIn(machine, state, state.Timeline, before, cmd, now, &decision)
-		return decision.After(), err
-	}
 
 	opening := *req
 	opening.cmd.Event = casefile.EventOpen // a request of Options need not name the event
-	described.File, err = decide(opening, empty.Case)
+	described.File, err = opening.tryInNewCase(empty, state, empty.Case)
 	if err != nil {
 		return tried, nil // the opening, or its form, says why
 	}
@@ -130,10 +107,9 @@ func (x executor) tryReceipt(ctx context.Context, req *request) (tried triedRece
 	// be refused before the case is opened.
 	refusal := options[0].Refusal
 	isDraft := req.id == uuid.Nil
-	lacksReason := strings.TrimSpace(receipt.cmd.Values[Reason]) == ""
-	lacksTime := strings.TrimSpace(receipt.cmd.Values[Stated]) == ""
-	if refusal == nil && !isDraft && (lacksReason || lacksTime) {
-		_, err := decide(receipt, described.File)
+	isComplete := receipt.input.Has(Reason) && receipt.input.Has(Stated)
+	if refusal == nil && !isDraft && !isComplete {
+		_, err := receipt.tryInNewCase(empty, state, described.File)
 		refusal, _ = errors.AsType[*casefile.Refusal](err) // any other error is left to the real command
 	}
 	if refusal != nil {
@@ -150,33 +126,16 @@ func (x executor) tryReceipt(ctx context.Context, req *request) (tried triedRece
 }
 
 // splitOffReceipt returns the request that states the earlier receipt of an opening. The reason goes with it, and
-// stays in the opening only if the procedure asks for one there.
+// stays in the opening only if that needs one too.
 func (r *request) splitOffReceipt(machine *procedure.Machine) *request {
-	receipt := &request{
-		cmd: Command{
-			Event:  ReceivedEarlier,
-			Actor:  r.cmd.Actor,
-			For:    r.cmd.For,
-			Values: map[string]string{Stated: r.opening.Received, Reason: r.cmd.Values[Reason]},
-		},
-		channel:  r.channel,
-		disabled: r.disabled,
-		id:       uuid.NewSHA1(r.id, []byte(ReceivedEarlier)),
-		now:      r.now,
-		key:      r.key,
-		random:   r.random,
-	}
-	if r.cmd.For == Applicant { // the desk files for the applicant, but vouches for the receipt itself
-		receipt.cmd.For = ""
-	}
+	given := r.input.Only(Reason).With(Stated, r.opening.Received)
 
-	// An opening refuses a value that it does not need. The map is cloned because it may be the caller's.
+	// An opening refuses a value that it does not need.
 	needsReason := slices.ContainsFunc(machine.Open.Needs, func(need procedure.Need) bool { return need.Name == Reason })
-	if !needsReason {
-		r.cmd.Values = maps.Clone(r.cmd.Values)
-		delete(r.cmd.Values, Reason)
+	if !needsReason && !r.input.Has(Lacks) {
+		r.input = r.input.Without(Reason)
 	}
-	return receipt
+	return r.followUp(ReceivedEarlier, ReceivedEarlier, given)
 }
 
 // registerIfVersionChanged returns the register of a district if it has ever changed or dropped its version of a
@@ -259,7 +218,7 @@ func (x executor) findReceiptVersions(ctx context.Context, req *request, file *c
 	case file.Pending != nil && file.Pending.Event == ReceivedEarlier:
 		stated = file.Pending.Stated
 	case req.cmd.Event == ReceivedEarlier: // prepare reports a time that cannot be read
-		stated, _ = calendar.ParseInstant(req.cmd.Values[Stated], state.LatestCalendar().Zone())
+		stated, _ = calendar.ParseInstant(req.input.Text(Stated), state.LatestCalendar().Zone())
 	}
 	if stated.IsZero() { // no earlier receipt is pending, and the command states none that can be read
 		return nil

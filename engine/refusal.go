@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"strconv"
+	"strings"
 
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
@@ -108,19 +109,23 @@ func (x executor) withUnseen(ctx context.Context, req *request, lastSeen int64, 
 func (x executor) useDisplayNames(ctx context.Context, req *request, refusal *casefile.Refusal) {
 	district := req.key.District
 
-	// If a command names a unit that is not allowed, the reason may quote that unit's title. Another district's desk
-	// must not be able to look units up in this way. If it named none, the reason stays, such as that it must choose.
-	namesUnit := req.cmd.Unit != "" || len(req.cmd.ChildUnits) > 0
-	if req.isFromOtherDesk() && refusal.Code == casefile.CodeNameTheUnit && namesUnit {
-		refusal.Reason = i18n.T("choose one of the units that the form offers")
-	}
-
 	// An applicant gets "…" in place of an officer's name. Anybody else gets the ids if the names cannot be read.
 	if x.Who.IsApplicant() {
 		refusal.UseDisplayNames(func(string) string { return "…" })
 		delete(refusal.Args, "officer")
 	} else if names, err := x.Districts.DisplayNames(ctx, district); err == nil {
 		refusal.UseDisplayNames(names.Officer)
+	}
+
+	// If a command names a unit that is not allowed, the reason may quote that unit's title. Another district's desk
+	// must not be able to look units up in this way. If it named none, the reason stays, such as that it must choose.
+	for i := range refusal.Fields {
+		bad := &refusal.Fields[i]
+		isUnit := bad.Key == Unit || strings.HasPrefix(bad.Key, casefile.UnitPrefix)
+		if req.isFromOtherDesk() && isUnit && bad.Problem == casefile.Invalid {
+			bad.Reason = i18n.T("choose one of the units that the form offers")
+			refusal.Reason = bad.Reason
+		}
 	}
 
 	// This refusal says that the district was merged into another. Its reason is written again with their titles.

@@ -3,9 +3,9 @@ package engine
 import (
 	"bytes"
 	"crypto/sha256"
-	"maps"
 	"slices"
 
+	"github.com/motcua/motcua/engine/internal/input"
 	"github.com/motcua/motcua/engine/internal/journal"
 	"github.com/motcua/motcua/engine/store"
 )
@@ -49,56 +49,40 @@ func (r *request) contentHash() [32]byte {
 	out.Text(2, cmd.Event)
 	out.Text(3, cmd.Actor)
 	out.Text(4, cmd.For)
-	out.Text(5, cmd.Unit)
-	out.Text(6, cmd.Officer)
-	writePairs(out, 7, cmd.ChildUnits)
-	writePairs(out, 8, cmd.Amounts)
-	writePairs(out, 9, cmd.Values)
-
-	// Lacks is a set, so a retry may list it in another order.
-	for _, name := range slices.Compact(slices.Sorted(slices.Values(cmd.Lacks))) {
-		out.Item(10, name)
+	for _, key := range r.input.Keys() {
+		writeInput(out, 5, key, r.input[key])
 	}
+	out.Text(6, cmd.Finding)
 
-	// A file counts by its content and its name, so a retry that has uploaded it again is the same command.
-	for _, name := range slices.Sorted(maps.Keys(cmd.Documents)) {
-		// A malformed document needs no error here: prepare rejects it before a digest is stored.
-		files, _ := parseAttachment(cmd.Documents[name])
-		documentStart := out.Begin(11)
-		out.Item(1, name)
-		for _, file := range files {
-			fileStart := out.Begin(2)
-			out.Hash(1, [32]byte(file.Digest))
-			out.Text(2, file.Name)
-			out.End(fileStart)
-		}
-		out.End(documentStart)
-	}
-
-	// The fields of an opening are written in two places, to keep the tags in ascending order.
 	if opening != nil {
-		out.Text(12, opening.Procedure)
-		out.Text(13, opening.Follows)
-		out.Text(14, opening.Applicant)
+		out.Text(7, opening.Procedure)
+		out.Text(8, opening.Follows)
+		out.Text(9, opening.Applicant)
+		out.Text(10, opening.Received)
 	}
-	out.Text(15, cmd.Finding)
-	if opening != nil {
-		out.Text(16, opening.Received)
-	}
-	out.Uint(17, uint64(cmd.Answer))
-	for _, description := range cmd.ExtraDocuments {
-		out.Item(18, description)
-	}
-
 	return sha256.Sum256(out.Bytes())
 }
 
-// writePairs writes a map as a list of pairs, sorted by key.
-func writePairs(w *journal.Writer, tag uint64, m map[string]string) {
-	for _, name := range slices.Sorted(maps.Keys(m)) {
-		pair := w.Begin(tag)
-		w.Item(1, name)
-		w.Item(2, m[name])
-		w.End(pair)
+// writeInput writes one key of an input with its value. It needs no procedure, so a retry has the same digest after the
+// case has migrated.
+func writeInput(out *journal.Writer, tag uint64, key string, value input.Value) {
+	start := out.Begin(tag)
+	defer out.End(start)
+	out.Item(1, key)
+
+	// A file counts by its content and its name, so a retry that has uploaded it again is the same command.
+	files, _ := filesOf(value)
+	for _, file := range files {
+		fileStart := out.Begin(2)
+		out.Hash(1, [32]byte(file.Digest))
+		out.Text(2, file.Name)
+		out.End(fileStart)
+	}
+	if len(files) > 0 {
+		return
+	}
+
+	for _, text := range value.Texts {
+		out.Item(3, text)
 	}
 }

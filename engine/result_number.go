@@ -25,7 +25,7 @@ func (x executor) findNumberHolder(
 ) error {
 	req.numberTakenBy = "" // an earlier attempt to commit may have set it
 
-	number := record.NormalResultNumber(req.cmd.Values[procedure.ResultNumber])
+	number := record.NormalResultNumber(req.input.Text(procedure.ResultNumber))
 	// The head who confirms a correction is warned as its requester was. A request for forms may name no event.
 	mayConfirm := file.Pending != nil && (req.cmd.Event == Confirm || req.cmd.Event == "")
 	if number == "" && mayConfirm {

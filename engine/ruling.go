@@ -10,23 +10,24 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/account"
+	"github.com/motcua/motcua/engine/internal/input"
 	"github.com/motcua/motcua/engine/internal/node/txn"
 	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/view"
 )
 
-// rulingValues are the keys in Command.Values that [Rule] takes besides the Reason.
+// rulingValues are the keys in Command.Input that [Rule] takes besides the Reason.
 var rulingValues = []string{
 	casefile.RulingFrom, casefile.RulingTo, casefile.RulingHeldBy, casefile.RulingCharge, casefile.RulingRevoke,
 }
 
-// isRulingValue reports whether a key in Command.Values is one of rulingValues.
+// isRulingValue reports whether a key in Command.Input is one of rulingValues.
 func isRulingValue(name string) bool { return slices.Contains(rulingValues, name) }
 
 // parseRuling converts the values of [Rule]. One that cannot be read is no error here: the decision refuses it.
-func parseRuling(values map[string]string, zone calendar.Zone) *casefile.RulingRequest {
+func parseRuling(values input.Input, zone calendar.Zone) *casefile.RulingRequest {
 	request := &casefile.RulingRequest{}
-	valueOf := func(name string) string { return strings.TrimSpace(values[name]) }
+	valueOf := func(name string) string { return strings.TrimSpace(values.Text(name)) }
 	timeOf := func(name string) time.Time {
 		// An empty value is absent, not unreadable. A revocation takes no period, and the decision asks for a time that
 		// a ruling lacks.
@@ -107,7 +108,7 @@ func addRulingPreview(req *request, subject *presenter.Case, options []view.Opti
 	isMissing := func(field view.FormField) bool { return field.Required && !field.IsGiven }
 	for i := range options {
 		if option := &options[i]; option.Possible && !slices.ContainsFunc(option.Form, isMissing) {
-			request := parseRuling(req.cmd.Values, subject.Calendar().Zone())
+			request := parseRuling(req.input, subject.Calendar().Zone())
 			option.Preview = subject.RulingPreview(&request.Ruling)
 		}
 	}

@@ -8,7 +8,6 @@ import (
 	"io"
 	"iter"
 	"slices"
-	"strings"
 
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
@@ -74,7 +73,7 @@ func (e *Engine) Supply(
 	applicant := e.core.Operator().ConfinedTo(supplied.File.District).In(lang)
 	applicant.Who.Channel = casefile.ChannelReceipt
 	// Without a base from the applicant, that of the case as read above catches a change made during the upload.
-	cmd := Command{Event: move.Event, Actor: Applicant, Base: cmp.Or(base, supplied.Base()), Documents: documents}
+	cmd := Command{Event: move.Event, Actor: Applicant, Base: cmp.Or(base, supplied.Base()), Input: documents}
 	if _, err := e.newClient(applicant).Do(ctx, supplied.File.ID, cmd); err != nil {
 		// A descendant's refusal describes that case, which the applicant may not see.
 		if _, isRefused := errors.AsType[*RefusedError](err); isRefused && supplied != root {
@@ -88,12 +87,12 @@ func (e *Engine) Supply(
 	return e.Receipt(ctx, number, code, lang)
 }
 
-// receiveDocuments stores the files of [Engine.Supply], and returns them as Command.Documents. Each file must be for a
+// receiveDocuments stores the files of [Engine.Supply], and returns them as Command.Input. Each file must be for a
 // wanted document, and each wanted document must get a file, because a single move answers the whole request.
 func (e *Engine) receiveDocuments(
 	ctx context.Context, sender string, wanted []view.Choice, files iter.Seq2[Upload, error],
-) (map[string]string, error) {
-	documents := map[string]string{}
+) (map[string]any, error) {
+	documents := map[string]any{}
 	count := 0
 	for file, err := range files {
 		if err != nil {
@@ -111,12 +110,12 @@ func (e *Engine) receiveDocuments(
 		if err != nil {
 			return nil, err
 		}
-		// The files of one document form a comma-separated list.
-		documents[file.Document] = strings.TrimPrefix(documents[file.Document]+","+stored.ID, ",")
+		earlier, _ := documents[file.Document].([]string)
+		documents[file.Document] = append(earlier, stored.ID)
 	}
 
 	for _, document := range wanted {
-		if documents[document.Value] == "" {
+		if documents[document.Value] == nil {
 			return nil, errs.New(ErrInvalid, "there is no file for «%s»; all documents must be sent together", document.Title)
 		}
 	}

@@ -7,8 +7,6 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/procedure"
@@ -69,23 +67,4 @@ func faultOf(f *procedure.Field, text string, local calendar.Zone) i18n.Text {
 		}
 	}
 	return i18n.Text{}
-}
-
-// requestChange converts the values of [AskRequest], [ExtendRequest] or [RecallRequest].
-func (r *request) requestChange(zone calendar.Zone) (casefile.RequestChange, error) {
-	change := casefile.RequestChange{Name: strings.TrimSpace(r.cmd.Values[casefile.RequestName]), Unit: r.cmd.Unit}
-	due := strings.TrimSpace(r.cmd.Values[casefile.RequestDue])
-	if due == "" {
-		return change, nil
-	}
-
-	if date, ok := r.readTyped(procedure.Date, due, zone); ok && r.cmd.Typed {
-		due = date
-	}
-	date, ok := calendar.ParseDate(due)
-	if !ok {
-		return change, errs.New(ErrInvalid, "the due date cannot be read").WithHint("write it like 2026-04-30")
-	}
-	change.Due = date
-	return change, nil
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/motcua/motcua/adapters/httpapi/internal/wire"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -224,7 +225,7 @@ func (c *call) takesInput() bool {
 var keyPattern = regexp.MustCompile(`^[a-z][a-z0-9_-]{0,63}$`)
 
 // redactFieldError converts an error in one input of a command, and removes the caller's values from it.
-func (c *call) redactFieldError(fault engine.FieldError, machine *procedure.Machine) wire.InvalidInput {
+func (c *call) redactFieldError(fault errs.FieldError, machine *procedure.Machine) wire.InvalidInput {
 	detail, _ := c.redact(fault.Detail, machine)
 	invalid := wire.InvalidInput{Field: "…", Place: inputPlace, Code: string(fault.Code), Detail: detail}
 

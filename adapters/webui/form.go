@@ -10,6 +10,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -91,7 +92,7 @@ func (f *moveForm) Extras() []formField {
 }
 
 // markBadFields shows at each field what a refusal says about it.
-func (f *moveForm) markBadFields(bad []engine.FieldError) {
+func (f *moveForm) markBadFields(bad []errs.FieldError) {
 	for _, problem := range bad {
 		if field := f.field(problem.Field); field != nil {
 			field.Problem = sentence(problem.Detail)

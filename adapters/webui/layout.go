@@ -8,8 +8,8 @@ import (
 
 	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/adapters/render"
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/auth"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -169,5 +169,5 @@ type banner struct {
 	// ReceiptURL is set if the action has issued a receipt, or corrected a case that has one.
 	ReceiptURL string
 	// badFields are the inputs that a refusal names, for a page that builds its form anew.
-	badFields []engine.FieldError
+	badFields []errs.FieldError
 }

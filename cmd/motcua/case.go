@@ -143,5 +143,5 @@ func (s *session) warnIfResultIsPast(ctx context.Context, result *engine.Result)
 type refusedCommand struct {
 	Error view.RefusalDetail `json:"error"`
 	// Errors lists every bad input, as a problem of the HTTP API does.
-	Errors []engine.FieldError `json:"errors,omitempty"`
+	Errors []errs.FieldError `json:"errors,omitempty"`
 }

@@ -12,7 +12,7 @@ import (
 // builtin describes a command that no procedure declares. None of these commands enters a state.
 //
 // A command is decided by check, authorise, checkReceiver and take, in this order. The first refusal is the one
-// that a user sees.
+// that a user sees, except that those about input are joined.
 type builtin struct {
 	event string
 	title i18n.Text
@@ -259,54 +259,59 @@ func (d *decider) decideBuiltin(now time.Time) error {
 	if err != nil {
 		return err
 	}
+	var badReceiver error
 	if row.checkReceiver != nil {
-		if err := row.checkReceiver(d, now); err != nil {
-			return err
-		}
+		badReceiver = row.checkReceiver(d, now)
 	}
 
 	e := d.draft(now, Noted) // row.take sets the real kind
 	d.stampCommand(e, whom)
-	if err := d.takeBuiltin(row, e); err != nil {
+	if err := d.takeBuiltin(row, e, badReceiver); err != nil {
 		d.drop()
 		return err
 	}
 	return nil
 }
 
-// takeBuiltin checks the input of a built-in command, completes its draft and emits it.
-func (d *decider) takeBuiltin(b *builtin, e *Entry) error {
-	if !b.hasOwnInput {
-		if err := d.checkBuiltinInput(b, e); err != nil {
-			return err
+// takeBuiltin checks the input of a built-in command, completes its draft and emits it. badReceiver is the result of
+// its checkReceiver.
+func (d *decider) takeBuiltin(b *builtin, e *Entry, badReceiver error) error {
+	if b.hasOwnInput { // such a command has no receiver
+		return b.take(d, e)
+	}
+
+	refused := joinRefusals(badReceiver, d.checkBuiltinInput(b, e))
+	if refused == nil {
+		return b.take(d, e)
+	}
+
+	// Without a checkReceiver, take checks whom or what the command is about, such as the period of a ruling. It is
+	// tried on a copy of the case, so that the refusal lists those inputs too. Any other failure means nothing, because
+	// the draft is incomplete.
+	if b.checkReceiver == nil {
+		trial := d.fork()
+		draft := trial.draft(e.At, e.Kind)
+		trial.stampCommand(draft, e.For)
+		if err := b.take(trial, draft); isRefusal(err) {
+			return joinRefusals(refused, err)
 		}
 	}
-	return b.take(d, e)
+	return refused
 }
 
 // checkBuiltinInput copies the command's input into the draft. The command may carry only a reason and what it needs.
 func (d *decider) checkBuiltinInput(b *builtin, e *Entry) error {
-	if err := d.copyInput(e); err != nil {
-		return err
-	}
-
-	for _, name := range d.inputNames(e) {
-		if name != procedure.NeedReason && !hasNeed(b.needs, name) {
-			return d.refuseUnwanted(textNotNeeded(d.titleOf(name)), name)
-		}
-	}
-	if err := d.checkExtendsNoClock(); err != nil {
-		return err
-	}
-	return d.checkRequired(b.needs)
+	accepts := func(name string) bool { return name == procedure.NeedReason || hasNeed(b.needs, name) }
+	unwanted := d.checkAccepted(accepts, textNotNeeded)
+	invalid := d.copyInput(e)
+	return joinRefusals(unwanted, invalid, d.checkExtendsNoClock(), d.checkRequired(b.needs))
 }
 
 // checkExtendsNoClock refuses a command that carries an amount for a clock. Only a declared move can extend one, and
 // only EventCorrect can correct that.
-func (d *decider) checkExtendsNoClock() error {
-	if len(d.cmd.Amounts) == 0 {
-		return nil
+func (d *decider) checkExtendsNoClock() (refused error) {
+	for _, amount := range d.cmd.Amounts {
+		refused = joinRefusals(refused, d.refuseAmount(textBadAmount(d.titleOf(amount.Clock), nil), amount.Clock))
 	}
-	clock := d.cmd.Amounts[0].Clock
-	return d.refuse(CodeClock, textBadAmount(d.titleOf(clock), nil), clock)
+	return refused
 }

@@ -80,7 +80,7 @@ func (d *decider) draftExtensions(e *Entry) error {
 	for _, amount := range d.cmd.Amounts {
 		granted, rule := correctableExtension(d.m, d.c, amount.Clock)
 		if rule == nil {
-			return d.refuse(CodeClock, textNoExtension(d.timerTitle(amount.Clock)), amount.Clock)
+			return d.refuseAmount(textNoExtension(d.timerTitle(amount.Clock)), amount.Clock)
 		}
 
 		corrected := CorrectedExtension{Timer: amount.Clock, Entry: granted.seq, Old: granted.added, New: amount.Limit}
@@ -134,7 +134,8 @@ func (d *decider) correctExtension(draft *Entry, corrected CorrectedExtension) e
 		return d.refuse(CodeClock, textExtensionOutdated(title), name)
 	}
 	if corrected.New == granted.added {
-		return withArg(d.refuse(CodeNeeds, textUnchanged(title), name), "problem", "unchanged")
+		refusal := withArg(d.refuse(CodeNeeds, textUnchanged(title), name), "problem", "unchanged")
+		return blame(refusal, ExtendPrefix+name, Invalid)
 	}
 
 	timer, err := d.withoutGain(d.c.Timer(name), granted)

@@ -321,6 +321,7 @@ func (c *codec) opening(field **Opening) {
 	str(c, 19, &opening.AtDesk)
 	officerIDs(c, 20, &opening.Askers)
 	c.limit(21, &opening.Limit)
+	strs(c, 22, &opening.Lacks)
 }
 
 func (c *codec) question(q *Question) {

@@ -82,7 +82,7 @@ func (d *decider) assignHolder(named string) error {
 	if to.Final() {
 		d.plan.holder = Holder{}
 		if named != "" {
-			return d.refuse(CodeNameTheUnit, textNoUnit)
+			return d.refuseUnit(UnitName)
 		}
 		return nil
 	}
@@ -100,7 +100,7 @@ func (d *decider) assignHolder(named string) error {
 	if !office.IsZero() && !slices.Contains(bound, last) && len(bound) > 0 {
 		last = bound[0] // the unit only follows up, so nobody has to choose it
 	}
-	unit, err := d.pickUnit(bound, named, last, to.Owner)
+	unit, err := d.pickUnit(UnitName, bound, named, last, to.Owner)
 	if err != nil {
 		return err
 	}
@@ -117,8 +117,8 @@ func (d *decider) assignHolder(named string) error {
 
 // pickUnit chooses among the units bound to a role, and refuses a named unit that is not one of them. It picks the only
 // one, else the named unit, else the unit that last held the case in that role if it is still bound, else, if no person
-// is there to choose, the first. A person is asked to name one instead.
-func (d *decider) pickUnit(bound []string, named, last, role string) (string, error) {
+// is there to choose, the first. A person is asked to name one instead, under the given key.
+func (d *decider) pickUnit(key string, bound []string, named, last, role string) (string, error) {
 	title := d.m.Role(role).Title
 	refuse := func(reason i18n.Text) error {
 		return withArg(d.refuse(CodeNameTheUnit, reason, bound...), "role", role)
@@ -128,7 +128,7 @@ func (d *decider) pickUnit(bound []string, named, last, role string) (string, er
 	case len(bound) == 0:
 		return "", refuse(textUnbound(title))
 	case named != "" && !slices.Contains(bound, named):
-		return "", refuse(textNotBound(d.unitTitle(named), title))
+		return "", blame(refuse(textNotBound(d.unitTitle(named), title)), key, Invalid)
 	case len(bound) == 1:
 		return bound[0], nil
 	case named != "":
@@ -138,7 +138,7 @@ func (d *decider) pickUnit(bound []string, named, last, role string) (string, er
 	case d.plan.isAutomatic:
 		return bound[0], nil
 	}
-	return "", refuse(textNameOne(title))
+	return "", blame(refuse(textNameOne(title)), key, Missing)
 }
 
 // lastUnit returns the unit that last held the case in a role, or "".

@@ -133,7 +133,7 @@ func (d *decider) officeIn(state *procedure.State) Office {
 func (d *decider) addressOf(declared *procedure.Child) (district, unit string, err error) {
 	hasUnits := len(d.unitsToAsk(declared)) > 0
 	if declared.IsRequest() && !hasUnits && d.namedChildUnit(declared.Name) != "" {
-		return "", "", d.refuse(CodeNameTheUnit, textNoUnit)
+		return "", "", d.refuseUnit(UnitPrefix + declared.Name)
 	}
 
 	switch {
@@ -171,7 +171,7 @@ func (d *decider) requestSteps(entry *Entry, state *procedure.State) error {
 	if d.m.Confidential {
 		// The choice of a unit is recorded only in a request, so an audit could not decide the entry again.
 		if d.namedChildUnit(state.Name) != "" {
-			return d.refuse(CodeNameTheUnit, textNoUnit)
+			return d.refuseUnit(UnitPrefix + state.Name)
 		}
 		return nil
 	}

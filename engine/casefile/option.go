@@ -207,7 +207,7 @@ func (d *decider) authoriseOption(o *Option, now time.Time) (err error) {
 		return err
 	}
 
-	o.For, err = d.authorise(o.By, now)
+	o.For, err = d.authoriseMove(o.Move, now)
 	if err != nil {
 		return err
 	}

@@ -72,10 +72,10 @@ func (d *decider) beginRequestChange(e *Entry) error {
 	d.setFacts(nil, "", e.At)
 
 	if e.Request.Name == "" {
-		return withArg(d.refuse(CodeNeeds, textMissing(labelRequest), RequestName), "problem", "missing")
+		return withProblem(d.refuse(CodeNeeds, textMissing(labelRequest), RequestName), Missing)
 	}
 	if e.Request.Unit != "" && e.Event != EventRequestAsk {
-		return d.refuse(CodeNameTheUnit, textNoUnit)
+		return d.refuseUnit(UnitName)
 	}
 	return nil
 }
@@ -183,7 +183,7 @@ func (d *decider) askAdvice(draft *Entry) error {
 	case d.m.Advisory() == nil:
 		return d.refuse(CodeNotYours, textNoAdviceInRequest)
 	case draft.Request.Unit != "":
-		return d.refuse(CodeNameTheUnit, textNoUnit)
+		return d.refuseUnit(UnitName)
 	}
 
 	due, err := d.laterDue(draft.Request.Due, draft.At)
@@ -246,7 +246,7 @@ func (d *decider) adviceName(district, unit string) string {
 // cover, or that is not later than an instant.
 func (d *decider) laterDue(date calendar.Date, than time.Time) (time.Time, error) {
 	if date == 0 {
-		return time.Time{}, withArg(d.refuse(CodeNeeds, textMissing(labelRequestDue), RequestDue), "problem", "missing")
+		return time.Time{}, withProblem(d.refuse(CodeNeeds, textMissing(labelRequestDue), RequestDue), Missing)
 	}
 
 	due, err := ignoreRange(d.cal.CloseOf(date.Civil()))
@@ -254,10 +254,10 @@ func (d *decider) laterDue(date calendar.Date, than time.Time) (time.Time, error
 		return time.Time{}, err
 	}
 	if due.IsZero() {
-		return time.Time{}, d.refuse(CodeClock, textDateOutsideCalendar, RequestDue)
+		return time.Time{}, blame(d.refuse(CodeClock, textDateOutsideCalendar, RequestDue), RequestDue, Invalid)
 	}
 	if !due.After(than) {
-		return time.Time{}, d.refuse(CodeClock, textDateNotLater(d.minute(than)), RequestDue)
+		return time.Time{}, blame(d.refuse(CodeClock, textDateNotLater(d.minute(than)), RequestDue), RequestDue, Invalid)
 	}
 	return due, nil
 }

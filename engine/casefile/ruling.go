@@ -151,21 +151,27 @@ func (d *decider) checkReadable(request *RulingRequest) error {
 
 // checkTerms refuses a ruling unless it has a past period, and the district knows its officer and its unit.
 func (d *decider) checkTerms(ruling *Ruling, now time.Time) error {
-	switch {
-	case ruling.From.IsZero():
-		return d.refuseMissing(RulingFrom)
-	case ruling.To.IsZero():
-		return d.refuseMissing(RulingTo)
-	case !ruling.From.Before(ruling.To):
-		return d.refuse(CodeNeeds, textEmptyPeriod, RulingTo)
-	case ruling.HeldBy != "" && !d.hasEverServed(ruling.HeldBy, now):
-		return d.refuse(CodeNeeds, i18n.T("the district has never had the officer «%s»", ruling.HeldBy), RulingHeldBy)
-	case ruling.Charge != "" && d.view.Unit(ruling.Charge) == nil:
-		return d.refuse(CodeNeeds, i18n.T("the district has no unit «%s» to charge", ruling.Charge), RulingCharge)
-	case ruling.To.After(now):
-		return d.refuse(CodeClock, textPeriodNotOver, RulingTo)
+	var badStart, badEnd, badOfficer, badUnit error
+	if ruling.From.IsZero() {
+		badStart = d.refuseMissing(RulingFrom)
 	}
-	return nil
+	switch {
+	case ruling.To.IsZero():
+		badEnd = d.refuseMissing(RulingTo)
+	case !ruling.From.Before(ruling.To):
+		badEnd = d.refuse(CodeNeeds, textEmptyPeriod, RulingTo)
+	case ruling.To.After(now):
+		badEnd = blame(d.refuse(CodeClock, textPeriodNotOver, RulingTo), RulingTo, Invalid)
+	}
+
+	if ruling.HeldBy != "" && !d.hasEverServed(ruling.HeldBy, now) {
+		reason := i18n.T("the district has never had the officer «%s»", ruling.HeldBy)
+		badOfficer = d.refuse(CodeNeeds, reason, RulingHeldBy)
+	}
+	if ruling.Charge != "" && d.view.Unit(ruling.Charge) == nil {
+		badUnit = d.refuse(CodeNeeds, i18n.T("the district has no unit «%s» to charge", ruling.Charge), RulingCharge)
+	}
+	return joinRefusals(badStart, badEnd, badOfficer, badUnit)
 }
 
 // hasEverServed reports whether an officer has had a post in the district at some time before now.

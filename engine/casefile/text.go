@@ -226,8 +226,8 @@ func textUnreadable(f *procedure.Field) i18n.Text {
 	return i18n.T("«%s» must be %s", f.Title, f.Type.TypedText())
 }
 
-func textFault(f *procedure.Field, fault i18n.Text) i18n.Text {
-	return i18n.T("«%s»: %v", f.Title, fault)
+func textFault(title, fault i18n.Text) i18n.Text {
+	return i18n.T("«%s»: %v", title, fault)
 }
 
 func textNoDocument(m *procedure.Machine, name string) i18n.Text {

@@ -147,7 +147,7 @@ func TestAChildMayBeAnotherDistricts(t *testing.T) {
 	w.do(t, "2026-03-02 10:00", "dao take unit=north")
 	w.refused(t, "2026-03-02 11:00", "han consult", CodeNameTheUnit)
 	w.refused(t, "2026-03-02 11:00", "han consult unit.opinion=works", CodeNameTheUnit)
-	w.refused(t, "2026-03-02 11:00", "han consult unit.nobody=leaders", CodeNameTheUnit)
+	w.refused(t, "2026-03-02 11:00", "han consult unit.nobody=leaders", CodeNeeds) // the opinion lacks its unit too
 	e := w.do(t, "2026-03-02 11:00", "han consult unit.opinion=d2:works")
 	if o := e.ChildRequests[0]; o.District != "d2" || o.Unit != "works" || !o.InOtherDistrict {
 		t.Errorf("%+v", o)

@@ -101,7 +101,7 @@ func (d *decider) checkAssignee(now time.Time) error {
 	if back := BackAtWork(d.view, d.cal, officer, now); !back.IsZero() {
 		present := d.presentOfficers(now)
 		reason := textAway(officer, d.cal.Zone().Format(back, "{date} 15:04"), present)
-		return withUntil(d.refuseWithNames(CodeAway, reason, present...), back)
+		return blame(withUntil(d.refuseWithNames(CodeAway, reason, present...), back), OfficerName, Invalid)
 	}
 	return nil
 }
@@ -146,7 +146,12 @@ func (d *decider) planForward(time.Time) error {
 	if len(allowed) == 0 {
 		return d.refuse(CodeNoSuchMove, textNoReceiver)
 	}
-	return d.refuse(CodeNameTheUnit, textBadForward(d.unitTitle(unit)), allowed...)
+
+	refusal := d.refuse(CodeNameTheUnit, textBadForward(d.unitTitle(unit)), allowed...)
+	if unit == "" {
+		return blame(refusal, UnitName, Missing)
+	}
+	return blame(refusal, UnitName, Invalid)
 }
 
 // rolesToForwardTo returns the roles in which a unit may receive a forward in a state, the owner first.
@@ -340,14 +345,17 @@ func (d *decider) eraseForm(o *Option, refused error, _ time.Time) error {
 
 // erase completes and emits the draft of a person's command to erase personal values.
 func (d *decider) erase(e *Entry) error {
+	var nothingChosen, noReason error
 	if len(d.cmd.Documents) == 0 {
-		return d.refuse(CodeNeeds, textNoneToErase)
+		nothingChosen = blame(d.refuse(CodeNeeds, textNoneToErase), FieldName, Invalid)
 	}
-
 	inputs := d.cmd.Inputs
 	hasOnlyReason := len(inputs) == 1 && inputs[0].Name == procedure.NeedReason && !inputs[0].Commitment.IsZero()
 	if !hasOnlyReason {
-		return d.refuseMissing(procedure.NeedReason)
+		noReason = d.refuseMissing(procedure.NeedReason)
+	}
+	if err := joinRefusals(d.checkFaults(), nothingChosen, noReason); err != nil {
+		return err
 	}
 
 	e.Kind = Erased

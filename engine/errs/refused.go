@@ -17,7 +17,8 @@ type RefusedError struct {
 	// Detail is the refusal as a response, in the client's language. If somebody else changed the case first, it
 	// has the entries after engine.Command.Base.
 	Detail view.RefusalDetail
-	// Fields lists every bad input if the code is "needs", and is empty otherwise.
+	// Fields lists every bad input, sorted by key. If there are several, the code is "needs". A single one may have a
+	// more specific code, such as "past_date". It is empty if the refusal is about something else.
 	Fields []FieldError
 }
 

@@ -217,8 +217,8 @@ func isSlug(name, sep string) bool {
 func (c *compiler) checkNames() {
 	def := c.def
 
-	// The reserved names are keywords that may stand where a declared name does: visit in extends, reason and lacks in
-	// needs, and the keywords of by. A declared name that equalled one could not be told from it.
+	// The reserved names are keywords that may stand where a declared name does: visit in extends, and the
+	// keywords of by. A declared name that equalled one could not be told from it.
 	statesAndClocks := &namespace{compiler: c}
 	for _, state := range def.States {
 		statesAndClocks.declare("states."+state.Name, state.Name)
@@ -227,12 +227,20 @@ func (c *compiler) checkNames() {
 		statesAndClocks.declare("clocks."+clock.Name, clock.Name, VisitClock)
 	}
 
+	// Documents and fields are keys of a command's input, beside those that every procedure has.
 	needs := &namespace{compiler: c}
+	declareKey := func(path, name string) {
+		if IsReservedKey(name) {
+			c.fault("C10 key", path)
+			return
+		}
+		needs.declare(path, name)
+	}
 	for _, doc := range def.Documents {
-		needs.declare("documents."+doc.Name, doc.Name, NeedReason, NeedLacks)
+		declareKey("documents."+doc.Name, doc.Name)
 	}
 	for _, field := range def.Data {
-		needs.declare("data."+field.Name, field.Name, NeedReason, NeedLacks)
+		declareKey("data."+field.Name, field.Name)
 	}
 
 	classes := &namespace{compiler: c}

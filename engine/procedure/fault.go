@@ -70,6 +70,7 @@ var messages = map[string]i18n.Text{
 	"C08":              i18n.T("this state cannot be reached from open; connect or remove it"),
 	"C09":              i18n.T("a case can get stuck here; add a move that leads towards a final state and is always possible"),
 	"C10 reserved":     i18n.T("this name is reserved; choose another"),
+	"C10 key":          i18n.T("every command has an input of this name; rename the field or document"),
 	"C10 derived":      i18n.T("names with -- are reserved for requests; choose another"),
 	"C10":              i18n.T("this name is used twice; choose another"),
 	"C11":              i18n.T("this move leads to its own state; omit to if the case should stay"),

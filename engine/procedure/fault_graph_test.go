@@ -240,13 +240,13 @@ func TestFaultsOfChildren(t *testing.T) {
 		{"not in the catalogue", func(d *Definition) { child(d).Procedure = "nothing" }, `C34 states.consult.opens.fire [nothing]`},
 		{"itself", func(d *Definition) { child(d).Procedure = "house-permit" }, `C34 states.consult.opens.fire [house-permit]`},
 		{"its opening lacks something", func(d *Definition) { child(d).With = nil }, `C34 states.consult.opens.fire [consultation]`},
-		{"it is given what it does not take", func(d *Definition) { child(d).With = append(child(d).With, Pair{"answer", "area_note"}) }, `C34 states.consult.opens.fire [consultation]`},
+		{"it is given what it does not take", func(d *Definition) { child(d).With = append(child(d).With, Pair{"reply", "area_note"}) }, `C34 states.consult.opens.fire [consultation]`},
 		{"a paper for a fact", func(d *Definition) { child(d).With[0].From = "area_note" }, `
 C34 states.consult.opens.fire [consultation]
 C21 states.consult.opens.fire.with.question [area_note] [open → check → consult]`},
 		{"a number for a text", func(d *Definition) { child(d).Returns[0].To = "floors" }, `C34 states.consult.opens.fire [consultation]`},
 		{"a personal value into one that is not", func(d *Definition) { child(d).Returns[0].To = "owner_name" }, `C34 states.consult.opens.fire [consultation]`},
-		{"it returns what it has not", func(d *Definition) { child(d).Returns[0].From = "reply" }, `C34 states.consult.opens.fire [consultation]`},
+		{"it returns what it has not", func(d *Definition) { child(d).Returns[0].From = "verdict" }, `C34 states.consult.opens.fire [consultation]`},
 	})
 }
 

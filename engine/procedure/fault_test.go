@@ -95,6 +95,9 @@ C03 states.consult.opens.fire.returns.area_note [area_note]`},
 		{"a reserved field", func(d *Definition) { d.Documents[2].Name = "reason" }, `
 C10 documents.reason
 C03 states.draft.moves.submit.needs.1 [draft_result]`},
+		{"a key of every command", func(d *Definition) { d.Documents[2].Name = "unit" }, `
+C10 documents.unit
+C03 states.draft.moves.submit.needs.1 [draft_result]`},
 		{"a reserved role", func(d *Definition) { d.Roles = append(d.Roles, Named{"holder", t2("x")}) }, `C10 roles.holder`},
 		{"a reserved event", func(d *Definition) { d.moveDef("collect", "give_result").Event = "forward" }, `C10 states.collect.moves.forward`},
 		{"a notice to a child", func(d *Definition) { d.moveDef("collect", "give_result").Event = "parent_ended" }, `C10 states.collect.moves.parent_ended`},

@@ -121,6 +121,26 @@ const (
 	VisitClock  = "visit"     // in extends: the limit of the current visit
 )
 
+// Keys of a command's input that mean the same in every procedure, besides NeedReason and NeedLacks.
+const (
+	ItemsKey       = "items"        // documents that are requested in free text
+	UnitKey        = "unit"         // the unit that gets the case
+	OfficerKey     = "officer"      // the officer whom the command concerns
+	AnswerKey      = "answer"       // the answer that a leader reviews
+	FieldKey       = "field"        // what to erase, or the clock to extend
+	StatedKey      = "stated"       // a past time that the actor attests
+	DuplicateOfKey = "duplicate_of" // the case that a voided one duplicates
+)
+
+// IsReservedKey reports whether a word is a key of every command's input, and so cannot name a field or a document.
+func IsReservedKey(word string) bool {
+	switch word {
+	case NeedReason, NeedLacks, ItemsKey, UnitKey, OfficerKey, AnswerKey, FieldKey, StatedKey, DuplicateOfKey:
+		return true
+	}
+	return false
+}
+
 // ReissueEvent names the move that withdraws a wrong result before it is collected. A procedure declares it like any
 // other move, in the state that hands the result over. That state counts as settled although this move leads to more
 // work.

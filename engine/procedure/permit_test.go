@@ -95,7 +95,7 @@ func permit() *Definition {
 				}},
 			{Name: "consult", Owner: "appraiser", Duty: t2("Consult"), WaitsFor: WaitsForChild, Within: within("12 days"),
 				Opens: []ChildDef{{Name: "fire", Procedure: "consultation", At: "fire_police", When: "data.floors > 8",
-					With: []Pair{{"question", "application"}}, Returns: []Pair{{"area_note", "answer"}}}},
+					With: []Pair{{"question", "application"}}, Returns: []Pair{{"area_note", "reply"}}}},
 				Moves: []MoveDef{
 					{Event: "answered", Title: t2("Answered"), After: &Trigger{Kind: TriggerAllChildren}, To: "draft"},
 					{Event: "go_on", Title: t2("Go on"), After: &Trigger{Kind: TriggerLimit, Limit: lim("10 days")}, To: "draft"},
@@ -129,11 +129,11 @@ func consultation() *Definition {
 		Legal:     Legal{Basis: []string{"Điều 1"}},
 		Roles:     []Named{{"agency", t2("Agency")}},
 		Documents: []Document{{Name: "question", Title: t2("Question")}},
-		Data:      []Field{{Name: "answer", Type: String, Title: t2("Answer")}},
+		Data:      []Field{{Name: "reply", Type: String, Title: t2("Answer")}},
 		Open:      &MoveDef{Title: t2("Ask"), By: []string{"parent"}, Needs: needs("question"), To: "asked"},
 		States: []StateDef{
 			{Name: "asked", Owner: "agency", Duty: t2("Answer"), Within: within("12 days"), Moves: []MoveDef{
-				{Event: "answer", Title: t2("Answer"), Needs: needs("answer"), To: "answered"},
+				{Event: "answer", Title: t2("Answer"), Needs: needs("reply"), To: "answered"},
 				{Event: "object", Title: t2("Object"), Needs: needs("reason"), To: "objected"},
 				{Event: "withdraw", Title: t2("Withdraw"), By: []string{"parent"}, To: "withdrawn"},
 				{Event: "silence", Title: t2("Silence"), After: &Trigger{Kind: TriggerExpiry}, To: "answered"},

@@ -102,7 +102,7 @@ func classify(err error) (status int, message i18n.Text) {
 	message = translated.Text()
 	// A refusal also lists what the user can do instead.
 	if refused, ok := errors.AsType[*engine.RefusedError](err); ok {
-		hint := cmp.Or(hintForRefusal(refused.Refusal), hintFor(err))
+		hint := cmp.Or(hintForRefusal(refused), hintFor(err))
 		return status, view.WithAlternatives(withHint(message, "; ", hint), refused.Refusal)
 	}
 
@@ -144,18 +144,21 @@ func withHint(message i18n.Text, separator string, hint i18n.Text) i18n.Text {
 	return i18n.Join([]i18n.Text{message, hint}, separator)
 }
 
-// hintForRefusal names the flag for the officer or the answer that a built-in event lacks.
-func hintForRefusal(refusal *casefile.Refusal) i18n.Text {
-	// The refusal of a move or a correction names fields, and a field may be called "officer" too.
-	namesFields := casefile.BuiltinTitle(refusal.Event).IsZero() || casefile.IsCorrection(refusal.Event)
-	lacksSomething := refusal.Code == casefile.CodeNeeds && refusal.Args["problem"] != "not_accepted"
-	if namesFields || !lacksSomething {
-		return i18n.Text{}
-	}
+// hintForRefusal names the flag for the first bad input that has one of its own: a document that cannot be used, an
+// officer or an answer.
+func hintForRefusal(refused *engine.RefusedError) i18n.Text {
+	machine := refused.Detail.Machine
+	for _, bad := range refused.Fields {
+		isDocument := machine != nil && machine.Document(bad.Field) != nil
+		hasFlag := bad.Field == engine.Officer || bad.Field == engine.Answer
+		// A move works without an officer, so whoever names a wrong one has used the flag already.
+		isBuiltin := !casefile.BuiltinTitle(refused.Refusal.Event).IsZero()
 
-	for _, name := range refusal.Names {
-		if name == "officer" || name == "answer" {
-			return i18n.T("use --%s", name)
+		switch {
+		case isDocument && bad.Code == casefile.Invalid:
+			return i18n.T("attach it with --doc DOCUMENT=FILE")
+		case hasFlag && isBuiltin && refused.Refusal.Code == casefile.CodeNeeds && bad.Code != casefile.NotAccepted:
+			return i18n.T("use --%s", bad.Field)
 		}
 	}
 	return i18n.Text{}
@@ -189,8 +192,7 @@ func hintFor(err error) i18n.Text {
 		{noun == errs.NounTime, "correct the system clock or, if it is right, run motcua recover clock DATE TIME"},
 		// The user asked for a version of a calendar that no district has used. The JSON of a case shows such versions.
 		{noun == errs.NounCalendar, "see motcua case show --json"},
-		// The storage of attachments has failed. Other errors about a document, as when it was given as a field, are
-		// taken for a missing file.
+		// The storage of attachments has failed. Other errors about a document are taken for a missing file.
 		{isUnavailable && noun == errs.NounDocument, "check --attachments, and the disk or the bucket"},
 		{noun == errs.NounDocument, "attach it with --doc DOCUMENT=FILE"},
 		{noun == signin.NounToken, "see motcua token list"},

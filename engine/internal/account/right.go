@@ -112,7 +112,12 @@ func refuseRevocation(h *history.History, seq int64) *casefile.Refusal {
 	}
 
 	reason := i18n.T("that entry is no ruling, so it cannot be revoked")
-	return &casefile.Refusal{Code: casefile.CodeNeeds, Reason: reason, Names: []string{casefile.RulingRevoke}}
+	return &casefile.Refusal{
+		Code:   casefile.CodeNeeds,
+		Reason: reason,
+		Names:  []string{casefile.RulingRevoke},
+		Fields: []casefile.FieldError{{Key: casefile.RulingRevoke, Problem: casefile.Invalid, Reason: reason}},
+	}
 }
 
 // partiesUnder returns whose time a ruling covers, without any ruling and under those that stand, with repetitions.

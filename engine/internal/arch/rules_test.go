@@ -28,7 +28,7 @@ var layers = [][]string{
 	{"engine/internal/batch", "engine/internal/kv", "engine/internal/record", "engine/externallist"},
 	{"engine/auth", "engine/view", "procedures"},
 	{"engine/errs"},
-	{"engine/internal/match"},
+	{"engine/internal/input", "engine/internal/match"},
 
 	// one process
 	{"engine/internal/node/catalogue"},

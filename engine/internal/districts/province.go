@@ -9,6 +9,7 @@ import (
 
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/input"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -17,10 +18,10 @@ import (
 // a value must be "other" or a district of the province of the case, which is in the district own. Decide cannot check
 // that, because it reads no other district.
 func (svc *Service) DistrictFaults(
-	ctx context.Context, own string, machine *procedure.Machine, values map[string]string,
+	ctx context.Context, own string, machine *procedure.Machine, values input.Input,
 ) (faults map[string]i18n.Text, err error) {
 	for _, field := range machine.Fields {
-		value := strings.TrimSpace(values[field.Name])
+		value := strings.TrimSpace(values.Text(field.Name))
 		if field.Type != procedure.District || value == "" || value == procedure.OtherDistrict {
 			continue
 		}

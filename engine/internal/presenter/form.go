@@ -39,6 +39,10 @@ func (c *Case) form(option *casefile.Option, needs []procedure.Need) view.Form {
 // requestFields returns the fields in which documents are requested: lacks for the known ones, and a list that names
 // others in free text. If there is no known document to choose, that list takes the place of lacks.
 func (c *Case) requestFields(lacks view.FormField) []view.FormField {
+	if !c.File.Started() && casefile.MayOpenIncomplete(c.Machine) { // an application can lack only declared documents
+		return []view.FormField{lacks}
+	}
+
 	items := view.FormField{
 		Name:      casefile.ItemsName,
 		Title:     c.say("Other documents"),

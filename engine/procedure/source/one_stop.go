@@ -151,6 +151,7 @@ func (s *shortForm) expand() {
 	for i := range x.steps {
 		x.addRow(i)
 	}
+	x.askAtReception()
 	x.addRefusal()
 	x.addHandOvers(handOver)
 	x.addSupplements()
@@ -374,6 +375,26 @@ func (x *expansion) askForSupplement(i int) procedure.MoveDef {
 		AtMost: 1,
 		Issues: []procedure.IssuedDocument{procedure.SupplementRequest},
 		To:     wait,
+	}
+}
+
+// askAtReception offers the request for what is missing wherever an opening leads, so that the desk can record an
+// incomplete application: in the first step, and before it if the procedure is online. Both share one wait, after which
+// the case is in the first step. That step is left alone if it only waits, because nobody examines the case in it.
+func (x *expansion) askAtReception() {
+	first := &x.steps[0]
+	if first.waits() {
+		return
+	}
+
+	state := x.def.State(first.state.Name)
+	if !x.examines(0) {
+		state.Moves = append(state.Moves, x.askForSupplement(0))
+	}
+	if x.online {
+		isRequest := func(move procedure.MoveDef) bool { return move.Event == "request_supplement" }
+		arrived := x.def.State(arrivedState)
+		arrived.Moves = slices.Insert(arrived.Moves, 1, state.Moves[slices.IndexFunc(state.Moves, isRequest)])
 	}
 }
 

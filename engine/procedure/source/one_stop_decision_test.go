@@ -158,7 +158,7 @@ func TestTheMovesAroundTheDecidingStep(t *testing.T) {
 		want   string // each working state with its moves, but for the one that ends a row without issuing
 	}{
 		{[]string{"one_stop" + decides}, "s1 result ask refuse"},
-		{[]string{"one_stop", "officer" + decides}, "s1; s2 result back:s1 ask refuse"},
+		{[]string{"one_stop", "officer" + decides}, "s1 ask; s2 result back:s1 ask refuse"},
 		{[]string{"officer" + decides, "clerk"}, "s1 ask refuse; s2 result; seal_refusal by clerk"},
 		{[]string{"one_stop", "head", "signer" + decides}, "s1 ask propose; s2; s3 result back:s1; sign_refusal by signer back:s1"},
 		{
@@ -173,7 +173,7 @@ func TestTheMovesAroundTheDecidingStep(t *testing.T) {
 			[]string{"officer", "signer", "clerk", outside + decides, "signer@b"},
 			"s1 ask propose; s2 back:s1; s3; s4 result return:s1 refuse; s5; sign_refusal by signer back:s1; seal_refusal by clerk",
 		},
-		{[]string{"head", "officer", outside + decides}, "s1; s2 ask propose; s3 result return:s2 refuse; sign_refusal by head back:s2"},
+		{[]string{"head", "officer", outside + decides}, "s1 ask; s2 ask propose; s3 result return:s2 refuse; sign_refusal by head back:s2"},
 		{[]string{"officer", outside + decides}, "s1 ask refuse; s2 result return:s1 refuse"},
 	} {
 		var table, states []string

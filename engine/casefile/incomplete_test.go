@@ -1,0 +1,187 @@
+package casefile
+
+import (
+	"reflect"
+	"strings"
+	"testing"
+
+	"github.com/motcua/motcua/engine/i18n"
+)
+
+// kiosk is received by the desk, and examined in one of two units. Its move supplied does not list the lease.
+const kiosk = `
+language: 1
+procedure: kiosk
+version: 1
+title: Kiosk
+legal: {basis: [Law]}
+roles: {desk: Desk, expert: Expert, signer: Signer}
+documents: {form: Form, plan: Plan, lease: Lease, photo: Photo, draft: Draft}
+data:
+  area: {type: integer, title: Area}
+  opens_on: {type: date, title: Opening day}
+  promised: {type: date, title: New date}
+clocks:
+  legal: {title: Limit, basis: [Law], within: 5 working days, paused_in: [supplement]}
+open: {title: File, by: [desk, applicant], needs: [form, plan, lease, "photo?", area], issues: receipt, to: check}
+everywhere:
+  withdraw: {title: Withdraw, by: [applicant, desk], needs: ["plan?"], to: withdrawn}
+states:
+  check:
+    owner: expert
+    duty: Check
+    within: 2 working days
+    moves:
+      ask: {title: Ask, needs: [reason, lacks], issues: supplement_request, to: supplement}
+      later: {title: Later, needs: [reason, promised], issues: apology, extends: {legal: 2 working days}}
+      pass:
+        title: Pass
+        needs: [area, "draft?"]
+        choose: [{when: data.area > 10, needs: [opens_on], to: sign}, {to: sign}]
+  supplement:
+    owner: desk
+    duty: Wait
+    waits_for: applicant
+    within: 10 days
+    moves:
+      bring: {title: Bring, by: [applicant, desk], needs: ["plan?"]}
+      supplied: {title: Supplied, by: [applicant, desk], needs: ["form?", "plan?", "photo?"], to: check}
+      lapse: {title: Lapse, after: expiry, to: lapsed}
+  sign:
+    owner: signer
+    duty: Sign
+    within: 1 working day
+    moves:
+      sign: {title: Sign, issues: result, to: done}
+  done: {title: Done, outcome: done}
+  lapsed: {title: Lapsed, outcome: lapsed}
+  withdrawn: {title: Withdrawn, outcome: withdrawn}
+`
+
+const (
+	kioskMorning = "2026-03-02 09:00"
+	kioskOpening = "dao open form plan lease area=4 unit=north"
+)
+
+// badInputs sends a command that must be refused with a code, and compares its bad inputs, written "key:problem".
+func (w *world) badInputs(t *testing.T, line string, code Code, want string) {
+	t.Helper()
+	if got := listBadInputs(w.refused(t, kioskMorning, line, code)); got != want {
+		t.Errorf("%s: got %q, want %q", line, got, want)
+	}
+}
+
+func listBadInputs(refusal *Refusal) string {
+	var all []string
+	for _, bad := range refusal.Fields {
+		all = append(all, bad.Key+":"+string(bad.Problem))
+	}
+	return strings.Join(all, " ")
+}
+
+// checkReplay decides the command of each entry again, as an audit does.
+func (w *world) checkReplay(t *testing.T) {
+	t.Helper()
+	again := newWorld(t, kiosk)
+	for i := range w.journal {
+		entry := &w.journal[i]
+		if cmd := CommandOf(again.m, again.c, entry); cmd != nil {
+			if err := again.send(t, cmd, entry.At); err != nil {
+				t.Fatalf("entry %d: %v", entry.Seq, err)
+			}
+		}
+	}
+	if !reflect.DeepEqual(again.bytes, w.bytes) {
+		t.Error("the replay has written another journal")
+	}
+}
+
+func TestOneRefusalListsEveryBadInput(t *testing.T) {
+	w := newWorld(t, kiosk)
+	w.badInputs(t, "dao open form draft area=many colour=red", CodeNeeds,
+		"area:invalid colour:not_accepted draft:not_accepted lease:missing plan:missing unit:missing")
+	w.badInputs(t, "dao open form plan lease area=4 unit=desk", CodeNameTheUnit, "unit:invalid")
+	w.do(t, kioskMorning, kioskOpening)
+
+	// Rights come first.
+	w.badInputs(t, "dao pass area=many", CodeNotYours, "")
+
+	w.badInputs(t, "han later promised=2026-03-01 add.legal=3_working_days unit=south", CodeNeeds,
+		"extend-legal:invalid promised:invalid reason:missing unit:not_accepted")
+	w.badInputs(t, "han ask lacks=nothing area=many", CodeNeeds, "area:not_accepted lacks:invalid reason:missing")
+
+	// What a branch needs is known once the values that choose it are good.
+	w.badInputs(t, "han pass area=many photo", CodeNeeds, "area:invalid photo:not_accepted")
+	w.badInputs(t, "han pass area=11 photo", CodeNeeds, "opens_on:missing photo:not_accepted")
+
+	// Built-in commands and corrections list theirs too.
+	w.badInputs(t, "han forward unit=desk area=5", CodeNeeds, "area:not_accepted reason:missing unit:invalid")
+	w.badInputs(t, "han request.ask", CodeNeeds, "reason:missing request:missing")
+	w.badInputs(t, "dao correction.replace area=many draft", CodeNeeds, "area:invalid draft:not_accepted reason:missing")
+}
+
+func TestAFaultOfTheCallerIsListedWithTheOthers(t *testing.T) {
+	w := newWorld(t, kiosk)
+	cmd := w.cmd("dao open form area=4 unit=north")
+	expired := i18n.Verbatim("expired")
+	cmd.Faults = []FieldError{{"draft", Invalid, expired}, {"plan", Invalid, expired}}
+
+	refusal := asRefusal(w.send(t, cmd, at(kioskMorning)))
+	if got := listBadInputs(refusal); got != "draft:not_accepted lease:missing plan:invalid" {
+		t.Fatalf("got %q", got)
+	}
+	if got := refusal.Fields[2].Reason.EN; got != "«Plan»: expired" {
+		t.Errorf("got %q", got)
+	}
+}
+
+func TestAnApplicantsSupplementIsComplete(t *testing.T) {
+	w := newWorld(t, kiosk)
+	w.do(t, kioskMorning, kioskOpening)
+	w.do(t, kioskMorning, "han ask reason=x lacks=plan,lease")
+
+	w.badInputs(t, "applicant supplied", CodeNeeds, "lease:missing plan:missing")
+	w.badInputs(t, "applicant supplied plan", CodeNeeds, "lease:missing")
+	w.badInputs(t, "applicant bring plan", CodeNeeds, "lease:missing")
+
+	var form []string
+	for _, field := range w.forms(t, &Command{Actor: Applicant, Event: "supplied"}, at(kioskMorning))[0].Fields {
+		form = append(form, field.Name+":"+string(field.Need))
+	}
+	if got := strings.Join(form, " "); got != "plan:required lease:required unit:optional" {
+		t.Errorf("the form has %q", got)
+	}
+
+	w.do(t, kioskMorning, "applicant supplied plan lease")
+
+	// The desk may judge that what it has is enough, and the applicant may withdraw without anything.
+	w.do(t, kioskMorning, "han ask reason=x lacks=plan")
+	w.do(t, kioskMorning, "dao supplied")
+	w.do(t, kioskMorning, "han ask reason=x lacks=plan")
+	w.do(t, kioskMorning, "applicant withdraw")
+	w.checkReplay(t)
+}
+
+func TestAnIncompleteApplicationCannotGoOnWithoutItsDocuments(t *testing.T) {
+	w := newWorld(t, kiosk)
+	const opening = " open form area=4 unit=north "
+	w.badInputs(t, "dao"+opening+"lacks=plan", CodeNeeds, "lease:missing reason:missing")
+	w.badInputs(t, "dao"+opening+"plan lease lacks=plan reason=x", CodeNeeds, "lacks:invalid")
+	w.badInputs(t, "dao"+opening+"plan lease lacks=draft reason=x", CodeNeeds, "lacks:invalid")
+	w.badInputs(t, "applicant"+opening+"lease lacks=plan", CodeNeeds, "lacks:not_accepted plan:missing")
+	w.do(t, kioskMorning, "dao"+opening+"lacks=plan,lease reason=x")
+
+	// Until the request is made, the holder cannot pass the case on. Of the desk, only the opener can make it, and once.
+	w.badInputs(t, "han pass area=4", CodeNeeds, "lease:missing plan:missing")
+	w.refused(t, kioskMorning, "duc ask reason=x lacks=plan,lease", CodeNotYours)
+	w.do(t, kioskMorning, "dao ask reason=x lacks=plan,lease")
+
+	w.badInputs(t, "duc supplied", CodeNeeds, "lease:missing plan:missing")
+	w.do(t, kioskMorning, "duc bring plan")
+	w.badInputs(t, "duc supplied", CodeNeeds, "lease:missing")
+	w.do(t, kioskMorning, "duc supplied lease")
+
+	w.refused(t, kioskMorning, "dao ask reason=x lacks=plan", CodeNotYours)
+	w.do(t, kioskMorning, "han pass area=4")
+	w.checkReplay(t)
+}

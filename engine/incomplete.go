@@ -1,0 +1,92 @@
+package engine
+
+import (
+	"context"
+	"errors"
+
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/internal/errmap"
+	"github.com/motcua/motcua/engine/procedure"
+)
+
+// requestOfLacks returns the supplement request that follows this opening in its first state, or nil if the state has
+// none.
+func (r *request) requestOfLacks(machine *procedure.Machine, firstState string) *request {
+	move := casefile.SupplementRequest(machine, machine.State(firstState))
+	if move == nil {
+		return nil
+	}
+
+	return r.followUp(Lacks, move.Event, r.input.Only(Lacks, Reason))
+}
+
+// tryRequestOfLacks returns the refusal of the supplement request that would follow an incomplete opening, so that no
+// case is opened without it. It returns nil for a retry, and if the opening itself would be refused.
+func (r *request) tryRequestOfLacks(ctx context.Context, x executor) error {
+	if !r.input.Has(Lacks) {
+		return nil
+	}
+
+	empty, err := x.Node.Cases.Peek(ctx, r.target())
+	if err != nil {
+		return x.requestError(ctx, r, err)
+	}
+	if !casefile.MayOpenIncomplete(empty.Machine) {
+		return nil
+	}
+	state, err := x.Districts.Register(ctx, r.key.District)
+	if err != nil {
+		return err
+	}
+	if err := r.readDistricts(ctx, x, empty.Machine, empty.Case); err != nil {
+		return err
+	}
+
+	opened, err := r.tryInNewCase(empty, state, empty.Case)
+	if err != nil {
+		return nil // the real opening says why
+	}
+	next := r.requestOfLacks(empty.Machine, opened.State)
+	if next == nil { // an automatic move has taken the case out of its first state at once
+		return nil
+	}
+
+	_, err = next.tryInNewCase(empty, state, opened)
+	if refusal, isRefusal := errors.AsType[*casefile.Refusal](err); isRefusal {
+		return x.unlessRetry(ctx, r, x.refusalError(ctx, r, empty.Machine, refusal))
+	}
+	return errmap.Wrap(err)
+}
+
+// requestLacks makes the supplement request if this opening, whose result is given, was incomplete.
+func (r *request) requestLacks(ctx context.Context, x executor, opened Result) (Result, error) {
+	opening := opened.Entry.Opening
+	if opening == nil || len(opening.Lacks) == 0 {
+		return opened, nil
+	}
+
+	current, err := x.LoadCase(ctx, r.key)
+	if err != nil {
+		return Result{}, err
+	}
+	next := r.requestOfLacks(current.Machine, opened.Entry.To)
+	if next == nil { // this is a retry, and the case has migrated since
+		return opened, nil
+	}
+
+	requested, err := x.execute(ctx, next)
+	if err != nil {
+		return Result{}, err
+	}
+	return opened.followedBy(requested), nil
+}
+
+// followedBy returns the result of an opening with the case as a second command has left it. Its entry stays.
+func (r Result) followedBy(next Result) Result {
+	if next.after != nil { // a replay carries no case
+		r.after = next.after
+		r.head = next.head
+		r.machine = next.machine
+	}
+	return r
+}
