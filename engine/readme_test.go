@@ -27,9 +27,9 @@ func readText(t *testing.T, file string) string {
 func untestedBlocks(t *testing.T, guide string) (untested []string) {
 	files, err := filepath.Glob("examples/*/*.*")
 	Must(t, err)
-	files = append(files, "../procedures/examples/archive-search.yaml")
+	files = append(files, "../procedures/examples/archive-search.yaml", "../adapters/postgres/example_test.go")
 	var examples []string
-	for _, file := range append(files, "example_test.go", "i18n/example_test.go", "../adapters/postgres/example_test.go") {
+	for _, file := range append(files, "example_test.go", "applicant/example_test.go", "i18n/example_test.go") {
 		examples = append(examples, indentation.ReplaceAllString("\n"+readText(t, file), ""))
 	}
 	for _, block := range codeBlock.FindAllStringSubmatch(guide, -1) {

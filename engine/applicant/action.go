@@ -36,7 +36,7 @@ type Action struct {
 // after the action has gone. Other input is then ErrConflict. So is the id of an action whose case has been moved or
 // corrected since, because the input may answer an earlier request. The office's notes and assignments do not count.
 func (c *Client) Do(ctx context.Context, ref, action string, input map[string]any) (Case, error) {
-	_, call, read, err := c.open(ctx, ref)
+	_, read, err := c.open(ctx, ref)
 	if err != nil {
 		return Case{}, err
 	}
@@ -68,7 +68,7 @@ func (c *Client) Do(ctx context.Context, ref, action string, input map[string]an
 	case errors.Is(err, errs.ErrNotFound): // a query shows a child that is requested, before it is opened in the store
 		return Case{}, errUnreachable()
 	default:
-		return Case{}, refusalForApplicant(call, read.root.File.District, read.root.Number, err)
+		return Case{}, refusalForApplicant(read.call, read.root.File.District, read.root.Number, err)
 	}
 }
 
@@ -116,8 +116,8 @@ func (c *Client) offers(root, member *presenter.Case, event string) bool {
 	}
 
 	// A descendant offers nothing but the answers to its ask.
-	isAsking := slices.ContainsFunc(root.Parts, func(part presenter.Part) bool { return part.File.ID == member.File.ID })
-	return isAsking && member.IsAnswer(state, move)
+	isMember := func(part presenter.Part) bool { return part.File.ID == member.File.ID }
+	return slices.ContainsFunc(root.Parts, isMember) && member.IsAnswer(state, move)
 }
 
 // addActions adds the actions to the summary of a case, and to its asks.

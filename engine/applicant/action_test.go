@@ -13,7 +13,8 @@ import (
 func TestSupplementMustBeComplete(t *testing.T) {
 	forBoth(t, func(v *visitor) {
 		v.accept()
-		v.office("request", input{"reason": "Two are missing", "lacks": []string{"plan", "photo"}, "items": "Gas certificate"})
+		v.office("request",
+			input{"reason": "Two are missing", "lacks": []string{"plan", "photo"}, "items": "Gas certificate"})
 
 		ask := v.seen().Asks[0]
 		v.want("the ask", []any{ask.Reason, day(ask.Due), ask.Amount}, "[Two are missing 12 Mar <nil>]")
@@ -79,19 +80,22 @@ func TestOnlyAnAccountWithdraws(t *testing.T) {
 func TestActionIDIsBaseAndIdempotencyKey(t *testing.T) {
 	forBoth(t, func(v *visitor) {
 		v.accept()
-		v.office("show", input{"draft": v.pdf("first")})
+		v.office("query", nil)
 		ofTakenBack := v.action("object")
 		v.office(engine.TakeBack, nil)
-		v.office("show", input{"draft": v.pdf("second")})
-		v.wantError("for a request that has changed", errOf(v.try(ofTakenBack, input{"reason": "No"})), engine.ErrConflict)
+		v.want("asks after a take-back", len(v.seen().Asks), 0)
+		v.office("query", input{"reason": marker})
+		v.wantError("for a request that has changed",
+			errOf(v.try(ofTakenBack, input{"reason": "No"})), engine.ErrConflict)
 
 		object, agree := v.action("object"), v.action("agree")
-		v.want("bad input", badFields(errOf(v.try(object, input{"remark": "x", "reason": "No"}))), "[remark:not_accepted]")
+		v.want("bad input",
+			badFields(errOf(v.try(object, input{"remark": "x", "reason": "No"}))), "[remark:not_accepted]")
 		v.office(engine.Note, input{"reason": marker})
 		v.want("after a note of the office", v.do(object, input{"reason": "No"}).Status, applicant.InProgress)
 
 		// The same wait begins again, and the old ids must not answer it.
-		v.office("show", input{"draft": v.pdf("third")})
+		v.office("query", nil)
 		entries := v.entries(v.number)
 		v.want("a late retry", v.do(object, input{"reason": "No"}).Status, applicant.Waiting)
 		v.wantError("other input", errOf(v.try(object, input{"reason": "Never"})), engine.ErrConflict)
@@ -133,7 +137,8 @@ func TestApplicantAnswersChildCases(t *testing.T) {
 		for _, ask := range seen.Asks {
 			asks = append(asks, []any{day(ask.Due), ask.Title, ask.Reason, events(ask.Actions)})
 		}
-		v.want("the asks", asks, "[[5 Mar Check the map  [agree]] [12 Mar Send the missing documents Whose land? [supplied]]]")
+		v.want("the asks",
+			asks, "[[5 Mar Check the map  [agree]] [12 Mar Send the missing documents Whose land? [supplied]]]")
 		v.want("a child adds no other action", events(seen.Actions), ownActions)
 		v.want("the papers", v.papers(), "map, supplement_request, receipt")
 
@@ -178,6 +183,10 @@ func TestRequestToAnotherOfficeShowsNothing(t *testing.T) {
 		// An office that does not answer is not even missed.
 		v.store.Inject(down("county"))
 		v.want("incomplete", v.seen().Incomplete, false)
+		list, err := v.client.Cases(t.Context())
+		v.ok(err)
+		v.want("missing", list.Missing, "[]")
+		v.wantError("a stranger", errOf(v.account("bob").Case(t.Context(), v.number)), engine.ErrNotFound)
 	})
 }
 
@@ -217,5 +226,18 @@ func TestUpload(t *testing.T) {
 
 		strangers := input{"plan": v.scan(v.account("bob"))}
 		v.want("another person's upload", badFields(errOf(v.try(v.action("supplied"), strangers))), "[plan:invalid]")
+	})
+}
+
+func TestRefusalNamesNobodyOfTheOffice(t *testing.T) {
+	forBoth(t, func(v *visitor) {
+		v.accept()
+		v.office("query", nil)
+		agree := v.action("agree")
+
+		// Tom's name has the marker, and so would show in an error that explains why he cannot get the case.
+		for _, answers := range []input{{"officer": "tom"}, {"officer": "tom", "remark": "x"}, {"unit": "county:hq"}} {
+			v.wantError("an input of the office", errOf(v.try(agree, answers)), engine.ErrRefused)
+		}
 	})
 }

@@ -31,7 +31,8 @@ func TestOffers(t *testing.T) {
 
 	licence, err := anybody.Offer(ctx, "town", "licence")
 	w.ok(err)
-	w.want("the form", []bool{licence.Form.Field("name").Required, licence.Form.Field("stalls").Required}, "[true false]")
+	w.want("the form",
+		[]bool{licence.Form.Field("name").Required, licence.Form.Field("stalls").Required}, "[true false]")
 	atDesk, err := anybody.Offer(ctx, "town", "copy")
 	w.ok(err)
 	w.want("an offer of the desk has a form", atDesk.Form != nil, false)
@@ -75,7 +76,8 @@ func TestWhoMayApply(t *testing.T) {
 
 func TestApplyListsEveryBadInput(t *testing.T) {
 	w := newWorld(t)
-	application := applicant.Application{District: "town", Procedure: "licence", Input: input{"stalls": "many", "fee_paid": 1}}
+	answers := input{"stalls": "many", "fee_paid": 1}
+	application := applicant.Application{District: "town", Procedure: "licence", Input: answers}
 
 	err := errOf(w.account("ann").Apply(t.Context(), application))
 	w.wantError("the refusal", err, engine.ErrRefused)
@@ -104,12 +106,14 @@ func TestApplyIsIdempotent(t *testing.T) {
 
 			again, err := ann.Apply(t.Context(), application)
 			w.ok(err)
-			w.want("a retry", []any{again.Number, again.Key, again.Status}, []any{first.number, test.key, applicant.InProgress})
+			w.want("a retry",
+				[]any{again.Number, again.Key, again.Status}, []any{first.number, test.key, applicant.InProgress})
 			w.wantError("other content", errOf(ann.Apply(t.Context(), by(ann))), engine.ErrConflict)
 
 			// A key is the district's, whereas an id is each applicant's own.
 			otherPortal := &auth.Service{Name: "other", ForApplicants: true}
-			for _, stranger := range []*applicant.Client{w.account("bob"), applicant.WithAccount(w.city.Engine, otherPortal, "ann")} {
+			otherAnn := applicant.WithAccount(w.city.Engine, otherPortal, "ann")
+			for _, stranger := range []*applicant.Client{w.account("bob"), otherAnn} {
 				theirs, err := stranger.Apply(t.Context(), by(stranger))
 				if test.key != "" {
 					w.wantError("a stranger with her key", err, engine.ErrConflict)

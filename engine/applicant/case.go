@@ -28,7 +28,8 @@ const (
 	Ended      Status = "ended"       // see the outcome
 )
 
-// Case is all that an applicant learns of their case. Its times are in the district's local time.
+// Case is all that an applicant learns of their case. Its times are in the district's local time. A due time at
+// midnight belongs to the day that it ends.
 type Case struct {
 	// Number is the case number on the receipt.
 	Number string `json:"number"`
@@ -109,11 +110,11 @@ type Cases struct {
 
 // Case returns one of the caller's cases.
 func (c *Client) Case(ctx context.Context, ref string) (Case, error) {
-	ctx, call, read, err := c.open(ctx, ref)
+	ctx, read, err := c.open(ctx, ref)
 	if err != nil {
 		return Case{}, err
 	}
-	return c.describe(ctx, call, read)
+	return c.describe(ctx, read)
 }
 
 // caseAt is [Client.Case] for a case that a command of the caller's has just opened or moved.
@@ -126,7 +127,7 @@ func (c *Client) caseAt(ctx context.Context, key store.Key) (Case, error) {
 	if err != nil {
 		return Case{}, withoutDetails(err)
 	}
-	return c.describe(ctx, call, read)
+	return c.describe(ctx, read)
 }
 
 // Cases lists the cases of an account in all the districts of its service, or the one case of a receipt. It finds at
@@ -144,7 +145,8 @@ func (c *Client) Cases(ctx context.Context) (Cases, error) {
 		return Cases{}, withoutDetails(err)
 	}
 
-	list := Cases{Cases: []Case{}}
+	// The missing districts are taken before any case is read, which would add the offices that the cases have asked.
+	list := Cases{Cases: []Case{}, Missing: call.MissingDistricts()}
 	for page := range slices.Chunk(candidates, snapshot.PageSize) {
 		listed, err := c.listPage(ctx, call, page)
 		if err != nil {
@@ -156,7 +158,6 @@ func (c *Client) Cases(ctx context.Context) (Cases, error) {
 	slices.SortFunc(list.Cases, func(a, b Case) int {
 		return cmp.Or(b.Received.Compare(a.Received), cmp.Compare(b.Number, a.Number))
 	})
-	list.Missing = call.MissingDistricts()
 	return list, nil
 }
 
@@ -202,8 +203,8 @@ func (c *Client) listPage(ctx context.Context, call *core.Call, page []store.Key
 }
 
 // describe returns a case with its actions and papers.
-func (c *Client) describe(ctx context.Context, call *core.Call, read *tree) (Case, error) {
-	doc, err := summarise(ctx, call, read.root)
+func (c *Client) describe(ctx context.Context, read *tree) (Case, error) {
+	doc, err := summarise(ctx, read.call, read.root)
 	if err != nil {
 		return Case{}, withoutDetails(err)
 	}
@@ -211,7 +212,7 @@ func (c *Client) describe(ctx context.Context, call *core.Call, read *tree) (Cas
 		return Case{}, withoutDetails(err)
 	}
 
-	papers, err := c.papers(ctx, call, read)
+	papers, err := c.papers(ctx, read)
 	if err != nil {
 		return Case{}, withoutDetails(err)
 	}

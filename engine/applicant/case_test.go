@@ -21,7 +21,7 @@ func TestStatusFollowsTheCase(t *testing.T) {
 		v.want("received", seen.Received.Equal(monday), true)
 		v.want("the desk", seen.Desk.Title+" "+seen.Desk.Phone, "Front desk 01632 960 100")
 
-		v.office("accept", nil)
+		v.office("pass", nil)
 		v.office(engine.TakeBack, nil)
 		v.want("after a take-back", v.seen().Status, applicant.Filed)
 
@@ -58,8 +58,8 @@ func TestApologyReachesTheApplicant(t *testing.T) {
 		isSorry := strings.Contains(seen.Message, "apolog") || strings.Contains(seen.Message, "sorry")
 		v.want("the headline apologises", isSorry, true)
 
-		v.office(engine.TakeBack, nil)
-		v.want("after a take-back", v.papers()+v.seen().Reason, "receipt")
+		v.office("grant", nil)
+		v.want("once the result is ready", v.papers()+v.seen().Reason, "apology, receipt")
 	})
 }
 
@@ -69,7 +69,8 @@ func TestRefusalHasItsReason(t *testing.T) {
 		v.office("refuse", input{"reason": "Ann Archer has a stall already"})
 
 		seen := v.seen()
-		v.want("the case", []any{seen.Status, seen.Outcome, seen.Reason}, "[ended refused Ann Archer has a stall already]")
+		v.want("the case",
+			[]any{seen.Status, seen.Outcome, seen.Reason}, "[ended refused Ann Archer has a stall already]")
 		v.want("the papers", v.papers(), "refusal, receipt")
 
 		v.office(engine.Erase, input{"field": engine.Reason, "reason": marker})
@@ -117,7 +118,8 @@ func TestResponsesHaveExactlyTheirFields(t *testing.T) {
 	list, err := v.client.Cases(t.Context())
 	w.ok(err)
 	listed := keys(list.Cases[0]) + keys(list.Cases[0].Asks[0])
-	w.want("a list has actions or papers", strings.Contains(listed, "actions") || strings.Contains(listed, "papers"), false)
+	w.want("a list has actions or papers",
+		strings.Contains(listed, "actions") || strings.Contains(listed, "papers"), false)
 
 	offers, err := v.client.Offers(t.Context(), "town")
 	w.ok(err)

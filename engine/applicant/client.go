@@ -66,11 +66,11 @@ func (c *Client) begin(ctx context.Context, mode core.Mode) (context.Context, *c
 	if err := c.who.Check(); err != nil {
 		return ctx, nil, err
 	}
-	return core.Begin(ctx, core.Unwrap(c.operator), mode)
+	return core.Begin(ctx, core.Unwrap(c.sender("")), mode)
 }
 
-// sender returns the engine's client that sends this applicant's commands to a district. It does not check whose case
-// a command is for, and its errors are the operator's.
+// sender returns the engine's client that sends this applicant's commands to a district, or to none for "". It does
+// not check whose case a command is for, and its errors are the operator's.
 func (c *Client) sender(district string) *engine.Client {
 	return core.ForApplicant(c.operator.Within(district), c.who)
 }

@@ -48,7 +48,7 @@ func Example() {
 
 	holder := must(applicant.WithReceipt(ctx, eng, filed.Number, filed.Code))
 	ask := must(holder.Case(ctx, filed.Number)).Asks[0]
-	fmt.Printf("%s, by %s. %s\n", ask.Documents[0].Title, ask.Due.Format("2 January"), ask.Reason)
+	fmt.Println(ask.Documents[0].Title+":", ask.Reason)
 
 	plan := must(holder.Upload(ctx, "plan.pdf", strings.NewReader("%PDF-1.7 the plan")))
 	answered := must(holder.Do(ctx, filed.Number, ask.Actions[0].ID, map[string]any{"plan": plan.ID}))
@@ -58,7 +58,7 @@ func Example() {
 	}
 	// Output:
 	// Market licence: filed
-	// Plan of the stalls, by 12 March. Where will the stalls stand?
+	// Plan of the stalls: Where will the stalls stand?
 	// Market licence: in_progress
 	// paper: Request for further information
 	// paper: Receipt

@@ -194,9 +194,8 @@ func (c *Client) offered(
 
 	today := described.Calendar().DateOf(now)
 	return described, slices.DeleteFunc(runs, func(machine *procedure.Machine) bool {
-		isForPublic := isOnline(machine) || machine.IsReceivedAnywhere()
 		isInForce := machine.Legal.From <= today
-		return !isForPublic || !isInForce || !c.who.Service.Offers(machine)
+		return !isForPublic(machine) || !isInForce || !c.who.Service.Offers(machine)
 	}), nil
 }
 
@@ -215,6 +214,13 @@ func (c *Client) findOffer(
 			About(errs.NounProcedure)
 	}
 	return described, machines[i], nil
+}
+
+// isForPublic reports whether people apply for a procedure, which is then no internal task and no mere part of another.
+func isForPublic(machine *procedure.Machine) bool {
+	isOpenedByOfficer := slices.ContainsFunc(machine.Open.By, func(by string) bool { return machine.Role(by) != nil })
+	opensWithReceipt := isOpenedByOfficer && machine.Open.IssuesReceipt()
+	return isOnline(machine) || opensWithReceipt || machine.IsReceivedAnywhere()
 }
 
 func isOnline(machine *procedure.Machine) bool {

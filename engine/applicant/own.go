@@ -8,104 +8,132 @@ import (
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/core/casereader"
+	"github.com/motcua/motcua/engine/internal/node/txn"
 	"github.com/motcua/motcua/engine/internal/presenter"
+	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/store"
 )
 
 // tree is a case of the caller's, with the descendants that deal with its applicant.
 type tree struct {
+	call        *core.Call // the query that has read them
 	root        *presenter.Case
 	descendants []casereader.Descendant
 }
 
-// own reads those of a page of distinct cases that are the caller's, each with its history and personal values. It is
-// the only way in which this package reads a case, other than as a descendant of such a case, and so its one check of
-// rights. The cases must come from districts that the caller's service serves.
+// own reads those of a page of distinct cases that are the caller's, each with its history. It is the only way in which
+// this package reads a case, other than as a descendant of such a case, and so its one check of rights. The cases must
+// come from districts that the caller's service serves.
 func (c *Client) own(ctx context.Context, call *core.Call, page []store.Key) ([]*presenter.Case, error) {
-	sound, err := withoutDamaged(ctx, call, page)
-	if err != nil {
-		return nil, err
-	}
-	cases, err := call.Read.CasesForAccounts(ctx, sound)
+	candidates, err := loadSound(ctx, call, page)
 	if err != nil {
 		return nil, err
 	}
 
-	// An account's id is a personal value, so those values are needed to decide.
-	if err := call.Read.AddPrivateToEach(ctx, cases); err != nil {
+	var owned []store.Key
+	for _, candidate := range candidates {
+		isOwn, err := call.IsApplicantsCase(ctx, candidate)
+		if err != nil {
+			return nil, err
+		}
+		if isOwn {
+			owned = append(owned, record.CaseKey(candidate.District, candidate.ID))
+		}
+	}
+
+	cases, err := call.Read.CasesForAccounts(ctx, owned)
+	if err != nil {
 		return nil, err
 	}
-	cases = slices.DeleteFunc(cases, func(read *presenter.Case) bool { return !c.who.Owns(read) })
 
 	// Only its readers may see the personal values of a confidential case. They include every reason, and the lists of
 	// its files, so without them no officer's words can reach a response.
-	for _, read := range cases {
-		if read.Machine.Confidential {
-			read.Private = nil
-		}
-	}
-	return cases, nil
+	isConfidential := func(read *presenter.Case) bool { return read.Machine.Confidential }
+	return cases, call.Read.AddPrivateToEach(ctx, slices.DeleteFunc(slices.Clone(cases), isConfidential))
 }
 
-// withoutDamaged returns the cases of a page that can be read. A damaged one cannot show whose it is, so an error about
-// it could reach a stranger. One may also be missing, as after a restore.
-func withoutDamaged(ctx context.Context, call *core.Call, page []store.Key) ([]store.Key, error) {
+// loadSound returns the cases of a page that can be read. A damaged one cannot show whose it is, so an error about it
+// could reach a stranger. One may also be missing, as after a restore.
+func loadSound(ctx context.Context, call *core.Call, page []store.Key) ([]txn.StoredCase, error) {
 	if err := call.ProjectCases(ctx, page...); err != nil { // this loads the whole page at once
 		return nil, err
 	}
 
-	var sound []store.Key
+	var (
+		sound     []txn.StoredCase
+		described []*presenter.Case
+	)
 	for _, key := range page {
-		_, err := call.LoadCase(ctx, key)
+		stored, err := call.LoadCase(ctx, key)
 		if errors.Is(err, errs.ErrCorrupt) || errors.Is(err, errs.ErrNotFound) {
 			continue
 		}
 		if err != nil {
 			return nil, err
 		}
-		sound = append(sound, key)
+		sound = append(sound, stored)
+		described = append(described, &presenter.Case{File: stored.Case, Machine: stored.Machine})
 	}
-	return sound, nil
+
+	// An account's id is a personal value, so the check of each case would otherwise need a read of its own.
+	return sound, call.Read.LoadPrivate(ctx, described)
 }
 
 // open begins a query, and reads the caller's case that ref names, with its descendants.
-func (c *Client) open(ctx context.Context, ref string) (context.Context, *core.Call, *tree, error) {
+func (c *Client) open(ctx context.Context, ref string) (context.Context, *tree, error) {
 	if err := c.requirePerson(); err != nil {
-		return ctx, nil, nil, err
+		return ctx, nil, err
 	}
 	ctx, call, err := c.begin(ctx, core.Query)
 	if err != nil {
-		return ctx, nil, nil, err
+		return ctx, nil, err
 	}
 
-	named, err := c.candidates(ctx, call, ref)
-	if err != nil {
-		return ctx, nil, nil, withoutDetails(err)
-	}
-	read, err := c.readTree(ctx, call, named)
-	return ctx, call, read, withoutDetails(err)
+	read, err := c.find(ctx, call, ref)
+	return ctx, read, withoutDetails(err)
 }
 
-// candidates returns the cases that ref names in the caller's districts, whoever owns them.
-func (c *Client) candidates(ctx context.Context, call *core.Call, ref string) ([]store.Key, error) {
-	logs := []string{c.who.Receipt.District}
-	if !c.who.IsReceipt() {
-		served, err := call.DistrictsOf(ctx, c.who.Service)
-		if err != nil {
-			return nil, err
-		}
-
-		logs = nil
-		for _, district := range served {
-			logs = append(append(logs, district.District), district.Continues...)
-		}
+// find reads the caller's case that ref names, with its descendants.
+func (c *Client) find(ctx context.Context, call *core.Call, ref string) (*tree, error) {
+	logs, err := c.logs(ctx, call)
+	if err != nil {
+		return nil, err
 	}
+	// This is taken before any case is read. Later it could name an office that a stranger's case has asked.
+	unreachable := call.UnlessMissing()
 
 	named, err := call.Find.CasesByNumberOrKey(ctx, ref, logs)
-	if errors.Is(err, errs.ErrCorrupt) { // as in withoutDamaged
-		return nil, nil
+	if errors.Is(err, errs.ErrCorrupt) { // as in loadSound
+		return nil, errNoCase()
 	}
-	return named, err
+	if err != nil {
+		return nil, err
+	}
+
+	// The case may be in a district that does not answer, and its applicant must not be told that it is gone.
+	read, err := c.readTree(ctx, call, named)
+	if errors.Is(err, errs.ErrNotFound) && unreachable != nil {
+		return nil, unreachable
+	}
+	return read, err
+}
+
+// logs returns the districts whose logs may have cases of the caller's, as far as they answer.
+func (c *Client) logs(ctx context.Context, call *core.Call) ([]string, error) {
+	if c.who.IsReceipt() {
+		return []string{c.who.Receipt.District}, nil
+	}
+	served, err := call.DistrictsOf(ctx, c.who.Service)
+	if err != nil {
+		return nil, err
+	}
+
+	var logs []string
+	for _, district := range served {
+		logs = append(logs, district.District)
+		logs = append(logs, district.Continues...)
+	}
+	return logs, nil
 }
 
 // readTree reads the one case among some candidates that is the caller's, with its descendants.
@@ -115,10 +143,6 @@ func (c *Client) readTree(ctx context.Context, call *core.Call, candidates []sto
 		return nil, err
 	}
 	if len(cases) == 0 {
-		// The case may be in a district that does not answer, and its applicant must not be told that it is gone.
-		if err := call.UnlessMissing(); err != nil {
-			return nil, err
-		}
 		return nil, errNoCase()
 	}
 	if len(cases) > 1 { // a key is unique only within a lineage
@@ -134,7 +158,7 @@ func (c *Client) readTree(ctx context.Context, call *core.Call, candidates []sto
 	if err != nil {
 		return nil, err
 	}
-	return &tree{root: root, descendants: descendants}, nil
+	return &tree{call: call, root: root, descendants: descendants}, nil
 }
 
 // addParts adds to a page of the caller's cases what their summaries need of descendants: which of them wait for the

@@ -106,7 +106,8 @@ func TestWrongReceipt(t *testing.T) {
 
 	wrongCode := errOf(applicant.WithReceipt(t.Context(), w.city.Engine, seen.Number, "BCDFGHJK"))
 	w.wantError("a wrong code", wrongCode, engine.ErrUnauthenticated)
-	w.want("a wrong number", errOf(applicant.WithReceipt(t.Context(), w.city.Engine, "town-260302-0099", seen.Code)), wrongCode)
+	w.want("a wrong number",
+		errOf(applicant.WithReceipt(t.Context(), w.city.Engine, "town-260302-0099", seen.Code)), wrongCode)
 	w.ok(errOf(applicant.WithReceipt(t.Context(), w.city.Engine, seen.Number, strings.ToLower(seen.Code))))
 }
 
@@ -149,7 +150,8 @@ func TestMergedDistrict(t *testing.T) {
 		v.ok(err)
 		v.want("the districts", districts.Districts, "[{city Felpersham shire false}]")
 		v.wantError("the offers of the old one", errOf(ann.Offers(t.Context(), "town")), engine.ErrNotFound)
-		v.wantError("an application to it", errOf(ann.Apply(t.Context(), v.application(ann, "town"))), engine.ErrRefused)
+		v.wantError("an application to it",
+			errOf(ann.Apply(t.Context(), v.application(ann, "town"))), engine.ErrRefused)
 	})
 }
 
@@ -173,4 +175,17 @@ func TestRestoreLosesAnAction(t *testing.T) {
 		v.wantError("the lost paper", errOf(v.client.File(t.Context(), v.number, lost)), engine.ErrNotFound)
 		v.want("the new action", v.do(v.action("agree"), nil).Status, applicant.InProgress)
 	})
+}
+
+func TestAccessLogNamesOnlyWhatWasShown(t *testing.T) {
+	w := newWorld(t)
+	v := w.file(w.application(w.account("ann"), "town"), false)
+
+	w.reads.Reset()
+	w.wantError("a stranger", errOf(w.account("bob").Case(t.Context(), v.number)), engine.ErrNotFound)
+	w.want("the log after a stranger's attempt", w.reads.String(), "")
+
+	v.seen()
+	w.want("the log has the applicant", strings.Contains(w.reads.String(), "who=applicant channel=service"), true)
+	w.want("the log has her id", strings.Contains(w.reads.String(), "=ann"), false)
 }

@@ -12,7 +12,6 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -67,15 +66,15 @@ func (p *issuedPaper) describe(zone calendar.Zone) Paper {
 // Slip returns a paper that is a slip, filled in. In Viet Nam the forms are prescribed, so its text is Vietnamese
 // whatever the client's language. The id of a file is ErrNotFound.
 func (c *Client) Slip(ctx context.Context, ref, paper string) (view.Slip, error) {
-	ctx, call, read, err := c.open(ctx, ref)
+	ctx, read, err := c.open(ctx, ref)
 	if err != nil {
 		return view.Slip{}, err
 	}
-	if read.root.Calendar().Zone().IsVietnam() && call.Lang != i18n.VI {
+	if read.root.Calendar().Zone().IsVietnam() && read.call.Lang != i18n.VI {
 		return c.In(i18n.VI).Slip(ctx, ref, paper)
 	}
 
-	found, err := c.findPaper(ctx, call, read, paper)
+	found, err := c.findPaper(ctx, read, paper)
 	if err != nil {
 		return view.Slip{}, err
 	}
@@ -89,7 +88,7 @@ func (c *Client) Slip(ctx context.Context, ref, paper string) (view.Slip, error)
 
 	slip.Reason = found.Reason // an officer's slip also has the reason of an acceptance, which is the office's own
 	if found.Slip == view.SlipReceipt || found.Slip == view.SlipSupplement {
-		slip.Code, err = call.ReceiptCode(ctx, keyOf(read.root))
+		slip.Code, err = read.call.ReceiptCode(ctx, keyOf(read.root))
 	}
 	return slip, err
 }
@@ -97,11 +96,11 @@ func (c *Client) Slip(ctx context.Context, ref, paper string) (view.Slip, error)
 // File opens a paper that is a file. The caller must close it, and must serve it only as a download, under the name
 // SaveAs. Opening it records nothing, so the desk still records the hand-over. The id of a slip is ErrNotFound.
 func (c *Client) File(ctx context.Context, ref, paper string) (*engine.AttachmentFile, error) {
-	ctx, call, read, err := c.open(ctx, ref)
+	ctx, read, err := c.open(ctx, ref)
 	if err != nil {
 		return nil, err
 	}
-	found, err := c.findPaper(ctx, call, read, paper)
+	found, err := c.findPaper(ctx, read, paper)
 	if err != nil {
 		return nil, err
 	}
@@ -112,7 +111,7 @@ func (c *Client) File(ctx context.Context, ref, paper string) (*engine.Attachmen
 	// The name includes the entry that brought the file, because the office may have filed another under it since.
 	issuer := found.issuer
 	name := fmt.Sprintf("%s.%d@%d", found.Document.Name, found.Position, issuer.EntryThatBrought(found.Document))
-	stored, err := c.operator.Within(issuer.File.District).Attachment(ctx, issuer.File.ID, name)
+	stored, err := c.sender(issuer.File.District).Attachment(ctx, issuer.File.ID, name)
 	if errors.Is(err, errs.ErrNotFound) { // it was erased just now, or this store keeps no files
 		return nil, errNoPaper()
 	}
@@ -129,8 +128,8 @@ func (c *Client) File(ctx context.Context, ref, paper string) (*engine.Attachmen
 }
 
 // findPaper returns the paper with an id, among those that the caller may open.
-func (c *Client) findPaper(ctx context.Context, call *core.Call, read *tree, id string) (*issuedPaper, error) {
-	papers, err := c.papers(ctx, call, read)
+func (c *Client) findPaper(ctx context.Context, read *tree, id string) (*issuedPaper, error) {
+	papers, err := c.papers(ctx, read)
 	if err != nil {
 		return nil, withoutDetails(err)
 	}
@@ -147,7 +146,7 @@ func (c *Client) findPaper(ctx context.Context, call *core.Call, read *tree, id 
 }
 
 // papers returns the papers of a case and its descendants that the caller may open, the latest first.
-func (c *Client) papers(ctx context.Context, call *core.Call, read *tree) ([]issuedPaper, error) {
+func (c *Client) papers(ctx context.Context, read *tree) ([]issuedPaper, error) {
 	root := read.root
 	if root.Machine.Confidential {
 		return nil, nil
@@ -157,7 +156,7 @@ func (c *Client) papers(ctx context.Context, call *core.Call, read *tree) ([]iss
 	for _, paper := range root.Papers() {
 		papers = append(papers, issuedPaper{Paper: paper, issuer: root})
 	}
-	fromDescendants, err := papersOfDescendants(ctx, call, read)
+	fromDescendants, err := papersOfDescendants(ctx, read)
 	if err != nil {
 		return nil, err
 	}
@@ -173,7 +172,7 @@ func (c *Client) papers(ctx context.Context, call *core.Call, read *tree) ([]iss
 }
 
 // papersOfDescendants returns what the descendants of a case have issued to its applicant.
-func papersOfDescendants(ctx context.Context, call *core.Call, read *tree) ([]issuedPaper, error) {
+func papersOfDescendants(ctx context.Context, read *tree) ([]issuedPaper, error) {
 	root := read.root
 	status := statusOf(root)
 	isWholeReady := (status == Ready || status == Ended) && !root.History.Decided().IsZero()
@@ -184,7 +183,7 @@ func papersOfDescendants(ctx context.Context, call *core.Call, read *tree) ([]is
 		if !descendant.HasMoveForApplicant() {
 			continue
 		}
-		if err := call.Read.AddPrivate(ctx, descendant.Case); err != nil {
+		if err := read.call.Read.AddPrivate(ctx, descendant.Case); err != nil {
 			return nil, err
 		}
 

@@ -16,7 +16,8 @@ func TestResultIsDeliveredOnline(t *testing.T) {
 		v.want("the papers", v.papers(), "page 1, page 2, receipt")
 		seen := v.seen()
 		second, receipt := seen.Papers[1], seen.Papers[2]
-		v.want("a file", []string{second.Kind, second.Document, second.Title}, "[file signed Signed licence (file 2 of 2)]")
+		v.want("a file",
+			[]string{second.Kind, second.Document, second.Title}, "[file signed Signed licence (file 2 of 2)]")
 		v.wantError("a file as a slip", errOf(v.client.Slip(t.Context(), v.number, second.ID)), engine.ErrNotFound)
 		v.wantError("a slip as a file", errOf(v.client.File(t.Context(), v.number, receipt.ID)), engine.ErrNotFound)
 
@@ -41,18 +42,19 @@ func TestReceiptOpensNoResultThatIsCollected(t *testing.T) {
 		w.want("the account's papers", owner.papers(), "licence, draft, receipt")
 		w.want("the receipt's papers", holder.papers(), "draft, receipt")
 		result := owner.seen().Papers[0].ID
-		w.wantError("the result by its id", errOf(holder.client.File(t.Context(), owner.number, result)), engine.ErrNotFound)
+		w.wantError("the result by its id",
+			errOf(holder.client.File(t.Context(), owner.number, result)), engine.ErrNotFound)
 	}
 }
 
 func TestPapersThatNoLongerStand(t *testing.T) {
 	tests := []struct {
-		name, event string
-		answers     input
+		name, issue, undo string
+		answers           input
 	}{
-		{"take-back", engine.TakeBack, nil},
-		{"reissue", "reissue", input{"reason": marker}},
-		{"erasure", engine.Erase, input{"field": "signed", "reason": marker}},
+		{"reopening", "give_now", engine.Reopen, input{"reason": marker}},
+		{"reissue", "grant", "reissue", input{"reason": marker}},
+		{"erasure", "grant", engine.Erase, input{"field": "signed", "reason": marker}},
 	}
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {
@@ -60,10 +62,10 @@ func TestPapersThatNoLongerStand(t *testing.T) {
 				v.accept()
 				v.office("show", input{"draft": v.pdf("draft")})
 				v.do(v.action("agree"), nil)
-				v.office("grant", input{"signed": v.pdf("licence")})
+				v.office(test.issue, input{"signed": v.pdf("licence")})
 				result := v.seen().Papers[0].ID
 
-				v.office(test.event, test.answers)
+				v.office(test.undo, test.answers)
 				v.want("the papers", v.papers(), "draft, receipt")
 				v.wantError("the old link", errOf(v.client.File(t.Context(), v.number, result)), engine.ErrNotFound)
 			})

@@ -1,10 +1,12 @@
 package applicant_test
 
 import (
+	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
+	"log/slog"
 	"os"
 	"strings"
 	"testing"
@@ -36,7 +38,8 @@ type world struct {
 	city   *testcity.City
 	store  *storetest.Faulty
 	files  *memory.Attachments
-	serial int // makes each upload different
+	reads  bytes.Buffer // the access log
+	serial int          // makes each upload different
 }
 
 func newWorld(t *testing.T) *world {
@@ -58,6 +61,7 @@ func (w *world) connect(db store.Store) {
 		Calendars:   procedures.Calendar,
 		Procedures:  func(name string) ([]byte, error) { return os.ReadFile("testdata/" + name + ".yaml") },
 		Language:    "en",
+		AccessLog:   slog.New(slog.NewTextHandler(&w.reads, nil)),
 	})
 }
 

@@ -33,6 +33,7 @@ states:
     within: 1 working day
     moves:
       accept: {title: Accept, needs: ["reason?", "remark?", "memo?"], issues: receipt, to: check}
+      pass: {title: Pass on, to: check}
   check:
     owner: clerk
     duty: Check the application
@@ -40,12 +41,14 @@ states:
     moves:
       request: {title: Ask for more, needs: [reason, lacks], at_most: 2, issues: supplement_request, to: lacking}
       show: {title: Show the draft, needs: [draft, "reason?"], at_most: 2, issues: draft, to: confirm}
+      query: {title: Ask informally, needs: ["reason?"], at_most: 3, to: confirm}
       redraft: {title: File a new draft, needs: [draft]}
       amend: {title: Amend the plan, by: applicant, when: count.show > 0, needs: [plan]}
       charge: {title: Charge, needs: [fee_due], to: payment}
       consult: {title: Consult, at_most: 2, to: consulting}
       ask_police: {title: Ask the police, at_most: 1, to: vetting}
       grant: {title: Grant, needs: ["signed?", "reason?"], issues: result, to: collect}
+      give_now: {title: Grant and hand over, needs: [signed], issues: result, to: granted}
       refuse: {title: Refuse, needs: [reason], issues: refusal, to: refused}
   lacking:
     owner: clerk

@@ -36,7 +36,7 @@ func (c *Case) AskTitle() string {
 		return c.say("Send the missing documents")
 	case fee != nil:
 		return c.say("Pay the fee")
-	case state.NationalStatus.NeedsApplicant(): // its standard words suit better than a title that is meant for officers
+	case state.NationalStatus.NeedsApplicant(): // its standard words suit better than a title for officers
 		return state.NationalStatus.Text().In(c.Lang)
 	default:
 		return state.Title.In(c.Lang)
@@ -47,8 +47,8 @@ func (c *Case) AskTitle() string {
 // or "". The reason of a move that requests no document and issues no letter is the office's own. It needs Private.
 func (c *Case) AskReason() string {
 	for _, e := range slices.Backward(casefile.WithoutTakenBack(c.Entries)) {
-		isLetter := slices.Contains(e.Issued, procedure.SupplementRequest) || slices.Contains(e.Issued, procedure.Notice)
-		if len(e.Lacks) > 0 || isLetter {
+		isRequest := len(e.Lacks) > 0 || slices.Contains(e.Issued, procedure.SupplementRequest)
+		if isRequest || slices.Contains(e.Issued, procedure.Notice) {
 			return c.reasons()[e.Seq]
 		}
 		if e.Kind.ChangesState() { // an earlier request belongs to another wait

@@ -43,7 +43,7 @@ func (c *Case) Message() string {
 	switch {
 	case isWaiting:
 		sentences = append(sentences, c.waitMessage(&progress))
-	case !slices.ContainsFunc(c.Entries, func(e casefile.Entry) bool { return e.ByOfficer() }):
+	case !c.IsTakenUp():
 		sentences = append(sentences, c.say("We have received your application."))
 	case !isApologetic:
 		sentences = append(sentences, c.say("The case is being processed."))

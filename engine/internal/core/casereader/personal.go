@@ -139,10 +139,16 @@ func (r *Reader) logPersonalRead(ctx context.Context, district, id string, acces
 	}
 
 	who := r.Who.District + "/" + r.Who.Key()
+	channel := r.Who.Channel
 	if r.IsOperator {
 		who = "operator"
 	}
-	attrs := []any{"who", who, "channel", string(r.Who.Channel), "case", id, "personal", true, "district", district}
+	if r.Applicant.IsSet() { // the operator only acts for them, and who they are is personal
+		who = casefile.Applicant
+		channel = r.Applicant.Channel()
+	}
+
+	attrs := []any{"who", who, "channel", string(channel), "case", id, "personal", true, "district", district}
 	if access == casefile.LeaderAccess {
 		attrs = append(attrs, "leader", true)
 	}

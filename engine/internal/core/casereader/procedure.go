@@ -47,6 +47,10 @@ func (r *Reader) addChildLabels(ctx context.Context, c *presenter.Case) error {
 			c.ChildLabels[name] = labels
 			continue
 		}
+		if labels := r.latestLabels[name]; labels != nil {
+			c.ChildLabels[name] = labels
+			continue
+		}
 
 		published, err := r.Districts.Procedure(ctx, name, 0)
 		if errors.Is(err, errs.ErrNotFound) { // an unpublished child has no labels
@@ -55,7 +59,8 @@ func (r *Reader) addChildLabels(ctx context.Context, c *presenter.Case) error {
 		if err != nil {
 			return err
 		}
-		c.ChildLabels[name] = r.LabelsOf(published.Machine)
+		r.latestLabels[name] = r.LabelsOf(published.Machine)
+		c.ChildLabels[name] = r.latestLabels[name]
 	}
 	return nil
 }

@@ -23,11 +23,14 @@ import (
 type Reader struct {
 	*snapshot.Snapshot
 	rights *authz.Checker
+	// latestLabels has the labels of each procedure's latest version that the call has read, by name. Finding the latest
+	// version asks the store, which a list must not do for each of its cases.
+	latestLabels map[string]*presenter.Labels
 }
 
 // New returns the reader of a call.
 func New(s *snapshot.Snapshot, rights *authz.Checker) Reader {
-	return Reader{Snapshot: s, rights: rights}
+	return Reader{Snapshot: s, rights: rights, latestLabels: map[string]*presenter.Labels{}}
 }
 
 // Case reads a case with its journal.
