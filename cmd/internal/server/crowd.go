@@ -15,75 +15,89 @@ const (
 	maxStreams     = 16
 )
 
-// crowd counts the connections of a server, and keeps some callers from occupying all of them.
-type crowd struct {
-	server *http.Server
-	limit  int
-
-	mu        sync.Mutex
-	open      int
-	isCrowded bool
-	// silent are the connections that have not yet sent the header of a request, the oldest first. inSilent has the
-	// element of each.
-	silent   list.List
-	inSilent map[net.Conn]*list.Element
-}
-
 // takeTurnsWhenCrowded makes a server close its connections after each request, and close the idle ones, from when it
 // has more than three quarters of a limit until it is down to half. Otherwise callers could keep every connection for
-// good, with a request now and then.
-//
-// If more than half of the limit are connections that have not yet sent a header, each new one displaces the oldest of
-// them. Otherwise callers who send their headers slowly could fill the server.
+// good, with a request now and then. At most half of the limit may be waiting for their first header.
 func takeTurnsWhenCrowded(s *http.Server, limit int) {
-	c := &crowd{server: s, limit: limit, inSilent: map[net.Conn]*list.Element{}}
-	s.ConnState = c.observe
+	var (
+		mu        sync.Mutex
+		open      int
+		isCrowded bool
+	)
+	withoutHeader := newWaitingRoom(limit / 2)
+
+	s.ConnState = func(conn net.Conn, state http.ConnState) {
+		if state == http.StateNew {
+			withoutHeader.enter(conn)
+		} else {
+			withoutHeader.leave(conn)
+		}
+
+		// These are the states between a connection's beginning and its end, which do not change the count.
+		if state == http.StateActive || state == http.StateIdle {
+			return
+		}
+
+		mu.Lock()
+		defer mu.Unlock()
+		if state == http.StateNew {
+			open++
+		} else { // closed or hijacked
+			open--
+		}
+
+		// The gap between the two thresholds keeps the server from switching at every connection.
+		switch {
+		case !isCrowded && open > limit*3/4:
+			isCrowded = true
+			s.SetKeepAlivesEnabled(false)
+		case isCrowded && open <= limit/2:
+			isCrowded = false
+			s.SetKeepAlivesEnabled(true)
+		}
+	}
 }
 
-// observe follows a connection into a new state.
-func (c *crowd) observe(conn net.Conn, state http.ConnState) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
+// waitingRoom holds the connections whose callers have yet to send something. When it is full, a new connection
+// displaces the oldest. Otherwise callers who send slowly, or not at all, could fill a listener. It is safe for
+// concurrent use.
+type waitingRoom struct {
+	capacity int
 
-	c.forget(conn)
-	switch state {
-	case http.StateActive, http.StateIdle: // these do not change the count
+	mu     sync.Mutex
+	queue  list.List // of net.Conn, the oldest first
+	places map[net.Conn]*list.Element
+}
+
+func newWaitingRoom(capacity int) *waitingRoom {
+	return &waitingRoom{capacity: capacity, places: map[net.Conn]*list.Element{}}
+}
+
+// enter adds a connection, and closes the oldest if there are then too many.
+func (room *waitingRoom) enter(conn net.Conn) {
+	room.mu.Lock()
+	defer room.mu.Unlock()
+
+	room.places[conn] = room.queue.PushBack(conn)
+	if room.queue.Len() <= room.capacity {
 		return
-	case http.StateNew:
-		c.open++
-		c.inSilent[conn] = c.silent.PushBack(conn)
-	case http.StateClosed, http.StateHijacked:
-		c.open--
 	}
 
-	if c.silent.Len() > c.limit/2 {
-		c.displace(c.silent.Front().Value.(net.Conn))
+	oldest := room.queue.Remove(room.queue.Front()).(net.Conn)
+	delete(room.places, oldest)
+	if encrypted, ok := oldest.(*tls.Conn); ok { // its Close writes to the caller, and could wait for them
+		oldest = encrypted.NetConn()
 	}
-
-	// The gap between the two thresholds keeps the server from switching at every connection.
-	switch {
-	case !c.isCrowded && c.open > c.limit*3/4:
-		c.isCrowded = true
-		c.server.SetKeepAlivesEnabled(false)
-	case c.isCrowded && c.open <= c.limit/2:
-		c.isCrowded = false
-		c.server.SetKeepAlivesEnabled(true)
-	}
+	_ = oldest.Close() // the caller may have closed it first
 }
 
-// forget takes a connection out of the silent ones, if it is among them.
-func (c *crowd) forget(conn net.Conn) {
-	if element, ok := c.inSilent[conn]; ok {
-		c.silent.Remove(element)
-		delete(c.inSilent, conn)
-	}
-}
+// leave takes a connection out, if it is in the room.
+func (room *waitingRoom) leave(conn net.Conn) {
+	room.mu.Lock()
+	defer room.mu.Unlock()
 
-// displace closes a silent connection. The server reports that later, and only then does the count fall.
-func (c *crowd) displace(conn net.Conn) {
-	c.forget(conn)
-	if encrypted, ok := conn.(*tls.Conn); ok { // its Close writes to the caller, and could wait for them
-		conn = encrypted.NetConn()
+	if place, ok := room.places[conn]; ok {
+		room.queue.Remove(place)
+		delete(room.places, conn)
 	}
-	_ = conn.Close() // the caller may have closed it first
 }

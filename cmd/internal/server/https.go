@@ -191,6 +191,9 @@ const handshakeRecord = 0x16
 // sortConnections passes on each connection once its first byte has told whether it is TLS, until the listener is
 // closed.
 func (l *HTTPSListener) sortConnections() {
+	// The server's own room takes another half of the listener's connections, which leaves a quarter for requests.
+	silent := newWaitingRoom(maxConnections / 4)
+
 	for {
 		conn, err := l.Listener.Accept()
 		if errors.Is(err, net.ErrClosed) {
@@ -200,15 +203,19 @@ func (l *HTTPSListener) sortConnections() {
 			time.Sleep(100 * time.Millisecond)
 			continue
 		}
-		go l.sortConnection(conn)
+		silent.enter(conn)
+		go l.sortConnection(conn, silent)
 	}
 }
 
-// sortConnection waits for the first byte of a connection, and hands the connection to Accept, as TLS or as it is.
-func (l *HTTPSListener) sortConnection(raw net.Conn) {
+// sortConnection waits for the first byte of a connection that is in the room silent. It then hands the connection to
+// Accept, as TLS or as it is.
+func (l *HTTPSListener) sortConnection(raw net.Conn, silent *waitingRoom) {
 	peeked := &peekedConn{raw, bufio.NewReaderSize(raw, 16)}
 	_ = raw.SetReadDeadline(time.Now().Add(headerTimeout)) // if it fails, so does the read
 	first, peekErr := peeked.reader.Peek(1)
+	silent.leave(raw)
+
 	resetErr := raw.SetReadDeadline(time.Time{})
 	// Peek fails if the client hangs up or stays silent. The deadline is for this first byte alone, and the HTTP
 	// server sets its own.
