@@ -101,12 +101,15 @@ diagrams() {
   node_modules bpmn-js@18.33.1 bpmn-moddle@10.3.1 || skip "the checks of BPMN diagrams: bpmn-js cannot be installed with npm"
 }
 
-# linter installs the tools that lint the OpenAPI description and generate clients from it.
+# linter installs the tools that lint the OpenAPI description, generate clients from it, and check and draw forms.
 linter() {
   has oapi-codegen || go install -ldflags=-w github.com/oapi-codegen/oapi-codegen/v2/cmd/oapi-codegen@v2.9.0 || skip "the client made of the API's description: oapi-codegen cannot be installed"
   node_modules @redocly/cli@2.77.0 || skip "the linter of the API's description: @redocly/cli cannot be installed with npm"
   node_modules typescript@5.9.3 openapi-typescript@7.13.0 openapi-fetch@0.17.0 esbuild@0.28.2 @types/node@20 ||
     skip "the guide's client in TypeScript: its tools cannot be installed with npm"
+  node_modules ajv@8.21.0 ajv-formats@3.0.1 || skip "forms against a validator of JSON Schema: Ajv cannot be installed with npm"
+  node_modules react@19.3.1 react-dom@19.3.1 @rjsf/core@6.11.1 @rjsf/utils@6.11.1 @rjsf/validator-ajv8@6.11.1 ||
+    skip "the guide's form in a browser: react-jsonschema-form cannot be installed with npm"
 }
 
 # memory puts temporary files into /dev/shm if it has room, so that no test waits for a disk.

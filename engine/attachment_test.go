@@ -301,7 +301,7 @@ func TestAnAttachmentOfSeveralFiles(t *testing.T) {
 		t.Error(got)
 	}
 	back, err := c.Within("ward").Attachment(t.Context(), a.Case, "form.2")
-	if err != nil || back.Name != "Hoa 2.DOCX" || back.SaveAs != a.Number+"-form-2.docx" || !strings.HasSuffix(back.Type, ".document") || back.Close() != nil {
+	if err != nil || back.Name != "Hoa 2.DOCX" || back.SaveAs != a.Number+"-form-2.docx" || back.Type != "application/octet-stream" || back.Close() != nil {
 		t.Errorf("%+v, %v", back, err)
 	}
 	if v, err := audit.Store(t.Context(), c.Store, attachments); err != nil || !v.OK || v.Attachments != 2 {

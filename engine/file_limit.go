@@ -15,7 +15,8 @@ import (
 // checkFileLimits notes a fault for each document of an applicant that has a file of another type, or a larger one,
 // than the procedure accepts. The journal has neither, so the decision cannot check this, nor can an audit.
 func (x executor) checkFileLimits(ctx context.Context, req *request, machine *procedure.Machine) error {
-	if req.cmd.Actor != Applicant {
+	// The operator may enter any file in an applicant's name, as an officer may.
+	if !x.Applicant.IsSet() {
 		return nil
 	}
 

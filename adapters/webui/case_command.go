@@ -192,17 +192,19 @@ func newCaseBanner(c *view.CaseDetail, text string) *banner {
 	return &banner{Text: text, Number: externallist.Number(c.Number), URL: caseURL(c.Number), Applicant: c.Applicant}
 }
 
-// explainRefusal returns the reason for a refusal as a sentence. If it is only about missing fields of the form, it
-// names them by their labels.
+// explainRefusal returns the reason for a refusal as a sentence. If it is about fields of the form, which are marked
+// with the details, it only names them by their labels. A single wrong value is short enough to be explained here too.
 func (req *request) explainRefusal(refused *engine.RefusedError, form *moveForm) string {
 	var labels []string
 	for _, bad := range refused.Fields {
-		if field := form.field(bad.Field); field != nil && bad.Code == casefile.Missing {
+		if field := form.field(bad.Field); field != nil {
 			labels = append(labels, view.Uncapitalise(field.Title))
 		}
 	}
 
-	if len(labels) == 0 || len(labels) < len(refused.Fields) { // a partial list would mislead
+	allHaveLabels := len(labels) > 0 && len(labels) == len(refused.Fields) // a partial list would mislead
+	isOneWrongValue := len(refused.Fields) == 1 && refused.Fields[0].Code != casefile.Missing
+	if !allHaveLabels || isOneWrongValue {
 		return sentence(refused.Detail.Reason)
 	}
 	return req.say("Please check: %s.", strings.Join(labels, ", "))

@@ -209,7 +209,8 @@ func (req *request) addOpening(page *counterPage, form *moveForm) (err error) {
 	page.ApplicantInput = applicantInput(doc.Machine)
 	// IsReady means that the user has begun nothing, and the form is only a suggestion. It does not take the focus.
 	if !page.IsReady && len(page.Inputs) > 0 {
-		page.Inputs[0].HasFocus = true
+		firstBad := slices.IndexFunc(page.Inputs, func(field formField) bool { return field.Problem != "" })
+		page.Inputs[max(firstBad, 0)].HasFocus = true
 	}
 
 	page.CommandID, err = req.engine.NewID(req.ctx())

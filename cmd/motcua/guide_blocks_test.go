@@ -37,7 +37,7 @@ var untestable = map[section]string{
 }
 
 // dataKinds are the kinds of block that hold no commands.
-var dataKinds = []string{"go", "html", "json", "nginx", "po", "text", "ts", "yaml"}
+var dataKinds = []string{"go", "html", "json", "jsx", "nginx", "po", "text", "ts", "yaml"}
 
 // A block is a fenced block of a guide, with the heading above it.
 type block struct{ heading, kind, text string }

@@ -219,7 +219,9 @@ func textIllTyped(f *procedure.Field) i18n.Text {
 }
 
 func textOutOfLimits(f *procedure.Field, fault i18n.Text) i18n.Text {
-	return i18n.T("«%s» %s", f.Title, fault)
+	// The fault may end with the field's help, which is a sentence. A reason has no full stop.
+	phrase := i18n.Compose(func(in func(i18n.Text) string) string { return strings.TrimSuffix(in(fault), ".") })
+	return i18n.T("«%s» %s", f.Title, phrase)
 }
 
 func textUnreadable(f *procedure.Field) i18n.Text {

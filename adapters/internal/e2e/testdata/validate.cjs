@@ -1,0 +1,12 @@
+// Reads [{schema, inputs}], and prints for each schema and each of its inputs the keys that Ajv objects to.
+const Ajv = require("ajv/dist/2020");
+const addFormats = require("ajv-formats");
+
+const ajv = addFormats(new Ajv({ strict: true, allErrors: true, keywords: ["x-upload"] }));
+const keyOf = (error) => error.params.missingProperty ?? error.params.additionalProperty ?? error.instancePath.split("/")[1];
+
+const verdicts = JSON.parse(require("fs").readFileSync(0)).map(({ schema, inputs }) => {
+  const validate = ajv.compile(schema);
+  return (inputs ?? []).map((input) => (validate(input) ? [] : [...new Set(validate.errors.map(keyOf))].sort()));
+});
+console.log(JSON.stringify(verdicts));
