@@ -31,7 +31,7 @@ var deskRights = map[deskRight][]string{
 	takenInAlone: {"case-show", "case-options", "case-do", "case-due", "case-values", "case-receipt", "document-get"},
 	openingThere: {"case-open", "case-form"},
 	unconcerned: {
-		"district-list", "procedure-list", "procedure-show", "procedure-lint", "procedure-publish", "lookup", "attachment-upload",
+		"district-list", "procedure-list", "procedure-show", "procedure-lint", "procedure-publish", "attachment-upload",
 		"seal-list", "district-seal", "coverage", "notifications-show", "notifications-set", "token-new", "password-change",
 	},
 	nothing: {
@@ -200,8 +200,8 @@ func TestEveryRouteKeepsToTheRightsOfAReceivingDesk(t *testing.T) {
 	for _, ids := range deskRights {
 		classified = append(classified, ids...)
 	}
-	for id := range httpapi.RightsOf() {
-		if !slices.Contains(classified, id) {
+	for id, right := range httpapi.RightsOf() {
+		if !slices.Contains(classified, id) && !isForApplicants(right) { // those admit no officer at all
 			t.Errorf("add the route %s to deskRights", id)
 		}
 	}

@@ -68,6 +68,9 @@ func enumSchema(name string, described description) *huma.Schema {
 		enum.Type = huma.TypeInteger
 	}
 
+	if name == "IssuedDocument" { // a move may also issue any document that its procedure declares
+		enum.Enum = nil
+	}
 	if name == "Language" { // installed catalogues add to this set
 		enum.Enum = nil
 		for _, lang := range i18n.Languages() {

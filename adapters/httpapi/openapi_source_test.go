@@ -69,7 +69,7 @@ func (s *sourceCode) closedSets() []closedSet {
 		ofType("DoubtKind", "What a doubt about a list concerns.", "externallist.DoubtKind"),
 		ofType("EntryKind", "What an entry of a journal records.", "casefile.Kind"),
 		ofType("FieldType", "The type of a value. Money is a whole amount; in Viet Nam, of VND.", "procedure.Type", "view.ProcedureField.Type"),
-		ofType("IssuedDocument", "A kind of document that a move produces.", "procedure.IssuedDocument", "view.Move.Issues", "view.Branch.Issues"),
+		ofType("IssuedDocument", "The name of one of the procedure's documents that a move issues, or one of these kinds.", "procedure.IssuedDocument", "view.Move.Issues", "view.Branch.Issues"),
 		ofType("Measured", "How far journals can show a kind of conduct.", "indicator.Measured"),
 		ofType("NotTakenReason", "Why an automatic move was not taken.", "casefile.NotTakenReason", "view.DeadlineEvent.Reason"),
 		ofType("Outcome", "How a case ended.", "procedure.Outcome",

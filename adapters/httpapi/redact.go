@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/danielgtaylor/huma/v2"
+	"golang.org/x/text/unicode/norm"
 
 	"github.com/motcua/motcua/adapters/httpapi/internal/wire"
 	"github.com/motcua/motcua/engine"
@@ -38,6 +39,13 @@ func (c *call) inputs() []inputText {
 			if field, _, isPair := strings.Cut(v, "="); isPair { // a message may quote the field of a filter alone
 				all = append(all, inputText{place: "query." + name, text: field})
 			}
+		}
+	}
+
+	// The engine may quote a text as it has normalised it.
+	for _, input := range all {
+		if composed := norm.NFC.String(input.text); composed != input.text {
+			all = append(all, inputText{place: input.place, text: composed})
 		}
 	}
 	return all
