@@ -276,6 +276,12 @@ func (x executor) loadForms(ctx context.Context, req *request, subject *presente
 	if event == Erase {
 		offerErasable(&options[0], erasable)
 	}
+	// The form sees only the values that were selected, so it takes a name that selects none for an empty field.
+	erasesNothing := mayLookUp && event == Erase && req.input.Text(Field) != "" && len(req.erase) == 0
+	if erasesNothing && options[0].Refusal == nil {
+		reason := i18n.T("there is no personal data with that name")
+		options[0].Refusal = &casefile.Refusal{Code: casefile.CodeNeeds, Event: Erase, Reason: reason}
+	}
 
 	// The form of an answer needs the case's findings, which the call above did not have, so it is built separately.
 	// If the program has switched answers off, the option must not be added back here.
