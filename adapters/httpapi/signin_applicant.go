@@ -44,12 +44,13 @@ func Account(ctx context.Context) (id string, ok bool) {
 
 // mountApplicantSignIn registers the routes by which applicants sign in to the public pages, if there is a way to.
 func (s *server) mountApplicantSignIn() {
+	// Signing out also makes the browser forget a receipt, which it can have without any sign-in.
+	s.mux.HandleFunc("POST /public/sign-out", s.signApplicantOut)
 	if !s.hasApplicantSignIn() {
 		return
 	}
 
 	s.mux.HandleFunc("GET /public/sign-in", s.beginApplicantSignIn)
-	s.mux.HandleFunc("POST /public/sign-out", s.signApplicantOut)
 	if s.applicantOpenID != nil {
 		s.mux.HandleFunc("GET /public/sign-in/back", s.finishApplicantSignIn)
 	}

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
@@ -33,7 +34,7 @@ func (c *change) editHours() error {
 	for _, day := range daysOfWeek {
 		current := hoursOf(yearRound, day)
 		label := view.Capitalise(i18n.Weekday(day).In(c.lang))
-		hours := c.ask(strings.ToLower(day.String()), "text", label, formatHours(current)).hours()
+		hours := c.ask(strings.ToLower(day.String()), "text", label, web.FormatHours(current)).hours()
 
 		answered = withHours(answered, day, hours)
 		isChanged = isChanged || !slices.Equal(hours, current)
@@ -116,7 +117,7 @@ func (a *administration) hoursRow() adminRow {
 	yearRound, _ := splitSeasons(a.cal.Data().Sessions)
 	var hours []string
 	for _, sessions := range yearRound {
-		hours = append(hours, formatHours(sessions.Hours))
+		hours = append(hours, web.FormatHours(sessions.Hours))
 	}
 
 	return adminRow{

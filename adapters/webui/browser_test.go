@@ -184,7 +184,7 @@ func TestConsoleIsAccessible(t *testing.T) {
 	number := p.fileCase("Lê Văn Tám")
 	p.fileCase("Trần Thị Nở")
 	p.move(number, "an", "claim")
-	pages := []string{"/", "/?tab=unit", "/?case=" + number + "&do=ask", "/cases/" + number, "/cases/" + number + "/correct?field=owner", "/cases/" + number + "?entry=1", "/audit", "/reception?procedure=permit", "/cases?q=nguyen", "/city", "/procedures/permit", "/lookup", "/editor?from=permit", "/editor/walk?from=permit", "/planted"}
+	pages := []string{"/", "/?tab=unit", "/?case=" + number + "&do=ask", "/cases/" + number, "/cases/" + number + "/correct?field=owner", "/cases/" + number + "?entry=1", "/audit", "/reception?procedure=permit", "/cases?q=nguyen", "/city", "/procedures/permit", "/editor?from=permit", "/editor/walk?from=permit", "/planted"}
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		switch r.URL.Path {
 		case "/frames":

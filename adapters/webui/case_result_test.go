@@ -176,7 +176,6 @@ func TestASignedRefusalIsHandedOver(t *testing.T) {
 		_, err := act.in("xa-a").Do(t.Context(), number, cmd)
 		act.check(err)
 	}
-	act.expect(act.get("", "/lookup?number="+number+"&letters="+act.receiptCode(number)), http.StatusOK, "Hồ sơ bị từ chối", "Gần trường học")
 }
 
 // rowOf returns the row of a case in the periodic report.

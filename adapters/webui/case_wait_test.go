@@ -4,6 +4,7 @@ import (
 	"net/http"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/view"
@@ -87,4 +88,40 @@ func TestAPostingOfTheShortFormEndsByItself(t *testing.T) {
 	page = act.get("chi", "/cases/"+number)
 	act.expect(page, http.StatusOK, `value="sign"`)
 	act.expectNone(page, "chờ đến ngày", `class="warning"`, `class="danger"`)
+}
+
+// A case shows when its result became ready and when it actually ended.
+func TestAResultWaitsForItsOwner(t *testing.T) {
+	text := strings.NewReplacer("stops: [done]", "stops: [collect]", "Ký | Sign, to: done", "Ký | Sign, to: payment", "  done: {", `  payment:
+    owner: desk
+    waits_for: applicant
+    duty: Nộp lệ phí | Pay the fee
+    within: 30 days
+    moves:
+      paid: {title: Đã nộp | Paid, to: stamp}
+  stamp:
+    owner: desk
+    duty: Đóng dấu | Stamp it
+    within: 1 working day
+    moves:
+      stamp: {title: Đóng dấu | Stamp, to: collect}
+  collect:
+    owner: desk
+    waits_for: applicant
+    duty: Trả giấy phép | Hand the permit over
+    within: Đến nhận lúc nào cũng được | It may be collected at any time
+    moves:
+      give: {title: Trả kết quả | Hand over, to: done}
+  done: {`).Replace(permitWithReceipt)
+	p := newFixtureWith(t, text)
+	number := p.fileCase("Đỗ Minh")
+	p.move(number, "an", "submit")
+	p.move(number, "chi", "sign")
+	p.move(number, "an", "paid")
+	p.move(number, "an", "stamp")
+	p.check(p.Advance(t.Context(), monday.Add(50*time.Hour)))
+	p.expect(p.get("an", "/cases/"+number), http.StatusOK,
+		"Có kết quả lúc 09:00 thứ hai 16/11", "<b>Sớm 5 ngày làm việc</b>", "<b>Một cửa</b>", "Đang chờ người nộp", "<b>Trả giấy phép</b>", "Đến nhận lúc nào cũng được")
+	p.move(number, "an", "give")
+	p.expect(p.get("an", "/cases/"+number), http.StatusOK, "<b>Đã cấp</b>", "Có kết quả lúc 09:00 thứ hai 16/11", "<b>Sớm 5 ngày làm việc</b>", "Đã trả lúc 11:00 thứ tư 18/11")
 }

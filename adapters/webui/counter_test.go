@@ -13,13 +13,11 @@ func TestPagesShowCounterHours(t *testing.T) {
 	p := newFixtureWith(t, permitWithReceipt)
 	number := p.fileCase("Đỗ Minh")
 	p.move(number, "an", "submit")
-	lookup := "/lookup?" + url.Values{"number": {number}, "letters": {p.receiptCode(number)}}.Encode()
-	if text := p.get("", lookup).text + p.get("an", "/cases/"+number).text; strings.Contains(text, "trực") {
+	if text := p.get("an", "/cases/"+number).text; strings.Contains(text, "trực") {
 		t.Errorf("a ward without counter hours shows some:\n%s", text)
 	}
 
 	p.load(wardFile + "\nsessions: [{days: sat, hours: [\"07:30-11:30\"]}]\n")
-	p.expect(p.get("", lookup), http.StatusOK, "trực thứ bảy, trừ dịp nghỉ lễ, Tết: 07:30–11:30")
 	p.expect(p.get("an", "/cases/"+number+"?journal"), http.StatusOK, "Giờ trực một cửa vào ngày nghỉ hằng tuần không tính vào thời hạn")
 }
 

@@ -1,14 +1,10 @@
 package webui_test
 
 import (
-	"bytes"
 	"context"
-	"mime/multipart"
 	"net/http"
 	"net/http/httptest"
 	"net/url"
-	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -18,43 +14,6 @@ import (
 	"github.com/motcua/motcua/engine/notification"
 )
 
-// permitWithUpload lets the applicant bring what is missing.
-var permitWithUpload = strings.Replace(permitWithReceipt, "Bring them,", "Bring them, by: [applicant, desk],", 1)
-
-// sendAttachment posts a file from the look-up page.
-func (act *fixture) sendAttachment(number, letters, content string) response {
-	var body bytes.Buffer
-	form := multipart.NewWriter(&body)
-	file, err := form.CreateFormFile("document.drawing", "scan.pdf")
-	act.check(err)
-	_, err = file.Write([]byte(content))
-	act.check(err)
-	act.check(form.Close())
-	r := httptest.NewRequestWithContext(act.t.Context(), http.MethodPost, "/lookup?"+url.Values{"number": {number}, "letters": {letters}}.Encode(), &body)
-	r.Header.Set("Content-Type", form.FormDataContentType())
-	w := httptest.NewRecorder()
-	act.ServeHTTP(w, r)
-	return response{w, w.Body.String()}
-}
-
-func TestAnUploadCannotBeGuessedIntoAnotherCase(t *testing.T) {
-	p := newFixtureWith(t, permitWithUpload)
-	own, other := p.fileCase("Hồ Quang Khánh"), p.fileCase("Đỗ Minh")
-	p.expect(p.sendAttachment(own, p.receiptCode(own), "%PDF-1.4"), http.StatusUnprocessableEntity, "không chờ giấy tờ nào")
-	p.move(own, "an", "ask")
-	p.move(other, "an", "ask")
-	p.expect(p.sendAttachment(own, p.receiptCode(own), "MZ"), http.StatusUnprocessableEntity, "Chưa nhận được gì", "không phải ảnh", `type="file"`)
-	p.expect(p.post("", "/lookup?number="+own+"&letters="+p.receiptCode(own), url.Values{}), http.StatusUnprocessableEntity, "không đọc được")
-	p.expect(p.sendAttachment(other, p.receiptCode(own), "%PDF-1.4"), http.StatusNotFound, "Không có hồ sơ nào")
-	for range 60 {
-		p.sendAttachment(other, "BBBBBBBB", "%PDF-1.4")
-	}
-	p.expect(p.sendAttachment(other, p.receiptCode(other), "%PDF-1.4"), http.StatusTooManyRequests)
-	if c, err := p.Operator().Case(t.Context(), other); err != nil || c.State != "supplement" {
-		t.Errorf("%s, %v", c.State, err)
-	}
-}
-
 func TestOnlyAnOfficerChoosesTheirNotifications(t *testing.T) {
 	p := newFixture(t)
 	p.expect(p.post("", "/notifications", url.Values{}), http.StatusSeeOther)
@@ -62,26 +21,15 @@ func TestOnlyAnOfficerChoosesTheirNotifications(t *testing.T) {
 	p.expect(p.post("an", "/notifications", url.Values{"language": {"fr"}}), http.StatusUnprocessableEntity, "Không có ngôn ngữ")
 }
 
-// A citizen sends a document and a clerk chooses notifications, without scripts. With them, the desk follows by itself.
+// A clerk chooses notifications, without scripts. With them, the desk follows by itself.
 func TestPeopleAreToldInTheBrowser(t *testing.T) {
-	b, p := browsertest.Start(t), newFixtureWith(t, permitWithUpload)
+	b, p := browsertest.Start(t), newFixture(t)
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		p.ServeHTTP(w, r.WithContext(context.WithValue(r.Context(), userKey{}, "binh")))
 	}))
 	defer s.Close()
-	number, scan := p.fileCase("Hồ Quang Khánh"), filepath.Join(t.TempDir(), "ban-ve.pdf")
-	p.check(os.WriteFile(scan, []byte("%PDF-1.4"), 0o600))
-	p.move(number, "binh", "ask") // the case returns to her desk
+	p.fileCase("Hồ Quang Khánh")
 	b.Scripts(false)
-	b.Open(s.URL + "/lookup?number=" + number) // the link in a notice
-	b.Type("Mã tra cứu", p.receiptCode(number))
-	b.Submit("Xem hồ sơ")
-	b.Inspect("lookup-upload")
-	b.Upload("Ảnh chụp hoặc tệp PDF", scan)
-	b.Submit("Gửi giấy tờ")
-	b.Expect("Đã nhận được giấy tờ", "Tại Một cửa")
-	b.Inspect("lookup-sent")
-
 	b.Open(s.URL + "/")
 	b.Click("Lê Thị Bình")
 	b.Submit("Thông báo")

@@ -24,7 +24,7 @@ var (
 	}
 	// routesWithoutTakenIn show no case of another district at all.
 	routesWithoutTakenIn = []string{
-		"/", "GET /lookup", "POST /lookup", "/setup", "GET /guide", "GET /trust", "GET /trust/motcua.crt", "GET /docs", "GET /docs/{name...}",
+		"/", "/setup", "GET /guide", "GET /trust", "GET /trust/motcua.crt", "GET /docs", "GET /docs/{name...}",
 		"GET /reassign", "POST /reassign", "GET /officers/{officer}", "GET /resume/{token}",
 		"GET /lists", "POST /lists", "GET /lists/apologies", "GET /notifications", "POST /notifications",
 		"GET /city", "GET /city/excel", "GET /audit", "POST /audit", "GET /audit/cases", "GET /audit/sample", "GET /audit/export/{as}",

@@ -16,8 +16,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// request is one request for a page. The handlers are its methods. On the public look-up
-// page, user, client, now, hold, home and cal are not set.
+// request is one request for a page. The handlers are its methods. On a page that needs no
+// sign-in, user, client, now, hold, home and cal are not set.
 type request struct {
 	*server
 	w    http.ResponseWriter
@@ -109,6 +109,8 @@ func (req *request) actorIn(c *view.Case) string {
 	}
 	return req.user.Officer
 }
+
+func (req *request) siteURL() string { return web.SiteURL(req.r, req.PublicURL) }
 
 func caseURL(number string) string { return "/cases/" + url.PathEscape(number) }
 

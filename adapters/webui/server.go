@@ -24,7 +24,7 @@ type Config struct {
 	// Caller returns the signed-in user from the context of a request. If it reports false,
 	// the browser is redirected to /sign-in. Required.
 	Caller func(context.Context) (engine.Identity, bool)
-	// Access limits the attempts at the public look-up. Required.
+	// Access issues invitations and tokens, and checks the link of the first set-up. Required.
 	Access *signin.Access
 	// PublicURL is the server's address, used for the QR code on a receipt. If it is empty,
 	// the address is taken from the request.
@@ -100,8 +100,6 @@ func New(eng *engine.Engine, c Config) (http.Handler, error) {
 // mountPublicPages adds the routes that need no sign-in.
 func (s *server) mountPublicPages(mux *http.ServeMux) {
 	mux.Handle("GET "+assetPrefix, http.HandlerFunc(serveAsset))
-	mux.HandleFunc("GET /lookup", s.handlePublic((*request).showLookup))             // lookup.go
-	mux.HandleFunc("POST /lookup", s.handlePublic((*request).supply))                // lookup_supply.go
 	mux.HandleFunc("/setup", s.handlePublic((*request).setUp))                       // setup.go
 	mux.HandleFunc("GET /guide", s.handlePublic((*request).showGuide))               // guide.go
 	mux.HandleFunc("GET /trust", s.handlePublic((*request).showTrust))               // trust.go

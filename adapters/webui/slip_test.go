@@ -1,6 +1,10 @@
 package webui_test
 
 import (
+	"context"
+	"github.com/motcua/motcua/adapters/webui"
+	"github.com/motcua/motcua/engine/signin"
+	"github.com/motcua/motcua/engine/view"
 	"net/http"
 	"strings"
 	"testing"
@@ -69,4 +73,70 @@ func TestAttachmentsArePrintedFromTheJournal(t *testing.T) {
 	}
 	p.expect(p.get("an", "/register?on=2026-11-17"), http.StatusOK, "Không tiếp nhận hồ sơ nào")
 	p.expect(p.get("an", "/register?on=x"), http.StatusUnprocessableEntity)
+}
+
+// permitWithReceipt issues the receipt as soon as the case is opened.
+var permitWithReceipt = strings.Replace(permit, "needs: [owner],", "needs: [owner], issues: receipt,", 1)
+
+// receiptCode returns the eight letters on the receipt of a case.
+func (act *fixture) receiptCode(number string) string {
+	act.t.Helper()
+	slip, err := act.Operator().Slip(act.t.Context(), engine.SlipQuery{Kind: view.SlipReceipt, Case: number})
+	act.check(err)
+	return slip.Code
+}
+
+func TestAnInternalServerPrintsNoAddress(t *testing.T) {
+	p, _ := newAdministered(t)
+	const warning = "chưa tra cứu được từ nhà"
+	if page := p.get("khoa", "/admin"); strings.Contains(page.text, warning) {
+		t.Error("a public server warns")
+	}
+	p.makeInternal("khoa")
+	p.expect(p.get("khoa", "/admin"), http.StatusOK, warning, "Chưa gửi thông báo")
+
+	p = newFixtureWith(t, permitWithReceipt)
+	number := p.fileCase("Đỗ Minh")
+	p.makeInternal("an")
+	receipt := p.get("an", "/cases/"+number+"/receipt")
+	p.expect(receipt, http.StatusOK, "Tra cứu: hỏi Một cửa")
+	if strings.Contains(receipt.text, "/lookup") || strings.Contains(receipt.text, `aria-label="QR"`) {
+		t.Error(receipt.text)
+	}
+	p.expect(p.get("an", "/admin"), http.StatusForbidden, "chỉ dành cho quản trị viên")
+}
+
+// makeInternal replaces the web UI with one that applicants cannot reach, at which an officer is signed in.
+func (act *fixture) makeInternal(officer string) {
+	people, err := signin.New(act.Engine, signin.Config{})
+	act.check(err)
+	act.Handler, err = webui.New(act.Engine, webui.Config{Access: people, IsInternal: true, Caller: func(context.Context) (engine.Identity, bool) {
+		return engine.Identity{District: "xa-a", Officer: officer}, true
+	}})
+	act.check(err)
+}
+
+func TestAReceiptLeadsToTheLookup(t *testing.T) {
+	p := newFixtureWith(t, permitWithReceipt)
+	number := p.fileCase("Hồ Quang Khánh")
+	letters := p.receiptCode(number)
+	if again := p.receiptCode(number); again != letters || len(letters) != 8 {
+		t.Fatalf("%q, then %q", letters, again)
+	}
+	p.expect(p.get("an", "/cases/"+number+"/receipt"), http.StatusOK, "mã tra cứu <b>"+letters+"</b>", "example.com/lookup", "<svg")
+}
+
+func TestAReceiptHasTheValuesAndTheDesk(t *testing.T) {
+	p := newFixtureWith(t, strings.Replace(permitWithReceipt, "needs: [owner],", `needs: [owner, "floors?"],`, 1))
+	p.load(strings.Replace(wardFile, "title: Một cửa", "phone: 0900 000 100, email: motcua@xa.example, title: Một cửa", 1))
+	opened, err := p.in("xa-a").OpenCase(t.Context(), engine.Opening{Procedure: "permit", Command: engine.Command{
+		Actor: "an", Input: map[string]any{"owner": "Đỗ Minh", "floors": 3},
+	}})
+	p.check(err)
+	p.expect(p.get("an", "/cases/"+opened.Number+"/receipt"), http.StatusOK, "<dt>Số tầng:</dt><dd>3</dd>", "Điện thoại: 0900 000 100", "motcua@xa.example")
+}
+
+func TestTheReceiptOfAConfidentialCaseIsHidden(t *testing.T) {
+	p := newFixtureWith(t, strings.Replace(permitWithReceipt, "\nroles:", "\nconfidential: true\nroles:", 1))
+	p.expect(p.get("chi", "/cases/"+p.fileCase("Đỗ Minh")+"/receipt"), http.StatusNotFound)
 }

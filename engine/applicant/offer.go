@@ -57,8 +57,8 @@ type Offer struct {
 	// Form describes the input of an application. It is omitted in a list, and unless Online is set.
 	Form view.Form `json:"form,omitzero"`
 
-	// Code is the procedure's code in the national catalogue, or "".
-	Code string `json:"-"`
+	// IsVietnamese reports that the district is in Viet Nam, where the national portal takes applications too.
+	IsVietnamese bool `json:"-"`
 }
 
 // Document is a document that the applicant brings.
@@ -237,13 +237,13 @@ func offerOf(
 	}
 
 	offer := Offer{
-		Procedure: machine.Name,
-		Title:     machine.Title.In(call.Lang),
-		Documents: []Document{},
-		Fee:       machine.Fee.In(call.Lang),
-		Within:    empty.TimeAllowed(),
-		Online:    isOnline(machine),
-		Code:      machine.Code,
+		Procedure:    machine.Name,
+		Title:        machine.Title.In(call.Lang),
+		Documents:    []Document{},
+		Fee:          machine.Fee.In(call.Lang),
+		Within:       empty.TimeAllowed(),
+		Online:       isOnline(machine),
+		IsVietnamese: district.Calendar().Zone().IsVietnam(),
 	}
 	for _, need := range empty.OpeningDocuments() {
 		document := Document{Name: need.Name, Title: empty.DocumentTitle(need.Name), Required: !need.Optional}

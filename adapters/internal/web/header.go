@@ -6,6 +6,7 @@ import (
 	"encoding/base64"
 	"net/http"
 	"slices"
+	"strings"
 
 	"golang.org/x/text/language"
 
@@ -49,4 +50,13 @@ var anyLanguage = language.Make("mul")
 func HashSource(inline string) string {
 	sum := sha256.Sum256([]byte(inline))
 	return "'sha256-" + base64.StdEncoding.EncodeToString(sum[:]) + "'"
+}
+
+// SiteURL returns the server's address without a final slash: publicURL, or else the one that a request was sent to.
+func SiteURL(r *http.Request, publicURL string) string {
+	scheme := "http://"
+	if r.TLS != nil {
+		scheme = "https://"
+	}
+	return cmp.Or(strings.TrimSuffix(publicURL, "/"), scheme+r.Host)
 }

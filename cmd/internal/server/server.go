@@ -109,6 +109,10 @@ func New(ctx context.Context, settings Settings, backend Backend, log *slog.Logg
 	if err != nil {
 		return nil, err
 	}
+	api.Public, err = srv.newPublicPages(ctx, &settings, access)
+	if err != nil {
+		return nil, err
+	}
 	srv.Handler, err = httpapi.New(backend.Engine, api)
 	if err != nil {
 		return nil, err

@@ -9,6 +9,7 @@ import (
 	"mime/multipart"
 	"net/http"
 	"net/url"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -18,7 +19,6 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -455,24 +455,38 @@ func (w *world) supply(s step) {
 	}
 	receipt, err := w.engine.Operator().ReceiptCode(w.ctx, c.ID)
 	w.check(err)
-	w.call(anonymous, http.MethodPost, "/lookup", receipt)
-	progress, err := w.engine.Receipt(w.ctx, receipt.Number, receipt.Code, i18n.EN)
-	w.check(err)
+	scanned := w.get(anonymous, "/lookup?"+url.Values{"number": {receipt.Number}, "letters": {receipt.Code}}.Encode())
+	cookie, _, _ := strings.Cut(scanned.Header().Get("Set-Cookie"), ";")
+	page := w.send(request{
+		method: http.MethodGet, path: scanned.Header().Get("Location"), header: map[string]string{"Cookie": cookie},
+	}).Body.String()
+	action := supplyAction.FindStringSubmatch(page)
+	if action == nil { // nothing can be sent online now
+		return
+	}
+
 	wr, body := &write{step: s}, new(bytes.Buffer)
 	form := multipart.NewWriter(body)
-	for _, wanted := range progress.Uploads {
-		marker := w.mark(wr, wanted.Value)
-		file, err := form.CreateFormFile("document."+wanted.Value, marker+".pdf")
+	w.check(form.WriteField("step", "send"))
+	for _, wanted := range supplyInput.FindAllStringSubmatch(page, -1) {
+		marker := w.mark(wr, wanted[1])
+		file, err := form.CreateFormFile("file."+wanted[1], marker+".pdf")
 		w.check(err)
 		fmt.Fprint(file, "%PDF-1.7 ", marker)
 	}
 	w.check(form.Close())
 	wr.request = request{
-		method: http.MethodPost, path: "/lookup?" + url.Values{"number": {receipt.Number}, "letters": {receipt.Code}, "base": {progress.Base}}.Encode(),
-		body: body.Bytes(), header: map[string]string{"Content-Type": form.FormDataContentType()},
+		method: http.MethodPost, path: action[1], body: body.Bytes(),
+		header: map[string]string{"Content-Type": form.FormDataContentType(), "Cookie": cookie},
 	}
 	w.submit(wr)
 }
+
+// The address of the form on the public page of a case, and the documents that it requires.
+var (
+	supplyAction = regexp.MustCompile(` action="(/public/cases/[^"]+)"`)
+	supplyInput  = regexp.MustCompile(`name="file\.([^"]+)"[^>]* required`)
+)
 
 func drawAnswer(w *world, d dice, s step) (step, bool) {
 	label := pick(d, w.labelsOf(func(c *view.CaseDetail) bool { return c.Task != "" })...)

@@ -17,7 +17,7 @@ var routes = sync.OnceValue(func() (all []string) {
 	for _, m := range searchSource(`http\.Method(\w+), "(/[^"]*)"`, "adapters/httpapi/operation.go") {
 		all = append(all, strings.ToUpper(m[1])+" /api/v1"+m[2])
 	}
-	for _, m := range searchSource(`(?m)(?:Handle(?:Func)?\(|^\t\t)"(?:(GET|POST) )?(/[^"]+)"[,:]`, "adapters/webui/server.go", "adapters/webui/admin.go", "adapters/httpapi/signin.go") {
+	for _, m := range searchSource(`(?m)(?:Handle(?:Func)?\(|^\t\t)"(?:(GET|POST) )?(/[^"]+)"[,:]`, "adapters/webui/server.go", "adapters/webui/admin.go", "adapters/public/server.go", "adapters/httpapi/signin.go") {
 		if all = append(all, cmp.Or(m[1], "GET")+" "+m[2]); m[1] == "" {
 			all = append(all, "POST "+m[2])
 		}

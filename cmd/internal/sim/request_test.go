@@ -61,6 +61,9 @@ func (w *world) send(r request) response {
 	if strings.HasPrefix(got.Header().Get("Location"), "/sign-in") {
 		got.Code = http.StatusUnauthorized
 	}
+	if strings.HasSuffix(got.Header().Get("Location"), "?stale") { // that is how a public page reports a conflict
+		got.Code = http.StatusConflict
+	}
 	if got.Code == http.StatusUnauthorized && wasSignedIn {
 		delete(w.sessions, r.by)
 		return w.send(r)

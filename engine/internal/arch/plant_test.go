@@ -53,6 +53,15 @@ func query(t *sql.Tx) { t.Exec("") } // only passes a *sql.Tx on
 
 import _ "github.com/motcua/motcua/engine/casefile" // may not import
 `,
+	"adapters/public/planted.go": `package planted
+
+import "github.com/motcua/motcua/engine"
+import _ "github.com/motcua/motcua/engine/report" // ask the applicant's client
+
+func officer(e *engine.Engine) { e.As(engine.Identity{}) } // ask the applicant's client
+
+func operator(e *engine.Engine) { e.Operator() } // ask the applicant's client
+`,
 	"adapters/render/planted.go": `package planted
 
 import (

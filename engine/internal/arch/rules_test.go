@@ -69,7 +69,7 @@ var layers = [][]string{
 	{"adapters/memory", "adapters/sqlite", "adapters/postgres", "adapters/listfile", "adapters/annex", "adapters/folder", "adapters/attachmentbucket", "adapters/httppost", "adapters/mail"},
 	{"engine/enginetest", "engine/internal/testcity"},
 	{"adapters/httpapi"},
-	{"adapters/webui"},
+	{"adapters/webui", "adapters/public"},
 
 	// programs
 	{"cmd", "engine/examples"},
@@ -97,7 +97,9 @@ var viewAndPure = slices.Concat([]string{"engine/view", "engine/view/form", "eng
 
 // frontEnds parse a request, call a client and render the response. They are the only adapters that may
 // import package engine or, apart from responseUsers, a feature.
-var frontEnds = []string{"adapters/httpapi", "adapters/webui", "adapters/internal/web", "cmd/motcua", "cmd/internal/cli"}
+var frontEnds = []string{
+	"adapters/httpapi", "adapters/webui", "adapters/public", "adapters/internal/web", "cmd/motcua", "cmd/internal/cli",
+}
 
 // responseUsers lists the other adapters that import features, and which. They use only the types of responses,
 // because they have no client. None may link the password dictionary of package signin.
@@ -176,15 +178,31 @@ var bans = []ban{
 		except: []string{"adapters/httpapi/feed.go", "adapters/webui/demo.go", "adapters/webui/editor_trial.go"},
 	},
 	{
+		rule: "the public pages need nothing that a vendor's portal lacks; ask the applicant's client",
+		in:   []string{"adapters/public"},
+		imports: slices.DeleteFunc(inModule(features), func(feature string) bool {
+			return feature == module+"engine/applicant" || feature == module+"engine/signin"
+		}),
+		uses: []string{"engine.Client", "engine.Engine.As", "engine.Engine.Operator", "signin.Access.As", "signin.Access.Operator"},
+	},
+	{
 		rule: "no exported cell is a formula; write tables with render.CSV",
 		in:   []string{"engine", "adapters", "cmd"}, except: []string{"adapters/render/csv.go"},
 		uses: []string{"csv.NewWriter", "excelize.NewFile"},
 	},
 	{
 		rule: "one table, in package web, turns errors into statuses",
-		in:   []string{"adapters/httpapi", "adapters/webui"},
+		in:   []string{"adapters/httpapi", "adapters/webui", "adapters/public"},
 		uses: []string{"http.StatusForbidden", "http.StatusNotFound", "http.StatusConflict", "http.StatusPreconditionFailed", "http.StatusUnprocessableEntity"},
 	},
+}
+
+// inModule returns the import paths of folders.
+func inModule(dirs []string) (paths []string) {
+	for _, dir := range dirs {
+		paths = append(paths, module+dir)
+	}
+	return paths
 }
 
 // ban forbids imports and names in some folders or files. A name is written as package.Name or

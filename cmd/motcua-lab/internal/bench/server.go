@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"net/http"
+	"net/http/cookiejar"
 	"net/url"
 	"os"
 	"strings"
@@ -127,8 +128,12 @@ func (c *fixture) newCityClient(ctx context.Context) (*client, error) {
 		return nil, err
 	}
 
+	jar, err := cookiejar.New(nil) // the look-up hands the receipt to the case's page in a cookie
+	if err != nil {
+		return nil, err
+	}
 	web := &client{
-		http:   &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: 4096}},
+		http:   &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: 4096}, Jar: jar},
 		tokens: map[string]string{},
 	}
 	if err := web.issueTokens(ctx, auth, c.districts); err != nil {

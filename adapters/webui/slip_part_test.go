@@ -2,7 +2,6 @@ package webui_test
 
 import (
 	"net/http"
-	"net/url"
 	"strings"
 	"testing"
 
@@ -39,7 +38,7 @@ states:
   stopped: {title: Đã thôi | Stopped, outcome: cancelled}
 `
 
-func TestTheLookupTakesDocumentsForAChild(t *testing.T) {
+func TestTheSlipOfAChildHasTheApplicantsNumber(t *testing.T) {
 	texts := map[string]string{"survey": surveyOfSite, "permit": strings.NewReplacer(
 		"starts: [sign]", "starts: [examine]",
 		"      measure:", "      consult: {title: Hỏi | Consult, to: consult}\n      measure:",
@@ -69,18 +68,10 @@ func TestTheLookupTakesDocumentsForAChild(t *testing.T) {
 	}
 	code, err := p.in("xa-a").ReceiptCode(t.Context(), number)
 	p.check(err)
-	at := "/lookup?" + url.Values{"number": {number}, "letters": {code.Code}}.Encode()
-	page := p.get("", at)
-	p.expect(page, http.StatusOK, "<h2>Bản vẽ lối thoát nạn</h2>", "chưa rõ lối thoát nạn", "hết thứ tư 16/12", "23/11", `type="file"`)
-	p.expectNone(page, number+".", "Phạm Chi", "Khảo sát")
 	slip := "/cases/" + number + ".1/supplement_request"
 	p.expect(p.get("chi", slip), http.StatusOK, "<dd>"+number+"</dd>", "mã tra cứu trên giấy tiếp nhận", `href="/cases/`+number+`.1"`)
 	p.expectNone(p.get("chi", slip), code.Code)
 	p.expect(p.get("an", "/cases/"+number), http.StatusOK, "Một phần của hồ sơ này đang chờ người nộp")
-	p.pictures("", at)
 	p.pictures("chi", slip)
 	p.pictures("an", "/cases/"+number)
-
-	p.expect(p.sendAttachment(number, code.Code, "%PDF-1.4"), http.StatusSeeOther)
-	p.expect(p.get("", at+"&sent=1"), http.StatusOK, `class="note sent"`, `type="file"`) // the second child still waits
 }

@@ -1,0 +1,112 @@
+package public_test
+
+import (
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/motcua/motcua/adapters/internal/browsertest"
+)
+
+// browser is Chromium without scripts, at the pages of a fixture.
+type browser struct {
+	*browsertest.Browser
+	site string
+}
+
+// browse starts a browser, in which an account is signed in unless it is "".
+func (f *fixture) browse(account string) browser {
+	b := browsertest.Start(f.t)
+	server := httptest.NewServer(f.handler)
+	f.t.Cleanup(server.Close)
+
+	b.Open(server.URL + "/public")
+	if account != "" {
+		b.Eval(`document.cookie = "` + accountCookie + "=" + account + `; path=/"`)
+	}
+	b.Scripts(false)
+	return browser{b, server.URL}
+}
+
+// inspect checks the page at an address in English, and then in Vietnamese.
+func (b browser) inspect(name, address string) {
+	separator := "?"
+	if strings.Contains(address, "?") {
+		separator = "&"
+	}
+	for _, lang := range []string{"en", "vi"} {
+		b.Open(b.site + address + separator + "lang=" + lang)
+		b.Inspect("public-" + name + "-" + lang)
+	}
+}
+
+func TestACitizenAppliesAndGetsTheResultInABrowser(t *testing.T) {
+	f := newFixture(t)
+	b := f.browse("hoa")
+	scan := filepath.Join(t.TempDir(), "trang-1.pdf")
+	f.check(os.WriteFile(scan, []byte(pdf), 0o600))
+
+	b.inspect("offer", permitOffer)
+	b.inspect("form", permitOffer+"/apply")
+	b.Type("Họ tên chủ nhà", "Mai Thị Hoa")
+	b.Type("Số tầng", "70")
+	b.Upload("Đơn đề nghị", scan)
+	b.Submit("Xem lại")
+	b.Expect("Chưa gửi được", "trang-1.pdf")
+	b.Inspect("public-refused")
+
+	b.Click("Thay mái")
+	b.Type("Số tầng", "2")
+	b.Press("Enter") // it must not remove the file
+	b.Expect("Xem lại trước khi gửi", "trang-1.pdf")
+	b.Inspect("public-check")
+	b.Submit("Nộp hồ sơ")
+	b.Inspect("public-sent")
+
+	const number = "xa-a-261116-0001"
+	f.askForDrawing(number)
+	b.inspect("cases", "/public/cases")
+	b.inspect("supplement", "/public/cases/"+number)
+	b.Upload("Bản vẽ", scan)
+	b.Submit("Giữ lại và thêm")
+	b.Submit("Xem lại")
+	b.Submit("Xác nhận")
+
+	f.move(number, "an", "apologise", input{"reason": "Hồ sơ nhà năm 1998 phải mượn từ kho lưu trữ.", "promised": "2026-11-27"})
+	b.inspect("apology", "/public/cases/"+number)
+	b.Submit("Rút hồ sơ")
+	b.Inspect("public-withdraw")
+
+	f.grant(number, pdf)
+	b.inspect("ready", "/public/cases/"+number)
+	b.Submit("Giấy tiếp nhận")
+	b.Inspect("public-slip")
+	if sheets := b.Print("public-slip"); sheets != 1 {
+		t.Errorf("the receipt takes %d sheets", sheets)
+	}
+}
+
+func TestThePagesOfAReceiptAreAccessible(t *testing.T) {
+	f, number := newFixtureWithTwoAsks(t)
+	charged := f.receive("Lê Hà")
+	f.move(charged.Number, "an", "charge", input{"fee_due": 75000})
+
+	b := f.browse("")
+	b.inspect("lookup", lookupURL(number, "BBBBBBBB"))
+	b.inspect("asks", lookupURL(number, f.receiptOf(number).Code))
+	b.inspect("fee", lookupURL(charged.Number, charged.Code))
+	b.inspect("error", "/public/nothing")
+}
+
+func TestTheListsAreAccessible(t *testing.T) {
+	f := newCatalogueFixture(t)
+	b := f.browse("")
+	b.inspect("home", "/public")
+
+	f.load(ward, map[string]string{"permit": permit})
+	f.addWards(12)
+	b.inspect("districts", "/public")
+	b.inspect("district", "/public/districts/"+starterWard+"?q=khai")
+}

@@ -1,0 +1,225 @@
+package public
+
+import (
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/motcua/motcua/adapters/internal/web"
+	"github.com/motcua/motcua/engine/applicant"
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// casesPage lists the cases of an account.
+type casesPage struct {
+	layout
+	Cases        []applicant.Case
+	IsIncomplete bool // some districts cannot be reached now
+}
+
+// showCases lists the cases of the applicant who is signed in. Anybody else is asked for a receipt, or to sign in.
+func (req *request) showCases() error {
+	if !req.isSignedIn {
+		return req.redirect("/lookup")
+	}
+
+	all, err := req.account.Cases(req.ctx())
+	if err != nil {
+		return err
+	}
+	page := casesPage{req.newLayout(req.say("for_applicant::My cases"), ""), all.Cases, len(all.Missing) > 0}
+	return req.render(http.StatusOK, "cases.html", page)
+}
+
+// The query of a case's page may report what became of a form.
+const (
+	sentQuery  = "sent"  // it was received
+	staleQuery = "stale" // it was not, because the case had changed
+)
+
+// casePage is the one page of a case: what the applicant must know, what they must do, and their papers.
+type casePage struct {
+	layout
+	Case            *applicant.Case
+	IsSent, IsStale bool
+	IsRefused       bool
+
+	FirstPromised string // "" unless the date has changed and still matters
+	Asks          []ask
+	Stages        []stage // none unless the applicant only has to wait
+	Papers        []paper
+	// Newest is the latest paper if it is a file, such as the result or a draft to confirm, and matters now.
+	Newest  *paper
+	Actions []link // those that no ask holds
+
+	Code  string   // for an account, which may have no receipt yet
+	Hours []string // when the desk is open
+	Dial  string   // the digits of its telephone number
+	// CanBring says that documents are awaited, which the desk takes. CanSend says that these pages take them too.
+	CanBring, CanSend bool
+	// WithdrawsAtDesk says that the case is under way and was opened with a receipt. Officers can read its code, so a
+	// receipt cannot withdraw a case.
+	WithdrawsAtDesk bool
+}
+
+// ask is something that the office awaits from the applicant. It has either a Form, or links to its actions.
+type ask struct {
+	applicant.Ask
+	DueText string
+	Form    *form
+	Links   []link
+}
+
+// stage is a past, current or future part of the way, as an applicant sees it.
+type stage struct {
+	Title, Note        string
+	IsCurrent, IsAhead bool
+}
+
+type paper struct {
+	link
+	Day, Reason string
+}
+
+func (req *request) showCase(own *ownCase) error {
+	now, err := req.engine.Now(req.ctx())
+	if err != nil {
+		return err
+	}
+
+	query := req.r.URL.Query()
+	isUnderWay := own.Status != applicant.Ready && own.Status != applicant.Ended
+	page := casePage{
+		layout:          req.newLayout(req.say("for_applicant::Case %s", own.Number), own.DistrictTitle),
+		Case:            &own.Case,
+		IsSent:          query.Has(sentQuery),
+		IsStale:         query.Has(staleQuery),
+		Asks:            req.asks(&own.Case, now),
+		Papers:          req.papers(&own.Case),
+		Actions:         actionLinks(&own.Case, own.Actions),
+		Hours:           req.deskHours(own.Calendar, now),
+		Dial:            dial(own.Desk.Phone),
+		WithdrawsAtDesk: own.isByReceipt && isUnderWay,
+	}
+
+	if !own.isByReceipt {
+		page.Code = own.Code
+	}
+	if i := slices.IndexFunc(own.Asks, func(a applicant.Ask) bool { return len(a.Documents) > 0 }); i >= 0 {
+		page.CanBring = true
+		page.CanSend = len(own.Asks[i].Actions) > 0
+	}
+
+	// A refusal that awaits collection is ready too, and has no outcome yet.
+	page.IsRefused = slices.ContainsFunc(own.Papers, func(p applicant.Paper) bool {
+		return p.Kind == string(view.SlipRefusal)
+	})
+	hasNewDate := own.Promised != nil && own.FirstPromised != nil && !own.Promised.Equal(*own.FirstPromised)
+	if isUnderWay && hasNewDate {
+		page.FirstPromised = req.due(&own.Case, own.FirstPromised, now)
+	}
+
+	isWithOffice := isUnderWay && len(own.Asks) == 0
+	switch {
+	case isWithOffice:
+		page.Stages = req.stages(&own.Case)
+	case len(own.Papers) > 0 && own.Papers[0].Kind == applicant.FileKind:
+		page.Newest = &page.Papers[0]
+	}
+	return req.render(http.StatusOK, "case.html", page)
+}
+
+func (req *request) asks(c *applicant.Case, now time.Time) []ask {
+	asks := make([]ask, len(c.Asks))
+	for i, asked := range c.Asks {
+		asks[i] = ask{Ask: asked, DueText: req.due(c, asked.Due, now)}
+
+		// Most often, the one thing to do is to send documents. That form is then on the page itself.
+		isOnlySupplement := len(c.Asks) == 1 && len(asked.Actions) == 1 && len(asked.Documents) > 0
+		if isOnlySupplement {
+			action := asked.Actions[0]
+			asks[i].Form = req.newForm(action.Form, actionURL(c, action), &answers{})
+		} else {
+			asks[i].Links = actionLinks(c, asked.Actions)
+		}
+	}
+	return asks
+}
+
+func actionLinks(c *applicant.Case, actions []applicant.Action) []link {
+	links := make([]link, len(actions))
+	for i, action := range actions {
+		links[i] = link{action.Title, actionURL(c, action)}
+	}
+	return links
+}
+
+func (req *request) papers(c *applicant.Case) []paper {
+	papers := make([]paper, len(c.Papers))
+	for i, issued := range c.Papers {
+		papers[i] = paper{link: link{issued.Title, paperURL(c, issued)}, Day: req.day(c, issued.Issued)}
+
+		// A slip prints its own reason, and a file cannot.
+		if issued.Kind == applicant.FileKind {
+			papers[i].Reason = issued.Reason
+		}
+	}
+	return papers
+}
+
+// stages returns the way of a case that the office is working on.
+func (req *request) stages(c *applicant.Case) []stage {
+	first := stage{Title: req.say("for_applicant::Received"), Note: req.day(c, c.Received)}
+	work := stage{Title: req.say("for_applicant::Being processed"), IsCurrent: true}
+	result := stage{Title: req.say("for_applicant::The result"), IsAhead: true}
+
+	if c.Status == applicant.Filed {
+		first.Title = req.say("for_applicant::Filed")
+	}
+	if c.ResultBy == resultOnline {
+		result.Title = req.say("for_applicant::The result, online")
+	}
+	return []stage{first, work, result}
+}
+
+// resultOnline is the value of the field result_by with which an applicant asks for the result online.
+const resultOnline = "online"
+
+// due formats a due time, or returns "" for nil.
+func (req *request) due(c *applicant.Case, at *time.Time, now time.Time) string {
+	if at == nil {
+		return ""
+	}
+	return view.LongDue(c.Calendar, *at, now).In(req.lang)
+}
+
+func (req *request) day(c *applicant.Case, at time.Time) string {
+	return view.ShortDate(c.Calendar.DateOf(at)).In(req.lang)
+}
+
+// dial returns the digits of a telephone number. Fold drops a plus sign too, so one in front is put back.
+func dial(phone string) string {
+	if strings.HasPrefix(phone, "+") {
+		return "+" + i18n.Fold(phone)
+	}
+	return i18n.Fold(phone)
+}
+
+// deskHours says when the desk is next open, and on which days of rest in the coming week the counter is open too.
+// Those lines name no date, because a calendar does not list the weekends that adjoin a holiday.
+func (req *request) deskHours(cal *calendar.Calendar, now time.Time) []string {
+	weekday := func(day calendar.Date) i18n.Text { return i18n.Weekday(day.Weekday()) }
+	next := cal.DateOf(cal.NextOpen(now))
+	lines := []string{req.say("Open on %s %s: %s", weekday(next), view.ShortDate(next), web.FormatHours(cal.Hours(next)))}
+
+	today := cal.DateOf(now)
+	for day := today; day < today+7; day++ {
+		if hours := web.FormatHours(cal.CounterHours(day)); hours != "" {
+			lines = append(lines, req.say("The counter is also open on %s, except during holidays: %s", weekday(day), hours))
+		}
+	}
+	return lines
+}

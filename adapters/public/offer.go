@@ -1,0 +1,169 @@
+package public
+
+import (
+	"cmp"
+	"net/http"
+	"slices"
+	"strings"
+
+	"github.com/motcua/motcua/engine/applicant"
+	"github.com/motcua/motcua/engine/i18n"
+)
+
+// maxDistrictsWithOffers is the most districts whose offers the home page lists. With more, the applicant first
+// chooses a district.
+const maxDistrictsWithOffers = 3
+
+// offersPage is the home page, or the page of one district. It has either Districts or Offers.
+type offersPage struct {
+	layout
+	IsHome          bool
+	HasSignInFailed bool
+	CanSignIn       bool
+	IsIncomplete    bool   // some districts cannot be reached now
+	Search          string // the words that titles must have
+	IsChoice        bool   // the applicant chooses among Districts, of which the search may have left none
+	Districts       []applicant.District
+	Offers          []districtOffers
+}
+
+// districtOffers are the offers of a district that match a search.
+type districtOffers struct {
+	applicant.District
+	Offers []applicant.Offer
+}
+
+// showHome lists the districts or, if there are only a few, their offers.
+func (req *request) showHome() error {
+	all, err := req.account.Districts(req.ctx())
+	if err != nil {
+		return err
+	}
+	districts := all.Districts
+	slices.SortFunc(districts, func(a, b applicant.District) int { return compareTitles(a.Title, b.Title) })
+
+	query := req.r.URL.Query()
+	page := offersPage{
+		layout:          req.newLayout(req.say("Public services"), ""),
+		IsHome:          true,
+		HasSignInFailed: query.Get("sign-in") == "failed",
+		CanSignIn:       slices.ContainsFunc(districts, req.isApplyingOn),
+		IsIncomplete:    len(all.Missing) > 0,
+		Search:          query.Get("q"),
+		IsChoice:        len(districts) > maxDistrictsWithOffers,
+	}
+	if !page.IsChoice {
+		return req.renderOffers(page, districts)
+	}
+
+	page.Districts = slices.DeleteFunc(districts, func(d applicant.District) bool {
+		return !matches(d.Title, page.Search)
+	})
+	return req.render(http.StatusOK, "offers.html", page)
+}
+
+// showDistrict lists the offers of one district.
+func (req *request) showDistrict() error {
+	district, err := req.district()
+	if err != nil {
+		return err
+	}
+
+	page := offersPage{layout: req.newLayout(district.Title, district.Title), Search: req.r.URL.Query().Get("q")}
+	return req.renderOffers(page, []applicant.District{district})
+}
+
+func (req *request) renderOffers(page offersPage, districts []applicant.District) error {
+	for _, district := range districts {
+		all, err := req.account.Offers(req.ctx(), district.District)
+		if err != nil {
+			return err
+		}
+
+		offers := slices.DeleteFunc(all.Offers, func(o applicant.Offer) bool { return !matches(o.Title, page.Search) })
+		slices.SortFunc(offers, func(a, b applicant.Offer) int { return compareTitles(a.Title, b.Title) })
+		if len(offers) > 0 {
+			page.Offers = append(page.Offers, districtOffers{district, offers})
+		}
+	}
+	return req.render(http.StatusOK, "offers.html", page)
+}
+
+// matches reports whether a title has every word of a search. Many people type Vietnamese without its accents.
+func matches(title, search string) bool {
+	folded := i18n.Fold(title)
+	for word := range strings.FieldsSeq(search) {
+		if !strings.Contains(folded, i18n.Fold(word)) {
+			return false
+		}
+	}
+	return true
+}
+
+// compareTitles orders titles alphabetically, ignoring case and accents.
+func compareTitles(a, b string) int { return cmp.Compare(i18n.Fold(a), i18n.Fold(b)) }
+
+// district returns the district that the address names.
+func (req *request) district() (applicant.District, error) {
+	all, err := req.account.Districts(req.ctx())
+	if err != nil {
+		return applicant.District{}, err
+	}
+
+	id := req.r.PathValue("district")
+	if i := slices.IndexFunc(all.Districts, func(d applicant.District) bool { return d.District == id }); i >= 0 {
+		return all.Districts[i], nil
+	}
+
+	// The district does not exist, or cannot be reached now. The error of Offers says which.
+	if _, err := req.account.Offers(req.ctx(), id); err != nil {
+		return applicant.District{}, err
+	}
+	return applicant.District{}, errNoPage
+}
+
+// isApplyingOn reports whether both the district and the server allow applying on these pages.
+func (req *request) isApplyingOn(district applicant.District) bool {
+	return district.ApplyOnline && req.Account != nil
+}
+
+// offerPage says what a procedure needs, costs and takes, and where to apply for it.
+type offerPage struct {
+	layout
+	District  applicant.District
+	Offer     applicant.Offer
+	ApplyURL  string // "" unless the applicant can apply on these pages
+	PortalURL string // the national portal, for a Vietnamese district that takes no applications here
+}
+
+const nationalPortal = "https://dichvucong.gov.vn"
+
+func (req *request) showOffer() error {
+	page, err := req.newOfferPage()
+	if err != nil {
+		return err
+	}
+	return req.render(http.StatusOK, "offer.html", page)
+}
+
+// newOfferPage returns the page of the offer that the address names.
+func (req *request) newOfferPage() (*offerPage, error) {
+	district, err := req.district()
+	if err != nil {
+		return nil, err
+	}
+	offer, err := req.account.Offer(req.ctx(), district.District, req.r.PathValue("procedure"))
+	if err != nil {
+		return nil, err
+	}
+
+	page := &offerPage{layout: req.newLayout(offer.Title, district.Title), District: district, Offer: offer}
+	isOn := req.isApplyingOn(district)
+	if isOn && offer.Online {
+		page.ApplyURL = offerURL(district.District, offer.Procedure) + "/apply"
+	}
+	if !isOn && offer.IsVietnamese {
+		page.PortalURL = nationalPortal
+	}
+	return page, nil
+}

@@ -1,0 +1,61 @@
+package public
+
+import (
+	"context"
+	"net/http"
+	"net/url"
+
+	"github.com/motcua/motcua/adapters/internal/web"
+	"github.com/motcua/motcua/engine/applicant"
+	"github.com/motcua/motcua/engine/auth"
+	"github.com/motcua/motcua/engine/i18n"
+)
+
+// request is one request for a page. The handlers are its methods.
+type request struct {
+	*server
+	w    http.ResponseWriter
+	r    *http.Request
+	lang i18n.Lang
+	// account acts for the applicant who is signed in. If nobody is, it reads only districts and offers.
+	account    *applicant.Client
+	isSignedIn bool
+}
+
+func (s *server) newRequest(w http.ResponseWriter, r *http.Request) *request {
+	req := &request{server: s, w: w, r: r, lang: web.PageLanguage(r)}
+
+	var id string
+	if s.Account != nil {
+		id, req.isSignedIn = s.Account(r.Context())
+	}
+	pages := &auth.Service{Name: auth.PublicPages, ForApplicants: true}
+	req.account = applicant.WithAccount(s.engine, pages, id).In(req.lang)
+	return req
+}
+
+func (req *request) ctx() context.Context { return req.r.Context() }
+
+func (req *request) say(msg i18n.Msg, args ...any) string { return msg.In(req.lang, args...) }
+
+// render responds with a page. Nothing is sent if the template fails.
+func (req *request) render(status int, name string, model any) error {
+	return templates.Respond(req.w, req.r, status, name, req.lang, model)
+}
+
+// redirect sends the browser to another page. It returns nil, so that a handler can end with it.
+func (req *request) redirect(to string) error {
+	http.Redirect(req.w, req.r, to, http.StatusSeeOther)
+	return nil
+}
+
+// signInURL returns the address at which an applicant signs in, and then goes on to the page next.
+func signInURL(next string) string { return "/public/sign-in?next=" + url.QueryEscape(next) }
+
+func districtURL(district string) string { return "/public/districts/" + url.PathEscape(district) }
+
+func offerURL(district, procedure string) string {
+	return districtURL(district) + "/offers/" + url.PathEscape(procedure)
+}
+
+func caseURL(number string) string { return "/public/cases/" + url.PathEscape(number) }

@@ -1,0 +1,79 @@
+package public
+
+import (
+	"context"
+	"log/slog"
+	"net/http"
+
+	"github.com/motcua/motcua/adapters/internal/web"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/signin"
+)
+
+// Config configures the handler that [New] returns.
+type Config struct {
+	// Access limits the guesses at the code of a receipt. Required.
+	Access *signin.Access
+	// Account returns the id of the applicant who is signed in, from the context of a request. If it is nil, nobody
+	// can apply, and the pages offer no sign-in.
+	Account func(context.Context) (id string, ok bool)
+	// PublicURL is the server's address, for the QR code on a slip. If it is empty, the address is taken from the
+	// request.
+	PublicURL string
+	// Log receives a record for each page that fails, without personal data. If it is nil, nothing is logged.
+	Log *slog.Logger
+}
+
+// server is the state that requests share.
+type server struct {
+	Config
+	engine *engine.Engine
+}
+
+// New returns the handler of /lookup, /public and the paths below /public. It is safe for concurrent use. It must be
+// served as httpapi.Config.Public is: behind middleware that refuses cross-site requests, forbids caching and
+// referrers, and answers /public/sign-in and /public/sign-out. The caller still owns the engine and must call its Run
+// method.
+func New(eng *engine.Engine, config Config) (http.Handler, error) {
+	if eng == nil || config.Access == nil {
+		return nil, &engine.Error{Kind: engine.ErrInvalid, Message: i18n.T("the engine or Config.Access is missing")}
+	}
+	config.Log = web.Logger(config.Log)
+	s := &server{Config: config, engine: eng}
+
+	mux := http.NewServeMux()
+	mux.HandleFunc("GET "+styleURL(), serveStyle)
+	mux.Handle("/", s.handle(func(*request) error { return errNoPage }))
+
+	// offer.go
+	mux.Handle("GET /public", s.handle((*request).showHome))
+	mux.Handle("GET /public/districts/{district}", s.handle((*request).showDistrict))
+	mux.Handle("GET /public/districts/{district}/offers/{procedure}", s.handle((*request).showOffer))
+
+	// apply.go
+	mux.Handle("GET /public/districts/{district}/offers/{procedure}/apply", s.handle((*request).apply))
+	mux.Handle("POST /public/districts/{district}/offers/{procedure}/apply", s.handle((*request).apply))
+
+	mux.Handle("GET /lookup", s.handle((*request).lookUp))                                 // receipt.go
+	mux.Handle("GET /public/cases", s.handle((*request).showCases))                        // case.go
+	mux.Handle("GET /public/cases/{case}", s.handleCase((*request).showCase))              // case.go
+	mux.Handle("GET /public/cases/{case}/papers/{id}", s.handleCase((*request).showPaper)) // paper.go
+	mux.Handle("GET /public/cases/{case}/actions/{id}", s.handleCase((*request).act))      // action.go
+	mux.Handle("POST /public/cases/{case}/actions/{id}", s.handleCase((*request).act))     // action.go
+	return mux, nil
+}
+
+// handle adapts the handler of a page. If the handler returns an error, the error page is rendered.
+func (s *server) handle(handler func(*request) error) http.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) {
+		if web.SwitchLanguage(w, r) { // the request only chose a language, and has been answered
+			return
+		}
+
+		req := s.newRequest(w, r)
+		if err := handler(req); err != nil {
+			req.renderError(err)
+		}
+	}
+}
