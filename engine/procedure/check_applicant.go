@@ -23,11 +23,7 @@ func (c *compiler) checkApplicantsInput(move *Move) {
 
 	c.checkApplicantsNeeds(move, move.path, move.Needs)
 	for _, branch := range move.Branches {
-		// A branch that tests what a parent case has set is taken to be for that case's part, which no applicant opens.
-		isForParent := func(field Field) bool { return field.By == ByParent && branch.When.Reads(field.Name) }
-		if !slices.ContainsFunc(c.m.Fields, isForParent) {
-			c.checkApplicantsNeeds(move, branch.path, branch.Needs)
-		}
+		c.checkApplicantsNeeds(move, branch.path, branch.Needs)
 	}
 }
 

@@ -2,6 +2,7 @@ package source
 
 import (
 	"bytes"
+	"slices"
 	"strings"
 	"testing"
 
@@ -17,7 +18,7 @@ title: Permit for a well
 legal: {basis: [Water Act]}
 follows: one-stop-3
 online: true
-within: [{when: data.protected, within: 9 working days}, 5 working days]
+within: [{when: has(data.protected) && data.protected, within: 9 working days}, 5 working days]
 documents:
   plan: {title: Plan, help: Show the boundary, accept: [xlsx, pdf], max_size: 500 KB}
 data:
@@ -90,10 +91,12 @@ func TestTheKeysOfAFormAreRead(t *testing.T) {
 		t.Errorf("%+v\n%+v", depth, plot)
 	}
 
-	// The template asks the desk for the office's field, and not the applicant.
-	accept := m.State("arrived").Move("accept")
-	if len(accept.Needs) != 1 || accept.Needs[0] != (procedure.Need{Name: "protected"}) {
-		t.Errorf("accept needs %v", accept.Needs)
+	// The desk can give the office's field with each move that may come before the receipt.
+	arrived := m.State("arrived")
+	for _, move := range []*procedure.Move{m.Open, arrived.Move("accept"), arrived.Move("request_supplement")} {
+		if !slices.Contains(move.Needs, procedure.Need{Name: "protected", Optional: true}) {
+			t.Errorf("%s needs %v", move.Event, move.Needs)
+		}
 	}
 
 	_, schema := readSchema(t, "procedure.schema.json")

@@ -234,19 +234,18 @@ func (x *expansion) addOpening() {
 		return
 	}
 
-	// Here the receipt comes with the acceptance. A part skips the acceptance, and with it that receipt, so its parent
-	// gives what the acceptance needs.
+	// Here the receipt comes with the acceptance. A part skips the acceptance, and with it that receipt.
 	def.Open = &procedure.MoveDef{
 		Title:  i18n.Text{VI: "Nộp hồ sơ", EN: "File"},
 		By:     []string{procedure.ByApplicant, deskRole, procedure.ByParent},
 		Needs:  needs,
-		Choose: []procedure.BranchDef{{When: whenPart, Needs: x.acceptNeeds, To: first}, {To: arrivedState}},
+		Choose: []procedure.BranchDef{{When: whenPart, To: first}, {To: arrivedState}},
 	}
 
 	accept := procedure.MoveDef{
 		Event:  "accept",
 		Title:  i18n.Text{VI: "Tiếp nhận", EN: "Accept"},
-		Needs:  x.acceptNeeds,
+		Needs:  withOptional(nil, x.officeFields()...),
 		Issues: receipt,
 		To:     first,
 	}
@@ -393,8 +392,11 @@ func (x *expansion) askAtReception() {
 	}
 	if x.online {
 		isRequest := func(move procedure.MoveDef) bool { return move.Event == "request_supplement" }
+		request := state.Moves[slices.IndexFunc(state.Moves, isRequest)]
+		request.Needs = withOptional(request.Needs, x.officeFields()...) // no acceptance follows this request
+
 		arrived := x.def.State(arrivedState)
-		arrived.Moves = slices.Insert(arrived.Moves, 1, state.Moves[slices.IndexFunc(state.Moves, isRequest)])
+		arrived.Moves = slices.Insert(arrived.Moves, 1, request)
 	}
 }
 

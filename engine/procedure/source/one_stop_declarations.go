@@ -15,7 +15,6 @@ import (
 // needs. A file without documents gets an optional document, and a file without fields an optional field.
 func (s *shortForm) addDeclarations() {
 	s.addStandardRoles()
-	s.acceptNeeds = s.findAcceptNeeds()
 	// The default comes first, because it would otherwise require the documents and fields that are added below.
 	if s.needs == nil {
 		s.needs = s.defaultOpeningNeeds()
@@ -75,7 +74,7 @@ func indexOfNamed(list []procedure.Named, name string) int {
 }
 
 // defaultOpeningNeeds returns what the opening needs if the file does not say: each document and field that no
-// step needs, and the desk does not give when it accepts the application. A parent's field is optional.
+// step needs. A field is optional if the desk or an applicant may open the case, but may not fill it.
 func (s *shortForm) defaultOpeningNeeds() []procedure.Need {
 	var needs []procedure.Need
 	for _, document := range s.def.Documents {
@@ -85,27 +84,23 @@ func (s *shortForm) defaultOpeningNeeds() []procedure.Need {
 	}
 
 	for _, field := range s.def.Data {
-		if !s.stepNeeds(field.Name) && !hasNeed(s.acceptNeeds, field.Name) {
-			needs = append(needs, procedure.Need{Name: field.Name, Optional: field.By == procedure.ByParent})
+		isOptional := field.By == procedure.ByParent || (s.online && field.By == procedure.ByOffice)
+		if !s.stepNeeds(field.Name) {
+			needs = append(needs, procedure.Need{Name: field.Name, Optional: isOptional})
 		}
 	}
 	return needs
 }
 
-// findAcceptNeeds returns what the desk must give when it accepts an online application: the office's fields that the
-// file asks for nowhere else. The opening cannot require them, because an applicant could then not make it.
-func (s *shortForm) findAcceptNeeds() []procedure.Need {
-	if !s.online {
-		return nil
-	}
-
-	var needs []procedure.Need
+// officeFields returns the office's fields among the needs of the opening. An applicant who files online cannot give
+// them, so the desk must be able to before the receipt.
+func (s *shortForm) officeFields() (names []string) {
 	for _, field := range s.def.Data {
-		if field.By == procedure.ByOffice && !hasNeed(s.needs, field.Name) && !s.stepNeeds(field.Name) {
-			needs = append(needs, procedure.Need{Name: field.Name})
+		if field.By == procedure.ByOffice && hasNeed(s.needs, field.Name) {
+			names = append(names, field.Name)
 		}
 	}
-	return needs
+	return names
 }
 
 // stepNeeds reports whether a step needs a document or a field.

@@ -13,15 +13,14 @@ import (
 // The template that it follows adds the rest; see [shortForm.expand].
 type shortForm struct {
 	// def holds the keys that both forms have, and after expand the whole procedure.
-	def         *procedure.Definition
-	online      bool                // key online
-	total       timesByClass        // keys within and within_in
-	warnAt      []procedure.Warning // key warn_at
-	needs       []procedure.Need    // key needs
-	acceptNeeds []procedure.Need    // of the acceptance of an online application
-	steps       []step              // the rows, until expand joins those at another office
-	owners      []string            // the owners of the rows as they are written
-	annex       string              // key annex
+	def    *procedure.Definition
+	online bool                // key online
+	total  timesByClass        // keys within and within_in
+	warnAt []procedure.Warning // key warn_at
+	needs  []procedure.Need    // key needs
+	steps  []step              // the rows, until expand joins those at another office
+	owners []string            // the owners of the rows as they are written
+	annex  string              // key annex
 
 	// origins maps a path of the expansion to the path of the short file that it comes from.
 	origins map[string]string
