@@ -35,7 +35,7 @@ for (const button of document.querySelectorAll("[data-print]")) {
   button.hidden = false;
   button.addEventListener("click", () => print());
   button.focus();
-  // A receipt prints itself, unless the user has come back to it. Enter then calls the next person.
+  // A slip at the counter prints itself, unless the user has come back to it. Enter then calls the next person.
   if (button.dataset.print === "now" && performance.getEntriesByType("navigation")[0]?.type === "navigate") {
     document.querySelector("[data-next]")?.focus();
     addEventListener("load", () => print());

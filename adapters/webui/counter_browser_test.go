@@ -20,7 +20,7 @@ import (
 func (act *fixture) fileMaritalStatus(actor, applicant string, moves ...string) string {
 	act.t.Helper()
 	ctx, ward := act.t.Context(), act.in("phuong-hoan-kiem")
-	declaration, err := ward.Upload(ctx, strings.NewReader(applicant))
+	declaration, err := ward.Upload(ctx, strings.NewReader("%PDF-1.7 "+applicant))
 	act.check(err)
 	opened, err := ward.OpenCase(ctx, engine.Opening{Procedure: "marital-status-certificate", Command: engine.Command{
 		Actor: actor,

@@ -91,7 +91,7 @@ func TestThePicturesOfTheGuideAreUpToDate(t *testing.T) {
 
 	c.checkPictures(
 		guidePicture{"work", "nga", "/", 540},
-		guidePicture{"counter", "em", "/reception", 740},
+		guidePicture{"counter", "em", "/reception", 970},
 		guidePicture{"case", "nga", "/cases/" + returned, 614},
 	)
 

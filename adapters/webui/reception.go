@@ -41,7 +41,9 @@ type reception struct {
 	Fee              string
 	Received, Reason string // when the case was received on paper, and why it is entered only now
 	HasReason        bool   // the opening asks for a reason itself
-	CommandID        string // makes a double submission open only one case
+	// MissingReason is what the request for the missing documents would say, or "" if the opening cannot make one.
+	MissingReason string
+	CommandID     string // makes a double submission open only one case
 }
 
 // ProcedureURL returns the address of the form of a procedure or, for "", of the list of procedures.
@@ -201,6 +203,10 @@ func (req *request) addOpening(page *counterPage, form *moveForm) (err error) {
 	page.Fee = deref(doc.Fee).In(req.lang)
 	page.IssuesReceipt = doc.ReceiptEvent() != ""
 	page.MayCheckLater = page.IssuesReceipt && doc.ReceiptEvent() != casefile.EventOpen
+
+	if casefile.MayOpenIncomplete(doc.Machine) {
+		page.MissingReason = req.missingReason()
+	}
 
 	page.Received = req.r.PostFormValue("received")
 	page.Reason = req.r.PostFormValue(valuePrefix + engine.Reason)
@@ -383,8 +389,7 @@ func hasWords(title, words string) bool {
 	return !slices.ContainsFunc(strings.Fields(words), func(word string) bool { return !inTitle[i18n.Fold(word)] })
 }
 
-// postReception opens a case. Unless the opening issued the receipt or the user chose to check the case later, it also
-// tries the move that issues the receipt. At the counter these are one act, so the case need not be claimed first.
+// postReception opens a case, and leads to the slip that the applicant takes away.
 func (req *request) postReception() error {
 	if err := req.parseForm(); err != nil {
 		return err
@@ -408,6 +413,20 @@ func (req *request) postReception() error {
 	if form.Has("reload") {
 		return req.renderReloadedOpening(opening.Procedure)
 	}
+
+	asksForMissing := form.Has(askForMissingButton)
+	if asksForMissing {
+		lacks, err := req.missingDocuments(opening.Procedure)
+		if err != nil {
+			return err
+		}
+		if len(lacks) == 0 {
+			return req.renderRefusedOpening(opening.Procedure, errNothingMissing)
+		}
+		opening.Input[engine.Lacks] = lacks
+		opening.Input[engine.Reason] = strings.TrimSpace(form.Get(missingReasonField))
+	}
+
 	// "despite" is the box with which the user says that this is not the case that it seems to repeat.
 	if form.Get("despite") == "" {
 		if numbers := competent.knownDuplicates(opening); len(numbers) > 0 {
@@ -429,16 +448,27 @@ func (req *request) postReception() error {
 	}
 	web.SetCookie(req.w, procedureCookie, opening.Procedure, "/reception", aboutTwelveDays)
 
+	if asksForMissing {
+		return req.redirect(caseURL(opened.Number) + "/" + string(view.SlipSupplement) + "?" + atCounterParam)
+	}
+	return req.redirectToReceipt(opened)
+}
+
+// redirectToReceipt leads from a posted opening to its receipt, or to the case if there is none to print yet. Unless
+// the opening issued the receipt or the user chose to check the case later, it first tries the move that issues it. At
+// the counter these are one act, so the case need not be claimed first.
+func (req *request) redirectToReceipt(opened engine.Result) (err error) {
+	form := req.r.PostForm
 	hasReceipt := slices.Contains(opened.Entry.Issued, procedure.Receipt)
 	if !hasReceipt && form.Get("later") == "" {
-		if hasReceipt, err = competent.issueReceipt(opened.Entry.Opening); err != nil {
+		if hasReceipt, err = req.competent().issueReceipt(opened.Entry.Opening); err != nil {
 			return err
 		}
 	}
 
 	// An earlier time of receipt changes the dates on the receipt, and usually waits for the head's confirmation, so
 	// the user gets the page of the case instead of a receipt to print.
-	if hasReceipt && opening.Received == "" {
+	if hasReceipt && form.Get("received") == "" {
 		return req.redirect(caseURL(opened.Number) + "/" + string(view.SlipReceipt))
 	}
 	return req.redirect(caseURL(opened.Number))

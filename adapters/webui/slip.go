@@ -20,6 +20,8 @@ type slipPage struct {
 	layout
 	slip.Sheet
 	CaseURL string // "" for the register
+	// IsAtCounter is set if the applicant waits for the slip. It then prints itself, and leads on to the next person.
+	IsAtCounter bool
 	// Next is the move that the user can make at once, from the receipt.
 	Next *moveButton
 	// CorrectURL is set on a receipt, where a mistake is often noticed first, if the user can correct the case.
@@ -39,6 +41,9 @@ var slipTitles = map[view.SlipKind]i18n.Text{
 	view.SlipControl:    i18n.T("slip::Control sheet"),
 	view.SlipRegister:   i18n.T("Case register"),
 }
+
+// atCounterParam marks the address of a slip that the counter has just issued. A receipt needs no such mark.
+const atCounterParam = "at-counter"
 
 // showSlip renders a slip of a case for printing.
 func (req *request) showSlip() error {
@@ -66,6 +71,7 @@ func (req *request) showSlip() error {
 	}
 	page := slipPage{layout: req.newLayout(title.In(req.lang), ""), Sheet: sheet}
 	page.CaseURL = caseURL(ref) // the slip of a child case may carry the number of the applicant's case instead
+	page.IsAtCounter = kind == view.SlipReceipt || req.r.URL.Query().Has(atCounterParam)
 
 	if kind == view.SlipReceipt {
 		if err := req.addReceiptActions(&page, ref); err != nil {

@@ -84,7 +84,8 @@ func (f *commandFlags) addForAnyEvent(app *app, cmd *cobra.Command) {
 	f.addUnit(app, cmd)
 	flags := app.Flags(cmd)
 	flags.Add(f.setter(engine.Items), "--item TEXT", "Ask the applicant for a document that the procedure does not list (repeatable)")
-	flags.Add(f.setter(engine.Officer), "--officer OFFICER", "Name the officer who gets the next step, or the officer for %s", strings.Join(officerEvents, ", "))
+	flags.Add(f.setter(engine.Officer), "--officer OFFICER",
+		"Name the officer who gets the next step, or the officer for %s", strings.Join(officerEvents, ", "))
 	flags.Add(&f.answer, "--answer N", "Name the journal entry of the answer for %s", strings.Join(answerEvents, ", "))
 }
 

@@ -1,0 +1,46 @@
+package webui
+
+import (
+	"cmp"
+	"strings"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/i18n"
+)
+
+// An incomplete application is recorded too, so that nobody is sent away without a trace. Its opening names the
+// missing documents, and the applicant leaves with the printed request for them.
+
+// The controls of the reception's form that ask for the missing documents.
+const (
+	askForMissingButton = "ask_for_missing"
+	missingReasonField  = "missing_reason"
+)
+
+var errNothingMissing = &engine.Error{
+	Kind:    engine.ErrInvalid,
+	Message: i18n.T("every required document is ticked or attached, so there is nothing to ask for"),
+}
+
+// missingReason returns the reason that the form shows for its request: what the user has typed, or a usual one.
+func (req *request) missingReason() string {
+	typed := strings.TrimSpace(req.r.PostFormValue(missingReasonField))
+	return cmp.Or(typed, req.say("The application lacks required documents"))
+}
+
+// missingDocuments returns the required documents that the posted opening has neither on paper nor as a file.
+func (req *request) missingDocuments(procedure string) (names []string, err error) {
+	form, err := req.openingForm(procedure, req.r.PostForm)
+	if err != nil {
+		return nil, err
+	}
+
+	for _, field := range form.Fields {
+		name, isDocument := strings.CutPrefix(field.Name, documentPrefix)
+		isReceived := field.IsOnPaper || len(field.Kept) > 0
+		if isDocument && !field.Optional && !isReceived {
+			names = append(names, name)
+		}
+	}
+	return names, nil
+}
