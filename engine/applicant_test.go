@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/auth"
+	"github.com/motcua/motcua/engine/applicant"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -155,21 +155,29 @@ func TestTheFormOfAReplacementShowsTheDateThatItTakesOver(t *testing.T) {
 
 func TestAPortalShowsTheDateOfAVoidedCaseOnlyToItsApplicant(t *testing.T) {
 	c := CityRunning(t, Replaced(permitWithNumber, "by: [desk], needs", "by: [desk, applicant], needs"))
-	portal := &auth.Service{Name: "portal", Procedures: []string{"permit"}, ForApplicants: true}
-	online := func(id string) *engine.Client {
-		return c.As(engine.Identity{District: "ward", Applicant: id, Service: portal})
-	}
-	o := engine.Opening{Procedure: "permit", Command: engine.Command{Input: map[string]any{"name": "Hà Văn Tư"}}}
+	application := applicant.Application{District: "ward", Procedure: "permit", Input: map[string]any{"name": "Hà Văn Tư"}}
 	Must(t, c.Advance(t.Context(), march(2, 10)))
-	first, err := online("tu").OpenCase(t.Context(), o)
+	first, err := account(c, portal, "tu").Apply(t.Context(), application)
 	Must(t, err)
-	Must(t, ErrOf(c.Do(t.Context(), first.Case, engine.Command{Event: engine.Void, Actor: "an", Input: anyReason})))
+	Must(t, ErrOf(c.Do(t.Context(), first.Number, engine.Command{Event: engine.Void, Actor: "an", Input: anyReason})))
 	Must(t, c.Advance(t.Context(), march(4, 9)))
-	for id, due := range map[string]time.Time{"tu": march(6, 17), "namesake": march(10, 17)} {
-		form, err := online(id).Options(t.Context(), "", o)
+
+	// The others come first, so that they would find the voided case unreplaced.
+	rival := portal
+	rival.Name = "rival"
+	for _, x := range []struct {
+		name   string
+		client *applicant.Client
+		due    time.Time
+	}{
+		{"a namesake", account(c, portal, "namesake"), march(10, 17)},
+		{"the same id at another service", account(c, rival, "tu"), march(10, 17)},
+		{"its applicant", account(c, portal, "tu"), march(6, 17)},
+	} {
+		filed, err := x.client.Apply(t.Context(), application)
 		Must(t, err)
-		if !Deref(form.ResultDue).Equal(due) {
-			t.Errorf("%s: the form shows %v, want %v", id, form.ResultDue, due)
+		if !Deref(filed.Promised).Equal(x.due) {
+			t.Errorf("%s is promised %v, want %v", x.name, filed.Promised, x.due)
 		}
 	}
 }

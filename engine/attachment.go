@@ -236,7 +236,7 @@ func parseAttachment(text string) (files []record.File, ok bool) {
 
 // Attachment opens a file of a case. name is the document's name, such as "card", for the first file,
 // and "card.2" for the second. "card@4" and "card.2@4" are the files that entry 4 submitted, even if they
-// have been replaced or await confirmation; an applicant, or a service that acts for no officer, cannot open these.
+// have been replaced or await confirmation; a service that acts for no officer cannot open these.
 // It needs the right to read personal values. It returns ErrNotFound if
 // there is no such file, if it was erased, or if it is not stored here, as in an audit copy.
 func (c *Client) Attachment(ctx context.Context, ref, name string) (*AttachmentFile, error) {
@@ -261,15 +261,12 @@ func (c *Client) Attachment(ctx context.Context, ref, name string) (*AttachmentF
 		return nil, err
 	}
 
-	// Only the journal says what an entry submitted, and which documents an applicant may see.
+	documents := described.File.Documents
 	fileRef, entry, isOfEntry := strings.Cut(name, "@")
-	if isOfEntry || call.Who.IsApplicant() {
+	if isOfEntry { // only the journal says what an entry submitted
 		if err := call.Read.AddJournal(ctx, described); err != nil {
 			return nil, err
 		}
-	}
-	documents := call.readableDocuments(described)
-	if isOfEntry {
 		documents = call.documentsOfEntry(described, entry)
 	}
 
@@ -282,8 +279,8 @@ func (c *Client) Attachment(ctx context.Context, ref, name string) (*AttachmentF
 }
 
 // documentsOfEntry returns the documents that an entry submitted. entry is its sequence number, as the caller wrote it.
-// There are none if the journal has no such entry, or if the caller is a service that acts for no officer. An applicant
-// could otherwise bypass readableDocuments, and open what the office has filed for itself.
+// There are none if the journal has no such entry, or if the caller is a service that acts for no officer. Its task
+// concerns only the documents that the case has now.
 func (c call) documentsOfEntry(described *presenter.Case, entry string) []casefile.Document {
 	seq, _ := strconv.Atoi(entry) // anything but a number is out of range
 	if seq < 1 || seq > len(described.Entries) || c.Who.IsOutsider() {
@@ -353,16 +350,8 @@ func downloadExtension(a Attachment) string {
 	return "." + strings.Replace(subtype, "jpeg", "jpg", 1)
 }
 
-// readableDocuments returns the documents of a case that exist for the caller. For an applicant it needs the journal.
-func (c call) readableDocuments(described *presenter.Case) []casefile.Document {
-	if c.Who.IsApplicant() {
-		return described.ApplicantsDocuments()
-	}
-	return described.File.Documents
-}
-
-// documents lists the documents of a case; for an applicant, only those that they may read. The names and types of the
-// files are personal data. Their sizes are not, nor is the fact that a document was erased.
+// documents lists the documents of a case. The names and types of the files are personal data. Their sizes are not,
+// nor is the fact that a document was erased.
 func (c call) documents(ctx context.Context, described *presenter.Case) ([]view.CaseDocument, error) {
 	// A copy for an audit has no private values at all, which must not look like an erasure.
 	backup, err := c.BackupInfo(ctx)
@@ -381,7 +370,7 @@ func (c call) documents(ctx context.Context, described *presenter.Case) ([]view.
 		}
 	}
 
-	documents := c.readableDocuments(described)
+	documents := described.File.Documents
 	listed := make([]view.CaseDocument, len(documents))
 	for i, document := range documents {
 		files, _, isKept := record.DecodeFiles(record.Find(private, document.Commitment))

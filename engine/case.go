@@ -30,10 +30,6 @@ import (
 // Case returns everything about a case: its holder, duty and due date, what the caller can do next,
 // its values, documents, related cases, findings and journal. An external case has the lines of its lists
 // instead of a journal.
-//
-// For an applicant it returns the summary without officers, the Progress, their own moves, and only the values,
-// documents and entries that came from them. They also get the documents of a move that issued the result or a
-// refusal.
 func (c *Client) Case(ctx context.Context, ref string) (doc view.CaseDetail, err error) {
 	ctx, call, err := c.admitOutsiders().admitDesks().begin(ctx, core.Query)
 	if err != nil {
@@ -83,25 +79,15 @@ func (c call) caseDetail(ctx context.Context, key store.Key) (doc view.CaseDetai
 		return doc, err
 	}
 
-	// The parts of a case are its descendants that need something from the applicant. An applicant has no right to
-	// those cases, so addPartsWithWords reads them as the operator.
-	isApplicant := c.Who.IsApplicant()
-	if isApplicant {
-		if err := c.addPartsWithWords(ctx, described); err != nil {
-			return doc, err
-		}
-		doc = described.ApplicantDetail()
-	} else {
-		if err := c.Read.AddParts(ctx, described); err != nil {
-			return doc, err
-		}
-		if err := c.Read.AddOthers(ctx, described); err != nil {
-			return doc, err
-		}
-		doc, err = described.Detail()
-		if err != nil { // the calendar could not count one of the case's time limits
-			return doc, errs.Invalid(err)
-		}
+	if err := c.Read.AddParts(ctx, described); err != nil {
+		return doc, err
+	}
+	if err := c.Read.AddOthers(ctx, described); err != nil {
+		return doc, err
+	}
+	doc, err = described.Detail()
+	if err != nil { // the calendar could not count one of the case's time limits
+		return doc, errs.Invalid(err)
 	}
 
 	doc.Next, err = c.commands().nextMoves(ctx, described)
@@ -109,7 +95,7 @@ func (c call) caseDetail(ctx context.Context, key store.Key) (doc view.CaseDetai
 		return doc, err
 	}
 	// The account says whose time the case took, and a ruling changes that. The rulings that could be made or revoked
-	// are only offered to a caller who may rule now. An applicant's response has no account.
+	// are only offered to a caller who may rule now.
 	if doc.Account != nil && slices.ContainsFunc(doc.Next, isPossibleRuling) {
 		described.OfferRulings(doc.Account, c.Who.Actor())
 	}
@@ -118,14 +104,11 @@ func (c call) caseDetail(ctx context.Context, key store.Key) (doc view.CaseDetai
 		return doc, err
 	}
 
-	if isApplicant {
-		return doc, nil
-	}
 	err = c.addOfficeDetail(ctx, &doc, described, key)
 	return doc, err
 }
 
-// addOfficeDetail adds the parts of a case's response that an applicant does not get.
+// addOfficeDetail adds to a case's response how the office deals with its applicant, and its related cases.
 func (c call) addOfficeDetail(
 	ctx context.Context, doc *view.CaseDetail, described *presenter.Case, key store.Key,
 ) (err error) {
@@ -556,39 +539,4 @@ func (c call) rejectedSince(ctx context.Context, key store.Key) (*time.Time, err
 		}
 	}
 	return since, nil
-}
-
-// addPartsWithWords is Read.AddParts for the applicant, who is also told what the officers have written for them in
-// the descendants of the case. It reads as the operator, because the applicant has no right to a descendant itself.
-func (c call) addPartsWithWords(ctx context.Context, described *presenter.Case) (err error) {
-	if len(described.File.Children) == 0 { // it has no parts, so a second call as the operator is not needed
-		return nil
-	}
-
-	operator := c.Call
-	if !c.IsOperator { // the call of Engine.Receipt is the operator's already
-		ctx, operator, err = core.Begin(ctx, c.Operator().In(c.Lang), core.Query)
-		if err != nil {
-			return err
-		}
-	}
-	if err := operator.Read.AddParts(ctx, described); err != nil {
-		return err
-	}
-
-	// The personal values of a confidential case are only for its readers.
-	if described.Machine.Confidential {
-		return nil
-	}
-	for _, part := range described.Parts {
-		// Personal values are read only where the applicant may be shown an officer's words: in a part that lacks
-		// documents, or that has a refusal.
-		if !part.HasWordsForApplicant() {
-			continue
-		}
-		if err := operator.Read.AddPrivate(ctx, part.Case); err != nil {
-			return err
-		}
-	}
-	return nil
 }

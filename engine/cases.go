@@ -28,7 +28,7 @@ func (c *Client) Cases(ctx context.Context, query Query) (view.Cases, error) {
 		return view.Cases{}, err
 	}
 
-	if err := call.List.ConfineQuery(ctx, &query); err != nil {
+	if err := call.List.ConfineQuery(&query); err != nil {
 		return view.Cases{}, err
 	}
 	district, err := call.List.ResolveQuery(ctx, &query)
@@ -53,9 +53,6 @@ func (c *Client) Cases(ctx context.Context, query Query) (view.Cases, error) {
 	doc.Cases = make([]view.ListedCase, len(page))
 	for i := range page {
 		doc.Cases[i] = *page[i].View
-		if call.Who.IsApplicant() { // applicants are not told which officer has their case, as in Client.Case
-			doc.Cases[i].Case = presenter.WithoutOfficers(doc.Cases[i].Case)
-		}
 	}
 	if next != "" {
 		doc.Next = &next
@@ -208,7 +205,7 @@ func (c call) addListedDetails(ctx context.Context, doc *view.ListedCase, own *p
 	doc.HasObjected = objection != nil
 
 	doc.Latest = own.Latest()
-	doc.Lacks = own.Progress().Lacks
+	doc.Lacks = own.FirstWaiting().AwaitedDocuments()
 	doc.Ending = own.Ending()
 	if !own.History.Settled.IsZero() { // it is zero while an office still owes work on the case
 		doc.Settled = &own.History.Settled

@@ -30,13 +30,16 @@ func TestAFilterHasAtMost200Names(t *testing.T) {
 	}
 }
 
-// Whether a name is found would tell an applicant who works in the district.
-func TestAnApplicantMayNotFilterByStaffOrFindings(t *testing.T) {
-	applicant := through(testcity.StaffedCity(t), portal, "applicant:pat")
+// Whether a name is found would tell an outside program who works in the district.
+func TestAWorkerMayNotFilterByStaffOrFindings(t *testing.T) {
+	service := portal
+	service.Tasks = []string{"check"}
+	worker := through(testcity.StaffedCity(t), service, "")
 	for _, query := range []engine.Query{
 		{Charged: "nobody"}, {Worker: "nobody"}, {Unassigned: true}, {WorkedIn: "2026"}, {FoundIn: "2026"},
 	} {
-		if _, err := applicant.Cases(t.Context(), query); !errors.Is(err, engine.ErrDenied) {
+		query.Task = "check"
+		if _, err := worker.Cases(t.Context(), query); !errors.Is(err, engine.ErrDenied) {
 			t.Errorf("%+v gives %v", query, err)
 		}
 	}

@@ -13,6 +13,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/applicant"
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/casefile"
 	. "github.com/motcua/motcua/engine/internal/testcity"
@@ -386,7 +387,7 @@ func TestConfidentialCasesHaveTheirOwnNumbers(t *testing.T) {
 	for typed, id := range map[string]string{"260302-0001": p.id, "ward 260302m 1": secrets[0], "ward-260302m-0001": secrets[0]} {
 		receipt, err := p.ReceiptCode(t.Context(), id)
 		Must(t, err)
-		if _, err := p.Receipt(t.Context(), typed, receipt.Code, "en"); err != nil {
+		if _, err := applicant.WithReceipt(t.Context(), p.Engine, typed, receipt.Code); err != nil {
 			t.Errorf("an applicant types %s: %v", typed, err)
 		}
 	}

@@ -136,11 +136,9 @@ func TestAReplacementRemembersTheDelayOfTheOtherDesk(t *testing.T) {
 	if text := d.CaseOf("ward", id).Timeline.ResultText; text != "" {
 		t.Errorf("the picture of the voided case says %q", text)
 	}
-	receipt, err := d.ReceiptCode(t.Context(), replacement)
-	Must(t, err)
-	progress, err := d.Receipt(t.Context(), receipt.Number, receipt.Code, i18n.EN)
-	if err != nil || !progress.CountsFrom.Equal(Monday) {
-		t.Errorf("the look-up has the receipt %s: %v", progress.CountsFrom, err)
+	seen := seenBy(t, withReceipt(d.City, replacement), d.CaseOf("ward", replacement).Number)
+	if !seen.Received.Equal(Monday) {
+		t.Errorf("the applicant sees the receipt %s", seen.Received)
 	}
 	d.CheckAudit()
 }
@@ -150,11 +148,9 @@ func TestTheResultIsCollectedWhereTheApplicationWasReceived(t *testing.T) {
 	for home, want := range map[string]string{"ward": "Desk", "near": "Desk (near)"} {
 		id := d.receive(home, "Minh of "+home).Case
 		Must(t, d.send("ward", "chi", id, "sign"))
-		receipt, err := d.ReceiptCode(t.Context(), id)
-		Must(t, err)
-		progress, err := d.Receipt(t.Context(), receipt.Number, receipt.Code, i18n.EN)
-		if err != nil || progress.CollectFrom != want {
-			t.Errorf("received in %s, collected from %q: %v", home, progress.CollectFrom, err)
+		seen := seenBy(t, withReceipt(d.City, id), d.CaseOf("ward", id).Number)
+		if !strings.HasSuffix(seen.Message, "collect it from: "+want+".") {
+			t.Errorf("received in %s: %s", home, seen.Message)
 		}
 	}
 }

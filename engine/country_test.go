@@ -14,6 +14,7 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/applicant"
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/backup"
@@ -107,7 +108,7 @@ func TestAFirstRequestCostsTheSameAmongFewAndManyWards(t *testing.T) {
 			return refused(ErrOf(clerk(n).Case(ctx, "ward-7-260302-0001.1")), engine.ErrNotFound)
 		},
 		"receipt": func(n *City) error {
-			return refused(ErrOf(n.Receipt(ctx, "ward-7-260302-0001", "BCDFGHJK", "")), engine.ErrUnauthenticated)
+			return refused(ErrOf(applicant.WithReceipt(ctx, n.Engine, "ward-7-260302-0001", "BCDFGHJK")), engine.ErrUnauthenticated)
 		},
 		"sign-in without a ward": func(n *City) error {
 			sessions, err := signin.New(n.Engine, signin.Config{})

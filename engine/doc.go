@@ -65,7 +65,6 @@
 //     [Client.Procedure], [Client.Procedures].
 //   - Connect a program: [Engine.On] for events, [Engine.Work] for steps, [Engine.Retry] for failed
 //     deliveries, and Config.Observe for metrics.
-//   - Serve an applicant who has a receipt: [Engine.Receipt], [Engine.Supply].
 //   - Interpret what people type: [Client.Resolve] for names, [Engine.Zone] for local times.
 //   - Operate: [Engine.Run] or [Engine.RunOnce], [Engine.Health]. In tests, [Engine.Advance] moves a virtual clock.
 //

@@ -47,7 +47,6 @@ func (x executor) replay(ctx context.Context, req *request, first store.Record) 
 	if err != nil {
 		return Result{}, err
 	}
-	result.Entry = x.entryToShow(entry)
 	result.BeyondCalendar = after.BeyondCalendar()
 	return result, nil
 }

@@ -2,14 +2,12 @@ package engine_test
 
 import (
 	"errors"
-	"io"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/casefile"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 )
@@ -25,31 +23,15 @@ func TestAMoveIssuesTheFileThatTheCaseHolds(t *testing.T) {
 	ctx := t.Context()
 	c := CityWith(t, engine.Config{Store: memory.New(memory.Config{Virtual: true}), Attachments: new(memory.Attachments)}, releasing)
 	Must(t, c.Advance(ctx, Monday))
-	applicant := c.As(engine.Identity{District: "ward", Applicant: "citizen", Service: &auth.Service{Name: "portal", Procedures: []string{"permit"}, ForApplicants: true}})
-	form, err := applicant.Upload(ctx, strings.NewReader("form"))
-	Must(t, err)
-	o := PermitOpening("")
-	o.Actor, o.Applicant, o.Input["form"] = "", "", form.ID
-	opened, err := applicant.OpenCase(ctx, o)
-	Must(t, err)
-	id := opened.Case
+	citizen := account(c, portal, "citizen")
+	number, id := applyOnline(t, c, citizen)
 	file := func(name, content string) {
 		t.Helper()
 		a, err := c.Upload(ctx, strings.NewReader(content))
 		Must(t, errors.Join(err, ErrOf(c.Do(ctx, id, engine.Command{Event: "file", Actor: "an", Input: map[string]any{name: a.ID}}))))
 	}
 	sign := func() error { return ErrOf(c.Do(ctx, id, engine.Command{Event: "sign", Actor: "chi"})) }
-	read := func(name string) string {
-		f, err := applicant.Attachment(ctx, id, name)
-		if errors.Is(err, engine.ErrNotFound) {
-			return ""
-		}
-		Must(t, err)
-		defer f.Close()
-		content, err := io.ReadAll(f)
-		Must(t, err)
-		return string(content)
-	}
+	read := func(name string) string { return readPaper(t, citizen, number, name) }
 
 	file("original", "secret")
 	c.Act(id, "pass", "an")

@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/applicant"
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/errs"
-	"github.com/motcua/motcua/engine/i18n"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -53,7 +53,8 @@ func TestAKeyOpensOneCaseAndNamesIt(t *testing.T) {
 		}
 		slip, err := an.Slip(t.Context(), engine.SlipQuery{Kind: view.SlipReceipt, Case: key})
 		Must(t, err)
-		if p, err := c.Receipt(t.Context(), key, slip.Code, i18n.EN); err != nil || p.ID != first.Case {
+		holder, err := applicant.WithReceipt(t.Context(), c.Engine, key, slip.Code)
+		if err != nil || seenBy(t, holder, first.Number).Key != c.Row("ward", first.Case).Key {
 			t.Errorf("the public looks up %s: %v", key, err)
 		}
 		if _, err := c.As(engine.Identity{District: "police", Officer: "dung"}).Case(t.Context(), key); !errors.Is(err, engine.ErrNotFound) {
@@ -123,14 +124,16 @@ func TestAnUnknownKeyNamesNoOtherCase(t *testing.T) {
 	expect("a mistyped officer", c.AsOfficer("ward", "ann"), "0001", engine.ErrDenied)
 
 	rival := portal
-	rival.Name, o.Key, o.Actor, o.Applicant = "rival", "PP-1", "", ""
-	_, err = through(c, portal, "applicant:pat").OpenCase(ctx, o)
-	Must(t, err)
-	if r, err := through(c, rival, "applicant:pat").OpenCase(ctx, o); !errors.Is(err, engine.ErrConflict) {
+	rival.Name = "rival"
+	pat := account(c, portal, "pat")
+	application := permitApplication(t, pat)
+	application.Key = "PP-1"
+	Must(t, ErrOf(pat.Apply(ctx, application)))
+	if r, err := account(c, rival, "pat").Apply(ctx, application); !errors.Is(err, engine.ErrConflict) {
 		t.Errorf("another service got %s: %v", r.Number, err)
 	}
-	o.Key = first.Case
-	if _, err := through(c, portal, "applicant:pat").OpenCase(ctx, o); !errors.Is(err, engine.ErrInvalid) {
+	application.Key = first.Case
+	if _, err := pat.Apply(ctx, application); !errors.Is(err, engine.ErrInvalid) {
 		t.Errorf("the id of a case that they cannot see, as a key: %v", err)
 	}
 }

@@ -135,14 +135,13 @@ func TestAReopenedCaseRemembersItsOfficers(t *testing.T) {
 
 func TestAnApplicantLearnsOfNoReturn(t *testing.T) {
 	c := CityRunning(t, ProcedureTexts["permit"])
-	applicant := through(c, portal, "applicant:b")
-	opened, err := apply(t, applicant, "")
-	Must(t, err)
-	c.Act(opened.Case, "pass", "binh")
-	c.Act(opened.Case, "back", "chi")
-	result, err := applicant.Do(t.Context(), opened.Case, engine.Command{Event: "withdraw"})
-	Must(t, err)
-	detail, err := applicant.Case(t.Context(), opened.Case)
+	client := account(c, portal, "b")
+	number, id := applyOnline(t, c, client)
+	c.Act(id, "pass", "binh")
+	c.Act(id, "back", "chi")
+
+	detail := seenBy(t, client, number)
+	result, err := client.Do(t.Context(), number, detail.Actions[0].ID, nil)
 	Must(t, err)
 	shown, err := json.Marshal([]any{result, detail})
 	Must(t, err)

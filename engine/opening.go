@@ -55,15 +55,11 @@ func (c *Client) OpenCase(ctx context.Context, o Opening) (Result, error) {
 // openCase is [Client.OpenCase] without the report to Config.Observe. It settles the id, the key, the predecessor and
 // the version of the new case, and then executes the opening.
 func (c *Client) openCase(ctx context.Context, opening Opening) (Result, error) {
-	// A service that acts for an applicant may open a case too, and so may the desk of another district.
-	ctx, exec, err := c.admitOutsiders().admitDesks().beginCommand(ctx, core.Change)
+	// The desk of another district may open a case too. A service does so only for an officer.
+	ctx, exec, err := c.admitDesks().beginCommand(ctx, core.Change)
 	if err != nil {
 		return Result{}, err
 	}
-	if err := exec.nameApplicant(&opening); err != nil {
-		return Result{}, err
-	}
-	// The option of an opening has this event, so a caller who sends an option back names it.
 	if opening.Event != "" && opening.Event != casefile.EventOpen {
 		return Result{}, errs.New(ErrInvalid, "a command that opens a case can name no event but «open»")
 	}
@@ -145,8 +141,13 @@ func (c *Client) openCase(ctx context.Context, opening Opening) (Result, error) 
 }
 
 // beginOpening checks the right to open a case in the client's district, turns the request into an opening there,
-// and returns the district.
+// and returns the district. If the operator acts for an account, the opening becomes that account's.
 func (x executor) beginOpening(ctx context.Context, req *request, opening *Opening) (district string, err error) {
+	opening.Applicant = norm.NFC.String(opening.Applicant)
+	if x.Applicant.IsSet() {
+		opening.Applicant = x.Applicant.ID()
+	}
+
 	// An officer without that right may still receive the application at their own district's desk. DistrictFor returns
 	// the district even with a denial. AdmitsDesks is false for a service, which never receives for another district.
 	district, err = x.Rights.DistrictFor(ctx, auth.OpCaseOpen)

@@ -26,9 +26,9 @@ import (
 // option is available if the rules allow it now, given a complete form; an unavailable one says why it
 // would be refused. A command must leave out whatever the form does not ask for.
 //
-// If o names an event, only that option is returned. An unknown event is a [*RefusedError], as is
-// an officer's event if an applicant asks. For the operator without an Actor, who may act is not
-// checked. Options writes nothing, and ignores o.ID and o.At; use [Client.At] for another time.
+// If o names an event, only that option is returned. An unknown event is a [*RefusedError].
+// For the operator without an Actor, who may act is not checked.
+// Options writes nothing, and ignores o.ID and o.At; use [Client.At] for another time.
 func (c *Client) Options(ctx context.Context, ref string, o Opening) (doc view.Options, err error) {
 	ctx, exec, err := c.admitOutsiders().admitDesks().beginCommand(ctx, core.Query)
 	if err != nil {
@@ -174,7 +174,6 @@ func (x executor) options(ctx context.Context, req *request, subject *presenter.
 	if err != nil {
 		return nil, err
 	}
-	event := req.cmd.Event // loadForms may change it
 	options, err := x.loadForms(ctx, req, subject)
 	if err != nil {
 		return nil, err
@@ -195,19 +194,7 @@ func (x executor) options(ctx context.Context, req *request, subject *presenter.
 			x.useDisplayNames(ctx, req, option.Refusal)
 		}
 	}
-	if !x.Who.IsApplicant() {
-		return subject.Options(options), nil
-	}
-
-	// An applicant sees only their own options. If they have named an officer's event, they get its refusal and not an
-	// empty list. Before the case is opened there is no event to choose, so the opening's option is not tested here.
-	if event != "" && subject.File.Started() {
-		named := &options[0]
-		if named.Refusal != nil && !slices.Contains(named.By, Applicant) {
-			return nil, x.refusalError(ctx, req, subject.Machine, named.Refusal)
-		}
-	}
-	return subject.Options(presenter.ApplicantOptions(options)), nil
+	return subject.Options(options), nil
 }
 
 // chooseActorOfForms reports whether the caller has the right to move cases in the district, or may send Admit to this

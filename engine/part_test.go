@@ -3,6 +3,7 @@ package engine_test
 import (
 	"encoding/json"
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -12,7 +13,10 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/applicant"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/core"
+	"github.com/motcua/motcua/engine/internal/record"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/store/storetest"
 	"github.com/motcua/motcua/engine/view"
@@ -24,6 +28,7 @@ type consulted struct {
 	police  *City
 	id      string
 	receipt view.ReceiptCode
+	holder  *applicant.Client // of the receipt
 }
 
 func cityOfParts(t *testing.T, texts map[string]string) *City {
@@ -48,27 +53,48 @@ func consultIn(c *City, id string) *consulted {
 	Must(c.T, c.RunOnce(c.T.Context()))
 	receipt, err := c.ReceiptCode(c.T.Context(), id)
 	Must(c.T, err)
-	return &consulted{City: c, police: c.AtPolice(), id: id, receipt: receipt}
+	return &consulted{City: c, police: c.AtPolice(), id: id, receipt: receipt, holder: withReceipt(c, id)}
 }
 
 func (c *consulted) child(i int) string { return c.Row("ward", c.id).Children[i].ID }
 
-func (c *consulted) lookUp() view.Progress {
+func (c *consulted) lookUp() applicant.Case {
 	c.T.Helper()
-	seen, err := c.Receipt(c.T.Context(), c.receipt.Number, c.receipt.Code, i18n.EN)
-	Must(c.T, err)
-	return seen
+	return seenBy(c.T, c.holder, c.receipt.Number)
 }
 
-func (c *consulted) send(base string) (view.Progress, error) {
-	return c.Supply(c.T.Context(), c.receipt.Number, c.receipt.Code, base, uploads("%PDF-1.7 a scan", "plan", "item-1"), i18n.EN)
+// firstAsk returns what the applicant must answer first.
+func (c *consulted) firstAsk() applicant.Ask {
+	c.T.Helper()
+	asks := c.lookUp().Asks
+	if len(asks) == 0 {
+		c.T.Fatal("nothing is asked")
+	}
+	return asks[0]
+}
+
+// send answers an ask with new files.
+func (c *consulted) send(ask applicant.Ask) (applicant.Case, error) {
+	return c.sendInput(ask, scansFor(c.T, c.holder, ask))
+}
+
+func (c *consulted) sendInput(ask applicant.Ask, input map[string]any) (applicant.Case, error) {
+	return c.holder.Do(c.T.Context(), c.receipt.Number, ask.Actions[0].ID, input)
 }
 
 func (c *consulted) wantNothingMissing(when string) {
 	c.T.Helper()
-	if seen := c.lookUp(); seen.Awaits != "" || len(seen.Lacks)+len(seen.Uploads) > 0 || seen.AwaitedBy != nil || seen.IsReady {
-		c.T.Errorf("%s: awaits %q, lacks %q, ready %t", when, seen.Awaits, seen.Lacks, seen.IsReady)
+	if seen := c.lookUp(); len(seen.Asks) > 0 || seen.Status == applicant.Ready {
+		c.T.Errorf("%s: the case is %s, and asks %+v", when, seen.Status, seen.Asks)
 	}
+}
+
+func documentTitles(ask applicant.Ask) (titles []string) {
+	for _, document := range ask.Documents {
+		titles = append(titles, document.Title)
+	}
+	slices.Sort(titles)
+	return titles
 }
 
 // endOfMarch returns the midnight that ends a day of March 2026 in Viet Nam.
@@ -86,12 +112,15 @@ func TestTheLookupShowsWhatAChildAsksFor(t *testing.T) {
 		},
 	})
 	Must(t, err)
-	seen := c.lookUp()
-	if strings.Join(slices.Sorted(slices.Values(seen.Lacks)), "+") != "A deed+Plan" || len(seen.Uploads) != 2 || seen.Why != "… showed … no exit" || !Deref(seen.AwaitedBy).Equal(endOfMarch(12)) {
-		t.Fatalf("lacks %q because %q by %v, uploads %v", seen.Lacks, seen.Why, seen.AwaitedBy, seen.Uploads)
+	ask := c.firstAsk()
+	if strings.Join(documentTitles(ask), "+") != "A deed+Plan" || ask.Reason != "Trần Thị B showed Nguyễn An no exit" || !Deref(ask.Due).Equal(endOfMarch(12)) {
+		t.Fatalf("the ask is %+v", ask)
 	}
-	rest := seen
-	rest.Awaits, rest.Lacks, rest.Why, rest.AwaitedBy, rest.Uploads, rest.Base = "", before.Lacks, "", nil, nil, before.Base
+	rest := c.lookUp()
+	if !strings.HasPrefix(rest.Message, "We need more from you") || strings.Contains(rest.Message, "Trần") {
+		t.Errorf("the message is %q", rest.Message)
+	}
+	rest.Status, rest.Message, rest.Asks, rest.Papers = before.Status, before.Message, before.Asks, before.Papers
 	got, _ := json.Marshal(rest)
 	if want, _ := json.Marshal(before); string(got) != string(want) {
 		t.Errorf("something else has changed:\n%s\n%s", got, want)
@@ -102,7 +131,7 @@ func TestTheLookupShowsWhatAChildAsksFor(t *testing.T) {
 		t.Errorf("the desk sees %+v", root.Children)
 	}
 
-	after, err := c.send(seen.Base)
+	after, err := c.send(ask)
 	Must(t, err)
 	if c.Row("police", c.child(0)).State != "asked" || after.Number != c.receipt.Number || !Deref(after.Promised).Equal(*before.Promised) {
 		t.Errorf("after the upload: %+v", after)
@@ -114,13 +143,13 @@ func TestTheLookupShowsWhatAChildAsksFor(t *testing.T) {
 func TestTheSlipsOfAChildAreForTheApplicantsOwnCase(t *testing.T) {
 	c := consultTwice(cityOfParts(t, PartTexts()))
 	c.police.Act(c.child(0), "request", "dung")
-	Must(t, ErrOf(c.send("")))
+	Must(t, ErrOf(c.send(c.firstAsk())))
 	own, err := c.Slip(t.Context(), engine.SlipQuery{Kind: view.SlipReceipt, Case: c.id})
 	Must(t, err)
 	for kind, due := range map[view.SlipKind]string{view.SlipSupplement: "12/03/2026", view.SlipReceipt: own.Due} {
 		slip, err := c.police.Slip(t.Context(), engine.SlipQuery{Kind: kind, Case: c.child(0)})
 		Must(t, err)
-		if slip.Case != c.receipt.Number || slip.Code != "" || slip.Procedure != own.Procedure || slip.Phone != "0900 111 222" || !strings.Contains(slip.Due, due) {
+		if slip.Case != c.receipt.Number || slip.Code != c.receipt.Code || slip.Procedure != own.Procedure || slip.Phone != "0900 111 222" || !strings.Contains(slip.Due, due) {
 			t.Errorf("%+v", slip)
 		}
 	}
@@ -131,15 +160,24 @@ func TestTheSlipsOfAChildAreForTheApplicantsOwnCase(t *testing.T) {
 }
 
 // With the applicant's code, the asked office could read their case and upload documents in their name.
-func TestAChildNeverHandsOutTheApplicantsCode(t *testing.T) {
+func TestOnlyThoseWhoMayReadTheApplicantsCaseGetItsCode(t *testing.T) {
 	c := consultTwice(cityOfParts(t, PartTexts()))
-	own, err := c.AsOfficer("police", "dung").ReceiptCode(t.Context(), c.child(0))
-	Must(t, err)
-	if own.Number != c.receipt.Number+".1" {
-		t.Errorf("the child's number is %s", own.Number)
+	if got, err := c.AsOfficer("police", "dung").ReceiptCode(t.Context(), c.child(0)); !errors.Is(err, engine.ErrDenied) {
+		t.Errorf("the child's officer gets %+v, %v", got, err)
 	}
-	if _, err := c.Receipt(t.Context(), c.receipt.Number, own.Code, i18n.EN); !errors.Is(err, engine.ErrUnauthenticated) {
-		t.Errorf("the applicant's case, with the child's code: %v", err)
+	if got, err := c.police.ReceiptCode(t.Context(), c.child(0)); err != nil || got != c.receipt {
+		t.Errorf("whoever may read both cases gets %+v, %v", got, err)
+	}
+
+	// Not even the code that the district's secret gives for the child opens anything.
+	ctx, call, err := core.Begin(t.Context(), core.Unwrap(c.Operator()), core.Query)
+	Must(t, err)
+	derived, err := call.ReceiptCode(ctx, record.CaseKey("police", c.child(0)))
+	Must(t, err)
+	for _, number := range []string{c.receipt.Number, c.receipt.Number + ".1"} {
+		if _, err := applicant.WithReceipt(t.Context(), c.Engine, number, derived); !errors.Is(err, engine.ErrUnauthenticated) {
+			t.Errorf("%s, with the child's code: %v", number, err)
+		}
 	}
 }
 
@@ -148,13 +186,22 @@ func TestTwoChildrenAreAnsweredOneAtATime(t *testing.T) {
 	c.police.Act(c.child(1), "request", "dung")
 	Must(t, c.Advance(t.Context(), Monday.AddDate(0, 0, 1)))
 	c.police.Act(c.child(0), "request", "dung")
-	first := c.lookUp()
-	if !Deref(first.AwaitedBy).Equal(endOfMarch(12)) {
-		t.Fatalf("first due %v", first.AwaitedBy)
+	first := c.firstAsk()
+	if !Deref(first.Due).Equal(endOfMarch(12)) {
+		t.Fatalf("first due %v", first.Due)
 	}
+
+	// Each answer has another plan, because the same files again would be a retry.
 	var errs [4]error
+	var inputs [len(errs)]map[string]any
+	for i := range inputs {
+		plan, err := c.holder.Upload(t.Context(), "plan.pdf", strings.NewReader(fmt.Sprint(scanOfPaper, i)))
+		Must(t, err)
+		inputs[i] = scansFor(t, c.holder, first)
+		inputs[i]["plan"] = plan.ID
+	}
 	Together(len(errs), func(i int) (engine.Result, error) {
-		_, errs[i] = c.send(first.Base)
+		_, errs[i] = c.sendInput(first, inputs[i])
 		return engine.Result{}, nil
 	})
 	accepted := 0
@@ -162,29 +209,30 @@ func TestTwoChildrenAreAnsweredOneAtATime(t *testing.T) {
 		if err == nil {
 			accepted++
 		} else if !errors.Is(err, engine.ErrConflict) || errors.As(err, new(*engine.RefusedError)) {
-			t.Errorf("a repeated upload: %v", err)
+			t.Errorf("another answer at the same time: %v", err)
 		}
 	}
-	if _, err := c.send(first.Base); !errors.Is(err, engine.ErrConflict) || accepted != 1 {
-		t.Errorf("%d accepted, and a later retry: %v", accepted, err)
+	if _, err := c.send(first); !errors.Is(err, engine.ErrConflict) || accepted != 1 {
+		t.Errorf("%d accepted, and a later answer: %v", accepted, err)
 	}
-	second := c.lookUp()
-	if !Deref(second.AwaitedBy).Equal(endOfMarch(13)) || c.Row("police", c.child(0)).State != "lacking" {
-		t.Fatalf("second due %v", second.AwaitedBy)
+
+	second := c.firstAsk()
+	if !Deref(second.Due).Equal(endOfMarch(13)) || c.Row("police", c.child(0)).State != "lacking" {
+		t.Fatalf("second due %v", second.Due)
 	}
-	Must(t, ErrOf(c.send(second.Base)))
+	Must(t, ErrOf(c.send(second)))
 	c.wantNothingMissing("after both uploads")
 }
 
 func TestAnUploadGoesToTheRequestThatTheApplicantSaw(t *testing.T) {
 	c := consultTwice(cityOfParts(t, PartTexts()))
 	c.police.Act(c.child(1), "request", "dung")
-	seen := c.lookUp()
+	seen := c.firstAsk()
 	c.police.Act(c.child(0), "request", "dung") // it is due on the same day, and now comes first
-	if c.lookUp().Base == seen.Base {
-		t.Fatal("the look-up has not changed")
+	if c.firstAsk().Actions[0].ID == seen.Actions[0].ID {
+		t.Fatal("the first ask has not changed")
 	}
-	Must(t, ErrOf(c.send(seen.Base)))
+	Must(t, ErrOf(c.send(seen)))
 	if a, b := c.Row("police", c.child(0)).State, c.Row("police", c.child(1)).State; a != "lacking" || b != "asked" {
 		t.Errorf("the children are in %s and %s", a, b)
 	}
@@ -200,7 +248,7 @@ func TestAGrandchildAsksTheApplicant(t *testing.T) {
 	if err != nil || slip.Case != c.receipt.Number || !c.CaseOf("ward", c.id).Children[1].AwaitsApplicant {
 		t.Errorf("%+v, %v", slip, err)
 	}
-	Must(t, ErrOf(c.send(c.lookUp().Base)))
+	Must(t, ErrOf(c.send(c.firstAsk())))
 	if state := c.Row("police", study).State; state != "asked" {
 		t.Errorf("the study is in %s", state)
 	}
@@ -211,11 +259,12 @@ func TestSomeChildrenAskNothingOfTheApplicant(t *testing.T) {
 	c.police.Act(c.child(0), "finish", "dung")
 	c.wantNothingMissing("a child waits to hand over")
 	c.police.Act(c.child(1), "request", "dung")
-	seen := c.lookUp()
+	ask := c.firstAsk()
+	scans := scansFor(t, c.holder, ask)
 	c.Act(c.id, "again", "an")
 	consultIn(c.City, c.id)
 	c.wantNothingMissing("the child was replaced")
-	if _, err := c.send(seen.Base); err == nil {
+	if _, err := c.sendInput(ask, scans); err == nil {
 		t.Error("a replaced child took documents")
 	}
 	c.police.Act(c.child(2), "request", "dung")
@@ -223,16 +272,17 @@ func TestSomeChildrenAskNothingOfTheApplicant(t *testing.T) {
 	c.wantNothingMissing("the case has ended")
 }
 
-func TestTheCasesOwnRequestComesFirst(t *testing.T) {
+func TestTheEarliestRequestComesFirst(t *testing.T) {
 	c := consultTwice(cityOfParts(t, PartTexts()))
 	c.police.Act(c.child(0), "request", "dung")
 	Must(t, c.Advance(t.Context(), Monday.AddDate(0, 0, 1)))
 	c.Act(c.id, "again", "an")
 	c.Act(c.id, "request", "an")
-	seen := c.lookUp()
-	after, err := c.send(seen.Base)
-	if err != nil || !Deref(seen.AwaitedBy).Equal(endOfMarch(13)) || !Deref(after.AwaitedBy).Equal(endOfMarch(12)) {
-		t.Errorf("due %v and then %v: %v", seen.AwaitedBy, after.AwaitedBy, err)
+
+	childs := c.firstAsk()
+	Must(t, ErrOf(c.send(childs)))
+	if own := c.firstAsk(); !Deref(childs.Due).Equal(endOfMarch(12)) || !Deref(own.Due).Equal(endOfMarch(13)) {
+		t.Errorf("due %v and then %v", childs.Due, own.Due)
 	}
 }
 
@@ -243,24 +293,25 @@ func TestAConfidentialCaseShowsNoWordsOfItsChild(t *testing.T) {
 	}
 	c := consultTwice(cityOfParts(t, texts))
 	c.police.Act(c.child(0), "request", "dung")
-	if seen := c.lookUp(); !slices.Contains(seen.Lacks, "Other document no. 1") || seen.Why != "" {
-		t.Errorf("lacks %q because %q", seen.Lacks, seen.Why)
+	if ask := c.firstAsk(); !slices.Contains(documentTitles(ask), "Other document no. 1") || ask.Reason != "" {
+		t.Errorf("the ask is %+v", ask)
 	}
 }
 
 func TestAnApplicantAtAPortalSeesWhatAChildAsksFor(t *testing.T) {
 	city := cityOfParts(t, PartTexts())
-	applicant := through(city, portal, "applicant:lan")
-	opened, err := apply(t, applicant, "")
-	Must(t, err)
-	c := consultIn(city, opened.Case)
+	lan := account(city, portal, "lan")
+	_, id := applyOnline(t, city, lan)
+	c := consultIn(city, id)
+	c.holder = lan
 	c.police.Act(c.child(0), "request", "dung")
-	doc, err := applicant.Case(t.Context(), c.id)
-	Must(t, err)
-	if len(doc.Progress.Lacks) != 2 || doc.Progress.Why != "bà … khai thiếu" || len(doc.Children) > 0 || doc.Base == doc.Progress.Base {
-		t.Errorf("%+v", doc.Progress)
+
+	ask := c.firstAsk()
+	if len(ask.Documents) != 2 || ask.Reason != "bà Trần Thị B khai thiếu" {
+		t.Errorf("%+v", ask)
 	}
-	Must(t, ErrOf(c.send(doc.Progress.Base)))
+	Must(t, ErrOf(c.send(ask)))
+	c.CheckAudit()
 }
 
 func TestALookupOutlastsTheDistrictOfAChild(t *testing.T) {
@@ -272,16 +323,17 @@ func TestALookupOutlastsTheDistrictOfAChild(t *testing.T) {
 		c := consultTwice(city)
 		c.police.Act(c.child(0), "request", "dung")
 		seen := c.lookUp()
+		scans := scansFor(t, c.holder, seen.Asks[0])
 		s.Inject(storetest.Fault{District: "police"})
-		if down := c.lookUp(); !down.IsIncomplete || seen.IsIncomplete || down.Promised == nil {
+		if down := c.lookUp(); !down.Incomplete || seen.Incomplete || down.Promised == nil {
 			t.Errorf("%+v", down)
 		}
-		if _, err := c.send(seen.Base); !errors.Is(err, engine.ErrUnavailable) {
+		if _, err := c.sendInput(seen.Asks[0], scans); !errors.Is(err, engine.ErrUnavailable) {
 			t.Errorf("an upload: %v", err)
 		}
 		s.Inject(storetest.Fault{})
 		time.Sleep(time.Minute)
-		Must(t, ErrOf(c.send(seen.Base)))
+		Must(t, ErrOf(c.sendInput(seen.Asks[0], scans)))
 	})
 }
 

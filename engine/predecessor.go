@@ -234,12 +234,6 @@ func (x executor) inferPredecessor(
 // previewPredecessor gives an opening that will not be sent the case that it would follow, on which its version and
 // its due date depend.
 func (x executor) previewPredecessor(ctx context.Context, req *request) error {
-	if x.Who.IsOutsider() && !x.Who.IsApplicant() {
-		return nil // a service may read the form before it knows for whom it acts
-	}
-	if err := x.nameApplicant(req.opening); err != nil {
-		return err
-	}
 	if req.opening.Follows == "" {
 		return errmap.Wrap(x.recognise(ctx, req))
 	}

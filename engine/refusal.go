@@ -88,9 +88,9 @@ func (x executor) refusalError(
 }
 
 // withUnseen adds the entries after lastSeen to the refusal of a stale command, so that an officer sees what has
-// happened meanwhile. An applicant is not shown them.
+// happened meanwhile.
 func (x executor) withUnseen(ctx context.Context, req *request, lastSeen int64, refused *RefusedError) error {
-	if refused.Refusal.Code != casefile.CodeStale || x.Who.IsApplicant() {
+	if refused.Refusal.Code != casefile.CodeStale {
 		return refused
 	}
 
@@ -109,11 +109,8 @@ func (x executor) withUnseen(ctx context.Context, req *request, lastSeen int64, 
 func (x executor) useDisplayNames(ctx context.Context, req *request, refusal *casefile.Refusal) {
 	district := req.key.District
 
-	// An applicant gets "…" in place of an officer's name. Anybody else gets the ids if the names cannot be read.
-	if x.Who.IsApplicant() {
-		refusal.UseDisplayNames(func(string) string { return "…" })
-		delete(refusal.Args, "officer")
-	} else if names, err := x.Districts.DisplayNames(ctx, district); err == nil {
+	// The ids stay if the names cannot be read.
+	if names, err := x.Districts.DisplayNames(ctx, district); err == nil {
 		refusal.UseDisplayNames(names.Officer)
 	}
 

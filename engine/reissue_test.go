@@ -10,6 +10,7 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/applicant"
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
@@ -82,18 +83,18 @@ func TestAWrongResultIsIssuedAgain(t *testing.T) {
 func TestTheApplicantIsNoLongerOfferedAReissuedResult(t *testing.T) {
 	c := openBeesWith(t, beesFile+"online: true\n", new(memory.Attachments))
 	portal := &auth.Service{Name: "portal", Procedures: []string{"bees"}, ForApplicants: true}
-	applicant := c.As(engine.Identity{District: "ward", Applicant: "keeper", Service: portal})
-	opened, err := applicant.OpenCase(t.Context(), engine.Opening{Procedure: "bees"})
+	keeper := applicant.WithAccount(c.Engine, portal, "keeper")
+	filed, err := keeper.Apply(t.Context(), applicant.Application{District: "ward", Procedure: "bees"})
 	testcity.Must(t, err)
-	c.id = opened.Case
+	c.id = c.CaseOf("ward", filed.Number).ID
 	c.do("dao", "accept", engine.Command{})
 
 	wantOffered := func(when string, want int) {
 		t.Helper()
-		v, err := applicant.Case(t.Context(), c.id)
-		testcity.Must(t, err)
-		if len(v.Documents) != want || v.Progress.IsReady != (want > 0) {
-			t.Errorf("%s, the applicant has %+v, and the result is ready: %v", when, v.Documents, v.Progress.IsReady)
+		seen := seenBy(t, keeper, filed.Number)
+		files := slices.DeleteFunc(seen.Papers, func(p applicant.Paper) bool { return p.Kind != applicant.FileKind })
+		if isReady := seen.Status == applicant.Ready; len(files) != want || isReady != (want > 0) {
+			t.Errorf("%s, the applicant has %+v, and the case is %s", when, files, seen.Status)
 		}
 	}
 	issue := func(text string) {

@@ -15,7 +15,7 @@ import (
 
 // Describe returns the response for a result: its entry, and the case as it was after that entry and those that the
 // engine appended with it. It is separate from [Client.Do], so that a program which displays nothing avoids its cost.
-// The Warning of an opening names likely duplicates, unless the caller is an applicant.
+// The Warning of an opening names likely duplicates.
 func (c *Client) Describe(ctx context.Context, result Result) (view.Answer, error) {
 	// Services and the desks of other districts send commands too, so they are admitted.
 	ctx, call, err := c.admitOutsiders().admitDesks().begin(ctx, core.Present)
@@ -43,15 +43,6 @@ func (c *Client) Describe(ctx context.Context, result Result) (view.Answer, erro
 	}
 
 	doc := view.Answer{Case: described.Summary(), Command: result.Command, Replayed: result.Replayed}
-	// An applicant does not get the notices below, which may name officers and other cases. WithoutOfficers comes last,
-	// because it also clears the doubt that addChangesSince sets, which may name heads.
-	if call.Who.IsApplicant() {
-		doc.Entry = described.ApplicantEntry(&result.Entry)
-		call.addChangesSince(ctx, described, &doc)
-		doc.Case = presenter.WithoutOfficers(doc.Case)
-		return doc, nil
-	}
-
 	doc.Entry = described.Entry(&result.Entry)
 	if !result.Replayed { // later rulings may have changed what this one does
 		doc.Effects = call.rulingEffects(ctx, described, &result.Entry)

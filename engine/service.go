@@ -8,12 +8,8 @@ import (
 	"fmt"
 
 	"github.com/google/uuid"
-	"golang.org/x/text/unicode/norm"
 
-	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/errmap"
-	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/record"
 )
 
@@ -39,35 +35,4 @@ func (x executor) applicantsCommandID(ctx context.Context, id string) (uuid.UUID
 	mac := hmac.New(sha256.New, secret)
 	fmt.Fprintf(mac, "command %q %q", x.Person(), id)
 	return record.ParseID(hex.EncodeToString(mac.Sum(nil))), nil
-}
-
-// nameApplicant makes an opening that of the applicant for whom the caller acts, if they act for one. A
-// service that acts for nobody may not open a case.
-func (x executor) nameApplicant(opening *Opening) error {
-	opening.Applicant = norm.NFC.String(opening.Applicant)
-	if x.Applicant.IsSet() {
-		opening.Applicant = x.Applicant.ID()
-	}
-	if !x.Who.IsOutsider() {
-		return nil
-	}
-	if !x.Who.IsApplicant() {
-		return errs.New(ErrDenied, "a service opens a case only for a person").
-			WithHint("specify whom it acts for")
-	}
-
-	own := norm.NFC.String(x.Who.Applicant)
-	if opening.Applicant != "" && opening.Applicant != own {
-		return errmap.ImpersonationError()
-	}
-	opening.Applicant = own
-	return nil
-}
-
-// entryToShow returns the entry of the caller's command for its Result.
-func (x executor) entryToShow(e casefile.Entry) casefile.Entry {
-	if x.Who.IsApplicant() {
-		return presenter.EntryWithoutOfficers(e)
-	}
-	return e
 }

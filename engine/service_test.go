@@ -1,16 +1,17 @@
 package engine_test
 
 import (
+	"encoding/json"
 	"errors"
-	"fmt"
+	"io"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/motcua/motcua/adapters/memory"
-	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/applicant"
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/casefile"
@@ -22,13 +23,49 @@ import (
 // portal may act for everybody whom an administrator can grant.
 var portal = auth.Service{Name: "portal", Procedures: []string{"permit"}, ForOfficers: true, ForApplicants: true}
 
-// through returns the client of a service of the ward that acts for an officer, or for "applicant:ID".
-func through(c *City, s auth.Service, whom string) *engine.Client {
-	who := engine.Identity{District: "ward", Service: &s, Officer: whom}
-	if id, ok := strings.CutPrefix(whom, "applicant:"); ok {
-		who.Officer, who.Applicant = "", id
+// through returns the client of a service of the ward that acts for an officer, or for nobody.
+func through(c *City, s auth.Service, officer string) *engine.Client {
+	return c.As(engine.Identity{District: "ward", Service: &s, Officer: officer}).In(i18n.EN)
+}
+
+// account returns the client of an applicant of a service.
+func account(c *City, s auth.Service, id string) *applicant.Client {
+	return applicant.WithAccount(c.Engine, &s, id).In(i18n.EN)
+}
+
+// permitApplication returns an application for a permit in the ward, with a form that an applicant has uploaded.
+func permitApplication(t *testing.T, uploader *applicant.Client) applicant.Application {
+	t.Helper()
+	form, err := uploader.Upload(t.Context(), "form.pdf", strings.NewReader(scanOfPaper))
+	Must(t, err)
+
+	input := PermitOpening("").Input
+	input["form"] = form.ID
+	return applicant.Application{District: "ward", Procedure: "permit", Input: input}
+}
+
+// applyOnline files a permit as an applicant, now. It also returns the id of the case, which they are not told.
+func applyOnline(t *testing.T, c *City, client *applicant.Client) (number, id string) {
+	t.Helper()
+	filed, err := client.Apply(t.Context(), permitApplication(t, client))
+	Must(t, err)
+	return filed.Number, c.CaseOf("ward", filed.Number).ID
+}
+
+// readPaper returns the content of the file that an applicant is issued as a document, or "" if there is none.
+func readPaper(t *testing.T, client *applicant.Client, number, document string) string {
+	t.Helper()
+	for _, paper := range seenBy(t, client, number).Papers {
+		if paper.Document != document {
+			continue
+		}
+		file, err := client.File(t.Context(), number, paper.ID)
+		Must(t, err)
+		content, err := io.ReadAll(file)
+		Must(t, errors.Join(err, file.Close()))
+		return string(content)
 	}
-	return c.As(who).In(i18n.EN)
+	return ""
 }
 
 // apply opens a permit as the caller of a client, now.
@@ -56,9 +93,8 @@ func TestOtherCasesDoNotExistForAService(t *testing.T) {
 		whom    string
 		city    func(*testing.T, bool) *probed
 	}{
-		"an applicant whom the desk has named alike": {service: portal, whom: "applicant:" + markedApplicant},
-		"an officer, for another procedure":          {service: elsewhere, whom: "binh"},
-		"the reader of a confidential case":          {trusted, "an", newConfidential},
+		"an officer, for another procedure": {service: elsewhere, whom: "binh"},
+		"the reader of a confidential case": {trusted, "an", newConfidential},
 	} {
 		t.Run(name, func(t *testing.T) {
 			if c.city == nil {
@@ -81,13 +117,12 @@ func TestOtherCasesDoNotExistForAService(t *testing.T) {
 	}
 }
 
-// The officers write markers all over an applicant's own case. No question shows one, or names them.
+// The officers write markers all over an applicant's own case. No answer shows one, or names them.
 func TestAnApplicantSeesNothingOfTheOffice(t *testing.T) {
 	t.Parallel()
 	p := newProbed(t, binhOfTheWard, false)
-	pat, binh := through(p.City, portal, "applicant:pat"), p.AsOfficer("ward", "binh")
-	opened, err := apply(t, pat, "")
-	Must(t, err)
+	pat, binh := account(p.City, portal, "pat"), p.AsOfficer("ward", "binh")
+	number, id := applyOnline(t, p.City, pat)
 	for _, cmd := range []engine.Command{
 		{Event: engine.Claim},
 		{Event: engine.Note, Input: map[string]any{engine.Reason: markedNote}},
@@ -100,94 +135,93 @@ func TestAnApplicantSeesNothingOfTheOffice(t *testing.T) {
 			},
 		},
 	} {
-		_, err := binh.Do(t.Context(), opened.Case, cmd)
+		_, err := binh.Do(t.Context(), id, cmd)
 		Must(t, err)
 	}
-	if doc, _ := binh.Case(t.Context(), opened.Case); doc.Pending != nil {
-		_, err := p.AsOfficer("ward", "an").Do(t.Context(), opened.Case, engine.Command{Event: engine.Confirm})
+	if doc, _ := binh.Case(t.Context(), id); doc.Pending != nil {
+		_, err := p.AsOfficer("ward", "an").Do(t.Context(), id, engine.Command{Event: engine.Confirm})
 		Must(t, err)
 	}
 	Must(t, p.Advance(t.Context(), probeTime.AddDate(0, 0, 10))) // so that there are findings
 
-	p.id = opened.Case
-	answered := map[string]bool{}
-	for _, r := range p.probe(p.copies(pat), []string{opened.Number}, always) {
-		text := strings.ReplaceAll(r.text(), markedApplicant, "")
-		if len(markersIn(text)) > 0 || strings.Contains(text, " binh\n") || strings.Contains(text, binhOfTheWard) || strings.Contains(text, ".Findings") {
-			t.Fatalf("%s shows too much:\n%s", r.what, text)
-		}
-		if method, _, _ := strings.Cut(r.name, ","); r.err == nil {
-			answered[method] = true
-		}
+	seen := seenBy(t, pat, number)
+	list, err := pat.Cases(t.Context())
+	Must(t, err)
+	shown, err := json.Marshal([]any{seen, list})
+	Must(t, err)
+	if text := string(shown); len(markersIn(text)) > 0 || strings.Contains(text, "binh") || strings.Contains(text, binhOfTheWard) {
+		t.Errorf("they see too much:\n%s", text)
 	}
-	for _, method := range []string{"Case", "Cases", "Do", "DoEach", "Options", "Procedure", "ReceiptCode", "Upload"} {
-		if !answered[method] {
-			t.Errorf("%s never succeeds", method)
-		}
-		delete(answered, method)
-	}
-	if len(answered) > 0 {
-		t.Errorf("these succeed too: %v", answered)
-	}
-	doc, err := pat.Case(t.Context(), opened.Number)
-	if Must(t, err); len(doc.Values) != 1 || doc.Values["size"] != "3" || doc.Progress == nil || len(doc.Next) != 2 || doc.Next[0].Event != "withdraw" {
-		t.Errorf("their case: %+v", doc)
-	}
-	if text := render.Text(doc, i18n.EN); strings.Contains(text, "not claimed") {
-		t.Errorf("Binh has it, but they read:\n%s", text)
-	}
-	if _, err := pat.Options(t.Context(), opened.Case, engine.Opening{Command: engine.Command{Event: "pass"}}); RefusalCode(err) != "not_yours" {
-		t.Errorf("the form of an officer's move: %v", err)
+	if len(seen.Actions) != 1 || seen.Actions[0].Event != "withdraw" {
+		t.Errorf("they can %+v", seen.Actions)
 	}
 }
 
 func TestApplicantsOfAServiceAreApart(t *testing.T) {
+	ctx := t.Context()
 	p := newProbed(t, binhOfTheWard, false)
 	rival := portal
 	rival.Name = "rival"
-	pat := through(p.City, portal, "applicant:pat")
-	opened, err := apply(t, pat, "1")
-	Must(t, err)
-	if e := opened.Entry; e.Actor != engine.Applicant || e.Service != "portal" || e.Channel != casefile.ChannelService {
-		t.Errorf("the entry: %+v", e)
+	withID := func(client *applicant.Client) applicant.Application {
+		application := permitApplication(t, client)
+		application.ID = "1"
+		return application
 	}
-	attachment, err := pat.Attachment(t.Context(), opened.Case, "form")
+
+	pat := account(p.City, portal, "pat")
+	application := withID(pat)
+	filed, err := pat.Apply(ctx, application)
 	Must(t, err)
-	Must(t, attachment.Close())
-	for name, other := range map[string]*engine.Client{
-		"another applicant": through(p.City, portal, "applicant:sam"), "one who is spelt alike": through(p.City, portal, "applicant:Pat"),
-		"the same id at another service": through(p.City, rival, "applicant:pat"),
+	opening := p.Entries("ward", p.CaseOf("ward", filed.Number).ID)[0]
+	if opening.Actor != engine.Applicant || opening.Service != "portal" || opening.Channel != casefile.ChannelService {
+		t.Errorf("the entry: %+v", opening)
+	}
+
+	withdraw := filed.Actions[0].ID
+	for name, other := range map[string]*applicant.Client{
+		"another applicant":              account(p.City, portal, "sam"),
+		"one who is spelt alike":         account(p.City, portal, "Pat"),
+		"the same id at another service": account(p.City, rival, "pat"),
 	} {
-		_, readErr := other.Case(t.Context(), opened.Case)
-		_, moveErr := other.Do(t.Context(), opened.Case, engine.Command{Event: "withdraw"})
-		list, err := other.Cases(t.Context(), engine.Query{})
+		_, readErr := other.Case(ctx, filed.Number)
+		_, moveErr := other.Do(ctx, filed.Number, withdraw, nil)
+		list, err := other.Cases(ctx)
 		if !errors.Is(readErr, engine.ErrNotFound) || !errors.Is(moveErr, engine.ErrNotFound) || err != nil || len(list.Cases) > 0 {
 			t.Errorf("%s: %v, %v, %v, %d cases", name, readErr, moveErr, err, len(list.Cases))
 		}
-	}
-	for _, whom := range []string{"applicant:sam", "applicant:Pat"} {
-		if own, err := apply(t, through(p.City, portal, whom), "1"); err != nil || own.Replayed || own.Case == opened.Case {
-			t.Errorf("%s uses the same command id: %+v, %v", whom, own, err)
+		if own, err := other.Apply(ctx, withID(other)); err != nil || own.Number == filed.Number {
+			t.Errorf("%s uses the same command id: %s, %v", name, own.Number, err)
 		}
 	}
-	if again, err := apply(t, pat, "1"); err != nil || !again.Replayed || again.Case != opened.Case {
-		t.Errorf("a retry: %+v, %v", again, err)
+	if again, err := pat.Apply(ctx, application); err != nil || again.Number != filed.Number {
+		t.Errorf("a retry: %s, %v", again.Number, err)
 	}
-	if _, err := pat.OpenCase(t.Context(), engine.Opening{Procedure: "permit", Applicant: "sam"}); !errors.Is(err, engine.ErrDenied) {
-		t.Errorf("in another's name: %v", err)
-	}
+
 	worker := portal
 	worker.Tasks = []string{"check"}
-	if _, err := through(p.City, worker, "").OpenCase(t.Context(), engine.Opening{Procedure: "permit"}); !errors.Is(err, engine.ErrDenied) || !strings.Contains(err.Error(), "only for a person") {
+	if _, err := through(p.City, worker, "").OpenCase(ctx, engine.Opening{Procedure: "permit"}); !errors.Is(err, engine.ErrDenied) {
 		t.Errorf("for nobody: %v", err)
 	}
-	if _, err := pat.Do(t.Context(), opened.Case, engine.Command{Event: "pass"}); RefusalCode(err) != "not_yours" {
-		t.Errorf("an officer's move: %v", err)
-	}
-	_, err = pat.Do(t.Context(), opened.Number, engine.Command{Event: "withdraw", For: engine.Applicant})
-	Must(t, err)
-	if list, err := pat.Cases(t.Context(), engine.Query{Ended: true}); err != nil || len(list.Cases) != 1 {
+
+	Must(t, ErrOf(pat.Do(ctx, filed.Number, withdraw, nil)))
+	if list, err := pat.Cases(ctx); err != nil || len(list.Cases) != 1 || list.Cases[0].Status != applicant.Ended {
 		t.Errorf("their list: %+v, %v", list, err)
+	}
+	p.CheckAudit()
+}
+
+func TestAnErasedApplicantNoLongerOwnsTheCase(t *testing.T) {
+	p := newProbed(t, binhOfTheWard, false)
+	pat := account(p.City, portal, "pat")
+	number, id := applyOnline(t, p.City, pat)
+	Must(t, ErrOf(pat.Do(t.Context(), number, seenBy(t, pat, number).Actions[0].ID, nil)))
+
+	Must(t, ErrOf(p.Do(t.Context(), id, Erasure(engine.Applicant))))
+	if list, err := pat.Cases(t.Context()); err != nil || len(list.Cases) > 0 {
+		t.Errorf("their list: %+v, %v", list, err)
+	}
+	if _, err := pat.Case(t.Context(), number); !errors.Is(err, engine.ErrNotFound) {
+		t.Errorf("the case: %v", err)
 	}
 	p.CheckAudit()
 }
@@ -196,20 +230,38 @@ func TestOnlyTheUploaderHandsAFileIn(t *testing.T) {
 	p := newProbed(t, binhOfTheWard, false)
 	rival := portal
 	rival.Name = "rival"
-	pat, binh := through(p.City, portal, "applicant:pat"), p.AsOfficer("ward", "binh")
-	for _, c := range []struct{ uploader, owner *engine.Client }{{pat, pat}, {binh, through(p.City, portal, "binh")}} {
-		attachment, err := c.uploader.Upload(t.Context(), strings.NewReader("a passport"))
-		Must(t, err)
+	pat := account(p.City, portal, "pat")
+	patsApplication := permitApplication(t, pat)
+	binhsFile, err := p.AsOfficer("ward", "binh").Upload(t.Context(), strings.NewReader(scanOfPaper))
+	Must(t, err)
+
+	asOfficer := func(client *engine.Client, file any) error {
 		o := PermitOpening("")
-		o.Actor, o.At, o.Applicant, o.Input["form"] = "", time.Time{}, "", attachment.Named("passport.pdf").ID
-		for i, thief := range []*engine.Client{through(p.City, portal, "applicant:sam"), through(p.City, rival, "applicant:pat"), p.AsOfficer("ward", "an"), p.AsOfficer("police", "binh")} {
-			if _, err := thief.OpenCase(t.Context(), o); err == nil || i < 3 && !strings.Contains(err.Error(), "uploaded by someone other") {
-				t.Errorf("thief %d: %v", i, err)
+		o.Actor, o.At, o.Applicant, o.Input["form"] = "", time.Time{}, "", file
+		return ErrOf(client.OpenCase(t.Context(), o))
+	}
+	asApplicant := func(client *applicant.Client, file any) error {
+		application := permitApplication(t, client)
+		application.Input["form"] = file
+		return ErrOf(client.Apply(t.Context(), application))
+	}
+
+	for _, file := range []any{patsApplication.Input["form"], binhsFile.Named("passport.pdf").ID} {
+		for thief, err := range map[string]error{
+			"another applicant":              asApplicant(account(p.City, portal, "sam"), file),
+			"the same id at another service": asApplicant(account(p.City, rival, "pat"), file),
+			"another officer":                asOfficer(p.AsOfficer("ward", "an"), file),
+		} {
+			if err == nil || !strings.Contains(err.Error(), "uploaded by someone other") {
+				t.Errorf("%s: %v", thief, err)
 			}
 		}
-		_, err = c.owner.OpenCase(t.Context(), o)
-		Must(t, err)
+		if asOfficer(p.AsOfficer("police", "binh"), file) == nil {
+			t.Error("a namesake in another district has handed the file in")
+		}
 	}
+	Must(t, ErrOf(pat.Apply(t.Context(), patsApplication)))
+	Must(t, asOfficer(through(p.City, portal, "binh"), binhsFile.ID))
 }
 
 // withDecision lets the desk decide a permit at once, or file a report for the office's own use.
@@ -230,10 +282,9 @@ func TestAnApplicantGetsTheDecisionAndNoMore(t *testing.T) {
 	ctx := t.Context()
 	c := CityWith(t, engine.Config{Store: memory.New(memory.Config{Virtual: true}), Attachments: &memory.Attachments{}}, withDecision.Replace(ProcedureTexts["permit"]))
 	Must(t, c.Advance(ctx, Monday))
-	pat, binh := through(c, portal, "applicant:pat"), c.AsOfficer("ward", "binh")
-	for decision, why := range map[string]string{"grant": "", "refuse": "Too big for …"} {
-		opened, err := apply(t, pat, "")
-		Must(t, err)
+	pat, binh := account(c, portal, "pat"), c.AsOfficer("ward", "binh")
+	for decision, why := range map[string]string{"grant": "", "refuse": "Too big for Trần Thị B"} {
+		number, id := applyOnline(t, c, pat)
 		do := func(event, document, reason string) {
 			t.Helper()
 			cmd := engine.Command{Event: event, Input: map[string]any{engine.Reason: reason}}
@@ -242,36 +293,25 @@ func TestAnApplicantGetsTheDecisionAndNoMore(t *testing.T) {
 				Must(t, err)
 				cmd.Input[document] = attachment.ID
 			}
-			_, err := binh.Do(ctx, opened.Case, cmd)
+			_, err := binh.Do(ctx, id, cmd)
 			Must(t, err)
 		}
 		do("study", "report", "between us")
 		if do(decision, "letter", "Too big for Trần Thị B"); decision == "refuse" {
 			do("told", "", "between us")
 		}
-		doc, err := pat.Case(ctx, opened.Case)
-		Must(t, err)
-		code, err := pat.ReceiptCode(ctx, opened.Case)
-		Must(t, err)
-		public, err := c.Receipt(ctx, code.Number, code.Code, i18n.EN)
-		if Must(t, err); doc.Progress.Why != why || public.Why != why || len(doc.Documents) != 2 {
-			t.Errorf("%s: they read %q, by the receipt %q, and have %+v", decision, doc.Progress.Why, public.Why, doc.Documents)
-		}
-		if text := render.Text(doc, i18n.EN); !strings.Contains(text, why) || strings.Contains(text, "between us") {
-			t.Errorf("%s, in words:\n%s", decision, text)
-		}
-		letter, err := pat.Attachment(ctx, opened.Case, "letter")
-		Must(t, err)
-		Must(t, letter.Close())
-		if _, err := pat.Attachment(ctx, opened.Case, "report"); !errors.Is(err, engine.ErrNotFound) {
-			t.Errorf("%s: the office's report: %v", decision, err)
-		}
-		for seq := range doc.Seq {
-			if _, err := pat.Attachment(ctx, opened.Case, fmt.Sprint("report@", seq+1)); !errors.Is(err, engine.ErrNotFound) {
-				t.Errorf("%s: the office's report by entry %d: %v", decision, seq+1, err)
+
+		for reader, client := range map[string]*applicant.Client{"account": pat, "receipt": withReceipt(c, id)} {
+			seen := seenBy(t, client, number)
+			shown, err := json.Marshal(seen)
+			if err != nil || seen.Reason != why || strings.Contains(string(shown), "between us") {
+				t.Errorf("%s, by the %s: %s, %v", decision, reader, shown, err)
 			}
 		}
-		if _, err := binh.Do(ctx, opened.Case, engine.Command{Event: engine.TakeBack}); err == nil || !strings.Contains(err.Error(), "reopen") {
+		if letter, report := readPaper(t, pat, number, "letter"), readPaper(t, pat, number, "report"); letter != "letter" || report != "" {
+			t.Errorf("%s: they read %q and %q", decision, letter, report)
+		}
+		if _, err := binh.Do(ctx, id, engine.Command{Event: engine.TakeBack}); err == nil || !strings.Contains(err.Error(), "reopen") {
 			t.Errorf("%s is taken back: %v", decision, err)
 		}
 	}
@@ -291,7 +331,7 @@ func TestAServiceCannotSignForItself(t *testing.T) {
 	for name, err := range map[string]error{
 		"a head": do(portal, "dung", "sign"), "the auditor": do(trusted, "em", "sign"), "the administrator": do(trusted, "gam", "sign"),
 		"one who left": do(trusted, "khanh", "sign"), "the applicant as an officer": do(trusted, engine.Applicant, "withdraw"),
-		"an officer without the grant": do(narrow, "chi", "sign"), "an applicant without it": do(narrow, "applicant:pat", "withdraw"),
+		"an officer without the grant": do(narrow, "chi", "sign"), "an applicant without it": ErrOf(account(p.City, narrow, "pat").Cases(t.Context())),
 		"nobody": do(trusted, "", "sign"), "an audit as a head": through(p.City, trusted, "dung").Can(t.Context(), auth.OpAudit, ""),
 	} {
 		if !errors.Is(err, engine.ErrDenied) {
@@ -328,9 +368,13 @@ func TestAServiceDoesNotFollowAMerger(t *testing.T) {
 	c := StaffedCity(t)
 	Must(t, through(c, portal, "binh").Can(t.Context(), auth.OpCaseList, ""))
 	c.Load(Replaced(StaffedWard, "district: ward", "district: town\ncontinues: ward"))
-	for _, whom := range []string{"binh", "applicant:pat"} {
-		if _, err := through(c, portal, whom).Within("town").Cases(t.Context(), engine.Query{}); !errors.Is(err, engine.ErrDenied) {
-			t.Errorf("%s: %v", whom, err)
-		}
+	if _, err := through(c, portal, "binh").Within("town").Cases(t.Context(), engine.Query{}); !errors.Is(err, engine.ErrDenied) {
+		t.Errorf("for an officer: %v", err)
+	}
+
+	ofWard := portal
+	ofWard.District = "ward"
+	if served, err := account(c, ofWard, "pat").Districts(t.Context()); err != nil || len(served.Districts) > 0 {
+		t.Errorf("for an applicant: %+v, %v", served, err)
 	}
 }

@@ -114,10 +114,9 @@ func (p *Printer) describeHolder(c *view.Case) string {
 	}
 
 	text := c.Holder.UnitTitle + " (" + c.Holder.RoleTitle + ")"
-	switch {
-	case c.Holder.Officer != nil:
+	if c.Holder.Officer != nil {
 		text = c.Holder.OfficerLabel() + ", " + text
-	case !c.Holder.IsUnnamed:
+	} else {
 		text += p.Say(", not claimed")
 	}
 

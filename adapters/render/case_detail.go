@@ -74,11 +74,6 @@ func (p *Printer) particularRows(v *view.CaseDetail) (rows Table) {
 	if v.Key != "" { // the key under which another system opened the case
 		rows.Row(p.Say("Key:"), v.Key)
 	}
-	// Progress is set when the reader is the applicant. Why is the office's reason for refusing, or for asking for more
-	// documents, and is empty if there is none to show.
-	if v.Progress != nil && v.Progress.Why != "" {
-		rows.Row(p.Say("Reason:"), v.Progress.Why)
-	}
 	if v.Applicant != "" { // the name is a personal value, which may be erased or withheld from the reader
 		rows.Row(p.Say("Applicant:"), v.Applicant)
 	}

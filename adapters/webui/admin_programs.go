@@ -132,7 +132,8 @@ func (a *administration) askProcedures(form *inputs) *input {
 	for _, p := range a.district.Procedures {
 		runs = append(runs, view.Choice{Value: p.Procedure, Title: p.Title})
 	}
-	return form.tick("procedures", a.say("Procedures"), nil, sortedChoices(runs))
+	return form.tick("procedures", a.say("Procedures"), nil, sortedChoices(runs)).
+		hint(a.say("With none ticked, a program that acts only for applicants gets all that are not confidential."))
 }
 
 func (a *administration) procedureTitles(names []string) (titles []string) {

@@ -54,7 +54,7 @@ func (req *request) holderFact(c *view.CaseDetail) caseFact {
 	if fact.Value == "" {
 		fact.Value = cmp.Or(holder.UnitTitle, req.say("The list names nobody"))
 		fact.Note = ""
-		awaitsClaim := c.External == nil && c.WaitsFor == nil && !holder.IsUnnamed
+		awaitsClaim := c.External == nil && c.WaitsFor == nil
 		if awaitsClaim {
 			fact.Note = view.Capitalise(req.say("not claimed"))
 		}

@@ -154,7 +154,7 @@ func (req *request) describeRowHolder(c *view.Case) (name, note string) {
 		return holder.OfficerLabel(), req.say("%s, returned to them", unit)
 	case holder.OfficerLabel() != "":
 		return holder.OfficerLabel(), unit
-	case holder.IsUnnamed || c.WaitsFor != nil: // the user is not told who has it, or it waits for somebody else
+	case c.WaitsFor != nil: // it waits for somebody else
 		return unit, ""
 	}
 	return unit, req.say("not claimed")

@@ -7,9 +7,10 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// Identity identifies the caller: an officer of a district, or a [Service] and whom it acts for. The engine trusts
+// Identity identifies the caller: an officer of a district, or a [Service] with or without one. The engine trusts
 // it, so it must come from a sign-in, such as that of package signin. The zero Identity may do nothing.
 type Identity struct {
+	// District is the id of the district to which the caller belongs.
 	District string
 	// Officer is the id in the district's register.
 	Officer string
@@ -17,24 +18,20 @@ type Identity struct {
 	Channel Channel
 	// Service is the calling program, or nil. It must not be changed afterwards.
 	Service *Service `json:",omitempty"`
-	// Applicant, in place of Officer, is the applicant for whom the Service acts: any id that is
-	// unique to that person in the service. It is personal, and is kept as Opening.Applicant is.
-	Applicant string `json:"-"`
 }
 
-// Service is a program with users of its own, such as a portal. It acts in one district, for one of these at a time,
-// and each of its entries names both:
+// Service is a program with users of its own, such as a portal. It acts for one of these at a time, and each of its
+// entries names both:
 //
-//   - For Identity.Officer it opens, moves, lists and reads cases as that officer may.
-//   - For Identity.Applicant it opens cases, and makes the moves that are the applicant's. It sees
-//     only the cases that a service of its name opened for that applicant; see Client.Case in package engine.
-//   - With neither, it is a worker for its Tasks, as the actor "program": it lists them with Query.Task,
-//     and makes their moves. It sees only the cases that have come to one of them, and reads their
+//   - For Identity.Officer it opens, moves, lists and reads the cases of Identity.District as that officer may.
+//   - Without an officer, it is a worker for its Tasks in that district, as the actor "program": it lists them with
+//     Query.Task, and makes their moves. It sees only the cases that have come to one of them, and reads their
 //     personal values only while they wait there.
+//   - For an applicant it uses no Identity, but the client of package applicant.
 //
 // A service cannot see confidential cases, external cases or those of other procedures. It never audits
-// or administers, whoever its officer is, and gets no report and no feed. It has no rights once another
-// district continues its own, because nobody authorised it to act for that district's officers.
+// or administers, whoever its officer is, and gets no report and no feed. Unless it covers a province, it has
+// no rights once another district continues its own, because nobody authorised it to act there.
 type Service struct {
 	// Name is journalled with its commands, so it must not be personal. It must not be empty.
 	Name string

@@ -184,12 +184,9 @@ func (d *decider) requirePrincipal(now time.Time, passes func(string) bool, reas
 
 var byHolder = []string{procedure.ByHolder}
 
-// mayNote reports whether a person is the applicant or has a role of the procedure.
+// mayNote reports whether a person has a role of the procedure. The applicant has none: nobody could answer their note.
 func (d *decider) mayNote(person string) bool {
-	switch person {
-	case Applicant:
-		return true
-	case Parent:
+	if !isOfficer(person) {
 		return false
 	}
 

@@ -104,6 +104,7 @@ func TestAnOfficerActsForTheApplicantWhereListed(t *testing.T) {
 	w := opened(t, "floors=3")
 	w.refused(t, "2026-03-02 10:00", "han withdraw for=applicant", CodeNotYours)
 	w.refused(t, "2026-03-02 10:00", "han note reason=x for=applicant", CodeNotYours)
+	w.refused(t, "2026-03-02 10:00", "applicant note reason=x", CodeNotYours)
 	e := w.do(t, "2026-03-02 10:00", "duc withdraw for=applicant")
 	if e.For != Applicant || w.c.Outcome != "withdrawn" {
 		t.Errorf("%+v", e)
@@ -130,7 +131,7 @@ func TestACallerIsStaleWhenSomebodyWasFaster(t *testing.T) {
 	if w.kinds(3) != "warned expired moved" {
 		t.Errorf("%s", w.kinds(3))
 	}
-	w.refused(t, "2026-03-05 10:00", "applicant note reason=x expect=2", CodeStale)
+	w.refused(t, "2026-03-05 10:00", "applicant withdraw expect=2", CodeStale)
 }
 
 func TestOptionsForIsWhatWouldNotBeRefused(t *testing.T) {
@@ -145,7 +146,7 @@ func TestOptionsForIsWhatWouldNotBeRefused(t *testing.T) {
 		actor string
 		want  []string
 	}{
-		{"applicant", []string{"note", "withdraw"}},
+		{"applicant", []string{"withdraw"}},
 		{"hoa", []string{"checked", "claim", "extend", "forward", "note", "plan", "request", "suspend"}},
 		{"han", []string{"assign", "checked", "claim", "forward", "note", "plan", "request"}},
 		{"phuc", []string{"note"}},

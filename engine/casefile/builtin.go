@@ -71,7 +71,7 @@ func init() {
 		byEither        = []string{ByReceiver, procedure.ByHolder}
 		byEitherOrMaker = []string{ByReceiver, procedure.ByHolder, ByMaker}
 		byHolderOrHead  = []string{procedure.ByHolder, ByHead}
-		byAnyParty      = []string{ByOfficer, procedure.ByApplicant}
+		byAnyOfficer    = []string{ByOfficer}
 	)
 
 	builtins = []builtin{
@@ -99,7 +99,7 @@ func init() {
 			check: (*decider).checkHandBack, authorise: (*decider).authoriseHolder, take: (*decider).handBack,
 		},
 		{
-			event: EventNote, title: i18n.T("Note"), group: ordinaryWork, by: byAnyParty, needs: reason,
+			event: EventNote, title: i18n.T("Note"), group: ordinaryWork, by: byAnyOfficer, needs: reason,
 			check: (*decider).checkOpen, authorise: (*decider).authoriseNote, take: (*decider).note,
 		},
 		{

@@ -217,7 +217,7 @@ func TestASuspensionFreezesEverything(t *testing.T) {
 	w.due(t, "visit", "")
 	w.refused(t, "2026-03-04 10:00", "han checked", CodeSuspended)
 	w.refused(t, "2026-03-04 10:00", "han resume", CodeNotYours)
-	w.do(t, "2026-03-04 10:00", "applicant note reason=why")
+	w.do(t, "2026-03-04 10:00", "han note reason=why")
 	w.sweep(t, "2026-03-24 10:00")
 	e := w.journal[len(w.journal)-1]
 	if e.Kind != Resumed || !e.At.Equal(at("2026-03-24 00:00").Add(time.Microsecond)) {

@@ -32,7 +32,7 @@ var (
 	textReorganised  = i18n.T("the unit or post that made the move has changed, so the move cannot be taken back")
 	textTooLate      = i18n.T("a move can only be taken back within ten minutes")
 	textHeadOnly     = i18n.T("only the head of the holding unit, or of a unit above it, may assign the case")
-	textMayNotNote   = i18n.T("only the applicant or an officer with a role in this procedure may add a note")
+	textMayNotNote   = i18n.T("only an officer with a role in this procedure may add a note")
 	textNoUnit       = i18n.T("this move does not send the case to a unit; leave the unit out")
 	textNotConcerned = i18n.T("only an officer involved in the finding, or the head of a unit involved, may answer it")
 	textNoFinding    = i18n.T("the case has no such finding, or the finding no longer applies")

@@ -39,7 +39,7 @@ const (
 // applicant is the applicant of one case: what is true now, what they were last told, and what they are owed.
 type applicant struct {
 	*presenter.Case
-	progress view.Progress
+	progress presenter.Progress
 	status   status
 	told     informed
 	owed     difference
@@ -225,6 +225,15 @@ func (nf *notifier) readWithParts(ctx context.Context, key store.Key, lang i18n.
 	return d, call.Read.AddParts(ctx, d)
 }
 
+// addResultFiles adds to a case, which has its personal values, what its message must know of its descendants' files.
+func (nf *notifier) addResultFiles(ctx context.Context, d *presenter.Case) error {
+	ctx, call, err := core.Begin(ctx, nf.Operator(), core.Query)
+	if err != nil {
+		return err
+	}
+	return call.Read.AddResultFiles(ctx, d)
+}
+
 // inform sends an applicant what they are owed. It postpones that until the district is open, and until the last entry
 // can no longer be taken back.
 func (nf *notifier) inform(ctx context.Context, delivery subscription.Delivery) error {
@@ -287,6 +296,9 @@ func (nf *notifier) inform(ctx context.Context, delivery subscription.Delivery) 
 	if err := postponeUntilFinalAndOpen(withParts, sending.district.Calendar(), now); err != nil {
 		return err
 	}
+	if err := nf.addResultFiles(ctx, addressee.Case); err != nil {
+		return err
+	}
 	return sending.tellApplicant(ctx, delivery, addressee, to, now)
 }
 
@@ -336,7 +348,7 @@ func (r *round) tellApplicant(
 		site = ""
 	}
 	owed := addressee.owed
-	message := addressee.progress.Notification(owed.topic, owed.replaces, site, r.applicantLanguage())
+	message := addressee.message(site)
 	message.ID = addressee.notificationID()
 	message.To = to
 

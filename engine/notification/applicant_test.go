@@ -491,11 +491,3 @@ func TestADamagedCaseDoesNotPreventTheApproval(t *testing.T) {
 		t.Errorf("the approval announces %+v, %v", preview, err)
 	}
 }
-
-func TestAnApplicantRepliesToTheDesk(t *testing.T) {
-	progress := view.Progress{Desk: view.Desk{Email: "desk@ward.example"}}
-	message := progress.Notification(view.TopicStatus, "", "", i18n.EN)
-	if message.ReplyTo != "desk@ward.example" || !strings.Contains(message.Text, "E-mail: desk@ward.example") {
-		t.Errorf("the message is %+v", message)
-	}
-}

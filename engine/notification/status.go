@@ -32,7 +32,7 @@ const voided = "(voided)"
 
 // statusOf returns what an applicant must know of a case. That is the first of these that applies: it is voided, it has
 // ended, its result is ready, the wait that the applicant is shown is for requested documents, or it is in progress.
-func statusOf(d *presenter.Case, progress *view.Progress) status {
+func statusOf(d *presenter.Case, progress *presenter.Progress) status {
 	switch {
 	case progress.IsVoided: // such a case has ended too, but has no result
 		return status{Topic: view.TopicStatus, Ending: voided}
@@ -91,7 +91,7 @@ func asksForDocuments(e *casefile.Entry) bool {
 func (s status) isInProgress() bool { return s.Topic == view.TopicStatus && s.Ending == "" }
 
 // follows reports whether somebody who was told the status told needs no message about s.
-func (s status) follows(told status, d *presenter.Case, progress *view.Progress) bool {
+func (s status) follows(told status, d *presenter.Case, progress *presenter.Progress) bool {
 	hasNoNewDate := s.Due.Equal(told.Due) || s.Due.IsZero()
 	if s.isInProgress() && told.isInProgress() { // a date is worth telling only if the applicant can rely on it
 		return hasNoNewDate || !isDateReliable(progress)
@@ -105,7 +105,9 @@ func (s status) follows(told status, d *presenter.Case, progress *view.Progress)
 
 // isDateReliable reports whether an applicant can rely on the promised date: the case is not late, and does not wait
 // for the applicant.
-func isDateReliable(progress *view.Progress) bool { return !progress.IsLate && progress.Awaits == "" }
+func isDateReliable(progress *presenter.Progress) bool {
+	return !progress.IsLate && !progress.IsWaiting
+}
 
 // isNotWorthTelling reports whether the case has ended in a way that matters only to an applicant who was told
 // something else: it was voided or withdrawn, or its result was collected.
@@ -148,13 +150,14 @@ type informed struct {
 // difference is a message that an applicant is owed.
 type difference struct {
 	topic view.Topic
-	// replaces is as in [view.Progress.Notification].
+	// replaces says what the message does to earlier ones. TopicResult withdraws a message about the result. TopicStatus
+	// replaces any earlier message, as after a restore that may have lost the record of what was sent. "" does neither.
 	replaces view.Topic
 }
 
 // differenceTo compares what an applicant was told with the current status, and returns the message that they are
 // owed. Its topic is "" if there is none. The case must have its personal values if its contact has changed.
-func (i *informed) differenceTo(current status, presented *presenter.Case, progress *view.Progress) difference {
+func (i *informed) differenceTo(current status, presented *presenter.Case, progress *presenter.Progress) difference {
 	owed := difference{topic: current.Topic}
 	// If the promised date is no longer that on the receipt, as after an apology, the message must say so. A plain
 	// status would give the date without saying that it replaces the other.

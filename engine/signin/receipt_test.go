@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/applicant"
 )
 
 func TestGuessesAtAReceiptLockOnlyThatOfficesNumber(t *testing.T) {
@@ -14,7 +14,10 @@ func TestGuessesAtAReceiptLockOnlyThatOfficesNumber(t *testing.T) {
 	guesses := 0
 	isLocked := func(number string) bool {
 		guesses++ // each comes from another address, so that only the number's limit applies
-		_, err := o.Receipt(t.Context(), number, "BBBBBBBB", fmt.Sprintf("198.51.100.%d", guesses), i18n.EN)
+		err := o.TryReceipt(t.Context(), number, fmt.Sprintf("198.51.100.%d", guesses), func() error {
+			_, err := applicant.WithReceipt(t.Context(), o.engine, number, "BBBBBBBB")
+			return err
+		})
 		return !errors.Is(err, engine.ErrUnauthenticated)
 	}
 	for range 100 {

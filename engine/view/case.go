@@ -150,8 +150,6 @@ type Holder struct {
 	// Back is when the officer returns from leave. It is null unless they hold the case now and are
 	// on leave.
 	Back *time.Time `json:"back"`
-	// IsUnnamed reports that the reader is not told whether an officer has the case.
-	IsUnnamed bool `json:"unnamed,omitempty"`
 	// Office is the other office that has to do the current step, or null. The unit then only follows up.
 	Office *Office `json:"office"`
 }
@@ -223,60 +221,7 @@ func (h *Holder) Label() string {
 // OfficerLabel returns the officer's name, their id if the name is unknown, or "".
 func (h *Holder) OfficerLabel() string { return cmp.Or(h.OfficerName, deref(h.Officer)) }
 
-// Progress is what the holder of a receipt may know of a case. It names no person.
-//
-// If the case itself does not wait for the applicant but a current descendant does, Awaits, Lacks, Why, AwaitedBy,
-// Uploads and Base are those of that descendant. Of several, it is the one that is due first.
-type Progress struct {
-	Case
-	// CountsFrom is the time of receipt that the applicant's slip states.
-	CountsFrom time.Time `json:"counts_from"`
-	// Promised is when the result can be collected: the date on the receipt, or a later one
-	// from an apology. It is null if no clock runs.
-	Promised *time.Time `json:"promised"`
-	// PromisedIsProvisional reports that Promised is in a year whose days off are not announced yet.
-	PromisedIsProvisional bool `json:"promised_is_provisional"`
-	// PromisedBefore is the date on the receipt if Promised is another, and otherwise null.
-	PromisedBefore *time.Time `json:"promised_before"`
-	// IsReady reports that the result waits to be collected.
-	IsReady bool `json:"ready"`
-	// CollectFrom is the title of the unit that hands the result over. It is omitted unless IsReady.
-	CollectFrom string `json:"collect_from,omitempty"`
-	// Awaits is "" unless the case waits for the applicant. It is then the state's title, which by default is the
-	// officer's duty, with a small first letter. The national statuses 5 and 6 have their own words instead.
-	Awaits string `json:"awaits"`
-	// Lacks are the titles of the documents to bring.
-	Lacks []string `json:"lacks"`
-	// Why is the reason that the office gave for Lacks or for its refusal, or "".
-	Why string `json:"why"`
-	// AwaitedBy is the last time for Awaits, or null.
-	AwaitedBy *time.Time `json:"awaited_by"`
-	// Desk is where to come and whom to call.
-	Desk Desk `json:"desk"`
-	// Stages are the states that the case has entered, in order.
-	Stages []Stage `json:"stages"`
-	// IsVoided reports that the case was entered by mistake or twice, which decides nothing about
-	// the application.
-	IsVoided bool `json:"voided"`
-	// IsConfidential reports that the procedure is confidential. The subject and the words of
-	// officers are then left out, because they may name whom it concerns.
-	IsConfidential bool `json:"confidential"`
-
-	// IsIncomplete reports that a district which works on a part of the case does not answer now, so the applicant
-	// may be asked for more than is shown.
-	IsIncomplete bool `json:"incomplete,omitempty"`
-
-	// Uploads are the names and titles of Lacks if the applicant can send them with the code on their slip.
-	Uploads []Choice `json:"uploads,omitempty"`
-	// IsLate reports that the promised date has passed or, if there is none, that an office is overdue. Internal delays
-	// within the promised time are not reported.
-	IsLate bool `json:"late"`
-	// Calendar is the district's, and Now the time that the overview describes.
-	Now      time.Time          `json:"-"`
-	Calendar *calendar.Calendar `json:"-"`
-}
-
-// ReceiptCode is what anybody needs to look up the Progress of a case.
+// ReceiptCode is what anybody needs to open a case as its applicant.
 type ReceiptCode struct {
 	Number string `json:"number" maxLength:"128"` // the case number
 	Code   string `json:"code" maxLength:"32"`    // the eight letters that the receipt has beside it

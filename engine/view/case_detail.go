@@ -44,9 +44,6 @@ type CaseDetail struct {
 	Numbers map[string]string `json:"numbers"`
 	// Next lists the commands that the caller could send now, each marked as possible or not.
 	Next []Option `json:"next"`
-	// Progress is what the holder of the receipt would see. It is given only to the applicant, for whom
-	// most other fields are empty.
-	Progress *Progress `json:"progress,omitempty"`
 	// ApplicantNotification says whether the applicant has been notified of the current status of the case. It is omitted
 	// if there is nothing to report, or if the server sends no notifications and has never tried to.
 	ApplicantNotification *ApplicantNotification `json:"applicant_notification,omitempty"`
@@ -57,7 +54,7 @@ type CaseDetail struct {
 	// preview.
 	Pending *PendingCorrection `json:"pending_correction"`
 	// Readers are the officers who may read a confidential case, sorted by id. They are omitted for any other case,
-	// for an applicant, and if none is left.
+	// and if none is left.
 	Readers []Person `json:"readers,omitempty"`
 	// Findings are the case's findings, in the order in which they arose.
 	Findings []Finding `json:"findings"`
@@ -71,8 +68,7 @@ type CaseDetail struct {
 	Lists []ListRow `json:"lists"`
 	// AsOf is the time and the log positions that the response reflects.
 	AsOf AsOf `json:"as_of"`
-	// Account says whose time the case took. It is null for an external case, an applicant, and the desk of another
-	// district.
+	// Account says whose time the case took. It is null for an external case, and for the desk of another district.
 	Account *Account `json:"account"`
 	// Time is the working time from receipt to result, or to now, in microseconds. The spans of Account add up to it.
 	Time int64 `json:"working_microseconds"`
@@ -87,8 +83,7 @@ type CaseDetail struct {
 	Fields []Value `json:"fields,omitempty"`
 	// Dues are those of [CaseDues].
 	Dues []CaseDue `json:"-"`
-	// Settled is when the offices' work ended, because the result was ready or the case ended. It is null before that, and
-	// for an applicant.
+	// Settled is when the offices' work ended, because the result was ready or the case ended. It is null before that.
 	Settled *time.Time `json:"settled"`
 	// AskingOffice is the title of the unit that requested this case or, if that is in another district, of the district.
 	AskingOffice string `json:"asking_office,omitempty"`

@@ -1,6 +1,7 @@
 package view
 
 import (
+	"strings"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
@@ -118,3 +119,6 @@ func (c *CaseDetail) DeliveryText() (text i18n.Text) {
 	}
 	return i18n.T("%v. %v", text, rejected)
 }
+
+// OneLine makes a text safe for the subject of a message.
+func OneLine(s string) string { return strings.Join(strings.Fields(Sanitise(s)), " ") }

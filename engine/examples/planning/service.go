@@ -8,6 +8,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/applicant"
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/store"
@@ -81,8 +82,8 @@ func (s *service) syncStaff(ctx context.Context) error {
 
 var portal = &auth.Service{Name: "portal", Procedures: []string{"planning"}, ForApplicants: true}
 
-func (s *service) applicant(account string) *engine.Client {
-	return s.engine.As(engine.Identity{District: "borough", Service: portal, Applicant: account})
+func (s *service) applicant(account string) *applicant.Client {
+	return applicant.WithAccount(s.engine, portal, account)
 }
 
 func (s *service) officer(email string) *engine.Client {
@@ -90,10 +91,11 @@ func (s *service) officer(email string) *engine.Client {
 }
 
 func (s *service) apply(ctx context.Context, account, reference string, form map[string]any) error {
-	_, err := s.applicant(account).OpenCase(ctx, engine.Opening{
+	_, err := s.applicant(account).Apply(ctx, applicant.Application{
+		District:  "borough",
 		Procedure: "planning",
 		Key:       reference,
-		Command:   engine.Command{Input: form},
+		Input:     form,
 	})
 	return err
 }

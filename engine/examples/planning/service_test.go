@@ -96,7 +96,14 @@ func TestAnApplicantHasOnlyTheirOwnCase(t *testing.T) {
 	if _, err := s.applicant("account-18").Case(ctx, reference); !errors.Is(err, engine.ErrNotFound) {
 		t.Errorf("a neighbour: %v", err)
 	}
-	_, err := s.applicant("account-17").Do(ctx, reference, engine.Command{Event: "withdraw"})
+
+	jill := s.applicant("account-17")
+	own, err := jill.Case(ctx, reference)
+	check(t, err)
+	if len(own.Actions) != 1 || own.Actions[0].Event != "withdraw" {
+		t.Fatalf("she can %+v", own.Actions)
+	}
+	_, err = jill.Do(ctx, reference, own.Actions[0].ID, nil)
 	check(t, err)
 }
 

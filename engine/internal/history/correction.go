@@ -21,9 +21,3 @@ func (e *Entry) AtFault() casefile.Holder { return e.Gap.Holder }
 
 // UndoneEndingAt returns the time of the ending that a Reopened entry undoes.
 func (e *Entry) UndoneEndingAt() time.Time { return e.Gap.From }
-
-// WithoutOfficerAtFault returns an entry without the officer whose mistake it corrects.
-func WithoutOfficerAtFault(e casefile.Entry) casefile.Entry {
-	e.Gap.Holder.Officer = ""
-	return e
-}

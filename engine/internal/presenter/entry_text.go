@@ -51,7 +51,7 @@ func (c *Case) channelClause(e *casefile.Entry) string {
 	case casefile.ChannelService:
 		return c.say("via the service ") + e.Service
 	case casefile.ChannelReceipt:
-		return c.say("from the look-up page")
+		return c.say("with the code on the receipt")
 	case casefile.ChannelCommandLine:
 		return c.say("from the command line")
 	}

@@ -26,13 +26,13 @@ func (c *Case) Message() string {
 	case progress.IsVoided:
 		return c.say("This case was entered in error or twice, and is cancelled. That is not a refusal of your application.")
 	case c.File.Ended():
-		return c.endingMessage(progress.StateTitle)
+		return c.endingMessage()
 	}
 
 	// A case can need the applicant although it is decided, as for a fee. Its result cannot be had until then.
-	isWaiting := c.NeedsApplicant() || len(c.Parts) > 0
+	isWaiting := len(c.Asking()) > 0
 	if progress.IsReady && !isWaiting {
-		return c.readyMessage(progress.CollectFrom)
+		return c.readyMessage()
 	}
 
 	var sentences []string
@@ -42,7 +42,7 @@ func (c *Case) Message() string {
 	}
 	switch {
 	case isWaiting:
-		sentences = append(sentences, c.waitMessage(&progress))
+		sentences = append(sentences, c.waitMessage())
 	case !c.IsTakenUp():
 		sentences = append(sentences, c.say("We have received your application."))
 	case !isApologetic:
@@ -56,47 +56,60 @@ func (c *Case) Message() string {
 	return strings.Join(sentences, " ")
 }
 
-// endingMessage is Message for a case that has ended in the state of that title.
-func (c *Case) endingMessage(stateTitle string) string {
-	message := c.say("The case is closed: %s.", stateTitle)
+// endingMessage is Message for a case that has ended.
+func (c *Case) endingMessage() string {
+	message := c.say("The case is closed: %s.", c.Summary().StateTitle)
 	if c.isDeliveredOnline() {
 		message += " " + c.say("You can download the result.")
 	}
 	return message
 }
 
-// readyMessage is Message for a case that only waits for a unit to hand its result over.
-func (c *Case) readyMessage(unit string) string {
+// readyMessage is Message for a case that only waits for its result to be handed over.
+func (c *Case) readyMessage() string {
 	switch {
 	case c.isDeliveredOnline():
 		return c.say("The result is ready, and you can download it.")
 	case c.Values()[procedure.ResultBy] == resultByPost:
 		return c.say("The result is ready, and will be sent to you by post.")
 	default:
-		return c.say("The result is ready. Please bring your receipt to collect it from: %s.", unit)
+		return c.say("The result is ready. Please bring your receipt to collect it from: %s.", c.collectFrom())
 	}
 }
 
-// waitMessage says what the case or one of its Parts needs from the applicant, and by when.
-func (c *Case) waitMessage(progress *view.Progress) string {
-	if len(progress.Lacks) > 0 {
-		message := c.say("We need more from you before we can continue.")
-		if progress.AwaitedBy != nil {
-			message += " " + c.say("Please supply what is missing by %s.", c.dueInWords(*progress.AwaitedBy))
-		}
-		return message
+// waitMessage says what the applicant must do first, for the case or for one of its Parts, and by when.
+func (c *Case) waitMessage() string {
+	waiting := c.FirstWaiting()
+	lacksDocuments := len(waiting.File.Lacks) > 0
+
+	message := c.say("The case is waiting for you: %s.", view.Uncapitalise(waiting.AskTitle()))
+	if lacksDocuments {
+		message = c.say("We need more from you before we can continue.")
 	}
 
-	message := c.say("The case is waiting for you: %s.", progress.Awaits)
-	if progress.AwaitedBy != nil {
-		message += " " + c.say("Please do so by %s.", c.dueInWords(*progress.AwaitedBy))
+	due := waiting.AwaitedBy()
+	switch {
+	case due.IsZero():
+		return message
+	case lacksDocuments:
+		return message + " " + c.say("Please supply what is missing by %s.", c.DueInWords(due))
+	default:
+		return message + " " + c.say("Please do so by %s.", c.DueInWords(due))
 	}
-	return message
+}
+
+// AwaitedBy returns the last time for the applicant to do what the case waits for, or zero if there is none. Outside
+// such a wait, the limit of the step is the office's own.
+func (c *Case) AwaitedBy() time.Time {
+	if c.File.Wait != procedure.WaitsForApplicant {
+		return time.Time{}
+	}
+	return c.File.Visit.Due
 }
 
 // promiseMessage gives the promised date of a case that has one.
-func (c *Case) promiseMessage(progress *view.Progress) string {
-	due := c.dueInWords(*progress.Promised)
+func (c *Case) promiseMessage(progress *Progress) string {
+	due := c.DueInWords(*progress.Promised)
 	switch {
 	case progress.IsLate:
 		return c.say("The result was due by %s, and is late.", due)
@@ -107,7 +120,8 @@ func (c *Case) promiseMessage(progress *view.Progress) string {
 	}
 }
 
-func (c *Case) dueInWords(due time.Time) string {
+// DueInWords writes a due date for the applicant.
+func (c *Case) DueInWords(due time.Time) string {
 	return view.LongDue(c.Calendar(), due, c.Now).In(c.Lang)
 }
 

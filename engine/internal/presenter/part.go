@@ -43,24 +43,10 @@ func (c *Case) NeedsApplicant() bool {
 	return state.NationalStatus.NeedsApplicant() || state.IsPayment() || slices.ContainsFunc(state.Moves, leadsOn)
 }
 
-// Waiting returns the case, if it waits for the applicant, and then its Parts, the earliest due first.
-func (c *Case) Waiting() []*Case {
-	var all []*Case
-	for _, part := range c.Parts {
-		all = append(all, part.Case)
-	}
-	slices.SortStableFunc(all, func(a, b *Case) int { return CompareTimes(a.File.Visit.Due, b.File.Visit.Due) })
-
-	if MayNeedApplicant(c.File) {
-		return slices.Insert(all, 0, c)
-	}
-	return all
-}
-
-// FirstWaiting returns the case whose wait the applicant is shown: the first of [Case.Waiting], or else the case
+// FirstWaiting returns the case whose wait the applicant is shown: the first of [Case.Asking], or else the case
 // itself.
 func (c *Case) FirstWaiting() *Case {
-	if all := c.Waiting(); len(all) > 0 {
+	if all := c.Asking(); len(all) > 0 {
 		return all[0]
 	}
 	return c

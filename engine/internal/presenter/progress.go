@@ -2,7 +2,6 @@ package presenter
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"time"
 
@@ -11,29 +10,30 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Progress describes the case to whoever holds its receipt. It leaves out the officers, and blanks the names that it
-// knows in their words.
-func (c *Case) Progress() view.Progress { return c.ProgressWith(c.FirstWaiting()) }
+// Progress is how a case stands for its applicant.
+type Progress struct {
+	// CountsFrom is the time of receipt that the applicant's slip states.
+	CountsFrom time.Time
+	// Promised is when the result is due: the date on the receipt, or a later one from an apology. It is nil if no
+	// clock runs.
+	Promised *time.Time
+	// PromisedBefore is the date on the receipt if Promised is another, and otherwise nil.
+	PromisedBefore *time.Time
+	// IsLate reports that the promised date has passed or, if there is none, that an office is overdue.
+	IsLate bool
+	// IsWaiting reports that the state of [Case.FirstWaiting] waits for the applicant.
+	IsWaiting bool
+	// IsReady reports that the case is open, but no office owes work any more.
+	IsReady bool
+	// IsVoided reports that the case was entered by mistake or twice, which decides nothing about the application.
+	IsVoided bool
+	// Desk is where to come and whom to call.
+	Desk view.Desk
+}
 
-// ProgressWith is Progress, but shows what is needed from the applicant for waiting, which is c or one of its Parts.
-func (c *Case) ProgressWith(waiting *Case) view.Progress {
-	doc := view.Progress{
-		Case:           WithoutOfficers(c.Summary()),
-		Stages:         c.stages(),
-		Lacks:          []string{},
-		Calendar:       c.Calendar(),
-		Desk:           c.desk(),
-		Now:            c.Now,
-		CountsFrom:     c.File.CountsFrom(),
-		IsConfidential: c.Machine.Confidential,
-	}
-
-	// Anybody who holds the receipt sees this, so a confidential case shows neither its subject nor why it was refused.
-	if doc.IsConfidential {
-		doc.Subject = ""
-	} else if refusal := c.refusal(); refusal != nil {
-		doc.Why = c.withoutNames(c.reasonForApplicant(refusal))
-	}
+// Progress describes the case for its applicant. It needs History and Parts.
+func (c *Case) Progress() Progress {
+	doc := Progress{CountsFrom: c.File.CountsFrom(), Desk: c.desk()}
 
 	// An ended case promises no date and waits for nothing, so the rest does not apply to it.
 	if c.File.Ended() {
@@ -41,49 +41,41 @@ func (c *Case) ProgressWith(waiting *Case) view.Progress {
 		return doc
 	}
 
-	// An open case is settled if no office owes work any more, and only the collection of its result remains.
 	doc.IsReady = !c.History.Settled.IsZero()
-	if doc.IsReady {
-		doc.CollectFrom = c.collectFrom()
-	}
+	doc.IsWaiting = c.FirstWaiting().File.Wait == procedure.WaitsForApplicant
 	c.addPromise(&doc)
-
-	doc.IsIncomplete = c.HasUnreadParts
-	waiting.addWait(&doc)
-	if waiting == c {
-		return doc
-	}
-
-	// The officers of a descendant may have named people whom only this case knows.
-	doc.Why = c.withoutNames(doc.Why)
-	for i := range doc.Lacks {
-		doc.Lacks[i] = c.withoutNames(doc.Lacks[i])
-	}
-	// Uploads, if there are any, are the documents of Lacks in the same order, and need the same blanking.
-	for i := range doc.Uploads {
-		doc.Uploads[i].Title = doc.Lacks[i]
-	}
-	// What the applicant sends goes to the descendant, so the base must be that of the descendant.
-	doc.Base = waiting.Base()
 	return doc
 }
 
 // addPromise adds the date by which the result of an open case is promised, and whether the case is late.
-func (c *Case) addPromise(doc *view.Progress) {
+func (c *Case) addPromise(doc *Progress) {
 	if slices.ContainsFunc(c.File.Clocks, func(t casefile.Timer) bool { return t.Active }) {
 		due, _ := PromisedDue(c.File.Clocks)
 		doc.Promised = timeOrNull(due)
-		doc.PromisedIsProvisional = view.IsProvisional(c.Calendar(), due)
 		if printed := c.printedDue(); !printed.Equal(due) && !due.IsZero() {
 			doc.PromisedBefore = timeOrNull(printed)
 		}
 	}
 
 	// If a date is promised, only that date counts: a late step alone does not make the case late for the applicant.
-	doc.IsLate = doc.Overdue
 	if doc.Promised != nil {
 		doc.IsLate = doc.Promised.Before(c.Now)
+	} else {
+		doc.IsLate = c.Summary().Overdue
 	}
+}
+
+// AwaitedDocuments returns the titles of the documents that an open case lacks. The result is not nil.
+func (c *Case) AwaitedDocuments() []string {
+	titles := []string{}
+	if c.File.Ended() {
+		return titles
+	}
+
+	for _, name := range c.File.Lacks {
+		titles = append(titles, c.DocumentTitle(name))
+	}
+	return titles
 }
 
 // collectFrom returns the title of the unit that hands a result over. If that is the work of a desk, the result
@@ -93,41 +85,6 @@ func (c *Case) collectFrom() string {
 		return c.desk().Title
 	}
 	return c.Summary().Holder.UnitTitle
-}
-
-// addWait adds what an open case waits for from the applicant.
-func (c *Case) addWait(doc *view.Progress) {
-	if c.File.Wait == procedure.WaitsForApplicant {
-		doc.Awaits = view.Uncapitalise(c.Summary().StateTitle)
-		doc.AwaitedBy = timeOrNull(c.File.Visit.Due)
-		// If the applicant must supply documents or pay, the step's national status says so in standard words. The
-		// step's own title is written for officers.
-		if status := c.Machine.State(c.File.State).NationalStatus; status.NeedsApplicant() {
-			doc.Awaits = status.Text().In(c.Lang)
-		}
-	}
-
-	// The title of an extra document is in the words of the officer who asked for it, and so may name somebody.
-	for _, name := range c.File.Lacks {
-		doc.Lacks = append(doc.Lacks, c.withoutNames(c.DocumentTitle(name)))
-	}
-	// Uploads are offered only if the procedure has a move by which the applicant can send just the missing documents.
-	if casefile.SupplyMove(c.Machine, c.File) != nil {
-		for i, name := range c.File.Lacks {
-			doc.Uploads = append(doc.Uploads, view.Choice{Value: name, Title: doc.Lacks[i]})
-		}
-	}
-	if len(doc.Lacks) == 0 { // the reason of an earlier request for documents no longer applies
-		return
-	}
-
-	// The applicant is given the reason of the latest request for documents.
-	for _, e := range slices.Backward(c.History.Entries) {
-		if len(e.Lacks) > 0 {
-			doc.Why = c.withoutNames(c.reasons()[e.Seq])
-			break
-		}
-	}
 }
 
 // refusal returns the entry whose reason says why the application is refused, or nil. That is the one that
@@ -144,47 +101,6 @@ func (c *Case) refusal() (ending *casefile.Entry) {
 		}
 	}
 	return ending
-}
-
-// HasWordsForApplicant reports whether Progress may quote an officer of this case, for which it needs Private. It does
-// not look at Parts.
-func (c *Case) HasWordsForApplicant() bool {
-	return !c.Machine.Confidential && (len(c.File.Lacks) > 0 || c.refusal() != nil)
-}
-
-// withoutNames blanks, in an officer's words, the applicant's name, the readable personal strings of the case and the
-// names of those who made its entries. It cannot know a name that is written differently, or that of a third person.
-func (c *Case) withoutNames(words string) string {
-	names := []string{c.Applicant()}
-	// Other personal strings, such as an address, may identify somebody as well as a name does.
-	for name, value := range c.Values() {
-		if field := c.Machine.Field(name); field != nil && field.Personal && field.Type == procedure.String {
-			names = append(names, value)
-		}
-	}
-	// The words may use an officer's name of that time or their present one.
-	for i := range c.Entries {
-		e := &c.Entries[i]
-		names = append(names, c.NameAt(e.Actor, e.At), c.Names.Officers[e.Actor].Name)
-	}
-
-	// Blank the longest names first, because one name may contain another.
-	slices.SortFunc(names, func(a, b string) int { return cmp.Or(cmp.Compare(len(b), len(a)), cmp.Compare(a, b)) })
-	for _, name := range slices.Compact(names) {
-		if name == "" { // an erased or unknown name, whose pattern would match between any two separators
-			continue
-		}
-		wholeWord, err := regexp.Compile(`(?i)(^|[^\pL\pN])` + regexp.QuoteMeta(name) + `($|[^\pL\pN])`)
-		if err != nil {
-			continue // as for a name that is not valid UTF-8
-		}
-
-		// A match consumes the separator after it, so one pass skips every other name of "Lan,Lan,Lan".
-		for range 2 {
-			words = wholeWord.ReplaceAllString(words, "${1}…${2}")
-		}
-	}
-	return words
 }
 
 // printedDue returns the date that the latest receipt promised, or zero.

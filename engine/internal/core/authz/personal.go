@@ -151,7 +151,7 @@ func (c *Checker) outsidersAccess(
 	ctx context.Context, m *procedure.Machine, file *casefile.Case,
 ) (casefile.Access, error) {
 	// A worker reads personal values only while the case waits at one of its tasks.
-	if !c.Who.IsApplicant() && !c.Who.HasTask(file.Task(m)) {
+	if !c.Who.HasTask(file.Task(m)) {
 		return casefile.NoAccess, nil
 	}
 

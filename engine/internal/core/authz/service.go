@@ -4,38 +4,28 @@ import (
 	"context"
 	"slices"
 
-	"golang.org/x/text/unicode/norm"
-
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/districts"
-	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/procedure"
-	"github.com/motcua/motcua/engine/store"
 )
 
-// checkService returns ErrDenied unless the caller's service may act for whom it names. A service that names both an
-// officer and an applicant gets an ErrInvalid.
+// checkService returns ErrDenied unless the caller's service may act for whom it names.
 func (c *Checker) checkService(ctx context.Context) error {
 	who := c.Who
 	service := who.Service
 	if who.Officer != "" {
-		if who.Applicant != "" {
-			return errs.New(errs.ErrInvalid, "a service acts for one person at a time")
-		}
 		if !service.ForOfficers && !service.ForHeads {
 			return errs.New(errs.ErrDenied, "this service may not act for officers")
 		}
 		return c.checkServedOfficer(ctx)
 	}
 
-	// Without an officer, it acts for an applicant or as a worker for its own tasks.
+	// Without an officer, it is a worker for its own tasks.
 	switch {
-	case who.Applicant != "" && !service.ForApplicants:
-		return errs.New(errs.ErrDenied, "this service may not act for applicants")
-	case who.Applicant == "" && len(service.Tasks) == 0:
+	case len(service.Tasks) == 0:
 		return errs.New(errs.ErrDenied, "this service has no task of its own").
 			WithHint("specify whom it acts for")
 	case !c.AdmitsOutsiders || c.IsRewound():
@@ -95,11 +85,7 @@ func (c *Checker) servicePost(ctx context.Context, district string) (post, error
 		return post{}, nil
 	}
 
-	// A service without an officer gets an officer's reach. isOpen limits its operations, and isServed its cases. One
-	// that acts for an applicant is an outsider too, so it is tested first: unlike a worker, it may open cases.
-	if who.IsApplicant() {
-		return post{Post: districts.Post{Organisation: org, IsOfficer: true}, isOpen: isOpenToApplicants}, nil
-	}
+	// A service without an officer gets an officer's reach. isOpen limits its operations, and isServed its cases.
 	if who.IsOutsider() {
 		return post{Post: districts.Post{Organisation: org, IsOfficer: true}, isOpen: isOpenToWorkers}, nil
 	}
@@ -129,9 +115,6 @@ func isOpenToWorkers(op auth.Operation) bool {
 	}
 }
 
-// isOpenToApplicants reports whether a service that acts for an applicant can have the right to an operation.
-func isOpenToApplicants(op auth.Operation) bool { return op == auth.OpCaseOpen || isOpenToWorkers(op) }
-
 // CheckOpening returns ErrDenied if the caller, or the applicant's service, is a service that may not open a case of a
 // procedure.
 func (c *Checker) CheckOpening(m *procedure.Machine) error {
@@ -149,8 +132,6 @@ func (c *Checker) isServed(ctx context.Context, m *procedure.Machine, file *case
 	switch {
 	case !who.Covers(m):
 		return false, nil
-	case who.IsApplicant():
-		return c.isApplicants(ctx, file)
 	case !who.IsOutsider(): // it acts for an officer
 		return true, nil
 	case who.HasTask(file.Task(m)):
@@ -182,26 +163,4 @@ func (c *Checker) hasBeenAtOwnTask(ctx context.Context, m *procedure.Machine, fi
 		state := m.State(name) // nil if the present version has no such state
 		return state != nil && c.Who.HasTask(state.Task)
 	}), nil
-}
-
-// isApplicants reports whether the caller's service opened a case for the caller's applicant. What
-// others have typed as Opening.Applicant proves nothing: it may be a name that many people have.
-func (c *Checker) isApplicants(ctx context.Context, file *casefile.Case) (bool, error) {
-	key := record.CaseKey(file.District, file.ID)
-	for opening, err := range c.Journal(ctx, key, 0) {
-		if err != nil {
-			return false, err
-		}
-		if opening.Service != c.Who.Service.Name {
-			return false, nil
-		}
-		break // only the first entry is needed
-	}
-
-	private, err := store.PrivateOf(ctx, c.Store, key.District, key.Case)
-	if err != nil {
-		return false, errmap.Wrap(err)
-	}
-	applicant := string(record.Find(private, file.Applicant))
-	return applicant == norm.NFC.String(c.Who.Applicant), nil
 }

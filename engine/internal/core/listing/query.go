@@ -197,7 +197,7 @@ func (l *Lister) checkSearchable(ctx context.Context, procedure, field string) e
 
 // ConfineQuery narrows a query to what the caller may list, if that is a service. It returns ErrDenied if a service
 // without an officer uses a filter that needs one or, as a worker, names none of its own tasks.
-func (l *Lister) ConfineQuery(ctx context.Context, query *view.Query) (err error) {
+func (l *Lister) ConfineQuery(query *view.Query) error {
 	who := l.Who
 	if who.Service == nil {
 		return nil
@@ -209,10 +209,6 @@ func (l *Lister) ConfineQuery(ctx context.Context, query *view.Query) (err error
 
 	if needsOfficer(query) {
 		return errs.New(errs.ErrDenied, "a service may search like this only for an officer")
-	}
-	if who.IsApplicant() {
-		query.IDs, err = l.applicantsCases(ctx)
-		return err
 	}
 	if !who.HasTask(query.Task) {
 		return errs.New(errs.ErrDenied, "a service lists only the cases of one of its own tasks").
@@ -231,18 +227,6 @@ func needsOfficer(q *view.Query) bool {
 
 	namesStaff := namesPeople || namesOffices
 	return picksCases || namesStaff || asksForFindings || asksForExtras
-}
-
-// applicantsCases returns the ids of the cases that may be those of the caller's applicant. The list then hides those
-// that this service did not open for them. Without an error the result is never nil, because a nil Query.IDs selects
-// all cases.
-func (l *Lister) applicantsCases(ctx context.Context) ([]string, error) {
-	keys, err := l.CasesOfAccount(ctx, l.Who.District, l.Who.Applicant)
-	caseIDs := []string{}
-	for _, key := range keys {
-		caseIDs = append(caseIDs, key.Case.String())
-	}
-	return caseIDs, err
 }
 
 // parseQuery validates the query, and parses its order and cursor.

@@ -3,8 +3,6 @@ package snapshot
 import (
 	"slices"
 
-	"golang.org/x/text/unicode/norm"
-
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/procedure"
@@ -13,26 +11,18 @@ import (
 // Caller is the identity behind a request.
 type Caller struct{ auth.Identity }
 
-// IsOutsider reports whether the caller is a service that acts for no officer: either for an applicant, or as a worker
-// for its own tasks.
+// IsOutsider reports whether the caller is a service that acts for no officer, and so is a worker for its own tasks.
 func (c Caller) IsOutsider() bool { return c.Service != nil && c.Officer == "" }
-
-// IsApplicant reports whether the caller is a service that acts for an applicant.
-func (c Caller) IsApplicant() bool { return c.IsOutsider() && c.Applicant != "" }
 
 // Actor returns the actor of the caller's commands.
 func (c Caller) Actor() string {
-	switch {
-	case c.IsApplicant():
-		return casefile.Applicant
-	case c.IsOutsider():
+	if c.IsOutsider() {
 		return casefile.Program
 	}
 	return c.Officer
 }
 
-// Key names the caller within their district. All applicants of a service have the same key, because
-// who they are is personal.
+// Key names the caller within their district.
 func (c Caller) Key() string {
 	if c.Service == nil {
 		return c.Officer
@@ -40,10 +30,10 @@ func (c Caller) Key() string {
 	return "service:" + c.Service.Name + ":" + c.Actor() // no officer's id has a colon
 }
 
-// Person names the caller apart from all others, and an officer alike through every channel. It may be personal.
+// Person names the caller apart from all others, and an officer alike through every channel.
 func (c Caller) Person() string {
 	if c.IsOutsider() {
-		return c.District + "/" + c.Key() + ":" + norm.NFC.String(c.Applicant)
+		return c.District + "/" + c.Key()
 	}
 	return c.District + "/" + c.Officer
 }

@@ -1,0 +1,113 @@
+package notification
+
+import (
+	"net/url"
+
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// message returns the subject and the text of what the applicant is owed, in the language of their case. The case
+// needs its personal values, which say how the result is to be delivered. The text has none of them. site is the
+// address of the pages, without a final slash; "" leaves links out.
+func (a *applicant) message(site string) view.Notification {
+	body := &view.Printer{Lang: a.Lang}
+	body.Line("%s", body.Say(`Dear applicant,
+
+About your case %s (%s):
+`, a.Number, a.Machine.Title))
+
+	switch a.owed.replaces {
+	case view.TopicResult:
+		body.Line("%s", body.Say("Our earlier message about the result is withdrawn. We apologise."))
+	case view.TopicStatus:
+		body.Line("%s", body.Say("This message replaces any earlier one about the case."))
+	}
+
+	body.Line("%s", a.Message())
+	switch {
+	case a.owed.topic == view.TopicSupplement:
+		a.writeMissing(body, site)
+	case a.owed.topic == view.TopicNewDate && a.progress.PromisedBefore != nil:
+		body.Line("%s", body.Say("This replaces the date on your receipt (%s).", a.DueInWords(*a.progress.PromisedBefore)))
+	}
+	a.writeContact(body, site)
+
+	subject := body.Say("Case ") + a.Number + " " + a.summary(body)
+	// An applicant who believes that there is a result may come to collect it, so the subject itself warns them.
+	if a.owed.replaces == view.TopicResult {
+		subject += body.Say(" (correction)")
+	}
+	return view.Notification{
+		ReplyTo:  a.progress.Desk.Email,
+		Topics:   []view.Topic{a.owed.topic},
+		Language: a.Lang,
+		Subject:  view.OneLine(subject),
+		Text:     body.String(),
+	}
+}
+
+// summary returns the words that follow the case number in the subject.
+func (a *applicant) summary(p *view.Printer) string {
+	topic := a.owed.topic
+	switch {
+	case a.progress.IsVoided: // it has no status, date or result to report, whatever the topic
+		return p.Say("was entered in error, and is cancelled")
+	case topic == view.TopicStatus:
+		return p.Say("is being processed")
+
+	case topic == view.TopicSupplement && a.status.Due.IsZero():
+		return p.Say("needs more documents")
+	case topic == view.TopicSupplement:
+		return p.Say("needs more documents") + p.Say(" by ") + a.DueInWords(a.status.Due)
+
+	// Only a case that has a promised date gets this topic. Without PromisedBefore, no receipt has given another.
+	case topic == view.TopicNewDate && a.progress.PromisedBefore == nil:
+		return p.Say("has a date for its result: ") + a.DueInWords(*a.progress.Promised)
+	case topic == view.TopicNewDate:
+		return p.Say("has a new date: ") + a.DueInWords(*a.progress.Promised)
+
+	case a.File.Ended():
+		return p.Say("is closed: ") + a.Summary().StateTitle
+	default:
+		return p.Say("has a result for you")
+	}
+}
+
+// writeMissing lists the documents that the applicant is asked for.
+func (a *applicant) writeMissing(body *view.Printer, site string) {
+	// The title of an extra document is a personal value, because an officer has written it. The copy has none, and so
+	// only numbers such a document.
+	waiting := *a.FirstWaiting()
+	waiting.Private = nil
+	for _, title := range waiting.AwaitedDocuments() {
+		body.Line("- %s", title)
+	}
+
+	// They are sent through the page that writeContact links to, and without a site there is no link.
+	if site != "" && casefile.SupplyMove(waiting.Machine, waiting.File) != nil {
+		body.Line("%s", body.Say("You can send photos on the page below, or bring the documents to the desk."))
+	}
+}
+
+// writeContact ends a message with where to find the details, and how to reach the desk.
+func (a *applicant) writeContact(body *view.Printer, site string) {
+	if site != "" {
+		number := url.QueryEscape(a.Number)
+		body.Line("%s", body.Say("\nFor the details, enter the eight-letter code from your slip at:\n%s/lookup?number=%s", site, number))
+	} else {
+		body.Line("\n%s", body.Say("For the details, please ask the desk below."))
+	}
+
+	desk := a.progress.Desk
+	body.Line("\n%s, %s", desk.Title, a.Summary().DistrictTitle)
+	if desk.Address != "" {
+		body.Line("%s", desk.Address)
+	}
+	if desk.Phone != "" {
+		body.Line("%s", body.Say("Telephone: ")+desk.Phone)
+	}
+	if desk.Email != "" {
+		body.Line("%s", body.Say("E-mail: %s", desk.Email))
+	}
+}

@@ -1,0 +1,111 @@
+package notification_test
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/applicant"
+	"github.com/motcua/motcua/engine/i18n"
+	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// withDelivery is a permit whose desk may apologise, and whose signature issues the result with or without a file.
+var withDelivery = strings.NewReplacer(
+	"  size: {", "  new_date: {type: date, title: Ngày hẹn | New date}\n  size: {",
+	"documents: {form: Đơn | Form}", "documents: {signed: Bản ký | Signed copy, plan: Bản vẽ | Plan, form: Đơn | Form}",
+	"      pass: {", "      sorry: {title: Xin lỗi | Apologise, needs: [reason, new_date], at_most: 1, issues: apology}\n      pass: {",
+	"not_by: [pass], ", `not_by: [pass], needs: ["signed?"], issues: result, `,
+	"Give, issues: result, ", "Give, ",
+).Replace(ProcedureTexts["permit"])
+
+// openWithContact opens a permit whose applicant gives an address for messages, and chooses how to get the result.
+func (c *notifyingCity) openWithContact(resultBy string) string {
+	c.T.Helper()
+	o := PermitOpening("")
+	o.At = time.Time{}
+	o.Input["phone"] = citizen
+	o.Input["result_by"] = resultBy
+	opened, err := c.OpenCase(c.T.Context(), o)
+	Must(c.T, err)
+	return opened.Case
+}
+
+// wantHeadline checks the one notification that the applicant of a case gets within an hour. It must have the headline
+// of their page, which is returned in English.
+func (c *notifyingCity) wantHeadline(id string) (view.Notification, string) {
+	c.T.Helper()
+	ctx := c.T.Context()
+	Must(c.T, c.Advance(ctx, Monday.Add(time.Hour)))
+	var sent []view.Notification
+	for _, message := range c.Take() {
+		if message.To.Email == citizen {
+			sent = append(sent, message)
+		}
+	}
+	if len(sent) != 1 {
+		c.T.Fatalf("the applicant gets %+v", sent)
+	}
+
+	receipt, err := c.ReceiptCode(ctx, id)
+	Must(c.T, err)
+	holder, err := applicant.WithReceipt(ctx, c.Engine, receipt.Number, receipt.Code)
+	Must(c.T, err)
+	page, err := holder.In(i18n.VI).Case(ctx, receipt.Number)
+	Must(c.T, err)
+	if text := sent[0].Text; !strings.Contains(text, page.Message) || strings.Contains(text, receipt.Code) {
+		c.T.Errorf("the page says %q, and the notification:\n%s", page.Message, text)
+	}
+
+	page, err = holder.In(i18n.EN).Case(ctx, receipt.Number)
+	Must(c.T, err)
+	return sent[0], page.Message
+}
+
+func TestTheHeadlineApologisesAndGivesTheNewDate(t *testing.T) {
+	c := newNotifyingCity(t, withDelivery, nil)
+	id := c.openWithContact("desk")
+	Must(t, ErrOf(c.Do(t.Context(), id, engine.Command{
+		Event: "sorry", Actor: "an", Input: map[string]any{engine.Reason: "Chi is ill", "new_date": "2026-03-20"},
+	})))
+
+	sent, headline := c.wantHeadline(id)
+	isApology := strings.HasPrefix(headline, "We apologise for the delay. The result is now due by")
+	if !isApology || !strings.Contains(headline, "20") || strings.Contains(headline+sent.Text, "is ill") {
+		t.Errorf("the headline is %q, and the notification:\n%s", headline, sent.Text)
+	}
+}
+
+func TestNobodyIsToldToComeForAResultThatIsDelivered(t *testing.T) {
+	const come = "The result is ready. Please bring your receipt to collect it from:"
+	for _, x := range []struct{ resultBy, signed, want string }{
+		{"online", ScanID, "The result is ready, and you can download it."},
+		{"online", engine.OnPaper, come},
+		{"online", "", come},
+		{"desk", ScanID, come},
+		{"post", "", "The result is ready, and will be sent to you by post."},
+	} {
+		c := newNotifyingCity(t, withDelivery, nil)
+		id := c.openWithContact(x.resultBy)
+		c.Act(id, "pass", "an")
+		sign := engine.Command{Event: "sign", Actor: "chi", Input: map[string]any{"signed": x.signed}}
+		Must(t, ErrOf(c.Do(t.Context(), id, sign)))
+
+		if _, headline := c.wantHeadline(id); !strings.HasPrefix(headline, x.want) {
+			t.Errorf("%s, with the file %q: %s", x.resultBy, x.signed, headline)
+		}
+	}
+}
+
+func TestAnApplicantRepliesToTheDesk(t *testing.T) {
+	c := newNotifyingCity(t, ProcedureTexts["permit"], nil)
+	c.Load(Replaced(WardWithMail, "phone: 0900 000 100,", "phone: 0900 000 100, email: desk@ward.example,"))
+	id := c.openWithContact("desk")
+	c.Act(id, "request", "an")
+
+	if sent, _ := c.wantHeadline(id); sent.ReplyTo != "desk@ward.example" || !strings.Contains(sent.Text, "desk@ward.example") {
+		t.Errorf("the message is %+v", sent)
+	}
+}

@@ -1,0 +1,136 @@
+package signin_test
+
+import (
+	"errors"
+	"slices"
+	"testing"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/applicant"
+	"github.com/motcua/motcua/engine/auth"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
+)
+
+var portalOfNorth = auth.Service{Name: "portal", ForApplicants: true, Province: "north"}
+
+// wardIn returns the file of a district like the ward, in a province.
+func wardIn(district, province string) string {
+	return replaced(ward, "district: ward", "district: "+district+"\nprovince: "+province)
+}
+
+// newProvinces returns an office that also has the districts east and west in the north, and far in the south.
+func newProvinces(t *testing.T) *office {
+	o := newOffice(t)
+	o.load(wardIn("east", "north"))
+	o.load(wardIn("west", "north"))
+	o.load(wardIn("far", "south"))
+	return o
+}
+
+// issueAsAdministrator has the administrator of a district issue a token for applicants.
+func (o *office) issueAsAdministrator(district, name string) (view.Token, error) {
+	administrator := o.As(engine.Identity{District: district, Officer: "gam"}, i18n.EN)
+	return administrator.NewServiceToken(o.Context(), "", auth.Service{Name: name, ForApplicants: true}, day)
+}
+
+// wantServed checks in which districts a token acts for applicants.
+func (o *office) wantServed(token view.Token, want ...string) {
+	o.Helper()
+	who, err := o.AuthenticateToken(o.Context(), token.Secret)
+	must(o, err)
+	served, err := applicant.WithAccount(o.engine, who.Service, "").Districts(o.Context())
+	must(o, err)
+
+	var got []string
+	for _, district := range served.Districts {
+		got = append(got, district.District)
+	}
+	if slices.Sort(got); !slices.Equal(got, want) {
+		o.Errorf("the token serves %v, want %v", got, want)
+	}
+}
+
+func TestOneTokenServesAProvince(t *testing.T) {
+	o := newProvinces(t)
+	token, err := o.operator().NewServiceToken(t.Context(), "", portalOfNorth, day)
+	must(t, err)
+	o.wantServed(token, "east", "west")
+
+	o.load(wardIn("new", "north"))
+	o.wantServed(token, "east", "new", "west")
+
+	// The district east keeps the token, and is now merged into another.
+	o.load(wardIn("town", "north") + "continues: east\n")
+	o.wantServed(token, "new", "town", "west")
+
+	local, err := o.issueAsAdministrator("west", "kiosk")
+	must(t, err)
+	o.wantServed(local, "west")
+}
+
+func TestOnlyTheOperatorManagesTheTokenOfAProvince(t *testing.T) {
+	o := newProvinces(t)
+	administrator := o.As(engine.Identity{District: "east", Officer: "gam"}, i18n.EN)
+	if _, err := administrator.NewServiceToken(t.Context(), "", portalOfNorth, day); !errors.Is(err, engine.ErrDenied) {
+		t.Errorf("an administrator issues it: %v", err)
+	}
+
+	token, err := o.operator().NewServiceToken(t.Context(), "", portalOfNorth, day)
+	must(t, err)
+	if err := administrator.RevokeToken(t.Context(), "", token.ID); !errors.Is(err, engine.ErrNotFound) {
+		t.Errorf("an administrator revokes it: %v", err)
+	}
+	for district, want := range map[string]int{"": 1, "east": 1, "west": 1, "far": 0, "ward": 0} {
+		if listed := o.tokens(district); len(listed) != want {
+			t.Errorf("the list of %q has %+v", district, listed)
+		}
+	}
+
+	must(t, o.operator().RevokeToken(t.Context(), "west", token.ID))
+	o.unknown("revoked", token.Secret)
+}
+
+func TestTheTokenOfAProvinceReservesItsName(t *testing.T) {
+	o := newProvinces(t)
+	earlier, err := o.issueAsAdministrator("west", "portal")
+	must(t, err)
+	if _, err := o.operator().NewServiceToken(t.Context(), "", portalOfNorth, day); !errors.Is(err, engine.ErrConflict) {
+		t.Errorf("beside an administrator's token: %v", err)
+	}
+
+	must(t, o.operator().RevokeToken(t.Context(), "", earlier.ID))
+	token, err := o.operator().NewServiceToken(t.Context(), "", portalOfNorth, day)
+	must(t, err)
+	must(t, o.operator().RevokeToken(t.Context(), "", token.ID))
+	o.load(wardIn("new", "north"))
+	for _, district := range []string{"east", "west", "new"} {
+		if _, err := o.issueAsAdministrator(district, "portal"); !errors.Is(err, engine.ErrConflict) {
+			t.Errorf("the administrator of %s takes the name: %v", district, err)
+		}
+	}
+
+	southern, err := o.issueAsAdministrator("far", "portal")
+	must(t, err)
+	o.load(wardIn("far", "north"))
+	o.unknown("its district has joined the province", southern.Secret)
+}
+
+func TestServicesThatGetNoToken(t *testing.T) {
+	o := newProvinces(t)
+	leaflets := []string{"leaflet"}
+	for why, x := range map[string]struct {
+		district string
+		service  auth.Service
+	}{
+		"an unknown province":         {"", auth.Service{Name: "portal", ForApplicants: true, Province: "moon"}},
+		"kept in another province":    {"far", portalOfNorth},
+		"a province's officers":       {"", auth.Service{Name: "portal", Procedures: leaflets, ForOfficers: true, Province: "north"}},
+		"officers, for any procedure": {"east", auth.Service{Name: "portal", ForApplicants: true, ForOfficers: true}},
+		"the name of the pages":       {"east", auth.Service{Name: auth.PublicPages, ForApplicants: true}},
+	} {
+		if _, err := o.operator().NewServiceToken(t.Context(), x.district, x.service, day); !errors.Is(err, engine.ErrInvalid) {
+			t.Errorf("%s: %v", why, err)
+		}
+	}
+}
