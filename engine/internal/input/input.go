@@ -51,7 +51,7 @@ const (
 )
 
 // Read reads an input, and does not modify or keep it. A value that cannot be read is no error here, because it is
-// reported together with the other bad inputs. The error is an ErrInvalid if there are too many keys, or one is too long.
+// reported together with the other bad inputs. Too many keys, or too long a key, are an ErrInvalid.
 func Read(raw map[string]any) (Input, error) {
 	tooLarge := len(raw) > maxKeys
 	for key := range raw {
@@ -144,7 +144,8 @@ func asSetOfNames(texts []string) []string {
 	var names []string
 	for _, text := range texts {
 		for name := range strings.SplitSeq(text, ",") {
-			if name = strings.TrimSpace(name); name != "" {
+			name = strings.TrimSpace(name)
+			if name != "" {
 				names = append(names, name)
 			}
 		}
