@@ -22,23 +22,23 @@ func (r *request) requestOfLacks(machine *procedure.Machine, firstState string) 
 
 // tryRequestOfLacks returns the refusal of the supplement request that would follow an incomplete opening, so that no
 // case is opened without it. It returns nil for a retry, and if the opening itself would be refused.
-func (r *request) tryRequestOfLacks(ctx context.Context, x executor) error {
+func (r *request) tryRequestOfLacks(ctx context.Context, exec executor) error {
 	if !r.input.Has(Lacks) {
 		return nil
 	}
 
-	empty, err := x.Node.Cases.Peek(ctx, r.target())
+	empty, err := exec.Node.Cases.Peek(ctx, r.target())
 	if err != nil {
-		return x.requestError(ctx, r, err)
+		return exec.requestError(ctx, r, err)
 	}
 	if !casefile.MayOpenIncomplete(empty.Machine) {
 		return nil
 	}
-	state, err := x.Districts.Register(ctx, r.key.District)
+	state, err := exec.Districts.Register(ctx, r.key.District)
 	if err != nil {
 		return err
 	}
-	if err := r.readDistricts(ctx, x, empty.Machine, empty.Case); err != nil {
+	if err := r.readDistricts(ctx, exec, empty.Machine, empty.Case); err != nil {
 		return err
 	}
 
@@ -53,19 +53,19 @@ func (r *request) tryRequestOfLacks(ctx context.Context, x executor) error {
 
 	_, err = next.tryInNewCase(empty, state, opened)
 	if refusal, isRefusal := errors.AsType[*casefile.Refusal](err); isRefusal {
-		return x.unlessRetry(ctx, r, x.refusalError(ctx, r, empty.Machine, refusal))
+		return exec.unlessRetry(ctx, r, exec.refusalError(ctx, r, empty.Machine, refusal))
 	}
 	return errmap.Wrap(err)
 }
 
 // requestLacks makes the supplement request if this opening, whose result is given, was incomplete.
-func (r *request) requestLacks(ctx context.Context, x executor, opened Result) (Result, error) {
+func (r *request) requestLacks(ctx context.Context, exec executor, opened Result) (Result, error) {
 	opening := opened.Entry.Opening
 	if opening == nil || len(opening.Lacks) == 0 {
 		return opened, nil
 	}
 
-	current, err := x.LoadCase(ctx, r.key)
+	current, err := exec.LoadCase(ctx, r.key)
 	if err != nil {
 		return Result{}, err
 	}
@@ -74,7 +74,7 @@ func (r *request) requestLacks(ctx context.Context, x executor, opened Result) (
 		return opened, nil
 	}
 
-	requested, err := x.execute(ctx, next)
+	requested, err := exec.execute(ctx, next)
 	if err != nil {
 		return Result{}, err
 	}

@@ -196,10 +196,13 @@ func (d *decider) completesOpening(mv *procedure.Move) bool {
 // incomplete opening and its request are one act, although the opening may have handed the case to somebody else.
 func (d *decider) authoriseMove(mv *procedure.Move, now time.Time) (whom string, err error) {
 	whom, err = d.authorise(mv.By, now)
-	if err != nil && d.completesOpening(mv) {
+	if err == nil {
+		return whom, nil
+	}
+	if d.completesOpening(mv) {
 		return "", nil
 	}
-	return whom, err
+	return "", err
 }
 
 // unitOfOpener returns the unit that is to wait for the documents of an incomplete opening, if the planned role has not

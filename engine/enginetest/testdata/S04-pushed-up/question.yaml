@@ -8,7 +8,7 @@ roles:
   department: Sở | Department
 documents:
   position: Ý kiến của xã | The commune's position
-  answer: Văn bản trả lời | Answer
+  reply: Văn bản trả lời | Answer
 clocks:
   legal: {title: Thời hạn giải quyết | Time limit, basis: [Mẫu], within: 40 working days}
 open: {title: Tiếp nhận | Receive, by: commune, issues: receipt, to: decide}

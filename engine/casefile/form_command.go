@@ -1,0 +1,110 @@
+package casefile
+
+import (
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine/procedure"
+)
+
+// commandFor returns a copy of cmd for one option, without the values, documents, amounts and requests for documents
+// meant for other options. Values and documents with unknown names are kept, so that they can be refused.
+func (f *formBuilder) commandFor(option *Option, cmd *Command) *Command {
+	mv := option.Move
+	if mv == nil { // a built-in event has no move, so a stand-in lets the tests below read its needs
+		mv = &procedure.Move{Needs: option.Needs}
+	} else { // the case and the command can add to a move's needs
+		extended := *mv
+		extended.Needs = needsOfCommand(f.m, f.c, cmd, mv, mv.Needs)
+		mv = &extended
+	}
+
+	isOtherInput := func(in Input) bool {
+		// The reason is not a field, but it too may be meant for another option, and is no unknown name to refuse.
+		isDeclared := in.Name == procedure.NeedReason || f.m.Field(in.Name) != nil
+		return isDeclared && !acceptsInput(mv, in.Name)
+	}
+	isOtherDocument := func(doc Document) bool {
+		if option.Event == EventErase { // its documents name what to erase
+			return false
+		}
+		if f.m.Document(doc.Name) != nil && !acceptsInput(mv, doc.Name) {
+			return true
+		}
+		// A built-in event keeps the extra documents, because a reopening takes those that the case was waiting for.
+		if option.Move == nil || !f.c.hasExtraDocument(doc.Name) {
+			return false
+		}
+		return !takesExtraDocuments(f.m, f.c, option.Move) && !acceptsInput(mv, doc.Name)
+	}
+
+	// Amounts are meant for a correction only if the command names it.
+	isOtherAmount := func(amount Amount) bool {
+		return cmd.Event != EventCorrect && findExtension(mv, amount.Clock) == nil
+	}
+
+	// A faulty key that is no document, such as an amount, may be meant for any option, so only a single one gets it.
+	isOnlyOption := cmd.Event != "" || !f.c.Started()
+	isOtherFault := func(fault FieldError) bool {
+		isDocument := f.m.Document(fault.Key) != nil
+		isMeant := acceptsInput(mv, fault.Key) || (isOnlyOption && !isDocument)
+		return fault.Problem == NotAccepted || !isMeant
+	}
+
+	out := *cmd
+	out.Event = option.Event
+	out.Faults = slices.DeleteFunc(slices.Clone(cmd.Faults), isOtherFault)
+	out.Inputs = slices.DeleteFunc(slices.Clone(cmd.Inputs), isOtherInput)
+	out.Documents = slices.DeleteFunc(slices.Clone(cmd.Documents), isOtherDocument)
+	out.Amounts = slices.DeleteFunc(slices.Clone(cmd.Amounts), isOtherAmount)
+
+	// Unless the command names this move, its officer is meant for a built-in command, such as an assignment.
+	if option.Move != nil && cmd.Event == "" {
+		out.Officer = ""
+	}
+	if !acceptsInput(mv, procedure.NeedLacks) {
+		out.Lacks = nil
+		out.ExtraDocuments = nil
+	}
+	return &out
+}
+
+// trimToForm returns a copy of cmd for the trial of an option. Of the values, documents, requests for documents and
+// units, it keeps only those that fill in a field of the option's form. The others, such as a value that only another
+// branch takes, could get the trial refused.
+func trimToForm(option *Option, cmd *Command) *Command {
+	isFilled := func(name string, kinds ...fieldKind) bool {
+		return slices.ContainsFunc(option.Fields, func(f Field) bool {
+			return f.Filled && f.Name == name && slices.Contains(kinds, f.kind)
+		})
+	}
+
+	out := *cmd
+	out.Inputs = slices.DeleteFunc(slices.Clone(cmd.Inputs), func(in Input) bool {
+		return !isFilled(in.Name, valueField, reasonField)
+	})
+	out.Documents = slices.DeleteFunc(slices.Clone(cmd.Documents), func(doc Document) bool {
+		return !isFilled(doc.Name, documentField)
+	})
+	out.Units = slices.DeleteFunc(slices.Clone(cmd.Units), func(unit ChildUnit) bool {
+		return !isFilled(unit.Child, childUnitField)
+	})
+
+	if !isFilled(procedure.NeedLacks, lacksField) {
+		out.Lacks = nil
+		out.ExtraDocuments = nil
+	}
+	if !isFilled(UnitName, unitField) {
+		out.Unit = ""
+		out.Request.Unit = ""
+	}
+	if !isFilled(RequestDue, valueField) {
+		out.Request.Due = 0
+	}
+	// A move refuses a stated time that it does not take, so its trial must not carry one. A built-in command keeps the
+	// time, as it does in a correction's preview: checkOwnFields checks it for a correction, and the others ignore it.
+	if option.Move != nil && !isFilled(StatedName, valueField) {
+		out.Stated = time.Time{}
+	}
+	return &out
+}
