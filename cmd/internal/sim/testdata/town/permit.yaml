@@ -10,7 +10,7 @@ documents: {form: Đơn | Form, plan: Bản vẽ | Plan}
 data:
   owner: {type: string, personal: true, title: Chủ hộ | Owner}
   neighbour: {type: string, personal: true, title: Hộ liền kề | Neighbour}
-  floors: {type: integer, search: true, title: Số tầng | Floors}
+  floors: {type: integer, by: applicant, search: true, title: Số tầng | Floors}
 loop_policy: {at_most: 1, refuse: Hãy trao đổi trực tiếp | Talk to each other}
 clocks:
   legal:
