@@ -14,7 +14,6 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/view"
-	"github.com/motcua/motcua/engine/view/swimlane"
 )
 
 // askSlowBrigade returns a case that the desk of "near" took in on Monday at 09:00, as it stands on Friday at 10:00.
@@ -93,7 +92,7 @@ func TestThePictureGivesARequestTheHoursOfTheAccount(t *testing.T) {
 	d, id := askSlowBrigade(t)
 	picture := d.CaseOf("ward", id).Timeline
 
-	want := []swimlane.Lane{
+	want := []view.TimelineLane{
 		{Title: "Office", Short: "Office", Used: time.Hour},
 		{Title: "Prevention (brigade)", Short: "Prevention (brigade)", Used: 32 * time.Hour, Excess: 18 * time.Hour, IsAsked: true},
 	}

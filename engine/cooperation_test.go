@@ -15,7 +15,6 @@ import (
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
-	"github.com/motcua/motcua/engine/view/swimlane"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -129,7 +128,7 @@ func TestAReplacementRemembersTheDelayOfTheOtherDesk(t *testing.T) {
 	if c := d.CaseOf("ward", replacement); !c.ResultOverdue || len(c.Findings) > 0 {
 		t.Errorf("overdue: %t, with the findings %+v", c.ResultOverdue, c.Findings)
 	}
-	isTimeVoided := func(s swimlane.Segment) bool { return s.From.Equal(march(6, 15)) && s.To.Equal(march(6, 16)) }
+	isTimeVoided := func(s view.TimelineSegment) bool { return s.From.Equal(march(6, 15)) && s.To.Equal(march(6, 16)) }
 	if drawn := d.CaseOf("ward", replacement).Timeline.Segments; !slices.ContainsFunc(drawn, isTimeVoided) {
 		t.Errorf("the picture lacks the hour between the two cases: %+v", drawn)
 	}

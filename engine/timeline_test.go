@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/motcua/motcua/engine/view/swimlane"
+	"github.com/motcua/motcua/engine/view"
 )
 
 func TestTimelineChargesARequestToTheAskedOffice(t *testing.T) {
@@ -15,7 +15,7 @@ func TestTimelineChargesARequestToTheAskedOffice(t *testing.T) {
 	if len(got.Lanes) != 2 || len(got.Requests) != 1 || len(got.Segments) != 2 {
 		t.Fatalf("want two lanes, one request and two segments: %+v", got)
 	}
-	if desk := got.Lanes[0]; desk.Used != time.Minute || got.Segments[1].Kind != swimlane.SegmentWaiting {
+	if desk := got.Lanes[0]; desk.Used != time.Minute || got.Segments[1].Kind != view.SegmentWaiting {
 		t.Errorf("the desk is charged with the wait: %+v", got)
 	}
 	if office := got.Lanes[1]; !office.IsAsked || office.Used != 8*time.Hour || office.Excess != 0 {

@@ -11,7 +11,6 @@ import (
 
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/seal"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // Seals is the path of a folder of seals. It implements [seal.Archive]. Its errors are a
@@ -93,21 +92,21 @@ func (f Seals) last(district string, names []string) (seal.Kept, error) {
 //
 // After a contradiction, later seals are still verified against the earlier one, so the alarm can recur. The exception
 // is a contradicting seal that declares a restore: later seals are verified against that.
-func (f Seals) Keep(next seal.Kept, proof *seal.Consistency) (view.WitnessedSeal, error) {
-	doc := view.WitnessedSeal{
+func (f Seals) Keep(next seal.Kept, proof *seal.Consistency) (seal.Witnessed, error) {
+	doc := seal.Witnessed{
 		District: next.District,
-		Status:   view.SealFirst,
+		Status:   seal.StatusFirst,
 		Entries:  next.Log.N,
 		Received: next.Received.UTC().Truncate(time.Microsecond),
 	}
 
 	names, err := f.files(next.District)
 	if err != nil {
-		return view.WitnessedSeal{}, err
+		return seal.Witnessed{}, err
 	}
 	last, err := f.last(next.District, names)
 	if err != nil {
-		return view.WitnessedSeal{}, err
+		return seal.Witnessed{}, err
 	}
 
 	suffix := ending
@@ -121,17 +120,17 @@ func (f Seals) Keep(next seal.Kept, proof *seal.Consistency) (view.WitnessedSeal
 		switch {
 		case contradiction != nil && declaresRestore:
 			// The file gets the usual ending, so later seals are verified against this one.
-			doc.Status = view.SealContradicts
+			doc.Status = seal.StatusContradicts
 			doc.Message = i18n.T("%v; the district declares a restore", contradiction)
 		case contradiction != nil:
-			doc.Status = view.SealContradicts
+			doc.Status = seal.StatusContradicts
 			doc.Message = i18n.ErrorText(contradiction)
 			suffix = contradicting
 		case proof == nil && next.Checkpoint != last.Checkpoint:
 			// Without a proof, Extends lets a tree that has grown pass unchecked. An unchanged checkpoint needs none.
-			doc.Status = view.SealUnproved
+			doc.Status = seal.StatusUnproved
 		default:
-			doc.Status = view.SealProved
+			doc.Status = seal.StatusProved
 		}
 	}
 
@@ -145,7 +144,7 @@ func (f Seals) Keep(next seal.Kept, proof *seal.Consistency) (view.WitnessedSeal
 	}
 	doc.File = filepath.Join(string(f), next.District, doc.Received.Format(timeLayout)+suffix)
 	if err := writeSeal(doc.File, next.Text); err != nil {
-		return view.WitnessedSeal{}, err
+		return seal.Witnessed{}, err
 	}
 	return doc, nil
 }

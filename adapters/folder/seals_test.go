@@ -12,7 +12,6 @@ import (
 
 	"github.com/motcua/motcua/adapters/folder"
 	"github.com/motcua/motcua/engine/seal"
-	"github.com/motcua/motcua/engine/view"
 )
 
 func must[T any](v T, err error) T {
@@ -45,21 +44,21 @@ func TestEachSealIsHeldAgainstTheLastAndKept(t *testing.T) {
 	rounds := []struct {
 		log, register, epoch, secret string
 		asText                       bool
-		want                         view.WitnessStatus
+		want                         seal.Status
 		why                          string
 	}{
-		{register: "r", want: view.SealFirst},
-		{log: "abc", register: "r", want: view.SealProved},
-		{log: "abc", register: "r", want: view.SealProved, asText: true},
-		{log: "abX", register: "r", want: view.SealContradicts, why: "the log was changed", asText: true},
-		{log: "aXcde", register: "r", want: view.SealContradicts, why: "the log was changed"},
-		{log: "aXcdef", register: "r", want: view.SealContradicts, why: "within its first 3"}, // the alarm does not stop
-		{log: "ab", register: "r", want: view.SealContradicts, why: "has shrunk from 3 to 2"},
-		{log: "abc", register: "Xs", want: view.SealContradicts, why: "the register was changed"},
-		{log: "abc", register: "r", secret: "another", want: view.SealContradicts, why: "another key"},
-		{log: "abcd", register: "rs", want: view.SealUnproved, asText: true},
-		{log: "ab", register: "re", epoch: "1", want: view.SealContradicts, why: "declares a restore"},
-		{log: "abz", register: "re", epoch: "1", want: view.SealProved},
+		{register: "r", want: seal.StatusFirst},
+		{log: "abc", register: "r", want: seal.StatusProved},
+		{log: "abc", register: "r", want: seal.StatusProved, asText: true},
+		{log: "abX", register: "r", want: seal.StatusContradicts, why: "the log was changed", asText: true},
+		{log: "aXcde", register: "r", want: seal.StatusContradicts, why: "the log was changed"},
+		{log: "aXcdef", register: "r", want: seal.StatusContradicts, why: "within its first 3"}, // the alarm does not stop
+		{log: "ab", register: "r", want: seal.StatusContradicts, why: "has shrunk from 3 to 2"},
+		{log: "abc", register: "Xs", want: seal.StatusContradicts, why: "the register was changed"},
+		{log: "abc", register: "r", secret: "another", want: seal.StatusContradicts, why: "another key"},
+		{log: "abcd", register: "rs", want: seal.StatusUnproved, asText: true},
+		{log: "ab", register: "re", epoch: "1", want: seal.StatusContradicts, why: "declares a restore"},
+		{log: "abz", register: "re", epoch: "1", want: seal.StatusProved},
 	}
 	for i, r := range rounds {
 		last := must(archive.Last("xa-a"))

@@ -6,6 +6,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/httpapi/internal/wire"
 	"github.com/motcua/motcua/adapters/internal/web"
+	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
@@ -40,7 +41,7 @@ func (c *call) showDues(
 	return c.client.Deadlines(c.ctx(), in.Case, in.Clock)
 }
 
-func (c *call) showValues(in *struct{ wire.CaseParam }) (doc view.PersonalValues, err error) {
+func (c *call) showValues(in *struct{ wire.CaseParam }) (doc render.PersonalValues, err error) {
 	detail, err := c.client.Case(c.ctx(), in.Case)
 	if err != nil {
 		return doc, err
@@ -54,7 +55,7 @@ func (c *call) showValues(in *struct{ wire.CaseParam }) (doc view.PersonalValues
 		p.Detail = i18n.T("personal values are only for the units that received or held the case").In(c.lang)
 		return doc, p
 	}
-	return detail.PersonalValues(), nil
+	return render.NewPersonalValues(&detail), nil
 }
 
 func (c *call) showReceiptCode(in *struct{ wire.CaseParam }) (doc view.ReceiptCode, err error) {

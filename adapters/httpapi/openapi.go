@@ -24,7 +24,6 @@ import (
 	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
-	"github.com/motcua/motcua/engine/view/form"
 )
 
 // dateSchema and momentSchema supply the schemas of calendar.Date and externallist.Moment, so
@@ -53,8 +52,8 @@ func (s *server) humaConfig() huma.Config {
 	schemas.RegisterTypeAlias(reflect.TypeFor[calendar.Date](), reflect.TypeFor[dateSchema]())
 	schemas.RegisterTypeAlias(reflect.TypeFor[externallist.Moment](), reflect.TypeFor[momentSchema]())
 	// These write their JSON by themselves, and are described by what they write.
-	schemas.RegisterTypeAlias(reflect.TypeFor[view.Form](), reflect.TypeFor[form.Schema]())
-	schemas.RegisterTypeAlias(reflect.TypeFor[form.Properties](), reflect.TypeFor[map[string]form.Property]())
+	schemas.RegisterTypeAlias(reflect.TypeFor[view.Form](), reflect.TypeFor[view.FormSchema]())
+	schemas.RegisterTypeAlias(reflect.TypeFor[view.FormProperties](), reflect.TypeFor[map[string]view.FormProperty]())
 	schemas.RegisterTypeAlias(reflect.TypeFor[json.Number](), reflect.TypeFor[float64]())
 
 	return huma.Config{

@@ -94,7 +94,7 @@ func (s *sourceCode) closedSets() []closedSet {
 		{"CaseOutcome", "How a case ended. The last two values apply only to external cases.",
 			slices.Concat(s.constants["procedure.Outcome"], s.untyped("view.Outcome*")), []string{"view.Case.Outcome", "?outcome"}},
 		{"FaultCode", "A rule that a procedure file or a district file can break.", faultCodes, []string{"admin.Fault.Code"}},
-		{"FormPropertyType", "The JSON type of a field of a form.", s.untyped("view.Type*"), []string{"form.Property.Type"}},
+		{"FormPropertyType", "The JSON type of a field of a form.", s.untyped("view.Type*"), []string{"view.FormProperty.Type"}},
 		{"InputFaultCode", "What is wrong with a part of a request or, in a file, which rule is broken.",
 			slices.Concat(membersOf(httpapi.ValidationCodes()), faultCodes), []string{"wire.InvalidInput.Code"}},
 		{"NationalStatus", "The status of a case on the national public service portal.", statuses, []string{"view.State.NationalStatus"}},

@@ -20,7 +20,6 @@ import (
 	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // Folder holds the lists that Open has read.
@@ -420,7 +419,7 @@ func (f *Folder) Notes(err error) []i18n.Text {
 // Explain describes how each column was interpreted, once for consecutive lists with the
 // same columns.
 func (f *Folder) Explain(lang i18n.Lang) string {
-	p := view.Printer{Lang: lang}
+	p := i18n.Printer{Lang: lang}
 	var last []Column
 	for _, l := range f.Lists {
 		p.Line("%s", p.Say("%s, %s: cases: %d", l.File, l.Day, len(l.Cases)))

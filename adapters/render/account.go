@@ -125,7 +125,7 @@ func (t *accountTable) write(p *Printer) {
 	for i, row := range slices.Collect(strings.Lines(aligned.String())) {
 		p.WriteString(row)
 		for _, line := range t.below[i] {
-			p.Line("  %s", view.Sanitise(line))
+			p.Line("  %s", i18n.Sanitise(line))
 		}
 	}
 }

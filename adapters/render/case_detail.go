@@ -11,8 +11,22 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
+// PersonalValues holds the personal values of a case, except those that were erased.
+type PersonalValues struct {
+	Number string       `json:"number"` // the public case number
+	ID     string       `json:"id"`     // the id of the case
+	Values []view.Value `json:"values"` // one for each personal field that has a value
+}
+
+// NewPersonalValues returns the personal part of the Fields of a case, sorted by name.
+func NewPersonalValues(detail *view.CaseDetail) PersonalValues {
+	values := slices.DeleteFunc(slices.Clone(detail.Fields), func(f view.Value) bool { return !f.IsPersonal })
+	slices.SortFunc(values, func(a, b view.Value) int { return cmp.Compare(a.Name, b.Name) })
+	return PersonalValues{Number: detail.Number, ID: detail.ID, Values: nonNil(values)}
+}
+
 // personalValuesText returns one line per value.
-func personalValuesText(v view.PersonalValues, lang i18n.Lang) string {
+func personalValuesText(v PersonalValues, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	p.Table("", 2, mapSlice(v.Values, valueRow)...)
 	return p.String()

@@ -9,16 +9,16 @@ import (
 
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/external"
 	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/report"
-	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
 
 // read returns the morning of a single list, at an hour of its day.
-func read(t *testing.T, day calendar.Date, hour int, place string, externalCases ...externallist.Case) view.DailyReport {
+func read(t *testing.T, day calendar.Date, hour int, place string, externalCases ...externallist.Case) external.DailyReport {
 	t.Helper()
 	cal, err := procedures.Calendar("vietnam")
 	if err != nil {
@@ -30,7 +30,7 @@ func read(t *testing.T, day calendar.Date, hour int, place string, externalCases
 	if err != nil {
 		t.Fatal(err)
 	}
-	return view.NewDailyReport(m)
+	return external.NewDailyReport(m)
 }
 
 func listIndicators(t testing.TB) *finding.Framework {

@@ -162,7 +162,7 @@ func (p *Printer) writeLoadEffects(loaded *admin.LoadedDistrict) {
 
 	// A moved due date that also makes its case no longer late is reported once, as the latter.
 	for _, due := range loaded.MovedDues {
-		isSame := func(other view.RecomputedDue) bool { return isSameChange(other, due) }
+		isSame := func(other admin.RecomputedDue) bool { return isSameChange(other, due) }
 		switch {
 		case slices.ContainsFunc(loaded.NoLongerLate, isSame):
 		case loaded.On != nil && !loaded.DryRun: // the file is scheduled, and has moved nothing yet
@@ -188,7 +188,7 @@ func (p *Printer) writeLoadEffects(loaded *admin.LoadedDistrict) {
 }
 
 // isSameChange reports whether a and b move the same due date of a case in the same way.
-func isSameChange(a, b view.RecomputedDue) bool {
+func isSameChange(a, b admin.RecomputedDue) bool {
 	isSameLimit := a.Case == b.Case && a.Clock == b.Clock
 	return isSameLimit && deref(a.From).Equal(deref(b.From)) && deref(a.To).Equal(deref(b.To))
 }

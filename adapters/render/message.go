@@ -8,6 +8,7 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"github.com/motcua/motcua/engine/external"
 	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/report"
@@ -88,9 +89,9 @@ func (m *message) textNaming(overdueLimit, otherLimit int, lang i18n.Lang) strin
 // ChatMessage returns the daily report as plain text for a chat group: any doubts about the lists, the place
 // and date, the headline, and the cases of each holder. If the message would exceed 2,000 characters, it names
 // fewer cases and counts the rest.
-func ChatMessage(report view.DailyReport, lang i18n.Lang) string {
+func ChatMessage(report external.DailyReport, lang i18n.Lang) string {
 	m := message{
-		doubts:  func(limit int) []string { return report.DoubtTexts(lang, limit) },
+		doubts:  func(limit int) []string { return view.DoubtTexts(report.DailyReport, lang, limit) },
 		heading: []string{view.Capitalise(dateline(report, lang)), i18n.Join(report.Headline(), ", ").In(lang) + "."},
 		nextDay: report.NextWorkingDayName(),
 	}
@@ -142,7 +143,7 @@ func (m *message) addLate(c *view.OverdueCase, now time.Time, lang i18n.Lang) {
 	// An external case that was not yet late when its latest list was made may have been finished on time since. It is
 	// listed as unconfirmed, so that its holder is not blamed in front of the group.
 	if c.External != nil && !externallist.ListTime(c.Calendar, c.External.Listed).After(c.PassedAt) {
-		holder = view.Worklist{IsDoubted: true}.Name().In(lang)
+		holder = external.Worklist{IsDoubted: true}.Name().In(lang)
 	}
 
 	standing := c.Standing(c.Calendar, now)
@@ -184,5 +185,5 @@ func overviewHeading(city *report.City, lang i18n.Lang) []string {
 // worklistName names the holder of c as the worklists of the daily report do.
 func worklistName(c *view.Case, lang i18n.Lang) string {
 	holder := deref(c.Holder)
-	return view.Worklist{Officer: holder.OfficerLabel(), Unit: holder.UnitTitle}.Name().In(lang)
+	return external.Worklist{Officer: holder.OfficerLabel(), Unit: holder.UnitTitle}.Name().In(lang)
 }

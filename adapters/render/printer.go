@@ -8,11 +8,11 @@ import (
 )
 
 // Printer builds text for a terminal in one language. It adds tables and numbers to the sentences
-// of [view.Printer]. A front end uses it to print results of its own in the same style as responses.
-type Printer struct{ view.Printer }
+// of [i18n.Printer]. A front end uses it to print results of its own in the same style as responses.
+type Printer struct{ i18n.Printer }
 
 // NewPrinter returns an empty printer for a language.
-func NewPrinter(lang i18n.Lang) *Printer { return &Printer{view.Printer{Lang: lang}} }
+func NewPrinter(lang i18n.Lang) *Printer { return &Printer{i18n.Printer{Lang: lang}} }
 
 func (p *Printer) keyword(name string) string { return view.Keyword(name).In(p.Lang) }
 

@@ -8,7 +8,6 @@ import (
 
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // rolloutText names what is adopted or withdrawn, above its [RolloutLines].
@@ -50,7 +49,7 @@ func RolloutLines(rollout admin.Rollout, lang i18n.Lang) []string {
 	// The lines contain titles and warnings that come from people's files, and bypass Printer.String, which would
 	// make them safe to print.
 	for i, line := range lines {
-		lines[i] = view.Sanitise(line)
+		lines[i] = i18n.Sanitise(line)
 	}
 	return lines
 }

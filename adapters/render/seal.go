@@ -6,7 +6,7 @@ import (
 
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/engine/seal"
 )
 
 // Seals are the seals of several districts.
@@ -16,8 +16,8 @@ type Seals struct {
 
 // Witnessed is one round of a witness.
 type Witnessed struct {
-	OK    bool                 `json:"ok"` // every seal was taken, and none contradicts an earlier one
-	Seals []view.WitnessedSeal `json:"seals"`
+	OK    bool             `json:"ok"` // every seal was taken, and none contradicts an earlier one
+	Seals []seal.Witnessed `json:"seals"`
 }
 
 // sealedLogsText returns one id on each line.
@@ -48,10 +48,10 @@ func witnessedText(w Witnessed, lang i18n.Lang) string {
 	return p.String()
 }
 
-var witnessTexts = map[view.WitnessStatus]i18n.Text{
-	view.SealFirst:       i18n.T("{entries}, the first seal"),
-	view.SealProved:      i18n.T("{entries}, extends the seal of {earlier}"),
-	view.SealUnproved:    i18n.T("{entries}; it came without a proof, so only an audit can tell whether it extends the seal of {earlier}"),
-	view.SealContradicts: i18n.T("CONTRADICTS the seal of {earlier}: {why}. Both are kept."),
-	view.SealMissing:     i18n.T("NO SEAL: {why}"),
+var witnessTexts = map[seal.Status]i18n.Text{
+	seal.StatusFirst:       i18n.T("{entries}, the first seal"),
+	seal.StatusProved:      i18n.T("{entries}, extends the seal of {earlier}"),
+	seal.StatusUnproved:    i18n.T("{entries}; it came without a proof, so only an audit can tell whether it extends the seal of {earlier}"),
+	seal.StatusContradicts: i18n.T("CONTRADICTS the seal of {earlier}: {why}. Both are kept."),
+	seal.StatusMissing:     i18n.T("NO SEAL: {why}"),
 }

@@ -6,7 +6,7 @@ import (
 	"github.com/jedib0t/go-pretty/v6/table"
 	"github.com/jedib0t/go-pretty/v6/text"
 
-	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/engine/i18n"
 )
 
 // Table holds rows of cells for [Printer.Table].
@@ -25,7 +25,7 @@ func truncate(s string, n int) string {
 
 // Table writes rows in aligned columns without borders, and starts each line with indent. The first left
 // columns are aligned left; the others hold numbers and are aligned right. Cells pass through
-// [view.Sanitise], so they may contain user input. Table writes nothing if there are no rows.
+// [i18n.Sanitise], so they may contain user input. Table writes nothing if there are no rows.
 func (p *Printer) Table(indent string, left int, rows ...[]string) {
 	w := table.NewWriter()
 	w.SetStyle(table.Style{Box: table.BoxStyle{PaddingRight: "  "}, Options: table.OptionsNoBordersAndSeparators})
@@ -35,7 +35,7 @@ func (p *Printer) Table(indent string, left int, rows ...[]string) {
 	for _, row := range rows {
 		cells := make(table.Row, len(row))
 		for i, cell := range row {
-			cells[i] = view.Sanitise(cell)
+			cells[i] = i18n.Sanitise(cell)
 		}
 		w.AppendRow(cells)
 		columnCount = max(columnCount, len(row))

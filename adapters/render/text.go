@@ -17,20 +17,20 @@ import (
 // Response lists the types that have a text.
 type Response interface {
 	view.Answer | view.AsOf | view.Audit | view.CaseDetail | view.CaseDues | view.Cases | view.Catalogue |
-		view.UntrustedClock | view.DailyReport | []view.DamagedCase | view.Districts | view.Due | view.Epoch |
-		view.Event | view.Invitation | view.Migration | view.Missing | view.Options | view.PersonalValues |
+		view.UntrustedClock | []view.DamagedCase | view.Districts | view.Due | view.Epoch |
+		view.Event | view.Invitation | view.Migration | view.Missing | view.Options |
 		view.Procedure | view.ProofCheck | view.Reassignment | view.ReceiptCode | view.RegisterHistory | view.Rights |
 		view.Slip | view.Token | view.Tokens |
 		admin.Approval | admin.ClockConfirmed | admin.Coverage | admin.DistrictFile | admin.Lint | admin.LoadResult |
 		admin.LookBack | admin.Rollout |
 		audit.CaseAudit | audit.Seal | audit.SealedLogs |
 		backup.Epochs |
-		external.ExternalLists | external.StoredList |
+		external.DailyReport | external.ExternalLists | external.StoredList |
 		notification.NotificationSettings |
 		report.City | report.Inspection | report.ProcedureMap | report.Report | report.WorkLog |
 		webhook.Webhook | webhook.Webhooks |
-		Backup | Database | Demo | Export | ProcedureDiff | ProofFile | Seals | UploadedAttachment | Verification |
-		Witnessed | WorkingTime | Year
+		Backup | Database | Demo | Export | PersonalValues | ProcedureDiff | ProofFile | Seals | UploadedAttachment |
+		Verification | Witnessed | WorkingTime | Year
 }
 
 // Text returns a response as the command line prints it. The text is meant for people, so its
@@ -61,8 +61,6 @@ func TextOf(value any, lang i18n.Lang) (text string, ok bool) {
 		return catalogueText(response, lang), true
 	case view.UntrustedClock:
 		return untrustedClockText(response, lang), true
-	case view.DailyReport:
-		return dailyReportText(response, lang), true
 	case []view.DamagedCase:
 		return damagedText(response, lang), true
 	case view.Districts:
@@ -81,8 +79,6 @@ func TextOf(value any, lang i18n.Lang) (text string, ok bool) {
 		return missingText(response, lang), true
 	case view.Options:
 		return optionsText(response, lang), true
-	case view.PersonalValues:
-		return personalValuesText(response, lang), true
 	case view.Procedure:
 		return procedureText(response, lang), true
 	case view.ProofCheck:
@@ -125,6 +121,8 @@ func TextOf(value any, lang i18n.Lang) (text string, ok bool) {
 		return sealedLogsText(response, lang), true
 	case backup.Epochs:
 		return epochsText(response, lang), true
+	case external.DailyReport:
+		return dailyReportText(response, lang), true
 	case external.ExternalLists:
 		return externalListsText(response, lang), true
 	case external.StoredList:
@@ -153,6 +151,8 @@ func TextOf(value any, lang i18n.Lang) (text string, ok bool) {
 		return demoText(response, lang), true
 	case Export:
 		return exportText(response, lang), true
+	case PersonalValues:
+		return personalValuesText(response, lang), true
 	case ProcedureDiff:
 		return procedureDiffText(response, lang), true
 	case ProofFile:

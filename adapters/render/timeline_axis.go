@@ -8,7 +8,6 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
-	"github.com/motcua/motcua/engine/view/swimlane"
 )
 
 const (
@@ -48,10 +47,10 @@ type stretch struct {
 func (s *stretch) isFolded() bool { return s.shown < s.actual }
 
 // newTimeAxis lays out a timeline, which must have a segment.
-func newTimeAxis(timeline *swimlane.Timeline, cal *calendar.Calendar, room span) *timeAxis {
+func newTimeAxis(timeline *view.Timeline, cal *calendar.Calendar, room span) *timeAxis {
 	var work time.Duration // the working time of all segments but pauses
 	for _, segment := range timeline.Segments {
-		if segment.Kind != swimlane.SegmentPaused {
+		if segment.Kind != view.SegmentPaused {
 			work += cal.Between(segment.From, segment.To)
 		}
 	}
@@ -88,7 +87,7 @@ func newTimeAxis(timeline *swimlane.Timeline, cal *calendar.Calendar, room span)
 		s := extend(segment.To)
 		// A pause is not the office's time and may last for weeks, so a long one is folded to leave room for the work.
 		// The limit of a third is for a quick case, in which a pause of maxPauseDays would still dwarf the bars.
-		if segment.Kind == swimlane.SegmentPaused {
+		if segment.Kind == view.SegmentPaused {
 			s.shown = min(s.actual, maxPauseDays*axis.day, work/3)
 		}
 		axis.segments = append(axis.segments, s)

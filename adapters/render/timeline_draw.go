@@ -7,7 +7,7 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/view/swimlane"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // TimelineSize is the layout of a drawing. A phone has its own layout, so that the text stays readable.
@@ -35,7 +35,7 @@ const (
 // Timeline draws the picture of a case as an svg element, or returns "" if it has no segment. All text is escaped, so
 // the result can go into an HTML page, which must also include [TimelineStyle]. No label overlaps another: one that
 // finds no room is left out. The tooltips and [TimelineFacts] still describe the bars.
-func Timeline(timeline *swimlane.Timeline, cal *calendar.Calendar, size TimelineSize, lang i18n.Lang) string {
+func Timeline(timeline *view.Timeline, cal *calendar.Calendar, size TimelineSize, lang i18n.Lang) string {
 	if len(timeline.Segments) == 0 { // as for an external case that no list has shown as open
 		return ""
 	}
@@ -68,17 +68,17 @@ type drawing struct {
 	narrator
 	canvas
 	axis   *timeAxis
-	lanes  []swimlane.Lane // those that are shown
-	shown  []int           // the index in lanes for each of Timeline.Lanes
-	bands  []span          // the room of each lane that is shown
-	across span            // of all lanes
+	lanes  []view.TimelineLane // those that are shown
+	shown  []int               // the index in lanes for each of Timeline.Lanes
+	bands  []span              // the room of each lane that is shown
+	across span                // of all lanes
 	bars   []bar
 	beside []laneText
 }
 
 // bar is a segment or a request with its place.
 type bar struct {
-	swimlane.Segment
+	view.TimelineSegment
 	along, across span
 	overFrom      int // where the excess begins; along.end if there is none
 	isRequest     bool
@@ -112,7 +112,7 @@ func (d *drawing) chooseLanes() {
 		kept = kept[:d.maxLanes-1] // the last lane is for the others
 	}
 
-	others := swimlane.Lane{Title: d.say("Others (%d)", len(all)-len(kept))}
+	others := view.TimelineLane{Title: d.say("Others (%d)", len(all)-len(kept))}
 	for i, lane := range all {
 		if slices.Contains(kept, i) {
 			d.shown = append(d.shown, len(d.lanes))
@@ -130,8 +130,8 @@ func (d *drawing) chooseLanes() {
 
 // isInLoop reports whether one of Timeline.Lanes has a segment in a loop.
 func (d *drawing) isInLoop(lane int) bool {
-	isInLane := func(s swimlane.Segment) bool { return s.Lane == lane }
-	return slices.ContainsFunc(d.t.Loops, func(loop swimlane.Loop) bool {
+	isInLane := func(s view.TimelineSegment) bool { return s.Lane == lane }
+	return slices.ContainsFunc(d.t.Loops, func(loop view.TimelineLoop) bool {
 		return slices.ContainsFunc(d.t.Segments[loop.First:loop.Last+1], isInLane)
 	})
 }
@@ -180,7 +180,7 @@ func (d *drawing) drawBackground() {
 }
 
 // frame returns the box around the handovers of a loop.
-func (d *drawing) frame(loop swimlane.Loop) box {
+func (d *drawing) frame(loop view.TimelineLoop) box {
 	var centres []int
 	for _, s := range d.t.Segments[max(0, loop.First-1) : loop.Last+1] {
 		centres = append(centres, d.centre(s.Lane))
@@ -239,7 +239,7 @@ func (d *drawing) drawRequests() {
 		// A brief request is widened so that it can be seen, and starts early enough to stay on the axis.
 		start := min(d.axis.position(request.From), d.axis.end-minStretch)
 		along := span{start, max(start+minStretch, d.axis.position(request.To))}
-		bars = append(bars, bar{Segment: request, along: along, isRequest: true})
+		bars = append(bars, bar{TimelineSegment: request, along: along, isRequest: true})
 		d.drawAskingLine(request, start)
 
 		lane := d.shown[request.Lane]
@@ -265,7 +265,7 @@ func (d *drawing) drawRequests() {
 }
 
 // drawAskingLine joins a request to the lane of the unit that held the case when the request was made.
-func (d *drawing) drawAskingLine(request swimlane.Segment, at int) {
+func (d *drawing) drawAskingLine(request view.TimelineSegment, at int) {
 	for _, segment := range slices.Backward(d.t.Segments) {
 		if !segment.From.After(request.From) {
 			d.drawCrossing("t-ask", at, between(d.centre(segment.Lane), d.centre(request.Lane)))
@@ -277,10 +277,10 @@ func (d *drawing) drawAskingLine(request swimlane.Segment, at int) {
 // drawSegments draws the path of the case. A segment of the kind SegmentHeld is a thick bar, and any other is thin.
 func (d *drawing) drawSegments() {
 	for i, s := range d.t.Segments {
-		b := bar{Segment: s, along: d.axis.segments[i].span, across: around(d.centre(s.Lane), d.barRadius)}
+		b := bar{TimelineSegment: s, along: d.axis.segments[i].span, across: around(d.centre(s.Lane), d.barRadius)}
 		// Thick bars are for time in which the unit is known to have owed work. A wait is not its time, and a daily
 		// list shows only where the case was.
-		if s.Kind != swimlane.SegmentHeld {
+		if s.Kind != view.SegmentHeld {
 			b.across = around(d.centre(s.Lane), 4)
 		}
 		isLast := i == len(d.t.Segments)-1
@@ -288,7 +288,7 @@ func (d *drawing) drawSegments() {
 			b.along.end-- // a hairline between two steps in one lane, unless it would leave nothing of the bar
 		}
 		switch {
-		case s.Kind == swimlane.SegmentWaiting, s.Kind == swimlane.SegmentPaused:
+		case s.Kind == view.SegmentWaiting, s.Kind == view.SegmentPaused:
 			// A wait is drawn as a line. The invisible bar over it carries the tooltip and the link.
 			d.line("t-wait", d.box(b.along, around(b.across.middle(), 0)))
 			d.drawBar("t-clear", b)
@@ -311,7 +311,7 @@ func (d *drawing) drawBar(class string, b bar) {
 		element = "a"
 		attributes = fmt.Sprintf(` href="%s%d"`, escape(d.t.EntryURL), b.Entry)
 	}
-	tooltip := escape(d.describeSegment(b.Segment))
+	tooltip := escape(d.describeSegment(b.TimelineSegment))
 	fmt.Fprintf(&d.shapes, "<%s%s><title>%s</title>\n", element, attributes, tooltip)
 
 	const corner = 4

@@ -7,12 +7,11 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
-	"github.com/motcua/motcua/engine/view/swimlane"
 )
 
 // TimelineFacts says in words what [Timeline] draws, for screen readers: the time of every lane, the loops, the due
 // date and the result, and then each period in order.
-func TimelineFacts(t *swimlane.Timeline, cal *calendar.Calendar, l i18n.Lang) []string {
+func TimelineFacts(t *view.Timeline, cal *calendar.Calendar, l i18n.Lang) []string {
 	n := newNarrator(t, cal, l)
 	var facts []string
 	for _, lane := range t.Lanes {
@@ -26,24 +25,24 @@ func TimelineFacts(t *swimlane.Timeline, cal *calendar.Calendar, l i18n.Lang) []
 	}
 
 	periods := slices.Concat(t.Segments, t.Requests)
-	slices.SortStableFunc(periods, func(a, b swimlane.Segment) int { return a.From.Compare(b.From) })
+	slices.SortStableFunc(periods, func(a, b view.TimelineSegment) int { return a.From.Compare(b.From) })
 	return append(facts, mapSlice(periods, n.describeSegment)...)
 }
 
 // narrator puts the parts of a timeline into words.
 type narrator struct {
-	t    *swimlane.Timeline
+	t    *view.Timeline
 	cal  *calendar.Calendar
 	lang i18n.Lang
 	day  time.Duration
 }
 
-func newNarrator(t *swimlane.Timeline, cal *calendar.Calendar, l i18n.Lang) narrator {
+func newNarrator(t *view.Timeline, cal *calendar.Calendar, l i18n.Lang) narrator {
 	return narrator{t: t, cal: cal, lang: l, day: workdayOf(t, cal)}
 }
 
 // workdayOf returns the length of a full working day when the case began, or 0 if it has no segment to measure.
-func workdayOf(t *swimlane.Timeline, cal *calendar.Calendar) time.Duration {
+func workdayOf(t *view.Timeline, cal *calendar.Calendar) time.Duration {
 	if len(t.Segments) == 0 {
 		return 0
 	}
@@ -63,11 +62,11 @@ func (n narrator) period(from, to time.Time) string {
 	return n.say("timeline::from %s to %s", view.LongTime(n.cal, from), view.LongTime(n.cal, to))
 }
 
-func (n narrator) laneTitle(lane swimlane.Lane) string {
+func (n narrator) laneTitle(lane view.TimelineLane) string {
 	return lane.Title + textIf(lane.IsAsked, " ("+n.say("timeline::asked")+")")
 }
 
-func (n narrator) describeLane(lane swimlane.Lane) string {
+func (n narrator) describeLane(lane view.TimelineLane) string {
 	switch {
 	case lane.Excess == 0:
 		return n.say("%s used %s", n.laneTitle(lane), n.duration(lane.Used))
@@ -77,18 +76,18 @@ func (n narrator) describeLane(lane swimlane.Lane) string {
 	return n.say("%s used %s", n.laneTitle(lane), n.duration(lane.Used)) + ": " + n.describeExcess(lane)
 }
 
-func (n narrator) describeExcess(lane swimlane.Lane) string {
+func (n narrator) describeExcess(lane view.TimelineLane) string {
 	if lane.Excess > lane.Used { // a unit answers for time that is drawn in the lanes of its officers
 		return n.say("timeline::%s charged", n.duration(lane.Excess))
 	}
 	return n.say("timeline::%s over", n.duration(lane.Excess))
 }
 
-func (n narrator) describeLoop(loop swimlane.Loop) string {
+func (n narrator) describeLoop(loop view.TimelineLoop) string {
 	return n.say("Passed back and forth: %d {return|returns}", loop.Returns)
 }
 
-func (n narrator) describeSegment(s swimlane.Segment) string {
+func (n narrator) describeSegment(s view.TimelineSegment) string {
 	text := n.laneTitle(n.t.Lanes[s.Lane])
 	if s.Returned {
 		text = n.say("timeline::Sent back to %s", text)

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/motcua/motcua/engine/view/swimlane"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // layOutRows sizes a wide drawing, and writes the name of each lane on its left and the time on its right.
@@ -30,7 +30,7 @@ func (d *drawing) layOutRows() {
 }
 
 // laneTotal returns the time that a lane used, with its excess below.
-func (d *drawing) laneTotal(lane swimlane.Lane, room int) (total label) {
+func (d *drawing) laneTotal(lane view.TimelineLane, room int) (total label) {
 	usedClass, excessClass, maxLines := "t-strong", "t-late", 1
 	if d.isUpright {
 		usedClass, excessClass, maxLines = "t-note", "t-late t-small", 3
@@ -74,7 +74,7 @@ func (d *drawing) layOutColumns() {
 }
 
 // columnWidth returns the room for a lane in an upright drawing: that of the longest word of its name, within limits.
-func columnWidth(lane swimlane.Lane) int {
+func columnWidth(lane view.TimelineLane) int {
 	const narrowest, widest = 62, 90
 	width := narrowest
 	for word := range strings.FieldsSeq(cmp.Or(lane.Short, lane.Title)) {
@@ -99,7 +99,7 @@ func (d *drawing) divide(across span, needs []int) {
 	}
 }
 
-func (d *drawing) laneName(lane swimlane.Lane, title string, room, maxLines int) label {
+func (d *drawing) laneName(lane view.TimelineLane, title string, room, maxLines int) label {
 	class := "t-strong"
 	if lane.Excess > 0 {
 		class = "t-late"
@@ -247,14 +247,14 @@ func (d *drawing) labelBars() {
 		// The texts are alternatives, of which the first that fits is written. A wait is drawn as a line, so its label
 		// stands beside it. A pause also gives its length, which its line does not show if it is folded.
 		switch {
-		case b.Kind == swimlane.SegmentPaused:
+		case b.Kind == view.SegmentPaused:
 			d.labelBeside(b, along, "t-note", clause+", "+length, clause, d.say("Waiting"))
-		case b.Kind == swimlane.SegmentWaiting:
+		case b.Kind == view.SegmentWaiting:
 			d.labelBeside(b, along, "t-note", clause, d.say("Waiting"))
 		case b.isRequest && d.isUpright: // no label: none fits inside, and one between parallel bars could mean either
 		case b.isRequest: // its title is its status, such as "No answer yet"
 			d.labelInside(b, along, "t-note", b.Title)
-		case b.Kind == swimlane.SegmentListed, d.isUpright: // such a bar is too thin to hold text
+		case b.Kind == view.SegmentListed, d.isUpright: // such a bar is too thin to hold text
 			d.labelBeside(b, along, "t-note", clause)
 		// The length is that of the whole bar. With an excess, the label stands on the part before it, and the length
 		// would be read as that of the part.
@@ -295,7 +295,7 @@ type laneText struct {
 // repeat a text that its lane already has.
 func (d *drawing) labelBeside(b bar, along span, class string, texts ...string) {
 	for _, text := range texts {
-		if b.Kind == swimlane.SegmentHeld && slices.Contains(d.beside, laneText{b.Lane, text}) {
+		if b.Kind == view.SegmentHeld && slices.Contains(d.beside, laneText{b.Lane, text}) {
 			return
 		}
 		if d.writeBeside(b, along, class, text) {
@@ -312,14 +312,14 @@ func (d *drawing) writeBeside(b bar, along span, class, text string) bool {
 	if !d.isUpright {
 		l := label{{class, text}}
 		region := box{along.grow(2 * minStretch), b.across.grow(lineHeight + 10)}
-		if b.Kind == swimlane.SegmentPaused {
+		if b.Kind == view.SegmentPaused {
 			region.x = around(along.middle(), max(along.length()/2, l.width()+2*minStretch))
 		}
 		region.x = span{max(region.x.start, d.axis.start), min(region.x.end, d.axis.end+minStretch)}
 		return d.writeNear(region, along.middle(), b.across.start-lineHeight/2, "", l)
 	}
 
-	if b.Kind == swimlane.SegmentPaused {
+	if b.Kind == view.SegmentPaused {
 		along = along.grow(lineHeight / 2)
 	}
 

@@ -13,20 +13,20 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/view/swimlane"
+	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
 
 // anyTimeline generates an arbitrary timeline, however implausible.
-func anyTimeline(t *rapid.T) *swimlane.Timeline {
+func anyTimeline(t *rapid.T) *view.Timeline {
 	now := time.Date(2026, time.December, 1, 1, 0, 0, 0, time.UTC).Add(time.Duration(rapid.IntRange(0, 1e6).Draw(t, "start")) * time.Minute)
 	title := rapid.OneOf(rapid.String(), rapid.SampledFrom([]string{"Tổ Một cửa", `"Phòng" <b>&amp;`, strings.Repeat("Ủy ban nhân dân ", 9)}))
-	th := &swimlane.Timeline{EntryURL: title.Draw(t, "url"), Heading: title.Draw(t, "heading")}
+	th := &view.Timeline{EntryURL: title.Draw(t, "url"), Heading: title.Draw(t, "heading")}
 	for range rapid.IntRange(1, 14).Draw(t, "lanes") {
 		minutes := func(name string) time.Duration {
 			return time.Duration(rapid.IntRange(0, 1e5).Draw(t, name)) * time.Minute
 		}
-		th.Lanes = append(th.Lanes, swimlane.Lane{
+		th.Lanes = append(th.Lanes, view.TimelineLane{
 			Title: title.Draw(t, "title"), Short: title.Draw(t, "short"), IsAsked: rapid.Bool().Draw(t, "asked"),
 			Used: minutes("used"), Excess: minutes("excess"),
 		})
@@ -35,9 +35,9 @@ func anyTimeline(t *rapid.T) *swimlane.Timeline {
 	pause := rapid.OneOf(rapid.Just(0), rapid.IntRange(0, 600), rapid.IntRange(0, 60*24*90))
 	later := func() time.Time { return now.Add(time.Duration(pause.Draw(t, "pause")) * time.Minute) }
 	for n := range rapid.IntRange(1, 60).Draw(t, "stretches") {
-		s := swimlane.Segment{
+		s := view.TimelineSegment{
 			Lane: lane.Draw(t, "lane"), From: now, To: later(), Title: title.Draw(t, "step"), Entry: int64(n),
-			Kind: swimlane.SegmentKind(rapid.IntRange(0, 3).Draw(t, "kind")), Returned: rapid.Bool().Draw(t, "returned"),
+			Kind: view.SegmentKind(rapid.IntRange(0, 3).Draw(t, "kind")), Returned: rapid.Bool().Draw(t, "returned"),
 		}
 		if rapid.Bool().Draw(t, "over") {
 			s.OverAt = later()
@@ -47,12 +47,12 @@ func anyTimeline(t *rapid.T) *swimlane.Timeline {
 	}
 	segment := rapid.SampledFrom(th.Segments)
 	for range rapid.IntRange(0, 9).Draw(t, "requests") {
-		r := swimlane.Segment{Lane: lane.Draw(t, "office"), From: segment.Draw(t, "asking").From, To: now, Title: title.Draw(t, "status")}
+		r := view.TimelineSegment{Lane: lane.Draw(t, "office"), From: segment.Draw(t, "asking").From, To: now, Title: title.Draw(t, "status")}
 		th.Requests = append(th.Requests, r)
 	}
 	for first := 1; first < len(th.Segments) && rapid.Bool().Draw(t, "loop"); {
 		last := rapid.IntRange(first, len(th.Segments)-1).Draw(t, "last")
-		th.Loops = append(th.Loops, swimlane.Loop{First: first, Last: last, Returns: last - first})
+		th.Loops = append(th.Loops, view.TimelineLoop{First: first, Last: last, Returns: last - first})
 		first = last + 1
 	}
 	th.Due = later()

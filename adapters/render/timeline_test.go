@@ -16,7 +16,7 @@ import (
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/view/swimlane"
+	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -37,7 +37,7 @@ func at(day, hour, minute int) time.Time {
 
 // journey builds a timeline that begins on Tuesday 1 December at 08:00.
 type journey struct {
-	swimlane.Timeline
+	view.Timeline
 	cal *calendar.Calendar
 }
 
@@ -49,7 +49,7 @@ func newJourney(cal *calendar.Calendar, units ...string) *journey {
 	j.Now = at(1, 8, 0)
 	j.EntryURL = "?entry="
 	for _, title := range units {
-		j.Lanes = append(j.Lanes, swimlane.Lane{Title: title})
+		j.Lanes = append(j.Lanes, view.TimelineLane{Title: title})
 	}
 	return j
 }
@@ -63,21 +63,21 @@ func (j *journey) after(d time.Duration) time.Time {
 	return end
 }
 
-func (j *journey) add(kind swimlane.SegmentKind, lane int, d time.Duration, title string) *swimlane.Segment {
-	s := swimlane.Segment{Lane: lane, Kind: kind, From: j.Now, To: j.after(d), Title: title, Entry: int64(len(j.Segments) + 1)}
+func (j *journey) add(kind view.SegmentKind, lane int, d time.Duration, title string) *view.TimelineSegment {
+	s := view.TimelineSegment{Lane: lane, Kind: kind, From: j.Now, To: j.after(d), Title: title, Entry: int64(len(j.Segments) + 1)}
 	j.Segments = append(j.Segments, s)
 	j.Now = s.To
 	return &j.Segments[len(j.Segments)-1]
 }
 
-func (j *journey) hold(lane int, d time.Duration, title string) *swimlane.Segment {
+func (j *journey) hold(lane int, d time.Duration, title string) *view.TimelineSegment {
 	j.Lanes[lane].Used += d
-	return j.add(swimlane.SegmentHeld, lane, d, title)
+	return j.add(view.SegmentHeld, lane, d, title)
 }
 
 func (j *journey) ask(office string, d time.Duration) {
-	j.Requests = append(j.Requests, swimlane.Segment{Lane: len(j.Lanes), From: j.Now, To: j.after(d), Title: "Đã xong"})
-	j.Lanes = append(j.Lanes, swimlane.Lane{Title: office, IsAsked: true, Used: d})
+	j.Requests = append(j.Requests, view.TimelineSegment{Lane: len(j.Lanes), From: j.Now, To: j.after(d), Title: "Đã xong"})
+	j.Lanes = append(j.Lanes, view.TimelineLane{Title: office, IsAsked: true, Used: d})
 }
 
 // loop returns an overdue case that was sent back twice by a unit that went over its two days.
@@ -90,7 +90,7 @@ func loop(cal *calendar.Calendar) *journey {
 	j.hold(2, 5*workday, "Kiểm tra").OverAt = at(8, 13, 0)
 	j.hold(1, workday/2, "Thẩm định").Returned = true
 	j.Lanes[2].Excess = 28 * time.Hour
-	j.Loops = []swimlane.Loop{{First: 2, Last: 5, Returns: 2}}
+	j.Loops = []view.TimelineLoop{{First: 2, Last: 5, Returns: 2}}
 	j.Due = at(10, 17, 0)
 	j.IsOverdue = true
 	return j
@@ -107,7 +107,7 @@ func hardCases(cal *calendar.Calendar) map[string]*journey {
 	for i := range 40 {
 		forty.hold(1+i%2, time.Duration(5+i*i%7*70)*time.Minute, "Thẩm định").Returned = i > 0 && i%2 == 0
 	}
-	forty.Loops = []swimlane.Loop{{First: 2, Last: 39, Returns: 19}}
+	forty.Loops = []view.TimelineLoop{{First: 2, Last: 39, Returns: 19}}
 	forty.Due = forty.after(time.Hour)
 
 	nine := newJourney(cal, units...)
@@ -118,7 +118,7 @@ func hardCases(cal *calendar.Calendar) map[string]*journey {
 	nine.ViewedAt = at(7, 10, 0)
 
 	months := loop(cal)
-	months.add(swimlane.SegmentPaused, 1, 40*workday, "Tạm dừng")
+	months.add(view.SegmentPaused, 1, 40*workday, "Tạm dừng")
 	months.hold(2, 80*workday, "Kiểm tra").OverAt = at(8, 13, 0)
 	months.Lanes[2].Excess += 80 * workday
 
@@ -130,7 +130,7 @@ func hardCases(cal *calendar.Calendar) map[string]*journey {
 	parallel.ask("Thuế cơ sở", 4*workday)
 	parallel.Requests[2].OverAt = parallel.after(3 * workday)
 	parallel.Lanes[4].Excess = workday
-	parallel.add(swimlane.SegmentWaiting, 1, 4*workday, "Chờ ý kiến")
+	parallel.add(view.SegmentWaiting, 1, 4*workday, "Chờ ý kiến")
 	parallel.hold(1, workday, "Trình ký")
 	parallel.Due = parallel.after(workday)
 
@@ -140,7 +140,7 @@ func hardCases(cal *calendar.Calendar) map[string]*journey {
 	minutes.hold(2, time.Minute, "Đóng dấu")
 	minutes.Result = minutes.Now
 	minutes.ResultText = "sớm 7 giờ"
-	minutes.add(swimlane.SegmentPaused, 0, time.Minute, "Chờ người dân")
+	minutes.add(view.SegmentPaused, 0, time.Minute, "Chờ người dân")
 	minutes.Due = at(1, 17, 0)
 	minutes.Now = time.Time{}
 

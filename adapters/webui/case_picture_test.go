@@ -10,7 +10,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/view/swimlane"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // hoursOn returns the time some hours after Monday at 09:00.
@@ -24,7 +24,7 @@ func (act *fixture) moveAt(hours int, number, officer, event string) {
 }
 
 // expectPath checks the segments of a case, with times in hours after Monday at 09:00, and returns its timeline.
-func (act *fixture) expectPath(hours int, number string, want ...string) swimlane.Timeline {
+func (act *fixture) expectPath(hours int, number string, want ...string) view.Timeline {
 	act.t.Helper()
 	act.check(act.Advance(act.t.Context(), hoursOn(hours)))
 	c, err := act.Operator().Case(act.t.Context(), number)
@@ -35,7 +35,7 @@ func (act *fixture) expectPath(hours int, number string, want ...string) swimlan
 		if s.Returned {
 			text += " returned"
 		}
-		if s.Kind == swimlane.SegmentPaused {
+		if s.Kind == view.SegmentPaused {
 			text += " " + s.Title
 		}
 		if !s.OverAt.IsZero() {

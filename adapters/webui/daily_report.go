@@ -8,6 +8,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/external"
 	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
@@ -26,19 +27,19 @@ const (
 // RenderDailyReport writes the daily report as one self-contained HTML file, in the language that [i18n.Lang.Known]
 // returns for l.
 func RenderDailyReport(w io.Writer, m *externallist.DailyReport, l i18n.Lang) error {
-	return templates.Execute(w, "daily_report.html", l, newDailyReportPage(view.NewDailyReport(m), l, false))
+	return templates.Execute(w, "daily_report.html", l, newDailyReportPage(external.NewDailyReport(m), l, false))
 }
 
 // newDailyReportPage builds the digest. If a server shows it, cases link to their pages, and the overview around it
 // has the urgent cases and the message.
-func newDailyReportPage(m view.DailyReport, l i18n.Lang, isServed bool) dailyReportPage {
+func newDailyReportPage(m external.DailyReport, l i18n.Lang, isServed bool) dailyReportPage {
 	b := &dailyReportBuilder{m: m, lang: l, isServed: isServed}
 	return b.build()
 }
 
 // dailyReportBuilder builds a dailyReportPage.
 type dailyReportBuilder struct {
-	m        view.DailyReport
+	m        external.DailyReport
 	lang     i18n.Lang
 	isServed bool
 }
@@ -144,7 +145,7 @@ func (b *dailyReportBuilder) build() dailyReportPage {
 		DueSoon:       len(daily.FinishToday) + len(daily.FinishNext),
 		Message:       render.ChatMessage(daily, b.lang),
 		Index:         b.index(),
-		Doubts:        daily.DoubtTexts(b.lang, sheetRows),
+		Doubts:        view.DoubtTexts(daily.DailyReport, b.lang, sheetRows),
 		IsListDoubted: daily.DoubtsList(),
 		IsServed:      b.isServed,
 		AskedTwice:    collapse(b.externalCases(daily.SecondSupplement), columnRows),
@@ -216,7 +217,7 @@ func (b *dailyReportBuilder) externalCases(codes []string) []externalCaseRow {
 }
 
 // worklist returns the rows of the urgent cases of an officer or a unit.
-func (b *dailyReportBuilder) worklist(w view.Worklist) worklist {
+func (b *dailyReportBuilder) worklist(w external.Worklist) worklist {
 	classes := [...]string{view.Overdue: "late", view.DueToday: "now", view.DueTomorrow: "next"}
 
 	rows := make([]externalCaseRow, len(w.Rows))

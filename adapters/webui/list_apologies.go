@@ -92,7 +92,7 @@ func (req *request) apologyDate(in *input) calendar.Date {
 
 // askApologyCases offers the cases of the report's work lists, except those whose data is in doubt. On a first visit
 // whose URL names no case, the overdue ones are ticked. Beyond maxApologies, it unticks the rest and says so.
-func (req *request) askApologyCases(form *inputs, report *view.DailyReport) *input {
+func (req *request) askApologyCases(form *inputs, report *external.DailyReport) *input {
 	in := form.add(&input{
 		Name:   "case",
 		Kind:   "ticks",

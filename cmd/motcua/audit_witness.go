@@ -25,7 +25,6 @@ import (
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/seal"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // witness is a run of `audit witness`.
@@ -165,7 +164,7 @@ func (w *witness) take(ctx context.Context, from sealSource) error {
 	slices.Sort(districts)
 	districts = slices.Compact(districts)
 
-	all := []view.WitnessedSeal{}
+	all := []seal.Witnessed{}
 	for _, district := range districts {
 		doc, err := takeSeal(ctx, from, archive, district)
 		// After an interruption, the remaining districts would all be reported as missing.
@@ -182,9 +181,9 @@ func (w *witness) take(ctx context.Context, from sealSource) error {
 			err = i18n.NewError("the district has seals, but is no longer there")
 		}
 		if err != nil {
-			doc = view.WitnessedSeal{
+			doc = seal.Witnessed{
 				District: district,
-				Status:   view.SealMissing,
+				Status:   seal.StatusMissing,
 				Received: wallClock().UTC(),
 				Message:  i18n.ErrorText(err),
 			}
@@ -197,24 +196,24 @@ func (w *witness) take(ctx context.Context, from sealSource) error {
 
 // takeSeal fetches the current seal of a district, with the proofs that it extends the last seal in the archive, and
 // keeps it.
-func takeSeal(ctx context.Context, from sealSource, archive folder.Seals, district string) (view.WitnessedSeal, error) {
+func takeSeal(ctx context.Context, from sealSource, archive folder.Seals, district string) (seal.Witnessed, error) {
 	last, err := archive.Last(district)
 	if err != nil {
-		return view.WitnessedSeal{}, err
+		return seal.Witnessed{}, err
 	}
 	sent, err := from.Seal(ctx, district, audit.SealSizes{Entries: last.Log.N, Records: last.Register.N})
 	if err != nil {
-		return view.WitnessedSeal{}, err
+		return seal.Witnessed{}, err
 	}
 
 	current, err := seal.Parse(sent.Signed)
 	if err != nil {
-		return view.WitnessedSeal{}, err
+		return seal.Witnessed{}, err
 	}
 	// The source is not trusted. The archive stores a seal under the district that the seal names, so a seal of another
 	// district would leave this one unchecked.
 	if current.District != district {
-		return view.WitnessedSeal{}, i18n.NewError("the answer is a seal of %s", current.District)
+		return seal.Witnessed{}, i18n.NewError("the answer is a seal of %s", current.District)
 	}
 
 	proofs := &seal.Consistency{Log: sent.Proof, Register: sent.RegisterProof}
@@ -240,7 +239,7 @@ func (w *witness) keepFiles(files []string) error {
 		seals = append(seals, found...)
 	}
 
-	var all []view.WitnessedSeal
+	var all []seal.Witnessed
 	for _, s := range seals {
 		// A seal from a file comes without proofs that it extends the previous one.
 		doc, err := folder.Seals(w.folder).Keep(seal.Kept{Seal: s, Received: wallClock()}, nil)
@@ -269,14 +268,14 @@ func (a *app) readAtMost(name string, limit int64) ([]byte, error) {
 }
 
 // report prints a round, and notes its problems for the exit status. With --json, each round is one line.
-func (w *witness) report(all []view.WitnessedSeal) error {
+func (w *witness) report(all []seal.Witnessed) error {
 	doc := render.Witnessed{OK: true, Seals: all}
 	for _, witnessed := range all {
 		switch witnessed.Status {
-		case view.SealContradicts:
+		case seal.StatusContradicts:
 			w.isContradicted = true
 			doc.OK = false
-		case view.SealMissing:
+		case seal.StatusMissing:
 			w.hasFailed = true
 			doc.OK = false
 		}

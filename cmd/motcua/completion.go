@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/motcua/motcua/cmd/internal/cli"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
@@ -99,7 +100,7 @@ func (a *app) complete(cmd *cobra.Command, placeholder string) (values []string,
 		collect(&doc.Districts[i], titles)
 	}
 	for _, id := range slices.Sorted(maps.Keys(titles)) {
-		values = append(values, cobra.CompletionWithDesc(id, view.Sanitise(titles[id])))
+		values = append(values, cobra.CompletionWithDesc(id, i18n.Sanitise(titles[id])))
 	}
 	return values, cobra.ShellCompDirectiveNoFileComp
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/adapters/webui"
 	"github.com/motcua/motcua/cmd/internal/cli"
-	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/engine/external"
 )
 
 // today is `motcua today`, which shows the lists that a district exports from official systems as one page.
@@ -65,8 +65,8 @@ func (t *today) run(cmd *cobra.Command, names []string) error {
 	case "html":
 		return webui.RenderDailyReport(t.Out, daily, t.Lang)
 	case "message":
-		_, err = io.WriteString(t.Out, render.ChatMessage(view.NewDailyReport(daily), t.Lang))
+		_, err = io.WriteString(t.Out, render.ChatMessage(external.NewDailyReport(daily), t.Lang))
 		return err
 	}
-	return t.Print(view.NewDailyReport(daily))
+	return t.Print(external.NewDailyReport(daily))
 }

@@ -63,13 +63,13 @@ func (s ScheduledAdoption) WhyOverdue(lang i18n.Lang) []string {
 	if !s.IsOverdue || len(s.Problems) > 0 {
 		return s.Problems
 	}
-	p := view.Printer{Lang: lang}
+	p := i18n.Printer{Lang: lang}
 	return []string{p.Say("The districts are ready; a running server, or the next change, records it.")}
 }
 
 // What says what is scheduled, without the title.
 func (s ScheduledAdoption) What(lang i18n.Lang) string {
-	p := view.Printer{Lang: lang}
+	p := i18n.Printer{Lang: lang}
 	switch _, edition, _ := strings.Cut(s.Calendar, "@"); {
 	case s.Calendar != "":
 		return p.Say("edition ") + edition

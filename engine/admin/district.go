@@ -275,7 +275,7 @@ func (c *call) describeLoad(ctx context.Context, loaded *districts.Loaded, on ca
 		Position:    loaded.Position,
 		Calendar:    loaded.Calendar,
 		Reorganised: []ReorganisedCase{},
-		MovedDues:   []view.RecomputedDue{},
+		MovedDues:   []RecomputedDue{},
 		Warnings:    faultTexts(loaded.Warnings, lang),
 		IsEarly:     slices.ContainsFunc(loaded.Warnings, source.Fault.IsEarly),
 	}
@@ -335,17 +335,14 @@ func (doc *LoadedDistrict) addAdjustment(d *presenter.District, adj *scheduler.A
 		doc.Unattended = append(doc.Unattended, describeUnattended(d, adj))
 	}
 
-	describe := func(due scheduler.MovedDue) view.RecomputedDue {
-		return d.RecomputedDue(adj.Case, adj.Number, due.Clock, due.Title, due.From, due.To)
-	}
 	for _, due := range adj.Dues {
-		doc.MovedDues = append(doc.MovedDues, describe(due))
+		doc.MovedDues = append(doc.MovedDues, describeRecomputedDue(d, adj, due))
 	}
 	// A confidential case gets here only if the caller may read it, so the lists above can name it. NoLongerLate leaves
 	// it out all the same, because ConfidentialNoLongerLate has counted it already.
 	if !adj.IsConfidential {
 		for _, due := range adj.Lifted {
-			doc.NoLongerLate = append(doc.NoLongerLate, describe(due))
+			doc.NoLongerLate = append(doc.NoLongerLate, describeRecomputedDue(d, adj, due))
 		}
 	}
 }

@@ -37,10 +37,10 @@ type LoadedDistrict struct {
 	// Reorganised lists the open cases whose holder changed as a result.
 	Reorganised []ReorganisedCase `json:"reorganised"`
 	// MovedDues lists the due dates of open cases that moved as a result.
-	MovedDues []view.RecomputedDue `json:"moved_dues"`
+	MovedDues []RecomputedDue `json:"moved_dues"`
 	// NoLongerLate lists the time limits that open or ended cases had missed, and meet under the corrected
 	// calendar. It leaves out confidential cases.
-	NoLongerLate []view.RecomputedDue `json:"no_longer_late,omitempty"`
+	NoLongerLate []RecomputedDue `json:"no_longer_late,omitempty"`
 	// ConfidentialNoLongerLate is the number of confidential cases that NoLongerLate leaves out. For a dry run or a
 	// scheduled file, it counts only those that the caller may read.
 	ConfidentialNoLongerLate int `json:"confidential_no_longer_late,omitempty"`
@@ -106,5 +106,32 @@ func describeUnattended(d *presenter.District, adj *scheduler.Adjustment) Unatte
 		why = i18n.T("%v; still due %s", why, d.FormatDue(due))
 	}
 	doc.Message = why.In(d.Lang)
+	return doc
+}
+
+// RecomputedDue is a due date of a case that a change of the calendar moved.
+type RecomputedDue struct {
+	Case    string     `json:"case"`    // the id of the case
+	Number  string     `json:"number"`  // its public case number
+	Clock   string     `json:"clock"`   // the name of the clock, or "visit" for the limit of the step
+	From    *time.Time `json:"from"`    // the due date before the file took effect; null if none could be counted
+	To      *time.Time `json:"to"`      // the due date now; null if none can be counted
+	Message string     `json:"message"` // the limit and both dates, in the reader's language
+}
+
+// describeRecomputedDue describes one of the due dates that an adjustment moved.
+func describeRecomputedDue(d *presenter.District, adj *scheduler.Adjustment, due scheduler.MovedDue) RecomputedDue {
+	doc := RecomputedDue{
+		Case:    adj.Case,
+		Number:  adj.Number,
+		Clock:   due.Clock,
+		Message: d.DueChangeText(due.Title, due.From, due.To),
+	}
+	if !due.From.IsZero() {
+		doc.From = &due.From
+	}
+	if !due.To.IsZero() {
+		doc.To = &due.To
+	}
 	return doc
 }

@@ -64,7 +64,7 @@ func (d *LookBack) Period(lang i18n.Lang) string {
 
 // Headline gives the result in one sentence, with the step at which most cases would have been late.
 func (d *LookBack) Headline(lang i18n.Lang) string {
-	p := view.Printer{Lang: lang}
+	p := i18n.Printer{Lang: lang}
 	if d.Cases == 0 {
 		return p.Say("There is no case to count.")
 	}

@@ -21,7 +21,7 @@ import (
 // report says so. The report names no applicant.
 //
 // The caller needs [auth.OpReport]. The error is [engine.ErrNotFound] if no list has been loaded.
-func (c Client) DailyReport(ctx context.Context) (doc view.DailyReport, err error) {
+func (c Client) DailyReport(ctx context.Context) (doc DailyReport, err error) {
 	ctx, call, err := c.begin(ctx, core.RegisterQuery)
 	if err != nil {
 		return doc, err
@@ -61,7 +61,7 @@ func (c Client) DailyReport(ctx context.Context) (doc view.DailyReport, err erro
 	}
 	report.Place = district.Title()
 	report.Notes = notes
-	return view.NewDailyReport(report), nil
+	return NewDailyReport(report), nil
 }
 
 // currentLists returns, without applicants, the lists of those systems that have a list for the latest day. For each

@@ -28,7 +28,7 @@ type accountNotification struct {
 // notification words the alert in a language: what was done, by whom and when. Without a substitute, units or a login,
 // it is about a slip that resets the password. The caller fills in the id and the recipient.
 func (n accountNotification) notification(lang i18n.Lang) view.Notification {
-	p := &view.Printer{Lang: lang}
+	p := &i18n.Printer{Lang: lang}
 	subject := p.Say("A slip to reset your password was issued")
 	detail := p.Say("Whoever has that slip can set a new password and act in your name.")
 	switch {

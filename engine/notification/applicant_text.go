@@ -4,6 +4,7 @@ import (
 	"net/url"
 
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -11,7 +12,7 @@ import (
 // needs its personal values, which say how the result is to be delivered. The text has none of them. site is the
 // address of the pages, without a final slash; "" leaves links out.
 func (a *applicant) message(site string) view.Notification {
-	body := &view.Printer{Lang: a.Lang}
+	body := &i18n.Printer{Lang: a.Lang}
 	body.Line("%s", body.Say(`Dear applicant,
 
 About your case %s (%s):
@@ -48,7 +49,7 @@ About your case %s (%s):
 }
 
 // summary returns the words that follow the case number in the subject.
-func (a *applicant) summary(p *view.Printer) string {
+func (a *applicant) summary(p *i18n.Printer) string {
 	topic := a.owed.topic
 	switch {
 	case a.progress.IsVoided: // it has no status, date or result to report, whatever the topic
@@ -75,7 +76,7 @@ func (a *applicant) summary(p *view.Printer) string {
 }
 
 // writeMissing lists the documents that the applicant is asked for.
-func (a *applicant) writeMissing(body *view.Printer, site string) {
+func (a *applicant) writeMissing(body *i18n.Printer, site string) {
 	// The title of an extra document is a personal value, because an officer has written it. The copy has none, and so
 	// only numbers such a document.
 	waiting := *a.FirstWaiting()
@@ -91,7 +92,7 @@ func (a *applicant) writeMissing(body *view.Printer, site string) {
 }
 
 // writeContact ends a message with where to find the details, and how to reach the desk.
-func (a *applicant) writeContact(body *view.Printer, site string) {
+func (a *applicant) writeContact(body *i18n.Printer, site string) {
 	if site != "" {
 		number := url.QueryEscape(a.Number)
 		body.Line("%s", body.Say("\nFor the details, enter the eight-letter code from your slip at:\n%s/lookup?number=%s", site, number))

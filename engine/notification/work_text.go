@@ -39,7 +39,7 @@ type workItem struct {
 // because it is told only once and would otherwise be lost.
 func (n *workNotification) notification(lang i18n.Lang) view.Notification {
 	doc := view.Notification{Language: lang}
-	printer := &view.Printer{Lang: lang}
+	printer := &i18n.Printer{Lang: lang}
 	printer.Line("%s", printer.Say("Hello %s,", n.name))
 
 	var summaries []string
@@ -83,7 +83,7 @@ func (n *workNotification) notification(lang i18n.Lang) view.Notification {
 }
 
 // writeItems lists the items under one heading: every finding, and the first notificationRows of the others.
-func (n *workNotification) writeItems(p *view.Printer, items []workItem) {
+func (n *workNotification) writeItems(p *i18n.Printer, items []workItem) {
 	rows := 0
 	for _, item := range items {
 		if item.Finding == nil {
@@ -99,7 +99,7 @@ func (n *workNotification) writeItems(p *view.Printer, items []workItem) {
 	}
 }
 
-func workHeading(p *view.Printer, topic view.Topic, isRest bool) string {
+func workHeading(p *i18n.Printer, topic view.Topic, isRest bool) string {
 	switch {
 	case topic == view.TopicReminder:
 		return p.Say("A leader is waiting for you:")
@@ -116,7 +116,7 @@ func workHeading(p *view.Printer, topic view.Topic, isRest bool) string {
 }
 
 // summary sums up the items of one topic, for the subject.
-func (n *workNotification) summary(p *view.Printer, items []workItem) string {
+func (n *workNotification) summary(p *i18n.Printer, items []workItem) string {
 	cases := map[string]bool{} // a case may have several items of one topic, such as two findings
 	counts := map[view.Urgency]int{}
 	for _, item := range items {
@@ -142,7 +142,7 @@ func (n *workNotification) summary(p *view.Printer, items []workItem) string {
 }
 
 // writeItem writes the heading of an item's case, a line for each sentence about it, and its link.
-func (n *workNotification) writeItem(p *view.Printer, item workItem) {
+func (n *workNotification) writeItem(p *i18n.Printer, item workItem) {
 	c := item.Case
 	p.Line("- %s, %s", view.OneLine(c.Heading()), c.Number)
 	for _, sentence := range n.sentencesAbout(p, item) {
@@ -157,7 +157,7 @@ func (n *workNotification) writeItem(p *view.Printer, item workItem) {
 }
 
 // sentencesAbout returns what is said about an item. Some of the sentences may be "".
-func (n *workNotification) sentencesAbout(p *view.Printer, item workItem) []string {
+func (n *workNotification) sentencesAbout(p *i18n.Printer, item workItem) []string {
 	c := item.Case
 	sentences := []string{item.Remark, deref(item.Finding).Message}
 	switch {
@@ -179,7 +179,7 @@ func (n *workNotification) sentencesAbout(p *view.Printer, item workItem) []stri
 // dueSentences names the deadline of a case, and the applicant's due date if that is another. For an overdue case or a
 // late step it does not measure the delay, because in the morning working time would make a night's delay look like
 // none.
-func (n *workNotification) dueSentences(p *view.Printer, c *view.Case) []string {
+func (n *workNotification) dueSentences(p *i18n.Printer, c *view.Case) []string {
 	deadline := c.Deadline(n.now)
 	if deadline.IsZero() { // no running limit has a due date, as in a case that has ended
 		return nil

@@ -62,7 +62,7 @@ type City struct {
 	Praised []string `json:"praised"`
 	// Loop is the worst loop of the district with the most cases in a loop. It is null if none of those cases goes back
 	// and forth between two units.
-	Loop *view.Loop `json:"loop"`
+	Loop *Loop `json:"loop"`
 	// Overdue are the ten most urgent cases of a single district in which an office is late. Those that are past the
 	// applicant's due date come first. With a census it has all late cases of every district.
 	Overdue []view.OverdueCase `json:"overdue"`

@@ -502,7 +502,7 @@ func (o *overview) addLoop(ctx context.Context) error {
 		return cmp.Compare(a.Circulating, b.Circulating)
 	})
 
-	var loops []view.Loop
+	var loops []presenter.Loop
 	// To test whether a case circulates, the list loads its History, which Loop needs too.
 	query := engine.Query{Own: true, Circulating: true}
 	err := o.List.Each(ctx, worst.District, query, func(own *presenter.Case, _ *presenter.ExternalCase) bool {
@@ -516,6 +516,6 @@ func (o *overview) addLoop(ctx context.Context) error {
 		return err
 	}
 
-	o.doc.Loop = o.described[worst.District].WorstLoop(loops)
+	o.doc.Loop = worstLoop(o.described[worst.District], loops)
 	return nil
 }

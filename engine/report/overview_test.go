@@ -196,7 +196,7 @@ func TestOverviewShowsOnlyTheWardsThatTheCallerMayReportOn(t *testing.T) {
 func TestOverviewFindsTheLoopAndTheOverdueCases(t *testing.T) {
 	c := overviewCity(t)
 	ids, an := fillForOverview(c), c.AsOfficer("ward", "an")
-	want := view.Loop{District: "ward", Units: [2]string{"desk", "office"}, Titles: [2]string{"Desk", "Office"}, Cases: 1, Sent: 3, Returned: 3}
+	want := report.Loop{District: "ward", Units: [2]string{"desk", "office"}, Titles: [2]string{"Desk", "Office"}, Cases: 1, Sent: 3, Returned: 3}
 	doc := overviewOf(t, an)
 	if want.DistrictTitle = doc.Districts[0].Title; Deref(doc.Loop) != want { // the early case went there and back too, but in no loop
 		t.Errorf("loop: %+v", doc.Loop)

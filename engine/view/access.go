@@ -55,7 +55,7 @@ type Service struct {
 
 // Describe says in a phrase what the service may do.
 func (s *Service) Describe(lang i18n.Lang) string {
-	p := Printer{Lang: lang}
+	p := i18n.Printer{Lang: lang}
 
 	var actsFor []string
 	// The right to act for heads includes that to act for officers.

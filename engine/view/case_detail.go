@@ -1,13 +1,11 @@
 package view
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/view/swimlane"
 )
 
 // CaseDetail is a case with its clocks, documents, related cases, findings and journal.
@@ -94,7 +92,7 @@ type CaseDetail struct {
 	// IsParentVisible reports that the caller may see the parent case.
 	IsParentVisible bool `json:"parent_visible,omitempty"`
 	// Timeline is the picture of the case: who had it, and where the time was lost.
-	Timeline swimlane.Timeline `json:"-"`
+	Timeline Timeline `json:"-"`
 	// Stages are the states that the case has entered, in order.
 	Stages []Stage `json:"stages,omitempty"`
 	// Calendar is the one in force in the case's district. It is shared.
@@ -107,20 +105,6 @@ type Value struct {
 	Title      string `json:"title"`    // the field's label, in the reader's language
 	Value      string `json:"value"`    // the value as text; for a choice, its title
 	IsPersonal bool   `json:"personal"` // whether the field is personal data
-}
-
-// PersonalValues holds the personal values of a case, except those that were erased.
-type PersonalValues struct {
-	Number string  `json:"number"` // the public case number
-	ID     string  `json:"id"`     // the id of the case
-	Values []Value `json:"values"` // one for each personal field that has a value
-}
-
-// PersonalValues returns the personal part of Fields, sorted by name.
-func (v *CaseDetail) PersonalValues() PersonalValues {
-	values := slices.DeleteFunc(slices.Clone(v.Fields), func(f Value) bool { return !f.IsPersonal })
-	slices.SortFunc(values, func(a, b Value) int { return cmp.Compare(a.Name, b.Name) })
-	return PersonalValues{Number: v.Number, ID: v.ID, Values: nonNil(values)}
 }
 
 // ForApplicant returns the case without the office's internal data, such as findings, reminders, requests for
@@ -136,7 +120,7 @@ func (v *CaseDetail) ForApplicant(next []Option) CaseDetail {
 	doc.Item = nil
 	doc.Doubt = ""
 	doc.Findings = []Finding{} // empty instead of nil, so that its JSON is still an array
-	doc.Timeline = swimlane.Timeline{}
+	doc.Timeline = Timeline{}
 	doc.Readers = nil
 
 	doc.Account = nil

@@ -1,97 +1,17 @@
 package view
 
 import (
-	"cmp"
-	"fmt"
 	"slices"
 	"strings"
-	"time"
-	"unicode/utf8"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// DailyReport is the daily digest of the external case lists that official systems export. It puts the results of
-// package externallist into reading order: doubts first, then the headline, then each holder's external cases, the
-// longest overdue at the top. The page, the terminal and the chat message agree because all three are built from it.
-// It names offices, officers and external case codes, never a citizen.
-type DailyReport struct{ *externallist.DailyReport }
-
-// NewDailyReport returns the daily report of m.
-func NewDailyReport(m *externallist.DailyReport) DailyReport { return DailyReport{m} }
-
-// Worklist holds the external cases that one officer must finish. Officer is "" if the list names only a unit.
-// Cases that are doubted are in a worklist that names nobody.
-type Worklist struct {
-	Officer, Unit string
-	IsDoubted     bool
-	Rows          []WorkItem // the most urgent first; never empty
-}
-
-// WorkItem is an external case in a worklist.
-type WorkItem struct {
-	externallist.Owed
-	Urgency Urgency
-	// Origin says where an overdue external case became late, if that was not with its holder: "received yesterday,
-	// already overdue at the land office". Otherwise it is zero.
-	Origin i18n.Text
-}
-
-// Worklists groups by holder the cases that are overdue, or must be finished today or on the next working day. The
-// doubted cases form a list of their own. The lists follow the order of their first cases in workItems.
-func (m DailyReport) Worklists() []Worklist {
-	type holder struct {
-		officer, unit string
-		isDoubted     bool
-	}
-
-	var lists []Worklist
-	index := map[holder]int{}
-	for _, item := range m.workItems() {
-		// A doubted case names no holder, but must not be mixed with the cases for which the list itself names none.
-		key := holder{item.Officer, item.Unit, item.Doubted}
-		i, ok := index[key]
-		if !ok {
-			i = len(lists)
-			index[key] = i
-			lists = append(lists, Worklist{Officer: item.Officer, Unit: item.Unit, IsDoubted: item.Doubted})
-		}
-		lists[i].Rows = append(lists[i].Rows, item)
-	}
-	return lists
-}
-
-// workItems returns the cases of all worklists: the overdue ones, then those due today, then those due next.
-func (m DailyReport) workItems() []WorkItem {
-	var items []WorkItem
-	for _, owed := range m.Overdue {
-		items = append(items, WorkItem{Owed: owed, Urgency: Overdue, Origin: m.Origin(owed)})
-	}
-
-	// The cases that are longest overdue come first. One that has an Origin does not count as its holder's delay, so
-	// it follows the other overdue cases.
-	ownDelay := func(item WorkItem) int {
-		if !item.Origin.IsZero() {
-			return -1
-		}
-		return item.Days
-	}
-	slices.SortStableFunc(items, func(a, b WorkItem) int { return cmp.Compare(ownDelay(b), ownDelay(a)) })
-
-	for _, owed := range m.FinishToday {
-		items = append(items, WorkItem{Owed: owed, Urgency: DueToday})
-	}
-	for _, owed := range m.FinishNext {
-		items = append(items, WorkItem{Owed: owed, Urgency: DueTomorrow})
-	}
-	return items
-}
-
-// Origin says where an overdue case became late. It is zero if the case was then in progress with its holder, if it is
-// doubted, or if no list has it.
-func (m DailyReport) Origin(owed externallist.Owed) i18n.Text {
+// OriginOfDelay says where an overdue external case became late. It is zero if the case was then in progress with its
+// holder, if it is doubted, or if no list has it.
+func OriginOfDelay(m *externallist.DailyReport, owed externallist.Owed) i18n.Text {
 	inherited, ok := m.Inherited(owed)
 	if !ok {
 		return i18n.Text{}
@@ -126,9 +46,9 @@ func (m DailyReport) Origin(owed externallist.Owed) i18n.Text {
 	return i18n.T("%s, still at %s just before the due date", received, place)
 }
 
-// DoubtTexts returns one paragraph for each doubt, naming at most limit cases in each. A last
+// DoubtTexts returns one paragraph for each doubt about the lists, naming at most limit cases in each. A last
 // paragraph gives the consequences. The result is empty if the list is trusted.
-func (m DailyReport) DoubtTexts(lang i18n.Lang, limit int) []string {
+func DoubtTexts(m *externallist.DailyReport, lang i18n.Lang, limit int) []string {
 	texts := mapSlice(m.Doubts, func(d externallist.Doubt) string {
 		return d.Message.In(lang) + textIf(len(d.Codes) > 0, " ("+JoinCodes(d.Codes, limit, lang)+")")
 	})
@@ -141,76 +61,6 @@ func (m DailyReport) DoubtTexts(lang i18n.Lang, limit int) []string {
 	return nil
 }
 
-// PlaceName returns the place that the lists belong to, or "" if none names it. "UBND XÃ ĐỒNG
-// GIÓ" becomes "Xã Đồng Gió".
-func (m DailyReport) PlaceName() string {
-	place := m.Place
-	//i18n:keep vocabulary
-	for _, prefix := range []string{"UBND ", "ỦY BAN NHÂN DÂN ", "UỶ BAN NHÂN DÂN "} {
-		runes := []rune(place)
-		n := utf8.RuneCountInString(prefix)
-		if len(runes) > n && strings.EqualFold(string(runes[:n]), prefix) {
-			place = string(runes[n:])
-		}
-	}
-
-	if place != strings.ToUpper(place) {
-		return Capitalise(place)
-	}
-	return joinMapped(strings.Fields(strings.ToLower(place)), " ", Capitalise)
-}
-
-// When describes how late the case is or when it is due: "quá hạn 8 ngày", "quá hạn 2 giờ", "hôm nay",
-// "ngày mai", "thứ hai".
-func (r WorkItem) When(m DailyReport) i18n.Text {
-	switch {
-	case r.Urgency == DueToday:
-		return i18n.T("today")
-	case r.Urgency == DueTomorrow:
-		return m.NextWorkingDayName()
-	case r.Days > 0:
-		return i18n.T("duration::%s overdue", i18n.T("%d {day|days}", r.Days))
-	}
-	if hours := int(m.Calendar.Between(r.Due.Deadline(m.Calendar), m.AsOf) / time.Hour); hours > 0 {
-		return i18n.T("duration::%s overdue", i18n.T("%d {hour|hours}", hours))
-	}
-	return i18n.T("overdue")
-}
-
-// Deadline returns when a case that is not yet overdue is due, if When does not say it all: "trước
-// 15:00", "trước 07:30 ngày mai", "hạn thứ bảy". Otherwise it is zero.
-func (r WorkItem) Deadline(m DailyReport) i18n.Text {
-	listed := m.Today() // the day that When names
-	if r.Urgency == DueTomorrow {
-		listed = m.NextWorkingDay()
-	}
-
-	hour := fmt.Sprintf("%02d:%02d", r.Due.Clock/60, r.Due.Clock%60)
-	day := NearDay(m.Today(), r.Due.Date)
-	// A case that is due on a day off must be finished before that day. "Tomorrow" would suggest that a working day is
-	// left, so the day is named. The condition also holds for today and earlier dates, for which day is not used.
-	if r.Due.Date < m.NextWorkingDay() {
-		day = i18n.Weekday(r.Due.Date.Weekday())
-	}
-
-	// An overdue case has no deadline left to meet, and When says how late it is. A Clock of 0 means that the list
-	// gives no time of day. The due date is later than the listed day if it is a day off, or if the case is due by the
-	// time the office opens, because the work must then be done on an earlier working day.
-	switch {
-	case r.Urgency == Overdue, r.Due.Date == listed && r.Due.Clock == 0:
-		return i18n.Text{}
-	case r.Due.Date == listed:
-		return i18n.T("by %s", hour)
-	case r.Due.Clock == 0:
-		return i18n.T("due %s", day)
-	default:
-		return i18n.T("by %s %s", hour, day)
-	}
-}
-
-// NextWorkingDayName names the next working day: "ngày mai", or "thứ hai" on a Friday.
-func (m DailyReport) NextWorkingDayName() i18n.Text { return NearDay(m.Today(), m.NextWorkingDay()) }
-
 // NearDay names a day after today. After a week of holidays a weekday would be ambiguous.
 func NearDay(today, d calendar.Date) i18n.Text {
 	if d == today+1 {
@@ -220,90 +70,6 @@ func NearDay(today, d calendar.Date) i18n.Text {
 		return i18n.T("%s %s", i18n.Weekday(d.Weekday()), ShortDate(d))
 	}
 	return i18n.Weekday(d.Weekday())
-}
-
-// DailyReportChanges holds the differences from the previous list, the most important first.
-type DailyReportChanges struct {
-	New   int
-	Ended int // still listed, with a final status
-	Gone  int // no longer listed: finished, or the list was filtered differently
-	Signs []externallist.Sign
-	// Returned holds moves back to a unit that had the external case before. Moved holds all other moves: urgent external
-	// cases first, then those that passed through many units.
-	Returned, Moved []externallist.Move
-	// Stalled holds external cases that have not changed for days, the longest first.
-	Stalled []externallist.Stalled
-	// Dossiers that the digest already shows are only counted: returned ones that are in
-	// Signs, and stalled ones that are in Signs or in a worklist.
-	ReturnedAbove, StalledAbove int
-}
-
-// Changes compares today's list with the earlier ones.
-func (m DailyReport) Changes() DailyReportChanges {
-	changes := DailyReportChanges{New: len(m.New), Signs: m.Signs}
-	for _, code := range m.Closed {
-		if m.Latest(code) == nil { // it is no longer listed, which does not prove that it has ended
-			changes.Gone++
-		} else {
-			changes.Ended++
-		}
-	}
-
-	flagged := map[string]bool{}
-	for _, sign := range m.Signs {
-		flagged[sign.Code] = true
-	}
-	returned := map[string]bool{}
-	for _, move := range m.Returned {
-		returned[move.Code] = true
-	}
-	urgent := m.urgentCodes()
-
-	for _, move := range m.Moved {
-		switch {
-		case !returned[move.Code]:
-			changes.Moved = append(changes.Moved, move)
-		case flagged[move.Code]: // the digest already shows it among the signs
-			changes.ReturnedAbove++
-		default:
-			changes.Returned = append(changes.Returned, move)
-		}
-	}
-	m.sortMoves(changes.Moved, urgent)
-
-	for _, stalled := range m.Stalled {
-		// A case that the digest already shows, in a worklist or among the signs, is counted instead of repeated.
-		if urgent[stalled.Code] || flagged[stalled.Code] {
-			changes.StalledAbove++
-		} else {
-			changes.Stalled = append(changes.Stalled, stalled)
-		}
-	}
-	slices.SortStableFunc(changes.Stalled, func(a, b externallist.Stalled) int { return cmp.Compare(b.Days, a.Days) })
-
-	return changes
-}
-
-// urgentCodes returns the codes of the external cases that are in a worklist.
-func (m DailyReport) urgentCodes() map[string]bool {
-	urgent := map[string]bool{}
-	for _, owed := range slices.Concat(m.Overdue, m.FinishToday, m.FinishNext) {
-		urgent[owed.Code] = true
-	}
-	return urgent
-}
-
-// sortMoves puts the moves of urgent external cases first, and then those of cases that passed through many units.
-func (m DailyReport) sortMoves(moves []externallist.Move, urgent map[string]bool) {
-	weight := map[string]int{}
-	for _, move := range moves {
-		weight[move.Code] = countUnits(m.Snapshots(move.Code))
-		if urgent[move.Code] {
-			weight[move.Code] += len(m.Days) // urgency outweighs any number of units
-		}
-	}
-
-	slices.SortStableFunc(moves, func(a, b externallist.Move) int { return cmp.Compare(weight[b.Code], weight[a.Code]) })
 }
 
 // Evidence describes a finding about an external case, with the dates of the last five lists that
@@ -320,15 +86,6 @@ func Evidence(s externallist.Sign) i18n.Text {
 	return i18n.T("%s, %s in the lists of %s", s.Message, handovers, i18n.Join(dates, ", "))
 }
 
-// countUnits counts the distinct units that held a dossier.
-func countUnits(seen []externallist.Snapshot) int {
-	names := map[string]bool{}
-	for _, s := range seen {
-		names[s.Unit] = true
-	}
-	return len(names)
-}
-
 // JoinCodes joins the first limit codes with commas and counts the rest, as in "A-1, A-2 and 3 more". With
 // a limit of 0 it only counts them.
 func JoinCodes(codes []string, limit int, lang i18n.Lang) string {
@@ -340,49 +97,4 @@ func JoinCodes(codes []string, limit int, lang i18n.Lang) string {
 		return i18n.T("%d {case|cases}", more).In(lang)
 	}
 	return strings.Join(codes[:limit], ", ") + i18n.T(" and %d more", more).In(lang)
-}
-
-// Headline summarises the report in two or three phrases: "5 hồ sơ trễ", "1 phải xong hôm nay", "2 hạn ngày mai". The
-// first covers late cases, and the others those due today or on the next working day.
-func (m DailyReport) Headline() []i18n.Text {
-	late := i18n.T("Nothing is overdue")
-	if n := len(m.Overdue); n > 0 {
-		late = i18n.T("%s overdue", i18n.T("%d {case|cases}", n))
-	} else if len(m.Doubts) > 0 { // the list may be wrong, so the headline must not give an all-clear
-		late = i18n.T("Nothing is known to be overdue")
-	}
-
-	parts := []i18n.Text{late}
-	if len(m.FinishToday) > 0 {
-		parts = append(parts, m.CountToday())
-	}
-	if n := len(m.FinishNext); n > 0 {
-		parts = append(parts, i18n.T("%d due %s", n, m.NextWorkingDayName()))
-	}
-	if len(parts) == 1 { // say so, or the reader could not tell a free day from a report that omits it
-		parts = append(parts, i18n.T("nothing is due today"))
-	}
-	return parts
-}
-
-// CountToday says how many cases must be finished today. In English it reads "3 due today" if all of
-// them are due today, and "3 to finish today" if some are due later but must be finished today.
-func (m DailyReport) CountToday() i18n.Text {
-	if len(m.FinishToday) > len(m.DueToday) {
-		return i18n.T("%d to finish today", len(m.FinishToday))
-	}
-	return i18n.T("%d due today", len(m.FinishToday))
-}
-
-// Name returns the officer, or the unit if the list names no officer.
-func (w Worklist) Name() i18n.Text {
-	switch {
-	case w.IsDoubted:
-		return i18n.T("Unconfirmed, check first")
-	case w.Officer != "":
-		return i18n.Verbatim(w.Officer)
-	case w.Unit != "":
-		return i18n.Verbatim(w.Unit)
-	}
-	return i18n.T("No unit on the list")
 }

@@ -3,7 +3,6 @@ package view
 import (
 	"cmp"
 	"slices"
-	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
@@ -158,14 +157,4 @@ func titleOf(titles map[string]string, name string) string { return cmp.Or(title
 // joinTitles lists the titles of names.
 func joinTitles(titles map[string]string, names []string) string {
 	return joinMapped(names, ", ", func(name string) string { return titleOf(titles, name) })
-}
-
-// RecomputedDue is a due date of a case that a change of the calendar moved.
-type RecomputedDue struct {
-	Case    string     `json:"case"`    // the id of the case
-	Number  string     `json:"number"`  // its public case number
-	Clock   string     `json:"clock"`   // the name of the clock, or "visit" for the limit of the step
-	From    *time.Time `json:"from"`    // the due date before the file took effect; null if none could be counted
-	To      *time.Time `json:"to"`      // the due date now; null if none can be counted
-	Message string     `json:"message"` // the limit and both dates, in the reader's language
 }

@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/motcua/motcua/engine/procedure"
-	"github.com/motcua/motcua/engine/view/form"
 )
 
 // Form lists the inputs of a command, in the order in which to ask for them. Each answer goes into the command's Input,
@@ -92,9 +91,9 @@ func (f Form) Field(name string) *FormField {
 // IsDocument reports whether the field takes the ids of uploaded files.
 func (f FormField) IsDocument() bool { return len(f.Accept) > 0 }
 
-// MarshalJSON writes the form as a [form.Schema].
+// MarshalJSON writes the form as a [FormSchema].
 func (f Form) MarshalJSON() ([]byte, error) {
-	schema := form.Schema{Type: "object", Required: []string{}}
+	schema := FormSchema{Type: "object", Required: []string{}}
 	for i := range f {
 		schema.Properties = append(schema.Properties, f[i].property())
 		if f[i].Required {
@@ -105,8 +104,8 @@ func (f Form) MarshalJSON() ([]byte, error) {
 }
 
 // property returns the schema of the field.
-func (f *FormField) property() form.Property {
-	property := form.Property{Key: f.Name, Title: f.Title, Description: f.Help, Type: f.Type, Format: f.Format}
+func (f *FormField) property() FormProperty {
+	property := FormProperty{Key: f.Name, Title: f.Title, Description: f.Help, Type: f.Type, Format: f.Format}
 
 	isNumber := f.Type == TypeInteger || f.Type == TypeNumber
 	switch {
@@ -119,7 +118,7 @@ func (f *FormField) property() form.Property {
 
 	value := &property // what the choices and the limits of a text apply to
 	if f.Type == TypeArray {
-		value = &form.Property{Type: TypeString}
+		value = &FormProperty{Type: TypeString}
 		property.Items = value
 		property.MaxItems = f.MaxItems
 		property.UniqueItems = len(f.Choices) > 0
@@ -128,14 +127,14 @@ func (f *FormField) property() form.Property {
 		property.MinItems = 1
 	}
 	if f.IsDocument() {
-		property.Upload = &form.Upload{Types: f.Accept, MaxBytes: f.MaxBytes}
+		property.Upload = &FormUpload{Types: f.Accept, MaxBytes: f.MaxBytes}
 	}
 
 	value.MinLength = f.MinLength
 	value.MaxLength = f.MaxLength
 	value.Pattern = f.Pattern
 	for _, choice := range f.Choices {
-		value.OneOf = append(value.OneOf, form.Choice{Const: typedValue(value.Type, choice.Value), Title: choice.Title})
+		value.OneOf = append(value.OneOf, FormChoice{Const: typedValue(value.Type, choice.Value), Title: choice.Title})
 	}
 	return property
 }
@@ -151,9 +150,9 @@ func typedValue(fieldType, text string) any {
 	return text
 }
 
-// UnmarshalJSON reads a [form.Schema].
+// UnmarshalJSON reads a [FormSchema].
 func (f *Form) UnmarshalJSON(data []byte) error {
-	var schema form.Schema
+	var schema FormSchema
 	if err := json.Unmarshal(data, &schema); err != nil {
 		return err
 	}
@@ -166,7 +165,7 @@ func (f *Form) UnmarshalJSON(data []byte) error {
 }
 
 // fieldOf is the inverse of [FormField.property].
-func fieldOf(property *form.Property, isRequired bool) FormField {
+func fieldOf(property *FormProperty, isRequired bool) FormField {
 	value := property
 	if property.Items != nil {
 		value = property.Items

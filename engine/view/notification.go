@@ -121,4 +121,4 @@ func (c *CaseDetail) DeliveryText() (text i18n.Text) {
 }
 
 // OneLine makes a text safe for the subject of a message.
-func OneLine(s string) string { return strings.Join(strings.Fields(Sanitise(s)), " ") }
+func OneLine(s string) string { return strings.Join(strings.Fields(i18n.Sanitise(s)), " ") }

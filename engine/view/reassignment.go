@@ -20,7 +20,7 @@ type RefusedCase struct {
 
 // Headline says in one sentence what moves or has moved.
 func (r *Reassignment) Headline(lang i18n.Lang) string {
-	p := Printer{Lang: lang}
+	p := i18n.Printer{Lang: lang}
 	from := r.From.Name
 	to := r.To.Name
 	moved := p.Cases(len(r.Moved))

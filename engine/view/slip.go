@@ -75,7 +75,7 @@ type Slip struct {
 // Rows returns a label and a value for the main fields of the slip that are filled in, and for each of its Values.
 // The handovers get no row, and of the desk only its e-mail address does.
 func (s Slip) Rows(lang i18n.Lang) (rows [][]string) {
-	p := Printer{Lang: lang}
+	p := i18n.Printer{Lang: lang}
 	row := func(msg i18n.Msg, text string) {
 		if text != "" {
 			rows = append(rows, []string{p.Say(msg) + ":", text})

@@ -11,7 +11,6 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/view"
-	"github.com/motcua/motcua/engine/view/swimlane"
 )
 
 func newSmallCity(t *testing.T, config city.Config) *city.City {
@@ -51,7 +50,7 @@ func TestTheScriptedCaseIsOverdueAndInALoopOnAnyDate(t *testing.T) {
 			if story.Applicant != "Trần Thị Mai" || !story.ResultOverdue || !isInLoop || story.Returns() != 3 || story.Holder.Unit != "do-thi" {
 				t.Errorf("%s In a loop: %t. Held by %s.", story.Headline("en"), isInLoop, story.Holder.Label())
 			}
-			if slices.ContainsFunc(story.Timeline.Segments, func(s swimlane.Segment) bool { return s.Kind == swimlane.SegmentWaiting }) {
+			if slices.ContainsFunc(story.Timeline.Segments, func(s view.TimelineSegment) bool { return s.Kind == view.SegmentWaiting }) {
 				t.Error("the picture has a wait, although the fire police answered before the site visit ended")
 			}
 		})

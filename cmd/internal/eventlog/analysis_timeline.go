@@ -9,7 +9,7 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/view/swimlane"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // timedEvent is an event with its parsed instant, activity and transition.
@@ -223,8 +223,8 @@ func isOutside(cal *calendar.Calendar, m *timedEvent) bool {
 // Thread returns the path of the case through the units of a perspective, for drawing. Events without a time are left
 // out, and the case ends with its last event that has one. If a visit begins with an event that has no time, neither
 // that visit nor any later one is drawn.
-func (c *CaseDetail) Thread(perspective string, cal *calendar.Calendar, lang i18n.Lang) swimlane.Timeline {
-	var path swimlane.Timeline
+func (c *CaseDetail) Thread(perspective string, cal *calendar.Calendar, lang i18n.Lang) view.Timeline {
+	var path view.Timeline
 	var end time.Time
 	lanes := map[string]int{} // by unit
 	visits := c.Visits[perspective]
@@ -244,9 +244,10 @@ func (c *CaseDetail) Thread(perspective string, cal *calendar.Calendar, lang i18
 			if !known {
 				lane = len(path.Lanes)
 				lanes[visit.Unit] = lane
-				path.Lanes = append(path.Lanes, swimlane.Lane{Title: visit.Unit})
+				path.Lanes = append(path.Lanes, view.TimelineLane{Title: visit.Unit})
 			}
-			path.Segments = append(path.Segments, swimlane.Segment{Lane: lane, From: at, Returned: visit.Distance > 0})
+			segment := view.TimelineSegment{Lane: lane, From: at, Returned: visit.Distance > 0}
+			path.Segments = append(path.Segments, segment)
 		}
 	}
 

@@ -107,7 +107,7 @@ func (w *world) takeSeals(step) {
 		taken, err := seal.Parse(sent.Signed)
 		w.check(err)
 		kept, err := w.witness.Keep(seal.Kept{Seal: taken, Received: w.now}, &seal.Consistency{Log: sent.Proof, Register: sent.RegisterProof})
-		if w.check(err); kept.Status == view.SealContradicts && taken.Epoch == last.Epoch {
+		if w.check(err); kept.Status == seal.StatusContradicts && taken.Epoch == last.Epoch {
 			w.fail("the seal of %s contradicts the last one: %s", district, kept.Message.EN)
 		}
 	}

@@ -93,7 +93,7 @@ var onlyImports = map[string][]string{
 	"adapters/render":    slices.Concat(viewAndPure, responseUsers["adapters/render"]),
 }
 
-var viewAndPure = slices.Concat([]string{"engine/view", "engine/view/form", "engine/view/swimlane"}, pure)
+var viewAndPure = slices.Concat([]string{"engine/view"}, pure)
 
 // frontEnds parse a request, call a client and render the response. They are the only adapters that may
 // import package engine or, apart from responseUsers, a feature.
@@ -227,7 +227,7 @@ var pure = []string{
 	"engine/casefile", "engine/internal/history", "engine/internal/account",
 	"engine/internal/register", "engine/finding", "engine/internal/replay", "engine/externallist",
 	"engine/internal/merkle", "engine/seal",
-	"engine/view/daily_report.go", "engine/view/time.go", "engine/view/workday.go",
+	"engine/view/daily_report.go", "engine/view/time.go", "engine/view/workday.go", "engine/external/daily_report_result.go",
 	"adapters/render/daily_report.go", "adapters/render/timeline_axis.go", "adapters/render/timeline_canvas.go", "adapters/render/timeline_draw.go", "adapters/render/message.go",
 	"cmd/internal/eventlog/checker.go", "cmd/internal/eventlog/checker_judge.go", "cmd/internal/eventlog/checker_report.go",
 }

@@ -214,17 +214,10 @@ func hoursAndMinutes(l calendar.Limit) i18n.Text {
 	return i18n.T("%d h %d min of working time", l.N/60, l.N%60)
 }
 
-// RecomputedDue describes a due of a case that a change of the calendar moved. The visit has no title.
-func (d *District) RecomputedDue(id, number, clock string, title i18n.Text, from, to time.Time) view.RecomputedDue {
+// DueChangeText names a time limit with its former and its new due date. The visit has no title.
+func (d *District) DueChangeText(title i18n.Text, from, to time.Time) string {
 	limit := cmp.Or(title.In(d.Lang), d.say("Limit of the step"))
-	return view.RecomputedDue{
-		Case:    id,
-		Number:  number,
-		Clock:   clock,
-		From:    timeOrNull(from),
-		To:      timeOrNull(to),
-		Message: limit + ": " + d.formatDueOrNone(from) + " → " + d.formatDueOrNone(to),
-	}
+	return limit + ": " + d.formatDueOrNone(from) + " → " + d.formatDueOrNone(to)
 }
 
 // formatDueOrNone is like [District.FormatDue], but says that there is no due date if due is zero.

@@ -138,7 +138,7 @@ func (d *ExternalCase) addListedDue(doc *view.Case) {
 	if isOverdue {
 		doc.Overdue = true
 		doc.ResultOverdue = true
-		doc.External.Origin = view.NewDailyReport(report).Origin(report.Overdue[i]).In(d.Lang)
+		doc.External.Origin = view.OriginOfDelay(report, report.Overdue[i]).In(d.Lang)
 	}
 }
 
@@ -321,7 +321,7 @@ func CountSystems(all []ExternalCase, unit string) []view.SystemCount {
 
 		at := indexOrLen(counts, func(count view.SystemCount) bool { return count.System == doc.External.System })
 		if at == len(counts) { // this is the first case of its system, whose doubts are those of the lists as a whole
-			doubts := view.NewDailyReport(external.DailyReport).DoubtTexts(external.Lang, maxDoubtedCodes)
+			doubts := view.DoubtTexts(external.DailyReport, external.Lang, maxDoubtedCodes)
 			counts = append(counts, view.SystemCount{System: doc.External.System, Doubts: doubts})
 		}
 

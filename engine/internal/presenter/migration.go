@@ -107,7 +107,7 @@ func (c *Case) movedDues(e *casefile.Entry) []string {
 
 		old := c.File.Timer(change.Timer)
 		if !change.Due.Equal(change.OldDue) {
-			dues = append(dues, c.RecomputedDue("", "", change.Timer, title, change.OldDue, change.Due).Message)
+			dues = append(dues, c.DueChangeText(title, change.OldDue, change.Due))
 		} else if change.Limit != old.Limit {
 			dues = append(dues, i18n.T("%s: %s → %s", title, old.Limit.Text(), change.Limit.Text()).In(c.Lang))
 		}

@@ -95,7 +95,7 @@ func rawJSON(body string) json.RawMessage {
 // changeDescriber describes register changes as "subject: new value; before: old value". It
 // must be given the changes in order.
 type changeDescriber struct {
-	view.Printer
+	i18n.Printer
 	district *District
 	zone     calendar.Zone
 
@@ -124,7 +124,7 @@ func (d *District) newChangeDescriber(
 ) (*changeDescriber, error) {
 	records := mapSlice(changes, func(change register.Change) register.Record { return change.Record })
 	describer := &changeDescriber{
-		Printer:    view.Printer{Lang: d.Lang},
+		Printer:    i18n.Printer{Lang: d.Lang},
 		district:   d,
 		zone:       d.Calendar().Zone(),
 		units:      elsewhere,

@@ -14,11 +14,10 @@ import (
 	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
-	"github.com/motcua/motcua/engine/view/swimlane"
 )
 
 // timeline draws the account of the case.
-func (c *Case) timeline(summary *view.Case) swimlane.Timeline {
+func (c *Case) timeline(summary *view.Case) view.Timeline {
 	b := timelineBuilder{c: c, shown: c.Account(), sharedUnits: sharedUnits(c.Account())}
 	b.addCourse(summary)
 	b.addExcess()
@@ -28,7 +27,7 @@ func (c *Case) timeline(summary *view.Case) swimlane.Timeline {
 
 // TimelineWithoutStaff draws only which units have had the case. It shows no officer, leave or vacancy, and no charges,
 // from which those could be inferred.
-func (c *Case) TimelineWithoutStaff(summary *view.Case) swimlane.Timeline {
+func (c *Case) TimelineWithoutStaff(summary *view.Case) view.Timeline {
 	b := timelineBuilder{c: c, shown: c.Account(), hidesStaff: true}
 	b.addCourse(summary)
 	b.Heading = c.say("Where the case has been")
@@ -37,7 +36,7 @@ func (c *Case) TimelineWithoutStaff(summary *view.Case) swimlane.Timeline {
 
 // timelineBuilder accumulates the picture of an account.
 type timelineBuilder struct {
-	swimlane.Timeline
+	view.Timeline
 	c     *Case
 	shown *account.Account
 	keys  []laneKey // in the order of Lanes
@@ -99,7 +98,7 @@ func (b *timelineBuilder) laneOf(key laneKey, at time.Time) int {
 	}
 
 	title := cmp.Or(key.title, b.c.party(key.party, at).Title)
-	lane := swimlane.Lane{Title: title, Short: shortUnitTitle(title), IsAsked: key.isAsked}
+	lane := view.TimelineLane{Title: title, Short: shortUnitTitle(title), IsAsked: key.isAsked}
 	if key.party.Officer != "" {
 		lane.Short = b.c.OfficerAt(key.party.Officer, at)
 	}
@@ -155,7 +154,7 @@ func (b *timelineBuilder) addPath() {
 
 		segment := b.newSegment(span, key)
 		// A span without a party, such as a wait for the applicant, is drawn in the holder's lane but is not its time.
-		if segment.Kind == swimlane.SegmentHeld {
+		if segment.Kind == view.SegmentHeld {
 			b.Lanes[segment.Lane].Used += span.Time
 		}
 
@@ -195,8 +194,8 @@ func (b *timelineBuilder) keyOfSpan(span *account.Span) laneKey {
 }
 
 // newSegment describes a span in a lane.
-func (b *timelineBuilder) newSegment(span *account.Span, key laneKey) swimlane.Segment {
-	segment := swimlane.Segment{
+func (b *timelineBuilder) newSegment(span *account.Span, key laneKey) view.TimelineSegment {
+	segment := view.TimelineSegment{
 		Lane:  b.laneOf(key, span.To),
 		From:  span.From,
 		To:    span.To,
@@ -227,16 +226,16 @@ func (b *timelineBuilder) newSegment(span *account.Span, key laneKey) swimlane.S
 	return segment
 }
 
-func segmentKind(span *account.Span) swimlane.SegmentKind {
+func segmentKind(span *account.Span) view.SegmentKind {
 	if span.Party != (account.Party{}) {
-		return swimlane.SegmentHeld
+		return view.SegmentHeld
 	}
 
 	switch procedure.WaitsFor(span.Wait) {
 	case casefile.WaitSuspended, procedure.WaitsForApplicant, procedure.WaitsForDate:
-		return swimlane.SegmentPaused
+		return view.SegmentPaused
 	}
-	return swimlane.SegmentWaiting
+	return view.SegmentWaiting
 }
 
 // rowOf returns the row of a span, or nil if it is in none.
@@ -264,7 +263,7 @@ func (b *timelineBuilder) isReturn(before, span *account.Span, lane int) bool {
 }
 
 // appendSegment appends a segment. If mayContinue is set and the segment continues the last one, it prolongs that.
-func appendSegment(all []swimlane.Segment, segment swimlane.Segment, mayContinue bool) []swimlane.Segment {
+func appendSegment(all []view.TimelineSegment, segment view.TimelineSegment, mayContinue bool) []view.TimelineSegment {
 	if len(all) == 0 || !mayContinue {
 		return append(all, segment)
 	}
@@ -281,7 +280,7 @@ func appendSegment(all []swimlane.Segment, segment swimlane.Segment, mayContinue
 
 // addRequest draws the spans of a request in the lanes of the offices that had it, or else one bar for all its time.
 func (b *timelineBuilder) addRequest(request *account.Request) {
-	var segments []swimlane.Segment
+	var segments []view.TimelineSegment
 	// showsStepsOf is false if the request cannot be read, or is confidential while this case is not. The spans of a
 	// request also show its excess, and put a vacancy in the lane of the unit above. The picture without staff must
 	// reveal neither.
@@ -295,7 +294,7 @@ func (b *timelineBuilder) addRequest(request *account.Request) {
 		// history. A request that was made after the settlement gets a bar of no length.
 		end := calendar.Sooner(calendar.Sooner(request.To, b.c.History.Settled), b.c.History.Until)
 		end = calendar.Later(request.From, end)
-		segments = append(segments, swimlane.Segment{Lane: lane, From: request.From, To: end})
+		segments = append(segments, view.TimelineSegment{Lane: lane, From: request.From, To: end})
 		b.Lanes[lane].Used += b.c.History.Calendar.Between(request.From, end)
 	}
 
@@ -306,11 +305,11 @@ func (b *timelineBuilder) addRequest(request *account.Request) {
 		segment.Entry = entry
 		b.Requests = append(b.Requests, segment)
 	}
-	slices.SortStableFunc(b.Requests, func(x, y swimlane.Segment) int { return x.From.Compare(y.From) })
+	slices.SortStableFunc(b.Requests, func(x, y view.TimelineSegment) int { return x.From.Compare(y.From) })
 }
 
 // requestSegments returns the periods in which a request was somebody's time, or waited for requests of its own.
-func (b *timelineBuilder) requestSegments(request *account.Request) (segments []swimlane.Segment) {
+func (b *timelineBuilder) requestSegments(request *account.Request) (segments []view.TimelineSegment) {
 	for i := range request.Account.Spans {
 		span := &request.Account.Spans[i]
 		if span.Reason == account.Waiting { // such as a wait for the applicant, which is not the office's time
@@ -326,7 +325,7 @@ func (b *timelineBuilder) requestSegments(request *account.Request) (segments []
 
 		lane := b.laneOf(laneKey{party: party, isAsked: true}, span.To)
 		b.Lanes[lane].Used += span.Time
-		segment := swimlane.Segment{Lane: lane, From: span.From, To: span.To}
+		segment := view.TimelineSegment{Lane: lane, From: span.From, To: span.To}
 		// A span that ended before its step went over its time is not marked. OverAt is zero if the step never did.
 		if overAt := rowOf(request.Account, span).OverAt; overAt.Before(span.To) {
 			segment.OverAt = overAt
@@ -388,14 +387,14 @@ func (b *timelineBuilder) addLoops() {
 		return
 	}
 
-	var loops []swimlane.Loop
+	var loops []view.TimelineLoop
 	for _, f := range b.c.Found() {
 		if finding.IsLoop(f.Indicator) {
-			loop := swimlane.Loop{First: b.segmentOf(f.Cites[0]), Last: b.segmentOf(f.Seq), Returns: f.Count}
+			loop := view.TimelineLoop{First: b.segmentOf(f.Cites[0]), Last: b.segmentOf(f.Seq), Returns: f.Count}
 			loops = append(loops, loop)
 		}
 	}
-	slices.SortStableFunc(loops, func(x, y swimlane.Loop) int { return cmp.Compare(x.First, y.First) })
+	slices.SortStableFunc(loops, func(x, y view.TimelineLoop) int { return cmp.Compare(x.First, y.First) })
 
 	for _, loop := range loops {
 		if last := len(b.Loops) - 1; last >= 0 && loop.First <= b.Loops[last].Last {
@@ -522,9 +521,9 @@ func joinRequests(shares []view.Share) (joined []view.Share) {
 
 // timeline returns the picture of an external case. Daily lists show who had it on each day, but neither the limits of
 // its steps nor what happened between two lists, so no unit is blamed. due is zero if the case has no known due date.
-func (d *ExternalCase) timeline(due, now time.Time) swimlane.Timeline {
+func (d *ExternalCase) timeline(due, now time.Time) view.Timeline {
 	cal := d.Calendar()
-	picture := swimlane.Timeline{IsInDays: true}
+	picture := view.Timeline{IsInDays: true}
 	picture.Heading = d.say("Who had the case, according to the daily lists")
 	picture.Due = due
 	if d.Last().Condition.IsOpen() {
@@ -537,9 +536,9 @@ func (d *ExternalCase) timeline(due, now time.Time) swimlane.Timeline {
 			continue
 		}
 
-		lane := indexOrLen(picture.Lanes, func(l swimlane.Lane) bool { return l.Title == seen.Unit })
+		lane := indexOrLen(picture.Lanes, func(l view.TimelineLane) bool { return l.Title == seen.Unit })
 		if lane == len(picture.Lanes) {
-			picture.Lanes = append(picture.Lanes, swimlane.Lane{Title: seen.Unit, Short: shortUnitTitle(seen.Unit)})
+			picture.Lanes = append(picture.Lanes, view.TimelineLane{Title: seen.Unit, Short: shortUnitTitle(seen.Unit)})
 		}
 
 		// A list stands for its whole day, but today's segment stops at now. That of a list which is dated after now
@@ -550,10 +549,10 @@ func (d *ExternalCase) timeline(due, now time.Time) swimlane.Timeline {
 			picture.Segments[last].To = from // no working time lies between the two lists, as over a weekend
 		}
 
-		segment := swimlane.Segment{Lane: lane, From: from, To: to, Kind: swimlane.SegmentListed, Title: seen.Status}
+		segment := view.TimelineSegment{Lane: lane, From: from, To: to, Kind: view.SegmentListed, Title: seen.Status}
 		// The time of a wait or a suspension is not the unit's, so it is drawn but not counted as used.
 		if seen.Condition.IsWaiting() || seen.Condition == externallist.Suspended {
-			segment.Kind = swimlane.SegmentPaused
+			segment.Kind = view.SegmentPaused
 		} else {
 			picture.Lanes[lane].Used += cal.Between(from, to)
 		}

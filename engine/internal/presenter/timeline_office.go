@@ -3,14 +3,14 @@ package presenter
 import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/internal/account"
-	"github.com/motcua/motcua/engine/view/swimlane"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // addStayAtOffice adds to the path a span in which another office had the request for its steps. It draws those steps
 // in the lanes of that office's units, or else one bar in a lane for the whole office. before is the previous span of
 // the path, or nil.
 func (b *timelineBuilder) addStayAtOffice(before, stay *account.Span) {
-	var segments []swimlane.Segment
+	var segments []view.TimelineSegment
 	for _, request := range b.shown.StepsRequestsIn(stay) {
 		// The steps show their excess, which the picture without staff must not reveal.
 		if b.c.showsStepsOf(request) && !b.hidesStaff {
@@ -19,7 +19,8 @@ func (b *timelineBuilder) addStayAtOffice(before, stay *account.Span) {
 	}
 	if len(segments) == 0 {
 		lane := b.laneOf(laneKey{title: b.c.officeOfSpan(stay), isAsked: true}, stay.To)
-		segments = append(segments, swimlane.Segment{Lane: lane, From: stay.From, To: stay.To, Title: b.c.stepTitle(stay)})
+		segment := view.TimelineSegment{Lane: lane, From: stay.From, To: stay.To, Title: b.c.stepTitle(stay)}
+		segments = append(segments, segment)
 	}
 
 	segments[0].Returned = before != nil && b.isReturn(before, stay, segments[0].Lane)
@@ -34,7 +35,7 @@ func (b *timelineBuilder) addStayAtOffice(before, stay *account.Span) {
 
 // officeSteps returns the parts of a request's steps that lie within a span of its case. The request must have an
 // Account.
-func (b *timelineBuilder) officeSteps(request *account.Request, stay *account.Span) (segments []swimlane.Segment) {
+func (b *timelineBuilder) officeSteps(request *account.Request, stay *account.Span) (segments []view.TimelineSegment) {
 	for i := range request.Account.Spans {
 		step := &request.Account.Spans[i]
 		from := calendar.Later(step.From, stay.From)
@@ -47,7 +48,7 @@ func (b *timelineBuilder) officeSteps(request *account.Request, stay *account.Sp
 		// The lane is that of the unit that had the step. The party would also show the office's vacancies and rulings.
 		unit := account.Party{Kind: account.UnitParty, District: request.District, Unit: step.Holder.Unit}
 		lane := b.laneOf(laneKey{party: unit, isAsked: true}, to)
-		segment := swimlane.Segment{Lane: lane, From: from, To: to, Title: b.c.stepTitle(step)}
+		segment := view.TimelineSegment{Lane: lane, From: from, To: to, Title: b.c.stepTitle(step)}
 
 		// A suspension has no row. OverAt is zero if the step never went over its time.
 		if row := rowOf(request.Account, step); row != nil && row.OverAt.Before(to) {

@@ -1,8 +1,4 @@
-// Package form has the JSON in which a form is sent: a flat JSON Schema 2020-12 of a command's input. It declares the
-// few keywords that forms use, and keeps the properties in the order in which they are asked.
-//
-// A Go program does not need it, because view.Form writes and reads this JSON by itself.
-package form
+package view
 
 import (
 	"bytes"
@@ -11,13 +7,16 @@ import (
 	"slices"
 )
 
-// Schema is a form, as a flat JSON Schema 2020-12 of a command's input. It names no dialect, because that breaks the
-// default validator of common renderers.
-type Schema struct {
+// The types of this file are the JSON in which a form is sent. They declare the few keywords that forms use. A Go
+// program does not need them, because a Form writes and reads this JSON by itself.
+
+// FormSchema is a form, as a flat JSON Schema 2020-12 of a command's input. It names no dialect, because that breaks
+// the default validator of common renderers.
+type FormSchema struct {
 	// Type is always "object".
 	Type string `json:"type"`
 	// Properties has a field for each key of the input, in the order in which to ask.
-	Properties Properties `json:"properties"`
+	Properties FormProperties `json:"properties"`
 	// Required lists the keys that must be given. An answer can make others required, so ask for the form again with
 	// the answers so far.
 	Required []string `json:"required"`
@@ -25,8 +24,8 @@ type Schema struct {
 	AdditionalProperties bool `json:"additionalProperties"`
 }
 
-// Property is one field of a form. A keyword that does not apply is omitted.
-type Property struct {
+// FormProperty is one field of a form. A keyword that does not apply is omitted.
+type FormProperty struct {
 	// Key is the name of the property in its schema.
 	Key string `json:"-"`
 	// Title is the label, in the reader's language.
@@ -38,7 +37,7 @@ type Property struct {
 	// Format is "date" or "date-time".
 	Format string `json:"format,omitempty"`
 	// OneOf lists the only values that are accepted.
-	OneOf []Choice `json:"oneOf,omitempty"`
+	OneOf []FormChoice `json:"oneOf,omitempty"`
 	// Minimum is the least number allowed.
 	Minimum json.Number `json:"minimum,omitempty"`
 	// Maximum is the greatest number allowed.
@@ -50,7 +49,7 @@ type Property struct {
 	// Pattern is a regular expression that is anchored at both ends.
 	Pattern string `json:"pattern,omitempty"`
 	// Items describes each element of an array, which is always a string.
-	Items *Property `json:"items,omitempty"`
+	Items *FormProperty `json:"items,omitempty"`
 	// MinItems is 1 for a required array.
 	MinItems int `json:"minItems,omitempty"`
 	// MaxItems is the greatest number of elements.
@@ -58,30 +57,30 @@ type Property struct {
 	// UniqueItems is set for an array of choices, which a renderer then draws as check boxes.
 	UniqueItems bool `json:"uniqueItems,omitempty"`
 	// Upload marks a document, whose elements are the ids of uploaded files.
-	Upload *Upload `json:"x-upload,omitempty"`
+	Upload *FormUpload `json:"x-upload,omitempty"`
 }
 
-// Choice is one of the values that a field accepts.
-type Choice struct {
+// FormChoice is one of the values that a field accepts.
+type FormChoice struct {
 	// Const is the value to send. It has the type of its field.
 	Const any `json:"const"`
 	// Title is what to show to people.
 	Title string `json:"title"`
 }
 
-// Upload has the limits for each file of a document. They bind applicants, and not officers.
-type Upload struct {
+// FormUpload has the limits for each file of a document. They bind applicants, and not officers.
+type FormUpload struct {
 	// Types are the accepted media types. A file's type is read from its bytes.
 	Types []string `json:"types"`
 	// MaxBytes is the greatest size of a file.
 	MaxBytes int64 `json:"max_bytes"`
 }
 
-// Properties are the fields of a form in their order. In JSON they are the members of an object.
-type Properties []Property
+// FormProperties are the fields of a form in their order. In JSON they are the members of an object.
+type FormProperties []FormProperty
 
 // MarshalJSON implements [json.Marshaler].
-func (list Properties) MarshalJSON() ([]byte, error) {
+func (list FormProperties) MarshalJSON() ([]byte, error) {
 	members := make([][]byte, len(list))
 	for i := range list {
 		key, err := json.Marshal(list[i].Key)
@@ -97,8 +96,8 @@ func (list Properties) MarshalJSON() ([]byte, error) {
 	return slices.Concat([]byte("{"), bytes.Join(members, []byte(",")), []byte("}")), nil
 }
 
-// UnmarshalJSON implements [json.Unmarshaler]. A Choice.Const that is a number becomes a [json.Number].
-func (list *Properties) UnmarshalJSON(data []byte) error {
+// UnmarshalJSON implements [json.Unmarshaler]. A FormChoice.Const that is a number becomes a [json.Number].
+func (list *FormProperties) UnmarshalJSON(data []byte) error {
 	decoder := json.NewDecoder(bytes.NewReader(data))
 	decoder.UseNumber()
 	opening, err := decoder.Token()
@@ -106,7 +105,7 @@ func (list *Properties) UnmarshalJSON(data []byte) error {
 		return err
 	}
 	if opening != json.Delim('{') {
-		return errors.New("form: the properties are not an object")
+		return errors.New("view: the properties of a form are not an object")
 	}
 
 	*list = nil
@@ -116,7 +115,7 @@ func (list *Properties) UnmarshalJSON(data []byte) error {
 			return err
 		}
 
-		property := Property{Key: key.(string)} // the decoder accepts no other key
+		property := FormProperty{Key: key.(string)} // the decoder accepts no other key
 		if err := decoder.Decode(&property); err != nil {
 			return err
 		}

@@ -1,22 +1,20 @@
-// Package swimlane describes the picture of a case, without sizes or positions. A view.CaseDetail has one, and package
-// render draws it as SVG.
-package swimlane
+package view
 
 import "time"
 
 // Timeline is the picture of one case: a lane for each party of its account, with a bar for each of its spans.
-// Its parts refer to lanes and segments by index.
+// Its parts refer to lanes and segments by index. It has no sizes or positions; package render draws it as SVG.
 type Timeline struct {
 	// Heading names the largest shares of the lateness, or says that no time was lost.
 	Heading string
 	// Lanes are in the order in which the case first reached them, followed by the offices that were only consulted.
-	Lanes []Lane
+	Lanes []TimelineLane
 	// Segments are the path of the case, the earliest first. They include steps at other offices, and do not overlap.
-	Segments []Segment
+	Segments []TimelineSegment
 	// Requests are the periods that other offices took to answer, the earliest first. They may overlap.
-	Requests []Segment
+	Requests []TimelineSegment
 	// Loops are the parts of the path in which the case was passed back and forth. They do not overlap.
-	Loops []Loop
+	Loops []TimelineLoop
 	// IsInDays reports that the picture is made of daily lists, which do not tell the hour.
 	IsInDays bool
 	// Due is the applicant's due date, or zero. IsOverdue reports that it was missed.
@@ -33,9 +31,10 @@ type Timeline struct {
 	EntryURL string
 }
 
-// Lane is a party, with the working time that it used. Several officers of one unit have lanes of their own if the case
-// came back to one of them, or the unit has an excess. Otherwise their time and charges are in the lane of their unit.
-type Lane struct {
+// TimelineLane is a party, with the working time that it used. Several officers of one unit have lanes of their own if
+// the case came back to one of them, or the unit has an excess. Otherwise their time and charges are in the lane of
+// their unit.
+type TimelineLane struct {
 	Title string
 	Short string // the name on a phone; Title if empty
 	// Used is the time of the lane's bars, and Excess the sum of the party's charges. A unit whose officers have their
@@ -55,8 +54,8 @@ const (
 	SegmentPaused                     // the case was suspended, or waited for the applicant or a date
 )
 
-// Segment is a period that the case spent in one lane and one step.
-type Segment struct {
+// TimelineSegment is a period that the case spent in one lane and one step.
+type TimelineSegment struct {
 	Lane     int
 	From, To time.Time
 	Kind     SegmentKind
@@ -66,8 +65,8 @@ type Segment struct {
 	Returned bool      // it began when the case was sent back
 }
 
-// Loop lasts from the handover that began the segment First to the one that began the segment Last.
-type Loop struct {
+// TimelineLoop lasts from the handover that began the segment First to the one that began the segment Last.
+type TimelineLoop struct {
 	First, Last int
 	Returns     int
 }

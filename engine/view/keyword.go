@@ -2,51 +2,9 @@ package view
 
 import (
 	"cmp"
-	"fmt"
-	"strings"
-	"unicode"
 
 	"github.com/motcua/motcua/engine/i18n"
 )
-
-// Printer builds the sentences of responses and notifications in one language.
-type Printer struct {
-	strings.Builder
-	Lang i18n.Lang
-}
-
-// String returns the text written so far, passed through [Sanitise].
-func (p *Printer) String() string { return Sanitise(p.Builder.String()) }
-
-// Sanitise makes user input safe to print. It replaces control characters and bidirectional
-// overrides with visible symbols, keeps newlines and tabs, and drops carriage returns.
-func Sanitise(s string) string {
-	return strings.Map(func(c rune) rune {
-		switch {
-		case c == '\n' || c == '\t':
-			return c
-		case c == '\r':
-			return -1
-		case c < ' ':
-			return '\u2400' + c // the Unicode control picture
-		case unicode.IsControl(c) || unicode.Is(unicode.Bidi_Control, c):
-			return unicode.ReplacementChar
-		}
-		return c
-	}, s)
-}
-
-// Say formats a message in the printer's language.
-func (p *Printer) Say(msg i18n.Msg, args ...any) string { return msg.In(p.Lang, args...) }
-
-// Line writes a formatted line.
-func (p *Printer) Line(format string, args ...any) { fmt.Fprintf(p, format+"\n", args...) }
-
-// Cases formats a number of cases.
-func (p *Printer) Cases(n int) string { return p.Say("%d {case|cases}", n) }
-
-// Version names a version of a procedure, as in "version 2".
-func (p *Printer) Version(n int) string { return fmt.Sprint(p.Say("version "), n) }
 
 // keywords holds the display names of outcomes and of the keywords of procedure files.
 var keywords = map[string]i18n.Text{

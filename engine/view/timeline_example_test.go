@@ -1,18 +1,18 @@
-package swimlane_test
+package view_test
 
 import (
 	"fmt"
 	"time"
 
-	"github.com/motcua/motcua/engine/view/swimlane"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // A segment refers to its lane by index.
 func ExampleTimeline() {
 	morning := time.Date(2026, 3, 2, 8, 0, 0, 0, time.UTC)
-	picture := swimlane.Timeline{
-		Lanes: []swimlane.Lane{{Title: "Desk"}, {Title: "Land office"}},
-		Segments: []swimlane.Segment{
+	picture := view.Timeline{
+		Lanes: []view.TimelineLane{{Title: "Desk"}, {Title: "Land office"}},
+		Segments: []view.TimelineSegment{
 			{Lane: 0, Title: "Check", From: morning, To: morning.Add(time.Hour)},
 			{Lane: 1, Title: "Appraise", From: morning.Add(time.Hour), To: morning.Add(4 * time.Hour)},
 		},

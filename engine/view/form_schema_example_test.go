@@ -1,21 +1,21 @@
-package form_test
+package view_test
 
 import (
 	"encoding/json"
 	"fmt"
 	"log"
 
-	"github.com/motcua/motcua/engine/view/form"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // The properties keep their order, which a map would lose.
-func Example() {
+func ExampleFormSchema() {
 	const text = `{"type": "object", "properties": {
 		"street": {"title": "Street", "type": "string"},
 		"floors": {"title": "Floors", "type": "integer"}
 	}}`
 
-	var schema form.Schema
+	var schema view.FormSchema
 	if err := json.Unmarshal([]byte(text), &schema); err != nil {
 		log.Fatal(err)
 	}
