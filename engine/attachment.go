@@ -128,22 +128,29 @@ func (c *Client) Upload(ctx context.Context, r io.Reader) (Attachment, error) {
 
 	// Each applicant has a quota of their own, so that one cannot use up that of a whole portal.
 	if call.Applicant.IsSet() {
-		return c.engine.receiveWithinQuota(ctx, call.Person(), applicantUploadQuota, r, call.Person())
+		from := uploader{person: call.Person(), isApplicant: true}
+		return c.engine.receiveWithinQuota(ctx, call.Person(), applicantUploadQuota, r, from)
 	}
 
 	// The quota limits what one sender keeps in the store, so it is pointless if nothing is stored. The operator is the
 	// program that runs the engine and may upload for any officer, so it has no quota, and anybody may use its files.
 	if attachments == nil || call.IsOperator {
-		return receive(ctx, r, attachments, config.Random, anyUploader)
+		return receive(ctx, r, attachments, config.Random, uploader{person: anyUploader})
 	}
 	sender := call.Who.District + "/" + call.Who.Key()
-	return c.engine.receiveWithinQuota(ctx, sender, c.engine.uploadQuota, r, call.Who.Person())
+	return c.engine.receiveWithinQuota(ctx, sender, c.engine.uploadQuota, r, uploader{person: call.Who.Person()})
+}
+
+// uploader is who sends a file.
+type uploader struct {
+	person      string // who may hand it in
+	isApplicant bool
 }
 
 // receive writes an upload to attachments, or discards its content if attachments is nil. It binds the file to the
 // uploader, which [executor.mayHandIn] checks later.
 func receive(
-	ctx context.Context, content io.Reader, attachments store.Attachments, random io.Reader, uploader string,
+	ctx context.Context, content io.Reader, attachments store.Attachments, random io.Reader, from uploader,
 ) (Attachment, error) {
 	salt := make([]byte, sha256.Size)
 	if _, err := io.ReadFull(random, salt); err != nil {
@@ -152,20 +159,28 @@ func receive(
 
 	// write copies the content, and only then knows the name to store it under, which depends on its digest.
 	var (
-		file     = record.File{Salt: bindSalt(salt, uploader)}
+		file     = record.File{Salt: bindSalt(salt, from.person)}
 		source   = &errorReader{Reader: content}
 		detector attachment.TypeDetector
-		size     int64
+		received Attachment
 	)
 	write := func(w io.Writer) (storedName string, err error) {
 		hash := sha256.New()
-		size, err = io.Copy(io.MultiWriter(w, hash, &detector), source)
+		received.Size, err = io.Copy(io.MultiWriter(w, hash, &detector), source)
 		if err != nil {
 			return "", err
 		}
 		// A failed scan can leave an empty file, which would otherwise count as the document that a move needs.
-		if size == 0 {
+		if received.Size == 0 {
 			return "", errs.New(ErrInvalid, "the document's file is empty").WithHint("scan or save it again")
+		}
+
+		// No document accepts another type from an applicant, so such a file would only take up their quota.
+		received.Type, received.Inline = detector.ContentType()
+		isItsType := func(accepted procedure.FileType) bool { return accepted.MediaType() == received.Type }
+		if from.isApplicant && !slices.ContainsFunc(procedure.FileTypes, isItsType) {
+			return "", errs.New(ErrInvalid, "the file is not a PDF, JPEG, PNG, Word or Excel file").
+				WithHint("take a photo of the document, or save it as a PDF")
 		}
 
 		file.Digest = hash.Sum(nil)
@@ -182,9 +197,7 @@ func receive(
 		return Attachment{}, source.err
 	}
 
-	id := base64.RawURLEncoding.EncodeToString(slices.Concat(file.Salt, file.Digest))
-	received := Attachment{ID: id, Size: size}
-	received.Type, received.Inline = detector.ContentType()
+	received.ID = base64.RawURLEncoding.EncodeToString(slices.Concat(file.Salt, file.Digest))
 	return received, attachment.Wrap(err)
 }
 

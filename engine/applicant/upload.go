@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"github.com/motcua/motcua/engine/errs"
-	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -23,7 +22,8 @@ type Upload struct {
 }
 
 // Upload stores a file. name is what the applicant calls it, and may be empty. A file that is empty, or is not a PDF,
-// JPEG, PNG, DOCX or XLSX, is ErrInvalid. Whether it suits a document is checked when it is handed in.
+// JPEG, PNG, DOCX or XLSX, is ErrInvalid, and is not stored. Whether a file suits a document is checked when it is
+// handed in.
 //
 // The files that an applicant has not handed in yet may take 200 MB. Beyond that, reading stops with ErrQuota. A
 // receipt gets ErrDenied unless one of its actions takes a file, and content is then not read.
@@ -34,13 +34,6 @@ func (c *Client) Upload(ctx context.Context, name string, content io.Reader) (Up
 	stored, err := c.sender("").Upload(ctx, content)
 	if err != nil {
 		return Upload{}, err
-	}
-
-	// Nobody gets the id of a refused file, so it is never handed in, and is removed after a day.
-	isOfType := func(accepted procedure.FileType) bool { return accepted.MediaType() == stored.Type }
-	if !slices.ContainsFunc(procedure.FileTypes, isOfType) {
-		return Upload{}, errs.New(errs.ErrInvalid, "the file is not a PDF, JPEG, PNG, Word or Excel file").
-			WithHint("take a photo of the document, or save it as a PDF")
 	}
 
 	named := stored.Named(name)
