@@ -29,6 +29,10 @@ func (a *Access) StartApplicantSession(ctx context.Context, account string) (sec
 		return "", err
 	}
 
+	if err := a.sweepApplicantSessions(ctx, now); err != nil {
+		return "", err
+	}
+
 	// The secret names the account, which leads to the stored session.
 	secret = rand.Text() + "." + account
 	session := applicantSession{SecretHash: hash(secret), Expires: now.Add(2 * a.config.Idle)}
@@ -36,6 +40,35 @@ func (a *Access) StartApplicantSession(ctx context.Context, account string) (sec
 		return "", err
 	}
 	return secret, nil
+}
+
+// sweepApplicantSessions deletes the expired sessions, or the store would keep a trace of everybody who has ever signed
+// in. That reads all sessions, so it is done at most once in Config.Idle. Whoever replaces an expired session at that
+// very moment may lose the new one, and must sign in again.
+func (a *Access) sweepApplicantSessions(ctx context.Context, now time.Time) error {
+	last := a.applicantsSwept.Load()
+	if last != nil && now.Sub(*last) < a.config.Idle {
+		return nil
+	}
+	isFirst := a.applicantsSwept.CompareAndSwap(last, &now)
+	if !isFirst { // another sign-in is sweeping
+		return nil
+	}
+
+	sessions, err := kv.All[applicantSession](ctx, a.items, kv.ApplicantSession, kv.WholeStore)
+	if err != nil {
+		return err
+	}
+	var expired []string
+	for _, session := range sessions {
+		if !now.Before(session.Value.Expires) {
+			expired = append(expired, session.Name)
+		}
+	}
+	if len(expired) == 0 {
+		return nil
+	}
+	return kv.ApplicantSession.Delete(ctx, a.items, kv.WholeStore, expired...)
 }
 
 // AuthenticateApplicant returns the account of an applicant's session, or ErrUnauthenticated.

@@ -8,6 +8,7 @@ import (
 	"runtime"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/motcua/motcua/engine"
@@ -53,6 +54,8 @@ type Access struct {
 	hashSlots chan struct{} // semaphore for concurrent password hashing
 	settingUp sync.Mutex
 	usedNow   sync.Map // the codes that are being recorded as used, by itemKey
+
+	applicantsSwept atomic.Pointer[time.Time] // when the applicants' expired sessions were last deleted
 }
 
 // New returns an Access for the districts of e.
