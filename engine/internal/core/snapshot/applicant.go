@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"math"
 	"slices"
 
 	"golang.org/x/text/unicode/norm"
@@ -159,12 +160,12 @@ func (s *Snapshot) IsServedBy(ctx context.Context, service *auth.Service, distri
 	return service.Serves(lineage, org.Province()), nil
 }
 
-// maxAccountCases is how many cases of one account are found in a log.
-const maxAccountCases = 1000
-
-// CasesOfAccount returns the cases of a lineage that may be those of an account. [Applicant.Owns] tells which are.
+// CasesOfAccount returns all the cases of a lineage that may be those of an account. [Applicant.Owns] tells which are.
+//
+// Their number is bounded by the few applications that an account may file in a day. A limit here would drop cases at
+// random, today's among them, because the id of a case is a hash if its opening had a key or a command id.
 func (s *Snapshot) CasesOfAccount(ctx context.Context, district, account string) ([]store.Key, error) {
-	return s.CasesByHandle(ctx, district, account, maxAccountCases)
+	return s.CasesByHandle(ctx, district, account, math.MaxInt32)
 }
 
 // CasesByHandle returns the cases of a lineage whose Opening.Applicant has the same [record.Handle] as applicant. It
