@@ -4,6 +4,9 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"strings"
+
+	"golang.org/x/text/unicode/norm"
 
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/core"
@@ -95,6 +98,10 @@ func (c *Client) open(ctx context.Context, ref string) (context.Context, *tree, 
 
 // find reads the caller's case that ref names, with its descendants.
 func (c *Client) find(ctx context.Context, call *core.Call, ref string) (*tree, error) {
+	if c.who.IsReceipt() {
+		return c.findOnReceipt(ctx, call, ref)
+	}
+
 	logs, err := c.logs(ctx, call)
 	if err != nil {
 		return nil, err
@@ -118,11 +125,24 @@ func (c *Client) find(ctx context.Context, call *core.Call, ref string) (*tree, 
 	return read, err
 }
 
-// logs returns the districts whose logs may have cases of the caller's, as far as they answer.
-func (c *Client) logs(ctx context.Context, call *core.Call) ([]string, error) {
-	if c.who.IsReceipt() {
-		return []string{c.who.Receipt.District}, nil
+// findOnReceipt is find for a receipt, which has only one case to compare ref with. A search of its district could miss
+// it: a confidential child has a receipt of its own, but its number has the code of its parent's office.
+func (c *Client) findOnReceipt(ctx context.Context, call *core.Call, ref string) (*tree, error) {
+	read, err := c.readTree(ctx, call, []store.Key{c.who.Receipt})
+	if err != nil {
+		return nil, err
 	}
+
+	ref = norm.NFC.String(strings.TrimSpace(ref))
+	isItsKey := ref != "" && ref == read.root.File.Key
+	if !isItsKey && !strings.EqualFold(ref, read.root.Number) {
+		return nil, errNoCase()
+	}
+	return read, nil
+}
+
+// logs returns the districts whose logs may have cases of the caller's account, as far as they answer.
+func (c *Client) logs(ctx context.Context, call *core.Call) ([]string, error) {
 	served, err := call.DistrictsOf(ctx, c.who.Service)
 	if err != nil {
 		return nil, err
