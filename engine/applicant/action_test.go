@@ -241,3 +241,86 @@ func TestRefusalNamesNobodyOfTheOffice(t *testing.T) {
 		}
 	})
 }
+
+func TestRefusedUploadTakesNoSpace(t *testing.T) {
+	w := newWorld(t)
+	ann := w.account("ann")
+	for range 513 { // one more than the number of files that the quota allows
+		w.wantError("a script", errOf(ann.Upload(t.Context(), "", strings.NewReader("<script>"))), engine.ErrInvalid)
+	}
+
+	stored, err := w.files.Unattached(t.Context(), time.Now().Add(time.Hour))
+	w.ok(err)
+	w.want("stored files", len(stored), 0)
+	w.scan(ann)
+}
+
+// A form can be checked by sending it with a key that nothing takes, as the public pages do.
+func TestRefusedInputSpendsNothing(t *testing.T) {
+	w := newWorld(t)
+	ann := w.account("ann")
+	application := w.application(ann, "town")
+	application.ID = "form-1"
+
+	application.Input["no-such-key"] = true
+	for range 11 { // one more than an account may file in a day
+		w.want("the bad input", badFields(errOf(ann.Apply(t.Context(), application))), "[no-such-key:not_accepted]")
+	}
+	delete(application.Input, "no-such-key")
+	v := w.file(application, false)
+	w.want("the cases", w.numbers(ann), "[town-260302-0001]")
+
+	v.accept()
+	v.office("request", input{"reason": "Where?", "lacks": "plan"})
+	entries := w.entries(v.number)
+	supplied := v.action("supplied")
+	answers := input{"plan": w.scan(ann), "no-such-key": true}
+	w.want("the bad answer", badFields(errOf(v.try(supplied, answers))), "[no-such-key:not_accepted]")
+	w.want("entries", w.entries(v.number), entries)
+
+	delete(answers, "no-such-key")
+	w.want("the same action with the same file", v.do(supplied, answers).Status, applicant.InProgress)
+}
+
+// The county has made its survey confidential since the licence was published.
+func TestConfidentialChildShowsNothing(t *testing.T) {
+	forBoth(t, func(v *visitor) {
+		v.revise("county", "survey", "legal:", "confidential: true\nlegal:")
+		v.accept()
+		v.office("consult", nil)
+		v.act("sam", v.child("east"), "request", input{"reason": marker, "lacks": "deed"})
+		v.act("sam", v.child("west"), "show", input{"map": v.pdf(marker)})
+
+		seen := v.seen()
+		v.want("the case", []any{seen.Status, len(seen.Asks), seen.Incomplete}, "[in_progress 0 false]")
+		v.want("the papers", v.papers(), "receipt")
+
+		// The child has a receipt of its own, whose action the parent does not take.
+		child := v.holder(v.child("west"))
+		own, err := child.client.Case(t.Context(), child.number)
+		v.ok(err)
+		agree := own.Asks[0].Actions[0].ID
+		v.wantError("its action", errOf(v.try(agree, nil)), engine.ErrNotFound)
+
+		v.ok(errOf(child.client.Do(t.Context(), child.number, agree, nil)))
+		v.act("sam", v.child("west"), "finish", input{"signed": v.pdf(marker)})
+		v.office("go_on", nil)
+		v.office("grant", nil)
+		v.want("the papers of the result", v.papers(), "receipt")
+		v.want("a download is promised", strings.Contains(v.seen().Message, "download"), false)
+	})
+}
+
+func TestChildAsksBeforeItIsStored(t *testing.T) {
+	forBoth(t, func(v *visitor) {
+		v.revise("county", "survey", "by: parent, to: study", "by: parent, to: confirm")
+		v.accept()
+
+		// Unlike visitor.office, this does not let the engine deliver to the county.
+		v.ok(errOf(v.city.Operator().Do(t.Context(), v.number, engine.Command{Event: "consult", Actor: "alice"})))
+		agree := v.action("agree")
+
+		v.wait(time.Second)
+		v.want("the asks that are left", len(v.do(agree, nil).Asks), 1)
+	})
+}

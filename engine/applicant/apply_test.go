@@ -126,3 +126,19 @@ func TestApplyIsIdempotent(t *testing.T) {
 		})
 	}
 }
+
+// A district's shorter limit is a target for its officers, and is promised to nobody.
+func TestOfferStatesTheLimitOfTheReceipt(t *testing.T) {
+	w := newWorld(t)
+	w.loadLike("licence: {version: 1}", "licence: {version: 1, within: {legal: 6 working days}}")
+	offer, err := w.account("").Offer(t.Context(), "town", "licence")
+	w.ok(err)
+
+	v := w.file(w.application(w.account("ann"), "town"), false)
+	v.accept()
+	seen := v.seen()
+	receipt, err := v.client.Slip(t.Context(), v.number, seen.Papers[0].ID)
+	w.ok(err)
+	w.want("the limits",
+		[]string{offer.Within, receipt.Limit, day(seen.Promised)}, "[10 working days 10 working days 16 Mar]")
+}

@@ -56,7 +56,7 @@ type Case struct {
 	Received time.Time `json:"received"`
 	// Promised is when the result is due. It is null if no time limit runs.
 	Promised *time.Time `json:"promised"`
-	// FirstPromised is the date on the latest receipt. It equals Promised unless that date has moved since.
+	// FirstPromised is the date on the first receipt that had one, or else Promised. It is null if Promised is.
 	FirstPromised *time.Time `json:"first_promised"`
 	// Late reports that Promised has passed or, if no date is promised, that the office is overdue.
 	Late bool `json:"late"`
@@ -130,8 +130,8 @@ func (c *Client) caseAt(ctx context.Context, key store.Key) (Case, error) {
 	return c.describe(ctx, read)
 }
 
-// Cases lists the cases of an account in all the districts of its service, or the one case of a receipt. It finds at
-// most 1,000 in a district, and leaves out a case whose journal is damaged.
+// Cases lists the cases of an account in all the districts of its service, or the one case of a receipt. It leaves
+// out a case whose journal is damaged.
 func (c *Client) Cases(ctx context.Context) (Cases, error) {
 	if err := c.requirePerson(); err != nil {
 		return Cases{}, err
@@ -254,7 +254,7 @@ func summarise(ctx context.Context, call *core.Call, root *presenter.Case) (Case
 		Reason:        root.StandingReason(),
 		Received:      zone.Local(progress.CountsFrom),
 		Promised:      localOrNull(zone, progress.Promised),
-		FirstPromised: localOrNull(zone, cmp.Or(progress.PromisedBefore, progress.Promised)),
+		FirstPromised: localOrNull(zone, progress.FirstPromised),
 		Late:          progress.IsLate,
 		ResultBy:      root.Values()[procedure.ResultBy],
 		Desk:          progress.Desk,
@@ -283,13 +283,14 @@ func statusOf(root *presenter.Case) Status {
 
 // askOf describes, without actions, what a case or a descendant needs from the applicant.
 func askOf(waiting *presenter.Case, zone calendar.Zone) Ask {
-	ask := Ask{Title: waiting.AskTitle(), Reason: waiting.AskReason(), Documents: []Document{}}
+	ask := Ask{
+		Title:     waiting.AskTitle(),
+		Reason:    waiting.AskReason(),
+		Due:       localOrNull(zone, new(waiting.AwaitedBy())),
+		Documents: []Document{},
+	}
 	ask.Amount, ask.AmountText = waiting.FeeToPay()
 
-	// Outside a wait, the limit of the step is the office's own.
-	if waiting.File.Wait == procedure.WaitsForApplicant {
-		ask.Due = localOrNull(zone, &waiting.File.Visit.Due)
-	}
 	for _, name := range waiting.File.Lacks {
 		ask.Documents = append(ask.Documents, Document{Name: name, Title: waiting.DocumentTitle(name), Required: true})
 	}

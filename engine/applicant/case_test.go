@@ -210,3 +210,15 @@ func TestSearchForLeaksFindsPlantedOnes(t *testing.T) {
 		}
 	}
 }
+
+func TestFirstPromiseOutlastsALaterReceipt(t *testing.T) {
+	w := newWorld(t)
+	w.revise("town", "licence", `"photo?"], to: check}`, `"photo?"], issues: receipt, to: check}`)
+	v := w.file(w.application(w.account("ann"), "town"), false)
+	v.accept()
+	v.office("request", input{"reason": "Where?", "lacks": "plan"})
+
+	w.wait(48 * time.Hour) // the count begins on Tuesday and goes on from Wednesday, so one day is paused
+	seen := v.do(v.action("supplied"), input{"plan": w.scan(v.client)})
+	w.want("the dates", day(seen.FirstPromised)+", "+day(seen.Promised), "16 Mar, 17 Mar")
+}

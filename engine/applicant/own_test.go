@@ -75,6 +75,7 @@ func TestStrangersFindNothing(t *testing.T) {
 	byKey, err := v.client.Case(ctx, "order-1")
 	w.ok(err)
 	w.want("the owner, by her key", []any{byKey.Number, byKey.Status}, []any{v.number, applicant.Waiting})
+	w.ok(errOf(w.holder(v.number).client.Case(ctx, "order-1")))
 }
 
 func TestAccountOwnsOnlyWhatItsServiceOpened(t *testing.T) {
@@ -188,4 +189,18 @@ func TestAccessLogNamesOnlyWhatWasShown(t *testing.T) {
 	v.seen()
 	w.want("the log has the applicant", strings.Contains(w.reads.String(), "who=applicant channel=service"), true)
 	w.want("the log has her id", strings.Contains(w.reads.String(), "=ann"), false)
+}
+
+func TestListIsNotCutShort(t *testing.T) {
+	w := newWorld(t)
+	v := w.file(w.application(w.account("ann"), "town"), false)
+	v.office("withdraw", nil)
+
+	// The store finds these first, and by the same handle.
+	opening := engine.Opening{Procedure: "copy", Applicant: "ann", Command: engine.Command{Actor: "alice"}}
+	opening.Follows = v.number // which spares each the search for a predecessor
+	for range 1000 {
+		w.ok(errOf(w.city.Operator().Within("town").OpenCase(t.Context(), opening)))
+	}
+	w.want("her list", w.numbers(v.client), []string{v.number})
 }

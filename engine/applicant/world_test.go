@@ -35,15 +35,16 @@ type input = map[string]any
 // world is an engine with the districts of testdata. Its methods fail the test on any error that they do not return.
 type world struct {
 	*testing.T
-	city   *testcity.City
-	store  *storetest.Faulty
-	files  *memory.Attachments
-	reads  bytes.Buffer // the access log
-	serial int          // makes each upload different
+	city    *testcity.City
+	store   *storetest.Faulty
+	files   *memory.Attachments
+	reads   bytes.Buffer      // the access log
+	serial  int               // makes each upload different
+	revised map[string]string // the procedures whose text is no longer that of testdata
 }
 
 func newWorld(t *testing.T) *world {
-	w := &world{T: t, files: new(memory.Attachments)}
+	w := &world{T: t, files: new(memory.Attachments), revised: map[string]string{}}
 	w.connect(memory.New(memory.Config{Virtual: true}))
 	w.ok(w.city.Advance(t.Context(), monday.Add(-time.Hour)))
 	w.city.Load(w.text("county"))
@@ -59,10 +60,25 @@ func (w *world) connect(db store.Store) {
 		Store:       w.store,
 		Attachments: w.files,
 		Calendars:   procedures.Calendar,
-		Procedures:  func(name string) ([]byte, error) { return os.ReadFile("testdata/" + name + ".yaml") },
+		Procedures:  w.procedure,
 		Language:    "en",
 		AccessLog:   slog.New(slog.NewTextHandler(&w.reads, nil)),
 	})
+}
+
+func (w *world) procedure(name string) ([]byte, error) {
+	if text, isRevised := w.revised[name]; isRevised {
+		return []byte(text), nil
+	}
+	return os.ReadFile("testdata/" + name + ".yaml")
+}
+
+// revise makes a district run a second version of a procedure, which is the first with some replacements.
+func (w *world) revise(district, name string, replacements ...string) {
+	w.Helper()
+	w.revised[name] = strings.NewReplacer(append(replacements, "version: 1", "version: 2")...).Replace(w.text(name))
+	w.city.Load(strings.Replace(w.text(district), name+": {version: 1}", name+": {version: 2}", 1))
+	w.wait(time.Minute)
 }
 
 func (w *world) text(name string) string {

@@ -23,7 +23,7 @@ func (c *Case) Asking() []*Case {
 		all = append(all, part.Case)
 	}
 
-	slices.SortStableFunc(all, func(a, b *Case) int { return CompareTimes(a.File.Visit.Due, b.File.Visit.Due) })
+	slices.SortStableFunc(all, func(a, b *Case) int { return CompareTimes(a.AwaitedBy(), b.AwaitedBy()) })
 	return all
 }
 
@@ -155,7 +155,8 @@ func (c *Case) OpeningDocuments() []procedure.Need {
 }
 
 // TimeAllowed says in words how long the procedure lets the office take, or returns "" if it has no deadline. If it has
-// several, each is given with its title.
+// several, each is given with its title. These are the limits that a receipt states: a district's shorter one is only a
+// target for its officers.
 func (c *Case) TimeAllowed() string {
 	deadlines := slices.DeleteFunc(slices.Clone(c.Machine.Clocks), func(k *procedure.Clock) bool { return k.IsPeriod })
 	if len(deadlines) == 1 {

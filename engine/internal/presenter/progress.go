@@ -17,8 +17,10 @@ type Progress struct {
 	// Promised is when the result is due: the date on the receipt, or a later one from an apology. It is nil if no
 	// clock runs.
 	Promised *time.Time
-	// PromisedBefore is the date on the receipt if Promised is another, and otherwise nil.
+	// PromisedBefore is the date on the latest receipt if Promised is another, and otherwise nil.
 	PromisedBefore *time.Time
+	// FirstPromised is the date on the first receipt that had one, or else Promised. It is nil if Promised is.
+	FirstPromised *time.Time
 	// IsLate reports that the promised date has passed or, if there is none, that an office is overdue.
 	IsLate bool
 	// IsWaiting reports that the state of [Case.FirstWaiting] waits for the applicant.
@@ -52,8 +54,14 @@ func (c *Case) addPromise(doc *Progress) {
 	if slices.ContainsFunc(c.File.Clocks, func(t casefile.Timer) bool { return t.Active }) {
 		due, _ := PromisedDue(c.File.Clocks)
 		doc.Promised = timeOrNull(due)
-		if printed := c.printedDue(); !printed.Equal(due) && !due.IsZero() {
-			doc.PromisedBefore = timeOrNull(printed)
+	}
+
+	doc.FirstPromised = doc.Promised
+	printed := c.printedDues()
+	if doc.Promised != nil && len(printed) > 0 {
+		doc.FirstPromised = &printed[0]
+		if latest := printed[len(printed)-1]; !latest.Equal(*doc.Promised) {
+			doc.PromisedBefore = &latest
 		}
 	}
 
@@ -103,14 +111,19 @@ func (c *Case) refusal() (ending *casefile.Entry) {
 	return ending
 }
 
-// printedDue returns the date that the latest receipt promised, or zero.
-func (c *Case) printedDue() time.Time {
-	for _, e := range slices.Backward(c.History.Entries) {
-		if slices.Contains(e.Issued, procedure.Receipt) {
-			return c.PromisedAfter(e.Seq)
+// printedDues returns the dates that the receipts of the case have promised, in the order of their issue.
+func (c *Case) printedDues() (dues []time.Time) {
+	for i := range c.History.Entries {
+		e := &c.History.Entries[i]
+		if !slices.Contains(e.Issued, procedure.Receipt) {
+			continue
+		}
+
+		if due := c.PromisedAfter(e.Seq); !due.IsZero() { // a receipt may come before any time limit runs
+			dues = append(dues, due)
 		}
 	}
-	return time.Time{}
+	return dues
 }
 
 // PromisedAfter returns the date that was promised for the result just after an entry, or zero. The entry must exist.
