@@ -45,11 +45,7 @@ func (c *call) beginUpload() (io.Reader, error) {
 		return nil, problem
 	}
 
-	// A large file on a slow connection needs more time than other requests.
-	limitBodyTime(c.w, web.TransferTimeout)
-	control := http.NewResponseController(c.w)
-	_ = control.SetWriteDeadline(time.Now().Add(web.TransferTimeout)) // not every connection supports deadlines
-	return http.MaxBytesReader(c.w, c.r.Body, maxAttachmentBytes), nil
+	return web.ReceiveUpload(c.w, c.r, maxAttachmentBytes), nil
 }
 
 func (c *call) uploadAttachment(in *wire.FileNameParam) (doc render.UploadedAttachment, err error) {

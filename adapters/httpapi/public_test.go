@@ -93,6 +93,54 @@ func TestAStrangersSlowBodyKeepsNoConnection(t *testing.T) {
 	})
 }
 
+// An upload has 30 seconds, a second more for each 4 kB, and at most 15 minutes. The clock of this test is virtual.
+func TestAnUploadMustKeepPace(t *testing.T) {
+	w := newPortalFixture(t)
+	for _, c := range []struct {
+		name            string
+		size, perSecond int
+		status          int
+		took            time.Duration
+	}{
+		{"a trickle", 1 << 20, 16, http.StatusRequestTimeout, 30 * time.Second},
+		{"a weak signal", 1 << 20, 8 << 10, http.StatusCreated, 127 * time.Second},
+		{"a weak signal for too long", 16 << 20, 8 << 10, http.StatusRequestTimeout, 15 * time.Minute},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			client, connection := net.Pipe()
+			listener := make(singleListener, 1)
+			listener <- connection
+			server := &http.Server{Handler: w, ReadTimeout: time.Minute, WriteTimeout: time.Minute}
+			go func() { _ = server.Serve(listener) }()
+			defer close(listener)
+
+			began := time.Now()
+			_, err := fmt.Fprintf(client, "POST /api/v1/applicant/uploads HTTP/1.1\r\nHost: localhost\r\nContent-Length: %d\r\n"+
+				"Authorization: Bearer %s\r\nActing-For: applicant:hoa\r\n\r\n", c.size, w.tokens["portal"])
+			check(t, err)
+			var sender sync.WaitGroup
+			sender.Go(func() {
+				for range c.size / c.perSecond {
+					if _, err := fmt.Fprintf(client, "%-*s", c.perSecond, "%PDF-1.7"); err != nil {
+						return
+					}
+					time.Sleep(time.Second)
+				}
+			})
+
+			answer, err := http.ReadResponse(bufio.NewReader(client), nil)
+			check(t, err)
+			if took := time.Since(began); answer.StatusCode != c.status || took != c.took {
+				t.Errorf("%s gets %d after %v, want %d after %v", c.name, answer.StatusCode, took, c.status, c.took)
+			}
+			check(t, client.Close())
+			_ = answer.Body.Close() // it may fail, as the connection is closed
+			sender.Wait()
+			time.Sleep(time.Second) // net/http lingers before it closes a connection with an unread body
+		})
+	}
+}
+
 // endless is a PDF file without an end. It counts the bytes that were read.
 type endless struct{ read int }
 

@@ -9,7 +9,6 @@ import (
 	"net/url"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine/i18n"
@@ -110,7 +109,7 @@ func (req *request) readAnswers(task *errand) *answers {
 // readParts adds the inputs of a multipart form to posted, each stored file as if it had been kept. It notes in given
 // why a file was not stored.
 func (req *request) readParts(task *errand, posted url.Values, given *answers) error {
-	body := &io.LimitedReader{R: newPacedBody(req.w, http.MaxBytesReader(req.w, req.r.Body, maxFormBytes))}
+	body := &io.LimitedReader{R: web.ReceiveUpload(req.w, req.r, maxFormBytes)}
 	req.r.Body = io.NopCloser(body)
 	parts, err := req.r.MultipartReader()
 	if err != nil {
@@ -195,36 +194,5 @@ func (r *watchedReader) Read(b []byte) (int, error) {
 	if err != nil && err != io.EOF { //nolint:errorlint // a wrapped EOF is a form that was cut off
 		r.err = err
 	}
-	return n, err
-}
-
-// A form may take startTime, and a second more for each minBytesPerSecond that have arrived. A weak telephone signal is
-// fast enough, but whoever sends a byte now and then cannot keep a connection.
-const (
-	startTime         = 30 * time.Second
-	minBytesPerSecond = 4 << 10
-)
-
-// pacedBody is the body of a request, whose deadline moves on as it arrives, up to [web.TransferTimeout].
-type pacedBody struct {
-	body    io.Reader
-	control *http.ResponseController
-	began   time.Time
-	arrived int64
-}
-
-func newPacedBody(w http.ResponseWriter, body io.Reader) *pacedBody {
-	paced := &pacedBody{body: body, control: http.NewResponseController(w), began: time.Now()}
-	answerBy := paced.began.Add(web.TransferTimeout + startTime)
-	_ = paced.control.SetWriteDeadline(answerBy) // not every connection has deadlines
-	return paced
-}
-
-func (p *pacedBody) Read(b []byte) (int, error) {
-	allowed := startTime + time.Duration(p.arrived/minBytesPerSecond)*time.Second
-	_ = p.control.SetReadDeadline(p.began.Add(min(allowed, web.TransferTimeout))) // not every connection has deadlines
-
-	n, err := p.body.Read(b)
-	p.arrived += int64(n)
 	return n, err
 }
