@@ -43,13 +43,6 @@ func (s *server) identifyPortal(r *http.Request, token string) error {
 	return nil
 }
 
-// The longest number and code of a receipt that are looked up, in bytes. The limit on attempts keeps each number in
-// memory.
-const (
-	maxReceiptNumber = 128
-	maxReceiptCode   = 32
-)
-
 // applicantClient returns the client of the service that identifyPortal has found, or else of the receipt in the
 // request's Basic authentication.
 func (c *call) applicantClient() (*applicant.Client, error) {
@@ -58,7 +51,7 @@ func (c *call) applicantClient() (*applicant.Client, error) {
 	}
 
 	number, code, hasReceipt := c.r.BasicAuth()
-	if !hasReceipt || len(number) > maxReceiptNumber || len(code) > maxReceiptCode {
+	if !hasReceipt {
 		return nil, newProblem(web.CodeSignedOut, c.lang)
 	}
 

@@ -8,10 +8,16 @@ import (
 	"github.com/motcua/motcua/engine/internal/core/lookup"
 )
 
+// maxTypedNumber is far more bytes than any number or key has. Reading a longer text would let strangers waste time.
+const maxTypedNumber = 1 << 10
+
 // TryReceipt makes an attempt to open a case with a receipt, unless too many have failed for that case number or from
 // that address. try checks the code, as WithReceipt of package applicant does, and its error is returned. Only
 // ErrUnauthenticated counts as a failure. Every way to write a number counts as the same number.
 func (a *Access) TryReceipt(ctx context.Context, number, from string, try func() error) error {
+	if len(number) > maxTypedNumber {
+		return errUnauthenticated()
+	}
 	now, err := a.engine.Now(ctx)
 	if err != nil {
 		return err

@@ -3,6 +3,7 @@ package signin_test
 import (
 	"errors"
 	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/motcua/motcua/engine"
@@ -36,5 +37,12 @@ func TestGuessesAtAReceiptLockOnlyThatOfficesNumber(t *testing.T) {
 		if isLocked(number) != want {
 			t.Errorf("%s: want locked %t", number, want)
 		}
+	}
+}
+
+func TestAHugeNumberIsNotTried(t *testing.T) {
+	err := newOffice(t).TryReceipt(t.Context(), strings.Repeat("1", 1025), "198.51.100.1", func() error { return nil })
+	if !errors.Is(err, engine.ErrUnauthenticated) {
+		t.Errorf("got %v", err)
 	}
 }
