@@ -8,7 +8,7 @@ import (
 	"net/http"
 	"net/url"
 	"strings"
-	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/coreos/go-oidc/v3/oidc"
@@ -54,8 +54,7 @@ type openIDAudience struct {
 type openIDClient struct {
 	OpenID
 	openIDAudience
-	mu       sync.Mutex
-	provider *oidc.Provider
+	provider atomic.Pointer[oidc.Provider]
 }
 
 // providerTimeout limits each request to the provider.
@@ -82,7 +81,7 @@ func newOpenIDClient(config *OpenID, audience openIDAudience) (*openIDClient, er
 			TokenURL:  config.TokenURL,
 			JWKSURL:   config.KeysURL,
 		}
-		client.provider = given.NewProvider(withHTTPClient(context.Background()))
+		client.provider.Store(given.NewProvider(withHTTPClient(context.Background())))
 	}
 	return client, nil
 }
@@ -95,18 +94,18 @@ func withHTTPClient(ctx context.Context) context.Context {
 // discover returns the provider, and the OAuth2 configuration for a server whose URL is baseURL. Unless the provider's
 // endpoints are known, it fetches them from the issuer and keeps them.
 func (c *openIDClient) discover(ctx context.Context, baseURL string) (*oidc.Provider, *oauth2.Config, error) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if c.provider == nil {
+	// There is no lock. While the provider hangs, each sign-in would wait for the timeouts of all those before it.
+	if c.provider.Load() == nil {
 		found, err := oidc.NewProvider(withHTTPClient(ctx), c.Issuer)
 		if err != nil {
 			return nil, nil, providerUnavailable(err)
 		}
-		c.provider = found
+		c.provider.Store(found)
 	}
 
-	return c.provider, &oauth2.Config{
-		ClientID: c.ClientID, ClientSecret: c.ClientSecret, Endpoint: c.provider.Endpoint(),
+	provider := c.provider.Load()
+	return provider, &oauth2.Config{
+		ClientID: c.ClientID, ClientSecret: c.ClientSecret, Endpoint: provider.Endpoint(),
 		RedirectURL: baseURL + c.callbackPath, Scopes: c.scopes,
 	}, nil
 }

@@ -7,10 +7,13 @@ import (
 	"io"
 	"net/http"
 	"net/http/cookiejar"
+	"net/http/httptest"
 	"net/url"
 	"os/exec"
 	"regexp"
 	"strings"
+	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -237,4 +240,32 @@ func TestTheDemoSignsASampleCitizenIn(t *testing.T) {
 	later.expectSignedIn(t, "/public", "sample-citizen", "")
 	check(t, w.Advance(t.Context(), monday.Add(2*time.Hour+time.Second)))
 	later.expectSignedIn(t, "/public", "", "")
+}
+
+// Sign-ins that queued behind a hanging provider would fill the room for public requests.
+func TestSignInsDoNotWaitForEachOther(t *testing.T) {
+	var arrived sync.WaitGroup
+	arrived.Add(2)
+	var met atomic.Int32
+	provider := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		arrived.Done()
+		arrived.Wait()
+		if r.Context().Err() == nil { // or else the server gave this request up before it made the other
+			met.Add(1)
+		}
+		w.WriteHeader(http.StatusBadGateway)
+	}))
+	node := newFixture(t).newNode(t, httpapi.Config{ApplicantOpenID: &httpapi.OpenID{Issuer: provider.URL, ClientID: "motcua"}})
+
+	var signIns sync.WaitGroup
+	for range 2 {
+		signIns.Go(func() {
+			node.ServeHTTP(httptest.NewRecorder(), httptest.NewRequest(http.MethodGet, site+"/public/sign-in", nil))
+		})
+	}
+	signIns.Wait()
+	provider.Close()
+	if met.Load() != 2 {
+		t.Error("one sign-in waited until the other had timed out")
+	}
 }
