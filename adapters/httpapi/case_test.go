@@ -1,7 +1,6 @@
 package httpapi_test
 
 import (
-	"fmt"
 	"maps"
 	"net/http"
 	"net/url"
@@ -131,19 +130,20 @@ func TestARefusedFormSaysWhereToCorrectIt(t *testing.T) {
 	w := newFixture(t)
 	for _, c := range []struct{ form, place, says string }{
 		{`"input": {"requester": "Minh", "copeis": "2"}`, "body.input", "«copies»"},
-		{`"input": {"requester": "Minh", "copies": "copeis"}`, "body.input.copies", ""},
+		{`"input": {"requester": "Minh", "copies": "secret"}`, "body.input.copies", ""},
 		{`"input": {"requester": "Minh"}`, "body.input.copies", ""},
-		{`"input": {"requester": "Minh", "copies": "2", "reason": "copeis"}`, "body.input.reason", ""},
+		{`"input": {"requester": "Minh", "copies": "2", "reason": "secret"}`, "body.input.reason", ""},
 		{`"input": {"requester": "Minh", "copies": "2", "declaratoin": "on_paper"}`, "body.input", "«declaration»"},
 	} {
 		var p wire.Problem
 		a := w.send(t, "xa-a/an", http.MethodPost, "/api/v1/cases", `{"procedure": "extract", `+c.form+`}`).expect(http.StatusUnprocessableEntity, &p)
-		// Only the field and the place of an error may repeat an unknown key.
-		texts := fmt.Sprint(p.Detail, p.Names, p.Args)
+		// An error names an unknown key as its field and its place. Nothing else may repeat what was sent.
+		said := a.Body.String()
 		for _, fault := range p.Faults {
-			texts += fault.Detail
+			said = strings.Replace(said, `"field":"`+fault.Field+`"`, "", 1)
+			said = strings.Replace(said, `"place":"body.input.`+fault.Field+`"`, "", 1)
 		}
-		isEchoed := strings.Contains(texts, "copeis") || strings.Contains(texts, "declaratoin")
+		isEchoed := strings.Contains(said, "copeis") || strings.Contains(said, "declaratoin") || strings.Contains(said, "secret")
 		if p.Code != "needs" || p.Place != c.place || !strings.Contains(p.Detail, c.says) || isEchoed {
 			t.Errorf("%s: %s", c.form, a.Body)
 		}

@@ -107,7 +107,8 @@ func (c *call) redact(message string, machine *procedure.Machine) (redacted, pla
 	// the outer mark, which gives a text that is no input, so the inputs are also looked for one by one.
 	for _, input := range c.inputs() {
 		if text := strings.TrimSpace(input.text); text != "" && !isDeclared(machine, text) {
-			redacted = strings.NewReplacer("«"+text+"»", "…", strconv.Quote(text), "…").Replace(redacted)
+			redacted = strings.ReplaceAll(redacted, "«"+text+"»", "…")
+			redacted = strings.ReplaceAll(redacted, strconv.Quote(text), "…")
 		}
 	}
 	return redacted, place
