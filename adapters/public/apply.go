@@ -2,6 +2,7 @@ package public
 
 import (
 	"errors"
+	"net/http"
 
 	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine"
@@ -19,7 +20,7 @@ func (req *request) apply() error {
 		return req.redirect(about)
 	}
 	if !req.isSignedIn { // every filing starts a legal time limit, so nobody applies anonymously
-		return req.redirect(signInURL(offered.ApplyURL))
+		return req.askToSignIn(offered)
 	}
 
 	err = req.fillIn(&errand{
@@ -48,4 +49,21 @@ func (req *request) apply() error {
 		return req.render(web.Status(web.CodeConflict), "error.html", page)
 	}
 	return err
+}
+
+// askToSignIn leads to the sign-in, and from there to the form of an application.
+func (req *request) askToSignIn(offered *offerPage) error {
+	address := signInURL(offered.ApplyURL)
+	if req.r.Method != http.MethodPost {
+		return req.redirect(address)
+	}
+
+	// The session has ended while the form was filled in. A redirect would end at the identity provider, and the page's
+	// Content-Security-Policy lets no form lead to another site, so the button would seem to do nothing.
+	page := errorPage{
+		layout:    req.newLayout(req.say("This has not been sent yet"), offered.District.Title),
+		Advice:    req.say("You are no longer signed in. Please sign in and fill in the form again."),
+		SignInURL: address,
+	}
+	return req.render(web.Status(web.CodeSignedOut), "error.html", page)
 }

@@ -106,7 +106,7 @@ func TestAConfidentialCaseHasNoReasonAndNoPaper(t *testing.T) {
 	f.move(receipt.Number, "an", "ask", input{"reason": "Chưa rõ ông Kha xây khi nào", "lacks": "drawing", "items": "Ảnh nhà ông Kha"})
 
 	anybody := f.visit("")
-	asked := anybody.scan(receipt).expect(http.StatusOK, "cần bổ sung", "Bản vẽ").expectNone("ông Kha", "/papers/")
+	asked := anybody.scan(receipt).expect(http.StatusOK, "cần bổ sung", "Bản vẽ", "được giữ bí mật").expectNone("ông Kha", "/papers/")
 	anybody.press(asked, "Xem lại").expect(http.StatusUnprocessableEntity).expectNone("ông Kha")
 	anybody.open("/public").expectNone("Cấp giấy phép")
 }

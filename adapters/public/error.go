@@ -17,6 +17,7 @@ type errorPage struct {
 	layout
 	Advice    string
 	Reference string // the id of the request in the server's log, after a failure of the server
+	SignInURL string // "" unless signing in helps
 }
 
 func (req *request) renderError(err error) {

@@ -9,7 +9,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/motcua/motcua/adapters/public"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/signin"
 )
 
 var requestFile = file{"file.request", "đơn.pdf", pdf + "request"}
@@ -178,7 +180,7 @@ func TestLittleOfAHugeFormIsRead(t *testing.T) {
 	}{
 		{"a value", "hoa", permitOffer + "/apply", start + "value.owner\"\r\n\r\n", http.StatusUnprocessableEntity, 300 << 10},
 		{"a header", "hoa", permitOffer + "/apply", start, http.StatusUnprocessableEntity, 32 << 10},
-		{"without an account", "", permitOffer + "/apply", start, http.StatusSeeOther, 0},
+		{"without an account", "", permitOffer + "/apply", start, http.StatusUnauthorized, 0},
 		{"without a receipt", "", "/public/cases/1/actions/1", start, http.StatusNotFound, 0},
 	} {
 		rest := new(endless)
@@ -200,4 +202,14 @@ func TestAnotherSiteCannotSendAForm(t *testing.T) {
 	hoa.header.Set("Sec-Fetch-Site", "cross-site")
 	hoa.press(checking, "Nộp hồ sơ").expect(http.StatusForbidden)
 	f.expectCases(0)
+}
+
+func TestThePagesAreNotServedWithoutTheirProtection(t *testing.T) {
+	f := newFixture(t)
+	access, err := signin.New(f.Engine, signin.Config{})
+	f.check(err)
+	f.handler, err = public.New(f.Engine, public.Config{Access: access})
+	f.check(err)
+
+	f.visit("").scan(f.receive("Đỗ Minh")).expect(http.StatusInternalServerError, "httpapi.Config.Public")
 }

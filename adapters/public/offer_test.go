@@ -64,13 +64,17 @@ func TestApplyingNeedsTheWardAndAProvider(t *testing.T) {
 }
 
 func TestNobodyAppliesAnonymously(t *testing.T) {
-	anybody := newFixture(t).visit("")
-	for _, method := range []string{http.MethodGet, http.MethodPost} {
-		got := anybody.send(method, permitOffer+"/apply", "", nil).expect(http.StatusSeeOther)
-		if to := got.Header().Get("Location"); to != "/public/sign-in?next="+url.QueryEscape(permitOffer+"/apply") {
-			t.Errorf("%s leads to %s", method, to)
+	f := newFixture(t)
+	anybody := f.visit("")
+	redirected := anybody.send(http.MethodGet, permitOffer+"/apply", "", nil).expect(http.StatusSeeOther)
+	refused := anybody.press(f.visit("hoa").checkApplication(), "Nộp hồ sơ").expect(http.StatusUnauthorized, "Chưa gửi được")
+	for _, to := range []string{redirected.Header().Get("Location"), attribute(refused.named("a", "Đăng nhập"), "href")} {
+		if to != "/public/sign-in?next="+url.QueryEscape(permitOffer+"/apply") {
+			t.Errorf("the way to sign in is %s", to)
 		}
 	}
+	f.expectCases(0)
+
 	anybody.open("/public?sign-in=failed").expect(http.StatusOK, "Chưa đăng nhập được")
 }
 

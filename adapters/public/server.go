@@ -31,10 +31,11 @@ type server struct {
 	engine *engine.Engine
 }
 
-// New returns the handler of /lookup, /public and the paths below /public. It is safe for concurrent use. It must be
-// served as httpapi.Config.Public is: behind middleware that refuses cross-site requests, forbids caching and
-// referrers, and answers /public/sign-in and /public/sign-out. The caller still owns the engine and must call its Run
-// method.
+// New returns the handler of /lookup, /public and the paths below /public. It is safe for concurrent use. The caller
+// still owns the engine and must call its Run method.
+//
+// The handler is for httpapi.Config.Public, and answers with status 500 anywhere else. Package httpapi refuses
+// cross-site requests, forbids caching and referrers, limits the requests in progress, and signs applicants in and out.
 func New(eng *engine.Engine, config Config) (http.Handler, error) {
 	if eng == nil || config.Access == nil {
 		return nil, &engine.Error{Kind: engine.ErrInvalid, Message: i18n.T("the engine or Config.Access is missing")}
@@ -61,7 +62,19 @@ func New(eng *engine.Engine, config Config) (http.Handler, error) {
 	mux.Handle("GET /public/cases/{case}/papers/{id}", s.handleCase((*request).showPaper)) // paper.go
 	mux.Handle("GET /public/cases/{case}/actions/{id}", s.handleCase((*request).act))      // action.go
 	mux.Handle("POST /public/cases/{case}/actions/{id}", s.handleCase((*request).act))     // action.go
-	return mux, nil
+	return behindHTTPAPI(mux), nil
+}
+
+// behindHTTPAPI refuses the requests that have not passed through package httpapi, which gives each an id. Without its
+// protection the pages would seem to work, while other sites could send their forms and caches could keep their cases.
+func behindHTTPAPI(pages http.Handler) http.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) {
+		if web.RequestOf(r.Context()).ID == "" {
+			http.Error(w, "the handler of public.New must be served as httpapi.Config.Public", http.StatusInternalServerError)
+			return
+		}
+		pages.ServeHTTP(w, r)
+	}
 }
 
 // handle adapts the handler of a page. If the handler returns an error, the error page is rendered.

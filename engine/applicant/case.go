@@ -76,6 +76,8 @@ type Case struct {
 
 	// DistrictTitle is the name of District.
 	DistrictTitle string `json:"-"`
+	// IsConfidential reports that the case has no reasons and no papers here, because others may see its receipt.
+	IsConfidential bool `json:"-"`
 	// Calendar is the district's. It has its local time and its office hours.
 	Calendar *calendar.Calendar `json:"-"`
 }
@@ -262,6 +264,8 @@ func summarise(ctx context.Context, call *core.Call, root *presenter.Case) (Case
 		Incomplete:    root.HasUnreadParts,
 		DistrictTitle: district.Title(),
 		Calendar:      root.Calendar(),
+
+		IsConfidential: root.Machine.Confidential,
 	}, nil
 }
 
