@@ -13,6 +13,10 @@ func (c *compiler) checkApplicant() {
 			c.checkIssuedBeforeWait(state, move)
 		}
 	}
+
+	for _, field := range c.m.Fields {
+		c.checkReturnedLimit(&field)
+	}
 }
 
 // checkApplicantsInput checks the fields of a move that an applicant can make (C70).
@@ -39,12 +43,109 @@ func (c *compiler) checkApplicantsNeeds(move *Move, path string, needs []Need) {
 		mayFill := field.MayFill(ByApplicant)
 		isSetByEngine := move == c.m.Open && field.IsOnline()
 		switch {
-		case mayFill && field.By == "" && c.m.limitReads(field.Name):
+		case mayFill && field.By == "" && c.movesLimit(field):
 			c.fault("C70", "data."+field.Name, field.Name)
 		case !mayFill && !need.Optional && !isSetByEngine:
 			c.fault("C70 office", path+".needs", field.Name)
 		}
 	}
+}
+
+// movesLimit reports whether a time limit reads a field, here or in a descendant that is given its value.
+func (c *compiler) movesLimit(field *Field) bool {
+	if field.Personal { // no limit can read it
+		return false
+	}
+	return c.m.limitReads(field.Name) || c.inDescendant(field.Name, (*Child).passedAs, (*Machine).limitReads)
+}
+
+// checkReturnedLimit checks that a field which a time limit reads gets no value that an applicant has given to a
+// descendant, unless an author has said that it is the applicant's (C70).
+func (c *compiler) checkReturnedLimit(field *Field) {
+	if field.By == ByApplicant || !c.m.limitReads(field.Name) {
+		return
+	}
+	if c.inDescendant(field.Name, (*Child).returnedFrom, (*Machine).asksApplicantFor) {
+		c.fault("C70 returned", "data."+field.Name, field.Name)
+	}
+}
+
+// inDescendant reports whether test holds for a field of a descendant that is linked to a field of this procedure.
+// link returns the names that a field of the parent has in a child. A field with by: applicant is not followed, because
+// its author has accepted what an applicant does with it.
+func (c *compiler) inDescendant(
+	field string, link func(*Child, string) []string, test func(*Machine, string) bool,
+) bool {
+	seen := map[[2]string]bool{} // a faulty procedure may be its own descendant
+
+	var search func(parent *Machine, field string) bool
+	search = func(parent *Machine, field string) bool {
+		for _, child := range parent.writtenChildren() {
+			for _, name := range link(&child, field) {
+				key := [2]string{child.Procedure, name}
+				if seen[key] {
+					continue
+				}
+				seen[key] = true
+
+				part := c.buildOther(child.Procedure)
+				isFollowed := part != nil && part.Field(name) != nil && part.Field(name).By != ByApplicant
+				if isFollowed && (test(part, name) || search(part, name)) {
+					return true
+				}
+			}
+		}
+		return false
+	}
+	return search(c.m, field)
+}
+
+// buildOther builds another procedure without checking it. It returns nil if there is none, which C34 reports.
+func (c *compiler) buildOther(name string) *Machine {
+	def := c.children(name)
+	if def == nil || def.Open == nil {
+		return nil
+	}
+
+	other := &compiler{def: def, children: c.children, guards: newGuardEnv(def, c.children)}
+	other.build()
+	return other.m
+}
+
+// writtenChildren returns the children of all states that have a procedure of their own, and are no requests.
+func (m *Machine) writtenChildren() (children []Child) {
+	for _, state := range m.States {
+		children = append(children, state.Opens...)
+	}
+	return slices.DeleteFunc(children, func(child Child) bool { return child.IsRequest() })
+}
+
+// passedAs returns the fields of the child that get the value of a field of its parent.
+func (c *Child) passedAs(field string) (names []string) {
+	for _, pair := range c.With {
+		if pair.From == field {
+			names = append(names, pair.To)
+		}
+	}
+	return names
+}
+
+// returnedFrom returns the fields of the child whose value goes to a field of its parent.
+func (c *Child) returnedFrom(field string) (names []string) {
+	for _, pair := range c.Returns {
+		if pair.To == field {
+			names = append(names, pair.From)
+		}
+	}
+	return names
+}
+
+// asksApplicantFor reports whether an applicant can fill a declared field in some state. The opening does not count,
+// because that of a child is made by its parent.
+func (m *Machine) asksApplicantFor(field string) bool {
+	asks := func(move *Move) bool { return slices.Contains(move.By, ByApplicant) && move.takes(field) }
+	return m.Field(field).MayFill(ByApplicant) &&
+		slices.ContainsFunc(m.States, func(state *State) bool { return slices.ContainsFunc(state.Moves, asks) })
 }
 
 // limitReads reports whether a field chooses or ends a time limit of the procedure: that of a clock, a state, a step at

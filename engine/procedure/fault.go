@@ -150,6 +150,7 @@ var messages = map[string]i18n.Text{
 	"C61":              i18n.T("an opinion is required only while its condition is true, and a second round asks only those who must answer; remove visits from the condition"),
 	"C70":              i18n.T("a time limit reads «{0}», which an applicant can fill; add by: office to the field, or by: applicant if the choice is really theirs"),
 	"C70 office":       i18n.T("an applicant can make this move, but cannot give «{0}»; make it optional, or ask for it in a move of the office"),
+	"C70 returned":     i18n.T("a time limit reads «{0}», which gets a value that an applicant can give to a child; add by: office or by: applicant to the child's field"),
 	"C71":              i18n.T("this move brings «{0}» and then waits for the applicant, who cannot see it; add it to issues or, if it is internal, take it in an earlier move"),
 	"L01":              i18n.T("documents can be requested more than once, but all defects must be listed in one notice (Decree 309/2026/NĐ-CP, art. 9); use one event with at_most: 1, or give the reason under legal.differs.one_supplement"),
 	"L02":              i18n.T("clock «{0}» gives no warning a day before it is due, which is the deadline for sending an apology (Decree 61/2018/NĐ-CP, art. 19(9)); set warn_at: 1 working day before or earlier, or give the reason under legal.differs.timely_apology"),

@@ -179,9 +179,9 @@ func (c *compiler) checkOpinion(path string, child *ChildDef) {
 		c.checkSlug(at, pair.To, "_")
 		c.checkNeed(at, pair.From)
 
-		// The template has a document named opinion, and the engine gives reason and lacks a meaning of their own.
+		// The template has a document named opinion, and the engine gives the keys of an input a meaning of their own.
 		switch {
-		case slices.Contains([]string{opinionDocument, NeedReason, NeedLacks}, pair.To):
+		case pair.To == opinionDocument || IsReservedKey(pair.To):
 			c.fault("C10 reserved", at)
 		case fillsName(child.With[:i], pair.To):
 			c.fault("C10", at)

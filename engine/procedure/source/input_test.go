@@ -228,6 +228,70 @@ func TestWhatAnApplicantGivesAndGets(t *testing.T) {
 	}
 }
 
+func TestAnApplicantsValueIsFollowedThroughChildren(t *testing.T) {
+	const (
+		ifUrgent = "[{when: has(data.urgent) && data.urgent, within: 1 day}, 5 days]"
+		survey   = `language: 1
+procedure: survey
+version: 1
+title: Survey
+legal: {basis: [Water Act]}
+roles: {desk: Desk}
+data: {urgent: {type: boolean, title: Urgent}}
+open: {title: Open, by: parent, needs: ["urgent?"], to: wait}
+states:
+  wait:
+    owner: desk
+    duty: Wait
+    waits_for: applicant
+    within: 5 days
+    moves:
+      agree: {title: Agree, by: desk, needs: ["urgent?"], to: done}
+  done: {title: Done, outcome: done}
+`
+	)
+	parent := edited(t, drilling, "within: 30 days", "within: 30 days\n    opens: {part: {procedure: survey, LINK}}")
+	passes := edited(t, parent, "LINK", "with: {urgent: urgent}")
+	reads := edited(t, survey, "5 days", ifUrgent)
+
+	returns := edited(t, parent, "LINK", "returns: {urgent: urgent}", "30 days", ifUrgent,
+		"title: Urgent", "by: office, title: Urgent", "plan, urgent,", "plan,")
+	asks := edited(t, survey, "by: desk", "by: [applicant, desk]")
+
+	marked := func(file, by string) string { return edited(t, file, "title: Urgent", "by: "+by+", title: Urgent") }
+	opensItself := edited(t, survey, "duty: Wait", "duty: Wait\n    opens: {again: {procedure: survey, with: {urgent: urgent}}}")
+
+	for _, tc := range []struct {
+		name, parent, child string
+		isRefused           bool
+	}{
+		{"no limit reads it", passes, survey, false},
+		{"the child's limit reads it", passes, reads, true},
+		{"the child takes it only from its parent", passes, marked(reads, "parent"), true},
+		{"the parent calls it the applicant's", marked(passes, "applicant"), reads, false},
+		{"the child calls it the applicant's", passes, marked(reads, "applicant"), false},
+		{"the child opens itself", passes, opensItself, false},
+		{"the child's office gives it", returns, survey, false},
+		{"the child's applicant gives it", returns, asks, true},
+		{"the child keeps it for the office", returns, marked(asks, "office"), false},
+	} {
+		_, faults := procedure.Compile(Read([]byte(tc.parent)).Definition, func(string) *procedure.Definition {
+			return Read([]byte(tc.child)).Definition
+		})
+		isC70 := func(f procedure.Fault) bool { return f.Code == "C70" && f.Path == "data.urgent" }
+		if slices.ContainsFunc(faults, isC70) != tc.isRefused {
+			t.Errorf("%s: %v", tc.name, faults)
+		}
+	}
+}
+
+func TestAShortFileAsksNoApplicantForTheFee(t *testing.T) {
+	m := mustCompile(t, edited(t, well, "data:", "data:\n  fee_due: {type: money, title: Fee}"))
+	if !slices.Contains(m.Open.Needs, procedure.Need{Name: "fee_due", Optional: true}) {
+		t.Errorf("the opening needs %v", m.Open.Needs)
+	}
+}
+
 func TestTheTemplatesOwnDraftNeedsNoIssuing(t *testing.T) {
 	file := edited(t, well, "Check, decides: true}", `Check}
   pay: {waits_for: applicant, duty: Pay}

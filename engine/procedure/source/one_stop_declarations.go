@@ -84,7 +84,8 @@ func (s *shortForm) defaultOpeningNeeds() []procedure.Need {
 	}
 
 	for _, field := range s.def.Data {
-		isOptional := field.By == procedure.ByParent || (s.online && field.By == procedure.ByOffice)
+		isBeyondApplicant := !field.MayFill(procedure.ByApplicant) && !field.IsOnline() // the engine sets that one
+		isOptional := field.By == procedure.ByParent || (s.online && isBeyondApplicant)
 		if !s.stepNeeds(field.Name) {
 			needs = append(needs, procedure.Need{Name: field.Name, Optional: isOptional})
 		}
