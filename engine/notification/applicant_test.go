@@ -130,7 +130,7 @@ func TestARejectedAddressGetsNothingUntilItIsCorrected(t *testing.T) {
 	c.expect(10*time.Minute, "applicant:supplement")
 	c.correct(id, engine.Correct, "an", "phone", "Nobody, nobody@home.example")
 	c.expect(25*time.Hour, "")
-	c.wantOnCase(id, "is not informed of the request for documents", "their address was refused at")
+	c.wantOnCase(id, "is not informed of the office's request", "their address was refused at")
 	if a := c.alert("notification_rejected"); c.Rejected != 1 || !a.IsDue() || !strings.Contains(a.Cause.EN, "ward-260302-0001") {
 		t.Errorf("%d attempts, and the alert %+v", c.Rejected, a)
 	}
@@ -144,7 +144,7 @@ func TestARejectedAddressGetsNothingUntilItIsCorrected(t *testing.T) {
 	c.correct(id, engine.Correct, "an", "phone", "Mai <mai@home.example>")
 	c.expect(10*time.Minute, "")
 	c.correct(id, engine.Correct, "an", "phone", "mai2@home.example")
-	c.wantOnCase(id, "is not informed of the request for documents")
+	c.wantOnCase(id, "is not informed of the office's request")
 	c.expect(10*time.Minute, "applicant:supplement")
 	if items, err := c.Store.Items(t.Context(), "", ""); err != nil || strings.Contains(fmt.Sprintf("%s %s", ItemsText(items), c.log), "home.example") {
 		t.Errorf("an address was copied: %v", err)
@@ -370,7 +370,7 @@ func TestADeferredNotificationIsShownFromItsFirstFailure(t *testing.T) {
 	if a := c.alert("notifications"); a.Left < 23*time.Hour || a.Left >= 24*time.Hour {
 		t.Errorf("the alert is %+v", a)
 	}
-	withoutSender(t, c.Store).wantOnCase(id, "is not informed of the request for documents")
+	withoutSender(t, c.Store).wantOnCase(id, "is not informed of the office's request")
 	if c.expect(24*time.Hour, ""); !c.alert("notifications").IsDue() {
 		t.Errorf("after a day the alert is %+v", c.alert("notifications"))
 	}

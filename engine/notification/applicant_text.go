@@ -58,9 +58,9 @@ func (a *applicant) summary(p *i18n.Printer) string {
 		return p.Say("is being processed")
 
 	case topic == view.TopicSupplement && a.status.Due.IsZero():
-		return p.Say("needs more documents")
+		return a.need(p)
 	case topic == view.TopicSupplement:
-		return p.Say("needs more documents") + p.Say(" by ") + a.DueInWords(a.status.Due)
+		return a.need(p) + p.Say(" by ") + a.DueInWords(a.status.Due)
 
 	// Only a case that has a promised date gets this topic. Without PromisedBefore, no receipt has given another.
 	case topic == view.TopicNewDate && a.progress.PromisedBefore == nil:
@@ -73,6 +73,15 @@ func (a *applicant) summary(p *i18n.Printer) string {
 	default:
 		return p.Say("has a result for you")
 	}
+}
+
+// need says whether the applicant is asked for a fee or for documents, in words that follow the case number.
+func (a *applicant) need(p *i18n.Printer) string {
+	waiting := a.FirstWaiting()
+	if waiting.Machine.State(waiting.File.State).IsPayment() {
+		return p.Say("needs a payment")
+	}
+	return p.Say("needs more documents")
 }
 
 // writeMissing lists the documents that the applicant is asked for.

@@ -99,6 +99,33 @@ func TestNobodyIsToldToComeForAResultThatIsDelivered(t *testing.T) {
 	}
 }
 
+func TestAnApplicantIsToldToPay(t *testing.T) {
+	withFee := strings.NewReplacer(
+		"  size: {", "  fee_due: {type: money, title: Phí | Fee}\n  size: {",
+		"      pass: {", "      charge: {title: Tính phí | Charge, needs: [fee_due], issues: notice, to: pay}\n      pass: {",
+		"\nstates:\n", `
+states:
+  pay:
+    owner: desk
+    duty: Theo dõi | Follow up
+    waits_for: applicant
+    task: payment
+    within: 10 days
+    moves:
+      paid: {title: Đã nộp | Paid, by: [program, desk], to: sign}
+`).Replace(ProcedureTexts["permit"])
+
+	c := newNotifyingCity(t, withFee, nil)
+	id := c.openWithContact("desk")
+	charge := engine.Command{Event: "charge", Actor: "an", Input: map[string]any{"fee_due": 20000}}
+	Must(t, ErrOf(c.Do(t.Context(), id, charge)))
+
+	sent, headline := c.wantHeadline(id)
+	if !strings.Contains(sent.Subject, "cần nộp phí") || !strings.Contains(headline, "pay the fee") {
+		t.Errorf("the headline is %q, and the notification %+v", headline, sent)
+	}
+}
+
 func TestAnApplicantRepliesToTheDesk(t *testing.T) {
 	c := newNotifyingCity(t, ProcedureTexts["permit"], nil)
 	c.Load(Replaced(WardWithMail, "phone: 0900 000 100,", "phone: 0900 000 100, email: desk@ward.example,"))

@@ -415,10 +415,10 @@ func TestAClerkSeesWhetherTheApplicantWasTold(t *testing.T) {
 	c.Act(unreachable, "request", "an")
 	c.IsDown = true
 	c.expect(11*time.Minute, "")
-	want(id, "is not informed of the request for documents")
+	want(id, "is not informed of the office's request")
 	c.IsDown = false
 	c.expect(time.Minute, "applicant:supplement")
-	want(id, "was sent a notification of the request for documents at ")
+	want(id, "was sent a notification of the office's request at ")
 	want(unreachable, "is not informed")
 	c.Act(id, "withdraw", "an")
 	c.Act(unreachable, "withdraw", "an")

@@ -43,7 +43,7 @@ const (
 	// TopicAccount is a change with which somebody could sign in as them or use their powers; it cannot be turned off.
 	TopicAccount Topic = "account"
 
-	TopicSupplement Topic = "supplement" // a request for documents
+	TopicSupplement Topic = "supplement" // a request for documents or for a fee
 	TopicNewDate    Topic = "new_date"   // another date for the result
 	TopicResult     Topic = "result"     // the result is ready, or the case has ended
 	// TopicStatus means that the case goes on, or was voided, although the applicant may have been told otherwise.
@@ -81,7 +81,7 @@ type ApplicantNotification struct {
 // Text tells an officer whether the applicant has been notified, in one or more sentences without a final stop.
 func (n *ApplicantNotification) Text(zone calendar.Zone) i18n.Text {
 	about := map[Topic]i18n.Text{
-		TopicSupplement: i18n.T("the request for documents"),
+		TopicSupplement: i18n.T("the office's request"),
 		TopicNewDate:    i18n.T("the new date"),
 		TopicResult:     i18n.T("the result"),
 		TopicStatus:     i18n.T("the state of the case"),
