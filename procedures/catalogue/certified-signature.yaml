@@ -18,7 +18,7 @@ roles:
 documents:
   paper:
     title: Giấy tờ sẽ ký | The paper to be signed
-    help: "Chưa ký trước: phải ký trước mặt người chứng thực. | Do not sign it yet: you must sign in front of the certifying officer."
+    help: "Không ký sẵn: phải ký trước mặt người chứng thực. | Do not sign it yet: you must sign in front of the certifying officer."
 data:
   requester: {type: string, personal: true, max: 100, title: Họ tên người yêu cầu | Name of the requester}
 follows: one-stop-3

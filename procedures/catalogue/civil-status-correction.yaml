@@ -39,7 +39,7 @@ data:
   requester: {type: string, personal: true, max: 100, title: Họ tên người yêu cầu | Name of the requester,
     help: "Ghi đầy đủ, có dấu, đúng như trên thẻ căn cước. | In full and with accents, as on the identity card."}
   kind: {type: enum, values: {addition: Bổ sung thông tin | Addition, correction: Cải chính | Correction, ethnicity: Xác định lại dân tộc | Ethnicity}, by: applicant, title: "Bổ sung, cải chính hay xác định lại dân tộc | Addition, correction or ethnicity",
-    help: "Bổ sung là ghi thêm thông tin còn thiếu; cải chính là sửa thông tin đã ghi sai. Thời hạn giải quyết tùy theo việc bạn chọn. | An addition fills in what is missing, and a correction mends what is wrong. The time limit depends on your choice."}
+    help: "Bổ sung là ghi thêm thông tin còn thiếu; cải chính là sửa thông tin đã ghi sai. Thời hạn giải quyết tùy theo việc được chọn. | An addition fills in what is missing, and a correction mends what is wrong. The time limit depends on your choice."}
   promised: {type: date, title: Ngày hẹn lại | New date}
   result_number: {type: string, title: Số văn bản | Number of the document}
   collected_by: {type: string, personal: true, title: Người nhận | Collected by}

@@ -34,7 +34,7 @@ data:
   requester: {type: string, personal: true, max: 100, title: Họ tên người yêu cầu | Name of the requester,
     help: "Ghi đầy đủ, có dấu, đúng như trên thẻ căn cước. | In full and with accents, as on the identity card."}
   event: {type: enum, values: {birth: Khai sinh | Birth, marriage: Kết hôn | Marriage, death: Khai tử | Death, other: Việc khác | Another}, title: Việc hộ tịch | Civil-status event,
-    help: "Việc đã đăng ký mà bạn cần bản sao trích lục. | The registered event of which you need an extract."}
+    help: "Việc hộ tịch đã đăng ký, nay cần bản sao trích lục. | The registered event of which you need an extract."}
   copies: {type: integer, min: 1, max: 100, title: Số bản | Number of copies,
     help: "Phí, nếu có, tính theo từng bản. | Any fee is charged for each copy."}
   result_number: {type: string, title: Số văn bản | Number of the document}

@@ -37,7 +37,7 @@ data:
   deceased_number: {type: personal_number, personal: true, title: Số định danh của người chết | Personal number of the deceased,
     help: "12 chữ số trên thẻ căn cước của người đã mất. | The 12 digits on the identity card of the person who has died."}
   wants_funeral_support: {type: boolean, by: applicant, title: Đề nghị hỗ trợ mai táng cho đối tượng bảo trợ xã hội | Wants the funeral costs of a person on social support,
-    help: "Chọn «Có» nếu người mất đang hưởng trợ cấp xã hội hằng tháng. Thời hạn giải quyết có thể dài hơn. | Choose «Yes» if the deceased received a monthly social allowance. The case may then take longer."}
+    help: "Chọn «Có» nếu người mất đang hưởng trợ cấp xã hội hằng tháng. | Choose «Yes» if the deceased received a monthly social allowance."}
   wants_survivor_benefit: {type: boolean, by: applicant, title: Đề nghị chế độ tử tuất của bảo hiểm xã hội | Wants the survivor benefit of the social insurance,
     help: "Chọn «Có» nếu người mất đã đóng bảo hiểm xã hội hoặc đang hưởng lương hưu. Thời hạn giải quyết sẽ dài hơn. | Choose «Yes» if the deceased paid social insurance or drew a pension. The case then takes longer."}
   must_verify: {type: boolean, by: office, title: Phải xác minh việc chết | The death must be verified,

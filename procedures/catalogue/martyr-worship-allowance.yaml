@@ -27,7 +27,7 @@ documents:
     help: "Điền theo mẫu, ký tên, rồi chụp hoặc quét đủ các trang. | Fill in the prescribed form, sign it, and photograph or scan every page."
   family_authorisation:
     title: Văn bản ủy quyền của thân nhân | The family's authorisation of one worshipper
-    help: "Thân nhân liệt sĩ cùng ký để cử một người thờ cúng. | Signed by the martyr's relatives, who name one of them to worship."
+    help: "Thân nhân liệt sĩ cùng ký để cử một người thờ cúng. | Signed by the martyr's relatives, who name one person to keep the rites."
   martyr_certificate:
     title: Bản sao Bằng Tổ quốc ghi công | Copy of the martyr's certificate
     help: "Chụp rõ họ tên liệt sĩ và số bằng. | The martyr's name and the number must be legible."
