@@ -180,7 +180,8 @@ func receive(
 		isItsType := func(accepted procedure.FileType) bool { return accepted.MediaType() == received.Type }
 		if from.isApplicant && !slices.ContainsFunc(procedure.FileTypes, isItsType) {
 			return "", errs.New(ErrInvalid, "the file is not a PDF, JPEG, PNG, Word or Excel file").
-				WithHint("take a photo of the document, or save it as a PDF")
+				WithHint("save it as a PDF or JPEG; on an iPhone, choose Settings, Camera, Formats, Most Compatible, " +
+					"and take the photo again")
 		}
 
 		file.Digest = hash.Sum(nil)

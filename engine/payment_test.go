@@ -57,7 +57,8 @@ func chargedSearch(t *testing.T, edits ...string) archive {
 	Must(t, err)
 
 	Must(t, c.Advance(ctx, inJanuary(12, 10)))
-	_, err = c.Do(ctx, opened.Case, engine.Command{Event: "charge", Actor: "ada", Input: map[string]any{"fee_due": 15}})
+	charge := map[string]any{"fee_due": 15, engine.Reason: "Pay at the till"}
+	_, err = c.Do(ctx, opened.Case, engine.Command{Event: "charge", Actor: "ada", Input: charge})
 	Must(t, err)
 	return archive{c, opened.Case}
 }

@@ -49,8 +49,8 @@ type Case struct {
 	Message string `json:"message"`
 	// Outcome says how it ended. It is "" until then.
 	Outcome procedure.Outcome `json:"outcome"`
-	// Reason is the office's reason for its refusal or, while the case is undecided, for its latest apology. It is ""
-	// if there is none.
+	// Reason is the office's reason for its refusal, the one in the notice that ended the case or, while the case is
+	// undecided, the one for its latest apology. It is "" if there is none.
 	Reason string `json:"reason"`
 	// Received is when the office received the application.
 	Received time.Time `json:"received"`

@@ -70,7 +70,12 @@ func (w *world) procedure(name string) ([]byte, error) {
 	if text, isRevised := w.revised[name]; isRevised {
 		return []byte(text), nil
 	}
-	return os.ReadFile("testdata/" + name + ".yaml")
+
+	text, err := os.ReadFile("testdata/" + name + ".yaml")
+	if errors.Is(err, os.ErrNotExist) { // it may be one that ships
+		return procedures.Load(name)
+	}
+	return text, err
 }
 
 // revise makes a district run a second version of a procedure, which is the first with some replacements.

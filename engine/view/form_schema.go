@@ -17,8 +17,8 @@ type FormSchema struct {
 	Type string `json:"type"`
 	// Properties has a field for each key of the input, in the order in which to ask.
 	Properties FormProperties `json:"properties"`
-	// Required lists the keys that must be given. An answer can make others required, so ask for the form again with
-	// the answers so far.
+	// Required lists the keys that must be given. An answer can make others required; the refusal then lists them as
+	// missing.
 	Required []string `json:"required"`
 	// AdditionalProperties is always false: any other key is refused.
 	AdditionalProperties bool `json:"additionalProperties"`

@@ -26,6 +26,14 @@ documents:
   householder_consent:
     title: Ý kiến đồng ý của chủ hộ | Consent of the householder
     help: "Chỉ cần khi trẻ không đăng ký thường trú cùng cha hoặc mẹ. | Only needed if the child will not be registered at a parent's residence."
+  # What the desk passes on to the applicant, who sees no paper of a part that another agency decides, and no part's refusal.
+  birth_certificate:
+    title: Giấy khai sinh | Birth certificate
+    help: "Chỉ cần khi trả sớm. Khi xong cả nhóm, người nộp tự động nhận được tệp này. | Only needed to return it early. The applicant gets this file anyway once all parts have ended."
+  residence_result: Thông báo kết quả đăng ký thường trú | Notice of the registered residence
+  card_result: Thẻ bảo hiểm y tế | Health-insurance card
+  identity_result: Thông báo kết quả cấp thẻ căn cước | Notice of the identity card
+  signed_refusal: Văn bản từ chối đã ký | Signed refusal
 data:
   requester: {type: string, personal: true, max: 100, title: Họ tên người yêu cầu | Name of the requester,
     help: "Ghi đầy đủ, có dấu, đúng như trên thẻ căn cước. | In full and with accents, as on the identity card."}
@@ -70,7 +78,7 @@ states:
   birth:
     national_status: 4
     owner: one_stop
-    duty: Theo dõi việc đăng ký khai sinh | Follow up the birth registration
+    duty: "Theo dõi việc đăng ký khai sinh, nếu trễ hẹn thì xin lỗi trên hồ sơ này | Follow up the birth registration, and apologise in this case for a delay"
     waits_for: child
     within: 6 working hours
     opens:
@@ -95,7 +103,7 @@ states:
       card: {procedure: record-answer, with: {insurance_card: true}}
       identity: {procedure: record-answer, when: data.wants_identity_card, with: {identity_card: true}}
     moves:
-      give_early: {title: Trả sớm kết quả đã có | Return a result early, needs: ["collected_by?", "postal_code?"], issues: result}
+      give_early: {title: Trả sớm kết quả đã có | Return a result early, needs: ["birth_certificate?", "residence_result?", "card_result?", "identity_result?", "collected_by?", "postal_code?"], issues: result}
       all_ended:
         title: Xong cả nhóm | All have ended
         after: all children
@@ -109,7 +117,7 @@ states:
     duty: Trả lời vì sao không đăng ký được khai sinh | Explain why the birth was not registered
     within: 4 working hours
     moves:
-      refuse: {title: Thông báo từ chối | Give notice of the refusal, needs: [reason], issues: refusal, to: collect_refusal}
+      refuse: {title: Thông báo từ chối | Give notice of the refusal, needs: [reason, "signed_refusal?"], issues: refusal, to: collect_refusal}
   collect:
     national_status: 9
     owner: one_stop
@@ -119,10 +127,11 @@ states:
     moves:
       give_result:
         title: Trả kết quả | Hand over
-        needs: ["collected_by?", "postal_code?", "fee_paid?"]
+        needs: ["residence_result?", "card_result?", "identity_result?", "collected_by?", "postal_code?", "fee_paid?"]
+        issues: ["residence_result?", "card_result?", "identity_result?"]
         choose:
           - {when: "outcomes.all(o, o == 'done')", to: done}
-          - {needs: [reason], issues: notice, to: partly}
+          - {needs: [reason, "signed_refusal?"], issues: [notice, "signed_refusal?"], to: partly}
   collect_refusal:
     national_status: 9
     owner: one_stop

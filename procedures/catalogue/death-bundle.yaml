@@ -29,6 +29,13 @@ documents:
   death_notice:
     title: Giấy báo tử hoặc giấy tờ thay thế | Death notice or what replaces it
     help: "Do cơ sở y tế hoặc cơ quan có thẩm quyền cấp, nếu gia đình có. | Issued by the hospital or the competent authority, if the family has one."
+  # What the desk passes on to the applicant, who sees no paper of a part that another agency decides, and no part's refusal.
+  death_certificate:
+    title: Trích lục khai tử | Death certificate
+    help: "Chỉ cần khi trả sớm. Khi xong cả nhóm, người nộp tự động nhận được tệp này. | Only needed to return it early. The applicant gets this file anyway once all parts have ended."
+  residence_result: Thông báo kết quả xóa đăng ký thường trú | Notice of the removed residence
+  benefit_result: Quyết định hưởng chế độ tử tuất | Decision on the survivors' benefit
+  signed_refusal: Văn bản từ chối đã ký | Signed refusal
 data:
   requester: {type: string, personal: true, max: 100, title: Họ tên người yêu cầu | Name of the requester,
     help: "Ghi đầy đủ, có dấu, đúng như trên thẻ căn cước. | In full and with accents, as on the identity card."}
@@ -75,7 +82,7 @@ states:
   death:
     national_status: 4
     owner: one_stop
-    duty: Theo dõi việc đăng ký khai tử | Follow up the death registration
+    duty: "Theo dõi việc đăng ký khai tử, nếu trễ hẹn thì xin lỗi trên hồ sơ này | Follow up the death registration, and apologise in this case for a delay"
     waits_for: child
     within:
       - {when: has(data.must_verify) && data.must_verify, within: 3 working days}
@@ -103,7 +110,7 @@ states:
       support: {procedure: funeral-support, at: officer@van_hoa_xa_hoi, when: data.wants_funeral_support, with: {declaration: declaration, requester: requester, deceased_number: deceased_number, is_part: true}}
       benefit: {procedure: record-answer, when: data.wants_survivor_benefit, with: {survivor_benefit: true}}
     moves:
-      give_early: {title: Trả sớm kết quả đã có | Return a result early, needs: ["collected_by?", "postal_code?"], issues: result}
+      give_early: {title: Trả sớm kết quả đã có | Return a result early, needs: ["death_certificate?", "residence_result?", "benefit_result?", "collected_by?", "postal_code?"], issues: result}
       all_ended:
         title: Xong cả nhóm | All have ended
         after: all children
@@ -117,7 +124,7 @@ states:
     duty: Trả lời vì sao không đăng ký được khai tử | Explain why the death was not registered
     within: 4 working hours
     moves:
-      refuse: {title: Thông báo từ chối | Give notice of the refusal, needs: [reason], issues: refusal, to: collect_refusal}
+      refuse: {title: Thông báo từ chối | Give notice of the refusal, needs: [reason, "signed_refusal?"], issues: refusal, to: collect_refusal}
   collect:
     national_status: 9
     owner: one_stop
@@ -127,10 +134,11 @@ states:
     moves:
       give_result:
         title: Trả kết quả | Hand over
-        needs: ["collected_by?", "postal_code?", "fee_paid?"]
+        needs: ["residence_result?", "benefit_result?", "collected_by?", "postal_code?", "fee_paid?"]
+        issues: ["residence_result?", "benefit_result?"]
         choose:
           - {when: "outcomes.all(o, o == 'done')", to: done}
-          - {needs: [reason], issues: notice, to: partly}
+          - {needs: [reason, "signed_refusal?"], issues: [notice, "signed_refusal?"], to: partly}
   collect_refusal:
     national_status: 9
     owner: one_stop

@@ -11,6 +11,8 @@ legal:
 fee: £5 for each page that is found
 roles: {archivist: Archivist, cashier: Cashier}
 documents:
+  invoice: Invoice
+  fee_receipt: Receipt for the fee
   copies: Copies of the records
 data:
   subject: {type: string, min: 3, max: 200, title: What to look for, help: "A name, a place or an event, with the years if you know them."}
@@ -25,14 +27,20 @@ clocks:
     warn_at: 1 working day before
 open: {title: Ask for a search, by: [applicant, archivist], needs: [subject], issues: receipt, to: search}
 everywhere:
-  withdraw: {title: Withdraw, by: [applicant, archivist], except: [copy], to: withdrawn}
+  withdraw: {title: Withdraw, by: [applicant, archivist], except: [copy], to: withdrawn} # not once the fee is paid
 states:
   search:
     owner: archivist
-    duty: Find the records and work out the fee
+    duty: Find the records, work out the fee and say how to pay it
     within: 3 working days
     moves:
-      charge: {title: Ask for the fee, needs: [fee_due], issues: notice, take_back: false, to: payment}
+      charge:
+        title: Ask for the fee
+        needs: [fee_due, reason, "invoice?"] # the reason tells the applicant where and how to pay
+        issues: [notice, "invoice?"]
+        take_back: false
+        to: payment
+      waive: {title: Charge nothing, to: copy}
       not_found: {title: Nothing was found, needs: [reason], issues: refusal, to: refused}
   payment:
     owner: cashier
@@ -41,7 +49,13 @@ states:
     task: payment
     within: 10 days
     moves:
-      paid: {title: Paid, by: [program, cashier], needs: [fee_paid], when: data.fee_paid >= data.fee_due, to: copy}
+      paid:
+        title: Paid
+        by: [program, cashier]
+        needs: [fee_paid, "fee_receipt?"]
+        when: data.fee_paid >= data.fee_due
+        issues: [receipt, "fee_receipt?"]
+        to: copy
       unpaid: {title: Never paid, after: expiry, issues: notice, to: lapsed}
   copy:
     owner: archivist

@@ -103,7 +103,7 @@ states:
     waits_for: applicant
     within: 30 days
     moves:
-      give: {title: Hand over, to: granted}
+      give: {title: Hand over, needs: ["reason?"], to: granted}
       reissue: {title: Reissue, needs: [reason], sends_back: true, to: check}
   granted: {title: Granted, outcome: done}
   refused: {title: Refused, outcome: refused}

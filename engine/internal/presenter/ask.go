@@ -119,12 +119,16 @@ func (c *Case) IsTakenUp() bool {
 	})
 }
 
-// StandingReason returns the reason that the applicant was given for the refusal of the case or, while an office still
-// owes work, for its latest apology. It returns "" if there is neither. It needs Private.
+// StandingReason returns the reason that the applicant was given for the refusal of the case, in the notice with which
+// it ended or, while an office still owes work, for its latest apology. It returns "" if there is none. It needs
+// Private.
 func (c *Case) StandingReason() string {
 	// A refusal that was sent back to be made again no longer stands.
 	if refusal := c.refusal(); refusal != nil && refusal.Seq > c.History.LastReissue() {
 		return c.reasonForApplicant(refusal)
+	}
+	if c.File.Ended() {
+		return c.closingReason()
 	}
 	if !c.History.Settled.IsZero() {
 		return ""
@@ -133,6 +137,17 @@ func (c *Case) StandingReason() string {
 	for _, e := range slices.Backward(casefile.WithoutTakenBack(c.Entries)) {
 		if slices.Contains(e.Issued, procedure.Apology) {
 			return c.reasons()[e.Seq]
+		}
+	}
+	return ""
+}
+
+// closingReason returns the reason in the notice with which an ended case ended, such as why it was granted only in
+// part. It returns "" if the ending issued no notice, because its reason is then the office's own.
+func (c *Case) closingReason() string {
+	for _, e := range slices.Backward(casefile.WithoutTakenBack(c.Entries)) {
+		if e.Outcome != "" {
+			return textIf(slices.Contains(e.Issued, procedure.Notice), c.reasons()[e.Seq])
 		}
 	}
 	return ""

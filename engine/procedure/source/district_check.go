@@ -233,7 +233,8 @@ func (c *districtCheck) reportUnbound(path, role string) {
 	}
 
 	c.unbound = append(c.unbound, name)
-	c.report(path, "%s «%s» of the procedure is not bound to a unit; bind it under roles", kind, name)
+	c.report(path, "%s «%s» of the procedure is not bound to a unit; under roles, write «%s: [UNIT]», "+
+		"or DISTRICT:UNIT for a unit of another district", kind, name, name)
 }
 
 // addRoles accepts the [bindableNames] of a procedure in the file, and returns them.

@@ -1,0 +1,76 @@
+package applicant_test
+
+import (
+	"testing"
+	"time"
+
+	"github.com/motcua/motcua/engine/applicant"
+)
+
+// ward runs procedures that ship. Its first officer has the name that [visitor.office] uses.
+const ward = `language: 1
+district: ward
+province: shire
+calendar: vietnam
+units:
+  hall: {title: Hall, head: anh, officers: {alice: [one_stop, civil_status, verifier, clerk, archivist, cashier], anh: [signer]}}
+roles: {one_stop: [hall], civil_status: [hall], verifier: [hall], elsewhere: [hall], signer: [hall], clerk: [hall],
+  archivist: [hall], cashier: [hall]}
+procedures: {birth-bundle: {}, birth-registration: {}, record-answer: {}, verification-request: {}, archive-search: {}}
+`
+
+// fileInWard applies for a procedure that ships, with a scan for each of some documents.
+func fileInWard(t *testing.T, procedure string, answers input, documents ...string) *visitor {
+	w := newWorld(t)
+	w.city.Load(ward)
+	w.wait(time.Minute)
+
+	for _, name := range documents {
+		answers[name] = w.scan(w.account("ann"))
+	}
+	return w.file(applicant.Application{District: "ward", Procedure: procedure, Input: answers}, false)
+}
+
+func TestBundlePassesOnEveryResultAndRefusal(t *testing.T) {
+	answers := input{"requester": "Ann", "child_name": "Bo", "wants_identity_card": true, "result_by": "online"}
+	v := fileInWard(t, "birth-bundle", answers, "declaration", "birth_notice")
+	v.office("accept", nil)
+	v.act("alice", v.child("birth"), "submit", input{"personal_number": "001226000001"})
+	v.do(v.action("confirmed"), nil)
+	v.act("anh", v.child("birth"), "sign", nil)
+	v.act("alice", v.child("birth"), "stamped", input{"signed": v.pdf("birth")})
+
+	v.act("alice", v.child("card"), "record_result", nil)
+	v.office("give_early", input{"card_result": v.pdf("card")})
+	v.want("after an early result", []any{v.seen().Status, v.papers()}, "[in_progress card, receipt]")
+
+	v.act("alice", v.child("residence"), "record_result", nil)
+	v.act("alice", v.child("identity"), "record_refusal", input{"reason": marker})
+	v.office("give_result", input{
+		"residence_result": v.pdf("residence"),
+		"signed_refusal":   v.pdf("refusal"),
+		"reason":           "No identity card: the photograph is unusable",
+	})
+	v.want("the reason", v.seen().Reason, "No identity card: the photograph is unusable")
+	v.want("the papers", v.papers(), "card, residence, refusal, birth, receipt")
+}
+
+func TestExampleSaysHowToPayAndAcknowledgesThePayment(t *testing.T) {
+	v := fileInWard(t, "archive-search", input{"subject": "The mill"})
+	v.office("charge", input{"fee_due": 15, "reason": "Pay at the till", "invoice": v.pdf("invoice")})
+	v.want("how to pay", v.seen().Asks[0].Reason, "Pay at the till")
+	v.want("before the payment", v.papers(), "invoice, receipt")
+
+	v.office("paid", input{"fee_paid": 15, "fee_receipt": v.pdf("15 paid")})
+	v.want("after it", v.papers(), "receipt, 15 paid, invoice, receipt")
+	v.want("withdrawals after it", len(v.seen().Actions), 0)
+}
+
+func TestReasonOfAnEndingWithoutANoticeIsInternal(t *testing.T) {
+	forBoth(t, func(v *visitor) {
+		v.accept()
+		v.office("grant", nil)
+		v.office("give", input{"reason": marker})
+		v.want("the reason", v.seen().Reason, "")
+	})
+}
