@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/enginetest"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
@@ -37,6 +38,14 @@ func TestAnApplicantGetsHelpWithEveryQuestion(t *testing.T) {
 					t.Errorf("%s: %s has no max", m.Name, need.Name)
 				}
 			}
+		}
+	}
+}
+
+func TestEveryOfferCanRecordAnIncompleteApplication(t *testing.T) {
+	for _, m := range machines(t) {
+		if slices.Contains(m.Open.By, procedure.ByApplicant) && !casefile.MayOpenIncomplete(m) {
+			t.Errorf("%s has no supplement request in its first state", m.Name)
 		}
 	}
 }

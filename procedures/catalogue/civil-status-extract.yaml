@@ -14,7 +14,7 @@ legal:
   source: Cổng Dịch vụ công quốc gia, thủ tục 2.000635
   unverified:
     - thời hạn từng bước nội bộ
-    - "8 giờ làm việc để tiếp nhận hồ sơ trực tuyến"
+    - "8 giờ làm việc để tiếp nhận hồ sơ trực tuyến; 30 ngày để bổ sung"
     - "mức lệ phí 8.000 đồng/bản"
     - "3 ngày làm việc khi phải tra sổ giấy"
     - "Luật Hộ tịch 2026, hiệu lực 01/3/2027, thay luật này"
@@ -55,10 +55,11 @@ states:
   arrived:
     national_status: 1
     owner: one_stop
-    duty: "Kiểm tra, tiếp nhận hoặc nêu lý do không tiếp nhận | Check it, receive it or say why not"
+    duty: "Kiểm tra, tiếp nhận hoặc yêu cầu bổ sung | Check it, receive it or ask for what is missing"
     within: 8 working hours
     moves:
       accept: {title: Tiếp nhận | Accept, issues: receipt, to: look_up}
+      request_supplement: {title: Yêu cầu bổ sung (một lần) | Ask for what is missing (once), needs: [reason, lacks], at_most: 1, issues: supplement_request, to: supplement}
       decline: {title: Không tiếp nhận | Decline, needs: [reason], issues: refusal, to: declined}
   look_up:
     national_status: 4
@@ -121,7 +122,17 @@ states:
     within: Người nộp đến nhận lúc nào cũng được | It may be collected at any time
     moves:
       give_refusal: {title: Trả văn bản từ chối | Hand over the refusal, needs: ["collected_by?", "postal_code?"], to: refused}
+  supplement:
+    national_status: 5
+    owner: one_stop
+    duty: Theo dõi việc bổ sung hồ sơ | Follow up what is missing
+    waits_for: applicant
+    within: 30 days
+    moves:
+      supplied: {title: Đã bổ sung | Supplied, by: [applicant, one_stop], needs: ["declaration?"], issues: receipt, to: look_up}
+      lapse: {title: Hết hạn bổ sung | Never supplied, after: expiry, issues: notice, to: lapsed}
   done: {title: Đã trả kết quả | Done, outcome: done, national_status: 10}
   declined: {title: Không tiếp nhận | Not received, outcome: refused, national_status: 3}
   refused: {title: Không có thông tin hộ tịch | Nothing registered, outcome: refused, national_status: 8}
   withdrawn: {title: Đã rút | Withdrawn, outcome: withdrawn, national_status: 7}
+  lapsed: {title: Hết hạn bổ sung | Lapsed, outcome: lapsed, national_status: 8}

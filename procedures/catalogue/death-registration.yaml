@@ -14,7 +14,7 @@ legal:
   source: Cổng Dịch vụ công quốc gia, thủ tục 1.000656, bản lưu ngày 18/7/2026
   unverified:
     - thời hạn từng bước nội bộ
-    - "8 giờ làm việc để tiếp nhận hồ sơ trực tuyến"
+    - "8 giờ làm việc để tiếp nhận hồ sơ trực tuyến; 30 ngày để bổ sung"
     - "cổng ghi 1 ngày, 2 ngày và 5 ngày làm việc; ở đây: trong ngày, 5 ngày làm việc khi phải xác minh"
     - "Luật Hộ tịch 2026, hiệu lực 01/3/2027, thay luật này"
 fee: "Miễn phí khi đăng ký đúng hạn; đăng ký muộn theo nghị quyết của Hội đồng nhân dân cấp tỉnh | Free when registered in time; a late registration as the provincial council sets"
@@ -67,10 +67,11 @@ states:
   arrived:
     national_status: 1
     owner: one_stop
-    duty: "Kiểm tra, tiếp nhận hoặc nêu lý do không tiếp nhận | Check it, receive it or say why not"
+    duty: "Kiểm tra, tiếp nhận hoặc yêu cầu bổ sung | Check it, receive it or ask for what is missing"
     within: 8 working hours
     moves:
       accept: {title: Tiếp nhận | Accept, issues: receipt, to: check}
+      request_supplement: {title: Yêu cầu bổ sung (một lần) | Ask for what is missing (once), needs: [reason, lacks], at_most: 1, issues: supplement_request, to: supplement}
       decline: {title: Không tiếp nhận | Decline, needs: [reason], issues: refusal, to: declined}
   check:
     national_status: 4
@@ -140,7 +141,17 @@ states:
     within: Người nộp đến nhận lúc nào cũng được | It may be collected at any time
     moves:
       give_refusal: {title: Trả văn bản từ chối | Hand over the refusal, needs: ["collected_by?", "postal_code?"], to: refused}
+  supplement:
+    national_status: 5
+    owner: one_stop
+    duty: Theo dõi việc bổ sung hồ sơ | Follow up what is missing
+    waits_for: applicant
+    within: 30 days
+    moves:
+      supplied: {title: Đã bổ sung | Supplied, by: [applicant, one_stop], needs: ["declaration?", "death_notice?"], issues: receipt, to: check}
+      lapse: {title: Hết hạn bổ sung | Never supplied, after: expiry, issues: notice, to: lapsed}
   registered: {title: Đã đăng ký khai tử | Registered, outcome: done, national_status: 10}
   declined: {title: Không tiếp nhận | Not received, outcome: refused, national_status: 3}
   refused: {title: Từ chối đăng ký | Refused, outcome: refused, national_status: 8}
   withdrawn: {title: Đã rút | Withdrawn, outcome: withdrawn, national_status: 7}
+  lapsed: {title: Hết hạn bổ sung | Lapsed, outcome: lapsed, national_status: 8}

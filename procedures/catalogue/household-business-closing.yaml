@@ -14,7 +14,7 @@ legal:
   source: Cổng Dịch vụ công quốc gia, thủ tục 1.001266
   unverified:
     - thời hạn từng bước nội bộ
-    - "8 giờ làm việc để tiếp nhận hồ sơ trực tuyến"
+    - "8 giờ làm việc để tiếp nhận hồ sơ trực tuyến; 30 ngày để bổ sung"
     - "3 ngày làm việc; có nơi giải quyết trong ngày"
     - thời hạn tạm dừng khi chờ cơ quan thuế
 fee: Miễn phí | None
@@ -55,15 +55,16 @@ clocks:
 open: {title: Nộp hồ sơ | File, by: [applicant, one_stop], needs: [notice, owner_name, "certificate?"], to: arrived}
 everywhere:
   withdraw: {title: Rút hồ sơ | Withdraw, by: [applicant, one_stop], except: [collect, collect_refusal], to: withdrawn}
-  apologise: {title: "Xin lỗi, hẹn lại ngày trả | Apologise, give a new date", needs: [reason, promised], at_most: 1, issues: apology, except: [arrived, collect, collect_refusal]}
+  apologise: {title: "Xin lỗi, hẹn lại ngày trả | Apologise, give a new date", needs: [reason, promised], at_most: 1, issues: apology, except: [arrived, supplement, collect, collect_refusal]}
 states:
   arrived:
     national_status: 1
     owner: one_stop
-    duty: "Kiểm tra, tiếp nhận hoặc nêu lý do không tiếp nhận | Check it, receive it or say why not"
+    duty: "Kiểm tra, tiếp nhận hoặc yêu cầu bổ sung | Check it, receive it or ask for what is missing"
     within: 8 working hours
     moves:
       accept: {title: Tiếp nhận | Accept, issues: receipt, to: examine}
+      request_supplement: {title: Yêu cầu bổ sung (một lần) | Ask for what is missing (once), needs: [reason, lacks], at_most: 1, issues: supplement_request, to: supplement}
       decline: {title: Không tiếp nhận | Decline, needs: [reason], issues: refusal, to: declined}
   examine:
     national_status: 4
@@ -121,7 +122,17 @@ states:
     within: Người nộp đến nhận lúc nào cũng được | It may be collected at any time
     moves:
       give_refusal: {title: Trả văn bản từ chối | Hand over the refusal, needs: ["collected_by?", "postal_code?"], to: refused}
+  supplement:
+    national_status: 5
+    owner: one_stop
+    duty: Theo dõi việc bổ sung hồ sơ | Follow up what is missing
+    waits_for: applicant
+    within: 30 days
+    moves:
+      supplied: {title: Đã bổ sung | Supplied, by: [applicant, one_stop], needs: ["notice?", "certificate?"], issues: receipt, to: examine}
+      lapse: {title: Hết hạn bổ sung | Never supplied, after: expiry, issues: notice, to: lapsed}
   closed: {title: Đã chấm dứt hoạt động | Closed, outcome: done, national_status: 10}
   declined: {title: Không tiếp nhận | Not received, outcome: refused, national_status: 3}
   refused: {title: Từ chối | Refused, outcome: refused, national_status: 8}
   withdrawn: {title: Đã rút | Withdrawn, outcome: withdrawn, national_status: 7}
+  lapsed: {title: Hết hạn bổ sung | Lapsed, outcome: lapsed, national_status: 8}

@@ -12,7 +12,7 @@ legal:
     - "Nghị định 23/2015/NĐ-CP, hiệu lực 10/4/2015: Điều 7 (thời hạn), Điều 16, Điều 17 (cấp bản sao từ sổ gốc)"
     - "Nghị định 309/2026/NĐ-CP, hiệu lực 05/8/2026: Điều 9 (tính từ khi nhận đủ hồ sơ)"
   source: "Quyết định 663/QĐ-TTPVHCC ngày 13/5/2026 của Hà Nội: các bước 2, 3, 2, 1 giờ"
-  unverified: ["8 giờ làm việc để tiếp nhận hồ sơ trực tuyến", lệ phí]
+  unverified: ["8 giờ làm việc để tiếp nhận hồ sơ trực tuyến; 30 ngày để bổ sung", lệ phí]
 fee: Theo nghị quyết của Hội đồng nhân dân cấp tỉnh | As the provincial council sets
 roles:
   one_stop: Bộ phận Một cửa | One-stop desk
@@ -51,10 +51,11 @@ states:
   arrived:
     national_status: 1
     owner: one_stop
-    duty: "Kiểm tra, tiếp nhận hoặc nêu lý do không tiếp nhận | Check it, receive it or say why not"
+    duty: "Kiểm tra, tiếp nhận hoặc yêu cầu bổ sung | Check it, receive it or ask for what is missing"
     within: 8 working hours
     moves:
       accept: {title: Tiếp nhận | Accept, issues: receipt, to: look_up}
+      request_supplement: {title: Yêu cầu bổ sung (một lần) | Ask for what is missing (once), needs: [reason, lacks], at_most: 1, issues: supplement_request, to: supplement}
       decline: {title: Không tiếp nhận | Decline, needs: [reason], issues: refusal, to: declined}
   look_up:
     national_status: 4
@@ -111,7 +112,17 @@ states:
     within: Người nộp đến nhận lúc nào cũng được | It may be collected at any time
     moves:
       give_refusal: {title: Trả văn bản từ chối | Hand over the refusal, needs: ["collected_by?", "postal_code?"], to: refused}
+  supplement:
+    national_status: 5
+    owner: one_stop
+    duty: Theo dõi việc bổ sung hồ sơ | Follow up what is missing
+    waits_for: applicant
+    within: 30 days
+    moves:
+      supplied: {title: Đã bổ sung | Supplied, by: [applicant, one_stop], needs: ["request?", "authorisation?"], issues: receipt, to: look_up}
+      lapse: {title: Hết hạn bổ sung | Never supplied, after: expiry, issues: notice, to: lapsed}
   done: {title: Đã trả kết quả | Done, outcome: done, national_status: 10}
   declined: {title: Không tiếp nhận | Not received, outcome: refused, national_status: 3}
   refused: {title: Không có trong sổ gốc | Not in the register, outcome: refused, national_status: 8}
   withdrawn: {title: Đã rút | Withdrawn, outcome: withdrawn, national_status: 7}
+  lapsed: {title: Hết hạn bổ sung | Lapsed, outcome: lapsed, national_status: 8}
