@@ -96,6 +96,12 @@ func (d *decider) assignHolder(named string) error {
 		named = "" // a parent or an imported log may name a unit that is not bound here
 	}
 	last := d.view.CurrentUnit(d.c.fold.lastUnit(to.Owner))
+	// An applicant cannot take their case away from the unit that has dealt with it.
+	avoidsLast := named != "" && named != last && slices.Contains(bound, last)
+	if avoidsLast && d.cmd.Actor == Applicant && !d.plan.isAutomatic {
+		return d.refuseNotNeeded(UnitName)
+	}
+
 	office := d.officeIn(to)
 	if !office.IsZero() && !slices.Contains(bound, last) && len(bound) > 0 {
 		last = bound[0] // the unit only follows up, so nobody has to choose it

@@ -23,16 +23,24 @@ func needsOfCommand(
 		return withRequired(needs, procedure.NeedLacks, procedure.NeedReason)
 	}
 
+	needs := withRequired(declared, owedSinceOpening(m, c, mv)...)
 	if cmd.Actor == Applicant && isSupplement(m, c, mv) {
-		return withRequired(declared, c.Lacks...)
+		return withRequired(needs, c.Lacks...)
 	}
-	return withRequired(declared, owedSinceOpening(m, c, mv)...)
+	return needs
 }
 
-// needsOfForm is needsOfCommand for the form of a move. In a supplement, it leaves out the optional documents, so that
-// the applicant is asked for what is missing and for nothing else.
+// needsOfForm is needsOfCommand for the form of a move. An opening that could be incomplete offers to say so. A
+// supplement leaves out the optional documents, so that the applicant is asked for what is missing and nothing else.
 func (d *decider) needsOfForm(mv *procedure.Move, declared []procedure.Need) []procedure.Need {
 	needs := needsOfCommand(d.m, d.c, d.cmd, mv, declared)
+
+	isRequiredDocument := func(need procedure.Need) bool { return !need.Optional && d.m.Document(need.Name) != nil }
+	mayLackSomething := mayNameLacks(d.m, d.c, d.cmd) && slices.ContainsFunc(needs, isRequiredDocument)
+	if mayLackSomething && !hasNeed(needs, procedure.NeedLacks) {
+		return append(slices.Clip(needs), procedure.Need{Name: procedure.NeedLacks, Optional: true})
+	}
+
 	if d.cmd.Actor != Applicant || !isSupplement(d.m, d.c, mv) {
 		return needs
 	}
@@ -86,8 +94,11 @@ func owedSinceOpening(m *procedure.Machine, c *Case, mv *procedure.Move) []strin
 		return nil
 	}
 
+	// A request that was taken back and made anew may have left one of them out, which does not waive it.
 	if isSupplement(m, c, mv) {
-		return slices.DeleteFunc(slices.Clone(lacked), func(name string) bool { return !slices.Contains(c.Lacks, name) })
+		neverCame := c.stillLacked(m)
+		isSettled := func(name string) bool { return !slices.Contains(c.Lacks, name) && !slices.Contains(neverCame, name) }
+		return slices.DeleteFunc(slices.Clone(lacked), isSettled)
 	}
 
 	// The request is a command of its own, so a crash may have come between the two.
@@ -150,11 +161,13 @@ func MayOpenIncomplete(m *procedure.Machine) bool {
 
 // isIncompleteOpening reports whether a command is an officer's opening that names documents which it lacks.
 func isIncompleteOpening(m *procedure.Machine, c *Case, cmd *Command) bool {
-	if c.Started() || len(cmd.Lacks) == 0 {
-		return false
-	}
+	return len(cmd.Lacks) > 0 && mayNameLacks(m, c, cmd)
+}
+
+// mayNameLacks reports whether a command is an officer's opening of a procedure that [MayOpenIncomplete].
+func mayNameLacks(m *procedure.Machine, c *Case, cmd *Command) bool {
 	byOfficer := isOfficer(cmd.Actor) || cmd.Actor == Engine // in a form, Engine stands for anybody
-	return byOfficer && MayOpenIncomplete(m)
+	return !c.Started() && byOfficer && MayOpenIncomplete(m)
 }
 
 // checkLackedAtOpening checks that an incomplete opening names only documents which it takes and does not bring.

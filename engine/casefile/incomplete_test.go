@@ -2,6 +2,7 @@ package casefile
 
 import (
 	"reflect"
+	"slices"
 	"strings"
 	"testing"
 
@@ -142,13 +143,14 @@ func TestAnApplicantsSupplementIsComplete(t *testing.T) {
 
 	w.badInputs(t, "applicant supplied", CodeNeeds, "lease:missing plan:missing")
 	w.badInputs(t, "applicant supplied plan", CodeNeeds, "lease:missing")
+	w.badInputs(t, "applicant supplied plan lease unit=south", CodeNeeds, "unit:not_accepted")
 	w.badInputs(t, "applicant bring plan", CodeNeeds, "lease:missing")
 
 	var form []string
 	for _, field := range w.forms(t, &Command{Actor: Applicant, Event: "supplied"}, at(kioskMorning))[0].Fields {
 		form = append(form, field.Name+":"+string(field.Need))
 	}
-	if got := strings.Join(form, " "); got != "plan:required lease:required unit:optional" {
+	if got := strings.Join(form, " "); got != "plan:required lease:required" {
 		t.Errorf("the form has %q", got)
 	}
 
@@ -184,4 +186,35 @@ func TestAnIncompleteApplicationCannotGoOnWithoutItsDocuments(t *testing.T) {
 	w.refused(t, kioskMorning, "dao ask reason=x lacks=plan", CodeNotYours)
 	w.do(t, kioskMorning, "han pass area=4")
 	w.checkReplay(t)
+}
+
+func TestARequestThatLeavesADocumentOutDoesNotWaiveIt(t *testing.T) {
+	w := newWorld(t, kiosk)
+	w.do(t, kioskMorning, "dao open form area=4 unit=north lacks=plan,lease reason=x")
+	w.do(t, kioskMorning, "dao ask reason=x lacks=plan")
+
+	w.badInputs(t, "duc supplied plan", CodeNeeds, "lease:missing")
+	w.badInputs(t, "applicant supplied plan", CodeNeeds, "lease:missing")
+	w.do(t, kioskMorning, "applicant supplied plan lease")
+	w.checkReplay(t)
+}
+
+func TestAnOfficersOpeningOffersToNameWhatItLacks(t *testing.T) {
+	w := newWorld(t, strings.Replace(kiosk, "draft: Draft}", "draft: Draft, spare: Spare}", 1))
+	for actor, want := range map[string]string{"dao": "optional form lease photo plan", Applicant: ""} {
+		var got []string
+		for _, field := range w.forms(t, &Command{Actor: actor}, at(kioskMorning))[0].Fields {
+			if field.Name != "lacks" {
+				continue
+			}
+			for _, choice := range field.Choices {
+				got = append(got, choice.Value)
+			}
+			slices.Sort(got)
+			got = slices.Insert(got, 0, string(field.Need))
+		}
+		if strings.Join(got, " ") != want {
+			t.Errorf("%s: got %q, want %q", actor, got, want)
+		}
+	}
 }
