@@ -329,6 +329,8 @@ func (req *request) explainContact(form *moveForm) {
 func (req *request) openingForm(name string, given url.Values) (*moveForm, error) {
 	form := &moveForm{moveButton: moveButton{Event: procedure.OpenEvent}}
 	err := req.competent().loadForm(form, "", name, given)
+	// The counter asks for the documents that are left unticked, so it needs no list from which to choose them.
+	form.Fields = slices.DeleteFunc(form.Fields, func(f formField) bool { return f.key == engine.Lacks && f.Optional })
 
 	// Load the form again without the input that it cannot use, even if there was no error. If there was one, that
 	// input may have caused it. Each round drops something, so this ends.
@@ -420,11 +422,9 @@ func (req *request) postReception() error {
 		if err != nil {
 			return err
 		}
-		if len(lacks) == 0 {
-			return req.renderRefusedOpening(opening.Procedure, errNothingMissing)
+		if err := askForMissing(&opening, lacks, form); err != nil {
+			return req.renderRefusedOpening(opening.Procedure, err)
 		}
-		opening.Input[engine.Lacks] = lacks
-		opening.Input[engine.Reason] = strings.TrimSpace(form.Get(missingReasonField))
 	}
 
 	// "despite" is the box with which the user says that this is not the case that it seems to repeat.

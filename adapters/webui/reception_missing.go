@@ -2,6 +2,7 @@ package webui
 
 import (
 	"cmp"
+	"net/url"
 	"strings"
 
 	"github.com/motcua/motcua/engine"
@@ -20,6 +21,28 @@ const (
 var errNothingMissing = &engine.Error{
 	Kind:    engine.ErrInvalid,
 	Message: i18n.T("every required document is ticked or attached, so there is nothing to ask for"),
+}
+
+var errMissingAndEarlier = &engine.Error{
+	Kind:    engine.ErrInvalid,
+	Message: i18n.T("clear the earlier time of receipt and ask for what is missing first; then correct that time on the page of the case"),
+}
+
+// askForMissing makes the opening of a posted form an incomplete one, or says why it cannot be.
+func askForMissing(opening *engine.Opening, lacks []string, form url.Values) error {
+	if len(lacks) == 0 {
+		return errNothingMissing
+	}
+	// An opening has one reason. That of a late entry is for the head, and that of the request is for the applicant.
+	if opening.Received != "" {
+		return errMissingAndEarlier
+	}
+
+	opening.Input[engine.Lacks] = lacks
+	if form.Has(missingReasonField) { // it is left out if the opening asks for a reason itself
+		opening.Input[engine.Reason] = strings.TrimSpace(form.Get(missingReasonField))
+	}
+	return nil
 }
 
 // missingReason returns the reason that the form shows for its request: what the user has typed, or a usual one.

@@ -21,6 +21,12 @@ func TestTheCounterRecordsAnIncompleteApplication(t *testing.T) {
 	// The optional undertaking is not asked for, although it is unticked too.
 	form.Del("paper.land_title")
 	form.Del("paper.drawings")
+
+	// The one reason of an opening cannot serve both the request and an earlier receipt.
+	form.Set("received", "2026-01-05T09:00")
+	c.expect(c.post("em", "/reception", form), http.StatusUnprocessableEntity, "yêu cầu bổ sung trước")
+	form.Del("received")
+
 	request := c.submit("em", "/reception", form)
 	c.expect(request, http.StatusOK, "Giấy tờ chứng minh quyền sử dụng đất", "Bản vẽ thiết kế xây dựng", "Quên mang theo", `data-print="now"`)
 	c.expectNone(request, "Đơn đề nghị cấp giấy phép", "cam kết")
