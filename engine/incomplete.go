@@ -46,12 +46,11 @@ func (r *request) tryRequestOfLacks(ctx context.Context, exec executor) error {
 	if err != nil {
 		return nil // the real opening says why
 	}
-	next := r.requestOfLacks(empty.Machine, opened.State)
-	if next == nil { // an automatic move has taken the case out of its first state at once
-		return nil
-	}
 
-	_, err = next.tryInNewCase(empty, state, opened)
+	// The opening is accepted only if its state has the request. An automatic move may leave that state at once, though,
+	// and the request is then refused.
+	next := r.requestOfLacks(empty.Machine, opened.Entries[0].To)
+	_, err = next.tryInNewCase(empty, state, opened.After())
 	if refusal, isRefusal := errors.AsType[*casefile.Refusal](err); isRefusal {
 		return exec.unlessRetry(ctx, r, exec.refusalError(ctx, r, empty.Machine, refusal))
 	}

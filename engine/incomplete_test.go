@@ -157,3 +157,17 @@ func TestTheFormOfAnIncompleteOpeningAsksForAReason(t *testing.T) {
 		t.Errorf("it requires %q, and has the refusal %+v", got, options.Options[0].Refusal)
 	}
 }
+
+func TestAReasonHasAtMost4000Characters(t *testing.T) {
+	c := cityRunningStalls(t, fmt.Sprintf(stallPermit, false))
+	desk := c.AsOfficer("ward", "binh")
+	opening := withoutThePlan()
+
+	opening.Input[engine.Reason] = strings.Repeat("ế", 4001)
+	if got := badInputs(ErrOf(desk.OpenCase(t.Context(), opening))); got != "reason:invalid" {
+		t.Errorf("got %q", got)
+	}
+	opening.Input[engine.Reason] = strings.Repeat("ế", 4000)
+	Must(t, ErrOf(desk.OpenCase(t.Context(), opening)))
+	c.CheckAudit()
+}

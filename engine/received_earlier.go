@@ -84,10 +84,11 @@ func (x executor) tryReceipt(ctx context.Context, req *request) (tried triedRece
 
 	opening := *req
 	opening.cmd.Event = casefile.EventOpen // a request of Options need not name the event
-	described.File, err = opening.tryInNewCase(empty, state, empty.Case)
+	opened, err := opening.tryInNewCase(empty, state, empty.Case)
 	if err != nil {
 		return tried, nil // the opening, or its form, says why
 	}
+	described.File = opened.After()
 
 	// The receipt must not be older than the date from which the version applies, which forms does not check. If the
 	// receipt cannot be prepared, the call of forms below says why.

@@ -87,6 +87,7 @@ func (c *Case) formField(asked *casefile.Field) view.FormField {
 		c.describeExtension(&field, asked.Granted)
 	case field.Name == procedure.NeedReason:
 		field.IsLong = true
+		field.MaxLength = procedure.MaxLength
 	case field.Name == procedure.NeedLacks:
 		field.Type = view.TypeArray
 	case field.Name == casefile.AnswerName:
