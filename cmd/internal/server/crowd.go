@@ -9,15 +9,17 @@ import (
 )
 
 // Each public listener accepts maxConnections at a time, which bounds the memory that callers can occupy. One
-// connection of HTTP/2 carries up to maxStreams requests.
+// connection of HTTP/2 carries up to maxStreams requests, and keeps a buffer for its largest frame.
 const (
 	maxConnections = 4096
 	maxStreams     = 16
+	maxFrameBytes  = 16 << 10
 )
 
 // takeTurnsWhenCrowded makes a server close its connections after each request, and close the idle ones, from when it
 // has more than three quarters of a limit until it is down to half. Otherwise callers could keep every connection for
-// good, with a request now and then. At most half of the limit may be waiting for their first header.
+// good, with a request now and then. At most half of the limit may be waiting for their first header. It also
+// reports every state to [meterState].
 func takeTurnsWhenCrowded(s *http.Server, limit int) {
 	var (
 		mu        sync.Mutex
@@ -27,6 +29,7 @@ func takeTurnsWhenCrowded(s *http.Server, limit int) {
 	withoutHeader := newWaitingRoom(limit / 2)
 
 	s.ConnState = func(conn net.Conn, state http.ConnState) {
+		meterState(conn, state)
 		if state == http.StateNew {
 			withoutHeader.enter(conn)
 		} else {

@@ -120,7 +120,7 @@ func (s *Settings) ListenHTTPS(ctx context.Context, log *slog.Logger) (*HTTPSLis
 	}
 
 	listener := &HTTPSListener{
-		Listener: netutil.LimitListener(tcp, maxConnections),
+		Listener: meterHeaders(netutil.LimitListener(tcp, maxConnections)),
 		site:     site,
 		accepted: make(chan net.Conn),
 	}

@@ -197,7 +197,6 @@ const (
 	headerTimeout  = 10 * time.Second
 	requestTimeout = time.Minute
 	idleTimeout    = 2 * time.Minute
-	maxHeaderBytes = 64 << 10
 )
 
 // shutdownTimeout is how long running requests may take after the server is told to stop.
@@ -217,7 +216,7 @@ func (s *Server) Run(ctx context.Context, listener net.Listener) error {
 	defer manage.Close()
 
 	takeTurnsWhenCrowded(web, maxConnections)
-	listener = netutil.LimitListener(listener, maxConnections)
+	listener = meterHeaders(netutil.LimitListener(listener, maxConnections))
 	if s.certificate != nil {
 		listener = tls.NewListener(listener, tlsConfig(s.certificate.get))
 	}
@@ -225,6 +224,7 @@ func (s *Server) Run(ctx context.Context, listener net.Listener) error {
 		s.HTTPS.guard(web)
 		defer s.HTTPS.Close()
 	}
+	web.Handler = limitHeaderFields(web.Handler)
 
 	// Background work outlives the last request, whose command may need it.
 	working, stopWork := context.WithCancel(context.WithoutCancel(ctx))
@@ -300,7 +300,7 @@ func (s *Server) newHTTPServer(h http.Handler) *http.Server {
 		Handler: h, ErrorLog: slog.NewLogLogger(s.Log.Handler(), slog.LevelWarn),
 		ReadHeaderTimeout: headerTimeout, ReadTimeout: requestTimeout, WriteTimeout: requestTimeout,
 		IdleTimeout: idleTimeout, MaxHeaderBytes: maxHeaderBytes,
-		HTTP2: &http.HTTP2Config{MaxConcurrentStreams: maxStreams},
+		HTTP2: &http.HTTP2Config{MaxConcurrentStreams: maxStreams, MaxReadFrameSize: maxFrameBytes},
 	}
 }
 
