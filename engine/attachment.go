@@ -50,9 +50,13 @@ type Attachment struct {
 }
 
 // Named returns the attachment with a file name, which the new ID includes. Folders and control
-// characters are dropped, and only the last 200 characters are kept.
+// characters are dropped, and only the last 200 characters are kept. If the bytes show a type and the name does not end
+// as such a file's does, that ending is added.
 func (a Attachment) Named(name string) Attachment {
 	a.Name = cleanFileName(name)
+	if a.isMisnamed() {
+		a.Name = cleanFileName(a.Name + downloadExtension(a))
+	}
 
 	a.ID, _, _ = strings.Cut(a.ID, ".") // without an earlier name
 	if a.Name != "" {
@@ -69,6 +73,12 @@ func (a Attachment) Named(name string) Attachment {
 // isRecognised reports whether the type of the attachment was read from its bytes.
 func (a Attachment) isRecognised() bool {
 	return a.Inline || a.Type == procedure.DOCX.MediaType() || a.Type == procedure.XLSX.MediaType()
+}
+
+// isMisnamed reports whether the attachment has a name that ends otherwise than its bytes say.
+func (a Attachment) isMisnamed() bool {
+	ending := strings.Replace(extension(a.Name), ".jpeg", ".jpg", 1)
+	return a.Name != "" && a.isRecognised() && ending != downloadExtension(a)
 }
 
 // cleanFileName returns the last 200 characters of a file's name, without folders and control characters.
@@ -431,6 +441,10 @@ func (c call) describeFile(ctx context.Context, file record.File, ref string, ma
 		return view.CaseFile{}, attachment.Wrap(err)
 	}
 
+	// Whoever has an upload's id can change the name in it, so this one has been checked against the bytes.
+	if shown.Name != nil {
+		shown.Name = &stored.Name
+	}
 	shown.Size = &stored.Size
 	if mayRead {
 		shown.Type = &stored.Type

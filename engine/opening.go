@@ -250,7 +250,7 @@ func (x executor) openByKey(ctx context.Context, req *request) error {
 		case err != nil:
 			return err
 		case len(found) > 1: // several districts used the key before they were merged
-			return errKeyInUse(key)
+			return x.errKeyInUse(key)
 		case len(found) == 1:
 			district = found[0].District
 		}
@@ -273,7 +273,11 @@ func (x executor) checkKeyless(ctx context.Context, req *request, machine *proce
 	return x.unlessRetry(ctx, req, refusal)
 }
 
-func errKeyInUse(key string) error {
+func (x executor) errKeyInUse(key string) error {
+	if x.Applicant.IsSet() { // the case may be a stranger's, which they can neither read nor follow
+		return errs.New(ErrConflict, "this key cannot be used for this application").WithHint("use a new, random key")
+	}
+
 	message := i18n.T("a case with the key «%s» exists, and was opened by someone else or with other content", key)
 	return errs.New(ErrConflict, "%s", message).
 		WithHint("read that case, or use another key; if it was voided, name it as the case that this one follows")

@@ -219,7 +219,7 @@ func TestUpload(t *testing.T) {
 		v.office("request", input{"reason": "Where?", "lacks": "plan"})
 		uploaded, err := upload(`C:\scans\plan.exe`, "%PDF-1.7")
 		v.ok(err)
-		v.want("a PDF", []any{uploaded.Name, uploaded.Type, uploaded.Size}, "[plan.exe application/pdf 8]")
+		v.want("a PDF", []any{uploaded.Name, uploaded.Type, uploaded.Size}, "[plan.exe.pdf application/pdf 8]")
 		for _, name := range []string{"plan.pdf", "plan.docx"} {
 			v.wantError("a disguised "+name, errOf(upload(name, "<script>")), engine.ErrInvalid)
 		}

@@ -1,6 +1,7 @@
 package applicant_test
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -85,6 +86,38 @@ func TestApplyListsEveryBadInput(t *testing.T) {
 		"[fee_paid:not_accepted form:missing name:missing stalls:invalid]")
 }
 
+func TestAnApplicantChoosesNothingInsideTheOffice(t *testing.T) {
+	w := newWorld(t)
+	w.loadLike("units:\n", "units:\n  kiosk: {title: SECRET kiosk, officers: {kim: [clerk]}}\n", "clerk: [desk]", "clerk: [desk, kiosk]")
+	ann := w.account("ann")
+	offer, err := ann.Offer(t.Context(), "town", "licence")
+	w.ok(err)
+	w.checkPublic(offer)
+
+	for key, value := range map[string]string{
+		"unit": "desk", "unit-survey": "hq", "officer": "tom", "stated": "2026-03-02T09:30", "lacks": "plan",
+		"items": "a map", "extend-visit": "1 day", "reason": "please",
+	} {
+		application := w.application(ann, "town")
+		application.Input[key] = value
+		w.want("the form has "+key, offer.Form.Field(key) != nil, false)
+		w.want("the refusal", badFields(errOf(ann.Apply(t.Context(), application))), "["+key+":not_accepted]")
+	}
+
+	w.file(w.application(ann, "town"), false).accept()
+	w.city.CheckAudit()
+}
+
+func TestANameInAnUploadsIDCannotDisguiseTheFile(t *testing.T) {
+	w := newWorld(t)
+	application := w.application(w.account("ann"), "town")
+	application.Input["form"] = engine.Attachment{ID: w.scan(w.account("ann"))}.Named("e.exe").ID
+
+	shown, err := w.city.Operator().Case(t.Context(), w.file(application, false).number)
+	w.ok(err)
+	w.want("the name that officers see", *shown.Documents[0].Files[0].Name, "e.exe.pdf")
+}
+
 func TestApplyIsIdempotent(t *testing.T) {
 	tests := map[string]struct{ key, id string }{
 		"key":  {key: "order-1"},
@@ -117,6 +150,7 @@ func TestApplyIsIdempotent(t *testing.T) {
 				theirs, err := stranger.Apply(t.Context(), by(stranger))
 				if test.key != "" {
 					w.wantError("a stranger with her key", err, engine.ErrConflict)
+					w.want("the advice is for officers", strings.Contains(fmt.Sprint(err), "that case"), false)
 				} else {
 					w.ok(err)
 				}

@@ -13,7 +13,7 @@ import (
 type Upload struct {
 	// ID is what to give for a document. Only the same applicant can use it, once, and within a day.
 	ID string `json:"id"`
-	// Name is the name of the file, without folders.
+	// Name is the name of the file, without folders. It ends as its type requires.
 	Name string `json:"name"`
 	// Type is its media type, as its bytes show it.
 	Type string `json:"type"`

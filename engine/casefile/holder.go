@@ -122,8 +122,9 @@ func (d *decider) assignHolder(named string) error {
 }
 
 // pickUnit chooses among the units bound to a role, and refuses a named unit that is not one of them. It picks the only
-// one, else the named unit, else the unit that last held the case in that role if it is still bound, else, if no person
-// is there to choose, the first. A person is asked to name one instead, under the given key.
+// one, else the named unit, else the unit that last held the case in that role if it is still bound, else the first.
+// Only an automatic move and an applicant, who does not know the office, get the first. Anybody else is asked to name
+// one instead, under the given key.
 func (d *decider) pickUnit(key string, bound []string, named, last, role string) (string, error) {
 	title := d.m.Role(role).Title
 	refuse := func(reason i18n.Text) error {
@@ -141,7 +142,7 @@ func (d *decider) pickUnit(key string, bound []string, named, last, role string)
 		return named, nil
 	case last != "" && slices.Contains(bound, last):
 		return last, nil
-	case d.plan.isAutomatic:
+	case d.plan.isAutomatic, d.cmd.Actor == Applicant:
 		return bound[0], nil
 	}
 	return "", blame(refuse(textNameOne(title)), key, Missing)
