@@ -53,8 +53,8 @@ func TestAKeyOpensOneCaseAndNamesIt(t *testing.T) {
 		}
 		slip, err := an.Slip(t.Context(), engine.SlipQuery{Kind: view.SlipReceipt, Case: key})
 		Must(t, err)
-		holder, err := applicant.WithReceipt(t.Context(), c.Engine, key, slip.Code)
-		if err != nil || seenBy(t, holder, first.Number).Key != c.Row("ward", first.Case).Key {
+		holder, err := applicant.WithReceipt(t.Context(), c.Engine, first.Number, slip.Code)
+		if err != nil || seenBy(t, holder, key).Key != c.Row("ward", first.Case).Key {
 			t.Errorf("the public looks up %s: %v", key, err)
 		}
 		if _, err := c.As(engine.Identity{District: "police", Officer: "dung"}).Case(t.Context(), key); !errors.Is(err, engine.ErrNotFound) {

@@ -169,7 +169,7 @@ func TestEverySpellingOfANumberOpensTheReceiptAndSharesItsLimit(t *testing.T) {
 		if err := open(typed, strings.ToLower(receipt.Code[:4]+"-"+receipt.Code[4:])); err != nil {
 			t.Errorf("%q: %v", typed, err)
 		}
-		if key := lookup.ReceiptKey(typed); key != "ward2603020001" && key != "2603020001" {
+		if key := lookup.ReceiptKey(typed); key != "2603020001" {
 			t.Errorf("guesses at %q are counted apart, as %q", typed, key)
 		}
 	}

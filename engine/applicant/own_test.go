@@ -204,3 +204,14 @@ func TestListIsNotCutShort(t *testing.T) {
 	}
 	w.want("her list", w.numbers(v.client), []string{v.number})
 }
+
+func TestAKeyIsNotTheNumberOfAReceipt(t *testing.T) {
+	w := newWorld(t)
+	application := w.application(w.account("ann"), "town")
+	application.Key = "order-1"
+	filed, err := w.account("ann").Apply(t.Context(), application)
+	w.ok(err)
+
+	err = errOf(applicant.WithReceipt(t.Context(), w.city.Engine, "order-1", filed.Code))
+	w.wantError("the key with the right code", err, engine.ErrUnauthenticated)
+}

@@ -37,25 +37,16 @@ func splitReceiptNumber(typed string) (office, end string) {
 // numberLabels are what people copy from before a number, folded. The first stands for no label.
 var numberLabels = []string{"", "so", "ma", "maso", "mahoso", "sohoso", "no"}
 
-// maxReceiptKey is the most bytes of a [ReceiptKey], which is kept in memory for whatever a stranger has typed.
-const maxReceiptKey = 64
-
-// ReceiptKey reduces a typed number to its letters and digits, without any label.
+// ReceiptKey reduces a typed number to its day and count, under which guesses at its code are counted. The office's
+// code is no part of the key, because a receipt may open without it.
 func ReceiptKey(typed string) string {
-	office, end := splitReceiptNumber(typed)
-	office = leadingLabels.ReplaceAllString(office, "")
-
-	key := office + end
-	return strings.Clone(key[max(0, len(key)-maxReceiptKey):])
+	_, end := splitReceiptNumber(typed)
+	return strings.Clone(end) // the key is kept in memory, and must not keep all that a stranger has typed
 }
 
-// leadingLabels matches all the [numberLabels] at the start of a text. An office's code may itself begin like a label,
-// so removing only one would leave different texts of the code with a label and without.
-var leadingLabels = regexp.MustCompilePOSIX("^(" + strings.Join(numberLabels[1:], "|") + ")+")
-
-// CasesOnReceipt returns the cases that a typed number or key names. The caller compares the receipt's eight-letter
-// code with that of each. So a text without the office's code must name only one case, or a single guess at the
-// letters would be tried against many.
+// CasesOnReceipt returns the cases that a typed number names. The caller compares the receipt's eight-letter code with
+// that of each. So a text without the office's code must name only one case, or a single guess at the letters would be
+// tried against many. A case's key names none, because guesses under it would escape the limit for the number.
 func (f *Finder) CasesOnReceipt(ctx context.Context, typed string) ([]Found, error) {
 	ref := strings.TrimSpace(typed)
 	byNumber, err := f.visibleMatches(ctx, f.casesByNumber, ref, "")
@@ -65,16 +56,6 @@ func (f *Finder) CasesOnReceipt(ctx context.Context, typed string) ([]Found, err
 	if len(byNumber) > 0 {
 		return byNumber, nil
 	}
-
-	byKey, err := f.visibleMatches(ctx, f.casesByKey, ref, "")
-	if err != nil {
-		return nil, err
-	}
-	if len(byKey) == 1 { // a key has no office code, so it must name only one case
-		return byKey, nil
-	}
-
-	// A text that is the key of several cases is treated like one that is no key: it may still be a number.
 	return f.casesByLooseNumber(ctx, typed)
 }
 
