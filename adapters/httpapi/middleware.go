@@ -38,7 +38,7 @@ func (s *server) protect(next http.Handler) http.Handler {
 			// A browser asks whether a page of one of Config.Origins may call the API. It sends no credentials with
 			// that question, so the answer is given here, without authentication.
 			answerPreflight(writer)
-		case !isAllowedOrigin && (isPreflight(r) || s.origins.Check(r) != nil):
+		case !isAllowedOrigin && !isLookupOfOldBrowser(r) && (isPreflight(r) || s.origins.Check(r) != nil):
 			// Any other site gets no preflight, and may send no unsafe request, which could use a session. An
 			// allowed origin is exempt, because allowOrigin has removed its cookies.
 			s.reject(writer, r, web.CodeOrigin)

@@ -21,6 +21,13 @@ func isPublicPage(path string) bool {
 	return path == publicHome || strings.HasPrefix(path, publicHome+"/") || path == "/lookup"
 }
 
+// isLookupOfOldBrowser reports whether a request is the look-up form from a browser that does not say where it was. No
+// page sends a referrer, so its origin is hidden too. The form can do no more there than a link to /lookup can.
+func isLookupOfOldBrowser(r *http.Request) bool {
+	isFromNowhere := r.Header.Get("Origin") == "null" && r.Header.Get("Sec-Fetch-Site") == ""
+	return isFromNowhere && r.Method == http.MethodPost && r.URL.Path == "/lookup"
+}
+
 // The requests of applicants that may be in progress at once. Each has bounded memory, so these numbers bound what the
 // public can occupy. They are far below the connections of a server, which leaves the rest to the staff.
 const (
@@ -32,19 +39,30 @@ const (
 	maxPortalRequests = 256
 	// maxRequestsPerPortal keeps one service from taking all of those.
 	maxRequestsPerPortal = 128
+	// maxRequestsPerAccount keeps one user of a portal from taking all of that portal's.
+	maxRequestsPerAccount = 32
+	// maxRequestsWhenCrowded takes the place of the limit for an address or an account once a quarter of the requests are
+	// in progress. So a few senders cannot take the rest.
+	maxRequestsWhenCrowded = 2
 )
 
 // quota limits the requests that are in progress, in total and for each sender. It is safe for concurrent use.
 type quota struct {
 	maxTotal, maxPerSender int
+	maxWhenCrowded         int // for each sender, from a quarter of maxTotal on
 
 	mu       sync.Mutex
 	total    int
 	bySender map[string]int
 }
 
-func newQuota(maxTotal, maxPerSender int) *quota {
-	return &quota{maxTotal: maxTotal, maxPerSender: maxPerSender, bySender: map[string]int{}}
+func newQuota(maxTotal, maxPerSender, maxWhenCrowded int) *quota {
+	return &quota{
+		maxTotal:       maxTotal,
+		maxPerSender:   maxPerSender,
+		maxWhenCrowded: maxWhenCrowded,
+		bySender:       map[string]int{},
+	}
 }
 
 // take counts a request and returns true, unless a limit is reached. It never waits, because a queue would hold the
@@ -53,7 +71,11 @@ func (q *quota) take(sender string) bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 
-	if q.total == q.maxTotal || q.bySender[sender] == q.maxPerSender {
+	share := q.maxPerSender
+	if q.total >= q.maxTotal/4 {
+		share = q.maxWhenCrowded
+	}
+	if q.total == q.maxTotal || q.bySender[sender] >= share {
 		return false
 	}
 	q.total++
@@ -102,6 +124,16 @@ func (s *server) servePublic(next http.Handler, w http.ResponseWriter, r *http.R
 		return
 	}
 	defer limits.release(sender)
+
+	if isForPortalsUser := state.account != ""; isForPortalsUser {
+		user := sender + " " + state.account
+		isAdmitted = s.accountQuota.take(user)
+		if !isAdmitted {
+			s.rejectAsBusy(w, r)
+			return
+		}
+		defer s.accountQuota.release(user)
+	}
 
 	if !isAPI(r) && s.hasApplicantSignIn() {
 		var err error

@@ -43,19 +43,23 @@ func TestAFloodLeavesRoomForTheStaff(t *testing.T) {
 		}
 	}
 	var flood sync.WaitGroup
-	occupy := func(network int) {
-		for host := range 32 {
+	occupy := func(network, requests int) {
+		for host := range requests {
 			flood.Go(func() { status(fmt.Sprintf("2001:db8:%d::%d", network, host), "/public/hang", "") })
 			<-arrived
 		}
 	}
 
-	occupy(0)
+	occupy(0, 32)
 	expect(http.StatusServiceUnavailable, "2001:db8::ffff", "/public", "")
 	expect(http.StatusOK, "192.0.2.1", "/public", "")
 
-	for network := 1; network < 8; network++ {
-		occupy(network)
+	// From 64 requests on, a network gets two. So it takes 96 more networks to reach 256.
+	occupy(1, 32)
+	for network := 2; network < 98; network++ {
+		expect(http.StatusOK, "192.0.2.1", "/public", "")
+		occupy(network, 2)
+		expect(http.StatusServiceUnavailable, fmt.Sprintf("2001:db8:%d::ffff", network), "/public", "")
 	}
 	for _, path := range []string{"/public", "/lookup", "/api/v1/applicant/cases"} {
 		expect(http.StatusServiceUnavailable, "192.0.2.1", path, "")
@@ -69,6 +73,26 @@ func TestAFloodLeavesRoomForTheStaff(t *testing.T) {
 	close(released)
 	flood.Wait()
 	expect(http.StatusOK, "2001:db8::1", "/public", "")
+}
+
+func TestSlowUploadsOfOneAccountLeaveRoomForTheOthers(t *testing.T) {
+	w := newPortalFixture(t)
+	var uploads sync.WaitGroup
+	defer uploads.Wait()
+	for range 32 {
+		body, sender := io.Pipe()
+		defer sender.Close()
+		r := httptest.NewRequest(http.MethodPost, "http://localhost/api/v1/applicant/uploads", body)
+		r.Header.Set("Authorization", "Bearer "+w.tokens["portal"])
+		r.Header.Set("Acting-For", "applicant:hoa")
+		uploads.Go(func() { w.ServeHTTP(httptest.NewRecorder(), r) })
+
+		_, err := io.WriteString(sender, "%PDF-1.7") // which returns once the upload is being read
+		check(t, err)
+	}
+
+	w.account("hoa").get(t, "/cases").expect(http.StatusServiceUnavailable)
+	w.account("minh").get(t, "/cases").expect(http.StatusOK)
 }
 
 // The clock of this test is virtual.

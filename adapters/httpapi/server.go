@@ -79,7 +79,8 @@ type server struct {
 	// openID and applicantOpenID are nil without Config.OpenID and Config.ApplicantOpenID.
 	openID, applicantOpenID *openIDClient
 	// publicQuota counts the requests of applicants by their address, and portalQuota those of services by name.
-	publicQuota, portalQuota *quota
+	// accountQuota counts the latter again, by the account for which they act.
+	publicQuota, portalQuota, accountQuota *quota
 	// host and base are the host name and the path in PublicURL; origins detects cross-origin requests.
 	host, base string
 	origins    *http.CrossOriginProtection
@@ -103,8 +104,9 @@ func New(eng *engine.Engine, config Config) (http.Handler, error) {
 		origins: http.NewCrossOriginProtection(),
 		tails:   tails{all: map[tailKey]*tail{}},
 
-		publicQuota: newQuota(maxPublicRequests, maxRequestsPerAddress),
-		portalQuota: newQuota(maxPortalRequests, maxRequestsPerPortal),
+		publicQuota:  newQuota(maxPublicRequests, maxRequestsPerAddress, maxRequestsWhenCrowded),
+		portalQuota:  newQuota(maxPortalRequests, maxRequestsPerPortal, maxRequestsPerPortal),
+		accountQuota: newQuota(maxPortalRequests, maxRequestsPerAccount, maxRequestsWhenCrowded),
 	}
 	if err := srv.parseAddresses(); err != nil {
 		return nil, err

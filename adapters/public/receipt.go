@@ -16,7 +16,7 @@ type receipt struct {
 	Number, Letters string
 }
 
-// parseReceipt reads a receipt from the query of /lookup, or from the cookie, which has the same form.
+// parseReceipt reads a receipt from the query or the form of /lookup, or from the cookie, which is written alike.
 func parseReceipt(values url.Values) (_ receipt, isComplete bool) {
 	given := receipt{Number: values.Get("number"), Letters: values.Get("letters")}
 	return given, given.Number != "" && given.Letters != ""
@@ -30,14 +30,38 @@ type lookupPage struct {
 	SignInURL string // "" if the applicant cannot sign in, or is signed in
 }
 
-// lookUp is the target of the QR code on a receipt, and of the form that asks for one. It moves the receipt into a
-// cookie, so that the address of the case's page opens nothing by itself.
+// maxLookupBytes limits the posted form of a lookupPage.
+const maxLookupBytes = 4 << 10
+
+// lookUp is the target of the QR code on a receipt. The link in a notification, which has only the number, leads to the
+// form. So does a link on any page, or another site could swap the visitor's receipt for its own unnoticed.
 func (req *request) lookUp() error {
 	given, isComplete := parseReceipt(req.r.URL.Query())
-	if !isComplete { // the link in a notification has only the number
+
+	// A browser says "none" of an address that was scanned or typed. Programs and old browsers say nothing.
+	from := req.r.Header.Get("Sec-Fetch-Site")
+	isFromPage := from != "" && from != "none"
+	if !isComplete || isFromPage {
 		return req.renderLookup(http.StatusOK, given, "")
 	}
+	return req.remember(given)
+}
 
+// lookUpTyped is the target of the form. That is posted, so that the code stays out of the browser's history.
+func (req *request) lookUpTyped() error {
+	req.r.Body = http.MaxBytesReader(req.w, req.r.Body, maxLookupBytes)
+	_ = req.r.ParseMultipartForm(maxLookupBytes) // it reads either encoding, and a broken form counts as incomplete
+
+	given, isComplete := parseReceipt(req.r.PostForm)
+	if !isComplete {
+		return req.renderLookup(http.StatusOK, given, "")
+	}
+	return req.remember(given)
+}
+
+// remember checks a receipt, and moves it into a cookie, so that the address of the case's page opens nothing by
+// itself.
+func (req *request) remember(given receipt) error {
 	client, err := req.withReceipt(given)
 	if isRefusedReceipt(err) {
 		return req.renderRefusedReceipt(given, err)

@@ -43,6 +43,7 @@ func TestTheLinkInANotificationAsksForTheCode(t *testing.T) {
 	minh := f.visit("")
 	form := minh.open("/lookup?number="+receipt.Number).expect(http.StatusOK, "Mã hồ sơ", "dichvucong.gov.vn")
 	form.enter("letters", " "+strings.ToLower(receipt.Code[:4])+" "+receipt.Code[4:])
+	minh.header.Set("Origin", "null") // as an old browser sends it
 	minh.press(form, "Xem hồ sơ").expect(http.StatusOK, "Cấp giấy phép")
 }
 
@@ -101,12 +102,34 @@ func TestTheNumberInAnySpelling(t *testing.T) {
 	f.check(err)
 	try("261116-0001", receipt.Code).expect(http.StatusUnauthorized, "cả phần đầu của mã")
 
-	for range 100 {
+	for range 90 { // ten wrong guesses above had this day and count
 		try(receipt.Number, "BBBBBBBB")
 	}
-	for _, typed := range whole {
-		try(typed, receipt.Code).expect(http.StatusTooManyRequests)
+	guesser := f.visit("")
+	guesser.from = "198.51.100.1:1234"
+	for range 5 {
+		guesser.open(lookupURL(receipt.Number, "BBBBBBBB")).expect(http.StatusUnauthorized)
 	}
+	for _, typed := range append(whole, "261116-0001") {
+		guesser.open(lookupURL(typed, receipt.Code)).expect(http.StatusTooManyRequests)
+	}
+	try(receipt.Number, receipt.Code).expect(http.StatusOK)
+}
+
+func TestAnotherSiteCannotReplaceTheReceipt(t *testing.T) {
+	f := newFixture(t)
+	own, planted := f.receive("Đỗ Minh"), f.receive("Lê Hà")
+	minh := f.visit("")
+	minh.header.Set("Sec-Fetch-Site", "none")
+	shown := minh.scan(own).expect(http.StatusOK, "Cấp giấy phép")
+
+	minh.header.Set("Sec-Fetch-Site", "cross-site")
+	asked := minh.scan(planted).expect(http.StatusOK, "Mã hồ sơ").expectNone("Cấp giấy phép")
+	minh.post("/lookup", url.Values{"number": {planted.Number}, "letters": {planted.Code}}).expect(http.StatusForbidden)
+
+	minh.header.Set("Sec-Fetch-Site", "same-origin")
+	minh.open(shown.url.Path).expect(http.StatusOK, own.Number)
+	minh.press(asked, "Xem hồ sơ").expect(http.StatusOK, planted.Number, "Cấp giấy phép")
 }
 
 func TestAStrangerGetsNothingOfACase(t *testing.T) {

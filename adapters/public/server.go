@@ -57,6 +57,7 @@ func New(eng *engine.Engine, config Config) (http.Handler, error) {
 	mux.Handle("POST /public/districts/{district}/offers/{procedure}/apply", s.handle((*request).apply))
 
 	mux.Handle("GET /lookup", s.handle((*request).lookUp))                                 // receipt.go
+	mux.Handle("POST /lookup", s.handle((*request).lookUpTyped))                           // receipt.go
 	mux.Handle("GET /public/cases", s.handle((*request).showCases))                        // case.go
 	mux.Handle("GET /public/cases/{case}", s.handleCase((*request).showCase))              // case.go
 	mux.Handle("GET /public/cases/{case}/papers/{id}", s.handleCase((*request).showPaper)) // paper.go

@@ -1,0 +1,38 @@
+package web_test
+
+import (
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/motcua/motcua/adapters/internal/web"
+)
+
+// deadlineRecorder keeps the last deadline for reading.
+type deadlineRecorder struct {
+	http.ResponseWriter
+	deadline time.Time
+}
+
+func (r *deadlineRecorder) SetReadDeadline(deadline time.Time) error {
+	r.deadline = deadline
+	return nil
+}
+
+// The clock of this test is virtual.
+func TestAnUploadEarnsItsTime(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		for size, want := range map[int]time.Duration{600: 30 * time.Second, 120 << 10: time.Minute, 8 << 20: 15 * time.Minute} {
+			w := new(deadlineRecorder)
+			r := httptest.NewRequest(http.MethodPost, "/", strings.NewReader(strings.Repeat("x", size)))
+			_, err := io.Copy(io.Discard, web.ReceiveUpload(w, r, 10<<20))
+			if got := time.Until(w.deadline); err != nil || got != want {
+				t.Errorf("%d bytes may take %v, want %v: %v", size, got, want, err)
+			}
+		}
+	})
+}
