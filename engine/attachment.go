@@ -54,7 +54,9 @@ type Attachment struct {
 // as such a file's does, that ending is added.
 func (a Attachment) Named(name string) Attachment {
 	a.Name = cleanFileName(name)
-	if a.isMisnamed() {
+	ending := strings.Replace(extension(a.Name), ".jpeg", ".jpg", 1)
+	isMisnamed := a.Name != "" && a.isRecognised() && ending != downloadExtension(a)
+	if isMisnamed {
 		a.Name = cleanFileName(a.Name + downloadExtension(a))
 	}
 
@@ -73,12 +75,6 @@ func (a Attachment) Named(name string) Attachment {
 // isRecognised reports whether the type of the attachment was read from its bytes.
 func (a Attachment) isRecognised() bool {
 	return a.Inline || a.Type == procedure.DOCX.MediaType() || a.Type == procedure.XLSX.MediaType()
-}
-
-// isMisnamed reports whether the attachment has a name that ends otherwise than its bytes say.
-func (a Attachment) isMisnamed() bool {
-	ending := strings.Replace(extension(a.Name), ".jpeg", ".jpg", 1)
-	return a.Name != "" && a.isRecognised() && ending != downloadExtension(a)
 }
 
 // cleanFileName returns the last 200 characters of a file's name, without folders and control characters.

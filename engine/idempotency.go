@@ -61,7 +61,7 @@ func (x executor) checkIsRetry(
 	// and two services may use the same one for different people.
 	hasKey := req.newCase != nil && req.newCase.Key != ""
 	if hasKey && req.cmd.Actor == Applicant && req.service != nil && first.Service != req.service.Name {
-		return x.errKeyInUse(req.newCase.Key)
+		return errKeyInUse(req, req.newCase.Key)
 	}
 
 	digest, salted := req.digest(private)
@@ -72,7 +72,7 @@ func (x executor) checkIsRetry(
 	// The digests differ, so either the content does, or a value has been erased with its salt. An opening with a key
 	// is a conflict in both cases, because the first command may have been another person's.
 	if hasKey {
-		return x.errKeyInUse(req.newCase.Key)
+		return errKeyInUse(req, req.newCase.Key)
 	}
 	// After an erasure the two commands cannot be compared. An id that a caller chooses is normally theirs alone (see
 	// journalledID), so the request passes as a retry.

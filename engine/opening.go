@@ -250,7 +250,7 @@ func (x executor) openByKey(ctx context.Context, req *request) error {
 		case err != nil:
 			return err
 		case len(found) > 1: // several districts used the key before they were merged
-			return x.errKeyInUse(key)
+			return errKeyInUse(req, key)
 		case len(found) == 1:
 			district = found[0].District
 		}
@@ -273,8 +273,8 @@ func (x executor) checkKeyless(ctx context.Context, req *request, machine *proce
 	return x.unlessRetry(ctx, req, refusal)
 }
 
-func (x executor) errKeyInUse(key string) error {
-	if x.Applicant.IsSet() { // the case may be a stranger's, which they can neither read nor follow
+func errKeyInUse(req *request, key string) error {
+	if req.isFromOutside { // the case may be a stranger's, which they can neither read nor follow
 		return errs.New(ErrConflict, "this key cannot be used for this application").WithHint("use a new, random key")
 	}
 
