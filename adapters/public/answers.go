@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/motcua/motcua/adapters/internal/web"
+	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
@@ -169,12 +170,19 @@ func (req *request) store(task *errand, field *view.FormField, part *multipart.P
 	content := &watchedReader{Reader: http.MaxBytesReader(nil, part, field.MaxBytes)}
 	upload, err := task.client.Upload(req.ctx(), part.FileName(), content)
 
+	// The engine does not know the field, and advises a PDF or JPEG instead of a file of unknown type.
+	accepts := func(kind procedure.FileType) bool { return slices.Contains(field.Accept, kind.MediaType()) }
+	takesAdvisedTypes := accepts(procedure.PDF) && accepts(procedure.JPEG)
+
 	switch {
 	case errors.As(content.err, new(*http.MaxBytesError)):
 		limit := procedure.Size(field.MaxBytes).String()
-		given.addProblem(field.Name, req.say("The file «%s» is larger than %s.", part.FileName(), limit))
+		given.addProblem(field.Name, req.say("The file «%s» is larger than %s.", part.FileName(), limit)+" "+
+			req.say("Scan or photograph it at a lower quality, or send each page as a file of its own."))
 	case content.err != nil: // the sender has failed, and not the server
 		given.addProblem(field.Name, req.say("The file «%s» did not arrive whole.", part.FileName()))
+	case errors.Is(err, engine.ErrInvalid) && content.hasContent && !takesAdvisedTypes:
+		given.addProblem(field.Name, req.say("The file «%s» is of a type that we cannot take. %s", part.FileName(), field.Limits))
 	case err != nil:
 		given.addProblem(field.Name, req.say("The file «%s» was not added. %s", part.FileName(), req.explain(err)))
 	default:
@@ -183,14 +191,16 @@ func (req *request) store(task *errand, field *view.FormField, part *multipart.P
 	return ""
 }
 
-// watchedReader remembers why reading failed.
+// watchedReader remembers whether anything was read, and why reading failed.
 type watchedReader struct {
 	io.Reader
-	err error
+	hasContent bool
+	err        error
 }
 
 func (r *watchedReader) Read(b []byte) (int, error) {
 	n, err := r.Reader.Read(b)
+	r.hasContent = r.hasContent || n > 0
 	if err != nil && err != io.EOF { //nolint:errorlint // a wrapped EOF is a form that was cut off
 		r.err = err
 	}

@@ -70,7 +70,7 @@ func TestACitizenAppliesAndGetsTheResultInABrowser(t *testing.T) {
 	b.inspect("cases", "/public/cases")
 	b.inspect("supplement", "/public/cases/"+number)
 	b.Upload("Bản vẽ", scan)
-	b.Submit("Giữ lại và thêm")
+	b.Submit("Tải lên, rồi chọn")
 	b.Submit("Xem lại")
 	b.Submit("Xác nhận")
 
@@ -91,6 +91,7 @@ func TestACitizenAppliesAndGetsTheResultInABrowser(t *testing.T) {
 func TestThePagesOfAReceiptAreAccessible(t *testing.T) {
 	f, number := newFixtureWithTwoAsks(t)
 	charged := f.receive("Lê Hà")
+	f.move(charged.Number, "an", "apologise", input{"reason": "Phải mượn hồ sơ lưu trữ.", "promised": "2026-11-27"})
 	f.move(charged.Number, "an", "charge", input{"fee_due": 75000})
 
 	b := f.browse("")

@@ -16,8 +16,14 @@ import (
 // casesPage lists the cases of an account.
 type casesPage struct {
 	layout
-	Cases        []applicant.Case
+	Cases        []listedCase
 	IsIncomplete bool // some districts cannot be reached now
+}
+
+// listedCase is a row of [casesPage].
+type listedCase struct {
+	applicant.Case
+	Filed string // when it was filed, which tells several cases of one procedure apart
 }
 
 // showCases lists the cases of the applicant who is signed in. Anybody else is asked for a receipt, or to sign in.
@@ -30,7 +36,12 @@ func (req *request) showCases() error {
 	if err != nil {
 		return err
 	}
-	page := casesPage{req.newLayout(req.say("for_applicant::My cases"), ""), all.Cases, len(all.Missing) > 0}
+
+	page := casesPage{layout: req.newLayout(req.say("for_applicant::My cases"), ""), IsIncomplete: len(all.Missing) > 0}
+	for _, own := range all.Cases {
+		filed := req.say("Filed at %s on %s", own.Received.Format("15:04"), req.day(&own, own.Received))
+		page.Cases = append(page.Cases, listedCase{own, filed})
+	}
 	return req.render(http.StatusOK, "cases.html", page)
 }
 
@@ -46,12 +57,16 @@ type casePage struct {
 	Case            *applicant.Case
 	IsSent, IsStale bool
 	IsRefused       bool
+	IsUnderWay      bool // the case is neither ready nor ended
+
+	// Lead is the first sentence of the message, which is set large, and Rest the others.
+	Lead, Rest string
 
 	FirstPromised string // "" unless the date has changed and still matters
 	Asks          []ask
 	Stages        []stage // none unless the applicant only has to wait
 	Papers        []paper
-	// Newest is the latest paper if it is a file, such as the result or a draft to confirm, and matters now.
+	// Newest is the file that matters now, or nil: the result or, during an ask, the latest paper, such as a draft.
 	Newest  *paper
 	Actions []link // those that no ask holds
 
@@ -81,7 +96,7 @@ type stage struct {
 
 type paper struct {
 	link
-	Day, Reason string
+	Day, Remark string
 }
 
 func (req *request) showCase(own *ownCase) error {
@@ -97,6 +112,7 @@ func (req *request) showCase(own *ownCase) error {
 		Case:            &own.Case,
 		IsSent:          query.Has(sentQuery),
 		IsStale:         query.Has(staleQuery),
+		IsUnderWay:      isUnderWay,
 		Asks:            req.asks(&own.Case, now),
 		Papers:          req.papers(&own.Case),
 		Actions:         actionLinks(&own.Case, own.Actions),
@@ -105,6 +121,7 @@ func (req *request) showCase(own *ownCase) error {
 		WithdrawsAtDesk: own.isByReceipt && isUnderWay,
 	}
 
+	page.Lead, page.Rest = cutSentence(own.Message)
 	if !own.isByReceipt {
 		page.Code = own.Code
 	}
@@ -123,13 +140,25 @@ func (req *request) showCase(own *ownCase) error {
 	}
 
 	isWithOffice := isUnderWay && len(own.Asks) == 0
+	result := slices.IndexFunc(own.Papers, func(p applicant.Paper) bool { return p.IsResult })
 	switch {
 	case isWithOffice:
 		page.Stages = req.stages(&own.Case)
-	case len(own.Papers) > 0 && own.Papers[0].Kind == applicant.FileKind:
+	case isUnderWay && len(own.Papers) > 0 && own.Papers[0].Kind == applicant.FileKind:
 		page.Newest = &page.Papers[0]
+	case !isUnderWay && result >= 0:
+		page.Newest = &page.Papers[result]
 	}
 	return req.render(http.StatusOK, "case.html", page)
+}
+
+// cutSentence returns the first sentence of a text, and the rest.
+func cutSentence(text string) (first, rest string) {
+	first, rest, hasMore := strings.Cut(text, ". ")
+	if hasMore {
+		first += "."
+	}
+	return first, rest
 }
 
 func (req *request) asks(c *applicant.Case, now time.Time) []ask {
@@ -162,9 +191,9 @@ func (req *request) papers(c *applicant.Case) []paper {
 	for i, issued := range c.Papers {
 		papers[i] = paper{link: link{issued.Title, paperURL(c, issued)}, Day: req.day(c, issued.Issued)}
 
-		// A slip prints its own reason, and a file cannot.
-		if issued.Kind == applicant.FileKind {
-			papers[i].Reason = issued.Reason
+		isEarlierFile := issued.Kind == applicant.FileKind && !issued.IsResult
+		if isEarlierFile && (c.Status == applicant.Ready || c.Status == applicant.Ended) {
+			papers[i].Remark = req.say("Sent earlier. This is not the result.")
 		}
 	}
 	return papers

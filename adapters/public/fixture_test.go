@@ -13,6 +13,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/signin"
+	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
@@ -116,6 +117,7 @@ var monday = time.Date(2026, 11, 16, 2, 0, 0, 0, time.UTC)
 type fixture struct {
 	*engine.Engine
 	t       *testing.T
+	store   store.Store
 	handler http.Handler
 }
 
@@ -127,11 +129,12 @@ func newFixture(t *testing.T) *fixture {
 }
 
 func newEmptyFixture(t *testing.T) *fixture {
+	stored := memory.New(memory.Config{Virtual: true})
 	eng, err := engine.Open(t.Context(), engine.Config{
-		Store: memory.New(memory.Config{Virtual: true}), Attachments: &memory.Attachments{},
+		Store: stored, Attachments: &memory.Attachments{},
 		Calendars: procedures.Calendar, Procedures: procedures.Load,
 	})
-	f := &fixture{Engine: eng, t: t}
+	f := &fixture{Engine: eng, t: t, store: stored}
 	f.check(err)
 	f.check(eng.Advance(t.Context(), monday))
 	f.serve(accountOf)

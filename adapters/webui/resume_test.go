@@ -84,7 +84,7 @@ func TestAFormKeepsItsInput(t *testing.T) {
 	page := act.get("an", next)
 	act.expect(page, http.StatusUnprocessableEntity, "Mai Thị Hoa", "ban-ve.pdf", "chưa ghi gì")
 	act.expect(act.send("an", act.upload("/reception", form, bytes.NewReader(make([]byte, 64<<20+1)))), http.StatusUnprocessableEntity, "Mai Thị Hoa", "» lớn hơn 64 MB")
-	act.expect(act.send("an", act.upload("/reception", form, bytes.NewReader(nil))), http.StatusUnprocessableEntity, "Mai Thị Hoa", "tệp giấy tờ trống")
+	act.expect(act.send("an", act.upload("/reception", form, bytes.NewReader(nil))), http.StatusUnprocessableEntity, "Mai Thị Hoa", "tệp không có nội dung")
 
 	form.Set("kept.drawing", act.kept(page))
 	form.Set("number.floors", "hai")

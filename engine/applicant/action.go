@@ -11,6 +11,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/procedure"
@@ -147,6 +148,14 @@ func (c *Client) addActions(ctx context.Context, root *presenter.Case, doc *Case
 		doc.Asks[i].Actions, err = c.actions(ctx, root, waiting)
 		if err != nil {
 			return err
+		}
+	}
+
+	// A procedure titles the move as the desk records it, such as "Supplied". Several moves keep their titles, which
+	// tell them apart.
+	for _, ask := range doc.Asks {
+		if len(ask.Documents) > 0 && len(ask.Actions) == 1 {
+			ask.Actions[0].Title = i18n.T("for_applicant::Send the documents").In(root.Lang)
 		}
 	}
 	return nil

@@ -13,6 +13,7 @@ import (
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/presenter"
+	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -33,6 +34,9 @@ type Paper struct {
 	Issued time.Time `json:"issued"`
 	// Reason is the reason that a slip states, or "".
 	Reason string `json:"reason"`
+
+	// IsResult reports that a file belongs to the decision, and is no draft or notice from before it.
+	IsResult bool `json:"-"`
 }
 
 // issuedPaper is a paper with the case or descendant that issued it.
@@ -60,6 +64,7 @@ func (p *issuedPaper) describe(zone calendar.Zone) Paper {
 		Title:    p.Title,
 		Issued:   zone.Local(p.At),
 		Reason:   p.Reason,
+		IsResult: p.IsResult,
 	}
 }
 
@@ -154,6 +159,9 @@ func (c *Client) papers(ctx context.Context, read *tree) ([]issuedPaper, error) 
 
 	var papers []issuedPaper
 	for _, paper := range root.Papers() {
+		if paper.Document.Name == procedure.Signed { // its own title may say no more than that it is signed
+			paper.Title += " – " + root.Machine.Title.In(root.Lang)
+		}
 		papers = append(papers, issuedPaper{Paper: paper, issuer: root})
 	}
 	fromDescendants, err := papersOfDescendants(ctx, read)

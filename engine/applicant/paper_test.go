@@ -17,7 +17,7 @@ func TestResultIsDeliveredOnline(t *testing.T) {
 		seen := v.seen()
 		second, receipt := seen.Papers[1], seen.Papers[2]
 		v.want("a file",
-			[]string{second.Kind, second.Document, second.Title}, "[file signed Signed licence (file 2 of 2)]")
+			[]string{second.Kind, second.Document, second.Title}, "[file signed Signed licence (file 2 of 2) – Market licence]")
 		v.wantError("a file as a slip", errOf(v.client.Slip(t.Context(), v.number, second.ID)), engine.ErrNotFound)
 		v.wantError("a slip as a file", errOf(v.client.File(t.Context(), v.number, receipt.ID)), engine.ErrNotFound)
 

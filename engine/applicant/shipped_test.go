@@ -35,14 +35,14 @@ func TestBundlePassesOnEveryResultAndRefusal(t *testing.T) {
 	answers := input{"requester": "Ann", "child_name": "Bo", "wants_identity_card": true, "result_by": "online"}
 	v := fileInWard(t, "birth-bundle", answers, "declaration", "birth_notice")
 	v.office("accept", nil)
-	v.act("alice", v.child("birth"), "submit", input{"personal_number": "001226000001"})
+	v.act("alice", v.child("birth"), "submit", input{"personal_number": "001226000001", "draft": v.pdf("draft")})
 	v.do(v.action("confirmed"), nil)
 	v.act("anh", v.child("birth"), "sign", nil)
 	v.act("alice", v.child("birth"), "stamped", input{"signed": v.pdf("birth")})
 
 	v.act("alice", v.child("card"), "record_result", nil)
 	v.office("give_early", input{"card_result": v.pdf("card")})
-	v.want("after an early result", []any{v.seen().Status, v.papers()}, "[in_progress card, receipt]")
+	v.want("after an early result", []any{v.seen().Status, v.papers()}, "[in_progress card, draft, receipt]")
 
 	v.act("alice", v.child("residence"), "record_result", nil)
 	v.act("alice", v.child("identity"), "record_refusal", input{"reason": marker})
@@ -52,7 +52,7 @@ func TestBundlePassesOnEveryResultAndRefusal(t *testing.T) {
 		"reason":           "No identity card: the photograph is unusable",
 	})
 	v.want("the reason", v.seen().Reason, "No identity card: the photograph is unusable")
-	v.want("the papers", v.papers(), "card, residence, refusal, birth, receipt")
+	v.want("the papers", v.papers(), "card, residence, refusal, birth, draft, receipt")
 }
 
 func TestExampleSaysHowToPayAndAcknowledgesThePayment(t *testing.T) {

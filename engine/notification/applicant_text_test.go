@@ -27,6 +27,7 @@ func (c *notifyingCity) openWithContact(resultBy string) string {
 	o := PermitOpening("")
 	o.At = time.Time{}
 	o.Input["phone"] = citizen
+	o.Input["address"] = "3 Mill Lane"
 	o.Input["result_by"] = resultBy
 	opened, err := c.OpenCase(c.T.Context(), o)
 	Must(c.T, err)

@@ -173,7 +173,10 @@ const (
 // receipt accepts them without a declaration. A procedure that declares one of these names
 // uses its own declaration.
 var ContactFields = []Field{
-	{Name: Address, Type: String, Personal: true, Title: i18n.T("Address")},
+	{
+		Name: Address, Type: String, Personal: true, Title: i18n.T("Address"),
+		Help: i18n.T("Needed to get the result by post."),
+	},
 	{Name: Phone, Type: String, Personal: true, Title: i18n.T("Telephone, e-mail")},
 	{
 		Name: ResultBy, Type: Enum, Personal: true, Title: i18n.T("Result delivery"),

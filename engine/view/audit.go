@@ -219,6 +219,8 @@ const (
 	CheckTitle        Check = "title"         // no unit took a title that another unit had
 	CheckErasure      Check = "erasure"       // no personal value was erased
 	CheckAdmission    Check = "admission"     // no auditor admitted a reader to a confidential case
+	CheckOnBehalf     Check = "on-behalf"     // no officer withdrew or answered for an applicant who had filed online
+	CheckApology      Check = "apology"       // no apology put a result off by more than 90 days
 	CheckIndicators   Check = "indicators"    // the indicators in force are those that motcua ships
 	CheckCommandLine  Check = "command-line"  // commands came from somebody who had signed in
 	CheckService      Check = "service"       // no service acted under an officer's name

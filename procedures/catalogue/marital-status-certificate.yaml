@@ -108,12 +108,13 @@ states:
           - {issues: notice, to: undertake}
   undertake:
     national_status: 4
+    title: Cam đoan về tình trạng hôn nhân | Give an undertaking about the marital status
     owner: one_stop
     duty: Mời người yêu cầu cam đoan | Invite the citizen to sign an undertaking
     waits_for: applicant
     within: Người yêu cầu tự quyết định khi nào cam đoan | The citizen decides when to sign
     moves:
-      undertaken: {title: Đã cam đoan | Undertaken, by: [applicant, one_stop], needs: [undertaking], to: check}
+      undertaken: {title: Nộp văn bản cam đoan | Hand in the undertaking, by: [applicant, one_stop], needs: [undertaking], to: check}
       unwilling: {title: Không cam đoan | No undertaking, by: [applicant, one_stop], needs: [reason], to: sign_refusal}
   sign:
     national_status: 4

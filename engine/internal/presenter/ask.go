@@ -27,19 +27,26 @@ func (c *Case) Asking() []*Case {
 	return all
 }
 
-// AskTitle says what a case that needs the applicant is waiting for.
+// AskTitle says what a case that needs the applicant is waiting for. It is never the duty of the state, which is
+// written for officers.
 func (c *Case) AskTitle() string {
 	state := c.Machine.State(c.File.State)
 	fee, _ := c.FeeToPay()
+	isAnswer := func(move *procedure.Move) bool { return isByApplicant(move) && !c.Withdraws(move) }
+
 	switch {
 	case len(c.File.Lacks) > 0:
 		return c.say("Send the missing documents")
-	case fee != nil:
+	case fee != nil || state.IsPayment():
 		return c.say("Pay the fee")
 	case state.NationalStatus.NeedsApplicant(): // its standard words suit better than a title for officers
 		return state.NationalStatus.Text().In(c.Lang)
-	default:
+	case state.Title != state.Duty: // a state without a title has its duty as one
 		return state.Title.In(c.Lang)
+	case slices.ContainsFunc(state.Moves, isAnswer):
+		return c.say("Give us your answer")
+	default:
+		return c.say("Contact the desk")
 	}
 }
 
@@ -175,11 +182,42 @@ func (c *Case) OpeningDocuments() []procedure.Need {
 func (c *Case) TimeAllowed() string {
 	deadlines := slices.DeleteFunc(slices.Clone(c.Machine.Clocks), func(k *procedure.Clock) bool { return k.IsPeriod })
 	if len(deadlines) == 1 {
-		return deadlines[0].Within.Text().In(c.Lang)
+		return allowanceForApplicants(deadlines[0].Within).In(c.Lang)
 	}
 
 	limits := mapSlice(deadlines, func(clock *procedure.Clock) string {
-		return i18n.T("%s: %s", clock.Title, clock.Within.Text()).In(c.Lang)
+		return i18n.T("%s: %s", clock.Title, allowanceForApplicants(clock.Within)).In(c.Lang)
 	})
 	return strings.Join(limits, ". ")
+}
+
+// allowanceForApplicants gives the ordinary limit, and then the others. It leaves out their conditions, which are
+// written for officers.
+func allowanceForApplicants(allowance procedure.Allowance) i18n.Text {
+	if len(allowance.Limits) == 0 {
+		return allowance.Reason
+	}
+
+	var limits []i18n.Text
+	for _, guarded := range slices.Backward(allowance.Limits) { // the ordinary one is written last
+		if len(limits) > 0 { // to explain a cut-off once is enough
+			guarded.Limit.CutOff = 0
+		}
+		limit := limitForApplicants(guarded.Limit)
+		if !guarded.UntilTitle.IsZero() {
+			limit = i18n.T("until “%s”", guarded.UntilTitle)
+		}
+		if !slices.Contains(limits, limit) {
+			limits = append(limits, limit)
+		}
+	}
+	if len(limits) == 1 {
+		return limits[0]
+	}
+
+	others := limits[1]
+	for _, limit := range limits[2:] {
+		others = i18n.T("%s or %s", others, limit)
+	}
+	return i18n.T("%s; in some cases %s", limits[0], others)
 }

@@ -239,6 +239,11 @@ func (c *Case) describeDocument(field *view.FormField, hasFileLimits bool) {
 		field.Title = c.DocumentTitle(field.Name)
 	}
 
+	if field.Name == procedure.Signed && c.WantsResultOnline() {
+		expected := c.say("The applicant wants the result online, and must come to the desk unless you attach the file.")
+		field.Help = strings.TrimSpace(expected + " " + field.Help)
+	}
+
 	field.Type = view.TypeArray
 	field.MaxItems = record.MaxFiles
 	field.Accept = mapSlice(declared.FileTypes(), procedure.FileType.MediaType)

@@ -21,6 +21,12 @@ const (
 //
 // The case needs its history, its Parts and its private values; see also DescendantHasResultFile.
 func (c *Case) Message() string {
+	sentences := []string{c.standingMessage(), c.addressMessage(), c.onBehalfMessage()}
+	return strings.Join(slices.DeleteFunc(sentences, func(text string) bool { return text == "" }), " ")
+}
+
+// standingMessage says how the case stands. Its first sentence is the one that matters most.
+func (c *Case) standingMessage() string {
 	progress := c.Progress()
 	switch {
 	case progress.IsVoided:
@@ -37,9 +43,6 @@ func (c *Case) Message() string {
 
 	var sentences []string
 	isApologetic := c.hasApologised() && !progress.IsReady
-	if isApologetic {
-		sentences = append(sentences, c.say("We apologise for the delay."))
-	}
 	switch {
 	case isWaiting:
 		sentences = append(sentences, c.waitMessage())
@@ -47,6 +50,9 @@ func (c *Case) Message() string {
 		sentences = append(sentences, c.say("We have received your application."))
 	case !isApologetic:
 		sentences = append(sentences, c.say("The case is being processed."))
+	}
+	if isApologetic {
+		sentences = append(sentences, c.say("We apologise for the delay."))
 	}
 
 	// While the case waits for the applicant, the date depends on them. That of an apology is given all the same.
@@ -67,14 +73,47 @@ func (c *Case) endingMessage() string {
 
 // readyMessage is Message for a case that only waits for its result to be handed over.
 func (c *Case) readyMessage() string {
+	come := c.say("The result is ready. Please bring your receipt to collect it from: %s.", c.collectFrom())
 	switch {
 	case c.isDeliveredOnline():
 		return c.say("The result is ready, and you can download it.")
+	case c.WantsResultOnline():
+		return come + " " + c.say("The office has issued it on paper only.")
+	case c.lacksPostalAddress():
+		return c.say("The result is ready.")
 	case c.Values()[procedure.ResultBy] == resultByPost:
 		return c.say("The result is ready, and will be sent to you by post.")
 	default:
-		return c.say("The result is ready. Please bring your receipt to collect it from: %s.", c.collectFrom())
+		return come
 	}
+}
+
+// addressMessage asks for the address to which the result of an open case is to be posted, if it is missing.
+func (c *Case) addressMessage() string {
+	return textIf(!c.File.Ended() && c.lacksPostalAddress(),
+		c.say("To get the result by post, please give the desk your address."))
+}
+
+// lacksPostalAddress reports whether the applicant has chosen the post, and has left the address empty.
+func (c *Case) lacksPostalAddress() bool {
+	values := c.Values()
+	return values[procedure.ResultBy] == resultByPost && values[procedure.Address] == ""
+}
+
+// onBehalfMessage tells the applicant of the last move that an officer made in their name, and how to object. It
+// returns "" if there is none that still matters.
+func (c *Case) onBehalfMessage() string {
+	moves := c.History.OnBehalf(c.Machine)
+	if len(moves) == 0 {
+		return ""
+	}
+
+	last := moves[len(moves)-1]
+	if last.Outcome != c.File.Outcome { // the case has ended since, or was reopened
+		return ""
+	}
+	return c.say("An officer recorded «%s» on your behalf. If you did not ask for that, please tell the head of the desk.",
+		c.Labels.Events[last.Event].In(c.Lang))
 }
 
 // waitMessage says what the applicant must do first, for the case or for one of its Parts, and by when.

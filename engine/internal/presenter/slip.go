@@ -262,11 +262,13 @@ func (c *Case) slipDue(cal *calendar.Calendar, due time.Time) string {
 }
 
 // entered returns the values that were entered at the opening, as they are now, without those
-// for which the forms have a line of their own.
+// for which the forms have a line of their own, and without the office's, because applicants get the slips.
 func (c *Case) entered() []view.Value {
 	withOwnLine := []string{c.ApplicantField(), procedure.Address, procedure.Phone, procedure.ResultBy}
 	return slices.DeleteFunc(c.fields(c.Values()), func(value view.Value) bool {
-		if slices.Contains(withOwnLine, value.Name) {
+		field := c.Machine.Field(value.Name)
+		isInternal := field != nil && field.By == procedure.ByOffice
+		if isInternal || slices.Contains(withOwnLine, value.Name) {
 			return true
 		}
 		return !slices.ContainsFunc(c.Entries[0].Data, func(d casefile.Datum) bool { return d.Name == value.Name })

@@ -72,7 +72,7 @@ func (ca *caseAudit) findActs() error {
 	rebinding := ca.rebindingActs()
 	ca.acts = slices.Concat(
 		ca.rulingActs(), ca.evidenceActs(), ca.liftingActs(), rebinding, ca.takeoverActs(rebinding),
-		ca.recallingActs(), bypassing, ca.leaveActs(),
+		ca.recallingActs(), bypassing, ca.leaveActs(), ca.onBehalfActs(), ca.apologyActs(),
 	)
 
 	// These may have given the case more time. decisiveActs chooses among them by a recount, except that it always

@@ -1,0 +1,116 @@
+package public_test
+
+import (
+	"net/http"
+	"strings"
+	"testing"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/audit"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// newFixtureWithDraft runs a permit whose desk can show a draft, keep a note, and sign without a file.
+func newFixtureWithDraft(t *testing.T) *fixture {
+	withDraft := strings.NewReplacer(
+		"documents:\n", "documents:\n  draft: Bản nháp | Draft\n",
+		"data:\n", "data:\n  remark: {type: string, by: office, title: Ghi chú | Remark}\n",
+		`"begins?",`, `"begins?", "remark?",`,
+		"needs: [signed]", `needs: ["signed?"]`,
+		"      charge:", "      show: {title: Gửi bản nháp | Show the draft, needs: [draft], issues: draft, to: read}\n      charge:",
+		"  payment:\n", `  read:
+    owner: desk
+    waits_for: applicant
+    duty: Theo dõi chủ nhà | Chase the owner
+    within: 3 days
+    moves:
+      agree: {title: Đồng ý | Agree, by: [applicant, desk], to: sign}
+  payment:
+`).Replace(permit)
+	f := newEmptyFixture(t)
+	f.load(ward, map[string]string{"permit": withDraft})
+	return f
+}
+
+// expectListed checks that the audit lists one case under a check.
+func (f *fixture) expectListed(check view.Check, number string) {
+	f.t.Helper()
+	verdict, err := audit.Store(f.t.Context(), f.store, nil)
+	f.check(err)
+
+	var listed []string
+	for _, finding := range verdict.Findings {
+		if finding.Check == check {
+			listed = append(listed, finding.Cases...)
+		}
+	}
+	if got := strings.Join(listed, " "); got != number {
+		f.t.Errorf("%s lists %q, want %q", check, got, number)
+	}
+}
+
+func TestWhatTheDeskDoesInTheApplicantsNameIsTold(t *testing.T) {
+	f := newFixtureWithDraft(t)
+	number := f.visit("hoa").apply().expect(http.StatusOK, "Xin lưu lại mã hồ sơ").number()
+	f.move(number, "an", "withdraw", nil)
+	f.visit("").scan(f.receiptOf(number)).expect(http.StatusOK, "ghi nhận «Rút hồ sơ» thay ông, bà")
+
+	receipt := f.receive("Đỗ Minh")
+	f.move(receipt.Number, "an", "show", input{"draft": f.upload(pdf)})
+	f.visit("").scan(receipt).expect(http.StatusOK, "cho chúng tôi biết ý kiến").expectNone("dõi chủ nhà", "thay ông, bà")
+	f.move(receipt.Number, "an", "agree", nil)
+	f.visit("").scan(receipt).expect(http.StatusOK, "ghi nhận «Đồng ý» thay ông, bà")
+
+	f.expectListed(view.CheckOnBehalf, number)
+}
+
+func TestADraftDoesNotPassForTheResult(t *testing.T) {
+	f := newFixtureWithDraft(t)
+	receipt := f.receive("Đỗ Minh")
+	f.move(receipt.Number, "an", "show", input{"draft": f.upload(pdf)})
+	f.move(receipt.Number, "an", "agree", nil)
+
+	signed := f.read(receipt.Number).Next[0].Form.Field("signed")
+	if signed == nil || signed.Help == "" {
+		t.Errorf("the signer is not told that a file is expected: %+v", signed)
+	}
+	f.move(receipt.Number, "chi", "sign", nil)
+
+	minh := f.visit("")
+	minh.click(minh.scan(receipt), "English").
+		expect(http.StatusOK, "on paper only", "This is not the result").expectNone("Download:")
+}
+
+func TestNoNoteIsPrintedAndNoPostIsPromisedWithoutAnAddress(t *testing.T) {
+	f := newFixtureWithDraft(t)
+	opened, err := f.Operator().Within("xa-a").OpenCase(t.Context(), engine.Opening{
+		Procedure: "permit",
+		Command: engine.Command{Actor: "an", Input: input{
+			"owner": "Lê Hà", "work": "roof", "floors": 2, "request": engine.OnPaper, "result_by": "post", "remark": "Hay khiếu kiện",
+		}},
+	})
+	f.check(err)
+	f.grant(opened.Number, pdf)
+
+	ha := f.visit("")
+	ready := ha.scan(f.receiptOf(opened.Number))
+	ha.click(ready, "Giấy tiếp nhận").expect(http.StatusOK, "Thay mái").expectNone("Hay khiếu kiện")
+	ha.click(ready, "English").expect(http.StatusOK, "give the desk your address").expectNone("will be sent")
+}
+
+func TestAFarPromiseIsListed(t *testing.T) {
+	f := newFixture(t)
+	near, far := f.receive("Lê Hà"), f.receive("Đỗ Minh")
+	f.move(near.Number, "an", "apologise", input{"reason": "Bận", "promised": "2027-02-15"})
+	f.move(far.Number, "an", "apologise", input{"reason": "Bận", "promised": "2027-03-01"})
+	f.expectListed(view.CheckApology, far.Number)
+}
+
+func TestTheAdviceOnAFileSuitsItsField(t *testing.T) {
+	f := newEmptyFixture(t)
+	f.load(ward, map[string]string{"permit": strings.Replace(permit, "max_size: 1 MB", "accept: [jpeg, png]", 1)})
+
+	hoa := f.visit("hoa")
+	hoa.press(hoa.filledApplication(), "Xem lại", file{"file.request", "đơn.txt", "a letter"}).
+		expect(http.StatusUnprocessableEntity, "«đơn.txt» không đúng loại được nhận. JPEG hoặc PNG")
+}
