@@ -6,7 +6,6 @@ import (
 	"mime"
 	"net/http"
 	"strings"
-	"time"
 
 	"github.com/danielgtaylor/huma/v2"
 	"github.com/danielgtaylor/huma/v2/adapters/humago"
@@ -88,9 +87,6 @@ func mountDownload(s *server, op huma.Operation) {
 		return &huma.StreamResponse{Body: func(ctx huma.Context) {
 			defer attachment.Close()
 			r, w := humago.Unwrap(ctx)
-			web.LiftTimeLimit(c.ctx()) // a download may take longer than the limit of a query
-			control := http.NewResponseController(w)
-			_ = control.SetWriteDeadline(time.Now().Add(web.TransferTimeout)) // not every connection supports deadlines
 
 			policy := "sandbox; default-src 'none'"
 			if attachment.Type == "application/pdf" { // Chromium does not display a PDF in a sandbox
@@ -106,7 +102,7 @@ func mountDownload(s *server, op huma.Operation) {
 			header.Set("Content-Security-Policy", policy)
 			params := map[string]string{"filename": attachment.SaveAs}
 			header.Set("Content-Disposition", mime.FormatMediaType(disposition, params))
-			http.ServeContent(w, r, "", time.Time{}, attachment)
+			web.ServeFile(w, r, attachment)
 		}}, nil
 	})
 }
