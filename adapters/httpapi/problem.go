@@ -78,7 +78,7 @@ func (c *call) toProblem(err error) *wire.Problem {
 		return problem
 	}
 	if problem.Status >= http.StatusInternalServerError {
-		if c.ctx().Err() == nil { // a client that has gone is not a failure
+		if !web.HasHungUp(c.ctx()) {
 			c.Log.ErrorContext(c.ctx(), "a request failed", "operation", c.operation.OperationID, "error", err)
 		}
 		return problem

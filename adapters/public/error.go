@@ -44,7 +44,9 @@ func (req *request) renderError(err error) {
 }
 
 func (req *request) logFailure(err error) {
-	req.Log.ErrorContext(req.ctx(), "a page failed", "route", req.r.Pattern, "error", err)
+	if !web.HasHungUp(req.ctx()) {
+		req.Log.ErrorContext(req.ctx(), "a page failed", "route", req.r.Pattern, "error", err)
+	}
 }
 
 // explain returns, as a sentence, why the applicant's client did not do something. A failure of the server is only

@@ -227,7 +227,7 @@ func (req *request) export() error {
 	req.w.Header().Set("Content-Type", "application/octet-stream")
 	req.w.Header().Set("Content-Disposition", `attachment; filename="`+cmp.Or(district, "motcua")+extension+`"`)
 	if err := req.Export(req.ctx(), req.w, format, district, req.lang); err != nil {
-		req.Log.ErrorContext(req.ctx(), "an export was interrupted", "as", format, "error", err)
+		req.logFailure("an export was interrupted", err)
 		panic(http.ErrAbortHandler) // a partial download must not look complete
 	}
 	return nil

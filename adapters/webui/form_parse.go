@@ -148,7 +148,7 @@ func (req *request) uploadRefusal(name string, err error) error {
 		return err
 	}
 
-	req.Log.ErrorContext(req.ctx(), "a file was not stored", "route", req.r.Pattern, "error", err)
+	req.logFailure("a file was not stored", err)
 	return &engine.Error{
 		Kind:    engine.ErrUnavailable,
 		Message: i18n.T("nothing was recorded: the file «%s» could not be stored; choose it again and send the form again", name),

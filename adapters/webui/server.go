@@ -238,6 +238,13 @@ type errorPage struct {
 	Message string
 }
 
+// logFailure logs why a request failed, unless the user has hung up.
+func (req *request) logFailure(what string, err error) {
+	if !web.HasHungUp(req.ctx()) {
+		req.Log.ErrorContext(req.ctx(), what, "route", req.r.Pattern, "error", err)
+	}
+}
+
 // describeError returns the status and the text of an error page. Details of server errors are logged, not shown,
 // except that the page explains a timeout, an untrusted clock or a damaged case.
 func (req *request) describeError(err error) (status int, message string) {
@@ -252,7 +259,7 @@ func (req *request) describeError(err error) (status int, message string) {
 		return status, req.explain(err)
 	}
 
-	req.Log.ErrorContext(req.ctx(), "a page failed", "route", req.r.Pattern, "error", err)
+	req.logFailure("a page failed", err)
 	message = req.say("The server failed, and nothing was recorded. Please try again.")
 	if errs.IsDamagedCase(err) { // trying again would not help
 		message = req.explain(err) + " " +

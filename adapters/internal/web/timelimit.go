@@ -39,3 +39,6 @@ func LiftTimeLimit(ctx context.Context) {
 
 // IsOutOfTime reports whether [WithTimeLimit] has cancelled a context.
 func IsOutOfTime(ctx context.Context) bool { return errors.Is(context.Cause(ctx), errTookTooLong) }
+
+// HasHungUp reports whether the client of a request has gone. What fails then is no failure of the server.
+func HasHungUp(ctx context.Context) bool { return ctx.Err() != nil && !IsOutOfTime(ctx) }
