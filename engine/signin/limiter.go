@@ -52,6 +52,7 @@ func sourcesOf(in Credentials) []source {
 type limiter struct {
 	mu      sync.Mutex
 	buckets map[source]bucket
+	kept    int // how many buckets were left when full ones were last dropped
 	codes   map[codeSource]wrongCodes
 }
 
@@ -76,7 +77,7 @@ func addressKey(from string) string {
 	return network.String()
 }
 
-// maxBuckets is the number of buckets above which full ones are dropped.
+// maxBuckets is the number of buckets up to which full ones are never dropped.
 const maxBuckets = 10_000
 
 // take charges an attempt as a failure in advance, so that parallel attempts cannot evade the
@@ -85,9 +86,11 @@ func (l *limiter) take(now time.Time, sources []source) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 
-	// Dropping a full bucket loses nothing, because a missing one counts as full.
-	if len(l.buckets) > maxBuckets {
+	// Dropping a full bucket loses nothing, because a missing one counts as full. Some take hours to fill, so their
+	// number must double before they are all read again, or guessers could make every attempt do that.
+	if len(l.buckets) > max(maxBuckets, 2*l.kept) {
 		maps.DeleteFunc(l.buckets, func(s source, _ bucket) bool { return l.available(s, now) >= s.rate.burst })
+		l.kept = len(l.buckets)
 	}
 
 	for _, s := range sources {
