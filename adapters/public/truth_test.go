@@ -106,6 +106,27 @@ func TestAFarPromiseIsListed(t *testing.T) {
 	f.expectListed(view.CheckApology, far.Number)
 }
 
+func TestAPromiseNearTheLastDueDateIsNotListed(t *testing.T) {
+	// With the second clock the result is due on 16 March, so the 20th is a delay of days.
+	const slowClock = "clocks:\n  survey: {title: Đo đạc | Survey, basis: [Luật Đất đai 2024], within: 120 days, " +
+		"starts: [examine], stops: [collect, refused]}\n"
+	f := newEmptyFixture(t)
+	f.load(ward, map[string]string{"permit": strings.Replace(permit, "clocks:\n", slowClock, 1)})
+
+	slow, far := f.receive("Lê Hà"), f.receive("Đỗ Minh")
+	f.move(slow.Number, "an", "apologise", input{"reason": "Bận", "promised": "2027-03-20"})
+	f.move(far.Number, "an", "apologise", input{"reason": "Bận", "promised": "2027-11-20"})
+	f.expectListed(view.CheckApology, far.Number)
+}
+
+func TestAWithdrawalByMistakeIsNotListed(t *testing.T) {
+	f := newFixture(t)
+	number := f.visit("hoa").apply().number()
+	f.move(number, "an", "withdraw", nil)
+	f.move(number, "an", engine.Reopen, input{"reason": "Rút nhầm hồ sơ"})
+	f.expectListed(view.CheckOnBehalf, "")
+}
+
 func TestTheAdviceOnAFileSuitsItsField(t *testing.T) {
 	f := newEmptyFixture(t)
 	f.load(ward, map[string]string{"permit": strings.Replace(permit, "max_size: 1 MB", "accept: [jpeg, png]", 1)})

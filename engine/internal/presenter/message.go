@@ -103,7 +103,7 @@ func (c *Case) lacksPostalAddress() bool {
 // onBehalfMessage tells the applicant of the last move that an officer made in their name, and how to object. It
 // returns "" if there is none that still matters.
 func (c *Case) onBehalfMessage() string {
-	moves := c.History.OnBehalf(c.Machine)
+	moves := c.History.OnBehalf()
 	if len(moves) == 0 {
 		return ""
 	}

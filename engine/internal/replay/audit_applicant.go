@@ -1,7 +1,6 @@
 package replay
 
 import (
-	"slices"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
@@ -19,7 +18,7 @@ func (ca *caseAudit) onBehalfActs() []act {
 	}
 
 	var acts []act
-	for _, entry := range ca.history.OnBehalf(ca.m) {
+	for _, entry := range ca.history.OnBehalf() {
 		what := i18n.T("answered for an applicant who had filed online")
 		if entry.Outcome == procedure.Withdrawn {
 			what = i18n.T("withdrew a case for an applicant who had filed online")
@@ -38,14 +37,28 @@ func (ca *caseAudit) apologyActs() []act {
 	var acts []act
 	for i := range ca.entries {
 		entry := &ca.entries[i]
-		isLongDelay := func(change casefile.TimerChange) bool {
-			from := calendar.Later(change.Due, entry.At) // the due date may have passed, and a paused clock has none
-			return change.Kind == casefile.TimerPromise && change.Promised.Sub(from) > longDelayDays*24*time.Hour
-		}
-		if slices.ContainsFunc(entry.TimerChanges, isLongDelay) {
+		if promisedDelay(entry) > longDelayDays*24*time.Hour {
 			what := i18n.T("put a result off by more than %d days in an apology", longDelayDays)
 			acts = append(acts, evidenceAct(view.CheckApology, entry, entry.Actor, what))
 		}
 	}
 	return acts
+}
+
+// promisedDelay returns by how much an entry puts a result off. An apology promises one date for all active clocks, and
+// the result may be due only on the last of them. The delay is not positive for any other entry, or if it is unknown.
+func promisedDelay(entry *casefile.Entry) time.Duration {
+	var promised time.Time
+	expected := entry.At // the due dates may have passed
+	for _, change := range entry.TimerChanges {
+		if change.Kind != casefile.TimerPromise {
+			continue
+		}
+		if change.Due.IsZero() { // a paused clock, for example, which may have months left
+			return 0
+		}
+		promised = change.Promised
+		expected = calendar.Later(expected, change.Due)
+	}
+	return promised.Sub(expected)
 }
