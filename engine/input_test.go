@@ -133,3 +133,16 @@ func TestTextThatLooksLikeAnUploadIsTheValueOfItsField(t *testing.T) {
 		Must(t, ErrOf(c.OpenCase(t.Context(), opening)))
 	}
 }
+
+// That is what --doc and --on-paper send, if they name a field.
+func TestAPersonCannotGiveAFieldAFile(t *testing.T) {
+	c, _, _ := cityWithAttachments(t)
+	for _, name := range []string{ScanID, engine.OnPaper} {
+		opening := PermitOpening("")
+		opening.Typed = true
+		opening.Input = map[string]any{"form": engine.OnPaper, "name": name, "size": 3}
+		if got := badInputs(ErrOf(c.OpenCase(t.Context(), opening))); got != "name:invalid" {
+			t.Errorf("%s: %s", name, got)
+		}
+	}
+}
