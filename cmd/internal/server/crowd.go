@@ -6,6 +6,7 @@ import (
 	"net"
 	"net/http"
 	"sync"
+	"time"
 )
 
 // Each public listener accepts maxConnections at a time, which bounds the memory that callers can occupy. One
@@ -16,17 +17,25 @@ const (
 	maxFrameBytes  = 16 << 10
 )
 
+// A caller can keep a connection waiting in four ways, and each has a [waitingRoom] of its own, so that a flood of one
+// kind displaces nobody of another. Together they leave an eighth of a listener to requests that are being served.
+const (
+	maxSilent          = maxConnections / 8 // not known yet to be TLS or plain
+	maxWithoutHeader   = maxConnections * 3 / 8
+	maxUnfinishedBody  = maxConnections / 4
+	maxUnreadResponses = maxConnections / 8
+)
+
 // takeTurnsWhenCrowded makes a server close its connections after each request, and close the idle ones, from when it
 // has more than three quarters of a limit until it is down to half. Otherwise callers could keep every connection for
-// good, with a request now and then. At most half of the limit may be waiting for their first header. It also
-// reports every state to [meterState].
-func takeTurnsWhenCrowded(s *http.Server, limit int) {
+// good, with a request now and then. Connections wait for their first header in the room withoutHeader. It
+// also reports every state to [meterState].
+func takeTurnsWhenCrowded(s *http.Server, limit int, withoutHeader *waitingRoom) {
 	var (
 		mu        sync.Mutex
 		open      int
 		isCrowded bool
 	)
-	withoutHeader := newWaitingRoom(limit / 2)
 
 	s.ConnState = func(conn net.Conn, state http.ConnState) {
 		meterState(conn, state)
@@ -61,46 +70,79 @@ func takeTurnsWhenCrowded(s *http.Server, limit int) {
 	}
 }
 
-// waitingRoom holds the connections whose callers have yet to send something. When it is full, a new connection
-// displaces the oldest. Otherwise callers who send slowly, or not at all, could fill a listener. It is safe for
+// waitingRoom holds the connections that wait for their callers. When it is full, a new one displaces the one that is
+// furthest behind. Otherwise callers who are slow, or do nothing at all, could fill a listener. It is safe for
 // concurrent use.
 type waitingRoom struct {
 	capacity int
 
 	mu     sync.Mutex
-	queue  list.List // of net.Conn, the oldest first
-	places map[net.Conn]*list.Element
+	queue  list.List             // of *waiter, in the order of arrival
+	places map[any]*list.Element // by ticket
+}
+
+// waiter is a connection in a [waitingRoom].
+type waiter struct {
+	ticket any
+	conn   net.Conn
+	since  time.Time // when it entered, plus the time that it has been granted
 }
 
 func newWaitingRoom(capacity int) *waitingRoom {
-	return &waitingRoom{capacity: capacity, places: map[net.Conn]*list.Element{}}
+	return &waitingRoom{capacity: capacity, places: map[any]*list.Element{}}
 }
 
-// enter adds a connection, and closes the oldest if there are then too many.
-func (room *waitingRoom) enter(conn net.Conn) {
+// enter adds a connection, which is its own ticket.
+func (room *waitingRoom) enter(conn net.Conn) { room.enterWith(conn, conn) }
+
+// enterWith adds a connection under a ticket that is not in the room. If the room is full, it first closes the
+// connection that is furthest behind.
+func (room *waitingRoom) enterWith(ticket any, conn net.Conn) {
 	room.mu.Lock()
 	defer room.mu.Unlock()
 
-	room.places[conn] = room.queue.PushBack(conn)
-	if room.queue.Len() <= room.capacity {
-		return
+	if room.queue.Len() >= room.capacity {
+		room.displace()
 	}
-
-	oldest := room.queue.Remove(room.queue.Front()).(net.Conn)
-	delete(room.places, oldest)
-	if encrypted, ok := oldest.(*tls.Conn); ok { // its Close writes to the caller, and could wait for them
-		oldest = encrypted.NetConn()
-	}
-	_ = oldest.Close() // the caller may have closed it first
+	room.places[ticket] = room.queue.PushBack(&waiter{ticket: ticket, conn: conn, since: time.Now()})
 }
 
-// leave takes a connection out, if it is in the room.
-func (room *waitingRoom) leave(conn net.Conn) {
+// displace closes the connection that is furthest behind. The caller holds the mutex, and the room is not empty.
+func (room *waitingRoom) displace() {
+	slowest := room.queue.Front().Value.(*waiter)
+	for place := room.queue.Front(); place != nil; place = place.Next() {
+		if other := place.Value.(*waiter); other.since.Before(slowest.since) {
+			slowest = other
+		}
+	}
+	room.queue.Remove(room.places[slowest.ticket])
+	delete(room.places, slowest.ticket)
+
+	conn := slowest.conn
+	if encrypted, ok := conn.(*tls.Conn); ok { // its Close writes to the caller, and could wait for them
+		conn = encrypted.NetConn()
+	}
+	_ = conn.Close() // the caller may have closed it first
+}
+
+// grant lets a ticket count as if it had entered some time later, if it is in the room.
+func (room *waitingRoom) grant(ticket any, earned time.Duration) {
 	room.mu.Lock()
 	defer room.mu.Unlock()
 
-	if place, ok := room.places[conn]; ok {
+	if place, ok := room.places[ticket]; ok {
+		waiting := place.Value.(*waiter)
+		waiting.since = waiting.since.Add(earned)
+	}
+}
+
+// leave takes a ticket out, if it is in the room.
+func (room *waitingRoom) leave(ticket any) {
+	room.mu.Lock()
+	defer room.mu.Unlock()
+
+	if place, ok := room.places[ticket]; ok {
 		room.queue.Remove(place)
-		delete(room.places, conn)
+		delete(room.places, ticket)
 	}
 }

@@ -1,9 +1,12 @@
 package server
 
 import (
+	"io"
 	"net"
 	"net/http"
+	"net/http/httptest"
 	"slices"
+	"strings"
 	"testing"
 )
 
@@ -18,11 +21,11 @@ func (c *closable) Close() error {
 	return nil
 }
 
-// With a limit of eight, four connections may be without a header. Callers 0 and 2 send theirs, so the seventh
+// Four connections may be without a header. Callers 0 and 2 send theirs, so the seventh
 // caller displaces caller 1, and the eighth caller 3.
 func TestSlowHeadersMakeRoomForNewCallers(t *testing.T) {
 	web := &http.Server{}
-	takeTurnsWhenCrowded(web, 8)
+	takeTurnsWhenCrowded(web, 8, newWaitingRoom(4))
 
 	callers := make([]closable, 8)
 	for i := range callers {
@@ -40,5 +43,54 @@ func TestSlowHeadersMakeRoomForNewCallers(t *testing.T) {
 	}
 	if want := []int{1, 3}; !slices.Equal(closed, want) {
 		t.Errorf("the callers %v were displaced, want %v", closed, want)
+	}
+}
+
+// Three bodies may be unfinished. Caller 0 has sent a megabyte of an upload, caller 1 a whole form, and the others a
+// byte. So the fifth caller displaces caller 2, and the sixth caller 3.
+func TestSlowBodiesMakeRoomForNewCallers(t *testing.T) {
+	toRead := []int64{1 << 20, 4 << 20, 1, 1, 1, 1}
+	var turn int
+	web := &http.Server{
+		ConnState: func(net.Conn, http.ConnState) {},
+		Handler: http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+			_, _ = io.CopyN(io.Discard, r.Body, toRead[turn]) // the form ends earlier
+		}),
+	}
+	displaceSlowBodies(web, newWaitingRoom(3))
+
+	callers := make([]closable, len(toRead))
+	body := strings.Repeat("a", 2<<20)
+	for turn = range callers {
+		ctx := web.ConnContext(t.Context(), &callers[turn])
+		r := httptest.NewRequestWithContext(ctx, http.MethodPost, "/", strings.NewReader(body))
+		web.Handler.ServeHTTP(httptest.NewRecorder(), r)
+	}
+
+	for i, caller := range callers {
+		if want := i == 2 || i == 3; caller.isClosed != want {
+			t.Errorf("caller %d is displaced: %t, want %t", i, caller.isClosed, want)
+		}
+	}
+}
+
+func TestAnUnreadResponseMakesRoomForAnother(t *testing.T) {
+	room := newWaitingRoom(1)
+	write := func() (caller net.Conn, result chan error) {
+		own, caller := net.Pipe()
+		result = make(chan error, 1)
+		go func() {
+			_, err := (&writingConn{Conn: own, room: room}).Write([]byte("ab"))
+			result <- err
+		}()
+		_, _ = caller.Read(make([]byte, 1)) // so that the write has begun
+		return caller, result
+	}
+
+	_, stalled := write()
+	reader, served := write()
+	_, _ = reader.Read(make([]byte, 1)) // a failure shows in served
+	if first, second := <-stalled, <-served; first == nil || second != nil {
+		t.Errorf("the writes ended with %v and %v, want only the first to fail", first, second)
 	}
 }

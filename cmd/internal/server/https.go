@@ -15,7 +15,6 @@ import (
 
 	"golang.org/x/crypto/acme"
 	"golang.org/x/crypto/acme/autocert"
-	"golang.org/x/net/netutil"
 
 	"github.com/motcua/motcua/adapters/httpapi"
 	"github.com/motcua/motcua/engine/i18n"
@@ -120,7 +119,7 @@ func (s *Settings) ListenHTTPS(ctx context.Context, log *slog.Logger) (*HTTPSLis
 	}
 
 	listener := &HTTPSListener{
-		Listener: meterHeaders(netutil.LimitListener(tcp, maxConnections)),
+		Listener: limitCallers(tcp),
 		site:     site,
 		accepted: make(chan net.Conn),
 	}
@@ -191,8 +190,7 @@ const handshakeRecord = 0x16
 // sortConnections passes on each connection once its first byte has told whether it is TLS, until the listener is
 // closed.
 func (l *HTTPSListener) sortConnections() {
-	// The server's own room takes another half of the listener's connections, which leaves a quarter for requests.
-	silent := newWaitingRoom(maxConnections / 4)
+	silent := newWaitingRoom(maxSilent)
 
 	for {
 		conn, err := l.Listener.Accept()

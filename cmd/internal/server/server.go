@@ -17,7 +17,6 @@ import (
 	"time"
 
 	"github.com/VictoriaMetrics/metrics"
-	"golang.org/x/net/netutil"
 
 	"github.com/motcua/motcua/adapters/httpapi"
 	"github.com/motcua/motcua/adapters/sqlite"
@@ -215,8 +214,8 @@ func (s *Server) Run(ctx context.Context, listener net.Listener) error {
 	manage := s.newHTTPServer(s.management())
 	defer manage.Close()
 
-	takeTurnsWhenCrowded(web, maxConnections)
-	listener = meterHeaders(netutil.LimitListener(listener, maxConnections))
+	takeTurnsWhenCrowded(web, maxConnections, newWaitingRoom(maxWithoutHeader))
+	listener = limitCallers(listener)
 	if s.certificate != nil {
 		listener = tls.NewListener(listener, tlsConfig(s.certificate.get))
 	}
@@ -225,6 +224,7 @@ func (s *Server) Run(ctx context.Context, listener net.Listener) error {
 		defer s.HTTPS.Close()
 	}
 	web.Handler = limitHeaderFields(web.Handler)
+	displaceSlowBodies(web, newWaitingRoom(maxUnfinishedBody))
 
 	// Background work outlives the last request, whose command may need it.
 	working, stopWork := context.WithCancel(context.WithoutCancel(ctx))
