@@ -48,6 +48,7 @@ type answers struct {
 	step     string
 	values   url.Values        // by the name of the input
 	problems map[string]string // by the name of the field; "" for the whole form
+	files    map[string]int    // how many files the request has brought, by the name of the field
 }
 
 // addProblem notes what is wrong with a field. The first problem stays: a document that is missing because its file
@@ -86,7 +87,7 @@ func (a *answers) input(lang i18n.Lang) map[string]any {
 // readAnswers reads a posted form, and stores its files as they arrive. What cannot be read or stored becomes a
 // problem, so that the rest is not lost.
 func (req *request) readAnswers(task *errand) *answers {
-	given := &answers{values: url.Values{}}
+	given := &answers{values: url.Values{}, files: map[string]int{}}
 	posted := url.Values{}
 	if err := req.readParts(task, posted, given); err != nil {
 		given.addProblem("", req.say("The form did not arrive whole. Please check it and send it again."))
@@ -167,6 +168,13 @@ func (req *request) readPart(
 
 // store uploads a file, and returns the value that keeps it in the form. If it cannot, it notes why and returns "".
 func (req *request) store(task *errand, field *view.FormField, part *multipart.Part, given *answers) string {
+	given.files[field.Name]++
+	if given.files[field.Name] > field.MaxItems {
+		tooMany := req.say("a document can have at most %d files; join its pages into one PDF", field.MaxItems)
+		given.addProblem(field.Name, sentence(tooMany))
+		return ""
+	}
+
 	content := &watchedReader{Reader: http.MaxBytesReader(nil, part, field.MaxBytes)}
 	upload, err := task.client.Upload(req.ctx(), part.FileName(), content)
 

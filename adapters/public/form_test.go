@@ -141,6 +141,13 @@ func TestFilesAreAddedOneByOneAndRemoved(t *testing.T) {
 	minh.open(form.url.Path).expect(http.StatusOK, "không cần làm gì")
 }
 
+func TestNoMoreFilesAreStoredThanADocumentCanHave(t *testing.T) {
+	hoa := newFixture(t).visit("hoa")
+	files := append(slices.Repeat([]file{requestFile}, 60), file{"file.request", "thừa.pdf", pdf})
+	got := hoa.press(hoa.filledApplication(), "Xem lại", files...)
+	got.expect(http.StatusUnprocessableEntity, "60 tệp", "Bỏ đơn.pdf").expectNone("thừa.pdf")
+}
+
 func TestAnUnusableFileLosesNothingElse(t *testing.T) {
 	hoa := newFixture(t).visit("hoa")
 	drawing := file{"file.drawing", "bản vẽ.pdf", pdf}
