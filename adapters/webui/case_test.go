@@ -149,7 +149,7 @@ func TestCasePageRanksItsMoves(t *testing.T) {
 func TestErasedValueLeavesThePage(t *testing.T) {
 	p := newFixture(t)
 	number := p.fileCase("Trần Thị Nở")
-	page := p.submit("an", "/cases/"+number, url.Values{"do": {"erase"}, "base": {p.base(number)}, "lacks": {"owner"}, "value.reason": {"Theo yêu cầu"}})
+	page := p.submit("an", "/cases/"+number, url.Values{"do": {"erase"}, "base": {p.base(number)}, "value.field": {"owner"}, "value.reason": {"Theo yêu cầu"}})
 	if p.expect(page, http.StatusOK, "<small>Chủ hộ</small>"); strings.Contains(page.text, "Trần Thị Nở") {
 		t.Error("the erased value is still shown")
 	}

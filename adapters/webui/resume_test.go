@@ -154,8 +154,10 @@ func TestAReopeningKeepsItsFiles(t *testing.T) {
 	act.move(number, "binh", "ask")
 	act.check(act.Advance(t.Context(), monday.AddDate(0, 0, 4)))
 	input := url.Values{"do": {engine.Reopen}, "value.reason": {"Đã nộp tại quầy"}, "value." + engine.Stated: {"hôm kia"}}
+	input.Set("base", act.base(number))
+	input.Set("from", "correct")
 	page := act.send("binh", act.upload("/cases/"+number+"/correct", input, scan()))
-	act.expect(page, http.StatusUnprocessableEntity, "Đã nộp tại quầy")
+	act.expect(page, http.StatusUnprocessableEntity, "Đã nộp tại quầy", `aria-invalid="true"`)
 
 	input.Set("kept.drawing", act.kept(page))
 	input.Set("value."+engine.Stated, "2026-11-17T09:00")

@@ -20,6 +20,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
@@ -217,6 +218,7 @@ func (w *walker) send(officer string, form *html.Node) response {
 		case kind == "date":
 			values[name] = w.now.AddDate(0, 0, 20).Format(time.DateOnly)
 		case name == "value."+engine.Stated: // the applicant came just now
+		case strings.HasPrefix(name, "value."+casefile.ExtendPrefix): // the limit is extended by the most allowed
 		case kind == "datetime-local":
 			values[name] = w.now.AddDate(0, 0, 3).Format(time.DateOnly) + "T09:00"
 		case strings.HasPrefix(name, "number."):
