@@ -18,6 +18,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/httpapi"
 	"github.com/motcua/motcua/adapters/memory"
+	"github.com/motcua/motcua/adapters/public"
 	"github.com/motcua/motcua/adapters/webui"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
@@ -144,10 +145,12 @@ func compareFewAndMany(t *testing.T) {
 	}
 }
 
+// allowedGrowth is how many more calls of the store a request may make for 40 cases than for 5.
+const allowedGrowth = 2
+
 // compareCalls requests a route in both wards as each officer, and fails if the larger ward calls the store more often.
 func compareCalls(t *testing.T, few, many *costWard, stage, route, query string) {
 	t.Helper()
-	const allowedGrowth = 2
 
 	address := route + "?" + query
 	isAnswered := false
@@ -193,7 +196,8 @@ func queriesOf(route string, tables ...map[string][]string) []string {
 // costWard serves the API and the web UI of a ward, and measures what they ask of the store.
 type costWard struct {
 	*fixture
-	api        http.Handler
+	access     *signin.Access
+	api        http.Handler // it serves the public pages too
 	meter      *meteredStore
 	proxy      *storetest.Faulty // injects no fault, and only lists the calls
 	officers   []string          // who makes the requests, as [fixture.get] names them
@@ -258,7 +262,10 @@ func (w *costWard) serve() {
 		w.tokens[name] = token.Secret
 	}
 
-	w.api, err = httpapi.New(w.Engine, httpapi.Config{Access: people})
+	pages, err := public.New(w.Engine, public.Config{Access: people, Account: accountOf})
+	w.check(err)
+	w.access = people
+	w.api, err = httpapi.New(w.Engine, httpapi.Config{Access: people, Public: pages})
 	w.check(err)
 	caller := func(ctx context.Context) (engine.Identity, bool) {
 		name, isKnown := ctx.Value(userKey{}).(string)
@@ -427,8 +434,21 @@ func (w *costWard) answerFinding(number string) {
 	w.check(err)
 }
 
-// routes returns the paths of all GET routes.
-func (w *costWard) routes() (paths []string) {
+// routes returns the paths of all GET routes for officers. Those for applicants have tests of their own, which begin
+// with [TestAnApplicantsRequestCostsWhatItAsksFor].
+func (w *costWard) routes() []string {
+	paths := slices.DeleteFunc(w.apiRoutes(), isApplicantsRoute)
+	for _, pattern := range mountedRoutes(w.t) {
+		if !strings.HasPrefix(pattern, "POST ") {
+			paths = append(paths, strings.TrimPrefix(pattern, "GET "))
+		}
+	}
+	slices.Sort(paths)
+	return paths
+}
+
+// apiRoutes returns the paths of all GET routes of the API.
+func (w *costWard) apiRoutes() (paths []string) {
 	var description struct{ Paths map[string]map[string]any }
 	w.check(json.Unmarshal(w.request("an", "/api/v1/openapi.json").Body.Bytes(), &description))
 	if len(description.Paths) == 0 {
@@ -439,12 +459,6 @@ func (w *costWard) routes() (paths []string) {
 			paths = append(paths, "/api/v1"+path)
 		}
 	}
-	for _, pattern := range mountedRoutes(w.t) {
-		if !strings.HasPrefix(pattern, "POST ") {
-			paths = append(paths, strings.TrimPrefix(pattern, "GET "))
-		}
-	}
-	slices.Sort(paths)
 	return paths
 }
 
