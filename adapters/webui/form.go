@@ -326,7 +326,7 @@ func (req *request) newField(asked *view.FormField) formField {
 
 	switch {
 	case asked.IsDocument():
-		field.askForFiles(asked.IsAwaited)
+		field.askForFiles(asked)
 	case asked.Name == engine.Items:
 		field.Name = itemsField
 		field.Title = req.say("Other documents, one on each line")
@@ -360,13 +360,16 @@ func isNumber(field *view.FormField) bool {
 	return field.ValueType != "" && (field.Type == view.TypeInteger || field.Type == view.TypeNumber)
 }
 
-// askForFiles turns the field into that of a document. isAwaited says that the applicant was asked for it.
-func (f *formField) askForFiles(isAwaited bool) {
+// askForFiles turns the field into that of a document.
+func (f *formField) askForFiles(asked *view.FormField) {
 	f.Name = documentPrefix + f.key
 	f.Input = "file"
-	f.IsAwaited = isAwaited
+	f.IsAwaited = asked.IsAwaited
 	// A document that the applicant was asked for is not shown as optional, even if the move can do without it.
-	f.Optional = f.Optional && !isAwaited
+	f.Optional = f.Optional && !asked.IsAwaited
+	if asked.NeedsFile { // the box "received on paper" would only lead to a refusal
+		return
+	}
 
 	// The office's own papers are not received, so they need no box "received on paper". A required one keeps the box,
 	// because otherwise the move could not be made without a file.

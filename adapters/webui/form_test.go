@@ -1,6 +1,7 @@
 package webui_test
 
 import (
+	"net/http"
 	"strings"
 	"testing"
 
@@ -49,4 +50,30 @@ func TestFormsShowHelpAndMarkEveryBadField(t *testing.T) {
 	b.Submit("Xác nhận")
 	wantMarked("number.floors:true value.plot:true")
 	b.Inspect("move-bad-fields")
+}
+
+// The move's drawing is optional, but its first branch requires one and issues it, which takes a file.
+func TestAFormAsksForTheFileThatItsBranchIssues(t *testing.T) {
+	act := newFixtureWith(t, strings.Replace(permit, "issues: receipt, to: sign}",
+		`needs: ["drawing?"], choose: [{when: count.ask == 0, needs: [drawing], issues: drawing, to: sign}, {to: sign}]}`, 1))
+	number := act.fileCase("Trần Thị Nở")
+	isRequired := func() bool {
+		submit := engine.Opening{Command: engine.Command{Event: "submit", Actor: "an"}}
+		doc, err := act.in("xa-a").Options(t.Context(), number, submit)
+		act.check(err)
+		return doc.Options[0].Form.Field("drawing").Required
+	}
+
+	page := act.get("an", "/cases/"+number+"?do=submit")
+	act.expect(page, http.StatusOK, `name="document.drawing"`)
+	if !isRequired() || strings.Contains(page.text, `name="paper.drawing"`) {
+		t.Errorf("the first branch does not insist on a file:\n%s", page.text)
+	}
+
+	act.move(number, "an", "ask")
+	act.move(number, "an", "bring")
+	act.expect(act.get("an", "/cases/"+number+"?do=submit"), http.StatusOK, `name="paper.drawing"`)
+	if isRequired() {
+		t.Error("the second branch requires the drawing")
+	}
 }

@@ -154,7 +154,11 @@ func fillIn(r *rapid.T, cmd *Command, f *Field, now time.Time) {
 	}
 	switch f.kind {
 	case documentField:
-		cmd.Documents = append(cmd.Documents, Document{Name: f.Name, Commitment: committed(f.Name)})
+		document := Document{Name: f.Name, Commitment: committed(f.Name)}
+		if f.NeedsFile { // any other document is received on paper
+			document.Files = document.Files.With(committed("scan"))
+		}
+		cmd.Documents = append(cmd.Documents, document)
 	case lacksField:
 		cmd.Lacks = []string{text}
 	case amountField:

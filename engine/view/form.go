@@ -70,6 +70,8 @@ type FormField struct {
 	IsGiven bool
 	// IsAwaited reports that this is a document that the applicant was asked for and has not supplied yet.
 	IsAwaited bool
+	// NeedsFile reports that the move issues this document, which therefore cannot be received on paper.
+	NeedsFile bool
 	// Granted is the extension that a correction would replace, in the reader's language.
 	Granted string
 }

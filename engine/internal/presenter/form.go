@@ -83,6 +83,7 @@ func (c *Case) formField(asked *casefile.Field) view.FormField {
 		c.describeValue(&field, asked.Declared)
 	case asked.IsDocument():
 		c.describeDocument(&field, asked.HasFileLimits)
+		field.NeedsFile = asked.NeedsFile
 	case strings.HasPrefix(field.Name, casefile.ExtendPrefix):
 		c.describeExtension(&field, asked.Granted)
 	case field.Name == procedure.NeedReason:
