@@ -151,7 +151,7 @@ func TestCaseExitStatus(t *testing.T) {
 		{"case open no/such/file.yaml --as em", 2, ""},
 		{"case do " + id + " release --as em --officer em", 2, ""},
 		{"case do " + id + " release --as em --answer 7", 2, ""},
-		{"case extend " + id + " legal --as em --add 3", 2, ""},
+		{"case extend " + id + " legal --as em --add 3", 1, "needs"},
 		{"case list --open --ended", 2, ""},
 		{"district load no-such-district", 2, ""},
 		{"district show no-such-district", 2, ""},

@@ -9,6 +9,7 @@ import (
 	"net"
 	"os"
 	"os/signal"
+	"slices"
 	"strings"
 	"syscall"
 
@@ -103,7 +104,7 @@ func classify(err error) (status int, message i18n.Text) {
 	// A refusal also lists what the user can do instead.
 	if refused, ok := errors.AsType[*engine.RefusedError](err); ok {
 		hint := cmp.Or(hintForRefusal(refused), hintFor(err))
-		return status, view.WithAlternatives(withHint(message, "; ", hint), refused.Refusal)
+		return status, view.WithAlternatives(explainRefusal(refused.Refusal, message, hint), refused.Refusal)
 	}
 
 	engineErr, ok := errors.AsType[*engine.Error](err)
@@ -142,6 +143,24 @@ func withHint(message i18n.Text, separator string, hint i18n.Text) i18n.Text {
 		return message
 	}
 	return i18n.Join([]i18n.Text{message, hint}, separator)
+}
+
+// explainRefusal returns the message of a refusal with its hint. Several bad inputs get a line each, unless all are
+// missing, which one sentence says better.
+func explainRefusal(refusal *casefile.Refusal, message, hint i18n.Text) i18n.Text {
+	var reasons []i18n.Text
+	areAllMissing := true
+	for _, bad := range refusal.Fields {
+		areAllMissing = areAllMissing && bad.Problem == casefile.Missing
+		if !slices.Contains(reasons, bad.Reason) { // inputs that contradict each other share a reason
+			reasons = append(reasons, bad.Reason)
+		}
+	}
+
+	if len(reasons) < 2 || areAllMissing {
+		return withHint(message, "; ", hint)
+	}
+	return withHint(i18n.Join(reasons, "\n  "), "\n  ", hint)
 }
 
 // hintForRefusal names the flag for the first bad input that has one of its own: a document that cannot be used, an
