@@ -76,7 +76,7 @@ func testDemoMeasures(t *testing.T, site string, lang i18n.Lang, story []string)
 
 	b.Open(site + "/demo")
 	b.Submit(i18n.T("What the applicant sees").In(lang))
-	b.Expect(i18n.T("Examination and decision").In(lang))
+	b.Expect(i18n.T("for_applicant::Being processed").In(lang), "H99.12.01-261130-0001")
 
 	b.Open(site + "/demo")
 	b.Submit(i18n.T("A case between two offices").In(lang))

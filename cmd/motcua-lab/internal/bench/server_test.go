@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/adapters/httpapi"
+	"github.com/motcua/motcua/adapters/public"
 	"github.com/motcua/motcua/adapters/sqlite"
 	"github.com/motcua/motcua/adapters/webui"
 	host "github.com/motcua/motcua/cmd/internal/server"
@@ -54,7 +55,11 @@ func serveFile(path string) error {
 	if err != nil {
 		return err
 	}
-	handler, err := httpapi.New(e, httpapi.Config{Access: who, Pages: pages})
+	publicPages, err := public.New(e, public.Config{Access: who})
+	if err != nil {
+		return err
+	}
+	handler, err := httpapi.New(e, httpapi.Config{Access: who, Pages: pages, Public: publicPages})
 	if err != nil {
 		return err
 	}
