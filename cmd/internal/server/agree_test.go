@@ -232,11 +232,16 @@ func (w *town) open(t *rapid.T) {
 	w.cases = append(w.cases, decode[view.Answer](w, w.send("xa-a/an", "/api/v1/cases", opening)).Number)
 }
 
+// now returns the time of the virtual clock.
+func (w *town) now() time.Time {
+	now, err := w.engine.Now(w.t.Context())
+	w.check(err)
+	return now
+}
+
 // wait lets time pass, in which moves become final and limits run out.
 func (w *town) wait(t *rapid.T) {
-	now, err := w.engine.Now(t.Context())
-	w.check(err)
-	w.check(w.engine.Advance(t.Context(), now.Add(rapid.SampledFrom([]time.Duration{11 * time.Minute, 72 * time.Hour}).Draw(t, "time"))))
+	w.check(w.engine.Advance(t.Context(), w.now().Add(rapid.SampledFrom([]time.Duration{11 * time.Minute, 72 * time.Hour}).Draw(t, "time"))))
 	w.signIn()
 }
 
@@ -303,11 +308,11 @@ func (w *town) valueFor(f *view.FormField) string {
 	case f.Name == engine.Stated, f.Name == casefile.RulingFrom:
 		return "2026-11-13T15:00" // the Friday before the first case
 	case f.Name == casefile.RulingTo:
-		return f.Max
+		return w.now().Format(time.RFC3339)
 	case f.Name == casefile.RulingHeldBy: // it has no choices, so nobody has held the case
 		return ""
 	case f.Name == casefile.RequestDue:
-		return f.Min
+		return w.now().AddDate(0, 0, 7).Format(time.DateOnly)
 	case f.Name == "floors":
 		w.secrets++
 		return strconv.Itoa(3 + w.secrets)

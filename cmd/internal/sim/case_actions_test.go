@@ -156,7 +156,7 @@ func (w *world) fill(wr *write, option *view.Option) formBody {
 	form := formBody{For: deref(option.For), Input: map[string]any{}}
 	for _, f := range option.Form {
 		given := wr.step.get(argumentFor(&f))
-		if option.Event == engine.Rule && wr.step.has(casefile.RulingRevoke) && f.ValueType != "" {
+		if option.Event == engine.Rule && wr.step.has(casefile.RulingRevoke) && f.Name != engine.Reason {
 			form.Input[casefile.RulingRevoke] = wr.step.get(casefile.RulingRevoke) // in place of the terms
 			continue
 		}
@@ -171,16 +171,22 @@ func (w *world) fill(wr *write, option *view.Option) formBody {
 			form.Input[f.Name] = strings.ReplaceAll(given, "_", " ")
 		case f.IsDocument():
 			form.Input[f.Name] = documentID(w.document(wr, f.Name))
-		case f.ValueType != "", f.Name == engine.Reason:
-			form.Input[f.Name] = w.value(wr, &f, given)
-		default:
+		case isSelection(f):
 			form.Input[f.Name] = given
+		default:
+			form.Input[f.Name] = w.value(wr, &f, given)
 		}
 	}
 	return form
 }
 
 func isExtension(f view.FormField) bool { return strings.HasPrefix(f.Name, casefile.ExtendPrefix) }
+
+// isSelection reports whether a field names something that the district or the case has, and so takes no value.
+func isSelection(f view.FormField) bool {
+	keys := []string{engine.Unit, engine.Officer, engine.Answer, engine.Lacks, engine.Field}
+	return slices.Contains(keys, f.Name) || strings.HasPrefix(f.Name, casefile.UnitPrefix)
+}
 
 // argumentFor returns the key of the argument that fills in a field.
 func argumentFor(f *view.FormField) string {
@@ -210,7 +216,7 @@ func (w *world) value(wr *write, f *view.FormField, given string) string {
 		return given
 	case f.Name == "place":
 		return cmp.Or(given, wardB)
-	case f.ValueType == procedure.Integer:
+	case f.Type == view.TypeInteger:
 		return cmp.Or(given, "1")
 	case f.Name == "extract": // it is not personal
 		return fmt.Sprint("extract of step ", w.index+1)
@@ -336,7 +342,7 @@ func drawArguments(d dice, s step, option *view.Option) step {
 			s = s.with(key, pick(d, "26h", "72h", "720h"))
 		case f.Name == casefile.RulingTo:
 			s = s.with(key, d.maybe(2, "1h"))
-		case f.ValueType == procedure.Integer:
+		case f.Type == view.TypeInteger:
 			s = s.with(key, 1+d.IntN(4))
 		case !f.Required:
 			s = s.with(key, "yes")
@@ -389,7 +395,7 @@ func (w *world) prepareCommand(s step) *write {
 		// An optional field that is filled in can make others required. The option is possible only once those are given too.
 		wr.offered.Possible = wr.offered.Possible && !slices.ContainsFunc(wr.offered.Form, func(f view.FormField) bool {
 			wasRequired := slices.ContainsFunc(c.Next[i].Form, func(first view.FormField) bool { return first.Name == f.Name && first.Required })
-			return f.Required && !f.IsGiven && !wasRequired
+			return f.Required && command.Input[f.Name] == nil && !wasRequired
 		})
 	}
 	wr.path, wr.body = "/api/v1"+address+"/commands", command
