@@ -66,9 +66,9 @@ type casePage struct {
 	Asks          []ask
 	Stages        []stage // none unless the applicant only has to wait
 	Papers        []paper
-	// Newest is the file that matters now, or nil: the result or, during an ask, the latest paper, such as a draft.
-	Newest  *paper
-	Actions []link // those that no ask holds
+	// Downloads are the files that matter now: all of the decision or, during an ask, the latest paper, such as a draft.
+	Downloads []paper
+	Actions   []link // those that no ask holds
 
 	Code  string   // for an account, which may have no receipt yet
 	Hours []string // when the desk is open
@@ -140,14 +140,17 @@ func (req *request) showCase(own *ownCase) error {
 	}
 
 	isWithOffice := isUnderWay && len(own.Asks) == 0
-	result := slices.IndexFunc(own.Papers, func(p applicant.Paper) bool { return p.IsResult })
 	switch {
 	case isWithOffice:
 		page.Stages = req.stages(&own.Case)
 	case isUnderWay && len(own.Papers) > 0 && own.Papers[0].Kind == applicant.FileKind:
-		page.Newest = &page.Papers[0]
-	case !isUnderWay && result >= 0:
-		page.Newest = &page.Papers[result]
+		page.Downloads = page.Papers[:1]
+	case !isUnderWay:
+		for i, issued := range own.Papers {
+			if issued.IsResult {
+				page.Downloads = append(page.Downloads, page.Papers[i])
+			}
+		}
 	}
 	return req.render(http.StatusOK, "case.html", page)
 }

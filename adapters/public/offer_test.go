@@ -54,7 +54,7 @@ func TestApplyingNeedsTheWardAndAProvider(t *testing.T) {
 			switchOff(f)
 
 			offer := hoa.press(checking, "Nộp hồ sơ").expect(http.StatusOK).expectNone("/apply")
-			if portal := attribute(offer.named("a", "Nộp trên Cổng"), "href"); portal != "https://dichvucong.gov.vn" {
+			if portal := attribute(offer.named("a", "Tìm thủ tục trên Cổng"), "href"); portal != "https://dichvucong.gov.vn" {
 				t.Errorf("the offer links to %s", portal)
 			}
 			f.visit("").open("/public").expectNone("/public/sign-in")

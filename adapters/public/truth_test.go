@@ -78,7 +78,7 @@ func TestADraftDoesNotPassForTheResult(t *testing.T) {
 
 	minh := f.visit("")
 	minh.click(minh.scan(receipt), "English").
-		expect(http.StatusOK, "on paper only", "This is not the result").expectNone("Download:")
+		expect(http.StatusOK, "No file of it", "This is not the result").expectNone("Download:")
 }
 
 func TestNoNoteIsPrintedAndNoPostIsPromisedWithoutAnAddress(t *testing.T) {

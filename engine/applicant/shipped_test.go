@@ -1,6 +1,7 @@
 package applicant_test
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -40,12 +41,18 @@ func TestBundlePassesOnEveryResultAndRefusal(t *testing.T) {
 	v.act("anh", v.child("birth"), "sign", nil)
 	v.act("alice", v.child("birth"), "stamped", input{"signed": v.pdf("birth")})
 
+	v.want("withdrawals once the birth is registered", len(v.seen().Actions), 0)
+
 	v.act("alice", v.child("card"), "record_result", nil)
 	v.office("give_early", input{"card_result": v.pdf("card")})
 	v.want("after an early result", []any{v.seen().Status, v.papers()}, "[in_progress card, draft, receipt]")
 
 	v.act("alice", v.child("residence"), "record_result", nil)
 	v.act("alice", v.child("identity"), "record_refusal", input{"reason": marker})
+	v.want("before the hand-over", v.seen().Message, "You can download what has been issued so far. "+
+		"That may not be the whole answer, so please look again until the case is closed.")
+	v.want("the title of the part's result", v.seen().Papers[1].Title, "Signed result of the birth registration")
+
 	v.office("give_result", input{
 		"residence_result": v.pdf("residence"),
 		"signed_refusal":   v.pdf("refusal"),
@@ -53,6 +60,47 @@ func TestBundlePassesOnEveryResultAndRefusal(t *testing.T) {
 	})
 	v.want("the reason", v.seen().Reason, "No identity card: the photograph is unusable")
 	v.want("the papers", v.papers(), "card, residence, refusal, birth, draft, receipt")
+}
+
+func TestARefusalIsCalledOne(t *testing.T) {
+	const refused = "Your application has been refused. "
+	for _, x := range []struct {
+		resultBy string
+		hasFile  bool
+		want     string
+	}{
+		{"online", true, "You can download the written refusal."},
+		{"online", false, "Please bring your receipt to collect the written refusal from: Hall."},
+		{"desk", true, "Please bring your receipt to collect the written refusal from: Hall."},
+	} {
+		answers := input{"requester": "Ann", "child_name": "Bo", "wants_identity_card": false, "result_by": x.resultBy}
+		v := fileInWard(t, "birth-bundle", answers, "declaration", "birth_notice")
+		v.office("accept", nil)
+		v.act("alice", v.child("birth"), "propose_refusal", input{"reason": marker})
+		v.act("anh", v.child("birth"), "sign_refusal", nil)
+		v.act("alice", v.child("birth"), "seal_refusal", input{"reason": marker})
+		v.want("withdrawals once the birth is refused", len(v.seen().Actions), 0)
+
+		refusal := input{"reason": "It is registered already"}
+		if x.hasFile {
+			refusal["signed_refusal"] = v.pdf("refusal")
+		}
+		v.office("refuse", refusal)
+		v.want("the message", v.seen().Message, refused+x.want)
+	}
+}
+
+func TestAnApplicantIsSuggestedOnlyTheirOwnKeys(t *testing.T) {
+	w := newWorld(t)
+	w.city.Load(ward)
+	w.wait(time.Minute)
+
+	typos := input{"child_nmae": "Bo", "must_verfy": true}
+	_, err := w.account("ann").Apply(t.Context(), applicant.Application{
+		District: "ward", Procedure: "birth-bundle", Input: typos,
+	})
+	w.want("its own key", strings.Contains(err.Error(), "nearest: «child_name»"), true)
+	w.want("the suggestions", strings.Count(err.Error(), "nearest"), 1)
 }
 
 func TestExampleSaysHowToPayAndAcknowledgesThePayment(t *testing.T) {

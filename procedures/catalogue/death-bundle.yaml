@@ -33,8 +33,12 @@ documents:
   death_certificate:
     title: Trích lục khai tử | Death certificate
     help: "Chỉ cần khi trả sớm. Khi xong cả nhóm, người nộp tự động nhận được tệp này. | Only needed to return it early. The applicant gets this file anyway once all parts have ended."
-  residence_result: Thông báo kết quả xóa đăng ký thường trú | Notice of the removed residence
-  benefit_result: Quyết định hưởng chế độ tử tuất | Decision on the survivors' benefit
+  residence_result:
+    title: Thông báo kết quả xóa đăng ký thường trú | Notice of the removed residence
+    help: "Nếu trả trực tuyến, hãy đính kèm tệp ở đây: người nộp không thấy tệp đã ghi ở từng phần. | To deliver it online, attach the file here. The applicant does not see the one recorded in the part."
+  benefit_result:
+    title: Quyết định hưởng chế độ tử tuất | Decision on the survivors' benefit
+    help: "Nếu trả trực tuyến, hãy đính kèm tệp ở đây: người nộp không thấy tệp đã ghi ở từng phần. | To deliver it online, attach the file here. The applicant does not see the one recorded in the part."
   signed_refusal: Văn bản từ chối đã ký | Signed refusal
 data:
   requester: {type: string, personal: true, max: 100, title: Họ tên người yêu cầu | Name of the requester,
@@ -66,7 +70,8 @@ clocks:
     warn_at: [1 working day before]
 open: {title: Nộp hồ sơ liên thông | File, by: [applicant, one_stop], needs: [declaration, "death_notice?", requester, deceased_name, deceased_number, wants_funeral_support, wants_survivor_benefit, "must_verify?"], to: arrived}
 everywhere:
-  withdraw: {title: Rút hồ sơ | Withdraw, by: [applicant, one_stop], except: [collect, collect_refusal], to: withdrawn}
+  # A case can be stopped only before a decision (Circular 03/2025/TT-VPCP art. 7), and the registration is one.
+  withdraw: {title: Rút hồ sơ | Withdraw, by: [applicant, one_stop], except: [others, failed, collect, collect_refusal], to: withdrawn}
   apologise: {title: "Xin lỗi, hẹn lại ngày trả | Apologise, give a new date", needs: [reason, promised], at_most: 1, issues: apology, except: [arrived, supplement, collect, collect_refusal]}
 states:
   arrived:
@@ -128,7 +133,7 @@ states:
   collect:
     national_status: 9
     owner: one_stop
-    duty: Trả các kết quả | Hand the results over
+    duty: "Trả các kết quả, nếu trả trực tuyến thì đính kèm tệp của cơ quan khác | Hand the results over, online by attaching the other agencies' files"
     waits_for: applicant
     within: Gia đình đến nhận lúc nào cũng được | The family may collect them at any time
     moves:

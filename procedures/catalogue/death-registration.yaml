@@ -33,7 +33,7 @@ documents:
     help: "Do cơ sở y tế hoặc cơ quan có thẩm quyền cấp, nếu gia đình có. | Issued by the hospital or the competent authority, if the family has one."
   inquiry: Văn bản đề nghị xác minh | Request for verification
   draft: Dự thảo văn bản | Draft
-  signed: Văn bản đã ký | Signed document
+  signed: Kết quả đăng ký khai tử đã ký | Signed result of the death registration
 data:
   requester: {type: string, personal: true, max: 100, title: Họ tên người đi đăng ký | Name of the person who registers,
     help: "Ghi đầy đủ, có dấu, đúng như trên thẻ căn cước. | In full and with accents, as on the identity card."}

@@ -65,20 +65,57 @@ func (c *Case) standingMessage() string {
 // endingMessage is Message for a case that has ended.
 func (c *Case) endingMessage() string {
 	message := c.say("The case is closed: %s.", c.Summary().StateTitle)
-	if c.isDeliveredOnline() {
-		message += " " + c.say("You can download the result.")
+
+	// An ending that issues the result counts as its hand-over, although the applicant may not have been there.
+	ending := c.History.FinalEntry()
+	endsWithResult := ending != nil && slices.Contains(ending.Issued, procedure.Result)
+
+	switch {
+	case c.isDeliveredOnline() && c.isRefused():
+		return message + " " + c.say("You can download the written refusal.")
+	case c.isDeliveredOnline():
+		return message + " " + c.say("You can download the result.")
+	case endsWithResult:
+		return message + " " + c.say("If you do not have the result yet, please contact the desk.")
+	default:
+		return message
 	}
-	return message
 }
 
-// readyMessage is Message for a case that only waits for its result to be handed over.
+// isRefused reports whether a refusal stands, and was not issued together with a result.
+func (c *Case) isRefused() bool {
+	refusal := c.refusal()
+	return refusal != nil && !slices.Contains(refusal.Issued, procedure.Result)
+}
+
+// refusalMessage is Message for a case that only waits for its refusal to be handed over.
+func (c *Case) refusalMessage() string {
+	refused := c.say("Your application has been refused.")
+	switch {
+	case c.isDeliveredOnline():
+		return refused + " " + c.say("You can download the written refusal.")
+	case c.lacksPostalAddress():
+		return refused
+	case c.Values()[procedure.ResultBy] == resultByPost:
+		return refused + " " + c.say("The written refusal will be sent to you by post.")
+	default:
+		return refused + " " + c.say("Please bring your receipt to collect the written refusal from: %s.", c.collectFrom())
+	}
+}
+
+// readyMessage is Message for a case that only waits for its result or its refusal to be handed over.
 func (c *Case) readyMessage() string {
 	come := c.say("The result is ready. Please bring your receipt to collect it from: %s.", c.collectFrom())
 	switch {
+	case c.isRefused():
+		return c.refusalMessage()
+	case c.isDeliveredOnline() && c.mayIssueMoreFiles():
+		return c.say("You can download what has been issued so far.") + " " +
+			c.say("That may not be the whole answer, so please look again until the case is closed.")
 	case c.isDeliveredOnline():
 		return c.say("The result is ready, and you can download it.")
 	case c.WantsResultOnline():
-		return come + " " + c.say("The office has issued it on paper only.")
+		return come + " " + c.say("No file of it is available.")
 	case c.lacksPostalAddress():
 		return c.say("The result is ready.")
 	case c.Values()[procedure.ResultBy] == resultByPost:
@@ -86,6 +123,19 @@ func (c *Case) readyMessage() string {
 	default:
 		return come
 	}
+}
+
+// mayIssueMoreFiles reports whether a move of the present state issues a document by name, as when the desk passes on
+// what other agencies have granted or refused in the parts of a case.
+func (c *Case) mayIssueMoreFiles() bool {
+	for _, move := range c.Machine.State(c.File.State).Moves {
+		for _, branch := range move.Branches {
+			if slices.ContainsFunc(slices.Concat(move.Issues, branch.Issues), procedure.IssuedDocument.IsAttachment) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // addressMessage asks for the address to which the result of an open case is to be posted, if it is missing.

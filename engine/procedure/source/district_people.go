@@ -192,7 +192,8 @@ func (c *districtCheck) checkSuccessors(district string, before *organisation.Vi
 		if district != c.file.District {
 			id = qualifiedID
 		}
-		c.report("units", "unit «%[1]s» is no longer in the file; add succeeds: [%[1]s] to the unit that takes over its open cases", id)
+		c.report("units",
+			"unit «%[1]s» is no longer in the file; add succeeds: [\"%[1]s\"] to the unit that takes over its open cases", id)
 	}
 }
 

@@ -209,7 +209,7 @@ func TestEveryDutyHasSomebody(t *testing.T) {
 		{"known, and they left", nobody, now.Latest(), 0, "until then, cases sent there will wait"},
 		{"one signs what only they may check", "  mot-cua: {" + title + "officers: {an: desk}}\n  ubnd: {" + title + "officers: {an: signer}}\n", nil, 0, "only «an» may make the move «Sign»"},
 		{"one more unit", whole + "  moi: {" + title + "head: an}\n", now.Latest(), 0, ""},
-		{"nobody takes over", strings.ReplaceAll(whole, "ubnd", "uy-ban"), now.Latest(), 1, "add succeeds: [ubnd]"},
+		{"nobody takes over", strings.ReplaceAll(whole, "ubnd", "uy-ban"), now.Latest(), 1, `add succeeds: ["ubnd"]`},
 		{"one takes over", strings.ReplaceAll(whole, "  ubnd: {", "  uy-ban: {succeeds: ubnd, "), now.Latest(), 0, ""},
 		{"still there", strings.ReplaceAll(whole, "  ubnd: {", "  ubnd: {succeeds: mot-cua, "), nil, 1, "is still in the file"},
 	} {

@@ -184,6 +184,13 @@ func (r *reader) names(n *node, path string) (list []string) {
 	}
 
 	r.oneOrList(n, path, func(item *node, at string) {
+		// Within { }, the parser takes an unquoted item such as west:justice for a key and its value.
+		isSplitByColon := item.kind == mapNode && !item.flow && len(item.pairs) == 1
+		if isSplitByColon {
+			r.fault("C04", at, excerpt(item.pairs[0].key.text), wantWord).Hint = hintColon
+			return
+		}
+
 		if name := r.name(item, at); name != "" {
 			list = append(list, name)
 		}

@@ -5,6 +5,19 @@ import (
 	"testing"
 )
 
+func TestANameWithAColonIsToldToBeQuoted(t *testing.T) {
+	r, root := parseYAML("", []byte(`roles: {bare: [west:justice], quoted: ["west:justice"]}`))
+	roles := root.pairs[0].value.pairs
+
+	if got := r.names(roles[1].value, "roles.quoted"); !slices.Equal(got, []string{"west:justice"}) {
+		t.Errorf("the quoted name is read as %q", got)
+	}
+	r.names(roles[0].value, "roles.bare")
+	if len(r.faults) != 1 || r.faults[0].Hint.EN != hintColon.EN {
+		t.Errorf("the faults are %v", r.faults)
+	}
+}
+
 func TestASecondDocumentIsAFault(t *testing.T) {
 	for file, want := range map[string]bool{
 		"language: 1\n---\nlanguage: 1\n": true,
