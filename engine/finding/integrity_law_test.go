@@ -34,7 +34,12 @@ func TestWhatAReaderOfTheWholeJournalFinds(t *testing.T) {
 		for range rapid.IntRange(1, 14).Draw(r, "moves") {
 			switch {
 			case w.c.Wait != "":
-				put(fmt.Sprintf("applicant supplied %s floors=%d", strings.Join(some(), " "), rapid.SampledFrom([]int{2, 2, 2, 3}).Draw(r, "floors")))
+				brought := some()
+				actor := "applicant"
+				if slices.ContainsFunc(w.c.Lacks, func(name string) bool { return !slices.Contains(brought, name) }) {
+					actor = "desk" // only an officer can accept an incomplete supplement
+				}
+				put(fmt.Sprintf("%s supplied %s floors=%d", actor, strings.Join(brought, " "), rapid.SampledFrom([]int{2, 2, 2, 3}).Draw(r, "floors")))
 			case rapid.Bool().Draw(r, "ask"):
 				put("appraiser ask reason lacks=" + strings.Join(some(), ","))
 			case rapid.Bool().Draw(r, "extend"):

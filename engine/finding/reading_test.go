@@ -87,7 +87,7 @@ func TestEachDueTellsItsOwnStory(t *testing.T) {
 	w := newTown(t)
 	w.open("c", "permit", at("02/03/2026 09:00")) // first due 16/03
 	w.do("c", at("04/03/2026 09:00"), "expert", "request", "reason=x", "lacks=plan")
-	w.do("c", at("11/03/2026 09:00"), "applicant", "supplied") // anew: 25/03
+	w.do("c", at("11/03/2026 09:00"), "applicant", "supplied", "plan") // anew: 25/03
 	w.do("c", at("24/03/2026 09:00"), "expert", "apologise", "reason=x", "new_date=2026-04-03")
 	w.do("c", at("30/03/2026 09:00"), "expert", "submit")
 	w.do("c", at("31/03/2026 09:00"), "leader", "sign")

@@ -118,7 +118,7 @@ func wanderTown(t *rapid.T, w *town) {
 	moves := map[string][][]string{
 		"write":      {{"expert", "issue"}},
 		"examine":    {{"expert", "submit"}, {"expert2", "submit"}, {"expert", "request", "reason=x", "lacks=plan"}, {"expert", "more_time", "reason=x"}, {"expert", "apologise", "reason=x", "new_date=2028-05-04"}, {"expert", "claim"}},
-		"supplement": {{"applicant", "supplied"}, {"applicant", "withdraw"}},
+		"supplement": {{"applicant", "supplied", "plan"}, {"applicant", "withdraw"}},
 		"sign":       {{"leader", "sign"}, {"leader", "send_back", "reason=x"}, {"leader", "refuse", "reason=x"}},
 		"collect":    {{"desk", "hand_over"}},
 	}

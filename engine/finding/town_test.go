@@ -111,6 +111,8 @@ func (w *town) do(id string, now time.Time, words ...string) {
 			switch name {
 			case "lacks":
 				cmd.Lacks = []string{value}
+			case "plan":
+				cmd.Documents = append(cmd.Documents, casefile.Document{Name: name, Commitment: casefile.Commitment{2}})
 			case "new_date":
 				cmd.Inputs = append(cmd.Inputs, casefile.Input{Name: name, Text: value})
 			default:
