@@ -101,7 +101,7 @@ func TestACaseInGerman(t *testing.T) {
 Die Frist ist abgelaufen: 15.06.2026 17:00.
 Bei alice@ambridge.gov.uk ist von 08.06.2026 10:00 bis 15.06.2026 17:00 nichts geschehen.
 Es fehlt: reason
-Hier nicht vorgesehen: name
+Hier nicht vorgesehen: name, site, subject
 Diese Funktion ist abgeschaltet.`
 	if got := strings.Join(said, "\n"); got != want {
 		t.Errorf("got\n%s\nwant\n%s", got, want)
