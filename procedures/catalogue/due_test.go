@@ -95,6 +95,9 @@ func dueOf(t *testing.T, name, facts string, course []string, limit string) time
 			script.WriteString(at + "sweep\n")
 		default:
 			owner, move := p.move(t, event)
+			if event == "supplied" { // the applicant must bring the document that bring has named as lacking
+				said = strings.TrimSpace(said + " " + p.bring(p.Documents[0].Name))
+			}
 			script.WriteString(at + p.does(event, owner, move, said) + "\n")
 		}
 	}
