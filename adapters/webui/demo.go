@@ -7,7 +7,6 @@ import (
 	"net/http"
 	"slices"
 
-	"github.com/motcua/motcua/adapters/internal/slip"
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/procedure"
@@ -23,8 +22,8 @@ type demoPage struct {
 	Holder  demoRole
 	Map     demoRole // opens the map of the case's procedure, with its figures
 	Roles   []demoRole
-	// LookupURL shows the case as its applicant sees it. It is "" if the case has no receipt.
-	LookupURL string
+	// ReceiptNumber and ReceiptCode open the case as its applicant sees it. They are "" if the case has no receipt.
+	ReceiptNumber, ReceiptCode string
 }
 
 // demoRole is a button that signs the visitor in as an officer, and opens the page Next.
@@ -92,7 +91,8 @@ func (req *request) showDemo() error {
 		return err
 	}
 	if receipt.Code != "" {
-		page.LookupURL = slip.LookupURL("", receipt.Case, receipt.Code)
+		page.ReceiptNumber = receipt.Case
+		page.ReceiptCode = receipt.Code
 	}
 	return req.render(http.StatusOK, "demo.html", page)
 }
