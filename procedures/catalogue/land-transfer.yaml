@@ -111,7 +111,7 @@ states:
     within: 3 working days
     moves:
       submit: {title: Trình ký | Submit for signature, needs: ["draft?"], to: sign}
-      reject_proof: {title: Chứng từ chưa hợp lệ | The proof of payment is not valid, needs: [reason], issues: notice, sends_back: true, to: payment}
+      reject_proof: {title: Chứng từ chưa hợp lệ | The proof of payment is not valid, needs: [reason], issues: notice, sends_back: true, at_most: 2, to: payment}
   sign:
     national_status: 4
     owner: head@van_phong_dang_ky

@@ -130,7 +130,7 @@ states:
     within: 5 working days
     moves:
       updated: {title: Đã cập nhật | Updated, needs: ["signed?", "result_number?"], issues: result, to: collect}
-      reject_proof: {title: Chứng từ chưa hợp lệ | The proof of payment is not valid, needs: [reason], issues: notice, sends_back: true, to: payment}
+      reject_proof: {title: Chứng từ chưa hợp lệ | The proof of payment is not valid, needs: [reason], issues: notice, sends_back: true, at_most: 2, to: payment}
   collect:
     national_status: 9
     owner: one_stop

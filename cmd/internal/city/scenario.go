@@ -137,15 +137,10 @@ func allowsReturns(at site) bool {
 // canBounce reports whether a state that is not a review may return a case to another unit without limit.
 func (at site) canBounce(s *procedure.State) bool { return !isReview(s) && at.returnsToOtherUnit(s) }
 
-// returnsToOtherUnit reports whether a state may return a case to another unit without limit. A return to a wait for
-// the applicant does not count: it is they who answer, and with a new paper, so the case cannot come back unchanged.
+// returnsToOtherUnit reports whether a state may return a case to another unit without limit.
 func (at site) returnsToOtherUnit(s *procedure.State) bool {
 	return slices.ContainsFunc(s.Moves, func(mv *procedure.Move) bool {
-		if !returnsCase(at, s, mv) || mv.AtMost > 0 {
-			return false
-		}
-		previous := at.State(at.target(mv, s.Name))
-		return previous.WaitsFor != procedure.WaitsForApplicant && !at.sameUnits(s.Owner, previous.Owner)
+		return returnsCase(at, s, mv) && mv.AtMost == 0 && !at.sameUnits(s.Owner, at.State(at.target(mv, s.Name)).Owner)
 	})
 }
 
