@@ -65,6 +65,15 @@ func TestARulingOutlivesAReopeningAndItsReason(t *testing.T) {
 	}
 }
 
+func TestARulingWithoutAnEndIsRefusedInWords(t *testing.T) {
+	l := newLed(t)
+
+	_, err := l.AsOfficer("ward", "tam").Do(t.Context(), l.id, ruleOnTuesday("to", ""))
+	if !isRefusedWith(err, casefile.CodeNeeds) || !strings.Contains(err.Error(), "End of the period") {
+		t.Errorf("got %v", err)
+	}
+}
+
 func TestTheHeadOfAnotherTopUnitMayNotRule(t *testing.T) {
 	l := newLed(t)
 	l.Load(strings.Replace(ledWard, "parent: committee, head: hoa", "head: hoa", 1))
