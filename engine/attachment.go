@@ -132,14 +132,16 @@ func (c *Client) Upload(ctx context.Context, r io.Reader) (Attachment, error) {
 		attachments = nil
 	}
 
-	// Each applicant has a quota of their own, so that one cannot use up that of a whole portal.
+	// An applicant's call runs with the operator's rights, so it is told apart first. Each applicant has a quota of
+	// their own, so that one cannot use up that of a whole portal.
 	if call.Applicant.IsSet() {
 		from := uploader{person: call.Person(), isApplicant: true}
 		return c.engine.receiveWithinQuota(ctx, call.Person(), applicantUploadQuota, r, from)
 	}
 
 	// The quota limits what one sender keeps in the store, so it is pointless if nothing is stored. The operator is the
-	// program that runs the engine and may upload for any officer, so it has no quota, and anybody may use its files.
+	// program that runs the engine and may upload for any officer, so it has no quota, and any caller but an applicant
+	// may hand in its files.
 	if attachments == nil || call.IsOperator {
 		return receive(ctx, r, attachments, config.Random, uploader{person: anyUploader})
 	}
@@ -422,7 +424,7 @@ func (c call) documents(ctx context.Context, described *presenter.Case) ([]view.
 // personal values, and a size and a type only if the file is stored here.
 func (c call) describeFile(ctx context.Context, file record.File, ref string, mayRead bool) (view.CaseFile, error) {
 	shown := view.CaseFile{Ref: ref}
-	if mayRead && file.Name != "" {
+	if mayRead && file.Name != "" { // an upload need not have been given a name
 		shown.Name = &file.Name
 	}
 
@@ -437,7 +439,8 @@ func (c call) describeFile(ctx context.Context, file record.File, ref string, ma
 		return view.CaseFile{}, attachment.Wrap(err)
 	}
 
-	// Whoever has an upload's id can change the name in it, so this one has been checked against the bytes.
+	// Whoever has an upload's id can change the name in it. The stored file's name is shown instead, to which Named has
+	// added the right ending if the bytes show another type than the name does.
 	if shown.Name != nil {
 		shown.Name = &stored.Name
 	}

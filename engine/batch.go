@@ -108,7 +108,8 @@ func (c *Client) findBatch(ctx context.Context, batch *Batch) ([]batchTarget, er
 		return nil, err
 	}
 
-	// Besides checking the command, this limits the operator's lookups below to what the officer it names may see.
+	// Besides checking the command, this hides from the operator's lookups below the confidential cases that the
+	// officer whom it names may not see.
 	req, err := exec.draftRequest(batch.Command)
 	if err != nil {
 		return nil, err

@@ -13,9 +13,11 @@ import (
 )
 
 // checkFileLimits notes a fault for each document of an applicant that has a file of another type, or a larger one,
-// than the procedure accepts. The journal has neither, so the decision cannot check this, nor can an audit.
+// than the procedure accepts. The journal records neither type nor size, so the decision cannot check this, nor can an
+// audit.
 func (x executor) checkFileLimits(ctx context.Context, req *request, machine *procedure.Machine) error {
-	// The operator may enter any file in an applicant's name, as an officer may.
+	// The limits bind only an applicant who sends the command themselves. An officer may enter any file, and so may the
+	// operator, even in an applicant's name.
 	if !x.Applicant.IsSet() {
 		return nil
 	}
@@ -24,7 +26,8 @@ func (x executor) checkFileLimits(ctx context.Context, req *request, machine *pr
 		declared := machine.Document(name)
 		_, isExtra := casefile.ExtraDocumentTitle(name)
 		_, isFaulty := req.faults[name]
-		if isFaulty || (declared == nil && !isExtra) { // the decision refuses it anyway
+		// The decision refuses a document that has a fault already, or an unknown name, so its files need not be read.
+		if isFaulty || (declared == nil && !isExtra) {
 			continue
 		}
 
@@ -48,7 +51,7 @@ func (x executor) whyFileIsRefused(
 	if err != nil {
 		return i18n.Text{}, err
 	}
-	if stored == nil { // this engine stores no files, or the upload has gone, which checkAttachments reports
+	if stored == nil { // this engine stores no files, or the upload has gone since checkAttachments found it
 		return i18n.Text{}, nil
 	}
 	if err := stored.Close(); err != nil {

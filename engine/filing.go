@@ -24,9 +24,10 @@ func (locks *filingLocks) of(person string) *sync.Mutex {
 	return &locks[crc32.ChecksumIEEE([]byte(person))%uint32(len(locks))]
 }
 
-// checkFiling returns an error unless the applicant for whom the operator acts may open a case in a district now.
+// checkFiling returns an error unless the applicant for whom the operator acts may open a case in a district now. The
+// daily quota does not apply to a retry.
 func (x executor) checkFiling(ctx context.Context, req *request, district string) error {
-	if x.Applicant.Account == "" { // a receipt has none either
+	if x.Applicant.Account == "" { // the service has signed nobody in, or the applicant is known only by a receipt
 		return errs.New(ErrDenied, "only an applicant who has signed in can apply")
 	}
 
@@ -45,6 +46,7 @@ func (x executor) checkFiling(ctx context.Context, req *request, district string
 	if !isUsedUp {
 		return nil
 	}
+	// The retry of an accepted opening files nothing new, and must get its first answer although the quota is used up.
 	return x.unlessRetry(ctx, req, &Error{
 		Kind:    ErrQuota,
 		Message: i18n.T("you have filed %d applications with this office today", maxFilingsPerDay),
@@ -73,6 +75,8 @@ func (x executor) hasFiledEnough(ctx context.Context, req *request, district str
 	if err != nil {
 		return false, errmap.Wrap(err)
 	}
+	// A case that was opened today has changed today, so the others need not be read. readSound also leaves out damaged
+	// cases, which must not keep the applicant from filing.
 	hasChangedToday := func(row *store.Row) bool { return !row.At.Before(midnight) }
 	recent, err := x.applicants().readSound(ctx, rows, hasChangedToday)
 	if err != nil {
@@ -84,7 +88,7 @@ func (x executor) hasFiledEnough(ctx context.Context, req *request, district str
 		if stored.Opened.Before(midnight) {
 			continue
 		}
-		// The handle also finds the cases that a desk or another service has opened under a like id.
+		// CasesOfAccount also finds cases that a desk or another service has opened for the same id, or a similar one.
 		isOwn, err := x.IsApplicantsCase(ctx, stored)
 		if err != nil {
 			return false, err

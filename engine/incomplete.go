@@ -31,13 +31,14 @@ func (r *request) tryRequestOfLacks(ctx context.Context, exec executor) error {
 	if err != nil {
 		return exec.requestError(ctx, r, err)
 	}
-	if !casefile.MayOpenIncomplete(empty.Machine) {
+	if !casefile.MayOpenIncomplete(empty.Machine) { // the opening refuses Lacks, or has its own use for it
 		return nil
 	}
 	state, err := exec.Districts.Register(ctx, r.key.District)
 	if err != nil {
 		return err
 	}
+	// Like the real opening, the trial needs what other registers say of the districts that the input names.
 	if err := r.readDistricts(ctx, exec, empty.Machine, empty.Case); err != nil {
 		return err
 	}
@@ -57,7 +58,8 @@ func (r *request) tryRequestOfLacks(ctx context.Context, exec executor) error {
 	return errmap.Wrap(err)
 }
 
-// requestLacks makes the supplement request if this opening, whose result is given, was incomplete.
+// requestLacks makes the supplement request if this opening, whose result is given, was incomplete. If that fails, the
+// case stays opened, and a retry of the opening attempts the request again.
 func (r *request) requestLacks(ctx context.Context, exec executor, opened Result) (Result, error) {
 	opening := opened.Entry.Opening
 	if opening == nil || len(opening.Lacks) == 0 {

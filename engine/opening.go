@@ -58,7 +58,7 @@ func (c *Client) OpenCase(ctx context.Context, o Opening) (Result, error) {
 // openCase is [Client.OpenCase] without the report to Config.Observe. It settles the id, the key, the predecessor and
 // the version of the new case, and then executes the opening.
 func (c *Client) openCase(ctx context.Context, opening Opening) (Result, error) {
-	// The desk of another district may open a case too. A service does so only for an officer.
+	// The desk of another district may open a case too. A service that acts for no officer is not admitted.
 	ctx, exec, err := c.admitDesks().beginCommand(ctx, core.Change)
 	if err != nil {
 		return Result{}, err
@@ -85,6 +85,7 @@ func (c *Client) openCase(ctx context.Context, opening Opening) (Result, error) 
 		return Result{}, err
 	}
 
+	// An applicant who files by themselves has a daily limit, among other checks.
 	if exec.Applicant.IsSet() {
 		// Without the lock, the simultaneous openings of an account would all count the same earlier ones.
 		filing := c.engine.filings.of(exec.Person())
@@ -105,7 +106,7 @@ func (c *Client) openCase(ctx context.Context, opening Opening) (Result, error) 
 		}
 	}
 
-	// The version comes after the predecessor, because a case that replaces a voided one counts from its receipt.
+	// The version comes after the predecessor, because a case that replaces a voided one may count from its receipt.
 	if err := exec.recognise(ctx, req); err != nil {
 		return Result{}, errmap.Wrap(err)
 	}
@@ -146,6 +147,7 @@ func (c *Client) openCase(ctx context.Context, opening Opening) (Result, error) 
 // beginOpening checks the right to open a case in the client's district, turns the request into an opening there,
 // and returns the district. If the operator acts for an account, the opening becomes that account's.
 func (x executor) beginOpening(ctx context.Context, req *request, opening *Opening) (district string, err error) {
+	// The id is stored, and is part of the digest that identifies a retry, so it is brought into one Unicode form.
 	opening.Applicant = norm.NFC.String(opening.Applicant)
 	if x.Applicant.IsSet() {
 		opening.Applicant = x.Applicant.ID()

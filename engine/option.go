@@ -229,8 +229,8 @@ func (x executor) chooseActorOfForms(ctx context.Context, req *request, subject 
 func (x executor) loadForms(ctx context.Context, req *request, subject *presenter.Case) ([]casefile.Option, error) {
 	event := req.cmd.Event
 
-	// The errors of the lookups that mayLookUp guards would describe the case to an outsider, which is a service that
-	// acts for no officer. The empty case of an opening has nothing to look up.
+	// The lookups that mayLookUp guards would describe the case to an outsider, by their results or by their errors.
+	// An outsider is a service that acts for no officer. The empty case of an opening has nothing to look up.
 	mayLookUp := subject.File.Started() && !x.Who.IsOutsider()
 	var erasable match.Candidates
 	if mayLookUp && event == Erase {
@@ -239,7 +239,7 @@ func (x executor) loadForms(ctx context.Context, req *request, subject *presente
 			return nil, err
 		}
 	}
-	if mayLookUp && event == Void {
+	if mayLookUp && event == Void { // the request may name the case of which this one is a duplicate
 		if err := x.findOriginal(ctx, req); err != nil {
 			return nil, err
 		}
@@ -260,10 +260,13 @@ func (x executor) loadForms(ctx context.Context, req *request, subject *presente
 	if err != nil {
 		return nil, errmap.Wrap(err)
 	}
+	// Package casefile cannot see which personal values remain, so its form of Erase has no choices. A request that
+	// names an event gets only that option.
 	if event == Erase {
 		offerErasable(&options[0], erasable)
 	}
-	// The form sees only the values that were selected, so it takes a name that selects none for an empty field.
+	// The form sees only the values that were selected, so it takes a name that selects none for an empty field, and
+	// does not refuse it as the real command would. A refusal that the option has already takes precedence.
 	erasesNothing := mayLookUp && event == Erase && req.input.Text(Field) != "" && len(req.erase) == 0
 	if erasesNothing && options[0].Refusal == nil {
 		reason := i18n.T("there is no personal data with that name")

@@ -120,11 +120,13 @@ func errMayNotFollow() error {
 		WithHint("open a new case, and state when it was received")
 }
 
-// recognise stores a handle of Opening.Applicant, a keyed hash, with an opening that names one. Unless the caller named
-// a case to follow, it makes the new case follow the first of the applicant's cases that inferPredecessor accepts: one
-// of this procedure that was recently withdrawn or refused, or one of any procedure that was recently voided.
-// It may be a new matter all the same, which only people can tell. A withdrawn or refused case that
-// matches by name alone is not followed, but only recorded for the finding refiled.
+// recognise adds a handle of Opening.Applicant to the private values of an opening that names one. The handle is a
+// keyed hash, by which the applicant's later openings find this case.
+//
+// Unless the caller named a case to follow, it makes the new case follow the first of the applicant's cases that
+// inferPredecessor accepts: one of this procedure that was recently withdrawn or refused, or one of any procedure that
+// was recently voided. It may be a new matter all the same, which only people can tell. A withdrawn or refused case
+// that matches by name alone is not followed, but only recorded for the finding refiled.
 func (x executor) recognise(ctx context.Context, req *request) error {
 	matcher := x.applicants()
 	district := req.newCase.District

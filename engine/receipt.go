@@ -12,8 +12,8 @@ import (
 )
 
 // ReceiptCode returns the number and the code of the applicant's receipt, for a program that tells the applicant
-// itself. For a child case they are those of the applicant's own case. A request to another office has none, which is
-// ErrNotFound.
+// itself. For a child case they are those of the applicant's own case, but a confidential child of an ordinary case
+// has a receipt of its own. A request to another office has none, which is ErrNotFound.
 //
 // The code opens the applicant's papers. So it needs the right to read personal values both in the case that ref names
 // and in the applicant's own.
@@ -50,7 +50,7 @@ func (c *Client) ReceiptCode(ctx context.Context, ref string) (doc view.ReceiptC
 	if err != nil {
 		return doc, err
 	}
-	if code == "" {
+	if code == "" { // the caller may read the values of the child, but not those of the case on the receipt
 		return doc, call.Rights.Denied(auth.OpCasePersonal)
 	}
 	return view.ReceiptCode{Number: onReceipt.Number, Code: code}, nil

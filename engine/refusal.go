@@ -105,7 +105,7 @@ func (x executor) withUnseen(ctx context.Context, req *request, lastSeen int64, 
 }
 
 // useDisplayNames replaces the ids of officers and districts in a refusal's reason with their display names. It also
-// removes from the reason what the caller must not learn.
+// withholds from another district's desk why a unit that it has named is not allowed.
 func (x executor) useDisplayNames(ctx context.Context, req *request, refusal *casefile.Refusal) {
 	district := req.key.District
 

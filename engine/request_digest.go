@@ -70,7 +70,8 @@ func writeInput(out *journal.Writer, tag uint64, key string, value input.Value) 
 	defer out.End(start)
 	out.Item(1, key)
 
-	// A file counts by its content and its name, so a retry that has uploaded it again is the same command.
+	// A file counts by its content and its name, and not by its id, which differs for each upload. So a retry that has
+	// uploaded it again is the same command. Any other value, [OnPaper] included, has no files and counts by its texts.
 	files, _ := filesOf(value)
 	for _, file := range files {
 		fileStart := out.Begin(2)

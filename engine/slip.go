@@ -98,7 +98,7 @@ func (c call) ownCaseSlip(ctx context.Context, key store.Key, query *SlipQuery) 
 	// A supplement request carries the code too, because it may come before any receipt.
 	var code string
 	carriesCode := query.Kind == view.SlipReceipt || query.Kind == view.SlipSupplement
-	if carriesCode && !subject.Machine.IsRequest() { // a request never deals with the applicant
+	if carriesCode && !subject.Machine.IsRequest() { // a request to another office never deals with the applicant
 		if err := c.addRoot(ctx, subject); err != nil {
 			return slip, false, err
 		}

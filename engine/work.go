@@ -95,7 +95,7 @@ func (e *Engine) checkTask(ctx context.Context, task string) error {
 		}
 		for _, state := range machine.States {
 			switch {
-			case state.IsPayment():
+			case state.IsPayment(): // the search goes on, because a program's step elsewhere may have the same task
 				isPayment = isPayment || state.Task == task
 			case state.Task == task:
 				return nil
@@ -131,8 +131,8 @@ func (e *Engine) awaitsTask(ctx context.Context, delivery subscription.Delivery,
 	return stored.Wait == procedure.WaitsForProgram && stored.Task(stored.Machine) == task, nil
 }
 
-// runTask calls a worker and makes its move, unless the case no longer waits for the task. If the move is refused and
-// the case has changed meanwhile, it calls the worker again, up to maxTaskRuns times in all.
+// runTask calls a worker and makes its move, unless the case no longer waits for the task. If the move is refused or
+// conflicts, and the case has changed meanwhile, it calls the worker again, up to maxTaskRuns times in all.
 func (e *Engine) runTask(
 	ctx context.Context,
 	delivery subscription.Delivery,
@@ -160,8 +160,8 @@ func (e *Engine) runTask(
 		case current.Task != task || !awaitsProgram:
 			return nil
 		case current.Seq == refusedAt || run == maxTaskRuns:
-			// Either the case is unchanged, so the move itself was at fault, or the case keeps changing. The error
-			// parks it for a later retry.
+			// Either the case is unchanged, so the refusal was not caused by a change, or the case keeps changing. The
+			// error parks it for a later retry.
 			return refusal
 		}
 

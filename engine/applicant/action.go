@@ -62,9 +62,9 @@ func (c *Client) Do(ctx context.Context, ref, action string, input map[string]an
 	switch {
 	case err == nil:
 		return c.caseAt(ctx, keyOf(read.root))
-	case errors.Is(err, errs.ErrConflict):
+	case errors.Is(err, errs.ErrConflict): // the id was used with other input, or the base is not the case's
 		return Case{}, errChanged()
-	case errors.Is(err, errs.ErrRefused) && !isOffered:
+	case errors.Is(err, errs.ErrRefused) && !isOffered: // it was no retry, and mending the input would not help
 		return Case{}, errChanged()
 	case errors.Is(err, errs.ErrNotFound): // a query shows a child that is requested, before it is opened in the store
 		return Case{}, errUnreachable()
@@ -128,7 +128,8 @@ func (c *Client) addActions(ctx context.Context, root *presenter.Case, doc *Case
 		return err
 	}
 
-	// An action of the case itself answers its ask, if it has one, or else stays with the case.
+	// If the case itself waits for the applicant, the actions that answer it go with that ask. The others, such as a
+	// withdrawal, stay with the case.
 	ownAnswers := []Action{}
 	doc.Actions = []Action{}
 	for _, action := range ownActions {
@@ -151,8 +152,9 @@ func (c *Client) addActions(ctx context.Context, root *presenter.Case, doc *Case
 		}
 	}
 
-	// A procedure titles the move as the desk records it, such as "Supplied". Several moves keep their titles, which
-	// tell them apart.
+	// A procedure titles the move that hands in documents as the desk records it, such as "Supplied", which is no label
+	// for the applicant's button. Several moves keep their titles, which tell them apart, and so does the answer to an
+	// ask that is not for documents.
 	for _, ask := range doc.Asks {
 		if len(ask.Documents) > 0 && len(ask.Actions) == 1 {
 			ask.Actions[0].Title = i18n.T("for_applicant::Send the documents").In(root.Lang)
@@ -174,11 +176,14 @@ func (c *Client) actions(ctx context.Context, root, member *presenter.Case) ([]A
 		return nil, err
 	}
 	for _, option := range options.Options {
+		// Options also lists the moves that the procedure refuses now, and those that this package withholds, such as
+		// a withdrawal for a receipt.
 		if !option.Possible || !c.offers(root, member, option.Event) {
 			continue
 		}
 
-		// The operator's form has an officer's words for each extra document, even in a confidential case.
+		// The form was read with the operator's rights, and so has an officer's words for each extra document, even in
+		// a confidential case. There, member was read without those words, and gives a standard title instead.
 		for i, field := range option.Form {
 			if field.IsDocument() {
 				option.Form[i].Title = member.DocumentTitle(field.Name)

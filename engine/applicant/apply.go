@@ -35,6 +35,7 @@ func (c *Client) Apply(ctx context.Context, application Application) (Case, erro
 	if err := c.requirePerson(); err != nil {
 		return Case{}, err
 	}
+	// queryCtx caches the districts' registers, and serves only to find the offer. The command gets ctx.
 	queryCtx, call, err := c.beginAsService(ctx)
 	if err != nil {
 		return Case{}, err

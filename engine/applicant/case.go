@@ -119,7 +119,7 @@ func (c *Client) Case(ctx context.Context, ref string) (Case, error) {
 	return c.describe(ctx, read)
 }
 
-// caseAt is [Client.Case] for a case that a command of the caller's has just opened or moved.
+// caseAt is [Client.Case] for a case whose key is known: that of a receipt, or one that the caller has opened or moved.
 func (c *Client) caseAt(ctx context.Context, key store.Key) (Case, error) {
 	ctx, call, err := c.begin(ctx, core.Query)
 	if err != nil {
@@ -133,7 +133,7 @@ func (c *Client) caseAt(ctx context.Context, key store.Key) (Case, error) {
 }
 
 // Cases lists the cases of an account in all the districts of its service, or the one case of a receipt. It leaves
-// out a case whose journal is damaged.
+// out a case that is too damaged to be loaded.
 func (c *Client) Cases(ctx context.Context) (Cases, error) {
 	if err := c.requirePerson(); err != nil {
 		return Cases{}, err
@@ -225,12 +225,14 @@ func (c *Client) describe(ctx context.Context, read *tree) (Case, error) {
 	return doc, nil
 }
 
-// summarise returns a case that has its parts, as a list shows it.
+// summarise describes a case as a list shows it, without actions and papers. The case must have been through addParts,
+// which finds the descendants that wait for the applicant.
 func summarise(ctx context.Context, call *core.Call, root *presenter.Case) (Case, error) {
 	code, err := call.ReceiptCode(ctx, keyOf(root))
 	if err != nil {
 		return Case{}, err
 	}
+	// After a merger, the applicant deals with the district that continues the one in which the case was opened.
 	district, err := call.District(ctx, cmp.Or(root.Organisation().ContinuedBy(), root.File.District))
 	if err != nil {
 		return Case{}, err

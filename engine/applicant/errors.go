@@ -43,7 +43,8 @@ func withoutDetails(err error) error {
 }
 
 // refusalForApplicant copies from the refusal of a command what its applicant may know. district and number are those
-// of their own case, because the original may name a descendant. It returns any other error as withoutDetails does.
+// of their own case, because the original may name a descendant; number is "" for an opening. It returns any other
+// error as withoutDetails does.
 func refusalForApplicant(call *core.Call, district, number string, err error) error {
 	refused, isRefusal := errors.AsType[*errs.RefusedError](err)
 	if !isRefusal {
@@ -54,6 +55,7 @@ func refusalForApplicant(call *core.Call, district, number string, err error) er
 	shown := &casefile.Refusal{Code: original.Code, Event: original.Event}
 	switch original.Code {
 	case casefile.CodeStale, casefile.CodeClosed, casefile.CodeNoSuchMove:
+		// The action was offered when the applicant read the case, which has since changed, ended or left that state.
 		return errChanged()
 	case casefile.CodeNeeds, casefile.CodePastDate, casefile.CodeGuard, casefile.CodeContinued:
 		// These reasons are made of the applicant's input, of the procedure's published text and of districts' titles.

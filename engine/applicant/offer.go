@@ -86,7 +86,7 @@ func (c *Client) Districts(ctx context.Context) (Districts, error) {
 	list := Districts{Districts: []District{}, Missing: call.MissingDistricts()}
 	titleOf := call.Districts.TitleLookup(ctx, len(served))
 	for _, district := range served {
-		if district.OnlyOversees {
+		if district.OnlyOversees { // it runs no procedure, so there is nothing to apply for
 			continue
 		}
 		list.Districts = append(list.Districts, District{
@@ -111,7 +111,7 @@ func (c *Client) Offers(ctx context.Context, district string) (Offers, error) {
 	if err != nil {
 		return Offers{}, err
 	}
-	if described.Organisation().ContinuedBy() != "" {
+	if described.Organisation().ContinuedBy() != "" { // it has been merged, and opens no more cases for applicants
 		return Offers{}, errmap.NoDistrict(district)
 	}
 
@@ -125,7 +125,8 @@ func (c *Client) Offers(ctx context.Context, district string) (Offers, error) {
 	return list, nil
 }
 
-// Offer returns one of the [Client.Offers] of a district, with its form. Any other procedure is ErrNotFound.
+// Offer returns one of the [Client.Offers] of a district, with its form if it is online. Any other procedure is
+// ErrNotFound.
 func (c *Client) Offer(ctx context.Context, district, procedure string) (Offer, error) {
 	ctx, call, err := c.beginAsService(ctx)
 	if err != nil {
@@ -135,7 +136,7 @@ func (c *Client) Offer(ctx context.Context, district, procedure string) (Offer, 
 	if err != nil {
 		return Offer{}, err
 	}
-	if described.Organisation().ContinuedBy() != "" {
+	if described.Organisation().ContinuedBy() != "" { // it has been merged, and opens no more cases for applicants
 		return Offer{}, errmap.NoDistrict(district)
 	}
 
@@ -147,7 +148,8 @@ func (c *Client) Offer(ctx context.Context, district, procedure string) (Offer, 
 		return offer, nil
 	}
 
-	// The form is the same for every applicant, and a service reads it before it knows for whom it acts.
+	// The form is read as the operator, because it is the same for every applicant, and a service may read it before it
+	// knows for whom it acts. A case that is not opened has one option, the opening.
 	opening := engine.Opening{Procedure: procedure, Command: engine.Command{Actor: engine.Applicant}}
 	options, err := c.operator.Within(district).Options(ctx, "", opening)
 	if err != nil {
@@ -175,7 +177,7 @@ func (c *Client) offered(
 	if err != nil {
 		return nil, nil, err
 	}
-	if !isServed {
+	if !isServed { // the district is not the service's, or does not exist
 		return nil, nil, errmap.NoDistrict(district)
 	}
 
@@ -194,6 +196,8 @@ func (c *Client) offered(
 
 	today := described.Calendar().DateOf(now)
 	return described, slices.DeleteFunc(runs, func(machine *procedure.Machine) bool {
+		// The engine refuses to open a case before the version's first date. A last date that has passed only gives a
+		// warning, so it is not tested here.
 		isInForce := machine.Legal.From <= today
 		return !isForPublic(machine) || !isInForce || !c.who.Service.Offers(machine)
 	}), nil
@@ -231,6 +235,7 @@ func isOnline(machine *procedure.Machine) bool {
 func offerOf(
 	ctx context.Context, call *core.Call, district *presenter.District, machine *procedure.Machine,
 ) (Offer, error) {
+	// The methods that describe the time limit and the documents belong to a case, so a blank one stands in.
 	empty := &presenter.Case{District: district, Machine: machine, File: new(casefile.Case)}
 	if err := call.Read.AddProcedure(ctx, empty); err != nil {
 		return Offer{}, err

@@ -24,9 +24,9 @@ type tree struct {
 	descendants []casereader.Descendant
 }
 
-// own reads those of a page of distinct cases that are the caller's, each with its history. It is the only way in which
-// this package reads a case, other than as a descendant of such a case, and so its one check of rights. The cases must
-// come from districts that the caller's service serves.
+// own reads those of a page of distinct cases that are the caller's, each with its history. The call reads with the
+// operator's rights, so it is this check that keeps a stranger's case from the caller. For an account, the cases must
+// come from districts that its service serves.
 func (c *Client) own(ctx context.Context, call *core.Call, page []store.Key) ([]*presenter.Case, error) {
 	candidates, err := loadSound(ctx, call, page)
 	if err != nil {
@@ -49,14 +49,14 @@ func (c *Client) own(ctx context.Context, call *core.Call, page []store.Key) ([]
 		return nil, err
 	}
 
-	// Only its readers may see the personal values of a confidential case. They include every reason, and the lists of
-	// its files, so without them no officer's words can reach a response.
+	// Only its readers may see the personal values of a confidential case, which include the officers' reasons and the
+	// lists of its files. So those values are added only to the other cases.
 	isConfidential := func(read *presenter.Case) bool { return read.Machine.Confidential }
 	return cases, call.Read.AddPrivateToEach(ctx, slices.DeleteFunc(slices.Clone(cases), isConfidential))
 }
 
-// loadSound returns the cases of a page that can be read. A damaged one cannot show whose it is, so an error about it
-// could reach a stranger. One may also be missing, as after a restore.
+// loadSound loads the cases of a page, and leaves out the damaged and the missing ones. A damaged one cannot show whose
+// it is, so an error about it could reach a stranger. One may be missing after a restore.
 func loadSound(ctx context.Context, call *core.Call, page []store.Key) ([]txn.StoredCase, error) {
 	if err := call.ProjectCases(ctx, page...); err != nil { // this loads the whole page at once
 		return nil, err
@@ -78,7 +78,8 @@ func loadSound(ctx context.Context, call *core.Call, page []store.Key) ([]txn.St
 		described = append(described, &presenter.Case{File: stored.Case, Machine: stored.Machine})
 	}
 
-	// An account's id is a personal value, so the check of each case would otherwise need a read of its own.
+	// own compares each case's account id, which is a personal value. LoadPrivate fetches the values into the query's
+	// cache, with one read for each district instead of one for each case.
 	return sound, call.Read.LoadPrivate(ctx, described)
 }
 
@@ -110,7 +111,7 @@ func (c *Client) find(ctx context.Context, call *core.Call, ref string) (*tree, 
 	unreachable := call.UnlessMissing()
 
 	named, err := call.Find.CasesByNumberOrKey(ctx, ref, logs)
-	if errors.Is(err, errs.ErrCorrupt) { // as in loadSound
+	if errors.Is(err, errs.ErrCorrupt) { // as in loadSound, the damaged case may be a stranger's
 		return nil, errNoCase()
 	}
 	if err != nil {

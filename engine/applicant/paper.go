@@ -75,6 +75,7 @@ func (c *Client) Slip(ctx context.Context, ref, paper string) (view.Slip, error)
 	if err != nil {
 		return view.Slip{}, err
 	}
+	// The case has been read in the client's language, so the call starts again in that of the prescribed forms.
 	if read.root.Calendar().Zone().IsVietnam() && read.call.Lang != i18n.VI {
 		return c.In(i18n.VI).Slip(ctx, ref, paper)
 	}
@@ -87,11 +88,13 @@ func (c *Client) Slip(ctx context.Context, ref, paper string) (view.Slip, error)
 		found.issuer.Root = read.root // the slip is addressed to the case that the applicant knows
 	}
 	slip, isSlip := found.issuer.Slip(found.Slip, found.Seq)
-	if !isSlip {
+	if !isSlip { // the paper is a file
 		return view.Slip{}, errNoPaper()
 	}
 
-	slip.Reason = found.Reason // an officer's slip also has the reason of an acceptance, which is the office's own
+	// The slip comes with the reason of its entry. For a receipt that is an internal note, which found.Reason omits.
+	slip.Reason = found.Reason
+	// A request for a supplement carries the code too, because it may come before any receipt.
 	if found.Slip == view.SlipReceipt || found.Slip == view.SlipSupplement {
 		slip.Code, err = read.call.ReceiptCode(ctx, keyOf(read.root))
 	}
@@ -117,7 +120,7 @@ func (c *Client) File(ctx context.Context, ref, paper string) (*engine.Attachmen
 	issuer := found.issuer
 	name := fmt.Sprintf("%s.%d@%d", found.Document.Name, found.Position, issuer.EntryThatBrought(found.Document))
 	stored, err := c.sender(issuer.File.District).Attachment(ctx, issuer.File.ID, name)
-	if errors.Is(err, errs.ErrNotFound) { // it was erased just now, or this store keeps no files
+	if errors.Is(err, errs.ErrNotFound) { // it was erased just now, or the file is not stored here
 		return nil, errNoPaper()
 	}
 	if err != nil {
@@ -153,7 +156,7 @@ func (c *Client) findPaper(ctx context.Context, read *tree, id string) (*issuedP
 // papers returns the papers of a case and its descendants that the caller may open, the latest first.
 func (c *Client) papers(ctx context.Context, read *tree) ([]issuedPaper, error) {
 	root := read.root
-	if root.Machine.Confidential {
+	if root.Machine.Confidential { // others may see its receipt, so it shows no paper online
 		return nil, nil
 	}
 
@@ -170,7 +173,7 @@ func (c *Client) papers(ctx context.Context, read *tree) ([]issuedPaper, error) 
 	}
 	papers = append(papers, fromDescendants...)
 
-	// Whoever finds a receipt must not get a result that its applicant meant to collect in person.
+	// Whoever finds a lost receipt must not get a result that its applicant did not ask to get online.
 	if c.who.IsReceipt() && !root.WantsResultOnline() {
 		papers = slices.DeleteFunc(papers, func(paper issuedPaper) bool { return paper.IsResult })
 	}
@@ -179,10 +182,11 @@ func (c *Client) papers(ctx context.Context, read *tree) ([]issuedPaper, error) 
 	return papers, nil
 }
 
-// papersOfDescendants returns what the descendants of a case have issued to its applicant.
+// papersOfDescendants returns those papers of a case's descendants that its applicant may see.
 func papersOfDescendants(ctx context.Context, read *tree) ([]issuedPaper, error) {
 	root := read.root
 	status := statusOf(root)
+	// A case that has ended without a decision, as by a withdrawal or a lapse, hands over no results of its parts.
 	isWholeReady := (status == Ready || status == Ended) && !root.History.Decided().IsZero()
 
 	var papers []issuedPaper
@@ -195,8 +199,9 @@ func papersOfDescendants(ctx context.Context, read *tree) ([]issuedPaper, error)
 			return nil, err
 		}
 
-		// The applicant's own case acknowledges, apologises and refuses for all its parts, and decides when their
-		// results are handed over.
+		// The applicant's own case acknowledges, apologises and refuses for all its parts, so of a descendant's slips
+		// only a request for a supplement is shown. Its files are shown at once, except those of its decision. They
+		// wait until the whole case is ready, and stay hidden if the descendant has refused or is no longer current.
 		showsResult := isWholeReady && descendant.GivesResult()
 		for _, paper := range descendant.Papers() {
 			isShown := paper.Slip == view.SlipSupplement || paper.IsFile()

@@ -276,7 +276,7 @@ func (d *decider) decideBuiltin(now time.Time) error {
 // takeBuiltin checks the input of a built-in command, completes its draft and emits it. badReceiver is the result of
 // its checkReceiver.
 func (d *decider) takeBuiltin(b *builtin, e *Entry, badReceiver error) error {
-	if b.hasOwnInput { // such a command has no receiver
+	if b.hasOwnInput { // take checks the input, and no such command has a checkReceiver, so badReceiver is nil
 		return b.take(d, e)
 	}
 
@@ -285,9 +285,9 @@ func (d *decider) takeBuiltin(b *builtin, e *Entry, badReceiver error) error {
 		return b.take(d, e)
 	}
 
-	// Without a checkReceiver, take checks whom or what the command is about, such as the period of a ruling. It is
-	// tried on a copy of the case, so that the refusal lists those inputs too. Any other failure means nothing, because
-	// the draft is incomplete.
+	// Without a checkReceiver, it is take that checks whom or what the command is about, such as the period of a
+	// ruling. It is tried on a copy of the case, so that the refusal lists those inputs too. An error of the trial that
+	// is no refusal is dropped, because the draft is incomplete, and the command is refused anyway.
 	if b.checkReceiver == nil {
 		trial := d.fork()
 		draft := trial.draft(e.At, e.Kind)

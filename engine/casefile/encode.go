@@ -471,6 +471,7 @@ func (c *codec) limit(tag uint64, l *procedure.Limit) {
 	}
 }
 
+// calendarLimit writes or reads a limit, with its unit by name. Reading fails on a name that no unit has.
 func (c *codec) calendarLimit(tag uint64, limit *calendar.Limit) {
 	if !c.begin(tag) { // the bytes have no such group, which stands for the zero limit
 		return
@@ -482,10 +483,10 @@ func (c *codec) calendarLimit(tag uint64, limit *calendar.Limit) {
 	str(c, 2, &UnitName)
 	c.signed(3, &cutOff)
 
-	if c.isReading {
+	if c.isReading { // the bytes have been read into the two copies, which are converted back
 		limit.CutOff = int(cutOff)
 
-		// Search for the name from Minute, which is the last unit, down to 0, which is no unit.
+		// Search for the name from Minute, which is the last unit, down to 0, which is no unit and has the name "".
 		limit.Unit = calendar.Minute
 		for limit.Unit > 0 && limit.Unit.String() != UnitName {
 			limit.Unit--

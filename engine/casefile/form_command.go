@@ -35,15 +35,18 @@ func (f *formBuilder) commandFor(option *Option, cmd *Command) *Command {
 		if option.Move == nil || !f.c.hasExtraDocument(doc.Name) {
 			return false
 		}
+		// needsOfCommand may have made an extra document a need of the move, as in an applicant's supplement.
 		return !takesExtraDocuments(f.m, f.c, option.Move) && !acceptsInput(mv, doc.Name)
 	}
 
-	// Amounts are meant for a correction only if the command names it.
+	// An amount belongs to the moves that extend its clock. It is meant for a correction only if the command names one.
 	isOtherAmount := func(amount Amount) bool {
 		return cmd.Event != EventCorrect && findExtension(mv, amount.Clock) == nil
 	}
 
-	// A faulty key that is no document, such as an amount, may be meant for any option, so only a single one gets it.
+	// A faulty input goes to the options that accept its key. If the key is no declared document, as with an amount,
+	// it also goes to the only option, which is the named event or the opening. A key that the caller has marked as
+	// not accepted goes to none.
 	isOnlyOption := cmd.Event != "" || !f.c.Started()
 	isOtherFault := func(fault FieldError) bool {
 		isDocument := f.m.Document(fault.Key) != nil
@@ -98,7 +101,7 @@ func trimToForm(option *Option, cmd *Command) *Command {
 		out.Unit = ""
 		out.Request.Unit = ""
 	}
-	if !isFilled(RequestDue, valueField) {
+	if !isFilled(RequestDue, valueField) { // a request whose limit the procedure gives would refuse a date
 		out.Request.Due = 0
 	}
 	// A move refuses a stated time that it does not take, so its trial must not carry one. A built-in command keeps the

@@ -86,6 +86,8 @@ func (d *decider) assignHolder(named string) error {
 		}
 		return nil
 	}
+	// The district's bindings of roles do not apply to some opinions, such as one that another district has asked for.
+	// The unit that was asked holds those.
 	if d.isHeldInAnyRole() {
 		return d.assignAskedUnit(named)
 	}
@@ -96,15 +98,18 @@ func (d *decider) assignHolder(named string) error {
 		named = "" // a parent or an imported log may name a unit that is not bound here
 	}
 	last := d.view.CurrentUnit(d.c.fold.lastUnit(to.Owner))
-	// An applicant cannot take their case away from the unit that has dealt with it.
+	// An applicant cannot take their case away from the unit that has dealt with it, as long as that unit is bound.
+	// A move that an imported log forces is automatic, and is not refused for that.
 	avoidsLast := named != "" && named != last && slices.Contains(bound, last)
 	if avoidsLast && d.cmd.Actor == Applicant && !d.plan.isAutomatic {
 		return d.refuseNotNeeded(UnitName)
 	}
 
+	// If another office has to do the step, the unit only follows up, so nobody has to choose it. The first stands in
+	// for a last unit that is missing or no longer bound.
 	office := d.officeIn(to)
 	if !office.IsZero() && !slices.Contains(bound, last) && len(bound) > 0 {
-		last = bound[0] // the unit only follows up, so nobody has to choose it
+		last = bound[0]
 	}
 	unit, err := d.pickUnit(UnitName, bound, named, last, to.Owner)
 	if err != nil {
@@ -121,10 +126,10 @@ func (d *decider) assignHolder(named string) error {
 	return d.checkSomebodyIsLeft(d.plan.holder, "")
 }
 
-// pickUnit chooses among the units bound to a role, and refuses a named unit that is not one of them. It picks the only
-// one, else the named unit, else the unit that last held the case in that role if it is still bound, else the first.
-// Only an automatic move and an applicant, who does not know the office, get the first. Anybody else is asked to name
-// one instead, under the given key.
+// pickUnit chooses among the units bound to a role. It refuses if there are none, or if the named unit is not one of
+// them. It picks the only one, else the named unit, else last, which as a rule has had the case before, if it is still
+// bound. Failing that, it picks the first if no person is there to choose or the actor is an applicant, who does not
+// know the office. Anybody else is asked to name a unit, under the given key.
 func (d *decider) pickUnit(key string, bound []string, named, last, role string) (string, error) {
 	title := d.m.Role(role).Title
 	refuse := func(reason i18n.Text) error {

@@ -149,7 +149,8 @@ func (d *decider) checkReadable(request *RulingRequest) error {
 	}
 }
 
-// checkTerms refuses a ruling unless it has a past period, and the district knows its officer and its unit.
+// checkTerms refuses a ruling unless it has a past period, and the district knows its officer and its unit, which are
+// both optional. One refusal lists the bad terms together.
 func (d *decider) checkTerms(ruling *Ruling, now time.Time) error {
 	var badStart, badEnd, badOfficer, badUnit error
 	if ruling.From.IsZero() {
@@ -164,6 +165,7 @@ func (d *decider) checkTerms(ruling *Ruling, now time.Time) error {
 		badEnd = blame(d.refuse(CodeClock, textPeriodNotOver, RulingTo), RulingTo, Invalid)
 	}
 
+	// The period is past, so the officer who held the case may have left since.
 	if ruling.HeldBy != "" && !d.hasEverServed(ruling.HeldBy, now) {
 		reason := i18n.T("the district has never had the officer «%s»", ruling.HeldBy)
 		badOfficer = d.refuse(CodeNeeds, reason, RulingHeldBy)

@@ -136,12 +136,15 @@ func (d *decider) planForward(time.Time) error {
 	if unit != "" && d.c.mayGoTo(unit) {
 		for _, role := range rolesToForwardTo(state) {
 			if slices.Contains(d.c.UnitsFor(d.m, d.view, role), unit) {
+				// The step stays the same, so another office that has to do it stays too. A confidential case must
+				// have a reader in the new unit.
 				d.plan.holder = Holder{Unit: unit, Role: role, Office: d.c.Holder.Office}
 				return d.checkSomebodyIsLeft(d.plan.holder, "")
 			}
 		}
 	}
 
+	// The forward is refused. If no unit could receive it, asking the actor to name another would be in vain.
 	allowed := forwardTargets(d.m, d.view, state, d.c)
 	if len(allowed) == 0 {
 		return d.refuse(CodeNoSuchMove, textNoReceiver)

@@ -92,6 +92,8 @@ func (m DailyReport) workItems() []WorkItem {
 // PlaceName returns the place that the lists belong to, or "" if none names it. "UBND XÃ ĐỒNG
 // GIÓ" becomes "Xã Đồng Gió".
 func (m DailyReport) PlaceName() string {
+	// A list names the People's Committee of the place, abbreviated or in either of two spellings. That prefix is
+	// dropped, unless nothing follows it.
 	place := m.Place
 	//i18n:keep vocabulary
 	for _, prefix := range []string{"UBND ", "ỦY BAN NHÂN DÂN ", "UỶ BAN NHÂN DÂN "} {
@@ -102,6 +104,7 @@ func (m DailyReport) PlaceName() string {
 		}
 	}
 
+	// A name with small letters is spelt as its author meant it. One in capitals, as in a list's title, is rewritten.
 	if place != strings.ToUpper(place) {
 		return view.Capitalise(place)
 	}

@@ -18,6 +18,8 @@ func (a *applicant) message(site string) view.Notification {
 About your case %s (%s):
 `, a.Number, a.Machine.Title))
 
+	// replaces is TopicResult if a result or an ending of which the applicant was told no longer holds. It is
+	// TopicStatus if they were told that the case was voided, or if a restore may have lost what they were told.
 	switch a.owed.replaces {
 	case view.TopicResult:
 		body.Line("%s", body.Say("Our earlier message about the result is withdrawn. We apologise."))
@@ -29,6 +31,7 @@ About your case %s (%s):
 	switch {
 	case a.owed.topic == view.TopicSupplement:
 		a.writeMissing(body, site)
+	// PromisedBefore is the date on the latest receipt. It is nil if that is the promised date, or no receipt had one.
 	case a.owed.topic == view.TopicNewDate && a.progress.PromisedBefore != nil:
 		body.Line("%s", body.Say("This replaces the date on your receipt (%s).", a.DueInWords(*a.progress.PromisedBefore)))
 	}
@@ -57,17 +60,19 @@ func (a *applicant) summary(p *i18n.Printer) string {
 	case topic == view.TopicStatus:
 		return p.Say("is being processed")
 
-	case topic == view.TopicSupplement && a.status.Due.IsZero():
+	case topic == view.TopicSupplement && a.status.Due.IsZero(): // the wait for the applicant has no due date
 		return a.need(p)
 	case topic == view.TopicSupplement:
 		return a.need(p) + p.Say(" by ") + a.DueInWords(a.status.Due)
 
-	// Only a case that has a promised date gets this topic. Without PromisedBefore, no receipt has given another.
+	// Only a case that has a promised date gets this topic. PromisedBefore is nil if no receipt had a date, or if the
+	// latest has this one.
 	case topic == view.TopicNewDate && a.progress.PromisedBefore == nil:
 		return p.Say("has a date for its result: ") + a.DueInWords(*a.progress.Promised)
 	case topic == view.TopicNewDate:
 		return p.Say("has a new date: ") + a.DueInWords(*a.progress.Promised)
 
+	// The topic that remains is TopicResult: the case has ended, or its result awaits collection.
 	case a.File.Ended():
 		return p.Say("is closed: ") + a.Summary().StateTitle
 	default:
@@ -100,7 +105,8 @@ func (a *applicant) writeMissing(body *i18n.Printer, site string) {
 	}
 }
 
-// writeContact ends a message with where to find the details, and how to reach the desk.
+// writeContact ends a message with where to find the details, and how to reach the desk. site is "" if the server has
+// no address to link to.
 func (a *applicant) writeContact(body *i18n.Printer, site string) {
 	if site != "" {
 		number := url.QueryEscape(a.Number)

@@ -210,10 +210,10 @@ func isSlug(name, sep string) bool {
 	return true
 }
 
-// checkNames checks that every name is well formed (C04), and is neither reserved nor repeated in its namespace (C10).
+// checkNames checks that the names of each namespace are well formed (C04), and neither reserved nor repeated (C10).
 // States share a namespace with clocks, because a state may share the limit of either by its name. Documents share one
 // with fields, because needs names both. Classes, roles and children each have their own. An event must be unique only
-// in its state, or among the moves of everywhere.
+// in its state, or among the moves of everywhere. It also checks the number of children and the titles of events.
 func (c *compiler) checkNames() {
 	def := c.def
 
@@ -266,7 +266,8 @@ func (c *compiler) checkNames() {
 			}
 		}
 	}
-	// The request of a state with at is named like the state.
+	// A state with at sends a request to that office. The request is a child that is named like the state, so no
+	// declared child may have that name.
 	for _, state := range def.States {
 		if state.At != "" && slices.Contains(children.used, state.Name) {
 			c.fault("C10", "states."+state.Name+".at")

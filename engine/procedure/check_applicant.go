@@ -88,6 +88,8 @@ func (c *compiler) inDescendant(
 				}
 				seen[key] = true
 
+				// part is nil if the child's procedure is unknown or has no opening. It has no such field if the link
+				// names a document, or something that the child does not declare.
 				part := c.buildOther(child.Procedure)
 				isFollowed := part != nil && part.Field(name) != nil && part.Field(name).By != ByApplicant
 				if isFollowed && (test(part, name) || search(part, name)) {
@@ -166,12 +168,15 @@ func (m *Machine) limitReads(field string) bool {
 // checkIssuedBeforeWait warns about a document that the office brings with a move, and then keeps from the applicant
 // who has to act next (C71).
 func (c *compiler) checkIssuedBeforeWait(from *State, move *Move) {
-	// What comes from the applicant, or from the desk while the case waits for them, they have already.
+	// The applicant already has the documents of a move that they can make, and of one by which the desk records what
+	// they bring while the case waits for them.
 	if from.WaitsFor == WaitsForApplicant || slices.Contains(move.By, ByApplicant) {
 		return
 	}
 
 	for _, branch := range move.Branches {
+		// to is nil if the branch stays or refuses, or names an unknown state. A state that only hands the answer over
+		// asks nothing for which the applicant would need the document.
 		to := c.m.State(branch.To)
 		if to == nil || !c.m.asksApplicant(to) {
 			continue
@@ -179,6 +184,7 @@ func (c *compiler) checkIssuedBeforeWait(from *State, move *Move) {
 
 		issued := slices.Concat(move.Issues, branch.Issues)
 		for _, need := range slices.Concat(move.Needs, branch.Needs) {
+			// A need may also be a field. A document that the opening takes belongs to the application.
 			isOfOffice := c.m.Document(need.Name) != nil && !c.m.Open.takes(need.Name)
 			if isOfOffice && !issuesDocument(issued, need.Name) {
 				c.warn("C71", move.path, need.Name)

@@ -54,8 +54,9 @@ func (c *compiler) checkBound(path, bound string, fieldType Type) {
 	}
 
 	switch fieldType {
-	case String:
-		length, _ := strconv.Atoi(bound) // 0 if it is no number
+	case String: // the bound of a text is its length
+		// Atoi gives 0 for what is no number. It accepts spellings such as +5 and 05, which wholeBound refuses.
+		length, _ := strconv.Atoi(bound)
 		if !wholeBound.MatchString(bound) || length < 1 || length > MaxLength {
 			c.fault("C04", path, bound, wantLength)
 		}

@@ -60,16 +60,18 @@ func (f *Field) AnchoredPattern() string {
 
 func anchored(pattern string) string { return "^(?:" + pattern + ")$" }
 
-// compilePattern compiles a pattern so that it matches whole texts. If the pattern is not valid in both languages, it
-// returns nil and the faulty part.
+// compilePattern compiles a pattern so that it matches whole texts. If the pattern is not in the syntax that Go and
+// JavaScript share, it returns nil and the text to quote: the rest from the first bad token on, or the whole pattern.
 func compilePattern(pattern string) (compiled *regexp.Regexp, faulty string) {
 	var translated strings.Builder
 	for rest := pattern; rest != ""; {
 		token := patternToken.FindString(rest)
 		switch {
-		case token == "" || strings.HasPrefix(token, "[^]"): // Go would read on to the next ]
+		// No token matches what the grammar leaves out. JavaScript reads [^] as any character, whereas Go would read on
+		// to the next ].
+		case token == "" || strings.HasPrefix(token, "[^]"):
 			return nil, rest
-		case token[0] == '[':
+		case token[0] == '[': // within a class, a dot is literal, and the characters of \s need no brackets
 			translated.WriteString(translateClass.Replace(token))
 		default:
 			translated.WriteString(translateOther.Replace(token))
@@ -77,7 +79,7 @@ func compilePattern(pattern string) (compiled *regexp.Regexp, faulty string) {
 		rest = rest[len(token):]
 	}
 
-	// The anchoring group would balance a pattern such as a)(b.
+	// The pattern is first compiled alone, because the anchoring group would balance one such as a)(b.
 	if _, err := regexp.Compile(pattern); err != nil {
 		return nil, pattern
 	}

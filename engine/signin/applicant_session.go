@@ -43,8 +43,8 @@ func (a *Access) StartApplicantSession(ctx context.Context, account string) (sec
 }
 
 // sweepApplicantSessions deletes the expired sessions, or the store would keep a trace of everybody who has ever signed
-// in. That reads all sessions, so it is done at most once in Config.Idle. Whoever replaces an expired session at that
-// very moment may lose the new one, and must sign in again.
+// in. That reads all sessions, so an Access does it at most once in Config.Idle. Whoever replaces an expired session at
+// that very moment may lose the new one, and must sign in again.
 func (a *Access) sweepApplicantSessions(ctx context.Context, now time.Time) error {
 	last := a.applicantsSwept.Load()
 	if last != nil && now.Sub(*last) < a.config.Idle {

@@ -156,7 +156,8 @@ func (c *Client) Tokens(ctx context.Context, district string) (view.Tokens, erro
 	return doc, nil
 }
 
-// tokens returns the tokens of a lineage on which the caller may perform op, expired ones included.
+// tokens returns the tokens of a lineage on which the caller may perform op, expired ones included. The operator also
+// gets those that cover the lineage's province or, without a district, the tokens of all districts.
 func (c *Client) tokens(ctx context.Context, op auth.Operation, district string) ([]grant, error) {
 	district = cmp.Or(district, c.who.District)
 	client := c.engine.Within(district)
@@ -169,7 +170,8 @@ func (c *Client) tokens(ctx context.Context, op auth.Operation, district string)
 		return nil, err
 	}
 
-	// Without a district, all tokens are there already.
+	// The token of a province may be kept by another of its districts, and only the operator manages it. Without a
+	// district, listGrants has returned all tokens already.
 	if c.isOperator() && district != "" {
 		covering, err := c.access.provinceTokens(ctx, district)
 		if err != nil {
@@ -180,7 +182,7 @@ func (c *Client) tokens(ctx context.Context, op auth.Operation, district string)
 
 	var allowed []grant
 	for _, token := range all {
-		// The administrator of the district that keeps it must not be able to cut a whole province off.
+		// The administrator of the district that keeps a province's token must not be able to cut the province off.
 		if token.isOfProvince() && !c.isOperator() {
 			continue
 		}

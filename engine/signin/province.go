@@ -17,7 +17,8 @@ import (
 func (c *Client) newProvinceToken(
 	ctx context.Context, keeper string, service auth.Service, life time.Duration,
 ) (view.Token, error) {
-	// No service has this right, so isOperator can tell afterwards.
+	// isOperator would also be true for a service that acts for no officer. No service has this right, so this check
+	// turns them away first.
 	if err := c.engine.Can(ctx, auth.OpTokenNew, ""); err != nil {
 		return view.Token{}, err
 	}
@@ -42,6 +43,8 @@ func (c *Client) newProvinceToken(
 		return view.Token{}, errs.New(engine.ErrInvalid, "that district is not in the province «%s»", service.Province)
 	}
 
+	// The name gives access to the cases of the service's applicants, so no administrator's token in the province may
+	// have it.
 	for _, district := range members {
 		if err := c.checkNameForOperator(ctx, district, service.Name); err != nil {
 			return view.Token{}, err
@@ -108,7 +111,7 @@ func (a *Access) provinceTokens(ctx context.Context, district string) ([]grant, 
 
 	var covering []grant
 	for _, member := range members {
-		if member == lineage {
+		if member == lineage { // the caller lists these tokens itself
 			continue
 		}
 		tokens, err := a.listGrants(ctx, kv.Token, member)
@@ -116,6 +119,7 @@ func (a *Access) provinceTokens(ctx context.Context, district string) ([]grant, 
 			return nil, err
 		}
 		for _, token := range tokens {
+			// A district may have joined this province while it keeps a token of its former one.
 			if token.isOfProvince() && token.Service.Province == org.Province() {
 				covering = append(covering, token)
 			}

@@ -24,9 +24,10 @@ const wrongReceiptTime = 50 * time.Millisecond
 
 // TryReceipt makes an attempt to open a case with a receipt, unless too many have failed for that case number or from
 // that address. try checks the code, as WithReceipt of package applicant does, and its error is returned. Only
-// ErrUnauthenticated counts as a failure. Every way to write a number counts as the same number.
+// ErrUnauthenticated counts as a failure. Attempts are counted by the day and the count in the number, so writing it
+// in another way gains none.
 //
-// An address from which nobody has been guessing still gets a few attempts at a number that others have guessed at.
+// When others have used up the attempts at a number, an address still gets a few from a much larger reserve.
 func (a *Access) TryReceipt(ctx context.Context, number, from string, try func() error) error {
 	if len(number) > maxTypedNumber {
 		return errUnauthenticated()
@@ -51,6 +52,7 @@ func (a *Access) TryReceipt(ctx context.Context, number, from string, try func()
 		return err
 	}
 
+	// A wrong guess is answered no sooner than wrongReceiptTime, unless the caller has gone.
 	select {
 	case <-earliestRefusal.C:
 	case <-ctx.Done():

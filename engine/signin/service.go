@@ -178,6 +178,7 @@ func (c *Client) checkNameForAdministrator(ctx context.Context, district, name s
 	}
 
 	isOperatorsToken := func(change view.RegisterChange) bool {
+		// The register names the operator as CommandLine.
 		if change.Kind != register.TokenKind || change.By != register.CommandLine {
 			return false
 		}
@@ -208,15 +209,16 @@ func errServiceNameTaken(message i18n.Text) error {
 	return &engine.Error{Kind: engine.ErrConflict, Message: message, Hint: i18n.T("choose another name")}
 }
 
-// checkIssuer returns ErrUnauthenticated if the administrator who issued a service's token has left
-// since, or no longer administers its district. They have seen its secret. So it does if the name is
-// reserved in the district's province, as when the district has joined it since.
+// checkIssuer returns ErrUnauthenticated if the administrator who issued a service's token, and so has seen its secret,
+// has left since or no longer administers its district. It also does so if the service's name is reserved in the
+// district's province, as when the district has joined it since. A token of the operator always passes.
 func (a *Access) checkIssuer(ctx context.Context, token *grant) error {
 	issuer := token.By
 	if issuer.Officer == "" { // the operator
 		return nil
 	}
 
+	// The name would give this token access to the cases of the applicants of the province's own service.
 	isReserved, err := a.isReservedInProvince(ctx, token.district, token.Service.Name)
 	if err != nil {
 		return err
@@ -225,6 +227,8 @@ func (a *Access) checkIssuer(ctx context.Context, token *grant) error {
 		return &engine.Error{Kind: engine.ErrUnauthenticated, Message: nameIsOperators, Hint: i18n.T("ask for a new token")}
 	}
 
+	// The check of the right below sees only the present. This one keeps the token invalid if its issuer has left and
+	// has come back.
 	hasServed, err := a.hasServedSince(ctx, issuer.District, issuer.Officer, token.Created)
 	if err != nil {
 		return err

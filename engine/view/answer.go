@@ -69,6 +69,7 @@ func WithAlternatives(message i18n.Text, r *casefile.Refusal) i18n.Text {
 		return message // the names are inputs to leave out, and not to fill in
 	case r.Code == casefile.CodeNeeds && len(names) > 0:
 		heading = i18n.T("fill in")
+		// A refusal about several inputs may mix those to fill in with those to leave out.
 		names = slices.DeleteFunc(slices.Clone(names), func(name string) bool {
 			return slices.ContainsFunc(r.Fields, func(bad casefile.FieldError) bool {
 				return bad.Key == name && bad.Problem == casefile.NotAccepted

@@ -114,7 +114,7 @@ func (f *FormField) property() FormProperty {
 	case isNumber:
 		property.Minimum = json.Number(f.Min)
 		property.Maximum = json.Number(f.Max)
-	case f.Min != "" || f.Max != "":
+	case f.Min != "" || f.Max != "": // a date, a time or an extension, whose bounds a schema can give only in words
 		property.Description = strings.TrimSpace(f.Help + " " + f.Limits)
 	}
 
@@ -123,7 +123,7 @@ func (f *FormField) property() FormProperty {
 		value = &FormProperty{Type: TypeString}
 		property.Items = value
 		property.MaxItems = f.MaxItems
-		property.UniqueItems = len(f.Choices) > 0
+		property.UniqueItems = len(f.Choices) > 0 // a renderer then draws the choices as check boxes
 	}
 	if f.Type == TypeArray && f.Required { // an empty list counts as absent
 		property.MinItems = 1
@@ -166,10 +166,10 @@ func (f *Form) UnmarshalJSON(data []byte) error {
 	return nil
 }
 
-// fieldOf is the inverse of [FormField.property].
+// fieldOf returns the field that a property describes. What [FormField.property] has no keyword for is not restored.
 func fieldOf(property *FormProperty, isRequired bool) FormField {
 	value := property
-	if property.Items != nil {
+	if property.Items != nil { // an array, whose choices and limits of a text are those of its elements
 		value = property.Items
 	}
 

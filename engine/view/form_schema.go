@@ -98,6 +98,7 @@ func (list FormProperties) MarshalJSON() ([]byte, error) {
 
 // UnmarshalJSON implements [json.Unmarshaler]. A FormChoice.Const that is a number becomes a [json.Number].
 func (list *FormProperties) UnmarshalJSON(data []byte) error {
+	// The object is read token by token, because a map would lose the order of the fields.
 	decoder := json.NewDecoder(bytes.NewReader(data))
 	decoder.UseNumber()
 	opening, err := decoder.Token()
@@ -115,7 +116,7 @@ func (list *FormProperties) UnmarshalJSON(data []byte) error {
 			return err
 		}
 
-		property := FormProperty{Key: key.(string)} // the decoder accepts no other key
+		property := FormProperty{Key: key.(string)} // Token fails for a key that is not a string
 		if err := decoder.Decode(&property); err != nil {
 			return err
 		}

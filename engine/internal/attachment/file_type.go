@@ -120,8 +120,9 @@ func officeType(tail []byte) string {
 	return UnknownType
 }
 
-// partNames returns the names in the directory of a ZIP archive, in lower case, or nil if the directory is damaged.
-// Package archive/zip would do this too, but every program that embeds the engine would then link its decompressor.
+// partNames returns the names in the directory of a ZIP archive, in lower case, or nil if the directory is damaged or
+// does not lie in the tail. Package archive/zip would do this too, but every program that embeds the engine would then
+// link that package.
 func partNames(tail []byte) (names []string) {
 	// Each part has a header, which is followed by a name, an extra field and a comment of the lengths that it gives.
 	const headerMagic, headerBytes, lengthsAt = "PK\x01\x02", 46, 28
@@ -151,7 +152,7 @@ func directoryOf(tail []byte) []byte {
 		largeMagic, largeBytes, largeSizeAt = "PK\x06\x06", 76, 40 // with the record that locates it
 	)
 	end := bytes.LastIndex(tail, []byte(closingMagic))
-	if end < 0 || len(tail)-end < closingBytes {
+	if end < 0 || len(tail)-end < closingBytes { // the file was cut short, or only begins like an archive
 		return nil
 	}
 
@@ -160,7 +161,7 @@ func directoryOf(tail []byte) []byte {
 		end = large
 		size = binary.LittleEndian.Uint64(tail[large+largeSizeAt:])
 	}
-	if size > uint64(end) {
+	if size > uint64(end) { // the directory would begin before the tail, because it is too long or its size is wrong
 		return nil
 	}
 	return tail[end-int(size) : end]

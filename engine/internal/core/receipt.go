@@ -22,6 +22,7 @@ func (c *Call) ByReceipt(ctx context.Context, number, code string) (store.Key, e
 		return store.Key{}, err
 	}
 
+	// The code is typed by hand, so letter case, diacritics, spaces and hyphens are ignored.
 	code = strings.ToUpper(i18n.Fold(code))
 	for _, candidate := range candidates {
 		want, err := c.ReceiptCode(ctx, candidate.Key)
@@ -32,7 +33,8 @@ func (c *Call) ByReceipt(ctx context.Context, number, code string) (store.Key, e
 			continue
 		}
 
-		// Nobody is given the code of a request or of an ordinary child, so it can only have been guessed.
+		// Nobody is given the code of a request to another office, or of a child whose applicant holds the receipt of
+		// an ancestor. Such a code can only have been guessed, and opens nothing.
 		onReceipt, exists, err := c.CaseOnReceipt(ctx, candidate.Key)
 		if err != nil {
 			return store.Key{}, err

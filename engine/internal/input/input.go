@@ -64,9 +64,12 @@ func Read(raw map[string]any) (Input, error) {
 	in := make(Input, len(raw))
 	for key, given := range raw {
 		value, ok := readValue(given)
+		// The requested documents are a set, so their order and repetitions must make no difference.
 		if key == procedure.NeedLacks {
 			value.Texts = asSetOfNames(value.Texts)
 		}
+		// A blank value, such as a field of a form that was left empty, counts as absent. One that cannot be read is
+		// kept without texts, so that Value.Fault reports it.
 		if !ok || len(value.Texts) > 0 {
 			in[key] = value
 		}
@@ -74,7 +77,8 @@ func Read(raw map[string]any) (Input, error) {
 	return in, nil
 }
 
-// readValue reads a single value or a list of them. It returns the zero Value and false if it cannot.
+// readValue reads a single value or a list of them, and leaves out the blank ones. It returns the zero Value and false
+// if it cannot.
 func readValue(given any) (value Value, ok bool) {
 	add := func(element any) bool {
 		text, kind, ok := readSingle(element)
@@ -103,12 +107,13 @@ func readValue(given any) (value Value, ok bool) {
 	return value, true
 }
 
-// readSingle returns a value that is no list as text, which is "" for none.
+// readSingle returns a value that is no list as text. The text is "" for nil and for a zero time or date, with which a
+// program says that it has no value. ok is false for a number that is not finite, and for a type such as a map.
 func readSingle(given any) (text string, was kind, ok bool) {
 	switch given := given.(type) {
 	case nil:
 		return "", other, true
-	case json.Number:
+	case json.Number: // which would otherwise be read as a string
 		return given.String(), number, true
 	case time.Time:
 		if given.IsZero() {

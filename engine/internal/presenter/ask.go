@@ -37,7 +37,7 @@ func (c *Case) AskTitle() string {
 	switch {
 	case len(c.File.Lacks) > 0:
 		return c.say("Send the missing documents")
-	case fee != nil || state.IsPayment():
+	case fee != nil || state.IsPayment(): // a fee may be due by the national status alone, or have no amount set
 		return c.say("Pay the fee")
 	case state.NationalStatus.NeedsApplicant(): // its standard words suit better than a title for officers
 		return state.NationalStatus.Text().In(c.Lang)
@@ -45,7 +45,7 @@ func (c *Case) AskTitle() string {
 		return state.Title.In(c.Lang)
 	case slices.ContainsFunc(state.Moves, isAnswer):
 		return c.say("Give us your answer")
-	default:
+	default: // the applicant has no move here, except perhaps to withdraw
 		return c.say("Contact the desk")
 	}
 }
@@ -194,20 +194,20 @@ func (c *Case) TimeAllowed() string {
 // allowanceForApplicants gives the ordinary limit, and then the others. It leaves out their conditions, which are
 // written for officers.
 func allowanceForApplicants(allowance procedure.Allowance) i18n.Text {
-	if len(allowance.Limits) == 0 {
+	if len(allowance.Limits) == 0 { // the procedure states why there is no limit
 		return allowance.Reason
 	}
 
 	var limits []i18n.Text
 	for _, guarded := range slices.Backward(allowance.Limits) { // the ordinary one is written last
-		if len(limits) > 0 { // to explain a cut-off once is enough
+		if len(limits) > 0 { // only the ordinary limit has its cut-off explained, which takes a clause of its own
 			guarded.Limit.CutOff = 0
 		}
 		limit := limitForApplicants(guarded.Limit)
-		if !guarded.UntilTitle.IsZero() {
+		if !guarded.UntilTitle.IsZero() { // the limit is no duration, but lasts until the date or time in a field
 			limit = i18n.T("until “%s”", guarded.UntilTitle)
 		}
-		if !slices.Contains(limits, limit) {
+		if !slices.Contains(limits, limit) { // without their conditions, several limits may read the same
 			limits = append(limits, limit)
 		}
 	}

@@ -39,7 +39,8 @@ func (c *Case) form(option *casefile.Option, needs []procedure.Need) view.Form {
 // requestFields returns the fields in which documents are requested: lacks for the known ones, and a list that names
 // others in free text. If there is no known document to choose, that list takes the place of lacks.
 func (c *Case) requestFields(lacks view.FormField) []view.FormField {
-	if !c.File.Started() && casefile.MayOpenIncomplete(c.Machine) { // an application can lack only declared documents
+	// An officer's opening may name what the application lacks, but only among the declared documents.
+	if !c.File.Started() && casefile.MayOpenIncomplete(c.Machine) {
 		return []view.FormField{lacks}
 	}
 
@@ -78,6 +79,7 @@ func (c *Case) formField(asked *casefile.Field) view.FormField {
 		field.Choices = append(field.Choices, view.Choice{Value: choice.Value, Title: title})
 	}
 
+	// asked.Type is set only for a value. A field that is not listed here, such as the next unit, stays a string.
 	switch {
 	case asked.Type != "":
 		c.describeValue(&field, asked.Declared)
@@ -95,7 +97,7 @@ func (c *Case) formField(asked *casefile.Field) view.FormField {
 		field.Type = view.TypeInteger
 	}
 
-	// An empty text counts as absent, so a validator must refuse it too.
+	// An empty text counts as absent, so a validator must refuse it too. A list of choices excludes it already.
 	isFreeText := field.IsLong || (asked.Type == procedure.String && len(field.Choices) == 0)
 	if isFreeText && field.Required {
 		field.MinLength = max(field.MinLength, 1)
@@ -107,7 +109,8 @@ func (c *Case) formField(asked *casefile.Field) view.FormField {
 // values, so some titles are completed here.
 func (c *Case) choiceTitle(asked *casefile.Field, choice casefile.Choice) string {
 	title := choice.Title.In(c.Lang)
-	if asked.Type != "" { // it is a value, whatever its name
+	// A value's choices come with their titles. This is only a shortcut, because no value has one of the keys below.
+	if asked.Type != "" {
 		return title
 	}
 
@@ -116,7 +119,7 @@ func (c *Case) choiceTitle(asked *casefile.Field, choice casefile.Choice) string
 		return cmp.Or(c.NameAt(choice.Value, c.present()), title)
 	case casefile.AnswerName:
 		// The choice is the number of an answer's entry, as package casefile has formatted it, so it parses. Its
-		// author can be named only if that entry is in Entries.
+		// author cannot be named if the case was read without that entry.
 		if seq, _ := strconv.Atoi(choice.Value); seq <= len(c.Entries) {
 			return c.actor(&c.Entries[seq-1]) + ", " + title
 		}
@@ -153,6 +156,7 @@ func (c *Case) describeValue(field *view.FormField, declared *procedure.Field) {
 		field.Pattern = "^[0-9]{12}$"
 	}
 
+	// The limits of a declared text are its length and its pattern. Those of any other value are Min and Max, if set.
 	if field.ValueType == procedure.String && declared != nil {
 		field.MinLength, field.MaxLength = declared.Length()
 		field.Pattern = declared.AnchoredPattern()
@@ -240,6 +244,8 @@ func (c *Case) describeDocument(field *view.FormField, hasFileLimits bool) {
 		field.Title = c.DocumentTitle(field.Name)
 	}
 
+	// Signed is the document of the result or the refusal. An officer could otherwise record it as on paper, unaware
+	// that the applicant expects a file.
 	if field.Name == procedure.Signed && c.WantsResultOnline() {
 		expected := c.say("The applicant wants the result online, and must come to the desk unless you attach the file.")
 		field.Help = strings.TrimSpace(expected + " " + field.Help)
@@ -250,7 +256,7 @@ func (c *Case) describeDocument(field *view.FormField, hasFileLimits bool) {
 	field.Accept = mapSlice(declared.FileTypes(), procedure.FileType.MediaType)
 	field.MaxBytes = int64(declared.MaxFileSize())
 	field.IsAwaited = slices.Contains(c.File.Lacks, field.Name)
-	if hasFileLimits {
+	if hasFileLimits { // the limits bind only an applicant, so only their form states them in words
 		field.Limits = c.say("%s, up to %s each.", FileTypeNames(declared).In(c.Lang), declared.MaxFileSize().String())
 	}
 }

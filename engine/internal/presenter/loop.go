@@ -40,6 +40,8 @@ func (c *Case) Loop() Loop {
 		loops = AddLoop(loops, Loop{Units: [2]string{periods[i-1].Holder, periods[i].Holder}, Sent: 1})
 	}
 
+	// A case also returns to a unit in its ordinary course, as to the desk for the hand-over. So the returns alone do
+	// not make a loop, and a finding must name both units.
 	var worst Loop
 	for _, loop := range loops {
 		namesBothUnits := func(f finding.Finding) bool {

@@ -25,7 +25,7 @@ func (c *Case) Message() string {
 	return strings.Join(slices.DeleteFunc(sentences, func(text string) bool { return text == "" }), " ")
 }
 
-// standingMessage says how the case stands. Its first sentence is the one that matters most.
+// standingMessage says how the case stands, and what the applicant has to do or can expect next.
 func (c *Case) standingMessage() string {
 	progress := c.Progress()
 	switch {
@@ -35,27 +35,30 @@ func (c *Case) standingMessage() string {
 		return c.endingMessage()
 	}
 
-	// A case can need the applicant although it is decided, as for a fee. Its result cannot be had until then.
+	// A case can need the applicant although it is decided, as for a fee. They are then told of that wait, and not yet
+	// to collect the result.
 	isWaiting := len(c.Asking()) > 0
 	if progress.IsReady && !isWaiting {
 		return c.readyMessage()
 	}
 
 	var sentences []string
+	// Once the result is ready, the office's delay is over, and an earlier apology is not repeated.
 	isApologetic := c.hasApologised() && !progress.IsReady
 	switch {
 	case isWaiting:
 		sentences = append(sentences, c.waitMessage())
-	case !c.IsTakenUp():
+	case !c.IsTakenUp(): // it was filed, but nobody at the office has acted on it yet
 		sentences = append(sentences, c.say("We have received your application."))
-	case !isApologetic:
+	case !isApologetic: // otherwise the message begins with the apology
 		sentences = append(sentences, c.say("The case is being processed."))
 	}
 	if isApologetic {
 		sentences = append(sentences, c.say("We apologise for the delay."))
 	}
 
-	// While the case waits for the applicant, the date depends on them. That of an apology is given all the same.
+	// Promised is nil if no running clock has a date. While the case waits for the applicant, the date depends on
+	// them, so it is given only together with an apology.
 	if progress.Promised != nil && (isApologetic || !isWaiting) {
 		sentences = append(sentences, c.promiseMessage(&progress))
 	}
@@ -109,14 +112,14 @@ func (c *Case) readyMessage() string {
 	switch {
 	case c.isRefused():
 		return c.refusalMessage()
-	case c.isDeliveredOnline() && c.mayIssueMoreFiles():
+	case c.isDeliveredOnline() && c.mayIssueMoreFiles(): // a file is there, but the desk may still add others
 		return c.say("You can download what has been issued so far.") + " " +
 			c.say("That may not be the whole answer, so please look again until the case is closed.")
 	case c.isDeliveredOnline():
 		return c.say("The result is ready, and you can download it.")
-	case c.WantsResultOnline():
+	case c.WantsResultOnline(): // the office has attached no file, so the applicant must come after all
 		return come + " " + c.say("No file of it is available.")
-	case c.lacksPostalAddress():
+	case c.lacksPostalAddress(): // nothing can be posted yet, and addressMessage asks for the address
 		return c.say("The result is ready.")
 	case c.Values()[procedure.ResultBy] == resultByPost:
 		return c.say("The result is ready, and will be sent to you by post.")

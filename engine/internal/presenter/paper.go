@@ -57,12 +57,13 @@ func (c *Case) issuedSlips(entries []casefile.Entry) []Paper {
 	for i := range entries {
 		e := &entries[i]
 		for _, kind := range issuedSlips(e) {
+			// A reissue withdraws a decision that awaited collection, so a refusal from before it no longer stands.
 			if kind == view.SlipRefusal && e.Seq < lastReissue {
 				continue
 			}
 
 			slip := Paper{Seq: e.Seq, At: e.At, Slip: kind, Title: plainTitles[kind].In(c.Lang)}
-			if kind != view.SlipReceipt { // the form of a receipt has no reason, so one that was entered is internal
+			if kind != view.SlipReceipt { // the reason of an acceptance is the office's own, and not for the applicant
 				slip.Reason = c.reasonForApplicant(e)
 			}
 			slips = append(slips, slip)
@@ -105,10 +106,12 @@ func (c *Case) issuedDocuments(entries []casefile.Entry) []Paper {
 		for _, document := range documents {
 			// An attachment that is issued again is listed once, as of its last issue.
 			issued = slices.DeleteFunc(issued, func(earlier Paper) bool { return earlier.Document == document })
+			// The signed document is the decision itself, even if a move issues it before the result or the refusal.
 			isResult := isDecided || document.Name == procedure.Signed
 			issued = append(issued, Paper{Seq: e.Seq, At: e.At, Document: document, IsResult: isResult})
 		}
 	}
+	// A reissue withdraws the files of the decision before it. The other files that the case has issued stay.
 	return slices.DeleteFunc(issued, func(paper Paper) bool { return paper.IsResult && paper.Seq < lastReissue })
 }
 

@@ -51,11 +51,13 @@ func (c *Case) Progress() Progress {
 
 // addPromise adds the date by which the result of an open case is promised, and whether the case is late.
 func (c *Case) addPromise(doc *Progress) {
+	// If no clock runs, PromisedDue would fall back on the date of a stopped one, which promises nothing any more.
 	if slices.ContainsFunc(c.File.Clocks, func(t casefile.Timer) bool { return t.Active }) {
 		due, _ := PromisedDue(c.File.Clocks)
 		doc.Promised = timeOrNull(due)
 	}
 
+	// Earlier dates matter only beside a present one. printed is empty if no receipt has promised a date.
 	doc.FirstPromised = doc.Promised
 	printed := c.printedDues()
 	if doc.Promised != nil && len(printed) > 0 {

@@ -526,6 +526,7 @@ func (d *ExternalCase) timeline(due, now time.Time) view.Timeline {
 	picture := view.Timeline{IsInDays: true}
 	picture.Heading = d.say("Who had the case, according to the daily lists")
 	picture.Due = due
+	// A case that has ended gets no marker for the present, and is not shown as overdue once its due date passes.
 	if d.Last().Condition.IsOpen() {
 		picture.Now = now
 		picture.IsOverdue = !due.IsZero() && due.Before(now)

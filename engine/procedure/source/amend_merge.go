@@ -52,12 +52,14 @@ func (m *merger) mergeFile(file, base, draft *node) {
 	file.put(annexKey, draft.get(annexKey))
 }
 
-// mergeKeys merges the keys of a map at any depth, apart from the skipped ones. It returns the edits by hand that it
-// has replaced, each as "key: value".
+// mergeKeys merges the keys of a map and of the maps within it, apart from its own skipped keys. Where the annex has
+// changed a value, the annex wins. It returns the edits by hand that were lost in this way, each as "key: value",
+// except for the title of an entry that the file writes as a map and the annex as a text.
 func mergeKeys(file, base, draft *node, skipped []string) (replaced []string) {
 	for _, key := range unionOf(keysOf(draft), keysOf(base)) {
 		former := base.get(key)
 		next := draft.get(key)
+		// The skipped keys are left to the caller. What the annex has not changed stays as the file has it.
 		if slices.Contains(skipped, key) || isSameValue(former, next) {
 			continue
 		}
@@ -68,7 +70,7 @@ func mergeKeys(file, base, draft *node, skipped []string) (replaced []string) {
 			for _, edit := range mergeKeys(section, former, next, nil) {
 				replaced = append(replaced, key+"."+edit)
 			}
-			if len(section.pairs) == 0 {
+			if len(section.pairs) == 0 { // a section without keys is left out of the file
 				section = nil
 			}
 			file.putLike(draft, key, section)
@@ -85,7 +87,7 @@ func mergeKeys(file, base, draft *node, skipped []string) (replaced []string) {
 		if isSameValue(present, next) {
 			continue
 		}
-		if !isSameValue(present, former) {
+		if !isSameValue(present, former) { // the file differs from the former annex, so it was edited by hand
 			replaced = append(replaced, describeEdit(key, present))
 		}
 		file.putLike(draft, key, next)

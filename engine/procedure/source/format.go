@@ -217,6 +217,7 @@ func formatLegal(legal procedure.Legal) (f form) {
 
 func formatField(field procedure.Field) (f form) {
 	f.set("type", string(field.Type))
+	// The values of an enum are a list of names, or a map if they have titles. A field of another type has none.
 	if len(field.Titles) == 0 {
 		f.set("values", set(field.Values))
 	} else {

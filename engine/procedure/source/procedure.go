@@ -78,7 +78,7 @@ func (p *Parsed) Compile(
 ) (*procedure.Machine, *procedure.Definition, Faults) {
 	def := p.Definition
 	faults := p.reader.faultsOf(file)
-	if !p.isProcedure {
+	if !p.isProcedure { // the reader's faults say why there is nothing to compile
 		return nil, def, faults.sorted()
 	}
 
@@ -96,7 +96,8 @@ func (p *Parsed) Compile(
 	machine, compileFaults := procedure.Compile(def, others.find, readFaults...)
 
 	for _, f := range compileFaults {
-		// The template gives a step its draft, which is for the signer, and the author cannot move it to another step.
+		// C71 warns that a move brings a document which the applicant cannot see, and then waits for them. In the short
+		// form the template adds the draft, which is for the signer, and the author cannot move it to another step.
 		isTemplatesDraft := p.short != nil && f.Code == "C71" && f.Args[0] == procedure.Draft
 		if isTemplatesDraft {
 			continue

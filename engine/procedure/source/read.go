@@ -178,20 +178,22 @@ func (r *reader) name(n *node, path string) string {
 
 // names reads a set: one name or a list of them.
 func (r *reader) names(n *node, path string) (list []string) {
+	// name would report these too, but as if only a single name were allowed.
 	if n.kind == mapNode || n.kind == emptyNode {
 		r.expected(n, path, wantSet)
 		return nil
 	}
 
 	r.oneOrList(n, path, func(item *node, at string) {
-		// Within { }, the parser takes an unquoted item such as west:justice for a key and its value.
+		// Within { }, the parser takes an unquoted item such as west:justice for a key and its value. That gives a map
+		// of one pair without braces of its own, and the hint tells the author to quote the item.
 		isSplitByColon := item.kind == mapNode && !item.flow && len(item.pairs) == 1
 		if isSplitByColon {
 			r.fault("C04", at, excerpt(item.pairs[0].key.text), wantWord).Hint = hintColon
 			return
 		}
 
-		if name := r.name(item, at); name != "" {
+		if name := r.name(item, at); name != "" { // otherwise the item is empty, or its fault is recorded
 			list = append(list, name)
 		}
 	})

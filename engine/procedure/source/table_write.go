@@ -389,15 +389,16 @@ func (item TableItem) asNeed() string {
 
 // putItem writes one document or field into its section. A field is always a map, and a document may be just a title.
 func putItem(section *node, item TableItem, isField bool) {
-	if isField && section.get(item.Name) == nil {
+	if isField && section.get(item.Name) == nil { // a new field
 		section.put(item.Name, &node{kind: mapNode, flow: true})
 	}
 
 	entry := section.get(item.Name)
 	switch {
-	case entry == nil || entry.kind != mapNode:
+	case entry == nil || entry.kind != mapNode: // a new document, or one that is written as just its title
 		putText(section, item.Name, item.Title)
-	case entry.get("title") != nil || item.Title != item.Name: // the table shows the name if there is no title
+	// The table shows the name of an entry that has no title. Left as it is, that cell must not become a title.
+	case entry.get("title") != nil || item.Title != item.Name:
 		putText(entry, "title", item.Title)
 	}
 
@@ -405,14 +406,15 @@ func putItem(section *node, item TableItem, isField bool) {
 		return
 	}
 
-	// A table has no cells for the limits, which another type would refuse or read differently.
+	// Another type would refuse the limits or read them differently, and a table has no cells in which to mend them.
 	typeChanged := putText(entry, "type", item.Type)
 	if typeChanged {
 		for _, limit := range []string{"min", "max", "pattern"} {
 			entry.put(limit, nil)
 		}
 	}
-	entry.putFlag("personal", item.IsPersonal && item.Type != string(procedure.District)) // a district never is
+	// The compiler refuses a personal field of type district.
+	entry.putFlag("personal", item.IsPersonal && item.Type != string(procedure.District))
 }
 
 // putNeeds applies the changes of [Table.putSection] to every list of needs. all names every document and field.

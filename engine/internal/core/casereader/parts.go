@@ -35,7 +35,7 @@ func (r *Reader) AddParts(ctx context.Context, root *presenter.Case) error {
 func (r *Reader) addPartsFrom(
 	ctx context.Context, root *presenter.Case, parent *casefile.Case, child *casefile.Child, via string,
 ) error {
-	// A child that has ended, or was dropped or replaced by a later one, asks nothing more of the applicant.
+	// A child that has ended, or was dropped, withdrawn or replaced by a later one, asks nothing more of the applicant.
 	if !child.Open() || !parent.IsCurrent(child) {
 		return nil
 	}
@@ -48,7 +48,7 @@ func (r *Reader) addPartsFrom(
 		return nil
 	}
 
-	// The history is built only if the state of the case suggests that it may need the applicant.
+	// NeedsApplicant needs the history, which is built only if the state of the case suggests that the answer is yes.
 	if presenter.MayNeedApplicant(stored.Case) {
 		part, err := r.Case(ctx, record.CaseKey(child.District, child.ID))
 		if err != nil {
@@ -67,8 +67,8 @@ func (r *Reader) addPartsFrom(
 	return nil
 }
 
-// loadDescendant reads a descendant of root, and reports whether the applicant of root may learn of it. If it cannot
-// be read now, it marks root as incomplete instead of failing.
+// loadDescendant reads a descendant of root, and reports whether the applicant of root may learn of it. If its district
+// does not answer or its journal is damaged, it marks root as incomplete instead of failing.
 func (r *Reader) loadDescendant(
 	ctx context.Context, root *presenter.Case, child *casefile.Child,
 ) (stored txn.StoredCase, isShown bool, err error) {
@@ -107,10 +107,14 @@ type Descendant struct {
 
 // GivesResult reports whether the descendant has a result for the applicant, who gets it once the whole case is ready.
 // The result of one in which the applicant has no move is for its parent's office.
-func (d Descendant) GivesResult() bool { return d.IsCurrent && d.HasMoveForApplicant() && d.HasResult() }
+func (d Descendant) GivesResult() bool {
+	return d.IsCurrent && d.HasMoveForApplicant() && d.HasResult()
+}
 
-// Descendants reads all the descendants of a case that its applicant may learn of, also those that have ended, without
-// their personal values. It leaves out the same cases as [Reader.AddParts].
+// Descendants reads the descendants of a case that its applicant may learn of, without their personal values. Unlike
+// [Reader.AddParts], it includes those that have ended or are not current. It leaves out requests to other offices,
+// confidential descendants of an ordinary case, and those that are missing, damaged or in a district that does not
+// answer, each with the cases below it.
 func (r *Reader) Descendants(ctx context.Context, root *presenter.Case) ([]Descendant, error) {
 	// The loop appends the children of each case that it visits, and so visits those too.
 	all := []Descendant{{Case: root, IsCurrent: true}}

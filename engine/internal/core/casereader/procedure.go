@@ -43,10 +43,13 @@ func (r *Reader) AddProcedure(ctx context.Context, c *presenter.Case) error {
 func (r *Reader) addChildLabels(ctx context.Context, c *presenter.Case) error {
 	for i := range c.File.Children {
 		name := c.File.Children[i].Procedure
+		// A request to another office has no published procedure of its own. It is declared in that of the case.
 		if labels := r.requestLabels(c, name); labels != nil {
 			c.ChildLabels[name] = labels
 			continue
 		}
+		// Any other child gets the labels of the latest version of its procedure, which the reader keeps once it has
+		// looked them up.
 		if labels := r.latestLabels[name]; labels != nil {
 			c.ChildLabels[name] = labels
 			continue

@@ -13,6 +13,8 @@ func (r *Reader) AddResultFiles(ctx context.Context, roots ...*presenter.Case) e
 	var givers []*presenter.Case
 	rootOf := map[*presenter.Case]*presenter.Case{}
 	for _, root := range roots {
+		// The message says that the result is online if the applicant wants that, and the case or a descendant has a
+		// file of it. So the descendants matter only once there is a decision, and if the case itself has no file.
 		isDecided := !root.History.Decided().IsZero()
 		if !isDecided || !root.WantsResultOnline() || root.HasResultFile() {
 			continue

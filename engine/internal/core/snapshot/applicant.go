@@ -169,7 +169,8 @@ func (s *Snapshot) CasesOfAccount(ctx context.Context, district, account string)
 }
 
 // CasesByHandle returns the cases of a lineage whose Opening.Applicant has the same [record.Handle] as applicant. It
-// makes one indexed read of each log, which yields at most limit cases. For "" there are none.
+// makes one indexed search of each log, which yields at most limit cases. For "" there are none, because an opening
+// need not name its applicant, and cases that name none do not belong together.
 func (s *Snapshot) CasesByHandle(ctx context.Context, district, applicant string, limit int) ([]store.Key, error) {
 	if applicant == "" {
 		return nil, nil
