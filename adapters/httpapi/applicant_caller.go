@@ -23,7 +23,7 @@ func (s *server) identifyPortal(r *http.Request, token string) error {
 		return err
 	}
 	state := stateOf(r)
-	state.caller = who
+	state.caller = who // before the checks, so that the log names a caller who is refused
 
 	if who.Service == nil {
 		lang := web.Language(r)
@@ -36,6 +36,7 @@ func (s *server) identifyPortal(r *http.Request, token string) error {
 	if err != nil {
 		return err
 	}
+	// The id is empty if the request has no Acting-For header. The service can then read only districts and offers.
 	if id != "" && !isApplicant {
 		return actingForProblem(r, web.CodeDenied, "here a service acts only for applicants; write applicant: before the id")
 	}

@@ -45,7 +45,7 @@ func (c *call) readBody(isJSON bool) error {
 	case c.applicant != nil:
 		limit = maxApplicantBytes
 		maxValues = maxApplicantValues
-	case c.caller.District == "":
+	case c.caller.District == "": // an anonymous caller, in case an operation that needs no sign-in takes a body
 		limit = maxAnonymousBytes
 	}
 
@@ -144,15 +144,16 @@ func (sc *jsonScanner) scanValue(place string, depth int) bool {
 
 	switch token := token.(type) {
 	case string:
-		sc.texts = append(sc.texts, inputText{place: place, text: token})
+		sc.texts = append(sc.texts, inputText{place: place, text: token}) // for redaction, as a message may quote it
 		if !isLegible(token) {
 			return sc.fail(place, "a string contains invalid characters")
 		}
 	case json.Number:
-		if strings.HasPrefix(place, inputPlace+".") { // a refusal may quote it, and it may be personal
+		// A number in the input of a command is an answer to a form. It may be personal, and a refusal may quote it.
+		if strings.HasPrefix(place, inputPlace+".") {
 			sc.texts = append(sc.texts, inputText{place: place, text: token.String()})
 		}
-	case json.Delim:
+	case json.Delim: // an opening bracket; scanContainer reads the closing one
 		return sc.scanContainer(token, place, depth+1)
 	}
 	return true
@@ -268,6 +269,8 @@ var inputExamples = map[string]string{
 
 // translateValidation puts one of huma's validation errors into the caller's language.
 func (c *call) translateValidation(fault *huma.ErrorDetail) wire.InvalidInput {
+	// A client that sends a member which has moved into input is shown how to write it. That advice would be wrong in
+	// an operation that takes no input, where a member of the same name, such as officer, may be valid.
 	member, isInBody := strings.CutPrefix(fault.Location, "body.")
 	example, isFormerMember := inputExamples[member]
 	if isInBody && isFormerMember && c.takesInput() {
@@ -289,5 +292,5 @@ func (c *call) translateValidation(fault *huma.ErrorDetail) wire.InvalidInput {
 		}
 		return wire.InvalidInput{Place: place, Code: known.code, Detail: string(detail)}
 	}
-	return wire.InvalidInput{}
+	return wire.InvalidInput{} // not reached, because the last pattern matches any message
 }

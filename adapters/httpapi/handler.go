@@ -64,7 +64,8 @@ func (s *server) beginCall(ctx huma.Context, next func(huma.Context)) {
 		return
 	}
 
-	// The command line prints none of the applicant's documents, so they have no form as text.
+	// The applicant's documents have no form as text, because the command line prints none of them. Without Accept,
+	// they are sent as JSON.
 	if c.applicant != nil && s.prefersPlainText(ctx) {
 		r.Header = r.Header.Clone()
 		r.Header.Del("Accept")
@@ -146,21 +147,21 @@ func handle[I, O any](handler func(*call, *I) (O, error)) func(*server, huma.Ope
 				return nil, c.toProblem(err)
 			}
 
-			// A program outside Viet Nam has no use for Vietnamese unless it asks for it. It gets English in both
-			// halves of a bilingual text, so that the JSON keeps its shape. A document without such texts is spared
-			// the lookup of the zone and the copy.
+			// If the district's time zone is not Viet Nam's, a program has no use for Vietnamese unless it asks for it.
+			// It gets English in both halves of a bilingual text, so that the JSON keeps its shape. A document without
+			// such texts is spared the lookup of the zone and the copy.
 			if isBilingual && c.lang.Known() != i18n.VI && !c.zone("").IsVietnam() {
 				doc = view.InEnglish(doc).(O)
 			}
 
 			out := &response[O]{Status: op.DefaultStatus, Body: doc}
-			// Only a case that was just opened gets a Location. Other commands set location too, but do not respond
+			// Location is for the operations that open a case. Other commands may set location too, but do not respond
 			// with 201. An upload responds with 201, but sets no location.
 			if c.location != "" && out.Status == http.StatusCreated {
 				out.Location = apiPrefix + c.location
 			}
-			// base is set after a command, and by showCase for a case as it is now. The client can return it in
-			// If-Match, so that its next command fails if the case has changed meanwhile.
+			// base is set by answer, after a command, and by showCase for a case as it is now. The client can return it
+			// in If-Match, so that its next command fails if the case has changed meanwhile.
 			if c.base != "" {
 				out.ETag = strconv.Quote(c.base)
 			}

@@ -129,9 +129,10 @@ func isLoopback(host string) bool {
 	return slices.Contains([]string{"localhost", "127.0.0.1", "::1"}, strings.ToLower(u.Hostname()))
 }
 
-// authenticate is the middleware that identifies the caller and logs the request afterwards. It rejects a bad token,
-// and a misuse of the header Acting-For, in which a service names the person for whom it acts. It lets
-// anonymous requests through; handlers decide whether they need a caller.
+// authenticate is the middleware that identifies the caller and logs the request afterwards. It leaves the requests of
+// applicants to servePublic. In the others it rejects a bad token, and a misuse of the header Acting-For, in which a
+// service names the person for whom it acts. It lets anonymous requests through; handlers decide whether they need a
+// caller.
 func (s *server) authenticate(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		began := time.Now()
@@ -147,6 +148,7 @@ func (s *server) authenticate(next http.Handler) http.Handler {
 		}
 		defer func() { s.logRequest(r, state, w, time.Since(began)) }()
 
+		// Applicants have credentials and limits of their own, and an officer's session must not count here.
 		if isPublicPage(r.URL.Path) || isApplicantAPI(r.URL.Path) {
 			s.servePublic(next, w, r)
 			return

@@ -51,7 +51,7 @@ func (s *server) humaConfig() huma.Config {
 	schemas := huma.NewMapRegistry(schemaPrefix, schemaName)
 	schemas.RegisterTypeAlias(reflect.TypeFor[calendar.Date](), reflect.TypeFor[dateSchema]())
 	schemas.RegisterTypeAlias(reflect.TypeFor[externallist.Moment](), reflect.TypeFor[momentSchema]())
-	// These write their JSON by themselves, and are described by what they write.
+	// The JSON of these is not what their Go types suggest, so each is described by a type that has its shape.
 	schemas.RegisterTypeAlias(reflect.TypeFor[view.Form](), reflect.TypeFor[view.FormSchema]())
 	schemas.RegisterTypeAlias(reflect.TypeFor[view.FormProperties](), reflect.TypeFor[map[string]view.FormProperty]())
 	schemas.RegisterTypeAlias(reflect.TypeFor[json.Number](), reflect.TypeFor[float64]())
@@ -136,18 +136,19 @@ func (o *operation) describe(s *server) huma.Operation {
 	}
 
 	switch o.id {
-	case "case-open", "applicant-apply":
+	case "case-open", "applicant-apply": // both open a case
 		op.DefaultStatus = http.StatusCreated
 	case "audit-request": // the audit runs in the background, after the response
 		op.DefaultStatus = http.StatusAccepted
 	}
 
+	// Any other operation keeps the default of humaConfig, which is a token or an officer's session.
 	switch o.right {
 	case anybody:
 		op.Security = []map[string][]string{{}} // in OpenAPI, an empty requirement makes credentials optional
-	case portals:
+	case portals: // services that act for applicants
 		op.Security = []map[string][]string{{"token": {}}}
-	case applicants:
+	case applicants: // they come through such a service, or with the receipt of their case
 		op.Security = []map[string][]string{{"token": {}}, {"receipt": {}}}
 	}
 	return op
@@ -191,7 +192,8 @@ func (s *server) serveOpenAPI() error {
 		o := &operations[i]
 		s.addExample(o, examples[o.id])
 		// A service may name in the header Acting-For whom it acts for. That is read before an operation begins, so
-		// huma does not know of it.
+		// huma does not know of it. It names an applicant in the applicant's operations, and an officer in the others
+		// to which a service can have the right.
 		op := s.humaOperation(o)
 		switch {
 		case o.right == portals || o.right == applicants:

@@ -62,7 +62,8 @@ const providerTimeout = 10 * time.Second
 
 // newOpenIDClient checks that the configuration is complete, without contacting the provider.
 func newOpenIDClient(config *OpenID, audience openIDAudience) (*openIDClient, error) {
-	// Given endpoints replace discovery altogether, so one that is left out would never be found.
+	// Given endpoints replace discovery altogether, so one that is left out would never be found. Issuer and ClientID
+	// are needed either way, because an ID token is verified against them.
 	hasAllEndpoints := config.AuthURL != "" && config.TokenURL != "" && config.KeysURL != ""
 	hasAnyEndpoint := config.AuthURL != "" || config.TokenURL != "" || config.KeysURL != ""
 	if config.Issuer == "" || config.ClientID == "" || (hasAnyEndpoint && !hasAllEndpoints) {
@@ -163,7 +164,7 @@ func (s *server) verifyCallback(
 	if hasAnswered && refusal.Response.StatusCode < http.StatusInternalServerError {
 		return flow.next, nil, notVerified(err)
 	}
-	if err != nil {
+	if err != nil { // a server error, or no usable answer at all
 		return flow.next, nil, providerUnavailable(err)
 	}
 

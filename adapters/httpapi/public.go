@@ -98,7 +98,8 @@ func (q *quota) release(sender string) {
 // servePublic passes a request for the public pages or the applicant's API to next, within the limits above. It never
 // reads an officer's session, so no page of another site can use one here.
 func (s *server) servePublic(next http.Handler, w http.ResponseWriter, r *http.Request) {
-	// The body gets little time. A handler allows more for an upload, once it knows the applicant.
+	// The body gets little time. A handler allows more for an upload, once it knows the applicant. Without a body,
+	// net/http is already reading ahead on the connection, and would cancel the request when the deadline passed.
 	if r.ContentLength != 0 {
 		limitBodyTime(w, bodyTimeout)
 		body := &watchedBody{ReadCloser: r.Body}
@@ -106,6 +107,8 @@ func (s *server) servePublic(next http.Handler, w http.ResponseWriter, r *http.R
 		defer body.abandon(w)
 	}
 
+	// A request counts against the quota of its address, unless a service, such as a portal, sends it to the API with
+	// its token. The pages are for browsers, so a token is ignored there.
 	state := stateOf(r)
 	limits := s.publicQuota
 	sender := networkOf(r.RemoteAddr)
@@ -125,6 +128,7 @@ func (s *server) servePublic(next http.Handler, w http.ResponseWriter, r *http.R
 	}
 	defer limits.release(sender)
 
+	// All users of a portal share its quota, so each of them is limited too.
 	if isForPortalsUser := state.account != ""; isForPortalsUser {
 		user := sender + " " + state.account
 		isAdmitted = s.accountQuota.take(user)
@@ -135,6 +139,8 @@ func (s *server) servePublic(next http.Handler, w http.ResponseWriter, r *http.R
 		defer s.accountQuota.release(user)
 	}
 
+	// An applicant's session counts only on the pages; the API takes a token or a receipt. A server that offers
+	// applicants no sign-in ignores their cookie.
 	if !isAPI(r) && s.hasApplicantSignIn() {
 		var err error
 		state.account, err = s.identifyApplicant(r)

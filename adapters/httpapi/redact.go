@@ -24,11 +24,11 @@ type inputText struct {
 	place, text string
 }
 
-// inputs returns the strings of the request's body, path and query.
+// inputs returns the texts of the request's body, path and query, which redact looks for in messages.
 func (c *call) inputs() []inputText {
 	all := slices.Clone(c.bodyTexts)
 	for _, p := range c.operation.Parameters {
-		if p.In == "path" {
+		if p.In == "path" { // the query is read from the URL below, with any parameter that the operation lacks
 			all = append(all, inputText{place: "path." + p.Name, text: c.r.PathValue(p.Name)})
 		}
 	}
@@ -36,7 +36,8 @@ func (c *call) inputs() []inputText {
 	for name, values := range c.r.URL.Query() {
 		for _, v := range values {
 			all = append(all, inputText{place: "query." + name, text: v})
-			if field, _, isPair := strings.Cut(v, "="); isPair { // a message may quote the field of a filter alone
+			// A filter is written field=value, and a message may quote its field alone.
+			if field, _, isPair := strings.Cut(v, "="); isPair {
 				all = append(all, inputText{place: "query." + name, text: field})
 			}
 		}
@@ -189,33 +190,35 @@ func (c *call) safeBodyPlace(path string) string {
 }
 
 // formPlace returns where a form has the input that a refusal is about, or "" if that is not known. If isSent is true,
-// the input was found there. Otherwise the place is where it belongs. The place
-// never has a name that is neither built in nor declared by the procedure.
+// the input was found there. Otherwise the place is where it belongs. The place never has a name that is neither built
+// in nor declared by the procedure.
 func (c *call) formPlace(refusal *view.RefusalDetail) (place string, isSent bool) {
 	code := refusal.Code
 	// With these codes, the refusal's first name may be an input of the form: a value, a document, or the time limit
 	// for which an amount was sent. Some of these refusals name nothing, such as that of a correction which does not
-	// say what to correct. The procedure is needed to vet the name, and not every refusal carries it.
+	// say what to correct. The procedure is needed to vet the name, and some refusals lack it, such as an applicant's.
 	isAboutInput := code == casefile.CodeNeeds || code == casefile.CodePastDate || code == casefile.CodeClock
 	if !isAboutInput || len(refusal.Names) == 0 || refusal.Machine == nil {
 		return "", false
 	}
-	if !c.takesInput() {
+	if !c.takesInput() { // the request has no form to point into
 		return "", false
 	}
 
 	key := refusal.Names[0]
-	if code == casefile.CodeClock {
+	if code == casefile.CodeClock { // the amount for a clock has a key of its own in the input
 		key = engine.ExtendKey(key)
 	}
-	if !isDeclared(refusal.Machine, key) { // it must not be echoed
+	if !isDeclared(refusal.Machine, key) { // the caller may have made it up, so it must not be echoed
 		return "", false
 	}
 
 	// bodyTexts has the name of each member at that member's own place.
 	place = inputPlace + "." + key
 	isSent = slices.Contains(c.bodyTexts, inputText{place: place, text: key})
-	if !isSent && code == casefile.CodeClock { // no amount would overcome the refusal
+	// Without an amount, the refusal is about the time limit itself, such as a clock that has stopped, and sending one
+	// would not help. With the other codes, an input that was not sent may be the one that is missing.
+	if !isSent && code == casefile.CodeClock {
 		return "", false
 	}
 	return place, isSent

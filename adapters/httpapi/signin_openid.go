@@ -44,7 +44,7 @@ func (s *server) finishOpenID(w http.ResponseWriter, r *http.Request) {
 }
 
 // signInByCallback starts a session for the officer whom the identity provider names. It returns the page to show next,
-// even with an error.
+// if verifyCallback has found one, even with an error.
 func (s *server) signInByCallback(w http.ResponseWriter, r *http.Request) (next string, err error) {
 	next, idToken, err := s.verifyCallback(w, r, s.openID)
 	if err != nil {

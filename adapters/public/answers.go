@@ -95,6 +95,8 @@ func (req *request) readAnswers(task *errand) *answers {
 
 	given.formID = posted.Get("form")
 	given.step = posted.Get("step")
+	// An input that was left empty, or a file that was not stored, is no answer. The button that removes a kept file
+	// posts that file's value as "remove". Inputs without one of the prefixes, such as "step", are no answers either.
 	isDropped := func(text string) bool { return strings.TrimSpace(text) == "" || text == posted.Get("remove") }
 	for name, values := range posted {
 		hasPrefix := func(prefix string) bool { return strings.HasPrefix(name, prefix) }
@@ -132,7 +134,7 @@ func (req *request) readParts(task *errand, posted url.Values, given *answers) e
 		if err != nil {
 			return err
 		}
-		body.N = math.MaxInt64
+		body.N = math.MaxInt64 // the limit is for headers, and readPart reads the content
 
 		name, value, err := req.readPart(task, part, room, given)
 		if err != nil {
@@ -178,7 +180,9 @@ func (req *request) store(task *errand, field *view.FormField, part *multipart.P
 	content := &watchedReader{Reader: http.MaxBytesReader(nil, part, field.MaxBytes)}
 	upload, err := task.client.Upload(req.ctx(), part.FileName(), content)
 
-	// The engine does not know the field, and advises a PDF or JPEG instead of a file of unknown type.
+	// The engine does not know the field, and advises a PDF or JPEG instead of a file of unknown type. Unless the field
+	// takes both, that would mislead, so its own limits are named. An empty file is ErrInvalid too, but not for its
+	// type, and keeps the engine's message.
 	accepts := func(kind procedure.FileType) bool { return slices.Contains(field.Accept, kind.MediaType()) }
 	takesAdvisedTypes := accepts(procedure.PDF) && accepts(procedure.JPEG)
 

@@ -19,7 +19,7 @@ func (req *request) apply() error {
 	if offered.ApplyURL == "" { // the offer's page says where to apply instead
 		return req.redirect(about)
 	}
-	if !req.isSignedIn { // every filing starts a legal time limit, so nobody applies anonymously
+	if !req.isSignedIn { // a filing may start a legal time limit, so nobody applies anonymously
 		return req.askToSignIn(offered)
 	}
 
@@ -40,7 +40,8 @@ func (req *request) apply() error {
 		},
 	})
 
-	// The applicant has gone back to a form that opened a case, and has sent it again with other answers.
+	// The applicant has gone back to a form that opened a case, and has posted it again, to be checked or with other
+	// answers.
 	if errors.Is(err, engine.ErrConflict) {
 		page := errorPage{
 			layout: req.newLayout(req.say("You have already sent this application"), offered.District.Title),

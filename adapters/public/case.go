@@ -122,23 +122,28 @@ func (req *request) showCase(own *ownCase) error {
 	}
 
 	page.Lead, page.Rest = cutSentence(own.Message)
-	if !own.isByReceipt {
+	if !own.isByReceipt { // whoever came with a receipt has the code already
 		page.Code = own.Code
 	}
+	// Awaited documents can be brought to the desk. They can be sent online only if their ask has an action.
 	if i := slices.IndexFunc(own.Asks, func(a applicant.Ask) bool { return len(a.Documents) > 0 }); i >= 0 {
 		page.CanBring = true
 		page.CanSend = len(own.Asks[i].Actions) > 0
 	}
 
-	// A refusal that awaits collection is ready too, and has no outcome yet.
+	// A refusal that awaits collection has the status Ready too, and no outcome yet, so it is recognised by its slip.
 	page.IsRefused = slices.ContainsFunc(own.Papers, func(p applicant.Paper) bool {
 		return p.Kind == string(view.SlipRefusal)
 	})
+	// Both dates are nil if no time limit runs. Once the case is ready or has ended, the first promise is of no use.
 	hasNewDate := own.Promised != nil && own.FirstPromised != nil && !own.Promised.Equal(*own.FirstPromised)
 	if isUnderWay && hasNewDate {
 		page.FirstPromised = req.due(&own.Case, own.FirstPromised, now)
 	}
 
+	// An applicant who only has to wait is shown the stages. One who is asked for something gets the latest paper,
+	// which comes first, if that is a file: it may be a draft that the ask is about. Once the case is ready or has
+	// ended, they get the files of the result.
 	isWithOffice := isUnderWay && len(own.Asks) == 0
 	switch {
 	case isWithOffice:

@@ -46,6 +46,8 @@ func (req *request) fillIn(task *errand) error {
 
 	given := req.readAnswers(task)
 	var err error
+	// Answers with a problem, such as a lost file, are not sent, because the engine might accept the rest. They get
+	// the form again, and so does a button that only adds or removes a file, or leads back from the check.
 	switch {
 	case given.step == stepSend && len(given.problems) == 0:
 		var sent applicant.Case
@@ -109,7 +111,7 @@ func (req *request) renderFormAgain(task *errand, given *answers, refusal error)
 // addProblems notes beside each field what a refusal says of it. Any other error concerns the whole form.
 func (req *request) addProblems(given *answers, fields view.Form, err error) {
 	refused, ok := errors.AsType[*engine.RefusedError](err)
-	if !ok || len(refused.Fields) == 0 {
+	if !ok || len(refused.Fields) == 0 { // a refusal may blame no input, as when the step cannot be done online
 		given.addProblem("", req.explain(err))
 		return
 	}
@@ -117,8 +119,8 @@ func (req *request) addProblems(given *answers, fields view.Form, err error) {
 	for _, bad := range refused.Fields {
 		field := fields.Field(bad.Field)
 		switch {
-		case bad.Field == checkingKey:
-		case field == nil: // the form has changed since it was shown, and is now shown without that field
+		case bad.Field == checkingKey: // check has added it, so it is no mistake of the applicant's
+		case field == nil: // as when the form has lost a field since it was shown
 			given.addProblem("", req.say("The form has changed. Please check it and send it again."))
 		case bad.Code == casefile.Missing:
 			given.addProblem(field.Name, req.askFor(field))

@@ -20,12 +20,13 @@ type errorPage struct {
 	SignInURL string // "" unless signing in helps
 }
 
+// renderError responds with the page for a handler's error. The error's own text is never shown.
 func (req *request) renderError(err error) {
 	_, status := web.Classify(err)
 
 	var page errorPage
 	switch {
-	case status >= http.StatusInternalServerError:
+	case status >= http.StatusInternalServerError: // the applicant is not at fault, and the operator needs to know
 		req.logFailure(err)
 		page.layout = req.newLayout(req.say("Sorry, something went wrong on our side"), "")
 		page.Advice = req.say("Please try again in a few minutes. It is safe to send a form again.")
@@ -33,11 +34,12 @@ func (req *request) renderError(err error) {
 	case errors.Is(err, engine.ErrNotFound):
 		page.layout = req.newLayout(req.say("We cannot find this page"), "")
 		page.Advice = req.say("The address may be mistyped, or the page may no longer exist.")
-	default:
+	default: // a denial or a refusal, for example
 		page.layout = req.newLayout(req.say("This cannot be done online"), "")
 		page.Advice = req.say("Please ask at the one-stop desk.")
 	}
 
+	// If the template fails, nothing has been sent yet, so the title can still go out as plain text.
 	if err := req.render(status, "error.html", page); err != nil {
 		http.Error(req.w, page.Title, status)
 	}

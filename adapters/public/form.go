@@ -45,9 +45,12 @@ func (c *control) Has(value string) bool { return slices.Contains(c.Values, valu
 // IsOptional reports whether the field may stay empty, whatever the other answers are.
 func (c *control) IsOptional() bool { return !c.Required && !c.IsConditional }
 
+// newForm returns the form that is posted to address, filled in with the given answers and their problems.
 func (req *request) newForm(fields view.Form, address string, given *answers) *form {
+	// A form keeps its id while it is filled in, so that an application that is sent twice opens one case. There is
+	// none yet on a case's page, or if the posted form was cut off before it.
 	drawn := &form{URL: address, ID: cmp.Or(given.formID, rand.Text())}
-	if problem := given.problems[""]; problem != "" {
+	if problem := given.problems[""]; problem != "" { // it concerns the whole form
 		drawn.Problems = append(drawn.Problems, link{Title: problem})
 	}
 
@@ -74,9 +77,9 @@ func newControl(field view.FormField) control {
 	switch {
 	case field.IsDocument():
 		input.Kind = "file"
-		input.Input = keptPrefix + field.Name
+		input.Input = keptPrefix + field.Name // for the stored files; the template adds the input for new ones
 
-	case len(field.Choices) > 0 && field.Type == view.TypeArray:
+	case len(field.Choices) > 0 && field.Type == view.TypeArray: // several may be chosen
 		input.Kind = "boxes"
 	case len(field.Choices) > maxRadios:
 		input.Kind = "select"

@@ -158,6 +158,8 @@ func (req *request) newOfferPage() (*offerPage, error) {
 	}
 
 	page := &offerPage{layout: req.newLayout(offer.Title, district.Title), District: district, Offer: offer}
+	// A procedure that is not Online cannot be filed by the applicants themselves, and its page sends them to the desk.
+	// Where applying is off altogether, a district in Viet Nam refers them to the national portal.
 	isOn := req.isApplyingOn(district)
 	if isOn && offer.Online {
 		page.ApplyURL = offerURL(district.District, offer.Procedure) + "/apply"

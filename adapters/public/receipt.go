@@ -75,7 +75,7 @@ func (req *request) remember(given receipt) error {
 	if err != nil {
 		return err
 	}
-	if len(opened.Cases) == 0 {
+	if len(opened.Cases) == 0 { // Cases leaves out a case that is too damaged to be loaded
 		return errNoPage
 	}
 	number := opened.Cases[0].Number
@@ -168,13 +168,14 @@ func (req *request) openCase(number string) (*ownCase, error) {
 		if err == nil {
 			return &ownCase{Case: found, client: req.account}, nil
 		}
+		// A case that is not the account's, such as one filed at the desk, may still be opened by its receipt.
 		if !errors.Is(err, engine.ErrNotFound) {
 			return nil, err
 		}
 	}
 
 	remembered, ok := req.rememberedReceipt()
-	if !ok {
+	if !ok { // errNoPage is an ErrNotFound, for which handleCase asks for the receipt
 		return nil, errNoPage
 	}
 	client, err := req.withReceipt(remembered)

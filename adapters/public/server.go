@@ -34,8 +34,9 @@ type server struct {
 // New returns the handler of /lookup, /public and the paths below /public. It is safe for concurrent use. The caller
 // still owns the engine and must call its Run method.
 //
-// The handler is for httpapi.Config.Public, and answers with status 500 anywhere else. Package httpapi refuses
-// cross-site requests, forbids caching and referrers, limits the requests in progress, and signs applicants in and out.
+// The handler is for httpapi.Config.Public, and responds with status 500 to a request that has not passed through
+// package httpapi. That package guards against cross-site requests, forbids caching and referrers, limits the requests
+// in progress, and signs applicants in and out.
 func New(eng *engine.Engine, config Config) (http.Handler, error) {
 	if eng == nil || config.Access == nil {
 		return nil, &engine.Error{Kind: engine.ErrInvalid, Message: i18n.T("the engine or Config.Access is missing")}

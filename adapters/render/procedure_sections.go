@@ -134,7 +134,8 @@ func (w *procedurePhrases) procedureProperties(proc view.Procedure) []property {
 	}
 }
 
-// declarationSections returns a section for each role, document, data field and clock of a procedure.
+// declarationSections returns a section for each class of districts, role, document, data field and clock of a
+// procedure.
 func (w *procedurePhrases) declarationSections(proc view.Procedure) (all []section) {
 	for _, class := range proc.Classes {
 		all = append(all, w.namedSection("classes.", class, "the class of districts"))

@@ -133,7 +133,8 @@ func (req *request) renderRefusal(ref string, cause error) error {
 	notice := newCaseBanner(&detail, req.explainRefusal(refused, form))
 	notice.Since = refused.Detail.Since
 	notice.badFields = refused.Fields
-	// If others got there first, the user made no mistake, so the banner lists their entries and is no error.
+	// If the case has changed since the form was shown, the user made no mistake, so the banner lists the new entries
+	// and is no error.
 	if len(notice.Since) > 0 {
 		notice.Text = req.say("The case changed in the meantime, so nothing was recorded:")
 	} else {

@@ -152,8 +152,8 @@ func oneLine(p *view.Preview) string {
 	return fmt.Sprint(lines)
 }
 
-// tryCorrection returns the option of a correction, given the input so far, or nil. Which files a document has changes
-// no preview, so the trial counts its documents as received on paper.
+// tryCorrection returns the option of a correction, given the input so far, or nil. The trial counts its documents as
+// received on paper, so that the preview is the same before and after their files are uploaded.
 func (req *request) tryCorrection(c *view.CaseDetail, event string, given url.Values) (*view.Option, error) {
 	trial := engine.Opening{Command: engine.Command{Event: event, For: given.Get("for")}}
 	readFields(&trial.Command, given)
@@ -161,7 +161,7 @@ func (req *request) tryCorrection(c *view.CaseDetail, event string, given url.Va
 		trial.Input[name] = engine.OnPaper
 	}
 	// The document to be replaced and the required ones count even without a file, so that the preview can be shown
-	// before anything is uploaded.
+	// before anything is uploaded. The event comes from the request, so the case may not offer it at all.
 	if offered := findOption(c.Next, event); offered != nil {
 		for _, field := range offered.Form {
 			isExpected := field.Name == given.Get("field") || field.Required
@@ -240,7 +240,7 @@ func (req *request) newCorrectionForm(
 			form.IsOpen = form.IsOpen && !given.Has("field") && kind.replaces == valueFields
 			return form, nil
 		}
-		form.IsOpen = true
+		form.IsOpen = true // the request names a field of this kind
 	}
 
 	// The input belongs to the open form, which is tried with it to get its preview.
@@ -249,7 +249,9 @@ func (req *request) newCorrectionForm(
 		switch {
 		case tried != nil:
 			option = *tried
-		case isWrongCorrection(err): // the untried option is shown; after a POST, the banner has the refusal
+		case isWrongCorrection(err):
+			// The input may name an original that does not exist, for example. The untried option is shown, so that
+			// the user can change it. After a POST, the banner has the refusal.
 		case err != nil:
 			return correctionForm{}, err
 		}
@@ -257,7 +259,7 @@ func (req *request) newCorrectionForm(
 		given = nil // the forms share names such as that of the reason, and a closed one must stay empty
 	}
 
-	// The option offers every field of the case. Keep the chosen one and the reason.
+	// The option offers every field that can be corrected. Keep the chosen one and the reason.
 	if form.Field != "" {
 		option.Form = slices.DeleteFunc(slices.Clone(option.Form), func(x view.FormField) bool {
 			return x.Name != form.Field && x.Name != engine.Reason
@@ -270,6 +272,7 @@ func (req *request) newCorrectionForm(
 	// A trial with incomplete input may be refused, which is no fault yet. After a POST, the banner has the refusal.
 	option.Refusal = nil
 	req.addFields(&form.moveForm, &option, given)
+	// An extension is typed as free text, so the user must be told how to write one, and how to remove it.
 	if kind.replaces == extensionFields {
 		form.Fields[0].Title = req.say("Extension of «%s»", option.Form[0].Title)
 		form.Fields[0].Advice = req.say("such as «2 working days», or «none» to remove it")

@@ -263,7 +263,7 @@ func (t *trialRun) execute(event string, step url.Values) error {
 		cmd.Input[name] = id
 	}
 
-	if t.current.ID == "" { // the first step opens the case
+	if t.current.ID == "" { // there is no case yet, so this step opens it
 		cmd.Event = procedure.OpenEvent
 		opened, err := t.client.OpenCase(t.ctx(), engine.Opening{Procedure: t.current.Procedure, Command: cmd})
 		if err != nil {

@@ -237,19 +237,20 @@ func (req *request) addFields(form *moveForm, option *view.Option, given url.Val
 	form.HasNoDraft = req.isElsewhere(form.receivedFor)
 	form.Title = option.Title
 	form.Warning = req.warning(option)
-	// Other options can have previews too, which this form does not show. The correction page and the note of a pending
-	// request take theirs from the option themselves.
+	// Declining an earlier receipt may migrate the case, which the user should see first. Other options can have
+	// previews too, but the correction page and the note of a pending request take those from the option themselves.
 	if option.Event == engine.Decline {
 		form.Preview = option.Preview
 	}
 	// That another case's result has the same number does not make the move impossible, because a reason overcomes that
-	// refusal. The banner reports it, and the form asks for the reason.
+	// refusal. So the form only advises on the reason, and the refusal is left to the banner that follows a POST.
 	isNumberTaken := deref(option.Refusal).Code == casefile.CodeNumberTaken
 	if option.Refusal != nil && !isNumberTaken {
 		form.Refusal = sentence(option.Refusal.Reason)
 	}
 
-	// A move of the procedure may name the next officer or leave that open. A built-in event has no such default.
+	// A move of the procedure may name the next officer or leave that open. A built-in event such as Assign is about
+	// the officer whom it names, so it gets no choice of nobody.
 	isProcedureMove := casefile.BuiltinTitle(option.Event).IsZero()
 	for i := range option.Form {
 		field := req.newField(&option.Form[i])
@@ -258,7 +259,7 @@ func (req *request) addFields(form *moveForm, option *view.Option, given url.Val
 		switch {
 		case field.Name == engine.Officer && isProcedureMove:
 			field.offerDefault(req.say("Nobody in particular: whoever had it last, or else the unit"))
-		case field.key == engine.Reason && form.Reason != "":
+		case field.key == engine.Reason && form.Reason != "": // such as the proposed reason of a refusal
 			field.presetReason(form.Reason, form.IsSigned)
 		case field.key == engine.Reason && isNumberTaken:
 			field.Advice = req.say("(only if one decision covers both cases)")
@@ -271,6 +272,7 @@ func (req *request) addFields(form *moveForm, option *view.Option, given url.Val
 	if isRuling(option) {
 		req.completeRulingForm(form)
 	}
+	// The event asks for, extends or recalls a request to another office. Its form needs defaults and advice too.
 	if casefile.ManagesRequest(option.Event) {
 		req.completeRequestForm(form)
 	}
@@ -327,7 +329,7 @@ func (req *request) newField(asked *view.FormField) formField {
 	switch {
 	case asked.IsDocument():
 		field.askForFiles(asked)
-	case asked.Name == engine.Items:
+	case asked.Name == engine.Items: // a list without choices, which readFields splits by lines
 		field.Name = itemsField
 		field.Title = req.say("Other documents, one on each line")
 		field.Input = "long"
@@ -349,6 +351,7 @@ func (req *request) newField(asked *view.FormField) formField {
 		field.Input = "number"
 	}
 
+	// A field with choices, which include yes and no, is chosen and not typed. Only a list takes several at once.
 	if len(field.Choices) > 0 && field.Input != "many" {
 		field.Input = "one"
 	}
@@ -394,15 +397,16 @@ func readFields(cmd *engine.Command, form url.Values) {
 	cmd.Typed = true
 	cmd.Input = map[string]any{}
 
-	// The engine takes an empty value as absent.
+	// The engine takes an empty value as absent, so it does not matter whether one is passed on or left out. Fields
+	// that match nothing here are documents, or belong to the page, like "do" and "base".
 	for name, values := range form {
 		text := strings.TrimSpace(form.Get(name))
 		switch name {
-		case engine.Unit, engine.Officer, engine.Answer:
+		case engine.Unit, engine.Officer, engine.Answer: // one choice each; see unprefixedKeys
 			cmd.Input[name] = text
-		case engine.Lacks:
+		case engine.Lacks: // a value for each document that is ticked
 			cmd.Input[name] = values
-		case itemsField:
+		case itemsField: // a document on each line
 			cmd.Input[engine.Items] = slices.Collect(strings.Lines(text))
 		}
 

@@ -52,8 +52,8 @@ func (req *request) showApologies() error {
 		if err != nil && !errors.Is(err, engine.ErrNotFound) {
 			return err
 		}
-		// The URL can also name one of the engine's own cases. Its apology is on record, which shows in its having a
-		// date already, and must not be printed with another date or reason.
+		// The URL can also name one of the engine's own cases. An apology that such a case has is on record, and must
+		// not be printed with another date or reason. It has a new date already, unlike that of an external case.
 		isOnRecord := letter.Due != ""
 		if errors.Is(err, engine.ErrNotFound) || isOnRecord {
 			ticked.refuse("Case %s needs no apology.", code)
@@ -64,7 +64,7 @@ func (req *request) showApologies() error {
 			ticked.Choices = append(ticked.Choices, view.Choice{Value: code, Title: externallist.Number(code)})
 		}
 		letter.Reason = reason.Value()
-		if due != 0 {
+		if due != 0 { // otherwise the date stays blank, to be written by hand
 			newDate := i18n.T("weekday_and_date::%s %s", i18n.Weekday(due.Weekday()), req.cal.Zone().FormatDate(due))
 			letter.Due = newDate.In(letter.Language)
 		}

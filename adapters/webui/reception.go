@@ -192,18 +192,21 @@ func (req *request) addOpening(page *counterPage, form *moveForm) (err error) {
 	if page.Notice == nil && !warning.IsZero() {
 		page.Notice = &banner{Text: warning.In(req.lang) + ".", IsError: true}
 	}
-	// Only the competent district's own desk may open such a case, so there is no district to choose.
+	// A confidential procedure or an internal task, for example, cannot be received for another district, so there is
+	// no district to choose.
 	if !doc.Machine.IsReceivedAnywhere() {
 		page.Districts = nil
 	}
 
-	if form.resultDue != nil { // nil if there is no due date, it depends on a missing answer, or the receipt is earlier
+	// resultDue is nil if there is no due date, if that depends on a missing answer, or if the receipt is earlier.
+	if form.resultDue != nil {
 		page.Due = view.LongDue(req.cal, *form.resultDue, req.now).In(req.lang)
 	}
 	page.Fee = deref(doc.Fee).In(req.lang)
 	page.IssuesReceipt = doc.ReceiptEvent() != ""
 	page.MayCheckLater = page.IssuesReceipt && doc.ReceiptEvent() != casefile.EventOpen
 
+	// If the procedure can ask for missing documents right after the opening, the page offers to do both at once.
 	if casefile.MayOpenIncomplete(doc.Machine) {
 		page.MissingReason = req.missingReason()
 	}
@@ -214,6 +217,7 @@ func (req *request) addOpening(page *counterPage, form *moveForm) (err error) {
 	page.arrange(form)
 	page.ApplicantInput = applicantInput(doc.Machine)
 	// IsReady means that the user has begun nothing, and the form is only a suggestion. It does not take the focus.
+	// Otherwise the focus goes to the first typed input that was refused, or else to the first of them.
 	if !page.IsReady && len(page.Inputs) > 0 {
 		firstBad := slices.IndexFunc(page.Inputs, func(field formField) bool { return field.Problem != "" })
 		page.Inputs[max(firstBad, 0)].HasFocus = true
@@ -391,7 +395,7 @@ func hasWords(title, words string) bool {
 	return !slices.ContainsFunc(strings.Fields(words), func(word string) bool { return !inTitle[i18n.Fold(word)] })
 }
 
-// postReception opens a case, and leads to the slip that the applicant takes away.
+// postReception opens a case, and leads to the slip that the applicant takes away, or else to the case's page.
 func (req *request) postReception() error {
 	if err := req.parseForm(); err != nil {
 		return err
@@ -416,6 +420,8 @@ func (req *request) postReception() error {
 		return req.renderReloadedOpening(opening.Procedure)
 	}
 
+	// With this button, the case is opened without some of its required documents, and the applicant gets a request
+	// for them instead of a receipt.
 	asksForMissing := form.Has(askForMissingButton)
 	if asksForMissing {
 		lacks, err := req.missingDocuments(opening.Procedure)

@@ -62,7 +62,7 @@ func (req *request) showSlip() error {
 	}
 
 	site := req.siteURL()
-	if req.IsInternal { // applicants cannot open the look-up
+	if req.IsInternal { // applicants cannot reach this server, so the slip must not send them to its look-up
 		site = ""
 	}
 	sheet, err := slip.New(&filled, site)
@@ -71,6 +71,7 @@ func (req *request) showSlip() error {
 	}
 	page := slipPage{layout: req.newLayout(title.In(req.lang), ""), Sheet: sheet}
 	page.CaseURL = caseURL(ref) // the slip of a child case may carry the number of the applicant's case instead
+	// The applicant is assumed to be waiting for a receipt. For any other slip, the URL has to say so.
 	page.IsAtCounter = kind == view.SlipReceipt || req.r.URL.Query().Has(atCounterParam)
 
 	if kind == view.SlipReceipt {

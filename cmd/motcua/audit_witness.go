@@ -195,9 +195,9 @@ func (w *witness) take(ctx context.Context, from sealSource) error {
 }
 
 // takeSeal fetches the current seal of a district, with the proofs that it extends the last seal in the archive, and
-// keeps it.
+// keeps it. A seal that contradicts the last one is no error: it is kept too, and the status of the result says so.
 func takeSeal(ctx context.Context, from sealSource, archive folder.Seals, district string) (seal.Witnessed, error) {
-	last, err := archive.Last(district)
+	last, err := archive.Last(district) // zero before the district's first seal
 	if err != nil {
 		return seal.Witnessed{}, err
 	}

@@ -162,6 +162,7 @@ func (f *commandFlags) flagForOneCase() string {
 		return "--expect"
 	}
 
+	// Cases can share the input of --reason, --officer and --unit. Any other key that is left is put down to --set.
 	for key := range f.Input {
 		isShared := key == engine.Reason || key == engine.Officer || key == engine.Unit || isChildUnitKey(key)
 		if !isShared {

@@ -95,8 +95,8 @@ var (
 	answerEvents  = []string{engine.AcceptAnswer, engine.ReturnAnswer}
 )
 
-// checkEvent refuses --answer with an event that would ignore it, and --officer and --unit with a built-in event that
-// would. The engine itself refuses needless fields and documents.
+// checkEvent refuses --answer with an event that has no use for it, and --officer and --unit with a built-in event that
+// has none. Its error names the flag. Needless fields and documents are left for the engine to refuse.
 func (f *commandFlags) checkEvent() error {
 	if f.Event == "" { // an opening, or the options of all events
 		return nil
@@ -302,7 +302,7 @@ func (f *commandFlags) resolveNames(ctx context.Context, sess *session) (err err
 	f.Actor = resolve(errs.NounOfficer, f.Actor)
 	f.For = resolve(errs.NounOfficer, f.For)
 	for _, key := range f.keys() {
-		unit, _ := f.Input[key].(string)
+		unit, _ := f.Input[key].(string) // the values that are no strings, such as lists of files, are not units
 		// Names are resolved within the session's district, so a child's "district:unit" is passed on as it was typed.
 		isLocalChildUnit := isChildUnitKey(key) && !strings.Contains(unit, ":")
 		if key == engine.Unit || isLocalChildUnit {
@@ -313,7 +313,7 @@ func (f *commandFlags) resolveNames(ctx context.Context, sess *session) (err err
 	f.Event = cmp.Or(f.Event, resolve(errs.NounMove, f.move))
 	f.Finding = resolve(errs.NounFinding, f.Finding)
 
-	if officer, ok := f.Input[engine.Officer].(string); ok {
+	if officer, ok := f.Input[engine.Officer].(string); ok { // it is absent unless the user has named one
 		f.Input[engine.Officer] = resolve(errs.NounOfficer, officer)
 	}
 	return err

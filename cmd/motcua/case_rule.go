@@ -130,6 +130,7 @@ func (f *rulingFlags) setValues(ctx context.Context, s *session) error {
 
 	f.Input[casefile.RulingFrom] = from.Format(time.RFC3339)
 	f.Input[casefile.RulingTo] = to.Format(time.RFC3339)
+	// Each of these is "" if its flag was not given, and the engine takes an empty value as absent.
 	f.Input[casefile.RulingHeldBy] = f.heldBy
 	f.Input[casefile.RulingCharge] = f.charge
 	return nil

@@ -110,7 +110,7 @@ func (f *serviceFlags) hasGrants() bool {
 	return len(f.procedures) > 0 || len(f.tasks) > 0 || len(f.actsFor) > 0 || f.province != ""
 }
 
-// issue creates a token for the service, in the district that the user typed.
+// issue creates a token for the service. typedDistrict is the value of --district, and may be "".
 func (f *serviceFlags) issue(
 	ctx context.Context, s *session, access *signin.Client, typedDistrict string, lifetime time.Duration,
 ) (view.Token, error) {
@@ -128,7 +128,8 @@ func (f *serviceFlags) issue(
 		}
 	}
 
-	// The token of a province needs no district, whereas Resolve would insist on one.
+	// The token of a province needs no district, because NewServiceToken chooses one of the province to keep it.
+	// Resolve would ask the user for one, unless the database has only one.
 	if f.province != "" && typedDistrict == "" {
 		return access.NewServiceToken(ctx, "", service, lifetime)
 	}

@@ -115,6 +115,7 @@ func (c *City) fillCommand(cmd *engine.Command, at site, mv *procedure.Move, to 
 		filler = procedure.ByApplicant
 	}
 	for _, need := range mv.Needs {
+		// The engine would refuse a field that is not the actor's to fill, such as the fee for an applicant.
 		if field := at.Field(need.Name); field != nil && !field.MayFill(filler) {
 			continue
 		}
@@ -184,24 +185,28 @@ func (c *City) sendWithRepairs(
 func (c *City) repair(cmd *engine.Command, at site, mv *procedure.Move, refusal *casefile.Refusal) bool {
 	switch refusal.Code {
 	case casefile.CodeNeeds:
+		// The names are the inputs at fault, such as those that only one branch of the move needs. Only an input that
+		// was missing earns another attempt.
 		before := len(cmd.Input)
 		for _, name := range refusal.Names {
 			c.addInput(cmd, at, name)
 		}
-		return len(cmd.Input) > before // otherwise the refusal was not about an input that addInput could add
+		return len(cmd.Input) > before
 
 	case casefile.CodeNumberTaken: // somebody outside the simulation has used the number, so take the next
 		c.addInput(cmd, at, procedure.ResultNumber)
 		return true
 
 	case casefile.CodeNameTheUnit:
-		// The refusal may list the units among which the command must choose.
+		// No unit is named yet, and the refusal lists those among which the command must choose. It lists none if, for
+		// example, the command has no use for a unit that it names.
 		if cmd.Input[engine.Unit] == nil && len(refusal.Names) > 0 {
 			cmd.Input[engine.Unit] = pick(c, refusal.Names)
 			return true
 		}
 
-		// The units that were named may be the wrong ones.
+		// The units that were named may be the wrong ones, because fillCommand chose them for a state that the move was
+		// only likely to lead to. The command is tried without them, if it has any.
 		before := len(cmd.Input)
 		maps.DeleteFunc(cmd.Input, func(key string, _ any) bool {
 			return key == engine.Unit || strings.HasPrefix(key, casefile.UnitPrefix)

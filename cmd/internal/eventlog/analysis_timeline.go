@@ -246,6 +246,7 @@ func (c *CaseDetail) Thread(perspective string, cal *calendar.Calendar, lang i18
 				lanes[visit.Unit] = lane
 				path.Lanes = append(path.Lanes, view.TimelineLane{Title: visit.Unit})
 			}
+			// A positive Distance marks a return to a unit that has had the case before.
 			segment := view.TimelineSegment{Lane: lane, From: at, Returned: visit.Distance > 0}
 			path.Segments = append(path.Segments, segment)
 		}

@@ -26,10 +26,10 @@ const (
 	maxUnreadResponses = maxConnections / 8
 )
 
-// takeTurnsWhenCrowded makes a server close its connections after each request, and close the idle ones, from when it
-// has more than three quarters of a limit until it is down to half. Otherwise callers could keep every connection for
-// good, with a request now and then. Connections wait for their first header in the room withoutHeader. It
-// also reports every state to [meterState].
+// takeTurnsWhenCrowded turns a server's keep-alives off, from when its open connections exceed three quarters of limit
+// until they are down to half. Otherwise callers could keep every connection for good, with a request now and then.
+// A new connection waits in the room withoutHeader until its state first changes, as it does in HTTP/1 when a header
+// has arrived. Every state is also reported to [meterState].
 func takeTurnsWhenCrowded(s *http.Server, limit int, withoutHeader *waitingRoom) {
 	var (
 		mu        sync.Mutex

@@ -16,8 +16,9 @@ const timePerBodyByte = time.Second / (4 << 10)
 
 type connKey struct{}
 
-// displaceSlowBodies keeps each request of a server in a room until its body has arrived. It wraps the server's
-// Handler, ConnContext and ConnState, so it is called after those are set. Only ConnContext may be nil.
+// displaceSlowBodies keeps a server's requests in a room while their bodies arrive, so that callers who send slowly
+// displace one another, and cannot fill the listener. It wraps the server's Handler, ConnContext and ConnState, so it
+// is called after those are set. Only ConnContext may be nil, as it is for a server without an [HTTPSListener].
 func displaceSlowBodies(s *http.Server, room *waitingRoom) {
 	connContext := s.ConnContext
 	s.ConnContext = func(ctx context.Context, conn net.Conn) context.Context {
@@ -35,7 +36,7 @@ func displaceSlowBodies(s *http.Server, room *waitingRoom) {
 
 	next := s.Handler
 	s.Handler = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if r.ContentLength == 0 {
+		if r.ContentLength == 0 { // there is no body to wait for; one of unknown length has -1
 			next.ServeHTTP(w, r)
 			return
 		}

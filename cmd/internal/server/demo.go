@@ -43,7 +43,7 @@ func StartDemo(
 	if err != nil {
 		return nil, nil, err
 	}
-	for i := range files { // so that the sample citizen can apply wherever something is on offer
+	for i := range files { // so that the public pages take the sample citizen's applications
 		files[i].Text = slices.Concat(files[i].Text, []byte("\napply_online: true\n"))
 	}
 

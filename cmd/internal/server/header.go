@@ -114,14 +114,15 @@ func (c *meteredConn) Close() error {
 	return c.Conn.Close()
 }
 
-// chargeIn charges some bytes to the connection if it is in a state, and closes those that no longer fit the budget.
+// chargeIn charges some bytes to the connection, if it is in the given state. While the listener is over its budget, it
+// closes the connection with the oldest charge, which may be this one.
 func (c *meteredConn) chargeIn(state http.ConnState, bytes int) {
 	l := c.listener
 	var displaced []*meteredConn
 
 	l.mu.Lock()
 	if c.state == state {
-		if c.place == nil {
+		if c.place == nil { // a further charge keeps the place, so that sending a byte now and then gains nothing
 			c.place = l.debtors.PushBack(c)
 		}
 		c.charged += bytes
@@ -134,8 +135,9 @@ func (c *meteredConn) chargeIn(state http.ConnState, bytes int) {
 	}
 	l.mu.Unlock()
 
+	// Close takes the mutex, so the connections are closed after it is released.
 	for _, conn := range displaced {
-		_ = conn.Close() // the caller may have closed it first
+		_ = conn.Close() // its server may have closed it first
 	}
 }
 

@@ -68,7 +68,8 @@ func New(ctx context.Context, settings Settings, backend Backend, log *slog.Logg
 		return nil, err
 	}
 
-	// If IsEmpty fails, the check is skipped. NewSetupLink below reads the database again, and its failure is logged.
+	// If IsEmpty fails, the check is skipped, so that a server can start while its database does not answer.
+	// NewSetupLink below reads the database again, and its failure is logged.
 	if isEmpty, _ := admin.IsEmpty(ctx, backend.Engine); isEmpty {
 		if err := CheckNoBackups(ctx, settings.Backups, backend.Database); err != nil {
 			return nil, err
@@ -84,6 +85,8 @@ func New(ctx context.Context, settings Settings, backend Backend, log *slog.Logg
 		srv.addSources()
 		srv.watch(databaseFailure, access.Alerts)
 	}
+	// A certificate comes from the operator's files, or with the listener that ListenHTTPS has opened. In either case
+	// an alert warns before it, or the server's own root, expires.
 	if settings.Certificate != "" {
 		srv.certificate = &certificateFiles{certificate: settings.Certificate, key: settings.Key}
 		if err := srv.certificate.load(); err != nil {
@@ -100,7 +103,7 @@ func New(ctx context.Context, settings Settings, backend Backend, log *slog.Logg
 		return nil, err
 	}
 	srv.SetupLink, err = access.NewSetupLink(ctx)
-	if err != nil { // only a part of the database may be down, and the rest can then be served
+	if err != nil { // the database may be down only in part or for a while, so the server starts without a link
 		log.Warn("cannot tell whether the database needs a set-up link", "error", err)
 	}
 
@@ -169,6 +172,7 @@ func (s *Server) apiConfig(
 		Stopping:       ctx.Done(),
 		Demo:           settings.Demo,
 	}
+	// Without an issuer, the operator has chosen no provider. The field then stays nil, which turns that sign-in off.
 	if settings.OpenID.Issuer != "" {
 		provider := settings.OpenID
 		provider.Title = i18n.Verbatim(settings.OpenIDTitle)
@@ -219,6 +223,8 @@ func (s *Server) Run(ctx context.Context, listener net.Listener) error {
 	if s.certificate != nil {
 		listener = tls.NewListener(listener, tlsConfig(s.certificate.get))
 	}
+	// The main listener and HTTPS share one server. guard deals with requests that come to HTTPS in plain HTTP, most
+	// of which it redirects.
 	if s.HTTPS != nil {
 		s.HTTPS.guard(web)
 		defer s.HTTPS.Close()
@@ -226,7 +232,7 @@ func (s *Server) Run(ctx context.Context, listener net.Listener) error {
 	web.Handler = limitHeaderFields(web.Handler)
 	displaceSlowBodies(web, newWaitingRoom(maxUnfinishedBody))
 
-	// Background work outlives the last request, whose command may need it.
+	// In a shutdown, the background work goes on while the requests finish, because their commands may need it.
 	working, stopWork := context.WithCancel(context.WithoutCancel(ctx))
 	worked := make(chan error, 1)
 	go func() { worked <- s.runBackgroundWork(working) }()

@@ -61,7 +61,8 @@ func (s *Settings) Check() (faults []i18n.Text) {
 	}
 	faults = append(faults, s.checkHTTPS()...)
 
-	// Without an issuer, New would silently ignore the other OpenID settings.
+	// New would silently ignore the settings of a provider that has no issuer. A missing client id makes New
+	// fail, and is found here already only for the applicants' provider.
 	if s.OpenID != (httpapi.OpenID{}) && s.OpenID.Issuer == "" {
 		fault("--openid-issuer is required with the other --openid flags")
 	}
