@@ -179,8 +179,8 @@ func TestNoWorkerConfirmsAPayment(t *testing.T) {
 
 	// Here a program's own step has the same task. A correction makes the worker look at the waiting case.
 	a := chargedSearch(t,
-		"duty: Copy the records", "duty: Copy the records\n    task: payment",
-		"title: Send the copies,", "title: Send the copies, by: [program, archivist],")
+		"Copy the records", "Copy the records\n    task: payment",
+		"Send the copies,", "Send the copies, by: [program, archivist],")
 	Must(t, a.Work(ctx, "payment", worker))
 	correction := map[string]any{"subject": "The old mill", engine.Reason: "misheard"}
 	Must(t, ErrOf(a.Do(ctx, a.search, engine.Command{Event: engine.Correct, Actor: "cole", Input: correction})))

@@ -70,7 +70,7 @@ func TestACitizenAppliesAndGetsTheResultInABrowser(t *testing.T) {
 	b.inspect("cases", "/public/cases")
 	b.inspect("supplement", "/public/cases/"+number)
 	b.Upload("Bản vẽ", scan)
-	b.Submit("Tải lên, rồi chọn")
+	b.Submit("Thêm ảnh trang khác")
 	b.Submit("Xem lại")
 	b.Submit("Xác nhận")
 

@@ -124,7 +124,7 @@ func TestFilesAreAddedOneByOneAndRemoved(t *testing.T) {
 	form := minh.scan(receipt)
 	minh.press(form, "Xem lại").expect(http.StatusUnprocessableEntity, "Hãy thêm tệp cho «Bản vẽ»")
 	for _, name := range []string{"one", "two", "three"} {
-		form = minh.press(form, "Tải lên, rồi chọn", file{"file.drawing", name + ".pdf", pdf + name}).expect(http.StatusOK)
+		form = minh.press(form, "Thêm ảnh trang khác", file{"file.drawing", name + ".pdf", pdf + name}).expect(http.StatusOK)
 	}
 	form = minh.press(form, "Bỏ two.pdf").expect(http.StatusOK, "one.pdf", "three.pdf").expectNone("two.pdf")
 	checking := minh.press(form, "Xem lại")

@@ -154,7 +154,9 @@ func TestADepartureNamesTheRankByItsTitle(t *testing.T) {
 
 func TestASignedRefusalIsHandedOver(t *testing.T) {
 	act, number := newLicence(t)
-	act.press("binh", act.get("binh", "/cases/"+number+"?do=propose_refusal"), number, "propose_refusal", url.Values{"value.reason": {"Gần trường học"}})
+	proposal := act.get("binh", "/cases/"+number+"?do=propose_refusal")
+	act.expect(proposal, http.StatusOK, "Người nộp sẽ đọc nguyên văn")
+	act.press("binh", proposal, number, "propose_refusal", url.Values{"value.reason": {"Gần trường học"}})
 	act.press("chi", act.get("chi", "/"), number, "sign_refusal", nil)
 	page := act.get("lan", "/cases/"+number)
 	act.expect(page, http.StatusOK, `form="onward">Đã đóng dấu văn bản từ chối`)

@@ -295,6 +295,7 @@ func (f *formField) presetReason(reason string, isSigned bool) {
 	}
 	if isSigned {
 		f.Input = "signed"
+		f.Hint = "" // it says what to type
 	}
 }
 

@@ -78,6 +78,8 @@ type Case struct {
 	DistrictTitle string `json:"-"`
 	// IsConfidential reports that the case has no reasons and no papers here, because others may see its receipt.
 	IsConfidential bool `json:"-"`
+	// LacksAddress reports that the result is to be posted, and that Message asks for the address.
+	LacksAddress bool `json:"-"`
 	// Calendar is the district's. It has its local time and its office hours.
 	Calendar *calendar.Calendar `json:"-"`
 }
@@ -268,6 +270,7 @@ func summarise(ctx context.Context, call *core.Call, root *presenter.Case) (Case
 		Calendar:      root.Calendar(),
 
 		IsConfidential: root.Machine.Confidential,
+		LacksAddress:   root.LacksPostalAddress(),
 	}, nil
 }
 

@@ -64,6 +64,7 @@ func TestBundlePassesOnEveryResultAndRefusal(t *testing.T) {
 
 func TestARefusalIsCalledOne(t *testing.T) {
 	const refused = "Your application has been refused. "
+	const remedy = " You may apply again, or complain about the refusal; the desk will tell you how."
 	for _, x := range []struct {
 		resultBy string
 		hasFile  bool
@@ -86,7 +87,7 @@ func TestARefusalIsCalledOne(t *testing.T) {
 			refusal["signed_refusal"] = v.pdf("refusal")
 		}
 		v.office("refuse", refusal)
-		v.want("the message", v.seen().Message, refused+x.want)
+		v.want("the message", v.seen().Message, refused+x.want+remedy)
 	}
 }
 
@@ -107,6 +108,7 @@ func TestExampleSaysHowToPayAndAcknowledgesThePayment(t *testing.T) {
 	v := fileInWard(t, "archive-search", input{"subject": "The mill"})
 	v.office("charge", input{"fee_due": 15, "reason": "Pay at the till", "invoice": v.pdf("invoice")})
 	v.want("how to pay", v.seen().Asks[0].Reason, "Pay at the till")
+	v.wantSaid("Otherwise the case will be closed.")
 	v.want("before the payment", v.papers(), "invoice, receipt")
 
 	v.office("paid", input{"fee_paid": 15, "fee_receipt": v.pdf("15 paid")})
@@ -121,4 +123,56 @@ func TestReasonOfAnEndingWithoutANoticeIsInternal(t *testing.T) {
 		v.office("give", input{"reason": marker})
 		v.want("the reason", v.seen().Reason, "")
 	})
+}
+
+// wantSaid checks that the message of the case has some words.
+func (v *visitor) wantSaid(words string) {
+	message := v.seen().Message
+	v.want(message+" has "+words, strings.Contains(message, words), true)
+}
+
+// acceptedBirth returns a registration of a birth that was filed online, and that the desk has accepted.
+func acceptedBirth(t *testing.T, resultBy string) *visitor {
+	answers := input{"requester": "Ann", "child_name": "Bo", "result_by": resultBy}
+	v := fileInWard(t, "birth-registration", answers, "declaration", "birth_notice")
+	v.office("accept", nil)
+	return v
+}
+
+func TestParentSeesTheCorrectedDraftAndLearnsOfAReissue(t *testing.T) {
+	v := acceptedBirth(t, "online")
+	v.office("submit", input{"personal_number": "001226000001", "draft": v.pdf("draft")})
+	v.wantSaid("we will record «Silence is consent»")
+
+	v.do(v.action("correct"), input{"reason": "The name is Bao"})
+	v.office("submit", input{"personal_number": "001226000001", "draft": v.pdf("corrected")})
+	v.want("the latest paper", v.read(v.seen().Papers[0]), "corrected")
+
+	v.do(v.action("confirmed"), nil)
+	v.act("anh", v.seen().Number, "sign", nil)
+	v.office("stamped", input{"signed": v.pdf("birth")})
+	v.office("reissue", input{"reason": marker})
+	v.wantSaid("do not use any copy of that one. The case is being processed.")
+}
+
+func TestRefusalIsNeverCalledAResult(t *testing.T) {
+	v := acceptedBirth(t, "post")
+	v.want("the address is lacking", v.seen().LacksAddress, true)
+
+	v.office("propose_refusal", input{"reason": "It is registered already"})
+	v.act("anh", v.seen().Number, "sign_refusal", nil)
+	v.office("seal_refusal", input{"reason": marker, "signed": v.pdf("refusal")})
+	v.want("the reason", v.seen().Reason, "It is registered already")
+	v.want("the file", v.seen().Papers[1].Title, "Signed refusal – Birth registration")
+	v.wantSaid("To get the written refusal by post")
+}
+
+func TestOnlineResultWithoutAFileIsAtTheDesk(t *testing.T) {
+	v := acceptedBirth(t, "online")
+	v.office("submit", input{"personal_number": "001226000001", "draft": v.pdf("draft")})
+	v.do(v.action("confirmed"), nil)
+	v.act("anh", v.seen().Number, "sign", nil)
+	v.office("stamped", nil)
+	v.office("give_result", nil)
+	v.wantSaid("no file of the result. If you do not have the result yet, please contact the desk.")
 }

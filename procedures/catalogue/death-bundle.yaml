@@ -117,7 +117,7 @@ states:
     moves:
       give_early: {title: Trả sớm kết quả đã có | Return a result early, needs: ["death_certificate?", "residence_result?", "benefit_result?", "collected_by?", "postal_code?"], issues: result}
       all_ended:
-        title: Xong cả nhóm | All have ended
+        title: Các thủ tục đều đã kết thúc | All have ended
         after: all children
         issues: result
         choose:
@@ -161,8 +161,8 @@ states:
     moves:
       supplied: {title: Đã bổ sung | Supplied, by: [applicant, one_stop], needs: ["declaration?", "death_notice?"], issues: receipt, to: death}
       lapse: {title: Hết hạn bổ sung | Never supplied, after: expiry, issues: notice, to: lapsed}
-  done: {title: Xong cả nhóm | All granted, outcome: done, national_status: 10}
-  partly: {title: Xong một phần | Granted in part, outcome: done, national_status: 10}
+  done: {title: Đã giải quyết tất cả thủ tục | Everything was granted, outcome: done, national_status: 10}
+  partly: {title: Có thủ tục không được giải quyết | Not everything was granted, outcome: done, national_status: 10}
   declined: {title: Không tiếp nhận | Not received, outcome: refused, national_status: 3}
   refused: {title: Từ chối | Refused, outcome: refused, national_status: 8}
   withdrawn: {title: Đã rút | Withdrawn, outcome: withdrawn, national_status: 7}

@@ -142,7 +142,8 @@ func (c *Case) StandingReason() string {
 	}
 
 	for _, e := range slices.Backward(casefile.WithoutTakenBack(c.Entries)) {
-		if slices.Contains(e.Issued, procedure.Apology) {
+		// An apology from before a reissue does not explain the wait for the new result.
+		if slices.Contains(e.Issued, procedure.Apology) && e.Seq > c.History.LastReissue() {
 			return c.reasons()[e.Seq]
 		}
 	}

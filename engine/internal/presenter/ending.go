@@ -108,3 +108,33 @@ func (c *Case) reasonForApplicant(e *casefile.Entry) string {
 	}
 	return cmp.Or(c.proposedReason(c.Entries[:e.Seq-1]), entered)
 }
+
+// refusalReasonHelp tells the officers who propose, sign and seal a refusal which of their reasons the applicant will
+// read; see [Case.reasonForApplicant]. It returns "" for any other move.
+func (c *Case) refusalReasonHelp(move *procedure.Move) string {
+	leadsTo := func(move *procedure.Move, isWanted func(*procedure.State) bool) bool {
+		return slices.ContainsFunc(move.Branches, func(branch procedure.Branch) bool {
+			return branch.To != "" && isWanted(c.Machine.State(branch.To))
+		})
+	}
+	signsRefusal := func(state *procedure.State) bool {
+		return slices.ContainsFunc(state.Moves, func(next *procedure.Move) bool {
+			hasOwnReason := slices.Contains(next.Needs, procedure.Need{Name: procedure.NeedReason})
+			return !hasOwnReason && leadsTo(next, sealsRefusal)
+		})
+	}
+
+	switch {
+	case leadsTo(move, sealsRefusal), leadsTo(move, signsRefusal):
+		return c.say("The applicant will read this in the refusal, word for word.")
+	case c.File.Started() && issuesRefusal(move) && sealsRefusal(c.Machine.State(c.File.State)):
+		return c.say("Repeat the reason that was signed. The applicant reads that one, whatever is entered here.")
+	default:
+		return ""
+	}
+}
+
+// sealsRefusal reports whether a state is one in which a clerk issues a refusal.
+func sealsRefusal(state *procedure.State) bool {
+	return state.Owner == procedure.RankClerk && slices.ContainsFunc(state.Moves, issuesRefusal)
+}

@@ -26,6 +26,10 @@ func (c *Case) form(option *casefile.Option, needs []procedure.Need) view.Form {
 	form := view.Form{}
 	for i := range fields {
 		field := c.formField(&fields[i])
+		if field.Name == procedure.NeedReason && option.Move != nil {
+			field.Help = c.refusalReasonHelp(option.Move)
+		}
+
 		// EventHandBack is about documents that the case already has, so it cannot name new ones.
 		if field.Name == procedure.NeedLacks && option.Event != casefile.EventHandBack {
 			form = append(form, c.requestFields(field)...)

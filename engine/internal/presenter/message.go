@@ -21,7 +21,12 @@ const (
 //
 // The case needs its history, its Parts and its private values; see also DescendantHasResultFile.
 func (c *Case) Message() string {
-	sentences := []string{c.standingMessage(), c.addressMessage(), c.onBehalfMessage()}
+	sentences := []string{c.standingMessage(), c.reissueMessage()}
+	if c.History.Settled.IsZero() { // until there is a new decision, the loss of the old one matters most
+		slices.Reverse(sentences)
+	}
+
+	sentences = append(sentences, c.addressMessage(), c.remedyMessage(), c.onBehalfMessage())
 	return strings.Join(slices.DeleteFunc(sentences, func(text string) bool { return text == "" }), " ")
 }
 
@@ -78,6 +83,9 @@ func (c *Case) endingMessage() string {
 		return message + " " + c.say("You can download the written refusal.")
 	case c.isDeliveredOnline():
 		return message + " " + c.say("You can download the result.")
+	case c.WantsResultOnline() && c.HasResult():
+		return message + " " + c.say("The office has attached no file of the result.") + " " +
+			c.say("If you do not have the result yet, please contact the desk.")
 	case endsWithResult:
 		return message + " " + c.say("If you do not have the result yet, please contact the desk.")
 	default:
@@ -97,7 +105,7 @@ func (c *Case) refusalMessage() string {
 	switch {
 	case c.isDeliveredOnline():
 		return refused + " " + c.say("You can download the written refusal.")
-	case c.lacksPostalAddress():
+	case c.LacksPostalAddress():
 		return refused
 	case c.Values()[procedure.ResultBy] == resultByPost:
 		return refused + " " + c.say("The written refusal will be sent to you by post.")
@@ -119,7 +127,7 @@ func (c *Case) readyMessage() string {
 		return c.say("The result is ready, and you can download it.")
 	case c.WantsResultOnline(): // the office has attached no file, so the applicant must come after all
 		return come + " " + c.say("No file of it is available.")
-	case c.lacksPostalAddress(): // nothing can be posted yet, and addressMessage asks for the address
+	case c.LacksPostalAddress(): // nothing can be posted yet, and addressMessage asks for the address
 		return c.say("The result is ready.")
 	case c.Values()[procedure.ResultBy] == resultByPost:
 		return c.say("The result is ready, and will be sent to you by post.")
@@ -143,14 +151,33 @@ func (c *Case) mayIssueMoreFiles() bool {
 
 // addressMessage asks for the address to which the result of an open case is to be posted, if it is missing.
 func (c *Case) addressMessage() string {
-	return textIf(!c.File.Ended() && c.lacksPostalAddress(),
-		c.say("To get the result by post, please give the desk your address."))
+	switch {
+	case !c.LacksPostalAddress():
+		return ""
+	case c.isRefused():
+		return c.say("To get the written refusal by post, please give the desk your address.")
+	default:
+		return c.say("To get the result by post, please give the desk your address.")
+	}
 }
 
-// lacksPostalAddress reports whether the applicant has chosen the post, and has left the address empty.
-func (c *Case) lacksPostalAddress() bool {
+// reissueMessage warns against a decision that the office has withdrawn, since the applicant may have downloaded it.
+func (c *Case) reissueMessage() string {
+	isReissue := func(e casefile.Entry) bool { return c.History.Entries[e.Seq-1].Reissues }
+	return textIf(slices.ContainsFunc(casefile.WithoutTakenBack(c.Entries), isReissue),
+		c.say("The office has withdrawn the decision that it first issued, so do not use any copy of that one."))
+}
+
+// remedyMessage tells an applicant who was refused what they can do about it.
+func (c *Case) remedyMessage() string {
+	isRefusedNow := c.isRefused() && !c.History.Settled.IsZero()
+	return textIf(isRefusedNow, c.say("You may apply again, or complain about the refusal; the desk will tell you how."))
+}
+
+// LacksPostalAddress reports whether the applicant of an open case has chosen the post, and has left the address empty.
+func (c *Case) LacksPostalAddress() bool {
 	values := c.Values()
-	return values[procedure.ResultBy] == resultByPost && values[procedure.Address] == ""
+	return !c.File.Ended() && values[procedure.ResultBy] == resultByPost && values[procedure.Address] == ""
 }
 
 // onBehalfMessage tells the applicant of the last move that an officer made in their name, and how to object. It
@@ -184,9 +211,34 @@ func (c *Case) waitMessage() string {
 	case due.IsZero():
 		return message
 	case lacksDocuments:
-		return message + " " + c.say("Please supply what is missing by %s.", c.DueInWords(due))
+		message += " " + c.say("Please supply what is missing by %s.", c.DueInWords(due))
 	default:
-		return message + " " + c.say("Please do so by %s.", c.DueInWords(due))
+		message += " " + c.say("Please do so by %s.", c.DueInWords(due))
+	}
+	return strings.TrimSpace(message + " " + c.expiryMessage(waiting))
+}
+
+// expiryMessage says what happens when the time runs out in waiting, which is the case or one of its Parts. It returns
+// "" if nothing happens by itself, or if a condition decides what does.
+func (c *Case) expiryMessage(waiting *Case) string {
+	moves := waiting.Machine.State(waiting.File.State).Moves
+	i := slices.IndexFunc(moves, func(move *procedure.Move) bool {
+		return move.After != nil && move.After.Kind == procedure.TriggerExpiry
+	})
+	if i < 0 {
+		return ""
+	}
+
+	move, branch := moves[i], moves[i].Branches[0]
+	switch {
+	case move.When != nil, branch.When != nil, branch.To == "":
+		return ""
+	case waiting.Machine.State(branch.To).Outcome == "":
+		return c.say("After that, we will record «%s» and go on without your answer.", move.Title)
+	case waiting.File.ID == c.File.ID:
+		return c.say("Otherwise the case will be closed.")
+	default:
+		return c.say("Otherwise that part of the case will be closed.")
 	}
 }
 

@@ -132,13 +132,18 @@ func (c *Case) filesOf(document Paper) []Paper {
 	// There are no files if the document came on paper, or was erased.
 	files, _, _ := record.DecodeFiles(record.Find(c.Private, document.Document.Commitment))
 
+	title := c.DocumentTitle(document.Document.Name)
+	if document.Document.Name == procedure.Signed && c.isRefused() { // a result and a refusal share that document
+		title = c.say("Signed refusal")
+	}
+
 	papers := make([]Paper, len(files))
 	for i := range papers {
 		papers[i] = document
 		papers[i].Position = i + 1
-		papers[i].Title = c.DocumentTitle(document.Document.Name)
+		papers[i].Title = title
 		if len(files) > 1 {
-			papers[i].Title = c.say("%s (file %d of %d)", papers[i].Title, i+1, len(files))
+			papers[i].Title = c.say("%s (file %d of %d)", title, i+1, len(files))
 		}
 	}
 	return papers
