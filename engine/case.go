@@ -95,8 +95,8 @@ func (c call) caseDetail(ctx context.Context, key store.Key) (doc view.CaseDetai
 		return doc, err
 	}
 	// The account says whose time the case took, and a ruling changes that. The rulings that could be made or revoked
-	// are only offered to a caller who may rule now. Detail has set the account, so the test for nil is a precaution.
-	if doc.Account != nil && slices.ContainsFunc(doc.Next, isPossibleRuling) {
+	// are only offered to a caller who may rule now.
+	if slices.ContainsFunc(doc.Next, isPossibleRuling) {
 		described.OfferRulings(doc.Account, c.Who.Actor())
 	}
 	doc.Documents, err = c.documents(ctx, described)

@@ -27,7 +27,7 @@ import (
 const (
 	maxBodyBytes       = 1 << 20
 	maxApplicantBytes  = 256 << 10
-	maxAnonymousBytes  = 16 << 10 // without a sign-in
+	maxAnonymousBytes  = 16 << 10 // of a form on the sign-in pages
 	maxApplicantValues = 1000     // in JSON, objects and arrays included
 	maxJSONDepth       = 16
 	maxNameBytes       = 256 // of a member in JSON
@@ -37,16 +37,13 @@ const (
 // readBody buffers and checks the body before huma parses it, so that oversized, slow or ambiguous input gets a
 // precise problem. It also records the body's strings, so that redact can keep them out of error messages.
 func (c *call) readBody(isJSON bool) error {
-	// The body is held in memory, so the public gets far lower limits. A value takes more memory than its few bytes,
+	// The body is held in memory, so an applicant gets far lower limits. A value takes more memory than its few bytes,
 	// because it is recorded with its place.
 	limit := int64(maxBodyBytes)
 	maxValues := maxBodyBytes // which no body can reach
-	switch {
-	case c.applicant != nil:
+	if c.applicant != nil {
 		limit = maxApplicantBytes
 		maxValues = maxApplicantValues
-	case c.caller.District == "": // an anonymous caller, in case an operation that needs no sign-in takes a body
-		limit = maxAnonymousBytes
 	}
 
 	control := http.NewResponseController(c.w)

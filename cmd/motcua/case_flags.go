@@ -15,6 +15,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/procedure"
 )
 
 // commandFlags are the flags from which an [engine.Command] is built.
@@ -95,7 +96,7 @@ var (
 	answerEvents  = []string{engine.AcceptAnswer, engine.ReturnAnswer}
 )
 
-// checkEvent refuses --answer with an event that has no use for it, and --officer and --unit with a built-in event that
+// checkEvent refuses --answer with an event that has no use for it, and --officer and --unit with a reserved event that
 // has none. Its error names the flag. Needless fields and documents are left for the engine to refuse.
 func (f *commandFlags) checkEvent() error {
 	if f.Event == "" { // an opening, or the options of all events
@@ -103,18 +104,18 @@ func (f *commandFlags) checkEvent() error {
 	}
 
 	// A move of the procedure may use --officer and --unit to name who gets the next step, so those two flags are
-	// checked only for built-in events.
-	isBuiltin := !casefile.BuiltinTitle(f.Event).IsZero()
-	// Of the built-in events, forward and request.ask take a unit. Only a move names the units of child cases.
-	hasNeedlessUnit := f.has(engine.Unit) && f.Event != engine.Forward && f.Event != engine.AskRequest
+	// checked only for the built-in events whose names no move may have. The engine checks them for the others.
+	isReserved := procedure.IsReservedEvent(f.Event)
+	// Of those events, forward alone takes a unit. Only a move names the units of child cases.
+	hasNeedlessUnit := f.has(engine.Unit) && f.Event != engine.Forward
 
 	var flag string
 	switch {
-	case isBuiltin && f.has(engine.Officer) && !slices.Contains(officerEvents, f.Event):
+	case isReserved && f.has(engine.Officer) && !slices.Contains(officerEvents, f.Event):
 		flag = "--officer"
 	case f.has(engine.Answer) && !slices.Contains(answerEvents, f.Event):
 		flag = "--answer"
-	case isBuiltin && (hasNeedlessUnit || slices.ContainsFunc(f.keys(), isChildUnitKey)):
+	case isReserved && (hasNeedlessUnit || slices.ContainsFunc(f.keys(), isChildUnitKey)):
 		flag = "--unit"
 	default:
 		return nil
@@ -174,15 +175,26 @@ func (f *commandFlags) parseDocument(typed string) error {
 }
 
 func (f *commandFlags) parseOnPaper(name string) error {
+	if f.has(name) && f.Input[name] != engine.OnPaper {
+		return errAlsoSet(name, "--on-paper")
+	}
 	f.Input[name] = engine.OnPaper
 	f.onPaper = append(f.onPaper, name)
 	return nil
+}
+
+// errAlsoSet refuses a flag that would replace the value which --set has given to a key.
+func errAlsoSet(key, flag string) error {
+	return cli.BadInput("«%s» has both --set and %s; use one of them", key, flag)
 }
 
 // complete finishes the command for a case, or for an opening if typedCase is "". It uploads the files of --doc,
 // confines the session to the command's district, and replaces names with ids.
 func (f *commandFlags) complete(ctx context.Context, sess *session, typedCase string) (err error) {
 	if f.answer != 0 {
+		if f.has(engine.Answer) {
+			return errAlsoSet(engine.Answer, "--answer")
+		}
 		f.Input[engine.Answer] = f.answer
 	}
 	if err := f.uploadDocuments(ctx, sess); err != nil {
@@ -248,6 +260,9 @@ func (f *commandFlags) uploadDocuments(ctx context.Context, s *session) error {
 		if f.Input[name] == engine.OnPaper {
 			return cli.BadInput("«%s» has both --doc and --on-paper; use one of them", name)
 		}
+		if f.has(name) {
+			return errAlsoSet(name, "--doc")
+		}
 
 		var ids []string
 		for _, file := range f.files[name] {
@@ -303,9 +318,9 @@ func (f *commandFlags) resolveNames(ctx context.Context, sess *session) (err err
 	f.For = resolve(errs.NounOfficer, f.For)
 	for _, key := range f.keys() {
 		unit, _ := f.Input[key].(string) // the values that are no strings, such as lists of files, are not units
-		// Names are resolved within the session's district, so a child's "district:unit" is passed on as it was typed.
-		isLocalChildUnit := isChildUnitKey(key) && !strings.Contains(unit, ":")
-		if key == engine.Unit || isLocalChildUnit {
+		isUnit := key == engine.Unit || isChildUnitKey(key)
+		// Names are resolved within the session's district, so "district:unit" is passed on as it was typed.
+		if isUnit && !strings.Contains(unit, ":") {
 			f.Input[key] = resolve(errs.NounUnit, unit)
 		}
 	}

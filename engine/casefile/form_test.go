@@ -248,3 +248,32 @@ func drawText(r *rapid.T, f *Field, now time.Time) string {
 	}
 	return strings.Repeat("ă", rapid.IntRange(least, most).Draw(r, f.Name))
 }
+
+func TestAFormPromisesNoBoundForAPersonalDate(t *testing.T) {
+	const file = `language: 1
+procedure: visit
+version: 1
+title: Thăm | Visit
+legal: {basis: [Quy chế]}
+roles: {desk: Một cửa | Desk}
+data:
+  promised: {type: date, title: Ngày hẹn | Promised}
+  born: {type: date, personal: true, title: Ngày sinh | Born}
+open: {title: Mở | Open, by: desk, to: think}
+states:
+  think:
+    owner: desk
+    duty: Xem xét | Think
+    within: 5 working days
+    moves: {finish: {title: Xong | Finish, needs: [promised, born], to: done}}
+  done: {title: Xong | Done, outcome: done}
+`
+	d := &decider{m: machine(t, file), cal: weekdays(t), c: &Case{}, cmd: &Command{}}
+	apology := &procedure.Move{Issues: []procedure.IssuedDocument{procedure.Apology}}
+
+	for name, want := range map[string]string{"promised": "2026-03-02", "born": ""} {
+		if got := d.needField(apology, procedure.Need{Name: name}, at("2026-03-02 09:00")).Min; got != want {
+			t.Errorf("%s has the minimum %q, want %q", name, got, want)
+		}
+	}
+}

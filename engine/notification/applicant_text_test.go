@@ -137,3 +137,27 @@ func TestAnApplicantRepliesToTheDesk(t *testing.T) {
 		t.Errorf("the message is %+v", sent)
 	}
 }
+
+func TestADecidedCaseAsksForItsFeeBeforeItOffersTheResult(t *testing.T) {
+	paysLast := strings.NewReplacer(
+		"not_by: [pass], to: collect}", "not_by: [pass], to: pay}",
+		"\nstates:\n", `
+states:
+  pay:
+    owner: desk
+    duty: Theo dõi | Follow up
+    waits_for: applicant
+    task: payment
+    within: 10 days
+    moves:
+      paid: {title: Đã nộp | Paid, by: [program, desk], to: collect}
+`).Replace(ProcedureTexts["permit"])
+
+	c := cityOfApplicants(t, paysLast)
+	id := c.OpenWithContact(citizen)
+	c.Act(id, "pass", "an")
+	c.Act(id, "sign", "chi")
+	wantWords(t, c.expect(10*time.Minute, "applicant:supplement")[0], "cần nộp phí")
+	c.Act(id, "paid", "an")
+	c.expect(10*time.Minute, "applicant:result")
+}

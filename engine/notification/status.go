@@ -31,21 +31,24 @@ type status struct {
 const voided = "(voided)"
 
 // statusOf returns what an applicant must know of a case. That is the first of these that applies: it is voided, it has
-// ended, its result is ready, the wait that the applicant is shown is for documents or a fee, or it is in progress.
+// ended, the wait that the applicant is shown is for documents or a fee, its result is ready, or it is in progress.
 func statusOf(d *presenter.Case, progress *presenter.Progress) status {
 	switch {
 	case progress.IsVoided: // such a case has ended too, but has no result
 		return status{Topic: view.TopicStatus, Ending: voided}
 	case d.File.Ended():
 		return status{Topic: view.TopicResult, Seq: lastDecision(d), Ending: d.File.State}
-	case progress.IsReady:
+	case progress.IsReady && len(d.Asking()) == 0:
 		return status{Topic: view.TopicResult, Seq: lastDecision(d)}
 	}
 
 	// The wait may be that of a part, which is a descendant of the case. Only a request for documents or a fee has a
-	// topic of its own, so during any other wait the case counts as in progress.
+	// topic of its own, so during any other wait the case counts as ready or as in progress.
 	waiting := d.FirstWaiting()
 	request := awaitedRequest(waiting)
+	if request == 0 && progress.IsReady {
+		return status{Topic: view.TopicResult, Seq: lastDecision(d)}
+	}
 	if request == 0 {
 		return status{Topic: view.TopicStatus, Due: deref(progress.Promised)}
 	}
@@ -199,13 +202,15 @@ func (i *informed) differenceTo(current status, presented *presenter.Case, progr
 
 	// The result is the same if they were told that it was ready, with no ending yet, and no later entry has decided
 	// the case anew. If a part asks for documents, Seq is an entry of that part's journal, and may equal told.Seq by
-	// chance.
-	isSameResult := told.Ending == "" && told.Seq == current.Seq && current.Part == ""
+	// chance. If a ready case asks for a fee, Seq is that request, and the decision has to be looked up.
+	isSameEntry := told.Seq == current.Seq && current.Part == ""
+	isStillReady := progress.IsReady && told.Seq == lastDecision(presented)
+	isSameResult := told.Ending == "" && (isSameEntry || isStillReady)
 	switch {
 	case current.follows(told, presented, progress):
 		return difference{}
 	case told.Topic == view.TopicResult && isSameResult:
-		// What they were told was true, so it is not replaced. The result was just not collected.
+		// What they were told was true, so it is not replaced. The result was just not collected, or not paid for.
 	case told.Topic == view.TopicResult: // the result or the ending of which they were told no longer holds
 		owed.replaces = view.TopicResult
 	case told.Ending != "": // they were told that the case was voided

@@ -63,7 +63,8 @@ func (s *Settings) Check() (faults []i18n.Text) {
 
 	// New would silently ignore the settings of a provider that has no issuer. A missing client id makes New
 	// fail, and is found here already only for the applicants' provider.
-	if s.OpenID != (httpapi.OpenID{}) && s.OpenID.Issuer == "" {
+	hasOpenIDFlag := s.OpenID != (httpapi.OpenID{}) || s.OpenIDTitle != ""
+	if hasOpenIDFlag && s.OpenID.Issuer == "" {
 		fault("--openid-issuer is required with the other --openid flags")
 	}
 	isComplete := s.ApplicantOpenID.Issuer != "" && s.ApplicantOpenID.ClientID != ""

@@ -199,26 +199,33 @@ func allowanceForApplicants(allowance procedure.Allowance) i18n.Text {
 		return allowance.Reason
 	}
 
-	var limits []i18n.Text
-	for _, guarded := range slices.Backward(allowance.Limits) { // the ordinary one is written last
-		if len(limits) > 0 { // only the ordinary limit has its cut-off explained, which takes a clause of its own
+	// A cut-off takes a clause of its own, so one that a limit shares with the ordinary limit is explained only once.
+	ordinary := allowance.Limits[len(allowance.Limits)-1]
+	var limits []i18n.Text // the first is the ordinary one, without its cut-off
+	for _, guarded := range slices.Backward(allowance.Limits) {
+		if guarded.Limit.CutOff == ordinary.Limit.CutOff {
 			guarded.Limit.CutOff = 0
 		}
-		limit := limitForApplicants(guarded.Limit)
-		if !guarded.UntilTitle.IsZero() { // the limit is no duration, but lasts until the date or time in a field
-			limit = i18n.T("until “%s”", guarded.UntilTitle)
-		}
+		limit := guardedLimitForApplicants(guarded)
 		if !slices.Contains(limits, limit) { // without their conditions, several limits may read the same
 			limits = append(limits, limit)
 		}
 	}
 	if len(limits) == 1 {
-		return limits[0]
+		return guardedLimitForApplicants(ordinary)
 	}
 
 	others := limits[1]
 	for _, limit := range limits[2:] {
 		others = i18n.T("%s or %s", others, limit)
 	}
-	return i18n.T("%s; in some cases %s", limits[0], others)
+	return i18n.T("%s; in some cases %s", guardedLimitForApplicants(ordinary), others)
+}
+
+// guardedLimitForApplicants formats one limit of an allowance, without its condition.
+func guardedLimitForApplicants(guarded procedure.GuardedLimit) i18n.Text {
+	if !guarded.UntilTitle.IsZero() { // the limit is no duration, but lasts until the date or time in a field
+		return i18n.T("until “%s”", guarded.UntilTitle)
+	}
+	return limitForApplicants(guarded.Limit)
 }

@@ -113,10 +113,6 @@ func (c *Case) formField(asked *casefile.Field) view.FormField {
 // values, so some titles are completed here.
 func (c *Case) choiceTitle(asked *casefile.Field, choice casefile.Choice) string {
 	title := choice.Title.In(c.Lang)
-	// A value's choices come with their titles. This is only a shortcut, because no value has one of the keys below.
-	if asked.Type != "" {
-		return title
-	}
 
 	switch asked.Key() {
 	case casefile.OfficerName:

@@ -53,8 +53,7 @@ func (m *merger) mergeFile(file, base, draft *node) {
 }
 
 // mergeKeys merges the keys of a map and of the maps within it, apart from its own skipped keys. Where the annex has
-// changed a value, the annex wins. It returns the edits by hand that were lost in this way, each as "key: value",
-// except for the title of an entry that the file writes as a map and the annex as a text.
+// changed a value, the annex wins. It returns the edits by hand that were lost in this way, each as "key: value".
 func mergeKeys(file, base, draft *node, skipped []string) (replaced []string) {
 	for _, key := range unionOf(keysOf(draft), keysOf(base)) {
 		former := base.get(key)
@@ -78,7 +77,11 @@ func mergeKeys(file, base, draft *node, skipped []string) (replaced []string) {
 		}
 
 		// An annex gives a document only its title. The help and the limits that were added by hand stay.
-		if present.get("title") != nil && next != nil && next.kind == textNode {
+		if title := present.get("title"); title != nil && next != nil && next.kind == textNode {
+			isEdited := !isSameValue(title, cmp.Or(former.get("title"), former))
+			if isEdited && !isSameValue(title, next) {
+				replaced = append(replaced, describeEdit(key+".title", title))
+			}
 			putText(present, "title", next.text)
 			continue
 		}

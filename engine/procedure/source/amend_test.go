@@ -252,3 +252,22 @@ func TestTheEditorsPreserveTheKeyAnnex(t *testing.T) {
 		t.Errorf("the table gives\n%s", file)
 	}
 }
+
+func TestAnEditedTitleIsReportedAsLostAlthoughItsDocumentHasHelp(t *testing.T) {
+	withMap := func(entry string) []byte {
+		return []byte(edited(t, imported, "steps:", "documents: {map: "+entry+"}\nneeds: [map]\nsteps:"))
+	}
+
+	for title, want := range map[string]string{"Sơ đồ": "", "Bản đồ": "", "Bản vẽ": "documents.map.title: Bản vẽ"} {
+		got := Amend(withMap("{title: "+title+", help: Vẽ tay}"), withMap("Sơ đồ"), withMap("Bản đồ"), 2)
+
+		var lost []string
+		for _, text := range got.Lost {
+			lost = append(lost, text.In(i18n.EN))
+		}
+		file := string(got.File)
+		if strings.Join(lost, " / ") != want || !strings.Contains(file, "Bản đồ") || !strings.Contains(file, "Vẽ tay") {
+			t.Errorf("with the title %q, lost %q, want %q; the file is\n%s", title, lost, want, file)
+		}
+	}
+}

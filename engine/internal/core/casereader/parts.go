@@ -134,7 +134,7 @@ func (r *Reader) Descendants(ctx context.Context, root *presenter.Case) ([]Desce
 			if err != nil {
 				return nil, err
 			}
-			isCurrent := parent.IsCurrent && parent.File.IsCurrent(child) && !child.IsDropped
+			isCurrent := parent.IsCurrent && parent.File.IsCurrent(child)
 			all = append(all, Descendant{Case: read, IsCurrent: isCurrent})
 		}
 	}
