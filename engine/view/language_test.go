@@ -29,7 +29,8 @@ var userFacing = []string{
 // translated message. A name without a package matches a function or method of any package.
 var technical = map[string]bool{
 	"fmt.Errorf": true, "errors.New": true, "panic": true, "MustCompile": true,
-	"Info": true, "InfoContext": true, "Warn": true, "WarnContext": true, "Error": true, "ErrorContext": true, "log": true,
+	"Info": true, "InfoContext": true, "Warn": true, "WarnContext": true, "Error": true, "ErrorContext": true,
+	"log": true, "logFailure": true,
 	"gauge": true, "counter": true, "family": true, // the help of a metric
 }
 

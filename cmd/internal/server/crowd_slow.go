@@ -66,7 +66,7 @@ type awaitedBody struct {
 
 func (b *awaitedBody) Read(p []byte) (int, error) {
 	n, err := b.ReadCloser.Read(p)
-	if err == io.EOF { //nolint:errorlint // a reader does not wrap it
+	if err == io.EOF {
 		b.room.leave(b.ticket)
 	} else {
 		b.room.grant(b.ticket, time.Duration(n)*timePerBodyByte)

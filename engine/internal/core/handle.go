@@ -15,6 +15,7 @@ func (h Handle[T]) unwrap() T { return h.impl }
 // snapshot.Request for an *engine.Client. Only package engine and the features call it.
 func Unwrap[T any](public interface{ unwrap() T }) T { return public.unwrap() }
 
+//nolint:unused // ForApplicant calls it through a type parameter, which the linter does not follow
 func (h *Handle[T]) rewrap(impl T) { h.impl = impl }
 
 // clientPointer is *engine.Client, which this package cannot name.
