@@ -128,7 +128,7 @@ func (req *request) readParts(task *errand, posted url.Values, given *answers) e
 		if body.N == 0 { // the limit looks like the end of the form
 			return errFormTooLarge
 		}
-		if err == io.EOF { // a wrapped EOF is a form that was cut off
+		if err == io.EOF { //nolint:errorlint // a wrapped EOF is a form that was cut off
 			return nil
 		}
 		if err != nil {
