@@ -1,7 +1,10 @@
 package main
 
 import (
+	"cmp"
 	"context"
+	"errors"
+	"maps"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -12,6 +15,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
@@ -71,38 +75,131 @@ func withFoldersExpanded(args []string) (files []string) {
 	return files
 }
 
-// readFiles reads all districts, and the procedures given with them, so that a missing file changes nothing.
+// readFiles reads all districts, and the procedures given with them, so that a missing file changes nothing. Nothing
+// in the result depends on the order of the arguments.
 func (l *districtLoad) readFiles(args []string) error {
-	// A file may refer to a file in the folder of any argument, so beside reads lookups only when it is called.
-	var folders []string
-	var lookups []source.Lookup
-	beside := func(name string) ([]byte, error) { return firstOf(lookups...)(name) }
+	args = slices.Compact(slices.Sorted(slices.Values(args)))
+	lookups := lookupsBeside(args)
 
+	districts := map[string]districtSource{}
+	var unnamed []engine.File
 	for _, arg := range args {
 		read := procedures.District // a name that is no path stands for a shipped sample
 		if isPath(arg) {
 			read = cli.ReadFile
-			if folder := filepath.Dir(arg); !slices.Contains(folders, folder) {
-				folders = append(folders, folder)
-				lookups = append(lookups, lookupInFolder(folder))
-			}
 		}
 		text, err := read(arg)
 		if err != nil {
 			return err
 		}
 
-		file := engine.File{Name: arg, Text: text, Beside: beside}
-		// Whatever is not clearly a procedure is taken for a district, so that the load reports what is wrong with it.
+		file := engine.File{Name: arg, Text: text, Beside: lookups[arg]}
 		if source.DeclaresProcedure(text) {
 			l.procedures = append(l.procedures, file)
-		} else {
-			l.districts = append(l.districts, file)
-			// The files may refer to each other. Alongside prevents the warning about a district not yet loaded.
-			l.Alongside = append(l.Alongside, source.District(arg, text).District)
+			continue
+		}
+
+		// Whatever is not clearly a procedure is taken for a district, so that the load reports what is wrong with it.
+		parsed := source.District(arg, text).File
+		if parsed.District == "" {
+			unnamed = append(unnamed, file)
+			continue
+		}
+		if other, isTwice := districts[parsed.District]; isTwice {
+			return cli.BadInput("%s and %s both describe the district «%s»; name only one of them",
+				other.file.Name, arg, parsed.District)
+		}
+		districts[parsed.District] = districtSource{file: file, parsed: parsed}
+	}
+
+	// The files may refer to each other. Alongside prevents the warning about a district not yet loaded.
+	l.Alongside = slices.Sorted(maps.Keys(districts))
+	// A file that names no district is bound to fail, and does so before any district has changed.
+	l.districts = append(unnamed, inLoadOrder(districts)...)
+	return nil
+}
+
+// lookupsBeside returns, by argument, how it finds the files to which it refers: in its own folder, and then in the
+// folders of the other arguments.
+func lookupsBeside(args []string) map[string]source.Lookup {
+	var all []source.Lookup
+	byFolder := map[string]source.Lookup{}
+	for _, arg := range args {
+		folder := filepath.Dir(arg)
+		if isPath(arg) && byFolder[folder] == nil {
+			byFolder[folder] = lookupInFolder(folder)
+			all = append(all, byFolder[folder])
 		}
 	}
-	return nil
+
+	anywhere := firstOf(all...)
+	lookups := map[string]source.Lookup{}
+	for _, arg := range args {
+		lookups[arg] = anywhere
+		if isPath(arg) { // a shipped sample has no folder of its own
+			lookups[arg] = firstOf(byFolder[filepath.Dir(arg)], anywhere)
+		}
+	}
+	return lookups
+}
+
+// districtSource is a district file with what it says.
+type districtSource struct {
+	file   engine.File
+	parsed *organisation.File
+}
+
+// inLoadOrder returns the files of districts, which are given by id, in the order in which they are loaded. A district
+// follows those that it continues, because it builds on their registers. Where that allows, it also follows those
+// whose units it binds, so that its bindings are checked. The ids decide the rest.
+func inLoadOrder(districts map[string]districtSource) (files []engine.File) {
+	ids := slices.Sorted(maps.Keys(districts))
+	ids = neededFirst(ids, func(id string) []string { return boundDistricts(districts[id].parsed) })
+	ids = neededFirst(ids, func(id string) []string { return districts[id].parsed.Continues })
+
+	for _, id := range ids {
+		files = append(files, districts[id].file)
+	}
+	return files
+}
+
+// neededFirst reorders ids so that each follows those among them that it needs. Of ids that need each other, the one
+// that is reached first comes last.
+func neededFirst(ids []string, needs func(id string) []string) (ordered []string) {
+	isWaiting := map[string]bool{}
+	for _, id := range ids {
+		isWaiting[id] = true
+	}
+
+	var place func(ids []string)
+	place = func(ids []string) {
+		for _, id := range ids {
+			if isWaiting[id] {
+				isWaiting[id] = false
+				place(needs(id))
+				ordered = append(ordered, id)
+			}
+		}
+	}
+	place(ids)
+	return ordered
+}
+
+// boundDistricts returns the districts that a file names in its bindings. It may have duplicates.
+func boundDistricts(file *organisation.File) (districts []string) {
+	bindings := slices.Clone(file.Roles)
+	for _, listed := range file.Procedures {
+		bindings = append(bindings, listed.Roles...)
+	}
+
+	for _, binding := range bindings {
+		for _, unit := range binding.Units {
+			if district, _, isForeign := strings.Cut(unit, ":"); isForeign {
+				districts = append(districts, district)
+			}
+		}
+	}
+	return districts
 }
 
 // zoneOf returns the local time of the first district file whose calendar can be read, or else of the session. Faults
@@ -136,8 +233,7 @@ func calendarBeside(district engine.File, name string) (*calendar.Calendar, erro
 	return procedures.Calendar(name)
 }
 
-// run publishes the procedures, except in a dry run, and then loads the districts one by one. It stops at the first
-// that fails.
+// run publishes the procedures, except in a dry run, and then loads the districts.
 func (l *districtLoad) run(ctx context.Context, sess *session) (err error) {
 	if l.On, err = parseOptionalDate(l.on, sess.zoneOf(ctx, l.districts)); err != nil {
 		return err
@@ -154,26 +250,9 @@ func (l *districtLoad) run(ctx context.Context, sess *session) (err error) {
 		}
 	}
 
-	doc := admin.LoadResult{Districts: []admin.LoadedDistrict{}}
-	for _, file := range l.districts {
-		options := l.LoadOptions
-		// A shipped sample may name other samples, but is meant to be tried alone. Alongside prevents the warning that
-		// those districts do not exist.
-		if !isPath(file.Name) {
-			options.Alongside = slices.Concat(options.Alongside, procedures.Districts())
-		}
-		result, err := admin.For(sess.Client).LoadDistrict(ctx, file, options)
-		if err != nil {
-			return err
-		}
-
-		loaded := &result.Districts[0]
-		sess.warn(loaded.Warnings)
-		// The text would repeat the warnings that were just printed. JSON keeps them for the program that reads it.
-		if !sess.app.JSON {
-			loaded.Warnings = nil
-		}
-		doc.Districts = append(doc.Districts, result.Districts...)
+	doc, err := l.loadAll(ctx, sess)
+	if err != nil {
+		return err
 	}
 
 	// IsEarly means that a file names a procedure which takes effect only later.
@@ -181,6 +260,78 @@ func (l *districtLoad) run(ctx context.Context, sess *session) (err error) {
 		defer sess.advise("To load a file for a later date, use --on DATE.")
 	}
 	return sess.app.Print(doc)
+}
+
+// loadAll loads the districts one by one, and stops at the first that fails. A file that only has unknown names is
+// tried again after the others, because it may use the roles of a procedure that one of them publishes.
+func (l *districtLoad) loadAll(ctx context.Context, sess *session) (admin.LoadResult, error) {
+	doc := admin.LoadResult{Districts: []admin.LoadedDistrict{}}
+	for waiting := l.districts; len(waiting) > 0; {
+		var (
+			putOff     []engine.File
+			firstFault error
+		)
+		isPutOff := map[string]bool{} // by district
+
+		for _, file := range waiting {
+			parsed := source.District(file.Name, file.Text)
+
+			// A merger must wait too, because a district cannot load a file once it has been continued.
+			mustWait := slices.ContainsFunc(parsed.Continues, func(id string) bool { return isPutOff[id] })
+			if !mustWait {
+				loaded, err := l.loadOne(ctx, sess, file)
+				if err == nil {
+					doc.Districts = append(doc.Districts, loaded)
+					continue
+				}
+				if !hasOnlyUnknownNames(err) {
+					return admin.LoadResult{}, err
+				}
+				firstFault = cmp.Or(firstFault, err)
+			}
+
+			putOff = append(putOff, file)
+			isPutOff[parsed.District] = true
+		}
+
+		if loadedNone := len(putOff) == len(waiting); loadedNone {
+			return admin.LoadResult{}, firstFault
+		}
+		waiting = putOff
+	}
+	return doc, nil
+}
+
+// hasOnlyUnknownNames reports whether err refuses a file for nothing but undeclared names, the fault C03.
+func hasOnlyUnknownNames(err error) bool {
+	var refused *source.Error
+	if !errors.As(err, &refused) {
+		return false
+	}
+	isOtherError := func(f source.Fault) bool { return !f.Warning && f.Code != "C03" }
+	return !slices.ContainsFunc(refused.Faults, isOtherError)
+}
+
+// loadOne loads a district file, and prints its warnings.
+func (l *districtLoad) loadOne(ctx context.Context, sess *session, file engine.File) (admin.LoadedDistrict, error) {
+	options := l.LoadOptions
+	// A shipped sample may name other samples, but is meant to be tried alone. Alongside prevents the warning that
+	// those districts do not exist.
+	if !isPath(file.Name) {
+		options.Alongside = slices.Concat(options.Alongside, procedures.Districts())
+	}
+	result, err := admin.For(sess.Client).LoadDistrict(ctx, file, options)
+	if err != nil {
+		return admin.LoadedDistrict{}, err
+	}
+
+	loaded := result.Districts[0]
+	sess.warn(loaded.Warnings)
+	// The text would repeat the warnings that were just printed. JSON keeps them for the program that reads it.
+	if !sess.app.JSON {
+		loaded.Warnings = nil
+	}
+	return loaded, nil
 }
 
 // advanceTo moves a virtual clock to the time that was typed, if any. That is read in the local time of the first
