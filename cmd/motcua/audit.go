@@ -50,8 +50,8 @@ consistent, but not that its history is the original one.
 To detect history that was rewritten, truncated or backdated, add --seals. The command then also
 compares the database with the seals (signed checkpoints) that motcua audit witness has saved.
 
-The exit status is 1 if anything does not match. It is 4 if a restore lost sealed entries and you have
-not accepted that restore with --accept.`),
+The exit status is 1 if anything does not match, or an attachment is missing. It is 4 if a restore lost
+sealed entries and you have not accepted that restore with --accept.`),
 		Example: `  motcua audit replay
   motcua audit replay --case 0001
   motcua audit replay --db audit.db --seals seals`,
@@ -146,13 +146,13 @@ func (r *auditReplay) report(result view.Audit, hasSeals bool) error {
 		return err
 	}
 	if result.OK {
-		return nil
+		return requireAttachments(result)
 	}
 	if !result.IsLost() {
 		return cli.ErrRejected
 	}
 
-	// The only fault is history that a restore has lost, which the auditor can accept.
+	// The only discrepancy is history that a restore has lost, which the auditor can accept.
 	acceptFlags := ""
 	for _, loss := range result.Losses {
 		acceptFlags += " --accept " + loss.Code
@@ -176,7 +176,18 @@ func replayCase(ctx context.Context, s *session, ref string) error {
 	if !result.OK {
 		return cli.ErrRejected
 	}
-	return nil
+	return requireAttachments(result.Audit)
+}
+
+// requireAttachments fails an audit that could not check the files of some documents. It never fails that of an audit
+// copy, which does not list the files.
+func requireAttachments(result view.Audit) error {
+	if result.MissingAttachments == 0 {
+		return nil
+	}
+
+	message := i18n.T("attachments are missing, so the audit is incomplete; if they are in another folder, name it with --attachments")
+	return &cli.ExitError{Status: cli.StatusRejected, Message: message}
 }
 
 // openSeals returns the seals in the folder of --seals, which must have some, or nil without the flag.

@@ -18,6 +18,11 @@ func (d *desk) auditTampered(change string, args ...any) (status int, verdict ma
 	must(d.t, err)
 	other := &desk{t: d.t, db: filepath.Join(d.t.TempDir(), "tampered.db")}
 	must(d.t, os.WriteFile(other.db, b, 0o600))
+	// Without the attachments, every audit of the copy would fail, whatever was changed.
+	const folder = "motcua-attachments"
+	attachments := os.DirFS(filepath.Join(filepath.Dir(d.db), folder))
+	must(d.t, os.CopyFS(filepath.Join(filepath.Dir(other.db), folder), attachments))
+
 	db, err := sql.Open("sqlite", other.db)
 	must(d.t, err)
 	res, err := db.Exec(change, args...)

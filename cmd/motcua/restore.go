@@ -149,7 +149,15 @@ func (a *app) restore(ctx context.Context, file, district string) error {
 		}
 	}
 	to.adviseOfApproval(ctx)
-	return err
+	if err != nil {
+		return err
+	}
+
+	if result.Missing > 0 {
+		message := i18n.T("the database is restored, but attachments are missing")
+		return &cli.ExitError{Status: cli.StatusRejected, Message: message}
+	}
+	return nil
 }
 
 // openForRestore opens --db, which it creates if necessary. With virtual, a new database gets a virtual clock.

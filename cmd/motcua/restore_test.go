@@ -206,8 +206,10 @@ func TestARepeatedRestoreCopiesTheMissingAttachments(t *testing.T) {
 		{"restore", "back/ward.db", "--district", movingWard, "--db", "home/province.db"},
 	}
 	for _, restore := range restores {
-		wantOutput(t, 0, "run this command again", restore...)
-		wantOutput(t, 0, "missing 3 documents", restore...)
+		wantOutput(t, cli.StatusRejected, "the database is restored, but attachments are missing", restore...)
+		wantOutput(t, cli.StatusRejected, "run this command again", restore...)
+		wantOutput(t, cli.StatusRejected, "missing 3 documents", restore...)
+		wantOutput(t, cli.StatusRejected, "3 documents with no file", "audit", "replay", "--db", restore[len(restore)-1])
 	}
 	must(t, os.Rename("out/motcua-attachments", "back/motcua-attachments"))
 	for _, restore := range restores {

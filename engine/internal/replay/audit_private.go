@@ -245,14 +245,17 @@ func (ca *caseAudit) noteMissing() {
 
 	var lost int64
 	for _, gone := range ca.goneFiles {
+		if ca.erased[gone.commitment] { // its files are meant to be gone
+			continue
+		}
+
 		ca.verdict.MissingAttachments++
 		if ca.verdict.FirstMissingAttachment == nil {
 			ca.verdict.FirstMissingAttachment = ca.discrepancy(gone.seq, i18n.Verbatim(gone.name))
 		}
 
-		// An auditor who was not given the attachments cannot tell that one is lost. The files of a document whose
-		// erasure is recorded are meant to be gone.
-		if ca.HasAttachments() && !ca.erased[gone.commitment] {
+		// An auditor who was not given the attachments cannot tell that one is lost.
+		if ca.HasAttachments() {
 			lost++
 		}
 	}
