@@ -3,7 +3,9 @@ package main
 import (
 	"database/sql"
 	"encoding/json"
+	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"testing"
@@ -21,7 +23,10 @@ func (d *desk) auditTampered(change string, args ...any) (status int, verdict ma
 	// Without the attachments, every audit of the copy would fail, whatever was changed.
 	const folder = "motcua-attachments"
 	attachments := os.DirFS(filepath.Join(filepath.Dir(d.db), folder))
-	must(d.t, os.CopyFS(filepath.Join(filepath.Dir(other.db), folder), attachments))
+	err = os.CopyFS(filepath.Join(filepath.Dir(other.db), folder), attachments)
+	if !errors.Is(err, fs.ErrNotExist) { // a desk that has stored no file has no such folder
+		must(d.t, err)
+	}
 
 	db, err := sql.Open("sqlite", other.db)
 	must(d.t, err)
