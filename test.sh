@@ -17,7 +17,7 @@
 #   ./test.sh rows     the row times of every sample table from every office hour of a year, instead of one in 97
 #   ./test.sh alerts   the rules for Prometheus under promtool, also on a PostgreSQL that cannot write
 #   ./test.sh otel     the example for OpenTelemetry, which is a module of its own
-#   ./test.sh release  a release for this machine, with its archive, package and image
+#   ./test.sh release  a release for this machine, with its archive, package and image; as root, also the package's installation
 #   ./test.sh install  go install of the checkout as a release, from a module proxy in a folder
 #   ./test.sh fuzz     100 new random cases of each property instead of 40 fixed ones (RAPID_CHECKS), and every fuzz target for 30 s (FUZZTIME=5m for longer)
 #   ./test.sh bench    every benchmark, with its ceiling beside it
@@ -187,7 +187,7 @@ lint() {
   vet
   if has shellcheck; then
     say "shellcheck"
-    shellcheck test.sh .ci/run cmd/motcua/release/{build.sh,postinst,prerm} cmd/motcua/testdata/failover.sh
+    shellcheck test.sh .ci/run cmd/motcua/release/{build.sh,postinst,prerm} cmd/motcua/testdata/{failover,install}.sh
   fi
   say "golangci-lint"
   [ -x "$prefix/bin/golangci-lint" ] || install_golangci_lint "$prefix"
@@ -402,6 +402,11 @@ release() {
   for program in motcua deb/usr/bin/motcua image/rootfs/usr/bin/motcua; do
     "$out/$program" version | grep '^motcua v0.0.0-test '
   done
+  if has systemctl && unshare --mount true 2>/dev/null; then
+    cmd/motcua/testdata/install.sh "$out"/*.deb
+  else
+    skip "the installation of the package: it needs systemctl, and root's right to mount"
+  fi
 }
 
 otel() {

@@ -22,9 +22,7 @@
 // disk. Many callers on PostgreSQL are limited by the processor, most of which the server uses. Due takes 10 to 100 ns
 // and Decide 1 to 3 µs. An XES log is read at 210,000 events per second.
 //
-// On SQLite an audit decides 13,000 entries per second again, which is 0.07 of the rate of only reading and hashing
-// them, and keeps 0.9 MB in use whether the log has 20,000 entries or 80,000. The hourly seal of ten million entries
-// takes 0.14 s with its proof.
+// These figures are older than release 0.4.0. The others are in cmd/motcua/docs/reference/performance.md.
 package main
 
 import (

@@ -2,7 +2,9 @@ package main
 
 import (
 	"errors"
+	"os"
 	"os/exec"
+	"regexp"
 	"strconv"
 	"strings"
 	"testing"
@@ -45,4 +47,22 @@ func runIn(t *testing.T, args ...string) (status int, out, errs string) {
 	var o, e strings.Builder
 	status = program.Run(args, strings.NewReader(""), &o, &e, func(string) string { return "" })
 	return status, o.String(), e.String()
+}
+
+// These benchmarks take minutes, so only their flags are checked.
+func TestTheGuideToPerformanceNamesFlagsThatExist(t *testing.T) {
+	guide, err := os.ReadFile("../motcua/docs/reference/performance.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	commands := regexp.MustCompile("`motcua-lab ([^`]*)`").FindAllStringSubmatch(string(guide), -1)
+	if len(commands) == 0 {
+		t.Fatal("the guide names no command")
+	}
+	for _, command := range commands {
+		if status, _, errs := runIn(t, append(strings.Fields(command[1]), "--help")...); status != 0 {
+			t.Errorf("%s: exit %d: %s", command[0], status, errs)
+		}
+	}
 }

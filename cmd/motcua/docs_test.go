@@ -1,18 +1,22 @@
 package main
 
 import (
+	"bufio"
 	"fmt"
 	"html"
+	"io"
 	"io/fs"
 	"log/slog"
 	"net/http"
 	"net/http/httptest"
 	"net/url"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
+	"syscall"
 	"testing"
 
 	"github.com/motcua/motcua/adapters/memory"
@@ -41,10 +45,14 @@ func anchors(page string) (all []string) {
 	return all
 }
 
+// prose returns a page without its code, in which brackets make no link.
+func prose(page string) string {
+	return codeSpan.ReplaceAllString(fencedBlock.ReplaceAllString(page, ""), "")
+}
+
 // brokenLinks returns the links of a page that lead to no file, or to no heading. The page is read as if it were in file.
 func brokenLinks(t *testing.T, file, page string) (broken []string) {
-	prose := codeSpan.ReplaceAllString(fencedBlock.ReplaceAllString(page, ""), "")
-	for _, link := range markdownLink.FindAllStringSubmatch(prose, -1) {
+	for _, link := range markdownLink.FindAllStringSubmatch(prose(page), -1) {
 		target, anchor := file, link[2]
 		if link[1] != "" {
 			target = filepath.Join(filepath.Dir(file), link[1])
@@ -65,6 +73,22 @@ func TestGuidesLinkToWhatExists(t *testing.T) {
 	const planted = "[a](nothing.md) [b](#nothing) [c](concepts.md#nothing) [d](concepts.md#findings)"
 	if broken := brokenLinks(t, "docs/README.md", planted); len(broken) != 3 {
 		t.Errorf("got the broken links %v, want all but the last of %s", broken, planted)
+	}
+}
+
+func TestTheIndexLinksToEveryGuide(t *testing.T) {
+	const folder = repository + "/cmd/motcua/docs"
+	index := filepath.Join(folder, "README.md")
+	found := []string{index, filepath.Join(repository, "README.md")} // a reader starts at one of these
+	for _, link := range markdownLink.FindAllStringSubmatch(prose(readGuide(t, index)), -1) {
+		found = append(found, filepath.Join(folder, link[1]))
+	}
+
+	for _, file := range guides(t) {
+		describesFixtures := strings.Contains(file, "/testdata/")
+		if !describesFixtures && !slices.Contains(found, file) {
+			t.Errorf("docs/README.md does not link to %s", file)
+		}
 	}
 }
 
@@ -135,5 +159,41 @@ func TestTheReadmeQuotesTheTutorial(t *testing.T) {
 	}
 	if words := len(strings.Fields(readme)); words >= 800 {
 		t.Errorf("the README has %d words; keep it under 800", words)
+	}
+}
+
+// The README's first command is run as it is written, but on a free port. Its second command runs this test.
+func TestTheReadmeStartsTheDemo(t *testing.T) {
+	demo, tests, _ := strings.Cut(tryItSection.commands(t, 1)[0], "\n")
+	if command, _, _ := strings.Cut(tests, "#"); strings.TrimSpace(command) != "./test.sh" {
+		t.Errorf("no test runs this command of the README: %s", tests)
+	}
+	if testing.Short() {
+		t.Skip("SKIPPED: -short does not build the program and its sample city")
+	}
+	t.Parallel()
+
+	shell := exec.CommandContext(t.Context(), "bash", "-c", demo)
+	shell.Dir = repository
+	shell.Env = append(os.Environ(), "MOTCUA_LISTEN=127.0.0.1:0")
+	shell.Stderr = t.Output()
+	// go run passes no signal on to the program, so the whole group is killed.
+	shell.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
+	shell.Cancel = func() error { return syscall.Kill(-shell.Process.Pid, syscall.SIGKILL) }
+	out, err := shell.StdoutPipe()
+	must(t, err)
+	must(t, shell.Start())
+	t.Cleanup(func() { _ = shell.Wait() }) // it is killed
+
+	announcement, err := bufio.NewReader(out).ReadString('\n')
+	must(t, err)
+	response, err := http.Get(regexp.MustCompile(`http://\S+`).FindString(announcement))
+	must(t, err)
+	defer response.Body.Close()
+
+	page, err := io.ReadAll(response.Body)
+	must(t, err)
+	if !strings.Contains(string(page), "Trần Thị Mai") {
+		t.Errorf("the first screen does not show the README's case:\n%s", page)
 	}
 }

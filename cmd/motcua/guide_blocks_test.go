@@ -13,6 +13,7 @@ type section struct{ file, heading string }
 
 // These sections have commands that need more than an empty folder, so each has a test of its own.
 var (
+	tryItSection   = section{"../../README.md", "Try it"}
 	installSection = section{"docs/tutorial.md", "Tutorial"}
 	goGetSection   = section{"docs/go.md", "Embed motcua in Go"}
 	appRoleSection = section{"docs/go.md", "10. Switch to PostgreSQL"}
@@ -22,18 +23,13 @@ var (
 
 // testedElsewhere lists the sections whose commands [TestGuides] does not run, because another test covers them.
 var testedElsewhere = []section{
-	installSection, goGetSection, appRoleSection, dumpSection, citusSection,
+	tryItSection, installSection, goGetSection, appRoleSection, dumpSection, citusSection,
 	{"docs/http.md", "Use it from TypeScript"}, // TestGuideForTypeScript
 	{"docs/http.md", "A page on your site"},    // TestGuideForTypeScript
+	{"docs/operations.md", "Install"},          // testdata/install.sh
 	{"docs/province.md", ""},                   // testdata/failover.sh, which fails if it misses a block
 	{"docs/reference/commands.md", ""},         // TestExamplesAreWellFormed parses these examples of the help
 	{"../../README.md", "A procedure"},         // TestTheReadmeQuotesTheTutorial
-}
-
-// untestable has the only blocks of commands that no test can run.
-var untestable = map[section]string{
-	{"../../README.md", "Try it"}:     "it runs the tests themselves",
-	{"docs/operations.md", "Install"}: "it installs a package on the machine",
 }
 
 // dataKinds are the kinds of block that hold no commands.
@@ -86,13 +82,10 @@ func TestEveryBlockOfCommandsIsRun(t *testing.T) {
 		}
 		for _, b := range blocksLeftOut(readGuide(t, file)) {
 			s := section{file, b.heading}
-			if !slices.Contains(testedElsewhere, s) && untestable[s] == "" {
+			if !slices.Contains(testedElsewhere, s) {
 				t.Errorf("%s: no test runs this block under %q; mark it sh instead of %q:\n%s", file, b.heading, b.kind, b.text)
 			}
 		}
-	}
-	for s := range untestable {
-		s.commands(t, 1)
 	}
 
 	const planted = "# A\n```sh\n# B\n```\n```bash\na\n```\n```text\nb\n```\n## C\n```\nc\n```\n  ```sh\n  d\n  ```\n"

@@ -19,10 +19,10 @@ import (
 // repository is the top folder, as seen from this package.
 const repository = "../.."
 
-// guides returns every Markdown file of the repository.
+// guides returns every Markdown file of the repository. It skips the folders that hold tools and built releases.
 func guides(t *testing.T) (files []string) {
 	must(t, filepath.WalkDir(repository, func(name string, d fs.DirEntry, err error) error {
-		if err == nil && d.Name() == ".git" && d.IsDir() {
+		if err == nil && d.IsDir() && slices.Contains([]string{".git", ".cache", "dist"}, d.Name()) {
 			return fs.SkipDir
 		}
 		if err == nil && filepath.Ext(name) == ".md" {
