@@ -140,3 +140,38 @@ func TestOnlyAuditorsGetAStoredAuditOfConfidentialCases(t *testing.T) {
 	wantJob(t, c.Client, audit.AuditDone, 1, 1)
 	wantJob(t, head, audit.AuditDone, 0, 0)
 }
+
+// misnumbered is a store in which the row of one case has a wrong number when it is read by its key.
+type misnumbered struct {
+	store.Store
+	id string
+}
+
+func (m misnumbered) Rows(ctx context.Context, keys []store.Key) ([]store.Row, error) {
+	rows, err := m.Store.Rows(ctx, keys)
+	for i := range rows {
+		if rows[i].Case.String() == m.id {
+			rows[i].Number.Count++
+		}
+	}
+	return rows, err
+}
+
+func TestOnlyAuditorsLearnOfADiscrepancyInTheChildOfAConfidentialCase(t *testing.T) {
+	city := CityRunning(t, ProcedureTexts["permit"]+"confidential: true\n")
+	_, child := city.Consult(Monday.Add(time.Hour))
+	c := auditingNode(t, misnumbered{city.Store, child})
+
+	for officer, want := range map[string]string{"em": child, "an": ""} {
+		auditor := audit.For(c.AsOfficer("ward", officer))
+		Must(t, ErrOf(auditor.Request(t.Context())))
+		Must(t, c.RunOnce(t.Context()))
+		job, err := auditor.Latest(t.Context())
+		Must(t, err)
+
+		found := job.Audit.FirstDiscrepancy
+		if found == nil || found.Case != want || strings.Contains(found.English, "260302") != (want != "") {
+			t.Errorf("%s is told of %+v", officer, found)
+		}
+	}
+}

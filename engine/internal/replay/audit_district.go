@@ -240,7 +240,7 @@ func (a *audit) auditPage(rows []store.Row) (finish func() error) {
 	for i := range stored {
 		ca := a.newCaseAudit(&stored[i], &buf)
 		audited = append(audited, ca)
-		failure = ca.run()
+		failure = ca.conceal(ca.run())
 		if failure != nil {
 			break
 		}
