@@ -72,13 +72,11 @@ func (c *Case) Slip(kind view.SlipKind, seq int64) (slip view.Slip, ok bool) {
 		// and the first due date of the clocks that count from it, if they have one. A receipt of a later step, as for
 		// a supplement, must not promise that date again, because the clock may have paused or restarted since.
 		//
-		// Any other receipt after the opening shows when the applicant came, or else the time of its own entry. In a
-		// case that replaces a voided one, the receipt of that one stands in for the entry's time, so that the
-		// applicant keeps the original date. This does not distinguish the first receipt from a later one.
+		// Any other receipt after the opening shows when the applicant came.
 		if isReception := entry.Before.Visits <= 1; isReception && c.countsFromStatedReceipt() {
 			due = cmp.Or(c.backdatedDue(at), due)
 		} else if entry.Kind != casefile.Opened {
-			slip.Received = c.slipTime(hist.Calendar, cmp.Or(entry.StatedSupply(), c.File.Predecessor.Receipt, entry.At))
+			slip.Received = c.slipTime(hist.Calendar, c.receivedAt(at))
 		}
 		slip.Documents = c.titlesOfDocumentsIn(hist.Entries[:at+1])
 	case view.SlipSupplement:
@@ -212,6 +210,18 @@ func (c *Case) countsFromStatedReceipt() bool {
 	file := c.File
 	startsAtArrival := func(t casefile.Timer) bool { return t.FirstStarted.Equal(file.Arrived) }
 	return file.Arrived.Before(file.Opened) && slices.ContainsFunc(file.Clocks, startsAtArrival)
+}
+
+// receivedAt returns when the applicant came for a receipt that was issued after the opening, by the entry with the
+// index at in History. Unless that entry states a time, the first receipt of a case that replaces a voided one shows
+// the receipt of that case, so that the applicant keeps the original date.
+func (c *Case) receivedAt(at int) time.Time {
+	entry := &c.History.Entries[at]
+	issuesReceipt := func(e history.Entry) bool { return slices.Contains(e.Issued, procedure.Receipt) }
+	if slices.ContainsFunc(c.History.Entries[:at], issuesReceipt) {
+		return cmp.Or(entry.StatedSupply(), entry.At)
+	}
+	return cmp.Or(entry.StatedSupply(), c.File.Predecessor.Receipt, entry.At)
 }
 
 // backdatedDue returns the due that a receipt promises when it counts from the confirmed, earlier time. at is the
