@@ -14,6 +14,7 @@ import (
 	"slices"
 	"strconv"
 	"sync"
+	"sync/atomic"
 
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/procedure"
@@ -24,7 +25,12 @@ import (
 // Machines caches compiled procedures, and publishes new ones. It is safe for concurrent use.
 type Machines struct {
 	store store.Definitions
+	cache atomic.Pointer[cache]
+}
 
+// cache holds what was read from the store since the last [Machines.ClearCache]. A call takes it before it reads the
+// store, so that what it finds in a history that is lost meanwhile goes into a cache that is no longer used.
+type cache struct {
 	mu          sync.RWMutex
 	defs        []store.Definition      // those read so far, in the order of publication
 	byRulesHash map[string]Published    // with the latest texts
@@ -43,34 +49,28 @@ type Version struct {
 
 // New returns an empty cache of the procedures in a store.
 func New(s store.Definitions) *Machines {
-	return &Machines{
-		store:       s,
-		byRulesHash: map[string]Published{},
-		byTextsHash: map[[2]string]Published{},
-		rulesHashes: map[Version]string{},
-		byFileHash:  map[[32]byte]Published{},
-	}
+	m := &Machines{store: s}
+	m.ClearCache()
+	return m
 }
 
 // ClearCache drops what was read from the store. A rules hash may come back with other texts.
 func (m *Machines) ClearCache() {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	m.defs = nil
-	m.listed = nil
-	m.listedDefs = 0
-	clear(m.byRulesHash)
-	clear(m.byTextsHash)
-	clear(m.rulesHashes)
-	clear(m.byFileHash)
+	m.cache.Store(&cache{
+		byRulesHash: map[string]Published{},
+		byTextsHash: map[[2]string]Published{},
+		rulesHashes: map[Version]string{},
+		byFileHash:  map[[32]byte]Published{},
+	})
 }
 
 // definitions returns all stored definitions in the order of publication. It reads only the new ones. With an error it
 // returns those that it had read before.
 func (m *Machines) definitions(ctx context.Context) ([]store.Definition, error) {
-	m.mu.RLock()
-	known := m.defs
-	m.mu.RUnlock()
+	cache := m.cache.Load()
+	cache.mu.RLock()
+	known := cache.defs
+	cache.mu.RUnlock()
 
 	more, err := m.store.ListDefinitions(ctx, len(known))
 	if err != nil {
@@ -81,10 +81,10 @@ func (m *Machines) definitions(ctx context.Context) ([]store.Definition, error) 
 	}
 	all := append(slices.Clip(known), more...) // a copy, because other callers share known
 
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	if len(m.defs) < len(all) { // a concurrent call may have read more
-		m.defs = all
+	cache.mu.Lock()
+	defer cache.mu.Unlock()
+	if len(cache.defs) < len(all) { // a concurrent call may have read more
+		cache.defs = all
 	}
 	return all, nil
 }
@@ -92,11 +92,14 @@ func (m *Machines) definitions(ctx context.Context) ([]store.Definition, error) 
 // CopyFrom adopts the compiled procedures of another cache. That is safe because a rules hash means the same in every
 // store; this store's definitions still decide which versions are listed or found by name.
 func (m *Machines) CopyFrom(other *Machines) {
-	other.mu.RLock()
-	defer other.mu.RUnlock()
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	maps.Copy(m.byRulesHash, other.byRulesHash)
+	from := other.cache.Load()
+	from.mu.RLock()
+	defer from.mu.RUnlock()
+
+	to := m.cache.Load()
+	to.mu.Lock()
+	defer to.mu.Unlock()
+	maps.Copy(to.byRulesHash, from.byRulesHash)
 }
 
 // Source returns the file of a rules hash, with its latest texts.
@@ -153,10 +156,11 @@ func (m *Machines) WithTexts(ctx context.Context, rulesHash, textsHash string) (
 
 // cacheByTexts returns the procedure that is cached under two hashes, or else caches the one that find returns.
 func (m *Machines) cacheByTexts(rulesHash, textsHash string, find func() (Published, error)) (Published, error) {
+	cache := m.cache.Load()
 	key := [2]string{rulesHash, textsHash}
-	m.mu.RLock()
-	found, isCached := m.byTextsHash[key]
-	m.mu.RUnlock()
+	cache.mu.RLock()
+	found, isCached := cache.byTextsHash[key]
+	cache.mu.RUnlock()
 	if isCached {
 		return found, nil
 	}
@@ -166,9 +170,9 @@ func (m *Machines) cacheByTexts(rulesHash, textsHash string, find func() (Publis
 		return Published{}, err
 	}
 
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	m.byTextsHash[key] = found
+	cache.mu.Lock()
+	defer cache.mu.Unlock()
+	cache.byTextsHash[key] = found
 	return found, nil
 }
 
@@ -234,7 +238,8 @@ func (m *Machines) Former(ctx context.Context, c *casefile.Case) (former []*proc
 
 // get returns the procedure of a rules hash from the cache, or else compiles it with its latest texts.
 func (m *Machines) get(ctx context.Context, rulesHash string) (Published, error) {
-	if found := m.cached(rulesHash); found.Machine != nil {
+	cache := m.cache.Load()
+	if found := cache.find(rulesHash); found.Machine != nil {
 		return found, nil
 	}
 
@@ -244,7 +249,7 @@ func (m *Machines) get(ctx context.Context, rulesHash string) (Published, error)
 	}
 	for i, def := range slices.Backward(all) { // the last one has the latest texts
 		if def.RulesHash == rulesHash {
-			return m.compileAndCache(all, i)
+			return cache.compile(all, i)
 		}
 	}
 	return Published{}, fmt.Errorf("procedure of rules hash %q: %w", rulesHash, store.ErrNotFound)
@@ -283,9 +288,10 @@ func (m *Machines) Find(ctx context.Context, name string, number int) (Published
 // rulesHashOf returns the rules hash of a stored version, or store.ErrNotFound. It caches the result, because the store
 // refuses other rules for a version that it has.
 func (m *Machines) rulesHashOf(ctx context.Context, version Version) (string, error) {
-	m.mu.RLock()
-	cached := m.rulesHashes[version]
-	m.mu.RUnlock()
+	cache := m.cache.Load()
+	cache.mu.RLock()
+	cached := cache.rulesHashes[version]
+	cache.mu.RUnlock()
 	if cached != "" {
 		return cached, nil
 	}
@@ -296,9 +302,9 @@ func (m *Machines) rulesHashOf(ctx context.Context, version Version) (string, er
 	}
 	for _, def := range all {
 		if def.Procedure == version.Name && def.Version == strconv.Itoa(version.Number) {
-			m.mu.Lock()
-			m.rulesHashes[version] = def.RulesHash
-			m.mu.Unlock()
+			cache.mu.Lock()
+			cache.rulesHashes[version] = def.RulesHash
+			cache.mu.Unlock()
 			return def.RulesHash, nil
 		}
 	}
@@ -345,12 +351,13 @@ type Listed struct {
 // List returns every stored version with its latest texts, sorted by procedure and version. It compiles nothing. With
 // an error it returns the list that it made last. The result is shared and must not be changed.
 func (m *Machines) List(ctx context.Context) ([]Listed, error) {
+	cache := m.cache.Load()
 	defs, err := m.definitions(ctx)
 
-	m.mu.RLock()
-	list := m.listed
-	listedDefs := m.listedDefs
-	m.mu.RUnlock()
+	cache.mu.RLock()
+	list := cache.listed
+	listedDefs := cache.listedDefs
+	cache.mu.RUnlock()
 	if err != nil {
 		return list, err
 	}
@@ -374,14 +381,14 @@ func (m *Machines) List(ctx context.Context) ([]Listed, error) {
 		return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.Version, b.Version))
 	})
 
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	m.listed = list
-	m.listedDefs = len(defs)
+	cache.mu.Lock()
+	defer cache.mu.Unlock()
+	cache.listed = list
+	cache.listedDefs = len(defs)
 
 	// Drop the compiled procedures for which another process has published later texts. One that is not in the list
 	// has no texts to compare with: it came from CopyFrom, or was published after defs was read.
-	maps.DeleteFunc(m.byRulesHash, func(rulesHash string, cached Published) bool {
+	maps.DeleteFunc(cache.byRulesHash, func(rulesHash string, cached Published) bool {
 		stored, isStored := latest[rulesHash]
 		return isStored && stored.TextsHash != cached.TextsHash
 	})
@@ -445,10 +452,10 @@ type Published struct {
 	Warnings source.Faults
 }
 
-func (m *Machines) cached(rulesHash string) Published {
-	m.mu.RLock()
-	defer m.mu.RUnlock()
-	return m.byRulesHash[rulesHash]
+func (c *cache) find(rulesHash string) Published {
+	c.mu.RLock()
+	defer c.mu.RUnlock()
+	return c.byRulesHash[rulesHash]
 }
 
 // compileStored compiles the stored definition all[i], and checks its rules hash.
@@ -469,15 +476,15 @@ func compileStored(all []store.Definition, i int) (Published, error) {
 	return found, nil
 }
 
-// compileAndCache is compileStored for the latest texts of a rules hash.
-func (m *Machines) compileAndCache(all []store.Definition, i int) (Published, error) {
+// compile is compileStored for the latest texts of a rules hash, and caches the result.
+func (c *cache) compile(all []store.Definition, i int) (Published, error) {
 	found, err := compileStored(all, i)
 	if err != nil {
 		return Published{}, err
 	}
 
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	m.byRulesHash[found.RulesHash] = found
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.byRulesHash[found.RulesHash] = found
 	return found, nil
 }

@@ -49,6 +49,7 @@ func (m *Machines) Prepare(
 		return known, putNothing, nil
 	}
 
+	cache := m.cache.Load()
 	stored, err := m.definitions(ctx)
 	if err != nil {
 		return nil, nil, err
@@ -79,7 +80,7 @@ func (m *Machines) Prepare(
 	if err := pub.faults.Err(); err != nil {
 		return nil, nil, err
 	}
-	put = func(ctx context.Context) error { return m.put(ctx, pub) }
+	put = func(ctx context.Context) error { return m.put(ctx, pub, cache) }
 	return compiled, put, nil
 }
 
@@ -106,11 +107,12 @@ func (m *Machines) Declares(f source.File) (name string, version int) {
 // alreadyPublished returns the procedures of files if this process has published all of
 // them, else nil.
 func (m *Machines) alreadyPublished(files []source.File) []Published {
-	m.mu.RLock()
-	defer m.mu.RUnlock()
+	cache := m.cache.Load()
+	cache.mu.RLock()
+	defer cache.mu.RUnlock()
 	found := make([]Published, len(files))
 	for i, f := range files {
-		published, ok := m.byFileHash[sha256.Sum256(f.Text)]
+		published, ok := cache.byFileHash[sha256.Sum256(f.Text)]
 		if !ok {
 			return nil
 		}
@@ -119,8 +121,9 @@ func (m *Machines) alreadyPublished(files []source.File) []Published {
 	return found
 }
 
-// put stores a publication. It fails if someone has meanwhile given one of its versions other rules.
-func (m *Machines) put(ctx context.Context, pub *publication) error {
+// put stores a publication, and adds it to the cache under which it was prepared. It fails if someone has meanwhile
+// given one of its versions other rules.
+func (m *Machines) put(ctx context.Context, pub *publication, cache *cache) error {
 	err := m.store.PutDefinitions(ctx, pub.pending)
 	if errors.Is(err, store.ErrConflict) {
 		// The store does not say which version was taken, so find out.
@@ -131,11 +134,11 @@ func (m *Machines) put(ctx context.Context, pub *publication) error {
 		return err
 	}
 
-	m.mu.Lock()
-	defer m.mu.Unlock()
+	cache.mu.Lock()
+	defer cache.mu.Unlock()
 	for fileHash, published := range pub.done {
-		m.byFileHash[fileHash] = published
-		m.byRulesHash[published.RulesHash] = published
+		cache.byFileHash[fileHash] = published
+		cache.byRulesHash[published.RulesHash] = published
 	}
 	return nil
 }
