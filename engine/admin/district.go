@@ -113,8 +113,11 @@ func (c Client) DistrictFile(ctx context.Context) (DistrictFile, error) {
 	}
 
 	doc := DistrictFile{District: district, Base: file.Base, File: string(source.FormatDistrict(file))}
-	// CurrentFile has just read the register into the cache.
-	for key := range call.Node.Registers.Cached(district).Timeline.Adoptions() {
+	state, err := call.Node.Registers.Get(ctx, district)
+	if err != nil {
+		return DistrictFile{}, errmap.Wrap(err)
+	}
+	for key := range state.Timeline.Adoptions() {
 		// The adoption of a calendar is recorded under this key, beside those of the procedures.
 		if key != organisation.BaseCalendar {
 			doc.Adopted = append(doc.Adopted, key)

@@ -415,7 +415,11 @@ func (o *organisations) openCasesText(log string, machine *procedure.Machine) (i
 		if vacantRole(org, machine) != "" {
 			return i18n.Text{}, nil
 		}
-		everRun := o.service.Node.Registers.Cached(log).Timeline.Versions(machine.Name)
+		state, err := o.service.Node.Registers.Get(o.ctx, log)
+		if err != nil {
+			return i18n.Text{}, errmap.Wrap(err)
+		}
+		everRun := state.Timeline.Versions(machine.Name)
 		if !slices.Contains(everRun, machine.Version) { // the version is published, but this district has not run it
 			return i18n.Text{}, nil
 		}

@@ -153,7 +153,11 @@ func (svc *Service) record(ctx context.Context, file *checkedFile) (loaded Loade
 	if err != nil {
 		return Loaded{}, err
 	}
-	loaded.Calendar = svc.Node.Registers.Cached(file.District).LatestCalendar().Version()
+	state, err := svc.Node.Registers.Get(ctx, file.District)
+	if err != nil {
+		return Loaded{}, errmap.Wrap(err)
+	}
+	loaded.Calendar = state.LatestCalendar().Version()
 
 	// Each register has a transaction of its own. If this is interrupted, the next load writes the rest. The position
 	// in the options belongs to the register of the file's district, so these registers are not checked against it.

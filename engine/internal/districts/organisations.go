@@ -26,6 +26,15 @@ type organisations struct {
 
 // find returns the current organisation of a district, or nil if the district is unknown or cannot be read.
 func (o *organisations) find(district string) *organisation.View {
+	state := o.register(district)
+	if state == nil {
+		return nil
+	}
+	return state.Timeline.Latest()
+}
+
+// register returns the current register of a district, or nil if the district is unknown or cannot be read.
+func (o *organisations) register(district string) *register.State {
 	state, err := o.service.Node.Registers.Refresh(o.ctx, district)
 	if errors.Is(err, directory.ErrNoDistrict) {
 		return nil
@@ -34,7 +43,7 @@ func (o *organisations) find(district string) *organisation.View {
 		o.err = err
 		return nil
 	}
-	return state.Timeline.Latest()
+	return state
 }
 
 // serves reports whether an officer has a role in a district or heads one of its units.

@@ -120,6 +120,7 @@ func (svc *Service) ReplacePlans(ctx context.Context, old, plans []Plan, by stri
 
 // recheck makes the engine read the plans at the next opportunity.
 func (s *planSchedule) recheck() {
+	s.isOutdated.Store(true) // first, so that a check which overwrites the other two sees it
 	s.known.Store(nil)
 	s.next.Store(math.MinInt64)
 }

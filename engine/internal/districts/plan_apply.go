@@ -27,6 +27,8 @@ type planSchedule struct {
 	mu   sync.Mutex
 	// known are the plans as last read, or nil. While the node runs on a real clock, its job keeps them current.
 	known atomic.Pointer[[]Plan]
+	// isOutdated reports that this engine has stored a plan since the last check began.
+	isOutdated atomic.Bool
 }
 
 // ApplyPlans applies the plans whose date has come by now, and reports whether any was applied. It first advances a
@@ -44,6 +46,8 @@ func (svc *Service) ApplyPlans(ctx context.Context, now time.Time) (applied bool
 	if now.UnixMicro() < svc.plans.next.Load() {
 		return false, nil // another caller has done it
 	}
+
+	svc.plans.isOutdated.Store(false)
 
 	// Districts that do not answer are reported at the end, and do not hold up the plans of the others.
 	plans, readErr := svc.UncheckedPlans(ctx, "")
@@ -75,6 +79,9 @@ func (svc *Service) ApplyPlans(ctx context.Context, now time.Time) (applied bool
 	}
 
 	svc.plans.next.Store(nextCheck)
+	if svc.plans.isOutdated.Load() { // nextCheck may take no account of a plan that was stored meanwhile
+		svc.plans.recheck()
+	}
 	return applied, errors.Join(failures...)
 }
 

@@ -109,19 +109,22 @@ func (svc *Service) addBase(ctx context.Context, plan *Plan, checkedAt int64) (*
 	if err != nil {
 		return nil, err
 	}
-	lastChange := svc.Node.Registers.Cached(plan.District).Changed
-	if err := checkPosition(checkedAt, lastChange, position); err != nil {
+	state, err := svc.Node.Registers.Get(ctx, plan.District)
+	if err != nil {
+		return nil, errmap.Wrap(err)
+	}
+	if err := checkPosition(checkedAt, state.Changed, position); err != nil {
 		return nil, err
 	}
 
 	plan.Base = source.FormatDistrict(base)
-	return base, svc.dropUnchangedCalendar(plan, plan.District)
+	return base, svc.dropUnchangedCalendar(plan, state)
 }
 
 // dropUnchangedCalendar removes the calendar beside a plan's file if the district already has that calendar.
 // Otherwise the plan would, on its date, undo any later edition.
-func (svc *Service) dropUnchangedCalendar(plan *Plan, district string) error {
-	kept, err := overridesOf(svc.Node.Registers.Cached(district))
+func (svc *Service) dropUnchangedCalendar(plan *Plan, state *register.State) error {
+	kept, err := overridesOf(state)
 	if err != nil {
 		return err
 	}
@@ -179,7 +182,11 @@ func (svc *Service) checkPlan(ctx context.Context, plan *Plan) (_ *checkedFile, 
 	// A merge has no revision. It gets that of the scheduled file unless the district has reached it meanwhile,
 	// because a lower revision would be refused.
 	revision := source.District(plan.Name, plan.File).Revision
-	if revision > svc.Node.Registers.Cached(plan.District).Revision {
+	state, err := svc.Node.Registers.Get(ctx, plan.District)
+	if err != nil {
+		return nil, nil, errmap.Wrap(err)
+	}
+	if revision > state.Revision {
 		merged.Revision = revision
 	}
 

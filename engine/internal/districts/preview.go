@@ -149,9 +149,14 @@ func (svc *Service) describeChanges(ctx context.Context, loaded *Loaded, file *c
 		return nil
 	}
 
+	state, err := svc.Node.Registers.Get(ctx, file.District)
+	if err != nil {
+		return errmap.Wrap(err)
+	}
+
 	// The register has only commitments to names, so the changes of names are described separately. The serving
 	// officers are added because the file may name one who has no stored name. A newcomer is not renamed.
-	org := svc.Node.Registers.Cached(file.District).Timeline.Latest()
+	org := state.Timeline.Latest()
 	officers := slices.Concat(slices.Collect(maps.Keys(oldNames.Officers)), org.People())
 	slices.Sort(officers)
 	loaded.Changes = slices.Concat(loaded.Changes, presenter.Renamed(oldNames, newNames, slices.Compact(officers)))
@@ -172,7 +177,7 @@ func (svc *Service) describeRecords(
 	var runs []*procedure.Machine
 	// The procedures in force supply the titles of those that the file drops. A new district has none.
 	if trial.before.Position > 0 {
-		runs, err = svc.Procedures(ctx, svc.Node.Registers.Cached(file.District).Timeline.Latest())
+		runs, err = svc.Procedures(ctx, trial.before.Timeline.Latest())
 		if err != nil {
 			return nil, err
 		}

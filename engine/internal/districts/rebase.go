@@ -170,7 +170,10 @@ func (svc *Service) registerAtBase(ctx context.Context, district, base string) (
 func (svc *Service) peopleAtBase(
 	ctx context.Context, edited *organisation.File, then *register.State,
 ) (map[string]organisation.Person, error) {
-	latest := svc.Node.Registers.Cached(edited.District)
+	latest, err := svc.Node.Registers.Get(ctx, edited.District)
+	if err != nil {
+		return nil, errmap.Wrap(err)
+	}
 	stored, err := svc.DisplayNames(ctx, edited.District)
 	if err != nil {
 		return nil, err

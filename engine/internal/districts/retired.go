@@ -21,12 +21,12 @@ func (o *organisations) checkRetiredIDs(file *organisation.File) error {
 	var lineage []*register.State
 	arrivals := file.People()
 	for _, district := range append(o.allContinued(file), file.District) {
-		org := o.find(district)
-		if org == nil { // the file creates the district, or the read has failed and o.err is returned below
+		state := o.register(district)
+		if state == nil { // the file creates the district, or the read has failed and o.err is returned below
 			continue
 		}
-		lineage = append(lineage, o.service.Node.Registers.Cached(district))
-		for _, unit := range org.Units() {
+		lineage = append(lineage, state)
+		for _, unit := range state.Timeline.Latest().Units() {
 			for _, officer := range unit.Officers {
 				delete(arrivals, officer.ID)
 			}

@@ -69,8 +69,8 @@ func (o *organisations) timelines(file *organisation.File) (list []*organisation
 	}
 
 	for _, log := range logs {
-		if o.find(log) != nil {
-			list = append(list, o.service.Node.Registers.Cached(log).Timeline)
+		if state := o.register(log); state != nil {
+			list = append(list, state.Timeline)
 		}
 	}
 	return list
