@@ -196,9 +196,10 @@ func (s *Snapshot) MissingDistricts() view.Missing {
 		// Where AnsweringLogs has recorded a whole lineage, it is enough to name the district that continues the
 		// others. last is nil if this node has not read the district, which is then named in any event.
 		last := s.Today.Node.Registers.LastMetadata(name)
-		if last != nil && last.ContinuedBy != "" {
+		if last != nil && s.missing[last.ContinuedBy] {
 			continue
 		}
+
 		title := s.Today.Districts.LastTitle(name).In(s.Lang)
 		doc = append(doc, view.MissingDistrict{District: name, Title: title})
 	}

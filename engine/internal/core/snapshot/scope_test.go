@@ -1,0 +1,27 @@
+package snapshot_test
+
+import (
+	"testing"
+
+	"github.com/motcua/motcua/adapters/memory"
+	"github.com/motcua/motcua/engine/internal/core"
+	"github.com/motcua/motcua/engine/internal/core/snapshot"
+	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/store/storetest"
+)
+
+// A response that only mentions a merged district does not find its successor missing, and must name the district.
+func TestAMergedDistrictThatDoesNotAnswerIsNamed(t *testing.T) {
+	db := storetest.NewFaulty(memory.New(memory.Config{Virtual: true}))
+	c := NewCity(t, db, nil)
+	c.Load(MergedWard)
+
+	db.Inject(storetest.Fault{District: "ward"})
+	s := snapshot.New(core.Unwrap(c.Operator()))
+	if s.Answers(t.Context(), "ward") {
+		t.Fatal("the ward answers")
+	}
+	if missing := s.MissingDistricts(); len(missing) != 1 || missing[0].District != "ward" {
+		t.Errorf("missing: %v", missing)
+	}
+}
