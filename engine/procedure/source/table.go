@@ -332,6 +332,9 @@ func officeMinutes(cell string) (int64, bool) {
 	//i18n:keep vocabulary
 	limit, ok := parseLimit(cell + " làm việc") // "working", which tables leave out
 	if !ok {
+		limit, ok = parseLimit(strings.Replace(cell, " day", " working day", 1))
+	}
+	if !ok {
 		limit, ok = parseLimit(cell)
 	}
 

@@ -156,6 +156,7 @@ func TestTableSum(t *testing.T) {
 		{"3 ngày làm việc", "0,5 ngày;04 giờ;2 ngày;Không tính thời gian;như bước 1;", "3 ngày làm việc", 0},
 		{"3 ngày", "1,5 ngày;1/4 ngày", "1,75 ngày", -1},
 		{"16 giờ làm việc", "2 working days;30 phút", "16,5 giờ làm việc", 1},
+		{"3 ngày", "1.5 days;1 day;4 hours", "3 ngày", 0},
 		{"3 tháng", "90 ngày", "", 0},
 		{"3 ngày", "trong ngày;2 ngày", "", 0},
 	} {
