@@ -41,16 +41,9 @@ func (c *Case) selectTimers(clock string) []*casefile.Timer {
 	file := c.File
 	var timers []*casefile.Timer
 
-	// The step is shown, by default or when it is asked for, only while the case is open. Its timer is active for just
-	// that long, even during a pause, so for a case that has been opened the two tests below agree.
-	wantsStep := false
-	switch clock {
-	case "":
-		wantsStep = file.Visit.Active
-	case procedure.VisitClock:
-		wantsStep = file.Visit.Active || !file.Ended()
-	}
-	if wantsStep {
+	// The step's timer is active for as long as the case is open, even during a pause.
+	wantsStep := clock == "" || clock == procedure.VisitClock
+	if wantsStep && file.Visit.Active {
 		timers = append(timers, file.Timer(procedure.VisitClock))
 	}
 

@@ -465,9 +465,7 @@ func endedWithoutResult(h *history.History) bool {
 	switch h.Case.Outcome {
 	case "":
 		return false
-	case procedure.Withdrawn:
-		return h.Decided().IsZero()
-	case procedure.Cancelled:
+	case procedure.Withdrawn, procedure.Cancelled:
 		return true
 	}
 	return h.FinalEntry().IsSilence

@@ -2,7 +2,6 @@ package projection
 
 import (
 	"context"
-	"errors"
 	"slices"
 	"time"
 
@@ -87,10 +86,8 @@ func (t *caseTree) add(ctx context.Context, key store.Key) error {
 		return err
 	}
 	read := &found[0]
-	if errors.Is(read.Err, store.ErrNotFound) { // it does not exist at the instant, like a child that is only requested
-		return nil
-	}
-	// A damaged case is left out, so that the timers of its relatives still fire. Whoever reads it gets the error.
+	// A case may not exist at the instant, like a child that is only requested. A damaged one is left out too, so that
+	// the timers of its relatives still fire. Whoever reads it gets the error.
 	if read.Err != nil {
 		return nil
 	}

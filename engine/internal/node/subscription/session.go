@@ -473,7 +473,7 @@ func (s *session) handleItem(ctx context.Context, item queueItem) error {
 
 	s.mu.Lock()
 	row, isParked := s.parked[item.Case]
-	isHandledByRetry := item.Position <= s.retried[item.Case]
+	isHandledByRetry := item.Position <= s.retried[item.Case] // true of any retry, whose position is 0
 	s.mu.Unlock()
 
 	if isParked {
@@ -491,7 +491,7 @@ func (s *session) handleItem(ctx context.Context, item queueItem) error {
 	}
 
 	// An earlier retry has done this work: it read the entry from the journal, or unparked the case.
-	if isHandledByRetry || item.isRetry {
+	if isHandledByRetry {
 		return nil
 	}
 	_, err = s.attempt(ctx, Delivery{Record: item.Record}, Parked{})
