@@ -125,14 +125,19 @@ func (room *waitingRoom) displace() {
 	_ = conn.Close() // the caller may have closed it first
 }
 
-// grant lets a ticket count as if it had entered some time later, if it is in the room.
+// maxLead is how far a waiter may be ahead of one who enters now. It bridges a pause in an upload. Without it, callers
+// who had sent much at once could stall in a full room for minutes, and each newcomer would be the next to go.
+const maxLead = 5 * time.Second
+
+// grant lets a ticket count as if it had entered some time later, up to maxLead from now, if it is in the room.
 func (room *waitingRoom) grant(ticket any, earned time.Duration) {
 	room.mu.Lock()
 	defer room.mu.Unlock()
 
 	if place, ok := room.places[ticket]; ok {
 		waiting := place.Value.(*waiter)
-		waiting.since = waiting.since.Add(earned)
+		untilMaxLead := time.Since(waiting.since) + maxLead
+		waiting.since = waiting.since.Add(min(earned, untilMaxLead))
 	}
 }
 

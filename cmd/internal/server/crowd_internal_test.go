@@ -1,6 +1,7 @@
 package server
 
 import (
+	"fmt"
 	"io"
 	"net"
 	"net/http"
@@ -8,6 +9,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
+	"time"
 )
 
 // closable is a connection that only records whether it was closed.
@@ -92,5 +95,85 @@ func TestAnUnreadResponseMakesRoomForAnother(t *testing.T) {
 	_, _ = reader.Read(make([]byte, 1)) // a failure shows in served
 	if first, second := <-stalled, <-served; first == nil || second != nil {
 		t.Errorf("the writes ended with %v and %v, want only the first to fail", first, second)
+	}
+}
+
+// A megabyte is worth 256 seconds, but keeps its sender ahead for only five. So after a pause of four seconds it is a
+// newcomer who makes room for the next, and after six the sender.
+func TestAStalledBodyLosesItsLead(t *testing.T) {
+	for pause, wantDisplaced := range map[time.Duration]bool{4 * time.Second: false, 6 * time.Second: true} {
+		synctest.Test(t, func(t *testing.T) {
+			var sender, newcomer, next closable
+			room := newWaitingRoom(2)
+			room.enter(&sender)
+			room.grant(&sender, 1<<20*timePerBodyByte)
+
+			time.Sleep(pause)
+			room.enter(&newcomer)
+			room.enter(&next)
+
+			if sender.isClosed != wantDisplaced || newcomer.isClosed == wantDisplaced {
+				t.Errorf("displaced after %v: sender %t, newcomer %t", pause, sender.isClosed, newcomer.isClosed)
+			}
+		})
+	}
+}
+
+// Two bodies may be unfinished, and each request of a connection counts. The first caller's body is complete while its
+// handler works, so it takes no place. The second caller stalls in two bodies, and is displaced by the third.
+func TestSlowBodiesOfHTTP2MakeRoomForNewCallers(t *testing.T) {
+	arrived, released := make(chan struct{}, 4), make(chan struct{})
+	site := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		_, _ = r.Body.Read(make([]byte, 1)) // every caller sends one byte
+		arrived <- struct{}{}
+		<-released
+		fmt.Fprint(w, r.Proto)
+	}))
+	site.EnableHTTP2 = true
+	site.Config.ConnState = func(net.Conn, http.ConnState) {}
+	displaceSlowBodies(site.Config, newWaitingRoom(2))
+	site.StartTLS()
+	defer site.Close()
+
+	// Each caller has a connection of its own.
+	newCaller := func() *http.Client {
+		return &http.Client{Transport: site.Client().Transport.(*http.Transport).Clone()}
+	}
+	post := func(caller *http.Client, body io.Reader) <-chan string {
+		answer := make(chan string, 1)
+		go func() {
+			defer close(answer)
+			r, _ := http.NewRequestWithContext(t.Context(), http.MethodPost, site.URL, body) // the address is valid
+			response, err := caller.Do(r)
+			if err != nil {
+				return
+			}
+			defer response.Body.Close()
+			text, _ := io.ReadAll(response.Body) // a failure shows in the text
+			answer <- string(text)
+		}()
+		<-arrived
+		return answer
+	}
+	stalled := func() io.Reader {
+		body, sender := io.Pipe()
+		go fmt.Fprint(sender, "a")
+		t.Cleanup(func() { sender.Close() })
+		return body
+	}
+
+	slow := newCaller()
+	answers := []<-chan string{
+		post(newCaller(), strings.NewReader("a")),
+		post(slow, stalled()),
+		post(slow, stalled()),
+		post(newCaller(), strings.NewReader("a")),
+	}
+	close(released)
+
+	for i, want := range []string{"HTTP/2.0", "", "", "HTTP/2.0"} {
+		if got := <-answers[i]; got != want {
+			t.Errorf("request %d got %q, want %q", i, got, want)
+		}
 	}
 }

@@ -11,7 +11,7 @@ import (
 )
 
 // timePerBodyByte is what each byte of a body earns in its waiting room. An upload of more than 4 kB a second thus
-// stays ahead of every caller who has only just begun, even across a pause.
+// stays ahead of every caller who has only just begun, even across a pause of up to maxLead.
 const timePerBodyByte = time.Second / (4 << 10)
 
 type connKey struct{}
@@ -44,7 +44,7 @@ func displaceSlowBodies(s *http.Server, room *waitingRoom) {
 		// In HTTP/1, net/http waits for the rest of a body after the handler has returned, so the wait lasts until
 		// the connection changes its state. In HTTP/2 it does not, and a connection has several requests at once.
 		conn := r.Context().Value(connKey{}).(net.Conn)
-		body := &awaitedBody{ReadCloser: r.Body, room: room, ticket: conn}
+		body := &awaitedBody{ReadCloser: r.Body, room: room, ticket: conn, unread: r.ContentLength}
 		if r.ProtoMajor > 1 {
 			body.ticket = body
 			defer room.leave(body)
@@ -62,11 +62,15 @@ type awaitedBody struct {
 	io.ReadCloser
 	room   *waitingRoom
 	ticket any
+	unread int64 // in bytes; negative if the length is unknown
 }
 
 func (b *awaitedBody) Read(p []byte) (int, error) {
 	n, err := b.ReadCloser.Read(p)
-	if err == io.EOF {
+	b.unread -= int64(n)
+
+	// HTTP/2 reports the end only at the read after the last byte, which a handler need not make.
+	if err == io.EOF || b.unread == 0 {
 		b.room.leave(b.ticket)
 	} else {
 		b.room.grant(b.ticket, time.Duration(n)*timePerBodyByte)
