@@ -48,7 +48,7 @@ func (s *server) protect(next http.Handler) http.Handler {
 		}
 
 		// This request did not reach authenticate, which logs all others.
-		s.logRequest(r, stateOf(r), writer, 0)
+		s.logRequest(r, stateOf(r), writer.status, 0)
 	})
 }
 
@@ -129,10 +129,7 @@ func isLoopback(host string) bool {
 	return slices.Contains([]string{"localhost", "127.0.0.1", "::1"}, strings.ToLower(u.Hostname()))
 }
 
-// authenticate is the middleware that identifies the caller and logs the request afterwards. It leaves the requests of
-// applicants to servePublic. In the others it rejects a bad token, and a misuse of the header Acting-For, in which a
-// service names the person for whom it acts. It lets anonymous requests through; handlers decide whether they need a
-// caller.
+// authenticate is the middleware that identifies the caller, with admit, and logs the request afterwards.
 func (s *server) authenticate(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		began := time.Now()
@@ -146,35 +143,54 @@ func (s *server) authenticate(next http.Handler) http.Handler {
 			defer stop()
 			r = r.WithContext(ctx)
 		}
-		defer func() { s.logRequest(r, state, w, time.Since(began)) }()
 
-		// Applicants have credentials and limits of their own, and an officer's session must not count here.
-		if isPublicPage(r.URL.Path) || isApplicantAPI(r.URL.Path) {
-			s.servePublic(next, w, r)
-			return
-		}
+		// If the handler writes nothing, net/http sends 200. After a panic recoverPanic sends 500, but only once the
+		// request has been logged.
+		defaultStatus := http.StatusInternalServerError
+		defer func() {
+			status := defaultStatus
+			if writer, ok := w.(*statusWriter); ok && writer.status != 0 {
+				status = writer.status
+			}
+			s.logRequest(r, state, status, time.Since(began))
+		}()
 
-		var err error
-		state.caller, err = s.identify(r)
-		if err != nil {
-			s.writeError(w, r, err)
-			return
-		}
-		state.caller, err = addActingFor(r, state.caller)
-		if err != nil {
-			s.writeError(w, r, err)
-			return
-		}
-
-		// An anonymous caller gets little time to send a body. Some handlers allow more once they have checked a
-		// code or a link. Without a body, net/http is already reading ahead on the connection, and would cancel the
-		// request when the deadline passed.
-		isAnonymous := state.caller.District == ""
-		if isAnonymous && r.ContentLength != 0 {
-			limitBodyTime(w, bodyTimeout)
-		}
-		next.ServeHTTP(w, r)
+		s.admit(next, w, r)
+		defaultStatus = http.StatusOK
 	})
+}
+
+// admit identifies the caller, and passes the request on. It leaves the requests of applicants to servePublic. In the
+// others it rejects a bad token, and a misuse of the header Acting-For, in which a service names the person for whom it
+// acts. It lets anonymous requests through; handlers decide whether they need a caller.
+func (s *server) admit(next http.Handler, w http.ResponseWriter, r *http.Request) {
+	// Applicants have credentials and limits of their own, and an officer's session must not count here.
+	if isPublicPage(r.URL.Path) || isApplicantAPI(r.URL.Path) {
+		s.servePublic(next, w, r)
+		return
+	}
+
+	state := stateOf(r)
+	var err error
+	state.caller, err = s.identify(r)
+	if err != nil {
+		s.writeError(w, r, err)
+		return
+	}
+	state.caller, err = addActingFor(r, state.caller)
+	if err != nil {
+		s.writeError(w, r, err)
+		return
+	}
+
+	// An anonymous caller gets little time to send a body. Some handlers allow more once they have checked a
+	// code or a link. Without a body, net/http is already reading ahead on the connection, and would cancel the
+	// request when the deadline passed.
+	isAnonymous := state.caller.District == ""
+	if isAnonymous && r.ContentLength != 0 {
+		limitBodyTime(w, bodyTimeout)
+	}
+	next.ServeHTTP(w, r)
 }
 
 // requestState holds the caller of a request, who changes with a sign-in.
@@ -208,14 +224,7 @@ func Caller(ctx context.Context) (engine.Identity, bool) {
 }
 
 // logRequest reports a finished request to Config.Observe and Config.Log.
-func (s *server) logRequest(r *http.Request, state *requestState, w http.ResponseWriter, took time.Duration) {
-	// w is the statusWriter of protect. Its status is still 0 if the handler has written nothing, and net/http then
-	// sends 200. That is reported even if the handler has panicked, because recoverPanic runs only afterwards.
-	status := http.StatusOK
-	if writer, ok := w.(*statusWriter); ok && writer.status != 0 {
-		status = writer.status
-	}
-
+func (s *server) logRequest(r *http.Request, state *requestState, status int, took time.Duration) {
 	if s.Observe != nil {
 		s.Observe(r.Pattern, status, took)
 	}

@@ -153,6 +153,7 @@ func (s *server) servePublic(next http.Handler, w http.ResponseWriter, r *http.R
 }
 
 // networkOf returns a client's address or, for IPv6, its /64 network, all of whose addresses one user controls.
+// Package signin counts failures by the same rule, in a function that is no part of its interface.
 func networkOf(client string) string {
 	address, err := netip.ParseAddr(client)
 	if err != nil { // a Unix socket, for example

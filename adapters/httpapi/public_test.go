@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"fmt"
 	"io"
+	"log/slog"
 	"net"
 	"net/http"
 	"net/http/httptest"
@@ -199,5 +200,20 @@ func TestHugeRequestsOfApplicantsAreCutOff(t *testing.T) {
 	// Each of these is small, but would take far more memory than its bytes.
 	for _, input := range []string{`"a": [` + strings.Repeat(`"",`, 1000) + `""]`, `"` + strings.Repeat("a", 257) + `": 1`} {
 		w.account("hoa").post(t, "/cases", `{"district": "xa-p", "procedure": "stall", "input": {`+input+`}}`).expect(http.StatusBadRequest)
+	}
+}
+
+func TestAPanicIsObservedAsAFailure(t *testing.T) {
+	var observed int
+	node := newFixture(t).newNode(t, httpapi.Config{
+		Public:  http.HandlerFunc(func(http.ResponseWriter, *http.Request) { panic("a fault") }),
+		Observe: func(_ string, status int, _ time.Duration) { observed = status },
+		Log:     slog.New(slog.DiscardHandler),
+	})
+
+	out := httptest.NewRecorder()
+	node.ServeHTTP(out, httptest.NewRequest(http.MethodGet, site+"/public", nil))
+	if out.Code != http.StatusInternalServerError || observed != out.Code {
+		t.Errorf("sent %d and observed %d, want 500", out.Code, observed)
 	}
 }
