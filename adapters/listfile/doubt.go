@@ -1,6 +1,7 @@
 package listfile
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"strconv"
@@ -71,7 +72,8 @@ func (r *parser) readRemark(cells []string) {
 	}
 	// Only the title says when the list was made. setDay compares that day with the file's.
 	if isAboveHeader := r.layout == nil; isAboveHeader && madeLine.MatchString(line) {
-		r.list.made, _, _ = findDate(line)
+		date, _, _ := findDate(line)
+		r.list.made = cmp.Or(date, r.list.made) // a row with only a time of day leaves the date of an earlier one
 	}
 }
 

@@ -1,6 +1,7 @@
 package listfile
 
 import (
+	"errors"
 	"fmt"
 	"io"
 	"strings"
@@ -36,6 +37,7 @@ func TestAFileThatContradictsItself(t *testing.T) {
 		"the title's day":           {"(Đến 08 giờ 00 ngày 17/12/2026)\n" + head + one, ""},
 		"a period":                  {"(Từ ngày 01/12/2026 đến ngày 31/12/2026)\n" + head + one, ""},
 		"yesterday's title":         {"(Đến 08 giờ 00 ngày 16/12/2026)\n" + head + one, "list[]"},
+		"its time on a second row":  {"Đến ngày 16/12/2026\nXuất lúc 08:00\n" + head + one, "list[]"},
 		"a row twice":               {head + one + one, ""},
 		"ended and open":            {head + strings.Replace(one, "Đang xử lý", "Đã trả kết quả", 1) + one, "due[A-261201-0001]"},
 		"two steps":                 {head + step("Nam", "Đã tiếp nhận", "17") + one, ""},
@@ -105,5 +107,16 @@ func TestASecondDownloadInAFolderIsNamed(t *testing.T) {
 	notes := f.Notes(nil)
 	if len(notes) != 1 || !strings.HasPrefix(notes[0].EN, "ds (1).csv is taken as a later download of ds.csv,") {
 		t.Errorf("got the notes %v", notes)
+	}
+}
+
+// Corrections could give these headings a meaning, and the list would then lack its last cases.
+func TestACutListIsRefusedWhateverItsHeadings(t *testing.T) {
+	const whole = "Cột 1;Cột 2;Cột 3\nA-261201-0001;Lan;17/12/2026\nA-261201-0002;Lan;18/12/2026"
+	if _, err := readCSV(whole); err != nil {
+		t.Errorf("the whole list: %v", err)
+	}
+	if _, err := readCSV(strings.TrimSuffix(whole, "n;18/12/2026")); !errors.Is(err, officefile.ErrDamaged) {
+		t.Errorf("the cut list: %v", err)
 	}
 }

@@ -64,25 +64,28 @@ func readCSV(text string) (*officefile.Book, error) {
 	}
 
 	// If no separator yields a known header, take the one that yields the most cells. The user's corrections may
-	// still give those a meaning. Such a file is not checked for truncation, so a list whose header is recognised only
-	// through corrections is accepted even if it was cut off.
-	var largest *officefile.Book
+	// still give those a meaning.
+	var best *officefile.Book
+	var isTruncated bool
 	for _, separator := range separators {
 		book, truncated, err := splitCSV(text, separator)
 		if err != nil {
 			return nil, err
 		}
-		if hasHeadings(book) {
-			if truncated { // the missing cases would be reported as closed
-				return nil, officefile.ErrDamaged
-			}
-			return book, nil
+		isKnown := hasHeadings(book)
+		if isKnown || best == nil || book.Size() > best.Size() {
+			best = book
+			isTruncated = truncated
 		}
-		if largest == nil || book.Size() > largest.Size() {
-			largest = book
+		if isKnown {
+			break
 		}
 	}
-	return largest, nil
+
+	if isTruncated { // the missing cases would be reported as closed
+		return nil, officefile.ErrDamaged
+	}
+	return best, nil
 }
 
 // splitCSV reads text with one separator. It also reports whether the text seems to end inside the row of a case.
