@@ -8,6 +8,7 @@ import (
 
 	"github.com/goccy/go-yaml"
 	"github.com/goccy/go-yaml/ast"
+	"github.com/goccy/go-yaml/lexer"
 	"github.com/goccy/go-yaml/parser"
 	"github.com/goccy/go-yaml/token"
 
@@ -57,9 +58,9 @@ func (r *mappingReader) fault(path string, msg i18n.Msg, args ...any) {
 
 // parse returns the syntax tree of the file, or nil after a fault.
 func (r *mappingReader) parse(b []byte) ast.Node {
-	// The bounds come first, because the parser's memory and stack grow with the size and the nesting of the file.
-	if len(b) > maxMappingBytes || isTooDeep(b) {
-		r.fault("", "the mapping is larger than 256 KB or nested too deeply")
+	const beyondBounds i18n.Msg = "the mapping is larger than 256 KB or nested too deeply"
+	if len(b) > maxMappingBytes {
+		r.fault("", beyondBounds)
 		return nil
 	}
 	if !utf8.Valid(b) {
@@ -70,6 +71,8 @@ func (r *mappingReader) parse(b []byte) ast.Node {
 	f, err := parseYAML([]byte(i18n.Normalise(string(b))))
 	var syntax yaml.Error
 	switch {
+	case errors.Is(err, errTooDeep):
+		r.fault("", beyondBounds)
 	case errors.As(err, &syntax):
 		if t := syntax.GetToken(); t != nil { // without a token the position is unknown, and the fault is shown at 1:1
 			r.m.positions["yaml"] = [2]int{t.Position.Line, t.Position.Column}
@@ -85,7 +88,9 @@ func (r *mappingReader) parse(b []byte) ast.Node {
 	return nil
 }
 
-// parseYAML runs the parser and converts its panics on malformed input to an error.
+var errTooDeep = errors.New("nested too deeply")
+
+// parseYAML runs the lexer and the parser, and converts their panics on malformed input to an error.
 func parseYAML(b []byte) (file *ast.File, err error) {
 	defer func() {
 		if recover() != nil {
@@ -93,23 +98,35 @@ func parseYAML(b []byte) (file *ast.File, err error) {
 			err = errors.New("unreadable")
 		}
 	}()
-	return parser.ParseBytes(b, 0)
+
+	// The depth is checked first, because the parser's memory grows with its square.
+	tokens := lexer.Tokenize(string(b))
+	if isTooDeep(tokens) {
+		return nil, errTooDeep
+	}
+	return parser.Parse(tokens, 0)
 }
 
-// isTooDeep reports whether brackets nest deeper than any mapping needs. It counts those
-// inside quotes too: no name has that many. A line end counts as a closing bracket, so that unmatched ones in
-// names and comments do not add up over a long file. The price is that one more bracket on each line is not detected.
-func isTooDeep(b []byte) bool {
-	depth := 0
-	for _, c := range b {
-		switch c {
-		case '[', '{':
-			depth++
-			if depth > maxMappingDepth {
-				return true
-			}
-		case ']', '}', '\n':
-			depth = max(depth-1, 0)
+// isTooDeep reports whether brackets, and blocks that begin on one line as in "- - -", nest deeper than any mapping
+// needs. Nesting by indentation is not counted: each level takes a longer line, so the size of the file bounds it.
+func isTooDeep(tokens token.Tokens) bool {
+	var brackets, blocks, line int
+	for _, tok := range tokens {
+		if tok.Position.Line != line {
+			line = tok.Position.Line
+			blocks = 0
+		}
+
+		switch tok.Type {
+		case token.SequenceStartType, token.MappingStartType:
+			brackets++
+		case token.SequenceEndType, token.MappingEndType:
+			brackets = max(brackets-1, 0) // a stray one must not make room for deeper nesting later
+		case token.SequenceEntryType, token.MappingKeyType:
+			blocks++
+		}
+		if brackets+blocks > maxMappingDepth {
+			return true
 		}
 	}
 	return false

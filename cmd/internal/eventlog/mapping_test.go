@@ -192,6 +192,9 @@ func TestBrokenMappings(t *testing.T) {
 		{head + "activities: {A: pass}\nneeds: {form: {values: {a: b}}}\n", "m.yaml:4:9 needs.form: attribute is missing"},
 		{head + "activities: {A: pass}\nneeds: [form]\n", "m.yaml:4:1 needs: expected «key: value» pairs"},
 		{strings.Repeat("[", 20_000), "nested too deeply"},
+		{strings.Repeat("[\n", 100), "nested too deeply"},
+		{strings.Repeat(`["]", `, 100), "nested too deeply"},
+		{strings.Repeat("- ", 100) + "a", "nested too deeply"},
 		{"a: " + strings.Repeat("x", 300<<10), "larger than 256 KB"},
 	} {
 		_, err := ParseMapping("m.yaml", []byte(c.text))
