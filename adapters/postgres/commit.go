@@ -138,7 +138,7 @@ func (s *Store) commit(ctx context.Context, batch []pending) error {
 		if isMixed && isTransient(err) {
 			// Trying again would keep the other districts waiting for the busy one. So the SQLSTATE is left unwrapped,
 			// which hides it from the retry in write, and the engine sends each district alone.
-			return fmt.Errorf("%w: one of several districts is busy: %s", store.ErrUnavailable, err.Error())
+			return fmt.Errorf("%w: %s", errOneDistrictBusy, err.Error())
 		}
 		return err
 	})

@@ -115,12 +115,16 @@ func isPoison(err error) bool {
 	return hasState(err, classDataException, classConstraintViolation, classProgramLimitExceeded)
 }
 
+// errOneDistrictBusy takes the place of a transient error in a batch of several districts.
+var errOneDistrictBusy = fmt.Errorf("%w: one of several districts is busy", store.ErrUnavailable)
+
 // isLost reports whether the connection broke or could not be opened.
 func isLost(err error) bool {
-	// Without a code from the server, any error but these three counts as the network's.
+	// Without a code from the server, any error but these four counts as the network's.
 	if sqlState(err) == "" {
 		hasContextEnded := errors.Is(err, context.Canceled) || errors.Is(err, context.DeadlineExceeded)
-		return !hasContextEnded && !errors.Is(err, sql.ErrNoRows)
+		hasServerAnswered := errors.Is(err, sql.ErrNoRows) || errors.Is(err, errOneDistrictBusy)
+		return !hasContextEnded && !hasServerAnswered
 	}
 
 	// Unlike the rest of its class, a cancelled query does not end the session.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"database/sql"
 	"errors"
+	"fmt"
 	"log/slog"
 	"os"
 	"slices"
@@ -185,5 +186,11 @@ func TestAProgramsFunctionHasOnlyTheProgramsRights(t *testing.T) {
 	}
 	if byDistrict(s); !errors.Is(s.CheckJoin(), store.ErrInvalid) {
 		t.Error("a store that writes as on Citus would join")
+	}
+}
+
+func TestABusyDistrictIsNoLostConnection(t *testing.T) {
+	if isLost(fmt.Errorf("%w: lock timeout", errOneDistrictBusy)) {
+		t.Error("the idle connections would be closed")
 	}
 }
