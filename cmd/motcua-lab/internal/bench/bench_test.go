@@ -100,6 +100,29 @@ func TestACopyIsACase(t *testing.T) {
 	}
 }
 
+func TestALargeGroupLeavesNumbersForTheNext(t *testing.T) {
+	db, err := openDatabase(t.Context(), "sqlite", tiny)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer db.close()
+	eng, st, err := openEngine(t.Context(), db, func() time.Time { return noon })
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer st.Close()
+	districts, err := loadTimerDistricts(t.Context(), eng)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	for _, cases := range []int{store.MaxPerSeries, 1} {
+		if err := seedCases(t.Context(), eng, st, districts[:1], "bench", cases); err != nil {
+			t.Fatal(err)
+		}
+	}
+}
+
 // The history consists of ended cases; the load moves new ones.
 func TestHistoryIsDone(t *testing.T) {
 	o := tiny

@@ -200,8 +200,9 @@ func seedCases(
 		if err != nil {
 			return err
 		}
-		// A day's series of case numbers is limited, so the clones beyond that limit are stored without a series.
-		if i/len(originals) < store.MaxPerSeries {
+		// The three groups of measureTimers share one day's series of case numbers, and the originals of each need a
+		// number. So the clones beyond a third of the series are stored without one.
+		if i/len(originals) < store.MaxPerSeries/3 {
 			clone.Row.Number.Series = original.Row.Number.Series
 		}
 
