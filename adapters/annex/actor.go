@@ -271,7 +271,7 @@ func (p phrase) name(kind string) (body, phrase) {
 			word := i18n.Fold(written)
 			// "và" (and) is left out, so that a name is the same whether it is written with "và" or with a dash.
 			// The name goes into a role, so a word that does not fold to plain letters and digits is left out too.
-			if word == "va" || word == "" || !isAlphanumeric(word) {
+			if word == "va" || !isAlphanumeric(word) {
 				continue
 			}
 			parts = append(parts, word)

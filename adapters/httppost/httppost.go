@@ -143,14 +143,14 @@ func (s *Sender) wantsProxy(req *http.Request) bool {
 var endsInNumber = regexp.MustCompile(`(^|\.)(\d+|0x[\da-f]*)$`)
 
 // Check validates an address without resolving its host name. It returns an error if the address cannot be parsed, if
-// its scheme is neither http nor https, or if its host is no IP address but has a number as its last label. It returns
-// [ErrInternal] or [ErrPlain] if the URL alone shows that the address may not be reached.
+// its scheme is neither http nor https, if it has no host, or if its host is no IP address but has a number as its last
+// label. It returns [ErrInternal] or [ErrPlain] if the URL alone shows that the address may not be reached.
 func (s *Sender) Check(address string) error {
 	u, err := url.Parse(address)
 	if err != nil {
 		return errAddress // err quotes the address, whose path or query may be secret
 	}
-	if s.transports[u.Scheme] == nil {
+	if s.transports[u.Scheme] == nil || u.Hostname() == "" {
 		return errAddress
 	}
 

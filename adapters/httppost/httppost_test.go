@@ -61,6 +61,7 @@ func TestOnlyPublicAddressesAreReached(t *testing.T) {
 	}
 	for address, want := range map[string]error{
 		"http://10.1.2.3": nil, "http://8.8.8.8": ErrPlain, "file:///etc/passwd": errAddress, "\x00": errAddress,
+		"https://": errAddress, "https:x": errAddress, "https://:443": errAddress,
 		"https://2130706433": errAddress, "https://0x7f000001": errAddress, "https://127.1.": errAddress, "https://0177.0.0.1": errAddress, "https://1.example": nil,
 	} {
 		if err := s.Check(address); err != want {

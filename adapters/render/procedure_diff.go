@@ -160,8 +160,9 @@ func DifferenceLine(x Difference, lang i18n.Lang) string {
 // differenceSentence describes a changed property. If items of a list came or went, it names only those.
 func (p *Printer) differenceSentence(change *Difference) string {
 	// The general form begins with Of, which is the new title of the part, and would say that title twice. The title
-	// of the procedure itself has the path "title" and no Of, so the general form suits it.
-	if strings.HasSuffix(change.Path, ".title") {
+	// of the procedure itself has the path "title" and no Of, so the general form suits it. So it does a step that
+	// gains or loses a title of its own, which has only one to name.
+	if strings.HasSuffix(change.Path, ".title") && change.Was != "" && change.Is != "" {
 		return p.Say("«%s» is now called «%s»", change.Was, change.Is)
 	}
 

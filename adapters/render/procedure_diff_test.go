@@ -253,3 +253,12 @@ func TestAnIssuedDocumentIsToldByItsTitle(t *testing.T) {
 		t.Error(differences)
 	}
 }
+
+func TestAFirstTitleOfAStepIsNoRenaming(t *testing.T) {
+	gained := render.Difference{
+		Change: render.DifferenceChanged, Path: "states.check.title", Of: "Checking", What: "title", Is: "Checking",
+	}
+	if got := render.DifferenceLine(gained, i18n.EN); got != "Checking, title: also Checking" {
+		t.Error(got)
+	}
+}

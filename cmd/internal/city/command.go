@@ -135,8 +135,8 @@ func (c *City) fillCommand(cmd *engine.Command, at site, mv *procedure.Move, to 
 		cmd.Input[engine.Unit] = pick(c, units)
 	}
 	for _, child := range next.Opens {
-		// A child without At goes to the unit that its own procedure is bound to.
-		if units := at.unitsOf(child.At); child.At != "" && len(units) > 1 {
+		// A child without At has no units here, and goes to the unit that its own procedure is bound to.
+		if units := at.unitsOf(child.At); len(units) > 1 {
 			cmd.Input[engine.UnitKey(child.Name)] = pick(c, units)
 		}
 	}

@@ -4,6 +4,9 @@ import (
 	"errors"
 	"strings"
 	"testing"
+
+	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/i18n"
 )
 
 // A password in an address is printed nowhere.
@@ -52,5 +55,14 @@ func TestAnAddressIsNoFile(t *testing.T) {
 		if isMalformedAddress(file) {
 			t.Errorf("%s is taken for an address", file)
 		}
+	}
+}
+
+func TestTheWrongFolderOfAttachmentsKeepsItsHint(t *testing.T) {
+	err := errs.New(errs.ErrInvalid, "the attachments of this database are not in this folder or bucket").
+		WithHint("all servers of one database must use the same folder or bucket for attachments").
+		About(errs.NounDocument)
+	if hint := hintFor(err).In(i18n.EN); !strings.HasPrefix(hint, "all servers") {
+		t.Error(hint)
 	}
 }

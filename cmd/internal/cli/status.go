@@ -211,9 +211,9 @@ func hintFor(err error) i18n.Text {
 		{noun == errs.NounTime, "correct the system clock or, if it is right, run motcua recover clock DATE TIME"},
 		// The user asked for a version of a calendar that no district has used. The JSON of a case shows such versions.
 		{noun == errs.NounCalendar, "see motcua case show --json"},
-		// The storage of attachments has failed. Other errors about a document are taken for a missing file.
+		// The storage of attachments has failed, or the user named a document that the case does not have.
 		{isUnavailable && noun == errs.NounDocument, "check --attachments, and the disk or the bucket"},
-		{noun == errs.NounDocument, "attach it with --doc DOCUMENT=FILE"},
+		{isUnknown && noun == errs.NounDocument, "attach it with --doc DOCUMENT=FILE"},
 		{noun == signin.NounToken, "see motcua token list"},
 		{errors.Is(err, store.ErrCorrupt), "run motcua audit replay; if the damaged file is a backup, use an earlier one"},
 		// The user tried to set a time, although the database runs on the real clock.
