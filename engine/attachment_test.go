@@ -212,7 +212,7 @@ func TestAnAuditReadsAttachments(t *testing.T) {
 	if err := attachments.Remove(t.Context(), names[0]); err != nil {
 		t.Fatal(err)
 	}
-	if v, err := audit.Store(t.Context(), c.Store, attachments); err != nil || !v.OK || v.MissingAttachments != 1 {
+	if v, err := audit.Store(t.Context(), c.Store, attachments); err != nil || v.OK || v.MissingAttachments != 1 {
 		t.Errorf("%+v, %v", v, err)
 	}
 }

@@ -133,22 +133,32 @@ func (r *auditReplay) replayAll(ctx context.Context) error {
 // report applies --accept to the result of an audit and prints it. The error sets the exit status.
 func (r *auditReplay) report(result view.Audit, hasSeals bool) error {
 	result, unknownCodes := result.Accept(r.accepted...)
+	isConsistent := result.FirstDiscrepancy == nil
+
 	// Any other discrepancy may have stopped the audit before it listed all losses, so a code may only seem unknown.
-	if len(unknownCodes) > 0 && (result.OK || result.IsLost()) {
+	if len(unknownCodes) > 0 && (isConsistent || result.IsLost()) {
 		fmt.Fprint(r.Err, r.Say("No restore has the code %s.\n", strings.Join(unknownCodes, ", ")))
 	}
 	// Without this notice, an auditor who gave --seals would take the pass for a check against them.
-	if hasSeals && result.OK && result.Seals == nil {
+	if hasSeals && isConsistent && result.Seals == nil {
 		fmt.Fprintln(r.Err, r.Say("None of the seals was of use: they were received after --until, or a restore has broken them."))
 	}
 
 	if err := r.Print(result); err != nil {
 		return err
 	}
-	if result.OK {
-		return requireAttachments(result)
-	}
-	if !result.IsLost() {
+	return auditFailure(result)
+}
+
+// auditFailure returns the error that sets the exit status of an audit, or nil if the audit has passed.
+func auditFailure(result view.Audit) error {
+	switch {
+	case result.OK:
+		return nil
+	case result.FirstDiscrepancy == nil: // only missing attachments fail an audit without a discrepancy
+		message := i18n.T("attachments are missing, so the audit is incomplete; if they are in another folder, name it with --attachments")
+		return &cli.ExitError{Status: cli.StatusRejected, Message: message}
+	case !result.IsLost():
 		return cli.ErrRejected
 	}
 
@@ -173,21 +183,7 @@ func replayCase(ctx context.Context, s *session, ref string) error {
 	if err := s.app.Print(result); err != nil {
 		return err
 	}
-	if !result.OK {
-		return cli.ErrRejected
-	}
-	return requireAttachments(result.Audit)
-}
-
-// requireAttachments fails an audit that could not check the files of some documents. It never fails that of an audit
-// copy, which does not list the files.
-func requireAttachments(result view.Audit) error {
-	if result.MissingAttachments == 0 {
-		return nil
-	}
-
-	message := i18n.T("attachments are missing, so the audit is incomplete; if they are in another folder, name it with --attachments")
-	return &cli.ExitError{Status: cli.StatusRejected, Message: message}
+	return auditFailure(result.Audit)
 }
 
 // openSeals returns the seals in the folder of --seals, which must have some, or nil without the flag.

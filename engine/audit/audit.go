@@ -96,8 +96,8 @@ func (c *call) auditCase(ctx context.Context, ref string) (doc CaseAudit, err er
 
 // Store audits a whole store. It replays every entry, recomputes everything else from the bytes of the journals and
 // registers, and names the first discrepancy. If attachments is not nil, Store also compares the files in it with
-// those that were submitted. If others write to the store meanwhile, it may have to check less; see InUse in
-// [view.Audit].
+// those that were submitted, and a missing one fails the audit. If others write to the store meanwhile, it may have to
+// check less; see InUse in [view.Audit].
 //
 // Store proves that the store agrees with itself. Only [Sealed] can tell that the history was not rewritten.
 //
@@ -148,7 +148,7 @@ func Sealed(
 	}
 	// A second audit cannot help if the positions of the logs or cursors were damaged, or if the only fault is sealed
 	// history that a restore has lost (IsLost).
-	if isDamaged || result.OK || result.IsLost() {
+	if isDamaged || result.FirstDiscrepancy == nil || result.IsLost() {
 		return result, nil
 	}
 

@@ -13,13 +13,13 @@ import (
 
 // Audit is the result of an audit. An audit stops at the first discrepancy.
 type Audit struct {
-	// OK reports whether the audit found no discrepancy.
+	// OK reports whether the audit found no discrepancy and no missing attachment.
 	OK bool `json:"ok"`
 	// Verdict says in a sentence or two what was proved and what was not, or what disagrees.
 	Verdict i18n.Text `json:"verdict"`
 	// Seals says what the seals prove. It is null unless the audit was given seals and they match the history.
 	Seals *SealCover `json:"seals"`
-	// Findings are the acts that the rules allow, but that somebody should explain. They leave OK true.
+	// Findings are the acts that the rules allow, but that somebody should explain. They alone leave OK true.
 	Findings []AuditFinding `json:"findings"`
 	// Losses are the restores that have lost sealed history. Each fails the audit until it is accepted. It is omitted
 	// if there are none.
@@ -44,7 +44,8 @@ type Audit struct {
 	Withheld int64 `json:"withheld"`
 	// Attachments counts the documents whose file is the one that was submitted.
 	Attachments int64 `json:"documents"`
-	// MissingAttachments counts the documents whose file is not available, and so was not checked.
+	// MissingAttachments counts the documents whose file is not available.
+	// It is 0 if the audit was given no attachments to check.
 	MissingAttachments int64 `json:"documents_elsewhere"`
 	// FirstMissingAttachment locates the first document whose file is not available. It is omitted if
 	// there is none.
@@ -53,7 +54,8 @@ type Audit struct {
 	// their ends, and the rules hashes of the procedures that those put in force.
 	// Two audits with the same fingerprint have read the same history.
 	Fingerprint string `json:"fingerprint"`
-	// FirstDiscrepancy is where the audit stopped. It is null if the audit found nothing wrong.
+	// FirstDiscrepancy is where the audit stopped. It is null if the audit found no discrepancy, even if
+	// attachments are missing.
 	FirstDiscrepancy *Discrepancy `json:"first_bad"`
 
 	// Dated is the time of the database or copy, and Sealed is when the newest seal was received, or zero without seals.
@@ -154,7 +156,7 @@ func (v Audit) Accept(codes ...string) (_ Audit, unknown []string) {
 		}
 	}
 
-	v.OK = v.FirstDiscrepancy == nil
+	v.OK = v.FirstDiscrepancy == nil && v.MissingAttachments == 0
 	v.Verdict = v.Claim()
 	return v, unknown
 }
@@ -319,14 +321,23 @@ func (v Audit) Claim() i18n.Text {
 	return i18n.Join([]i18n.Text{proved, caveats}, ". ")
 }
 
-// Assurance returns the two parts of the verdict of an audit without a discrepancy: what it has proved, as a
-// sentence without its full stop, and the sentences that say what it could not prove.
+// Assurance returns the two parts of the verdict of an audit without a discrepancy: what it has found, without
+// the last full stop, and the sentences that say how far that is proved.
 func (v Audit) Assurance() (proved, caveats i18n.Text) {
 	proved = i18n.T("Consistent: every entry follows from the rules")
 	caveats = i18n.T("Without seals, a rewritten history cannot be ruled out.")
 	if v.Seals != nil {
 		proved = v.Seals.proved()
 		caveats = v.Seals.caveats()
+	}
+
+	// The audit has failed, so its verdict must not begin like a pass.
+	if v.MissingAttachments > 0 {
+		if v.Seals != nil {
+			caveats = i18n.Join([]i18n.Text{proved, caveats}, ". ")
+		}
+		missing := i18n.T("%d {document|documents} with no file here", v.MissingAttachments)
+		proved = i18n.T("INCOMPLETE: %v. The rest is consistent", missing)
 	}
 
 	if v.InUse {

@@ -51,7 +51,7 @@ func (*soundAudit) atEnd(w *world) {
 	for _, loss := range verdict.Losses {
 		accepted = append(accepted, loss.Code)
 	}
-	if verdict, _ = verdict.Accept(accepted...); !verdict.OK {
+	if verdict, _ = verdict.Accept(accepted...); verdict.FirstDiscrepancy != nil {
 		w.fail("the audit fails at the check "+string(verdict.FirstDiscrepancy.Check)+": %s", verdict.FirstDiscrepancy.English)
 	}
 	if verdict.MissingAttachments > 0 && w.restored < 0 {

@@ -235,14 +235,14 @@ func newAudit(source Source, district store.District) *audit {
 
 // finish completes the verdict. A discrepancy in err becomes part of it; other errors are returned.
 func (a *audit) finish(err error, fingerprint []byte) (view.Audit, error) {
-	a.verdict.OK = err == nil
 	a.verdict.AsOf = a.now.UTC()
 	a.verdict.Dated = a.dated
 	a.verdict.Zone = a.zone
 	a.verdict.Fingerprint = hex.EncodeToString(fingerprint)
 	// The cover says what the seals prove. It is left out if a check has failed, or if no seal counts: there may be
 	// none, or a restore may have lost a part of what each of them covers.
-	if a.verdict.OK && a.cover.Count > 0 {
+	isConsistent := err == nil
+	if isConsistent && a.cover.Count > 0 {
 		a.verdict.Seals = &a.cover
 	}
 

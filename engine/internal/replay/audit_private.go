@@ -245,20 +245,17 @@ func (ca *caseAudit) noteMissing() {
 
 	var lost int64
 	for _, gone := range ca.goneFiles {
-		if ca.erased[gone.commitment] { // its files are meant to be gone
+		// Erased files are meant to be gone. An auditor who was not given the attachments cannot tell that one is lost.
+		if ca.erased[gone.commitment] || !ca.HasAttachments() {
 			continue
 		}
 
-		ca.verdict.MissingAttachments++
+		lost++
 		if ca.verdict.FirstMissingAttachment == nil {
 			ca.verdict.FirstMissingAttachment = ca.discrepancy(gone.seq, i18n.Verbatim(gone.name))
 		}
-
-		// An auditor who was not given the attachments cannot tell that one is lost.
-		if ca.HasAttachments() {
-			lost++
-		}
 	}
+	ca.verdict.MissingAttachments += lost
 	ca.withoutFiles.add(ca, lost, maxCases)
 
 	if ca.lacksTexts {

@@ -337,7 +337,14 @@ var frauds = []attack{
 			s.Errorf("an honest ward: %+v", v)
 		}
 		expect(s, withFiles(func(path string) error { return os.WriteFile(path, []byte("another"), 0o600) }), view.CheckRules, "is not the one that was submitted")
-		expect(s, withFiles(os.Remove), "", "To be explained", "although no entry records an erasure: 1 (ward-260305-0001)")
+		gone := withFiles(os.Remove)
+		text := render.Text(gone, i18n.EN)
+		isIncomplete := strings.HasPrefix(text, "INCOMPLETE: 1 document with no file here.")
+		isListed := strings.Contains(text, "To be explained") &&
+			strings.Contains(text, "although no entry records an erasure: 1 (ward-260305-0001)")
+		if gone.OK || !isIncomplete || !isListed {
+			s.Errorf("without the file, OK is %v:\n%s", gone.OK, text)
+		}
 		expect(s, s.auditCopy(), "", "left out of this copy") // it takes the full database
 	}},
 }

@@ -23,7 +23,7 @@ func (f fixture) replay(t *testing.T, s store.Store) (view.Audit, error) {
 	switch {
 	case err != nil:
 		return audit, err
-	case !audit.OK:
+	case audit.FirstDiscrepancy != nil:
 		return audit, errors.New(audit.FirstDiscrepancy.Message.In(i18n.EN))
 	case audit.Seals == nil || audit.Seals.Count == 0 || audit.Seals.Unchecked > 0 || len(audit.Seals.Unsealed) > 0:
 		return audit, fmt.Errorf("the seals do not cover every district: %+v", audit.Seals)
