@@ -1,8 +1,11 @@
 package applicant_test
 
 import (
+	"slices"
+	"strings"
 	"testing"
 
+	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/applicant"
 )
@@ -73,6 +76,65 @@ func TestPapersThatNoLongerStand(t *testing.T) {
 	}
 }
 
+func TestAMissingFileIsLogged(t *testing.T) {
+	w := newWorld(t)
+	v := w.file(w.application(w.account("ann"), "town"), false)
+	v.accept()
+	v.office("grant", input{"signed": v.pdf("licence")})
+
+	w.files = new(memory.Attachments) // as after a restore without them
+	w.connect(w.store)
+	err := errOf(w.account("ann").File(t.Context(), v.number, v.seen().Papers[0].ID))
+	w.wantError("the result", err, engine.ErrNotFound)
+	w.want("the applicant is told why", strings.Contains(err.Error(), "is not available"), true)
+	w.want("the operator is told", strings.Contains(w.log.String(), "the file of a document is missing"), true)
+}
+
+func TestAReissueEndsARefusalAndAnApology(t *testing.T) {
+	w := newWorld(t)
+	turnDown := "      turn_down: {title: Turn down, needs: [reason], issues: refusal, to: collect}\n"
+	w.revise("town", "licence", "      give_now:", turnDown+"      give_now:")
+	application := w.application(w.account("ann"), "town")
+	application.Input["result_by"] = "post"
+	v := w.file(application, false)
+
+	v.accept()
+	v.office("apologise", input{"reason": "We are short of staff", "promised": "2026-03-31"})
+	v.office("turn_down", input{"reason": "The market is full"})
+	v.wantSaid("To get the written refusal by post")
+
+	v.office("reissue", input{"reason": marker})
+	v.wantSaid("The case is being processed.")
+	v.wantSaid("To get the result by post")
+}
+
+func TestAReissueAfterTheHandOverAdvisesReopening(t *testing.T) {
+	w := newWorld(t)
+	v := w.file(w.application(w.account("ann"), "town"), false)
+	v.accept()
+	v.office("grant", nil)
+	v.office("give", nil)
+
+	reissue := engine.Command{Event: "reissue", Actor: "alice", Input: input{"reason": marker}}
+	_, err := w.city.Operator().Do(t.Context(), v.number, reissue)
+	if err == nil || !strings.Contains(err.Error(), "ask to reopen the case") {
+		t.Errorf("the reissue gave %v", err)
+	}
+}
+
+func TestReceiptSaysHowTheResultIsDelivered(t *testing.T) {
+	forBoth(t, func(v *visitor) {
+		v.accept()
+		receipt, err := v.client.Slip(v.Context(), v.number, v.seen().Papers[0].ID)
+		v.ok(err)
+
+		isDelivery := func(row []string) bool {
+			return row[0] == "Delivery of the result:" && row[1] == receipt.ResultBy
+		}
+		v.want("the line", slices.ContainsFunc(receipt.Rows("en"), isDelivery), true)
+	})
+}
+
 func TestOnlyIssuedFilesArePapers(t *testing.T) {
 	forBoth(t, func(v *visitor) {
 		v.accept()
@@ -86,6 +148,9 @@ func TestOnlyIssuedFilesArePapers(t *testing.T) {
 
 		v.office("show", input{"draft": v.pdf("second")})
 		v.want("after another issue", v.papers(), "second, first, receipt")
+		drafts := v.seen().Papers
+		v.want("their titles",
+			[]string{drafts[0].Title, drafts[1].Title}, "[Draft licence Draft licence (replaced by a newer one)]")
 		v.office(engine.Correct, input{"draft": v.pdf("mended"), "reason": marker})
 		v.want("after its correction", v.papers(), "mended, first, receipt")
 

@@ -39,6 +39,7 @@ type world struct {
 	store   *storetest.Faulty
 	files   *memory.Attachments
 	reads   bytes.Buffer      // the access log
+	log     bytes.Buffer      // the engine's log
 	serial  int               // makes each upload different
 	revised map[string]string // the procedures whose text is no longer that of testdata
 }
@@ -62,6 +63,7 @@ func (w *world) connect(db store.Store) {
 		Calendars:   procedures.Calendar,
 		Procedures:  w.procedure,
 		Language:    "en",
+		Log:         slog.New(slog.NewTextHandler(&w.log, nil)),
 		AccessLog:   slog.New(slog.NewTextHandler(&w.reads, nil)),
 	})
 }

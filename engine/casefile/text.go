@@ -92,6 +92,8 @@ func textRanOut(at time.Time) i18n.Text {
 
 var textEndingIsFinal = i18n.T("a move that ends a case cannot be taken back; if it was a mistake, ask to reopen the case")
 
+var textReopenToReissue = i18n.T("the case has ended; to reissue its result, first ask to reopen the case")
+
 func textEnded(m *procedure.Machine, c *Case) i18n.Text {
 	return i18n.T("the case has ended: %s; open a follow-up case if needed", StatusOf(m, c).Title)
 }

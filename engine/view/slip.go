@@ -101,6 +101,9 @@ func (s Slip) Rows(lang i18n.Lang) (rows [][]string) {
 	row("slip::Received", s.Received)
 	row("Promised before", s.Before)
 	row("Due", s.Due)
+	if s.Kind == SlipReceipt { // no other form has this line
+		row("Delivery of the result", s.ResultBy)
+	}
 	row("Code for the look-up", s.Code)
 	row("The desk's e-mail", s.Desk.Email)
 	row("Signed by", s.Signer)

@@ -130,8 +130,7 @@ func (c *Case) IsTakenUp() bool {
 // it ended or, while an office still owes work, for its latest apology. It returns "" if there is none. It needs
 // Private.
 func (c *Case) StandingReason() string {
-	// A refusal that was sent back to be made again no longer stands.
-	if refusal := c.refusal(); refusal != nil && refusal.Seq > c.History.LastReissue() {
+	if refusal := c.refusal(); refusal != nil {
 		return c.reasonForApplicant(refusal)
 	}
 	if c.File.Ended() {
@@ -141,9 +140,8 @@ func (c *Case) StandingReason() string {
 		return ""
 	}
 
-	for _, e := range slices.Backward(casefile.WithoutTakenBack(c.Entries)) {
-		// An apology from before a reissue does not explain the wait for the new result.
-		if slices.Contains(e.Issued, procedure.Apology) && e.Seq > c.History.LastReissue() {
+	for _, e := range slices.Backward(c.entriesSinceReissue()) {
+		if slices.Contains(e.Issued, procedure.Apology) {
 			return c.reasons()[e.Seq]
 		}
 	}

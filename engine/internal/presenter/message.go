@@ -269,9 +269,9 @@ func (c *Case) DueInWords(due time.Time) string {
 	return view.LongDue(c.Calendar(), due, c.Now).In(c.Lang)
 }
 
-// hasApologised reports whether the office has issued an apology for a delay, and has not taken it back.
+// hasApologised reports whether the office has issued an apology for a delay, and it still stands.
 func (c *Case) hasApologised() bool {
-	return slices.ContainsFunc(casefile.WithoutTakenBack(c.Entries), func(e casefile.Entry) bool {
+	return slices.ContainsFunc(c.entriesSinceReissue(), func(e casefile.Entry) bool {
 		return slices.Contains(e.Issued, procedure.Apology)
 	})
 }

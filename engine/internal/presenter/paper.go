@@ -40,8 +40,10 @@ func (p *Paper) IsFile() bool { return p.Slip == "" }
 func (c *Case) Papers() []Paper {
 	entries := casefile.WithoutTakenBack(c.Entries)
 	papers := c.issuedSlips(entries)
-	for _, document := range c.issuedDocuments(entries) {
-		papers = append(papers, c.filesOf(document)...)
+	documents := c.issuedDocuments(entries)
+	for i, document := range documents {
+		title := c.paperTitle(document, documents[i+1:])
+		papers = append(papers, c.filesOf(document, title)...)
 	}
 
 	// The sort is stable, so that the files of a document stay in their order.
@@ -127,15 +129,25 @@ func replaceCorrected(issued []Paper, correction *casefile.Entry, current map[st
 	}
 }
 
-// filesOf returns one Paper for each file of an issued document.
-func (c *Case) filesOf(document Paper) []Paper {
+// paperTitle returns what the applicant sees as the title of an issued document. later are those issued after it.
+func (c *Case) paperTitle(document Paper, later []Paper) string {
+	isDraft := func(paper Paper) bool { return paper.Document.Name == procedure.Draft }
+	title := c.DocumentTitle(document.Document.Name)
+
+	switch {
+	case document.Document.Name == procedure.Signed && c.isRefused(): // a result and a refusal share that document
+		return c.say("Signed refusal")
+	case isDraft(document) && slices.ContainsFunc(later, isDraft): // other documents may add to those of their name
+		return c.say("%s (replaced by a newer one)", title)
+	default:
+		return title
+	}
+}
+
+// filesOf returns one Paper for each file of an issued document that has the given title.
+func (c *Case) filesOf(document Paper, title string) []Paper {
 	// There are no files if the document came on paper, or was erased.
 	files, _, _ := record.DecodeFiles(record.Find(c.Private, document.Document.Commitment))
-
-	title := c.DocumentTitle(document.Document.Name)
-	if document.Document.Name == procedure.Signed && c.isRefused() { // a result and a refusal share that document
-		title = c.say("Signed refusal")
-	}
 
 	papers := make([]Paper, len(files))
 	for i := range papers {

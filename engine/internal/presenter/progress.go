@@ -100,7 +100,7 @@ func (c *Case) collectFrom() string {
 // refusal returns the entry whose reason says why the application is refused, or nil. That is the one that
 // issued the refusal, which may be handed over later, or else the one that ended the case.
 func (c *Case) refusal() (ending *casefile.Entry) {
-	for _, e := range slices.Backward(casefile.WithoutTakenBack(c.Entries)) {
+	for _, e := range slices.Backward(c.entriesSinceReissue()) {
 		switch {
 		case slices.Contains(e.Issued, procedure.Refusal):
 			return &e
@@ -111,6 +111,14 @@ func (c *Case) refusal() (ending *casefile.Entry) {
 		}
 	}
 	return ending
+}
+
+// entriesSinceReissue returns the entries that were not taken back, from the last reissue on. A refusal from before it
+// is withdrawn, and an apology from before it does not concern the wait for the new decision.
+func (c *Case) entriesSinceReissue() []casefile.Entry {
+	reissue := c.History.LastReissue()
+	isEarlier := func(e casefile.Entry) bool { return e.Seq < reissue }
+	return slices.DeleteFunc(casefile.WithoutTakenBack(c.Entries), isEarlier)
 }
 
 // printedDues returns the dates that the receipts of the case have promised, in the order of their issue.
