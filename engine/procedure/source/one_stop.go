@@ -146,14 +146,16 @@ func (s *shortForm) expand() {
 	x.issuing = x.sealAfter(x.deciding)
 	x.def.Decides = x.steps[x.deciding].state.Name
 
-	// Add the states. The order matters, because some are added only if an earlier move leads to them.
+	// Add the states. The order matters, because some are added only if an earlier move leads to them. The hand-over is
+	// the last row of a table, so it follows the others, and the states of a refusal do not come between them.
 	x.addOpening()
 	for i := range x.steps {
 		x.addRow(i)
 	}
 	x.askAtReception()
+	x.addHandOver(handOver)
 	x.addRefusal()
-	x.addHandOvers(handOver)
+	x.addRefusalHandOver(handOver)
 	x.addSupplements()
 	x.addFinalStates()
 
@@ -400,23 +402,8 @@ func (x *expansion) askAtReception() {
 	}
 }
 
-// addHandOvers adds the hand-over of the result and that of a refusal. described is the step in which the file
-// describes the hand-over, or the zero step. Its owner and its reason for having no limit apply to both, and its duty,
-// title and move only to that of the result.
-func (x *expansion) addHandOvers(described step) {
-	anyTime := i18n.Text{VI: "Người nộp đến nhận lúc nào cũng được", EN: "It may be collected at any time"}
-	waitForCollection := func(name string, duty i18n.Text, moves ...procedure.MoveDef) procedure.StateDef {
-		return procedure.StateDef{
-			Name:           name,
-			NationalStatus: statusHandled,
-			Owner:          cmp.Or(described.state.Owner, deskRole),
-			Duty:           duty,
-			WaitsFor:       procedure.WaitsForApplicant,
-			Within:         procedure.AllowanceDef{Reason: cmp.Or(described.state.Within.Reason, anyTime)},
-			Moves:          moves,
-		}
-	}
-
+// addHandOver adds the hand-over of the result. described is the step in which the file describes it, or the zero step.
+func (x *expansion) addHandOver(described step) {
 	giveResult := procedure.MoveDef{
 		Event: cmp.Or(described.move.Event, "give_result"),
 		Title: cmp.Or(described.state.Title, i18n.Text{VI: "Trả kết quả", EN: "Hand over"}),
@@ -425,17 +412,34 @@ func (x *expansion) addHandOvers(described step) {
 		To:    "done",
 	}
 	duty := cmp.Or(described.state.Duty, i18n.Text{VI: "Trả kết quả", EN: "Hand over the result"})
-	x.addStep(waitForCollection(collectState, duty, giveResult, x.reissue()))
+	x.addStep(waitForCollection(described, collectState, duty, giveResult, x.reissue()))
+}
 
-	// Each procedure has a way to refuse (see addRow), so a move leads to this state. No step describes it, so addStep
-	// does not apply.
+// addRefusalHandOver adds the hand-over of a refusal. Each procedure has a way to refuse (see addRow), so a move leads
+// to this state. No step describes it, so addStep does not apply.
+func (x *expansion) addRefusalHandOver(ofResult step) {
 	giveRefusal := procedure.MoveDef{
 		Event: "give_refusal",
 		Title: i18n.Text{VI: "Trả văn bản từ chối", EN: "Hand over the refusal"},
 		Needs: withOptional(nil, procedure.CollectedBy, procedure.PostalCode),
 		To:    "refused",
 	}
-	x.def.States = append(x.def.States, waitForCollection(collectRefusalState, giveRefusal.Title, giveRefusal))
+	x.def.States = append(x.def.States, waitForCollection(ofResult, collectRefusalState, giveRefusal.Title, giveRefusal))
+}
+
+// waitForCollection returns the state of a hand-over. It has the owner, and the reason for having no limit, of the step
+// in which the file describes the hand-over of the result. That may be the zero step.
+func waitForCollection(described step, name string, duty i18n.Text, moves ...procedure.MoveDef) procedure.StateDef {
+	anyTime := i18n.Text{VI: "Người nộp đến nhận lúc nào cũng được", EN: "It may be collected at any time"}
+	return procedure.StateDef{
+		Name:           name,
+		NationalStatus: statusHandled,
+		Owner:          cmp.Or(described.state.Owner, deskRole),
+		Duty:           duty,
+		WaitsFor:       procedure.WaitsForApplicant,
+		Within:         procedure.AllowanceDef{Reason: cmp.Or(described.state.Within.Reason, anyTime)},
+		Moves:          moves,
+	}
 }
 
 // addSupplements adds the wait of each step that may ask for a supplement.
