@@ -69,10 +69,14 @@ func (ca *caseAudit) findActs() error {
 	if err != nil {
 		return err
 	}
+	onBehalf, err := ca.onBehalfActs()
+	if err != nil {
+		return err
+	}
 	rebinding := ca.rebindingActs()
 	ca.acts = slices.Concat(
 		ca.rulingActs(), ca.evidenceActs(), ca.liftingActs(), rebinding, ca.takeoverActs(rebinding),
-		ca.recallingActs(), bypassing, ca.leaveActs(), ca.onBehalfActs(), ca.apologyActs(),
+		ca.recallingActs(), bypassing, ca.leaveActs(), onBehalf, ca.apologyActs(),
 	)
 
 	// These may have given the case more time. decisiveActs chooses among them by a recount, except that it always

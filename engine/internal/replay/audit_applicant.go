@@ -1,31 +1,87 @@
 package replay
 
 import (
+	"errors"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/journal"
+	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
 
 // onBehalfActs returns the withdrawals and answers that officers recorded for an applicant who had filed online, and
-// so could have made them. For anybody else that is the ordinary work of the desk.
-func (ca *caseAudit) onBehalfActs() []act {
-	if ca.entries[0].Actor != casefile.Applicant {
-		return nil
+// so could have acted without them. For anybody else that is the ordinary work of the desk.
+func (ca *caseAudit) onBehalfActs() ([]act, error) {
+	entries := ca.history.OnBehalf()
+	if len(entries) == 0 { // as in most cases, whose parents then need not be read
+		return nil, nil
+	}
+	isOnline, err := ca.wasFiledOnline()
+	if err != nil {
+		return nil, err
+	}
+	if !isOnline {
+		return nil, nil
 	}
 
 	var acts []act
-	for _, entry := range ca.history.OnBehalf() {
+	for _, entry := range entries {
 		what := i18n.T("answered for an applicant who had filed online")
 		if entry.Outcome == procedure.Withdrawn {
 			what = i18n.T("withdrew a case for an applicant who had filed online")
 		}
 		acts = append(acts, evidenceAct(view.CheckOnBehalf, entry.Entry, entry.Actor, what))
 	}
-	return acts
+	return acts, nil
+}
+
+// wasFiledOnline reports whether the applicant opened the case or, if it is a child, the case from which it descends.
+// It reports false if one of those journals is in another database, or is damaged, which its own audit reports.
+func (ca *caseAudit) wasFiledOnline() (bool, error) {
+	first := &ca.entries[0]
+	seen := map[casefile.CaseRef]bool{} // forged journals may be each other's parents
+
+	for first.Opening != nil && first.Opening.Parent.Case != "" && !seen[first.Opening.Parent] {
+		parent := first.Opening.Parent
+		seen[parent] = true
+
+		var err error
+		first, err = ca.firstEntryOf(parent)
+		if _, isDamaged := errors.AsType[*view.Discrepancy](err); isDamaged {
+			return false, nil
+		}
+		if err != nil {
+			return false, err
+		}
+		if first == nil {
+			return false, nil
+		}
+	}
+	return first.Actor == casefile.Applicant, nil
+}
+
+// firstEntryOf returns the first entry of a related case, or nil if the store lacks that case.
+func (ca *caseAudit) firstEntryOf(relative casefile.CaseRef) (*casefile.Entry, error) {
+	row, err := record.RowOf(&casefile.Case{ID: relative.Case, District: relative.District})
+	if err != nil {
+		return nil, ca.discrepancy(1, journal.Unreadable(err))
+	}
+
+	for rec, err := range ca.Journal(&row) {
+		if err != nil {
+			return nil, ca.attribute(err, relative.Case, rec.Seq)
+		}
+		entry, err := record.DecodeEntry(rec)
+		if err != nil {
+			return nil, ca.audit.discrepancy(relative.Case, rec.Seq, journal.Unreadable(err))
+		}
+		return &entry, nil
+	}
+	return nil, nil
 }
 
 // longDelayDays is the most days by which an apology may put a result off without being listed.
