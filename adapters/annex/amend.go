@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/csv"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/motcua/motcua/adapters/render"
@@ -25,6 +26,12 @@ func (t *table) amend(result *Procedure, opts *Options) {
 	result.Amends = old.Version
 	result.Text = amended.File
 	result.Steps = stepsAsAmended(result.Steps, amended.Steps)
+
+	// The merge takes every annex for the latest, so an older one brings back what was amended since.
+	if amended.IsChanged && old.isLaterThan(opts) {
+		undone := i18n.T("what the later decision %s has changed, because this annex is older", old.Decision)
+		result.Lost = append(result.Lost, undone.In(opts.Lang))
+	}
 	for _, lost := range amended.Lost {
 		result.Lost = append(result.Lost, lost.In(opts.Lang))
 	}
@@ -47,6 +54,18 @@ func (t *table) amend(result *Procedure, opts *Options) {
 	if isSameDecision {
 		result.Text = old.file
 	}
+}
+
+// isLaterThan reports whether the procedure is of a later decision than an import: one that has replaced the import's,
+// or takes effect after it.
+func (p *published) isLaterThan(opts *Options) bool {
+	decision := i18n.Fold(opts.Decision)
+	if p.Decision == "" || i18n.Fold(p.Decision) == decision {
+		return false
+	}
+
+	takesEffectLater := opts.From != 0 && p.From > opts.From
+	return takesEffectLater || slices.Contains(p.formerDecisions, decision)
 }
 
 // base returns the file that the kept rows build, or nil if there are none. Where the published file differs from it,

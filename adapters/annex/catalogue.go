@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -20,6 +21,9 @@ type published struct {
 	next        int  // the first free version number
 	isAdopted   bool // some district runs it or has scheduled it
 	isWithdrawn bool // its decision was withdrawn
+
+	// formerDecisions are those of the earlier versions, folded.
+	formerDecisions []string
 
 	// table is the procedure that the rows under the file's key annex describe. It is nil for a file without them.
 	table *table
@@ -57,6 +61,11 @@ func LoadCatalogue(
 		}
 		added := catalogue.add(doc.File, last.Version+1, isAdopted(base))
 		added.isWithdrawn = base.IsWithdrawn
+		for _, v := range p.Versions {
+			if v.Version < base.Version && v.Decision != "" {
+				added.formerDecisions = append(added.formerDecisions, i18n.Fold(v.Decision))
+			}
+		}
 	}
 	return catalogue, nil
 }

@@ -62,4 +62,14 @@ func TestTheCatalogueIsLoadedFromAStore(t *testing.T) {
 	if next.Amends != 1 || !bytes.Contains(next.Text, []byte("version: 3")) || bytes.Contains(next.Text, []byte("fee:")) {
 		t.Errorf("amends %d with\n%s", next.Amends, next.Text)
 	}
+	if len(next.Lost) > 0 {
+		t.Errorf("a later decision loses %q", next.Lost)
+	}
+
+	// The first annex, imported again, would undo the amendment.
+	publish(next.Text)
+	older := read(goats, decision)
+	if len(older.Lost) != 1 || !strings.Contains(older.Lost[0], "later decision 9/QĐ-UBND") {
+		t.Errorf("the older annex loses %q", older.Lost)
+	}
 }

@@ -62,7 +62,8 @@ type Procedure struct {
 	Amends int `json:"amends,omitempty"`
 	// IsUnchanged reports that the table changes nothing in that version.
 	IsUnchanged bool `json:"unchanged,omitempty"`
-	// Lost names what was written by hand in that version and is not in the new one, and the waits that are removed.
+	// Lost names what was written by hand in that version and is not in the new one, the waits that are removed, and a
+	// later decision that the annex undoes.
 	Lost []string `json:"lost,omitempty"`
 
 	// Text is the procedure's file. For an unchanged procedure it is the published file if that belongs to the same
