@@ -7,6 +7,7 @@ import (
 	"net/url"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/errs"
@@ -202,7 +203,11 @@ func (req *request) newCaseListPage(list *caseQuery, found *view.Cases) listPage
 	for i := range found.Cases {
 		listed := &found.Cases[i]
 		row := asOf.newCaseRow(listed)
-		row.Findings = listed.FollowUp
+		row.Findings = listed.Found
+		if list.FollowUp {
+			row.Findings = listed.FollowUp
+		}
+		row.Shares = asOf.describeShares(listed.Shares)
 		row.Excess = asOf.describeExcess(listed, page.Filters.chargedTitle)
 		page.Rows = append(page.Rows, row)
 	}
@@ -234,6 +239,20 @@ func (req *request) describeExcess(listed *view.ListedCase, chargedTitle string)
 		return req.say("%s of excess in working time, not necessarily the present holder’s", excess)
 	}
 	return req.say("%s of excess in working time, charged to %s", excess, chargedTitle)
+}
+
+// describeShares names the parties with the largest shares of a case's lateness, or returns "" if it has none. The
+// present holder may not be among them.
+func (req *request) describeShares(shares []view.Share) string {
+	if len(shares) == 0 {
+		return ""
+	}
+
+	var largest []string
+	for _, share := range firstN(shares, maxShareCells) {
+		largest = append(largest, share.Party.Title+" "+share.PercentText())
+	}
+	return req.say("Whose time it was: %s", strings.Join(largest, "; "))
 }
 
 // countList says how many cases a list has, given one of its pages.

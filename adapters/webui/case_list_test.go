@@ -125,6 +125,16 @@ func TestAListSaysWhatItLists(t *testing.T) {
 	if got := strings.Count(page.text, "Trễ hạn trả ngày 23/11/2026"); got != 2 {
 		t.Errorf("%d rows give the missed due date in:\n%s", got, page.text)
 	}
+	if got := strings.Count(page.text, "Thời gian trễ thuộc về: "); got != 2 {
+		t.Errorf("%d rows say whose time it was in:\n%s", got, page.text)
+	}
+
+	// Nở's case has the finding overdue, which no other list states.
+	const finding = "<small><b>"
+	p.expect(p.get("chi", "/cases?found_in=2026&family=delay&unanswered"), http.StatusOK, finding)
+	if strings.Contains(page.Body.String(), finding) {
+		t.Errorf("the list of missed due dates states findings:\n%s", page.text)
+	}
 }
 
 func TestALabelRemovesItsFilterAndAHeadingSorts(t *testing.T) {

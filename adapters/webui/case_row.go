@@ -21,12 +21,13 @@ type caseRow struct {
 	Applicant, Title string
 	Phone, Dial      string // as it was entered, and the digits to call
 	Excess           string // how much and whose, in a list by excess
+	Shares           string // whose time it was, in a list of missed due dates
 
 	Duty     string
 	StepLeft rowTag // the time that is left for the duty, if that ends before the applicant's due date
 	Tags     []rowTag
 	Draft    []documentLink // the files to read before signing
-	Findings []view.Finding // those that the user should follow up
+	Findings []view.Finding // those for which the case is listed
 	Remark   string         // what happened last, or what else the user should know
 	IsNew    bool           // somebody else has acted since the user last saw the list
 	Doubt    string

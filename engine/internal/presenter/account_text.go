@@ -21,7 +21,12 @@ func (d *District) hours(amount time.Duration) string { return view.Hours(amount
 func (d *District) stepTitle(span *account.Span) string {
 	switch {
 	case span.Visit != nil && span.Visit.State != nil:
-		return cmp.Or(span.Visit.State.Title.In(d.Lang), span.Step())
+		state := span.Visit.State
+		// After a recall the time is the desk's, whereas the state's title may say that the case waits for the office.
+		if isRecalled := state.At != "" && span.Wait == ""; isRecalled {
+			return cmp.Or(state.Duty.In(d.Lang), span.Step())
+		}
+		return cmp.Or(state.Title.In(d.Lang), span.Step())
 	case span.Visit != nil:
 		return span.Step()
 	case span.Unruled.Reason == account.Backlog:

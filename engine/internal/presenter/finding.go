@@ -88,11 +88,15 @@ func (c *Case) Proved() (docs []view.Finding) {
 
 // foundAt describes one of the findings of the case, without its answers.
 func (c *Case) foundAt(found []finding.Finding, i int) view.Finding {
-	f := &found[i]
-	foundBy := c.Register.FrameworkVersion(f.Framework).Indicator(f.Indicator)
-	doc := c.describeFinding(f, foundBy, c.Machine, c.History)
+	doc := c.OwnFinding(&found[i])
 	doc.ID = finding.ID(found, i)
 	return doc
+}
+
+// OwnFinding describes a finding of the case, without its id and answers.
+func (c *Case) OwnFinding(f *finding.Finding) view.Finding {
+	foundBy := c.Register.FrameworkVersion(f.Framework).Indicator(f.Indicator)
+	return c.describeFinding(f, foundBy, c.Machine, c.History)
 }
 
 // questionCites returns the evidence of all findings that an entry answers, in ascending order.

@@ -53,9 +53,12 @@ func (c *Case) Overdue() view.OverdueCase {
 	doc := overdueSince(c.Summary(), c.Calendar(), first.Due, c.Now)
 	doc.Limit = first.Timer
 	doc.LimitTitle = title.In(c.Lang)
-	doc.Shares = accountWriter{Case: c, shown: c.Account()}.shares()
+	doc.Shares = c.Shares()
 	return doc
 }
+
+// Shares describes the shares of the case's lateness, the largest first. It needs History.
+func (c *Case) Shares() []view.Share { return accountWriter{Case: c, shown: c.Account()}.shares() }
 
 // Overdue describes an external case that its lists show as overdue at a given time.
 func (d *ExternalCase) Overdue(now time.Time) view.OverdueCase {

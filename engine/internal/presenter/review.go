@@ -13,7 +13,8 @@ type Review struct {
 	// Found are the findings that arose in the period. In the current period, they include the earlier findings of
 	// an undecided case.
 	Found []finding.Finding
-	// Unanswered counts those of Found that nobody has answered.
+	// Open are those of Found that nobody has answered, and Unanswered counts them.
+	Open       []finding.Finding
 	Unanswered map[finding.Family]int
 	// IsSettledLate reports that the case is a late result of the period.
 	IsSettledLate bool
@@ -52,6 +53,7 @@ func (c *Case) Review(from, to time.Time) (Review, error) {
 		if aroseInPeriod || keepsEarlierFindings {
 			review.Found = append(review.Found, f)
 			if !finding.IsAnswered(found, i, answers) {
+				review.Open = append(review.Open, f)
 				review.Unanswered[f.Family]++
 			}
 		}

@@ -153,8 +153,8 @@ func (b *builder) mayHaveExcess(summary *store.Summary) bool {
 }
 
 // matchesFigure applies the filters of [AsksForFigure] to an item that has passed matchesQuery. For Query.Settled it
-// also puts the time of the settlement into the item's view, for Query.MissedIn the day that was missed, and for
-// Query.ExcessIn the excess.
+// also puts the time of the settlement into the item's view, for Query.MissedIn the day that was missed and the shares,
+// for Query.ExcessIn the excess, and for Query.FoundIn the findings.
 func (b *builder) matchesFigure(ctx context.Context, item *Item) (bool, error) {
 	own := item.Own
 	if own == nil {
@@ -183,7 +183,7 @@ func (b *builder) matchesFigure(ctx context.Context, item *Item) (bool, error) {
 	if !b.matchesOwnFigure(item) {
 		return false, nil
 	}
-	return b.matchesFindings(own)
+	return b.matchesFindings(item)
 }
 
 // matchesExternalFigure is matchesFigure for an external case, which is pending for as long as it is open, and has no
@@ -216,6 +216,9 @@ func (b *builder) matchesOwnFigure(item *Item) bool {
 	}
 	if !b.missedIn.admitsMissed(item, own.MissedOn) {
 		return false
+	}
+	if query.MissedIn != "" { // the list names the present holder, who may have had no part in the lateness
+		item.View.Shares = own.Shares()
 	}
 
 	asksForStay := query.ReceivedIn != "" || query.PendingAfter != ""

@@ -107,16 +107,28 @@ func (b *builder) matchesWork(own *presenter.Case) bool {
 	})
 }
 
-// matchesFindings applies Query.FoundIn and the filters that narrow it to an own case that has its history.
-func (b *builder) matchesFindings(own *presenter.Case) (bool, error) {
+// matchesFindings applies Query.FoundIn and the filters that narrow it to an own case that has its history, and adds to
+// the item the findings that pass them.
+func (b *builder) matchesFindings(item *Item) (bool, error) {
 	if b.query.FoundIn == "" {
 		return true, nil
 	}
 
+	own := item.Own
 	cal := own.Calendar()
 	review, err := own.Review(cal.Midnight(b.foundIn.first), cal.Midnight(b.foundIn.last+1).Add(-calendar.Tick))
 	if err != nil {
 		return false, err
+	}
+
+	found := review.Found
+	if b.query.Unanswered {
+		found = review.Open
+	}
+	for i := range found {
+		if fits(b.query.Family, string(found[i].Family)) {
+			item.View.Found = append(item.View.Found, own.OwnFinding(&found[i]))
+		}
 	}
 	return b.matchesReview(review, own.File.IsResultOverdue(), cal), nil
 }
