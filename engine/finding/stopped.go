@@ -12,8 +12,9 @@ import (
 )
 
 // clockStopped finds an act that keeps a case from becoming late without settling it: a pause, a withdrawal or a void
-// ("dừng xử lý" minutes before the due date in one-stop systems). Each act gives at most one finding. Waits for the
-// applicant are left to improperSupplement. It cannot know whether the ground for an act was good.
+// ("dừng xử lý" minutes before the due date in one-stop systems). Each act gives at most one finding. It ignores waits
+// for the applicant: improperSupplement judges a request for documents, and an honest request for a fee often comes
+// late, when the work is done. It cannot know whether the ground for an act was good.
 type clockStopped struct {
 	left     int            // the percentage of a clock at which it is nearly out
 	voidLeft int            // the same for a void, because a real mistake is noticed soon
@@ -43,8 +44,8 @@ func (d clockStopped) find(s *search) {
 			suspensions = append(suspensions, e.Seq)
 			d.findPause(s, e, suspensions)
 		case e.Wait != "" && e.Wait != procedure.WaitsForApplicant && e.Wait != procedure.WaitsForProgram:
-			// A wait for the applicant is left to improperSupplement, and one for a program to findUnanswered. Other
-			// waits are steps of the procedure, so each is judged alone, and they do not add up as suspensions do.
+			// A wait for a program is left to findUnanswered. Other waits are steps of the procedure, so each is judged
+			// alone, and they do not add up as suspensions do.
 			d.findPause(s, e, []int64{e.Seq})
 		}
 	}
