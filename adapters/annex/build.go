@@ -224,14 +224,13 @@ func (o *outline) readings(count int) []Reading {
 	return readings
 }
 
-// completeReadings adds the roles and the limits of the states to the readings of their rows.
+// completeReadings adds the roles of the states to the readings of their rows.
 func (p *plan) completeReadings(readings []Reading) {
 	for _, s := range p.states {
 		for _, e := range s.rows {
 			reading := &readings[e.index]
 			reading.At = s.at
 			reading.Owner = cmp.Or(s.owner, s.waitsFor())
-			reading.Within = s.within
 		}
 	}
 }

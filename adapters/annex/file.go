@@ -41,20 +41,13 @@ func (r row) cell(column int) string {
 	return r.cells[column]
 }
 
-// own is like cell, but a cell that continues the one above is empty.
-func (r row) own(column int) string {
-	if column < 0 || r.merged&(1<<column) != 0 {
-		return ""
-	}
-	return r.cell(column)
-}
-
-// filled returns the texts that the row has of its own.
+// filled returns the texts that the row has of its own, and so none of a cell that continues the one above.
 func (r row) filled() []string {
 	var texts []string
-	for i := range r.cells {
-		if c := r.own(i); c != "" {
-			texts = append(texts, c)
+	for column, text := range r.cells {
+		isMerged := r.merged&(1<<column) != 0
+		if text != "" && !isMerged {
+			texts = append(texts, text)
 		}
 	}
 	return texts

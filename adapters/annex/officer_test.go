@@ -67,7 +67,7 @@ Cộng;;;4 ngày làm việc
 	equal(t, "the questions after the answer", questions(report), "")
 	equal(t, "the sound procedure", string(report.Procedures[0].Text), proposed)
 	equal(t, "the total", totalOf(report.Procedures[1]), "4 ngày làm việc")
-	for _, remark := range []string{"unverified", "add up", "was read"} {
+	for _, remark := range []string{"unverified", "add up"} {
 		if text := string(report.Procedures[1].Text); strings.Contains(text, remark) {
 			t.Errorf("the file has the remark %q:\n%s", remark, text)
 		}

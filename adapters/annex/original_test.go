@@ -206,7 +206,8 @@ func printWithoutDoubts(report *annex.Report, p annex.Procedure) (lines []string
 
 		reading := report.Readings[index]
 		actor := unknownDivision.ReplaceAllString(reading.Actor, "Phòng Kinh tế")
-		if row.Kind == annex.KindStep && reading.Within != "" {
+		hasLimit := slices.ContainsFunc(p.Steps, func(s annex.Step) bool { return s.Row == index && s.Within != "" })
+		if row.Kind == annex.KindStep && hasLimit {
 			timed = append(timed, len(lines))
 		}
 		label := ""

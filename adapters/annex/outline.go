@@ -177,7 +177,7 @@ func (t *table) line() int { return t.title.Line }
 
 // steps returns the rows of KindStep.
 func (t *table) steps() []*entry {
-	return slices.DeleteFunc(slices.Clone(t.rows), func(e *entry) bool { return e.Kind != KindStep })
+	return filter(t.rows, func(e *entry) bool { return e.Kind == KindStep })
 }
 
 // stepSpan returns the positions in t.rows of the first step and of the last.

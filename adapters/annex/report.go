@@ -156,8 +156,6 @@ type Reading struct {
 	At string
 	// Owner is the role of a step, or what a wait waits for.
 	Owner string
-	// Within is the limit of a step or a wait as the file has it, or "".
-	Within string
 }
 
 // LeftOut is a table, or another part of the file, that did not become a procedure.

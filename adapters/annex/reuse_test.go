@@ -227,7 +227,7 @@ func TestACheckLapses(t *testing.T) {
 	)
 	withRemark := []string{goatsSign, remark + goatsSign}
 	withWrongTotal := []string{"6 ngày làm", "9 ngày làm"}
-	// Work after the signer makes rule 7 propose that later step, and ask. The officer chooses the signer.
+	// Work after the signer makes the guess propose that later step, and ask. The officer chooses the signer.
 	withLateStep := []string{goatsSign, goatsSign + consult, "6 ngày làm", "8 ngày làm"}
 
 	for name, c := range map[string]struct {

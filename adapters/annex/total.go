@@ -80,7 +80,7 @@ func (e *entry) statedAmounts() []amount {
 
 // matching returns the statements of so many minutes.
 func matching(stated []statement, minutes int64) []statement {
-	return slices.DeleteFunc(slices.Clone(stated), func(s statement) bool { return s.amount.minutes() != minutes })
+	return filter(stated, func(s statement) bool { return s.amount.minutes() == minutes })
 }
 
 // balance compares the steps of a table with its total, in one class.

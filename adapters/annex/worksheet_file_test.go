@@ -61,9 +61,7 @@ func checkReadsAs(t *testing.T, content []byte, want *Worksheet) {
 func filledCells(w *Worksheet) [][]string {
 	records := w.Records()
 	for i := range records {
-		for len(records[i]) > 0 && records[i][len(records[i])-1] == "" {
-			records[i] = records[i][:len(records[i])-1]
-		}
+		records[i] = trimCells(records[i])
 	}
 	return records
 }
