@@ -46,14 +46,13 @@ func (c *call) readBody(isJSON bool) error {
 		maxValues = maxApplicantValues
 	}
 
-	control := http.NewResponseController(c.w)
-	_ = control.SetReadDeadline(time.Now().Add(bodyTimeout)) // not every connection supports deadlines
+	limitBodyTime(c.w, bodyTimeout)
 	body, err := io.ReadAll(http.MaxBytesReader(c.w, c.r.Body, limit))
 	if err != nil {
 		return c.readProblem(err) // keep the deadline: net/http drains the rest of the body
 	}
 	// The deadline is only for the body. If it stayed, it could cancel a request that takes long to handle.
-	_ = control.SetReadDeadline(time.Time{}) // not every connection supports deadlines
+	_ = http.NewResponseController(c.w).SetReadDeadline(time.Time{}) // not every connection supports deadlines
 	c.r.Body = io.NopCloser(bytes.NewReader(body))
 
 	// The body is a file, such as YAML. A message may quote any part of it, so all of it is recorded for redaction.

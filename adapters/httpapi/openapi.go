@@ -99,7 +99,7 @@ var plainTextFormat = huma.Format{
 // responsePackages declare the requests and responses of the API. No two of them have a schema of the same name.
 var responsePackages = []string{
 	"httpapi", "wire", "view", "render",
-	"admin", "audit", "backup", "external", "notification", "report", "webhook",
+	"admin", "audit", "external", "notification", "report", "webhook",
 }
 
 // schemaName names the schema of a type. Types from outside responsePackages get their package name as a prefix.
