@@ -390,13 +390,18 @@ alerts() {
 
 # release builds a release in .cache, and starts the program of its archive, package and image.
 release() {
-  local out=$PWD/.cache/release program
+  local out=$PWD/.cache/release program newer
   say "release"
   rm -rf "$out"
   MOTCUA_PLATFORMS=linux/$(go env GOARCH) cmd/motcua/release/build.sh v0.0.0-test "$out"
   tar -xf "$out"/*.tar.gz -C "$out" --strip-components 1
   dpkg-deb --extract "$out"/*.deb "$out/deb"
   zgrep '^motcua-case-do ' "$out/deb/usr/share/man/man1/motcua-case-do.1.gz"
+  newer=$(find "$out/deb" -type f -newermt "@$(git log -1 --format=%ct)")
+  if [ -n "$newer" ]; then
+    printf 'newer than the commit, so another checkout would give another package:\n%s\n' "$newer"
+    return 1
+  fi
   tar -xf "$out"/*.oci.tar --one-top-level="$out/layout"
   go -C cmd/motcua/release tool umoci unpack --rootless --image "$out/layout:v0.0.0-test" "$out/image"
   for program in motcua deb/usr/bin/motcua image/rootfs/usr/bin/motcua; do

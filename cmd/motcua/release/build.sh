@@ -115,6 +115,7 @@ for platform in $platforms; do
   written+=("$archive")
   if [ "$os" = linux ]; then
     manuals "$stage/man"
+    git archive HEAD cmd/motcua/docs | tar -x --no-same-permissions -C "$stage" # nfpm keeps the dates of a folder's files
     deb=motcua_${version#v}_$arch.deb
     VERSION=$version ARCH=$arch STAGE=$stage "$work/nfpm" package --config "$here/nfpm.yaml" --target "$out/$deb" >/dev/null
     image "$arch" "$out/$name.oci.tar"
