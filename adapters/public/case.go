@@ -57,6 +57,7 @@ type casePage struct {
 	Case            *applicant.Case
 	IsSent, IsStale bool
 	IsRefused       bool
+	IsGranted       bool // a result is known to await its hand-over
 	IsUnderWay      bool // the case is neither ready nor ended
 
 	// Lead is the first sentence of the message, which is set large, and Rest the others.
@@ -135,6 +136,9 @@ func (req *request) showCase(own *ownCase) error {
 	page.IsRefused = slices.ContainsFunc(own.Papers, func(p applicant.Paper) bool {
 		return p.Kind == string(view.SlipRefusal)
 	})
+	// A confidential case has no slips here, so what it has ready may be a refusal.
+	page.IsGranted = own.Status == applicant.Ready && !page.IsRefused && !own.IsConfidential
+
 	// Both dates are nil if no time limit runs. Once the case is ready or has ended, the first promise is of no use.
 	hasNewDate := own.Promised != nil && own.FirstPromised != nil && !own.Promised.Equal(*own.FirstPromised)
 	if isUnderWay && hasNewDate {

@@ -58,6 +58,9 @@ func TestTheResultIsDownloaded(t *testing.T) {
 	minh := f.visit("")
 	ready := minh.scan(receipt).expectNone("rút hồ sơ")
 	ready = minh.click(ready, "English").expect(http.StatusOK, "The result is ready, and you can download it.")
+	if class := attribute(ready.named("h1", "The result"), "class"); class != "ready" {
+		t.Errorf("the headline has the class %q", class)
+	}
 	got := minh.click(ready, "Download: Signed permit").expect(http.StatusOK)
 	if got.Body.String() != result || !strings.HasPrefix(got.Header().Get("Content-Disposition"), "attachment;") {
 		t.Errorf("got %q with %v", got.Body, got.Header())
@@ -69,7 +72,38 @@ func TestARefusalHasItsReason(t *testing.T) {
 	f := newFixture(t)
 	receipt := f.receive("Đỗ Minh")
 	f.move(receipt.Number, "an", "refuse", input{"reason": "Nhà nằm trong hành lang đê."})
-	f.visit("").scan(receipt).expect(http.StatusOK, "từ chối", "Nhà nằm trong hành lang đê.").expectNone(`class="ready"`)
+	f.visit("").scan(receipt).expect(http.StatusOK, "từ chối", "Nhà nằm trong hành lang đê.")
+}
+
+// confidential makes permit a confidential procedure, which only the desk opens.
+var confidential = strings.NewReplacer("\nroles:", "\nconfidential: true\nroles:", "by: [applicant, desk], needs: [owner", "by: desk, needs: [owner")
+
+func TestARefusalThatAwaitsCollectionIsNoGoodNews(t *testing.T) {
+	collected := strings.NewReplacer(
+		"issues: refusal, to: refused", "issues: refusal, to: tell",
+		"stops: [collect, refused]", "stops: [collect, tell]",
+		"except: [collect]", "except: [collect, tell]",
+		"  done:", `  tell:
+    owner: desk
+    waits_for: applicant
+    duty: Trả văn bản từ chối | Hand the refusal over
+    within: Đến nhận lúc nào cũng được | It may be collected at any time
+    moves:
+      give_refusal: {title: Trả văn bản | Hand over, to: refused}
+  done:`).Replace(permit)
+
+	for name, text := range map[string]string{"ordinary": collected, "confidential": confidential.Replace(collected)} {
+		t.Run(name, func(t *testing.T) {
+			f := newEmptyFixture(t)
+			f.load(ward, map[string]string{"permit": text})
+			receipt := f.receive("Đỗ Minh")
+			f.move(receipt.Number, "an", "refuse", input{"reason": "Nhà nằm trong hành lang đê."})
+
+			minh := f.visit("")
+			refused := minh.click(minh.scan(receipt), "English")
+			refused.expect(http.StatusOK, "to collect the written refusal").expectNone(`class="ready"`)
+		})
+	}
 }
 
 func TestOnlyAnAccountWithdraws(t *testing.T) {
@@ -100,8 +134,7 @@ func TestTheDeskHasItsCounterHours(t *testing.T) {
 // A receipt may be seen by others, so the page of a confidential case has no officer's words.
 func TestAConfidentialCaseHasNoReasonAndNoPaper(t *testing.T) {
 	f := newEmptyFixture(t)
-	secret := strings.NewReplacer("\nroles:", "\nconfidential: true\nroles:", "by: [applicant, desk], needs: [owner", "by: desk, needs: [owner")
-	f.load(ward, map[string]string{"permit": secret.Replace(permit)})
+	f.load(ward, map[string]string{"permit": confidential.Replace(permit)})
 	receipt := f.receive("Đỗ Minh")
 	f.move(receipt.Number, "an", "ask", input{"reason": "Chưa rõ ông Kha xây khi nào", "lacks": "drawing", "items": "Ảnh nhà ông Kha"})
 
