@@ -9,7 +9,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// noFigure stands for an allowance that a row does not have.
+// noFigure stands for a figure that a row does not have, such as an allowance.
 const noFigure = "–"
 
 // RowFigures formats the time that a row of an account used, was allowed, and went over.

@@ -168,7 +168,7 @@ func shortMonth(month view.Period) string {
 // percentOver formats the share of a month's cases that overran a step, to the nearest percent.
 func percentOver(month report.StepMonth) string {
 	if month.Cases == 0 {
-		return "–"
+		return noFigure
 	}
 	return fmt.Sprintf("%d%%", (200*month.Over+month.Cases)/(2*month.Cases))
 }

@@ -157,10 +157,10 @@ func (l *pathLayout) excessText(card mapCard) string {
 // excessURL returns the address of the cases behind the excess of the bottleneck. It is "" for any other card, and on
 // a map without links.
 func (l *pathLayout) excessURL(card mapCard) string {
-	if l.CasesURL == nil || !l.isBottleneck(card.Step) {
+	if !l.isBottleneck(card.Step) {
 		return ""
 	}
-	return l.CasesURL(view.Query{ExcessIn: l.Figures.Period, Step: card.Name})
+	return l.casesURL(view.Query{ExcessIn: l.Figures.Period, Step: card.Name})
 }
 
 // allowanceText says how long a step may take.

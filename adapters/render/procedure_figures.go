@@ -2,11 +2,9 @@ package render
 
 import (
 	"strings"
-	"time"
 
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/report"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // procedureFiguresText returns the headline of a process map, a row for each step, and the moves that cases have made.
@@ -84,5 +82,5 @@ func (p *Printer) stepTime(seconds *int64) string {
 	if seconds == nil {
 		return "-"
 	}
-	return view.Hours(time.Duration(*seconds) * time.Second).In(p.Lang)
+	return accountHours(*seconds, p.Lang)
 }
