@@ -68,6 +68,13 @@ func TestEditorSaysWhatTheLinterSays(t *testing.T) {
 	p.expect(p.get("an", "/editor?form=abc"), http.StatusUnprocessableEntity, "không trọn vẹn")
 }
 
+// Bình is an officer of the division whose step belongs to officer@kinh_te.
+func TestATrialOffersThoseWhoHaveARankInABody(t *testing.T) {
+	p, _ := newLicence(t)
+	page := p.get("an", "/editor/walk?from=permit")
+	p.expect(page, http.StatusOK, `<option value="binh">Lê Thị Bình, Phòng Kinh tế</option>`)
+}
+
 // A trial uses the ward's officers. Each request replays all steps against the current
 // file, and the ward's data is untouched.
 func TestProcedureIsTriedBeforeItRuns(t *testing.T) {

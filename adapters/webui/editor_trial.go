@@ -476,8 +476,7 @@ func (t *trialRun) suggestTime(idle bool) time.Time {
 	return at
 }
 
-// actors returns the officers of a district who have one of the procedure's roles, and the applicant. For a role
-// written rank@body, the rank alone does not count here.
+// actors returns the officers of a district who have one of the procedure's roles, and the applicant.
 func (t *trialRun) actors(machine *procedure.Machine, district *view.District) (list []view.Choice) {
 	for _, role := range machine.Roles {
 		for _, id := range district.Runs(machine.Name).Roles[role.Name] {
@@ -488,8 +487,7 @@ func (t *trialRun) actors(machine *procedure.Machine, district *view.District) (
 
 			unit := &district.Units[i]
 			for _, officer := range slices.Sorted(maps.Keys(unit.Officers)) {
-				hasRole := slices.Contains(unit.Officers[officer], role.Name)
-				if hasRole && !hasChoice(list, officer) {
+				if hasRole(unit, officer, role.Name) && !hasChoice(list, officer) {
 					list = append(list, view.Choice{Value: officer, Title: district.OfficerName(officer) + ", " + unit.Title})
 				}
 			}

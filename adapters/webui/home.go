@@ -6,6 +6,7 @@ import (
 	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/auth"
+	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -70,11 +71,17 @@ func (req *request) worksOnCases() (bool, error) {
 // hasRoleIn reports whether the user has one of a procedure's roles, in a unit that the procedure binds to that role.
 func (req *request) hasRoleIn(p view.DistrictProcedure) bool {
 	for _, unit := range req.home.Units {
-		for _, role := range unit.Officers[req.user.Officer] {
-			if slices.Contains(p.Roles[role], unit.ID) {
+		for role, bound := range p.Roles {
+			if slices.Contains(bound, unit.ID) && hasRole(&unit, req.user.Officer, role) {
 				return true
 			}
 		}
 	}
 	return false
+}
+
+// hasRole reports whether an officer's post in a unit has a role or, for one written rank@body, its rank.
+func hasRole(unit *view.Unit, officer, role string) bool {
+	post := organisation.Officer{Roles: unit.Officers[officer]}
+	return post.HasRole(role)
 }

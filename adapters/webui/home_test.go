@@ -27,3 +27,11 @@ roles: {administrator: [van-phong], auditor: [van-phong], desk:`, 1))
 		act.expect(act.get(officer, want), http.StatusOK)
 	}
 }
+
+// Bình is an officer of the division whose step belongs to officer@kinh_te.
+func TestSomebodyWithARankInABodyLandsOnTheirWork(t *testing.T) {
+	act, _ := newLicence(t)
+	if got := act.get("binh", "/?signed-in").Header().Get("Location"); got != "/" {
+		t.Errorf("Bình lands on %q, want her work list", got)
+	}
+}
