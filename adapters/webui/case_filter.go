@@ -142,33 +142,25 @@ func (b *filterBuilder) menus() []filterMenu {
 			officers = append(officers, view.Choice{Value: id, Title: b.district.OfficerName(id)})
 		}
 	}
+	officers = slices.Compact(sortedChoices(officers)) // one may have posts in several units
 
 	anyStep := b.say("All steps")
 	if b.list.Procedure == "" { // each procedure has its own steps
 		anyStep = b.say("Choose a procedure first")
 	}
 	return []filterMenu{
-		b.menu("procedure", b.say("Procedure"), b.say("All procedures"), byTitle(procedures)),
+		b.menu("procedure", b.say("Procedure"), b.say("All procedures"), sortedChoices(procedures)),
 		b.menu("state", b.say("Step"), anyStep, b.steps),
-		b.menu("unit", b.say("Unit"), b.say("All units"), byTitle(units)),
-		b.menu("officer", b.say("Officer"), b.say("All officers"), byTitle(officers)),
+		b.menu("unit", b.say("Unit"), b.say("All units"), sortedChoices(units)),
+		b.menu("officer", b.say("Officer"), b.say("All officers"), officers),
 	}
-}
-
-// byTitle sorts choices, and drops repeated ones.
-func byTitle(choices []view.Choice) []view.Choice {
-	slices.SortFunc(choices, func(x, y view.Choice) int {
-		return cmp.Or(compareTitles(x.Title, y.Title), cmp.Compare(x.Value, y.Value))
-	})
-	return slices.Compact(choices)
 }
 
 // menu returns the menu of a parameter. A value that is not among the options, such as a former officer, is added to
 // them, because the form would otherwise drop the filter.
 func (b *filterBuilder) menu(name, title, anyValue string, options []view.Choice) filterMenu {
 	value := b.list.values().Get(name)
-	isOffered := slices.ContainsFunc(options, func(option view.Choice) bool { return option.Value == value })
-	if value != "" && !isOffered {
+	if value != "" && !hasChoice(options, value) {
 		options = append(options, view.Choice{Value: value, Title: b.titleOf(name, value)})
 	}
 	return filterMenu{Name: name, Title: title, Any: anyValue, Value: value, Options: options, IsBad: name == b.badName}

@@ -34,11 +34,7 @@ func offersRequest(option *view.Option, name string) bool {
 	if option == nil || !option.Possible {
 		return false
 	}
-
-	isNamed := func(choice view.Choice) bool { return choice.Value == name }
-	return slices.ContainsFunc(option.Form, func(field view.FormField) bool {
-		return field.Name == casefile.RequestName && slices.ContainsFunc(field.Choices, isNamed)
-	})
+	return hasChoice(choicesOf(option, casefile.RequestName), name)
 }
 
 // completeRequestForm adapts the form that asks for, extends or recalls a request.

@@ -3,7 +3,6 @@ package webui
 import (
 	"fmt"
 	"strings"
-	"time"
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/report"
@@ -38,10 +37,6 @@ type monthBar struct {
 func (b *cityBuilder) excessURL(district string, query engine.Query) string {
 	query.ExcessIn = b.doc.Period
 	return casesURL(district, query)
-}
-
-func (b *cityBuilder) hours(seconds int64) string {
-	return view.Hours(time.Duration(seconds) * time.Second).In(b.lang)
 }
 
 // percentOf returns a part as a rounded percentage, which is 0 if the whole is.

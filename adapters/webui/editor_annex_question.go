@@ -27,8 +27,7 @@ const maxAnnexQuestions = 100
 
 // openQuestions returns the questions that withhold procedures.
 func (v *worksheetView) openQuestions() (questions []annexQuestion) {
-	doubts := v.report.Doubts
-	for _, doubt := range doubts[:min(len(doubts), maxAnnexQuestions)] {
+	for _, doubt := range firstN(v.report.Doubts, maxAnnexQuestions) {
 		question := v.question(&doubt)
 		question.Controls = v.controls(&doubt)
 		questions = append(questions, question)
