@@ -1,6 +1,7 @@
 // Package upgrade tests that this version of motcua can take over the databases of every release, on SQLite
-// and on PostgreSQL. Each test also runs on a database that today's code has just written, which the next
-// release freezes in the folder testdata. The README there describes the fixtures. The package has only tests.
+// and on PostgreSQL. Each test also runs on a database that today's code has just written. Each release
+// freezes such a database in the folder testdata, with a backup, seals and a proof. The README there describes these
+// fixtures. The package has only tests.
 package upgrade
 
 import (
@@ -105,6 +106,9 @@ type expected struct {
 	Attachments int64
 	// Token and Session are secrets of the officer binh. WebhookSecret is the SHA-256 of the webhook's secret.
 	Token, Session, WebhookSecret string
+	// PortalToken is that of the service portal. ApplicantSession is a secret of its applicant citizen, and ReceiptCode
+	// opens their case town/paid.
+	PortalToken, ApplicantSession, ReceiptCode string
 	// ListDigest identifies the latest official list. OverdueExternal are the codes of the overdue external cases.
 	ListDigest      string
 	OverdueExternal []string
@@ -125,9 +129,9 @@ type move struct {
 // fixture is a private copy of what one release wrote to one store.
 type fixture struct {
 	backend
-	address, attachments string
-	seals                folder.Seals
-	want                 expected
+	dir, address, attachments string
+	seals                     folder.Seals
+	want                      expected
 }
 
 var backends = []backend{sqliteBackend, postgresBackend}
@@ -142,11 +146,29 @@ func releases(t *testing.T) (dirs []string) {
 	return dirs
 }
 
+// freshFixtures is the folder that keeps the fresh fixture of each store until all tests have run.
+var freshFixtures string
+
+func TestMain(m *testing.M) {
+	freshFixtures = get(os.MkdirTemp("", "fixtures"))
+	defer os.RemoveAll(freshFixtures)
+	m.Run()
+}
+
+// fresh returns the folder of a fixture that today's code has written. The tests share it, because that takes seconds.
+func fresh(t *testing.T, b backend) string {
+	dir := filepath.Join(freshFixtures, b.name)
+	if _, err := os.Stat(dir); err != nil {
+		must(t, os.CopyFS(dir, os.DirFS(generate(t, b))))
+	}
+	return dir
+}
+
 // forEachFixture runs a test on a fresh fixture of each store, and on a copy of each frozen one.
 func forEachFixture(t *testing.T, test func(*testing.T, fixture)) {
 	for _, b := range backends {
 		t.Run("fresh/"+b.name, func(t *testing.T) {
-			test(t, loadFixture(t, generate(t, b), b))
+			test(t, loadFixture(t, fresh(t, b), b))
 		})
 		for _, release := range releases(t) {
 			t.Run(filepath.Base(release)+"/"+b.name, func(t *testing.T) {
@@ -158,7 +180,8 @@ func forEachFixture(t *testing.T, test func(*testing.T, fixture)) {
 
 func loadFixture(t *testing.T, dir string, b backend) fixture {
 	address := b.load(t, gunzip(t, filepath.Join(dir, b.dumpName)))
-	f := fixture{backend: b, address: address, attachments: t.TempDir(), seals: folder.Seals(filepath.Join(dir, "seals"))}
+	f := fixture{backend: b, dir: dir, address: address, attachments: t.TempDir()}
+	f.seals = folder.Seals(filepath.Join(dir, "seals"))
 	must(t, os.CopyFS(f.attachments, os.DirFS(filepath.Join(dir, "attachments"))))
 	text, err := os.ReadFile(filepath.Join(dir, "expected.json"))
 	must(t, err)

@@ -23,7 +23,7 @@ func TestFreeze(t *testing.T) {
 	}
 	generated := map[string]string{}
 	for _, b := range backends {
-		generated[b.name] = generate(t, b)
+		generated[b.name] = fresh(t, b)
 	}
 
 	must(t, os.Mkdir(dir, 0o755)) // fails for a release that is frozen already

@@ -10,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -90,7 +91,7 @@ units:
     head: an
     officers:
       an: {name: Nguyễn Văn An, email: an@ward.example, roles: [one_stop]}
-      binh: {name: Trần Thanh Bình, login: binh, roles: [one_stop]}
+      binh: {name: Trần Thanh Bình, login: binh, email: binh@ward.example, roles: [one_stop]}
   justice:
     title: Tư pháp | Justice
     level: commune
@@ -146,7 +147,7 @@ procedures:
 
 type values = map[string]any
 
-// generator writes a fixture with today's code. It panics on an error, so that the trace names the step that failed.
+// generator writes a fixture with today's code. It stops at the first error, and says which step failed.
 type generator struct {
 	*installation
 	t   *testing.T
@@ -157,13 +158,15 @@ type generator struct {
 func generate(t *testing.T, b backend) string {
 	dir := t.TempDir()
 	address, dump := b.source(t)
-	f := fixture{backend: b, attachments: filepath.Join(dir, "attachments"), seals: folder.Seals(filepath.Join(dir, "seals"))}
+	f := fixture{backend: b, dir: dir, attachments: filepath.Join(dir, "attachments")}
+	f.seals = folder.Seals(filepath.Join(dir, "seals"))
 	f.want = expected{Cases: map[string]string{}, States: map[string]string{}}
 	g := generator{installation: &installation{fixture: f, receiver: &receiver{}}, t: t, ctx: t.Context()}
 
 	g.connect(address)
 	g.fill()
 	g.recordReports()
+	g.saveCopies()
 	check(g.store.Close())
 	check(os.WriteFile(filepath.Join(dir, b.dumpName), gzipped(t, dump()), 0o644))
 
@@ -202,6 +205,8 @@ func (g generator) recordReports() {
 func (g generator) fill() {
 	operator := g.eng.Operator()
 	check(g.eng.Advance(g.ctx, time.Date(2026, 11, 9, 1, 0, 0, 0, time.UTC)))
+	accounts := get(signin.New(g.eng, signin.Config{}))
+	get(accounts.NewSetupLink(g.ctx))
 	imported := get(annex.Read([]byte(annexTable), annex.Options{Lang: i18n.EN, Decision: "15/QĐ-UBND ngày 05/01/2026"})).Procedures[0]
 	licence := replace(string(imported.Text), imported.Name, "licence")
 	publish := func(text string) {
@@ -223,7 +228,6 @@ func (g generator) fill() {
 	g.receiver.webhookSecret = g.want.WebhookSecret
 	check(g.eng.On(g.ctx, "archive", g.receiver.handle))
 	get(notification.For(g.as("chi")).SetSettings(g.ctx, notification.NotificationSettings{Topics: []view.Topic{view.TopicDigest}, Language: i18n.EN}))
-	accounts := get(signin.New(g.eng, signin.Config{}))
 	g.want.Token = get(accounts.Operator(i18n.EN).NewToken(g.ctx, "ward", "binh", 90*24*time.Hour)).Secret
 	link := get(accounts.Operator(i18n.EN).Invite(g.ctx, "ward", "binh", "https://ward.example")).Address
 	get(accounts.SetPassword(g.ctx, link[strings.LastIndexAny(link, "/=#")+1:], "", "seven herons cross the river", ""))
@@ -266,13 +270,16 @@ func (g generator) fill() {
 		Event: engine.Admit,
 		Input: map[string]any{"officer": "phuc", "reason": "A second inspector"},
 	}))
+	g.do("confidential", "oanh", engine.Exclude, values{"officer": "binh", "reason": "A relative of the accused"})
 	g.openCase("objection", "an", engine.Opening{Procedure: "market-stall"}, nil)
+	g.foundTown()
 	g.seal()
 
 	g.wait(22 * time.Hour)
 	g.askTwice()
 	g.voidAndReplace()
 	g.closeYesterday()
+	g.fillTown()
 	lists := get(listfile.Sample()).ListsToStore()[:2]
 	get(external.For(g.eng.As(engine.Identity{District: "list-ward", Officer: "mai"})).Load(g.ctx, "", lists))
 	for _, change := range get(admin.For(operator.Within("list-ward")).DistrictHistory(g.ctx)).Changes {
@@ -280,6 +287,9 @@ func (g generator) fill() {
 			g.want.ListDigest = regexp.MustCompile(`[0-9a-f]{64}`).FindString(string(change.After))
 		}
 	}
+	g.actOnExternalCase()
+	surveyAudit := audit.For(operator.Within("survey"))
+	get(surveyAudit.Request(g.ctx))
 	planned := replace(get(admin.For(g.as("yen")).DistrictFile(g.ctx)).File, "      binh:", "      cuc: {name: Mai Thị Cúc, roles: [one_stop]}\n      binh:")
 	get(admin.For(g.as("yen")).LoadDistrict(g.ctx, engine.File{Name: "ward.yaml", Text: []byte(planned)}, admin.LoadOptions{On: calendar.DateOf(2026, 11, 12)}))
 
@@ -294,6 +304,7 @@ func (g generator) fill() {
 	g.want.Cases["birth-part"] = get(operator.Within("ward").Case(g.ctx, g.want.Cases["bundle-in-birth"])).Children[0].Number
 	g.openCase("parked", "an", birth, values{"requester": "Hà Văn Chín", "child_name": "Hà Thu Thủy"}, documents...)
 	g.receiver.refused = g.want.Cases["parked"]
+	g.failDeliveries()
 	g.wait(time.Minute)
 	check(g.as("an").SaveDraft(g.ctx, g.want.Cases["parked"], "decline", map[string][]string{"reason": {"Half a sentence"}}))
 	session, _, err := accounts.SignIn(g.ctx, signin.Credentials{Login: "binh", Password: "seven herons cross the river"})
@@ -301,23 +312,28 @@ func (g generator) fill() {
 
 	// No background work follows, so this bundle's first part is still to be opened, and the move to be delivered.
 	g.do("bundle-accepted", "an", "accept", nil)
+	get(surveyAudit.Request(g.ctx))
+	get(accounts.Operator(i18n.EN).Invite(g.ctx, "ward", "binh", "https://ward.example"))
 	g.seal()
+}
+
+// actOnExternalCase reminds the holder of an overdue external case, and erases its applicant.
+func (g generator) actOnExternalCase() {
+	mai := g.eng.As(engine.Identity{District: "list-ward", Officer: "mai"})
+	code := get(mai.Cases(g.ctx, engine.Query{External: true, Overdue: true})).Cases[0].ID
+	get(mai.Do(g.ctx, code, engine.Command{Event: engine.Remind}))
+	erasure := values{engine.Field: engine.Applicant, engine.Reason: "On request"}
+	get(g.eng.Operator().Within("list-ward").Do(g.ctx, code, engine.Command{Event: engine.Erase, Input: erasure}))
 }
 
 // askTwice leaves a case in its second round of opinions, with a standing objection.
 func (g generator) askTwice() {
-	g.ask("objection.1")
+	g.do("objection", "an", "ask", nil)
+	g.nameLastChild("objection", "objection.1")
 	g.do("objection.1", "oanh", "object", values{"reason": "The stall blocks an exit"})
 	g.wait(time.Minute)
-	g.ask("objection.2")
-}
-
-// ask requests an opinion in the case objection, and names the request.
-func (g generator) ask(name string) {
 	g.do("objection", "an", "ask", nil)
-	g.wait(time.Minute)
-	children := get(g.as("an").Case(g.ctx, g.want.Cases["objection"])).Children
-	g.want.Cases[name] = children[len(children)-1].Number
+	g.nameLastChild("objection", "objection.2")
 }
 
 // voidAndReplace enters a case of the backlog, voids it, and opens a case that takes over its clock.
@@ -341,7 +357,7 @@ func (g generator) closeYesterday() {
 func (g generator) moveOn() {
 	g.receiver.refused = ""
 	check(g.eng.RunOnce(g.ctx))
-	for _, m := range []move{
+	wardMoves := []move{
 		{Case: "imported", Officer: "an", Event: "tiep_nhan"},
 		{Case: "withdrawn-version", Officer: "an", Event: "tiep_nhan"},
 		{Case: "migrated", Officer: "chi", Event: "tham_dinh"},
@@ -358,7 +374,8 @@ func (g generator) moveOn() {
 		{Case: "replacement", Officer: "an", Event: "tiep_nhan"},
 		{Case: "objection", Officer: "an", Event: "give_up"},
 		{Case: "objection.2", Officer: "oanh", Event: "agree"},
-	} {
+	}
+	for _, m := range slices.Concat(wardMoves, townMoves) {
 		g.do(m.Case, m.Officer, m.Event, m.Values)
 		check(g.eng.RunOnce(g.ctx))
 		m.State = g.state(g.t, m.Case)
@@ -377,9 +394,9 @@ func (g generator) openCase(name, officer string, o engine.Opening, v values, do
 	o.Input = values{}
 	maps.Copy(o.Input, v)
 	for _, d := range documents {
-		o.Input[d] = get(g.as(officer).Upload(g.ctx, strings.NewReader("%PDF-1.4 "+d+" of "+name+"\n"))).ID
+		o.Input[d] = get(g.in(name, officer).Upload(g.ctx, strings.NewReader("%PDF-1.4 "+d+" of "+name+"\n"))).ID
 	}
-	g.want.Cases[name] = get(g.as(officer).OpenCase(g.ctx, o)).Number
+	g.want.Cases[name] = get(g.in(name, officer).OpenCase(g.ctx, o)).Number
 }
 
 func (g generator) do(name, officer, event string, v values) {
@@ -387,7 +404,9 @@ func (g generator) do(name, officer, event string, v values) {
 	if event == engine.Erase {
 		cmd.Input = values{"field": engine.Applicant, "reason": "On request"}
 	}
-	get(g.as(officer).Do(g.ctx, g.want.Cases[name], cmd))
+	if _, err := g.in(name, officer).Do(g.ctx, g.want.Cases[name], cmd); err != nil {
+		g.t.Fatalf("%s by %s in %s: %v", event, officer, name, err)
+	}
 }
 
 // seal keeps the seal of each district, as a witness would.

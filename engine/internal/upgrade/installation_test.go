@@ -7,12 +7,15 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
 	"testing"
 	"time"
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/audit"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/notification"
 	"github.com/motcua/motcua/engine/store"
@@ -42,6 +45,7 @@ func (in *installation) openEngine(t *testing.T) {
 	plugins := []engine.Plugin{
 		webhook.New(webhook.Config{Sender: in.receiver}),
 		notification.New(notification.Config{Mail: in.receiver}),
+		audit.New(),
 	}
 	eng, err := engine.Open(t.Context(), engine.Config{
 		Store: in.store, Attachments: in.files(), Procedures: procedures.Load, Calendars: procedures.Calendar,
@@ -57,10 +61,24 @@ func (in *installation) as(officer string) *engine.Client {
 	return in.eng.As(engine.Identity{District: "ward", Officer: officer})
 }
 
+// districtOf returns the district of a case by its name in expected.json, which is DISTRICT/CASE outside the ward.
+func districtOf(name string) string {
+	district, _, found := strings.Cut(name, "/")
+	if !found {
+		return "ward"
+	}
+	return district
+}
+
+// in returns the client of an officer in the district of the case with that name.
+func (in *installation) in(name, officer string) *engine.Client {
+	return in.eng.As(engine.Identity{District: districtOf(name), Officer: officer})
+}
+
 // read returns a case by its name in expected.json.
 func (in *installation) read(t *testing.T, name string) view.CaseDetail {
 	t.Helper()
-	c, err := in.operator().Case(t.Context(), in.want.Cases[name])
+	c, err := in.eng.Operator().Within(districtOf(name)).Case(t.Context(), in.want.Cases[name])
 	must(t, err)
 	return c
 }
@@ -77,7 +95,7 @@ func (in *installation) state(t *testing.T, name string) string {
 		s += ", due " + c.Due.UTC().Format(time.RFC3339)
 	}
 	for _, child := range c.Children {
-		part, err := in.operator().Case(t.Context(), child.ID)
+		part, err := in.eng.Operator().Within(child.District).Case(t.Context(), child.ID)
 		if errors.Is(err, engine.ErrNotFound) {
 			s += fmt.Sprintf(", part %s not open yet", child.Name)
 			continue
@@ -95,7 +113,8 @@ type deliveries struct{ Events, Posts []string }
 // receiver stands for the systems outside the engine, and records what they get.
 type receiver struct {
 	webhookSecret string
-	refused       string // the number of the case whose posts fail
+	// refused is the number of the case whose posts fail. While it is set, so do all notifications of a return.
+	refused string
 
 	mu      sync.Mutex
 	got     deliveries
@@ -120,8 +139,21 @@ func (r *receiver) handle(_ context.Context, e view.Event) error {
 
 func (r *receiver) Check(string) error { return nil }
 
-// Send accepts only posts to the webhook's original address, with its original secret.
+// The destinations at which every delivery fails: the town's webhooks, and an applicant's address.
+const (
+	rejectingURL   = "https://rejecting.example"
+	unreachableURL = "https://unreachable.example"
+	deadAddress    = "nobody@mail.example"
+)
+
+// Send accepts only posts to the original address of the ward's webhook, with its original secret.
 func (r *receiver) Send(_ context.Context, url, secret, _ string, body []byte) error {
+	switch url {
+	case rejectingURL:
+		return &errs.RejectedError{Err: errors.New("422 Unprocessable Content")}
+	case unreachableURL:
+		return &errs.UnreachableError{Err: errors.New("connection refused")}
+	}
 	if url != webhookURL || fmt.Sprintf("%x", sha256.Sum256([]byte(secret))) != r.webhookSecret {
 		return errors.New("wrong address or secret")
 	}
@@ -136,6 +168,12 @@ func (r *receiver) Send(_ context.Context, url, secret, _ string, body []byte) e
 }
 
 func (r *receiver) SendNotification(_ context.Context, n view.Notification) error {
+	if n.To.Email == deadAddress {
+		return &errs.RejectedError{Err: errors.New("550 no such user"), IsAddress: true}
+	}
+	if r.refused != "" && slices.Contains(n.Topics, view.TopicReturned) {
+		return errors.New("451 try again later")
+	}
 	if !slices.Contains(n.Topics, view.TopicDigest) {
 		return nil
 	}

@@ -44,7 +44,7 @@ func (f fixture) replayUnchanged(t *testing.T, s store.Store) error {
 }
 
 func TestReplayFailsOnAChangedFixture(t *testing.T) {
-	dir := generate(t, sqliteBackend)
+	dir := fresh(t, sqliteBackend)
 	execute := func(statement string) func(*testing.T, *fixture) {
 		return func(t *testing.T, f *fixture) {
 			db, err := sql.Open(f.name, f.address)

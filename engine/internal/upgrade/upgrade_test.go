@@ -15,6 +15,7 @@ import (
 	"github.com/motcua/motcua/adapters/folder"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/applicant"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/external"
 	"github.com/motcua/motcua/engine/i18n"
@@ -38,6 +39,10 @@ func TestUpgrade(t *testing.T) {
 		must(t, f.replayUnchanged(t, s))
 		in := start(t, f, s)
 
+		t.Run("backup", f.checkBackup)
+		t.Run("audit copy", f.checkAuditCopy)
+		t.Run("proof", f.checkProof)
+
 		t.Run("states", in.checkStates)
 		t.Run("attachments", in.checkAttachments)
 		t.Run("confidential case", in.checkConfidentialCase)
@@ -47,6 +52,7 @@ func TestUpgrade(t *testing.T) {
 		t.Run("official list", in.checkOfficialList)
 		t.Run("credentials", in.checkCredentials)
 		t.Run("key, draft and settings", in.checkKeyDraftAndSettings)
+		t.Run("applicant", in.checkApplicant)
 
 		t.Run("moves", in.moveOpenCases)
 		t.Run("digests", in.checkDigests)
@@ -133,8 +139,10 @@ func (in *installation) checkVersions(t *testing.T) {
 	p, err := in.operator().Procedure(t.Context(), "licence", 1)
 	must(t, err)
 	equal(t, "the reworded title", p.Title.VI, "Cấp lại giấy phép bị mất")
-	if !strings.Contains(string(p.File), "follows: one-stop-3\n") {
-		t.Errorf("the imported file does not follow its template:\n%s", p.File)
+	for _, line := range []string{"\nfollows: one-stop-3\n", "\nannex:"} {
+		if !strings.Contains(string(p.File), line) {
+			t.Errorf("the imported file lacks %q:\n%s", line, p.File)
+		}
 	}
 
 	// Without a version, Adopt takes the highest one that is not withdrawn.
@@ -215,6 +223,40 @@ func (in *installation) checkKeyDraftAndSettings(t *testing.T) {
 	equal(t, "the language", settings.Language, i18n.EN)
 }
 
+// checkApplicant checks that the applicant still gets in by every way, and no longer gets the withdrawn certificate.
+func (in *installation) checkApplicant(t *testing.T) {
+	accounts, err := signin.New(in.eng, signin.Config{})
+	must(t, err)
+	id, err := accounts.AuthenticateApplicant(t.Context(), in.want.ApplicantSession)
+	must(t, err)
+	who, err := accounts.AuthenticateToken(t.Context(), in.want.PortalToken)
+	must(t, err)
+	account := applicant.WithAccount(in.eng, who.Service, id)
+	own, err := account.Cases(t.Context())
+	must(t, err)
+	equal(t, "the cases of the account", len(own.Cases), 2)
+
+	birth, err := account.Case(t.Context(), in.want.Cases["town/reissued"])
+	must(t, err)
+	var files []string
+	for _, paper := range birth.Papers {
+		if paper.Kind != applicant.FileKind {
+			continue
+		}
+		file, err := account.File(t.Context(), birth.Number, paper.ID)
+		must(t, err)
+		content, err := io.ReadAll(file)
+		must(t, errors.Join(err, file.Close()))
+		files = append(files, string(content))
+	}
+	want := []string{"%PDF-1.4 draft\n", "%PDF-1.4 certificate 2/2026\n"}
+	equal(t, "the issued files", files, want, cmpopts.SortSlices(strings.Compare))
+
+	_, err = applicant.WithReceipt(t.Context(), in.eng, in.want.Cases["town/paid"], in.want.ReceiptCode)
+	must(t, err)
+	equal(t, "the payment", in.read(t, "town/paid").Values["fee_paid"], "15000")
+}
+
 // moveOpenCases repeats the commands that the release ran on the same data, and expects the same
 // states, holders and due dates. These commands also open the parts of the bundles.
 func (in *installation) moveOpenCases(t *testing.T) {
@@ -226,7 +268,7 @@ func (in *installation) moveOpenCases(t *testing.T) {
 	}
 	must(t, in.eng.RunOnce(t.Context()))
 	for _, m := range in.want.Moves {
-		_, err := in.as(m.Officer).Do(t.Context(), in.want.Cases[m.Case], engine.Command{Event: m.Event, Input: m.Values})
+		_, err := in.in(m.Case, m.Officer).Do(t.Context(), in.want.Cases[m.Case], engine.Command{Event: m.Event, Input: m.Values})
 		must(t, err)
 		must(t, in.eng.RunOnce(t.Context()))
 		equal(t, m.Case+" after "+m.Event, in.state(t, m.Case), m.State)
@@ -274,14 +316,16 @@ func (in *installation) checkDeliveries(t *testing.T) {
 		t.Errorf("got the webhooks %+v, want one for %s without a backlog", h, webhookURL)
 	}
 
-	all, err := in.operator().Cases(t.Context(), engine.Query{})
-	must(t, err)
 	var events, posts []string
-	for _, c := range all.Cases {
-		for seq := int64(1); seq <= c.Seq; seq++ {
-			events = append(events, entryName(c.Number, seq))
-			if c.Number != in.want.Cases["confidential"] {
-				posts = append(posts, entryName(c.Number, seq))
+	for _, district := range []string{"ward", "town", "survey"} {
+		all, err := in.eng.Operator().Within(district).Cases(t.Context(), engine.Query{})
+		must(t, err)
+		for _, c := range all.Cases {
+			for seq := int64(1); seq <= c.Seq; seq++ {
+				events = append(events, entryName(c.Number, seq))
+				if district == "ward" && c.Number != in.want.Cases["confidential"] {
+					posts = append(posts, entryName(c.Number, seq))
+				}
 			}
 		}
 	}

@@ -1,0 +1,106 @@
+package upgrade
+
+import (
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/store"
+)
+
+// kindDeclarations says where each sort of kind is declared. The group of a pattern is the text that is stored.
+var kindDeclarations = []struct{ sort, folder, pattern string }{
+	{"entry", "engine/casefile", `\w Kind = "(.+?)"`},
+	{"timer change", "engine/casefile", `\w TimerChangeKind = "(.+?)"`},
+	{"record", "engine/organisation", `\w +Kind = "(.+?)"`},
+	{"record", "engine/internal/register", `\wKind += "(.+?)"`},
+	{"item", "engine/internal/kv", `= declare\("(.+?)"`},
+	{"item", "engine/store", `DeferredChildKind = "(.+?)"`},
+}
+
+// absentKinds are the kinds that no fixture has, each with the reason.
+var absentKinds = map[string]string{
+	"entry observed":   "no store accepts it",
+	"record clock":     "a virtual clock never jumps",
+	"item clock":       "a virtual clock is always trusted",
+	"item damage":      "only the audit copy of a damaged store has it",
+	"item probe":       "it is deleted at once",
+	"item setup-lease": "it is held only while the first district is created",
+	"item tree":        "it is a cache, and the first is written after 4,096 entries",
+}
+
+// A kind that the fixture of a release lacks could change without any test noticing.
+func TestAFreshFixtureHasEveryKind(t *testing.T) {
+	f := loadFixture(t, fresh(t, sqliteBackend), sqliteBackend)
+	stored := map[string]bool{}
+	for _, s := range []store.Store{f.migrate(t, f.address), f.openCopy(t, backupName), f.openCopy(t, auditCopyName)} {
+		addStoredKinds(t, s, stored)
+	}
+
+	declared := declaredKinds(t)
+	for kind := range declared {
+		why, isAbsent := absentKinds[kind]
+		if !stored[kind] && !isAbsent {
+			t.Errorf("the fixture has no %s; add one to the generator", kind)
+		}
+		if stored[kind] && isAbsent {
+			t.Errorf("the fixture has the %s, although %s", kind, why)
+		}
+	}
+	for kind := range stored {
+		if !declared[kind] {
+			t.Errorf("the fixture has the %s, which kindDeclarations does not find", kind)
+		}
+	}
+}
+
+// declaredKinds reads the kinds from the source, because no package exports a list of them.
+func declaredKinds(t *testing.T) map[string]bool {
+	kinds := map[string]bool{}
+	for _, declaration := range kindDeclarations {
+		pattern := regexp.MustCompile(declaration.pattern)
+		paths, err := filepath.Glob(filepath.Join(root, declaration.folder, "*.go"))
+		must(t, err)
+		for _, path := range paths {
+			if strings.HasSuffix(path, "_test.go") {
+				continue
+			}
+			source, err := os.ReadFile(path)
+			must(t, err)
+			for _, match := range pattern.FindAllStringSubmatch(string(source), -1) {
+				kinds[declaration.sort+" "+match[1]] = true
+			}
+		}
+	}
+	return kinds
+}
+
+// addStoredKinds adds the kinds that a store holds to a set.
+func addStoredKinds(t *testing.T, s store.Store, kinds map[string]bool) {
+	items, err := s.Items(t.Context(), "", "")
+	must(t, err)
+	for _, item := range items {
+		kinds["item "+item.Kind] = true
+	}
+
+	districts, err := s.Districts(t.Context())
+	must(t, err)
+	for _, district := range districts {
+		for rec, err := range s.Register(t.Context(), district.Name, 0) {
+			must(t, err)
+			kinds["record "+rec.Kind] = true
+		}
+		for rec, err := range s.Log(t.Context(), district.Name, 0) {
+			must(t, err)
+			entry, err := record.DecodeEntry(rec)
+			must(t, err)
+			kinds["entry "+string(entry.Kind)] = true
+			for _, change := range entry.TimerChanges {
+				kinds["timer change "+string(change.Kind)] = true
+			}
+		}
+	}
+}
