@@ -15,7 +15,7 @@ import (
 // The first migration of each store marks a database with its schema edition. Migrations lead only from one schema of
 // an edition to the next.
 const (
-	// edition rises with each edit of an existing migration, in either store. Such edits stop with the release.
+	// edition is that of release 0.4.0. It must not rise, because the databases of every release would be refused.
 	edition = 16
 	// lastIncompatibleEdition is that of [store.LastIncompatibleRelease] and of the releases before it.
 	lastIncompatibleEdition = 12
