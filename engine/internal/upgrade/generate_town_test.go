@@ -374,7 +374,8 @@ func (g generator) applyAndPay() {
 
 	declaration := get(account.Upload(g.ctx, "declaration.pdf", strings.NewReader("%PDF-1.4 declaration\n")))
 	apply("town/reissued", "birth-registration", values{
-		"requester": "Lý Thị Mười", "child_name": "Lý Gia Hân", "declaration": declaration.ID, "phone": deadAddress,
+		"requester": "Lý Thị Mười", "child_name": "Lý Gia Hân", "declaration": declaration.ID,
+		"phone": deadAddress,
 	})
 }
 

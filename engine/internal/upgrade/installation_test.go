@@ -113,7 +113,8 @@ type deliveries struct{ Events, Posts []string }
 // receiver stands for the systems outside the engine, and records what they get.
 type receiver struct {
 	webhookSecret string
-	// refused is the number of the case whose posts fail. While it is set, so do all notifications of a return.
+	// refused is the number of the case whose posts fail. While it is set, so do the town's webhooks and all
+	// notifications of a return.
 	refused string
 
 	mu      sync.Mutex
@@ -139,19 +140,22 @@ func (r *receiver) handle(_ context.Context, e view.Event) error {
 
 func (r *receiver) Check(string) error { return nil }
 
-// The destinations at which every delivery fails: the town's webhooks, and an applicant's address.
+// The destinations at which deliveries fail: the town's webhooks, and an applicant's address.
 const (
 	rejectingURL   = "https://rejecting.example"
 	unreachableURL = "https://unreachable.example"
 	deadAddress    = "nobody@mail.example"
 )
 
-// Send accepts only posts to the original address of the ward's webhook, with its original secret.
+// Send records the posts to the ward's webhook, which must have its original address and secret.
 func (r *receiver) Send(_ context.Context, url, secret, _ string, body []byte) error {
-	switch url {
-	case rejectingURL:
+	isTowns := url == rejectingURL || url == unreachableURL
+	switch {
+	case isTowns && r.refused == "":
+		return nil
+	case url == rejectingURL:
 		return &errs.RejectedError{Err: errors.New("422 Unprocessable Content")}
-	case unreachableURL:
+	case url == unreachableURL:
 		return &errs.UnreachableError{Err: errors.New("connection refused")}
 	}
 	if url != webhookURL || fmt.Sprintf("%x", sha256.Sum256([]byte(secret))) != r.webhookSecret {
