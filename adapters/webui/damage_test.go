@@ -21,6 +21,7 @@ func TestEveryListNamesADamagedCaseOnce(t *testing.T) {
 		}
 	}
 	p.expect(p.get(cityAuditor, "/city"), http.StatusOK, named)
+	p.expect(p.get(cityAuditor, "/procedures/permit?district=xa-a"), http.StatusOK, named)
 
 	// The only match is not opened at once, because the damaged case may be the one that was meant.
 	p.expect(p.get("an", "/cases?q=Tran"), http.StatusOK, sound, "Chưa đầy đủ: dữ liệu của ")

@@ -147,6 +147,7 @@ func (req *request) newProcedurePage(doc *view.Procedure, options render.MapOpti
 	}
 	if options.Figures != nil {
 		page.Figures = req.newMapHeadline(options.Figures)
+		req.noteDamaged(options.Figures.AsOf.Damaged)
 	}
 
 	// The heading states the limit as a length of time. For a limit that is a date field, the text is just that field's
