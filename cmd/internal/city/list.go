@@ -117,8 +117,8 @@ func (s *officialSystem) receive(today calendar.Date, n int) {
 	}
 
 	dossier := listedCase{
-		signing: s.workingDayAfter(today, takes-1),
-		end:     s.workingDayAfter(today, takes),
+		signing: s.addWorkingDays(today, takes-1),
+		end:     s.addWorkingDays(today, takes),
 		Case: externallist.Case{
 			Code:      fmt.Sprintf("%s-%s-%04d", s.prefix, s.cal.Local(c.now).Format("060102"), firstListed+n),
 			Procedure: kind.title,
@@ -126,26 +126,15 @@ func (s *officialSystem) receive(today calendar.Date, n int) {
 			Applicant: c.randomName(""),
 			Status:    "Đang xử lý",
 			Received:  externallist.Moment{Date: today, Clock: c.between(8*60, 11*60)},
-			Due:       externallist.Moment{Date: s.workingDayAfter(today, kind.days), Clock: 17 * 60},
+			Due:       externallist.Moment{Date: s.addWorkingDays(today, kind.days), Clock: 17 * 60},
 		},
 	}
 	dossier.Unit, dossier.Officer = s.holder(kind.unit, n)
 	// Some dossiers wait for documents for a day, so that the lists show that status too.
 	if c.chance(20) {
-		dossier.asking = s.workingDayAfter(today, 2)
+		dossier.asking = s.addWorkingDays(today, 2)
 	}
 	s.dossiers = append(s.dossiers, dossier)
-}
-
-// workingDayAfter returns the nth working day after a day. It stops at the last day that the calendar covers.
-func (s *officialSystem) workingDayAfter(day calendar.Date, n int) calendar.Date {
-	for n > 0 && s.cal.Covers(day+1) {
-		day++
-		if len(s.cal.Hours(day)) > 0 {
-			n--
-		}
-	}
-	return day
 }
 
 // holder returns the title of a unit that has a word in it, and the name of its nth officer, as a list writes them.
