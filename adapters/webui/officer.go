@@ -25,7 +25,7 @@ type officerPage struct {
 	Absences                   []string // sentences about their leave, and about whom they covered for
 
 	Period      string
-	Periods     []officerPeriod
+	Periods     []periodLink
 	ReassignURL string // "" unless the user can reassign the officer's cases
 
 	Charts   []weekChart
@@ -35,8 +35,8 @@ type officerPage struct {
 	AllCases figure
 }
 
-// officerPeriod is an item of the menu of periods.
-type officerPeriod struct {
+// periodLink is an item of the menu of periods, on an officer's page or a process map.
+type periodLink struct {
 	Title, URL string
 	IsCurrent  bool
 }
@@ -215,16 +215,16 @@ func (b *officerBuilder) absences() (sentences []string) {
 }
 
 // periods returns the latest weeks, and then this month and the one before, for the monthly self-assessment.
-func (b *officerBuilder) periods() []officerPeriod {
+func (b *officerBuilder) periods() []periodLink {
 	today := b.calendar.DateOf(b.now)
 	firstOfMonth, _, _ := view.MonthOf(today).Dates()
 	offered := view.WeeksUntil(today, chartWeeks).Weeks()
 	slices.Reverse(offered)
 	offered = append(offered, view.MonthOf(today), view.MonthOf(firstOfMonth-1))
 
-	periods := make([]officerPeriod, len(offered))
+	periods := make([]periodLink, len(offered))
 	for i, period := range offered {
-		periods[i] = officerPeriod{
+		periods[i] = periodLink{
 			Title:     view.Capitalise(period.Title().In(b.lang)),
 			URL:       officerURL(b.district.District, b.log.Officer, period),
 			IsCurrent: period == b.log.Period,

@@ -37,14 +37,8 @@ type mapHeadline struct {
 	InGoneSteps            figure
 	WithResult             figure // the open cases that are no longer pending, which the cards count too
 	Period                 string
-	Periods                []mapPeriod
+	Periods                []periodLink
 	IsOfAnotherPeriod      bool // the period does not include today
-}
-
-// mapPeriod is an item of the menu of periods.
-type mapPeriod struct {
-	Title, URL string
-	IsCurrent  bool
 }
 
 // mapFigures returns the figures of a procedure for the district and the period in the URL. They are nil if the
@@ -150,11 +144,11 @@ func (req *request) newMapHeadline(figures *report.ProcedureMap) *mapHeadline {
 }
 
 // mapPeriods returns the periods that the page offers: some recent weeks, and then this month and the one before.
-func (req *request) mapPeriods(current view.Period) (periods []mapPeriod) {
+func (req *request) mapPeriods(current view.Period) (periods []periodLink) {
 	add := func(period view.Period, title string) {
 		query := req.r.URL.Query()
 		query.Set("period", string(period))
-		periods = append(periods, mapPeriod{Title: title, URL: web.WithQuery(req.r, query), IsCurrent: period == current})
+		periods = append(periods, periodLink{Title: title, URL: web.WithQuery(req.r, query), IsCurrent: period == current})
 	}
 
 	today := req.cal.DateOf(req.now)

@@ -17,7 +17,7 @@ import (
 )
 
 // request is one request for a page. The handlers are its methods. On a page that needs no
-// sign-in, user, client, now, hold, home and cal are not set.
+// sign-in, user, client, now, untrustedClock, home and cal are not set.
 type request struct {
 	*server
 	w    http.ResponseWriter

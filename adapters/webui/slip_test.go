@@ -2,15 +2,15 @@ package webui_test
 
 import (
 	"context"
-	"github.com/motcua/motcua/adapters/webui"
-	"github.com/motcua/motcua/engine/signin"
-	"github.com/motcua/motcua/engine/view"
 	"net/http"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/motcua/motcua/adapters/webui"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/signin"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // Each slip uses the form in force when the case was received, filled in from the
