@@ -167,7 +167,7 @@ func (m applicantMatcher) similarCases(
 		return nil, err
 	}
 	// A voided case may be replaced under another procedure, but for a common name the search is narrowed to this one.
-	voided, err := m.recentlyVoided(ctx, req.key.District)
+	voided, err := m.recentlyVoided(ctx, logs)
 	if err != nil {
 		return nil, err
 	}
@@ -338,16 +338,17 @@ func (m applicantMatcher) rememberVoided(ctx context.Context, key store.Key, at 
 	return errmap.Wrap(kv.Write(ctx, m.Store, key.District, changes...))
 }
 
-// recentlyVoided returns the cases that rememberVoided has stored.
-func (m applicantMatcher) recentlyVoided(ctx context.Context, district string) ([]store.Key, error) {
-	items, err := kv.Voided.Items(ctx, m.Store, district)
-	if err != nil {
-		return nil, err
-	}
-
+// recentlyVoided returns the cases of some logs that rememberVoided has stored.
+func (m applicantMatcher) recentlyVoided(ctx context.Context, logs []string) ([]store.Key, error) {
 	var keys []store.Key
-	for _, item := range items {
-		keys = append(keys, record.CaseKey(district, item.Name))
+	for _, log := range logs {
+		items, err := kv.Voided.Items(ctx, m.Store, log)
+		if err != nil {
+			return nil, err
+		}
+		for _, item := range items {
+			keys = append(keys, record.CaseKey(log, item.Name))
+		}
 	}
 	return keys, nil
 }

@@ -7,10 +7,12 @@ import (
 	"testing"
 	"time"
 
+	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/applicant"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/procedures"
 )
 
 const permitWithNumber = `language: 1
@@ -127,6 +129,41 @@ func TestTheRecentCaseOfACommonNameIsFound(t *testing.T) {
 			t.Errorf("summarised %v: matched %q, want %s", isSummarised, got, earlier.Case)
 		}
 	}
+}
+
+// A case from before a merger stays in the former district's log, where a search for a common name misses it.
+func TestAVoidedCaseOfACommonNameIsReplacedUnderAnotherProcedureAfterAMerger(t *testing.T) {
+	c := OpenCity(t, engine.Config{
+		Store:     memory.New(memory.Config{Virtual: true}),
+		Calendars: procedures.Calendar,
+		Procedures: func(name string) ([]byte, error) {
+			name, _, _ = strings.Cut(name, "@")
+			return []byte(strings.Replace(permitWithNumber, "procedure: permit", "procedure: "+name, 1)), nil
+		},
+	})
+	ward := Replaced(Ward, "procedures:", "procedures:\n  licence: {version: 1}")
+	c.Load(ward)
+	Must(t, c.Advance(t.Context(), Monday))
+
+	o := filer{name: "Hà Văn Tư"}.opening()
+	for range 20 { // a search finds these first
+		mustOpen(c, o)
+	}
+	o.ID = "ffffffff-ffff-4fff-bfff-ffffffffffff"
+	mistake := mustOpen(c, o)
+
+	c.Load(Replaced(ward, "district: ward", "district: merged\ncontinues: [ward]"))
+	Must(t, c.Advance(t.Context(), march(3, 9)))
+	merged := c.Within("merged")
+	Must(t, ErrOf(merged.Do(t.Context(), mistake, engine.Command{Event: engine.Void, Actor: "an", Input: anyReason})))
+
+	o.ID, o.Procedure = "", "licence"
+	replacement, err := merged.OpenCase(t.Context(), o)
+	Must(t, err)
+	if got := replacement.Entry.Opening.Follows; got != mistake {
+		t.Errorf("the replacement follows %q, want %s", got, mistake)
+	}
+	c.CheckAudit()
 }
 
 // The clerk tells the applicant the date that the form shows, so it must be the date on the receipt.
