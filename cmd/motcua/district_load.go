@@ -206,10 +206,7 @@ func boundDistricts(file *organisation.File) (districts []string) {
 // are left to the load.
 func (s *session) zoneOf(ctx context.Context, districts []engine.File) calendar.Zone {
 	for _, file := range districts {
-		parsed := source.District(file.Name, file.Text).File
-		if parsed == nil {
-			continue
-		}
+		parsed := source.District(file.Name, file.Text)
 		if cal, err := calendarBeside(file, parsed.Calendar); err == nil {
 			return cal.Zone()
 		}
@@ -221,10 +218,6 @@ func (s *session) zoneOf(ctx context.Context, districts []engine.File) calendar.
 
 // calendarBeside returns the calendar that a district file names: a file next to it, or else a shipped calendar.
 func calendarBeside(district engine.File, name string) (*calendar.Calendar, error) {
-	if district.Beside == nil {
-		return procedures.Calendar(name)
-	}
-
 	if text, err := district.Beside(name); err == nil {
 		if source.KindOf(text) == source.KindCalendar {
 			return source.Calendar(name, text)

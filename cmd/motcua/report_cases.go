@@ -39,8 +39,8 @@ func reportCasesCmd(app *app) *cobra.Command {
 			case format == "csv":
 				// The heading of printAsOf would spoil the CSV. Warnings do not, because they go to standard error.
 				defer s.warnUnprojected(doc.AsOf)
-				// CSV has no place for the damaged cases that were left out, so they are named on standard error.
-				fmt.Fprint(app.Err, render.Text(doc.AsOf.Damaged, app.Lang))
+				// CSV has no place for what could not be read, so that is named on standard error.
+				fmt.Fprint(app.Err, render.Text(doc.AsOf.Missing, app.Lang), render.Text(doc.AsOf.Damaged, app.Lang))
 				return render.InspectionCSV(app.Out, doc, app.Lang)
 			}
 			return s.printAsOf(doc, doc.AsOf)
