@@ -244,6 +244,17 @@ func TestAnotherPlaceReplacesTheRequest(t *testing.T) {
 	w.expectSameAgain(t)
 }
 
+// The world decides into one buffer, as the engine and an audit do.
+func TestARefusedUnitDoesNotAffectTheNextDecision(t *testing.T) {
+	w := atOffice(t, boundary, "hill")
+	w.refused(t, "2026-03-02 09:10", "le fetch unit.measure=north", CodeNameTheUnit)
+
+	w.sweep(t, "2026-03-02 09:20")
+	if len(w.journal) != 2 {
+		t.Errorf("the journal has %s", w.kinds(len(w.journal)))
+	}
+}
+
 func TestAReplacedRequestDoesNotCountAgainAtAnotherPlace(t *testing.T) {
 	w := atOffice(t, boundary, "hill")
 	again := w.cmd("dao " + EventRequestAsk + " reason=lost")
