@@ -477,10 +477,10 @@ func (c *codec) calendarLimit(tag uint64, limit *calendar.Limit) {
 		return
 	}
 
-	UnitName := limit.Unit.String()
+	unitName := limit.Unit.String()
 	cutOff := int64(limit.CutOff)
 	c.signed(1, &limit.N)
-	str(c, 2, &UnitName)
+	str(c, 2, &unitName)
 	c.signed(3, &cutOff)
 
 	if c.isReading { // the bytes have been read into the two copies, which are converted back
@@ -488,11 +488,11 @@ func (c *codec) calendarLimit(tag uint64, limit *calendar.Limit) {
 
 		// Search for the name from Minute, which is the last unit, down to 0, which is no unit and has the name "".
 		limit.Unit = calendar.Minute
-		for limit.Unit > 0 && limit.Unit.String() != UnitName {
+		for limit.Unit > 0 && limit.Unit.String() != unitName {
 			limit.Unit--
 		}
-		if limit.Unit.String() != UnitName {
-			c.fail("unknown unit %q", UnitName)
+		if limit.Unit.String() != unitName {
+			c.fail("unknown unit %q", unitName)
 		}
 	}
 	c.endOptional()

@@ -1,7 +1,6 @@
 package casefile
 
 import (
-	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -80,23 +79,6 @@ func listBadInputs(refusal *Refusal) string {
 	return strings.Join(all, " ")
 }
 
-// checkReplay decides the command of each entry again, as an audit does.
-func (w *world) checkReplay(t *testing.T) {
-	t.Helper()
-	again := newWorld(t, kiosk)
-	for i := range w.journal {
-		entry := &w.journal[i]
-		if cmd := CommandOf(again.m, again.c, entry); cmd != nil {
-			if err := again.send(t, cmd, entry.At); err != nil {
-				t.Fatalf("entry %d: %v", entry.Seq, err)
-			}
-		}
-	}
-	if !reflect.DeepEqual(again.bytes, w.bytes) {
-		t.Error("the replay has written another journal")
-	}
-}
-
 func TestOneRefusalListsEveryBadInput(t *testing.T) {
 	w := newWorld(t, kiosk)
 	w.badInputs(t, "dao open form draft area=many colour=red", CodeNeeds,
@@ -161,7 +143,7 @@ func TestAnApplicantsSupplementIsComplete(t *testing.T) {
 	w.do(t, kioskMorning, "dao supplied")
 	w.do(t, kioskMorning, "han ask reason=x lacks=plan")
 	w.do(t, kioskMorning, "applicant withdraw")
-	w.checkReplay(t)
+	w.expectSameAgain(t)
 }
 
 func TestAnIncompleteApplicationCannotGoOnWithoutItsDocuments(t *testing.T) {
@@ -185,7 +167,7 @@ func TestAnIncompleteApplicationCannotGoOnWithoutItsDocuments(t *testing.T) {
 
 	w.refused(t, kioskMorning, "dao ask reason=x lacks=plan", CodeNotYours)
 	w.do(t, kioskMorning, "han pass area=4")
-	w.checkReplay(t)
+	w.expectSameAgain(t)
 }
 
 func TestARequestThatLeavesADocumentOutDoesNotWaiveIt(t *testing.T) {
@@ -196,7 +178,7 @@ func TestARequestThatLeavesADocumentOutDoesNotWaiveIt(t *testing.T) {
 	w.badInputs(t, "duc supplied plan", CodeNeeds, "lease:missing")
 	w.badInputs(t, "applicant supplied plan", CodeNeeds, "lease:missing")
 	w.do(t, kioskMorning, "applicant supplied plan lease")
-	w.checkReplay(t)
+	w.expectSameAgain(t)
 }
 
 func TestAnOfficersOpeningOffersToNameWhatItLacks(t *testing.T) {

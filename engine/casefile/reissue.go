@@ -23,11 +23,9 @@ func (c *Case) trackOutdated(e *Entry) {
 		}
 	}
 
-	if e.Kind != Erased { // an erasure lists what it erased, and brings nothing
-		fold.outdated = slices.DeleteFunc(fold.outdated, func(name string) bool {
-			return findDatum(e.Data, name) != nil || findDocument(e.Documents, name) != nil
-		})
-	}
+	fold.outdated = slices.DeleteFunc(fold.outdated, func(name string) bool {
+		return findDatum(e.Data, name) != nil || findDocument(e.Documents, name) != nil
+	})
 }
 
 // IsWithdrawn reports whether a name is that of the result's number or of a document of the office, and the case has

@@ -1,7 +1,6 @@
 package casefile
 
 import (
-	"errors"
 	"slices"
 
 	"github.com/motcua/motcua/engine/i18n"
@@ -171,11 +170,6 @@ func (d *decider) unitAskedBefore(declared *procedure.Child) []ChildUnit {
 		return nil
 	}
 	return []ChildUnit{{Child: declared.Name, Unit: unit}}
-}
-
-func isRefusal(err error) bool {
-	_, ok := errors.AsType[*Refusal](err)
-	return ok
 }
 
 // awaitsRequests reports whether a case waits for its requests in a state.

@@ -239,7 +239,7 @@ func (r *runner) describe(entry *casefile.Entry) string {
 	for i := range entry.ChildRequests {
 		word("; orders %s", entry.ChildRequests[i].Name)
 	}
-	if len(entry.Notices) > 0 { // each tells a child that it is no longer needed, or that it is needed again
+	if len(entry.Notices) > 0 { // each tells a child whether it is needed, or that its time changes
 		word("; tells %d", len(entry.Notices))
 	}
 	return text.String()
