@@ -51,6 +51,11 @@ func (d *decider) childReopened(now time.Time) error {
 	if child.Replied && !d.c.Ended() && isCurrent {
 		e.Notices = append(e.Notices, ChildNotice{ID: child.ID, District: child.District, Reopens: true})
 	}
+
+	// The case's suspension has passed the child by: it was not sent one, or had ended when that arrived.
+	if d.c.Suspended() && !d.c.Ended() && d.c.wantsAnswer(child) {
+		e.Notices = append(e.Notices, ChildNotice{ID: child.ID, District: child.District, Change: NoticeSuspends})
+	}
 	return d.emit(e)
 }
 

@@ -276,11 +276,14 @@ func (d *decider) openRequest(e *Entry) (*Child, error) {
 	return child, nil
 }
 
-// isOpenRequest reports whether a child has yet to answer, and the case still wants that answer. The request for the
-// steps of an earlier visit was recalled when the case left it.
-func (c *Case) isOpenRequest(ch *Child) bool {
+// isOpenRequest reports whether a child has yet to answer, and the case still wants that answer.
+func (c *Case) isOpenRequest(ch *Child) bool { return ch.Open() && c.wantsAnswer(ch) }
+
+// wantsAnswer reports whether the case wants a child's answer, whether or not that has come. The request for the steps
+// of an earlier visit was recalled when the case left it.
+func (c *Case) wantsAnswer(ch *Child) bool {
 	isOfEarlierVisit := ch.IsSteps && ch.requested < c.fold.visitSeq
-	return ch.Open() && c.IsCurrent(ch) && !isOfEarlierVisit
+	return c.IsCurrent(ch) && !isOfEarlierVisit
 }
 
 // extendRequest completes and emits the draft that gives an open request a later due date.

@@ -263,6 +263,37 @@ func TestASilenceCrossesASuspensionOfWhichAReopenedRequestWasNeverTold(t *testin
 	}
 }
 
+func TestARequestThatIsReopenedDuringASuspensionIsSuspended(t *testing.T) {
+	w, safety := askingSafety(t)
+	w.manage(t, "2026-03-02 10:00", "duc request.ask power", "") // keeps the case waiting
+	safety.do(t, "2026-03-03 09:00", "phuc agree")
+	w.hear(t, "2026-03-03 09:00", safety)
+	w.do(t, "2026-03-03 10:00", "duc halt reason=court")
+
+	safety.do(t, "2026-03-03 18:00", "phuc "+EventReopen+" reason=slip")
+	safety.do(t, "2026-03-03 18:00", "head "+EventConfirm)
+	reopened := &Command{Event: EventChildReopened, Sender: Sender{Case: safety.c.ID, Seq: safety.c.Seq}}
+	if err := w.send(t, reopened, at("2026-03-03 18:00")); err != nil {
+		t.Fatal(err)
+	}
+	w.deliver(t, "2026-03-03 18:00", 1, safety)
+	if !safety.c.Suspended() {
+		t.Fatal("the request runs while its case is suspended")
+	}
+
+	// It was due on Friday, and gains Wednesday and Thursday.
+	w.do(t, "2026-03-05 18:00", "duc resume")
+	w.deliver(t, "2026-03-05 18:00", 2, safety)
+	safety.due(t, "answer", "2026-03-10 17:00")
+	w.expectSameAgain(t)
+	safety.expectSameAgain(t)
+
+	// It has followed both changes, so its silence counts and the office is not asked again.
+	safety.sweep(t, "2026-03-11 08:00")
+	w.hear(t, "2026-03-11 08:00", safety)
+	w.isIn(t, "consult", 2)
+}
+
 func TestASilenceThatCrossesAnExtensionIsARecall(t *testing.T) {
 	w, safety := askingSafety(t)
 	w.manage(t, "2026-03-06 16:00", "duc request.extend safety 2026-03-13", "")
