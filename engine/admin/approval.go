@@ -41,6 +41,8 @@ func (Approval) Precautions() []i18n.Text {
 		i18n.T("Repeat exclusions from confidential cases at once, because an officer who was excluded in that time can read the case again."),
 		i18n.T("Add, change and remove webhooks again, because their old addresses and secrets are back; the receiver of one that is added again must read its cases again."),
 		i18n.T("Repeat the lost moves and reopenings of cases too, or an applicant may be told again of a result that was withdrawn."),
+		i18n.T("Stop the payment program's refunds, and have the cashier enter the lost payments, because a fee that was paid only once can now be refused."),
+		i18n.T("Plan for what follows the approval: lost applications must be filed again with their time of receipt, and a head must excuse the lost time with a ruling, or it is charged to the officers."),
 		i18n.T("If the restore reported missing attachments, bring them back first, or applicants will be told to download files that are not there."),
 	}
 }

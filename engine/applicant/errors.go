@@ -13,7 +13,8 @@ import (
 // case, and for one that does not exist.
 
 func errNoCase() error {
-	return errs.New(errs.ErrNotFound, "you have no such case").About(errs.NounCase)
+	return errs.New(errs.ErrNotFound, "you have no such case").About(errs.NounCase).
+		WithHint("if you have a receipt for it, please ask at the desk")
 }
 
 func errNoAction() error { return errs.New(errs.ErrNotFound, "this case has no such action") }

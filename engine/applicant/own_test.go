@@ -112,6 +112,20 @@ func TestWrongReceipt(t *testing.T) {
 	w.ok(errOf(applicant.WithReceipt(t.Context(), w.city.Engine, seen.Number, strings.ToLower(seen.Code))))
 }
 
+// After a restore, a true receipt or an account may name a case that is lost. Only the desk can help then.
+func TestLostCaseLeadsToTheDesk(t *testing.T) {
+	w := newWorld(t)
+	const lost = "town-260302-0099"
+
+	byReceipt := errOf(applicant.WithReceipt(t.Context(), w.city.Engine, lost, "BCDFGHJK"))
+	byAccount := errOf(w.account("ann").Case(t.Context(), lost))
+	for _, err := range []error{byReceipt, byAccount} {
+		if err == nil || !strings.Contains(err.Error(), "ask at the desk") {
+			t.Errorf("got %v, want an error that leads to the desk", err)
+		}
+	}
+}
+
 func TestCasesAcrossDistricts(t *testing.T) {
 	w := newWorld(t)
 	w.loadLike("district: town", "district: village", "Ambridge", "Darrington")

@@ -44,7 +44,7 @@ func (c *Call) ByReceipt(ctx context.Context, number, code string) (store.Key, e
 		}
 	}
 	return store.Key{}, errs.New(errs.ErrUnauthenticated, "no case matches that number and eight-letter code").
-		WithHint("check the receipt, and type the whole number")
+		WithHint("check the receipt, and type the whole number; if both are right, please ask at the desk")
 }
 
 // CaseOnReceipt returns the case whose receipt the applicant of a case holds: that case itself, or an ancestor. There
