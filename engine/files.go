@@ -227,7 +227,7 @@ func (e *Engine) loadOwnFiles(ctx context.Context, own *ownFiles) error {
 	}
 
 	// Other replicas may be starting with the same files, so a conflict is retried.
-	for _, district := range slices.Concat(first, merged) {
+	for _, district := range slices.Concat(first, predecessorsFirst(merged)) {
 		district.Beside = func(name string) ([]byte, error) { return own.calendars[name].Text, nil }
 
 		load := func() error { return e.loadOwnDistrict(ctx, district, ids, own.log) }
@@ -241,6 +241,32 @@ func (e *Engine) loadOwnFiles(ctx context.Context, own *ownFiles) error {
 		}
 	}
 	return nil
+}
+
+// predecessorsFirst reorders districts so that each follows those among them that it continues. Districts that continue
+// each other are all returned, for the load to refuse.
+func predecessorsFirst(merged []ownDistrict) (ordered []ownDistrict) {
+	waiting := map[string]ownDistrict{}
+	for _, district := range merged {
+		waiting[district.parsed.District] = district
+	}
+
+	var place func(id string)
+	place = func(id string) {
+		district, isWaiting := waiting[id]
+		if !isWaiting {
+			return
+		}
+		delete(waiting, id)
+		for _, predecessor := range district.parsed.Continues {
+			place(predecessor)
+		}
+		ordered = append(ordered, district)
+	}
+	for _, district := range merged {
+		place(district.parsed.District)
+	}
+	return ordered
 }
 
 // ownDistrict is a district file of Config.Files.

@@ -323,3 +323,21 @@ func TestSetStaffKeepsOtherUnitsAndNamesTheOfficer(t *testing.T) {
 		t.Errorf("the error is %v", err)
 	}
 }
+
+// The file of the second merger has the name that sorts first.
+func TestFilesMayHaveAChainOfMergers(t *testing.T) {
+	files := release(1, ownBorough)
+	for district, continued := range map[string]string{"town": "borough", "city": "town"} {
+		text := Replaced(ownBorough, "district: borough", "district: "+district+"\ncontinues: "+continued)
+		files[district+".yaml"] = &fstest.MapFile{Data: []byte(text)}
+	}
+
+	s := memory.New(memory.Config{Virtual: true})
+	for _, when := range []string{"the first start", "a restart"} {
+		c, _ := start(t, s, files)
+		borough, err := c.Within("borough").District(t.Context())
+		if Must(t, err); borough.ContinuedBy != "city" {
+			t.Errorf("after %s, the borough is part of %q", when, borough.ContinuedBy)
+		}
+	}
+}
