@@ -8,10 +8,10 @@ import (
 	"strings"
 
 	"github.com/google/uuid"
+	"golang.org/x/text/unicode/norm"
 
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/core"
-	"github.com/motcua/motcua/engine/internal/core/lookup"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/record"
@@ -44,40 +44,33 @@ func (c *Client) Duplicates(ctx context.Context, o Opening) ([]string, error) {
 	}
 
 	// On a retry, the case that this very opening has made exists, and is not its duplicate.
-	if o.Key != "" {
-		self = lookup.KeyedID(described.File.District, o.Key)
-	}
 	self = exec.openingID(req, self)
 	return exec.applicants().duplicates(ctx, described, self.String(), req)
 }
 
 // duplicates returns the sorted numbers of the open cases that have the procedure of described, and the applicant or a
-// file of an opening, among those that a search of its district finds. It leaves out the case with the id self, and
-// those whose personal values the caller may not read.
+// file of an opening, among those that a search of its lineage finds. It leaves out the case with the id self or the
+// opening's key, and those whose personal values the caller may not read.
 func (m applicantMatcher) duplicates(
 	ctx context.Context, described *presenter.Case, self string, opening *request,
 ) ([]string, error) {
-	district := described.File.District
 	who := opening.applicant(described)
 	scans := opening.scans()
+	ownKey := norm.NFC.String(opening.opening.Key)
 
-	texts := who.searchTexts()
-	for _, scan := range scans {
-		texts = append(texts, string(scan.Value))
-	}
-	ids, err := m.searchEach(ctx, district, texts, maxNamesakes)
+	found, err := m.searchLineage(ctx, described.File.District, who, scans)
 	if err != nil {
 		return nil, err
 	}
 
 	// The search matches the beginning of any value, so each case that it finds is compared exactly.
 	var numbers []string
-	for _, id := range ids {
-		if id.String() == self {
+	for _, key := range found {
+		if key.Case.String() == self {
 			continue
 		}
 
-		other, err := m.LoadCase(ctx, store.Key{District: district, Case: id})
+		other, err := m.LoadCase(ctx, key)
 		if errors.Is(err, ErrNotFound) {
 			continue // it was opened after the client's time, and the error would reveal its number
 		}
@@ -91,12 +84,16 @@ func (m applicantMatcher) duplicates(
 		if other.Outcome != "" || other.Procedure != described.Machine.Name {
 			continue
 		}
+		// An opening with a key that is in use is a retry or a conflict, and opens no second case.
+		if ownKey != "" && other.Key == ownKey {
+			continue
+		}
 
 		mayRead, err := m.Rights.MayRead(ctx, other.Machine, other.Case)
 		if err != nil {
 			return nil, err
 		}
-		private, err := store.PrivateOf(ctx, m.Store, district, id)
+		private, err := store.PrivateOf(ctx, m.Store, key.District, key.Case)
 		if err != nil {
 			return nil, errmap.Wrap(err)
 		}
@@ -114,6 +111,29 @@ func (m applicantMatcher) duplicates(
 
 	slices.Sort(numbers)
 	return numbers, nil
+}
+
+// searchLineage returns the cases of a district's lineage that a search for an applicant or for some scans finds.
+func (m applicantMatcher) searchLineage(
+	ctx context.Context, district string, who applicant, scans []store.PrivateValue,
+) (found []store.Key, err error) {
+	texts := who.searchTexts()
+	for _, scan := range scans {
+		texts = append(texts, string(scan.Value))
+	}
+
+	logs, err := m.Districts.Logs(ctx, district)
+	if err != nil {
+		return nil, err
+	}
+	for _, log := range logs {
+		ids, err := m.searchEach(ctx, log, texts, maxNamesakes)
+		if err != nil {
+			return nil, err
+		}
+		found = append(found, store.Keys(log, ids)...)
+	}
+	return found, nil
 }
 
 // hasAnyScan reports whether the private values of a case include one of the search values that [request.scans]

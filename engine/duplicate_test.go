@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/motcua/motcua/engine"
 	. "github.com/motcua/motcua/engine/internal/testcity"
@@ -38,4 +39,32 @@ func TestADuplicateSharesANameAnApplicantOrAScan(t *testing.T) {
 	Must(t, err)
 	check("an erased scan", with("Mai Thị Hao", "", "her scan"), second.Number)
 	c.CheckAudit()
+}
+
+func TestADuplicateIsFoundAcrossAMerger(t *testing.T) {
+	c := VirtualCity(t)
+	o := PermitOpening("")
+	o.Key = "PP-1"
+	first, err := c.OpenCase(t.Context(), o)
+	Must(t, err)
+
+	c.Load(Replaced(Ward, "district: ward", "district: town\ncontinues: [ward]"))
+	Must(t, c.Advance(t.Context(), march(3, 9)))
+	town := c.Within("town")
+	o.At = time.Time{}
+
+	for key, want := range map[string][]string{"": {first.Number}, "PP-2": {first.Number}, "PP-1": nil} {
+		o.Key = key
+		if got, err := town.Duplicates(t.Context(), o); err != nil || !slices.Equal(got, want) {
+			t.Errorf("with the key %q: %q, %v; want %q", key, got, err, want)
+		}
+	}
+
+	o.Key = ""
+	second, err := town.OpenCase(t.Context(), o)
+	Must(t, err)
+	answer, err := town.Describe(t.Context(), second)
+	if err != nil || !strings.Contains(Deref(answer.Warning), first.Number) {
+		t.Errorf("the notice is %q: %v", Deref(answer.Warning), err)
+	}
 }
