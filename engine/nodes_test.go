@@ -128,7 +128,7 @@ func TestOneOfTwoNodesSweeps(t *testing.T) {
 }
 
 // zombieStore is a store that reports a lease as held after another node has taken it, as a
-// node that was paused would trust.
+// node that was paused would believe.
 type zombieStore struct{ store.Store }
 
 func (z zombieStore) Lease(ctx context.Context, district string, owner uuid.UUID, life time.Duration) (int64, error) {

@@ -39,11 +39,7 @@ func (x executor) findNumberHolder(
 		return nil
 	}
 
-	lineage, _, err := x.Districts.LineageOf(ctx, req.key.District)
-	if err != nil {
-		return err
-	}
-	logs, err := x.Districts.Logs(ctx, lineage)
+	logs, err := x.Districts.LineageLogs(ctx, req.key.District)
 	if err != nil {
 		return err
 	}

@@ -84,7 +84,7 @@ func (c Client) Trial(ctx context.Context, scratch store.Store, draft engine.Fil
 }
 
 // openSandbox opens an engine for invented cases in a scratch store. It decides as the call's engine does, but has no
-// plugins, callbacks or log, and accepts procedures that are dated in the future.
+// plugins, callbacks or log, switches no built-in event off, and accepts procedures that are dated in the future.
 //
 // The configuration lists what such an engine needs. It is never a copy, so a field that is added to [engine.Config]
 // stays out until it is listed here. Do not list anything that has an effect outside the scratch store.
