@@ -77,9 +77,11 @@ func (x executor) follow(ctx context.Context, req *request, earlier txn.StoredCa
 		return err
 	}
 	if !isAllowed {
+		refusal := errs.New(ErrInvalid, "a confidential case can only follow, or be followed by, a confidential case of the same procedure").
+			WithHint("open a new case, and state when it was received")
 		// A retry is let through, because its first attempt may have been accepted under another version of the
 		// procedure. It must get that answer again.
-		return x.unlessRetry(ctx, req, errMayNotFollow())
+		return x.unlessRetry(ctx, req, refusal)
 	}
 	if !earlier.Voided {
 		return nil
@@ -113,11 +115,6 @@ func (x executor) mayFollow(ctx context.Context, req *request, earlier *procedur
 		return next.Machine.Confidential && next.Machine.Name == earlier.Name, nil
 	}
 	return !next.Machine.Confidential, nil
-}
-
-func errMayNotFollow() error {
-	return errs.New(ErrInvalid, "a confidential case can only follow, or be followed by, a confidential case of the same procedure").
-		WithHint("open a new case, and state when it was received")
 }
 
 // recognise adds a handle of Opening.Applicant to the private values of an opening that names one. The handle is a

@@ -15,7 +15,6 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/node/txn"
-	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -139,19 +138,6 @@ func (r *request) splitOffReceipt(machine *procedure.Machine) *request {
 	return r.followUp(ReceivedEarlier, ReceivedEarlier, given)
 }
 
-// registerIfVersionChanged returns the register of a district if it has ever changed or dropped its version of a
-// procedure. If it has not, the time of receipt makes no difference. It returns nil then, and if the read fails.
-func (x executor) registerIfVersionChanged(ctx context.Context, district, name string) *register.State {
-	state, err := x.Node.Registers.Get(ctx, district)
-	if err != nil {
-		return nil // loading the case reports the error
-	}
-	if len(state.Timeline.Versions(name)) < 2 {
-		return nil
-	}
-	return state
-}
-
 // chooseVersion gives an opening the version of the receipt that it will count from: the stated one, or that
 // of the voided case which it replaces. An earlier receipt never takes a case out of a confidential version.
 func (x executor) chooseVersion(ctx context.Context, req *request) error {
@@ -208,8 +194,12 @@ func (x executor) chooseVersion(ctx context.Context, req *request) error {
 // findReceiptVersions finds the versions to which an open case must migrate if the earlier receipt that is
 // stated or pending is confirmed, and if it is declined.
 func (x executor) findReceiptVersions(ctx context.Context, req *request, file *casefile.Case) (err error) {
-	state := x.registerIfVersionChanged(ctx, file.District, file.Procedure)
-	if state == nil { // the district has never changed or dropped its version, or its register cannot be read
+	state, err := x.Node.Registers.Get(ctx, file.District)
+	if err != nil {
+		return nil // loading the case reports the error
+	}
+	// The time of receipt makes no difference if the district has never changed or dropped its version.
+	if len(state.Timeline.Versions(file.Procedure)) < 2 {
 		return nil
 	}
 
