@@ -96,8 +96,8 @@ func (r *Reader) CasesForAccounts(ctx context.Context, page []store.Key) ([]*pre
 		histories[i] = cases[i].History
 	}
 
-	if err := r.Node.Cases.Link(ctx, histories...); err != nil {
-		return nil, errmap.Wrap(err)
+	if err := r.Link(ctx, histories...); err != nil {
+		return nil, err
 	}
 	return cases, nil
 }
