@@ -187,13 +187,8 @@ func (w *world) withoutExperts(from, to string) {
 // wantShares checks the shares in the account of the case, each written as "unit hours".
 func (w *world) wantShares(want ...string) {
 	w.t.Helper()
-	h, err := history.Of(w, w.machine, w.entries, w.now)
-	if err != nil {
-		w.t.Fatal(err)
-	}
-
 	var got []string
-	for _, share := range account.Of(h).Shares {
+	for _, share := range account.Of(w.historyNow()).Shares {
 		got = append(got, fmt.Sprint(share.Party.Unit, " ", share.Time.Hours()))
 	}
 	if diff := cmp.Diff(want, got); diff != "" {

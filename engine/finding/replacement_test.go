@@ -77,6 +77,7 @@ func TestAVoidAfterALateRunDoesNotChargeTheLastHolder(t *testing.T) {
 		27/05/2026 11:00 appraiser submit
 		28/05/2026 11:00 signer sign`)
 	w.wantLateResult()
+	w.wantShares("appraiser 25") // its first run took 129 hours of 104
 }
 
 func TestTheTimeUntilALateReplacementIsChargedToWhoeverVoided(t *testing.T) {
