@@ -180,7 +180,7 @@ type DailyReportChanges struct {
 	Returned, Moved []externallist.Move
 	// Stalled holds external cases that have not changed for days, the longest first.
 	Stalled []externallist.Stalled
-	// Dossiers that the digest already shows are only counted: returned ones that are in
+	// Cases that the digest already shows are only counted: returned ones that are in
 	// Signs, and stalled ones that are in Signs or in a worklist.
 	ReturnedAbove, StalledAbove int
 }
@@ -253,7 +253,7 @@ func (m DailyReport) sortMoves(moves []externallist.Move, urgent map[string]bool
 	slices.SortStableFunc(moves, func(a, b externallist.Move) int { return cmp.Compare(weight[b.Code], weight[a.Code]) })
 }
 
-// countUnits counts the distinct units that held a dossier.
+// countUnits counts the distinct units that held a case.
 func countUnits(seen []externallist.Snapshot) int {
 	names := map[string]bool{}
 	for _, s := range seen {

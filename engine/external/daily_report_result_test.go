@@ -14,7 +14,7 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// readList returns the morning of a single list, at an hour of its day.
+// readList returns the daily report of a single list, at an hour of its day.
 func readList(t *testing.T, day calendar.Date, hour int, place string, externalCases ...externallist.Case) external.DailyReport {
 	t.Helper()
 	cal, err := procedures.Calendar("vietnam")
