@@ -175,9 +175,9 @@ func (s *search) owedApology(clock string, deadline time.Time, e *history.Entry)
 		return partyOf(owing), a.IsOwn(owing)
 	}
 
-	// The holding unit answers only if its step offered an apology, and no ruling has excused that time or decided
-	// whose it is.
-	return Party{Part: Held, Unit: last.Holder.Unit}, offersApology(last) && last.Reason != account.Ruled
+	// The holding unit answers only if its step offered an apology, and no ruling has excused that time.
+	isExcused := last.Party.Kind == account.ExcusedParty
+	return Party{Part: Held, Unit: last.Holder.Unit}, offersApology(last) && !isExcused
 }
 
 // longestAbleToApologise returns the party that had the most working time, on the day of a deadline, in steps that let
@@ -189,7 +189,8 @@ func (s *search) longestAbleToApologise(deadline time.Time) (longest account.Par
 	var able account.Charges
 	for _, span := range s.account().Spans {
 		if span.Wait == "" && offersApology(&span) { // the time of a wait or a suspension is not the holder's to work in
-			able.Add(span.Party, s.Calendar.Between(calendar.Later(span.From, midnight), calendar.Sooner(span.To, deadline)))
+			onLastDay := s.Calendar.Between(calendar.Later(span.From, midnight), calendar.Sooner(span.To, deadline))
+			able.Add(partyToApologise(&span), onLastDay)
 		}
 	}
 	if len(able) == 0 { // Add keeps no party without time, so the spans of other days leave nothing
@@ -203,6 +204,15 @@ func (s *search) longestAbleToApologise(deadline time.Time) (longest account.Par
 		}
 	}
 	return unit.Party, true
+}
+
+// partyToApologise returns whose time a span is, as far as an apology goes. A ruling that charges the time to a unit
+// relieves the officer, but changes no holder, so the duty stays with the unit that had the case.
+func partyToApologise(span *account.Span) account.Party {
+	if span.Reason == account.Ruled && span.Party.Kind != account.ExcusedParty {
+		return span.Unruled.Party.WithoutOfficer()
+	}
+	return span.Party
 }
 
 // offersApology reports whether the procedure offered an apology in a span.

@@ -171,6 +171,21 @@ func TestWhoOwedAnApology(t *testing.T) {
 	}
 }
 
+// The appraiser has the case for all of 4 February, the day on which the apology is owed.
+func TestARulingHandsTheApologyToNoOtherUnit(t *testing.T) {
+	for charged, want := range map[string][]string{
+		"":          nil, // the day is excused
+		"appraiser": {"held appraiser"},
+		"desk":      {"held appraiser"},
+	} {
+		w := newWorld(t, "permit", standard(t))
+		w.play("15/01/2026 09:00 desk open title\n15/01/2026 10:00 appraiser claim\n06/02/2026 08:00")
+		w.entries = withRuling(w.entries, "06/02/2026 08:00", "04/02/2026 08:00", "04/02/2026 17:00")
+		w.entries[len(w.entries)-1].Ruling.Charge = charged
+		w.wantParties("missing-apology", want...)
+	}
+}
+
 func TestApologies(t *testing.T) {
 	runScenarios(t, integrity, []scenario{{
 		name: "late and silent", indicator: "missing-apology",
