@@ -483,6 +483,33 @@ func TestATableIsMatchedByItsCodeAndTitle(t *testing.T) {
 	}
 }
 
+func TestAProcedureInTheLongFormIsNotReplacedUnasked(t *testing.T) {
+	r := newRegistry(t)
+	r.put("goats", []byte(`language: 1
+procedure: goats
+version: 3
+code: "1.900077"
+title: Cấp thẻ cho đàn dê thả núi của hộ gia đình
+legal: {basis: [Luật Chăn nuôi]}
+roles: {desk: Một cửa}
+open: {by: desk, to: pay}
+states:
+  pay: {title: Nộp phí, owner: desk, within: 1 ngày, moves: {paid: done}}
+  done: {title: Xong, end: done}
+`))
+
+	next := r.read(goats)
+	r.wantDoubts(next, "amends")
+	if p := next.Procedures[0]; !p.IsWithheld || !strings.Contains(strings.Join(p.Lost, " "), "any step for payment") {
+		t.Errorf("withheld: %t, and loses %q", p.IsWithheld, p.Lost)
+	}
+
+	next.Worksheet.Rows[next.Procedures[0].Rows[0]].IsChecked = true // the title
+	if p := r.publish(next).Procedures[0]; p.IsWithheld || p.Amends != 3 {
+		t.Errorf("once the question is answered, withheld: %t, and amends %d", p.IsWithheld, p.Amends)
+	}
+}
+
 func TestAProcedureWrittenByHandIsAmended(t *testing.T) {
 	const byHand = `language: 1
 procedure: goats

@@ -163,7 +163,7 @@ var denominatorLabels = [...]i18n.Text{
 func (r onTimeReading) Values(s *Sum) []Value {
 	t := &s.Filed
 	return []Value{
-		r.rate("first", i18n.T("by the original due date"), t, &t.First),
+		r.rate("first", i18n.T("by the original due date (the applicant's time counts)"), t, &t.First),
 		r.rate("due", i18n.T("by the current due date"), t, &t.Due),
 		r.rate("promised", i18n.T("by the last promised date"), t, &t.Promised),
 	}

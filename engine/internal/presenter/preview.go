@@ -98,6 +98,7 @@ func (c *Case) previewDues(doc *view.Preview, event string, after *casefile.Case
 func (c *Case) previewOutcome(doc *view.Preview, preview *casefile.Preview) {
 	title := c.say("label::Case")
 	isOverdue := slices.ContainsFunc(preview.After.Clocks, func(t casefile.Timer) bool { return t.Expired })
+	hasStartedClock := len(preview.After.Clocks) > 0
 
 	switch {
 	case preview.Event == casefile.EventReopen:
@@ -115,6 +116,9 @@ func (c *Case) previewOutcome(doc *view.Preview, preview *casefile.Preview) {
 	case doc.Ends:
 		aside := c.say("a case that follows it keeps the time of receipt")
 		addEffect(doc, title, c.say("Voided and counted in no rate"), aside)
+	case preview.Event == casefile.EventReceivedEarlier && !hasStartedClock && len(c.Machine.Deadlines()) > 0:
+		aside := c.say("those that start on acceptance will count from the stated time")
+		addEffect(doc, c.say("Time limits"), c.say("Not started yet"), aside)
 	case len(doc.Dues) == 0:
 		aside := textIf(isOverdue, c.say("a due date that has passed is never moved later"))
 		addEffect(doc, c.say("Time limits"), c.say("Unchanged"), aside)

@@ -56,7 +56,8 @@ type districtScope struct {
 	uncountedSince time.Time    // the earliest entry of those cases that the summaries lack
 	countedUntil   time.Time    // the latest entry of any case that the summaries have
 	totals         store.Totals // of the rebuilt summaries
-	unrecounted    tally        // cases whose figures rest on a journal that is not as it was when they were counted
+	unrecounted    tally        // cases whose figures rest on a journal that is not in the store
+	outdated       tally        // cases whose stored figures a change in another district has overtaken
 
 	// For the findings.
 	actLines     map[actKey]*actLine

@@ -56,7 +56,10 @@ func (ca *caseAudit) noteTotals() {
 	lacksJournal := slices.ContainsFunc(relativesOf(ca.history), func(r relative) bool {
 		return r.isForeign && r.history == nil
 	})
-	if lacksJournal || ca.isUnrecounted {
+	switch {
+	case lacksJournal:
 		ca.unrecounted.add(ca, 1, maxCases)
+	case ca.isOutdated:
+		ca.outdated.add(ca, 1, maxCases)
 	}
 }

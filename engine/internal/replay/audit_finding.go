@@ -137,7 +137,13 @@ func (a *audit) reportCases() {
 	}
 
 	if cases := &a.unrecounted; cases.count > 0 {
-		message := i18n.T("accounts that could not be recomputed, because the journal of a request or of a replaced case is not in this database, or has changed in another district: %d%s",
+		message := i18n.T("accounts that could not be recomputed, because the journal of a request or of a replaced case is not in this database: %d%s",
+			cases.count, cases.list(maxCases))
+		a.reportTally(view.CheckSummary, cases, message)
+	}
+
+	if cases := &a.outdated; cases.count > 0 {
+		message := i18n.T("accounts that were recomputed and differ from their stored figures, as happens when another district that worked on the case later enters a closure, adds to its journal or joins this database: %d%s",
 			cases.count, cases.list(maxCases))
 		a.reportTally(view.CheckSummary, cases, message)
 	}

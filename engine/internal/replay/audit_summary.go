@@ -196,7 +196,7 @@ func (ca *caseAudit) auditEarlierSummary(got store.Summary) error {
 		}
 		if remaining.IsZero() {
 			// If the leeway involves another district, the figures are not confirmed, and the verdict says so.
-			ca.isUnrecounted = allowed.isForeign
+			ca.isOutdated = allowed.isForeign
 			return nil
 		}
 	}

@@ -77,7 +77,7 @@ func Amend(published, base, draft []byte, version int) Amendment {
 	if !hasTable(file) { // the long form, or a malformed short file
 		file = keepOpening(file)
 		former = nil
-		merge.lose(i18n.T("the steps and rules of the version that was written by hand; its fee and the documents and fields of its opening stay"))
+		merge.lose(i18n.T("all steps and rules of the version that was written by hand, including any step for payment and any rule on who may file"))
 	}
 
 	draftNames := keysOf(next.get("steps")) // before the steps are renamed

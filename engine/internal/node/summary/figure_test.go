@@ -252,6 +252,14 @@ func TestARequestInAnotherDistrictExcusesOnlyWhatDependsOnIt(t *testing.T) {
 	if !passes(c.Store, fresh[0]) {
 		t.Error("a summary that was written without the police fails the audit")
 	}
+
+	// The request's journal is there, so the verdict must not suggest that it is missing.
+	verdict, err := audit.Store(t.Context(), c.Store, nil)
+	Must(t, err)
+	saysRecomputed := func(f view.AuditFinding) bool { return strings.Contains(f.Message.EN, "were recomputed and differ") }
+	if !slices.ContainsFunc(verdict.Findings, saysRecomputed) {
+		t.Errorf("the verdict does not say that the account was recomputed: %+v", verdict.Findings)
+	}
 }
 
 func TestAnIncompleteAccountStaysDueForRenewal(t *testing.T) {
