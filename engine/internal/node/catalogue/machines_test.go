@@ -5,28 +5,29 @@ import (
 	"errors"
 	"testing"
 
+	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine/store"
 )
 
-// busyShelf is a shelf that runs a function after each read, before the caller gets the result.
-type busyShelf struct {
-	shelf
+// interruptedDefinitions runs a function after each read, before the caller gets the result.
+type interruptedDefinitions struct {
+	store.Definitions
 	meanwhile func()
 }
 
-func (s *busyShelf) ListDefinitions(ctx context.Context, after int) ([]store.Definition, error) {
+func (s *interruptedDefinitions) ListDefinitions(ctx context.Context, after int) ([]store.Definition, error) {
 	defer s.meanwhile()
-	return s.shelf.ListDefinitions(ctx, min(after, len(s.all)))
+	return s.Definitions.ListDefinitions(ctx, after)
 }
 
 // The cache is cleared when the database was rolled back. What was read before that must stay out of it.
 func TestAVersionThatIsLostDuringAReadIsNotCached(t *testing.T) {
-	stored := &busyShelf{}
-	stored.add(t, extract)
+	stored := &interruptedDefinitions{Definitions: memory.New(memory.Config{})}
+	putVersion(t, stored, extract)
 	machines := New(stored)
 	stored.meanwhile = func() {
 		stored.meanwhile = func() {}
-		stored.all = nil
+		stored.Definitions = memory.New(memory.Config{})
 		machines.ClearCache()
 	}
 

@@ -1,37 +1,31 @@
 package catalogue
 
 import (
-	"context"
 	"errors"
 	"strings"
 	"testing"
 
+	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/store"
 )
 
-// shelf is a store of definitions that tests fill directly.
-type shelf struct {
-	store.Definitions
-	all []store.Definition
-}
-
-func (s *shelf) ListDefinitions(_ context.Context, after int) ([]store.Definition, error) {
-	return s.all[after:], nil
-}
-
-// add stores a file of version 1, and returns its machine.
-func (s *shelf) add(t *testing.T, file string) *procedure.Machine {
+// putVersion stores a file of version 1, and returns its machine.
+func putVersion(t *testing.T, db store.Definitions, file string) *procedure.Machine {
 	t.Helper()
 	m, _, faults := source.Procedure("file", []byte(file), nil)
 	if m == nil {
 		t.Fatal(faults.Err())
 	}
-	s.all = append(s.all, store.Definition{
+
+	def := store.Definition{
 		Procedure: m.Name, Version: "1", RulesHash: m.RulesHash, TextsHash: m.TextsHash, Source: []byte(file),
-	})
+	}
+	if err := db.PutDefinitions(t.Context(), []store.Definition{def}); err != nil {
+		t.Fatal(err)
+	}
 	return m
 }
 
@@ -48,9 +42,9 @@ states:
 `
 
 func TestARequestIsFoundByTheVersionThatItNames(t *testing.T) {
-	stored := &shelf{}
-	first := stored.add(t, extract)
-	corrected := stored.add(t, strings.Replace(extract, "title: Extract", "title: Certified extract", 1))
+	stored := memory.New(memory.Config{})
+	first := putVersion(t, stored, extract)
+	corrected := putVersion(t, stored, strings.Replace(extract, "title: Extract", "title: Certified extract", 1))
 
 	for _, name := range []string{"search", procedure.AdvisoryRequest} {
 		request := first.Request(name)
