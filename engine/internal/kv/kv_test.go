@@ -13,9 +13,9 @@ import (
 )
 
 // storedKinds are kinds that databases have items of, so their tables must keep these names.
-var storedKinds = strings.Fields(`alert attachment-mark child clock draft invitation keys list metadata name
-	notification-choice parked password pending-notification plan restore revision seal seen sent session setup
-	setup-lease subscribed subscriptions-changed token told tree voided webhook withdrawal`)
+var storedKinds = strings.Fields(`alert attachment-mark child clock dead-letter draft invitation keys list metadata
+	name notification-choice parked password pending-notification plan rejecter reserved-service restore revision seal
+	seen sent session setup setup-lease subscribed subscriptions-changed token told tree voided webhook withdrawal`)
 
 func must(t *testing.T, err error) {
 	t.Helper()
@@ -139,7 +139,7 @@ func TestForgetOfficerFollowsTheRules(t *testing.T) {
 	}
 	inPlan = false
 	found, err := ForgetOfficer(ctx, s, []string{"a"}, "an", erasers)
-	if got := lacking(t, s, before); err != nil || !found || got != "a/metadata/ a/notification-choice/an" {
+	if got := lacking(t, s, before); err != nil || !found || got != "a/dead-letter/an a/metadata/ a/notification-choice/an" {
 		t.Errorf("found is %v, deleted %q, %v", found, got, err)
 	}
 }
