@@ -232,7 +232,7 @@ func (co *Courier) createChild(
 // placeOfWritten returns the place that a child with a written procedure is given, or "". Such a child records the
 // classes of that district, whereas a request has those of its case.
 func placeOfWritten(req *casefile.ChildRequest) string {
-	if _, derivedFor := procedure.SplitRequest(req.Procedure); derivedFor != "" {
+	if isRequest(req.Procedure) {
 		return ""
 	}
 
