@@ -39,7 +39,7 @@ func (c *Case) Progress() Progress {
 
 	// An ended case promises no date and waits for nothing, so the rest does not apply to it.
 	if c.File.Ended() {
-		doc.IsVoided = slices.ContainsFunc(c.Entries, func(e casefile.Entry) bool { return e.Kind == casefile.Voided })
+		doc.IsVoided = c.File.Voided
 		return doc
 	}
 

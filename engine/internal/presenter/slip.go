@@ -152,6 +152,10 @@ func (c *Case) addIssuer(slip *view.Slip, e *history.Entry) {
 func (c *Case) titlesOfDocumentsIn(entries []history.Entry) []string {
 	var titles []string
 	for i := range entries {
+		// An erasure lists what it erased, and a request for a correction what it only proposes.
+		if entries[i].Kind.IsAnnotation() {
+			continue
+		}
 		for _, document := range entries[i].Documents {
 			if title := c.DocumentTitle(document.Name); !slices.Contains(titles, title) {
 				titles = append(titles, title)
@@ -183,7 +187,10 @@ func (c *Case) makeSignedRefusal(slip *view.Slip, signature *history.Entry) {
 // case still has is then that of the old result.
 func (c *Case) hasWithdrawnNumber() bool {
 	isNumber := func(datum casefile.Datum) bool { return datum.Name == procedure.ResultNumber }
-	givesNumber := func(e history.Entry) bool { return slices.ContainsFunc(e.Data, isNumber) }
+	givesNumber := func(e history.Entry) bool {
+		// A request for a correction only proposes its values.
+		return !e.Kind.IsAnnotation() && slices.ContainsFunc(e.Data, isNumber)
+	}
 
 	reissue := c.History.LastReissue()
 	return reissue > 0 && !slices.ContainsFunc(c.History.Entries[reissue:], givesNumber)

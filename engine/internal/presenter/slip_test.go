@@ -1,10 +1,15 @@
 package presenter
 
 import (
+	"slices"
 	"testing"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/history"
+	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -21,6 +26,36 @@ func TestAFormIsThatOfTheDayOfReceipt(t *testing.T) {
 	} {
 		if f, ok := slipForm(view.SlipStop, c.received); !ok || f.Number != c.number || f.Source != c.source {
 			t.Errorf("%s: form %s of %s, want %s of %s", c.received, f.Number, f.Source, c.number, c.source)
+		}
+	}
+}
+
+func TestAReceiptListsOnlyDocumentsThatWereHandedIn(t *testing.T) {
+	with := func(kind casefile.Kind, name string) history.Entry {
+		return history.Entry{Entry: &casefile.Entry{Kind: kind, Documents: []casefile.Document{{Name: name}}}}
+	}
+	titles := map[string]i18n.Text{"form": i18n.Verbatim("Form"), "map": i18n.Verbatim("Map")}
+	c := &Case{District: &District{Lang: i18n.EN}, Labels: &Labels{Documents: titles}}
+
+	got := c.titlesOfDocumentsIn([]history.Entry{
+		with(casefile.Opened, "form"),
+		with(casefile.Erased, procedure.Phone),
+		with(casefile.CorrectionRequested, "deed"),
+		with(casefile.Corrected, "map"),
+	})
+	if want := []string{"Form", "Map"}; !slices.Equal(got, want) {
+		t.Errorf("the receipt lists %q, want %q", got, want)
+	}
+}
+
+func TestAProposedNumberDoesNotReviveAWithdrawnOne(t *testing.T) {
+	for kind, want := range map[casefile.Kind]bool{casefile.CorrectionRequested: true, casefile.Corrected: false} {
+		c := &Case{History: &history.History{Entries: []history.Entry{
+			{Entry: &casefile.Entry{Kind: casefile.Moved}, Reissues: true},
+			{Entry: &casefile.Entry{Kind: kind, Data: []casefile.Datum{{Name: procedure.ResultNumber}}}},
+		}}}
+		if got := c.hasWithdrawnNumber(); got != want {
+			t.Errorf("after an entry of the kind %q, the number is withdrawn: %t", kind, got)
 		}
 	}
 }
