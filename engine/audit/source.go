@@ -142,9 +142,9 @@ func (s *storeSource) Log(district string, after int64) iter.Seq2[store.Record, 
 	return takeUntil(s.store.Log(s.ctx, district, after), func(r store.Record) bool { return r.Position > end })
 }
 
-func (s *storeSource) Journal(row *store.Row) iter.Seq2[store.Record, error] {
-	end := s.end(row.District).Log
-	journal := s.store.Journal(s.ctx, row.District, row.Case, 0)
+func (s *storeSource) Journal(key store.Key) iter.Seq2[store.Record, error] {
+	end := s.end(key.District).Log
+	journal := s.store.Journal(s.ctx, key.District, key.Case, 0)
 	return takeUntil(journal, func(r store.Record) bool { return r.Position > end })
 }
 

@@ -39,7 +39,7 @@ type Source interface {
 	// Read returns what is stored of some cases of one district, in their order.
 	Read(rows []store.Row) ([]StoredCase, error)
 	// Journal yields the entries of a case, sorted by seq.
-	Journal(row *store.Row) iter.Seq2[store.Record, error]
+	Journal(key store.Key) iter.Seq2[store.Record, error]
 	// Log yields the entries of a district after a position, sorted by position.
 	Log(district string, after int64) iter.Seq2[store.Record, error]
 	// Rows is [store.Cases.Rows].

@@ -66,12 +66,12 @@ func (ca *caseAudit) wasFiledOnline() (bool, error) {
 
 // firstEntryOf returns the first entry of a related case, or nil if the store lacks that case.
 func (ca *caseAudit) firstEntryOf(relative casefile.CaseRef) (*casefile.Entry, error) {
-	row, err := record.RowOf(&casefile.Case{ID: relative.Case, District: relative.District})
+	key, err := record.Key(relative.District, relative.Case)
 	if err != nil {
 		return nil, ca.discrepancy(1, journal.Unreadable(err))
 	}
 
-	for rec, err := range ca.Journal(&row) {
+	for rec, err := range ca.Journal(key) {
 		if err != nil {
 			return nil, ca.attribute(err, relative.Case, rec.Seq)
 		}

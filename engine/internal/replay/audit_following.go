@@ -42,7 +42,7 @@ func (ca *caseAudit) isRefutedByParent(recorded *casefile.Entry) (bool, error) {
 		return !ca.mayLackEntry(parent.District, recorded.At), nil
 	}
 
-	sent, err := ca.parentEntry(&rows[0], recorded.Child.Seq)
+	sent, err := ca.entryOfRelative(&rows[0], recorded.Child.Seq)
 	if err != nil {
 		return false, err
 	}
@@ -74,24 +74,4 @@ func sendsChange(sent *casefile.Entry, child string, recorded *casefile.Entry) b
 	})
 	isBackdated := recorded.EffectiveAt().Before(sent.EffectiveAt())
 	return hasNotice && !isBackdated && sent.Request.Due == recorded.Request.Due
-}
-
-// parentEntry returns an entry of the case's parent, whose row is given. It returns nil if it does not find that entry
-// intact.
-func (ca *caseAudit) parentEntry(row *store.Row, seq int64) (*casefile.Entry, error) {
-	for rec, err := range ca.Journal(row) {
-		if err != nil {
-			return nil, ca.attribute(err, ca.c.Parent.Case, rec.Seq)
-		}
-		if rec.Seq != seq {
-			continue
-		}
-
-		entry, err := record.DecodeEntry(rec)
-		if err != nil {
-			break
-		}
-		return &entry, nil
-	}
-	return nil, nil
 }

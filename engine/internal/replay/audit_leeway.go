@@ -160,7 +160,7 @@ func blindSpots(districts []string, isDue bool) (all []blindSpot) {
 // mayHaveSeenOtherwise reports whether the journal of a relative is missing, or whether its account may have changed
 // since a summary was written.
 func (ca *caseAudit) mayHaveSeenOtherwise(r relative, got *store.Summary, now time.Time) (bool, error) {
-	key, err := record.RelativeKey(store.Key{}, r.District, r.Case)
+	key, err := record.Key(r.District, r.Case)
 	if err != nil { // a forged journal may name something that is no case, which excuses nothing
 		return false, nil
 	}
@@ -172,7 +172,7 @@ func (ca *caseAudit) mayHaveSeenOtherwise(r relative, got *store.Summary, now ti
 
 	// An entry in the same district renews the summary when the cursor passes it.
 	isOpened := false
-	for rec, err := range ca.Journal(&store.Row{District: key.District, Case: key.Case}) {
+	for rec, err := range ca.Journal(key) {
 		if err != nil {
 			return false, ca.attribute(err, r.Case, 0)
 		}

@@ -109,12 +109,12 @@ func (a *audit) lineageAt(district string, at time.Time) *register.State {
 // readRequest returns the request for a child from its parent's journal, or nil.
 func (ca *caseAudit) readRequest(child *casefile.Opening) (*casefile.ChildRequest, error) {
 	parent := child.Parent
-	row, err := record.RowOf(&casefile.Case{ID: parent.Case, District: parent.District})
+	key, err := record.Key(parent.District, parent.Case)
 	if err != nil {
 		return nil, ca.discrepancy(1, journal.Unreadable(err))
 	}
 
-	for rec, err := range ca.Journal(&row) {
+	for rec, err := range ca.Journal(key) {
 		if err != nil {
 			return nil, ca.attribute(err, parent.Case, rec.Seq)
 		}

@@ -67,12 +67,12 @@ func (ca *caseAudit) readPredecessor(id string, seq int64) (*casefile.Predecesso
 
 // feedPredecessor feeds past with the journal of a case up to the entry seq, if that case is in district.
 func (ca *caseAudit) feedPredecessor(past *casefile.PredecessorBuilder, district, id string, seq int64) error {
-	row, err := record.RowOf(&casefile.Case{ID: id, District: district})
+	key, err := record.Key(district, id)
 	if err != nil {
 		return ca.discrepancy(1, journal.Unreadable(err))
 	}
 
-	for rec, err := range ca.Journal(&row) {
+	for rec, err := range ca.Journal(key) {
 		if err != nil {
 			return ca.attribute(err, id, rec.Seq)
 		}
@@ -212,24 +212,34 @@ func (ca *caseAudit) endingOf(child *casefile.Child, childEnded *casefile.Entry)
 		return nil, nil
 	}
 
-	for rec, err := range ca.Journal(row) {
+	ending, err := ca.entryOfRelative(row, reported.Seq)
+	if err != nil {
+		return nil, err
+	}
+
+	// After a restore, another entry may have taken the seq of the one that was reported.
+	if ending == nil || ending.To != reported.State || !ending.EffectiveAt().Equal(reported.EndedAt) {
+		return nil, nil
+	}
+	return ending, nil
+}
+
+// entryOfRelative returns an entry of the parent or of a child, whose row is given. It returns nil if it does not find
+// that entry intact.
+func (ca *caseAudit) entryOfRelative(row *store.Row, seq int64) (*casefile.Entry, error) {
+	for rec, err := range ca.Journal(record.KeyOf(row)) {
 		if err != nil {
-			return nil, ca.attribute(err, child.ID, rec.Seq)
+			return nil, ca.attribute(err, row.Case.String(), rec.Seq)
 		}
-		if rec.Seq != reported.Seq {
+		if rec.Seq != seq {
 			continue
 		}
 
-		ending, err := record.DecodeEntry(rec)
+		entry, err := record.DecodeEntry(rec)
 		if err != nil {
-			break // the child's own audit reports the damage
+			break // the relative's own audit reports the damage
 		}
-
-		// After a restore, another entry may have taken the seq of the one that was reported.
-		if ending.To == reported.State && ending.EffectiveAt().Equal(reported.EndedAt) {
-			return &ending, nil
-		}
-		break
+		return &entry, nil
 	}
 	return nil, nil
 }

@@ -38,7 +38,7 @@ func (cs *Cases) loadRelatives(
 	byDistrict := map[string][]relative{}
 	for i, ref := range refs {
 		// A forged journal may name an id that is no UUID. Such a relative gets no journal, like a damaged one.
-		if key, err := record.RelativeKey(store.Key{}, ref.District, ref.Case); err == nil {
+		if key, err := record.Key(ref.District, ref.Case); err == nil {
 			byDistrict[ref.District] = append(byDistrict[ref.District], relative{key: key, journal: &journals[i]})
 		}
 	}
