@@ -175,3 +175,23 @@ func TestOnlyAuditorsLearnOfADiscrepancyInTheChildOfAConfidentialCase(t *testing
 		}
 	}
 }
+
+func TestOnlyAuditorsAreToldWhichUnreadableCaseIsDamaged(t *testing.T) {
+	city := CityRunning(t, ProcedureTexts["permit"]+"confidential: true\n")
+	city.Consult(Monday.Add(time.Hour))
+	unreadable := func(context.Context) error { return &store.CorruptError{District: "ward"} }
+	c := auditingNode(t, &link{Store: city.Store, onRead: unreadable})
+
+	for officer, isTold := range map[string]bool{"em": true, "an": false} {
+		auditor := audit.For(c.AsOfficer("ward", officer))
+		Must(t, ErrOf(auditor.Request(t.Context())))
+		Must(t, c.RunOnce(t.Context()))
+		job, err := auditor.Latest(t.Context())
+		Must(t, err)
+
+		found := job.Audit.FirstDiscrepancy
+		if found == nil || (found.Case != "") != isTold {
+			t.Errorf("%s is told of %+v", officer, found)
+		}
+	}
+}

@@ -212,6 +212,9 @@ type audit struct {
 	erased      map[casefile.Commitment]bool // values whose erasure an entry records
 	missing     []missingValue               // values whose erasure a later case must record
 
+	// failedPublicCase is the id of the case that has failed its own checks, if that may be named to every caller.
+	failedPublicCase string
+
 	zone        calendar.Zone // for messages: that of the last register read
 	done, total int64         // steps of the progress
 	pool        register.Pool
@@ -250,6 +253,12 @@ func (a *audit) finish(err error, fingerprint []byte) (view.Audit, error) {
 		discrepancy, isDiscrepancy := errors.AsType[*view.Discrepancy](err)
 		if !isDiscrepancy {
 			return view.Audit{}, err
+		}
+
+		// Damage can name a case whose procedure is not known: in its row or opening, in the log, or from a relative.
+		mayNameConfidential := discrepancy.Case != "" && discrepancy.Case != a.failedPublicCase
+		if mayNameConfidential && a.HidesConfidential() {
+			discrepancy = a.hiddenDiscrepancy()
 		}
 		a.verdict.FirstDiscrepancy = discrepancy
 	}

@@ -282,7 +282,7 @@ func (a *audit) reportMissing() {
 // missingValue is a private value that an entry commits to but that is not stored.
 type missingValue struct {
 	commitment  casefile.Commitment
-	discrepancy error
+	discrepancy *view.Discrepancy
 	isHidden    bool // the verdict must not count it
 }
 
@@ -291,6 +291,7 @@ type missingValue struct {
 func (a *audit) auditMissingValues() error {
 	for _, v := range a.missing {
 		if !a.erased[v.commitment] {
+			a.failedPublicCase = v.discrepancy.Case // empty if the case is hidden
 			return v.discrepancy
 		}
 		if !v.isHidden {
