@@ -37,6 +37,10 @@ func (f *commandFlags) sendEach(ctx context.Context, sess *session, typed []stri
 	bar.Done()
 	// Without results there is nothing to print: DoEach has refused the whole batch, or has stopped at its first case.
 	if failure != nil && len(results) == 0 {
+		hasStoreFailed := errors.Is(failure, engine.ErrUnavailable) || errors.Is(failure, engine.ErrCorrupt)
+		if hasStoreFailed {
+			f.adviseAfterFailure(sess, typed[0])
+		}
 		return failure
 	}
 

@@ -6,6 +6,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strconv"
+	"strings"
 	"testing"
 	"time"
 
@@ -87,4 +88,17 @@ func killAndRepeat(t *testing.T, db string) {
 		}
 	}
 	t.Fatal("the process was never killed half-way")
+}
+
+func TestABatchThatStopsAtItsFirstCaseSaysThatItMayHaveChanged(t *testing.T) {
+	d := newDesk(t)
+	first := d.copy()
+	second := d.copy()
+	// The smallest integer has no absolute value, so the store fails to write any entry.
+	d.query("create trigger fails before insert on journal begin select abs(-9223372036854775807 - 1); end")
+
+	status, _, errs := d.run("case", "do", first, second, "submit", "--as", "em")
+	if status == 0 || !strings.Contains(errs, "stopped at case "+first+", which may have changed") {
+		t.Errorf("exit %d: %s", status, errs)
+	}
 }

@@ -277,8 +277,8 @@ func (f *commandFlags) uploadDocuments(ctx context.Context, s *session) error {
 	return nil
 }
 
-// checkActorsDistrict refuses the id of an officer of the typed district if the case was found in another district, as
-// a request that was sent there is. The same id names somebody else there.
+// checkActorsDistrict refuses an officer of the typed district if the case was found in another district, as a request
+// that was sent there is. The same id or name is somebody else's there.
 func (f *commandFlags) checkActorsDistrict(ctx context.Context, s *session, typedDistrict string) error {
 	// Without --district, the actor is meant to be of the case's own district.
 	if typedDistrict == "" || typedDistrict == f.district {
@@ -294,13 +294,19 @@ func (f *commandFlags) checkActorsDistrict(ctx context.Context, s *session, type
 		return nil
 	}
 
-	// Officers is keyed by id. Any other actor, such as the applicant or DISTRICT:ID, is let through.
-	for _, unit := range typed.Units {
-		if _, isMember := unit.Officers[f.Actor]; isMember {
-			return cli.BadInput("this case is in the district «%s», and not in «%s»; name that district and one of its officers", f.district, typedDistrict)
-		}
+	// The applicant is no officer, and DISTRICT:ID names its own district.
+	if f.Actor == "" || f.Actor == engine.Applicant || strings.Contains(f.Actor, ":") {
+		return nil
 	}
-	return nil
+
+	_, err = s.Resolve(ctx, errs.NounOfficer, engine.Scope{}, f.Actor)
+	if errors.Is(err, engine.ErrNotFound) { // nobody in the typed district can be meant
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	return cli.BadInput("this case is in the district «%s», and not in «%s»; name that district and one of its officers", f.district, typedDistrict)
 }
 
 // resolveNames replaces the names in the command with ids.
