@@ -2,6 +2,7 @@ package webui
 
 import (
 	"crypto/sha256"
+	"errors"
 	"fmt"
 	"net/http"
 	"net/url"
@@ -211,9 +212,12 @@ func (req *request) recordBulk(selection []selectedCase) error {
 	status := 0
 	notice := &banner{IsError: true}
 	refused := map[string]string{}
+	hasResults := false
 
 	for _, batch := range newBatches(req.r.PostForm, selection) {
 		results, batchErr := req.doEachOnce(batch)
+		hasResults = hasResults || len(results) > 0
+
 		for i, c := range batch.Cases {
 			err := batchErr // applies to the cases that the batch has not reached
 			if i < len(results) {
@@ -222,9 +226,13 @@ func (req *request) recordBulk(selection []selectedCase) error {
 			if err == nil {
 				continue
 			}
-			// A refusal, or damage to the data of this one case, is listed on the page. Any other failure ends the
-			// request, and what was recorded stays recorded.
-			if !isRefusal(err) && !errs.IsDamagedCase(err) {
+
+			// A refusal, or damage to the data of this one case, is listed on the page. So is a case that is out of the
+			// user's reach, once others may have been recorded. Any other failure ends the request, and what was
+			// recorded stays recorded.
+			isOutOfReach := errors.Is(err, engine.ErrDenied) || errors.Is(err, engine.ErrNotFound)
+			isListed := isRefusal(err) || errs.IsDamagedCase(err) || (isOutOfReach && hasResults)
+			if !isListed {
 				return err
 			}
 

@@ -286,6 +286,15 @@ func TestASubstituteSignsOwnAndOthersCasesTogether(t *testing.T) {
 	act.expectSigned(2)
 }
 
+// The second case is selected for another officer, and so is sent after the first has been signed.
+func TestACaseThatIsNotFoundDoesNotHideThatOthersWereSigned(t *testing.T) {
+	act := newFixture(t)
+	all := act.selected(act.fileForSignature(1)[0]) + ",261116-0099 1-0123456789abcdef an"
+	page := act.post("chi", "/many", url.Values{"all": {all}, "do": {"sign"}, "confirmed": {"1"}})
+	act.expect(page, http.StatusNotFound, "Đã ghi 1 hồ sơ; 1 hồ sơ chưa ghi được:", "261116-0099: ")
+	act.expectSigned(1)
+}
+
 func TestTheBarOffersWhatAllSelectedCasesAllow(t *testing.T) {
 	act := newFixture(t)
 	act.load(strings.Replace(wardFile, "officers: {chi:", "officers: {binh: {name: Lê Thị Bình, roles: [signer]}, chi:", 1))
