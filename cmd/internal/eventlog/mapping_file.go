@@ -20,6 +20,7 @@ import (
 const (
 	maxMappingBytes = 256 << 10
 	maxMappingDepth = 32
+	maxMappingPath  = 1 << 10 // the bytes of a key and of the keys above it
 )
 
 // ParseMapping parses a mapping file. file is used only in messages. The error is a *MappingError
@@ -73,6 +74,8 @@ func (r *mappingReader) parse(b []byte) ast.Node {
 	switch {
 	case errors.Is(err, errTooDeep):
 		r.fault("", beyondBounds)
+	case errors.Is(err, errLongPath):
+		r.fault("", "a key is longer than 1 KB, together with the keys above it")
 	case errors.As(err, &syntax):
 		if t := syntax.GetToken(); t != nil { // without a token the position is unknown, and the fault is shown at 1:1
 			r.m.positions["yaml"] = [2]int{t.Position.Line, t.Position.Column}
@@ -88,7 +91,10 @@ func (r *mappingReader) parse(b []byte) ast.Node {
 	return nil
 }
 
-var errTooDeep = errors.New("nested too deeply")
+var (
+	errTooDeep  = errors.New("nested too deeply")
+	errLongPath = errors.New("keys too long")
+)
 
 // parseYAML runs the lexer and the parser, and converts their panics on malformed input to an error.
 func parseYAML(b []byte) (file *ast.File, err error) {
@@ -103,6 +109,9 @@ func parseYAML(b []byte) (file *ast.File, err error) {
 	tokens := lexer.Tokenize(string(b))
 	if isTooDeep(tokens) {
 		return nil, errTooDeep
+	}
+	if hasLongPath(tokens) {
+		return nil, errLongPath
 	}
 	return parser.Parse(tokens, 0)
 }
@@ -128,6 +137,52 @@ func isTooDeep(tokens token.Tokens) bool {
 		if brackets+blocks > maxMappingDepth {
 			return true
 		}
+	}
+	return false
+}
+
+// hasLongPath reports whether a key and the keys above it exceed maxMappingPath. The parser gives every node its own
+// copy of that path, so a long one above many nodes would take gigabytes.
+func hasLongPath(tokens token.Tokens) bool {
+	type key struct {
+		level int // greater than that of the keys above it
+		path  int // its length with theirs
+	}
+	open := []key{{level: -1}}
+	var brackets, indent, line, keyLength int
+
+	for _, tok := range tokens {
+		// A dash may stand directly under its key, so it counts as indentation.
+		if tok.Type == token.SequenceEntryType || tok.Type == token.CommentType {
+			continue
+		}
+		if tok.Position.Line != line {
+			line = tok.Position.Line
+			indent = max(tok.Position.Column, 0)
+		}
+
+		switch tok.Type {
+		case token.SequenceStartType, token.MappingStartType:
+			brackets++
+		case token.SequenceEndType, token.MappingEndType:
+			brackets = max(brackets-1, 0)
+		case token.MappingValueType: // the colon after a key
+			level := indent
+			if brackets > 0 { // deeper than any indentation
+				level = maxMappingBytes + brackets
+			}
+			indent++ // a further key on this line lies under this one
+
+			for open[len(open)-1].level >= level {
+				open = open[:len(open)-1]
+			}
+			path := open[len(open)-1].path + keyLength
+			if path > maxMappingPath {
+				return true
+			}
+			open = append(open, key{level, path})
+		}
+		keyLength = len(tok.Value)
 	}
 	return false
 }

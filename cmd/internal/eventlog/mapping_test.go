@@ -196,6 +196,10 @@ func TestBrokenMappings(t *testing.T) {
 		{strings.Repeat(`["]", `, 100), "nested too deeply"},
 		{strings.Repeat("- ", 100) + "a", "nested too deeply"},
 		{"a: " + strings.Repeat("x", 300<<10), "larger than 256 KB"},
+		{strings.Repeat("k", 1025) + ": [a, b]", "longer than 1 KB"},
+		{strings.Repeat("k", 600) + ":\n- " + strings.Repeat("k", 600) + ": a", "longer than 1 KB"},
+		{strings.Repeat("{"+strings.Repeat("k", 600)+":\n", 2) + "a}}", "longer than 1 KB"},
+		{strings.Repeat("a", 600) + ": x\n" + strings.Repeat("b", 600) + ": x", "«mapping: 1» is missing"},
 	} {
 		_, err := ParseMapping("m.yaml", []byte(c.text))
 		if err == nil || !strings.Contains(err.Error(), c.want) {
