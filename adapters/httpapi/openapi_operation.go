@@ -74,8 +74,9 @@ var operationDescriptions = map[string]string{
 	"report-procedure": "Has the figures of the process map. The queues are those of now, whatever the period. " +
 		"If the period includes today, the times and moves also cover every open case, as if its step ended now.",
 	"work-log": "Each item is a case received, or a step that the officer held or ended, with its times from the case's account.",
-	"feed": "The stream stays open, and contains no personal values. Positions count from 1 without gaps, " +
-		"so a client that reconnects with the id of the last event that it handled gets every later event.",
+	"feed": "The stream stays open, and contains no personal values. Positions count from 1 in commit order, " +
+		"so a client that reconnects with the id of the last event that it handled gets every later event. " +
+		"They may have gaps: the entries of confidential cases that are hidden from the caller are omitted, and so are those of damaged journals.",
 
 	"notifications-show": "The e-mail address comes from the district file. Notifications are sent only if the server's operator has configured a mail server or a gateway.",
 	"notifications-set":  "Replaces all of the caller's settings. With no topics, the caller gets no notifications.",
