@@ -185,8 +185,7 @@ func (o *overview) addParties(ctx context.Context, sums []*partySum) error {
 		}
 	}
 
-	var comparisons []Comparison
-	comparisons, o.doc.Funnels.Units = compare(samples)
+	comparisons, _ := compare(samples)
 	for i := range o.doc.Units {
 		o.doc.Units[i].Comparison = comparisons[i]
 	}

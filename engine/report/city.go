@@ -77,7 +77,7 @@ type City struct {
 	Bodies []BodyCount `json:"-"`
 	// OtherWaits counts the pending own cases of a single district that are with no unit and no outside body.
 	OtherWaits Workload `json:"-"`
-	// Funnels give the limits of the comparisons, for a plot.
+	// Funnels give the limits of the comparisons of districts, for a plot.
 	Funnels Funnels `json:"-"`
 	// Workday is the length of a full working day in the first district, for showing working time in days.
 	Workday time.Duration `json:"-"`

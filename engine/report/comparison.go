@@ -76,12 +76,10 @@ type Funnel struct {
 	Tau float64
 }
 
-// Funnels are those of the figures of an overview.
+// Funnels are those by which an overview compares its districts.
 type Funnels struct {
 	// Late, Excused and Refused belong to the figures of a [DistrictComparison].
 	Late, Excused, Refused Funnel
-	// Units belongs to the comparison of units.
-	Units Funnel
 }
 
 // Limits are the observed numbers at which the verdict changes.
