@@ -108,18 +108,16 @@ func wantLinearizable(t testing.TB, history []porcupine.Operation) {
 
 // follow reads a log as it grows, and fails if it sees a gap. Once stop is closed, it reads to the end one last time.
 func follow(t testing.TB, s store.Store, district string, stop <-chan struct{}) {
-	const failure = "log of %s: a reader at %d meets position %d (%v)"
-
 	seen := int64(0)
 	isLastPass := false
 	for {
 		for entry, err := range s.Log(ctx, district, seen) {
 			if err != nil {
-				t.Errorf(failure, district, seen, entry.Position, err)
+				t.Errorf("log of %s after position %d: %v", district, seen, err)
 				return
 			}
 			if entry.Position != seen+1 {
-				t.Errorf(failure, district, seen, entry.Position, nil)
+				t.Errorf("log of %s: a reader at %d meets position %d", district, seen, entry.Position)
 				return
 			}
 			seen = entry.Position
@@ -217,16 +215,15 @@ func (c *caller) readRow(k store.Key) error {
 }
 
 func (c *caller) readRows() error {
-	const failure = "%d rows of %d: %w"
 	keys := []store.Key{c.key(), c.key()}
 
 	called := c.now()
 	rows, err := c.shared.s.Rows(ctx, keys)
 	if err != nil {
-		return fmt.Errorf(failure, len(rows), len(keys), err)
+		return fmt.Errorf("rows: %w", err)
 	}
 	if len(rows) != len(keys) {
-		return fmt.Errorf(failure, len(rows), len(keys), err)
+		return fmt.Errorf("%d rows for %d keys", len(rows), len(keys))
 	}
 	returned := c.now()
 
@@ -263,8 +260,6 @@ func (c *caller) readCommand() error {
 
 // commit sends one to four changes based on what the caller knows.
 func (c *caller) commit() error {
-	const failure = "commit: %d outcomes of %d changes: %w"
-
 	size := 1
 	if c.rnd.Intn(3) == 0 { // the changes of a batch can also collide with each other
 		size = 2 + c.rnd.Intn(3)
@@ -280,10 +275,10 @@ func (c *caller) commit() error {
 	called := c.now()
 	outcomes, err := c.shared.s.Commit(ctx, batch)
 	if err != nil {
-		return fmt.Errorf(failure, len(outcomes), len(batch), err)
+		return fmt.Errorf("commit: %w", err)
 	}
 	if len(outcomes) != len(batch) {
-		return fmt.Errorf(failure, len(outcomes), len(batch), err)
+		return fmt.Errorf("%d outcomes for %d changes", len(outcomes), len(batch))
 	}
 	returned := c.now()
 
