@@ -104,8 +104,8 @@ type Query struct {
 	Family     string
 	Unanswered bool
 
-	// Circulating selects the open cases that are in a loop. Between narrows them to those of one
-	// [Loop], by the ids of its units.
+	// Circulating selects the open cases that are in a loop. Between narrows them to those that go back and forth
+	// between the two units with these ids.
 	Circulating bool
 	Between     [2]string
 	// FollowUp selects the open cases with an unanswered finding that goes to the caller, as the head who can act on
