@@ -443,7 +443,7 @@ func (c *compiler) checkLimitOrShare(path string, limit Limit) {
 // checkShare checks a state's share of the total (C04). A share is either some of the working minutes that all
 // steps add up to, or the rest. The total is the only clock that is no period, and must have a fixed length.
 func (c *compiler) checkShare(path string, share Limit) {
-	deadlines := slices.DeleteFunc(slices.Clone(c.def.Clocks), func(k ClockDef) bool { return k.IsPeriod })
+	deadlines := c.def.deadlines()
 	hasTotal := len(deadlines) == 1 && !deadlines[0].Within.hasUntil()
 
 	isInMinutes := share.Unit == calendar.WorkingMinute && share.CutOff == 0

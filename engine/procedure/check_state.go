@@ -110,7 +110,7 @@ func (c *compiler) checkRequiredKeys(path string, state *StateDef) {
 		c.fault("C07 task", path+".within")
 	case !waits:
 		c.fault("C07", path+".within")
-	case state.At != "" && len(c.def.Clocks) == 0: // its request could take a limit from nowhere
+	case state.At != "" && len(c.def.deadlines()) == 0: // its request could take a limit from nowhere
 		c.fault("C07 office", path+".within")
 	}
 }

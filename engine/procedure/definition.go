@@ -230,6 +230,11 @@ func (d *Definition) eventTitle(event string) i18n.Text {
 // waits reports whether the time in a state is somebody else's: it has waits_for, or is at another office.
 func (s *StateDef) waits() bool { return s.WaitsFor != "" || s.At != "" }
 
+// deadlines returns the clocks that are no periods.
+func (d *Definition) deadlines() []ClockDef {
+	return slices.DeleteFunc(slices.Clone(d.Clocks), func(k ClockDef) bool { return k.IsPeriod })
+}
+
 func (d *Definition) clock(name string) *ClockDef {
 	return find(d.Clocks, func(k ClockDef) bool { return k.Name == name })
 }

@@ -191,9 +191,9 @@ func (d *Definition) deriveSteps(state *StateDef) *Definition {
 		run.steps = []OfficeStepDef{{Name: onward, Title: d.eventTitle(onward), Duty: state.Duty}}
 	}
 
-	// A state without a time of its own has at most that of its case.
+	// A state without a time of its own has at most that of its case. A period is nobody's due date.
 	allowances := []AllowanceDef{state.Within}
-	for _, clock := range sortedByName(d.Clocks, func(k ClockDef) string { return k.Name }) {
+	for _, clock := range sortedByName(d.deadlines(), func(k ClockDef) string { return k.Name }) {
 		allowances = append(allowances, clock.Within)
 	}
 

@@ -129,6 +129,23 @@ func TestTheProcedureOfARunOfSteps(t *testing.T) {
 	}
 }
 
+func TestAPeriodIsNotTheLimitOfARequest(t *testing.T) {
+	noLimit := []string{"within: 3 working days", "within: It is not counted"}
+	const legal, warns = "  legal: {", "warn_at: 1 working day before"
+
+	m := soundExtract(t, append(noLimit,
+		warns, warns+", paused_in: [at_archive]",
+		legal, "  appeal: {title: Appeal, basis: [Act], within: 2 days, deadline: false}\n"+legal)...)
+	if got := m.Request("at_archive").Clocks[0].Within.Text().EN; got != "20 working days" {
+		t.Errorf("the office has %s, want the total", got)
+	}
+
+	_, _, faults := extract(t, append(noLimit, warns, "deadline: false")...)
+	if got := formatFaults(faults); !strings.Contains(got, "states.at_archive.within: C07") {
+		t.Errorf("with a period as its only clock, the faults are:\n%s", got)
+	}
+}
+
 func TestTheNamesOfStepsDoNotClashWithTheTemplate(t *testing.T) {
 	for _, name := range []string{"agreed", "answer", "note", "recall", "recalled", "refuse", "send_back", "surveyed"} {
 		m := soundExtract(t, "measure:", name+":")
