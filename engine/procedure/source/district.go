@@ -336,11 +336,11 @@ func tightening(t *organisation.Tightening, name string) decoder {
 	})
 }
 
-// countFromOne converts a path of package organisation, which counts leave from 0, to one that
-// counts from 1.
+// countFromOne converts a path of package organisation, which counts leave and classes from 0, to one that
+// counts from 1. In any other path, a number is a name, such as the id of a unit.
 func countFromOne(path string) string {
 	keys := strings.Split(path, ".")
-	if keys[0] != "leave" {
+	if keys[0] != "leave" && keys[0] != "classes" {
 		return path
 	}
 

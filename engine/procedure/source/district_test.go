@@ -108,6 +108,13 @@ func TestBrokenDistrictsSayWhatIsWrong(t *testing.T) {
 	}
 }
 
+func TestAMalformedClassIsReportedAtItsOwnItem(t *testing.T) {
+	const file = "language: 1\ndistrict: hills\nclasses: [remote, Island]\ncalendar: vietnam\nunits: {}\nroles: {}\n"
+	if got := formatFaults(District("x.yaml", []byte(file)).Faults()); !strings.Contains(got, ":3:19 classes.2: C04") {
+		t.Error(got)
+	}
+}
+
 func TestAnAllowanceShorterThanTheDesignedPathIsRefused(t *testing.T) {
 	b, err := os.ReadFile("../../../procedures/testdata/base.yaml")
 	if err != nil {
