@@ -145,7 +145,7 @@ func (c *Child) returnedFrom(field string) (names []string) {
 // asksApplicantFor reports whether an applicant can fill a declared field in some state. The opening does not count,
 // because that of a child is made by its parent.
 func (m *Machine) asksApplicantFor(field string) bool {
-	asks := func(move *Move) bool { return slices.Contains(move.By, ByApplicant) && move.takes(field) }
+	asks := func(move *Move) bool { return slices.Contains(move.By, ByApplicant) && move.accepts(field) }
 	return m.Field(field).MayFill(ByApplicant) &&
 		slices.ContainsFunc(m.States, func(state *State) bool { return slices.ContainsFunc(state.Moves, asks) })
 }
@@ -185,7 +185,7 @@ func (c *compiler) checkIssuedBeforeWait(from *State, move *Move) {
 		issued := slices.Concat(move.Issues, branch.Issues)
 		for _, need := range slices.Concat(move.Needs, branch.Needs) {
 			// A need may also be a field. A document that the opening takes belongs to the application.
-			isOfOffice := c.m.Document(need.Name) != nil && !c.m.Open.takes(need.Name)
+			isOfOffice := c.m.Document(need.Name) != nil && !c.m.Open.accepts(need.Name)
 			if isOfOffice && !issuesDocument(issued, need.Name) {
 				c.warn("C71", move.path, need.Name)
 			}
@@ -204,13 +204,6 @@ func (m *Machine) asksApplicant(state *State) bool {
 		isApplicants := !move.everywhere && slices.Contains(move.By, ByApplicant)
 		return isApplicants || m.NextOpenState(move) != nil
 	})
-}
-
-// takes reports whether the move or one of its branches has a name among its needs.
-func (m *Move) takes(name string) bool {
-	hasName := func(need Need) bool { return need.Name == name }
-	return slices.ContainsFunc(m.Needs, hasName) ||
-		slices.ContainsFunc(m.Branches, func(b Branch) bool { return slices.ContainsFunc(b.Needs, hasName) })
 }
 
 // issuesDocument reports whether the applicant gets a document of a move with these issues. A result and a refusal

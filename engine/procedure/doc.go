@@ -73,7 +73,7 @@
 //
 // The paths of the texts are as follows, with N counting from 1:
 //
-//	title, code, level, fee, open, loop_policy.refuse, classes.C, roles.R, events.E
+//	title, code, level, sector, fee, open, loop_policy.refuse, classes.C, roles.R, events.E
 //	legal.basis.N, legal.decision, legal.source, legal.from, legal.to, legal.unverified.N, legal.differs.RULE
 //	documents.D, documents.D.result_of.N         procedure names, sorted
 //	documents.D.help, data.F.help

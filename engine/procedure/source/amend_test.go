@@ -167,7 +167,8 @@ func TestAmendMergesThreeWays(t *testing.T) {
 				t.Errorf("the merged file does not compile: %v", faults)
 			}
 
-			if count, ok := got.Steps["kiem"]; ok && (count.Name != "b2" || count.Within != "3 ngày") {
+			isReworded := slices.Contains(c.annex, "kiem:")
+			if count := got.Steps["kiem"]; isReworded && (count.Name != "b2" || count.Within != "3 ngày") {
 				t.Errorf("the reworded step has become %+v", count)
 			}
 

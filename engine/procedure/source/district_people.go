@@ -30,7 +30,7 @@ func (c *districtCheck) checkStaffing(p *organisation.Procedure, m *procedure.Ma
 	c.checkSeparation(p, m)
 }
 
-// VacantUnits returns those of a role's units in which nobody has it. Unless the role gives an opinion, it returns
+// VacantUnits returns those of a role's units in which nobody has it. Unless the role holds requests, it returns
 // none if the role has no work, or if it holds no cases and another unit can make its moves. find returns a unit by
 // its id, or nil for one that cannot be checked, such as a unit of another district.
 func VacantUnits(
@@ -42,11 +42,11 @@ func VacantUnits(
 		}
 	}
 
-	// A request for an opinion would wait unseen in a vacant unit, even if the role has no work in m itself.
-	givesOpinion := slices.ContainsFunc(m.Requests, func(opinion *procedure.Machine) bool {
-		return holds(opinion, role)
+	// A request would wait unseen in a vacant unit, even if the role has no work in m itself.
+	holdsRequests := slices.ContainsFunc(m.Requests, func(request *procedure.Machine) bool {
+		return holds(request, role)
 	})
-	if givesOpinion {
+	if holdsRequests {
 		return vacant
 	}
 
