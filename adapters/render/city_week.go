@@ -76,6 +76,10 @@ func (p *Printer) workloadRows(city *report.City) (rows []workloadRow) {
 
 	for _, body := range city.Bodies {
 		rows = append(rows, workloadRow{body.Title, body.Workload, body.ExcessSeconds})
+		if body.RequestSeconds > 0 {
+			title := indent + p.Say("Also on requests, in its own district’s figures")
+			rows = append(rows, workloadRow{title: title, excessSeconds: body.RequestSeconds})
+		}
 	}
 	// These cases wait for something other than an outside body, and are in no unit's workload.
 	if city.OtherWaits.Pending > 0 {

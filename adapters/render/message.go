@@ -182,8 +182,12 @@ func overviewHeading(city *report.City, lang i18n.Lang) []string {
 	return heading
 }
 
-// worklistName names the holder of c as the worklists of the daily report do.
+// worklistName names the other office at which c is, or else its holder, as the worklists of the daily report do.
 func worklistName(c *view.Case, lang i18n.Lang) string {
+	if office := c.AtOffice(); office != nil { // the holder only follows the case up
+		return office.Label
+	}
+
 	holder := deref(c.Holder)
 	return external.Worklist{Officer: holder.OfficerLabel(), Unit: holder.UnitTitle}.Name().In(lang)
 }

@@ -151,8 +151,8 @@ func (b *filterBuilder) menus() []filterMenu {
 	return []filterMenu{
 		b.menu("procedure", b.say("Procedure"), b.say("All procedures"), sortedChoices(procedures)),
 		b.menu("state", b.say("Step"), anyStep, b.steps),
-		b.menu("unit", b.say("Unit"), b.say("All units"), sortedChoices(units)),
-		b.menu("officer", b.say("Officer"), b.say("All officers"), officers),
+		b.menu("unit", b.say("Unit that holds it"), b.say("All units"), sortedChoices(units)),
+		b.menu("officer", b.say("Officer who holds it"), b.say("All officers"), officers),
 	}
 }
 

@@ -118,7 +118,7 @@ func TestARefusedListSaysWhatToWrite(t *testing.T) {
 
 func TestAListSaysWhatItLists(t *testing.T) {
 	p, _ := newBusyWard(t)
-	p.expect(p.get("chi", "/cases?result_overdue&unit=lanh-dao"), http.StatusOK, "<b>1 hồ sơ</b> · Quá hạn · Đơn vị: ")
+	p.expect(p.get("chi", "/cases?result_overdue&unit=lanh-dao"), http.StatusOK, "<b>1 hồ sơ</b> · Quá hạn · Đơn vị đang giữ: ")
 
 	// Tám's case has its result, and Nở's is still overdue.
 	page := p.get("chi", "/cases?missed_in=2026-W48")

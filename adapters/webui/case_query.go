@@ -73,7 +73,7 @@ func (q *caseQuery) params() []listParam {
 		{name: "open", flag: &q.Open, label: "filter::Open"},
 		{name: "ended", flag: &q.Ended, label: "filter::Ended"},
 		{name: "circulating", flag: &q.Circulating, label: "Cases in a loop"},
-		{name: "follow_up", flag: &q.FollowUp, label: "Unanswered findings in the units that you lead"},
+		{name: "follow_up", flag: &q.FollowUp, label: "Open cases whose unanswered findings go to you"},
 		{name: "external", flag: &q.External, label: "Official lists"},
 		{name: "own", flag: &q.Own, label: "Without external cases"},
 		{name: "system", text: &q.System, label: "Official list of %s"},

@@ -21,7 +21,7 @@ type caseRow struct {
 	Applicant, Title string
 	Phone, Dial      string // as it was entered, and the digits to call
 	Excess           string // how much and whose, in a list by excess
-	Shares           string // whose time it was, in a list of missed due dates
+	Shares           string // whose time it was, in a list of missed due dates or of cases that were overdue
 
 	Duty     string
 	StepLeft rowTag // the time that is left for the duty, if that ends before the applicant's due date

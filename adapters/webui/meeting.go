@@ -20,6 +20,7 @@ type meetingPage struct {
 	Message string // for the group chat, if the URL asks for it
 
 	Charts     []weekChart
+	WasOverdue figure // the cases that were overdue at the end of the period, if that is over
 	Overdue    []overdueRow
 	Queues     []queueRow
 	Units      []unitGroup
@@ -40,9 +41,7 @@ type findingsLine struct {
 	// Each figure counts findings, and links to their cases. Families has those families that have any.
 	Total    figure
 	Families []figure
-	// FollowUpURL lists the cases whose findings go to the user. It is "" unless they head a unit of the district.
-	FollowUpURL string
-	Circling    figure // the cases that are in a loop
+	Circling figure // the cases that are in a loop
 
 	// Habits belong to no case, and nobody is asked to answer them.
 	Habits          []report.UnitHabits
@@ -77,6 +76,9 @@ func (b *cityBuilder) meetingPage(head cityHead, withMessage bool) (meetingPage,
 	}
 
 	page.Charts = meeting.charts()
+	if meeting.isOver(b.doc.Period) {
+		page.WasOverdue = meeting.workloadAfter(b.doc.InPeriod).Overdue
+	}
 	page.Units = meeting.unitGroups()
 	page.Bottleneck = meeting.bottleneck()
 	page.Findings = meeting.findings()
@@ -243,10 +245,6 @@ func (b *meetingBuilder) findings() findingsLine {
 
 	line.Total = b.count(findings, engine.Query{FoundIn: b.doc.Period, Unanswered: true})
 	line.Total.Text = b.inCases(b.say("%d unanswered {finding|findings}", findings), findings, len(cases))
-
-	if b.isHome() && slices.ContainsFunc(b.district.Units, b.heads) {
-		line.FollowUpURL = casesURL(b.district.District, engine.Query{FollowUp: true})
-	}
 	return line
 }
 
@@ -270,7 +268,7 @@ type overdueRow struct {
 	URL, Name, Title    string // Name is the applicant's, or else the number of the case
 	Returns             int    // how often it was sent back
 	Holder, Step        string
-	Reminder            string // who has reminded the holder, and when
+	Reminder            string // who has reminded the holder and when, or why nobody can
 	Shares              []shareCell
 	System, LateAlready string // of an external case, which has no shares: its system, and where it became late
 	Move                *moveButton
@@ -330,22 +328,32 @@ func (b *meetingBuilder) overdueRow(c *view.ListedCase, shares []view.Share) ove
 		Returns:     deref(c.Latest.Handover).Return,
 		Holder:      holderName,
 		Step:        c.StateTitle,
+		Reminder:    b.reminder(c),
 		System:      listed.System,
 		LateAlready: listed.Cause,
 		Move:        b.followUpMove(c),
-	}
-
-	// A case has at most one reminder. Its other prompts are requests for explanations, which the row has no cell for.
-	for _, prompt := range c.Prompts {
-		if prompt.Kind == casefile.Reminded {
-			row.Reminder = view.Capitalise(prompt.Message)
-		}
 	}
 
 	for _, share := range firstN(shares, maxShareCells) {
 		row.Shares = append(row.Shares, b.shareCell(share))
 	}
 	return row
+}
+
+// reminder says who has reminded the holder of a case and when, or why nobody can. It returns "" otherwise.
+func (b *meetingBuilder) reminder(c *view.ListedCase) string {
+	// A request in the district itself is a case of its own, whose holder can be reminded.
+	if office := c.AtOffice(); office != nil && deref(office.District) != b.district.District {
+		return b.say("A reminder cannot be sent from here: call or write to that office.")
+	}
+
+	// A case has at most one reminder. Its other prompts are requests for explanations, which the row has no cell for.
+	for _, prompt := range c.Prompts {
+		if prompt.Kind == casefile.Reminded {
+			return view.Capitalise(prompt.Message)
+		}
+	}
+	return ""
 }
 
 func (b *meetingBuilder) shareCell(share view.Share) shareCell {

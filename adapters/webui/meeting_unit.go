@@ -22,6 +22,7 @@ type unitGroup struct {
 type partyRow struct {
 	Title, URL string // only an officer has a URL
 	Tags       []rowTag
+	Note       string // about an excess that the chart does not include
 	workloadCells
 
 	Steps   string // "19 of 68"; "" within a unit, and for a party that had no step
@@ -29,8 +30,8 @@ type partyRow struct {
 	Percent int    // of the largest excess in the table
 }
 
-// unitGroups returns the units and the outside bodies, by most excess and then most overdue cases, and last the other
-// waits.
+// unitGroups returns the units, the outside bodies and any other party with excess, by most excess and then most
+// overdue cases, and last the other waits.
 func (b *meetingBuilder) unitGroups() []unitGroup {
 	var groups []unitGroup
 	for i := range b.doc.Units {
@@ -38,6 +39,9 @@ func (b *meetingBuilder) unitGroups() []unitGroup {
 	}
 	for _, body := range b.doc.Bodies {
 		groups = append(groups, unitGroup{partyRow: b.bodyRow(body)})
+	}
+	for _, row := range b.otherPartyRows() {
+		groups = append(groups, unitGroup{partyRow: row})
 	}
 	slices.SortStableFunc(groups, func(x, y unitGroup) int {
 		return cmp.Or(cmp.Compare(y.Excess.N, x.Excess.N), cmp.Compare(y.Overdue.N, x.Overdue.N))
@@ -138,7 +142,7 @@ func (b *meetingBuilder) unitGroup(unit *report.UnitCount) unitGroup {
 	// the figures of an officer who is left out. A remainder with neither cases nor excess needs no row.
 	if rest := deref(unit.Remainder); rest.Pending > 0 || rest.ExcessSeconds > 0 {
 		group.Members = append(group.Members, partyRow{
-			Title:         b.say("The unit itself: unassigned time and repeated visits"),
+			Title:         b.say("The unit itself: what is no single officer’s"),
 			workloadCells: b.workload(rest.Workload, engine.Query{Unit: unit.Unit, Unassigned: true, Own: true}),
 			Excess:        b.excess(rest.ExcessSeconds, engine.Query{Charged: unit.Unit, Unassigned: true}),
 		})
@@ -148,13 +152,29 @@ func (b *meetingBuilder) unitGroup(unit *report.UnitCount) unitGroup {
 
 func (b *meetingBuilder) bodyRow(body report.BodyCount) partyRow {
 	query := engine.Query{Agency: body.Title}
-	return partyRow{
+	row := partyRow{
 		Title:         body.Title,
 		Tags:          []rowTag{{Text: b.say("tag::outside")}},
 		workloadCells: b.workload(body.Workload, query),
 		Steps:         b.stepsOver(body.Steps),
-		Excess:        b.excess(body.ExcessSeconds, query),
+		Excess:        b.excess(body.ExcessSeconds+body.RequestSeconds, query),
 	}
+	if body.RequestSeconds > 0 {
+		row.Note = b.say("Its excess on requests counts in its own figures, and not in the chart above.")
+	}
+	return row
+}
+
+// otherPartyRows returns the excess that is neither a unit's nor an outside body's, such as excused time. Without it
+// the table would not add up to the chart. No list can be narrowed to such a party, so the figures have no links.
+func (b *meetingBuilder) otherPartyRows() (rows []partyRow) {
+	for _, lost := range b.doc.Lost {
+		if lost.Party.Unit == nil && lost.Party.Agency == nil {
+			excess := figure{N: int(lost.Seconds), Text: b.workingSpan(lost.Seconds, b.doc.Workday)}
+			rows = append(rows, partyRow{Title: lost.Party.Title, Excess: excess})
+		}
+	}
+	return rows
 }
 
 func (b *meetingBuilder) officerRow(unit string, officer report.OfficerCount) partyRow {

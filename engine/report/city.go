@@ -243,9 +243,11 @@ func (v City) Definitions() []i18n.Text {
 	all := []i18n.Text{
 		i18n.T("Settled: cases with a time limit that got a result or a refusal in the period, whether or not it was handed over. A withdrawal counts only if it was late."),
 		i18n.T("Settled late: after the due date."),
+		i18n.T("Missed their due date: cases whose first missed due date lies in the period, settled or not. A late case that is settled in a later period is «settled late» in that one, so the two counts can differ."),
 		i18n.T("Overdue: open cases that are past the due date on the applicant's receipt now, whatever the period. Time spent waiting for the applicant does not count."),
 		i18n.T("Step late: open cases in which an office has missed an internal limit, but which are not overdue."),
 		i18n.T("Steps and time over: a case received here counts in the period in which it first missed a due date, even if it is still open, and otherwise in the period in which it ended. Time over is working time beyond the limit of a step. A step that several units overran counts for each in proportion."),
+		i18n.T("Time before a case was entered is in no step, so a unit can have time over without a step over its limit. The page of a case gives the cause."),
 		i18n.T("Expected: what a district or a unit would have had at the rate of all in this report, with its own procedures or steps. A verdict needs 20 cases, and 20 of others to compare them with. «As expected» means that chance explains the difference."),
 	}
 	// A single district is compared with no other, and its overdue cases are counted afresh, so it needs neither text.

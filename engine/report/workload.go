@@ -52,6 +52,9 @@ type BodyCount struct {
 	// Steps are the waits for it in the cases of the period, and the excess that is charged to it. They leave out the
 	// time for which it had a request, which counts in that request's own district.
 	Steps
+	// RequestSeconds is the excess that its requests in another district pass on to the cases of the period, as on
+	// their pages. No other figure of the overview includes it.
+	RequestSeconds int64
 }
 
 // workloadOf returns the workload in which a pending case counts: that of the other office at which it is, whether or
@@ -77,8 +80,12 @@ func (a *activity) addCharges(times *account.Account) {
 	// The charges are first summed by party, so that the case counts once for each, however many rows name them.
 	var charges account.Charges
 	for _, row := range times.Rows {
-		// The case waited for requests to other offices. Those have accounts of their own, in which the excess counts.
+		// The excess of a wait for requests counts in their own accounts. Those in other districts are not in this
+		// overview, so their offices would seem to have caused no delay.
 		if row.IsAsked() {
+			for _, charge := range row.ChargesElsewhere() {
+				entryOf(a.bodies, charge.Party).RequestSeconds += seconds(charge.Time)
+			}
 			continue
 		}
 		a.addWait(row)

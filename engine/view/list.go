@@ -47,7 +47,8 @@ type ListedCase struct {
 	ExcessSeconds int64 `json:"excess_seconds,omitempty"`
 	// MissedOn is the day of the missed due date by which [Query.MissedIn] has selected the case. It is 0 in other lists.
 	MissedOn calendar.Date `json:"-"`
-	// Shares divide the lateness of an own case that [Query.MissedIn] has selected, the largest first.
+	// Shares divide the lateness of an own case that [Query.MissedIn] or [Query.WasOverdue] has selected, the largest
+	// first.
 	Shares []Share `json:"-"`
 	// Found are the findings by which [Query.FoundIn] has selected the case, without their ids and answers. A case that
 	// only counts as a delay has none.

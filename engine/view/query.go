@@ -42,7 +42,7 @@ type Query struct {
 	WaitsFor   procedure.WaitsFor
 	OtherWaits bool
 	// Agency selects the cases that wait for the outside body with that title. With ExcessIn it narrows the excess
-	// instead, to that which is charged to the body.
+	// instead, to that which is charged to the body, or which its requests in another district pass on.
 	Agency string
 	// Task selects the cases that wait for a program to do that task, or to confirm that payment.
 	Task string

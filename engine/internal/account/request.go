@@ -168,6 +168,19 @@ func (a *Account) chargeToRequests(wait *Row) {
 	wait.Charges.divide(wait.Excess, weights)
 }
 
+// ChargesElsewhere returns the charges of a wait that came through requests in other districts, each under the office
+// that was asked, as if that were an outside body. They count in no sum of the case's own district.
+func (r *Row) ChargesElsewhere() (offices Charges) {
+	for _, request := range r.Requests {
+		for _, charge := range r.Charges {
+			if request.InOtherDistrict && charge.Party.Request == request.Number {
+				offices.Add(Party{Kind: OutsideParty, Agency: request.office}, charge.Time)
+			}
+		}
+	}
+	return offices
+}
+
 // waitedEarlier returns the time of the request's waits before its last, which must have been charged. Without that
 // time, a brief second wait would erase the delay of the first. What is already the excess of other requests is left
 // out, so that no hour is charged twice.

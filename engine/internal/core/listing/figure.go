@@ -139,6 +139,9 @@ func (b *builder) mayHaveExcess(summary *store.Summary) bool {
 	if !summary.CountedAt.IsZero() { // the case is open, so its excess may have grown since it was counted
 		return true
 	}
+	if b.query.Agency != "" { // no figure has what an office passes on through a request
+		return true
+	}
 
 	// A summary merges officers into their units, so it cannot rule an officer out.
 	unit := b.query.Charged
@@ -154,7 +157,7 @@ func (b *builder) mayHaveExcess(summary *store.Summary) bool {
 
 // matchesFigure applies the filters of [AsksForFigure] to an item that has passed matchesQuery. For Query.Settled it
 // also puts the time of the settlement into the item's view, for Query.MissedIn the day that was missed and the shares,
-// for Query.ExcessIn the excess, and for Query.FoundIn the findings.
+// for Query.WasOverdue the shares, for Query.ExcessIn the excess, and for Query.FoundIn the findings.
 func (b *builder) matchesFigure(ctx context.Context, item *Item) (bool, error) {
 	own := item.Own
 	if own == nil {
@@ -182,6 +185,14 @@ func (b *builder) matchesFigure(ctx context.Context, item *Item) (bool, error) {
 	}
 	if !b.matchesOwnFigure(item) {
 		return false, nil
+	}
+
+	// A list names the present holder, who may have had no part in the lateness.
+	if b.query.MissedIn != "" || b.query.WasOverdue {
+		if err := b.read.AddOthers(ctx, own); err != nil { // for the title of a unit in another district
+			return false, err
+		}
+		item.View.Shares = own.Shares()
 	}
 	return b.matchesFindings(item)
 }
@@ -216,9 +227,6 @@ func (b *builder) matchesOwnFigure(item *Item) bool {
 	}
 	if !b.missedIn.admitsMissed(item, own.MissedOn) {
 		return false
-	}
-	if query.MissedIn != "" { // the list names the present holder, who may have had no part in the lateness
-		item.View.Shares = own.Shares()
 	}
 
 	asksForStay := query.ReceivedIn != "" || query.PendingAfter != ""
@@ -267,11 +275,18 @@ func (b *builder) matchesPunctuality(isLate bool) bool {
 // excessOf adds up the excess of an account that fits Query.Step and the filters on who is charged.
 func (b *builder) excessOf(a *account.Account) (excess time.Duration) {
 	for _, row := range a.Rows {
-		// The excess of a wait for requests counts in the requests.
-		if row.IsAsked() || !fits(b.query.Step, row.Step) {
+		// The excess of a wait for requests counts in the requests. Only the list of an office has what it passes on
+		// from another district, as its row in the meeting does.
+		charges := row.Charges
+		if row.IsAsked() {
+			charges = row.ChargesElsewhere()
+		}
+		isLeftToRequests := row.IsAsked() && b.query.Agency == ""
+		if isLeftToRequests || !fits(b.query.Step, row.Step) {
 			continue
 		}
-		for _, charge := range row.Charges {
+
+		for _, charge := range charges {
 			if b.matchesCharged(charge.Party) {
 				excess += charge.Time
 			}

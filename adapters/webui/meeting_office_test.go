@@ -1,0 +1,96 @@
+package webui_test
+
+import (
+	"net/http"
+	"strings"
+	"testing"
+
+	"github.com/motcua/motcua/engine"
+)
+
+const surveyedPermit = `language: 1
+procedure: permit
+version: 1
+title: Permit
+legal: {basis: [Land law]}
+roles: {desk: Desk, signer: Signatory, survey: Survey office}
+data:
+  owner: {type: string, personal: true, title: Owner}
+clocks:
+  legal: {title: Time limit, basis: [Land law], within: 2 working days, starts: [check], stops: [done]}
+open: {title: File, by: desk, needs: [owner], to: check}
+states:
+  check:
+    owner: desk
+    duty: Check
+    within: 4 working hours
+    moves: {send: {title: Send, to: measure}}
+  measure:
+    at: survey
+    owner: desk
+    duty: Measure
+    within: 8 working hours
+    moves: {measured: {title: Measured, to: done}}
+  done: {title: Done, outcome: done}
+`
+
+const surveyFile = `language: 1
+district: survey
+title: Surveyors
+province: coast
+calendar: vietnam
+units:
+  field: {title: Field, head: thu, officers: {thu: [head], hai: [officer]}}
+roles: {officer: field}
+`
+
+// A case goes to an office of another district at 9:00 on Monday 16 November. The office has one day, and the result is
+// due on Wednesday, in week 47. A week later the office has had five days, so it is four over.
+func TestTheMeetingShowsTheDelayOfAnOfficeInAnotherDistrict(t *testing.T) {
+	p := newFixtureOf(t, func(string) ([]byte, error) { return []byte(surveyedPermit), nil })
+	p.load(surveyFile)
+	p.load(strings.Replace(wardFile, "roles: {desk:", "province: coast\nroles: {survey: [\"survey:field\"], desk:", 1))
+	number := p.fileCase("Trần Thị Nở")
+	p.move(number, "an", "send")
+	p.check(p.RunOnce(t.Context()))
+	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 7)))
+	p.check(p.RunOnce(t.Context()))
+
+	const (
+		week = "/city?period=2026-W47"
+		row  = "Survey office outside Its excess on requests counts in its own figures, and not in the chart above."
+	)
+	page := p.getInEnglish("chi", week)
+	p.expectLines(page, row+" 1 1 4 days", "Excess over the time allowed 0")
+	p.expect(page, http.StatusOK, "call or write to that office", "1 case was overdue at the end of this period.")
+	p.followFigures("chi", week, 5)
+	p.expect(p.getInEnglish("chi", week+"&message"), http.StatusOK, "now with Survey office")
+	p.expect(p.getInEnglish("chi", "/cases?pending_after=2026-W47&was_overdue"), http.StatusOK,
+		"Whose time it was: Field (Surveyors) 100%")
+
+	// The row and its list stay once the case has ended.
+	_, err := p.in("survey").Do(t.Context(), number+".1", engine.Command{Event: "measured", Actor: "hai"})
+	p.check(err)
+	p.check(p.RunOnce(t.Context()))
+	p.expectLines(p.getInEnglish("chi", week), row+" 0 0 4 days")
+	p.followFigures("chi", week, 3)
+}
+
+// Chi's excess is six days and an hour. She excuses Wednesday and Thursday.
+func TestTheUnitsAddUpToTheChartAfterARuling(t *testing.T) {
+	p, overdue := newWardAtMeeting(t)
+	_, err := p.in("xa-a").Do(t.Context(), overdue, engine.Command{
+		Event: engine.Rule, Actor: "chi",
+		Input: map[string]any{"from": "2026-11-18T00:00", "to": "2026-11-20T00:00", engine.Reason: "Storm"},
+	})
+	p.check(err)
+
+	page := p.getInEnglish("chi", "/city")
+	p.expectLines(page,
+		"Excess over the time allowed 6.1 days usually 0",
+		"Leaders 1 1 0.7 of 1 4.1 days",
+		"Excused 0 0 2 days",
+	)
+	p.expect(page, http.StatusOK, "Missed their due date: cases whose first")
+	p.expectNone(page, "follow_up")
+}
