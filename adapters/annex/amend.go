@@ -136,7 +136,7 @@ func keptTable(text, level string) *table {
 		return nil
 	}
 
-	tables := sheet.outline(level).tables
+	tables := sheet.structure(level).tables
 	if len(tables) != 1 || tables[0].isTooLong() {
 		return nil
 	}

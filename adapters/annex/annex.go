@@ -12,8 +12,8 @@
 // What the check cannot settle is a [Doubt]. A procedure with an open doubt is withheld, and no doubt becomes part of
 // a procedure. A table that matches a procedure of the [Catalogue] becomes its next version.
 //
-// To read the code, begin with worksheet.go and outline.go, which both halves use. The first half starts in guess.go,
-// and the second in build.go.
+// To read the code, begin with worksheet.go and structure.go, which both halves use. The first half starts in
+// guess.go, and the second in build.go.
 package annex
 
 import (

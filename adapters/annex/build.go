@@ -26,20 +26,20 @@ type builder struct {
 // build checks the worksheet and builds its procedures. It writes the open doubts into the worksheet's rows, and sets
 // opts.Decision to that of the report. hidden has the parts of the annex that were not read.
 func (w *Worksheet) build(hidden []omission, opts *Options) *Report {
-	outline := w.outline(opts.Level)
+	structure := w.structure(opts.Level)
 	// Without a heading no cell has a meaning, and the guess has neither counted the tables nor marked who decides.
 	if !slices.ContainsFunc(w.Rows, func(r Row) bool { return r.Kind == KindHeading }) {
-		outline.tables = nil
+		structure.tables = nil
 	}
 
 	// "Quyết định số 15/QĐ-UBND" is cut to begin with its number, as the result of findDecision does. Otherwise an
 	// amendment would take the two spellings for different decisions.
 	given := decisionLead().ReplaceAllString(officefile.Clean(opts.Decision), "")
-	opts.Decision = cmp.Or(given, findDecision(outline.entries))
+	opts.Decision = cmp.Or(given, findDecision(structure.entries))
 
 	report := &Report{Decision: opts.Decision, Worksheet: w, Procedures: []Procedure{}, LeftOut: []LeftOut{}}
-	report.Actors = outline.listActors()
-	report.Readings = outline.readings(len(w.Rows))
+	report.Actors = structure.listActors()
+	report.Readings = structure.readings(len(w.Rows))
 
 	b := &builder{
 		report:   report,
@@ -51,7 +51,7 @@ func (w *Worksheet) build(hidden []omission, opts *Options) *Report {
 	for _, part := range hidden {
 		b.leaveOut(part.line, part.why)
 	}
-	b.addTables(outline)
+	b.addTables(structure)
 
 	slices.SortStableFunc(report.LeftOut, func(a, b LeftOut) int { return a.Line - b.Line })
 	report.Doubts = b.open.sorted(w)
@@ -65,17 +65,17 @@ func (b *builder) leaveOut(line int, why i18n.Text) {
 }
 
 // addTables adds each table to the report, as a procedure or as left out.
-func (b *builder) addTables(o *outline) {
+func (b *builder) addTables(s *structure) {
 	// Without a heading no column has a meaning, so even rows that are marked as steps make no procedure.
-	firstHeading := slices.IndexFunc(o.entries, func(e *entry) bool { return e.Kind == KindHeading })
+	firstHeading := slices.IndexFunc(s.entries, func(e *entry) bool { return e.Kind == KindHeading })
 	if firstHeading < 0 {
 		b.leaveOut(1, i18n.T("no row of headings was found; in the worksheet, give the kind «heading» to the row that names the columns"))
 		return
 	}
-	b.leaveOutStrayRows(o, firstHeading)
+	b.leaveOutStrayRows(s, firstHeading)
 
-	b.opts.Catalogue.match(o.tables)
-	for _, t := range o.tables {
+	b.opts.Catalogue.match(s.tables)
+	for _, t := range s.tables {
 		if err := b.add(t); err != nil {
 			b.leaveOut(t.line(), i18n.T("«%s»: %v", t.title.excerpt(), err))
 		}
@@ -83,17 +83,17 @@ func (b *builder) addTables(o *outline) {
 }
 
 // leaveOutStrayRows reports what looks like part of a procedure, but belongs to no table. firstHeading is a position in
-// o.entries.
-func (b *builder) leaveOutStrayRows(o *outline, firstHeading int) {
+// s.entries.
+func (b *builder) leaveOutStrayRows(s *structure, firstHeading int) {
 	isHeadlessStep := func(e *entry) bool { return e.Kind == KindNote && e.hasLabel && len(e.filled()) > 2 }
-	if i := slices.IndexFunc(o.entries[:firstHeading], isHeadlessStep); i >= 0 {
-		b.leaveOut(o.entries[i].Line, i18n.T("these steps stand under no row of headings; in the worksheet, mark that row and empty their kinds"))
+	if i := slices.IndexFunc(s.entries[:firstHeading], isHeadlessStep); i >= 0 {
+		b.leaveOut(s.entries[i].Line, i18n.T("these steps stand under no row of headings; in the worksheet, mark that row and empty their kinds"))
 	}
-	for _, title := range o.emptyTitles {
+	for _, title := range s.emptyTitles {
 		b.leaveOut(title.Line, i18n.T("«%s»: the title has neither steps nor cases", title.excerpt()))
 	}
-	if len(o.tables) == 0 && len(o.emptyTitles) == 0 {
-		b.leaveOut(o.entries[firstHeading].Line, i18n.T("no step was found under this row of headings"))
+	if len(s.tables) == 0 && len(s.emptyTitles) == 0 {
+		b.leaveOut(s.entries[firstHeading].Line, i18n.T("no step was found under this row of headings"))
 	}
 }
 
@@ -190,9 +190,9 @@ func (p *plan) procedure(name string, opts *Options) Procedure {
 }
 
 // listActors returns the actors in the order of their rows.
-func (o *outline) listActors() []Actor {
+func (s *structure) listActors() []Actor {
 	actors := []Actor{}
-	for _, e := range o.actors {
+	for _, e := range s.actors {
 		actors = append(actors, Actor{Written: e.actor, At: e.At, Owner: e.Owner, Row: e.index})
 	}
 	slices.SortFunc(actors, func(a, b Actor) int { return a.Row - b.Row })
@@ -200,9 +200,9 @@ func (o *outline) listActors() []Actor {
 }
 
 // readings returns what the cells of each row say, for a worksheet with so many rows.
-func (o *outline) readings(count int) []Reading {
+func (s *structure) readings(count int) []Reading {
 	readings := slices.Repeat([]Reading{{Heading: -1}}, count)
-	for _, e := range o.entries {
+	for _, e := range s.entries {
 		reading := &readings[e.index]
 		reading.Number = e.number
 		reading.Duty = e.duty
@@ -218,7 +218,7 @@ func (o *outline) readings(count int) []Reading {
 			readings[e.columns.index].Heading = e.index
 		}
 	}
-	for _, actor := range o.actors {
+	for _, actor := range s.actors {
 		readings[actor.index].Actor = actor.actor
 	}
 	return readings

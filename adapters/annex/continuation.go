@@ -16,8 +16,8 @@ type continuation struct {
 
 // How alike a row and a former row are. Rows that are neither have 0.
 const (
-	sameWording = 2 // the same actor and duty
-	sameRow     = 3 // see [entry.isSameAs]
+	sameText = 2 // the same actor and duty
+	sameRow  = 3 // see [entry.isSameAs]
 )
 
 // newContinuation pairs the rows of a table that amends an import.
@@ -31,7 +31,7 @@ func newContinuation(t *table) *continuation {
 	c.pairInOrder(weights)
 
 	// The pairs that remain are of rows that have moved.
-	for _, weight := range []int{sameRow, sameWording} {
+	for _, weight := range []int{sameRow, sameText} {
 		for i := range c.rows {
 			for j := range c.former {
 				if weights[i][j] == weight && c.origin[i] < 0 && !slices.Contains(c.origin, j) {
@@ -45,22 +45,22 @@ func newContinuation(t *table) *continuation {
 
 // weights returns how alike each row is to each former row.
 func (c *continuation) weights() [][]int {
-	var formerWordings []string
+	var formerTexts []string
 	for _, former := range c.former {
-		formerWordings = append(formerWordings, former.wording())
+		formerTexts = append(formerTexts, former.plainText())
 	}
 
 	weights := make([][]int, len(c.rows))
 	for i, row := range c.rows {
-		wording := row.wording()
+		text := row.plainText()
 		weights[i] = make([]int, len(c.former))
 		for j, former := range c.former {
 			switch {
-			case row.Key != former.Key && wording != formerWordings[j]: // as most pairs, which need no closer look
+			case row.Key != former.Key && text != formerTexts[j]: // as most pairs, which need no closer look
 			case row.isSameAs(former):
 				weights[i][j] = sameRow
-			case wording != "" && wording == formerWordings[j]:
-				weights[i][j] = sameWording
+			case text != "" && text == formerTexts[j]:
+				weights[i][j] = sameText
 			}
 		}
 	}

@@ -36,7 +36,7 @@ func (w *Worksheet) guess(merged []uint32, catalogue Catalogue, level string) er
 	guesser.addActors(entries)
 	catalogue.reuseActors(w)
 
-	tables := w.outline(level).tables
+	tables := w.structure(level).tables
 	if err := checkTables(tables); err != nil {
 		return err
 	}
@@ -45,7 +45,7 @@ func (w *Worksheet) guess(merged []uint32, catalogue Catalogue, level string) er
 
 	// A row that has become a step since, or that the catalogue has added, may name another actor.
 	w.addActors(w.entries())
-	for _, t := range w.outline(level).tables {
+	for _, t := range w.structure(level).tables {
 		t.completeWaits()
 		t.completeDecision()
 	}

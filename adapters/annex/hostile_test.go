@@ -214,7 +214,7 @@ func TestRowsOfATableAreBounded(t *testing.T) {
 	if len(report.Procedures) != 1 {
 		t.Errorf("with notes after its steps, the table is left out: %v", report.LeftOut)
 	}
-	if rows := len(report.Worksheet.outline("").tables[0].rows); rows != 1+maxClosingNotes {
+	if rows := len(report.Worksheet.structure("").tables[0].rows); rows != 1+maxClosingNotes {
 		t.Errorf("the table has %d rows", rows)
 	}
 }
@@ -226,7 +226,7 @@ func TestParentsOfACaseAreBounded(t *testing.T) {
 	}
 	sheet, _, err := readWorksheet([]byte(text + marked(KindStep, "1,Ký,Chủ tịch,1 ngày")))
 	must(t, err)
-	if parents := len(sheet.outline("").tables[0].parents); parents != 7 {
+	if parents := len(sheet.structure("").tables[0].parents); parents != 7 {
 		t.Errorf("the case has %d parents", parents)
 	}
 }

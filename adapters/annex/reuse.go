@@ -89,9 +89,9 @@ func (c Catalogue) reuseTitles(w *Worksheet) {
 			}
 
 			// The number of a title may change from one annex to the next, so only its words have to agree.
-			answer := Row{At: title.At, Cells: []string{title.wording()}}
+			answer := Row{At: title.At, Cells: []string{title.plainText()}}
 			// A key depends on the meanings of the columns. If those were corrected, only the words find the row again.
-			for _, key := range []string{title.Key, cmp.Or(title.wording(), title.Key)} {
+			for _, key := range []string{title.Key, cmp.Or(title.plainText(), title.Key)} {
 				known[key] = append(known[key], answer)
 				examples[key] = title
 			}
@@ -101,7 +101,7 @@ func (c Catalogue) reuseTitles(w *Worksheet) {
 	for _, row := range w.entries() {
 		key := row.Key
 		if known[key] == nil && row.Kind == KindNote {
-			key = row.wording()
+			key = row.plainText()
 		}
 		answer, ok := known.agreed(key)
 		if !ok {
@@ -209,16 +209,16 @@ func (r *Row) except(actor, former *Row, home string) {
 	}
 }
 
-// wording returns the duty and the actor of a row without their number, case, accents and punctuation, or "" if it has
-// neither.
-func (e *entry) wording() string {
+// plainText returns the duty and the actor of a row without their number, case, accents and punctuation, or "" if it
+// has neither.
+func (e *entry) plainText() string {
 	duty := i18n.Fold(unnumbered(e.duty))
 	return strings.TrimSpace(duty + " " + actorKey(e.actor))
 }
 
 // readsLike reports whether the cells of two rows have the same words and times.
 func (e *entry) readsLike(other *entry) bool {
-	return maps.EqualFunc(e.times, other.times, strings.EqualFold) && e.wording() == other.wording()
+	return maps.EqualFunc(e.times, other.times, strings.EqualFold) && e.plainText() == other.plainText()
 }
 
 // isSameAs reports whether a row is unchanged since a former annex. The keys tell that even if the officer has

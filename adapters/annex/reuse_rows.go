@@ -14,12 +14,12 @@ func (c Catalogue) reuseRows(sheet *Worksheet, level string) {
 	}
 
 	matchedTables := func() []*table {
-		tables := sheet.outline(level).tables
+		tables := sheet.structure(level).tables
 		c.match(tables)
 		return tables
 	}
 
-	// Each of these changes how the worksheet is read, so the next one needs a new outline.
+	// Each of these changes how the worksheet is read, so the next one needs a new structure.
 	reuseOwnColumns(sheet, matchedTables())
 	c.restoreTitles(sheet, matchedTables())
 	dropFalseTitles(matchedTables())
@@ -92,7 +92,7 @@ func dropFalseTitles(tables []*table) {
 }
 
 // rowChanges are rows to insert and to remove, by their index in the worksheet. They are applied together, because the
-// entries of an outline point into the worksheet's rows.
+// entries of a structure point into the worksheet's rows.
 type rowChanges struct {
 	before    map[int][]Row // the index after the last row stands for the end
 	isRemoved map[int]bool

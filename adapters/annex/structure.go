@@ -8,9 +8,9 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// outline is a worksheet divided into procedures, by the kinds of its rows alone. It points into the worksheet, and is
-// out of date once a row is inserted or removed, or a title, a heading or a meaning changes.
-type outline struct {
+// structure is a worksheet divided into procedures, by the kinds of its rows alone. It points into the worksheet, and
+// is out of date once a row is inserted or removed, or a title, a heading or a meaning changes.
+type structure struct {
 	entries []*entry          // the rows of the annex
 	actors  map[string]*entry // the rows of KindActor, by actorKey
 	tables  []*table          // the procedures, each of which has a step
@@ -46,9 +46,9 @@ const (
 	province = "province"
 )
 
-// outline divides the worksheet into procedures. level is that of all of them, or "".
-func (w *Worksheet) outline(level string) *outline {
-	result := &outline{entries: w.entries(), actors: w.actors()}
+// structure divides the worksheet into procedures. level is that of all of them, or "".
+func (w *Worksheet) structure(level string) *structure {
+	result := &structure{entries: w.entries(), actors: w.actors()}
 
 	all := result.divide(level)
 	isParent := map[*entry]bool{}
@@ -109,19 +109,19 @@ func spellersOf(actors map[string]*entry) map[string]*entry {
 func actorKey(written string) string { return i18n.Fold(written) }
 
 // divide returns a table for each title, even one without steps, and one for the steps before the first title.
-func (o *outline) divide(givenLevel string) (tables []*table) {
+func (s *structure) divide(givenLevel string) (tables []*table) {
 	var current *table
 	var open []*entry // the latest title and its parents
 	statedLevel := ""
 
-	for _, e := range o.entries {
+	for _, e := range s.entries {
 		// A phase may name a level too, but only to say where its own steps are done.
 		if e.Kind == KindNote || e.Kind == KindTitle {
 			statedLevel = cmp.Or(levelIn(e.duty), statedLevel)
 		}
 		begin := func(parents []*entry) {
 			level := cmp.Or(givenLevel, statedLevel)
-			current = &table{title: e, parents: parents, actors: o.actors, level: level, isLevelGuessed: level == ""}
+			current = &table{title: e, parents: parents, actors: s.actors, level: level, isLevelGuessed: level == ""}
 			tables = append(tables, current)
 		}
 
