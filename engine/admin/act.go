@@ -6,10 +6,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"sync"
 	"time"
-
-	"golang.org/x/sync/errgroup"
 
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
@@ -17,7 +14,6 @@ import (
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/match"
 	"github.com/motcua/motcua/engine/internal/node/catalogue"
-	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
@@ -337,94 +333,6 @@ func appendNew[T comparable](list []T, value T) []T {
 // old register.
 const parallelDistricts = 8
 
-// write publishes the files, records the withdrawals, and then records or schedules the act in the districts that it
-// concerns. If that last step fails, the error names the districts that are left. In a dry run write does nothing.
-func (x *act) write(ctx context.Context) error {
-	if x.req.DryRun {
-		return nil
-	}
-
-	if x.publish != nil {
-		if err := x.publish(ctx); err != nil {
-			x.leaveAll(err)
-			return errmap.WrapFileError(err)
-		}
-	}
-
-	// The bars come before the districts. If a cancellation failed between the two in the other order, repeating it
-	// would find no plan left to cancel, and so would not lift the bar.
-	if err := x.recordWithdrawals(ctx); err != nil {
-		x.leaveAll(err)
-		return err
-	}
-	if err := x.writeLineages(ctx); err != nil {
-		return x.errUnfinished(err)
-	}
-	return nil
-}
-
-// leaveAll makes the response show every concerned district as left, after a failure that came before any was written.
-func (x *act) leaveAll(cause error) {
-	for _, l := range x.concerned {
-		l.err = cause
-	}
-}
-
-// writeLineages writes the districts in parallel. A district that fails keeps its error, and does not stop the others.
-// The result is the first of those errors.
-func (x *act) writeLineages(ctx context.Context) error {
-	var mu sync.Mutex
-	done := 0
-	reportProgress := func() {
-		mu.Lock()
-		defer mu.Unlock()
-		done++
-		if x.req.Progress != nil {
-			x.req.Progress(done, len(x.concerned))
-		}
-	}
-
-	var group errgroup.Group
-	group.SetLimit(parallelDistricts)
-	if x.Districts.IsVirtual {
-		// Each record moves a virtual clock, so the times of parallel writes would differ from run to run.
-		group.SetLimit(1)
-	}
-
-	for _, l := range x.concerned {
-		group.Go(func() error {
-			// Once ctx has ended, a district is not tried, but still gets the error and so is reported as left.
-			l.err = ctx.Err()
-			if l.err == nil {
-				l.err = x.writeLineage(ctx, l)
-			}
-			reportProgress()
-			return l.err
-		})
-	}
-	return group.Wait()
-}
-
-// errUnfinished returns the error that names the districts which could not be written.
-func (x *act) errUnfinished(cause error) error {
-	var left []string
-	for _, l := range x.concerned {
-		if l.err != nil {
-			left = append(left, l.district)
-		}
-	}
-
-	total := len(x.concerned)
-	done := total - len(left)
-	names := strings.Join(left, ", ")
-	return &errs.Error{
-		Kind:    errs.ErrUnavailable,
-		Message: i18n.T("%v: done in %d of %d districts; left: %s", x.subjectText(), done, total, names),
-		Hint:    i18n.T("repeat the request to finish"),
-		Err:     cause,
-	}
-}
-
 // describe returns the response. If the act succeeded, the response counts the open cases that remain on the replaced
 // versions. If a count cannot be read, the rest of the response is returned with the error.
 func (x *act) describe(ctx context.Context, succeeded bool) (Rollout, error) {
@@ -564,43 +472,4 @@ func (x *act) subjectText() i18n.Text {
 		return i18n.T("«%v»", r.subject.Title)
 	}
 	return i18n.T("version %d of «%v»", r.Version, r.subject.Title)
-}
-
-// recordWithdrawals records the bars that the act puts on versions, or lifts, in every district that has not left this
-// database, whether or not the act concerns it. A bar is thus still found while some districts do not answer.
-func (x *act) recordWithdrawals(ctx context.Context) error {
-	var changes []register.Withdrawal
-	for _, r := range x.rollouts {
-		changes = append(changes, r.withdrawals()...)
-	}
-	if len(changes) == 0 {
-		return nil
-	}
-
-	logs, err := x.Node.Districts.Logs(ctx)
-	if err != nil {
-		return errmap.Wrap(err)
-	}
-	metadata, err := x.Districts.ListMetadata(ctx, logs)
-	if err != nil {
-		return err
-	}
-
-	// The index comes first, because loading a district file does not look for bars while the index is empty.
-	if err := x.Districts.IndexWithdrawals(ctx, changes); err != nil {
-		return err
-	}
-	for _, meta := range metadata {
-		if meta.HasLeft { // it has moved to another database, and is closed here
-			continue
-		}
-		by, err := x.Rights.AuthorIn(ctx, meta.District)
-		if err != nil {
-			return err
-		}
-		if err := x.Districts.RecordWithdrawals(ctx, meta.District, by, changes); err != nil {
-			return err
-		}
-	}
-	return nil
 }
