@@ -16,6 +16,7 @@ import (
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/signin"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -120,7 +121,9 @@ type naiveCase struct {
 	steps     []casefile.Timer          // the visits in which an office worked, as they were last
 	corrected time.Time                 // the due that a correction has postponed, or zero
 
-	hasWorkOnLeave bool // an officer made an entry while on leave
+	hasWorkOnLeave bool        // an officer made an entry while on leave
+	hasOwnWord     bool        // an officer ended a wait, withdrew the case, or set a date for advice
+	worked         []time.Time // when officers made entries
 }
 
 func (c *naiveCase) read(t *testing.T, eng *engine.Engine, id string) {
@@ -131,8 +134,11 @@ func (c *naiveCase) read(t *testing.T, eng *engine.Engine, id string) {
 			visit.Pauses, visit.Stopped = slices.Clone(visit.Pauses), e.EffectiveAt()
 			c.steps = append(c.steps, visit)
 		}
+		endsWait := e.Kind.ChangesState() && c.Wait != ""
 		check(t, casefile.Apply(&c.Case, &e))
 		if e.ByOfficer() {
+			c.worked = append(c.worked, e.At)
+			c.hasOwnWord = c.hasOwnWord || endsWait || e.Outcome == procedure.Withdrawn || e.Request.Due != 0
 			rosters, err := signin.ReadOfficers(t.Context(), eng, c.District)
 			check(t, err)
 			c.hasWorkOnLeave = c.hasWorkOnLeave || !rosters[c.District].Timeline.At(e.At).AwayUntil(e.Actor, e.At).IsZero()
@@ -185,13 +191,23 @@ func (c *naiveCase) mayGain(kind view.Check, national *calendar.Calendar) bool {
 		return !due.IsZero() && slices.ContainsFunc(c.Clocks, func(k casefile.Timer) bool { return !k.Expired && cmp.Or(k.Stopped, c.now).After(due) })
 	}
 	isLate := func(k casefile.Timer) bool { return !k.Expired && c.isLate(k, k.Limit.Limit, national) }
+	isClosed := func(at time.Time) bool {
+		date := national.DateOf(at)
+		return len(national.Hours(date)) > 0 && len(c.calendar.Hours(date)) == 0
+	}
+	missesFirstDue := func(k casefile.Timer) bool { return cmp.Or(k.Stopped, c.now).After(k.FirstDue) }
 	switch kind {
+	case view.CheckOwnWord:
+		return c.hasOwnWord && (c.HasMissedLimit() || slices.ContainsFunc(c.Clocks, missesFirstDue))
 	case view.CheckClosure:
+		if slices.ContainsFunc(c.worked, isClosed) {
+			return true
+		}
 		return !c.Ended() && isLate(c.Visit) || len(c.Clocks) == 0 && slices.ContainsFunc(c.steps, isLate)
 	case view.CheckCorrection:
 		return endsAfter(c.corrected)
 	case view.CheckLeave:
-		return c.hasWorkOnLeave
+		return c.hasWorkOnLeave || c.HasMissedLimit()
 	case view.CheckRefiling:
 		return endsAfter(c.Predecessor.Due)
 	}

@@ -217,11 +217,12 @@ const (
 	CheckRefiling     Check = "refiling"
 	CheckRebinding    Check = "rebinding"     // no unit or desk answered in the place of another office
 	CheckRuling       Check = "ruling"        // no head has excused time, charged it to a unit, or revoked such a ruling
-	CheckLeave        Check = "leave"         // no officer acted on a case while they were on leave
+	CheckLeave        Check = "leave"         // no officer acted during leave, and no leave took lateness off one
 	CheckTitle        Check = "title"         // no unit took a title that another unit had
 	CheckErasure      Check = "erasure"       // no personal value was erased
 	CheckAdmission    Check = "admission"     // no auditor admitted a reader to a confidential case
 	CheckOnBehalf     Check = "on-behalf"     // no officer withdrew or answered for an applicant who had filed online
+	CheckOwnWord      Check = "own-word"      // no time was gained, or lateness passed on, on an officer's word alone
 	CheckApology      Check = "apology"       // no apology put a result off by more than 90 days
 	CheckIndicators   Check = "indicators"    // the indicators in force are those that motcua ships
 	CheckCommandLine  Check = "command-line"  // commands came from somebody who had signed in

@@ -330,6 +330,7 @@ var acts = []attack{
 		o.open(march(16, 9), "hidden")
 		o.do(march(27, 9), "hidden", "an", "grant")
 		o.lists("adoption by command line: ") // it is counted, but not named
+		s.passes("which made its cases confidential")
 	}},
 	{"cases are migrated to a longer limit", func(s *scene) {
 		o := newOffice(s)

@@ -391,7 +391,7 @@ func TestEachAttackIsCaughtAndItsHonestCounterpartPasses(t *testing.T) {
 	for name, newDatabase := range map[string]func(*testing.T) *database{"SQLite": newSQLite, "PostgreSQL": newPostgres} {
 		t.Run(name, func(t *testing.T) {
 			db, scratch := newDatabase(t), newDatabase(t)
-			played := slices.Concat(attacks, frauds, acts, rulingActs, staffActs)
+			played := slices.Concat(attacks, frauds, acts, rulingActs, staffActs, ownWordActs)
 			if name == "PostgreSQL" && os.Getenv("MOTCUA_REWRITES") == "" {
 				played = slices.Concat(attacks[:1], frauds[:1], acts[:1])
 			}

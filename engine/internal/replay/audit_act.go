@@ -22,6 +22,8 @@ import (
 type act struct {
 	actKey
 	at time.Time
+	// gain is the working time that the act gave the case, or moved from one party to another. It is 0 if not measured.
+	gain time.Duration
 	// undo changes the premises of a recount, so that it counts without the act. It is nil for an act that is listed
 	// without a recount.
 	undo func(*casefile.Premises)
@@ -41,6 +43,7 @@ type actKey struct {
 type actLine struct {
 	tally
 	first time.Time
+	gain  time.Duration // of all its acts
 }
 
 // recordAct returns the act of the author of a register record. For undo, see [act].
@@ -77,6 +80,7 @@ func (ca *caseAudit) findActs() error {
 	ca.acts = slices.Concat(
 		ca.rulingActs(), ca.evidenceActs(), ca.liftingActs(), rebinding, ca.takeoverActs(rebinding),
 		ca.recallingActs(), bypassing, ca.leaveActs(), onBehalf, ca.apologyActs(),
+		ca.ownWordActs(), ca.workedClosureActs(),
 	)
 
 	// These may have given the case more time. decisiveActs chooses among them by a recount, except that it always
@@ -292,9 +296,15 @@ func (ca *caseAudit) adoptionActs(adoptions []adoption, pinned *procedure.Machin
 	for i := 1; i < len(adoptions); i++ {
 		before := adoptions[i-1].machine
 		adopted := adoptions[i]
-		if ca.hasOtherLimits(before, adopted.machine) {
-			acts = append(acts, recordAct(view.CheckAdoption, adopted.record, adopted.text, underVersion(before, pinned)))
+		if !ca.hasOtherLimits(before, adopted.machine) {
+			continue
 		}
+
+		what := adopted.text
+		if adopted.machine.Confidential && !before.Confidential {
+			what = i18n.T("%v, which made its cases confidential and so took them out of the figures", what)
+		}
+		acts = append(acts, recordAct(view.CheckAdoption, adopted.record, what, underVersion(before, pinned)))
 	}
 	return acts
 }
@@ -419,9 +429,9 @@ func hasOverdueClock(entries []casefile.Entry) bool {
 func (ca *caseAudit) refilingActs() []act {
 	earlier := &ca.predecessor
 	opening := &ca.entries[0]
-	// auditPredecessor sets ca.predecessor only for a case that follows another. Without an earlier due date there is
-	// nothing to recount by. IsRefiled tells a restart of the same application from a new one: the earlier case must
-	// have been voided, or cut short by an officer, shortly before this one was opened.
+	// Without an earlier case that had a due date there is nothing to recount by. IsRefiled tells a restart of the same
+	// application from a new one: the earlier case must have been voided, or cut short by an officer, shortly before
+	// this one was opened.
 	if earlier.Due.IsZero() || !earlier.IsRefiled(ca.state.Calendar(opening.Calendar), opening.At) {
 		return nil
 	}
@@ -430,9 +440,12 @@ func (ca *caseAudit) refilingActs() []act {
 	if wasVoided := !earlier.Receipt.IsZero(); wasVoided { // only a voided case passes its time of receipt on
 		what = textEnteredAgain
 	}
+	if ca.namesake != nil {
+		what = textRefiledByName
+	}
 	undo := func(premises *casefile.Premises) {
 		premises.Predecessor = earlier
-		premises.EarlierClock = ca.earlier.Clock(earlier.Clock)
+		premises.EarlierClock = cmp.Or(ca.earlier, ca.namesake).Clock(earlier.Clock)
 	}
 
 	ending := entryAct(view.CheckRefiling, opening, earlier.EndedBy, what, undo)
@@ -440,17 +453,18 @@ func (ca *caseAudit) refilingActs() []act {
 	return []act{ending}
 }
 
-// noteAct adds the case to the line of ca.acts[i], unless an earlier act of the case is on the same line.
+// noteAct adds the gain of ca.acts[i] to its line. It adds the case too, unless an earlier act has done so.
 func (ca *caseAudit) noteAct(i int) {
 	noted := &ca.acts[i]
-	if slices.ContainsFunc(ca.acts[:i], func(earlier act) bool { return earlier.actKey == noted.actKey }) {
-		return
-	}
-
 	line := ca.actLines[noted.actKey]
 	if line == nil {
 		line = &actLine{first: noted.at}
 		ca.actLines[noted.actKey] = line
+	}
+
+	line.gain += noted.gain
+	if slices.ContainsFunc(ca.acts[:i], func(earlier act) bool { return earlier.actKey == noted.actKey }) {
+		return
 	}
 
 	if noted.at.Before(line.first) {
@@ -485,6 +499,11 @@ func (a *audit) reportActs() {
 			effect = i18n.T("count::cases")
 		}
 
+		message := i18n.T("%v: %v; %v: %d%s", origin, key.what, effect, line.count, shown.list(maxActCases))
+		if line.gain > 0 {
+			message = i18n.T("%v; working time gained or moved: %v", message, view.Hours(line.gain))
+		}
+
 		a.report(view.AuditFinding{
 			Check:   key.check,
 			By:      key.by,
@@ -492,7 +511,7 @@ func (a *audit) reportActs() {
 			Record:  key.record,
 			Count:   line.count,
 			Cases:   line.cases,
-			Message: i18n.T("%v: %v; %v: %d%s", origin, key.what, effect, line.count, shown.list(maxActCases)),
+			Message: message,
 		})
 	}
 }
@@ -507,4 +526,5 @@ var (
 	textVoidedAsDuplicate = i18n.T("voided an overdue case as a duplicate")
 	textEnteredAgain      = i18n.T("voided a case, which was entered again with a longer time limit")
 	textRefiled           = i18n.T("ended a case as withdrawn or refused, which was then filed again")
+	textRefiledByName     = i18n.T("ended a case, and another was then filed under the same name, perhaps by a namesake")
 )

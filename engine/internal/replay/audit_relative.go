@@ -17,8 +17,8 @@ import (
 // This file checks what a journal says of other cases, its predecessor and its children, against their own journals.
 
 // auditPredecessor checks an opening's description of an earlier case against that case's journal. The earlier case is
-// either the one that it follows, or a namesake, which only the applicant's name links to it. For one that it follows,
-// it also sets ca.predecessor and ca.earlier.
+// either the one that it follows, or a namesake, which only the applicant's name links to it. It also sets
+// ca.predecessor, and either ca.earlier or ca.namesake.
 func (ca *caseAudit) auditPredecessor(entry *casefile.Entry) error {
 	opening := entry.Opening
 
@@ -37,11 +37,13 @@ func (ca *caseAudit) auditPredecessor(entry *casefile.Entry) error {
 		return err
 	}
 
-	// refilingActs reads these fields to recount this case by the earlier due date, and bypassingActs to find earlier
-	// objections. They stay unset for a namesake, which may be another person's case.
+	// refilingActs recounts this case by the earlier due date. A namesake may be another person, so it is kept apart
+	// from ca.earlier, in which bypassingActs looks for objections.
+	ca.predecessor = past.Predecessor(opening.Procedure)
 	if opening.Follows != "" {
-		ca.predecessor = past.Predecessor(opening.Procedure)
 		ca.earlier = past.Case()
+	} else {
+		ca.namesake = past.Case()
 	}
 
 	// A forged opening may be dated before the district's first calendar. auditEditions has not checked that yet.

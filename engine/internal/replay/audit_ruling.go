@@ -3,6 +3,7 @@ package replay
 import (
 	"maps"
 	"slices"
+	"time"
 
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
@@ -60,9 +61,32 @@ func (ca *caseAudit) rulingActs() []act {
 		if ca.recordsErasure(entry.Reason) {
 			what = i18n.T("%v; its reason was erased", what)
 		}
-		acts = append(acts, evidenceAct(view.CheckRuling, entry, entry.Actor, what))
+
+		ruled := evidenceAct(view.CheckRuling, entry, entry.Actor, what)
+		ruled.gain = ca.excessMovedBy(entry)
+		acts = append(acts, ruled)
 	}
 	return acts
+}
+
+// excessMovedBy returns how much of the case's excess would be another party's without a ruling or a revocation.
+func (ca *caseAudit) excessMovedBy(entry *casefile.Entry) (moved time.Duration) {
+	with := account.Of(ca.history)
+	charged := map[account.Party]time.Duration{}
+	for _, row := range with.Rows {
+		for _, charge := range row.Charges {
+			charged[charge.Party] += charge.Time
+		}
+	}
+
+	for _, row := range with.Without(entry).Rows {
+		for _, charge := range row.Charges {
+			kept := min(charge.Time, charged[charge.Party])
+			charged[charge.Party] -= kept
+			moved += charge.Time - kept
+		}
+	}
+	return moved
 }
 
 // setElsewhere says of all requests that a case has sent to other districts whether the database lacks them.
