@@ -187,7 +187,7 @@ func receive(
 		received.Type, received.Inline = detector.ContentType()
 		isItsType := func(accepted procedure.FileType) bool { return accepted.MediaType() == received.Type }
 		if from.isApplicant && !slices.ContainsFunc(procedure.FileTypes, isItsType) {
-			return "", errs.New(ErrInvalid, "the file is not a PDF, JPEG, PNG, Word or Excel file").
+			return "", errs.New(ErrInvalid, "the file is damaged, or of a type that is not accepted").
 				WithHint("save it as a PDF or JPEG; on an iPhone, choose Settings, Camera, Formats, Most Compatible, " +
 					"and take the photo again")
 		}

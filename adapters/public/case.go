@@ -71,9 +71,9 @@ type casePage struct {
 	Downloads []paper
 	Actions   []link // those that no ask holds
 
-	Code  string   // for an account, which may have no receipt yet
-	Hours []string // when the desk is open
-	Dial  string   // the digits of its telephone number
+	Code  string    // for an account, which may have no receipt yet
+	Hours []openDay // when the desk is open
+	Dial  string    // the digits of its telephone number
 	// CanBring says that documents are awaited, which the desk takes. CanSend says that these pages take them too.
 	CanBring, CanSend bool
 	// WithdrawsAtDesk says that the case is under way and was opened with a receipt. Officers can read its code, so a
@@ -93,6 +93,11 @@ type ask struct {
 type stage struct {
 	Title, Note        string
 	IsCurrent, IsAhead bool
+}
+
+// openDay is a day on which the desk is open. Its hours are apart, so that a narrow page does not break a line in them.
+type openDay struct {
+	Day, Hours string
 }
 
 type paper struct {
@@ -207,9 +212,16 @@ func (req *request) papers(c *applicant.Case) []paper {
 		if isEarlierFile && (c.Status == applicant.Ready || c.Status == applicant.Ended) {
 			papers[i].Remark = req.say("Sent earlier. This is not the result.")
 		}
+
+		// A supplement or a payment may issue another receipt, with a new date. The latest paper comes first.
+		if isReceipt(issued) && slices.ContainsFunc(c.Papers[:i], isReceipt) {
+			papers[i].Remark = req.say("Replaced by the later receipt above.")
+		}
 	}
 	return papers
 }
+
+func isReceipt(p applicant.Paper) bool { return p.Kind == string(view.SlipReceipt) }
 
 // stages returns the way of a case that the office is working on.
 func (req *request) stages(c *applicant.Case) []stage {
@@ -251,15 +263,15 @@ func dial(phone string) string {
 
 // deskHours says when the desk is next open, and on which days of rest in the coming week the counter is open too.
 // Those lines name no date, because a calendar does not list the weekends that adjoin a holiday.
-func (req *request) deskHours(cal *calendar.Calendar, now time.Time) []string {
+func (req *request) deskHours(cal *calendar.Calendar, now time.Time) []openDay {
 	weekday := func(day calendar.Date) i18n.Text { return i18n.Weekday(day.Weekday()) }
 	next := cal.DateOf(cal.NextOpen(now))
-	lines := []string{req.say("Open on %s %s: %s", weekday(next), view.ShortDate(next), web.FormatHours(cal.Hours(next)))}
+	lines := []openDay{{req.say("Open on %s %s", weekday(next), view.ShortDate(next)), web.FormatHours(cal.Hours(next))}}
 
 	today := cal.DateOf(now)
 	for day := today; day < today+7; day++ {
 		if hours := web.FormatHours(cal.CounterHours(day)); hours != "" {
-			lines = append(lines, req.say("The counter is also open on %s, except during holidays: %s", weekday(day), hours))
+			lines = append(lines, openDay{req.say("The counter is also open on %s, except during holidays", weekday(day)), hours})
 		}
 	}
 	return lines

@@ -29,7 +29,7 @@ func TestTheCasePageSaysWhatToDo(t *testing.T) {
 	minh.press(checking, "Xác nhận").expect(http.StatusOK, "25/11", "Ngày hẹn trước là", "23/11")
 
 	f.check(f.Advance(t.Context(), monday.AddDate(0, 0, 14)))
-	minh.click(minh.scan(receipt), "English").expect(http.StatusOK, "25 Nov, and is late")
+	minh.click(minh.scan(receipt), "English").expect(http.StatusOK, "25 Nov, and is late").expectNone("is being processed")
 }
 
 func TestAnApologyReachesTheApplicant(t *testing.T) {
@@ -40,13 +40,30 @@ func TestAnApologyReachesTheApplicant(t *testing.T) {
 	minh := f.visit("")
 	shown := minh.scan(receipt).expect(http.StatusOK, "xin lỗi", "27/11", "23/11", "Phải mượn hồ sơ lưu trữ.")
 	minh.click(shown, "Phiếu xin lỗi").expect(http.StatusOK, "Mẫu số 04")
+
+	f.move(receipt.Number, "an", engine.Correct, input{"reason": "Gõ nhầm", "promised": "2026-11-26"})
+	shown = minh.scan(receipt).expect(http.StatusOK, "26/11").expectNone("27/11")
+	minh.click(shown, "Phiếu xin lỗi").expect(http.StatusOK, "26/11/2026").expectNone("27/11")
+	minh.click(shown, "Giấy tiếp nhận").expect(http.StatusOK, "23/11/2026").expectNone("26/11")
 }
 
 func TestAFeeIsAnAskWithoutAForm(t *testing.T) {
 	f := newFixture(t)
 	receipt := f.receive("Đỗ Minh")
 	f.move(receipt.Number, "an", "charge", input{"fee_due": 75000})
-	f.visit("").scan(receipt).expect(http.StatusOK, "lệ phí", "75.000 đồng", "hết thứ tư 16/12").expectNone("/actions/", "Bản vẽ")
+	f.visit("").scan(receipt).expect(http.StatusOK, "lệ phí", "75.000 đồng", "hết thứ tư 16/12", "nơi và cách nộp").
+		expectNone("/actions/", "Bản vẽ")
+}
+
+func TestAnEarlierReceiptIsMarked(t *testing.T) {
+	f := newEmptyFixture(t)
+	f.load(ward, map[string]string{"permit": strings.Replace(permit, "desk], to: sign", "desk], issues: receipt, to: sign", 1)})
+	receipt := f.receive("Đỗ Minh")
+	f.move(receipt.Number, "an", "charge", input{"fee_due": 75000})
+	f.visit("").scan(receipt).expectNone("Đã được thay")
+
+	f.move(receipt.Number, "an", "paid", nil)
+	f.visit("").scan(receipt).expect(http.StatusOK, "Đã được thay")
 }
 
 func TestTheResultIsDownloaded(t *testing.T) {

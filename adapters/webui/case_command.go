@@ -237,6 +237,11 @@ func (req *request) doneBanner(c *view.CaseDetail) *banner {
 	if issuesReceipt(*entry) || correctsReceipt {
 		notice.ReceiptURL = notice.URL + "/" + string(view.SlipReceipt)
 	}
+
+	isPromise := func(change view.TimerChange) bool { return change.Kind == string(casefile.TimerPromise) }
+	if slices.Contains(entry.Slips, procedure.Apology) || slices.ContainsFunc(entry.Clocks, isPromise) {
+		notice.ApologyURL = notice.URL + "/" + string(view.SlipApology)
+	}
 	return notice
 }
 

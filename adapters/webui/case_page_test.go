@@ -59,6 +59,58 @@ func TestAFindingOffersEachReaderTheNextStep(t *testing.T) {
 	p.expectNone(lines, ask)
 }
 
+func TestAMistypedApologyIsCorrectedAndPrintedAgain(t *testing.T) {
+	p := newFixtureWith(t, strings.NewReplacer(
+		"starts: [sign]", "starts: [examine]",
+		"data:\n", "data:\n  promised: {type: date, title: Ngày hẹn lại | New date}\n",
+		"      ask: {", "      sorry: {title: Xin lỗi | Apologise, needs: [reason, promised], issues: apology}\n      ask: {",
+	).Replace(permit))
+	number := p.fileCase("Trần Thị Nở")
+	address := "/cases/" + number
+	printLink := `href="` + address + `/apology">In phiếu xin lỗi`
+
+	input := url.Values{"value.reason": {"Bận"}, "value.promised": {"2026-12-30"}}
+	p.expect(p.press("binh", p.get("binh", address+"?do=sorry"), number, "sorry", input), http.StatusOK, printLink)
+
+	input.Set("value.promised", "2026-11-30")
+	form := p.get("binh", address+"/correct?do="+engine.Correct+"&field=promised")
+	preview := p.correct("binh", form, number, engine.Correct, input)
+	p.expect(preview, http.StatusOK, "hãy in lại cho người nộp")
+	p.expect(p.correct("binh", preview, number, engine.Correct, input), http.StatusOK, printLink)
+
+	letter := p.get("binh", address+"/apology")
+	p.expect(letter, http.StatusOK, "30/11/2026")
+	p.expectNone(letter, "30/12/2026")
+}
+
+func TestTheClerkIsAskedForTheNameAndShownTheFee(t *testing.T) {
+	p := newFixtureWith(t, strings.NewReplacer(
+		"data:\n", `data:
+  applicant_name: {type: string, personal: true, title: Họ tên | Name}
+  fee_due: {type: money, title: Phải nộp | Due}
+  fee_paid: {type: money, title: Đã nộp | Paid}
+`,
+		"needs: [owner], to", `needs: [owner, "applicant_name?"], to`,
+		"      ask: {", "      charge: {title: Tính phí | Charge, needs: [fee_due], to: pay}\n      ask: {",
+		"states:\n", `states:
+  pay:
+    owner: desk
+    duty: Thu phí | Take the fee
+    waits_for: applicant
+    task: payment
+    within: 10 days
+    moves: {paid: {title: Đã thu | Paid, by: [program, desk], needs: [fee_paid], to: sign}}
+`,
+	).Replace(permit))
+	opening := p.get("an", "/reception?procedure=permit")
+	p.expect(opening, http.StatusOK, `name="value.applicant_name" type="text" required`)
+
+	number := p.fileCase("Trần Thị Nở")
+	address := "/cases/" + number
+	p.press("binh", p.get("binh", address+"?do=charge"), number, "charge", url.Values{"number.fee_due": {"1.200.000"}})
+	p.expect(p.get("an", address+"?do=paid"), http.StatusOK, "Số tiền phải nộp là 1.200.000")
+}
+
 // The desk and then the leaders leave a case untouched for two weeks each.
 func TestTheFindingsOfAFamilyShareOneLine(t *testing.T) {
 	p := newFixture(t)

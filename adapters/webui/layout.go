@@ -168,6 +168,8 @@ type banner struct {
 	Undo      *moveButton
 	// ReceiptURL is set if the action has issued a receipt, or corrected a case that has one.
 	ReceiptURL string
+	// ApologyURL is set if the action has issued an apology, or corrected its date.
+	ApologyURL string
 	// badFields are the inputs that a refusal names, for a page that builds its form anew.
 	badFields []errs.FieldError
 }

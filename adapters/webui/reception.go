@@ -214,6 +214,7 @@ func (req *request) addOpening(page *counterPage, form *moveForm) (err error) {
 	page.Received = req.r.PostFormValue("received")
 	page.Reason = req.r.PostFormValue(valuePrefix + engine.Reason)
 	req.competent().explainContact(form)
+	askForName(form, doc.Machine)
 	page.arrange(form)
 	page.ApplicantInput = applicantInput(doc.Machine)
 	// IsReady means that the user has begun nothing, and the form is only a suggestion. It does not take the focus.
@@ -236,6 +237,14 @@ func applicantInput(m *procedure.Machine) string {
 		}
 	}
 	return ""
+}
+
+// askForName makes the browser insist on the name that the one-stop templates leave optional, since a clerk always has
+// it, and would otherwise open a case with one stray click. A confidential matter may be brought anonymously.
+func askForName(form *moveForm, m *procedure.Machine) {
+	if name := form.field("applicant_name"); name != nil && !m.Confidential {
+		name.Optional = false
+	}
 }
 
 // arrange sorts the fields of a form into the parts of the page. In each, the required fields come first.

@@ -291,6 +291,24 @@ func TestAnApologyPromisesAndMovesNoDue(t *testing.T) {
 	}
 }
 
+func TestACorrectedApologyPromisesTheNewDateOrIsRefused(t *testing.T) {
+	const correct = "dao correction.replace reason=slip promised="
+	w := opened(t, "floors=3") // its clocks are due on 16 March and in mid-April
+	w.refused(t, "2026-03-13 10:00", "dao apologise reason=x promised=2062-03-20", CodeNeeds)
+	w.do(t, "2026-03-13 10:00", "dao apologise reason=x promised=2027-03-19")
+
+	w.refused(t, "2026-03-13 11:00", correct+"2062-03-20", CodeNeeds)
+	w.refused(t, "2026-03-13 11:00", correct+"2026-03-12", CodePastDate)
+	w.refused(t, "2026-03-13 11:00", correct+"2026-03-20", CodeClock)
+	w.do(t, "2026-03-13 11:00", correct+"2026-04-20")
+	w.due(t, "legal", "2026-03-16 17:00")
+	if promised := w.c.Clock("legal").Promised; !promised.Equal(at("2026-04-20 17:00")) {
+		t.Errorf("the result is promised for %v", promised)
+	}
+
+	w.refused(t, "2026-04-21 09:00", correct+"2026-04-27", CodeClock)
+}
+
 func TestALimitPastTheCalendarHasNoDueYet(t *testing.T) {
 	w := newWorld(t, "permit")
 	w.do(t, "2030-12-20 09:00", "applicant open application owner_name=An floors=3 unit=north")

@@ -53,6 +53,8 @@ var (
 	textUnwitnessed    = i18n.T("this move needs a second person, who must sign in themselves; this service may not make it for them")
 	textOtherTask      = i18n.T("the task of this step is not one of this service's")
 	textWaitShrinks    = i18n.T("the time given to the applicant cannot be shortened")
+	textPromiseOver    = i18n.T("the date in the apology has passed or no longer applies, so it cannot be corrected; add a note instead")
+	textPromiseEarly   = i18n.T("the date in the apology cannot be corrected to one before the due date")
 	textVoidTooLate    = i18n.T("the case has a result or has ended, so it cannot be voided")
 	textVoidChild      = i18n.T("a child case cannot be voided by itself; void its parent if needed")
 )
@@ -240,6 +242,10 @@ func textNoDocument(m *procedure.Machine, name string) i18n.Text {
 		known = append(known, doc.Name)
 	}
 	return withNearest(i18n.T("the procedure has no document «%s»", name), name, known)
+}
+
+func textBeyondCalendar(what i18n.Text) i18n.Text {
+	return i18n.T("«%s» is beyond the last year of the working calendar; check the year", what)
 }
 
 func textPastDate(what i18n.Text) i18n.Text {

@@ -206,52 +206,6 @@ func (d *decider) moveUntilDate(e *Entry, t *Timer) error {
 	return nil
 }
 
-// promiseDate sets the promised date of every active clock if the move issues an apology for a delay and gives a date.
-// The apology is timely on a day before the due date. A clock without one, such as a clock that was paused with time
-// left, has none to miss.
-func (d *decider) promiseDate(e *Entry) error {
-	if !d.plan.issues(procedure.Apology) {
-		return nil
-	}
-	date := d.promisedDatum(e)
-	if date == nil { // the compiler makes an apology need a date (C33), but an imported log may waive what a move needs
-		return nil
-	}
-
-	promised, err := d.valueDue(date.Value)
-	if err != nil {
-		return err
-	}
-
-	for i := range d.c.Clocks {
-		clock := &d.c.Clocks[i]
-		if !clock.Active {
-			continue
-		}
-		e.TimerChanges = append(e.TimerChanges, TimerChange{
-			Timer:    clock.Name,
-			Kind:     TimerPromise,
-			Due:      clock.Due,
-			Promised: promised,
-			Timely:   clock.Due.IsZero() || d.cal.DateOf(e.At) < d.cal.DueDate(clock.Due),
-		})
-	}
-	return nil
-}
-
-// promisedDatum returns the date that an apology promises, or nil. It is the first date or instant in the draft that
-// the planned move needs.
-func (d *decider) promisedDatum(e *Entry) *Datum {
-	for i := range e.Data {
-		datum := &e.Data[i]
-		isTime := datum.Value.Type == procedure.Date || datum.Value.Type == procedure.Instant
-		if isTime && d.plan.needs(datum.Name) {
-			return datum
-		}
-	}
-	return nil
-}
-
 // suspend turns the draft into a suspension, which pauses every active timer and every open request.
 func (d *decider) suspend(e *Entry) error {
 	mv := d.plan.move

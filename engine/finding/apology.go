@@ -56,10 +56,12 @@ func (missingApology) findOmitted(s *search, e *history.Entry) {
 	}
 }
 
-// findRepeated finds a second promised date within one run of a clock.
+// findRepeated finds a second promised date within one run of a clock. A correction counts if it puts the date off.
 func (missingApology) findRepeated(s *search, e *history.Entry, promise *casefile.TimerChange) {
 	previous := s.lastApology(e)
-	if !hasApologised(previous, e.Before.Clock(promise.Timer)) {
+	clock := e.Before.Clock(promise.Timer)
+	isHarmlessCorrection := e.Kind == casefile.Corrected && !promise.Promised.After(clock.Promised)
+	if isHarmlessCorrection || !hasApologised(previous, clock) {
 		return
 	}
 

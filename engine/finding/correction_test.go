@@ -1,6 +1,11 @@
 package finding_test
 
-import "testing"
+import (
+	"slices"
+	"testing"
+
+	"github.com/motcua/motcua/engine/finding"
+)
 
 // The permit is due on 23 March, and half of its time is gone on the 12th.
 func TestVoidedAfterHalfTheTime(t *testing.T) {
@@ -41,5 +46,20 @@ func TestNoApologyWhileEndedByMistake(t *testing.T) {
 			25/03/2026 09:00 desk2 correction.reopen reason
 			25/03/2026 09:00 appraiser correction.confirm`)
 		w.wantParties("missing-apology", want...)
+	}
+}
+
+func TestOnlyACorrectionThatPutsTheDateOffIsASecondPromise(t *testing.T) {
+	for date, want := range map[string]int{"2026-04-08": 0, "2026-04-14": 1} {
+		w := newWorld(t, "permit", standard(t))
+		w.play(`02/03/2026 09:00 desk open
+			02/03/2026 10:00 appraiser claim
+			03/03/2026 09:00 appraiser apologise reason promised=2026-04-10
+			03/03/2026 10:00 appraiser correction.replace reason promised=` + date)
+
+		found := slices.DeleteFunc(w.findings(), func(f finding.Finding) bool { return f.Indicator != "missing-apology" })
+		if len(found) != want {
+			t.Errorf("corrected to %s, found %+v", date, found)
+		}
 	}
 }

@@ -101,6 +101,13 @@ func (c *Case) formField(asked *casefile.Field) view.FormField {
 		field.Type = view.TypeInteger
 	}
 
+	// Whoever records a payment must see what is owed. The form of an opening has no state yet, and so no fee to pay.
+	if field.Name == procedure.FeePaid && c.File.Started() {
+		if fee, written := c.FeeToPay(); fee != nil {
+			field.Help = strings.TrimSpace(c.say("The fee due is %s.", written) + " " + field.Help)
+		}
+	}
+
 	// An empty text counts as absent, so a validator must refuse it too. A list of choices excludes it already.
 	isFreeText := field.IsLong || (asked.Type == procedure.String && len(field.Choices) == 0)
 	if isFreeText && field.Required {

@@ -50,12 +50,13 @@ func (c *Case) standingMessage() string {
 	var sentences []string
 	// Once the result is ready, the office's delay is over, and an earlier apology is not repeated.
 	isApologetic := c.hasApologised() && !progress.IsReady
+	isPromiseBroken := progress.Promised != nil && progress.IsLate
 	switch {
 	case isWaiting:
 		sentences = append(sentences, c.waitMessage())
 	case !c.IsTakenUp(): // it was filed, but nobody at the office has acted on it yet
 		sentences = append(sentences, c.say("We have received your application."))
-	case !isApologetic: // otherwise the message begins with the apology
+	case !isApologetic && !isPromiseBroken: // otherwise the message begins with the apology, or with the delay
 		sentences = append(sentences, c.say("The case is being processed."))
 	}
 	if isApologetic {

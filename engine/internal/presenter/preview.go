@@ -39,6 +39,7 @@ func (c *Case) preview(option *casefile.Option) *view.Preview {
 	}
 
 	if preview.Event == casefile.EventCorrect { // this is the correction that gives the case new values
+		c.previewPromise(doc, after)
 		c.previewReach(doc, after)
 		if preview.NumberTakenBy != "" {
 			outcome := c.say("Case %s got the same number this year", preview.NumberTakenBy)
@@ -90,6 +91,18 @@ func (c *Case) previewDues(doc *view.Preview, event string, after *casefile.Case
 		moved := view.MovedDue{Clock: timer.Name, Old: timeOrNull(old.Due), New: timeOrNull(timer.Due)}
 		doc.Dues = append(doc.Dues, moved)
 		doc.Effects = append(doc.Effects, newReplacement(c.limitTitle(timer.Name), oldText, newText))
+	}
+}
+
+// previewPromise adds the date that the apology would promise, if a correction changes it.
+func (c *Case) previewPromise(doc *view.Preview, after *casefile.Case) {
+	for i := range after.Clocks {
+		clock := &after.Clocks[i]
+		if old := c.File.Clock(clock.Name); old != nil && !old.Promised.Equal(clock.Promised) {
+			addEffect(doc, c.say("Apology for a delay"), c.say("Promises %s", c.FormatDue(clock.Promised)),
+				c.say("print it again for the applicant"))
+			return // an apology gives all clocks one date
+		}
 	}
 }
 

@@ -93,6 +93,7 @@ func (c *Case) Slip(kind view.SlipKind, seq int64) (slip view.Slip, ok bool) {
 		// An apology states both the date that was promised until then and the new one.
 		before, _ := PromisedDue(entry.Before.Clocks)
 		slip.Before = c.slipTime(hist.Calendar, before)
+		due, _ = PromisedDue(c.caseAfter(c.lastPromiseOf(at)).Clocks)
 	}
 
 	slip.Due = c.slipDue(hist.Calendar, due)
@@ -124,6 +125,25 @@ func (c *Case) issuingEntry(kind view.SlipKind, seq int64) int {
 	}
 	return -1
 }
+
+// lastPromiseOf returns the index in History of the last entry that corrected the date of the apology with the index
+// at, or at if there is none.
+func (c *Case) lastPromiseOf(at int) int {
+	last := at
+	for i := at + 1; i < len(c.History.Entries); i++ {
+		e := &c.History.Entries[i]
+		if !slices.ContainsFunc(e.TimerChanges, isPromise) {
+			continue
+		}
+		if e.Kind != casefile.Corrected { // another apology, which has its own slip
+			break
+		}
+		last = i
+	}
+	return last
+}
+
+func isPromise(change casefile.TimerChange) bool { return change.Kind == casefile.TimerPromise }
 
 // caseAfter returns the case as it was just after the entry with the index i in History.
 func (c *Case) caseAfter(i int) *casefile.Case {
@@ -266,9 +286,12 @@ func (c *Case) backdatedDue(at int) time.Time {
 	return due
 }
 
-// changesClock reports whether an entry changes a clock of the case. A step's timer promises the applicant nothing.
+// changesClock reports whether an entry changes a clock of the case. A step's timer promises the applicant nothing, and
+// the date of an apology is not the receipt's.
 func changesClock(e *history.Entry) bool {
-	isOfClock := func(change casefile.TimerChange) bool { return change.Timer != procedure.VisitClock }
+	isOfClock := func(change casefile.TimerChange) bool {
+		return change.Timer != procedure.VisitClock && !isPromise(change)
+	}
 	return slices.ContainsFunc(e.TimerChanges, isOfClock)
 }
 

@@ -1,0 +1,125 @@
+package casefile
+
+import (
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/procedure"
+)
+
+// promiseDate sets the promised date of every active clock if the move issues an apology for a delay and gives a date.
+func (d *decider) promiseDate(e *Entry) error {
+	if !d.plan.issues(procedure.Apology) {
+		return nil
+	}
+	date := promisedDatum(e.Data, d.plan.needs)
+	if date == nil { // the compiler makes an apology need a date (C33), but an imported log may waive what a move needs
+		return nil
+	}
+
+	promised, err := d.promisedTime(date)
+	if err != nil {
+		return err
+	}
+
+	for i := range d.c.Clocks {
+		if clock := &d.c.Clocks[i]; clock.Active {
+			d.addPromise(e, clock, promised)
+		}
+	}
+	return nil
+}
+
+// promisedDatum returns the date that an apology promises, or nil. It is the first date or instant that the move needs.
+func promisedDatum(data []Datum, needs func(name string) bool) *Datum {
+	for i := range data {
+		datum := &data[i]
+		isTime := datum.Value.Type == procedure.Date || datum.Value.Type == procedure.Instant
+		if isTime && needs(datum.Name) {
+			return datum
+		}
+	}
+	return nil
+}
+
+// promisedTime returns when a promised date is due. It refuses one beyond the calendar, because the apology would
+// then promise nothing, and its slip would repeat the date that is being missed.
+func (d *decider) promisedTime(date *Datum) (time.Time, error) {
+	promised, err := d.valueDue(date.Value)
+	if err != nil {
+		return time.Time{}, err
+	}
+	if promised.IsZero() {
+		return time.Time{}, d.refuse(CodeNeeds, textBeyondCalendar(d.titleOf(date.Name)), date.Name)
+	}
+	return promised, nil
+}
+
+// addPromise adds a clock's promised date to the draft. The promise is timely on a day before the due date. A clock
+// without one, such as a clock that was paused with time left, has none to miss.
+func (d *decider) addPromise(e *Entry, clock *Timer, promised time.Time) {
+	e.TimerChanges = append(e.TimerChanges, TimerChange{
+		Timer:    clock.Name,
+		Kind:     TimerPromise,
+		Due:      clock.Due,
+		Promised: promised,
+		Timely:   clock.Due.IsZero() || d.cal.DateOf(e.At) < d.cal.DueDate(clock.Due),
+	})
+}
+
+// correctPromise gives the clocks the new date if the draft corrects that of an apology. Slips and applicants read the
+// date from the clocks, so it refuses a correction that they would not show.
+func (d *decider) correctPromise(draft *Entry) error {
+	old := promisedDatum(d.c.Data, d.wasNeededByApology)
+	if old == nil {
+		return nil
+	}
+	date := findDatum(draft.Data, old.Name)
+	if date == nil {
+		return nil
+	}
+
+	var clocks []*Timer
+	var due, expected time.Time // the last due date, and the date that the applicant has now
+	for i := range d.c.Clocks {
+		if clock := &d.c.Clocks[i]; clock.Active && !clock.Promised.IsZero() {
+			clocks = append(clocks, clock)
+			due = calendar.Later(due, clock.Due)
+			expected = calendar.Later(expected, calendar.Later(clock.Due, clock.Promised))
+		}
+	}
+	// A promise that was broken stays so, because a correction must not hide lateness.
+	if len(clocks) == 0 || expected.Before(draft.At) {
+		return d.refuse(CodeClock, textPromiseOver, date.Name)
+	}
+
+	promised, err := d.promisedTime(date)
+	if err != nil {
+		return err
+	}
+	switch {
+	case !promised.After(draft.At):
+		return d.refuse(CodePastDate, textPastDate(d.titleOf(date.Name)), date.Name)
+	case promised.Before(due): // the slip would show the due date instead
+		return d.refuse(CodeClock, textPromiseEarly, date.Name)
+	}
+
+	for _, clock := range clocks {
+		d.addPromise(draft, clock, promised)
+	}
+	return nil
+}
+
+// wasNeededByApology reports whether the case has made a move that may issue an apology and takes the named value.
+func (d *decider) wasNeededByApology(name string) bool {
+	takesIt := func(move *procedure.Move) bool {
+		return countOf(d.c.EventCounts, move.Event) > 0 && mayIssue(move, procedure.Apology) && acceptsInput(move, name)
+	}
+	for _, state := range d.m.States {
+		if slices.ContainsFunc(state.Moves, takesIt) {
+			return true
+		}
+	}
+	return false
+}
