@@ -112,6 +112,32 @@ func TestOnlyTheWholeFeeFromTheBankEndsAPayment(t *testing.T) {
 	a.CheckAudit()
 }
 
+func TestTheBankReadsTheFeeButNoNoteOrDocument(t *testing.T) {
+	a, ctx := chargedSearch(t), t.Context()
+	note := engine.Command{Event: engine.Note, Actor: "ada", Input: map[string]any{engine.Reason: "A forgery?"}}
+	Must(t, ErrOf(a.Do(ctx, a.search, note)))
+
+	bank := a.program("payment")
+	seen, err := bank.Case(ctx, a.search)
+	Must(t, err)
+	if seen.IsReadable || seen.Values["fee_due"] != "15" {
+		t.Errorf("readable: %t, with the values %v", seen.IsReadable, seen.Values)
+	}
+	for _, entry := range seen.Journal {
+		if entry.ReasonText != "" {
+			t.Errorf("the bank reads %q", entry.ReasonText)
+		}
+	}
+	if _, err := bank.Attachment(ctx, a.search, "invoice"); !errors.Is(err, engine.ErrDenied) {
+		t.Errorf("a document: %v", err)
+	}
+
+	// It may still hand in a document of its own.
+	values := map[string]any{"fee_paid": 15, "fee_receipt": engine.OnPaper}
+	Must(t, ErrOf(bank.Do(ctx, a.search, engine.Command{Event: "paid", Base: seen.Base, Input: values})))
+	a.CheckAudit()
+}
+
 func TestTheBankCannotConfirmWhatTheCashierHasTaken(t *testing.T) {
 	a := chargedSearch(t)
 	inCash := engine.Command{Event: "paid", Actor: "cole", Input: map[string]any{"fee_paid": 15}}

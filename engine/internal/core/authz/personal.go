@@ -150,8 +150,9 @@ func heldWithLatestValues(external *presenter.ExternalCase, unit string) bool {
 func (c *Checker) outsidersAccess(
 	ctx context.Context, m *procedure.Machine, file *casefile.Case,
 ) (casefile.Access, error) {
-	// A worker reads personal values only while the case waits at one of its tasks.
-	if !c.Who.HasTask(file.Task(m)) {
+	// A worker reads personal values only while the case waits at one of its tasks. A payment is no such task: its
+	// program only confirms an amount, for which it needs no officer's note and none of the applicant's documents.
+	if !c.Who.HasTask(file.Task(m)) || m.State(file.State).IsPayment() {
 		return casefile.NoAccess, nil
 	}
 
