@@ -33,7 +33,7 @@ func parseRuling(values input.Input, zone calendar.Zone) *casefile.RulingRequest
 		// a ruling lacks.
 		at, ok := calendar.ParseInstant(valueOf(name), zone)
 		if !ok && valueOf(name) != "" {
-			request.Unreadable = name
+			request.Unreadable = append(request.Unreadable, name)
 		}
 		return at.Truncate(time.Second) // an account counts whole seconds
 	}
@@ -47,7 +47,7 @@ func parseRuling(values input.Input, zone calendar.Zone) *casefile.RulingRequest
 		// Entries are numbered from 1, and a Revokes of 0 would mean that the command is no revocation.
 		seq, err := strconv.ParseInt(text, 10, 64)
 		if err != nil || seq < 1 {
-			request.Unreadable = casefile.RulingRevoke
+			request.Unreadable = append(request.Unreadable, casefile.RulingRevoke)
 		} else {
 			request.Revokes = seq
 		}

@@ -74,6 +74,16 @@ func TestARulingWithoutAnEndIsRefusedInWords(t *testing.T) {
 	}
 }
 
+func TestEachUnreadableTimeOfARulingIsNamed(t *testing.T) {
+	l := newLed(t)
+
+	_, err := l.AsOfficer("ward", "tam").Do(t.Context(), l.id, ruleOnTuesday("from", "2026-03-03", "to", "2026-03-04"))
+	refused, ok := errors.AsType[*engine.RefusedError](err)
+	if !ok || !slices.Equal(refused.Refusal.Names, []string{"from", "to"}) {
+		t.Errorf("got %v", err)
+	}
+}
+
 func TestTheHeadOfAnotherTopUnitMayNotRule(t *testing.T) {
 	l := newLed(t)
 	l.Load(strings.Replace(ledWard, "parent: committee, head: hoa", "head: hoa", 1))

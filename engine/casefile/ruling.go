@@ -40,8 +40,8 @@ const (
 // RulingRequest is the input of [EventRule].
 type RulingRequest struct {
 	Ruling
-	// Unreadable is the name of a value that the caller could not parse, or "". The command is then refused.
-	Unreadable string
+	// Unreadable names the values that the caller could not parse. If there are any, the command is refused.
+	Unreadable []string
 	// Refusal is set if the case's spans of time do not allow the ruling, as when its author lacks the right to it.
 	// Only a history shows them, so the caller must check them before Decide. Its Code, Reason and Names are used.
 	Refusal *Refusal
@@ -137,16 +137,17 @@ func (d *decider) checkRulingInput(request *RulingRequest, e *Entry) error {
 	return nil
 }
 
-// checkReadable refuses a request with a value that could not be parsed.
+// checkReadable refuses a request with values that could not be parsed. One refusal lists them together.
 func (d *decider) checkReadable(request *RulingRequest) error {
-	switch name := request.Unreadable; name {
-	case "":
-		return nil
-	case RulingRevoke:
-		return d.refuse(CodeNeeds, textNameTheRuling, name)
-	default:
-		return d.refuse(CodeNeeds, i18n.T("the time «%s» cannot be read; write it like 2026-03-02T09:00", name), name)
+	var refusals []error
+	for _, name := range request.Unreadable {
+		reason := i18n.T("the time «%s» cannot be read; write it like 2026-03-02T09:00", name)
+		if name == RulingRevoke {
+			reason = textNameTheRuling
+		}
+		refusals = append(refusals, d.refuse(CodeNeeds, reason, name))
 	}
+	return joinRefusals(refusals...)
 }
 
 // checkTerms refuses a ruling unless it has a past period, and the district knows its officer and its unit, which are

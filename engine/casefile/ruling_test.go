@@ -26,7 +26,7 @@ func TestWhatARulingIsRefusedFor(t *testing.T) {
 		"no reason":                 {func(c *Command) { c.Inputs = nil }, CodeNeeds},
 		"no terms":                  {func(c *Command) { c.Ruling = nil }, CodeNeeds},
 		"an empty period":           {func(c *Command) { c.Ruling.To = from }, CodeNeeds},
-		"an unreadable value":       {func(c *Command) { c.Ruling.Unreadable = RulingRevoke }, CodeNeeds},
+		"an unreadable value":       {func(c *Command) { c.Ruling.Unreadable = []string{RulingRevoke} }, CodeNeeds},
 		"an unknown officer":        {func(c *Command) { c.Ruling.HeldBy = "nobody" }, CodeNeeds},
 		"an unknown unit":           {func(c *Command) { c.Ruling.Charge = "nowhere" }, CodeNeeds},
 		"a revocation with terms":   {func(c *Command) { c.Ruling.Revokes = 1 }, CodeNeeds},
