@@ -88,9 +88,11 @@ func (c *call) doCommand(
 	},
 ) (doc view.Answer, err error) {
 	cmd := commandOf(&in.Body.Form, in.Body.Event, in.Key)
+	// An empty header is a client's mistake. Taking it for an absent one would drop the check without a word.
+	hasHeader := len(c.r.Header.Values("If-Match")) > 0
 	if match := etagPattern.FindStringSubmatch(in.Match); match != nil {
 		cmd.Base = match[1]
-	} else if in.Match != "" && in.Match != "*" {
+	} else if hasHeader && in.Match != "*" {
 		return doc, c.invalid("header.If-Match", "must be an ETag of the case, such as \"3-9f2c1a7be0d34455\"")
 	}
 

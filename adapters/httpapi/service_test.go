@@ -155,6 +155,7 @@ func TestAServiceDoesItsOwnTasksOnly(t *testing.T) {
 	var first, again view.Answer
 	finish("search", "prompt").expect(http.StatusPreconditionRequired)
 	finish("search", "prompt", "If-Match: *").expect(http.StatusPreconditionRequired)
+	finish("search", "prompt", "If-Match: ").expect(http.StatusUnprocessableEntity)
 	finish("search", "prompt", `If-Match: "1"`).expect(http.StatusUnprocessableEntity)
 	finish("search", "prompt", once...).expect(http.StatusOK, &first)
 	finish("search", "prompt", once...).expect(http.StatusOK, &again)
