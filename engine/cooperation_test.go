@@ -10,6 +10,7 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	. "github.com/motcua/motcua/engine/internal/testcity"
@@ -182,6 +183,23 @@ func TestReportsShowTheDelayOfAnAskedDistrict(t *testing.T) {
 	checkLoss("brigade")
 }
 
+func TestAServiceHasTheRequestsOfItsProcedures(t *testing.T) {
+	d := newCooperatingWards(t, "")
+	id := d.receive("ward", "Minh").Case
+	Must(t, d.send("ward", "chi", id, "consult"))
+	Must(t, d.RunOnce(t.Context()))
+	parent := d.CaseOf("ward", id)
+
+	for name, want := range map[string]int{parent.Procedure: 1, parent.Children[0].Procedure: 1, "another": 0} {
+		service := auth.Service{Name: "inbox", Procedures: []string{name}, ForHeads: true}
+		hoa := d.As(engine.Identity{District: "brigade", Officer: "hoa", Service: &service})
+		work, err := hoa.Cases(t.Context(), engine.Query{Mine: "hoa"})
+		if err != nil || len(work.Cases) != want {
+			t.Errorf("a service for %s has %d requests, want %d: %v", name, len(work.Cases), want, err)
+		}
+	}
+}
+
 func TestASlipNamesNoAbsentSigner(t *testing.T) {
 	for leave, want := range map[string]string{
 		`from: "2026-03-03", substitute: dung`: "chi",
@@ -219,6 +237,9 @@ func TestAnOfficeThatIsAskedAgainSeesItsStandingObjection(t *testing.T) {
 		}
 		if got != round.want || work.Cases[0].HasObjected != (round.want != "") || c.IsParentVisible {
 			t.Errorf("round %d: %q, and in the work list %t", i+1, got, work.Cases[0].HasObjected)
+		}
+		if shown := c.ForApplicant(nil).EarlierObjections; len(shown) > 0 {
+			t.Errorf("round %d: the applicant is shown %+v", i+1, shown)
 		}
 		if text := render.Text(c, i18n.EN); !strings.Contains(text, round.want) {
 			t.Errorf("round %d:\n%s", i+1, text)

@@ -26,7 +26,7 @@ type Identity struct {
 //   - For Identity.Officer it opens, moves, lists and reads the cases of Identity.District as that officer may.
 //   - Without an officer, it is a worker for its Tasks in that district, as the actor "program": it lists them with
 //     Query.Task, and makes their moves. It sees only the cases that have come to one of them, and reads their
-//     personal values only while they wait there.
+//     personal values only while they wait there, and never for a payment.
 //   - For an applicant it uses no Identity, but the client of package applicant.
 //
 // A service cannot see confidential cases, external cases or those of other procedures. It never audits
@@ -35,8 +35,9 @@ type Identity struct {
 type Service struct {
 	// Name is journalled with its commands, so it must not be personal. It must not be empty.
 	Name string
-	// Procedures names the procedures whose cases the service may access. Empty means none, except for
-	// applicants, who may then use every procedure that is not confidential.
+	// Procedures names the procedures whose cases the service may access. A name also covers the requests that such
+	// cases send to other offices. Empty means none, except for applicants, who may then use every procedure that is
+	// not confidential.
 	Procedures []string
 	// Tasks are the names of the tasks that it does.
 	Tasks []string

@@ -122,6 +122,7 @@ func (v *CaseDetail) ForApplicant(next []Option) CaseDetail {
 	doc.Findings = []Finding{} // empty instead of nil, so that its JSON is still an array
 	doc.Timeline = Timeline{}
 	doc.Readers = nil
+	doc.EarlierObjections = []Child{}
 
 	doc.Account = nil
 	doc.Children = slices.Clone(v.Children)

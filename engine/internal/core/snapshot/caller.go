@@ -38,9 +38,12 @@ func (c Caller) Person() string {
 	return c.District + "/" + c.Officer
 }
 
-// Covers reports whether the caller, who must be a service, deals with the cases of a procedure.
+// Covers reports whether the caller, who must be a service, deals with the cases of a procedure. The procedure of a
+// request comes with its parent and is in no list of procedures, so the parent's name covers it as its own does.
 func (c Caller) Covers(m *procedure.Machine) bool {
-	return slices.Contains(c.Service.Procedures, m.Name) && !m.Confidential
+	parent, _ := procedure.SplitRequest(m.Name)
+	isNamed := slices.Contains(c.Service.Procedures, m.Name) || slices.Contains(c.Service.Procedures, parent)
+	return isNamed && !m.Confidential
 }
 
 // HasTask reports whether the caller, who must be a service, does a task.
