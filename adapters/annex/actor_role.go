@@ -39,6 +39,7 @@ func propose(written string) proposal {
 	}
 
 	actor := readActor(written)
+	// The desk is a role of its own, so it is proposed without an office or a division.
 	if actor.rank == desk {
 		return proposal{role: role{owner: desk}, level: actor.level(), isKnown: true}
 	}
@@ -47,6 +48,8 @@ func propose(written string) proposal {
 	proposed.isKnown = beginsWithKnownWords(written) && !actor.isVague(written)
 
 	division := actor.division
+	// Tables have several names for each division of a commune, which must come to one role. An actor that names no
+	// office may be a commune's too.
 	if proposed.at == "" || proposed.at == commune {
 		division = division.inCommune()
 	}
@@ -58,8 +61,11 @@ func propose(written string) proposal {
 
 	switch {
 	case isBareCommittee:
+		// A committee that is named without a post or a division, as in "UBND xã", acts through its signer.
 		proposed.owner = procedure.RankSigner
 	case worksInDivision && isName(division.id()):
+		// Signers and clerks serve the whole agency. isName fails if the actor names no division, or one whose id
+		// cannot be part of a role, as when it begins with a digit.
 		proposed.owner += "@" + division.id()
 	}
 	return proposed
@@ -92,13 +98,15 @@ func spellOut(proposals []proposal) {
 
 	for i := range proposals {
 		proposed := &proposals[i]
-		if !proposed.isKnown { // a mark that differs from the dictionary's would pass for the officer's answer
+		// The officer is asked about an unknown actor, and checkActor would take a changed proposal for the answer.
+		if !proposed.isKnown {
 			continue
 		}
+		// An office that is not the agency's id, such as commune, is not made from the agency's name, and stays.
 		if proposed.at == proposed.agency.id() {
 			proposed.at = spelled(proposed.agency)
 		}
-		if strings.Contains(proposed.owner, "@") {
+		if strings.Contains(proposed.owner, "@") { // propose has put the division into the role
 			proposed.owner = proposed.rank() + "@" + spelled(proposed.division)
 		}
 	}
@@ -187,19 +195,20 @@ const (
 const ministry = "bo"
 
 // highestTierIn returns the tier of the highest department, province's committee or ministry that the beginning of a
-// text names, or else tierCommune.
+// text names outside brackets, or else tierCommune.
 func highestTierIn(text string) tier {
 	highest := tierCommune
 	for rest := syllablesOf(text); len(rest) > 0; {
 		kind, _, length := rest.kind()
 		switch {
-		case rest[0] == strings.ToLower(rest[0]): // it is no name: "01 bộ hồ sơ" is a set of papers
+		case rest[0] == strings.ToLower(rest[0]): // a name has a capital: "01 bộ hồ sơ" is a set of papers
 		case kind == ministry:
 			return tierMinistry
-		case kind == "so":
+		case kind == "so": // "Sở" is a department of the province
 			highest = max(highest, tierDepartment)
 		case body{kind: kind}.isCommittee():
-			// The level takes up to two more syllables, as "cấp tỉnh" does.
+			// Committees exist at each level, and only the words after the kind tell the province's. Those are up to
+			// two syllables, as in "cấp tỉnh".
 			if name := rest[:min(len(rest), length+2)]; propose(strings.Join(name, " ")).at == provinceCommittee {
 				highest = tierProvince
 			}

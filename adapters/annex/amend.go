@@ -12,8 +12,9 @@ import (
 	"github.com/motcua/motcua/engine/procedure/source"
 )
 
-// amend completes a procedure whose Text is the draft of the table. It adds the rows that the next import will need,
-// and makes the draft the next version of the procedure that the table amends, if there is one.
+// amend completes a procedure whose Text is the draft of the table. It adds the rows that the next import will need.
+// If the table amends a published procedure, it merges the draft into that one's next version, or sets IsUnchanged if
+// no new version is needed.
 func (t *table) amend(result *Procedure, opts *Options) {
 	result.Text = appendKeptRows(result.Text, t.keptRows())
 	old := t.amends
@@ -27,7 +28,7 @@ func (t *table) amend(result *Procedure, opts *Options) {
 	result.Text = amended.File
 	result.Steps = stepsAsAmended(result.Steps, amended.Steps)
 
-	// The merge takes every annex for the latest, so an older one brings back what was amended since.
+	// The merge takes every annex for the latest, so an older one undoes the amendments since. The report warns of it.
 	if amended.IsChanged && old.isLaterThan(opts) {
 		undone := i18n.T("what the later decision %s has changed, because this annex is older", old.Decision)
 		result.Lost = append(result.Lost, undone.In(opts.Lang))
@@ -37,9 +38,9 @@ func (t *table) amend(result *Procedure, opts *Options) {
 	}
 
 	// A procedure that stands needs no new version for a table that changes nothing. It stands if a district has
-	// adopted it. One of the province usually runs in no district, so it also stands if it is not withdrawn, except
-	// against its own decision, which may be imported again to correct the date. A procedure that does not stand gets a
-	// new version to adopt, unless this import only repeats the decision and the date.
+	// adopted it. One of the province may run in no district, so it also stands if it is not withdrawn, except against
+	// its own decision, which may be imported again to correct the date. A procedure that does not stand gets a new
+	// version to adopt, unless this import only repeats the decision and the date.
 	isSameDecision := i18n.Fold(old.Decision) == i18n.Fold(opts.Decision)
 	stands := old.isAdopted || (old.Level == province && !old.isWithdrawn && !isSameDecision)
 	isSameImport := isSameDecision && old.From == opts.From
@@ -48,8 +49,8 @@ func (t *table) amend(result *Procedure, opts *Options) {
 		return
 	}
 
-	// If this decision has published the procedure already, its adoption may have been broken off. The caller gets the
-	// published file, so that importing the annex again can finish the adoption.
+	// There is no new version to write. But if this decision has published the procedure already, its adoption may have
+	// been broken off. The caller then gets the published file, so that importing again can finish the adoption.
 	result.Text = nil
 	if isSameDecision {
 		result.Text = old.file
@@ -79,13 +80,13 @@ func (p *published) base(opts *Options) []byte {
 
 // stepsAsAmended returns the steps of a report with the names and the values that they have in the amended file.
 func stepsAsAmended(steps []Step, amended map[string]source.AmendedStep) (kept []Step) {
-	if amended == nil { // nothing was merged
+	if amended == nil { // source.Amend could not merge the files, and has returned the draft as it is
 		return steps
 	}
 
 	for _, step := range steps {
 		inFile, isKept := amended[step.Name]
-		if !isKept { // it was removed by hand
+		if !isKept { // it was removed from the published file by hand, and the merge has kept that edit
 			continue
 		}
 
@@ -123,7 +124,7 @@ func appendKeptRows(file []byte, rows []Row) []byte {
 // from being imported.
 func keptTable(text, level string) *table {
 	reader := csv.NewReader(strings.NewReader(text))
-	reader.FieldsPerRecord = -1 // rows have no empty cells at their end
+	reader.FieldsPerRecord = -1 // appendKeptRows drops the empty cells at the end of a row
 	records, err := reader.ReadAll()
 	if err != nil {
 		return nil
@@ -132,11 +133,14 @@ func keptTable(text, level string) *table {
 	if err != nil {
 		return nil
 	}
+	// An edit by hand may have removed a mark that the plan needs, such as a row's kind.
 	if err := sheet.guess(nil, Catalogue{}, level); err != nil {
 		return nil
 	}
 
 	tables := sheet.structure(level).tables
+	// There is no table if the file lacks the key annex. A table must be within the limits that builder.add sets a
+	// new one. Its number of rows is tested first, because that bounds the work of planning.
 	if len(tables) != 1 || tables[0].isTooLong() {
 		return nil
 	}

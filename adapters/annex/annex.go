@@ -78,7 +78,8 @@ func Read(content []byte, opts Options) (*Report, error) {
 		return nil, err
 	}
 
-	// The guess adds rows, and a worksheet that could not be read again would be of no use.
+	// The guess adds rows, and a worksheet that could not be read again would be of no use. In a file, the names of the
+	// columns take one more row.
 	if len(sheet.Rows) >= maxRows {
 		return nil, officefile.ErrLarge
 	}

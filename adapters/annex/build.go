@@ -27,7 +27,8 @@ type builder struct {
 // opts.Decision to that of the report. hidden has the parts of the annex that were not read.
 func (w *Worksheet) build(hidden []omission, opts *Options) *Report {
 	structure := w.structure(opts.Level)
-	// Without a heading no cell has a meaning, and the guess has neither counted the tables nor marked who decides.
+	// Without a heading no cell has a meaning, and the guess has neither counted the tables nor marked who decides, so
+	// none may be built. addTables makes the same test, and reports the missing heading.
 	if !slices.ContainsFunc(w.Rows, func(r Row) bool { return r.Kind == KindHeading }) {
 		structure.tables = nil
 	}
@@ -101,6 +102,7 @@ func (b *builder) leaveOutStrayRows(s *structure, firstHeading int) {
 func (b *builder) add(t *table) error {
 	// A table that is left out takes its name too, so that the names of the others stay when it is corrected.
 	name := b.names.take(t.name())
+	// The work of planning grows faster than the number of rows, so that is bounded first. checkFits limits the steps.
 	if t.isTooLong() {
 		return errTooLong
 	}
@@ -113,7 +115,7 @@ func (b *builder) add(t *table) error {
 
 	result := plan.procedure(name, b.opts)
 	t.amend(&result, b.opts)
-	if !result.IsUnchanged { // otherwise no new version is made
+	if !result.IsUnchanged { // an unchanged procedure has no new file to check
 		if err := lint(result.Text); err != nil {
 			return err
 		}
@@ -211,13 +213,15 @@ func (s *structure) readings(count int) []Reading {
 		reading.TimeIn = maps.Clone(e.times)
 		delete(reading.TimeIn, ordinary)
 
-		if e.heading != nil {
+		if e.heading != nil { // the rows above the first heading keep -1
 			reading.Heading = e.heading.index
 		}
+		// The row of KindColumns is not among the entries, so its heading fills in its reading.
 		if e.Kind == KindHeading {
 			readings[e.columns.index].Heading = e.index
 		}
 	}
+	// The rows of KindActor are not among the entries either.
 	for _, actor := range s.actors {
 		readings[actor.index].Actor = actor.actor
 	}

@@ -31,7 +31,7 @@ type published struct {
 
 // LoadCatalogue reads the procedures of a coverage with find, which is the method Procedure of an engine's client. Of
 // each procedure it takes the highest version that is in force, is scheduled, or names a decision and is not withdrawn.
-// If there is none, it takes the highest.
+// If there is none, it takes the highest. It stops at the first error of find, and returns that.
 func LoadCatalogue(
 	ctx context.Context,
 	coverage admin.Coverage,
@@ -59,8 +59,10 @@ func LoadCatalogue(
 		if err != nil {
 			return Catalogue{}, err
 		}
+		// The next version needs a free number, so it follows the last one even if it builds on an earlier one.
 		added := catalogue.add(doc.File, last.Version+1, isAdopted(base))
 		added.isWithdrawn = base.IsWithdrawn
+		// The decisions of the earlier versions let an import notice that its annex has been superseded.
 		for _, v := range p.Versions {
 			if v.Version < base.Version && v.Decision != "" {
 				added.formerDecisions = append(added.formerDecisions, i18n.Fold(v.Decision))

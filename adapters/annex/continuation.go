@@ -20,8 +20,9 @@ const (
 	sameRow  = 3 // see [entry.isSameAs]
 )
 
-// newContinuation pairs the rows of a table that amends an import.
+// newContinuation pairs the rows of a table with the kept rows of the procedure that it amends, which must have some.
 func newContinuation(t *table) *continuation {
+	// Headings repeat wherever a page breaks, and the answers about them are reused separately: see reuseOwnColumns.
 	isBody := func(row *entry) bool { return row.Kind != KindHeading }
 	c := &continuation{table: t, rows: filter(t.rows, isBody), former: filter(t.amends.table.rows, isBody)}
 	c.origin = slices.Repeat([]int{-1}, len(c.rows))
@@ -30,7 +31,8 @@ func newContinuation(t *table) *continuation {
 	// Tables repeat rows, as when each phase begins at the desk. Pairing in order tells them apart.
 	c.pairInOrder(weights)
 
-	// The pairs that remain are of rows that have moved.
+	// The pairs that remain are of rows that have moved. Unchanged rows choose first, so that a row which only has the
+	// same text does not take their former row.
 	for _, weight := range []int{sameRow, sameText} {
 		for i := range c.rows {
 			for j := range c.former {
@@ -56,10 +58,12 @@ func (c *continuation) weights() [][]int {
 		weights[i] = make([]int, len(c.former))
 		for j, former := range c.former {
 			switch {
-			case row.Key != former.Key && text != formerTexts[j]: // as most pairs, which need no closer look
+			case row.Key != former.Key && text != formerTexts[j]:
+				// This is a shortcut for most pairs: the cases below need the same key or the same text.
 			case row.isSameAs(former):
 				weights[i][j] = sameRow
 			case text != "" && text == formerTexts[j]:
+				// Only the times differ. Two rows without any words, such as bare amounts, are not alike for that.
 				weights[i][j] = sameText
 			}
 		}
@@ -84,12 +88,13 @@ func (c *continuation) pairInOrder(weights [][]int) {
 	for i < len(c.rows) && j < len(c.former) {
 		switch {
 		case weights[i][j] > 0 && best[i][j] == best[i+1][j+1]+weights[i][j]:
+			// A pair of weight 0 may reach the best sum too, but its rows have nothing in common.
 			c.origin[i] = j
 			i++
 			j++
-		case best[i][j] == best[i][j+1]: // the former row is gone
+		case best[i][j] == best[i][j+1]: // the former row is gone, or has moved
 			j++
-		default: // the row is new
+		default: // the row is new, or has moved
 			i++
 		}
 	}
@@ -100,8 +105,8 @@ func (c *continuation) isUnchanged(i int) bool {
 	return c.origin[i] >= 0 && c.rows[i].isSameAs(c.former[c.origin[i]])
 }
 
-// reuse gives the table the former answers, and adds the rows to insert or remove to changes. It reports whether a
-// check of the sum still holds.
+// reuse gives the table the former answers, and adds the rows to insert or remove to changes. It reports whether the
+// steps are unchanged, so that the officer's check of the total (Row.IsChecked) still holds.
 func (c *continuation) reuse(changes rowChanges) (keepsSum bool) {
 	for i, row := range c.rows {
 		if c.origin[i] >= 0 {
@@ -109,15 +114,17 @@ func (c *continuation) reuse(changes rowChanges) (keepsSum bool) {
 		}
 	}
 
-	// The lapses depend on which rows are steps, which the former answers have only now settled.
+	// Which checks lapse depends on which rows are steps, and that is settled only after the loop above.
 	keepsSum = !c.hasChangedStep()
 	firstStep := slices.IndexFunc(c.rows, func(row *entry) bool { return row.Kind == KindStep })
 	for i, row := range c.rows {
-		// A note above the steps may state the total too.
+		// The check of a total accepted it for the former steps. A note above the steps may state the total too.
 		mayStateTotal := row.Kind == KindTotal || (row.Kind == KindNote && i < firstStep)
 		if mayStateTotal && !keepsSum {
 			row.IsChecked = false
 		}
+		// A new step after the deciding one may be where the result is signed. Without the mark, completeDecision
+		// proposes the deciding step afresh.
 		if row.Decides && c.hasNewStepAfter(i, c.origin[i]) {
 			row.Decides = false
 			row.IsChecked = false
@@ -134,7 +141,7 @@ func (c *continuation) reuse(changes rowChanges) (keepsSum bool) {
 // takeOver gives a row the answers of the former row that it continues.
 func (e *entry) takeOver(former *entry) {
 	isUnchanged := e.isSameAs(former)
-	if isUnchanged {
+	if isUnchanged { // in a changed row, the former cells would undo the annex's change
 		e.takeCorrections(former)
 	}
 
@@ -143,7 +150,7 @@ func (e *entry) takeOver(former *entry) {
 	if isUnchanged || former.Kind == KindStep || former.Kind == KindWait {
 		e.Kind = former.Kind
 	}
-	if e.Kind != former.Kind {
+	if e.Kind != former.Kind { // the former marks were given for another kind of row
 		return
 	}
 
@@ -152,7 +159,8 @@ func (e *entry) takeOver(former *entry) {
 	e.Decides = former.Decides
 	e.Issues = former.Issues
 
-	// Who decides does not depend on the step's time. But the check would also accept a new time that nobody can read.
+	// A check accepts the row as it stood, so it lapses when the row changes. That of the deciding step stays, because
+	// who decides does not depend on the time. But if the new time is unclear, the check would close that doubt too.
 	isUnclear := func(l limit) bool { return l.isUnclear }
 	stillDecides := former.Decides && !slices.ContainsFunc(slices.Collect(maps.Values(e.limits)), isUnclear)
 	e.IsChecked = former.IsChecked && (isUnchanged || stillDecides)
@@ -210,9 +218,12 @@ func (c *continuation) reuseTitle(keepsSum bool) {
 	title.IsChecked = former.IsChecked && keepsSum && c.table.amendsDoubt.IsZero()
 }
 
-// restoreAddedRows inserts the former rows that no annex has published, each before the row that followed it.
+// restoreAddedRows adds to changes the former rows that no annex has published and that the table still needs. The
+// officer or the guess had added them. [continuation.placeOf] says where each goes.
 func (c *continuation) restoreAddedRows(changes rowChanges, keepsSum bool) {
 	for j, former := range c.former {
+		// A row with a key came from the former annex, so the new annex decides whether it stays. A row that is paired
+		// is in the table already, as when the guess has inserted the same wait again.
 		if former.Key != "" || slices.Contains(c.origin, j) {
 			continue
 		}
@@ -227,6 +238,8 @@ func (c *continuation) restoreAddedRows(changes rowChanges, keepsSum bool) {
 			continue
 		}
 
+		// Its marks lapse as in reuse: the check of a total if the steps have changed, and the decision if a new step
+		// follows, which may be where the result is signed.
 		restored := *former.Row
 		if restored.Kind == KindTotal && !keepsSum {
 			restored.IsChecked = false
@@ -236,6 +249,8 @@ func (c *continuation) restoreAddedRows(changes rowChanges, keepsSum bool) {
 			restored.IsChecked = false
 		}
 
+		// The row takes the order of the columns from its neighbour. At the end of the table no row follows it, so it
+		// goes after the last one.
 		neighbour := c.rows[min(place, len(c.rows)-1)]
 		index := neighbour.index
 		if place == len(c.rows) {

@@ -25,12 +25,15 @@ func (t *table) decidingStep() *entry {
 // signer, if only delivery follows, the signer does not pass the case on, and no higher office may have the last word.
 func (t *table) proposeDecision(roles map[*entry]role) (proposed *entry, isSure bool) {
 	steps := t.steps()
+	// A final hand-over is set aside, whatever came before it. A table's only step has to decide all the same.
 	if last := steps[len(steps)-1]; len(steps) > 1 && mayBeHandOver(last, roles[last]) {
 		steps = steps[:len(steps)-1]
 	}
 
 	signers := filter(steps, func(e *entry) bool { return roles[e].rank() == procedure.RankSigner })
 	workers := filter(steps, func(e *entry) bool { return !roles[e].onlyDelivers() })
+	// The candidate is the last signer. Without a signer it is the last step of somebody who examines the case, and in
+	// a table of only the desk and clerks the last step that is left.
 	candidates := steps
 	switch {
 	case len(signers) > 0:
@@ -40,6 +43,8 @@ func (t *table) proposeDecision(roles map[*entry]role) (proposed *entry, isSure 
 	}
 	candidate := candidates[len(candidates)-1]
 
+	// A later step that does more than deliver may be the real decision. The last such step is proposed, because one
+	// that is too early would let a result leave undecided.
 	later := steps[slices.Index(steps, candidate)+1:]
 	for _, step := range slices.Backward(later) {
 		if !t.isDelivery(step, candidate, roles) {

@@ -101,15 +101,18 @@ func (c *checker) checkColumns() {
 
 // columnQuestion returns the question about a second column of times under a heading, or the zero text.
 func columnQuestion(heading *entry) i18n.Text {
+	// The question names only the first class, because one check of the row of meanings answers for all its columns.
 	if classes := heading.classes(); len(classes) > 0 {
 		title := shorten(heading.columnTitle(classes[0]), 120)
-		if title == "" {
+		if title == "" { // the heading of the column before it may span both
 			return i18n.T("There is a second column of times, without a title. Does it give the limits for a class of communes?")
 		}
 		return i18n.T("There is a second column of times, «%s». Does it give the limits for a class of communes?", title)
 	}
 
-	// The ordinary times are expected in the first column that speaks of the time.
+	// The ordinary times are expected in the first column that speaks of the time. They are in a later one if the guess
+	// took its shorter times for those after a reduction, or if the officer chose it. first is -1 if no cell speaks of
+	// the time, as may be so in a heading that the officer has marked.
 	first := slices.IndexFunc(heading.Cells, timeHeading().MatchString)
 	if first >= 0 && first < slices.Index(heading.columns.Cells, MeansTime) {
 		taken := shorten(heading.columnTitle(ordinary), 120)
@@ -271,10 +274,12 @@ func (c *checker) checkWait(wait *entry, below []*entry) {
 	}
 }
 
-// checkTotal asks about the first class in which the steps do not add up to the total.
+// checkTotal asks about the first class in which the total is missing, or differs from the sum of the steps.
 func (c *checker) checkTotal() {
 	wrong := slices.IndexFunc(c.balances, func(b balance) bool { return !b.isRight() })
 	if wrong < 0 {
+		// A total that adds up may still come from an unclear cell, or be in another kind of day: the sums count each
+		// day as 8 hours.
 		c.checkTimes(c.totalRow)
 		c.checkKindOfDay()
 		return

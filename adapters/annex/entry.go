@@ -59,6 +59,8 @@ func (w *Worksheet) entries() []*entry {
 		case KindHeading:
 			heading = current
 			heading.heading = heading
+			// The guess puts a row of KindColumns under each heading. Should it be missing, an empty one stands in, and
+			// no column has a meaning.
 			heading.columns = &entry{Row: &Row{}}
 			if w.hasColumnsUnder(i) {
 				heading.columns = &entry{Row: &w.Rows[i+1], index: i + 1}
@@ -113,7 +115,7 @@ func (e *entry) readColumns() {
 		class, isTime := classOf(meaning)
 
 		switch {
-		case text == "":
+		case text == "": // it must not enter e.limits, so that limitIn can fall back on the ordinary time
 		case isTime:
 			e.times[class] = text
 			e.limits[class] = readLimit(text, e.heading.units[class])

@@ -91,6 +91,8 @@ func readSheets(content []byte) (sheets [][]row, skipped []omission, err error) 
 		if count > maxRows {
 			return nil, nil, officefile.ErrLarge
 		}
+		// The text has a limit of its own, because a merged cell repeats its text in each row: a small file can hold a
+		// great deal.
 		for _, r := range sheet.Rows {
 			if err := budget.spend(r.Cells); err != nil {
 				return nil, nil, err

@@ -13,7 +13,8 @@ import (
 // actors, they know only a few words. A layout that they get wrong is corrected in the worksheet: it gets no new word.
 
 // guess completes a worksheet. It gives a kind to each row without one, and adds the missing meanings, actors and
-// deciding steps. What is marked already stays.
+// deciding steps. The rows of the annex keep the kinds that the officer has given. It returns an error if there are too
+// many tables, or if they share too much text.
 //
 // merged is nil, or has row.merged for each row of a worksheet that was just made of an annex. The catalogue's answers
 // replace the guesses, and level is as in [Options].
@@ -33,6 +34,7 @@ func (w *Worksheet) guess(merged []uint32, catalogue Catalogue, level string) er
 	guesser.guessTitles(entries)
 	catalogue.reuseTitles(w)
 
+	// guessRows needs the roles, to tell which steps are the desk's.
 	guesser.addActors(entries)
 	catalogue.reuseActors(w)
 
@@ -112,14 +114,17 @@ func (g *guesser) guessStepsAndTotals(entries []*entry) {
 			continue
 		}
 
-		// The duty of a step may begin like a total, as "Tổng hợp ý kiến" does.
+		// The duty of a step may begin like a total, as "Tổng hợp ý kiến" does, so a label or a recognised actor
+		// prevails. Other text in the column of actors does not: a total may have its own words or its amount there.
 		namesSomebody := e.actor != "" && !totalWords().MatchString(e.actor)
 		switch {
 		case e.heading == nil, e.isPageFurniture():
+			// Above the first heading no column has a meaning, and the numbers of a page or of the columns name nobody.
 			e.Kind = KindNote
 		case isTotal(e.filled()) && !e.hasLabel && !(namesSomebody && namesActor(e.actor)):
 			e.Kind = KindTotal
 		case e.actor != "", e.hasLabel && len(e.filled()) > 1:
+			// A label needs a second cell: alone in its row, a text such as "Bước 1: Nhận" has no actor and no time.
 			e.Kind = KindStep
 		default:
 			e.Kind = KindNote
@@ -150,7 +155,9 @@ func (g *guesser) guessTitles(entries []*entry) {
 		start = i + 1
 	}
 
-	// A last table may have lost all its steps. Its title is marked too, so that the report names it as left out.
+	// A last table may have lost all its steps: a heading or a title inside the table then follows the last step. Its
+	// title is marked too, so that the report names it as left out. With no step after it, only a number tells that
+	// title from the closing lines of the annex.
 	rest := entries[start:]
 	if slices.ContainsFunc(rest, func(e *entry) bool { return e.Kind == KindHeading || isTitleInside(e) }) {
 		for _, title := range titlesAmong(rest, hasTitlesInside, previous == nil) {
@@ -182,8 +189,9 @@ func startsAgain(step, previous *entry, gap []*entry) bool {
 	return step.number == "" && previous.number == "" && slices.ContainsFunc(gap, divides)
 }
 
-// titlesAmong returns the titles among the rows before a step that starts the numbering again. There are none if the
-// step only begins a phase. hasTitlesInside tells whether any row of the annex passes isTitleInside.
+// titlesAmong returns the titles among the rows before a step that starts the numbering again. It may find none, as
+// when the step only begins a phase. hasTitlesInside tells whether any row of the annex passes isTitleInside, and
+// isFirst that no step stands before the gap.
 func titlesAmong(gap []*entry, hasTitlesInside, isFirst bool) []*entry {
 	var above []*entry // the lines above the last heading in the gap
 	for i, e := range slices.Backward(gap) {
@@ -203,14 +211,18 @@ func titlesAmong(gap []*entry, hasTitlesInside, isFirst bool) []*entry {
 		return append(inside, filter(above, isParent)...)
 
 	// Where the titles stand inside, lines above a heading in the middle of a procedure are only a break of the page.
+	// Before the first step and after a total, no procedure is under way.
 	case len(above) > 0 && (!hasTitlesInside || isFirst || followsTotal):
+		// Several numbered lines may all be titles, as those of a procedure and of its first case are. Lines without
+		// numbers show no such nesting, so at most one of them is taken.
 		if numbered := filter(above, isNumbered); len(numbered) > 0 {
 			return numbered
 		}
 		names := filter(above, (*entry).mayNameProcedure)
 		return likeliestTitle(names)
 
-	case !hasTitlesInside && followsTotal: // the next procedure goes on under the same heading
+	// The next procedure goes on under the same heading, and its title is a numbered text that is alone in its row.
+	case !hasTitlesInside && followsTotal:
 		return filter(gap, func(e *entry) bool { return mayBeTitle(e) && isNumbered(e) && len(e.filled()) == 1 })
 	}
 	return nil
@@ -279,6 +291,7 @@ func (w *Worksheet) addActors(entries []*entry) (at, count int) {
 		added[i].Owner = proposed.owner
 	}
 
+	// The actors stand at the top of the worksheet, and the new ones follow those that are there.
 	for at < len(w.Rows) && w.Rows[at].Kind == KindActor {
 		at++
 	}

@@ -33,8 +33,8 @@ func isTime(cell string) bool {
 	return bareNumber().MatchString(cell) || leadingAmount().MatchString(cell)
 }
 
-// guessHeadings marks the headings among the rows without a kind, and gives each heading its key. It reports whether
-// the worksheet has any.
+// guessHeadings marks the headings among the rows without a kind, and gives a key to each heading that lacks one. It
+// reports whether the worksheet has any heading.
 func (w *Worksheet) guessHeadings() (found bool) {
 	for i := range w.Rows {
 		current := &w.Rows[i]
@@ -46,10 +46,11 @@ func (w *Worksheet) guessHeadings() (found bool) {
 		}
 
 		found = true
+		// A heading that was guessed before has its row of KindColumns below it, and is not joined again.
 		if i+1 < len(w.Rows) && w.Rows[i+1].Kind == "" {
 			current.joinSubheadings(&w.Rows[i+1])
 		}
-		if current.Key == "" {
+		if current.Key == "" { // a key stays when the cells are corrected, so that the next annex finds the heading
 			current.Key = headingKey(current)
 		}
 	}
@@ -60,18 +61,22 @@ func (w *Worksheet) guessHeadings() (found bool) {
 // of those columns gets both texts, because either may give the unit, and only the lower tells the columns apart.
 func (r *Row) joinSubheadings(below *Row) {
 	first := slices.IndexFunc(r.Cells, timeHeading().MatchString)
+	// A heading that the officer has marked need not speak of the time. Subheadings would begin right under that cell.
 	if first < 0 || below.cell(first) == "" {
 		return
 	}
+	// A cell that spans columns has its text only in the first of them, and leaves the others empty.
 	end := first + 1
 	for r.cell(end) == "" && below.cell(end) != "" {
 		end++
 	}
+	// A single column needs no subheading, and a row with times in these columns is already a row of the table.
 	if end == first+1 || slices.ContainsFunc(below.Cells[first:end], isTime) {
 		return
 	}
 
-	// Elsewhere a row of subheadings is empty, or repeats the cells of the heading that are merged downwards.
+	// Elsewhere a row of subheadings is empty, or repeats the cells of the heading that are merged downwards. A row
+	// with any other text is taken for a row of the table.
 	for column, text := range below.Cells {
 		isSpanned := first <= column && column < end
 		if !isSpanned && text != "" && text != r.cell(column) {
@@ -96,12 +101,13 @@ func headingKey(heading *Row) string {
 }
 
 // guessColumns puts a row of KindColumns under each heading that lacks one, and removes such a row from under anything
-// else. Equal headings get the same meanings, which are guessed from the rows under all of them.
+// else. The rows that it adds under equal headings have the same meanings, guessed from the rows under all of them.
 func (w *Worksheet) guessColumns() {
 	samples := w.samples()
 
 	var rows []Row
 	for i, current := range w.Rows {
+		// Such a row is left behind when the officer removes its heading, or gives that another kind.
 		isStray := current.Kind == KindColumns && (i == 0 || w.Rows[i-1].Kind != KindHeading)
 		if !isStray {
 			rows = append(rows, current)
@@ -161,7 +167,7 @@ func (s *sample) share(column int, test func(string) bool) float64 {
 	return float64(passed) / float64(max(len(s.rows), 1))
 }
 
-// guessMeanings takes each column for what most of its cells are.
+// guessMeanings takes each column for what its heading says about the time, or else for what most of its cells are.
 func (s *sample) guessMeanings() {
 	width := len(trimCells(s.heading.Cells))
 	for _, r := range s.rows {
@@ -178,10 +184,11 @@ func (s *sample) guessMeanings() {
 	for column := range width {
 		filled := s.share(column, func(string) bool { return true })
 		switch {
-		case s.meanings[column] == MeansTime:
+		case s.meanings[column] == MeansTime: // guessUnnamedTime has chosen it, and its numbers could pass for labels
 		case s.isUnderTimeHeading(column):
 			s.guessTime(column)
 		case s.share(column, isLabel) > 0.6*filled:
+			// Only the cells with a text count, because many rows may have no number.
 			s.meanings[column] = MeansNumber
 		case filled > 0.5:
 			full = append(full, column)
@@ -266,7 +273,10 @@ func (s *sample) guessActorsAndDuty(full []int) {
 }
 
 // emptyMergedCells empties the cells that only repeat the one above, with which they are merged, so that a time counts
-// once. An actor and a duty stay, because they apply to each of their rows. merged is as for [Worksheet.guess].
+// once. An actor and a duty stay, because they apply to each of their rows.
+//
+// merged has an element for each row that came from the annex, with a bit for each such cell. It is nil for a worksheet
+// that is read back, which has no merged cells.
 func (w *Worksheet) emptyMergedCells(merged []uint32) {
 	var heading, columns Row
 	for i := 0; i < len(w.Rows) && len(merged) > 0; i++ {
@@ -280,7 +290,8 @@ func (w *Worksheet) emptyMergedCells(merged []uint32) {
 		for column, text := range current.Cells {
 			isMerged := merged[0]&(1<<column) != 0
 			meaning := columns.cell(column)
-			// The cells of a heading may reach down into a row of subheadings.
+			// The cells of a heading may reach down into a row of subheadings, where they are no actor and no duty. A
+			// row that is itself a heading keeps all its cells, because they name its columns.
 			applies := (meaning == MeansActor || meaning == MeansDuty) && text != heading.cell(column)
 			if isMerged && !applies && current.Kind != KindHeading {
 				current.Cells[column] = ""

@@ -13,6 +13,7 @@ import (
 func (g *guesser) guessRows(tables []*table) {
 	needsWait := map[int]bool{} // by the index of a phase
 	for _, t := range tables {
+		// Such a table has too many rows to try them against each other, and builder.add leaves it out anyway.
 		if t.isTooLong() {
 			continue
 		}
@@ -25,6 +26,7 @@ func (g *guesser) guessRows(tables []*table) {
 		}
 	}
 
+	// The waits are inserted only here, because the tables point into the rows of the worksheet.
 	var rows []Row
 	for i, r := range g.sheet.Rows {
 		if needsWait[i] {
@@ -128,9 +130,9 @@ func (g *guesser) mendSum(t *table) {
 	for i, e := range t.rows {
 		guessed := e.Kind
 		switch {
-		case e.minutes() == 0:
+		case e.minutes() == 0: // it has no time to add to the sum, or to take from it
 			continue
-		case g.isOpen(e, KindNote):
+		case g.isOpen(e, KindNote): // only a guessed kind may change, and none that the officer has given
 			e.Kind = KindStep
 		case g.isOpen(e, KindStep) && sum(subSteps(e, t.rows[i+1:]), ordinary) == e.minutes():
 			e.Kind = KindPhase
@@ -215,8 +217,8 @@ func (t *table) completeWaits() {
 	}
 }
 
-// completeDecision marks the deciding step if none is marked. The mark of an alternative goes to its step, and that of
-// any other row is removed.
+// completeDecision marks the deciding step if none is marked. Only a step can keep the mark: that of an alternative
+// goes to its step, and that of a row of another kind is removed.
 func (t *table) completeDecision() {
 	var step *entry // the last one so far
 	for _, e := range t.rows {
@@ -224,17 +226,19 @@ func (t *table) completeDecision() {
 			step = e
 			continue
 		}
+		// An alternative above the first step has no step to take its mark. checkRows asks about such a row.
 		if e.Kind == KindAlternative && e.Decides && step != nil {
 			step.Decides = true
 		}
 		e.Decides = false
 	}
+	// builder.add leaves out a table that is too long, so it is not worth the work of a proposal.
 	if t.decidingStep() != nil || t.isTooLong() {
 		return
 	}
 
 	proposed, isSure := t.proposeDecision(t.roles())
 	proposed.Decides = true
-	// Whoever checked the row did not see it decide, so that must not close the doubt.
+	// Whoever checked the row did not see it decide, so the check must not accept a proposal that is in doubt.
 	proposed.IsChecked = proposed.IsChecked && isSure
 }

@@ -25,8 +25,8 @@ type pairing struct {
 	sharedRows   int     // the number of the table's rows whose keys the procedure has kept
 }
 
-// match sets amends and amendsDoubt in each table. A procedure is amended by at most one table, because only one can
-// become its next version.
+// match sets amends, amendsDoubt or both in the tables that seem to amend a published procedure. A procedure is amended
+// by at most one table, because only one can become its next version.
 func (c Catalogue) match(tables []*table) {
 	pairings := c.pairings(tables)
 	isSettled := map[*table]bool{}
@@ -47,7 +47,8 @@ func (c Catalogue) match(tables []*table) {
 		}
 	}
 
-	// Of the remaining tables, the one with the most similar title chooses first.
+	// The remaining tables are matched by code first, and then by title. In each round the most similar title chooses
+	// first. A table that has got a question is settled too, even if it amends nothing.
 	slices.SortStableFunc(pairings, func(a, b pairing) int { return cmp.Compare(b.likeness, a.likeness) })
 	for _, suggests := range []func(pairing) bool{pairing.isByCode, pairing.isByTitle} {
 		suggested := filter(pairings, suggests)
@@ -83,8 +84,7 @@ func proposeBest(candidates []pairing) {
 	candidates[0].propose(len(candidates) > 1)
 }
 
-// pairings compares each table with each procedure, and returns the pairs that have a code or much of a title in
-// common.
+// pairings returns the pairs of a table and a procedure that have a code or much of a title in common.
 func (c Catalogue) pairings(tables []*table) (related []pairing) {
 	identities := make([][]identity, len(c.procedures))
 	for i, p := range c.procedures {
@@ -99,10 +99,12 @@ func (c Catalogue) pairings(tables []*table) (related []pairing) {
 				continue
 			}
 
+			// A published file need not state its level, which is then commune.
 			pair := pairing{table: t, procedure: p, hasSameLevel: cmp.Or(t.level, commune) == cmp.Or(p.Level, commune)}
 			for _, other := range identities[i] {
 				pair.compare(own, other)
 			}
+			// The same title does not imply a high likeness: folding ignores spaces, whereas likeness compares words.
 			if pair.hasSameCode || pair.hasSameTitle || pair.likeness >= nearTitle {
 				pair.sharedRows = sharedRows(t, p.table)
 				pair.hasOtherLead = t.hasOtherLeadThan(p.table)

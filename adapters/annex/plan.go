@@ -107,6 +107,7 @@ func (t *table) plan() *plan {
 		case e.Kind == KindWait:
 			result.states = append(result.states, &state{rows: []*entry{e}})
 		case e.Kind == KindAlternative && step != nil:
+			// An alternative above the first step has no state to join. It is left out, and checkRows asks about it.
 			step.rows = append(step.rows, e)
 		}
 	}
@@ -207,16 +208,18 @@ func (p *plan) setLimits() {
 		time := own.limits[ordinary]
 
 		switch {
-		case s.name == collect:
+		case s.name == collect: // the hand-over has no limit, as the applicant may come at any time
 		case s.waitsFor() == forDate:
 			s.within = own.waitLength().String()
 			p.setClassLimits(s)
 		case s.isWait(): // the applicant has no limit
 		case own.time() == "" && timed != nil && !p.hasTime(s):
-			// An empty cell under a limit means that one merged cell covers both rows.
+			// An empty cell under a limit is taken for one merged cell that covers both rows, unless the step has a
+			// time in the column of a class. timed stays, because the cell may cover the next row too.
 			s.within = "as " + timed.name
 			continue
 		case time.isUncounted && time.amount.isZero():
+			// The cell keeps the step out of the total, and gives it no length.
 			s.within = notCounted
 		default:
 			s.within = time.amount.String()
@@ -224,6 +227,7 @@ func (p *plan) setLimits() {
 			p.setClassLimits(s)
 		}
 
+		// Only a step's counted time can be shared by an empty cell below it.
 		timed = nil
 		if !s.isWait() && time.counted > 0 {
 			timed = s
@@ -304,6 +308,8 @@ func (p *plan) checkFits() error {
 			return i18n.NewError("the wait «%s» is for a date, but has no duration; write one in its column of times", s.row().excerpt())
 		}
 		for _, alternative := range s.rows[1:] {
+			// A state has one role. An alternative that names nobody is done by whoever does its step, although p.roles
+			// has the default for it.
 			if !alternative.namesNobody() && p.roles[alternative] != s.role {
 				return i18n.NewError("different people act in the alternatives «%s» and «%s», so the table needs a branch; write this procedure in the long form", s.row().excerpt(), alternative.excerpt())
 			}

@@ -176,11 +176,12 @@ func (r *Report) Withheld() (count int) {
 	return count
 }
 
-// Save writes the procedures that are not withheld into a folder, and the worksheet to a file, by default
+// Save writes each procedure that has a Text and is not withheld into a folder, and the worksheet to a file, by default
 // worksheet.xlsx in that folder. It creates the folders, and sets the paths in the report.
 //
 // No file is ever overwritten. If a name is taken by other content, Save writes nothing and returns an error. The
-// exception is the very worksheet that was read, which just stays as it is.
+// exception is the very file that was read: if it lies at the worksheet's path, it just stays as it is. If writing
+// fails, what was written so far stays.
 func (r *Report) Save(folder, worksheet string, lang i18n.Lang) error {
 	worksheet = cmp.Or(worksheet, filepath.Join(folder, "worksheet.xlsx"))
 	sheet, err := r.Worksheet.File(worksheet, lang)
@@ -189,6 +190,7 @@ func (r *Report) Save(folder, worksheet string, lang i18n.Lang) error {
 	}
 
 	var files []outputFile
+	// The officer may correct the worksheet and import it where it lies. It would then count as other content.
 	if input := (outputFile{worksheet, r.content}); !input.isWritten() {
 		files = append(files, outputFile{worksheet, sheet})
 	}
@@ -196,6 +198,7 @@ func (r *Report) Save(folder, worksheet string, lang i18n.Lang) error {
 
 	for i := range r.Procedures {
 		p := &r.Procedures[i]
+		// Text is nil for an unchanged procedure that another decision has published.
 		if p.Text != nil && !p.IsWithheld {
 			p.File = new(filepath.Join(folder, p.Name+".yaml"))
 			files = append(files, outputFile{*p.File, p.Text})
@@ -210,7 +213,8 @@ type outputFile struct {
 	content []byte
 }
 
-// writeAll writes the files that do not exist yet, after checking that the others have the right content.
+// writeAll writes the files that do not exist yet, after checking that the others have the right content, as they have
+// when an import is repeated. It stops at the first error, and removes nothing that it has written.
 func writeAll(files []outputFile) error {
 	var missing []outputFile
 	for _, file := range files {
@@ -256,7 +260,8 @@ func (f outputFile) create() error {
 	return errors.Join(err, file.Close())
 }
 
-// Text returns the report for a terminal, after [Report.Save]. The questions come last, where they stay in view.
+// Text returns the report for a terminal, after [Report.Save]. The questions come just before the closing summary, so
+// that they stay in view.
 func (r *Report) Text(lang i18n.Lang) string {
 	out := &reportPrinter{lang: lang}
 	for _, p := range r.Procedures {
@@ -311,14 +316,15 @@ func (out *reportPrinter) procedure(p *Procedure) {
 	switch {
 	case p.IsWithheld:
 		out.say("line %d: %s is withheld", p.Line, p.Name)
-		return
+		return // it is only a proposal so far, and the answers may change its details
 	case p.IsUnchanged:
 		out.say("line %d: %s is unchanged", p.Line, p.Name)
 	default:
+		// File is nil only if Save has not set it.
 		out.say("line %d: %s (steps: %d, total: %s)", p.Line, *cmp.Or(p.File, &p.Name), len(p.Steps), total)
 	}
 
-	if p.Amends > 0 && !p.IsUnchanged {
+	if p.Amends > 0 && !p.IsUnchanged { // an unchanged procedure has Amends too, but gets no new version
 		out.say("  amends %s, version %d", p.Name, p.Amends)
 	}
 	// A commune's level is the default, so only the exception is pointed out.
@@ -357,7 +363,7 @@ func (out *reportPrinter) summary(r *Report) {
 	var written, unchanged int
 	for _, p := range r.Procedures {
 		switch {
-		case p.IsWithheld:
+		case p.IsWithheld: // Withheld counts it below
 		case p.IsUnchanged: // it gets no new version, although the folder may have its published file
 			unchanged++
 		default:

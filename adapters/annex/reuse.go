@@ -77,8 +77,9 @@ func (a answers) applyColumns(w *Worksheet) {
 	}
 }
 
-// reuseTitles makes a title of each row that is one in the catalogue, with its office and its corrected words. It does
-// not check the row: that accepts a total or an amendment, which is so only for one procedure.
+// reuseTitles makes a title of a row that is one in the catalogue, with its office and its corrected words, if the
+// procedures that have it agree on those. It does not set IsChecked: that accepts a total or an amendment, and so holds
+// only for one procedure.
 func (c Catalogue) reuseTitles(w *Worksheet) {
 	known := answers{}
 	examples := map[string]*entry{}
@@ -91,6 +92,7 @@ func (c Catalogue) reuseTitles(w *Worksheet) {
 			// The number of a title may change from one annex to the next, so only its words have to agree.
 			answer := Row{At: title.At, Cells: []string{title.plainText()}}
 			// A key depends on the meanings of the columns. If those were corrected, only the words find the row again.
+			// An empty text is not listed, because it would match each note without words.
 			for _, key := range []string{title.Key, cmp.Or(title.plainText(), title.Key)} {
 				known[key] = append(known[key], answer)
 				examples[key] = title
@@ -100,6 +102,7 @@ func (c Catalogue) reuseTitles(w *Worksheet) {
 
 	for _, row := range w.entries() {
 		key := row.Key
+		// Only a note is looked up by its words, so that a step or a total with the same words keeps its kind.
 		if known[key] == nil && row.Kind == KindNote {
 			key = row.plainText()
 		}
@@ -110,7 +113,8 @@ func (c Catalogue) reuseTitles(w *Worksheet) {
 
 		row.Kind = KindTitle
 		row.At = answer.At
-		// The example may be of another procedure, whose spelling is no reason to replace this row's number.
+		// The example's cells have the officer's corrections. They are not copied if only the spelling differs: the
+		// example may be of another procedure, and its number would replace this row's.
 		if example := examples[key]; !row.readsLike(example) {
 			row.Cells = example.cellsUnder(row.heading)
 		}
@@ -154,7 +158,7 @@ func reuseOwnColumns(w *Worksheet, tables []*table) {
 // reuseOwnActors gives the steps of each table the roles that their actors have in the procedure that it amends.
 func reuseOwnActors(tables []*table) {
 	known := answers{}
-	isUnanswered := map[string]bool{} // in some table
+	isUnanswered := map[string]bool{} // by actorKey: some table uses the actor, but has no former row for it
 	for _, t := range tables {
 		for _, step := range filter(t.rows, (*entry).isWork) {
 			key := actorKey(step.actor)
@@ -171,6 +175,8 @@ func reuseOwnActors(tables []*table) {
 			key := actorKey(step.actor)
 			actor := t.actors[key]
 			former := t.formerActor(key)
+			// actor is nil if the step names nobody, or if its actor has no row yet, as may be so in a restored step.
+			// former is nil if the table amends no imported procedure, or the actor is new in it.
 			if actor == nil || former == nil {
 				continue
 			}

@@ -7,9 +7,9 @@ import (
 // This file reuses the answers that hold only within the amended procedure, because equal words mean different things
 // elsewhere.
 
-// reuseRows gives each table of a worksheet the answers of the procedure that it amends.
+// reuseRows gives each table of a worksheet the answers of the procedure that it amends, if that has kept its rows.
 func (c Catalogue) reuseRows(sheet *Worksheet, level string) {
-	if len(c.imported()) == 0 {
+	if len(c.imported()) == 0 { // no procedure has kept its rows, so there are no answers
 		return
 	}
 
@@ -19,7 +19,7 @@ func (c Catalogue) reuseRows(sheet *Worksheet, level string) {
 		return tables
 	}
 
-	// Each of these changes how the worksheet is read, so the next one needs a new structure.
+	// Each of these may change how the worksheet is read, so the next one needs a new structure.
 	reuseOwnColumns(sheet, matchedTables())
 	c.restoreTitles(sheet, matchedTables())
 	dropFalseTitles(matchedTables())
@@ -29,10 +29,13 @@ func (c Catalogue) reuseRows(sheet *Worksheet, level string) {
 	isOpen := map[*entry]bool{} // the parent titles whose check lapses for some case
 	for _, t := range tables {
 		keepsSum := false
+		// Pairing compares each row with each former one, which would be too much work for a table that is too long.
 		if t.amendsImport() && !t.isTooLong() && !t.amends.table.isTooLong() {
 			keepsSum = newContinuation(t).reuse(changes)
 		}
 
+		// A parent title may state the total of all its cases. So it is checked only if each of them has unchanged
+		// steps, and had it checked in the procedure that it amends.
 		for _, parent := range t.parents {
 			isOpen[parent] = isOpen[parent] || !keepsSum || !t.hadChecked(parent)
 			parent.IsChecked = !isOpen[parent]

@@ -61,7 +61,7 @@ func (t *table) roles() map[*entry]role {
 		switch {
 		case who.rank() == procedure.RankSigner:
 			signedAt = who.at
-		case who.rank() == procedure.RankClerk: // a clerk seals what the signer before has signed
+		case who.rank() == procedure.RankClerk: // without an office, a clerk seals for the signer before
 			who.at = cmp.Or(who.at, signedAt)
 		}
 
@@ -103,8 +103,8 @@ func withDivision(roles []role, i int) role {
 	return own
 }
 
-// home returns the procedure's own office, or "" if no row names it. For the province, that is the one which a title
-// names, or else the first of those with most steps.
+// home returns the procedure's own office. That of a commune's procedure is commune. For the province, it is the one
+// which the nearest title names, or else the first of those with most steps, or "" if no named office qualifies.
 func (t *table) home() string {
 	if t.level == commune {
 		return commune
@@ -115,7 +115,7 @@ func (t *table) home() string {
 		}
 	}
 
-	// These take part in the procedures of every department.
+	// "" names no office. The others may take part in the procedures of any department, and so do not show whose it is.
 	neverHome := []string{"", commune, provinceCommittee, taxOffice, consulted.id()}
 	var offices []string
 	counts := map[string]int{}
@@ -127,7 +127,8 @@ func (t *table) home() string {
 	}
 
 	// A department that is only called "Sở" competes too. Otherwise the only office with a name would become the own
-	// office of a procedure in which it has a single step.
+	// office of a procedure in which it has a single step. A named office of the same kind does not yield, because it
+	// may be that very department.
 	if kind, count := t.unnamedAgency(); kind != "" {
 		yields := func(at string) bool { return counts[at] < count && !strings.HasPrefix(at, kind+"_") }
 		offices = slices.DeleteFunc(offices, yields)
@@ -158,14 +159,15 @@ func (t *table) unnamedAgency() (kind string, count int) {
 	return kind, count
 }
 
-// levelOfSteps returns the level of the first office that a step names, or commune if there is none. But if a commune
-// signs last, it has only asked the offices before, such as the tax office.
+// levelOfSteps returns the level of the first step whose office shows one, taking the desk's last, or else commune. But
+// if a commune signs last, the level is commune: it has only asked the offices before, such as the tax office.
 func (t *table) levelOfSteps() string {
 	var first, ofDesk string
 	var lastSigner role
 	for _, step := range t.steps() {
 		who := t.markedRole(step)
-		// After another signer, a bare committee may only hand over the result.
+		// After another signer, a committee that is named without a post, as in "UBND cấp xã", may only hand over the
+		// result. So it does not count as the last signer.
 		mayHandOver := lastSigner != role{} && step.namesNoRank()
 		if who.rank() == procedure.RankSigner && !mayHandOver {
 			lastSigner = who

@@ -61,9 +61,9 @@ func (w *Worksheet) structure(level string) *structure {
 	for _, t := range all {
 		switch {
 		case len(t.steps()) > 0:
-			t.dropDistantNotes()
+			t.dropDistantNotes() // pages of forms after the last table must not make it too long
 			result.tables = append(result.tables, t)
-		case !isParent[t.title]:
+		case !isParent[t.title]: // a title with cases needs no steps, because each case has its own
 			result.emptyTitles = append(result.emptyTitles, t.title)
 		}
 	}
@@ -115,7 +115,8 @@ func (s *structure) divide(givenLevel string) (tables []*table) {
 	statedLevel := ""
 
 	for _, e := range s.entries {
-		// A phase may name a level too, but only to say where its own steps are done.
+		// A level that a line states holds for the tables after it, until another is stated. A phase may name a level
+		// too, but only to say where its own steps are done.
 		if e.Kind == KindNote || e.Kind == KindTitle {
 			statedLevel = cmp.Or(levelIn(e.duty), statedLevel)
 		}
@@ -127,6 +128,8 @@ func (s *structure) divide(givenLevel string) (tables []*table) {
 
 		switch {
 		case e.Kind == KindTitle:
+			// A title ends the open ones that are nested as deeply or more, as "3" ends "2" and "2.1". The others are
+			// its parents.
 			isClosed := func(earlier *entry) bool { return titleDepth(earlier) >= titleDepth(e) }
 			open = slices.DeleteFunc(open, isClosed)
 			begin(slices.Clone(open))
@@ -134,6 +137,7 @@ func (s *structure) divide(givenLevel string) (tables []*table) {
 		case current != nil:
 			current.rows = append(current.rows, e)
 		case e.Kind == KindStep:
+			// No title has come yet, so the step stands in for one. The rows before it belong to no table.
 			begin(nil)
 			current.rows = []*entry{e}
 		}
@@ -219,7 +223,8 @@ func (t *table) closingNotes() []*entry {
 // actorOf returns the row of the actor that a step names, or nil.
 func (t *table) actorOf(step *entry) *entry { return t.actors[actorKey(step.actor)] }
 
-// keptRows returns copies of the rows of a worksheet that builds just this table, without their lines and doubts.
+// keptRows returns copies of the rows of a worksheet that builds just this table, without their lines and doubts. The
+// procedure's file keeps them, so that the next import can reuse the officer's answers.
 func (t *table) keptRows() []Row {
 	var actors, rows []*entry
 	var heading *entry // the last one in rows
@@ -227,18 +232,21 @@ func (t *table) keptRows() []Row {
 		if e.Kind == KindHeading { // it is added with the first row that needs it
 			continue
 		}
+		// A paragraph is read without the meanings of the columns, so it needs no heading.
 		if !e.isParagraph() && e.heading != heading {
 			heading = e.heading
 			rows = append(rows, heading, heading.columns)
 		}
 		rows = append(rows, e)
 
+		// Only steps and alternatives take a role from their actor. actor is nil for one that names nobody.
 		if actor := t.actorOf(e); e.isWork() && actor != nil && !slices.Contains(actors, actor) {
 			actors = append(actors, actor)
 		}
 	}
 
-	// An actor of another table may give an office its title.
+	// If the steps at an office give it no title, an actor of another table may. Without that actor's row, the kept
+	// rows would build another title.
 	plan := t.plan()
 	for _, office := range plan.offices() {
 		if speller := plan.borrowedSpeller(office.Name); speller != nil && !slices.Contains(actors, speller) {

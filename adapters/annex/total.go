@@ -44,11 +44,12 @@ type statement struct {
 func (t *table) statedTotals() (stated []statement) {
 	rows := filter(t.rows, func(e *entry) bool { return e.Kind == KindTotal })
 	slices.Reverse(rows)
-	if t.hasTitle() {
+	if t.hasTitle() { // otherwise t.title is the first step, whose time is its own
 		rows = append(rows, t.title)
 	}
 
 	first, _ := t.stepSpan()
+	// An alternative may stand above the first step, but its time is its own too. The totals are listed already.
 	speaksOfTime := func(e *entry) bool { return !e.isWork() && e.Kind != KindTotal && timeWords().MatchString(e.duty) }
 	rows = append(rows, filter(t.rows[:first], speaksOfTime)...)
 	for _, parent := range slices.Backward(t.parents) {
@@ -102,15 +103,16 @@ func (t *table) balances() (*entry, []balance) {
 	balances := []balance{{class: ordinary, steps: t.sumAs(total.amount, ordinary), stated: total.amount}}
 
 	heading := t.steps()[0].heading
-	if heading == nil {
+	if heading == nil { // the officer has marked a step above the first heading, where no class has a column
 		return total.row, balances
 	}
 	for _, class := range heading.classes() {
 		cell := total.row.times[class]
-		// A bare number has the unit of the ordinary total.
+		// A bare number has the unit that the heading gives, or else that of the ordinary total, or else is in days.
 		stated := firstAmount(cell, cmp.Or(heading.units[class], total.amount.unit, days)).inOfficeHours()
 
-		// A total of 0 says that the class has no other limit. Without any total, its steps show whether it has one.
+		// A total of 0 says that the class has no other limit. Without any total, it has one if the sum of its steps
+		// differs from the ordinary sum, unless that is only because its column is filled with zeros.
 		minutes := sum(t.rows, class)
 		stepsDiffer := minutes != 0 && minutes != sum(t.rows, ordinary)
 		if !stated.isZero() || (stepsDiffer && !zeroTime().MatchString(cell)) {

@@ -118,8 +118,9 @@ func (w *Worksheet) Records() [][]string {
 	return records
 }
 
-// ParseWorksheet is the inverse of [Worksheet.Records]. It skips the first record, empty ones, and the doubts. An error
-// names the cell at fault as a spreadsheet does, in which records[0] is row 1.
+// ParseWorksheet is the inverse of [Worksheet.Records]. It skips the first record, those that have neither a kind nor
+// a cell of the annex, and the doubts. It refuses too many records. Any other error names the cell at fault as a
+// spreadsheet does, in which records[0] is row 1.
 func ParseWorksheet(records [][]string) (*Worksheet, error) {
 	if len(records) > maxRows {
 		return nil, officefile.ErrLarge
@@ -136,7 +137,8 @@ func ParseWorksheet(records [][]string) (*Worksheet, error) {
 			stepRow = parser.number
 		}
 
-		// The mark of an alternative counts as that of its step.
+		// The mark of an alternative counts as that of its step, so both may have one. In a row of another kind it
+		// decides nothing.
 		decides := parsed.Decides && (parsed.Kind == KindStep || parsed.Kind == KindAlternative)
 		switch {
 		case parsed.Kind == KindTitle, parsed.Kind == "": // a row without a kind may turn out to be a title

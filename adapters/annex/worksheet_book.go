@@ -19,6 +19,7 @@ func (w *Worksheet) workbook(lang i18n.Lang) ([]byte, error) {
 
 	records := w.Records()
 	sheet := render.TextSheet{Name: translate(sheetWords, "worksheet"), Columns: w.markLayout(translate)}
+	// The annex's own columns follow those of the marks. A row of KindColumns offers the meanings in each of them.
 	meanings := translateAll(w.meaningChoices(), meaningWords, translate)
 	for column := range len(records[0]) - len(markColumns) {
 		sheet.Columns = append(sheet.Columns, render.TextColumn{
@@ -41,7 +42,7 @@ func (w *Worksheet) workbook(lang i18n.Lang) ([]byte, error) {
 	return out.Bytes(), nil
 }
 
-// markLayout returns the nine columns, with their widths and choices.
+// markLayout returns the columns of markColumns, in which a row is classified, with their widths and choices.
 func (w *Worksheet) markLayout(translate func(glossary, string) string) []render.TextColumn {
 	var kinds []string
 	for _, kind := range slices.Concat(Kinds, []Kind{KindColumns, KindActor}) {
@@ -137,7 +138,8 @@ func (w *Worksheet) hasTimesIn(column int) bool {
 	})
 }
 
-// rowLayout returns a row with the look of its kind. A doubt outshines that.
+// rowLayout returns a row with the look of its kind. A row with an open question is yellow whatever its kind, so that
+// the officer finds it.
 func rowLayout(r Row, cells []string) render.TextRow {
 	layout := render.TextRow{Cells: cells}
 	switch r.Kind {
@@ -147,7 +149,7 @@ func rowLayout(r Row, cells []string) render.TextRow {
 	case KindHeading:
 		layout.IsBold = true
 		layout.Tint = render.TintGrey
-	case KindColumns:
+	case KindColumns: // the officer chooses the meaning of each column here
 		layout.HasChoices = true
 		layout.Tint = render.TintGrey
 	case KindPhase, KindTotal:
@@ -157,7 +159,8 @@ func rowLayout(r Row, cells []string) render.TextRow {
 		layout.Tint = render.TintYellow
 	}
 
-	// In these rows each cell has the meaning of its column, and an empty one may have to be filled in.
+	// In these rows each cell has the meaning of its column, and an empty one may have to be filled in. In the others,
+	// a long text may be merged with the empty cells after it.
 	isTabular := slices.Contains([]Kind{KindStep, KindAlternative, KindHeading, KindColumns}, r.Kind)
 	if !isTabular {
 		layout.SpansFrom = len(markColumns)

@@ -57,7 +57,7 @@ func readWorksheet(content []byte) (w *Worksheet, isWorksheet bool, err error) {
 
 // worksheetRecords returns the raw cells of a worksheet by row, or nil if the file is no worksheet.
 func worksheetRecords(content []byte) ([][]string, error) {
-	if len(content) > MaxFile {
+	if len(content) > MaxFile { // readBook checks this too, but a text file does not go through it
 		return nil, officefile.ErrLarge
 	}
 	if !isOfficeFile(content) {
@@ -141,14 +141,15 @@ func textRecords(content []byte) ([][]string, error) {
 		return nil, err
 	}
 
-	// Excel's plain "CSV" is in a code page, and has a question mark for each letter that the code page lacks.
+	// Excel's plain "CSV" is in a code page, and has a question mark for each letter that the code page lacks. UTF-16
+	// is not valid UTF-8 either, but loses no letters. Its zero bytes tell it from a code page.
 	isUTF16 := bytes.IndexByte(content, 0) >= 0
 	isCodePage := !isUTF16 && !utf8.Valid(content)
 	if isCodePage && lostLetter().MatchString(text) {
 		return nil, i18n.NewError("the worksheet lost Vietnamese letters when it was saved; save it as .xlsx or as CSV UTF-8")
 	}
 
-	// Unlike in an annex, a stray quote is an error. It could swallow the rows after it.
+	// LazyQuotes stays off, because a stray quote could swallow the rows after it.
 	reader := csv.NewReader(strings.NewReader(text))
 	reader.Comma = separator
 	reader.FieldsPerRecord = -1
@@ -159,7 +160,7 @@ func textRecords(content []byte) ([][]string, error) {
 		if errors.Is(err, io.EOF) {
 			return records, nil
 		}
-		if err != nil {
+		if err != nil { // with a valid separator and rows of any length, only a quote can cause it
 			return nil, i18n.NewError("row %d of the worksheet has a quotation mark out of place", len(records)+1)
 		}
 		records = append(records, record)

@@ -83,7 +83,9 @@ func (f *procedureFile) totals() {
 
 // declarations writes the field for the commune, the other offices and the intermediate results.
 func (f *procedureFile) declarations() {
-	// A commune's procedure has the classes of its own district. The province's has those of the commune concerned.
+	// The field place names the commune that a province's case concerns. It is needed if that commune does a step, or
+	// if the total depends on its class: balances has the ordinary total, and then one for each class of districts. A
+	// commune's procedure has the classes of its own district, and needs no field for them.
 	hasClasses := f.plan.level == province && len(f.plan.balances) > 1
 	if hasClasses || slices.ContainsFunc(f.plan.states, func(s *state) bool { return s.at == place }) {
 		//i18n:keep stored
@@ -100,6 +102,7 @@ func (f *procedureFile) declarations() {
 	var declared []string
 	for _, s := range f.plan.states {
 		name := s.document
+		// A step may issue no intermediate result, and several may issue the same one.
 		if name == "" || slices.Contains(declared, name) {
 			continue
 		}
@@ -117,14 +120,14 @@ func (f *procedureFile) state(step *state) {
 	f.word("owner", step.owner)
 	f.word("waits_for", step.waitsFor())
 	f.quoted("written", step.written())
-	if step.row().Decides {
+	if step.row().Decides { // no result leaves before this step
 		f.word("decides", "true")
 	}
 	f.word("at", step.at)
 	f.word("issues", step.document)
 
 	f.quoted("within", step.within)
-	if step.pauses {
+	if step.pauses { // it has a limit, but the total does not count its time
 		f.word("pauses", "true")
 	}
 	f.classLimits(step)

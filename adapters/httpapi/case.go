@@ -157,7 +157,7 @@ func (c *call) listWork(
 	return c.queryCases(&in.ListParams, engine.Query{Mine: cmp.Or(in.As, c.caller.Officer)})
 }
 
-// addFigureFilters copies the filters that only the lists behind some figures of the reports need.
+// addFigureFilters copies further filters, with which a client can list the cases behind a figure of a report.
 func addFigureFilters(query *engine.Query, in *wire.ListParams) {
 	query.Procedures = in.Procedures
 	query.States = in.States

@@ -144,11 +144,12 @@ func (s *server) authenticate(next http.Handler) http.Handler {
 			r = r.WithContext(ctx)
 		}
 
-		// If the handler writes nothing, net/http sends 200. After a panic recoverPanic sends 500, but only once the
-		// request has been logged.
+		// If the handler writes nothing, net/http sends 200. If it panics before writing, recoverPanic sends 500, but
+		// only once the request has been logged.
 		defaultStatus := http.StatusInternalServerError
 		defer func() {
 			status := defaultStatus
+			// w is the statusWriter of protect, unless a test uses this middleware alone.
 			if writer, ok := w.(*statusWriter); ok && writer.status != 0 {
 				status = writer.status
 			}
@@ -183,9 +184,9 @@ func (s *server) admit(next http.Handler, w http.ResponseWriter, r *http.Request
 		return
 	}
 
-	// An anonymous caller gets little time to send a body. Some handlers allow more once they have checked a
-	// code or a link. Without a body, net/http is already reading ahead on the connection, and would cancel the
-	// request when the deadline passed.
+	// An anonymous caller gets little time to send a body. A handler may allow more, as that of the setup page does
+	// once it has checked its link. Without a body, net/http is already reading ahead on the connection, and would
+	// cancel the request when the deadline passed.
 	isAnonymous := state.caller.District == ""
 	if isAnonymous && r.ContentLength != 0 {
 		limitBodyTime(w, bodyTimeout)

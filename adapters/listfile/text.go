@@ -82,7 +82,7 @@ func readCSV(text string) (*officefile.Book, error) {
 		}
 	}
 
-	if isTruncated { // the missing cases would be reported as closed
+	if isTruncated { // the cases that were cut off would seem to have left the list
 		return nil, officefile.ErrDamaged
 	}
 	return best, nil

@@ -109,6 +109,7 @@ func (p *Printer) summaryRows(c *view.Case) (rows [][]string) {
 // and not external.
 func (p *Printer) describeHolder(c *view.Case) string {
 	if office := c.AtOffice(); office != nil {
+		// There is no request if the desk acts for the office, and records its answer.
 		request := textIf(office.Request != nil, " ("+deref(office.Request)+")")
 		return office.Label + request + "; " + p.describeDesk(c.Holder) + p.absenceNote(c)
 	}
@@ -120,6 +121,8 @@ func (p *Printer) describeHolder(c *view.Case) string {
 		text += p.Say(", not claimed")
 	}
 
+	// The officer did not claim such a case: it came back to them, or the unit's rule gave it to them. It is "not
+	// locked" because a colleague in the role may still take it over.
 	if c.Holder.Returned {
 		text += p.Say("; returned, not locked")
 	}

@@ -243,9 +243,10 @@ func (p *Printer) clockRows(v *view.CaseDetail) (rows [][]string) {
 		text += textIf(k.Overdue, p.Say(" — overdue"))
 
 		label := p.Say("Limit:")
-		if k.IsPeriod {
+		if k.IsPeriod { // it only measures time, and makes nobody late
 			label = p.Say("clock::Period:")
 		}
+		// A procedure does not compile unless each clock has a title, so the fallback to the name is a precaution.
 		rows = append(rows, []string{label, cmp.Or(k.Title, k.Name) + ": " + text})
 	}
 	return rows

@@ -160,7 +160,8 @@ func (p *Printer) writeLoadEffects(loaded *admin.LoadedDistrict) {
 		p.Line("%s", p.Say("  case %s: %s → %s", c.Number, c.From.Label(), c.To.Label()))
 	}
 
-	// A moved due date that also makes its case no longer late is reported once, as the latter.
+	// A change that also lifts a missed time limit is left to the next loop, so that it is reported once. A dry run is
+	// worded as if the file had been recorded, because its heading says that nothing was.
 	for _, due := range loaded.MovedDues {
 		isSame := func(other admin.RecomputedDue) bool { return isSameChange(other, due) }
 		switch {

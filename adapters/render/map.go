@@ -149,6 +149,8 @@ func (s *mapSubject) drawPath(path procedure.Path) MapPath {
 		Title:  s.pathTitle(path),
 		Queue:  s.queue(path.Steps...),
 	}
+	// Only an exception has a letter. If the figures count no moves, as on a map without figures, its origin goes
+	// without "0 times".
 	if path.Letter != "" {
 		if entries := s.entries(path); s.hasMoves() {
 			drawn.Entries = s.moved(s.say("%d {time|times}", entries), entries, view.Query{To: path.Steps[0].Name})
@@ -330,7 +332,8 @@ func (s *mapSubject) isBottleneck(step procedure.Step) bool {
 	return deref(s.Figures.Bottleneck) == step.Name
 }
 
-// stepNote says what is special about a step, or returns "".
+// stepNote says what is special about a step, or returns "". A card has one note, so the first that applies is taken.
+// The order matters, because a step with At also has an Agency, and one with an Agency also has WaitsFor.
 func (s *mapSubject) stepNote(step procedure.Step) string {
 	switch {
 	case step.At != "" && len(step.Steps) > 1: // the lane or the card names the office
@@ -345,11 +348,11 @@ func (s *mapSubject) stepNote(step procedure.Step) string {
 		return s.say("Waits for a date")
 	case step.WaitsFor == procedure.WaitsForProgram:
 		return s.say("Waits for a program")
-	case step.WaitsFor != "":
+	case step.WaitsFor != "": // it waits for a child case, or for an agency that the procedure does not name
 		return s.say("Waits for another office")
 	case step.Name == s.proc.Definition.Decides:
 		return s.say("Decides the case")
-	case len(step.Opens) > 0:
+	case len(step.Opens) > 0: // these are child cases, such as requests for opinions; each may have a condition
 		return s.say("May ask %d {office|offices}", len(step.Opens))
 	}
 	return ""

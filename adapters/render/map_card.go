@@ -229,8 +229,8 @@ func (d *pathDrawing) drawStep(card mapCard) {
 	}
 	d.printf("</%s>", element)
 
-	// These texts have links of their own. The excess is that of the period's cases, which may have left the step, and
-	// the text of the queue counts the late cases if there are any.
+	// These texts stand outside the card's element, because they have links of their own. The excess is that of the
+	// period's cases, which may have left the step, and the text of the queue counts the late cases if there are any.
 	d.drawLinked(d.excessURL(card), func() { d.writeLines(card.excess, inner.start, excessTop, alignStart) })
 	d.drawLinked(card.queue.URL, func() { d.writeLines(card.queueLabel(), queueText.X, queueText.Y, alignStart) })
 

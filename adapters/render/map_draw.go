@@ -125,14 +125,17 @@ func (d *pathDrawing) drawTimesColumn() {
 // entranceText says where the cases of the path come from.
 func (l *pathLayout) entranceText() string { return view.Capitalise(l.origin(l.path)) }
 
-// drawEntranceAndExit draws the arrow into the first card and, if the path rejoins, the one out of the last.
+// drawEntranceAndExit draws the arrow into the first card. If the path leads on to a step instead of an ending, it also
+// draws an arrow out of the last card, with the number of that step.
 func (d *pathDrawing) drawEntranceAndExit() {
 	first := d.cards[0]
 	x := first.x.middle()
 	top := first.y.start - arrowLength
 	d.drawArrow("m-onward", []image.Point{{x, top + 3}, {x, first.y.start}}, d.thickness(d.entries(d.path)))
 	receivedURL := ""
-	if d.path.Letter == "" && d.hasMoves() { // only then does the entrance count cases
+	// The entrance of the main path, which has no letter, says how many cases were received if moves are counted. That
+	// of an exception only says where its cases come from, and so is no link.
+	if d.path.Letter == "" && d.hasMoves() {
 		receivedURL = d.casesURL(view.Query{MeasuredIn: d.Figures.Period})
 	}
 	d.drawLinked(receivedURL, func() { d.writeLines(d.entrance, x, top-d.entrance.height(), alignMiddle) })
@@ -171,6 +174,8 @@ func (d *pathDrawing) describeLink(link procedure.Link, count int) string {
 	return link.Move.Title.In(d.Lang) + textIf(d.hasMoves(), ": "+d.say("%d {time|times}", count))
 }
 
+// drawLine draws a line between two cards. The way on to the next card stands out from returns and other jumps. If
+// moves are counted, a return or a jump that no case has taken is dotted.
 func (d *pathDrawing) drawLine(line mapLine) {
 	const bareJump = 1.5 // so that the way on stands out without counts too
 
@@ -183,7 +188,8 @@ func (d *pathDrawing) drawLine(line mapLine) {
 		thickness = bareJump
 	}
 
-	// A line that cases have taken is a link, for which its tooltip is the name. Any other is only a drawing.
+	// On a map with links, a line that cases have taken leads to their list, and its tooltip is the name of that link.
+	// Any other line is only a drawing, which screen readers skip.
 	taken := d.taken(line, d.describeLink(line.Link, line.count))
 	element := "g"
 	attribute := `aria-hidden="true"`
@@ -272,14 +278,16 @@ func (d *pathDrawing) labelReturn(line mapLine) {
 	source := line.points[0]
 	bend := line.points[1]
 	at := source.Add(direction(source, bend).Mul(min(maxFromSource, distance(source, bend))))
-	if isDetour := len(line.points) == 4; isDetour { // its first segment is too short for a label
+	// A detour has two bends, and its first segment can be too short for a label.
+	if isDetour := len(line.points) == 4; isDetour {
 		next := line.points[2]
 		at = bend.Add(direction(bend, next).Mul(min(maxFromSource, distance(bend, next)/2)))
 	}
 	region := box{x: around(at.X, reach), y: around(at.Y, 2*lineHeight)}
 	region.x.end = min(region.x.end, d.lanesWidth+timesGap) // stay out of the column of times
 
-	// The label repeats the link of its line, so the keyboard skips it. Other labels let the pointer through.
+	// If the line is a link, its label repeats that link, so the keyboard skips it. Other labels let the pointer
+	// through.
 	returns := d.taken(line, d.say("%d {return|returns}", line.count))
 	if returns.URL != "" {
 		const link = `<a href="%s" tabindex="-1" pointer-events="auto"><title>%s</title>`
@@ -290,7 +298,7 @@ func (d *pathDrawing) labelReturn(line mapLine) {
 	switch {
 	case d.isPhone && d.hasMoves(): // the margin has room only for the number, on top of the line
 		margin := box{x: span{d.cards[0].x.end + 2, d.width}, y: around(bend.Y-lineHeight, lineHeight)}
-		d.obstacles = nil
+		d.obstacles = nil // or writeNear would try to keep the number off the line
 		d.writeNear(margin, bend.X, bend.Y-lineHeight, "m-pill", label{{"m-tag m-amber", fmt.Sprint(line.count)}})
 	case d.hasMoves():
 		words := label{{"m-count m-amber", returns.Text}}

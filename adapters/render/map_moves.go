@@ -41,6 +41,7 @@ func MoveTable(proc *view.Procedure, options MapOptions) []MoveGroup {
 		groups = append(groups, table.stepGroup(step))
 	}
 
+	// A move under "everywhere" in the file is listed once, not at each step. It has no row if every step is excepted.
 	shared := MoveGroup{Title: table.Say("At every step")}
 	for _, written := range proc.Definition.Everywhere {
 		row, ok := table.sharedRow(written, steps)
@@ -79,7 +80,7 @@ func (t moveTable) stepGroup(step procedure.Step) MoveGroup {
 	}
 
 	holder := t.phrases.role(step.Owner)
-	if step.At != "" {
+	if step.At != "" { // another office does the step, and the owner waits for it
 		holder = t.drawn.roleTitle(step.At) + " · " + t.Say("%s follows up", holder)
 	}
 
@@ -87,7 +88,7 @@ func (t moveTable) stepGroup(step procedure.Step) MoveGroup {
 		Title: step.Number + ". " + step.Duty.In(t.Lang),
 		Notes: []string{joinPhrases(" · ", holder, t.drawn.measuredAllowance(step), limit)},
 	}
-	if len(step.Steps) > 1 { // a single step would only repeat the title
+	if len(step.Steps) > 1 { // the other office has several steps of its own, whose order the note shows
 		duty := func(there procedure.OfficeStep) string { return there.Duty.In(t.Lang) }
 		group.Notes = append(group.Notes, joinMapped(step.Steps, " → ", duty))
 	}
@@ -97,6 +98,7 @@ func (t moveTable) stepGroup(step procedure.Step) MoveGroup {
 		group.Notes = append(group.Notes, strings.TrimSpace(line.String()))
 	}
 
+	// The definition has the moves in the order of the file, and without those that MoveTable lists for every step.
 	for _, written := range t.proc.Definition.State(step.Name).Moves {
 		group.Moves = append(group.Moves, t.row(t.move(step.Name, written.Event)))
 	}

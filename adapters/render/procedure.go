@@ -147,6 +147,7 @@ func (w *procedurePrinter) writeState(state view.State, steps []procedure.Office
 	w.line(3, "%s: %s", w.Say("Duty"), state.Duty.In(w.Lang))
 	w.line(3, "%s: %s", w.Say("Within"), state.Allowance.In(w.Lang))
 	w.writeNationalStatus(state)
+	// A state with At waits for that office, so its title says more than the keyword "agency".
 	if state.At != "" {
 		w.writeField(3, "At another office", w.phrases.office(state.At))
 	} else {

@@ -238,7 +238,8 @@ func (w *procedurePhrases) stateSection(state view.State, compiled *procedure.St
 		children = append(children, w.moveSection(path+".moves."+move.Event, move, title))
 	}
 
-	// The order of the steps and the office's first move are rules, which no section of a step or a move shows.
+	// No section of a step or a move shows the order of another office's steps, or which move is made when its last
+	// step ends, although both are rules. Only a state in which another office works has a request.
 	stepNames := joinMapped(compiled.Steps, " → ", func(step procedure.OfficeStep) string { return step.Name })
 	onward := ""
 	if request := compiled.Request(); request != nil {
@@ -296,8 +297,8 @@ func (w *procedurePhrases) stepSection(path string, step procedure.OfficeStep) s
 
 // childSection returns the section of a child case that a state opens.
 func (w *procedurePhrases) childSection(path string, child view.ChildDefinition) section {
-	// Only a request for an opinion has a time to answer. Its procedure is derived from the parent's and not written
-	// by anyone, so the request is named by whom it asks, and the name of that procedure is not compared.
+	// Within is set only for a request for an opinion. Its procedure is derived from the parent's and not written by
+	// anyone, so the request is named by whom it asks, and the name of that procedure is not compared.
 	isOpinion := child.Within != ""
 	phrase := w.say("the child case") + " " + child.Name
 	if isOpinion {

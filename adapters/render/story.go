@@ -70,7 +70,7 @@ func (s *Story) Facts(lang i18n.Lang) []StoryFact {
 		Answer:   cmp.Or(s.Holder.OfficerLabel(), printer.Say("Not claimed")),
 		Detail:   s.Holder.UnitTitle,
 	}
-	if office := s.AtOffice(); office != nil {
+	if office := s.AtOffice(); office != nil { // another office does the step, and the holder waits for it
 		holder.Answer = office.Label
 		holder.Detail = printer.Say("%s follows up", s.Holder.UnitTitle)
 	}
@@ -80,7 +80,7 @@ func (s *Story) Facts(lang i18n.Lang) []StoryFact {
 		Answer:    printer.Say("No due date"),
 		IsOverdue: s.ResultOverdue,
 	}
-	if s.ResultDue != nil {
+	if s.ResultDue != nil { // there is none while the clock is paused, for example
 		due.Answer = view.Capitalise(s.LongDue(s.Calendar, *s.ResultDue, s.AsOf.At).In(lang))
 	}
 	if s.ResultOverdue { // how late the result is matters most, so the date moves down to the detail

@@ -165,14 +165,14 @@ func (s *TextSheet) writeRow(out *strings.Builder, index int, row TextRow) (merg
 		}
 	}
 
-	// Not every spreadsheet program fits the rows to their text on opening. Those that do overlook merged cells, so the
-	// height of such a row is fixed.
-	const pointsPerLine, mostPoints = 13, 409
+	// Not every spreadsheet program fits the rows to their text on opening, so each row gets a height. Those that do
+	// overlook merged cells, so a row that has any is marked as having a fixed height.
+	const pointsPerLine, mostPoints = 13, 409 // Excel allows no higher row
 	height := min(lines*pointsPerLine+3, mostPoints)
 	fmt.Fprintf(out, `<row r="%d" ht="%d" customHeight="%t">`, index+1, height, len(merged) > 0)
 
 	for j, text := range cells {
-		if text == "" {
+		if text == "" { // it is written all the same, to give it the row's background
 			fmt.Fprintf(out, `<c r="%s" s="%d"/>`, cellAddress(j, index), row.style())
 		} else {
 			writeSheetCell(out, cellAddress(j, index), row.style(), text)
@@ -223,7 +223,7 @@ func (s *TextSheet) validations() []string {
 				addresses = append(addresses, cellAddress(j, i+1))
 			}
 		}
-		if len(addresses) > 0 {
+		if len(addresses) > 0 { // it is empty if no row has HasChoices, and a validation needs cells
 			elements = append(elements, validation(strings.Join(addresses, " "), column.RowChoices, column.IsClosed))
 		}
 	}

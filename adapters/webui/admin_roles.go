@@ -35,12 +35,14 @@ type neededRole struct {
 	needsUnit bool
 }
 
-// neededRoles returns each role of some procedures once, with what all of them need of it.
+// neededRoles returns the roles of some procedures that a district must or may bind, each once, with what all of the
+// procedures need of it.
 func (c *change) neededRoles(definitions []*procedure.Definition) []neededRole {
 	var roles []neededRole
 	for _, definition := range definitions {
 		for _, role := range definition.Roles {
-			// A role that only owns steps at another office is bound by that office's own district.
+			// A role that only owns steps at another office is bound by that office's own district. One that names such
+			// an office may stay unbound too, but is kept, because the office may be a unit of this district.
 			mayBeUnbound := definition.MayBeUnbound(role.Name)
 			if mayBeUnbound && !definition.IsOffice(role.Name) {
 				continue
@@ -102,6 +104,7 @@ var outsideTitle = i18n.T("Outside bodies")
 // fillRoles asks who has each role of some procedures that nobody has yet. An answer is a unit, for all its
 // officers; a unit and an officer, with a space between; or outsideUnit. suggest returns the one to offer, or "".
 func (c *change) fillRoles(list []*procedure.Definition, suggest func(neededRole) string) {
+	// Any unit but the leaders' may get a task, so the roles of that procedure are given out without a question.
 	if slices.ContainsFunc(list, func(d *procedure.Definition) bool { return d.Name == taskProcedure }) {
 		c.fillTaskRoles()
 	}
@@ -123,14 +126,14 @@ func (c *change) fillRoles(list []*procedure.Definition, suggest func(neededRole
 			continue
 		}
 
-		// A role that only receives child cases needs no officer, so it is offered units and no posts.
+		// A role whose unit just receives child cases may need no officer. It is then offered units and no posts.
 		label := c.say("Which unit is «%s»?", role.Title.In(c.lang))
 		choices := units
 		if role.needsPerson {
 			label = c.say("Who is «%s»?", role.Title.In(c.lang))
 			choices = slices.Concat(c.wholeUnits(), posts)
 		}
-		if !role.needsUnit {
+		if !role.needsUnit { // it names another office, for which the desk can act, so an answer is optional
 			c.askOffice(role, label, choices)
 			continue
 		}

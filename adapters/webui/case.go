@@ -398,7 +398,7 @@ func (req *request) relatives(c *view.CaseDetail) []relatedCase {
 
 // describeChildState says how a child case stands, for the page of its parent.
 func (req *request) describeChildState(child *view.Child) string {
-	// An objection holds until a later request is agreed, so it is shown even for a child that has been replaced, which
+	// Asking again does not lift an objection. So it is shown even for a child that a later request has replaced, which
 	// would otherwise read "no longer counts".
 	if child.ObjectionStands {
 		return child.Objection
@@ -416,13 +416,15 @@ func (req *request) describeChildState(child *view.Child) string {
 		state = req.say("nobody there can claim it")
 	case child.AwaitsApplicant:
 		state = req.say("waiting for the applicant")
+	// Due is nil while the request is suspended, for example. Nobody waits for the answer of a replaced request, so its
+	// date is left out.
 	case child.Due != nil && !child.Replaced:
 		state = req.say("open, due on %s", req.cal.Zone().FormatDate(req.cal.DueDate(*child.Due)))
 	default:
 		state = req.say("open")
 	}
 
-	if child.Replaced {
+	if child.Replaced { // as when a later request counts instead, or the move that made this one was undone
 		return req.say("%s; no longer counts", state)
 	}
 	return state

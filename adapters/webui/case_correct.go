@@ -195,7 +195,7 @@ func (req *request) renderCorrect(status int, c *view.CaseDetail, notice *banner
 		if err != nil {
 			return err
 		}
-		if form.IsOpen && notice != nil {
+		if form.IsOpen && notice != nil { // the notice is the refusal of the form that was sent, which is the open one
 			form.markBadFields(notice.badFields)
 		}
 		// The form that replaces a value, a file or an extension is empty if the case has nothing of that kind.

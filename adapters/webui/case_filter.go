@@ -180,7 +180,8 @@ func (b *filterBuilder) statuses() (statuses []filterStatus) {
 	return statuses
 }
 
-// labels describes the kept parameters, and a bad one that could not be read.
+// labels describes the kept parameters, which are set but have no control in the form, and a bad one that could not be
+// read.
 func (b *filterBuilder) labels(kept url.Values) (labels []filterLabel) {
 	for _, param := range b.list.params() {
 		isBad := param.name == b.badName
@@ -190,6 +191,7 @@ func (b *filterBuilder) labels(kept url.Values) (labels []filterLabel) {
 			continue
 		}
 
+		// The label of a flag takes no argument.
 		var args []any
 		switch {
 		case param.text != nil:
@@ -228,6 +230,8 @@ func (b *filterBuilder) urlWithout(name string) string {
 
 // titleOf returns the value of a parameter as people read it, or as it was typed if it has no title.
 func (b *filterBuilder) titleOf(name, value string) string {
+	// "unit" and "state" are left out: they get here only with a value that their menu lacks, and the titles would come
+	// from the same lists as that menu. A former officer is not in the menu either, but still has a name.
 	title := ""
 	switch name {
 	case "district":
@@ -250,6 +254,8 @@ func (b *filterBuilder) titleOf(name, value string) string {
 		title = cmp.Or(deref(b.district.Unit(value)).Title, b.district.Names[value])
 	}
 
+	// The name is tested too, because the value of another parameter, such as a search for 2026, may look like a
+	// period.
 	if _, _, isValid := view.Period(value).Dates(); isValid && slices.Contains(periodNames, name) {
 		title = view.Period(value).Title().In(b.lang)
 	}

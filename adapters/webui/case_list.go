@@ -203,6 +203,8 @@ func (req *request) newCaseListPage(list *caseQuery, found *view.Cases) listPage
 	for i := range found.Cases {
 		listed := &found.Cases[i]
 		row := asOf.newCaseRow(listed)
+		// A row shows the findings that its case is listed for: those of a period, or those that the user must follow
+		// up.
 		row.Findings = listed.Found
 		if list.FollowUp {
 			row.Findings = listed.FollowUp
@@ -219,6 +221,7 @@ func (req *request) newCaseListPage(list *caseQuery, found *view.Cases) listPage
 	}
 
 	// A reassignment takes all of an officer's cases. Above a narrower list, it would seem to take only the listed ones.
+	// Its page knows only the officers of the user's own district, and an empty list leaves nothing to reassign.
 	isColleaguesWorkload := list.isWorkloadOfOfficer() && !req.isElsewhere(list.district)
 	if isColleaguesWorkload && len(page.Rows) > 0 && req.leads(list.Officer) {
 		page.ReassignURL = reassignURL(list.Officer)

@@ -41,8 +41,8 @@ type listParam struct {
 	narrows []string
 }
 
-// params returns the parameters of the list's URL, most of which match a flag of the command "case list". Each comes
-// after those on which its validity depends, because explainListError tries them in this order to find a bad one.
+// params returns the parameters of the list's URL. To find a bad one, explainListError adds them to a trial query in
+// this order, so a parameter must come after those that it needs.
 func (q *caseQuery) params() []listParam {
 	present := []listParam{
 		{name: "district", text: &q.district, label: "District: %s"},

@@ -42,20 +42,22 @@ func (req *request) completeRequestForm(form *moveForm) {
 	// A link fills the form in for its own request, and a saved draft would take the place of that.
 	form.HasNoDraft = true
 
-	// The form that asks has a date only if it can ask for advice.
+	// Advice is an opinion that the procedure does not declare. The officer sets its date, whereas a declared request
+	// has its limit from the procedure. So the form that asks has a date only if the procedure allows advice.
 	isDue := func(field formField) bool { return field.Name == valuePrefix+casefile.RequestDue }
 	offersAdvice := form.Event == engine.AskRequest && slices.ContainsFunc(form.Fields, isDue)
 
 	for i := range form.Fields {
 		field := &form.Fields[i]
 		choosesRequest := field.Name == valuePrefix+casefile.RequestName
-		if choosesRequest && len(field.Choices) == 1 {
+		if choosesRequest && len(field.Choices) == 1 { // there is nothing to choose, so save the user a click
 			field.Given = []string{field.Choices[0].Value}
 		}
 
 		switch {
 		case choosesRequest && offersAdvice:
 			field.Advice = req.say("An adviser gets all documents and values, and the case does not wait for the answer.")
+		// The date is optional while the user may still choose between advice and a declared request, which takes none.
 		case isDue(*field) && field.Optional:
 			field.Advice = req.say("(only for advice)")
 		}

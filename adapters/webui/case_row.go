@@ -94,16 +94,18 @@ func (req *request) newCaseRow(listed *view.ListedCase) caseRow {
 	if listed.Settled != nil && listed.ResultDue == nil {
 		row.Due = req.say("Settled on %s", cal.Zone().Format(*listed.Settled, "{date}"))
 	}
-	if listed.MissedOn != 0 { // the case may since have ended, or got another due date
+	// MissedOn is set only in a list of missed due dates. The case may since have ended, or got another due date.
+	if listed.MissedOn != 0 {
 		row.Due = req.say("Missed the due date of %s", cal.Zone().Format(cal.Midnight(listed.MissedOn), "{date}"))
 	}
 
-	if listed.AskingOffice != "" {
+	if listed.AskingOffice != "" { // the case is a request from that office
 		row.Tags = append(row.Tags, rowTag{Text: req.say("Asked by %s", listed.AskingOffice)})
 	}
-	if listed.HasObjected {
+	if listed.HasObjected { // the office that is asked objected in an earlier round, and that objection stands
 		row.Tags = append(row.Tags, rowTag{req.say("Agreeing lifts the earlier objection"), "warning"})
 	}
+	// Return is set if the latest action sent the case back, and counts the returns between those two units.
 	if returns := deref(listed.Latest.Handover).Return; returns > 0 {
 		row.Tags = append(row.Tags, rowTag{req.say("Sent back %d {time|times}", returns), "warning"})
 	}

@@ -308,7 +308,7 @@ func (b *cityBuilder) tile(family *report.FamilyCount) tile {
 		Tone:   "warning",
 	}
 
-	if family.Family == finding.OfficeHabits { // it counts units
+	if family.Family == finding.OfficeHabits { // it counts units, so there is no list of cases to link to
 		result.URL = ""
 	}
 
@@ -320,8 +320,8 @@ func (b *cityBuilder) tile(family *report.FamilyCount) tile {
 	}
 
 	switch {
-	// A family that was not looked for must not show 0. The usual cause is the cost, and the page of each district has
-	// the findings.
+	// A family that was not looked for must not show 0. Habits cost too much to find in many districts at once, but the
+	// page of a single district looks for them.
 	case family.IsOmitted:
 		result.figure = figure{Text: "–"}
 		result.Tone = "muted"
@@ -333,7 +333,7 @@ func (b *cityBuilder) tile(family *report.FamilyCount) tile {
 	case family.Family == finding.Delay && overdue+total.Late() > 0:
 		result.Tone = "danger"
 		result.Parts = b.delayParts(overdue, total.Late())
-		// The others lay idle or were late requests, or are late results of another period.
+		// The family counts further cases, such as those that lay idle.
 		if result.N > overdue+total.Late() {
 			result.Note = b.say("tile::and others")
 		}

@@ -71,6 +71,8 @@ func (req *request) showDemo() error {
 	}
 	roles = append(roles, bounced)
 
+	// A button signs the visitor in as its officer. So a role that nobody has gets no button, and the map is opened as
+	// the holder if the district has no chair.
 	mapURL := "/procedures/" + story.Procedure
 	page := demoPage{
 		layout:  req.newPublicLayout(req.say("A sample city")),
@@ -105,7 +107,8 @@ func (req *request) bouncedCaseRole(operator *engine.Client) (demoRole, error) {
 		return demoRole{}, err
 	}
 
-	// A case that has a request is never confidential, so it may be named to a visitor.
+	// The visitor may be anybody, and the operator's list includes confidential cases. Such a case sends no request for
+	// its step to the other office, because the desk acts for it. So a case with that request is safe to name.
 	hasRequest := func(c view.ListedCase) bool { return deref(deref(c.Holder).Office).Request != nil }
 	i := slices.IndexFunc(list.Cases, hasRequest)
 	if i < 0 {

@@ -206,8 +206,8 @@ func (req *request) loadSelection(
 	return cases, changed, nil
 }
 
-// recordBulk applies the posted action to each case separately. Refused cases stay selected, with their reasons, and do
-// not undo the rest. The status is that of the last refusal.
+// recordBulk applies the posted action to each case separately. Refused cases are listed with their reasons, and do not
+// undo the rest. The status is then that of the last refusal.
 func (req *request) recordBulk(selection []selectedCase) error {
 	status := 0
 	notice := &banner{IsError: true}
@@ -228,8 +228,8 @@ func (req *request) recordBulk(selection []selectedCase) error {
 			}
 
 			// A refusal, or damage to the data of this one case, is listed on the page. So is a case that is out of the
-			// user's reach, once others may have been recorded. Any other failure ends the request, and what was
-			// recorded stays recorded.
+			// user's reach, once others may have been recorded, because an error page would not say so. Any other
+			// failure ends the request, and what was recorded stays recorded.
 			isOutOfReach := errors.Is(err, engine.ErrDenied) || errors.Is(err, engine.ErrNotFound)
 			isListed := isRefusal(err) || errs.IsDamagedCase(err) || (isOutOfReach && hasResults)
 			if !isListed {

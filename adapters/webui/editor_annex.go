@@ -108,6 +108,7 @@ func (req *request) processAnnexForm(page *annexPage) error {
 		return nil
 	}
 
+	// The inputs are added even if the upload has failed, because the refusal is shown with the form.
 	err := req.parseUpload()
 	form.posted = req.r.PostForm
 	req.askAboutAnnex(page, &form)
@@ -116,6 +117,7 @@ func (req *request) processAnnexForm(page *annexPage) error {
 	}
 
 	focus, readErr := req.readAnnex(page)
+	// With a report, the page is filled even after an error: it shows the earlier worksheet and the refusal.
 	if page.Report == nil {
 		return readErr
 	}
@@ -125,6 +127,8 @@ func (req *request) processAnnexForm(page *annexPage) error {
 	if focus.refused != nil { // the refused inputs are on the tab that was open
 		page.Tab = form.posted.Get("tab")
 	}
+	// After a refusal there is no preview, because it would be of the earlier worksheet and not of what the user sent.
+	// The questions are shown instead, as they are when the form names no tab.
 	mayPreview := page.CanPublish && readErr == nil
 	isPreview := page.Tab == annexTabPreview && mayPreview
 	if !isPreview && page.Tab != annexTabActors && page.Tab != annexTabProcedures {
@@ -162,6 +166,8 @@ func (req *request) readAnnex(page *annexPage) (annexFocus, error) {
 		return annexFocus{}, err
 	}
 
+	// Once an annex has been read, the page's forms carry its worksheet. Only the button "upload" sends a file to
+	// replace it, and the worksheet is read first even then, in case that file is refused.
 	posted := req.r.PostForm
 	if packed := posted.Get("worksheet"); packed != "" {
 		content, err := unpackWorksheet(packed)
@@ -301,7 +307,7 @@ func (req *request) describeAnnex(page *annexPage, focus annexFocus) error {
 	}
 
 	sheet := newWorksheetView(page.Report, req.lang, focus)
-	if page.Tab == annexTabActors || page.Tab == annexTabPreview {
+	if page.Tab == annexTabActors || page.Tab == annexTabPreview { // only these tabs name the unbound offices
 		page.Unbound, err = req.unboundOffices(sheet)
 		if err != nil {
 			return err
@@ -309,7 +315,7 @@ func (req *request) describeAnnex(page *annexPage, focus annexFocus) error {
 	}
 
 	switch page.Tab {
-	case annexTabPreview:
+	case annexTabPreview: // it does not show the rows of the worksheet
 		return nil
 	case annexTabQuestions:
 		page.Questions = sheet.openQuestions()
@@ -323,14 +329,15 @@ func (req *request) describeAnnex(page *annexPage, focus annexFocus) error {
 
 // addAnnexProcedures lists and counts the procedures of the report.
 func (req *request) addAnnexProcedures(page *annexPage) error {
+	// Finding the changes compiles a procedure, so it is done only for the tabs that show them.
 	showsChanges := page.Tab == annexTabProcedures || page.Tab == annexTabPreview
 	for _, table := range page.Report.Procedures {
 		switch {
-		case table.IsWithheld:
+		case table.IsWithheld: // it has an open question, and is not published whatever it would change
 			page.Withheld++
 		case table.IsUnchanged:
 			page.Unchanged++
-		case table.Amends > 0:
+		case table.Amends > 0: // the published version on which it builds; an unchanged procedure has one too
 			page.Amended++
 		default:
 			page.New++
@@ -374,7 +381,8 @@ func (req *request) changesOf(table *annex.Procedure) ([]render.Difference, erro
 }
 
 // unboundOffices returns the titles of the offices at which the procedures have steps, and which none of the districts
-// that the user can see has bound. Such an office gets no request, and the desk records its answers.
+// that the user can see has bound. A district sends no request to an office that it has not bound, and its desk records
+// the answers.
 func (req *request) unboundOffices(sheet *worksheetView) ([]string, error) {
 	all, err := req.client.Within("").Districts(req.ctx())
 	if err != nil {
@@ -384,6 +392,7 @@ func (req *request) unboundOffices(sheet *worksheetView) ([]string, error) {
 	var titles []string
 	for _, table := range sheet.report.Procedures {
 		for _, office := range table.Offices {
+			// A district can bind an office for all its procedures, or just for one that it runs already.
 			bindsIt := func(d view.District) bool {
 				return slices.Contains(d.Bound, office.Name) || len(d.Runs(table.Name).Roles[office.Name]) > 0
 			}
@@ -411,6 +420,7 @@ func (req *request) adoptAnnex(page *annexPage, form *inputs) error {
 		}
 
 		adoption.Files = append(adoption.Files, engine.File{Name: table.Name + ".yaml", Text: table.Text})
+		// A published version keeps its date, so the page warns if the form gives another. from is 0 if it gives none.
 		if table.IsUnchanged && from != 0 && source.ReadHeading(table.Text).From != from {
 			page.KeepsDate = true
 		}
@@ -420,7 +430,8 @@ func (req *request) adoptAnnex(page *annexPage, form *inputs) error {
 		return nil
 	}
 
-	// A preview may have gaps. The answers must be complete only when something is to be recorded.
+	// A preview may have gaps, so the decision is only marked as required. The answers must be complete when something
+	// is to be recorded: "sure" confirms the preview, and "publish" publishes without adopting.
 	page.Decision.IsRequired = true
 	var incomplete error
 	if form.posted.Has("sure") || form.posted.Has("publish") {

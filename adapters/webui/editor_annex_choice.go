@@ -44,6 +44,7 @@ func newWorksheetView(report *annex.Report, lang i18n.Lang, focus annexFocus) *w
 		"van_phong":      v.say("division::Committee's office"),
 	}
 
+	// The lists also offer the offices and divisions that the rows already name.
 	for i, row := range v.rows {
 		written := report.Readings[i].Actor
 		_, division := procedure.SplitRole(row.Owner)
@@ -51,7 +52,8 @@ func newWorksheetView(report *annex.Report, lang i18n.Lang, focus annexFocus) *w
 		addTitle(v.divisions, division, written)
 	}
 
-	// An office whose name no actor spells has the title that a procedure gives it.
+	// An office that has got no title from an actor takes the one that a procedure gives it. An office for which the
+	// list had no room (see maxAnnexNames) stays out of it.
 	for _, table := range report.Procedures {
 		for _, office := range table.Offices {
 			if title, isOffered := v.offices[office.Name]; isOffered && title == "" {
@@ -78,7 +80,9 @@ func wordsOfName(name, text string) string {
 		rest := strings.ReplaceAll(name, "_", "")
 		for last := first; last < len(words); last++ {
 			word := i18n.Fold(words[last])
-			isFiller := word == "" || word == "va" // a name has no dash and no "và"
+			// The import leaves "và" (and) out of the name of a body, and punctuation such as a dash folds to "". Such
+			// a word is skipped within a match, but does not begin one.
+			isFiller := word == "" || word == "va"
 			if isFiller && last > first {
 				continue
 			}
@@ -126,7 +130,7 @@ func (v *worksheetView) roleTitle(owner string) string {
 		title = v.say("rank::Signer")
 	case procedure.RankClerk:
 		title = v.say("rank::Clerk")
-	default:
+	default: // such as "", for a step of a table that is too long to become a procedure
 		title = nameInWords(rank)
 	}
 
@@ -208,6 +212,8 @@ func (v *worksheetView) kindList(rows []int, label string) *input {
 		annex.KindNote:        v.say("kind::Note"),
 		"":                    v.say("kind::To be guessed"),
 	}
+	// The empty kind has the import guess the row again. The kinds of the rows that the import itself adds, for actors
+	// and for the meanings of columns, are not offered.
 	var kinds []string
 	for _, kind := range slices.Concat(annex.Kinds, []annex.Kind{""}) {
 		kinds = append(kinds, string(kind))
@@ -233,13 +239,15 @@ func (v *worksheetView) officeList(rows []int, label string) *input {
 func (v *worksheetView) roleList(rows []int, label string) *input {
 	row := &v.rows[rows[0]]
 	var roles []string
-	if row.Kind != annex.KindActor { // a step has a role of its own only as an exception
+	// The empty choice leaves a step with the role of its actor. The row of an actor has no such role to fall back on.
+	if row.Kind != annex.KindActor {
 		roles = append(roles, "")
 	}
 	roles = append(roles, annexDesk)
 	for _, rank := range procedure.Ranks {
 		roles = append(roles, rank.Name)
 	}
+	// As in the import's proposals, only officers and heads work in a division.
 	for _, division := range slices.Sorted(maps.Keys(v.divisions)) {
 		roles = append(roles, procedure.RankOfficer+"@"+division, procedure.RankHead+"@"+division)
 	}
@@ -251,7 +259,7 @@ func (v *worksheetView) roleList(rows []int, label string) *input {
 		case v.hasActor(rows[0]):
 			return v.say("That of the actor")
 		}
-		return v.say("Choose a role")
+		return v.say("Choose a role") // there is no actor to take it from, as in a step that names nobody
 	})
 }
 

@@ -66,6 +66,7 @@ func (p *annexPage) correct(posted url.Values, options annex.Options) (annexFocu
 
 	focus := draft.focus(posted)
 	rows := draft.result(posted)
+	// A form that changes no row, such as one that only opens another tab, needs no second reading.
 	if reflect.DeepEqual(rows, before.Worksheet.Rows) {
 		return focus, nil
 	}
@@ -73,14 +74,16 @@ func (p *annexPage) correct(posted url.Values, options annex.Options) (annexFocu
 	if err := p.readRows(rows, options); err != nil {
 		return draft.formerFocus(posted), err
 	}
+	// If checks are taken off, the rows are read once more, so that the report has their questions as open.
 	if reopenChangedFigures(before, p.Report) {
 		if err := p.readRows(p.Report.Worksheet.Rows, options); err != nil {
-			p.Report = before
+			p.Report = before // the first reading has replaced it
 			return draft.formerFocus(posted), err
 		}
 	}
 
-	// A new actor gets a row at the top, which moves the rows of the annex down.
+	// The reading adds a row for each new actor after those of the known actors. That moves the rows of the annex down,
+	// so a focus on one of them moves too.
 	actorRows := countActorRows(rows)
 	shift := countActorRows(p.Report.Worksheet.Rows) - actorRows
 	for _, index := range []*int{&focus.row, &focus.edited} {
@@ -218,10 +221,10 @@ func (c *correction) apply(posted url.Values) {
 // input in a question and another in the table, and the untouched one must not undo the other.
 func (c *correction) applyInput(field, joined, column, value string) {
 	indexes := c.indexes(joined)
-	if len(indexes) == 0 {
+	if len(indexes) == 0 { // apply also passes the form's other values, such as its buttons, whose names have no ROWS
 		return
 	}
-	if field == annexFieldDecides {
+	if field == annexFieldDecides { // its value names other rows, which change too
 		c.moveDecision(joined, value)
 		return
 	}
@@ -238,8 +241,10 @@ func (c *correction) applyInput(field, joined, column, value string) {
 			row.Owner = value
 		case field == annexFieldIssues && value != shown.Issues:
 			row.Issues = value
+		// The two inputs in words start out empty, so an empty one is untouched.
 		case field == annexFieldTypedAt && value != "":
-			// Words that give no name stay as they are, to be refused. An empty name would mean the procedure's own office.
+			// NameOf joins words with dashes, but the name of an office has underscores. Words that give no name stay
+			// as they are, for the import to refuse, because an empty name would silently clear the office.
 			row.At = cmp.Or(strings.ReplaceAll(annex.NameOf(value), "-", "_"), value)
 		case field == annexFieldTypedOwner && value != "":
 			row.Owner = annex.RoleOf(value)
@@ -277,8 +282,7 @@ func cellOf(row *annex.Row, column int) string {
 	return row.Cells[column]
 }
 
-// setKind changes the kind of a row, and drops the marks that the new kind cannot have. Otherwise the worksheet would
-// be refused for cells that the page no longer shows.
+// setKind changes the kind of a row, and drops marks that were meant for its former kind.
 func (c *correction) setKind(i int, kind annex.Kind) {
 	row := &c.rows[i]
 	if kind == annex.KindHeading {
@@ -288,16 +292,18 @@ func (c *correction) setKind(i int, kind annex.Kind) {
 		}
 	}
 
+	// Only a step and an alternative read these marks alike. Another kind could misread them or be refused for them, as
+	// a wait is for the role of a step.
 	if !isStepKind(row.Kind) || !isStepKind(kind) {
 		row.At = ""
 		row.Owner = ""
 		row.Issues = ""
 	}
-	if kind == annex.KindWait {
+	if kind == annex.KindWait { // a new wait starts out as one for the applicant, which the user can change in its list
 		row.Owner = waitsForApplicant
 	}
 	row.Kind = kind
-	row.Decides = false
+	row.Decides = false   // the import proposes a deciding step for a procedure that is left without one
 	row.IsChecked = false // it accepted the row as another kind
 }
 

@@ -45,6 +45,7 @@ func (v *worksheetView) answeredQuestions() (questions []annexQuestion) {
 	return questions
 }
 
+// question describes a doubt and says where it arises. The caller adds the controls or the answer.
 func (v *worksheetView) question(doubt *annex.Doubt) annexQuestion {
 	const mostLines = 5
 	var lines []string
@@ -59,6 +60,7 @@ func (v *worksheetView) question(doubt *annex.Doubt) annexQuestion {
 
 	question := annexQuestion{Text: doubt.Text, Rows: joinRows(doubt.Rows...), Row: doubt.Rows[0]}
 	question.Where = v.say("%d {procedure|procedures}", len(doubt.Procedures))
+	// A single procedure is named instead of counted, unless its table has no title.
 	if len(doubt.Procedures) == 1 {
 		title := v.report.Procedures[doubt.Procedures[0]].Title
 		question.Where = cmp.Or(abridge(title, 18), question.Where)
@@ -67,7 +69,8 @@ func (v *worksheetView) question(doubt *annex.Doubt) annexQuestion {
 		question.Where = v.say("Line %s", strings.Join(lines, ", ")) + " · " + question.Where
 	}
 
-	// The row of an actor, or of a heading, belongs to no one procedure, so the table shows the first that it concerns.
+	// The table shows neither the row of an actor nor that with the meanings of a heading's columns. A question about
+	// one of those leads to the first procedure that it concerns.
 	kind := v.rows[question.Row].Kind
 	question.IsOfActor = kind == annex.KindActor
 	if question.IsOfActor || kind == annex.KindColumns {
@@ -76,7 +79,8 @@ func (v *worksheetView) question(doubt *annex.Doubt) annexQuestion {
 	return question
 }
 
-// controls returns the inputs that correct the cause of a doubt. A wrong sum has no one cause, and so has none.
+// controls returns the inputs that correct the cause of a doubt. It returns nil for a doubt about the total, which has
+// no one cause, and for one about which procedure a table amends, which no mark of the worksheet says.
 func (v *worksheetView) controls(doubt *annex.Doubt) []*input {
 	rows := doubt.Rows
 	switch doubt.Code {
@@ -142,15 +146,16 @@ func (v *worksheetView) decidingList(doubt *annex.Doubt) *input {
 	list.Kind = "select"
 
 	for _, step := range v.report.Procedures[doubt.Procedures[0]].Steps {
-		if step.WaitsFor != "" {
+		if step.WaitsFor != "" { // a wait cannot decide
 			continue
 		}
 
+		// The value of a choice has a row for each procedure. For the step that decides already, those are the doubt's.
 		rows := doubt.Rows
 		if !step.Decides {
 			rows = v.sameSteps(step.Row, doubt.Procedures[1:])
 		}
-		if rows != nil {
+		if rows != nil { // it is nil if another of the procedures lacks the step, or has it more than once
 			title := abridge(v.text(step.Row), 14) + " – " + abridge(step.Written, 8)
 			list.Choices = append(list.Choices, view.Choice{Value: joinRows(rows...), Title: title})
 		}
@@ -193,6 +198,8 @@ func (v *worksheetView) answer(doubt *annex.Doubt) string {
 		return v.waitTitle(row.Owner)
 	case doubt.Code == annex.DoubtDecides:
 		return v.say("This step decides")
+	// The answer about an actor names the marks that its row has. An empty office means the procedure's own, and is
+	// left unsaid. The role is empty if the user has cleared it in the workbook.
 	case doubt.Code == annex.DoubtActor && row.At != "" && row.Owner != "":
 		return v.roleTitle(row.Owner) + ", " + v.officeTitle(row.At)
 	case doubt.Code == annex.DoubtActor && row.At != "":
@@ -200,6 +207,7 @@ func (v *worksheetView) answer(doubt *annex.Doubt) string {
 	case doubt.Code == annex.DoubtActor && row.Owner != "":
 		return v.roleTitle(row.Owner)
 	}
+	// The user has checked the rows, which accepts them unchanged, and there is no choice to report.
 	return v.say("Kept as it stands")
 }
 

@@ -139,6 +139,7 @@ func (v *worksheetView) table() *annexTable {
 
 	part := v.chosenPart(parts)
 	table := &annexTable{Parts: v.partList(parts, part), Procedure: part.procedure}
+	// The columns are those of the heading above the deciding step. A part without a procedure uses its last row.
 	heading := v.report.Readings[part.end-1].Heading
 	var steps []annex.Step
 	if part.procedure != nil {
@@ -159,7 +160,10 @@ func (v *worksheetView) table() *annexTable {
 			continue
 		}
 		row := v.row(i, classes)
+		// The radio buttons show what a refused form had chosen, if anything, and so may differ from the worksheet.
 		row.Decides = joinRows(i) == deciding
+		// An alternative decides only through its step. In a part without a procedure, table.Decides is "" and no row
+		// gets a button.
 		row.MayDecide = row.Kind == annex.KindStep && table.Decides != "" && slices.Contains(part.procedure.Rows, i)
 		table.Rows = append(table.Rows, row)
 	}
@@ -171,11 +175,12 @@ func (v *worksheetView) table() *annexTable {
 func (v *worksheetView) addColumns(table *annexTable, heading int) (classes []string) {
 	table.Times = []string{v.meaningTitle(annex.MeansTime)}
 	meanings := v.meanings(heading)
-	if meanings == nil {
+	if meanings == nil { // as for rows above the first heading
 		return nil
 	}
 
-	// An annex repeats its heading for each table or page, and one correction holds for all that are read alike.
+	// An annex repeats its heading for each table or page, and one correction holds for the columns rows of all those
+	// repetitions. A key stands for the words as published. A repetition with other meanings is left alone.
 	alike := []int{heading + 1}
 	for i, row := range v.rows {
 		isRepeated := i != heading && row.Kind == annex.KindHeading && row.Key == v.rows[heading].Key
@@ -186,6 +191,7 @@ func (v *worksheetView) addColumns(table *annexTable, heading int) (classes []st
 
 	for column, meaning := range meanings {
 		table.Meanings = append(table.Meanings, v.meaningList(alike, column))
+		// "time:CLASS" marks the limits for a class of districts, such as remote communes.
 		if class, isOfClass := strings.CutPrefix(meaning, annex.MeansTime+":"); isOfClass {
 			classes = append(classes, class)
 			table.Times = append(table.Times, v.meaningTitle(meaning))
@@ -232,16 +238,20 @@ func (v *worksheetView) editor(i int) *rowEditor {
 	rows := []int{i}
 	typedOffice := v.field(annexFieldTypedAt, rows, v.say("Or another office, in words"), "")
 	typedRole := v.field(annexFieldTypedOwner, rows, v.say("Or another role, in words"), "")
-	if row.Kind == annex.KindActor { // its lists are always shown
+	if row.Kind == annex.KindActor { // its lists of offices and roles are shown outside the editor
 		return &rowEditor{Row: i, Above: -1, Marks: []*input{typedRole, typedOffice}}
 	}
 
+	// The import gives a key to the rows of the annex whose kinds it guesses, and none to a step that the user adds.
 	editor := &rowEditor{Row: i, Above: i, IsRemovable: row.Key == ""}
 	heading := v.report.Readings[i].Heading
+	// A row may be shorter than its heading, and one that was just added has no cells. It gets an input for each column
+	// all the same, and at least one if there is no heading.
 	for column := range max(len(row.Cells), len(v.meanings(heading)), 1) {
 		editor.Cells = append(editor.Cells, v.cell(rows, column, v.columnTitle(heading, column)))
 	}
 
+	// A wait needs no marks here, because its list is in its row of the table.
 	switch {
 	case row.Kind == annex.KindHeading:
 		editor.Above = i + 1 // its columns row must stay next to it

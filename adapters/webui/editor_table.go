@@ -172,6 +172,7 @@ func (t *editorTable) locate(path string, lang i18n.Lang) (cell, place string) {
 		}
 	}
 
+	// cellNames has "steps" too, for the steps as a whole. A path within a step of the table must not match that.
 	if name, isCell := cellNames[keys[0]]; isCell && step < 0 {
 		return "c-" + keys[0], name.In(lang)
 	}
@@ -285,6 +286,7 @@ func (c postedCells) classes() (classes []source.TableClass) {
 
 // steps returns the rows of the steps, after removing one or moving one up if the user has pressed that button.
 func (c postedCells) steps(classes []source.TableClass) (steps []source.TableStep) {
+	// The bound limits the work that a forged form can cause. It is far above the steps that a procedure may have.
 	for i, name := range firstN(c[cellPrefix+"steps"], maxFormParts/4) {
 		withinIn := map[string]string{}
 		for _, class := range classes {
@@ -304,6 +306,8 @@ func (c postedCells) steps(classes []source.TableClass) (steps []source.TableSte
 		})
 	}
 
+	// pressedRow is -1 unless that button was pressed. The first row cannot move up, and a row beyond the last, which
+	// an altered form may name, is ignored.
 	if i := c.pressedRow("remove"); i >= 0 && i < len(steps) {
 		steps = slices.Delete(steps, i, i+1)
 	}

@@ -119,8 +119,8 @@ func (b *meetingBuilder) workload(load report.Workload, query engine.Query) work
 	return workloadCells{Pending: pending, Overdue: b.count(load.ResultOverdue, query)}
 }
 
-// charts returns the four charts, whose figures are those of the period. It returns nil for a period before the
-// district began.
+// charts returns the four charts, whose figures are those of the period. It returns nil if the overview has no weeks,
+// as for a period before the district began.
 func (b *meetingBuilder) charts() []weekChart {
 	if len(b.doc.Weeks) == 0 {
 		return nil
@@ -139,7 +139,7 @@ func (b *meetingBuilder) charts() []weekChart {
 	overdue := b.chart(b.say("Overdue, of those pending"), "danger", func(w report.WeekCount) figure {
 		return b.workloadAfter(w).Overdue
 	})
-	if period.Pending > 0 {
+	if period.Pending > 0 { // otherwise there is no "of N" to show, and no list to link to
 		overdue.Whole = b.workloadAfter(period).Pending
 		overdue.Whole.Text = b.wholeOf(period.Pending)
 	}
@@ -224,6 +224,7 @@ func (b *meetingBuilder) bottleneck() *bottleneckLine {
 	}
 }
 
+// findings sums up the overview's unanswered findings, and adds its loops and office habits.
 func (b *meetingBuilder) findings() findingsLine {
 	line := findingsLine{Circling: b.count(b.doc.Total().Circulating, engine.Query{Circulating: true})}
 	findings := 0
@@ -237,6 +238,8 @@ func (b *meetingBuilder) findings() findingsLine {
 		if family.Unanswered > 0 {
 			line.Families = append(line.Families, b.unanswered(&family))
 		}
+		// Habits are found in units and not in cases, so they are listed apart. The overview omits them if it could not
+		// look for them, as when the district's log is corrupt.
 		if family.Family == finding.OfficeHabits {
 			line.Habits = family.Units
 			line.AreHabitsUnread = family.IsOmitted
@@ -317,7 +320,8 @@ func (b *meetingBuilder) overdueRows() ([]overdueRow, error) {
 func (b *meetingBuilder) overdueRow(c *view.ListedCase, shares []view.Share) overdueRow {
 	listed := b.newCaseRow(c)
 	holder := deref(c.Holder)
-	// The name is never "Me", because the page is handed round.
+	// The holder is the other office that is doing the step, or else the officer, or else the unit of an unclaimed
+	// case. The user's own name is not replaced by "Me", because the page is handed round.
 	holderName := cmp.Or(deref(c.AtOffice()).Label, holder.OfficerLabel(), holder.UnitTitle, holder.Unit)
 
 	row := overdueRow{

@@ -35,7 +35,7 @@ type procedureQueues struct {
 const maxQueueRows = 5
 
 // queueRows returns the procedures with the most overdue and then the most pending cases, one row for the rest of
-// them, and one for each official system.
+// them, and one for each official system, whose external cases motcua knows only from that system's lists.
 func (b *meetingBuilder) queueRows() ([]queueRow, error) {
 	procedures, systems := groupQueues(b.doc.Queues)
 	shown := firstN(procedures, maxQueueRows)
@@ -51,7 +51,7 @@ func (b *meetingBuilder) queueRows() ([]queueRow, error) {
 
 	if rest := procedures[len(shown):]; len(rest) > 0 {
 		var sum report.Workload
-		query := engine.Query{Own: true}
+		query := engine.Query{Own: true} // the external cases count in the rows of their systems
 		for _, queues := range rest {
 			query.Procedures = append(query.Procedures, queues.name)
 			sum.Pending += queues.Pending
@@ -182,8 +182,8 @@ func (b *meetingBuilder) newPathStrip(steps []procedure.Step, queues *procedureQ
 		maxRadius = 14
 		ringGap   = 3
 	)
-	pitch := min(maxPitch, maxLength/max(1, len(steps)-1))
-	// On a long path the circles are small, so that neighbours do not cover each other's numbers.
+	pitch := min(maxPitch, maxLength/max(1, len(steps)-1)) // a path may have a single step
+	// On a long path the circles grow less, to leave room for their neighbours, but they keep minRadius.
 	largest := max(minRadius, min(maxRadius, float64(pitch)/2-ringGap))
 
 	strip := &pathStrip{Start: start, End: start}
@@ -216,6 +216,7 @@ func (b *meetingBuilder) newPathStrip(steps []procedure.Step, queues *procedureQ
 		strip.End = stop.X
 	}
 
+	// The other cases, such as those in a step of an exception, have no circle and are only counted.
 	isOnPath := func(q report.Queue) bool {
 		return slices.ContainsFunc(steps, func(step procedure.Step) bool { return step.Name == q.Step })
 	}

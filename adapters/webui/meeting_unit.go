@@ -127,9 +127,11 @@ func (b *meetingBuilder) unitGroup(unit *report.UnitCount) unitGroup {
 		Excess:        b.excess(unit.ExcessSeconds, engine.Query{Charged: unit.Unit}),
 	}}
 
+	// The overview compares the district's units, and names those that did well and those that did worse.
 	switch {
 	case slices.Contains(b.doc.Praised, unit.Unit):
-		// The unit may hold an overdue case whose time was another's, or that counts in another period.
+		// The tag speaks only of the period's work, because the row may show an overdue case all the same: one whose
+		// time was another's, or that counts in another period.
 		group.Tags = []rowTag{{b.say("Well done in the period’s finished work"), "success"}}
 	case slices.Contains(b.doc.FollowUp, unit.Unit):
 		group.Tags = []rowTag{{b.say("To follow up"), "danger"}}

@@ -132,7 +132,8 @@ func (b *officerBuilder) page() officerPage {
 		page.Excess = b.say("%[2]s of excess in %[1]d {case|cases}", len(log.Charged), b.span(log.ExcessSeconds))
 	}
 
-	// The page that reassigns cases looks for the officer in the user's own district, so it is offered for no other.
+	// The page that reassigns cases looks for the officer in the user's own district. So it is offered only for that
+	// district and those that a merger joins with it, and only to a head who may see the officer's work list.
 	isColleague := !b.isElsewhere(b.district.District)
 	if log.Pending > 0 && isColleague && b.leads(log.Officer) {
 		page.ReassignURL = reassignURL(log.Officer)
@@ -267,7 +268,8 @@ func (b *officerBuilder) charts() []weekChart {
 	return []weekChart{steps, returns, cases, excess}
 }
 
-// chart draws a figure of each of the log's weeks, below that of the period. format describes the usual amount.
+// chart draws a figure of each of the log's weeks, below that of the period. format writes the usual amount, which is
+// the median of the weeks before the last.
 func (b *officerBuilder) chart(
 	title, tone string, format func(int64) string, figureOf func(report.OfficerWeek) figure,
 ) weekChart {
@@ -287,7 +289,7 @@ func (b *officerBuilder) chart(
 		ExcessSeconds: log.ExcessSeconds,
 		Worked:        log.Worked,
 	})
-	// The figure of a longer period cannot be compared with a usual week.
+	// There is no usual amount without an earlier week, and the figure of a longer period cannot be compared with it.
 	if usual, ok := usualAmount(values); ok && len(b.log.Period.Weeks()) == 1 {
 		chart.Note = b.say("usually %s", format(usual))
 	}

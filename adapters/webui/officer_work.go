@@ -48,7 +48,7 @@ func (b *officerBuilder) stepRows() (rows []stepWorkRow) {
 		query.SentBack = true
 		row.SentBack = b.work(step.Returns, step.Worked.Returned, query)
 
-		if allowed > 0 {
+		if allowed > 0 { // a wait has no allowance, nor has a step to which no limit applies
 			row.Allowed = b.span(allowed)
 		}
 		if b.district.Runs(step.Procedure).Procedure != "" {

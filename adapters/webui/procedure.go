@@ -104,7 +104,7 @@ func (req *request) showProcedure() error {
 		return err
 	}
 
-	version, _ := strconv.Atoi(req.r.URL.Query().Get("version")) // 0 names none
+	version, _ := strconv.Atoi(req.r.URL.Query().Get("version")) // without a number it is 0, which names no version
 	doc, err := req.versionOrUsual(name, cmp.Or(version, deref(figures).Version, req.home.Runs(name).Version))
 	if err != nil {
 		return err
@@ -112,7 +112,8 @@ func (req *request) showProcedure() error {
 	if doc.Version != deref(figures).Version { // the figures belong to the steps of the district's version
 		figures = nil
 	}
-	// Only an auditor's figures count confidential cases. Anybody else's would claim that no case is pending.
+	// Only the figures of an auditor, whom this right marks, count confidential cases. Anybody else's would claim that
+	// no case is pending.
 	if figures != nil && doc.Confidential && !req.can(auth.OpAuditExport, figures.District) {
 		figures = nil
 	}

@@ -60,7 +60,8 @@ func (req *request) mapFigures(name string) (*report.ProcedureMap, error) {
 	return &figures, nil
 }
 
-// mapOptions returns the options for the map of a procedure. figures may be nil.
+// mapOptions returns the options for the map of a procedure. If figures is nil, the map is of no district, and so has
+// neither units nor links to cases.
 func (req *request) mapOptions(figures *report.ProcedureMap) (render.MapOptions, error) {
 	options := render.MapOptions{Lang: req.lang, Figures: figures}
 	if figures == nil {
@@ -69,7 +70,7 @@ func (req *request) mapOptions(figures *report.ProcedureMap) (render.MapOptions,
 
 	options.CasesURL = func(query engine.Query) string { return mapCasesURL(figures, query) }
 
-	// The title of a role comes from the procedure, and need not be that of the unit which the overview names.
+	// A lane has the title that the procedure gives its role. The overview names units, so a lane shows those too.
 	district, err := req.client.Within(figures.District).District(req.ctx())
 	if err != nil {
 		return render.MapOptions{}, err
@@ -107,6 +108,7 @@ func mapCasesURL(figures *report.ProcedureMap, query engine.Query) string {
 
 // newMapHeadline sums up the figures of a map, with links to the cases that they count and a menu of periods.
 func (req *request) newMapHeadline(figures *report.ProcedureMap) *mapHeadline {
+	// Open cases of older versions may be in steps that are gone from the version on the map.
 	inGoneSteps := engine.Query{States: figures.GoneSteps, Open: true}
 	headline := &mapHeadline{
 		Pending:     figures.Pending,

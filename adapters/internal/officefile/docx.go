@@ -8,7 +8,7 @@ import (
 // ReadPackage reads a Word document (.docx) or, if the file is not one, a workbook as [ReadXLSX]
 // does. A document becomes one sheet, in which each paragraph outside tables and each row of a
 // table is a line. Text that a tracked change inserts is included, and text that one deletes is not.
-// A paragraph of an automatic list begins with its number, as Word shows it. Bullets are left out.
+// A paragraph of an automatic list begins with its number. Bullets are left out.
 func ReadPackage(content []byte) (*Book, error) {
 	zipped, err := openArchive(content)
 	if err != nil {

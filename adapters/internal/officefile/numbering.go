@@ -69,7 +69,8 @@ func readNumbering(zipped *archive, mainPart string) (*numbering, error) {
 	return n, nil
 }
 
-// listVisitor returns a function that reads the tokens of the part that defines schemes and lists.
+// listVisitor returns a function that reads the tokens of the part that defines schemes and lists. In Word's XML, an
+// abstractNum is a scheme, and a num is a list.
 func (n *numbering) listVisitor() func(*markup) error {
 	scheme := &listScheme{}
 	current := &list{restarts: map[int]int{}}
@@ -85,7 +86,7 @@ func (n *numbering) listVisitor() func(*markup) error {
 		case token.closes("abstractnum"):
 			// A list may redefine a level. That is not read, and must not change the scheme that happens to be last.
 			scheme = &listScheme{}
-		case token.opens("lvl"), token.opens("lvloverride"):
+		case token.opens("lvl"), token.opens("lvloverride"): // a level of a scheme, or a list's changes to one
 			level = levelOf(token, "ilvl")
 		case token.opens("start"):
 			scheme[level].start = startOf(token)
@@ -137,7 +138,7 @@ func levelOf(token *markup, attribute string) int {
 // startOf returns the number at which a token starts a level, or the nearest one that is allowed.
 func startOf(token *markup) int { return min(max(token.number("val", 1), 0), maxStart) }
 
-// next counts a paragraph, and returns the number that Word prints before it. It returns "" for a bullet, and for a
+// next counts a paragraph, and returns its number in the pattern of its level. It returns "" for a bullet, and for a
 // paragraph in no known list.
 func (n *numbering) next(item listItem) string {
 	used := n.lists[item.list]
@@ -147,13 +148,15 @@ func (n *numbering) next(item listItem) string {
 	scheme := n.schemes[used.scheme]
 	level := &scheme[item.level]
 
+	// A list may restart the count that it shares with the others of its scheme. That applies only to its first
+	// paragraph at the level, so the restart is then deleted.
 	if start, restarts := used.restarts[item.level]; restarts {
 		level.start = start
 		level.count = 0
 		delete(used.restarts, item.level)
 	}
 	level.count++
-	for deeper := item.level + 1; deeper < listLevels; deeper++ {
+	for deeper := item.level + 1; deeper < listLevels; deeper++ { // 1.3 and 2 are followed by 2.1
 		scheme[deeper].count = 0
 	}
 
@@ -168,7 +171,8 @@ func (n *numbering) next(item listItem) string {
 }
 
 // number returns the level's current number in its format. A level that has had no paragraph shows its first number.
-// Rare formats, and numbers too high for their format, are written in digits.
+// Letters go from A to Z, and Roman numerals from I to XXXIX. A number outside that range, or in a format that is not
+// known here, is written in digits.
 func (l listLevel) number() string {
 	value := l.start + max(l.count-1, 0)
 	isLetter := strings.HasSuffix(l.format, "Letter") && value >= 1 && value <= 26
@@ -176,7 +180,7 @@ func (l listLevel) number() string {
 
 	var text string
 	switch {
-	case l.format == "none":
+	case l.format == "none": // Word's format for a level that shows only the text of its pattern
 		return ""
 	case isLetter:
 		text = string(rune('A' + value - 1))
