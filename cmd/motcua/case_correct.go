@@ -29,6 +29,8 @@ func caseCorrectCmd(app *app) *cobra.Command {
 	flags.addValues(app, cmd)
 	app.Flags(cmd).Add(flags.parseReceived, "--received TIME", "Record that the case was received on paper at this earlier time, and count its time limits from then")
 	app.Flags(cmd).Add(flags.parseExtension, "--extension CLOCK=AMOUNT", "Replace the latest extension of a time limit; the AMOUNT \"none\" removes it (repeatable)")
+	// With --received the engine gets another command, which takes no extension and no document. A field of --set is
+	// left for the engine to refuse.
 	cmd.MarkFlagsMutuallyExclusive("received", "extension")
 	cmd.MarkFlagsMutuallyExclusive("received", "doc")
 	cmd.MarkFlagsMutuallyExclusive("received", "on-paper")

@@ -37,6 +37,8 @@ func (f *commandFlags) sendEach(ctx context.Context, sess *session, typed []stri
 	bar.Done()
 	// Without results there is nothing to print: DoEach has refused the whole batch, or has stopped at its first case.
 	if failure != nil && len(results) == 0 {
+		// If the store has failed, the first case may have changed. A batch that is faulty was not sent at all, and
+		// needs no advice.
 		hasStoreFailed := errors.Is(failure, engine.ErrUnavailable) || errors.Is(failure, engine.ErrCorrupt)
 		if hasStoreFailed {
 			f.adviseAfterFailure(sess, typed[0])
@@ -57,6 +59,7 @@ func (f *commandFlags) sendEach(ctx context.Context, sess *session, typed []stri
 	}
 
 	sess.warnIfBatchIsPast(ctx, results)
+	// RunOnce does the work that follows from the commands, such as opening the child cases that they request.
 	sess.warnUnsettled(sess.engine.RunOnce(ctx))
 	// The details appear only in the text, and need further reads.
 	if !sess.app.JSON {
@@ -68,7 +71,7 @@ func (f *commandFlags) sendEach(ctx context.Context, sess *session, typed []stri
 	if err := sess.app.Print(doc); err != nil {
 		return err
 	}
-	if doc.refused() > 0 {
+	if doc.refused() > 0 { // the refusals have been printed, so the error only sets the exit status
 		return cli.ErrRejected
 	}
 	return nil
@@ -259,7 +262,7 @@ func (s *session) addDetails(ctx context.Context, answer *caseAnswer, result eng
 	if holder := after.Holder; holder != nil { // a case that has ended has none
 		answer.detail += " — "
 		switch {
-		case after.AtOffice() != nil:
+		case after.AtOffice() != nil: // another office does the step, and the holding unit only follows up
 			answer.detail += holder.Office.Label
 		case holder.Officer != nil:
 			answer.detail += holder.OfficerLabel() + ", " + holder.UnitTitle
@@ -267,6 +270,7 @@ func (s *session) addDetails(ctx context.Context, answer *caseAnswer, result eng
 			answer.detail += holder.UnitTitle
 		}
 	}
+	// Only a ruling or a revocation has effects, which say whose excess has changed.
 	for _, effect := range after.Effects {
 		answer.detail += "; " + effect.Title + ": " + effect.Text
 	}

@@ -191,7 +191,7 @@ func errAlsoSet(key, flag string) error {
 // complete finishes the command for a case, or for an opening if typedCase is "". It uploads the files of --doc,
 // confines the session to the command's district, and replaces names with ids.
 func (f *commandFlags) complete(ctx context.Context, sess *session, typedCase string) (err error) {
-	if f.answer != 0 {
+	if f.answer != 0 { // --answer was given
 		if f.has(engine.Answer) {
 			return errAlsoSet(engine.Answer, "--answer")
 		}
@@ -257,6 +257,7 @@ func (f *commandFlags) readTime(ctx context.Context, s *session) error {
 // uploadDocuments uploads the files of --doc, and puts the ids of their attachments into the command.
 func (f *commandFlags) uploadDocuments(ctx context.Context, s *session) error {
 	for _, name := range slices.Sorted(maps.Keys(f.files)) {
+		// The ids would silently replace what another flag has given for the document.
 		if f.Input[name] == engine.OnPaper {
 			return cli.BadInput("«%s» has both --doc and --on-paper; use one of them", name)
 		}
@@ -270,7 +271,7 @@ func (f *commandFlags) uploadDocuments(ctx context.Context, s *session) error {
 			if err != nil {
 				return err
 			}
-			ids = append(ids, attachment.Named(file).ID)
+			ids = append(ids, attachment.Named(file).ID) // this id carries the name of the file too
 		}
 		f.Input[name] = ids
 	}
@@ -278,7 +279,7 @@ func (f *commandFlags) uploadDocuments(ctx context.Context, s *session) error {
 }
 
 // checkActorsDistrict refuses an officer of the typed district if the case was found in another district, as a request
-// that was sent there is. The same id or name is somebody else's there.
+// that was sent there is. The same id or name may be somebody else's there.
 func (f *commandFlags) checkActorsDistrict(ctx context.Context, s *session, typedDistrict string) error {
 	// Without --district, the actor is meant to be of the case's own district.
 	if typedDistrict == "" || typedDistrict == f.district {
@@ -294,7 +295,7 @@ func (f *commandFlags) checkActorsDistrict(ctx context.Context, s *session, type
 		return nil
 	}
 
-	// The applicant is no officer, and DISTRICT:ID names its own district.
+	// An empty --as names nobody, the applicant is no officer, and DISTRICT:ID names its own district.
 	if f.Actor == "" || f.Actor == engine.Applicant || strings.Contains(f.Actor, ":") {
 		return nil
 	}

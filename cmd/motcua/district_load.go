@@ -75,8 +75,8 @@ func withFoldersExpanded(args []string) (files []string) {
 	return files
 }
 
-// readFiles reads all districts, and the procedures given with them, so that a missing file changes nothing. Nothing
-// in the result depends on the order of the arguments.
+// readFiles reads all districts, and the procedures given with them, before any is loaded, so that a missing file
+// changes nothing. Nothing in the result depends on the order of the arguments.
 func (l *districtLoad) readFiles(args []string) error {
 	args = slices.Compact(slices.Sorted(slices.Values(args)))
 	lookups := lookupsBeside(args)
@@ -126,6 +126,7 @@ func lookupsBeside(args []string) map[string]source.Lookup {
 	byFolder := map[string]source.Lookup{}
 	for _, arg := range args {
 		folder := filepath.Dir(arg)
+		// An argument that is no path names a shipped sample. Files that share a folder share its lookup.
 		if isPath(arg) && byFolder[folder] == nil {
 			byFolder[folder] = lookupInFolder(folder)
 			all = append(all, byFolder[folder])
@@ -255,8 +256,9 @@ func (l *districtLoad) run(ctx context.Context, sess *session) (err error) {
 	return sess.app.Print(doc)
 }
 
-// loadAll loads the districts one by one, and stops at the first that fails. A file that only has unknown names is
-// tried again after the others, because it may use the roles of a procedure that one of them publishes.
+// loadAll loads the districts one by one, and stops at the first that fails, without undoing the earlier ones. A file
+// that only has unknown names is tried again after the others, because it may use the roles of a procedure that one of
+// them publishes.
 func (l *districtLoad) loadAll(ctx context.Context, sess *session) (admin.LoadResult, error) {
 	doc := admin.LoadResult{Districts: []admin.LoadedDistrict{}}
 	for waiting := l.districts; len(waiting) > 0; {
@@ -269,7 +271,8 @@ func (l *districtLoad) loadAll(ctx context.Context, sess *session) (admin.LoadRe
 		for _, file := range waiting {
 			parsed := source.District(file.Name, file.Text)
 
-			// A merger must wait too, because a district cannot load a file once it has been continued.
+			// A district that continues one whose file was put off must wait too, because a district cannot load a file
+			// once it has been continued.
 			mustWait := slices.ContainsFunc(parsed.Continues, func(id string) bool { return isPutOff[id] })
 			if !mustWait {
 				loaded, err := l.loadOne(ctx, sess, file)
@@ -287,6 +290,7 @@ func (l *districtLoad) loadAll(ctx context.Context, sess *session) (admin.LoadRe
 			isPutOff[parsed.District] = true
 		}
 
+		// After a round that has loaded nothing, the next would find the same names unknown.
 		if loadedNone := len(putOff) == len(waiting); loadedNone {
 			return admin.LoadResult{}, firstFault
 		}

@@ -26,7 +26,7 @@ type procedureImport struct {
 }
 
 // procedureImportCmd builds the command that turns the tables of an annex into procedure files. The command exits with
-// status 1 if a procedure is withheld, and with status 2 if there is none.
+// status 1 if a procedure is withheld, and with status 2 if the annex yields no procedure at all.
 func procedureImportCmd(app *app) *cobra.Command {
 	importer := &procedureImport{app: app}
 	cmd := &cobra.Command{
@@ -67,6 +67,7 @@ func (p *procedureImport) run(cmd *cobra.Command, args []string) (err error) {
 	if options.Level != "" && options.Level != "commune" && options.Level != "province" {
 		return cli.BadInput("invalid level %q; write commune or province", options.Level)
 	}
+	// The ending chooses the format. Save would refuse any other too, but only after the whole annex has been read.
 	if ending := strings.ToLower(filepath.Ext(p.worksheet)); p.worksheet != "" && ending != ".xlsx" && ending != ".csv" {
 		return cli.BadInput("the name of the worksheet must end in .xlsx or .csv")
 	}
@@ -101,6 +102,7 @@ func (p *procedureImport) run(cmd *cobra.Command, args []string) (err error) {
 	if len(report.Procedures) == 0 {
 		return cli.ErrBadInput
 	}
+	// This advice is for a person. A program finds the empty decision in the JSON.
 	if report.Decision == "" && !p.JSON {
 		fmt.Fprintln(p.Err, p.Say("The annex does not name its decision; give it with --decision."))
 	}

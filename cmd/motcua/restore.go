@@ -105,6 +105,7 @@ func (a *app) restore(ctx context.Context, file, district string) error {
 	if err != nil {
 		return err
 	}
+	// backup.Restore refuses an audit copy too, but by then --db has been created.
 	if health.Backup.ForAudit {
 		return cli.BadInput("%q is an audit copy without personal values, and cannot be restored", file)
 	}
@@ -141,7 +142,7 @@ func (a *app) restore(ctx context.Context, file, district string) error {
 	to.adviseAfterRestore(district, result, epochs)
 	// These warnings are for a database that replaces a lost one, or is a test copy. A single district may join a
 	// database in use, whose folder of attachments is expected to have files. The second warning is also left out for
-	// a repeat of an earlier restore, which begins no epochs and has filled the folder itself.
+	// a repeated restore, which begins no epochs, because the first run may have filled the folder.
 	if district == "" {
 		to.warnOfRescuedWork(health.Backup.At)
 		if mayShare && len(epochs) > 0 {

@@ -138,7 +138,7 @@ func (g *drawing) columnOf(s *procedure.State) *column {
 		if child.IsOpinion() { // its procedure has only a generated name, which would tell the reader nothing
 			note = g.say("Asks for the opinion of «%s» within %s", g.m.OfficeTitle(child.At), child.Within.Text())
 		}
-		if child.IsSteps() {
+		if child.IsSteps() { // the child is only the request by which another office does this step
 			note = g.say("At the office «%s»", s.Agency)
 		}
 		c.notes = append(c.notes, note)
@@ -151,7 +151,8 @@ func (g *drawing) columnOf(s *procedure.State) *column {
 		// declared under "everywhere", because its arrow would be repeated at nearly every task.
 		case len(exits) == 0, isEverywhere && !slices.ContainsFunc(exits, func(e exit) bool { return !e.to.Final() }):
 			c.notes = append(c.notes, g.say("Also possible: %s", move.Title))
-		// A move that the passing of time makes is a boundary timer in BPMN. Other automatic moves are plain arrows.
+		// A move that the passing of time makes is a boundary timer in BPMN. Other automatic moves, such as one that
+		// follows the end of a child case, are plain arrows.
 		case move.Automatic() && slices.Contains(timeTriggers, move.After.Kind):
 			c.timers = append(c.timers, timer{move.After.Text().In(g.lang), exits})
 		default:

@@ -101,7 +101,7 @@ func (c *City) playLandMove(ward site, id string, move landMove) error {
 		return err
 	}
 	holder := current.Holder
-	if holder == nil { // a visitor has ended the case
+	if holder == nil { // the case is over, as when a visitor of the demo has ended it
 		return nil
 	}
 
@@ -111,15 +111,18 @@ func (c *City) playLandMove(ward site, id string, move landMove) error {
 	hasRequest := holder.Office != nil && holder.Office.Request != nil
 
 	switch {
+	// The land office acts in the request, which is a case of its own district.
 	case move.officer != "" && hasRequest:
 		client = c.Engine.Operator().Within(landOffice)
 		id = *holder.Office.Request
-	case move.officer == "" && len(officers) > 0: // units list their heads first, and this is no work for a head
+	// The sample ward lists the head of a unit first, and this is no work for a head, so the last officer does it.
+	case move.officer == "" && len(officers) > 0:
 		cmd.Actor, cmd.For = ward.actorFor(officers[len(officers)-1], c.now)
-	default:
+	default: // the land office has no open request to act in, or no officer of the ward is available
 		return nil
 	}
 
+	// A refusal is only counted, and the script goes on with its next move.
 	_, _, err = c.send(func() (engine.Result, error) { return client.Do(c.ctx, id, cmd) })
 	if err != nil {
 		return err

@@ -260,27 +260,29 @@ func (p *process) actorsIn(role string) (actors []string) {
 	return actors
 }
 
-// actor returns who acts now, and on whose behalf.
+// actor returns who acts now, and on whose behalf. The actor is "" if no officer is found.
 func (p *process) actor() (actor, onBehalfOf string) {
 	holder := p.latest.Holder
+	// If the applicant has no move but to give up, it is for an officer to end the wait.
 	if p.latest.WaitsFor == procedure.WaitsForApplicant && p.applicantCanAct() {
-		if p.online {
+		if p.online { // the applicant has opened the case themselves
 			return engine.Applicant, ""
 		}
 		// The applicant comes in person, and an officer enters the command for them.
 		if officers := p.availableOfficers(holder.Unit, holder.Role); len(officers) > 0 {
+			// A command is on behalf of one person, so it does not also name the officer whom a substitute covers for.
 			actor, _ = p.actorFor(pick(p.city, officers), p.city.now)
 			return actor, engine.Applicant
 		}
 	}
 
-	officer := cmp.Or(holder.Officer, p.assignee)
+	officer := cmp.Or(holder.Officer, p.assignee) // the officer whom takeOn has chosen need not have claimed the case
 	// A draft that another unit sends back returns to its reviewer, if they have the author's role. Its author takes it
 	// over, because not_by bars all who ever submitted it, and a unit of two would have nobody left to approve it.
 	if author := p.authorOfDraft(); holder.Returned && p.isAvailable(author) {
 		officer = author
 	}
-	if !p.isAvailable(officer) {
+	if !p.isAvailable(officer) { // nobody has been chosen, or the officer has left or is away without a substitute
 		officer = p.chooseOfficer()
 	}
 	return p.actorFor(officer, p.city.now)

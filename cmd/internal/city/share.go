@@ -197,8 +197,8 @@ func (p *process) stepTimes(end time.Time) (steps []*stepTime) {
 	return steps
 }
 
-// restOfTotal returns what the earlier steps left of the first clock, not counting their excess. It is noLimit if that
-// clock has no due date, or has started afresh since the step.
+// restOfTotal returns what the earlier steps left of the first clock, not counting their excess. It is noLimit if the
+// case has no clock, if the first has no due date, or if its latest run began after the step did.
 func (p *process) restOfTotal(t *stepTime, earlier []*stepTime) time.Duration {
 	if len(p.file.Clocks) == 0 {
 		return noLimit
@@ -216,14 +216,17 @@ func (p *process) restOfTotal(t *stepTime, earlier []*stepTime) time.Duration {
 			used += runningTime(p.cal, calendar.Later(s.from, total.Started), s.to, total.Pauses)
 		}
 
+		// A step takes only the time in which the clock was running, and no more than its time without the excess.
 		taken := min(used, other.used-other.excess)
-		if other.stays[0].step.kind == waitForRequests { // its excess may include the time of earlier waits
+		// The excess of a wait may include the time of earlier waits for the same request, which makes taken negative.
+		// That gives their time back, but no more than they have taken off this clock.
+		if other.stays[0].step.kind == waitForRequests {
 			taken = max(taken, -takenByWaits)
 			takenByWaits += taken
 		}
 		rest -= taken
 	}
-	return max(rest, 0)
+	return max(rest, 0) // the earlier steps may have been allowed more than the whole clock
 }
 
 // excessOfRequests returns the largest excess that a request (a child case) of a wait had by the end of that wait. A
@@ -252,6 +255,8 @@ func (p *process) excessOfRequests(wait *stepTime, earlier, later []*stepTime) (
 			excess += t.excess
 		}
 
+		// The request was open in an earlier wait if it outlasted that wait's start, and was made before its end. The
+		// sum can be negative, because the excess of such a wait may include the time of the waits before it.
 		var uncharged time.Duration
 		for _, t := range earlier {
 			if outlastsStartOf(t) && child.RequestedAt.Before(t.stays[len(t.stays)-1].to) {

@@ -131,7 +131,7 @@ func isTooDeep(tokens token.Tokens) bool {
 			brackets++
 		case token.SequenceEndType, token.MappingEndType:
 			brackets = max(brackets-1, 0) // a stray one must not make room for deeper nesting later
-		case token.SequenceEntryType, token.MappingKeyType:
+		case token.SequenceEntryType, token.MappingKeyType: // "-", and the "?" of an explicit key
 			blocks++
 		}
 		if brackets+blocks > maxMappingDepth {
@@ -152,20 +152,20 @@ func hasLongPath(tokens token.Tokens) bool {
 	var brackets, indent, line, keyLength int
 
 	for _, tok := range tokens {
-		// A dash may stand directly under its key, so it counts as indentation.
+		// A dash may stand directly under its key, so it counts as indentation. A comment must not be taken for a key.
 		if tok.Type == token.SequenceEntryType || tok.Type == token.CommentType {
 			continue
 		}
 		if tok.Position.Line != line {
 			line = tok.Position.Line
-			indent = max(tok.Position.Column, 0)
+			indent = max(tok.Position.Column, 0) // a negative column would close the root, whose level is -1
 		}
 
 		switch tok.Type {
 		case token.SequenceStartType, token.MappingStartType:
 			brackets++
 		case token.SequenceEndType, token.MappingEndType:
-			brackets = max(brackets-1, 0)
+			brackets = max(brackets-1, 0) // a stray one must not hide the brackets that open later
 		case token.MappingValueType: // the colon after a key
 			level := indent
 			if brackets > 0 { // deeper than any indentation
@@ -173,6 +173,7 @@ func hasLongPath(tokens token.Tokens) bool {
 			}
 			indent++ // a further key on this line lies under this one
 
+			// The keys at this level or deeper have ended, and those that remain are above this one.
 			for open[len(open)-1].level >= level {
 				open = open[:len(open)-1]
 			}
@@ -182,7 +183,7 @@ func hasLongPath(tokens token.Tokens) bool {
 			}
 			open = append(open, key{level, path})
 		}
-		keyLength = len(tok.Value)
+		keyLength = len(tok.Value) // a token proves to be a key only when a colon follows it
 	}
 	return false
 }
