@@ -224,8 +224,8 @@ func (c call) askingOffice(ctx context.Context, described *presenter.Case) (stri
 // objection to the parent case. It reveals nothing of the parent but the office's own answer. It is nil if the parent's
 // district does not answer, or if the parent or the earlier request is missing or corrupt.
 func (c call) objectionOfEarlierRound(ctx context.Context, described *presenter.Case) (*view.Child, error) {
-	// The notice warns an officer who is about to answer, so an ended request needs none. It is only advice, so a
-	// silent parent district or a damaged relative drops it, and does not keep the officer from reading this request.
+	// The notice warns an officer who is about to answer, so an ended request needs none. It is only advice, so an
+	// unreachable parent or a missing or damaged relative must not keep the officer from reading this request.
 	ref := described.File.Parent
 	if ref.Case == "" || described.File.Ended() || !c.Answers(ctx, ref.District) {
 		return nil, nil
@@ -363,7 +363,7 @@ func (c call) addVacancy(ctx context.Context, doc *view.Child, key store.Key) er
 		doc.IsDeferred = true
 		return nil
 	}
-	if errors.Is(err, store.ErrCorrupt) { // nobody can tell who holds it
+	if errors.Is(err, store.ErrCorrupt) { // nobody can tell who holds it, and the parent must stay readable
 		return nil
 	}
 	if err != nil {
@@ -373,7 +373,8 @@ func (c call) addVacancy(ctx context.Context, doc *view.Child, key store.Key) er
 		return nil
 	}
 
-	// The child counts by its own calendar and pauses, so its due date replaces the one that the parent expects.
+	// The child counts by its own calendar and pauses, so its due date replaces the one that the parent expects, even
+	// if it has none at present, as during a pause. If the child has no timer for its result, the parent's date stays.
 	if timer := child.ResultTimer(); timer != nil {
 		doc.Due = nil
 		if !timer.Due.IsZero() {
@@ -430,7 +431,7 @@ func (c call) addFollowers(ctx context.Context, doc *view.CaseDetail, key store.
 		return err
 	}
 
-	// Who has objected to a hidden case is hidden too.
+	// The followed case has no number here if it is hidden or missing. Who has objected to it is then left out too.
 	if doc.Follows != nil && doc.Numbers[*doc.Follows] == "" {
 		doc.EarlierObjections = []view.Child{}
 	}

@@ -63,10 +63,10 @@ func (m applicantMatcher) duplicates(
 		return nil, err
 	}
 
-	// The search matches the beginning of any value, so each case that it finds is compared exactly.
+	// The search matches mere beginnings of values, so each case that it finds is compared exactly.
 	var numbers []string
 	for _, key := range found {
-		if key.Case.String() == self {
+		if key.Case.String() == self { // the opening has made this case, just now or in an earlier attempt
 			continue
 		}
 
@@ -102,8 +102,8 @@ func (m applicantMatcher) duplicates(
 			return nil, err
 		}
 
-		// A match would tell the caller who the other case's applicant is, so it needs the right to read that. The scan
-		// finds an application that was entered twice with the name typed in two ways.
+		// A match would tell the caller who the other case's applicant is, so it needs the right to read that.
+		// Comparing the files finds an application that was entered twice with the name typed in two ways.
 		if mayRead && (who.is(theirs) || hasAnyScan(private, scans)) {
 			numbers = append(numbers, other.Number)
 		}
@@ -113,7 +113,8 @@ func (m applicantMatcher) duplicates(
 	return numbers, nil
 }
 
-// searchLineage returns the cases of a district's lineage that a search for an applicant or for some scans finds.
+// searchLineage returns the cases of a district's lineage that a search for an applicant or for some scans finds. It
+// takes at most maxNamesakes from each log for each text.
 func (m applicantMatcher) searchLineage(
 	ctx context.Context, district string, who applicant, scans []store.PrivateValue,
 ) (found []store.Key, err error) {
@@ -122,6 +123,7 @@ func (m applicantMatcher) searchLineage(
 		texts = append(texts, string(scan.Value))
 	}
 
+	// After a merger, the cases of the former districts stay in their own logs.
 	logs, err := m.Districts.Logs(ctx, district)
 	if err != nil {
 		return nil, err

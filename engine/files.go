@@ -254,7 +254,7 @@ func predecessorsFirst(merged []ownDistrict) (ordered []ownDistrict) {
 	var place func(id string)
 	place = func(id string) {
 		district, isWaiting := waiting[id]
-		if !isWaiting {
+		if !isWaiting { // it is not in the list, is placed already, or continues itself through a cycle
 			return
 		}
 		delete(waiting, id)

@@ -15,8 +15,9 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// findNumberHolder sets req.numberTakenBy, if the request gives a case the number of a result that another case of the
-// lineage and the procedure got this year. It ignores the cases that the caller may not see.
+// findNumberHolder sets req.numberTakenBy, if an officer's request gives a case the number of a result that another
+// case of the procedure got this year, in the same district or another of its lineage, as after a merger. It ignores
+// the cases that the caller may not see.
 //
 // Nothing locks the number, so two commands at the same moment can both get it. The check is meant for a person's slip
 // of the hand.
@@ -77,6 +78,7 @@ func (x executor) numberHolderIn(
 			return "", err
 		}
 
+		// The caller is told the holder's number, which must not reveal a case that is hidden from them.
 		isHidden, err := x.Rights.IsHidden(ctx, other.Machine, other.File)
 		if err != nil {
 			return "", err

@@ -181,7 +181,8 @@ func (c Client) loadDistrict(ctx context.Context, file engine.File, opts distric
 		return LoadResult{}, err
 	}
 
-	// A procedure beside the file would be published, which only a central administrator may do.
+	// A procedure beside the file would be published, which only a central administrator may do. For any other author,
+	// only calendars are looked up there.
 	opts.IsAlone = !call.isCentral(checkCtx)
 	if opts.IsAlone && file.Beside != nil {
 		file.Beside = onlyCalendars(file.Beside)
@@ -191,8 +192,9 @@ func (c Client) loadDistrict(ctx context.Context, file engine.File, opts distric
 		return LoadResult{}, err
 	}
 
-	// A recorded file reports how many confidential cases stop being late, whoever may read them. A preview counts only
-	// those that the caller may read, or they could try one closure after another to find the others' due dates.
+	// A recorded file reports how many confidential cases stop being late, whoever may read them. A dry run or a
+	// scheduled file has changed no case yet, and is a preview. It counts only the cases that the caller may read, or
+	// they could try one closure after another to find the others' due dates.
 	confidential := countConfidentialLifts(loaded.Adjusted)
 	loaded.Adjusted, err = call.Rights.WithoutHiddenMoves(ctx, loaded.Adjusted)
 	if err != nil {

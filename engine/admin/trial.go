@@ -193,7 +193,8 @@ func (t trialHost) staffWithPlayers(ctx context.Context, district string) error 
 	return t.amend(ctx, district, &file)
 }
 
-// putInForce makes a district run a procedure without tightened time limits, and staffs each of its vacant roles.
+// putInForce makes a district run a procedure without tightened time limits, and gives invented officers the vacant
+// roles that the trial needs.
 func (t trialHost) putInForce(ctx context.Context, district string, machine *procedure.Machine) error {
 	state, err := t.Districts.Register(ctx, district)
 	if err != nil {
@@ -205,8 +206,9 @@ func (t trialHost) putInForce(ctx context.Context, district string, machine *pro
 	var units []organisation.Unit
 	run := organisation.Procedure{Name: machine.Name, Version: machine.Version}
 	for _, role := range machine.Roles {
-		// The office of a state gets no players. While it is unbound, the desk records its answers in the one case that
-		// a trial follows.
+		// The other office at which a state's steps are done gets no players. While it is unbound, the desk records its
+		// answers in the one case that a trial follows. If the role has other work too, such as holding the case, it
+		// cannot stay unbound.
 		isOffice := slices.ContainsFunc(machine.States, func(s *procedure.State) bool { return s.At == role.Name })
 		if (isOffice && machine.MayBeUnbound(role.Name)) || districts.IsStaffed(org, machine.Name, role.Name) {
 			continue

@@ -82,12 +82,15 @@ func (d *decider) nextAlarm(withWarnings bool) (alarm, error) {
 		}
 	}
 
-	// A suspended case makes no automatic move. It resumes by itself if the suspension has a due time.
+	// A suspended case makes no automatic move, but it may resume by itself.
 	if d.c.Suspended() {
-		// A parent that no longer needs its request will not resume it, and the request must run in order to end.
+		// Notified means that the parent has ended or no longer needs this request. That parent may never resume it,
+		// and the request must run in order to end.
 		if d.c.isSuspendedByParent() && d.c.Notified {
 			d.offer(&first, alarm{at: d.c.fold.notBefore, rank: rankResume, name: EventResume})
 		}
+		// A suspension with a due time ends then, unless it is prolonged: this request had suspended itself before its
+		// parent was suspended too, and so cannot resume before the parent does.
 		if due := d.c.Suspension.Due; !due.IsZero() && !d.c.isSuspensionProlonged() {
 			d.offer(&first, alarm{at: due.Add(calendar.Tick), rank: rankResume, name: EventResume})
 		}
@@ -215,7 +218,8 @@ func (d *decider) advanceWarningAt(timer *Timer, warning *procedure.Warning) (ti
 	// end of "1 month". It then counts back from the due time, which is zero while it is not known. A percentage has no
 	// unit.
 	isUntilDate := timer.Limit.Until != ""
-	if isUntilDate && warning.Percent > 0 { // only in a request, whose parent has given it such a limit
+	// A date has no length to take a percentage of. Compile rejects that, but a request gets its limit from its parent.
+	if isUntilDate && warning.Percent > 0 {
 		return time.Time{}, nil
 	}
 	hasOtherUnit := warning.Percent == 0 && warning.Limit.Unit.Kind() != timer.Limit.Unit.Kind()
@@ -233,7 +237,7 @@ func (d *decider) advanceWarningAt(timer *Timer, warning *procedure.Warning) (ti
 		return ignoreRange(d.cal.BeforeDue(warning.Limit, due))
 	}
 
-	// A timer without a limit has nothing to take a percentage of.
+	// N is 0 if the timer has no limit, and may be for "same day". Neither gives a warning anything to count.
 	if timer.Limit.N == 0 {
 		return time.Time{}, nil
 	}
@@ -364,8 +368,8 @@ func (d *decider) nextEndedChild(event string) (time.Time, *Child) {
 
 // allChildrenEndedAt returns when the last child whose answer counts ended, but no time before fold.notBefore. It
 // returns zero if an awaited child is open, the move relies on a current child whose answer is in doubt, or the move is
-// used up. If children that were reopened, or requested during the visit, have given answers that count, use is tracked
-// for the last of those children, which is returned too.
+// used up. If children that were reopened, or requested after the visit began, have given answers that count, use is
+// tracked for the last of those children, which is returned too.
 func (d *decider) allChildrenEndedAt(state *procedure.State, mv *procedure.Move) (last time.Time, endedAgain *Child) {
 	// If the children ended before this visit began, or there are none, the move is due as soon as possible.
 	last = d.c.fold.notBefore

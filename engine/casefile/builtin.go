@@ -57,8 +57,8 @@ var builtins []builtin
 // builtinByEvent indexes builtins.
 var builtinByEvent = map[string]*builtin{}
 
-// init fills builtins and its index. The table cannot have an initialiser, because its functions read it, and Go would
-// report an initialisation cycle.
+// init fills builtins and its index. Functions in the table read the index, so Go would report an initialisation cycle
+// if both were built by their initialisers.
 func init() {
 	var (
 		reason         = []procedure.Need{{Name: procedure.NeedReason}}

@@ -22,7 +22,8 @@ type CorrectedExtension struct {
 }
 
 // correctableExtension returns the latest extension of a timer's current run, and the rule of the move that granted
-// it. Both are nil if the timer has stopped, has no extension, or has since got a limit that no move extends.
+// it. Both are nil if the timer has stopped or has no extension, if its limit can no longer contain that extension, or
+// if m has no such rule.
 func correctableExtension(m *procedure.Machine, c *Case, timer string) (*grantedTime, *procedure.Extension) {
 	granted := c.latestExtension(timer)
 	if granted == nil {
@@ -30,7 +31,8 @@ func correctableExtension(m *procedure.Machine, c *Case, timer string) (*granted
 	}
 
 	// A corrected value or a migration may have chosen a limit to which the extension could not be added; see
-	// withExtensions.
+	// withExtensions. Unit is 0 if the limit is no amount, such as a date. A limit in working minutes can contain an
+	// extension of any kind, converted into minutes.
 	unit := c.Timer(timer).Limit.Unit
 	if unit == 0 || (unit != calendar.WorkingMinute && unit.Kind() != granted.gained.Unit.Kind()) {
 		return nil, nil
@@ -45,7 +47,7 @@ func correctableExtension(m *procedure.Machine, c *Case, timer string) (*granted
 			rule = cmp.Or(findExtension(move, timer), rule)
 		}
 	}
-	if rule == nil {
+	if rule == nil { // the extension may have been granted under another version of the procedure
 		return nil, nil
 	}
 	return granted, rule
@@ -84,7 +86,9 @@ func (d *decider) draftExtensions(e *Entry) error {
 		}
 
 		corrected := CorrectedExtension{Timer: amount.Clock, Entry: granted.seq, Old: granted.added, New: amount.Limit}
-		if amount.Until != 0 { // the request records the amount, so that a head confirms what the preview has shown
+		// The command may give a due date instead of an amount. The draft records the amount that leads to that date,
+		// so that a head confirms what the preview has shown.
+		if amount.Until != 0 {
 			timer, err := d.withoutGain(d.c.Timer(amount.Clock), granted)
 			if err != nil {
 				return err
@@ -106,6 +110,7 @@ func (d *decider) correctExtensions(e *Entry) error {
 		if err := d.correctExtension(e, corrected); err != nil {
 			return err
 		}
+		// A step's own extension affects no other timer. One move may have extended several clocks, and is listed once.
 		if corrected.Timer != procedure.VisitClock && !slices.Contains(moves, corrected.Entry) {
 			moves = append(moves, corrected.Entry)
 		}
@@ -214,6 +219,7 @@ func (d *decider) followAgain(draft *Entry, seq int64) error {
 	var most calendar.Limit
 	for i := range d.c.fold.granted {
 		granted := &d.c.fold.granted[i]
+		// The record with isFollow is the step's own gain from the move, which is what is being worked out anew.
 		if granted.seq != seq || granted.isFollow || d.m.IsPeriod(granted.timer) {
 			continue
 		}
@@ -241,7 +247,7 @@ func (c *Correction) amountOf(granted *grantedTime) calendar.Limit {
 }
 
 // gainOfStep returns the time, in the step's kind of unit, that a step would get if the extension of a clock had the
-// given amount. It is zero for no amount.
+// given amount. It is zero for the zero amount, which stands for a removed extension.
 func (d *decider) gainOfStep(step *Timer, granted *grantedTime, amount calendar.Limit) (calendar.Limit, error) {
 	if amount == (calendar.Limit{}) {
 		return calendar.Limit{}, nil
@@ -251,7 +257,7 @@ func (d *decider) gainOfStep(step *Timer, granted *grantedTime, amount calendar.
 		return amount, nil
 	}
 	// Following a clock of another kind turns a step into working minutes. A step that is in another unit has therefore
-	// followed another clock, which gave it more.
+	// followed another clock, and gets nothing from this one.
 	if step.Limit.Unit != calendar.WorkingMinute {
 		return calendar.Limit{}, nil
 	}
@@ -267,12 +273,12 @@ func (d *decider) gainOfStep(step *Timer, granted *grantedTime, amount calendar.
 	return d.minutesGained(clock, extended.Limit)
 }
 
-// measureStepAgain corrects a step that began after the entry seq had extended a clock. The step gains or loses the
-// difference that the draft's changes make to stepLimit, and so keeps any extension of its own.
+// measureStepAgain corrects a step that began with or after the entry seq, which extended a clock. The step gains or
+// loses the difference that the draft's changes make to stepLimit, and so keeps any extension of its own.
 func (d *decider) measureStepAgain(e *Entry, seq int64) error {
 	step := d.stepInDraft(e)
 	state := d.m.State(d.c.State)
-	if step.LimitIndex >= len(state.Within.Limits) { // the state has no limit, or had others before a migration
+	if step.LimitIndex >= len(state.Within.Limits) { // the state has no limit
 		return nil
 	}
 
@@ -285,7 +291,9 @@ func (d *decider) measureStepAgain(e *Entry, seq int64) error {
 	if err != nil {
 		return err
 	}
-	if was == is || is.Unit != step.Limit.Unit { // a step whose limit was converted has no such units to adjust
+	// The two are equal if the step's limit does not depend on what was corrected. A step whose limit has been
+	// converted to another unit cannot take the difference.
+	if was == is || is.Unit != step.Limit.Unit {
 		return nil
 	}
 

@@ -83,6 +83,7 @@ func (c *codec) entry(prev *[32]byte, entry *Entry) {
 	c.instant(22, &entry.Effective)
 	str(c, 23, &entry.Wait)
 
+	// each opens the next element of a list, and is false after the last. When reading, it appends that element first.
 	for i := 0; each(c, 24, &entry.ChildRequests, i); i++ {
 		c.childRequest(&entry.ChildRequests[i])
 		c.end()
@@ -509,7 +510,7 @@ func (c *codec) tightened(tag uint64, list *[]TightenedLimit) {
 }
 
 func (c *codec) predecessor(tag uint64, pred *Predecessor) {
-	if !c.begin(tag) { // the bytes have no such group, because the case has no predecessor
+	if !c.begin(tag) { // the bytes being read have no such group, which stands for the zero Predecessor
 		return
 	}
 

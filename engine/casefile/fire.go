@@ -27,7 +27,8 @@ func (d *decider) fireTimers(now time.Time) error {
 			}
 		}
 
-		// This comes before the alarms, so that a move after all children waits for the opinions that it asks for.
+		// followFacts asks for the opinions that have become required. It comes before the alarms, so that a move after
+		// all children waits for those opinions too.
 		if err := d.followFacts(); err != nil {
 			return err
 		}
@@ -115,6 +116,8 @@ func (d *decider) takeAutomatic(trigger *alarm) error {
 	if err := d.chooseBranch(trigger.move, input, trigger.at); err != nil {
 		return d.skipIfRefused(trigger, err)
 	}
+	// The desk holds this opinion because the office's district did not take it. The office may never have learnt of
+	// the question, so its silence is no answer.
 	if d.c.AtDesk == OfficeDeclined && d.endsInSilence(trigger) {
 		return d.skipMove(trigger, Unasked)
 	}
@@ -139,10 +142,12 @@ func (d *decider) takeAutomatic(trigger *alarm) error {
 	e := d.draftAlarm(trigger, Moved)
 	d.describeTrigger(e, trigger)
 	e.IsSilence = d.endsInSilence(trigger)
+	// The silence tells how many of the parent's suspensions, resumptions and extensions had arrived. From that the
+	// parent can tell whether the time ran out while one was still on its way; see isCrossed.
 	if e.IsSilence {
 		e.Child.Followed = d.c.fold.followed.count
 	}
-	if input != nil {
+	if input != nil { // another office has chosen the move, and this is what it gave with its answer
 		e.Reason = input.Reason
 		e.Data = append(e.Data, input.Data...)
 		e.Documents = append(e.Documents, input.Documents...)

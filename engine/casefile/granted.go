@@ -44,6 +44,7 @@ func (c *Case) followOf(seq int64) *grantedTime {
 // recordGranted notes the time that a change, which is not applied yet, grants to t or takes back.
 func (c *Case) recordGranted(t *Timer, change *TimerChange, e *Entry) {
 	// Copies of the case share the list, so it is clipped before it grows.
+	// A limit or an amount of "same day" may have an N of 0, which means 1.
 	switch change.Kind {
 	case TimerExtend, TimerFollow:
 		granted := grantedTime{seq: e.Seq, event: e.Event, state: c.State, timer: t.Name, run: t.Run, added: change.Added}
@@ -55,6 +56,7 @@ func (c *Case) recordGranted(t *Timer, change *TimerChange, e *Entry) {
 		c.fold.granted = append(slices.Clip(c.fold.granted), granted)
 
 	case TimerInherit:
+		// This case replaces a voided one. It takes over the extensions with the clock, so they can be corrected here.
 		for _, past := range c.Predecessor.clock(t.Name).extensions() {
 			granted := grantedTime{seq: e.Seq, event: past.ExtendedBy, timer: t.Name, run: past.Run, added: past.Added}
 			granted.gained = calendar.Limit{N: max(past.Added.N, 1), Unit: past.Added.Unit}
@@ -74,12 +76,13 @@ func (c *Case) correctGranted(timer *Timer, change *TimerChange) {
 			index = i
 		}
 	}
-	if index < 0 { // the timer is a step that began after the extension, and was only measured by it
+	if index < 0 { // the timer is a step that began with or after the extension, and was only measured by it
 		return
 	}
 
 	c.fold.granted = slices.Clone(c.fold.granted) // copies of the case share the list
 	granted := &c.fold.granted[index]
+	// A case that replaces this one reads the extensions from a clock's past limits. It does not inherit the step.
 	if timer.Name != procedure.VisitClock {
 		timer.correctPastExtension(change.Added)
 	}

@@ -254,13 +254,14 @@ func (d *decider) newHandover(to string, sendsBack bool) Handover {
 // first such refusal for each pair of units in a visit.
 func (d *decider) checkLoopPolicy() error {
 	policy := d.m.LoopPolicy
-	// A desk only records the return that another office has made, so refusing it would undo nothing.
+	// While the case is at another office, a move that the holder may make is taken to record what that office has
+	// done, so refusing such a return would undo nothing.
 	isOfficesMove := !d.c.Holder.Office.IsZero() && slices.Contains(d.plan.move.By, procedure.ByHolder)
 	if policy == nil || isOfficesMove {
 		return nil
 	}
 	handover := d.newHandover(d.plan.holder.Party(), d.plan.branch.SendsBack)
-	if handover.ReturnNumber <= policy.AtMost {
+	if handover.ReturnNumber <= policy.AtMost { // the number is 0 if the move is no return
 		return nil
 	}
 

@@ -313,7 +313,8 @@ func (d *decider) stillBars(to *procedure.Machine, mv *procedure.Move, event str
 	return !wasMade
 }
 
-// clockObstacle requires every clock to run as before, and to have a limit still.
+// clockObstacle requires every clock to run as before and, if it had a limit, to have one still. Otherwise a migration
+// could hide or create lateness.
 func (d *decider) clockObstacle(to *procedure.Machine) i18n.Text {
 	for _, was := range d.m.Clocks {
 		is := to.Clock(was.Name)
@@ -326,7 +327,8 @@ func (d *decider) clockObstacle(to *procedure.Machine) i18n.Text {
 		}
 	}
 
-	// A migration starts no clock. A period that the case has missed would never expire, and a move may wait for that.
+	// A migration starts no clock. A new period whose start the case has passed would not expire, and a move may wait
+	// for that. A new deadline is accepted, and does not bind the case unless it starts later.
 	for _, clock := range to.Clocks {
 		if clock.IsPeriod && d.m.Clock(clock.Name) == nil && d.hasPassedStartOf(clock) {
 			return i18n.T("the new version adds the period «%s», which would have begun already", clock.Title)

@@ -108,7 +108,7 @@ func textNoSuchState(m *procedure.Machine, name string) i18n.Text {
 	return i18n.T("version %d has no state «%s», only: %s", m.Version, name, strings.Join(names, ", "))
 }
 
-// renameStates gives the states that a case refers to their new names.
+// renameStates renames the case's state, and the states in its children, its visits and its tightened limits.
 func (c *Case) renameStates(m StateMap) {
 	if len(m) == 0 {
 		return

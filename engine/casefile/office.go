@@ -131,17 +131,21 @@ func (d *decider) officeIn(state *procedure.State) Office {
 // addressOf returns the district and the unit to which a child goes. The unit is "" if the child's district chooses it.
 // Both are "" for an office that has no district.
 func (d *decider) addressOf(declared *procedure.Child) (district, unit string, err error) {
+	// An opinion or a run of steps has no units to choose from if its role is unbound, or a field names its district. A
+	// unit that the command names for it is then refused rather than silently ignored.
 	hasUnits := len(d.unitsToAsk(declared)) > 0
 	if declared.IsRequest() && !hasUnits && d.namedChildUnit(declared.Name) != "" {
 		return "", "", d.refuseUnit(UnitPrefix + declared.Name)
 	}
 
 	switch {
-	case declared.At == "":
+	case declared.At == "": // the child opens in this district, where its own procedure's binding gives the unit
 		return d.c.District, "", nil
 	case declared.IsAtField:
 		return d.placeOf(declared), "", nil
-	case declared.IsRequest() && !hasUnits: // only a written child needs a binding, and pickUnitToAsk says so
+	case declared.IsRequest() && !hasUnits:
+		// The desk acts for an unbound office. It cannot for a child with a written procedure, so pickUnitToAsk refuses
+		// that one if its role is unbound.
 		return "", "", nil
 	}
 
@@ -167,7 +171,8 @@ func (d *decider) placeOf(declared *procedure.Child) string {
 // requestSteps adds to the draft the request for the steps of a state with at, unless the desk has to act for the
 // office.
 func (d *decider) requestSteps(entry *Entry, state *procedure.State) error {
-	// A request gets all the values and documents of its case, which must not leave the readers of a confidential one.
+	// A request of steps gets all the values and documents of its case, which must not leave the readers of a
+	// confidential one. So the desk acts for the office.
 	if d.m.Confidential {
 		// The choice of a unit is recorded only in a request, so an audit could not decide the entry again.
 		if d.namedChildUnit(state.Name) != "" {
@@ -180,12 +185,14 @@ func (d *decider) requestSteps(entry *Entry, state *procedure.State) error {
 	if err != nil {
 		return err
 	}
-	if req.AtDesk != "" { // the desk needs no request, because it records the whole run with one move
+	// The office has no district. The desk needs no request, because it records the whole run with one move.
+	if req.AtDesk != "" {
 		return nil
 	}
 	entry.ChildRequests = append(entry.ChildRequests, req)
 
-	// The office may have reopened the request of an earlier visit. recallSteps sees to that of this one.
+	// The request of an earlier visit is open if the office has reopened it, and must then be recalled. That of the
+	// current visit is left to recallSteps, so that the office does not get two notices.
 	if currentAmong(d.c.Children, req.Name) != d.c.StepsRequest() {
 		d.recallReplaced(entry, req.Name)
 	}
@@ -206,10 +213,12 @@ func (d *decider) giveToDesk(req *ChildRequest, entry *Entry, why DeskReason) {
 		return
 	}
 	for _, officer := range d.view.OfficersInRole(req.Unit, organisation.AnyRole) {
+		// The draft may only now bring the case to this unit, so an officer in the holder's role also counts if they
+		// can read it on arrival.
 		isReader := d.isOpenTo(officer)
 		if d.view.HasRole(officer, req.Unit, entry.Holder.Role) {
 			isReader = isReader || d.readsOnArrival(officer, entry.Holder)
-		} else if !d.c.Started() { // before the opening, isOpenTo is true of everybody
+		} else if !d.c.Started() { // before the opening, isOpenTo is true of everybody, so only the opener counts
 			isReader = officer == entry.Actor
 		}
 
@@ -220,11 +229,12 @@ func (d *decider) giveToDesk(req *ChildRequest, entry *Entry, why DeskReason) {
 }
 
 // askDeskInstead adds to the draft, which records that a district has declined a request, the opinion that opens at
-// home in its place. Steps need no such request, and nothing replaces an advisory or an opinion that nobody awaits.
+// home in its place. Nothing replaces an advisory request, or an opinion that nobody awaits.
 func (d *decider) askDeskInstead(entry *Entry, declined *Child) error {
 	declared := declaration(d.m, declined)
 	isAwaited := !d.c.Ended() && d.c.heeds(declined)
-	// If the opinion could not even be opened at home, another attempt would fail in the same way.
+	// The declaration is empty, and so no opinion, if the procedure does not know the request. The test of AtDesk is a
+	// safeguard: a request that could not even be opened at home would fail again, and is not reported as declined.
 	if !declared.IsOpinion() || !isAwaited || declined.AtDesk != "" {
 		return nil
 	}
@@ -298,14 +308,15 @@ func (a stepsAnswer) corrected(values []Datum) *stepsAnswer {
 func (d *decider) recordAnswer(entry *Entry, request *Child, end *ChildEnd) {
 	entry.Child.IsSteps = true
 
-	// A migration may have removed the state that the case has left. The answer to a request that was only replaced is
-	// kept, because it counts again if a head lets the case return to that visit.
+	// A migration may have removed the state that the case has left, and a dropped or withdrawn request moves no case.
+	// The answer to a request that was only replaced is kept, because it counts again if a head lets the case return to
+	// that visit.
 	state := d.m.State(request.State)
 	if state == nil || request.IsDropped || request.IsWithdrawn {
 		return
 	}
 	move := state.Move(procedure.AnswerOf(end.State))
-	if move == nil { // the request was declined or recalled
+	if move == nil { // a request that was declined or recalled has chosen no move
 		return
 	}
 
@@ -339,6 +350,8 @@ func (d *decider) offerAnswer(first *alarm, state *procedure.State) {
 // inputOf returns the input of the move that an alarm triggers, as an entry that guards can read. It is nil unless
 // another office has chosen the move.
 func (d *decider) inputOf(trigger *alarm) *Entry {
+	// Only a request of steps has answer set. An automatic move, such as one after all children, may name that request
+	// as its trigger too, but the office has not chosen it.
 	if trigger.child == nil || trigger.child.answer == nil || trigger.move.Automatic() {
 		return nil
 	}

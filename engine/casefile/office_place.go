@@ -9,6 +9,7 @@ import "github.com/motcua/motcua/engine/procedure"
 func (d *decider) followPlaces() error {
 	state := d.m.State(d.c.State)
 	steps := state.Request()
+	// Only a state with at has a request of steps. An office that a role names is not followed here.
 	hasOtherOffice := steps != nil && steps.IsAtField && d.officeIn(state) != d.c.Holder.Office
 	misdirected := d.misdirectedOpinions()
 	if !hasOtherOffice && len(misdirected) == 0 {
@@ -32,6 +33,8 @@ func (d *decider) followPlaces() error {
 
 // redirect adds to the draft of followPlaces the new requests, and the notices for those that they replace.
 func (d *decider) redirect(e *Entry, hasOtherOffice bool, opinions []*procedure.Child) error {
+	// The steps of the current state pass to the new office. That is a handover, but no return, because nobody has sent
+	// the case back.
 	if hasOtherOffice {
 		state := d.m.State(d.c.State)
 		e.Holder.Office = d.officeIn(state)

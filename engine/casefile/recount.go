@@ -324,10 +324,11 @@ func (r *recounter) noteStart(e *Entry, change *TimerChange, previous *recordedR
 	r.runs = append(r.runs, run)
 	r.choose(run, e, change.Limit)
 
-	// Guards read the case as it is now, so choose the limits that runOverVisits may need later.
+	// A guard reads the case as it stands at this entry, which runOverVisits no longer has. So choose here the limit
+	// that each of its clocks would get if it started with this run.
 	for _, clock := range r.Clocks {
 		r.setFacts(e, e.To, e.EffectiveAt())
-		_, limit, _ := r.chooseLimit(&clock.Within) // a guard that fails gives no limit
+		_, limit, _ := r.chooseLimit(&clock.Within) // zero, and so without a due date, if a guard cannot be evaluated
 		run.clockLimits = append(run.clockLimits, limit)
 	}
 }

@@ -33,9 +33,9 @@ func (d *decider) childReopened(now time.Time) error {
 		return nil
 	}
 
-	// WasActedOn has the head asked, so it is set only if a return could help. A case that is still in that visit has
-	// nothing to return from, and no case waits for a request that was dropped or replaced. A head who has declined has
-	// decided, and a return must not reopen a case for which that is too late.
+	// WasActedOn makes the engine ask the head, so it is set only if a return could help. A case that is still in that
+	// visit has nothing to return from, and no case waits for a request that is advisory or no longer current. A head
+	// who has declined has decided, and a return must not reopen a case for which that is too late.
 	isCurrent := d.c.IsCurrent(child)
 	hasMovedOn := child.EndedSeq < d.c.fold.visitSeq
 	isTooLate := d.c.Ended() && now.After(d.c.ReopenUntil(d.cal))
@@ -45,14 +45,15 @@ func (d *decider) childReopened(now time.Time) error {
 	e.Child = RelativeEvent{ID: child.ID, Seq: sender.Seq}
 	e.Child.WasActedOn = hasMovedOn && d.c.heeds(child) && !child.isReturnDeclined && !isTooLate
 
-	// Replied means that the child was told that it is no longer needed, and stayed open. If it had ended by itself
+	// Replied means that the child was open when it was told that it is no longer needed. If it had ended by itself
 	// when that notice was undone, it has yet to learn that it is needed again. An ended parent does not need it, and
-	// neither does one that has replaced the request.
+	// neither does one that has replaced or recalled the request.
 	if child.Replied && !d.c.Ended() && isCurrent {
 		e.Notices = append(e.Notices, ChildNotice{ID: child.ID, District: child.District, Reopens: true})
 	}
 
-	// The case's suspension has passed the child by: it was not sent one, or had ended when that arrived.
+	// The case's suspension may have passed the child by: it was not sent one, or had ended when that arrived. The test
+	// for an ending is a safeguard, because an ending clears the suspension.
 	if d.c.Suspended() && !d.c.Ended() && d.c.wantsAnswer(child) {
 		e.Notices = append(e.Notices, ChildNotice{ID: child.ID, District: child.District, Change: NoticeSuspends})
 	}
@@ -221,7 +222,7 @@ func (d *decider) returnToWait(e *Entry) error {
 	wait := d.c.Child(e.Child.ID).wait
 
 	switch until := reopenUntil(d.cal, d.c.Pending.At); {
-	case now.After(until):
+	case now.After(until): // the head's time to confirm counts from when the engine asked
 		return withUntil(d.refuse(CodeFinal, textReturnTooLate(d.minute(until))), until)
 	case d.c.fold.ending.actor == Parent: // the case's own parent closed it, and must be reopened instead
 		return d.refuse(CodeFinal, textReopenParent)
@@ -231,13 +232,13 @@ func (d *decider) returnToWait(e *Entry) error {
 		return d.refuse(CodeFinal, textRecountedSince)
 	}
 
-	// An open case has had a holder all along, so its gap is empty.
+	// The gap is the time since the case ended. An open case has had a holder all along, so its gap is empty.
 	e.Gap = Gap{From: now, To: now, Holder: wait.Holder, Wait: string(procedure.WaitsForChild)}
 	if d.c.Ended() {
 		e.Gap.From = d.c.Visit.Stopped
 	}
 
-	if d.c.Suspended() { // the return cancels the suspension too
+	if d.c.Suspended() { // the return cancels the suspension, so the requests that it paused must go on too
 		if err := d.resumeRequests(e); err != nil {
 			return err
 		}

@@ -132,17 +132,17 @@ func (d *decider) askableRequest(name string) *procedure.Child {
 // askDeclared adds to the draft a request that the procedure declares, whatever its condition says.
 func (d *decider) askDeclared(e *Entry, name string) error {
 	declared := d.askableRequest(name)
-	if declared == nil {
+	if declared == nil { // the name is that of the steps or a written procedure of another state
 		return d.refuse(CodeNeeds, textAskedInOtherStep(name), RequestName)
 	}
 	if e.Request.Due != 0 {
 		return d.refuseUnwanted(textProcedureGivesLimit(d.officeTitle(declared)), RequestDue)
 	}
-	if unit := e.Request.Unit; unit != "" {
+	if unit := e.Request.Unit; unit != "" { // the choice of the unit reads it from the plan, as it does for a move
 		d.plan.units = []ChildUnit{{Child: name, Unit: unit}}
 	}
 
-	if declared.IsSteps() {
+	if declared.IsSteps() { // such a request also hands the case over to that office
 		return d.askForSteps(e, declared)
 	}
 	req, err := d.newChildRequest(e, declared)
@@ -180,9 +180,9 @@ func (d *decider) askAdvice(draft *Entry) error {
 		return d.refuse(CodeNeeds, textNoSuchRequest(draft.Request.Name), RequestName)
 	case d.m.Confidential: // the adviser would get every document and value
 		return d.refuse(CodeNotYours, textNoAdviceInConfidential)
-	case d.m.Advisory() == nil:
+	case d.m.Advisory() == nil: // the case is itself a request
 		return d.refuse(CodeNotYours, textNoAdviceInRequest)
-	case draft.Request.Unit != "":
+	case draft.Request.Unit != "": // Name gives the adviser, so a second unit is refused rather than ignored
 		return d.refuseUnit(UnitName)
 	}
 
@@ -190,6 +190,7 @@ func (d *decider) askAdvice(draft *Entry) error {
 	if err != nil {
 		return err
 	}
+	// The officer gives a date, but a request counts a limit.
 	limit, err := d.limitEndingAt(due, draft.At, nil)
 	if err != nil {
 		return err
@@ -299,6 +300,7 @@ func (d *decider) extendRequest(e *Entry) error {
 		return d.refuse(CodeClock, textHasOwnLimits, RequestName)
 	}
 
+	// The new date must be later than the old one, and must not have passed, as it could if the request is overdue.
 	due, err := d.laterDue(e.Request.Due, calendar.Later(child.Due, e.At))
 	if err != nil {
 		return err

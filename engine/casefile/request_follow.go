@@ -117,6 +117,8 @@ func (ch *Child) pausesWith(pause calendar.Pause) []calendar.Pause {
 // recordChanges notes in the children the changes that an entry sends them, and how long a suspension has lasted. The
 // case must not reflect the entry yet.
 func (c *Case) recordChanges(e *Entry) {
+	// A silence from the time of the suspension may be delivered after the case has resumed. isCrossed needs this time
+	// to recognise it.
 	if c.Suspended() {
 		for i := range c.Children {
 			c.Children[i].suspendedUntil = e.EffectiveAt()
@@ -125,6 +127,8 @@ func (c *Case) recordChanges(e *Entry) {
 
 	for _, notice := range e.Notices {
 		child := c.Child(notice.ID)
+		// A notice without a change recalls or reopens the child. The test for nil is a safeguard, because the case
+		// sends notices only to its children.
 		if child == nil || notice.Change == "" {
 			continue
 		}
@@ -135,12 +139,12 @@ func (c *Case) recordChanges(e *Entry) {
 			child.awaitsResumption = true
 		case NoticeResumes:
 			child.awaitsResumption = false
-			if child.Open() {
+			if child.Open() { // as in resumeRequests, the due date of a request that has ended does not move
 				child.pauses = child.pausesWith(c.suspensionUntil(e))
 			}
 			child.Due = notice.Due
 		case NoticeExtends:
-			child.limit = procedure.Limit{}
+			child.limit = procedure.Limit{} // the date replaces it; see wasExtended
 			child.Due = notice.Due
 		}
 	}
@@ -197,6 +201,8 @@ func (d *decider) followChange(change *Command, now time.Time) error {
 	if e.Event == EventParentExtended {
 		e.Request.Due = change.Request.Due
 	}
+	// A late delivery takes effect when the parent made the change, as far as the request's timers allow. Effective
+	// stays zero if that is the time of the entry.
 	if from := calendar.Later(change.SentAt, d.c.earliestEffect(e.Event)); from.Before(now) {
 		e.Effective = from
 	}
@@ -213,6 +219,8 @@ func (d *decider) followChange(change *Command, now time.Time) error {
 		e.Kind = Resumed
 		return d.resume(e)
 	}
+	// A suspension has found the request suspended already, or a resumption has found no suspension by the parent to
+	// end.
 	return d.emit(e)
 }
 
@@ -252,8 +260,8 @@ func (d *decider) followSuspension(e *Entry) error {
 	return d.liftAfter(from) // nothing would have run out if the notice had arrived at once
 }
 
-// followExtension completes and emits the draft that moves the due date of a request. The current step gains as much
-// working time as the request does. A date that is not later by this district's calendar changes nothing.
+// followExtension completes and emits the draft that moves the due date of a request. A step with a due date gains as
+// much working time as the request does. A date that is not later by this district's calendar changes no timer.
 func (d *decider) followExtension(draft *Entry) error {
 	from := draft.EffectiveAt()
 	due, err := ignoreRange(d.cal.CloseOf(draft.Request.Due.Civil()))
@@ -262,14 +270,16 @@ func (d *decider) followExtension(draft *Entry) error {
 	}
 
 	clock := d.c.ResultTimer()
-	if clock == nil { // the request has no limit that could move
+	if clock == nil { // no active timer sets the request's due date, as when it has no clock and waits for somebody
 		return d.emit(draft)
 	}
 	oldDue, err := d.unpausedDue(clock)
 	if err != nil {
 		return err
 	}
-	if oldDue.IsZero() || !due.After(oldDue) { // a date is zero if the calendar ends sooner
+	// Without a limit, or beyond the calendar, oldDue is zero and there is no date to move. due is zero beyond the
+	// calendar too, and then counts as not later.
+	if oldDue.IsZero() || !due.After(oldDue) {
 		return d.emit(draft)
 	}
 
@@ -280,6 +290,7 @@ func (d *decider) followExtension(draft *Entry) error {
 	if err := d.moveDue(draft, clock.Name, due); err != nil {
 		return err
 	}
+	// In a request without a clock, the step's timer is the one that has just been moved.
 	if !stepDue.IsZero() && clock.Name != procedure.VisitClock {
 		if err := d.moveDue(draft, procedure.VisitClock, stepDue); err != nil {
 			return err
@@ -289,7 +300,8 @@ func (d *decider) followExtension(draft *Entry) error {
 	if err := d.emit(draft); err != nil {
 		return err
 	}
-	return d.liftAfter(from) // lateness from before the extension stays
+	// A deadline that passed while the extension was on its way is lifted. Lateness from before the extension stays.
+	return d.liftAfter(from)
 }
 
 // stepDueAfter returns when the current step is due once the due date of the request has moved, or zero if it stays.
@@ -312,6 +324,7 @@ func (d *decider) stepDueAfter(oldDue, newDue time.Time) (time.Time, error) {
 // moveDue adds to the draft the change that gives a timer the limit with which it is due at an instant.
 func (d *decider) moveDue(e *Entry, name string, due time.Time) error {
 	timer := d.draftTimer(e, name)
+	// A pause that has not ended has no length yet, so it is left out. It postpones the due date when it ends.
 	ended := timer.Pauses
 	if timer.Paused() {
 		ended = ended[:len(ended)-1]
@@ -400,8 +413,9 @@ func (c *Case) suspendingMove(state *procedure.State) *procedure.Move {
 	return state.Move(c.Suspension.Event)
 }
 
-// limitEndingAt returns a limit that is due at an instant if it is counted from start, with pauses that have all ended.
-// It is in working days if some number of them ends exactly then, and otherwise in working minutes, rounded down.
+// limitEndingAt returns a limit that is due at an instant, or near it, if it is counted from start, with pauses that
+// have all ended. It is in working days if some number of them ends exactly then, and otherwise in working minutes,
+// rounded down but at least one.
 func (d *decider) limitEndingAt(due, start time.Time, pauses []calendar.Pause) (procedure.Limit, error) {
 	inDays := func(n int) procedure.Limit {
 		return procedure.Limit{Limit: calendar.Limit{N: int64(max(n, 1)), Unit: calendar.WorkingDay}}
@@ -421,6 +435,7 @@ func (d *decider) limitEndingAt(due, start time.Time, pauses []calendar.Pause) (
 		return inDays(days), nil
 	}
 
+	// No number of days ends at that instant, so take the working time until then, less what was paused of it.
 	allowed := d.cal.Between(start, calendar.Later(start, due))
 	for _, pause := range pauses {
 		allowed -= d.cal.Between(calendar.Sooner(pause.From, due), calendar.Sooner(pause.To, due))

@@ -17,7 +17,7 @@ import (
 func requestOptions(
 	m *procedure.Machine, org *organisation.Timeline, c *Case, cmd *Command, now time.Time,
 ) (list []Option) {
-	if !c.Started() || c.Ended() || c.Suspended() {
+	if !c.Started() || c.Ended() || c.Suspended() { // the three commands need a case that is running; see checkActive
 		return nil
 	}
 
@@ -50,10 +50,12 @@ func (d *decider) askRequestForm(o *Option, refused error, now time.Time) error 
 
 	named := d.cmd.Request.Name
 	if declared := d.askableRequest(named); declared != nil {
-		if units := d.unitsToAsk(declared); len(units) > 1 {
+		if units := d.unitsToAsk(declared); len(units) > 1 { // otherwise the officer has nothing to choose
 			fields = append(fields, d.unitField(UnitName, labelUnit, unitField, units, d.cmd.Request.Unit))
 		}
 	} else if d.m.Advisory() != nil {
+		// No declared request is chosen, so the date of an advisory one is asked for. A declared one takes none, so
+		// while the officer may still choose one, it is not known whether the date is needed.
 		due := d.requestDueField(now)
 		if named == "" && declaresAny {
 			due.Need = Conditional
@@ -85,7 +87,7 @@ func (d *decider) declaredChoices() (choices []Choice) {
 // its own that handle cases, except the holder's, and those of other districts to which it has bound a role of the
 // procedure.
 func (d *decider) adviserChoices() (choices []Choice) {
-	if d.m.Advisory() == nil {
+	if d.m.Advisory() == nil { // the case is confidential, or is itself a request
 		return nil
 	}
 
@@ -98,6 +100,7 @@ func (d *decider) adviserChoices() (choices []Choice) {
 	}
 	for _, role := range d.m.Roles {
 		for _, unit := range d.view.BoundUnits(d.m.Name, role.Name) {
+			// Several roles may be bound to one unit. A unit of this district has no colon, and was dealt with above.
 			isListed := slices.ContainsFunc(choices, func(choice Choice) bool { return choice.Value == unit })
 			if isElsewhere := strings.Contains(unit, ":"); isElsewhere && !isListed {
 				choices = append(choices, Choice{Value: unit, Title: textAdvice(role.Title)})

@@ -17,8 +17,8 @@ func (d *decider) resolveLimit(draft *Entry, declared *procedure.Child, req *Chi
 		return err
 	}
 
-	start := draft.At // the request is opened at this time, even if the draft takes effect earlier
-	if limit.IsShare() {
+	start := draft.At    // the request is opened at this time, even if the draft takes effect earlier
+	if limit.IsShare() { // a share is a part of this case's total time, so it becomes working minutes here
 		limit = d.allowedOf(limit, d.draftTimer(draft, totalName(d.m)), start)
 	}
 	due, err := d.limitDue(limit, start, nil)
@@ -26,13 +26,14 @@ func (d *decider) resolveLimit(draft *Entry, declared *procedure.Child, req *Chi
 		return err
 	}
 
-	// The request may not have the field, so a date becomes an amount of time. A date beyond the calendar cannot be
-	// converted, and leaves the request without a due date.
+	// The request may not have the field, so a limit that lasts until a field's date becomes an amount of time. A date
+	// that is not set or lies beyond the calendar cannot be converted, and Due then stays zero.
 	if limit.Until != "" && !due.IsZero() {
 		limit, err = d.limitUpTo(start, due)
 		if err != nil {
 			return err
 		}
+		// The amount need not end at the date; see limitUpTo.
 		due, err = d.limitDue(limit, start, nil)
 		if err != nil {
 			return err

@@ -56,6 +56,9 @@ func (d *decider) missingOpinions(entering *procedure.State) (missing []*procedu
 				continue
 			}
 
+			// A silence is crossed if it came while the case was suspended, or before the office had followed a change
+			// of its time. It counts as a recall, but the case had not given the request up, so the office is asked
+			// again even if the facts do not require it.
 			wasCrossed := current != nil && current.isCrossed
 			if wasCrossed || d.facts.isRequiredBy(state, declared) {
 				missing = append(missing, declared)
@@ -87,9 +90,9 @@ func (d *decider) checkNothingRequired() error {
 // isObserving reports whether the decision follows an imported event log, in which the engine does nothing by itself.
 func (d *decider) isObserving() bool { return d.waive&WaiveTimed != 0 }
 
-// followFacts asks for the opinions that have become required, and takes the case back to its wait if it could
-// otherwise reach its result without them. Both happen at the time of the last entry. A suspended case catches up when
-// it resumes.
+// followFacts redirects the requests that went to a district which their field no longer names, and asks for the
+// opinions that have become required. It then takes the case back to its wait if it could otherwise reach its result
+// without them. All this happens at the time of the last entry. A suspended case catches up when it resumes.
 func (d *decider) followFacts() error {
 	isActive := d.c.Started() && !d.c.Ended() && !d.c.Suspended()
 	if !isActive || d.isObserving() {
@@ -101,6 +104,7 @@ func (d *decider) followFacts() error {
 	if err := d.followPlaces(); err != nil {
 		return err
 	}
+	// Once the case is decided, an opinion could change nothing.
 	if missing := d.missingOpinions(nil); len(missing) > 0 && !d.isDecided() {
 		if err := d.askRequired(missing); err != nil {
 			return err
@@ -139,7 +143,7 @@ func (d *decider) askRequired(missing []*procedure.Child) error {
 	for _, declared := range missing {
 		d.plan.units = d.unitAskedBefore(declared)
 		req, err := d.newChildRequest(e, declared)
-		if isRefusal(err) {
+		if isRefusal(err) { // as when a guard of its limit cannot be evaluated; no person is there to be told
 			continue
 		}
 		if err != nil {
@@ -178,17 +182,19 @@ func awaitsRequests(state *procedure.State) bool {
 	return state.WaitsFor == procedure.WaitsForChild || slices.ContainsFunc(state.Moves, followsAll)
 }
 
-// waitToRepeat returns the state to which the case must go back, or nil. It must go back if a required opinion was
-// asked for without a move, the case has not waited for it since, and no wait lies between the case and its result.
+// waitToRepeat returns the state to which the case must go back, or nil. It goes back only if a required opinion was
+// asked for without a move, the case has not waited for it since, and it could reach its result without another wait.
 //
-// This is tested after every entry, and not only when the opinion is asked for. A case on its way to a refusal has no
+// followFacts tests this each time, and not only when it asks for the opinion. A case on its way to a refusal has no
 // result ahead, but may still be sent back to a step that follows the wait.
 func (d *decider) waitToRepeat() *procedure.State {
 	if !slices.ContainsFunc(d.c.Children, func(ch Child) bool { return ch.isAskedWithoutMove }) {
 		return nil // the usual answer, which needs no search of the procedure
 	}
 
-	// The applicant keeps the time that they were given, and the office may be unable to ask for those documents again.
+	// A wait for the applicant's documents ends first, so that they keep the time that they were given; the office may
+	// be unable to ask for those documents again. If the next move could give the result, going back afterwards is too
+	// late.
 	if d.c.fold.awaitsDocuments && !d.mayGiveResultAtOnce() {
 		return nil
 	}
@@ -196,6 +202,7 @@ func (d *decider) waitToRepeat() *procedure.State {
 	lastWait, enteredSeq := d.lastWait()
 	isUnawaited := func(ch Child) bool {
 		askedIn := d.m.State(ch.State) // nil if a migration has removed the state
+		// The case has waited for the request if it has entered a wait since, or was in one when it asked.
 		wasAwaited := enteredSeq > ch.requested || (askedIn != nil && awaitsRequests(askedIn))
 		return ch.isAskedWithoutMove && !wasAwaited && d.c.IsCurrent(&ch) && d.c.Requires(d.m, ch.Name)
 	}

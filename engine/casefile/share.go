@@ -85,6 +85,7 @@ func PublishedTime(m *procedure.Machine, c *Case) (published calendar.Limit, isE
 		total = clock.Limit
 	}
 
+	// As in allowedOf, a share gives at least one minute, even if it is the rest of a total that counts as zero.
 	published = calendar.Limit{N: max(share.PublishedMinutes(total), 1), Unit: calendar.WorkingMinute}
 	isExcused = share.IsRest || share.Of > total.OfficeMinutes()
 	return published, isExcused

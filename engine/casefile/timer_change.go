@@ -236,8 +236,8 @@ func (d *decider) pauseAll(e *Entry) error {
 	return nil
 }
 
-// resume completes and emits the draft of a resumption. The open requests resume, and so does every timer except
-// those that the state itself or a finished wait keeps paused.
+// resume completes and emits the draft of a resumption. The open requests are sent a notice, and every timer resumes
+// except those that the state itself or a finished wait keeps paused.
 func (d *decider) resume(e *Entry) error {
 	e.Event = EventResume
 	e.Suspension = d.c.Suspension // the journal records which suspension ends

@@ -213,6 +213,7 @@ func (repeatedConsultation) repetition(s *search, e *history.Entry) Finding {
 		if len(answers) < max(1, atMost(e)) {
 			continue
 		}
+		// New facts since the last answer, or a return of the case, make it a new question.
 		sinceLastAnswer := s.Entries[slices.Max(answers) : e.Seq-1]
 		if slices.ContainsFunc(sinceLastAnswer, justifiesConsultation) {
 			continue

@@ -216,7 +216,8 @@ func (d *easyFirst) fresh() officeDetector {
 func (d *easyFirst) observe(s *officeScan) {
 	e := s.entry
 	from, to := e.Before.Holder.Unit, e.Holder.Unit
-	// A case may keep a holder while it awaits collection, but is then in no queue.
+	// A case may keep a holder while it awaits collection, but is then in no queue, which "" stands for. So a case that
+	// is settled leaves its queue, and one whose result is reissued arrives anew, even if its unit stays the same.
 	if e.Reissues {
 		from = ""
 	}
@@ -229,7 +230,7 @@ func (d *easyFirst) observe(s *officeScan) {
 	isQueued := place >= 0 // false before the case's first arrival in the scan, or if being settled took it out
 	switch {
 	case isQueued && from != to:
-		if advances(e) {
+		if advances(e) { // a case that is sent back or forwarded, for example, was not finished ahead of the others
 			d.finished[from]++
 			d.overtake(s, queue[:place])
 		}

@@ -36,10 +36,11 @@ func (d dueMoved) find(s *search) {
 		e := &s.Entries[i]
 		for j := range e.TimerChanges {
 			change := &e.TimerChanges[j]
-			if change.Kind == casefile.TimerStart {
+			if change.Kind == casefile.TimerStart { // each run of a clock has its own count
 				delete(postponements, change.Timer)
 			}
-			// An extension that was removed has postponed nothing, so the move may be made again.
+			// A correction that leaves no added time has removed the extension. It no longer counts as a postponement,
+			// so the move may be made again.
 			if change.Kind == casefile.TimerCorrectExtension && change.Added == (calendar.Limit{}) {
 				isRemoved := func(seq int64) bool { return seq == change.Extension }
 				postponements[change.Timer] = slices.DeleteFunc(postponements[change.Timer], isRemoved)

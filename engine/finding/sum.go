@@ -202,8 +202,8 @@ func (s *Sum) queueOf(m *procedure.Machine, c *casefile.Case) *Queue {
 	return &s.Queues[i]
 }
 
-// awaitedOffices returns the title of the outside body that a case waits for or, if it waits for children, those of the
-// roles whose current requests are still open.
+// awaitedOffices returns the title of the outside body that a case waits for or, if it waits for children, the titles
+// that it can find for the offices whose current requests are still open.
 func awaitedOffices(m *procedure.Machine, c *casefile.Case) []i18n.Text {
 	if c.RecalledSteps() != nil { // the state still names the office, but that was told to stop
 		return nil
@@ -211,7 +211,7 @@ func awaitedOffices(m *procedure.Machine, c *casefile.Case) []i18n.Text {
 	if agency := history.AgencyOf(m, c); !agency.IsZero() {
 		return []i18n.Text{agency}
 	}
-	if c.Wait != procedure.WaitsForChild {
+	if c.Wait != procedure.WaitsForChild { // a request may be open, but the case is not waiting for it
 		return nil
 	}
 
@@ -219,14 +219,15 @@ func awaitedOffices(m *procedure.Machine, c *casefile.Case) []i18n.Text {
 	for i := range c.Children {
 		child := &c.Children[i]
 		asking := m.State(child.State)
-		// A request that was answered, dropped or replaced is no longer awaited. If this version of the procedure lacks the
+		// A request that has ended or is no longer current is not awaited. If this version of the procedure lacks the
 		// state that made the request, the role cannot be looked up.
 		if asking == nil || !child.Open() || !c.IsCurrent(child) {
 			continue
 		}
 
-		// A child does not record the role that was asked. The state that opened it declares that, unless it leaves the
-		// unit to the child's own procedure, and there is then no title to show.
+		// A child does not record the role that was asked, so it is looked up in the state in which the request was
+		// made. There is no title to show if that state does not declare the request, or leaves the unit to the child's
+		// own procedure.
 		for _, declared := range asking.Opens {
 			if declared.At != "" && declared.Name == child.Name {
 				titles = append(titles, m.OfficeTitle(declared.At))

@@ -34,7 +34,9 @@ func (g *LevelTraffic) addCase(h *History, level history.Level) {
 			g.walk.Break()
 			continue
 		}
-		if i > 0 && (periods[i-1].Seq == openingSeq || !periods.isIdle(i-1)) { // opening a case is work
+		// This is about the previous holder, whose handover Enter counts as idle unless it has been told of work.
+		// Opening a case is work, even if the case made no further progress there.
+		if i > 0 && (periods[i-1].Seq == openingSeq || !periods.isIdle(i-1)) {
 			g.Work()
 		}
 

@@ -191,8 +191,7 @@ func (i *informed) differenceTo(current status, presented *presenter.Case, progr
 			return owed
 		}
 
-		// Otherwise they know what their receipt says. Without a receipt no date was promised to them, so there is none
-		// to correct.
+		// Otherwise they know what their receipt says. Without a receipt there is no printed date to correct.
 		onReceipt, hasReceipt := statusOnReceipt(presented)
 		if !hasReceipt {
 			return difference{}
@@ -210,7 +209,7 @@ func (i *informed) differenceTo(current status, presented *presenter.Case, progr
 	case current.follows(told, presented, progress):
 		return difference{}
 	case told.Topic == view.TopicResult && isSameResult:
-		// What they were told was true, so it is not replaced. The result was just not collected, or not paid for.
+		// What they were told was true, so it is not replaced, as when the result is not collected, or a fee is due.
 	case told.Topic == view.TopicResult: // the result or the ending of which they were told no longer holds
 		owed.replaces = view.TopicResult
 	case told.Ending != "": // they were told that the case was voided

@@ -48,6 +48,7 @@ func (f *File) Facts() []Fact {
 		list = append(list, Fact{kind, key, string(body)})
 	}
 
+	// A setting that is unset has no fact, so Diff gives a removal when a file drops it.
 	for _, name := range f.Continues {
 		add(ContinuesFact, name, true)
 	}
@@ -63,6 +64,7 @@ func (f *File) Facts() []Fact {
 	if f.ApplyOnline {
 		add(ApplyOnlineFact, "", true)
 	}
+	// The classes are a set, so neither their order nor a repeat may look like a change.
 	if len(f.Classes) > 0 {
 		add(ClassesFact, "", slices.Compact(slices.Sorted(slices.Values(f.Classes))))
 	}

@@ -37,7 +37,7 @@ var (
 	wantOpener     = i18n.T("a role, applicant or parent").String()
 )
 
-// checkHeader checks the top-level keys and the declarations of roles, documents and fields.
+// checkHeader checks the top-level keys and the declarations of classes, roles, documents and fields.
 func (c *compiler) checkHeader() {
 	def := c.def
 
@@ -122,7 +122,8 @@ func (c *compiler) checkFieldDef(path string, field Field) {
 		c.fault("C04", path+".search", "search", wantPublic)
 	}
 
-	if field.Type == District && field.Personal { // it says where a request goes, which the journal shows
+	// A field of this type can say where a request goes, and the journal shows that, so it could not be kept private.
+	if field.Type == District && field.Personal {
 		c.fault("C04", path+".personal", "personal", wantNoDistrict)
 	}
 

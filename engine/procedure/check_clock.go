@@ -116,8 +116,9 @@ func (k *Clock) isOnAfter(s *State, on bool) bool {
 	}
 }
 
-// checkUntimed warns about a deadline that stops in a working state where no other deadline runs
-// (C41).
+// checkUntimed warns about a deadline that stops in a working state where no other deadline runs (C41). The work done
+// there could not make the case late. A period makes nobody late anyway, so it neither gets the warning nor prevents
+// it. A stop in a waiting or final state is normal, because the office owes no work there.
 func (c *compiler) checkUntimed(g *graph, spans []clockSpan) {
 	var deadlines []clockSpan
 	for i, clock := range c.m.Clocks {
@@ -166,7 +167,7 @@ func (l Limit) Length() int64 { return min(l.N, 1<<30) * unitLengths[l.Unit] }
 // no state twice and uses no return, no move of everywhere, such as a withdrawal, and no move that extends the clock.
 // Each state counts with the limit that [pathSearch.stateLimit] gives it.
 //
-// It is no error, because published procedures do it. The clock binds all the same.
+// It is only a warning, because officially published procedures have such paths. The clock applies all the same.
 func (c *compiler) checkDesignedPaths(g *graph, spans []clockSpan) {
 	for i, clock := range c.m.Clocks {
 		if clock.IsPeriod { // no work has to fit into it
@@ -523,8 +524,8 @@ func (c *compiler) checkClocks() {
 			c.checkStateName(at, name)
 
 			// A clock that runs until a date cannot pause at all, because a pause would not move the date. Nor may a
-			// clock pause where the office works, which would hide the office's own time. That includes a state with
-			// a task, whose definition has no waits_for. checkStateName has reported an unknown state.
+			// clock pause where the office works, which would hide the office's own time. A task without waits_for
+			// counts as such work. checkStateName has reported an unknown state.
 			state := c.def.State(name)
 			doesNotWait := state != nil && !state.waits()
 			if clock.Within.hasUntil() || doesNotWait {

@@ -17,11 +17,12 @@ func (c *compiler) checkGraph() {
 	c.checkSupplements(g)
 
 	spans := c.checkClockSpans(g)
-	// The guards of a request have been checked in its parent, which knows what it passes.
+	// The opening of a request takes every value as optional, so none would count as known. Its guards have been
+	// checked in its parent, which knows what it passes.
 	if !c.isDerived {
 		c.checkKnown(g)
 	}
-	c.checkLateFacts(g, spans) // after checkKnown, because it skips the guards that have a fault already
+	c.checkLateFacts(g, spans) // it skips the guards that have a fault already, so it comes after checkKnown
 	c.checkTimedWaits(g)
 	c.checkDesignedPaths(g, spans)
 
@@ -305,20 +306,23 @@ func (u *usedNames) addState(state *State) {
 	}
 }
 
+// addChild adds the names that the declaration of a child uses: in its at, guard, limits and passed values.
 func (u *usedNames) addChild(child *Child) {
 	if child.IsAtField {
 		u.facts = append(u.facts, child.At)
 	} else {
 		u.roles = append(u.roles, child.At)
 	}
-	if child.IsSteps() { // it is given everything, which shows no use
+	// A run of steps is passed every document and field, so counting those would hide the unused ones. Its limit and
+	// what it returns come from its state, whose names addState adds.
+	if child.IsSteps() {
 		return
 	}
 
 	u.addGuard(child.When)
 	u.addAllowance(child.Within)
 
-	// One name of each pair is the child's own, and does not count here.
+	// One name of each pair belongs to the child's procedure, and does not count here.
 	for _, pair := range child.With {
 		u.facts = append(u.facts, pair.From)
 	}

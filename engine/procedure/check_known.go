@@ -29,7 +29,7 @@ func (c *compiler) checkKnown(flow *graph) {
 
 		// Limits and children are evaluated when a case enters the state.
 		check.checkAllowance(path+".within", state.Within, known)
-		if c.def.isAtField(state.At) {
+		if c.def.isAtField(state.At) { // its value says which district gets the steps; a role needs no value
 			check.require(path+".at", known, state.At)
 		}
 		for _, step := range state.Steps {
@@ -38,10 +38,11 @@ func (c *compiler) checkKnown(flow *graph) {
 		for _, child := range state.Opens {
 			childPath := child.path(state)
 			check.checkGuard(childPath+".when", child.When, known)
+			// The child opens only if its guard is true, and so may rely on the guard's has() tests.
 			check.checkChild(childPath, child, known.with(ensuredBy(child.When)...))
 		}
 		for _, clock := range c.m.Clocks {
-			if clock.startsIn(flow, s) {
+			if clock.startsIn(flow, s) { // a clock chooses its limit when it starts
 				check.checkAllowance("clocks."+clock.Name+".within", clock.Within, known)
 			}
 		}
@@ -281,6 +282,7 @@ func (kc knownCheck) checkAllowance(path string, allowance Allowance, known name
 // checkChild checks the values that an opinion's office and limit read, or that the opening of a written child requires
 // from its parent.
 func (kc knownCheck) checkChild(path string, child Child, known nameSet) {
+	// The limit and the office of a run of steps are those of its state, which checkKnown checks itself.
 	if child.IsOpinion() {
 		kc.checkAllowance(path+".within", child.Within, known)
 		if child.IsAtField {
@@ -288,7 +290,7 @@ func (kc knownCheck) checkChild(path string, child Child, known nameSet) {
 		}
 	}
 	if child.IsRequest() {
-		return // every need of its opening is optional
+		return // an opinion or a run of steps; every need of its opening is optional
 	}
 
 	childDef := kc.c.children(child.Procedure)
@@ -298,6 +300,7 @@ func (kc knownCheck) checkChild(path string, child Child, known nameSet) {
 
 	required := requiredNames(childDef.Open.Needs)
 	for _, pair := range child.With {
+		// The child can open without an optional value. PassesTrue is the constant true, and names no field.
 		if slices.Contains(required, pair.To) && pair.From != PassesTrue {
 			kc.require(path+".with."+pair.To, known, pair.From)
 		}

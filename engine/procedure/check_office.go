@@ -24,6 +24,7 @@ const maxOfficeSteps = 24
 
 // checkOffice checks the keys at and steps of an open state, and the moves that the office makes.
 func (c *compiler) checkOffice(path string, state *StateDef) {
+	// Steps need an office to do them. An at that the parser could not read is empty too, but has a fault of its own.
 	if c.isMissing(path+".at", state.At != "") && len(state.Steps) > 0 {
 		c.fault("C04", path+".steps", "steps", wantAt)
 	}
@@ -32,10 +33,12 @@ func (c *compiler) checkOffice(path string, state *StateDef) {
 	}
 
 	c.checkOfficeName(path+".at", state.At)
+	// at makes the state a wait for that office, and buildOffice would overwrite any other wait or agency.
 	if state.WaitsFor != "" || !state.Agency.IsZero() || state.Task != "" {
 		c.fault("C04", path+".at", "at", wantNoWait)
 	}
 
+	// The office answers by choosing one of these moves, so there must be one.
 	moves := state.officeMoves()
 	if len(moves) == 0 && len(state.Moves) > 0 { // a state without any moves is C06
 		c.fault("C34 no answer", path+".moves")
@@ -84,7 +87,7 @@ func (c *compiler) checkOfficeSteps(path string, steps []OfficeStepDef) {
 			c.fault("C10 reserved", at)
 		}
 
-		// The role is the other office's, so a rank needs no declaration here.
+		// The role is the other office's, so a rank needs no declaration here. A step without an owner is an officer's.
 		if step.Owner != "" && !IsRank(step.Owner) && !isRankOfBody(step.Owner) {
 			c.checkRoleName(at+".owner", step.Owner)
 		}
@@ -93,6 +96,7 @@ func (c *compiler) checkOfficeSteps(path string, steps []OfficeStepDef) {
 		}
 
 		c.checkNeedsAndIssues(at, step.Needs, nil)
+		// lacks is the list of documents to ask of the applicant. Another office cannot ask, and must return the case.
 		if slices.ContainsFunc(step.Needs, func(n Need) bool { return n.Name == NeedLacks }) {
 			c.fault("C34 asks", at+".needs")
 		}

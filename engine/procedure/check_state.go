@@ -82,7 +82,8 @@ func (c *compiler) checkOpenState(path string, state *StateDef) {
 }
 
 // checkRequiredKeys checks that an open state has an owner, a duty and moves (C06). A waiting state also needs a
-// limit or the reason why it has none (C06). A state in which an office or a program works needs a limit (C07).
+// limit or the reason why it has none (C06). A state in which its owner or a program works needs a limit (C07). So does
+// one at another office, unless the procedure has a deadline from which the request can take its time.
 func (c *compiler) checkRequiredKeys(path string, state *StateDef) {
 	// An unreadable waits_for or at was meant to make the state wait, so the state is checked as a waiting one.
 	waits := state.waits() || c.isUnreadable(path+".waits_for") || c.isUnreadable(path+".at")
@@ -135,7 +136,7 @@ func (c *compiler) checkChildren() {
 
 // checkWrittenChild checks the declaration of a child that has a procedure file of its own, unlike an opinion.
 func (c *compiler) checkWrittenChild(path string, child *ChildDef) {
-	if child.At != "" {
+	if child.At != "" { // without at, the child's own binding chooses its unit
 		c.checkRoleName(path+".at", child.At)
 	}
 	// Only an opinion has these keys. A written child takes its limits and its moves from its own file.

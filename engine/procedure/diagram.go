@@ -20,6 +20,7 @@ func (s *State) label(m *Machine, lang i18n.Lang) []string {
 		limit := i18n.T("limit: %s", s.Within.Text())
 		lines = append(lines, owner.In(lang), limit.In(lang))
 	}
+	// A state with at also waits for an agency, but the name of the office tells more.
 	if s.At != "" {
 		lines = append(lines, i18n.T("at the office «%s»", s.Agency).In(lang))
 	} else if s.WaitsFor != "" {

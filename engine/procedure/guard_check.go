@@ -122,14 +122,14 @@ var comparisons = []string{
 // on the other side.
 func (gc *guardCheck) checkComparison(call ast.CallExpr, loop ast.ComprehensionExpr) {
 	args := call.Args()
-	if len(args) != 2 {
+	if len(args) != 2 { // walk also passes calls that compare nothing, such as a negation
 		return
 	}
 	left := args[0]
 	right := args[1]
 
 	switch name := call.FunctionName(); {
-	case slices.Contains(comparisons, name):
+	case slices.Contains(comparisons, name): // the literal may stand on either side
 		gc.checkLiterals([]ast.Expr{right}, gc.domain(left, loop))
 		gc.checkLiterals([]ast.Expr{left}, gc.domain(right, loop))
 	case name == operators.In && right.Kind() == ast.ListKind:
@@ -137,6 +137,7 @@ func (gc *guardCheck) checkComparison(call ast.CallExpr, loop ast.ComprehensionE
 	case name == operators.In && isIdent(right, "outcomes"):
 		gc.checkLiterals([]ast.Expr{left}, outcomeField)
 	case name == operators.In && isIdent(right, "classes"):
+		// Only a literal can be looked up here. Any other expression has its value only when the guard is evaluated.
 		if class, isLiteral := stringLiteral(left); isLiteral && findNamed(gc.c.def.Classes, class) == nil {
 			gc.fault("C03 class", class)
 		}

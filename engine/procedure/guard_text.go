@@ -126,7 +126,7 @@ func (d *describer) call(call ast.CallExpr) i18n.Text {
 		return i18n.T("%s and %s", d.term(args[0], op), d.term(args[1], op))
 	case op == operators.LogicalOr:
 		return i18n.T("%s or %s", d.term(args[0], op), d.term(args[1], op))
-	case op == operators.LogicalNot && isClassTest(args[0]):
+	case op == operators.LogicalNot && isClassTest(args[0]): // d.fact cannot negate a call such as "in"
 		return i18n.T("the locality is not of the class “%s”", d.class(operands(args[0])[0]))
 	case op == operators.LogicalNot:
 		return d.fact(args[0], false)

@@ -118,7 +118,8 @@ func (s *State) form() object {
 	// rule, which a correction of the texts must not change.
 	agency := compact(object{"vi": s.Agency.VI, "en": s.Agency.EN})
 
-	// The request of a state with at follows from the state's other keys, except for the order of its answers.
+	// The request of a state with at is derived, so it is not written out. The form names the template that derives it
+	// instead (follows), and the move that its last step makes (onward), which the unordered moves would not show.
 	written := slices.DeleteFunc(slices.Clone(s.Opens), func(c Child) bool { return c.IsSteps() })
 
 	form := compact(object{
@@ -164,11 +165,13 @@ func (c Child) form() object {
 		"returns":   objectOf(c.Returns, member),
 	})
 
+	// An opinion has no file of its own, so its rules are the template that it follows and the limit that is declared
+	// here. A written child has its limits in its own procedure.
 	if c.IsOpinion() {
 		form["follows"] = opinionTemplate
 		limits := mapSlice(c.Within.Limits, GuardedLimit.form)
 		form["within"] = limits
-		if len(limits) == 1 {
+		if len(limits) == 1 { // the grammar in the package comment has no list around an opinion's only limit
 			form["within"] = limits[0]
 		}
 	}
@@ -376,10 +379,12 @@ func (s *State) addTexts(texts object) {
 		texts.setText(path+".steps."+step.Name+".duty", step.Duty)
 	}
 	for _, child := range s.Opens {
-		if child.IsSteps() { // it is named like the state
+		if child.IsSteps() { // it is named like the state, whose texts are above
 			continue
 		}
-		texts[path+".opens."+child.Name] = "" // a child has no title: people read its name
+		// A child has no title, and people read its name instead. The path has that name, so the member is added
+		// although it is empty.
+		texts[path+".opens."+child.Name] = ""
 	}
 	for _, move := range s.Moves {
 		move.addTexts(texts, path+".moves."+move.Event)

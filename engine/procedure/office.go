@@ -129,10 +129,11 @@ func (c *compiler) buildOffice(path string, def *StateDef, state *State) {
 	}
 
 	moves := def.officeMoves()
-	if len(moves) == 0 { // reported as C34
+	if len(moves) == 0 { // reported as C34 or C06
 		return
 	}
 
+	// The office supplies what its moves need, so the request returns those values to the case, each of them once.
 	var returns []Pair
 	for _, move := range moves {
 		for _, need := range move.allNeeds() {
@@ -144,7 +145,8 @@ func (c *compiler) buildOffice(path string, def *StateDef, state *State) {
 	}
 
 	answers := mapSlice(moves, func(move *MoveDef) string { return move.Event })
-	slices.Sort(answers[1:]) // only the first place has a meaning
+	// The first is the move that the last step makes. The order of the others in the file must not matter.
+	slices.Sort(answers[1:])
 
 	state.Opens = append(state.Opens, Child{
 		Name:      def.Name,
@@ -186,12 +188,14 @@ func MergeNeeds(needs, more []Need) []Need {
 //i18n:keep stored
 func (d *Definition) deriveSteps(state *StateDef) *Definition {
 	run := stepRun{parent: d, steps: state.Steps, answers: state.officeMoves()}
+	// A state that lists no steps is one step for the office, which is named after the move that it ends with.
 	if len(run.steps) == 0 {
 		onward := run.answers[0].Event
 		run.steps = []OfficeStepDef{{Name: onward, Title: d.eventTitle(onward), Duty: state.Duty}}
 	}
 
-	// A state without a time of its own has at most that of its case. A period is nobody's due date.
+	// nominalLimit takes the first of these that has a length, so a state without a time of its own falls back on the
+	// deadlines of its case. Periods are left out, because they are nobody's due date.
 	allowances := []AllowanceDef{state.Within}
 	for _, clock := range sortedByName(d.deadlines(), func(k ClockDef) string { return k.Name }) {
 		allowances = append(allowances, clock.Within)
@@ -213,7 +217,7 @@ func (d *Definition) deriveSteps(state *StateDef) *Definition {
 	}
 	for i := range run.steps {
 		parts.steps = append(parts.steps, run.state(i))
-		if role := run.owner(i); findNamed(parts.roles, role.Name) == nil {
+		if role := run.owner(i); findNamed(parts.roles, role.Name) == nil { // several steps may have the same owner
 			parts.roles = append(parts.roles, role)
 		}
 	}
@@ -273,12 +277,14 @@ func (r *stepRun) state(i int) StateDef {
 		Moves:  []MoveDef{r.forward(i)},
 	}
 
+	// Once an earlier step has decided, this one can only pass the work on, as when a clerk seals a decision.
 	isDecided := slices.ContainsFunc(r.steps[:i], func(earlier OfficeStepDef) bool { return earlier.Decides })
 	if isDecided {
 		return state
 	}
 
 	state.Moves = append(state.Moves, r.sendBack(i)...)
+	// The first answer is given by finishing the last step. Any other can be given here, and ends the request at once.
 	for _, answer := range r.answers[1:] {
 		state.Moves = append(state.Moves, MoveDef{
 			Event: answer.Event,
@@ -312,7 +318,7 @@ func (r *stepRun) rank(i int) string {
 // share returns the time of step i as a share of the request's limit. If the steps' times depend on conditions, each
 // condition has its own shares.
 func (r *stepRun) share(i int) AllowanceDef {
-	if len(r.steps[i].Within.Limits) == 0 {
+	if len(r.steps[i].Within.Limits) == 0 { // a step without a published time has what is left of the request's
 		return AllowanceDef{Limits: []LimitDef{{Limit: Limit{IsRest: true}}}}
 	}
 
@@ -323,6 +329,7 @@ func (r *stepRun) share(i int) AllowanceDef {
 			sum += step.minutes(column)
 		}
 
+		// A limit of one or two plain minutes rounds down to no office minute, and a share of 0 would be invalid.
 		share := Limit{IsRest: true}
 		if minutes := r.steps[i].minutes(column); minutes > 0 {
 			share = Limit{Limit: calendar.Limit{N: minutes, Unit: calendar.WorkingMinute}, Of: sum}
@@ -401,7 +408,7 @@ func (r *stepRun) isCollectedEarlier(need Need) bool {
 }
 
 // sendBack returns the move with which a head or a signer at step i returns the work to the nearest earlier officer's
-// step, if there is one.
+// step, if there is one. Those two ranks review or sign what an officer has drafted, so no other has the move.
 //
 //i18n:keep stored
 func (r *stepRun) sendBack(i int) []MoveDef {
@@ -409,6 +416,7 @@ func (r *stepRun) sendBack(i int) []MoveDef {
 		return nil
 	}
 
+	// The request's events are named after the steps and the other answers, and this move must not clash with one.
 	isTaken := func(event string) bool {
 		return slices.ContainsFunc(r.answers[1:], func(answer *MoveDef) bool { return answer.Event == event }) ||
 			slices.ContainsFunc(r.steps, func(step OfficeStepDef) bool { return step.Name == event })

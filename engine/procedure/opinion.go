@@ -161,6 +161,7 @@ func (c *compiler) checkOpinion(path string, child *ChildDef) {
 		c.fault("C34 differs", path, child.Name)
 	}
 
+	// The switch above has reported a missing at, and the parser an unreadable one.
 	if child.At != "" {
 		c.checkOfficeName(path+".at", child.At)
 	}
@@ -183,7 +184,7 @@ func (c *compiler) checkOpinion(path string, child *ChildDef) {
 		switch {
 		case pair.To == opinionDocument || IsReservedKey(pair.To):
 			c.fault("C10 reserved", at)
-		case fillsName(child.With[:i], pair.To):
+		case fillsName(child.With[:i], pair.To): // an earlier pair declares the same name
 			c.fault("C10", at)
 		}
 	}

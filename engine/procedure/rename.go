@@ -24,7 +24,7 @@ func (m *Machine) WithStatesRenamed(rename func(string) string) *Machine {
 		state.Name = rename(old.Name)
 		state.Moves = mapSlice(old.Moves, func(move *Move) *Move { return move.withStatesRenamed(rename) })
 		state.Opens = mapSlice(old.Opens, func(child Child) Child {
-			if child.IsSteps() { // it is named like its state
+			if child.IsSteps() { // a run of steps is named after its state; any other child has a name of its own
 				child.Name = state.Name
 			}
 			return child

@@ -261,8 +261,10 @@ func (c *compiler) buildRequests() {
 	}
 	c.m.Requests = sortedByName(c.m.Requests, func(m *Machine) string { return m.Name })
 
+	// A confidential procedure, and that of a request, cannot ask for an advisory opinion.
 	if c.def.takesAdvice() {
-		// It has only the template's rules and declarations that were checked here, so it has no errors.
+		// Its procedure has only the template's rules and declarations that were checked here, so no error is expected.
+		// After one, advisory would stay nil, and the parent would compile without it.
 		c.m.advisory, _ = compileRequest(c.def.deriveAdvisory())
 	}
 }

@@ -45,6 +45,7 @@ func isRankOfBody(name string) bool {
 // names another office, for which the desk then acts, or only owns steps at such an office. A written child case has no
 // desk that could act for it, so its role needs a unit.
 func (d *Definition) MayBeUnbound(role string) bool {
+	// A role that makes moves, opens cases or holds them works on the district's own cases, and so needs a unit.
 	for _, move := range d.moves() {
 		if slices.Contains(move.By, role) {
 			return false
@@ -61,6 +62,7 @@ func (d *Definition) MayBeUnbound(role string) bool {
 		return false
 	}
 
+	// A step at another office that names no owner is an officer's.
 	isOwned := func(step OfficeStepDef) bool { return cmp.Or(step.Owner, RankOfficer) == role }
 	ownsStep := func(state StateDef) bool { return slices.ContainsFunc(state.Steps, isOwned) }
 	return d.IsOffice(role) || slices.ContainsFunc(d.States, ownsStep)

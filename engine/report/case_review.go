@@ -38,6 +38,7 @@ func addToFamily(d *presenter.District, family *FamilyCount, reviews []caseRevie
 			family.Unanswered += unanswered
 			family.UnansweredCases = append(family.UnansweredCases, review.key)
 		}
+		// This is not the same as having a finding above: a case that was settled late is a delay even without one.
 		if review.IsIn(family.Family) {
 			family.Cases = append(family.Cases, review.key)
 		}

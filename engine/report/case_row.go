@@ -113,6 +113,7 @@ func externalRow(external *presenter.ExternalCase, first, last calendar.Date) Ca
 		row.Status = i18n.T("No longer on the list").In(external.Lang)
 	}
 
+	// Settled is 0 while the case is open, and FlowOf expects the zero time for that.
 	var endedAt time.Time
 	if stay.Settled != 0 {
 		endedAt = cal.Midnight(stay.Settled)

@@ -58,14 +58,18 @@ func (m *mapSums) indexOf(name string) int {
 
 // add adds a case to each figure that covers it.
 func (m *mapSums) add(c *presenter.Case) {
+	// The queues show where the cases are now, whatever the period.
 	if !c.File.Ended() {
 		m.addToQueue(c)
 	}
 
+	// A case's excess counts in one period: that of the first due date that it missed, or else of its result or ending.
 	if m.period.contains(c.CountsOn()) {
 		m.addExcess(c.Account())
 	}
 
+	// The times and the moves also cover the open cases, if the period includes today. Otherwise a step in which cases
+	// pile up would seem as quick as the few that get through it.
 	if c.IsMeasuredIn(m.period.first, m.period.last) {
 		for _, step := range m.steps {
 			step.measure(c.Account())
@@ -181,6 +185,7 @@ func (m *mapSums) figures(lang i18n.Lang) ProcedureMap {
 			StepTimes:     step.times.describe(),
 			StepFigures:   stepFiguresOf(step.amounts),
 		})
+		// The bottleneck is the first step with the most excess. There is none if no step has any.
 		if step.amounts.Excess > mostExcess {
 			mostExcess = step.amounts.Excess
 			doc.Bottleneck = new(step.Name)

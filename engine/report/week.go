@@ -85,11 +85,12 @@ func (t *weekTally) add(c *caseDays) {
 	if t.contains(c.Settled) {
 		t.OnTime += c.result.OnTime
 		t.results = t.results.Plus(c.result)
-		if c.isExternal {
+		if c.isExternal { // a district's figures also show the punctuality of its external cases on their own
 			t.externalResults = t.externalResults.Plus(c.result)
 		}
 	}
 
+	// A period that has not ended has no last day to look back on, so it takes the case as it is now.
 	switch {
 	case !t.hasEnded && c.Settled == 0:
 		t.Workload.add(c.isOverdue)

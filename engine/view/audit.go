@@ -334,6 +334,8 @@ func (v Audit) Assurance() (proved, caveats i18n.Text) {
 
 	// The audit has failed, so its verdict must not begin like a pass.
 	if v.MissingAttachments > 0 {
+		// What the seals prove is still worth saying, so it moves to the caveats. Without seals, "The rest is
+		// consistent" says as much as the text that it replaces.
 		if v.Seals != nil {
 			caveats = i18n.Join([]i18n.Text{proved, caveats}, ". ")
 		}

@@ -367,7 +367,9 @@ func newState(state *procedure.State) State {
 	doc.ForwardTo = slices.Clone(state.ForwardTo)
 	doc.At = state.At
 	for _, child := range state.Opens {
-		if !child.IsSteps() { // At stands for that
+		// The compiler adds a child for the steps that another office does. The file does not declare that under opens,
+		// and At shows it already.
+		if !child.IsSteps() {
 			doc.Opens = append(doc.Opens, newChildDefinition(child))
 		}
 	}

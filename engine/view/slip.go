@@ -101,7 +101,7 @@ func (s Slip) Rows(lang i18n.Lang) (rows [][]string) {
 	row("slip::Received", s.Received)
 	row("Promised before", s.Before)
 	row("Due", s.Due)
-	if s.Kind == SlipReceipt { // no other form has this line
+	if s.Kind == SlipReceipt { // other slips may have the value, but only the printed receipt has this line
 		row("Delivery of the result", s.ResultBy)
 	}
 	row("Code for the look-up", s.Code)

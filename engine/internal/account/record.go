@@ -52,12 +52,15 @@ func (r *recorder) record(h *history.History) {
 		now = calendar.Later(now, at)
 
 		// These entries change where the case is or what it waits for. If one takes effect before earlier entries, what
-		// was recorded after that instant no longer holds.
+		// was recorded after that instant no longer holds. Of a parent's changes, only those that suspend or resume the
+		// case are among them; the others have the kind RequestChanged.
 		pausesWithParent := e.IsFromParent() && e.Kind != casefile.RequestChanged
 		if e.Kind.ChangesState() || e.Kind == casefile.Supplied || pausesWithParent {
 			r.cut(at)
 			now = at
 		}
+		// The time that a parent grants to an overdue step is a visit of its own. Otherwise the extension would take
+		// the excess off those who were late.
 		if r.extendsOverdueStep(e, at) {
 			r.cut(at)
 			now = at

@@ -166,7 +166,8 @@ func (a *Account) restOfTotal(last *Span, earlier []*Row) time.Duration {
 		}
 
 		taken := min(used, row.Used-row.Excess)
-		// A wait that has the excess of earlier waits gives their time back, as far as that was taken off this total.
+		// The excess of a wait for requests may include the time of earlier waits, and taken is then negative. That
+		// gives their time back, but only as far as it was taken off this total.
 		if row.IsAsked() {
 			taken = max(taken, -takenByWaits)
 			takenByWaits += taken

@@ -127,18 +127,20 @@ func (r *recorder) attribute(span *staffedSpan, m *procedure.Machine, c *casefil
 
 	unit := r.unit(c.Holder.Unit, span.sample)
 	switch awaited := c.Awaited(); {
-	case awaited == procedure.WaitsForAgency: // unless the office has a request, the desk acts for it
+	case awaited == procedure.WaitsForAgency:
+		// The body may have been sent a request, which attributeWait looks for. If none is open, the time is the
+		// body's.
 		return r.attributeWait(&span.Span, Attribution{Reason: Outside, Party: AwaitedBody(m, c)})
 	case awaited == procedure.WaitsForChild:
 		return r.attributeWait(&span.Span, Attribution{Reason: Asked})
-	case awaited != "":
+	case awaited != "": // no office answers for a wait for the applicant, a date or a program
 		return Attribution{Reason: Waiting}
 	case span.IsVacant: // nobody in the unit could do the work, and it was for the unit above to arrange cover
 		unit.Unit = unitAbove(r.history.Register.Organisation().At(span.sample), unit.Unit).ID
 		return Attribution{Reason: Vacant, Party: unit}
-	case span.officer == "":
+	case span.officer == "": // no one officer had the case, so the unit answers for it
 		return Attribution{Reason: Unassigned, Party: unit}
-	case span.isOnLeave:
+	case span.isOnLeave: // the officer could not work, and the unit left the case with them
 		return Attribution{Reason: Leave, Party: unit}
 	}
 

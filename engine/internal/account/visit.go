@@ -89,7 +89,7 @@ func (r *recorder) visitOf(m *procedure.Machine, c *casefile.Case) *Visit {
 	visit := r.ownVisits[key]
 	if visit == nil {
 		visit = &Visit{Case: r.history.Case.ID, round: restarts(c) + r.reissues}
-		if key.recalled != "" {
+		if key.recalled != "" { // the desk answers only for the time since the step was recalled from the other office
 			visit.splitAt = recallOf(r.history, key.recalled)
 		}
 		r.ownVisits[key] = visit
@@ -103,6 +103,8 @@ func (r *recorder) visitOf(m *procedure.Machine, c *casefile.Case) *Visit {
 
 	visit.Machine = m
 	visit.State = m.State(c.State)
+	// The remainder of a step, which has splitAt, is allowed the time until its due date, and not the rest of the
+	// total.
 	visit.isRest = getsRestBy(visit.State, c.Visit.LimitIndex) && visit.splitAt.IsZero()
 	// The clock may have no due date, as in a pause that has not ended. The visit then keeps the total that it had.
 	if total := totalOf(r.history, c); total != nil {
@@ -114,7 +116,7 @@ func (r *recorder) visitOf(m *procedure.Machine, c *casefile.Case) *Visit {
 	// allowance for the holder.
 	if !c.Visit.Due.IsZero() && !c.Supplied {
 		visit.Due, visit.allowed = allowanceOf(r.history, m, c)
-		if from := visit.splitAt; !from.IsZero() {
+		if from := visit.splitAt; !from.IsZero() { // the time before belongs to an earlier visit
 			visit.allowed = running(r.history.Calendar, from, calendar.Later(from, visit.Due), c.Visit.Pauses)
 		}
 	}

@@ -101,7 +101,8 @@ func (a *Adoption) IsBehind(edition string, running int) bool {
 //
 // It writes the register of district last, because that register shows whether the work is complete. It returns
 // ErrInvalid if the district can no longer run a version, or if its own hours and closures do not fit the calendar, and
-// ErrConflict if the district's calendar changes during the adoption of a calendar.
+// ErrConflict if the district's calendar changes during the adoption of a calendar. What was recorded before an error
+// stays. list must not be empty.
 func (svc *Service) RecordAdoptions(
 	ctx context.Context, district string, list []*Adoption, on calendar.Date, by string,
 ) ([]scheduler.Adjustment, error) {
@@ -114,6 +115,8 @@ func (svc *Service) RecordAdoptions(
 		cal  *calendar.Calendar // nil if procedures are adopted
 		kept keptOverrides
 	)
+	// A calendar is adopted alone. It replaces only the base, so the district's own hours and closures are laid over
+	// it.
 	if base := list[0].Calendar; base != nil {
 		kept, err = overridesOf(initial)
 		if err != nil {

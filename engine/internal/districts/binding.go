@@ -89,7 +89,8 @@ func (o *organisations) redirectOthers(file *organisation.File, by string) error
 		return err
 	}
 
-	// In another district's register, a plain id would name one of that district's own officers.
+	// In another district's register, a plain id would name one of that district's own officers. The operator belongs
+	// to no district, and an author of the form "district:id" has one already.
 	if by != register.CommandLine && !strings.Contains(by, ":") {
 		by = file.District + ":" + by
 	}
@@ -115,6 +116,8 @@ func (o *organisations) redirectOthers(file *organisation.File, by string) error
 			if err != nil {
 				return nil, err
 			}
+			// A delegation whose unit is renamed here must keep its origin, or it would count as made by this file's
+			// author.
 			earlier, err := o.currentDelegations(state, other.District)
 			if err != nil {
 				return nil, err
@@ -125,7 +128,7 @@ func (o *organisations) redirectOthers(file *organisation.File, by string) error
 			return err
 		}
 	}
-	return errmap.Wrap(o.err)
+	return errmap.Wrap(o.err) // set if a register could not be read while the current names of units were looked up
 }
 
 // redirectedBindings returns new facts for those bindings of a district that name units of the continued districts.

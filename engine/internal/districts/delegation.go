@@ -92,7 +92,8 @@ func (o *organisations) delegationsBefore(file *organisation.File, own *register
 	}
 
 	for _, district := range file.Continues {
-		// After its merger, a register only mirrors the continuing district's files, and does not keep their origins.
+		// A district that was merged earlier is skipped. Since then its register has only mirrored the continuing
+		// district's files, and has not kept the origins of their delegations.
 		org := o.find(district) // nil after a failed read, whose error is returned below
 		if org == nil || org.ContinuedBy() != "" {
 			continue
@@ -190,8 +191,8 @@ func (o *organisations) checkDelegation(file *organisation.File, by string) erro
 	return o.checkKeepsOverseers(file, home, officer)
 }
 
-// checkNewOverseers returns ErrDenied if a valid file gives the role of auditor or administrator to a unit of another
-// lineage, and its author may not do so; see [organisations.mayDelegate].
+// checkNewOverseers returns ErrDenied if a valid file newly gives the role of auditor or administrator to a unit of
+// another lineage, and its author may not do so; see [organisations.mayDelegate].
 func (o *organisations) checkNewOverseers(file *checkedFile) error {
 	if !file.opts.IsAlone { // the author administers every district
 		return nil
@@ -212,6 +213,8 @@ func (o *organisations) checkNewOverseers(file *checkedFile) error {
 			}
 		}
 
+		// A unit that has the role already needs no new permission. Nor does a unit of a district that the file
+		// continues, which is a part of the same lineage.
 		for _, unit := range overseers[role] {
 			district, _, _ := strings.Cut(unit, ":")
 			isNew := !slices.Contains(known, unit) && !slices.Contains(lineage, district)

@@ -142,7 +142,7 @@ func (svc *Service) loadNow(ctx context.Context, file source.File, opts LoadOpti
 
 // record publishes the procedures of a checked file, and records the file in the registers of its district and of the
 // districts that it continues. Other districts that bind units of a continued district are then rebound to the file's
-// district, and the lineage's cases are corrected.
+// district, and the lineage's cases are corrected. An error does not undo the steps before it.
 func (svc *Service) record(ctx context.Context, file *checkedFile) (loaded Loaded, err error) {
 	if err := file.publish(ctx); err != nil {
 		return Loaded{}, errmap.WrapFileError(err)

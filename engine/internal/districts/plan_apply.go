@@ -34,9 +34,9 @@ type planSchedule struct {
 // ApplyPlans applies the plans whose date has come by now, and reports whether any was applied. It first advances a
 // virtual clock to the start of each plan's date. It continues after a plan fails, and returns all errors together.
 //
-// It does nothing until the next check is due. That is when a known plan falls due, when this engine has stored a plan
-// or, on a real clock, after planPollInterval. A file that cannot be recorded stays scheduled and is tried again at the
-// next check, unless its author has lost the right to load it.
+// It does nothing until the next check is due. That is at the first call, when a known plan falls due, when this engine
+// has stored a plan or, on a real clock, after planPollInterval. A file that cannot be recorded stays scheduled and is
+// tried again at the next check, unless its author has lost the right to load it.
 func (svc *Service) ApplyPlans(ctx context.Context, now time.Time) (applied bool, err error) {
 	if now.UnixMicro() < svc.plans.next.Load() { // until the next check is due, callers need not take the lock
 		return false, nil

@@ -180,7 +180,7 @@ func (svc *Service) checkPlan(ctx context.Context, plan *Plan) (_ *checkedFile, 
 	}
 
 	// A merge has no revision. It gets that of the scheduled file unless the district has reached it meanwhile,
-	// because a lower revision would be refused.
+	// because a lower revision would be refused, whereas a file without one is not.
 	revision := source.District(plan.Name, plan.File).Revision
 	state, err := svc.Node.Registers.Get(ctx, plan.District)
 	if err != nil {

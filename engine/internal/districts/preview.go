@@ -59,8 +59,9 @@ func (svc *Service) previewCases(
 		return svc.Node.Previewer.Preview(ctx, trial.before, trial.after)
 	}
 
-	// By the date of a scheduled file, the cases will have other holders. But new hours move the due dates after that
-	// date whoever holds them, so the calendar alone is tried.
+	// By the date of a scheduled file, the cases may have other holders. But new hours move the due dates after that
+	// date whoever holds them, so the calendar alone is tried. On is 0 here if previewPlan is only checking that a
+	// scheduled file still fits, and it has no use for the cases.
 	cal := trial.after.LatestCalendar()
 	if file.opts.On == 0 || register.HasSameHours(trial.before.LatestCalendar().Data(), cal.Data()) {
 		return nil, nil
@@ -82,9 +83,9 @@ type fileTrial struct {
 	records       []register.Record
 }
 
-// tryFile returns what a file would do to a register now. It leaves out the records of names and of calendar overrides,
-// and the plans and the epoch of a new district. district is the file's district, or one that it continues. tryFile
-// writes nothing.
+// tryFile returns what a file would do to a register now. It leaves out the names, the calendar overrides, the origins
+// of delegations, and the plans and the epoch of a new district. district is the file's district, or one that it
+// continues. tryFile writes nothing.
 func (svc *Service) tryFile(ctx context.Context, checked *checkedFile, district string) (fileTrial, error) {
 	now, err := svc.Now(ctx)
 	if err != nil {

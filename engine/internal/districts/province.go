@@ -15,13 +15,15 @@ import (
 )
 
 // DistrictFaults returns the faults of the values that a command gives to fields of the type district, by field. Such
-// a value must be "other" or a district of the province of the case, which is in the district own. Decide cannot check
-// that, because it reads no other district.
+// a value must be "other", or a district of the lineage or the province of own, which is the district of the case.
+// Package casefile cannot check that, because it reads no other district.
 func (svc *Service) DistrictFaults(
 	ctx context.Context, own string, machine *procedure.Machine, values input.Input,
 ) (faults map[string]i18n.Text, err error) {
 	for _, field := range machine.Fields {
 		value := strings.TrimSpace(values.Text(field.Name))
+		// The value is "" if the command gives none for the field. "other" stands for an office outside the province's
+		// districts, so there is nothing to look up.
 		if field.Type != procedure.District || value == "" || value == procedure.OtherDistrict {
 			continue
 		}
@@ -86,7 +88,8 @@ func (svc *Service) AddDistrictChoices(
 	return nil
 }
 
-// districtChoices returns the districts of own's province that handle cases, sorted by title, and last "other".
+// districtChoices returns the lineage of own and the others of its province, sorted by title, and last "other". It
+// omits those that do not answer, and those that only oversee others and so handle no cases.
 func (svc *Service) districtChoices(ctx context.Context, own string, lang i18n.Lang) ([]view.Choice, error) {
 	lineage, org, err := svc.LineageOf(ctx, own)
 	if err != nil {
@@ -99,6 +102,7 @@ func (svc *Service) districtChoices(ctx context.Context, own string, lang i18n.L
 
 	var choices []view.Choice
 	for _, other := range all {
+		// Two districts that name no province are not of the same one. Such a district can still choose itself.
 		isOfProvince := other.Province != "" && other.Province == org.Province()
 		if (other.District == lineage || isOfProvince) && !other.OnlyOversees {
 			title := cmp.Or(other.Title.In(lang), other.District)

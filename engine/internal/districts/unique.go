@@ -23,6 +23,8 @@ func (o *organisations) checkCodeAndTitle(file *checkedFile) error {
 		return nil
 	}
 
+	// A file need not give a code, and its case numbers then begin with the district's id. before is nil for a new
+	// district. Titles are compared only within a province, so there is nothing to check without one.
 	title := cmp.Or(file.Title, i18n.Verbatim(file.District))
 	hasNewCode := file.Code != "" && (file.before == nil || file.Code != file.before.Code())
 	hasNewTitle := file.Province != "" && title != o.service.DistrictTitle(o.ctx, file.District)
@@ -44,6 +46,7 @@ func (o *organisations) checkCodeAndTitle(file *checkedFile) error {
 	home, officer := o.author(file.File, file.opts.By)
 	for _, other := range all {
 		takesCode := hasNewCode && hasHadCode(other, file.Code)
+		// A district that has been merged into another is not listed among the lineages, so its title is free.
 		isNeighbour := other.Province == file.Province && other.ContinuedBy == ""
 		takesTitle := hasNewTitle && isNeighbour && looksAlike(title, other.Title)
 		if !takesCode && !takesTitle {

@@ -110,11 +110,12 @@ func isReview(s *procedure.State) bool {
 
 // classify fills in the meaning of an entry that has not been applied yet.
 func (h *History) classify(entry *Entry) {
-	// These entries are no work on the case, so they have no route and bring no progress.
+	// These entries are no work on the case, so they are no detour and bring no progress.
 	if entry.Kind.IsAnnotation() || entry.Kind.IsCorrection() {
 		return
 	}
-	// Another office has ended its steps. The move that follows brings its work, and tells whether it is a return.
+	// The entry records the end of a request for steps at another office. If that office has chosen a move, its work
+	// reaches the case with the entry of that move, which also tells whether it is a return.
 	if entry.Child.IsSteps {
 		return
 	}
@@ -126,7 +127,7 @@ func (h *History) classify(entry *Entry) {
 
 	// The other kinds, such as a claim or an expiry, keep the route Designed, and are progress only with a document.
 	switch entry.Kind {
-	case casefile.Opened, casefile.ChildEnded: // the case starts, or gets an answer for which it has waited
+	case casefile.Opened, casefile.ChildEnded: // the case starts, or learns how a child has ended
 		entry.IsProgress = true
 	case casefile.Forwarded:
 		entry.Route = h.routeOfForward(entry.At)
@@ -140,7 +141,8 @@ func (h *History) classify(entry *Entry) {
 		entry.HasFacts = entry.HasFacts || byApplicant || len(entry.Data) > 0
 		entry.IsProgress = len(entry.TimerChanges) == 0
 	case casefile.Observed:
-		// An observer cannot know why the case moved, so no handover counts as designed.
+		// The entry follows an imported log, and is no move of the procedure. Why the case moved is not known, so the
+		// handover does not count as designed.
 		entry.Route = Forwarded
 		if entry.Handover.ReturnNumber > 0 {
 			entry.Route = SentBack

@@ -17,7 +17,8 @@ import (
 
 func (d *District) hours(amount time.Duration) string { return view.Hours(amount).In(d.Lang) }
 
-// stepTitle names the step of a span, or else the kind of period that was recorded in hindsight.
+// stepTitle names the step of a span. A span without a visit is a gap, in which the journal showed no holder and which
+// was recorded in hindsight. It is named by its cause.
 func (d *District) stepTitle(span *account.Span) string {
 	switch {
 	case span.Visit != nil && span.Visit.State != nil:
@@ -27,7 +28,7 @@ func (d *District) stepTitle(span *account.Span) string {
 			return cmp.Or(state.Duty.In(d.Lang), span.Step())
 		}
 		return cmp.Or(state.Title.In(d.Lang), span.Step())
-	case span.Visit != nil:
+	case span.Visit != nil: // a case that was observed without a procedure has only the names of its steps
 		return span.Step()
 	case span.Unruled.Reason == account.Backlog:
 		return d.say("On paper, before the procedure was adopted")
@@ -36,7 +37,7 @@ func (d *District) stepTitle(span *account.Span) string {
 	case span.Correction == casefile.Reopened:
 		return d.say("Until a mistake was put right")
 	}
-	return d.say("Received, but not yet entered")
+	return d.say("Received, but not yet entered") // the application or the requested documents were entered late
 }
 
 // waitTitle says what a case waited for in a span that is nobody's.

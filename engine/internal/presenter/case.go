@@ -226,13 +226,13 @@ func (d *District) prompt(p *casefile.Prompt) view.Prompt {
 func (c *Case) currentHolder() *view.Holder {
 	holder := c.File.Holder
 	doc := c.Holder(holder)
-	// An agency that a state only waits for is named like that state, which a migration may have renamed.
+	// Without At, the agency that a state waits for is named like that state, which a migration may have renamed.
 	if state := c.Machine.State(c.File.State); state.WaitsFor == procedure.WaitsForAgency && state.At == "" {
 		holder.Office.Name = state.Name
 	}
 	doc.Office = c.office(holder.Office, c.File.OpenStepsRequest())
-	// An opinion that another district asked for is held in AnyRole, which no procedure declares, so Role returns nil.
-	// The procedure of an opinion declares a single role, whose title is used then.
+	// Some opinions, such as one that another district asked for, are held in AnyRole. No procedure declares that, so
+	// Role returns nil. The procedure of an opinion declares a single role, whose title is used then.
 	if role := c.Machine.Role(holder.Role); role != nil {
 		doc.RoleTitle = role.Title.In(c.Lang)
 	}
@@ -340,7 +340,7 @@ func emptyDetail(summary view.Case) view.CaseDetail {
 }
 
 // Detail is Summary with the values, the journal and what follows from them. It needs History, and leaves to the caller
-// what needs more, such as documents, relatives and next moves. It fails if the calendar cannot prove a due date.
+// what needs more, such as documents, relatives and next moves. Only the proof of a due date can make it fail.
 func (c *Case) Detail() (view.CaseDetail, error) {
 	doc := emptyDetail(c.Summary())
 	doc.RulesHash = c.File.RulesHash
@@ -358,7 +358,7 @@ func (c *Case) Detail() (view.CaseDetail, error) {
 	for i := range c.File.Periods {
 		period := c.clock(&c.File.Periods[i])
 		period.IsPeriod = true
-		period.Overdue = false
+		period.Overdue = false // a period only measures time, so its end makes nobody late
 		doc.Clocks = append(doc.Clocks, period)
 	}
 

@@ -30,10 +30,11 @@ func (c *Case) Child(i int) view.Child {
 		Silent:          child.IsSilent,
 		ObjectionStands: c.File.Objects(child),
 	}
-	if child.IsAdvisory() {
+	if child.IsAdvisory() { // the advisory opinions of a case share one title, so the unit tells them apart
 		doc.Title += " (" + c.adviserTitle(child) + ")"
 	}
-	if child.Open() && c.File.Suspended() { // the request is paused too, and gets its new date when the case resumes
+	// A suspension pauses the requests that the case awaits, and their new dates are not known until it resumes.
+	if child.Open() && c.File.Suspended() {
 		doc.Due = nil
 	}
 	if !doc.ObjectionStands {

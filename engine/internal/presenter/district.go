@@ -100,8 +100,8 @@ func (d *District) Holder(h casefile.Holder) view.Holder {
 	return d.holderAt(h, d.present())
 }
 
-// Document describes the district with the procedures that it runs. It leaves Planned and
-// Elsewhere to the caller.
+// Document describes the district with the procedures that it runs. It leaves some fields, such as Planned and
+// Elsewhere, to the caller.
 func (d *District) Document(runs []*procedure.Machine) view.District {
 	org := d.Organisation()
 	doc := view.District{

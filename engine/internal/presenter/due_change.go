@@ -176,6 +176,7 @@ func (c *Case) moveCause(e *casefile.Entry, change *casefile.TimerChange) string
 	case casefile.TimerExtend:
 		return c.say("extended by %s", change.Added.Text())
 	case casefile.TimerFollow:
+		// Either the parent has extended this request, or a step has got the time that was added to a clock.
 		if e.IsFromParent() {
 			return c.say("extended by the case that made the request")
 		}

@@ -112,11 +112,14 @@ func (c *Case) reasonForApplicant(e *casefile.Entry) string {
 // refusalReasonHelp tells the officers who propose, sign and seal a refusal which of their reasons the applicant will
 // read; see [Case.reasonForApplicant]. It returns "" for any other move.
 func (c *Case) refusalReasonHelp(move *procedure.Move) string {
+	// To is "" for a branch that stays in its state, or refuses the move.
 	leadsTo := func(move *procedure.Move, isWanted func(*procedure.State) bool) bool {
 		return slices.ContainsFunc(move.Branches, func(branch procedure.Branch) bool {
 			return branch.To != "" && isWanted(c.Machine.State(branch.To))
 		})
 	}
+	// A signature that needs a reason of its own does not count, because the applicant then reads that reason and not
+	// the proposer's.
 	signsRefusal := func(state *procedure.State) bool {
 		return slices.ContainsFunc(state.Moves, func(next *procedure.Move) bool {
 			hasOwnReason := slices.Contains(next.Needs, procedure.Need{Name: procedure.NeedReason})
@@ -125,8 +128,10 @@ func (c *Case) refusalReasonHelp(move *procedure.Move) string {
 	}
 
 	switch {
+	// The move leads to the clerk's sealing, directly or through a signature.
 	case leadsTo(move, sealsRefusal), leadsTo(move, signsRefusal):
 		return c.say("The applicant will read this in the refusal, word for word.")
+	// The move is the clerk's sealing. The form of an opening is for a case that has no state to look up yet.
 	case c.File.Started() && issuesRefusal(move) && sealsRefusal(c.Machine.State(c.File.State)):
 		return c.say("Repeat the reason that was signed. The applicant reads that one, whatever is entered here.")
 	default:

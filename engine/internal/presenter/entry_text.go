@@ -108,11 +108,13 @@ func (c *Case) contentClauses(entry *casefile.Entry) []string {
 		}
 	}
 	// The answer's values are withheld, because its request was replaced, or the case has acted on an earlier answer
-	// that was undone. Say why it has no effect.
+	// that was undone. Say why it has no effect. In a ChildReopened entry, WasActedOn means something else.
 	if entry.Kind == casefile.ChildEnded && entry.Child.WasActedOn {
 		clauses = append(clauses, c.say("this answer is used only if the case returns to its wait for this request"))
 	}
 
+	// This case had been suspended, or had extended the request, before it learnt that the asked office's time had run
+	// out. The office's silence is then treated as a recall, and not as an answer.
 	if entry.Child.IsCrossed {
 		clauses = append(clauses, c.say("this silence crossed a suspension or an extension, and does not count"))
 	}
@@ -126,6 +128,7 @@ func (c *Case) contentClauses(entry *casefile.Entry) []string {
 	for _, request := range entry.ChildRequests {
 		// There is no title if the child's procedure is not published.
 		title := cmp.Or(c.childTitle(request.Name, request.Procedure), request.Name)
+		// The advisory opinions of a case share one title, so the unit tells them apart.
 		if child := c.File.Child(request.ID); child != nil && child.IsAdvisory() {
 			title += " (" + c.adviserTitle(child) + ")"
 		}
@@ -240,12 +243,13 @@ func (c *Case) action(entry *casefile.Entry) string {
 		return c.correctionAction(entry)
 	}
 
-	// The engine asks by itself, and the reader is owed the reason.
+	// The engine can ask another office by itself. No officer has given a reason then, so the text says why.
 	if entry.Event == casefile.EventRequestAsk && entry.Actor == casefile.Engine {
-		if entry.Kind == casefile.Moved {
+		if entry.Kind == casefile.Moved { // the engine has taken the case to a state that waits for opinions
 			return c.say("a required opinion must be awaited") + " → " + c.titleOfTarget(entry.Seq, entry.To)
 		}
-		// Only a request that follows its place recalls another, or takes the case to another office.
+		// If the field that names the district to ask has changed, the entry recalls the earlier request, or takes the
+		// case to the new office. An entry that asks for a missing opinion does neither.
 		if len(entry.Notices) > 0 || entry.Handover.To != "" {
 			return c.say("the place has changed, and with it the office that is asked")
 		}

@@ -26,6 +26,7 @@ func (c *Case) form(option *casefile.Option, needs []procedure.Need) view.Form {
 	form := view.Form{}
 	for i := range fields {
 		field := c.formField(&fields[i])
+		// Move is nil for a built-in command, whose reason is no part of a refusal.
 		if field.Name == procedure.NeedReason && option.Move != nil {
 			field.Help = c.refusalReasonHelp(option.Move)
 		}

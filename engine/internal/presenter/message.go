@@ -220,7 +220,7 @@ func (c *Case) waitMessage() string {
 }
 
 // expiryMessage says what happens when the time runs out in waiting, which is the case or one of its Parts. It returns
-// "" if nothing happens by itself, or if a condition decides what does.
+// "" if the expiry of the step triggers no move, if a condition decides what happens, or if the move leads to no state.
 func (c *Case) expiryMessage(waiting *Case) string {
 	moves := waiting.Machine.State(waiting.File.State).Moves
 	i := slices.IndexFunc(moves, func(move *procedure.Move) bool {
@@ -234,7 +234,7 @@ func (c *Case) expiryMessage(waiting *Case) string {
 	switch {
 	case move.When != nil, branch.When != nil, branch.To == "":
 		return ""
-	case waiting.Machine.State(branch.To).Outcome == "":
+	case waiting.Machine.State(branch.To).Outcome == "": // that state is not final
 		return c.say("After that, we will record «%s» and go on without your answer.", move.Title)
 	case waiting.File.ID == c.File.ID:
 		return c.say("Otherwise the case will be closed.")

@@ -85,6 +85,7 @@ func (c *Case) PartyTitleAt(id string, at time.Time) string {
 // nil.
 func (d *District) officeLabel(office casefile.Office, m *procedure.Machine, h *history.History) string {
 	title := office.Title(m).In(d.Lang)
+	// The title of a role or of an agency names the office by itself. District is "" if the field names no district.
 	isAtField := m.Role(office.Name) == nil && m.Field(office.Name) != nil
 	if !isAtField || office.District == "" {
 		return title
@@ -93,6 +94,8 @@ func (d *District) officeLabel(office casefile.Office, m *procedure.Machine, h *
 		return d.say("%s (%s)", title, office.District)
 	}
 
+	// A request has no history if it cannot be read or was not opened. A history knows its register only as an
+	// interface, which has no title. Without a title, the district's id is shown.
 	for _, child := range h.Case.Children {
 		request := h.Relatives[child.ID].History
 		if child.District != office.District || request == nil {

@@ -26,6 +26,7 @@ func (c *Case) Overdue() view.OverdueCase {
 			missedStep = e.Deadline
 		case isMissed:
 			missedClocks = append(missedClocks, e.Deadline)
+		// An expiry was withdrawn, as after a correction of the calendar. That of a step is seen to after the loop.
 		case e.Kind == casefile.Lifted && e.Deadline.Class == casefile.Overdue:
 			missedClocks = slices.DeleteFunc(missedClocks, func(missed casefile.DeadlineEvent) bool {
 				return missed.Timer == e.Deadline.Timer && missed.Due.Equal(e.Deadline.Due)

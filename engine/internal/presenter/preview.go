@@ -65,7 +65,8 @@ func (c *Case) previewDues(doc *view.Preview, event string, after *casefile.Case
 			continue
 		}
 
-		// A correction that takes the case back to its wait begins another step, and moves no date of the present one.
+		// A correction of values that takes the case back to a wait begins another step, and moves no date of the
+		// present one. previewRequests describes that, but is not called for the other corrections.
 		beginsStep := timer.Name == procedure.VisitClock && after.Visits > c.File.Visits
 		if beginsStep && event == casefile.EventCorrect {
 			continue
@@ -129,6 +130,8 @@ func (c *Case) previewOutcome(doc *view.Preview, preview *casefile.Preview) {
 	case doc.Ends:
 		aside := c.say("a case that follows it keeps the time of receipt")
 		addEffect(doc, title, c.say("Voided and counted in no rate"), aside)
+	// The procedure has clocks, but none has started. The stated time moves no date yet, but "Unchanged" would hide
+	// that it can count later.
 	case preview.Event == casefile.EventReceivedEarlier && !hasStartedClock && len(c.Machine.Deadlines()) > 0:
 		aside := c.say("those that start on acceptance will count from the stated time")
 		addEffect(doc, c.say("Time limits"), c.say("Not started yet"), aside)

@@ -76,8 +76,8 @@ func foundUntil(c *Case, end time.Time) ([]finding.Finding, error) {
 	if !end.Before(c.Now) {
 		return c.Found(), nil
 	}
-	// A case that was opened after the period has no history up to its end. It may be reviewed all the same, because
-	// its summary is behind.
+	// A case that was opened after the period has no history up to its end. It may be reviewed all the same, for
+	// example if its summary is behind.
 	if c.File.Opened.After(end) {
 		return nil, nil
 	}
@@ -92,7 +92,8 @@ func foundUntil(c *Case, end time.Time) ([]finding.Finding, error) {
 	past.CorrectInHindsight(history.HindsightAfter(c.Entries, end))
 
 	found := finding.Find(c.Register, past, false)
-	if c.Replacement != finding.NotReplaced { // a voided case's replacement takes over its time, and so its lateness
+	// A voided case's replacement takes over its time, so some findings, such as that of lateness, are dropped here.
+	if c.Replacement != finding.NotReplaced {
 		found = finding.Replaced(found)
 	}
 

@@ -69,10 +69,10 @@ func (c *Case) Slip(kind view.SlipKind, seq int64) (slip view.Slip, ok bool) {
 	switch kind {
 	case view.SlipReceipt:
 		// If an earlier time of receipt was confirmed, the receipt of the opening or of the first step shows that time,
-		// and the first due date of the clocks that count from it, if they have one. A receipt of a later step, as for
-		// a supplement, must not promise that date again, because the clock may have paused or restarted since.
+		// and the due date that follows from it, if there is one. A receipt of a later step, as for a supplement, must
+		// not promise that date again, because the clock may have paused or restarted since.
 		//
-		// Any other receipt after the opening shows when the applicant came.
+		// Any other receipt after the opening gets its time from receivedAt, as the applicant may have come again.
 		if isReception := entry.Before.Visits <= 1; isReception && c.countsFromStatedReceipt() {
 			due = cmp.Or(c.backdatedDue(at), due)
 		} else if entry.Kind != casefile.Opened {

@@ -141,6 +141,8 @@ func (b *timelineBuilder) addPath() {
 	var before *account.Span
 	for i := range b.shown.Spans {
 		span := &b.shown.Spans[i]
+		// The case was at another office that had been sent a request, so the span is drawn in lanes of that office. A
+		// wait for child cases has the same reason but no Office, and stays with the holder.
 		if span.Reason == account.Asked && !span.Holder.Office.IsZero() {
 			b.addStayAtOffice(before, span)
 			before = span
@@ -339,18 +341,20 @@ func (b *timelineBuilder) requestSegments(request *account.Request) (segments []
 func (b *timelineBuilder) requestStatus(request *account.Request) string {
 	file := b.c.History.Case
 	child := file.Child(request.ID)
-	if child == nil {
+	if child == nil { // the account also has the requests of the voided cases that this one replaces
 		return b.c.say("In the voided case")
 	}
 
-	// A written child procedure may give this outcome to any of its ends, so there it does not show a recall.
+	// A request with a derived procedure ends as cancelled when it is recalled. A written child procedure may give this
+	// outcome to any of its ends, so there it does not show a recall. Nor does it for a silence, which the parent
+	// records as cancelled if it has crossed a suspension or an extension.
 	_, derivedFor := procedure.SplitRequest(child.Procedure)
 	isCancelled := derivedFor != "" && child.Outcome == procedure.Cancelled && !child.IsSilent
 
 	switch {
 	case child.IsDeclined:
 		return b.c.say("timeline::Not taken")
-	case child.IsWithdrawn || isCancelled:
+	case child.IsWithdrawn || isCancelled: // an officer's recall sets IsWithdrawn before the request has ended
 		return b.c.say("timeline::Recalled")
 	case child.Open() && !file.Ended():
 		return b.c.say("timeline::No answer yet")
@@ -452,7 +456,8 @@ func (b *timelineBuilder) addDue(summary *view.Case) {
 	b.Result = hist.Settled
 	b.ResultText = view.TimeSaved(hist.Calendar, hist.Settled, b.Due).In(b.c.Lang)
 
-	// An extension takes no lateness off the account, so "early" alone would contradict it.
+	// An extension takes no lateness off the account, so "early" alone would contradict it. Missed begins with the
+	// earliest limit. If even that ran out only after the case was settled, the result came after no delay.
 	wasLateBefore := b.shown.Lateness > 0 && b.shown.Missed[0].Due.Before(hist.Settled)
 	if wasLateBefore && !b.IsOverdue {
 		b.ResultText = b.c.say("%s, after a delay of %s", b.ResultText, b.c.hours(b.shown.Lateness))
@@ -474,7 +479,8 @@ func endedWithoutResult(h *history.History) bool {
 // maxHeadingShares is how many parties the heading of a picture names.
 const maxHeadingShares = 3
 
-// timelineHeading names the largest shares of a late case, or else the largest charges.
+// timelineHeading names the parties with the largest shares of the case's lateness. If there are no shares, as in a
+// punctual case, it names those who are charged with the most time beyond what their steps allowed.
 func (c *Case) timelineHeading() string {
 	own := accountWriter{Case: c, shown: c.Account()}
 	if shares := joinRequests(own.shares()); len(shares) > 0 {

@@ -6,13 +6,14 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// addStayAtOffice adds to the path a span in which another office had the request for its steps. It draws those steps
-// in the lanes of that office's units, or else one bar in a lane for the whole office. before is the previous span of
-// the path, or nil.
+// addStayAtOffice adds to the timeline a span in which another office had the request for the case's steps. It draws
+// those steps in the lanes of that office's units, or else one bar in a lane for the whole office. before is the
+// previous span that was drawn, or nil.
 func (b *timelineBuilder) addStayAtOffice(before, stay *account.Span) {
 	var segments []view.TimelineSegment
 	for _, request := range b.shown.StepsRequestsIn(stay) {
-		// The steps show their excess, which the picture without staff must not reveal.
+		// A request that cannot be read has no steps to show, and those of a confidential one are not shown with an
+		// ordinary case. The steps also show their excess, which the picture without staff must not reveal.
 		if b.c.showsStepsOf(request) && !b.hidesStaff {
 			segments = append(segments, b.officeSteps(request, stay)...)
 		}
@@ -23,11 +24,14 @@ func (b *timelineBuilder) addStayAtOffice(before, stay *account.Span) {
 		segments = append(segments, segment)
 	}
 
+	// A return is marked where the case arrives, which is the first segment.
 	segments[0].Returned = before != nil && b.isReturn(before, stay, segments[0].Lane)
 	for i, segment := range segments {
 		segment.Entry = stay.Entry
 		b.Lanes[segment.Lane].Used += b.c.History.Calendar.Between(segment.From, segment.To)
 
+		// appendSegment joins adjacent segments that look alike, but two visits must stay apart. The segments of this
+		// span all belong to one visit, so only the first can begin a new one.
 		isSameVisit := i > 0 || (before != nil && before.Visit == stay.Visit)
 		b.Segments = appendSegment(b.Segments, segment, isSameVisit)
 	}
@@ -40,7 +44,8 @@ func (b *timelineBuilder) officeSteps(request *account.Request, stay *account.Sp
 		step := &request.Account.Spans[i]
 		from := calendar.Later(step.From, stay.From)
 		to := calendar.Sooner(step.To, stay.To)
-		// In a gap, such as the time until a wrong answer was reopened, the request was in no step.
+		// The step may lie outside this span. And in a gap, such as the time until a wrong answer was reopened, the
+		// request was in no step.
 		if !from.Before(to) || step.Visit == nil {
 			continue
 		}
@@ -50,7 +55,8 @@ func (b *timelineBuilder) officeSteps(request *account.Request, stay *account.Sp
 		lane := b.laneOf(laneKey{party: unit, isAsked: true}, to)
 		segment := view.TimelineSegment{Lane: lane, From: from, To: to, Title: b.c.stepTitle(step)}
 
-		// A suspension has no row. OverAt is zero if the step never went over its time.
+		// A suspension has no row. The step may have gone over its time only after this part, which is then not marked.
+		// If it never did, OverAt is zero, and so marks nothing.
 		if row := rowOf(request.Account, step); row != nil && row.OverAt.Before(to) {
 			segment.OverAt = row.OverAt
 		}

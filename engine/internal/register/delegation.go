@@ -33,7 +33,8 @@ func (s *State) WithOrigins(records []Record, earlier []Delegation, by string, a
 		for _, unit := range rec.delegatedUnits() {
 			isEarlier := slices.ContainsFunc(earlier, isDelegation(rec.Key, unit))
 			isKept := slices.ContainsFunc(s.delegations, isDelegation(rec.Key, unit))
-			// Several delegations may become one. It is then agreed if any of them was.
+			// A delegation that this register has already needs no origin, because noteDelegations keeps its own.
+			// Several earlier delegations may become one. It is one-sided only if all of them were.
 			if isEarlier && !isKept {
 				origins[unit] = !slices.Contains(earlier, Delegation{Role: rec.Key, Unit: unit, IsOneSided: false})
 			}
@@ -48,6 +49,7 @@ func (s *State) WithOrigins(records []Record, earlier []Delegation, by string, a
 		}
 		rec.Origins = string(encoded)
 	}
+	// The origins are a part of what is hashed, so the records are chained again.
 	return s.chain(records, by, at)
 }
 
@@ -72,8 +74,8 @@ func (r *Record) delegatedUnits() []string {
 	return slices.DeleteFunc(slices.Clone(units), func(unit string) bool { return !strings.Contains(unit, ":") })
 }
 
-// noteDelegations keeps track of who has made each delegation, or returns why the record is invalid. It ignores one
-// that binds no role of an overseer.
+// noteDelegations updates the delegations in force, and whether each is one-sided, or returns why the record is
+// invalid. It ignores a record that binds neither auditor nor administrator.
 func (s *State) noteDelegations(rec *Record) (reason i18n.Text) {
 	if !rec.bindsOverseers() {
 		return i18n.Text{}
@@ -88,9 +90,11 @@ func (s *State) noteDelegations(rec *Record) (reason i18n.Text) {
 		}
 	}
 
-	// Whoever creates a district administers all districts, whichever officer the first file names as its author.
+	// Whoever creates a district administers all districts, whichever officer is recorded as the author of its first
+	// file. The timeline is still empty for that file, unless some records of its instant have been folded already.
 	began := s.Timeline.NextChange(time.Time{})
 	isFirstFile := began.IsZero() || began.Equal(rec.At)
+	// An author of the form "district:id" belongs to another district.
 	isByOwnOfficer := rec.By != CommandLine && !strings.Contains(rec.By, ":")
 
 	isDismissed := func(d Delegation) bool { return d.Role == role && !slices.Contains(units, d.Unit) }
@@ -101,6 +105,7 @@ func (s *State) noteDelegations(rec *Record) (reason i18n.Text) {
 			continue
 		}
 
+		// A delegation that a merger has brought keeps its earlier origin; see WithOrigins.
 		isOneSided, isTakenOver := origins[unit]
 		if !isTakenOver {
 			isOneSided = isByOwnOfficer && !isFirstFile

@@ -44,6 +44,7 @@ func (c HoursChange) earlierHours(current calendar.Data, sessions []calendar.Ses
 	}
 
 	// The new hours replace all that began on their first day or later. Those that are then last end on the day before.
+	// The oldest hours have no first day, so they stay.
 	lastDay := c.From - 1
 	for len(earlier) > 1 && earlier[len(earlier)-2].Until >= lastDay {
 		earlier = earlier[:len(earlier)-1]

@@ -242,8 +242,8 @@ func (a *audit) finish(err error, fingerprint []byte) (view.Audit, error) {
 	a.verdict.Dated = a.dated
 	a.verdict.Zone = a.zone
 	a.verdict.Fingerprint = hex.EncodeToString(fingerprint)
-	// The cover says what the seals prove. It is left out if a check has failed, or if no seal counts: there may be
-	// none, or a restore may have lost a part of what each of them covers.
+	// The cover says what the seals prove. It is left out if err has stopped the audit, or if no seal counts: there may
+	// be none, or a restore may have lost a part of what each of them covers.
 	isConsistent := err == nil
 	if isConsistent && a.cover.Count > 0 {
 		a.verdict.Seals = &a.cover
@@ -256,6 +256,7 @@ func (a *audit) finish(err error, fingerprint []byte) (view.Audit, error) {
 		}
 
 		// Damage can name a case whose procedure is not known: in its row or opening, in the log, or from a relative.
+		// That case may be confidential, so only one that is known not to be is named to every caller.
 		mayNameConfidential := discrepancy.Case != "" && discrepancy.Case != a.failedPublicCase
 		if mayNameConfidential && a.HidesConfidential() {
 			discrepancy = a.hiddenDiscrepancy()
@@ -263,8 +264,8 @@ func (a *audit) finish(err error, fingerprint []byte) (view.Audit, error) {
 		a.verdict.FirstDiscrepancy = discrepancy
 	}
 
-	// Without codes, Accept accepts no restore, so one that has lost sealed history fails the verdict. Its second
-	// result lists the unknown codes, of which there can be none.
+	// Accept sets OK and the verdict's text. Without codes it accepts no restore, so one that has lost sealed history
+	// fails the verdict. Its second result lists the unknown codes, of which there can be none.
 	a.verdict, _ = a.verdict.Accept()
 	return a.verdict, nil
 }
@@ -515,7 +516,8 @@ func (a *audit) auditDefinitions() error {
 
 		a.versions[version{stored.Procedure, stored.Version}] = machine.RulesHash
 
-		// The procedures of requests have no rows of their own: they are derived from the one that asks.
+		// The procedures of requests have no rows of their own: they are derived from the one that asks. Requests omits
+		// that of an advisory opinion, which a confidential procedure does not have.
 		family := append([]*procedure.Machine{machine}, machine.Requests...)
 		if advisory := machine.Request(procedure.AdvisoryRequest); advisory != nil {
 			family = append(family, advisory)

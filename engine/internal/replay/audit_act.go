@@ -84,7 +84,7 @@ func (ca *caseAudit) findActs() error {
 	)
 
 	// These may have given the case more time. decisiveActs chooses among them by a recount, except that it always
-	// lists one that has no undo.
+	// lists one that has no undo. It lists at most one of the acts that chose the version, so those are kept apart.
 	versions := append(ca.versionActs(), ca.copyActs()...)
 	others := slices.Concat(ca.calendarActs(), ca.correctionActs(), ca.refilingActs())
 	if len(versions)+len(others) == 0 {

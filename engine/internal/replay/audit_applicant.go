@@ -13,8 +13,9 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// onBehalfActs returns the withdrawals and answers that officers recorded for an applicant who had filed online, and
-// so could have acted without them. For anybody else that is the ordinary work of the desk.
+// onBehalfActs returns the withdrawals and answers that officers recorded with nothing to show that the applicant
+// wanted them, if the applicant had filed online and so could have acted alone. For anybody else that is the ordinary
+// work of the desk.
 func (ca *caseAudit) onBehalfActs() ([]act, error) {
 	entries := ca.history.OnBehalf()
 	if len(entries) == 0 { // as in most cases, whose parents then need not be read
@@ -40,11 +41,13 @@ func (ca *caseAudit) onBehalfActs() ([]act, error) {
 }
 
 // wasFiledOnline reports whether the applicant opened the case or, if it is a child, the case from which it descends.
-// It reports false if one of those journals is in another database, or is damaged, which its own audit reports.
+// It reports false if the first entry of an ancestor is not in this database, or is damaged, which that case's own
+// audit reports.
 func (ca *caseAudit) wasFiledOnline() (bool, error) {
 	first := &ca.entries[0]
 	seen := map[casefile.CaseRef]bool{} // forged journals may be each other's parents
 
+	// An ancestor may not have been audited, so a forged first entry may lack its Opening.
 	for first.Opening != nil && first.Opening.Parent.Case != "" && !seen[first.Opening.Parent] {
 		parent := first.Opening.Parent
 		seen[parent] = true

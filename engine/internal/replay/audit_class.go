@@ -39,13 +39,14 @@ func (ca *caseAudit) auditClasses(entry *casefile.Entry) error {
 
 // auditRequestClasses checks that a request has the classes with which its parent asked.
 func (ca *caseAudit) auditRequestClasses(entry *casefile.Entry) error {
-	// Most requests have no class, and no condition that could miss one, so their parent's journal is not read.
+	// There is nothing to check if the request records no class, and its procedure declares none whose omission could
+	// change a limit.
 	if len(entry.Classes) == 0 && len(ca.m.Classes) == 0 {
 		return nil
 	}
 
 	request, err := ca.readRequest(entry.Opening)
-	// Damage in the journal of another district is a discrepancy of that district, and must not fail this one's audit.
+	// Damage in the journal of another district is left to the audit of that district.
 	_, isDamaged := errors.AsType[*view.Discrepancy](err)
 	if isDamaged && entry.Opening.Parent.District != ca.row.District {
 		return nil

@@ -127,8 +127,9 @@ func (a *audit) reportRecord(check view.Check, rec *register.Record, affected *t
 func (a *audit) reportCases() {
 	a.reportActs()
 
-	// A lag is suspicious only if the summaries have counted later work. Otherwise perhaps no node has run since, and
-	// no case was singled out.
+	// These late cases have entries that their stored summaries lack, the earliest of them from uncountedSince. That is
+	// suspicious only if some summary has counted later work. Otherwise perhaps no node has run since, and no case was
+	// singled out.
 	countsLaterWork := a.countedUntil.After(a.uncountedSince)
 	if cases := &a.uncounted; cases.count > 0 && countsLaterWork {
 		message := i18n.T("late cases that the stored totals have not counted for more than a day: %d%s",

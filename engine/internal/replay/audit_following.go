@@ -38,6 +38,8 @@ func (ca *caseAudit) isRefutedByParent(recorded *casefile.Entry) (bool, error) {
 	if err != nil {
 		return false, ca.attribute(err, parent.Case, 1)
 	}
+	// In a change that comes from the parent, Child.Seq is the parent's entry that sent it. If the parent's journal is
+	// shorter, or is not here at all, that refutes the change unless this store may lack the entry.
 	if rows[0].Seq < recorded.Child.Seq {
 		return !ca.mayLackEntry(parent.District, recorded.At), nil
 	}
@@ -47,9 +49,10 @@ func (ca *caseAudit) isRefutedByParent(recorded *casefile.Entry) (bool, error) {
 		return false, err
 	}
 	switch {
-	case sent == nil: // the parent's own audit reports any damage
+	case sent == nil: // the entry is missing or cannot be decoded, which is left to the parent's own audit
 		return false, nil
-	case sent.At.After(recorded.At): // it may have taken the number of an entry that is lost
+	case sent.At.After(recorded.At):
+		// It is too late to have sent the change, but may have taken the seq of the real entry, which a restore lost.
 		return !ca.mayLackEntry(parent.District, recorded.At), nil
 	}
 	return !sendsChange(sent, ca.c.ID, recorded), nil

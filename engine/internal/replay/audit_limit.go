@@ -38,8 +38,9 @@ type adoption struct {
 	text    i18n.Text
 }
 
-// newLimitChanges collects the adoptions and the changes of the calendar from the district's register. A calendar
-// counts only if it changed an open day. The first has no predecessor, so it is compared with referenceCalendar.
+// newLimitChanges collects from the district's register the adoptions, the copies among them, and the changes of the
+// calendar. A calendar counts only if it changed an open day, because opening a closed one gives no case more time. The
+// first has no predecessor, so it is compared with referenceCalendar.
 func (a *audit) newLimitChanges() limitChanges {
 	changes := limitChanges{adoptions: map[string][]adoption{}}
 	var before *calendar.Calendar
@@ -63,7 +64,7 @@ func (a *audit) newLimitChanges() limitChanges {
 			}
 
 			if dates := changedDates(before, after); len(dates) > 0 {
-				// Other regular hours change dates throughout the calendar, so a list of those would tell nothing.
+				// Other regular hours change dates week after week, so a list of those would tell nothing.
 				text := i18n.T("set a calendar with its own working hours and closed days")
 				if register.HasSameHours(before.Data(), after.Data()) {
 					text = describeDates(dates, after.DateOf(rec.At), a.zone, isFirst)
@@ -80,16 +81,19 @@ func (a *audit) newLimitChanges() limitChanges {
 	return changes
 }
 
-// reportBackdatedHours adds the records that changed the office hours of days that had begun. They change the working
-// time of ended cases as well as running time limits, so they are listed whether or not a case would have been late.
+// reportBackdatedHours adds the records that changed the office hours of open days that had begun. They can change the
+// working time of ended cases as well as running time limits, so they are listed whether or not a case would have been
+// late.
 func (a *audit) reportBackdatedHours() {
 	for _, change := range a.limitChanges.calendars {
 		after := change.after.Data()
+		// The first calendar is compared with the auditor's, and has changed no hours that the district had.
 		if change.isFirst || register.HasSameHours(change.before.Data(), after) {
 			continue
 		}
 
-		// The same record may close the office on a past day, which is no change of its regular hours.
+		// The same record may close the office on a past day, which is no change of its regular hours. first is
+		// negative if all the changed dates have a closure.
 		hasNewHours := func(date calendar.Date) bool {
 			return !slices.ContainsFunc(after.Closures, func(c calendar.Closure) bool { return c.Date == date })
 		}
@@ -159,8 +163,11 @@ func calendarWithout(changes []*calendarChange) *calendar.Calendar {
 	return cal
 }
 
-// applyTo returns another calendar with the closures and hours that the change brought.
+// applyTo returns a copy of cal with the closures and hours that the change brought. It fails if the result is no valid
+// calendar.
 func (c *calendarChange) applyTo(cal *calendar.Calendar) (*calendar.Calendar, error) {
+	// c.after also has the closures of earlier changes, including the one that the caller is undoing. So only those on
+	// the dates of this change are taken.
 	var overrides calendar.Overrides
 	for _, closure := range c.after.Data().Closures {
 		if _, isNew := slices.BinarySearch(c.dates, closure.Date); isNew {
@@ -183,6 +190,7 @@ func (c *calendarChange) applyTo(cal *calendar.Calendar) (*calendar.Calendar, er
 	if err != nil {
 		return nil, err
 	}
+	// The new hours apply from their first day, and the days before keep those of cal.
 	return register.HoursChange{From: register.HoursBegan(c.after.Data()), IsStated: true}.Apply(cal, withHours)
 }
 

@@ -13,15 +13,16 @@ import (
 )
 
 // auditRequest checks the opening of a child case against what must have preceded it: the consent of this district if
-// another one sent it, or else, for an opinion, the request in its parent's journal. An opinion is a child case in
-// which an office is asked to agree or object. Its askers are the officers who may not give it because they asked for
-// it. No other case has any.
+// another one sent it, or else, for an opinion or a run of steps, the request in its parent's journal. An opinion is a
+// child case in which an office is asked to agree or object. Its askers are the officers who may not give it because
+// they asked for it. No other case has any.
 func (ca *caseAudit) auditRequest(entry *casefile.Entry) error {
 	opening := entry.Opening
 	if !ca.m.IsOpinion() && len(opening.Askers) > 0 {
 		return ca.discrepancy(entry.Seq, askersDiffer(opening.Askers, nil))
 	}
-	// The time of an opinion at the desk is charged to no unit, so a false mark would hide an office's lateness.
+	// AtDesk marks an opinion that stays in its parent's district, where the desk records the office's answer. Its time
+	// is charged to no unit, so a false mark would hide an office's lateness.
 	isFromElsewhere := opening.Parent.Case != "" && opening.Parent.District != opening.District
 	if opening.AtDesk != "" && (isFromElsewhere || !ca.m.IsOpinion()) {
 		return ca.discrepancy(entry.Seq, journal.Differs("at_desk", string(opening.AtDesk), ""))
@@ -30,6 +31,7 @@ func (ca *caseAudit) auditRequest(entry *casefile.Entry) error {
 	if isFromElsewhere {
 		return ca.auditConsent(entry)
 	}
+	// A case without a parent, or a child with a written procedure, has no askers, AtDesk or AskedUnit to compare.
 	if !ca.m.IsRequest() {
 		return nil
 	}
@@ -45,7 +47,7 @@ func (ca *caseAudit) auditRequest(entry *casefile.Entry) error {
 		return ca.discrepancy(entry.Seq, i18n.T("the parent case has not asked for this opinion"))
 	case opening.AtDesk != request.AtDesk:
 		return ca.discrepancy(entry.Seq, journal.Differs("at_desk", string(opening.AtDesk), string(request.AtDesk)))
-	case request.IsSteps && opening.AskedUnit != request.Unit:
+	case request.IsSteps && opening.AskedUnit != request.Unit: // an opinion has no AskedUnit
 		return ca.discrepancy(entry.Seq, journal.Differs("unit", opening.AskedUnit, request.Unit))
 	}
 

@@ -238,8 +238,8 @@ func (ca *caseAudit) wrongSearchValue(p store.PrivateValue) error {
 	return ca.discrepancy(p.Seq, i18n.T("the search key %q does not match the case's data", p.Name))
 }
 
-// noteMissing counts the case's documents whose files are intact, and those that lack a file. It also notes the case if
-// it has lost a file or its texts. Unlike notePrivate, it is not called for a hidden case.
+// noteMissing counts the case's documents whose files are intact, and those that have lost a file. It also notes the
+// case if it has lost a file or its texts. Unlike notePrivate, it is not called for a hidden case.
 func (ca *caseAudit) noteMissing() {
 	ca.verdict.Attachments += ca.intactFiles
 

@@ -95,7 +95,8 @@ func (ca *caseAudit) feedPredecessor(past *casefile.PredecessorBuilder, district
 }
 
 // auditGivenLimit checks that an opening has the time limit with which its parent requested it. A case without a parent
-// must have none. The limit is not checked if this store lacks the request, as when the parent is in another database.
+// must have none. The replay takes the limit from the opening, and so would not notice a forged one. The limit is not
+// checked if this store lacks the request.
 func (ca *caseAudit) auditGivenLimit(entry *casefile.Entry) error {
 	opening := entry.Opening
 
@@ -105,7 +106,7 @@ func (ca *caseAudit) auditGivenLimit(entry *casefile.Entry) error {
 		if err != nil {
 			return err
 		}
-		if row.Seq == 0 {
+		if row.Seq == 0 { // the parent is not in this store, as when its district is in another database
 			return nil
 		}
 
@@ -113,6 +114,8 @@ func (ca *caseAudit) auditGivenLimit(entry *casefile.Entry) error {
 		if err != nil {
 			return err
 		}
+		// A restore of the parent's district may have lost the request. Within one district, auditRequest reports an
+		// opinion or a run of steps that was never asked for.
 		if request == nil {
 			return nil
 		}
@@ -176,8 +179,8 @@ func (ca *caseAudit) rowOfRelative(relative casefile.CaseRef, seq int64) (*store
 	return &rows[0], nil
 }
 
-// auditSilence checks that the case and each of its children agree on whether the child ended in silence, which means
-// that its office did not answer in time.
+// auditSilence checks that the case and its children agree on whether a child ended in silence, which means that its
+// office did not answer in time. It skips a child whose ending endingOf does not find.
 func (ca *caseAudit) auditSilence() error {
 	for i := range ca.entries {
 		entry := &ca.entries[i]
@@ -192,7 +195,8 @@ func (ca *caseAudit) auditSilence() error {
 		if ending == nil {
 			continue
 		}
-		// The number of changes that the child had followed decides whether its silence counts.
+		// Followed counts the parent's suspensions, resumptions and extensions that had reached the child. The silence
+		// of an opinion does not count if it had missed one, so that number must agree too.
 		if ending.IsSilence != entry.IsSilence || ending.Child.Followed != entry.Child.Followed {
 			return ca.discrepancy(entry.Seq, i18n.T("this entry and the child case disagree on whether it ended in silence"))
 		}

@@ -46,15 +46,17 @@ type AmendedStep struct {
 }
 
 // Amend makes the given version of a published file by a three-way merge. base is what the rows of the former annex
-// build, and draft is what those of the new one build. A key in which the two differ gets the draft's value. Every
-// other key stays as it is published, with its comments, so edits by hand stay unless the annex changes the same key.
+// build, and draft is what those of the new one build. A key in which the two differ gets the draft's value. The other
+// keys stay as they are published, with their comments, so an edit by hand stays unless the annex changes the same key
+// or drops what the edit refers to. The name of the procedure and its legal sources are not merged: see [amendLegal].
 // The legal decision, its dates and the key annex always come from the draft.
 //
 // A step that survives keeps its published name, so that open cases can migrate. No new step but the hand-over gets the
 // name of a dropped one.
 //
-// base is nil for a file that was not built from an annex. The draft then wins in every key that it has, and the steps
-// that it lacks are dropped. A file in the long form loses all its steps and rules, but keeps what its opening needs.
+// base is nil for a file that was not built from an annex. The draft then wins in most of the keys that it has (see
+// [assumeBase]), and the steps that it lacks are dropped. A file in the long form loses all its steps and rules, but
+// keeps the documents and fields that its opening asks for.
 //
 // If the published file cannot be read, or the draft is not a short file, File is the draft, and Steps is nil.
 func Amend(published, base, draft []byte, version int) Amendment {
@@ -87,7 +89,7 @@ func Amend(published, base, draft []byte, version int) Amendment {
 		// An annex that now says what was edited by hand leaves the file as it is. It still needs a new version, or the
 		// next amendment would be compared with rows that are out of date.
 		isRestated = substanceOf(former) != substanceOf(next)
-	} else {
+	} else { // there is no base, or none that can be used
 		nameAsPublished(nil, next, file)
 		former = assumeBase(file, next)
 		merge.isBaseAssumed = true
@@ -103,12 +105,13 @@ func Amend(published, base, draft []byte, version int) Amendment {
 	}
 }
 
-// amendedSteps returns [Amendment.Steps]. The two lists name the steps of the draft before and after the merge.
+// amendedSteps returns [Amendment.Steps]. steps are those of the merged file. The two lists name the steps of the
+// draft, in the same order, before and after [nameAsPublished] has renamed them.
 func amendedSteps(steps *node, draftNames, names []string) map[string]AmendedStep {
 	amended := map[string]AmendedStep{}
 	for i, name := range names {
 		step := steps.get(name)
-		if step == nil {
+		if step == nil { // it was removed by hand, and the merge has left it out
 			continue
 		}
 
@@ -169,9 +172,12 @@ func assumeRow(step, row *node) *node {
 	for _, key := range []string{"duty", "written", "owner", "at", "waits_for"} {
 		base.put(key, step.get(key))
 	}
+	// A title sums up the duty, so it must not outlive that either.
 	if row == nil || !isSameText(step, row, "duty") {
 		base.put("title", step.get("title"))
 	}
+	// The step will be dropped, and the keys that its base lacks are then reported as lost edits. Its time is a cell of
+	// the row like those above, and needs no report.
 	if row == nil {
 		base.put("within", step.get("within"))
 		return base
@@ -183,7 +189,7 @@ func assumeRow(step, row *node) *node {
 	}
 
 	// If the annex names the same actor as before, another owner was probably a correction. Without the key in the
-	// base, replacing it is reported.
+	// base, replacing it is reported. Two steps that both lack the key written would compare as equal, but name nobody.
 	if step.hasKey("written") && isSameText(step, row, "written") {
 		base.put("owner", nil)
 	}

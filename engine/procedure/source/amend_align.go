@@ -16,7 +16,7 @@ import (
 func nameAsPublished(base, draft, file *node) {
 	published := file.get("steps").entries()
 	rows := draft.get("steps").pairs
-	if base == nil {
+	if base == nil { // there are no former rows, so the new ones are compared with the file's own steps
 		renameSteps(rows, published, alignRows(published, rows, rowLikeness))
 		return
 	}
@@ -28,10 +28,12 @@ func nameAsPublished(base, draft, file *node) {
 	known := slices.Clone(former)
 	continued := alignRows(former, rows, rowLikeness)
 	for _, step := range published {
-		if base.get("steps").hasKey(step.key.text) {
+		if base.get("steps").hasKey(step.key.text) { // it comes from a row of the former annex, and is known already
 			continue
 		}
 
+		// The step goes to the first row that continues no other and has its duty. A common role alone would not show
+		// that they are the same step.
 		known = append(known, step)
 		for i, row := range rows {
 			if continued[i] < 0 && rowLikeness(step, row) >= likeInDuty {
@@ -43,8 +45,8 @@ func nameAsPublished(base, draft, file *node) {
 	renameSteps(rows, known, continued)
 }
 
-// renameSteps gives each row the name of the old step that it continues, as [alignRows] has found, and a new row a name
-// that no old step has. The rows' references to each other follow.
+// renameSteps gives each row the name of the old step that it continues, as [alignRows] has found. A new row, except
+// the hand-over, gets a name that no old step has.
 func renameSteps(rows, old []pair, continued []int) {
 	oldSteps := &node{pairs: old}
 	newSteps := &node{pairs: rows}
@@ -64,6 +66,8 @@ func renameSteps(rows, old []pair, continued []int) {
 		renamed[name] = row.key.text
 	}
 
+	// "within: as NAME" shares the time of another row, and must follow it to its new name. A NAME that is no row's,
+	// such as that of the legal clock, stays.
 	for _, row := range rows {
 		if shared, isShared := strings.CutPrefix(row.value.get("within").String(), "as "); isShared {
 			row.value.put("within", textOf("as "+cmp.Or(renamed[shared], shared)))
@@ -82,13 +86,15 @@ func alignRows(old, rows []pair, likeness func(old, row pair) int) []int {
 		}
 	}
 
-	// An alignment in order cannot follow a row that has moved. It could even give that row's name to another.
+	// An alignment in order cannot follow a row that has moved. It could even give that row's name to another. So an
+	// unambiguous match overrides it, wherever the two rows stand.
 	continued := alignInOrder(scores, len(rows))
 	for j := range old {
 		i := soleMatch(scores, j)
 		if i < 0 {
 			continue
 		}
+		// Only one row can continue an old one, so the row that was paired with it by order gives way.
 		if rival := slices.Index(continued, j); rival >= 0 {
 			continued[rival] = -1
 		}
@@ -169,7 +175,8 @@ func rowLikeness(old, row pair) int {
 	// Either will do: somebody may have corrected the owner, or the annex may word the same owner differently.
 	sameRole := sameActor || sameOwner
 
-	// Two hand-overs are the same step, however they are worded.
+	// Two hand-overs are the same step, however they are worded. The same time, or the words that two duties share,
+	// only break ties between rows that are otherwise equally alike.
 	switch {
 	case isHandOver, isSame("duty") && sameRole:
 		return likeInDutyAndRole + int(oneIf(isSame("within")))

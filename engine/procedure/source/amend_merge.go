@@ -31,7 +31,8 @@ func dutyOf(step *node) i18n.Text { return bothLanguages(step.get("duty")) }
 
 // mergeFile merges the top level of a file.
 func (m *merger) mergeFile(file, base, draft *node) {
-	// The merge may remove a declaration that a step still uses because of an edit by hand.
+	// The merge may remove a declaration that a step still uses because of an edit by hand. So the declarations are
+	// saved first, for restoreDeclarations.
 	declared := &node{kind: mapNode}
 	for _, section := range declarationSections {
 		entries := slices.Concat(file.get(section).entries(), draft.get(section).entries())
@@ -200,14 +201,14 @@ func (m *merger) mergeSteps(file, base, draft *node) {
 		case present.value == nil && former == nil: // the annex adds it
 			steps.pairs = append(steps.pairs, next)
 		case present.value == nil && isSameValue(former, next.value): // it was removed by hand, and stays removed
-		case present.value == nil:
+		case present.value == nil: // it was removed by hand, but the annex has changed it since, and so brings it back
 			m.lose(i18n.T("the removal of the step «%v», which the annex has changed", dutyOf(next.value)))
 			steps.pairs = append(steps.pairs, next)
 		case next.value == nil && former != nil: // the annex drops it
 			dropped = append(dropped, present)
 		case next.value == nil: // it was added by hand
 			steps.pairs = append(steps.pairs, present)
-		default:
+		default: // both have it; the key decides is left to mergeDecision, because only one step may have that
 			m.loseAt(present.value, mergeKeys(present.value, former, next.value, []string{"decides"}))
 			steps.pairs = append(steps.pairs, present)
 		}
@@ -281,12 +282,13 @@ func (m *merger) mergeDecision(steps *node, present, former, next string) {
 // remaining steps that name it. former is the step in the base.
 func (m *merger) reportDropped(dropped pair, former, steps *node) {
 	switch {
-	// A wait lies outside the total, so no sum shows that it is gone.
+	// A wait may lie outside the total, and then no sum of the times would show that it is gone.
 	case dropped.value.hasKey("waits_for"):
 		m.lose(i18n.T("the wait «%v», which the annex does not have", dutyOf(dropped.value)))
 
-	// An imported step has the key written, unless the annex does not say who acts. An assumed base has every step of
-	// the file, so only this tells that it may not come from an annex.
+	// A real base lacks the steps that were added by hand, so the merge keeps them. An assumed base has every step of
+	// the file, so such a step is dropped too. It is recognised by the lack of the key written, which an imported step
+	// has unless the annex does not say who acts.
 	case m.isBaseAssumed && !dropped.value.hasKey("written"):
 		m.lose(i18n.T("the step «%v», which the annex does not have", dutyOf(dropped.value)))
 	}
@@ -297,6 +299,7 @@ func (m *merger) reportDropped(dropped pair, former, steps *node) {
 			edits = append(edits, describeEdit(entry.key.text, entry.value))
 		}
 	}
+	// dropReferences will take the dropped step out of these lists, which ends a separation of duties.
 	for _, other := range steps.pairs {
 		if slices.ContainsFunc(other.value.get("not_by").texts(), dropped.isEndedBy) {
 			edits = append(edits, other.key.text+".not_by")
@@ -343,7 +346,8 @@ func listsNeed(n *node, name string) bool {
 // declarationSections are the top-level keys that declare what steps refer to by name.
 var declarationSections = []string{"roles", "documents", "data"}
 
-// restoreDeclarations gives a file those of the declarations that its steps use and that it lacks.
+// restoreDeclarations gives a file those of the declarations that its steps use and that it lacks. declared has the
+// [declarationSections] from before the merge. Of two entries with one name, the published one wins.
 func restoreDeclarations(file, declared *node) {
 	steps := file.get("steps")
 	used := ownersOf(steps)
@@ -365,8 +369,9 @@ func restoreDeclarations(file, declared *node) {
 	}
 }
 
-// dropUndeclaredClasses removes the times of the classes that a file no longer declares, and reports them.
-// The merge leaves such a time if it was added by hand and the annex has dropped its class, or the other way round.
+// dropUndeclaredClasses removes the times of the classes that a file does not declare, and reports them. The merge
+// leaves such a time if it was added by hand and the annex has dropped its class, or if the annex adds it to a class
+// that was removed by hand.
 func (m *merger) dropUndeclaredClasses(file *node) {
 	dropFrom := func(owner *node) (edits []string) {
 		times := cmp.Or(owner.get("within_in"), &node{kind: mapNode})

@@ -305,8 +305,8 @@ func (f *Fault) setMissingDistrict(district string) {
 	f.Args = []string{district}
 }
 
-// checkForeignUnits warns about bindings to a district that is not loaded or does not consent, or to a unit that it
-// does not have. None is an error, because that district's file may be loaded next.
+// checkForeignUnits warns about bindings to a district that is not loaded or whose consent is missing, or to a unit
+// that it does not have. None is an error, because that district's file may be loaded next.
 func (c *districtCheck) checkForeignUnits(path string, bindings []organisation.Binding, inForce DistrictLookup) {
 	for _, binding := range bindings {
 		at := path + "." + binding.Role
@@ -322,17 +322,18 @@ func (c *districtCheck) checkForeignUnits(path string, bindings []organisation.B
 				continue
 			}
 
-			// Whether a file may delegate depends on its author, so the loader judges that.
+			// To bind the auditor or the administrator to another district is to delegate. An author who administers
+			// that district too needs no consent for it, so the loader, which knows the author, judges that.
 			isDelegation := binding.Role == organisation.Auditor || binding.Role == organisation.Administrator
 			consents := c.hasConsentOf(district, other)
 			switch {
 			case !consents && !isDelegation:
 				c.report(at, "«%[1]s» does not consent to this district, so no case arrives there; it must be in the same province, or name «%[2]s» under answers",
 					district, c.file.District).Warning = true
-			case other.Unit(other.CurrentUnit(unit)) != nil: // nothing is wrong
+			case other.Unit(other.CurrentUnit(unit)) != nil: // the unit, or its successor, exists, so nothing is wrong
 			case consents:
 				c.warnOfMissingUnit(at, district, unit, other)
-			default: // a district that has not consented is not to have its units listed
+			default: // a delegation; the units of a district that has not consented are not listed
 				c.report(at, "«%s» has no unit «%s»", district, unit).Warning = true
 			}
 		}

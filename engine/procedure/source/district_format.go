@@ -27,15 +27,15 @@ func FormatDistrict(file *organisation.File) []byte {
 
 	top.set("calendar", scalar(file.Calendar))
 	top.nest("sessions", itemsOf(file.Sessions, formatSessions))
-	if file.SessionsFrom != 0 {
+	if file.SessionsFrom != 0 { // 0 means that the key is absent, but would be written as a date
 		top.set("sessions_from", stringer(file.SessionsFrom))
 	}
 	top.set("announced", listOf(file.Announced, number))
 	top.nest("closures", itemsOf(file.Closures, formatClosure))
 	top.nest("worked", itemsOf(file.Worked, formatWorkedDay))
 
-	// District requires units and roles, so they are written even if empty. So is the key procedures below, although
-	// it is optional and would read back the same if it were left out.
+	// District requires the key units, so it is written even if empty. So are roles and procedures, although they are
+	// optional.
 	var units form
 	for i := range file.Units {
 		units.nestOrEmpty(file.Units[i].ID, formatUnit(&file.Units[i]))

@@ -51,6 +51,7 @@ func VacantUnits(
 	}
 
 	// A role that holds cases needs an officer in each of its units, because a case waits in the unit that holds it.
+	// One that only makes moves needs an officer in just one, and a unit that cannot be checked is taken to have one.
 	// A role that neither holds nor moves cases needs none: it can only say where a child case goes.
 	anotherUnitCanMove := len(vacant) < len(units) && !holds(m, role)
 	if anotherUnitCanMove || !acts(m, role) {

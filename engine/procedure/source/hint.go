@@ -186,6 +186,7 @@ func candidates(def *procedure.Definition, f procedure.Fault) (names []string) {
 	keys := strings.Split(f.Path, ".")
 	keys = keys[max(len(keys)-2, 0):] // the key, perhaps with the number of an item
 
+	// The cause "owner" gets no names. There the author has written a word of waits_for, as its message explains.
 	switch f.Cause {
 	case "state":
 		for _, state := range def.States {

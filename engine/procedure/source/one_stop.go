@@ -131,7 +131,8 @@ func (s *shortForm) expand() {
 		s.steps[i].state.Within = s.allowanceOf(s.steps[i].times)
 	}
 
-	// A body is declared only for its title. As a role, every district would have to bind it.
+	// A body or another office's rank that no step uses as a role is declared only for its title. If it stayed among
+	// the roles, districts might have to bind it.
 	s.def.Roles = slices.DeleteFunc(s.def.Roles, func(r procedure.Named) bool { return s.isOnlyWritten(r.Name) })
 	// The hand-over is still among the steps here, so that its owner and its needs count like theirs.
 	s.addDeclarations()
@@ -279,7 +280,8 @@ func (x *expansion) addRow(i int) {
 	state.NationalStatus = statusBeingHandled
 
 	// Compile lets a clock pause only in a state that waits, and requires there either a limit or a reason for having
-	// none. A step that does not say what it waits for waits for an agency that it does not name.
+	// none. A step at another office waits for that office by its key at. Any other that does not say what it waits for
+	// waits for an agency that it does not name.
 	if row.pauses && !row.isAtOffice() {
 		state.WaitsFor = cmp.Or(state.WaitsFor, procedure.WaitsForAgency)
 	}
@@ -287,7 +289,7 @@ func (x *expansion) addRow(i int) {
 		state.Within.Reason = cmp.Or(state.Within.Reason, notCounted)
 	}
 
-	next := collectState
+	next := collectState // the hand-over follows the last step
 	if i+1 < len(x.steps) {
 		next = x.steps[i+1].state.Name
 	}

@@ -23,12 +23,14 @@ func (x *expansion) addClock() {
 		Within: x.allowanceOf(x.total),
 		WarnAt: x.warnAt,
 	}
-	if clock.WarnAt == nil {
+	if clock.WarnAt == nil { // the file gives no warning under warn_at
 		clock.WarnAt = defaultWarning(clock.Within.Limits)
 	}
 
-	// The office owes no time while the applicant is to supply something or to collect the answer. After a wait, the
-	// earlier phases are not done again, so a supplement must not give their time a second time, and only pauses.
+	// The office owes no time while the applicant is to supply something or to collect the answer. A supplement stops
+	// the clock, which starts from zero when the case is back in the step that asked. But if a wait for the applicant
+	// or for a date precedes that step, the work before the wait is not done again. The supplement then only pauses the
+	// clock, so as not to give the time for that work twice.
 	restarting := []string{x.firstCountedFrom(x.reissuingStep())}
 	for i, asker := range x.askers {
 		if lastStep(x.steps[:asker], (*step).isWait) >= 0 {

@@ -64,15 +64,20 @@ func (x *expansion) returnOf(i int) string {
 	isLeader := row.rank() == procedure.RankHead || row.rank() == procedure.RankSigner
 
 	switch {
+	// Another office returns the case to an officer who prepared it, or else to any step at which the district works.
 	case row.isAtOffice():
 		return cmp.Or(officer, nearest(works))
 	case isOfficers(i) && followsOffice:
 		return officerOrOffice
-	case row.decides: // whatever its rank
+	// Whoever decides, of whatever rank, can have the case examined again. If no step within reach examines, any step
+	// at which the district works will do.
+	case row.decides:
 		return cmp.Or(nearest(x.examines), nearest(works))
+	// A leader before the decision reviews an officer's work. Without an officer's step before, there is no return.
 	case isLeader && i < x.deciding:
 		return officer
 	}
+	// The other steps, such as a clerk's, a wait, or a leader's after the decision, return a case only by back_to.
 	return ""
 }
 

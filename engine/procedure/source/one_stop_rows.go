@@ -21,11 +21,11 @@ func (s *shortForm) declaredTitle(name string) i18n.Text {
 	return i18n.Text{}
 }
 
-// titleRoles declares the owners of steps that the file leaves undeclared. Each gets its title from the first of its
-// rows that has the key written, or else from its rank and body. addStandardRoles later declares the desk, and the
-// standard roles among the remaining owners. Any other owner stays undeclared, since it may be misspelt.
+// titleRoles declares the owners of steps that the file leaves undeclared, if it finds a title for them: in the first
+// of their rows that has the key written, or else in their rank and body. addStandardRoles later declares the desk, and
+// the standard roles that are still needed. Any other owner stays undeclared, since it may be misspelt.
 func (s *shortForm) titleRoles() {
-	// The desk keeps its standard title, because the template gives it states of its own, which no row's words describe.
+	// The desk keeps its standard title, because the template gives it states of its own, which no row describes.
 	// title is zero for a row without the key written.
 	declare := func(role string, title i18n.Text) {
 		if role != deskRole && !title.IsZero() && s.declaredTitle(role).IsZero() {
@@ -145,7 +145,8 @@ func (s *shortForm) joinRow(run *step, row step) {
 // addRequestStep adds a row to the steps of a run's request.
 func (s *shortForm) addRequestStep(run *step, row step) {
 	// The steps of a request divide its limit in proportion, so each states its published time, and not its share of
-	// the case's total. A row that gets the rest of that total states none.
+	// the case's total. A row whose time is not a single amount, such as one that gets the rest of that total, has no
+	// minutes to state.
 	published := timesByClass{}
 	for _, class := range s.columns() {
 		if minutes := rowMinutes(row.times.in(class)); minutes > 0 {
@@ -162,6 +163,7 @@ func (s *shortForm) addRequestStep(run *step, row step) {
 		Needs:   row.move.Needs,
 		Decides: row.decides,
 	})
+	// A fault in this step of the expansion is to be shown at the row in the file.
 	s.origins["states."+run.state.Name+".steps."+row.state.Name] = "steps." + row.state.Name
 }
 

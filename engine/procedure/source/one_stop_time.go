@@ -46,7 +46,9 @@ func (s *shortForm) columns() []string {
 // allowanceOf returns the times as one list of limits, in which the first column that applies to a case wins.
 func (s *shortForm) allowanceOf(times timesByClass) procedure.AllowanceDef {
 	usual := times[anyClass]
-	if len(usual.Limits) == 0 { // a reason, or "as NAME"; no list of limits can end with those
+	// A list of limits must end with one for all other districts. There is none if the step has no time, gives a
+	// reason, or has an "as NAME" that shareTotal has left.
+	if len(usual.Limits) == 0 {
 		return usual
 	}
 
@@ -79,8 +81,8 @@ func (s *shortForm) countRowTimes() {
 	}
 }
 
-// shareTotal turns the time of each counted row in one column, if it is a single amount, into a share of the total.
-// Rows that share one time divide it equally, and a row without a time gets the rest of the total.
+// shareTotal turns the time of each counted row of work in one column, if it is a single amount, into a share of the
+// total. Rows that share one time divide it equally, and a counted row without a time gets the rest of the total.
 func (s *shortForm) shareTotal(class string) {
 	minutes := map[string]int64{} // that each row states itself
 	sharers := map[string]int64{} // the number of rows that use the time of each row
@@ -90,6 +92,8 @@ func (s *shortForm) shareTotal(class string) {
 			continue
 		}
 
+		// A wait that the total counts uses up a part of it, but must keep its length. So it adds to the sum and gets
+		// no entry in minutes. One that has no length of its own is treated like any other row.
 		within := row.times.in(class)
 		if row.isWait() && len(within.Limits) > 0 {
 			sum += waitMinutes(within, s.total.in(class))
@@ -103,7 +107,7 @@ func (s *shortForm) shareTotal(class string) {
 	}
 
 	for _, row := range s.steps {
-		// The legal clock is paused in such a row and has stopped at the hand-over, so neither has a share of the total.
+		// The legal clock is paused in such a row and has stopped at the hand-over, so neither shares in the total.
 		if row.pauses || row.state.Name == collectState {
 			continue
 		}
@@ -120,8 +124,8 @@ func (s *shortForm) shareTotal(class string) {
 		case timeOf == legalClock || !isStated:
 			row.times[class] = allowanceOfLimit(procedure.Limit{IsRest: true})
 		default:
-			// Any other time stays as it is written: the length of a wait, which must not shrink, a reason, or a list
-			// of guarded limits. An "as" with an unknown name is left for the compiler to report.
+			// Any other time stays as it is written, such as the length of a wait, which must not shrink, a reason, or
+			// a list of guarded limits. An "as" with an unknown name is left for the compiler to report.
 		}
 	}
 }

@@ -213,8 +213,8 @@ func (r *reader) codes(n *node, path string) string {
 	return strings.Join(list, ", ")
 }
 
-// forward returns the move that ends step i and leads to the state next. Its event has the name
-// of the step, unless the engine or the template uses that name.
+// forward returns the move that ends step i and leads to the state next. Without the key event, its event has the name
+// of the step, followed by _done if the engine or the template uses that name.
 func (s *shortForm) forward(i int, next string) procedure.MoveDef {
 	row := s.steps[i]
 	move := row.move
@@ -228,7 +228,7 @@ func (s *shortForm) forward(i int, next string) procedure.MoveDef {
 
 	move.Title = cmp.Or(move.Title, procedure.ForwardTitle(cmp.Or(row.state.Title, row.state.Duty), i))
 
-	// An intermediate result is a notice, with the file if the case has one.
+	// For a document under issues, the applicant gets a notice. The "?" adds the document's file if the case has one.
 	if len(row.issues) > 0 {
 		move.Issues = []procedure.IssuedDocument{procedure.Notice}
 	}
@@ -237,11 +237,12 @@ func (s *shortForm) forward(i int, next string) procedure.MoveDef {
 	}
 
 	switch row.state.WaitsFor {
-	case procedure.WaitsForDate:
+	case procedure.WaitsForDate: // nobody makes this move: the wait ends when its time has run out
 		move.After = &procedure.Trigger{Kind: procedure.TriggerExpiry}
 	case procedure.WaitsForApplicant:
 		move.By = deskOrApplicant
-		if len(row.issues) > 0 { // the move accepts the file, so an applicant could have their own issued as the office's
+		// The move accepts the issued document's file, so an applicant could pass off their own as the office's.
+		if len(row.issues) > 0 {
 			move.By = []string{deskRole}
 		}
 		if row.state.Owner != deskRole { // whoever follows the wait up must be able to end it too

@@ -57,8 +57,9 @@ func (s *shortForm) checkStepNames(r *reader) {
 		within := row.times[anyClass]
 		hasTime := len(within.Limits) > 0 || within.As != "" || row.times.hasClass()
 		hasWork := row.backTo != "" || row.isAtOffice() || len(row.issues) > 0
-		// The template makes the hand-over a wait for the applicant, with no limit and with moves of its own. It would
-		// silently lose those keys. A pause loses nothing, because the clock has stopped there.
+		// The template makes the hand-over a wait for the applicant, with no limit and with moves of its own, and so
+		// cannot honour those keys. A reason for having no limit is kept. A pause loses nothing, because the clock has
+		// stopped there.
 		switch {
 		case isHandOver && (hasTime || hasWork):
 			r.fault("C10 reserved", path).Hint = i18n.T("collect is the wait for the applicant, whose time is not counted")
@@ -74,7 +75,8 @@ func (s *shortForm) checkStepNames(r *reader) {
 	}
 }
 
-// checkStep reports a missing owner, undeclared classes and issued documents, and the keys that a wait cannot have.
+// checkStep reports a missing owner, undeclared classes and issued documents, a within that the times by class need,
+// and the keys that a wait cannot have.
 func (s *shortForm) checkStep(r *reader, row *step) {
 	path := "steps." + row.state.Name
 	if row.state.Owner == "" { // a wait and a step at another office have got their default
@@ -97,7 +99,8 @@ func (s *shortForm) checkStep(r *reader, row *step) {
 		}
 	}
 
-	if row.isWait() && row.state.Name != collectState { // the hand-over has checks of its own
+	// The hand-over may say that it waits, but checkStepNames and checkDecidingStep have checked its keys already.
+	if row.isWait() && row.state.Name != collectState {
 		checkWait(r, row, path)
 	}
 }
@@ -114,6 +117,7 @@ func checkWait(r *reader, row *step, path string) {
 	if row.decides {
 		forbid("decides", i18n.T("a wait cannot decide the case; choose the step that approves or signs the result"))
 	}
+	// A person ends a wait for the applicant, so that needs no length, and may have needs and issues.
 	if row.state.WaitsFor != procedure.WaitsForDate {
 		return
 	}

@@ -20,19 +20,23 @@ func (s *shortForm) stepDecoder(row *step, name string) decoder {
 		s.stepKeys(row, name).decode(r, n, path)
 
 		switch {
+		// By default, the desk follows up a wait for the applicant or for a date, and the total does not count it.
+		// "pauses: false" makes it count, unless within has said that it does not.
 		case row.isWait():
 			row.state.Owner = cmp.Or(row.state.Owner, deskRole)
 			row.pauses = row.pauses || !n.hasKey("pauses")
+		// "waits_for: agency" is another way to write the key at, and Compile rejects a state that has both. An office
+		// that is only implied in this way need not be declared in the file.
 		case row.state.WaitsFor == procedure.WaitsForAgency:
 			row.state.At = cmp.Or(row.state.At, officeOfOwner(row.state.Owner))
 			row.state.WaitsFor = ""
 			row.impliesOffice = !n.hasKey("at")
 		}
-		if row.isAtOffice() {
+		if row.isAtOffice() { // the owner is then a role in that office, by default an officer
 			row.state.Owner = cmp.Or(row.state.Owner, officerRole)
 		}
 
-		// The step that issues a document accepts its file, so the opening does not ask for that.
+		// The step that issues a document accepts its file, which also keeps it out of the opening's default needs.
 		row.move.Needs = withOptional(row.move.Needs, row.issues...)
 	})
 }
@@ -59,6 +63,8 @@ func (s *shortForm) stepKeys(row *step, name string) mapping {
 		key("owner", word(&row.state.Owner)),
 		required("duty", text(&row.state.Duty)),
 		key("within", decodeFunc(func(r *reader, n *node, path string) {
+			// Published tables write "Không tính thời gian" (the time is not counted) in place of a limit. That means
+			// the same as "pauses: true".
 			if strings.EqualFold(n.text, notCounted.VI) {
 				row.pauses = true
 				return

@@ -128,7 +128,8 @@ func (t *Table) readSteps(root *node, notes comments) {
 			WaitsFor: step.value.get("waits_for").String(),
 			Issues:   step.value.get("issues").String(),
 		}
-		// A wait pauses the total unless it says otherwise.
+		// A wait for the applicant or for a date pauses the total unless it says otherwise. "waits_for: agency" is the
+		// work of another office, which counts by default.
 		isWait := row.WaitsFor == string(procedure.WaitsForApplicant) || row.WaitsFor == string(procedure.WaitsForDate)
 		row.isPaused = step.value.isTrue("pauses") || (isWait && !step.value.hasKey("pauses"))
 
@@ -159,8 +160,8 @@ func (t *Table) readDecider(root *node) {
 	owner := step.get("owner").String()
 
 	// The expansion also has titles for roles that the file leaves undeclared. The fallbacks below are for another
-	// office, whose rank the expansion does not keep, for a misspelt owner, and for a file that an error keeps from being
-	// expanded.
+	// office, whose rank the expansion does not keep, for a misspelt owner, and for a file that an error keeps from
+	// being expanded.
 	var roleTitle string
 	for _, role := range Read(t.text).Definition.Roles {
 		if role.Name == owner {
@@ -170,7 +171,7 @@ func (t *Table) readDecider(root *node) {
 
 	_, body := procedure.SplitRole(owner)
 	bodyTitle := t.cell(root.get("roles").get(body))
-	if step.hasKey("at") { // a role of that name would be one of the case's own district
+	if step.hasKey("at") { // the owner is in another office, but a role of that name may be the district's own
 		roleTitle = ""
 	}
 	t.Decider = cmp.Or(roleTitle, t.cell(step.get("written")), t.Steps[i].Office, bodyTitle, t.Steps[i].Who)
@@ -188,7 +189,8 @@ func (t *Table) decidingStep() int {
 
 // fitsTable reports whether a tree is a short file whose parts have the shapes that a table expects.
 func fitsTable(root *node) bool {
-	// An empty value may be the rest of a text that a comma has split. A cell would show only the first part.
+	// Only a short file has the key follows. An empty value may be the rest of a text that a comma has split, of which
+	// a cell would show only the first part.
 	if !root.hasKey("follows") || root.hasEmptyValue() {
 		return false
 	}
@@ -290,8 +292,8 @@ func mapsWithNeeds(root *node) []*node {
 
 // Sum adds up the limits of the counted steps as a decision does, where a whole day is 8 hours, and formats the sum in
 // the unit of the total. It ignores the classes. order is negative, zero or positive if the sum is less than, equal to
-// or more than the total. ok is false if the total cannot be counted in minutes, if a step has a limit in months or
-// "same day", or if no step adds any time.
+// or more than the total. ok is false if the total cannot be counted in minutes, if a counted step has a limit in
+// months or "same day", or if no step adds any time.
 func (t *Table) Sum() (sum i18n.Text, order int, ok bool) {
 	total, totalIsCounted := officeMinutes(t.Total)
 	// The minutes of one unit of the total, such as 480 for "3 ngày", divide the sum below, and so must be known.
@@ -307,8 +309,8 @@ func (t *Table) Sum() (sum i18n.Text, order int, ok bool) {
 			continue
 		}
 
-		// A cell that parseLimit rejects, such as an empty one or "as step 2", adds nothing. One that it accepts but
-		// that cannot be counted in minutes makes the sum unknown.
+		// A cell that is no limit, such as an empty one or "as step 2", does not prevent a sum. A limit that cannot be
+		// counted in minutes does, because the sum would be too short without it.
 		minutes, isCounted := officeMinutes(step.Within)
 		_, isLimit := parseLimit(step.Within)
 		if isCounted != isLimit {

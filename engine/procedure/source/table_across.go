@@ -21,6 +21,8 @@ func officesOf(root *node) (offices []procedure.Named) {
 		used = append(used, step.value.get("at").String())
 	}
 
+	// Offices and the district's own roles are declared in one list, so only their use tells them apart. An office may
+	// be among the owners too, as the body of the role that does a step there.
 	for _, role := range root.get("roles").entries() {
 		name := role.key.text
 		if slices.Contains(used, name) || !slices.Contains(owners, name) {
@@ -89,7 +91,7 @@ func (t *Table) readClasses(root *node) {
 // mistake that the table cannot show.
 func (t *Table) putClasses(root *node, rows []pair) {
 	declared := cmp.Or(root.get("classes"), &node{kind: mapNode, flow: true})
-	removed := slices.Clone(declared.pairs)
+	removed := slices.Clone(declared.pairs) // the loop takes out the classes that stay
 
 	for _, class := range t.Classes {
 		if tidy(class.Title) == "" { // a blank row of the editor, or a class that was removed by clearing its title
@@ -97,7 +99,7 @@ func (t *Table) putClasses(root *node, rows []pair) {
 		}
 
 		name := tidy(class.Name)
-		if name == "" {
+		if name == "" { // a class that was added in the editor
 			name = nameFor(class.Title, "class", func(name string) bool { return declared.hasKey(name) })
 		}
 		putText(declared, name, class.Title)
@@ -113,7 +115,7 @@ func (t *Table) putClasses(root *node, rows []pair) {
 
 	for _, class := range removed {
 		declared.put(class.key.text, nil)
-		for _, owner := range mapsWithNeeds(root) { // those are the maps with times too
+		for _, owner := range mapsWithNeeds(root) { // the top of the file and the steps, which have within_in too
 			putClassTime(owner, class.key.text, "")
 		}
 	}

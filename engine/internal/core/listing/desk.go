@@ -82,16 +82,18 @@ func (b *builder) asksForTakenIn(logs []string) bool {
 	asksForWorkLog := query.Worker != "" || strings.HasPrefix(query.Charged, officerMark)
 	switch {
 	case !b.AdmitsDesks || query.Sample != nil || asksForWorkLog:
+		// A desk has its rights in other districts only in a method that admits desks. A sample keeps to the logs whose
+		// lengths it states, so that it can be drawn again.
 		return false
-	case query.TakenInBy != "":
+	case query.TakenInBy != "": // for the desk of another lineage, the filter only narrows this lineage's own cases
 		return slices.Contains(logs, query.TakenInBy)
-	case query.Mine != "" || b.addsTakenIn:
+	case query.Mine != "" || b.addsTakenIn: // a desk's worklist and its register include such cases
 		return true
 	case b.IsOperator: // IDs and Text search only the caller's own desk, and the operator has none
 		return false
 	case query.IDs != nil:
 		return len(b.loaded) < len(query.IDs) // some are not found yet
-	default:
+	default: // a search finds those cases too, but a plain list has only the district's own
 		return query.Text != ""
 	}
 }

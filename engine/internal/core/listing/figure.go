@@ -77,6 +77,7 @@ func (b *builder) parsePeriods() (err error) {
 	if query.Settled == "" && (query.OnTime || query.Late) {
 		return errs.New(errs.ErrInvalid, "a filter on how cases were settled needs a period")
 	}
+	// Step narrows any of these three periods, but Charged only that of the excess.
 	stepLacksPeriod := query.Step != "" && cmp.Or(query.ExcessIn, query.ComparedIn, query.WorkedIn) == ""
 	if stepLacksPeriod || (query.Charged != "" && query.ExcessIn == "") {
 		return errs.New(errs.ErrInvalid, "a filter on where cases took too long needs a period")
@@ -160,7 +161,7 @@ func (b *builder) mayHaveExcess(summary *store.Summary) bool {
 // for Query.WasOverdue the shares, for Query.ExcessIn the excess, and for Query.FoundIn the findings.
 func (b *builder) matchesFigure(ctx context.Context, item *Item) (bool, error) {
 	own := item.Own
-	if own == nil {
+	if own == nil { // the case is kept in another system
 		return b.matchesExternalFigure(item), nil
 	}
 
@@ -212,10 +213,12 @@ func (b *builder) matchesExternalFigure(item *Item) bool {
 	return b.matchesStay(item, stay, external.Calendar()) && b.matchesExternalFindings(item)
 }
 
-// matchesOwnFigure is matchesFigure for an own case that has its history.
+// matchesOwnFigure is matchesFigure, without the filters on findings, for an own case that has its history.
 func (b *builder) matchesOwnFigure(item *Item) bool {
 	query := b.query
 	own := item.Own
+	// Both filters get only open cases, because matchesFlags has dropped the others. An open one that is not pending
+	// has its result.
 	if (query.Pending && !own.IsPending()) || (query.WithResult && own.IsPending()) {
 		return false
 	}
@@ -229,6 +232,7 @@ func (b *builder) matchesOwnFigure(item *Item) bool {
 		return false
 	}
 
+	// IsCounted is false for the voided cases that the figures leave out, so their lists must leave them out too.
 	asksForStay := query.ReceivedIn != "" || query.PendingAfter != ""
 	if asksForStay && (!own.IsCounted() || !b.matchesStay(item, own.Stay(), own.Calendar())) {
 		return false

@@ -50,6 +50,7 @@ func (b *builder) lastingPeriods() []period {
 // matchesStay applies Query.ReceivedIn, Query.PendingAfter and Query.WasOverdue.
 func (b *builder) matchesStay(item *Item, stay presenter.Stay, cal *calendar.Calendar) bool {
 	query := b.query
+	// A request that another case has made of an office is no application, and does not count as received.
 	if query.ReceivedIn != "" && (!stay.IsApplication || !b.receivedIn.admits(stay.Received)) {
 		return false
 	}
@@ -130,6 +131,7 @@ func (b *builder) matchesFindings(item *Item) (bool, error) {
 			item.View.Found = append(item.View.Found, own.OwnFinding(&found[i]))
 		}
 	}
+	// The case may match although none was added, because a late result or an overdue case counts as a delay by itself.
 	return b.matchesReview(review, own.File.IsResultOverdue(), cal), nil
 }
 

@@ -90,6 +90,7 @@ func (b *builder) matchesAgency(item *Item) bool {
 func matchesFlags(q *view.Query, c *view.Case) bool {
 	isEnded := c.Outcome != nil
 	isExternal := c.External != nil
+	// A wait for an outside body is not among the other waits, because Query.Agency lists those by body.
 	isOtherWait := c.WaitsFor != nil && *c.WaitsFor != string(procedure.WaitsForAgency)
 	switch {
 	case q.Open != q.Ended && q.Ended != isEnded: // one of Open and Ended is set, and the case is the opposite

@@ -32,6 +32,8 @@ func (l *Lister) ResolveQuery(ctx context.Context, query *view.Query) (district 
 		return "", err
 	}
 
+	// A list by Worker shows what the officer's work log does, so it needs the same right. As in ResolveFilters, an
+	// unknown name is an ErrInvalid, because ErrNotFound would say that the list itself does not exist.
 	if query.Worker != "" {
 		district, query.Worker, err = l.resolveOfficerIn(ctx, district, query.Worker)
 		if err != nil {
@@ -55,6 +57,7 @@ func (l *Lister) ResolveQuery(ctx context.Context, query *view.Query) (district 
 		}
 	}
 
+	// A field that is not searchable would match nothing, and the empty list would hide the mistake.
 	for _, field := range slices.Sorted(maps.Keys(query.Values)) {
 		if err := l.checkSearchable(ctx, query.Procedure, field); err != nil {
 			return "", err
@@ -72,7 +75,7 @@ func (l *Lister) resolveStages(ctx context.Context, district string, query *view
 		return errs.New(errs.ErrInvalid, "a filter may have at most %d names", maxNames)
 	}
 
-	// The slices are the caller's.
+	// The names are replaced in place, and the caller's slices must not change.
 	query.Procedures = slices.Clone(query.Procedures)
 	query.States = slices.Clone(query.States)
 
@@ -82,6 +85,8 @@ func (l *Lister) resolveStages(ctx context.Context, district string, query *view
 		}
 	}
 
+	// A state is looked up within Query.Procedure, if that is set. The filters that are not set are dropped, because
+	// ResolveFilters would only look the procedure up again for them.
 	states := []*string{&query.Step, &query.From, &query.To}
 	for i := range query.States {
 		states = append(states, &query.States[i])

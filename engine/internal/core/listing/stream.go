@@ -125,7 +125,8 @@ func (b *builder) summaryQuery(district string) store.SummaryQuery {
 	if query.Overdue || asksForLate {
 		filter.Late = b.At
 	}
-	// Each period that the query names rules out some cases by their dates. One that it does not name changes nothing.
+	// Each of these periods rules out some cases by their dates, if the query names it. The other periods can rule out
+	// only ended cases; see separateEnded.
 	for _, p := range []period{b.settledIn, b.missedIn, b.excessIn, b.comparedIn} {
 		p.narrow(&filter)
 	}

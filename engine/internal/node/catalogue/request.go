@@ -50,6 +50,8 @@ func (m *Machines) requestWithTexts(
 ) (Published, error) {
 	// Even the latest texts are cached here, because a definition is derived anew whenever it is asked for.
 	return m.cacheByTexts(rulesHash, textsHash, func() (Published, error) {
+		// latestRequest is called for its check of the rules hash, which Find does not make. Its result lacks the
+		// definition, which Find supplies.
 		if _, err := m.latestRequest(ctx, version, rulesHash); err != nil {
 			return Published{}, err
 		}

@@ -67,7 +67,7 @@ func (co *Courier) openRequest(ctx context.Context, msg *Message, req *casefile.
 	if err != nil {
 		return err
 	}
-	if req.District == msg.From.District {
+	if req.District == msg.From.District { // a district needs no consent from itself
 		return co.createChild(ctx, msg.From, child, req, arrived)
 	}
 
@@ -76,11 +76,13 @@ func (co *Courier) openRequest(ctx context.Context, msg *Message, req *casefile.
 	if err != nil {
 		return err
 	}
+	// A record counts only after its instant, so a request that arrives at the instant of a change opens a tick later.
 	at := directory.AfterLastRecord(asked, arrived)
 	consentedAt, err := read.ConsentedFrom(ctx, asked, msg.From.District, at)
 	if err != nil {
 		return err
 	}
+	// A later consent does not count, because a request does not wait for one.
 	if asked.HasLeft() || !consentedAt.Equal(at) {
 		return errDeclined
 	}
@@ -116,9 +118,9 @@ func (co *Courier) caseExists(ctx context.Context, key store.Key) (bool, error) 
 	return true, nil
 }
 
-// handleUnopenedChild handles a failure to open a child. If the child is still missing and can never be opened, the
-// parent is told that it is cancelled and, if it is a request, declined. Any other failure that leaves it missing is
-// returned, so that the opening is tried again.
+// handleUnopenedChild handles a failure to open a child. If the child is still missing and the failure is taken to be
+// permanent, the parent is told that the child is cancelled. Any other failure that leaves it missing is returned, so
+// that the opening is tried again.
 func (co *Courier) handleUnopenedChild(
 	ctx context.Context, msg *Message, req *casefile.ChildRequest, child store.Key, failure error,
 ) error {
@@ -142,7 +144,8 @@ func (co *Courier) handleUnopenedChild(
 	co.log.WarnContext(ctx, "cannot open a child case",
 		"district", msg.From.District, "case", msg.From.Case.String(), "child", req.Name, "reason", failure)
 	end := &casefile.ChildEnd{Case: req.ID, Outcome: procedure.Cancelled, At: msg.Entry.At}
-	// A declined request falls to the parent's desk. One that was for the desk already has nowhere to fall.
+	// If a request is marked as declined, the parent's own desk may act for the office that was asked. A request with
+	// AtDesk was meant for that desk already, so there is nobody left to fall back on.
 	end.IsDeclined = isRequest(req.Procedure) && req.AtDesk == ""
 	cmd := &casefile.Command{Event: casefile.EventChildEnded, Actor: casefile.Engine, End: end}
 	return co.cases.Send(ctx, msg.From, cmd, msg.Entry.At, nil)
@@ -156,7 +159,8 @@ func (co *Courier) createChild(
 	if err != nil {
 		return err
 	}
-	// The desk has acted for the office since, so a repeated delivery must not open the request, even if it now could.
+	// Once the parent has recorded the request as declined, its desk may have acted for the office. So a repeated
+	// delivery must not open the request, even if it could by then.
 	if known := parent.Case.Child(req.ID); known != nil && known.IsDeclined {
 		return nil
 	}
@@ -191,6 +195,8 @@ func (co *Courier) createChild(
 		Limit:       req.Limit,
 		AtDesk:      req.AtDesk,
 	}
+	// A request of steps remembers the unit that was asked, because that unit is preferred to the district's bindings
+	// in its later steps too; see [casefile.Case.UnitsFor].
 	if req.IsSteps {
 		child.AskedUnit = req.Unit
 	}
@@ -244,8 +250,8 @@ func placeOfWritten(req *casefile.ChildRequest) string {
 	return ""
 }
 
-// notifyChild tells a child that its parent has ended or was reopened, or has changed its time. It does nothing if
-// the child was never opened.
+// notifyChild tells a child that its parent has ended or no longer needs it, was reopened, or has suspended, resumed or
+// extended it. It does nothing if the child was never opened.
 func (co *Courier) notifyChild(ctx context.Context, msg *Message, notice *casefile.ChildNotice) error {
 	child, err := record.RelativeKey(msg.From, notice.District, notice.ID)
 	if err != nil {
@@ -261,7 +267,8 @@ func (co *Courier) notifyChild(ctx context.Context, msg *Message, notice *casefi
 	case notice.Reopens:
 		cmd.Event = casefile.EventParentReopened
 	default:
-		// The notice may end the child, and a child that has ended takes no corrections.
+		// The notice may end the child, and a child that has ended takes no corrections from its parent. So any that
+		// are still on their way are sent first.
 		if _, err := co.sendCorrections(ctx, msg.From, child, msg.Entry.Seq, msg.Entry.At); err != nil {
 			return ignoreNotFound(err)
 		}

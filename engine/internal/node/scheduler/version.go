@@ -11,7 +11,7 @@ import (
 // versionAtRequest returns the version that a case had when it made the request with an id. The request's procedure is
 // derived from that version, even if the case has migrated while the request was on its way.
 func (co *Courier) versionAtRequest(ctx context.Context, key store.Key, c *casefile.Case, id string) (int, error) {
-	if len(c.Former) == 0 {
+	if len(c.Former) == 0 { // the case has never migrated
 		return c.Version, nil
 	}
 
