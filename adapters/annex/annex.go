@@ -87,7 +87,9 @@ func Read(content []byte, opts Options) (*Report, error) {
 	flags := opts.flags() // before build fills in the annex's own decision
 	report := sheet.build(hidden, &opts)
 	report.flags = flags
-	report.content = content
+	if isWorksheet {
+		report.content = content
+	}
 	return report, nil
 }
 

@@ -220,6 +220,17 @@ func TestAWorksheetCanBeImportedWhereItLies(t *testing.T) {
 	}
 }
 
+func TestTheAnnexIsNotTakenForItsWorksheet(t *testing.T) {
+	folder := t.TempDir()
+	annex := filepath.Join(folder, "annex.csv")
+	must(t, os.WriteFile(annex, []byte(plain), 0o644))
+
+	err := imported(t, plain).Save(folder, annex, i18n.EN)
+	if _, isRefused := errors.AsType[i18n.Error](err); !isRefused {
+		t.Errorf("got %v, want a refusal of the name", err)
+	}
+}
+
 func TestHostileFiles(t *testing.T) {
 	if testing.Short() {
 		t.Skip("SKIPPED: -short reads no hostile files")

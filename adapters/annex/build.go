@@ -27,11 +27,6 @@ type builder struct {
 // opts.Decision to that of the report. hidden has the parts of the annex that were not read.
 func (w *Worksheet) build(hidden []omission, opts *Options) *Report {
 	structure := w.structure(opts.Level)
-	// Without a heading no cell has a meaning, and the guess has neither counted the tables nor marked who decides, so
-	// none may be built. addTables makes the same test, and reports the missing heading.
-	if !slices.ContainsFunc(w.Rows, func(r Row) bool { return r.Kind == KindHeading }) {
-		structure.tables = nil
-	}
 
 	// "Quyết định số 15/QĐ-UBND" is cut to begin with its number, as the result of findDecision does. Otherwise an
 	// amendment would take the two spellings for different decisions.

@@ -45,7 +45,7 @@ func (w *Worksheet) guess(merged []uint32, catalogue Catalogue, level string) er
 	guesser.guessRows(tables)
 	catalogue.reuseRows(w, level)
 
-	// A row that has become a step since, or that the catalogue has added, may name another actor.
+	// A row that has become a step since may name another actor.
 	w.addActors(w.entries())
 	for _, t := range w.structure(level).tables {
 		t.completeWaits()

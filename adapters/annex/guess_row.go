@@ -239,6 +239,6 @@ func (t *table) completeDecision() {
 
 	proposed, isSure := t.proposeDecision(t.roles())
 	proposed.Decides = true
-	// Whoever checked the row did not see it decide, so the check must not accept a proposal that is in doubt.
-	proposed.IsChecked = proposed.IsChecked && isSure
+	// Whoever checked the row did not see it decide, so that must close neither doubt of [checker.checkDecision].
+	proposed.IsChecked = proposed.IsChecked && isSure && t.plan().earlyHandOver() == nil
 }

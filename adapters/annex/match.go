@@ -100,7 +100,7 @@ func (c Catalogue) pairings(tables []*table) (related []pairing) {
 			}
 
 			// A published file need not state its level, which is then commune.
-			pair := pairing{table: t, procedure: p, hasSameLevel: cmp.Or(t.level, commune) == cmp.Or(p.Level, commune)}
+			pair := pairing{table: t, procedure: p, hasSameLevel: t.level == cmp.Or(p.Level, commune)}
 			for _, other := range identities[i] {
 				pair.compare(own, other)
 			}

@@ -35,7 +35,7 @@ type Report struct {
 	// Answered are the questions that the officer has closed, although their causes remain.
 	Answered []Doubt `json:"-"`
 
-	content []byte   // the file that was read
+	content []byte   // the worksheet that was read; nil for an annex
 	flags   []string // the flags that must be repeated when the worksheet is imported
 }
 
@@ -191,7 +191,8 @@ func (r *Report) Save(folder, worksheet string, lang i18n.Lang) error {
 
 	var files []outputFile
 	// The officer may correct the worksheet and import it where it lies. It would then count as other content.
-	if input := (outputFile{worksheet, r.content}); !input.isWritten() {
+	isInput := r.content != nil && outputFile{worksheet, r.content}.isWritten()
+	if !isInput {
 		files = append(files, outputFile{worksheet, sheet})
 	}
 	r.WorksheetFile = worksheet

@@ -113,9 +113,13 @@ func (c Catalogue) reuseTitles(w *Worksheet) {
 
 		row.Kind = KindTitle
 		row.At = answer.At
+
+		// Only the key shows that the annex prints the same times as before. A row that was found by its words alone
+		// keeps its cells, which may have a new total.
+		isUnchanged := key == row.Key
 		// The example's cells have the officer's corrections. They are not copied if only the spelling differs: the
 		// example may be of another procedure, and its number would replace this row's.
-		if example := examples[key]; !row.readsLike(example) {
+		if example := examples[key]; isUnchanged && !row.readsLike(example) {
 			row.Cells = example.cellsUnder(row.heading)
 		}
 	}

@@ -30,7 +30,7 @@ func (c Catalogue) reuseRows(sheet *Worksheet, level string) {
 	for _, t := range tables {
 		keepsSum := false
 		// Pairing compares each row with each former one, which would be too much work for a table that is too long.
-		if t.amendsImport() && !t.isTooLong() && !t.amends.table.isTooLong() {
+		if t.amendsImport() && !t.isTooLong() {
 			keepsSum = newContinuation(t).reuse(changes)
 		}
 
@@ -43,7 +43,9 @@ func (c Catalogue) reuseRows(sheet *Worksheet, level string) {
 	}
 	sheet.Rows = changes.apply(sheet.Rows)
 
-	// This comes last, because a row may only now have become a step.
+	// The actors come last, because a row may only now have become a step, or have been restored. Its actor may have no
+	// row yet to take the former answer.
+	sheet.addActors(sheet.entries())
 	reuseOwnActors(matchedTables())
 }
 

@@ -1,6 +1,7 @@
 package annex
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -28,6 +29,40 @@ func TestAHandOverBeforeTheDecisionIsAskedAbout(t *testing.T) {
 			r.publish(checkAll(report))
 		})
 	}
+}
+
+func TestAnEarlierCheckDoesNotAcceptAHandOverBeforeTheDecision(t *testing.T) {
+	r := newRegistry(t)
+	report := r.read(r.changed(goats, goatsSign, "B5;Trả kết quả;Bộ phận Một cửa;0 ngày\n"+goatsSign))
+	r.row(report, "Ký thẻ").Decides = false
+	r.row(report, "Ký thẻ").IsChecked = true
+	r.wantDoubts(reimported(t, report), "decides")
+}
+
+func TestAMarkedTitleKeepsItsNewTotal(t *testing.T) {
+	r := newRegistry(t)
+	annex := goatsHeading + ";Cấp thẻ cho đàn dê;;4 ngày làm việc\n" + goatsCount + goatsSign
+	first := r.read(annex)
+	r.row(first, "Cấp thẻ").Kind = KindTitle
+	r.publish(checkAll(reimported(t, first)))
+
+	p := r.read(r.changed(annex, "3 ngày", "2 ngày", "4 ngày", "3 ngày")).Procedures[0]
+	if p.Amends != 1 || p.Sums[0].Total != "3 ngày làm việc" {
+		t.Errorf("amends %d with the total %q, want 1 and the new total", p.Amends, p.Sums[0].Total)
+	}
+}
+
+func TestTheActorOfAnAddedStepKeepsItsRole(t *testing.T) {
+	r := newRegistry(t)
+	annex := r.changed(goats, "6 ngày", "7 ngày")
+	first := r.read(annex)
+	added := Row{Kind: KindStep, Cells: []string{"", "Cân dê", "Đầu mối", "1 ngày"}}
+	first.Worksheet.Rows = slices.Insert(first.Worksheet.Rows, r.index(first, "Soát xét"), added)
+
+	second := reimported(t, first)
+	r.row(second, "Đầu mối").takeRole(Row{Owner: "officer@thu_y", IsChecked: true})
+	r.publish(second)
+	r.wantNoChange(annex)
 }
 
 func TestASerialNumberGivesWayToTheName(t *testing.T) {

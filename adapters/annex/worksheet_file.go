@@ -156,15 +156,25 @@ func textRecords(content []byte) ([][]string, error) {
 
 	var records [][]string
 	for {
+		skipped := leadingEmptyLines(text[reader.InputOffset():])
 		record, err := reader.Read()
 		if errors.Is(err, io.EOF) {
 			return records, nil
 		}
+
+		// The reader skips empty lines, but a spreadsheet shows them as rows, and an error must name the right one.
+		records = append(records, make([][]string, skipped)...)
 		if err != nil { // with a valid separator and rows of any length, only a quote can cause it
 			return nil, i18n.NewError("row %d of the worksheet has a quotation mark out of place", len(records)+1)
 		}
 		records = append(records, record)
 	}
+}
+
+// leadingEmptyLines counts the empty lines with which a text begins.
+func leadingEmptyLines(text string) int {
+	end := len(text) - len(strings.TrimLeft(text, "\r\n"))
+	return strings.Count(text[:end], "\n")
 }
 
 // lostLetter matches a question mark inside a word.

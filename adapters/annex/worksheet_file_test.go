@@ -232,6 +232,10 @@ func TestSpoiltWorksheetIsRefused(t *testing.T) {
 			edited(func(book *excelize.File, sheet string) error { return book.SetCellStr(sheet, "C15", "bướm") }),
 			"C15",
 		},
+		"an open quote after empty lines": {
+			sheetHeading + "\n1,,note,,,,,,,\"a\n\nb\"\r\n\r\n2,,note,,,,,,,\"a\n",
+			"row 5 of the worksheet has a quotation mark",
+		},
 		"an open quote": {sheetHeading + "1,,note\n2,,note,,,,,,,\"a\n3,,note\n", "row 3 of the worksheet has a quotation mark"},
 		"a code page":   {sheetHeading + "1,,note,,,,,,,Ti?p nh?n c\xf4ng v?n\n", "lost Vietnamese letters"},
 	} {
