@@ -40,13 +40,18 @@ type listLevel struct {
 	format  string // such as "decimal" or "bullet"
 	pattern string // such as "Bước %1.%2", in which %1 stands for the number at the first level
 	start   int    // the first number
-	count   int    // of the paragraphs since the level last started
+
+	hasBegun bool // it has had a paragraph since the last one of a higher level
+	last     int  // the number of its last paragraph, if it has begun
 }
 
 // list is one use of a scheme.
 type list struct {
-	scheme   string      // an abstractNumId
-	restarts map[int]int // by level, the number from which this list's first paragraph there counts again
+	scheme string // an abstractNumId
+	// starts has, by level, the number that replaces the scheme's start for this list. The list's first paragraph at
+	// such a level starts the count again.
+	starts map[int]int
+	isUsed [listLevels]bool // by level, whether the list has had a paragraph there
 }
 
 // readNumbering reads the lists of the document whose main part is given.
@@ -73,7 +78,7 @@ func readNumbering(zipped *archive, mainPart string) (*numbering, error) {
 // abstractNum is a scheme, and a num is a list.
 func (n *numbering) listVisitor() func(*markup) error {
 	scheme := &listScheme{}
-	current := &list{restarts: map[int]int{}}
+	current := &list{starts: map[int]int{}}
 	level := 0
 
 	return func(token *markup) error {
@@ -95,14 +100,14 @@ func (n *numbering) listVisitor() func(*markup) error {
 		case token.opens("lvltext") && len(token.attr("val")) <= maxPattern:
 			scheme[level].pattern = token.attr("val")
 		case token.opens("num"):
-			current = &list{restarts: map[int]int{}}
+			current = &list{starts: map[int]int{}}
 			if len(n.lists) < maxLists {
 				n.lists[token.attr("numid")] = current
 			}
 		case token.opens("abstractnumid"):
 			current.scheme = token.attr("val")
 		case token.opens("startoverride"):
-			current.restarts[level] = startOf(token)
+			current.starts[level] = startOf(token)
 		}
 		return nil
 	}
@@ -148,16 +153,21 @@ func (n *numbering) next(item listItem) string {
 	scheme := n.schemes[used.scheme]
 	level := &scheme[item.level]
 
-	// A list may restart the count that it shares with the others of its scheme. That applies only to its first
-	// paragraph at the level, so the restart is then deleted.
-	if start, restarts := used.restarts[item.level]; restarts {
-		level.start = start
-		level.count = 0
-		delete(used.restarts, item.level)
+	// A list's own start holds at its first paragraph of the level, and whenever the level starts again in that list.
+	ownStart, hasOwnStart := used.starts[item.level]
+	switch {
+	case hasOwnStart && (!used.isUsed[item.level] || !level.hasBegun):
+		level.last = ownStart
+	case !level.hasBegun:
+		level.last = level.start
+	default:
+		level.last++
 	}
-	level.count++
+
+	used.isUsed[item.level] = true
+	level.hasBegun = true
 	for deeper := item.level + 1; deeper < listLevels; deeper++ { // 1.3 and 2 are followed by 2.1
-		scheme[deeper].count = 0
+		scheme[deeper].hasBegun = false
 	}
 
 	if level.format == "bullet" {
@@ -174,7 +184,11 @@ func (n *numbering) next(item listItem) string {
 // Letters go from A to Z, and Roman numerals from I to XXXIX. A number outside that range, or in a format that is not
 // known here, is written in digits.
 func (l listLevel) number() string {
-	value := l.start + max(l.count-1, 0)
+	value := l.start
+	if l.hasBegun {
+		value = l.last
+	}
+
 	isLetter := strings.HasSuffix(l.format, "Letter") && value >= 1 && value <= 26
 	isRoman := strings.HasSuffix(l.format, "Roman") && value >= 1 && value < 40
 

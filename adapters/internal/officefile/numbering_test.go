@@ -40,6 +40,10 @@ func TestAutomaticListsAreNumberedAsWordShowsThem(t *testing.T) {
 		{item(1, 1), "Bước 1 x"},
 		{item(2, 1), "Bước 5 x"},
 		{item(2, 1), "Bước 6 x"},
+		{heading, "III. x"},
+		{item(1, 1), "Bước 1 x"}, // the start of list 2 is not that of list 1
+		{heading, "IV. x"},
+		{item(2, 1), "Bước 5 x"},
 		{item(1, 99), "x"},
 	} {
 		body += "<w:p><w:pPr>" + paragraph.properties + "</w:pPr><w:r><w:t>x</w:t></w:r></w:p>"
