@@ -339,13 +339,16 @@ func officeMinutes(cell string) (int64, bool) {
 	if !ok {
 		limit, ok = parseLimit(cell)
 	}
+	if !ok {
+		return 0, false
+	}
 
 	amount := min(limit.N, 1<<24) // so that the arithmetic of Sum cannot overflow
 	switch limit.Unit {
 	case calendar.WorkingMinute, calendar.Minute:
-		return amount, ok
+		return amount, true
 	case calendar.WorkingDay, calendar.Day:
-		return amount * 8 * 60, ok
+		return amount * 8 * 60, true
 	}
 	return 0, false
 }

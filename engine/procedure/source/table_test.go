@@ -157,6 +157,7 @@ func TestTableSum(t *testing.T) {
 		{"3 ngày", "1,5 ngày;1/4 ngày", "1,75 ngày", -1},
 		{"16 giờ làm việc", "2 working days;30 phút", "16,5 giờ làm việc", 1},
 		{"3 ngày", "1.5 days;1 day;4 hours", "3 ngày", 0},
+		{"3 ngày", "3 ngày;4 hours cut-off 15:00", "3 ngày", 0}, // hours have no cut-off, so that cell is no limit
 		{"3 tháng", "90 ngày", "", 0},
 		{"3 ngày", "trong ngày;2 ngày", "", 0},
 	} {
