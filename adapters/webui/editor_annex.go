@@ -92,10 +92,9 @@ func (req *request) showAnnex() error {
 		return req.sendWorkbook(page.Report.Worksheet)
 	case page.IsDone && page.Wards == 0: // published but not adopted, which the decision's page offers next
 		return req.redirect(decisionURL(page.Report.Decision))
+	default: // Stale is nil unless the user has confirmed an outdated preview
+		page.Notice = page.Stale
 	}
-
-	// Stale says that the user has confirmed an outdated preview. The page has one banner, and a refusal goes first.
-	page.Notice = cmp.Or(page.Notice, page.Stale)
 	return req.render(status, "editor_annex.html", page)
 }
 

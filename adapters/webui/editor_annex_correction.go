@@ -402,7 +402,9 @@ func (c *correction) result(posted url.Values) []annex.Row {
 
 	rows := make([]annex.Row, 0, len(c.rows)+1)
 	for i, row := range c.rows {
-		hasLostHeading := row.Kind == annex.KindColumns && i > 0 && c.rows[i-1].Kind != annex.KindHeading
+		followsRemoved := isRemoving && i-1 == removed
+		followsOtherKind := i > 0 && c.rows[i-1].Kind != annex.KindHeading
+		hasLostHeading := row.Kind == annex.KindColumns && (followsRemoved || followsOtherKind)
 		isRemoved := isRemoving && i == removed
 		if !hasLostHeading && !isRemoved {
 			rows = append(rows, row)

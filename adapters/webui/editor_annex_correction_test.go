@@ -125,6 +125,23 @@ func TestAnAddedRowOfAnAnnexCanBeRemoved(t *testing.T) {
 	s.expectFile(before)
 }
 
+func TestAnAddedRowThatBecameAHeadingCanBeRemoved(t *testing.T) {
+	s := openAnnex(newFixture(t))
+	before := sent(s.page, "text").Get("text")
+	s.press("edit", "8")
+	s.press("add", "8")
+	s.press("kind.9", "heading", "cell.9.1", "Nội dung", "edit", "9")
+	s.press("remove", "9")
+	s.expectFile(before)
+}
+
+func TestAPrintedRowCannotBeRemovedBeforeAHeadingIsFound(t *testing.T) {
+	s := openAnnex(newFixture(t), ";Thời gian\n", ";Số ngày\n")
+	s.press("edit", "2")
+	s.expect(s.page, s.page.Code, `name="cell.2.1"`)
+	s.expectNone(s.page, `name="remove"`)
+}
+
 func TestAKeptTotalIsAskedAboutAgainWhenItsSumChanges(t *testing.T) {
 	s := openAnnex(newFixture(t), "5 ngày", "6 ngày")
 	s.press("confirm", "11")

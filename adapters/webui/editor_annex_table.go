@@ -164,7 +164,7 @@ func (v *worksheetView) table() *annexTable {
 		row.Decides = joinRows(i) == deciding
 		// An alternative decides only through its step. In a part without a procedure, table.Decides is "" and no row
 		// gets a button.
-		row.MayDecide = row.Kind == annex.KindStep && table.Decides != "" && slices.Contains(part.procedure.Rows, i)
+		row.MayDecide = row.Kind == annex.KindStep && table.Decides != ""
 		table.Rows = append(table.Rows, row)
 	}
 	return table
@@ -242,9 +242,11 @@ func (v *worksheetView) editor(i int) *rowEditor {
 		return &rowEditor{Row: i, Above: -1, Marks: []*input{typedRole, typedOffice}}
 	}
 
-	// The import gives a key to the rows of the annex whose kinds it guesses, and none to a step that the user adds.
-	editor := &rowEditor{Row: i, Above: i, IsRemovable: row.Key == ""}
 	heading := v.report.Readings[i].Heading
+	// A wait that the import has inserted has a line, but no key. Until a heading is marked, no row has a key.
+	isInserted := row.Key == "" && heading >= 0
+	editor := &rowEditor{Row: i, Above: i, IsRemovable: row.Line == 0 || isInserted}
+
 	// A row may be shorter than its heading, and one that was just added has no cells. It gets an input for each column
 	// all the same, and at least one if there is no heading.
 	for column := range max(len(row.Cells), len(v.meanings(heading)), 1) {
