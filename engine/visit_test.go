@@ -177,10 +177,10 @@ func TestALateSummaryOfAnOldEditionIsRenewed(t *testing.T) {
 	}
 }
 
-// Only the node that deferred the child has learnt the date, and no record of the register marks it.
-func TestAChildThatWaitsForADateIsOpenedAfterARestart(t *testing.T) {
-	config := engine.Config{
-		Store:     memory.New(memory.Config{Virtual: true}),
+// withOpinionsFromMarch4 returns a configuration in which the procedure "opinion" takes effect on 4 March.
+func withOpinionsFromMarch4(s store.Store) engine.Config {
+	return engine.Config{
+		Store:     s,
 		Calendars: procedures.Calendar,
 		Procedures: func(name string) ([]byte, error) {
 			text, err := ProcedureFile(name)
@@ -190,6 +190,41 @@ func TestAChildThatWaitsForADateIsOpenedAfterARestart(t *testing.T) {
 			return text, err
 		},
 	}
+}
+
+// Nothing but a date or a record can let the child open, and the record may be one that another node has handled.
+func TestADeferredChildIsTriedOnlyAfterAMidnightOrANewRecord(t *testing.T) {
+	s := storetest.NewFaulty(memory.New(memory.Config{Virtual: true}))
+	config := withOpinionsFromMarch4(s)
+	c := OpenCity(t, config)
+	c.Load(Ward)
+	c.Load(Police)
+	c.Consult(march(2, 10))
+	runOnceAt(c, march(2, 17))
+
+	var tries []time.Time
+	recordedAt := march(3, 3)
+	for now := march(2, 18); now.Before(march(3, 7)); now = now.Add(quarterOfAnHour) {
+		if now.Equal(recordedAt) {
+			OpenCity(t, config).Load(Inspectorate)
+		}
+		Must(t, s.Advance(t.Context(), now))
+		s.Inject(storetest.Fault{})
+		Must(t, c.RunOnce(t.Context()))
+		if slices.Contains(s.Calls(), "Journal") { // a try reads the request in the parent's journal
+			tries = append(tries, now)
+		}
+	}
+
+	want := []time.Time{march(3, 0), march(3, 0).Add(quarterOfAnHour), recordedAt}
+	if !slices.EqualFunc(tries, want, time.Time.Equal) {
+		t.Errorf("tries at %v, want %v", tries, want)
+	}
+}
+
+// Only the node that deferred the child has learnt the date, and no record of the register marks it.
+func TestAChildThatWaitsForADateIsOpenedAfterARestart(t *testing.T) {
+	config := withOpinionsFromMarch4(memory.New(memory.Config{Virtual: true}))
 	c := OpenCity(t, config)
 	c.Load(Ward)
 	c.Load(Police)

@@ -14,6 +14,7 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node/directory"
+	"github.com/motcua/motcua/engine/internal/node/summary"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/store"
@@ -311,10 +312,19 @@ func (co *Courier) redeliver(ctx context.Context, msg *Message, req *casefile.Ch
 // retryChildren opens the deferred children of a district that it can take now. Call it when
 // [districtWorker.childrenAreDue].
 func (s *Scheduler) retryChildren(ctx context.Context, w *districtWorker, now time.Time) error {
-	// This comes first, because a child that still has to wait sets the next date.
+	state, err := s.registers.Refresh(ctx, w.district)
+	if err != nil {
+		return err
+	}
+	// A try just after a midnight is repeated, because another node may still be deferring a child until that midnight.
+	zone := state.Zone()
+	nextMidnight := zone.At(zone.DateOf(now.Add(-summary.RenewalInterval))+1, 0)
+
+	// This comes before the try, because a child that still has to wait sets the next date.
 	w.mu.Lock()
 	w.childrenDue = time.Time{}
 	w.childrenTriedAt = now
+	w.childrenWaitUntil = nextMidnight
 	w.mu.Unlock()
 
 	if err := s.courier.openDeferredChildren(ctx, w.district); err != nil {

@@ -227,6 +227,11 @@ func (s *Scheduler) plan(
 		return nil, time.Time{}, err
 	}
 
+	var allRecords int64
+	for _, head := range heads {
+		allRecords += head.Register
+	}
+
 	dueTimers := map[string]time.Time{}
 	for _, head := range heads {
 		s.health.RecordRead(head.Name, nil)
@@ -237,6 +242,7 @@ func (s *Scheduler) plan(
 		// The work in a district may change its timers, so its next timer is left to the round that follows that work.
 		w := s.workers.get(head.Name)
 		w.observe(head)
+		w.observeRegisters(allRecords)
 		if w.hasWork(now, summaryLag) {
 			todo = append(todo, w)
 		} else {

@@ -48,6 +48,10 @@ type districtWorker struct {
 	edition         int64          // of the summaries that it wrote then
 	childrenDue     time.Time      // when a deferred child can be opened, or zero
 	childrenTriedAt time.Time
+	// childrenWaitUntil is the midnight before which only a new record of a register can let a deferred child open. It
+	// is zero if the children have not been tried since such a record.
+	childrenWaitUntil time.Time
+	allRecords        int64 // how many records the registers of all districts had when they were last observed
 	// damaged has the cases whose journals this node could not fold. The value is true until the case is summarised.
 	damaged map[uuid.UUID]bool
 }
@@ -145,15 +149,29 @@ func (w *districtWorker) needsDelivery(now time.Time, summaryLag time.Duration) 
 	return head.Delivered < head.Log && w.timeSinceRenewal(now) >= summaryLag
 }
 
-// childrenAreDue reports whether the deferred children are to be tried now. The node may not know what they wait for,
-// as after a restart, so they are also tried once in every summary.RenewalInterval.
+// observeRegisters records how many records the registers of all districts have. A new one in any of them may let a
+// deferred child open, because consent also depends on the asking district and on its successor.
+func (w *districtWorker) observeRegisters(allRecords int64) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if allRecords != w.allRecords {
+		w.allRecords = allRecords
+		w.childrenWaitUntil = time.Time{}
+	}
+}
+
+// childrenAreDue reports whether the deferred children are to be tried now. A child waits for a record of a register or
+// for a date, but only the node that has deferred or tried it knows which. So they are also tried after a restart, a
+// new record or a midnight, at most once in every summary.RenewalInterval.
 func (w *districtWorker) childrenAreDue(now time.Time) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 
 	isExpected := !w.childrenDue.IsZero() && !w.childrenDue.After(now)
-	wasTriedLately := now.Sub(w.childrenTriedAt).Abs() < summary.RenewalInterval // the clock may have been set back
-	return isExpected || (w.head.HasDeferredChildren && !wasTriedLately)
+	wasTriedLately := now.Sub(w.childrenTriedAt).Abs() < summary.RenewalInterval
+	wasClockSetBack := now.Before(w.childrenTriedAt)
+	mayOpen := !now.Before(w.childrenWaitUntil) || wasClockSetBack
+	return isExpected || (w.head.HasDeferredChildren && mayOpen && !wasTriedLately)
 }
 
 // expectChildren has the district's deferred children tried at an instant, unless they are due sooner.
