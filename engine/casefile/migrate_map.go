@@ -136,11 +136,9 @@ func (c *Case) renameStates(m StateMap) {
 	}
 	c.StateCounts = counts
 
-	// A tightened limit belongs to a state or to a clock, and clocks keep their names.
+	// A tightened limit belongs to a state or to a clock, and the map names no clock.
 	for i := range c.Tightened {
-		if limit := &c.Tightened[i]; c.Clock(limit.Name) == nil {
-			limit.Name = m.Rename(limit.Name)
-		}
+		c.Tightened[i].Name = m.Rename(c.Tightened[i].Name)
 	}
 }
 

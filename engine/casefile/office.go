@@ -233,9 +233,8 @@ func (d *decider) giveToDesk(req *ChildRequest, entry *Entry, why DeskReason) {
 func (d *decider) askDeskInstead(entry *Entry, declined *Child) error {
 	declared := declaration(d.m, declined)
 	isAwaited := !d.c.Ended() && d.c.heeds(declined)
-	// The declaration is empty, and so no opinion, if the procedure does not know the request. The test of AtDesk is a
-	// safeguard: a request that could not even be opened at home would fail again, and is not reported as declined.
-	if !declared.IsOpinion() || !isAwaited || declined.AtDesk != "" {
+	// The declaration is empty, and so no opinion, if the procedure does not know the request.
+	if !declared.IsOpinion() || !isAwaited {
 		return nil
 	}
 

@@ -52,9 +52,8 @@ func (d *decider) childReopened(now time.Time) error {
 		e.Notices = append(e.Notices, ChildNotice{ID: child.ID, District: child.District, Reopens: true})
 	}
 
-	// The case's suspension may have passed the child by: it was not sent one, or had ended when that arrived. The test
-	// for an ending is a safeguard, because an ending clears the suspension.
-	if d.c.Suspended() && !d.c.Ended() && d.c.wantsAnswer(child) {
+	// The case's suspension may have passed the child by: it was not sent one, or had ended when that arrived.
+	if d.c.Suspended() && d.c.wantsAnswer(child) {
 		e.Notices = append(e.Notices, ChildNotice{ID: child.ID, District: child.District, Change: NoticeSuspends})
 	}
 	return d.emit(e)
