@@ -218,20 +218,12 @@ func awaitedOffices(m *procedure.Machine, c *casefile.Case) []i18n.Text {
 	var titles []i18n.Text
 	for i := range c.Children {
 		child := &c.Children[i]
-		asking := m.State(child.State)
-		// A request that has ended or is no longer current is not awaited. If this version of the procedure lacks the
-		// state that made the request, the role cannot be looked up.
-		if asking == nil || !child.Open() || !c.IsCurrent(child) {
+		// A request that has ended or is no longer current is not awaited, and no case waits for advice.
+		if !child.Open() || !c.IsCurrent(child) || child.IsAdvisory() {
 			continue
 		}
-
-		// A child does not record the role that was asked, so it is looked up in the state in which the request was
-		// made. There is no title to show if that state does not declare the request, or leaves the unit to the child's
-		// own procedure.
-		for _, declared := range asking.Opens {
-			if declared.At != "" && declared.Name == child.Name {
-				titles = append(titles, m.OfficeTitle(declared.At))
-			}
+		if role := askedRole(m, child); role != "" {
+			titles = append(titles, m.OfficeTitle(role))
 		}
 	}
 	return titles
@@ -240,3 +232,20 @@ func awaitedOffices(m *procedure.Machine, c *casefile.Case) []i18n.Text {
 // isWorkState reports whether the case is in a state in which an office works, even if
 // it is suspended.
 func isWorkState(c *casefile.Case) bool { return c.Started() && !c.Ended() && c.Awaited() == "" }
+
+// askedRole returns the role that a request went to, which a child does not record. It is "" if the procedure does not
+// declare the request, or leaves the unit to the child's own procedure.
+func askedRole(m *procedure.Machine, child *casefile.Child) string {
+	// An opinion may be asked for in a state that does not open it, so the other states are searched after the child's.
+	for _, state := range slices.Concat([]*procedure.State{m.State(child.State)}, m.States) {
+		if state == nil { // a migration has removed the child's state
+			continue
+		}
+		for _, declared := range state.Opens {
+			if declared.Name == child.Name {
+				return declared.At
+			}
+		}
+	}
+	return ""
+}
