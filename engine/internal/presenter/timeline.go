@@ -350,9 +350,11 @@ func (b *timelineBuilder) requestStatus(request *account.Request) string {
 	// records as cancelled if it has crossed a suspension or an extension.
 	_, derivedFor := procedure.SplitRequest(child.Procedure)
 	isCancelled := derivedFor != "" && child.Outcome == procedure.Cancelled && !child.IsSilent
+	// A child that could not be opened has ended without being in any state, whether or not a district declined it.
+	isUnopened := !child.Open() && child.EndState == ""
 
 	switch {
-	case child.IsDeclined:
+	case isUnopened:
 		return b.c.say("timeline::Not taken")
 	case child.IsWithdrawn || isCancelled: // an officer's recall sets IsWithdrawn before the request has ended
 		return b.c.say("timeline::Recalled")

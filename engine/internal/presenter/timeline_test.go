@@ -4,7 +4,9 @@ import (
 	"testing"
 
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/account"
+	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -19,6 +21,22 @@ func TestAWaitIsDrawnByWhatTheCaseWaitedFor(t *testing.T) {
 	} {
 		if got := segmentKind(&account.Span{Wait: string(wait)}); got != want {
 			t.Errorf("a wait for %q has the kind %d, want %d", wait, got, want)
+		}
+	}
+}
+
+func TestARequestThatCouldNotBeOpenedWasNotRecalled(t *testing.T) {
+	for endState, want := range map[string]string{"": "Not taken", "recalled": "Recalled"} {
+		child := casefile.Child{
+			ID: "opinion", Procedure: "permit--fire", AtDesk: casefile.OfficeUnbound,
+			EndedSeq: 2, EndState: endState, Outcome: procedure.Cancelled,
+		}
+		past := &history.History{Case: &casefile.Case{Children: []casefile.Child{child}}}
+		builder := timelineBuilder{c: &Case{District: &District{Lang: i18n.EN}, History: past}}
+
+		request := &account.Request{ChildRequest: &casefile.ChildRequest{ID: child.ID}}
+		if got := builder.requestStatus(request); got != want {
+			t.Errorf("a request that was cancelled in the state %q is %q, want %q", endState, got, want)
 		}
 	}
 }
