@@ -424,7 +424,7 @@ func (c call) addFollowers(ctx context.Context, doc *view.CaseDetail, key store.
 	// The followed case may be hidden too.
 	related, err = authz.WithoutHidden(ctx, &c.Rights, related, func(k *store.Key) store.Key { return *k })
 	if err != nil {
-		return err
+		return errmap.Wrap(err)
 	}
 	doc.Numbers, err = c.Numbers(ctx, related)
 	if err != nil {

@@ -196,9 +196,7 @@ func (x executor) chooseVersion(ctx context.Context, req *request) error {
 func (x executor) findReceiptVersions(ctx context.Context, req *request, file *casefile.Case) (err error) {
 	state, err := x.Node.Registers.Get(ctx, file.District)
 	if err != nil {
-		// No version is set then. A command reads the register again when it loads the case, and reports the error if
-		// it persists. A request for forms only shows the correction without a migration.
-		return nil
+		return errmap.Wrap(err)
 	}
 	// The time of receipt makes no difference if the district has never changed or dropped its version.
 	if len(state.Timeline.Versions(file.Procedure)) < 2 {
