@@ -92,7 +92,8 @@ func (c *continuation) pairInOrder(weights [][]int) {
 			c.origin[i] = j
 			i++
 			j++
-		case best[i][j] == best[i][j+1]: // the former row is gone, or has moved
+		case best[i][j] == best[i][j+1]:
+			// The former row is gone, or has moved. If either row could be skipped, the choice is arbitrary.
 			j++
 		default: // the row is new, or has moved
 			i++

@@ -342,9 +342,8 @@ func (o *overview) addExternal(ctx context.Context, figures *DistrictCount) erro
 		figures.Overdue += system.Overdue
 		figures.External.Overdue += system.Overdue
 	}
-	// Each district loads its own lists on its own days, so the systems of several cannot be shown as one set. A
-	// district without external cases has no systems. The second test only keeps the field nil then, rather than empty.
-	if len(o.districts) == 1 && len(systems) > 0 {
+	// Each district loads its own lists on its own days, so the systems of several cannot be shown as one set.
+	if len(o.districts) == 1 {
 		o.doc.Systems = systems
 	}
 	return nil

@@ -8,8 +8,8 @@ import (
 
 // Limits of a survey.
 const (
-	surveyRest    = 50              // times its duration, but no longer than its maxRest
-	surveyWait    = 3 * time.Second // of a caller, who then gets the result before
+	surveyRest    = 50              // a result is kept this many times as long as its reading took, up to maxRest
+	surveyWait    = 3 * time.Second // a caller waits this long for a new result, and then gets the previous one
 	surveyTimeout = 2 * time.Minute
 )
 
