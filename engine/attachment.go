@@ -345,7 +345,7 @@ func (c call) openDocumentFile(
 	}
 	if file == nil {
 		// The case still offers the file, and whoever asked for it cannot bring it back.
-		c.Config.Log.WarnContext(ctx, "the file of a document is missing; motcua audit replay finds all such files",
+		c.Config.Log.WarnContext(ctx, "the file of a document is missing; an audit finds all such files",
 			"district", described.File.District, "case", described.File.ID, "document", name)
 		return nil, errs.New(ErrNotFound, "the file of the document «%s» is not stored here", name)
 	}

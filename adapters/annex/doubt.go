@@ -35,7 +35,7 @@ const (
 	DoubtSum     = "sum"     // the total is missing, or differs from the sum of the steps
 	DoubtWait    = "wait"    // a wait is not of a usual sort
 	DoubtDecides = "decides" // another step may decide, or the hand-over comes first
-	DoubtAmends  = "amends"  // the table may amend another procedure or none, or would replace one in the long form
+	DoubtAmends  = "amends"  // the table may amend another procedure, or none
 )
 
 // doubt is a question about one row, before it is joined with those of other rows.

@@ -42,7 +42,6 @@ func (c Catalogue) match(tables []*table) {
 	for _, p := range pairings {
 		if isOpen(p) && p.isSure() {
 			p.table.amends = p.procedure
-			p.table.amendsDoubt = p.procedure.replacementDoubt()
 			settle(p.table)
 		}
 	}
@@ -64,15 +63,6 @@ func (c Catalogue) match(tables []*table) {
 			}
 		}
 	}
-}
-
-// replacementDoubt asks before a table replaces a procedure with which it cannot be merged, because that has no table
-// of steps. It is zero for any other procedure.
-func (p *published) replacementDoubt() i18n.Text {
-	if source.ReadTable(p.file, i18n.VI) != nil {
-		return i18n.Text{}
-	}
-	return i18n.T("«%s» was written by hand in the long form. This table would replace all its steps and rules, including any step for payment, even if the decision does not change them. Replace them? If not, leave this question open and amend the file by hand.", p.Title)
 }
 
 // proposeBest proposes one of a table's pairings, which are in the order of their likeness.

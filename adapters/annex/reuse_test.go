@@ -483,7 +483,7 @@ func TestATableIsMatchedByItsCodeAndTitle(t *testing.T) {
 	}
 }
 
-func TestAProcedureInTheLongFormIsNotReplacedUnasked(t *testing.T) {
+func TestATableThatReplacesTheLongFormNamesThePaymentAsLost(t *testing.T) {
 	r := newRegistry(t)
 	r.put("goats", []byte(`language: 1
 procedure: goats
@@ -498,15 +498,9 @@ states:
   done: {title: Xong, end: done}
 `))
 
-	next := r.read(goats)
-	r.wantDoubts(next, "amends")
-	if p := next.Procedures[0]; !p.IsWithheld || !strings.Contains(strings.Join(p.Lost, " "), "any step for payment") {
-		t.Errorf("withheld: %t, and loses %q", p.IsWithheld, p.Lost)
-	}
-
-	next.Worksheet.Rows[next.Procedures[0].Rows[0]].IsChecked = true // the title
-	if p := r.publish(next).Procedures[0]; p.IsWithheld || p.Amends != 3 {
-		t.Errorf("once the question is answered, withheld: %t, and amends %d", p.IsWithheld, p.Amends)
+	p := r.read(goats).Procedures[0]
+	if p.Amends != 3 || !strings.Contains(strings.Join(p.Lost, " "), "any step for payment") {
+		t.Errorf("amends %d, and loses %q", p.Amends, p.Lost)
 	}
 }
 
