@@ -122,6 +122,7 @@ type naiveCase struct {
 	corrected time.Time                 // the due that a correction has postponed, or zero
 
 	hasWorkOnLeave bool        // an officer made an entry while on leave
+	waitedOnLeave  bool        // somebody who could have worked on it was on leave
 	hasOwnWord     bool        // an officer ended a wait, withdrew the case, or set a date for advice
 	worked         []time.Time // when officers made entries
 }
@@ -135,6 +136,7 @@ func (c *naiveCase) read(t *testing.T, eng *engine.Engine, id string) {
 			c.steps = append(c.steps, visit)
 		}
 		endsWait := e.Kind.ChangesState() && c.Wait != ""
+		c.noteLeave(t, eng, e.At)
 		check(t, casefile.Apply(&c.Case, &e))
 		if e.ByOfficer() {
 			c.worked = append(c.worked, e.At)
@@ -153,9 +155,31 @@ func (c *naiveCase) read(t *testing.T, eng *engine.Engine, id string) {
 			}
 		}
 	}
+	c.noteLeave(t, eng, c.now)
 	var err error
 	c.calendar, err = eng.Operator().Within(c.District).Calendar(t.Context(), "")
 	check(t, err)
+}
+
+// noteLeave looks, hour by hour from the latest entry until an instant, whether the case's holder was on leave. In a
+// pool, that is any officer who has the role.
+func (c *naiveCase) noteLeave(t *testing.T, eng *engine.Engine, until time.Time) {
+	if !c.Started() || c.Ended() {
+		return
+	}
+
+	rosters, err := signin.ReadOfficers(t.Context(), eng, c.District)
+	check(t, err)
+	for at := c.At; at.Before(until); at = at.Add(time.Hour) {
+		staff := rosters[c.District].Timeline.At(at)
+		officers := []string{c.Holder.Officer}
+		if c.Holder.Officer == "" {
+			officers = staff.OfficersInRole(c.Holder.Unit, c.Holder.Role)
+		}
+
+		isAway := func(officer string) bool { return !staff.AwayUntil(officer, at).IsZero() }
+		c.waitedOnLeave = c.waitedOnLeave || slices.ContainsFunc(officers, isAway)
+	}
 }
 
 // isLate reports whether a timer would have run out with a limit under a calendar.
@@ -207,7 +231,7 @@ func (c *naiveCase) mayGain(kind view.Check, national *calendar.Calendar) bool {
 	case view.CheckCorrection:
 		return endsAfter(c.corrected)
 	case view.CheckLeave:
-		return c.hasWorkOnLeave || c.HasMissedLimit()
+		return c.hasWorkOnLeave || (c.waitedOnLeave && c.HasMissedLimit())
 	case view.CheckRefiling:
 		return endsAfter(c.Predecessor.Due)
 	}
