@@ -106,6 +106,18 @@ func TestAFarPromiseIsListed(t *testing.T) {
 	f.expectListed(view.CheckApology, far.Number)
 }
 
+func TestOnlyACorrectionOnTheSameDayReplacesAFarPromise(t *testing.T) {
+	f := newFixture(t)
+	typo, far := f.receive("Lê Hà"), f.receive("Đỗ Minh")
+	f.move(typo.Number, "an", "apologise", input{"reason": "Bận", "promised": "2027-11-27"})
+	f.move(far.Number, "an", "apologise", input{"reason": "Bận", "promised": "2027-11-27"})
+
+	f.move(typo.Number, "an", engine.Correct, input{"reason": "Gõ nhầm", "promised": "2026-11-27"})
+	f.check(f.Advance(t.Context(), monday.AddDate(0, 0, 1)))
+	f.move(far.Number, "an", engine.Correct, input{"reason": "Gõ nhầm", "promised": "2026-11-27"})
+	f.expectListed(view.CheckApology, far.Number)
+}
+
 func TestAPromiseNearTheLastDueDateIsNotListed(t *testing.T) {
 	// With the second clock the result is due on 16 March, so the 20th is a delay of days.
 	const slowClock = "clocks:\n  survey: {title: Đo đạc | Survey, basis: [Luật Đất đai 2024], within: 120 days, " +

@@ -56,12 +56,17 @@ func (missingApology) findOmitted(s *search, e *history.Entry) {
 	}
 }
 
-// findRepeated finds a second promised date within one run of a clock. A correction counts if it puts the date off.
+// findRepeated finds a second promised date within one run of a clock. A correction counts if it puts the date off,
+// unless it only mends a typo.
 func (missingApology) findRepeated(s *search, e *history.Entry, promise *casefile.TimerChange) {
 	previous := s.lastApology(e)
 	clock := e.Before.Clock(promise.Timer)
-	isHarmlessCorrection := e.Kind == casefile.Corrected && !promise.Promised.After(clock.Promised)
-	if isHarmlessCorrection || !hasApologised(previous, clock) {
+	if !hasApologised(previous, clock) {
+		return
+	}
+
+	isCorrectedToNoLater := e.Kind == casefile.Corrected && !promise.Promised.After(clock.Promised)
+	if isCorrectedToNoLater || history.MendsTypo(e.DayCalendar, e.Entry, previous.Entry) {
 		return
 	}
 

@@ -49,17 +49,25 @@ func TestNoApologyWhileEndedByMistake(t *testing.T) {
 	}
 }
 
-func TestOnlyACorrectionThatPutsTheDateOffIsASecondPromise(t *testing.T) {
-	for date, want := range map[string]int{"2026-04-08": 0, "2026-04-14": 1} {
+func TestOnlyACorrectionThatPutsTheDateOffOnALaterDayIsASecondPromise(t *testing.T) {
+	for _, c := range []struct {
+		at, date string
+		want     int
+	}{
+		{"03/03/2026 16:00", "2026-04-08", 0},
+		{"03/03/2026 16:00", "2026-04-14", 0},
+		{"04/03/2026 06:00", "2026-04-14", 1}, // still 3 March in UTC
+		{"04/03/2026 08:00", "2026-04-08", 0},
+	} {
 		w := newWorld(t, "permit", standard(t))
 		w.play(`02/03/2026 09:00 desk open
 			02/03/2026 10:00 appraiser claim
 			03/03/2026 09:00 appraiser apologise reason promised=2026-04-10
-			03/03/2026 10:00 appraiser correction.replace reason promised=` + date)
+			` + c.at + " appraiser correction.replace reason promised=" + c.date)
 
 		found := slices.DeleteFunc(w.findings(), func(f finding.Finding) bool { return f.Indicator != "missing-apology" })
-		if len(found) != want {
-			t.Errorf("corrected to %s, found %+v", date, found)
+		if len(found) != c.want {
+			t.Errorf("corrected to %s at %s, found %+v", c.date, c.at, found)
 		}
 	}
 }

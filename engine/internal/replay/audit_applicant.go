@@ -2,11 +2,13 @@ package replay
 
 import (
 	"errors"
+	"slices"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/internal/journal"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/procedure"
@@ -94,8 +96,7 @@ const longDelayDays = 90
 // make an applicant stop asking.
 func (ca *caseAudit) apologyActs() []act {
 	var acts []act
-	for i := range ca.entries {
-		entry := &ca.entries[i]
+	for _, entry := range ca.promises() {
 		if promisedDelay(entry) > longDelayDays*24*time.Hour {
 			what := i18n.T("put a result off by more than %d days in an apology", longDelayDays)
 			acts = append(acts, evidenceAct(view.CheckApology, entry, entry.Actor, what))
@@ -104,8 +105,32 @@ func (ca *caseAudit) apologyActs() []act {
 	return acts
 }
 
+// promises returns the entries that promised a date. One that mends a typo takes the place of the one that it mends.
+func (ca *caseAudit) promises() []*casefile.Entry {
+	isPromise := func(change casefile.TimerChange) bool { return change.Kind == casefile.TimerPromise }
+
+	var promises []*casefile.Entry
+	var apology *casefile.Entry // the last of them that is no correction
+	for i := range ca.entries {
+		entry := &ca.entries[i]
+		if !slices.ContainsFunc(entry.TimerChanges, isPromise) {
+			continue
+		}
+
+		if apology != nil && history.MendsTypo(ca.history.Calendar, entry, apology) {
+			promises[len(promises)-1] = entry
+			continue
+		}
+		promises = append(promises, entry)
+		if entry.Kind != casefile.Corrected {
+			apology = entry
+		}
+	}
+	return promises
+}
+
 // promisedDelay returns by how much an entry puts a result off. An apology promises one date for all active clocks, and
-// the result may be due only on the last of them. The delay is not positive for any other entry, or if it is unknown.
+// the result may be due only on the last of them. The delay is 0 if it is unknown.
 func promisedDelay(entry *casefile.Entry) time.Duration {
 	var promised time.Time
 	expected := entry.At // the due dates may have passed
