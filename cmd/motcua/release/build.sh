@@ -111,11 +111,12 @@ for platform in $platforms; do
   GOOS=$os GOARCH=$arch go build -trimpath -ldflags "-s -w -X main.release=$version" -o "$stage/$program" ./cmd/motcua
   notices "$os" "$arch" >"$stage/NOTICES.txt"
   git -c tar.umask=022 archive --prefix="$name/" --output="$out/$archive" --add-file="$stage/$program" --add-file="$stage/NOTICES.txt" \
-    --add-file=cmd/internal/server/alerts.yaml HEAD LICENSE README.md CHANGELOG.md cmd/motcua/docs procedures/LANGUAGE.md engine/i18n/locales/vi.po
+    --add-file=cmd/internal/server/alerts.yaml HEAD LICENSE README.md CHANGELOG.md cmd/motcua/docs adapters/webui/guide \
+    procedures/LANGUAGE.md engine/i18n/locales/vi.po
   written+=("$archive")
   if [ "$os" = linux ]; then
     manuals "$stage/man"
-    git archive HEAD cmd/motcua/docs | tar -x --no-same-permissions -C "$stage" # nfpm keeps the dates of a folder's files
+    git archive HEAD cmd/motcua/docs adapters/webui/guide | tar -x --no-same-permissions -C "$stage" # nfpm keeps the dates of a folder's files
     deb=motcua_${version#v}_$arch.deb
     VERSION=$version ARCH=$arch STAGE=$stage "$work/nfpm" package --config "$here/nfpm.yaml" --target "$out/$deb" >/dev/null
     image "$arch" "$out/$name.oci.tar"

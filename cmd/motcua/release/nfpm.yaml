@@ -20,6 +20,8 @@ contents:
   - {src: cmd/motcua/release/environment, dst: /etc/motcua/environment, type: config, file_info: {mode: 0600}}
   - {src: cmd/internal/server/alerts.yaml, dst: /usr/share/motcua/alerts.yaml}
   - {src: "${STAGE}/cmd/motcua/docs", dst: /usr/share/doc/motcua/docs, type: tree, expand: true}
+  - {src: "${STAGE}/adapters/webui/guide", dst: /usr/share/doc/motcua/guide, type: tree, expand: true}
+  - {src: procedures/LANGUAGE.md, dst: /usr/share/doc/motcua/LANGUAGE.md}
   - {src: engine/i18n/locales/vi.po, dst: /usr/share/doc/motcua/vi.po}
   - {src: CHANGELOG.md, dst: /usr/share/doc/motcua/CHANGELOG.md}
   - {src: "${STAGE}/man/*.1.gz", dst: /usr/share/man/man1/, expand: true}
