@@ -66,14 +66,16 @@ func (n narrator) laneTitle(lane view.TimelineLane) string {
 	return lane.Title + textIf(lane.IsAsked, " ("+n.say("timeline::asked")+")")
 }
 
+// describeLane does not say that the party held the case, because a ruling may have given it the time.
 func (n narrator) describeLane(lane view.TimelineLane) string {
+	used := n.say("%s accounts for %s", n.laneTitle(lane), n.duration(lane.Used))
 	switch {
 	case lane.Excess == 0:
-		return n.say("%s used %s", n.laneTitle(lane), n.duration(lane.Used))
+		return used
 	case lane.Used == 0:
 		return n.laneTitle(lane) + ": " + n.describeExcess(lane)
 	}
-	return n.say("%s used %s", n.laneTitle(lane), n.duration(lane.Used)) + ": " + n.describeExcess(lane)
+	return used + ": " + n.describeExcess(lane)
 }
 
 func (n narrator) describeExcess(lane view.TimelineLane) string {

@@ -158,9 +158,9 @@ func TestFactsSayWhatIsDrawn(t *testing.T) {
 	j := loop(national(t))
 	facts := render.TimelineFacts(&j.Timeline, j.cal, i18n.EN)
 	want := []string{
-		"Một cửa used 4 h",
-		"Tổ Hạ tầng used 28 h",
-		"Tổ Kinh tế used 44 h: 28 h over",
+		"Một cửa accounts for 4 h",
+		"Tổ Hạ tầng accounts for 28 h",
+		"Tổ Kinh tế accounts for 44 h: 28 h over",
 		"Passed back and forth: 2 returns, from 12:00 Thursday 3 Dec to 17:00 Friday 11 Dec",
 		"Result due 17:00 10 Dec",
 		"Một cửa: Tiếp nhận, 4 h, from 08:00 Tuesday 1 Dec to 12:00 Tuesday 1 Dec",

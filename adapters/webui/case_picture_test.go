@@ -84,7 +84,7 @@ func TestPictureShowsTheLoopAndWhoLostTheTime(t *testing.T) {
 		"Một cửa 6-24 returned", "Lãnh đạo 24-216 over at 54", "Một cửa 216-217 returned")
 	act.expect(act.get("an", "/cases/"+number), http.StatusOK,
 		"<h2>Thời gian mất ở: Phạm Chi (Lãnh đạo) 93%; Lãnh đạo 7%</h2>", `class="timeline is-overdue"`,
-		"<li>Lãnh đạo đã giữ 42 giờ: vượt 27 giờ</li>",
+		"<li>Lãnh đạo chiếm 42 giờ: vượt 27 giờ</li>",
 		"<li>Chuyển qua chuyển lại: 3 lần trả lại", `<a href="/cases/`+number+`?entry=2"><title>Lãnh đạo: Ký, 1 giờ`)
 
 	user := "an"
