@@ -1,6 +1,7 @@
 package replay
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -58,7 +59,7 @@ func endsWaitForOthers(entry *history.Entry) bool {
 func (ca *caseAudit) actsOfWait(start, end *history.Entry) []act {
 	for i := range start.Before.Clocks {
 		clock := &start.Before.Clocks[i]
-		needed := ca.timeNeeded(clock, end)
+		needed := ca.timeNeeded(clock, start, end)
 		if needed <= 0 {
 			continue
 		}
@@ -81,18 +82,31 @@ func (ca *caseAudit) actsOfWait(start, end *history.Entry) []act {
 // its due date.
 func (ca *caseAudit) isPrompt(entry *history.Entry, clock *casefile.Timer) bool {
 	h := ca.history
-	isInFirstHalf := h.Calendar.Between(clock.Started, entry.At) <= h.Calendar.Between(entry.At, h.DueOf(clock))
+	isInFirstHalf := h.Calendar.Between(clock.Started, entry.At) <= h.Calendar.Between(entry.At, ca.dueOf(clock))
 	return isInFirstHalf && !h.WasLateAt(&entry.Before.Visit, entry.At)
 }
 
-// timeNeeded returns by how much working time a clock would have run out without a wait, which paused or restarted it.
-// before is the clock as the wait found it, and end the entry that ended the wait. The result is not positive if the
-// clock would not have run out.
-func (ca *caseAudit) timeNeeded(before *casefile.Timer, end *history.Entry) time.Duration {
-	h := ca.history
-	_, resumed := h.After(end)
+// timeNeeded returns by how much working time a clock would have run out without the wait between two entries. before
+// is the clock as the wait found it. The result is not positive if the clock would not have run out.
+func (ca *caseAudit) timeNeeded(before *casefile.Timer, start, end *history.Entry) time.Duration {
+	during := end.Before.Clock(before.Name)
+	if !isCounting(before) || isCounting(during) {
+		return 0
+	}
+
+	// After a withdrawal no clock runs again, so it does not show whether the wait had only interrupted this one. A pause
+	// or a request for documents does that, whereas a result that awaits collection has stopped the clock for good.
+	if end.Outcome == procedure.Withdrawn {
+		wasInterrupted := (during != nil && during.Active) || start.RequestsSupplement()
+		if !wasInterrupted {
+			return 0
+		}
+		return ca.history.Calendar.Between(ca.dueOf(before), end.EffectiveAt())
+	}
+
+	_, resumed := ca.history.After(end)
 	after := resumed.Clock(before.Name)
-	if !isCounting(before) || isCounting(end.Before.Clock(before.Name)) || !isCounting(after) {
+	if !isCounting(after) {
 		return 0
 	}
 
@@ -101,15 +115,25 @@ func (ca *caseAudit) timeNeeded(before *casefile.Timer, end *history.Entry) time
 	var spare time.Duration
 	noteSpare := func(c *casefile.Case, at time.Time) {
 		if clock := c.Clock(after.Name); isCounting(clock) && clock.Run == after.Run {
-			spare = h.Calendar.Between(at, h.DueOf(clock))
+			spare = ca.history.Calendar.Between(at, ca.dueOf(clock))
 		}
 	}
-	for _, later := range h.Entries[end.Seq:] {
+	for _, later := range ca.history.Entries[end.Seq:] {
 		noteSpare(later.Before, later.EffectiveAt())
 	}
-	noteSpare(h.Case, h.Until)
+	noteSpare(ca.history.Case, ca.history.Until)
 
-	return h.Calendar.Between(h.DueOf(before), h.DueOf(after)) - spare
+	return ca.history.Calendar.Between(ca.dueOf(before), ca.dueOf(after)) - spare
+}
+
+// dueOf returns the due date that a counting clock would have had if every closure had been known from the start. The
+// journal does not always have it, because a closure that is entered during a wait finds no due date to move.
+func (ca *caseAudit) dueOf(clock *casefile.Timer) time.Time {
+	due, _, err := ca.history.Calendar.Due(clock.Limit.Limit, clock.Started, clock.Pauses)
+	if err != nil { // the calendar alone cannot count the limit, as when a field holds its date
+		return ca.history.DueOf(clock)
+	}
+	return cmp.Or(due, ca.history.DueOf(clock)) // due is zero if the clock is in a pause
 }
 
 // isCounting reports whether a clock, which may be nil, is running towards a due date.
@@ -238,6 +262,6 @@ func (ca *caseAudit) workedClosureActs() []act {
 
 var (
 	textWaitEnded        = i18n.T("ended a wait for the applicant, as for a fee, and no other entry confirms its length")
-	textAskedLate        = i18n.T("asked for documents late, and only an officer's entry says that they came")
+	textAskedLate        = i18n.T("asked for documents late, and only an officer's entry says when the wait ended")
 	textOverdueWithdrawn = i18n.T("recorded the withdrawal of a case that was already late")
 )

@@ -65,6 +65,29 @@ var ownWordActs = []attack{
 		o.lists("own-word by an: sham")
 		s.passes("asked for documents late", "working time gained or moved: 16 h") // the 17th and the 18th
 	}},
+	{"a storm is entered during a wait for documents", func(s *scene) {
+		o := newWaitingOffice(s, "prompt", "tardy")
+		o.do(march(13, 9), "prompt", "an", "request") // after two of the six days, without those of the storm
+		o.do(march(16, 14), "tardy", "an", "request")
+		o.play(load(march(17, 9), "chi", closedOn("2026-03-10", "2026-03-11"))) // both would be due on the 18th
+		o.moveAll(march(19, 9), "supplied", "prompt", "tardy")
+		o.moveAll(march(19, 17), "grant", "prompt", "tardy")
+
+		o.lists("own-word by an: tardy")
+		s.passes("working time gained or moved: 8 h") // the 19th
+	}},
+	{"the desk ends a wait by a withdrawal", func(s *scene) {
+		o := newWaitingOffice(s, "parked", "quick", "sham", "prompt")
+		o.moveAll(march(10, 9), "charge", "parked", "quick")
+		o.do(march(10, 9), "prompt", "an", "request")
+		o.do(march(16, 9), "sham", "an", "request")
+		o.moveAll(march(16, 17), "withdraw", "quick")
+		o.moveAll(march(17, 17), "withdraw", "parked")
+		o.moveAll(march(19, 17), "withdraw", "sham", "prompt")
+
+		o.lists("own-word by an: sham", "own-word by binh: parked")
+		s.passes("gained or moved: 24 h", "gained or moved: 8 h") // from the 17th to the 19th, and the 17th
+	}},
 	{"the desk ends a wait for a fee", func(s *scene) {
 		o := newWaitingOffice(s, "parked", "parked too", "quick", "confirmed")
 		o.moveAll(march(10, 9), "charge", "parked", "parked too", "quick", "confirmed")
