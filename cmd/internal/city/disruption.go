@@ -53,7 +53,8 @@ func (d disruption) schedule(w *workload) {
 	}
 	w.eachWorkingDay(w.Weeks-1, func(day int) {
 		for range w.between(letters/2, letters) {
-			w.scheduleLetter(day, w.chance(30), w.drawNeglect())
+			isHard := w.chance(30)
+			w.scheduleLetter(day, isHard, w.drawNeglect(isHard))
 		}
 	})
 	// It happens on an evening, so that it takes effect the next day.
@@ -65,13 +66,15 @@ func (d disruption) schedule(w *workload) {
 }
 
 // drawNeglect draws the script of a letter: a stagnation scenario that is feasible anywhere, its control, or routine.
-func (c *City) drawNeglect() func(*process) {
+// A hard letter plays no control. Most controls would leave it alone for weeks, and an office that does so with several
+// while it answers the easy ones really has the habit easy-first.
+func (c *City) drawNeglect(isHard bool) func(*process) {
 	candidates := slices.DeleteFunc(slices.Clone(stagnationScenarios), func(k scenario) bool { return k.feasible != nil })
 	k := pick(c, candidates)
 	switch chance := c.between(1, 100); {
 	case chance <= c.Rate:
 		return c.scriptFor(casting{&k, false})
-	case chance <= c.Rate+max(c.Rate, c.ControlRate):
+	case !isHard && chance <= c.Rate+max(c.Rate, c.ControlRate):
 		return c.scriptFor(casting{&k, true})
 	}
 	return routine

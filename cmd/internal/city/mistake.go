@@ -176,13 +176,31 @@ func voidHonestly(p *process) {
 		rightSite = pick(c, slices.DeleteFunc(sites, func(at site) bool { return at.district != p.district }))
 	} else {
 		p.workUntilLeft(45)
-		script = apologiseOnce // the time that is left may not be enough
+		script = catchUpOnVoided
 	}
 
 	p.require(p.minutesUntil(c.End()) > workingDay) // or the simulation may end before the case is replaced
 	p.mustCorrect(engine.Void, map[string]any{engine.Reason: "Nhập nhầm"})
 	if isReplaced {
 		p.scheduleApplication(rightSite, withoutReading, replacement, script)
+	}
+}
+
+// catchUpOnVoided plays a case that replaces one that was voided late. The time of the voided case counts against the
+// same steps, so each is done at once. The time that is left may still not be enough, so the office apologises early.
+func catchUpOnVoided(p *process) {
+	p.mainPathOnly = true
+	for p.observe() {
+		if !p.isWorkDue() {
+			p.step()
+			continue
+		}
+
+		p.mustWait(delay{3, 15})
+		if p.owesApology(p.current()) {
+			p.tryMake(apologises)
+		}
+		p.work()
 	}
 }
 

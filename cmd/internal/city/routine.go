@@ -473,13 +473,20 @@ func (p *process) isUsualMove(mv *procedure.Move, nearest string) bool {
 }
 
 // avoidsUnusualMove reports whether an unusual move is ruled out. In a working state each is made at most once, none
-// is made under mainPathOnly, and a child case does not make its parent wait.
+// is made under mainPathOnly, and none leads to a wait in a child case or just before a clock expires.
 func (p *process) avoidsUnusualMove(mv *procedure.Move) bool {
 	if p.latest.WaitsFor != "" {
 		return p.isReturnByAgency(mv) // the simulated outside bodies always answer, and return nothing for rework
 	}
-	delaysParent := p.parent != nil && p.leadsToWait(p.current(), mv)
-	return p.mainPathOnly || p.movesMade[mv.Event] || delaysParent
+	mustNotWait := p.parent != nil || p.isNearlyLate()
+	return p.mainPathOnly || p.movesMade[mv.Event] || (mustNotWait && p.leadsToWait(p.current(), mv))
+}
+
+// isNearlyLate reports whether a running clock has so little time left that pausing it may count as clock-stopped.
+func (p *process) isNearlyLate() bool {
+	clock := p.firstClock()
+	least := p.city.intParameter("clock-stopped", "left", 10)
+	return clock != nil && p.percentLeft(clock, p.city.now) < least+percentMargin
 }
 
 // isReturnByAgency reports whether a move sends the case back for rework while it waits for an outside body.

@@ -16,7 +16,7 @@ var stagnationScenarios = []scenario{
 	{"idle", leaveInPool, takeLate, nil, nil},
 	{"idle", ignoreWarning, heedWarning, hasLongClock, nil},
 	{"overdue", overrunClock, finishJustInTime, nil, nil},
-	{"overdue", overrunClock, overrunStep, nil, nil},
+	{"overdue", overrunClock, overrunStep, isUndisrupted, nil},
 	{"overdue", shelve, passOnInTime, nil, nil},
 	{"clock-stopped", parkClock, pauseProperly, offers(suspends), nil},
 	{"clock-stopped", withdrawForThem, withdrawThemselves, offers(withdraws), nil},
@@ -83,9 +83,25 @@ func overrunClock(p *process) {
 
 // overrunStep takes longer than the step's limit. It is a control only if the case stays in time.
 func overrunStep(p *process) {
-	p.takeOnSomewhere(nil)
-	p.idlePast(p.stepDue, 1, 6)
+	p.takeOnSomewhere(p.hasDayToSpare)
+	p.idlePast(p.stepDue, 1, 3) // the rest of the spare day is for the work itself, and for the later steps
 	p.require(!slices.ContainsFunc(p.latest.Clocks, func(k casefile.Timer) bool { return k.Expired }))
+}
+
+// isUndisrupted reports whether the site's district is spared a disruption. One could make a case late after all, and
+// a step that overran its limit would then have a share in that.
+func isUndisrupted(at site) bool { return at.disruptedAt.IsZero() }
+
+// hasDayToSpare reports whether the case could lie untouched for a working day beyond the step's limit, before it is
+// late or counts as idle.
+func (p *process) hasDayToSpare() bool {
+	isTooSoon := func(at time.Time) bool { return p.workingMinutes(p.latest.Due, at) < workingDay }
+	if clock := p.firstClock(); clock != nil && isTooSoon(clock.Due) {
+		return false
+	}
+
+	idleAt, hasThreshold := p.limitEnd("idle", "after", p.touchedAt)
+	return !hasThreshold || !isTooSoon(idleAt)
 }
 
 // ignoreWarning does nothing after a leader's reminder.
