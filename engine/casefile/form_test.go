@@ -85,6 +85,30 @@ func TestWhatIsNotOfferedIsRefused(t *testing.T) {
 	}
 }
 
+func TestAReopeningAsksOnlyForATimeThatItAccepts(t *testing.T) {
+	w := opened(t, "floors=3")
+	w.do(t, "2026-03-04 10:00", "han request reason=x lacks=drawings")
+	w.do(t, "2026-03-04 10:00", "dao withdraw")
+	cmd := w.cmd("dao " + EventReopen + " reason=slip")
+
+	// No time has passed in which the applicant could have brought the drawings.
+	if fields := w.forms(t, cmd, at("2026-03-04 10:00"))[0].Fields; len(fields) != 1 || fields[0].kind != reasonField {
+		t.Errorf("the form has more than the reason: %+v", fields)
+	}
+
+	now := at("2026-03-04 11:00")
+	latest := now.Add(-time.Microsecond)
+	if field := w.forms(t, cmd, now)[0].Fields[0]; field.Max != latest.UTC().Format(time.RFC3339Nano) {
+		t.Errorf("%s has the maximum %s", field.Name, field.Max)
+	}
+
+	cmd = w.cmd("dao " + EventReopen + " reason=slip drawings")
+	cmd.Stated = latest
+	if err := w.send(t, cmd, now); err != nil {
+		t.Error(err)
+	}
+}
+
 func TestNoAdmissionIsPossibleOnceEverybodyIsAReader(t *testing.T) {
 	w := newComplaint(t)
 	isPossible := func(when, actor, event string) bool {
