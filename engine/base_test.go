@@ -62,6 +62,30 @@ func TestABaseMayNameAnEntryThatIsDueButNotStored(t *testing.T) {
 	Must(t, ErrOf(c.Do(ctx, id, engine.Command{Event: engine.Claim, Actor: "an", Base: seen.Base})))
 }
 
+// The page after a withdrawal shows the end of the opinion that it recalls, before or after that is delivered.
+func TestABaseHoldsWheneverARelativesNewsIsDelivered(t *testing.T) {
+	for _, isDelivered := range []bool{false, true} {
+		c, ctx := VirtualCity(t), t.Context()
+		id, _ := c.Consult(Monday)
+		c.MustDo(id, "withdraw", "an", Monday.Add(time.Hour))
+		seen := c.CaseOf("ward", id)
+		if stored := c.Row("ward", id).Seq; seen.Seq <= stored {
+			t.Fatalf("the query shows entry %d, and the store has %d", seen.Seq, stored)
+		}
+
+		Must(t, c.Store.Advance(ctx, Monday.Add(time.Hour+time.Second)))
+		if isDelivered {
+			Must(t, c.RunOnce(ctx))
+		}
+
+		reopening := engine.Command{Event: engine.Reopen, Actor: "an", Base: seen.Base}
+		if _, err := c.Do(ctx, id, WithInput(reopening, engine.Reason, "a slip")); err != nil {
+			t.Errorf("delivered: %t: %v", isDelivered, err)
+		}
+		c.CheckAudit()
+	}
+}
+
 func TestAProgramAnswersOnlyTheInputThatItRead(t *testing.T) {
 	c, ctx := taskCity(t), t.Context()
 	id := c.Open("").Case

@@ -81,7 +81,7 @@ func (c *Client) Options(ctx context.Context, ref string, o Opening) (doc view.O
 		}
 	} else {
 		doc.Case = subject.File.ID
-		doc.Base = subject.Base()
+		doc.Base = subject.Base.String()
 		doc.IsEnded = subject.File.Ended()
 		// The text names heads and child cases, so a service that acts for no officer does not get it.
 		if !exec.Who.IsOutsider() {

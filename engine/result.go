@@ -89,7 +89,10 @@ func (c call) caseAfter(ctx context.Context, result *Result) (txn.StoredCase, er
 		if err := c.Rights.CheckCase(ctx, auth.OpCaseShow, record.CaseKey(after.District, after.ID)); err != nil {
 			return txn.StoredCase{}, err
 		}
-		return txn.StoredCase{Case: after, Machine: result.machine, Number: result.Number, Head: result.head}, nil
+
+		stored := txn.StoredCase{Case: after, Machine: result.machine, Number: result.Number, Head: result.head}
+		stored.Base = record.NewBase(after.Seq, result.head)
+		return stored, nil
 	}
 
 	// A replayed result carries no case, so the case is rebuilt from its journal. The fields that name it are exported,

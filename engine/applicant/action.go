@@ -52,12 +52,12 @@ func (c *Client) Do(ctx context.Context, ref, action string, input map[string]an
 	// An action that is no longer offered is still sent, because only the engine knows whether this is a retry. It gets
 	// a base that the case cannot have, so the engine accepts nothing else.
 	isOffered := action == actionID(target, event) && c.offers(read.root, target, event)
-	base := target.Base()
+	base := target.Base
 	if !isOffered {
-		base = record.NewBase(target.File.Seq+1, target.Head).String()
+		base = record.NewBase(target.File.Seq+1, target.Head)
 	}
 
-	cmd := engine.Command{ID: action, Event: event, Base: base, Input: input}
+	cmd := engine.Command{ID: action, Event: event, Base: base.String(), Input: input}
 	_, err = c.sender(target.File.District).Do(ctx, target.File.ID, cmd)
 	switch {
 	case err == nil:

@@ -29,8 +29,10 @@ type Case struct {
 	Machine *procedure.Machine
 	// Number is the case's number, as people read it.
 	Number string
-	// Head is the hash of the last entry of File. If it is zero, responses name no base.
+	// Head is the hash of the last entry of File.
 	Head [32]byte
+	// Base is the base of a command that is prepared from File. If it is zero, responses name no base.
+	Base record.Base
 	// Now is the instant of the answer.
 	Now time.Time
 
@@ -94,7 +96,7 @@ func (c *Case) Summary() view.Case {
 		Outcome:       orNull(string(file.Outcome)),
 		Suspended:     file.Suspended(),
 		Seq:           file.Seq,
-		Base:          c.Base(),
+		Base:          c.Base.String(),
 		At:            file.At,
 		Opened:        file.Opened,
 		Received:      timeOrNull(file.Received()),
@@ -187,9 +189,6 @@ func (c *Case) addDueDates(doc *view.Case, status *casefile.Status) {
 
 	doc.Overdue = file.IsOverdue(c.Machine)
 }
-
-// Base returns the base of a command that is prepared from the case as it was read.
-func (c *Case) Base() string { return record.NewBase(c.File.Seq, c.Head).String() }
 
 // taskID identifies a run of a task by its step and its input. The number of the visit would not be enough: it is
 // used again after a take-back or a restore, and a correction changes the input within a visit.

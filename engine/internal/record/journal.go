@@ -17,6 +17,9 @@ type Journal struct {
 	Case *casefile.Case
 	// Head is the hash of the last entry.
 	Head [32]byte
+	// Base is the base of a command that is prepared from Case. It names the last entry that is not a relative's news;
+	// see isNewsOfRelative.
+	Base Base
 }
 
 // Fold returns the case that a stored journal describes. It returns store.ErrNotFound for a case that does not exist.
@@ -42,7 +45,9 @@ func Resume(earlier *Journal, stored *store.Loaded) (*Journal, error) {
 	if len(later) == 0 {
 		return earlier, nil
 	}
-	folded := &Journal{Entries: slices.Clip(earlier.Entries), Case: earlier.Case.Clone(), Head: earlier.Head}
+	folded := new(*earlier)
+	folded.Entries = slices.Clip(earlier.Entries)
+	folded.Case = earlier.Case.Clone()
 	if err := folded.add(key, later); err != nil {
 		return nil, err
 	}
@@ -134,6 +139,17 @@ func (j *Journal) addOne(rec *store.Record) (why i18n.Text) {
 	if err := casefile.Apply(j.Case, &j.Entries[len(j.Entries)-1]); err != nil {
 		return journal.Unreadable(err)
 	}
+
 	j.Head = rec.Hash
+	if !isNewsOfRelative(&entry) {
+		j.Base = NewBase(rec.Seq, rec.Hash)
+	}
 	return i18n.Text{}
+}
+
+// isNewsOfRelative reports whether an entry only records a message about what a parent or a child has done. Such an
+// entry makes no command stale, so a base need not name it. Nor should it: a query shows the entry before the message
+// is delivered, but the stored one bears the time of the delivery, and so may get another hash.
+func isNewsOfRelative(e *casefile.Entry) bool {
+	return e.Kind == casefile.ChildEnded || e.Kind == casefile.ChildReopened || e.Kind == casefile.Notified
 }

@@ -111,6 +111,7 @@ func (r *Reader) Describe(ctx context.Context, stored txn.StoredCase) (*presente
 		Machine:  stored.Machine,
 		Number:   stored.Number,
 		Head:     stored.Head,
+		Base:     stored.Base,
 		Now:      r.At,
 	}
 	return described, err
@@ -136,6 +137,7 @@ func (r *Reader) AddEntries(ctx context.Context, c *presenter.Case) (err error) 
 	c.Entries = journal.Entries
 	c.File = journal.Case
 	c.Head = journal.Head
+	c.Base = journal.Base
 	if err := r.hideOriginals(ctx, c); err != nil {
 		return err
 	}

@@ -39,7 +39,8 @@ type LoadedCase struct {
 	// Calendar is set only by Load and Peek, as are register, fromStore and fromCache.
 	Calendar *calendar.Calendar
 
-	head      [32]byte // hash of the last entry; zero before the opening
+	head      [32]byte    // hash of the last entry; zero before the opening
+	base      record.Base // as in record.Journal; zero for a case from the cache, which serves only a decision
 	register  *register.State
 	fromStore bool // the case was read for this decision, so it is not stale
 	fromCache bool // the case is the one that this node wrote last
@@ -144,7 +145,15 @@ func (cs *Cases) caseOf(ctx context.Context, key store.Key, stored *store.Loaded
 	if err != nil {
 		return nil, err
 	}
-	return &LoadedCase{Case: folded.Case, Machine: machine, Number: stored.Number, head: folded.Head}, nil
+
+	loaded := &LoadedCase{
+		Case:    folded.Case,
+		Machine: machine,
+		Number:  stored.Number,
+		head:    folded.Head,
+		base:    folded.Base,
+	}
+	return loaded, nil
 }
 
 // fold is [record.Fold] that goes on from an earlier fold of the case, if the query or the node has one. It reports
@@ -181,7 +190,7 @@ func errNoCase(key store.Key) error {
 
 // Stored returns what a response needs of the case.
 func (c *LoadedCase) Stored() StoredCase {
-	return StoredCase{Case: c.Case, Machine: c.Machine, Number: c.Number.String(), Head: c.head}
+	return StoredCase{Case: c.Case, Machine: c.Machine, Number: c.Number.String(), Head: c.head, Base: c.base}
 }
 
 // Rows is [store.Cases.Rows], in the calls that suit the store.
@@ -356,5 +365,6 @@ type StoredCase struct {
 	*casefile.Case
 	Machine *procedure.Machine
 	Number  string
-	Head    [32]byte // the hash of the last entry
+	Head    [32]byte    // the hash of the last entry
+	Base    record.Base // as in record.Journal
 }
