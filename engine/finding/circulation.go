@@ -165,7 +165,7 @@ func (s *search) rise(periods chain, i int) int {
 }
 
 // repeatedConsultation finds a unit that has answered and is consulted again through the
-// same child case, although nothing new has come to the case since. Units consulted in
+// same child case, although nothing new has come to the case since it was last asked. Units consulted in
 // parallel, and further repetitions by the same unit, share one finding. It ignores a case that was sent
 // back in between, which has to take the same path again, and repetitions that the
 // procedure allows with at_most.
@@ -180,7 +180,7 @@ func (d repeatedConsultation) find(s *search) {
 		f := d.repetition(s, e)
 		if f.Count == 0 {
 			// A reason to ask again ends the episode. The answers to the repeated requests do not.
-			if e.Kind != casefile.ChildEnded && justifiesConsultation(*e) {
+			if justifiesWithoutAnswering(*e) {
 				previous = Finding{}
 			}
 			continue
@@ -197,8 +197,7 @@ func (d repeatedConsultation) find(s *search) {
 }
 
 // repetition returns the finding about the units that an entry consults again although they have answered, more often
-// than its move allows, and with no new reason between their last answer and the entry. Its Count is 0 if there are
-// none.
+// than its move allows, and with no new reason since they were last asked. Its Count is 0 if there are none.
 func (repeatedConsultation) repetition(s *search, e *history.Entry) Finding {
 	var f Finding
 	for i := range e.ChildRequests {
@@ -213,9 +212,7 @@ func (repeatedConsultation) repetition(s *search, e *history.Entry) Finding {
 		if len(answers) < max(1, atMost(e)) {
 			continue
 		}
-		// New facts since the last answer, or a return of the case, make it a new question.
-		sinceLastAnswer := s.Entries[slices.Max(answers) : e.Seq-1]
-		if slices.ContainsFunc(sinceLastAnswer, justifiesConsultation) {
+		if s.isNewQuestion(e, slices.Max(answers)) {
 			continue
 		}
 
@@ -242,5 +239,27 @@ func (s *search) earlierAnswers(e *history.Entry, request *casefile.ChildRequest
 	return seqs, last
 }
 
+// isNewQuestion reports whether e has a reason to consult the unit whose last answer is the entry answerSeq.
+func (s *search) isNewQuestion(e *history.Entry, answerSeq int64) bool {
+	sinceAnswer := s.Entries[answerSeq : e.Seq-1]
+	if slices.ContainsFunc(sinceAnswer, justifiesConsultation) {
+		return true
+	}
+
+	// The unit answered about the case as it was sent, so what came while it was at work is new to it too.
+	answered := s.Entries[answerSeq-1].Child.ID
+	isAnswered := func(request casefile.ChildRequest) bool { return request.ID == answered }
+	asked := slices.IndexFunc(s.Entries, func(earlier history.Entry) bool {
+		return slices.ContainsFunc(earlier.ChildRequests, isAnswered)
+	})
+	whileAtWork := s.Entries[asked+1 : answerSeq-1]
+	return slices.ContainsFunc(whileAtWork, justifiesWithoutAnswering)
+}
+
 // justifiesConsultation reports whether an entry is a reason to ask again.
 func justifiesConsultation(e history.Entry) bool { return e.HasFacts || e.Route.IsReturn() }
+
+// justifiesWithoutAnswering is like justifiesConsultation, but leaves out the answers of consulted units.
+func justifiesWithoutAnswering(e history.Entry) bool {
+	return e.Kind != casefile.ChildEnded && justifiesConsultation(e)
+}

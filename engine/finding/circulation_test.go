@@ -444,6 +444,23 @@ func TestAskedAgain(t *testing.T) {
 	w.wantAll("repeated-consultation 4,5,10,11,16,17,19 4 2h0m0s: held=a")
 }
 
+// Units have not seen a paper that came after they were asked, so they may be asked once more.
+func TestAskedAgainAboutAPaperThatCameBeforeTheAnswer(t *testing.T) {
+	w := newTask(t)
+	w.play(begun + `
+		03/03/2026 09:00 a consult question
+		04/03/2026 09:00 applicant attach paper`)
+	w.replied("05/03/2026 09:00", 0)
+	w.replied("05/03/2026 10:00", 1)
+	w.do("06/03/2026 09:00 a consult question")
+	w.wantAll()
+
+	w.replied("10/03/2026 10:00", 2)
+	w.replied("10/03/2026 11:00", 3)
+	w.do("10/03/2026 14:00 a consult question")
+	w.wantAll("repeated-consultation 5,6,9,10,12 3 2h0m0s: held=a")
+}
+
 func TestAskedAsOftenAsAllowed(t *testing.T) {
 	w := newTask(t)
 	w.do("02/03/2026 08:00 office open")

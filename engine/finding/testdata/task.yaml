@@ -67,6 +67,7 @@ states:
       first: {procedure: opinion, at: department, with: {question: question}}
       second: {procedure: opinion, at: head, with: {question: question}}
     moves:
+      attach: {title: Nộp thêm giấy tờ | Attach a paper, by: applicant, needs: [paper]}
       answered: {title: Đủ ý kiến | All have answered, after: all children, to: work}
   waiting:
     owner: lead
