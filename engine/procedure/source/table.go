@@ -58,7 +58,8 @@ type TableStep struct {
 
 // TableClass is a class of districts in a [Table]. One without a title is left out of the file, with its times.
 type TableClass struct {
-	// Name is the word with which a district's file lists the class. File makes one of the title if it is empty.
+	// Name is the word with which a district's file lists the class. File makes one of the title if it is empty
+	// or too long for a name.
 	Name string
 	// Title says which districts belong to the class.
 	Title string

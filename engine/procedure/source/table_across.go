@@ -98,8 +98,10 @@ func (t *Table) putClasses(root *node, rows []pair) {
 			continue
 		}
 
+		// A class that was added in the editor has no name. One that is too long is no name either, and as a key it
+		// could make the file unreadable.
 		name := tidy(class.Name)
-		if name == "" { // a class that was added in the editor
+		if name == "" || len(name) > maxName {
 			name = nameFor(class.Title, "class", func(name string) bool { return declared.hasKey(name) })
 		}
 		putText(declared, name, class.Title)

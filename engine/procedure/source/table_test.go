@@ -93,6 +93,9 @@ func TestTableEdits(t *testing.T) {
 		"a class replaces another": {3, func(x *source.Table) {
 			x.Classes = []source.TableClass{{Name: "island"}, {Title: "Miền núi", Total: "20 ngày làm việc"}}
 		}, "classes: {mien_nui: Miền núi};within_in: {mien_nui: 20", "island:"},
+		"a class with an endless name": {3, func(x *source.Table) {
+			x.Classes = append(x.Classes, source.TableClass{Name: strings.Repeat("x", 2000), Title: "Miền núi"})
+		}, "mien_nui: Miền núi", "xxx"},
 		"the top": {2, func(x *source.Table) {
 			x.Fee, x.Codes, x.Unverified, x.Online = "50000", []string{"1.000001", ""}, nil, true
 		},
