@@ -132,8 +132,16 @@ func workingHours(t *testing.T, text string) float64 {
 	}
 }
 
+// seeds returns how many layouts a test tries: all, or a tenth of them under -short.
+func seeds(all uint64) uint64 {
+	if testing.Short() {
+		return all / 10
+	}
+	return all
+}
+
 func TestKnownProceduresComeBackFromAnyLayout(t *testing.T) {
-	for seed := range uint64(120) {
+	for seed := range seeds(120) {
 		known := []knownAnnex{communeAnnex, provinceAnnex}[seed%2]
 		layout := randomLayout(seed)
 		report := read(t, layout.file(t, layout.print(known)))
@@ -226,7 +234,7 @@ func cutRow(row *printed, columns ...int) printed {
 func TestNoDamageIsSilent(t *testing.T) {
 	for name, damage := range damages {
 		t.Run(name, func(t *testing.T) {
-			for seed := range uint64(30) {
+			for seed := range seeds(30) {
 				known := []knownAnnex{communeAnnex, provinceAnnex}[seed%2]
 				layout := randomLayout(seed)
 				lines := layout.print(known)

@@ -18,6 +18,10 @@ import (
 // step falls due outside office hours. Each table starts at a different share of the office hours of 2026, or with
 // MOTCUA_EVERY_HOUR=1 at all of them.
 func TestWhoeverKeepsTheirRowKeepsTheTotal(t *testing.T) {
+	if testing.Short() {
+		t.Skip("SKIPPED: -short does not play every published table")
+	}
+
 	const shared = definitions + "tables"
 	files, _ := filepath.Glob(shared + "/*.csv")
 	if len(files) == 0 && os.Getenv("MOTCUA_EVERY_HOUR") != "" {

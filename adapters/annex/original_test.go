@@ -158,6 +158,10 @@ func factsOf(report *annex.Report, p annex.Procedure) originalCase {
 
 // Each case is damaged in an annex of its own, because importing all 26 for every step would take minutes.
 func TestALostOrRepeatedStepWithholdsItsProcedure(t *testing.T) {
+	if testing.Short() {
+		t.Skip("SKIPPED: -short does not damage every step of the original annex")
+	}
+
 	report, _ := readOriginal(t)
 	const beginning = "THỦ TỤC CẤP XÃ\nSTT\tTT\tCông việc\tBộ phận xử lý\tThời gian\n"
 

@@ -192,6 +192,10 @@ func TestAnAmendmentReusesAnActorAndAWait(t *testing.T) {
 }
 
 func TestTheCommuneAnnexIsAnsweredOnce(t *testing.T) {
+	if testing.Short() {
+		t.Skip("SKIPPED: -short does not import the original annex again")
+	}
+
 	annex, err := os.ReadFile("../../../shared/definitions/annexes/quang-ninh-295-communes.docx")
 	if err != nil {
 		t.Skipf("NOT CHECKED: %v", err)

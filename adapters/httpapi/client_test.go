@@ -15,6 +15,10 @@ import (
 // An independent generator builds a client from the OpenAPI description, and a program
 // works with that client.
 func TestClientOfAnIndependentGenerator(t *testing.T) {
+	if testing.Short() {
+		t.Skip("SKIPPED: -short generates no client")
+	}
+
 	generator, err := exec.LookPath("oapi-codegen")
 	if err != nil {
 		t.Skip("SKIPPED: no client is made: go install github.com/oapi-codegen/oapi-codegen/v2/cmd/oapi-codegen@v2.9.0")

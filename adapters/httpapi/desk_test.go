@@ -196,6 +196,10 @@ func (p *province) walk(t *testing.T, district, officer string, isDesk bool) (fa
 }
 
 func TestEveryRouteKeepsToTheRightsOfAReceivingDesk(t *testing.T) {
+	if testing.Short() {
+		t.Skip("SKIPPED: -short does not walk every route as a receiving desk")
+	}
+
 	var classified []string
 	for _, ids := range deskRights {
 		classified = append(classified, ids...)

@@ -147,8 +147,13 @@ func TestNothingBadGetsThrough(t *testing.T) {
 	}
 	before, err := admin.Progress(t.Context(), w.Engine)
 	check(t, err)
+
+	refusals := 5000
+	if testing.Short() {
+		refusals = 500
+	}
 	r, refused := rand.New(rand.NewPCG(1, 2)), 0
-	for refused < 5000 {
+	for refused < refusals {
 		q := pick(r, sound)
 		q.who, q.host, q.header = cmp.Or(q.who, "xa-a/an"), "localhost:8080", http.Header{}
 		for _, i := range r.Perm(len(corruptions))[:1+r.IntN(2)] {

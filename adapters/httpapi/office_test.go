@@ -101,6 +101,10 @@ func TestEveryRouteOfTheAskingCaseRefusesTheAskedOffice(t *testing.T) {
 }
 
 func TestNoRouteShowsAConfidentialCaseToTheAskedOffice(t *testing.T) {
+	if testing.Short() {
+		t.Skip("SKIPPED: -short does not search every route for a confidential case")
+	}
+
 	p, asking, confidential := newAskingProvince(t)
 
 	// leaks sends every request about both districts as an officer, and returns the answers that tell of the case.

@@ -17,6 +17,10 @@ import (
 // descriptions.json says what the comments and constants say, and every field that is backed
 // by constants has an enum.
 func TestDescriptionsFollowTheSource(t *testing.T) {
+	if testing.Short() {
+		t.Skip("SKIPPED: -short does not compare descriptions.json with the source")
+	}
+
 	source := readSource(t)
 	all, faults := source.generate(t, source.closedSets())
 	for _, fault := range faults {

@@ -294,6 +294,10 @@ func TestRarerAnswersMatchTheirSchemas(t *testing.T) {
 
 // An independent checker finds nothing wrong with the description.
 func TestDescriptionIsSound(t *testing.T) {
+	if testing.Short() {
+		t.Skip("SKIPPED: -short does not lint the description")
+	}
+
 	w := newFixture(t)
 	file := filepath.Join(t.TempDir(), "openapi.json")
 	check(t, os.WriteFile(file, w.send(t, "", http.MethodGet, "/api/v1/openapi.json", "").expect(http.StatusOK).Body.Bytes(), 0o600))

@@ -141,6 +141,10 @@ func (b *browser) expectSignedIn(t *testing.T, path, applicant, officer string) 
 }
 
 func TestARealProviderSignsApplicantsAndOfficersIn(t *testing.T) {
+	if testing.Short() {
+		t.Skip("SKIPPED: -short starts no real identity provider")
+	}
+
 	p, w := startRealProvider(t), newFixture(t)
 	w.load(t, replaced(ward("xa-c", "Trần An"), "{name: Lê Thị Bình,", "{name: Lê Thị Bình, login: binh.le,"))
 	config := httpapi.Config{OpenID: p.config(), ApplicantOpenID: p.config()}

@@ -578,6 +578,10 @@ func TestTheAccountEqualsACountOfMinutes(t *testing.T) {
 
 // The examples have fixed seeds, so this test does not depend on luck.
 func TestTheGeneratorReachesEveryFeature(t *testing.T) {
+	if testing.Short() {
+		t.Skip("SKIPPED: -short does not check what the generator of cases reaches")
+	}
+
 	reached := map[string]int{}
 	features := rapid.Custom(func(t *rapid.T) map[string]bool {
 		g := generate(t)

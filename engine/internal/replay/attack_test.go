@@ -386,12 +386,26 @@ var attacks = []attack{
 	}},
 }
 
+// sampled joins lists. Under -short it takes only the first of each list, and every seventh after it.
+func sampled[T any](lists ...[]T) (sample []T) {
+	if !testing.Short() {
+		return slices.Concat(lists...)
+	}
+
+	for _, list := range lists {
+		for group := range slices.Chunk(list, 7) {
+			sample = append(sample, group[0])
+		}
+	}
+	return sample
+}
+
 // On PostgreSQL only the first of each kind is played, unless MOTCUA_REWRITES is set.
 func TestEachAttackIsCaughtAndItsHonestCounterpartPasses(t *testing.T) {
 	for name, newDatabase := range map[string]func(*testing.T) *database{"SQLite": newSQLite, "PostgreSQL": newPostgres} {
 		t.Run(name, func(t *testing.T) {
 			db, scratch := newDatabase(t), newDatabase(t)
-			played := slices.Concat(attacks, frauds, acts, rulingActs, staffActs, ownWordActs)
+			played := sampled(attacks, frauds, acts, rulingActs, staffActs, ownWordActs)
 			if name == "PostgreSQL" && os.Getenv("MOTCUA_REWRITES") == "" {
 				played = slices.Concat(attacks[:1], frauds[:1], acts[:1])
 			}

@@ -156,7 +156,12 @@ func TestMain(m *testing.M) {
 }
 
 // fresh returns the folder of a fixture that today's code has written. The tests share it, because that takes seconds.
+// Under -short it skips the test, which leaves the frozen fixtures.
 func fresh(t *testing.T, b backend) string {
+	if testing.Short() {
+		t.Skip("SKIPPED: -short writes no fresh fixture")
+	}
+
 	dir := filepath.Join(freshFixtures, b.name)
 	if _, err := os.Stat(dir); err != nil {
 		must(t, os.CopyFS(dir, os.DirFS(generate(t, b))))
