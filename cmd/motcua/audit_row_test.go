@@ -121,6 +121,9 @@ func (d *desk) expectFound(change string) (why string) {
 }
 
 func TestAuditFindsRowsThatBelongNowhere(t *testing.T) {
+	if testing.Short() {
+		t.Skip("SKIPPED: -short alters each column, but adds no stray row")
+	}
 	d, id := newBusyDesk(t)
 	hex := "hex(case_id) = upper(replace('" + id + "', '-', ''))"
 	for _, c := range []struct{ change, why string }{

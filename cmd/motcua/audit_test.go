@@ -76,7 +76,11 @@ func TestAuditFindsEveryAlteredColumn(t *testing.T) {
 		t.Fatalf("untouched: exit %d, %v", status, v)
 	}
 	hex := "hex(case_id) = upper(replace('" + id + "', '-', ''))"
-	for seq := 1; seq <= 4; seq++ {
+	entries := []int{1, 2, 3, 4}
+	if testing.Short() {
+		entries = []int{4}
+	}
+	for _, seq := range entries {
 		where := fmt.Sprintf(" where %s and seq = %d", hex, seq)
 		for _, column := range d.columns("journal") {
 			d.expectBlamed(t, fmt.Sprintf("update journal set %s = %s%s", column, altered(column), where), id, float64(seq))
@@ -122,7 +126,11 @@ func TestAuditFindsEveryFlippedByte(t *testing.T) {
 	d := newDesk(t)
 	id := d.copy()
 	original := d.query("select bytes from journal")[0]
-	for at := 1; at <= len(original); at += 13 {
+	stride := 13
+	if testing.Short() {
+		stride = 130
+	}
+	for at := 1; at <= len(original); at += stride {
 		change := fmt.Sprintf("update journal set bytes = cast(substr(bytes, 1, %d) || x'%02x' || substr(bytes, %d) as blob)", at-1, at%256, at+1)
 		status, v, _ := d.auditTampered(change)
 		bad, _ := v["first_bad"].(map[string]any)

@@ -17,6 +17,9 @@ import (
 )
 
 func TestAKilledCommandForManyCasesCanBeRepeated(t *testing.T) {
+	if testing.Short() {
+		t.Skip("SKIPPED: -short kills no command for 200 cases")
+	}
 	t.Run("SQLite", func(t *testing.T) { killAndRepeat(t, filepath.Join(t.TempDir(), "motcua.db")) })
 	t.Run("PostgreSQL", func(t *testing.T) { killAndRepeat(t, pgtest.Start(t)) })
 }

@@ -183,6 +183,10 @@ func TestDemoMakesAsManyDistrictsAsAsked(t *testing.T) {
 	if got := strings.Join(names, " "); got != want {
 		t.Errorf("districts: %s", got)
 	}
+
+	if testing.Short() {
+		t.Skip("SKIPPED: -short builds no large city")
+	}
 	_, out, _ := run("", "demo", "--districts", "9", "--weeks", "1")
 	if !strings.Contains(out, "  Phường Hoàn Kiếm 2 ") {
 		t.Errorf("no cases in the last district:\n%s", out)

@@ -126,6 +126,9 @@ func TestTheOrderOfDistrictFilesDoesNotMatter(t *testing.T) {
 			}
 
 			orders := permutations(files)
+			if testing.Short() {
+				orders = [][]string{orders[0], orders[len(orders)-1]} // one order and its reverse
+			}
 			first := loadInOrder(t, orders[0])
 			for _, want := range test.want {
 				if !strings.Contains(first, want) {

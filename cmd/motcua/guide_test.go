@@ -39,6 +39,9 @@ func readGuide(t *testing.T, file string) string {
 	return string(text)
 }
 
+// slowGuides are the guides that -short does not follow, because the commands of each take seconds.
+var slowGuides = strings.Fields("api.md audit.md audit-checks.md cases.md http.md operations.md payment.md portal.md")
+
 // The commands of every guide work as they are pasted, in an empty folder, and print what the guide shows.
 func TestGuides(t *testing.T) {
 	for _, tool := range []string{"bash", "curl", "jq"} {
@@ -48,8 +51,8 @@ func TestGuides(t *testing.T) {
 	}
 	for _, file := range guides(t) {
 		t.Run(strings.TrimPrefix(filepath.ToSlash(file), repository+"/"), func(t *testing.T) {
-			if testing.Short() && filepath.Base(file) == "audit.md" {
-				t.Skip("SKIPPED: -short does not run the guide for auditors")
+			if testing.Short() && slices.Contains(slowGuides, filepath.Base(file)) {
+				t.Skip("SKIPPED: -short does not run the slowest guides")
 			}
 			t.Parallel()
 			for _, fault := range followGuide(t, readGuide(t, file)) {

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -31,6 +32,9 @@ func TestProcedureLint(t *testing.T) {
 		{"no file", nil, 2, nil, "--help"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
+			if testing.Short() && slices.Contains(c.args, brokenFolder) {
+				t.Skip("SKIPPED: -short does not lint all the faulty samples")
+			}
 			status, out, errw := run("", append([]string{"procedure", "lint"}, c.args...)...)
 			if status != c.status || !strings.Contains(errw, c.errw) || c.errw == "" && errw != "" {
 				t.Errorf("status %d, standard error %q", status, errw)

@@ -174,6 +174,9 @@ func TestAMoveIsCalledOff(t *testing.T) {
 
 // The move is called off after the ward has arrived, so both databases go on with it.
 func TestDivergedCopiesAreRefused(t *testing.T) {
+	if testing.Short() {
+		t.Skip("SKIPPED: -short moves no ward between databases")
+	}
 	fixClock(t)
 	const own, province = "ward/motcua.db", "home/province.db"
 	newWard(t)
@@ -193,6 +196,9 @@ func TestDivergedCopiesAreRefused(t *testing.T) {
 
 // The file is carried without its papers. Those that follow it are from before an erasure.
 func TestARepeatedRestoreCopiesTheMissingAttachments(t *testing.T) {
+	if testing.Short() {
+		t.Skip("SKIPPED: -short moves no ward between databases")
+	}
 	fixClock(t)
 	const own = "ward/motcua.db"
 	newWard(t)

@@ -23,6 +23,9 @@ func TestDailyReportsTellTheTruth(t *testing.T) {
 	if len(truths) == 0 {
 		t.Skipf("NOT CHECKED: no lists at %s", shared)
 	}
+	if testing.Short() {
+		truths = truths[len(truths)-1:]
+	}
 	for _, truth := range truths {
 		folder, day := filepath.Dir(filepath.Dir(truth)), strings.TrimSuffix(filepath.Base(truth), ".json")
 		b, err := os.ReadFile(truth)

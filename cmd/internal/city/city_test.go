@@ -60,6 +60,9 @@ func samples(t *testing.T) []city.File {
 }
 
 func TestTheSameSeedGivesTheSameJournals(t *testing.T) {
+	if testing.Short() {
+		t.Skip("SKIPPED: -short builds no large city")
+	}
 	_, first, stats := simulate(t, 1, 1, samples(t), procedures.Load)
 	_, again, _ := simulate(t, 1, 1, samples(t), procedures.Load)
 	_, other, _ := simulate(t, 2, 1, samples(t), procedures.Load)

@@ -10,6 +10,9 @@ import (
 )
 
 func TestTheCommunesOfTheDemoGetDifferentVerdicts(t *testing.T) {
+	if testing.Short() {
+		t.Skip("SKIPPED: -short builds no large city")
+	}
 	files, err := city.DemoDistricts(city.DemoSize())
 	must(t, err)
 	for i := range files {

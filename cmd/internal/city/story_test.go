@@ -43,6 +43,9 @@ func runAndChoose(t *testing.T, town *city.City) *render.Story {
 func TestTheScriptedCaseIsOverdueAndInALoopOnAnyDate(t *testing.T) {
 	for _, weeks := range []int{2, 3, 5, 6, 12} {
 		t.Run(fmt.Sprint(weeks, " weeks"), func(t *testing.T) {
+			if testing.Short() && weeks > 2 {
+				t.Skip("SKIPPED: -short plays the scripted case in the shortest city only")
+			}
 			town := newSmallCity(t, city.Config{Seed: uint64(weeks), Weeks: weeks, Daily: 1})
 			town.StoryAt = town.End()
 			story := runAndChoose(t, town)
