@@ -68,7 +68,12 @@ var refusedRoutes = []string{
 //
 // Both tests of cost stop the machine's time. The engine reads the names of officers again after some seconds, which
 // would otherwise be counted in a request of one ward and not of the other.
-func TestARequestCostsWhatItAsksFor(t *testing.T) { synctest.Test(t, compareHistories) }
+func TestARequestCostsWhatItAsksFor(t *testing.T) {
+	if testing.Short() {
+		t.Skip("SKIPPED: -short builds no ward with a year of work")
+	}
+	synctest.Test(t, compareHistories)
+}
 
 func compareHistories(t *testing.T) {
 	short := newAgedWard(t, 2)
@@ -116,6 +121,7 @@ var pageQueries = map[string][]string{
 }
 
 // Law 9: no GET route of the API or the web UI calls the store for each case that it shows or counts.
+// Under -short, each route is requested with its first query, and at the last stage only.
 func TestAPageCostsTheSameForFiveCasesAsForForty(t *testing.T) { synctest.Test(t, compareFewAndMany) }
 
 func compareFewAndMany(t *testing.T) {
@@ -131,14 +137,18 @@ func compareFewAndMany(t *testing.T) {
 		{"while the parents do not know that children have ended", (*costWard).answerRequests},
 	}
 
-	for _, stage := range stages {
+	for i, stage := range stages {
 		stage.reach(few)
 		stage.reach(many)
+		if testing.Short() && i < len(stages)-1 {
+			continue
+		}
+
 		for _, route := range few.routes() {
 			if slices.Contains(streamingRoutes, route) {
 				continue
 			}
-			for _, query := range queriesOf(route, pageQueries, costQueries) {
+			for _, query := range firstIfShort(queriesOf(route, pageQueries, costQueries)) {
 				compareCalls(t, few, many, stage.name, route, query)
 			}
 		}
@@ -191,6 +201,14 @@ func queriesOf(route string, tables ...map[string][]string) []string {
 		}
 	}
 	return []string{""}
+}
+
+// firstIfShort returns what a sweep covers: all the items, or under -short only the first.
+func firstIfShort[T any](items []T) []T {
+	if testing.Short() {
+		return items[:1]
+	}
+	return items
 }
 
 // costWard serves the API and the web UI of a ward, and measures what they ask of the store.

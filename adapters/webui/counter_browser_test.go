@@ -95,6 +95,7 @@ func (c busyCounter) browseMetered() (*browsertest.Browser, string) {
 }
 
 func TestCounterJobsTakeFewActions(t *testing.T) {
+	browsertest.Chromium(t) // skips the test before its fixture is built
 	for _, lang := range []i18n.Lang{i18n.VI, i18n.EN} {
 		t.Run(string(lang), func(t *testing.T) {
 			c := newBusyCounter(t)
@@ -155,6 +156,7 @@ func TestCounterJobsTakeFewActions(t *testing.T) {
 }
 
 func TestCounterWorksByKeyboardWithoutScripts(t *testing.T) {
+	browsertest.Chromium(t) // skips the test before its fixture is built
 	c := newBusyCounter(t)
 	b, home := c.browseMetered()
 	b.Scripts(false)
@@ -185,6 +187,7 @@ func TestCounterWorksByKeyboardWithoutScripts(t *testing.T) {
 
 // Changing the tab keeps what was typed, and the due date follows an answer that changes the time limit.
 func TestCounterFormIsUpdatedInPlace(t *testing.T) {
+	browsertest.Chromium(t) // skips the test before its fixture is built
 	c := newBusyCounter(t)
 	b, home := c.browseMetered()
 	await := func(text string) {
@@ -203,6 +206,7 @@ func TestCounterFormIsUpdatedInPlace(t *testing.T) {
 
 // The two procedures have different fields for the applicant's name.
 func TestTypingSurvivesAChangeOfProcedure(t *testing.T) {
+	browsertest.Chromium(t) // skips the test before its fixture is built
 	b, address := newBusyCounter(t).browse(new("em"))
 	expectTyped := func(nameField, name, phone string) {
 		t.Helper()

@@ -72,6 +72,7 @@ func TestCoverageSaysWhichWardsLackWhat(t *testing.T) {
 }
 
 func TestCoverageInABrowser(t *testing.T) {
+	browsertest.Chromium(t) // skips the test before its fixture is built
 	p := provinceFixture(t)
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		p.ServeHTTP(w, r.WithContext(context.WithValue(r.Context(), userKey{}, "tinh:van")))

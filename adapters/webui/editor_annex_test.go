@@ -289,6 +289,9 @@ func TestAnOfficeThatNoDistrictHasBoundIsNamed(t *testing.T) {
 
 // Every table of an annex is accounted for, and a refused annex keeps its text.
 func TestAnnexAccountsForEveryTable(t *testing.T) {
+	if testing.Short() {
+		t.Skip("SKIPPED: -short confirms no annex of 13 procedures")
+	}
 	p := newFixture(t)
 	post := func(text string) response { return p.post("an", annexURL, url.Values{"pasted": {text}}) }
 	amendment := strings.Replace(treeAnnex, "cấp phép chặt hạ cây xanh (Mã TTHC: 1.002693)", "cấp giấy phép", 1)
@@ -327,7 +330,11 @@ func TestAFaultyWorksheetIsRefused(t *testing.T) {
 
 	forged := []string{"kind.9999", "step", "cell.8.999999999", "x", "cell.8.-1", "x", "edit", "9999", "add", "-", "part", "x"}
 	p.expect(p.pressAnnex("an", page, forged...), http.StatusOK, "2 thủ tục đã sẵn sàng")
-	for row := range 16 {
+	rows := 16
+	if testing.Short() {
+		rows = 1
+	}
+	for row := range rows {
 		for _, kind := range []string{"actor", "columns", "heading", "title", "alternative", "wait", ""} {
 			got := p.pressAnnex("an", page, fmt.Sprint("kind.", row), kind, "edit", fmt.Sprint(row))
 			if got.Code != http.StatusOK && got.Code != refused {
@@ -349,6 +356,9 @@ func TestAFaultyWorksheetIsRefused(t *testing.T) {
 
 // A province's annex has some 2,000 rows, but its form has inputs only for those on show.
 func TestALongAnnexFitsTheForm(t *testing.T) {
+	if testing.Short() {
+		t.Skip("SKIPPED: -short reads no annex of 2,000 rows")
+	}
 	p := newFixture(t)
 	var text strings.Builder
 	for i := 1; i <= 20; i++ {

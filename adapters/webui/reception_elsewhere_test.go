@@ -176,6 +176,9 @@ func TestEveryPageKeepsToTheRightsOfAReceivingDesk(t *testing.T) {
 		return faults
 	}
 	for user, isDesk := range map[string]bool{"near:an": true, "near:chi": false, "far:an": false} {
+		if testing.Short() && !isDesk {
+			continue
+		}
 		for _, fault := range walk(user, isDesk, routesForTakenIn) {
 			t.Errorf("%s: %s", user, fault)
 		}

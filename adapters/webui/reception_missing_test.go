@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/motcua/motcua/adapters/internal/browsertest"
 	"github.com/motcua/motcua/engine"
 )
 
@@ -43,6 +44,7 @@ func TestTheCounterRecordsAnIncompleteApplication(t *testing.T) {
 }
 
 func TestTheCounterOffersToAskWhileADocumentIsUnticked(t *testing.T) {
+	browsertest.Chromium(t) // skips the test before its fixture is built
 	c := busyCounter{fixture: newEmptyWard(t)}
 	b, home := c.browseMetered()
 	const ask = "Ask for what is missing"

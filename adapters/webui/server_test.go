@@ -601,6 +601,9 @@ func TestAnExternalCaseIsCalledByItsApplicant(t *testing.T) {
 // However many cases a desk has, the page's size is bounded, and user input never
 // becomes markup.
 func TestDeskUnderStrain(t *testing.T) {
+	if testing.Short() {
+		t.Skip("SKIPPED: -short fills no desk with 3,000 cases")
+	}
 	p := newFixture(t)
 	p.expect(p.get("chi", "/"), 200, "Không có hồ sơ nào phải xử lý")
 	long := strings.Repeat("Nguyễn ", 11) + `<b>"A"`

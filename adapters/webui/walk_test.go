@@ -32,7 +32,13 @@ import (
 // its pages. A procedure that only another one opens is walked as that one's child.
 func TestEveryProcedureReachesItsResultThroughThePages(t *testing.T) {
 	w := newWalker(t)
-	for _, d := range w.definitions {
+	walked := w.definitions
+	if testing.Short() {
+		// Those with a detour have children, and so use the most kinds of pages.
+		walked = slices.DeleteFunc(slices.Clone(walked), func(d *procedure.Definition) bool { return detours[d.Name] == "" })
+	}
+
+	for _, d := range walked {
 		if !slices.Equal(d.Open.By, []string{procedure.ByParent}) {
 			t.Run(d.Name, func(t *testing.T) {
 				w.t = t
@@ -40,7 +46,7 @@ func TestEveryProcedureReachesItsResultThroughThePages(t *testing.T) {
 			})
 		}
 	}
-	for _, d := range w.definitions {
+	for _, d := range walked {
 		if !w.done[d.Name] {
 			t.Errorf("no case of %s reached its result", d.Name)
 		}

@@ -15,6 +15,9 @@ import (
 
 // The diagram of every shipped procedure is accepted by the tools of others.
 func TestDiagramsOpenInOtherTools(t *testing.T) {
+	if testing.Short() {
+		t.Skip("SKIPPED: -short does not build the program to draw every procedure")
+	}
 	browsertest.FromNPM(t, "bpmn-moddle", "package.json") // skips the test before anything is drawn
 
 	var files []string

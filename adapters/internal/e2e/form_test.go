@@ -214,6 +214,9 @@ func tryOpenings(t *testing.T, ward *engine.Client, name, actor string, count in
 }
 
 func TestAValidatorAndTheEngineNameTheSameBadFields(t *testing.T) {
+	if testing.Short() {
+		t.Skip("SKIPPED: -short compares only the form of the market stall with the validator")
+	}
 	nodeModules(t, "ajv", "ajv-formats")
 	t.Parallel()
 	ward := openSampleDistricts(t, nil).Operator().Within(formWard)
