@@ -60,7 +60,12 @@ func TestNobodyWhoKeepsTheirRowOfAnImportedAnnexIsBlamed(t *testing.T) {
 		t.Fatalf("%d procedures, want 26", len(report.Procedures))
 	}
 
-	for _, imported := range report.Procedures {
+	sample := report.Procedures
+	if testing.Short() {
+		sample = sample[:2]
+	}
+
+	for _, imported := range sample {
 		for _, run := range runsOfImported(imported) {
 			t.Run(fmt.Sprintf("line=%d/class=%s/bound=%t", imported.Line, run.class, run.isBound), func(t *testing.T) {
 				// The annex itself gives these rows 20 days of a total of 15, and the import asks about that.

@@ -194,7 +194,10 @@ func TestAskingWritesNothing(t *testing.T) {
 // A thousand questions beside a thousand commands change no outcome.
 func TestQuestionsDisturbNobody(t *testing.T) {
 	t.Parallel()
-	const cases, questions = 250, 1000
+	cases, questions := 250, int64(1000)
+	if testing.Short() {
+		cases, questions = 25, 100
+	}
 	quiet, asked := VirtualCity(t), VirtualCity(t)
 	var others sync.WaitGroup
 	var put atomic.Int64

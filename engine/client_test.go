@@ -568,13 +568,19 @@ func dump(b *strings.Builder, path string, v reflect.Value) {
 }
 
 // probe puts the questions that keep accepts to each client, with each ref.
+// Under -short, each question goes to only a third of the [probed.copies] of one client.
 func (p *probed) probe(clients map[string]*engine.Client, refs []string, keep func(*question) bool) (replies []reply) {
-	for _, q := range p.questions() {
+	names := slices.Sorted(maps.Keys(clients))
+	_, areCopies := clients["Within, nowhere"]
+	for i, q := range p.questions() {
 		asked := refs
 		if !q.is(ofCase) {
 			asked = []string{""}
 		}
-		for _, name := range slices.Sorted(maps.Keys(clients)) {
+		for j, name := range names {
+			if testing.Short() && areCopies && (i+j)%3 != 0 {
+				continue
+			}
 			for _, ref := range asked {
 				if keep(&q) {
 					doc, err := q.ask(p.T.Context(), clients[name], ref)

@@ -53,7 +53,11 @@ func secretsIn(text string) []string {
 
 func TestAConfidentialCaseDoesNotExistForOthers(t *testing.T) {
 	t.Parallel()
-	for _, officer := range []string{"binh", "son", "lan", "hoa"} {
+	outsiders := []string{"binh", "son", "lan", "hoa"}
+	if testing.Short() {
+		outsiders = outsiders[:1]
+	}
+	for _, officer := range outsiders {
 		t.Run(officer, func(t *testing.T) {
 			full, empty := newConfidential(t, true), newConfidential(t, false)
 			var names []string

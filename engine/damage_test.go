@@ -153,6 +153,9 @@ func TestADamagedJournalHidesOnlyItsOwnCase(t *testing.T) {
 	for kind := range damages {
 		for _, isSummarised := range []bool{false, true} {
 			for _, isRestarted := range []bool{false, true} {
+				if testing.Short() && (!isSummarised || !isRestarted) {
+					continue // -short tries each damage once
+				}
 				name := fmt.Sprintf("%s/summarised=%v/restarted=%v", kind, isSummarised, isRestarted)
 				t.Run(name, func(t *testing.T) { testDamagedJournal(t, kind, isSummarised, isRestarted) })
 			}

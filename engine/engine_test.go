@@ -225,6 +225,9 @@ func TestAnInstantNeedsAVirtualClock(t *testing.T) {
 // Running out of case numbers is a conflict, not a failure of the store: a retry would
 // not help.
 func TestTheNumbersOfADayAreUsedUp(t *testing.T) {
+	if testing.Short() {
+		t.Skip("SKIPPED: -short does not use up the numbers of a day")
+	}
 	t.Parallel()
 	c := VirtualCity(t)
 	o := PermitOpening("")

@@ -269,6 +269,9 @@ func checkSignatures(c *City, signs, reviews map[int]bool) {
 // case, hides and makes no lateness, and skips no signature. Everything that reads the cases still
 // works. MOTCUA_CRASH_ROUNDS sets the number of histories.
 func TestNoHistoryMakesAMigrationHideOrCrash(t *testing.T) {
+	if testing.Short() {
+		t.Skip("SKIPPED: -short migrates no random histories")
+	}
 	rounds, err := strconv.Atoi(cmp.Or(os.Getenv(crashRounds), "3"))
 	Must(t, err)
 	limits, steps := []string{"longer", "shorter", "chosen", "in hours"}, []string{"no signing", "a review", "renamed", "silence", "longer steps", "shorter wait"}

@@ -277,6 +277,9 @@ func TestANodeGoesByTheStoresClock(t *testing.T) {
 		if want := time.Now().Add(-1500 * time.Millisecond); v.At.After(want.Add(time.Microsecond)) || v.At.Before(want.Add(-time.Millisecond)) {
 			t.Errorf("opened at %s, the store's clock says %s", v.At, want)
 		}
+		if testing.Short() {
+			time.Sleep(time.Until(v.Visit.Due) - time.Minute) // spares the node a day of polling
+		}
 		defer StartRun(t, node(t, r))()
 		time.Sleep(time.Until(v.Visit.Due) + time.Second)
 		if got := EntryKinds(c.Entries("ward", id)); got != "opened" {

@@ -191,7 +191,12 @@ func (run tableRun) drive(t *testing.T, rows []publishedRow) []view.CaseDetail {
 
 // forEachTableRun calls test for both land tables, in each class, with the other offices bound and unbound.
 func forEachTableRun(t *testing.T, test func(t *testing.T, run tableRun, rows []publishedRow)) {
-	for _, table := range landTables {
+	tables := landTables
+	if testing.Short() {
+		tables = tables[:1]
+	}
+
+	for _, table := range tables {
 		text := readLandTable(t, table.name)
 		for _, class := range []string{"", "remote"} {
 			for _, isBound := range []bool{true, false} {

@@ -107,6 +107,9 @@ func playCases(t *testing.T, node func() *City) {
 
 // A warm node decides on the case that its last decision left. A restarted one folds the journal.
 func TestAWarmNodeAndARestartedOneWriteTheSameJournals(t *testing.T) {
+	if testing.Short() {
+		t.Skip("SKIPPED: -short restarts no node before each of 600 commands")
+	}
 	t.Parallel()
 	warm := newTwin(t)()
 	playCases(t, func() *City { return warm })

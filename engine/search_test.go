@@ -20,6 +20,9 @@ import (
 // A name shared by more cases than are read at a time finds all of them, in every order,
 // whether or not their summaries are current, now and as of a past instant.
 func TestACommonNameFindsEveryCase(t *testing.T) {
+	if testing.Short() {
+		t.Skip("SKIPPED: -short does not page through 500 cases of one name")
+	}
 	c := VirtualCity(t)
 	var ids []string
 	open := func(n int, name string, at time.Time) {

@@ -94,6 +94,9 @@ func TestAnApplicantSendsAttachmentsWithTheCodeOnTheSlip(t *testing.T) {
 
 // Even the smallest file counts as a 512th of the quota.
 func TestEachApplicantHasAnUploadQuotaOfTheirOwn(t *testing.T) {
+	if testing.Short() {
+		t.Skip("SKIPPED: -short fills no applicant's quota")
+	}
 	config := engine.Config{Store: memory.New(memory.Config{Virtual: true}), Attachments: &memory.Attachments{}}
 	c := CityWith(t, config, WithSupplement.Replace(ProcedureTexts["permit"]))
 	first, second := openAndRequest(c), openAndRequest(c)

@@ -108,6 +108,9 @@ func TestStoredFindingsAreFreshAtEveryQuarterOfAnHour(t *testing.T) {
 		"in turns":    func(own, other *City, quarter int) *City { return []*City{own, other}[quarter/7%2] },
 	} {
 		t.Run(name, func(t *testing.T) {
+			if testing.Short() && name != "in turns" {
+				t.Skip("SKIPPED: -short lets the nodes work only in turns")
+			}
 			t.Parallel()
 			c := VirtualCity(t)
 			other := AnotherNode(t, c.Store, nil)
@@ -126,6 +129,8 @@ func TestStoredFindingsAreFreshAtEveryQuarterOfAnHour(t *testing.T) {
 				case quarter == 8*24*4:
 					c.Load(Replaced(Ward, "units:", PowerCut))
 					continue // a record counts only after its instant
+				case testing.Short() && quarter%4 != 0:
+					continue // -short looks once an hour while the cases only wait
 				}
 
 				Must(t, workerOf(c, other, quarter).RunOnce(t.Context()))
