@@ -203,8 +203,10 @@ quick() {
   skip "large simulated cities, benchmarks, rewrites of sealed history, and the checker of proofs in Python"
   skip "all but seven scripts of the command line, the simulation's old failures, and wards that move between databases"
   skip "the audit of each altered row, and the store that fails each call in turn"
-  skip "the guide for auditors, planted bugs in the store and the API's description, and all but one of the outsiders who probe a ward"
-  skip "golangci-lint, and half of the random cases; ./test.sh runs all of these"
+  skip "most guides, planted bugs in the store and the API's description, and all but one of the outsiders who probe a ward"
+  skip "the checks by other people's tools, whether the API's description is up to date, and the upgrade of a fresh fixture"
+  skip "large annexes and desks, and all but a sample of each sweep over pages, tables, attacks and damage"
+  skip "golangci-lint, and most of the random cases; ./test.sh runs all of these"
   say "go test -short"
   test_all -short
 }
