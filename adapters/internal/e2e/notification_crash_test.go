@@ -140,9 +140,10 @@ func killNotifyingNodes(t *testing.T, kind, db string) {
 	must(t, err)
 	defer s.Close()
 
+	// This engine is not killed, and must keep its lease on a busy machine too. It waits for a whole lease only once.
 	now := crashMorning
 	e, err := engine.Open(ctx, engine.Config{
-		Store: s, Files: permitFiles, Calendars: procedures.Calendar, Lease: 200 * time.Millisecond,
+		Store: s, Files: permitFiles, Calendars: procedures.Calendar, Lease: 3 * time.Second,
 		Plugins: []engine.Plugin{notification.New(notification.Config{Mail: sender})},
 		Now:     func() time.Time { return now }, Skew: -1,
 	})
