@@ -183,6 +183,13 @@ type unmigrated struct {
 	First, Missed      map[string]*time.Time
 	Findings, Messages []string
 	TimeByParty        map[string]int64
+	Charged            charged
+}
+
+// charged is what a longer limit for a step may change, if the audit lists the migration.
+type charged struct {
+	Excess   int64    // in seconds
+	Findings []string // the messages of overdue limits, which state the excess
 }
 
 func unmigratedOf(c *City, id string, entries int) unmigrated {
@@ -199,7 +206,17 @@ func unmigratedOf(c *City, id string, entries int) unmigrated {
 		}
 	}
 	for _, f := range v.Findings {
-		u.Findings = append(u.Findings, f.ID+f.Message)
+		if strings.HasPrefix(f.ID, "overdue:") {
+			u.Findings = append(u.Findings, f.ID)
+			u.Charged.Findings = append(u.Charged.Findings, f.Message)
+		} else {
+			u.Findings = append(u.Findings, f.ID+f.Message)
+		}
+	}
+	for _, row := range v.Account.Steps {
+		if v.Overdue {
+			u.Charged.Excess += row.Excess
+		}
 	}
 	for _, e := range v.Journal[:entries] {
 		u.Messages = append(u.Messages, e.Message)
@@ -226,8 +243,12 @@ func migrateAndCheck(c *City, from, to int) view.Migration {
 		t.Errorf("the dry run said\n%s\nbut\n%s", render.Text(plan, "en"), render.Text(doc, "en"))
 	}
 	for _, f := range rows {
-		if after := unmigratedOf(c, f.ID, int(f.Seq)); !reflect.DeepEqual(before[f.ID], after) {
-			t.Errorf("case %s was\n%+v\nand is\n%+v", f.ID, before[f.ID], after)
+		was, after := before[f.ID], unmigratedOf(c, f.ID, int(f.Seq))
+		if after.Charged.Excess < was.Charged.Excess && isMigrationListed(c, c.CaseOf("ward", f.ID).Number, from, to) {
+			after.Charged = was.Charged
+		}
+		if !reflect.DeepEqual(was, after) {
+			t.Errorf("case %s was\n%+v\nand is\n%+v", f.ID, was, after)
 		}
 		then, err := c.AtEntry(f.ID, f.Seq).Case(t.Context(), f.ID)
 		if Must(t, err); then.Version != f.Version {
@@ -243,6 +264,16 @@ func migrateAndCheck(c *City, from, to int) view.Migration {
 		t.Errorf("a repeat:\n%s", render.Text(again, "en"))
 	}
 	return doc
+}
+
+// isMigrationListed reports whether the audit asks for an explanation of time that a migration gained in a case.
+func isMigrationListed(c *City, number string, from, to int) bool {
+	verdict, err := audit.Store(c.T.Context(), c.Store, nil)
+	Must(c.T, err)
+	return slices.ContainsFunc(verdict.Findings, func(f view.AuditFinding) bool {
+		isRelief := strings.Contains(f.Message.EN, fmt.Sprintf("from version %d to %d, so that less time is charged", from, to))
+		return f.Check == view.CheckMigration && isRelief && slices.Contains(f.Cases, number)
+	})
 }
 
 // checkSignatures checks that a case is past the signature only if the signature was made or its
@@ -266,8 +297,8 @@ func checkSignatures(c *City, signs, reviews map[int]bool) {
 }
 
 // Whatever the cases have been through and whatever the next versions change, a migration moves no
-// case, hides and makes no lateness, and skips no signature. Everything that reads the cases still
-// works. MOTCUA_CRASH_ROUNDS sets the number of histories.
+// case, hides and makes no lateness, and skips no signature. It lowers no excess unless the audit lists
+// that. Everything that reads the cases still works. MOTCUA_CRASH_ROUNDS sets the number of histories.
 func TestNoHistoryMakesAMigrationHideOrCrash(t *testing.T) {
 	if testing.Short() {
 		t.Skip("SKIPPED: -short migrates no random histories")

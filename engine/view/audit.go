@@ -210,7 +210,8 @@ const (
 	CheckLists    Check = "lists"    // lists of official systems have their digests, and replaced none
 	CheckClosure  Check = "closure"  // no case is on time only by the district's calendar, and no hours are backdated
 	CheckAdoption Check = "adoption" // no case is on time only because of the version that it was opened under
-	// CheckMigration means that no case is on time only because it was migrated, and none had a step waived.
+	// CheckMigration means that no migration has saved a case from being late, lowered the excess of a late case, or
+	// waived a step.
 	CheckMigration  Check = "migration"
 	CheckCorrection Check = "correction" // no case is on time, or uncounted, only because of a correction
 	// CheckRefiling means that no case is on time, or rid of an objection, only because it was entered a second time.

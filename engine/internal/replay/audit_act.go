@@ -76,11 +76,15 @@ func (ca *caseAudit) findActs() error {
 	if err != nil {
 		return err
 	}
+	relieving, err := ca.relievingActs()
+	if err != nil {
+		return err
+	}
 	rebinding := ca.rebindingActs()
 	ca.acts = slices.Concat(
 		ca.rulingActs(), ca.evidenceActs(), ca.liftingActs(), rebinding, ca.takeoverActs(rebinding),
 		ca.recallingActs(), bypassing, ca.leaveActs(), onBehalf, ca.apologyActs(),
-		ca.ownWordActs(), ca.workedClosureActs(),
+		ca.ownWordActs(), ca.workedClosureActs(), relieving,
 	)
 
 	// These may have given the case more time. decisiveActs chooses among them by a recount, except that it always
