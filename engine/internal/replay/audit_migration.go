@@ -24,6 +24,7 @@ func (ca *caseAudit) relievingActs() ([]act, error) {
 	}
 
 	var acts []act
+	longest := map[*account.Row]time.Duration{}
 	for i := range ca.history.Entries {
 		entry := &ca.history.Entries[i]
 		migration := entry.Migration
@@ -33,7 +34,7 @@ func (ca *caseAudit) relievingActs() ([]act, error) {
 
 		var gain time.Duration
 		for _, granting := range append(ca.returnsToChangedSteps(entry), entry) {
-			relieved, err := ca.excessRelievedAt(granting.Entry, final)
+			relieved, err := ca.excessRelievedAt(granting.Entry, final, longest)
 			if err != nil {
 				return nil, err
 			}
@@ -78,8 +79,11 @@ func (ca *caseAudit) returnsToChangedSteps(migrated *history.Entry) []*history.E
 }
 
 // excessRelievedAt returns how much of the time that counts towards the lateness in the final account is no excess,
-// because an entry raised the allowance of a row that had begun before it.
-func (ca *caseAudit) excessRelievedAt(entry *casefile.Entry, final *account.Account) (time.Duration, error) {
+// because an entry raised the allowance of a row that had begun before it. It keeps in longest the most that each row
+// of the final account was allowed before, so that it is no gain to give back time which a migration took away.
+func (ca *caseAudit) excessRelievedAt(
+	entry *casefile.Entry, final *account.Account, longest map[*account.Row]time.Duration,
+) (time.Duration, error) {
 	before, err := ca.accountAt(entry.At, entry.Seq-1)
 	if err != nil {
 		return 0, err
@@ -99,9 +103,13 @@ func (ca *caseAudit) excessRelievedAt(entry *casefile.Entry, final *account.Acco
 
 		is := rowOfVisit(after, i)
 		whole := rowOfVisit(final, i)
-		if is != nil && whole != nil && final.CountsTowardsLateness(whole) {
-			relieved += max(min(is.Allowed, whole.Used)-was.Allowed, 0)
+		if is == nil || whole == nil || !final.CountsTowardsLateness(whole) {
+			continue
 		}
+
+		// The added time is a gain only as far as it was used, and was not taken away again.
+		longest[whole] = max(longest[whole], was.Allowed)
+		relieved += max(min(is.Allowed, whole.Used, whole.Allowed)-longest[whole], 0)
 	}
 	return relieved, nil
 }
