@@ -90,6 +90,21 @@ func TestAShareThatRestsOnAThresholdDoesNotHaveTheCaseJudgedEverySecond(t *testi
 	}
 }
 
+func TestAClaimInALateCaseHasItJudgedAgainOnceItsSpanShows(t *testing.T) {
+	w := newWorld(t, "licence", standard(t))
+	w.play(`
+		04/05/2026 08:00 desk open
+		03/06/2026 09:00 expert claim`)
+	h, err := history.Of(w, w.machine, w.entries, w.now)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	if _, next := finding.FindWithNext(w, h); !next.Equal(w.now.Add(time.Second)) {
+		t.Errorf("the case is to be judged again after %v", next.Sub(w.now))
+	}
+}
+
 func TestAClosureCanStillChangeACaseThatEndedLate(t *testing.T) {
 	w := newOpinion(t, "expert")
 	w.do("08/05/2026 08:00")

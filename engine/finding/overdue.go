@@ -63,6 +63,7 @@ func (d overdue) find(s *search) {
 	if s.wantsNext && s.Settled.IsZero() {
 		nextMidnight := s.Calendar.Midnight(s.Calendar.DateOf(s.Until) + 1) // see lateUnit.grewOn
 		s.next = calendar.Sooner(s.next, nextMidnight)
+		s.awaitLastEntry()
 
 		if !s.areSharesAtRest() {
 			unchanged := min(timeToNextNaming(a, s.Case.Holder.Unit), timeToNextExcess(a))
@@ -87,6 +88,19 @@ func (s *search) areSharesAtRest() bool {
 func (s *search) awaitEndOfLeave() {
 	shown := s.Calendar.Midnight(s.Calendar.DateOf(s.Until)).Add(time.Second)
 	if s.Settled.IsZero() && shown.After(s.Until) {
+		s.next = calendar.Sooner(s.next, shown)
+	}
+}
+
+// awaitLastEntry notes when an entry that has just been made will show in the account. The span that it begins needs a
+// whole second, and may then add to the evidence, as a claim does.
+func (s *search) awaitLastEntry() {
+	last := &s.Entries[len(s.Entries)-1]
+	shown := last.At.Truncate(time.Second).Add(time.Second)
+
+	spans := s.account().Spans
+	hasSpan := spans[len(spans)-1].Entry == last.Seq
+	if !hasSpan && shown.After(s.Until) {
 		s.next = calendar.Sooner(s.next, shown)
 	}
 }
