@@ -361,6 +361,9 @@ func (r *round) itemsOfHead(ctx context.Context, officer officerClient, now time
 		}
 
 		d, err := r.readNow(ctx, record.CaseKey(c.District, c.ID), officer.lang)
+		if errors.Is(err, errs.ErrNotFound) { // a list also shows a request that has not been delivered yet
+			continue
+		}
 		if err != nil {
 			return nil, err
 		}
@@ -440,6 +443,9 @@ func (r *round) promptsIn(ctx context.Context, c *view.ListedCase, officer strin
 	var stored []casefile.Prompt
 	if c.External == nil {
 		loaded, err := r.LoadCase(ctx, record.CaseKey(c.District, c.ID))
+		if errors.Is(err, errs.ErrNotFound) { // a list also shows a request that has not been delivered yet
+			return nil, nil
+		}
 		if err != nil {
 			return nil, err
 		}
