@@ -115,3 +115,24 @@ func TestMergeBringsNoDroppedProcedureBack(t *testing.T) {
 		t.Error(got.Procedures, err)
 	}
 }
+
+func TestARoleThatOneFileRemovesKeepsTheUnitThatTheOtherGivesIt(t *testing.T) {
+	bound := func(units ...string) *organisation.File {
+		f := twoUnits()
+		if len(units) > 0 {
+			f.Roles = append(f.Roles, organisation.Binding{Role: "police", Units: units})
+		}
+		return f
+	}
+
+	for name, x := range map[string]struct{ edited, current, want *organisation.File }{
+		"edited removes it":  {bound(), bound("city:old", "city:new"), bound("city:new")},
+		"current removes it": {bound("city:old", "city:new"), bound(), bound("city:new")},
+		"no unit is added":   {bound(), bound("city:old"), bound()},
+	} {
+		got, err := organisation.Merge(bound("city:old"), x.edited, x.current)
+		if err != nil || !reflect.DeepEqual(summary(got), summary(x.want)) {
+			t.Errorf("%s: %v, %v", name, got.Roles, err)
+		}
+	}
+}

@@ -193,8 +193,24 @@ func mergeOfficer(_ bool, base, edited, current Officer) Officer {
 	return current
 }
 
+// mergeBindings merges the units of each role as a set. To remove a role is only to remove the units that it had in
+// base, so a unit that the other file has given it stays.
 func mergeBindings(base, edited, current []Binding) []Binding {
-	return mergeList(false, base, edited, current, func(b Binding) string { return b.Role }, mergeBinding)
+	isRemoved := map[string]bool{}
+	withRemovedRoles := func(bindings []Binding) []Binding {
+		all := slices.Clone(bindings)
+		for _, old := range base {
+			if !slices.ContainsFunc(bindings, func(b Binding) bool { return b.Role == old.Role }) {
+				isRemoved[old.Role] = true
+				all = append(all, Binding{Role: old.Role})
+			}
+		}
+		return all
+	}
+
+	role := func(b Binding) string { return b.Role }
+	merged := mergeList(false, base, withRemovedRoles(edited), withRemovedRoles(current), role, mergeBinding)
+	return slices.DeleteFunc(merged, func(b Binding) bool { return isRemoved[b.Role] && len(b.Units) == 0 })
 }
 
 func mergeBinding(_ bool, base, edited, current Binding) Binding {
