@@ -62,6 +62,9 @@ func (d *decider) refuseWithoutConfirmer() error {
 	if d.m.Confidential {
 		return d.refuse(CodeNotYours, textNoSecondReader)
 	}
+	if len(d.c.Askers) > 0 { // there may well be a head, who is passed over
+		return d.refuse(CodeNotYours, textNoOtherHead)
+	}
 	return d.refuse(CodeNotYours, textNoHead)
 }
 

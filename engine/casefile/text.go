@@ -46,6 +46,7 @@ var (
 	textNothingPending = i18n.T("no correction is waiting to be confirmed")
 	textPending        = i18n.T("another correction is waiting to be confirmed; have it confirmed or withdraw it first")
 	textNoHead         = i18n.T("a head must confirm this correction, but neither the holding unit nor any above it has one; name one in the district file")
+	textNoOtherHead    = i18n.T("a head who did not ask for this opinion must confirm the correction, but neither the holding unit nor any above it has one; name one in the district file")
 	textOriginalVoided = i18n.T("the case that this one duplicates has been voided too; decline the request, so that the applicant keeps one")
 	textStatedAhead    = i18n.T("the stated time must be in the past")
 	textVoided         = i18n.T("the case was voided; open a follow-up case if needed")

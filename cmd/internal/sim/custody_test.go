@@ -28,7 +28,7 @@ func (x *custody) afterStep(w *world) {
 			w.fail("case %s is with %s, which is no unit", label, c.Holder.Unit)
 		}
 		able := filter(sortedKeys(units[i].Officers), func(id string) bool {
-			return hasRole(units[i].Officers[id], c.Holder.Role)
+			return hasRole(units[i].Officers[id], c.Holder.Role) && !w.hasAskedFor(label, id) // nobody answers their own request
 		})
 		if officer := c.Holder.Officer; len(able) == 0 && !c.Holder.Vacant || len(able) > 0 && c.Holder.Vacant && !isConfidential(c) || officer != nil && !slices.Contains(able, *officer) {
 			w.fail("case %s is with %q in %s, vacant: %t; the role is that of %v", label, deref(officer), c.Holder.Unit, c.Holder.Vacant, able)

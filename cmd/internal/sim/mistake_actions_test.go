@@ -53,15 +53,30 @@ func (w *world) confirm(label string) bool {
 	return false
 }
 
-// lacksHead reports whether neither a unit of a case's district nor any unit above it has a head. A correction that needs
-// one is then refused, until the district names one.
+// lacksHead reports whether neither a unit of a case's district nor any unit above it has a head, other than one who asked
+// for the case as an opinion. A correction that needs one is then refused, until the district names one.
 func (w *world) lacksHead(label, unit string) bool {
 	units := w.answersFor(w.cases[label].District).Units
 	i := slices.IndexFunc(units, func(u view.Unit) bool { return u.ID == unit })
-	if i < 0 || units[i].Head != nil {
+	if i < 0 || (units[i].Head != nil && !w.hasAskedFor(label, *units[i].Head)) {
 		return false
 	}
 	return units[i].Parent == nil || w.lacksHead(label, *units[i].Parent)
+}
+
+// hasAskedFor reports whether an officer has asked for a case as an opinion.
+func (w *world) hasAskedFor(label, officer string) bool {
+	if w.cases[label].Parent == nil {
+		return false
+	}
+
+	for e, err := range w.engine.Operator().Journal(w.ctx, w.cases[label].ID, 0) {
+		w.check(err)
+		if e.Opening != nil {
+			return slices.Contains(e.Opening.Askers, officer)
+		}
+	}
+	return false
 }
 
 // caseTree returns the labels of a case, its parent and its siblings or children.
