@@ -33,7 +33,8 @@ func (ca *caseAudit) relievingActs() ([]act, error) {
 		}
 
 		var gain time.Duration
-		for _, granting := range append(ca.returnsToChangedSteps(entry), entry) {
+		inOrder := append([]*history.Entry{entry}, ca.returnsToChangedSteps(entry)...)
+		for _, granting := range inOrder {
 			relieved, err := ca.excessRelievedAt(granting.Entry, final, longest)
 			if err != nil {
 				return nil, err

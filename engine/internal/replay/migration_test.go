@@ -196,6 +196,30 @@ func TestAMigrationThatLowersTheExcessOfALateCaseIsListed(t *testing.T) {
 	}
 }
 
+// The case is at the desk when both steps get more time, and then goes on. A working day has 8 hours.
+func TestAMigrationThatLengthensSeveralStepsIsListed(t *testing.T) {
+	w := newWard(t, inMemory())
+	w.play(load(monday.Add(-time.Hour), "an", wardFile), open(monday, "a"))
+
+	longer := strings.NewReplacer("version: 1", "version: 2", "within: 1 working day", "within: 2 working days")
+	file := engine.File{Name: "permit.yaml", Text: []byte(longer.Replace(permit))}
+	_, err := admin.For(w.engine.Operator()).Publish(t.Context(), file)
+	must(t, err)
+	w.play(
+		load(monday.Add(time.Minute), "an", longer.Replace(wardFile)),
+		migrateTo(monday.Add(time.Hour), 2),
+		move(monday.Add(4*day), "a", "pass", "an"),
+	)
+
+	verdict := auditOf(t, w.store, nil)
+	isListed := slices.ContainsFunc(verdict.Findings, func(f view.AuditFinding) bool {
+		return f.Check == view.CheckMigration && strings.HasSuffix(f.Message.EN, "gained or moved: 8 h")
+	})
+	if !isListed {
+		t.Errorf("the audit:\n%s", render.Text(verdict, "en"))
+	}
+}
+
 // adoptSigningLimit puts a version of the permit in force in which the boss has another limit, and may send a case back.
 func adoptSigningLimit(w *ward, at time.Time, version int, limit string) {
 	numbered := fmt.Sprint("version: ", version)
