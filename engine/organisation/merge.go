@@ -208,10 +208,11 @@ func mergeBindings(base, edited, current []Binding) []Binding {
 		return all
 	}
 
-	role := func(b Binding) string { return b.Role }
-	merged := mergeList(false, base, withRemovedRoles(edited), withRemovedRoles(current), role, mergeBinding)
+	merged := mergeList(false, base, withRemovedRoles(edited), withRemovedRoles(current), boundRole, mergeBinding)
 	return slices.DeleteFunc(merged, func(b Binding) bool { return isRemoved[b.Role] && len(b.Units) == 0 })
 }
+
+func boundRole(b Binding) string { return b.Role }
 
 func mergeBinding(_ bool, base, edited, current Binding) Binding {
 	return Binding{Role: current.Role, Units: mergeSet(base.Units, edited.Units, current.Units)}
@@ -221,7 +222,8 @@ func mergeProcedure(yields bool, base, edited, current Procedure) Procedure {
 	tighteningName := func(t Tightening) string { return t.Name }
 
 	current.Version = pick(yields, base.Version, edited.Version, current.Version)
-	current.Roles = mergeBindings(base.Roles, edited.Roles, current.Roles)
+	// A role that a procedure leaves out has the district's units, and not none, so its removal is a change of its own.
+	current.Roles = mergeList(false, base.Roles, edited.Roles, current.Roles, boundRole, mergeBinding)
 	current.Within = mergeList(yields, base.Within, edited.Within, current.Within, tighteningName, pick)
 	return current
 }
