@@ -140,6 +140,12 @@ func FindWithNext(r Register, h *History) (found []Finding, next time.Time) {
 	if h.Case.Ended() && !h.Case.HasLateWork() {
 		return found, s.next
 	}
+
+	// A second changes nothing in a punctual case without findings, which spares most cases another judgement.
+	isUnderQuestion := len(found) > 0 || h.Case.HasMissedLimit()
+	if isUnderQuestion && s.times != nil && h.Settled.IsZero() {
+		s.awaitNewSpan()
+	}
 	next = calendar.Sooner(s.next, h.Wake())
 
 	// A record takes effect a tick after its instant, and a detector may look at the organisation a tick before the end.

@@ -51,19 +51,15 @@ func (d overdue) find(s *search) {
 	}
 
 	for _, unit := range namedByUnit(a) {
-		// Such a unit has nothing to explain yet, but that can change as soon as a leave ends.
-		if unit.hasOnlyUnavoidableVacancies() {
-			s.awaitEndOfLeave()
-			continue
+		if !unit.hasOnlyUnavoidableVacancies() {
+			d.report(s, unit)
 		}
-		d.report(s, unit)
 	}
 
 	// Shares can grow without any entry for as long as work is owed, so the caller is told when to judge the case again.
 	if s.wantsNext && s.Settled.IsZero() {
 		nextMidnight := s.Calendar.Midnight(s.Calendar.DateOf(s.Until) + 1) // see lateUnit.grewOn
 		s.next = calendar.Sooner(s.next, nextMidnight)
-		s.awaitLastEntry()
 
 		if !s.areSharesAtRest() {
 			unchanged := min(timeToNextNaming(a, s.Case.Holder.Unit), timeToNextExcess(a))
@@ -81,28 +77,6 @@ func (s *search) areSharesAtRest() bool {
 		return missed.Stopped.Equal(s.Until) && !slices.ContainsFunc(missed.Pauses, calendar.Pause.Open)
 	}
 	return isWaiting && !slices.ContainsFunc(a.Missed, isRunning)
-}
-
-// awaitEndOfLeave notes when a leave that has just ended will show in the account. Leave ends at midnight, and the span
-// that follows it needs a whole second.
-func (s *search) awaitEndOfLeave() {
-	shown := s.Calendar.Midnight(s.Calendar.DateOf(s.Until)).Add(time.Second)
-	if s.Settled.IsZero() && shown.After(s.Until) {
-		s.next = calendar.Sooner(s.next, shown)
-	}
-}
-
-// awaitLastEntry notes when an entry that has just been made will show in the account. The span that it begins needs a
-// whole second, and may then add to the evidence, as a claim does.
-func (s *search) awaitLastEntry() {
-	last := &s.Entries[len(s.Entries)-1]
-	shown := last.At.Truncate(time.Second).Add(time.Second)
-
-	spans := s.account().Spans
-	hasSpan := spans[len(spans)-1].Entry == last.Seq
-	if !hasSpan && shown.After(s.Until) {
-		s.next = calendar.Sooner(s.next, shown)
-	}
 }
 
 // lateUnit is a unit that has a named share in the lateness of a case.
@@ -386,6 +360,9 @@ func timeToNextNaming(a *account.Account, holdingUnit string) time.Duration {
 	total := totalOfShares(a)
 	marginOf := func(share time.Duration) time.Duration {
 		toTime := (share - namedTime).Abs()
+		if a.IsIncomplete { // its fractions are not known, so only the time names a share
+			return toTime
+		}
 		toFraction := (share*namedFraction - total).Abs() / time.Duration(namedFraction+len(a.Missed))
 
 		// In a complete account, a share is named if it is long or large. To stop being named it must cross every

@@ -47,6 +47,24 @@ func (s *search) account() *account.Account {
 	return s.times
 }
 
+// awaitNewSpan has the case judged again in the next second, if a span may have begun in this one. A span shows in the
+// account only once it has a whole second. It can then add to the evidence, or end a vacancy or an idle period.
+func (s *search) awaitNewSpan() {
+	second := s.Until.Truncate(time.Second)
+	isInThisSecond := func(at time.Time) bool { return !at.Before(second) && !at.After(s.Until) }
+
+	last := &s.Entries[len(s.Entries)-1]
+	spans := s.account().Spans
+	hasItsSpan := len(spans) > 0 && spans[len(spans)-1].Entry == last.Seq
+	hasNewEntry := isInThisSecond(last.At) && !hasItsSpan
+	hasNewStaff := isInThisSecond(s.Register.Organisation().NextChange(second.Add(-calendar.Tick)))
+	isMidnight := isInThisSecond(s.Calendar.Midnight(s.Calendar.DateOf(s.Until))) // when leave begins and ends
+
+	if hasNewEntry || hasNewStaff || isMidnight {
+		s.next = calendar.Sooner(s.next, second.Add(time.Second))
+	}
+}
+
 // lacksVoidedCase reports whether the case replaces one whose journal is not at hand. The account then knows neither
 // how much of each step's time had been used, nor how much had been allowed.
 func (s *search) lacksVoidedCase() bool {
