@@ -51,6 +51,15 @@ func (s faultyStore) Commit(ctx context.Context, changes []store.Change) ([]stor
 // isDelivery reports whether a change records a message from a parent or a child. A move or a question to the head that
 // such a message calls for names the relative too, but may be stored later, with a command or by a timer.
 func isDelivery(change store.Change) bool {
+	// The command that reopens a request also records the extension that the request has missed.
+	isReopening := func(record store.Record) bool {
+		_, e, _ := casefile.DecodeEntry(record.Bytes)
+		return e.Kind == casefile.Reopened && e.Actor != casefile.Parent && e.Actor != casefile.Engine
+	}
+	if slices.ContainsFunc(change.Entries, isReopening) {
+		return false
+	}
+
 	return slices.ContainsFunc(change.Entries, func(record store.Record) bool {
 		_, e, _ := casefile.DecodeEntry(record.Bytes) // the engine has just encoded it
 		switch e.Kind {
