@@ -141,7 +141,7 @@ func FindWithNext(r Register, h *History) (found []Finding, next time.Time) {
 		return found, s.next
 	}
 
-	// A second changes nothing in a punctual case without findings, which spares most cases another judgement.
+	// A punctual case without findings has no evidence that could change, which spares most cases another judgement.
 	isUnderQuestion := len(found) > 0 || h.Case.HasMissedLimit()
 	if isUnderQuestion && s.times != nil && h.Settled.IsZero() {
 		s.awaitNewSpan()

@@ -57,7 +57,7 @@ func (s *search) awaitNewSpan() {
 	spans := s.account().Spans
 	hasItsSpan := len(spans) > 0 && spans[len(spans)-1].Entry == last.Seq
 	hasNewEntry := isInThisSecond(last.At) && !hasItsSpan
-	hasNewStaff := isInThisSecond(s.Register.Organisation().NextChange(second.Add(-calendar.Tick)))
+	hasNewStaff := isInThisSecond(s.Register.Organisation().NextChange(second))
 	isMidnight := isInThisSecond(s.Calendar.Midnight(s.Calendar.DateOf(s.Until))) // when leave begins and ends
 
 	if hasNewEntry || hasNewStaff || isMidnight {
