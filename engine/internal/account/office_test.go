@@ -1,6 +1,11 @@
 package account_test
 
-import "testing"
+import (
+	"testing"
+	"time"
+
+	"github.com/motcua/motcua/engine/internal/account"
+)
 
 // licenceAtRoads has the roads office do the step that the tax office does in licence.
 var licenceAtRoads = edited(licence,
@@ -38,6 +43,28 @@ func TestTheDelayOfStepsAtAnOfficeIsThatOffices(t *testing.T) {
 			sign 1/16
 			late 7: Roads office 56 (100%)`)
 	})
+}
+
+// The first step is allowed 16 hours. It has taken 30, and one more after a return, when the request gets more time.
+func TestAnExtensionTakesNoExcessOffAStepThatTheRequestHasReturnedTo(t *testing.T) {
+	twoSteps := edited(licenceAtRoads, "duty: Assess, within: 24 working hours}",
+		"duty: Assess, within: 16 working hours}, approve: {owner: signer, duty: Approve, within: 8 working hours}")
+	w := newWard(t, twoSteps, wardFile)
+	w.play(reachesBinh + `
+		14 binh refer
+		44 minh assess in=tax
+		45 chair send_back in=tax reason
+		46 binh request.extend request=tax due=2026-03-13 reason
+		50`)
+
+	rows := account.Of(w.history()).Requests[0].Account.Rows
+	if first := rows[0]; first.Used != 31*time.Hour || first.Excess != 15*time.Hour {
+		t.Errorf("the step has used %v, with an excess of %v", first.Used, first.Excess)
+	}
+	// The request's due date has moved from hour 38 to hour 80.
+	if remainder := rows[len(rows)-1]; remainder.Allowed > 42*time.Hour {
+		t.Errorf("the return has given the step new time: it is allowed another %v", remainder.Allowed)
+	}
 }
 
 func TestRecalledStepsAreTheDesksTime(t *testing.T) {

@@ -60,11 +60,11 @@ func (r *recorder) record(h *history.History) {
 			now = at
 		}
 		// The time that a parent grants to an overdue step is a visit of its own. Otherwise the extension would take
-		// the excess off those who were late.
-		if r.extendsOverdueStep(e, at) {
-			r.cut(at)
-			now = at
-			r.splitVisit(e, at)
+		// the excess off those who were late. One that is delivered late must not cut off the steps made meanwhile.
+		if from := calendar.Later(at, whole(e.Before.Visit.Started)); r.extendsOverdueStep(e, from) {
+			r.cut(from)
+			now = from
+			r.splitVisit(e, from)
 		}
 		r.addGap(e, gap)
 		r.note(e)

@@ -40,6 +40,9 @@ type Visit struct {
 	// splitAt is set if the visit is the remainder of a step, and so is allowed only the time from then until Due. It is
 	// when the parent granted more time to an overdue step, or when a head recalled the step from another office.
 	splitAt time.Time
+	// formerDue is the due date that an extension has replaced. If it is after splitAt, as after a return, the remainder
+	// is allowed only the time from then.
+	formerDue time.Time
 	// round grows whenever a clock of the case starts afresh, and with each reissue, even if that starts no clock.
 	round int
 	// isRest reports that the step gets the rest of the total. total is the clock of the applicant's due date, or nil.
@@ -116,23 +119,45 @@ func (r *recorder) visitOf(m *procedure.Machine, c *casefile.Case) *Visit {
 	// allowance for the holder.
 	if !c.Visit.Due.IsZero() && !c.Supplied {
 		visit.Due, visit.allowed = allowanceOf(r.history, m, c)
-		if from := visit.splitAt; !from.IsZero() { // the time before belongs to an earlier visit
+		if !visit.splitAt.IsZero() { // the time before belongs to an earlier visit
+			from := calendar.Later(visit.splitAt, visit.formerDue)
 			visit.allowed = running(r.history.Calendar, from, calendar.Later(from, visit.Due), c.Visit.Pauses)
 		}
 	}
 	return visit
 }
 
-// extendsOverdueStep reports whether an entry is a parent's extension that gives time to a step which was overdue at
-// the instant at, when the extension takes effect.
+// extendsOverdueStep reports whether an entry is a parent's extension that gives time to a step which was overdue, or
+// had an excess, at the instant at, when the extension takes effect.
 func (r *recorder) extendsOverdueStep(e *history.Entry, at time.Time) bool {
 	isOfStep := func(change casefile.TimerChange) bool { return change.Timer == procedure.VisitClock }
 	if e.Kind != casefile.RequestChanged || !e.IsFromParent() || !slices.ContainsFunc(e.TimerChanges, isOfStep) {
 		return false
 	}
 
-	due := r.visitOf(e.Machine, e.Before).Due
-	return !due.IsZero() && at.After(due)
+	visit := r.visitOf(e.Machine, e.Before)
+	return !visit.Due.IsZero() && (at.After(visit.Due) || r.hasExcessWithEarlierVisits(visit, at))
+}
+
+// hasExcessWithEarlierVisits reports whether a return has found its step over the allowance, or has taken it there by
+// an instant. The visit itself has a new due date, and so need not be overdue.
+func (r *recorder) hasExcessWithEarlierVisits(visit *Visit, at time.Time) bool {
+	if visit.isRest || !visit.splitAt.IsZero() { // its allowance is not that of a step
+		return false
+	}
+
+	var used, allowed time.Duration
+	var isReturn bool
+	for i := range r.spans {
+		span := &r.spans[i]
+		isInRow := span.Unruled.Reason != Waiting && keyOf(span, 0) == rowKey{step: visit.Step, round: visit.round}
+		if isInRow && span.From.Before(at) {
+			used += r.history.Calendar.Between(span.From, calendar.Sooner(span.To, at))
+			allowed = max(allowed, span.Visit.allowed)
+			isReturn = isReturn || span.Visit != visit
+		}
+	}
+	return isReturn && used > max(allowed, visit.allowed)
 }
 
 // splitVisit ends the visit that an entry extends, and begins another at an instant. The first keeps the limits that it
@@ -145,7 +170,7 @@ func (r *recorder) splitVisit(e *history.Entry, at time.Time) {
 		overdue.total = &total
 	}
 
-	rest := &Visit{Case: overdue.Case, round: overdue.round, splitAt: at}
+	rest := &Visit{Case: overdue.Case, round: overdue.round, splitAt: at, formerDue: overdue.Due}
 	r.ownVisits[visitKeyOf(e.Before)] = rest
 	r.visits = append(r.visits, rest)
 }
