@@ -58,11 +58,19 @@ func (s *search) awaitNewSpan() {
 	hasItsSpan := len(spans) > 0 && spans[len(spans)-1].Entry == last.Seq
 	hasNewEntry := isInThisSecond(last.At) && !hasItsSpan
 	hasNewStaff := isInThisSecond(s.Register.Organisation().NextChange(second))
-	isMidnight := isInThisSecond(s.Calendar.Midnight(s.Calendar.DateOf(s.Until))) // when leave begins and ends
+	isMidnight := isInThisSecond(s.Calendar.Midnight(s.Calendar.DateOf(s.Until)))
 
-	if hasNewEntry || hasNewStaff || isMidnight {
+	if hasNewEntry || hasNewStaff || (isMidnight && s.leaveChangesAt(second)) {
 		s.next = calendar.Sooner(s.next, second.Add(time.Second))
 	}
+}
+
+// leaveChangesAt reports whether anybody's leave begins or ends at an instant. It may be that of a substitute.
+func (s *search) leaveChangesAt(at time.Time) bool {
+	staff := s.Register.Organisation().At(s.Until)
+	return slices.ContainsFunc(staff.People(), func(officer string) bool {
+		return staff.AwayUntil(officer, at.Add(-calendar.Tick)).IsZero() != staff.AwayUntil(officer, at).IsZero()
+	})
 }
 
 // lacksVoidedCase reports whether the case replaces one whose journal is not at hand. The account then knows neither
