@@ -2,7 +2,7 @@
 # The tests of motcua. Works on a fresh Debian machine with Go, git and bash.
 #
 #   ./test.sh          gofmt, vet, golangci-lint, and all tests but those that only a word below runs
-#   ./test.sh quick    gofmt, vet and go test -short: installs nothing, and says what it skipped
+#   ./test.sh quick    gofmt, vet and go test -short on most packages: installs nothing, reuses cached results, and says what it skipped
 #   ./test.sh race     the most concurrent tests under -race; with MOTCUA_RACE=all, all packages with goroutines
 #   ./test.sh crash    200 kill -9 rounds on each store instead of 5 (MOTCUA_CRASH_ROUNDS)
 #   ./test.sh sim      an hour of the simulation of all features together, with new seeds instead of six fixed ones (MOTCUA_SIM_TIME)
@@ -32,6 +32,7 @@ golangci_lint=2.12.2
 skipped=
 apt_updated=
 npm_root=
+left_out='^$' # matches the packages that test_all passes over: none, except in quick
 
 say() { printf '\n== %s\n' "$*"; }
 
@@ -113,10 +114,16 @@ linter() {
 }
 
 # memory puts temporary files into /dev/shm if it has room, so that no test waits for a disk.
-# Files there survive kill -9, too.
+# Files there survive kill -9, too. The folder is named after the checkout, because go test discards the cached result
+# of a test that has read TMPDIR as soon as TMPDIR changes. Only if that name is taken does it get a random one.
 memory() {
   local there
-  [ -z "${TMPDIR:-}" ] && there=$(mktemp -d /dev/shm/motcua-test.XXXXXX 2>/dev/null) || return 0
+  [ -z "${TMPDIR:-}" ] || return 0
+  there=/dev/shm/motcua-test.$(pwd | git hash-object --stdin | cut -c 1-6)
+  if ! mkdir -m 700 "$there"; then
+    [ ! -e "$there" ] || say "$there exists, so few cached results apply: remove it unless another run is using it"
+    there=$(mktemp -d /dev/shm/motcua-test.XXXXXX) || return 0
+  fi
   # shellcheck disable=SC2064 # the folder is known now
   trap "rm -rf '$there'" EXIT
   if cp /bin/true "$there/" && "$there/true" && [ "$(df --output=avail -k "$there" | tail -n 1)" -gt 4000000 ]; then
@@ -152,11 +159,13 @@ usual_settings() {
   export RAPID_SEED=${RAPID_SEED:-1} # the same random cases each time; a plain go test draws new ones
 }
 
-# test_all FLAG... tests every package. The longest start first, so that none is left alone at the end.
-# One more package runs than there are cores, because tests often wait.
+# test_all FLAG... tests every package that does not match left_out. The longest start first, so that none is left
+# alone at the end. One more package runs than there are cores, because tests often wait.
 test_all() {
-  go test -vet=off -timeout 18m -p "$(($(getconf _NPROCESSORS_ONLN) + 1))" "$@" \
-    ./cmd/motcua ./engine ./adapters/internal/e2e ./adapters/webui ./adapters/postgres ./cmd/... ./...
+  local packages
+  packages=$(go list ./cmd/motcua ./engine ./adapters/internal/e2e ./adapters/webui ./adapters/postgres ./cmd/... ./...) || return
+  mapfile -t packages < <(grep -Ev "$left_out" <<<"$packages")
+  go test -vet=off -timeout 18m -p "$(($(getconf _NPROCESSORS_ONLN) + 1))" "$@" "${packages[@]}"
 }
 
 # vet checks the source with the tools that come with Go.
@@ -201,14 +210,16 @@ quick() {
   vet
   skip "the tests with PostgreSQL, a browser, killed processes or hostile files, and those whose tools are not installed"
   skip "large simulated cities, benchmarks, rewrites of sealed history, and the checker of proofs in Python"
-  skip "all but seven scripts of the command line, the simulation's old failures, and wards that move between databases"
+  skip "the simulation, the laboratory, package e2e, and the repetition of the demo"
+  skip "all but seven scripts of the command line, and wards that move between databases"
   skip "the audit of each altered row, and the store that fails each call in turn"
   skip "most guides, planted bugs in the store and the API's description, and all but one of the outsiders who probe a ward"
   skip "the checks by other people's tools, whether the API's description is up to date, and the upgrade of a fresh fixture"
-  skip "large annexes and desks, and all but a sample of each sweep over pages, tables, attacks and damage"
+  skip "large annexes and desks, the tidied tables, and all but a sample of each sweep over pages, tables, attacks and damage"
+  skip "the sweeps over orders of ranks and over applicants' answers, and real logs against the naive analysis"
   skip "golangci-lint, and most of the random cases; ./test.sh runs all of these"
   say "go test -short"
-  test_all -short
+  left_out='/cmd/internal/sim$|/cmd/motcua-lab|/adapters/internal/e2e$' test_all -short
 }
 
 everything() {

@@ -64,6 +64,10 @@ func tidiedAnnexes() []string {
 }
 
 func TestTidiedTables(t *testing.T) {
+	if testing.Short() {
+		t.Skip("SKIPPED: -short reads no tidied tables")
+	}
+
 	files := tidiedAnnexes()
 	if len(files) == 0 {
 		t.Skipf("NOT CHECKED: no tables in %s", definitions)

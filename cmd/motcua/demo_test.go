@@ -28,6 +28,10 @@ func runDemo(t *testing.T, more ...string) string {
 
 // A seed gives the same text, byte for byte, whether and wherever the city is kept.
 func TestDemoRepeatsItself(t *testing.T) {
+	if testing.Short() {
+		t.Skip("SKIPPED: -short does not repeat the demo")
+	}
+
 	first := runDemo(t, "--seed", "7")
 	t.Run("sqlite", func(t *testing.T) {
 		file := filepath.Join(t.TempDir(), "my city.db")

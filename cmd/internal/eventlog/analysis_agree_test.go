@@ -158,6 +158,10 @@ func sharedLog(t testing.TB, name string) []byte {
 // Every figure of the public logs, in every perspective, agrees with the second
 // computation. The largest log would only add time; TestKnownFigures covers it.
 func TestRealLogsAgree(t *testing.T) {
+	if testing.Short() {
+		t.Skip("SKIPPED: -short gives no real log to the naive analysis")
+	}
+
 	for file, units := range map[string][]string{
 		"wabo_receipt.xes.gz":             {"org:group", "org:resource", "concept:name"},
 		"bpic2013_closed_problems.xes.gz": {"organization involved", "org:group", "org:role", "org:resource", "product", "impact"},

@@ -21,6 +21,10 @@ func rows(total string, keys ...string) []byte {
 // Published tables have their ranks in any order, and any row may decide. Each must give a sound procedure that issues
 // its result once.
 func TestEveryOrderOfRanksExpands(t *testing.T) {
+	if testing.Short() {
+		t.Skip("SKIPPED: -short does not try every order of ranks")
+	}
+
 	kinds := []string{
 		"owner: one_stop", "owner: officer@a, within: 1 ngày", "owner: head@a, within: 1 ngày", "owner: signer", "owner: clerk, within: 2 giờ",
 		"owner: signer@b, waits_for: agency, within: 1 ngày", "owner: officer@a, pauses: true",
