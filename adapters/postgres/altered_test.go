@@ -114,7 +114,7 @@ func newArchive(t *testing.T) *archive {
 	if len(a.tables) != 11 {
 		t.Fatalf("tables with a district: %v", a.tables)
 	}
-	for _, table := range append(a.tables, "definition", "catalogue", "clock") {
+	for _, table := range append(a.tables, "definition", "catalogue", "clock", "item") {
 		a.must(pgtest.Exec(a.address, fmt.Sprintf("create table public.kept_%[1]s as select * from motcua.%[1]s", table)))
 		if a.count(table) == "0" {
 			t.Fatalf("%s has no row", table)
@@ -283,6 +283,7 @@ func TestRowsThatBelongNowhereAreFound(t *testing.T) {
 		{"cases", "update motcua.cases set wake_at = '0001-01-01 00:00:00+00' where wake_at is null", "holds an impossible value"},
 		{"cases", "update motcua.cases set sweep_at = null where wake_at is not null", "sweep_at"},
 		{"cases", "update motcua.cases set sweep_at = greatest(wake_at, at) + interval '1 microsecond' where wake_at is not null", "sweep_at"},
+		{"item", "update motcua.item set district = 'elsewhere'", "item.district"},
 		{"reader", "update motcua.reader set position = -1", "reader.position"},
 		{"definition", "delete from motcua.definition where number = (select max(number) from motcua.definition)", ""},
 		{"definition", "update motcua.definition set number = 2 * number + 1000", "definition.number"},

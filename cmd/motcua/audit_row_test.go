@@ -142,6 +142,7 @@ func TestAuditFindsRowsThatBelongNowhere(t *testing.T) {
 		{"update cases set number = number + 1", "does not refer to this case"},
 		{"update cases set series = 'x'", "the case number is"},
 		{"delete from numbers", "does not refer to this case"},
+		{"update item set district = 'elsewhere'", "item.district"},
 		{"insert into numbers select district_id, series, number + 100, case_id from numbers limit 1", "numbers.number"},
 		{"update cases set number = number + 1; update numbers set number = number + 100; update numbers set number = number - 99", ", not "},
 		{"delete from definition where number = (select max(number) from definition)", "is missing"},

@@ -370,8 +370,8 @@ type Checker interface {
 	// Check returns a *CorruptError for the first damaged row, or nil.
 	Check(ctx context.Context) error
 	// CheckDistrict is like Check for what the store derives by itself in one district: the sweep bounds, the
-	// counts and totals of the summaries, and the time of the last epoch. It also finds a summary without a case.
-	// Others may write meanwhile.
+	// counts and totals of the summaries, and the time of the last epoch. It also finds a summary without a case,
+	// and an item that names another district. Others may write meanwhile.
 	CheckDistrict(ctx context.Context, district string) error
 	// CheckStorage is like Check for the tables and indexes themselves, through which a query could miss rows that are
 	// there. Others may write meanwhile.

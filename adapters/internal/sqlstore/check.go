@@ -18,6 +18,7 @@ func (r *Reader) CheckDistrict(ctx context.Context, district string) error {
 		{sqlWrongSummary, i18n.T("case lists have the case, but it has no journal")},
 		{sqlWrongTally, wrongTotals()},
 		{sqlWrongEpoch, InvalidColumn("district.epoch_at")},
+		{sqlWrongItem, InvalidColumn("item.district")},
 	}
 
 	for _, check := range checks {

@@ -92,6 +92,9 @@ const (
 		and not exists (select 1 from motcua.cases c where c.district_id = $1 and c.case_id = s.case_id limit 1) limit 1`
 	sqlWrongEpoch = `select 0 as seq from motcua.district where district_id = $1
 		and epoch_at is distinct from (select max(at) from motcua.register where district_id = $1 and kind = 'epoch')`
+	// An item is found by the id of its district, but attributed by the name beside it, so the two must agree.
+	sqlWrongItem = `select 0 as seq from motcua.item where district_id = $1
+		and district <> (select name from motcua.district where district_id = $1) limit 1`
 	// g is the index in store.StoredGroupings.
 	sqlWrongTally = `select 0 as seq from (
 			select grouping_id, procedure, month, unit, outcome, found, cases, settled, late from motcua.tally where district_id = $1
