@@ -161,11 +161,20 @@ usual_settings() {
 
 # test_all FLAG... tests every package that does not match left_out. The longest start first, so that none is left
 # alone at the end. One more package runs than there are cores, because tests often wait.
+#
+# Go's build cache does not keep test programs, and linking them is a quarter of quick's work. So they are kept in
+# .cache/tests, without their symbols, and go links again only those that are out of date. A program is named after the
+# last element of its package's path, so packages that share that name run in separate rounds, each with its own folder.
+# A run that is killed while it writes a program can leave half of it: if a test crashes at its start, delete the folder.
 test_all() {
-  local packages
-  packages=$(go list ./cmd/motcua ./engine ./adapters/internal/e2e ./adapters/webui ./adapters/postgres ./cmd/... ./...) || return
-  mapfile -t packages < <(grep -Ev "$left_out" <<<"$packages")
-  go test -vet=off -timeout 18m -p "$(($(getconf _NPROCESSORS_ONLN) + 1))" "$@" "${packages[@]}"
+  local all round packages status=0
+  all=$(go list ./cmd/motcua ./engine ./adapters/internal/e2e ./adapters/webui ./adapters/postgres ./cmd/... ./... | grep -Ev "$left_out") || return
+  for ((round = 1; ; round++)); do
+    mapfile -t packages < <(awk -F / -v round="$round" '++seen[$NF] == round' <<<"$all")
+    [ "${#packages[@]}" -gt 0 ] || return "$status"
+    go test -vet=off -timeout 18m -p "$(($(getconf _NPROCESSORS_ONLN) + 1))" \
+      -ldflags=-s -o ".cache/tests/$round/" "$@" "${packages[@]}" || status=1
+  done
 }
 
 # vet checks the source with the tools that come with Go.
@@ -213,7 +222,8 @@ quick() {
   skip "the simulation, the laboratory, package e2e, and the repetition of the demo"
   skip "all but seven scripts of the command line, and wards that move between databases"
   skip "the audit of each altered row, and the store that fails each call in turn"
-  skip "most guides, planted bugs in the store and the API's description, and all but one of the outsiders who probe a ward"
+  skip "most guides, planted bugs in the store and the API's description"
+  skip "all but one of the outsiders who probe a ward"
   skip "the checks by other people's tools, whether the API's description is up to date, and the upgrade of a fresh fixture"
   skip "large annexes and desks, the tidied tables, and all but a sample of each sweep over pages, tables, attacks and damage"
   skip "the sweeps over orders of ranks and over applicants' answers, and real logs against the naive analysis"
@@ -225,6 +235,7 @@ quick() {
 everything() {
   local packages log building linting status=0
   usual_settings
+  rm -rf .cache/tests # this run relies on nothing that an earlier one has linked
   export RAPID_CHECKS=${RAPID_CHECKS:-40}
   export GOBIN=${GOBIN:-$(go env GOPATH)/bin} # the tools that are installed with go
   PATH=$GOBIN:$PATH
