@@ -4,7 +4,7 @@
 #
 # Usage, as root: failover.sh PROGRAM, where PROGRAM is a static build of motcua. "./test.sh failover" does that.
 #
-# The blocks of the guide run unchanged. The test fails if it has missed one, except for the watchdog's.
+# The blocks of the guide run unchanged. The test fails if it has missed one.
 # The machines' image is kept in /var/cache/motcua-failover; delete that folder to get newer packages.
 set -euo pipefail
 shopt -s inherit_errexit
@@ -328,6 +328,16 @@ restore() {
   close_desks 'After the approval'
 }
 
+# configure_watchdog checks only that systemd takes the settings. It comes last, because a container has no
+# watchdog, so Patroni cannot start there again.
+configure_watchdog() {
+  local host
+  follow 'Enable the watchdog'
+  for host in db1 db2 db3; do
+    on "$host" 'systemctl show patroni --property ExecStartPre | grep -q softdog' || fail "Patroni on $host would start without a watchdog"
+  done
+}
+
 rehearse() {
   local missed
   trap '[ $? = 0 ] || show_logs' EXIT
@@ -338,8 +348,8 @@ rehearse() {
   cp "$work/acknowledged" "$work/kept"
   rebuild_standby
   restore
+  configure_watchdog
   blocks 'Install the packages' >>"$work/followed" # by build_image
-  blocks 'Enable the watchdog' >>"$work/followed"
   missed=$(comm -23 <(blocks | sort) <(sort -u "$work/followed"))
   [ -z "$missed" ] || fail "the test does not run the blocks at these lines of province.md: $missed"
 }
