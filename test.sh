@@ -222,7 +222,7 @@ quick() {
   skip "the simulation, the laboratory, package e2e, and the repetition of the demo"
   skip "all but seven scripts of the command line, and wards that move between databases"
   skip "the audit of each altered row, and the store that fails each call in turn"
-  skip "most guides, planted bugs in the store and the API's description"
+  skip "most guides, the examples of the help, planted bugs in the store and the API's description"
   skip "all but one of the outsiders who probe a ward"
   skip "the checks by other people's tools, whether the API's description is up to date, and the upgrade of a fresh fixture"
   skip "large annexes and desks, the tidied tables, and all but a sample of each sweep over pages, tables, attacks and damage"

@@ -28,7 +28,7 @@ var testedElsewhere = []section{
 	{"docs/http.md", "A page on your site"},    // TestGuideForTypeScript
 	{"docs/operations.md", "Install"},          // testdata/install.sh
 	{"docs/province.md", ""},                   // testdata/failover.sh, which fails if it misses a block
-	{"docs/reference/commands.md", ""},         // TestExamplesAreWellFormed parses these examples of the help
+	{"docs/reference/commands.md", ""},         // TestExamplesRun, except the example for Let's Encrypt
 	{"../../README.md", "A procedure"},         // TestTheReadmeQuotesTheTutorial
 }
 

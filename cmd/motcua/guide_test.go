@@ -122,7 +122,7 @@ func followGuide(t *testing.T, guide string) (faults []string) {
 	for _, s := range all {
 		script += local.Replace(s.commands) + "printf '" + endOfStep + "'\n"
 	}
-	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
+	ctx, cancel := context.WithTimeout(t.Context(), 8*time.Minute) // only against a hang: a demo on a busy PostgreSQL takes minutes
 	defer cancel()
 	shell := exec.CommandContext(ctx, "bash", "-c", script)
 	shell.WaitDelay = time.Second // what it started may outlive it

@@ -1,0 +1,4 @@
+# The demo without a database.
+
+unset MOTCUA_DB
+motcua demo

@@ -1,0 +1,3 @@
+# The demo on PostgreSQL, which needs an empty database.
+
+motcua demo --seed 7 --db postgres://motcua@db.example/motcua

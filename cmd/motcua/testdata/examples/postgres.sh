@@ -1,0 +1,3 @@
+# The examples on PostgreSQL.
+
+motcua migrate --db postgres://motcua@db.example/motcua

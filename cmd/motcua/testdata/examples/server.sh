@@ -1,0 +1,40 @@
+# The examples that run until they are stopped.
+
+# await COMMAND repeats it until it succeeds. It fails if the last job in the background ends first, or after five minutes.
+await() {
+  local deadline=$((SECONDS + 300))
+  until "$@"; do
+    kill -0 $!
+    [ $SECONDS -lt $deadline ]
+    sleep 0.2
+  done
+}
+answers() { curl -fs -o /dev/null http://localhost:8080/api/v1/openapi.json; }
+has_seal() { [ -n "$(find seals -type f)" ]; }
+
+# stop JOB ends a job, and returns its status.
+stop() {
+  kill "$1"
+  wait "$1"
+}
+
+motcua migrate
+motcua district load phuong-hoan-kiem
+echo 'allow-origin: https://portal.example' >motcua.yaml
+motcua serve --config motcua.yaml &
+await answers
+stop $!
+
+motcua serve &
+server=$!
+await answers
+mkdir seals
+motcua audit witness --seals seals --from http://localhost:8080 &
+await has_seal
+stop $!
+stop $server
+
+unset MOTCUA_DB
+motcua serve --demo &
+await answers
+stop $!
