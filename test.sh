@@ -144,17 +144,11 @@ concurrent() {
 
 # usual_settings are those of the two runs that are used every day, which therefore share a build cache.
 # Compiling takes a third of a first run. It is cheaper without data for debuggers, and with one thread
-# for each package, since the other cores compile other packages. Without inlining it is another quarter
-# cheaper, and the tests are 4 % slower. The standard library and SQLite keep it because most time is spent
-# there, and package journal because its tests count allocations.
+# for each package, since the other cores compile other packages. Turning off inlining would save more,
+# but make the tests about a tenth slower on every run.
 # shellcheck disable=SC2089,SC2090 # go reads the quotes in GOFLAGS
 usual_settings() {
-  local lean='-dwarf=false -c=1' flags inlined
-  flags="'-gcflags=all=$lean -l'"
-  for inlined in std modernc.org/... github.com/motcua/motcua/engine/internal/journal; do
-    flags="$flags '-gcflags=$inlined=$lean'"
-  done
-  GOFLAGS="$flags $(go env GOFLAGS)"
+  GOFLAGS="'-gcflags=all=-dwarf=false -c=1' $(go env GOFLAGS)"
   export GOFLAGS CGO_ENABLED=0
   export RAPID_SEED=${RAPID_SEED:-1} # the same random cases each time; a plain go test draws new ones
 }
