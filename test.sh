@@ -93,6 +93,7 @@ server() {
   need certutil libnss3-tools || skip "a ward's set-up in a browser: certutil is not installed, and may not be installed by this user"
   need pebble pebble || skip "certificates by ACME: Pebble is not installed, and may not be installed by this user"
   node_modules oidc-provider@8.8.1 || skip "sign-in against a real OpenID provider: oidc-provider cannot be installed with npm"
+  node_modules @expo-google-fonts/noto-sans@0.4.2 dejavu-fonts-ttf@2.37.3 || skip "the pages in a browser: their fonts cannot be installed with npm"
   node_modules axe-core@4.14.1 || skip "whether pages are accessible: axe-core cannot be installed with npm"
 }
 

@@ -26,7 +26,9 @@ func browse(t testing.TB, page string, flags ...string) string {
 		"--headless", "--no-sandbox", "--disable-gpu", "--allow-file-access-from-files", "--enable-logging=stderr",
 		"--accept-lang=en", "--virtual-time-budget=5000", "--user-data-dir=" + t.TempDir(),
 	}, flags...)
-	out, err := exec.CommandContext(t.Context(), browsertest.Chromium(t), append(args, page)...).CombinedOutput()
+	chromium := exec.CommandContext(t.Context(), browsertest.Chromium(t), append(args, page)...)
+	chromium.Env = append(os.Environ(), browsertest.FontEnv(t))
+	out, err := chromium.CombinedOutput()
 	if err != nil {
 		t.Fatalf("Chromium: %v\n%s", err, out)
 	}

@@ -72,7 +72,7 @@ func FromNPM(t testing.TB, name, file string) string {
 // timeout is the longest that one action may take on a busy machine.
 const timeout = time.Minute
 
-// Start starts a browser, which ends with the test. It skips the test when [Chromium] does.
+// Start starts a browser, which ends with the test. It skips the test when [Chromium] or [FontEnv] does.
 func Start(t testing.TB) *Browser {
 	t.Helper()
 	return start(t)
@@ -118,6 +118,7 @@ func start(t testing.TB, more ...chromedp.ExecAllocatorOption) *Browser {
 	t.Helper()
 	options := append(chromedp.DefaultExecAllocatorOptions[:],
 		chromedp.ExecPath(Chromium(t)),
+		chromedp.Env(FontEnv(t)),
 		chromedp.NoSandbox,
 		chromedp.DisableGPU,
 		chromedp.Flag("accept-lang", "vi"),
