@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"os"
-	"path/filepath"
 	"strconv"
 	"strings"
 	"testing"
@@ -12,16 +11,12 @@ import (
 	"github.com/motcua/motcua/adapters/annex"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/testenv"
 )
 
 // readCommuneAnnex imports a province's annex for communes, as proposed. It skips the test if the file is absent.
 func readCommuneAnnex(t *testing.T) *annex.Report {
-	shared := cmp.Or(os.Getenv("MOTCUA_SHARED"), filepath.Join("..", "..", "shared"))
-	path := filepath.Join(shared, "definitions", "annexes", "quang-ninh-295-communes.docx")
-	content, err := os.ReadFile(path)
-	if os.IsNotExist(err) {
-		t.Skipf("SKIPPED: there is no %s; set MOTCUA_SHARED to the folder above definitions/", path)
-	}
+	content, err := os.ReadFile(testenv.Shared(t, "definitions/annexes/quang-ninh-295-communes.docx"))
 	Must(t, err)
 
 	report, err := annex.Read(content, annex.Options{Accept: true})
@@ -61,7 +56,7 @@ func TestNobodyWhoKeepsTheirRowOfAnImportedAnnexIsBlamed(t *testing.T) {
 	}
 
 	sample := report.Procedures
-	if testing.Short() {
+	if !testenv.Full {
 		sample = sample[:2]
 	}
 

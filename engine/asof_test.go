@@ -17,7 +17,10 @@ import (
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/testenv"
 )
+
+func init() { testenv.FixProperties(5) }
 
 // Two cities run the same scenario. One is swept all the time, the other hardly ever.
 // Asked later as of any instant, both report what was true in the first at that instant.
@@ -195,7 +198,7 @@ func TestAskingWritesNothing(t *testing.T) {
 func TestQuestionsDisturbNobody(t *testing.T) {
 	t.Parallel()
 	cases, questions := 250, int64(1000)
-	if testing.Short() {
+	if !testenv.Full {
 		cases, questions = 25, 100
 	}
 	quiet, asked := VirtualCity(t), VirtualCity(t)

@@ -37,6 +37,7 @@ import (
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/testenv"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/engine/webhook"
 	"github.com/motcua/motcua/procedures"
@@ -568,7 +569,7 @@ func dump(b *strings.Builder, path string, v reflect.Value) {
 }
 
 // probe puts the questions that keep accepts to each client, with each ref.
-// Under -short, each question goes to only a third of the [probed.copies] of one client.
+// In the everyday run, each question goes to only a third of the [probed.copies] of one client.
 func (p *probed) probe(clients map[string]*engine.Client, refs []string, keep func(*question) bool) (replies []reply) {
 	names := slices.Sorted(maps.Keys(clients))
 	_, areCopies := clients["Within, nowhere"]
@@ -578,7 +579,7 @@ func (p *probed) probe(clients map[string]*engine.Client, refs []string, keep fu
 			asked = []string{""}
 		}
 		for j, name := range names {
-			if testing.Short() && areCopies && (i+j)%3 != 0 {
+			if !testenv.Full && areCopies && (i+j)%3 != 0 {
 				continue
 			}
 			for _, ref := range asked {
@@ -698,7 +699,7 @@ func TestSomebodyWithoutAPostMayDoNothing(t *testing.T) {
 func TestAnotherWardLearnsNothing(t *testing.T) {
 	t.Parallel()
 	outsiders := [][2]string{{"other", "an"}, {"other", "em"}, {"other", "gam"}, {"province", "khoa"}}
-	if testing.Short() {
+	if !testenv.Full {
 		outsiders = outsiders[:1]
 	}
 	for _, who := range outsiders {

@@ -18,6 +18,7 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/report"
+	"github.com/motcua/motcua/engine/testenv"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -54,7 +55,7 @@ func secretsIn(text string) []string {
 func TestAConfidentialCaseDoesNotExistForOthers(t *testing.T) {
 	t.Parallel()
 	outsiders := []string{"binh", "son", "lan", "hoa"}
-	if testing.Short() {
+	if !testenv.Full {
 		outsiders = outsiders[:1]
 	}
 	for _, officer := range outsiders {
@@ -321,7 +322,7 @@ var isLogPosition = regexp.MustCompile(`^document\S*\.(Positions?|UpTo|Fingerpri
 func TestOutsidersSeeTheSameWithAndWithoutConfidentialCases(t *testing.T) {
 	t.Parallel()
 	outsiders := []string{"binh", "son", "gam", "moi", "hoa"}
-	if testing.Short() {
+	if !testenv.Full {
 		outsiders = outsiders[:1]
 	}
 	for _, officer := range outsiders {

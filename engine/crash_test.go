@@ -4,7 +4,6 @@ import (
 	"bufio"
 	"context"
 	"errors"
-	"flag"
 	"fmt"
 	"math/rand/v2"
 	"os"
@@ -25,6 +24,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/replay"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/testenv"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -57,12 +57,6 @@ func TestMain(m *testing.M) {
 			os.Exit(1)
 		}
 		os.Exit(0)
-	}
-
-	// Under -short rapid runs a fifth of its checks, so each property gets five cases.
-	flag.Parse()
-	if checks := flag.Lookup("rapid.checks"); testing.Short() && checks.Value.String() == checks.DefValue {
-		_ = checks.Value.Set("25") // a valid number
 	}
 	os.Exit(m.Run())
 }
@@ -212,9 +206,7 @@ func roundsOf(t testing.TB) int {
 // is lost or duplicated, an audit finds nothing, and timers and child cases still
 // happen.
 func TestKill9(t *testing.T) {
-	if testing.Short() {
-		t.Skip("SKIPPED: -short kills no processes")
-	}
+	testenv.NeedFull(t)
 	rounds := roundsOf(t)
 	for _, kind := range []string{"sqlite", "postgres"} {
 		t.Run(kind, func(t *testing.T) {

@@ -20,6 +20,7 @@ import (
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/testenv"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
@@ -153,8 +154,8 @@ func TestADamagedJournalHidesOnlyItsOwnCase(t *testing.T) {
 	for kind := range damages {
 		for _, isSummarised := range []bool{false, true} {
 			for _, isRestarted := range []bool{false, true} {
-				if testing.Short() && (!isSummarised || !isRestarted) {
-					continue // -short tries each damage once
+				if !testenv.Full && (!isSummarised || !isRestarted) {
+					continue // the everyday run tries each damage once
 				}
 				name := fmt.Sprintf("%s/summarised=%v/restarted=%v", kind, isSummarised, isRestarted)
 				t.Run(name, func(t *testing.T) { testDamagedJournal(t, kind, isSummarised, isRestarted) })

@@ -16,6 +16,7 @@ import (
 	"github.com/motcua/motcua/engine/errs"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/testenv"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -225,9 +226,7 @@ func TestAnInstantNeedsAVirtualClock(t *testing.T) {
 // Running out of case numbers is a conflict, not a failure of the store: a retry would
 // not help.
 func TestTheNumbersOfADayAreUsedUp(t *testing.T) {
-	if testing.Short() {
-		t.Skip("SKIPPED: -short does not use up the numbers of a day")
-	}
+	testenv.NeedFull(t)
 	t.Parallel()
 	c := VirtualCity(t)
 	o := PermitOpening("")

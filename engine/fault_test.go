@@ -17,6 +17,7 @@ import (
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/store/storetest"
+	"github.com/motcua/motcua/engine/testenv"
 )
 
 // operation is one call of the engine. It is repeated with the same content until it
@@ -115,9 +116,7 @@ func faultsOf(call string) []storetest.Fault {
 // Whichever store call fails or hangs, before or after its effect, nothing is left half
 // done, and a retry gives the same answer.
 func TestEveryStoreCallFailsInTurn(t *testing.T) {
-	if testing.Short() {
-		t.Skip("SKIPPED: -short fails no store call in turn")
-	}
+	testenv.NeedFull(t)
 	t.Parallel()
 	for _, op := range operations() {
 		t.Run(op.name, func(t *testing.T) {

@@ -24,6 +24,7 @@ import (
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/store/storetest"
+	"github.com/motcua/motcua/engine/testenv"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -300,9 +301,7 @@ func checkSignatures(c *City, signs, reviews map[int]bool) {
 // case, hides and makes no lateness, and skips no signature. It lowers no excess unless the audit lists
 // that. Everything that reads the cases still works. MOTCUA_CRASH_ROUNDS sets the number of histories.
 func TestNoHistoryMakesAMigrationHideOrCrash(t *testing.T) {
-	if testing.Short() {
-		t.Skip("SKIPPED: -short migrates no random histories")
-	}
+	testenv.NeedFull(t)
 	rounds, err := strconv.Atoi(cmp.Or(os.Getenv(crashRounds), "3"))
 	Must(t, err)
 	limits, steps := []string{"longer", "shorter", "chosen", "in hours"}, []string{"no signing", "a review", "renamed", "silence", "longer steps", "shorter wait"}
@@ -529,9 +528,7 @@ func migrateAll(db string) error {
 }
 
 func TestAMigrationSurvivesKill9(t *testing.T) {
-	if testing.Short() {
-		t.Skip("SKIPPED: -short kills no processes")
-	}
+	testenv.NeedFull(t)
 	const cases = 30
 	db := crashStores["sqlite"].fresh(t)
 	e, s, err := engineOver(t.Context(), "sqlite", db, true)

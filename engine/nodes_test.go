@@ -18,6 +18,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/testenv"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -277,7 +278,7 @@ func TestANodeGoesByTheStoresClock(t *testing.T) {
 		if want := time.Now().Add(-1500 * time.Millisecond); v.At.After(want.Add(time.Microsecond)) || v.At.Before(want.Add(-time.Millisecond)) {
 			t.Errorf("opened at %s, the store's clock says %s", v.At, want)
 		}
-		if testing.Short() {
+		if !testenv.Full {
 			time.Sleep(time.Until(v.Visit.Due) - time.Minute) // spares the node a day of polling
 		}
 		defer StartRun(t, node(t, r))()

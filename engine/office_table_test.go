@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"os"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"strconv"
@@ -15,6 +14,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/testenv"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -23,12 +23,7 @@ var landTables = []struct{ name, level string }{{"revoke-certificate", "commune"
 
 // readLandTable returns the text of one of landTables. It skips the test if the file is absent.
 func readLandTable(t *testing.T, name string) string {
-	shared := cmp.Or(os.Getenv("MOTCUA_SHARED"), filepath.Join("..", "..", "shared"))
-	path := filepath.Join(shared, "domain", "faults", "0.3.0", "across", name, name+".yaml")
-	text, err := os.ReadFile(path)
-	if os.IsNotExist(err) {
-		t.Skipf("SKIPPED: there is no %s; set MOTCUA_SHARED to the folder above domain/", path)
-	}
+	text, err := os.ReadFile(testenv.Shared(t, "domain/faults/0.3.0/across/"+name+"/"+name+".yaml"))
 	Must(t, err)
 	return string(text)
 }
@@ -192,7 +187,7 @@ func (run tableRun) drive(t *testing.T, rows []publishedRow) []view.CaseDetail {
 // forEachTableRun calls test for both land tables, in each class, with the other offices bound and unbound.
 func forEachTableRun(t *testing.T, test func(t *testing.T, run tableRun, rows []publishedRow)) {
 	tables := landTables
-	if testing.Short() {
+	if !testenv.Full {
 		tables = tables[:1]
 	}
 

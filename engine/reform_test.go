@@ -17,6 +17,7 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/testenv"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -156,9 +157,7 @@ func reform(db string) error {
 // Loaded again to the end, every case is there once, was moved once, and is held by
 // the unit that succeeded its own.
 func TestAReformSurvivesKill9(t *testing.T) {
-	if testing.Short() {
-		t.Skip("SKIPPED: -short kills no processes")
-	}
+	testenv.NeedFull(t)
 	for kind := range crashStores {
 		t.Run(kind, func(t *testing.T) { provinceOf(t, province{wards: 8, into: 2, cases: 160}).survives(t, kind) })
 	}

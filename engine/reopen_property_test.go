@@ -3,7 +3,6 @@ package engine_test
 import (
 	"context"
 	"errors"
-	"flag"
 	"slices"
 	"testing"
 	"time"
@@ -20,11 +19,6 @@ import (
 // Parent and children end and are reopened at random, and their messages are delivered late. In the end
 // they agree about each other, every moment is charged once, and the audit decides each entry again.
 func TestRelativesAgreeAfterAnyReopening(t *testing.T) {
-	// A history takes long, so there are fewer than usual. The flag is shared, so this test must not be parallel.
-	if checks := flag.Lookup("rapid.checks"); checks.Value.String() == checks.DefValue {
-		Must(t, checks.Value.Set("30"))
-		t.Cleanup(func() { Must(t, checks.Value.Set(checks.DefValue)) })
-	}
 	seen, runs := map[string]int{}, 0
 	rapid.Check(t, func(r *rapid.T) {
 		f := newCaseTree(t)

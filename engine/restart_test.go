@@ -17,6 +17,7 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/store/storetest"
+	"github.com/motcua/motcua/engine/testenv"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -107,9 +108,7 @@ func playCases(t *testing.T, node func() *City) {
 
 // A warm node decides on the case that its last decision left. A restarted one folds the journal.
 func TestAWarmNodeAndARestartedOneWriteTheSameJournals(t *testing.T) {
-	if testing.Short() {
-		t.Skip("SKIPPED: -short restarts no node before each of 600 commands")
-	}
+	testenv.NeedFull(t)
 	t.Parallel()
 	warm := newTwin(t)()
 	playCases(t, func() *City { return warm })

@@ -14,15 +14,14 @@ import (
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/backup"
 	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/testenv"
 	"github.com/motcua/motcua/engine/view"
 )
 
 // A name shared by more cases than are read at a time finds all of them, in every order,
 // whether or not their summaries are current, now and as of a past instant.
 func TestACommonNameFindsEveryCase(t *testing.T) {
-	if testing.Short() {
-		t.Skip("SKIPPED: -short does not page through 500 cases of one name")
-	}
+	testenv.NeedFull(t)
 	c := VirtualCity(t)
 	var ids []string
 	open := func(n int, name string, at time.Time) {

@@ -18,6 +18,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
 	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/testenv"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -102,9 +103,7 @@ func subscriberNode(db string) error {
 // Three nodes subscribe and work, and one after another is killed. No event is lost, none comes before the
 // one that precedes it in its case, a repeat has the same id, and every task is done once.
 func TestSubscribersSurviveKill9(t *testing.T) {
-	if testing.Short() {
-		t.Skip("SKIPPED: -short kills no processes")
-	}
+	testenv.NeedFull(t)
 	kills := 4
 	if os.Getenv(crashRounds) != "" {
 		kills = roundsOf(t)

@@ -12,6 +12,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/core/lookup"
 	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/testenv"
 )
 
 const scanOfPaper = "%PDF-1.7 a scan"
@@ -94,9 +95,7 @@ func TestAnApplicantSendsAttachmentsWithTheCodeOnTheSlip(t *testing.T) {
 
 // Even the smallest file counts as a 512th of the quota.
 func TestEachApplicantHasAnUploadQuotaOfTheirOwn(t *testing.T) {
-	if testing.Short() {
-		t.Skip("SKIPPED: -short fills no applicant's quota")
-	}
+	testenv.NeedFull(t)
 	config := engine.Config{Store: memory.New(memory.Config{Virtual: true}), Attachments: &memory.Attachments{}}
 	c := CityWith(t, config, WithSupplement.Replace(ProcedureTexts["permit"]))
 	first, second := openAndRequest(c), openAndRequest(c)

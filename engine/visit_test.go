@@ -13,6 +13,7 @@ import (
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/store/storetest"
+	"github.com/motcua/motcua/engine/testenv"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -108,8 +109,8 @@ func TestStoredFindingsAreFreshAtEveryQuarterOfAnHour(t *testing.T) {
 		"in turns":    func(own, other *City, quarter int) *City { return []*City{own, other}[quarter/7%2] },
 	} {
 		t.Run(name, func(t *testing.T) {
-			if testing.Short() && name != "in turns" {
-				t.Skip("SKIPPED: -short lets the nodes work only in turns")
+			if name != "in turns" {
+				testenv.NeedFull(t)
 			}
 			t.Parallel()
 			c := VirtualCity(t)
@@ -129,8 +130,8 @@ func TestStoredFindingsAreFreshAtEveryQuarterOfAnHour(t *testing.T) {
 				case quarter == 8*24*4:
 					c.Load(Replaced(Ward, "units:", PowerCut))
 					continue // a record counts only after its instant
-				case testing.Short() && quarter%4 != 0:
-					continue // -short looks once an hour while the cases only wait
+				case !testenv.Full && quarter%4 != 0:
+					continue // the everyday run looks once an hour while the cases only wait
 				}
 
 				Must(t, workerOf(c, other, quarter).RunOnce(t.Context()))

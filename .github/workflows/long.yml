@@ -1,4 +1,4 @@
-# The runs of test.sh that take too long for every change. Each has a job of its own, so that one failure hides no other.
+# The runs of .ci/long.sh that take too long for every change. Each has a job of its own, so that one failure hides no other.
 # rows is missing because the runners lack its sample tables, and bench because their speed varies.
 name: long
 

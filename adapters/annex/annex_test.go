@@ -16,6 +16,7 @@ import (
 
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure/source"
+	"github.com/motcua/motcua/engine/testenv"
 )
 
 func must(t testing.TB, err error) {
@@ -232,9 +233,7 @@ func TestTheAnnexIsNotTakenForItsWorksheet(t *testing.T) {
 }
 
 func TestHostileFiles(t *testing.T) {
-	if testing.Short() {
-		t.Skip("SKIPPED: -short reads no hostile files")
-	}
+	testenv.NeedFull(t)
 	word := wordFile(t, "<w:tbl>"+wordRows(plain)+"</w:tbl>")
 	for name, c := range map[string]struct{ content, want string }{
 		"a cut archive":         {word[:len(word)/2], "damaged"},

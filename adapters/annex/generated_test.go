@@ -8,6 +8,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/annex"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/testenv"
 )
 
 // knownAnnex is an annex whose right reading is known.
@@ -132,9 +133,9 @@ func workingHours(t *testing.T, text string) float64 {
 	}
 }
 
-// seeds returns how many layouts a test tries: all, or a tenth of them under -short.
+// seeds returns how many layouts a test tries: all, or a tenth of them in the everyday run.
 func seeds(all uint64) uint64 {
-	if testing.Short() {
+	if !testenv.Full {
 		return all / 10
 	}
 	return all

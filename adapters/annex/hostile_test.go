@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/testenv"
 )
 
 // repeated is a piece of XML and how often it stands in a part.
@@ -91,9 +92,7 @@ func allocated(content string) (size uint64, err error) {
 }
 
 func TestHostileFileTakesBoundedMemory(t *testing.T) {
-	if testing.Short() {
-		t.Skip("SKIPPED: -short reads no hostile files")
-	}
+	testenv.NeedFull(t)
 	const large, damaged = "too large", "damaged"
 	long := strings.Repeat("ễ ", maxCell/2)
 	smallTable := marked(KindTitle, "1.1,Cấp lại") + marked(KindStep, "1,Ký,Ai")
@@ -165,9 +164,7 @@ func marked(kind Kind, cells string) string { return ",," + string(kind) + ",,,,
 
 // Work that grows with the square of the rows would allocate 16 times as much for 4 times as many.
 func TestWorkGrowsInProportionToTheFile(t *testing.T) {
-	if testing.Short() {
-		t.Skip("SKIPPED: -short reads no hostile files")
-	}
+	testenv.NeedFull(t)
 	const step = "1,Ký,Chủ tịch,1 ngày\n"
 
 	// Each file is a start and a repeated part, in which # stands for the number of the repetition.

@@ -11,6 +11,7 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/testenv"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -18,16 +19,12 @@ import (
 // step falls due outside office hours. Each table starts at a different share of the office hours of 2026, or with
 // MOTCUA_EVERY_HOUR=1 at all of them.
 func TestWhoeverKeepsTheirRowKeepsTheTotal(t *testing.T) {
-	if testing.Short() {
-		t.Skip("SKIPPED: -short does not play every published table")
-	}
+	testenv.NeedFull(t)
 
-	const shared = definitions + "tables"
+	shared := testenv.Shared(t, "definitions/tables")
 	files, _ := filepath.Glob(shared + "/*.csv")
-	if len(files) == 0 && os.Getenv("MOTCUA_EVERY_HOUR") != "" {
+	if len(files) == 0 {
 		t.Fatalf("no annexes at %s", shared)
-	} else if len(files) == 0 {
-		t.Skipf("NOT CHECKED: no annexes at %s", shared)
 	}
 	cal, err := procedures.Calendar("vietnam")
 	must(t, err)

@@ -14,10 +14,8 @@ import (
 	"github.com/motcua/motcua/adapters/annex"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/testenv"
 )
-
-// definitions is the folder of the real annexes, which are kept outside the repository.
-const definitions = "../../../shared/definitions/"
 
 // originalCase is what two readers found in one case of the original annex. Its numbers are lines.
 type originalCase struct {
@@ -43,11 +41,9 @@ type originalWait struct {
 // readOriginal imports the Word annex of a province's 26 land procedures for communes, and returns its right values.
 // Without the files it skips the test.
 func readOriginal(t *testing.T) (*annex.Report, []originalCase) {
-	const name = definitions + "annexes/quang-ninh-295-communes"
+	name := testenv.Shared(t, "definitions/annexes") + "/quang-ninh-295-communes"
 	content, err := os.ReadFile(name + ".docx")
-	if err != nil {
-		t.Skipf("NOT CHECKED: %v", err)
-	}
+	must(t, err)
 	report, err := annex.Read(content, annex.Options{Lang: i18n.EN})
 	must(t, err)
 
@@ -158,9 +154,7 @@ func factsOf(report *annex.Report, p annex.Procedure) originalCase {
 
 // Each case is damaged in an annex of its own, because importing all 26 for every step would take minutes.
 func TestALostOrRepeatedStepWithholdsItsProcedure(t *testing.T) {
-	if testing.Short() {
-		t.Skip("SKIPPED: -short does not damage every step of the original annex")
-	}
+	testenv.NeedFull(t)
 
 	report, _ := readOriginal(t)
 	const beginning = "THỦ TỤC CẤP XÃ\nSTT\tTT\tCông việc\tBộ phận xử lý\tThời gian\n"

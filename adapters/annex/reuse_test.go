@@ -10,6 +10,7 @@ import (
 
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure/source"
+	"github.com/motcua/motcua/engine/testenv"
 )
 
 // registry imports annexes as an officer does, and keeps what is published.
@@ -162,10 +163,10 @@ const (
 )
 
 func TestAnAmendmentReusesAnActorAndAWait(t *testing.T) {
-	const input = "../../../shared/domain/faults/0.3.0/annex/correction-is-forgotten/"
+	input := testenv.Shared(t, "domain/faults/0.3.0/annex/correction-is-forgotten") + "/"
 	annex, err := os.ReadFile(input + "annex.csv")
 	if err != nil {
-		t.Skipf("NOT CHECKED: %v", err)
+		t.Fatal(err)
 	}
 	amended, err := os.ReadFile(input + "amended.csv")
 	if err != nil {
@@ -192,13 +193,11 @@ func TestAnAmendmentReusesAnActorAndAWait(t *testing.T) {
 }
 
 func TestTheCommuneAnnexIsAnsweredOnce(t *testing.T) {
-	if testing.Short() {
-		t.Skip("SKIPPED: -short does not import the original annex again")
-	}
+	testenv.NeedFull(t)
 
-	annex, err := os.ReadFile("../../../shared/definitions/annexes/quang-ninh-295-communes.docx")
+	annex, err := os.ReadFile(testenv.Shared(t, "definitions/annexes/quang-ninh-295-communes.docx"))
 	if err != nil {
-		t.Skipf("NOT CHECKED: %v", err)
+		t.Fatal(err)
 	}
 
 	r := newRegistry(t)

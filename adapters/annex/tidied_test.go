@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/motcua/motcua/adapters/annex"
+	"github.com/motcua/motcua/engine/testenv"
 )
 
 // decidingLines gives, for the line of each tidied table's title, the line of the row that decides. A reader wrote them
@@ -58,19 +59,17 @@ type tidiedTable struct {
 }
 
 // tidiedAnnexes returns the files of real annexes whose tables were split and cleaned by hand.
-func tidiedAnnexes() []string {
-	files, _ := filepath.Glob(definitions + "*tables/*.csv") // the pattern is valid
+func tidiedAnnexes(t testing.TB) []string {
+	files, _ := filepath.Glob(testenv.Shared(t, "definitions") + "/*tables/*.csv") // the pattern is valid
 	return files
 }
 
 func TestTidiedTables(t *testing.T) {
-	if testing.Short() {
-		t.Skip("SKIPPED: -short reads no tidied tables")
-	}
+	testenv.NeedFull(t)
 
-	files := tidiedAnnexes()
+	files := tidiedAnnexes(t)
 	if len(files) == 0 {
-		t.Skipf("NOT CHECKED: no tables in %s", definitions)
+		t.Fatal("the real samples have no tidied tables")
 	}
 
 	for _, file := range files {

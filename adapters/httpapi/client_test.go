@@ -10,19 +10,14 @@ import (
 	"testing"
 
 	_ "github.com/oapi-codegen/runtime" // the generated client needs it
+
+	"github.com/motcua/motcua/engine/testenv"
 )
 
 // An independent generator builds a client from the OpenAPI description, and a program
 // works with that client.
 func TestClientOfAnIndependentGenerator(t *testing.T) {
-	if testing.Short() {
-		t.Skip("SKIPPED: -short generates no client")
-	}
-
-	generator, err := exec.LookPath("oapi-codegen")
-	if err != nil {
-		t.Skip("SKIPPED: no client is made: go install github.com/oapi-codegen/oapi-codegen/v2/cmd/oapi-codegen@v2.9.0")
-	}
+	generator := testenv.Program(t, "oapi-codegen")
 	stop := make(chan struct{})
 	defer close(stop)
 	w, dir := newFixture(t, stop), t.TempDir()

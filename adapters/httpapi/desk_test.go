@@ -13,6 +13,7 @@ import (
 	"github.com/motcua/motcua/adapters/httpapi"
 	"github.com/motcua/motcua/adapters/httpapi/internal/wire"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/testenv"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -196,9 +197,7 @@ func (p *province) walk(t *testing.T, district, officer string, isDesk bool) (fa
 }
 
 func TestEveryRouteKeepsToTheRightsOfAReceivingDesk(t *testing.T) {
-	if testing.Short() {
-		t.Skip("SKIPPED: -short does not walk every route as a receiving desk")
-	}
+	testenv.NeedFull(t)
 
 	var classified []string
 	for _, ids := range deskRights {

@@ -17,6 +17,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/httpapi/internal/wire"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/testenv"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -149,7 +150,7 @@ func TestNothingBadGetsThrough(t *testing.T) {
 	check(t, err)
 
 	refusals := 5000
-	if testing.Short() {
+	if !testenv.Full {
 		refusals = 500
 	}
 	r, refused := rand.New(rand.NewPCG(1, 2)), 0

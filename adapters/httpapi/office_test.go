@@ -9,6 +9,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/testenv"
 )
 
 // boundary is a procedure that begins with a step at the survey office.
@@ -101,9 +102,7 @@ func TestEveryRouteOfTheAskingCaseRefusesTheAskedOffice(t *testing.T) {
 }
 
 func TestNoRouteShowsAConfidentialCaseToTheAskedOffice(t *testing.T) {
-	if testing.Short() {
-		t.Skip("SKIPPED: -short does not search every route for a confidential case")
-	}
+	testenv.NeedFull(t)
 
 	p, asking, confidential := newAskingProvince(t)
 

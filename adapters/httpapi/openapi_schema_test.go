@@ -12,14 +12,14 @@ import (
 	"strings"
 	"testing"
 	"unicode"
+
+	"github.com/motcua/motcua/engine/testenv"
 )
 
 // descriptions.json says what the comments and constants say, and every field that is backed
 // by constants has an enum.
 func TestDescriptionsFollowTheSource(t *testing.T) {
-	if testing.Short() {
-		t.Skip("SKIPPED: -short does not compare descriptions.json with the source")
-	}
+	testenv.NeedFull(t)
 
 	source := readSource(t)
 	all, faults := source.generate(t, source.closedSets())
@@ -66,9 +66,7 @@ func sortedText(values []any) (texts []string) {
 }
 
 func TestGeneratorNoticesPlantedChanges(t *testing.T) {
-	if testing.Short() {
-		t.Skip("SKIPPED: -short plants no changes in the source")
-	}
+	testenv.NeedFull(t)
 	source := readSource(t,
 		"// The outcomes of cases.", `const Mislaid Outcome = "mislaid" // nobody can find it`,
 		"// the id of the case that opened this one, or null", "")

@@ -21,6 +21,7 @@ import (
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/testenv"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
@@ -294,17 +295,12 @@ func TestRarerAnswersMatchTheirSchemas(t *testing.T) {
 
 // An independent checker finds nothing wrong with the description.
 func TestDescriptionIsSound(t *testing.T) {
-	if testing.Short() {
-		t.Skip("SKIPPED: -short does not lint the description")
-	}
+	testenv.NeedFull(t)
 
 	w := newFixture(t)
 	file := filepath.Join(t.TempDir(), "openapi.json")
 	check(t, os.WriteFile(file, w.send(t, "", http.MethodGet, "/api/v1/openapi.json", "").expect(http.StatusOK).Body.Bytes(), 0o600))
-	redocly, err := exec.LookPath("redocly")
-	if err != nil {
-		t.Skip("SKIPPED: the description is not linted: npm install --global @redocly/cli")
-	}
+	redocly := testenv.Program(t, "redocly")
 	out, err := exec.CommandContext(t.Context(), redocly, "lint", "--extends", "recommended", file).CombinedOutput()
 	if err != nil {
 		t.Errorf("%v\n%s", err, out)

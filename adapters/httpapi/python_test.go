@@ -8,19 +8,13 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/motcua/motcua/engine/testenv"
 	"github.com/motcua/motcua/engine/view"
 )
 
 // A program in another language needs nothing but the API.
 func TestPageInPython(t *testing.T) {
-	if testing.Short() {
-		t.Skip("SKIPPED: -short does not run the example in Python")
-	}
-
-	python, err := exec.LookPath("python3")
-	if err != nil {
-		t.Skip("SKIPPED: the example in Python is not tested: there is no python3")
-	}
+	python := testenv.Program(t, "python3")
 	w := newFixture(t)
 	server := httptest.NewServer(w)
 	defer server.Close()

@@ -20,6 +20,7 @@ import (
 	"github.com/motcua/motcua/adapters/httpapi"
 	"github.com/motcua/motcua/adapters/internal/browsertest"
 	"github.com/motcua/motcua/engine/signin"
+	"github.com/motcua/motcua/engine/testenv"
 )
 
 // site is the public URL of the servers in this file. It has a path, which every redirect and cookie must respect.
@@ -141,9 +142,7 @@ func (b *browser) expectSignedIn(t *testing.T, path, applicant, officer string) 
 }
 
 func TestARealProviderSignsApplicantsAndOfficersIn(t *testing.T) {
-	if testing.Short() {
-		t.Skip("SKIPPED: -short starts no real identity provider")
-	}
+	testenv.NeedFull(t)
 
 	p, w := startRealProvider(t), newFixture(t)
 	w.load(t, replaced(ward("xa-c", "Trần An"), "{name: Lê Thị Bình,", "{name: Lê Thị Bình, login: binh.le,"))

@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"github.com/xuri/excelize/v2"
+
+	"github.com/motcua/motcua/engine/testenv"
 )
 
 // workbookOf makes an .xlsx of one sheet whose XML is written by rows.
@@ -63,9 +65,7 @@ const listDescribed = "A-261201-0001|||Tạm dừng|2026-12-17\n"
 
 // Any file gives a result or a readable error, quickly and in bounded memory.
 func TestHostileFiles(t *testing.T) {
-	if testing.Short() {
-		t.Skip("SKIPPED: -short reads no hostile files")
-	}
+	testenv.NeedFull(t)
 	repeat := func(s string, n int) func(io.Writer) {
 		return func(w io.Writer) {
 			block := strings.Repeat(s, 1000)

@@ -18,7 +18,10 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/externallist"
+	"github.com/motcua/motcua/engine/testenv"
 )
+
+func init() { testenv.FixProperties(20) }
 
 // Whatever kind of list cases are written in, they read back the same.
 func TestEveryKindOfListReadsTheSame(t *testing.T) {

@@ -5,7 +5,10 @@ import (
 
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/store/storetest"
+	"github.com/motcua/motcua/engine/testenv"
 )
+
+func init() { testenv.FixProperties(20) }
 
 func TestStore(t *testing.T) {
 	storetest.Run(t, func(t testing.TB, virtual bool) store.Store {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/store/storetest"
+	"github.com/motcua/motcua/engine/testenv"
 )
 
 // mutant is the store of this package with one guard of its commit removed.
@@ -209,9 +210,7 @@ func caught(t *testing.T, checks []storetest.Check, open func() *mutant) (names 
 // correct store, run the same way, fails none. Mutants that fail only in a race get several
 // attempts.
 func TestSuiteCatchesMutants(t *testing.T) {
-	if testing.Short() {
-		t.Skip("SKIPPED: -short plants no bugs in the store")
-	}
+	testenv.NeedFull(t)
 	whole := func() *mutant { return &mutant{commit: without(all)} }
 	if names := caught(t, storetest.Checks(), whole); len(names) > 0 {
 		t.Fatalf("the store without a mutation fails %q", names)

@@ -52,7 +52,7 @@ func work(t *testing.T, s *Store, district string, wins *atomic.Int64) (w caller
 func TestACrashLosesNothingAcknowledged(t *testing.T) {
 	pgtest.Start(t) // skips where there is no PostgreSQL
 	if os.Getenv(pgtest.EnvDSN) != "" {
-		t.Skip("SKIPPED: the server is not this test's to crash")
+		t.Skip("the server is not this test's to crash")
 	}
 	cluster := pgtest.OwnCluster(t)
 	own := connectTo(t, cluster.Address("postgres"), false)

@@ -33,7 +33,7 @@ func TestHealthNamesWhatHoldsOldSnapshots(t *testing.T) {
 	pgtest.Start(t) // skips where there is no PostgreSQL
 	c, err := pgtest.NewCluster("max_prepared_transactions = 2", "wal_level = logical")
 	if errors.Is(err, pgtest.ErrMissing) {
-		t.Skip("SKIPPED: ", err)
+		t.Skip(err)
 	}
 	if err != nil {
 		t.Fatal(err)

@@ -19,7 +19,10 @@ import (
 	"github.com/motcua/motcua/adapters/postgres/pgtest"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/store/storetest"
+	"github.com/motcua/motcua/engine/testenv"
 )
+
+func init() { testenv.FixProperties(20) }
 
 // ownPool opens a pool as a program would.
 func ownPool(t testing.TB, driver, address string, conns int) *sql.DB {

@@ -42,7 +42,7 @@ func fresh(t testing.TB, virtual bool) *Store {
 		}
 	})
 	if template.address == "" {
-		t.Skip("SKIPPED: no PostgreSQL")
+		t.Skip("no PostgreSQL")
 	}
 	return connectTo(t, pgtest.Copy(t, template.address), virtual)
 }

@@ -18,6 +18,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
+	"github.com/motcua/motcua/engine/testenv"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
@@ -47,7 +48,7 @@ func TestARobotTakesEveryOfferToItsResult(t *testing.T) {
 	if len(offers) < 21 {
 		t.Fatalf("the catalogue has only these offers: %v", offers)
 	}
-	if testing.Short() {
+	if !testenv.Full {
 		offers = offers[:3]
 	}
 
@@ -70,7 +71,7 @@ func TestARobotTakesEveryOfferToItsResult(t *testing.T) {
 	}
 
 	// Some procedures have no supplement, but most do.
-	if !testing.Short() && supplements < len(offers) {
+	if testenv.Full && supplements < len(offers) {
 		t.Errorf("only %d of %d cases were asked for a supplement", supplements, 2*len(offers))
 	}
 }

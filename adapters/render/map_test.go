@@ -18,9 +18,12 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/report"
+	"github.com/motcua/motcua/engine/testenv"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
+
+func init() { testenv.FixProperties(20) }
 
 func mustCompile(t rapid.TB, text string) *view.Procedure {
 	t.Helper()

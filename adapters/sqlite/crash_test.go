@@ -18,6 +18,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/testenv"
 )
 
 // The child of the crash test finds the file to load here.
@@ -80,9 +81,7 @@ func crashChange(id uuid.UUID, n int64) store.Change {
 // TestCrash kills a busy process at a random moment. Every acknowledged change must be there
 // exactly once, at the acknowledged position, and no change may be there in part.
 func TestCrash(t *testing.T) {
-	if testing.Short() {
-		t.Skip("SKIPPED: -short kills no processes")
-	}
+	testenv.NeedFull(t)
 	rounds := 20
 	if n, err := strconv.Atoi(os.Getenv("MOTCUA_CRASH_ROUNDS")); err == nil && n > 0 {
 		rounds = n

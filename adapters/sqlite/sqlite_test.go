@@ -7,7 +7,10 @@ import (
 
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/store/storetest"
+	"github.com/motcua/motcua/engine/testenv"
 )
+
+func init() { testenv.FixProperties(20) }
 
 var ctx = context.Background()
 

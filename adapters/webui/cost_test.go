@@ -27,6 +27,7 @@ import (
 	"github.com/motcua/motcua/engine/signin"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/store/storetest"
+	"github.com/motcua/motcua/engine/testenv"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -69,9 +70,7 @@ var refusedRoutes = []string{
 // Both tests of cost stop the machine's time. The engine reads the names of officers again after some seconds, which
 // would otherwise be counted in a request of one ward and not of the other.
 func TestARequestCostsWhatItAsksFor(t *testing.T) {
-	if testing.Short() {
-		t.Skip("SKIPPED: -short builds no ward with a year of work")
-	}
+	testenv.NeedFull(t)
 	synctest.Test(t, compareHistories)
 }
 
@@ -121,7 +120,7 @@ var pageQueries = map[string][]string{
 }
 
 // Law 9: no GET route of the API or the web UI calls the store for each case that it shows or counts.
-// Under -short, each route is requested with its first query, and at the last stage only.
+// In the everyday run, each route is requested with its first query, and at the last stage only.
 func TestAPageCostsTheSameForFiveCasesAsForForty(t *testing.T) { synctest.Test(t, compareFewAndMany) }
 
 func compareFewAndMany(t *testing.T) {
@@ -140,7 +139,7 @@ func compareFewAndMany(t *testing.T) {
 	for i, stage := range stages {
 		stage.reach(few)
 		stage.reach(many)
-		if testing.Short() && i < len(stages)-1 {
+		if !testenv.Full && i < len(stages)-1 {
 			continue
 		}
 
@@ -148,7 +147,7 @@ func compareFewAndMany(t *testing.T) {
 			if slices.Contains(streamingRoutes, route) {
 				continue
 			}
-			for _, query := range firstIfShort(queriesOf(route, pageQueries, costQueries)) {
+			for _, query := range firstUnlessFull(queriesOf(route, pageQueries, costQueries)) {
 				compareCalls(t, few, many, stage.name, route, query)
 			}
 		}
@@ -203,9 +202,9 @@ func queriesOf(route string, tables ...map[string][]string) []string {
 	return []string{""}
 }
 
-// firstIfShort returns what a sweep covers: all the items, or under -short only the first.
-func firstIfShort[T any](items []T) []T {
-	if testing.Short() {
+// firstUnlessFull returns what a sweep covers: all the items, or in the everyday run only the first.
+func firstUnlessFull[T any](items []T) []T {
+	if !testenv.Full {
 		return items[:1]
 	}
 	return items

@@ -15,6 +15,7 @@ import (
 	"github.com/motcua/motcua/adapters/webui"
 	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/testenv"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -137,14 +138,10 @@ func TestOldLists(t *testing.T) {
 
 // The page names no citizen, although the lists do.
 func TestNoCitizenIsNamed(t *testing.T) {
-	dir := os.Getenv("MOTCUA_SHARED")
-	if dir == "" {
-		dir = filepath.Join("..", "..", "..", "shared")
-	}
-	dir = filepath.Join(dir, "lists", "xa")
+	dir := testenv.Shared(t, "lists/xa")
 	files, _ := filepath.Glob(filepath.Join(dir, "*.csv"))
 	if len(files) == 0 {
-		t.Skipf("SKIPPED: no lists in %s; set MOTCUA_SHARED to the folder above lists/", dir)
+		t.Fatalf("no lists in %s", dir)
 	}
 	folder, err := listfile.Open([]string{dir}, today, nil)
 	if err != nil {

@@ -9,14 +9,13 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"net/url"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/motcua/motcua/adapters/annex"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/testenv"
 )
 
 const annexURL = "/editor/annex"
@@ -289,9 +288,7 @@ func TestAnOfficeThatNoDistrictHasBoundIsNamed(t *testing.T) {
 
 // Every table of an annex is accounted for, and a refused annex keeps its text.
 func TestAnnexAccountsForEveryTable(t *testing.T) {
-	if testing.Short() {
-		t.Skip("SKIPPED: -short confirms no annex of 13 procedures")
-	}
+	testenv.NeedFull(t)
 	p := newFixture(t)
 	post := func(text string) response { return p.post("an", annexURL, url.Values{"pasted": {text}}) }
 	amendment := strings.Replace(treeAnnex, "cấp phép chặt hạ cây xanh (Mã TTHC: 1.002693)", "cấp giấy phép", 1)
@@ -331,7 +328,7 @@ func TestAFaultyWorksheetIsRefused(t *testing.T) {
 	forged := []string{"kind.9999", "step", "cell.8.999999999", "x", "cell.8.-1", "x", "edit", "9999", "add", "-", "part", "x"}
 	p.expect(p.pressAnnex("an", page, forged...), http.StatusOK, "2 thủ tục đã sẵn sàng")
 	rows := 16
-	if testing.Short() {
+	if !testenv.Full {
 		rows = 1
 	}
 	for row := range rows {
@@ -356,9 +353,7 @@ func TestAFaultyWorksheetIsRefused(t *testing.T) {
 
 // A province's annex has some 2,000 rows, but its form has inputs only for those on show.
 func TestALongAnnexFitsTheForm(t *testing.T) {
-	if testing.Short() {
-		t.Skip("SKIPPED: -short reads no annex of 2,000 rows")
-	}
+	testenv.NeedFull(t)
 	p := newFixture(t)
 	var text strings.Builder
 	for i := 1; i <= 20; i++ {
@@ -375,14 +370,7 @@ func TestALongAnnexFitsTheForm(t *testing.T) {
 }
 
 func TestAnOriginalAnnexIsAnsweredInTheBrowser(t *testing.T) {
-	original, err := filepath.Abs("../../../shared/definitions/annexes/quang-ninh-295-communes.docx")
-	if err != nil {
-		t.Fatal(err)
-	}
-	if _, err := os.Stat(original); err != nil {
-		t.Skipf("THE ORIGINAL ANNEX IS NOT CHECKED: %v", err)
-	}
-
+	original := testenv.Shared(t, "definitions/annexes/quang-ninh-295-communes.docx")
 	user := jurist
 	b, site := newProvinceWithBodies(t, 3).browse(&user)
 	b.Scripts(false)

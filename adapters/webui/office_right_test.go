@@ -93,7 +93,7 @@ func TestEveryPageOfTheAskingCaseRefusesTheAskedOffice(t *testing.T) {
 		}
 		return faults
 	}
-	for _, user := range firstIfShort([]string{"survey:an", "survey:binh", "survey:oanh", "survey:phuc"}) {
+	for _, user := range firstUnlessFull([]string{"survey:an", "survey:binh", "survey:oanh", "survey:phuc"}) {
 		for _, fault := range walk(user) {
 			t.Errorf("%s: %s", user, fault)
 		}

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/testenv"
 )
 
 // The table of a receiving desk's rights. Every route must be in one of these lists.
@@ -176,7 +177,7 @@ func TestEveryPageKeepsToTheRightsOfAReceivingDesk(t *testing.T) {
 		return faults
 	}
 	for user, isDesk := range map[string]bool{"near:an": true, "near:chi": false, "far:an": false} {
-		if testing.Short() && !isDesk {
+		if !testenv.Full && !isDesk {
 			continue
 		}
 		for _, fault := range walk(user, isDesk, routesForTakenIn) {

@@ -23,6 +23,7 @@ import (
 	"github.com/motcua/motcua/engine/external"
 	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/signin"
+	"github.com/motcua/motcua/engine/testenv"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
@@ -601,9 +602,7 @@ func TestAnExternalCaseIsCalledByItsApplicant(t *testing.T) {
 // However many cases a desk has, the page's size is bounded, and user input never
 // becomes markup.
 func TestDeskUnderStrain(t *testing.T) {
-	if testing.Short() {
-		t.Skip("SKIPPED: -short fills no desk with 3,000 cases")
-	}
+	testenv.NeedFull(t)
 	p := newFixture(t)
 	p.expect(p.get("chi", "/"), 200, "Không có hồ sơ nào phải xử lý")
 	long := strings.Repeat("Nguyễn ", 11) + `<b>"A"`

@@ -24,6 +24,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
+	"github.com/motcua/motcua/engine/testenv"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
@@ -33,7 +34,7 @@ import (
 func TestEveryProcedureReachesItsResultThroughThePages(t *testing.T) {
 	w := newWalker(t)
 	walked := w.definitions
-	if testing.Short() {
+	if !testenv.Full {
 		// Those with a detour have children, and so use the most kinds of pages.
 		walked = slices.DeleteFunc(slices.Clone(walked), func(d *procedure.Definition) bool { return detours[d.Name] == "" })
 	}

@@ -27,7 +27,7 @@ import (
 // passes, and lists exactly the cases that a naive count finds to be on time only because of such an act.
 func TestSimulatedHonestCityPassesItsAudit(t *testing.T) {
 	if os.Getenv("MOTCUA_SIMULATE_SEEDS") == "" {
-		t.Skip("SKIPPED: ./test.sh cities audits honest cities")
+		t.Skip("./test.sh cities audits honest cities")
 	}
 	national, err := procedures.Calendar("vietnam")
 	check(t, err)

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/motcua/motcua/cmd/internal/cli"
+	"github.com/motcua/motcua/engine/testenv"
 )
 
 // quick are the arguments of a quick benchmark.
@@ -48,9 +49,7 @@ func TestBenchPrintsATable(t *testing.T) {
 }
 
 func TestBenchAuditsAndSeals(t *testing.T) {
-	if testing.Short() {
-		t.Skip("SKIPPED: -short runs no benchmark of audits")
-	}
+	testenv.NeedFull(t)
 	status, out, errs := runIn(t, "--lang", "en", "bench", "--store", "sqlite", "--audit", "400", "--sealed", "9000", "--rounds", "1")
 	for _, want := range []string{"sqlite, audit of 100 entries: ", "sqlite, audit of 400 entries: ", "hourly seal of 9000 entries, with its proof: "} {
 		if status != 0 || !strings.Contains(out, want) {

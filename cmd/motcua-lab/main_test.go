@@ -10,6 +10,8 @@ import (
 	"testing"
 
 	"github.com/rogpeppe/go-internal/testscript"
+
+	"github.com/motcua/motcua/engine/testenv"
 )
 
 func TestMain(m *testing.M) {
@@ -18,9 +20,7 @@ func TestMain(m *testing.M) {
 
 // The scripts document the command line as its users type it.
 func TestScripts(t *testing.T) {
-	if testing.Short() {
-		t.Skip("SKIPPED: -short runs no script of the laboratory")
-	}
+	testenv.NeedFull(t)
 	testscript.Run(t, testscript.Params{
 		Dir:                 "testdata/script",
 		RequireExplicitExec: true,

@@ -19,6 +19,7 @@ import (
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/report"
+	"github.com/motcua/motcua/engine/testenv"
 )
 
 // simulation runs a city in memory.
@@ -53,9 +54,7 @@ func seeds() int {
 
 // Every indicator finds the planted misconduct and ignores the controls.
 func TestSimulatedMisconductIsFound(t *testing.T) {
-	if testing.Short() {
-		t.Skip("SKIPPED: -short simulates only small cities")
-	}
+	testenv.NeedFull(t)
 	seeds := seeds()
 	var sum outcome
 	for seed := range seeds {
@@ -152,9 +151,7 @@ func checkNoneSaysTheSame(t *testing.T, sum *outcome) {
 // Without misconduct nobody is blamed, in spite of leave, staff changes, a rush week, batch signing, consultations,
 // mistakes and controls. Only a reopening and a correction that postpones a due are always reported.
 func TestSimulatedHonestCity(t *testing.T) {
-	if testing.Short() {
-		t.Skip("SKIPPED: -short simulates only small cities")
-	}
+	testenv.NeedFull(t)
 	framework, err := report.Framework("")
 	if err != nil {
 		t.Fatal(err)
@@ -193,9 +190,7 @@ func TestSimulatedHonestCity(t *testing.T) {
 
 // Nobody is blamed for a merger, a vacancy or an epidemic, but neglect beyond those is still found.
 func TestSimulatedDisruptions(t *testing.T) {
-	if testing.Short() {
-		t.Skip("SKIPPED: -short simulates only small cities")
-	}
+	testenv.NeedFull(t)
 	framework, err := report.Framework("")
 	if err != nil {
 		t.Fatal(err)
@@ -224,9 +219,7 @@ func TestSimulatedDisruptions(t *testing.T) {
 
 // With --only, no other scenario is planted.
 func TestSimulatedScenarioAlone(t *testing.T) {
-	if testing.Short() {
-		t.Skip("SKIPPED: -short builds no large city")
-	}
+	testenv.NeedFull(t)
 	one := simulation(t, 1, func(s *simulate) { s.weeks, s.only = 4, "overdue" })
 	if len(one.card.scores) != 1 || one.card.scores[0].Planted < 5 || one.card.scores[0].Controls < 5 {
 		t.Errorf("%+v", one.card.scores)
@@ -234,9 +227,7 @@ func TestSimulatedScenarioAlone(t *testing.T) {
 }
 
 func TestSimulateWritesLabels(t *testing.T) {
-	if testing.Short() {
-		t.Skip("SKIPPED: -short simulates no city from the command line")
-	}
+	testenv.NeedFull(t)
 	file := filepath.Join(t.TempDir(), "labels.jsonl")
 	args := []string{"simulate", "--weeks", "4", "--daily", "3", "--only", "ping-pong", "--score", "--json", "--labels", file}
 	status, out, errs := runIn(t, args...)
@@ -279,9 +270,7 @@ func TestSimulateRefusesNonsense(t *testing.T) {
 
 // A city that is kept passes an audit and has findings.
 func TestSimulateKeepsASoundCity(t *testing.T) {
-	if testing.Short() {
-		t.Skip("SKIPPED: -short simulates only small cities")
-	}
+	testenv.NeedFull(t)
 	db := filepath.Join(t.TempDir(), "city.db")
 	if status, _, errs := runIn(t, "simulate", "--weeks", "2", "--daily", "1", "--db", db); status != 0 {
 		t.Fatalf("exit %d: %s", status, errs)

@@ -8,6 +8,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/motcua/motcua/engine/testenv"
 )
 
 // unchecked lists, by table, the columns that an audit cannot check: lazy bounds, leases, and the state of readers.
@@ -73,9 +75,7 @@ func (d *desk) alterRow(table, column string, offset int) string {
 }
 
 func TestAuditFindsAnyAlteredRow(t *testing.T) {
-	if testing.Short() {
-		t.Skip("SKIPPED: -short alters each column, but not each row")
-	}
+	testenv.NeedFull(t)
 	d, _ := newBusyDesk(t)
 	d.query("delete from tally where cases = 0 returning cases") // nothing reads them
 	d.query("delete from total where count = 0 and excess = 0 returning count")
@@ -121,9 +121,7 @@ func (d *desk) expectFound(change string) (why string) {
 }
 
 func TestAuditFindsRowsThatBelongNowhere(t *testing.T) {
-	if testing.Short() {
-		t.Skip("SKIPPED: -short alters each column, but adds no stray row")
-	}
+	testenv.NeedFull(t)
 	d, id := newBusyDesk(t)
 	hex := "hex(case_id) = upper(replace('" + id + "', '-', ''))"
 	for _, c := range []struct{ change, why string }{

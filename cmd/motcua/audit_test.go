@@ -11,6 +11,8 @@ import (
 	"testing"
 
 	_ "modernc.org/sqlite"
+
+	"github.com/motcua/motcua/engine/testenv"
 )
 
 // auditTampered copies the database, changes the copy and audits it.
@@ -77,7 +79,7 @@ func TestAuditFindsEveryAlteredColumn(t *testing.T) {
 	}
 	hex := "hex(case_id) = upper(replace('" + id + "', '-', ''))"
 	entries := []int{1, 2, 3, 4}
-	if testing.Short() {
+	if !testenv.Full {
 		entries = []int{4}
 	}
 	for _, seq := range entries {
@@ -127,7 +129,7 @@ func TestAuditFindsEveryFlippedByte(t *testing.T) {
 	id := d.copy()
 	original := d.query("select bytes from journal")[0]
 	stride := 13
-	if testing.Short() {
+	if !testenv.Full {
 		stride = 130
 	}
 	for at := 1; at <= len(original); at += stride {

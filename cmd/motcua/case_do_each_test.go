@@ -14,12 +14,11 @@ import (
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/testenv"
 )
 
 func TestAKilledCommandForManyCasesCanBeRepeated(t *testing.T) {
-	if testing.Short() {
-		t.Skip("SKIPPED: -short kills no command for 200 cases")
-	}
+	testenv.NeedFull(t)
 	t.Run("SQLite", func(t *testing.T) { killAndRepeat(t, filepath.Join(t.TempDir(), "motcua.db")) })
 	t.Run("PostgreSQL", func(t *testing.T) { killAndRepeat(t, pgtest.Start(t)) })
 }

@@ -16,7 +16,7 @@ import (
 func TestARoleWithoutRightsIsToldWhatItLacks(t *testing.T) {
 	owners := pgtest.Start(t)
 	if os.Getenv(pgtest.EnvDSN) != "" {
-		t.Skip("SKIPPED: a server with other rules of admission: " + pgtest.EnvDSN)
+		t.Skip("a server with other rules of admission: " + pgtest.EnvDSN)
 	}
 	for _, statement := range []string{"create role stranger login", "create role member login"} {
 		must(t, pgtest.Exec(owners, statement))

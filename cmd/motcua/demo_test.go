@@ -11,6 +11,7 @@ import (
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/cmd/internal/city"
 	"github.com/motcua/motcua/cmd/internal/cli"
+	"github.com/motcua/motcua/engine/testenv"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -28,9 +29,7 @@ func runDemo(t *testing.T, more ...string) string {
 
 // A seed gives the same text, byte for byte, whether and wherever the city is kept.
 func TestDemoRepeatsItself(t *testing.T) {
-	if testing.Short() {
-		t.Skip("SKIPPED: -short does not repeat the demo")
-	}
+	testenv.NeedFull(t)
 
 	first := runDemo(t, "--seed", "7")
 	t.Run("sqlite", func(t *testing.T) {
@@ -71,9 +70,7 @@ func TestDemoRepeatsItself(t *testing.T) {
 
 // The city has a clock of its own, so the demo tells the same story today and in 200 days.
 func TestDemoBeginsWithACaseThatWasPassedRound(t *testing.T) {
-	if testing.Short() {
-		t.Skip("SKIPPED: -short builds no large city")
-	}
+	testenv.NeedFull(t)
 	_, out, errs := run("", "demo", "--lang", "en")
 	if !strings.HasPrefix(out, "Trần Thị Mai’s application was sent back 3 times and is overdue.\n") || strings.Count(out, "\n") > 30 {
 		t.Errorf("want the story first, and at most 30 lines:\n%s%s", out, errs)
@@ -108,9 +105,7 @@ func TestDemoSpeaksEnglishAndSaysWhatToTypeNext(t *testing.T) {
 
 // Simulating a city takes seconds, so the tests that only read one share it.
 func TestDemoCity(t *testing.T) {
-	if testing.Short() {
-		t.Skip("SKIPPED: -short builds no large city")
-	}
+	testenv.NeedFull(t)
 	db := filepath.Join(t.TempDir(), "city.db")
 	var doc render.Demo
 	must(t, json.Unmarshal([]byte(runDemo(t, "--json", "--seed", "1", "--weeks", "3", "--db", db)), &doc))
@@ -188,9 +183,7 @@ func TestDemoMakesAsManyDistrictsAsAsked(t *testing.T) {
 		t.Errorf("districts: %s", got)
 	}
 
-	if testing.Short() {
-		t.Skip("SKIPPED: -short builds no large city")
-	}
+	testenv.NeedFull(t)
 	_, out, _ := run("", "demo", "--districts", "9", "--weeks", "1")
 	if !strings.Contains(out, "  Phường Hoàn Kiếm 2 ") {
 		t.Errorf("no cases in the last district:\n%s", out)

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/motcua/motcua/engine/testenv"
 )
 
 // permutations returns every order of a list.
@@ -126,7 +128,7 @@ func TestTheOrderOfDistrictFilesDoesNotMatter(t *testing.T) {
 			}
 
 			orders := permutations(files)
-			if testing.Short() {
+			if !testenv.Full {
 				orders = [][]string{orders[0], orders[len(orders)-1]} // one order and its reverse
 			}
 			first := loadInOrder(t, orders[0])

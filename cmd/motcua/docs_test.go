@@ -23,6 +23,7 @@ import (
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/cmd/internal/server"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/testenv"
 )
 
 var (
@@ -168,9 +169,7 @@ func TestTheReadmeStartsTheDemo(t *testing.T) {
 	if command, _, _ := strings.Cut(tests, "#"); strings.TrimSpace(command) != "./test.sh" {
 		t.Errorf("no test runs this command of the README: %s", tests)
 	}
-	if testing.Short() {
-		t.Skip("SKIPPED: -short does not build the program and its sample city")
-	}
+	testenv.NeedFull(t)
 	t.Parallel()
 
 	shell := exec.CommandContext(t.Context(), "bash", "-c", demo)

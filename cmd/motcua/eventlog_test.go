@@ -9,6 +9,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/motcua/motcua/engine/testenv"
 )
 
 // xes writes a log of the receipt procedure: for each case, its activities an
@@ -160,14 +162,7 @@ func TestLogCheckExit(t *testing.T) {
 
 // The public log, as the README of the project shows it.
 func TestLogCheckReceiptLog(t *testing.T) {
-	dir := os.Getenv("MOTCUA_SHARED")
-	if dir == "" {
-		dir = filepath.Join("..", "..", "..", "shared")
-	}
-	file := filepath.Join(dir, "logs", "wabo_receipt.xes.gz")
-	if _, err := os.Stat(file); err != nil {
-		t.Skipf("SKIPPED: the public log is not here (%v); set MOTCUA_SHARED to the folder above logs/", err)
-	}
+	file := testenv.Shared(t, "logs/wabo_receipt.xes.gz")
 	status, out, errs := runEnglish("", "eventlog", "check", file, "--procedure", "environmental-permit-receipt")
 	if status != 0 || errs != "" {
 		t.Fatalf("exit %d: %s", status, errs)

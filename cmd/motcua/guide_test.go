@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/adapters/postgres/pgtest"
+	"github.com/motcua/motcua/engine/testenv"
 )
 
 // repository is the top folder, as seen from this package.
@@ -39,21 +40,13 @@ func readGuide(t *testing.T, file string) string {
 	return string(text)
 }
 
-// slowGuides are the guides that -short does not follow, because the commands of each take seconds.
-var slowGuides = strings.Fields("api.md audit.md audit-checks.md cases.md http.md operations.md payment.md portal.md")
-
 // The commands of every guide work as they are pasted, in an empty folder, and print what the guide shows.
 func TestGuides(t *testing.T) {
 	for _, tool := range []string{"bash", "curl", "jq"} {
-		if _, err := exec.LookPath(tool); err != nil {
-			t.Skipf("SKIPPED: the guides are not tested: there is no %s", tool)
-		}
+		testenv.Program(t, tool)
 	}
 	for _, file := range guides(t) {
 		t.Run(strings.TrimPrefix(filepath.ToSlash(file), repository+"/"), func(t *testing.T) {
-			if testing.Short() && slices.Contains(slowGuides, filepath.Base(file)) {
-				t.Skip("SKIPPED: -short does not run the slowest guides")
-			}
 			t.Parallel()
 			for _, fault := range followGuide(t, readGuide(t, file)) {
 				t.Error(fault)
@@ -108,8 +101,7 @@ func followGuide(t *testing.T, guide string) (faults []string) {
 	replacements := []string{"localhost:8080", address}
 	shift := shiftToFixedTime()
 	if i := slices.IndexFunc(all, func(s step) bool { return strings.Contains(s.commands, guideDatabase) }); i >= 0 {
-		if testing.Short() || os.Getenv(pgtest.EnvEnable)+os.Getenv(pgtest.EnvDSN) == "" {
-			t.Log("SKIPPED: the steps on PostgreSQL are not tested; ./test.sh tests them")
+		if !hasPostgres(t) {
 			all = all[:i]
 		} else {
 			replacements = append(replacements, guideDatabase, pgtest.Start(t))
@@ -141,6 +133,15 @@ func followGuide(t *testing.T, guide string) (faults []string) {
 		}
 	}
 	return faults
+}
+
+// hasPostgres reports whether the tests have a server. If not, a skipped subtest says why.
+func hasPostgres(t *testing.T) (has bool) {
+	t.Run("on PostgreSQL", func(t *testing.T) {
+		pgtest.Start(t)
+		has = true
+	})
+	return has
 }
 
 // shows reports whether a line of a guide stands in some line of the output, however it is spaced.

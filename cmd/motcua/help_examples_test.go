@@ -2,14 +2,12 @@ package main
 
 import (
 	"fmt"
-	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 
-	"github.com/motcua/motcua/adapters/postgres/pgtest"
+	"github.com/motcua/motcua/engine/testenv"
 )
 
 // exampleScripts returns the shell scripts that run the examples of the help, each after the steps that it presumes.
@@ -36,13 +34,8 @@ restore() { cd .. && rm -r work && cp -R "$1" work && cd work; }
 
 // Every command of the scripts ends with status 0. What the commands print is left to the other tests.
 func TestExamplesRun(t *testing.T) {
-	if testing.Short() {
-		t.Skip("SKIPPED: -short only parses the examples of the help")
-	}
 	for _, tool := range []string{"bash", "curl", "jq"} {
-		if _, err := exec.LookPath(tool); err != nil {
-			t.Skipf("SKIPPED: the examples of the help are not run: there is no %s", tool)
-		}
+		testenv.Program(t, tool)
 	}
 	t.Parallel()
 
@@ -51,10 +44,6 @@ func TestExamplesRun(t *testing.T) {
 	for _, file := range exampleScripts(t) {
 		t.Run(filepath.Base(file), func(t *testing.T) {
 			script := fmt.Sprintf(examplePrelude, top) + readGuide(t, file)
-			hasPostgres := os.Getenv(pgtest.EnvEnable)+os.Getenv(pgtest.EnvDSN) != ""
-			if strings.Contains(script, guideDatabase) && !hasPostgres {
-				t.Skip("SKIPPED: the examples on PostgreSQL are not run; ./test.sh runs them")
-			}
 			t.Parallel()
 
 			for _, fault := range followGuide(t, "```sh\n"+script+"```\n") {

@@ -12,6 +12,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/motcua/motcua/engine/testenv"
 )
 
 // overrideMark begins every translation of the catalogue that overrideEverything writes.
@@ -69,9 +71,7 @@ func tableRows(t *testing.T, file, table string) []string {
 }
 
 func TestAnOverrideChangesNoJournalSealOrAudit(t *testing.T) {
-	if testing.Short() {
-		t.Skip("SKIPPED: -short builds no city twice")
-	}
+	testenv.NeedFull(t)
 	t.Parallel()
 	overrides := overrideEverything(t)
 	plain := filepath.Join(t.TempDir(), "city.db")

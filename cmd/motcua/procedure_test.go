@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/motcua/motcua/engine/testenv"
 )
 
 const brokenFolder = "../../procedures/testdata/broken/"
@@ -32,8 +34,8 @@ func TestProcedureLint(t *testing.T) {
 		{"no file", nil, 2, nil, "--help"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			if testing.Short() && slices.Contains(c.args, brokenFolder) {
-				t.Skip("SKIPPED: -short does not lint all the faulty samples")
+			if slices.Contains(c.args, brokenFolder) {
+				testenv.NeedFull(t)
 			}
 			status, out, errw := run("", append([]string{"procedure", "lint"}, c.args...)...)
 			if status != c.status || !strings.Contains(errw, c.errw) || c.errw == "" && errw != "" {

@@ -15,6 +15,7 @@ import (
 	"github.com/motcua/motcua/adapters/postgres/pgtest"
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/cmd/internal/cli"
+	"github.com/motcua/motcua/engine/testenv"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -68,9 +69,7 @@ func fingerprint(t *testing.T, db string) string {
 
 // A ward joins a province that is at work, works there, and returns to the file that it came from.
 func TestAWardJoinsAndLeaves(t *testing.T) {
-	if testing.Short() {
-		t.Skip("SKIPPED: -short moves no ward between databases")
-	}
+	testenv.NeedFull(t)
 	t.Run("SQLite", func(t *testing.T) {
 		fixClock(t)
 		wardJoinsAndLeaves(t, "province.db")
@@ -148,9 +147,7 @@ units: {desk: {title: Một cửa | Desk, head: an, officers: {an: [administrato
 
 // A move is called off in either way. Until then the ward is closed both in its database and in the file.
 func TestAMoveIsCalledOff(t *testing.T) {
-	if testing.Short() {
-		t.Skip("SKIPPED: -short moves no ward between databases")
-	}
+	testenv.NeedFull(t)
 	fixClock(t)
 	const own = "ward/motcua.db"
 	newWard(t)
@@ -174,9 +171,7 @@ func TestAMoveIsCalledOff(t *testing.T) {
 
 // The move is called off after the ward has arrived, so both databases go on with it.
 func TestDivergedCopiesAreRefused(t *testing.T) {
-	if testing.Short() {
-		t.Skip("SKIPPED: -short moves no ward between databases")
-	}
+	testenv.NeedFull(t)
 	fixClock(t)
 	const own, province = "ward/motcua.db", "home/province.db"
 	newWard(t)
@@ -196,9 +191,7 @@ func TestDivergedCopiesAreRefused(t *testing.T) {
 
 // The file is carried without its papers. Those that follow it are from before an erasure.
 func TestARepeatedRestoreCopiesTheMissingAttachments(t *testing.T) {
-	if testing.Short() {
-		t.Skip("SKIPPED: -short moves no ward between databases")
-	}
+	testenv.NeedFull(t)
 	fixClock(t)
 	const own = "ward/motcua.db"
 	newWard(t)

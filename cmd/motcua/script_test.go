@@ -18,6 +18,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/postgres"
 	"github.com/motcua/motcua/adapters/postgres/pgtest"
+	"github.com/motcua/motcua/engine/testenv"
 )
 
 var update = flag.Bool("update", false, "rewrite the expected output in testdata/script, and the command reference")
@@ -25,7 +26,7 @@ var update = flag.Bool("update", false, "rewrite the expected output in testdata
 // The scripts document the command line as users type it. Each line starts a new process, as a shell would.
 func TestScripts(t *testing.T) { runScripts(t, "") }
 
-// coreScripts are the scripts that have lines of their own for PostgreSQL, a whole case, and an erasure. With -short
+// coreScripts are the scripts that have lines of their own for PostgreSQL, a whole case, and an erasure. In the everyday run
 // no others run.
 var coreScripts = strings.Fields("assignment audit audit-export backup case catalogue erase postgres")
 
@@ -43,7 +44,7 @@ func TestScriptsOnPostgres(t *testing.T) {
 func runScripts(t *testing.T, empty string) {
 	files, err := filepath.Glob("testdata/script/*.txtar")
 	must(t, err)
-	if testing.Short() || empty != "" && os.Getenv("MOTCUA_SCRIPTS") != "all" {
+	if !testenv.Full || empty != "" && os.Getenv("MOTCUA_SCRIPTS") != "all" {
 		files = nil
 		for _, name := range coreScripts {
 			files = append(files, "testdata/script/"+name+".txtar")

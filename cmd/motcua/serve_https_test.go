@@ -19,6 +19,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/adapters/postgres/pgtest"
+	"github.com/motcua/motcua/engine/testenv"
 )
 
 // download returns the answer to a GET, without following a redirect. It trusts only roots, and dials address if that is not "".
@@ -68,9 +69,7 @@ func TestOtherMachinesNeedTLS(t *testing.T) {
 // Pebble, the test authority of Let's Encrypt, calls the server back to see that it has the name.
 func TestACertificateByACME(t *testing.T) {
 	for _, tool := range []string{"pebble", "pebble-challtestsrv"} {
-		if _, err := exec.LookPath(tool); err != nil {
-			t.Skipf("SKIPPED: ACME is not tested: there is no %s", tool)
-		}
+		testenv.Program(t, tool)
 	}
 	address := func() string {
 		port, err := pgtest.FreePort()

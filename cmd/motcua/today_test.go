@@ -13,19 +13,21 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/motcua/motcua/cmd/internal/cli"
+	"github.com/motcua/motcua/engine/testenv"
 )
 
 // Fifteen mornings of two wards match their expected results. The lists are given in three ways: all by name in random
 // order, only the latest (which finds the others in its folder), and as the folder with --at.
 func TestDailyReportsTellTheTruth(t *testing.T) {
-	const shared = "../../../shared/lists"
+	shared := testenv.Shared(t, "lists")
 	truths, _ := filepath.Glob(shared + "/*/truth/*.json")
 	if len(truths) == 0 {
-		t.Skipf("NOT CHECKED: no lists at %s", shared)
+		t.Fatalf("no lists at %s", shared)
 	}
-	if testing.Short() {
+	if !testenv.Full {
 		truths = truths[len(truths)-1:]
 	}
+	random := rand.New(rand.NewPCG(1, 2))
 	for _, truth := range truths {
 		folder, day := filepath.Dir(filepath.Dir(truth)), strings.TrimSuffix(filepath.Base(truth), ".json")
 		b, err := os.ReadFile(truth)
@@ -35,7 +37,7 @@ func TestDailyReportsTellTheTruth(t *testing.T) {
 			return regexp.MustCompile(`\d{4}-\d\d-\d\d`).FindString(name) > day
 		})
 		latest := files[len(files)-1]
-		rand.Shuffle(len(files), func(i, j int) { files[i], files[j] = files[j], files[i] })
+		random.Shuffle(len(files), func(i, j int) { files[i], files[j] = files[j], files[i] })
 		for _, names := range [][]string{files, {latest}, {folder, "--at", day + "T08:00"}} {
 			status, out, errw := run("", append([]string{"today", "--json"}, names...)...)
 			if status != 0 || errw != "" {

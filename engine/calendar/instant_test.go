@@ -7,7 +7,10 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/testenv"
 )
+
+func init() { testenv.FixProperties(20) }
 
 func TestParseInstant(t *testing.T) {
 	for in, want := range map[string]string{

@@ -13,7 +13,10 @@ import (
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
+	"github.com/motcua/motcua/engine/testenv"
 )
+
+func init() { testenv.FixProperties(20) }
 
 // catalogue is where the shipped procedures are.
 const catalogue = "../../procedures/catalogue"

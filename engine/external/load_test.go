@@ -78,11 +78,12 @@ func TestTheOrderOfListsChangesNothing(t *testing.T) {
 		t.Fatal(err)
 	}
 	want := externalCases(whole)
+	random := rand.New(rand.NewPCG(1, 2))
 	for range 5 {
 		c := VirtualCity(t)
 		lists := slices.Concat(OfficialLists(), OfficialLists())
-		rand.Shuffle(len(lists), func(i, j int) { lists[i], lists[j] = lists[j], lists[i] })
-		for chunk := range slices.Chunk(lists, 1+rand.IntN(len(lists))) {
+		random.Shuffle(len(lists), func(i, j int) { lists[i], lists[j] = lists[j], lists[i] })
+		for chunk := range slices.Chunk(lists, 1+random.IntN(len(lists))) {
 			if _, err := external.For(c.Client).Load(t.Context(), "", chunk); err != nil {
 				t.Fatal(err)
 			}

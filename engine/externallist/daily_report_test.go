@@ -16,8 +16,11 @@ import (
 	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/internal/indicator/shipped"
+	"github.com/motcua/motcua/engine/testenv"
 	"github.com/motcua/motcua/procedures"
 )
+
+func init() { testenv.FixProperties(20) }
 
 func vietnam(t *testing.T) *calendar.Calendar {
 	t.Helper()
@@ -153,8 +156,9 @@ func TestSeveralFilesOfOneDay(t *testing.T) {
 	lists := december(t, "16: a kt x\n17: a kt x; b kt x\n17: a vp x; c kt x")
 	lists[2].File = "x/b.csv"
 	lists[1].File = "y/a.csv"
+	random := rand.New(rand.NewPCG(1, 2))
 	for range 6 {
-		rand.Shuffle(len(lists), func(i, j int) { lists[i], lists[j] = lists[j], lists[i] })
+		random.Shuffle(len(lists), func(i, j int) { lists[i], lists[j] = lists[j], lists[i] })
 		m, err := externallist.Read(lists, cal, listIndicators(t), time.Time{})
 		if got := summarise(m); err != nil || got != "new b,c" || m.Latest("a").Unit != "vp" || len(m.DoubtsAbout("a")) != 1 {
 			t.Errorf("%v %s", err, got)

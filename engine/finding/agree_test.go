@@ -12,7 +12,10 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/testenv"
 )
+
+func init() { testenv.FixProperties(20) }
 
 // commandsByState lists the commands that a task's holder may give in each state: to every unit,
 // with and without adding something.
@@ -79,7 +82,7 @@ func TestNaiveReadersAgree(t *testing.T) {
 		w.checkDesigned(r)
 		w.checkReportedOnce(r)
 	})
-	if len(seen) < len(compared) && !testing.Short() { // each has a story of its own in TestCirculation
+	if len(seen) < len(compared) && testenv.Full { // each has a story of its own in TestCirculation
 		t.Errorf("hardly anything was found: %v", seen)
 	}
 }

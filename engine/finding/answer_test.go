@@ -12,6 +12,7 @@ import (
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/testenv"
 )
 
 // An answer is attached to its finding and changes none, and the finding's id stays
@@ -66,7 +67,7 @@ func TestAnAnswerIsNoEvidence(t *testing.T) {
 			}
 		}
 	})
-	if (answered < 10 || later < 5) && !testing.Short() { // -short draws too few cases to demand this
+	if (answered < 10 || later < 5) && testenv.Full { // the everyday run draws too few cases to demand this
 		t.Errorf("%d answers, %d looked at later", answered, later)
 	}
 }

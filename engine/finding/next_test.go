@@ -12,6 +12,7 @@ import (
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/organisation"
+	"github.com/motcua/motcua/engine/testenv"
 )
 
 // A case is left alone, while its officers go on leave. From each instant that the detectors name to the
@@ -64,7 +65,7 @@ func TestNothingChangesBeforeTheNextInstant(t *testing.T) {
 			now = next
 		}
 	})
-	if !testing.Short() && (changes["idle"] == 0 || changes["overdue"] == 0) { // a short run draws too few cases
+	if testenv.Full && (changes["idle"] == 0 || changes["overdue"] == 0) { // the everyday run draws too few cases
 		t.Errorf("time alone caused only %v", changes)
 	}
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
+	"github.com/motcua/motcua/engine/testenv"
 )
 
 func read(t *testing.T, name string, change func(string) string) *procedure.Machine {
@@ -88,10 +89,7 @@ func TestDiagramEscapesTitles(t *testing.T) {
 
 // Graphviz can read every state and arrow of a diagram.
 func TestGraphvizReadsDiagram(t *testing.T) {
-	dot, err := exec.LookPath("dot")
-	if err != nil {
-		t.Skip("SKIPPED: graphviz (dot) is not installed, so nothing has read the DOT text")
-	}
+	dot := testenv.Program(t, "dot")
 	text := read(t, "house-construction-permit", same).DOT(i18n.VI)
 	c := exec.Command(dot, "-Tplain")
 	c.Stdin = strings.NewReader(text)

@@ -6,6 +6,8 @@ import (
 	"math/rand/v2"
 	"os/exec"
 	"testing"
+
+	"github.com/motcua/motcua/engine/testenv"
 )
 
 func TestAPatternKeepsToTheSharedSyntax(t *testing.T) {
@@ -36,9 +38,7 @@ console.log(JSON.stringify(patterns.map(p => texts.map(t => new RegExp(p, "u").t
 
 // Whatever pattern is accepted, JavaScript accepts it too, and matches the same texts.
 func TestJavaScriptReadsAPatternAlike(t *testing.T) {
-	if _, err := exec.LookPath("node"); err != nil {
-		t.Skip("SKIPPED: patterns are not compared with JavaScript: there is no node")
-	}
+	testenv.Program(t, "node")
 
 	pieces := []string{
 		"a", "z", "ế", "0", "1", " ", "s", ".", "-", "^", "$", "|", "(", "(?:", ")", "[", "[", "[^", "]", "]", "*", "+", "?",

@@ -22,6 +22,7 @@ import (
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/testenv"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
@@ -323,9 +324,7 @@ func TestTheFindingsOfAnOverviewDoNotReadEarlierQuarters(t *testing.T) {
 // A long log is not read for its figures, even if they are behind. The overview then says so. It reads only the open
 // cases, each once, for its queues and because a summary does not say whether the result or just a step is late.
 func TestOverviewOfALongLog(t *testing.T) {
-	if testing.Short() {
-		t.Skip("SKIPPED: -short writes no long log")
-	}
+	testenv.NeedFull(t)
 	c := VirtualCity(t)
 	const late, punctual, behind = 1100, 100, 1
 	for range late {

@@ -13,6 +13,7 @@ import (
 	"github.com/motcua/motcua/engine/enginetest"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
+	"github.com/motcua/motcua/engine/testenv"
 	shipped "github.com/motcua/motcua/procedures"
 )
 
@@ -72,9 +73,7 @@ func TestAnOfficerChecksEveryProofOfPayment(t *testing.T) {
 // Each offer is filed with every answer to each of its questions, and then accepted. The dates must differ only for
 // the fields that are marked as the applicant's, and do so for those listed here.
 func TestAnApplicantMovesTheDueDateOnlyWithTheirOwnFields(t *testing.T) {
-	if testing.Short() {
-		t.Skip("SKIPPED: -short does not try every answer to every field")
-	}
+	testenv.NeedFull(t)
 
 	want := []string{"civil-status-correction.kind", "death-bundle.wants_survivor_benefit"}
 

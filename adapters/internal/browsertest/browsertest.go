@@ -20,7 +20,6 @@ import (
 	"runtime"
 	"strconv"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
@@ -28,6 +27,8 @@ import (
 	"github.com/chromedp/cdproto/page"
 	"github.com/chromedp/chromedp"
 	"github.com/chromedp/chromedp/kb"
+
+	"github.com/motcua/motcua/engine/testenv"
 )
 
 // Browser is one tab, 1366 pixels wide, that asks for Vietnamese. It is not safe for concurrent use.
@@ -37,34 +38,29 @@ type Browser struct {
 	noScripts bool
 }
 
-// Chromium returns the path of the browser. It skips the test under -short, or if there is no browser.
+// Chromium returns the path of the browser. It skips the test in the everyday run, or if there is no browser.
 // It prefers the headless shell, which starts in a fraction of the time.
 func Chromium(t testing.TB) string {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("SKIPPED: -short starts no browser")
-	}
+	testenv.NeedFull(t)
 	for _, name := range []string{"chromium-headless-shell", "chromium", "chromium-browser", "google-chrome"} {
 		if path, err := exec.LookPath(name); err == nil {
 			return path
 		}
 	}
-	t.Skip("SKIPPED: no Chromium here, so nobody looks at the page as a browser does")
+	t.Skip("Chromium is not installed")
 	return ""
 }
 
-var npmRoot = sync.OnceValue(func() string {
-	root, _ := exec.Command("npm", "root", "--global").Output() // without npm, no file is found
-	return strings.TrimSpace(string(root))
-})
-
-// FromNPM returns the path of a file in a globally installed npm package. It skips the test if
-// there is none.
+// FromNPM returns the path of a file in an npm package that test.sh has installed. It skips the test if there is none,
+// and in the everyday run.
 func FromNPM(t testing.TB, name, file string) string {
 	t.Helper()
-	path := filepath.Join(npmRoot(), name, file)
+	testenv.NeedFull(t)
+
+	path := filepath.Join(testenv.Root(t), ".cache/npm/node_modules", name, file)
 	if _, err := os.Stat(path); err != nil {
-		t.Skipf("SKIPPED: this test needs npm install --global %s", name)
+		t.Skipf("the npm package %s is not installed", name)
 	}
 	return path
 }
@@ -82,9 +78,10 @@ func Start(t testing.TB) *Browser {
 // unless the machine runs Linux and has the program certutil of NSS.
 func StartTrusting(t testing.TB, root []byte) *Browser {
 	t.Helper()
-	if !hasNSSCertutil() {
-		t.Skip("SKIPPED: no certutil here, so no certificate can be installed in a browser")
+	if runtime.GOOS != "linux" {
+		t.Skip("a certificate can be installed in a browser only on Linux")
 	}
+	testenv.Program(t, "certutil")
 
 	// On Linux, Chromium takes the user's certificates from this database under the home folder.
 	home := t.TempDir()
@@ -103,15 +100,6 @@ func StartTrusting(t testing.TB, root []byte) *Browser {
 		}
 	}
 	return start(t, chromedp.Env("HOME="+home))
-}
-
-// hasNSSCertutil reports whether this is a Linux machine with the program certutil.
-func hasNSSCertutil() bool {
-	if runtime.GOOS != "linux" {
-		return false
-	}
-	_, err := exec.LookPath("certutil")
-	return err == nil
 }
 
 func start(t testing.TB, more ...chromedp.ExecAllocatorOption) *Browser {

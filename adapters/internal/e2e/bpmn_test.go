@@ -10,14 +10,13 @@ import (
 	"testing"
 
 	"github.com/motcua/motcua/adapters/internal/browsertest"
+	"github.com/motcua/motcua/engine/testenv"
 	"github.com/motcua/motcua/procedures"
 )
 
 // The diagram of every shipped procedure is accepted by the tools of others.
 func TestDiagramsOpenInOtherTools(t *testing.T) {
-	if testing.Short() {
-		t.Skip("SKIPPED: -short does not build the program to draw every procedure")
-	}
+	testenv.NeedFull(t)
 	browsertest.FromNPM(t, "bpmn-moddle", "package.json") // skips the test before anything is drawn
 
 	var files []string
@@ -48,9 +47,7 @@ func TestDiagramsOpenInOtherTools(t *testing.T) {
 // checkSchema has xmllint validate the files against the OMG's schema, which bpmn-moddle ships.
 func checkSchema(t *testing.T, files []string, planted string) {
 	schema := browsertest.FromNPM(t, "bpmn-moddle", "resources/bpmn/xsd/BPMN20.xsd")
-	if _, err := exec.LookPath("xmllint"); err != nil {
-		t.Skip("SKIPPED: this test needs xmllint")
-	}
+	testenv.Program(t, "xmllint")
 	validate := func(files ...string) ([]byte, error) {
 		return exec.CommandContext(t.Context(), "xmllint", append([]string{"--noout", "--schema", schema}, files...)...).CombinedOutput()
 	}

@@ -28,6 +28,7 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/signin"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/testenv"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
@@ -214,9 +215,7 @@ func tryOpenings(t *testing.T, ward *engine.Client, name, actor string, count in
 }
 
 func TestAValidatorAndTheEngineNameTheSameBadFields(t *testing.T) {
-	if testing.Short() {
-		t.Skip("SKIPPED: -short compares only the form of the market stall with the validator")
-	}
+	testenv.NeedFull(t)
 	nodeModules(t, "ajv", "ajv-formats")
 	t.Parallel()
 	ward := openSampleDistricts(t, nil).Operator().Within(formWard)

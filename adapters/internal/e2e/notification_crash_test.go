@@ -22,6 +22,7 @@ import (
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/notification"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/testenv"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
@@ -123,9 +124,7 @@ func notificationNode(db string) error {
 // Results become ready while no node runs. Then the mail server is down, and nodes are killed as they send.
 // Every applicant is told, and a repeat has the same Message-ID.
 func TestNotificationsSurviveKill9(t *testing.T) {
-	if testing.Short() {
-		t.Skip("SKIPPED: -short kills no processes")
-	}
+	testenv.NeedFull(t)
 	t.Run("sqlite", func(t *testing.T) { killNotifyingNodes(t, "sqlite", filepath.Join(t.TempDir(), "crash.db")) })
 	t.Run("postgres", func(t *testing.T) { killNotifyingNodes(t, "postgres", pgtest.Start(t)) })
 }

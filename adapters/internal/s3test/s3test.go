@@ -36,7 +36,7 @@ type Server struct {
 func Start(t testing.TB) *Server {
 	t.Helper()
 	if os.Getenv(EnvEnable) == "" {
-		t.Skip("SKIPPED: attachments in a bucket are not tested; ./test.sh bucket tests them")
+		t.Skip("attachments in a bucket are not tested; ./test.sh bucket tests them")
 	}
 
 	dir := t.TempDir()

@@ -75,7 +75,7 @@ func OwnCitusServers(t testing.TB, settings ...string) *Citus {
 	skipIfShort(t)
 	// Citus is not part of an ordinary installation of PostgreSQL, so these tests have to be asked for.
 	if os.Getenv(EnvCitus) == "" {
-		t.Skipf("SKIPPED: this test starts servers with Citus; install the extension and set %s=1", EnvCitus)
+		t.Skipf("this test starts servers with Citus; install the extension and set %s=1", EnvCitus)
 	}
 
 	allSettings := slices.Concat(settings, citusSettings)

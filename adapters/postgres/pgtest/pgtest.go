@@ -20,13 +20,16 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/motcua/motcua/engine/testenv"
 )
 
 // EnvDSN names the environment variable with the URL of a server on which tests may create
 // databases and roles.
 const EnvDSN = "MOTCUA_TEST_POSTGRES_DSN"
 
-// EnvEnable names the environment variable that, if not empty, lets tests start their own server.
+// EnvEnable names the environment variable that, if not empty, lets tests start their own server. The build tag
+// "full" does the same.
 const EnvEnable = "MOTCUA_TEST_POSTGRES"
 
 // shared is the server that [Start] uses for all tests of the process.
@@ -38,7 +41,7 @@ var shared struct {
 }
 
 // OwnCluster starts a server for a single test, which may crash or stop it. It skips the test
-// under -short, and unless [EnvEnable] is set and PostgreSQL is installed.
+// under -short, and unless PostgreSQL is installed and tests may start it; see [EnvEnable].
 func OwnCluster(t testing.TB, settings ...string) *Cluster {
 	t.Helper()
 	skipIfShort(t)
@@ -49,8 +52,8 @@ func OwnCluster(t testing.TB, settings ...string) *Cluster {
 }
 
 func clusterIfAllowed(settings ...string) (*Cluster, error) {
-	if os.Getenv(EnvEnable) == "" {
-		return nil, fmt.Errorf("%w: %s is not set", ErrMissing, EnvEnable)
+	if !testenv.Full && os.Getenv(EnvEnable) == "" {
+		return nil, fmt.Errorf("%w: neither -tags full nor %s is set", ErrMissing, EnvEnable)
 	}
 	return NewCluster(settings...)
 }
@@ -59,7 +62,7 @@ func clusterIfAllowed(settings ...string) (*Cluster, error) {
 func skipIfShort(t testing.TB) {
 	t.Helper()
 	if testing.Short() {
-		t.Skip("SKIPPED: -short uses no PostgreSQL")
+		t.Skip("-short uses no PostgreSQL")
 	}
 }
 
@@ -67,7 +70,7 @@ func skipIfShort(t testing.TB) {
 func skipOrFail(t testing.TB, err error) {
 	t.Helper()
 	if errors.Is(err, ErrMissing) {
-		t.Skipf("SKIPPED: %v; install postgresql and set %s=1, or set %s", err, EnvEnable, EnvDSN)
+		t.Skipf("%v, and %s names no server", err, EnvDSN)
 	}
 	if err != nil {
 		t.Fatal(err)
@@ -171,7 +174,7 @@ func Bouncer(t testing.TB, address, user string) string {
 		program, err = exec.LookPath("/usr/sbin/pgbouncer")
 	}
 	if err != nil {
-		t.Skip("SKIPPED: no pgbouncer on this machine; install it (pgbouncer)")
+		t.Skip("pgbouncer is not installed")
 	}
 
 	parsed, err := url.Parse(address)
@@ -222,7 +225,7 @@ func runBouncer(t testing.TB, program, dir string) {
 	if os.Getuid() == 0 {
 		credential, err := serverUser()
 		if err != nil { // with no other user to run it as, pgbouncer is as good as not installed
-			t.Skip("SKIPPED: ", err)
+			t.Skip(err)
 		}
 		if err := os.Chown(dir, int(credential.Uid), int(credential.Gid)); err != nil {
 			t.Fatal(err)

@@ -13,6 +13,7 @@ import (
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/testenv"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -60,9 +61,7 @@ func samples(t *testing.T) []city.File {
 }
 
 func TestTheSameSeedGivesTheSameJournals(t *testing.T) {
-	if testing.Short() {
-		t.Skip("SKIPPED: -short builds no large city")
-	}
+	testenv.NeedFull(t)
 	_, first, stats := simulate(t, 1, 1, samples(t), procedures.Load)
 	_, again, _ := simulate(t, 1, 1, samples(t), procedures.Load)
 	_, other, _ := simulate(t, 2, 1, samples(t), procedures.Load)
@@ -79,9 +78,7 @@ func TestTheSameSeedGivesTheSameJournals(t *testing.T) {
 
 // Cities pass an audit and produce every kind of entry. One seed may lack a kind, so several are tried.
 func TestCitiesAreSoundAndComplete(t *testing.T) {
-	if testing.Short() {
-		t.Skip("SKIPPED: -short builds no large city")
-	}
+	testenv.NeedFull(t)
 	missing := map[casefile.Kind]bool{
 		casefile.Claimed: true, casefile.Assigned: true, casefile.Forwarded: true, casefile.Moved: true, casefile.Stayed: true,
 		casefile.Expired: true, casefile.Warned: true, casefile.ChildEnded: true, casefile.RefusedByPolicy: true,

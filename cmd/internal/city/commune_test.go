@@ -7,12 +7,11 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/cmd/internal/city"
 	"github.com/motcua/motcua/engine/report"
+	"github.com/motcua/motcua/engine/testenv"
 )
 
 func TestTheCommunesOfTheDemoGetDifferentVerdicts(t *testing.T) {
-	if testing.Short() {
-		t.Skip("SKIPPED: -short builds no large city")
-	}
+	testenv.NeedFull(t)
 	files, err := city.DemoDistricts(city.DemoSize())
 	must(t, err)
 	for i := range files {

@@ -11,6 +11,7 @@ import (
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/report"
+	"github.com/motcua/motcua/engine/testenv"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -109,9 +110,7 @@ func checkFamilies(t *testing.T, overview *report.City, d *report.DistrictReport
 // Reports, overviews, workbooks and the audit agree in a city with voids, reopenings, child cases and mergers, and each
 // month carries over what remained of the one before.
 func TestEveryOutputHasTheSameCounts(t *testing.T) {
-	if testing.Short() {
-		t.Skip("SKIPPED: -short builds no large city")
-	}
+	testenv.NeedFull(t)
 	ctx := t.Context()
 	st := memory.New(memory.Config{Virtual: true})
 	files := slices.Concat(samples(t), []city.File{city.ScenarioDistrict()}, city.DisruptedDistricts())
@@ -172,9 +171,7 @@ func TestEveryOutputHasTheSameCounts(t *testing.T) {
 
 // The overview finds the habits of a later quarter as the report does, although it skips the beginning of the log.
 func TestTheOverviewFindsTheHabitsOfTheReport(t *testing.T) {
-	if testing.Short() {
-		t.Skip("SKIPPED: -short builds no large city")
-	}
+	testenv.NeedFull(t)
 	ctx := t.Context()
 	framework, err := report.Framework("")
 	must(t, err)

@@ -16,6 +16,7 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/testenv"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -42,9 +43,7 @@ func (s *withoutCursors) Log(ctx context.Context, district string, after int64) 
 
 // Reading only the cases of a period changes no report, in a city with corrections, reopenings, migrations and mergers.
 func TestAPeriodGivesTheSameAsTheWholeLog(t *testing.T) {
-	if testing.Short() {
-		t.Skip("SKIPPED: -short builds no large city")
-	}
+	testenv.NeedFull(t)
 	ctx := t.Context()
 	st := memory.New(memory.Config{Virtual: true})
 	framework, err := report.Framework("")

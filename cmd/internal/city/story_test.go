@@ -10,6 +10,7 @@ import (
 	"github.com/motcua/motcua/cmd/internal/city"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/testenv"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -43,8 +44,8 @@ func runAndChoose(t *testing.T, town *city.City) *render.Story {
 func TestTheScriptedCaseIsOverdueAndInALoopOnAnyDate(t *testing.T) {
 	for _, weeks := range []int{2, 3, 5, 6, 12} {
 		t.Run(fmt.Sprint(weeks, " weeks"), func(t *testing.T) {
-			if testing.Short() && weeks > 2 {
-				t.Skip("SKIPPED: -short plays the scripted case in the shortest city only")
+			if weeks > 2 {
+				testenv.NeedFull(t)
 			}
 			town := newSmallCity(t, city.Config{Seed: uint64(weeks), Weeks: weeks, Daily: 1})
 			town.StoryAt = town.End()

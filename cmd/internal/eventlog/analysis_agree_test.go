@@ -7,7 +7,6 @@ import (
 	"io"
 	"math"
 	"os"
-	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -17,7 +16,10 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/motcua/motcua/cmd/internal/eventlog"
+	"github.com/motcua/motcua/engine/testenv"
 )
+
+func init() { testenv.FixProperties(20) }
 
 // failer is a test, or one round of rapid's.
 type failer interface {
@@ -144,13 +146,9 @@ func near(a, b any) bool {
 
 func sharedLog(t testing.TB, name string) []byte {
 	t.Helper()
-	dir := os.Getenv("MOTCUA_SHARED")
-	if dir == "" {
-		dir = filepath.Join("..", "..", "..", "..", "shared")
-	}
-	b, err := os.ReadFile(filepath.Join(dir, "logs", name))
+	b, err := os.ReadFile(testenv.Shared(t, "logs/"+name))
 	if err != nil {
-		t.Skipf("SKIPPED: the public log %s is not here (%v); set MOTCUA_SHARED to the folder above logs/", name, err)
+		t.Fatal(err)
 	}
 	return b
 }
@@ -158,9 +156,7 @@ func sharedLog(t testing.TB, name string) []byte {
 // Every figure of the public logs, in every perspective, agrees with the second
 // computation. The largest log would only add time; TestKnownFigures covers it.
 func TestRealLogsAgree(t *testing.T) {
-	if testing.Short() {
-		t.Skip("SKIPPED: -short gives no real log to the naive analysis")
-	}
+	testenv.NeedFull(t)
 
 	for file, units := range map[string][]string{
 		"wabo_receipt.xes.gz":             {"org:group", "org:resource", "concept:name"},

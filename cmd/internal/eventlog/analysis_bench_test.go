@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/motcua/motcua/cmd/internal/eventlog"
+	"github.com/motcua/motcua/engine/testenv"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -77,9 +78,7 @@ func BenchmarkTokenise(b *testing.B) {
 // Memory does not grow with the log, but for one number a case and one or two
 // a visit: no more than this for an event of a log that is ten times as long.
 func TestAnalysisMemoryIsBounded(t *testing.T) {
-	if testing.Short() {
-		t.Skip("SKIPPED: -short generates no large log")
-	}
+	testenv.NeedFull(t)
 	held := func(cases int) int64 {
 		r, w := io.Pipe()
 		go func() { w.CloseWithError(eventlog.GenerateXES(w, cases, 10)) }()

@@ -11,6 +11,7 @@ import (
 
 	"github.com/motcua/motcua/cmd/internal/eventlog"
 	"github.com/motcua/motcua/engine/report"
+	"github.com/motcua/motcua/engine/testenv"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -100,7 +101,7 @@ func TestCitedEventsAloneShowTheFinding(t *testing.T) {
 				seen[f.Indicator] = true
 			}
 		})
-		if len(seen) < least && !testing.Short() { // -short draws too few cases to demand this
+		if len(seen) < least && testenv.Full { // the everyday run draws too few cases to demand this
 			t.Errorf("of %s, only %v were found", name, seen)
 		}
 	}

@@ -8,6 +8,8 @@ import (
 	"runtime"
 	"strings"
 	"testing"
+
+	"github.com/motcua/motcua/engine/testenv"
 )
 
 // repeat gives unit n times, without holding it.
@@ -51,9 +53,7 @@ func packed(t *testing.T, r io.Reader) []byte {
 const good = `<log><trace><string key="concept:name" value="a"/><event><string key="concept:name" value="x"/></event></trace></log>`
 
 func TestHostileFilesAreRefused(t *testing.T) {
-	if testing.Short() {
-		t.Skip("SKIPPED: -short reads no hostile files")
-	}
+	testenv.NeedFull(t)
 	whole := packed(t, strings.NewReader(strings.Repeat(" ", 5000)+good))
 	changed := bytes.Clone(whole)
 	changed[len(changed)-6] ^= 1

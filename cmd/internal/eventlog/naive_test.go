@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/motcua/motcua/engine/testenv"
 )
 
 // A second reading of the receipt log, by hand: Go's own XML decoder, the
@@ -257,9 +259,7 @@ func TestReceiptLogAgainstNaiveReading(t *testing.T) {
 // The procedure must not be one that fits anything: with the activities of
 // each case shuffled hardly any case fits. The naive reading still agrees.
 func TestShuffledReceiptLog(t *testing.T) {
-	if testing.Short() {
-		t.Skip("SKIPPED: -short shuffles no real log")
-	}
+	testenv.NeedFull(t)
 	for _, c := range []struct {
 		seed    int64
 		workers bool // shuffle who did it, too

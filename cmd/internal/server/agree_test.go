@@ -25,9 +25,12 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/signin"
+	"github.com/motcua/motcua/engine/testenv"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
+
+func init() { testenv.FixProperties(20) }
 
 // permit has a guard, a bounded move, a return, a separation of duties, and a move of the applicant's.
 const permit = `language: 1
@@ -440,7 +443,7 @@ func TestPageAndAPIAgree(t *testing.T) {
 		w.open(t)
 		t.Repeat(map[string]func(*rapid.T){"open": w.open, "wait": w.wait, "try": w.try, "try again": w.try, "try once more": w.try, "compare": w.compare})
 	})
-	if testing.Short() {
+	if !testenv.Full {
 		return // too few cases were drawn to try every event
 	}
 	for _, event := range []string{"submit", "waive", "visit", "claim", "forward", "withdraw"} {

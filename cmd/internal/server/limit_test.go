@@ -44,7 +44,7 @@ func TestIdleCallersKeepNobodyOut(t *testing.T) {
 	for i := range 4200 {
 		c, err := (&net.Dialer{}).DialContext(t.Context(), "tcp", strings.TrimPrefix(url, "http://"))
 		if err != nil {
-			t.Skipf("SKIPPED: this process cannot open %d connections: %v", i, err)
+			t.Skipf("this process cannot open %d connections: %v", i, err)
 		}
 		defer c.Close()
 		must(t, c.SetDeadline(time.Now().Add(time.Minute)))

@@ -40,7 +40,7 @@ type stalled struct {
 
 func startStalled(t *testing.T) *stalled {
 	if os.Getenv("MOTCUA_TEST_ALERTS") == "" {
-		t.Skip("SKIPPED: this test waits for real alerts; run ./test.sh alerts")
+		t.Skip("this test waits for real alerts; run ./test.sh alerts")
 	}
 	t.Parallel()
 	s := &stalled{T: t, cluster: pgtest.OwnCluster(t)}

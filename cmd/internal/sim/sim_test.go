@@ -10,6 +10,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/motcua/motcua/engine/testenv"
 )
 
 // The environment of [TestSimulation]; the package comment describes it.
@@ -94,7 +96,7 @@ func explain(t *testing.T, steps script, v violation) string {
 func TestSimulation(t *testing.T) {
 	first, runs, end := uint64(1), uint64(shortRuns), time.Time{}
 	var c *coverage
-	if testing.Short() {
+	if !testenv.Full {
 		runs /= 2
 	}
 	if timeSetting != "" {
@@ -140,9 +142,7 @@ func TestSimulation(t *testing.T) {
 
 // TestRegressions plays the scripts that once failed.
 func TestRegressions(t *testing.T) {
-	if testing.Short() {
-		t.Skip("SKIPPED: -short plays none of the scripts that once failed")
-	}
+	testenv.NeedFull(t)
 	playFolder(t, "regression", nil)
 }
 

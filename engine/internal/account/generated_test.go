@@ -13,7 +13,10 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/internal/account"
+	"github.com/motcua/motcua/engine/testenv"
 )
+
+func init() { testenv.FixProperties(20) }
 
 // totalMinutes is the limit of a generated case. It is short, so that many cases are late, and odd, so that a clock is
 // hardly ever stopped just as it runs out.
@@ -578,9 +581,7 @@ func TestTheAccountEqualsACountOfMinutes(t *testing.T) {
 
 // The examples have fixed seeds, so this test does not depend on luck.
 func TestTheGeneratorReachesEveryFeature(t *testing.T) {
-	if testing.Short() {
-		t.Skip("SKIPPED: -short does not check what the generator of cases reaches")
-	}
+	testenv.NeedFull(t)
 
 	reached := map[string]int{}
 	features := rapid.Custom(func(t *rapid.T) map[string]bool {

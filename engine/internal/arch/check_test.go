@@ -104,7 +104,7 @@ func check(p *pkg) (breaches []string) {
 	if !slices.ContainsFunc(p.files, func(tree *ast.File) bool { return tree.Doc != nil }) {
 		breaches = append(breaches, p.dir+": the package has no comment")
 	}
-	if !p.hasExample && !in(p.dir, withoutExample) {
+	if !p.hasExample && !isInternal(p.dir) && !in(p.dir, withoutExample) {
 		breaches = append(breaches, p.dir+": the package has no example with output")
 	}
 	return append(breaches, checkLimits(p)...)

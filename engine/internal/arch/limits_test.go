@@ -23,7 +23,7 @@ const (
 	maxViewTypes       = 150
 	maxPartFunctions   = 150 // in one package of core or node, methods included
 	maxTypeMethods     = 80  // declared on one type of engine, core or node
-	maxPublicPackages  = 40
+	maxPublicPackages  = 41
 )
 
 // parts are the folders whose packages make up the inside of the engine.

@@ -14,7 +14,7 @@ const module = "github.com/motcua/motcua/"
 // entry that contains it.
 var layers = [][]string{
 	// values, rules and ports
-	{"engine/i18n", "engine/internal/backoff", "engine/internal/cache", "engine/internal/concurrent"},
+	{"engine/i18n", "engine/internal/backoff", "engine/internal/cache", "engine/internal/concurrent", "engine/testenv"},
 	{"engine/calendar", "engine/internal/journal", "engine/internal/merkle"},
 	{"engine/organisation", "engine/internal/indicator"},
 	{"engine/procedure"},
@@ -148,7 +148,8 @@ var bans = []ban{
 	},
 	{
 		rule: "the engine knows no front end",
-		in:   []string{"engine"}, imports: []string{"net/http", "flag", "html/template"},
+		in:   []string{"engine"}, except: []string{"engine/testenv"},
+		imports: []string{"net/http", "flag", "html/template"},
 	},
 	{
 		rule: "recurring work is a scheduler.Job, and has no ticker of its own",
@@ -274,15 +275,13 @@ var libraryUsers = map[string][]string{
 	"github.com/santhosh-tekuri/jsonschema/v6":                 nil, // schemas serve editors and tests
 }
 
-// withoutExample lists the folders whose packages need no runnable example. Every other package has one,
-// so a new package needs one too.
+// withoutExample lists the folders whose public packages need no runnable example. Every other public package has
+// one, so a new package needs one too.
 var withoutExample = []string{
 	"cmd", "procedures", "engine/examples",
 	"engine/signin", "engine/calendar", "engine/enginetest", "engine/organisation", "engine/procedure/source", "engine/seal", "engine/store",
-	"engine/internal/presenter", "engine/internal/history", "engine/internal/indicator", "engine/internal/journal", "engine/internal/merkle",
-	"engine/internal/node", "engine/internal/record", "engine/internal/register", "engine/internal/replay", "engine/internal/testcity",
-	"adapters/annex", "adapters/webui", "adapters/httpapi",
-	"adapters/internal", "adapters/mail", "adapters/memory", "adapters/postgres", "adapters/sqlite",
+	"engine/testenv", "adapters/annex", "adapters/webui", "adapters/httpapi",
+	"adapters/mail", "adapters/memory", "adapters/postgres", "adapters/sqlite",
 }
 
 // The benchmark measures the databases themselves in these files.

@@ -16,8 +16,11 @@ import (
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
+	"github.com/motcua/motcua/engine/testenv"
 	"github.com/motcua/motcua/procedures"
 )
+
+func init() { testenv.FixProperties(20) }
 
 // district is a register with one calendar, and a unit of two officers for each
 // role of a procedure.

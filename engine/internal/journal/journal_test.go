@@ -16,7 +16,10 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/motcua/motcua/engine/internal/journal"
+	"github.com/motcua/motcua/engine/testenv"
 )
+
+func init() { testenv.FixProperties(20) }
 
 // Groups inside a list, empty ones too, and an optional group: a frame by hand.
 func TestGroups(t *testing.T) {

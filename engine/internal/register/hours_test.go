@@ -7,7 +7,10 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/testenv"
 )
+
+func init() { testenv.FixProperties(20) }
 
 // After any changes, each day has the hours that a clerk gets who writes each change over the days from its first on.
 func TestChangedHoursEqualAWallCalendar(t *testing.T) {

@@ -25,6 +25,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/replay"
 	"github.com/motcua/motcua/engine/seal"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/testenv"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -386,9 +387,9 @@ var attacks = []attack{
 	}},
 }
 
-// sampled joins lists. Under -short it takes only the first of each list, and every seventh after it.
+// sampled joins lists. In the everyday run it takes only the first of each list, and every seventh after it.
 func sampled[T any](lists ...[]T) (sample []T) {
-	if !testing.Short() {
+	if testenv.Full {
 		return slices.Concat(lists...)
 	}
 

@@ -18,6 +18,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/replay"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/testenv"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -236,9 +237,7 @@ func caughtBy(v view.Audit) view.Check {
 // Every rewrite is caught, no honest history is accused, and without any one check some rewrite passes.
 // MOTCUA_REWRITES sets the number of rewrites.
 func TestRewritesOfSealedHistory(t *testing.T) {
-	if testing.Short() {
-		t.Skip("SKIPPED: -short generates no rewrites")
-	}
+	testenv.NeedFull(t)
 	total, err := strconv.Atoi(cmp.Or(os.Getenv("MOTCUA_REWRITES"), "100"))
 	must(t, err)
 	caught, needed := map[view.Check]int{}, map[view.Check]bool{}

@@ -26,6 +26,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/seal"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/testenv"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -177,18 +178,13 @@ func TestAProofDisclosesOnlyWhatWasChosen(t *testing.T) {
 // The checker in Python was written from the guide alone, by somebody who had seen neither this code
 // nor a proof. The guide's example stays valid too, as every proof in a court's files must.
 func TestACheckerInAnotherLanguageAgrees(t *testing.T) {
-	if testing.Short() {
-		t.Skip("SKIPPED: -short does not run the checker in Python")
-	}
+	testenv.NeedFull(t)
 	example, err := os.ReadFile("testdata/proof.json")
 	must(t, err)
 	if v, err := audit.VerifyProof(example, nil); err != nil || !strings.Contains(render.Text(v, i18n.EN), "This file lacks the texts") {
 		t.Errorf("the example: %+v, %v", v, err)
 	}
-	python, err := exec.LookPath("python3")
-	if err != nil {
-		t.Skip("SKIPPED: the checker in Python is not tested: there is no python3")
-	}
+	python := testenv.Program(t, "python3")
 	path := filepath.Join(t.TempDir(), "proof.json")
 	check := func(name string, file []byte, status int, want string) {
 		must(t, os.WriteFile(path, file, 0o600))

@@ -13,6 +13,7 @@ import (
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/testenv"
 )
 
 // The files of a fixture that were copied out of its database.
@@ -93,10 +94,7 @@ func (f fixture) checkProof(t *testing.T) {
 		t.Errorf("got %+v, want a proof of %s", verdict, f.want.Cases[provedCase])
 	}
 
-	python, err := exec.LookPath("python3")
-	if err != nil {
-		t.Skip("SKIPPED: the checker in Python is not tested: there is no python3")
-	}
+	python := testenv.Program(t, "python3")
 	out, err := exec.CommandContext(t.Context(), python, "-IS", "../replay/check_proof.py", path).CombinedOutput()
 	if err != nil {
 		t.Errorf("check_proof.py: %v: %s", err, out)

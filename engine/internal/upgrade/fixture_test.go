@@ -21,6 +21,7 @@ import (
 	"github.com/motcua/motcua/adapters/postgres/pgtest"
 	"github.com/motcua/motcua/adapters/sqlite"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/testenv"
 )
 
 // backend is a kind of store. An address is the path of a SQLite file or the URL of a PostgreSQL database.
@@ -156,11 +157,9 @@ func TestMain(m *testing.M) {
 }
 
 // fresh returns the folder of a fixture that today's code has written. The tests share it, because that takes seconds.
-// Under -short it skips the test, which leaves the frozen fixtures.
+// In the everyday run it skips the test, which leaves the frozen fixtures.
 func fresh(t *testing.T, b backend) string {
-	if testing.Short() {
-		t.Skip("SKIPPED: -short writes no fresh fixture")
-	}
+	testenv.NeedFull(t)
 
 	dir := filepath.Join(freshFixtures, b.name)
 	if _, err := os.Stat(dir); err != nil {

@@ -8,15 +8,15 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+
+	"github.com/motcua/motcua/engine/testenv"
 )
 
 var releaseToFreeze = flag.String("freeze", "", "keep fresh fixtures in testdata, as those of this `release`")
 
 // TestFreeze writes the fixtures of a release. Without -freeze, it writes them to a temporary folder.
 func TestFreeze(t *testing.T) {
-	if testing.Short() {
-		t.Skip("SKIPPED: -short freezes no fixtures")
-	}
+	testenv.NeedFull(t)
 	dir := filepath.Join(t.TempDir(), "release")
 	if *releaseToFreeze != "" {
 		dir = filepath.Join("testdata", *releaseToFreeze)

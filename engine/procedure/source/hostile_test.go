@@ -8,6 +8,7 @@ import (
 
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/testenv"
 )
 
 // hostile are patterns that are expensive to parse when they fill a file.
@@ -18,9 +19,7 @@ var hostile = []string{
 }
 
 func TestHostileFilesAreRefusedQuickly(t *testing.T) {
-	if testing.Short() {
-		t.Skip("SKIPPED: -short reads no hostile files")
-	}
+	testenv.NeedFull(t)
 	const limit = 10 * time.Second // of the processor; the worst file needs about one
 	files := map[string]string{}
 	for _, p := range hostile {

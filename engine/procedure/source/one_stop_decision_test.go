@@ -10,7 +10,10 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/testenv"
 )
+
+func init() { testenv.FixProperties(20) }
 
 const decides = ", decides: true"
 

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/testenv"
 )
 
 // rows returns a file of the template with a step s1, s2, … for each text of keys.
@@ -21,9 +22,7 @@ func rows(total string, keys ...string) []byte {
 // Published tables have their ranks in any order, and any row may decide. Each must give a sound procedure that issues
 // its result once.
 func TestEveryOrderOfRanksExpands(t *testing.T) {
-	if testing.Short() {
-		t.Skip("SKIPPED: -short does not try every order of ranks")
-	}
+	testenv.NeedFull(t)
 
 	kinds := []string{
 		"owner: one_stop", "owner: officer@a, within: 1 ngày", "owner: head@a, within: 1 ngày", "owner: signer", "owner: clerk, within: 2 giờ",

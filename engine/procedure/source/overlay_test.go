@@ -13,6 +13,7 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/testenv"
 )
 
 // bindingAll returns a district file that runs one procedure, with a unit of two officers for
@@ -104,7 +105,7 @@ func TestADistrictOnlyTightens(t *testing.T) {
 		}
 	})
 	t.Logf("%d accepted, %d refused", accepted, refused)
-	if (accepted < 10 || refused < 10) && !testing.Short() { // -short draws too few cases to demand this
+	if (accepted < 10 || refused < 10) && testenv.Full { // the everyday run draws too few cases to demand this
 		t.Error("that is too few")
 	}
 }

@@ -9,15 +9,14 @@ import (
 	"github.com/motcua/motcua/adapters/postgres/pgtest"
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/testenv"
 )
 
 // tiny are the options of a quick benchmark.
 var tiny = Options{Districts: []int{2}, Callers: []int{1, 4}, Time: 400 * time.Millisecond, Rounds: 3, Cases: 600, Pending: 200, Storm: 100}
 
 func TestRun(t *testing.T) {
-	if testing.Short() {
-		t.Skip("SKIPPED: -short runs no whole benchmark")
-	}
+	testenv.NeedFull(t)
 	for _, name := range []string{"sqlite", "postgres"} {
 		t.Run(name, func(t *testing.T) {
 			o := tiny

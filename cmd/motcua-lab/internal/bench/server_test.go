@@ -20,6 +20,7 @@ import (
 	host "github.com/motcua/motcua/cmd/internal/server"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/signin"
+	"github.com/motcua/motcua/engine/testenv"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -74,9 +75,7 @@ func serveFile(path string) error {
 }
 
 func TestServed(t *testing.T) {
-	if testing.Short() {
-		t.Skip("SKIPPED: -short runs no whole benchmark")
-	}
+	testenv.NeedFull(t)
 	o := Options{Callers: []int{2}, Time: 20 * time.Millisecond, Cases: 512, City: 1200, Program: os.Args[0]}.withDefaults()
 	p, err := openDatabase(t.Context(), "sqlite", o)
 	if err != nil {

@@ -10,7 +10,10 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/testenv"
 )
+
+func init() { testenv.FixProperties(20) }
 
 // fakeLog is a store with one log, in which a record with bytes is a message.
 type fakeLog struct {

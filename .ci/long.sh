@@ -1,0 +1,234 @@
+# The long runs, for each night and before a release. test.sh reads this file, and lends it its functions.
+#
+#   ./test.sh race     the most concurrent tests under -race; with MOTCUA_RACE=all, all packages with goroutines
+#   ./test.sh crash    200 kill -9 rounds on each store instead of 5 (MOTCUA_CRASH_ROUNDS)
+#   ./test.sh sim      an hour of the simulation of all features together, with new seeds instead of six fixed ones (MOTCUA_SIM_TIME)
+#   ./test.sh cities   ten simulated cities of each kind instead of one, and the audit of ten honest ones (MOTCUA_SIMULATE_SEEDS)
+#   ./test.sh province a decision of 50 procedures in 120 wards, in a browser, instead of 4 in 3
+#   ./test.sh nodes    an hour of many nodes on one database while everything fails, instead of one round of faults (MOTCUA_NODES_TIME), and planted bugs
+#   ./test.sh scripts  every script of the command line on PostgreSQL too, instead of eight
+#   ./test.sh citus    a coordinator and two workers where Citus is installed, or MOTCUA_TEST_CITUS_DSN
+#   ./test.sh failover the guide for a province on five containers, with a failover, a switchover and a restore; needs root or sudo
+#   ./test.sh bucket   papers in a bucket, on SeaweedFS: weed on the PATH, or installed with micromamba
+#   ./test.sh seals    10,000 rewrites of sealed history instead of 100 (MOTCUA_REWRITES), each attack on PostgreSQL too, and 10,000 changed cells (MOTCUA_CELLS)
+#   ./test.sh rows     the row times of every sample table from every office hour of a year, instead of one in 97
+#   ./test.sh alerts   the rules for Prometheus under promtool, also on a PostgreSQL that cannot write
+#   ./test.sh otel     the example for OpenTelemetry, which is a module of its own
+#   ./test.sh release  a release for this machine, with its archive, package and image; as root, also the package's installation
+#   ./test.sh install  go install of the checkout as a release, from a module proxy in a folder
+#   ./test.sh fuzz     100 new random cases of each property instead of 40 fixed ones (RAPID_CHECKS), and every fuzz target for 30 s (FUZZTIME=5m for longer)
+#   ./test.sh bench    every benchmark, with its ceiling beside it
+
+export GOTESTSUM_FORMAT=${GOTESTSUM_FORMAT:-standard-verbose} # long runs log their progress and their figures
+
+# concurrent prints the packages of the engine and its stores that start goroutines or share memory.
+concurrent() {
+  git grep --untracked -lE '\bgo func|\bsync\.|\batomic\.' -- 'engine/*.go' 'adapters/*.go' ':!*_test.go' | xargs -n 1 dirname | sort -u | sed 's|^|./|'
+}
+
+race() {
+  local packages=(./engine ./engine/{admin,report,audit,backup,external,notification,webhook} ./engine/procedure ./adapters/memory) tests='AtOnce|OneWins|ManyCallers|Run|Sweep|Suite|Store|Subscription|Event|Parked|Handler'
+  debian gcc:build-essential
+  if ! has gcc; then
+    skip "the race detector: there is no C compiler, and none may be installed by this user"
+    return
+  fi
+  install_postgres
+  if [ "${MOTCUA_RACE:-}" = all ]; then
+    mapfile -t -O "${#packages[@]}" packages < <(concurrent)
+    tests=.
+  fi
+  say "go test -race"
+  GOTESTSUM_FORMAT=pkgname CGO_ENABLED=1 run_tests -race -timeout 60m -run "$tests" -skip "$alone|Alloc|CallFails" "${packages[@]}"
+}
+
+crash() {
+  local packages
+  install_postgres
+  export MOTCUA_CRASH_ROUNDS=${MOTCUA_CRASH_ROUNDS:-200}
+  say "kill -9, $MOTCUA_CRASH_ROUNDS rounds"
+  mapfile -t packages < <(holding 'Crash|Kill')
+  run_tests -timeout 60m -run 'Crash|Kill' "${packages[@]}"
+}
+
+sim() {
+  export MOTCUA_SIM_TIME=${MOTCUA_SIM_TIME:-1h}
+  say "the simulation, $MOTCUA_SIM_TIME"
+  (cd cmd/internal/sim && go test -count=1 -timeout 0) # without a package named, go test prints a failure at once
+}
+
+cities() {
+  export MOTCUA_SIMULATE_SEEDS=${MOTCUA_SIMULATE_SEEDS:-10}
+  say "$MOTCUA_SIMULATE_SEEDS simulated cities of each kind"
+  run_tests -timeout 60m -run Simulated ./cmd/motcua-lab
+}
+
+province() {
+  install_browser
+  say "a decision of 50 procedures in 120 wards"
+  MOTCUA_PROVINCE=1 run_tests -run TestADecisionIsOneAct ./adapters/webui
+}
+
+nodes() {
+  local packages
+  install_postgres
+  export MOTCUA_NODES_TIME=${MOTCUA_NODES_TIME:-1h}
+  say "many nodes on one database, $MOTCUA_NODES_TIME"
+  mapfile -t packages < <(holding 'Nodes')
+  run_tests -timeout 100m -p 1 -run Nodes "${packages[@]}" # one package at a time, because they depend on timing
+}
+
+scripts() {
+  install_postgres
+  say "all scripts on PostgreSQL"
+  MOTCUA_SCRIPTS=all run_tests -run ScriptsOnPostgres ./cmd/motcua
+}
+
+citus() {
+  local packages
+  if [ -n "${MOTCUA_TEST_CITUS_DSN:-}" ]; then
+    skip "the tests that stop workers or read their logs: they do not touch the cluster in MOTCUA_TEST_CITUS_DSN"
+  elif compgen -G "/usr/lib/postgresql/*/lib/citus.so" >/dev/null; then
+    export MOTCUA_TEST_CITUS=1
+  else
+    skip "ALL TESTS ON CITUS: the extension is not installed, and MOTCUA_TEST_CITUS_DSN is not set"
+    return
+  fi
+  say "Citus"
+  mapfile -t packages < <(holding 'Citus')
+  run_tests -p 1 -run '^TestCitus' "${packages[@]}"
+  [ -n "${MOTCUA_TEST_CITUS_DSN:-}" ] || sql_sum >"$ran_on_citus"
+}
+
+# failover installs the tools for containers here. Patroni, etcd and pgBackRest are installed inside the containers.
+failover() {
+  local tool as=()
+  [ "$(id -u)" = 0 ] || as=(sudo)
+  for tool in systemd-nspawn:systemd-container debootstrap:debootstrap ip:iproute2 pgrep:procps curl:curl jq:jq; do
+    debian "$tool"
+    if ! has "${tool%:*}"; then
+      echo "the package ${tool#*:} is not installed, and may not be installed by this user" >&2
+      return 1
+    fi
+  done
+  say "a province under Patroni"
+  go build -o .cache/failover/motcua ./cmd/motcua
+  "${as[@]}" cmd/motcua/testdata/failover.sh .cache/failover/motcua
+  skip "Patroni's watchdog: containers have none"
+}
+
+bucket() {
+  local installed=$cache/seaweedfs
+  PATH=$PATH:$installed/bin
+  if ! has weed && ! { has micromamba && micromamba create --quiet --yes --root-prefix "$cache/mamba" --prefix "$installed" --channel conda-forge seaweedfs; }; then
+    skip "papers in a bucket: the program weed of SeaweedFS is not on the PATH, and micromamba cannot install it"
+    return
+  fi
+  install_postgres
+  say "papers in a bucket"
+  MOTCUA_TEST_S3=1 run_tests -run Bucket ./adapters/attachmentbucket ./adapters/internal/e2e ./cmd/motcua
+}
+
+rows() {
+  say "every sample table from every office hour of a year"
+  MOTCUA_EVERY_HOUR=1 run_tests -run KeepsTheTotal ./adapters/annex
+}
+
+seals() {
+  export MOTCUA_REWRITES=${MOTCUA_REWRITES:-10000}
+  say "$MOTCUA_REWRITES rewrites of sealed history"
+  install_postgres
+  run_tests -timeout 60m -run 'Rewrites|EachAttack' ./engine/internal/replay
+  export MOTCUA_CELLS=${MOTCUA_CELLS:-10000}
+  say "$MOTCUA_CELLS changed cells, from every column of every table"
+  run_tests -timeout 120m -run ChangedCells ./cmd/internal/sim
+}
+
+alerts() {
+  debian promtool:promtool promtool:prometheus
+  if ! has promtool; then
+    skip "the alerts: promtool is not installed, and may not be installed by this user"
+    return
+  fi
+  say "promtool"
+  promtool check rules cmd/internal/server/alerts.yaml
+  promtool test rules cmd/internal/server/alerts_test.yaml
+  install_postgres
+  say "a PostgreSQL that cannot write"
+  MOTCUA_TEST_ALERTS=1 run_tests -parallel 4 -run '^TestStall' ./cmd/internal/server
+}
+
+# release builds a release in .cache, and starts the program of its archive, package and image.
+release() {
+  local out=$cache/release program newer
+  say "release"
+  GOFLAGS=$user_flags # build as a release is built
+  rm -rf "$out"
+  MOTCUA_PLATFORMS=linux/$(go env GOARCH) cmd/motcua/release/build.sh v0.0.0-test "$out"
+  tar -xf "$out"/*.tar.gz -C "$out" --strip-components 1
+  dpkg-deb --extract "$out"/*.deb "$out/deb"
+  zgrep '^motcua-case-do ' "$out/deb/usr/share/man/man1/motcua-case-do.1.gz"
+  newer=$(find "$out/deb" -type f -newermt "@$(git log -1 --format=%ct)")
+  if [ -n "$newer" ]; then
+    printf 'newer than the commit, so another checkout would give another package:\n%s\n' "$newer"
+    return 1
+  fi
+  tar -xf "$out"/*.oci.tar --one-top-level="$out/layout"
+  go -C cmd/motcua/release tool umoci unpack --rootless --image "$out/layout:v0.0.0-test" "$out/image"
+  for program in motcua deb/usr/bin/motcua image/rootfs/usr/bin/motcua; do
+    "$out/$program" version | grep '^motcua v0.0.0-test '
+  done
+  if has systemctl && unshare --mount true 2>/dev/null; then
+    cmd/motcua/testdata/install.sh "$out"/*.deb
+  else
+    skip "the installation of the package: it needs systemctl, and root's right to mount"
+  fi
+}
+
+otel() {
+  say "OpenTelemetry"
+  go -C engine/examples/otel test -count=1 ./...
+}
+
+go_install() {
+  say "go install"
+  go mod download
+  MOTCUA_TEST_INSTALL=1 run_tests -run GoInstall ./cmd/motcua
+}
+
+# fuzz goes on after a target fails, and lists the failures at the end.
+fuzz() {
+  local file dir target packages failed=
+  install_postgres
+  say "new random cases"
+  mapfile -t packages < <(git grep -l testenv.FixProperties -- '*_test.go' | xargs -n 1 dirname | sort -u | sed 's|^|./|')
+  RAPID_SEED=0 RAPID_CHECKS=${RAPID_CHECKS:-100} GOTESTSUM_FORMAT=pkgname \
+    run_tests -timeout 60m -skip "$alone" "${packages[@]}" || failed=$'\n!! FAILED: the random cases'
+  while IFS=: read -r -u 3 file _ target; do
+    target=${target#func }
+    dir=./$(dirname "$file")
+    say "$target in $dir"
+    go test -run "^$" -fuzz "^$target\$" -fuzztime "${FUZZTIME:-30s}" -fuzzminimizetime 10x "$dir" || failed+=$'\n'"!! FAILED: $target in $dir"
+  done 3< <(git ls-files '*_test.go' | xargs grep -nHoE '^func Fuzz[A-Za-z0-9_]+')
+  if [ -n "$failed" ]; then
+    say "go test has kept each failing input in testdata/fuzz of its package$failed"
+    return 1
+  fi
+}
+
+bench() {
+  unset TMPDIR # a benchmark must wait for a real disk
+  install_postgres
+  go test -run '^$' -bench . -benchmem ./...
+  go run ./cmd/motcua-lab bench --life 8
+}
+
+case "$1" in
+  install) go_install ;;
+  race | scripts | bucket | otel | alerts | release | crash | sim | cities | province | seals | rows | nodes | citus | failover | fuzz | bench) "$1" ;;
+  *)
+    echo "There is no run called $1. The everyday run is go test ./..., and these are the long ones:"
+    sed -n 's/^#   /  /p' .ci/long.sh
+    exit 2
+    ;;
+esac

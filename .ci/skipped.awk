@@ -1,0 +1,32 @@
+# Reads the events of go test -json, and lists the skipped tests under their reasons.
+
+# field returns a string of the current event, or "".
+function field(name) {
+  if (!match($0, "\"" name "\":\"([^\"\\\\]|\\\\.)*")) return ""
+  return substr($0, RSTART + length(name) + 4, RLENGTH - length(name) - 4)
+}
+
+field("Test") == "" { next }
+
+{
+  test = field("Package") " " field("Test")
+  sub(/^github.com\/motcua\/motcua\//, "", test)
+}
+
+# The last line that a test logs before it is skipped gives the reason.
+field("Action") == "output" {
+  line = field("Output")
+  sub(/\\n$/, "", line)
+  if (sub(/^ +[^ ]+\.go:[0-9]+: /, "", line)) logged[test] = line
+}
+
+field("Action") == "skip" {
+  reason = logged[test]
+  sub(/\/[^ ]*$/, " (subtests)", test)
+  if (!(reason in tests)) reasons[++count] = reason
+  if (!listed[reason, test]++) tests[reason] = tests[reason] "\n    " test
+}
+
+END {
+  for (i = 1; i <= count; i++) print "SKIPPED: " reasons[i] tests[reasons[i]]
+}

@@ -1,0 +1,91 @@
+// Package testenv tells motcua's own tests which run they are part of, and finds what they need on the machine. It is
+// public only because the tests of every top-level folder use it.
+//
+// The everyday run is "go test ./...", and needs only Go. The build tag "full", which test.sh sets, adds the tests that
+// need a server, a browser, another program or much time.
+package testenv
+
+import (
+	"flag"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strconv"
+	"testing"
+)
+
+// NeedFull skips the test in the everyday run.
+func NeedFull(t testing.TB) {
+	t.Helper()
+	if !Full {
+		t.Skip("runs only with -tags full, as in ./test.sh")
+	}
+}
+
+// Program returns the path of a program on the PATH. It skips the test if there is none, and in the everyday run.
+func Program(t testing.TB, name string) string {
+	t.Helper()
+	NeedFull(t)
+
+	path, err := exec.LookPath(name)
+	if err != nil {
+		t.Skipf("%s is not installed", name)
+	}
+	return path
+}
+
+// startFolder is read before any test can change the working directory. Root reports a failure.
+var startFolder, _ = os.Getwd()
+
+// Root returns the absolute path of the folder with go.mod. It fails the test if there is none above its package.
+func Root(t testing.TB) string {
+	t.Helper()
+	for folder := startFolder; ; folder = filepath.Dir(folder) {
+		if _, err := os.Stat(filepath.Join(folder, "go.mod")); err == nil {
+			return folder
+		}
+		if folder == filepath.Dir(folder) {
+			t.Fatalf("there is no go.mod above %q", startFolder)
+		}
+	}
+}
+
+// Shared returns the path of a file or folder among the real samples, such as "definitions/annexes". They are kept outside
+// the repository: in the folder "shared" beside it, or at the absolute path in MOTCUA_SHARED. Shared skips the test if
+// that folder or the sample is missing.
+func Shared(t testing.TB, name string) string {
+	t.Helper()
+	folder := os.Getenv("MOTCUA_SHARED")
+	if folder == "" {
+		folder = filepath.Join(Root(t), "..", "shared")
+	}
+	if _, err := os.Stat(folder); err != nil {
+		t.Skip("the real samples are missing: put them in ../shared, or name their folder in MOTCUA_SHARED")
+	}
+
+	path := filepath.Join(folder, name)
+	if _, err := os.Stat(path); err != nil {
+		t.Skipf("the real sample %s is missing", name)
+	}
+	return path
+}
+
+// FixProperties gives the property tests of a package the same random cases on every run: so many in the everyday run,
+// and 40 in the full one. Call it from init. The flags and variables of pgregory.net/rapid prevail, so RAPID_SEED=0 draws
+// new cases. FixProperties panics if the test program does not link rapid.
+func FixProperties(cases int) {
+	if Full {
+		cases = 40
+	}
+	setDefault("rapid.seed", "RAPID_SEED", 1)
+	setDefault("rapid.checks", "RAPID_CHECKS", cases)
+}
+
+func setDefault(flagName, variable string, value int) {
+	if os.Getenv(variable) != "" {
+		return
+	}
+	if err := flag.Set(flagName, strconv.Itoa(value)); err != nil {
+		panic(err)
+	}
+}
