@@ -219,7 +219,7 @@ func TestEnglishWardMeetsNothingVietnamese(t *testing.T) {
 	for _, line := range slices.Compact(found) {
 		// Some documents give each text in both languages. That half is not read, but must cite no law either.
 		if !strings.Contains(line, `"vi": `) || regexp.MustCompile(`(?i)luật|nghị định|thông tư`).MatchString(line) {
-			t.Error(line)
+			t.Errorf("an English ward is shown %q, want nothing Vietnamese", line)
 		}
 	}
 	b.expect(b.shown.String(), "passed the case back and forth", "«Decision period» ran out on", "Due: Tue 04 Aug 2026 24:00", "17:00, Wednesday 30 September 2026", "As of 02/11/2026 10:00")

@@ -58,14 +58,14 @@ func TestACaseShowsItsAccountWithThatOfARequestInAnotherDistrict(t *testing.T) {
 		`"charges":[{"party":` + throughRequest + `,"seconds":64800}]}],` +
 		`"late_seconds":7200,"shares":[{"party":` + throughRequest + `,"seconds":64800,"percent":100}]}`
 	if diff := cmp.Diff(want, asJSON(t, shown.Account)); diff != "" {
-		t.Error(diff)
+		t.Errorf("account of the case (-want +got):\n%s", diff)
 	}
 
 	request := shown.Children[0].Account
 	want = `[{"step":"asked","used_seconds":115200,"allowed_seconds":50400,"excess_seconds":64800,` +
 		`"charges":[{"party":` + brigade("null") + `,"seconds":64800}]}]`
 	if diff := cmp.Diff(want, asJSON(t, request.Steps)); diff != "" {
-		t.Error(diff)
+		t.Errorf("steps of the request's account (-want +got):\n%s", diff)
 	}
 
 	text := render.Text(shown, i18n.EN)
@@ -97,7 +97,7 @@ func TestThePictureGivesARequestTheHoursOfTheAccount(t *testing.T) {
 		{Title: "Prevention (brigade)", Short: "Prevention (brigade)", Used: 32 * time.Hour, Excess: 18 * time.Hour, IsAsked: true},
 	}
 	if diff := cmp.Diff(want, picture.Lanes); diff != "" {
-		t.Error(diff)
+		t.Errorf("lanes of the timeline (-want +got):\n%s", diff)
 	}
 	if picture.Heading != "The time was lost at: Prevention (brigade) 100%" {
 		t.Errorf("the heading is %q", picture.Heading)

@@ -44,7 +44,7 @@ func TestAQuestionFindsWhoCanAnswer(t *testing.T) {
 		t.Helper()
 		work, err := c.Cases(t.Context(), engine.Query{Mine: actor})
 		if err != nil || len(work.Cases) > 1 {
-			t.Fatalf("%+v, %v", work, err)
+			t.Fatalf("Cases of %s = %+v, %v; want at most one", actor, work, err)
 		}
 		for _, v := range work.Cases {
 			return *v.Why, v.Asked
@@ -70,7 +70,7 @@ func TestAQuestionFindsWhoCanAnswer(t *testing.T) {
 			}
 		}
 		if _, err := c.Do(t.Context(), id, cmd); n.Refusal != nil || err != nil {
-			t.Fatalf("%+v: %v", n, err)
+			t.Fatalf("Do of the option %+v = %v, want it offered and accepted", n, err)
 		}
 		answered++
 	}

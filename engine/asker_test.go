@@ -323,6 +323,6 @@ func TestConsentToAnUnknownDistrictIsAWarning(t *testing.T) {
 	a := newAsking(t, askingWard)
 	loaded := a.Load(askedBrigade + "answers: [ward, wrad]\n")
 	if len(loaded.Warnings) != 1 || !strings.Contains(loaded.Warnings[0], "«wrad»") {
-		t.Errorf("%+v", loaded.Warnings)
+		t.Errorf("warnings of Load = %+v, want one about «wrad»", loaded.Warnings)
 	}
 }

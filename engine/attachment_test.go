@@ -85,7 +85,7 @@ func TestAnAttachmentLivesWithItsCase(t *testing.T) {
 
 	// A retry needs no upload, and nobody else can hand the attachment in.
 	if again, err := c.OpenCase(t.Context(), o); err != nil || !again.Replayed {
-		t.Errorf("%+v, %v", again, err)
+		t.Errorf("OpenCase again = %+v, %v; want a replay", again, err)
 	}
 	o.ID = "other"
 	if _, err := c.OpenCase(t.Context(), o); RefusalCode(err) != "needs" || !strings.Contains(err.Error(), "already been submitted") {
@@ -116,7 +116,7 @@ func TestAnAttachmentLivesWithItsCase(t *testing.T) {
 
 	v, err := audit.Store(t.Context(), c.Store, attachments)
 	if err != nil || !v.OK || v.Attachments != 2 || v.MissingAttachments != 0 {
-		t.Errorf("%+v, %v", v, err)
+		t.Errorf("audit.Store = %+v, %v; want OK with 2 attachments and none missing", v, err)
 	}
 
 	// Once erased, it is gone from every case that had it.
@@ -125,11 +125,11 @@ func TestAnAttachmentLivesWithItsCase(t *testing.T) {
 	}
 	for district, id := range map[string]string{"ward": a.Case, "police": child} {
 		if got := readAttachment(c, district, id, map[string]string{"ward": "form", "police": "question"}[district]); !strings.Contains(got, "was erased") {
-			t.Errorf("%s: %s", district, got)
+			t.Errorf("attachment in %s after the erasure = %q, want «was erased»", district, got)
 		}
 	}
 	if v, err := audit.Store(t.Context(), c.Store, attachments); err != nil || !v.OK || v.Attachments != 0 || v.MissingAttachments != 0 {
-		t.Errorf("%+v, %v", v, err)
+		t.Errorf("audit.Store after the erasure = %+v, %v; want OK with no attachment and none missing", v, err)
 	}
 }
 
@@ -182,7 +182,7 @@ func TestAnAttachmentThatACaseNamesIsNotThrownAway(t *testing.T) {
 		t.Fatal(err)
 	}
 	if got := readAttachment(c, "ward", a.Case, "form"); got != "form" {
-		t.Error(got)
+		t.Errorf("attachment after two days = %q, want %q", got, "form")
 	}
 	c.CheckAudit()
 }
@@ -193,7 +193,7 @@ func TestAnAuditReadsAttachments(t *testing.T) {
 	o.Input["form"] = receive(c, "form").ID
 	names, err := attachments.Unattached(t.Context(), time.Now().Add(time.Hour))
 	if err != nil || len(names) != 1 {
-		t.Fatal(names, err)
+		t.Fatalf("Unattached = %v, %v; want one file", names, err)
 	}
 	a, err := c.OpenCase(t.Context(), o)
 	if err != nil {
@@ -207,13 +207,13 @@ func TestAnAuditReadsAttachments(t *testing.T) {
 	}
 	v, err := audit.Store(t.Context(), c.Store, attachments)
 	if err != nil || v.OK || v.FirstDiscrepancy.Case != a.Case || !strings.Contains(v.FirstDiscrepancy.English, "not the one that was submitted") {
-		t.Errorf("%+v, %v", v.FirstDiscrepancy, err)
+		t.Errorf("audit.Store finds %+v, %v; want the forged attachment of case %s", v.FirstDiscrepancy, err, a.Case)
 	}
 	if err := attachments.Remove(t.Context(), names[0]); err != nil {
 		t.Fatal(err)
 	}
 	if v, err := audit.Store(t.Context(), c.Store, attachments); err != nil || v.OK || v.MissingAttachments != 1 {
-		t.Errorf("%+v, %v", v, err)
+		t.Errorf("audit.Store after the removal = %+v, %v; want a failure with one missing attachment", v, err)
 	}
 }
 
@@ -271,7 +271,7 @@ func TestAnAttachmentOfTwoCasesGoesWithTheLast(t *testing.T) {
 		}
 	}
 	if left, err := attachments.Unattached(t.Context(), time.Now().Add(time.Hour)); err != nil || len(left) > 0 {
-		t.Error(left, err)
+		t.Errorf("Unattached after the last erasure = %v, %v; want none", left, err)
 	}
 }
 
@@ -282,7 +282,7 @@ func TestAnAttachmentOfSeveralFiles(t *testing.T) {
 	o.Input["form"] = receive(c, "%PDF-front").Named(`C:\scans\Hoa 1.pdf`).ID + "," + receive(c, "back").Named("Hoa 2.DOCX").ID
 	stored, err := attachments.Unattached(t.Context(), time.Now().Add(time.Hour))
 	if err != nil || len(stored) != 2 {
-		t.Fatal(stored, err)
+		t.Fatalf("Unattached = %v, %v; want 2 files", stored, err)
 	}
 	a, err := AnotherNode(t, c.Store, nil).OpenCase(t.Context(), o) // which attaches nothing, so the cleanup must find each file's case
 	if err != nil {
@@ -298,14 +298,14 @@ func TestAnAttachmentOfSeveralFiles(t *testing.T) {
 	child := c.Row("ward", a.Case).Children[0].ID
 	got := readAttachment(c, "ward", a.Case, "form") + "|" + readAttachment(c, "police", child, "question.2") + "|" + readAttachment(c, "ward", a.Case, "form.3")
 	if got != "%PDF-front|back|the document «form» has only the files 1 to 2" {
-		t.Error(got)
+		t.Errorf("form, question.2 and form.3 read %q, want the front, the back, and that there are only 2 files", got)
 	}
 	back, err := c.Within("ward").Attachment(t.Context(), a.Case, "form.2")
 	if err != nil || back.Name != "Hoa 2.DOCX" || back.SaveAs != a.Number+"-form-2.docx" || back.Type != "application/octet-stream" || back.Close() != nil {
-		t.Errorf("%+v, %v", back, err)
+		t.Errorf("Attachment(form.2) = %+v, %v; want Hoa 2.DOCX, an octet stream saved as %s-form-2.docx that closes without error", back, err, a.Number)
 	}
 	if v, err := audit.Store(t.Context(), c.Store, attachments); err != nil || !v.OK || v.Attachments != 2 {
-		t.Errorf("%+v, %v", v, err)
+		t.Errorf("audit.Store = %+v, %v; want OK with 2 attachments", v, err)
 	}
 	for _, name := range stored { // the audit reads each of them
 		original, err := attachments.Open(t.Context(), name)
@@ -318,7 +318,7 @@ func TestAnAttachmentOfSeveralFiles(t *testing.T) {
 				return name, err
 			}))
 			if v, auditErr := audit.Store(t.Context(), c.Store, attachments); err != nil || auditErr != nil || v.OK != (i == 1) {
-				t.Errorf("%+v, %v, %v", v, err, auditErr)
+				t.Errorf("audit.Store after replacing a file (error: %v) = %+v, %v; want OK: %t", err, v, auditErr, i == 1)
 			}
 		}
 	}
@@ -343,13 +343,13 @@ func TestADocumentReceivedOnPaper(t *testing.T) {
 		t.Fatal(err)
 	}
 	if again, err := c.OpenCase(t.Context(), o); err != nil || !again.Replayed {
-		t.Errorf("%+v, %v", again, err)
+		t.Errorf("OpenCase again = %+v, %v; want a replay", again, err)
 	}
 	if got := readAttachment(c, "ward", a.Case, "form"); !strings.Contains(got, "was received on paper") {
-		t.Error(got)
+		t.Errorf("attachment reads %q, want «was received on paper»", got)
 	}
 	if v, err := audit.Store(t.Context(), c.Store, attachments); err != nil || !v.OK || v.Attachments != 0 || v.MissingAttachments != 0 {
-		t.Errorf("%+v, %v", v, err)
+		t.Errorf("audit.Store = %+v, %v; want OK with no attachment and none missing", v, err)
 	}
 	o.ID, o.Actor = "two", engine.Applicant
 	if _, err := c.OpenCase(t.Context(), o); err == nil || !strings.Contains(err.Error(), "only an officer") {

@@ -46,7 +46,7 @@ func TestEveryResponseNamesTheSameBase(t *testing.T) {
 	}
 	for _, text := range []string{"1", "1-", "0-0123456789abcdef", base + "0", "+" + base} {
 		if _, err := c.Do(ctx, opened.Case, engine.Command{Event: engine.Claim, Actor: "an", Base: text}); !errors.Is(err, engine.ErrInvalid) {
-			t.Errorf("%q: %v", text, err)
+			t.Errorf("Do with the base %q = %v, want ErrInvalid", text, err)
 		}
 	}
 }

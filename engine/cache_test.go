@@ -25,7 +25,7 @@ func TestANodeRemembersWhatItWrote(t *testing.T) {
 			t.Helper()
 			seen.Inject(storetest.Fault{})
 			if _, err := who.Do(t.Context(), id, engine.Command{Event: event, Actor: actor}); err != nil {
-				t.Fatalf("%s: %v", event, err)
+				t.Fatalf("Do(%s) = %v, want no error", event, err)
 			}
 			if got := seen.Calls(); !slices.Equal(got, want) {
 				t.Errorf("%s: calls %q, want %q", event, got, want)

@@ -28,7 +28,7 @@ func TestTheJournalSaysHowACommandCameIn(t *testing.T) {
 		t.Error("an unknown door:", err)
 	}
 	if j := c.Entries("ward", id); j[0].Channel != "" || j[1].Channel != auth.WithToken {
-		t.Errorf("%q, %q", j[0].Channel, j[1].Channel)
+		t.Errorf("channels in the journal = %q, %q; want none, then %q", j[0].Channel, j[1].Channel, auth.WithToken)
 	}
 	c.CheckAudit()
 }

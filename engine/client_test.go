@@ -683,7 +683,7 @@ func TestSomebodyWithoutAPostMayDoNothing(t *testing.T) {
 					isKept = errors.Is(r.err, engine.ErrDenied) || errors.Is(r.err, engine.ErrNotFound)
 				}
 				if text := r.text(); !isKept && !isPast || strings.HasPrefix(text, "document") {
-					t.Fatalf("%s:\n%s", r.what, text)
+					t.Fatalf("%s replies:\n%s\nwant access refused and no document", r.what, text)
 				}
 			}
 			sameReplies(t, replies, empty.probe(full.copies(empty.As(c.who)), refs, always), never)
@@ -789,7 +789,7 @@ func TestAClientForAnotherInstantChangesNothing(t *testing.T) {
 	before := p.everything()
 	for _, r := range p.probe(clients, []string{p.id}, writing) {
 		if !errors.Is(r.err, engine.ErrInvalid) && r.name != "Upload" { // whose id serves Options
-			t.Errorf("%s: %v", r.what, r.err)
+			t.Errorf("%s = %v, want ErrInvalid", r.what, r.err)
 		}
 	}
 	if after := p.everything(); after != before {
@@ -806,7 +806,7 @@ func TestQueriesWriteNothing(t *testing.T) {
 	p.reopen(t, readOnlyStore{p.Store, t}, 3)
 	for _, r := range p.probe(p.copies(p.AsOfficer("ward", "an")), []string{p.id, listedCode}, reading) {
 		if errors.Is(r.err, engine.ErrUnavailable) || errors.Is(r.err, engine.ErrCorrupt) {
-			t.Errorf("%s: %v", r.what, r.err)
+			t.Errorf("%s on a read-only store = %v, want neither ErrUnavailable nor ErrCorrupt", r.what, r.err)
 		}
 	}
 }
@@ -845,7 +845,7 @@ func TestNoOfficerHasAReservedName(t *testing.T) {
 	c := StaffedCity(t)
 	for _, id := range []string{engine.Applicant, casefile.Parent, register.CommandLine} {
 		if _, err := c.TryLoad(Replaced(StaffedWard, "binh:", strconv.Quote(id)+":"), admin.LoadOptions{}); !errors.Is(err, engine.ErrInvalid) {
-			t.Errorf("%s: %v", id, err)
+			t.Errorf("loading an officer named %q = %v, want ErrInvalid", id, err)
 		}
 	}
 }
@@ -894,7 +894,7 @@ func TestAnIdentityOutlivesAMerger(t *testing.T) {
 	Must(t, err)
 	for _, ref := range []string{opened.Case, opened.Number} {
 		if _, err := c.AsOfficer("ward", "an").Do(t.Context(), ref, engine.Command{Event: engine.Note, Input: map[string]any{engine.Reason: "so"}}); err != nil {
-			t.Errorf("%s: %v", ref, err)
+			t.Errorf("Do(%s) with the identity from before the merger = %v, want no error", ref, err)
 		}
 	}
 }
@@ -921,7 +921,7 @@ func TestEachOfficerHasCommandIDsOfTheirOwn(t *testing.T) {
 	Must(t, err)
 	for _, note.ID = range []string{"2", first.Command, "ward/an/2"} {
 		if r, err := c.AsOfficer("ward", "binh").Do(t.Context(), id, note); err != nil || r.Replayed || r.Entry.Actor != "binh" {
-			t.Errorf("%s: %+v, %v", note.ID, r, err)
+			t.Errorf("Do with the command id %q = %+v, %v; want a new entry by binh", note.ID, r, err)
 		}
 	}
 }
@@ -1025,7 +1025,7 @@ func TestASpentMoveIsPossibleForNobody(t *testing.T) {
 		v, err := client.Case(t.Context(), id)
 		Must(t, err)
 		if i := slices.IndexFunc(v.Next, func(o view.Option) bool { return o.Event == "more" }); i < 0 || v.Next[i].Possible {
-			t.Errorf("%s: %+v", name, v.Next)
+			t.Errorf("options of the %s = %+v, want «more» listed as impossible", name, v.Next)
 		}
 	}
 }

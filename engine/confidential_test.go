@@ -426,7 +426,7 @@ func TestAConfidentialCaseTakesNoKeyAndFollowsNoOrdinaryCase(t *testing.T) {
 		{"secret", "letter-7", ""}, {"secret", "", mistake.Case}, {"permit", "", secrets[0]}, {"permit", "former-260302M-0009", ""},
 	} {
 		if _, err := open(x[0], x[1], x[2]); !errors.Is(err, engine.ErrInvalid) {
-			t.Errorf("%q: %v", x, err)
+			t.Errorf("opening with procedure, key and predecessor %q = %v, want ErrInvalid", x, err)
 		}
 	}
 	if again, err := open("secret", "", ""); err != nil || again.Entry.Opening.Follows != "" {

@@ -274,7 +274,7 @@ func TestTheRegisterOfADeskHasWhatItTookIn(t *testing.T) {
 			query.After = page.Next
 		}
 		if !slices.Equal(got, want) {
-			t.Errorf("%s: %q", officer, got)
+			t.Errorf("register for %s = %q, want %q", officer, got, want)
 		}
 	}
 }

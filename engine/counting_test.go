@@ -41,7 +41,7 @@ func wantMarchFigures(c *City, want marchFigures) {
 		verdict, err := audit.Store(ctx, c.Store, nil)
 		Must(c.T, err)
 		if !verdict.OK {
-			c.T.Fatal(verdict.Verdict.EN)
+			c.T.Fatalf("audit.Store says %q, want OK", verdict.Verdict.EN)
 		}
 		for _, f := range verdict.Figures {
 			if f.District == "ward" {
@@ -137,7 +137,7 @@ func TestTheAuditTellsALateClosureFromALongerLimit(t *testing.T) {
 		Must(t, err)
 		isListed := slices.ContainsFunc(verdict.Findings, func(f view.AuditFinding) bool { return f.Check == view.CheckRefiling })
 		if !verdict.OK || isListed != x.isListed {
-			t.Errorf("%+v: %s %+v", x, verdict.Verdict.EN, verdict.Findings)
+			t.Errorf("%+v: audit.Store says %q and finds %+v; want OK, and the refiling listed: %t", x, verdict.Verdict.EN, verdict.Findings, x.isListed)
 		}
 	}
 }

@@ -136,7 +136,7 @@ func TestAFirstRequestCostsTheSameAmongFewAndManyWards(t *testing.T) {
 			n := c.newNode(nil)
 			return c.count(func() {
 				if err := request(n); err != nil {
-					t.Errorf("%s: %v", name, err)
+					t.Errorf("request %q = %v, want no error", name, err)
 				}
 			})
 		}
@@ -191,7 +191,7 @@ func TestMetadataThatIsMissingOrBehindChangesNoAnswer(t *testing.T) {
 	}
 	want := ask()
 	if !slices.Equal(want.audited, []string{"ward-0", "ward-1", "ward-2"}) || want.signsIn.District != "ward-2" || len(want.coverage.Districts) != 20 {
-		t.Fatalf("%+v", want)
+		t.Fatalf("answers with current metadata = %+v, want ward-0 to ward-2 audited, a sign-in at ward-2 and 20 districts", want)
 	}
 	for name, value := range map[string][]byte{"behind": old, "missing": nil, "unreadable": []byte("{")} {
 		Must(t, c.PutItems(ctx, "ward-2", []store.Item{{Kind: kv.Metadata.Kind(), Value: value}}))
@@ -242,7 +242,7 @@ func TestAnAuditFindsAlteredMetadata(t *testing.T) {
 	} {
 		Must(t, c.PutItems(ctx, "ward-1", []store.Item{{Kind: kv.Metadata.Kind(), Value: []byte(Replaced(string(value), old, altered))}}))
 		if doc, err := audit.For(c.newNode(nil).Within("ward-1")).Audit(ctx, ""); err != nil || !strings.Contains(doc.Audit.Verdict.EN, "metadata") {
-			t.Errorf("%s: %s, %v", altered, doc.Audit.Verdict.EN, err)
+			t.Errorf("Audit with %s planted says %q, %v; want it to name the metadata", altered, doc.Audit.Verdict.EN, err)
 		}
 	}
 }

@@ -175,7 +175,7 @@ func TestOpeningsThatADeskCannotMakeElsewhere(t *testing.T) {
 		o := licenceFor("Minh")
 		change(&o)
 		if _, err := d.AsOfficer("near", "an").Within("ward").OpenCase(t.Context(), o); !isNotYours(err) && !errors.Is(err, engine.ErrInvalid) {
-			t.Errorf("%s: %v", name, err)
+			t.Errorf("%s: OpenCase in another ward = %v, want not_yours or ErrInvalid", name, err)
 		}
 	}
 	service := engine.Identity{District: "near", Officer: "binh", Service: &auth.Service{Name: "portal", Procedures: []string{"licence"}, ForOfficers: true}}
@@ -283,7 +283,7 @@ func TestDeskHasItsRightsOnlyAsLongAsTheRegistersGiveThem(t *testing.T) {
 func TestProvinceIsKeptInTheExportedFile(t *testing.T) {
 	exported, err := admin.For(newTwoWards(t).Client).DistrictFile(t.Context())
 	if err != nil || !strings.Contains(exported.File, "\nprovince: tinh\n") {
-		t.Errorf("%v:\n%s", err, exported.File)
+		t.Errorf("DistrictFile = %q, %v; want the line «province: tinh»", exported.File, err)
 	}
 }
 

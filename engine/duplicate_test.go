@@ -22,7 +22,7 @@ func TestADuplicateSharesANameAnApplicantOrAScan(t *testing.T) {
 	check := func(what string, o engine.Opening, want ...string) {
 		t.Helper()
 		if got, err := c.Duplicates(t.Context(), o); err != nil || !slices.Equal(got, want) {
-			t.Errorf("%s: %q, %v", what, got, err)
+			t.Errorf("%s: Duplicates = %q, %v; want %q", what, got, err, want)
 		}
 	}
 	check("the name", with("mai thi hoa", "", "another"), first.Number)

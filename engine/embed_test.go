@@ -102,6 +102,6 @@ func TestAMoveThatIsNotTheHoldersNamesNoOfficer(t *testing.T) {
 	c.MustDo(id, engine.Claim, "an", Monday)
 	refused, ok := errors.AsType[*engine.RefusedError](ErrOf(c.Do(t.Context(), id, engine.Command{Event: "ask", Actor: "an"})))
 	if !ok || fmt.Sprint(refused.Detail.Args) != "map[by:applicant officer:]" {
-		t.Errorf("%+v", refused)
+		t.Errorf("refusal of the applicant's move = %+v, want one that names the applicant and no officer", refused)
 	}
 }

@@ -90,7 +90,7 @@ func TestTheSameCommandAgainGivesTheFirstAnswer(t *testing.T) {
 		t.Fatalf("other name: %v", err)
 	}
 	if n, err := c.Store.Erase(t.Context(), "ward", uuid.MustParse(id), "name"); n != 1 || err != nil {
-		t.Fatal(n, err)
+		t.Fatalf("Erase = %d, %v; want 1", n, err)
 	}
 	if again, err := c.OpenCase(t.Context(), other); err != nil || !again.Replayed {
 		t.Fatalf("once the name is erased nobody can tell: %+v, %v", again, err)
@@ -219,7 +219,7 @@ func TestAnInstantNeedsAVirtualClock(t *testing.T) {
 	cmd := engine.Command{Event: "pass", Actor: "an"}
 	a, err := c.Do(t.Context(), id, cmd) // without one: the last instant
 	if err != nil || !a.Entry.At.Equal(Monday) {
-		t.Errorf("%v, %v", a.Entry.At, err)
+		t.Errorf("Do without an instant wrote at %v, %v; want %v", a.Entry.At, err, Monday)
 	}
 }
 

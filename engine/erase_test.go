@@ -40,7 +40,7 @@ func TestWhatIsErasedIsGoneFromRelativesToo(t *testing.T) {
 	}
 	verdict, err := audit.Store(t.Context(), c.Store, nil)
 	if err != nil || !verdict.OK || verdict.Erased != 2 || a.Entry.Seq == 0 {
-		t.Errorf("%+v, %v", verdict, err)
+		t.Errorf("audit.Store = %+v, %v; want OK with 2 erased values, and an entry for the erasure", verdict, err)
 	}
 }
 
@@ -51,7 +51,7 @@ func TestTheEnginesOwnValuesCannotBeErasedByName(t *testing.T) {
 	Must(t, err)
 	for _, name := range []string{"@erasure", store.HandleName} {
 		if _, err := c.Do(t.Context(), id, Erasure(name)); !errors.Is(err, engine.ErrRefused) {
-			t.Errorf("%s: %v", name, err)
+			t.Errorf("erasing %s = %v, want ErrRefused", name, err)
 		}
 	}
 }

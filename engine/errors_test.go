@@ -26,7 +26,7 @@ func TestNoErrorNamesACommandOrAFlag(t *testing.T) {
 		if s, ok := n.(*ast.BasicLit); ok && s.Kind == token.STRING {
 			text, _ := strconv.Unquote(s.Value) // the parser accepted it
 			if texts++; commandLine.MatchString(text) {
-				t.Errorf("%s: %q", files.Position(s.Pos()), text)
+				t.Errorf("%s: %q names a command or a flag", files.Position(s.Pos()), text)
 			}
 		}
 		return true

@@ -162,7 +162,7 @@ func (op *operation) run(t *testing.T, f storetest.Fault) []string {
 	err := op.do(ctx, fresh, id)
 	calls := faulty.Calls()
 	if err != nil && !errors.Is(err, engine.ErrUnavailable) {
-		t.Fatalf("%+v: %v", f, err)
+		t.Fatalf("operation with the fault %+v = %v, want no error or ErrUnavailable", f, err)
 	}
 	faulty.Inject(storetest.Fault{})
 	c.CheckAudit()
@@ -173,7 +173,7 @@ func (op *operation) run(t *testing.T, f storetest.Fault) []string {
 	}
 	gotWard, gotPolice := stateOf(c)
 	if gotWard != join(ward, op.ward) || gotPolice != join(police, op.police) {
-		t.Fatalf("%+v (%v): %q, %q", f, calls, gotWard, gotPolice)
+		t.Fatalf("after the fault %+v (calls %v), ward and police have %q, %q; want %q, %q", f, calls, gotWard, gotPolice, join(ward, op.ward), join(police, op.police))
 	}
 	return calls
 }

@@ -171,7 +171,7 @@ func TestAnInterruptedStartIsCompleted(t *testing.T) {
 	}
 	c, _ := start(t, s, files)
 	if f, _ := exportedFile(c); f.People()["alice"].Name != "Alice" {
-		t.Errorf("%+v", f.Units)
+		t.Errorf("units after the second start = %+v, want alice with her name", f.Units)
 	}
 	c.CheckAudit()
 }
@@ -224,7 +224,7 @@ func TestStaffComeFromGoAndOutliveARevision(t *testing.T) {
 	staff.Units[0].Head, staff.Units = bob, append(staff.Units, organisation.Unit{ID: "archive"})
 	for _, isChange := range []bool{true, false} {
 		if doc, err := admin.For(c.Client).SetStaff(t.Context(), staff); err != nil || doc.Districts[0].Records > 0 != isChange {
-			t.Fatalf("%+v, %v", doc, err)
+			t.Fatalf("SetStaff = %+v, %v; want new records: %t", doc, err, isChange)
 		}
 	}
 	c, _ = start(t, s, release(2, unstaffed))
@@ -243,14 +243,14 @@ func TestStaffComeFromGoAndOutliveARevision(t *testing.T) {
 		t.Errorf("everybody has left: %+v", doc)
 	}
 	if v, err := c.Case(t.Context(), "L-1"); err != nil || v.Version != 2 || v.Holder.UnitTitle != "Desk" || !v.Holder.Vacant {
-		t.Errorf("%+v, %v", v.Holder, err)
+		t.Errorf("Case has version %d and the holder %+v, %v; want version 2 at a vacant Desk", v.Version, v.Holder, err)
 	}
 	if _, err := as.Do(t.Context(), "L-1", engine.Command{Event: "grant"}); err == nil {
 		t.Error("she still has her rights")
 	}
 	for _, id := range []string{"", "a b", "a:b", "applicant", "e\u0301"} {
 		if _, err := admin.For(c.Client).SetStaff(t.Context(), desk(id)); !errors.Is(err, engine.ErrInvalid) {
-			t.Errorf("%q: %v", id, err)
+			t.Errorf("SetStaff with the officer %q = %v, want ErrInvalid", id, err)
 		}
 	}
 	c.CheckAudit()

@@ -79,7 +79,7 @@ func TestThePublicPagesApplyOnlyWhereTheDistrictLetsThem(t *testing.T) {
 	wantDenied := func(when string) {
 		t.Helper()
 		if _, err := citizen.Apply(ctx, permitApplication(t, citizen)); !errors.Is(err, engine.ErrDenied) {
-			t.Errorf("%s: %v", when, err)
+			t.Errorf("%s: Apply = %v, want ErrDenied", when, err)
 		}
 	}
 

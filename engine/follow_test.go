@@ -43,7 +43,7 @@ func TestTheAgeSurvivesRefiling(t *testing.T) {
 	}
 	b := c.Entries("ward", third.ID)[0].Opening.Predecessor
 	if b.Outcome != "lapsed" || b.Unit != "office" || b.Inferred {
-		t.Errorf("%+v", b)
+		t.Errorf("predecessor = %+v, want one that lapsed at the office and is not inferred", b)
 	}
 	if v := c.CaseOf("ward", first); v.AgeDays != 0 {
 		t.Errorf("the first was %d days old at its end", v.AgeDays)
@@ -79,11 +79,11 @@ func TestAnAuditReadsAgainWhatAnOpeningSaysOfAnotherCase(t *testing.T) {
 	row.Wake = like.Wake
 	out, err := c.Store.Commit(t.Context(), []store.Change{{Register: e.Register, Row: row, Entries: []store.Record{rec}}})
 	if err != nil || out[0].Kind != store.Won {
-		t.Fatal(out, err)
+		t.Fatalf("Commit of the forgery = %+v, %v; want Won", out, err)
 	}
 	v, err := audit.Store(t.Context(), c.Store, nil)
 	if err != nil || v.OK || v.FirstDiscrepancy.Case != o.Case || v.FirstDiscrepancy.English != "the previous case was not in the state that this entry records" {
-		t.Errorf("%+v, %v", v.FirstDiscrepancy, err)
+		t.Errorf("audit.Store finds %+v, %v; want a discrepancy in case %s about the state of the previous case", v.FirstDiscrepancy, err, o.Case)
 	}
 }
 

@@ -30,7 +30,7 @@ func TestAContactThatCannotBeReachedIsRefused(t *testing.T) {
 		o.At, o.Input["phone"] = time.Time{}, contact
 		_, err := c.OpenCase(t.Context(), o)
 		if want == "" && err != nil || want != "" && (RefusalCode(err) != "needs" || !strings.Contains(err.Error(), want)) {
-			t.Errorf("%q: %v", contact, err)
+			t.Errorf("OpenCase with the contact %q = %v, want a «needs» refusal with %q (no error if that is empty)", contact, err, want)
 		}
 	}
 }
@@ -113,7 +113,7 @@ func TestEveryWayToWriteAnInputIsTheSameCommand(t *testing.T) {
 	} {
 		retry.Input = input
 		if result, err := c.OpenCase(t.Context(), retry); err != nil || !result.Replayed {
-			t.Errorf("%v: %v", input, err)
+			t.Errorf("OpenCase again with %v = %+v, %v; want a replay", input, result, err)
 		}
 	}
 
@@ -142,7 +142,7 @@ func TestAPersonCannotGiveAFieldAFile(t *testing.T) {
 		opening.Typed = true
 		opening.Input = map[string]any{"form": engine.OnPaper, "name": name, "size": 3}
 		if got := badInputs(ErrOf(c.OpenCase(t.Context(), opening))); got != "name:invalid" {
-			t.Errorf("%s: %s", name, got)
+			t.Errorf("bad inputs of OpenCase with the name %q = %q, want name:invalid", name, got)
 		}
 	}
 }

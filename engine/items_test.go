@@ -64,7 +64,7 @@ func TestWardsAreListedWithoutTheirRegisters(t *testing.T) {
 	s.Inject(storetest.Fault{})
 	titles, err := c.DistrictTitles(t.Context())
 	if want := (map[string]i18n.Text{"merged": {VI: "Mới", EN: "New"}, "police": i18n.Verbatim("police")}); err != nil || !maps.Equal(titles, want) {
-		t.Errorf("%v, %v", titles, err)
+		t.Errorf("DistrictTitles = %v, %v; want %v", titles, err, want)
 	}
 	if !slices.Equal(s.Calls(), []string{"Directory", "Districts", "Item", "Item", "Item"}) { // the metadata of a few districts is read one by one
 		t.Errorf("calls: %v", s.Calls())

@@ -75,7 +75,7 @@ func TestAKeyThatCouldMisleadIsRefused(t *testing.T) {
 		other.Case, other.Number, "WARD-270101-0007", "ward-270101-0007.1", " x", "..", "a\nb", "a\u202eb", "\xff1", strings.Repeat("k", 129),
 	} {
 		if _, err := c.OpenCase(t.Context(), keyed(key)); !errors.Is(err, engine.ErrInvalid) {
-			t.Errorf("%q: %v", key, err)
+			t.Errorf("OpenCase with the key %q = %v, want ErrInvalid", key, err)
 		}
 	}
 	both := keyed("PP-1")

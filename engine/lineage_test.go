@@ -37,18 +37,18 @@ func TestAMergerBrokenOffIsCarriedOn(t *testing.T) {
 		t.Fatalf("the second register took it: %v", err)
 	}
 	if d, err := c.District(t.Context()); err != nil || d.ContinuedBy != "" {
-		t.Fatalf("%+v, %v", d, err)
+		t.Fatalf("District after the broken merger = %+v, %v; want it not continued", d, err)
 	}
 	for _, want := range []int{2, 0} { // calendar and ward, then nothing is left to do
 		l, err := c.TryLoad(MergedWard, admin.LoadOptions{})
 		if err != nil || l.Records != 0 || len(l.Continued) != 1 || l.Continued[0].Records != want {
-			t.Fatalf("%+v, %v", l, err)
+			t.Fatalf("loading the merger again = %+v, %v; want no record of its own and %d in the one continued ward", l, err, want)
 		}
 	}
 	// The file may forget whom the ward continues; the register does not.
 	l, err := c.TryLoad(strings.Replace(MergedWard, "continues: ward\n", "", 1), admin.LoadOptions{})
 	if err != nil || l.Records != 0 || len(l.Continued) != 1 {
-		t.Fatalf("%+v, %v", l, err)
+		t.Fatalf("loading without «continues» = %+v, %v; want no record and one continued ward", l, err)
 	}
 	cmd := engine.Command{Event: "pass", Actor: "binh", At: Monday.Add(time.Hour)}
 	if _, err := c.Within("city-ward").Do(t.Context(), id, cmd); err != nil {
@@ -85,7 +85,7 @@ func TestAProcedureWithOpenCasesIsMissed(t *testing.T) {
 		"  desk: [desk]\n", "", "[desk]}", "[expert]}", "an: [desk]", "an: [expert]", "[boss]", "[expert]").Replace(MergedWard)
 	l, err := c.TryLoad(without, admin.LoadOptions{})
 	if err != nil || len(l.Warnings) != 1 || !strings.Contains(l.Warnings[0], "open cases of «permit» in «ward»: 1;") {
-		t.Fatalf("%v, %v", l.Warnings, err)
+		t.Fatalf("loading without the permit warns %v, %v; want one warning about its open case", l.Warnings, err)
 	}
 }
 
@@ -96,7 +96,7 @@ func TestAWardIsAskedForAsOne(t *testing.T) {
 	c.Client = c.Within("city-ward")
 	all, err := c.Operator().Districts(t.Context())
 	if err != nil || len(all.Districts) != 2 || all.Districts[0].District != "city-ward" || all.Districts[1].District != "police" {
-		t.Errorf("%v, %v", all, err)
+		t.Errorf("Districts = %v, %v; want city-ward and police", all, err)
 	}
 	follow := PermitOpening("")
 	follow.Follows, follow.At = old, Monday.Add(2*time.Hour)
@@ -160,7 +160,7 @@ func TestNewCasesGoToWhoContinues(t *testing.T) {
 		}
 		asked := c.Row("ward", a.Case).Children
 		if len(asked) != 1 || asked[0].District != "region" || c.Row("region", asked[0].ID).Holder.Unit != "centre" {
-			t.Fatalf("%+v", asked)
+			t.Fatalf("children = %+v, want one, held by the centre of the region", asked)
 		}
 	}
 	c.CheckAudit()
@@ -188,7 +188,7 @@ func TestOnePersonOfTwoWards(t *testing.T) {
 		both := strings.NewReplacer("continues: ward", "continues: [ward, police]", "units:\n", "units:\n  hq: {title: Công an | Police, officers: {an: [expert], dung: [expert]}}\n", "police:hq", "hq").Replace(MergedWard)
 		_, err := c.TryLoad(both, admin.LoadOptions{})
 		if (err == nil) != second.one || err != nil && !strings.Contains(err.Error(), "the same name and login") {
-			t.Errorf("%s: %v", second.person, err)
+			t.Errorf("merger where the other officer «an» is %s: error %v; want success: %t, and any error to say «the same name and login»", second.person, err, second.one)
 		}
 	}
 }
@@ -213,10 +213,10 @@ func TestRolesOfAnOlderVersionCount(t *testing.T) {
 		return l.Districts[0].Warnings
 	}
 	if w := load(); len(w) != 1 || !strings.Contains(w[0], "open cases of «permit» in «ward»: 1; nobody has role «boss» of version 1") {
-		t.Fatal(w)
+		t.Fatalf("warnings of LoadDistrict = %q, want one that nobody has the role boss of version 1", w)
 	}
 	next = strings.NewReplacer("chi: [chief]", "chi: [chief, boss]", "  chief: [office]", "  chief: [office]\n  boss: [office]").Replace(next)
 	if w := load(); len(w) != 0 {
-		t.Fatal(w)
+		t.Fatalf("warnings of LoadDistrict with the old role filled = %q, want none", w)
 	}
 }

@@ -420,7 +420,7 @@ func TestTheAuditSurvivesARewording(t *testing.T) {
 		Must(t, err)
 	}
 	if v, err := audit.Store(t.Context(), c.Store, nil); err != nil || !v.OK {
-		t.Error(render.Text(v, "en"), err)
+		t.Errorf("audit.Store after the rewording: error %v, verdict:\n%s\nwant OK", err, render.Text(v, "en"))
 	}
 }
 
@@ -458,12 +458,12 @@ func TestOnlyAnAdministratorMigrates(t *testing.T) {
 		t.Errorf("an administrator sees %+v", doc)
 	}
 	if e := c.CaseOf("ward", id).Journal[1]; e.Migration.By != "gam" || e.ReasonText != "the law says nine days" {
-		t.Errorf("%+v", e)
+		t.Errorf("entry of the migration = %+v, want it by gam, with the reason given", e)
 	}
 	Must(t, c.Advance(t.Context(), Monday.AddDate(0, 0, 8))) // past the first due
 	audit, err := audit.For(c.Client).Audit(t.Context(), "")
 	if Must(t, err); !strings.Contains(render.Text(audit, "en"), "by «gam»: migrated «permit» from version 1 to 2") {
-		t.Error(render.Text(audit, "en"))
+		t.Errorf("Audit says:\n%s\nwant it to name gam's migration from version 1 to 2", render.Text(audit, "en"))
 	}
 }
 
@@ -586,7 +586,7 @@ func TestARenamedStepKeepsItsHolderAndItsLateness(t *testing.T) {
 	}
 	doc, err := migrateMapped(c, map[string]string{"check": "examine", "sign": "check"})
 	if Must(t, err); doc.Migrated != 2 || len(doc.Waived) > 0 {
-		t.Fatal(render.Text(doc, "en"))
+		t.Fatalf("Migrate with a map says:\n%s\nwant 2 cases migrated and nothing waived", render.Text(doc, "en"))
 	}
 	after := c.CaseOf("ward", signing)
 	if after.State != "check" || after.StateTitle != "Sign" || !after.Overdue || !after.Due.Equal(*before.Due) || after.Holder.Unit != before.Holder.Unit ||
@@ -609,7 +609,7 @@ func TestTheAuditNamesAMigrationThatGivesARenamedStepMoreTime(t *testing.T) {
 	Must(t, c.Advance(t.Context(), Monday.AddDate(0, 0, 2)))
 	verdict, err := audit.Store(t.Context(), c.Store, nil)
 	if Must(t, err); !strings.Contains(render.Text(verdict, "en"), "migrated «permit» from version 1 to 2") {
-		t.Error(render.Text(verdict, "en"))
+		t.Errorf("audit.Store says:\n%s\nwant it to name the migration from version 1 to 2", render.Text(verdict, "en"))
 	}
 }
 

@@ -71,7 +71,7 @@ func clerkWorks(t *testing.T, e *engine.Engine, district string) string {
 	for _, q := range []engine.Query{{}, {Mine: "an"}, {Text: "tran thi"}} {
 		found, err := clerk.Within("").Cases(ctx, q)
 		if err != nil || found.AsOf.Missing != nil || !slices.ContainsFunc(found.Cases, func(c view.ListedCase) bool { return c.ID == opened.Case }) {
-			t.Errorf("%s: %+v: %+v, %v", district, q, found, err)
+			t.Errorf("%s: Cases(%+v) = %+v, %v; want the new case and no district missing", district, q, found, err)
 		}
 	}
 	_, err = clerk.Within("").Districts(ctx)
@@ -186,7 +186,7 @@ func namesWhatItLacks(t *testing.T, c *engine.Client) {
 		if err != nil || len(missing) != 1 || missing[0].District != "police" || wards < 2 {
 			t.Errorf("%T: %d wards, lacks %v, %v", doc, wards, missing, err)
 		} else if text, _ := render.TextOf(doc, i18n.EN); !strings.Contains(text, "Incomplete: the data of police cannot be read") {
-			t.Errorf("%T: %s", doc, text)
+			t.Errorf("text of %T:\n%s\nwant it to say that the data of police cannot be read", doc, text)
 		}
 		if took := time.Since(start); took > time.Second {
 			t.Errorf("%T took %s", doc, took)
@@ -258,7 +258,7 @@ func TestAChildIsFoundWhileItsParentsWardIsDown(t *testing.T) {
 		s.Inject(storetest.Fault{District: "ward"})
 		expert := c.As(engine.Identity{District: "police", Officer: "dung"})
 		if doc, err := expert.Case(t.Context(), asked.Number+".1"); err != nil || len(doc.AsOf.Missing) != 1 {
-			t.Errorf("%+v, %v", doc.AsOf, err)
+			t.Errorf("Case of the child is as of %+v, %v; want one district missing", doc.AsOf, err)
 		}
 		_, err = expert.Do(t.Context(), asked.Number+".1", engine.Command{Event: "agree"})
 		Must(t, err)

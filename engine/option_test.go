@@ -37,7 +37,7 @@ func TestOptionsNameWhatIsNotThere(t *testing.T) {
 		{"ward", "01990000-0000-7000-8000-000000000001", ""}, {"ward", "x", ""},
 	} {
 		if list, err := ask(q[0], q[1], q[2]); !errors.Is(err, engine.ErrNotFound) {
-			t.Errorf("%q: %+v, %v", q, list, err)
+			t.Errorf("Options for district, case and procedure %q = %+v, %v; want ErrNotFound", q, list, err)
 		}
 	}
 	list, err := ask("ward", "", "certified-copy")

@@ -150,7 +150,7 @@ func TestTheSlipsOfAChildAreForTheApplicantsOwnCase(t *testing.T) {
 		slip, err := c.police.Slip(t.Context(), engine.SlipQuery{Kind: kind, Case: c.child(0)})
 		Must(t, err)
 		if slip.Case != c.receipt.Number || slip.Code != c.receipt.Code || slip.Procedure != own.Procedure || slip.Phone != "0900 111 222" || !strings.Contains(slip.Due, due) {
-			t.Errorf("%+v", slip)
+			t.Errorf("Slip(%v) of the child = %+v, want the parent's number, code and procedure, the phone 0900 111 222 and the due date %s", kind, slip, due)
 		}
 	}
 	slip, err := c.AsOfficer("police", "dung").Slip(t.Context(), engine.SlipQuery{Kind: view.SlipSupplement, Case: c.child(0)})
@@ -246,7 +246,7 @@ func TestAGrandchildAsksTheApplicant(t *testing.T) {
 	c.police.Act(study, "request", "dung")
 	slip, err := c.police.Slip(t.Context(), engine.SlipQuery{Kind: view.SlipSupplement, Case: study})
 	if err != nil || slip.Case != c.receipt.Number || !c.CaseOf("ward", c.id).Children[1].AwaitsApplicant {
-		t.Errorf("%+v, %v", slip, err)
+		t.Errorf("Slip of the grandchild = %+v, %v; want it for case %s, whose second child awaits the applicant", slip, err, c.receipt.Number)
 	}
 	Must(t, ErrOf(c.send(c.firstAsk())))
 	if state := c.Row("police", study).State; state != "asked" {
@@ -308,7 +308,7 @@ func TestAnApplicantAtAPortalSeesWhatAChildAsksFor(t *testing.T) {
 
 	ask := c.firstAsk()
 	if len(ask.Documents) != 2 || ask.Reason != "bà Trần Thị B khai thiếu" {
-		t.Errorf("%+v", ask)
+		t.Errorf("the applicant is asked for %+v, want 2 documents and the child's reason", ask)
 	}
 	Must(t, ErrOf(c.send(ask)))
 	c.CheckAudit()
@@ -326,7 +326,7 @@ func TestALookupOutlastsTheDistrictOfAChild(t *testing.T) {
 		scans := scansFor(t, c.holder, seen.Asks[0])
 		s.Inject(storetest.Fault{District: "police"})
 		if down := c.lookUp(); !down.Incomplete || seen.Incomplete || down.Promised == nil {
-			t.Errorf("%+v", down)
+			t.Errorf("lookup while police is down = %+v (incomplete before: %t), want a promised date, and incomplete only now", down, seen.Incomplete)
 		}
 		if _, err := c.sendInput(seen.Asks[0], scans); !errors.Is(err, engine.ErrUnavailable) {
 			t.Errorf("an upload: %v", err)
@@ -351,7 +351,7 @@ func TestAConfidentialChildIsNotShownInAnOpenCase(t *testing.T) {
 	c.wantNothingMissing("a confidential child asks")
 	slip, err := c.police.Slip(t.Context(), engine.SlipQuery{Kind: view.SlipSupplement, Case: c.child(0)})
 	if err != nil || slip.Case != c.receipt.Number+".1" || c.CaseOf("ward", c.id).Children[0].AwaitsApplicant {
-		t.Errorf("%+v, %v", slip, err)
+		t.Errorf("Slip of the confidential child = %+v, %v; want its own number, and no sign in the parent that it awaits the applicant", slip, err)
 	}
 	if shown := c.CaseOf("ward", c.id).Children[0].Account; shown != nil {
 		t.Errorf("the ordinary case shows the steps of its confidential child: %+v", shown)

@@ -101,7 +101,7 @@ func TestOnlyTheWholeFeeFromTheBankEndsAPayment(t *testing.T) {
 	}{{"t1", 14, "guard"}, {"t2", 15, ""}, {"t2", 15, ""}, {"t3", 15, "no_such_move"}} {
 		err := a.pay(transfer.id, transfer.amount)
 		if (err == nil) != (transfer.want == "") || (err != nil && RefusalCode(err) != transfer.want) {
-			t.Errorf("%+v: %v", transfer, err)
+			t.Errorf("pay(%s, %d) = %v, want the refusal code %q (no error if that is empty)", transfer.id, transfer.amount, err, transfer.want)
 		}
 	}
 

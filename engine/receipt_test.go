@@ -321,7 +321,7 @@ func TestABlankValueNamesNoClockAndNoDocument(t *testing.T) {
 	for _, name := range []string{"visit", "form"} {
 		pass := engine.Command{Event: "pass", Actor: "an", Input: map[string]any{name: " "}}
 		if _, err := c.Do(t.Context(), c.Open("").Case, pass); err != nil {
-			t.Errorf("%s: %v", name, err)
+			t.Errorf("Do with a blank %s = %v, want no error", name, err)
 		}
 	}
 }

@@ -120,7 +120,7 @@ func (l *country) load(w *township) error {
 			return err
 		}
 		if err != nil {
-			l.Fatalf("%v\n%s", err, w.file())
+			l.Fatalf("LoadDistrict = %v, want no error or ErrInvalid for:\n%s", err, w.file())
 		}
 	}
 	return nil
@@ -312,7 +312,7 @@ func TestCasesOutliveEveryReorganisation(t *testing.T) {
 			w.people = []string{l.name("an"), l.name("binh"), l.name("chi")}
 			w.units = []place{{l.name("unit"), w.people, nil}, {l.name("unit"), w.people[:1], nil}}
 			if err := l.load(&w); err != nil {
-				r.Fatalf("%v\n%s", err, w.file())
+				r.Fatalf("loading a new ward = %v, want no error for:\n%s", err, w.file())
 			}
 			l.wards = append(l.wards, w)
 		}
@@ -337,7 +337,7 @@ func TestCasesOutliveEveryReorganisation(t *testing.T) {
 		}
 		for i := range l.stores {
 			if v, err := audit.Store(r.Context(), l.stores[i], nil); err != nil || !v.OK && v.Entries > 0 {
-				r.Fatalf("%+v, %v", v.FirstDiscrepancy, err)
+				r.Fatalf("audit.Store finds %+v, %v; want no discrepancy", v.FirstDiscrepancy, err)
 			}
 		}
 	})

@@ -132,7 +132,7 @@ func TestPersonalValuesAreForTheUnitsOfTheCase(t *testing.T) {
 			v, err := client.Case(t.Context(), id)
 			found, searchErr := client.Cases(t.Context(), engine.Query{Text: "nguyen van"})
 			if seesNone := officer == "gam" || officer == "khoa"; seesNone != errors.Is(err, engine.ErrNotFound) || seesNone != errors.Is(searchErr, engine.ErrDenied) {
-				t.Errorf("%s: %v, %v", who, err, searchErr)
+				t.Errorf("%s: Case = %v, Cases = %v; want ErrNotFound and ErrDenied: %t", who, err, searchErr, seesNone)
 			}
 			if v.IsReadable {
 				got += officer + " "
@@ -164,7 +164,7 @@ func TestAMoveTakenBackOpensNoValues(t *testing.T) {
 	chi := c.AsOfficer("ward", "chi")
 	for name, client := range map[string]*engine.Client{"now": chi, "then": chi.At(Monday.Add(2 * time.Minute)), "at the move": chi.AtEntry(id, 2)} {
 		if v, err := client.Case(t.Context(), id); err != nil || v.IsReadable || v.Values["name"] != "" {
-			t.Errorf("%s: %v, %v", name, v.Values, err)
+			t.Errorf("%s: Case shows chi the values %v, %v; want it unreadable, without the name", name, v.Values, err)
 		}
 	}
 }

@@ -218,7 +218,7 @@ func TestTheAuditCatchesSilenceThatIsRecordedAsAnAnswer(t *testing.T) {
 	v, err := audit.Store(t.Context(), s, nil)
 	Must(t, err)
 	if v.OK || !strings.Contains(v.FirstDiscrepancy.Message.EN, "silence") {
-		t.Errorf("%+v", v.FirstDiscrepancy)
+		t.Errorf("audit.Store finds %+v, want a discrepancy about silence", v.FirstDiscrepancy)
 	}
 }
 
@@ -234,6 +234,6 @@ func TestNoCaseMigratesAwayFromAnObjection(t *testing.T) {
 	doc, err := f.Within("ward").Migrate(t.Context(), engine.Migration{Procedure: "works", From: 1, To: 2, Reason: "renamed", Apply: true})
 	Must(t, err)
 	if shown := fmt.Sprintf("%+v", doc); f.parent().Version != 1 || !strings.Contains(shown, "Code:objection") {
-		t.Errorf("%s", shown)
+		t.Errorf("Migrate = %s, want the case kept at version 1 by the objection", shown)
 	}
 }

@@ -132,7 +132,7 @@ func TestARulingIsCheckedAgainAfterARace(t *testing.T) {
 		cmd.At = Monday.AddDate(0, 0, 14).Add(time.Minute) // later than what overtakes it
 		_, err := other.AsOfficer("ward", "tam").Do(t.Context(), l.id, cmd)
 		if slow.overtake != nil || !isRefusedWith(err, casefile.CodeNotYours) {
-			t.Errorf("%s: %v", name, err)
+			t.Errorf("ruling in a race %s = %v, want it overtaken and refused as not_yours", name, err)
 		}
 	}
 }

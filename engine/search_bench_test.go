@@ -77,7 +77,7 @@ func BenchmarkFind(b *testing.B) {
 					for b.Loop() {
 						p, err := c.Cases(b.Context(), engine.Query{Text: q.text, Limit: 20})
 						if err != nil || len(p.Cases) != q.found {
-							b.Fatal(len(p.Cases), err)
+							b.Fatalf("Cases(%q) = %d cases, %v; want %d", q.text, len(p.Cases), err, q.found)
 						}
 					}
 				})

@@ -253,7 +253,7 @@ func TestOnlyTheUploaderHandsAFileIn(t *testing.T) {
 			"another officer":                asOfficer(p.AsOfficer("ward", "an"), file),
 		} {
 			if err == nil || !strings.Contains(err.Error(), "uploaded by someone other") {
-				t.Errorf("%s: %v", thief, err)
+				t.Errorf("handing the file in as %s = %v, want «uploaded by someone other»", thief, err)
 			}
 		}
 		if asOfficer(p.AsOfficer("police", "binh"), file) == nil {
@@ -335,7 +335,7 @@ func TestAServiceCannotSignForItself(t *testing.T) {
 		"nobody": do(trusted, "", "sign"), "an audit as a head": through(p.City, trusted, "dung").Can(t.Context(), auth.OpAudit, ""),
 	} {
 		if !errors.Is(err, engine.ErrDenied) {
-			t.Errorf("%s: %v", name, err)
+			t.Errorf("%s: the call through a service = %v, want ErrDenied", name, err)
 		}
 	}
 

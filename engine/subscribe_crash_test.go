@@ -186,7 +186,7 @@ func TestCheckReceiptsCatchesPlantedFaults(t *testing.T) {
 		"a 1 x\na 2 y\na 1 x\na 2 y\n": true, "a 1 x\n": false, "a 2 y\na 1 x\n": false, "a 1 x\na 2 y\na 2 z\n": false, "a 1 x\na 2 x\n": false,
 	} {
 		if err := checkReceipts(lines, map[string]int64{"a": 2}); (err == nil) != isSound {
-			t.Errorf("%q: %v", lines, err)
+			t.Errorf("checkReceipts(%q) = %v, want an error: %t", lines, err, !isSound)
 		}
 	}
 }

@@ -58,7 +58,7 @@ func TestASubscriptionStartsNowAndMissesNothing(t *testing.T) {
 	}
 	for name, kind := range map[string]error{"mail": engine.ErrConflict, "task:mail": engine.ErrInvalid, "": engine.ErrInvalid} {
 		if err := up.On(ctx, name, b.Handle); !errors.Is(err, kind) {
-			t.Errorf("%q: %v", name, err)
+			t.Errorf("On(%q) = %v, want %v", name, err, kind)
 		}
 	}
 }
@@ -215,7 +215,7 @@ func TestAnEventIsTheSameAtEveryDelivery(t *testing.T) {
 	all := EntryKinds(c.Entries("ward", id))
 	for _, b := range []*Inbox{first, second, late} {
 		if got, want := b.Want(t, id, all), uncached.Want(t, id, all); !reflect.DeepEqual(got, want) {
-			t.Errorf("%+v\n%+v", got, want)
+			t.Errorf("delivered events:\n%+v\nwant those delivered without a cache:\n%+v", got, want)
 		}
 	}
 }

@@ -275,7 +275,7 @@ func TestSummariesOfAnEarlierEditionAreRebuilt(t *testing.T) {
 	}
 	want, _, late := summaries(c)
 	if late != 1 || len(want.Groups[0].Found) == 0 {
-		t.Fatalf("%+v", want)
+		t.Fatalf("summaries = %+v, want one late case with a finding", want)
 	}
 	old := store.Summary{Case: id, Seq: c.Row("ward", id.String()).Seq, Procedure: "something", Found: "else", Opened: Monday, Changed: Monday, Received: Monday}
 	old.Edition = record.LowestSummaryEdition - 1
@@ -292,7 +292,7 @@ func TestSummariesOfAnEarlierEditionAreRebuilt(t *testing.T) {
 		t.Fatal(err)
 	}
 	if got, _, _ := summaries(c); !cmp.Equal(got, want) {
-		t.Error(cmp.Diff(want, got))
+		t.Errorf("rebuilt summaries (-want +got):\n%s", cmp.Diff(want, got))
 	}
 }
 
@@ -325,7 +325,7 @@ func TestANewProcessLooksWhereSomethingIsUndone(t *testing.T) {
 		t.Helper()
 		rows, err := c.Store.Summaries(t.Context(), store.SummaryQuery{District: "ward", Limit: 2})
 		if err != nil || len(rows) != 1 {
-			t.Fatal(rows, err)
+			t.Fatalf("Summaries = %+v, %v; want one row", rows, err)
 		}
 		return rows[0].Edition
 	}

@@ -84,7 +84,7 @@ func TestAnApplicantSendsAttachmentsWithTheCodeOnTheSlip(t *testing.T) {
 	after := c.CaseOf("ward", own.Case)
 	message := after.Journal[2].Message
 	if after.State != "check" || readAttachment(c, "ward", own.Case, "plan.2") != scanOfPaper {
-		t.Errorf("%s: %s", after.State, message)
+		t.Errorf("state after sending = %s (%s), want check, with the scan as plan.2", after.State, message)
 	}
 	entry := c.Entries("ward", own.Case)[2]
 	if entry.Actor != engine.Applicant || entry.Channel != casefile.ChannelReceipt || entry.Service != "" {
@@ -169,7 +169,7 @@ func TestEverySpellingOfANumberOpensTheReceiptAndSharesItsLimit(t *testing.T) {
 		"260302-0001", "2603020001", "so 260302-1",
 	} {
 		if err := open(typed, strings.ToLower(receipt.Code[:4]+"-"+receipt.Code[4:])); err != nil {
-			t.Errorf("%q: %v", typed, err)
+			t.Errorf("WithReceipt(%q) = %v, want no error", typed, err)
 		}
 		if key := lookup.ReceiptKey(typed); key != "2603020001" {
 			t.Errorf("guesses at %q are counted apart, as %q", typed, key)
@@ -177,7 +177,7 @@ func TestEverySpellingOfANumberOpensTheReceiptAndSharesItsLimit(t *testing.T) {
 	}
 	for _, typed := range []string{"0001", "police-260302-0001", "260302-0002", "ố"} {
 		if err := open(typed, receipt.Code); !errors.Is(err, engine.ErrUnauthenticated) {
-			t.Errorf("%q: %v", typed, err)
+			t.Errorf("WithReceipt(%q) = %v, want ErrUnauthenticated", typed, err)
 		}
 	}
 }

@@ -173,7 +173,7 @@ func TestAdoptWritesNothingIfOneWardRefuses(t *testing.T) {
 	p.Load(edited(ready("b"), ", chair, expert]", ", chair]", "[letter]", "{letter: {within: {work: 8 working days}}}"))
 	doc, err := admin.For(p.Client).Adopt(t.Context(), admin.Adoption{Procedure: "letter", Version: 4})
 	if !errors.Is(err, engine.ErrInvalid) || len(doc.Districts[2].Unfilled) != 2 {
-		t.Fatalf("%+v, %v", doc, err)
+		t.Fatalf("Adopt = %+v, %v; want ErrInvalid and 2 unfilled roles in the third ward", doc, err)
 	}
 	wantText(t, err.Error(), "«b»: give to an officer: Expert («expert»); allowance of «work» is looser",
 		"«c»: bind to a unit where someone has the role: Signatory («chair»), Expert («expert»)")
@@ -406,7 +406,7 @@ func TestAdoptOnADate(t *testing.T) {
 	p.adopt(admin.Adoption{Version: 3, On: dayAfter(5)})
 	p.adopt(admin.Adoption{Version: 3, Cancel: true})
 	if s := p.coverage().Scheduled; len(s) != 1 || s[0].On != dayAfter(3) || len(s[0].Districts) != 3 {
-		t.Fatalf("%+v", s)
+		t.Fatalf("scheduled adoptions = %+v, want one on %v in 3 wards", s, dayAfter(3))
 	}
 	p.Load(edited(commune("a"), "chi: [boss]", "chi: [boss], dao: [desk]"))
 	Must(t, ErrOf(p.TryLoad(edited(commune("b"), "chi:", "cam:"), admin.LoadOptions{On: dayAfter(4)})))
@@ -421,7 +421,7 @@ func TestAdoptOnADate(t *testing.T) {
 		}
 	}
 	if s := p.coverage().Scheduled; len(s) != 0 {
-		t.Errorf("%+v", s)
+		t.Errorf("scheduled adoptions after their date = %+v, want none", s)
 	}
 	p.CheckAudit()
 }
@@ -512,7 +512,7 @@ func TestAdoptWhoMay(t *testing.T) {
 	p.expect("a2 b2 c2")
 	history, err := admin.For(p.Within("b")).DistrictHistory(t.Context())
 	if last := history.Changes[len(history.Changes)-1]; err != nil || last.By != "province:van" {
-		t.Errorf("%+v, %v", last, err)
+		t.Errorf("last change of DistrictHistory = %+v, %v; want one by province:van", last, err)
 	}
 }
 
@@ -545,7 +545,7 @@ func TestAdoptACalendar(t *testing.T) {
 	wantText(t, render.Text(p.adopt(admin.Adoption{Calendar: next}), i18n.EN), "in force already: a, b", "in force from now: c")
 	for ward, isOpen := range map[string]bool{"a": false, "b": true, "c": true} {
 		if cal, err := p.Within(ward).Calendar(t.Context(), ""); err != nil || cal.Hours(dayAfter(3)) != nil || (cal.Hours(dayAfter(2)) != nil) != isOpen {
-			t.Errorf("%s: %v", ward, err)
+			t.Errorf("Calendar of %s: error %v or wrong days; want day 3 closed, and day 2 open: %t", ward, err, isOpen)
 		}
 	}
 	p.CheckAudit()
@@ -661,7 +661,7 @@ func TestAWithdrawnVersionIsBarredToAllWards(t *testing.T) {
 		wantText(t, render.Text(p.coverage(), i18n.EN), "Withdrawn: Letter, version 3")
 		quan := p.As(engine.Identity{District: "a", Officer: "quan"})
 		if _, err := admin.For(quan).Adopt(t.Context(), admin.Adoption{Procedure: "letter", Version: 3}); !errors.Is(err, engine.ErrDenied) {
-			t.Errorf("%s: %v", name, err)
+			t.Errorf("%s: Adopt of the withdrawn version = %v, want ErrDenied", name, err)
 		}
 		p.adopt(admin.Adoption{Districts: []string{"a"}})
 		for _, ward := range []string{"c", "d"} {
@@ -696,7 +696,7 @@ func TestCasesOfMergedWardsMigrate(t *testing.T) {
 	p.skipTo(1)
 	doc, err := p.As(engine.Identity{District: "m", Officer: "quan"}).Migrate(t.Context(), engine.Migration{Procedure: "letter", From: 1, To: 3, Reason: "wrong", Apply: true})
 	if Must(t, err); doc.Migrated != 2 {
-		t.Error(render.Text(doc, i18n.EN))
+		t.Errorf("Migrate says:\n%s\nwant 2 cases migrated", render.Text(doc, i18n.EN))
 	}
 	Must(t, p.RunOnce(t.Context()))
 	wantText(t, render.Text(p.coverage(), i18n.EN), "2 under version 3")
@@ -796,7 +796,7 @@ func TestAPlannedFileKeepsToTheRevision(t *testing.T) {
 	p.Load(commune("a") + "revision: 2\n")
 	for _, o := range []admin.LoadOptions{{DryRun: true}, {On: dayAfter(1)}} {
 		if _, err := p.TryLoad(commune("a")+"revision: 1\n", o); !errors.Is(err, engine.ErrConflict) {
-			t.Errorf("%+v: %v", o, err)
+			t.Errorf("loading an older revision with %+v = %v, want ErrConflict", o, err)
 		}
 	}
 	Must(t, ErrOf(p.TryLoad(edited(commune("a"), "chi:", "cam:")+"revision: 3\n", admin.LoadOptions{On: dayAfter(1)})))
@@ -858,7 +858,7 @@ func TestAWardDoesNotDeposeTheProvince(t *testing.T) {
 	for _, o := range []admin.LoadOptions{{}, {On: dayAfter(1)}} {
 		_, err := admin.For(p.As(engine.Identity{District: "a", Officer: "quan"})).LoadDistrict(t.Context(), DistrictFile(alone), o)
 		if !errors.Is(err, engine.ErrDenied) {
-			t.Errorf("%+v: %v", o, err)
+			t.Errorf("LoadDistrict without the province, with %+v = %v, want ErrDenied", o, err)
 		}
 	}
 	p.Load(alone)
@@ -892,7 +892,7 @@ func TestAMigrationInSeveralWardsHasOneAuthor(t *testing.T) {
 	p := virtualProvince(t)
 	for by, want := range map[string]error{"quan": engine.ErrInvalid, "a:quan": engine.ErrDenied, "province:van": nil} {
 		if _, err := p.Migrate(t.Context(), engine.Migration{Procedure: "letter", From: 1, To: 2, Reason: "wrong", By: by}); !errors.Is(err, want) {
-			t.Errorf("%s: %v", by, err)
+			t.Errorf("Migrate by %s = %v, want %v", by, err, want)
 		}
 	}
 }

@@ -131,7 +131,7 @@ func TestStaffWithABaseUndoesNoDeparture(t *testing.T) {
 	c.Load(editedFile(c, leaving("binh")))
 	Must(t, ErrOf(admin.For(c.Client).SetStaff(t.Context(), admin.Staff{Units: f.Units, Base: f.Base})))
 	if got := content(c); strings.Contains(got, "binh") || !strings.Contains(got, "115") {
-		t.Error(got)
+		t.Errorf("district after SetStaff:\n%s\nwant the phone 115 and no binh", got)
 	}
 }
 
@@ -147,7 +147,7 @@ func TestAnAdoptionIsToldOfAScheduledDeparture(t *testing.T) {
 		doc, err := admin.For(p.In(i18n.EN)).Adopt(t.Context(), admin.Adoption{Procedure: "letter", Version: 4, Districts: []string{ward}, DryRun: true})
 		Must(t, err)
 		if got := fmt.Sprint(doc.Districts[0].Warnings); strings.Contains(got, "no longer fits") != (ward == "a") {
-			t.Errorf("%s: %s", ward, got)
+			t.Errorf("warnings of Adopt in %s = %s, want «no longer fits» in ward a only", ward, got)
 		}
 	}
 }

@@ -188,7 +188,7 @@ func TestConfirmedDowntimeHidesNoLateness(t *testing.T) {
 			t.Errorf("the register ends with %+v", last)
 		}
 		if audit, err := audit.Store(t.Context(), m.store, nil); err != nil || !audit.OK {
-			t.Errorf("%v, %v", audit.FirstDiscrepancy, err)
+			t.Errorf("audit.Store finds %v, %v; want no discrepancy", audit.FirstDiscrepancy, err)
 		}
 		if _, err := admin.For(c.Client).ConfirmClock(t.Context(), m.now(), backUp); !errors.Is(err, engine.ErrInvalid) {
 			t.Errorf("once more: %v", err)
@@ -204,7 +204,7 @@ func TestEntriesInTheFutureAreReportedAndCannotBeConfirmed(t *testing.T) {
 			t.Errorf("confirming: %v", err)
 		}
 		if audit, err := audit.Store(t.Context(), m.store, nil); err != nil || audit.OK || !strings.Contains(audit.FirstDiscrepancy.English, "after now") {
-			t.Errorf("%+v, %v", audit, err)
+			t.Errorf("audit.Store = %+v, %v; want a discrepancy that says «after now»", audit, err)
 		}
 	})
 }

@@ -25,11 +25,11 @@ func TestLoadingTheSameFileAgainChangesNothing(t *testing.T) {
 	c := VirtualCity(t)
 	l, err := c.TryLoad(Ward, admin.LoadOptions{})
 	if err != nil || l.Records != 0 || l.Position == 0 {
-		t.Fatalf("%+v, %v", l, err)
+		t.Fatalf("loading the file again = %+v, %v; want a position and no new record", l, err)
 	}
 	d, err := c.District(t.Context())
 	if err != nil || len(d.Units) != 2 || len(d.Procedures) != 1 || d.Procedures[0].Procedure != "permit" {
-		t.Fatalf("%+v, %v", d, err)
+		t.Fatalf("District = %+v, %v; want 2 units and only the procedure permit", d, err)
 	}
 }
 
@@ -67,7 +67,7 @@ func TestAStaleOrganisationNeverDecides(t *testing.T) {
 	cmd.Actor = "an"
 	a, err := stale.Do(t.Context(), id, cmd)
 	if err != nil || a.Entry.Register != l.Position {
-		t.Errorf("%+v, %v", a.Entry, err)
+		t.Errorf("Do on the stale node wrote %+v, %v; want an entry at register position %v", a.Entry, err, l.Position)
 	}
 	c.CheckAudit()
 }
@@ -147,7 +147,7 @@ func TestAFaultyDistrictFileChangesNothing(t *testing.T) {
 		"no YAML":              "district: [",
 	} {
 		if _, err := c.TryLoad(text, admin.LoadOptions{}); !errors.Is(err, engine.ErrInvalid) {
-			t.Errorf("%s: %v", name, err)
+			t.Errorf("loading a file with %s = %v, want ErrInvalid", name, err)
 		}
 	}
 	if names, err := c.Store.Districts(t.Context()); err != nil || len(names) != 0 {
@@ -285,7 +285,7 @@ func TestAPlanUndoesNothingThatWasDoneBeforeItsDate(t *testing.T) {
 		f.Leave = []organisation.Leave{{Officer: "binh", From: inMarch(3), To: inMarch(4)}, {Officer: "an", From: inMarch(5), To: inMarch(12), Substitute: "binh"}}
 	})
 	if l := c.Load(text); len(l.Warnings) > 0 {
-		t.Error(l.Warnings)
+		t.Errorf("warnings of Load = %v, want none", l.Warnings)
 	}
 	Must(t, c.Advance(t.Context(), Monday.AddDate(0, 0, 9)))
 	editedFile(c, func(f *organisation.File) {

@@ -269,7 +269,7 @@ func TestAdoptionListsTheUnboundOffices(t *testing.T) {
 
 	ward := rollout.Districts[0]
 	if ward.Status != admin.RolloutAdopted || len(ward.Warnings) != 1 {
-		t.Fatalf("%+v", ward)
+		t.Fatalf("Adopt in the ward = %+v, want it adopted with one warning", ward)
 	}
 	wantText(t, ward.Warnings[0], "«Tax office» (tax) is not bound")
 }

@@ -27,7 +27,7 @@ func TestRunRecordsAFileInTheFirstMinuteOfItsDate(t *testing.T) {
 		later := strings.Replace(Ward, "binh: [desk]", "cam: [desk]", 1)
 		l, err := c.TryLoad(later, admin.LoadOptions{On: thursday})
 		if err != nil || Deref(l.On) != thursday || len(l.Planned) != 1 {
-			t.Fatal(l, err)
+			t.Fatalf("loading for Thursday = %+v, %v; want one plan, on %v", l, err, thursday)
 		}
 		desk := func() string {
 			d, err := c.District(t.Context())

@@ -98,7 +98,7 @@ func BenchmarkProvince(b *testing.B) {
 				b.Fatal(err)
 			}
 			if all, err := next.Operator().Procedures(b.Context()); err != nil || len(all.Procedures) < 100 || len(all.Procedures[0].Districts) != 500 {
-				b.Fatal(len(all.Procedures), err)
+				b.Fatalf("Procedures = %d procedures, %v; want at least 100, the first in 500 districts", len(all.Procedures), err)
 			}
 		}
 	})

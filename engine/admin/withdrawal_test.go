@@ -37,7 +37,7 @@ func TestAWithdrawalThatCannotBeRecordedLeavesItsDistricts(t *testing.T) {
 	faulty.Inject(storetest.Fault{Op: "Append", Call: 1})
 	doc, err := admin.For(p.Client).Adopt(t.Context(), admin.Adoption{Procedure: "letter", Version: 3, Withdraw: true})
 	if err == nil || len(doc.Districts) != 3 {
-		t.Fatalf("%+v, %v", doc.Districts, err)
+		t.Fatalf("withdrawal with a failing store = %+v, %v; want 3 districts and an error", doc.Districts, err)
 	}
 	p.expect("a3 b3 c3")
 	for _, district := range doc.Districts {

@@ -40,14 +40,14 @@ func TestADistrictIsAuditedWhilePeopleWork(t *testing.T) {
 		t.Helper()
 		v, err := audit.For(c.Client).Audit(t.Context(), "")
 		if err != nil || !v.OK || v.Cases != cases || v.Entries != entries {
-			t.Fatalf("%+v, %v", v, err)
+			t.Fatalf("Audit = %+v, %v; want OK with %d cases and %d entries", v, err, cases, entries)
 		}
 		return v.Fingerprint
 	}
 	before := sound(2, 2)
 	one, err := audit.For(c.Client).Audit(t.Context(), id)
 	if err != nil || !one.OK || one.Entries != 1 {
-		t.Fatalf("%+v, %v", one, err)
+		t.Fatalf("Audit of one case = %+v, %v; want OK with one entry", one, err)
 	}
 	b.meanwhile = func() {
 		c.MustDo(id, "pass", "an", Monday.Add(time.Hour))
@@ -60,7 +60,7 @@ func TestADistrictIsAuditedWhilePeopleWork(t *testing.T) {
 		t.Error("another entry, and the same fingerprint")
 	}
 	if n, err := c.Store.Erase(t.Context(), "ward", uuid.MustParse(id), "name"); n != 1 || err != nil { // and no entry says so
-		t.Fatal(n, err)
+		t.Fatalf("Erase = %d, %v; want 1", n, err)
 	}
 	for _, ref := range []string{"", id} {
 		v, err := audit.For(c.Client).Audit(t.Context(), ref)
@@ -91,7 +91,7 @@ func TestAStoreIsAuditedWhilePeopleWork(t *testing.T) {
 		t.Errorf("at rest: %+v", v)
 	}
 	if n, err := c.Store.Erase(t.Context(), "ward", uuid.MustParse(id), "name"); n != 1 || err != nil { // and no entry says so
-		t.Fatal(n, err)
+		t.Fatalf("Erase = %d, %v; want 1", n, err)
 	}
 	if v := audit(true); v.OK || Deref(v.FirstDiscrepancy).Case != id {
 		t.Errorf("work hides a vanished value: %+v", v)
@@ -103,14 +103,14 @@ func TestAnAuditNamesWhatIsMissing(t *testing.T) {
 	id := c.Open("").Case
 	first, err := audit.Store(t.Context(), c.Store, nil)
 	if err != nil || !first.OK {
-		t.Fatal(first, err)
+		t.Fatalf("audit.Store before the erasure = %+v, %v; want OK", first, err)
 	}
 	if n, err := c.Store.Erase(t.Context(), "ward", uuid.MustParse(id), "name"); n != 1 || err != nil { // and no entry says so
-		t.Fatal(n, err)
+		t.Fatalf("Erase = %d, %v; want 1", n, err)
 	}
 	v, err := audit.Store(t.Context(), c.Store, nil)
 	if err != nil || v.OK || v.FirstDiscrepancy.Case != id || v.FirstDiscrepancy.Seq != 1 || !strings.Contains(v.FirstDiscrepancy.English, `"name"`) {
-		t.Errorf("%+v, %v", v, err)
+		t.Errorf("audit.Store = %+v, %v; want a discrepancy about the name in entry 1 of case %s", v, err, id)
 	}
 	if v.Fingerprint != first.Fingerprint {
 		t.Error("the fingerprint depends on what lies beside the journals")

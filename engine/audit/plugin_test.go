@@ -125,7 +125,7 @@ func TestAStoredAuditHoldsNoPersonalValue(t *testing.T) {
 	items, err := kv.AuditResult.Items(t.Context(), c.Store, "")
 	Must(t, err)
 	if len(items) != 1 || strings.Contains(string(items[0].Value), contact) {
-		t.Error(ItemsText(items))
+		t.Errorf("stored audit results = %s, want one, without the contact", ItemsText(items))
 	}
 }
 

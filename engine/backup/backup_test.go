@@ -190,7 +190,7 @@ func TestACopyForAnAuditNamesNobody(t *testing.T) {
 	}
 	v, err := audit.Store(t.Context(), is.Store, nil) // a store in memory cannot say that values were left out
 	if err != nil || v.OK || !strings.Contains(v.FirstDiscrepancy.English, "no entry records its erasure") {
-		t.Errorf("%+v, %v", v, err)
+		t.Errorf("audit.Store of the copy = %+v, %v; want a discrepancy about an unrecorded erasure", v, err)
 	}
 }
 
@@ -219,7 +219,7 @@ func TestARestoreThatFailsLeavesNothing(t *testing.T) {
 		t.Fatalf("left behind: %v, %v", left, err)
 	}
 	if _, epochs, err := backup.Restore(t.Context(), to.Engine, c.Store, backup.Options{}); err != nil || len(epochs) != 2 {
-		t.Fatalf("%v, %v", epochs, err)
+		t.Fatalf("second Restore = %v, %v; want 2 epochs", epochs, err)
 	}
 	if !reflect.DeepEqual(c.DistrictLog("ward"), to.DistrictLog("ward")) || !markedNumber.MatchString(to.Open("").Number) {
 		t.Error("the log differs, or the next number has no mark")
@@ -262,7 +262,7 @@ func TestAWardBringsOnlyTheProceduresThatAreMissing(t *testing.T) {
 		}}, admin.LoadOptions{})
 		Must(t, err)
 		if _, _, err = backup.Restore(t.Context(), to.Engine, c.Store, backup.Options{District: "ward"}); !errors.Is(err, want) {
-			t.Fatalf("%s: %v", change, err)
+			t.Fatalf("Restore where %q differs = %v, want %v", change, err, want)
 		}
 		if all, _ := to.Store.ListDefinitions(t.Context(), 0); want == nil && len(all) != 2 || string(all[0].Source) != other {
 			t.Errorf("%s: %d definitions", change, len(all))

@@ -137,7 +137,7 @@ func TestADeclaredEpoch(t *testing.T) {
 	c := VirtualCity(t)
 	c.Open("")
 	if begun, err := backup.BeginEpoch(t.Context(), AnotherNode(t, c.Store, nil).Engine, ""); err != nil || len(begun.Epochs) != 2 {
-		t.Fatalf("%+v, %v", begun, err)
+		t.Fatalf("BeginEpoch = %+v, %v; want 2 epochs", begun, err)
 	}
 	if a := c.Open(""); !markedNumber.MatchString(a.Number) {
 		t.Errorf("number %s", a.Number)
@@ -472,7 +472,7 @@ func TestARequestEndsWithItsEpoch(t *testing.T) {
 func runTool(t *testing.T, server *pgtest.Cluster, tool string, args ...string) {
 	t.Helper()
 	if out, err := exec.Command(server.Tool(tool), args...).CombinedOutput(); err != nil {
-		t.Fatalf("%s: %v: %s", tool, err, out)
+		t.Fatalf("running %s: %v: %s", tool, err, out)
 	}
 }
 

@@ -403,7 +403,7 @@ func TestAnApplicantIsToldWhatAChildAsksFor(t *testing.T) {
 	told := c.expect(15*time.Minute, "applicant:supplement")[0]
 	wantWords(t, told, "ward-260302-0001 ", "Bản vẽ", "12/03", "lookup?number=ward-260302-0001\n")
 	if told.To.Email != citizen || strings.Contains(told.Text, "0001.") {
-		t.Errorf("%+v", told)
+		t.Errorf("notification = %+v, want it sent to %s without the child's number", told, citizen)
 	}
 	c.wantOnCase(id, "was sent a notification")
 

@@ -88,7 +88,7 @@ func TestAnApplicantGetsNoLinkIntoTheOffice(t *testing.T) {
 	c.Act(c.OpenWithContact(citizen), "request", "an")
 	told := c.expect(10*time.Minute, "applicant:supplement")[0]
 	if wantWords(t, told, "xin liên hệ", "0900 000 100"); strings.Contains(told.Text, "10.0.0.5") || strings.Contains(told.Text, "gửi ảnh") {
-		t.Error(told.Text)
+		t.Errorf("notification = %q, want no internal link and no offer to send photos", told.Text)
 	}
 }
 
@@ -264,7 +264,7 @@ func TestAnApplicantIsTold(t *testing.T) {
 	told := c.expect(time.Minute, "applicant:supplement")[0]
 	wantWords(t, told, "Bản vẽ", "Giấy tờ khác", "chậm nhất", "gửi ảnh chụp", "https://ward.example/lookup?number=ward-260302-0001", "0900 000 100")
 	if code, err := c.ReceiptCode(t.Context(), id); err != nil || told.To.Email != citizen || strings.Contains(told.Text, code.Code) {
-		t.Errorf("%+v, %v", told, err)
+		t.Errorf("notification = %+v (error of ReceiptCode: %v), want it sent to %s without the code", told, err, citizen)
 	}
 	c.expect(48*time.Hour, "")
 	c.Act(id, "supplied", "an")
@@ -317,7 +317,7 @@ func TestAnOfficersChoiceIsTheirOwn(t *testing.T) {
 	an := c.As(engine.Identity{District: "ward", Officer: "an"})
 	for _, s := range []notification.NotificationSettings{{Officer: "binh"}, {Topics: []view.Topic{view.TopicResult}}, {Language: "fr"}, {Phone: "0912"}, {Phone: "0912345678 or so"}} {
 		if _, err := notification.For(an).SetSettings(ctx, s); !errors.Is(err, engine.ErrInvalid) && !errors.Is(err, engine.ErrDenied) {
-			t.Errorf("%+v: %v", s, err)
+			t.Errorf("SetSettings(%+v) = %v, want ErrInvalid or ErrDenied", s, err)
 		}
 	}
 	_, err := notification.For(an).SetSettings(ctx, notification.NotificationSettings{Topics: []view.Topic{view.TopicReminder}, Phone: "+84 912 345 678"})

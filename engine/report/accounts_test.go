@@ -146,7 +146,7 @@ func TestASlowStepIsABottleneckEvenIfNoCaseIsLate(t *testing.T) {
 	}}
 	april := overviewIn(c, "ward", "2026-04")
 	if diff := cmp.Diff(want, april.Bottlenecks); diff != "" {
-		t.Error(diff)
+		t.Errorf("bottlenecks of April (-want +got):\n%s", diff)
 	}
 	wantText(t, april, "Sign Permit improving 2/24 4:00 75% 8%", "Desk: all 24 steps within their limits")
 
@@ -206,7 +206,7 @@ func TestAUnitKeepsItsFiguresUnderANewTitle(t *testing.T) {
 		t.Errorf("the desk: %+v", desk)
 	}
 	if got := lostHours(doc); got != "Cabinet (now Bureau) (formerly Office; Chancery) 1" {
-		t.Error(got)
+		t.Errorf("lost hours = %q, want 1 for «Cabinet (now Bureau) (formerly Office; Chancery)»", got)
 	}
 }
 

@@ -245,13 +245,13 @@ func TestOverviewCountsAResultWhereAndWhenItBelongs(t *testing.T) {
 		doc, err := report.For(an).Overview(t.Context(), report.OverviewQuery{Period: period})
 		Must(t, err)
 		if got := fmt.Sprintf("%v, trend until %v", stepsOfUnits(doc), doc.Trend[5]); got != want {
-			t.Errorf("%q: %s", period, got)
+			t.Errorf("Overview(%q) = %q, want %q", period, got, want)
 		}
 	}
 	checkFigures(t, "over two months", an)
 	for _, q := range []engine.Query{{Settled: "March"}, {Late: true}} {
 		if _, err := an.Cases(t.Context(), q); !errors.Is(err, engine.ErrInvalid) {
-			t.Errorf("%+v: %v", q, err)
+			t.Errorf("Cases(%+v) = %v, want ErrInvalid", q, err)
 		}
 	}
 }
@@ -354,7 +354,7 @@ func TestOverviewOfALongLog(t *testing.T) {
 		t.Errorf("%d journals and %d records of the log were read", counter.journals, counter.logRecords)
 	}
 	if text := render.Text(doc, "en"); !strings.Contains(text, "Not counted yet: the latest 1 entry.") || !strings.Contains(text, "and 1090 more") {
-		t.Error(text)
+		t.Errorf("overview:\n%s\nwant 1 entry not counted yet, and «and 1090 more»", text)
 	}
 }
 

@@ -26,7 +26,7 @@ func TestWhichDistrictsAreFollowedUpAndPraised(t *testing.T) {
 	}}
 	singleOut(&doc, nil)
 	if got := fmt.Sprint(doc.FollowUp, doc.Praised); got != "[refuses slow excuses] [perfect good]" {
-		t.Error(got)
+		t.Errorf("districts followed up and praised = %s, want [refuses slow excuses] [perfect good]", got)
 	}
 }
 
@@ -52,6 +52,6 @@ func TestWhichUnitsAreFollowedUpAndPraised(t *testing.T) {
 	}}
 	singleOut(&doc, map[string]bool{"blamed": true})
 	if got := fmt.Sprint(doc.FollowUp, doc.Praised); got != "[slow] [quick twenty]" {
-		t.Error(got)
+		t.Errorf("units followed up and praised = %s, want [slow] [quick twenty]", got)
 	}
 }

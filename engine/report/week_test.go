@@ -74,7 +74,7 @@ func TestWeeksCountUnfinishedWork(t *testing.T) {
 				got = append(got, weekFigures(week))
 			}
 			if !slices.Equal(got, want[:weeks]) {
-				t.Errorf("%s, %q:\n%s", when, period, strings.Join(got, "\n"))
+				t.Errorf("%s, weeks of %q:\n%s\nwant:\n%s", when, period, strings.Join(got, "\n"), strings.Join(want[:weeks], "\n"))
 			}
 		}
 		Must(t, c.RunOnce(t.Context()))
@@ -91,7 +91,7 @@ func TestWeeksCountUnfinishedWork(t *testing.T) {
 	// These weeks have all the cases of March, whose figures come from the stored totals.
 	weeks, month := overviewIn(c, "ward", "2026-W10..2026-W13"), overviewIn(c, "ward", "2026-03")
 	if diff := cmp.Diff([]any{month.Units, month.Lost, month.Districts}, []any{weeks.Units, weeks.Lost, weeks.Districts}); diff != "" {
-		t.Error(diff)
+		t.Errorf("figures of March differ from those of its weeks (-month +weeks):\n%s", diff)
 	}
 }
 
@@ -102,7 +102,7 @@ func TestAWeekKeepsItsOverdueCasesAtTheInstantOfItsEnd(t *testing.T) {
 	// Binh's case is overdue. The one that waits for an opinion is not due before the evening of this Monday.
 	week := overviewIn(c, "ward", "2026-W12").Weeks[2]
 	if week.Workload != (report.Workload{Pending: 2, ResultOverdue: 1}) {
-		t.Error(weekFigures(week))
+		t.Errorf("week = %q, want 2 pending and 1 overdue", weekFigures(week))
 	}
 }
 
@@ -117,7 +117,7 @@ func TestAnOverviewKeepsWhatIsHeldApartFromWhoseTimeItWas(t *testing.T) {
 		"2026-W12": {"desk 1/1 0 h", "- binh 1/1 0 h", "- an 0/0 0 h", "- rest 0/0 0 h"},
 	} {
 		if diff := cmp.Diff(want, workloads(overviewIn(c, "ward", period))); diff != "" {
-			t.Errorf("%s: %s", period, diff)
+			t.Errorf("workloads of %s (-want +got):\n%s", period, diff)
 		}
 	}
 
@@ -192,7 +192,7 @@ func TestTheMessageListsAnOverdueCaseUnderItsLargestShare(t *testing.T) {
 
 	message := render.OverviewMessage(doc, i18n.EN)
 	if !strings.Contains(message, "Overdue:\n- binh (Desk): "+doc.Overdue[0].Number) || !strings.Contains(message, "; now with Office") {
-		t.Error(message)
+		t.Errorf("OverviewMessage:\n%s\nwant the overdue case under binh (Desk), now with Office", message)
 	}
 }
 

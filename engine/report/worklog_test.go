@@ -21,14 +21,14 @@ func TestAMoveTakenBackIsNobodysWork(t *testing.T) {
 	c.MustDo(id, "pass", "an", Monday.Add(time.Hour))
 	c.MustDo(id, engine.TakeBack, "an", Monday.Add(time.Hour+9*time.Minute))
 	if v := c.CaseOf("ward", id); v.State != "check" || v.Holder.Unit != "desk" {
-		t.Errorf("%+v", v)
+		t.Errorf("case after taking the move back = %+v, want it in check at the desk", v)
 	}
 	done, err := report.For(c.Client).WorkLog(t.Context(), "an", "2026-03")
 	if err != nil || len(done.Items) != 1 || done.Items[0].Step != nil {
-		t.Errorf("%+v, %v", done, err)
+		t.Errorf("WorkLog = %+v, %v; want one item, without a step", done, err)
 	}
 	if rows := c.CaseOf("ward", id).Account.Steps; len(rows) != 1 || Deref(rows[0].Step) != "check" {
-		t.Errorf("%+v", rows)
+		t.Errorf("steps of the account = %+v, want only check", rows)
 	}
 	c.CheckAudit()
 }
@@ -198,7 +198,7 @@ func TestAStepThatWasOverIsInTheMonthOfItsMoveAndIsNotCalledOnTime(t *testing.T)
 	m.wantLog("gam", "2026-03")
 	text := render.Text(m.wantLog("gam", "2026-04", "held 1 of 24, over 0, finished true"), "en")
 	if !strings.Contains(text, "no excess of their own, but the step was 16 h over") || strings.Contains(text, "ON TIME") {
-		t.Error(text)
+		t.Errorf("work log of April:\n%s\nwant the step 16 h over with no excess of their own, and no «ON TIME»", text)
 	}
 }
 
@@ -280,7 +280,7 @@ func TestAVoidedCaseAndItsReplacementListTheirTimeOnce(t *testing.T) {
 		log := m.wantLog("gam", "2026-03", want)
 		m.wantCharges(log, replacement.Case)
 		if log.Steps != 1 || log.Items[0].Number != replacement.Number {
-			t.Errorf("%+v", log)
+			t.Errorf("work log of March = %+v, want one step, under the number %s", log, replacement.Number)
 		}
 		m.wantLog("gam", "2026-04")
 		Must(t, m.Engine.RunOnce(t.Context()))
@@ -291,6 +291,6 @@ func TestAVoidedCaseAndItsReplacementListTheirTimeOnce(t *testing.T) {
 	Must(t, err)
 	accounts := doc.Districts[0].Accounts
 	if len(accounts) != 1 || accounts[0].CaseNumber != replacement.Number || accounts[0].Worked != 32*3600 {
-		t.Errorf("%+v", accounts)
+		t.Errorf("accounts in the report = %+v, want one of 32 hours, under the number %s", accounts, replacement.Number)
 	}
 }

@@ -59,7 +59,7 @@ func TestPastedSealsAreRead(t *testing.T) {
 	s := sample(t)
 	all, err := seal.ParseAll("\ufeff\n" + strings.ReplaceAll(s.Text+s.Text, "\n", " \r\n\r\n  "))
 	if err != nil || !slices.Equal(all, []seal.Seal{s, s}) {
-		t.Errorf("%v, %v", all, err)
+		t.Errorf("ParseAll = %v, %v; want the sample twice", all, err)
 	}
 	for _, text := range []string{"", s.Text + "motcua/xa-b\n", "hello\n" + s.Text} {
 		if _, err := seal.ParseAll(text); err == nil {
@@ -81,7 +81,7 @@ func FuzzParse(f *testing.F) {
 		}
 		for _, got := range all {
 			if got.Checkpoint != s.Checkpoint || got.Key != s.Key {
-				t.Errorf("%+v", got)
+				t.Errorf("parsed seal = %+v, want the checkpoint and key of %+v", got, s)
 			}
 		}
 	})

@@ -19,7 +19,7 @@ import (
 func (o *office) signsIn(why string, in signin.Credentials) {
 	o.Helper()
 	if _, _, err := o.SignIn(o.Context(), in); err != nil {
-		o.Errorf("%s: %v", why, err)
+		o.Errorf("%s: SignIn = %v, want no error", why, err)
 	}
 }
 

@@ -64,10 +64,10 @@ func TestAPasswordSignsIn(t *testing.T) {
 	o.accept("binh", "")
 	secret, who, err := o.SignIn(t.Context(), signin.Credentials{Login: "binh", Password: password})
 	if want := (engine.Identity{District: "ward", Officer: "binh", Channel: auth.SignedIn}); err != nil || who != want {
-		t.Fatalf("%+v, %v", who, err)
+		t.Fatalf("SignIn = %+v, %v; want %+v", who, err, want)
 	}
 	if again, err := o.AuthenticateSession(t.Context(), secret); err != nil || again != who {
-		t.Fatalf("%+v, %v", again, err)
+		t.Fatalf("AuthenticateSession = %+v, %v; want %+v", again, err, who)
 	}
 	if _, err := o.AuthenticateToken(t.Context(), secret); !errors.Is(err, engine.ErrUnauthenticated) {
 		t.Error("a cookie is taken for a token:", err)
@@ -173,7 +173,7 @@ func TestAPasswordIsChanged(t *testing.T) {
 	const another = "chín con trâu vàng"
 	for why, in := range map[string]signin.Credentials{"no code": {Password: password}, "wrong": {Password: another, Code: signin.Code(factor, o.now())}} {
 		if err := o.ChangePassword(t.Context(), an, in, another); !errors.Is(err, engine.ErrInvalid) {
-			t.Errorf("%s: %v", why, err)
+			t.Errorf("%s: ChangePassword = %v, want ErrInvalid", why, err)
 		}
 	}
 	err = o.ChangePassword(t.Context(), an, signin.Credentials{Password: password}, norm.NFD.String(password))
@@ -336,7 +336,7 @@ func TestATokenDoesNotReviveWithItsOfficersID(t *testing.T) {
 	merged := replaced(ward, "district: ward", "district: merged\ncontinues: [ward, province]")
 	o.load(replaced(replaced(merged, "roles:\n", units+"roles:\n"), "province:inspectors", "inspectors"))
 	if who, err := o.AuthenticateToken(t.Context(), token); !errors.Is(err, engine.ErrUnauthenticated) {
-		t.Errorf("%+v, %v", who, err)
+		t.Errorf("AuthenticateToken after the merger = %+v, %v; want ErrUnauthenticated", who, err)
 	}
 }
 

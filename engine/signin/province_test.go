@@ -130,7 +130,7 @@ func TestServicesThatGetNoToken(t *testing.T) {
 		"the name of the pages":       {"east", auth.Service{Name: auth.PublicPages, ForApplicants: true}},
 	} {
 		if _, err := o.operator().NewServiceToken(t.Context(), x.district, x.service, day); !errors.Is(err, engine.ErrInvalid) {
-			t.Errorf("%s: %v", why, err)
+			t.Errorf("%s: NewServiceToken = %v, want ErrInvalid", why, err)
 		}
 	}
 }

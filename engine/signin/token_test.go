@@ -21,7 +21,7 @@ func (o *office) unknown(why, secret string) {
 	o.Helper()
 	who, err := o.AuthenticateToken(o.Context(), secret)
 	if !errors.Is(err, engine.ErrUnauthenticated) || who.Officer != "" {
-		o.Errorf("%s: %+v, %v", why, who, err)
+		o.Errorf("%s: AuthenticateToken = %+v, %v; want no officer and ErrUnauthenticated", why, who, err)
 	}
 }
 
@@ -32,7 +32,7 @@ func TestATokenIsGoodUntilItEnds(t *testing.T) {
 	made.Secret = "" // it is shown only once
 	who, err := o.AuthenticateToken(t.Context(), secret)
 	if want := (engine.Identity{District: "ward", Officer: "binh", Channel: auth.WithToken}); err != nil || who != want {
-		t.Fatalf("%+v, %v", who, err)
+		t.Fatalf("AuthenticateToken = %+v, %v; want %+v", who, err, want)
 	}
 	if kept := o.tokens("ward"); len(kept) != 1 || kept[0] != made || strings.Contains(secret, made.ID) {
 		t.Fatalf("kept %+v, made %+v", kept, made)

@@ -26,6 +26,6 @@ func TestAnItemPutsTheGravestFindingFirst(t *testing.T) {
 		Also: []string{"refiled"}, Further: []string{"idle at office"}, Asked: []string{"desk", "office"}, Answers: []view.Entry{},
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
-		t.Error(diff)
+		t.Errorf("ItemOf (-want +got):\n%s", diff)
 	}
 }

@@ -51,7 +51,9 @@ func TestEverySentenceStandsInBothLanguages(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			sentences += checkTranslations(tree, func(at ast.Node, wrong string) { t.Errorf("%s:%d %s", name, files.Position(at.Pos()).Line, wrong) })
+			sentences += checkTranslations(tree, func(at ast.Node, wrong string) {
+				t.Errorf("%s:%d: faulty translation: %s", name, files.Position(at.Pos()).Line, wrong)
+			})
 		}
 	}
 	if sentences < 600 {

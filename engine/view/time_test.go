@@ -44,15 +44,15 @@ func TestTimeIsSaidAsPeopleSayIt(t *testing.T) {
 		}
 	}
 	if got := view.TimeSaved(cal, friday, at(8, 17, 0)); got.VI != "sớm 2 ngày làm việc" {
-		t.Error(got)
+		t.Errorf("TimeSaved = %q, want %q", got.VI, "sớm 2 ngày làm việc")
 	}
 	if got := view.TimeSaved(cal, friday, at(3, 16, 0)); got.VI != "trễ 2 giờ" {
-		t.Error(got)
+		t.Errorf("TimeSaved = %q, want %q", got.VI, "trễ 2 giờ")
 	}
 	if got := view.LongDue(cal, at(16, 0, 0), at(16, 0, 0).AddDate(-1, 0, 0)); got.VI != "hết thứ ba 15/12/2026" {
 		t.Errorf("a due in a year's time is %q", got.VI)
 	}
 	if got := view.LongDue(cal, at(16, 0, 0), at(1, 0, 0)); got.VI != "hết thứ ba 15/12" {
-		t.Error(got)
+		t.Errorf("LongDue = %q, want %q", got.VI, "hết thứ ba 15/12")
 	}
 }

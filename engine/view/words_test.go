@@ -97,7 +97,7 @@ func TestTheWordsAreThoseOfTheOffices(t *testing.T) {
 				}
 				texts++
 				for _, wrong := range wordingMistakes(text) {
-					t.Errorf("%s:%d %s: %.200s", name, line, wrong, text)
+					t.Errorf("%s:%d: %s; found in: %.200s", name, line, wrong, text)
 				}
 			})
 		})
@@ -115,7 +115,7 @@ func TestWrongWordsAreNoticed(t *testing.T) {
 		"Nằm im": 1, "để hồ sơ NẰM IM": 1, "Thôi": 1, "thôi giữ vai trò": 0, "Uỷ ban huỷ": 2, "He was to blame": 1, "Chưa phân công": 0,
 	} {
 		if got := wordingMistakes(text); len(got) != wrong {
-			t.Errorf("%q: %q", text, got)
+			t.Errorf("wordingMistakes(%q) = %q, want %d mistakes", text, got, wrong)
 		}
 	}
 }

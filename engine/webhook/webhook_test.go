@@ -127,7 +127,7 @@ func TestAPostThatFailsAfterItsWebhookIsRemovedParksNothing(t *testing.T) {
 	c.Open("")
 	Must(t, c.RunOnce(ctx))
 	if items, err := c.Store.Items(ctx, "parked", ""); err != nil || len(items) > 0 {
-		t.Errorf("%s, %v", ItemsText(items), err)
+		t.Errorf("parked items = %s, %v; want none", ItemsText(items), err)
 	}
 }
 
@@ -146,7 +146,7 @@ func TestAWebhookGetsOnlyWhatIsItsOwn(t *testing.T) {
 	}
 	for url, kind := range map[string]error{"https://internal": engine.ErrInvalid, "https://a:b@portal.example": engine.ErrInvalid, "portal.example": engine.ErrInvalid} {
 		if _, err := webhook.For(c.Client).Add(ctx, webhook.Endpoint{URL: url}); !errors.Is(err, kind) {
-			t.Errorf("%s: %v", url, err)
+			t.Errorf("Add(%q) = %v, want %v", url, err, kind)
 		}
 	}
 	if _, err := webhook.For(c.Within("police")).Remove(ctx, hook.ID); !errors.Is(err, engine.ErrNotFound) {

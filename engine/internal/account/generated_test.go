@@ -574,7 +574,7 @@ func TestTheAccountEqualsACountOfMinutes(t *testing.T) {
 
 		checkSums(t, a)
 		if found := differences(resultOf(a), g.sheet.count(g.now, totalMinutes)); len(found) > 0 {
-			t.Fatalf("%s\n\n%s", strings.Join(found, "\n"), strings.Join(describe(a), "\n"))
+			t.Fatalf("the account differs from the count of minutes:\n%s\n\naccount:\n%s", strings.Join(found, "\n"), strings.Join(describe(a), "\n"))
 		}
 	})
 }

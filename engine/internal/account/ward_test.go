@@ -134,7 +134,7 @@ func newWardAskingProvince(t tester, procedure string) *ward {
 func (w *ward) must(err error) {
 	w.t.Helper()
 	if err != nil {
-		w.t.Fatalf("%v", err)
+		w.t.Fatalf("unexpected error: %v", err)
 	}
 }
 
@@ -169,7 +169,7 @@ func (w *ward) play(story string) {
 			continue
 		}
 		if err := w.do(command); err != nil {
-			w.t.Fatalf("%s: %v", strings.TrimSpace(line), err)
+			w.t.Fatalf("playing %q: %v", strings.TrimSpace(line), err)
 		}
 	}
 }

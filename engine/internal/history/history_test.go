@@ -178,7 +178,7 @@ func TestWhereACaseHasItsResult(t *testing.T) {
 			}
 			collect := s.Name == "collect" || s.Name == "collect_refusal" || s.Name == "signing" // as the catalogue calls it
 			if history.Settles(m, s.Name) != collect {
-				t.Errorf("%s %s: %v", name, s.Name, !collect)
+				t.Errorf("Settles(%s, %s) = %t, want %t", name, s.Name, !collect, collect)
 			}
 			if collect {
 				collected++

@@ -225,7 +225,7 @@ func TestTextsKeepNoPartOfTheBytes(t *testing.T) {
 	got, err := read(b)
 	clear(b)
 	if diff := cmp.Diff(want, got); diff != "" || err != nil {
-		t.Errorf("%v %s", err, diff)
+		t.Errorf("read: error %v; content after clearing the bytes (-want +got):\n%s", err, diff)
 	}
 }
 

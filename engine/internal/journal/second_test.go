@@ -109,7 +109,7 @@ func TestASecondReaderAgrees(t *testing.T) {
 			want.Items = nil
 		}
 		if diff := cmp.Diff(want, second(t, write(want))); diff != "" {
-			t.Fatal(diff)
+			t.Fatalf("content from the second reader (-want +got):\n%s", diff)
 		}
 	})
 }

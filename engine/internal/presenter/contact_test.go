@@ -18,13 +18,13 @@ func FuzzParseContact(f *testing.F) {
 		"số 12":                            {},
 	} {
 		if got := ParseContact(typed); got != want {
-			f.Errorf("%q: %+v", typed, got)
+			f.Errorf("ParseContact(%q) = %+v, want %+v", typed, got, want)
 		}
 		f.Add(typed)
 	}
 	f.Fuzz(func(t *testing.T, typed string) {
 		if to := ParseContact(typed); !strings.Contains(typed, to.Email) || strings.ContainsAny(to.Email, " \r\n<>,") || strings.Trim(to.Phone, "+0123456789") != "" {
-			t.Errorf("%q: %+v", typed, to)
+			t.Errorf("ParseContact(%q) = %+v, want only a bare address from the text, and only digits and + in the phone", typed, to)
 		}
 	})
 }

@@ -64,7 +64,7 @@ func TestFoldReturnsTheCaseOrThatThereIsNone(t *testing.T) {
 	stored := storedCase(t, 5, nil)
 	folded, err := record.Fold(stored)
 	if err != nil || len(folded.Entries) != 5 || folded.Case.Visits != 5 || folded.Head != stored.Journal[4].Hash {
-		t.Errorf("%+v, %v", folded, err)
+		t.Errorf("Fold = %+v, %v; want 5 entries, 5 visits and the last hash as head", folded, err)
 	}
 
 	if _, err := record.Fold(new(store.Loaded)); !errors.Is(err, store.ErrNotFound) {

@@ -93,7 +93,7 @@ func TestFoldGivesTheLastFile(t *testing.T) {
 		}
 		for name, got := range map[string]*register.State{"in steps": s, "at once": whole} {
 			if diff := cmp.Diff(last.Facts(), got.Timeline.Facts()); diff != "" {
-				t.Fatalf("%s: %s", name, diff)
+				t.Fatalf("facts folded %s (-want +got):\n%s", name, diff)
 			}
 			if got.LatestCalendar().Version() != cal.Version() || got.Position != int64(len(all)) || got.Head != s.Head {
 				t.Fatalf("%s: calendar %s, position %d", name, got.LatestCalendar().Version(), got.Position)
@@ -149,7 +149,7 @@ func TestWhatCannotBeLoadedIsRefused(t *testing.T) {
 	twice.Units = append(twice.Units, twice.Units[0])
 	for name, f := range map[string]*organisation.File{"another district": other, "a unit twice": twice} {
 		if _, err := s.RecordsForFile(f, plain(t, "1"), nil, register.CommandLine, start.Add(time.Hour)); !errors.Is(err, register.ErrInvalidFile) {
-			t.Errorf("%s: %v", name, err)
+			t.Errorf("RecordsForFile with %s = %v, want ErrInvalidFile", name, err)
 		}
 	}
 	records, err := s.RecordsForFile(file(2, 1), plain(t, "1"), nil, register.CommandLine, start.Add(1999*time.Nanosecond))
@@ -249,7 +249,7 @@ func TestDecodeGivesWhatWasSealed(t *testing.T) {
 			t.Fatal(err)
 		}
 		if diff := cmp.Diff(r, got, cmpopts.IgnoreUnexported(r)); diff != "" {
-			t.Error(diff)
+			t.Errorf("decoded record (-want +got):\n%s", diff)
 		}
 	}
 	if _, err := register.Decode([]byte{1, 99, 1, 1}); !errors.Is(err, journal.ErrNotCanonical) {

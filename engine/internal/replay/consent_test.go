@@ -40,7 +40,7 @@ func TestTheAuditChecksWhoseCaseADistrictTook(t *testing.T) {
 
 			verdict := auditOf(t, s, nil)
 			if verdict.OK || strings.Contains(verdict.FirstDiscrepancy.English, "did not consent") == x.hasConsented {
-				t.Errorf("%+v", verdict.FirstDiscrepancy)
+				t.Errorf("audit finds %+v; want a discrepancy, about missing consent: %t", verdict.FirstDiscrepancy, !x.hasConsented)
 			}
 		})
 	}

@@ -83,7 +83,7 @@ func forgeMigration(t *testing.T, alter func(w *ward, e *casefile.Entry)) *ward 
 	}
 	out, err := w.store.Commit(ctx, []store.Change{change})
 	if must(t, err); out[0].Kind != store.Won {
-		t.Fatalf("%+v", out[0])
+		t.Fatalf("Commit of the forgery = %+v, want Won", out[0])
 	}
 	w.start(w.store)
 	return w
@@ -255,7 +255,7 @@ func TestAProofHasEveryVersionOfItsCase(t *testing.T) {
 	check := func(name string, p view.CaseProof, want bool) {
 		file, path := marshal(t, p), filepath.Join(t.TempDir(), "proof.json")
 		if v, err := audit.VerifyProof(file, nil); err != nil || v.OK != want || want && v.Version != 2 {
-			t.Errorf("%s: %+v, %v", name, v, err)
+			t.Errorf("%s: VerifyProof = %+v, %v; want OK: %t, and version 2 if so", name, v, err, want)
 		}
 		must(t, os.WriteFile(path, file, 0o600))
 		if python != "" && (exec.CommandContext(t.Context(), python, "-IS", "check_proof.py", path).Run() == nil) != want {

@@ -121,7 +121,7 @@ func TestAProofHoldsAndNoAlteredOneDoes(t *testing.T) {
 	altered["a member twice"] = bytes.Replace(file, []byte(`"number":`), []byte(`"number":"1","number":`), 1)
 	for name, file := range altered {
 		if v, err := audit.VerifyProof(file, nil); err != nil || v.OK || v.Message.IsZero() {
-			t.Errorf("%s: %+v, %v", name, v, err)
+			t.Errorf("%s: VerifyProof = %+v, %v; want a rejection with a message", name, v, err)
 		}
 	}
 	if v, err := audit.VerifyProof(file, archive{"ward": w.seals["ward"][:2]}); err != nil || v.OK {
@@ -190,7 +190,7 @@ func TestACheckerInAnotherLanguageAgrees(t *testing.T) {
 		must(t, os.WriteFile(path, file, 0o600))
 		run := exec.CommandContext(t.Context(), python, "-IS", "check_proof.py", path)
 		if out, _ := run.CombinedOutput(); run.ProcessState.ExitCode() != status || !bytes.HasPrefix(out, []byte(want)) {
-			t.Errorf("%s: %v: %s", name, run.ProcessState, out)
+			t.Errorf("%s: check_proof.py ended with %v and printed %q; want status %d and the prefix %q", name, run.ProcessState, out, status, want)
 		}
 	}
 	_, doc := proved(t)
@@ -239,7 +239,7 @@ func FuzzVerify(f *testing.F) {
 			return
 		}
 		if v.Key != truth.Key || v.Number != truth.Number || len(v.Entries) > len(truth.Entries) {
-			t.Fatalf("%+v", v)
+			t.Fatalf("VerifyProof accepted %+v, want the key and number of the true proof and no extra entry", v)
 		}
 		for i, e := range v.Entries {
 			for name, value := range e.Values {
@@ -248,7 +248,7 @@ func FuzzVerify(f *testing.F) {
 				}
 			}
 			if e.Values = truth.Entries[i].Values; !reflect.DeepEqual(e, truth.Entries[i]) {
-				t.Fatalf("%+v", e)
+				t.Fatalf("VerifyProof accepted the entry %+v, want %+v", e, truth.Entries[i])
 			}
 		}
 	})

@@ -152,7 +152,7 @@ func (w *ward) play(steps ...step) {
 	w.Helper()
 	for _, s := range steps {
 		if err := w.try(s); err != nil {
-			w.Fatalf("%s: %v", s.name, err)
+			w.Fatalf("playing %q: %v", s.name, err)
 		}
 	}
 }

@@ -99,7 +99,7 @@ func (c *City) MustDo(id, event, actor string, at time.Time) engine.Result {
 	c.T.Helper()
 	a, err := c.Do(c.T.Context(), id, engine.Command{Event: event, Actor: actor, At: at})
 	if err != nil {
-		c.T.Fatalf("%s: %v", event, err)
+		c.T.Fatalf("Do(%s) = %v, want no error", event, err)
 	}
 	return a
 }

@@ -169,7 +169,7 @@ func TestAnAuditSaysWhichAccountsLackARequest(t *testing.T) {
 		verdict, err := audit.Store(t.Context(), s, nil)
 		Must(t, err)
 		if !verdict.OK {
-			t.Fatal(verdict.Verdict.EN)
+			t.Fatalf("audit.Store says %q, want OK", verdict.Verdict.EN)
 		}
 		for _, found := range verdict.Findings {
 			if found.Check == view.CheckSummary {
