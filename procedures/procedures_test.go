@@ -17,7 +17,7 @@ func TestWhatShipsIsFoundByName(t *testing.T) {
 	for _, name := range names {
 		b, err := procedures.Load(name)
 		if err != nil || !strings.Contains(string(b), "\nprocedure: "+name+"\n") {
-			t.Errorf("%s: %v", name, err)
+			t.Errorf("Load(%q): error %v; want a file that declares this procedure", name, err)
 		}
 	}
 	districts := procedures.Districts()
@@ -26,7 +26,7 @@ func TestWhatShipsIsFoundByName(t *testing.T) {
 	}
 	for _, name := range districts {
 		if b, err := procedures.District(name); err != nil || !strings.Contains(string(b), "\ndistrict: "+name+"\n") {
-			t.Errorf("%s: %v", name, err)
+			t.Errorf("District(%q): error %v; want a file that declares this district", name, err)
 		}
 	}
 	if _, err := procedures.Mapping("environmental-permit-receipt"); err != nil {
@@ -40,7 +40,7 @@ func TestWhatDoesNotShipIsAnErrorThatSaysWhatDoes(t *testing.T) {
 			_, err := load(name)
 			var unknown *procedures.UnknownError
 			if !errors.As(err, &unknown) || unknown.Name != name || len(unknown.Have) == 0 || unknown.Error() != unknown.Text().EN {
-				t.Errorf("%q: %v", name, err)
+				t.Errorf("loading %q = %v; want an UnknownError in English with this name and those that ship", name, err)
 			}
 		}
 	}

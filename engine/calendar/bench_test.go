@@ -38,7 +38,7 @@ func TestNoAllocation(t *testing.T) {
 	for _, q := range measured(t) {
 		allocs := testing.AllocsPerRun(100, func() {
 			if due, _, err := c.Due(q.limit, start, q.pauses); err != nil || due.IsZero() {
-				t.Fatal(due, err)
+				t.Fatalf("Due(%v) = %v, %v; want a due date", q.limit, due, err)
 			}
 			if _, err := c.AtCount(q.limit, 1, start, q.pauses); err != nil {
 				t.Fatal(err)

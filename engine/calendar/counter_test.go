@@ -146,7 +146,7 @@ func TestAClosedWeekendHasNoCounterHours(t *testing.T) {
 	d.Sessions = own
 	c := withOverrides(t, shipped(t, "weekdays"), calendar.Overrides{Sessions: own})
 	if c.Version() != must(t, d).Version() || strings.Contains(c.JSON(), "counter") {
-		t.Error(c.JSON())
+		t.Errorf("calendar with a closed weekend = %s; want no counter hours, and the version of one written with these sessions", c.JSON())
 	}
 }
 
@@ -159,7 +159,7 @@ func TestAProofExplainsCounterHours(t *testing.T) {
 		}
 		const want = "  Sat 07 Mar 2026  weekly day off: counter hours do not count\n  Sun 08 Mar 2026  weekly day off\n"
 		if text := p.Text(i18n.EN); !strings.Contains(text, want) {
-			t.Errorf("%s:\n%s", words, text)
+			t.Errorf("proof of %s:\n%s\nwant it to contain:\n%s", words, text, want)
 		}
 	}
 }

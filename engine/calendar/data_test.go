@@ -88,7 +88,7 @@ func TestNewRefuses(t *testing.T) {
 		d := good
 		change(&d)
 		if _, err := calendar.New(d); !refused(err) {
-			t.Errorf("%s: %v", name, err)
+			t.Errorf("%s: New = %v; want an InputError", name, err)
 		}
 	}
 }
@@ -154,7 +154,7 @@ func TestSeasons(t *testing.T) {
 func TestTextForms(t *testing.T) {
 	for in, want := range map[string]string{"mon-fri": "mon-fri", "sat": "sat", "tue, thu": "tue, thu", "sun,mon, tue": "mon-tue, sun", "mon-wed, thu": "mon-thu"} {
 		if w, ok := calendar.ParseWeekdays(in); !ok || w.String() != want {
-			t.Errorf("%q: %q %v", in, w, ok)
+			t.Errorf("ParseWeekdays(%q) = %q, %v; want %q, true", in, w, ok, want)
 		}
 	}
 	for _, bad := range []string{"", "fri-mon", "mon-mon", "mon, mon", "mon-fri, wed", "monday", "Mon", "-fri"} {
@@ -164,7 +164,7 @@ func TestTextForms(t *testing.T) {
 	}
 	for _, good := range []string{"00:00-24:00", "08:00-12:00"} {
 		if s, ok := calendar.ParseSession(good); !ok || s.String() != good {
-			t.Errorf("%q: %v %v", good, s, ok)
+			t.Errorf("ParseSession(%q) = %v, %v; want the same text, true", good, s, ok)
 		}
 	}
 	for _, bad := range []string{"", "08:00", "12:00-08:00", "08:00-08:00", "8:00-12:00", "08:00-24:01", "08:00-12:60", "08:00 - 12:00"} {
@@ -179,7 +179,7 @@ func TestTextForms(t *testing.T) {
 	}
 	for _, good := range []string{"+07:00", "-03:30", "+00:00"} {
 		if o, ok := calendar.ParseOffset(good); !ok || o.String() != good {
-			t.Errorf("%q: %v %v", good, o, ok)
+			t.Errorf("ParseOffset(%q) = %v, %v; want the same text, true", good, o, ok)
 		}
 	}
 }
@@ -199,7 +199,7 @@ func TestYearPageData(t *testing.T) {
 	}
 	for _, year := range []int{-1, 0, 2019, 2031, 99999} {
 		if _, err := c.Year(year); !outside(err) {
-			t.Errorf("%d: %v", year, err)
+			t.Errorf("Year(%d) = %v; want a RangeError", year, err)
 		}
 	}
 }

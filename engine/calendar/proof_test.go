@@ -58,7 +58,7 @@ func TestProofAddsUp(t *testing.T) {
 			}
 			for _, lang := range []i18n.Lang{i18n.VI, i18n.EN} {
 				if text := p.Text(lang); strings.Contains(text, "%!") || !strings.Contains(text, p.Calendar) {
-					t.Fatalf("%s", text)
+					t.Fatalf("text of the proof:\n%s\nwant it to name calendar %s, with no formatting error", text, p.Calendar)
 				}
 			}
 			if q.Restart {
@@ -203,10 +203,10 @@ func TestProofOfALongCount(t *testing.T) {
 				continue
 			}
 			if err != nil {
-				t.Fatal(l, err)
+				t.Fatalf("Proof(%s) = %v; want a proof or a RangeError", l, err)
 			}
 			if _, err := json.Marshal(p); err != nil {
-				t.Fatal(l, err)
+				t.Fatalf("marshalling the proof of %s: %v", l, err)
 			}
 		}
 	}

@@ -64,7 +64,7 @@ func TestAtPercentRefuses(t *testing.T) {
 	}
 	for _, percent := range []int{-1, 0, 101} {
 		if _, err := c.AtPercent(limit(t, "2 days"), percent, start, nil); !refused(err) {
-			t.Errorf("%d%%: %v", percent, err)
+			t.Errorf("AtPercent(%d%%) = %v; want an InputError", percent, err)
 		}
 	}
 }
@@ -104,7 +104,7 @@ func TestStatedWarnings(t *testing.T) {
 	} {
 		got, err := x.got()
 		if err != nil {
-			t.Errorf("%s: %v", x.what, err)
+			t.Errorf("computing %q: %v; want %s", x.what, err, x.want)
 			continue
 		}
 		if want := at(x.want); !got.Equal(want) {

@@ -138,7 +138,7 @@ func TestEveryDistrictRunsAProcedureAlike(t *testing.T) {
 			districts[h.m] = abroad(t, h.m)
 		}
 		if diff := h.compared(r, t, districts[h.m](), &steps); diff != "" {
-			r.Fatal(diff)
+			r.Fatalf("two districts answer differently to the command %s", diff)
 		}
 	})
 	if t.Logf("%d commands were compared", steps); steps < 500 {
@@ -155,7 +155,7 @@ func TestAnAlteredProcedureRunsOtherwise(t *testing.T) {
 	compile := func(was, is string) *procedure.Machine {
 		m, _, faults := source.Procedure("certified-copy", []byte(strings.Replace(string(text), was, is, 1)), nil)
 		if m == nil {
-			t.Fatal(faults)
+			t.Fatalf("Procedure gave no machine: %v", faults)
 		}
 		return m
 	}

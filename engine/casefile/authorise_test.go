@@ -38,7 +38,7 @@ func TestASubstituteActsDuringLeaveOnly(t *testing.T) {
 	w.refused(t, "2026-03-09 11:00", "duc send_back reason=x for=lam", CodeNotYours)
 	e := w.do(t, "2026-03-09 11:00", "duc send_back reason=x for=le")
 	if e.Actor != "duc" || e.For != "le" {
-		t.Errorf("%+v", e)
+		t.Errorf("entry of the substitute's send_back = %+v; want it by duc for le", e)
 	}
 }
 
@@ -56,12 +56,12 @@ func TestClaimReleaseAssign(t *testing.T) {
 	w.refused(t, "2026-03-02 09:50", "han assign officer=sy", CodeNeeds) // of the unit, without the role
 	e := w.do(t, "2026-03-02 09:50", "han assign officer=hoa")
 	if e.Kind != Assigned || w.c.Holder.Officer != "hoa" || w.c.Visits != 1 {
-		t.Errorf("%+v", w.c.Holder)
+		t.Errorf("after assign: entry %v, holder %+v, %d visits; want assigned, to hoa, 1 visit", e.Kind, w.c.Holder, w.c.Visits)
 	}
 	w.due(t, "visit", "2026-03-04 09:00")
 	w.do(t, "2026-03-02 10:00", "hoa checked")
 	if h := w.c.Holder; h.Unit != "leaders" || h.Officer != "" || h.Role != "signer" {
-		t.Errorf("%+v", h)
+		t.Errorf("holder after checked = %+v; want unit leaders, role signer and no officer", h)
 	}
 }
 
@@ -74,12 +74,12 @@ func TestForwardAndHandBackStayInOneVisit(t *testing.T) {
 	w.refused(t, "2026-03-02 09:30", "han forward unit=desk reason=x", CodeNotYours)
 	e := w.do(t, "2026-03-02 09:40", "hoa forward unit=desk reason=x")
 	if h := w.c.Holder; h.Unit != "desk" || h.Role != "desk" || h.Officer != "" || e.Handover != (Handover{From: "north", To: "desk"}) {
-		t.Errorf("%+v", e)
+		t.Errorf("after forward: holder %+v, handover %+v; want unit and role desk with no officer, from north to desk", h, e.Handover)
 	}
 	w.refused(t, "2026-03-02 10:00", "hoa checked", CodeNotYours)
 	w.do(t, "2026-03-02 10:00", "duc forward unit=south reason=x")
 	if h := w.c.Holder; h.Unit != "south" || h.Role != "expert" || w.c.Visits != 1 {
-		t.Errorf("%+v", h)
+		t.Errorf("after the second forward: holder %+v, %d visits; want unit south, role expert, 1 visit", h, w.c.Visits)
 	}
 	w.due(t, "visit", "2026-03-04 09:00")
 }
@@ -88,7 +88,7 @@ func TestSeveralUnitsMustBeNamedOnce(t *testing.T) {
 	w := newWorld(t, "permit")
 	r := w.refused(t, "2026-03-02 09:00", "dao open application owner_name=An floors=3", CodeNameTheUnit)
 	if !slices.Equal(r.Names, []string{"north", "south"}) || !slices.Equal(r.Allowed, []string{"open"}) {
-		t.Errorf("%+v", r)
+		t.Errorf("refusal of open without a unit names %q and allows %q; want north and south, and open", r.Names, r.Allowed)
 	}
 	w.refused(t, "2026-03-02 09:00", "dao open application owner_name=An floors=3 unit=leaders", CodeNameTheUnit)
 	w.do(t, "2026-03-02 09:00", "dao open application owner_name=An floors=3 unit=south")
@@ -107,7 +107,7 @@ func TestAnOfficerActsForTheApplicantWhereListed(t *testing.T) {
 	w.refused(t, "2026-03-02 10:00", "applicant note reason=x", CodeNotYours)
 	e := w.do(t, "2026-03-02 10:00", "duc withdraw for=applicant")
 	if e.For != Applicant || w.c.Outcome != "withdrawn" {
-		t.Errorf("%+v", e)
+		t.Errorf("withdraw was for %q, with outcome %q; want for the applicant, withdrawn", e.For, w.c.Outcome)
 	}
 }
 
@@ -129,7 +129,7 @@ func TestACallerIsStaleWhenSomebodyWasFaster(t *testing.T) {
 	w.refused(t, "2026-03-02 10:00", "hoa checked expect=3", CodeStale)
 	w.do(t, "2026-03-05 10:00", "hoa checked expect=2") // warned and expired since
 	if w.kinds(3) != "warned expired moved" {
-		t.Errorf("%s", w.kinds(3))
+		t.Errorf("last entries = %q; want warned expired moved", w.kinds(3))
 	}
 	w.refused(t, "2026-03-05 10:00", "applicant withdraw expect=2", CodeStale)
 }
@@ -164,6 +164,6 @@ func TestOptionsForIsWhatWouldNotBeRefused(t *testing.T) {
 		t.Errorf("suspended: %q", got)
 	}
 	if s := StatusOf(w.m, w.c); s.Wait != WaitSuspended || !s.Due.IsZero() || s.Holder.Unit != "north" {
-		t.Errorf("%+v", s)
+		t.Errorf("StatusOf = %+v; want suspended, with no due date, held by north", s)
 	}
 }

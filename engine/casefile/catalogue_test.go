@@ -77,7 +77,7 @@ func catalogueMachines(t *testing.T) (all []*procedure.Machine) {
 		}
 		m, _, faults := source.Procedure(file, b, lookup)
 		if m == nil {
-			t.Fatal(faults)
+			t.Fatalf("Procedure(%s) gave no machine: %v", file, faults)
 		}
 		all = append(all, m)
 	}

@@ -60,7 +60,7 @@ func consulting(tb testing.TB) (w, fire, water *world) {
 	w = opened(tb, "floors=13")
 	e := w.do(tb, "2026-03-02 10:00", "han checked")
 	if e.To != "consult" || len(e.ChildRequests) != 2 || e.Wait != procedure.WaitsForChild {
-		tb.Fatalf("%+v", e)
+		tb.Fatalf("entry of checked = %+v; want a move to consult that requests 2 children and waits for them", e)
 	}
 	return w, w.child(tb, "fire"), w.child(tb, "water")
 }
@@ -68,7 +68,7 @@ func consulting(tb testing.TB) (w, fire, water *world) {
 func TestChildrenAreRequestedAndJoined(t *testing.T) {
 	w, fire, water := consulting(t)
 	if fire.c.ID == water.c.ID || fire.c.Holder.Unit != "fire" || !fire.c.At.Equal(at("2026-03-02 10:00")) {
-		t.Errorf("%+v", fire.c)
+		t.Errorf("child fire = %+v; want an ID of its own, held by fire, at 2026-03-02 10:00", fire.c)
 	}
 	if got := childID("case-1", "fire", 2); fire.c.ID != got || got != "2186d199-4f7d-8090-84c3-7542f9498806" {
 		t.Errorf("id %s, derived %s", fire.c.ID, got)
@@ -76,12 +76,12 @@ func TestChildrenAreRequestedAndJoined(t *testing.T) {
 	fire.do(t, "2026-03-03 10:00", "phuc agree finding=safe")
 	w.ended(t, "2026-03-03 10:00", fire)
 	if w.kinds(1) != "not_taken" || w.c.State != "consult" || w.c.Value("finding").Text != "safe" {
-		t.Errorf("%s %s %v", w.kinds(2), w.c.State, w.c.Data)
+		t.Errorf("after the first child: entries %q, state %s, data %v; want not_taken last, consult, finding safe", w.kinds(2), w.c.State, w.c.Data)
 	}
 	water.do(t, "2026-03-04 10:00", "phuc agree finding=wet")
 	w.ended(t, "2026-03-04 10:00", water)
 	if w.kinds(2) != "child_ended moved" || w.c.State != "sign" || w.c.Value("finding").Text != "safe" {
-		t.Errorf("%s %s %v", w.kinds(2), w.c.State, w.c.Data)
+		t.Errorf("after both children: entries %q, state %s, data %v; want child_ended moved, sign, finding safe", w.kinds(2), w.c.State, w.c.Data)
 	}
 	before := len(w.journal)
 	w.ended(t, "2026-03-05 10:00", water)
@@ -95,12 +95,12 @@ func TestTheFirstObjectionIsTaken(t *testing.T) {
 	fire.do(t, "2026-03-03 10:00", "phuc object finding=unsafe")
 	w.ended(t, "2026-03-03 10:05", fire)
 	if w.c.State != "check" || w.journal[len(w.journal)-1].Event != "objection" {
-		t.Errorf("%s", w.c.State)
+		t.Errorf("after the objection: state %s, entries %q; want check, reached by the event objection", w.c.State, w.kinds(len(w.journal)))
 	}
 	water.do(t, "2026-03-04 10:00", "phuc agree finding=wet")
 	w.ended(t, "2026-03-04 10:00", water)
 	if w.kinds(1) != "child_ended" {
-		t.Errorf("%s", w.kinds(2))
+		t.Errorf("entries after the second child = %q; want child_ended last", w.kinds(2))
 	}
 }
 
@@ -162,7 +162,7 @@ func TestADelayedDeliveryMovesNoDue(t *testing.T) {
 	late := joined(t, ended, [2]time.Time{at("2026-03-10 15:00"), at("2026-03-10 14:00")}, []time.Time{at("2026-03-09 18:00")})
 	e := late.journal[slices.IndexFunc(late.journal, func(e Entry) bool { return e.To == "sign" })]
 	if !e.Effective.Equal(at("2026-03-04 10:00")) || !e.At.Equal(at("2026-03-10 15:00")) {
-		t.Errorf("%+v", e)
+		t.Errorf("move to sign = %+v; want it effective 2026-03-04 10:00 and recorded 2026-03-10 15:00", e)
 	}
 	if err := sameJoin(joined(t, ended, ended, nil), late); err != nil {
 		t.Error(err)
@@ -221,12 +221,12 @@ func TestASuspendedParentMovesAtItsResume(t *testing.T) {
 	w.ended(t, "2026-03-03 10:00", fire)
 	w.ended(t, "2026-03-03 11:00", water)
 	if w.kinds(2) != "child_ended child_ended" || w.c.State != "consult" {
-		t.Fatalf("%s", w.kinds(3))
+		t.Fatalf("suspended parent: entries %q, state %s; want two child_ended last, consult", w.kinds(3), w.c.State)
 	}
 	w.do(t, "2026-03-05 09:00", "lam resume")
 	last := w.journal[len(w.journal)-1]
 	if w.c.State != "sign" || !last.EffectiveAt().Equal(at("2026-03-05 09:00")) {
-		t.Errorf("%s: %s", w.c.State, w.kinds(4))
+		t.Errorf("after resume: state %s, entries %q, effective %v; want sign, effective 2026-03-05 09:00", w.c.State, w.kinds(4), last.EffectiveAt())
 	}
 }
 
@@ -235,7 +235,7 @@ func TestChildrenAreNotifiedOfTheEnd(t *testing.T) {
 	water.do(t, "2026-03-03 09:00", "phuc hold reason=x")
 	e := w.do(t, "2026-03-03 10:00", "applicant withdraw")
 	if len(e.Notices) != 2 || e.Outcome != "withdrawn" {
-		t.Fatalf("%+v", e)
+		t.Fatalf("entry of withdraw = %+v; want 2 notices and the outcome withdrawn", e)
 	}
 	tell := &Command{Event: EventParentEnded}
 	for range 2 {
@@ -244,7 +244,7 @@ func TestChildrenAreNotifiedOfTheEnd(t *testing.T) {
 		}
 	}
 	if fire.c.State != "recalled" || fire.kinds(2) != "told moved" || fire.journal[2].Actor != Parent {
-		t.Errorf("%s %s", fire.c.State, fire.kinds(2))
+		t.Errorf("child told twice: state %s, entries %q; want recalled, told moved, with the parent as actor", fire.c.State, fire.kinds(2))
 	}
 	for range 2 {
 		if err := water.send(t, tell, at("2026-03-03 10:00")); err != nil {
@@ -252,11 +252,11 @@ func TestChildrenAreNotifiedOfTheEnd(t *testing.T) {
 		}
 	}
 	if water.kinds(2) != "suspended told" || water.c.State != "asked" {
-		t.Errorf("%s %s", water.c.State, water.kinds(2))
+		t.Errorf("suspended child told twice: state %s, entries %q; want asked, suspended told", water.c.State, water.kinds(2))
 	}
 	water.sweep(t, "2026-03-20 10:00")
 	if water.c.State != "recalled" || water.kinds(2) != "resumed moved" {
-		t.Errorf("%s %s", water.c.State, water.kinds(2))
+		t.Errorf("child after its suspension: state %s, entries %q; want recalled, resumed moved", water.c.State, water.kinds(2))
 	}
 	for range 2 {
 		answer := &Command{Event: EventChildNotified, Reply: &NoticeReply{Case: fire.c.ID, Event: "recall"}}
@@ -266,7 +266,7 @@ func TestChildrenAreNotifiedOfTheEnd(t *testing.T) {
 	}
 	w.ended(t, "2026-03-03 10:01", fire)
 	if w.kinds(2) != "told child_ended" || w.c.Outcome != "withdrawn" {
-		t.Errorf("%s", w.kinds(3))
+		t.Errorf("ended parent: entries %q, outcome %q; want told child_ended last, withdrawn", w.kinds(3), w.c.Outcome)
 	}
 	for _, x := range []*world{w, fire, water} {
 		if err := decidedAgain(&history{world: x}, x.journal); err != nil {
@@ -312,7 +312,8 @@ func TestCallersCannotSendTheEnginesEvents(t *testing.T) {
 		}
 	}
 	if fire.c.Notified || fire.c.State != "asked" {
-		t.Errorf("%s %s", fire.c.State, fire.kinds(len(fire.journal)))
+		t.Errorf("after the refusals: state %s, entries %q, notified %v; want asked and not notified",
+			fire.c.State, fire.kinds(len(fire.journal)), fire.c.Notified)
 	}
 }
 
@@ -326,7 +327,7 @@ func TestSilenceOfAChildCounts(t *testing.T) {
 	w.ended(t, "2026-03-10 08:00", fire)
 	w.ended(t, "2026-03-10 08:00", water)
 	if w.c.State != "sign" {
-		t.Errorf("%s", w.c.State)
+		t.Errorf("state after two silent children = %s; want sign", w.c.State)
 	}
 }
 
@@ -360,7 +361,8 @@ func TestCorrectionsPassBetweenRelativesOnce(t *testing.T) {
 		}
 	}
 	if w.kinds(3) != "not_taken corrected corrected" || w.c.Value("finding").Text != "doubtful" || !w.c.Visit.Due.Equal(due) {
-		t.Errorf("%s %v", w.kinds(3), w.c.Data)
+		t.Errorf("after repeated corrections: entries %q, data %v, due %v; want not_taken corrected corrected, finding doubtful, due %v",
+			w.kinds(3), w.c.Data, w.c.Visit.Due, due)
 	}
 	if back := PassOn(w.m, w.c, &w.journal[len(w.journal)-1]); len(back) > 0 {
 		t.Errorf("it is sent on: %+v", back)

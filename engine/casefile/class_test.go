@@ -43,7 +43,7 @@ func (w *world) doWithClasses(t *testing.T, when, line string, classes ...string
 	cmd := w.cmd(line)
 	cmd.Classes = classes
 	if err := w.send(t, cmd, at(when)); err != nil {
-		t.Fatalf("%s: %v", line, err)
+		t.Fatalf("sending %q with classes %q: %v", line, classes, err)
 	}
 }
 

@@ -20,7 +20,7 @@ func TestASupplementPausesTheClock(t *testing.T) {
 	e := w.do(t, "2026-03-04 16:00", "han request reason=x lacks=drawings")
 	w.due(t, "legal", "")
 	if e.Wait != procedure.WaitsForApplicant || e.Issued[0] != procedure.SupplementRequest || e.Lacks[0] != "drawings" {
-		t.Errorf("%+v", e)
+		t.Errorf("entry of request = %+v; want a wait for the applicant and a supplement request for drawings", e)
 	}
 	w.sweep(t, "2026-03-09 08:00")
 	e = w.do(t, "2026-03-09 16:00", "applicant supplied drawings")
@@ -44,10 +44,10 @@ func TestANeverAnsweredSupplementLapses(t *testing.T) {
 	expired, lapsed := w.journal[n-2], w.journal[n-1]
 	end := at("2026-04-04 00:00").Add(time.Microsecond) // Friday 3 April is the 30th day
 	if expired.Kind != Expired || expired.Deadline.Class != WaitOver || !expired.At.Equal(end) {
-		t.Errorf("%+v", expired)
+		t.Errorf("last entry but one = %+v; want the wait to expire at %v", expired, end)
 	}
 	if lapsed.Kind != Moved || !lapsed.At.Equal(end) || lapsed.Outcome != procedure.Lapsed || lapsed.Actor != Engine {
-		t.Errorf("%+v", lapsed)
+		t.Errorf("last entry = %+v; want the engine to lapse the case at %v", lapsed, end)
 	}
 }
 
@@ -74,7 +74,7 @@ func TestWarningsComeBeforeDueAndRemindersWhileLate(t *testing.T) {
 		"warned reminder 03-17 17:00:00", "warned reminder 03-19 17:00:00",
 	}
 	if len(got) != len(want) {
-		t.Fatalf("%q", got)
+		t.Fatalf("warnings and expiries = %q; want %q", got, want)
 	}
 	for i := range want {
 		if got[i] != want[i] {
@@ -199,7 +199,7 @@ func TestADateMovesItsLimit(t *testing.T) {
 	e := w.do(t, "2026-03-04 08:00", "han postpone reason=rain inspect_on=2026-03-14")
 	w.due(t, "visit", "2026-03-16 17:00") // a Saturday: the next open day
 	if u := e.TimerChanges[0]; u.Kind != TimerMove || !u.OldDue.Equal(at("2026-03-10 17:00")) || w.c.Visits != 2 {
-		t.Errorf("%+v", e)
+		t.Errorf("after postpone: timer change %+v, %d visits; want a move from 2026-03-10 17:00, 2 visits", u, w.c.Visits)
 	}
 	w.do(t, "2026-03-05 08:00", "han postpone reason=x inspect_on=2026-03-02")
 	w.due(t, "visit", "2026-03-05 08:00")
@@ -221,7 +221,7 @@ func TestASuspensionFreezesEverything(t *testing.T) {
 	w.sweep(t, "2026-03-24 10:00")
 	e := w.journal[len(w.journal)-1]
 	if e.Kind != Resumed || !e.At.Equal(at("2026-03-24 00:00").Add(time.Microsecond)) {
-		t.Errorf("%+v", e) // 20 days from 3 March end on Monday 23 March at 24:00
+		t.Errorf("last entry = %+v; want resumed just after 2026-03-24 00:00", e) // 20 days from 3 March end on Monday 23 March at 24:00
 	}
 	w.due(t, "legal", "2026-04-06 17:00") // 9 of 10 days are left on the 24th
 	w.due(t, "visit", "2026-03-24 16:00") // 7 of 16 hours are left
@@ -251,7 +251,7 @@ func TestWhatIsDueWhenASuspensionBeginsHasPassed(t *testing.T) {
 	w.due(t, "visit", "2026-03-04 09:00")
 	w.sweep(t, "2026-03-04 09:01")
 	if w.kinds(2) != "suspended expired" {
-		t.Errorf("%s", w.kinds(3))
+		t.Errorf("last entries = %q; want them to end in suspended expired", w.kinds(3))
 	}
 }
 
@@ -260,7 +260,7 @@ func TestALateCaseStaysLateWhileSuspended(t *testing.T) {
 	w.do(t, "2026-03-17 10:00", "lam suspend reason=x")
 	w.due(t, "legal", "2026-03-16 17:00")
 	if !w.c.Clock("legal").Expired || !w.c.Clock("legal").Paused() {
-		t.Errorf("%+v", w.c.Clock("legal"))
+		t.Errorf("legal clock after suspend = %+v; want it expired and paused", w.c.Clock("legal"))
 	}
 	w.do(t, "2026-03-19 10:00", "lam resume")
 	w.due(t, "legal", "2026-03-16 17:00")
@@ -280,7 +280,7 @@ func TestAnApologyPromisesAndMovesNoDue(t *testing.T) {
 	w.due(t, "legal", "2026-03-16 17:00")
 	legal := w.c.Clock("legal")
 	if !legal.Promised.Equal(at("2026-03-20 17:00")) || !e.TimerChanges[0].Timely {
-		t.Errorf("%+v", e)
+		t.Errorf("after apologise: promised %v, timer changes %+v; want 2026-03-20 17:00, timely", legal.Promised, e.TimerChanges)
 	}
 	w.refused(t, "2026-03-13 11:00", "dao apologise reason=x promised=2026-03-23", CodeAtMost)
 

@@ -38,7 +38,7 @@ states:
 	} {
 		err := w.send(t, w.cmd(line), at("2026-03-02 10:00"))
 		if r, ok := errors.AsType[*Refusal](err); !ok || r.Reason.EN != want {
-			t.Errorf("%s: %v", line, err)
+			t.Errorf("send(%q) = %v; want the refusal %q", line, err, want)
 		}
 	}
 

@@ -6,7 +6,7 @@ func TestACaseRunsFromOpeningToEnd(t *testing.T) {
 	w := newWorld(t, "permit")
 	e := w.do(t, "2026-03-02 09:00", "applicant open application owner_name=An floors=3 unit=north")
 	if e.Kind != Opened || w.c.State != "check" || w.c.Holder.Unit != "north" || w.c.Holder.Division != "works" || e.Register != 7 {
-		t.Fatalf("%+v", e)
+		t.Fatalf("entry of open = %+v; want opened in check, held by north of works, at register 7", e)
 	}
 	w.due(t, "legal", "2026-03-16 17:00")
 	w.due(t, "visit", "2026-03-04 09:00")
@@ -20,7 +20,7 @@ func TestACaseRunsFromOpeningToEnd(t *testing.T) {
 	w.do(t, "2026-03-03 11:00", "lam sign proposal=grant")
 	w.do(t, "2026-03-05 11:00", "dao give")
 	if w.c.Outcome != "done" || !w.c.Holder.IsZero() || !w.buf.Wake.IsZero() {
-		t.Fatalf("%+v", w.c)
+		t.Fatalf("case after give = %+v, waking at %v; want done, with no holder and no waking", w.c, w.buf.Wake)
 	}
 	w.refused(t, "2026-03-05 11:00", "dao note reason=x", CodeClosed)
 }

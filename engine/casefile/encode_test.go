@@ -77,7 +77,7 @@ func TestEveryFieldOfAnEntryIsEncoded(t *testing.T) {
 	b := EncodeEntry([]byte("before"), [32]byte{5}, &e)
 	prev, got, err := DecodeEntry(b[len("before"):])
 	if err != nil || prev != [32]byte{5} {
-		t.Fatal(prev, err)
+		t.Fatalf("DecodeEntry: previous hash %x, error %v; want 05 followed by zeros, no error", prev, err)
 	}
 	if !reflect.DeepEqual(got, e) {
 		t.Errorf("%+v\nread back as %+v", e, got)
@@ -87,7 +87,7 @@ func TestEveryFieldOfAnEntryIsEncoded(t *testing.T) {
 func TestAnEmptyEntryHasBytesToo(t *testing.T) {
 	e := Entry{Kind: Noted}
 	if _, got, err := DecodeEntry(EncodeEntry(nil, [32]byte{}, &e)); err != nil || !reflect.DeepEqual(got, e) {
-		t.Errorf("%+v %v", got, err)
+		t.Errorf("DecodeEntry = %+v, %v; want %+v", got, err, e)
 	}
 }
 
@@ -208,7 +208,7 @@ func TestApplyRefusesWhatDoesNotFollow(t *testing.T) {
 		spoil(&e)
 		var fault *FoldError
 		if err := Apply(c, &e); !errors.As(err, &fault) || fault.Error() == "" {
-			t.Errorf("%s: %v", name, err)
+			t.Errorf("%s: Apply = %v; want a FoldError with a text", name, err)
 		}
 	}
 }

@@ -53,7 +53,7 @@ func TestAnUntilClockFollowsItsField(t *testing.T) {
 	w.refused(t, "2026-03-03 11:00", "dao promise reason=x meets_at=2026-03-03T11:00:00+07:00", CodePastDate)
 	w.sweep(t, "2026-03-05 18:00")
 	if e := w.journal[len(w.journal)-1]; e.Kind != Warned || e.Deadline.Timer != "meeting" || !e.At.Equal(at("2026-03-05 17:00")) {
-		t.Errorf("%+v", e)
+		t.Errorf("last entry = %+v; want a warning of meeting at 2026-03-05 17:00", e)
 	}
 }
 
@@ -67,7 +67,7 @@ func TestASuspensionUntilADate(t *testing.T) {
 	w.due(t, "legal", "")
 	w.sweep(t, "2026-03-03 10:00")
 	if w.kinds(4) != "resumed warned expired" && w.c.Suspended() {
-		t.Errorf("%s", w.kinds(4))
+		t.Errorf("still suspended after the date, with last entries %q; want the case resumed", w.kinds(4))
 	}
 	w.due(t, "visit", "2026-03-05 17:00") // the 3rd and, the 4th closed, the 5th
 	w.due(t, "meeting", "2026-03-03 09:30:00.000001")
@@ -81,7 +81,7 @@ func TestACorrectionLeavesADateThatPassed(t *testing.T) {
 	w.do(t, "2026-03-03 11:00", "dao promise reason=x meets_at=2026-03-20T09:30:00+07:00")
 	w.correct(t, "2026-03-03 12:00", "2026-03-25")
 	if w.kinds(3) != "expired stayed recomputed" {
-		t.Errorf("%s", w.kinds(4))
+		t.Errorf("last entries = %q; want them to end in expired stayed recomputed", w.kinds(4))
 	}
 	w.due(t, "meeting", "2026-03-20 09:30")
 }

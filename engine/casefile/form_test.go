@@ -66,7 +66,7 @@ func TestWhatIsNotOfferedIsRefused(t *testing.T) {
 		for _, event := range events {
 			list := w.forms(t, &Command{Actor: "dao", Event: event}, at(when))
 			if len(list) != 1 || list[0].Event != event || list[0].Refusal == nil || list[0].Refusal.Code != code {
-				t.Errorf("%s: %+v", event, list)
+				t.Errorf("forms for %s = %+v; want only its own, refused with %v", event, list, code)
 			}
 		}
 	}
@@ -149,7 +149,7 @@ func (h *history) drawForm(r *rapid.T, tb testing.TB, now time.Time) (*Command, 
 		if o.Refusal != nil {
 			// No form can say that a correction must change something, and set off no automatic move.
 			if c.event != EventCorrect && slices.Contains([]Code{CodeNeeds, CodePastDate, CodeClock, CodeNameTheUnit, CodeAway}, o.Refusal.Code) {
-				r.Fatalf("%+v: %v", cmd, o.Refusal)
+				r.Fatalf("form of %+v is refused: %v; want no refusal that the form could have prevented", cmd, o.Refusal)
 			}
 			return trimToForm(&o, cmd), o.Refusal
 		}
@@ -188,7 +188,7 @@ func fillIn(r *rapid.T, cmd *Command, f *Field, now time.Time) {
 	case amountField:
 		l, err := calendar.ParseLimit(f.Max)
 		if err != nil {
-			r.Fatalf("%s: %v", f.Name, err)
+			r.Fatalf("ParseLimit of the maximum of %s: %v", f.Name, err)
 		}
 		l.N = rapid.Int64Range(min(1, l.N), l.N).Draw(r, f.Name)
 		cmd.Amounts = append(cmd.Amounts, Amount{Clock: f.Name, Limit: l})

@@ -165,7 +165,7 @@ func (h *history) checkLaws(r *rapid.T, tb testing.TB) {
 		{"taken back", leavesNoTrace(h.journal, Apply)},
 	} {
 		if law.err != nil {
-			r.Errorf("%s: %v", law.name, law.err)
+			r.Errorf("law %q is broken: %v", law.name, law.err)
 		}
 	}
 }
@@ -196,7 +196,7 @@ func fixedHistory(t *testing.T) *history {
 func TestLawsFindPlantedFaults(t *testing.T) {
 	h := fixedHistory(t)
 	if h.c.State != "collect" {
-		t.Fatalf("%s: %s", h.c.State, h.kinds(len(h.journal)))
+		t.Fatalf("the fixed history ends in %s after %q; want collect", h.c.State, h.kinds(len(h.journal)))
 	}
 	forgetful := func(c *Case, e *Entry) error {
 		err := Apply(c, e)

@@ -42,7 +42,7 @@ func TestABranchHasNeedsOfItsOwn(t *testing.T) {
 	w.refused(t, "2026-03-02 11:00", "lam sign proposal=grant reason=x", CodeNeeds)
 	e := w.do(t, "2026-03-02 11:00", "lam sign proposal=refuse reason=x")
 	if e.Branch != 2 || e.To != "refused" || !slices.Equal(e.Issued, []procedure.IssuedDocument{procedure.Refusal}) {
-		t.Errorf("%+v", e)
+		t.Errorf("entry of sign = %+v; want branch 2 to refused, issuing only a refusal", e)
 	}
 }
 
@@ -64,7 +64,7 @@ func TestARefusedCommandKeepsTheTimersThatFired(t *testing.T) {
 	w := opened(t, "floors=3")
 	w.refused(t, "2026-03-05 10:00", "lam checked", CodeNotYours)
 	if w.kinds(2) != "warned expired" || w.journal[1].Command != "" || w.journal[1].Actor != Engine {
-		t.Errorf("%s", w.kinds(len(w.journal)))
+		t.Errorf("entries after the refusal = %q; want warned expired last, by the engine and of no command", w.kinds(len(w.journal)))
 	}
 	w.refused(t, "2026-03-05 10:00", "lam checked", CodeNotYours)
 	if len(w.journal) != 3 {
@@ -81,7 +81,7 @@ func TestTimedMovesFireOnceAVisit(t *testing.T) {
 		if e.Event == "escalate" {
 			n++
 			if e.Kind != Stayed || !e.At.Equal(at("2026-03-05 17:00:00.000001")) {
-				t.Errorf("%+v", e)
+				t.Errorf("entry of escalate = %+v; want stayed, just after 2026-03-05 17:00", e)
 			}
 		}
 	}
@@ -96,7 +96,7 @@ func TestTheThirdReturnIsRefusedAndCited(t *testing.T) {
 	for i, hour := range []string{"11", "13"} {
 		e := w.do(t, "2026-03-02 "+hour+":00", "lam send_back reason=x")
 		if e.Handover.ReturnNumber != i+1 || e.Handover.Reverses != e.Seq-1 {
-			t.Errorf("%+v", e.Handover)
+			t.Errorf("handover of send_back = %+v; want return %d, reversing entry %d", e.Handover, i+1, e.Seq-1)
 		}
 		w.do(t, "2026-03-02 "+hour+":10", "han checked")
 	}
@@ -104,7 +104,7 @@ func TestTheThirdReturnIsRefusedAndCited(t *testing.T) {
 	w.refused(t, "2026-03-02 14:00", "lam send_back reason=x", CodeLoopPolicy)
 	e := w.journal[len(w.journal)-1]
 	if e.Kind != RefusedByPolicy || e.Handover.ReturnNumber != 3 || !slices.Equal(e.Cites, []int64{3, 5}) || e.Command == "" {
-		t.Errorf("%+v", e)
+		t.Errorf("last entry = %+v; want return 3 refused by policy, with its command, citing 3 and 5", e)
 	}
 	w.refused(t, "2026-03-02 14:10", "lam send_back reason=x", CodeLoopPolicy)
 	if len(w.journal) != before+1 || w.c.State != "sign" || countOf(w.c.EventCounts, "send_back") != 2 {

@@ -236,7 +236,7 @@ func TestAnotherPlaceReplacesTheRequest(t *testing.T) {
 
 	last := w.journal[len(w.journal)-1]
 	if len(last.Notices) != 1 || last.Notices[0].ID != first || w.c.Holder.Party() != "valley:place" {
-		t.Errorf("%+v", last)
+		t.Errorf("after correcting the place: notices %+v, holder %v; want one notice to %v, holder valley:place", last.Notices, w.c.Holder.Party(), first)
 	}
 	if request := w.c.OpenStepsRequest(); request == nil || request.District != "valley" {
 		t.Errorf("children %+v", w.c.Children)

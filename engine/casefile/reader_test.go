@@ -66,7 +66,7 @@ func (w *world) follow(tb testing.TB, when, line string) {
 		cmd = w.cmd(line)
 	}
 	if err := DecideIn(w.m, correction{w.cal, w.cal}, w.org, w.c, cmd, at(when), &w.buf); err != nil {
-		tb.Fatalf("%s %s: %v", when, line, err)
+		tb.Fatalf("DecideIn at %s of %q: %v", when, line, err)
 	}
 	w.applyEntries(tb)
 }

@@ -34,13 +34,13 @@ func TestACorrectedCalendarMovesOpenDues(t *testing.T) {
 	w.correct(t, "2026-03-02 12:00", "2026-03-03")
 	e := w.journal[len(w.journal)-1]
 	if e.Kind != Recomputed || e.Calendar != w.cal.Version() || w.c.Calendar != w.cal.Version() {
-		t.Fatalf("%+v", e)
+		t.Fatalf("after the correction: last entry %+v, case on calendar %v; want recomputed, both on %v", e, w.c.Calendar, w.cal.Version())
 	}
 	w.due(t, "legal", "2026-03-17 17:00")
 	w.due(t, "visit", "2026-03-05 09:00")
 	for _, u := range e.TimerChanges {
 		if u.Timer == "legal" && (!u.OldDue.Equal(at("2026-03-16 17:00")) || !u.FirstDue.Equal(at("2026-03-17 17:00"))) {
-			t.Errorf("%+v", u)
+			t.Errorf("change of the legal clock = %+v; want old due 2026-03-16 17:00, first due 2026-03-17 17:00", u)
 		}
 	}
 	if !w.buf.Wake.Equal(at("2026-03-04 16:00")) {
@@ -64,12 +64,12 @@ func TestACorrectionLiftsTheOverdueItUndoes(t *testing.T) {
 	w := opened(t, "floors=3")
 	w.correct(t, "2026-03-04 12:00", "2026-03-03")
 	if w.kinds(3) != "expired recomputed lifted" || w.c.Visit.Expired {
-		t.Fatalf("%s", w.kinds(3))
+		t.Fatalf("after the correction: entries %q, visit expired %v; want expired recomputed lifted, false", w.kinds(3), w.c.Visit.Expired)
 	}
 	w.due(t, "visit", "2026-03-05 09:00")
 	w.sweep(t, "2026-03-05 12:00")
 	if w.kinds(1) != "expired" {
-		t.Errorf("%s", w.kinds(2))
+		t.Errorf("entries after the new due date = %q; want expired last", w.kinds(2))
 	}
 }
 
@@ -78,7 +78,7 @@ func TestAnExpiryThatSurvivesACorrectionIsRecordedAgain(t *testing.T) {
 	w.correct(t, "2026-03-05 12:00", "2026-03-03")
 	e := w.journal[len(w.journal)-1]
 	if w.kinds(3) != "recomputed lifted expired" || !e.Deadline.Due.Equal(at("2026-03-05 09:00")) || !e.At.Equal(at("2026-03-05 12:00")) {
-		t.Errorf("%s %+v", w.kinds(3), e)
+		t.Errorf("after the correction: entries %q, the last %+v; want recomputed lifted expired, due 2026-03-05 09:00 and recorded at 12:00", w.kinds(3), e)
 	}
 }
 
@@ -88,7 +88,7 @@ func TestACorrectionTheOtherWayKeepsTheOverdue(t *testing.T) {
 	w.do(t, "2026-03-02 09:00", "applicant open application owner_name=An unit=north floors=3")
 	w.correct(t, "2026-03-05 12:00")
 	if w.kinds(2) != "expired recomputed" || !w.c.Visit.Expired {
-		t.Errorf("%s", w.kinds(2))
+		t.Errorf("after the correction: entries %q, visit expired %v; want expired recomputed, true", w.kinds(2), w.c.Visit.Expired)
 	}
 	w.due(t, "visit", "2026-03-04 09:00")
 }
@@ -97,10 +97,10 @@ func TestNobodyElseBringsAnotherCalendar(t *testing.T) {
 	w := opened(t, "floors=3")
 	w.cal = weekdays(t, "2026-03-03")
 	if err := w.send(t, w.cmd("han checked"), at("2026-03-02 10:00")); !errors.Is(err, errCalendar) {
-		t.Errorf("%v", err)
+		t.Errorf("checked with another calendar = %v; want errCalendar", err)
 	}
 	// No command brings a correction, which could otherwise hide an expiry.
 	if err := w.send(t, &Command{Event: EventRecompute}, at("2026-03-05 10:00")); !errors.Is(err, errCalendar) {
-		t.Errorf("%v", err)
+		t.Errorf("recompute with another calendar = %v; want errCalendar", err)
 	}
 }

@@ -153,7 +153,7 @@ func (j *journal) send(w *town, m *procedure.Machine, cmd *casefile.Command, now
 func TestTheRegisterReachesACaseTheSameWhoeverLooks(t *testing.T) {
 	m, _, faults := source.Procedure("dossier.yaml", []byte(externalCase), nil)
 	if m == nil {
-		t.Fatal(faults)
+		t.Fatalf("Procedure gave no machine: %v", faults)
 	}
 	rapid.Check(t, func(r *rapid.T) {
 		now := time.Date(2026, 3, 2, 1, 0, 0, 0, time.UTC)

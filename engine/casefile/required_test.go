@@ -163,7 +163,7 @@ func TestACaseGoesBackToWaitForAnOpinionThatBecomesRequired(t *testing.T) {
 
 		back := &w.journal[len(w.journal)-1]
 		if back.Actor != Engine || back.Holder.Unit != "desk" || back.Handover.ReturnNumber != 0 {
-			t.Errorf("%s: %+v", name, back)
+			t.Errorf("%s: last entry = %+v; want it by the engine, to desk, and not counted as a return", name, back)
 		}
 		w.answer(t, "2026-03-03 10:00", "fire", procedure.Done)
 		w.stands(t, "decide", "roads fire")

@@ -93,7 +93,7 @@ func TestWhatCannotBeTakenBack(t *testing.T) {
 		}
 		var r *Refusal
 		if errors.As(err, &r); (r == nil) != (x.code == "") || r != nil && r.Code != x.code {
-			t.Errorf("%s: %v", name, err)
+			t.Errorf("%s: last command = %v; want refusal code %q (no refusal if that is empty)", name, err, x.code)
 		}
 	}
 }

@@ -18,7 +18,7 @@ func tightWorld(t *testing.T) *world {
 	w.org = timeline(t, f)
 	e := w.do(t, "2026-03-02 09:00", "applicant open application owner_name=An unit=north floors=3")
 	if len(e.Opening.Tightened) != 2 {
-		t.Fatalf("%+v", e.Opening)
+		t.Fatalf("opening = %+v; want 2 tightened limits", e.Opening)
 	}
 	return w
 }
@@ -26,15 +26,15 @@ func tightWorld(t *testing.T) *world {
 func TestATargetIsShownFirstAndMissedApart(t *testing.T) {
 	w := tightWorld(t)
 	if s := StatusOf(w.m, w.c); !s.Due.Equal(at("2026-03-03 09:00")) || !s.Limit.Equal(at("2026-03-04 09:00")) {
-		t.Errorf("%+v", s)
+		t.Errorf("StatusOf = %+v; want due 2026-03-03 09:00, limit 2026-03-04 09:00", s)
 	}
 	w.sweep(t, "2026-03-06 10:00")
 	if w.kinds(4) != "target_missed warned expired target_missed" {
-		t.Errorf("%s", w.kinds(len(w.journal)))
+		t.Errorf("entries = %q; want them to end in target_missed warned expired target_missed", w.kinds(len(w.journal)))
 	}
 	w.do(t, "2026-03-06 10:00", "lam extend reason=x") // not overdue by the target
 	if legal := w.c.Clock("legal"); !legal.Target.Equal(at("2026-03-05 17:00")) || !legal.Due.Equal(at("2026-03-23 17:00")) {
-		t.Errorf("%+v", legal)
+		t.Errorf("legal clock after extend = %+v; want target 2026-03-05 17:00, due 2026-03-23 17:00", legal)
 	}
 }
 
@@ -42,10 +42,10 @@ func TestATargetPausesWithItsClock(t *testing.T) {
 	w := tightWorld(t)
 	w.do(t, "2026-03-03 10:00", "han request reason=x lacks=drawings")
 	if legal := w.c.Clock("legal"); !legal.Target.IsZero() || !legal.Due.IsZero() {
-		t.Errorf("%+v", legal)
+		t.Errorf("paused legal clock = %+v; want no target and no due date", legal)
 	}
 	w.do(t, "2026-03-05 10:00", "applicant supplied drawings")
 	if legal := w.c.Clock("legal"); !legal.Target.Equal(at("2026-03-09 17:00")) {
-		t.Errorf("%+v", legal)
+		t.Errorf("resumed legal clock = %+v; want target 2026-03-09 17:00", legal)
 	}
 }

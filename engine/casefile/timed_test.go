@@ -28,7 +28,7 @@ func TestOneMoveEndsAClockAndStartsAnother(t *testing.T) {
 	e := w.do(t, "2026-03-03 10:00", "dao take unit=north")
 	first, reply := w.c.Clock("first"), w.c.Clock("reply")
 	if first.Active || !reply.Active || !first.Stopped.Equal(reply.Started) || len(e.TimerChanges) != 3 {
-		t.Errorf("%+v", e.TimerChanges)
+		t.Errorf("timer changes of take = %+v; want 3, with first stopping as reply starts", e.TimerChanges)
 	}
 	w.due(t, "reply", "2026-03-09 17:00")
 }
@@ -38,7 +38,7 @@ func TestAGuardedLimitIsFixedAtItsStart(t *testing.T) {
 	w.do(t, "2026-03-02 10:00", "dao take unit=north remote=true") // what the command brings counts
 	w.due(t, "reply", "2026-03-10 17:00")
 	if w.c.Clock("reply").LimitIndex != 0 {
-		t.Errorf("%+v", w.c.Clock("reply"))
+		t.Errorf("reply clock = %+v; want limit index 0", w.c.Clock("reply"))
 	}
 }
 
@@ -48,13 +48,13 @@ func TestASupplementRestartsTheClock(t *testing.T) {
 	w.due(t, "reply", "2026-03-06 17:00")
 	w.do(t, "2026-03-03 10:00", "han ask")
 	if reply := w.c.Clock("reply"); reply.Active {
-		t.Errorf("%+v", reply)
+		t.Errorf("reply clock after ask = %+v; want it inactive", reply)
 	}
 	w.do(t, "2026-03-05 10:00", "dao supplied")
 	w.due(t, "reply", "2026-03-11 17:00")
 	reply := w.c.Clock("reply")
 	if reply.Run != 2 || !reply.FirstDue.Equal(at("2026-03-06 17:00")) || !reply.FirstStarted.Equal(at("2026-03-02 10:00")) {
-		t.Errorf("%+v", reply)
+		t.Errorf("reply clock after supplied = %+v; want run 2, first started 2026-03-02 10:00, first due 2026-03-06 17:00", reply)
 	}
 }
 
@@ -94,19 +94,19 @@ func TestAGuardThatCannotBeEvaluatedUsesAMoveUp(t *testing.T) {
 	w.sweep(t, "2026-03-04 08:00")
 	e := w.journal[len(w.journal)-1]
 	if e.Kind != NotTaken || e.Event != "divide" || e.Deadline.Reason != GuardFailed {
-		t.Errorf("%+v", e)
+		t.Errorf("last entry with parts=0 = %+v; want divide not taken because its guard failed", e)
 	}
 	w = timedWorld(t, "remote=false parts=3")
 	w.do(t, "2026-03-02 10:00", "dao take unit=north")
 	w.sweep(t, "2026-03-04 08:00")
 	if e := w.journal[len(w.journal)-1]; e.Kind != NotTaken || e.Deadline.Reason != GuardFalse {
-		t.Errorf("%+v", e)
+		t.Errorf("last entry with parts=3 = %+v; want a move not taken because its guard is false", e)
 	}
 	w = timedWorld(t, "remote=false parts=2")
 	w.do(t, "2026-03-02 10:00", "dao take unit=north")
 	w.sweep(t, "2026-03-04 08:00")
 	if e := w.journal[len(w.journal)-1]; e.Kind != Stayed || !e.At.Equal(at("2026-03-03 17:00:00.000001")) {
-		t.Errorf("%+v", e)
+		t.Errorf("last entry with parts=2 = %+v; want stayed, just after 2026-03-03 17:00", e)
 	}
 }
 
@@ -117,7 +117,7 @@ func TestARoleBoundToNobodyStopsNothing(t *testing.T) {
 	w.sweep(t, "2026-03-20 10:00")
 	i := slices.IndexFunc(w.journal, func(e Entry) bool { return e.Event == "escalate" })
 	if e := w.journal[i]; e.Kind != NotTaken || e.Deadline.Reason != Unbound || w.c.Holder.Unit != "north" {
-		t.Errorf("%+v", e)
+		t.Errorf("entry of escalate = %+v, holder %s; want not taken for an unbound role, holder north", e, w.c.Holder.Unit)
 	}
 }
 
@@ -135,10 +135,10 @@ func TestTheOrganisationIsReadAtEachInstant(t *testing.T) {
 	i := slices.IndexFunc(w.journal, func(e Entry) bool { return e.Event == "escalate" })
 	// Recorded at the very instant of the escalation: not yet in force.
 	if e := w.journal[i]; e.Holder.Unit != "leaders" || e.Register != 7 {
-		t.Errorf("%+v", e)
+		t.Errorf("entry of escalate = %+v; want holder leaders, at register 7", e)
 	}
 	if e := w.journal[i+1]; e.Register != 9 {
-		t.Errorf("%+v", e)
+		t.Errorf("entry after escalate = %+v; want register 9", e)
 	}
 }
 
@@ -150,9 +150,9 @@ func TestAChildMayBeAnotherDistricts(t *testing.T) {
 	w.refused(t, "2026-03-02 11:00", "han consult unit.nobody=leaders", CodeNeeds) // the opinion lacks its unit too
 	e := w.do(t, "2026-03-02 11:00", "han consult unit.opinion=d2:works")
 	if o := e.ChildRequests[0]; o.District != "d2" || o.Unit != "works" || !o.InOtherDistrict {
-		t.Errorf("%+v", o)
+		t.Errorf("child request = %+v; want unit works in the other district d2", o)
 	}
 	if cmd := CommandOf(w.m, w.c, e); len(cmd.Units) != 1 || cmd.Units[0].Unit != "d2:works" {
-		t.Errorf("%+v", cmd)
+		t.Errorf("CommandOf = %+v; want the one unit d2:works", cmd)
 	}
 }

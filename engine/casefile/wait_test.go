@@ -144,7 +144,7 @@ func TestAMoveCannotBringTheDateOfAWaitForward(t *testing.T) {
 	w.tooEarly(t, "2026-03-03 09:00", "duc posted", "2026-03-20 17:00")
 	for _, date := range []string{"2026-03-19", "2026-03-02", "2006-03-20"} {
 		if r := w.refused(t, "2026-03-03 09:00", "duc move_date ends_on="+date, CodeClock); !slices.Equal(r.Names, []string{"ends_on"}) {
-			t.Errorf("%s: %+v", date, r)
+			t.Errorf("refusal of move_date to %s names %q; want ends_on", date, r.Names)
 		}
 	}
 	w.do(t, "2026-03-03 09:00", "duc move_date ends_on=2026-03-24")

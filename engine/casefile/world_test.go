@@ -82,7 +82,7 @@ func machine(tb testing.TB, name string) *procedure.Machine {
 	}
 	m, _, faults := source.Procedure(name+".yaml", b, lookup)
 	if m == nil {
-		tb.Fatalf("%v", faults)
+		tb.Fatalf("Procedure(%s) gave no machine: %v", name, faults)
 	}
 	machines[name] = m
 	return m
@@ -228,7 +228,7 @@ func (w *world) applyEntries(tb testing.TB) {
 func (w *world) do(tb testing.TB, when, line string) *Entry {
 	tb.Helper()
 	if err := w.send(tb, w.cmd(line), at(when)); err != nil {
-		tb.Fatalf("%s %s: %v", when, line, err)
+		tb.Fatalf("at %s, sending %q: %v", when, line, err)
 	}
 	for i := len(w.journal) - 1; i >= 0; i-- {
 		if w.journal[i].Command != "" {

@@ -161,7 +161,7 @@ func TestSeveralFilesOfOneDay(t *testing.T) {
 		random.Shuffle(len(lists), func(i, j int) { lists[i], lists[j] = lists[j], lists[i] })
 		m, err := externallist.Read(lists, cal, listIndicators(t), time.Time{})
 		if got := summarise(m); err != nil || got != "new b,c" || m.Latest("a").Unit != "vp" || len(m.DoubtsAbout("a")) != 1 {
-			t.Errorf("%v %s", err, got)
+			t.Errorf("Read of shuffled files = %q, %v; want \"new b,c\", and case «a» at vp with one doubt", got, err)
 		}
 	}
 }
@@ -171,13 +171,13 @@ func TestAsOf(t *testing.T) {
 	lists := december(t, "16: a kt x 17\n17: a vp x 17")
 	at := time.Date(2026, time.December, 16, 20, 0, 0, 0, time.UTC) // 03:00 on the 17th
 	if m, err := externallist.Read(lists, cal, listIndicators(t), at); err != nil || summarise(m) != "today a(0); moved a(kt/>vp/)" || m.AsOf.Format(time.RFC3339) != "2026-12-17T03:00:00+07:00" {
-		t.Errorf("%v %+v", err, m)
+		t.Errorf("Read = %+v, %v; want case «a» due today and moved from kt to vp, as of 2026-12-17T03:00:00+07:00", m, err)
 	}
 	if m, err := externallist.Read(lists, cal, listIndicators(t), at.AddDate(0, 0, -1)); err != nil || summarise(m) != "tomorrow a(1)" {
 		t.Errorf("a list of tomorrow is known today: %v %+v", err, m)
 	}
 	if m, err := externallist.Read(lists, cal, listIndicators(t), at.AddDate(0, 0, -2)); err != externallist.ErrNoList {
-		t.Errorf("%v %+v", err, m)
+		t.Errorf("Read before the first list = %+v, %v; want ErrNoList", m, err)
 	}
 }
 
@@ -220,7 +220,7 @@ func TestOrderChangesNothing(t *testing.T) {
 			}
 			b, err := json.Marshal(m)
 			if err != nil || strings.Contains(string(b), "null") {
-				t.Fatalf("%v %s", err, b)
+				t.Fatalf("Marshal of the report = %s, %v; want JSON without null", b, err)
 			}
 			docs = append(docs, string(b)+summarise(m))
 			slices.Reverse(lists)

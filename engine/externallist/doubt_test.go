@@ -52,7 +52,7 @@ func TestDoubts(t *testing.T) {
 		}
 		for _, o := range m.Overdue {
 			if named := o.Officer != "" || o.Unit != ""; named == m.DoubtsList() {
-				t.Errorf("%s: %+v", name, o)
+				t.Errorf("%s: overdue row = %+v, DoubtsList = %v; want a holder named exactly when the list is not doubted", name, o, m.DoubtsList())
 			}
 		}
 	}
@@ -66,7 +66,8 @@ func TestASecondDownloadComesAfterTheFirst(t *testing.T) {
 		t.Fatal(err)
 	}
 	if m.Latest("a").Condition.IsOpen() || len(m.Doubts) != 2 || !strings.Contains(m.Doubts[0].Message.EN, "«ds.csv» and «ds (10).csv»") || m.Overdue[0].Officer != "" {
-		t.Errorf("%s: %+v", summarise(m), m.Doubts)
+		t.Errorf("Read = %q with doubts %+v; want case «a» ended, no officer named as overdue, and 2 doubts, the first about ds.csv and ds (10).csv",
+			summarise(m), m.Doubts)
 	}
 }
 
@@ -74,7 +75,7 @@ func TestASecondDownloadComesAfterTheFirst(t *testing.T) {
 func TestIndexCountsNoRequestThatMayHaveBeenInTime(t *testing.T) {
 	m, err := externallist.Read(december(t, "14: a kt x 14\n15: a kt p 14\n16: a kt p 14"), vietnam(t), listIndicators(t), time.Time{})
 	if err != nil || m.Index.Tenths() != 200 {
-		t.Errorf("%v %+v", err, m.Index)
+		t.Errorf("Read = %+v, %v; want an index of 200 tenths", m, err)
 	}
 }
 
@@ -82,6 +83,6 @@ func TestIndexCountsNoRequestThatMayHaveBeenInTime(t *testing.T) {
 func TestIndexClaimsNoEnd(t *testing.T) {
 	m, err := externallist.Read(december(t, "16: a kt x 14\n17: b kt e 14"), vietnam(t), listIndicators(t), time.Time{})
 	if err != nil || len(m.Index.LateEnded) > 0 || fmt.Sprint(m.Index.LateGone) != "[a]" {
-		t.Errorf("%v %+v", err, m.Index)
+		t.Errorf("Read = %+v, %v; want an index with no LateEnded and only case «a» in LateGone", m, err)
 	}
 }

@@ -76,7 +76,7 @@ func TestNaiveReadersAgree(t *testing.T) {
 				for _, e := range w.entries[:i+1] {
 					r.Log(e.Seq, e.At.In(time.FixedZone("", 7*3600)).Format("02 15:04"), e.Event, e.Holder.Unit, len(e.Documents))
 				}
-				r.Fatal(diff)
+				r.Fatalf("findings (-naive +got):\n%s", diff)
 			}
 		}
 		w.checkDesigned(r)
@@ -94,7 +94,7 @@ func (w *world) checkDesigned(r *rapid.T) {
 	all := slices.DeleteFunc(w.findings(), func(f finding.Finding) bool { return f.Designed })
 	w.designed = false
 	if diff := cmp.Diff(w.findings(), all, cmpopts.EquateEmpty()); diff != "" {
-		r.Fatal(diff)
+		r.Fatalf("findings without the designed ones (-default +after filtering):\n%s", diff)
 	}
 }
 

@@ -77,7 +77,7 @@ func (w *world) wantAll(want ...string) {
 		got = append(got, line)
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
-		w.t.Error(diff)
+		w.t.Errorf("findings (-want +got):\n%s", diff)
 	}
 }
 
@@ -396,7 +396,7 @@ func TestWhoWorkedDoesNotSign(t *testing.T) {
 		06/03/2026 09:00 a submit draft`)
 	var refusal *casefile.Refusal
 	if err := w.execute(w.command("a sign"), at("06/03/2026 10:00")); !errors.As(err, &refusal) || refusal.Code != casefile.CodeSeparation {
-		t.Fatalf("%v", err)
+		t.Fatalf("sign by the author of the draft = %v; want a refusal with CodeSeparation", err)
 	}
 	w.do("06/03/2026 11:00 head sign")
 	w.wantAll()

@@ -129,7 +129,7 @@ func TestAnAccountSaysWhoseDelayItWas(t *testing.T) {
 	for unit, want := range map[string]bool{"expert": true, "leader": false} {
 		s := w.survey(finding.Survey{To: at("18/03/2026 17:00"), Owner: finding.Owner{Unit: unit}})
 		if !slices.ContainsFunc(s.Accounts, func(a finding.Account) bool { return a.Overdue && a.Responsible == want }) {
-			t.Errorf("%s: %+v", unit, s.Accounts)
+			t.Errorf("accounts of %s = %+v; want an overdue one with Responsible %v", unit, s.Accounts, want)
 		}
 	}
 }

@@ -25,11 +25,11 @@ func TestOptionalParts(t *testing.T) {
 		return i18n.Text{VI: f.Explain(&x, plain{}, i18n.VI), EN: f.Explain(&x, plain{}, i18n.EN)}
 	}
 	if got := explain(); got.VI != "a, b" || got.EN != "a, b" {
-		t.Errorf("%q", got)
+		t.Errorf("Explain without a hub = %q; want \"a, b\" in both languages", got)
 	}
 	f.Parties = append(f.Parties, finding.Party{Part: finding.Routed, Unit: "o"})
 	if got := explain(); got.VI != "a, b qua o" || got.EN != "a, b through o" {
-		t.Errorf("%q", got)
+		t.Errorf("Explain with a hub = %q; want \"a, b qua o\" and \"a, b through o\"", got)
 	}
 }
 

@@ -57,7 +57,7 @@ func TestAsOfAnInstantTheSame(t *testing.T) {
 		for i := range now {
 			seen[now[i].Indicator]++
 			if err := checkInvariants(&now[i], w.entries[:n], until); err != nil {
-				r.Fatalf("%v: %+v", err, now[i])
+				r.Fatalf("an invariant is broken: %v, in finding %+v", err, now[i])
 			}
 			says := w.register.LatestFramework().Indicator(now[i].Indicator).Message
 			needed := regexp.MustCompile(`\[.*?\]`).ReplaceAllString(strings.ReplaceAll(says.VI+says.EN, "{condition}", now[i].Condition.EN), "")

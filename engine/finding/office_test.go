@@ -26,7 +26,7 @@ func (w *town) offices(to string, want ...string) {
 		got = append(got, fmt.Sprintf("%s %s %s %d/%d %s-%s", x.Indicator, x.Unit, x.Officer, x.Count, len(x.Cites), local(x.From), local(x.To)))
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
-		w.t.Error(diff)
+		w.t.Errorf("findings about offices (-want +got):\n%s", diff)
 	}
 }
 
@@ -314,7 +314,7 @@ func TestLookingChangesNothingInOffices(t *testing.T) {
 	}
 	never, daily := found(false), found(true)
 	if diff := cmp.Diff(never, daily); diff != "" {
-		t.Error(diff)
+		t.Errorf("findings about offices (-never surveyed +surveyed daily):\n%s", diff)
 	}
 	if !slices.ContainsFunc(never, func(f finding.OfficeFinding) bool { return f.Indicator == "after-cut-off" }) {
 		t.Error("no after-cut-off")

@@ -32,7 +32,7 @@ func hoursOverdue(found []finding.Finding) (list []string) {
 func wantHoursOverdue(t *testing.T, found []finding.Finding, want ...string) {
 	t.Helper()
 	if diff := cmp.Diff(want, hoursOverdue(found)); diff != "" {
-		t.Error(diff)
+		t.Errorf("hours overdue (-want +got):\n%s", diff)
 	}
 }
 
@@ -192,7 +192,7 @@ func (w *world) wantShares(want ...string) {
 		got = append(got, fmt.Sprint(share.Party.Unit, " ", share.Time.Hours()))
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
-		w.t.Error(diff)
+		w.t.Errorf("shares of the time (-want +got):\n%s", diff)
 	}
 }
 

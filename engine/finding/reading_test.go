@@ -32,7 +32,7 @@ func (w *town) values(s *finding.Survey, id string) (list []string) {
 func (w *town) reads(s *finding.Survey, id string, want ...string) {
 	w.t.Helper()
 	if diff := cmp.Diff(want, w.values(s, id)); diff != "" {
-		w.t.Errorf("%s: %s", id, diff)
+		w.t.Errorf("values of %s (-want +got):\n%s", id, diff)
 	}
 }
 

@@ -44,7 +44,7 @@ func TestShelvedThenSignedInAHurry(t *testing.T) {
 	w.wantFindings("overdue", "1,2,4,6,7 25/05/2026 17:00 39h40m0s")
 	w.wantParties("overdue", "held expert/expert, held expert") // it lay unassigned for 8 h 10 min
 	if diff := cmp.Diff(map[string]string{"leader": "10m0s"}, w.late("legal", "01/06/2026 08:00")); diff != "" {
-		t.Error(diff)
+		t.Errorf("time held after the legal due date (-want +got):\n%s", diff)
 	}
 	for _, f := range w.findings() {
 		if f.Parties[0].Unit != "expert" {
@@ -62,7 +62,7 @@ func TestLateAndSilentOverTheHolidays(t *testing.T) {
 		24/02/2026 17:00`)
 	w.wantFindings("overdue", "1,2,4,6 24/02/2026 00:00 103h0m0s")
 	if diff := cmp.Diff(map[string]string{"expert": "24h0m0s"}, w.late("legal", "24/02/2026 17:00")); diff != "" {
-		t.Error(diff)
+		t.Errorf("time held after the legal due date (-want +got):\n%s", diff)
 	}
 	if n, _ := w.calendar.OpenDays(w.c.Clock("legal").Due, at("24/02/2026 17:00")); n != 3 {
 		t.Errorf("%d working days late", n)
@@ -91,7 +91,7 @@ func TestInheritedOvernight(t *testing.T) {
 	w.wantFindings("overdue", "3,4,5 18/07/2025 00:00 92h48m0s", "1,2,3,4,5 18/07/2025 00:00 139h12m0s")
 	w.nothingBut("overdue")
 	if diff := cmp.Diff(map[string]string{"ward": "40h0m0s", "commune": "112h0m0s"}, w.late("legal", "18/07/2025 17:00")); diff != "" {
-		t.Error(diff)
+		t.Errorf("time held after the legal due date (-want +got):\n%s", diff)
 	}
 }
 
@@ -159,7 +159,7 @@ func TestSwappedSaturday(t *testing.T) {
 			}
 		}
 		if f.Indicator != "overdue" || !f.Since.Equal(at(c.due).Add(calendar.Tick)) || f.Since.Sub(f.To) != time.Microsecond {
-			t.Errorf("%s: %+v", c.received, f)
+			t.Errorf("received %s: finding = %+v; want overdue since one tick after %s, with To at that due date", c.received, f, c.due)
 		}
 	}
 }

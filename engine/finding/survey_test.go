@@ -53,7 +53,7 @@ func TestAPeriodAndAUnit(t *testing.T) {
 		}},
 	}
 	if diff := gocmp.Diff(want, s.Sum, cmpopts.IgnoreFields(finding.Sum{}, "From", "To", "Procedures"), cmpopts.IgnoreUnexported(finding.Sum{})); diff != "" {
-		t.Error(diff)
+		t.Errorf("sum of the survey (-want +got):\n%s", diff)
 	}
 	if got := slices.Concat(found(s, "idle"), found(s, "overdue")); !slices.Equal(got, []string{"carried 2", "carried 4", "new 3"}) {
 		t.Errorf("delays: %v", got)
@@ -79,14 +79,14 @@ func TestWhatWasNotTheirs(t *testing.T) {
 		Worked: 2 * time.Hour, Others: 88 * time.Hour, District: "d1", Case: "c", Procedure: "permit", Open: true, Overdue: true,
 	}}
 	if diff := gocmp.Diff(want, s.Accounts); diff != "" {
-		t.Error(diff)
+		t.Errorf("accounts of leader (-want +got):\n%s", diff)
 	}
 
 	// From 10:00 on, only their last hour is in the period.
 	s = w.survey(finding.Survey{From: at("17/03/2026 10:00"), To: at("17/03/2026 17:00"), Owner: finding.Owner{Unit: "leader"}})
 	want[0].Worked, want[0].Others = time.Hour, 0
 	if diff := gocmp.Diff(want, s.Accounts); diff != "" {
-		t.Error(diff)
+		t.Errorf("accounts of leader from 10:00 (-want +got):\n%s", diff)
 	}
 	if s = w.survey(finding.Survey{To: at("17/03/2026 17:00"), Owner: finding.Owner{Officer: "leader"}}); len(s.Accounts) > 0 {
 		t.Errorf("an officer who never took it on: %+v", s.Accounts)
@@ -109,7 +109,7 @@ func TestADayClosedAfterwardsIsNobodysWork(t *testing.T) {
 	w.do("c", at("04/03/2026 09:00"))
 	s := w.survey(finding.Survey{To: at("04/03/2026 10:00"), Owner: finding.Owner{Unit: "expert"}})
 	if s.Accounts[0].Worked != 3*time.Hour {
-		t.Errorf("%+v", s.Accounts)
+		t.Errorf("accounts of expert = %+v; want 3h worked in the first", s.Accounts)
 	}
 }
 

@@ -123,7 +123,7 @@ func (w *town) do(id string, now time.Time, words ...string) {
 	c := w.cases[id]
 	m := w.machines[c.Procedure]
 	if err := casefile.DecideIn(m, w, w.org, c, cmd, now, &w.buf); err != nil {
-		w.t.Fatalf("%s %s %v: %v", id, now, words, err)
+		w.t.Fatalf("DecideIn for case %s at %s of %v: %v", id, now, words, err)
 	}
 	for i := range w.buf.Entries {
 		_, e, err := casefile.DecodeEntry(casefile.EncodeEntry(nil, [32]byte{}, &w.buf.Entries[i]))

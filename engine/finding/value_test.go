@@ -23,7 +23,7 @@ func TestTenths(t *testing.T) {
 		{finding.Value{Unit: finding.UnitPoints, Unmeasurable: true}, 0, false},
 	} {
 		if got, ok := c.v.Tenths(); got != c.want || ok != c.ok {
-			t.Errorf("%+v: %d, %v", c.v, got, ok)
+			t.Errorf("Tenths of %+v = %d, %v; want %d, %v", c.v, got, ok, c.want, c.ok)
 		}
 	}
 }

@@ -197,7 +197,7 @@ func (w *world) do(line string) {
 	day, rest, _ := strings.Cut(line, " ")
 	hour, rest, _ := strings.Cut(rest, " ")
 	if err := w.execute(w.command(rest), at(day+" "+hour)); err != nil {
-		w.t.Fatalf("%s: %v", line, err)
+		w.t.Fatalf("executing %q: %v", line, err)
 	}
 }
 
@@ -282,7 +282,7 @@ func (w *world) wantFindings(id string, want ...string) {
 		got = append(got, strings.Join([]string{cites(f.Cites), f.At.In(time.FixedZone("", 7*3600)).Format("02/01/2006 15:04"), f.Lost.Truncate(time.Minute).String()}, " "))
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
-		w.t.Errorf("%s: %s", id, diff)
+		w.t.Errorf("%s findings (-want +got):\n%s", id, diff)
 	}
 }
 
@@ -302,7 +302,7 @@ func (w *world) wantParties(id string, want ...string) {
 		got = append(got, strings.Join(parties, ", "))
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
-		w.t.Errorf("%s: %s", id, diff)
+		w.t.Errorf("parties of the %s findings (-want +got):\n%s", id, diff)
 	}
 }
 

@@ -21,7 +21,7 @@ func TestFoldComparesNamesAsPeopleDo(t *testing.T) {
 
 func TestNormalise(t *testing.T) {
 	if got := i18n.Normalise("\ufeff" + norm.NFD.String("Một cửa") + "\r\nMột\rcửa\n"); got != "Một cửa\nMột\ncửa\n" {
-		t.Errorf("%q", got)
+		t.Errorf("Normalise = %+q; want composed letters, LF line ends and no byte order mark", got)
 	}
 }
 

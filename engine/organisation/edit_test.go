@@ -93,17 +93,17 @@ func TestARoleFollowsItsOfficers(t *testing.T) {
 	f.RemovePost("land", "chi")
 	f.RemoveOfficer("dao")
 	if got := fmt.Sprint(f.Roles); got != "[{clerk [desk]} {surveyor [desk]}]" {
-		t.Error(got)
+		t.Errorf("roles after the changes of posts = %s; want clerk and surveyor, both at desk", got)
 	}
 	if f.Dissolve("desk", "land"); fmt.Sprint(f.Roles) != "[{clerk [land]} {surveyor [land]}]" || len(f.Check()) > 0 {
-		t.Error(f.Roles, f.Check())
+		t.Errorf("after Dissolve: roles %v, faults %v; want clerk and surveyor, both at land, and no fault", f.Roles, f.Check())
 	}
 }
 
 func TestNewID(t *testing.T) {
 	for name, want := range map[string]string{"Đỗ Thị My": "mydt", " Lê  An ": "anl2", "李": "id", "Parent": "parent2", "O'Neil, Mary": "maryo"} {
 		if got := organisation.NewID(name, func(id string) bool { return id == "anl" }); got != want {
-			t.Errorf("%q: %q", name, got)
+			t.Errorf("NewID(%q) = %q; want %q", name, got, want)
 		}
 	}
 }
@@ -112,7 +112,7 @@ func TestMergeBringsNoDroppedProcedureBack(t *testing.T) {
 	base, edited := twoUnits(), twoUnits()
 	base.Procedures, edited.Procedures = []organisation.Procedure{{Name: "p", Version: 1}}, []organisation.Procedure{{Name: "p"}}
 	if got, err := organisation.Merge(base, edited, twoUnits()); err != nil || len(got.Procedures) > 0 {
-		t.Error(got.Procedures, err)
+		t.Errorf("Merge = %+v, %v; want no procedures", got, err)
 	}
 }
 
@@ -132,7 +132,7 @@ func TestARoleThatOneFileRemovesKeepsTheUnitThatTheOtherGivesIt(t *testing.T) {
 	} {
 		got, err := organisation.Merge(bound("city:old"), x.edited, x.current)
 		if err != nil || !reflect.DeepEqual(summary(got), summary(x.want)) {
-			t.Errorf("%s: %v, %v", name, got.Roles, err)
+			t.Errorf("%s: Merge = %+v, %v; want the roles %v and nothing else changed", name, got, err, x.want.Roles)
 		}
 	}
 }

@@ -239,7 +239,7 @@ func TestCheckNamesEveryFault(t *testing.T) {
 		"procedures.certified-copy.roles.justice", "procedures.certified-copy.within.legal",
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
-		t.Error(diff)
+		t.Errorf("paths of the faults from Check (-want +got):\n%s", diff)
 	}
 }
 

@@ -156,7 +156,7 @@ func TestChangesThatCannotBeMadeAreNamed(t *testing.T) {
 		_, err := line.With(4, instant("2026-03-03T00:00:00Z"), vietnam, []organisation.Fact{good, bad, after})
 		var change *organisation.ChangeError
 		if !errors.As(err, &change) || change.Index != 1 || change.Key != bad.Key {
-			t.Errorf("%s: %v", name, err)
+			t.Errorf("%s: With = %v; want a ChangeError for fact 1, key %q", name, err, bad.Key)
 		}
 	}
 	if diff := cmp.Diff(before, ask(line.Latest(), instant("2026-12-02T01:00:00Z"))); diff != "" {
@@ -185,13 +185,13 @@ func TestVacancies(t *testing.T) {
 		{From: instant("2026-12-08T01:00:00.000001Z"), To: to},
 	}
 	if diff := cmp.Diff(want, line.Vacancies("mot-cua", "one_stop", from, to)); diff != "" {
-		t.Error(diff)
+		t.Errorf("Vacancies (-want +got):\n%s", diff)
 	}
 	if got := line.Vacancies("no-more", "one_stop", from, to); got != nil {
 		t.Errorf("a unit that was never there: %v", got)
 	}
 	leave := []calendar.Pause{{From: from, To: instant("2026-12-05T17:00:00Z")}}
 	if diff := cmp.Diff(leave, line.Absences("binh", from, to)); diff != "" {
-		t.Error(diff)
+		t.Errorf("Absences of binh (-want +got):\n%s", diff)
 	}
 }

@@ -53,7 +53,7 @@ func from(name string, procedures ...string) Document {
 func (c catalogue) faults(t interface{ Fatalf(string, ...any) }, name string) string {
 	m, faults := Compile(c[name], c.find)
 	if m == nil {
-		t.Fatalf("%s: %s", name, brief(faults))
+		t.Fatalf("Compile(%s) gave no machine: %s", name, brief(faults))
 	}
 	return brief(faults)
 }
@@ -112,7 +112,7 @@ func TestAWayRoundIsNoCircle(t *testing.T) {
 		change(alley, c)
 		for _, p := range []string{"alley", "land-use"} {
 			if got := c.faults(t, p); strings.Contains(got, "C42") {
-				t.Errorf("%s: %s: %s", name, p, got)
+				t.Errorf("%s: faults of %s = %s; want no C42", name, p, got)
 			}
 		}
 	}
@@ -127,7 +127,7 @@ func TestOnlyWhatBarsTheResultIsSaid(t *testing.T) {
 	d.moveDef("work", "finish").Needs, d.moveDef("other", "finish").Needs = needs("land_plan"), needs("land_plan")
 	d.moveDef("other", "drop").Needs = needs("old_plan")
 	if got := c.faults(t, "alley"); got != "C42W documents.land_plan.result_of [alley (land_plan) → land-use (alley_plan) → alley]" {
-		t.Error(got)
+		t.Errorf("faults of alley = %s; want only C42W, for the circle through land_plan and alley_plan", got)
 	}
 }
 

@@ -28,7 +28,7 @@ func read(t *testing.T, name string, change func(string) string) *procedure.Mach
 	}
 	m, _, faults := source.Procedure(name+".yaml", []byte(change(string(b))), lookup)
 	if m == nil {
-		t.Fatal(faults)
+		t.Fatalf("Procedure(%s) gave no machine: %v", name, faults)
 	}
 	return m
 }
@@ -95,7 +95,7 @@ func TestGraphvizReadsDiagram(t *testing.T) {
 	c.Stdin = strings.NewReader(text)
 	out, err := c.CombinedOutput()
 	if err != nil {
-		t.Fatalf("%v\n%s", err, out)
+		t.Fatalf("dot -Tplain: %v\n%s", err, out)
 	}
 	count := func(s, start string) int {
 		n := 0

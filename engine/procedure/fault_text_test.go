@@ -16,11 +16,11 @@ func TestMessages(t *testing.T) {
 	}
 	f = Fault{Code: "C04", Path: "x", Args: []string{"a | b", "số | a number"}, Hint: t2("quote it")}
 	if got := f.Text().EN; got != "«a | b» is missing or not a valid value here; expected a number (quote it)" {
-		t.Error(got)
+		t.Errorf("English text of C04 = %q; want «a | b» kept whole, then \"expected a number (quote it)\"", got)
 	}
 	f = Fault{Code: "C35", Args: []string{"legal"}}
 	if got := f.Text().VI; !strings.Contains(got, "«legal»") || !strings.Contains(got, "100000") {
-		t.Error(got)
+		t.Errorf("Vietnamese text of C35 = %q; want it to contain «legal» and 100000", got)
 	}
 }
 
@@ -49,7 +49,7 @@ func TestNoMessageRefersToAPage(t *testing.T) {
 	for code, m := range messages {
 		for _, text := range []string{m.VI, m.EN} {
 			if strings.Contains(text, "see section") || strings.Contains(text, "xem mục") || strings.Contains(text, ".md") {
-				t.Errorf("%s: %s", code, text)
+				t.Errorf("message of %s = %q; want no reference to a section or page", code, text)
 			}
 		}
 	}

@@ -21,7 +21,8 @@ func TestWhoMayFillAField(t *testing.T) {
 	} {
 		f := tc.field
 		if f.MayFill(ByApplicant) != tc.applicant || f.MayFill(ByOffice) != tc.office || !f.MayFill(ByParent) {
-			t.Errorf("%+v", tc)
+			t.Errorf("MayFill of %+v by applicant, office, parent = %v, %v, %v; want %v, %v, true",
+				f, f.MayFill(ByApplicant), f.MayFill(ByOffice), f.MayFill(ByParent), tc.applicant, tc.office)
 		}
 	}
 }

@@ -139,7 +139,7 @@ func BenchmarkCompile(b *testing.B) {
 	d := permit()
 	for b.Loop() {
 		if m, faults := Compile(d, children); m == nil {
-			b.Fatal(fmt.Sprint(faults))
+			b.Fatalf("Compile gave no machine: %v", faults)
 		}
 	}
 }
@@ -173,7 +173,7 @@ func TestADefinitionBeginsFromEvents(t *testing.T) {
 	}
 	m, faults := Compile(d, nil)
 	if m == nil {
-		t.Fatal(faults)
+		t.Fatalf("Compile gave no machine: %v", faults)
 	}
 	for event, want := range map[string]string{"approve": "granted", "visit": ""} {
 		if to, ok := m.Next("check", event, 0); !ok || to != want {

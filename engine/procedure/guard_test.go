@@ -112,7 +112,7 @@ func TestGuardVectors(t *testing.T) {
 		c.faults = nil
 		g := c.buildGuard("vector", v.Guard)
 		if len(c.faults) > 0 {
-			t.Errorf("%s: %v", v.Guard, c.faults)
+			t.Errorf("faults of buildGuard(%q) = %v; want none", v.Guard, c.faults)
 			continue
 		}
 		var got any
@@ -135,7 +135,7 @@ func TestGuardVectors(t *testing.T) {
 func TestNoGuardIsTrue(t *testing.T) {
 	var g *Guard
 	if ok, err := g.Eval(nil); !ok || err != nil {
-		t.Error(ok, err)
+		t.Errorf("Eval of a nil guard = %v, %v; want true", ok, err)
 	}
 }
 
@@ -147,7 +147,7 @@ func BenchmarkGuard(b *testing.B) {
 	b.ReportAllocs()
 	for b.Loop() {
 		if ok, err := g.Eval(v); !ok || err != nil {
-			b.Fatal(ok, err)
+			b.Fatalf("Eval = %v, %v; want true", ok, err)
 		}
 	}
 }
@@ -186,7 +186,7 @@ func TestGuardsAreSaidInWords(t *testing.T) {
 	} {
 		g := c.buildGuard("at", guard)
 		if len(c.faults) > 0 {
-			t.Fatalf("%s: %v", guard, c.faults)
+			t.Fatalf("faults of buildGuard(%q) = %v; want none", guard, c.faults)
 		}
 		if got := g.Text().EN; got != want {
 			t.Errorf("%s: %q, want %q", guard, got, want)

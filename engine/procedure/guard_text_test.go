@@ -16,7 +16,7 @@ func TestACountIsNotWordedAsAFieldOfItsName(t *testing.T) {
 	} {
 		guard := c.buildGuard("at", source)
 		if len(c.faults) > 0 {
-			t.Fatalf("%s: %v", source, c.faults)
+			t.Fatalf("faults of buildGuard(%q) = %v; want none", source, c.faults)
 		}
 		if got := guard.Text().EN; got != want {
 			t.Errorf("%s: %q, want %q", source, got, want)
@@ -33,7 +33,7 @@ func TestAComparedPresenceIsNotWordedAsTheValue(t *testing.T) {
 	const source = "has(data.area_note) == true"
 	guard := c.buildGuard("at", source)
 	if len(c.faults) > 0 {
-		t.Fatal(c.faults)
+		t.Fatalf("faults of buildGuard(%q) = %v; want none", source, c.faults)
 	}
 	if got := guard.Text().EN; got != source {
 		t.Errorf("%q, want the source", got)

@@ -160,7 +160,7 @@ func TestWhereAReturnIsSaidIsOne(t *testing.T) {
 	of.moveDef("draft", "submit").SendsBack = true
 	each.moveDef("draft", "submit").Choose[1].SendsBack = true
 	if a, b := form(of), form(each); a.RulesHash != b.RulesHash {
-		t.Errorf("\n%s\n%s", a.Canonical(), b.Canonical())
+		t.Errorf("rules hashes differ; want them equal\nsends_back on the move:\n%s\non its branch:\n%s", a.Canonical(), b.Canonical())
 	}
 }
 
@@ -172,7 +172,7 @@ func TestOrderDoesNotChangeTheHashes(t *testing.T) {
 		shuffle(t, reflect.ValueOf(d).Elem(), "")
 		got := form(d)
 		if got.RulesHash != want.RulesHash || got.TextsHash != want.TextsHash {
-			t.Fatalf("\n%s\n%s", got.Canonical(), want.Canonical())
+			t.Fatalf("shuffling changed the hashes; got:\n%s\nwant:\n%s", got.Canonical(), want.Canonical())
 		}
 	})
 }
@@ -283,7 +283,7 @@ func TestGoldenHashes(t *testing.T) {
 	for _, d := range []*Definition{permit(), consultation()} {
 		m, faults := Compile(d, children)
 		if m == nil {
-			t.Fatal(faults)
+			t.Fatalf("Compile gave no machine: %v", faults)
 		}
 		got := "rules_hash " + m.RulesHash + "\ntexts_hash " + m.TextsHash + "\n" + string(m.Canonical()) + "\n" + string(m.Texts()) + "\n"
 		path := filepath.Join("testdata", "hashes", d.Name+".golden")

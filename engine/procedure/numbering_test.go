@@ -56,7 +56,7 @@ states:
 func TestPathsFollowTheOrderOfTheFile(t *testing.T) {
 	machine, def, faults := source.Procedure("winding.yaml", []byte(winding), nil)
 	if machine == nil {
-		t.Fatal(faults)
+		t.Fatalf("Procedure gave no machine: %v", faults)
 	}
 	paths := procedure.NewPaths(machine, def)
 
@@ -90,7 +90,7 @@ func TestTheUsualBranchOfAReissueComesFirst(t *testing.T) {
 	file := strings.Replace(winding, "      grant:", reissue+"      grant:", 1)
 	machine, def, faults := source.Procedure("winding.yaml", []byte(file), nil)
 	if machine == nil {
-		t.Fatal(faults)
+		t.Fatalf("Procedure gave no machine: %v", faults)
 	}
 
 	links := procedure.NewPaths(machine, def)[0].Steps[0].Links

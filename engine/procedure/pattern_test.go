@@ -71,7 +71,7 @@ func TestJavaScriptReadsAPatternAlike(t *testing.T) {
 	node.Stdin = bytes.NewReader(question)
 	answer, err := node.CombinedOutput()
 	if err != nil {
-		t.Fatalf("%v\n%s", err, answer)
+		t.Fatalf("running node: %v\n%s", err, answer)
 	}
 	var matches [][]bool
 	if err := json.Unmarshal(answer, &matches); err != nil {

@@ -177,7 +177,7 @@ func TestPermitHasNoFault(t *testing.T) {
 	for _, d := range []*Definition{permit(), consultation()} {
 		m, faults := Compile(d, children)
 		for _, f := range faults {
-			t.Error(f)
+			t.Errorf("Compile reported %v; want no fault", f)
 		}
 		if m == nil {
 			t.Fatal("no machine")

@@ -28,7 +28,7 @@ func TestCompileTakesAnything(t *testing.T) {
 		}
 		for _, f := range faults {
 			if f.Path == "" || f.Text().VI == "" || f.Text().EN == "" {
-				t.Fatalf("%+v", f)
+				t.Fatalf("Compile reported %+v; want a path and a text in both languages", f)
 			}
 		}
 	})

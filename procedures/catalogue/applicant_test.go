@@ -150,7 +150,7 @@ func receiptDates(t *testing.T, name string, field *procedure.Field) (dates []st
 
 	played, err := enginetest.Run(t.Context(), dir, enginetest.Config{Procedures: shipped.Load, Calendars: shipped.Calendar})
 	if err != nil {
-		t.Fatalf("%s: %v\n%s", name, err, played)
+		t.Fatalf("running the scenario of %s: %v\n%s", name, err, played)
 	}
 	for line := range strings.Lines(string(played)) {
 		if !field.MayFill(procedure.ByApplicant) && strings.Contains(line, " by applicant") {

@@ -106,7 +106,7 @@ func dueOf(t *testing.T, name, facts string, course []string, limit string) time
 		Procedures: shipped.Load, Calendars: shipped.Calendar,
 	})
 	if err != nil || strings.Contains(string(played), "\n  refused ") || strings.Contains(string(played), "\n  not done") {
-		t.Fatalf("%v\n%s", err, played)
+		t.Fatalf("running the scenario of %s: error %v; want every command done:\n%s", name, err, played)
 	}
 	// Lines of other cases begin with their name.
 	dues := regexp.MustCompile(`(?m)^  \d.*[; ]`+limit+` (?:start|resume|extend)(?: run \d+)? due (\S+ \S+?)(?:;|$| )`).FindAllStringSubmatch(string(played), -1)

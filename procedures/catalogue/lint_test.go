@@ -51,7 +51,7 @@ func TestCatalogueIsSound(t *testing.T) {
 					expected = expected[1:]
 					continue
 				}
-				t.Errorf("%s:%d:%d %s: %s %s", f.File, f.Line, f.Col, f.Path, f.Code, f.Text().EN)
+				t.Errorf("unexpected fault at %s:%d:%d %s: %s %s", f.File, f.Line, f.Col, f.Path, f.Code, f.Text().EN)
 			}
 			if len(expected) > 0 {
 				t.Errorf("the warnings %v did not come", expected)
@@ -112,7 +112,7 @@ func machines(t *testing.T) []*procedure.Machine {
 		}
 		m, _, faults := source.Procedure(file, b, lookup)
 		if m == nil {
-			t.Fatal(faults)
+			t.Fatalf("Procedure(%s) gave no machine: %v", file, faults)
 		}
 		all = append(all, m)
 	}

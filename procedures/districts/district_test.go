@@ -36,7 +36,7 @@ func samples(t *testing.T) (map[string]*organisation.File, map[string]*procedure
 		}
 		m, d, faults := source.Procedure(name, b, procedures.Load)
 		if m == nil {
-			t.Fatal(faults)
+			t.Fatalf("Procedure(%s) gave no machine: %v", name, faults)
 		}
 		machines[name], definitions[name] = m, d
 	}

@@ -227,7 +227,7 @@ func TestTheKeyAnnexIsInNoHash(t *testing.T) {
 	with, definition, faults := Procedure("", []byte(imported), nil)
 	without, _, _ := Procedure("", []byte(bare), nil)
 	if with == nil {
-		t.Fatal(faults)
+		t.Fatalf("Procedure gave no machine: %v", faults)
 	}
 
 	if with.RulesHash != without.RulesHash || with.TextsHash != without.TextsHash {

@@ -103,6 +103,6 @@ func TestWhatTheBrokenFilesWereMadeFromLintsClean(t *testing.T) {
 		t.Fatal(err)
 	}
 	if _, _, faults := Procedure("base.yaml", b, nil); len(faults) > 0 {
-		t.Error(formatFaults(faults))
+		t.Errorf("faults of base.yaml:\n%s\nwant none", formatFaults(faults))
 	}
 }

@@ -140,7 +140,7 @@ func TestCalendarHostileFiles(t *testing.T) {
 		_, err := source.Calendar("hostile.yaml", []byte(text))
 		var e *source.Error
 		if !errors.As(err, &e) {
-			t.Errorf("%s: %v", name, err)
+			t.Errorf("%s: Calendar = %v; want a source.Error", name, err)
 		}
 		if took := time.Since(start); took > 10*time.Second {
 			t.Errorf("%s took %v", name, took)
@@ -154,7 +154,7 @@ func FuzzCalendar(f *testing.F) {
 	f.Fuzz(func(t *testing.T, b []byte) {
 		c, err := source.Calendar("fuzz.yaml", b)
 		if (c == nil) == (err == nil) {
-			t.Fatalf("%v, %v", c, err)
+			t.Fatalf("Calendar = %v, %v; want either a calendar or an error", c, err)
 		}
 	})
 }
@@ -167,7 +167,7 @@ func TestACalendarWithAZoneShouldSayHowDatesAreWritten(t *testing.T) {
 		file := []byte(strings.Replace(goodCalendar, `offset: "+01:00"`, lines, 1))
 		c, err := source.Calendar("office.yaml", file)
 		if got := source.CalendarWarnings("office.yaml", file); err != nil || len(got) != warnings || got.Err() != nil {
-			t.Fatalf("%s: %v, %v", lines, got, err)
+			t.Fatalf("with %q: CalendarWarnings = %v, error of Calendar = %v; want %d warnings and no error", lines, got, err, warnings)
 		}
 		versions[lines] = c.Version()
 	}

@@ -18,7 +18,7 @@ func TestAFormattedDistrictIsReadBack(t *testing.T) {
 		}
 		want := District(path, b).File
 		if got := District(path, FormatDistrict(want)); got.Faults().Err() != nil || !reflect.DeepEqual(got.File, want) {
-			t.Errorf("%s: %v\n%s", path, got.Faults(), FormatDistrict(want))
+			t.Errorf("%s, formatted and read back, has faults %v; want the same district and no error from:\n%s", path, got.Faults(), FormatDistrict(want))
 		}
 	}
 }

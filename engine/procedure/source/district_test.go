@@ -31,7 +31,7 @@ func catalogue(t testing.TB) ProcedureLookup {
 	for name, b := range files {
 		m, d, faults := Procedure(name+".yaml", b, lookupIn(files))
 		if m == nil {
-			t.Fatal(faults)
+			t.Fatalf("Procedure(%s) gave no machine: %v", name, faults)
 		}
 		known[name] = read{m, d}
 	}
@@ -73,7 +73,7 @@ func TestTheSampleDistrictsAreClean(t *testing.T) {
 				if x.Warning {
 					t.Log(x)
 				} else {
-					t.Error(x)
+					t.Errorf("Check reported %v; want warnings at most", x)
 				}
 			}
 			if f.District+".yaml" != name || len(f.Units) == 0 || (len(f.Procedures) == 0) != (f.District == "thanh-pho") || len(f.Sessions) == 0 {
@@ -111,7 +111,7 @@ func TestBrokenDistrictsSayWhatIsWrong(t *testing.T) {
 func TestAMalformedClassIsReportedAtItsOwnItem(t *testing.T) {
 	const file = "language: 1\ndistrict: hills\nclasses: [remote, Island]\ncalendar: vietnam\nunits: {}\nroles: {}\n"
 	if got := formatFaults(District("x.yaml", []byte(file)).Faults()); !strings.Contains(got, ":3:19 classes.2: C04") {
-		t.Error(got)
+		t.Errorf("faults of the district:\n%s\nwant C04 for classes.2 at 3:19", got)
 	}
 }
 
@@ -199,7 +199,7 @@ func TestEveryDutyHasSomebody(t *testing.T) {
 	f := District("x.yaml", file(whole))
 	faults := f.Check(running, nil)
 	if len(faults) > 0 {
-		t.Fatal(faults)
+		t.Fatalf("Check of a fully staffed district = %v; want no fault", faults)
 	}
 	now, err := (*organisation.Timeline)(nil).With(1, time.Time{}, calendar.Vietnam.Zone(), f.Facts())
 	if err != nil {
@@ -227,7 +227,7 @@ func TestEveryDutyHasSomebody(t *testing.T) {
 		faults := District("x.yaml", text).Check(running, func(string) (*organisation.View, map[string]organisation.Person) { return c.now, nil })
 		said := fmt.Sprint(faults)
 		if faults.ErrorCount() != c.errors || !strings.Contains(said, c.want) || c.want == "" && len(faults) > 0 {
-			t.Errorf("%s: %s", c.name, said)
+			t.Errorf("%s: Check = %s; want %d errors and the text %q (no fault if that is empty)", c.name, said, c.errors, c.want)
 		}
 	}
 }

@@ -49,10 +49,10 @@ func TestTheFrameworksThatShipValidate(t *testing.T) {
 	_, schema := readSchema(t, frameworkSchema)
 	for path, b := range districtFiles(t, "../engine/internal/indicator/shipped/*.yaml") {
 		if _, faults := framework(filepath.Base(path), b); len(faults) > 0 {
-			t.Error(formatFaults(faults))
+			t.Errorf("faults of %s:\n%s\nwant none", path, formatFaults(faults))
 		}
 		if err := validate(t, schema, path, b); err != nil {
-			t.Errorf("%s: %v", path, err)
+			t.Errorf("validating %s against the schema: %v", path, err)
 		}
 	}
 }

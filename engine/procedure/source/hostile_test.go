@@ -77,7 +77,7 @@ func checkFaults(t *testing.T, text string, faults Faults) {
 		for _, l := range []i18n.Lang{i18n.VI, i18n.EN} {
 			said := f.In(l)
 			if f.Text().In(l) == "" || len(said) > 4000 || strings.IndexFunc(said, isInvisible) >= 0 || strings.Contains(said, "\n") {
-				t.Fatalf("%q", said)
+				t.Fatalf("fault reads %q; want a message on one line, of at most 4000 bytes, with no invisible character", said)
 			}
 		}
 	}
@@ -127,7 +127,7 @@ func BenchmarkProcedure(b *testing.B) {
 		b.ReportAllocs()
 		for b.Loop() {
 			if _, _, faults := Parse("x.yaml", text); faults.ErrorCount() > 0 {
-				b.Fatal(faults)
+				b.Fatalf("faults of Parse = %v; want no error", faults)
 			}
 		}
 	})
@@ -136,7 +136,7 @@ func BenchmarkProcedure(b *testing.B) {
 		b.ReportAllocs()
 		for b.Loop() {
 			if m, _, faults := Procedure("x.yaml", text, lookup); m == nil {
-				b.Fatal(faults)
+				b.Fatalf("Procedure gave no machine: %v", faults)
 			}
 		}
 	})
@@ -149,7 +149,7 @@ func BenchmarkProcedure(b *testing.B) {
 		b.ReportAllocs()
 		for b.Loop() {
 			if m, faults := procedure.Compile(d, children); m == nil {
-				b.Fatal(faults)
+				b.Fatalf("Compile gave no machine: %v", faults)
 			}
 		}
 	})

@@ -76,7 +76,7 @@ func mustCompile(t *testing.T, file string) *procedure.Machine {
 	t.Helper()
 	m, _, faults := Procedure("p.yaml", []byte(file), nil)
 	if len(faults) > 0 {
-		t.Fatalf("%s%s", formatFaults(faults), file)
+		t.Fatalf("faults of the procedure:\n%s\nwant none in:\n%s", formatFaults(faults), file)
 	}
 	return m
 }
@@ -85,10 +85,10 @@ func TestTheKeysOfAFormAreRead(t *testing.T) {
 	m := mustCompile(t, well)
 	plan, depth, plot := m.Document("plan"), m.Field("depth"), m.Field("plot")
 	if types := plan.FileTypes(); len(types) != 2 || types[0] != procedure.PDF || plan.MaxFileSize() != 512_000 {
-		t.Errorf("%+v", plan)
+		t.Errorf("document plan = %+v; want 2 file types, PDF first, and a maximum of 512000 bytes", plan)
 	}
 	if depth.Min != "-0.5" || depth.Max != "120" || plot.AnchoredPattern() != `^(?:[A-Z]{2}\d+|none)$` {
-		t.Errorf("%+v\n%+v", depth, plot)
+		t.Errorf("depth = %+v\nplot = %+v\nwant depth from -0.5 to 120, and the pattern of plot anchored as a whole", depth, plot)
 	}
 
 	// The desk can give the office's field with each move that may come before the receipt.
@@ -124,7 +124,8 @@ func TestHelpIsATextAndTheOtherKeysAreRules(t *testing.T) {
 	} {
 		after := mustCompile(t, edited(t, well, tc.old, tc.replacement))
 		if (after.RulesHash != before.RulesHash) != tc.rules || (after.TextsHash != before.TextsHash) != tc.texts {
-			t.Errorf("%+v", tc)
+			t.Errorf("replacing %q with %q: rules hash changed %v, texts hash changed %v; want %v, %v",
+				tc.old, tc.replacement, after.RulesHash != before.RulesHash, after.TextsHash != before.TextsHash, tc.rules, tc.texts)
 		}
 	}
 }
@@ -190,7 +191,7 @@ func TestFaultsInTheKeysOfAForm(t *testing.T) {
 
 	_, _, faults := Procedure("p.yaml", []byte(edited(t, well, "by: applicant", "from_parent: true")), nil)
 	if !strings.Contains(formatFaults(faults), "write «by: parent»") {
-		t.Error(formatFaults(faults))
+		t.Errorf("faults with from_parent:\n%s\nwant the hint to write «by: parent»", formatFaults(faults))
 	}
 }
 
@@ -280,7 +281,7 @@ states:
 		})
 		isC70 := func(f procedure.Fault) bool { return f.Code == "C70" && f.Path == "data.urgent" }
 		if slices.ContainsFunc(faults, isC70) != tc.isRefused {
-			t.Errorf("%s: %v", tc.name, faults)
+			t.Errorf("%s: faults of Compile = %v; want C70 at data.urgent: %v", tc.name, faults, tc.isRefused)
 		}
 	}
 }
@@ -297,11 +298,11 @@ func TestTheTemplatesOwnDraftNeedsNoIssuing(t *testing.T) {
   pay: {waits_for: applicant, duty: Pay}
   sign: {owner: signer, duty: Sign, decides: true}`)
 	if got := lint(file); got != "" {
-		t.Error(got)
+		t.Errorf("lint with only the template's draft = %q; want no fault", got)
 	}
 
 	file = edited(t, file, "documents:", "documents:\n  bill: Bill", "duty: Check", "duty: Check, needs: [bill]")
 	if got := lint(file); got != "C71 steps.check" {
-		t.Error(got)
+		t.Errorf("lint with a bill = %q; want C71 steps.check", got)
 	}
 }

@@ -22,7 +22,7 @@ func TestTheProceduresOfTheReferenceLintClean(t *testing.T) {
 			text = permitWith(t, text)
 		}
 		if m, _, faults := Procedure("example.yaml", []byte(text), lookupIn(shipped(t))); m == nil || len(faults) > 0 {
-			t.Errorf("%s\n%s", text, formatFaults(faults))
+			t.Errorf("example:\n%s\nhas faults:\n%s\nwant a machine and no fault", text, formatFaults(faults))
 		}
 	}
 }
@@ -54,7 +54,7 @@ func TestTheCatalogueLintsClean(t *testing.T) {
 				if x.Warning {
 					t.Log(x)
 				} else {
-					t.Error(x)
+					t.Errorf("Procedure reported %v; want warnings at most", x)
 				}
 			}
 			if m == nil || d.Name != name {

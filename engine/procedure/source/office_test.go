@@ -31,7 +31,7 @@ func soundExtract(t *testing.T, changes ...string) *procedure.Machine {
 	t.Helper()
 	m, _, faults := extract(t, changes...)
 	if len(faults) > 0 {
-		t.Fatal(formatFaults(faults))
+		t.Fatalf("faults of the procedure:\n%s\nwant none", formatFaults(faults))
 	}
 	return m
 }
@@ -85,7 +85,7 @@ func TestAnOfficeThatMakesAMoveItselfNeedsAUnit(t *testing.T) {
 	for by, needsUnit := range map[string]bool{"desk": false, "[desk, archive]": true} {
 		m, d, faults := extract(t, "by: desk, to: withdrawn", "by: "+by+", to: withdrawn")
 		if m == nil {
-			t.Fatal(formatFaults(faults))
+			t.Fatalf("extract with by: %s gave no machine:\n%s", by, formatFaults(faults))
 		}
 
 		isAtHome := indexOfNamed(d.HomeRoles(), "archive") >= 0
@@ -150,7 +150,7 @@ func TestTheNamesOfStepsDoNotClashWithTheTemplate(t *testing.T) {
 	for _, name := range []string{"agreed", "answer", "note", "recall", "recalled", "refuse", "send_back", "surveyed"} {
 		m := soundExtract(t, "measure:", name+":")
 		if request := m.Request("at_ward"); !request.IsSteps() || request.Open.Branches[0].To != name {
-			t.Errorf("%s: %q", name, outlineOf(request))
+			t.Errorf("request with a step named %s = %q; want steps that begin with it", name, outlineOf(request))
 		}
 	}
 }

@@ -19,7 +19,7 @@ func expanded(t *testing.T, top string, keys ...string) *procedure.Definition {
 	file := append(rows("30 ngày làm việc", keys...), declarations+top...)
 	m, def, faults := Procedure("p", file, nil)
 	if m == nil {
-		t.Fatalf("%s\n%s", file, formatFaults(faults))
+		t.Fatalf("Procedure gave no machine for:\n%s\nfaults:\n%s", file, formatFaults(faults))
 	}
 	return def
 }

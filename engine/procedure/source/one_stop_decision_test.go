@@ -79,7 +79,7 @@ func sound(t rapid.TB, text []byte) *procedure.Machine {
 	t.Helper()
 	m, _, faults := Procedure("p", text, nil)
 	if len(faults) > 0 {
-		t.Fatalf("%s\n%s", text, formatFaults(faults))
+		t.Fatalf("procedure:\n%s\nhas faults:\n%s\nwant none", text, formatFaults(faults))
 	}
 	return m
 }
@@ -132,7 +132,7 @@ func TestNothingLeavesBeforeTheDecision(t *testing.T) {
 			}
 			deciding := fmt.Sprint("s", first+1)
 			if early := earlyDocument(m, deciding, signer); early != "" {
-				t.Fatalf("%s\n%s", text, early)
+				t.Fatalf("%s, in the procedure:\n%s", early, text)
 			}
 			if m.State(collectRefusalState) == nil {
 				t.Fatalf("%s\nnobody can refuse", text)

@@ -56,7 +56,7 @@ func TestSendingBackFollowsRank(t *testing.T) {
 	const ownRole = "roles: {economy: Chuyên viên Phòng Kinh tế}\n"
 	m, _, faults := Procedure("p", append(rows("5 ngày", table...), ownRole...), nil)
 	if len(faults) > 0 {
-		t.Fatal(formatFaults(faults))
+		t.Fatalf("faults of the procedure:\n%s\nwant none", formatFaults(faults))
 	}
 	for _, state := range []string{"s2", "s3", signRefusalState} {
 		if back := m.State(state).Move("send_back"); back == nil || back.Branches[0].To != "s1" {
@@ -69,7 +69,7 @@ func TestSendingBackFollowsRank(t *testing.T) {
 func TestTheResultIsIssuedAfterTheExamination(t *testing.T) {
 	m, _, faults := Procedure("p", rows("5 ngày", "owner: signer", "owner: officer", "owner: head"+decides), nil)
 	if len(faults) > 0 {
-		t.Fatal(formatFaults(faults))
+		t.Fatalf("faults of the procedure:\n%s\nwant none", formatFaults(faults))
 	}
 	if !slices.Contains(m.State("s3").Move("s3").Issues, procedure.Result) || m.State("s2").Move("request_supplement") == nil {
 		t.Error("the head does not sign what the officer has examined")
@@ -124,7 +124,7 @@ func TestAShareNeedsItsTotal(t *testing.T) {
 		"clocks:\n":            "clocks:\n  other: {title: T, basis: [X], within: 9 days, stops: [supplement, collect, collect_refusal]}\n",
 	} {
 		if _, _, faults := Procedure("p", []byte(strings.Replace(long, old, wrong, 1)), nil); len(faults) != 1 || faults[0].Path != "states.s1.within" {
-			t.Errorf("%s:\n%s", wrong, formatFaults(faults))
+			t.Errorf("faults with %q:\n%s\nwant one, at states.s1.within", wrong, formatFaults(faults))
 		}
 	}
 }
@@ -132,6 +132,6 @@ func TestAShareNeedsItsTotal(t *testing.T) {
 func TestATotalWithHalfADayIsShownAsPublished(t *testing.T) {
 	m, _, _ := Procedure("p", rows("4,5 ngày làm việc", "owner: officer"+decides), nil)
 	if text := m.Clocks[0].Within.Text(); text.VI != "4,5 ngày làm việc (36 giờ)" || text.EN != "4.5 working days (36 hours)" {
-		t.Error(text)
+		t.Errorf("text of the total = %q; want \"4,5 ngày làm việc (36 giờ)\" and \"4.5 working days (36 hours)\"", text)
 	}
 }

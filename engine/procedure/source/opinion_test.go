@@ -14,7 +14,7 @@ func TestTheTemplateOfAnOpinionNeverChanges(t *testing.T) {
 	b := readFile(t, stallFile)
 	m, d, faults := Procedure(stallFile, b, nil)
 	if len(faults) > 0 { // a warning about a derived procedure would be among them
-		t.Fatal(formatFaults(faults))
+		t.Fatalf("faults of %s:\n%s\nwant none", stallFile, formatFaults(faults))
 	}
 	got := fmt.Sprintf("# rules_hash %s\n# texts_hash %s\n", m.RulesHash, m.TextsHash)
 	for _, child := range m.State("consult").Opens {

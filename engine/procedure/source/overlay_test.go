@@ -56,7 +56,7 @@ func TestADistrictOnlyTightens(t *testing.T) {
 			}
 		}
 		if faults := District("x.yaml", bindingAll(m, "")).Check(running, nil); faults.ErrorCount() > 0 {
-			t.Fatalf("%s: %v", name, faults)
+			t.Fatalf("Check of a district that binds every role of %s = %v; want no error", name, faults)
 		}
 	}
 	accepted, refused := 0, 0

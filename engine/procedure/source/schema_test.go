@@ -66,7 +66,7 @@ func validate(t *testing.T, s *jsonschema.Schema, file string, b []byte) error {
 	t.Helper()
 	r, root := parseYAML(file, b)
 	if root == nil {
-		t.Fatalf("%s: %v", file, r.faults)
+		t.Fatalf("parseYAML(%s) gave no document: %v", file, r.faults)
 	}
 	return s.Validate(plain(root))
 }
@@ -138,7 +138,7 @@ func TestTheSchemaSaysEverythingInBothLanguages(t *testing.T) {
 			case map[string]any:
 				for k, x := range v {
 					if s, ok := x.(string); ok && k == "description" && !strings.Contains(s, " | ") && s != "mon-fri, sat, …" {
-						t.Errorf("%s %s: %q", name, path, s)
+						t.Errorf("%s: description at %s = %q; want it in both languages", name, path, s)
 					}
 					if properties, ok := x.(map[string]any); ok && k == "properties" && v["additionalProperties"] == false {
 						for key, p := range properties {
@@ -175,7 +175,7 @@ func TestTheCatalogueValidates(t *testing.T) {
 	_, s := readSchema(t, "procedure.schema.json")
 	for name, b := range shipped(t) {
 		if err := validate(t, s, name, b); err != nil {
-			t.Errorf("%s: %v", name, err)
+			t.Errorf("validating %s against the schema: %v", name, err)
 		}
 	}
 }

@@ -22,7 +22,7 @@ func TestTheTemplateNeverChanges(t *testing.T) {
 		b := readFile(t, path)
 		m, d, faults := Procedure(path, b, nil)
 		if len(faults) > 0 {
-			t.Fatal(formatFaults(faults))
+			t.Fatalf("faults of %s:\n%s\nwant none", path, formatFaults(faults))
 		}
 		golden(t, strings.TrimSuffix(path, ".yaml")+".long", fmt.Sprintf("# %v\n%s", m.RulesHash, Format(d)))
 		for _, text := range [][]byte{b, Format(d)} {
@@ -71,7 +71,7 @@ func TestStepsCountInOfficeHours(t *testing.T) {
 	} {
 		m, _, faults := Procedure("p.yaml", []byte(table(x.total, x.step)), nil)
 		if len(faults) > 0 {
-			t.Fatal(x, formatFaults(faults))
+			t.Fatalf("faults with total %q and step %q:\n%s\nwant none", x.total, x.step, formatFaults(faults))
 		}
 		if got := m.State("s1").Within.Text().EN; got != x.want {
 			t.Errorf("«%s» under «%s» is %s, want %s", x.step, x.total, got, x.want)
@@ -96,7 +96,7 @@ func TestPublishedNumbersAlwaysLoad(t *testing.T) {
 		m, _, faults := Procedure("p.yaml", []byte(table(x.total, x.steps...)), nil)
 		got := formatFaults(faults)
 		if m == nil || (x.takes == "") != (got == "") || !strings.Contains(got, x.takes) {
-			t.Errorf("%v: %s", x, got)
+			t.Errorf("faults with total %q and steps %q = %q; want a machine and the text %q (no fault if that is empty)", x.total, x.steps, got, x.takes)
 		}
 	}
 }
@@ -133,7 +133,7 @@ func TestAFileOfARemovedTemplateIsToldWhatToWrite(t *testing.T) {
 		old := strings.NewReplacer(oneStop, template, decides, "", "duty: Thẩm định", "duty: Thẩm định"+keys).Replace(good)
 		_, _, faults := Procedure("p", []byte(old), nil)
 		if len(faults) == 0 || !strings.HasPrefix(faults[0].String(), "p:7:1 follows: C04") || faults[0].Warning {
-			t.Fatalf("%s:\n%s", template, formatFaults(faults))
+			t.Fatalf("faults of a file that follows %s:\n%s\nwant the error C04 for follows at 7:1 first", template, formatFaults(faults))
 		}
 
 		advice := []string{template, "«follows: one-stop-3»", "«decides: true»"}

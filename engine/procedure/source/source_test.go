@@ -40,21 +40,21 @@ func TestFaultsAreAnErrorOnlyWhenSomeFaultIsNoWarning(t *testing.T) {
 	warnings, _, _ := strings.Cut(string(readFile(t, brokenFolder+"/c36-unused.yaml")), "\x00")
 	_, _, faults := Procedure("x.yaml", []byte(warnings), nil)
 	if len(faults) != 2 || faults.ErrorCount() != 0 || faults.Err() != nil {
-		t.Fatalf("%v", faults)
+		t.Fatalf("faults of c36-unused.yaml = %v; want 2 warnings and a nil Err", faults)
 	}
 	_, _, faults = Procedure("x.yaml", readFile(t, brokenFolder+"/c03-several.yaml"), nil)
 	err := faults.Err()
 	var e *Error
 	if faults.ErrorCount() != 3 || !errors.As(err, &e) {
-		t.Fatalf("%v", err)
+		t.Fatalf("Err of c03-several.yaml = %v; want an *Error of 3 errors", err)
 	}
 	for _, l := range []i18n.Lang{i18n.VI, i18n.EN} {
 		if lines := strings.Split(e.Text().In(l), "\n"); len(lines) != 3 || lines[0] != faults[0].In(l) {
-			t.Errorf("%q", lines)
+			t.Errorf("lines of the error in %v = %q; want 3, beginning with the first fault", l, lines)
 		}
 	}
 	if err.Error() != e.Text().EN {
-		t.Errorf("%q", err.Error())
+		t.Errorf("Error() = %q; want the English text %q", err.Error(), e.Text().EN)
 	}
 }
 
@@ -62,7 +62,7 @@ func TestRulesHashDoesNotDependOnHowTheFileIsWritten(t *testing.T) {
 	base := string(readFile(t, "../../../procedures/testdata/base.yaml"))
 	m, _, faults := Procedure("x.yaml", []byte(base), nil)
 	if m == nil {
-		t.Fatal(faults)
+		t.Fatalf("Procedure gave no machine: %v", faults)
 	}
 	swap := strings.NewReplacer(
 		"version: 1\n", "\"version\": 1 # edition\n",
@@ -74,7 +74,7 @@ func TestRulesHashDoesNotDependOnHowTheFileIsWritten(t *testing.T) {
 	)
 	again, _, faults := Procedure("x.yaml", []byte(swap.Replace(base)), nil)
 	if again == nil {
-		t.Fatal(faults)
+		t.Fatalf("Procedure gave no machine for the rewritten file: %v", faults)
 	}
 	if again.RulesHash != m.RulesHash || again.TextsHash != m.TextsHash {
 		t.Errorf("rules hash %s and %s, texts hash %s and %s", m.RulesHash, again.RulesHash, m.TextsHash, again.TextsHash)
@@ -92,7 +92,7 @@ func TestAmbiguousPlainValues(t *testing.T) {
 		"same day cut-off 15:00": false, "12/TB-UBND": false, "Điều 5": false,
 	} {
 		if got := isAmbiguous(s); got != want {
-			t.Errorf("%q: %v", s, got)
+			t.Errorf("isAmbiguous(%q) = %v; want %v", s, got, want)
 		}
 	}
 }
@@ -138,7 +138,7 @@ func TestAFileMeansTheSameHoweverItWasSaved(t *testing.T) {
 	for name, b := range files {
 		m, _, faults := Procedure(name, b, lookupIn(files))
 		if m == nil {
-			t.Fatal(faults)
+			t.Fatalf("Procedure(%s) gave no machine: %v", name, faults)
 		}
 		saved := "\ufeff" + strings.ReplaceAll(norm.NFD.String(string(b)), "\n", "\r\n")
 		o, _, faults := Procedure(name, []byte(saved), lookupIn(files))
@@ -154,7 +154,7 @@ func TestChoicesHaveTitles(t *testing.T) {
 	permit := append(rows("5 ngày", "owner: officer"+decides), "data: {proposal: {type: enum, values: {grant: Cấp giấy phép | Grant it, refuse: Từ chối | Refuse it}, title: P}}\n"...)
 	m, _, faults := Procedure("x.yaml", permit, lookupIn(shipped(t)))
 	if m == nil || m.Field("proposal").ValueTitle("refuse").EN != "Refuse it" || strings.Join(m.Field("proposal").Values, " ") != "grant refuse" {
-		t.Fatalf("%+v, %v", m, faults)
+		t.Fatalf("Procedure = %+v, %v; want proposal with the values grant and refuse, the latter titled \"Refuse it\"", m, faults)
 	}
 	bare, _, faults := Procedure("x.yaml", []byte(strings.Replace(string(permit), "{grant: Cấp giấy phép | Grant it, refuse: Từ chối | Refuse it}", "[grant, refuse]", 1)), lookupIn(shipped(t)))
 	if bare == nil || bare.RulesHash != m.RulesHash || bare.TextsHash == m.TextsHash || bare.Field("proposal").ValueTitle("refuse").EN != "refuse" {

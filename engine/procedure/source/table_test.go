@@ -108,7 +108,7 @@ func TestTableEdits(t *testing.T) {
 		m, _, faults := source.Procedure("", []byte(got), procedures.Load)
 		if m == nil || slices.ContainsFunc(strings.Split(c.lacks, ";"), contains) ||
 			slices.ContainsFunc(strings.Split(c.has, ";"), func(part string) bool { return !contains(part) }) {
-			t.Errorf("%s: %v\n%s", name, faults, got)
+			t.Errorf("%s: the edited file has faults %v:\n%s\nwant it to compile, with all of %q and none of %q", name, faults, got, c.has, c.lacks)
 		}
 	}
 }
