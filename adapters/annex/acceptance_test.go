@@ -132,7 +132,7 @@ func compile(t testing.TB, p annex.Procedure) *procedure.Machine {
 	t.Helper()
 	machine, _, faults := source.Procedure(p.Name+".yaml", p.Text, nil)
 	if machine == nil {
-		t.Fatalf("%v\n%s", faults, p.Text)
+		t.Fatalf("the imported procedure does not compile: %v\n%s", faults, p.Text)
 	}
 
 	var inReport, inFile []string

@@ -248,7 +248,7 @@ func TestHostileFiles(t *testing.T) {
 	} {
 		_, err := Read([]byte(c.content), Options{Lang: i18n.EN})
 		if _, ok := errors.AsType[i18n.Error](err); !ok || !strings.Contains(err.Error(), c.want) {
-			t.Errorf("%s: %v", name, err)
+			t.Errorf("Read of %s: %v; want a translated error with %q", name, err, c.want)
 		}
 	}
 }
@@ -275,7 +275,7 @@ func FuzzRead(f *testing.F) {
 		}
 		for _, p := range r.Procedures {
 			if m, _, faults := source.Procedure("", p.Text, nil); m == nil {
-				t.Errorf("%v\n%s", faults, p.Text)
+				t.Errorf("the imported procedure does not compile: %v\n%s", faults, p.Text)
 			}
 		}
 	})

@@ -50,7 +50,7 @@ func checkImport(t *testing.T, content string) {
 
 	for _, p := range report.Procedures {
 		if machine, _, faults := source.Procedure("", p.Text, nil); machine == nil {
-			t.Fatalf("%v\n%s", faults, p.Text)
+			t.Fatalf("the imported procedure does not compile: %v\n%s", faults, p.Text)
 		}
 	}
 

@@ -140,7 +140,7 @@ func TestHostileFileTakesBoundedMemory(t *testing.T) {
 		size, err := allocated(c.content)
 		_, isInWords := errors.AsType[i18n.Error](err)
 		if c.want == "" && err != nil {
-			t.Errorf("%s: %v", name, err)
+			t.Errorf("importing %s: %v; want no error", name, err)
 		}
 		if c.want != "" && (!isInWords || !strings.Contains(err.Error(), c.want)) {
 			t.Errorf("%s: %v, want %q", name, err, c.want)

@@ -271,7 +271,7 @@ func TestAHeadingThatSpansTwoColumnsOfTimes(t *testing.T) {
 			guessed := read(t, "1. Treo băng rôn\nBước;Công việc;Người làm;"+c.heading+steps)
 			for _, report := range []*annex.Report{guessed, readAgain(t, guessed)} {
 				if questions(report) != "column [2]" {
-					t.Fatal(report.Text(i18n.EN))
+					t.Fatalf("questions = %q, want column [2]:\n%s", questions(report), report.Text(i18n.EN))
 				}
 				equal(t, "the question", report.Doubts[0].Text, "There are two columns of times. "+c.question)
 				equal(t, "the total", totalOf(only(t, report)), "12 giờ làm việc")

@@ -53,7 +53,7 @@ func checkReadsAs(t *testing.T, content []byte, want *Worksheet) {
 		want.Rows[i].Doubt = ""
 	}
 	if diff := cmp.Diff(filledCells(want), filledCells(got)); diff != "" {
-		t.Error(diff)
+		t.Errorf("cells from readWorksheet (-want +got):\n%s", diff)
 	}
 }
 

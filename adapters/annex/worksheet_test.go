@@ -179,7 +179,7 @@ func TestEveryRowKeepsTheTimeOfAClass(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			report := imported(t, above+c.rows)
 			if len(report.Procedures) != 1 {
-				t.Fatal(report.LeftOut)
+				t.Fatalf("imported %d procedures, want 1; left out: %v", len(report.Procedures), report.LeftOut)
 			}
 			if file := string(report.Procedures[0].Text); !strings.Contains(file, "      remote: "+quote(c.want)) {
 				t.Errorf("the file lacks the limit %s:\n%s", c.want, file)

@@ -65,7 +65,7 @@ func TestBucket(t *testing.T) {
 		b := open(t, "s3://"+bucket)
 		must(t, b.put(t.Context(), b.markKey(name), strings.NewReader(""), 0))
 		if names, err := b.Unattached(t.Context(), time.Now().Add(time.Minute)); err != nil || len(names) > 0 {
-			t.Errorf("%v, %v", names, err)
+			t.Errorf("Unattached after an interrupted upload = %v, %v; want none", names, err)
 		}
 		wantEmpty(t, bucket)
 	})
@@ -87,7 +87,7 @@ func TestBucket(t *testing.T) {
 			t.Errorf("sent %d times: %v", sent.Load(), err)
 		}
 		if names, err := b.Unattached(t.Context(), time.Now().Add(time.Minute)); err != nil || len(names) != 1 {
-			t.Errorf("%v, %v", names, err)
+			t.Errorf("Unattached after the failed Put = %v, %v; want one name", names, err)
 		}
 	})
 	t.Run("a wrong setting is not a missing paper", func(t *testing.T) {
@@ -125,7 +125,7 @@ func TestFaultyAddresses(t *testing.T) {
 	} {
 		_, err := New(address, func(string) string { return "" })
 		if err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "secret") {
-			t.Errorf("%s: %v", address, err)
+			t.Errorf("New(%q): %v; want an error with %q and without the secret", address, err, want)
 		}
 	}
 }

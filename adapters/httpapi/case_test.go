@@ -145,7 +145,7 @@ func TestARefusedFormSaysWhereToCorrectIt(t *testing.T) {
 		}
 		isEchoed := strings.Contains(said, "copeis") || strings.Contains(said, "declaratoin") || strings.Contains(said, "secret")
 		if p.Code != "needs" || p.Place != c.place || !strings.Contains(p.Detail, c.says) || isEchoed {
-			t.Errorf("%s: %s", c.form, a.Body)
+			t.Errorf("opening with %s = %s; want the code needs at %q, saying %q and repeating no input", c.form, a.Body, c.place, c.says)
 		}
 	}
 }

@@ -30,7 +30,7 @@ generate: {client: true, models: true}
 output-options: {include-operation-ids: [attachment-upload, case-open, case-do, case-due, feed]}
 `), 0o600))
 	if out, err := exec.CommandContext(t.Context(), generator, "-config", file("config.yaml"), "-o", file("client.go"), file("openapi.json")).CombinedOutput(); err != nil {
-		t.Fatalf("%v\n%s", err, out)
+		t.Fatalf("generating the client: %v\n%s", err, out)
 	}
 	place, err := filepath.Abs("testdata/client/client.go") // where the program imports it from
 	check(t, err)
@@ -40,6 +40,6 @@ output-options: {include-operation-ids: [attachment-upload, case-open, case-do, 
 	tour := exec.CommandContext(t.Context(), "go", "run", "-overlay", file("overlay.json"), "./testdata/tour")
 	tour.Env = append(os.Environ(), "MOTCUA_URL="+server.URL, "MOTCUA_TOKEN="+w.tokens["xa-a/an"])
 	if out, err := tour.CombinedOutput(); err != nil || string(out) != "sign 1\nheard of 1\nheard of 2\n" {
-		t.Errorf("%v\n%s", err, out)
+		t.Errorf("the tour printed %q, %v; want the lines sign 1, heard of 1 and heard of 2", out, err)
 	}
 }

@@ -40,7 +40,7 @@ func TestOnlyNamedOriginsCallTheAPI(t *testing.T) {
 	} {
 		a := w.send(t, c.who, c.method, c.path, `{"procedure": "extract"}`, "Origin: "+c.origin, "Sec-Fetch-Site: same-site", c.header)
 		if h := a.Header(); a.Code != c.status || (h.Get("Access-Control-Allow-Origin") != "") != c.isReadable || h.Get("Access-Control-Allow-Credentials") != "" {
-			t.Errorf("%+v: %d %v", c, a.Code, h)
+			t.Errorf("request %+v = %d, %v; want %d, origin allowed: %t, credentials never allowed", c, a.Code, h, c.status, c.isReadable)
 		}
 	}
 }
@@ -70,7 +70,7 @@ func TestFurtherHostsAndTheServersLanguage(t *testing.T) {
 		r, out := httptest.NewRequest(http.MethodGet, "http://"+c.host+"/api/v1/seals", nil), httptest.NewRecorder()
 		r.Header.Set("Accept-Language", c.accepted)
 		if w.ServeHTTP(out, r); out.Code != c.status || out.Header().Get("Content-Language") != c.language {
-			t.Errorf("%+v: %d %v", c, out.Code, out.Header())
+			t.Errorf("GET from %s accepting %q = %d, %v; want %d in the language %q", c.host, c.accepted, out.Code, out.Header(), c.status, c.language)
 		}
 	}
 }

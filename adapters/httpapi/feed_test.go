@@ -38,7 +38,7 @@ func (w *fixture) follow(t testing.TB, url, who, last string) feed {
 	check(t, err)
 	t.Cleanup(func() { _ = a.Body.Close() })
 	if a.StatusCode != http.StatusOK || a.Header.Get("Content-Type") != "text/event-stream" {
-		t.Fatalf("%d %s", a.StatusCode, a.Header)
+		t.Fatalf("GET /api/v1/feed = %d, %s; want 200, text/event-stream", a.StatusCode, a.Header)
 	}
 	return newFeed(a)
 }
@@ -212,7 +212,7 @@ func TestAFollowerAcrossAnEpoch(t *testing.T) {
 	var gone wire.Problem
 	w.send(t, "xa-a/an", http.MethodGet, "/api/v1/feed?after=2", "").expect(http.StatusGone, &gone)
 	if gone.After != epoch+"-1" || *gone.Position != 1 {
-		t.Errorf("%+v", gone)
+		t.Errorf("feed from before the epoch = %+v; want it to resume after %s-1, at position 1", gone, epoch)
 	}
 	for _, last := range []string{"1", gone.After} {
 		if _, e := w.follow(t, server.URL, "xa-a/an", last).next(t); e.ID != epoch+"-2" {

@@ -186,7 +186,7 @@ func TestNothingBadGetsThrough(t *testing.T) {
 		}
 		var p wire.Problem
 		if err := json.Unmarshal(out.Body.Bytes(), &p); err != nil || out.Code < 400 || out.Code > 499 || p.Status != out.Code || p.Code == "" || p.Detail == "" || p.Title == "" || out.Header().Get("Content-Type") != "application/problem+json" {
-			t.Fatalf("%+v: %d, %v: %s", q, out.Code, err, said)
+			t.Fatalf("request %+v = %d, %v: %s; want a 4xx status and a complete problem document", q, out.Code, err, said)
 		}
 		refused++
 	}

@@ -72,7 +72,7 @@ func TestAFormerMemberIsRefusedWithWhatToWrite(t *testing.T) {
 		var problem wire.Problem
 		w.send(t, "xa-a/an", http.MethodPost, commands, `{"event": "note", `+member+`}`).expect(http.StatusUnprocessableEntity, &problem)
 		if !strings.Contains(problem.Detail, want) {
-			t.Errorf("%s: %s", member, problem.Detail)
+			t.Errorf("command with %s is refused with %q, want it to suggest %s", member, problem.Detail, want)
 		}
 	}
 
@@ -81,7 +81,7 @@ func TestAFormerMemberIsRefusedWithWhatToWrite(t *testing.T) {
 	w.send(t, "", http.MethodPost, "/api/v1/invitations", `{"officer": 7}`, w.sessionHeader(t, "xa-a", "chi")).
 		expect(http.StatusUnprocessableEntity, &problem)
 	if strings.Contains(problem.Detail, "input") {
-		t.Error(problem.Detail)
+		t.Errorf("invitation with a number as officer is refused with %q, want no mention of input", problem.Detail)
 	}
 }
 

@@ -130,7 +130,7 @@ func TestNoRouteShowsAConfidentialCaseToTheAskedOffice(t *testing.T) {
 
 	for _, officer := range []string{"mai", "nga", "oanh", "phuc"} {
 		for _, leak := range leaks("survey", officer) {
-			t.Errorf("%s: %.400s", officer, leak)
+			t.Errorf("%s is shown the confidential case by %.400s", officer, leak)
 		}
 	}
 	if len(leaks("xa-c", "mai")) == 0 {

@@ -110,7 +110,7 @@ func TestAnswersAreAsDescribed(t *testing.T) {
 	answers := map[string]example{}
 	record := func(operation, method, path, body string, a response) {
 		if a.Code >= 300 {
-			t.Fatalf("%s: %d %s", operation, a.Code, a.Body)
+			t.Fatalf("example of %s = %d %s; want success", operation, a.Code, a.Body)
 		}
 		e := example{Path: path, Response: secrets.ReplaceAll(a.Body.Bytes(), []byte("${1}${2}…"))}
 		if json.Valid([]byte(body)) {
@@ -303,6 +303,6 @@ func TestDescriptionIsSound(t *testing.T) {
 	redocly := testenv.Program(t, "redocly")
 	out, err := exec.CommandContext(t.Context(), redocly, "lint", "--extends", "recommended", file).CombinedOutput()
 	if err != nil {
-		t.Errorf("%v\n%s", err, out)
+		t.Errorf("redocly lint: %v\n%s", err, out)
 	}
 }

@@ -39,7 +39,7 @@ func TestParsePublicURL(t *testing.T) {
 		"https://a.example/$1": false, `https://a.example/x"y`: false, "https://a.example/x%2Fy": false, "https://u@a.example": false,
 	} {
 		if _, ok := ParsePublicURL(address); ok != want {
-			t.Errorf("%s: %t", address, ok)
+			t.Errorf("ParsePublicURL(%q): ok = %t, want %t", address, ok, want)
 		}
 	}
 }

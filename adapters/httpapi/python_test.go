@@ -27,9 +27,9 @@ func TestPageInPython(t *testing.T) {
 		return string(out)
 	}
 	if out := run(w.tokens["xa-a/an"]); !strings.Contains(out, "<td>"+c.Number+"<td>Cấp trích lục<td>Tra sổ, trình ký<td>") {
-		t.Error(out)
+		t.Errorf("mine.py printed no row with the title and duty of %s:\n%s", c.Number, out)
 	}
 	if out := run("xa-a.nobody"); !strings.HasPrefix(out, "chưa đăng nhập") {
-		t.Error(out)
+		t.Errorf("mine.py with an unknown token printed %q, want it to say that nobody is signed in", out)
 	}
 }

@@ -187,7 +187,7 @@ func TestLinksLeadToThePublicAddress(t *testing.T) {
 		var made view.Invitation
 		a := w.send(t, "", http.MethodPost, "/api/v1/invitations", `{"officer": "binh"}`, cookie, header).expect(http.StatusOK, &made)
 		if !strings.HasPrefix(made.Address, want) || (a.Header().Get("Strict-Transport-Security") != "") != strings.HasPrefix(want, "https") {
-			t.Errorf("%s: %s, %v", header, made.Address, a.Header())
+			t.Errorf("invitation with %q = %s, %v; want a link to %s, and Strict-Transport-Security exactly for https", header, made.Address, a.Header(), want)
 		}
 	}
 }

@@ -55,7 +55,7 @@ func TestOnlyPublicAddressesAreReached(t *testing.T) {
 	} {
 		for host := range strings.FieldsSeq(hosts) {
 			if err := s.Check("https://" + host + "/"); err != want {
-				t.Errorf("%s: %v", host, err)
+				t.Errorf("Check of the host %s = %v, want %v", host, err, want)
 			}
 		}
 	}
@@ -65,7 +65,7 @@ func TestOnlyPublicAddressesAreReached(t *testing.T) {
 		"https://2130706433": errAddress, "https://0x7f000001": errAddress, "https://127.1.": errAddress, "https://0177.0.0.1": errAddress, "https://1.example": nil,
 	} {
 		if err := s.Check(address); err != want {
-			t.Errorf("%s: %v", address, err)
+			t.Errorf("Check(%q) = %v, want %v", address, err, want)
 		}
 	}
 	if err := s.Send(t.Context(), "http://8.8.8.8/", secret, "1", nil); !errors.Is(err, ErrPlain) {
@@ -148,7 +148,7 @@ func TestAnAnswerConcernsTheReceiverOrTheMessage(t *testing.T) {
 	inAnHour := url.QueryEscape(time.Now().Add(time.Hour).UTC().Format(http.TimeFormat))
 	for query, want := range map[string]time.Duration{"404": 0, "500": 0, "429&wait=600": 10 * time.Minute, "503&wait=" + inAnHour: time.Hour, "429&wait=-5": 0} {
 		if e, ok := errors.AsType[*errs.UnreachableError](send(query)); !ok || e.RetryAfter.Round(time.Minute) != want {
-			t.Errorf("%s: %#v", query, e)
+			t.Errorf("Send answered with %s = %#v, want an UnreachableError to retry after %v", query, e, want)
 		}
 	}
 }
@@ -188,7 +188,7 @@ func TestAProxyLeadsOnlyToPublicAddresses(t *testing.T) {
 	address.Store([4]byte{10, 0, 0, 1})
 	for _, to := range []string{"https://example.com/", "https://10.0.0.1/", "http://example.com/"} {
 		if err := send(to); !errors.Is(err, ErrInternal) || tunnels.Load() != 2 {
-			t.Errorf("%s: %v", to, err)
+			t.Errorf("Send to %s = %v with %d tunnels so far; want ErrInternal and still 2", to, err, tunnels.Load())
 		}
 	}
 }

@@ -61,7 +61,7 @@ func TestAFileThatContradictsItself(t *testing.T) {
 	} {
 		l, err := parseFile([]byte(c.file), nil)
 		if err != nil {
-			t.Fatal(name, err)
+			t.Fatalf("parseFile of %s: %v", name, err)
 		}
 		l.setDay(calendar.DateOf(2026, 12, 17))
 		got := ""
@@ -82,7 +82,7 @@ func TestAHiddenSheetIsLeftOut(t *testing.T) {
 	b.Sheets = append(b.Sheets, officefile.Sheet{Name: "Cũ", IsHidden: true, Rows: []officefile.Row{{Line: 1, Cells: []string{"A-261201-0001", "Đang xử lý", "03/12/2026"}}}})
 	l, err := parse(b, nil)
 	if err != nil || l.Cases[0].Status != "Tạm dừng" || len(l.Warnings) != 1 || l.Warnings[0].Sheet != "Cũ" {
-		t.Errorf("%v %+v", err, l)
+		t.Errorf("parse = %+v, %v; want the visible sheet's status and one warning about the hidden sheet", l, err)
 	}
 }
 

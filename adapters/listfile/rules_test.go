@@ -185,7 +185,7 @@ func TestColumnsCanBeCorrected(t *testing.T) {
 		}
 	}
 	if got := describe(t, file, fix); got != "A-261201-0001|Một cửa|||2026-12-17\n" {
-		t.Error(got)
+		t.Errorf("list with corrected columns = %q, want only the code, the unit and the due date 2026-12-17", got)
 	}
 	for _, c := range []string{"", "=", "=due", "Hạn", "Hạn=", "Hạn=personal", "Hạn=due, unit"} {
 		if err := fix.Add(c); err == nil {
@@ -206,14 +206,14 @@ func TestPersonalDataIsLeftBehind(t *testing.T) {
 	}
 	all, _ := json.Marshal(l)
 	if text := string(all); strings.Contains(text, "Kín") || strings.Contains(text, "0100123456") || !strings.Contains(text, "Khai sinh") {
-		t.Error(text)
+		t.Errorf("parse = %s, want the procedure but neither the applicant's name nor phone", text)
 	}
 	asked, err := parse(b, Corrections{"Chủ hồ sơ": Applicant, "Số điện thoại": Phone})
 	if err != nil || asked.Cases[0].Applicant != "Nguyễn Văn Kín" || asked.Cases[0].Phone != "0100123456" {
 		t.Errorf("asked for: %v %+v", err, asked)
 	}
 	if l.Place != "UBND xã A" || l.Cases[0].Condition != externallist.InProgress {
-		t.Errorf("%+v", l)
+		t.Errorf("parse = %+v, want a list of UBND xã A whose first case is in progress", l)
 	}
 }
 
@@ -221,6 +221,6 @@ func TestDoubtsNameTheirLine(t *testing.T) {
 	b, _ := readBook([]byte("Tên\nMã hồ sơ;Trạng thái;Hẹn trả\nA-261201-0001;x;31/02/2026\nA-2612-0001;x;17/12/2026\nA-261201-0002;x;17/12/2026\n"))
 	l, err := parse(b, nil)
 	if err != nil || len(l.Cases) != 2 || len(l.Warnings) != 2 || l.Warnings[0].Line != 3 || l.Warnings[1].Line != 4 {
-		t.Errorf("%v %+v", err, l)
+		t.Errorf("parse = %+v, %v; want 2 cases and warnings about lines 3 and 4", l, err)
 	}
 }

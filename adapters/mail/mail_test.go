@@ -32,7 +32,7 @@ func TestANotificationArrivesAsItWasWritten(t *testing.T) {
 		ReplyTo: "<desk@ward.example>",
 	}
 	if got := server.Messages(); len(got) != 1 || got[0] != want {
-		t.Errorf("%+v", got)
+		t.Errorf("received messages = %+v, want only %+v", got, want)
 	}
 	for what, err := range map[string]error{
 		"550":        send(server.URL, "nobody@home.example"),
@@ -41,7 +41,7 @@ func TestANotificationArrivesAsItWasWritten(t *testing.T) {
 		"tls":        send(strings.Replace(server.URL, "smtp:", "smtps:", 1), "lan@home.example"),
 	} {
 		if err == nil || !strings.Contains(err.Error(), what) || strings.Contains(err.Error(), "home.example") || strings.Contains(err.Error(), mailtest.Password) {
-			t.Errorf("%s: %v", what, err)
+			t.Errorf("send = %v, want an error with %q and without the address or password", err, what)
 		}
 	}
 	if n := len(server.Messages()); n != 1 {
@@ -55,7 +55,7 @@ func TestNoPasswordLeavesTheMachineInTheClear(t *testing.T) {
 		"mail.example:587": mail.ErrServer, "http://mail.example:25": mail.ErrServer, "smtp://u:a/b@mail.example": mail.ErrServer,
 	} {
 		if _, err := mail.NewSender(server, "a@ward.example"); !errors.Is(err, want) {
-			t.Errorf("%s: %v", server, err)
+			t.Errorf("NewSender(%q): %v; want %v", server, err, want)
 		}
 	}
 }
@@ -101,6 +101,6 @@ func TestNoTextAddsAHeaderOrARecipient(t *testing.T) {
 	const text = "text\n.\nRCPT TO:<x@home.example>\n"
 	err = sender.SendNotification(t.Context(), view.Notification{ID: "1", Sender: attack, Subject: attack, To: view.Recipient{Email: "lan@home.example"}, Text: text})
 	if got := server.Messages(); err != nil || len(got) != 1 || got[0].ID != "<1@ward.example>" || got[0].To != "lan@home.example" || got[0].Text != text {
-		t.Errorf("%q, %v", got, err)
+		t.Errorf("SendNotification delivered %q, %v; want one message with its ID, recipient and text intact", got, err)
 	}
 }

@@ -164,14 +164,14 @@ func (a *archive) tampered(table, change string) (v view.Audit) {
 	a.Helper()
 	res, err := a.db.ExecContext(a.Context(), change)
 	if err != nil {
-		a.Fatalf("%s: %v", change, err)
+		a.Fatalf("executing %s: %v", change, err)
 	}
 	if n, err := res.RowsAffected(); n == 0 || err != nil {
 		a.Errorf("%s changes %d rows, %v", change, n, err)
 	}
 	v = a.audit()
 	if v.OK != (v.FirstDiscrepancy == nil) {
-		a.Errorf("%s: %+v", change, v)
+		a.Errorf("audit after %q = %+v, want either OK or a discrepancy", change, v)
 	}
 	if err := a.store.Check(a.Context()); v.OK && err != nil || err != nil && !errors.Is(err, store.ErrCorrupt) {
 		a.Errorf("%s: audited %v, check: %v", change, v.OK, err)
@@ -295,6 +295,6 @@ func TestRowsThatBelongNowhereAreFound(t *testing.T) {
 	}
 	harmless := "update motcua.cases set sweep_at = at"
 	if v := a.tampered("cases", harmless); !v.OK {
-		t.Errorf("%s: %v", harmless, v.FirstDiscrepancy)
+		t.Errorf("audit after %q found %v, want no discrepancy", harmless, v.FirstDiscrepancy)
 	}
 }

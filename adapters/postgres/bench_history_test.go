@@ -94,7 +94,7 @@ func (c *contender) run(b *testing.B, batches int) {
 		out, err := c.s.Commit(ctx, batch)
 		c.took += time.Since(began)
 		if err != nil || out[0].Kind != store.Won || out[63].Kind != store.Won {
-			b.Fatal(out, err)
+			b.Fatalf("Commit = %v, %v; want Won", out, err)
 		}
 		for i := range batch {
 			m := move(batch[i].Row.District, batch[i].Row.Case, batch[i].Row.Seq)

@@ -27,7 +27,7 @@ func BenchmarkCommit(b *testing.B) {
 			for b.Loop() {
 				out, err := s.Commit(ctx, batch)
 				if err != nil || out[0].Kind != store.Won {
-					b.Fatal(out, err)
+					b.Fatalf("Commit = %v, %v; want Won", out, err)
 				}
 				for i := range batch {
 					batch[i] = move(batch[i].Row.District, batch[i].Row.Case, batch[i].Row.Seq)

@@ -107,7 +107,7 @@ func TestHealthSaysWhatItCannotSee(t *testing.T) {
 	login(t, address(s), "", "alter function motcua.health_v1() owner to $")
 	found, err := s.Health(ctx)
 	if err != nil || len(found) != 1 || found[0].Name != "pg_read_all_stats" {
-		t.Errorf("%v, %v", found, err)
+		t.Errorf("Health = %v, %v; want only pg_read_all_stats", found, err)
 	}
 	if w, err := s.Warnings(ctx); err != nil || len(w) == 0 || w[len(w)-1].Name != "pg_read_all_stats" {
 		t.Errorf("warnings: %v, %v", w, err)

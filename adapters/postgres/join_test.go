@@ -435,7 +435,7 @@ func TestKillKeepsRowAndMoveTogether(t *testing.T) {
 				s.must(cmp.Or(err, victim.Start()))
 				for n, lines := 0, bufio.NewScanner(out); lines.Scan(); n++ {
 					if acknowledged++; lines.Text() != "paid" {
-						t.Error(lines.Text())
+						t.Errorf("the child process printed %q, want paid", lines.Text())
 					}
 					if n == 2+round%5 {
 						time.Sleep(time.Duration(round%7) * 300 * time.Microsecond)

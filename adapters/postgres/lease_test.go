@@ -66,7 +66,7 @@ func TestASweepPassesARowThatCannotBeRead(t *testing.T) {
 		c := move("d1", id, 0)
 		c.Row.Wake = c.Row.At.Add(time.Minute)
 		if out, err := s.Commit(ctx, []store.Change{c}); err != nil || out[0].Kind != store.Won {
-			t.Fatal(out, err)
+			t.Fatalf("Commit = %v, %v; want Won", out, err)
 		}
 	}
 	if err := pgtest.Exec(address(s), "update motcua.cases set at = 'infinity' where case_id = $1", ids[0]); err != nil {

@@ -176,7 +176,7 @@ func TestAnOwnerMigratesAndWorksAsTheApplication(t *testing.T) {
 	}
 	enrol(t, s, "d1")
 	if out, err := s.Commit(ctx, []store.Change{move("d1", uuid.New(), 0)}); err != nil || out[0].Kind != store.Won {
-		t.Fatal(out, err)
+		t.Fatalf("Commit as the owner = %v, %v; want Won", out, err)
 	}
 	for _, statement := range []string{"update motcua.journal set seq = 7, hash = ''", "delete from motcua.journal", "insert into motcua.clock (one) values (1)",
 		"truncate motcua.journal", "delete from motcua.private", "update motcua.cases set outcome = ''", "create table motcua.x (n int)"} {
@@ -201,7 +201,7 @@ func TestTheApplicationNeedsNoOwner(t *testing.T) {
 	s := connectTo(t, member, false)
 	enrol(t, s, "d1")
 	if out, err := s.Commit(ctx, []store.Change{move("d1", uuid.New(), 0)}); err != nil || out[0].Kind != store.Won {
-		t.Fatal(out, err)
+		t.Fatalf("Commit as a member of motcua_app = %v, %v; want Won", out, err)
 	}
 	bare := pgtest.Start(t)
 	if err := try(Config{URL: as(t, bare, userOf(t, member)), Mode: Create}); err == nil {
@@ -464,7 +464,7 @@ func TestWhatCountsAsGoingBackInTime(t *testing.T) {
 		"recovery from a base backup":     {server{system: "a", timeline: "2", started: after, readsArchive: true}, true, true},
 	} {
 		if r := (recordedServer{"a", "1", at}).rewind(c.now); (r.Occasion != "") != c.isRewind || r.IsCopy != c.isCopy {
-			t.Errorf("%s: %+v", name, r)
+			t.Errorf("rewind after %s = %+v; want an occasion: %t, a copy: %t", name, r, c.isRewind, c.isCopy)
 		}
 	}
 }

@@ -184,7 +184,7 @@ func TestAProgramsFunctionHasOnlyTheProgramsRights(t *testing.T) {
 			return err
 		})
 		if err != nil || out.Kind != want {
-			t.Errorf("%s: %v (%v), %v", statement, out.Kind, out.Err, err)
+			t.Errorf("CommitWith(%q) = %v (%v), %v; want %v", statement, out.Kind, out.Err, err, want)
 		}
 	}
 	if byDistrict(s); !errors.Is(s.CheckJoin(), store.ErrInvalid) {

@@ -20,7 +20,7 @@ func preparedAfter(t *testing.T, address string, reads int) (*Store, func() int)
 	t.Cleanup(func() { _ = s.Close() })
 	for range reads {
 		if value, err := s.Item(ctx, "kind", "d1", "name"); err != nil || string(value) != "\x00\\x" {
-			t.Fatalf("%q, %v", value, err)
+			t.Fatalf("Item = %q, %v; want %q", value, err, "\x00\\x")
 		}
 	}
 	return s, func() (n int) {

@@ -39,7 +39,7 @@ func migrated(t *testing.T) string {
 	t.Helper()
 	files, err := fs.Glob(migrations, "migration/*.sql")
 	if err != nil || len(files) == 0 {
-		t.Fatal(files, err)
+		t.Fatalf("migration files = %v, %v; want at least one", files, err)
 	}
 	var all strings.Builder
 	for _, name := range files {
@@ -180,7 +180,7 @@ func TestEveryReadUsesItsIndex(t *testing.T) {
 		}
 		var plan []string
 		if err := tx.Select(&plan, "explain (format json) "+statements(t)[name], c.args...); err != nil {
-			t.Fatalf("%s: %v", name, err)
+			t.Fatalf("explaining %s: %v", name, err)
 		}
 		text := strings.Join(plan, "\n")
 		for index := range strings.FieldsSeq(c.indexes) {
@@ -194,7 +194,7 @@ func TestEveryReadUsesItsIndex(t *testing.T) {
 		}
 		if strings.Count(text, `"Seq Scan"`) > allowedScans || strings.Contains(text, `"Sort"`) && name != "sqlCount" && name != "sqlCasesByNumberEnd" || strings.Contains(text, "One-Time Filter") ||
 			!regexp.MustCompile(`"Index Cond": "\(*district_id = `).MatchString(text) {
-			t.Errorf("%s:\n%s", name, text)
+			t.Errorf("plan of %s:\n%s\nwant an index searched by district, and no needless scan, sort or one-time filter", name, text)
 		}
 		if err := tx.Rollback(); err != nil {
 			t.Fatal(err)
@@ -237,7 +237,7 @@ func TestFunctionsNeverReadAWholeTable(t *testing.T) {
 		}
 		out, err := s.Commit(ctx, batch)
 		if err != nil || out[0].Kind != store.Won || out[n-1].Kind != store.Won {
-			t.Fatal(out, err)
+			t.Fatalf("Commit = %v, %v; want Won", out, err)
 		}
 		last = batch
 	}

@@ -17,7 +17,7 @@ func TestEveryTextOfACaseHasItsDoubt(t *testing.T) {
 		view.Answer{Case: c}, view.CaseDetail{Case: c}, view.Options{Doubt: c.Doubt}, view.Cases{Cases: []view.ListedCase{{Case: c}}},
 	} {
 		if text, _ := render.TextOf(response, i18n.EN); !strings.Contains(text, ": The answer was withdrawn.\n") {
-			t.Errorf("%T:\n%s", response, text)
+			t.Errorf("TextOf(%T) lacks the doubt:\n%s", response, text)
 		}
 	}
 }

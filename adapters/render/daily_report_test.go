@@ -99,7 +99,7 @@ func TestALongMessageCounts(t *testing.T) {
 		}
 		text := render.ChatMessage(read(t, day, 8, "", all...), i18n.VI)
 		if !strings.Contains(text, want) || utf8.RuneCountInString(text) > 2000 {
-			t.Errorf("%d: %s", n, text)
+			t.Errorf("ChatMessage of %d cases = %q, want %q within 2000 characters", n, text, want)
 		}
 	}
 }

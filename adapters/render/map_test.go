@@ -29,7 +29,7 @@ func mustCompile(t rapid.TB, text string) *view.Procedure {
 	t.Helper()
 	machine, def, faults := source.Procedure("test.yaml", []byte(text), procedures.Load)
 	if machine == nil {
-		t.Fatalf("%v\n%s", faults, text)
+		t.Fatalf("the procedure does not compile: %v\n%s", faults, text)
 	}
 	return new(view.NewProcedure(machine, def))
 }
@@ -132,7 +132,7 @@ func checkMap(t rapid.TB, proc *view.Procedure, options MapOptions) {
 
 	file := Map(proc, options).Standalone()
 	if err := xml.Unmarshal([]byte(file), new(struct{})); err != nil {
-		t.Errorf("%s: %v", proc.Procedure, err)
+		t.Errorf("the map of %s is not well-formed XML: %v", proc.Procedure, err)
 	}
 	for _, state := range proc.Machine.States {
 		cards := strings.Count(file, `data-step="`+state.Name+`"`)

@@ -19,7 +19,7 @@ func TestAnEmptyListNamesTheMissingDistricts(t *testing.T) {
 	} {
 		text, _ := render.TextOf(response, i18n.EN)
 		if !strings.Contains(text, "the data of Ba Dinh cannot be read") {
-			t.Errorf("%s: %q", name, text)
+			t.Errorf("TextOf(%s) = %q, want it to say that Ba Dinh cannot be read", name, text)
 		}
 	}
 }

@@ -76,11 +76,11 @@ func TestAnotherTitleOfAnOfficeIsTold(t *testing.T) {
 	after, _ := compile("p", []byte(strings.Replace(string(text), "| Commune police", "| Provincial police", 1)))
 	got := render.NewProcedureDiff(before, after, i18n.EN).Differences
 	if len(got) != 4 { // the role, and the three states at that office
-		t.Error(got)
+		t.Errorf("differences = %+v, want 4", got)
 	}
 	for _, difference := range got {
 		if difference.Was != "Commune police" || difference.Is != "Provincial police" {
-			t.Error(difference)
+			t.Errorf("difference = %+v, want Commune police changed to Provincial police", difference)
 		}
 	}
 }
@@ -92,7 +92,7 @@ func TestAnotherLevelAndDecisionAreTold(t *testing.T) {
 	after, _ := compile("p", []byte(strings.NewReplacer("commune", "province", "12/", "34/").Replace(file)))
 	got := render.NewProcedureDiff(before, after, i18n.EN).Differences
 	if len(got) != 2 || got[0].Path != "level" || got[1].Path != "legal.decision" {
-		t.Error(got)
+		t.Errorf("differences = %+v, want level and legal.decision", got)
 	}
 }
 
@@ -126,7 +126,7 @@ func TestACorrectedOwnerIsToldFromItsWording(t *testing.T) {
 	after, _ := compile("p", []byte(strings.Replace(file, "kinh_te", "van_phong", 1)))
 	differences := render.NewProcedureDiff(before, after, i18n.EN).Differences
 	if !slices.ContainsFunc(differences, func(d render.Difference) bool { return d.Was == "officer@kinh_te" && d.Is == "officer@van_phong" }) {
-		t.Error(differences)
+		t.Errorf("differences = %+v, want one from officer@kinh_te to officer@van_phong", differences)
 	}
 }
 
@@ -142,7 +142,7 @@ func TestAnotherDecidingStepIsTheFirstDifference(t *testing.T) {
 		after, _ := compile("p", decidedBy(duty))
 		got := render.NewProcedureDiff(before, after, i18n.EN).Differences
 		if !slices.Equal(got[:min(len(got), 1)], want) {
-			t.Errorf("%s: %v", duty, got)
+			t.Errorf("differences when %s decides = %v, want them to begin with %v (none if that is empty)", duty, got, want)
 		}
 	}
 }
@@ -192,7 +192,7 @@ func TestOnlyTheChangedLimitOfAnAllowanceIsTold(t *testing.T) {
 
 	told := render.Text(diff, i18n.EN)
 	if !strings.Contains(told, ": otherwise: 4 days instead of otherwise: 5 days\n") {
-		t.Fatal(told)
+		t.Fatalf("the diff is told as:\n%s\nwant the limit for other cases alone, 4 days instead of 5", told)
 	}
 	if got, want := diff.Differences[0].Is, after.Clocks[0].Allowance.EN; got != want {
 		t.Errorf("the allowance is %q in the difference, and %q in the procedure", got, want)
@@ -250,7 +250,7 @@ func TestAnIssuedDocumentIsToldByItsTitle(t *testing.T) {
 	differences := render.NewProcedureDiff(before, after, i18n.EN).Differences
 	i := slices.IndexFunc(differences, func(d render.Difference) bool { return strings.HasSuffix(d.Path, ".issues") })
 	if i < 0 || !strings.Contains(differences[i].Is, want) {
-		t.Error(differences)
+		t.Errorf("differences = %+v, want one that issues %q", differences, want)
 	}
 }
 
@@ -259,6 +259,6 @@ func TestAFirstTitleOfAStepIsNoRenaming(t *testing.T) {
 		Change: render.DifferenceChanged, Path: "states.check.title", Of: "Checking", What: "title", Is: "Checking",
 	}
 	if got := render.DifferenceLine(gained, i18n.EN); got != "Checking, title: also Checking" {
-		t.Error(got)
+		t.Errorf("DifferenceLine = %q, want %q", got, "Checking, title: also Checking")
 	}
 }

@@ -17,7 +17,7 @@ func TestChoicesFitExcelsLimit(t *testing.T) {
 	long := strings.Repeat("ế", 200)
 	got := validation("A2", []string{long, strings.Repeat("b", 60), "c"}, false)
 	if !strings.Contains(got, `"`+long+`,c"`) {
-		t.Error(got)
+		t.Errorf("validation = %s, want the first and last choices without the one that does not fit", got)
 	}
 }
 

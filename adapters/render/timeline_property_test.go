@@ -80,7 +80,7 @@ func TestAnyTimelineIsADrawing(t *testing.T) {
 		for _, size := range []TimelineSize{WideTimeline, PhoneTimeline} {
 			svg := Timeline(th, cal, size, i18n.VI)
 			if fault := faults(svg); fault != "" {
-				t.Fatalf("%s\n%s", fault, svg)
+				t.Fatalf("Timeline draws a faulty picture: %s\n%s", fault, svg)
 			}
 			if !strings.Contains(svg, `<text class="t-due"`) || len(th.Loops) > 0 && !strings.Contains(svg, `<text class="t-looped"`) {
 				t.Fatalf("the due date or the loop has no label:\n%s", svg)

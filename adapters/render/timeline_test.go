@@ -171,7 +171,7 @@ func TestFactsSayWhatIsDrawn(t *testing.T) {
 		"Sent back to Tổ Hạ tầng: Thẩm định, 4 h, from 17:00 Friday 11 Dec to 12:00 Monday 14 Dec",
 	}
 	if diff := cmp.Diff(want, facts); diff != "" {
-		t.Error(diff)
+		t.Errorf("facts of the timeline (-want +got):\n%s", diff)
 	}
 }
 

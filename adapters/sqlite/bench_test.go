@@ -44,7 +44,7 @@ func BenchmarkCommit(b *testing.B) {
 				}
 				out, err := s.Commit(ctx, batch)
 				if err != nil || out[size-1].Kind != store.Won {
-					b.Fatal(out, err)
+					b.Fatalf("Commit = %v, %v; want Won", out, err)
 				}
 			}
 			perChange(b, size)

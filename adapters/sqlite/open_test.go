@@ -355,12 +355,12 @@ func TestAPathIsAFileWhateverItsName(t *testing.T) {
 		path := filepath.Join(t.TempDir(), name)
 		s, err := Open(ctx, Config{Path: path, Mode: Create})
 		if err != nil {
-			t.Errorf("%q: %v", name, err)
+			t.Errorf("Open(%q): %v", name, err)
 			continue
 		}
 		s.Close()
 		if _, err := os.Stat(path); err != nil {
-			t.Errorf("%q: %v", name, err)
+			t.Errorf("Open(%q) created no file of that name: %v", name, err)
 		}
 	}
 }
@@ -438,7 +438,7 @@ func TestAnErasedRowLeavesNoCopyOnItsFormerPage(t *testing.T) {
 	file, readErr := os.ReadFile(s.path)
 	var integrity string
 	if err := errors.Join(err, readErr, s.conn.QueryRowContext(ctx, "pragma integrity_check").Scan(&integrity)); err != nil || integrity != "ok" {
-		t.Fatal(integrity, err)
+		t.Fatalf("integrity check after the erasure = %q, %v; want ok", integrity, err)
 	}
 	if erased, remaining := bytes.Count(file, []byte("erased-")), bytes.Count(file, []byte("remains-")); erased > 0 || remaining < len(ids) {
 		t.Errorf("the file has %d copies of erased values, and %d of the others", erased, remaining)

@@ -58,7 +58,7 @@ func TestAskingLeavesNoTrace(t *testing.T) {
 		t.Helper()
 		before := listing(t, folder)
 		if err := ask(filepath.Join(folder, filepath.Base(s.path)), c.Row.Case); err != nil {
-			t.Errorf("%s: %v", what, err)
+			t.Errorf("%s: reading the case: %v", what, err)
 		}
 		if after := listing(t, folder); !slices.Equal(before, after) {
 			t.Errorf("%s:\nbefore %q\nafter  %q", what, before, after)
@@ -128,7 +128,7 @@ func TestAskingInASealedFolder(t *testing.T) {
 		}
 		out, err := cmd.CombinedOutput()
 		if err != nil {
-			t.Fatalf("%v: %s", err, out)
+			t.Fatalf("reading in a sealed folder: %v: %s", err, out)
 		}
 		if after := listing(t, folder); !slices.Equal(before, after) {
 			t.Errorf("before %q\nafter  %q", before, after)

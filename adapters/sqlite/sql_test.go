@@ -110,7 +110,7 @@ func explain(t *testing.T, s *Store, statement string) (steps []string) {
 		Detail              string
 	}
 	if err := s.readers.Select(&plan, "explain query plan "+statement, args...); err != nil {
-		t.Errorf("%s: %v", statement, err)
+		t.Errorf("explaining %s: %v", statement, err)
 	}
 	for _, step := range plan {
 		steps = append(steps, step.Detail)
@@ -130,7 +130,7 @@ func TestEveryStatementUsesAnIndex(t *testing.T) {
 				bad = true
 			}
 			if bad {
-				t.Errorf("%s: %s", name, detail)
+				t.Errorf("plan of %s has %q, want an index searched by district, without a scan or sort", name, detail)
 			}
 		}
 		for table, index := range map[string]string{
@@ -202,11 +202,11 @@ func TestAListUsesTheIndexOfItsQuestion(t *testing.T) {
 		c.q.District, c.q.Limit = "d", 50
 		clear(s.prepared)
 		if _, err := s.Summaries(t.Context(), c.q); err != nil {
-			t.Fatal(name, err)
+			t.Fatalf("Summaries (%s): %v", name, err)
 		}
 		for statement := range s.prepared {
 			if got := strings.Join(explain(t, s, fromPostgres.Replace(statement.text)), "; "); !strings.Contains(got, c.plan) || strings.Contains(got, "ORDER BY") != c.sort {
-				t.Errorf("%s: %s", name, got)
+				t.Errorf("plan of the list %q = %q; want %q in it, sorting: %t", name, got, c.plan, c.sort)
 			}
 		}
 	}

@@ -41,7 +41,7 @@ func TestJournalIsAuditedFromThePage(t *testing.T) {
 	}
 
 	if n, err := p.store.Erase(t.Context(), "xa-a", uuid.MustParse(p.id(number)), "owner"); n != 1 || err != nil { // without any entry for it
-		t.Fatal(n, err)
+		t.Fatalf("Erase = %d, %v; want 1", n, err)
 	}
 	p.expect(p.audit("an", "/audit"), 200, `<b class="danger">Không khớp</b>: <a href="/cases/`+number+`">hồ sơ `+number+`, mục 1: `)
 }
@@ -77,7 +77,7 @@ func TestAnInspectorFindsCasesFromThePage(t *testing.T) {
 		for _, format := range []string{"", "&format=csv"} {
 			page := p.get("an", "/audit/cases?"+query+format)
 			if p.expect(page, 200, round); strings.Contains(page.text, straight) || strings.HasPrefix(page.text, "\ufeffMã hồ sơ,") == (format == "") {
-				t.Errorf("%s%s: %s", query, format, page.text)
+				t.Errorf("GET /audit/cases?%s%s = %s\nwant the requested format, without the case %s", query, format, page.text, straight)
 			}
 		}
 	}

@@ -89,7 +89,7 @@ func TestPagesFitTheirScreen(t *testing.T) {
 	} }</script>`
 	out := browse(t, "file://"+writePage(t, "frames.html", frames), "--dump-dom")
 	if said := regexp.MustCompile(`CONSOLE.*`).FindString(out); said != "" {
-		t.Error(said)
+		t.Errorf("the browser logged %s, want nothing", said)
 	}
 	if n := strings.Count(out, "Đã sao chép"); n != 2 {
 		t.Errorf("of 2 messages %d were copied", n)
@@ -153,7 +153,7 @@ func TestConsoleFitsItsScreen(t *testing.T) {
 	out := browse(t, s.URL+"/frames", "--dump-dom")
 	for _, said := range regexp.MustCompile(`CONSOLE.*`).FindAllString(out, -1) {
 		if !strings.Contains(said, "Autofocus processing was blocked") { // only one of the frames can have the focus
-			t.Error(said)
+			t.Errorf("the browser logged %s, want nothing", said)
 		}
 	}
 	found := regexp.MustCompile(`(/\S*) (\d+) over (-?\d+);`).FindAllStringSubmatch(out, -1)
@@ -215,7 +215,7 @@ func TestConsoleIsAccessible(t *testing.T) {
 	}
 	for _, f := range found {
 		if (f[2] != "") != (f[1] == "/planted") {
-			t.Errorf("%s: %q", f[1], f[2])
+			t.Errorf("accessibility faults of %s = %q; want some on /planted and none elsewhere", f[1], f[2])
 		}
 	}
 }

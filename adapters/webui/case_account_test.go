@@ -31,7 +31,7 @@ func TestThePageShowsTheArithmeticOfAStepThatTwoOfficersShared(t *testing.T) {
 	}
 	want := map[string]time.Duration{"Nguyễn Văn An": 9 * time.Hour, "Lê Thị Bình": 0, "Một cửa": 4 * time.Hour}
 	if diff := cmp.Diff(want, excess); diff != "" {
-		t.Error(diff)
+		t.Errorf("excess by lane (-want +got):\n%s", diff)
 	}
 
 	act.expect(act.get("an", "/cases/"+number), http.StatusOK,

@@ -44,7 +44,7 @@ func (act *fixture) expectPath(hours int, number string, want ...string) view.Ti
 		got = append(got, text)
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
-		act.t.Error(diff)
+		act.t.Errorf("path of %s (-want +got):\n%s", number, diff)
 	}
 	return c.Timeline
 }

@@ -73,7 +73,7 @@ func TestAWardsOverviewAnswers(t *testing.T) {
 	}
 	for _, address := range []string{"/city?period=11/2026", "/city/excel?period=2026-13", "/cases?settled=2026-Q5"} {
 		if page := p.get("an", address); page.Code/100 != 4 || !strings.Contains(page.text, "Không đọc được kỳ") {
-			t.Errorf("%s: %d", address, page.Code)
+			t.Errorf("GET %s = %d, want a 4xx page saying that the period cannot be read", address, page.Code)
 		}
 	}
 }

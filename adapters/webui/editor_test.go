@@ -59,7 +59,7 @@ func TestEditorSaysWhatTheLinterSays(t *testing.T) {
 	p.expect(p.submit("an", "/editor/walk", broken), 200, "lỗi phải sửa")
 	got := p.post("an", "/editor/file", broken)
 	if got.Header().Get("Content-Disposition") != "attachment; filename*=UTF-8''permit.yaml" || !strings.Contains(got.Body.String(), "to: nowhere}\n") {
-		t.Errorf("%v\n%s", got.Header(), got.text)
+		t.Errorf("POST /editor/file = %v\n%s\nwant the edited text as the download permit.yaml, with LF line ends", got.Header(), got.text)
 	}
 	dated, err := procedures.Load("environmental-permit-receipt")
 	p.check(err)
@@ -135,7 +135,7 @@ func TestProcedureIsPublishedFromTheEditor(t *testing.T) {
 	form.Set("text", regexp.MustCompile(`(?m)^    (duty: .*)$`).ReplaceAllString(strings.ReplaceAll(form.Get("text"), "outcome:", "national_status: 9, outcome:"), "    $1\n    national_status: 4"))
 	got := p.post("chi", "/editor/publish", form)
 	if to := got.Header().Get("Location"); to != "/procedures/permit/adopt?version=2" {
-		t.Fatalf("%d, %s\n%s", got.Code, to, got.text)
+		t.Fatalf("POST /editor/publish = %d to %q, want a redirect to the adoption of version 2:\n%s", got.Code, to, got.text)
 	}
 	p.expect(p.get("an", "/procedures/permit?version=2"), 200, "permit · phiên bản 2", `<b>Xã A</b> <a href="?version=1">phiên bản 1</a> từ 16/11/2026`)
 	form.Set("text", strings.Replace(form.Get("text"), "within: 30 days", "within: 60 days", 1))

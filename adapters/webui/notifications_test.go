@@ -38,7 +38,7 @@ func TestPeopleAreToldInTheBrowser(t *testing.T) {
 	b.Submit("Lưu")
 	b.Inspect("notifications")
 	if s, err := notification.For(p.As(engine.Identity{District: "xa-a", Officer: "binh"})).Settings(t.Context(), ""); err != nil || len(s.Topics) != 4 || s.Language != "en" {
-		t.Errorf("%+v, %v", s, err)
+		t.Errorf("Settings after saving = %+v, %v; want 4 topics, in English", s, err)
 	}
 
 	b.Scripts(true)

@@ -95,7 +95,7 @@ func TestEveryPageOfTheAskingCaseRefusesTheAskedOffice(t *testing.T) {
 	}
 	for _, user := range firstUnlessFull([]string{"survey:an", "survey:binh", "survey:oanh", "survey:phuc"}) {
 		for _, fault := range walk(user) {
-			t.Errorf("%s: %s", user, fault)
+			t.Errorf("signed in as %s: %s", user, fault)
 		}
 	}
 

@@ -252,7 +252,7 @@ func TestPagesBuildOnTheVersionInForce(t *testing.T) {
 	annex := strings.Replace(decisionAnnex(1), "Cấp phép loại 1 (Mã TTHC: 1.900001)", "Cấp giấy phép", 1)
 	p.expect(p.post(jurist, "/editor/annex", url.Values{"pasted": {annex}, "show": {"procedures"}}), 200, "procedure: permit\nversion: 7\n", "phiên bản 1 đã công bố")
 	if page := p.get(jurist, "/procedures/permit"); page.Code != 200 || strings.Contains(page.text, "60 ngày") {
-		t.Error(page.text)
+		t.Errorf("GET /procedures/permit = %d, want 200 without the later version's 60 days:\n%s", page.Code, page.text)
 	}
 }
 

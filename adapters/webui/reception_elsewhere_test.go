@@ -181,7 +181,7 @@ func TestEveryPageKeepsToTheRightsOfAReceivingDesk(t *testing.T) {
 			continue
 		}
 		for _, fault := range walk(user, isDesk, routesForTakenIn) {
-			t.Errorf("%s: %s", user, fault)
+			t.Errorf("signed in as %s: %s", user, fault)
 		}
 	}
 

@@ -561,12 +561,12 @@ func TestReceptionEndsWithTheReceipt(t *testing.T) {
 	for range 2 { // pressed twice
 		got := p.post("an", "/reception", form)
 		if to = got.Header().Get("Location"); got.Code != http.StatusSeeOther || !strings.HasSuffix(to, "-0001/receipt") {
-			t.Fatalf("%d, %s", got.Code, to)
+			t.Fatalf("POST /reception = %d to %q, want 303 to the receipt of case 0001", got.Code, to)
 		}
 	}
 	p.expect(p.get("an", to), 200, "<dd>Trần Thị Nở</dd>", "<dd>5 ngày làm việc</dd>", "17 giờ 00, thứ hai ngày 23/11/2026", "<b>Nguyễn Văn An</b>")
 	if got := p.get("chi", to); got.Code == 200 && !strings.Contains(got.text, "Nguyễn Văn An") {
-		t.Error(got.text)
+		t.Errorf("the receipt shown to a colleague does not name the receiving officer:\n%s", got.text)
 	}
 	form.Set("id", "2")
 	form.Set("later", "1")
@@ -637,7 +637,7 @@ func TestPagesSpeakTheChosenLanguage(t *testing.T) {
 	p := newFixture(t)
 	got := p.get("an", "/?lang=en&held=0")
 	if to := got.Header().Get("Location"); to != "/?held=0" || !strings.HasPrefix(got.Header().Get("Set-Cookie"), "lang=en;") {
-		t.Errorf("%s, %s", to, got.Header().Get("Set-Cookie"))
+		t.Errorf("choosing English leads to %q with the cookie %q; want /?held=0 with lang=en", to, got.Header().Get("Set-Cookie"))
 	}
 	for header, want := range map[string]string{"": "Việc của tôi", "en-GB, vi;q=0.5": "My work", "fr": "My work", "*": "Việc của tôi"} {
 		r := httptest.NewRequestWithContext(context.WithValue(t.Context(), userKey{}, "an"), http.MethodGet, "/", nil)

@@ -36,7 +36,7 @@ func TestStaffIsReadFromASpreadsheet(t *testing.T) {
 			got = append(got, r.Name+"|"+r.Unit+"|"+r.Post+"|"+r.Email)
 		}
 		if diff := cmp.Diff([]string{c.want, c.skipped}, []string{strings.Join(got, "; "), strings.Join(skipped, "; ")}); diff != "" {
-			t.Errorf("%s:\n%s", c.name, diff)
+			t.Errorf("%s: rows and skipped lines of parseStaff (-want +got):\n%s", c.name, diff)
 		}
 	}
 }

@@ -101,7 +101,7 @@ func TestAnInternalServerPrintsNoAddress(t *testing.T) {
 	receipt := p.get("an", "/cases/"+number+"/receipt")
 	p.expect(receipt, http.StatusOK, "Tra cứu: hỏi Một cửa")
 	if strings.Contains(receipt.text, "/lookup") || strings.Contains(receipt.text, `aria-label="QR"`) {
-		t.Error(receipt.text)
+		t.Errorf("the receipt of an internal server has a lookup address or QR code, want neither:\n%s", receipt.text)
 	}
 	p.expect(p.get("an", "/admin"), http.StatusForbidden, "chỉ dành cho quản trị viên")
 }

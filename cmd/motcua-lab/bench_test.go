@@ -30,7 +30,7 @@ func TestBenchPrintsRowsAsJSON(t *testing.T) {
 		}
 		for _, field := range []string{"districts", "callers", "ratio", "per_second", "commits", "rows", "wal_bytes", "cpu_us"} {
 			if n, ok := row[field].(float64); !ok || n <= 0 {
-				t.Errorf("%s: %v", field, row[field])
+				t.Errorf("field %s = %v, want a positive number", field, row[field])
 			}
 		}
 	}

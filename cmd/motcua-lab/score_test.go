@@ -39,10 +39,10 @@ func TestScoreFindings(t *testing.T) {
 		v := scoreFindings([]string{"idle"}, labels, c.found)
 		s := v.scores[0]
 		if s.TruePositives != c.right || s.FalsePositives != c.wrong || s.FalseNegatives != c.missed || s.Controls != 1 {
-			t.Errorf("%s: %+v", c.name, s)
+			t.Errorf("%s: score = %+v; want %d right, %d wrong, %d missed and one control", c.name, s, c.right, c.wrong, c.missed)
 		}
 		if len(v.wrong) != c.wrong || len(v.missed) != c.missed || s.Found != c.right+c.wrong {
-			t.Errorf("%s: %+v", c.name, v)
+			t.Errorf("%s: scoreFindings = %+v; want %d wrong, %d missed and %d found", c.name, v, c.wrong, c.missed, c.right+c.wrong)
 		}
 	}
 }
@@ -54,7 +54,7 @@ func TestScoreOfLabelsWithoutUnits(t *testing.T) {
 		found := caseFinding{Case: "a", Finding: view.Finding{Indicator: "overdue", From: city.Start, To: city.Start, At: city.Start, Parties: parties}}
 		s := scoreFindings([]string{"overdue"}, late, []caseFinding{found}).scores[0]
 		if s.TruePositives != 1-len(parties) || s.FalsePositives != len(parties) {
-			t.Errorf("%v: %+v", parties, s)
+			t.Errorf("score with the parties %v = %+v, want %d true and %d false positives", parties, s, 1-len(parties), len(parties))
 		}
 	}
 }

@@ -222,7 +222,7 @@ func TestSimulatedScenarioAlone(t *testing.T) {
 	testenv.NeedFull(t)
 	one := simulation(t, 1, func(s *simulate) { s.weeks, s.only = 4, "overdue" })
 	if len(one.card.scores) != 1 || one.card.scores[0].Planted < 5 || one.card.scores[0].Controls < 5 {
-		t.Errorf("%+v", one.card.scores)
+		t.Errorf("scores = %+v, want one, with at least 5 planted cases and 5 controls", one.card.scores)
 	}
 }
 
@@ -246,7 +246,7 @@ func TestSimulateWritesLabels(t *testing.T) {
 	for line := range strings.Lines(string(b)) {
 		var l city.Label
 		if err := json.Unmarshal([]byte(line), &l); err != nil {
-			t.Fatal(err, line)
+			t.Fatalf("decoding the label %q: %v", line, err)
 		}
 		if l.Indicator == "ping-pong" && !l.Control && l.Ambiguous == "" {
 			planted++
@@ -282,7 +282,7 @@ func TestSimulateKeepsASoundCity(t *testing.T) {
 	defer st.Close()
 	v, err := audit.Store(t.Context(), st, nil)
 	if err != nil || !v.OK || v.Cases == 0 {
-		t.Errorf("%+v, %v", v, err)
+		t.Errorf("audit of the simulated city = %+v, %v; want OK with some cases", v, err)
 	}
 	eng, err := engine.Open(t.Context(), engine.Config{Store: st})
 	if err != nil {

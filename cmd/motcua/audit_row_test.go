@@ -36,7 +36,7 @@ func (d *desk) query(question string, args ...any) (answer []string) {
 	defer db.Close()
 	rows, err := db.Query(question, args...)
 	if err != nil {
-		d.t.Fatalf("%s: %v", question, err)
+		d.t.Fatalf("querying %s: %v", question, err)
 	}
 	defer rows.Close()
 	for rows.Next() {
@@ -152,7 +152,7 @@ func TestAuditFindsRowsThatBelongNowhere(t *testing.T) {
 			d.ok("case", "do", id, "withdraw", "--as", "applicant", "--at", "2026-11-16T13:00")
 		}
 		if why := d.expectFound(c.change); !strings.Contains(why, c.why) {
-			t.Errorf("%s: %s", c.change, why)
+			t.Errorf("audit after %q says %q, want %q in it", c.change, why, c.why)
 		}
 	}
 	for _, erasure := range []string{
@@ -160,7 +160,7 @@ func TestAuditFindsRowsThatBelongNowhere(t *testing.T) {
 		"update private set salt = null, value = null",
 	} {
 		if why := d.expectFound(erasure); !strings.Contains(why, "no entry records its erasure") {
-			t.Errorf("%s: %s", erasure, why)
+			t.Errorf("audit after %q says %q, want it to say that no entry records the erasure", erasure, why)
 		}
 	}
 }
@@ -191,7 +191,7 @@ func TestAuditOfWhatCannotBeReadFails(t *testing.T) {
 			err = spoil(other.db)
 		}
 		if err != nil {
-			t.Fatalf("%s: %v", name, err)
+			t.Fatalf("%s: spoiling a copy of the database: %v", name, err)
 		}
 		return other.run("audit", "replay", "--json")
 	}

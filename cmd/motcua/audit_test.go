@@ -37,7 +37,7 @@ func (d *desk) auditTampered(change string, args ...any) (status int, verdict ma
 		changed, err = res.RowsAffected()
 	}
 	if err != nil {
-		d.t.Fatalf("%s: %v", change, err)
+		d.t.Fatalf("executing %s: %v", change, err)
 	}
 	must(d.t, db.Close())
 	status, verdict = other.audit()

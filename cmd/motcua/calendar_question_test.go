@@ -25,7 +25,7 @@ func FuzzDueQuestion(f *testing.F) {
 			due, err = q.Answer(cal)
 		}
 		if err == nil && render.Text(due, i18n.VI) == "" || err != nil && i18n.ErrorText(err).VI == i18n.ErrorText(err).EN {
-			t.Errorf("%q: %+v, %v", line, due, err)
+			t.Errorf("answer to %q = %+v, %v; want a text or a translated error", line, due, err)
 		}
 	})
 }

@@ -271,7 +271,7 @@ func TestCalendarBetween(t *testing.T) {
 			continue
 		}
 		if *got.OpenMinutes != x.minutes || *got.OpenDays != x.days || got.Provisional != x.provisional {
-			t.Errorf("%s: %s", x.args, out)
+			t.Errorf("calendar between %s = %s; want %d minutes, %d days, provisional: %t", x.args, out, x.minutes, x.days, x.provisional)
 		}
 	}
 	for _, args := range []string{"", "2026-03-02T09:00", "2026-03-02T09:00 2026-03-02T08:00", "2019-12-31T09:00 2020-01-02T09:00", "2030-12-31T09:00 2031-01-01T00:00", "a b", "2026-03-02T09:00 2026-03-02"} {
@@ -304,12 +304,12 @@ func TestCalendarShow(t *testing.T) {
 	var vi bytes.Buffer
 	program.Run([]string{"calendar", "show", "2026"}, nil, &vi, io.Discard, func(string) string { return "" })
 	if !strings.Contains(vi.String(), "NĂM 2026: 249 ngày làm việc\n") || !strings.Contains(vi.String(), "Tháng 2 (15 ngày)") {
-		t.Errorf("%s", vi.String())
+		t.Errorf("calendar show 2026 printed:\n%s\nwant 249 working days, 15 of them in February, in Vietnamese", vi.String())
 	}
 	_, out, _ = calendarRun("", "show", "2030", "--json")
 	var got render.Year
 	if err := json.Unmarshal([]byte(out), &got); err != nil || got.WorkingDays != 250 || !got.Provisional || len(got.Months) != 12 || len(got.Closures) == 0 || got.Worked == nil {
-		t.Errorf("%v %s", err, out)
+		t.Errorf("calendar show 2030 = %s, %v; want a provisional year of 250 working days and 12 months, with closures and a list of days worked", out, err)
 	}
 	for _, args := range []string{"", "2019", "2031", "-5", "next", "99999999999999999999", "2026 2027", "2026 --calendar nowhere"} {
 		if status, out, errs := calendarRun("", append([]string{"show"}, strings.Fields(args)...)...); status != 2 || out != "" || errs == "" {

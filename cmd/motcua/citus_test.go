@@ -419,7 +419,7 @@ func outliveWorker(t *testing.T, fail, revive func(*pgtest.Cluster) error) {
 	_, out, errs := runEnglish("", "case", "list", "--json", "--db", c.Address("motcua_node"))
 	var named []string
 	if err := json.Unmarshal([]byte(out), &overview); err != nil {
-		t.Fatal(err, errs)
+		t.Fatalf("decoding the output of case list: %v\n%s", err, errs)
 	}
 	for _, m := range overview.AsOf.Missing {
 		named = append(named, m.District)

@@ -142,14 +142,14 @@ func testDatabaseIsSound(t *testing.T, db string, doc *render.Demo) {
 		Findings       []view.AuditFinding
 	}
 	if err := json.Unmarshal([]byte(out), &verdict); err != nil {
-		t.Fatal(err, errs)
+		t.Fatalf("decoding the output of audit replay: %v\n%s", err, errs)
 	}
 	if status != 0 || !verdict.OK || verdict.Cases != doc.Cases || verdict.Entries != doc.Entries {
 		t.Errorf("audit: exit %d, %+v, told %d and %d", status, verdict, doc.Cases, doc.Entries)
 	}
 	for _, f := range verdict.Findings {
 		if f.Check == view.CheckAttachments {
-			t.Error(f.Message.EN)
+			t.Errorf("audit replay found %q, want no finding about attachments", f.Message.EN)
 		}
 	}
 	_, out, _ = run("", "case", "list", "--overdue", "--json", "--db", db)

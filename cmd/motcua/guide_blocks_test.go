@@ -125,7 +125,7 @@ func TestCommandsInSentencesExist(t *testing.T) {
 			continue // it names former commands
 		}
 		for _, fault := range unknownCommands(readGuide(t, file)) {
-			t.Errorf("%s: %s", file, fault)
+			t.Errorf("%s quotes %s", file, fault)
 		}
 	}
 	const planted = "`motcua csae`, `case lsit`, `case list --tardy`, `case list --overdue` and `go test --short`"

@@ -42,7 +42,7 @@ func TestPlaceholdersAreTranslated(t *testing.T) {
 		_, help, _ := run("", append(verb, "--help")...)
 		for _, w := range word.FindAllString(strings.Join(syntax.FindAllString(help, -1), " "), -1) {
 			if english.MatchString(w) {
-				t.Errorf("%v: %s", verb, w)
+				t.Errorf("Vietnamese help of %v has the English placeholder %s", verb, w)
 			} else if w == "CÁN-BỘ" {
 				seen++
 			}
@@ -67,7 +67,7 @@ func TestExamplesAreWellFormed(t *testing.T) {
 			must(t, err)
 			err = c.ParseFlags(args)
 			if err := errors.Join(err, c.ValidateArgs(c.Flags().Args()), c.ValidateRequiredFlags(), c.ValidateFlagGroups()); err != nil {
-				t.Errorf("%s: %v", example[0], err)
+				t.Errorf("the example %q is refused: %v", example[0], err)
 			}
 		}
 	}

@@ -40,7 +40,7 @@ func TestGoInstall(t *testing.T) {
 	t.Run("the checkout", func(t *testing.T) {
 		folder, out, err := runWithProxy(t, readGoMod(t), install)
 		if err != nil {
-			t.Fatalf("%v\n%s", err, out)
+			t.Fatalf("installing from the checkout: %v\n%s", err, out)
 		}
 		got, err := exec.CommandContext(t.Context(), filepath.Join(folder, "motcua"), "version").CombinedOutput()
 		if want := "motcua " + published.Version + " " + runtime.Version() + "\n"; err != nil || string(got) != want {

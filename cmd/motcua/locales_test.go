@@ -39,7 +39,7 @@ func runWithLocales(t *testing.T, folder string, args ...string) string {
 	command.Stderr = &errs
 	out, err := command.Output()
 	if err != nil {
-		t.Fatalf("%v: %v\n%s%s", args, err, out, errs.String())
+		t.Fatalf("motcua %v: %v\n%s%s", args, err, out, errs.String())
 	}
 	return string(out)
 }

@@ -76,10 +76,10 @@ func TestProcedureLintJSONIsOneDocument(t *testing.T) {
 	}
 	f := got.Files[0].Faults[0]
 	if f.Line != 28 || f.Col != 42 || f.Path != "states.check.moves.submit.to" || f.Code != "C03" || f.Warning || f.Text.VI == "" || f.Text.EN == "" {
-		t.Errorf("%+v", f)
+		t.Errorf("first fault = %+v; want the error C03 at 28:42, states.check.moves.submit.to, in both languages", f)
 	}
 	if last := got.Files[2]; !last.OK || last.Procedure != "house-construction-permit" || len(last.RulesHash) != 64 || !last.Faults[0].Warning {
-		t.Errorf("%+v", last)
+		t.Errorf("last file = %+v, want house-construction-permit, OK, with a hash and a warning", last)
 	}
 }
 
@@ -141,12 +141,12 @@ func TestProcedureShow(t *testing.T) {
 	}
 	must(t, json.Unmarshal([]byte(named), &got))
 	if len(got.RulesHash) != 64 || len(got.TextsHash) != 64 || got.Procedure != "certified-copy" || got.Version != 2 || got.Clocks[0].Name != "legal" {
-		t.Errorf("%+v", got)
+		t.Errorf("procedure show = %+v; want certified-copy version 2, with both hashes and the legal clock first", got)
 	}
 	for _, s := range got.States {
 		open := s.Owner != "" && s.Duty != nil && s.Allowance != nil && len(s.Moves) > 0 && s.Moves[0].Branches != nil
 		if open == (s.Outcome != "") {
-			t.Errorf("%+v", s)
+			t.Errorf("state = %+v; want either an outcome, or an owner, duty, allowance and moves", s)
 		}
 	}
 }
@@ -189,7 +189,7 @@ func TestProcedureNewLintsCleanAndNeverOverwrites(t *testing.T) {
 		}
 		before, err := os.ReadFile("cap-phep-thu.yaml")
 		if err != nil || !strings.Contains(string(before), "\nprocedure: cap-phep-thu\n") {
-			t.Fatalf("%v\n%s", err, before)
+			t.Fatalf("the new file = %q, %v; want the procedure cap-phep-thu", before, err)
 		}
 		must(t, os.WriteFile("cap-phep-thu.yaml", []byte("mine"), 0o600))
 		if status, _, errw := run("", "procedure", "new", "cap-phep-thu", "--lang", lang); status != 2 || errw == "" {

@@ -119,7 +119,7 @@ func playRecipe(t *testing.T, file, story string) {
 		}
 		_, err = ward.Do(ctx, id, cmd)
 		if mustFail := step[0] == '!'; mustFail && !errors.Is(err, engine.ErrRefused) || !mustFail && err != nil {
-			t.Fatalf("%s: %v", step, err)
+			t.Fatalf("Do of step %s: %v; want a refusal: %t", step, err, mustFail)
 		}
 		must(t, eng.RunOnce(ctx))
 	}

@@ -27,7 +27,7 @@ func printed[T any](t *testing.T, args ...string) (doc T) {
 	c.Stderr = &errs
 	out, err := c.Output()
 	if err != nil {
-		t.Fatalf("%v: %v: %s%s", args, err, out, &errs)
+		t.Fatalf("motcua %v: %v: %s%s", args, err, out, &errs)
 	}
 	must(t, json.Unmarshal(out, &doc))
 	return doc

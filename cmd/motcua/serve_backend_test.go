@@ -58,6 +58,6 @@ func TestAnAuditorTakesTheJournalAlong(t *testing.T) {
 		t.Errorf("the copy of one ward has %+v, %v", all, err)
 	}
 	if v, err := audit.Store(t.Context(), there, nil); err != nil || !v.OK || v.Cases != 1 {
-		t.Errorf("%+v, %v", v, err)
+		t.Errorf("audit of the copy = %+v, %v; want OK with one case", v, err)
 	}
 }

@@ -62,7 +62,7 @@ func TestOtherMachinesNeedTLS(t *testing.T) {
 	roots.AddCert(root)
 	answer, page, err := download(site+"/sign-in", roots, "")
 	if must(t, err); answer.ProtoMajor != 2 || !strings.Contains(string(page), "/guide") {
-		t.Errorf("%s %s:\n%s", answer.Proto, answer.Status, page)
+		t.Errorf("GET /sign-in = %s %s, want HTTP/2 and a link to the guide:\n%s", answer.Proto, answer.Status, page)
 	}
 }
 
@@ -95,7 +95,7 @@ func TestACertificateByACME(t *testing.T) {
 	started := startServer(t, "--https", https, "--public-url", site, "--acme", "https://"+directory+"/dir", "--certificates", folder)
 	answer, _, err := download(started["setup_url"], roots, https)
 	if must(t, err); answer.StatusCode != http.StatusOK || !strings.HasPrefix(started["setup_url"], site) {
-		t.Errorf("%s: %s", started["setup_url"], answer.Status)
+		t.Errorf("GET of the setup address %s = %s, want 200 at %s", started["setup_url"], answer.Status, site)
 	}
 	if _, _, err := download("https://other.example/", roots, https); err == nil {
 		t.Error("a stranger makes the server ask for the certificate of another name")

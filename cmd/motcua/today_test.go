@@ -65,7 +65,7 @@ func TestDraggedIntoTheWindow(t *testing.T) {
 		var out, errs strings.Builder
 		a := &app{&cli.App{In: strings.NewReader(line + "\n"), Out: &out, Err: &errs}}
 		if err := a.promptForFiles(); err != nil || errs.Len() > 0 {
-			t.Errorf("%s: %v %s", line, err, errs.String())
+			t.Errorf("promptForFiles with %q = %v, stderr %q; want no error", line, err, errs.String())
 		}
 		if want := map[bool]string{true: "A-261201-0001", false: "H88.07-"}[line != ""]; !strings.Contains(out.String(), want) {
 			t.Errorf("%s: no page with %s", line, want)
@@ -76,7 +76,7 @@ func TestDraggedIntoTheWindow(t *testing.T) {
 func document(t *testing.T, text string) (v any) {
 	t.Helper()
 	if err := json.Unmarshal([]byte(text), &v); err != nil {
-		t.Fatalf("%v: %.200s", err, text)
+		t.Fatalf("decoding JSON: %v: %.200s", err, text)
 	}
 	return v
 }

@@ -50,7 +50,7 @@ func serversShareAttachments(t *testing.T, place string) {
 		defer a.Body.Close()
 		got, err := io.ReadAll(a.Body)
 		if must(t, err); a.StatusCode != status {
-			t.Fatalf("%s %s: %d %s", method, path, a.StatusCode, got)
+			t.Fatalf("%s %s = %d %s; want %d", method, path, a.StatusCode, got, status)
 		}
 		return string(got)
 	}

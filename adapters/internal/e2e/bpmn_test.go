@@ -52,7 +52,7 @@ func checkSchema(t *testing.T, files []string, planted string) {
 		return exec.CommandContext(t.Context(), "xmllint", append([]string{"--noout", "--schema", schema}, files...)...).CombinedOutput()
 	}
 	if out, err := validate(files...); err != nil {
-		t.Errorf("%v\n%s", err, out)
+		t.Errorf("validating against the BPMN schema: %v\n%s", err, out)
 	}
 	if _, err := validate(planted); err == nil {
 		t.Error("the planted fault passes")
@@ -75,7 +75,7 @@ func checkViewer(t *testing.T, files []string, planted string) {
 		}
 		warnings := b.Eval(fmt.Sprintf("viewer.importXML(%s).then((r) => r.warnings.map((w) => w.message))", quote(t, text)))
 		if (warnings != "") != (file == planted) {
-			t.Errorf("%s: %q", filepath.Base(file), warnings)
+			t.Errorf("the viewer's warnings about %s = %q; want some for the planted file and none for the others", filepath.Base(file), warnings)
 		}
 	}
 }

@@ -36,7 +36,7 @@ func TestManySmallElementsAreTooLarge(t *testing.T) {
 			t.Fatal(err)
 		}
 		if _, err := ReadPackage(b.Bytes()); !errors.Is(err, ErrLarge) {
-			t.Errorf("%s: %v", name, err)
+			t.Errorf("ReadPackage of %s: %v; want ErrLarge", name, err)
 		}
 	}
 }

@@ -35,13 +35,13 @@ func TestAClusterSurvivesACrashAndLeavesNothing(t *testing.T) {
 	}
 	for name, end := range map[string]func() error{"crash": c.Crash, "stop": c.Stop} {
 		if err := end(); err != nil {
-			t.Fatal(name, err)
+			t.Fatalf("%s of the cluster: %v", name, err)
 		}
 		if err := pgtest.Exec(c.Address("postgres"), "select 1"); err == nil {
 			t.Errorf("it answers after a %s", name)
 		}
 		if err := c.Start(); err != nil {
-			t.Fatal(name, err)
+			t.Fatalf("Start after a %s: %v", name, err)
 		}
 		if got := ask("select word from kept"); got != "kept" {
 			t.Errorf("%q after a %s", got, name)

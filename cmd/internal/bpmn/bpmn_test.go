@@ -16,7 +16,7 @@ func TestCatalogue(t *testing.T) {
 		b, _ := procedures.Load(name)
 		m, d, faults := source.Procedure(name, b, procedures.Load)
 		if m == nil {
-			t.Fatal(faults)
+			t.Fatalf("%s does not compile: %v", name, faults)
 		}
 		text := Draw(m, d, []i18n.Lang{i18n.VI, i18n.EN}[i%2])
 		open := 0

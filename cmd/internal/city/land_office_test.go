@@ -85,7 +85,7 @@ func testPictureOfTheLandCase(t *testing.T, bounced *view.CaseDetail) {
 		"Wed 15:30" + check + ", over", // 14.5 hours
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
-		t.Error(diff)
+		t.Errorf("picture of the land case (-want +got):\n%s", diff)
 	}
 
 	// Three requests are 6, 7 and 2.5 hours over.

@@ -63,6 +63,6 @@ func TestTheWrongFolderOfAttachmentsKeepsItsHint(t *testing.T) {
 		WithHint("all servers of one database must use the same folder or bucket for attachments").
 		About(errs.NounDocument)
 	if hint := hintFor(err).In(i18n.EN); !strings.HasPrefix(hint, "all servers") {
-		t.Error(hint)
+		t.Errorf("hintFor = %q, want the error's own hint about all servers", hint)
 	}
 }

@@ -41,7 +41,7 @@ func TestUsageErrorsAreTranslated(t *testing.T) {
 		_, message := classify(err)
 		for _, word := range []string{"flag", "arg", "unknown", "required", "group", "command"} {
 			if strings.Contains(message.VI, word) {
-				t.Errorf("%q: %s", line, message.VI)
+				t.Errorf("Vietnamese error of %q = %q, want it without the English %q", line, message.VI, word)
 			}
 		}
 	}

@@ -20,10 +20,10 @@ func TestOnlyItsOwnerCanReadAWrittenFile(t *testing.T) {
 		t.Helper()
 		found, _ := filepath.Glob(pattern)
 		if len(found) != 1 {
-			t.Fatalf("%s: %v", pattern, found)
+			t.Fatalf("Glob(%q) = %v, want one file", pattern, found)
 		}
 		if info, err := os.Stat(found[0]); err != nil || info.Mode() != 0o600 {
-			t.Errorf("%s: %v, %v", found[0], info.Mode(), err)
+			t.Errorf("mode of %s = %v, %v; want -rw-------", found[0], info.Mode(), err)
 		}
 	}
 	for range 2 {

@@ -19,6 +19,6 @@ func TestAnAddressThatCannotBeParsedIsRedactedInAnError(t *testing.T) {
 	}
 
 	if printed := scrubPasswords(RedactError(db, err).Error()); strings.Contains(printed, "secret") {
-		t.Error(printed)
+		t.Errorf("redacted error = %q, want no password", printed)
 	}
 }

@@ -178,7 +178,7 @@ func TestRealLogsAgree(t *testing.T) {
 			}
 			for i, got := range analyseAll(t, bytes.NewReader(b), file, all...) {
 				if diff := differ(t, naiveFigures(log, all[i]), got); diff != "" {
-					t.Errorf("%+v: %s", all[i], diff)
+					t.Errorf("figures with %+v (-want +got):\n%s", all[i], diff)
 				}
 			}
 		})
@@ -260,7 +260,7 @@ func TestRandomLogsAgree(t *testing.T) {
 			t.Fatal(err)
 		}
 		if diff := differ(t, naiveFigures(log, o), analyse(t, strings.NewReader(b.String()), "x.xes", o)); diff != "" {
-			t.Fatalf("%+v\n%s\n%s", o, b.String(), diff)
+			t.Fatalf("figures with %+v of\n%s\n(-want +got):\n%s", o, b.String(), diff)
 		}
 	})
 }
@@ -277,6 +277,6 @@ func TestGroupsInOrder(t *testing.T) {
 	got := analyse(t, strings.NewReader(doc), "x.csv", nOptions{missing: "skip", units: []string{"u"}, least: 1})["units"].(object)["u"].(object)["scc"]
 	want := object{"min_count": 1.0, "components": []any{[]any{"C", "D", "E"}, []any{"B", "a"}, []any{"F", "G"}}}
 	if diff := cmp.Diff(want, got); diff != "" {
-		t.Error(diff)
+		t.Errorf("groups of units (-want +got):\n%s", diff)
 	}
 }

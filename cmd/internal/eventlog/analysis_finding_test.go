@@ -36,7 +36,7 @@ func TestFindingsAgreeWithFigures(t *testing.T) {
 				cited += len(f.Events) - 1
 			}
 			if f.From.After(f.To) || len(f.Events) == 0 {
-				t.Errorf("%+v", f)
+				t.Errorf("finding = %+v, want some events and From no later than To", f)
 			}
 			return nil
 		}

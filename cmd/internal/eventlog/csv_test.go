@@ -55,10 +55,10 @@ func TestCSVGivesTheTracesOfXES(t *testing.T) {
 		}},
 	}
 	if diff := cmp.Diff(want, got, lines); diff != "" {
-		t.Error(diff)
+		t.Errorf("traces of the CSV file (-want +got):\n%s", diff)
 	}
 	if diff := cmp.Diff([]string{"case:concept:name", "case:due", "concept:name", "org:group", "time:timestamp"}, log.Keys()); diff != "" {
-		t.Error(diff)
+		t.Errorf("Keys (-want +got):\n%s", diff)
 	}
 	if !log.Has("case:due") || log.Has("due") || log.Orphans() != 0 {
 		t.Errorf("has %v %v, loose %d", log.Has("case:due"), log.Has("due"), log.Orphans())
@@ -69,10 +69,10 @@ func TestCSVKeepsCellsAsTheyAre(t *testing.T) {
 	const doc = "case:concept:name,a\r\n\"1\r\n2\",\"\"\"\r\"\"\"\r\n\"1\n2\",x\r\n"
 	traces, _, err := openAll(strings.NewReader(doc), "log.csv", Options{})
 	if err != nil || len(traces) != 2 || traces[0].ID() != "1\r\n2" || traces[1].ID() != "1\n2" {
-		t.Fatalf("%v, %v", traces, err)
+		t.Fatalf("openAll = %v, %v; want two traces whose IDs keep their CRLF and LF", traces, err)
 	}
 	if got := traces[0].Events[0].Attrs[1].Text; got != "\"\r\"" {
-		t.Errorf("%q", got)
+		t.Errorf("cell = %q, want a carriage return in quotes", got)
 	}
 }
 
@@ -86,12 +86,12 @@ func TestCSVOfSpreadsheets(t *testing.T) {
 		traces, log, err := openAll(strings.NewReader(doc), "log.csv", Options{})
 		if !strings.Contains(doc, "x,y") {
 			if err == nil {
-				t.Errorf("%q: %v", doc, log.Keys())
+				t.Errorf("openAll(%q) found the columns %v, want an error", doc, log.Keys())
 			}
 			continue
 		}
 		if err != nil || traces[0].ID() != "1" || traces[0].Events[0].Attrs[1].Text != "x,y" {
-			t.Errorf("%q: %v, %v", doc, traces, err)
+			t.Errorf("openAll(%q) = %v, %v; want case 1 with the cell x,y", doc, traces, err)
 		}
 	}
 }
@@ -103,10 +103,10 @@ func TestCSVKeepsOnlyWhatIsWanted(t *testing.T) {
 	}
 	want := []Attribute{{Key: "a", Text: "z"}, {Key: "t", Text: "0"}}
 	if diff := cmp.Diff(want, traces[0].Events[0].Attrs); diff != "" {
-		t.Error(diff)
+		t.Errorf("attributes kept (-want +got):\n%s", diff)
 	}
 	if diff := cmp.Diff([]string{"a", "b", "id", "t"}, log.Keys()); diff != "" {
-		t.Error(diff)
+		t.Errorf("Keys (-want +got):\n%s", diff)
 	}
 }
 
@@ -198,7 +198,7 @@ func TestScatteredRowsComeTogether(t *testing.T) {
 				t.Fatalf("case %d is %q, want %q", c, trace.ID(), order[c])
 			}
 			if diff := cmp.Diff(want[order[c]], got); diff != "" {
-				t.Fatal(diff)
+				t.Fatalf("events of case %q (-want +got):\n%s", order[c], diff)
 			}
 		}
 	})
@@ -213,7 +213,7 @@ func TestLettersTakenApartArePutTogether(t *testing.T) {
 	}
 	for _, e := range got[0].Events {
 		if unit := e.Attrs[len(e.Attrs)-1]; unit.Key != "Đơn vị" || unit.Text != "Một cửa" {
-			t.Errorf("%q: %q", unit.Key, unit.Text)
+			t.Errorf("attribute = %+q: %+q, want Đơn vị: Một cửa in composed letters", unit.Key, unit.Text)
 		}
 	}
 }

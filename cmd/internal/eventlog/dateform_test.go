@@ -44,7 +44,7 @@ func TestTimesAreReadAsTheColumnWritesThem(t *testing.T) {
 		}
 		traces, log, err := openAll(strings.NewReader(b.String()), "log.csv", Options{Zone: new(calendar.Zone)})
 		if err != nil {
-			t.Fatalf("%v\n%s", err, b.String())
+			t.Fatalf("openAll: %v\n%s", err, b.String())
 		}
 		if log.Dates() != layouts[layout] {
 			t.Fatalf("read as %q", log.Dates())
@@ -85,12 +85,12 @@ func TestDatesThatCouldBeEither(t *testing.T) {
 func TestParseDateOrder(t *testing.T) {
 	for in, want := range map[string]DateOrder{"dd/mm/yyyy hh:mm": "dd/mm/yyyy", "M-D-YYYY": "mm/dd/yyyy", "yyyy-mm-dd": "", "yyyy.dd.mm": "yyyy/dd/mm"} {
 		if got, ok := ParseDateOrder(in); !ok || got != want {
-			t.Errorf("%s: %q, %v", in, got, ok)
+			t.Errorf("ParseDateOrder(%q) = %q, %v; want %q, true", in, got, ok, want)
 		}
 	}
 	for _, in := range []string{"", "dd/mm", "iso", "dd/yyyy/mm"} {
 		if got, ok := ParseDateOrder(in); ok {
-			t.Errorf("%s: %q", in, got)
+			t.Errorf("ParseDateOrder(%q) = %q, true; want false", in, got)
 		}
 	}
 }

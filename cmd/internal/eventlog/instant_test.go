@@ -56,7 +56,7 @@ func TestTimesInAZone(t *testing.T) {
 	home := calendar.Vietnam.Zone()
 	at, err := parseTime("2011-10-11T13:45:40.5", &home)
 	if err != nil || at.Format(time.RFC3339Nano) != "2011-10-11T06:45:40.5Z" {
-		t.Error(at, err)
+		t.Errorf("parseTime in Vietnam = %v, %v; want 2011-10-11T06:45:40.5Z", at, err)
 	}
 	if _, err := parseTime("2011-10-11T13:45:40", nil); err != errZone {
 		t.Error(err)

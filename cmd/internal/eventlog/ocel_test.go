@@ -41,7 +41,7 @@ func TestReadOCEL(t *testing.T) {
 		{Index: 2, Attrs: id("c3"), Events: []Event{}},
 	}
 	if diff := cmp.Diff(want, got, lines); diff != "" {
-		t.Error(diff)
+		t.Errorf("traces of the OCEL file (-want +got):\n%s", diff)
 	}
 	if log.Orphans() != 1 {
 		t.Errorf("%d events outside cases, want 1", log.Orphans())

@@ -268,7 +268,7 @@ func TestTheOverviewEqualsACountOfTheExportedLog(t *testing.T) {
 		doc, err := report.For(eng.Operator()).Overview(ctx, query)
 		check(err)
 		if diff := cmp.Diff(want, figuresOfOverview(&doc)); diff != "" {
-			t.Errorf("%s:\n%s", query.Period, diff)
+			t.Errorf("Overview of %s (-want +got):\n%s", query.Period, diff)
 		}
 	}
 }

@@ -83,7 +83,7 @@ func TestReadEverythingXESCanSay(t *testing.T) {
 		}
 	}
 	if diff := cmp.Diff(want, got, lines); diff != "" {
-		t.Error(diff)
+		t.Errorf("traces of the XES file (-want +got):\n%s", diff)
 	}
 	if r.Orphans() != 1 {
 		t.Errorf("%d loose events, want 1", r.Orphans())
@@ -97,7 +97,7 @@ func TestReadEverythingXESCanSay(t *testing.T) {
 func TestBlanksInValues(t *testing.T) {
 	traces, err := readAll("<log><trace><string key='concept:name' value='a\r\nb\tc\rd&#13;&#10;e'/></trace></log>", Options{})
 	if err != nil || traces[0].ID() != "a b c d\r\ne" {
-		t.Errorf("%q, %v", traces[0].ID(), err)
+		t.Errorf("ID of the trace = %q, %v; want %q", traces[0].ID(), err, "a b c d\r\ne")
 	}
 }
 
@@ -123,7 +123,7 @@ func TestAttributeTypes(t *testing.T) {
 		whole, isInt := a.Int()
 		truth, isBool := a.Bool()
 		if whole != c.whole || isInt != c.isInt || truth != c.truth || isBool != c.isBool {
-			t.Errorf("%q: %d %v, %v %v", c.text, whole, isInt, truth, isBool)
+			t.Errorf("%q: Int = %d, %v and Bool = %v, %v; want %d, %v and %v, %v", c.text, whole, isInt, truth, isBool, c.whole, c.isInt, c.truth, c.isBool)
 		}
 	}
 }
@@ -139,6 +139,6 @@ func TestSortKeepsTies(t *testing.T) {
 	// 3 follows 2 and 5 follows 4: an event without an instant stays where
 	// the file put it, behind its neighbour.
 	if diff := cmp.Diff([]int{1, 4, 5, 0, 2, 3}, got); diff != "" {
-		t.Error(diff)
+		t.Errorf("order after Sort (-want +got):\n%s", diff)
 	}
 }

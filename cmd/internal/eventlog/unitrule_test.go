@@ -23,7 +23,7 @@ units:
 		t.Fatal(err)
 	}
 	if m.Case != "Case ID" || m.Deadline != "case:due" || len(m.Units) != 5 {
-		t.Fatalf("%+v", m)
+		t.Fatalf("parsed rules = %+v, want the case in Case ID, the deadline in case:due and 5 units", m)
 	}
 	for _, c := range []struct {
 		rule     int

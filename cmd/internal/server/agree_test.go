@@ -173,7 +173,7 @@ func (w *town) send(reader, path string, body any) *httptest.ResponseRecorder {
 	response := httptest.NewRecorder()
 	w.handler.ServeHTTP(response, r)
 	if response.Code >= http.StatusInternalServerError || response.Code == http.StatusUnauthorized {
-		w.t.Fatalf("%s, %s %s: %d %s", reader, method, path, response.Code, response.Body)
+		w.t.Fatalf("as %s, %s %s = %d %s; want neither 401 nor a server error", reader, method, path, response.Code, response.Body)
 	}
 	return response
 }
@@ -181,7 +181,7 @@ func (w *town) send(reader, path string, body any) *httptest.ResponseRecorder {
 func decode[T any](w *town, response *httptest.ResponseRecorder) (doc T) {
 	w.t.Helper()
 	if response.Code >= http.StatusMultipleChoices {
-		w.t.Fatalf("%d %s", response.Code, response.Body)
+		w.t.Fatalf("response = %d %s, want success", response.Code, response.Body)
 	}
 	w.check(json.Unmarshal(response.Body.Bytes(), &doc))
 	return doc

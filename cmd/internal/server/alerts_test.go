@@ -96,7 +96,7 @@ func TestATokenIsAnnouncedBeforeItEnds(t *testing.T) {
 			r.AddCookie(&http.Cookie{Name: "motcua", Value: session})
 			r.Header.Set("Accept-Language", "en")
 			if s.Handler.ServeHTTP(page, r); page.Code != http.StatusOK {
-				t.Fatalf("%s: %d", district, page.Code)
+				t.Fatalf("GET /admin in %s = %d, want 200", district, page.Code)
 			}
 			if strings.Contains(html.UnescapeString(page.Body.String()), "The token ") {
 				got = append(got, district)

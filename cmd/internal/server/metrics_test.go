@@ -110,7 +110,7 @@ func TestMetricsFollowWhatHappens(t *testing.T) {
 			t.Errorf("%s is served to the public", path)
 		}
 		if status, _ := get(t, manage+path); status != http.StatusOK {
-			t.Errorf("%s: %d", path, status)
+			t.Errorf("GET %s at the management address = %d, want 200", path, status)
 		}
 	}
 	if status, _ := get(t, manage+"/sign-in"); status != http.StatusNotFound {

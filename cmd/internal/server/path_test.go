@@ -91,7 +91,7 @@ func TestAServerUnderAPath(t *testing.T) {
 		seen[page.Path], seen[page.String()] = true, true
 		w := send(page.String(), "")
 		if w.Code == http.StatusNotFound || w.Code >= http.StatusInternalServerError {
-			t.Errorf("%s: %d", page, w.Code)
+			t.Errorf("GET %s = %d, want neither 404 nor a server error", page, w.Code)
 		}
 		found := [][]string{{"", "href", w.Header().Get("Location"), "", ""}}
 		if strings.HasPrefix(w.Header().Get("Content-Type"), "text/") && !strings.HasSuffix(page.Path, ".js") {
@@ -155,7 +155,7 @@ func TestAServerUnderAPath(t *testing.T) {
 		must(t, json.Unmarshal(w.Body.Bytes(), &p))
 		if p.RequestID == "" || p.RequestID != w.Header().Get("X-Request-Id") || strings.Count(log.String(), `"request_id":"`+p.RequestID+`"`) != 1 ||
 			!strings.HasPrefix(p.Type, "/wards/motcua/api/v1/docs#") {
-			t.Errorf("%s: %+v", path, p)
+			t.Errorf("GET %s = %+v; want the header's request ID, logged once, and a type under /wards/motcua/api/v1/docs", path, p)
 		}
 	}
 	wantLocation(send(site+"/sign-out", "now"), "/sign-in")

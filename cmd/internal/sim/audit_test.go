@@ -374,7 +374,7 @@ func TestChangedCells(t *testing.T) {
 			}
 			_, found := simulateWith(t, seed, []string{"audit"}, func(w *world) { w.forgery = f })
 			for _, v := range found {
-				t.Errorf("%s: %s", v.invariant, v.message)
+				t.Errorf("invariant %s is violated: %s", v.invariant, v.message)
 			}
 			for column, n := range f.changed {
 				changed[column] += n

@@ -35,7 +35,7 @@ func TestRun(t *testing.T) {
 				t.Errorf("%d of %d steps told", last, all)
 			}
 			if len(r.Rows) != 4 || len(r.Machine.Stores) != 1 {
-				t.Fatalf("%+v", r)
+				t.Fatalf("Run = %+v, want 4 rows and one store", r)
 			}
 			for i, row := range r.Rows {
 				ceiling := i == 0

@@ -50,7 +50,7 @@ func TestTheCeilingWritesTheSameRows(t *testing.T) {
 			defer db.Close()
 			value := func(query string) (v float64) {
 				if err := db.QueryRow(query).Scan(&v); err != nil {
-					t.Fatal(query, err)
+					t.Fatalf("querying %s: %v", query, err)
 				}
 				return v
 			}

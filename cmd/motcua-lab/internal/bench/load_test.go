@@ -44,6 +44,6 @@ func TestRunLoadEndsWithItsContext(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 	if _, err := runLoad(ctx, 2, time.Minute, time.Minute, func(int) error { return nil }); !errors.Is(err, context.Canceled) {
-		t.Errorf("%v", err)
+		t.Errorf("runLoad after cancelling: %v; want context.Canceled", err)
 	}
 }

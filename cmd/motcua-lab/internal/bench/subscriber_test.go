@@ -18,6 +18,6 @@ func TestSubscriberIsMeasured(t *testing.T) {
 		t.Fatalf("%+v after %d of %d steps: %v", r, last, all, err)
 	}
 	if s := r.Subscribers[0]; s.Ratio != s.With/s.Without || s.P50 <= 0 || s.P99 < s.P50 || !strings.Contains(r.Text(i18n.EN), "with a subscriber") {
-		t.Errorf("%+v", s)
+		t.Errorf("subscriber = %+v; want Ratio = With/Without, 0 < P50 <= P99 and a mention in the report", s)
 	}
 }
