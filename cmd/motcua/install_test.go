@@ -14,6 +14,8 @@ import (
 	"golang.org/x/mod/modfile"
 	"golang.org/x/mod/module"
 	"golang.org/x/mod/zip"
+
+	"github.com/motcua/motcua/engine/testenv"
 )
 
 const moduleRoot = "../.."
@@ -113,7 +115,7 @@ func checkoutFiles(t *testing.T) (files []zip.File) {
 	if _, err := os.Stat(filepath.Join(moduleRoot, ".git")); err != nil {
 		t.Skip("not a git checkout")
 	}
-	names, err := exec.Command("git", "-C", moduleRoot, "ls-files", "-z", "--cached", "--others", "--exclude-standard").Output()
+	names, err := exec.Command(testenv.Program(t, "git"), "-C", moduleRoot, "ls-files", "-z", "--cached", "--others", "--exclude-standard").Output()
 	must(t, err)
 	for name := range strings.SplitSeq(strings.TrimSuffix(string(names), "\x00"), "\x00") {
 		f := moduleFile{moduleRoot, name}

@@ -10,10 +10,12 @@ import (
 	"testing"
 
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/testenv"
 )
 
 func TestVersionSaysWhatIsKnown(t *testing.T) {
 	checkout := t.TempDir()
+	testenv.Program(t, "git")
 	git := func(args ...string) string {
 		cmd := exec.Command("git", append([]string{"-C", checkout, "-c", "user.name=An", "-c", "user.email=an@example.org"}, args...)...)
 		cmd.Env = append(os.Environ(), "GIT_CONFIG_GLOBAL="+os.DevNull)

@@ -66,7 +66,7 @@ func TestASuspensionUntilADate(t *testing.T) {
 	w.correct(t, "2026-03-02 12:00", "2026-03-04")
 	w.due(t, "legal", "")
 	w.sweep(t, "2026-03-03 10:00")
-	if w.kinds(4) != "resumed warned expired" && w.c.Suspended() {
+	if w.c.Suspended() {
 		t.Errorf("still suspended after the date, with last entries %q; want the case resumed", w.kinds(4))
 	}
 	w.due(t, "visit", "2026-03-05 17:00") // the 3rd and, the 4th closed, the 5th

@@ -22,8 +22,12 @@ func TestOnlyItsOwnerCanReadAWrittenFile(t *testing.T) {
 		if len(found) != 1 {
 			t.Fatalf("Glob(%q) = %v, want one file", pattern, found)
 		}
-		if info, err := os.Stat(found[0]); err != nil || info.Mode() != 0o600 {
-			t.Errorf("mode of %s = %v, %v; want -rw-------", found[0], info.Mode(), err)
+		info, err := os.Stat(found[0])
+		if err != nil {
+			t.Fatal(err)
+		}
+		if info.Mode() != 0o600 {
+			t.Errorf("mode of %s = %v, want -rw-------", found[0], info.Mode())
 		}
 	}
 	for range 2 {
