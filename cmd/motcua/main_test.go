@@ -3,6 +3,7 @@ package main
 import (
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -31,8 +32,28 @@ func must(t *testing.T, err error) {
 }
 
 func TestMain(m *testing.M) {
+	// Under the name motcua this binary is the program, and its settings come from a test.
+	if filepath.Base(os.Args[0]) != "motcua" {
+		clearUserSettings()
+	}
+
 	wallClock = shiftedNow
 	testscript.Main(m, map[string]func(){"motcua": main})
+}
+
+// clearUserSettings keeps the developer's settings and language from the programs that the tests start. With
+// MOTCUA_DB, for one, they would write to a real database.
+func clearUserSettings() {
+	setting := regexp.MustCompile(`^(MOTCUA_|LC_|LANG)`)
+	testSwitch := regexp.MustCompile(`^MOTCUA_(TEST_|SHARED$|SCRIPTS$|CRASH_ROUNDS$)`)
+	for _, variable := range os.Environ() {
+		name, _, _ := strings.Cut(variable, "=")
+		if setting.MatchString(name) && !testSwitch.MatchString(name) {
+			os.Unsetenv(name)
+		}
+	}
+
+	os.Setenv("LANG", "C.UTF-8") // it names no language, and lets other tools read Vietnamese
 }
 
 func TestUnwritableOutputIsAFailure(t *testing.T) {
