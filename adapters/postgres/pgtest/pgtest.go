@@ -227,8 +227,11 @@ func runBouncer(t testing.TB, program, dir string) {
 		if err != nil { // with no other user to run it as, pgbouncer is as good as not installed
 			t.Skip(err)
 		}
-		if err := os.Chown(dir, int(credential.Uid), int(credential.Gid)); err != nil {
-			t.Fatal(err)
+		// Root's umask may have closed the configuration to other users.
+		for _, path := range []string{dir, filepath.Join(dir, "pgbouncer.ini")} {
+			if err := os.Chown(path, int(credential.Uid), int(credential.Gid)); err != nil {
+				t.Fatal(err)
+			}
 		}
 		cmd.SysProcAttr.Credential = credential
 	}
