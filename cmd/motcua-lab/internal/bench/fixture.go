@@ -61,6 +61,10 @@ roles: {desk: [desk], checker: [office]}
 procedures: {bench: {version: 1}}
 `
 
+// weekdaysDistrictFile is for cases that need due dates on the real clock, as those do whose rows the ceiling imitates.
+// The national calendar ends within a few years, and gives none after that.
+var weekdaysDistrictFile = strings.Replace(districtFile, "calendar: vietnam", "calendar: weekdays", 1)
+
 // loadDistrict loads a district from districtFile, or from a variant of it.
 func loadDistrict(ctx context.Context, e *engine.Engine, name, template string) error {
 	file := engine.File{Name: name + ".yaml", Text: []byte(strings.Replace(template, "NAME", name, 1))}
@@ -125,7 +129,7 @@ func newFixture(ctx context.Context, opts Options, db database, districts int) (
 	fix := &fixture{db: db, engine: eng, store: st, cases: make([]benchCase, opts.Cases)}
 	for i := range districts {
 		name := fmt.Sprintf("bench-%d-%03d", districts, i)
-		if err := loadDistrict(ctx, eng, name, districtFile); err != nil {
+		if err := loadDistrict(ctx, eng, name, weekdaysDistrictFile); err != nil {
 			return nil, err
 		}
 		fix.districts = append(fix.districts, name)

@@ -233,8 +233,13 @@ func (c *fixture) loadCityDistricts(ctx context.Context) ([]string, error) {
 			units += "  audit: {title: Thanh tra | Audit, head: chi, officers: {chi: [auditor]}}\n"
 		}
 
+		template := districtFile
+		if i < len(c.districts) { // the fixture's own keep their calendar
+			template = weekdaysDistrictFile
+		}
+
 		edits := strings.NewReplacer("units:\n", units, "roles: {", "roles: {auditor: ["+auditUnit+"], ")
-		if err := loadDistrict(ctx, c.engine, name, edits.Replace(districtFile)); err != nil {
+		if err := loadDistrict(ctx, c.engine, name, edits.Replace(template)); err != nil {
 			return nil, err
 		}
 	}
