@@ -3,13 +3,13 @@ package main
 import (
 	"os"
 	"path/filepath"
-	"regexp"
 	"strings"
 	"testing"
 
 	"github.com/rogpeppe/go-internal/testscript"
 
 	"github.com/motcua/motcua/cmd/internal/cli"
+	"github.com/motcua/motcua/engine/testenv"
 )
 
 // run runs the program in this process, with no terminal and an empty environment.
@@ -34,26 +34,11 @@ func must(t *testing.T, err error) {
 func TestMain(m *testing.M) {
 	// Under the name motcua this binary is the program, and its settings come from a test.
 	if filepath.Base(os.Args[0]) != "motcua" {
-		clearUserSettings()
+		testenv.ClearSettings()
 	}
 
 	wallClock = shiftedNow
 	testscript.Main(m, map[string]func(){"motcua": main})
-}
-
-// clearUserSettings keeps the developer's settings and language from the programs that the tests start. With
-// MOTCUA_DB, for one, they would write to a real database.
-func clearUserSettings() {
-	setting := regexp.MustCompile(`^(MOTCUA_|LC_|LANG)`)
-	testSwitch := regexp.MustCompile(`^MOTCUA_(TEST_|SHARED$|SCRIPTS$|CRASH_ROUNDS$)`)
-	for _, variable := range os.Environ() {
-		name, _, _ := strings.Cut(variable, "=")
-		if setting.MatchString(name) && !testSwitch.MatchString(name) {
-			os.Unsetenv(name)
-		}
-	}
-
-	os.Setenv("LANG", "C.UTF-8") // it names no language, and lets other tools read Vietnamese
 }
 
 func TestUnwritableOutputIsAFailure(t *testing.T) {

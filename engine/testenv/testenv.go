@@ -10,7 +10,9 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strconv"
+	"strings"
 	"testing"
 )
 
@@ -68,6 +70,21 @@ func Shared(t testing.TB, name string) string {
 		t.Skipf("the real sample %s is missing", name)
 	}
 	return path
+}
+
+// ClearSettings removes the developer's settings and language from the environment, and keeps the tests' own variables.
+// Call it from TestMain if the tests start the program, which would otherwise write to the database in MOTCUA_DB.
+func ClearSettings() {
+	setting := regexp.MustCompile(`^(MOTCUA_|LC_|LANG)`)
+	forTests := regexp.MustCompile(`^MOTCUA_(TEST_|SHARED$|SCRIPTS$|CRASH_ROUNDS$)`)
+	for _, variable := range os.Environ() {
+		name, _, _ := strings.Cut(variable, "=")
+		if setting.MatchString(name) && !forTests.MatchString(name) {
+			os.Unsetenv(name)
+		}
+	}
+
+	os.Setenv("LANG", "C.UTF-8") // it names no language, and lets other tools read Vietnamese
 }
 
 // FixProperties gives the property tests of a package the same random cases on every run: so many in the everyday run,

@@ -9,11 +9,11 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
-	"strings"
 	"sync"
 	"testing"
 	"time"
+
+	"github.com/motcua/motcua/engine/testenv"
 )
 
 // repository is the top folder, as seen from this package.
@@ -36,7 +36,7 @@ func TestMain(m *testing.M) {
 		log.Fatal(notificationNode(db))
 	}
 
-	clearUserSettings()
+	testenv.ClearSettings()
 
 	var err error
 	sourceFolder, err = filepath.Abs(filepath.Join(repository, "cmd/motcua"))
@@ -50,21 +50,6 @@ func TestMain(m *testing.M) {
 	defer os.RemoveAll(programFolder)
 
 	m.Run()
-}
-
-// clearUserSettings keeps the developer's settings and language from the programs that the tests start. With
-// MOTCUA_DB, for one, they would write to a real database.
-func clearUserSettings() {
-	setting := regexp.MustCompile(`^(MOTCUA_|LC_|LANG)`)
-	testSwitch := regexp.MustCompile(`^MOTCUA_(TEST_|SHARED$)`)
-	for _, variable := range os.Environ() {
-		name, _, _ := strings.Cut(variable, "=")
-		if setting.MatchString(name) && !testSwitch.MatchString(name) {
-			os.Unsetenv(name)
-		}
-	}
-
-	os.Setenv("LANG", "C.UTF-8") // it names no language, and lets other tools read Vietnamese
 }
 
 // buildProgram builds the test binary of cmd/motcua. Under the name motcua that binary is the program, except that
