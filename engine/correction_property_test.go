@@ -124,7 +124,7 @@ func (w *erring) work(id string) {
 // correct asks for a correction or answers the request, and checks that no lateness is lost by it.
 func (w *erring) correct(id string) {
 	late, counted := w.lateness()
-	steps := w.lateSteps(id)
+	account := w.CaseOf("ward", id).Account
 	before := w.Row("ward", id)
 	isAnswer := func(event string) bool { return event == engine.Confirm || event == engine.Decline }
 	if before.Pending == nil {
@@ -142,19 +142,57 @@ func (w *erring) correct(id string) {
 	still, countedNow := w.lateness()
 	// A voided duplicate counts nowhere, and a reopened case meets the closures declared since its end.
 	mayVanish := (after.Voided || after.Calendar != before.Calendar) && countedNow > counted
-	if w.lateSteps(id) < steps && !mayVanish {
+	accountNow := w.CaseOf("ward", id).Account
+	if lateSteps(accountNow) < lateSteps(account) && !mayVanish {
 		w.r.Fatalf("a late step vanished from the account: %s", EntryKinds(w.Entries("ward", id)))
 	}
+	if accountNow.Late < account.Late && !mayVanish {
+		w.r.Fatalf("the lateness fell from %d s to %d s: %s", account.Late, accountNow.Late, EntryKinds(w.Entries("ward", id)))
+	}
+
+	mayLoseFinding := mayVanish || areSharesOutgrown(account, accountNow)
 	for _, x := range late {
-		if !slices.Contains(still, x) && !(mayVanish && strings.HasPrefix(x, id)) {
+		if !slices.Contains(still, x) && !(mayLoseFinding && strings.HasPrefix(x, id)) {
 			w.r.Fatalf("%s vanished from the report: %s", x, EntryKinds(w.Entries("ward", id)))
 		}
 	}
 }
 
+// areSharesOutgrown reports whether a case has become so much later that overdue names nobody in the ward, although
+// none of their shares has shrunk. A share is named from a fifth, or from eight hours.
+func areSharesOutgrown(before, after *view.Account) bool {
+	was, _ := wardShares(before)
+	is, total := wardShares(after)
+
+	for party, share := range was {
+		if is[party] < share {
+			return false
+		}
+	}
+	for _, share := range is {
+		if 5*share >= total || share >= 8*time.Hour {
+			return false
+		}
+	}
+	return after.Late > before.Late
+}
+
+// wardShares returns the shares of the ward's parties by "unit/officer", and the total of everybody's shares.
+func wardShares(account *view.Account) (shares map[string]time.Duration, total time.Duration) {
+	shares = map[string]time.Duration{}
+	for _, share := range account.Shares {
+		charged := time.Duration(share.Seconds) * time.Second
+		total += charged
+		if party := share.Party; Deref(party.District) == "ward" {
+			shares[Deref(party.Unit)+"/"+Deref(party.Officer)] += charged
+		}
+	}
+	return shares, total
+}
+
 // lateSteps returns the number of steps in which a case has an excess of its own.
-func (w *erring) lateSteps(id string) (n int) {
-	for _, row := range w.CaseOf("ward", id).Account.Steps {
+func lateSteps(account *view.Account) (n int) {
+	for _, row := range account.Steps {
 		if row.Step != nil && row.Allowed != nil && row.Excess > 0 {
 			n++
 		}

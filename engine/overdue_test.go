@@ -1,12 +1,16 @@
 package engine_test
 
 import (
+	"maps"
+	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
 	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -70,4 +74,50 @@ func TestABackdatedReceiptFollowsACorrectedLimit(t *testing.T) {
 			t.Errorf("with %s first, the receipt promises %s in %s", corrections[0].Event, slip.Due, slip.Limit)
 		}
 	}
+}
+
+// An earlier receipt can add more lateness than excess. The difference is the procedure's, so an officer's share may
+// fall below the fifth from which overdue names it. The case stays overdue, and the officer keeps the same hours.
+func TestAnEarlierReceiptCanLeaveAShareTooSmallToName(t *testing.T) {
+	c := licenceCity(t)
+	opened, err := c.OpenCase(t.Context(), openLicence(3, march(2, 9)))
+	Must(t, err)
+	id := opened.Case
+
+	check := func(when string, wantLate time.Duration, wantShares map[string]time.Duration, wantFinding bool) {
+		t.Helper()
+		account := c.CaseOf("ward", id).Account
+		if late := time.Duration(account.Late) * time.Second; late != wantLate {
+			t.Errorf("%s, the case is late by %v, want %v", when, late, wantLate)
+		}
+		if shares, total := wardShares(account); !maps.Equal(shares, wantShares) || total != wantLate {
+			t.Errorf("%s, the ward's shares are %v of %v, want %v of %v", when, shares, total, wantShares, wantLate)
+		}
+		if listed := c.CaseIDs(engine.Query{Overdue: true}); !slices.Contains(listed, id) {
+			t.Errorf("%s, the overdue cases are %v, want %s among them", when, listed, id)
+		}
+
+		doc, err := report.For(c.Client).Report(t.Context(), report.ReportQuery{})
+		Must(t, err)
+		isOverdue := func(f report.CaseFinding) bool { return f.Case == id && f.Indicator == "overdue" }
+		if got := slices.ContainsFunc(doc.Districts[0].Findings, isOverdue); got != wantFinding {
+			t.Errorf("%s, the report has an overdue finding: %t, want %t", when, got, wantFinding)
+		}
+	}
+
+	// Chi's step is due on Wednesday the 4th, and the result on Friday. The police keep within their limit.
+	c.MustDo(id, engine.Claim, "chi", march(2, 9))
+	c.MustDo(id, "consult", "chi", march(5, 10))
+	Must(t, c.RunOnce(t.Context()))
+	now := march(9, 15)
+	Must(t, c.Advance(t.Context(), now))
+	shares := map[string]time.Duration{"office/chi": 2 * time.Hour}
+	check("before the correction", 6*time.Hour, shares, true)
+
+	// A receipt on Sunday makes Monday the first of the four days, so the result was due eight working hours sooner.
+	// The desk had only one working hour before it entered the case.
+	expect(c, "", id, because(engine.ReceivedEarlier, "binh", now, engine.Stated, "2026-03-01T03:00"))
+	c.MustDo(id, engine.Confirm, "chi", now)
+	shares["desk/"] = time.Hour
+	check("after the correction", 14*time.Hour, shares, false)
 }
