@@ -9,10 +9,11 @@ cd "$(dirname "$0")"
 
 cache=$PWD/.cache
 user_flags=$(go env GOFLAGS)
+user_tmp=${TMPDIR:-/tmp}
 export GOBIN=$cache/bin PATH=$cache/bin:$cache/npm/node_modules/.bin:$PATH
 export GOGC=${GOGC:-400} # most tests end before collecting garbage pays off
 # Compiling is cheaper without data for debuggers, and with one thread for each package.
-export CGO_ENABLED=0 GOFLAGS="-tags=full '-gcflags=all=-dwarf=false -c=1' $user_flags"
+export CGO_ENABLED=0 GOFLAGS="'-gcflags=all=-dwarf=false -c=1' $user_flags -tags=full"
 
 say() { printf '\n== %s\n' "$*"; }
 
@@ -45,11 +46,11 @@ go_tool() {
 install_postgres() { debian initdb:postgresql pgbouncer:pgbouncer; }
 
 install_browser() {
-  debian chromium-headless-shell:chromium-headless-shell certutil:libnss3-tools
+  debian chromium-headless-shell:chromium-headless-shell certutil:libnss3-tools npm:npm
   has chromium-headless-shell || has chromium-browser || has google-chrome || debian chromium:chromium
   install -D -m 644 .ci/package.json "$cache/npm/package.json"
-  npm install --prefix "$cache/npm" --cache "$cache/npm/downloads" --no-audit --no-fund --loglevel error ||
-    skip "the installation of the packages in .ci/package.json, which needs Node.js 20 or later with npm"
+  npm install --prefix "$cache/npm" --cache "$cache/npm/downloads" --no-audit --no-fund --no-update-notifier --loglevel error ||
+    skip "the installation of the packages in .ci/package.json, which needs npm"
 }
 
 # make_scratch creates the folder for temporary files: in memory if there is room, so that no test waits for a disk.
@@ -65,7 +66,7 @@ make_scratch() {
 
 finish() {
   local status=$?
-  say "summary"
+  echo
   awk -f .ci/skipped.awk "$scratch"/events*
   cat "$scratch/skipped"
   rm -rf "$scratch" || true # a server may still be removing its own files
@@ -116,7 +117,7 @@ everything() {
   go list -export -test ./... >/dev/null 2>&1 & # compiles while the tools are installed
   install_postgres
   install_browser
-  debian curl:curl jq:jq pebble:pebble xmllint:libxml2-utils msgfmt:gettext dot:graphviz python3:python3
+  debian curl:curl jq:jq pebble:pebble xmllint:libxml2-utils msgfmt:gettext dot:graphviz python3:python3 shellcheck:shellcheck
   go_tool github.com/oapi-codegen/oapi-codegen/v2/cmd/oapi-codegen v2.9.0
   [ "$(sql_sum)" = "$(cat "$ran_on_citus")" ] || skip "the SQL has changed since it last passed on Citus; run ./test.sh citus"
   wait
@@ -129,6 +130,7 @@ everything() {
   say "go test: crash rounds, many nodes"
   mapfile -t packages < <(holding "$alone")
   run_tests -p 1 -run "$alone" -skip 'NodesNotice|NodesTakeOver' "${packages[@]}" || status=1
+  skip "the long runs, among them TestNodesNotice… and TestNodesTakeOver; ./test.sh --help lists them"
   say "go test: all others, the longest first"
   run_tests -p "$(($(nproc) + 1))" -skip "$alone" ./cmd/motcua ./engine ./adapters/{internal/e2e,webui,postgres} ./cmd/... ./... || status=1
 
@@ -136,6 +138,12 @@ everything() {
   cat "$scratch/lint"
   return "$status"
 }
+
+if [ $# -gt 0 ] && ! grep -qF "#   ./test.sh $1 " .ci/long.sh; then
+  echo 'The everyday run is "go test ./...". "./test.sh" runs the linters and all tests, apart from these long runs:'
+  sed -n 's/^#   /  /p' .ci/long.sh
+  exit 2
+fi
 
 make_scratch
 trap finish EXIT

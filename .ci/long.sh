@@ -39,11 +39,13 @@ race() {
     tests=.
   fi
   say "go test -race"
-  GOTESTSUM_FORMAT=pkgname CGO_ENABLED=1 run_tests -race -timeout 60m -run "$tests" -skip "$alone|Alloc|CallFails" "${packages[@]}"
+  RAPID_SEED=0 RAPID_CHECKS=${RAPID_CHECKS:-100} GOTESTSUM_FORMAT=pkgname CGO_ENABLED=1 \
+    run_tests -race -timeout 60m -run "$tests" -skip "$alone|Alloc|CallFails" "${packages[@]}"
 }
 
 crash() {
   local packages
+  TMPDIR=$user_tmp # on a real disk, a kill can interrupt a sync
   install_postgres
   export MOTCUA_CRASH_ROUNDS=${MOTCUA_CRASH_ROUNDS:-200}
   say "kill -9, $MOTCUA_CRASH_ROUNDS rounds"
@@ -71,6 +73,7 @@ province() {
 
 nodes() {
   local packages
+  TMPDIR=$user_tmp # an hour of data may not fit in memory
   install_postgres
   export MOTCUA_NODES_TIME=${MOTCUA_NODES_TIME:-1h}
   say "many nodes on one database, $MOTCUA_NODES_TIME"
@@ -130,6 +133,7 @@ bucket() {
 }
 
 rows() {
+  ls "${MOTCUA_SHARED:-../shared}/definitions/tables" >/dev/null # without its samples this run must fail, not skip
   say "every sample table from every office hour of a year"
   MOTCUA_EVERY_HOUR=1 run_tests -run KeepsTheTotal ./adapters/annex
 }
@@ -217,18 +221,14 @@ fuzz() {
 }
 
 bench() {
-  unset TMPDIR # a benchmark must wait for a real disk
+  TMPDIR=$user_tmp # a benchmark must wait for a real disk
   install_postgres
+  has initdb || skip "the benchmarks on PostgreSQL: it is not installed"
   go test -run '^$' -bench . -benchmem ./...
   go run ./cmd/motcua-lab bench --life 8
 }
 
 case "$1" in
   install) go_install ;;
-  race | scripts | bucket | otel | alerts | release | crash | sim | cities | province | seals | rows | nodes | citus | failover | fuzz | bench) "$1" ;;
-  *)
-    echo "There is no run called $1. The everyday run is go test ./..., and these are the long ones:"
-    sed -n 's/^#   /  /p' .ci/long.sh
-    exit 2
-    ;;
+  *) "$1" ;;
 esac

@@ -13,8 +13,8 @@ field("Test") == "" { next }
   sub(/^github.com\/motcua\/motcua\//, "", test)
 }
 
-# The last line that a test logs before it is skipped gives the reason.
-field("Action") == "output" {
+# The last line that a test logs before it is skipped gives the reason. Only testscript logs more after that.
+field("Action") == "output" && !/WORK=/ {
   line = field("Output")
   sub(/\\n$/, "", line)
   if (sub(/^ +[^ ]+\.go:[0-9]+: /, "", line)) logged[test] = line

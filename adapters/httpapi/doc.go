@@ -12,7 +12,7 @@
 // reference page (/api/v1/docs). Their descriptions come from the comments of types and fields, and
 // their enums from the constants. After a change to either, regenerate descriptions.json:
 //
-//	go test ./adapters/httpapi -run FollowTheSource -update
+//	go test -tags full ./adapters/httpapi -run FollowTheSource -update
 //
 // The operations under /api/v1/applicant call an applicant.Client instead, for a service's account or for a receipt in
 // Basic authentication; cmd/motcua/docs/portal.md is their guide. Only so many requests for them and for the public

@@ -38,7 +38,7 @@ func TestDescriptionsFollowTheSource(t *testing.T) {
 	stored, err := os.ReadFile("descriptions.json")
 	check(t, err)
 	if !bytes.Equal(stored, text.Bytes()) {
-		t.Error("descriptions.json is stale; write it anew: go test ./adapters/httpapi -run FollowTheSource -update")
+		t.Error("descriptions.json is stale; write it anew: go test -tags full ./adapters/httpapi -run FollowTheSource -update")
 	}
 
 	// A parameter has its enum in a tag, because requests are validated by it.
@@ -177,7 +177,7 @@ func (d apiDescription) undescribed() (faults []string) {
 func TestEverythingIsDescribedInEnglish(t *testing.T) {
 	d := readDescription(t)
 	if faults := d.undescribed(); len(faults) > 0 {
-		t.Fatalf("give a field a comment and run go test ./adapters/httpapi -run FollowTheSource -update, or give a parameter a doc tag:\n%s", strings.Join(faults, "\n"))
+		t.Fatalf("give a field a comment and run go test -tags full ./adapters/httpapi -run FollowTheSource -update, or give a parameter a doc tag:\n%s", strings.Join(faults, "\n"))
 	}
 	d.Components.Schemas["Holder"].Properties["back"].Description = ""
 	d.Components.Schemas["Holder"].Properties["unit"].Description = "See UnitTitle."

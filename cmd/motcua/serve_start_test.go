@@ -12,12 +12,13 @@ import (
 	"testing"
 
 	"github.com/motcua/motcua/cmd/internal/cli"
+	"github.com/motcua/motcua/engine/testenv"
 )
 
 func TestADoubleClickOpensTheSetup(t *testing.T) {
 	folder := t.TempDir()
 	browser, opened := filepath.Join(folder, "browser"), filepath.Join(folder, "opened")
-	must(t, exec.Command("mkfifo", opened).Run())
+	must(t, exec.Command(testenv.Program(t, "mkfifo"), opened).Run())
 	must(t, os.WriteFile(browser, []byte("#!/bin/sh\ncat \"$1\" > "+opened+"\n"), 0o700))
 	t.Setenv("HOME", folder) // the page is written below it
 	t.Setenv("XDG_CACHE_HOME", "")

@@ -24,7 +24,7 @@ import (
 )
 
 // ErrMissing means that PostgreSQL is not installed, or may not be run here.
-var ErrMissing = errors.New("no PostgreSQL on this machine")
+var ErrMissing = errors.New("PostgreSQL is not available")
 
 // Cluster is a throw-away server with its own folder and loopback port. PostgreSQL refuses to run
 // as root, so under root it runs as the user postgres.

@@ -9,8 +9,8 @@
 //
 // # Running it
 //
-// A plain go test plays a fixed set of seeds, and the scripts of testdata/regression. ./test.sh sim plays new seeds for
-// an hour. These variables change what [TestSimulation] does:
+// A plain go test plays a fixed set of seeds, and -tags full adds the scripts of testdata/regression. ./test.sh sim
+// plays new seeds for an hour. These variables change what [TestSimulation] does:
 //
 //	MOTCUA_SIM_TIME=10m                   plays new seeds for so long
 //	MOTCUA_SIM_SEED=17                    plays only this seed, or begins with it

@@ -22,6 +22,7 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/testenv"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -251,16 +252,18 @@ func TestAProofHasEveryVersionOfItsCase(t *testing.T) {
 	w.play(step{"migrate", migrationTime, migrate})
 	doc, err := audit.For(w.engine.Operator()).Prove(t.Context(), id("a"), audit.ProofOptions{})
 	must(t, err)
-	python, _ := exec.LookPath("python3")
 	check := func(name string, p view.CaseProof, want bool) {
 		file, path := marshal(t, p), filepath.Join(t.TempDir(), "proof.json")
 		if v, err := audit.VerifyProof(file, nil); err != nil || v.OK != want || want && v.Version != 2 {
 			t.Errorf("%s: VerifyProof = %+v, %v; want OK: %t, and version 2 if so", name, v, err, want)
 		}
 		must(t, os.WriteFile(path, file, 0o600))
-		if python != "" && (exec.CommandContext(t.Context(), python, "-IS", "check_proof.py", path).Run() == nil) != want {
-			t.Errorf("%s: the checker in Python disagrees", name)
-		}
+		t.Run("in Python, "+name, func(t *testing.T) {
+			err := exec.CommandContext(t.Context(), testenv.Program(t, "python3"), "-IS", "check_proof.py", path).Run()
+			if (err == nil) != want {
+				t.Errorf("check_proof.py ended with %v; want it to accept the proof: %t", err, want)
+			}
+		})
 	}
 	check("as it is", doc, true)
 	doc.Migrations = []string{doc.Definition}
