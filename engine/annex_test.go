@@ -19,7 +19,7 @@ func readCommuneAnnex(t *testing.T) *annex.Report {
 	content, err := os.ReadFile(testenv.Shared(t, "definitions/annexes/quang-ninh-295-communes.docx"))
 	Must(t, err)
 
-	report, err := annex.Read(content, annex.Options{Accept: true})
+	report, err := annex.Read(t.Context(), content, annex.Options{Accept: true})
 	Must(t, err)
 	return report
 }

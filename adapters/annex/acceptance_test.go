@@ -39,7 +39,7 @@ func equal[T any](t testing.TB, what string, got, want T) {
 // read imports an annex or a worksheet, without a catalogue.
 func read[T string | []byte](t testing.TB, content T) *annex.Report {
 	t.Helper()
-	report, err := annex.Read([]byte(content), options)
+	report, err := annex.Read(t.Context(), []byte(content), options)
 	must(t, err)
 	return report
 }

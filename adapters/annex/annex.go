@@ -2,7 +2,7 @@
 // writes each as a procedure in the short form. A program that embeds the engine does not need it: it serves the
 // command line and the web editor.
 //
-//	report, err := annex.Read(content, annex.Options{Lang: i18n.VI, Decision: "1582/QĐ-UBND ngày 30/11/2025"})
+//	report, err := annex.Read(ctx, content, annex.Options{Lang: i18n.VI, Decision: "1582/QĐ-UBND ngày 30/11/2025"})
 //	err = report.Save("procedures", "", i18n.VI)
 //
 // The import has two halves. The first guesses a [Worksheet], which holds the annex's own cells and says what each row
@@ -17,6 +17,8 @@
 package annex
 
 import (
+	"context"
+
 	"github.com/motcua/motcua/adapters/internal/officefile"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
@@ -60,8 +62,8 @@ const MaxFile = officefile.MaxFile
 // Read reads an annex or a worksheet, guesses what is not marked, and builds the procedures. An annex is a Word
 // document (.docx), a workbook, or text whose cells are separated by commas, semicolons, tabs or bars. The content
 // decides the format. An error is an [i18n.Error], and means that the whole file is refused; a table that cannot be
-// used is only listed in Report.LeftOut.
-func Read(content []byte, opts Options) (*Report, error) {
+// used is only listed in Report.LeftOut. If ctx ends, Read stops before the next table and returns its error.
+func Read(ctx context.Context, content []byte, opts Options) (*Report, error) {
 	sheet, isWorksheet, err := readWorksheet(content)
 	if err != nil {
 		return nil, err
@@ -85,7 +87,11 @@ func Read(content []byte, opts Options) (*Report, error) {
 	}
 
 	flags := opts.flags() // before build fills in the annex's own decision
-	report := sheet.build(hidden, &opts)
+	report := sheet.build(ctx, hidden, &opts)
+	if err := ctx.Err(); err != nil { // the report may lack tables
+		return nil, err
+	}
+
 	report.flags = flags
 	if isWorksheet {
 		report.content = content

@@ -3,6 +3,7 @@ package annex
 import (
 	"archive/zip"
 	"bytes"
+	"context"
 	"errors"
 	"fmt"
 	"os"
@@ -42,7 +43,7 @@ const (
 // imported returns the report of an annex or a worksheet.
 func imported(t testing.TB, content string) *Report {
 	t.Helper()
-	report, err := Read([]byte(content), Options{Lang: i18n.EN})
+	report, err := Read(t.Context(), []byte(content), Options{Lang: i18n.EN})
 	must(t, err)
 	return report
 }
@@ -246,7 +247,7 @@ func TestHostileFiles(t *testing.T) {
 		"lines without end":     {strings.Repeat(",\n", 1<<20), "too large"},
 		"thousands of headings": {strings.Repeat(title+head+one, maxTables+1), "more than 5000 tables"},
 	} {
-		_, err := Read([]byte(c.content), Options{Lang: i18n.EN})
+		_, err := Read(t.Context(), []byte(c.content), Options{Lang: i18n.EN})
 		if _, ok := errors.AsType[i18n.Error](err); !ok || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("Read of %s: %v; want a translated error with %q", name, err, c.want)
 		}
@@ -263,7 +264,7 @@ func FuzzRead(f *testing.F) {
 		if inWord {
 			content = wordFile(t, content)
 		}
-		r, err := Read([]byte(content), Options{Lang: i18n.VI})
+		r, err := Read(t.Context(), []byte(content), Options{Lang: i18n.VI})
 		if err != nil {
 			if _, ok := errors.AsType[i18n.Error](err); !ok {
 				t.Fatal(err)
@@ -279,4 +280,22 @@ func FuzzRead(f *testing.F) {
 			}
 		}
 	})
+}
+
+func TestAnImportStopsWithItsContext(t *testing.T) {
+	ctx, hangUp := context.WithCancel(t.Context())
+	defer hangUp()
+	opts := Options{Lang: i18n.EN}
+	whole, err := Read(ctx, []byte(seedAnnex), opts)
+	if err != nil || len(whole.Procedures) == 0 {
+		t.Fatalf("Read = %v, %v; want procedures", whole, err)
+	}
+
+	hangUp()
+	if _, err := Read(ctx, []byte(seedAnnex), opts); !errors.Is(err, context.Canceled) {
+		t.Errorf("Read after the hang-up = %v, want context.Canceled", err)
+	}
+	if built := whole.Worksheet.build(ctx, nil, &opts).Procedures; len(built) > 0 {
+		t.Errorf("build made %d procedures after the hang-up, want none", len(built))
+	}
 }

@@ -2,6 +2,7 @@ package annex
 
 import (
 	"cmp"
+	"context"
 	"maps"
 	"slices"
 	"strings"
@@ -25,7 +26,7 @@ type builder struct {
 
 // build checks the worksheet and builds its procedures. It writes the open doubts into the worksheet's rows, and sets
 // opts.Decision to that of the report. hidden has the parts of the annex that were not read.
-func (w *Worksheet) build(hidden []omission, opts *Options) *Report {
+func (w *Worksheet) build(ctx context.Context, hidden []omission, opts *Options) *Report {
 	structure := w.structure(opts.Level)
 
 	// "Quyết định số 15/QĐ-UBND" is cut to begin with its number, as the result of findDecision does. Otherwise an
@@ -47,7 +48,7 @@ func (w *Worksheet) build(hidden []omission, opts *Options) *Report {
 	for _, part := range hidden {
 		b.leaveOut(part.line, part.why)
 	}
-	b.addTables(structure)
+	b.addTables(ctx, structure)
 
 	slices.SortStableFunc(report.LeftOut, func(a, b LeftOut) int { return a.Line - b.Line })
 	report.Doubts = b.open.sorted(w)
@@ -60,8 +61,8 @@ func (b *builder) leaveOut(line int, why i18n.Text) {
 	b.report.LeftOut = append(b.report.LeftOut, LeftOut{Line: line, Why: why.In(b.opts.Lang)})
 }
 
-// addTables adds each table to the report, as a procedure or as left out.
-func (b *builder) addTables(s *structure) {
+// addTables adds each table to the report, as a procedure or as left out, until ctx ends.
+func (b *builder) addTables(ctx context.Context, s *structure) {
 	// Without a heading no column has a meaning, so even rows that are marked as steps make no procedure.
 	firstHeading := slices.IndexFunc(s.entries, func(e *entry) bool { return e.Kind == KindHeading })
 	if firstHeading < 0 {
@@ -72,6 +73,9 @@ func (b *builder) addTables(s *structure) {
 
 	b.opts.Catalogue.match(s.tables)
 	for _, t := range s.tables {
+		if ctx.Err() != nil {
+			return
+		}
 		if err := b.add(t); err != nil {
 			b.leaveOut(t.line(), i18n.T("«%s»: %v", t.title.excerpt(), err))
 		}

@@ -35,7 +35,7 @@ func TestTheCatalogueIsLoadedFromAStore(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		report, err := Read([]byte(annex), Options{Lang: i18n.EN, Decision: decision, Catalogue: catalogue})
+		report, err := Read(t.Context(), []byte(annex), Options{Lang: i18n.EN, Decision: decision, Catalogue: catalogue})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -2,6 +2,7 @@ package annex
 
 import (
 	"bytes"
+	"context"
 	"errors"
 	"strings"
 	"testing"
@@ -29,7 +30,7 @@ Ghi chú: =1+1
 // seedWorksheet returns the worksheet that is guessed from seedAnnex, as CSV.
 func seedWorksheet(f *testing.F) string {
 	f.Helper()
-	report, err := Read([]byte(seedAnnex), Options{Lang: i18n.EN})
+	report, err := Read(context.Background(), []byte(seedAnnex), Options{Lang: i18n.EN})
 	if err != nil {
 		f.Fatal(err)
 	}
@@ -40,7 +41,7 @@ func seedWorksheet(f *testing.F) string {
 // builds the same procedures again from either format.
 func checkImport(t *testing.T, content string) {
 	opts := Options{Lang: i18n.VI, Accept: true}
-	report, err := Read([]byte(content), opts)
+	report, err := Read(t.Context(), []byte(content), opts)
 	if err != nil {
 		if _, isInWords := errors.AsType[i18n.Error](err); !isInWords {
 			t.Fatal(err)
@@ -55,7 +56,7 @@ func checkImport(t *testing.T, content string) {
 	}
 
 	for _, name := range []string{"w.csv", "w.xlsx"} {
-		again, err := Read(fileOf(t, report.Worksheet, name, i18n.VI), opts)
+		again, err := Read(t.Context(), fileOf(t, report.Worksheet, name, i18n.VI), opts)
 		if err != nil {
 			t.Fatalf("%s is refused: %v\n%s", name, err, report.Worksheet.csv())
 		}

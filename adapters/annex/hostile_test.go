@@ -3,6 +3,7 @@ package annex
 import (
 	"archive/zip"
 	"bytes"
+	"context"
 	"errors"
 	"io"
 	"runtime"
@@ -86,7 +87,7 @@ func allocated(content string) (size uint64, err error) {
 	file := []byte(content)
 	var before, after runtime.MemStats
 	runtime.ReadMemStats(&before)
-	_, err = Read(file, Options{Lang: i18n.EN})
+	_, err = Read(context.Background(), file, Options{Lang: i18n.EN})
 	runtime.ReadMemStats(&after)
 	return after.TotalAlloc - before.TotalAlloc, err
 }
@@ -200,13 +201,13 @@ func TestRowsOfATableAreBounded(t *testing.T) {
 	step := marked(KindStep, "1,Ký,Chủ tịch,1 ngày")
 	notes := strings.Repeat(marked(KindNote, "Mẫu đơn"), 1000)
 
-	report, err := Read([]byte(start+step+notes+step), Options{Lang: i18n.EN})
+	report, err := Read(t.Context(), []byte(start+step+notes+step), Options{Lang: i18n.EN})
 	must(t, err)
 	if len(report.LeftOut) != 1 || !strings.Contains(report.LeftOut[0].Why, "the table is too long") {
 		t.Errorf("with notes between its steps, the table is not left out: %v", report.LeftOut)
 	}
 
-	report, err = Read([]byte(start+step+notes), Options{Lang: i18n.EN})
+	report, err = Read(t.Context(), []byte(start+step+notes), Options{Lang: i18n.EN})
 	must(t, err)
 	if len(report.Procedures) != 1 {
 		t.Errorf("with notes after its steps, the table is left out: %v", report.LeftOut)
@@ -239,7 +240,7 @@ func TestQuestionsOfARowAreBounded(t *testing.T) {
 
 func TestStepsWithoutAnyHeadingAreNotBuilt(t *testing.T) {
 	text := sheetHeading + marked(KindTitle, "1. Cấp phép (3 ngày)") + marked(KindStep, "Ký")
-	report, err := Read([]byte(text), Options{Lang: i18n.EN})
+	report, err := Read(t.Context(), []byte(text), Options{Lang: i18n.EN})
 	must(t, err)
 	if len(report.Procedures) != 0 || len(report.LeftOut) != 1 {
 		t.Errorf("procedures %v, left out %v", report.Procedures, report.LeftOut)

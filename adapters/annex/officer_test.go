@@ -205,7 +205,7 @@ Tổng;;;9 ngày làm việc
 
 	withCatalogue := options
 	withCatalogue.Catalogue = catalogueOf(t, published)
-	report, err := annex.Read([]byte(table), withCatalogue)
+	report, err := annex.Read(t.Context(), []byte(table), withCatalogue)
 	must(t, err)
 	equal(t, "the questions about the same annex", questions(report), "")
 	equal(t, "unchanged", only(t, report).IsUnchanged, true)
@@ -213,7 +213,7 @@ Tổng;;;9 ngày làm việc
 	// A year later, the table stands two lines lower and one step is shorter.
 	amended := "PHỤ LỤC SỬA ĐỔI\n\n" + strings.NewReplacer("6 ngày", "4 ngày", "9 ngày", "7 ngày").Replace(table)
 	withCatalogue.Decision = "8/QĐ-UBND ngày 11/01/2027"
-	report, err = annex.Read([]byte(amended), withCatalogue)
+	report, err = annex.Read(t.Context(), []byte(amended), withCatalogue)
 	must(t, err)
 	equal(t, "the questions about the amendment", questions(report), "")
 	p := only(t, report)
@@ -308,7 +308,7 @@ Bước;Công việc;Người làm;Thời gian
 B1;Ký chấp thuận;Chủ tịch UBND xã;1 ngày
 `
 	text := func(opts annex.Options) string {
-		report, err := annex.Read([]byte(table), opts)
+		report, err := annex.Read(t.Context(), []byte(table), opts)
 		must(t, err)
 		return report.Text(i18n.EN)
 	}

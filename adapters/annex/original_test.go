@@ -44,7 +44,7 @@ func readOriginal(t *testing.T) (*annex.Report, []originalCase) {
 	name := testenv.Shared(t, "definitions/annexes") + "/quang-ninh-295-communes"
 	content, err := os.ReadFile(name + ".docx")
 	must(t, err)
-	report, err := annex.Read(content, annex.Options{Lang: i18n.EN})
+	report, err := annex.Read(t.Context(), content, annex.Options{Lang: i18n.EN})
 	must(t, err)
 
 	var facts struct{ Cases []originalCase }

@@ -33,7 +33,7 @@ func (r *registry) read(content string) *Report {
 		opts.Catalogue.add(r.files[name], source.ReadHeading(r.files[name]).Version+1, true)
 	}
 
-	report, err := Read([]byte(content), opts)
+	report, err := Read(r.Context(), []byte(content), opts)
 	if err != nil {
 		r.Fatal(err)
 	}
@@ -364,7 +364,7 @@ func TestALastStepThatWasMadeANoteStaysOne(t *testing.T) {
 func TestCorrectedHeadingsAndColumnsAreReusedElsewhere(t *testing.T) {
 	r := newRegistry(t)
 	annex := r.changed(goats, "Trách nhiệm;Thời gian", "Trách nhiệm;Định mức")
-	unread, err := Read([]byte(annex), Options{Lang: i18n.EN})
+	unread, err := Read(t.Context(), []byte(annex), Options{Lang: i18n.EN})
 	if err != nil {
 		t.Fatal(err)
 	}

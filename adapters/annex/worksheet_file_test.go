@@ -239,7 +239,7 @@ func TestSpoiltWorksheetIsRefused(t *testing.T) {
 		"an open quote": {sheetHeading + "1,,note\n2,,note,,,,,,,\"a\n3,,note\n", "row 3 of the worksheet has a quotation mark"},
 		"a code page":   {sheetHeading + "1,,note,,,,,,,Ti?p nh?n c\xf4ng v?n\n", "lost Vietnamese letters"},
 	} {
-		_, err := Read([]byte(c.content), Options{Lang: i18n.EN})
+		_, err := Read(t.Context(), []byte(c.content), Options{Lang: i18n.EN})
 		if err == nil || !strings.Contains(i18n.ErrorText(err).EN, c.want) {
 			t.Errorf("%s: %v, want %q", name, err, c.want)
 		}

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"compress/flate"
+	"context"
 	"encoding/base64"
 	"errors"
 	"io"
@@ -116,6 +117,9 @@ func (req *request) processAnnexForm(page *annexPage) error {
 	}
 
 	focus, readErr := req.readAnnex(page)
+	if err := req.ctx().Err(); err != nil { // the caller has hung up, and needs no page
+		return refusedAnnex(err)
+	}
 	// With a report, the page is filled even after an error: it shows the earlier worksheet and the refusal.
 	if page.Report == nil {
 		return readErr
@@ -173,11 +177,11 @@ func (req *request) readAnnex(page *annexPage) (annexFocus, error) {
 		if err != nil {
 			return annexFocus{}, err
 		}
-		if err := page.read(content, options); err != nil {
+		if err := page.read(req.ctx(), content, options); err != nil {
 			return annexFocus{}, err
 		}
 		if !posted.Has("upload") {
-			return page.correct(posted, options)
+			return page.correct(req.ctx(), posted, options)
 		}
 	}
 
@@ -185,7 +189,7 @@ func (req *request) readAnnex(page *annexPage) (annexFocus, error) {
 	if err != nil {
 		return annexFocus{}, err
 	}
-	return annexFocus{}, page.read(content, options)
+	return annexFocus{}, page.read(req.ctx(), content, options)
 }
 
 // annexOptions returns the options for reading an annex, with the published procedures that it may amend.
@@ -228,8 +232,8 @@ func (req *request) submittedAnnex(page *annexPage) ([]byte, error) {
 }
 
 // read replaces the page's report by that of an annex or a worksheet. It changes nothing if the file is refused.
-func (p *annexPage) read(content []byte, options annex.Options) error {
-	report, err := annex.Read(content, options)
+func (p *annexPage) read(ctx context.Context, content []byte, options annex.Options) error {
+	report, err := annex.Read(ctx, content, options)
 	if err != nil {
 		return refusedAnnex(err)
 	}

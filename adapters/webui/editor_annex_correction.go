@@ -2,6 +2,7 @@ package webui
 
 import (
 	"cmp"
+	"context"
 	"maps"
 	"net/url"
 	"reflect"
@@ -52,7 +53,7 @@ type annexFocus struct {
 
 // correct applies the posted form to the page's worksheet, and reads the result like an uploaded file. If that is
 // refused, the page keeps its report, and the focus is that of the page which sent the form.
-func (p *annexPage) correct(posted url.Values, options annex.Options) (annexFocus, error) {
+func (p *annexPage) correct(ctx context.Context, posted url.Values, options annex.Options) (annexFocus, error) {
 	before := p.Report
 	draft := newCorrection(before.Worksheet.Rows)
 	if inputBytes(posted) > annex.MaxFile {
@@ -71,12 +72,12 @@ func (p *annexPage) correct(posted url.Values, options annex.Options) (annexFocu
 		return focus, nil
 	}
 
-	if err := p.readRows(rows, options); err != nil {
+	if err := p.readRows(ctx, rows, options); err != nil {
 		return draft.formerFocus(posted), err
 	}
 	// If checks are taken off, the rows are read once more, so that the report has their questions as open.
 	if reopenChangedFigures(before, p.Report) {
-		if err := p.readRows(p.Report.Worksheet.Rows, options); err != nil {
+		if err := p.readRows(ctx, p.Report.Worksheet.Rows, options); err != nil {
 			p.Report = before // the first reading has replaced it
 			return draft.formerFocus(posted), err
 		}
@@ -113,12 +114,12 @@ func inputBytes(posted url.Values) (size int64) {
 }
 
 // readRows is like read, for the rows of a worksheet.
-func (p *annexPage) readRows(rows []annex.Row, options annex.Options) error {
+func (p *annexPage) readRows(ctx context.Context, rows []annex.Row, options annex.Options) error {
 	content, err := worksheetCSV(&annex.Worksheet{Rows: rows})
 	if err != nil {
 		return err
 	}
-	return p.read(content, options)
+	return p.read(ctx, content, options)
 }
 
 // reopenChangedFigures unchecks the rows whose checks would accept a time or a sum about which the user was never

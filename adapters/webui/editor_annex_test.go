@@ -203,7 +203,7 @@ func TestAnAnnexKeepsItsButtonsWhileItsPageStays(t *testing.T) {
 
 // correctLandWorkbook makes in the workbook of landAnnex the corrections that the test above makes in the browser.
 func correctLandWorkbook(act *fixture, workbook []byte) []byte {
-	report, err := annex.Read(workbook, annex.Options{})
+	report, err := annex.Read(act.t.Context(), workbook, annex.Options{})
 	act.check(err)
 
 	var rows []annex.Row

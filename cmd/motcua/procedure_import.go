@@ -81,7 +81,7 @@ func (p *procedureImport) run(cmd *cobra.Command, args []string) (err error) {
 		return err
 	}
 
-	report, err := annex.Read(content, options)
+	report, err := annex.Read(cmd.Context(), content, options)
 	if err != nil {
 		return cli.ReadError(file, err)
 	}

@@ -207,7 +207,7 @@ func (g generator) fill() {
 	check(g.eng.Advance(g.ctx, time.Date(2026, 11, 9, 1, 0, 0, 0, time.UTC)))
 	accounts := get(signin.New(g.eng, signin.Config{}))
 	get(accounts.NewSetupLink(g.ctx))
-	imported := get(annex.Read([]byte(annexTable), annex.Options{Lang: i18n.EN, Decision: "15/QĐ-UBND ngày 05/01/2026"})).Procedures[0]
+	imported := get(annex.Read(g.ctx, []byte(annexTable), annex.Options{Lang: i18n.EN, Decision: "15/QĐ-UBND ngày 05/01/2026"})).Procedures[0]
 	licence := replace(string(imported.Text), imported.Name, "licence")
 	publish := func(text string) {
 		get(admin.For(operator).Publish(g.ctx, engine.File{Name: "licence.yaml", Text: []byte(text)}))
