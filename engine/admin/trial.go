@@ -125,8 +125,11 @@ func (c *call) copyTrialData(
 		return nil, err
 	}
 
-	// Bound lists the other districts whose units this one binds, which may therefore receive its child cases.
-	for _, name := range append(state.Metadata().Bound, district) {
+	// The districts whose units this one binds may receive its child cases. It is among them itself if it names a unit
+	// of its own as district:unit.
+	needed := append([]string{district}, state.Metadata().Bound...)
+	slices.Sort(needed)
+	for _, name := range slices.Compact(needed) {
 		var records []store.RegisterRecord
 		for rec, err := range c.Store.Register(ctx, name, 0) {
 			if err != nil {

@@ -104,3 +104,14 @@ func TestTrialReachesNobodyOutside(t *testing.T) {
 		t.Errorf("the trial made %d observations, and logged %q", observed, log)
 	}
 }
+
+func TestATrialInADistrictThatNamesItselfInABinding(t *testing.T) {
+	c := VirtualCity(t)
+	c.Load(strings.NewReplacer(`"police:hq"]`, `"ward:office"]`+"\n  expert: [office]", "chi: [boss]", "chi: [boss, expert]",
+		"procedures:", "procedures:\n  opinion: {version: 1}").Replace(Ward))
+
+	draft := engine.File{Name: "permit.yaml", Text: []byte(ProcedureTexts["permit"])}
+	trial, err := admin.For(c.Client).Trial(t.Context(), memory.New(memory.Config{Virtual: true}), draft)
+	Must(t, err)
+	Must(t, ErrOf(trial.Operator().Within("ward").OpenCase(t.Context(), PermitOpening(""))))
+}

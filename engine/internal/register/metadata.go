@@ -49,7 +49,7 @@ type Metadata struct {
 	Overseers map[string][]string `json:"overseers,omitempty"`
 	// OneSided are those Overseers whom an officer of this lineage has appointed. They restrict nothing in their own.
 	OneSided map[string][]string `json:"one_sided,omitempty"`
-	// Bound are the other districts whose units it binds, sorted.
+	// Bound are the districts whose units it binds as district:unit, sorted. They may include this one.
 	Bound []string `json:"bound,omitempty"`
 	// Runs are the procedures that it has ever run, sorted by name.
 	Runs []Run `json:"runs,omitempty"`
