@@ -117,7 +117,8 @@ everything() {
   go list -export -test ./... >/dev/null 2>&1 & # compiles while the tools are installed
   install_postgres
   install_browser
-  debian curl:curl jq:jq pebble:pebble xmllint:libxml2-utils msgfmt:gettext dot:graphviz python3:python3 shellcheck:shellcheck
+  debian curl:curl jq:jq sqlite3:sqlite3 pebble:pebble xmllint:libxml2-utils
+  debian msgfmt:gettext dot:graphviz python3:python3 shellcheck:shellcheck
   go_tool github.com/oapi-codegen/oapi-codegen/v2/cmd/oapi-codegen v2.9.0
   [ "$(sql_sum)" = "$(cat "$ran_on_citus")" ] || skip "the SQL has changed since it last passed on Citus; run ./test.sh citus"
   wait

@@ -66,6 +66,9 @@ type Config struct {
 	// UploadQuota limits the bytes that one officer has uploaded but not yet used in a command; the default
 	// is DefaultUploadQuota. Each file counts as at least 1/512 of the quota. Each engine counts separately.
 	UploadQuota int64
+	// IsDiskLow, if set, reports whether a disk that uploads could fill is nearly full. It is called concurrently, for
+	// each piece of an applicant's upload, and true stops that upload with ErrQuota. Officers can still upload.
+	IsDiskLow func() bool
 	// Procedures returns the file of a procedure that the store does not hold yet. If there
 	// is none, it returns nil bytes or an error that matches fs.ErrNotExist. If Procedures
 	// is nil, only published procedures are known.

@@ -4,6 +4,7 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
+	"maps"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -12,11 +13,13 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/adapters/sqlite"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/backup"
+	"github.com/motcua/motcua/engine/internal/node/logtree"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/store"
@@ -380,35 +383,65 @@ func TestABatchRefusesADamagedCaseAlone(t *testing.T) {
 	}
 }
 
-func TestABackupRaisesTheAlert(t *testing.T) {
-	outcomes := map[string]error{"rehashed": nil, "garbage": engine.ErrCorrupt, "deleted": engine.ErrCorrupt}
-	for kind, want := range outcomes {
-		ctx := t.Context()
-		c := newDamageCity(t, "")
-		broken := c.Open("")
-		c.Open("")
-		Must(t, c.RunOnce(ctx))
-		c.damage(kind, broken.Case, 1)
+// Each entry of two interleaved cases is damaged in turn, so that the first and the last of the log are among them.
+func TestABackupCopiesADamagedCase(t *testing.T) {
+	statements := maps.Clone(damages)
+	statements["emptied"] = `UPDATE journal SET bytes = x'' WHERE case_id = ?1 AND seq = ?2`
+	statements["short hash"] = `UPDATE journal SET hash = x'01' WHERE case_id = ?1 AND seq = ?2`
+	statements["cut short"] = `DELETE FROM journal WHERE case_id = ?1 AND seq >= ?2`
+	statements["lost row"] = `DELETE FROM cases WHERE case_id = ?1 AND seq >= ?2`
 
-		config := sqlite.Config{Path: filepath.Join(t.TempDir(), "copy.db"), Mode: sqlite.Create, Virtual: true}
-		to, err := sqlite.Open(ctx, config)
-		Must(t, err)
-		written, err := backup.Write(ctx, c.Engine, to, backup.Options{})
-		if err == nil {
-			wantRestoredDamage(t, to, written.Damaged)
-		}
-		Must(t, to.Close())
-		if !errors.Is(err, want) {
-			t.Errorf("%s: %v, want %v", kind, err, want)
-		}
-		if want == nil && !slices.Equal(written.Damaged, []view.DamagedCase{{District: "ward", Number: broken.Number}}) {
-			t.Errorf("%s: damaged %v", kind, written.Damaged)
-		}
+	for kind, statement := range statements {
+		for i := range 4 {
+			t.Run(fmt.Sprint(kind, "/position ", i+1), func(t *testing.T) {
+				ctx := t.Context()
+				c := newDamageCity(t, "")
+				cases := []engine.Result{c.Open(""), c.Open("")}
+				for _, opened := range cases {
+					c.MustDo(opened.Case, "pass", "an", Monday.Add(time.Hour))
+				}
+				Must(t, c.RunOnce(ctx))
+				broken, sound := cases[i%2], cases[1-i%2]
+				id := uuid.MustParse(broken.Case)
+				Must(t, ErrOf(c.db.Exec(statement, id[:], 1+i/2)))
 
-		c.work()
-		if !c.hasAlert() {
-			t.Errorf("%s: there is no alert", kind)
+				to := memory.New(memory.Config{Virtual: true})
+				written, err := backup.Write(ctx, c.Engine, to, backup.Options{})
+				Must(t, err)
+				Must(t, backup.Verify(ctx, to, written))
+				want := []view.DamagedCase{{District: "ward", Number: broken.Number}}
+				if !slices.Equal(written.Damaged, want) {
+					t.Errorf("Write names %v as damaged, want %v", written.Damaged, want)
+				}
+				c.work()
+				if !c.hasAlert() {
+					t.Error("there is no alert")
+				}
+
+				if kind == "lost row" { // the copy has rebuilt it
+					want = nil
+					AnotherNode(t, to, nil).CheckAudit()
+				}
+				wantRestoredDamage(t, to, want)
+				if got := AnotherNode(t, to, nil).CaseOf("ward", sound.Case); got.Number != sound.Number || got.State != "sign" {
+					t.Errorf("the copy of the sound case is %s in %s, want %s in sign", got.Number, got.State, sound.Number)
+				}
+			})
 		}
+	}
+}
+
+// A seal over the placeholder would make the repaired history look rewritten.
+func TestTheCopyOfALostEntryIsNotSealed(t *testing.T) {
+	c := newDamageCity(t, "")
+	c.damage("deleted", c.Open("").Case, 1)
+	to := memory.New(memory.Config{Virtual: true})
+	Must(t, ErrOf(backup.Write(t.Context(), c.Engine, to, backup.Options{})))
+
+	ward, err := to.Districts(t.Context(), "ward")
+	Must(t, err)
+	if _, err := logtree.ReadTrees(t.Context(), to, ward[0]); !errors.Is(err, store.ErrCorrupt) {
+		t.Errorf("ReadTrees of the copy = %v, want ErrCorrupt", err)
 	}
 }
 

@@ -21,6 +21,7 @@ type Engine struct {
 	poll        time.Duration     // Config.Poll
 	observe     func(Observation) // Config.Observe
 	uploadQuota int64             // Config.UploadQuota
+	isDiskLow   func() bool       // Config.IsDiskLow
 	uploads     uploadLedger
 	filings     filingLocks
 }
@@ -53,6 +54,7 @@ func Open(ctx context.Context, config Config) (*Engine, error) {
 		poll:         config.Poll,
 		observe:      config.Observe,
 		uploadQuota:  config.UploadQuota,
+		isDiskLow:    config.IsDiskLow,
 	}
 	impl.OnDelivery = eng.observeDelivery
 

@@ -357,3 +357,26 @@ func TestAConfidentialChildIsNotShownInAnOpenCase(t *testing.T) {
 		t.Errorf("the ordinary case shows the steps of its confidential child: %+v", shown)
 	}
 }
+
+func TestOnlyThoseWhoHandOutAReceiptGetItsCode(t *testing.T) {
+	c := StaffedCity(t)
+	c.Load(StaffedWard + "leave:\n  - {officer: binh, from: '2026-03-02', to: '2026-03-06', substitute: dung}\n")
+	id := c.Open("").Case
+	c.Act(id, "pass", "an")
+
+	// All of them may read the case. Chi's unit holds it, and Em and Huong are auditors.
+	for who, getsCode := range map[string]bool{
+		"ward/an": true, "ward/dung": true, "ward/chi": false, "ward/em": false, "province/huong": false,
+	} {
+		district, officer, _ := strings.Cut(who, "/")
+		client := c.AsOfficer(district, officer).Within("ward")
+		receipt, err := client.ReceiptCode(t.Context(), id)
+		if (receipt.Code != "") != getsCode || errors.Is(err, engine.ErrDenied) == getsCode {
+			t.Errorf("ReceiptCode for %s = %q, %v; want a code: %t, or else ErrDenied", who, receipt.Code, err, getsCode)
+		}
+		slip, err := client.Slip(t.Context(), engine.SlipQuery{Kind: view.SlipReceipt, Case: id})
+		if err != nil || slip.Code != receipt.Code {
+			t.Errorf("Slip for %s has the code %q, %v; want %q", who, slip.Code, err, receipt.Code)
+		}
+	}
+}

@@ -77,3 +77,38 @@ func TestDraftsHaveAQuotaAndAreErased(t *testing.T) {
 		}
 	}
 }
+
+func TestAnApplicantsFiledUploadsCountForADay(t *testing.T) {
+	var ahead time.Duration
+	c := CityWith(t, engine.Config{
+		Store: memory.New(memory.Config{Virtual: true}), Attachments: &memory.Attachments{},
+		Now: func() time.Time { return time.Now().Add(ahead) },
+	}, ProcedureTexts["permit"])
+	c.Load(Ward + "apply_online: true\n")
+	pat := account(c, portal, "pat")
+	upload := func() error { return ErrOf(pat.Upload(t.Context(), "scan.pdf", strings.NewReader(scanOfPaper))) }
+
+	Must(t, ErrOf(pat.Apply(t.Context(), permitApplication(t, pat))))
+	for range 511 { // each counts as a 512th of the quota
+		Must(t, upload())
+	}
+	if err := upload(); !errors.Is(err, engine.ErrQuota) {
+		t.Errorf("Upload after one filed and 511 waiting files = %v, want ErrQuota", err)
+	}
+	ahead = 25 * time.Hour
+	Must(t, upload())
+}
+
+func TestALowDiskStopsOnlyApplicants(t *testing.T) {
+	scan := strings.NewReader(scanOfPaper + strings.Repeat(" ", 1<<20))
+	c := CityWith(t, engine.Config{
+		Store: memory.New(memory.Config{Virtual: true}), Attachments: &memory.Attachments{},
+		IsDiskLow: func() bool { return scan.Len() < 1<<19 }, // from the middle of that upload
+	}, ProcedureTexts["permit"])
+
+	_, err := account(c, portal, "pat").Upload(t.Context(), "scan.pdf", scan)
+	if !errors.Is(err, engine.ErrQuota) || scan.Len() == 0 {
+		t.Errorf("the applicant's Upload = %v with %d bytes unread, want ErrQuota before the end", err, scan.Len())
+	}
+	Must(t, ErrOf(c.AsOfficer("ward", "an").Upload(t.Context(), strings.NewReader(scanOfPaper))))
+}

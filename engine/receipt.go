@@ -15,8 +15,8 @@ import (
 // itself. For a child case they are those of the applicant's own case, but a confidential child of an ordinary case
 // has a receipt of its own. A request to another office has none, which is ErrNotFound.
 //
-// The code opens the applicant's papers. So it needs the right to read personal values both in the case that ref names
-// and in the applicant's own.
+// The code lets anybody act as the applicant. So the caller must have a role that opens the applicant's case or issues
+// its receipt, and the right to read personal values both there and in the case that ref names. Others get ErrDenied.
 func (c *Client) ReceiptCode(ctx context.Context, ref string) (doc view.ReceiptCode, err error) {
 	// A desk that took the case in for another district may get the code too, although it has no post there. A service
 	// that only works on tasks is not admitted, because with the code it could act as the applicant.
@@ -50,20 +50,20 @@ func (c *Client) ReceiptCode(ctx context.Context, ref string) (doc view.ReceiptC
 	if err != nil {
 		return doc, err
 	}
-	if code == "" { // the caller may read the values of the child, but not those of the case on the receipt
-		return doc, call.Rights.Denied(auth.OpCasePersonal)
+	if code == "" {
+		return doc, errs.New(ErrDenied, "only those who hand out this case's receipt get its code").
+			WithHint("ask the desk that received the case")
 	}
 	return view.ReceiptCode{Number: onReceipt.Number, Code: code}, nil
 }
 
-// codeForCaller returns the code of the case on an applicant's receipt, or "" if the caller may not read the personal
-// values of that case. With the code they could open its papers, and act as the applicant.
+// codeForCaller returns the code of the case on an applicant's receipt, or "" unless the caller hands it out.
 func (c call) codeForCaller(ctx context.Context, onReceipt *presenter.Case) (string, error) {
-	mayRead, err := c.Rights.MayRead(ctx, onReceipt.Machine, onReceipt.File)
+	handsOut, err := c.Rights.HandsOutReceipt(ctx, onReceipt.Machine, onReceipt.File)
 	if err != nil {
 		return "", err
 	}
-	if !mayRead {
+	if !handsOut {
 		return "", nil
 	}
 	return c.ReceiptCode(ctx, record.CaseKey(onReceipt.File.District, onReceipt.File.ID))

@@ -40,8 +40,8 @@ type SlipQuery struct {
 // names only the applicants whom the caller may read, and leaves out child cases, confidential cases and external
 // cases. It includes the cases that the district took in for others, as far as the caller may see them.
 //
-// The receipt and the supplement request of a child case carry the number of the applicant's own case. They carry its
-// code only if the caller may read the personal values of that case too. A confidential child of an ordinary parent
+// The receipt and the supplement request of a child case carry the number of the applicant's own case. Any slip has a
+// code only for a caller who would get it from [Client.ReceiptCode]. A confidential child of an ordinary parent
 // has a number and a code of its own. A request to another office has its own number, and no code.
 //
 // An external case has only one slip: an apology, while its time limit runs. The reason and the new date are blank,

@@ -184,6 +184,9 @@ func TestEveryRouteKeepsToTheTableOfRights(t *testing.T) {
 				if reachOf(r) == auth.ReachAllDistricts { // they are that in one
 					return auth.ReachNothing
 				}
+				if id == "case-receipt" && who == "oanh" { // an auditor reads the case, but hands out no receipt
+					return auth.ReachNothing
+				}
 				return reachOf(r)
 			}
 			expect := func(what string, allowed bool, about subject) {

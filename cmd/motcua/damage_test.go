@@ -1,9 +1,12 @@
 package main
 
 import (
+	"fmt"
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/motcua/motcua/engine/testenv"
 )
 
 func TestADamagedCaseIsNamedOnceAndByItsNumber(t *testing.T) {
@@ -64,5 +67,56 @@ func TestDamageToALogNamesNoCase(t *testing.T) {
 	status, _, errs := d.run("audit", "seal")
 	if status != 3 || strings.Contains(errs, "00000000-") || !strings.Contains(errs, "motcua audit replay") {
 		t.Errorf("exit %d\n%s", status, errs)
+	}
+}
+
+// Work goes on after the damage, so the earlier backup alone would lose a case. The backup that is made meanwhile can be
+// restored and repaired too.
+func TestAnEntryIsRepairedAsTheGuideSays(t *testing.T) {
+	blocks := repairSection.commands(t, 3)
+	const script = `export MOTCUA_LANG=en
+open() { motcua case open birth-registration --as diep --set requester=$1 --set child_name=$1 --on-paper declaration --key $1; }
+motcua migrate --virtual-clock
+motcua district load phuong-hoan-kiem --at 2026-11-02T08:00
+open a
+motcua case do a note --as diep --reason First
+motcua case do a note --as diep --reason Second
+motcua backup earlier.db
+%s
+open b
+motcua backup later.db | grep 'the data of .*-0001 is damaged'
+motcua case show b --db later.db
+motcua audit replay && exit 1
+%s
+motcua audit replay
+motcua case show a | grep First
+
+export MOTCUA_DB=restored.db
+motcua restore later.db
+motcua audit replay && exit 1
+%s
+motcua audit replay
+motcua case show a | grep First
+`
+	for _, db := range []struct{ program, address, execute, repair string }{
+		{"sqlite3", "motcua.db", `sqlite3 motcua.db "%s"`, blocks[1]},
+		{"psql", guideDatabase, `psql "$MOTCUA_DB" -c "SET search_path = motcua; %s"`, blocks[2]},
+	} {
+		for name, damage := range map[string]string{
+			"truncated": "UPDATE journal SET bytes = substr(bytes, 1, length(bytes) - 3) WHERE seq = 2",
+			"lost":      "DELETE FROM journal WHERE seq = 2",
+		} {
+			t.Run(db.program+"/"+name, func(t *testing.T) {
+				for _, program := range []string{"jq", "sqlite3", db.program} {
+					testenv.Program(t, program)
+				}
+				t.Parallel()
+
+				commands := fmt.Sprintf(script, fmt.Sprintf(db.execute, damage), blocks[0]+db.repair, blocks[0]+blocks[1])
+				for _, fault := range followGuide(t, "```sh\nexport MOTCUA_DB='"+db.address+"'\n"+commands+"```\n") {
+					t.Error(fault)
+				}
+			})
+		}
 	}
 }

@@ -18,12 +18,13 @@ var (
 	goGetSection   = section{"docs/go.md", "Embed motcua in Go"}
 	appRoleSection = section{"docs/go.md", "10. Switch to PostgreSQL"}
 	dumpSection    = section{"docs/reference/postgresql.md", "Backups"}
+	repairSection  = section{"docs/reference/recovery.md", "Repair an entry"}
 	citusSection   = section{"docs/reference/postgresql.md", "Set up a cluster"}
 )
 
 // testedElsewhere lists the sections whose commands [TestGuides] does not run, because another test covers them.
 var testedElsewhere = []section{
-	tryItSection, installSection, goGetSection, appRoleSection, dumpSection, citusSection,
+	tryItSection, installSection, goGetSection, appRoleSection, dumpSection, repairSection, citusSection,
 	{"docs/http.md", "Use it from TypeScript"}, // TestGuideForTypeScript
 	{"docs/http.md", "A page on your site"},    // TestGuideForTypeScript
 	{"docs/operations.md", "Install"},          // testdata/install.sh

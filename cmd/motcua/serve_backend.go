@@ -101,6 +101,7 @@ func (s *serve) openLiveEngine(
 	eng, err := openEngine(ctx, engine.Config{
 		Store:       st,
 		Attachments: attachments,
+		IsDiskLow:   s.isDiskOfAttachmentsLow,
 		Language:    s.Lang,
 		Log:         log,
 		AccessLog:   log,
@@ -154,6 +155,12 @@ func (s *serve) folders() map[string]string {
 		all["backups"] = s.Backups
 	}
 	return all
+}
+
+// isDiskOfAttachmentsLow reports whether the attachments are in a folder whose disk has the alert "disk".
+func (s *serve) isDiskOfAttachmentsLow() bool {
+	folder, isFolder := s.folders()["attachments"]
+	return isFolder && server.IsDiskLow(folder)
 }
 
 // attachmentsWait is how long a starting server waits for the folder or bucket of its attachments.

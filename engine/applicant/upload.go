@@ -25,8 +25,10 @@ type Upload struct {
 // JPEG, PNG, DOCX or XLSX, is ErrInvalid, and is not stored. Whether a file suits a document is checked when it is
 // handed in.
 //
-// The files that an applicant has not handed in yet may take 200 MB. Beyond that, reading stops with ErrQuota. A
-// receipt gets ErrDenied unless one of its actions takes a file, and content is then not read.
+// An applicant may upload 200 MB in 24 hours, whether or not the files are handed in. Beyond that, or while the
+// engine's Config.IsDiskLow is true, reading stops with ErrQuota.
+//
+// A receipt gets ErrDenied unless one of its actions takes a file, and content is then not read.
 func (c *Client) Upload(ctx context.Context, name string, content io.Reader) (Upload, error) {
 	if err := c.checkRightToUpload(ctx); err != nil {
 		return Upload{}, err

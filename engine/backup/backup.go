@@ -23,7 +23,7 @@ type Options = store.BackupOptions
 // Result describes a finished copy.
 type Result struct {
 	store.BackupResult
-	// Damaged has the cases that [Write] has copied although an entry of theirs does not match its hash.
+	// Damaged has the cases that [Write] has copied although their row or one of their entries is lost or altered.
 	Damaged []view.DamagedCase
 }
 
@@ -36,8 +36,9 @@ type Result struct {
 // [Restore]. A copy of an audit copy is an audit copy too. An interrupted copy is useless; sqlite.WriteAtomically
 // writes a file that is either complete or absent.
 //
-// An altered entry is copied as it is, and its case is named in Result.Damaged. An entry that is lost or cannot be
-// decoded fails the copy with [engine.ErrCorrupt]. Either way, the engine's background work raises the alert "damage".
+// A damaged case is copied as it is, and named in Result.Damaged. A lost entry gets a placeholder, and a lost row is
+// rebuilt from the journal. Damage that cannot be traced to a case fails the copy with [engine.ErrCorrupt]. Either way,
+// the engine's background work raises the alert "damage".
 //
 // opts.Leave transfers a district to another database. The district is read-only in the copy until the copy is
 // restored. It becomes read-only in the engine's store before the copying begins, and stays so if the copying fails. In
@@ -48,8 +49,8 @@ type Result struct {
 //
 //   - [engine.ErrNotFound] if opts.District is unknown;
 //   - [engine.ErrInvalid] if to has a district, or if opts.Leave is set without a district or for an audit copy;
-//   - [engine.ErrConflict] if opts.Leave is set while an open case of the district has a parent in a district that
-//     stays behind, or waits for a child there;
+//   - [engine.ErrConflict] if opts.Leave is set while an open request or an undelivered answer ties the district to
+//     one that stays behind;
 //   - [engine.ErrUnavailable], before it copies anything, if attachments are to be copied and the engine's attachments
 //     lack a mark that admin.MarkAttachments has recorded in the store.
 func Write(ctx context.Context, e *engine.Engine, to store.Store, opts Options) (Result, error) {
@@ -82,18 +83,18 @@ func Write(ctx context.Context, e *engine.Engine, to store.Store, opts Options) 
 		}
 	}
 
-	var result Result
-	result.BackupResult, err = storecopy.Backup(ctx, host.Node, to, logs, opts)
+	copied, damaged, err := storecopy.Backup(ctx, host.Node, to, logs, opts)
+	result := Result{BackupResult: copied}
 	if errors.Is(err, store.ErrCorrupt) {
 		// The copy stops where the damage shows, which may be in another case. This search is only for the alert.
-		_, _ = storecopy.NoteDamaged(ctx, host.Node, host.Store, logs)
+		damaged, _ = storecopy.FindDamaged(ctx, host.Store, logs)
+		_, _ = storecopy.NoteDamaged(ctx, host.Node, host.Store, damaged)
 	}
 	if err != nil {
 		return result, copyError(err)
 	}
 
-	// The copy is searched, which spares the database in use a second reading.
-	result.Damaged, err = storecopy.NoteDamaged(ctx, host.Node, to, logs)
+	result.Damaged, err = storecopy.NoteDamaged(ctx, host.Node, to, damaged)
 	return result, copyError(err)
 }
 
@@ -199,7 +200,7 @@ func copyError(err error) error {
 	}
 
 	if tied, ok := errors.AsType[*storecopy.TiedError](err); ok {
-		return errs.New(errs.ErrConflict, "case %s is still being worked on with «%s», so the district cannot leave yet", tied.Number, tied.Other).
+		return errs.New(errs.ErrConflict, "the district cannot leave yet, because it shares unfinished work with others: %s", tied.List()).
 			WithHint("finish that shared work first")
 	}
 

@@ -44,6 +44,8 @@ type Epochs struct {
 //     version of a procedure with other rules, or if the store is not a [store.Atomic], as SQLite and PostgreSQL are;
 //   - [engine.ErrInvalid] if the backup has another kind of clock, or is five minutes or more ahead of a real clock and
 //     would join other districts;
+//   - [engine.ErrConflict] if an open request or an undelivered answer, in the backup or in the store, ties
+//     opts.District to another district, and likewise for a backup that was made of one district;
 //   - [engine.ErrCorrupt] if the restored data differs from the backup when it is read back.
 func Restore(
 	ctx context.Context, e *engine.Engine, backup store.Store, opts Options,
@@ -75,6 +77,10 @@ func Restore(
 	if occupied, ok := errors.AsType[*storecopy.OccupiedError](err); ok {
 		return Result{}, nil, explainOccupied(ctx, host, backup, occupied)
 	}
+	if tied, ok := errors.AsType[*storecopy.TiedError](err); ok {
+		return Result{}, nil, errs.New(errs.ErrConflict, "the district cannot be restored alone, because it shares unfinished work with other districts: %s", tied.List()).
+			WithHint("restore a backup of all districts into an empty database; to move this one afterwards, finish that work and transfer it")
+	}
 
 	// Epochs can come with an error, if a step after the commit has failed.
 	for _, state := range begun {
@@ -86,7 +92,11 @@ func Restore(
 	}
 
 	// An altered entry is restored as it is, so its case is named in the result and noted for the alert "damage".
-	result.Damaged, err = storecopy.NoteDamaged(ctx, host.Node, backup, logs)
+	damaged, err := storecopy.FindDamaged(ctx, backup, logs)
+	if err != nil {
+		return result, epochs, errmap.Wrap(err)
+	}
+	result.Damaged, err = storecopy.NoteDamaged(ctx, host.Node, backup, damaged)
 	return result, epochs, errmap.Wrap(err)
 }
 

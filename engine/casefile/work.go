@@ -367,7 +367,7 @@ func (d *decider) erase(e *Entry) error {
 	return d.emit(e)
 }
 
-// propagateErase records that values shared with a related case were erased there.
+// propagateErase records that the erasure in an ancestor has reached values of this case.
 func (d *decider) propagateErase(now time.Time) error {
 	e := d.draft(now, Erased)
 	e.Event = EventErase

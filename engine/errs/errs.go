@@ -31,7 +31,8 @@ var (
 	ErrDenied = errors.New("denied")
 	// ErrInvalid means that the command, file or configuration itself is not valid.
 	ErrInvalid = errors.New("invalid")
-	// ErrQuota means that the officer already has as many uploads or drafts as one person may have.
+	// ErrQuota means that the caller has as many uploads or drafts as one person may have, or that the disk has no
+	// room for an applicant's upload.
 	ErrQuota = errors.New("quota exceeded")
 	// ErrGone means that a position in a log belongs to a history that was lost, as when the database is restored
 	// from a backup. The error wraps an *engine.LostError.

@@ -59,7 +59,7 @@ var kinds = map[string]struct {
 	CodeNotFound:        {http.StatusNotFound, i18n.T("Not found")},
 	CodeNoRoute:         {http.StatusNotFound, i18n.T("There is no such address; see /api/v1/docs")},
 	CodeOrigin:          {http.StatusForbidden, i18n.T("Cross-site requests are not allowed")},
-	CodeQuota:           {http.StatusTooManyRequests, i18n.T("The quota for one person is used up")},
+	CodeQuota:           {http.StatusTooManyRequests, i18n.T("No more can be accepted now")},
 	CodeSlow:            {http.StatusRequestTimeout, i18n.T("The request was sent too slowly")},
 	CodeContentType:     {http.StatusUnsupportedMediaType, i18n.T("Unsupported content type")},
 	CodeSignedOut:       {http.StatusUnauthorized, i18n.T("Not signed in")},

@@ -264,24 +264,10 @@ func (s *Server) checkAndMarkAttachments(ctx context.Context) error {
 	return nil
 }
 
-// diskAlerts returns an alert for each of the backend's folders whose disk is nearly full. For a folder that is not
-// created yet, that is the disk of the nearest one above it that exists. A disk that cannot be measured gives neither
-// an alert nor an error.
+// diskAlerts returns an alert for each of the backend's folders whose disk is nearly full.
 func (s *Server) diskAlerts(context.Context) (all []view.Alert, _ error) {
 	for _, use := range slices.Sorted(maps.Keys(s.backend.Folders)) {
-		folder := s.backend.Folders[use]
-		free, size, err := diskSpace(folder)
-		// filepath.Dir returns the root, or ".", unchanged, and that ends the search.
-		for errors.Is(err, fs.ErrNotExist) && filepath.Dir(folder) != folder {
-			folder = filepath.Dir(folder)
-			free, size, err = diskSpace(folder)
-		}
-		// On a platform that diskSpace does not support, an error would keep the alert diskFailure on for good.
-		if err != nil {
-			continue
-		}
-
-		if free < size/10 {
+		if IsDiskLow(s.backend.Folders[use]) {
 			all = append(all, view.Alert{
 				What: "disk", Left: view.AtOnce,
 				Cause:  i18n.T("Less than a tenth of the disk that holds %v is free.", folderTitles[use]),
@@ -290,6 +276,21 @@ func (s *Server) diskAlerts(context.Context) (all []view.Alert, _ error) {
 		}
 	}
 	return all, nil
+}
+
+// IsDiskLow reports whether less than a tenth of a folder's disk is free. For a folder that is not created yet, that is
+// the disk of the nearest one above it that exists. It is false for a disk that cannot be measured.
+func IsDiskLow(folder string) bool {
+	free, size, err := diskSpace(folder)
+	// filepath.Dir returns the root, or ".", unchanged, and that ends the search.
+	for errors.Is(err, fs.ErrNotExist) && filepath.Dir(folder) != folder {
+		folder = filepath.Dir(folder)
+		free, size, err = diskSpace(folder)
+	}
+	if err != nil {
+		return false
+	}
+	return free < size/10
 }
 
 // folderTitles name what the keys of Backend.Folders stand for.

@@ -102,7 +102,8 @@ var (
 	// Clock holds the last trusted time, under the empty name.
 	Clock = declare("clock", ToBackup, Nobody)
 	// Restore marks a store as a backup, and holds the epoch that each district must begin, under the
-	// empty name. Every backup writes its own. Another item says that epochs have begun lately.
+	// empty name. Every backup writes its own. Other items say that epochs have begun lately, and which districts a
+	// partial backup was made of.
 	Restore = declare("restore", Never, Nobody)
 	// AttachmentMark names the files by which engines recognise that they share one storage for attachments. A
 	// backup has attachments of its own.

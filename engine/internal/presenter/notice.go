@@ -26,8 +26,11 @@ func (c *Case) Notice(e *casefile.Entry) *string {
 // erasureNotice says which other copies of the data an erasure reaches, and which remain.
 func (c *Case) erasureNotice() string {
 	var text string
-	if len(c.File.Relatives()) > 0 {
-		text += c.say("The data is also erased in the parent and child cases that share it. ")
+	if c.File.Parent.Case != "" {
+		text += c.say("The parent case keeps its own copy. ")
+	}
+	if len(c.File.Children) > 0 {
+		text += c.say("The data is also erased in this case's requests and child cases. ")
 	}
 	if c.File.Follows != "" {
 		text += c.say("The earlier case that this one follows has its own copy; erase that too. ")

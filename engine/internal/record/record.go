@@ -389,6 +389,16 @@ func Handle(secret []byte, applicant string) []byte {
 	return mac.Sum(nil)
 }
 
+// FilesIn returns the commitments to the files of the documents among some private values.
+func FilesIn(private []store.PrivateValue) (files []casefile.Commitment) {
+	for _, value := range private {
+		if _, listed, isDocument := DecodeFiles(value.Value); isDocument {
+			files = append(files, listed.List()...)
+		}
+	}
+	return files
+}
+
 // FilesOf returns the commitments to all the files of some documents.
 func FilesOf(attachments []casefile.Document) (files []casefile.Commitment) {
 	for _, d := range attachments {

@@ -87,6 +87,21 @@ func (ca *caseAudit) recordsErasure(value casefile.Commitment) bool {
 	})
 }
 
+// isErased reports whether an erasure that has been audited so far explains why a value is absent.
+func (ca *caseAudit) isErased(absent absentValue) bool {
+	if ca.isFromRelative(absent) {
+		return ca.erased[absent.commitment]
+	}
+	return ca.recordsErasure(absent.commitment)
+}
+
+// isFromRelative reports whether a relative has sent a value, which it may have erased before it arrived. For any other
+// value only the case's own erasure counts, or a request could excuse the loss of what its parent was given.
+func (ca *caseAudit) isFromRelative(absent absentValue) bool {
+	actor := ca.entries[absent.seq-1].Actor
+	return actor == casefile.Engine || actor == casefile.Parent
+}
+
 // absentValue is a private value, or the file of a document, that an entry commits to but that is not stored.
 type absentValue struct {
 	seq        int64
@@ -106,14 +121,15 @@ func (ca *caseAudit) notePrivate() {
 	}
 
 	for _, absent := range ca.absent {
-		isErased := ca.erased[absent.commitment]
+		isErased := ca.isErased(absent)
 		switch {
 		case !isErased && !ca.isAuditCopy:
 			why := i18n.T("the private value %q is missing, and no entry records its erasure", absent.name)
 			ca.missing = append(ca.missing, missingValue{
-				commitment:  absent.commitment,
-				discrepancy: ca.discrepancy(absent.seq, why),
-				isHidden:    ca.isHidden(),
+				commitment:     absent.commitment,
+				discrepancy:    ca.discrepancy(absent.seq, why),
+				isHidden:       ca.isHidden(),
+				isFromRelative: ca.isFromRelative(absent),
 			})
 		case ca.isHidden():
 			// The verdict must not count it.
@@ -246,7 +262,7 @@ func (ca *caseAudit) noteMissing() {
 	var lost int64
 	for _, gone := range ca.goneFiles {
 		// Erased files are meant to be gone. An auditor who was not given the attachments cannot tell that one is lost.
-		if ca.erased[gone.commitment] || !ca.HasAttachments() {
+		if ca.isErased(gone) || !ca.HasAttachments() {
 			continue
 		}
 
@@ -281,16 +297,17 @@ func (a *audit) reportMissing() {
 
 // missingValue is a private value that an entry commits to but that is not stored.
 type missingValue struct {
-	commitment  casefile.Commitment
-	discrepancy *view.Discrepancy
-	isHidden    bool // the verdict must not count it
+	commitment     casefile.Commitment
+	discrepancy    *view.Discrepancy
+	isHidden       bool // the verdict must not count it
+	isFromRelative bool
 }
 
-// auditMissingValues checks that each missing private value was erased in a case that was audited
-// after its own.
+// auditMissingValues checks that each missing private value came from a relative, and was erased in a case that was
+// audited after its own.
 func (a *audit) auditMissingValues() error {
 	for _, v := range a.missing {
-		if !a.erased[v.commitment] {
+		if !v.isFromRelative || !a.erased[v.commitment] {
 			a.failedPublicCase = v.discrepancy.Case // empty if the case is hidden
 			return v.discrepancy
 		}

@@ -40,16 +40,18 @@ const copyPage = 512
 // A value that is erased during the backup may be missing from the copy, although its Erased entry
 // is past the end. So if it finds such an entry, the backup continues to the current end of the logs.
 //
+// A damaged case is copied as it is, as far as a store accepts that, and is returned in damaged.
+//
 // With opts.Leave, it first closes the named districts in the original. They stay closed if the copy then fails.
 func Backup(
 	ctx context.Context, from *node.Node, to store.Store, districts []string, opts store.BackupOptions,
-) (store.BackupResult, error) {
+) (result store.BackupResult, damaged []store.Key, err error) {
 	existing, err := to.Districts(ctx)
 	if err != nil {
-		return store.BackupResult{}, err
+		return result, nil, err
 	}
 	if len(existing) > 0 {
-		return store.BackupResult{}, &OccupiedError{District: existing[0].Name}
+		return result, nil, &OccupiedError{District: existing[0].Name}
 	}
 
 	// Districts that move out are closed first, so that nothing is written after the end of their copy.
@@ -57,13 +59,13 @@ func Backup(
 	if opts.Leave {
 		cause = register.Left
 		if err := leave(ctx, from, districts); err != nil {
-			return store.BackupResult{}, err
+			return result, nil, err
 		}
 	}
 
 	c := newCopier(from, to, districts, opts)
 	if err := c.run(ctx); err != nil {
-		return c.result, err
+		return c.result, nil, err
 	}
 
 	// The restore item makes whoever first writes to the copy begin an epoch. With the cause Left, the districts stay
@@ -71,19 +73,26 @@ func Backup(
 	if !opts.ForAudit {
 		pending := register.Epoch{Cause: cause, Since: c.result.At}
 		if err := epoch.WriteRestoreItem(ctx, to, pending); err != nil {
-			return c.result, err
+			return c.result, nil, err
 		}
 	}
+	if districts != nil && !opts.ForAudit {
+		if err := kv.Restore.Put(ctx, to, kv.WholeStore, lineageItem, districts); err != nil {
+			return c.result, nil, err
+		}
+	}
+
 	// The mark freezes the copy at the time it was made, and must be the last write. Not every kind of store has one.
 	if marker, ok := to.(store.CopyMarker); ok {
-		return c.result, marker.MarkAsCopy(ctx, c.result.Copy)
+		err = marker.MarkAsCopy(ctx, c.result.Copy)
 	}
-	return c.result, nil
+	return c.result, c.damagedCases(), err
 }
 
 func newCopier(from *node.Node, to store.Store, districts []string, opts store.BackupOptions) *copier {
 	return &copier{
 		from:      from,
+		live:      from,
 		to:        from.ForCopy(to),
 		districts: districts,
 		options:   opts,
@@ -115,7 +124,10 @@ func (c *copier) names() []string { return slices.Sorted(maps.Keys(c.logs)) }
 
 // copier is a running backup or restore.
 type copier struct {
-	from, to  *node.Node
+	from, to *node.Node
+	// live is whichever of the two is in use. It knows who needs a file, even in districts that are not copied.
+	live *node.Node
+
 	districts []string            // nil for all
 	options   store.BackupOptions // its Attachments receive the copies
 	result    store.BackupResult
@@ -152,6 +164,7 @@ type copiedCase struct {
 	// seqAtStart is the case's sequence before the end of the log was fixed. The row after
 	// any earlier entry will be overwritten, so it need not be complete.
 	seqAtStart int64
+	isDamaged  bool // an entry or the row is lost or altered
 }
 
 // readStart reads the data that must not be newer than the logs: the cursors, how far each case is, and the items. It
@@ -375,18 +388,18 @@ func (c *copier) finishDistrict(ctx context.Context, log *copiedLog) error {
 // repeatErasures erases from the copy what the copied Erased entries name. A value or an attachment may have been
 // copied before it was erased in the original.
 func (c *copier) repeatErasures(ctx context.Context) error {
-	for i := range c.erased {
-		key := c.erased[i].key
-		entry := &c.erased[i].entry
-		if err := c.to.Cases.EraseOwn(ctx, key, entry); err != nil {
+	for _, erased := range c.erased {
+		if err := c.to.Cases.EraseOwn(ctx, erased.key, &erased.entry); err != nil {
 			return err
 		}
-		if err := c.to.Cases.RemoveAttachments(ctx, c.options.Attachments, key.Case, entry); err != nil {
+		// If a damaged case hides who else uses the files, they stay until a backup after the repair.
+		err := c.live.Cases.RemoveAttachments(ctx, c.options.Attachments, erased.key, &erased.entry)
+		if ignoreDamage(err) != nil {
 			return err
 		}
 
 		// An erased attachment does not count as missing.
-		for _, file := range record.FilesOf(entry.Documents) {
+		for _, file := range record.FilesOf(erased.entry.Documents) {
 			delete(c.missing, file)
 		}
 	}

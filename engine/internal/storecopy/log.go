@@ -9,6 +9,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/journal"
@@ -21,28 +22,26 @@ import (
 // commits those a page at a time. total is the number of entries in all logs, for the progress.
 func (c *copier) copyLog(ctx context.Context, log *copiedLog, after, total int64) error {
 	var batch []copiedChange
-	for rec, err := range c.from.Store.Log(ctx, log.Name, after) {
+	for rec, err := range c.records(ctx, log, after) {
 		if err != nil {
 			return err
 		}
 		if rec.Position > log.Log { // written after the end of the copy was fixed
 			break
 		}
-		entry, err := record.DecodeEntry(rec)
-		if err != nil {
-			return err
-		}
 		log.sum.log.Write(rec.Bytes)
 
-		// The documents of an Erased entry name what was erased, so they have no files to copy.
-		if entry.Kind == casefile.Erased {
-			key := store.Key{District: log.Name, Case: rec.Case}
-			c.erased = append(c.erased, erasure{key: key, entry: entry})
-		} else if err := c.copyAttachments(ctx, &entry); err != nil {
+		entry := soundEntry(rec)
+		if err := c.copyAttachments(ctx, log, rec, entry); err != nil {
 			return err
 		}
+		if entry == nil {
+			log.caseOf(rec.Case).isDamaged = true
+		} else if entry.Kind == casefile.Erased {
+			c.erased = append(c.erased, erasure{key: store.Key{District: log.Name, Case: rec.Case}, entry: *entry})
+		}
 
-		if len(batch) > 0 && batch[len(batch)-1].add(rec, &entry) {
+		if len(batch) > 0 && batch[len(batch)-1].add(rec, entry) {
 			continue
 		}
 
@@ -53,21 +52,33 @@ func (c *copier) copyLog(ctx context.Context, log *copiedLog, after, total int64
 			}
 			batch = batch[:0]
 		}
-		change := copiedChange{id: rec.Case, first: rec.Position}
-		change.add(rec, &entry)
+		change := copiedChange{id: rec.Case, first: rec.Position, at: unknownTime}
+		change.add(rec, entry)
 		batch = append(batch, change)
 	}
 	return c.commit(ctx, log, batch, total)
 }
 
 // copyAttachments copies the attachments that an entry hands in. An attachment without a file was erased,
-// or is stored elsewhere.
-func (c *copier) copyAttachments(ctx context.Context, entry *casefile.Entry) error {
+// or is stored elsewhere. entry is nil if rec is damaged.
+func (c *copier) copyAttachments(ctx context.Context, log *copiedLog, rec store.Record, entry *casefile.Entry) error {
 	if c.from.Attachments == nil || c.options.Attachments == nil || c.options.ForAudit {
 		return nil
 	}
 
-	for _, file := range record.FilesOf(entry.Documents) {
+	var files []casefile.Commitment
+	switch {
+	case entry == nil: // the private values of its case list the files too
+		private, err := store.PrivateOf(ctx, c.from.Store, log.Name, rec.Case)
+		if err != nil {
+			return err
+		}
+		files = record.FilesIn(private)
+	case entry.Kind != casefile.Erased: // the documents of an erasure name what was erased
+		files = record.FilesOf(entry.Documents)
+	}
+
+	for _, file := range files {
 		if err := c.copyAttachment(ctx, file); err != nil {
 			return err
 		}
@@ -140,7 +151,8 @@ type copiedChange struct {
 	hasPrivate bool // an entry may have private values, including search values
 }
 
-// add appends the next entry of the log if it belongs to this change, and reports whether it did.
+// add appends the next entry of the log if it belongs to this change, and reports whether it did. entry is nil if rec
+// is damaged.
 func (s *copiedChange) add(rec store.Record, entry *casefile.Entry) bool {
 	// A store accepts at most one command in a change.
 	hasCommand := rec.Command != uuid.Nil
@@ -150,8 +162,12 @@ func (s *copiedChange) add(rec store.Record, entry *casefile.Entry) bool {
 	}
 
 	s.hasCommand = s.hasCommand || hasCommand
-	s.hasPrivate = s.hasPrivate || len(record.Commitments(entry)) > 0 || record.MayHaveFieldSearchValues(entry)
-	s.at = entry.At
+	if entry == nil {
+		s.hasPrivate = true
+	} else {
+		s.hasPrivate = s.hasPrivate || len(record.Commitments(entry)) > 0 || record.MayHaveFieldSearchValues(entry)
+		s.at = entry.At
+	}
 
 	// The receiving store fills these in.
 	rec.Case = uuid.Nil
@@ -206,6 +222,9 @@ func (c *copier) commit(ctx context.Context, log *copiedLog, batch []copiedChang
 			return corrupt(1, journal.Differs("number", rows[i].Number.Count, outcome.Count))
 		}
 
+		if isOpening && rows[i].Number.Count == 0 { // an earlier copy could not find the number of a lost row
+			log.cases[copied.id].isDamaged = true
+		}
 		if isOpening {
 			c.result.Cases++
 		}
@@ -229,6 +248,12 @@ func (c *copier) prepareChange(
 	}
 
 	progress := log.cases[copied.id]
+	if row.At.Before(progress.at) && !c.options.ForAudit {
+		progress.isDamaged = true
+	}
+	if progress.isDamaged { // a store refuses a time that goes back, as unknownTime would
+		row.At = calendar.Later(row.At, progress.at)
+	}
 	change := store.Change{
 		Expect:   progress.seq,
 		Since:    progress.at,
@@ -238,7 +263,7 @@ func (c *copier) prepareChange(
 		Entries:  copied.entries,
 	}
 	progress.seq = copied.seq()
-	progress.at = copied.at
+	progress.at = row.At
 	if !copied.hasPrivate || c.options.ForAudit { // an audit copy gets no private values
 		return change, nil
 	}
@@ -285,20 +310,49 @@ func (c *copier) rowsAfter(ctx context.Context, log *copiedLog, batch []copiedCh
 			rows[i].Number = original.Number
 		case original.Seq == change.seq():
 			rows[i] = *original
-		default: // the case has changed since
-			rows[i], err = c.rowAfter(ctx, log.Name, change)
+		default: // the case has changed since, or its row is damaged
+			rows[i], err = c.rebuildRow(ctx, log, change, original)
 			if err != nil {
 				return nil, err
 			}
-			rows[i].Number = original.Number
 		}
 	}
 	return rows, nil
 }
 
+// rebuildRow returns the row after a change for which the original has none.
+func (c *copier) rebuildRow(
+	ctx context.Context, log *copiedLog, change *copiedChange, original *store.Row,
+) (store.Row, error) {
+	isLost := original.Seq == 0
+	if isLost && c.options.ForAudit { // an audit copy must not repair anything
+		why := i18n.T("the case has a journal, but its row is lost")
+		return store.Row{}, &store.CorruptError{District: log.Name, Case: change.id, Why: why}
+	}
+	if original.Seq < change.seq() {
+		log.caseOf(change.id).isDamaged = true
+	}
+
+	row, err := c.rowAfter(ctx, log.Name, change)
+	if err != nil {
+		return store.Row{}, err
+	}
+	row.Number = original.Number
+	if isLost {
+		row.Number, err = c.numberOfLostRow(ctx, log.Name, change.id)
+	}
+	return row, err
+}
+
 // rowAfter computes the row that a case had after a change, from its journal. The row lacks the case's number.
 func (c *copier) rowAfter(ctx context.Context, district string, change *copiedChange) (store.Row, error) {
-	folded, err := c.from.Cases.Fold(ctx, store.Key{District: district, Case: change.id}, change.seq())
+	key := store.Key{District: district, Case: change.id}
+	folded := record.EmptyCase(key)
+	apply := func(entry *casefile.Entry) error { return casefile.Apply(folded, entry) }
+	if _, err := txn.WalkJournal(ctx, c.from.Store, key, change.seq(), apply); err != nil {
+		return store.Row{}, err
+	}
+	machine, err := c.from.Machines.Of(ctx, folded)
 	if err != nil {
 		return store.Row{}, err
 	}
@@ -309,12 +363,12 @@ func (c *copier) rowAfter(ctx context.Context, district string, change *copiedCh
 
 	// Deciding without a command, at the time of the last entry, gives the time of the next timer.
 	var next casefile.Decision
-	cal := state.Calendar(folded.Case.Calendar)
-	if err := casefile.Decide(folded.Machine, cal, state.Timeline, folded.Case, nil, folded.Case.At, &next); err != nil {
+	cal := state.Calendar(folded.Calendar)
+	if err := casefile.Decide(machine, cal, state.Timeline, folded, nil, folded.At, &next); err != nil {
 		return store.Row{}, err
 	}
 
-	row, err := record.RowOf(folded.Case)
+	row, err := record.RowOf(folded)
 	if err != nil {
 		return store.Row{}, err
 	}

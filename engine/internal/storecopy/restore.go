@@ -12,7 +12,6 @@ import (
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/node/clock"
 	"github.com/motcua/motcua/engine/internal/node/epoch"
-	"github.com/motcua/motcua/engine/internal/node/txn"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/store"
@@ -28,17 +27,6 @@ type OccupiedError struct {
 
 func (e *OccupiedError) Error() string {
 	return fmt.Sprintf("the store already has district %q", e.District)
-}
-
-// TiedError reports that a district cannot leave, because an open case waits for or answers to a case of
-// a district that would stay behind.
-type TiedError struct {
-	Number string // of the open case
-	Other  string // the district that would stay behind
-}
-
-func (e *TiedError) Error() string {
-	return fmt.Sprintf("open case %s has a relative in district %q", e.Number, e.Other)
 }
 
 // ErrAhead means that a district has entries that are dated in the future, which would stop the clock of
@@ -68,6 +56,7 @@ func Restore(
 
 	err = atomic.Atomically(ctx, func(to store.Store) (err error) {
 		c := newCopier(from, to, districts, store.BackupOptions{Attachments: owner.Attachments, Progress: opts.Progress})
+		c.live = c.to
 		begun, err = c.restore(ctx, owner, now)
 		result = c.result
 		return err
@@ -96,6 +85,10 @@ func (c *copier) restore(ctx context.Context, owner *node.Node, now time.Time) (
 	}
 	if c.result.IsRepeat {
 		return nil, nil
+	}
+
+	if err := c.checkSeparable(ctx, owner); err != nil {
+		return nil, err
 	}
 
 	if err := c.run(ctx); err != nil {
@@ -313,11 +306,11 @@ func (c *copier) copyMissingAttachments(ctx context.Context) error {
 	// People may be at work, and an attachment may have been erased just before it was copied. So erasures are
 	// repeated even if the copying has failed or was interrupted.
 	ctx = context.WithoutCancel(ctx)
-	removeIfErased := func(rec store.Record, entry *casefile.Entry) error {
+	removeIfErased := func(key store.Key, _ int64, entry *casefile.Entry) error {
 		if entry.Kind != casefile.Erased {
 			return nil
 		}
-		return c.to.Cases.RemoveAttachments(ctx, c.options.Attachments, rec.Case, entry)
+		return ignoreDamage(c.to.Cases.RemoveAttachments(ctx, c.options.Attachments, key, entry))
 	}
 	for _, district := range districts {
 		failure = errors.Join(failure, eachEntry(ctx, c.to.Store, district.Name, district.Log, removeIfErased))
@@ -332,15 +325,18 @@ func (c *copier) restoredAttachments(
 ) (map[casefile.Commitment]bool, error) {
 	isKept := map[casefile.Commitment]bool{}
 	for _, district := range districts {
-		err := eachEntry(ctx, c.to.Store, district.Name, 0, func(rec store.Record, entry *casefile.Entry) error {
-			// The backup cannot supply what was handed in after it ended. An erasure counts wherever it is in the log.
-			isInBackup := rec.Position <= district.Log
-			for _, file := range record.FilesOf(entry.Documents) {
-				_, isSeen := isKept[file]
-				switch {
-				case entry.Kind == casefile.Erased:
+		err := eachEntry(ctx, c.to.Store, district.Name, 0, func(key store.Key, position int64, entry *casefile.Entry) error {
+			if entry.Kind == casefile.Erased { // it counts wherever it is in the log
+				erased, err := c.to.Cases.ErasedFiles(ctx, key, entry)
+				for _, file := range erased {
 					isKept[file] = false
-				case isInBackup && !isSeen: // a later mention must not undo an erasure
+				}
+				return ignoreDamage(err)
+			}
+
+			// The backup cannot supply what was handed in after it ended, and a later mention must not undo an erasure.
+			for _, file := range record.FilesOf(entry.Documents) {
+				if _, isSeen := isKept[file]; !isSeen && position <= district.Log {
 					isKept[file] = true
 				}
 			}
@@ -353,19 +349,20 @@ func (c *copier) restoredAttachments(
 	return isKept, nil
 }
 
-// eachEntry calls visit for the entries of a district's log after a position, until one fails.
+// eachEntry calls visit for the undamaged entries of a district's log after a position, until one fails.
 func eachEntry(
-	ctx context.Context, s store.Store, district string, after int64, visit func(store.Record, *casefile.Entry) error,
+	ctx context.Context, s store.Store, district string, after int64,
+	visit func(key store.Key, position int64, entry *casefile.Entry) error,
 ) error {
-	for rec, err := range s.Log(ctx, district, after) {
+	for rec, err := range storableRecords(ctx, s, district, after) {
 		if err != nil {
 			return err
 		}
-		entry, err := record.DecodeEntry(rec)
-		if err != nil {
-			return err
+		entry := soundEntry(rec)
+		if entry == nil {
+			continue
 		}
-		if err := visit(rec, &entry); err != nil {
+		if err := visit(store.Key{District: district, Case: rec.Case}, rec.Position, entry); err != nil {
 			return err
 		}
 	}
@@ -400,52 +397,16 @@ func (c *copier) resume(ctx context.Context, existing store.District, state *reg
 	return log.sum.read(ctx, c.from.Store, existing)
 }
 
-// leave closes districts that move to another database. It first checks all that are still open, and closes none if it
-// returns a *TiedError.
+// leave closes districts that move to another database. It closes none if it returns a *TiedError.
 func leave(ctx context.Context, n *node.Node, districts []string) error {
-	for _, name := range districts {
-		if n.Registers.HasLeft(ctx, name) { // as after a failed backup; a check could no longer keep it open
-			continue
-		}
-		openCases := store.All(ctx, n.Store, store.Query{District: name, Status: store.Open})
-		for read, err := range n.Cases.Each(ctx, openCases) {
-			if err != nil {
-				return err
-			}
-			if err := checkUntied(&read, districts); err != nil {
-				return err
-			}
-		}
+	if err := checkUntied(ctx, districts, n, n); err != nil {
+		return err
 	}
 
 	// Begin adds no record to a district that has left already, so a move can be repeated.
 	for _, name := range districts {
 		if _, err := n.Epochs.Begin(ctx, name, register.Left); err != nil {
 			return err
-		}
-	}
-	return nil
-}
-
-// checkUntied returns a *TiedError if an open case has a parent, or a child that has not answered,
-// outside the districts that are leaving.
-func checkUntied(read *txn.Read, leaving []string) error {
-	if read.Err != nil { // nobody can tell whether a damaged case is tied
-		return read.Err
-	}
-
-	open := read.Case
-	tiedTo := []string{open.Parent.District}
-	for _, child := range open.Children {
-		if child.Outcome == "" {
-			tiedTo = append(tiedTo, child.District)
-		}
-	}
-
-	for _, district := range tiedTo {
-		// The district is "" for the parent of a case that has none.
-		if district != "" && !slices.Contains(leaving, district) {
-			return &TiedError{Number: read.Number.String(), Other: district}
 		}
 	}
 	return nil

@@ -206,7 +206,12 @@ func (c *Checker) LogsInProvince(ctx context.Context, home string) ([]string, er
 
 // HasOpeningRole reports whether an officer has a role that opens cases of a procedure.
 func HasOpeningRole(org *organisation.View, m *procedure.Machine, officer string) bool {
-	for _, role := range m.Open.By {
+	return hasAnyRole(org, m, m.Open.By, officer)
+}
+
+// hasAnyRole reports whether an officer has one of a procedure's roles, in a unit that is bound to it.
+func hasAnyRole(org *organisation.View, m *procedure.Machine, roles []string, officer string) bool {
+	for _, role := range roles {
 		for _, unit := range org.BoundUnits(m.Name, role) {
 			if org.HasRole(officer, unit, role) {
 				return true

@@ -165,3 +165,64 @@ func (c *Checker) outsidersAccess(
 	}
 	return casefile.MemberAccess, nil
 }
+
+// HandsOutReceipt reports whether the caller may get the code on a case's receipt. The code lets anybody act as the
+// applicant, so the right to read is not enough: the caller must also have one of receiptRoles, or stand in for
+// somebody who has.
+func (c *Checker) HandsOutReceipt(ctx context.Context, machine *procedure.Machine, file *casefile.Case) (bool, error) {
+	mayRead, err := c.MayRead(ctx, machine, file)
+	if err != nil {
+		return false, err
+	}
+	tookIn, err := c.TookIn(ctx, machine, file)
+	if err != nil {
+		return false, err
+	}
+	if !mayRead || tookIn || c.IsOperator {
+		return mayRead, nil
+	}
+
+	post, err := c.post(ctx, file.District)
+	if err != nil {
+		return false, err
+	}
+	org := post.Organisation
+	if org == nil { // an auditor from another district
+		return false, nil
+	}
+	now, err := c.now(ctx)
+	if err != nil {
+		return false, err
+	}
+
+	roles := receiptRoles(machine)
+	handsOut := func(officer string) bool { return hasAnyRole(org, machine, roles, officer) }
+	return handsOut(c.Who.Officer) || slices.ContainsFunc(org.StandsInFor(c.Who.Officer, now), handsOut), nil
+}
+
+// receiptRoles returns the roles that open a case or issue its receipt. If there are none, the applicant first gets the
+// code with a supplement request, so it returns the roles that issue that.
+func receiptRoles(machine *procedure.Machine) []string {
+	roles := slices.Concat(machine.Open.By, issuersOf(machine, procedure.Receipt))
+	if slices.ContainsFunc(roles, func(by string) bool { return machine.Role(by) != nil }) {
+		return roles
+	}
+	return issuersOf(machine, procedure.SupplementRequest)
+}
+
+// issuersOf returns who may make the moves that issue a document.
+func issuersOf(machine *procedure.Machine, document procedure.IssuedDocument) (roles []string) {
+	issuesIt := func(branch procedure.Branch) bool { return slices.Contains(branch.Issues, document) }
+	for _, state := range machine.States {
+		for _, move := range state.Moves {
+			if !slices.Contains(move.Issues, document) && !slices.ContainsFunc(move.Branches, issuesIt) {
+				continue
+			}
+			roles = append(roles, move.By...)
+			if slices.Contains(move.By, procedure.ByHolder) {
+				roles = append(roles, state.Owner)
+			}
+		}
+	}
+	return roles
+}

@@ -154,6 +154,11 @@ func (t *tree) readBlock(block int64) (leaves *merkle.Tree, lastHash [32]byte, e
 		if err != nil {
 			return nil, [32]byte{}, err
 		}
+		// A restored backup has a placeholder without a hash for a lost entry. A seal over it would rule out the repair.
+		if leaf.Hash == [32]byte{} {
+			return nil, [32]byte{}, &store.CorruptError{District: t.district, Why: journal.Missing}
+		}
+
 		leaves.Append(leaf.TreeHash())
 		if leaves.Size() == size {
 			return leaves, leaf.Hash, nil

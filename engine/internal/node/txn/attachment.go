@@ -3,6 +3,7 @@ package txn
 import (
 	"context"
 	"encoding/hex"
+	"errors"
 	"slices"
 	"time"
 
@@ -40,26 +41,72 @@ func (cs *Cases) KeepAttachments(ctx context.Context, e *casefile.Entry) {
 	}
 }
 
-// RemoveAttachments removes the attachments that an Erased entry of the case id names. It spares an
-// attachment that another case has, too, which two simultaneous commands can cause.
-func (cs *Cases) RemoveAttachments(ctx context.Context, from store.Attachments, id uuid.UUID, e *casefile.Entry) error {
+// RemoveAttachments removes the [Cases.ErasedFiles] of an entry.
+func (cs *Cases) RemoveAttachments(ctx context.Context, from store.Attachments, key store.Key, e *casefile.Entry) error {
 	if from == nil {
 		return nil
 	}
+	files, err := cs.ErasedFiles(ctx, key, e)
+	if err != nil {
+		return err
+	}
 
-	for _, file := range record.FilesOf(e.Documents) {
-		isShared, err := cs.isAttached(ctx, file, id)
-		if err != nil {
-			return err
-		}
-		if isShared {
-			continue
-		}
+	for _, file := range files {
 		if err := from.Remove(ctx, AttachmentName(file)); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// ErasedFiles returns the files that go with an Erased entry of a case. A file stays if it was handed in to another
+// case too, or if an ancestor uses it. A sibling can have it only through an ancestor.
+func (cs *Cases) ErasedFiles(ctx context.Context, key store.Key, e *casefile.Entry) ([]casefile.Commitment, error) {
+	named := record.FilesOf(e.Documents)
+	if len(named) == 0 {
+		return nil, nil
+	}
+	inUse, err := cs.filesOfAncestors(ctx, key)
+	if err != nil {
+		return nil, err
+	}
+
+	var erased []casefile.Commitment
+	for _, file := range named {
+		isShared, err := cs.isAttached(ctx, file, key.Case)
+		if err != nil {
+			return nil, err
+		}
+		if !isShared && !slices.Contains(inUse, file) {
+			erased = append(erased, file)
+		}
+	}
+	return erased, nil
+}
+
+// filesOfAncestors returns the files that the ancestors of a case have not erased. Those include the files that came
+// with an answer, which no search finds there.
+func (cs *Cases) filesOfAncestors(ctx context.Context, key store.Key) (files []casefile.Commitment, err error) {
+	for {
+		journal, err := cs.ReadJournal(ctx, key)
+		if errors.Is(err, store.ErrNotFound) { // its district is in another database, with files of its own
+			return files, nil
+		}
+		if err != nil {
+			return nil, err
+		}
+		parent := journal.Case.Parent
+		if parent.Case == "" {
+			return files, nil
+		}
+
+		key = record.CaseKey(parent.District, parent.Case)
+		private, err := store.PrivateOf(ctx, cs.store, key.District, key.Case)
+		if err != nil {
+			return nil, err
+		}
+		files = append(files, record.FilesIn(private)...)
+	}
 }
 
 // isAttached reports whether an attachment was handed in to a case other than except, in any district.

@@ -11,19 +11,31 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Erase carries out an Erased entry. It removes the values to which the entry commits, with the applicant's handle if
-// the applicant is among them, the entry's attachments that no other case has, and the case's drafts. It does the same
-// in the relatives that hold any of those values. Repeating it is safe.
+// Erase carries out an Erased entry in its case, and then in the case's descendants. It never changes a parent or a
+// sibling, whose values are not this case's to erase. Repeating it is safe.
 func (cs *Cases) Erase(ctx context.Context, key store.Key, entry *casefile.Entry) error {
 	loaded, err := cs.ReadCase(ctx, key)
 	if err != nil {
 		return err
 	}
+	if err := cs.eraseInCase(ctx, key, entry); err != nil {
+		return err
+	}
 
-	if err := cs.RemoveAttachments(ctx, cs.attachments, key.Case, entry); err != nil {
+	var names []string
+	for _, value := range entry.Documents {
+		names = append(names, value.Name)
+	}
+	return cs.eraseInChildren(ctx, loaded, entry, names)
+}
+
+// eraseInCase removes from one case the values and attachments that an Erased entry names, and the case's drafts.
+func (cs *Cases) eraseInCase(ctx context.Context, key store.Key, entry *casefile.Entry) error {
+	if err := cs.RemoveAttachments(ctx, cs.attachments, key, entry); err != nil {
 		return err
 	}
 	// A draft may quote any personal value, so all drafts of the case go. The overlay of a query, which delivers a
@@ -31,39 +43,159 @@ func (cs *Cases) Erase(ctx context.Context, key store.Key, entry *casefile.Entry
 	if err := kv.EraseCase(ctx, cs.store, key); err != nil && !errors.Is(err, store.ErrReadOnly) {
 		return err
 	}
-	if err := cs.EraseOwn(ctx, key, entry); err != nil {
-		return err
-	}
-
-	for _, ref := range loaded.Case.Relatives() {
-		relative, err := record.RelativeKey(key, ref.District, ref.Case)
-		if err != nil {
-			return err
-		}
-		if err := cs.eraseInRelative(ctx, relative, entry); err != nil {
-			return err
-		}
-	}
-	return nil
+	return cs.EraseOwn(ctx, key, entry)
 }
 
-// eraseInRelative erases a relative's copies of the values to which an Erased entry commits. A case without any is left
-// alone, which also ends the recursion at the case that the erasure came from.
-func (cs *Cases) eraseInRelative(ctx context.Context, relative store.Key, entry *casefile.Entry) error {
-	shared, err := cs.erasedValues(ctx, relative, entry)
+// eraseInChildren passes an erasure on to the descendants of a case, which has names for the erased values. A child
+// that fails holds up no other.
+func (cs *Cases) eraseInChildren(ctx context.Context, parent *LoadedCase, erasure *casefile.Entry, names []string) error {
+	var failures []error
+	for i := range parent.Case.Children {
+		failures = append(failures, cs.eraseInChild(ctx, parent, &parent.Case.Children[i], erasure, names))
+	}
+	return errors.Join(failures...)
+}
+
+func (cs *Cases) eraseInChild(
+	ctx context.Context, parent *LoadedCase, ref *casefile.Child, erasure *casefile.Entry, names []string,
+) error {
+	if cs.registers.HasLeft(ctx, ref.District) { // its copy here is read-only
+		return nil
+	}
+	key := record.CaseKey(ref.District, ref.ID)
+	child, err := cs.ReadCase(ctx, key)
+	if errors.Is(err, store.ErrNotFound) { // if it is opened later, it gets only what its parent still has
+		return nil
+	}
 	if err != nil {
 		return err
 	}
-	if len(shared) == 0 {
-		return nil
-	}
 
-	// The relative's own journal records the erasure before the values go.
-	cmd := &casefile.Command{Event: casefile.EventErase, Actor: casefile.Engine, Documents: shared}
-	if err := cs.Send(ctx, relative, cmd, entry.At, nil); err != nil {
+	names = namesInChild(parent.Machine, child.Machine, ref, names)
+	values, err := cs.valuesToErase(ctx, key, erasure, names)
+	if err != nil {
 		return err
 	}
-	return cs.Erase(ctx, relative, &casefile.Entry{At: entry.At, Documents: shared})
+
+	// The child's own journal records the erasure before the values go.
+	if len(values) > 0 {
+		cmd := &casefile.Command{Event: casefile.EventErase, Actor: casefile.Engine, Documents: values}
+		if err := cs.Send(ctx, key, cmd, erasure.At, nil); err != nil {
+			return err
+		}
+		if err := cs.eraseInCase(ctx, key, &casefile.Entry{Documents: values}); err != nil {
+			return err
+		}
+	}
+	return cs.eraseInChildren(ctx, child, erasure, names)
+}
+
+// namesInChild translates the names of a parent's values into those that they have in a child.
+func namesInChild(parent, child *procedure.Machine, ref *casefile.Child, names []string) (translated []string) {
+	switch {
+	case child.Confidential && !parent.Confidential: // whoever erases may be the subject of its notes
+		return nil
+	case ref.IsSteps || ref.IsAdvisory(): // these have the fields and documents of the parent
+		return names
+	}
+
+	translate := func(inParent, inChild string) {
+		if slices.Contains(names, inParent) {
+			translated = append(translated, inChild)
+		}
+	}
+	translate(procedure.NeedReason, procedure.NeedReason)
+	for _, state := range parent.States {
+		for _, declared := range state.Opens {
+			if declared.Name != ref.Name {
+				continue
+			}
+			for _, pair := range declared.With {
+				translate(pair.From, pair.To)
+			}
+			for _, pair := range declared.Returns {
+				translate(pair.To, pair.From)
+			}
+		}
+	}
+	return translated
+}
+
+// valuesToErase returns what an ancestor's erasure removes from a case, with the files: the copies of the erased
+// values, and the values with the given names.
+func (cs *Cases) valuesToErase(
+	ctx context.Context, key store.Key, erasure *casefile.Entry, names []string,
+) ([]casefile.Document, error) {
+	private, err := store.PrivateOf(ctx, cs.store, key.District, key.Case)
+	if err != nil {
+		return nil, err
+	}
+	journal, err := cs.ReadJournal(ctx, key)
+	if err != nil {
+		return nil, err
+	}
+
+	// An erasure may be delivered again at any time, and must not then take what was written after it.
+	var lastSeq int64
+	files := map[casefile.Commitment]casefile.Files{}
+	for _, entry := range journal.Entries {
+		if !entry.At.After(erasure.At) {
+			lastSeq = entry.Seq
+		}
+		for _, document := range entry.Documents {
+			files[document.Commitment] = document.Files
+		}
+	}
+
+	erased := namesErasedBy(erasure, private)
+	for _, value := range private {
+		if value.Seq <= lastSeq && slices.Contains(names, value.Name) {
+			erased = append(erased, value.Name)
+		}
+	}
+
+	// A store erases all values of a name, and the journal must record each one that is gone.
+	var values []casefile.Document
+	for _, value := range private {
+		if slices.Contains(erased, value.Name) {
+			commitment := record.Commitment(value.Salt, value.Value)
+			values = append(values, casefile.Document{Name: value.Name, Commitment: commitment, Files: files[commitment]})
+		}
+	}
+	return values, nil
+}
+
+// EraseOwn removes the private values of a case to which an Erased entry commits, with all others of the same names.
+func (cs *Cases) EraseOwn(ctx context.Context, key store.Key, entry *casefile.Entry) error {
+	private, err := store.PrivateOf(ctx, cs.store, key.District, key.Case)
+	if err != nil {
+		return err
+	}
+
+	// Nothing is left if the erasure is repeated. Without names, the store would erase all values of the case.
+	names := namesErasedBy(entry, private)
+	if len(names) == 0 {
+		return nil
+	}
+	// The handle is derived from the applicant's id, and would still link the case to that person's other cases.
+	if slices.Contains(names, record.ApplicantName) {
+		names = append(names, store.HandleName)
+	}
+
+	_, err = cs.store.Erase(ctx, key.District, key.Case, names...)
+	return err
+}
+
+// namesErasedBy returns the distinct names of those private values to which an Erased entry commits.
+func namesErasedBy(entry *casefile.Entry, private []store.PrivateValue) (names []string) {
+	for _, value := range private {
+		commitment := record.Commitment(value.Salt, value.Value)
+		isSameValue := func(erased casefile.Document) bool { return erased.Commitment == commitment }
+		if slices.ContainsFunc(entry.Documents, isSameValue) && !slices.Contains(names, value.Name) {
+			names = append(names, value.Name)
+		}
+	}
+	return names
 }
 
 // DraftName returns the name of an item of [kv.Draft].
@@ -74,58 +206,3 @@ func DraftName(id uuid.UUID, officer, event string) string {
 // Segment writes an officer's id for a name whose parts are joined by slashes, so that no officer
 // can spell a name of another. An id has no space.
 func Segment(officer string) string { return strings.ReplaceAll(officer, "/", " ") }
-
-// EraseOwn removes the erased private values of the case itself.
-func (cs *Cases) EraseOwn(ctx context.Context, key store.Key, entry *casefile.Entry) error {
-	own, err := cs.erasedValues(ctx, key, entry)
-	if err != nil {
-		return err
-	}
-	// Nothing is left if the erasure is repeated. Without names, the store would erase all values of the case.
-	if len(own) == 0 {
-		return nil
-	}
-
-	var names []string
-	for _, value := range own {
-		names = append(names, value.Name)
-		// The handle is derived from the applicant's id, and would still link the case to that person's other cases.
-		if value.Name == record.ApplicantName {
-			names = append(names, store.HandleName)
-		}
-	}
-	slices.Sort(names)
-
-	_, err = cs.store.Erase(ctx, key.District, key.Case, slices.Compact(names)...)
-	return err
-}
-
-// erasedValues returns the private values of a case to which an entry commits, under the
-// names that they have in that case. It adds the earlier and later values of those names,
-// because a store erases by name, and the case's journal must record all that is gone.
-func (cs *Cases) erasedValues(ctx context.Context, key store.Key, entry *casefile.Entry) ([]casefile.Document, error) {
-	private, err := store.PrivateOf(ctx, cs.store, key.District, key.Case)
-	if err != nil {
-		return nil, err
-	}
-
-	var values []casefile.Document
-	isErased := map[string]bool{} // by name
-	for _, stored := range private {
-		// EraseOwn removes the handle together with the applicant. An empty value has nothing personal to erase; that
-		// test is only a precaution, because the blank values of a command are not stored.
-		if stored.Name == store.HandleName || len(stored.Value) == 0 {
-			continue
-		}
-
-		value := casefile.Document{Name: stored.Name, Commitment: record.Commitment(stored.Salt, stored.Value)}
-		isSameValue := func(d casefile.Document) bool { return d.Commitment == value.Commitment }
-		if i := slices.IndexFunc(entry.Documents, isSameValue); i >= 0 {
-			// The files go with the value, so that an erasure in a relative removes the attachments that it shared.
-			value.Files = entry.Documents[i].Files
-			isErased[value.Name] = true
-		}
-		values = append(values, value)
-	}
-	return slices.DeleteFunc(values, func(d casefile.Document) bool { return !isErased[d.Name] }), nil
-}
