@@ -18,12 +18,14 @@ import (
 func TestARestoreKeepsARequestWithItsCase(t *testing.T) {
 	ctx := t.Context()
 	c := VirtualCity(t)
-	opened := c.Open("")
 	backUp := func(district string) store.Store {
 		to := memory.New(memory.Config{Virtual: true})
 		Must(t, ErrOf(backup.Write(ctx, c.Engine, to, backup.Options{District: district})))
 		return to
 	}
+	beforeFiling := backUp("")
+	opened := c.Open("")
+
 	emptyStore := func() store.Store {
 		s, err := sqlite.Open(ctx, sqlite.Config{Path: filepath.Join(t.TempDir(), "new.db"), Mode: sqlite.Create, Virtual: true})
 		Must(t, err)
@@ -77,4 +79,8 @@ func TestARestoreKeepsARequestWithItsCase(t *testing.T) {
 		restore("the first of one hour", matching, files["police"], first, nil)
 		restore("the second of one hour", matching, files["police"], second, nil)
 	}
+
+	answered := emptyEngine()
+	restore("an answer alone", answered, files["police"], "police", nil)
+	restore("an answer to a lost case", answered, beforeFiling, "ward", engine.ErrConflict)
 }

@@ -52,9 +52,9 @@ func Root(t testing.TB) string {
 	}
 }
 
-// Shared returns the path of a file or folder among the real samples, such as "definitions/annexes". They are kept outside
-// the repository: in the folder "shared" beside it, or at the absolute path in MOTCUA_SHARED. Shared skips the test if
-// that folder or the sample is missing.
+// Shared returns the path of a file or folder among the real samples, such as "definitions/annexes". They are kept
+// outside the repository: in the folder "shared" beside it, or at the absolute path in MOTCUA_SHARED. Shared skips the
+// test if that folder or the sample is missing.
 func Shared(t testing.TB, name string) string {
 	t.Helper()
 	folder := os.Getenv("MOTCUA_SHARED")
@@ -88,8 +88,8 @@ func ClearSettings() {
 }
 
 // FixProperties gives the property tests of a package the same random cases on every run: so many in the everyday run,
-// and 40 in the full one. Call it from init. The flags and variables of pgregory.net/rapid prevail, so RAPID_SEED=0 draws
-// new cases. FixProperties panics if the test program does not link rapid.
+// and 40 in the full one. Call it from init. The flags and variables of pgregory.net/rapid prevail, so RAPID_SEED=0
+// draws new cases. FixProperties panics if the test program does not link rapid.
 func FixProperties(cases int) {
 	if Full {
 		cases = 40

@@ -27,10 +27,10 @@ func (c *Case) Notice(e *casefile.Entry) *string {
 func (c *Case) erasureNotice() string {
 	var text string
 	if c.File.Parent.Case != "" {
-		text += c.say("The parent case keeps its own copy. ")
+		text += c.say("The parent case is not changed. ")
 	}
 	if len(c.File.Children) > 0 {
-		text += c.say("The data is also erased in this case's requests and child cases. ")
+		text += c.say("The data is also erased in this case's requests and child cases, unless they are in another database. ")
 	}
 	if c.File.Follows != "" {
 		text += c.say("The earlier case that this one follows has its own copy; erase that too. ")

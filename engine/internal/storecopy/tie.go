@@ -190,15 +190,21 @@ func (t *ties) addIfOrphan(ctx context.Context, n *node.Node, key store.Key) err
 	if asking == n {
 		return nil
 	}
-
-	parent, err := asking.Cases.ReadCase(ctx, record.CaseKey(ref.District, ref.Case))
-	if errors.Is(err, store.ErrNotFound) { // no case is there to wait
-		return nil
-	}
+	found, err := asking.Store.Districts(ctx, ref.District)
 	if err != nil {
 		return err
 	}
-	if parent.Case.Child(request.Case.ID) == nil {
+	if len(found) == 0 || asking.Registers.HasLeft(ctx, ref.District) { // it works in another database
+		return nil
+	}
+
+	// A missing case counts too, because it gets the same id if it is filed again with its key.
+	parent, err := asking.Cases.ReadCase(ctx, record.CaseKey(ref.District, ref.Case))
+	isMissing := errors.Is(err, store.ErrNotFound)
+	if err != nil && !isMissing {
+		return err
+	}
+	if isMissing || parent.Case.Child(request.Case.ID) == nil {
 		t.addParentOf(request)
 	}
 	return nil

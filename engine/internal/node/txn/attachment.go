@@ -42,7 +42,9 @@ func (cs *Cases) KeepAttachments(ctx context.Context, e *casefile.Entry) {
 }
 
 // RemoveAttachments removes the [Cases.ErasedFiles] of an entry.
-func (cs *Cases) RemoveAttachments(ctx context.Context, from store.Attachments, key store.Key, e *casefile.Entry) error {
+func (cs *Cases) RemoveAttachments(
+	ctx context.Context, from store.Attachments, key store.Key, e *casefile.Entry,
+) error {
 	if from == nil {
 		return nil
 	}

@@ -48,7 +48,9 @@ func (cs *Cases) eraseInCase(ctx context.Context, key store.Key, entry *casefile
 
 // eraseInChildren passes an erasure on to the descendants of a case, which has names for the erased values. A child
 // that fails holds up no other.
-func (cs *Cases) eraseInChildren(ctx context.Context, parent *LoadedCase, erasure *casefile.Entry, names []string) error {
+func (cs *Cases) eraseInChildren(
+	ctx context.Context, parent *LoadedCase, erasure *casefile.Entry, names []string,
+) error {
 	var failures []error
 	for i := range parent.Case.Children {
 		failures = append(failures, cs.eraseInChild(ctx, parent, &parent.Case.Children[i], erasure, names))
@@ -104,6 +106,7 @@ func namesInChild(parent, child *procedure.Machine, ref *casefile.Child, names [
 			translated = append(translated, inChild)
 		}
 	}
+
 	translate(procedure.NeedReason, procedure.NeedReason)
 	for _, state := range parent.States {
 		for _, declared := range state.Opens {
