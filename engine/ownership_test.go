@@ -284,14 +284,29 @@ func TestAnErasureInARequestSparesTheBackupsOfItsParent(t *testing.T) {
 	}
 }
 
-func TestAnErasureInARequestExcusesNoLossInItsParent(t *testing.T) {
-	c := newInspection(t)
-	Must(t, c.send("police", "dung", c.requests["view"], engine.Erase, Erasure("name").Input))
-	Must(t, ErrOf(c.Store.Erase(t.Context(), "ward", uuid.MustParse(c.id), "name")))
+func TestAnErasureInARequestExcusesNoLossElsewhere(t *testing.T) {
+	for _, loss := range []struct{ district, name string }{{"ward", "name"}, {"ward", "minutes"}, {"police", "name"}} {
+		c := newInspection(t)
+		c.answer("inspect")
+		Must(t, c.Advance(t.Context(), Monday.Add(time.Hour)))
+		Must(t, c.send("police", "dung", c.requests["inspect"], engine.Erase, Erasure(loss.name).Input))
+		c.CheckAudit()
 
-	verdict, err := audit.Store(t.Context(), c.Store, nil)
-	Must(t, err)
-	if found := Deref(verdict.FirstDiscrepancy); found.Case != c.id {
-		t.Errorf("audit.Store finds %+v, want the missing name of case %s", found, c.id)
+		victim := map[string]string{"ward": c.id, "police": c.requests["view"]}[loss.district]
+		Must(t, ErrOf(c.Store.Erase(t.Context(), loss.district, uuid.MustParse(victim), loss.name)))
+		verdict, err := audit.Store(t.Context(), c.Store, nil)
+		Must(t, err)
+		if found := Deref(verdict.FirstDiscrepancy); found.Case != victim {
+			t.Errorf("audit.Store finds %+v, want the loss of %v in case %s", found, loss, victim)
+		}
 	}
+}
+
+func TestAnAnswerThatIsErasedOnItsWayPassesTheAudit(t *testing.T) {
+	c := newInspection(t)
+	answer := engine.Command{Event: "inspected", Input: map[string]any{"minutes": c.upload("minutes")}}
+	Must(t, ErrOf(c.AsOfficer("police", "nam").Do(t.Context(), c.requests["inspect"], answer)))
+	Must(t, c.Store.Advance(t.Context(), Monday.Add(time.Hour)))
+	Must(t, c.send("police", "dung", c.requests["inspect"], engine.Erase, Erasure("minutes").Input))
+	c.CheckAudit()
 }

@@ -207,10 +207,11 @@ type audit struct {
 	// What has been read so far.
 	verdict     view.Audit
 	fingerprint hash.Hash
-	latest      time.Time                    // the latest instant of all districts
-	head        [32]byte                     // the last hash of the journal that was audited last
-	erased      map[casefile.Commitment]bool // values whose erasure an entry records
-	missing     []missingValue               // values whose erasure a later case must record
+	latest      time.Time                         // the latest instant of all districts
+	head        [32]byte                          // the last hash of the journal that was audited last
+	erased      map[casefile.Commitment]time.Time // when an entry first recorded the erasure of a value
+	gone        map[caseValue]bool                // the values that are absent
+	missing     []missingValue                    // values whose erasure a later case must record
 
 	// failedPublicCase is the id of the case that has failed its own checks, if that may be named to every caller.
 	failedPublicCase string
@@ -232,7 +233,8 @@ func newAudit(source Source, district store.District) *audit {
 		cover:         view.SealCover{Unsealed: []string{}, Absent: []string{}},
 		seed:          maphash.MakeSeed(),
 		fingerprint:   sha256.New(),
-		erased:        map[casefile.Commitment]bool{},
+		erased:        map[casefile.Commitment]time.Time{},
+		gone:          map[caseValue]bool{},
 	}
 }
 

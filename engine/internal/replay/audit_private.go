@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
@@ -89,17 +90,38 @@ func (ca *caseAudit) recordsErasure(value casefile.Commitment) bool {
 
 // isErased reports whether an erasure that has been audited so far explains why a value is absent.
 func (ca *caseAudit) isErased(absent absentValue) bool {
-	if ca.isFromRelative(absent) {
-		return ca.erased[absent.commitment]
-	}
-	return ca.recordsErasure(absent.commitment)
+	return ca.recordsErasure(absent.commitment) || ca.isErasedBySender(ca.arrivalOf(absent))
 }
 
-// isFromRelative reports whether a relative has sent a value, which it may have erased before it arrived. For any other
-// value only the case's own erasure counts, or a request could excuse the loss of what its parent was given.
-func (ca *caseAudit) isFromRelative(absent absentValue) bool {
-	actor := ca.entries[absent.seq-1].Actor
-	return actor == casefile.Engine || actor == casefile.Parent
+// caseValue names one case's copy of a private value.
+type caseValue struct {
+	caseID     string
+	commitment casefile.Commitment
+}
+
+// arrival says how a private value came to a case.
+type arrival struct {
+	inParent caseValue
+	actor    string
+	at       time.Time
+}
+
+func (ca *caseAudit) arrivalOf(absent absentValue) arrival {
+	entry := &ca.entries[absent.seq-1]
+	return arrival{inParent: caseValue{ca.c.Parent.Case, absent.commitment}, actor: entry.Actor, at: entry.At}
+}
+
+// isErasedBySender reports whether a relative may have sent a value that was erased already. No other erasure in
+// another case counts, or a request could excuse a loss in its parent or in a sibling.
+func (a *audit) isErasedBySender(value arrival) bool {
+	erasedAt, isErased := a.erased[value.inParent.commitment]
+	switch value.actor {
+	case casefile.Parent:
+		return isErased && (a.gone[value.inParent] || a.isAuditCopy)
+	case casefile.Engine: // it came with a child's answer
+		return isErased && !erasedAt.After(value.at)
+	}
+	return false
 }
 
 // absentValue is a private value, or the file of a document, that an entry commits to but that is not stored.
@@ -115,21 +137,26 @@ func (ca *caseAudit) notePrivate() {
 	for i := range ca.entries {
 		if entry := &ca.entries[i]; entry.Kind == casefile.Erased {
 			for _, document := range entry.Documents {
-				ca.erased[document.Commitment] = true
+				if first, isKnown := ca.erased[document.Commitment]; !isKnown || entry.At.Before(first) {
+					ca.erased[document.Commitment] = entry.At
+				}
 			}
 		}
 	}
 
 	for _, absent := range ca.absent {
+		if !ca.isAuditCopy { // which lacks every value
+			ca.gone[caseValue{ca.c.ID, absent.commitment}] = true
+		}
+
 		isErased := ca.isErased(absent)
 		switch {
 		case !isErased && !ca.isAuditCopy:
 			why := i18n.T("the private value %q is missing, and no entry records its erasure", absent.name)
 			ca.missing = append(ca.missing, missingValue{
-				commitment:     absent.commitment,
-				discrepancy:    ca.discrepancy(absent.seq, why),
-				isHidden:       ca.isHidden(),
-				isFromRelative: ca.isFromRelative(absent),
+				arrival:     ca.arrivalOf(absent),
+				discrepancy: ca.discrepancy(absent.seq, why),
+				isHidden:    ca.isHidden(),
 			})
 		case ca.isHidden():
 			// The verdict must not count it.
@@ -297,17 +324,16 @@ func (a *audit) reportMissing() {
 
 // missingValue is a private value that an entry commits to but that is not stored.
 type missingValue struct {
-	commitment     casefile.Commitment
-	discrepancy    *view.Discrepancy
-	isHidden       bool // the verdict must not count it
-	isFromRelative bool
+	arrival     arrival
+	discrepancy *view.Discrepancy
+	isHidden    bool // the verdict must not count it
 }
 
 // auditMissingValues checks that each missing private value came from a relative, and was erased in a case that was
 // audited after its own.
 func (a *audit) auditMissingValues() error {
 	for _, v := range a.missing {
-		if !v.isFromRelative || !a.erased[v.commitment] {
+		if !a.isErasedBySender(v.arrival) {
 			a.failedPublicCase = v.discrepancy.Case // empty if the case is hidden
 			return v.discrepancy
 		}
