@@ -19,9 +19,8 @@ import (
 // Query selects and orders the cases of [Client.Cases], as in Query{Mine: "alice"}. [view.Query] describes its fields.
 type Query = view.Query
 
-// Cases returns one page of the cases that match, including external cases unless the caller is an [auth.Service].
-// A service that acts for no officer cannot search by text, value or id, nor filter by officer, unit, finding or
-// excess, nor ask for a sample, applicants or details.
+// Cases returns one page of the cases that match. A service that acts for no officer cannot search by text, value or
+// id, nor filter by officer, unit, finding or excess, nor ask for a sample, applicants or details.
 func (c *Client) Cases(ctx context.Context, query Query) (view.Cases, error) {
 	ctx, call, err := c.admitOutsiders().admitDesks().begin(ctx, core.Query)
 	if err != nil {
@@ -84,18 +83,15 @@ func (c call) completePage(ctx context.Context, query *Query, page []listing.Ite
 	return nil
 }
 
-// loadForCompletion loads together what completeOwn reads of some cases one by one: their journals, their relatives, and
-// the private values of the cases and their parents.
+// loadForCompletion loads together what completeCase reads of some cases one by one: their journals, their relatives,
+// and the private values of the cases and their parents.
 func (c call) loadForCompletion(ctx context.Context, query *Query, items []listing.Item) error {
 	var keys []store.Key
 	for _, item := range items {
-		if item.Own == nil { // an external case has no journal
-			continue
-		}
 		// The details need the journal and the relatives. The applicant of a child case may come from its parent.
-		needsParent := showsApplicants(query) && item.Own.File.Parent.Case != ""
+		needsParent := showsApplicants(query) && item.Case.File.Parent.Case != ""
 		if query.Details || needsParent {
-			keys = append(keys, record.CaseKey(item.Own.File.District, item.Own.File.ID))
+			keys = append(keys, record.CaseKey(item.Case.File.District, item.Case.File.ID))
 		}
 	}
 	if err := c.LoadWithRelatives(ctx, keys); err != nil {
@@ -105,7 +101,7 @@ func (c call) loadForCompletion(ctx context.Context, query *Query, items []listi
 	if !showsApplicants(query) {
 		return nil
 	}
-	return c.Read.LoadPrivate(ctx, c.withLocalParents(ctx, listing.OwnCases(items)))
+	return c.Read.LoadPrivate(ctx, c.withLocalParents(ctx, listing.LoadedCases(items)))
 }
 
 // withLocalParents adds to some cases their parents in the same district, from which nameAndContact may take an
@@ -135,40 +131,17 @@ func (c call) withLocalParents(ctx context.Context, cases []*presenter.Case) []*
 func showsApplicants(query *Query) bool { return query.Applicants || query.Text != "" }
 
 // completeEach is completePage for cases whose journals and private values are loaded.
-func (c call) completeEach(ctx context.Context, query *Query, page []listing.Item) (err error) {
-	for i := range page {
-		item := &page[i]
-		if item.External != nil {
-			err = c.completeExternal(ctx, query, item.View, item.External)
-		} else {
-			err = c.completeOwn(ctx, query, item.View, item.Own)
-		}
-		if err != nil {
+func (c call) completeEach(ctx context.Context, query *Query, page []listing.Item) error {
+	for _, item := range page {
+		if err := c.completeCase(ctx, query, item.View, item.Case); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// completeExternal is completePage for one external case.
-func (c call) completeExternal(
-	ctx context.Context, query *Query, doc *view.ListedCase, external *presenter.ExternalCase,
-) (err error) {
-	doc.Calendar = external.Calendar()
-	if _, err := c.Read.AddExternalApplicant(ctx, &doc.Case, external); err != nil {
-		return err
-	}
-
-	if !query.Details {
-		return nil
-	}
-	doc.Next, err = c.externalOptions(ctx, external)
-	return err
-}
-
-// completeOwn is completePage for one case that this engine runs. It reads the personal values only if the query
-// shows or searches them.
-func (c call) completeOwn(ctx context.Context, query *Query, doc *view.ListedCase, own *presenter.Case) (err error) {
+// completeCase is completePage for one case. It reads the personal values only if the query shows or searches them.
+func (c call) completeCase(ctx context.Context, query *Query, doc *view.ListedCase, own *presenter.Case) (err error) {
 	doc.Calendar = own.Calendar()
 	doc.Queue = own.Queue()
 

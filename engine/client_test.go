@@ -27,8 +27,6 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
-	"github.com/motcua/motcua/engine/external"
-	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/register"
 	. "github.com/motcua/motcua/engine/internal/testcity"
@@ -54,12 +52,10 @@ const (
 	markedReason     = "zzreason"
 	markedNote       = "zznote"
 	markedAnswer     = "zzanswer"
-	markedListed     = "zzlisted"
-	markedPhone      = "0977700077"
 )
 
 // shownMarkers are those that a reader with the right is shown. Opening.Applicant is never shown.
-var shownMarkers = []string{markedName, markedAttachment, markedReason, markedNote, markedAnswer, markedListed, markedPhone}
+var shownMarkers = []string{markedName, markedAttachment, markedReason, markedNote, markedAnswer}
 
 func markersIn(text string) []string {
 	text = strings.ToLower(text)
@@ -76,7 +72,7 @@ type probed struct {
 	file        string // of the ward
 	procedures  func(name string) ([]byte, error)
 	// id and number are those of a case of the ward that has all markers. refs are all the ways to
-	// name it, its child and an external case, and some that come near.
+	// name it and its child, and some that come near.
 	id, number string
 	refs       []string
 }
@@ -141,23 +137,12 @@ func (p *probed) plant() {
 	o.At, o.Follows, o.Input["form"] = time.Time{}, p.id, receive(p.City, markedAttachment).ID
 	_, err = p.OpenCase(t.Context(), o)
 	Must(t, err)
-	_, err = external.For(p.Client).Load(t.Context(), "", listOf(Monday.AddDate(0, 0, 10), "a.csv", externallist.Case{Unit: "Một cửa", Applicant: markedListed, Phone: markedPhone}))
-	Must(t, err)
 
 	number := p.number
 	p.refs = []string{
 		p.id, strings.ToUpper(p.id), p.id[:8], p.id[len(p.id)-8:], number, strings.ToUpper(number), number[len(number)-4:], number[len(number)-11:],
-		number + ".1", p.Row("ward", p.id).Children[0].ID, listedCode, strings.ToLower(listedCode), listedCode[:len(listedCode)-1] + "8",
+		number + ".1", p.Row("ward", p.id).Children[0].ID,
 	}
-}
-
-const listedCode = "H47.2-260227-0009"
-
-// listOf returns a list of one day with listedCode as its only external case.
-func listOf(day time.Time, name string, d externallist.Case) []externallist.List {
-	d.Code, d.Status = listedCode, "Đang xử lý"
-	d.Condition = externallist.ConditionOf(d.Status, externallist.Moment{})
-	return []externallist.List{{Day: calendar.DateOf(day.Date()), File: name, Cases: []externallist.Case{d}}}
 }
 
 // written describes all that is stored for some districts, and all published procedures.
@@ -270,16 +255,10 @@ func (p *probed) questions() []question {
 			return admin.For(c).LoadDistrict(ctx, DistrictFile(text), o)
 		}
 	}
-	list := func(day time.Time, name string, d externallist.Case) func(ctx, client, string) (any, error) {
-		return func(ctx ctx, c client, _ string) (any, error) {
-			return external.For(c).Load(ctx, "", listOf(day, name, d))
-		}
-	}
 	why := map[string]any{engine.Reason: "so"}
 	draft := engine.File{Name: "draft.yaml", Text: []byte(Replaced(ProcedureTexts["permit"], "version: 1", "version: 2")), Beside: ProcedureFile}
 	national := engine.File{Name: "copy.yaml", Beside: procedures.Load}
 	national.Text, _ = procedures.Load("certified-copy") // Publish fails without it
-	listDay := Monday.AddDate(0, 0, 10)
 	return []question{
 		{"Describe, of a forged result", ofCase, func(ctx ctx, c client, ref string) (any, error) {
 			return c.Describe(ctx, engine.Result{District: "ward", Case: ref, Replayed: true, Entry: casefile.Entry{Seq: 2, Kind: casefile.Noted}})
@@ -318,8 +297,6 @@ func (p *probed) questions() []question {
 		{"Cases, the work of Hoa", 0, cases(engine.Query{Mine: "hoa", Applicants: true, Details: true})},
 		{"Cases, by name", 0, search(markedName)},
 		{"Cases, by applicant", 0, search(markedApplicant)},
-		{"Cases, by a listed name", 0, search(markedListed)},
-		{"Cases, by a listed telephone", 0, search(markedPhone)},
 		{"Cases, by text", ofCase, func(ctx ctx, c client, ref string) (any, error) { return c.Cases(ctx, engine.Query{Text: ref}) }},
 		{"Cases, by id", ofCase, func(ctx ctx, c client, ref string) (any, error) {
 			return c.Cases(ctx, engine.Query{IDs: []string{ref}, Applicants: true, Details: true})
@@ -346,9 +323,6 @@ func (p *probed) questions() []question {
 			return all, nil
 		}},
 		{"Lint", 0, func(ctx ctx, c client, _ string) (any, error) { return admin.For(c).Lint(ctx, draft) }},
-		{"LookBack", 0, func(ctx ctx, c client, _ string) (any, error) {
-			return admin.For(c).LookBack(ctx, draft, admin.LookBackOptions{})
-		}},
 		{"Options", ofCase, options(engine.Command{})},
 		{"Options, to erase", ofCase, options(engine.Command{
 			Event: engine.Erase,
@@ -373,7 +347,7 @@ func (p *probed) questions() []question {
 		{"WorkLog", 0, func(ctx ctx, c client, _ string) (any, error) { return report.For(c).WorkLog(ctx, "", "2026-03") }},
 		{"WorkLog, of Chi", 0, func(ctx ctx, c client, _ string) (any, error) { return report.For(c).WorkLog(ctx, "chi", "2026-03") }},
 		{"ReceiptCode", ofCase, func(ctx ctx, c client, ref string) (any, error) { return c.ReceiptCode(ctx, ref) }},
-		{"Report", 0, reportOn(report.ReportQuery{Network: true, All: true})},
+		{"Report", 0, reportOn(report.ReportQuery{All: true})},
 		{"Report, of an owner", 0, reportOn(report.ReportQuery{Owner: "an", Unit: "desk"})},
 		{"Resolve, a case", ofCase, func(ctx ctx, c client, ref string) (any, error) {
 			return c.Resolve(ctx, errs.NounCase, engine.Scope{}, ref)
@@ -433,19 +407,8 @@ func (p *probed) questions() []question {
 			return nil, c.SaveDraft(ctx, ref, "consult", map[string][]string{"reason": {"so"}})
 		}},
 		{"Draft", ofCase, func(ctx ctx, c client, ref string) (any, error) { return c.Draft(ctx, ref, "consult") }},
-		{"ExternalList", refused, func(ctx ctx, c client, _ string) (any, error) {
-			return external.For(c).ExternalList(ctx, "000000000000")
-		}},
 		{"Upload", changing, func(ctx ctx, c client, _ string) (any, error) { return c.Upload(ctx, strings.NewReader("form")) }},
-		{"Load, an earlier list that names the archive", changing, list(listDay.AddDate(0, 0, -1), "b.csv", externallist.Case{Unit: "Lưu trữ", Officer: "hoa"})},
-		{"Load, a list of the same day that names Hoa", changing, list(listDay, "0.csv", externallist.Case{Unit: "Lưu trữ", Officer: "hoa"})},
-		{"Load, the last list of that day", changing, list(listDay, "z.csv", externallist.Case{Unit: "Lưu trữ", Officer: "hoa"})},
-		{"CheckLists", changing, func(ctx ctx, c client, _ string) (any, error) {
-			return external.For(c).CheckLists(ctx, "", listOf(listDay, "a.csv", externallist.Case{Unit: "Một cửa"}))
-		}},
-		{"DailyReport", 0, func(ctx ctx, c client, _ string) (any, error) { return external.For(c).DailyReport(ctx) }},
 		{"Slip, the apology", ofCase | refused, slip(view.SlipApology)},
-		{"Load, a later list", changing, list(listDay.AddDate(0, 0, 1), "c.csv", externallist.Case{Unit: "Lưu trữ", Officer: "hoa"})},
 		{"LoadDistrict", changing, load(p.file, admin.LoadOptions{})},
 		{"LoadDistrict, a dry run", changing, load(Replaced(p.file, "calendar: vietnam", "calendar: weekdays"), admin.LoadOptions{DryRun: true})},
 		{"DistrictFile", 0, func(ctx ctx, c client, _ string) (any, error) { return admin.For(c).DistrictFile(ctx) }},
@@ -499,7 +462,7 @@ func (p *probed) copies(c *engine.Client) map[string]*engine.Client {
 		"At, before all":     c.At(Monday.AddDate(-1, 0, 0)).Within(""),
 		"AtEntry, beyond it": c.AtEntry(p.id, 99),
 	}
-	for _, ref := range []string{p.id, p.number, listedCode} {
+	for _, ref := range []string{p.id, p.number} {
 		all["AtEntry, of "+ref] = c.AtEntry(ref, 3)
 	}
 	return all
@@ -604,7 +567,7 @@ func TestEveryMethodIsProbed(t *testing.T) {
 	for _, q := range p.questions() {
 		names = append(names, q.name)
 	}
-	for _, client := range []any{p.Client, admin.Client{}, audit.Client{}, external.Client{}, notification.Client{}, report.Client{}, webhook.Client{}} {
+	for _, client := range []any{p.Client, admin.Client{}, audit.Client{}, notification.Client{}, report.Client{}, webhook.Client{}} {
 		for method := range reflect.TypeOf(client).Methods() {
 			if !slices.ContainsFunc(names, func(name string) bool { return name == method.Name || strings.HasPrefix(name, method.Name+", ") }) {
 				t.Errorf("%T.%s is not probed", client, method.Name)
@@ -620,7 +583,7 @@ func TestThoseWithTheRightSeeTheMarkers(t *testing.T) {
 	readers := map[string]*engine.Client{"an": p.AsOfficer("ward", "an"), "em": p.AsOfficer("ward", "em"), "huong": p.AsOfficer("province", "huong").Within("ward")}
 	for name, client := range readers {
 		var all strings.Builder
-		for _, r := range p.probe(map[string]*engine.Client{name: client}, []string{p.id, listedCode}, reading) {
+		for _, r := range p.probe(map[string]*engine.Client{name: client}, []string{p.id}, reading) {
 			all.WriteString(r.text())
 		}
 		if seen := markersIn(all.String()); !slices.Equal(seen[:min(len(seen), len(shownMarkers))], shownMarkers) {
@@ -660,7 +623,7 @@ func never(string) bool { return false }
 func TestSomebodyWithoutAPostMayDoNothing(t *testing.T) {
 	t.Parallel()
 	full, empty := newProbed(t, binhOfTheWard, true), newProbed(t, "Lê Bình", false)
-	before, refs := full.everything(), []string{full.id, full.number, listedCode}
+	before, refs := full.everything(), []string{full.id, full.number}
 	for name, c := range map[string]struct {
 		who     engine.Identity
 		unknown bool
@@ -694,8 +657,7 @@ func TestSomebodyWithoutAPostMayDoNothing(t *testing.T) {
 	}
 }
 
-// Whatever an officer of another ward asks, the answer is the same as if this ward had no cases,
-// no lists and other people.
+// Whatever an officer of another ward asks, the answer is the same as if this ward had no cases and other people.
 func TestAnotherWardLearnsNothing(t *testing.T) {
 	t.Parallel()
 	outsiders := [][2]string{{"other", "an"}, {"other", "em"}, {"other", "gam"}, {"province", "khoa"}}
@@ -716,21 +678,14 @@ func TestAnotherWardLearnsNothing(t *testing.T) {
 	}
 }
 
-// An administrator gets the same answers as if the ward had no cases and its list no applicant, but for
-// the length of its log, and the number of open cases under each version, which they need to replace
-// one. They load the lists, so they know of those, but see no external case.
+// An administrator gets the same answers as if the ward had no cases, but for the length of its log, and the number of
+// open cases under each version, which they need to replace one.
 func TestAnAdministratorSeesNoCase(t *testing.T) {
 	t.Parallel()
 	full := newProbed(t, binhOfTheWard, true)
 	empty := probedWith(t, full.file, ProcedureFile, false, func(p *probed) {
-		day := Monday.AddDate(0, 0, 10)
-		Must(t, p.Advance(t.Context(), day))
-		_, err := external.For(p.Client).Load(t.Context(), "", listOf(day, "a.csv", externallist.Case{Unit: "Một cửa"}))
-		Must(t, err)
+		Must(t, p.Advance(t.Context(), Monday.AddDate(0, 0, 10)))
 	})
-	if _, err := full.AsOfficer("ward", "gam").Case(t.Context(), listedCode); !errors.Is(err, engine.ErrNotFound) {
-		t.Error("the external case:", err)
-	}
 	sameReplies(t,
 		full.probe(full.copies(full.AsOfficer("ward", "gam")), full.refs, always),
 		empty.probe(full.copies(empty.AsOfficer("ward", "gam")), full.refs, always),
@@ -748,7 +703,7 @@ func TestAColleagueSeesNoMarker(t *testing.T) {
 	if v, err := hoa.Case(t.Context(), p.id); err != nil || len(v.Journal) < 5 {
 		t.Fatalf("she does not see the case: %v", err)
 	}
-	clients, refs := p.copies(hoa), []string{p.id, p.number + ".1", listedCode}
+	clients, refs := p.copies(hoa), []string{p.id, p.number + ".1"}
 	replies := p.probe(clients, refs, reading)
 	for _, q := range p.questions() {
 		if q.is(changing) { // she looks after each attempt, because the next may undo it
@@ -804,7 +759,7 @@ func TestQueriesWriteNothing(t *testing.T) {
 	p.MustDo(p.id, "consult", "an", probeTime)
 	Must(t, p.Store.Advance(t.Context(), probeTime.AddDate(0, 1, 0)))
 	p.reopen(t, readOnlyStore{p.Store, t}, 3)
-	for _, r := range p.probe(p.copies(p.AsOfficer("ward", "an")), []string{p.id, listedCode}, reading) {
+	for _, r := range p.probe(p.copies(p.AsOfficer("ward", "an")), []string{p.id}, reading) {
 		if errors.Is(r.err, engine.ErrUnavailable) || errors.Is(r.err, engine.ErrCorrupt) {
 			t.Errorf("%s on a read-only store = %v, want neither ErrUnavailable nor ErrCorrupt", r.what, r.err)
 		}

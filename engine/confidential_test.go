@@ -35,7 +35,7 @@ func newConfidential(t *testing.T, withCases bool) *probed {
 		"  committee: {title: Ủy ban | Committee, head: son, officers: {son: []}}\n"+
 			"  desk: {title: Một cửa | Desk, parent: committee, head: an, officers: {an: [desk], binh: [desk], lan: [boss]}}")
 	p := probedWith(t, ward, confidentialFile, withCases)
-	for _, c := range p.FindCases("ward", engine.Query{Own: true}) {
+	for _, c := range p.FindCases("ward", engine.Query{}) {
 		_, err := p.AsOfficer("ward", "an").Do(t.Context(), c.ID, engine.Command{
 			Event: engine.Exclude,
 			Input: map[string]any{"officer": "binh", engine.Reason: "because"},
@@ -47,11 +47,6 @@ func newConfidential(t *testing.T, withCases bool) *probed {
 
 var anyReason = map[string]any{engine.Reason: "because"}
 
-// secretsIn returns the markers of a case that a text shows. Those of the lists are not confidential.
-func secretsIn(text string) []string {
-	return slices.DeleteFunc(markersIn(text), func(m string) bool { return m == markedListed || m == markedPhone })
-}
-
 func TestAConfidentialCaseDoesNotExistForOthers(t *testing.T) {
 	t.Parallel()
 	outsiders := []string{"binh", "son", "lan", "hoa"}
@@ -62,7 +57,7 @@ func TestAConfidentialCaseDoesNotExistForOthers(t *testing.T) {
 		t.Run(officer, func(t *testing.T) {
 			full, empty := newConfidential(t, true), newConfidential(t, false)
 			var names []string
-			for _, c := range full.FindCases("ward", engine.Query{Own: true}) {
+			for _, c := range full.FindCases("ward", engine.Query{}) {
 				names = append(names, c.ID, c.Number)
 			}
 			clients := func(p *probed) map[string]*engine.Client {
@@ -78,7 +73,7 @@ func TestAConfidentialCaseDoesNotExistForOthers(t *testing.T) {
 			for _, r := range full.probe(map[string]*engine.Client{"now": full.AsOfficer("ward", officer), "then": clients(full)["then"]}, nil,
 				func(q *question) bool { return !q.is(ofCase) }) {
 				text := r.text()
-				if len(secretsIn(text)) > 0 || slices.ContainsFunc(names, func(name string) bool { return strings.Contains(text, name) }) {
+				if len(markersIn(text)) > 0 || slices.ContainsFunc(names, func(name string) bool { return strings.Contains(text, name) }) {
 					t.Fatalf("%s shows it:\n%s", r.what, text)
 				}
 			}
@@ -98,7 +93,7 @@ func TestOnlyThoseWhoWorkOnAConfidentialCaseReadIt(t *testing.T) {
 		for _, r := range p.probe(map[string]*engine.Client{who[1]: client}, []string{p.id}, reading) {
 			all.WriteString(r.text())
 		}
-		if seen := secretsIn(all.String()); reads != (len(seen) > 0) {
+		if seen := markersIn(all.String()); reads != (len(seen) > 0) {
 			t.Errorf("%s sees %q", who[1], seen)
 		}
 	}
@@ -171,7 +166,7 @@ func TestTheOperatorMeetsAConfidentialCaseAsTheOfficerWhomTheyName(t *testing.T)
 		}
 	}
 	work, err := p.Within("ward").Cases(t.Context(), engine.Query{Mine: "binh"})
-	if Must(t, err); slices.ContainsFunc(work.Cases, func(c view.ListedCase) bool { return c.External == nil }) {
+	if Must(t, err); len(work.Cases) > 0 {
 		t.Errorf("the work of binh: %+v", work.Cases)
 	}
 }
@@ -346,7 +341,7 @@ func TestNoSharedTotalCountsAConfidentialCaseWhoeverAsks(t *testing.T) {
 	}
 	isTotal := func(q *question) bool {
 		method, _, _ := strings.Cut(q.name, ",")
-		return slices.Contains([]string{"Overview", "Report", "Inspect", "WorkLog", "Coverage", "LookBack"}, method) || q.name == "Slip, the register"
+		return slices.Contains([]string{"Overview", "Report", "Inspect", "WorkLog", "Coverage"}, method) || q.name == "Slip, the register"
 	}
 	sameReplies(t, with.probe(clients(with), nil, isTotal), without.probe(clients(without), nil, isTotal), isLogPosition)
 	metrics, err := report.Totals(t.Context(), with.Engine)

@@ -20,7 +20,7 @@ func (x executor) findOriginal(ctx context.Context, req *request) error {
 
 	// The caller may see several districts, but the original is looked up from the district of its duplicate.
 	inDistrict := x.With(x.ConfinedTo(req.key.District))
-	originalKey, err := inDistrict.Find.OwnCase(ctx, ref, auth.OpCaseShow)
+	originalKey, err := inDistrict.Find.Case(ctx, ref, auth.OpCaseShow)
 	if err != nil {
 		return err
 	}
@@ -105,7 +105,7 @@ func (x executor) loadCorrectionInputs(ctx context.Context, req *request, curren
 	// That does not reveal its number, which the pending correction names already.
 	operator := x.With(x.Operator().ConfinedTo(req.key.District))
 	operator.Rights.ActAs("") // With carries over the officer for whom the operator acts, and so their limits
-	originalKey, err := operator.Find.OwnCase(ctx, current.Pending.DuplicateOf, auth.OpCaseShow)
+	originalKey, err := operator.Find.Case(ctx, current.Pending.DuplicateOf, auth.OpCaseShow)
 	if err != nil {
 		return err
 	}

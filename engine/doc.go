@@ -45,9 +45,6 @@
 // district together with the districts that it continues. A query about a district's cases covers its lineage,
 // unless the method says otherwise.
 //
-// An external case is kept in another system, and is known here only from the lists which that system exports.
-// It can be found, listed and shown, but not moved.
-//
 // # Finding a method
 //
 // This package has what a program needs in order to move and read cases:
@@ -76,7 +73,6 @@
 //   - [github.com/motcua/motcua/engine/report] computes overviews, reports, inspections and work logs.
 //   - [github.com/motcua/motcua/engine/audit] replays, seals and proves journals.
 //   - [github.com/motcua/motcua/engine/backup] copies, verifies and restores a store.
-//   - [github.com/motcua/motcua/engine/external] loads the lists of external cases, and writes their daily report.
 //   - [github.com/motcua/motcua/engine/notification] notifies officers and applicants.
 //   - [github.com/motcua/motcua/engine/webhook] posts events to the webhooks of a district.
 //   - [github.com/motcua/motcua/engine/signin] signs officers in, and issues tokens. It begins with New, not For.

@@ -46,7 +46,7 @@ func (c *Client) SaveDraft(ctx context.Context, ref, event string, form map[stri
 	if err != nil {
 		return err
 	}
-	key, err := call.Find.OwnCase(ctx, ref, auth.OpCaseDo)
+	key, err := call.Find.Case(ctx, ref, auth.OpCaseDo)
 	if err != nil {
 		return err
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -208,10 +209,10 @@ func TestAnAmendedRowIsCountedForOpenCases(t *testing.T) {
 	// After 30 hours the step is late, but would not have been with the 36 that the first table allows.
 	c.now = opened.AddDate(0, 0, 3).Add(7 * time.Hour)
 	c.do("chi", "examine", engine.Command{})
-	back, err := admin.For(c.Client).LookBack(t.Context(), engine.File{Name: "bees.yaml", Text: []byte(testcity.Replaced(beesFile, "version: 1", "version: 3"))}, admin.LookBackOptions{})
-	testcity.Must(t, err)
-	if step := back.Steps[0]; step.WereLate != 1 || step.WouldBeLate != 0 {
-		t.Errorf("%+v", step)
+	runs := recountUnder(c.City, testcity.Replaced(beesFile, "version: 1", "version: 3"))
+	want := casefile.RecountedRun{Timer: procedure.VisitClock, State: "examine", WasLate: true}
+	if !slices.Contains(runs, want) {
+		t.Errorf("Recount under the first table = %+v, want among them %+v", runs, want)
 	}
 	c.CheckAudit()
 }

@@ -5,17 +5,13 @@ import (
 	"errors"
 	"slices"
 	"strings"
-	"unicode/utf8"
 
-	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/match"
 	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/record"
-	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 )
@@ -65,62 +61,6 @@ func (r *request) explainNothingErased(refused *RefusedError, erasable match.Can
 		refusal.Reason = i18n.T("%v; remaining: %v", refusal.Reason, erasable.List(len(erasable)))
 		refused.Detail.Reason = refusal.Reason.In(r.lang)
 	}
-}
-
-// eraseExternal erases the applicant's name and telephone number from all lists of an external case, including lists
-// that are loaded later. An external case has no journal, so the register records the erasure. The caller needs the
-// right to move cases, and must be allowed to read the values.
-func (x executor) eraseExternal(ctx context.Context, ref string, req *request) (Result, error) {
-	found, err := x.Find.Case(ctx, ref, auth.OpCaseDo)
-	if err != nil {
-		return Result{}, err
-	}
-	// No decision checks the sender here, as it does for a case with a journal. This check keeps an officer from
-	// erasing values that they may not even see.
-	mayRead, err := x.Rights.MayReadExternalCase(ctx, found.External)
-	if err != nil {
-		return Result{}, err
-	}
-	if !mayRead {
-		return Result{}, x.Rights.Denied(auth.OpCasePersonal)
-	}
-
-	// The command may name either value, and erases both.
-	var erasable match.Candidates
-	erasable.Add(Applicant, false, i18n.T("Applicant"))
-	erasable.Add(procedure.Phone, false, i18n.T("Telephone"))
-	if _, err := erasable.Find("", req.input.Text(Field)); err != nil {
-		return Result{}, errs.New(ErrInvalid, "an external case has only the personal values «applicant» and «phone»")
-	}
-
-	// The reason is kept in the register, and no decision of a journal checks it, so its limits are checked here.
-	reason := req.input.Text(Reason)
-	if strings.TrimSpace(reason) == "" || utf8.RuneCountInString(reason) > 300 {
-		return Result{}, errs.New(ErrInvalid, "an erasure needs a reason of up to 300 characters")
-	}
-
-	author, err := x.Rights.AuthorIn(ctx, found.District)
-	if err != nil {
-		return Result{}, err
-	}
-
-	code := found.External.Code()
-	result := externalResult(req, found.District, code, casefile.Erased)
-	newRecords := func(state *register.State) ([]register.Record, error) {
-		if _, erased := state.Lists(); erased[code] { // one record covers all lists, so a repeat needs no second
-			result.Replayed = true
-			return nil, nil
-		}
-		erasure := register.Erasure{Reason: reason}
-		return []register.Record{register.Evidence(register.ListErasureKind, code, erasure)}, nil
-	}
-	if err := x.Districts.AppendEvidence(ctx, found.District, author, newRecords); err != nil {
-		return result, err
-	}
-
-	// A repeated command prunes too, so it completes an erasure that was interrupted here.
-	err = x.Districts.PruneApplicants(ctx, found.District)
-	return result, err
 }
 
 // selectErased sets req.erase to the stored values that the input [Field] names. It returns everything that

@@ -140,7 +140,7 @@ func readOwnFiles(config *Config) (*ownFiles, error) {
 }
 
 // add keeps a file with the others of its kind. It parses a calendar or a framework at once, because Open hands them
-// to the configuration before anything is loaded. It ignores the mapping of an external list, which Open does not use.
+// to the configuration before anything is loaded. It ignores the mapping of an event log, which Open does not use.
 func (own *ownFiles) add(file File) error {
 	switch source.KindOf(file.Text) {
 	case source.KindProcedure:

@@ -146,8 +146,8 @@ func (x executor) nextMoves(ctx context.Context, subject *presenter.Case) ([]vie
 
 var noPartInCases = i18n.T("this post does not handle cases here")
 
-// options returns what the actor of a request can do to a case that is not external. An option that the actor's post or
-// the procedure does not allow carries its refusal.
+// options returns what the actor of a request can do to a case. An option that the actor's post or the procedure does
+// not allow carries its refusal.
 func (x executor) options(ctx context.Context, req *request, subject *presenter.Case) ([]view.Option, error) {
 	req.key = record.CaseKey(subject.File.District, subject.File.ID)
 

@@ -18,7 +18,7 @@ import (
 func (x executor) findFollowed(ctx context.Context, req *request) (txn.StoredCase, error) {
 	ref := req.opening.Follows
 	inDistrict := x.With(x.ConfinedTo(req.key.District))
-	key, err := inDistrict.Find.OwnCase(ctx, ref, auth.OpCaseShow)
+	key, err := inDistrict.Find.Case(ctx, ref, auth.OpCaseShow)
 	if err != nil {
 		return txn.StoredCase{}, err
 	}

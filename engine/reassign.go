@@ -44,10 +44,9 @@ func (c *Client) Reassign(ctx context.Context, r Reassignment) (doc view.Reassig
 		assign = leader.tryAssignEach
 	}
 
-	// The list and each assignment are separate calls, which the cache spares from reading the register one by one. Own
-	// leaves out external cases, which only their own system can move.
+	// The list and each assignment are separate calls, which the cache spares from reading the register one by one.
 	ctx = WithRegisterCache(ctx)
-	query := Query{Officer: doc.From.ID, Open: true, Own: true, Order: view.ByUrgency, Applicants: true}
+	query := Query{Officer: doc.From.ID, Open: true, Order: view.ByUrgency, Applicants: true}
 	held, err := leader.Cases(ctx, query)
 	if err != nil {
 		return view.Reassignment{}, err

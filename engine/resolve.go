@@ -62,7 +62,7 @@ func (c *Client) Resolve(ctx context.Context, noun errs.Noun, in Scope, typed st
 		if err != nil {
 			return "", err
 		}
-		return found.ID(), nil
+		return found.Case.String(), nil
 	case errs.NounMove, errs.NounFinding:
 		return call.resolveInCase(ctx, noun, in.Case, typed)
 	case errs.NounUnit, errs.NounOfficer, errs.NounProcedure, errs.NounState:

@@ -22,10 +22,6 @@ func (c *Client) Describe(ctx context.Context, result Result) (view.Answer, erro
 	if err != nil {
 		return view.Answer{}, err
 	}
-	// An external case is known only from the lists of an official system, and has no journal to describe.
-	if result.isExternal {
-		return call.describeExternal(ctx, &result)
-	}
 
 	// The operator sees confidential cases as the command's actor does.
 	call.Rights.ActAs(result.Entry.Actor)

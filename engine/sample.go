@@ -43,9 +43,8 @@ func (c call) checkSample(query *Query) error {
 
 	isSearch := query.Text != "" || query.Mine != "" || query.IDs != nil
 	hasOrderOrPage := query.Order != "" || query.After != ""
-	isExternal := query.External || query.System != ""
-	if isSearch || hasOrderOrPage || isExternal {
-		return errs.New(ErrInvalid, "a sample has its own order and no pages, and cannot be drawn from a search or from external cases")
+	if isSearch || hasOrderOrPage {
+		return errs.New(ErrInvalid, "a sample has its own order and no pages, and cannot be drawn from a search")
 	}
 
 	isSealed := len(query.Sample.UpTo) > 0
@@ -91,9 +90,7 @@ func (c call) draw(ctx context.Context, district string, query *Query) ([]listin
 		return nil, nil, err
 	}
 
-	// Every matching case within the bounds takes part, whatever the query's limit. External cases do not, because they
-	// have no journal in the logs from which the draw could be repeated.
-	query.Own = true
+	// Every matching case within the bounds takes part, whatever the query's limit.
 	query.Limit = 0
 	var lots []lot
 	if len(query.Sample.UpTo) == 0 { // without a seal or bounds, there is no earlier state to which the draw must keep

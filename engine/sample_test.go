@@ -64,10 +64,3 @@ func TestASampleCanBeDrawnAgainAndNotSteered(t *testing.T) {
 		}
 	}
 }
-
-func TestASampleIsNotDrawnFromAnOfficialSystem(t *testing.T) {
-	query := engine.Query{System: "igate", Sample: &view.Sampling{Size: 1, Seed: "a"}}
-	if _, err := StaffedCity(t).Operator().Cases(t.Context(), query); !errors.Is(err, engine.ErrInvalid) {
-		t.Errorf("the sample gives %v", err)
-	}
-}

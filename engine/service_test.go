@@ -104,7 +104,7 @@ func TestOtherCasesDoNotExistForAService(t *testing.T) {
 			ask := func(p *probed) []reply {
 				all := full.copies(through(p.City, c.service, c.whom))
 				clients := map[string]*engine.Client{"now": all["Within, all"], "then": all["At, in the ward"]}
-				return p.probe(clients, []string{full.id, full.number, full.number + ".1", listedCode}, func(q *question) bool {
+				return p.probe(clients, []string{full.id, full.number, full.number + ".1"}, func(q *question) bool {
 					return q.is(ofCase) || !q.is(changing) && !strings.HasPrefix(q.name, "Coverage")
 				})
 			}

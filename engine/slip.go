@@ -37,15 +37,12 @@ type SlipQuery struct {
 // register needs [auth.OpCaseList]. A service that acts for no officer gets ErrDenied.
 //
 // A slip that names the applicant needs the right to read personal values; the control sheet names none. The register
-// names only the applicants whom the caller may read, and leaves out child cases, confidential cases and external
-// cases. It includes the cases that the district took in for others, as far as the caller may see them.
+// names only the applicants whom the caller may read, and leaves out child cases and confidential cases. It includes
+// the cases that the district took in for others, as far as the caller may see them.
 //
 // The receipt and the supplement request of a child case carry the number of the applicant's own case. Any slip has a
 // code only for a caller who would get it from [Client.ReceiptCode]. A confidential child of an ordinary parent
 // has a number and a code of its own. A request to another office has its own number, and no code.
-//
-// An external case has only one slip: an apology, while its time limit runs. The reason and the new date are blank,
-// and so is the applicant unless the name was stored and the caller may read it. Nothing is recorded.
 func (c *Client) Slip(ctx context.Context, sq SlipQuery) (s view.Slip, err error) {
 	if sq.Kind == view.SlipRegister {
 		return c.registerSlip(ctx, &sq)
@@ -64,16 +61,7 @@ func (c *Client) Slip(ctx context.Context, sq SlipQuery) (s view.Slip, err error
 		return view.Slip{}, err
 	}
 
-	var (
-		slip   view.Slip
-		exists bool
-	)
-	switch {
-	case found.External == nil:
-		slip, exists, err = call.ownCaseSlip(ctx, found.Key, &sq)
-	case sq.Kind == view.SlipApology: // the only slip of an external case
-		slip, exists, err = call.externalSlip(ctx, found.External)
-	}
+	slip, exists, err := call.caseSlip(ctx, found, &sq)
 	if err != nil {
 		return slip, err
 	}
@@ -83,8 +71,8 @@ func (c *Client) Slip(ctx context.Context, sq SlipQuery) (s view.Slip, err error
 	return slip, nil
 }
 
-// ownCaseSlip fills in a slip of a case that is not external, and reports whether the case has such a slip.
-func (c call) ownCaseSlip(ctx context.Context, key store.Key, query *SlipQuery) (slip view.Slip, ok bool, err error) {
+// caseSlip fills in a slip of a case, and reports whether the case has such a slip.
+func (c call) caseSlip(ctx context.Context, key store.Key, query *SlipQuery) (slip view.Slip, ok bool, err error) {
 	subject, err := c.Read.Case(ctx, key)
 	if err != nil {
 		return slip, false, err
@@ -175,7 +163,6 @@ func (c *Client) registerSlip(ctx context.Context, query *SlipQuery) (slip view.
 	cal := district.Calendar()
 	received := &Query{
 		Opened:     view.TimeRange{From: cal.Midnight(query.From), Until: cal.Midnight(query.Until)},
-		Own:        true,
 		After:      query.After,
 		Limit:      query.Limit,
 		Applicants: true,
@@ -192,13 +179,13 @@ func (c *Client) registerSlip(ctx context.Context, query *SlipQuery) (slip view.
 	// even for its readers, because others may see the printed page. So a page may have fewer rows than its limit.
 	slip = district.RegisterSlip(query.From)
 	for _, item := range page {
-		if item.View.Parent != nil || item.Own.Machine.Confidential {
+		if item.View.Parent != nil || item.Case.Machine.Confidential {
 			continue
 		}
-		if err := call.Read.AddJournal(ctx, item.Own); err != nil {
+		if err := call.Read.AddJournal(ctx, item.Case); err != nil {
 			return slip, err
 		}
-		slip.Cases = append(slip.Cases, item.Own.RegisterRow())
+		slip.Cases = append(slip.Cases, item.Case.RegisterRow())
 	}
 	slip.Next = next
 	slip.Damaged, _ = call.DamagedCases() // the error only holds the causes of the damage, which an audit reports

@@ -17,7 +17,6 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
-	"github.com/motcua/motcua/engine/external"
 	"github.com/motcua/motcua/engine/internal/record"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/report"
@@ -58,7 +57,7 @@ func sortNaively(o view.Order, cases []view.Case) (ids []string) {
 		if at.IsZero() {
 			at = time.Date(9999, 1, 1, 0, 0, 0, 0, time.UTC)
 		}
-		return at.Format("2006-01-02T15:04:05.000000 ") + fmt.Sprint(c.External != nil) + c.ID
+		return at.Format("2006-01-02T15:04:05.000000 ") + c.ID
 	}
 	cases = slices.Clone(cases)
 	slices.SortFunc(cases, func(a, b view.Case) int { return strings.Compare(key(a), key(b)) })
@@ -79,9 +78,6 @@ func checkLists(c *City, when string) {
 		c.T.Fatal(err)
 	}
 	var all []view.Case
-	for _, code := range ListedCodes {
-		all = append(all, c.CaseOf("ward", code).Case)
-	}
 	for i := range rows {
 		all = append(all, c.CaseOf("ward", rows[i].Case.String()).Case)
 	}
@@ -103,7 +99,6 @@ func checkLists(c *City, when string) {
 		"changed":           {engine.Query{Changed: later}, func(v view.Case) bool { return later.Contains(v.At) }},
 		"opened":            {engine.Query{Opened: later}, func(v view.Case) bool { return later.Contains(v.Opened) }},
 		"for somebody":      {engine.Query{WaitsFor: "applicant"}, func(v view.Case) bool { return Deref(v.WaitsFor) == "applicant" }},
-		"external":          {engine.Query{External: true}, func(v view.Case) bool { return v.External != nil }},
 	} {
 		kept := slices.DeleteFunc(slices.Clone(all), func(v view.Case) bool { return !x.keep(v) })
 		for i, o := range view.Orders {
@@ -154,9 +149,6 @@ func TestListsSayWhatTheCasesSay(t *testing.T) {
 			t.Fatal(err)
 		}
 		ids = append(ids, a.Case)
-	}
-	if _, err := external.For(c.Client).Load(t.Context(), "", OfficialLists()); err != nil {
-		t.Fatal(err)
 	}
 	checkLists(c, "before any summary")
 	if o, n, _ := summaries(c); n != 0 || o.Behind < 9 {

@@ -1,5 +1,5 @@
 // Package procedures embeds the data that ships with motcua: the catalogue of procedures,
-// examples from abroad, sample districts, calendars and skeletons for new files, the reference
+// examples, sample districts, calendars and skeletons for new files, the reference
 // of the language, and its JSON Schema for editors.
 //
 // It holds no rules. Procedures and districts are returned as bytes for package source to
@@ -26,16 +26,15 @@ var files embed.FS
 
 // collection is one kind of shipped file.
 type collection struct {
-	what           i18n.Text
-	folder, suffix string
+	what   i18n.Text
+	folder string
 }
 
 var (
-	catalogue = collection{i18n.T("procedure"), "catalogue", ".yaml"}
-	examples  = collection{catalogue.what, "examples", ".yaml"}
-	mappings  = collection{i18n.T("mapping"), "examples", ".mapping.yaml"}
-	districts = collection{i18n.T("sample district"), "districts", ".yaml"}
-	calendars = collection{i18n.T("calendar"), "calendars", ".yaml"}
+	catalogue = collection{i18n.T("procedure"), "catalogue"}
+	examples  = collection{catalogue.what, "examples"}
+	districts = collection{i18n.T("sample district"), "districts"}
+	calendars = collection{i18n.T("calendar"), "calendars"}
 )
 
 // names returns the names in the collection, sorted.
@@ -43,7 +42,7 @@ func (c collection) names() []string {
 	entries, _ := files.ReadDir(c.folder) // embedded: cannot fail
 	var list []string
 	for _, e := range entries {
-		if name, ok := strings.CutSuffix(e.Name(), c.suffix); ok && !strings.Contains(name, ".") {
+		if name, ok := strings.CutSuffix(e.Name(), ".yaml"); ok {
 			list = append(list, name)
 		}
 	}
@@ -53,7 +52,7 @@ func (c collection) names() []string {
 
 func (c collection) load(name string) ([]byte, error) {
 	if !strings.ContainsAny(name, "./") {
-		if b, err := files.ReadFile(c.folder + "/" + name + c.suffix); err == nil {
+		if b, err := files.ReadFile(c.folder + "/" + name + ".yaml"); err == nil {
 			return b, nil
 		}
 	}
@@ -86,10 +85,6 @@ func Load(name string) ([]byte, error) {
 	return catalogue.load(name)
 }
 
-// Mapping returns the file that maps the log of another system to cases of the named procedure. The
-// error is an *UnknownError.
-func Mapping(name string) ([]byte, error) { return mappings.load(name) }
-
 // Districts returns the names of the sample districts, sorted.
 func Districts() []string { return districts.names() }
 
@@ -116,7 +111,7 @@ func Calendar(name string) (*calendar.Calendar, error) {
 	if err != nil {
 		return nil, err
 	}
-	c, err := source.Calendar(name+calendars.suffix, b)
+	c, err := source.Calendar(name+".yaml", b)
 	if err != nil {
 		return c, err
 	}

@@ -29,14 +29,11 @@ func TestWhatShipsIsFoundByName(t *testing.T) {
 			t.Errorf("District(%q): error %v; want a file that declares this district", name, err)
 		}
 	}
-	if _, err := procedures.Mapping("environmental-permit-receipt"); err != nil {
-		t.Error(err)
-	}
 }
 
 func TestWhatDoesNotShipIsAnErrorThatSaysWhatDoes(t *testing.T) {
-	for _, load := range []func(string) ([]byte, error){procedures.Load, procedures.Mapping, procedures.District} {
-		for _, name := range []string{"", "nothing", "../procedures", "environmental-permit-receipt.mapping", "catalogue/certified-copy"} {
+	for _, load := range []func(string) ([]byte, error){procedures.Load, procedures.District} {
+		for _, name := range []string{"", "nothing", "../procedures", "archive-search.yaml", "catalogue/certified-copy"} {
 			_, err := load(name)
 			var unknown *procedures.UnknownError
 			if !errors.As(err, &unknown) || unknown.Name != name || len(unknown.Have) == 0 || unknown.Error() != unknown.Text().EN {

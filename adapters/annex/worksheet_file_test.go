@@ -66,7 +66,7 @@ func filledCells(w *Worksheet) [][]string {
 	return records
 }
 
-// openWorkbook opens the workbook of answeredSheet with another implementation than ours.
+// openWorkbook opens the workbook of answeredSheet as a spreadsheet program would.
 func openWorkbook(t *testing.T, lang i18n.Lang) (book *excelize.File, sheet string) {
 	t.Helper()
 	book, err := excelize.OpenReader(bytes.NewReader(fileOf(t, answeredSheet(), "w.xlsx", lang)))

@@ -8,7 +8,6 @@ import (
 	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
@@ -47,10 +46,7 @@ func (c *call) showValues(in *struct{ wire.CaseParam }) (doc render.PersonalValu
 		return doc, err
 	}
 
-	switch { // in both cases, an empty list would say that there are none
-	case detail.External != nil:
-		return doc, newProblem(string(casefile.CodeExternal), c.lang)
-	case !detail.IsReadable:
+	if !detail.IsReadable { // an empty list would say that there are none
 		p := newProblem(web.CodeDenied, c.lang)
 		p.Detail = i18n.T("personal values are only for the units that received or held the case").In(c.lang)
 		return doc, p
@@ -78,7 +74,6 @@ func (c *call) queryCases(in *wire.ListParams, query engine.Query) (doc view.Cas
 	query.Ended = in.Ended
 	query.Overdue = in.Overdue
 	query.Suspended = in.Suspended
-	query.External = in.External
 	query.Circulating = in.Circulating
 
 	query.Pending = in.Pending
@@ -164,7 +159,6 @@ func addFigureFilters(query *engine.Query, in *wire.ListParams) {
 	query.Unassigned = in.Unassigned
 	query.OtherWaits = in.OtherWaits
 	query.Agency = in.Agency
-	query.System = in.System
 	query.WithResult = in.WithResult
 	query.StepLate = in.StepLate
 

@@ -37,7 +37,7 @@ var deskRights = map[deskRight][]string{
 	},
 	nothing: {
 		"district-show", "district-history", "district-calendar", "district-load", "district-export", "district-cancel", "district-erase",
-		"procedure-look-back", "procedure-adopt", "case-list", "case-reassign", "case-migrate", "external-load", "external-show",
+		"procedure-adopt", "case-list", "case-reassign", "case-migrate",
 		"mine", "find", "work-log", "feed", "webhook-list", "webhook-add", "webhook-change", "webhook-remove", "webhook-retry",
 		"token-list", "token-revoke", "approval-show", "approval-give", "invitation-new",
 		"overview", "report", "report-cases", "report-procedure", "audit-request", "audit-latest", "case-audit",
@@ -99,7 +99,7 @@ var requestID = regexp.MustCompile(`"(instance|request_id|request)":"[^"]*"`)
 func (p *province) try(t *testing.T, session, method, path, body, ref string) (code, answer string) {
 	fill := strings.NewReplacer(
 		"{district}", "xa-c", "{officer}", "nga", "{case}", ref, "{plan}", "2027-01-01-1", "{webhook}", "1", "{token}", "1",
-		"{digest}", strings.Repeat("0", 64), "{receipt}", `{"number": "`+ref+`", "code": "BCDFGHJK"}`,
+		"{receipt}", `{"number": "`+ref+`", "code": "BCDFGHJK"}`,
 	)
 	got := p.send(t, "", method, "/api/v1"+fill.Replace(path), fill.Replace(body), session)
 	var problem wire.Problem

@@ -8,8 +8,6 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/external"
-	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -105,30 +103,4 @@ func (c *call) eraseOfficer(
 		return doc, err
 	}
 	return c.within(in.District).Districts(c.ctx())
-}
-
-func (c *call) loadLists(
-	in *struct {
-		wire.DistrictParam
-		DryRun bool `query:"dry_run" doc:"Only report what each list would change, with any warnings"`
-		Body   struct {
-			//i18n:keep sample
-			System string              `json:"system,omitempty" maxLength:"200" doc:"The system that produced the lists; use the same name each time. Defaults to the office in the case codes" example:"Đất đai"`
-			Lists  []externallist.List `json:"lists" minItems:"1" maxItems:"100" doc:"The contents of each list. A list replaces an earlier one with the same day and file. Send a long list in parts, each under its own file name"`
-		}
-	},
-) (doc external.ExternalLists, err error) {
-	if in.DryRun {
-		return external.For(c.within(in.District)).CheckLists(c.ctx(), in.Body.System, in.Body.Lists)
-	}
-	return external.For(c.within(in.District)).Load(c.ctx(), in.Body.System, in.Body.Lists)
-}
-
-func (c *call) showList(
-	in *struct {
-		wire.DistrictParam
-		Digest string `path:"digest" maxLength:"64" doc:"The list's digest in the district's history, or its first 12 digits"`
-	},
-) (doc external.StoredList, err error) {
-	return external.For(c.within(in.District)).ExternalList(c.ctx(), in.Digest)
 }

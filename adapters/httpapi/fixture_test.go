@@ -201,16 +201,3 @@ func (w response) expect(status int, docs ...any) response {
 	}
 	return w
 }
-
-// listDigest returns the digest of the list that a district has loaded last, or "".
-func (w *fixture) listDigest(t testing.TB, district string) string {
-	history, err := admin.For(w.Operator().Within(district)).DistrictHistory(t.Context())
-	check(t, err)
-	var list struct{ Digest string }
-	for _, ch := range history.Changes {
-		if ch.Kind == "list" {
-			check(t, json.Unmarshal(ch.After, &list))
-		}
-	}
-	return list.Digest
-}

@@ -138,7 +138,6 @@ func TestNothingBadGetsThrough(t *testing.T) {
 		{who: "xa-a/chi", method: http.MethodPost, path: "/api/v1/procedures?", body: "language: 1\nprocedure: \"" + mark + "\"\nstates: {" + mark + ": {}}"},
 		{method: http.MethodDelete, path: "/api/v1/districts/xa-a/names/an?"},
 		{method: http.MethodPut, path: "/api/v1/password?", body: `{"current_password": "wrong", "new_password": "chín con trâu vàng", "code": "2"}`},
-		{method: http.MethodPost, path: "/api/v1/districts/xa-a/lists?", body: `{"system": "2", "lists": [{"day": "2026-11-16", "file": "2", "cases": [{"code": ""}]}]}`},
 	}
 	for _, path := range []string{"/districts", "/districts/xa-a", "/districts/xa-a/history", "/districts/xa-a/calendar", "/procedures/extract", "/cases", "/mine", "/find", "/work-log", "/reports/xa-a", "/reports/xa-a/procedures/extract", "/overview", "/coverage"} {
 		sound = append(sound, request{method: http.MethodGet, path: "/api/v1" + path + "?"})

@@ -21,28 +21,15 @@ import (
 	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 )
 
-// dateSchema and momentSchema supply the schemas of calendar.Date and externallist.Moment, so
-// that validation reports a malformed date with its place.
-type (
-	dateSchema   struct{}
-	momentSchema struct{}
-)
+// dateSchema supplies the schema of calendar.Date, so that validation reports a malformed date with its place.
+type dateSchema struct{}
 
 func (dateSchema) Schema(huma.Registry) *huma.Schema {
 	return &huma.Schema{Type: huma.TypeString, Format: "date"}
-}
-
-func (momentSchema) Schema(huma.Registry) *huma.Schema {
-	return &huma.Schema{
-		Type:        huma.TypeString,
-		Pattern:     `^([0-9]{4}-[0-9]{2}-[0-9]{2}(T[0-9]{2}:[0-9]{2}:[0-9]{2}\+07:00)?)?$`,
-		Description: "A date, with the time of day if there is one: 2026-12-17, 2026-12-17T16:30:00+07:00",
-	}
 }
 
 // humaConfig returns huma's configuration, with the general part of the OpenAPI
@@ -50,7 +37,6 @@ func (momentSchema) Schema(huma.Registry) *huma.Schema {
 func (s *server) humaConfig() huma.Config {
 	schemas := huma.NewMapRegistry(schemaPrefix, schemaName)
 	schemas.RegisterTypeAlias(reflect.TypeFor[calendar.Date](), reflect.TypeFor[dateSchema]())
-	schemas.RegisterTypeAlias(reflect.TypeFor[externallist.Moment](), reflect.TypeFor[momentSchema]())
 	// The JSON of these is not what their Go types suggest, so each is described by a type that has its shape.
 	schemas.RegisterTypeAlias(reflect.TypeFor[view.Form](), reflect.TypeFor[view.FormSchema]())
 	schemas.RegisterTypeAlias(reflect.TypeFor[view.FormProperties](), reflect.TypeFor[map[string]view.FormProperty]())
@@ -99,7 +85,7 @@ var plainTextFormat = huma.Format{
 // responsePackages declare the requests and responses of the API. No two of them have a schema of the same name.
 var responsePackages = []string{
 	"httpapi", "wire", "view", "render",
-	"admin", "audit", "external", "notification", "report", "webhook",
+	"admin", "audit", "notification", "report", "webhook",
 }
 
 // schemaName names the schema of a type. Types from outside responsePackages get their package name as a prefix.
@@ -111,7 +97,7 @@ func schemaName(t reflect.Type, hint string) string {
 	if pkg := path.Base(t.PkgPath()); t.Name() != "" && pkg != "." && !slices.Contains(responsePackages, pkg) {
 		name = strings.ToUpper(pkg[:1]) + pkg[1:] + name
 	}
-	return strings.NewReplacer("ExternallistList", "ExternalList", "Externallist", "ExternalList").Replace(name)
+	return name
 }
 
 // describe returns the huma form of an operation. huma adds its parameters and schemas.

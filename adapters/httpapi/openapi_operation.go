@@ -17,15 +17,13 @@ var operationDescriptions = map[string]string{
 	"procedure-list": "Lists every published version, including those that no district uses any more.",
 	"procedure-show": "Shows the rules of one version, with its texts in both languages.",
 	"procedure-lint": "The body is a procedure file, in YAML. Nothing is stored. A file with errors also gets status 200: read `ok`.",
-	"procedure-look-back": "The body is a procedure file, in YAML. Nothing is stored. Steps and time limits are matched by name, " +
-		"and recorded times do not change. Confidential cases are not counted.",
 	"procedure-publish": "The body is a procedure file, in YAML. The rules of a published version never change. " +
 		"No district uses the version before it is adopted.",
 	"procedure-adopt": "Checks every district first, and records nothing unless all are ready. If some districts cannot be written, the error names them: " +
 		"retry the same request. Open cases keep their version. The caller must administer each district. " +
 		"An adoption made by an administrator of all districts can be cancelled or withdrawn only by such an administrator.",
 
-	"case-list": "Returns one page of the district's cases that match all the filters, including external cases. " +
+	"case-list": "Returns one page of the district's cases that match all the filters. " +
 		"While `next` is not null, pass it as `after` to get the following page.",
 	"case-open": "The case is stored durably before the response is sent. Send an `Idempotency-Key` so that a retry cannot open a second case.",
 	"case-form": "Returns the form for opening a case, and changes nothing. The body is a draft of the request, because the form can depend on the values entered so far.",
@@ -58,9 +56,6 @@ var operationDescriptions = map[string]string{
 		"Other input, or a request that has changed, gets status 409. If the input is refused, `errors` names every bad field.",
 	"applicant-paper": "A paper of the kind `file` comes as a download. Any other is a slip, which comes as JSON or, " +
 		"with `Accept: text/html`, as a self-contained page for printing. Nothing is recorded.",
-
-	"external-load": "The external cases then appear in lists, searches and reports. Commands cannot move them, because they are processed in their own system.",
-	"external-show": "The response omits applicants. The district's history shows who loaded the list, and which list it replaced.",
 
 	"attachment-upload": "The body is the file itself, not a form. To submit the file, put the `id` from the response into the `input` of a command, under the name of its document.",
 	"document-get":      "Returns the document's latest attachment exactly as it was uploaded. The caller must be allowed to read the case's personal values.",

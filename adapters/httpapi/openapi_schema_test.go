@@ -71,10 +71,8 @@ func TestGeneratorNoticesPlantedChanges(t *testing.T) {
 		"// The outcomes of cases.", `const Mislaid Outcome = "mislaid" // nobody can find it`,
 		"// the id of the case that opened this one, or null", "")
 	all, _ := source.generate(t, source.closedSets())
-	for _, name := range []string{"Outcome", "CaseOutcome"} {
-		if d := all[name]; !slices.Contains(d.Values, "mislaid") || !strings.Contains(d.Description, "`mislaid`: nobody can find it") {
-			t.Errorf("%s lacks the new constant: %+v", name, d)
-		}
+	if d := all["Outcome"]; !slices.Contains(d.Values, "mislaid") || !strings.Contains(d.Description, "`mislaid`: nobody can find it") {
+		t.Errorf("Outcome lacks the new constant: %+v", d)
 	}
 	if p := all["CaseDetail"].Properties["parent"]; p.Description != "" {
 		t.Errorf("a field without a comment is described as %q", p.Description)

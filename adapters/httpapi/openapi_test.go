@@ -53,10 +53,6 @@ var tour = []struct{ operation, who, method, path, body string }{
 	{"case-values", "an", http.MethodGet, "/cases/xa-a-261116-0001/values", ""},
 	{"case-receipt", "an", http.MethodGet, "/cases/xa-a-261116-0001/receipt", ""},
 	{"case-list", "an", http.MethodGet, "/cases?open=true", ""},
-	{"external-load", "chi", http.MethodPost, "/districts/xa-a/lists", `{"system": "Đất đai", "lists": [{"day": "2026-11-16", "file": "dat-dai.xlsx", "cases": [
-		{"code": "H99.31-261112-0012", "unit": "Phòng Kinh tế", "status": "Đang xử lý", "due": "2026-11-13", "procedure": "Đăng ký biến động"}]}]}`},
-	{"external-show", "chi", http.MethodGet, "/districts/xa-a/lists/{digest}", ""},
-	{"procedure-look-back", "an", http.MethodPost, "/procedures/look-back", extract},
 	{"work-log", "an", http.MethodGet, "/work-log", ""},
 	{"report", "an", http.MethodGet, "/reports/xa-a", ""},
 	{"report-cases", "an", http.MethodGet, "/reports/xa-a/cases?between=mot-cua,lanh-dao", ""},
@@ -132,7 +128,7 @@ func TestAnswersAreAsDescribed(t *testing.T) {
 	_, err = w.people.SetPassword(t.Context(), invitation, "", "ngựa đúng pin ghim", "")
 	check(t, err)
 	for _, s := range tour {
-		path := strings.NewReplacer("{plan}", w.planIn(t, s.path, "xa-a"), "{webhook}", w.webhookIn(t, s.path, "xa-a"), "{token}", made.ID, "{digest}", w.listDigest(t, "xa-a")).Replace(s.path)
+		path := strings.NewReplacer("{plan}", w.planIn(t, s.path, "xa-a"), "{webhook}", w.webhookIn(t, s.path, "xa-a"), "{token}", made.ID).Replace(s.path)
 		if s.operation == "audit-latest" {
 			check(t, w.RunOnce(t.Context()))
 		}
@@ -256,14 +252,14 @@ func TestSchemasCatchPlantedFaults(t *testing.T) {
 }
 
 // The tour has one small procedure and a case in good time. These documents have the rest: every
-// shipped procedure, late and ended cases with findings, a watched dossier, and empty lists.
+// shipped procedure, late and ended cases with findings, and empty lists.
 func TestRarerAnswersMatchTheirSchemas(t *testing.T) {
 	w := newFixture(t)
 	get := func(path string) response {
 		t.Helper()
 		return w.send(t, "", http.MethodGet, "/api/v1"+path, "", w.sessionHeader(t, "xa-a", "dung")).expect(http.StatusOK)
 	}
-	lists := []string{"/cases", "/mine", "/work-log?as=dung", "/coverage", "/reports/xa-a?network=true&not_mine=mot-cua"}
+	lists := []string{"/cases", "/mine", "/work-log?as=dung", "/coverage", "/reports/xa-a?not_mine=mot-cua"}
 	for _, path := range lists {
 		get(path)
 	}
@@ -277,19 +273,13 @@ func TestRarerAnswersMatchTheirSchemas(t *testing.T) {
 	late, refused := w.open(t).Number, w.open(t).Number
 	w.send(t, "xa-a/an", http.MethodPost, "/api/v1/cases/"+late+"/commands", `{"event": "submit"}`).expect(http.StatusOK)
 	w.send(t, "xa-a/an", http.MethodPost, "/api/v1/cases/"+refused+"/commands", `{"event": "refuse", "input": {"reason": "sai"}}`).expect(http.StatusOK)
-	w.send(t, "xa-a/chi", http.MethodPost, "/api/v1/districts/xa-a/lists", `{"lists": [
-		{"day": "2026-11-13", "file": "a.xlsx", "cases": [{"code": "H99.31-261112-0012"}, {"code": "H99.31-261112-0013"}]},
-		{"day": "2026-11-16", "file": "a.xlsx", "cases": [{"code": "H99.31-261112-0012"}]}]}`).expect(http.StatusOK)
 	check(t, w.Advance(t.Context(), monday.AddDate(0, 0, 14)))
-	for _, path := range append(lists, "/procedures", "/cases/H99.31-261112-0012", "/cases/"+refused, "/cases/"+refused+"/due", "/cases/"+late+"/due") {
+	for _, path := range append(lists, "/procedures", "/cases/"+refused, "/cases/"+refused+"/due", "/cases/"+late+"/due") {
 		get(path)
 	}
 	var detail view.CaseDetail
 	if get("/cases/"+late).expect(http.StatusOK, &detail); len(detail.Findings) == 0 {
 		t.Error("the late case has no finding")
-	}
-	if body := get("/cases?outcome=unlisted").Body.String(); !strings.Contains(body, `"outcome":"unlisted"`) {
-		t.Errorf("no dossier has left the list: %s", body)
 	}
 }
 

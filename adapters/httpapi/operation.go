@@ -85,10 +85,6 @@ var operations = []operation{
 		i18n.T("Check a procedure file and report all errors at once"),
 	},
 	{
-		"procedure-look-back", http.MethodPost, "/procedures/look-back", auth.OpReport, handle((*call).lookBack),
-		i18n.T("Apply the time limits of a draft to recorded cases"),
-	},
-	{
 		"procedure-publish", http.MethodPost, "/procedures", auth.OpProcedurePublish, handle((*call).publishProcedure),
 		i18n.T("Publish a procedure for all districts; publish the procedures it opens first"),
 	},
@@ -180,16 +176,6 @@ var operations = []operation{
 	{
 		"applicant-paper", http.MethodGet, "/applicant/cases/{case}/papers/{id}", applicants, mountPaper,
 		i18n.T("Get a slip or a file that was issued to the applicant"),
-	},
-
-	// district.go
-	{
-		"external-load", http.MethodPost, "/districts/{district}/lists", auth.OpCaseExternal, handle((*call).loadLists),
-		i18n.T("Load the lists of an official system, to track its cases as external cases"),
-	},
-	{
-		"external-show", http.MethodGet, "/districts/{district}/lists/{digest}", auth.OpAudit, handle((*call).showList),
-		i18n.T("Show a list as it was loaded, even if it was replaced"),
 	},
 
 	// attachment.go

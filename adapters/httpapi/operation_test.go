@@ -16,7 +16,6 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/audit"
-	"github.com/motcua/motcua/engine/external"
 	"github.com/motcua/motcua/engine/notification"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/webhook"
@@ -31,7 +30,6 @@ var notServed = map[string]string{
 	"DoEach":       "a program sends one command for each case",
 	"Duplicates":   "the notice in the answer to an opening names them",
 	"Journal":      "the document of a case has its journal; raw entries are for programs that embed the engine",
-	"DailyReport":  "it is a page; a program has /cases?watched and /mine",
 	"Prove":        "a proof rests on a witness's seal, which a server does not have",
 	"Resolve":      "it guesses what people mean, and a program says it",
 	"SetStaff":     "a program sends the district's file",
@@ -42,7 +40,7 @@ var notServed = map[string]string{
 // Every method of the client, and of the clients of the features, is called by a route or listed with a reason.
 func TestEveryMethodOfTheClientHasARoute(t *testing.T) {
 	called, exists := clientCalls(t), map[string]bool{}
-	for _, client := range []any{&engine.Client{}, admin.Client{}, audit.Client{}, external.Client{}, notification.Client{}, report.Client{}, webhook.Client{}} {
+	for _, client := range []any{&engine.Client{}, admin.Client{}, audit.Client{}, notification.Client{}, report.Client{}, webhook.Client{}} {
 		for method := range reflect.TypeOf(client).Methods() {
 			// The engine's client comes first. A feature's method of the same name must be called on that feature.
 			name := method.Name

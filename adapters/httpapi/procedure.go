@@ -32,23 +32,6 @@ func (c *call) lintProcedure(
 	return admin.For(c.client).Lint(c.ctx(), engine.File{Name: "procedure.yaml", Text: in.RawBody})
 }
 
-func (c *call) lookBack(
-	in *struct {
-		District string `query:"district" maxLength:"64" doc:"Only this district; defaults to all whose reports the caller may see"`
-		From     string `query:"from" format:"date" doc:"The first day of the period in which cases were opened; by default the period has 90 days" example:"2026-10-01"`
-		To       string `query:"to" format:"date" doc:"The last day of that period; defaults to today" example:"2026-12-31"`
-		RawBody  []byte `contentType:"application/yaml"`
-	},
-) (doc admin.LookBack, err error) {
-	// huma has checked the format. A missing date gives 0, which selects the default.
-	var options admin.LookBackOptions
-	options.From, _ = calendar.ParseDate(in.From)
-	options.To, _ = calendar.ParseDate(in.To)
-
-	draft := engine.File{Name: "procedure.yaml", Text: in.RawBody}
-	return admin.For(c.client.Within(in.District)).LookBack(c.ctx(), draft, options)
-}
-
 func (c *call) publishProcedure(
 	in *struct {
 		RawBody []byte `contentType:"application/yaml"`

@@ -40,13 +40,11 @@ func (c *call) showReport(
 		From      string `query:"from" maxLength:"40" doc:"The start of the period, as a date or time; defaults to the beginning" example:"2026-12-01"`
 		To        string `query:"to" maxLength:"40" doc:"The end of the period, as a date or time; defaults to now" example:"2026-12-31"`
 		Owner     string `query:"not_mine" maxLength:"128" doc:"A unit or an officer: show how long each case was with them and how long with others"`
-		Network   bool   `query:"network" doc:"Include the handovers between units"`
 		Designed  bool   `query:"include_designed" doc:"Include loops that are part of the procedure's design"`
 	},
 ) (doc report.Report, err error) {
 	return report.For(c.within(in.District)).Report(c.ctx(), report.ReportQuery{
-		Unit: in.Unit, Procedure: in.Procedure, From: in.From, To: in.To, Owner: in.Owner,
-		Network: in.Network, Designed: in.Designed,
+		Unit: in.Unit, Procedure: in.Procedure, From: in.From, To: in.To, Owner: in.Owner, Designed: in.Designed,
 	})
 }
 

@@ -14,8 +14,6 @@ import (
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/external"
-	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/webhook"
 )
@@ -36,63 +34,60 @@ procedures: {extract: {version: 1}}
 // sampleRequests has a request for each operation. Those that would change something are
 // invalid in a way that is detected only after the right has been checked.
 var sampleRequests = map[string]struct{ method, path, body string }{
-	"district-list":       {http.MethodGet, "/districts", ""},
-	"district-show":       {http.MethodGet, "/districts/{district}", ""},
-	"district-history":    {http.MethodGet, "/districts/{district}/history", ""},
-	"district-load":       {http.MethodPut, "/districts/{district}", "language: 2"},
-	"district-export":     {http.MethodGet, "/districts/{district}/file", ""},
-	"district-cancel":     {http.MethodDelete, "/districts/{district}/plans/{plan}", ""},
-	"district-erase":      {http.MethodDelete, "/districts/{district}/names/{officer}", ""},
-	"district-calendar":   {http.MethodGet, "/districts/{district}/calendar", ""},
-	"procedure-list":      {http.MethodGet, "/procedures", ""},
-	"procedure-show":      {http.MethodGet, "/procedures/extract", ""},
-	"procedure-lint":      {http.MethodPost, "/procedures/lint", extract},
-	"procedure-look-back": {http.MethodPost, "/procedures/look-back?district={district}", extract},
-	"procedure-adopt":     {http.MethodPost, "/adoptions", `{"procedure": "extract", "districts": ["{district}"], "dry_run": true}`},
-	"case-list":           {http.MethodGet, "/cases?district={district}", ""},
-	"case-open":           {http.MethodPost, "/cases", `{"procedure": "extract", "district": "{district}", "input": {"copies": "two"}}`},
-	"case-form":           {http.MethodPost, "/cases/options", `{"procedure": "extract", "district": "{district}"}`},
-	"case-show":           {http.MethodGet, "/cases/{case}", ""},
-	"case-options":        {http.MethodPost, "/cases/{case}/options", `{}`},
-	"case-do":             {http.MethodPost, "/cases/{case}/commands", `{"event": "sign"}`},
-	"case-reassign":       {http.MethodPost, "/cases/reassign", `{"district": "{district}", "from": "{officer}", "to": "{officer}"}`},
-	"case-migrate":        {http.MethodPost, "/cases/migrate", `{"district": "{district}", "procedure": "extract", "from": 1, "to": 1, "reason": "so"}`},
-	"case-due":            {http.MethodGet, "/cases/{case}/due", ""},
-	"case-values":         {http.MethodGet, "/cases/{case}/values", ""},
-	"case-receipt":        {http.MethodGet, "/cases/{case}/receipt", ""},
-	"attachment-upload":   {http.MethodPost, "/attachments", "%PDF-1.7 a scan"},
-	"document-get":        {http.MethodGet, "/cases/{case}/documents/declaration", ""},
-	"mine":                {http.MethodGet, "/mine?district={district}&as={officer}", ""},
-	"find":                {http.MethodGet, "/find?district={district}&text=minh", ""},
-	"work-log":            {http.MethodGet, "/work-log?district={district}&as={officer}", ""},
-	"procedure-publish":   {http.MethodPost, "/procedures", "language: 2"},
-	"external-load":       {http.MethodPost, "/districts/{district}/lists", `{"lists": [{"day": "2026-11-16", "file": "a", "cases": []}]}`},
-	"external-show":       {http.MethodGet, "/districts/{district}/lists/{digest}", ""},
-	"feed":                {http.MethodGet, "/feed?district={district}", ""},
-	"overview":            {http.MethodGet, "/overview?district={district}", ""},
-	"report":              {http.MethodGet, "/reports/{district}", ""},
-	"report-cases":        {http.MethodGet, "/reports/{district}/cases?finding=ping-pong", ""},
-	"report-procedure":    {http.MethodGet, "/reports/{district}/procedures/extract", ""},
-	"audit-request":       {http.MethodPost, "/districts/{district}/audits", ""},
-	"audit-latest":        {http.MethodGet, "/districts/{district}/audits/latest", ""},
-	"case-audit":          {http.MethodGet, "/cases/{case}/audit", ""},
-	"seal-list":           {http.MethodGet, "/seals", ""},
-	"district-seal":       {http.MethodGet, "/districts/xa-c/seal", ""},
-	"coverage":            {http.MethodGet, "/coverage", ""},
-	"notifications-show":  {http.MethodGet, "/notifications", ""},
-	"notifications-set":   {http.MethodPut, "/notifications", `{"topics": [], "phone": "none"}`},
-	"webhook-list":        {http.MethodGet, "/webhooks?district={district}", ""},
-	"webhook-add":         {http.MethodPost, "/webhooks", `{"url": "none", "district": "{district}"}`},
-	"webhook-change":      {http.MethodPost, "/webhooks/{webhook}/change", `{"url": "none", "district": "{district}"}`},
-	"webhook-remove":      {http.MethodDelete, "/webhooks/{webhook}?district={district}", ""},
-	"webhook-retry":       {http.MethodPost, "/webhooks/{webhook}/retry?district={district}", ""},
-	"token-list":          {http.MethodGet, "/tokens?district={district}", ""},
-	"token-new":           {http.MethodPost, "/tokens", `{"days": 1}`},
-	"approval-show":       {http.MethodGet, "/approval?district={district}", ""},
-	"approval-give":       {http.MethodPost, "/approval?district={district}", `{"base": "none"}`},
-	"token-revoke":        {http.MethodDelete, "/tokens/{token}?district={district}", ""},
-	"password-change":     {http.MethodPut, "/password", `{"current_password": "wrong", "new_password": "wrong"}`},
-	"invitation-new":      {http.MethodPost, "/invitations", `{"officer": "{officer}", "district": "{district}"}`},
+	"district-list":      {http.MethodGet, "/districts", ""},
+	"district-show":      {http.MethodGet, "/districts/{district}", ""},
+	"district-history":   {http.MethodGet, "/districts/{district}/history", ""},
+	"district-load":      {http.MethodPut, "/districts/{district}", "language: 2"},
+	"district-export":    {http.MethodGet, "/districts/{district}/file", ""},
+	"district-cancel":    {http.MethodDelete, "/districts/{district}/plans/{plan}", ""},
+	"district-erase":     {http.MethodDelete, "/districts/{district}/names/{officer}", ""},
+	"district-calendar":  {http.MethodGet, "/districts/{district}/calendar", ""},
+	"procedure-list":     {http.MethodGet, "/procedures", ""},
+	"procedure-show":     {http.MethodGet, "/procedures/extract", ""},
+	"procedure-lint":     {http.MethodPost, "/procedures/lint", extract},
+	"procedure-adopt":    {http.MethodPost, "/adoptions", `{"procedure": "extract", "districts": ["{district}"], "dry_run": true}`},
+	"case-list":          {http.MethodGet, "/cases?district={district}", ""},
+	"case-open":          {http.MethodPost, "/cases", `{"procedure": "extract", "district": "{district}", "input": {"copies": "two"}}`},
+	"case-form":          {http.MethodPost, "/cases/options", `{"procedure": "extract", "district": "{district}"}`},
+	"case-show":          {http.MethodGet, "/cases/{case}", ""},
+	"case-options":       {http.MethodPost, "/cases/{case}/options", `{}`},
+	"case-do":            {http.MethodPost, "/cases/{case}/commands", `{"event": "sign"}`},
+	"case-reassign":      {http.MethodPost, "/cases/reassign", `{"district": "{district}", "from": "{officer}", "to": "{officer}"}`},
+	"case-migrate":       {http.MethodPost, "/cases/migrate", `{"district": "{district}", "procedure": "extract", "from": 1, "to": 1, "reason": "so"}`},
+	"case-due":           {http.MethodGet, "/cases/{case}/due", ""},
+	"case-values":        {http.MethodGet, "/cases/{case}/values", ""},
+	"case-receipt":       {http.MethodGet, "/cases/{case}/receipt", ""},
+	"attachment-upload":  {http.MethodPost, "/attachments", "%PDF-1.7 a scan"},
+	"document-get":       {http.MethodGet, "/cases/{case}/documents/declaration", ""},
+	"mine":               {http.MethodGet, "/mine?district={district}&as={officer}", ""},
+	"find":               {http.MethodGet, "/find?district={district}&text=minh", ""},
+	"work-log":           {http.MethodGet, "/work-log?district={district}&as={officer}", ""},
+	"procedure-publish":  {http.MethodPost, "/procedures", "language: 2"},
+	"feed":               {http.MethodGet, "/feed?district={district}", ""},
+	"overview":           {http.MethodGet, "/overview?district={district}", ""},
+	"report":             {http.MethodGet, "/reports/{district}", ""},
+	"report-cases":       {http.MethodGet, "/reports/{district}/cases?finding=ping-pong", ""},
+	"report-procedure":   {http.MethodGet, "/reports/{district}/procedures/extract", ""},
+	"audit-request":      {http.MethodPost, "/districts/{district}/audits", ""},
+	"audit-latest":       {http.MethodGet, "/districts/{district}/audits/latest", ""},
+	"case-audit":         {http.MethodGet, "/cases/{case}/audit", ""},
+	"seal-list":          {http.MethodGet, "/seals", ""},
+	"district-seal":      {http.MethodGet, "/districts/xa-c/seal", ""},
+	"coverage":           {http.MethodGet, "/coverage", ""},
+	"notifications-show": {http.MethodGet, "/notifications", ""},
+	"notifications-set":  {http.MethodPut, "/notifications", `{"topics": [], "phone": "none"}`},
+	"webhook-list":       {http.MethodGet, "/webhooks?district={district}", ""},
+	"webhook-add":        {http.MethodPost, "/webhooks", `{"url": "none", "district": "{district}"}`},
+	"webhook-change":     {http.MethodPost, "/webhooks/{webhook}/change", `{"url": "none", "district": "{district}"}`},
+	"webhook-remove":     {http.MethodDelete, "/webhooks/{webhook}?district={district}", ""},
+	"webhook-retry":      {http.MethodPost, "/webhooks/{webhook}/retry?district={district}", ""},
+	"token-list":         {http.MethodGet, "/tokens?district={district}", ""},
+	"token-new":          {http.MethodPost, "/tokens", `{"days": 1}`},
+	"approval-show":      {http.MethodGet, "/approval?district={district}", ""},
+	"approval-give":      {http.MethodPost, "/approval?district={district}", `{"base": "none"}`},
+	"token-revoke":       {http.MethodDelete, "/tokens/{token}?district={district}", ""},
+	"password-change":    {http.MethodPut, "/password", `{"current_password": "wrong", "new_password": "wrong"}`},
+	"invitation-new":     {http.MethodPost, "/invitations", `{"officer": "{officer}", "district": "{district}"}`},
 
 	"applicant-districts": {http.MethodGet, "/applicant/districts", ""},
 	"applicant-offers":    {http.MethodGet, "/applicant/districts/{district}/offers", ""},
@@ -137,12 +132,9 @@ func TestEveryRouteKeepsToTheTableOfRights(t *testing.T) {
 	check(t, w.people.Operator(i18n.EN).RevokeToken(t.Context(), "xa-c", id))
 
 	ours, theirs, elsewhere := open("xa-c", "mai", "mot-cua"), open("xa-c", "nga", "tiep-dan"), open("xa-b", "an", "")
-	_, err := external.For(w.Operator().Within("xa-c")).Load(t.Context(), "", []externallist.List{{Day: calendar.DateOf(monday.Date()), File: "b"}})
-	check(t, err)
 	for _, who := range []string{"lan", "oanh"} { // so that each has a latest audit
 		w.send(t, "", http.MethodPost, "/api/v1/districts/xa-c/audits", "", w.sessionHeader(t, "xa-c", who))
 	}
-	digest := w.listDigest(t, "xa-c")
 	roles := map[string]func(*auth.Right) auth.Reach{
 		"mai":  func(r *auth.Right) auth.Reach { return r.Officer },
 		"lan":  func(r *auth.Right) auth.Reach { return r.Head },
@@ -166,7 +158,7 @@ func TestEveryRouteKeepsToTheTableOfRights(t *testing.T) {
 		}
 		row := &auth.Rights[slices.IndexFunc(auth.Rights, func(r auth.Right) bool { return r.Operation == right })]
 		try := func(who string, about subject, headers ...string) (code string) {
-			fill := strings.NewReplacer("{plan}", w.planIn(t, q.path, "xa-c"), "{webhook}", w.webhookIn(t, q.path, "xa-c"), "{district}", about.district, "{officer}", about.officer, "{case}", about.id, "{token}", about.token, "{digest}", digest)
+			fill := strings.NewReplacer("{plan}", w.planIn(t, q.path, "xa-c"), "{webhook}", w.webhookIn(t, q.path, "xa-c"), "{district}", about.district, "{officer}", about.officer, "{case}", about.id, "{token}", about.token)
 			a := w.send(t, who, q.method, "/api/v1"+fill.Replace(q.path), fill.Replace(q.body), headers...)
 			var p wire.Problem
 			if a.Code >= 400 {

@@ -68,39 +68,16 @@ func TestACaseFromTheDeskToItsEnd(t *testing.T) {
 	}
 }
 
-// The whole district sees a watched dossier, but only the unit in the list sees its
-// applicant.
-func TestAnExternalCaseIsShown(t *testing.T) {
-	w := newFixture(t)
-	w.send(t, "xa-a/chi", http.MethodPost, "/api/v1/districts/xa-a/lists", `{"lists": [{"day": "2026-11-16", "file": "a", "cases": [
-		{"code": "H99.31-261112-0012", "unit": "một cửa", "applicant": "Đỗ Minh"}]}]}`).expect(http.StatusOK)
-	// A forged list for the previous day gives its sender no access.
-	w.send(t, "xa-a/chi", http.MethodPost, "/api/v1/districts/xa-a/lists", `{"lists": [{"day": "2026-11-13", "file": "a", "cases": [
-		{"code": "H99.31-261112-0012", "unit": "lãnh đạo"}]}]}`).expect(http.StatusOK)
-	for who, applicant := range map[string]string{"xa-a/binh": "Đỗ Minh", "xa-a/dung": "Đỗ Minh", "xa-a/chi": ""} {
-		var c view.CaseDetail
-		w.send(t, who, http.MethodGet, "/api/v1/cases/H99.31-261112-0012", "").expect(http.StatusOK, &c)
-		if c.External == nil || c.External.Applicant != applicant {
-			t.Errorf("%s sees %+v", who, c.External)
-		}
-		w.send(t, who, http.MethodGet, "/api/v1/cases/H99.31-261112-0012/values", "").expect(http.StatusConflict)
-	}
-}
-
 // Badly formatted input is reported with its place. A megabyte of names takes no longer
 // than a megabyte of text.
 func TestWhatIsWrongIsToldByItsPlace(t *testing.T) {
 	w := newFixture(t)
-	const list = `{"lists": [{"day": "2026-11-16", "file": "a", "cases": [{"code": "H99-1", "due": "2026-11-13"}]}]}`
 	many := strings.Builder{}
 	for i := range 50_000 {
 		fmt.Fprintf(&many, `"v%d": 1, `, i)
 	}
 	for _, bad := range []struct{ method, path, body, place string }{
 		{http.MethodGet, "/cases?limit=1&limit=2", "", "query.limit"},
-		{http.MethodPost, "/districts/xa-a/lists", strings.Replace(list, "2026-11-16", "16/11/2026", 1), "body.lists[0].day"},
-		{http.MethodPost, "/districts/xa-a/lists", strings.Replace(list, "2026-11-16", "2062-11-16", 1), "body.lists[0].day"},
-		{http.MethodPost, "/districts/xa-a/lists", strings.Replace(list, "2026-11-13", "13/11/2026", 1), "body.lists[0].cases[0].due"},
 		{http.MethodPost, "/cases", `{"input": {` + many.String() + `"v": 1}, "procedure": "extract"}`, "body.input"},
 	} {
 		var p wire.Problem

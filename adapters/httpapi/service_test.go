@@ -98,7 +98,7 @@ func TestEveryRouteKeepsAServiceInItsPlace(t *testing.T) {
 			}
 			expect := func(what string, isAllowed bool, district, procedure, ref string) {
 				t.Helper()
-				fill := strings.NewReplacer("{district}", district, "{officer}", cmp.Or(caller.whom, "mai"), "{case}", ref, "{token}", token.ID, "{digest}", "000000000000", `"extract"`, `"`+procedure+`"`)
+				fill := strings.NewReplacer("{district}", district, "{officer}", cmp.Or(caller.whom, "mai"), "{case}", ref, "{token}", token.ID, `"extract"`, `"`+procedure+`"`)
 				var headers []string
 				if caller.whom != "" {
 					headers = []string{"Acting-For: " + caller.whom}

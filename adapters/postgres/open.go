@@ -52,6 +52,9 @@ type Config struct {
 	// already has districts on a real clock. A database keeps its virtual clock even if this is
 	// false.
 	Virtual bool
+	// RemoveExternalCases confirms that the upgrade of a database of 0.4.0 may remove its external cases, with their
+	// personal data. Without it, Open leaves such a database unchanged, and returns a [*store.ExternalCasesError].
+	RemoveExternalCases bool
 	// Conns is the size of the store's pool; 0 means 16, but at most half of what DB allows. The limit of a pgxpool
 	// does not show in the DB that wraps it, so for a DB of pgx without a limit 0 means 2. DB must allow two more
 	// connections than Conns. A call that gets none from it within five seconds fails with ErrUnavailable.
@@ -156,7 +159,7 @@ func prepareSchema(ctx context.Context, config Config, db *sqlx.DB) (isOwner, is
 		}
 	}
 
-	upToDate, err := isUpToDate(ctx, config.migrations, db)
+	upToDate, err := isUpToDate(ctx, config, db)
 	if err != nil {
 		return false, false, err
 	}
@@ -397,8 +400,9 @@ func editionOf(comment string) int64 {
 }
 
 // isUpToDate reports whether all migrations are applied. It returns ErrNewer if later ones no longer
-// allow this program, and ErrEdition if the database has different ones.
-func isUpToDate(ctx context.Context, steps sqlstore.Migrations, db *sqlx.DB) (bool, error) {
+// allow this program, and ErrEdition if the database has different ones. It also fails if the pending ones would
+// remove external cases without confirmation.
+func isUpToDate(ctx context.Context, config Config, db *sqlx.DB) (bool, error) {
 	var applied struct {
 		Steps   int64
 		Comment string
@@ -412,7 +416,12 @@ func isUpToDate(ctx context.Context, steps sqlstore.Migrations, db *sqlx.DB) (bo
 			return false, err
 		}
 	}
-	return steps.IsComplete(ctx, applied.Steps, db.GetContext)
+	if !config.RemoveExternalCases {
+		if err := sqlstore.CheckNoExternalCases(ctx, applied.Steps, db.SelectContext); err != nil {
+			return false, err
+		}
+	}
+	return config.migrations.IsComplete(ctx, applied.Steps, db.GetContext)
 }
 
 // migrate applies the pending migrations. A lock lets only one node do so at a time.

@@ -12,19 +12,12 @@ type UploadedAttachment struct {
 	Size int64  `json:"size"` // the length of the file in bytes
 }
 
-// answerText confirms the command and, unless the case is external, summarises it.
+// answerText confirms the command and summarises the case.
 func answerText(answer view.Answer, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	status := p.Say("Recorded")
 	if answer.Replayed {
 		status = p.Say("Already recorded")
-	}
-
-	// An external case can get a reminder, or have its personal values erased. It has no journal, so there is no entry
-	// to name, and the warning says what the command has done.
-	if answer.External != nil {
-		p.Line("%s: %s %s. %s.", status, p.Say("case"), answer.Number, deref(answer.Warning))
-		return p.String()
 	}
 
 	p.Line("%s: %s %s, %s %d", status, p.Say("case"), answer.Number, p.Say("entry"), answer.Entry.Seq)

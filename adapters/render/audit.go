@@ -121,7 +121,6 @@ func (p *Printer) auditTotals(v view.Audit) []string {
 			totals = append(totals, p.Say(msg, n))
 		}
 	}
-	add(v.Lists, "%d {list|lists}")
 	add(v.MissingAttachments, "%d {document|documents} with no file here")
 	add(v.Erased, "%d personal {value|values} erased")
 	add(v.Withheld, "%d personal {value|values} left out of this copy")

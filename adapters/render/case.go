@@ -72,8 +72,6 @@ func (p *Printer) dueCell(c *view.Case) string {
 		return p.Say("suspended") + suffix
 	case c.DueText != "":
 		return c.DueText + suffix
-	case c.External != nil:
-		return deref(c.Wait)
 	}
 	return p.Say("unlimited::no due date") + suffix
 }
@@ -90,13 +88,8 @@ func (p *Printer) summaryRows(c *view.Case) (rows [][]string) {
 	if c.StateTitle != deref(c.Duty) {
 		row("Step", c.StateTitle)
 	}
-	// An external case is known only from a list, which gives neither the holder's role nor a duty.
-	if c.External != nil {
-		row("Holder", p.holderCell(c))
-	} else {
-		row("Holder", p.describeHolder(c))
-		row("Duty", deref(c.Duty))
-	}
+	row("Holder", p.describeHolder(c))
+	row("Duty", deref(c.Duty))
 
 	// Without a due date, Wait may give the reason why there is none. A late case also says which date it has missed,
 	// because a late step does not mean that the applicant's result is overdue.
@@ -105,8 +98,7 @@ func (p *Printer) summaryRows(c *view.Case) (rows [][]string) {
 	return rows
 }
 
-// describeHolder names the officer, unit and role that hold c, or else the other office at which it is. c must be open
-// and not external.
+// describeHolder names the officer, unit and role that hold c, or else the other office at which it is. c must be open.
 func (p *Printer) describeHolder(c *view.Case) string {
 	if office := c.AtOffice(); office != nil {
 		// There is no request if the desk acts for the office, and records its answer.

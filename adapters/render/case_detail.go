@@ -34,27 +34,16 @@ func personalValuesText(v PersonalValues, lang i18n.Lang) string {
 
 func valueRow(v view.Value) []string { return []string{v.Title + ":", v.Value} }
 
-// caseDetailText starts with a heading and where the case stands. It ends with the journal or, for an external case,
-// with its rows in the daily lists.
+// caseDetailText starts with a heading and where the case stands. It ends with the journal.
 func caseDetailText(detail view.CaseDetail, lang i18n.Lang) string {
 	p := NewPrinter(lang)
-	if detail.External != nil {
-		p.writeExternal(&detail)
-	} else {
-		p.writeOwnCase(&detail)
-	}
-	return p.String()
-}
-
-// writeOwnCase describes a case that this engine runs, as opposed to an external case.
-func (p *Printer) writeOwnCase(detail *view.CaseDetail) {
 	p.Line("%s — %s (%s)", detail.Number, detail.Title, detail.DistrictTitle)
 	p.Table("", 2, slices.Concat(
 		p.summaryRows(&detail.Case),
-		p.particularRows(detail),
-		p.clockRows(detail),
-		p.documentRows(detail),
-		p.relativeRows(detail),
+		p.particularRows(&detail),
+		p.clockRows(&detail),
+		p.documentRows(&detail),
+		p.relativeRows(&detail),
 	)...)
 
 	p.writeDoubt("", detail.Doubt)
@@ -65,10 +54,10 @@ func (p *Printer) writeOwnCase(detail *view.CaseDetail) {
 		p.Line("%s.", delivery.In(p.Lang))
 	}
 
-	p.writeFields(detail)
-	p.writePending(detail)
-	p.writeNext(detail)
-	p.writeFindings(detail)
+	p.writeFields(&detail)
+	p.writePending(&detail)
+	p.writeNext(&detail)
+	p.writeFindings(&detail)
 	// A cycle is a requested document that nobody can obtain, because procedures require each other's results.
 	for _, cycle := range detail.Cycles {
 		p.Line("%s %s: %s", p.Say("The applicant cannot get"), cycle.DocumentTitle, cycle.Message)
@@ -77,6 +66,7 @@ func (p *Printer) writeOwnCase(detail *view.CaseDetail) {
 	p.writeAccount(detail.Account)
 	p.Line("%s", p.Say("Journal:"))
 	p.writeJournal(detail.Journal, detail.Zone)
+	return p.String()
 }
 
 // particularRows returns a row for each particular that the case has, such as its key or its applicant, and last the

@@ -44,20 +44,13 @@ func (p *Printer) writeCityTotals(city *report.City) {
 	if city.Behind > 0 {
 		p.Line("%s", p.Say("Not counted yet: the latest %s.", p.Say("%d {entry|entries}", city.Behind)))
 	}
-	if city.OmitsExternal {
-		p.Line("%s", omitsExternal.In(p.Lang))
-	}
 	if caveat := city.Caveat(); !caveat.IsZero() {
 		p.Line("%s", caveat.In(p.Lang))
 	}
 }
 
-// writeResults writes the results by source, district and month.
+// writeResults writes the results by district and month.
 func (p *Printer) writeResults(city *report.City) {
-	hasExternalCases := len(city.Systems) > 0 || city.Total().External != (report.SourceCount{})
-	if hasExternalCases {
-		p.writeSheet(p.sourceSheet(city))
-	}
 	if len(city.Districts) > 1 {
 		p.writeSheet(p.resultSheet(city))
 	}
@@ -107,20 +100,6 @@ func (p *Printer) writeFamilies(v *report.City) {
 	}
 }
 
-var omitsExternal = i18n.T("External cases are not counted; see each district.")
-
-// sourceSheet divides the figures between own and external cases.
-func (p *Printer) sourceSheet(v *report.City) sheet {
-	sum := v.Total()
-	own := punctualityRow(sum.Own().Punctuality, p.Say("Received here"))
-	external := punctualityRow(sum.External.Punctuality, v.ListsTitle().In(p.Lang))
-	return sheet{rows: [][]any{
-		append(resultHeading(p, p.Say("Source")), p.Say("Overdue now"), p.Say("Step late")),
-		append(own, sum.ResultOverdue-sum.External.Overdue, sum.StepLate),
-		append(external, sum.External.Overdue, 0), // lists have no limits for steps
-	}}
-}
-
 func resultHeading(p *Printer, first string) []any {
 	return []any{first, p.Say("Settled"), p.Say("On time"), p.Say("Late")}
 }
@@ -160,8 +139,7 @@ func (p *Printer) writeOverdue(city *report.City) {
 
 	var rows Table
 	for _, c := range firstN(city.Overdue, maxOverdue) {
-		holder := deref(c.Holder) // the list of an external case may name none
-		where := holder.Label()
+		where := c.Holder.Label()
 		if len(city.Districts) > 1 { // units of different districts may have the same title
 			where += ", " + c.DistrictTitle
 		}

@@ -1,8 +1,6 @@
 package render
 
 import (
-	"cmp"
-
 	"github.com/motcua/motcua/engine/report"
 )
 
@@ -38,7 +36,7 @@ func (p *Printer) writeQueues(city *report.City) {
 	rows := Table{{p.Say("Procedure"), p.Say("Step"), p.Say("Pending now"), p.Say("Overdue now"), p.Say("Step late")}}
 	for _, queue := range firstN(city.Queues, maxQueues) {
 		rows.Row(
-			truncate(cmp.Or(queue.System, queue.ProcedureTitle), 32), truncate(queue.Title, 32),
+			truncate(queue.ProcedureTitle, 32), truncate(queue.Title, 32),
 			FormatCount(queue.Here), FormatCount(queue.ResultOverdue), FormatCount(queue.StepLate),
 		)
 	}

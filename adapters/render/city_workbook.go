@@ -6,18 +6,20 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/xuri/excelize/v2"
+
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Workbook writes an overview as an Excel file (.xlsx). Its sheets are the totals with their sources and definitions,
-// the workloads of a single district or else the results and the comparison of the districts, the units, the
-// bottlenecks, the time lost, and the results by month. If the overview has rows, the totals are followed by the
-// periodic report by field and procedure, and by a row for each case. If it has readings, the last sheet has those
-// rates and indices. The first sheet names any districts that could not be read.
-// Workbook fails only if writing to out fails.
+// Workbook writes an overview as an Excel file (.xlsx). Its sheets are the totals with their definitions, the workloads
+// of a single district or else the results and the comparison of the districts, the units, the bottlenecks, the time
+// lost, and the results by month. If the overview has rows, the totals are followed by the periodic report by field and
+// procedure, and by a row for each case. If it has readings, the last sheet has those rates and indices. The first
+// sheet names any districts that could not be read. Workbook fails if writing fails, or if a sheet has more rows than
+// Excel allows.
 func Workbook(out io.Writer, v report.City, lang i18n.Lang) error {
 	p := NewPrinter(lang)
 	sheets := []sheet{p.totalSheet(&v)}
@@ -33,13 +35,13 @@ func Workbook(out io.Writer, v report.City, lang i18n.Lang) error {
 	if len(v.Readings) > 0 {
 		sheets = append(sheets, p.readingSheet(v.Readings))
 	}
-	return writeWorkbook(out, sheets...)
+	return writeWorkbook(out, func(book *excelize.File) error { return addFigures(book, sheets) })
 }
 
 // readingSheet has a row for each value of each rate and index.
 func (p *Printer) readingSheet(readings []report.Reading) sheet {
 	s := sheet{name: p.Say("Rates and indices"), bold: map[int]bool{}}
-	s.rows = [][]any{{p.Say("Received here"), p.Say("Value"), p.Say("How the figures are counted")}}
+	s.rows = [][]any{{s.name, p.Say("Value"), p.Say("How the figures are counted")}}
 	for _, r := range readings {
 		s.bold[len(s.rows)] = true
 		s.rows = append(s.rows, []any{r.Title, "", r.Description})
@@ -54,38 +56,27 @@ func (p *Printer) readingSheet(readings []report.Reading) sheet {
 	return s
 }
 
-// totalSheet returns the first sheet: the figures by source, their total, and notes on how they are counted.
+// totalSheet returns the first sheet: the totals, and notes on how they are counted.
 func (p *Printer) totalSheet(city *report.City) sheet {
 	scope := p.Say("%d {district|districts}", len(city.Districts))
 	if len(city.Districts) == 1 {
 		scope = city.Districts[0].Title
 	}
 
-	const externalRow = 2 // of sourceSheet, after the heading and the own cases
-	totals := p.sourceSheet(city)
-	totals.name = p.Say("Totals")
-	totals.rows[0][0] = scope + ", " + city.Period.Title().In(p.Lang)
-	// With too many districts the external cases are not counted, and a row of zeros would say that there are none.
-	if city.OmitsExternal {
-		totals.rows[externalRow] = []any{omitsExternal.In(p.Lang)}
-	}
-
+	heading := resultHeading(p, scope+", "+city.Period.Title().In(p.Lang))
 	sum := city.Total()
-	totals.bold = map[int]bool{len(totals.rows): true}
-	totals.rows = append(totals.rows,
+	totals := sheet{name: p.Say("Totals"), bold: map[int]bool{1: true}}
+	totals.rows = [][]any{
+		append(heading, p.Say("Overdue now"), p.Say("Step late")),
 		append(punctualityRow(sum.Punctuality, p.Say("Total")), sum.ResultOverdue, sum.StepLate),
 		nil,
-		[]any{p.Say("In a loop (cases received here)"), sum.Circulating},
-		[]any{p.Say("As of ") + view.FormatTime(city.Until, city.Zone)},
+		{p.Say("In a loop"), sum.Circulating},
+		{p.Say("As of ") + view.FormatTime(city.Until, city.Zone)},
 		nil,
-	)
-
-	// After the definitions, the notes say why the figures may be wrong or incomplete: the daily lists of an official
-	// system are in doubt, or districts or journals could not be read.
-	notes := mapSlice(city.Definitions(), func(t i18n.Text) string { return t.In(p.Lang) })
-	for _, system := range city.Systems {
-		notes = append(notes, system.Doubts...)
 	}
+
+	// After the definitions, the notes say why the figures may be incomplete: districts or journals could not be read.
+	notes := mapSlice(city.Definitions(), func(t i18n.Text) string { return t.In(p.Lang) })
 	if len(city.Missing) > 0 {
 		notes = append(notes, strings.TrimSpace(missingText(city.Missing, p.Lang)))
 	}
@@ -98,8 +89,8 @@ func (p *Printer) totalSheet(city *report.City) sheet {
 	return totals
 }
 
-// periodicColumns are the figures of the periodic report. They follow form II.06a of Circular 01/2020/TT-VPCP, as far
-// as lists allow: what was carried over or received equals what was settled, ended otherwise or remains.
+// periodicColumns are the figures of the periodic report. They are modelled on form II.06a of Circular 01/2020/TT-VPCP:
+// what was carried over or received equals what was settled, ended otherwise or remains.
 var periodicColumns = []struct {
 	title  i18n.Text
 	counts func(*report.CaseRow) bool
@@ -149,14 +140,13 @@ func (p *Printer) periodicSheet(cases []report.CaseRow) sheet {
 	for i := range cases {
 		c := &cases[i]
 		isNextField := i == 0 || i18n.Fold(c.Field) != i18n.Fold(cases[i-1].Field)
-		// Neither a procedure nor the list of an external case has to name a field.
 		if isNextField {
 			ofField = addLine(cmp.Or(c.Field, p.Say("No field given")), "")
 		}
 		// A new field begins a new line even if the procedure's name is the same, so that its lines add up to its
-		// subtotal. An empty name, which a list may give, is replaced, or the line would look like a subtotal.
+		// subtotal.
 		if isNextField || i18n.Fold(c.Procedure) != i18n.Fold(cases[i-1].Procedure) {
-			ofProcedure = addLine("", cmp.Or(c.Procedure, p.Say("No procedure named")))
+			ofProcedure = addLine("", c.Procedure)
 		}
 
 		countPeriodic(c, total)
@@ -178,7 +168,7 @@ func countPeriodic(c *report.CaseRow, figures []any) {
 // caseSheet has a row for each case, with a 1 under each figure of the periodic report that counts it.
 func (p *Printer) caseSheet(cases []report.CaseRow) sheet {
 	heading := []any{
-		p.Say("Number"), p.Say("Source"), p.Say("Field"), p.Say("Procedure"), p.Say("Unit"), p.Say("Status"),
+		p.Say("Number"), p.Say("Field"), p.Say("Procedure"), p.Say("Unit"), p.Say("Status"),
 		p.Say("Received on"), p.Say("Due on"), p.Say("Decided on"), p.Say("Handed over on"),
 	}
 	for _, column := range periodicColumns {
@@ -188,12 +178,7 @@ func (p *Printer) caseSheet(cases []report.CaseRow) sheet {
 	rows := [][]any{heading}
 	for i := range cases {
 		c := &cases[i]
-		source := p.Say("Received here")
-		if c.System != "" { // an external case, known from the daily lists of that system
-			source = p.Say("Lists of ") + c.System
-		}
-
-		row := []any{c.Number, source, c.Field, c.Procedure, c.Unit, c.Status, c.Received, c.Due, c.Decided, c.HandedOver}
+		row := []any{c.Number, c.Field, c.Procedure, c.Unit, c.Status, c.Received, c.Due, c.Decided, c.HandedOver}
 		// Adding up a column gives the figure of the periodic report, and blanks make the ones easy to spot.
 		for _, column := range periodicColumns {
 			var mark any = ""

@@ -3,7 +3,7 @@
 // import it, so a program that only reads responses or encodes them as JSON links none of this code.
 //
 //   - [Text] prints any response in Vietnamese or English, as the command line does. [TextOf] does
-//     the same for a value of unknown type, and [ChatMessage] shortens the daily report for a chat group.
+//     the same for a value of unknown type, and [OverviewMessage] shortens an overview for a chat group.
 //   - [Timeline] draws the picture of a case in SVG, and [TimelineFacts] says the same in words.
 //   - [Map] draws the process map of a procedure in SVG, and [MoveTable] lists its moves and conditions.
 //   - [ReportCSV], [InspectionCSV], [CoverageCSV] and [Workbook] write files for a spreadsheet. A [TextSheet] is a

@@ -53,10 +53,6 @@ func (p *Printer) caseRows(list []view.ListedCase) [][]string {
 	for i := range list {
 		c := &list[i].Case
 		state := truncate(c.StateTitle, 40)
-		if c.External != nil { // the reader must go to that system to work on the case
-			state += " [" + c.External.System + "]"
-		}
-
 		holder := p.holderCell(c) + p.absenceNote(c)
 		row := []string{c.Number, c.DistrictTitle, procedureCell(c), state, holder, p.dueCell(c)}
 		if hasApplicants {
@@ -126,8 +122,6 @@ func (p *Printer) whyListed(c *view.ListedCase) string {
 		return p.Say("vacant: an administrator must add an officer")
 	case view.WhyAbsent: // the reader leads the unit, and the case's officer is away without a substitute
 		return c.Holder.OfficerLabel() + p.absenceNote(&c.Case)
-	case view.WhyListed:
-		return p.Say("listed by an official system")
 	}
 	// That leaves WhySubstitute: the case belongs to an officer for whom the reader stands in. The caller handles
 	// WhyAsked.

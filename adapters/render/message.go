@@ -8,8 +8,6 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"github.com/motcua/motcua/engine/external"
-	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
@@ -19,10 +17,9 @@ import (
 // off.
 const maxMessageLength = 2000
 
-// message is a text for a chat group: doubts about the lists, a heading, and the urgent cases of each holder. Numbers
-// are written in full, because people search for them.
+// message is a text for a chat group: a heading, and the urgent cases of each holder. Numbers are written in full,
+// because people search for them.
 type message struct {
-	doubts  func(limit int) []string
 	heading []string
 	nextDay i18n.Text
 	lines   []messageLine
@@ -60,18 +57,16 @@ func (m *message) text(lang i18n.Lang) (text string) {
 }
 
 // textNaming returns the message with at most overdueLimit numbers in each line of overdue cases, and at most
-// otherLimit in each line of the other groups. The doubts may name cases too, so m.doubts gets overdueLimit to help the
-// message fit, capped at maxReminderCodes because they stand above the heading.
+// otherLimit in each line of the other groups.
 func (m *message) textNaming(overdueLimit, otherLimit int, lang i18n.Lang) string {
 	p := NewPrinter(lang)
-	p.writeDoubts(m.doubts(min(overdueLimit, maxReminderCodes)))
 	p.Line("%s", strings.Join(m.heading, "\n"))
 
 	writeGroup := func(urgency view.Urgency, title string, limit int) {
 		var lines []string
 		for _, line := range m.lines {
 			if line.urgency == urgency {
-				lines = append(lines, "- "+line.holder+": "+view.JoinCodes(line.cases, limit, lang))
+				lines = append(lines, "- "+line.holder+": "+joinFirst(line.cases, limit, lang))
 			}
 		}
 		if len(lines) > 0 {
@@ -86,39 +81,20 @@ func (m *message) textNaming(overdueLimit, otherLimit int, lang i18n.Lang) strin
 	return p.String()
 }
 
-// ChatMessage returns the daily report as plain text for a chat group: any doubts about the lists, the place
-// and date, the headline, and the cases of each holder. If the message would exceed 2,000 characters, it names
-// fewer cases and counts the rest.
-func ChatMessage(report external.DailyReport, lang i18n.Lang) string {
-	m := message{
-		doubts:  func(limit int) []string { return view.DoubtTexts(report.DailyReport, lang, limit) },
-		heading: []string{view.Capitalise(dateline(report, lang)), i18n.Join(report.Headline(), ", ").In(lang) + "."},
-		nextDay: report.NextWorkingDayName(),
+// joinFirst joins the first limit cases and counts the rest, as in "A-1, A-2 and 3 more".
+func joinFirst(cases []string, limit int, lang i18n.Lang) string {
+	if limit == 0 {
+		return i18n.T("%d {case|cases}", len(cases)).In(lang)
 	}
-	for _, w := range report.Worklists() {
-		for _, r := range w.Rows {
-			note := r.Deadline(report)
-			if r.Urgency == view.Overdue {
-				note = cmp.Or(r.Origin, r.When(report))
-			}
-			m.add(r.Urgency, w.Name().In(lang), r.Code, note.In(lang))
-		}
-	}
-	return m.text(lang)
+	more := len(cases) - limit
+	return strings.Join(firstN(cases, limit), ", ") + textIf(more > 0, i18n.T(" and %d more", more).In(lang))
 }
 
-// OverviewMessage is [ChatMessage] for the own and external cases of one district. The overview must have been made
-// with [report.OverviewQuery.Urgent]. An overdue own case is put under the party with the largest share of its
-// lateness, and says who holds it now. An external case whose due date has passed only since its latest list is not put
-// under its holder.
+// OverviewMessage returns the overview of one district as plain text for a chat group. The overview must have been made
+// with [report.OverviewQuery.Urgent]. An overdue case is put under the party with the largest share of its lateness,
+// and says who holds it now. If the message would exceed 2,000 characters, it names fewer cases and counts the rest.
 func OverviewMessage(city report.City, lang i18n.Lang) string {
-	var doubts []string
-	for _, system := range city.Systems {
-		doubts = append(doubts, system.Doubts...)
-	}
-	// Unlike those of a daily report, these doubts are finished sentences, so the limit cannot shorten them.
 	msg := message{
-		doubts:  func(int) []string { return doubts },
 		heading: overviewHeading(&city, lang),
 		nextDay: city.NextWorkingDayName(),
 	}
@@ -129,7 +105,7 @@ func OverviewMessage(city report.City, lang i18n.Lang) string {
 
 	addCases := func(urgency view.Urgency, cases []view.Case) {
 		for i := range cases {
-			msg.add(urgency, worklistName(&cases[i], lang), cases[i].Number, "")
+			msg.add(urgency, messageHolder(&cases[i], lang), cases[i].Number, "")
 		}
 	}
 	addCases(view.DueToday, city.DueToday)
@@ -139,13 +115,7 @@ func OverviewMessage(city report.City, lang i18n.Lang) string {
 
 // addLate adds a case that is overdue or late in a step.
 func (m *message) addLate(c *view.OverdueCase, now time.Time, lang i18n.Lang) {
-	holder := worklistName(&c.Case, lang)
-	// An external case that was not yet late when its latest list was made may have been finished on time since. It is
-	// listed as unconfirmed, so that its holder is not blamed in front of the group.
-	if c.External != nil && !externallist.ListTime(c.Calendar, c.External.Listed).After(c.PassedAt) {
-		holder = external.Worklist{IsDoubted: true}.Name().In(lang)
-	}
-
+	holder := messageHolder(&c.Case, lang)
 	standing := c.Standing(c.Calendar, now)
 	delay := view.Uncapitalise(standing.Headline.In(lang))
 	switch {
@@ -156,13 +126,12 @@ func (m *message) addLate(c *view.OverdueCase, now time.Time, lang i18n.Lang) {
 	case len(c.Shares) > 0: // the largest share comes first, and need not be that of the present holder
 		m.add(view.Overdue, c.Shares[0].Party.Title, c.Number, i18n.T("%s; now with %s", delay, holder).In(lang))
 	default:
-		// An external case has no shares. If it became late elsewhere, its Origin says so and replaces the note.
-		m.add(view.Overdue, holder, c.Number, cmp.Or(deref(c.External).Origin, delay))
+		m.add(view.Overdue, holder, c.Number, delay)
 	}
 }
 
 // overviewHeading returns the first lines of [OverviewMessage]: the place and date, the counts, and what the message
-// includes or leaves out.
+// leaves out.
 func overviewHeading(city *report.City, lang i18n.Lang) []string {
 	p := NewPrinter(lang)
 	sum := city.Total()
@@ -173,21 +142,18 @@ func overviewHeading(city *report.City, lang i18n.Lang) []string {
 	date := view.LongDate(city.Zone.DateOf(city.Until)).In(lang)
 
 	heading := []string{city.Districts[0].Title + ", " + date, counts + "."}
-	if len(city.Systems) > 0 {
-		heading = append(heading, p.Say("This includes the %s.", view.Uncapitalise(city.ListsTitle().In(lang))))
-	}
 	if sum.Overdue > len(city.Overdue) {
 		heading = append(heading, p.Say("Only the %d most urgent are below.", len(city.Overdue)))
 	}
 	return heading
 }
 
-// worklistName names the other office at which c is, or else its holder, as the worklists of the daily report do.
-func worklistName(c *view.Case, lang i18n.Lang) string {
+// messageHolder names the other office at which c is, or else its holder.
+func messageHolder(c *view.Case, lang i18n.Lang) string {
 	if office := c.AtOffice(); office != nil { // the holder only follows the case up
 		return office.Label
 	}
 
 	holder := deref(c.Holder)
-	return external.Worklist{Officer: holder.OfficerLabel(), Unit: holder.UnitTitle}.Name().In(lang)
+	return cmp.Or(holder.OfficerLabel(), holder.UnitTitle, holder.Unit)
 }

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -20,8 +19,6 @@ type ProcedureDiff struct {
 	SameRules   bool         `json:"same_rules"`
 	Differences []Difference `json:"differences"`
 	SameSteps   int          `json:"same_steps"` // states without any difference
-	// LookBack counts the limits of To over recorded cases. It is omitted if nothing was counted.
-	LookBack *admin.LookBack `json:"look_back,omitempty"`
 }
 
 // The values of Difference.Change.
@@ -114,8 +111,8 @@ func decisionDifference(from, to view.Procedure, lang i18n.Lang) []Difference {
 	return []Difference{{Change: DifferenceChanged, Path: "decides", What: w.say("deciding step"), Was: was, Is: is}}
 }
 
-// procedureDiffText lists the differences, then counts the unchanged states, and ends with the look back, if any. Of a
-// first version it only says that it is new.
+// procedureDiffText lists the differences, and then counts the unchanged states. Of a first version it only says that
+// it is new.
 func procedureDiffText(diff ProcedureDiff, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	name := func(ref view.VersionRef) string {
@@ -136,9 +133,6 @@ func procedureDiffText(diff ProcedureDiff, lang i18n.Lang) string {
 	p.Line("  %s: %s", p.Say("unchanged"), p.Say("%d {step|steps}", diff.SameSteps))
 	if diff.SameRules {
 		p.Line("%s", p.Say("Cases are handled the same way."))
-	}
-	if diff.LookBack != nil {
-		p.WriteString("\n" + lookBackText(*diff.LookBack, lang))
 	}
 	return p.String()
 }

@@ -48,14 +48,9 @@ func (p *reportPrinter) heading(msg i18n.Msg, args ...any) { p.Line("\n%s", p.Sa
 func (p *reportPrinter) district(district *report.DistrictReport) {
 	p.Line("\n%s, %s", strings.ToUpper(district.Title), p.period(district))
 
-	// The query may ask a narrower question: how one officer's or unit's time was spent, or how cases passed between
-	// units. The other sections would bury the answer.
-	switch {
-	case p.Owner != "":
+	// The query may ask only how one officer's or unit's time was spent. The other sections would bury the answer.
+	if p.Owner != "" {
 		p.accounts(district)
-		return
-	case district.Network != nil: // it is set only if the query asks for it
-		p.network(district)
 		return
 	}
 
@@ -84,10 +79,6 @@ func (p *reportPrinter) district(district *report.DistrictReport) {
 	p.items(district)
 	p.corrections(district)
 	p.cases(district)
-	if len(district.External) > 0 {
-		p.heading("EXTERNAL CASES (tracked from the lists of official systems, not counted above)")
-		p.writeSystems(district.External)
-	}
 
 	if others := selectReadings(*district, false); len(others) > 0 {
 		p.heading("OTHER MEASURES")

@@ -81,7 +81,7 @@ func (s *Story) Facts(lang i18n.Lang) []StoryFact {
 		IsOverdue: s.ResultOverdue,
 	}
 	if s.ResultDue != nil { // there is none while the clock is paused, for example
-		due.Answer = view.Capitalise(s.LongDue(s.Calendar, *s.ResultDue, s.AsOf.At).In(lang))
+		due.Answer = view.Capitalise(view.LongDue(s.Calendar, *s.ResultDue, s.AsOf.At).In(lang))
 	}
 	if s.ResultOverdue { // how late the result is matters most, so the date moves down to the detail
 		due.Detail = due.Answer
@@ -103,13 +103,12 @@ func (s *Story) Facts(lang i18n.Lang) []StoryFact {
 // that has only begun as a whole one, which beside the picture would look like a mistake.
 func OverdueBy(c *view.CaseDetail) i18n.Text {
 	now := c.AsOf.At
-	hasTimesOfItsOwn := c.External == nil && c.ResultDue != nil
-	if hasTimesOfItsOwn {
+	if c.ResultDue != nil {
 		if late := c.Calendar.Between(*c.ResultDue, now); late >= time.Minute {
 			return i18n.T("Overdue by %s of working time", view.Hours(late))
 		}
 	}
 
-	// An official list counts in days, and a due date that passed as the office closed has no working time after it yet.
+	// A due date that passed as the office closed has no working time after it yet.
 	return c.Standing(c.Calendar, now).Headline
 }

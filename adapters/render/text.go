@@ -6,7 +6,6 @@ import (
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/backup"
-	"github.com/motcua/motcua/engine/external"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/notification"
 	"github.com/motcua/motcua/engine/report"
@@ -22,10 +21,9 @@ type Response interface {
 		view.Procedure | view.ProofCheck | view.Reassignment | view.ReceiptCode | view.RegisterHistory | view.Rights |
 		view.Slip | view.Token | view.Tokens |
 		admin.Approval | admin.ClockConfirmed | admin.Coverage | admin.DistrictFile | admin.Lint | admin.LoadResult |
-		admin.LookBack | admin.Rollout |
+		admin.Rollout |
 		audit.CaseAudit | audit.Seal | audit.SealedLogs |
 		backup.Epochs |
-		external.DailyReport | external.ExternalLists | external.StoredList |
 		notification.NotificationSettings |
 		report.City | report.Inspection | report.ProcedureMap | report.Report | report.WorkLog |
 		webhook.Webhook | webhook.Webhooks |
@@ -109,8 +107,6 @@ func TextOf(value any, lang i18n.Lang) (text string, ok bool) {
 		return lintText(response, lang), true
 	case admin.LoadResult:
 		return loadResultText(response, lang), true
-	case admin.LookBack:
-		return lookBackText(response, lang), true
 	case admin.Rollout:
 		return rolloutText(response, lang), true
 	case audit.CaseAudit:
@@ -121,12 +117,6 @@ func TextOf(value any, lang i18n.Lang) (text string, ok bool) {
 		return sealedLogsText(response, lang), true
 	case backup.Epochs:
 		return epochsText(response, lang), true
-	case external.DailyReport:
-		return dailyReportText(response, lang), true
-	case external.ExternalLists:
-		return externalListsText(response, lang), true
-	case external.StoredList:
-		return storedListText(response, lang), true
 	case notification.NotificationSettings:
 		return notificationSettingsText(response, lang), true
 	case report.City:

@@ -1,10 +1,14 @@
 package render
 
 import (
-	"fmt"
+	"errors"
 	"io"
+	"slices"
 	"strings"
+	"unicode/utf16"
 	"unicode/utf8"
+
+	"github.com/xuri/excelize/v2"
 )
 
 // TextSheet is a workbook of one sheet, which a person corrects in a spreadsheet program. Every cell has the format
@@ -62,124 +66,119 @@ const (
 	TintYellow
 )
 
-// tintColours has the colour of each Tint after TintNone, as ARGB.
-var tintColours = []string{"FFF1F3F6", "FFDFE8FA", "FFFFEFB8"}
+// tintColours has the colour of each Tint but TintNone.
+var tintColours = map[Tint]string{TintGrey: "F1F3F6", TintBlue: "DFE8FA", TintYellow: "FFEFB8"}
 
-// Write writes the workbook as an .xlsx file. It fails only if writing to out fails.
-func (s *TextSheet) Write(out io.Writer) error {
-	return packWorkbook(out, textStyles(), encodedSheet{s.Name, s.xml()})
+// lastSheetRow is the last row that a sheet can have, counted from 0.
+const lastSheetRow = excelize.TotalRows - 1
+
+// Write writes the workbook as an .xlsx file. It fails if writing fails, or if Excel does not allow the name or the
+// size of the sheet.
+func (s *TextSheet) Write(out io.Writer) error { return writeWorkbook(out, s.addTo) }
+
+// addTo adds the sheet to an empty workbook.
+func (s *TextSheet) addTo(book *excelize.File) error {
+	stream, err := startSheet(book, 0, s.Name)
+	if err != nil {
+		return err
+	}
+
+	// Excel would put a warning on each number that is stored as text.
+	allCells := "A1:" + cellAddress(len(s.Columns)-1, lastSheetRow)
+	if err := book.AddIgnoredErrors(s.Name, allCells, excelize.IgnoredErrorsNumberStoredAsText); err != nil {
+		return err
+	}
+
+	// A stream puts each column before those that it has, so going backwards stores them in order.
+	for j, column := range slices.Backward(s.Columns) {
+		if err := column.format(book, stream, j+1); err != nil {
+			return err
+		}
+		if err := s.offerChoices(book, j); err != nil {
+			return err
+		}
+	}
+
+	titles := mapSlice(s.Columns, func(c TextColumn) string { return c.Title })
+	heading := TextRow{Cells: titles, IsBold: true, Tint: TintGrey}
+	for i, row := range append([]TextRow{heading}, s.Rows...) {
+		if err := s.writeRow(book, stream, i, row); err != nil {
+			return err
+		}
+	}
+	return stream.Flush()
 }
 
-// textStyles returns a style sheet with the styles that [TextRow.style] numbers.
-func textStyles() string {
-	// Excel reserves the first two fills.
-	fills := []string{`<patternFill patternType="none"/>`, `<patternFill patternType="gray125"/>`}
-	fillOfTint := []int{0}
-	for _, colour := range tintColours {
-		fillOfTint = append(fillOfTint, len(fills))
-		fills = append(fills, `<patternFill patternType="solid"><fgColor rgb="`+colour+`"/></patternFill>`)
+// format sets the width and visibility of the column, and the style of the cells that a person adds. Its number counts
+// from 1.
+func (c TextColumn) format(book *excelize.File, stream *excelize.StreamWriter, number int) error {
+	plain, err := book.NewStyle(TextRow{}.style())
+	if err != nil {
+		return err
+	}
+	return errors.Join(
+		stream.SetColStyle(number, number, plain),
+		stream.SetColWidth(number, number, float64(c.Width)),
+		stream.SetColVisible(number, number, !c.IsHidden),
+	)
+}
+
+// style returns the style of the row's cells.
+func (r TextRow) style() *excelize.Style {
+	style := &excelize.Style{
+		NumFmt:    textFormat,
+		Font:      &excelize.Font{Family: workbookFont, Size: 10, Bold: r.IsBold},
+		Alignment: &excelize.Alignment{Vertical: "top", WrapText: true},
 	}
 
-	// The number format 49 is text.
-	const style = `<xf numFmtId="49" fontId="%d" fillId="%d" borderId="1" xfId="0" applyNumberFormat="1" applyFont="1" ` +
-		`applyFill="1" applyBorder="1" applyAlignment="1"><alignment vertical="top" wrapText="1"/></xf>`
-	const plainFont, boldFont = 0, 1
-	styles := `<xf/>`
-	for _, fill := range fillOfTint {
-		styles += fmt.Sprintf(style, plainFont, fill) + fmt.Sprintf(style, boldFont, fill)
+	const solidFill, thinLine = 1, 1
+	if colour, ok := tintColours[r.Tint]; ok {
+		style.Fill = excelize.Fill{Type: "pattern", Pattern: solidFill, Color: []string{colour}}
 	}
-
 	// A background hides the grid, so the cells have borders.
-	border := ""
 	for _, side := range []string{"left", "right", "top", "bottom"} {
-		border += `<` + side + ` style="thin"><color rgb="FFD0D5DD"/></` + side + `>`
-	}
-
-	const font = `<sz val="10"/><name val="Arial"/>`
-	return `<styleSheet xmlns="` + sheetSchema + `">` +
-		`<fonts><font>` + font + `</font><font><b/>` + font + `</font></fonts>` +
-		`<fills><fill>` + strings.Join(fills, `</fill><fill>`) + `</fill></fills>` +
-		`<borders><border/><border>` + border + `</border></borders>` +
-		`<cellStyleXfs><xf/></cellStyleXfs><cellXfs>` + styles + `</cellXfs></styleSheet>`
-}
-
-// style returns the index of the row's style. After the default style, each tint has a plain and a bold one.
-func (r TextRow) style() int {
-	style := 1 + 2*int(r.Tint)
-	if r.IsBold {
-		style++
+		style.Border = append(style.Border, excelize.Border{Type: side, Style: thinLine, Color: "D0D5DD"})
 	}
 	return style
 }
 
-// xml returns the sheet. Excel demands its elements in this order.
-func (s *TextSheet) xml() string {
-	var out strings.Builder
-	heading := TextRow{IsBold: true, Tint: TintGrey}
-	out.WriteString(sheetStart + `<cols>`)
-	for j, column := range s.Columns {
-		heading.Cells = append(heading.Cells, column.Title)
-		fmt.Fprintf(&out, `<col min="%d" max="%[1]d" width="%d" customWidth="1" style="%d" hidden="%t"/>`,
-			j+1, column.Width, TextRow{}.style(), column.IsHidden)
+// writeRow writes the row with an index, and merges its long texts with the empty cells after them.
+func (s *TextSheet) writeRow(book *excelize.File, stream *excelize.StreamWriter, index int, row TextRow) error {
+	style, err := book.NewStyle(row.style()) // equal styles share an id
+	if err != nil {
+		return err
 	}
-
-	out.WriteString(`</cols><sheetData>`)
-	merged := s.writeRow(&out, 0, heading)
-	for i, row := range s.Rows {
-		merged = append(merged, s.writeRow(&out, i+1, row)...)
-	}
-	out.WriteString(`</sheetData>`)
-
-	writeGroup(&out, "mergeCells", merged)
-	writeGroup(&out, "dataValidations", s.validations())
-
-	// Excel would put a warning on each number that is stored as text.
-	fmt.Fprintf(&out, `<ignoredErrors><ignoredError sqref="A1:%s" numberStoredAsText="1"/></ignoredErrors></worksheet>`,
-		cellAddress(len(s.Columns)-1, lastSheetRow))
-	return out.String()
-}
-
-// lastSheetRow is the last row that a sheet can have, counted from 0.
-const lastSheetRow = 1<<20 - 1
-
-// writeGroup writes elements inside a parent. It omits an empty parent, which Excel takes for damage.
-func writeGroup(out *strings.Builder, parent string, elements []string) {
-	if len(elements) > 0 {
-		fmt.Fprintf(out, `<%s count="%d">%s</%[1]s>`, parent, len(elements), strings.Join(elements, ""))
-	}
-}
-
-// writeRow writes the row with an index, and returns the elements that merge its cells.
-func (s *TextSheet) writeRow(out *strings.Builder, index int, row TextRow) (merged []string) {
-	cells := make([]string, len(s.Columns))
-	copy(cells, row.Cells)
+	texts := make([]string, len(s.Columns))
+	copy(texts, row.Cells)
 
 	lines := 1
-	for j, text := range cells {
-		last, width := s.span(cells, j, row.SpansFrom)
+	for j, text := range texts {
+		last, width := s.span(texts, j, row.SpansFrom)
 		if last > j {
-			merged = append(merged, `<mergeCell ref="`+cellAddress(j, index)+":"+cellAddress(last, index)+`"/>`)
+			if err := stream.MergeCell(cellAddress(j, index), cellAddress(last, index)); err != nil {
+				return err
+			}
 		}
 		if !s.Columns[j].IsHidden {
 			lines = max(lines, wrappedLines(text, width))
 		}
 	}
 
-	// Not every spreadsheet program fits the rows to their text on opening, so each row gets a height. Those that do
-	// overlook merged cells, so a row that has any is marked as having a fixed height.
-	const pointsPerLine, mostPoints = 13, 409 // Excel allows no higher row
-	height := min(lines*pointsPerLine+3, mostPoints)
-	fmt.Fprintf(out, `<row r="%d" ht="%d" customHeight="%t">`, index+1, height, len(merged) > 0)
-
-	for j, text := range cells {
-		if text == "" { // it is written all the same, to give it the row's background
-			fmt.Fprintf(out, `<c r="%s" s="%d"/>`, cellAddress(j, index), row.style())
-		} else {
-			writeSheetCell(out, cellAddress(j, index), row.style(), text)
-		}
+	// Not every spreadsheet program fits the rows to their text on opening. A row that is given a height no longer
+	// grows as a person types, so a row of one line gets none.
+	var options excelize.RowOpts
+	if lines > 1 {
+		const pointsPerLine = 13
+		options.Height = float64(min(lines*pointsPerLine+3, excelize.MaxRowHeight))
 	}
-	out.WriteString(`</row>`)
-	return merged
+
+	cells := mapSlice(texts, func(text string) any {
+		if text == "" { // it is written all the same, to give it the row's background
+			return excelize.Cell{StyleID: style}
+		}
+		return excelize.Cell{StyleID: style, Value: text}
+	})
+	return stream.SetRow(cellAddress(0, index), cells, options)
 }
 
 // span returns the last column that the text in a column covers, and the width that it has then. It takes no more
@@ -205,44 +204,42 @@ func wrappedLines(text string, width int) int {
 	return 1 + utf8.RuneCountInString(text)*11/10/max(width, 1)
 }
 
-// validations returns the elements that offer the choices.
-func (s *TextSheet) validations() []string {
-	var elements []string
-	for j, column := range s.Columns {
-		if len(column.Choices) > 0 {
-			wholeColumn := cellAddress(j, 1) + ":" + cellAddress(j, lastSheetRow)
-			elements = append(elements, validation(wholeColumn, column.Choices, column.IsClosed))
-		}
-		if len(column.RowChoices) == 0 {
-			continue
-		}
-
-		var addresses []string
+// offerChoices adds the drop-down list of the column with an index, if it has one.
+func (s *TextSheet) offerChoices(book *excelize.File, index int) error {
+	column := s.Columns[index]
+	choices := column.Choices
+	var cells []string
+	if len(choices) > 0 {
+		cells = []string{cellAddress(index, 1) + ":" + cellAddress(index, lastSheetRow)}
+	} else {
+		choices = column.RowChoices
 		for i, row := range s.Rows {
 			if row.HasChoices {
-				addresses = append(addresses, cellAddress(j, i+1))
+				cells = append(cells, cellAddress(index, i+1))
 			}
 		}
-		if len(addresses) > 0 { // it is empty if no row has HasChoices, and a validation needs cells
-			elements = append(elements, validation(strings.Join(addresses, " "), column.RowChoices, column.IsClosed))
-		}
 	}
-	return elements
+	if len(choices) == 0 || len(cells) == 0 {
+		return nil
+	}
+
+	list := excelize.DataValidation{Sqref: strings.Join(cells, " "), AllowBlank: true, ShowErrorMessage: column.IsClosed}
+	if err := list.SetDropList(usableChoices(choices)); err != nil {
+		return err
+	}
+	return book.AddDataValidation(s.Name, &list)
 }
 
-// validation returns the element that offers choices in some cells. Excel takes a list of more than 255 characters
-// for damage, so the choices that do not fit are left out.
-func validation(cells string, choices []string, isClosed bool) string {
-	var fitting []string
-	room := 255
+// usableChoices leaves out the choices that do not fit in Excel's limit on a list, and those that begin with "=", which
+// could make excelize write the list as a formula.
+func usableChoices(choices []string) (usable []string) {
+	room := excelize.MaxFieldLength
 	for _, choice := range choices {
-		if size := utf8.RuneCountInString(choice) + len(","); size <= room {
-			fitting = append(fitting, choice)
+		size := len(utf16.Encode([]rune(choice))) + len(",")
+		if size <= room && !strings.HasPrefix(choice, "=") {
+			usable = append(usable, choice)
 			room -= size
 		}
 	}
-
-	const element = `<dataValidation type="list" allowBlank="1" showErrorMessage="%t" sqref="%s">` +
-		`<formula1>"%s"</formula1></dataValidation>`
-	return fmt.Sprintf(element, isClosed, cells, escape(strings.Join(fitting, ",")))
+	return usable
 }

@@ -55,10 +55,10 @@ func newTimeAxis(timeline *view.Timeline, cal *calendar.Calendar, room span) *ti
 		}
 	}
 
-	// The axis grows from end, one stretch at a time. A daily list may first show an external case after its due date.
-	// The axis then starts at that date, so that the line of the missed date is in the picture.
-	axis := &timeAxis{cal: cal, day: workdayOf(timeline, cal), span: room}
+	// The axis grows from end, one stretch at a time. If the case was due before its first segment, the axis starts at
+	// that date, so that the line of the missed date is in the picture.
 	end := timeline.Segments[0].From
+	axis := &timeAxis{cal: cal, day: view.WorkdayFrom(cal, cal.DateOf(end)), span: room}
 	if timeline.IsOverdue {
 		end = calendar.Sooner(end, timeline.Due)
 	}

@@ -36,7 +36,7 @@ const (
 // the result can go into an HTML page, which must also include [TimelineStyle]. No label overlaps another: one that
 // finds no room is left out. The tooltips and [TimelineFacts] still describe the bars.
 func Timeline(timeline *view.Timeline, cal *calendar.Calendar, size TimelineSize, lang i18n.Lang) string {
-	if len(timeline.Segments) == 0 { // as for an external case that no list has shown as open
+	if len(timeline.Segments) == 0 {
 		return ""
 	}
 
@@ -306,7 +306,7 @@ func (d *drawing) drawBar(class string, b bar) {
 	element := "g"
 	attributes := ""
 	// EntryURL is empty if there is no page to link to, as in a standalone file. A bar that did not begin with an entry
-	// of this case's journal, such as one from a daily list, has the entry 0.
+	// of this case's journal has the entry 0.
 	if d.t.EntryURL != "" && b.Entry > 0 {
 		element = "a"
 		attributes = fmt.Sprintf(` href="%s%d"`, escape(d.t.EntryURL), b.Entry)
@@ -349,8 +349,8 @@ func (d *drawing) drawMoments() {
 	}
 
 	// A dot shows where the case is now. There is none if the user is looking at an earlier time, or if the last bar
-	// does not end at Now: the case is settled, or it is external and its latest list is old. The segments are drawn
-	// after the requests, so the last bar is the case's latest segment.
+	// does not end at Now because the case is settled. The segments are drawn after the requests, so the last bar is
+	// the case's latest segment.
 	if last := d.bars[len(d.bars)-1]; last.To.Equal(d.t.Now) && d.t.ViewedAt.IsZero() {
 		dot := d.box(around(last.along.end, 6), around(last.across.middle(), 6))
 		d.rect("t-here", dot, 6)

@@ -34,27 +34,15 @@ type narrator struct {
 	t    *view.Timeline
 	cal  *calendar.Calendar
 	lang i18n.Lang
-	day  time.Duration
 }
 
 func newNarrator(t *view.Timeline, cal *calendar.Calendar, l i18n.Lang) narrator {
-	return narrator{t: t, cal: cal, lang: l, day: workdayOf(t, cal)}
-}
-
-// workdayOf returns the length of a full working day when the case began, or 0 if it has no segment to measure.
-func workdayOf(t *view.Timeline, cal *calendar.Calendar) time.Duration {
-	if len(t.Segments) == 0 {
-		return 0
-	}
-	return view.WorkdayFrom(cal, cal.DateOf(t.Segments[0].From))
+	return narrator{t: t, cal: cal, lang: l}
 }
 
 func (n narrator) say(msg i18n.Msg, args ...any) string { return msg.In(n.lang, args...) }
 
 func (n narrator) duration(d time.Duration) string {
-	if n.t.IsInDays {
-		return view.WorkingSpan(d, n.day).In(n.lang)
-	}
 	return view.Hours(d).In(n.lang)
 }
 

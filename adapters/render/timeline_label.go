@@ -254,7 +254,7 @@ func (d *drawing) labelBars() {
 		case b.isRequest && d.isUpright: // no label: none fits inside, and one between parallel bars could mean either
 		case b.isRequest: // its title is its status, such as "No answer yet"
 			d.labelInside(b, along, "t-note", b.Title)
-		case b.Kind == view.SegmentListed, d.isUpright: // such a bar is too thin to hold text
+		case d.isUpright: // such a bar is too thin to hold text
 			d.labelBeside(b, along, "t-note", clause)
 		// The length is that of the whole bar. With an excess, the label stands on the part before it, and the length
 		// would be read as that of the part.

@@ -2,13 +2,14 @@ package render
 
 import (
 	"archive/zip"
-	"encoding/xml"
-	"fmt"
+	"bytes"
 	"io"
-	"strconv"
+	"slices"
 	"strings"
 	"time"
 	"unicode/utf8"
+
+	"github.com/xuri/excelize/v2"
 
 	"github.com/motcua/motcua/engine/calendar"
 )
@@ -21,159 +22,163 @@ type sheet struct {
 	bold map[int]bool // by index, the rows of totals
 }
 
-// sheetStyles is the style sheet of a workbook of figures.
-const sheetStyles = `<styleSheet xmlns="` + sheetSchema + `"><numFmts><numFmt numFmtId="164" formatCode="dd/mm/yyyy"/></numFmts>` +
-	`<fonts><font><sz val="11"/><name val="Arial"/></font><font><b/><sz val="11"/><name val="Arial"/></font></fonts>` +
-	`<fills><fill><patternFill patternType="none"/></fill><fill><patternFill patternType="gray125"/></fill></fills>` +
-	`<borders><border/></borders><cellStyleXfs><xf/></cellStyleXfs>` +
-	`<cellXfs><xf/><xf fontId="1" applyFont="1"/><xf numFmtId="164" applyNumberFormat="1"/>` +
-	`<xf fontId="1" applyFont="1" applyAlignment="1"><alignment vertical="top" wrapText="1"/></xf>` +
-	`<xf numFmtId="2" applyNumberFormat="1"/><xf numFmtId="2" fontId="1" applyNumberFormat="1" applyFont="1"/>` +
-	`</cellXfs></styleSheet>`
+// workbookFont is the typeface of every cell.
+const workbookFont = "Arial"
 
+// The numbers of formats that every spreadsheet program has built in.
 const (
-	packageSchema = "http://schemas.openxmlformats.org/package/2006/"
-	officeSchema  = "http://schemas.openxmlformats.org/officeDocument/2006/relationships"
-	sheetSchema   = "http://schemas.openxmlformats.org/spreadsheetml/2006/main"
-	sheetType     = "application/vnd.openxmlformats-officedocument.spreadsheetml."
+	twoDecimalsFormat = 2
+	textFormat        = 49
 )
 
-// writeWorkbook writes a workbook of figures.
-func writeWorkbook(out io.Writer, sheets ...sheet) error {
-	encoded := mapSlice(sheets, func(s sheet) encodedSheet { return encodedSheet{s.name, s.xml()} })
-	return packWorkbook(out, sheetStyles, encoded...)
+// writeWorkbook writes an .xlsx file with the sheets that fill adds.
+func writeWorkbook(out io.Writer, fill func(*excelize.File) error) error {
+	book := excelize.NewFile()
+	defer book.Close() // removes the temporary files of large sheets
+
+	if err := book.SetDocProps(&excelize.DocProperties{Creator: "motcua"}); err != nil {
+		return err
+	}
+	if err := book.SetDefaultFont(workbookFont); err != nil {
+		return err
+	}
+
+	if err := fill(book); err != nil {
+		return err
+	}
+	packed, err := book.WriteToBuffer()
+	if err != nil {
+		return err
+	}
+	return writeSortedParts(out, packed.Bytes())
 }
 
-// encodedSheet is the name of a sheet and its XML.
-type encodedSheet struct{ name, xml string }
+// writeSortedParts copies a workbook with its parts sorted by name. excelize writes streamed sheets in a random order,
+// and the same figures should give the same file.
+func writeSortedParts(out io.Writer, book []byte) error {
+	parts, err := zip.NewReader(bytes.NewReader(book), int64(len(book)))
+	if err != nil {
+		return err
+	}
+	slices.SortFunc(parts.File, func(a, b *zip.File) int { return strings.Compare(a.Name, b.Name) })
 
-// packWorkbook writes an .xlsx file (ECMA-376). styles is the style sheet that the cells refer to.
-func packWorkbook(out io.Writer, styles string, sheets ...encodedSheet) error {
-	archive := zip.NewWriter(out)
-	for _, part := range workbookParts(styles, sheets) {
-		file, err := archive.Create(part.path)
+	sorted := zip.NewWriter(out)
+	for _, part := range parts.File {
+		if err := sorted.Copy(part); err != nil {
+			return err
+		}
+	}
+	return sorted.Close()
+}
+
+// startSheet begins the sheet with an index, whose first row stays in view. The stream stores a string as text, even if
+// it looks like a formula.
+func startSheet(book *excelize.File, index int, name string) (stream *excelize.StreamWriter, err error) {
+	if index == 0 { // a new workbook already has one sheet
+		err = book.SetSheetName(book.GetSheetName(0), name)
+	} else {
+		_, err = book.NewSheet(name)
+	}
+	if err != nil {
+		return nil, err
+	}
+
+	// A stream would leave the stated size at one cell, and a reader that trusts it would miss the others.
+	if err := book.SetSheetDimension(name, ""); err != nil {
+		return nil, err
+	}
+
+	stream, err = book.NewStreamWriter(name)
+	if err != nil {
+		return nil, err
+	}
+	heading := excelize.Panes{Freeze: true, YSplit: 1, TopLeftCell: "A2", ActivePane: "bottomLeft"}
+	return stream, stream.SetPanes(&heading)
+}
+
+// cellAddress returns an address such as "B2". The column and the row count from 0. Beyond the edge of a sheet the
+// address is "", which a stream rejects.
+func cellAddress(column, row int) string {
+	address, _ := excelize.CoordinatesToCellName(column+1, row+1)
+	return address
+}
+
+// figureStyles has the ids that a workbook of figures gave its styles.
+type figureStyles struct{ heading, bold, date, decimal, boldDecimal int }
+
+// addFigures adds sheets of figures to an empty workbook.
+func addFigures(book *excelize.File, sheets []sheet) (err error) {
+	var styles figureStyles
+	bold := &excelize.Font{Family: workbookFont, Size: 11, Bold: true}
+	for _, wanted := range []struct {
+		id    *int
+		style excelize.Style
+	}{
+		{&styles.heading, excelize.Style{Font: bold, Alignment: &excelize.Alignment{Vertical: "top", WrapText: true}}},
+		{&styles.bold, excelize.Style{Font: bold}},
+		{&styles.date, excelize.Style{CustomNumFmt: new("dd/mm/yyyy")}},
+		{&styles.decimal, excelize.Style{NumFmt: twoDecimalsFormat}},
+		{&styles.boldDecimal, excelize.Style{NumFmt: twoDecimalsFormat, Font: bold}},
+	} {
+		if *wanted.id, err = book.NewStyle(&wanted.style); err != nil {
+			return err
+		}
+	}
+
+	for i, s := range sheets {
+		stream, err := startSheet(book, i, s.name)
 		if err != nil {
 			return err
 		}
-		if _, err := io.WriteString(file, xml.Header+part.content); err != nil {
+		if err := s.write(stream, styles); err != nil {
 			return err
 		}
 	}
-	return archive.Close()
+	return nil
 }
 
-// workbookPart is one XML file in the zip archive of a workbook.
-type workbookPart struct{ path, content string }
-
-// workbookParts returns the files that describe a workbook, followed by one for each sheet.
-func workbookParts(styles string, sheets []encodedSheet) []workbookPart {
-	var sheetTypes, sheetNames, sheetLinks string
-	var sheetParts []workbookPart
-	for i, s := range sheets {
-		id := i + 1
-		file := fmt.Sprintf("sheet%d.xml", id)
-		sheetTypes += `<Override PartName="/xl/worksheets/` + file + `" ContentType="` + sheetType + `worksheet+xml"/>`
-		sheetNames += fmt.Sprintf(`<sheet name="%s" sheetId="%d" r:id="r%[2]d"/>`, escape(s.name), id)
-		sheetLinks += fmt.Sprintf(`<Relationship Id="r%d" Type="%s/worksheet" Target="worksheets/%s"/>`, id, officeSchema, file)
-		sheetParts = append(sheetParts, workbookPart{"xl/worksheets/" + file, s.xml})
+// write writes the widths of the columns and all rows, and ends the stream.
+func (s *sheet) write(stream *excelize.StreamWriter, styles figureStyles) error {
+	// A stream puts each column before those that it has, so going backwards stores them in order.
+	for j := range slices.Backward(s.rows[0]) {
+		if err := stream.SetColWidth(j+1, j+1, float64(s.width(j))); err != nil {
+			return err
+		}
 	}
-
-	contentTypes := `<Types xmlns="` + packageSchema + `content-types">` +
-		`<Default Extension="rels" ContentType="application/vnd.openxmlformats-package.relationships+xml"/>` +
-		`<Override PartName="/xl/workbook.xml" ContentType="` + sheetType + `sheet.main+xml"/>` +
-		`<Override PartName="/xl/styles.xml" ContentType="` + sheetType + `styles+xml"/>` +
-		sheetTypes + `</Types>`
-	workbook := `<workbook xmlns="` + sheetSchema + `" xmlns:r="` + officeSchema + `">` +
-		`<sheets>` + sheetNames + `</sheets></workbook>`
-
-	const workbookLink = `<Relationship Id="r1" Type="` + officeSchema + `/officeDocument" Target="xl/workbook.xml"/>`
-	const stylesLink = `<Relationship Id="styles" Type="` + officeSchema + `/styles" Target="styles.xml"/>`
-	relationships := func(links string) string {
-		return `<Relationships xmlns="` + packageSchema + `relationships">` + links + `</Relationships>`
-	}
-
-	return append([]workbookPart{
-		{"[Content_Types].xml", contentTypes},
-		{"_rels/.rels", relationships(workbookLink)},
-		{"xl/workbook.xml", workbook},
-		{"xl/_rels/workbook.xml.rels", relationships(sheetLinks + stylesLink)},
-		{"xl/styles.xml", styles},
-	}, sheetParts...)
-}
-
-// sheetStart begins the XML of a sheet whose first row stays in view.
-const sheetStart = `<worksheet xmlns="` + sheetSchema + `"><sheetViews><sheetView workbookViewId="0">` +
-	`<pane ySplit="1" topLeftCell="A2" activePane="bottomLeft" state="frozen"/></sheetView></sheetViews>`
-
-// xml returns the worksheet, with its heading frozen at the top.
-func (s *sheet) xml() string {
-	var out strings.Builder
-	out.WriteString(sheetStart + `<cols>`)
-	for j := range s.rows[0] {
-		fmt.Fprintf(&out, `<col min="%d" max="%[1]d" width="%d" customWidth="1"/>`, j+1, s.width(j))
-	}
-	out.WriteString(`</cols><sheetData>`)
 
 	for i, row := range s.rows {
-		style := plainCellStyle
+		var rowStyle int
 		if i == 0 {
-			style = headingCellStyle
+			rowStyle = styles.heading
 		} else if s.bold[i] {
-			style = boldCellStyle
+			rowStyle = styles.bold
 		}
 
-		fmt.Fprintf(&out, `<row r="%d">`, i+1)
-		for j, cell := range row {
-			writeSheetCell(&out, cellAddress(j, i), style, cell)
+		cells := mapSlice(row, func(value any) any { return styles.cell(value, rowStyle) })
+		if err := stream.SetRow(cellAddress(0, i), cells); err != nil {
+			return err
 		}
-		out.WriteString(`</row>`)
 	}
-	return out.String() + `</sheetData></worksheet>`
+	return stream.Flush()
 }
 
-// The styles of cells, as indices into the cellXfs of sheetStyles.
-const (
-	plainCellStyle = iota
-	boldCellStyle
-	dateCellStyle
-	headingCellStyle
-	decimalCellStyle // shows two decimal places
-	boldDecimalCellStyle
-)
-
-// cellAddress returns an address such as "B2" or "AA1". The column and the row count from 0.
-func cellAddress(column, row int) string {
-	letters := ""
-	for n := column + 1; n > 0; n = (n - 1) / 26 {
-		letters = string(rune('A'+(n-1)%26)) + letters
-	}
-	return letters + strconv.Itoa(row+1)
-}
-
-// writeSheetCell writes the cell at an address. Text is stored as an inline string, which is never read as a formula.
-// A zero date leaves the cell empty.
-func writeSheetCell(out *strings.Builder, address string, style int, cell any) {
-	switch cell := cell.(type) {
-	case string:
-		fmt.Fprintf(out, `<c r="%s" s="%d" t="inlineStr"><is><t>%s</t></is></c>`, address, style, escape(cell))
+// cell gives a value the style of its type, or else that of its row. A zero date leaves the cell empty.
+func (s figureStyles) cell(value any, rowStyle int) excelize.Cell {
+	switch value := value.(type) {
 	case calendar.Date:
-		if cell != 0 {
-			serial := serialOf2000 + int(cell-calendar.DateOf(2000, time.January, 1))
-			fmt.Fprintf(out, `<c r="%s" s="%d"><v>%d</v></c>`, address, dateCellStyle, serial)
+		if value == 0 {
+			return excelize.Cell{}
 		}
+		year, month, day := value.Civil()
+		return excelize.Cell{StyleID: s.date, Value: time.Date(year, month, day, 0, 0, 0, 0, time.UTC)}
 	case float64:
-		decimalStyle := decimalCellStyle
-		if style == boldCellStyle {
-			decimalStyle = boldDecimalCellStyle
+		if rowStyle == s.bold {
+			return excelize.Cell{StyleID: s.boldDecimal, Value: value}
 		}
-		fmt.Fprintf(out, `<c r="%s" s="%d"><v>%s</v></c>`, address, decimalStyle, csvNumber(cell))
-	default:
-		fmt.Fprintf(out, `<c r="%s" s="%d"><v>%d</v></c>`, address, style, cell)
+		return excelize.Cell{StyleID: s.decimal, Value: value}
 	}
+	return excelize.Cell{StyleID: rowStyle, Value: value}
 }
-
-// serialOf2000 is the number by which a spreadsheet stores 1 January 2000.
-const serialOf2000 = 36526
 
 // width returns the width of a column in characters. It fits the texts below the heading, within limits.
 func (s *sheet) width(column int) int {

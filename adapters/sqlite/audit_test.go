@@ -3,10 +3,8 @@ package sqlite
 import (
 	"errors"
 	"testing"
-	"testing/fstest"
 	"time"
 
-	"github.com/motcua/motcua/adapters/internal/sqlstore"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -18,16 +16,7 @@ func TestAnAuditCopyWithPendingMigrationsIsReadOnly(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	first, err := migrations.ReadFile("migration/00001_schema.sql")
-	if err != nil {
-		t.Fatal(err)
-	}
-	next := fstest.MapFS{
-		"migration/00001_schema.sql": {Data: first},
-		"migration/00002_next.sql":   {Data: []byte("-- +goose Up\nDROP INDEX cases_follows;")},
-	}
-
-	config := Config{Path: s.path, migrations: sqlstore.Migrations{FS: next}}
+	config := Config{Path: s.path, migrations: withNextMigration(t, "")}
 	if err := withStore(ctx, config, func(*Store) error { return nil }); !errors.Is(err, ErrForAudit) {
 		t.Errorf("error %v, want %v", err, ErrForAudit)
 	}

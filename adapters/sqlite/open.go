@@ -47,6 +47,9 @@ type Config struct {
 	// already has districts on a real clock. A database keeps its virtual clock even if this is
 	// false.
 	Virtual bool
+	// RemoveExternalCases confirms that the upgrade of a database of 0.4.0 may remove its external cases, with their
+	// personal data. Without it, Open leaves such a database unchanged, and returns a [*store.ExternalCasesError].
+	RemoveExternalCases bool
 	// Busy is how long a write waits for another process before it fails with ErrUnavailable; 0
 	// means 5 s.
 	Busy time.Duration
@@ -206,6 +209,15 @@ func (s *Store) prepareWriter(ctx context.Context, config Config) (err error) {
 		return err
 	}
 
+	if config.RemoveExternalCases { // the migration has deleted personal data, of which SQLite may have left copies
+		if err := s.write(ctx, func(t *tx) error { return t.clearGaps(itemPages) }); err != nil {
+			return err
+		}
+		if err := s.emptyWAL(ctx); err != nil {
+			return err
+		}
+	}
+
 	if config.Virtual {
 		return s.makeVirtual(ctx)
 	}
@@ -305,7 +317,14 @@ func probeMigrations(ctx context.Context, config Config, db *sqlx.DB) (upToDate 
 	if mark.ForAudit {
 		return false, ErrForAudit
 	}
-	return isComplete, nil
+	if config.RemoveExternalCases {
+		return isComplete, nil
+	}
+
+	selectAll := func(ctx context.Context, dest any, statement string, args ...any) error {
+		return db.SelectContext(ctx, dest, fromPostgres.Replace(statement), args...)
+	}
+	return isComplete, sqlstore.CheckNoExternalCases(ctx, applied, selectAll)
 }
 
 // onlyBookkeeping reports whether the tables are just those that exist before the first migration.

@@ -11,7 +11,6 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"testing/fstest"
 	"time"
 
 	"github.com/google/uuid"
@@ -218,19 +217,24 @@ func TestAHalfDoneMigrationIsFinished(t *testing.T) {
 	}
 }
 
+// withNextMigration returns this program's migrations and one more, which begins with a comment.
+func withNextMigration(t *testing.T, comment string) sqlstore.Migrations {
+	folder := t.TempDir()
+	if err := os.CopyFS(folder, migrations); err != nil {
+		t.Fatal(err)
+	}
+	text := comment + "-- +goose Up\nDROP INDEX cases_follows;"
+	if err := os.WriteFile(filepath.Join(folder, "migration", "99999_next.sql"), []byte(text), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	return sqlstore.Migrations{FS: os.DirFS(folder)}
+}
+
 // Backups are never migrated, so a later release must be able to read them as they are.
 func TestAReaderDoesWithoutAMigrationThatSaysSo(t *testing.T) {
 	s := create(t, false)
-	first, err := migrations.ReadFile("migration/00001_schema.sql")
-	if err != nil {
-		t.Fatal(err)
-	}
 	for comment, want := range map[string]error{"-- Readers do not need this migration.\n": nil, "": store.ErrOlder} {
-		next := fstest.MapFS{
-			"migration/00001_schema.sql": {Data: first},
-			"migration/00002_next.sql":   {Data: []byte(comment + "-- +goose Up\nDROP INDEX cases_follows;")},
-		}
-		c := Config{Path: s.path, Mode: ReadOnly, migrations: sqlstore.Migrations{FS: next}}
+		c := Config{Path: s.path, Mode: ReadOnly, migrations: withNextMigration(t, comment)}
 		if err := withStore(ctx, c, func(*Store) error { return nil }); !errors.Is(err, want) {
 			t.Errorf("with the comment %q: %v, want %v", comment, err, want)
 		}

@@ -2,7 +2,6 @@ package webui
 
 import (
 	"cmp"
-	"errors"
 	"regexp"
 	"slices"
 	"strconv"
@@ -10,11 +9,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/external"
-	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -53,7 +48,7 @@ func (c *change) closeDays() error {
 		closure.Date = day
 		c.file.Closures = append(c.file.Closures, closure)
 	}
-	return c.findListed(from, to)
+	return nil
 }
 
 // openingHours returns each span in which the office or its counter is open on some day, once.
@@ -77,56 +72,6 @@ func hasClosureOn(closures []calendar.Closure, day calendar.Date) bool {
 }
 
 func compareClosureDates(x, y calendar.Closure) int { return cmp.Compare(x.Date, y.Date) }
-
-// findListed adds to the preview the cases that the latest official list shows in progress, and due from one date to
-// another, both included. A closure does not move their due dates, which another system keeps, so the office has to
-// finish them earlier.
-func (c *change) findListed(from, to calendar.Date) error {
-	if from == 0 { // the form has no date yet
-		return nil
-	}
-
-	daily, err := external.For(c.client).DailyReport(c.ctx())
-	switch {
-	case errors.Is(err, engine.ErrNotFound): // there is no official list
-		return nil
-	case errors.Is(err, engine.ErrDenied): // the user may not read the report, so its cases cannot be named
-		return c.warnOfLists()
-	case err != nil:
-		return err
-	}
-
-	for snapshots := range daily.All() {
-		latest := daily.Latest(snapshots[0].Code)
-		// latest is nil for a case that only earlier lists have. A due date runs only while the case is in progress.
-		if latest == nil || latest.Condition != externallist.InProgress {
-			continue
-		}
-		if due := latest.Due.Date; from <= due && due <= to {
-			date := c.cal.Zone().FormatDate(due)
-			effect := c.say("still due %s on the official list: finish it before the closure, or move the due date in that system", date)
-			c.listed = append(c.listed, touchedCase{Number: latest.Code, Effects: []string{effect}})
-		}
-	}
-	return nil
-}
-
-// warnOfLists stands in for [change.findListed] if the user may not see the cases of the lists.
-func (c *change) warnOfLists() error {
-	if !c.can(auth.OpCaseExternal, c.district.District) {
-		return nil
-	}
-	listed, err := external.For(c.client).CheckLists(c.ctx(), "", nil)
-	if err != nil {
-		return err
-	}
-
-	if len(listed.Systems) > 0 {
-		c.warnings = append(c.warnings, c.say(
-			"Due dates on official lists do not move: a case that is due on a closed day must be finished before it. Those cases are not counted here."))
-	}
-	return nil
-}
 
 // reopenDay removes the closure on the date of the URL.
 func (c *change) reopenDay() error {

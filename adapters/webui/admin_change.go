@@ -28,7 +28,6 @@ var changes = map[string]func(*change) error{
 	"officer":    (*change).editOfficer,      // admin_staff.go
 	"departure":  (*change).removeOfficer,    // admin_staff.go
 	"absence":    (*change).editAbsence,      // admin_staff.go
-	"names":      (*change).matchNames,       // admin_names.go
 	"unit":       (*change).editUnit,         // admin_staff.go
 	"merger":     (*change).mergeUnit,        // admin_staff.go
 	"hours":      (*change).editHours,        // admin_hours.go
@@ -51,9 +50,8 @@ type change struct {
 	newcomers []string
 	// adoptions follow the file, for what no file can change.
 	adoptions []admin.Adoption
-	// warnings and listed add to the preview what no file tells. listed are cases of official lists.
+	// warnings add to the preview what no file tells.
 	warnings []string
-	listed   []touchedCase
 }
 
 type changePage struct {
@@ -296,9 +294,6 @@ func (c *change) addTouchedCases(into *preview, loaded *admin.LoadedDistrict) {
 	}
 	for _, due := range loaded.MovedDues {
 		addEffect(due.Number, due.Message)
-	}
-	for _, listed := range c.listed {
-		addEffect(listed.Number, listed.Effects[0])
 	}
 
 	into.Cases = firstN(rows, maxTouchedRows)

@@ -32,7 +32,7 @@ func newHistoryRow(when, author string, lines []string) historyRow {
 }
 
 // history returns the plans, and at most n rows of the past before a position, or the latest for 0.
-// It leaves out the daily lists of official systems, which would bury the rest.
+// It leaves out the daily lists that releases up to 0.4.0 recorded, which would bury the rest.
 func (a *administration) history(n int, before int64) (history, error) {
 	doc, err := admin.For(a.client).DistrictHistory(a.ctx())
 	if err != nil {

@@ -97,10 +97,6 @@ func (c *change) askPerson(person *organisation.Person, isNewcomer bool) {
 	person.Name = c.ask("name", "text", c.say("Full name"), person.Name).required().Value()
 	person.Email = c.ask("email", "email", c.say("E-mail"), person.Email).
 		hint(c.say("For notifications, if any.")).Value()
-	if person.ListedAs != "" {
-		person.ListedAs = c.ask("listed_as", "text", c.say("Name in official lists"), person.ListedAs).
-			hint(c.say("Separate several with semicolons.")).Value()
-	}
 
 	login := c.ask("login", "text", c.say("Login"), person.Login)
 	if isNewcomer {

@@ -9,11 +9,10 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/motcua/motcua/adapters/internal/browsertest"
+	"github.com/motcua/motcua/adapters/browsertest"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/backup"
-	"github.com/motcua/motcua/engine/external"
 )
 
 // newAdministered has two administrators, Khoa and Lan, an auditor, another ward, and a case that Binh holds.
@@ -107,7 +106,7 @@ func TestOnlyAnAdministratorAdministers(t *testing.T) {
 		"GET /admin?", "GET /admin/district.yaml?", "GET /admin/tokens?", "POST /admin/tokens?", "POST /admin/cancellation?plan=1", "POST /admin/approval?",
 		"/admin/webhooks?", "GET /admin/invitation?officer=an", "POST /admin/invitation?officer=an", "GET /history?",
 		"/admin/officer?", "/admin/departure?officer=an", "/admin/absence?officer=an", "/admin/unit?", "/admin/merger?unit=mot-cua",
-		"/admin/hours?", "/admin/closure?", "/admin/reopening?date=2026-12-01", "/admin/year?year=2027", "/admin/procedures?", "/admin/file?", "/admin/names?",
+		"/admin/hours?", "/admin/closure?", "/admin/reopening?date=2026-12-01", "/admin/year?year=2027", "/admin/procedures?", "/admin/file?",
 	} {
 		methods := []string{http.MethodGet, http.MethodPost}
 		if method, path, hasMethod := strings.Cut(route, " "); hasMethod {
@@ -172,22 +171,6 @@ func TestAMergerKeepsAHead(t *testing.T) {
 	act.change("/admin/merger?unit=van-phong", url.Values{"successor": {"lanh-dao"}}, "Nguyễn Văn An thôi đứng đầu; Phạm Chi vẫn đứng đầu")
 }
 
-func TestAClosureMovesNoDueOfAList(t *testing.T) {
-	act, _ := newAdministered(t)
-	act.expect(act.drop("khoa", "ds.csv", strings.Replace(mondaysList, "16/11/2026", "17/11/2026", 1)), http.StatusOK)
-	storm := url.Values{"date": {"2026-11-17"}, "reason": {"Bão"}}
-	blind := act.post("khoa", "/admin/closure", storm)
-	act.expect(blind, http.StatusOK, "Hạn trong danh sách chính thức không đổi")
-	act.expectNone(blind, "H9.1-261102-0003")
-	act.change("/admin/officer?officer=khoa&unit=van-phong", url.Values{"roles": {"list_reader"}})
-	act.change("/admin/closure", storm, "H9.1-261102-0003", "danh sách chính thức vẫn là 17/11/2026")
-	act.expect(act.get("chi", "/city?message"), http.StatusOK, "1 phải xong hôm nay")
-	m, err := external.For(act.in("xa-a")).DailyReport(t.Context())
-	if act.check(err); m.Headline()[1].EN != "1 to finish today" {
-		t.Error(m.Headline())
-	}
-}
-
 func TestAClosureShowsWhichCasesStopBeingLate(t *testing.T) {
 	act, number := newAdministered(t)
 	act.check(act.Advance(t.Context(), monday.AddDate(0, 0, 3))) // the step was due on Wednesday
@@ -211,14 +194,14 @@ func TestANewcomerGetsNoIDOfALeaver(t *testing.T) {
 func TestAdministratorsKeepEachOthersChanges(t *testing.T) {
 	act, _ := newAdministered(t)
 	const address = "/admin/officer?officer=binh&unit=mot-cua"
-	form := url.Values{"was.name": {"Lê Thị Bình"}, "name": {"Lê Thị Bình"}, "was.roles": {"desk"}, "roles": {"desk", "list_keeper"}}
+	form := url.Values{"was.name": {"Lê Thị Bình"}, "name": {"Lê Thị Bình"}, "was.roles": {"desk"}, "roles": {"desk", "list_reader"}}
 	form = again(form, act.post("lan", address, form))
 	act.change(address, url.Values{"name": {"Lê Thanh Bình"}, "roles": {"signer"}}, "Họ tên: Lê Thanh Bình; trước đó: Lê Thị Bình")
 	page := act.post("lan", address, form)
 	act.expect(page, http.StatusOK, "đã có người khác thay đổi")
-	act.expectFile("no list_keeper")
+	act.expectFile("no list_reader")
 	act.expect(act.post("lan", address, again(form, page)), http.StatusSeeOther)
-	act.expectFile("binh: {name: Lê Thanh Bình, roles: [desk, signer, list_keeper]}")
+	act.expectFile("binh: {name: Lê Thanh Bình, roles: [desk, signer, list_reader]}")
 
 	// What was typed after the preview is previewed again. A file that was downloaded before a change does not undo it.
 	form = url.Values{"date": {"2026-12-01"}, "reason": {"Bão"}}

@@ -145,7 +145,7 @@ func (req *request) exportLinks(district string, isAll bool) []exportLink {
 	}, {
 		URL:         "/audit/export/db" + query,
 		Title:       req.say("The district's audit copy"),
-		Description: req.say("can be audited on another machine; omits applicants' data, reasons and attachments; includes officers' ids, and their names in official lists"),
+		Description: req.say("can be audited on another machine; omits applicants' data, reasons and attachments; includes officers' ids"),
 	}}
 
 	if isAll {

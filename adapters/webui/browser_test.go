@@ -13,9 +13,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/motcua/motcua/adapters/internal/browsertest"
-	"github.com/motcua/motcua/adapters/webui"
-	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/adapters/browsertest"
 )
 
 // browse runs Chromium on a page and returns what it printed, the messages of
@@ -54,55 +52,6 @@ func writePage(t *testing.T, name, page string) string {
 		t.Fatal(err)
 	}
 	return file
-}
-
-// The morning digest of an ordinary ward prints on one A4 sheet.
-func TestOrdinaryWardPrintsOnOneSheet(t *testing.T) {
-	pdf := filepath.Join(t.TempDir(), "a.pdf")
-	browse(t, "file://"+writePage(t, "a.html", page(t, ward(t, 150), i18n.VI)), "--no-pdf-header-footer", "--print-to-pdf="+pdf)
-	b, err := os.ReadFile(pdf)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if n := len(regexp.MustCompile(`/Type\s*/Page\b`).FindAll(b, -1)); n != 1 {
-		t.Errorf("150 open dossiers take %d sheets", n)
-	}
-}
-
-// The stand-alone pages do not overflow a phone or desktop screen, and log no browser
-// errors.
-func TestPagesFitTheirScreen(t *testing.T) {
-	frames := "<!doctype html>" // no window is as narrow as a phone, but a frame is
-	for name, p := range map[string]string{
-		"morning": page(t, ward(t, 150), i18n.VI),
-		"no-list": noList(t, webui.UnreadableFile{File: "a.xlsx", Columns: []string{"Lĩnh vực", "Kỳ trước chuyển sang"}}, i18n.VI),
-		"planted": "<!doctype html><pre>" + strings.Repeat("wide", 1000),
-	} {
-		for _, width := range []int{390, 1366} {
-			frames += fmt.Sprintf(`<iframe name="%s" src="file://%s" width="%d" height="900"></iframe>`, name, writePage(t, "p.html", p), width)
-		}
-	}
-	frames += `<script>onload = () => { for (const f of document.querySelectorAll("iframe")) {
-		const root = f.contentDocument.documentElement
-		document.body.append(` + "` ${f.name} ${f.width} over ${root.scrollWidth - root.clientWidth};`" + `)
-		for (const b of root.querySelectorAll("button")) { b.click(); document.body.append(b.textContent) }
-	} }</script>`
-	out := browse(t, "file://"+writePage(t, "frames.html", frames), "--dump-dom")
-	if said := regexp.MustCompile(`CONSOLE.*`).FindString(out); said != "" {
-		t.Errorf("the browser logged %s, want nothing", said)
-	}
-	if n := strings.Count(out, "Đã sao chép"); n != 2 {
-		t.Errorf("of 2 messages %d were copied", n)
-	}
-	found := regexp.MustCompile(`([a-z-]+) (\d+) over (\d+);`).FindAllStringSubmatch(out, -1)
-	if len(found) != 6 {
-		t.Fatalf("of 6 frames %d were seen:\n%s", len(found), out)
-	}
-	for _, f := range found {
-		if (f[3] != "0") != (f[1] == "planted") {
-			t.Errorf("%s on a screen of %s is too wide by %s", f[1], f[2], f[3])
-		}
-	}
 }
 
 // The signed-in pages do not overflow a phone or desktop screen, and log no browser

@@ -10,7 +10,6 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -54,11 +53,6 @@ type casePage struct {
 	Latest              []journalRow
 	Journal             *caseJournal // nil unless the full journal is shown
 	CaseURL, JournalURL string
-
-	// These are set for an external case.
-	System, SystemURL string
-	ApologyURL        string
-	Snapshots         []snapshotRow
 }
 
 // documentRow is a document of the case, with links to its files or a note on why it has none.
@@ -83,11 +77,10 @@ func (req *request) showCase() error {
 	}
 
 	query := req.r.URL.Query()
-	hasJournal := c.External == nil // an external case is known only from lists
-	if hasJournal && (query.Has("entry") || query.Has("at")) {
+	if query.Has("entry") || query.Has("at") {
 		return req.showReplay(&c, query)
 	}
-	if hasJournal && query.Has("journal") {
+	if query.Has("journal") {
 		return req.renderJournal(req.newCasePage(&c), &c)
 	}
 
@@ -134,7 +127,7 @@ func (req *request) requestedMoveForm(c *view.CaseDetail, query url.Values) (*mo
 func (req *request) renderCase(status int, c *view.CaseDetail, notice *banner, open *moveForm) error {
 	page := req.newCasePage(c)
 	page.layout = req.newLayout(page.Name+" "+page.Number, "")
-	page.Notice = cmp.Or(notice, page.Notice) // the answer to the user's action replaces the banner of an external case
+	page.Notice = notice
 	page.Picture = req.newPicture(c)
 
 	// The order matters: addSupervision and addMoves make a button the primary one only if nothing that was added
@@ -143,7 +136,7 @@ func (req *request) renderCase(status int, c *view.CaseDetail, notice *banner, o
 	page.Pending = req.newPendingNote(c)
 	req.addSupervision(&page, c)
 	req.addMoves(&page, c)
-	if page.Account != nil { // some cases, such as external ones, are shown without an account of their time
+	if page.Account != nil { // some cases are shown without an account of their time
 		page.Account.offerRulings(c)
 	}
 
@@ -158,7 +151,7 @@ func (req *request) renderCase(status int, c *view.CaseDetail, notice *banner, o
 func (req *request) newCasePage(detail *view.CaseDetail) casePage {
 	page := casePage{
 		Name:         detail.Heading(),
-		Number:       externallist.Number(detail.Number),
+		Number:       shortNumber(detail.Number),
 		Applicant:    detail.Applicant,
 		Received:     formatReceived(&detail.Case, detail.Calendar),
 		AskingOffice: detail.AskingOffice,
@@ -168,22 +161,15 @@ func (req *request) newCasePage(detail *view.CaseDetail) casePage {
 		Values:       req.valueRows(detail),
 		Readers:      detail.Readers,
 		CaseURL:      caseURL(detail.Number),
+		JournalURL:   caseURL(detail.Number) + "?journal",
+		Account:      req.newAccountTable(detail),
+		Latest:       req.latestActions(detail),
+		Documents:    req.documentRows(detail),
+		LastReason:   lastReason(detail),
+		Remarks:      req.caseRemarks(detail),
+		Parent:       parentOf(detail),
+		Relatives:    req.relatives(detail),
 	}
-
-	// An external case is known only from lists, so it has no journal, documents or relatives to show.
-	if detail.External != nil {
-		req.addExternal(&page, detail)
-		return page
-	}
-
-	page.JournalURL = page.CaseURL + "?journal"
-	page.Account = req.newAccountTable(detail)
-	page.Latest = req.latestActions(detail)
-	page.Documents = req.documentRows(detail)
-	page.LastReason = lastReason(detail)
-	page.Remarks = req.caseRemarks(detail)
-	page.Parent = parentOf(detail)
-	page.Relatives = req.relatives(detail)
 	req.addResult(&page, detail)
 	return page
 }
@@ -360,7 +346,7 @@ func parentOf(c *view.CaseDetail) *relatedCase {
 		return nil
 	}
 
-	parent := &relatedCase{Number: externallist.Number(c.Number[:at])}
+	parent := &relatedCase{Number: shortNumber(c.Number[:at])}
 	if c.IsParentVisible {
 		parent.Case = c.Number[:at]
 	}
@@ -371,7 +357,7 @@ func parentOf(c *view.CaseDetail) *relatedCase {
 func (req *request) relatives(c *view.CaseDetail) []relatedCase {
 	var list []relatedCase
 	add := func(relation, number, state string, isVisible bool) {
-		relative := relatedCase{Relation: relation, Number: externallist.Number(number), State: state}
+		relative := relatedCase{Relation: relation, Number: shortNumber(number), State: state}
 		if isVisible { // else the user sees its number but gets no link
 			relative.Case = number
 		}
@@ -430,45 +416,10 @@ func (req *request) describeChildState(child *view.Child) string {
 	return state
 }
 
-// formatReceived returns when a case was received, or "" if that is unknown. It omits
-// the time for an external case whose list gives only a date.
+// formatReceived returns when a case was received, or "" if that is unknown.
 func formatReceived(c *view.Case, cal *calendar.Calendar) string {
 	if c.Received == nil {
 		return ""
 	}
-
-	at := cal.Local(*c.Received)
-	if c.External != nil && at.Hour() == 0 && at.Minute() == 0 {
-		return cal.Zone().Format(at, "{date}")
-	}
-	return cal.Zone().Format(at, "15:04 {date}")
-}
-
-// snapshotRow is what one day's list said about an external case.
-type snapshotRow struct{ Day, Unit, Officer, Status string }
-
-// addExternal fills the case page for an external case from its lists.
-func (req *request) addExternal(page *casePage, c *view.CaseDetail) {
-	page.System = c.External.System
-	page.SystemURL = req.Systems[c.External.System]
-	page.Applicant = c.External.Applicant
-	if c.External.Phone != "" {
-		page.Remarks = []string{req.say("Telephone: %s.", c.External.Phone)}
-	}
-	// An apology is for a due date. The case has none if it has ended or is not in progress, or if its list gives none
-	// or is in doubt.
-	if c.Due != nil {
-		page.ApologyURL = buildURL("/lists/apologies", url.Values{"case": {c.Number}})
-	}
-
-	// One banner is enough: Origin says where an overdue case became late, and a case in doubt is not overdue.
-	if len(c.External.Doubts) > 0 {
-		page.Notice = &banner{Text: req.say("The list is in doubt:"), Lines: c.External.Doubts, IsError: true}
-	} else if c.External.Origin != "" {
-		page.Notice = &banner{Text: sentence(c.External.Origin)}
-	}
-
-	for _, s := range slices.Backward(c.Lists) {
-		page.Snapshots = append(page.Snapshots, snapshotRow{dayLabel(s.Day, req.lang), s.Unit, s.Officer, s.Status})
-	}
+	return cal.Zone().Format(cal.Local(*c.Received), "15:04 {date}")
 }

@@ -11,7 +11,6 @@ import (
 	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
@@ -49,9 +48,6 @@ func (req *request) postCommand() error {
 	// the base after it.
 	if form.Has("claim") {
 		cmd.Base = req.claimFor(ref, cmd)
-	}
-	if cmd.Event == engine.Remind && cmd.Base == "" { // the button of an external case has no base
-		return req.remindOfExternal(ref, cmd)
 	}
 
 	result, err := req.doOnce(ref, cmd)
@@ -141,7 +137,7 @@ func (req *request) renderRefusal(ref string, cause error) error {
 		notice.IsError = true
 	}
 
-	// Without a title, the engine gave no form to show again, as for an unknown event or an external case.
+	// Without a title, the engine gave no form to show again, as for an unknown event.
 	if form.Title == "" {
 		form = nil
 	}
@@ -180,8 +176,8 @@ func (req *request) refusedMoveForm(ref string, c *view.CaseDetail, cause error)
 		form.Claims = button.Claims
 	}
 
-	// The engine refuses to give a form for an unknown event or an external case, among others. The form then stays
-	// without fields, and the page must still be shown to report the cause.
+	// The engine refuses to give a form for an unknown event, among others. The form then stays without fields, and the
+	// page must still be shown to report the cause.
 	if err := req.loadForm(form, ref, "", posted); err != nil && !errors.Is(err, engine.ErrRefused) {
 		return nil, err
 	}
@@ -190,7 +186,7 @@ func (req *request) refusedMoveForm(ref string, c *view.CaseDetail, cause error)
 
 // newCaseBanner returns a banner whose text is followed by a link to a case.
 func newCaseBanner(c *view.CaseDetail, text string) *banner {
-	return &banner{Text: text, Number: externallist.Number(c.Number), URL: caseURL(c.Number), Applicant: c.Applicant}
+	return &banner{Text: text, Number: shortNumber(c.Number), URL: caseURL(c.Number), Applicant: c.Applicant}
 }
 
 // explainRefusal returns the reason for a refusal as a sentence. If it is about fields of the form, which are marked

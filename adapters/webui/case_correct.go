@@ -11,7 +11,6 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
@@ -181,7 +180,7 @@ func (req *request) renderCorrect(status int, c *view.CaseDetail, notice *banner
 		layout:    req.newLayout(req.say("Correct a mistake"), ""),
 		Notice:    notice,
 		Name:      c.Title,
-		Number:    externallist.Number(c.Number),
+		Number:    shortNumber(c.Number),
 		Applicant: c.Applicant,
 		CaseURL:   caseURL(c.Number),
 	}

@@ -52,10 +52,9 @@ func (req *request) holderFact(c *view.CaseDetail) caseFact {
 	fact := caseFact{Label: req.say("Who holds it"), Value: holder.OfficerLabel(), Note: holder.UnitTitle}
 
 	if fact.Value == "" {
-		fact.Value = cmp.Or(holder.UnitTitle, req.say("The list names nobody"))
+		fact.Value = holder.UnitTitle
 		fact.Note = ""
-		awaitsClaim := c.External == nil && c.WaitsFor == nil
-		if awaitsClaim {
+		if c.WaitsFor == nil {
 			fact.Note = view.Capitalise(req.say("not claimed"))
 		}
 	}
@@ -79,15 +78,11 @@ func placeOf(office *view.Office, holder *view.Holder) string {
 	return holder.UnitTitle
 }
 
-// dutyFact says what the holder must do, and how the time limit of that step stands. For an external or a suspended
-// case it gives the status instead.
+// dutyFact says what the holder must do, and how the time limit of that step stands. For a suspended case it gives the
+// status instead.
 func (req *request) dutyFact(detail *view.CaseDetail) caseFact {
 	wait := view.Capitalise(deref(detail.Wait))
-	switch {
-	case detail.External != nil: // a list gives a status, and no duty
-		status := cmp.Or(view.Capitalise(detail.StateTitle), req.say("The list gives no status"))
-		return caseFact{Label: req.say("of_case::Status"), Value: status}
-	case detail.Suspended:
+	if detail.Suspended {
 		return caseFact{Label: req.say("of_case::Status"), Value: req.say("of_case::Suspended"), Note: wait}
 	}
 
@@ -100,7 +95,7 @@ func (req *request) dutyFact(detail *view.CaseDetail) caseFact {
 	// The date replaces the note. Wait explains why a step has no due date, so it is empty here unless the date is that
 	// of a clock.
 	now := detail.AsOf.At
-	date := detail.LongDue(detail.Calendar, due, now)
+	date := view.LongDue(detail.Calendar, due, now)
 	if !due.Before(now) {
 		fact.Note = req.say("This step: %s, until %s", view.TimeLeft(detail.Calendar, due, now), date)
 		return fact
@@ -161,7 +156,7 @@ func (req *request) dueFact(c *view.CaseDetail) caseFact {
 		fact.Note = req.describeReadiness(c)
 	case c.ResultDue != nil:
 		fact.Value = view.Capitalise(view.TimeLeft(c.Calendar, *c.ResultDue, now).In(req.lang))
-		fact.Note = view.Capitalise(c.LongDue(c.Calendar, *c.ResultDue, now).In(req.lang))
+		fact.Note = view.Capitalise(view.LongDue(c.Calendar, *c.ResultDue, now).In(req.lang))
 	case hasPausedClock(c):
 		fact.Value = view.Capitalise(req.say("paused"))
 	default:

@@ -94,7 +94,7 @@ func answersTo(found []view.Finding) (answers []view.Entry) {
 	return slices.CompactFunc(answers, func(a, b view.Entry) bool { return a.Seq == b.Seq })
 }
 
-// citedRows returns the entries that prove a finding, without their documents. An external case has none.
+// citedRows returns the entries that prove a finding, without their documents.
 func (req *request) citedRows(c *view.CaseDetail, f *view.Finding) (rows []journalRow) {
 	for i := range c.Journal {
 		if e := &c.Journal[i]; slices.Contains(f.Entries, e.Seq) {

@@ -9,7 +9,6 @@ import (
 
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -94,7 +93,7 @@ func (req *request) newJournalRow(c *view.CaseDetail, entry *view.Entry) journal
 	// The action may name a child case by its full number. The page uses the short form, as it does elsewhere.
 	for i := range c.Children {
 		number := c.Children[i].Number
-		row.Title = strings.Replace(row.Title, number, externallist.Number(number), 1)
+		row.Title = strings.Replace(row.Title, number, shortNumber(number), 1)
 	}
 	if strings.HasPrefix(view.Capitalise(row.To), row.Title) { // in Vietnamese, "back to" may repeat the action
 		row.Title = view.Capitalise(row.To)

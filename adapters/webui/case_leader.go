@@ -81,10 +81,10 @@ func (req *request) addPromptNotes(page *casePage, c *view.CaseDetail) {
 	explainsAs := cmp.Or(deref(explain.For), req.user.Officer) // a substitute explains for the absent officer
 
 	for _, prompt := range c.Prompts {
-		note := promptNote{Title: view.Capitalise(prompt.Message), When: c.Calendar.Local(prompt.At).Format("15:04")}
-		if c.External == nil { // an external case has no journal
-			note.When = req.formatMoment(c, prompt.Seq)
-			note.Words = c.Journal[prompt.Seq-1].ReasonText
+		note := promptNote{
+			Title: view.Capitalise(prompt.Message),
+			When:  req.formatMoment(c, prompt.Seq),
+			Words: c.Journal[prompt.Seq-1].ReasonText,
 		}
 
 		if canExplain && prompt.Kind == casefile.Asked && prompt.Officer == explainsAs {

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/motcua/motcua/adapters/internal/browsertest"
+	"github.com/motcua/motcua/adapters/browsertest"
 )
 
 var listedApplicant = regexp.MustCompile(`<p class="row-case">\s*<a href="[^"]*">([^<]*)`)
@@ -182,7 +182,6 @@ func TestAListOfSeveralPagesIsCountedUnlessItHasTheWholeHistory(t *testing.T) {
 
 func TestTheListInABrowser(t *testing.T) {
 	p, _ := newBusyWard(t)
-	p.listBeside()
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		p.ServeHTTP(w, r.WithContext(context.WithValue(r.Context(), userKey{}, "chi")))
 	}))
@@ -195,10 +194,10 @@ func TestTheListInABrowser(t *testing.T) {
 	b.Open(server.URL + "/cases?unit=nowhere&missed_in=2026-W48&lang=en")
 	b.Inspect("list-refused-en")
 
-	b.Open(server.URL + "/cases?own")
+	b.Open(server.URL + "/cases?received_in=2026")
 	b.Expect("6 cases")
 	b.Inspect("list-en")
 	b.Click("Pending")
 	b.Submit("Filter")
-	b.Expect("2 cases", "Without external cases")
+	b.Expect("2 cases")
 }

@@ -74,9 +74,6 @@ func (q *caseQuery) params() []listParam {
 		{name: "ended", flag: &q.Ended, label: "filter::Ended"},
 		{name: "circulating", flag: &q.Circulating, label: "Cases in a loop"},
 		{name: "follow_up", flag: &q.FollowUp, label: "Open cases whose unanswered findings go to you"},
-		{name: "external", flag: &q.External, label: "Official lists"},
-		{name: "own", flag: &q.Own, label: "Without external cases"},
-		{name: "system", text: &q.System, label: "Official list of %s"},
 	}
 	return slices.Concat(present, q.periodParams(), q.dateAndPageParams())
 }
@@ -210,7 +207,7 @@ func (q *caseQuery) isPlainSearch() bool { return q.Text != "" && q.hasOnly("q",
 // isWorkloadOfOfficer reports whether the query names an officer, and selects all their cases. A list of the pending
 // ones does not, because it omits those that wait.
 func (q *caseQuery) isWorkloadOfOfficer() bool {
-	return q.Officer != "" && q.hasOnly("officer", "district", "open", "own", "order", "limit", "after")
+	return q.Officer != "" && q.hasOnly("officer", "district", "open", "order", "limit", "after")
 }
 
 // hasOnly reports whether no parameter is set but some of the named ones.

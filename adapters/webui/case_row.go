@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"time"
 
-	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -35,12 +34,10 @@ type caseRow struct {
 
 	Holder     string
 	HolderNote string // the holder's unit, or how they came to hold the case
-	Cause      string // where an external case was when it became late
 
-	Move, Second      *moveButton // the usual move, and what else is often done
-	ExtrasURL         string      // opens the optional inputs of Move
-	Form              *moveForm   // is shown under the row, in place of its buttons
-	System, SystemURL string      // where an external case is handled
+	Move, Second *moveButton // the usual move, and what else is often done
+	ExtrasURL    string      // opens the optional inputs of Move
+	Form         *moveForm   // is shown under the row, in place of its buttons
 }
 
 // rowTag is a short label beside the duty.
@@ -67,7 +64,7 @@ func (req *request) newCaseRow(listed *view.ListedCase) caseRow {
 		Tone:      urgencyTones[standing.Urgency],
 		Due:       standing.Due.In(req.lang),
 		URL:       caseURL(listed.Number),
-		Number:    externallist.Number(listed.Number),
+		Number:    shortNumber(listed.Number),
 		Applicant: listed.Applicant,
 		Title:     listed.Heading(),
 		Duty:      cmp.Or(deref(listed.Duty), listed.StateTitle),
@@ -110,14 +107,6 @@ func (req *request) newCaseRow(listed *view.ListedCase) caseRow {
 		row.Tags = append(row.Tags, rowTag{req.say("Sent back %d {time|times}", returns), "warning"})
 	}
 
-	// An external case has only what its list says: a status in place of a duty, and the list's applicant and origin.
-	if external := listed.External; external != nil {
-		row.System = external.System
-		row.SystemURL = req.Systems[external.System]
-		row.Applicant = external.Applicant
-		row.Duty = listed.StateTitle
-		row.Cause = view.Capitalise(external.Origin)
-	}
 	if req.isElsewhere(listed.District) { // a list can mix districts, and the user's own goes without saying
 		row.Title += " (" + listed.DistrictTitle + ")"
 	}

@@ -16,8 +16,6 @@ import (
 
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -75,15 +73,12 @@ procedures: {}
 
 const cityAuditor, cityAdministrator = "thanh-pho:khue", "thanh-pho:linh"
 
-// newFixtureWithCity is like newFixture, with the offices of cityFile and a watched dossier, H99-1.
+// newFixtureWithCity is like newFixture, with the offices of cityFile.
 func newFixtureWithCity(t *testing.T) *fixture {
 	t.Helper()
 	p := newFixture(t)
 	p.load(cityFile)
 	p.load(strings.Replace(wardFile, "roles: {desk", `roles: {auditor: ["thanh-pho:thanh-tra"], administrator: ["thanh-pho:van-phong"], desk`, 1))
-	p.check(p.watch("xa-a", "iGate", []externallist.List{{Day: calendar.DateOf(2026, 11, 16), File: "a", Cases: []externallist.Case{
-		{Code: "H99-1", Procedure: "Cấp bản sao", Officer: "Lê Thị Bình", Status: "Đang xử lý", Applicant: "Đỗ Minh", Phone: "0912 345 678"},
-	}}}))
 	return p
 }
 
@@ -168,7 +163,6 @@ func TestCityAuditorReadsAWardsCases(t *testing.T) {
 			t.Error("an auditor is offered a move")
 		}
 	}
-	p.expect(p.get(cityAuditor, "/cases/H99-1"), http.StatusOK, "Cấp bản sao", "<h1>Đỗ Minh ", "0912 345 678")
 	p.expect(p.audit(cityAuditor, "/audit"), http.StatusOK, "<b>2 mục</b>")
 	for _, form := range []url.Values{{"do": {"claim"}, "base": {p.base(number)}}, {"do": {"note"}, "draft": {"1"}}} {
 		p.expect(p.post(cityAuditor, "/cases/"+number, form), http.StatusForbidden)
@@ -187,9 +181,7 @@ func TestAFormWithoutABaseIsShownAgain(t *testing.T) {
 
 // A command that the case cannot have is refused on the case's own page.
 func TestImpossibleCommandsAreRefused(t *testing.T) {
-	p := newFixtureWithCity(t)
-	p.expect(p.post("binh", "/cases/H99-1", url.Values{"do": {"claim"}, "base": {"1-0123456789abcdef"}}), http.StatusConflict, "thuộc hệ thống chính thức iGate", "Cấp bản sao")
-	p.expect(p.post("binh", "/many", url.Values{"do": {"claim"}, "case": {"H99-1 1-0123456789abcdef"}}), http.StatusConflict, "thuộc hệ thống chính thức iGate")
+	p := newFixture(t)
 	number := p.fileCase("Trần Thị Nở")
 	for _, event := range []string{"fly", ""} {
 		got := p.post("an", "/cases/"+number, url.Values{"do": {event}, "base": {p.base(number)}})

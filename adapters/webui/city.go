@@ -12,7 +12,6 @@ import (
 
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
@@ -20,8 +19,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// cityHead is what the meeting, the comparison and its full tables share: the headline and the menus. All figures count
-// own and external cases together.
+// cityHead is what the meeting, the comparison and its full tables share: the headline and the menus.
 type cityHead struct {
 	layout
 	Doc      *report.City
@@ -32,12 +30,10 @@ type cityHead struct {
 	Missed   figure // the cases of a single district that missed their due date in the period
 	Period   string
 	Periods  []periodOption
-	Lists    listsPart
-	Doubts   []string // about the lists
 
-	OverviewURL, ExcelURL, ListsURL string
-	MessageURL                      string // "" unless the overview is of one district
-	DetailsURL                      string // "" unless it is of several
+	OverviewURL, ExcelURL string
+	MessageURL            string // "" unless the overview is of one district
+	DetailsURL            string // "" unless it is of several
 }
 
 // tile is the figure of one family of findings.
@@ -72,55 +68,36 @@ func (req *request) overview(district string, q report.OverviewQuery) (report.Ci
 	return doc, err
 }
 
+// showCity renders the overview of the district that the URL names, or else of all.
 func (req *request) showCity() error {
-	return req.renderCity(http.StatusOK, req.r.URL.Query().Get("district"), req.newListsPart())
-}
-
-// renderCity renders the overview of a district, or of all for "". A user who may load lists but not see the overview
-// gets the page of the lists, unless they ask for a district other than their own.
-func (req *request) renderCity(status int, district string, lists listsPart) error {
 	params := req.r.URL.Query()
+	district := params.Get("district")
 	doc, err := req.openingOverview(district, report.OverviewQuery{
 		Period:   view.Period(params.Get("period")),
 		Urgent:   params.Has("message"), // only the message for the group needs the urgent cases
 		Findings: true,                  // the full tables show none, but must know whether the period is empty
 	})
-	mayLoad := req.can(auth.OpCaseExternal, req.user.District)
-	if err != nil {
-		isOwnDistrict := district == "" || district == req.user.District
-		if errors.Is(err, engine.ErrDenied) && mayLoad && isOwnDistrict {
-			return req.renderLists(status, req.user.District, lists)
-		}
-		return err
-	}
-
-	// An overview of several districts has the lists of the user's own, if they may load them.
-	head := cityHead{layout: req.newLayout(req.say("Overview"), "/city"), Lists: lists}
-	if len(doc.Districts) == 1 {
-		err = req.completeLists(&head.Lists, doc.Districts[0].District)
-	} else if mayLoad {
-		err = req.completeLists(&head.Lists, req.user.District)
-	}
 	if err != nil {
 		return err
 	}
 
+	head := cityHead{layout: req.newLayout(req.say("Overview"), "/city")}
 	isOfSeveral := len(doc.Districts) > 1
 	builder := cityBuilder{request: req, doc: &doc, district: district, showsDetails: isOfSeveral && params.Has("details")}
 	builder.completeHead(&head)
 	if builder.showsDetails {
-		return req.render(status, "city_details.html", builder.detailsPage(head))
+		return req.render(http.StatusOK, "city_details.html", builder.detailsPage(head))
 	}
 	// An empty overview has nothing to compare, so it gets the meeting's page, which says that there are no cases yet.
 	if isOfSeveral && !head.IsEmpty {
-		return req.render(status, "city_comparison.html", builder.comparisonPage(head, params.Get("measure")))
+		return req.render(http.StatusOK, "city_comparison.html", builder.comparisonPage(head, params.Get("measure")))
 	}
 
 	page, err := builder.meetingPage(head, params.Has("message"))
 	if err != nil {
 		return err
 	}
-	return req.render(status, "meeting.html", page)
+	return req.render(http.StatusOK, "meeting.html", page)
 }
 
 // openingOverview is overview with the page's default period: this week for one district, and this month for several.
@@ -169,9 +146,6 @@ type cityBuilder struct {
 
 // figure returns a number with the link to the cases that a query selects in a district.
 func (b *cityBuilder) figure(n int, district string, query engine.Query) figure {
-	if b.doc.OmitsExternal { // the list must leave out what the figure does not count
-		query.Own = true
-	}
 	return figure{N: n, Text: groupDigits(n, b.lang), URL: casesURL(district, query)}
 }
 
@@ -241,9 +215,6 @@ func (b *cityBuilder) completeHead(head *cityHead) {
 	head.Doc = doc
 	head.Caveat = doc.Caveat().In(b.lang)
 	head.Total = b.districtRow(b.district, &total)
-	for _, system := range doc.Systems {
-		head.Doubts = append(head.Doubts, system.Doubts...)
-	}
 
 	head.Period = view.Capitalise(doc.Period.Title().In(b.lang))
 	head.Periods = b.periods()
@@ -253,16 +224,14 @@ func (b *cityBuilder) completeHead(head *cityHead) {
 	head.ExcelURL = b.link("/city/excel", doc.Period)
 	if len(doc.Districts) == 1 {
 		head.MessageURL = b.link("/city", doc.Period, "message")
-		head.ListsURL = buildURL("/lists", url.Values{"district": {doc.Districts[0].District}})
 	} else {
 		head.DetailsURL = b.link("/city", doc.Period, "details")
-		head.ListsURL = "/lists"
 	}
 
 	hasFindings := slices.ContainsFunc(doc.Families, func(f report.FamilyCount) bool { return f.Count() > 0 })
-	// Cases and Children count own cases, so external ones show through Settled, Overdue and Systems. Behind counts the
-	// entries that the figures do not include yet. A voided case may be in no figure, and still have a finding.
-	hasFigures := total.Cases+total.Children+total.Settled+total.Overdue+doc.Behind+len(doc.Systems) != 0
+	// Behind counts the entries that the figures do not include yet. A voided case may be in no figure, and still have
+	// a finding.
+	hasFigures := total.Cases+total.Children+total.Settled+total.Overdue+doc.Behind != 0
 	head.IsEmpty = !hasFindings && !hasFigures
 	head.Missed = b.figure(doc.InPeriod.Missed, b.district, engine.Query{MissedIn: doc.Period})
 }

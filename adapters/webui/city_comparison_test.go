@@ -93,7 +93,6 @@ func TestTheCitySaysWhyItsTotalsDifferFromThoseOfAWard(t *testing.T) {
 	p.expectLines(p.getInEnglish("dung", "/city?period=2026-11&details"), "Ward xa-d 6 0 0 0")
 
 	for _, address := range []string{"/city?period=2026-11", "/city?period=2026-11&details"} {
-		p.expect(p.getInEnglish("dung", address), http.StatusOK,
-			"the late results here count it when it is settled", "also counts the cases of its official lists")
+		p.expect(p.getInEnglish("dung", address), http.StatusOK, "the late results here count it when it is settled")
 	}
 }

@@ -11,8 +11,6 @@ import (
 // cityDetailsPage has the full tables of an overview of several districts, and its trend.
 type cityDetailsPage struct {
 	cityHead
-	// Sources divide the total between own and external cases.
-	Sources     []figureRow
 	Circling    figure // the cases in a loop
 	Trend       []trendBar
 	Definitions []string
@@ -30,36 +28,14 @@ type trendBar struct {
 
 // detailsPage adds the full tables to the head.
 func (b *cityBuilder) detailsPage(head cityHead) cityDetailsPage {
-	total := b.doc.Total()
 	return cityDetailsPage{
 		cityHead:    head,
-		Sources:     b.sources(&total),
-		Circling:    b.figure(total.Circulating, b.district, engine.Query{Circulating: true}),
+		Circling:    b.figure(b.doc.Total().Circulating, b.district, engine.Query{Circulating: true}),
 		Trend:       b.trend(),
 		Definitions: b.definitions(),
 		Districts:   b.districtRows(),
 		Compared:    b.comparisonRows(),
 	}
-}
-
-// sources returns the figures of the own cases and, if there are lists, those of the external cases and the total.
-func (b *cityBuilder) sources(total *report.DistrictCount) []figureRow {
-	sum := b.districtRow(b.district, total)
-	sum.Title = b.say("Total")
-
-	own := b.resultRow(total.Own().Punctuality, b.district, engine.Query{Own: true})
-	own.Title = b.say("Received here")
-	ownOverdue := engine.Query{ResultOverdue: true, Own: true}
-	own.Overdue = b.figure(total.ResultOverdue-total.External.Overdue, b.district, ownOverdue)
-	own.StepLate = sum.StepLate
-	if len(b.doc.Systems) == 0 && total.External == (report.SourceCount{}) {
-		return []figureRow{own}
-	}
-
-	external := b.resultRow(total.External.Punctuality, b.district, engine.Query{External: true})
-	external.Title = b.doc.ListsTitle().In(b.lang)
-	external.Overdue = b.figure(total.External.Overdue, b.district, engine.Query{ResultOverdue: true, External: true})
-	return []figureRow{own, external, sum}
 }
 
 // districtRows returns the rows of the districts that have cases, by name.

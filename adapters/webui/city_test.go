@@ -2,7 +2,6 @@ package webui_test
 
 import (
 	"context"
-	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"regexp"
@@ -13,10 +12,8 @@ import (
 
 	"github.com/xuri/excelize/v2"
 
-	"github.com/motcua/motcua/adapters/internal/browsertest"
+	"github.com/motcua/motcua/adapters/browsertest"
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/externallist"
 )
 
 var (
@@ -64,7 +61,7 @@ func TestAWardsOverviewAnswers(t *testing.T) {
 	p.expect(p.get("an", "/city?details"), 200, "Luân chuyển hồ sơ (1)")     // one district has no full tables
 	p.expectNone(p.get("an", "/city?period=2026-11"), "Luân chuyển hồ sơ (") // the loop began in December
 	p.expect(p.get("an", "/city?period=2026-Q4"), 200, "3 hồ sơ xong đúng hạn", "2 hồ sơ bị trễ hạn")
-	p.expectNone(p.get("an", "/city?details"), "Biểu dương", "Theo nguồn") // two steps earn no praise
+	p.expectNone(p.get("an", "/city?details"), "Biểu dương") // two steps earn no praise
 	for _, address := range []string{"/city?", "/city?period=2026-11", "/city?period=2026", "/city?period=2026-W47..2026-W49"} {
 		p.followFigures("an", address, 10)
 	}
@@ -105,42 +102,21 @@ func TestTheOverviewOpensInExcel(t *testing.T) {
 	}
 }
 
-// listBeside loads two lists into a busy ward. They have a timely and two late results of December, a withdrawal, a
-// dossier that has left them, and an overdue one.
-func (act *fixture) listBeside() {
-	day := func(n int) externallist.Moment {
-		return externallist.Moment{Date: calendar.DateOf(2026, time.December, n)}
-	}
-	row := func(n int, title, status string, received, due int, ended externallist.Moment) externallist.Case {
-		return externallist.Case{
-			Code: fmt.Sprintf("H9.1-261101-%04d", n), Procedure: title, Field: map[string]string{"Cấp giấy phép": "Xây dựng", "Khai sinh": "Hộ tịch"}[title],
-			Unit: "Một cửa", Status: status, Condition: externallist.ConditionOf(status, ended), Received: day(received), Due: day(due), Ended: ended,
-		}
-	}
-	var none externallist.Moment
-	const working, returned = "Đang xử lý", "Đã trả kết quả"
-	act.check(act.watch("xa-a", "iGate", []externallist.List{{Day: day(2).Date, File: "a", Cases: []externallist.Case{
-		row(1, "Cấp giấy phép", working, -5, 2, none), row(2, "Khai sinh", working, 1, 1, none), row(3, "Khai sinh", working, 1, 9, none), row(4, "Khai sinh", working, 1, 9, none),
-	}}, {Day: day(4).Date, File: "a", Cases: []externallist.Case{
-		row(1, "Cấp giấy phép", returned, -5, 2, day(3)), row(2, "Khai sinh", returned, 1, 1, none), row(3, "Khai sinh", "Rút hồ sơ", 1, 9, day(3)),
-		row(5, "Khai sinh", returned, 3, 3, day(3)), row(6, "Khai sinh", working, 3, 3, none),
-	}}}))
-}
-
-func TestTheOverviewCountsOwnAndListedCasesTogether(t *testing.T) {
+func TestThePageTheMessageAndTheWorkbookAgree(t *testing.T) {
 	p, overdue := newBusyWard(t)
-	p.listBeside()
-	p.expect(p.get("an", "/city?period=2026-12&message"), 200, "3 hồ sơ xong đúng hạn", "3 hồ sơ bị trễ hạn", "Hôm nay 2 hồ sơ quá hạn",
-		"Danh sách chính thức của iGate", "\n2 hồ sơ quá hạn", overdue+" (", "H9.1-261101-0006 (")
-	p.followFigures("an", "/city", 12)
+	p.expect(p.get("an", "/city?period=2026-12&message"), 200, "2 hồ sơ xong đúng hạn", "Hôm nay 1 hồ sơ quá hạn",
+		"\n1 hồ sơ quá hạn", overdue+" (")
 
 	book, err := excelize.OpenReader(p.get("an", "/city/excel").Body)
 	p.check(err)
 	defer book.Close()
 	for name, want := range map[string][]string{
-		"Tổng hợp":        {"Tiếp nhận tại đây|2|2|0|1|0", "Danh sách chính thức (iGate, ngày 04/12)|3|1|2|1|0", "Tổng cộng|5|3|2|2|0"},
-		"Báo cáo định kỳ": {"Tổng cộng||2|8|5|3|2|2|3|2|0", "Hộ tịch||0|5|2|1|1|2|1|1|0", "|Cấp giấy phép|2|3|3|2|1|0|2|1|0"},
-		"Hồ sơ":           {"H9.1-261101-0001|Danh sách iGate|Xây dựng|Cấp giấy phép||Đã trả kết quả|25/11/2026|02/12/2026|03/12/2026||1||1||1"},
+		"Tổng hợp":        {"Tổng cộng|2|2|0|1|0"},
+		"Báo cáo định kỳ": {"Tổng cộng||1|3|2|2|0|0|2|1|0", "|Cấp giấy phép|1|3|2|2|0|0|2|1|0"},
+		"Hồ sơ": { // five working days from Monday 16 November, and from Friday 4 December
+			overdue + "||Cấp giấy phép|Lãnh đạo|Ký|16/11/2026|23/11/2026|||1||||||1|1",
+			"xa-a-261204-0001||Cấp giấy phép||Đã cấp|04/12/2026|11/12/2026|04/12/2026|||1|1|1",
+		},
 	} {
 		rows, err := book.GetRows(name)
 		for _, line := range want {
@@ -186,18 +162,14 @@ func (act *fixture) workIn(district string, events ...string) string {
 // The figures of many wards follow their lists, although not every ward is counted at every request.
 func TestCityOfManyDistricts(t *testing.T) {
 	p := newTown(t, map[string]int{"xa-b": 1, "xa-c": 2, "xa-d": 1, "xa-e": 3, "xa-f": 2, "xa-g": 1})
-	const notCounted = "không tính hồ sơ của hệ thống chính thức"
 	page := p.get("dung", "/city")
-	p.expect(page, 200, "10 hồ sơ chậm bước", notCounted, "6 địa phương")
+	p.expect(page, 200, "10 hồ sơ chậm bước", "6 địa phương")
 	p.expect(page, 200, "Chưa đủ hồ sơ để so sánh", "mới tính đến hết ngày hôm trước")
-	if strings.Contains(p.get("an", "/city").text, notCounted) {
-		t.Error("the overview of one district claims to leave out watched dossiers")
-	}
 	p.expect(p.get("dung", "/city?district=xa-e"), 200, "3 hồ sơ chậm bước", "Hồ sơ đang dồn ở đâu")
 	p.expect(p.audit("dung", "/audit?district=xa-c"), 200, "mục của 2 hồ sơ", `<option value="xa-c" selected>Xã xa-c</option>`)
 	p.expect(p.get("dung", "/cases?q=van+tam"), 200, "<b>10 hồ sơ</b>", "Xã xa-e")
 	p.expect(p.get("an", "/cases?q=van+tam"), 200, "Không tìm thấy")
-	for _, address := range []string{"/cases?q=van+tam&", "/audit?", "/city?", "/city/excel?", "/cases?settled=2026&", "/cases?own&"} {
+	for _, address := range []string{"/cases?q=van+tam&", "/audit?", "/city?", "/city/excel?", "/cases?settled=2026&", "/cases?open&"} {
 		p.expect(p.get("an", address+"district=xa-c"), http.StatusForbidden)
 	}
 
@@ -225,17 +197,12 @@ func TestAFigureOpensAllItsCases(t *testing.T) {
 		p.fileCase("Lê Văn Tám")
 	}
 	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 4)))
-	today := calendar.DateOf(2026, time.November, 20)
-	p.check(p.watch("xa-a", "iGate", []externallist.List{{Day: today, File: "a", Cases: []externallist.Case{
-		{Code: "H99-1", Procedure: "Cấp bản sao", Status: "Đang xử lý", Due: externallist.Moment{Date: today - 9}},
-	}}}))
-	p.expect(p.get("chi", "/city"), 200, "Hôm nay 1 hồ sơ quá hạn", "120 hồ sơ chậm bước", "iGate", ">120</a>")
+	p.expect(p.get("chi", "/city"), 200, "120 hồ sơ chậm bước", ">120</a>")
 	p.followFigures("chi", "/city", 1)
 }
 
 func TestTheOverviewInABrowser(t *testing.T) {
 	ward, _ := newBusyWard(t)
-	ward.listBeside()
 	town := newTown(t, map[string]int{"xa-b": 1, "xa-c": 2})
 	town.workIn("xa-d", "submit", "sign")
 	serve := func(p *fixture, officer string) string {

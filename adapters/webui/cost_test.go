@@ -40,7 +40,7 @@ var costQueries = map[string][]string{
 	"/api/v1/cases":                    {"limit=20", "open=true", "overdue=true", "sample=2&seed=a&opened_from=2026-12-01"},
 	"/api/v1/find":                     {"text=Newcomer"},
 	"/api/v1/overview":                 {"", "period=2026-11"},
-	"/api/v1/reports/{district}":       {"from=2026-12-01", "from=2026-11-01&to=2026-11-30", "from=2026-12-01&procedure=permit&network=true"},
+	"/api/v1/reports/{district}":       {"from=2026-12-01", "from=2026-11-01&to=2026-11-30", "from=2026-12-01&procedure=permit"},
 	"/api/v1/reports/{district}/cases": {"finding=overdue&from=2026-12-01"},
 
 	"/api/v1/reports/{district}/procedures/{name}": {"", "period=2026-11", "period=2026-W50"},
@@ -61,7 +61,7 @@ var costQueries = map[string][]string{
 // cost of a refusal proves nothing.
 var refusedRoutes = []string{
 	"/demo", "/docs", "/docs/{name...}", "/setup", "/trust", "/trust/motcua.crt", "/resume/{token}",
-	"/decision", "/lists/apologies", "/api/v1/districts/{district}/lists/{digest}",
+	"/decision",
 }
 
 // Law 9: every GET route of the API and the web UI reads as many rows after four quarters as after the last two of them.

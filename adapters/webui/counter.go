@@ -223,7 +223,7 @@ func (req *request) countReceived() (map[string]int, error) {
 	}
 
 	lately := view.TimeRange{From: req.now.AddDate(0, 0, -frequentDays)}
-	recent, err := req.counterCases(engine.Query{Own: true, Opened: lately})
+	recent, err := req.counterCases(engine.Query{Opened: lately})
 	if err != nil {
 		return nil, err
 	}

@@ -216,7 +216,7 @@ func (req *request) tabOf(c *view.ListedCase) string {
 		return unitTab
 	case why == view.WhyWaiting && c.Queue != "" && req.canReceive():
 		return ""
-	case why == view.WhyWaiting, why == view.WhyListed && (c.Suspended || c.WaitsFor != nil):
+	case why == view.WhyWaiting:
 		return waitingTab
 	}
 	return toDoTab

@@ -13,7 +13,6 @@ import (
 	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/errs"
-	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -156,7 +155,7 @@ func (req *request) confirmBulk(selection []selectedCase, event string) error {
 			IsError: true,
 		}
 		for _, s := range changed {
-			page.Notice.Lines = append(page.Notice.Lines, externallist.Number(s.number))
+			page.Notice.Lines = append(page.Notice.Lines, shortNumber(s.number))
 		}
 	}
 	return req.render(http.StatusOK, "desk_bulk.html", page)
@@ -239,7 +238,7 @@ func (req *request) recordBulk(selection []selectedCase) error {
 			_, status = web.Classify(err)
 			reason := req.explain(err)
 			refused[c.Ref] = reason
-			notice.Lines = append(notice.Lines, externallist.Number(c.Ref)+": "+view.Uncapitalise(reason))
+			notice.Lines = append(notice.Lines, shortNumber(c.Ref)+": "+view.Uncapitalise(reason))
 		}
 	}
 

@@ -36,18 +36,6 @@ func (b *deskBuilder) workRow(listed *view.ListedCase) caseRow {
 		row.Duty = b.say("For %s: %s", listed.ForName, view.Uncapitalise(row.Duty))
 	}
 
-	// A case of an official system is only known from its lists, so its row has no moves. Its only possible prompt is a
-	// leader's reminder. Without one, the remark warns if the row comes from an earlier day's list, and so may be out
-	// of date.
-	if external := listed.External; external != nil {
-		if len(listed.Prompts) > 0 {
-			row.Remark = view.Capitalise(listed.Prompts[0].Message)
-		} else if external.Listed < b.cal.DateOf(b.now) {
-			row.Remark = b.say("From the list of %s", view.ShortDate(external.Listed).In(b.lang))
-		}
-		return row
-	}
-
 	row.IsNew = listed.Latest.At.After(b.lastVisit) && listed.Latest.Actor != b.user.Officer
 	b.addRemark(&row, listed)
 

@@ -2,13 +2,11 @@
 // package view.
 //
 //	h, err := New(eng, Config{Access: people, Caller: httpapi.Caller})
-//	err = RenderDailyReport(file, m, i18n.VI)
 //
 // [New] returns the pages for signed-in officers: their work list, a case with its history and printable slips, the
 // counter, the overview of districts, the audit, and procedures with an editor and trial runs. It also serves
 // the set-up of the first district, the ward's guide and the documentation.
 // Applicants have the pages of package public.
-// [RenderDailyReport] writes the daily report as one self-contained file that names no citizen.
 //
 // Pages work without JavaScript and load nothing from other hosts, which their
 // Content-Security-Policy enforces.

@@ -71,10 +71,6 @@ func (req *request) newDraftPreview(draft *view.Procedure) *draftPreview {
 type sinceLast struct {
 	Version int
 	Changes []render.Difference
-	// The look back, if it was asked for. Headline may also say why there is none.
-	Headline, Period string
-	IsWorse          bool
-	Notes            []string
 }
 
 // editorState is the state that the editor and the trial run pass to each other.
@@ -253,7 +249,7 @@ func (req *request) renderEditor(file engine.File, notice *banner, found ...sour
 	// A file with errors does not compile, so it has no map and cannot be compared.
 	if draft := lint.Files[0].Compiled; draft != nil {
 		page.Preview = req.newDraftPreview(draft)
-		if page.Since, err = req.compareWithLast(file, draft); err != nil {
+		if page.Since, err = req.compareWithLast(draft); err != nil {
 			return err
 		}
 	}
@@ -308,10 +304,8 @@ func (p *editorPage) addFaults(lint *admin.Lint, lang i18n.Lang) {
 	}
 }
 
-// compareWithLast compares a draft with the usual version of its procedure, or returns nil if no version is
-// published. The look back, which estimates how past cases would have fared under the draft, reads many journals.
-// So it is made only for a form that asks for it.
-func (req *request) compareWithLast(file engine.File, draft *view.Procedure) (*sinceLast, error) {
+// compareWithLast compares a draft with the usual version of its procedure, or returns nil if no version is published.
+func (req *request) compareWithLast(draft *view.Procedure) (*sinceLast, error) {
 	last, err := req.versionOrUsual(draft.Procedure, 0)
 	if errors.Is(err, engine.ErrNotFound) {
 		return nil, nil
@@ -321,37 +315,7 @@ func (req *request) compareWithLast(file engine.File, draft *view.Procedure) (*s
 	}
 
 	diff := render.NewProcedureDiff(last, *draft, req.lang)
-	since := &sinceLast{Version: last.Version, Changes: diff.Differences}
-	if !req.r.PostForm.Has("look") {
-		return since, nil
-	}
-
-	// If the look back is denied or refused, its headline says why, and the editor is still shown with the draft.
-	lookBack, err := admin.For(req.client.Within("")).LookBack(req.ctx(), file, admin.LookBackOptions{})
-	switch {
-	case errors.Is(err, engine.ErrDenied):
-		since.Headline = req.say("This preview shows how late cases were, so it requires the right to see reports.")
-		since.Notes = []string{req.say("Send the address of this page to a leader or an auditor: it holds the draft.")}
-		return since, nil
-	case isRefusal(err):
-		since.Headline = req.explain(err)
-		return since, nil
-	case err != nil:
-		return nil, err
-	}
-
-	since.Headline = lookBack.Headline(req.lang)
-	since.Period = lookBack.Period(req.lang)
-	since.IsWorse = lookBack.WouldBeLate > lookBack.WereLate
-	for _, move := range lookBack.RemovedMoves {
-		note := req.say("%d {case|cases} used “%s” at “%s”, which is removed.", move.Cases, move.Title, move.StateTitle)
-		since.Notes = append(since.Notes, note)
-	}
-	if len(lookBack.Unknown) > 0 {
-		since.Notes = append(since.Notes, req.say("Limits of this estimate: ")+strings.Join(lookBack.Unknown, " "))
-	}
-	since.Notes = append(since.Notes, render.Text(lookBack.Missing, req.lang))
-	return since, nil
+	return &sinceLast{Version: last.Version, Changes: diff.Differences}, nil
 }
 
 // publishedProcedures returns the procedures that can be copied, sorted by title.

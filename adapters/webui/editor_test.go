@@ -13,7 +13,6 @@ import (
 	"testing"
 
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/procedures"
 )
 
 // formOf returns the form of a page as a browser would submit it, with a button pressed.
@@ -61,9 +60,28 @@ func TestEditorSaysWhatTheLinterSays(t *testing.T) {
 	if got.Header().Get("Content-Disposition") != "attachment; filename*=UTF-8''permit.yaml" || !strings.Contains(got.Body.String(), "to: nowhere}\n") {
 		t.Errorf("POST /editor/file = %v\n%s\nwant the edited text as the download permit.yaml, with LF line ends", got.Header(), got.text)
 	}
-	dated, err := procedures.Load("environmental-permit-receipt")
-	p.check(err)
-	p.expect(p.post("an", "/editor/check", url.Values{"text": {string(dated)}}), 200, "phải xong chậm nhất vào <b>hạn quyết định đã ghi vào sổ</b>, qua")
+	const dated = `
+language: 1
+procedure: dated
+version: 1
+title: Giấy phép | Permit
+legal: {basis: [Thử]}
+roles: {desk: Một cửa | Desk}
+data:
+  deadline: {type: instant, by: office, title: Hạn quyết định đã ghi vào sổ | Deadline as registered}
+clocks:
+  legal: {title: Thời hạn | Time limit, basis: [Thử], within: until deadline}
+open: {title: Tiếp nhận | Receive, by: desk, needs: [deadline], issues: receipt, to: check}
+states:
+  check:
+    owner: desk
+    duty: Kiểm tra | Check
+    within: 2 working days
+    moves:
+      grant: {title: Cấp phép | Grant, to: done}
+  done: {title: Xong | Done, outcome: done}
+`
+	p.expect(p.post("an", "/editor/check", url.Values{"text": {dated}}), 200, "phải xong chậm nhất vào <b>hạn quyết định đã ghi vào sổ</b>, qua")
 	p.expect(p.post("an", "/editor", url.Values{"text": {strings.Repeat("x", 1<<20)}}), http.StatusUnprocessableEntity, "quá lớn")
 	p.expect(p.get("an", "/editor?form=abc"), http.StatusUnprocessableEntity, "không trọn vẹn")
 }

@@ -101,7 +101,6 @@ func (act *fixture) expectNoBareCount(officer, address string) {
 func TestEveryLinkedCountEqualsTheLengthOfItsList(t *testing.T) {
 	p, overdue := newBusyWard(t)
 	p.move(overdue, "chi", "claim")
-	p.listBeside()
 	for _, period := range []string{"", "2026-W48", "2026-W47..2026-W49", "2026-11"} {
 		p.followFigures("chi", "/city?period="+period, 1)
 	}

@@ -23,7 +23,7 @@ type moveButton struct {
 	For          string
 	Answer       int64  // the entry that the move reviews, or 0
 	Reason       string // is sent with a move that has no form, or begins the text of an explanation
-	From         string // the page that it is on: the address of a list, "correct", "city", or "" for the case page
+	From         string // the page that it is on: the address of a list, "correct", or "" for the case page
 	FormURL      string // opens the move's form; "" if the move needs no input or confirmation
 	IsSigned     bool   // Reason is that of a signed refusal, which the clerk cannot change
 	Claims       bool   // nobody has the case, so the user claims it by making the move

@@ -10,7 +10,6 @@ import (
 
 	"github.com/motcua/motcua/adapters/annex"
 	"github.com/motcua/motcua/adapters/internal/web"
-	"github.com/motcua/motcua/adapters/listfile"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/i18n"
 )
@@ -52,10 +51,10 @@ func (req *request) parseForm() error {
 	return err
 }
 
-// maxUploadBytes limits a form with lists or an annex.
-const maxUploadBytes = max(listfile.MaxFile, annex.MaxFile) + maxTextBytes
+// maxUploadBytes limits a form with an annex.
+const maxUploadBytes = annex.MaxFile + maxTextBytes
 
-// parseUpload is parseForm for such a form. Its files stay in memory, because lists name citizens.
+// parseUpload is parseForm for such a form. Its files stay in memory.
 func (req *request) parseUpload() error {
 	req.r.Body = http.MaxBytesReader(req.w, req.r.Body, maxUploadBytes)
 	if err := parseAnyForm(req.r); err != nil {

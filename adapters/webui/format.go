@@ -3,7 +3,6 @@ package webui
 import (
 	"strings"
 
-	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -23,11 +22,6 @@ func shortTitle(title string) string {
 // compareTitles orders titles alphabetically, ignoring case and diacritics.
 func compareTitles(a, b string) int { return strings.Compare(i18n.Fold(a), i18n.Fold(b)) }
 
-// dayLabel returns a date with its short weekday.
-func dayLabel(d calendar.Date, lang i18n.Lang) string {
-	return i18n.ShortWeekday(d.Weekday()).In(lang) + " " + view.ShortDate(d).In(lang)
-}
-
 func btoi(b bool) int {
 	if b {
 		return 1
@@ -43,4 +37,13 @@ func deref[T any](p *T) (v T) {
 		v = *p
 	}
 	return v
+}
+
+// shortNumber returns the day and serial number at the end of a case number, such as "261217-0012". People refer to a
+// case by these within their district.
+func shortNumber(number string) string {
+	if i := strings.LastIndexByte(number, '-'); i > 0 {
+		return number[strings.LastIndexByte(number[:i], '-')+1:]
+	}
+	return number
 }

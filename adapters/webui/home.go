@@ -55,7 +55,7 @@ func (req *request) landingURL() (string, error) {
 }
 
 // worksOnCases reports whether the user has a role in a procedure of their district, or has work that needs no such
-// role: a child case, such as another district's request, or a case of an official list.
+// role: a child case, such as another district's request.
 func (req *request) worksOnCases() (bool, error) {
 	if slices.ContainsFunc(req.home.Procedures, req.hasRoleIn) {
 		return true, nil
@@ -65,7 +65,7 @@ func (req *request) worksOnCases() (bool, error) {
 	if err != nil {
 		return false, err
 	}
-	return slices.ContainsFunc(work, func(c *view.ListedCase) bool { return c.Parent != nil || c.External != nil }), nil
+	return slices.ContainsFunc(work, func(c *view.ListedCase) bool { return c.Parent != nil }), nil
 }
 
 // hasRoleIn reports whether the user has one of a procedure's roles, in a unit that the procedure binds to that role.

@@ -267,14 +267,13 @@ func (req *request) heads(unit view.Unit) bool { return deref(unit.Head) == req.
 
 // overdueRow is an overdue case, with who holds it now and whose time it was.
 type overdueRow struct {
-	Delay               string // "Overdue by 2 days"
-	URL, Name, Title    string // Name is the applicant's, or else the number of the case
-	Returns             int    // how often it was sent back
-	Holder, Step        string
-	Reminder            string // who has reminded the holder and when, or why nobody can
-	Shares              []shareCell
-	System, LateAlready string // of an external case, which has no shares: its system, and where it became late
-	Move                *moveButton
+	Delay            string // "Overdue by 2 days"
+	URL, Name, Title string // Name is the applicant's, or else the number of the case
+	Returns          int    // how often it was sent back
+	Holder, Step     string
+	Reminder         string // who has reminded the holder and when, or why nobody can
+	Shares           []shareCell
+	Move             *moveButton
 }
 
 // shareCell is a party's share of the lateness of a case. Only an officer has a URL.
@@ -325,17 +324,15 @@ func (b *meetingBuilder) overdueRow(c *view.ListedCase, shares []view.Share) ove
 	holderName := cmp.Or(deref(c.AtOffice()).Label, holder.OfficerLabel(), holder.UnitTitle, holder.Unit)
 
 	row := overdueRow{
-		Delay:       listed.Left,
-		URL:         listed.URL,
-		Name:        cmp.Or(listed.Applicant, listed.Number),
-		Title:       shortTitle(c.Heading()),
-		Returns:     deref(c.Latest.Handover).Return,
-		Holder:      holderName,
-		Step:        c.StateTitle,
-		Reminder:    b.reminder(c),
-		System:      listed.System,
-		LateAlready: listed.Cause,
-		Move:        b.followUpMove(c),
+		Delay:    listed.Left,
+		URL:      listed.URL,
+		Name:     cmp.Or(listed.Applicant, listed.Number),
+		Title:    shortTitle(c.Heading()),
+		Returns:  deref(c.Latest.Handover).Return,
+		Holder:   holderName,
+		Step:     c.StateTitle,
+		Reminder: b.reminder(c),
+		Move:     b.followUpMove(c),
 	}
 
 	for _, share := range firstN(shares, maxShareCells) {
@@ -388,8 +385,6 @@ func (b *meetingBuilder) followUpMove(c *view.ListedCase) *moveButton {
 		return &moveButton{Title: b.say("Assign"), FormURL: formURL(c.Number, engine.Assign)}
 	case isRemindedToday || !isPossible(c.Next, engine.Remind):
 		return nil
-	case c.External != nil: // it takes no words, so it needs no form
-		return &moveButton{Title: b.say("Remind"), Case: c.Number, Event: engine.Remind, From: "city"}
 	}
 	return &moveButton{Title: b.say("Remind"), FormURL: formURL(c.Number, engine.Remind)}
 }

@@ -12,7 +12,7 @@ import (
 	"github.com/motcua/motcua/engine/report"
 )
 
-// queueRow has the pending cases of a procedure, of an official system, or of all procedures without a row.
+// queueRow has the pending cases of a procedure, or of all procedures without a row.
 type queueRow struct {
 	Title, URL string
 	Strip      *pathStrip // nil unless the district runs the procedure
@@ -34,10 +34,9 @@ type procedureQueues struct {
 // maxQueueRows is the most procedures that get a row of their own.
 const maxQueueRows = 5
 
-// queueRows returns the procedures with the most overdue and then the most pending cases, one row for the rest of
-// them, and one for each official system, whose external cases motcua knows only from that system's lists.
+// queueRows returns the procedures with the most overdue and then the most pending cases, and one row for the rest.
 func (b *meetingBuilder) queueRows() ([]queueRow, error) {
-	procedures, systems := groupQueues(b.doc.Queues)
+	procedures := groupQueues(b.doc.Queues)
 	shown := firstN(procedures, maxQueueRows)
 
 	var rows []queueRow
@@ -51,7 +50,7 @@ func (b *meetingBuilder) queueRows() ([]queueRow, error) {
 
 	if rest := procedures[len(shown):]; len(rest) > 0 {
 		var sum report.Workload
-		query := engine.Query{Own: true} // the external cases count in the rows of their systems
+		var query engine.Query
 		for _, queues := range rest {
 			query.Procedures = append(query.Procedures, queues.name)
 			sum.Pending += queues.Pending
@@ -60,24 +59,13 @@ func (b *meetingBuilder) queueRows() ([]queueRow, error) {
 		title := b.say("%d other {procedure|procedures}", len(rest))
 		rows = append(rows, queueRow{Title: title, workloadCells: b.workload(sum, query)})
 	}
-
-	for _, system := range systems {
-		load := report.Workload{Pending: system.Here, ResultOverdue: system.ResultOverdue}
-		cells := b.workload(load, engine.Query{System: system.System})
-		rows = append(rows, queueRow{Title: b.say("Official list of %s", system.System), workloadCells: cells})
-	}
 	return rows, nil
 }
 
 // groupQueues adds up the queues of each procedure, and sorts the procedures by most overdue and then most pending
-// cases. The queues of official systems, which belong to no procedure, are returned apart.
-func groupQueues(queues []report.Queue) (procedures []procedureQueues, systems []report.Queue) {
+// cases.
+func groupQueues(queues []report.Queue) (procedures []procedureQueues) {
 	for _, queue := range queues {
-		if queue.System != "" {
-			systems = append(systems, queue)
-			continue
-		}
-
 		i := slices.IndexFunc(procedures, func(p procedureQueues) bool { return p.name == queue.Procedure })
 		if i < 0 {
 			i = len(procedures)
@@ -92,13 +80,13 @@ func groupQueues(queues []report.Queue) (procedures []procedureQueues, systems [
 	slices.SortStableFunc(procedures, func(x, y procedureQueues) int {
 		return cmp.Or(cmp.Compare(y.ResultOverdue, x.ResultOverdue), cmp.Compare(y.Pending, x.Pending))
 	})
-	return procedures, systems
+	return procedures
 }
 
 func (b *meetingBuilder) procedureRow(queues *procedureQueues) (queueRow, error) {
 	row := queueRow{
 		Title:         shortTitle(queues.title),
-		workloadCells: b.workload(queues.Workload, engine.Query{Procedure: queues.name, Own: true}),
+		workloadCells: b.workload(queues.Workload, engine.Query{Procedure: queues.name}),
 	}
 	b.addStepToLookAt(&row, queues.steps)
 
@@ -230,7 +218,7 @@ func (b *meetingBuilder) newPathStrip(steps []procedure.Step, queues *procedureQ
 
 // pendingIn counts the cases in some queues of a procedure.
 func (b *meetingBuilder) pendingIn(name string, queues ...report.Queue) figure {
-	query := engine.Query{Procedure: name, Pending: true, Own: true}
+	query := engine.Query{Procedure: name, Pending: true}
 	here := 0
 	for _, queue := range queues {
 		query.States = append(query.States, queue.Step)

@@ -57,7 +57,7 @@ func (b *meetingBuilder) unitGroups() []unitGroup {
 
 	if waits := b.doc.OtherWaits; waits.Pending > 0 {
 		title := b.say("Waiting for an applicant, a date or a request")
-		cells := b.workload(waits, engine.Query{OtherWaits: true, Own: true})
+		cells := b.workload(waits, engine.Query{OtherWaits: true})
 		groups = append(groups, unitGroup{partyRow: partyRow{Title: title, workloadCells: cells}})
 	}
 	return groups
@@ -122,7 +122,7 @@ func scaleExcess(groups []unitGroup) {
 func (b *meetingBuilder) unitGroup(unit *report.UnitCount) unitGroup {
 	group := unitGroup{partyRow: partyRow{
 		Title:         unit.Label().In(b.lang),
-		workloadCells: b.workload(unit.Workload, engine.Query{Unit: unit.Unit, Own: true}),
+		workloadCells: b.workload(unit.Workload, engine.Query{Unit: unit.Unit}),
 		Steps:         b.stepsOver(unit.Steps),
 		Excess:        b.excess(unit.ExcessSeconds, engine.Query{Charged: unit.Unit}),
 	}}
@@ -145,7 +145,7 @@ func (b *meetingBuilder) unitGroup(unit *report.UnitCount) unitGroup {
 	if rest := deref(unit.Remainder); rest.Pending > 0 || rest.ExcessSeconds > 0 {
 		group.Members = append(group.Members, partyRow{
 			Title:         b.say("The unit itself: what is no single officer’s"),
-			workloadCells: b.workload(rest.Workload, engine.Query{Unit: unit.Unit, Unassigned: true, Own: true}),
+			workloadCells: b.workload(rest.Workload, engine.Query{Unit: unit.Unit, Unassigned: true}),
 			Excess:        b.excess(rest.ExcessSeconds, engine.Query{Charged: unit.Unit, Unassigned: true}),
 		})
 	}
@@ -183,7 +183,7 @@ func (b *meetingBuilder) officerRow(unit string, officer report.OfficerCount) pa
 	row := partyRow{
 		Title:         officer.Name,
 		URL:           officerURL(b.district.District, officer.Officer, b.doc.Period),
-		workloadCells: b.workload(officer.Workload, engine.Query{Unit: unit, Officer: officer.Officer, Own: true}),
+		workloadCells: b.workload(officer.Workload, engine.Query{Unit: unit, Officer: officer.Officer}),
 		Excess:        b.excess(officer.ExcessSeconds, engine.Query{Charged: officer.Officer}),
 	}
 	if leave := b.district.LeaveOn(officer.Officer, b.doc.Zone.DateOf(b.doc.Until)); leave != nil {

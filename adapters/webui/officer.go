@@ -143,7 +143,6 @@ func (b *officerBuilder) page() officerPage {
 
 // cases returns a count with the link to its list.
 func (b *officerBuilder) cases(n int, query engine.Query) figure {
-	query.Own = true // a work log counts no external case, although an official list may name the officer
 	return figure{N: n, Text: groupDigits(n, b.lang), URL: casesURL(b.district.District, query)}
 }
 

@@ -21,8 +21,6 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/adapters/webui"
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/signin"
 	"github.com/motcua/motcua/engine/view"
@@ -71,7 +69,7 @@ func newEmptyWard(t testing.TB) *fixture {
 	p.load(string(file))
 	people, err := signin.New(eng, signin.Config{})
 	p.check(err)
-	p.Handler, err = webui.New(eng, webui.Config{Access: people, Systems: map[string]string{"Cổng Dịch vụ công": "https://dichvucong.example"}, Caller: func(ctx context.Context) (engine.Identity, bool) {
+	p.Handler, err = webui.New(eng, webui.Config{Access: people, Caller: func(ctx context.Context) (engine.Identity, bool) {
 		officer, _ := ctx.Value(userKey{}).(string)
 		return engine.Identity{District: "phuong-hoan-kiem", Officer: cmp.Or(officer, "em")}, true
 	}})
@@ -108,19 +106,7 @@ func newSampleWard(t testing.TB) *fixture {
 			p.check(err)
 		}
 	}
-	var lists []externallist.List
-	for day := 1; day <= 4; day++ {
-		l := externallist.List{Day: calendar.DateOf(2026, 12, day)}
-		for i, title := range []string{"Đăng ký thường trú cho trẻ mới sinh", "Cấp thẻ căn cước cho người từ đủ 14 tuổi"} {
-			l.Cases = append(l.Cases, externallist.Case{
-				Code: "H26.31-261201-00" + []string{"17", "31"}[i], Unit: []string{"Công an phường", "Trung tâm Phục vụ hành chính công"}[day/3], Officer: []string{"", "Phạm Thị Em"}[day/3],
-				Status: "Đang xử lý", Procedure: title, Due: externallist.Moment{Date: calendar.DateOf(2026, 12, 4+5*i)},
-			})
-		}
-		lists = append(lists, l)
-	}
 	at(4, 9, 0)
-	p.check(p.watch("phuong-hoan-kiem", "Cổng Dịch vụ công", lists))
 	return p
 }
 
@@ -187,7 +173,7 @@ func TestNobodyActsInAnotherWard(t *testing.T) {
 
 func TestTheDeskOfASampleWard(t *testing.T) {
 	p := newSampleWard(t)
-	p.expect(p.get("em", "/"), 200, "11 việc đang chờ", "Phạm Quang Lan", "Mở trong Cổng Dịch vụ công", "chưa phân công")
+	p.expect(p.get("em", "/"), 200, "9 việc đang chờ", "Phạm Quang Lan", "chưa phân công")
 	p.pictures("em", "/", "/reception", "/city")
 }
 

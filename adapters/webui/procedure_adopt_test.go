@@ -12,7 +12,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/motcua/motcua/adapters/internal/browsertest"
+	"github.com/motcua/motcua/adapters/browsertest"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/view"
@@ -154,8 +154,6 @@ func TestADecisionIsOneAct(t *testing.T) {
 	b.Type("Time, step 3", "4 days")
 	b.Eval(`new Promise((done) => { const look = () => document.querySelector("h1 .danger") ? done() : setTimeout(look, 20); look() })`)
 	b.Expect("6 steps with a sum of 7 ngày làm việc, more than", "Compared with version 1")
-	b.Submit("How many recent cases")
-	b.Expect("0 of 1 case would have been late")
 	b.Inspect("next-version")
 }
 
@@ -210,13 +208,10 @@ func TestAdoptionIsPreviewedAndKeepsToTheRights(t *testing.T) {
 	expectVersions("221")
 }
 
-func TestEditorLooksBack(t *testing.T) {
+func TestEditorComparesADraftWithTheUsualVersion(t *testing.T) {
 	p := newProvince(t, 1)
-	p.move(p.fileCase("Lê Văn Tám"), "an", "submit")
-	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 3)))
-	draft := url.Values{"look": {"1"}, "text": {strings.Replace(permit, "within: 5 working days", "within: 1 working day", 1)}}
-	p.expect(p.submit(jurist, "/editor", draft), 200, "So với phiên bản 1", `<b class="danger">1 trên 1 hồ sơ sẽ quá hạn, so với 0 thực tế`)
-	p.expect(p.submit("khoa", "/editor", draft), 200, "cần quyền xem báo cáo", "within: 1 working day")
+	draft := url.Values{"text": {strings.Replace(permit, "within: 5 working days", "within: 1 working day", 1)}}
+	p.expect(p.submit(jurist, "/editor", draft), 200, "So với phiên bản 1", "1 thay đổi")
 }
 
 func TestAnAnnexSaysWhatItLeavesAsItIs(t *testing.T) {

@@ -27,7 +27,7 @@ var (
 	routesWithoutTakenIn = []string{
 		"/", "/setup", "GET /guide", "GET /trust", "GET /trust/motcua.crt", "GET /docs", "GET /docs/{name...}",
 		"GET /reassign", "POST /reassign", "GET /officers/{officer}", "GET /resume/{token}",
-		"GET /lists", "POST /lists", "GET /lists/apologies", "GET /notifications", "POST /notifications",
+		"GET /notifications", "POST /notifications",
 		"GET /city", "GET /city/excel", "GET /audit", "POST /audit", "GET /audit/cases", "GET /audit/sample", "GET /audit/export/{as}",
 		"GET /clock", "POST /clock", "GET /procedures", "GET /coverage", "POST /coverage/cancel", "GET /procedures/{name}",
 		"/procedures/{name}/adopt", "/decision", "/procedures/{name}/migrate",

@@ -35,8 +35,6 @@ type Config struct {
 	// IsInternal says that only officers can open the pages. Slips then tell applicants whom to ask in
 	// place of an address, and /admin says so.
 	IsInternal bool
-	// Systems maps the names of official systems to their URLs, for links from external cases.
-	Systems map[string]string
 	// Export, if set, writes a download for auditors, without applicants' data. The format is
 	// "xes" for the journals of a district, or "db" for an audit copy of it, or of all districts for "".
 	Export func(ctx context.Context, to io.Writer, format, district string, lang i18n.Lang) error
@@ -135,14 +133,11 @@ func (s *server) mountCasePages(mux *http.ServeMux) {
 	mux.Handle("GET /register", s.handle((*request).showRegister))             // slip.go
 }
 
-// mountOversightPages adds the routes of the overview, the lists of official systems, the audit and the clock.
+// mountOversightPages adds the routes of the overview, the audit and the clock.
 func (s *server) mountOversightPages(mux *http.ServeMux) {
 	mux.Handle("GET /city", s.handle((*request).showCity))                  // city.go
 	mux.Handle("GET /city/excel", s.handle((*request).downloadCity))        // city.go
 	mux.Handle("GET /officers/{officer}", s.handle((*request).showOfficer)) // officer.go
-	mux.Handle("GET /lists", s.handle((*request).showLists))                // list.go
-	mux.Handle("POST /lists", s.handle((*request).postLists))               // list.go
-	mux.Handle("GET /lists/apologies", s.handle((*request).showApologies))  // list_apologies.go
 
 	mux.Handle("GET /audit", s.handle((*request).showAudit))            // audit.go
 	mux.Handle("POST /audit", s.handle((*request).requestAudit))        // audit.go

@@ -18,10 +18,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/audit"
-	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/errs"
-	"github.com/motcua/motcua/engine/external"
-	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/signin"
 	"github.com/motcua/motcua/engine/testenv"
 	"github.com/motcua/motcua/engine/view"
@@ -150,12 +147,6 @@ func (act *fixture) load(text string) {
 	act.t.Helper()
 	_, err := admin.For(act.Operator()).LoadDistrict(act.t.Context(), engine.File{Name: "district.yaml", Text: []byte(text)}, admin.LoadOptions{})
 	act.check(err)
-}
-
-// watch stores lists of an official system.
-func (act *fixture) watch(district, system string, lists []externallist.List) error {
-	_, err := external.For(act.in(district)).Load(act.t.Context(), system, lists)
-	return err
 }
 
 // fileCase opens a case for an applicant and returns its number.
@@ -575,30 +566,6 @@ func TestReceptionEndsWithTheReceipt(t *testing.T) {
 	p.expect(p.get("an", got.Header().Get("Location")), 200, "<b>Một cửa</b>")
 }
 
-// A watched dossier is shown and found by its applicant's name if its list names the
-// user. No date is invented.
-func TestAnExternalCaseIsCalledByItsApplicant(t *testing.T) {
-	p := newFixture(t)
-	today := calendar.DateOf(2026, time.November, 16)
-	p.check(p.watch("xa-a", "", []externallist.List{{Day: today, File: "a", Cases: []externallist.Case{
-		{Code: "H99-1", Procedure: "Cấp bản sao", Officer: "Lê Thị Bình", Status: "Đang xử lý", Applicant: "Đỗ Minh"},
-		{Code: "H99-2", Procedure: "Cấp bản sao", Officer: "Lê Thị Bình", Status: "Đang xử lý", Received: externallist.Moment{Date: today - 3}},
-	}}}))
-	p.expect(p.get("binh", "/"), http.StatusOK, ">Đỗ Minh</a>", "<small>Cấp bản sao")
-	page := p.get("binh", "/cases/H99-1")
-	if p.expect(page, http.StatusOK, "<h1>Đỗ Minh "); strings.Contains(page.text, "nhận 00:00") || strings.Contains(page.text, "nhận 16/11") {
-		t.Error("the day of the list is called that of receipt")
-	}
-	p.expect(p.get("binh", "/cases/H99-2"), http.StatusOK, "nhận 13/11/2026")
-	if found := p.get("binh", "/cases?q=minh+do"); found.Header().Get("Location") != "/cases/H99-1" {
-		t.Errorf("by the applicant's name is found: %d %s", found.Code, found.text)
-	}
-	p.expect(p.get("chi", "/cases?q=do+minh"), http.StatusOK, "Không tìm thấy hồ sơ nào") // no list names this officer
-	if strings.Contains(p.get("chi", "/cases/H99-1").text, "Đỗ Minh") {
-		t.Error("whoever never had it reads who applied")
-	}
-}
-
 // However many cases a desk has, the page's size is bounded, and user input never
 // becomes markup.
 func TestDeskUnderStrain(t *testing.T) {
@@ -678,4 +645,13 @@ func (p *fixture) base(number string) string {
 	c, err := p.Operator().Case(p.t.Context(), number)
 	p.check(err)
 	return c.Base
+}
+
+func (act *fixture) expectNone(got response, words ...string) {
+	act.t.Helper()
+	for _, w := range words {
+		if strings.Contains(got.text, w) {
+			act.t.Errorf("the page says %q:\n%s", w, got.text)
+		}
+	}
 }

@@ -29,7 +29,6 @@ type setup struct {
 	staff []staffMember
 	// link and attempt are those of [signin.Setup].
 	link, attempt string
-	isListOnly    bool
 }
 
 type setupPage struct {
@@ -50,8 +49,6 @@ type setupPage struct {
 	Roles         []*input
 	Administrator *input
 	Warnings      []string // they have been shown, so they hold up no further Finish
-	// ListWard and ListUser are what was typed beside a list.
-	ListWard, ListUser string
 }
 
 // staffMember is a row of the staff list, with what the set-up has made of it.
@@ -94,7 +91,7 @@ func (req *request) setUp() error {
 		return err
 	}
 
-	// An anonymous caller gets only seconds to send a body. The link stands for a sign-in, and the form may have lists,
+	// An anonymous caller gets only seconds to send a body. The link stands for a sign-in, and the staff may be many,
 	// so a request with a body gets longer. Not every connection supports deadlines.
 	if req.r.ContentLength != 0 {
 		_ = http.NewResponseController(req.w).SetReadDeadline(time.Now().Add(time.Minute))
@@ -105,15 +102,7 @@ func (req *request) setUp() error {
 		Action: buildURL("/setup", url.Values{"link": {form.link}, "attempt": {form.attempt}}),
 	}
 
-	// With isListOnly, the ward is made from an official list instead of the full form.
-	// externalOnly and finish redirect if they succeed. If they refuse, the form is shown again with the reason.
-	var refused error
-	if form.isListOnly && req.r.Method == http.MethodPost {
-		refused = form.externalOnly()
-		if !isRefusal(refused) {
-			return refused
-		}
-	} else if form.inputs, err = req.newInputs(); err != nil {
+	if form.inputs, err = req.newInputs(); err != nil {
 		return err
 	}
 
@@ -121,6 +110,9 @@ func (req *request) setUp() error {
 	if err != nil {
 		return err
 	}
+
+	// finish redirects if it succeeds. If it refuses, the form is shown again with the reason.
+	var refused error
 	if form.posted.Has("finish") {
 		refused = form.finish(administrator)
 		if !isRefusal(refused) {
@@ -146,9 +138,8 @@ func (req *request) newSetup() *setup {
 			inputs:         inputs{language: req.lang},
 			administration: &administration{request: req, file: &organisation.File{Calendar: setupCalendar}},
 		},
-		link:       query.Get("link"),
-		attempt:    cmp.Or(query.Get("attempt"), rand.Text()),
-		isListOnly: query.Has("list"),
+		link:    query.Get("link"),
+		attempt: cmp.Or(query.Get("attempt"), rand.Text()),
 	}
 }
 
@@ -515,7 +506,12 @@ func (s *setup) finish(administrator string) error {
 		return badRequest(nil, "nothing is recorded yet: fix this, or press Finish again to leave it as it is")
 	}
 
-	invitation, err := s.create(administrator)
+	invitation, err := s.Access.SetUp(s.ctx(), signin.Setup{
+		Link:          s.link,
+		Attempt:       s.attempt,
+		File:          setupFile(s.file),
+		Administrator: engine.Identity{District: s.file.District, Officer: administrator},
+	})
 	if err != nil {
 		return err
 	}
@@ -543,21 +539,7 @@ func setupFile(f *organisation.File) engine.File {
 	return engine.File{Name: "setup", Text: source.FormatDistrict(f)}
 }
 
-// create loads the file, and returns the administrator's invitation.
-func (s *setup) create(administrator string) (string, error) {
-	return s.Access.SetUp(s.ctx(), signin.Setup{
-		Link:          s.link,
-		Attempt:       s.attempt,
-		File:          setupFile(s.file),
-		Administrator: engine.Identity{District: s.file.District, Officer: administrator},
-	})
-}
-
-// leadToPassword sends the administrator to choose a password, and from there to their next task.
+// leadToPassword sends the administrator to choose a password, and from there to invite the staff.
 func (s *setup) leadToPassword(invitation string) error {
-	next := "/admin/invitation"
-	if s.isListOnly {
-		next = "/city"
-	}
-	return s.redirect(buildURL("/password", url.Values{"invitation": {invitation}, "next": {next}}))
+	return s.redirect(buildURL("/password", url.Values{"invitation": {invitation}, "next": {"/admin/invitation"}}))
 }

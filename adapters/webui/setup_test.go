@@ -1,14 +1,9 @@
 package webui_test
 
 import (
-	"bytes"
-	"errors"
 	"fmt"
 	"html"
-	"io"
-	"mime/multipart"
 	"net/http"
-	"net/http/httptest"
 	"net/url"
 	"regexp"
 	"slices"
@@ -193,29 +188,6 @@ func TestTheSetupWarnsOnce(t *testing.T) {
 	act.expect(page, http.StatusUnprocessableEntity, "để giữ nguyên", "Lê Thu Hà", "chỉ xem")
 	act.expect(act.post("", address, filledIn(page, url.Values{"finish": {"1"}})), http.StatusSeeOther)
 	act.expect(act.post("xa-a:halt", "/admin/invitation", nil), http.StatusOK, "Đỗ Thị My")
-}
-
-func TestAListAloneSetsAWardUp(t *testing.T) {
-	act, address := newSetup(t)
-	drop := func(list, ward string) response {
-		var body bytes.Buffer
-		form := multipart.NewWriter(&body)
-		file, err := form.CreateFormFile("lists", "2026-11-16.csv")
-		act.check(err)
-		_, err = io.WriteString(file, list)
-		act.check(errors.Join(err, form.WriteField("ward", ward), form.WriteField("name", "Lê Thu Hà"), form.Close()))
-		r := httptest.NewRequest(http.MethodPost, address+"&list", &body)
-		r.Header.Set("Content-Type", form.FormDataContentType())
-		return act.send("", r)
-	}
-	const list = "Mã hồ sơ;Trạng thái;Hẹn trả\nA-261101-0001;Đang xử lý;12/11/2026\n"
-	act.expect(drop("not a list", "Xã A"), http.StatusUnprocessableEntity, "2026-11-16.csv", `value="Xã A"`)
-	act.expect(drop(list, ""), http.StatusUnprocessableEntity, "không ghi tên xã, phường")
-	if done := drop(list, "Xã A"); !strings.HasSuffix(done.Header().Get("Location"), "next=%2Fcity") {
-		t.Fatalf("status %d:\n%s", done.Code, done.text)
-	}
-	act.expect(act.get("xa-a:halt", "/city"), http.StatusOK, "261101-0001")
-	act.expect(drop(list, "Xã B"), http.StatusUnauthorized)
 }
 
 func TestTheSetupNeedsItsLink(t *testing.T) {

@@ -31,7 +31,6 @@ var (
 
 var templates = web.NewTemplates(templateFiles, template.FuncMap{
 	"effect":     newEffectRow,
-	"inlineHead": inlineHead,
 	"linkedHead": linkedHead,
 })
 
@@ -103,14 +102,3 @@ func styleSheet() string {
 	}
 	return sheet.String()
 }
-
-// inlineHead returns the head elements of a self-contained page: the style, the script, and a
-// Content-Security-Policy that allows only these two.
-var inlineHead = sync.OnceValue(func() template.HTML {
-	css := styleSheet()
-	policy := "default-src 'none'; style-src " + web.HashSource(css) +
-		"; script-src " + web.HashSource(script) + "; base-uri 'none'; form-action 'none'"
-	return template.HTML(`<meta http-equiv="Content-Security-Policy" content="` + policy + `">
-<style>` + css + `</style>
-<script type="module">` + script + `</script>`)
-})

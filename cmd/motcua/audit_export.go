@@ -101,9 +101,8 @@ func (x *auditExport) selectCases(ctx context.Context, s *session) (*eventlog.Ex
 		return nil, err
 	}
 	export.Districts = []string{district}
-	// For an external case, locate returns the code that the other system gave it, in place of a UUID.
 	if export.Case, err = uuid.Parse(id); err != nil {
-		return nil, cli.BadInput("«%s» is an external case, which has no journal", id)
+		return nil, err
 	}
 	return export, nil
 }

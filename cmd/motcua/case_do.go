@@ -63,7 +63,7 @@ func (f *commandFlags) do(ctx context.Context, s *session, args []string) error 
 		f.move = args[1]
 	}
 	if err := f.complete(ctx, s, args[0]); err != nil {
-		return s.printRefusal(err) // an external case may be refused already here
+		return s.printRefusal(err)
 	}
 
 	result, err := s.Do(ctx, f.ref, f.Command)

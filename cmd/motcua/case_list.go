@@ -180,7 +180,6 @@ func (f *listFlags) add(app *app, cmd *cobra.Command) {
 	flags.Add((*string)(&f.Settled), "--settled PERIOD", "Show only cases settled in this period, such as 2026-W50, 2026-11, 2026-Q4 or 2026")
 	flags.Add(&f.OnTime, "--on-time", "With --settled, show only cases settled on time")
 	flags.Add(&f.Late, "--late", "With --settled, show only cases settled late")
-	flags.Add(&f.External, "--external", "Show only external cases")
 
 	flags.Add((*string)(&f.ExcessIn), "--excess-in PERIOD", "Show only the cases behind the excess time of this period in the overview")
 	flags.Add(&f.Charged, "--charged NAME", "With --excess-in, show only cases with excess that is charged to this officer, or to this unit or its officers")
@@ -213,7 +212,6 @@ func (f *listFlags) addFigureFlags(app *app, cmd *cobra.Command) {
 	flags.Add(&f.Unassigned, "--unassigned", "Show only cases that no officer holds; with --charged, only excess of the unit itself")
 	flags.Add(&f.OtherWaits, "--other-waits", "Show only cases that wait for anything but an outside body")
 	flags.Add(&f.Agency, "--agency NAME", "Show only cases that wait for this outside body; with --excess-in, only its excess")
-	flags.Add(&f.System, "--system NAME", "Show only external cases of this official system")
 	flags.Add(&f.WithResult, "--with-result", "Show only open cases that already have their result")
 	flags.Add(&f.StepLate, "--step-late", "Show only cases that are late in a step, but not past the applicant's due date")
 

@@ -38,7 +38,7 @@ func caseOptionsCmd(app *app) *cobra.Command {
 			draft := engine.Opening{Command: flags.Command, Procedure: procedure, Received: received}
 			doc, err := s.Options(ctx, flags.ref, draft)
 			if err != nil {
-				return s.printRefusal(err) // Options refuses an external case, and an unknown event
+				return s.printRefusal(err) // Options refuses an unknown event
 			}
 			return s.printAsOf(doc, doc.AsOf)
 		}),

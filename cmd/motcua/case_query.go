@@ -37,9 +37,8 @@ func caseShowCmd(app *app) *cobra.Command {
 				return err
 			}
 
-			// Reduce the case to what the applicant sees. Another system manages an external case, so the applicant
-			// has no moves to look up here, and it is shown as it was read.
-			if isApplicant && doc.External == nil {
+			// Reduce the case to what the applicant sees.
+			if isApplicant {
 				theirs, err := s.Options(ctx, ref, engine.Opening{Command: engine.Command{Actor: engine.Applicant}})
 				if err != nil {
 					return err

@@ -167,7 +167,7 @@ func (f *rulingFlags) preview(ctx context.Context, s *session, typed []string) e
 		// The command names an event, so Options returns that one option, with its effect or its refusal.
 		options, err := s.Options(ctx, id, engine.Opening{Command: f.Command})
 		if err != nil {
-			return s.printRefusal(err) // an external case is refused outright, and has no option to show
+			return s.printRefusal(err)
 		}
 		docs.Cases = append(docs.Cases, rulingPreview{Case: ref, Options: options})
 	}

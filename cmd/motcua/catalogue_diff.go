@@ -12,43 +12,25 @@ import (
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/admin"
-	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
 
-// catalogueDiff is `motcua catalogue diff`. Its flags select the recorded cases to which the new limits are applied.
-type catalogueDiff struct {
-	district    string
-	first, last string // dates, as they were typed
-}
-
 func catalogueDiffCmd(app *app) *cobra.Command {
-	diff := &catalogueDiff{}
-	cmd := &cobra.Command{
+	return &cobra.Command{
 		Use:   "diff FILE|NAME[@VERSION] [FILE|NAME[@VERSION]]",
 		Short: app.Say("Describe the differences between two versions of a procedure"),
 		Long: app.Say(`Compare two versions of a procedure. A NAME without a version means the latest published version.
 With a single FILE, the command shows what publishing the file would change. With a single NAME, it
-shows what the latest version changed.
-
-If the rules differ, the command also applies the time limits of the second version to the recorded
-cases. It reports how many cases would have been late, and at which step.`),
+shows what the latest version changed.`),
 		Example: "  motcua catalogue diff birth-registration\n  motcua catalogue diff birth-registration@1 new.yaml",
 		Args:    cobra.RangeArgs(1, 2),
-		RunE:    withSession(app.openCatalogue, diff.run),
+		RunE:    withSession(app.openCatalogue, diffVersions),
 	}
-
-	flags := app.Flags(cmd)
-	flags.Add(&diff.district, "--district DISTRICT", "Count only the cases of this district")
-	flags.Add(&diff.first, "--from DATE", "Count the cases opened on or after this date (default: the last 90 days)")
-	flags.Add(&diff.last, "--to DATE", "Count the cases opened on or before this date (default: today)")
-	return cmd
 }
 
-func (d *catalogueDiff) run(ctx context.Context, sess *session, args []string) error {
+func diffVersions(ctx context.Context, sess *session, args []string) error {
 	toArg := args[len(args)-1]
 	to, err := sess.findVersion(ctx, toArg)
 	if err != nil {
@@ -65,64 +47,7 @@ func (d *catalogueDiff) run(ctx context.Context, sess *session, args []string) e
 	if err != nil {
 		return err
 	}
-	doc := render.NewProcedureDiff(from, to, sess.app.Lang)
-
-	// The flags are read even if no cases will be counted, so that a mistake in them is reported.
-	options, err := d.selectCases(ctx, sess)
-	if err != nil {
-		return err
-	}
-	// From is nil if there is no earlier version. A change of texts alone cannot make a case late.
-	if rulesDiffer := doc.From != nil && !doc.SameRules; rulesDiffer {
-		if doc.LookBack, err = sess.lookBack(ctx, toArg, to.File, options); err != nil {
-			return err
-		}
-	}
-	return sess.app.Print(doc)
-}
-
-// selectCases returns the period of --from and --to, and confines the session to --district.
-func (d *catalogueDiff) selectCases(ctx context.Context, s *session) (options admin.LookBackOptions, err error) {
-	local := s.zoneOf(ctx, nil)
-	if options.From, err = parseOptionalDate(d.first, local); err != nil {
-		return options, err
-	}
-	if options.To, err = parseOptionalDate(d.last, local); err != nil {
-		return options, err
-	}
-
-	if d.district == "" {
-		return options, nil
-	}
-	return options, s.within(ctx, &d.district)
-}
-
-// parseOptionalDate parses a date in the order of a zone. It returns 0 for "".
-func parseOptionalDate(typed string, local calendar.Zone) (calendar.Date, error) {
-	date, ok := local.ParseDate(typed)
-	if !ok && typed != "" {
-		return 0, cli.BadInput("invalid date %q; write it like 2026-12-01", typed)
-	}
-	return date, nil
-}
-
-// lookBack applies the time limits of a version to the recorded cases. text is its file, and arg what the user called
-// it. The result is nil if there is no district.
-func (s *session) lookBack(
-	ctx context.Context, arg string, text []byte, options admin.LookBackOptions,
-) (*admin.LookBack, error) {
-	bar := s.app.Progress(-1, s.app.Say("counting cases"))
-	defer bar.Done()
-	options.Progress = bar.Set
-
-	doc, err := admin.For(s.Client).LookBack(ctx, procedureFile(arg, text), options)
-	if err != nil {
-		return nil, err
-	}
-	if doc.Districts == 0 && len(doc.Missing) == 0 {
-		return nil, nil
-	}
-	return &doc, nil
+	return sess.app.Print(render.NewProcedureDiff(from, to, sess.app.Lang))
 }
 
 // earlierVersion returns the published version before another, or the zero value if there is none. A draft comes

@@ -30,6 +30,6 @@ func TestFindVersionFindsAShippedExample(t *testing.T) {
 	must(t, err)
 	defer s.close()
 
-	_, err = s.findVersion(t.Context(), "environmental-permit-receipt")
+	_, err = s.findVersion(t.Context(), "archive-search")
 	must(t, err)
 }

@@ -15,7 +15,7 @@ import (
 const maxCensusCases = 50_000
 
 // addCensus adds to an overview what only the cases themselves tell: the counts by status, and all overdue cases. It
-// leaves out external cases. It must list the cases of each district in full, so it leaves a large city as it is.
+// must list the cases of each district in full, so it leaves a large city as it is.
 func addCensus(ctx context.Context, operator *engine.Client, city *report.City) error {
 	// Behind counts the latest entries that the overview does not include yet. Each may have opened a case.
 	if city.Cases+city.Behind > maxCensusCases {
@@ -29,7 +29,7 @@ func addCensus(ctx context.Context, operator *engine.Client, city *report.City) 
 	for i := range city.Districts {
 		district := &city.Districts[i]
 		client := operator.Within(district.District)
-		all, err := client.Cases(ctx, engine.Query{Own: true})
+		all, err := client.Cases(ctx, engine.Query{})
 		if err != nil {
 			return err
 		}
@@ -42,8 +42,8 @@ func addCensus(ctx context.Context, operator *engine.Client, city *report.City) 
 			}
 		}
 
-		// Details fills in Delay. Own leaves out external cases, for which Delay would be nil.
-		overdue, err := client.Cases(ctx, engine.Query{Own: true, Open: true, Overdue: true, Details: true})
+		// Details fills in Delay.
+		overdue, err := client.Cases(ctx, engine.Query{Open: true, Overdue: true, Details: true})
 		if err != nil {
 			return err
 		}

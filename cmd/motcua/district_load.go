@@ -354,3 +354,12 @@ func (s *session) advanceTo(ctx context.Context, typed string, districts ...engi
 	}
 	return s.engine.Advance(ctx, at)
 }
+
+// parseOptionalDate parses a date in the order of a zone. It returns 0 for "".
+func parseOptionalDate(typed string, local calendar.Zone) (calendar.Date, error) {
+	date, ok := local.ParseDate(typed)
+	if !ok && typed != "" {
+		return 0, cli.BadInput("invalid date %q; write it like 2026-12-01", typed)
+	}
+	return date, nil
+}

@@ -16,9 +16,9 @@ import (
 	"github.com/inconshreveable/mousetrap"
 	"github.com/spf13/cobra"
 
-	"github.com/motcua/motcua/adapters/listfile"
-	"github.com/motcua/motcua/adapters/webui"
 	"github.com/motcua/motcua/cmd/internal/cli"
+	"github.com/motcua/motcua/cmd/internal/listfile"
+	"github.com/motcua/motcua/cmd/internal/today"
 )
 
 func init() {
@@ -138,10 +138,10 @@ func (a *app) showInBrowser(names []string) error {
 	var err error
 	switch {
 	case readErr == nil:
-		err = webui.RenderDailyReport(&page, daily, a.Lang)
+		err = daily.WritePage(&page, a.Lang)
 	case isUnreadable:
-		file := webui.UnreadableFile{File: unreadable.File, Columns: unreadable.Columns(), Reason: unreadable.Reason()}
-		err = webui.RenderUnreadable(&page, file, a.Lang)
+		file := today.UnreadableFile{File: unreadable.File, Columns: unreadable.Columns(), Reason: unreadable.Reason()}
+		err = today.WriteUnreadable(&page, file, a.Lang)
 	default:
 		// The page of explanation is about one file and its columns, and this error does not provide them.
 		return readErr

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"errors"
 	"fmt"
 	"io"
 
@@ -9,6 +10,7 @@ import (
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/cmd/internal/eventlog"
+	"github.com/motcua/motcua/engine/i18n"
 )
 
 // logAnalyse is `motcua eventlog analyse`. Flags that need no parsing are bound to the request directly.
@@ -21,7 +23,6 @@ type logAnalyse struct {
 
 func logAnalyseCmd(app *app) *cobra.Command {
 	analyse := &logAnalyse{app: app, missing: "skip", order: "time", indicators: "logs"}
-	analyse.MinEdge = 1
 	analyse.Top = 10
 
 	cmd := &cobra.Command{
@@ -51,7 +52,6 @@ detectors (ping-pong, cycle, hot-potato and idle), and writes each finding with 
 	flags.Add(&analyse.Repeats, "--lifecycle VALUE", "Count repeated activities only for this lifecycle transition")
 	flags.Choice(&analyse.missing, "--missing skip|break|own", "Skip events without a unit, break the sequence at them, or treat them as their own unit")
 	flags.Choice(&analyse.order, "--order file|time", "Take events in the order of the file or of time")
-	flags.Range(&analyse.MinEdge, 1, cli.Unlimited, "--min-edge N", "When looking for cycles, ignore pairs of units with fewer than N handovers")
 	flags.Add(&analyse.calendar, "--calendar NAME|FILE", "Count working time by this calendar (default: the mapping's, or weekdays)")
 
 	// Both flags select one case, and differ only in how run prints it.
@@ -61,7 +61,7 @@ detectors (ping-pong, cycle, hot-potato and idle), and writes each finding with 
 	flags.Range(&analyse.Top, 0, cli.Unlimited, "--top N", "Show N lines of each list in the text output")
 
 	flags.Add(&analyse.CaseColumn, "--case-column COLUMN", "Read cases from this CSV column (default: case:concept:name) or OCEL object type (default: case, or the only one)")
-	flags.Add(&analyse.TimeColumn, "--time-column COLUMN", "Read times from this CSV column, as UTC unless they have an offset (default: time:timestamp)")
+	flags.Add(&analyse.TimeColumn, "--time-column COLUMN", "Read times from this CSV column, in the calendar's zone unless they have an offset (default: time:timestamp)")
 	flags.Add(&analyse.StartColumn, "--start-column COLUMN", "Read start times from this CSV column, so that each row gives a start and a completion")
 	flags.Add(analyse.parseTimeFormat, "--time-format FORMAT", "Parse CSV dates in this format, such as mm/dd/yyyy (default: detected, day before month)")
 
@@ -97,7 +97,7 @@ func (l *logAnalyse) completeRequest(cmd *cobra.Command, args []string) (err err
 		if err != nil {
 			return err
 		}
-		if l.Mapping, err = eventlog.ParseAnalysisMapping(l.mapFile, text); err != nil {
+		if l.Mapping, err = eventlog.ParseMapping(l.mapFile, text); err != nil {
 			return err
 		}
 	}
@@ -169,10 +169,7 @@ func (l *logAnalyse) analyse() (page eventlog.AnalysisPage, err error) {
 		}
 	}
 
-	err = l.readLog(l.File, l.Say("Reading the log"), func(in io.Reader) (err error) {
-		page, err = l.Analyse(in)
-		return err
-	})
+	page, err = l.readLog()
 	if err != nil {
 		return eventlog.AnalysisPage{}, err
 	}
@@ -188,4 +185,34 @@ func (l *logAnalyse) analyse() (page eventlog.AnalysisPage, err error) {
 		return eventlog.AnalysisPage{}, err
 	}
 	return page, nil
+}
+
+// readLog analyses the log while a bar shows the progress.
+func (l *logAnalyse) readLog() (eventlog.AnalysisPage, error) {
+	in, size, err := l.OpenInput(l.File)
+	if err != nil {
+		return eventlog.AnalysisPage{}, err
+	}
+	defer in.Close()
+
+	bar := l.ByteProgress(size, l.Say("Reading the log"))
+	defer bar.Done()
+	page, err := l.Analyse(bar.Reader(in))
+	if err != nil {
+		return eventlog.AnalysisPage{}, l.withFileName(err)
+	}
+	return page, nil
+}
+
+// withFileName adds the log's name to an error, unless that is a [cli.ExitError], which has its own message and exit
+// status.
+func (l *logAnalyse) withFileName(err error) error {
+	if _, isFinal := errors.AsType[*cli.ExitError](err); isFinal {
+		return err
+	}
+	// A translated text already tells the user what went wrong, so only the file's name is put before it.
+	if translated, ok := errors.AsType[i18n.Error](err); ok {
+		return cli.BadInput("%s: %v", l.File, translated.Text())
+	}
+	return cli.ReadError(l.File, err)
 }

@@ -4,15 +4,15 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/motcua/motcua/adapters/listfile"
 	"github.com/motcua/motcua/cmd/internal/cli"
+	"github.com/motcua/motcua/cmd/internal/listfile"
+	"github.com/motcua/motcua/cmd/internal/today"
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
 )
 
-// listReader reads the lists of official systems for `today`, `external load` and dropped files.
+// listReader reads the lists of official systems for `today` and for dropped files.
 type listReader struct {
 	*app
 	explain          bool
@@ -26,7 +26,7 @@ func (r *listReader) addFlags(f cli.Flags) {
 }
 
 // readDailyReport analyses lists as of an instant or a date, or of the latest list if now is "".
-func (r *listReader) readDailyReport(names []string, now string) (*externallist.DailyReport, error) {
+func (r *listReader) readDailyReport(names []string, now string) (*today.Report, error) {
 	// The lists come from the official systems of Viet Nam, and there is no district to name another calendar.
 	cal, err := loadCalendar("vietnam")
 	if err != nil {
@@ -37,7 +37,7 @@ func (r *listReader) readDailyReport(names []string, now string) (*externallist.
 	day, isDate := calendar.ParseTypedDate(now)
 	if isDate {
 		// A date alone stands for the time at which that day's list is taken to have been made.
-		at = externallist.ListTime(cal, day)
+		at = today.ListTime(cal, day)
 	} else if now != "" {
 		if at, err = view.ParseInstant(now, cal.Zone()); err != nil {
 			return nil, err
@@ -53,7 +53,7 @@ func (r *listReader) readDailyReport(names []string, now string) (*externallist.
 	if err != nil {
 		return nil, err
 	}
-	return folder.DailyReport(cal, framework, at)
+	return folder.Report(cal, framework, at)
 }
 
 // read reads the named lists up to a day, or all of them if day is 0, and prints notes about them on standard error.

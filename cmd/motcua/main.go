@@ -42,7 +42,7 @@ usage or input (including errors that procedure lint finds), and 3 if the databa
 		app.Flags(root).Add(&showsVersion, "--version", "flag::Print the version of motcua")
 
 		cli.AddSection(root, app.Say("Start"), serveCmd(app), demoCmd(app), todayCmd(app))
-		cli.AddSection(root, app.Say("Work"), caseCmd(app), externalCmd(app))
+		cli.AddSection(root, app.Say("Work"), caseCmd(app))
 		cli.AddSection(root, app.Say("Define"),
 			procedureCmd(app), catalogueCmd(app), districtCmd(app), calendarCmd(app))
 		cli.AddSection(root, app.Say("Review"), reportCmd(app), auditCmd(app), eventLogCmd(app))

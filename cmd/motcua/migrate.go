@@ -30,7 +30,10 @@ If the URL contains a password, put it in MOTCUA_DB. Other users of the machine 
 		Args:    cobra.NoArgs,
 		RunE:    func(cmd *cobra.Command, _ []string) error { return app.migrate(cmd.Context(), virtual) },
 	}
-	app.Flags(cmd).Add(&virtual, "--virtual-clock", "Create the database with a clock that moves only with --at")
+
+	flags := app.Flags(cmd)
+	flags.Add(&app.RemoveExternal, "--remove-external-cases", "Confirm that the upgrade removes the external cases of 0.4.0")
+	flags.Add(&virtual, "--virtual-clock", "Create the database with a clock that moves only with --at")
 	return cmd
 }
 

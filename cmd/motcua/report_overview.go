@@ -19,8 +19,7 @@ func reportOverviewCmd(app *app) *cobra.Command {
 		Long: app.Say(`Show the results of a month, quarter or year, as on the overview page. Each district and unit gets a
 verdict, which compares its lateness with what its own mix of work would lead one to expect. The report
 also shows the slowest steps, and who is charged with the time beyond the limits. A case counts in the
-period in which it first missed a due date, or else in the period in which it ended. The results include
-external cases, unless there are more than four districts.
+period in which it first missed a due date, or else in the period in which it ended.
 
 For one district, the period may also be a week or a range of weeks. Whatever the period, the report shows
 its last 13 weeks, where cases queue, and what each unit holds now. An officer has a row only if you may

@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -140,6 +141,11 @@ func (a *app) restore(ctx context.Context, file, district string) error {
 
 	// The data is restored even if the result could not be printed, so the advice still applies.
 	to.adviseAfterRestore(district, result, epochs)
+	if result.ExternalCases > 0 {
+		warning := i18n.T("Warning: this version stores no external cases, so those of the backup were not restored (cases: %d). They remain in the backup, with their personal data.",
+			result.ExternalCases)
+		fmt.Fprintln(a.Err, warning.In(a.Lang))
+	}
 	// These warnings are for a database that replaces a lost one, or is a test copy. A single district may join a
 	// database in use, whose folder of attachments is expected to have files. The second warning is also left out for
 	// a repeated restore, which begins no epochs, because the first run may have filled the folder.

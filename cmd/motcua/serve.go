@@ -89,7 +89,6 @@ users open.`),
 	cli.MarkSecret(flags.Add(&s.ApplicantOpenID.ClientSecret, "--applicant-openid-secret SECRET",
 		"Use this client secret at the applicants' provider; prefer setting MOTCUA_APPLICANT_OPENID_SECRET"))
 
-	flags.Add(&s.Systems, "--systems NAME=URL,...", "Link external cases to the systems that manage them, named as in external load --system")
 	flags.Add(&s.config, "--config FILE", "Read settings from this YAML file")
 	flags.Add(&s.Demo, "--demo", "Serve a live sample city in which you can sign in as anyone (this machine only); it runs in memory unless --db is on the command line")
 	return cmd

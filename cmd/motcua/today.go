@@ -6,20 +6,17 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/motcua/motcua/adapters/render"
-	"github.com/motcua/motcua/adapters/webui"
 	"github.com/motcua/motcua/cmd/internal/cli"
-	"github.com/motcua/motcua/engine/external"
 )
 
-// today is `motcua today`, which shows the lists that a district exports from official systems as one page.
-type today struct {
+// todayCommand is `motcua today`, which shows the lists that a district exports from official systems as one page.
+type todayCommand struct {
 	listReader
 	now, format string
 }
 
 func todayCmd(app *app) *cobra.Command {
-	t := &today{listReader: listReader{app: app}, format: "text"}
+	t := &todayCommand{listReader: listReader{app: app}, format: "text"}
 	cmd := &cobra.Command{
 		Use:   "today [FILE|FOLDER...]",
 		Short: app.Say("Show the daily report for case lists exported from other systems"),
@@ -44,7 +41,7 @@ Without arguments, the command shows a sample.`),
 
 // run prints the daily report of the named lists, or of a sample if there are none. With a page or a message on
 // standard output, the explanation that --explain asks for goes to standard error.
-func (t *today) run(cmd *cobra.Command, names []string) error {
+func (t *todayCommand) run(cmd *cobra.Command, names []string) error {
 	// JSON is not among the choices of --format, so any format that the user typed contradicts --json, even text.
 	if t.JSON && cmd.Flags().Changed("format") {
 		return cli.BadInput("--json cannot be used with --format")
@@ -63,10 +60,10 @@ func (t *today) run(cmd *cobra.Command, names []string) error {
 
 	switch t.format {
 	case "html":
-		return webui.RenderDailyReport(t.Out, daily, t.Lang)
+		return daily.WritePage(t.Out, t.Lang)
 	case "message":
-		_, err = io.WriteString(t.Out, render.ChatMessage(external.NewDailyReport(daily), t.Lang))
+		_, err = io.WriteString(t.Out, daily.ChatMessage(t.Lang))
 		return err
 	}
-	return t.Print(external.NewDailyReport(daily))
+	return t.Print(daily)
 }

@@ -21,8 +21,7 @@
 //
 // A new version of a procedure reaches the districts in four steps:
 //
-//   - Check the draft. [Client.Lint] reports its errors, [Client.Trial] runs it with invented cases, and
-//     [Client.LookBack] applies its time limits to past cases.
+//   - Check the draft. [Client.Lint] reports its errors, and [Client.Trial] runs it with invented cases.
 //   - [Client.Publish] adds the version to the catalogue, which all districts share.
 //   - [Client.Adopt] puts the version in force in some or all districts, now or on a later date.
 //   - [Client.Coverage] shows which district runs which version.

@@ -40,10 +40,10 @@ func kindsHolding(c *City, texts ...string) (kinds []string) {
 }
 
 // wardWithLogin gives Bình every value that a district file can hold about a person.
-var wardWithLogin = Replaced(WardWithMail, "email: binh@", "login: lebinh77, listed_as: Bình một cửa, email: binh@")
+var wardWithLogin = Replaced(WardWithMail, "email: binh@", "login: lebinh77, email: binh@")
 
 // aboutBinh are those values, with the name that a scheduled file gives and a telephone number.
-var aboutBinh = []string{"Lê Bình", "Lê Thị Bình", "lebinh77", "Bình một cửa", "binh@ward.example", "84912345678"}
+var aboutBinh = []string{"Lê Bình", "Lê Thị Bình", "lebinh77", "binh@ward.example", "84912345678"}
 
 // schedule loads a district file for the Thursday after Monday.
 func schedule(c *City, text string) {
@@ -76,7 +76,7 @@ func TestNoStoredItemHoldsAForgottenOfficer(t *testing.T) {
 	c.Act(id, "pass", "binh")
 	c.Act(id, "back", "chi")
 	schedule(c, strings.NewReplacer(
-		"Lê Bình", "Lê Thị Bình", "Bình một cửa", "Bình một cửa; Lê Bình", "head: an,", "head: binh,", "Phạm Chi", "Phạm Thị Chi", "units:", "# Lê Bình is promoted.\nunits:",
+		"Lê Bình", "Lê Thị Bình", "head: an,", "head: binh,", "Phạm Chi", "Phạm Thị Chi", "units:", "# Lê Bình is promoted.\nunits:",
 	).Replace(wardWithLogin))
 	Must(t, c.RunOnce(ctx))
 	if got := kindsHolding(c, aboutBinh...); !slices.Equal(got, []string{"name", "notification-choice", "plan"}) {

@@ -36,8 +36,7 @@ type CaseAudit struct {
 // meanwhile, because the audit stops where the logs ended when it began. It takes as long as replaying every entry.
 // It checks confidential cases for every caller, but counts them only for an auditor.
 //
-// It needs the right [auth.OpAudit]. It returns [engine.ErrNotFound] if ref names no case that the caller may see,
-// and an [*engine.RefusedError] if it names an external case.
+// It needs the right [auth.OpAudit]. It returns [engine.ErrNotFound] if ref names no case that the caller may see.
 func (c Client) Audit(ctx context.Context, ref string) (doc CaseAudit, err error) {
 	ctx, call, err := c.begin(ctx, core.Present)
 	if err != nil {
@@ -65,7 +64,7 @@ func (c Client) Audit(ctx context.Context, ref string) (doc CaseAudit, err error
 
 // auditCase audits one case, and adds the hashes of its entries to the response.
 func (c *call) auditCase(ctx context.Context, ref string) (doc CaseAudit, err error) {
-	key, err := c.Find.OwnCase(ctx, ref, auth.OpAudit)
+	key, err := c.Find.Case(ctx, ref, auth.OpAudit)
 	if err != nil {
 		return CaseAudit{}, err
 	}

@@ -40,7 +40,6 @@ type ProofOptions struct {
 // include
 //
 //   - [engine.ErrNotFound] if ref names no case that the caller may see;
-//   - an [*engine.RefusedError] if ref names an external case;
 //   - [engine.ErrInvalid] if a value is not stored, if the seals cannot be read, or if no seal covers the case yet;
 //   - [engine.ErrConflict] if the witness's seal is of the current epoch, and its hashes differ from the store's.
 func (c Client) Prove(ctx context.Context, ref string, opts ProofOptions) (doc view.CaseProof, err error) {
@@ -48,7 +47,7 @@ func (c Client) Prove(ctx context.Context, ref string, opts ProofOptions) (doc v
 	if err != nil {
 		return doc, err
 	}
-	key, err := call.Find.OwnCase(ctx, ref, auth.OpAuditExport)
+	key, err := call.Find.Case(ctx, ref, auth.OpAuditExport)
 	if err != nil {
 		return doc, err
 	}

@@ -29,9 +29,9 @@ type Identity struct {
 //     personal values only while they wait there, and never for a payment.
 //   - For an applicant it uses no Identity, but the client of package applicant.
 //
-// A service cannot see confidential cases, external cases or those of other procedures. It never audits
-// or administers, whoever its officer is, and gets no report and no feed. Unless it covers a province, it has
-// no rights once another district continues its own, because nobody authorised it to act there.
+// A service cannot see confidential cases or those of other procedures. It never audits or administers, whoever its
+// officer is, and gets no report and no feed. Unless it covers a province, it has no rights once another district
+// continues its own, because nobody authorised it to act there.
 type Service struct {
 	// Name is journalled with its commands, so it must not be personal. It must not be empty.
 	Name string

@@ -28,7 +28,6 @@ const (
 	OpCaseOpen           Operation = "case.open"
 	OpCaseDo             Operation = "case.do"
 	OpCaseMigrate        Operation = "case.migrate"
-	OpCaseExternal       Operation = "external.load"
 	OpFeed               Operation = "feed"
 	OpReport             Operation = "report"
 	OpAudit              Operation = "audit"
@@ -88,9 +87,8 @@ type Right struct {
 }
 
 // Rights is the complete table of permissions. In a district where they have no post, an officer
-// may perform only the operations with ReachEverywhere. The role [organisation.ListKeeper] also
-// grants OpCaseExternal. A [Service] has only a part of these rights. A desk that receives for another district has
-// no post there; Client.OpenCase in package engine says what it may do.
+// may perform only the operations with ReachEverywhere. A [Service] has only a part of these rights. A desk that
+// receives for another district has no post there; Client.OpenCase in package engine says what it may do.
 //
 // Every check reads this table, so it must not be changed. The columns after the title are the reaches of an officer,
 // a head, an auditor and an administrator.
@@ -112,7 +110,6 @@ var Rights = []Right{
 	{OpCaseOpen, i18n.T("Open a case"), ReachAsProcedure, ReachAsProcedure, ReachNothing, ReachNothing},
 	{OpCaseDo, i18n.T("Move a case"), ReachAsProcedure, ReachAsProcedure, ReachNothing, ReachNothing},
 	{OpCaseMigrate, i18n.T("Migrate cases to another version of their procedure"), ReachNothing, ReachNothing, ReachNothing, ReachDistrict},
-	{OpCaseExternal, i18n.T("Load official lists (also allowed for the role list_keeper)"), ReachNothing, ReachNothing, ReachNothing, ReachDistrict},
 	{OpFeed, i18n.T("Follow a district's log"), ReachDistrict, ReachDistrict, ReachDistrict, ReachNothing},
 	{OpReport, i18n.T("See reports"), ReachDistrict, ReachDistrict, ReachDistrict, ReachNothing},
 	{OpAudit, i18n.T("Audit the journal"), ReachNothing, ReachDistrict, ReachDistrict, ReachNothing},

@@ -11,6 +11,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/attachment"
 	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/errmap"
+	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node/catalogue"
 	"github.com/motcua/motcua/engine/internal/storecopy"
 	"github.com/motcua/motcua/engine/store"
@@ -25,6 +26,8 @@ type Result struct {
 	store.BackupResult
 	// Damaged has the cases that [Write] has copied although their row or one of their entries is lost or altered.
 	Damaged []view.DamagedCase
+	// ExternalCases is how many external cases a restore has left behind in a backup of 0.4.0.
+	ExternalCases int
 }
 
 // Write copies the engine's store into to, which must be empty and may be of any kind. The copy has the journals,
@@ -74,6 +77,12 @@ func Write(ctx context.Context, e *engine.Engine, to store.Store, opts Options) 
 		return Result{}, err
 	}
 
+	if !opts.ForAudit {
+		if err := checkNoExternalCases(ctx, host.Store, opts.District); err != nil {
+			return Result{}, err
+		}
+	}
+
 	// In the wrong folder, every attachment would seem to be missing, and the copy would be made without them. Only
 	// marked attachments can tell the right folder, and an audit copy takes no attachments.
 	copiesAttachments := opts.Attachments != nil && !opts.ForAudit
@@ -96,6 +105,19 @@ func Write(ctx context.Context, e *engine.Engine, to store.Store, opts Options) 
 
 	result.Damaged, err = storecopy.NoteDamaged(ctx, host.Node, to, damaged)
 	return result, copyError(err)
+}
+
+// checkNoExternalCases refuses a database of 0.4.0 that has been opened only for reading, and so still has them.
+func checkNoExternalCases(ctx context.Context, s store.Store, district string) error {
+	lists, err := kv.List.Items(ctx, s, district)
+	if err != nil {
+		return errmap.Wrap(err)
+	}
+	if len(lists) == 0 {
+		return nil
+	}
+	return errs.New(errs.ErrInvalid, "the database still holds external cases, which a backup of this version would lack (cases: %d)",
+		store.CountExternalCases(lists)).WithHint("make the backup with motcua 0.4.0, or upgrade the database first")
 }
 
 // Verify reads the backup in s, and returns [engine.ErrCorrupt] if it differs from what [Write] reported as written.

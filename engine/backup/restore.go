@@ -72,6 +72,12 @@ func Restore(
 		return Result{}, nil, err
 	}
 
+	lists, err := kv.List.Items(ctx, backup, opts.District)
+	if err != nil {
+		return Result{}, nil, errmap.Wrap(err)
+	}
+	result.ExternalCases = store.CountExternalCases(lists)
+
 	copied, begun, err := storecopy.Restore(ctx, host.Node, from.Node, logs, opts)
 	// copyError knows this error too, but cannot compare the two stores to tell the operator what to do next.
 	if occupied, ok := errors.AsType[*storecopy.OccupiedError](err); ok {

@@ -158,11 +158,11 @@ func (d *decider) checkRestrictions(move *procedure.Move, whom string) error {
 		return withArg(d.refuse(CodeNotYours, textOtherTask), "by", strings.Join(move.By, ","))
 	}
 
-	// not_by bars whoever has made one of the listed moves. It is waived for an imported event log that lacks the data.
+	// not_by bars whoever has made one of the listed moves.
 	for _, earlier := range d.c.fold.actions {
 		byActor := earlier.person == d.cmd.Actor
 		byPrincipal := whom != "" && earlier.person == whom
-		if (byActor || byPrincipal) && d.waive&WaiveNotBy == 0 && slices.Contains(move.NotBy, earlier.event) {
+		if (byActor || byPrincipal) && slices.Contains(move.NotBy, earlier.event) {
 			refusal := d.refuseWithNames(CodeSeparation, textSeparation(d.m, earlier), earlier.event)
 			return withArg(refusal, "officer", earlier.person)
 		}

@@ -68,9 +68,6 @@ func catalogueMachines(t *testing.T) (all []*procedure.Machine) {
 	lookup := func(name string) ([]byte, error) { return os.ReadFile(filepath.Join(catalogue, name+".yaml")) }
 	for _, file := range files {
 		name := strings.TrimSuffix(filepath.Base(file), ".yaml")
-		if strings.Contains(name, ".") {
-			continue // a mapping
-		}
 		b, err := lookup(name)
 		if err != nil {
 			t.Fatal(err)

@@ -221,15 +221,10 @@ func TestLawsFindPlantedFaults(t *testing.T) {
 			w.bytes[n-1] = EncodeEntry(nil, [32]byte{}, &e)
 		}
 	}
-	lenient := newWorld(t, "permit")
-	for _, s := range []struct{ at, line string }{
-		{"2026-03-02 09:00", "dao open application owner_name=An floors=3 unit=north"},
-		{"2026-03-02 10:00", "hoa checked"}, {"2026-03-02 11:00", "hoa sign proposal=grant"},
-	} {
-		if err := DecideObserved(lenient.m, lenient.cal, lenient.org, lenient.c, lenient.cmd(s.line), at(s.at), WaiveNotBy, &lenient.buf); err != nil {
-			t.Fatal(err)
-		}
-		lenient.applyEntries(t)
+	signedAlone := []Entry{
+		{Seq: 1, Kind: Opened, Event: "open", Actor: "dao"},
+		{Seq: 2, Kind: Moved, Event: "checked", Actor: "hoa"},
+		{Seq: 3, Kind: Moved, Event: "sign", Actor: "hoa"},
 	}
 	headlessWorld := *h.world
 	headlessWorld.journal = headless
@@ -238,7 +233,7 @@ func TestLawsFindPlantedFaults(t *testing.T) {
 		"prefix": prefixPlusRest(h, len(h.journal)-1, lossy),
 		"holder": oneHolder(&history{world: &headlessWorld}),
 		"sweeps": sameWithSweeps(t, h, []time.Time{at("2026-03-05 12:00")}, lazy),
-		"eyes":   fourEyes(lenient.journal),
+		"eyes":   fourEyes(signedAlone),
 		"again":  decidedAgain(h, altered),
 	} {
 		if err == nil {

@@ -18,7 +18,7 @@ import (
 	"github.com/motcua/motcua/engine/procedure/source"
 )
 
-const externalCase = `
+const dossierProcedure = `
 language: 1
 procedure: dossier
 version: 1
@@ -151,7 +151,7 @@ func (j *journal) send(w *town, m *procedure.Machine, cmd *casefile.Command, now
 // who claimed it still has the role, and its journal is the same with
 // or without a sweep after every change.
 func TestTheRegisterReachesACaseTheSameWhoeverLooks(t *testing.T) {
-	m, _, faults := source.Procedure("dossier.yaml", []byte(externalCase), nil)
+	m, _, faults := source.Procedure("dossier.yaml", []byte(dossierProcedure), nil)
 	if m == nil {
 		t.Fatalf("Procedure gave no machine: %v", faults)
 	}

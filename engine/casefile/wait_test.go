@@ -201,12 +201,11 @@ func TestAFormSaysThatAMoveMustWait(t *testing.T) {
 	}
 }
 
-func TestAWaitEndsEarlyInImportedLogs(t *testing.T) {
-	for _, waive := range []Waiver{WaiveBy, WaiveTimed} {
-		w := newPosting(t)
-		if err := DecideObserved(w.m, w.cal, w.org, w.c, w.cmd("duc posted"), at("2026-03-02 10:01"), waive, &w.buf); err != nil {
-			t.Error(err)
-		}
+func TestAWaitEndsEarlyInAPreview(t *testing.T) {
+	w := newPosting(t)
+	err := DecideWaiving(w.m, w.cal, w.org, w.c, w.cmd("duc posted"), at("2026-03-02 10:01"), WaiveBy, &w.buf)
+	if err != nil {
+		t.Errorf("DecideWaiving(posted, WaiveBy) during the wait = %v; want nil", err)
 	}
 }
 

@@ -31,7 +31,7 @@
 //
 // A [Survey] reads a district's log once and collects, for a period, the findings of all
 // cases, the habits of offices ([OfficeFinding]) and a [Sum] of the cases.
-// [Traffic], [Walk] and [Network] analyse the handover of work between units.
+// A [Walk] counts the handovers and returns of one case after another.
 //
 // [RowOf] is the only function that counts a case. A Sum adds up its rows, and what each unit did.
 // It depends only on the histories and the period (law 5). All counts are integers; a

@@ -1,7 +1,6 @@
 package finding_test
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"testing"
@@ -132,92 +131,12 @@ func TestSteps(t *testing.T) {
 	}
 }
 
-// Two units are in one component if each reaches the other. The oracle is the transitive
-// closure.
-func TestNetworkAgreesWithTheDefinitions(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
-		const size = 7
-		counts := map[[2]unit]int{}
-		var n finding.Network
-		for range rapid.IntRange(0, 40).Draw(t, "handovers") {
-			from, to := unit(rapid.Int32Range(0, size-1).Draw(t, "from")), unit(rapid.Int32Range(0, size-1).Draw(t, "to"))
-			if from != to {
-				n.Add(from, to)
-				counts[[2]unit{from, to}]++
-			}
-		}
-		least := rapid.IntRange(0, 3).Draw(t, "least")
-		var reach [size][size]bool
-		both := 0
-		for p, c := range counts {
-			reach[p[0]][p[1]] = c >= least
-			if counts[[2]unit{p[1], p[0]}] > 0 {
-				both++
-			}
-		}
-		for k := range size {
-			for i := range size {
-				for j := range size {
-					reach[i][j] = reach[i][j] || reach[i][k] && reach[k][j]
-				}
-			}
-		}
-		var want [][]unit
-		for i := range size {
-			var group []unit
-			for j := range size {
-				if i == j || reach[i][j] && reach[j][i] {
-					group = append(group, unit(j))
-				}
-			}
-			if len(group) > 1 && group[0] == unit(i) {
-				want = append(want, group)
-			}
-		}
-		if diff := gocmp.Diff(want, n.Components(least)); diff != "" {
-			t.Errorf("%v, least %d: %s", counts, least, diff)
-		}
-		if b, all := n.Reciprocated(); b != both || all != len(counts) {
-			t.Errorf("%d of %d reciprocated, want %d of %d", b, all, both, len(counts))
-		}
-		edges := n.Edges()
-		for _, e := range edges {
-			if counts[[2]unit{e.From, e.To}] != e.Count {
-				t.Errorf("edge %v, want %d", e, counts[[2]unit{e.From, e.To}])
-			}
-		}
-		if !slices.IsSortedFunc(edges, func(a, b finding.Edge) int {
-			return cmp.Or(cmp.Compare(a.From, b.From), cmp.Compare(a.To, b.To))
-		}) {
-			t.Errorf("not sorted: %v", edges)
-		}
-	})
-}
-
-// A chain of many units, and back, must not exhaust the stack.
-func TestLongCircle(t *testing.T) {
-	const size = 100_000
-	var n finding.Network
-	for u := range unit(size) {
-		n.Add(u, (u+1)%size)
-	}
-	if c := n.Components(1); len(c) != 1 || len(c[0]) != size {
-		t.Errorf("%d components", len(c))
-	}
-	if c := n.Components(2); len(c) != 0 {
-		t.Errorf("%d components of edges that do not count", len(c))
-	}
-}
-
 func TestAVisitAllocatesNothing(t *testing.T) {
 	var w finding.Walk
-	var n finding.Network
 	visit := func() {
 		w.Begin()
 		for i := range unit(64) {
-			if s, ok := w.Enter(i * i % 7); ok && s.Handover {
-				n.Add(s.From, i*i%7)
-			}
+			w.Enter(i * i % 7)
 		}
 	}
 	visit()

@@ -49,12 +49,12 @@ type Flow struct {
 // IsCounted reports whether the case is in the balance of the period.
 func (f Flow) IsCounted() bool { return f.IsCarriedOver || f.IsNew }
 
-// FlowOf places a case in the period between from and to, both inclusive. ended is zero for a case that is still to be
+// flowOf places a case in the period between from and to, both inclusive. ended is zero for a case that is still to be
 // decided, and result is zero for one whose end counts as dropped; see [Flow].
-func FlowOf(received, ended time.Time, result Settlement, from, to time.Time) Flow {
+func flowOf(received, ended time.Time, result Settlement, from, to time.Time) Flow {
 	isRemaining := ended.IsZero() || ended.After(to)
-	// The list of another system may date a case's end before its receipt. That case still counts once, in the period of
-	// its end, so a receipt after the period rules out only a remaining case.
+	// A case whose end is dated before its receipt still counts once, in the period of its end, so a receipt after the
+	// period rules out only a remaining case.
 	cameAfterPeriod := isRemaining && received.After(to)
 	endedBeforePeriod := !isRemaining && ended.Before(from)
 	if cameAfterPeriod || endedBeforePeriod {
@@ -95,7 +95,7 @@ func RowOf(hist *History, replacement Replacement, from, to time.Time) Row {
 	}
 
 	row := Row{
-		Flow:      FlowOf(hist.Case.CountsFrom(), hist.Settled, result, from, to),
+		Flow:      flowOf(hist.Case.CountsFrom(), hist.Settled, result, from, to),
 		IsChild:   hist.Case.Parent.Case != "",
 		IsOverdue: hist.Case.IsOverdue(hist.Machine),
 	}

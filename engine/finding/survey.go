@@ -49,8 +49,6 @@ type Survey struct {
 	Designed bool
 	// Owner, if set, requests an Account of every case that they held.
 	Owner Owner
-	// Traffic, if set, receives the handovers of the cases opened in the period.
-	Traffic *Traffic
 	// Each, if set, is given the history of every case up to To, and From.
 	Each func(h *history.History, from time.Time)
 
@@ -430,14 +428,9 @@ func (s *Survey) finishCase(hist *history.History) {
 	hist.CorrectInHindsight(s.later[hist.Case.ID])
 	s.addFindings(hist)
 
-	// Each and Traffic get the case whether or not Unit held it, so the network is that of the district, in which a unit
-	// can be compared with its peers. Traffic counts all handovers of a case, so it takes the case only in the period of
-	// its opening.
+	// Each gets the case whether or not Unit held it.
 	if s.Each != nil {
 		s.Each(hist, s.From)
-	}
-	if s.Traffic != nil && !hist.Case.Opened.Before(s.From) {
-		s.Traffic.Add(hist)
 	}
 	if !s.readsTwice() { // otherwise s.present counts the row
 		s.count(hist)

@@ -1,7 +1,7 @@
 package finding
 
-// UnitIndex identifies a unit in a Walk or a Network. Callers number units from 0
-// without gaps, because memory grows with the highest index.
+// UnitIndex identifies a unit in a Walk. Callers number units from 0 without gaps, because memory grows with the
+// highest index.
 type UnitIndex int32
 
 // Visit describes one visit within its sequence.

@@ -17,9 +17,9 @@
 // notifications about work in a day; whatever does not fit is sent the next morning. The topics are:
 //
 //   - each morning, a digest of the officer's work;
-//   - each morning, for the head of a unit, the new findings of open cases that go to that head, loops first, and
-//     the external cases that remain overdue. A finding is listed again only when its indicator changes. A case
-//     that has missed its due date without a finding is listed once;
+//   - each morning, for the head of a unit, the new findings of open cases that go to that head, loops first.
+//     A finding is listed again only when its indicator changes. A case that has missed its due date without a
+//     finding is listed once;
 //   - at once, a leader's reminder, work that was sent back, and a time limit that is about to pass.
 //
 // Applicants are notified during working hours too, if the case's value [procedure.Phone] contains an e-mail address

@@ -16,8 +16,6 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/external"
-	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/i18n"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/notification"
@@ -232,23 +230,6 @@ func TestASubstituteIsToldInsteadOfWhoIsAway(t *testing.T) {
 	c.Act(id, engine.Claim, "binh")
 	c.Load(WardWithMail + `leave: [{officer: binh, from: "2026-03-03", to: "2026-03-03", substitute: an}]`)
 	c.expect(23*time.Hour, "an:digest")
-}
-
-// An external case is in the digest, but not as late until a list says so.
-func TestAListedExternalCaseIsToldAsItsListHasIt(t *testing.T) {
-	c := newNotifyingCity(t, ProcedureTexts["permit"], nil)
-	list := func(day int) {
-		_, err := external.For(c.Client).Load(t.Context(), "", []externallist.List{{Day: calendar.DateOf(2026, 3, day), File: fmt.Sprint(day), Cases: []externallist.Case{{
-			Code: "H01-1", Procedure: "Khai sinh", Applicant: "Trần Thị B", Officer: "Lê Bình", Unit: "Một cửa", Status: "Đang xử lý",
-			Received: externallist.Moment{Date: calendar.DateOf(2026, 3, 2)}, Due: externallist.Moment{Date: calendar.DateOf(2026, 3, 3), Clock: 17 * 60},
-		}}}})
-		Must(t, err)
-	}
-	list(2)
-	wantWords(t, c.expect(23*time.Hour, "binh:digest")[0], "H01-1", "Theo danh sách ngày 02/03")
-	c.expect(24*time.Hour, "")
-	list(4)
-	c.expect(24*time.Hour, "an:late binh:digest")
 }
 
 func TestAnApplicantIsTold(t *testing.T) {

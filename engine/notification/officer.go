@@ -328,7 +328,7 @@ func (r *round) isAboutToPass(due, touchedAt, now time.Time) bool {
 }
 
 // itemsOfHead returns the findings that go to a head, and then the cases that stay late under the head without a
-// finding that reports it. Of those, only an external case is repeated every morning.
+// finding that reports it.
 func (r *round) itemsOfHead(ctx context.Context, officer officerClient, now time.Time) (items []keyedItem, err error) {
 	toFollowUp, err := r.casesToTell(ctx, officer, engine.Query{FollowUp: true, Order: view.ByDue})
 	if err != nil {
@@ -353,13 +353,6 @@ func (r *round) itemsOfHead(ctx context.Context, officer officerClient, now time
 		}
 
 		item := workItem{Topic: view.TopicLate, Case: c}
-		// An external case has no journal in which to look for a finding. Its item has no key, so that the head is
-		// reminded each morning until a list shows that the case is no longer overdue.
-		if c.External != nil {
-			items = append(items, keyedItem{workItem: item})
-			continue
-		}
-
 		d, err := r.readNow(ctx, record.CaseKey(c.District, c.ID), officer.lang)
 		if errors.Is(err, errs.ErrNotFound) { // a list also shows a request that has not been delivered yet
 			continue
@@ -385,9 +378,8 @@ func isLateWithoutFinding(d *presenter.Case) bool {
 // isOthers reports whether a case on an officer's work list is somebody else's to work on.
 func isOthers(c *view.ListedCase) bool { return *c.Why == view.WhyAsked || *c.Why == view.WhyReturned }
 
-// casesToTell returns the cases of a query that a notification may mention. It omits confidential cases, those outside
-// the district's lineage, and external cases that only seem overdue because no list from after their due date confirms
-// it. An officer who may not list cases gets none.
+// casesToTell returns the cases of a query that a notification may mention. It omits confidential cases, and those
+// outside the district's lineage. An officer who may not list cases gets none.
 func (r *round) casesToTell(ctx context.Context, officer officerClient, query engine.Query) ([]view.ListedCase, error) {
 	found, err := officer.Cases(ctx, query)
 	if errors.Is(err, errs.ErrDenied) {
@@ -406,13 +398,6 @@ func (r *round) casesToTell(ctx context.Context, officer officerClient, query en
 			continue
 		}
 
-		if c.External != nil { // it runs in another system, so there is no procedure to look up
-			if !r.onlySeemsOverdue(&c, found.AsOf.At) {
-				cases = append(cases, c)
-			}
-			continue
-		}
-
 		proc, err := r.Node.Machines.Find(ctx, c.Procedure, c.Version)
 		if err != nil {
 			return nil, errmap.Wrap(err)
@@ -424,33 +409,22 @@ func (r *round) casesToTell(ctx context.Context, officer officerClient, query en
 	return cases, nil
 }
 
-// onlySeemsOverdue reports whether an external case is late, but no list from after its due date confirms that.
-func (r *round) onlySeemsOverdue(c *view.ListedCase, at time.Time) bool {
-	if !c.IsLateAt(at) {
-		return false
-	}
-	return !c.Overdue || c.External.Listed <= r.district.Calendar().DueDate(c.DueAt(at))
-}
-
 // promptsIn returns the reminders and questions that concern an officer in a case on the officer's work list. It omits
-// those that the officer wrote, and so knows of, except in an external case.
+// those that the officer wrote, and so knows of.
 func (r *round) promptsIn(ctx context.Context, c *view.ListedCase, officer string) (items []keyedItem, err error) {
 	if len(c.Prompts) == 0 {
 		return nil, nil
 	}
 
-	// Only the stored case has the ids of the authors. An external case cannot be loaded, so isOwn is false there.
-	var stored []casefile.Prompt
-	if c.External == nil {
-		loaded, err := r.LoadCase(ctx, record.CaseKey(c.District, c.ID))
-		if errors.Is(err, errs.ErrNotFound) { // a list also shows a request that has not been delivered yet
-			return nil, nil
-		}
-		if err != nil {
-			return nil, err
-		}
-		stored = loaded.Prompts
+	// Only the stored case has the ids of the authors.
+	loaded, err := r.LoadCase(ctx, record.CaseKey(c.District, c.ID))
+	if errors.Is(err, errs.ErrNotFound) { // a list also shows a request that has not been delivered yet
+		return nil, nil
 	}
+	if err != nil {
+		return nil, err
+	}
+	stored := loaded.Prompts
 
 	for _, prompt := range c.Prompts {
 		isOwn := slices.ContainsFunc(stored, func(p casefile.Prompt) bool { return p.Seq == prompt.Seq && p.By == officer })
@@ -538,8 +512,7 @@ func (nf *notifier) readNow(ctx context.Context, k store.Key, lang i18n.Lang) (*
 // staysLateUnder reports whether a case has been overdue for so long that an officer must be told of it, as a head or
 // as a head's substitute.
 func (r *round) staysLateUnder(officer string, c *view.Case, now time.Time) bool {
-	// An official list may name no holder, and then there is no unit whose head could be told. The days are counted
-	// from the case's due date, so it must have one that has passed.
+	// The days are counted from the case's due date, so it must have one that has passed.
 	if c.Holder == nil || !c.IsLateAt(now) {
 		return false
 	}

@@ -83,8 +83,8 @@ func (nf *notifier) runRounds(ctx context.Context) (again bool, err error) {
 }
 
 // quietAmong finds districts that cannot have anything to tell, so that their registers need not be read. Those
-// are the districts without alerts that have merged into another, have moved to another database, or have no entry,
-// official list or predecessor. In doubt, a district is not quiet, which costs only a needless round.
+// are the districts without alerts that have merged into another, have moved to another database, or have no entry
+// or predecessor. In doubt, a district is not quiet, which costs only a needless round.
 func (nf *notifier) quietAmong(ctx context.Context, districts []string) map[string]bool {
 	// The search reads the alerts of the whole store, which does not pay for a few districts.
 	if len(districts) <= directory.FewDistricts {
@@ -101,8 +101,8 @@ func (nf *notifier) quietAmong(ctx context.Context, districts []string) map[stri
 
 	quiet := map[string]bool{}
 	for _, meta := range metadata {
-		// An empty log is not enough: official lists bring external cases, and a predecessor's cases stay in its log.
-		hasNoCases := hasEmptyLog[meta.District] && !meta.HasLists && len(meta.Continues) == 0
+		// An empty log is not enough, because a predecessor's cases stay in its own log.
+		hasNoCases := hasEmptyLog[meta.District] && len(meta.Continues) == 0
 		if meta.ContinuedBy != "" || meta.HasLeft || hasNoCases {
 			quiet[meta.District] = true
 		}

@@ -164,16 +164,11 @@ func (n *workNotification) sentencesAbout(p *i18n.Printer, item workItem) []stri
 	case c.Outcome != nil: // the case has ended, so nothing is left to do
 	case item.Topic == view.TopicLate && c.Holder != nil: // a head needs to know whom to ask, not what the step is
 		sentences = append(sentences, p.Say("now with ")+c.Holder.Label())
-	case c.Duty != nil || c.StateTitle != "": // an external case has no duty, only the status in its list, if any
+	default:
 		sentences = append(sentences, p.Say("to do: ")+view.Uncapitalise(cmp.Or(deref(c.Duty), c.StateTitle)))
 	}
 
-	sentences = append(sentences, n.dueSentences(p, c)...)
-	if c.External != nil { // what is known of it is only as recent as its last list
-		listedOn := view.ShortDate(c.External.Listed).In(p.Lang)
-		sentences = append(sentences, c.External.Origin, p.Say("according to the list of ")+listedOn)
-	}
-	return sentences
+	return append(sentences, n.dueSentences(p, c)...)
 }
 
 // dueSentences names the deadline of a case, and the applicant's due date if that is another. For an overdue case or a
@@ -185,7 +180,7 @@ func (n *workNotification) dueSentences(p *i18n.Printer, c *view.Case) []string 
 		return nil
 	}
 
-	date := c.LongDue(n.calendar, deadline, n.now).In(p.Lang)
+	date := view.LongDue(n.calendar, deadline, n.now).In(p.Lang)
 	var sentence string
 	switch c.Standing(n.calendar, n.now).Urgency {
 	case view.Overdue:
@@ -200,7 +195,7 @@ func (n *workNotification) dueSentences(p *i18n.Printer, c *view.Case) []string 
 	if c.ResultDue == nil || c.ResultDue.Equal(deadline) {
 		return []string{sentence}
 	}
-	return []string{sentence, p.Say("result due %s", c.LongDue(n.calendar, *c.ResultDue, n.now).In(p.Lang))}
+	return []string{sentence, p.Say("result due %s", view.LongDue(n.calendar, *c.ResultDue, n.now).In(p.Lang))}
 }
 
 // textIf returns text if cond is true, and "" otherwise.

@@ -214,13 +214,12 @@ const (
 	Administrator = "administrator"
 )
 
-// ListKeeper is the role of those who load the lists of official systems, besides administrators. No
-// procedure declares it either, but it counts only in the officer's own district.
-const ListKeeper = "list_keeper"
-
-// ListReader is the role of those who work only in official systems. It gives the rights of any officer,
-// including a work list of the external cases that they hold. No procedure needs to declare it.
+// ListReader is the role of staff who have none in any procedure. It gives the rights of any officer, such as reading
+// the lists of cases. No procedure needs to declare it.
 const ListReader = "list_reader"
+
+// ListKeeper is the role that loaded external cases in 0.4.0. Registers may still hold it, but no file can add it.
+const ListKeeper = "list_keeper"
 
 // AnyRole is the role in which a unit holds an opinion that another district has asked for, because the two districts
 // need not share any role names. Every officer who has a role in handling cases has it. No file can name it.
@@ -280,8 +279,7 @@ type Person struct {
 	Name  string `json:"name,omitempty"`
 	Login string `json:"login,omitempty"`
 	Email string `json:"email,omitempty"`
-	// ListedAs is what the lists of official systems call the officer, if not Name: "mydt; Đỗ My". A
-	// name that several officers share may be followed by the list's unit: "Lê Hà (Một cửa)".
+	// ListedAs is set only in names that 0.4.0 stored. It is kept because the register has committed to it.
 	ListedAs string `json:"listed_as,omitempty"`
 }
 

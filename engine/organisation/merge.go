@@ -92,10 +92,9 @@ func mergeFileFields(yields bool, base, edited, current *File) *File {
 
 func mergePerson(yields bool, base, edited, current Person) Person {
 	return Person{
-		Name:     pick(yields, base.Name, edited.Name, current.Name),
-		Login:    pick(yields, base.Login, edited.Login, current.Login),
-		Email:    pick(yields, base.Email, edited.Email, current.Email),
-		ListedAs: pick(yields, base.ListedAs, edited.ListedAs, current.ListedAs),
+		Name:  pick(yields, base.Name, edited.Name, current.Name),
+		Login: pick(yields, base.Login, edited.Login, current.Login),
+		Email: pick(yields, base.Email, edited.Email, current.Email),
 	}
 }
 

@@ -67,7 +67,7 @@ const (
 	// Overflow is a result that does not fit in 64 bits.
 	Overflow GuardReason = "overflow"
 	// UnknownFact is a read of a field that has no value. Compile rules this out on the procedure's
-	// own paths, but an imported event log can put a case in any state.
+	// own paths, but the preview of an incomplete command may lack a value.
 	UnknownFact GuardReason = "unknown_fact"
 )
 

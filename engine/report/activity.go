@@ -47,11 +47,8 @@ func (o *overview) addActivity(ctx context.Context) error {
 	sums.weeks = recentWeeks(o.described[district], min(sums.period.last, today), today)
 
 	days := activityOf(sums.period.dateRange, sums.weeks)
-	if err := o.List.EachActive(ctx, district, days, sums.addOwn); err != nil {
+	if err := o.List.EachActive(ctx, district, days, sums.addCase); err != nil {
 		return err
-	}
-	for i := range o.externalCases {
-		sums.addExternal(&o.externalCases[i])
 	}
 
 	o.activity = sums
@@ -60,15 +57,14 @@ func (o *overview) addActivity(ctx context.Context) error {
 	o.doc.Queues = sums.sortedQueues()
 	if o.doc.Period.IsWeekly() { // addResults can count only whole months
 		o.doc.Districts[0].Punctuality = sums.period.results
-		o.doc.Districts[0].External.Punctuality = sums.period.externalResults
 	}
 	return nil
 }
 
-// addOwn adds a case of the district's own, which must have its account, to the period and the weeks. If the case is
-// open, it also counts it in the figures of the present.
-func (a *activity) addOwn(c *presenter.Case) {
-	days := daysOfOwn(c)
+// addCase adds a case, which must have its account, to the period and the weeks. If the case is open, it also counts it
+// in the figures of the present.
+func (a *activity) addCase(c *presenter.Case) {
+	days := daysOfCase(c)
 	a.addDays(&days)
 	// The cases that are open, or that are read for the weeks, may count in another period or not yet at all.
 	if a.period.contains(days.countsOn) {
@@ -87,20 +83,6 @@ func (a *activity) addOwn(c *presenter.Case) {
 	if c.IsPending() {
 		a.addToQueue(&summary)
 		a.workloadOf(c, &summary).add(summary.ResultOverdue)
-	}
-}
-
-// addExternal adds an external case, which has no account and counts for no unit.
-func (a *activity) addExternal(c *presenter.ExternalCase) {
-	summary := c.Summary()
-	days := daysOfExternal(c, &summary)
-	a.addDays(&days)
-
-	if summary.Overdue {
-		a.late = append(a.late, &lateCase{Case: summary, external: c})
-	}
-	if summary.Outcome == nil {
-		a.addToQueue(&summary)
 	}
 }
 

@@ -1,11 +1,9 @@
 package report
 
 import (
-	"cmp"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/presenter"
@@ -17,13 +15,11 @@ import (
 // is overdue.
 type CaseRow struct {
 	Number, Procedure, Status string
-	// Field is the sector of the procedure, or its field of work according to the lists, or "".
+	// Field is the sector of the procedure, or "".
 	Field string
-	// System is the official system of an external case, and "" for an own case.
-	System string
 	// Unit is the name of the unit that holds the case, or "".
 	Unit string
-	// The dates are 0 if they have not come or are not known. Lists do not say when a result was handed over.
+	// The dates are 0 if they have not come or are not known.
 	Received, Due, Decided, HandedOver calendar.Date
 
 	finding.Flow
@@ -31,8 +27,8 @@ type CaseRow struct {
 	IsStepLate bool // it is, but the applicant's due date has not passed
 }
 
-// ownRow returns the case's row in the periodic report from one day to another, both included. It needs History.
-func ownRow(own *presenter.Case, first, last calendar.Date) CaseRow {
+// rowOfCase returns the case's row in the periodic report from one day to another, both included. It needs History.
+func rowOfCase(own *presenter.Case, first, last calendar.Date) CaseRow {
 	summary := own.Summary()
 	cal := own.Calendar()
 	date := func(t time.Time) calendar.Date {
@@ -76,51 +72,6 @@ func ownRow(own *presenter.Case, first, last calendar.Date) CaseRow {
 	if !counted.IsChild {
 		row.Flow = counted.Flow
 	}
-	return row
-}
-
-// externalRow returns the case's row in the periodic report from one day to another, both included.
-func externalRow(external *presenter.ExternalCase, first, last calendar.Date) CaseRow {
-	summary := external.Summary()
-	cal := external.Calendar()
-	listed := external.Last()
-	result, hasEnded := externallist.ResultOf(external.Seen)
-	stay := external.Stay(&summary)
-
-	// The due date of a result is the one at the end of the case, since a later change alters no result. There is none
-	// if the case has not ended, or had no plausible due date by then. The row then shows that of its last list.
-	row := CaseRow{
-		Number:    summary.Number,
-		Procedure: summary.Title,
-		Status:    summary.StateTitle,
-		Field:     listed.Field,
-		System:    external.System,
-		Unit:      unitTitleOn(external.District, deref(summary.Holder).Unit, last),
-		Received:  stay.Received,
-		Due:       cmp.Or(result.Due, listed.Due).Date,
-		Decided:   result.At.Date,
-		IsOverdue: summary.Overdue,
-	}
-
-	switch {
-	case hasEnded:
-		// If an impossible date keeps the case out of the results, the status tells the reader so.
-		if why := external.WhyUncounted(); why != "" {
-			row.Status += "; " + why
-		}
-	case summary.Outcome != nil:
-		// The last list that has the case shows it as open, but the latest list omits it.
-		row.Status = i18n.T("No longer on the list").In(external.Lang)
-	}
-
-	// Settled is 0 while the case is open, and FlowOf expects the zero time for that.
-	var endedAt time.Time
-	if stay.Settled != 0 {
-		endedAt = cal.Midnight(stay.Settled)
-	}
-
-	from, to := boundsOf(external.District, first, last)
-	row.Flow = finding.FlowOf(cal.Midnight(row.Received), endedAt, external.Settlement(), from, to)
 	return row
 }
 

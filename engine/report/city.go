@@ -13,22 +13,17 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// City is the overview of one or more districts: their results in a period, and what needs attention now. The results
-// count own and external cases together. Units, Lost, Bottlenecks and the comparisons add up the accounts of own cases.
-// Its lists name no applicant.
+// City is the overview of one or more districts: their results in a period, and what needs attention now. Units, Lost,
+// Bottlenecks and the comparisons add up the accounts of the cases. Its lists name no applicant.
 type City struct {
 	Until  time.Time     `json:"until"`  // the time that the overview describes
 	Period view.Period   `json:"period"` // the period whose results are counted
 	Zone   calendar.Zone `json:"zone"`   // the time zone of the first district, such as "Europe/London", or its fixed offset
 	Cases  int           `json:"cases"`  // the sum of the districts' Cases
 	// Children is how many of the cases are child cases. It is null without a census.
-	Children *int `json:"children"`
-	Behind   int  `json:"behind"` // the number of the latest entries that the figures do not include yet
-	// OmitsExternal reports that there are too many districts to include external cases.
-	OmitsExternal bool            `json:"omits_external"`
-	Districts     []DistrictCount `json:"districts"` // the figures of each district, sorted by id
-	// Systems are the official systems whose lists are counted for a single district. They are omitted if there are none.
-	Systems []view.SystemCount `json:"systems,omitempty"`
+	Children  *int            `json:"children"`
+	Behind    int             `json:"behind"`    // the number of the latest entries that the figures do not include yet
+	Districts []DistrictCount `json:"districts"` // the figures of each district, sorted by id
 	// Missing are the districts that could not be read. No figure or list includes them.
 	Missing view.Missing `json:"missing,omitempty"`
 	// Damaged are the cases whose journals cannot be read. No list includes them, and the figures count them as they
@@ -75,7 +70,7 @@ type City struct {
 	// Bodies are the outside bodies for which a pending case of a single district waits, or that had a part in the
 	// period's cases. The one with the most time beyond the limits comes first.
 	Bodies []BodyCount `json:"-"`
-	// OtherWaits counts the pending own cases of a single district that are with no unit and no outside body.
+	// OtherWaits counts the pending cases of a single district that are with no unit and no outside body.
 	OtherWaits Workload `json:"-"`
 	// Funnels give the limits of the comparisons of districts, for a plot.
 	Funnels Funnels `json:"-"`
@@ -91,14 +86,13 @@ type City struct {
 	// Rows are the cases of a single district that were open at some time in the period, or are overdue now, in the order
 	// of their receipt. They are nil unless the query asks for them.
 	Rows []CaseRow `json:"-"`
-	// Readings are all rates and indices of the own cases in the period. They are set together with Rows.
+	// Readings are all rates and indices of the cases in the period. They are set together with Rows.
 	Readings []Reading `json:"-"`
 }
 
 // DistrictCount counts the cases of a district. Settled and OnTime are of the period, and the other figures of all
-// time. Overdue, Settled and OnTime include external cases; the others do not. Child cases are only in Children,
-// Overdue and Circulating, and a voided case counts only if it stays late. The census of a demo counts every stored
-// case.
+// time. Child cases are only in Children, Overdue and Circulating, and a voided case counts only if it stays late. The
+// census of a demo counts every stored case.
 type DistrictCount struct {
 	District    string `json:"district"`    // the id of the district
 	Title       string `json:"title"`       // its name, in the reader's language
@@ -119,25 +113,9 @@ type DistrictCount struct {
 	ResultOverdue int `json:"result_overdue"`
 	// StepLate is how many of Overdue have missed only an internal limit.
 	StepLate int `json:"step_late"`
-	// External is the part of Overdue, Settled and OnTime that comes from the lists of official systems.
-	External SourceCount `json:"external"`
-	// Comparison judges the own cases that count in the period against those of all districts in the overview. It has
+	// Comparison judges the cases that count in the period against those of all districts in the overview. It has
 	// applications and requests from other districts, but no backlog.
 	Comparison DistrictComparison `json:"comparison"`
-}
-
-// SourceCount counts either the own or the external cases of a district.
-type SourceCount struct {
-	Overdue int `json:"overdue"` // open cases in which an office is late
-	Punctuality
-}
-
-// Own returns the part of Overdue, Settled and OnTime that is not External.
-func (d DistrictCount) Own() SourceCount {
-	return SourceCount{
-		Overdue:     d.Overdue - d.External.Overdue,
-		Punctuality: Punctuality{Settled: d.Settled - d.External.Settled, OnTime: d.OnTime - d.External.OnTime},
-	}
 }
 
 // Punctuality counts results, as reports do.
@@ -231,9 +209,6 @@ func (v City) Total() (sum DistrictCount) {
 		sum.Withdrawn += d.Withdrawn
 		sum.Other += d.Other
 		sum.Punctuality = sum.Plus(d.Punctuality)
-
-		sum.External.Overdue += d.External.Overdue
-		sum.External.Punctuality = sum.External.Plus(d.External.Punctuality)
 	}
 	return sum
 }
@@ -257,12 +232,7 @@ func (v City) Definitions() []i18n.Text {
 			v.Caveat(),
 		)
 	}
-	// Only the overview of a single district lists the official systems.
-	hasExternalCases := len(v.Systems) > 0 || v.Total().External != (SourceCount{})
-	if !hasExternalCases {
-		return all
-	}
-	return append(all, i18n.T("External cases: the due date and the end come from the official lists. A case with doubtful data is not counted as late, and a case that has only left the lists is not counted as settled. They are in no comparison, and count for no unit."))
+	return all
 }
 
 // Caveat says how current the figures of several districts are. It is the zero Text for a single district, whose
@@ -272,19 +242,6 @@ func (v City) Caveat() i18n.Text {
 		return i18n.Text{}
 	}
 	return i18n.T("The time of a case that is still open may be counted as of the last midnight.")
-}
-
-// ListsTitle names the lists that the figures count: "Danh sách chính thức (H99, ngày 25/12)".
-func (v City) ListsTitle() i18n.Text {
-	title := i18n.T("Official lists")
-	if len(v.Systems) == 0 {
-		return title
-	}
-
-	latest := mapSlice(v.Systems, func(s view.SystemCount) i18n.Text {
-		return i18n.T("name_and_date::%s, %s", s.System, view.ShortDate(s.Listed))
-	})
-	return i18n.T("%s (%s)", title, i18n.Join(latest, "; "))
 }
 
 // NextWorkingDayName names NextWorkingDay: "ngày mai", or "thứ hai" on a Friday.

@@ -7,9 +7,8 @@ import (
 
 // CaseKey identifies a case that a figure of an overview counts.
 type CaseKey struct {
-	District   string // the district of the overview that counts it
-	ID         string // as in [view.Case]
-	IsExternal bool
+	District string // the district of the overview that counts it
+	ID       string // as in [view.Case]
 }
 
 // FamilyCount is what an overview has found of one family.

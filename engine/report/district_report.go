@@ -26,11 +26,10 @@ type DistrictReport struct {
 	Cycles   []view.DependencyCycle `json:"cycles"`   // documents that nobody can obtain: defects of the catalogue, not of the district
 	Units    []UnitReport           `json:"units"`    // the units, those with the most time beyond the limits first
 
-	Cases      CaseFlow           `json:"cases"`       // the outcomes of the cases that applicants filed
-	Children   CaseFlow           `json:"child_cases"` // the outcomes of child cases
-	Procedures []ProcedureCount   `json:"procedures"`  // the same counts for each procedure
-	Readings   []Reading          `json:"readings"`    // the figures that the set of indicators asks for, with one on-time rate
-	External   []view.SystemCount `json:"external"`    // external cases, which are counted only here
+	Cases      CaseFlow         `json:"cases"`       // the outcomes of the cases that applicants filed
+	Children   CaseFlow         `json:"child_cases"` // the outcomes of child cases
+	Procedures []ProcedureCount `json:"procedures"`  // the same counts for each procedure
+	Readings   []Reading        `json:"readings"`    // the figures that the set of indicators asks for, with one on-time rate
 
 	// Agencies are the outside bodies that cases waited for, sorted by title. They are omitted if there are none.
 	Agencies []AgencyWait `json:"agencies,omitempty"`
@@ -44,8 +43,6 @@ type DistrictReport struct {
 	Owner string `json:"owner,omitempty"`
 	// Accounts splits the time of each case that Owner held into theirs and that of others.
 	Accounts []TimeAccount `json:"accounts,omitempty"`
-	// Network shows how cases move between units. It is omitted unless it was asked for.
-	Network *Network `json:"network,omitempty"`
 
 	Offset calendar.Offset `json:"offset"` // the offset of local time from UTC at the end of the period, such as "+07:00"
 	Zone   calendar.Zone   `json:"zone"`   // the district's time zone, such as "Europe/London", or its fixed offset

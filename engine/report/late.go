@@ -10,11 +10,10 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// lateCase is an open case in which an office is late. Either own or external is set.
+// lateCase is an open case in which an office is late.
 type lateCase struct {
 	view.Case
-	own      *presenter.Case
-	external *presenter.ExternalCase
+	own *presenter.Case
 }
 
 // lateKeys divides the late cases of a district into the two kinds.
@@ -72,13 +71,9 @@ func (o *overview) lateCases(ctx context.Context, district string) ([]*lateCase,
 	}
 
 	var cases []*lateCase
-	query := engine.Query{Overdue: true, Open: true, Own: o.doc.OmitsExternal, Order: view.ByDue}
-	err := o.List.Each(ctx, district, query, func(own *presenter.Case, external *presenter.ExternalCase) bool {
-		if own != nil {
-			cases = append(cases, &lateCase{Case: own.Summary(), own: own})
-		} else {
-			cases = append(cases, &lateCase{Case: external.Summary(), external: external})
-		}
+	query := engine.Query{Overdue: true, Open: true, Order: view.ByDue}
+	err := o.List.Each(ctx, district, query, func(own *presenter.Case) bool {
+		cases = append(cases, &lateCase{Case: own.Summary(), own: own})
 		return true
 	})
 	return cases, err
@@ -93,7 +88,7 @@ func (o *overview) compareLate(a, b *lateCase) int {
 
 func divideLate(district string, cases []*lateCase) (keys lateKeys) {
 	for _, c := range cases {
-		key := CaseKey{District: district, ID: c.ID, IsExternal: c.external != nil}
+		key := CaseKey{District: district, ID: c.ID}
 		if c.IsStepLate() {
 			keys.stepLate = append(keys.stepLate, key)
 		} else {
@@ -112,10 +107,6 @@ func (o *overview) addMostUrgent(ctx context.Context, cases []*lateCase) error {
 	}
 
 	for _, c := range cases[:min(len(cases), limit)] {
-		if c.external != nil {
-			o.doc.Overdue = append(o.doc.Overdue, c.external.Overdue(o.At))
-			continue
-		}
 		// Overdue names the parties that share the delay. One may be a unit of another district to which the case has
 		// sent a request, so those districts are loaded first.
 		if err := o.Read.AddOthers(ctx, c.own); err != nil {

@@ -9,7 +9,6 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/errs"
-	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/core"
@@ -31,9 +30,6 @@ const (
 	maxRecounted = 1000
 	// maxRecountedAfterUpgrade is how many more it reads in place of summaries that an older program wrote.
 	maxRecountedAfterUpgrade = 100_000
-	// maxDistrictsWithExternal is the largest number of districts for which an overview counts external cases,
-	// which have no summaries.
-	maxDistrictsWithExternal = 4
 )
 
 // OverviewQuery selects the content of an overview.
@@ -52,16 +48,14 @@ type OverviewQuery struct {
 
 // Overview returns the figures of the client's district or, if the client has none, of all districts on which the
 // caller may report. It compares those districts and their units with each other, and with no others, and says whom to
-// follow up with and whom to praise. [engine.Client.Cases] lists the cases behind the figures. In the results,
-// external cases count like the engine's own, as Result of package externallist defines, unless there are
-// more than four districts.
+// follow up with and whom to praise. [engine.Client.Cases] lists the cases behind the figures.
 //
-// The figures of own cases come from stored summaries, and from the journals of the cases that are late. For a single
-// district it also reads those of the open cases, and of the cases of the period and of its 13 weeks, from which come
-// its weeks, queues and officers, and the results and accounts of a weekly period. So the cost of these figures does
-// not grow with the history. Before a unit is praised, the findings of the period are read too. Short logs, of up to
-// 1000 entries together, are counted exactly, and so is the past, for which every journal is read. Otherwise what comes
-// from summaries can lag:
+// The figures come from stored summaries, and from the journals of the cases that are late. For a single district it
+// also reads those of the open cases, and of the cases of the period and of its 13 weeks, from which come its weeks,
+// queues and officers, and the results and accounts of a weekly period. So the cost of these figures does not grow with
+// the history. Before a unit is praised, the findings of the period are read too. Short logs, of up to 1000 entries
+// together, are counted exactly, and so is the past, for which every journal is read. Otherwise what comes from
+// summaries can lag:
 //
 //   - If the summaries of a long log are behind, City.Behind says by how many entries. A timer that is due but has not
 //     fired yet then makes its case overdue, but does not move it.
@@ -91,15 +85,13 @@ func (c Client) Overview(ctx context.Context, query OverviewQuery) (City, error)
 	o := overview{
 		call:            call,
 		query:           query,
-		doc:             City{Until: call.At, Period: query.Period, OmitsExternal: len(districts) > maxDistrictsWithExternal},
+		doc:             City{Until: call.At, Period: query.Period},
 		districts:       districts,
 		recounted:       map[string][]store.Count{},
 		recountedTotals: map[string]store.Totals{},
 		leftOut:         map[string]bool{},
 		described:       map[string]*presenter.District{},
 		settled:         map[string]Punctuality{},
-		external:        map[string][]MonthCount{},
-		lateExternal:    map[string][]lateResult{},
 		blamed:          map[string]bool{},
 	}
 
@@ -127,23 +119,13 @@ type overview struct {
 	districts []string
 	recounted map[string][]store.Count       // fresh counts by log, which replace the stored summaries
 	described map[string]*presenter.District // by district
-	settled   map[string]Punctuality         // the own results of all time, by district
-	external  map[string][]MonthCount        // the results of external cases, by district
+	settled   map[string]Punctuality         // the results of all time, by district
 
 	recountedTotals map[string]store.Totals // the figures of the logs in recounted
 	leftOut         map[string]bool         // the districts with a log that is not counted
-	lateExternal    map[string][]lateResult // by district
 	blamed          map[string]bool         // the units of a single district that must not be praised
 
-	// These are nil unless the overview is of a single district.
-	externalCases []presenter.ExternalCase
-	activity      *activity
-}
-
-// lateResult is an external case that was settled late.
-type lateResult struct {
-	key CaseKey
-	day calendar.Date
+	activity *activity // nil unless the overview is of a single district
 }
 
 // catchUp recounts the short logs whose summaries are behind, as far as a budget allows, and all logs if the overview
@@ -296,55 +278,6 @@ func (o *overview) addFigures(ctx context.Context) error {
 		*figures = countDistrict(described, counts[district])
 		o.settled[district] = figures.Punctuality
 		o.doc.Cases += figures.Cases
-
-		// External cases have no summaries and must be read one by one, which costs too much for many districts.
-		if o.doc.OmitsExternal {
-			continue
-		}
-		if err := o.addExternal(ctx, figures); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// addExternal counts the overdue external cases of a district, and keeps the results of the settled ones for later
-// steps. In the overview of a single district, it also keeps the cases, and lists the official systems.
-func (o *overview) addExternal(ctx context.Context, figures *DistrictCount) error {
-	district := figures.District
-
-	var all []presenter.ExternalCase
-	collect := func(_ *presenter.Case, external *presenter.ExternalCase) bool {
-		// The settlement is zero for a case that has not ended, or whose end does not count as a result. A late result
-		// is also kept with its key, because addReviews lists those of the period among the delays.
-		settlement := external.Settlement()
-		if !settlement.At.IsZero() {
-			o.external[district] = append(o.external[district], resultOf(settlement))
-		}
-		if settlement.IsLate {
-			key := CaseKey{District: district, ID: external.Code(), IsExternal: true}
-			result, _ := externallist.ResultOf(external.Seen)
-			o.lateExternal[district] = append(o.lateExternal[district], lateResult{key, result.At.Date})
-		}
-		all = append(all, *external)
-		return true
-	}
-	if err := o.List.Each(ctx, district, engine.Query{External: true}, collect); err != nil {
-		return err
-	}
-
-	if len(o.districts) == 1 { // addActivity counts them in the weeks and queues of a single district
-		o.externalCases = all
-	}
-
-	systems := presenter.CountSystems(all, "")
-	for _, system := range systems {
-		figures.Overdue += system.Overdue
-		figures.External.Overdue += system.Overdue
-	}
-	// Each district loads its own lists on its own days, so the systems of several cannot be shown as one set.
-	if len(o.districts) == 1 {
-		o.doc.Systems = systems
 	}
 	return nil
 }
@@ -364,14 +297,8 @@ func (o *overview) addDueSoon(ctx context.Context) error {
 
 	// Query.Due would select by a case's earliest date, and so miss the result that is due behind a late step.
 	query := engine.Query{Open: true, Order: view.ByDue}
-	return o.List.Each(ctx, district, query, func(own *presenter.Case, external *presenter.ExternalCase) bool {
-		var summary view.Case
-		if own != nil {
-			summary = own.Summary()
-		} else {
-			summary = external.Summary()
-		}
-
+	return o.List.Each(ctx, district, query, func(own *presenter.Case) bool {
+		summary := own.Summary()
 		due := nextDueOfOffice(&summary)
 		switch {
 		case due == nil || due.Before(o.At): // addLate covers the dates that have passed
@@ -427,19 +354,14 @@ func (o *overview) addRows(ctx context.Context) error {
 
 	fieldByProcedure := map[string]string{} // by the folded title
 	var journalErr error
-	addRow := func(own *presenter.Case, external *presenter.ExternalCase) bool {
-		var row CaseRow
-		if external != nil {
-			row = externalRow(external, first, last)
-		} else {
-			journalErr = o.Read.AddJournal(ctx, own)
-			if journalErr != nil {
-				return false
-			}
-			row = ownRow(own, first, last)
+	addRow := func(own *presenter.Case) bool {
+		journalErr = o.Read.AddJournal(ctx, own)
+		if journalErr != nil {
+			return false
 		}
+		row := rowOfCase(own, first, last)
 
-		// A procedure or a list need not name a field. Such a row must not erase the one that another row has named.
+		// A version need not name a field. Its rows must not erase the one that another version has named.
 		if row.Field != "" {
 			fieldByProcedure[i18n.Fold(row.Procedure)] = row.Field
 		}
@@ -463,7 +385,7 @@ func (o *overview) addRows(ctx context.Context) error {
 	}
 
 	// The workbook groups the rows by field, and then by procedure. Give all rows of a procedure the same field, so
-	// that it has one line there, whichever system has its cases.
+	// that it has one line there, whichever version its cases have.
 	for i := range o.doc.Rows {
 		row := &o.doc.Rows[i]
 		row.Field = fieldByProcedure[i18n.Fold(row.Procedure)]
@@ -503,8 +425,8 @@ func (o *overview) addLoop(ctx context.Context) error {
 
 	var loops []presenter.Loop
 	// To test whether a case circulates, the list loads its History, which Loop needs too.
-	query := engine.Query{Own: true, Circulating: true}
-	err := o.List.Each(ctx, worst.District, query, func(own *presenter.Case, _ *presenter.ExternalCase) bool {
+	query := engine.Query{Circulating: true}
+	err := o.List.Each(ctx, worst.District, query, func(own *presenter.Case) bool {
 		// Cases is 0 if the loop is not one between two units, which is the only kind that the overview shows.
 		if loop := own.Loop(); loop.Cases > 0 {
 			loops = presenter.AddLoop(loops, loop)

@@ -17,7 +17,6 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/external"
 	"github.com/motcua/motcua/engine/finding"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/report"
@@ -82,7 +81,7 @@ func checkFigures(t *testing.T, when string, client *engine.Client) report.Distr
 	doc := overviewOf(t, client)
 	got := doc.Total()
 	want := report.DistrictCount{
-		Cases: listed(engine.Query{Own: true}), Open: listed(engine.Query{Own: true, Open: true}),
+		Cases: listed(engine.Query{}), Open: listed(engine.Query{Open: true}),
 		Overdue: listed(engine.Query{Overdue: true}), Circulating: listed(engine.Query{Circulating: true}),
 		Done: listed(engine.Query{Outcome: "done"}), Withdrawn: listed(engine.Query{Outcome: "withdrawn"}), Other: listed(engine.Query{Outcome: "lapsed"}),
 	}
@@ -98,9 +97,7 @@ func checkFigures(t *testing.T, when string, client *engine.Client) report.Distr
 	allTime, err := report.For(client).Report(t.Context(), report.ReportQuery{})
 	Must(t, err)
 	due := allTime.Districts[0].Cases.Due
-	want.External.Overdue, want.External.Settled = listed(engine.Query{External: true, Overdue: true}), listed(engine.Query{External: true, Settled: "2026"})
-	want.External.OnTime = listed(engine.Query{External: true, Settled: "2026", OnTime: true})
-	want.Punctuality = want.External.Plus(report.Punctuality{Settled: due.Early + due.InTime + due.Late, OnTime: due.Early + due.InTime})
+	want.Punctuality = report.Punctuality{Settled: due.Early + due.InTime + due.Late, OnTime: due.Early + due.InTime}
 	if got != want || doc.Cases != want.Cases || doc.Behind != 0 || listed(engine.Query{Settled: "2026"}) != want.Settled {
 		t.Errorf("%s: %d cases, %d entries behind\n got %+v\nwant %+v", when, doc.Cases, doc.Behind, got, want)
 	}
@@ -147,11 +144,6 @@ func TestOverviewAgreesWithListsAndReports(t *testing.T) {
 	checkFigures(t, "settled again", an)
 	if then := checkFigures(t, "in the past", an.At(Monday.Add(2*time.Hour))); then != first {
 		t.Errorf("in the past %+v, at the time %+v", then, first)
-	}
-	_, err := external.For(c.Client).Load(t.Context(), "", OfficialLists())
-	Must(t, err)
-	if got := checkFigures(t, "with external cases", an); got.External.Overdue != 2 || got.External.Settled != 1 {
-		t.Errorf("the external cases are not counted: %+v", got)
 	}
 }
 
@@ -415,14 +407,5 @@ func TestResultsThatWereLeftOutKeepTheirMonth(t *testing.T) {
 			t.Errorf("March has %d results, want %d; %d entries are behind", got, want, doc.Behind)
 		}
 		upgraded.isRenewed = true
-	}
-}
-
-func TestExternalCasesAreDefinedForSeveralDistricts(t *testing.T) {
-	city := report.City{Districts: make([]report.DistrictCount, 2)}
-	without := len(city.Definitions())
-	city.Districts[1].External.Overdue = 1
-	if with := len(city.Definitions()); with != without+1 {
-		t.Errorf("there are %d definitions with external cases, and %d without", with, without)
 	}
 }

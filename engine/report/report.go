@@ -4,7 +4,6 @@ import (
 	"context"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/finding"
@@ -24,9 +23,8 @@ type ReportQuery struct {
 	From, To string
 	// Owner is a unit or an officer for whom to report time accounts.
 	Owner string
-	// Network reports how cases circulate between units. Designed includes the round trips
-	// that a procedure prescribes.
-	Network, Designed bool
+	// Designed includes the round trips that a procedure prescribes.
+	Designed bool
 	// Indicators, if set, replaces the district's own framework.
 	Indicators *finding.Framework
 	// Top is the number of lines that the text shows of each list.
@@ -150,8 +148,8 @@ func ownerIn(d *presenter.District, id string) finding.Owner {
 	return finding.Owner{}
 }
 
-// completeReport adds what no log shows: the external cases, and the dependency cycles, in which nobody can obtain a
-// document because procedures require each other's results.
+// completeReport adds what no log shows: the dependency cycles, in which nobody can obtain a document because
+// procedures require each other's results.
 func (c *call) completeReport(ctx context.Context, doc *DistrictReport, s *survey) error {
 	for _, machine := range s.runs {
 		if s.query.Procedure != "" && s.query.Procedure != machine.Name {
@@ -163,22 +161,5 @@ func (c *call) completeReport(ctx context.Context, doc *DistrictReport, s *surve
 		}
 		doc.Cycles = append(doc.Cycles, presenter.DependencyCycles(machine, cycles, s.Lang)...)
 	}
-
-	// A period without an end asks for the present, by a zero time. Unlike s.To, that includes the latest list even
-	// before the hour at which lists are assumed to be made.
-	var at time.Time
-	if s.query.To != "" {
-		at = s.To
-	}
-	externalCases, err := c.ExternalCasesAt(ctx, doc.District, at)
-	if err != nil {
-		return err
-	}
-	// Official lists do not name motcua's procedures, so no external case matches such a filter.
-	if s.query.Procedure != "" {
-		externalCases = nil
-	}
-
-	doc.External = presenter.CountSystems(externalCases, s.query.Unit)
 	return nil
 }

@@ -43,10 +43,7 @@ func TestAReportFindsWhatWasFound(t *testing.T) {
 		t.Fatal(err)
 	}
 	asked := map[string][]view.Finding{late: c.CaseOf("ward", late).Findings, thrown: c.CaseOf("ward", thrown).Findings}
-	r := c.WardReport(report.ReportQuery{Network: true})
-	if d := r.Network.Units.Members; len(d) != 2 || d[0].Cases != 2 || d[1].Cases != 1 {
-		t.Errorf("network: %+v", d)
-	}
+	r := c.WardReport(report.ReportQuery{})
 	for _, found := range asked { // a case has its findings by time, and a report by indicator
 		slices.SortStableFunc(found, func(a, b view.Finding) int { return strings.Compare(a.ID, b.ID) })
 	}

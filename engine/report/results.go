@@ -51,7 +51,7 @@ func (o *overview) addResults(ctx context.Context) error {
 	firstMonth := view.MonthOf(first)
 	lastMonth := view.MonthOf(last)
 
-	ownResults, err := o.resultsOfEach(ctx)
+	byDistrict, err := o.resultsOfEach(ctx)
 	if err != nil {
 		return err
 	}
@@ -60,9 +60,8 @@ func (o *overview) addResults(ctx context.Context) error {
 	o.doc.Trend = emptyTrend(min(last, today))
 	for i, district := range o.districts {
 		figures := &o.doc.Districts[i]
-		results := slices.Concat(ownResults[district], o.external[district])
+		results := byDistrict[district]
 
-		figures.External.Punctuality = sumResults(o.external[district], firstMonth, lastMonth)
 		// So far the figures hold the results of all time, which those of the period replace.
 		figures.Punctuality = sumResults(results, firstMonth, lastMonth)
 		addToTrend(o.doc.Trend, results)

@@ -135,15 +135,6 @@ func (o *overview) addReviews(ctx context.Context, district string) error {
 		return err
 	}
 
-	reviews = slices.Clone(reviews)        // other calls may share the cached slice
-	first, last, _ := o.doc.Period.Dates() // addResults has checked it
-	// An external case has no journal to review. Here it counts only as a late result, on the day of its settlement.
-	for _, late := range o.lateExternal[district] {
-		if first <= late.day && late.day <= last {
-			reviews = append(reviews, caseReview{key: late.key, Review: presenter.Review{IsSettledLate: true}})
-		}
-	}
-
 	described := o.described[district]
 	for i := range o.doc.Families {
 		addToFamily(described, &o.doc.Families[i], reviews)
@@ -157,7 +148,7 @@ func (o *overview) addReviews(ctx context.Context, district string) error {
 	return nil
 }
 
-// review reads the journals of those own cases of a district that may have a finding or a delay in the period. It also
+// review reads the journals of those cases of a district that may have a finding or a delay in the period. It also
 // returns how many summaries it has looked at.
 func (o *overview) review(ctx context.Context, district string) (reviews []caseReview, rows int, err error) {
 	logs, err := o.Districts.Logs(ctx, district)
@@ -167,7 +158,7 @@ func (o *overview) review(ctx context.Context, district string) (reviews []caseR
 
 	from, to := o.bounds(district)
 	// IDs must not be nil even if there is no case to review, because nil would select every case.
-	query := engine.Query{IDs: []string{}, Own: true, Order: view.ByDue}
+	query := engine.Query{IDs: []string{}, Order: view.ByDue}
 	for _, log := range logs {
 		ids, summaries, err := o.casesToReview(ctx, log, from, to)
 		if err != nil {
@@ -197,7 +188,7 @@ func (o *overview) review(ctx context.Context, district string) (reviews []caseR
 	}
 
 	var reviewErr error
-	listErr := o.List.Each(ctx, district, query, func(own *presenter.Case, _ *presenter.ExternalCase) bool {
+	listErr := o.List.Each(ctx, district, query, func(own *presenter.Case) bool {
 		reviewErr = addReview(own)
 		return reviewErr == nil
 	})

@@ -62,10 +62,6 @@ func (c *call) survey(
 	if base.From, base.To, err = period(query, district.Calendar().Zone(), c.At); err != nil {
 		return nil, err
 	}
-	// The survey collects the handovers between units, of which the network is made, only if it has a Traffic.
-	if query.Network {
-		base.Traffic = &finding.Traffic{}
-	}
 
 	var progress func(entries int)
 	if query.Progress != nil {

@@ -17,7 +17,7 @@ import (
 )
 
 // report returns the district's part of a report. It leaves to the caller what needs further reads: the dependency
-// cycles and the external cases.
+// cycles.
 func (s *survey) report() DistrictReport {
 	cal := s.Calendar()
 	doc := DistrictReport{
@@ -67,10 +67,6 @@ func (s *survey) report() DistrictReport {
 		doc.Owner = s.unitTitleAtEnd(s.Owner.Unit)
 	} else {
 		doc.Owner = s.OfficerAt(s.Owner.Officer, s.To)
-	}
-	// Traffic is collected only if the query asks for the network.
-	if s.Traffic != nil {
-		doc.Network = newNetwork(s.Traffic)
 	}
 
 	// Without a framework of indicators there are no rates to compute and no kinds of conduct to count.

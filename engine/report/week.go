@@ -13,8 +13,8 @@ import (
 // overviewWeeks is the greatest length of [City.Weeks] and of [WorkLog.Weeks].
 const overviewWeeks = 13
 
-// WeekCount has the figures of a district in one week. They include external cases. Received and OnTime count only
-// applications, and the others also the requests that a case has made of an office of the district.
+// WeekCount has the figures of a district in one week. Received and OnTime count only applications, and the others also
+// the requests that a case has made of an office of the district.
 type WeekCount struct {
 	Week     view.Period `json:"week"`     // the ISO week, such as "2026-W50"
 	Received int         `json:"received"` // the cases that were received in it
@@ -23,7 +23,7 @@ type WeekCount struct {
 	Missed int `json:"missed"`
 	// Workload is as of the end of the week or, in the current week, as of now.
 	Workload
-	// ExcessSeconds is the working time beyond the limits in the own cases that count in the week.
+	// ExcessSeconds is the working time beyond the limits in the cases that count in the week.
 	ExcessSeconds int64 `json:"excess_seconds"`
 }
 
@@ -32,8 +32,7 @@ type weekTally struct {
 	WeekCount
 	dateRange
 	hasEnded bool
-	// results count own and external cases together, and externalResults only the latter.
-	results, externalResults Punctuality
+	results  Punctuality
 }
 
 // newWeekTally returns the empty tally of a period, which must be well formed.
@@ -85,9 +84,6 @@ func (t *weekTally) add(c *caseDays) {
 	if t.contains(c.Settled) {
 		t.OnTime += c.result.OnTime
 		t.results = t.results.Plus(c.result)
-		if c.isExternal { // a district's figures also show the punctuality of its external cases on their own
-			t.externalResults = t.externalResults.Plus(c.result)
-		}
 	}
 
 	// A period that has not ended has no last day to look back on, so it takes the case as it is now.
@@ -99,10 +95,9 @@ func (t *weekTally) add(c *caseDays) {
 	}
 }
 
-// caseDays is what the weeks need of an own or an external case. A day that the case does not have is 0.
+// caseDays is what the weeks need of a case. A day that the case does not have is 0.
 type caseDays struct {
 	presenter.Stay
-	isExternal bool
 	// missed is the day of the first due date that it missed.
 	missed calendar.Date
 	// result is zero unless the case is an application that was settled under a time limit.
@@ -115,8 +110,8 @@ type caseDays struct {
 	isOverdue bool
 }
 
-// daysOfOwn returns the days of a case that is kept here, and not merely known from an official list.
-func daysOfOwn(c *presenter.Case) caseDays {
+// daysOfCase returns the days of a case.
+func daysOfCase(c *presenter.Case) caseDays {
 	days := caseDays{Stay: c.Stay(), missed: c.MissedOn(), countsOn: c.CountsOn(), isOverdue: c.File.IsResultOverdue()}
 
 	// The row covers the case's whole life. It has a result only for an application that was settled under a time
@@ -130,14 +125,6 @@ func daysOfOwn(c *presenter.Case) caseDays {
 		if !row.IsAsked() {
 			days.excess += row.Excess
 		}
-	}
-	return days
-}
-
-func daysOfExternal(c *presenter.ExternalCase, summary *view.Case) caseDays {
-	days := caseDays{Stay: c.Stay(summary), isExternal: true, missed: c.MissedOn(), isOverdue: summary.ResultOverdue}
-	if result := c.Settlement(); !result.At.IsZero() {
-		days.result = resultOf(result).Punctuality
 	}
 	return days
 }

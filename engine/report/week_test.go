@@ -12,7 +12,6 @@ import (
 
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/external"
 	"github.com/motcua/motcua/engine/i18n"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/report"
@@ -213,21 +212,6 @@ func TestAConfidentialCaseIsInNoWeekAndNoQueue(t *testing.T) {
 	doc := overviewIn(c, "ward", "")
 	if len(doc.Queues) != 0 || len(doc.Units) != 0 || doc.InPeriod != (report.WeekCount{Week: "2026-03"}) {
 		t.Errorf("queues %+v, units %+v, in the period %+v", doc.Queues, doc.Units, doc.InPeriod)
-	}
-}
-
-// On Monday of week 11, the lists have two cases that were due in week 10, and one that was settled then in time.
-func TestExternalCasesHaveOneQueue(t *testing.T) {
-	c := overviewCity(t)
-	Must(t, c.Advance(t.Context(), march(9, 9)))
-	Must(t, ErrOf(external.For(c.Client).Load(t.Context(), "", OfficialLists())))
-
-	doc := overviewIn(c, "ward", "2026-W10")
-	if got := doc.Weeks[0]; got.OnTime != 1 || got.Missed != 2 || got.Workload != (report.Workload{Pending: 2, ResultOverdue: 2}) {
-		t.Error(weekFigures(got))
-	}
-	if want := []report.Queue{{System: "H47", Here: 2, ResultOverdue: 2}}; !slices.Equal(doc.Queues, want) || len(doc.Units) != 0 {
-		t.Errorf("queues %+v, units %+v", doc.Queues, doc.Units)
 	}
 }
 

@@ -86,5 +86,4 @@
 //   - A service is trusted when it says for whom it acts. Whoever has its token, and so the administrator who issued
 //     it, can read and move what those people can; the journal and the log then name the service. It can be the first
 //     of the two people that a move needs, and with ForHeads both.
-//   - Lists from official systems are trusted as their keepers load them. The register records who did.
 package signin

@@ -155,8 +155,8 @@ type PrivateValues interface {
 	SetSecret(ctx context.Context, district string, secret []byte) error
 }
 
-// Items keeps district data that is not hashed and can be replaced or erased: names of people,
-// files waiting for their date, lists from official systems.
+// Items keeps district data that is not hashed and can be replaced or erased: names of people and files waiting for
+// their date.
 type Items interface {
 	// PutItems atomically writes items, replacing those of the same kind and name. An item without a value deletes
 	// the stored one. The district need not exist yet. As far as the store can ensure it, old values have left its

@@ -36,8 +36,6 @@ type Audit struct {
 	Cases int64 `json:"cases"`
 	// Entries is the number of journal entries that were verified.
 	Entries int64 `json:"entries"`
-	// Lists is the number of lists of official systems that have the digest which the register records.
-	Lists int64 `json:"lists"`
 	// Erased counts the missing personal values whose erasure an entry records.
 	Erased int64 `json:"erased"`
 	// Withheld counts the personal values that were left out of a copy made for an audit.
@@ -65,8 +63,8 @@ type Audit struct {
 	Zone   calendar.Zone `json:"-"`
 }
 
-// AuditFigures are the figures of one district's own cases, as an audit has recomputed them. Like every shared total,
-// they leave out confidential cases.
+// AuditFigures are the figures of one district's cases, as an audit has recomputed them. Like every shared total, they
+// leave out confidential cases.
 type AuditFigures struct {
 	// District is the id of the district.
 	District string `json:"district"`
@@ -207,7 +205,6 @@ const (
 	CheckOrder    Check = "order"    // commands are in the order of time
 	CheckSummary  Check = "summary"  // lists and counts agree with the journals
 	CheckNames    Check = "names"    // officers' names are those that the register commits to
-	CheckLists    Check = "lists"    // lists of official systems have their digests, and replaced none
 	CheckClosure  Check = "closure"  // no case is on time only by the district's calendar, and no hours are backdated
 	CheckAdoption Check = "adoption" // no case is on time only because of the version that it was opened under
 	// CheckMigration means that no migration has saved a case from being late, lowered the excess of a late case, or

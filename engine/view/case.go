@@ -6,26 +6,25 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
 )
 
 // Case is the summary of a case, as lists show it.
 type Case struct {
-	Number    string `json:"number"`    // the public case number; for an external case, its code
-	ID        string `json:"id"`        // a UUID that never changes; for an external case, its code
-	Procedure string `json:"procedure"` // the name of the procedure; empty for an external case
-	// Version is the version of the procedure, which the case keeps; 0 for an external case.
+	Number    string `json:"number"`    // the public case number
+	ID        string `json:"id"`        // a UUID that never changes
+	Procedure string `json:"procedure"` // the name of the procedure
+	// Version is the version of the procedure, which the case keeps.
 	Version       int    `json:"version"`
 	Title         string `json:"title"`          // the title of the procedure
 	District      string `json:"district"`       // the id of the district in which the case was opened
 	DistrictTitle string `json:"district_title"` // the name of the district that is responsible for the case
-	State         string `json:"state"`          // the name of the current state; empty for an external case
-	StateTitle    string `json:"state_title"`    // the title of that state; for an external case, its listed status
+	State         string `json:"state"`          // the name of the current state
+	StateTitle    string `json:"state_title"`    // the title of that state
 
 	Outcome *string    `json:"outcome"` // how the case ended; null while it is open
 	Ended   *time.Time `json:"ended"`   // when the case ended; null while it is open
-	Holder  *Holder    `json:"holder"`  // who holds the case; null once the case has ended, or if a list names nobody
+	Holder  *Holder    `json:"holder"`  // who holds the case; null once the case has ended
 	Duty    *string    `json:"duty"`    // what the holder must do, in words; null if nothing is owed
 
 	// Due is the earliest due date of the running time limits; null if none is running.
@@ -54,15 +53,15 @@ type Case struct {
 	// Suspended reports whether the case is suspended, which pauses all its limits.
 	Suspended bool `json:"suspended"`
 
-	// Seq is the sequence number of the latest entry; 0 for an external case.
+	// Seq is the sequence number of the latest entry.
 	Seq int64 `json:"seq"`
-	// Base identifies this revision of the case, for optimistic locking; omitted for an external case.
+	// Base identifies this revision of the case, for optimistic locking.
 	Base string `json:"base,omitempty"`
-	// At is the time of the latest entry, or of the latest list that includes an external case.
+	// At is the time of the latest entry.
 	At time.Time `json:"at"`
 	// Opened is when this case was opened.
 	Opened time.Time `json:"opened"`
-	// Received is when the first case in its Follows chain was received; null if no list says.
+	// Received is when the first case in its Follows chain was received.
 	Received *time.Time `json:"received"`
 
 	AgeDays int             `json:"age_days"` // calendar days from Received until now, or until the case ended
@@ -72,8 +71,6 @@ type Case struct {
 	Follows *string `json:"follows"` // the id of the case that this one corrects, repeats or appeals against, or null
 	Parent  *string `json:"parent"`  // the id of the case that opened this one, or null
 
-	// External is the official system's details, if this is an external case; otherwise null.
-	External *ExternalCase `json:"external"`
 	// ResultDue is the applicant's due date: the date on the receipt, as pauses and extensions have moved it. An apology
 	// does not move it. For a request to another office it is the request's own limit. It is null if no clock runs.
 	ResultDue *time.Time `json:"result_due"`
@@ -115,8 +112,7 @@ type Case struct {
 
 // Prompt is a leader's reminder, or their request for an explanation.
 type Prompt struct {
-	// Seq is the sequence number of its entry, which has the leader's words; for an external case, its position in
-	// the register.
+	// Seq is the sequence number of its entry, which has the leader's words.
 	Seq  int64         `json:"seq"`
 	At   time.Time     `json:"at"`   // when it was sent
 	Kind casefile.Kind `json:"kind"` // "reminded" or "asked"
@@ -125,7 +121,7 @@ type Prompt struct {
 	Message string `json:"message"` // who asks whom for what, in the reader's language
 }
 
-// Holder is the unit, role and officer that hold a case. For an external case they are as its list names them.
+// Holder is the unit, role and officer that hold a case.
 type Holder struct {
 	Unit      string `json:"unit"`                 // the id of the unit
 	UnitTitle string `json:"unit_title,omitempty"` // the name of the unit; omitted if unknown
@@ -178,15 +174,6 @@ func (c *Case) AtOffice() *Office {
 
 // Heading returns the title of the procedure, followed by the subject if there is one.
 func (c *Case) Heading() string { return c.Title + textIf(c.Subject != "", ": "+c.Subject) }
-
-// LongDue formats a due date of the case with [LongDue]. The due date of an external case is never
-// provisional, because its own system has set it.
-func (c *Case) LongDue(cal *calendar.Calendar, due, now time.Time) i18n.Text {
-	if c.External != nil {
-		return LongTime(cal, due)
-	}
-	return LongDue(cal, due, now)
-}
 
 // DueAt returns the date to work to at a given time, or the zero time. The district's own target
 // counts only until it passes, because missing it makes nobody late.

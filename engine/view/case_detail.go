@@ -11,7 +11,7 @@ import (
 // CaseDetail is a case with its clocks, documents, related cases, findings and journal.
 type CaseDetail struct {
 	Case
-	// RulesHash is the SHA-256, in hexadecimal, of the rules under which the case runs. It is empty for an external case.
+	// RulesHash is the SHA-256, in hexadecimal, of the rules under which the case runs.
 	RulesHash string `json:"rules_hash"`
 	// Applicant is the applicant's name, which a child case may have from its parent. It is omitted unless the caller
 	// may read it.
@@ -60,13 +60,11 @@ type CaseDetail struct {
 	Item *Item `json:"item"`
 	// Cycles are the requested documents that the applicant cannot obtain.
 	Cycles []DependencyCycle `json:"cycles"`
-	// Journal holds all entries of the case, the oldest first. It is empty for an external case.
+	// Journal holds all entries of the case, the oldest first.
 	Journal []Entry `json:"journal"`
-	// Lists holds an external case's row in each daily list, the earliest first. It is empty for other cases.
-	Lists []ListRow `json:"lists"`
 	// AsOf is the time and the log positions that the response reflects.
 	AsOf AsOf `json:"as_of"`
-	// Account says whose time the case took. It is null for an external case, and for the desk of another district.
+	// Account says whose time the case took. It is null for the desk of another district.
 	Account *Account `json:"account"`
 	// Time is the working time from receipt to result, or to now, in microseconds. The spans of Account add up to it.
 	Time int64 `json:"working_microseconds"`

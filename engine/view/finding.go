@@ -29,7 +29,7 @@ type Finding struct {
 	Designed       bool      `json:"designed"`        // whether the procedure prescribes this path
 	// Clock is the clock concerned, "visit" for the limit of a step, or null.
 	Clock *string `json:"clock"`
-	// Entries are the sequence numbers of the entries (or an external case's lists) that prove it.
+	// Entries are the sequence numbers of the entries that prove it.
 	Entries []int64 `json:"entries"`
 	// Parties are who is involved; those who answer for the finding come first.
 	Parties []finding.Party `json:"parties"`

@@ -30,11 +30,8 @@ var keywords = map[string]i18n.Text{
 	"lapsed":             i18n.T("lapsed"),
 	"transferred":        i18n.T("transferred"),
 	"cancelled":          i18n.T("cancelled"),
-	OutcomeEnded:         i18n.T("ended"),
-	OutcomeUnlisted:      i18n.T("no longer listed"),
 	"auditor":            i18n.T("Auditor"),
 	"list_reader":        i18n.T("List reader"),
-	"list_keeper":        i18n.T("List keeper"),
 	"administrator":      i18n.T("Administrator"),
 }
 

@@ -47,8 +47,7 @@ type ListedCase struct {
 	ExcessSeconds int64 `json:"excess_seconds,omitempty"`
 	// MissedOn is the day of the missed due date by which [Query.MissedIn] has selected the case. It is 0 in other lists.
 	MissedOn calendar.Date `json:"-"`
-	// Shares divide the lateness of an own case that [Query.MissedIn] or [Query.WasOverdue] has selected, the largest
-	// first.
+	// Shares divide the lateness of a case that [Query.MissedIn] or [Query.WasOverdue] has selected, the largest first.
 	Shares []Share `json:"-"`
 	// Found are the findings by which [Query.FoundIn] has selected the case, without their ids and answers. A case that
 	// only counts as a delay has none.
@@ -59,8 +58,7 @@ type ListedCase struct {
 	Next    []Option   `json:"-"`
 	Ending  Ending     `json:"-"`
 	Settled *time.Time `json:"-"`
-	// Delay says which limit an overdue case has missed, and since when, if the query asks for details. It is nil for an
-	// external case.
+	// Delay says which limit an overdue case has missed, and since when, if the query asks for details.
 	Delay *OverdueCase `json:"-"`
 	// Latest and Lacks are details too: the last entry that a person made, and the titles of the documents that the
 	// applicant must bring.
@@ -91,7 +89,6 @@ const (
 	WhyReturned   Why = "returned"   // a colleague has it without a lock, so they may take it over
 	WhySubstitute Why = "substitute" // it belongs to an officer they stand in for
 	WhyWaiting    Why = "waiting"    // it is theirs, but waits for someone else
-	WhyListed     Why = "listed"     // a list of an official system names them
 	WhyAsked      Why = "asked"      // it is not theirs now, but they must answer a finding or a leader
 	// WhyVacant means that they lead its unit, where nobody has the role, or may admit the reader that it lacks.
 	WhyVacant Why = "vacant"

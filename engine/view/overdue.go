@@ -9,13 +9,12 @@ import (
 // OverdueCase is an overdue case.
 type OverdueCase struct {
 	Case
-	// Limit is the clock, or "visit", that expired first among those still overdue. It is empty for an external case.
+	// Limit is the clock, or "visit", that expired first among those still overdue.
 	Limit       string    `json:"limit"`
 	LimitTitle  string    `json:"limit_title"`  // the title of that limit
 	PassedAt    time.Time `json:"passed_at"`    // when it expired
 	LateMinutes int64     `json:"late_minutes"` // the working time since then, in minutes
-	// Shares divide the lateness of the case, the largest first. A case that is late only in a step has none, nor has an
-	// external one.
+	// Shares divide the lateness of the case, the largest first. A case that is late only in a step has none.
 	Shares []Share `json:"shares"`
 
 	// Calendar is the district's.

@@ -21,7 +21,7 @@ type Query struct {
 	// in its plainest form: "2026-03-02", "1500", "true". Only a field that is declared with search: true matches. A name
 	// that no version of Procedure, or of any procedure, declares so is an ErrInvalid.
 	Values map[string]string
-	// IDs, unless nil, selects cases by id and external cases by code. It overrides Text.
+	// IDs, unless nil, selects cases by id. It overrides Text.
 	IDs []string
 
 	// Procedure, State, Unit and Officer (who holds the case) are ids or names, as
@@ -68,7 +68,7 @@ type Query struct {
 	WithResult bool
 	// StepLate selects the cases that are late in a step, but not past the applicant's due date.
 	StepLate bool
-	// ReceivedIn selects the own and external applications that were received in a period.
+	// ReceivedIn selects the applications that were received in a period.
 	ReceivedIn Period
 	// PendingAfter selects the cases that were pending at the end of a period, or are now if it is not over. WasOverdue
 	// narrows them to those that were past the applicant's due date then.
@@ -76,20 +76,20 @@ type Query struct {
 	WasOverdue   bool
 	// MissedIn selects the cases that first missed their due date in a period, whatever has become of them since.
 	MissedIn Period
-	// Settled selects the own and external applications that were settled under a time limit in a period. OnTime and
-	// Late narrow them to those that met or missed their due date, and are an ErrInvalid without Settled.
+	// Settled selects the applications that were settled under a time limit in a period. OnTime and Late narrow them to
+	// those that met or missed their due date, and are an ErrInvalid without Settled.
 	Settled      Period
 	OnTime, Late bool
-	// ExcessIn selects the own cases that add excess time to the figures of a period. Charged narrows them to those with
+	// ExcessIn selects the cases that add excess time to the figures of a period. Charged narrows them to those with
 	// excess that is charged to an officer, or to a unit or its officers, and Step to those with excess in a step; with
 	// both, it must be the same excess. These two are an ErrInvalid without ExcessIn. Naming an officer needs the right
 	// to their work log. If a text fits both, an id prevails over a name, and then a unit over an officer.
 	ExcessIn      Period
 	Charged, Step string
-	// ComparedIn selects the own cases by which districts are compared in a period or, with Step, those that count for
+	// ComparedIn selects the cases by which districts are compared in a period or, with Step, those that count for
 	// that step.
 	ComparedIn Period
-	// MeasuredIn selects the own cases that a process map measures for a period. From, To and SentBack narrow them to
+	// MeasuredIn selects the cases that a process map measures for a period. From, To and SentBack narrow them to
 	// those with a move that leaves a state, enters a state, and is a return; with several, it must be the same move.
 	MeasuredIn Period
 	From, To   string
@@ -111,10 +111,6 @@ type Query struct {
 	// FollowUp selects the open cases with an unanswered finding that goes to the caller, as the head who can act on
 	// it. Each page begins with its loops. The filter costs one more read for each case of the page.
 	FollowUp bool
-	// External selects the external cases, and Own selects the cases that motcua runs.
-	External, Own bool
-	// System selects the external cases of an official system.
-	System string
 	// Due bounds Case.Due, Opened the opening, and Changed the last entry.
 	Due, Opened, Changed TimeRange
 
@@ -162,8 +158,8 @@ const (
 var Orders = []Order{ByOpening, ByDue, ByChange, "-" + ByOpening, "-" + ByDue, "-" + ByChange, ByUrgency}
 
 // Sampling asks for a reproducible random sample of the cases that match a query. The draw ranks them by the
-// SHA-256 of the seed, a newline and the case number, and takes the lowest Size, in that order. External
-// cases are omitted. A seal covers the numbers, so a sample with a later seed cannot be manipulated.
+// SHA-256 of the seed, a newline and the case number, and takes the lowest Size, in that order. A seal covers the
+// numbers, so a sample with a later seed cannot be manipulated.
 type Sampling struct {
 	Size int
 	Seed string

@@ -214,7 +214,7 @@ func TestWhatThePagesShowOfACaseIsInItsJSON(t *testing.T) {
 func TestEveryKindOfEntryHasAConstant(t *testing.T) {
 	constants := matches(`Entry\w+ += casefile\.(\w+)`, readAll(t, "entry_kind.go"))
 	for _, kind := range matches(`(\w+) +Kind = "\w+"`, readAll(t, "../casefile/*.go")) {
-		if kind != "Observed" && !slices.Contains(constants, kind) {
+		if !slices.Contains(constants, kind) {
 			t.Errorf("entry_kind.go lacks casefile.%s", kind)
 		}
 	}

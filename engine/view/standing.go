@@ -65,15 +65,11 @@ func (c *Case) Standing(cal *calendar.Calendar, now time.Time) Standing {
 	}
 
 	deadline := c.Deadline(now)
-	hasPassed := !deadline.IsZero() && deadline.Before(now)
-	// A list gives an external case only one date, which is the applicant's, so missing it is never just a late step.
-	// That holds even without ResultOverdue, which for such a case is as of the time of its daily report.
-	isExternalAndLate := c.External != nil && hasPassed
 
 	// The first match wins: a suspension does not hide a result that is already overdue, but it does hide a late step,
 	// on which nobody can work meanwhile.
 	switch {
-	case c.ResultOverdue || isExternalAndLate:
+	case c.ResultOverdue:
 		standing.Urgency = Overdue
 		standing.Headline = i18n.T("Overdue %s", describeExcess(cal, deadline, now))
 	case c.Suspended:
@@ -86,7 +82,7 @@ func (c *Case) Standing(cal *calendar.Calendar, now time.Time) Standing {
 		standing.Headline = i18n.T("Waiting")
 	case deadline.IsZero():
 		standing.Headline = i18n.T("No due date")
-	case hasPassed:
+	case deadline.Before(now):
 		// No office is recorded as late, as when the time of somebody outside the office has run out. So the case ranks
 		// with today's work, and not with the delays.
 		standing.Urgency = DueToday
@@ -133,9 +129,7 @@ func (c *Case) describeResultDue(cal *calendar.Calendar, now time.Time) i18n.Tex
 		date = cal.Zone().FormatDate(day)
 	}
 
-	// The date of an external case comes from a list, so days off that are announced later do not move it here.
-	isProvisional := c.External == nil && IsProvisional(cal, *c.ResultDue)
-	return i18n.T("Result due %s%s", date, ProvisionalNote(isProvisional))
+	return i18n.T("Result due %s%s", date, ProvisionalNote(IsProvisional(cal, *c.ResultDue)))
 }
 
 // describeExcess says by how much working time a deadline was missed or, if none has passed, since when.
@@ -164,4 +158,15 @@ func describeDaysBriefly(n int) i18n.Text {
 		return describeDays(n)
 	}
 	return i18n.T("%d {day|days}", n)
+}
+
+// NearDay names a day after today. After a week of holidays a weekday would be ambiguous.
+func NearDay(today, d calendar.Date) i18n.Text {
+	if d == today+1 {
+		return i18n.T("tomorrow")
+	}
+	if d-today >= 7 {
+		return i18n.T("%s %s", i18n.Weekday(d.Weekday()), ShortDate(d))
+	}
+	return i18n.Weekday(d.Weekday())
 }

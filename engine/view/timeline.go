@@ -15,8 +15,6 @@ type Timeline struct {
 	Requests []TimelineSegment
 	// Loops are the parts of the path in which the case was passed back and forth. They do not overlap.
 	Loops []TimelineLoop
-	// IsInDays reports that the picture is made of daily lists, which do not tell the hour.
-	IsInDays bool
 	// Due is the applicant's due date, or zero. IsOverdue reports that it was missed.
 	Due       time.Time
 	IsOverdue bool
@@ -49,7 +47,6 @@ type SegmentKind uint8
 // The kinds of segment.
 const (
 	SegmentHeld    SegmentKind = iota // the time was that of the lane's party
-	SegmentListed                     // a daily list of another system showed the case with the unit
 	SegmentWaiting                    // the unit waited for requests or a program
 	SegmentPaused                     // the case was suspended, or waited for the applicant or a date
 )

@@ -19,13 +19,7 @@ func procedures(t *testing.T) []string {
 	if err != nil || len(all) == 0 {
 		t.Fatalf("no procedures here: %v", err)
 	}
-	var files []string
-	for _, f := range all {
-		if !strings.HasSuffix(f, ".mapping.yaml") {
-			files = append(files, f)
-		}
-	}
-	return files
+	return all
 }
 
 func lookup(name string) ([]byte, error) { return os.ReadFile(name + ".yaml") }

@@ -14,7 +14,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/motcua/motcua/adapters/internal/browsertest"
+	"github.com/motcua/motcua/adapters/browsertest"
 )
 
 // wardSheet is the staff as a ward keeps it: with a title, headings, merged cells, an empty row and namesakes.
@@ -132,17 +132,17 @@ func (w *wardStory) workOnFirstCase() {
 	b.Type("Số bản sao", "2")
 	b.Eval(`document.querySelectorAll("fieldset [type=checkbox]").forEach((onPaper) => onPaper.click())`)
 	b.Submit("Tiếp nhận, in")
-	externalCase := w.started["https_url"] + casePath(b)
+	address := w.started["https_url"] + casePath(b)
 	for _, turn := range [][2]string{{"", "Trình ký"}, {"anhnd", "Ký chứng thực"}, {"lanmt", "Đã đóng dấu"}, {"halt", "Trả kết quả"}} {
 		if login := turn[0]; login == "halt" {
 			w.signIn(login)
 		} else if login != "" {
 			w.acceptInvitation(login)
 		}
-		b.Open(externalCase)
+		b.Open(address)
 		b.Submit(turn[1])
 	}
-	b.Open(externalCase)
+	b.Open(address)
 	b.Expect("Đã trả kết quả")
 }
 

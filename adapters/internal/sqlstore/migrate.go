@@ -32,9 +32,8 @@ func CheckEdition(found int64) error {
 	return &store.EditionError{Found: found, Wanted: edition}
 }
 
-// Migrations are a store's SQL files in the folder migration, numbered from 1. A released migration
-// never changes. A later one keeps whatever the previous release uses, because nodes of that
-// release keep working while it is applied, and may start again afterwards.
+// Migrations are a store's SQL files in the folder migration, numbered from 1. A released migration never changes. A
+// later one should keep whatever the previous release uses, so that nodes of that release can keep working.
 //
 // Each migration enters in the table compatibility the oldest program that it allows, by the number
 // of migrations that this program knows. One that enters nothing allows no program that lacks it.
@@ -90,6 +89,24 @@ func (m Migrations) CheckReadable(applied int64) error {
 		}
 	}
 	return nil
+}
+
+// CheckNoExternalCases returns a [*store.ExternalCasesError] if a migration would remove external cases from a
+// database, given the number of migrations applied to it.
+func CheckNoExternalCases(ctx context.Context, applied int64, selectAll Query) error {
+	const withExternalCases = 1 // the schema of 0.4.0
+	if applied != withExternalCases {
+		return nil
+	}
+
+	var lists []store.Item
+	if err := selectAll(ctx, &lists, sqlAllItems, store.ExternalListKind); err != nil {
+		return err
+	}
+	if len(lists) == 0 {
+		return nil
+	}
+	return &store.ExternalCasesError{Cases: store.CountExternalCases(lists), Lists: len(lists)}
 }
 
 // Apply applies the pending migrations, each in its own transaction, so that the next call finishes

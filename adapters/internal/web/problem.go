@@ -91,7 +91,6 @@ var kinds = map[string]struct {
 	string(casefile.CodeNumberTaken): {http.StatusConflict, i18n.T("Another result has this number")},
 	string(casefile.CodeNoFinding):   {http.StatusConflict, i18n.T("There is no such finding")},
 	string(casefile.CodePending):     {http.StatusConflict, i18n.T("Another correction is pending")},
-	string(casefile.CodeExternal):    {http.StatusConflict, i18n.T("This is an external case, which belongs to an official system")},
 }
 
 // errorCodes maps the kinds of errors to codes. The first match wins.

@@ -60,9 +60,8 @@ type Config struct {
 	ControlRate int
 	// Daily is the average number of arrivals per district and working day. The default is 3.
 	Daily int
-	// Live makes the city one for visitors. Applicants give their address and telephone number, two units keep
-	// sending cases back and forth, and an official system exports a list every morning. Only the visitors change the
-	// districts, and no change of theirs stops the city.
+	// Live makes the city one for visitors. Applicants give their address and telephone number, and two units keep
+	// sending cases back and forth. Only the visitors change the districts, and no change of theirs stops the city.
 	Live bool
 	// StoryAt, if set, adds one scripted application that is overdue and in a loop at that time, for [ChooseStory] to
 	// find. It needs the sample districts and nine working days. Its loop has no label, so a scored city must not set it.
@@ -275,7 +274,6 @@ func (c *City) scheduleInitialEvents() {
 	c.rng = shared
 	if c.Live {
 		c.scheduleQuarrel()
-		c.scheduleLists()
 	}
 	for day := -7 * c.HistoryWeeks; day < 7*c.Weeks; day++ {
 		c.scheduleSweeps(day)

@@ -16,7 +16,7 @@ var everydayProcedures = []string{
 }
 
 // giveHistory replaces the random arrivals of a sample ward with a workload that begins before Start. As a quiet
-// district, it also gets no scenarios and no official lists, which would make its last weeks unlike the others.
+// district, it also gets no scenarios, which would make its last weeks unlike the others.
 func (d *district) giveHistory() {
 	d.quiet = true
 	d.setUp = (*district).scheduleHistory

@@ -13,7 +13,7 @@ import (
 	"github.com/motcua/motcua/engine/report"
 )
 
-// A live city has a loop and official lists to show, and goes on after a visitor has stopped a ward's procedures.
+// A live city has a loop to show, and goes on after a visitor has stopped a ward's procedures.
 func TestALiveCityHasALoopAndOutlivesItsVisitors(t *testing.T) {
 	files, err := city.SampleDistricts(1)
 	if err != nil {
@@ -42,8 +42,6 @@ func TestALiveCityHasALoopAndOutlivesItsVisitors(t *testing.T) {
 	}
 	if doc, err := report.For(ward).Overview(t.Context(), report.OverviewQuery{Rows: true}); err != nil || doc.Loop == nil || doc.Loop.Returned < 2 {
 		t.Errorf("loop %+v: %v", doc.Loop, err)
-	} else if len(doc.Systems) != 1 || doc.Systems[0].Open == 0 || len(doc.Systems[0].Doubts) > 0 {
-		t.Errorf("lists %+v", doc.Systems)
 	} else if i := slices.IndexFunc(doc.Rows, func(r report.CaseRow) bool { return r.Field == "" || !strings.HasPrefix(r.Number, "H99.") }); i >= 0 {
 		t.Errorf("a case has no sector, or no number of the official form: %+v", doc.Rows[i])
 	}

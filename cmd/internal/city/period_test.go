@@ -73,7 +73,7 @@ func TestAPeriodGivesTheSameAsTheWholeLog(t *testing.T) {
 	for _, query := range []report.ReportQuery{
 		{From: "2026-11-01", To: "2026-11-29"},
 		{From: "2026-12-01", To: "2026-12-08"},
-		{From: "2026-12-14", To: "2026-12-18", Network: true},
+		{From: "2026-12-14", To: "2026-12-18"},
 		{From: "2026-12-28", To: "2027-01-05"},
 		{From: "2027-01-01", To: "2027-01-07"},
 		{From: "2027-01-11"},
@@ -91,7 +91,7 @@ func TestAPeriodGivesTheSameAsTheWholeLog(t *testing.T) {
 // checkNoFindingAfterTheEnd checks that time alone gives an ended case no finding. A report selects such a case by its last
 // entry, so it would miss that finding.
 func checkNoFindingAfterTheEnd(t *testing.T, client *engine.Client) {
-	ended, err := client.Cases(t.Context(), engine.Query{Ended: true, Own: true})
+	ended, err := client.Cases(t.Context(), engine.Query{Ended: true})
 	must(t, err)
 	lastEntry := map[string]time.Time{}
 	for _, c := range ended.Cases {

@@ -20,8 +20,7 @@ import (
 // cases, and confidential ones because visitors see the story without signing in. It returns nil if no other case is
 // open.
 func ChooseStory(ctx context.Context, client *engine.Client) (*render.Story, error) {
-	// Own leaves out the external cases, which motcua knows only from the daily lists of an official system.
-	looping, err := overdueStories(ctx, client, engine.Query{Own: true, Circulating: true})
+	looping, err := overdueStories(ctx, client, engine.Query{Circulating: true})
 	if err != nil {
 		return nil, err
 	}
@@ -29,7 +28,7 @@ func ChooseStory(ctx context.Context, client *engine.Client) (*render.Story, err
 		return slices.MaxFunc(looping, func(a, b *render.Story) int { return cmp.Compare(a.Returns(), b.Returns()) }), nil
 	}
 
-	overdue, err := overdueStories(ctx, client, engine.Query{Own: true, Overdue: true})
+	overdue, err := overdueStories(ctx, client, engine.Query{Overdue: true})
 	if err != nil {
 		return nil, err
 	}
@@ -37,7 +36,7 @@ func ChooseStory(ctx context.Context, client *engine.Client) (*render.Story, err
 		return overdue[0], nil
 	}
 
-	open, err := client.Cases(ctx, engine.Query{Own: true, Open: true, Order: view.ByOpening})
+	open, err := client.Cases(ctx, engine.Query{Open: true, Order: view.ByOpening})
 	if err != nil {
 		return nil, err
 	}

@@ -49,7 +49,8 @@ func (a *App) OpenStore(ctx context.Context, db string, mode OpenMode, virtual b
 		return nil, &ExitError{Status: StatusFailed, Message: message, Cause: store.ErrCorrupt}
 	}
 
-	st, err := sqlite.Open(ctx, sqlite.Config{Path: db, Mode: sqliteModes[mode], Virtual: virtual})
+	config := sqlite.Config{Path: db, Mode: sqliteModes[mode], Virtual: virtual, RemoveExternalCases: a.RemoveExternal}
+	st, err := sqlite.Open(ctx, config)
 	if err != nil {
 		return nil, openError(db, mode, err)
 	}
@@ -106,7 +107,13 @@ func CheckNotTruncated(db string) error {
 }
 
 func (a *App) openPostgres(ctx context.Context, db string, mode OpenMode, virtual bool) (store.Store, error) {
-	st, err := postgres.Open(ctx, postgres.Config{URL: db, Mode: postgresModes[mode], Virtual: virtual, Unsafe: a.Unsafe})
+	st, err := postgres.Open(ctx, postgres.Config{
+		URL:                 db,
+		Mode:                postgresModes[mode],
+		Virtual:             virtual,
+		Unsafe:              a.Unsafe,
+		RemoveExternalCases: a.RemoveExternal,
+	})
 	if unsafe, ok := errors.AsType[*postgres.SettingsError](err); ok {
 		return nil, unsafeServerError(unsafe)
 	}
@@ -182,6 +189,10 @@ func openError(db string, mode OpenMode, err error) error {
 	name := Redact(db)
 	if edition, ok := errors.AsType[*store.EditionError](err); ok {
 		return incompatibleError(name, edition)
+	}
+	if external, ok := errors.AsType[*store.ExternalCasesError](err); ok {
+		return BadInput("%q was not upgraded, because it holds external cases, which this version no longer stores (cases: %d, lists: %d). The upgrade removes these copies for good, with their personal data; journals, registers and seals stay. Keep a backup made with motcua 0.4.0 if you need them, and confirm with motcua migrate --remove-external-cases",
+			name, external.Cases, external.Lists)
 	}
 
 	switch {

@@ -227,7 +227,6 @@ type AnalysisOptions struct {
 	Repeats   string
 	Missing   MissingPolicy
 	FileOrder bool // do not sort events by time; durations may be negative
-	MinEdge   int  // the fewest handovers of an edge in components; default 1
 	// Calendar, if set, adds working time to the figures.
 	Calendar *calendar.Calendar
 	Local    calendar.Zone // for times without an offset
@@ -270,7 +269,6 @@ func (o *AnalysisOptions) setDefaults() {
 	}
 	o.Instant = cmp.Or(o.Instant, "time:timestamp")
 	o.Lifecycle = cmp.Or(o.Lifecycle, "lifecycle:transition")
-	o.MinEdge = max(o.MinEdge, 1)
 }
 
 // perspectives returns the figures of all counters except the named ones.

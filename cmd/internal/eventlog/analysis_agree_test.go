@@ -53,7 +53,7 @@ func analyseAll(t failer, r io.Reader, name string, all ...nOptions) []object {
 		only = append(only, opts.Attributes()...)
 		analyses[i] = eventlog.NewAnalysis(opts)
 	}
-	log, _, err := eventlog.Open(r, name, eventlog.Options{SkipTimes: true, Only: only, Case: all[0].objects})
+	log, _, err := eventlog.Open(r, name, eventlog.Options{Only: only, Case: all[0].objects})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -85,7 +85,7 @@ func analyseAll(t failer, r io.Reader, name string, all ...nOptions) []object {
 
 func (o nOptions) options(row func(int, eventlog.CaseRow) error) eventlog.AnalysisOptions {
 	opts := eventlog.AnalysisOptions{
-		FileOrder: o.byFile, MinEdge: o.least, Repeats: o.repeats, Row: row,
+		FileOrder: o.byFile, Repeats: o.repeats, Row: row,
 		Missing: map[string]eventlog.MissingPolicy{"skip": eventlog.SkipMissing, "break": eventlog.BreakAtMissing, "own": eventlog.MissingAsUnit}[o.missing],
 	}
 	for _, u := range o.units {
@@ -173,7 +173,7 @@ func TestRealLogsAgree(t *testing.T) {
 			var all []nOptions
 			for i, missing := range []string{"skip", "break", "own"} {
 				for _, byFile := range []bool{false, true} {
-					all = append(all, nOptions{missing: missing, byFile: byFile, units: units, least: 1 + 7*i, repeats: []string{"", "complete", "In Progress"}[i]})
+					all = append(all, nOptions{missing: missing, byFile: byFile, units: units, repeats: []string{"", "complete", "In Progress"}[i]})
 				}
 			}
 			for i, got := range analyseAll(t, bytes.NewReader(b), file, all...) {
@@ -199,7 +199,7 @@ func TestKnownFigures(t *testing.T) {
 		{"bpic2013_closed_problems.xes.gz", "org:resource", "skip", [5]float64{1757, 274, 248, 344, 19}},
 		{"bpic2020_domestic_declarations.xes.gz", "org:role", "skip", [5]float64{34198, 1252, 1006, 2019, 16}},
 	} {
-		o := nOptions{missing: c.missing, units: []string{c.unit}, least: 1}
+		o := nOptions{missing: c.missing, units: []string{c.unit}}
 		unit := analyse(t, bytes.NewReader(sharedLog(t, c.file)), c.file, o)["units"].(object)[c.unit].(object)
 		for i, name := range []string{"handovers_total", "cases_with_return", "cases_with_strict_pingpong", "strict_pingpong_windows_total", "max_handovers"} {
 			if c.want[i] != 0 && unit[name] != c.want[i] {
@@ -253,7 +253,7 @@ func TestRandomLogsAgree(t *testing.T) {
 		b.WriteString("</log>")
 		o := nOptions{
 			missing: word("skip", "break", "own").Draw(t, "missing"), byFile: rapid.Bool().Draw(t, "file"), units: []string{"org:group"},
-			repeats: word("", "Complete").Draw(t, "lifecycle"), least: rapid.IntRange(1, 3).Draw(t, "least"),
+			repeats: word("", "Complete").Draw(t, "lifecycle"),
 		}
 		log, err := naiveRead(strings.NewReader(b.String()), false)
 		if err != nil {
@@ -263,20 +263,4 @@ func TestRandomLogsAgree(t *testing.T) {
 			t.Fatalf("figures with %+v of\n%s\n(-want +got):\n%s", o, b.String(), diff)
 		}
 	})
-}
-
-// Components are sorted by size, then by first name, whatever their order in the log. An
-// edge in one direction makes no component.
-func TestGroupsInOrder(t *testing.T) {
-	doc := "case:concept:name,time:timestamp,u\n"
-	for i, walk := range []string{"FGF", "aBa", "EDCE", "AE"} {
-		for _, u := range walk {
-			doc += itoa(i) + ",," + string(u) + "\n"
-		}
-	}
-	got := analyse(t, strings.NewReader(doc), "x.csv", nOptions{missing: "skip", units: []string{"u"}, least: 1})["units"].(object)["u"].(object)["scc"]
-	want := object{"min_count": 1.0, "components": []any{[]any{"C", "D", "E"}, []any{"B", "a"}, []any{"F", "G"}}}
-	if diff := cmp.Diff(want, got); diff != "" {
-		t.Errorf("groups of units (-want +got):\n%s", diff)
-	}
 }

@@ -34,7 +34,7 @@ func count(t testing.TB, r io.Reader) *eventlog.Analysis {
 		t.Fatal(err)
 	}
 	o := eventlog.AnalysisOptions{Units: []eventlog.UnitRule{eventlog.AttributeRule("org:group"), eventlog.AttributeRule("org:resource")}, Calendar: cal}
-	log, _, err := eventlog.Open(r, "x.xes.gz", eventlog.Options{SkipTimes: true, Only: o.Attributes()})
+	log, _, err := eventlog.Open(r, "x.xes.gz", eventlog.Options{Only: o.Attributes()})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -50,7 +50,6 @@ func count(t testing.TB, r io.Reader) *eventlog.Analysis {
 	return a
 }
 
-// BenchmarkFigures is to be read beside BenchmarkTokenise, its floor.
 func BenchmarkFigures(b *testing.B) {
 	log := halfMillion()
 	events := 0
@@ -58,21 +57,6 @@ func BenchmarkFigures(b *testing.B) {
 		events += count(b, bytes.NewReader(log)).Figures("x.xes.gz").Events
 	}
 	b.ReportMetric(float64(events)/b.Elapsed().Seconds(), "events/s")
-}
-
-// BenchmarkTokenise only decompresses the same log and finds its tags.
-func BenchmarkTokenise(b *testing.B) {
-	log := halfMillion()
-	elements := 0
-	for b.Loop() {
-		n, err := eventlog.Tokenise(bytes.NewReader(log), eventlog.Limits{})
-		if err != nil {
-			b.Fatal(err)
-		}
-		elements = n
-	}
-	b.ReportMetric(500_000*float64(b.N)/b.Elapsed().Seconds(), "events/s")
-	b.ReportMetric(float64(elements), "elements")
 }
 
 // Memory does not grow with the log, but for one number a case and one or two

@@ -66,7 +66,7 @@ func asOCEL(t *testing.T, log nLog, unit string) *bytes.Buffer {
 func TestFormatsAgree(t *testing.T) {
 	for file, unit := range map[string]string{"wabo_receipt.xes.gz": "org:group", "running_example.xes": "org:resource"} {
 		b := sharedLog(t, file)
-		o := nOptions{missing: "own", units: []string{unit}, least: 2}
+		o := nOptions{missing: "own", units: []string{unit}}
 		want := analyse(t, bytes.NewReader(b), file, o)
 		log, err := naiveRead(bytes.NewReader(b), strings.HasSuffix(file, ".gz"))
 		if err != nil {

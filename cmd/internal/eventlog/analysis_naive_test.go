@@ -100,7 +100,6 @@ type nOptions struct {
 	byFile  bool
 	units   []string
 	repeats string
-	least   int
 	objects string // type of the objects that are the cases of OCEL
 }
 

@@ -133,25 +133,13 @@ func naiveUnit(log nLog, sorted [][]nEvent, key string, o nOptions) object {
 			}
 		}
 	}
-	reciprocal := 0
-	for p := range pairs {
-		from, to, _ := strings.Cut(p, "\x00")
-		if pairs[to+"\x00"+from] > 0 {
-			reciprocal++
-		}
-	}
-	fraction := 0.0
-	if len(pairs) > 0 {
-		fraction = float64(reciprocal) / float64(len(pairs))
-	}
 	return object{
 		"units": len(units), "events_with_unit": with, "events_missing_unit": without, "handovers_total": handovers,
 		"max_handovers": max(most, 0), "max_handovers_case": mostCase, "handovers_per_case_histogram": nHistogram(perCase),
 		"cases_with_return": returning, "returns_total": returns, "return_distance_histogram": nHistogram(distances),
 		"cases_with_strict_pingpong": windowed, "strict_pingpong_windows_total": windows, "strict_pingpong_nonoverlapping_total": disjoint,
 		"strict_pingpong_pairs": nListed(both, "a", "b"), "longest_alternation_histogram": nHistogram(longest),
-		"handover_pairs": nListed(pairs, "from", "to"), "reciprocated_pairs_fraction": fraction,
-		"scc":             object{"min_count": o.least, "components": nGroups(pairs, o.least)},
+		"handover_pairs":  nListed(pairs, "from", "to"),
 		"holding_seconds": nSummary(holding, 1e6),
 	}
 }
@@ -160,62 +148,6 @@ func nHistogram(counts map[int]int) object {
 	out := object{}
 	for k, n := range counts {
 		out[itoa(k)] = n
-	}
-	return out
-}
-
-// nGroups puts units together that reach each other, by searching from each.
-func nGroups(pairs map[string]int, least int) []any {
-	next := map[string][]string{}
-	for p, n := range pairs {
-		if from, to, _ := strings.Cut(p, "\x00"); n >= least {
-			next[from] = append(next[from], to)
-		}
-	}
-	reach := map[string]map[string]bool{}
-	for start := range next {
-		seen, todo := map[string]bool{}, []string{start}
-		for len(todo) > 0 {
-			at := todo[0]
-			todo = todo[1:]
-			for _, to := range next[at] {
-				if !seen[to] {
-					seen[to] = true
-					todo = append(todo, to)
-				}
-			}
-		}
-		reach[start] = seen
-	}
-	var groups [][]string
-	done := map[string]bool{}
-	for u := range next {
-		if done[u] || !reach[u][u] {
-			continue
-		}
-		var group []string
-		for v := range reach[u] {
-			if reach[v][u] {
-				group = append(group, v)
-				done[v] = true
-			}
-		}
-		sort.Strings(group)
-		groups = append(groups, group)
-	}
-	sort.Slice(groups, func(i, j int) bool {
-		if len(groups[i]) != len(groups[j]) {
-			return len(groups[i]) > len(groups[j])
-		}
-		return groups[i][0] < groups[j][0]
-	})
-	out := []any{}
-	for _, g := range groups {
-		list := []any{}
-		for _, u := range g {
-			list = append(list, u)
-		}
-		out = append(out, list)
 	}
 	return out
 }

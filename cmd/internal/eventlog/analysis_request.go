@@ -17,7 +17,7 @@ const defaultUnitKey = "org:group"
 // AnalysisRequest is an analysis as the user of `motcua eventlog analyse` asks for it: a mapping file, and flags that
 // override it. Unlike an [Analysis], it checks that the log has the attributes that the user named.
 type AnalysisRequest struct {
-	// AnalysisOptions needs a Calendar. The attributes and rules in it are replaced by those of the fields below.
+	// AnalysisOptions needs a Calendar. Its zone replaces Local, and the fields below replace the attributes and rules.
 	AnalysisOptions
 	File    string   // the name of the log, for display
 	Mapping *Mapping // nil if there is no mapping file
@@ -68,9 +68,7 @@ func (r *AnalysisRequest) options() AnalysisOptions {
 	opts.Lifecycle = mapping.Lifecycle
 	opts.Transitions = mapping.Transitions
 	opts.Deadline = mapping.Deadline
-	if mapping.Offset != nil { // otherwise times without an offset are read in the caller's zone, by default UTC
-		opts.Local = mapping.Offset.Zone()
-	}
+	opts.Local = opts.Calendar.Zone() // Mapping.LoadCalendar has applied the mapping's offset
 
 	// A flag overrides the mapping file.
 	opts.Start = cmp.Or(r.StartColumn, mapping.Start)
@@ -93,7 +91,7 @@ func (r *AnalysisRequest) options() AnalysisOptions {
 func (r *AnalysisRequest) readOptions() Options {
 	o, m := r.options(), cmp.Or(r.Mapping, &Mapping{})
 	read := Options{
-		SkipTimes: true, Only: o.Attributes(), Start: o.Start, Deadline: o.Deadline,
+		Only: o.Attributes(), Start: o.Start, Deadline: o.Deadline,
 		Case: cmp.Or(r.CaseColumn, m.Case), Dates: cmp.Or(r.Dates, m.Dates),
 	}
 	// The reader refuses a CSV file that lacks a time column named here. A mapping has time:timestamp by default, so
@@ -164,7 +162,6 @@ func (r *AnalysisRequest) Analyse(in io.Reader) (AnalysisPage, error) {
 		Missing:   opts.Missing,
 		FileOrder: opts.FileOrder,
 		Assumed:   opts.Local,
-		Office:    opts.Calendar.Zone(),
 	}
 	// If no start column was named, a column of times that was not read may be one, so the page lists such columns.
 	if file, isCSV := log.(*csvReader); isCSV && opts.Start == "" {

@@ -17,8 +17,8 @@ type AnalysisPage struct {
 	Top       int           `json:"-"` // the most lines of a list
 	Missing   MissingPolicy `json:"-"` // as in AnalysisOptions
 	FileOrder bool          `json:"-"`
-	// Assumed is the zone of times without an offset. Office is the calendar's.
-	Assumed, Office calendar.Zone `json:"-"`
+	// Assumed is the zone of times without an offset, which is the calendar's.
+	Assumed calendar.Zone `json:"-"`
 	// UnusedTimes are the CSV columns that hold only times and were not read. It is empty if starts were read.
 	UnusedTimes []string `json:"-"`
 }
@@ -82,7 +82,7 @@ func (t *figuresPrinter) caveats() {
 		t.Line("  %s %s; %s", t.Say("dates are read as"), figures.Dates, t.Say("change this with --time-format"))
 	}
 	if figures.Times.Local { // some time had no offset, so its zone was assumed
-		t.Line("  %s", t.Say("working time: times without an offset are read as %s, office hours as %s (change this with offset in --map)", t.Assumed, t.Office))
+		t.Line("  %s", t.Say("times without an offset are read in the calendar's zone, %s (change this with --calendar, or offset in --map)", t.Assumed))
 	}
 
 	note(figures.Orphans, "events outside any case, not counted")
@@ -191,38 +191,17 @@ func (t *figuresPrinter) perspective(heading string, stats *Perspective) {
 	})
 	t.histogram(t.Say("longest A,B,A,B run per case, in visits"), stats.Longest)
 
-	// Percent takes a ratio of integers, so the fraction is rounded to thousandths.
-	reciprocalShare := t.Percent(int64(stats.Reciprocal*1000+0.5), 1000)
-	t.Line("  %s: %d%s", t.Say("Directed handover pairs"), len(stats.Pairs),
-		textIf(len(stats.Pairs) > 0, ", "+reciprocalShare+t.Say(" of them in both directions")))
+	t.Line("  %s: %d", t.Say("Directed handover pairs"), len(stats.Pairs))
 	printTop(t, stats.Pairs, func(pair HandoverPair) {
 		share := t.Percent(int64(pair.Count), int64(stats.Handovers))
 		t.Line("  %6d %7s  %s → %s", pair.Count, share, t.name(pair.From), t.name(pair.To))
 	})
-	t.components(stats)
 
 	const secondsPerHour = 3600
 	t.summary("  "+t.Say("Time held before handover, hours"), stats.Holding, secondsPerHour)
 	if stats.Working != nil { // nil if the analysis had no calendar
 		t.summary("  "+t.Say("… in working time, hours"), *stats.Working, secondsPerHour)
 	}
-}
-
-// components prints the groups of units in which work can circulate.
-func (t *figuresPrinter) components(u *Perspective) {
-	if len(u.SCC.Components) == 0 {
-		t.Line("  %s", t.Say("There is no group of units in which work can loop."))
-		return
-	}
-	t.Line("  %s (%s ≥ %d):", t.Say("Groups in which work can loop"),
-		t.Say("handovers"), u.SCC.MinCount)
-	printTop(t, u.SCC.Components, func(g []string) {
-		names := make([]string, 0, t.Top)
-		for _, n := range g[:min(len(g), t.Top)] {
-			names = append(names, t.name(n))
-		}
-		t.Line("  %6d  %s%s", len(g), strings.Join(names, ", "), textIf(len(g) > t.Top, ", …"))
-	})
 }
 
 // name returns the display name of a unit, which for the empty unit is "(none)".

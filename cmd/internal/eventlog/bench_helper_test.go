@@ -48,23 +48,3 @@ func GenerateXES(w io.Writer, cases, events int) error {
 	b.WriteString("</log>\n")
 	return b.Flush()
 }
-
-// Tokenise decompresses and scans an XES file and only counts its elements. Benchmarks
-// use it as the lower bound for the cost of reading.
-func Tokenise(r io.Reader, l Limits) (elements int, err error) {
-	l = l.withDefaults()
-	in, err := decompress(r, l)
-	if err != nil {
-		return 0, err
-	}
-	s := newScanner(in, l.Token, l.Depth)
-	for {
-		kind, err := s.next()
-		if err != nil || kind == tokenEnd {
-			return elements, err
-		}
-		if kind == tokenOpen {
-			elements++
-		}
-	}
-}

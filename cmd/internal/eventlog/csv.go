@@ -106,9 +106,9 @@ func (s *csvReader) read() error {
 		s.inspectUnused(record)
 
 		caseID := record[s.caseColumn]
-		row := s.table.add(s.names.fromString(caseID), s.line)
+		row := s.table.add(s.names.intern(caseID), s.line)
 		for i, column := range s.keyColumns {
-			row[i] = s.names.fromString(record[column])
+			row[i] = s.names.intern(record[column])
 			buffered += int64(len(row[i]) + cellOverhead)
 		}
 
@@ -300,7 +300,7 @@ func (s *csvReader) readHeader() error {
 		return err
 	}
 	for _, name := range record {
-		s.columns = append(s.columns, s.names.fromString(name))
+		s.columns = append(s.columns, s.names.intern(name))
 	}
 
 	// Without the case column no trace can be formed. A column of times must exist only if the caller named it, because
@@ -318,8 +318,7 @@ func (s *csvReader) readHeader() error {
 	}
 
 	for i, name := range s.columns {
-		// The column of times is kept even if Only omits it, because assemble reads Event.At from it.
-		isWanted := s.o.Only == nil || slices.Contains(s.o.Only, name) || name == s.timeKey
+		isWanted := s.o.Only == nil || slices.Contains(s.o.Only, name)
 		if isWanted && s.column(name) == i {
 			s.keys = append(s.keys, name)
 			s.keyColumns = append(s.keyColumns, i)
@@ -364,10 +363,6 @@ func (s *csvReader) assemble(index int) error {
 			// become a second concept:name, beside the id.
 			if caseKey, isOfCase := strings.CutPrefix(key, "case:"); isOfCase && event.Seq == 0 && key != csvCase {
 				trace.Attrs = append(trace.Attrs, Attribute{Key: caseKey, Text: row[i]})
-			}
-			if !s.o.SkipTimes && key == s.timeKey {
-				// An unreadable time leaves the event without one, and does not fail the whole log.
-				event.At, _ = parseTime(row[i], s.o.Zone)
 			}
 		}
 		trace.Events = append(trace.Events, event)

@@ -8,7 +8,6 @@ import (
 	"runtime"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/google/go-cmp/cmp"
 	"golang.org/x/text/unicode/norm"
@@ -44,14 +43,13 @@ func TestCSVGivesTheTracesOfXES(t *testing.T) {
 		return []Attribute{{Key: "case:concept:name", Text: id}, {Key: "concept:name", Text: name},
 			{Key: "time:timestamp", Text: at}, {Key: "org:group", Text: group}, {Key: "case:due", Text: due}}
 	}
-	eight := time.Date(2020, 1, 1, 8, 0, 0, 0, time.UTC)
 	want := []*Trace{
 		{Index: 0, Attrs: []Attribute{{Key: "concept:name", Text: "b"}, {Key: "due", Text: "1"}}, Events: []Event{
-			{Seq: 0, At: eight.Add(-time.Hour), Attrs: event("b", `look, "twice"`, "2020-01-01T08:00:00+01:00", "A", "1")},
+			{Seq: 0, Attrs: event("b", `look, "twice"`, "2020-01-01T08:00:00+01:00", "A", "1")},
 			{Seq: 1, Attrs: event("b", "sign", "", "", "3")},
 		}},
 		{Index: 1, Attrs: []Attribute{{Key: "concept:name", Text: "a"}, {Key: "due", Text: "2"}}, Events: []Event{
-			{Seq: 0, At: eight, Attrs: event("a", "look", "2020-01-01 08:00:00Z", " B\nC ", "2")},
+			{Seq: 0, Attrs: event("a", "look", "2020-01-01 08:00:00Z", " B\nC ", "2")},
 		}},
 	}
 	if diff := cmp.Diff(want, got, lines); diff != "" {
@@ -97,7 +95,7 @@ func TestCSVOfSpreadsheets(t *testing.T) {
 }
 
 func TestCSVKeepsOnlyWhatIsWanted(t *testing.T) {
-	traces, log, err := openAll(strings.NewReader("id,a,b,a,t\n1,x,y,z,0\n"), "log.csv", Options{Case: "id", Only: []string{"a"}, Instant: "t", SkipTimes: true})
+	traces, log, err := openAll(strings.NewReader("id,a,b,a,t\n1,x,y,z,0\n"), "log.csv", Options{Case: "id", Only: []string{"a", "t"}, Instant: "t"})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -8,8 +8,6 @@ import (
 
 	"github.com/google/go-cmp/cmp/cmpopts"
 	"pgregory.net/rapid"
-
-	"github.com/motcua/motcua/engine/calendar"
 )
 
 // lines ignores the line numbers of events in a comparison.
@@ -42,7 +40,7 @@ func TestTimesAreReadAsTheColumnWritesThem(t *testing.T) {
 			want = append(want, at)
 			fmt.Fprintf(&b, "1%s%s%s", comma, at.Format(layout), end)
 		}
-		traces, log, err := openAll(strings.NewReader(b.String()), "log.csv", Options{Zone: new(calendar.Zone)})
+		traces, log, err := openAll(strings.NewReader(b.String()), "log.csv", Options{})
 		if err != nil {
 			t.Fatalf("openAll: %v\n%s", err, b.String())
 		}
@@ -50,7 +48,7 @@ func TestTimesAreReadAsTheColumnWritesThem(t *testing.T) {
 			t.Fatalf("read as %q", log.Dates())
 		}
 		for i, e := range traces[0].Events {
-			got := e.At
+			got := timeOf(e.Attrs, "time:timestamp")
 			if strings.Contains(layout, "+07") {
 				got = got.Add(7 * time.Hour)
 			}

@@ -19,15 +19,10 @@
 // whole file are buffered, up to a limit.
 //
 // Globals are not used as defaults, a missing attribute stays missing, and case ids are kept byte
-// for byte. A [Mapping] expresses a trace in the terms of a procedure.
+// for byte. A [Mapping] says which attributes hold the activity, the time and the unit.
 //
 // [Export] writes motcua's journals as XES or OCEL. [ValidateXES] and [ValidateOCEL] check a file
 // against its standard; they share no code with the readers and writers.
-//
-// # Conformance
-//
-// [CheckConformance] runs each case of a log through the same Decide and Apply as live cases, at
-// the times that the log records, and counts the deviations.
 //
 // # Figures
 //

@@ -100,8 +100,6 @@ type Perspective struct {
 	PingPongPairs    []PingPongPair `json:"strict_pingpong_pairs"`
 	Longest          Histogram      `json:"longest_alternation_histogram"`
 	Pairs            []HandoverPair `json:"handover_pairs"`
-	Reciprocal       Decimal        `json:"reciprocated_pairs_fraction"`
-	SCC              SCC            `json:"scc"`
 	// Holding is the time from the first event of a visit to that of the next.
 	Holding SampleSummary `json:"holding_seconds"`
 	// Working is the same in working time.
@@ -120,13 +118,6 @@ type HandoverPair struct {
 	From  string `json:"from"`
 	To    string `json:"to"`
 	Count int    `json:"count"`
-}
-
-// SCC lists the strongly connected components of the handover network, the groups of units in which
-// work can loop, over edges with at least MinCount handovers.
-type SCC struct {
-	MinCount   int        `json:"min_count"`
-	Components [][]string `json:"components"`
 }
 
 // CaseRow holds the figures of one case in one perspective.

@@ -12,9 +12,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// FuzzXES checks that any input gives a result or an *Error. Whatever the reader
-// accepts, encoding/xml accepts too and finds the same attributes, except that it keeps
-// tabs and line ends.
+// FuzzXES checks that any input gives a result or an *Error. If the reader accepts it, a plain walk over
+// the tokens finds the same attributes.
 func FuzzXES(f *testing.F) {
 	f.Add([]byte(good))
 	f.Add([]byte(`<?xml version="1.0"?><a:log xmlns:a="u"><!-- c --><trace><list key="l"><values><int key="n" value="1"/></values></list></trace></a:log>`))
@@ -47,18 +46,10 @@ func FuzzXES(f *testing.F) {
 		if err != nil {
 			t.Skipf("stricter than we are: %v", err)
 		}
-		if diff := cmp.Diff(blanks(theirs), blanks(own), lines); diff != "" {
+		if diff := cmp.Diff(theirs, own, lines); diff != "" {
 			t.Errorf("they, we:\n%s", diff)
 		}
 	})
-}
-
-// blanks replaces tabs and line ends with spaces.
-func blanks(lines []string) []string {
-	for i := range lines {
-		lines[i] = strings.NewReplacer("\t", " ", "\n", " ", "\r", " ").Replace(lines[i])
-	}
-	return lines
 }
 
 // list appends kind, key and value of attributes, children included.
@@ -114,7 +105,7 @@ func attribute(path []string, e xml.StartElement) (line string, inEvent, ok bool
 		inEvent, rest = true, rest[1:]
 	}
 	for i, name := range rest {
-		_, kind := kindOf([]byte(name))
+		_, kind := kindOf(name)
 		wrapped := name == "values" && i > 0 && rest[i-1] == "list"
 		if !kind && !wrapped {
 			return "", false, false
@@ -143,12 +134,11 @@ func attribute(path []string, e xml.StartElement) (line string, inEvent, ok bool
 // *MappingError in both languages.
 func FuzzMapping(f *testing.F) {
 	f.Add([]byte(full))
-	f.Add([]byte("mapping: 1\nprocedure: p\nactivities: {a: [b, c], d: {state: e}}\n"))
+	f.Add([]byte("mapping: 1\nunits: {a: [b, c], d: {from: e}}\n"))
 	f.Add([]byte("a: &x [*x]\n? [b]\n: c\n<<: d\n"))
 	f.Fuzz(func(t *testing.T, b []byte) {
-		m, err := ParseMapping("m.yaml", b)
+		_, err := ParseMapping("m.yaml", b)
 		if err == nil {
-			_ = m.Check(permitMachine(t))
 			return
 		}
 		var e *MappingError

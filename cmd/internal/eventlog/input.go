@@ -23,27 +23,18 @@ const (
 	maxInternedLen = 64      // the longest string kept, in bytes
 )
 
-func (in interner) fromBytes(b []byte) string {
-	if s, ok := in[string(b)]; ok {
-		return s
+// intern returns the shared copy of a text. It does not retain a longer string that contains the text.
+func (in interner) intern(text string) string {
+	if shared, ok := in[text]; ok {
+		return shared
 	}
-	return in.keep(string(b))
-}
 
-func (in interner) keep(t string) string {
-	s := norm.NFC.String(t)
-	if len(t) <= maxInternedLen && len(in) < maxInterned {
-		in[t] = s
+	text = strings.Clone(text)
+	shared := norm.NFC.String(text)
+	if len(text) <= maxInternedLen && len(in) < maxInterned {
+		in[text] = shared
 	}
-	return s
-}
-
-// fromString interns a substring without retaining the string that contains it.
-func (in interner) fromString(t string) string {
-	if s, ok := in[t]; ok {
-		return s
-	}
-	return in.keep(strings.Clone(t))
+	return shared
 }
 
 // keySet tracks which event attribute keys are wanted and which have occurred.
@@ -64,15 +55,15 @@ func newKeySet(only []string) *keySet {
 }
 
 // note records a key and reports whether it is wanted.
-func (k *keySet) note(key []byte) bool {
+func (k *keySet) note(key string) bool {
 	for i, o := range k.only {
-		if string(key) == o {
+		if key == o {
 			k.seen[i] = true
 			return true
 		}
 	}
-	if _, ok := k.others[string(key)]; !ok && len(k.others) < maxKeys && len(key) <= maxKeyLen {
-		k.others[string(key)] = struct{}{}
+	if _, ok := k.others[key]; !ok && len(k.others) < maxKeys && len(key) <= maxKeyLen {
+		k.others[key] = struct{}{}
 	}
 	return k.only == nil
 }

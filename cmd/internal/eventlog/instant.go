@@ -1,7 +1,6 @@
 package eventlog
 
 import (
-	"errors"
 	"slices"
 	"strconv"
 	"strings"
@@ -9,28 +8,6 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 )
-
-var (
-	errTime = errors.New("not a valid time")
-	errZone = errors.New("time without an offset")
-)
-
-// parseTime is parseInstant with a time.Time result. If local is nil, a text without an
-// offset gives errZone.
-func parseTime(s string, local *calendar.Zone) (time.Time, error) {
-	var o calendar.Zone
-	if local != nil {
-		o = *local
-	}
-	micros, ok := parseInstant(s, o)
-	switch {
-	case !ok:
-		return time.Time{}, errTime
-	case local == nil && !hasOffset(s):
-		return time.Time{}, errZone
-	}
-	return time.UnixMicro(micros).UTC(), nil
-}
 
 // hasOffset reports whether a text that parseInstant accepts has an offset.
 func hasOffset(s string) bool { return strings.ContainsAny(s[len("2026-03-02T08:30:00"):], "Z+-") }

@@ -51,21 +51,6 @@ func TestInstant(t *testing.T) {
 	}
 }
 
-// A time without an offset is read in the given zone, or refused if there is none.
-func TestTimesInAZone(t *testing.T) {
-	home := calendar.Vietnam.Zone()
-	at, err := parseTime("2011-10-11T13:45:40.5", &home)
-	if err != nil || at.Format(time.RFC3339Nano) != "2011-10-11T06:45:40.5Z" {
-		t.Errorf("parseTime in Vietnam = %v, %v; want 2011-10-11T06:45:40.5Z", at, err)
-	}
-	if _, err := parseTime("2011-10-11T13:45:40", nil); err != errZone {
-		t.Error(err)
-	}
-	if _, err := parseTime("yesterday at about noon", &home); err != errTime {
-		t.Error(err)
-	}
-}
-
 // Any instant, written with any offset, parses to that instant.
 func TestInstantReadsWhatIsWritten(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {

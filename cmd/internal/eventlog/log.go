@@ -9,7 +9,6 @@ import (
 	"path"
 	"strings"
 
-	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 )
 
@@ -105,16 +104,12 @@ func checkMagic(head []byte) *Error {
 	return nil
 }
 
-// Options configure a reader. The zero value reads any XES file whose times have an offset.
+// Options configure a reader. The zero value reads any XES file.
 type Options struct {
-	Zone   *calendar.Zone // for times without an offset; if nil, they are an error, or in CSV are dropped
-	Limits Limits         // zero fields take the default
+	Limits Limits // zero fields take the default
 	// Only names the event attributes to keep; nil keeps all. The others are skipped, which
 	// is faster, but Keys still lists them.
 	Only []string
-	// SkipTimes leaves Event.At zero. It is for callers that parse times themselves and
-	// treat an unreadable time as missing.
-	SkipTimes bool
 	// Case names the CSV column with the case id, or the OCEL object type of the cases. The
 	// default is case:concept:name for CSV, and the only type or else "case" for OCEL.
 	Case string

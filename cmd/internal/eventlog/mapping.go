@@ -9,47 +9,29 @@ import (
 	"strings"
 
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/procedure"
 )
 
-// Mapping describes how to read an imported log as cases of a procedure.
-// cmd/motcua/docs/reference/event-logs.md documents its file. Whatever it does not name is not
-// checked.
+// Mapping describes how to read another system's log. cmd/motcua/docs/reference/event-logs.md documents its file.
 type Mapping struct {
-	Procedure string
-	Calendar  string           // name of the calendar; "" leaves it to the caller
-	Offset    *calendar.Offset // of local time; nil means the calendar's
-	Dates     *DateOrder       // of a CSV file; nil means detected from the whole column
+	Calendar string           // name of the calendar; "" leaves it to the caller
+	Offset   *calendar.Offset // of local time; nil means the calendar's
+	Dates    *DateOrder       // of a CSV file; nil means detected from the whole column
 
 	Activity  []string // attributes that name the activity, joined by "+"
 	Instant   string
 	Lifecycle string
 	// Transitions are the lifecycle transitions that count, in lower case. If empty, all do.
 	Transitions []string
-	Officer     string // the attribute that names the person, or ""
-	Role        string
-	Unit        string
-	// Roles maps values of the role attribute to roles. If nil, each value is a role name.
-	Roles map[string][]string
-	// Needs maps documents, fields, "reason" and "lacks" to the attributes that show them.
-	Needs map[string]Source
-	// Activities maps activity names to their meaning.
-	Activities map[string]Meaning
 
 	// Case is the CSV column or OCEL object type of the case. "" leaves it to the caller.
 	Case string
-	// Units are named rules for who holds a case, for analysis.
+	// Units are named rules for who holds a case.
 	Units []UnitRule
-	// Start is the CSV column with the time at which an activity began, or "". It is for analysis.
+	// Start is the CSV column with the time at which an activity began, or "".
 	Start string
 	// Deadline is the attribute with a case's due date, or "".
 	Deadline string
-
-	zone      *calendar.Zone // of the calendar that checks the log
-	positions positions
-	file      string // the file name, for faults
 }
 
 // LoadCalendar returns the named calendar, or else the mapping's, or else plain weekdays,
@@ -74,76 +56,8 @@ func (m *Mapping) LoadCalendar(
 	return calendar.New(data)
 }
 
-// Meaning is what an activity stands for: a move (the first of Events that the current
-// state has), the state of the case afterwards, or both. Ignore marks an activity that
-// is known to be irrelevant.
-type Meaning struct {
-	Events []string
-	State  string
-	Ignore bool
-}
-
-// Source is the attribute that shows a document or field. Values translates the
-// attribute's values to the procedure's where they differ.
-type Source struct {
-	Attribute string
-	Values    map[string]string
-}
-
 // positions maps dotted paths to their line and column in the file.
 type positions map[string][2]int
-
-// Check reports the names in the mapping that the procedure does not have, all in one
-// *MappingError.
-func (m *Mapping) Check(machine *procedure.Machine) error {
-	found := &faults{}
-	if m.Procedure != machine.Name {
-		found.add(m, "procedure", "this mapping is for procedure %q, not %q", m.Procedure, machine.Name)
-	}
-
-	// Besides what the procedure declares, a mapping may use the built-in roles, needs and events that are named below
-	// and in isKnownNeed. procedure.ByHolder is not one of them: the checker takes an actor for the holder if they have
-	// the role that holds the case.
-	for _, value := range sortedKeys(m.Roles) {
-		for _, role := range m.Roles[value] {
-			isBuiltin := role == procedure.ByApplicant || role == procedure.ByParent || role == procedure.ByProgram
-			if !isBuiltin && machine.Role(role) == nil {
-				found.add(m, "roles."+value, "the procedure has no role %q", role)
-			}
-		}
-	}
-
-	for _, need := range sortedKeys(m.Needs) {
-		if !isKnownNeed(machine, need) {
-			found.add(m, "needs."+need, "the procedure has no document or field %q", need)
-		}
-	}
-
-	for _, activity := range sortedKeys(m.Activities) {
-		meaning := m.Activities[activity]
-		for _, event := range meaning.Events {
-			// The checker tries events as moves of the procedure, and has special handling for these two: a case must
-			// be opened first, and Decide refuses its moves while it is suspended. It has none for a claim or a note.
-			isBuiltin := event == procedure.OpenEvent || event == casefile.EventResume
-			if !isBuiltin && machine.Event(event) == nil {
-				found.add(m, "activities."+activity, "the procedure has no event %q", event)
-			}
-		}
-		if meaning.State != "" && machine.State(meaning.State) == nil {
-			found.add(m, "activities."+activity, "the procedure has no state %q", meaning.State)
-		}
-	}
-	return found.err(m.file)
-}
-
-// isKnownNeed reports whether name is a field or a document of the procedure, or one of the built-in needs.
-func isKnownNeed(machine *procedure.Machine, name string) bool {
-	isBuiltin := name == procedure.NeedReason || name == procedure.NeedLacks
-	return isBuiltin || machine.Field(name) != nil || machine.Document(name) != nil
-}
-
-// NeedNames returns the sorted names of the needs that the log can show.
-func (m *Mapping) NeedNames() []string { return sortedKeys(m.Needs) }
 
 // MappingError lists all errors of a mapping, one per line.
 type MappingError struct{ text i18n.Text }
@@ -154,7 +68,10 @@ func (e *MappingError) Error() string { return e.text.EN }
 func (e *MappingError) Text() i18n.Text { return e.text }
 
 // faults collects the faults of a mapping.
-type faults struct{ list []locatedFault }
+type faults struct {
+	positions positions
+	list      []locatedFault
+}
 
 type locatedFault struct {
 	line, col int
@@ -162,8 +79,8 @@ type locatedFault struct {
 }
 
 // add records a fault at a path of the file.
-func (f *faults) add(m *Mapping, path string, msg i18n.Msg, args ...any) {
-	at := m.positions[path]
+func (f *faults) add(path string, msg i18n.Msg, args ...any) {
+	at := f.positions[path]
 	text := i18n.T(msg, args...)
 	if path != "" {
 		text = i18n.T("%s: %s", path, text)
@@ -275,7 +192,7 @@ func (u *UnitRule) expandMatch(text string) (expanded string, matched bool) {
 func plainName(name string) string { return strings.TrimSpace(i18n.Plain(name)) }
 
 // lookupName returns what a table has for a name or, failing that, for one that looks the same.
-func lookupName[V any](table map[string]V, name string) (value V, ok bool) {
+func lookupName(table map[string]string, name string) (value string, ok bool) {
 	value, ok = table[name]
 	if ok || len(table) == 0 {
 		return value, ok
@@ -287,5 +204,5 @@ func lookupName[V any](table map[string]V, name string) (value V, ok bool) {
 			return table[key], true
 		}
 	}
-	return value, false
+	return "", false
 }

@@ -25,19 +25,11 @@ const (
 
 // ParseMapping parses a mapping file. file is used only in messages. The error is a *MappingError
 // with all errors.
-func ParseMapping(file string, b []byte) (*Mapping, error) { return parseMapping(file, b, true) }
-
-// ParseAnalysisMapping is like ParseMapping, but the procedure and the activities are
-// optional: the mapping is for analysing a log, not for checking it.
-func ParseAnalysisMapping(file string, b []byte) (*Mapping, error) {
-	return parseMapping(file, b, false)
-}
-
-func parseMapping(file string, b []byte, needsProcedure bool) (*Mapping, error) {
-	r := &mappingReader{needsProcedure: needsProcedure, m: &Mapping{
-		Activity: []string{"concept:name"}, Instant: "time:timestamp", Lifecycle: "lifecycle:transition",
-		positions: positions{}, file: file,
-	}}
+func ParseMapping(file string, b []byte) (*Mapping, error) {
+	r := &mappingReader{
+		m: &Mapping{Activity: []string{"concept:name"}, Instant: "time:timestamp", Lifecycle: "lifecycle:transition"},
+		f: faults{positions: positions{}},
+	}
 	if root := r.parse(b); root != nil {
 		r.root(root)
 	}
@@ -48,13 +40,12 @@ func parseMapping(file string, b []byte, needsProcedure bool) (*Mapping, error) 
 }
 
 type mappingReader struct {
-	m              *Mapping
-	f              faults
-	needsProcedure bool // a procedure and its activities are required
+	m *Mapping
+	f faults
 }
 
 func (r *mappingReader) fault(path string, msg i18n.Msg, args ...any) {
-	r.f.add(r.m, path, msg, args...)
+	r.f.add(path, msg, args...)
 }
 
 // parse returns the syntax tree of the file, or nil after a fault.
@@ -78,7 +69,7 @@ func (r *mappingReader) parse(b []byte) ast.Node {
 		r.fault("", "a key is longer than 1 KB, together with the keys above it")
 	case errors.As(err, &syntax):
 		if t := syntax.GetToken(); t != nil { // without a token the position is unknown, and the fault is shown at 1:1
-			r.m.positions["yaml"] = [2]int{t.Position.Line, t.Position.Column}
+			r.f.positions["yaml"] = [2]int{t.Position.Line, t.Position.Column}
 		}
 		r.fault("yaml", "cannot be read: %s", syntax.GetMessage())
 	case err != nil: // such as a panic that parseYAML has caught, which has no position
@@ -188,7 +179,7 @@ func hasLongPath(tokens token.Tokens) bool {
 	return false
 }
 
-// root reads the top level of the file, and checks that the required keys are there.
+// root reads the top level of the file, and checks that it has a version.
 func (r *mappingReader) root(node ast.Node) {
 	hasVersion := false
 	r.pairs(node, "", func(key string, value ast.Node) {
@@ -205,23 +196,11 @@ func (r *mappingReader) root(node ast.Node) {
 	if !hasVersion {
 		r.fault("", "«mapping: 1» is missing")
 	}
-	if r.needsProcedure && r.m.Procedure == "" {
-		r.fault("", "procedure is missing")
-	}
-	if r.needsProcedure && len(r.m.Activities) == 0 {
-		r.fault("", "activities are missing")
-	}
-	// The keys of roles are values of the role attribute, so without that attribute none could match.
-	if len(r.m.Roles) > 0 && r.m.Role == "" {
-		r.fault("roles", "roles is set, but attributes does not name a role")
-	}
 }
 
 // setting reads a top-level key other than the version.
 func (r *mappingReader) setting(key string, node ast.Node) {
 	switch key {
-	case "procedure":
-		r.m.Procedure = r.scalar(node, key)
 	case "calendar":
 		r.m.Calendar = r.scalar(node, key)
 	case "offset":
@@ -240,16 +219,6 @@ func (r *mappingReader) setting(key string, node ast.Node) {
 		r.attributes(node)
 	case "transitions":
 		r.m.Transitions = r.transitions(node, key)
-	case "roles":
-		r.m.Roles = map[string][]string{} // an empty table grants no role, whereas nil makes each value a role
-		r.pairs(node, key, func(value string, roles ast.Node) {
-			r.m.Roles[value] = r.scalars(roles, key+"."+value)
-		})
-	case "needs":
-		r.m.Needs = map[string]Source{}
-		r.pairs(node, key, func(need string, source ast.Node) {
-			r.m.Needs[need] = r.source(source, key+"."+need)
-		})
 	case "units":
 		r.pairs(node, key, func(name string, rule ast.Node) {
 			r.m.Units = append(r.m.Units, r.unit(name, rule, key+"."+name))
@@ -258,17 +227,12 @@ func (r *mappingReader) setting(key string, node ast.Node) {
 		r.m.Start = r.scalar(node, key)
 	case "deadline":
 		r.m.Deadline = r.scalar(node, key)
-	case "activities":
-		r.m.Activities = map[string]Meaning{}
-		r.pairs(node, key, func(activity string, meaning ast.Node) {
-			r.m.Activities[activity] = r.meaning(meaning, key+"."+activity)
-		})
 	default:
 		r.unknown(key)
 	}
 }
 
-// attributes reads the map that says which attributes of the log hold the activity, the time, the actor and so on.
+// attributes reads the map that says which attributes of the log hold the activity, the time, the case and so on.
 func (r *mappingReader) attributes(n ast.Node) {
 	r.pairs(n, "attributes", func(key string, v ast.Node) {
 		path := "attributes." + key
@@ -279,65 +243,12 @@ func (r *mappingReader) attributes(n ast.Node) {
 			r.m.Instant = r.scalar(v, path)
 		case "lifecycle":
 			r.m.Lifecycle = r.scalar(v, path)
-		case "officer":
-			r.m.Officer = r.scalar(v, path)
-		case "role":
-			r.m.Role = r.scalar(v, path)
 		case "case":
 			r.m.Case = r.scalar(v, path)
-		case "unit":
-			r.m.Unit = r.scalar(v, path)
 		default:
 			r.unknown(path)
 		}
 	})
-}
-
-// meaning reads `event`, `[event, event]`, or a map of event, state, ignore.
-func (r *mappingReader) meaning(n ast.Node, path string) Meaning {
-	if !isMap(n) {
-		return Meaning{Events: r.scalars(n, path)}
-	}
-	var m Meaning
-	r.pairs(n, path, func(key string, v ast.Node) {
-		switch key {
-		case "event":
-			m.Events = r.scalars(v, path+".event")
-		case "state":
-			m.State = r.scalar(v, path+".state")
-		case "ignore":
-			m.Ignore = r.scalar(v, path+".ignore") == "true"
-		default:
-			r.unknown(path + "." + key)
-		}
-	})
-	// An activity is either ignored or has a meaning. Both together are a fault, and so is neither.
-	if m.Ignore == (len(m.Events) > 0 || m.State != "") {
-		r.fault(path, "specify event, state, or ignore: true")
-	}
-	return m
-}
-
-// source reads an attribute, or a map of attribute and values.
-func (r *mappingReader) source(n ast.Node, path string) Source {
-	if !isMap(n) {
-		return Source{Attribute: r.scalar(n, path)}
-	}
-	var s Source
-	r.pairs(n, path, func(key string, v ast.Node) {
-		switch key {
-		case "attribute":
-			s.Attribute = r.scalar(v, path+".attribute")
-		case "values":
-			s.Values = r.scalarMap(v, path+".values")
-		default:
-			r.unknown(path + "." + key)
-		}
-	})
-	if s.Attribute == "" {
-		r.fault(path, "attribute is missing")
-	}
-	return s
 }
 
 func (r *mappingReader) unknown(path string) {
@@ -374,7 +285,7 @@ func (r *mappingReader) pairs(node ast.Node, path string, each func(key string, 
 		if path != "" {
 			keyPath = path + "." + key
 		}
-		r.m.positions[keyPath] = [2]int{keyToken.Position.Line, keyToken.Position.Column}
+		r.f.positions[keyPath] = [2]int{keyToken.Position.Line, keyToken.Position.Column}
 
 		if seen[key] { // a safeguard: as a rule, the parser has already refused a repeated key
 			r.fault(keyPath, "the key appears twice")

@@ -185,23 +185,23 @@ func (s *ocelReader) readEvent() error {
 	if err := s.decode(&event); err != nil {
 		return err
 	}
-	event.Type = s.names.fromString(event.Type)
+	event.Type = s.names.intern(event.Type)
 	s.buffered += int64(len(event.Time) + 256)
 
 	for i := range event.Attributes {
 		attr := &event.Attributes[i]
-		attr.Name = s.names.fromString(attr.Name)
-		s.keys.note([]byte(attr.Name)) // s.attributes notes keys too, but does not see an event that belongs to no case
+		attr.Name = s.names.intern(attr.Name)
+		s.keys.note(attr.Name) // s.attributes notes keys too, but does not see an event that belongs to no case
 		// Only a string can be interned. The estimate gives any other value just the flat amount below.
 		if text, ok := attr.Value.(string); ok {
-			attr.Value = s.names.fromString(text)
+			attr.Value = s.names.intern(text)
 			s.buffered += int64(len(text))
 		}
 		s.buffered += 64
 	}
 
 	for i, related := range event.Relationships {
-		event.Relationships[i] = relation{s.names.fromString(related.Object), s.names.fromString(related.Qualifier)}
+		event.Relationships[i] = relation{s.names.intern(related.Object), s.names.intern(related.Qualifier)}
 		s.buffered += int64(len(related.Object) + 64)
 	}
 
@@ -218,7 +218,7 @@ func (s *ocelReader) readObject() error {
 	if _, twice := s.types[o.ID]; twice {
 		return newError("two objects have the id %q", o.ID)
 	}
-	s.types[o.ID] = s.names.fromString(o.Type)
+	s.types[o.ID] = s.names.intern(o.Type)
 	s.order = append(s.order, o.ID)
 	s.buffered += int64(2*len(o.ID) + 96)
 	return s.checkBuffered()
@@ -291,11 +291,6 @@ func (s *ocelReader) assemble(id string) error {
 	for seq, index := range s.cases[id] {
 		source := &s.events[index]
 		event := Event{Seq: seq, Attrs: s.attributes(source)}
-		if !s.o.SkipTimes {
-			// An unreadable time leaves the event without one, and does not fail the whole log. So does a time without
-			// an offset if Options.Zone is nil.
-			event.At, _ = parseTime(source.Time, s.o.Zone)
-		}
 
 		size += traceItemOverhead
 		for _, attr := range event.Attrs {
@@ -314,7 +309,7 @@ func (s *ocelReader) assemble(id string) error {
 func (s *ocelReader) attributes(event *ocelEvent) []Attribute {
 	var attrs []Attribute
 	add := func(attr Attribute) {
-		s.keys.note([]byte(attr.Key))
+		s.keys.note(attr.Key)
 		if s.o.Only == nil || slices.Contains(s.o.Only, attr.Key) {
 			attrs = append(attrs, attr)
 		}

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/google/go-cmp/cmp"
 )
@@ -28,7 +27,7 @@ func TestReadOCEL(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	event := Event{At: time.Date(2020, 1, 1, 8, 0, 0, 0, time.UTC), Attrs: []Attribute{
+	event := Event{Attrs: []Attribute{
 		{Key: "cost", Text: "12"}, {Key: "ok", Text: "true"}, {Key: "who", Text: "an"},
 		{Key: "case", Text: "c2"}, {Key: "office", Text: "north"}, {Key: "office:assigned to", Text: "north"},
 		{Key: "case", Text: "c1"}, {Key: "case:also", Text: "c1"}, {Key: "case", Text: "c1"}, {Key: "case:again", Text: "c1"},

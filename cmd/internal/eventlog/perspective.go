@@ -10,6 +10,9 @@ import (
 // noUnit marks an event that names no unit.
 const noUnit finding.UnitIndex = -1
 
+// unitPair is an ordered pair of units.
+type unitPair [2]finding.UnitIndex
+
 // unitCounter accumulates the Perspective of one rule.
 type unitCounter struct {
 	rule   UnitRule
@@ -21,8 +24,8 @@ type unitCounter struct {
 	cases  int
 
 	walk      finding.Walk
-	network   finding.Network // handovers
-	pingpongs finding.Network // one edge for each A-B-A window, from B to A
+	handovers map[unitPair]int // by sender and receiver
+	pingpongs map[unitPair]int // A-B-A windows, with the lower index first
 	holding   sample
 	working   sample
 	finder    *finder // nil unless findings are wanted
@@ -31,6 +34,7 @@ type unitCounter struct {
 func newUnitCounter(rule UnitRule, o *AnalysisOptions) *unitCounter {
 	return &unitCounter{
 		rule: rule, o: o, byName: map[string]finding.UnitIndex{}, byText: map[string]finding.UnitIndex{},
+		handovers: map[unitPair]int{}, pingpongs: map[unitPair]int{},
 		f: Perspective{Name: rule.Name, PerCase: Histogram{}, Distances: Histogram{}, Longest: Histogram{}},
 	}
 }
@@ -125,12 +129,12 @@ func (r *unitCounter) countVisit(u finding.UnitIndex, s finding.Visit, began, m 
 	if !s.Handover {
 		return
 	}
-	r.network.Add(s.From, u)
+	r.handovers[unitPair{s.From, u}]++
 	if s.Distance > 0 {
 		r.f.Distances[s.Distance]++
 	}
 	if s.PingPong {
-		r.pingpongs.Add(s.From, u)
+		r.pingpongs[unitPair{min(s.From, u), max(s.From, u)}]++
 	}
 	if !began.timed || !m.timed {
 		return
@@ -181,17 +185,12 @@ func (r *unitCounter) appendVisit(c *CaseDetail, u finding.UnitIndex, s finding.
 	})
 }
 
-// perspective returns the counts together with the figures derived from the whole
-// network.
+// perspective returns the counts together with the figures derived from all cases.
 func (r *unitCounter) perspective() *Perspective {
 	f := r.f
 	f.Units = len(r.names)
 	f.Pairs = r.pairs()
 	f.PingPongPairs = r.pingPongPairs()
-	if both, all := r.network.Reciprocated(); all > 0 {
-		f.Reciprocal = Decimal(both) / Decimal(all)
-	}
-	f.SCC = SCC{MinCount: r.o.MinEdge, Components: r.components()}
 	f.Holding = r.holding.summary(second)
 	if r.o.Calendar != nil {
 		f.Working = new(r.working.summary(second))
@@ -202,8 +201,8 @@ func (r *unitCounter) perspective() *Perspective {
 // pairs lists the handover pairs by descending count, then by name.
 func (r *unitCounter) pairs() []HandoverPair {
 	list := []HandoverPair{}
-	for _, e := range r.network.Edges() {
-		list = append(list, HandoverPair{r.names[e.From], r.names[e.To], e.Count})
+	for pair, count := range r.handovers {
+		list = append(list, HandoverPair{r.names[pair[0]], r.names[pair[1]], count})
 	}
 	slices.SortFunc(list, func(a, b HandoverPair) int {
 		return cmp.Or(cmp.Compare(b.Count, a.Count), cmp.Compare(a.From, b.From), cmp.Compare(a.To, b.To))
@@ -214,29 +213,12 @@ func (r *unitCounter) pairs() []HandoverPair {
 // pingPongPairs lists the pairs with A-B-A windows by descending count, then by name.
 func (r *unitCounter) pingPongPairs() []PingPongPair {
 	list := []PingPongPair{}
-	for _, d := range r.pingpongs.Dyads() {
-		a, b := r.names[d.A], r.names[d.B]
-		list = append(list, PingPongPair{min(a, b), max(a, b), d.There + d.Back})
+	for pair, count := range r.pingpongs {
+		a, b := r.names[pair[0]], r.names[pair[1]]
+		list = append(list, PingPongPair{min(a, b), max(a, b), count})
 	}
 	slices.SortFunc(list, func(a, b PingPongPair) int {
 		return cmp.Or(cmp.Compare(b.Count, a.Count), cmp.Compare(a.A, b.A), cmp.Compare(a.B, b.B))
-	})
-	return list
-}
-
-// components lists the components by descending size, then by first name.
-func (r *unitCounter) components() [][]string {
-	list := [][]string{}
-	for _, units := range r.network.Components(r.o.MinEdge) {
-		var names []string
-		for _, u := range units {
-			names = append(names, r.names[u])
-		}
-		slices.Sort(names)
-		list = append(list, names)
-	}
-	slices.SortFunc(list, func(a, b []string) int {
-		return cmp.Or(cmp.Compare(len(b), len(a)), cmp.Compare(a[0], b[0]))
 	})
 	return list
 }

@@ -1,11 +1,14 @@
 package eventlog
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/motcua/motcua/engine/calendar"
 )
 
 // readAll reads a whole document; the traces are copies.
@@ -22,7 +25,7 @@ func readAll(doc string, o Options) ([]*Trace, error) {
 
 func TestReadEverythingXESCanSay(t *testing.T) {
 	const doc = "\xef\xbb\xbf" + `<?xml version="1.0" encoding="utf-8" standalone='yes'?>
-<!-- a comment with <tags> -- and quotes ' " -->
+<!-- a comment with <tags> and quotes ' " -->
 <x:log xes.version="1849.2016" xmlns:x="http://www.xes-standard.org">
  <x:extension name="Concept" prefix="concept" uri="http://www.xes-standard.org/concept.xesext"/>
  <x:global scope="event"><x:string key="org:resource" value="UNKNOWN"/></x:global>
@@ -61,7 +64,7 @@ func TestReadEverythingXESCanSay(t *testing.T) {
 			{Key: "concept:name", Text: "0010"},
 			{Key: "amount", Kind: Int, Text: "4.248252E8"},
 		}, Events: []Event{
-			{Seq: 0, At: time.Date(2011, 10, 11, 11, 45, 40, 276e6, time.UTC), Attrs: []Attribute{
+			{Seq: 0, Attrs: []Attribute{
 				{Key: "concept:name", Text: "A <é\n&> \"'", Children: []Attribute{{Key: "nested", Text: "not of the event"}}},
 				{Key: "time:timestamp", Kind: Date, Text: "2011-10-11T13:45:40.276+02:00"},
 				{Key: "ok", Kind: Boolean, Text: "True"},
@@ -88,57 +91,51 @@ func TestReadEverythingXESCanSay(t *testing.T) {
 	if r.Orphans() != 1 {
 		t.Errorf("%d loose events, want 1", r.Orphans())
 	}
-	if _, ok := got[0].Events[1].Get("org:resource"); ok {
+	if _, ok := find(got[0].Events[1].Attrs, "org:resource"); ok {
 		t.Error("the global default became a value")
 	}
 }
 
-// A literal line end in a value becomes a space; a character reference stays.
-func TestBlanksInValues(t *testing.T) {
-	traces, err := readAll("<log><trace><string key='concept:name' value='a\r\nb\tc\rd&#13;&#10;e'/></trace></log>", Options{})
-	if err != nil || traces[0].ID() != "a b c d\r\ne" {
-		t.Errorf("ID of the trace = %q, %v; want %q", traces[0].ID(), err, "a b c d\r\ne")
-	}
-}
-
-func TestAttributeTypes(t *testing.T) {
-	for _, c := range []struct {
-		text   string
-		whole  int64
-		isInt  bool
-		truth  bool
-		isBool bool
-	}{
-		{text: "4.248252E8", whole: 424825200, isInt: true},
-		{text: " -7 ", whole: -7, isInt: true},
-		{text: "9223372036854775807", whole: 9223372036854775807, isInt: true},
-		{text: "1", whole: 1, isInt: true, truth: true, isBool: true},
-		{text: "12.5"},
-		{text: "True", truth: true, isBool: true},
-		{text: "FALSE", isBool: true},
-		{text: "yes"},
-		{text: ""},
+func TestEncodingsOfXES(t *testing.T) {
+	for _, head := range []string{
+		"",
+		byteOrderMark,
+		`<?xml version="1.0" encoding="UTF-8"?>`,
+		`<?xml version='1.0' encoding='US-ASCII'?>`,
+		byteOrderMark + `<?xml version="1.0" encoding="us-ascii"?>`,
 	} {
-		a := Attribute{Text: c.text}
-		whole, isInt := a.Int()
-		truth, isBool := a.Bool()
-		if whole != c.whole || isInt != c.isInt || truth != c.truth || isBool != c.isBool {
-			t.Errorf("%q: Int = %d, %v and Bool = %v, %v; want %d, %v and %v, %v", c.text, whole, isInt, truth, isBool, c.whole, c.isInt, c.truth, c.isBool)
+		traces, err := readAll(head+`<log><trace><string key="concept:name" value="Hu&#x1EBF;"/></trace></log>`, Options{})
+		if err != nil {
+			t.Fatalf("readAll after %q: %v", head, err)
+		}
+		if got := traces[0].ID(); got != "Huế" {
+			t.Errorf("ID of the trace after %q = %q; want Huế", head, got)
 		}
 	}
 }
 
-func TestSortKeepsTies(t *testing.T) {
-	at := func(minute int) time.Time { return time.Date(2020, 1, 1, 8, minute, 0, 0, time.UTC) }
-	trace := &Trace{Events: []Event{{Seq: 0, At: at(5)}, {Seq: 1, At: at(3)}, {Seq: 2, At: at(5)}, {Seq: 3}, {Seq: 4, At: at(3)}, {Seq: 5}}}
-	trace.Sort()
-	var got []int
-	for _, e := range trace.Events {
-		got = append(got, e.Seq)
+// A literal line end in a value becomes a line feed; a character reference stays.
+func TestBlanksInValues(t *testing.T) {
+	traces, err := readAll("<log><trace><string key='concept:name' value='a\r\nb\tc\rd&#13;&#10;e'/></trace></log>", Options{})
+	if err != nil || traces[0].ID() != "a\nb\tc\nd\r\ne" {
+		t.Errorf("ID of the trace = %q, %v; want %q", traces[0].ID(), err, "a\nb\tc\nd\r\ne")
 	}
-	// 3 follows 2 and 5 follows 4: an event without an instant stays where
-	// the file put it, behind its neighbour.
-	if diff := cmp.Diff([]int{1, 4, 5, 0, 2, 3}, got); diff != "" {
-		t.Errorf("order after Sort (-want +got):\n%s", diff)
+}
+
+// Clone returns a copy that the reader does not overwrite.
+func (t *Trace) Clone() *Trace {
+	c := &Trace{Index: t.Index, Line: t.Line, Attrs: slices.Clone(t.Attrs), Events: slices.Clone(t.Events)}
+	for i := range c.Events {
+		c.Events[i].Attrs = slices.Clone(c.Events[i].Attrs)
 	}
+	return c
+}
+
+// timeOf returns the time in an attribute, as UTC unless it has an offset. It is zero if it cannot be read.
+func timeOf(attrs []Attribute, key string) time.Time {
+	micros, ok := parseInstant(textOf(attrs, key), calendar.Zone{})
+	if !ok {
+		return time.Time{}
+	}
+	return time.UnixMicro(micros)
 }

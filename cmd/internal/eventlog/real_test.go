@@ -10,10 +10,12 @@ import (
 // chain is the sequence of units of a case: in order of time, missing ones
 // skipped, neighbours that are equal made one.
 func chain(trace *Trace, key string) []string {
-	trace.Sort()
+	slices.SortStableFunc(trace.Events, func(a, b Event) int {
+		return timeOf(a.Attrs, "time:timestamp").Compare(timeOf(b.Attrs, "time:timestamp"))
+	})
 	var units []string
 	for _, e := range trace.Events {
-		unit, ok := e.Get(key)
+		unit, ok := find(e.Attrs, key)
 		if ok && !isMissing(unit.Text) && (len(units) == 0 || units[len(units)-1] != unit.Text) {
 			units = append(units, unit.Text)
 		}
@@ -72,7 +74,7 @@ func TestRealLogs(t *testing.T) {
 				for _, e := range trace.Events {
 					events++
 					activities[textOf(e.Attrs, "concept:name")] = true
-					if e.At.IsZero() {
+					if timeOf(e.Attrs, "time:timestamp").IsZero() {
 						t.Fatalf("case %s: event %d has no instant", trace.ID(), e.Seq)
 					}
 				}
@@ -100,15 +102,12 @@ func TestRealCaseAttributes(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if _, ok := trace.Get("enddate"); ok {
+		if _, ok := find(trace.Attrs, "enddate"); ok {
 			ended++
 		}
-		start, _ := trace.Get("startdate")
-		deadline, _ := trace.Get("deadline")
-		from, ok1 := start.Time(nil)
-		to, ok2 := deadline.Time(nil)
-		if !ok1 || !ok2 {
-			t.Fatalf("case %s: startdate %q, deadline %q", trace.ID(), start.Text, deadline.Text)
+		from, to := timeOf(trace.Attrs, "startdate"), timeOf(trace.Attrs, "deadline")
+		if from.IsZero() || to.IsZero() {
+			t.Fatalf("case %s: startdate %q, deadline %q", trace.ID(), from, to)
 		}
 		// Local dates: both offsets of the log are whole hours, so half a day
 		// of tolerance finds the number of days.

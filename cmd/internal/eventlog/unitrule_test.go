@@ -8,7 +8,7 @@ import (
 )
 
 func TestUnitRules(t *testing.T) {
-	m, err := ParseAnalysisMapping("x.yaml", []byte(`
+	m, err := ParseMapping("x.yaml", []byte(`
 mapping: 1
 attributes: {case: Case ID}
 deadline: case:due
@@ -68,12 +68,12 @@ func TestUnitRulesThatCannotBe(t *testing.T) {
 		{"units: {a: {from: x, odd: y}}", "unknown key"},
 		{"units: 3", "pairs"},
 	} {
-		if _, err := ParseAnalysisMapping("x.yaml", []byte("mapping: 1\n"+c.doc)); err == nil || !strings.Contains(err.Error(), c.want) {
+		if _, err := ParseMapping("x.yaml", []byte("mapping: 1\n"+c.doc)); err == nil || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%s: %v, want %q", c.doc, err, c.want)
 		}
 	}
-	if _, err := ParseAnalysisMapping("x.yaml", []byte("mapping: 1")); err != nil {
-		t.Errorf("a mapping that only reads needs no procedure: %v", err)
+	if _, err := ParseMapping("x.yaml", []byte("mapping: 1")); err != nil {
+		t.Errorf("ParseMapping of the version alone = %v; want nil", err)
 	}
 }
 
@@ -85,7 +85,7 @@ func TestMappingOfTheDescription(t *testing.T) {
 	}
 	blocks := strings.Split(string(b), "```yaml\n")
 	doc, _, _ := strings.Cut(blocks[len(blocks)-1], "```")
-	m, err := ParseAnalysisMapping("event-logs.md", []byte(doc))
+	m, err := ParseMapping("event-logs.md", []byte(doc))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -111,15 +111,9 @@ func TestLookAlikeNamesAreOne(t *testing.T) {
 			}
 		}
 	}
-	translator := newTranslator(&Mapping{Officer: "u", Unit: "u", Role: "u", Roles: map[string][]string{spellings[1]: {"land"}}}, nil)
-	for _, name := range spellings {
-		var got observedEvent
-		translator.setActor(&got, &Trace{}, &Event{Attrs: []Attribute{{Key: "u", Text: name}}})
-		if got.Person != spellings[0] || got.Unit != spellings[0] || len(got.Roles) != 1 {
-			t.Errorf("%+q: %+v", name, got)
-		}
-	}
-	if other := translator.firstSpelling("Dia chinh"); other != "Dia chinh" {
-		t.Errorf("a name without accents became %q", other)
+
+	counter := newUnitCounter(AttributeRule("u"), &AnalysisOptions{})
+	if counter.index("Địa chính") == counter.index("Dia chinh") {
+		t.Errorf("index of a name with and without accents gave the units %q; want two", counter.names)
 	}
 }

@@ -113,7 +113,7 @@ func TestWrittenXESIsReadBack(t *testing.T) {
 		if err := ValidateXES(b.Bytes()); err != nil {
 			t.Fatalf("%v in\n%s", err, b.String())
 		}
-		got, err := readAll(b.String(), Options{SkipTimes: true})
+		got, err := readAll(b.String(), Options{})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -183,7 +183,7 @@ func TestWrittenOCELIsReadBack(t *testing.T) {
 		if len(want) == 0 {
 			return // a log without objects has no cases to read
 		}
-		got, _, err := openAll(&b, "x.json", Options{SkipTimes: true, Case: "case"})
+		got, _, err := openAll(&b, "x.json", Options{Case: "case"})
 		if err != nil {
 			t.Fatal(err)
 		}

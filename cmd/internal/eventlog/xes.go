@@ -1,7 +1,6 @@
 package eventlog
 
 import (
-	"errors"
 	"io"
 	"iter"
 )
@@ -11,7 +10,7 @@ type xesReader struct {
 	in           io.Reader
 	decompressed bool // Open has already applied decompress to in
 	o            Options
-	s            *scanner
+	tags         *tagReader
 	trace        Trace
 	traceAttrs   []Attribute // of the current trace
 	eventAttrs   []Attribute // of all its events
@@ -75,13 +74,19 @@ func (r *xesReader) start() error {
 		}
 		r.in = in
 	}
-	r.s = newScanner(r.in, r.o.Limits.Token, r.o.Limits.Depth)
-	kind, err := r.s.next()
+
+	tags, err := newTagReader(r.in, r.o.Limits)
 	if err != nil {
 		return err
 	}
-	if kind != tokenOpen || string(r.s.name) != "log" {
-		return r.s.locate(newError("not an XES file: the root element is <%s>", clip(r.s.name)))
+	r.tags = tags
+
+	kind, err := r.tags.next()
+	if err != nil {
+		return err
+	}
+	if kind != tokenOpen || r.tags.name() != "log" {
+		return r.tags.locate(newError("not an XES file: the root element is <%s>", clip(r.tags.name())))
 	}
 	return nil
 }
@@ -89,21 +94,21 @@ func (r *xesReader) start() error {
 // next reads the next trace and reports whether there was one.
 func (r *xesReader) next() (bool, error) {
 	for {
-		kind, err := r.s.next()
+		kind, err := r.tags.next()
 		if err != nil {
 			return false, err
 		}
 		switch {
 		case kind == tokenEnd:
 			return false, nil
-		case kind == tokenClose: // </log>: the scanner checks that nothing follows
+		case kind == tokenClose: // </log>: the tagReader checks that nothing follows
 			continue
-		case string(r.s.name) == "trace":
+		case r.tags.name() == "trace":
 			if err := r.readTrace(); err != nil {
 				return false, err
 			}
 			return true, nil
-		case string(r.s.name) == "event":
+		case r.tags.name() == "event":
 			r.orphans++
 		}
 		// Skip an event outside any trace, and extensions, globals, classifiers and log attributes. Globals are
@@ -116,7 +121,7 @@ func (r *xesReader) next() (bool, error) {
 
 // readTrace reads the trace whose start tag was just read.
 func (r *xesReader) readTrace() error {
-	r.trace = Trace{Index: r.index, Line: r.s.tagLine, Events: r.trace.Events[:0]}
+	r.trace = Trace{Index: r.index, Line: r.tags.line, Events: r.trace.Events[:0]}
 	r.index++
 	r.eventAttrs = r.eventAttrs[:0]
 	r.spans = r.spans[:0]
@@ -124,7 +129,7 @@ func (r *xesReader) readTrace() error {
 
 	attrs := r.traceAttrs[:0]
 	for {
-		token, err := r.s.next()
+		token, err := r.tags.next()
 		if err != nil {
 			return err
 		}
@@ -132,7 +137,7 @@ func (r *xesReader) readTrace() error {
 			break
 		}
 
-		if string(r.s.name) == "event" {
+		if r.tags.name() == "event" {
 			err = r.readEvent()
 		} else {
 			attrs, err = r.readAttribute(attrs, false)
@@ -153,10 +158,10 @@ func (r *xesReader) readTrace() error {
 
 // readEvent appends the event whose start tag was just read to the trace.
 func (r *xesReader) readEvent() error {
-	event := Event{Seq: len(r.trace.Events), Line: r.s.tagLine}
+	event := Event{Seq: len(r.trace.Events), Line: r.tags.line}
 	from := len(r.eventAttrs)
 	for {
-		token, err := r.s.next()
+		token, err := r.tags.next()
 		if err != nil {
 			return err
 		}
@@ -165,7 +170,7 @@ func (r *xesReader) readEvent() error {
 		}
 
 		if r.isWanted() {
-			err = r.readEventAttribute(&event)
+			r.eventAttrs, err = r.readAttribute(r.eventAttrs, false)
 		} else {
 			err = r.skip()
 		}
@@ -182,87 +187,45 @@ func (r *xesReader) readEvent() error {
 	return nil
 }
 
-// readEventAttribute appends the attribute whose start tag was just read to r.eventAttrs. Unless SkipTimes is set, a
-// time:timestamp sets event.At if the event has no time yet. An unreadable one is then an error if it is a <date> that
-// is not empty.
-func (r *xesReader) readEventAttribute(event *Event) (err error) {
-	index := len(r.eventAttrs)
-	line, col := r.s.tagLine, r.s.tagCol // reading moves them on to the end tag
-	r.eventAttrs, err = r.readAttribute(r.eventAttrs, false)
-	if err != nil {
-		return err
-	}
-	if len(r.eventAttrs) == index { // the element was not an attribute
-		return nil
-	}
-
-	attr := &r.eventAttrs[index]
-	// A caller that sets SkipTimes parses the times itself, and a bad one must not stop its reading here. If the key is
-	// repeated, the event keeps the time that it has.
-	if r.o.SkipTimes || attr.Key != "time:timestamp" || !event.At.IsZero() {
-		return nil
-	}
-	at, err := parseTime(attr.Text, r.o.Zone)
-	if err != nil {
-		// A <date> promises a time, so it is an error if it is malformed, or has no offset while Options.Zone is nil.
-		// Another kind, such as <string>, may hold any text, and an empty value is a missing time, so those only leave
-		// the event without a time.
-		if attr.Kind != Date || attr.Text == "" {
-			return nil
-		}
-		return &Error{Line: line, Col: col, text: badTime(attr.Text, err).text, cause: err}
-	}
-	event.At = at
-	return nil
-}
-
-func badTime(text string, err error) *Error {
-	text = string(clip([]byte(text)))
-	if errors.Is(err, errZone) {
-		return newError("the time %q has no offset: use --offset", text)
-	}
-	return newError("%q is not a valid time", text)
-}
-
 // isWanted records the key of the event attribute whose start tag was just read, and
 // reports whether to keep it. Malformed elements are left to readAttribute.
 func (r *xesReader) isWanted() bool {
-	if _, ok := kindOf(r.s.name); !ok {
+	if _, ok := kindOf(r.tags.name()); !ok {
 		return true
 	}
-	key, ok := r.s.attr("key")
+	key, ok := r.tags.attr("key")
 	return !ok || r.keys.note(key)
 }
 
 // readAttribute appends the attribute whose start tag was just read, and skips any other
 // element. Keys are optional inside a list.
 func (r *xesReader) readAttribute(to []Attribute, inList bool) ([]Attribute, error) {
-	kind, isAttribute := kindOf(r.s.name)
+	kind, isAttribute := kindOf(r.tags.name())
 	if !isAttribute {
 		if err := r.skip(); err != nil {
 			return nil, err
 		}
 		return to, nil
 	}
-	key, hasKey := r.s.attr("key")
+	key, hasKey := r.tags.attr("key")
 	if !hasKey && !inList {
-		return nil, r.s.locate(newError("<%s> has no key", kind))
+		return nil, r.tags.locate(newError("<%s> has no key", kind))
 	}
-	value, hasValue := r.s.attr("value")
+	value, hasValue := r.tags.attr("value")
 	if err := r.charge(len(key) + len(value) + traceItemOverhead); err != nil {
 		return nil, err
 	}
 
 	isCollection := kind == List || kind == Container
-	attr := Attribute{Key: r.names.fromBytes(key), Kind: kind, NoValue: !hasValue && !isCollection}
+	attr := Attribute{Key: r.names.intern(key), Kind: kind, NoValue: !hasValue && !isCollection}
 	if kind == Date || kind == Int || kind == Float {
-		attr.Text = string(value) // these seldom recur, and would fill the interner
+		attr.Text = value // these seldom recur, and would fill the interner
 	} else {
-		attr.Text = r.names.fromBytes(value)
+		attr.Text = r.names.intern(value)
 	}
 
 	for {
-		token, err := r.s.next()
+		token, err := r.tags.next()
 		if err != nil {
 			return nil, err
 		}
@@ -271,7 +234,7 @@ func (r *xesReader) readAttribute(to []Attribute, inList bool) ([]Attribute, err
 		}
 
 		// The elements of a list may be wrapped in <values> or not.
-		if kind == List && string(r.s.name) == "values" {
+		if kind == List && r.tags.name() == "values" {
 			attr.Children, err = r.readValues(attr.Children)
 		} else {
 			attr.Children, err = r.readAttribute(attr.Children, kind == List)
@@ -285,7 +248,7 @@ func (r *xesReader) readAttribute(to []Attribute, inList bool) ([]Attribute, err
 // readValues reads the content of <values>.
 func (r *xesReader) readValues(to []Attribute) ([]Attribute, error) {
 	for {
-		token, err := r.s.next()
+		token, err := r.tags.next()
 		if err != nil {
 			return nil, err
 		}
@@ -303,7 +266,7 @@ func (r *xesReader) readValues(to []Attribute) ([]Attribute, error) {
 // skip skips the element whose start tag was just read.
 func (r *xesReader) skip() error {
 	for level := 1; level > 0; {
-		kind, err := r.s.next()
+		kind, err := r.tags.next()
 		if err != nil {
 			return err
 		}
@@ -320,7 +283,7 @@ func (r *xesReader) skip() error {
 func (r *xesReader) charge(n int) error {
 	r.size += n
 	if r.size > r.o.Limits.Trace {
-		return r.s.locate(errTraceTooLong(r.o.Limits.Trace))
+		return r.tags.locate(errTraceTooLong(r.o.Limits.Trace))
 	}
 	return nil
 }

@@ -129,7 +129,6 @@ func (s *Server) pagesConfig(settings *Settings, access *signin.Access) webui.Co
 		Caller:     httpapi.Caller,
 		PublicURL:  settings.PublicURL,
 		IsInternal: settings.isInternal(),
-		Systems:    settings.Systems,
 		Export:     s.backend.Export,
 		BackUp:     s.backups.beforeConfirm,
 		Demo:       settings.Demo,

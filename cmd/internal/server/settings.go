@@ -2,7 +2,6 @@ package server
 
 import (
 	"crypto/tls"
-	"maps"
 	"net"
 	"net/netip"
 	"net/url"
@@ -36,9 +35,8 @@ type Settings struct {
 	Backups        string   // the folder of nightly backups; "" means none
 	OpenID         httpapi.OpenID
 	OpenIDTitle    string
-	Systems        map[string]string // addresses of official systems, by name
-	Language       i18n.Lang         // of answers to requests that ask for none
-	Demo           bool              // the engine is that of [StartDemo], and anyone can sign in as anyone
+	Language       i18n.Lang // of answers to requests that ask for none
+	Demo           bool      // the engine is that of [StartDemo], and anyone can sign in as anyone
 
 	// ApplicantOpenID is the provider with which applicants sign in. Without its Issuer, only a demo lets them apply.
 	ApplicantOpenID httpapi.OpenID
@@ -109,11 +107,6 @@ func (s *Settings) checkAddresses() (faults []i18n.Text) {
 		fault("--allow-origin must name each origin, without a path, like https://portal.example")
 	}
 
-	for _, name := range slices.Sorted(maps.Keys(s.Systems)) {
-		if parseWebURL(s.Systems[name]) == nil {
-			fault("--systems: the address of %s must be a URL like https://cases.province.example", name)
-		}
-	}
 	if s.ManageListen != "" && !isHostPort(s.ManageListen) {
 		fault("--manage-listen must be a host and port like 127.0.0.1:8081")
 	}

@@ -58,9 +58,6 @@ func init() { // a paired run plays actions, so they cannot initialise the varia
 		{"adopt", 3, drawAdoption, (*world).adopt},
 		{"migrate", 2, drawMigration, (*world).migrate},
 		{"trial", 1, always, (*world).trial},
-		// list_actions_test.go
-		{"list", 1, drawList, (*world).loadList},
-		{"urge", 1, always, (*world).remindOfListed},
 		// account_actions_test.go
 		{"token", 1, drawToken, (*world).manageToken},
 		{"invite", 1, drawOfficer, (*world).invite},

@@ -245,11 +245,10 @@ func drawPublication(w *world, d dice, s step) (step, bool) {
 	return s.with("procedure", pick(d, w.swarm.procedures...)), true
 }
 
-// publish checks version 4 of a procedure, counts it over the recorded cases, and publishes it.
+// publish checks version 4 of a procedure, and publishes it.
 func (w *world) publish(s step) {
 	text := w.procedureFile(s.get("procedure"), 4).Text
 	w.call(cityAdministrator, http.MethodPost, "/procedures/lint", text)
-	w.call(cityAuditor, http.MethodPost, "/procedures/look-back", text)
 	w.change(s, http.MethodPost, "/procedures", text)
 }
 

@@ -1,7 +1,6 @@
 package sim
 
 import (
-	"errors"
 	"html"
 	"maps"
 	"net/http"
@@ -20,19 +19,18 @@ import (
 
 // counted is what the figures of the overview must make of one case.
 type counted struct {
-	number                            string
-	isExternal, isOverdue, isStepLate bool
+	number                string
+	isOverdue, isStepLate bool
 	// settled is the month of its result, or "".
 	settled view.Period
 	isLate  bool
 }
 
-// countedCases returns the cases of a ward's lineage. What became of an external case is known from listedCases. Whether
-// an own case has a result under a time limit is taken from the list of settled cases, which reads its journal; the
-// invariant lateness checks that verdict.
-func countedCases(w *world, ward string, own []view.CaseDetail) (all []counted) {
+// countedCases returns the cases of a ward's lineage. Whether a case has a result under a time limit is taken from the
+// list of settled cases, which reads its journal; the invariant lateness checks that verdict.
+func countedCases(w *world, ward string, details []view.CaseDetail) (all []counted) {
 	client := w.engine.Operator().Within(ward)
-	for _, c := range own {
+	for _, c := range details {
 		if w.answersFor(c.District).District != ward {
 			continue
 		}
@@ -48,31 +46,11 @@ func countedCases(w *world, ward string, own []view.CaseDetail) (all []counted) 
 		}
 		all = append(all, x)
 	}
-	for _, district := range []string{wardA, wardB} {
-		if w.answersFor(district).District != ward || !slices.ContainsFunc(w.steps, func(s step) bool { return s.action() == "list" }) {
-			continue
-		}
-		for i, d := range listedCases {
-			c, err := client.Case(w.ctx, listedCode(district, i))
-			if errors.Is(err, engine.ErrNotFound) { // no list has it, or that list was lost
-				continue
-			}
-			w.check(err)
-			x := counted{number: c.Number, isExternal: true, isOverdue: c.Overdue}
-			if deref(c.Outcome) == view.OutcomeEnded && d.status != "Rút hồ sơ" {
-				x.settled, x.isLate = view.MonthOf(listedDay(d.end)), d.end > d.due
-			}
-			all = append(all, x)
-		}
-	}
 	return all
 }
 
 // selects reports whether a case is behind the figure whose link has a query.
 func (c *counted) selects(q url.Values) bool {
-	if q.Has("own") && c.isExternal || q.Has("external") && !c.isExternal {
-		return false
-	}
 	if q.Has("result_overdue") || q.Has("step_late") {
 		return c.isOverdue && c.isStepLate == q.Has("step_late")
 	}
@@ -89,12 +67,12 @@ var (
 )
 
 // checkOverview compares the overview of each ward, in the API, on its page and in its workbook, with the cases.
-func checkOverview(w *world, own []view.CaseDetail) {
+func checkOverview(w *world, details []view.CaseDetail) {
 	for _, ward := range []string{wardA, wardB} {
 		if w.answersFor(ward).District != ward {
 			continue
 		}
-		cases := countedCases(w, ward, own)
+		cases := countedCases(w, ward, details)
 		if len(cases) == 0 {
 			continue
 		}
@@ -114,11 +92,9 @@ func checkOverview(w *world, own []view.CaseDetail) {
 		if want := behind(""); sum.Overdue != len(want) {
 			w.fail("the overview's figure is not a count of its cases: overdue is %d, for %q", sum.Overdue, want)
 		}
-		for source, n := range map[string]report.SourceCount{"": {Overdue: sum.ResultOverdue, Punctuality: sum.Punctuality}, "&external": sum.External} {
-			for name, got := range map[string]int{"Settled": n.Settled, "On time": n.OnTime, "Late": n.Late(), "Overdue now": n.Overdue} {
-				if want := behind(figures[name] + source); got != len(want) {
-					w.fail("the overview's figure is not a count of its cases: %q%s is %d, for %q", name, source, got, want)
-				}
+		for name, got := range map[string]int{"Settled": sum.Settled, "On time": sum.OnTime, "Late": sum.Late(), "Overdue now": sum.ResultOverdue} {
+			if want := behind(figures[name]); got != len(want) {
+				w.fail("the overview's figure is not a count of its cases: %q is %d, for %q", name, got, want)
 			}
 		}
 		checkOverviewPage(w, ward, doc.Period, behind)
@@ -188,10 +164,8 @@ func checkWorkbook(w *world, ward string, figures map[string]string, behind func
 		if got := marked(column, func(map[string]string) bool { return true }); !slices.Equal(got, behind(query)) {
 			w.fail("the workbook marks other cases: under %q it has %q, for %q", column, got, behind(query))
 		}
-		for i, source := range []string{"&own", "&external", ""} {
-			if got := sheet("Totals")[i][column]; got != strconv.Itoa(len(behind(query+source))) {
-				w.fail("a total of the workbook is not a count of its cases: %q%s is %s, for %q", column, source, got, behind(query+source))
-			}
+		if got := sheet("Totals")[0][column]; got != strconv.Itoa(len(behind(query))) {
+			w.fail("a total of the workbook is not a count of its cases: %q is %s, for %q", column, got, behind(query))
 		}
 	}
 	field := ""

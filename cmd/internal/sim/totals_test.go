@@ -10,7 +10,6 @@ import (
 )
 
 // totals: every figure equals a count of the cases, read one by one. No shared figure counts a confidential case.
-// The overview's page and workbook count own and external cases together.
 type totals struct{}
 
 func (t *totals) afterStep(w *world) {
@@ -55,7 +54,7 @@ func (*totals) atEnd(w *world) {
 		expect("the overview's number of refusals", d.Refused, count(d.District, hasOutcome("refused")))
 		expect("the overview's number of withdrawals", d.Withdrawn, count(d.District, hasOutcome("withdrawn")))
 		expect("the overview's number of other endings", d.Other, count(d.District, hasOutcome("lapsed", "transferred", "cancelled")))
-		expect("the overview's number of overdue own cases", d.Own().Overdue, count(d.District, isOverdue))
+		expect("the overview's number of overdue cases", d.Overdue, count(d.District, isOverdue))
 	}
 	checkOverview(w, filter(cases, func(c view.CaseDetail) bool { return !isConfidential(&c) }))
 	w.checkBackground(w.engine.RunOnce(w.ctx)) // metrics read only the summaries, whereas the overview adds what these lack
@@ -64,7 +63,6 @@ func (*totals) atEnd(w *world) {
 	expect("the metric of open cases", int(sums.Open), count("", isOpen))
 
 	for name, query := range map[string]engine.Query{"open": {Open: true}, "overdue": {Overdue: true}, "ended": {Ended: true}} {
-		query.Own = true
 		listed, err := w.engine.Operator().Within(wardA).Cases(w.ctx, query)
 		w.check(err)
 		keep := map[string]func(*view.CaseDetail) bool{"open": isOpen, "overdue": isOverdue, "ended": func(c *view.CaseDetail) bool { return !isOpen(c) }}[name]

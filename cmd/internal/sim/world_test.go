@@ -322,7 +322,7 @@ func (w *world) observe() {
 	for i, d := range districts.Districts {
 		w.districts[d.District] = &districts.Districts[i]
 	}
-	listed, err := operator.Cases(w.ctx, engine.Query{Own: true})
+	listed, err := operator.Cases(w.ctx, engine.Query{})
 	w.check(err)
 	known := w.cases
 	w.cases = map[string]*view.CaseDetail{}

@@ -19,7 +19,7 @@ var embedded = slices.Concat(features, []string{
 
 // rendering lists package render and the libraries that only rendering needs.
 var rendering = []string{
-	module + "adapters/render", "github.com/jedib0t/go-pretty", "rsc.io/qr", "archive/zip", "encoding/csv",
+	module + "adapters/render", "github.com/jedib0t/go-pretty", "rsc.io/qr", "github.com/xuri/excelize/v2", "encoding/csv",
 }
 
 // loadImports loads the import graphs of folders of the module. planted maps the names of extra

@@ -25,7 +25,7 @@ var layers = [][]string{
 	{"engine/procedure/source"},
 	{"engine/internal/indicator/shipped"},
 	{"engine/internal/register", "engine/store", "engine/seal"},
-	{"engine/internal/batch", "engine/internal/kv", "engine/internal/record", "engine/externallist"},
+	{"engine/internal/batch", "engine/internal/kv", "engine/internal/record"},
 	{"engine/auth", "engine/view", "procedures"},
 	{"engine/errs"},
 	{"engine/internal/input", "engine/internal/match"},
@@ -64,9 +64,9 @@ var layers = [][]string{
 	features,
 
 	// adapters, and the helpers of tests, which need a store
-	{"adapters/render"},
+	{"adapters/render", "adapters/officefile", "adapters/browsertest"},
 	{"adapters/internal"},
-	{"adapters/memory", "adapters/sqlite", "adapters/postgres", "adapters/listfile", "adapters/annex", "adapters/folder", "adapters/attachmentbucket", "adapters/httppost", "adapters/mail"},
+	{"adapters/memory", "adapters/sqlite", "adapters/postgres", "adapters/annex", "adapters/folder", "adapters/attachmentbucket", "adapters/httppost", "adapters/mail"},
 	{"engine/enginetest", "engine/internal/testcity"},
 	{"adapters/httpapi"},
 	{"adapters/webui", "adapters/public"},
@@ -77,7 +77,7 @@ var layers = [][]string{
 
 // features stand on packages engine and core. Each can be read, tested or left out alone.
 var features = []string{
-	"engine/signin", "engine/admin", "engine/applicant", "engine/audit", "engine/backup", "engine/external",
+	"engine/signin", "engine/admin", "engine/applicant", "engine/audit", "engine/backup",
 	"engine/notification", "engine/report", "engine/webhook",
 }
 
@@ -106,7 +106,7 @@ var frontEnds = []string{
 var responseUsers = map[string][]string{
 	"adapters/annex": {"engine/admin"},
 	"adapters/render": {
-		"engine/admin", "engine/audit", "engine/backup", "engine/external", "engine/notification", "engine/report", "engine/webhook",
+		"engine/admin", "engine/audit", "engine/backup", "engine/notification", "engine/report", "engine/webhook",
 	},
 }
 
@@ -188,7 +188,7 @@ var bans = []ban{
 	},
 	{
 		rule: "no exported cell is a formula; write tables with render.CSV",
-		in:   []string{"engine", "adapters", "cmd"}, except: []string{"adapters/render/csv.go"},
+		in:   []string{"engine", "adapters", "cmd"}, except: []string{"adapters/render/csv.go", "adapters/render/workbook.go"},
 		uses: []string{"csv.NewWriter", "excelize.NewFile"},
 	},
 	{
@@ -226,11 +226,11 @@ var itemStores = []string{
 var pure = []string{
 	"engine/i18n", "engine/calendar", "engine/internal/journal", "engine/internal/indicator/indicator.go", "engine/organisation", "engine/procedure",
 	"engine/casefile", "engine/internal/history", "engine/internal/account",
-	"engine/internal/register", "engine/finding", "engine/internal/replay", "engine/externallist",
+	"engine/internal/register", "engine/finding", "engine/internal/replay",
 	"engine/internal/merkle", "engine/seal",
-	"engine/view/daily_report.go", "engine/view/time.go", "engine/view/workday.go", "engine/external/daily_report_result.go",
-	"adapters/render/daily_report.go", "adapters/render/timeline_axis.go", "adapters/render/timeline_canvas.go", "adapters/render/timeline_draw.go", "adapters/render/message.go",
-	"cmd/internal/eventlog/checker.go", "cmd/internal/eventlog/checker_judge.go", "cmd/internal/eventlog/checker_report.go",
+	"engine/view/time.go", "engine/view/workday.go",
+	"cmd/internal/today/report.go", "cmd/internal/today/doubt.go", "cmd/internal/today/worklist.go", "cmd/internal/today/text.go",
+	"adapters/render/timeline_axis.go", "adapters/render/timeline_canvas.go", "adapters/render/timeline_draw.go", "adapters/render/message.go",
 }
 
 // zoneReader copies a zone from the database into a calendar. Nothing that is replayed calls it.
@@ -263,8 +263,9 @@ var libraryUsers = map[string][]string{
 	"github.com/spf13/cobra":       {"cmd"},
 	"github.com/yuin/goldmark":     {"adapters/webui/guide.go"},
 	"github.com/jedib0t/go-pretty": {"adapters/render"},
+	"github.com/xuri/excelize/v2":  {"adapters/render"},
 	"rsc.io/qr":                    {"adapters/render"},
-	"github.com/chromedp":          {"adapters/internal/browsertest"},
+	"github.com/chromedp":          {"adapters/browsertest"},
 
 	"github.com/coreos/go-oidc/v3":     {"adapters/httpapi"},
 	"github.com/danielgtaylor/huma/v2": {"adapters/httpapi"},
@@ -280,7 +281,7 @@ var libraryUsers = map[string][]string{
 var withoutExample = []string{
 	"cmd", "procedures", "engine/examples",
 	"engine/signin", "engine/calendar", "engine/enginetest", "engine/organisation", "engine/procedure/source", "engine/seal", "engine/store",
-	"engine/testenv", "adapters/annex", "adapters/webui", "adapters/httpapi",
+	"engine/testenv", "adapters/browsertest", "adapters/annex", "adapters/webui", "adapters/httpapi",
 	"adapters/mail", "adapters/memory", "adapters/postgres", "adapters/sqlite",
 }
 

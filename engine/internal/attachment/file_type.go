@@ -1,8 +1,8 @@
 package attachment
 
 import (
+	"archive/zip"
 	"bytes"
-	"encoding/binary"
 	"io"
 	"slices"
 	"strings"
@@ -34,11 +34,15 @@ const (
 )
 
 // TypeDetector keeps what shows the type of the file that is written to it: the first bytes and, of a ZIP archive, the
-// last ones. Its memory does not grow with the file, and it unpacks nothing.
-type TypeDetector struct{ head, tail []byte }
+// last ones. It unpacks nothing.
+type TypeDetector struct {
+	head, tail []byte
+	size       int64 // of the file so far
+}
 
 // Write implements [io.Writer], and never fails.
 func (d *TypeDetector) Write(b []byte) (int, error) {
+	d.size += int64(len(b))
 	inHead := min(len(b), headBytes-len(d.head))
 	d.head = append(d.head, b[:inHead]...)
 	if !d.beginsWith(zipMagic) {
@@ -63,7 +67,8 @@ func (d *TypeDetector) Sample(file io.ReadSeeker, size int64) error {
 	}
 
 	if d.beginsWith(zipMagic) && size > headBytes {
-		if _, err := file.Seek(max(headBytes, size-tailBytes), io.SeekStart); err != nil {
+		d.size = max(headBytes, size-tailBytes) // the bytes that are skipped count too
+		if _, err := file.Seek(d.size, io.SeekStart); err != nil {
 			return err
 		}
 		if _, err := io.Copy(d, file); err != nil {
@@ -83,7 +88,7 @@ func (d *TypeDetector) ContentType() (name string, inline bool) {
 		}
 	}
 	if d.beginsWith(zipMagic) {
-		return officeType(lastBytes(d.tail)), false
+		return officeType(fileEnd{tail: lastBytes(d.tail), size: d.size}), false
 	}
 	return UnknownType, false
 }
@@ -103,10 +108,15 @@ func (d *TypeDetector) beginsWith(magic string) bool {
 
 // officeType tells a file of Word from one of Excel by the names of its parts, given the end of the archive. Any other
 // archive is unknown, and so is one with the usual part for macros, which neither docx nor xlsx may have.
-func officeType(tail []byte) string {
-	names := partNames(tail)
+func officeType(end fileEnd) string {
+	directory, err := zip.NewReader(end, end.size)
+	if err != nil { // it is damaged, or too long for the tail
+		return UnknownType
+	}
 	has := func(prefix string) bool {
-		return slices.ContainsFunc(names, func(name string) bool { return strings.HasPrefix(name, prefix) })
+		return slices.ContainsFunc(directory.File, func(part *zip.File) bool {
+			return strings.HasPrefix(strings.ToLower(part.Name), prefix)
+		})
 	}
 
 	switch {
@@ -120,49 +130,20 @@ func officeType(tail []byte) string {
 	return UnknownType
 }
 
-// partNames returns the names in the directory of a ZIP archive, in lower case, or nil if the directory is damaged or
-// does not lie in the tail. Package archive/zip would do this too, but every program that embeds the engine would then
-// link that package.
-func partNames(tail []byte) (names []string) {
-	// Each part has a header, which is followed by a name, an extra field and a comment of the lengths that it gives.
-	const headerMagic, headerBytes, lengthsAt = "PK\x01\x02", 46, 28
-
-	for rest := directoryOf(tail); len(rest) > 0; {
-		if len(rest) < headerBytes || !bytes.HasPrefix(rest, []byte(headerMagic)) {
-			return nil
-		}
-		length := func(nth int) int { return int(binary.LittleEndian.Uint16(rest[lengthsAt+2*nth:])) }
-		nameEnd := headerBytes + length(0)
-		next := nameEnd + length(1) + length(2)
-		if next > len(rest) {
-			return nil
-		}
-
-		names = append(names, strings.ToLower(string(rest[headerBytes:nameEnd])))
-		rest = rest[next:]
-	}
-	return names
+// fileEnd is a file of which only the tail is known. Given no more than that, package zip cannot load a directory of
+// millions of parts. It still reserves a pointer for each part that an archive claims to have, which takes at most
+// about a quarter of the file's size.
+type fileEnd struct {
+	tail []byte
+	size int64 // of the whole file
 }
 
-// directoryOf returns the directory of a ZIP archive, or nil if it does not lie in the tail. It comes just before the
-// closing record, which gives its size. Some programs put a second such record, for large archives, in between.
-func directoryOf(tail []byte) []byte {
-	const (
-		closingMagic, closingBytes, sizeAt  = "PK\x05\x06", 22, 12
-		largeMagic, largeBytes, largeSizeAt = "PK\x06\x06", 76, 40 // with the record that locates it
-	)
-	end := bytes.LastIndex(tail, []byte(closingMagic))
-	if end < 0 || len(tail)-end < closingBytes { // the file was cut short, or only begins like an archive
-		return nil
-	}
+// ReadAt implements [io.ReaderAt]. The bytes before the tail read as zeros.
+func (f fileEnd) ReadAt(b []byte, offset int64) (int, error) {
+	inTail := offset - (f.size - int64(len(f.tail)))
+	zeros := min(max(-inTail, 0), int64(len(b)))
+	clear(b[:zeros])
 
-	size := uint64(binary.LittleEndian.Uint32(tail[end+sizeAt:]))
-	if large := end - largeBytes; large >= 0 && bytes.HasPrefix(tail[large:], []byte(largeMagic)) {
-		end = large
-		size = binary.LittleEndian.Uint64(tail[large+largeSizeAt:])
-	}
-	if size > uint64(end) { // the directory would begin before the tail, because it is too long or its size is wrong
-		return nil
-	}
-	return tail[end-int(size) : end]
+	n, err := bytes.NewReader(f.tail).ReadAt(b[zeros:], max(inTail, 0))
+	return int(zeros) + n, err
 }

@@ -35,20 +35,30 @@ func archive(t testing.TB, content []byte, parts ...string) []byte {
 	return file.Bytes()
 }
 
-// asZIP64 puts the two records of a large archive before the closing one, which then no longer gives the size.
+// asZIP64 puts the two records of a large archive before the closing one, which then no longer locates the directory.
 func asZIP64(file []byte) []byte {
 	body, closing := file[:len(file)-22], slices.Clone(file[len(file)-22:])
 	records := make([]byte, 56+20)
 	copy(records, "PK\x06\x06")
-	binary.LittleEndian.PutUint64(records[40:], uint64(binary.LittleEndian.Uint32(closing[12:])))
+	records[4] = 44                    // the length of the rest of this record
+	copy(records[24:], closing[8:10])  // the number of parts on this disk
+	copy(records[32:], closing[10:12]) // and on all disks
+	copy(records[40:], closing[12:16]) // the size of the directory
+	copy(records[48:], closing[16:20]) // and its offset
+
 	copy(records[56:], "PK\x06\x07")
-	copy(closing[12:], "\xff\xff\xff\xff")
+	binary.LittleEndian.PutUint64(records[64:], uint64(len(body)))
+	records[72] = 1 // the number of disks
+
+	copy(closing[12:], bytes.Repeat([]byte{0xff}, 8))
 	return slices.Concat(body, records, closing)
 }
 
 func TestTheTypeIsReadFromTheBytes(t *testing.T) {
 	const types = "[Content_Types].xml"
 	letter := archive(t, nil, types, "word/document.xml")
+	longLetter := archive(t, make([]byte, 1<<20), types, "word/document.xml")
+	manyParts := append(slices.Repeat([]string{"a"}, 10_000), types, "word/document.xml")
 	table := archive(t, nil, "xl/workbook.xml", types)
 
 	for name, c := range map[string]struct {
@@ -59,7 +69,9 @@ func TestTheTypeIsReadFromTheBytes(t *testing.T) {
 		"a page that mentions a PDF": {[]byte("<html>%PDF-1.7"), UnknownType},
 		"a letter":                   {letter, word},
 		"a table":                    {table, excel},
-		"a long letter":              {archive(t, make([]byte, 1<<20), types, "word/document.xml"), word},
+		"a long letter":              {longLetter, word},
+		"a long letter as ZIP64":     {asZIP64(longLetter), word},
+		"too many parts":             {archive(t, nil, manyParts...), UnknownType},
 		"a table around a letter":    {archive(t, letter, types, "xl/workbook.xml", "xl/embeddings/a.docx"), excel},
 		"a table as ZIP64":           {asZIP64(table), excel},
 		"a letter with macros":       {archive(t, nil, types, "word/document.xml", "word/vbaProject.bin"), UnknownType},
@@ -92,7 +104,7 @@ func TestADamagedArchiveIsHarmless(t *testing.T) {
 		for _, b := range []byte{0, 1, 0x7f, 0xff} {
 			damaged := slices.Clone(file)
 			damaged[i] = b
-			if got := officeType(damaged); got != word && got != UnknownType {
+			if got := officeType(fileEnd{tail: damaged, size: int64(len(damaged))}); got != word && got != UnknownType {
 				t.Errorf("with byte %d changed, it is %s", i, got)
 			}
 		}

@@ -112,7 +112,7 @@ func (c *Call) becomeQuery(ctx context.Context, below store.Store) error {
 		return c.Project(ctx, below)
 	}
 
-	k, err := c.Find.OwnCase(ctx, entry.Case, auth.OpCaseShow)
+	k, err := c.Find.Case(ctx, entry.Case, auth.OpCaseShow)
 	if err != nil {
 		return err
 	}
@@ -130,7 +130,7 @@ func (c *Call) With(request snapshot.Request) *Call {
 
 // FindAndRead reads the case that ref names, with its journal, if the caller may perform op on it.
 func (c *Call) FindAndRead(ctx context.Context, ref string, op auth.Operation) (*presenter.Case, error) {
-	k, err := c.Find.OwnCase(ctx, ref, op)
+	k, err := c.Find.Case(ctx, ref, op)
 	if err != nil {
 		return nil, err
 	}

@@ -77,8 +77,8 @@ func (e *Engine) openCases(
 	}
 
 	var open []*casefile.Case
-	query := view.Query{Procedure: procedure, Open: true, Own: true, Opened: view.TimeRange{Until: openedBefore}}
-	err = call.List.Each(ctx, district, query, func(own *presenter.Case, _ *presenter.ExternalCase) bool {
+	query := view.Query{Procedure: procedure, Open: true, Opened: view.TimeRange{Until: openedBefore}}
+	err = call.List.Each(ctx, district, query, func(own *presenter.Case) bool {
 		open = append(open, own.File)
 		return true
 	})

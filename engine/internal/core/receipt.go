@@ -25,7 +25,7 @@ func (c *Call) ByReceipt(ctx context.Context, number, code string) (store.Key, e
 	// The code is typed by hand, so letter case, diacritics, spaces and hyphens are ignored.
 	code = strings.ToUpper(i18n.Fold(code))
 	for _, candidate := range candidates {
-		want, err := c.ReceiptCode(ctx, candidate.Key)
+		want, err := c.ReceiptCode(ctx, candidate)
 		if err != nil {
 			return store.Key{}, err
 		}
@@ -35,12 +35,12 @@ func (c *Call) ByReceipt(ctx context.Context, number, code string) (store.Key, e
 
 		// Nobody is given the code of a request to another office, or of a child whose applicant holds the receipt of
 		// an ancestor. Such a code can only have been guessed, and opens nothing.
-		onReceipt, exists, err := c.CaseOnReceipt(ctx, candidate.Key)
+		onReceipt, exists, err := c.CaseOnReceipt(ctx, candidate)
 		if err != nil {
 			return store.Key{}, err
 		}
-		if exists && onReceipt == candidate.Key {
-			return candidate.Key, nil
+		if exists && onReceipt == candidate {
+			return candidate, nil
 		}
 	}
 	return store.Key{}, errs.New(errs.ErrUnauthenticated, "no case matches that number and eight-letter code").

@@ -1,5 +1,5 @@
 // Package districts reads and changes districts, which are the engine's tenants: their registers, the names of their
-// officers, their scheduled changes, the procedure versions that they run and their official lists.
+// officers, their scheduled changes and the procedure versions that they run.
 //
 // The package stands below package engine. It does not know who is calling and checks no right to call, so the code
 // above must do that first. The few things that it must ask package engine are listed in [Above].

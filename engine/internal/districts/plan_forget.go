@@ -114,8 +114,15 @@ func (p *Plan) forget(officer string, stored map[string]organisation.Person) (fo
 		p.Changes[i] = i18n.Text{VI: eraser.Replace(change.VI), EN: eraser.Replace(change.EN)}
 		found = found || p.Changes[i] != change
 	}
+	if found {
+		p.Changes = slices.DeleteFunc(p.Changes, quotesListedName)
+	}
 	return found
 }
+
+// quotesListedName reports whether a plan of 0.4.0 describes a change of the key listed_as. The description is
+// personal, and the change no longer takes place.
+func quotesListedName(change i18n.Text) bool { return strings.Contains(change.EN, " in lists: «") }
 
 // nameEraser returns a replacer for descriptions of changes. It replaces each name that an officer has
 // in known with the officer's id, and keeps the longer names of other people that contain it. A name that
@@ -127,8 +134,6 @@ func nameEraser(officer string, known []map[string]organisation.Person) *strings
 			replacement := person.Name // replacing a name with itself protects it
 			if id == officer {
 				replacement = officer
-				// The officer's name in official lists is personal too. presenter.Renamed writes it in these quotes.
-				replacements["«"+person.ListedAs+"»"] = "«»"
 			}
 			if other, ok := replacements[person.Name]; ok && other != replacement {
 				replacement = "…"

@@ -18,8 +18,6 @@ type Post struct {
 	// IsOfficer reports a role other than auditor and administrator, and IsHead that the officer heads a unit.
 	// IsAuditor and IsAdministrator also apply to a delegate.
 	IsOfficer, IsHead, IsAuditor, IsAdministrator bool
-	// KeepsLists reports that the officer has the role [organisation.ListKeeper].
-	KeepsLists bool
 }
 
 // PostOf returns the post that an officer of the district own has in a district, as of the service's time. It
@@ -65,9 +63,6 @@ func homePost(org *organisation.View, officer string) Post {
 					post.IsAuditor = true
 				case organisation.Administrator:
 					post.IsAdministrator = true
-				case organisation.ListKeeper:
-					post.IsOfficer = true
-					post.KeepsLists = true
 				default:
 					post.IsOfficer = true
 				}

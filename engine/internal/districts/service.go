@@ -81,7 +81,6 @@ type shared struct {
 	config     Config
 	names      *cache.Cache[string, *cachedNames] // by district
 	titles     *cache.Cache[struct{}, cachedTitles]
-	lists      listCache
 	lastTitles titleMemory
 	lastChange atomic.Int64 // when this engine last changed a register, in Unix microseconds
 
@@ -95,7 +94,6 @@ func New(n *node.Node, config Config) *Service {
 		config: config,
 		names:  cache.New[string, *cachedNames](&n.Caches),
 		titles: cache.New[struct{}, cachedTitles](&n.Caches),
-		lists:  listCache{byDistrict: cache.New[string, cachedLists](&n.Caches)},
 	}}
 
 	n.Scheduler.AddJob(scheduler.Job{

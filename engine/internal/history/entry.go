@@ -120,6 +120,11 @@ func (h *History) classify(entry *Entry) {
 		return
 	}
 
+	if h.isObservedMove(entry) {
+		classifyObserved(entry)
+		return
+	}
+
 	// An officer at the counter may enter the applicant's move, which then counts as the applicant's own.
 	byApplicant := entry.Actor == casefile.Applicant || entry.For == casefile.Applicant
 	entry.Move = h.moveOf(entry)
@@ -140,14 +145,6 @@ func (h *History) classify(entry *Entry) {
 		// not in itself progress.
 		entry.HasFacts = entry.HasFacts || byApplicant || len(entry.Data) > 0
 		entry.IsProgress = len(entry.TimerChanges) == 0
-	case casefile.Observed:
-		// The entry follows an imported log, and is no move of the procedure. Why the case moved is not known, so the
-		// handover does not count as designed.
-		entry.Route = Forwarded
-		if entry.Handover.ReturnNumber > 0 {
-			entry.Route = SentBack
-		}
-		entry.HasFacts = entry.HasFacts || byApplicant
 	case casefile.Moved:
 		// Package finding looks for returns with no progress between them, so a return is not in itself progress. A
 		// move that can send the case back therefore gets no credit for its values, such as a note of what is wrong, or
@@ -166,6 +163,23 @@ func (h *History) classify(entry *Entry) {
 	}
 
 	entry.IsProgress = entry.IsProgress || entry.HasFacts
+}
+
+// isObservedMove reports whether the entry is a move that [History.Observe] has made up for another system's case.
+func (h *History) isObservedMove(entry *Entry) bool {
+	return h.Machine == nil && entry.Kind == casefile.Moved
+}
+
+// classifyObserved is classify for an observed move. Why the case moved is not known, so the handover does not count
+// as designed, and only the applicant's action is progress.
+func classifyObserved(entry *Entry) {
+	entry.Route = Forwarded
+	if entry.Handover.ReturnNumber > 0 {
+		entry.Route = SentBack
+	}
+
+	entry.HasFacts = entry.Actor == casefile.Applicant
+	entry.IsProgress = entry.HasFacts
 }
 
 // routeOfForward returns the route of a forward at a time. It is Relieved if the holding unit no longer has the role.
@@ -317,8 +331,9 @@ func (h *History) beginTakeOver(e *Entry) {
 // beginHoldingPeriods begins a holding period at each level at which the entry names a new holder.
 func (h *History) beginHoldingPeriods(entry *Entry) {
 	// An officer who takes a case from the unit's pool gets the route by which it reached the unit, so that a return
-	// does not look like an ordinary claim. A move or a forward that names an officer skips the pool.
-	isDirect := entry.Kind == casefile.Moved || entry.Kind == casefile.Forwarded
+	// does not look like an ordinary claim. A move or a forward that names an officer skips the pool. An observed
+	// move may be a mere claim.
+	isDirect := (entry.Kind == casefile.Moved || entry.Kind == casefile.Forwarded) && !h.isObservedMove(entry)
 	isFromPool := h.pool.seq > 0 && !isDirect
 
 	// Another office has a period among the officers too. Without one, its return would seem to come from the officer

@@ -438,7 +438,7 @@ func (h *History) Observe(observed Observation) error {
 	entry := &casefile.Entry{
 		Seq:    h.Case.Seq + 1,
 		At:     observed.At,
-		Kind:   casefile.Observed,
+		Kind:   casefile.Moved,
 		To:     cmp.Or(observed.State, "?"), // Apply rejects a change of state that names no state
 		Holder: observed.Holder,
 	}

@@ -18,9 +18,6 @@ const (
 	ToBackup
 	// ToAudit puts the items into a backup and into an audit copy.
 	ToAudit
-	// RedactedToAudit puts the items into a backup, and into an audit copy without their personal part.
-	// Only the table's owner knows that part, so it copies the items itself, and a [Snapshot] omits them.
-	RedactedToAudit
 )
 
 // isCopied reports whether a backup, or an audit copy if forAudit is set, contains an item as it is.

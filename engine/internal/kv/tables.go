@@ -18,10 +18,8 @@ var (
 	// Revision holds the digest of each district file that an engine was opened with, under the file's
 	// revision number. A "?" follows the digest until the file has been loaded completely.
 	Revision = declare("revision", ToBackup, Nobody)
-	// List holds the lists of official systems, each under its digest. The engine erases an applicant
-	// from them when the register records the erasure. The digest covers what a list calls its
-	// officers, so those names cannot be erased.
-	List = declare("list", RedactedToAudit, ErasedByOwner)
+	// List held the external cases of 0.4.0. Its items remain only in the backups of that release.
+	List = declare(store.ExternalListKind, Never, Nobody)
 )
 
 // The tables about the cases and the log of a district.

@@ -111,7 +111,7 @@ func isByApplicant(move *procedure.Move) bool { return slices.Contains(move.By, 
 func (c *Case) LastChange() *casefile.Entry {
 	for i := range slices.Backward(c.Entries) {
 		switch e := &c.Entries[i]; e.Kind {
-		case casefile.Moved, casefile.Stayed, casefile.Observed, casefile.Supplied, casefile.HandedBack,
+		case casefile.Moved, casefile.Stayed, casefile.Supplied, casefile.HandedBack,
 			casefile.TakenBack, casefile.Corrected, casefile.Reopened, casefile.Migrated:
 			return e
 		}

@@ -19,8 +19,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Case is what has been read of one of our own cases. Summary needs the first group of
-// fields only.
+// Case is what has been read of a case. Summary needs the first group of fields only.
 type Case struct {
 	*District
 	// File is the state of the case, as its entries leave it.
@@ -334,7 +333,6 @@ func emptyDetail(summary view.Case) view.CaseDetail {
 		Findings:          []view.Finding{},
 		Cycles:            []view.DependencyCycle{},
 		Journal:           []view.Entry{},
-		Lists:             []view.ListRow{},
 	}
 }
 

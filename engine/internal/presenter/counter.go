@@ -53,7 +53,7 @@ func (c *Case) PreviewDue(opening casefile.Command, now time.Time) *time.Time {
 	const waived = casefile.WaiveNeeds | casefile.WaiveBy
 	try := func(before *casefile.Case, cmd *casefile.Command) (*casefile.Case, error) {
 		var decision casefile.Decision
-		err := casefile.DecideObserved(c.Machine, c.Calendar(), c.Register.Timeline, before, cmd, now, waived, &decision)
+		err := casefile.DecideWaiving(c.Machine, c.Calendar(), c.Register.Timeline, before, cmd, now, waived, &decision)
 		if err != nil {
 			return nil, err
 		}

@@ -197,7 +197,6 @@ func (d *District) addProcedure(doc *view.District, m *procedure.Machine) {
 func (d *District) RoleTitles(runs []*procedure.Machine) map[string]string {
 	titles := map[string]string{
 		organisation.ListReader:    view.Keyword(organisation.ListReader).In(d.Lang),
-		organisation.ListKeeper:    view.Keyword(organisation.ListKeeper).In(d.Lang),
 		organisation.Auditor:       view.Keyword(organisation.Auditor).In(d.Lang),
 		organisation.Administrator: view.Keyword(organisation.Administrator).In(d.Lang),
 	}

@@ -263,7 +263,7 @@ func (c *Case) action(entry *casefile.Entry) string {
 	event := c.title(c.Labels.Events, entry.Event)
 	childNumber, childLabels := c.childOf(entry)
 	switch entry.Kind {
-	case casefile.Opened, casefile.Moved, casefile.Observed:
+	case casefile.Opened, casefile.Moved:
 		return event + " → " + c.titleOfTarget(entry.Seq, entry.To)
 	case casefile.Assigned:
 		return event + " → " + c.OfficerAt(entry.Holder.Officer, entry.At)
@@ -456,7 +456,6 @@ var notTakenTexts = map[casefile.NotTakenReason]i18n.Text{
 	casefile.Unbound:     i18n.T("no unit could take the case"),
 	casefile.Unasked:     i18n.T("the office's district had not taken the request"),
 	casefile.Vacant:      i18n.T("nobody was available to answer"),
-	casefile.Unobserved:  i18n.T("the log does not show it"),
 }
 
 // childOf returns the number and the labels of the child case that an entry is about.

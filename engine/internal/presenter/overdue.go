@@ -4,7 +4,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
@@ -51,28 +50,17 @@ func (c *Case) Overdue() view.OverdueCase {
 		}
 	}
 
-	doc := overdueSince(c.Summary(), c.Calendar(), first.Due, c.Now)
-	doc.Limit = first.Timer
-	doc.LimitTitle = title.In(c.Lang)
-	doc.Shares = c.Shares()
-	return doc
+	cal := c.Calendar()
+	return view.OverdueCase{
+		Case:        c.Summary(),
+		Limit:       first.Timer,
+		LimitTitle:  title.In(c.Lang),
+		PassedAt:    first.Due,
+		LateMinutes: int64(cal.Between(first.Due, c.Now) / time.Minute),
+		Shares:      c.Shares(),
+		Calendar:    cal,
+	}
 }
 
 // Shares describes the shares of the case's lateness, the largest first. It needs History.
 func (c *Case) Shares() []view.Share { return accountWriter{Case: c, shown: c.Account()}.shares() }
-
-// Overdue describes an external case that its lists show as overdue at a given time.
-func (d *ExternalCase) Overdue(now time.Time) view.OverdueCase {
-	c := d.Summary()
-	return overdueSince(c, d.Calendar(), deref(c.Due), now)
-}
-
-func overdueSince(c view.Case, cal *calendar.Calendar, due, now time.Time) view.OverdueCase {
-	return view.OverdueCase{
-		Case:        c,
-		Calendar:    cal,
-		PassedAt:    due,
-		LateMinutes: int64(cal.Between(due, now) / time.Minute),
-		Shares:      []view.Share{},
-	}
-}

@@ -493,9 +493,6 @@ func Renamed(before, after *Names, officers []string) []i18n.Text {
 		if old.Login != now.Login {
 			changes = append(changes, i18n.T("login changed for %s", name))
 		}
-		if old.ListedAs != now.ListedAs {
-			changes = append(changes, i18n.T("name of %s in lists: «%s»", name, now.ListedAs))
-		}
 		if old.Email != now.Email {
 			changes = append(changes, i18n.T("e-mail changed for %s", name))
 		}

@@ -8,7 +8,6 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/internal/account"
 	"github.com/motcua/motcua/engine/internal/history"
@@ -523,47 +522,4 @@ func joinRequests(shares []view.Share) (joined []view.Share) {
 
 	slices.SortStableFunc(joined, func(x, y view.Share) int { return cmp.Compare(y.Seconds, x.Seconds) })
 	return joined
-}
-
-// timeline returns the picture of an external case. Daily lists show who had it on each day, but neither the limits of
-// its steps nor what happened between two lists, so no unit is blamed. due is zero if the case has no known due date.
-func (d *ExternalCase) timeline(due, now time.Time) view.Timeline {
-	cal := d.Calendar()
-	picture := view.Timeline{IsInDays: true}
-	picture.Heading = d.say("Who had the case, according to the daily lists")
-	picture.Due = due
-	// A case that has ended gets no marker for the present, and is not shown as overdue once its due date passes.
-	if d.Last().Condition.IsOpen() {
-		picture.Now = now
-		picture.IsOverdue = !due.IsZero() && due.Before(now)
-	}
-
-	for _, seen := range d.Seen {
-		if !seen.Condition.IsOpen() { // lists may go on naming a case after its end, when nobody has it
-			continue
-		}
-
-		lane := indexOrLen(picture.Lanes, func(l view.TimelineLane) bool { return l.Title == seen.Unit })
-		if lane == len(picture.Lanes) {
-			picture.Lanes = append(picture.Lanes, view.TimelineLane{Title: seen.Unit, Short: shortUnitTitle(seen.Unit)})
-		}
-
-		// A list stands for its whole day, but today's segment stops at now. That of a list which is dated after now
-		// gets no length, so that it does not end before it begins.
-		from := cal.Midnight(seen.Day)
-		to := calendar.Later(from, calendar.Sooner(cal.Midnight(seen.Day+1), now))
-		if last := len(picture.Segments) - 1; last >= 0 && cal.Between(picture.Segments[last].To, from) == 0 {
-			picture.Segments[last].To = from // no working time lies between the two lists, as over a weekend
-		}
-
-		segment := view.TimelineSegment{Lane: lane, From: from, To: to, Kind: view.SegmentListed, Title: seen.Status}
-		// The time of a wait or a suspension is not the unit's, so it is drawn but not counted as used.
-		if seen.Condition.IsWaiting() || seen.Condition == externallist.Suspended {
-			segment.Kind = view.SegmentPaused
-		} else {
-			picture.Lanes[lane].Used += cal.Between(from, to)
-		}
-		picture.Segments = appendSegment(picture.Segments, segment, true)
-	}
-	return picture
 }

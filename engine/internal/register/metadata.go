@@ -32,7 +32,7 @@ type Metadata struct {
 	OnlyOversees bool     `json:"only_oversees,omitempty"`
 	IsDepartment bool     `json:"is_department,omitempty"`
 	HasLeft      bool     `json:"has_left,omitempty"`
-	HasLists     bool     `json:"has_lists,omitempty"`
+	HasLists     bool     `json:"has_lists,omitempty"` // the register has records on the external cases of 0.4.0
 	// Calendar, Edition and CalendarTitle are those of the calendar in force.
 	Calendar      string    `json:"calendar"`
 	Edition       string    `json:"edition"`
@@ -90,7 +90,7 @@ func (s *State) Metadata() *Metadata {
 		OnlyOversees: org.OnlyOversees(),
 		IsDepartment: org.IsDepartment(),
 		HasLeft:      s.HasLeft(),
-		HasLists:     s.evidence != nil,
+		HasLists:     s.hasLists,
 		Overseers:    Overseers(org),
 		OneSided:     s.oneSidedOverseers(),
 		Bound:        boundDistricts(s.Timeline.Facts()),

@@ -49,7 +49,7 @@ type State struct {
 	epochs     []Epoch           // likewise
 	approval   int64             // the position of the latest approval, or 0
 	webhooks   []Record          // likewise; only their Key, By and At
-	evidence   *evidence
+	hasLists   bool
 	names      Names               // in force
 	namings    map[string][]naming // by officer, in the order of their records
 

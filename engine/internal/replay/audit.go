@@ -140,8 +140,7 @@ type StoredCase struct {
 // the blame for a delay, and those that remove evidence.
 //
 // Cases are audited in parallel, but the verdict is the same as if they were taken in the order of their ids.
-// Its memory grows with the registers, the seals, the erasures, the listed cases and the external cases, but not with
-// the logs.
+// Its memory grows with the registers, the seals, the erasures and the listed cases, but not with the logs.
 //
 // The error means that the source could not be read. A discrepancy is reported in the verdict.
 func Audit(source Source, seals seal.Archive) (view.Audit, error) {
@@ -220,6 +219,8 @@ type audit struct {
 	done, total int64         // steps of the progress
 	pool        register.Pool
 	seed        maphash.Seed // of every entrySet; no verdict depends on it
+
+	hasLists bool // some register records a list of external cases
 }
 
 func newAudit(source Source, district store.District) *audit {
@@ -303,9 +304,9 @@ func (a *audit) run() error {
 		return err
 	}
 
-	// A store with neither entries nor daily lists of external cases must not pass as audited. If a restore has lost
-	// sealed history, the verdict reports that instead.
-	if a.verdict.Entries+a.verdict.Lists == 0 && len(a.verdict.Losses) == 0 {
+	// A store without entries must not pass as audited, unless its registers record the external cases of 0.4.0. If a
+	// restore has lost sealed history, the verdict reports that instead.
+	if a.verdict.Entries == 0 && !a.hasLists && len(a.verdict.Losses) == 0 {
 		return a.discrepancy("", 0, i18n.T("there are no cases, so nothing was audited"))
 	}
 	return nil
@@ -321,7 +322,7 @@ func (a *audit) auditDistrict(district store.District) error {
 		a.auditSecret, a.auditRegister, a.auditKindOfClock, a.readSeals, a.readSummaryCursors,
 		a.auditCases, a.auditLog, a.auditLastInstant, a.auditCaseKeys,
 		a.auditSeals, a.auditTimes,
-		a.auditNames, a.auditMetadata, a.auditLists, a.auditPlans, a.auditTotals,
+		a.auditNames, a.auditMetadata, a.auditPlans, a.auditTotals,
 	)
 	if err != nil {
 		return err

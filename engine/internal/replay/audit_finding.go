@@ -180,6 +180,9 @@ func (a *audit) reportRegister() {
 	for i := range a.records {
 		rec := &a.records[i]
 		switch rec.Kind {
+		case register.ListKind:
+			a.hasLists = true
+
 		case register.ListErasureKind:
 			what := i18n.T("erased the applicant of the external case %s", rec.Key)
 			a.reportRecord(view.CheckErasure, rec, &tally{count: 1}, what)

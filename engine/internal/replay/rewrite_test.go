@@ -148,7 +148,7 @@ var rewrites = []func(t *testing.T, r *rand.Rand, h *history) store.Store{
 	func(t *testing.T, r *rand.Rand, h *history) store.Store { // the log ends early
 		return forge(t, h.steps[:h.anyStep(r, commands...)]...).store
 	},
-	func(t *testing.T, r *rand.Rand, h *history) store.Store { // an external case is slipped in
+	func(t *testing.T, r *rand.Rand, h *history) store.Store { // a foreign case is slipped in
 		i := h.anyStep(r, commands...)
 		return forge(t, slices.Insert(slices.Clone(h.steps), i, open(h.steps[i].at, "new"))...).store
 	},

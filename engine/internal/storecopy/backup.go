@@ -362,9 +362,6 @@ func (c *copier) finishDistrict(ctx context.Context, log *copiedLog) error {
 	if err := c.copySummaries(ctx, log); err != nil {
 		return err
 	}
-	if err := c.copyLists(ctx, log.Name); err != nil {
-		return err
-	}
 
 	// With these cursors, background work goes on from where it was. An audit copy does no such work, and gets no
 	// cursors of subscriptions. It does need the engine's: the audit reads which corrections must have reached the
@@ -413,26 +410,6 @@ func (c *copier) moveCursor(ctx context.Context, district, reader string, to int
 		return err
 	}
 	return at.MoveTo(ctx, to)
-}
-
-// copyLists copies the lists of external cases, for an audit without their applicants. Unlike other
-// items they are read after the register, because a list is stored before its record.
-func (c *copier) copyLists(ctx context.Context, district string) error {
-	items, err := kv.List.Items(ctx, c.from.Store, district)
-	if err != nil {
-		return err
-	}
-	if len(items) == 0 {
-		return nil
-	}
-
-	if c.options.ForAudit {
-		for i := range items {
-			list, _ := register.UnpackList(items[i].Value) // the audit reports one that cannot be read
-			items[i].Value = register.StoredList{Public: list.Public}.Pack()
-		}
-	}
-	return kv.Write(ctx, c.to.Store, district, items...)
 }
 
 // copyDamage records in an audit copy what [CheckDistrict] finds in the original.

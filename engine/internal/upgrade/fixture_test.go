@@ -36,8 +36,8 @@ type backend struct {
 	dumpName string
 	// load copies a dump into a new database, and returns its address.
 	load func(t *testing.T, dump []byte) string
-	// open opens a database and applies the pending migrations.
-	open func(t *testing.T, address string) (store.Store, error)
+	// open opens a database and applies the pending migrations. Only with isConfirmed may they remove external cases.
+	open func(t *testing.T, address string, isConfirmed bool) (store.Store, error)
 	// schemaQuery returns one line of text for each object of the schema.
 	schemaQuery string
 }
@@ -55,8 +55,9 @@ var sqliteBackend = backend{
 		must(t, os.WriteFile(path, dump, 0o600))
 		return path
 	},
-	open: func(t *testing.T, path string) (store.Store, error) {
-		return sqlite.Open(t.Context(), sqlite.Config{Path: path, Mode: sqlite.Create, Virtual: true})
+	open: func(t *testing.T, path string, isConfirmed bool) (store.Store, error) {
+		config := sqlite.Config{Path: path, Mode: sqlite.Create, Virtual: true, RemoveExternalCases: isConfirmed}
+		return sqlite.Open(t.Context(), config)
 	},
 	schemaQuery: sqliteSchema,
 }
@@ -79,8 +80,9 @@ var postgresBackend = backend{
 		must(t, pgtest.Exec(url, string(dump)))
 		return url
 	},
-	open: func(t *testing.T, url string) (store.Store, error) {
-		return postgres.Open(t.Context(), postgres.Config{URL: url, Mode: postgres.Create, Virtual: true})
+	open: func(t *testing.T, url string, isConfirmed bool) (store.Store, error) {
+		config := postgres.Config{URL: url, Mode: postgres.Create, Virtual: true, RemoveExternalCases: isConfirmed}
+		return postgres.Open(t.Context(), config)
 	},
 	schemaQuery: postgresSchema,
 }
@@ -110,9 +112,6 @@ type expected struct {
 	// PortalToken is that of the service portal. ApplicantSession is a secret of its applicant citizen, and ReceiptCode
 	// opens their case town/paid.
 	PortalToken, ApplicantSession, ReceiptCode string
-	// ListDigest identifies the latest official list. OverdueExternal are the codes of the overdue external cases.
-	ListDigest      string
-	OverdueExternal []string
 	// Delivered is what the release had delivered when the fixture was saved.
 	Delivered deliveries
 	// Cases has the number of each case, and States its state in the form of [installation.state].
@@ -196,7 +195,7 @@ func loadFixture(t *testing.T, dir string, b backend) fixture {
 // migrate opens the database at an address, which brings its schema up to date. The store is closed
 // when the test ends.
 func (b backend) migrate(t *testing.T, address string) store.Store {
-	s, err := b.open(t, address)
+	s, err := b.open(t, address, true)
 	must(t, err)
 	t.Cleanup(func() { must(t, s.Close()) })
 	return s

@@ -9,7 +9,6 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -17,13 +16,11 @@ import (
 
 	"github.com/motcua/motcua/adapters/annex"
 	"github.com/motcua/motcua/adapters/folder"
-	"github.com/motcua/motcua/adapters/listfile"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/external"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/notification"
 	"github.com/motcua/motcua/engine/seal"
@@ -180,7 +177,7 @@ func generate(t *testing.T, b backend) string {
 }
 
 func (g generator) connect(address string) {
-	g.store = get(g.open(g.t, address))
+	g.store = get(g.open(g.t, address, false))
 	g.openEngine(g.t)
 	check(admin.MarkAttachments(g.ctx, g.eng, false))
 }
@@ -194,10 +191,6 @@ func (g generator) recordReports() {
 
 	for name := range g.want.Cases {
 		g.want.States[name] = g.state(g.t, name)
-	}
-	overdue := get(g.eng.Operator().Within("list-ward").Cases(g.ctx, engine.Query{External: true, Overdue: true}))
-	for _, c := range overdue.Cases {
-		g.want.OverdueExternal = append(g.want.OverdueExternal, c.ID)
 	}
 }
 
@@ -280,14 +273,6 @@ func (g generator) fill() {
 	g.voidAndReplace()
 	g.closeYesterday()
 	g.fillTown()
-	lists := get(listfile.Sample()).ListsToStore()[:2]
-	get(external.For(g.eng.As(engine.Identity{District: "list-ward", Officer: "mai"})).Load(g.ctx, "", lists))
-	for _, change := range get(admin.For(operator.Within("list-ward")).DistrictHistory(g.ctx)).Changes {
-		if change.Kind == "list" {
-			g.want.ListDigest = regexp.MustCompile(`[0-9a-f]{64}`).FindString(string(change.After))
-		}
-	}
-	g.actOnExternalCase()
 	surveyAudit := audit.For(operator.Within("survey"))
 	get(surveyAudit.Request(g.ctx))
 	planned := replace(get(admin.For(g.as("yen")).DistrictFile(g.ctx)).File, "      binh:", "      cuc: {name: Mai Thị Cúc, roles: [one_stop]}\n      binh:")
@@ -315,15 +300,6 @@ func (g generator) fill() {
 	get(surveyAudit.Request(g.ctx))
 	get(accounts.Operator(i18n.EN).Invite(g.ctx, "ward", "binh", "https://ward.example"))
 	g.seal()
-}
-
-// actOnExternalCase reminds the holder of an overdue external case, and erases its applicant.
-func (g generator) actOnExternalCase() {
-	mai := g.eng.As(engine.Identity{District: "list-ward", Officer: "mai"})
-	code := get(mai.Cases(g.ctx, engine.Query{External: true, Overdue: true})).Cases[0].ID
-	get(mai.Do(g.ctx, code, engine.Command{Event: engine.Remind}))
-	erasure := values{engine.Field: engine.Applicant, engine.Reason: "On request"}
-	get(g.eng.Operator().Within("list-ward").Do(g.ctx, code, engine.Command{Event: engine.Erase, Input: erasure}))
 }
 
 // askTwice leaves a case in its second round of opinions, with a standing objection.

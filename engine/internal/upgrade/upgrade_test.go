@@ -17,7 +17,6 @@ import (
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/applicant"
 	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/external"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/notification"
 	"github.com/motcua/motcua/engine/report"
@@ -49,7 +48,6 @@ func TestUpgrade(t *testing.T) {
 		t.Run("totals of the release", in.checkTotals)
 		t.Run("corrections", in.checkCorrections)
 		t.Run("versions", in.checkVersions)
-		t.Run("official list", in.checkOfficialList)
 		t.Run("credentials", in.checkCredentials)
 		t.Run("key, draft and settings", in.checkKeyDraftAndSettings)
 		t.Run("applicant", in.checkApplicant)
@@ -118,7 +116,7 @@ func (in *installation) checkConfidentialCase(t *testing.T) {
 
 // checkTotals checks that the overview leaves out the confidential case and the voided one.
 func (in *installation) checkTotals(t *testing.T) {
-	all, err := in.operator().Cases(t.Context(), engine.Query{Own: true})
+	all, err := in.operator().Cases(t.Context(), engine.Query{})
 	must(t, err)
 	overview, err := report.For(in.operator()).Overview(t.Context(), report.OverviewQuery{})
 	must(t, err)
@@ -172,23 +170,6 @@ func (in *installation) checkWardFile(t *testing.T) {
 	}
 	_, err = admin.For(in.operator()).Adopt(t.Context(), admin.Adoption{Procedure: "birth-bundle", Version: 4, DryRun: true})
 	must(t, err)
-}
-
-func (in *installation) checkOfficialList(t *testing.T) {
-	mai := in.eng.As(engine.Identity{District: "list-ward", Officer: "mai"})
-	stored, err := external.For(mai).ExternalList(t.Context(), in.want.ListDigest)
-	must(t, err)
-	equal(t, "the list's day", stored.List.Day.String(), "2026-11-10")
-	_, err = external.For(mai).DailyReport(t.Context())
-	must(t, err)
-
-	overdue, err := mai.Cases(t.Context(), engine.Query{External: true, Overdue: true})
-	must(t, err)
-	var codes []string
-	for _, c := range overdue.Cases {
-		codes = append(codes, c.ID)
-	}
-	equal(t, "the overdue external cases", codes, in.want.OverdueExternal)
 }
 
 func (in *installation) checkCredentials(t *testing.T) {

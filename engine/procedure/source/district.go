@@ -159,9 +159,16 @@ func officerKeys(o *organisation.Officer) mapping {
 		key("name", str(&o.Name)),
 		key("login", str(&o.Login)),
 		key("email", with(&o.Email, (*reader).email)),
-		key("listed_as", str(&o.ListedAs)),
+		key("listed_as", decodeFunc(warnOfRemovedKey)),
 		key("roles", words(&o.Roles)),
 	}
+}
+
+// warnOfRemovedKey ignores a key of 0.4.0, so that the file of an upgraded district still loads.
+func warnOfRemovedKey(r *reader, _ *node, path string) {
+	fault := r.fault("C04", path)
+	fault.Message = i18n.T("this key was removed together with stored external cases; delete it")
+	fault.Warning = true
 }
 
 // validEmail matches one bare address, which is safe in the header of a message.

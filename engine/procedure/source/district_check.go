@@ -111,7 +111,6 @@ func (d DistrictFile) newCheck(inForce DistrictLookup, others []*procedure.Machi
 	check.roles = map[string]bool{
 		organisation.Auditor:       true,
 		organisation.Administrator: true,
-		organisation.ListKeeper:    true,
 		organisation.ListReader:    true,
 		deskRole:                   true,
 	}
@@ -459,7 +458,12 @@ func (c *districtCheck) checkRoleNames() {
 
 	names := slices.Sorted(maps.Keys(c.roles))
 	checkName := func(path, role string) {
-		if !c.roles[role] && !c.isRoleInForce(role) {
+		switch {
+		case c.roles[role]:
+		case role == organisation.ListKeeper:
+			fault := c.report(path, "the role «%s» was removed together with stored external cases; delete it here", role)
+			fault.Warning = c.isRoleInForce(role) // so that the file of an upgraded district still loads
+		case !c.isRoleInForce(role):
 			c.fault("C03", path, excerpt(role)).Hint = didYouMean(role, names)
 		}
 	}

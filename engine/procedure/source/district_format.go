@@ -142,7 +142,6 @@ func formatOfficer(officer organisation.Officer) (f form) {
 	f.set("name", scalar(officer.Name))
 	f.set("login", scalar(officer.Login))
 	f.set("email", scalar(officer.Email))
-	f.set("listed_as", scalar(officer.ListedAs))
 	f.set("roles", set(officer.Roles))
 	return f
 }

@@ -10,7 +10,7 @@ func TestKindOf(t *testing.T) {
 	for text, want := range map[string]source.Kind{
 		"calendar: vietnam\r\ndistrict: a\r\n":              source.KindDistrict,
 		"\ufeffcalendar: ours\n":                            source.KindCalendar,
-		"mapping: 1\nprocedure: p\ncalendar: weekdays\n":    source.KindMapping,
+		"mapping: 1\ncalendar: weekdays\n":                  source.KindMapping,
 		"language: 1\nframework: f\n":                       source.KindFramework,
 		"procedure: p\ndata:\n  district: {type: string}\n": source.KindProcedure,
 		"": source.KindProcedure,

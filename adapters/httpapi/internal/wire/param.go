@@ -9,7 +9,7 @@ type DistrictParam struct {
 
 // CaseParam is embedded in the input of operations with {case} in their path.
 type CaseParam struct {
-	Case string `path:"case" maxLength:"128" doc:"The case's number, id, key (with a slash as %2F), or code in an official system. An officer may give only the end of the number, unless a case in the district has a key" example:"000.00.16.H29-261116-0001"`
+	Case string `path:"case" maxLength:"128" doc:"The case's number, id or key (with a slash as %2F). An officer may give only the end of the number, unless a case in the district has a key" example:"000.00.16.H29-261116-0001"`
 }
 
 // AsOfParam is embedded in the input of operations that can read as of another time.
@@ -31,7 +31,7 @@ type ListParams struct {
 	District      string   `query:"district" maxLength:"64" doc:"The district; defaults to the caller's"`
 	Procedure     string   `query:"procedure" maxLength:"64" doc:"Only cases of this procedure"`
 	State         string   `query:"state" maxLength:"64" doc:"Only cases in this state"`
-	Outcome       string   `query:"outcome" enum:"done,refused,withdrawn,lapsed,transferred,cancelled,ended,unlisted" doc:"Only cases with this outcome"`
+	Outcome       string   `query:"outcome" enum:"done,refused,withdrawn,lapsed,transferred,cancelled" doc:"Only cases with this outcome"`
 	Unit          string   `query:"unit" maxLength:"64" doc:"Only cases held by this unit"`
 	Officer       string   `query:"officer" maxLength:"128" doc:"Only cases claimed by this officer"`
 	WaitsFor      string   `query:"waits_for" enum:"applicant,agency,child,date,program" doc:"Only cases waiting for this party or event"`
@@ -57,7 +57,6 @@ type ListParams struct {
 	Unassigned    bool     `query:"unassigned" doc:"Only cases that no officer holds; with charged, only excess of the unit itself"`
 	OtherWaits    bool     `query:"other_waits" doc:"Only cases that wait for anything but an outside body"`
 	Agency        string   `query:"agency" maxLength:"256" doc:"Only cases that wait for this outside body; with excess_in, only its excess"`
-	System        string   `query:"system" maxLength:"128" doc:"Only external cases of this official system"`
 	WithResult    bool     `query:"with_result" doc:"Only open cases that already have their result"`
 	StepLate      bool     `query:"step_late" doc:"Only cases that are late in a step, but not past the applicant's due date"`
 	ReceivedIn    string   `query:"received_in" maxLength:"18" doc:"Only applications received in this period"`
@@ -73,7 +72,6 @@ type ListParams struct {
 	FoundIn       string   `query:"found_in" maxLength:"18" doc:"Only cases behind the findings of this period in the overview"`
 	Family        string   `query:"family" maxLength:"128" doc:"With found_in: only cases of this family of findings, such as delay"`
 	Unanswered    bool     `query:"unanswered" doc:"With found_in: only cases with a finding that nobody has answered"`
-	External      bool     `query:"external" doc:"Only external cases, which are tracked from the lists of official systems"`
 	DueFrom       string   `query:"due_from" maxLength:"40" doc:"Due on or after this date or time" example:"2026-11-16"`
 	DueUntil      string   `query:"due_until" maxLength:"40" doc:"Due on or before this date or time" example:"2026-12-31"`
 	OpenedFrom    string   `query:"opened_from" maxLength:"40" doc:"Opened on or after this date or time"`

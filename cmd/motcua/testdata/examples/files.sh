@@ -45,4 +45,3 @@ gzip >receipt.xes.gz <<'END'
 </trace></log>
 END
 motcua eventlog analyse receipt.xes.gz --unit org:group --unit org:resource --missing own
-motcua eventlog check receipt.xes.gz --procedure environmental-permit-receipt

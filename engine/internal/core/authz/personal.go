@@ -10,8 +10,6 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
-	"github.com/motcua/motcua/engine/externallist"
-	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/procedure"
 )
@@ -102,48 +100,6 @@ func (c *Checker) now(ctx context.Context) (time.Time, error) {
 		return c.At, nil
 	}
 	return c.Today.Now(ctx)
-}
-
-// MayReadExternalCase is MayRead for an external case. Lists name the units that held it and the officer who holds
-// it. Whoever loads a list can write anything in it, so a list grants access only if it contains the very values that
-// would be shown.
-func (c *Checker) MayReadExternalCase(ctx context.Context, external *presenter.ExternalCase) (bool, error) {
-	district := external.Register.District
-	reach, err := c.Reach(ctx, auth.OpCasePersonal, district)
-	if err != nil {
-		return false, err
-	}
-	if reach != auth.ReachUnits { // only a right that is limited to units depends on what the lists say
-		return reach >= auth.ReachDistrict, nil
-	}
-
-	// Officers and heads have that reach, and delegates do not. So the caller is of this lineage: their id is valid
-	// here, and post.Organisation is not nil.
-	post, err := c.post(ctx, district)
-	if err != nil {
-		return false, err
-	}
-	officer := c.Who.Officer
-	if external.IsListedFor(officer) {
-		return true, nil
-	}
-
-	for _, unit := range post.Organisation.Units() {
-		if unit.HasMember(officer) && heldWithLatestValues(external, unit.ID) {
-			return true, nil
-		}
-	}
-	return false, nil
-}
-
-// heldWithLatestValues reports whether some list shows an external case in a unit, with the same applicant and
-// telephone number as the latest list.
-func heldWithLatestValues(external *presenter.ExternalCase, unit string) bool {
-	last := external.Last()
-	return slices.ContainsFunc(external.Seen, func(seen externallist.Snapshot) bool {
-		isInUnit := slices.Contains(external.Staff.Units(seen.Unit), unit)
-		return isInUnit && seen.Applicant == last.Applicant && seen.Phone == last.Phone
-	})
 }
 
 // outsidersAccess is Access for a service that acts for no officer.

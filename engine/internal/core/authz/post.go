@@ -23,10 +23,6 @@ func (p *post) reach(right *auth.Right) auth.Reach {
 	if p.isOpen != nil && !p.isOpen(right.Operation) {
 		return auth.ReachNothing
 	}
-	// The table of rights has no column for the keeper of the official lists, so the right of that role is given here.
-	if p.KeepsLists && right.Operation == auth.OpCaseExternal {
-		return auth.ReachDistrict
-	}
 
 	widest := auth.ReachNothing
 	if p.IsOfficer {

@@ -90,8 +90,7 @@ func (c *Checker) servicePost(ctx context.Context, district string) (post, error
 		return post{Post: districts.Post{Organisation: org, IsOfficer: true}, isOpen: isOpenToWorkers}, nil
 	}
 
-	// A service never audits or administers, whoever its officer is, so those roles are left out. So is the keeper of
-	// the official lists, because a service may not load them.
+	// A service never audits or administers, whoever its officer is, so those roles are left out.
 	full, err := c.Today.Districts.PostOf(ctx, home, who.Officer, district)
 	if err != nil {
 		return post{}, err

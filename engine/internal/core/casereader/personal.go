@@ -11,7 +11,6 @@ import (
 	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/store"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // AddPrivate adds the personal values and reasons of a case, if the caller may read them and the store is no audit
@@ -110,29 +109,8 @@ func (r *Reader) RequirePrivate(ctx context.Context, c *presenter.Case) error {
 	return errs.New(errs.ErrNotFound, "this is an audit copy, which contains no personal values or documents")
 }
 
-// AddExternalApplicant adds the applicant of an external case to its response, and reports whether the caller may
-// read the applicant.
-func (r *Reader) AddExternalApplicant(
-	ctx context.Context, doc *view.Case, external *presenter.ExternalCase,
-) (bool, error) {
-	mayRead, err := r.rights.MayReadExternalCase(ctx, external)
-	if err != nil {
-		return false, err
-	}
-	if !mayRead {
-		return false, nil
-	}
-
-	if last := external.Last(); last.Applicant != "" || last.Phone != "" {
-		doc.External.Applicant = last.Applicant
-		doc.External.Phone = last.Phone
-		r.logPersonalRead(ctx, external.Register.District, external.Code(), casefile.MemberAccess)
-	}
-	return true, nil
-}
-
-// logPersonalRead logs that the caller is given the personal values of an own or external case. A read with
-// LeaderAccess rests on rank alone, and is marked.
+// logPersonalRead logs that the caller is given the personal values of a case. A read with LeaderAccess rests on rank
+// alone, and is marked.
 func (r *Reader) logPersonalRead(ctx context.Context, district, id string, access casefile.Access) {
 	if r.Config.AccessLog == nil {
 		return

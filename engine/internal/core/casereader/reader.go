@@ -126,9 +126,9 @@ func (r *Reader) DescribeFully(ctx context.Context, stored txn.StoredCase) (*pre
 	return c, r.AddProcedure(ctx, c)
 }
 
-// AddEntries adds the entries of a case, redacted for a receiving desk, and its procedure. It also sets c.File to the
+// addEntries adds the entries of a case, redacted for a receiving desk, and its procedure. It also sets c.File to the
 // state after those entries, which outside a query may be newer than the one that the case had.
-func (r *Reader) AddEntries(ctx context.Context, c *presenter.Case) (err error) {
+func (r *Reader) addEntries(ctx context.Context, c *presenter.Case) (err error) {
 	journal, err := r.Node.Cases.ReadJournal(ctx, record.CaseKey(c.File.District, c.File.ID))
 	if err != nil {
 		return errmap.Wrap(err)
@@ -177,7 +177,7 @@ func (r *Reader) hideOriginals(ctx context.Context, c *presenter.Case) error {
 	return nil
 }
 
-// AddJournal is AddEntries with the history of the case, and those of its requests and of a case that it replaces.
+// AddJournal is addEntries with the history of the case, and those of its requests and of a case that it replaces.
 func (r *Reader) AddJournal(ctx context.Context, c *presenter.Case) (err error) {
 	if err := r.addHistory(ctx, c); err != nil {
 		return err
@@ -197,7 +197,7 @@ func (r *Reader) Link(ctx context.Context, page ...*history.History) error {
 
 // addHistory adds the entries of a case, and its history without any relatives.
 func (r *Reader) addHistory(ctx context.Context, c *presenter.Case) (err error) {
-	if err := r.AddEntries(ctx, c); err != nil {
+	if err := r.addEntries(ctx, c); err != nil {
 		return err
 	}
 

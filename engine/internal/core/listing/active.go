@@ -27,7 +27,7 @@ type Activity struct {
 	WithUncounted bool
 }
 
-// EachActive visits the own cases of a district's lineage that are open at the time of the query, and those that were
+// EachActive visits the cases of a district's lineage that are open at the time of the query, and those that were
 // received by the end of a period and have changed since it began, as far as they pass the other filters of the
 // activity. A result, an ending and a missed due date each add an entry, so this covers the cases that count in the
 // period. [presenter.Case.CountsOn] tells which do.
@@ -107,7 +107,7 @@ func (l *Lister) visitActive(ctx context.Context, page []store.Key, of Activity,
 
 	var selected []store.Key
 	for i := range items {
-		if of.selects(items[i].Own) {
+		if of.selects(items[i].Case) {
 			selected = append(selected, items[i].Key())
 		}
 	}

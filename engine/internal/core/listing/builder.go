@@ -14,7 +14,6 @@ import (
 	"github.com/motcua/motcua/engine/internal/core/snapshot"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/node/txn"
-	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -162,7 +161,7 @@ func (b *builder) prepareCollector() func(ctx context.Context, log string) error
 	case query.FollowUp:
 		return b.collectFollowUps
 	default:
-		return b.collectAll
+		return b.collectFromSummaries
 	}
 }
 
@@ -179,24 +178,7 @@ func (b *builder) checkOfficerIsListed(ctx context.Context, logs []string) error
 	return errs.New(errs.ErrNotFound, "no officer «%s»", b.query.Mine).About(errs.NounOfficer)
 }
 
-// collectExternalCases collects the external cases of a district that match.
-func (b *builder) collectExternalCases(
-	ctx context.Context, district string, matches func(*presenter.ExternalCase) bool,
-) error {
-	all, err := b.ExternalCases(ctx, district)
-	if err != nil {
-		return err
-	}
-
-	for i := range all {
-		if external := &all[i]; matches(external) {
-			b.add(Item{View: &view.ListedCase{Case: external.Summary()}, External: external})
-		}
-	}
-	return nil
-}
-
-// collectNamed collects the own and external cases of a district that Query.IDs names.
+// collectNamed collects the cases of a district that Query.IDs names.
 func (b *builder) collectNamed(ctx context.Context, district string) error {
 	var ids []uuid.UUID
 	for _, text := range b.query.IDs {
@@ -204,15 +186,6 @@ func (b *builder) collectNamed(ctx context.Context, district string) error {
 			ids = append(ids, id)
 		}
 	}
-
-	// Whatever is not an id may be the code of an external case.
-	if len(ids) < len(b.query.IDs) {
-		isNamed := func(external *presenter.ExternalCase) bool { return slices.Contains(b.query.IDs, external.Code()) }
-		if err := b.collectExternalCases(ctx, district, isNamed); err != nil {
-			return err
-		}
-	}
-
 	return b.collectProjected(ctx, district, store.Distinct(ids, len(ids)))
 }
 
@@ -228,21 +201,6 @@ func (b *builder) collectProjected(ctx context.Context, district string, ids []u
 		}
 	}
 	return nil
-}
-
-// collectAll collects the external and the own cases of a district.
-func (b *builder) collectAll(ctx context.Context, district string) error {
-	if b.query.Own || needsAccount(b.query) {
-		return b.collectFromSummaries(ctx, district)
-	}
-
-	if err := b.collectExternalCases(ctx, district, func(*presenter.ExternalCase) bool { return true }); err != nil {
-		return err
-	}
-	if b.query.External || b.query.System != "" {
-		return nil
-	}
-	return b.collectFromSummaries(ctx, district)
 }
 
 // collectFromSummaries adds the streams of a district's summaries. It loads the cases whose summaries are out of date,
@@ -349,7 +307,7 @@ func (b *builder) newItem(ctx context.Context, stored txn.StoredCase) (Item, err
 	if err != nil {
 		return Item{}, err
 	}
-	return Item{View: &view.ListedCase{Case: own.Summary()}, Own: own}, nil
+	return Item{View: &view.ListedCase{Case: own.Summary()}, Case: own}, nil
 }
 
 // loadItems returns one item for each of some distinct keys, in the same order. The item of a missing, hidden or damaged

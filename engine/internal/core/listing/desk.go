@@ -208,7 +208,7 @@ func (b *builder) keepDesksWork(ctx context.Context, home string, from int) erro
 
 	kept := b.loaded[:from]
 	for _, item := range b.loaded[from:] {
-		isAtDesk, err := b.rights.IsAtDeskOf(ctx, home, b.query.Mine, item.Own.Machine, item.Own.File)
+		isAtDesk, err := b.rights.IsAtDeskOf(ctx, home, b.query.Mine, item.Case.Machine, item.Case.File)
 		if err != nil {
 			return err
 		}

@@ -29,7 +29,7 @@ func needsJournal(q *view.Query) bool {
 	return asksForResult || hasPeriodOfWeek || q.FoundIn != "" || needsAccount(q)
 }
 
-// needsAccount reports whether a query asks for a figure that comes from accounts, which external cases lack.
+// needsAccount reports whether a query asks for a figure that comes from accounts.
 func needsAccount(q *view.Query) bool {
 	return cmp.Or(q.ExcessIn, q.ComparedIn, q.MeasuredIn, q.WorkedIn) != ""
 }
@@ -160,10 +160,7 @@ func (b *builder) mayHaveExcess(summary *store.Summary) bool {
 // also puts the time of the settlement into the item's view, for Query.MissedIn the day that was missed and the shares,
 // for Query.WasOverdue the shares, for Query.ExcessIn the excess, and for Query.FoundIn the findings.
 func (b *builder) matchesFigure(ctx context.Context, item *Item) (bool, error) {
-	own := item.Own
-	if own == nil { // the case is kept in another system
-		return b.matchesExternalFigure(item), nil
-	}
+	own := item.Case
 
 	// The list must agree with the figure that it explains. Reports leave out confidential cases, even for those who
 	// may read them, unless an auditor asks for their procedure by name.
@@ -184,7 +181,7 @@ func (b *builder) matchesFigure(ctx context.Context, item *Item) (bool, error) {
 	if err := b.read.AddJournal(ctx, own); err != nil {
 		return false, err
 	}
-	if !b.matchesOwnFigure(item) {
+	if !b.matchesResultAndAccount(item) {
 		return false, nil
 	}
 
@@ -198,25 +195,10 @@ func (b *builder) matchesFigure(ctx context.Context, item *Item) (bool, error) {
 	return b.matchesFindings(item)
 }
 
-// matchesExternalFigure is matchesFigure for an external case, which is pending for as long as it is open, and has no
-// account.
-func (b *builder) matchesExternalFigure(item *Item) bool {
+// matchesResultAndAccount is matchesFigure, without the filters on findings, for a case that has its history.
+func (b *builder) matchesResultAndAccount(item *Item) bool {
 	query := b.query
-	external := item.External
-	if query.Settled != "" && !b.matchesSettlement(item, external.Settlement(), external.Calendar()) {
-		return false
-	}
-	if query.WithResult || needsAccount(query) || !b.missedIn.admitsMissed(item, external.MissedOn) {
-		return false
-	}
-	stay := external.Stay(&item.View.Case)
-	return b.matchesStay(item, stay, external.Calendar()) && b.matchesExternalFindings(item)
-}
-
-// matchesOwnFigure is matchesFigure, without the filters on findings, for an own case that has its history.
-func (b *builder) matchesOwnFigure(item *Item) bool {
-	query := b.query
-	own := item.Own
+	own := item.Case
 	// Both filters get only open cases, because matchesFlags has dropped the others. An open one that is not pending
 	// has its result.
 	if (query.Pending && !own.IsPending()) || (query.WithResult && own.IsPending()) {
@@ -228,7 +210,7 @@ func (b *builder) matchesOwnFigure(item *Item) bool {
 			return false
 		}
 	}
-	if !b.missedIn.admitsMissed(item, own.MissedOn) {
+	if !b.missedIn.admitsMissed(item) {
 		return false
 	}
 
@@ -250,12 +232,12 @@ func (b *builder) matchesOwnFigure(item *Item) bool {
 }
 
 // admitsMissed applies the period of Query.MissedIn, and adds to the item the day that was missed. It asks for that day
-// only if the filter is set, because an own case needs its account for it.
-func (p period) admitsMissed(item *Item, missedOn func() calendar.Date) bool {
+// only if the filter is set, because a case needs its account for it.
+func (p period) admitsMissed(item *Item) bool {
 	if p == (period{}) {
 		return true
 	}
-	item.View.MissedOn = missedOn()
+	item.View.MissedOn = item.Case.MissedOn()
 	return p.admits(item.View.MissedOn)
 }
 

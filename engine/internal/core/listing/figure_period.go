@@ -108,14 +108,14 @@ func (b *builder) matchesWork(own *presenter.Case) bool {
 	})
 }
 
-// matchesFindings applies Query.FoundIn and the filters that narrow it to an own case that has its history, and adds to
-// the item the findings that pass them.
+// matchesFindings applies Query.FoundIn and the filters that narrow it to a case that has its history, and adds to the
+// item the findings that pass them.
 func (b *builder) matchesFindings(item *Item) (bool, error) {
 	if b.query.FoundIn == "" {
 		return true, nil
 	}
 
-	own := item.Own
+	own := item.Case
 	cal := own.Calendar()
 	review, err := own.Review(cal.Midnight(b.foundIn.first), cal.Midnight(b.foundIn.last+1).Add(-calendar.Tick))
 	if err != nil {
@@ -133,18 +133,6 @@ func (b *builder) matchesFindings(item *Item) (bool, error) {
 	}
 	// The case may match although none was added, because a late result or an overdue case counts as a delay by itself.
 	return b.matchesReview(review, own.File.IsResultOverdue(), cal), nil
-}
-
-// matchesExternalFindings is matchesFindings for an external case, which has no findings but may count as a delay.
-func (b *builder) matchesExternalFindings(item *Item) bool {
-	if b.query.FoundIn == "" {
-		return true
-	}
-
-	cal := item.External.Calendar()
-	settled := item.External.Settlement()
-	review := presenter.Review{IsSettledLate: settled.IsLate && b.foundIn.admits(cal.DateOf(settled.At))}
-	return b.matchesReview(review, item.View.ResultOverdue, cal)
 }
 
 // matchesReview applies Query.Family and Query.Unanswered to a case. As in the overview, one that is overdue now is a

@@ -52,7 +52,7 @@ func matchesQuery(q *view.Query, c *view.Case) bool {
 	if !stageFits || !holderFits || !waitFits || !matchesFlags(q, c) {
 		return false
 	}
-	if !fitsAny(q.Procedures, c.Procedure) || !fitsAny(q.States, c.State) || !fits(q.System, deref(c.External).System) {
+	if !fitsAny(q.Procedures, c.Procedure) || !fitsAny(q.States, c.State) {
 		return false
 	}
 
@@ -81,15 +81,14 @@ func (b *builder) matchesAgency(item *Item) bool {
 	if !asksForAwaitedBody(b.query) {
 		return true
 	}
-	own := item.Own
-	waitsForAgency := own != nil && deref(item.View.WaitsFor) == string(procedure.WaitsForAgency)
+	own := item.Case
+	waitsForAgency := deref(item.View.WaitsFor) == string(procedure.WaitsForAgency)
 	return waitsForAgency && b.namesAgency(account.AwaitedBody(own.Machine, own.File))
 }
 
 // matchesFlags is the part of matchesQuery for the boolean filters.
 func matchesFlags(q *view.Query, c *view.Case) bool {
 	isEnded := c.Outcome != nil
-	isExternal := c.External != nil
 	// A wait for an outside body is not among the other waits, because Query.Agency lists those by body.
 	isOtherWait := c.WaitsFor != nil && *c.WaitsFor != string(procedure.WaitsForAgency)
 	switch {
@@ -108,10 +107,6 @@ func matchesFlags(q *view.Query, c *view.Case) bool {
 	case (q.Pending || q.WithResult) && isEnded: // matchesFigure tests whether an open case has its result
 		return false
 	case q.Suspended && !c.Suspended:
-		return false
-	case q.External && !isExternal:
-		return false
-	case q.Own && isExternal:
 		return false
 	default:
 		return true
@@ -168,13 +163,10 @@ func (b *builder) matchesHistory(ctx context.Context, item *Item) (bool, error) 
 	if !AsksForLoops(query) {
 		return true, nil
 	}
-	if item.Own == nil { // an external case is in no loop
-		return false, nil
-	}
-	if err := b.read.AddJournal(ctx, item.Own); err != nil {
+	if err := b.read.AddJournal(ctx, item.Case); err != nil {
 		return false, err
 	}
-	return isInLoop(item.Own, query.Between), nil
+	return isInLoop(item.Case, query.Between), nil
 }
 
 // isInLoop reports whether a case circulates between two units or, if between is zero, between any.

@@ -72,8 +72,8 @@ func mayFollowUp(org *organisation.View, officer string, summary *store.Summary,
 
 // addFollowUps adds to a listed case the findings that go to the caller, and reports whether there are any.
 func (b *builder) addFollowUps(ctx context.Context, item *Item) (bool, error) {
-	own := item.Own
-	if own == nil || own.File.Ended() {
+	own := item.Case
+	if own.File.Ended() {
 		return false, nil
 	}
 	who := b.Who

@@ -33,27 +33,26 @@ func New(s *snapshot.Snapshot, rights *authz.Checker, read *casereader.Reader, f
 
 // Item is a case in a list. An item that comes from a summary has only its position until the case is read.
 type Item struct {
-	// View is the case as the list shows it. It was built from either Own or External; the other is nil.
-	View     *view.ListedCase
-	Own      *presenter.Case
-	External *presenter.ExternalCase
+	// View is the case as the list shows it, and Case is what it was built from.
+	View *view.ListedCase
+	Case *presenter.Case
 
 	position
 	workload       *workload // if set, the case is listed only if it is part of this workload
 	needsTextCheck bool      // the private values must still be compared with Query.Text
 }
 
-// Key returns the key of the case, which must not be external.
+// Key returns the key of the case.
 func (item *Item) Key() store.Key { return record.CaseKey(item.log, item.id) }
 
-// OwnCases returns the cases of those items that are loaded and not external.
-func OwnCases(items []Item) (own []*presenter.Case) {
+// LoadedCases returns the cases of those items that are loaded.
+func LoadedCases(items []Item) (cases []*presenter.Case) {
 	for i := range items {
-		if items[i].Own != nil {
-			own = append(own, items[i].Own)
+		if items[i].Case != nil {
+			cases = append(cases, items[i].Case)
 		}
 	}
-	return own
+	return cases
 }
 
 // Page returns the cases of one page, and the cursor of the next or "".
@@ -93,18 +92,16 @@ func (l *Lister) Load(ctx context.Context, keys []store.Key) ([]Item, error) {
 }
 
 // Each visits the cases of a district that match a query, up to its limit, and until visit returns false. It is for
-// figures, so it visits no confidential case, whoever the caller is. Exactly one of visit's arguments is not nil.
-func (l *Lister) Each(
-	ctx context.Context, district string, q view.Query, visit func(*presenter.Case, *presenter.ExternalCase) bool,
-) error {
+// figures, so it visits no confidential case, whoever the caller is.
+func (l *Lister) Each(ctx context.Context, district string, q view.Query, visit func(*presenter.Case) bool) error {
 	visited := 0
 	return l.All(ctx, district, &q, func(item Item) bool {
-		if item.Own != nil && item.Own.Machine.Confidential {
+		if item.Case.Machine.Confidential {
 			return true
 		}
 
 		visited++
-		wantsMore := visit(item.Own, item.External)
+		wantsMore := visit(item.Case)
 		return wantsMore && visited != q.Limit // a limit of 0 is never reached
 	})
 }

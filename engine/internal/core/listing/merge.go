@@ -24,7 +24,7 @@ func (b *builder) merge(ctx context.Context, yield func(Item) bool) error {
 
 		// matchesText may compare the private values of each case, so those of the batch are read together first.
 		if b.query.Text != "" {
-			if err := b.read.LoadPrivate(ctx, OwnCases(batch)); err != nil {
+			if err := b.read.LoadPrivate(ctx, LoadedCases(batch)); err != nil {
 				return err
 			}
 		}
@@ -80,7 +80,7 @@ func (b *builder) loadBatch(ctx context.Context, batch []Item) error {
 	for i := range batch {
 		if item := &batch[i]; item.View == nil {
 			item.View = loaded[0].View
-			item.Own = loaded[0].Own
+			item.Case = loaded[0].Case
 			loaded = loaded[1:]
 		}
 	}
@@ -95,7 +95,7 @@ func (b *builder) loadJournals(ctx context.Context, batch []Item) error {
 
 	var keys []store.Key
 	for i := range batch {
-		if item := &batch[i]; item.Own != nil {
+		if item := &batch[i]; item.Case != nil {
 			keys = append(keys, item.Key())
 		}
 	}

@@ -16,14 +16,11 @@ import (
 // position is the sort key of a case in a list.
 type position struct {
 	at  time.Time // the time to sort by; zero comes last
-	log string    // the case's district; see externalSuffix
+	log string    // the case's district
 	id  string
 	// isOverdue puts the case before all others. Only ByUrgency sets it.
 	isOverdue bool
 }
-
-// externalSuffix is appended to the district of an external case, so that external cases sort as a log of their own.
-const externalSuffix = "~"
 
 // overduePrefix precedes the time in the cursor of a position that has isOverdue.
 const overduePrefix = "o"
@@ -85,10 +82,6 @@ func (b *builder) follows(x, y position) bool { return b.compare(x, y) < 0 }
 // positionOf returns the position of a loaded case in the order of the list.
 func (b *builder) positionOf(c *view.ListedCase) position {
 	p := position{log: c.District, id: c.ID}
-	if c.External != nil {
-		p.log += externalSuffix
-	}
-
 	switch {
 	case b.query.Order == view.ByUrgency:
 		p.at = c.Deadline(b.At)

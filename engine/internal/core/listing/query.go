@@ -204,11 +204,7 @@ func (l *Lister) checkSearchable(ctx context.Context, procedure, field string) e
 // without an officer uses a filter that needs one or, as a worker, names none of its own tasks.
 func (l *Lister) ConfineQuery(query *view.Query) error {
 	who := l.Who
-	if who.Service == nil {
-		return nil
-	}
-	query.Own = true       // a service sees no external case
-	if !who.IsOutsider() { // it acts for an officer, so the limits below do not apply
+	if !who.IsOutsider() {
 		return nil
 	}
 
@@ -305,11 +301,9 @@ func checkFilters(q *view.Query) error {
 			WithHint("choose applicant, agency, child, date or program")
 	}
 
-	// External cases have two outcomes of their own, which no procedure knows.
-	isExternalOutcome := q.Outcome == view.OutcomeEnded || q.Outcome == view.OutcomeUnlisted
-	if !isExternalOutcome && !procedure.Outcome(q.Outcome).Valid() {
+	if !procedure.Outcome(q.Outcome).Valid() {
 		return errs.New(errs.ErrInvalid, "no outcome «%s»", q.Outcome).
-			WithHint("choose done, refused, withdrawn, lapsed, transferred or cancelled; for external cases, ended or unlisted")
+			WithHint("choose done, refused, withdrawn, lapsed, transferred or cancelled")
 	}
 
 	if q.Limit < 0 {

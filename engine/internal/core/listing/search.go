@@ -21,19 +21,11 @@ import (
 // minNameLength is the fewest letters with which a name is searched.
 const minNameLength = 2
 
-// collectByText collects the cases of a district that Query.Text or Query.Values finds. External cases are found by
-// their code and by the applicant in their lists.
+// collectByText collects the cases of a district that Query.Text or Query.Values finds.
 //
 // Personal values are searched where they are stored, outside the journal, so an erased value finds nothing. The
 // caller's right to read a value is checked later, by matchesText.
 func (b *builder) collectByText(ctx context.Context, district string) error {
-	isFound := func(external *presenter.ExternalCase) bool {
-		return b.matchesCode(external.Code()) || matchesExternal(&b.search, external)
-	}
-	if err := b.collectExternalCases(ctx, district, isFound); err != nil {
-		return err
-	}
-
 	// A common name finds too many cases to load up front. They are paged through the summaries instead.
 	// All districts of the query share directBudget. Asking for one more case shows whether it is exceeded.
 	ids, err := b.searchIDs(ctx, district, b.directBudget+1)
@@ -117,14 +109,6 @@ func parseSearch(text string) store.SearchTerms {
 	return terms
 }
 
-// matchesExternal reports whether a search finds an external case by its applicant's name or telephone number, as it
-// would find one of our cases.
-func matchesExternal(terms *store.SearchTerms, external *presenter.ExternalCase) bool {
-	last := external.Last()
-	values := slices.Concat(record.SearchValues("", last.Applicant), record.SearchValues("", last.Phone))
-	return slices.ContainsFunc(values, terms.Matches)
-}
-
 // searchIDs returns at most limit cases in a district's log that the text finds. A text that is an id is returned as
 // it is, whether or not the log has that case. It checks no right; matchesText does.
 func (b *builder) searchIDs(ctx context.Context, district string, limit int) (ids []uuid.UUID, err error) {
@@ -154,12 +138,8 @@ func (b *builder) searchIDs(ctx context.Context, district string, limit int) (id
 	return ids, nil
 }
 
-// matchesNumber reports whether the text finds a case by its number, key, code or id, which are public.
+// matchesNumber reports whether the text finds a case by its number, key or id, which are public.
 func (b *builder) matchesNumber(c *view.ListedCase) bool {
-	if c.External != nil {
-		return b.matchesCode(c.ID)
-	}
-
 	text := strings.TrimSpace(b.query.Text)
 	if c.Key != "" && c.Key == norm.NFC.String(text) {
 		return true
@@ -172,12 +152,6 @@ func (b *builder) matchesNumber(c *view.ListedCase) bool {
 	return ok && number.EndsWith(b.search.NumberEnd)
 }
 
-// matchesCode reports whether the code of an external case ends with the text.
-func (b *builder) matchesCode(code string) bool {
-	end := i18n.Fold(strings.TrimSpace(b.query.Text))
-	return len(end) >= lookup.MinIDLength && strings.HasSuffix(i18n.Fold(code), end)
-}
-
 // matchesText reports whether the text, if there is one, finds a collected case for this caller. A match on a personal
 // value counts only if the caller may read that value.
 func (b *builder) matchesText(ctx context.Context, item *Item) (bool, error) {
@@ -188,13 +162,10 @@ func (b *builder) matchesText(ctx context.Context, item *Item) (bool, error) {
 	if !hasTerms || b.matchesNumber(item.View) {
 		return true, nil
 	}
-	if item.External != nil { // its code does not match, so it was found by its applicant
-		return b.rights.MayReadExternalCase(ctx, item.External)
-	}
 
 	// Searchable fields are not personal, so a match on one needs no right.
-	m := item.Own.Machine
-	file := item.Own.File
+	m := item.Case.Machine
+	file := item.Case.File
 	if slices.ContainsFunc(record.FieldSearchValues(m, file.Data), b.search.Matches) {
 		return true, nil
 	}
@@ -228,7 +199,7 @@ func (b *builder) matchesText(ctx context.Context, item *Item) (bool, error) {
 // matchesValues reports whether a case has all of Query.Values now.
 func (b *builder) matchesValues(item *Item) bool {
 	for name, value := range b.query.Values {
-		if item.Own == nil || !hasSearchableValue(item.Own, name, value) {
+		if !hasSearchableValue(item.Case, name, value) {
 			return false
 		}
 	}

@@ -22,9 +22,9 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// collectWork collects the work of the officer Query.Mine in a district, external cases included. The district's own
-// cases are read through the summaries, unit by unit. Three kinds are loaded up front: those whose summaries are out of
-// date; those from casesAwaitingAnswer, which may have ended or be held by others; and the open confidential ones.
+// collectWork collects the work of the officer Query.Mine in a district. The cases are read through the summaries, unit
+// by unit. Three kinds are loaded up front: those whose summaries are out of date; those from casesAwaitingAnswer,
+// which may have ended or be held by others; and the open confidential ones.
 func (b *builder) collectWork(ctx context.Context, district string) error {
 	described, err := b.District(ctx, district)
 	if err != nil {
@@ -63,18 +63,14 @@ func (b *builder) collectWork(ctx context.Context, district string) error {
 		stream.Status = store.Open
 		stream.workload = work
 	}
-	return b.collectExternalWork(ctx, district)
+	return nil
 }
 
 // keepLoadedWork removes those loaded cases of a district that are not part of a workload. It first notes in which
 // cases the officer may confirm a correction or admit a reader, because either makes a case their work.
 func (b *builder) keepLoadedWork(work *workload, district string) {
 	for _, item := range b.loaded {
-		own := item.Own
-		if own == nil {
-			continue
-		}
-
+		own := item.Case
 		item.View.Confirms = work.confirms(own)
 		lacksReader := deref(item.View.Holder).LacksReader
 		work.admits[own.File.ID] = lacksReader &&
@@ -274,7 +270,7 @@ func (w *workload) isWaiting(c *view.ListedCase) bool {
 
 // isOpinionAskedBy reports whether the case is an opinion that a person has asked for, and therefore cannot give.
 func (item *Item) isOpinionAskedBy(person string) bool {
-	return item.Own != nil && item.Own.File.IsAsker(person)
+	return item.Case.File.IsAsker(person)
 }
 
 // endedCaseLife is how long after its last entry an ended case can be in a work list. Otherwise the findings that
@@ -343,25 +339,4 @@ func (b *builder) mustAnswer(ctx context.Context, key store.Key) (bool, error) {
 	officer := b.query.Mine
 	mayAnswer := casereader.MayAnswer(c, officer, "", b.At)
 	return c.File.IsAsked(officer) || slices.ContainsFunc(b.read.OpenQuestions(c), mayAnswer), nil
-}
-
-// collectExternalWork adds the external cases whose lists name the officer, or only a unit of theirs.
-func (b *builder) collectExternalWork(ctx context.Context, district string) error {
-	isTheirs := func(external *presenter.ExternalCase) bool {
-		return external.IsListedFor(b.query.Mine) || external.IsUnclaimedFor(b.query.Mine)
-	}
-	firstNew := len(b.loaded)
-	if err := b.collectExternalCases(ctx, district, isTheirs); err != nil {
-		return err
-	}
-
-	// Every case that was collected is theirs. One whose latest list names no officer is in the pool of their unit.
-	for _, item := range b.loaded[firstNew:] {
-		why := view.WhyListed
-		if item.External.Last().Officer == "" {
-			why = view.WhyUnclaimed
-		}
-		item.View.Why = &why
-	}
-	return nil
 }

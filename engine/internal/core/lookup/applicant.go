@@ -15,14 +15,5 @@ func (f *Finder) CasesByNumberOrKey(ctx context.Context, ref string, logs []stri
 	}
 
 	find := firstOf(f.casesByNumber, f.casesByKey)
-	found, err := find(ctx, strings.TrimSpace(ref), func() ([]string, error) { return logs, nil })
-	if err != nil {
-		return nil, err
-	}
-
-	keys := make([]store.Key, len(found))
-	for i := range found {
-		keys[i] = found[i].Key
-	}
-	return keys, nil
+	return find(ctx, strings.TrimSpace(ref), func() ([]string, error) { return logs, nil })
 }

@@ -9,7 +9,6 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/motcua/motcua/engine/auth"
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/core/authz"
@@ -17,7 +16,6 @@ import (
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/match"
 	"github.com/motcua/motcua/engine/internal/node/directory"
-	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -35,60 +33,44 @@ func New(s *snapshot.Snapshot, rights *authz.Checker) Finder {
 	return Finder{Snapshot: s, rights: rights}
 }
 
-// Found is one of our cases, or an external case. An external case has no id, only a district.
-type Found struct {
-	store.Key
-	// External is nil for one of our cases.
-	External *presenter.ExternalCase
-}
-
-// ID returns the id of the case, or the code of an external case.
-func (f Found) ID() string {
-	if f.External != nil {
-		return f.External.Code()
-	}
-	return f.Case.String()
-}
-
 // Case returns the case that ref names, and checks the right to perform op on it. A case that the caller may not see
 // gives the same error as one that does not exist.
 //
-// A ref is an id, a number, a key or the code of an external case. Some callers may shorten it. An ambiguous ref is an
-// ErrInvalid.
-func (f *Finder) Case(ctx context.Context, ref string, op auth.Operation) (Found, error) {
+// A ref is an id, a number or a key. Some callers may shorten it. An ambiguous ref is an ErrInvalid.
+func (f *Finder) Case(ctx context.Context, ref string, op auth.Operation) (store.Key, error) {
 	ref = strings.TrimSpace(ref)
 	matches, err := f.bestMatches(ctx, ref)
 	if err != nil {
-		return Found{}, err
+		return store.Key{}, err
 	}
 	if len(matches) == 1 {
-		if err := f.rights.CheckCase(ctx, op, matches[0].Key); err != nil {
-			return Found{}, err
+		if err := f.rights.CheckCase(ctx, op, matches[0]); err != nil {
+			return store.Key{}, err
 		}
 		return matches[0], nil
 	}
 	if len(matches) > 1 {
-		return Found{}, f.ambiguousCase(ctx, ref, matches)
+		return store.Key{}, f.ambiguousCase(ctx, ref, matches)
 	}
 
 	// A receiving desk need not have a post in the case's district, so the search above may miss what it took in.
 	takenIn, err := f.casesTakenIn(ctx, ref, op)
 	if err != nil {
-		return Found{}, err
+		return store.Key{}, err
 	}
 	switch len(takenIn) {
 	case 0:
-		return Found{}, f.unknownCase(ctx, ref)
+		return store.Key{}, f.unknownCase(ctx, ref)
 	case 1: // casesTakenIn has checked the right to perform op
 		return takenIn[0], nil
 	default:
-		return Found{}, f.ambiguousCase(ctx, ref, takenIn)
+		return store.Key{}, f.ambiguousCase(ctx, ref, takenIn)
 	}
 }
 
 // bestMatches tries the ways of reading ref from the most exact to the least, and returns the first visible cases that
 // it finds. Each way is tried in the request's district and then, unless the request is confined, in all districts.
-func (f *Finder) bestMatches(ctx context.Context, ref string) ([]Found, error) {
+func (f *Finder) bestMatches(ctx context.Context, ref string) ([]store.Key, error) {
 	const allDistricts = ""
 	scopes := []string{f.Within}
 	if !f.IsConfined && f.Within != allDistricts {
@@ -100,7 +82,6 @@ func (f *Finder) bestMatches(ctx context.Context, ref string) ([]Found, error) {
 	finders := []caseFinder{
 		firstOf(f.casesByID, f.casesByNumber, f.casesByTypedKey),
 		f.childrenByNumber,
-		f.externalCasesByCode,
 	}
 	firstPartial := len(finders) // from here on, a finder takes ref as only a part of a number or id
 	finders = append(finders, f.casesByAbbreviation)
@@ -131,24 +112,6 @@ func (f *Finder) bestMatches(ctx context.Context, ref string) ([]Found, error) {
 	return nil, nil
 }
 
-// OwnCase is Case for a case that is to be changed or read with its journal. It refuses an external case,
-// which only its official system can change.
-func (f *Finder) OwnCase(ctx context.Context, ref string, op auth.Operation) (store.Key, error) {
-	found, err := f.Case(ctx, ref, op)
-	if err != nil {
-		return store.Key{}, err
-	}
-	if found.External == nil {
-		return found.Key, nil
-	}
-
-	system := found.External.System
-	reason := i18n.T(
-		"this case belongs to the official system %s and is only tracked here; process it in that system", system)
-	refusal := &casefile.Refusal{Code: casefile.CodeExternal, Names: []string{system}, Reason: reason}
-	return store.Key{}, f.Refused(found.District, found.External.Code(), refusal)
-}
-
 // isTyped reports whether a person typed the refs of a call.
 func (f *Finder) isTyped() bool {
 	if f.IsResolving {
@@ -163,11 +126,11 @@ func (f *Finder) isTyped() bool {
 type logLister func() ([]string, error)
 
 // caseFinder returns the cases that a ref names in some logs, if it is read in one way.
-type caseFinder func(ctx context.Context, ref string, logs logLister) ([]Found, error)
+type caseFinder func(ctx context.Context, ref string, logs logLister) ([]store.Key, error)
 
 // firstOf returns a finder that tries several, until one finds something.
 func firstOf(finders ...caseFinder) caseFinder {
-	return func(ctx context.Context, ref string, logs logLister) ([]Found, error) {
+	return func(ctx context.Context, ref string, logs logLister) ([]store.Key, error) {
 		for _, find := range finders {
 			found, err := find(ctx, ref, logs)
 			if err != nil {
@@ -183,14 +146,14 @@ func firstOf(finders ...caseFinder) caseFinder {
 
 // visibleMatches returns the cases that a finder finds in a district, or in all districts for "", as far as the
 // caller may see them.
-func (f *Finder) visibleMatches(ctx context.Context, find caseFinder, ref, district string) ([]Found, error) {
+func (f *Finder) visibleMatches(ctx context.Context, find caseFinder, ref, district string) ([]store.Key, error) {
 	logs := func() ([]string, error) { return f.LogsInScope(ctx, f.ForLookup(), district) }
 	matches, err := find(ctx, ref, logs)
 	if err != nil {
 		return nil, err
 	}
 
-	var visible []Found
+	var visible []store.Key
 	for _, found := range matches {
 		reach, err := f.rights.Reach(ctx, auth.OpCaseShow, found.District)
 		if err != nil {
@@ -200,24 +163,21 @@ func (f *Finder) visibleMatches(ctx context.Context, find caseFinder, ref, distr
 			continue
 		}
 
-		// A case of ours can be hidden even from somebody who sees its district. An external case cannot. Hides may
-		// read the case and find it damaged; the error then gets the case's number, if the caller may learn it.
-		if found.External == nil {
-			isHidden, err := f.rights.Hides(ctx, found.Key)
-			if err != nil {
-				return nil, f.rights.NameDamaged(ctx, err)
-			}
-			if isHidden {
-				continue
-			}
+		// A case can be hidden even from somebody who sees its district. Hides may read the case and find it
+		// damaged; the error then gets the case's number, if the caller may learn it.
+		isHidden, err := f.rights.Hides(ctx, found)
+		if err != nil {
+			return nil, f.rights.NameDamaged(ctx, err)
 		}
-		visible = append(visible, found)
+		if !isHidden {
+			visible = append(visible, found)
+		}
 	}
 	return visible, nil
 }
 
 // casesByID finds the cases whose whole id is ref.
-func (f *Finder) casesByID(ctx context.Context, ref string, logs logLister) ([]Found, error) {
+func (f *Finder) casesByID(ctx context.Context, ref string, logs logLister) ([]store.Key, error) {
 	id, err := uuid.Parse(ref)
 	if err != nil { // ref is not an id
 		return nil, nil
@@ -232,7 +192,7 @@ func (f *Finder) casesByID(ctx context.Context, ref string, logs logLister) ([]F
 
 // ExistingCases returns the case with the id that idIn gives, of each log that has one. It checks no right. If some
 // logs do not answer, it returns the cases of the others together with the error.
-func (f *Finder) ExistingCases(ctx context.Context, logs []string, idIn func(log string) uuid.UUID) ([]Found, error) {
+func (f *Finder) ExistingCases(ctx context.Context, logs []string, idIn func(log string) uuid.UUID) ([]store.Key, error) {
 	source := f.ForLookup()
 	readRows := func(ctx context.Context, names []string) ([]store.Row, error) {
 		keys := make([]store.Key, len(names))
@@ -253,54 +213,13 @@ func (f *Finder) ExistingCases(ctx context.Context, logs []string, idIn func(log
 	}
 	parts, err := directory.Gather(ctx, source.Node.Directory, logs, readRows)
 
-	var found []Found
+	var found []store.Key
 	for _, row := range slices.Concat(parts...) {
 		if exists := row.Seq > 0; exists {
-			found = append(found, Found{Key: store.Key{District: row.District, Case: row.Case}})
+			found = append(found, store.Key{District: row.District, Case: row.Case})
 		}
 	}
 	return found, errmap.Wrap(err)
-}
-
-// externalCasesByCode finds the external case whose code is ref: exactly or, failing that, once both are folded by
-// [i18n.Fold]. It returns at most one, because the same code in a second district is the same case.
-func (f *Finder) externalCasesByCode(ctx context.Context, ref string, logs logLister) ([]Found, error) {
-	all, err := f.visibleExternalCases(ctx, logs)
-	if err != nil {
-		return nil, err
-	}
-
-	i := slices.IndexFunc(all, func(c presenter.ExternalCase) bool { return c.Code() == ref })
-	if i < 0 {
-		i = slices.IndexFunc(all, func(c presenter.ExternalCase) bool { return i18n.Fold(c.Code()) == i18n.Fold(ref) })
-	}
-	if i < 0 {
-		return nil, nil
-	}
-
-	external := &all[i]
-	return []Found{{Key: store.Key{District: external.Register.District}, External: external}}, nil
-}
-
-// visibleExternalCases returns the external cases of those logs whose cases the caller may see.
-func (f *Finder) visibleExternalCases(ctx context.Context, logs logLister) ([]presenter.ExternalCase, error) {
-	if f.Who.Service != nil { // a service sees no external case
-		return nil, nil
-	}
-	names, err := f.visibleLogs(ctx, logs)
-	if err != nil {
-		return nil, err
-	}
-
-	var all []presenter.ExternalCase
-	for _, name := range names {
-		inLog, err := f.ExternalCases(ctx, name)
-		if err != nil {
-			return nil, err
-		}
-		all = append(all, inLog...)
-	}
-	return all, nil
 }
 
 // visibleLogs returns those of the logs whose cases the caller may see.
@@ -314,7 +233,7 @@ func (f *Finder) visibleLogs(ctx context.Context, logs logLister) ([]string, err
 
 // casesByPartialID finds the cases whose id begins or ends with ref. It reads every row, so it
 // is the last resort, and only the operator's.
-func (f *Finder) casesByPartialID(ctx context.Context, ref string, logs logLister) ([]Found, error) {
+func (f *Finder) casesByPartialID(ctx context.Context, ref string, logs logLister) ([]store.Key, error) {
 	_, parseErr := uuid.Parse(ref)
 	isWholeID := parseErr == nil
 	// casesByID has already tried a whole id, and a very short text would fit ids by accident.
@@ -327,7 +246,7 @@ func (f *Finder) casesByPartialID(ctx context.Context, ref string, logs logListe
 		return nil, err
 	}
 
-	var found []Found
+	var found []store.Key
 	for _, log := range names {
 		for row, err := range store.All(ctx, f.Store, store.Query{District: log}) {
 			if err != nil {
@@ -335,19 +254,18 @@ func (f *Finder) casesByPartialID(ctx context.Context, ref string, logs logListe
 			}
 			id := i18n.Fold(row.Case.String())
 			if strings.HasPrefix(id, part) || strings.HasSuffix(id, part) {
-				found = append(found, Found{Key: store.Key{District: log, Case: row.Case}})
+				found = append(found, store.Key{District: log, Case: row.Case})
 			}
 		}
 	}
 	return found, nil
 }
 
-// ambiguousCase returns the error for a ref that fits several cases, which lists them by number. None of them is
-// external, because a look-up finds an external case only as its single match.
-func (f *Finder) ambiguousCase(ctx context.Context, ref string, matches []Found) error {
+// ambiguousCase returns the error for a ref that fits several cases, which lists them by number.
+func (f *Finder) ambiguousCase(ctx context.Context, ref string, matches []store.Key) error {
 	var labels []string
 	for _, found := range matches {
-		row, err := f.ForLookup().Node.Cases.CaseRow(ctx, found.Key)
+		row, err := f.ForLookup().Node.Cases.CaseRow(ctx, found)
 		if err != nil {
 			return errmap.Wrap(err)
 		}
@@ -367,30 +285,17 @@ func (f *Finder) ambiguousCase(ctx context.Context, ref string, matches []Found)
 	return err.WithHint("specify one by its full number").About(errs.NounCase)
 }
 
-// unknownCase returns the error for a ref that fits no case, with the nearest codes of external cases.
+// unknownCase returns the error for a ref that fits no case.
 func (f *Finder) unknownCase(ctx context.Context, ref string) error {
 	if err := f.rights.CheckServing(ctx); err != nil {
 		return err
 	}
-
-	logs := func() ([]string, error) { return f.LogsInScope(ctx, f.Source, f.Within) }
-	externalCases, err := f.visibleExternalCases(ctx, logs)
-	if err != nil {
-		return err
-	}
-
-	var codes match.Candidates
-	for i := range externalCases {
-		if code := externalCases[i].Code(); i18n.IsNear(i18n.Fold(ref), i18n.Fold(code)) {
-			codes.Add(code, false, i18n.Text{})
-		}
-	}
-	return codes.Unknown(errs.NounCase, ref)
+	return new(match.Candidates).Unknown(errs.NounCase, ref)
 }
 
 // casesTakenIn returns the cases with an id or a whole number that the caller's desk took in for other districts, if
 // a desk may perform op on them.
-func (f *Finder) casesTakenIn(ctx context.Context, ref string, op auth.Operation) ([]Found, error) {
+func (f *Finder) casesTakenIn(ctx context.Context, ref string, op auth.Operation) ([]store.Key, error) {
 	// AdmitsDesks is set only in the methods that a desk may call. The operator sees every district, and so needs no
 	// desk's right to find a case.
 	if !f.AdmitsDesks || f.IsOperator {
@@ -427,8 +332,8 @@ func (f *Finder) casesTakenIn(ctx context.Context, ref string, op auth.Operation
 }
 
 // allowedAsDesk returns those of some cases on which the caller may perform op only because their desk took them in.
-func (f *Finder) allowedAsDesk(ctx context.Context, candidates []Found, op auth.Operation) ([]Found, error) {
-	var allowed []Found
+func (f *Finder) allowedAsDesk(ctx context.Context, candidates []store.Key, op auth.Operation) ([]store.Key, error) {
+	var allowed []store.Key
 	for _, candidate := range candidates {
 		isOnlyDesk, err := f.rights.IsOnlyDeskIn(ctx, candidate.District)
 		if err != nil {
@@ -438,7 +343,7 @@ func (f *Finder) allowedAsDesk(ctx context.Context, candidates []Found, op auth.
 			continue
 		}
 
-		err = f.rights.CheckCase(ctx, op, candidate.Key)
+		err = f.rights.CheckCase(ctx, op, candidate)
 		if errors.Is(err, errs.ErrDenied) { // treated as no match, so that a desk cannot learn which cases exist
 			continue
 		}

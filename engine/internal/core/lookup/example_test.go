@@ -29,7 +29,7 @@ func Example() {
 	}
 
 	found := must(call.Find.Case(ctx, "PP-1", auth.OpCaseShow))
-	fmt.Println(found.ID() == opened.Case)
+	fmt.Println(found.Case.String() == opened.Case)
 
 	unit := must(call.Find.Resolve(ctx, errs.NounUnit, "borough", "", "FRONT DESK"))
 	fmt.Println(unit)

@@ -74,7 +74,7 @@ func (f *Finder) KeyHolders(ctx context.Context, first store.Key, key string) ([
 }
 
 // casesByKey finds the cases that have ref as their key, and have not passed it on to a replacement.
-func (f *Finder) casesByKey(ctx context.Context, ref string, logs logLister) ([]Found, error) {
+func (f *Finder) casesByKey(ctx context.Context, ref string, logs logLister) ([]store.Key, error) {
 	if !IsKey(ref) {
 		return nil, nil
 	}
@@ -92,11 +92,11 @@ func (f *Finder) casesByKey(ctx context.Context, ref string, logs logLister) ([]
 	}
 
 	for i := range found {
-		holders, err := f.KeyHolders(ctx, found[i].Key, ref)
+		holders, err := f.KeyHolders(ctx, found[i], ref)
 		if err != nil {
 			return nil, err
 		}
-		found[i].Key = holders[len(holders)-1]
+		found[i] = holders[len(holders)-1]
 	}
 	if err := f.UnlessMissing(); err != nil { // a district that does not answer may have the same key
 		return nil, err
@@ -106,7 +106,7 @@ func (f *Finder) casesByKey(ctx context.Context, ref string, logs logLister) ([]
 
 // casesByTypedKey is casesByKey, and for a person also finds the cases whose number ends with that key.
 // They may have meant either.
-func (f *Finder) casesByTypedKey(ctx context.Context, ref string, logs logLister) ([]Found, error) {
+func (f *Finder) casesByTypedKey(ctx context.Context, ref string, logs logLister) ([]store.Key, error) {
 	byKey, err := f.casesByKey(ctx, ref, logs)
 	if err != nil {
 		return nil, err
@@ -120,7 +120,7 @@ func (f *Finder) casesByTypedKey(ctx context.Context, ref string, logs logLister
 	if err != nil {
 		return nil, err
 	}
-	others := slices.DeleteFunc(byNumber, func(other Found) bool { return slices.Contains(byKey, other) })
+	others := slices.DeleteFunc(byNumber, func(other store.Key) bool { return slices.Contains(byKey, other) })
 	return append(byKey, others...), nil
 }
 

@@ -54,18 +54,12 @@ func (f *Finder) Resolve(ctx context.Context, noun errs.Noun, district, procedur
 		}
 	}
 	// A name that is ambiguous here is reported as such. Only one that fits nothing is searched further.
-	if id, err := candidates.Find(noun, typed); !errors.Is(err, errs.ErrNotFound) {
+	if id, err := candidates.Find(noun, typed); isStaff || !errors.Is(err, errs.ErrNotFound) {
 		return id, err
 	}
 
-	// The wider sources cost more to read, and could make a name ambiguous that the registers settle. So the staff that
-	// official lists name, or every published version, is added only if nothing has fitted.
-	if isStaff {
-		err = f.addListed(ctx, &candidates, noun, logs)
-	} else {
-		err = f.addPublished(ctx, &candidates, noun, procedure)
-	}
-	if err != nil {
+	// The published versions cost more to read, and could make a name ambiguous that the registers settle.
+	if err := f.addPublished(ctx, &candidates, noun, procedure); err != nil {
 		return "", err
 	}
 	return candidates.Find(noun, typed)
@@ -382,29 +376,6 @@ func (f *Finder) addPublished(
 		}
 		if m != nil { // nil if this version has no such request
 			candidates.AddProcedure(noun, m, isSuperseded)
-		}
-	}
-	return nil
-}
-
-// addListed adds the units or officers that hold an open external case, according to the lists of official systems.
-func (f *Finder) addListed(ctx context.Context, candidates *match.Candidates, noun errs.Noun, logs []string) error {
-	externalCases, err := f.visibleExternalCases(ctx, func() ([]string, error) { return logs, nil })
-	if err != nil {
-		return err
-	}
-
-	for i := range externalCases {
-		holder := externalCases[i].Summary().Holder
-		if holder == nil { // the case has ended or is no longer listed, or its list names no unit and no officer
-			continue
-		}
-		// A list may name a unit without an officer, or an officer without a unit.
-		switch {
-		case noun == errs.NounUnit && holder.Unit != "":
-			candidates.Add(holder.Unit, false, i18n.Text{})
-		case noun == errs.NounOfficer && holder.Officer != nil:
-			candidates.Add(*holder.Officer, false, i18n.Text{})
 		}
 	}
 	return nil

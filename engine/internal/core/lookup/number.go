@@ -24,7 +24,7 @@ import (
 
 // casesByNumber finds the cases whose whole number is ref: as it was typed, in upper case, or as lowerNumber spells it.
 // The first spelling that finds a case wins.
-func (f *Finder) casesByNumber(ctx context.Context, ref string, logs logLister) ([]Found, error) {
+func (f *Finder) casesByNumber(ctx context.Context, ref string, logs logLister) ([]store.Key, error) {
 	lowerRef := strings.ToLower(ref)
 	beginsRef := func(officeCode string) bool { return strings.HasPrefix(lowerRef, strings.ToLower(officeCode)+"-") }
 	// The logs are listed at most once, and only if a spelling is a number.
@@ -64,7 +64,7 @@ func lowerNumber(ref string) string {
 
 // childrenByNumber finds a child case whose parent is outside the logs, in a district that the caller may not see, or
 // in one that does not answer.
-func (f *Finder) childrenByNumber(ctx context.Context, ref string, logs logLister) ([]Found, error) {
+func (f *Finder) childrenByNumber(ctx context.Context, ref string, logs logLister) ([]store.Key, error) {
 	number, _ := store.ParseNumber(ref)
 	if !isChildNumber(number) {
 		return nil, nil
@@ -83,7 +83,7 @@ func (f *Finder) childrenByNumber(ctx context.Context, ref string, logs logListe
 	if err != nil {
 		return nil, err
 	}
-	found = slices.DeleteFunc(found, func(child Found) bool { return !slices.Contains(visible, child.District) })
+	found = slices.DeleteFunc(found, func(child store.Key) bool { return !slices.Contains(visible, child.District) })
 	if len(found) > 0 {
 		return found, nil
 	}
@@ -97,15 +97,15 @@ func (f *Finder) childrenByNumber(ctx context.Context, ref string, logs logListe
 }
 
 // scanOpenCases returns the open cases of some logs that have a number. It reads the row of every open case.
-func (f *Finder) scanOpenCases(ctx context.Context, number store.Number, logs []string) ([]Found, error) {
-	var found []Found
+func (f *Finder) scanOpenCases(ctx context.Context, number store.Number, logs []string) ([]store.Key, error) {
+	var found []store.Key
 	for _, log := range logs {
 		for row, err := range store.All(ctx, f.ForLookup().Store, store.Query{District: log, Status: store.Open}) {
 			if err != nil {
 				return nil, errmap.Wrap(err)
 			}
 			if row.Number == number {
-				found = append(found, Found{Key: store.Key{District: log, Case: row.Case}})
+				found = append(found, store.Key{District: log, Case: row.Case})
 			}
 		}
 	}
@@ -114,7 +114,7 @@ func (f *Finder) scanOpenCases(ctx context.Context, number store.Number, logs []
 
 // casesNumbered returns the cases with a number. Districts that share an office code may each
 // have one. A child case is found through its parent, and may be in another log.
-func (f *Finder) casesNumbered(ctx context.Context, number store.Number, logs []string) ([]Found, error) {
+func (f *Finder) casesNumbered(ctx context.Context, number store.Number, logs []string) ([]store.Key, error) {
 	// The store finds only the numbers that it has assigned, and that of a child is derived from its parent's.
 	if parentNumber, _, isChild := number.Parent(); isChild {
 		parents, err := f.casesNumbered(ctx, parentNumber, logs)
@@ -124,7 +124,7 @@ func (f *Finder) casesNumbered(ctx context.Context, number store.Number, logs []
 		return f.childrenNumbered(ctx, parents, childEnd.FindString(number.String()))
 	}
 
-	var found []Found
+	var found []store.Key
 	for _, log := range logs {
 		id, err := f.ForLookup().Store.CaseByNumber(ctx, log, number)
 		if errors.Is(err, store.ErrNotFound) {
@@ -133,7 +133,7 @@ func (f *Finder) casesNumbered(ctx context.Context, number store.Number, logs []
 		if err != nil {
 			return nil, errmap.Wrap(err)
 		}
-		found = append(found, Found{Key: store.Key{District: log, Case: id}})
+		found = append(found, store.Key{District: log, Case: id})
 	}
 	return found, nil
 }
@@ -148,18 +148,18 @@ func isChildNumber(n store.Number) bool {
 
 // childrenNumbered returns the child of each parent whose number ends in suffix, a match of childEnd. After a restore
 // another child may have the index of a lost one, so a child that is known to be in another series is left out.
-func (f *Finder) childrenNumbered(ctx context.Context, parents []Found, suffix string) ([]Found, error) {
+func (f *Finder) childrenNumbered(ctx context.Context, parents []store.Key, suffix string) ([]store.Key, error) {
 	digitsAt := strings.LastIndexByte(suffix, '.') + 1
 	nth, _ := strconv.Atoi(suffix[digitsAt:]) // an overflow fails the check of its range below
 
-	var found []Found
+	var found []store.Key
 	for _, parent := range parents {
-		stored, err := f.ForLookup().LoadCase(ctx, parent.Key)
+		stored, err := f.ForLookup().LoadCase(ctx, parent)
 		// Damage to a parent must not put its children out of reach. If the child is not found, the damage is reported,
 		// because an unreadable entry may have requested it.
 		if errors.Is(err, errs.ErrCorrupt) {
-			if key, isFound := f.childOfDamaged(ctx, parent.Key, suffix); isFound {
-				found = append(found, Found{Key: key})
+			if key, isFound := f.childOfDamaged(ctx, parent, suffix); isFound {
+				found = append(found, key)
 				continue
 			}
 		}
@@ -174,7 +174,7 @@ func (f *Finder) childrenNumbered(ctx context.Context, parents []Found, suffix s
 		key := record.CaseKey(child.District, child.ID)
 		series := stored.Number + strings.ToUpper(suffix[:digitsAt])
 		if f.mayHaveSeries(ctx, parent.District, key, series) {
-			found = append(found, Found{Key: key})
+			found = append(found, key)
 		}
 	}
 	return found, nil
@@ -242,7 +242,7 @@ const MinIDLength = 4
 
 // casesByAbbreviation is casesByNumberEnd for those who may shorten a number: people, and an officer's token in a
 // district without keys. A program's key that no case has must not lead to somebody else's case.
-func (f *Finder) casesByAbbreviation(ctx context.Context, ref string, logs logLister) ([]Found, error) {
+func (f *Finder) casesByAbbreviation(ctx context.Context, ref string, logs logLister) ([]store.Key, error) {
 	if f.isTyped() {
 		return f.casesByNumberEnd(ctx, ref, logs)
 	}
@@ -264,7 +264,7 @@ func (f *Finder) casesByAbbreviation(ctx context.Context, ref string, logs logLi
 
 // casesByNumberEnd finds cases whose number ends with ref. It takes from each log at most one more than an error can
 // suggest, which is enough to show that there are others.
-func (f *Finder) casesByNumberEnd(ctx context.Context, ref string, logs logLister) ([]Found, error) {
+func (f *Finder) casesByNumberEnd(ctx context.Context, ref string, logs logLister) ([]store.Key, error) {
 	if suffix := childEnd.FindString(ref); suffix != "" { // a child, as in "0001.2"
 		parents, err := f.casesByNumberEnd(ctx, strings.TrimSuffix(ref, suffix), logs)
 		if err != nil {
@@ -282,7 +282,7 @@ func (f *Finder) casesByNumberEnd(ctx context.Context, ref string, logs logListe
 		return nil, err
 	}
 
-	var found []Found
+	var found []store.Key
 	for _, log := range names {
 		search := func(limit int) ([]uuid.UUID, error) { return f.Store.CasesByNumberEnd(ctx, log, end, limit) }
 		ids, err := f.rights.SearchPastHidden(ctx, log, match.MaxSuggestions+1, search)
@@ -290,7 +290,7 @@ func (f *Finder) casesByNumberEnd(ctx context.Context, ref string, logs logListe
 			return nil, err
 		}
 		for _, id := range ids {
-			found = append(found, Found{Key: store.Key{District: log, Case: id}})
+			found = append(found, store.Key{District: log, Case: id})
 		}
 	}
 	return found, nil

@@ -8,6 +8,7 @@ import (
 
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/errmap"
+	"github.com/motcua/motcua/engine/store"
 )
 
 // shortCount matches a number whose count lacks its leading zeros, as in "261201-7".
@@ -47,7 +48,7 @@ func ReceiptKey(typed string) string {
 // CasesOnReceipt returns the cases that a typed number names. The caller compares the receipt's eight-letter code with
 // that of each. So a text without the office's code must name only one case, or a single guess at the letters would be
 // tried against many. A case's key names none, because guesses under it would escape the limit for the number.
-func (f *Finder) CasesOnReceipt(ctx context.Context, typed string) ([]Found, error) {
+func (f *Finder) CasesOnReceipt(ctx context.Context, typed string) ([]store.Key, error) {
 	ref := strings.TrimSpace(typed)
 	byNumber, err := f.visibleMatches(ctx, f.casesByNumber, ref, "")
 	if err != nil {
@@ -61,7 +62,7 @@ func (f *Finder) CasesOnReceipt(ctx context.Context, typed string) ([]Found, err
 
 // casesByLooseNumber is CasesOnReceipt for a number that was copied inexactly: with other punctuation, with a label
 // before it, or without the office's code.
-func (f *Finder) casesByLooseNumber(ctx context.Context, typed string) ([]Found, error) {
+func (f *Finder) casesByLooseNumber(ctx context.Context, typed string) ([]store.Key, error) {
 	office, end := splitReceiptNumber(typed)
 	if len(end) < dayAndCountLength { // the count alone recurs every day, so it cannot identify a receipt
 		return nil, nil
@@ -71,7 +72,7 @@ func (f *Finder) casesByLooseNumber(ctx context.Context, typed string) ([]Found,
 
 	// Find the cases with that day and count, in the districts whose code may have been meant.
 	mayBeMeant := func(code string) bool { return lacksOfficeCode || strings.Contains(folded, i18n.Fold(code)) }
-	byEnd := func(ctx context.Context, ref string, logs logLister) ([]Found, error) {
+	byEnd := func(ctx context.Context, ref string, logs logLister) ([]store.Key, error) {
 		return f.casesByNumberEnd(ctx, ref, f.ForLookup().Districts.LogsWithCode(ctx, logs, mayBeMeant))
 	}
 	dayAndCount := strings.ToUpper(end[:6]) + "-" + end[6:]
@@ -86,9 +87,9 @@ func (f *Finder) casesByLooseNumber(ctx context.Context, typed string) ([]Found,
 
 	// Otherwise the whole number must have been typed, with at most a label before it. That can hold even with
 	// lacksOfficeCode, if an office's code reads like a label, such as "MA".
-	var found []Found
+	var found []store.Key
 	for _, candidate := range candidates {
-		row, err := f.Node.Cases.CaseRow(ctx, candidate.Key)
+		row, err := f.Node.Cases.CaseRow(ctx, candidate)
 		if err != nil {
 			return nil, errmap.Wrap(err)
 		}

@@ -31,7 +31,6 @@ type Snapshot struct {
 	NamesAreOptional bool
 
 	described map[string]*presenter.District
-	external  map[string][]presenter.ExternalCase // by district; see ExternalCases
 	copyInfo  *store.Copy
 	scoped    []store.District          // see Scope
 	damaged   map[store.Key]damagedCase // see LeaveOutDamaged

@@ -33,8 +33,8 @@ func TestARegisterFromBeforeTheCacheWasClearedIsNotCached(t *testing.T) {
 
 	state, err := registers.Get(t.Context(), "ward")
 	Must(t, err)
-	erasure := register.Evidence(register.ListErasureKind, "H29-1", register.Erasure{})
-	records, err := state.RecordsForEvidence([]register.Record{erasure}, "operator", Monday.Add(time.Hour))
+	token := register.Evidence(register.TokenKind, "1", register.Credential{Officer: "an"})
+	records, err := state.RecordsForEvidence([]register.Record{token}, "operator", Monday.Add(time.Hour))
 	Must(t, err)
 	_, err = registers.Append(t.Context(), state, records)
 	Must(t, err)

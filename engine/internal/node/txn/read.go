@@ -360,7 +360,7 @@ func (cs *Cases) ReplacementOf(
 	return replacement, damage
 }
 
-// StoredCase is one of our own cases, as its journal has it. Caches share its Case, which must not be changed.
+// StoredCase is a case, as its journal has it. Caches share its Case, which must not be changed.
 type StoredCase struct {
 	*casefile.Case
 	Machine *procedure.Machine

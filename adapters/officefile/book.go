@@ -1,0 +1,163 @@
+// Package officefile reads the text of office files: workbooks of every age, Word documents, and
+// plain text in the encodings that offices use. Memory and time are bounded whatever a file
+// contains. What the text means is for the packages that call it.
+//
+// Each reader, such as [ReadXLSX] or [ReadHTML], returns a [Book] with the raw text of the cells. [Decode] turns the
+// bytes of a text file into a string, and [Clean] prepares the text of a cell for display and comparison.
+package officefile
+
+import (
+	"slices"
+
+	"github.com/motcua/motcua/engine/i18n"
+)
+
+// MaxFile is the most bytes that a caller should read of a file.
+const MaxFile = 32 << 20
+
+// Limits on the content of a file. The largest real lists of dossiers reach a tenth of them.
+const (
+	maxUnzip   = 128 << 20 // bytes after unpacking
+	maxText    = 32 << 20  // bytes of text kept from a file
+	maxToken   = 4 << 20   // bytes of one tag or one text in XML or HTML; a tag's attributes take many times that
+	maxCells   = 2 << 20   // cells kept from a file
+	maxColumns = 256       // columns beyond this are ignored
+	maxParts   = 10_000    // files in an archive, and relationships of one of them
+	maxSheets  = 1000      // sheets in an archive
+)
+
+// stringOverhead is the memory that a string takes besides its bytes. It makes empty strings count towards maxText.
+const stringOverhead = 16
+
+// The errors of a file that exceeds a limit, and of one that cannot be read to its end.
+var (
+	ErrLarge   = i18n.NewError("the file is too large; split it into several")
+	ErrDamaged = i18n.NewError("the file is damaged or truncated; export it again")
+)
+
+// Book is the text of a file in any format: its sheets with their non-empty rows.
+type Book struct {
+	Sheets []Sheet
+	// Epoch is day 0 of serial dates, in days since 30 December 1899.
+	Epoch       int
+	active      int // the index of the sheet being read
+	cells, text int // cells and bytes of text kept so far
+}
+
+// epoch1904 is the epoch of workbooks that count dates from 1904.
+const epoch1904 = 1462
+
+// Sheet is a sheet of a workbook, a table of a web page, or a whole text.
+type Sheet struct {
+	Name   string
+	Rows   []Row
+	Merged []MergedCell
+	// IsHidden is set for a sheet that a spreadsheet program does not show, and Hidden holds
+	// the lines of such rows.
+	IsHidden bool
+	Hidden   map[int]bool
+}
+
+// Row holds the raw text of each cell. Line is its number in the sheet, from 1.
+type Row struct {
+	Line  int
+	Cells []string
+}
+
+// Size returns a measure of how many cells the book holds.
+func (b *Book) Size() int { return b.cells }
+
+// set writes a cell and returns by how many cells the row grew.
+func (r *Row) set(column int, text string) (added int) {
+	added = max(column+1-len(r.Cells), 0)
+	r.Cells = append(r.Cells, make([]string, added)...)
+	r.Cells[column] = text
+	return added
+}
+
+// MergedCell is a cell merged over the lines From and To, inclusive. Each of its rows holds its text.
+type MergedCell struct{ Column, From, To int }
+
+// addSheet starts a new sheet and makes it current.
+func (b *Book) addSheet(name string) {
+	b.active = len(b.Sheets)
+	b.Sheets = append(b.Sheets, Sheet{Name: name})
+}
+
+// current returns the sheet being read, adding one if there is none.
+func (b *Book) current() *Sheet {
+	if len(b.Sheets) == 0 {
+		b.addSheet("")
+	}
+	return &b.Sheets[b.active]
+}
+
+// hide records that a line of the current sheet is hidden or filtered out.
+func (b *Book) hide(line int) {
+	sheet := b.current()
+	if sheet.Hidden == nil {
+		sheet.Hidden = map[int]bool{}
+	}
+
+	// A hidden line counts as a cell, so that the map cannot grow without bound.
+	b.cells++
+	if b.cells <= maxCells {
+		sheet.Hidden[line] = true
+	}
+}
+
+// merge records a merged cell in the current sheet.
+func (b *Book) merge(m MergedCell) {
+	s := b.current()
+	s.Merged = append(s.Merged, m)
+}
+
+// Put writes a cell of the current sheet. Lines must come in order; columns count from
+// 0. The error is [ErrLarge].
+func (b *Book) Put(line, column int, text string) error {
+	if text == "" || column < 0 || column >= maxColumns {
+		return nil
+	}
+
+	sheet := b.current()
+	if len(sheet.Rows) == 0 || sheet.Rows[len(sheet.Rows)-1].Line != line {
+		sheet.Rows = append(sheet.Rows, Row{Line: line})
+		b.cells += 2 // a row takes about the memory of two cells
+	}
+	row := &sheet.Rows[len(sheet.Rows)-1]
+	b.cells += row.set(column, text)
+	b.text += len(text)
+
+	if b.cells > maxCells || b.text > maxText {
+		return ErrLarge
+	}
+	return nil
+}
+
+// fillMerged copies the text of each merged cell into the rows that it covers. It adds no row that was not stored.
+func (b *Book) fillMerged() error {
+	filled := 0
+	for _, sheet := range b.Sheets {
+		rows := sheet.Rows
+		for _, merged := range sheet.Merged {
+			top, found := slices.BinarySearchFunc(rows, merged.From, func(r Row, line int) int { return r.Line - line })
+			// Put does not store an empty cell, so the top row may be missing or may end before the column. There is
+			// no text to copy then. A malformed range can give a negative column.
+			if !found || merged.Column < 0 || merged.Column >= len(rows[top].Cells) {
+				continue
+			}
+
+			text := rows[top].Cells[merged.Column]
+			for i := top + 1; i < len(rows) && rows[i].Line <= merged.To; i++ {
+				// The size of the book bounds neither the work, because ranges may overlap, nor the memory, because a
+				// range far to the right widens each of its rows.
+				added := rows[i].set(merged.Column, text)
+				filled += max(added, 1)
+				if filled > maxCells {
+					return ErrLarge
+				}
+			}
+		}
+	}
+	return nil
+}

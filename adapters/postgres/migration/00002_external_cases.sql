@@ -1,0 +1,7 @@
+-- Removes the external cases of 0.4.0. The store applies this only if there are none, or the operator has confirmed it.
+-- The registers keep their records on the lists. Release 0.4.0 would take the lists for lost, so it is not allowed.
+
+-- +goose Up
+delete from motcua.item where kind = 'list';
+
+insert into motcua.compatibility (version, oldest) values (2, 2);
