@@ -27,7 +27,7 @@ concurrent() {
 }
 
 race() {
-  local packages=(./engine ./engine/{admin,report,audit,backup,notification,webhook} ./engine/procedure ./adapters/memory) tests='AtOnce|OneWins|ManyCallers|Run|Sweep|Suite|Store|Subscription|Event|Parked|Handler'
+  local packages=(./engine/internal/behaviour ./engine/{admin,report,audit,backup,notification,notification/webhook} ./engine/procedure ./adapters/memory) tests='AtOnce|OneWins|ManyCallers|Run|Sweep|Suite|Store|Subscription|Event|Parked|Handler'
   debian gcc:build-essential
   if ! has gcc; then
     skip "the race detector: there is no C compiler, and none may be installed by this user"

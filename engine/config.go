@@ -84,11 +84,13 @@ type Config struct {
 	// Language is the language of a client's responses, unless [Client.In] names another. The default is Vietnamese,
 	// and any other language gives English.
 	Language i18n.Lang
-	// Builtins lists the built-in events, such as [Claim], that commands may use; nil means all. Any other is refused
-	// with the code "disabled", and is not among a case's options. The list is a permission and not a rule: journals
-	// replay as before, and a command that was accepted earlier still gets its first result.
+	// Builtins lists the built-in events, such as [Claim], that commands may use. By default there are none, and
+	// [AllBuiltins] lists all. One that is not listed is refused with the code "disabled", and is not among a case's
+	// options. The list is a permission and not a rule: journals replay as before, and a command that was accepted
+	// earlier still gets its first result.
 	//
-	// [Resume] and [Erase] are always on. So are [Confirm] and [Decline], which are offered only while a correction waits.
+	// [Resume] and [Erase] are always on. So are [Confirm] and [Decline], which are offered only while a correction
+	// waits.
 	Builtins []string
 	// OperatorChannel is recorded with the commands of [Engine.Operator]. A command line sets
 	// it to CommandLine; a program that embeds the engine leaves it empty.
@@ -112,7 +114,7 @@ type Config struct {
 	// Observe, if set, is called after each command and each call of a handler, on the goroutine that
 	// waited for it. It must be fast and safe for concurrent use.
 	Observe func(Observation)
-	// Plugins are the features that take part in the engine's own work: those of packages notification and
+	// Plugins are the features that take part in the engine's own work: those of packages audit, notification and
 	// webhook. At most one of each kind may be given.
 	Plugins []Plugin
 	// HandlerTimeout is how long a handler of [Engine.On] or [Engine.Work] may take; the default is
@@ -128,6 +130,9 @@ type Config struct {
 	// DefaultLease. It should be about a second or more.
 	Lease time.Duration
 }
+
+// AllBuiltins returns every built-in event, for Config.Builtins. A later release may add to them.
+func AllBuiltins() []string { return casefile.BuiltinEvents() }
 
 // Plugin is a feature that takes part in the engine's own work. Only motcua's packages can write one that
 // does more than call the public API.
@@ -198,10 +203,6 @@ func (c Config) guard() epoch.Guard {
 
 // disabledBuiltins returns the built-in events that Builtins switches off.
 func (c Config) disabledBuiltins() (disabled []string) {
-	if c.Builtins == nil {
-		return nil
-	}
-
 	alwaysOn := []string{Resume, Erase, Confirm, Decline}
 	for _, event := range casefile.BuiltinEvents() {
 		if !slices.Contains(c.Builtins, event) && !slices.Contains(alwaysOn, event) {

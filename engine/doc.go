@@ -1,6 +1,15 @@
-// Package engine is the core of motcua, a workflow engine for public administration. It opens the cases of
-// administrative procedures, moves them and fires their timers. For any case, at any time, it reports who
-// holds the case, what they have to do, and by when.
+// Package engine runs administrative procedures as state machines with SLA timers, and finds the cases that are overdue
+// or caught in a loop. It is the core of motcua, a workflow engine for public administration.
+//
+//   - State machines. A procedure declares its states and the moves between them. [Client.OpenCase] starts a case, and
+//     [Client.Do] makes a move. Every open case has one holder, who has one duty.
+//   - SLA timers. Each step, and the case as a whole, can have a time limit in working time. [Engine.Run] fires their
+//     warnings and expiries, and [Client.Deadlines] proves each due date day by day.
+//   - Overdue cases. [Client.Cases] lists them with Query.ResultOverdue, and [Client.Case] says who caused the delay.
+//   - Loops. A case that bounces between offices gets a finding, with the journal entries that prove it.
+//     Query.Report.Circulating lists such cases.
+//
+// # Getting started
 //
 // A program imports this package, package view for the responses, and one store. It opens an [Engine] over that
 // store, with the YAML files that describe its procedures, its calendar and its staff:
@@ -27,11 +36,23 @@
 // [Open], [Client.OpenCase], [Client.Do], [Client.Cases] and [Engine.On] each have an example. That of [Command]
 // commits a move together with the program's own rows. The guide is cmd/motcua/docs/go.md.
 //
+// # Reading the code
+//
+// This package only declares and documents the API. To see how it works, read these parts of its folder:
+//
+//  1. The state machine: procedure/machine.go has the states and moves, procedure/fsm.go asks looplab/fsm for a
+//     destination, and casefile/move.go chooses a transition and takes it.
+//  2. Timers: [github.com/motcua/motcua/engine/sla] starts, pauses, resumes and extends them.
+//  3. Loops: [github.com/motcua/motcua/engine/loop] counts the returns of a case.
+//  4. The path of a command, from its caller to the commit: internal/command/do.go.
+//
+// The tests of the API are in internal/behaviour.
+//
 // # Terms
 //
 // A procedure is a versioned workflow definition, and a case is one instance of it. Each state has an owner,
 // the role that is responsible, and a duty, the task to be done. The holder is the unit or officer to whom the
-// case is assigned. A move is a transition. A clock is a time limit of the whole case. A case's journal is its
+// case is assigned. A move is a transition. A timer counts a time limit. A case's journal is its
 // event history, and an entry is one event in it.
 //
 // The account of a case says whose time it took: each step's time, its excess over the allowance, and each party's
@@ -51,9 +72,9 @@
 //
 //   - Choose the caller: [Engine.As] or [Engine.Operator]. Then choose the language, district or time:
 //     [Client.In], [Client.Within], [Client.At], [Client.AtEntry]. [Client.Can] and [auth.Rights] say who may do what.
-//   - Change a case: [Client.OpenCase], [Client.Do]. Before that, [Client.Options] lists what can be done,
-//     [Client.Upload] stores an attachment, [Client.Duplicates] finds similar cases and [Client.SaveDraft] keeps
-//     an unfinished form. Afterwards, [Client.Describe] says what was done.
+//   - Change a case: [Client.OpenCase], [Client.Do]. Before that, [Client.OpeningOptions] and [Client.Options] list
+//     what can be done, [Client.Upload] stores an attachment, [Client.Duplicates] finds similar cases and
+//     [Client.SaveDraft] keeps an unfinished form. Afterwards, [Client.Describe] says what was done.
 //   - Change many cases: [Client.DoEach], [Client.Reassign], [Client.Migrate].
 //   - Read one case: [Client.Case], [Client.Deadlines], [Client.Journal], [Client.Attachment], [Client.Slip],
 //     [Client.ReceiptCode].
@@ -74,8 +95,8 @@
 //   - [github.com/motcua/motcua/engine/audit] replays, seals and proves journals.
 //   - [github.com/motcua/motcua/engine/backup] copies, verifies and restores a store.
 //   - [github.com/motcua/motcua/engine/notification] notifies officers and applicants.
-//   - [github.com/motcua/motcua/engine/webhook] posts events to the webhooks of a district.
-//   - [github.com/motcua/motcua/engine/signin] signs officers in, and issues tokens. It begins with New, not For.
+//   - [github.com/motcua/motcua/engine/notification/webhook] posts events to the webhooks of a district.
+//   - [github.com/motcua/motcua/engine/auth/signin] signs officers in, and issues tokens. It begins with New, not For.
 //
 // Packages audit, notification and webhook also work in the background, so each has a [Plugin] for Config.Plugins.
 //
@@ -107,7 +128,7 @@
 //  8. Nothing is rewritten. Journals are append-only hash chains. They hold commitments to
 //     personal values; the values themselves are stored outside the chain. Each district's
 //     log and register are sealed by checkpoints that somebody else keeps.
-//  9. A request costs what it asks for. A page, report or API call reads only the cases that are open,
+//  9. A call costs what it asks for. A page, report or API call reads only the cases that are open,
 //     or that were active in the period asked for. Its number of statements does not grow with the cases
 //     on a page. Work on the whole history runs in the background.
 //     The exceptions cannot use summaries: a query as of a past time, and a sample of sealed entries.

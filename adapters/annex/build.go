@@ -145,7 +145,7 @@ func lint(file []byte) error {
 }
 
 // procedure returns the plan as a new procedure.
-func (p *plan) procedure(name string, opts *Options) Procedure {
+func (p *outline) procedure(name string, opts *Options) Procedure {
 	result := Procedure{
 		Line:    p.line(),
 		Title:   p.fullTitle(),
@@ -228,7 +228,7 @@ func (s *structure) readings(count int) []Reading {
 }
 
 // completeReadings adds the roles of the states to the readings of their rows.
-func (p *plan) completeReadings(readings []Reading) {
+func (p *outline) completeReadings(readings []Reading) {
 	for _, s := range p.states {
 		for _, e := range s.rows {
 			reading := &readings[e.index]

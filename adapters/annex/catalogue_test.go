@@ -13,7 +13,10 @@ import (
 
 func TestTheCatalogueIsLoadedFromAStore(t *testing.T) {
 	ctx := t.Context()
-	eng, err := engine.Open(ctx, engine.Config{Store: memory.New(memory.Config{Virtual: true})})
+	eng, err := engine.Open(ctx, engine.Config{
+		Store:    memory.New(memory.Config{Virtual: true}),
+		Builtins: engine.AllBuiltins(),
+	})
 	if err != nil {
 		t.Fatal(err)
 	}

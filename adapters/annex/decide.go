@@ -58,7 +58,7 @@ func (t *table) proposeDecision(roles map[*entry]role) (proposed *entry, isSure 
 }
 
 // earlyHandOver returns a step of the desk or a clerk that says it hands over the result before the decision, or nil.
-func (p *plan) earlyHandOver() *entry {
+func (p *outline) earlyHandOver() *entry {
 	deciding := slices.IndexFunc(p.states, func(s *state) bool { return s.row().Decides })
 	for _, s := range slices.Backward(p.states[:deciding]) {
 		if s.isWait() { // what is handed over before a wait is an intermediate result

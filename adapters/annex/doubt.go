@@ -52,13 +52,13 @@ type doubt struct {
 // checker finds the doubts of one table. It reads only the worksheet, so a wrong correction raises a doubt like a wrong
 // guess.
 type checker struct {
-	*plan
+	*outline
 	doubts []doubt
 }
 
 // doubts returns all doubts about the table, including those that are answered.
-func (p *plan) doubts() []doubt {
-	c := &checker{plan: p}
+func (p *outline) doubts() []doubt {
+	c := &checker{outline: p}
 	c.checkColumns()
 	c.checkTitle()
 	c.checkRows()

@@ -8,7 +8,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/annex"
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/testenv"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 )
 
 // knownAnnex is an annex whose right reading is known.

@@ -12,8 +12,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/testenv"
 )
 
 // repeated is a piece of XML and how often it stands in a part.

@@ -9,9 +9,9 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
-	"github.com/motcua/motcua/engine/testenv"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -43,7 +43,7 @@ func TestWhoeverKeepsTheirRowKeepsTheTotal(t *testing.T) {
 		must(t, err)
 		for _, p := range read(t, b).Procedures {
 			m := compile(t, p)
-			if len(m.Clocks[0].PausedIn) > 0 || slices.ContainsFunc(m.States, func(s *procedure.State) bool { return len(s.Within.Limits) > 0 && s.Within.Limits[0].Limit.IsRest }) {
+			if len(m.Timers[0].PausedIn) > 0 || slices.ContainsFunc(m.States, func(s *procedure.State) bool { return len(s.Within.Limits) > 0 && s.Within.Limits[0].Limit.IsRest }) {
 				continue
 			}
 			tables++
@@ -90,9 +90,9 @@ func actAtTheLastMinute(t *testing.T, m *procedure.Machine, cal *calendar.Calend
 			must(t, casefile.Apply(c, &d.Entries[i]))
 		}
 		switch now, event = c.Visit.Due, c.State; {
-		case c.Clocks[0].Expired:
+		case c.Timers[0].Expired:
 			return "the total ran out before " + c.State
-		case !c.Clocks[0].Active:
+		case !c.Timers[0].Active:
 			return ""
 		case cal.Between(now.Add(-time.Minute), now) != time.Minute:
 			return c.State + " falls due outside office hours"

@@ -93,7 +93,7 @@ Bước 2;Ký quyết định đặt tên;Chủ tịch UBND xã;1
 	equal(t, "the steps", roles(p), "one_stop, signer, date, officer@van_hoa_xa_hoi, signer, applicant, one_stop, signer!")
 	equal(t, "the posting", limit(t, p.Steps[2].Within), limit(t, "10 days"))
 
-	paused := compile(t, p).Clock("legal").PausedIn
+	paused := compile(t, p).Timer("legal").PausedIn
 	for _, step := range p.Steps {
 		equal(t, "the total pauses in "+step.Name, slices.Contains(paused, step.Name), step.WaitsFor != "")
 	}
@@ -107,7 +107,7 @@ B2;Tính tiền thuê;Cơ quan thuế;5 ngày (không tính vào thời gian gi�
 B3;Ký hợp đồng;Chủ tịch UBND xã;2 ngày
 Tổng;;;3 ngày làm việc
 `))
-	isPaused := slices.Contains(compile(t, p).Clock("legal").PausedIn, p.Steps[1].Name)
+	isPaused := slices.Contains(compile(t, p).Timer("legal").PausedIn, p.Steps[1].Name)
 	if !isPaused {
 		t.Errorf("the tax office's five days use up the total of three:\n%s", p.Text)
 	}

@@ -13,8 +13,8 @@ import (
 
 	"github.com/motcua/motcua/adapters/annex"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/testenv"
 )
 
 // originalCase is what two readers found in one case of the original annex. Its numbers are lines.

@@ -8,9 +8,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure/source"
-	"github.com/motcua/motcua/engine/testenv"
 )
 
 // registry imports annexes as an officer does, and keeps what is published.

@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"github.com/motcua/motcua/adapters/annex"
-	"github.com/motcua/motcua/engine/testenv"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 )
 
 // decidingLines gives, for the line of each tidied table's title, the line of the row that decides. A reader wrote them

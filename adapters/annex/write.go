@@ -14,7 +14,7 @@ import (
 func (t *table) draft(name string, opts *Options) []byte { return t.plan().file(name, opts) }
 
 // file returns the plan in the short form, as the first version of a procedure.
-func (p *plan) file(name string, opts *Options) []byte {
+func (p *outline) file(name string, opts *Options) []byte {
 	file := &procedureFile{plan: p}
 	file.header(name)
 	file.legal(opts)
@@ -30,7 +30,7 @@ func (p *plan) file(name string, opts *Options) []byte {
 
 // procedureFile is the YAML of a procedure while it is being written.
 type procedureFile struct {
-	plan *plan
+	plan *outline
 	text bytes.Buffer
 }
 

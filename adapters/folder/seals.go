@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/motcua/motcua/engine/audit/seal"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/seal"
 )
 
 // Seals is the path of a folder of seals. It implements [seal.Archive]. Its errors are a

@@ -66,26 +66,26 @@ func (c *call) queryCases(in *wire.ListParams, query engine.Query) (doc view.Cas
 	query.Outcome = in.Outcome
 	query.Unit = in.Unit
 	query.Officer = in.Officer
-	query.TakenInBy = in.TakenInBy
+	query.Report.TakenInBy = in.TakenInBy
 	query.Task = in.Task
-	query.WaitsFor = procedure.WaitsFor(in.WaitsFor)
+	query.Report.WaitsFor = procedure.WaitsFor(in.WaitsFor)
 
 	query.Open = in.Open
 	query.Ended = in.Ended
-	query.Overdue = in.Overdue
+	query.AnyOverdue = in.Overdue
 	query.Suspended = in.Suspended
-	query.Circulating = in.Circulating
+	query.Report.Circulating = in.Circulating
 
-	query.Pending = in.Pending
+	query.Report.Pending = in.Pending
 	query.ResultOverdue = in.ResultOverdue
-	query.MissedIn = view.Period(in.MissedIn)
-	query.Settled = view.Period(in.Settled)
-	query.OnTime = in.OnTime
-	query.Late = in.Late
+	query.Report.MissedIn = view.Period(in.MissedIn)
+	query.Report.Settled = view.Period(in.Settled)
+	query.Report.OnTime = in.OnTime
+	query.Report.Late = in.Late
 
-	query.ExcessIn = view.Period(in.ExcessIn)
-	query.Charged = in.Charged
-	query.Step = in.Step
+	query.Report.ExcessIn = view.Period(in.ExcessIn)
+	query.Report.Charged = in.Charged
+	query.Report.Step = in.Step
 	addFigureFilters(&query, in)
 
 	query.Order = view.Order(in.Order)
@@ -126,8 +126,8 @@ func (c *call) listCases(
 ) (doc view.Cases, err error) {
 	var q engine.Query
 	if in.Sample != 0 || in.Seed+in.UpTo != "" {
-		q.Sample = &view.Sampling{Size: in.Sample, Seed: in.Seed}
-		if q.Sample.UpTo, err = view.ParsePositions(in.UpTo); err != nil {
+		q.Report.Sample = &view.Sampling{Size: in.Sample, Seed: in.Seed}
+		if q.Report.Sample.UpTo, err = view.ParsePositions(in.UpTo); err != nil {
 			return doc, err
 		}
 	}
@@ -154,27 +154,27 @@ func (c *call) listWork(
 
 // addFigureFilters copies further filters, with which a client can list the cases behind a figure of a report.
 func addFigureFilters(query *engine.Query, in *wire.ListParams) {
-	query.Procedures = in.Procedures
-	query.States = in.States
-	query.Unassigned = in.Unassigned
-	query.OtherWaits = in.OtherWaits
-	query.Agency = in.Agency
-	query.WithResult = in.WithResult
-	query.StepLate = in.StepLate
+	query.Report.Procedures = in.Procedures
+	query.Report.States = in.States
+	query.Report.Unassigned = in.Unassigned
+	query.Report.OtherWaits = in.OtherWaits
+	query.Report.Agency = in.Agency
+	query.Report.WithResult = in.WithResult
+	query.Report.StepLate = in.StepLate
 
-	query.ReceivedIn = view.Period(in.ReceivedIn)
-	query.PendingAfter = view.Period(in.PendingAfter)
-	query.WasOverdue = in.WasOverdue
-	query.ComparedIn = view.Period(in.ComparedIn)
+	query.Report.ReceivedIn = view.Period(in.ReceivedIn)
+	query.Report.PendingAfter = view.Period(in.PendingAfter)
+	query.Report.WasOverdue = in.WasOverdue
+	query.Report.ComparedIn = view.Period(in.ComparedIn)
 
-	query.MeasuredIn = view.Period(in.MeasuredIn)
-	query.From = in.From
-	query.To = in.To
-	query.WorkedIn = view.Period(in.WorkedIn)
-	query.Worker = in.Worker
-	query.SentBack = in.SentBack
+	query.Report.MeasuredIn = view.Period(in.MeasuredIn)
+	query.Report.From = in.From
+	query.Report.To = in.To
+	query.Report.WorkedIn = view.Period(in.WorkedIn)
+	query.Report.Worker = in.Worker
+	query.Report.SentBack = in.SentBack
 
-	query.FoundIn = view.Period(in.FoundIn)
-	query.Family = in.Family
-	query.Unanswered = in.Unanswered
+	query.Report.FoundIn = view.Period(in.FoundIn)
+	query.Report.Family = in.Family
+	query.Report.Unanswered = in.Unanswered
 }

@@ -11,7 +11,7 @@ import (
 
 	_ "github.com/oapi-codegen/runtime" // the generated client needs it
 
-	"github.com/motcua/motcua/engine/testenv"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 )
 
 // An independent generator builds a client from the OpenAPI description, and a program

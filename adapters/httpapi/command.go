@@ -52,7 +52,7 @@ func (c *call) answer(result engine.Result, err error) (doc view.Answer, _ error
 }
 
 func (c *call) showOpeningOptions(in *struct{ Body wire.Opening }) (doc view.Options, err error) {
-	return c.redactOptions(c.within(in.Body.District).Options(c.ctx(), "", openingOf(&in.Body, "")))
+	return c.redactOptions(c.within(in.Body.District).OpeningOptions(c.ctx(), openingOf(&in.Body, "")))
 }
 
 // redactOptions removes the caller's input from the refusals of options.
@@ -72,7 +72,7 @@ func (c *call) showOptions(
 		Body wire.Draft
 	},
 ) (doc view.Options, err error) {
-	draft := engine.Opening{Command: commandOf(&in.Body.Form, in.Body.Event, "")}
+	draft := commandOf(&in.Body.Form, in.Body.Event, "")
 	return c.redactOptions(c.client.Options(c.ctx(), in.Case, draft))
 }
 
@@ -113,6 +113,6 @@ func (c *call) migrate(in *struct{ Body wire.VersionMove }) (doc view.Migration,
 		To:        body.To,
 		States:    body.States,
 		Reason:    body.Reason,
-		Apply:     body.Apply,
+		DryRun:    !body.Apply,
 	})
 }

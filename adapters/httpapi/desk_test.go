@@ -13,7 +13,7 @@ import (
 	"github.com/motcua/motcua/adapters/httpapi"
 	"github.com/motcua/motcua/adapters/httpapi/internal/wire"
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/testenv"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/view"
 )
 

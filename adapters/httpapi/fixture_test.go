@@ -19,8 +19,8 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/audit"
+	"github.com/motcua/motcua/engine/auth/signin"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/signin"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
@@ -91,6 +91,7 @@ func newFixture(t testing.TB, stopping ...chan struct{}) *fixture {
 		Attachments: folder.NewAttachments(t.TempDir()),
 		Random:      rand.NewChaCha8([32]byte{}),
 		Procedures:  func(string) ([]byte, error) { return []byte(extract), nil },
+		Builtins:    engine.AllBuiltins(),
 	})
 	check(t, err)
 	check(t, eng.Advance(ctx, monday))

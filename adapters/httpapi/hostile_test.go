@@ -17,7 +17,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/httpapi/internal/wire"
 	"github.com/motcua/motcua/engine/admin"
-	"github.com/motcua/motcua/engine/testenv"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/view"
 )
 

@@ -13,7 +13,7 @@ import (
 	"testing"
 	"unicode"
 
-	"github.com/motcua/motcua/engine/testenv"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 )
 
 // descriptions.json says what the comments and constants say, and every field that is backed

@@ -80,7 +80,7 @@ func (s *sourceCode) closedSets() []closedSet {
 		ofType("RolloutStatus", "What an adoption did in a district.", "admin.RolloutStatus"),
 		ofType("Severity", "How serious a finding is, the most serious first.", "indicator.Severity"),
 		ofType("SlipKind", "A printed form of the one-stop desk.", "view.SlipKind"),
-		ofType("TimerChangeKind", "What an entry did to a time limit.", "casefile.TimerChangeKind", "view.TimerChange.Kind"),
+		ofType("TimerChangeKind", "What an entry did to a time limit.", "sla.Kind", "view.TimerChange.Kind"),
 		ofType("ValueUnit", "The unit of a figure in a reading.", "finding.ValueUnit"),
 		ofType("Verdict", "How a figure compares with that of the others.", "report.Verdict"),
 		ofType("WaitsFor", "What a case waits for.", "procedure.WaitsFor", "view.Case.WaitsFor", "view.State.WaitsFor", "?waits_for"),

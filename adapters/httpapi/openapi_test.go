@@ -20,8 +20,8 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/backup"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/testenv"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )

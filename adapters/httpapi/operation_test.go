@@ -17,8 +17,8 @@ import (
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/notification"
+	"github.com/motcua/motcua/engine/notification/webhook"
 	"github.com/motcua/motcua/engine/report"
-	"github.com/motcua/motcua/engine/webhook"
 )
 
 // notServed lists the client's methods that no route calls, with the reasons.

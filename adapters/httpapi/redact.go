@@ -15,6 +15,7 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/sla"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -124,10 +125,10 @@ func isDeclared(machine *procedure.Machine, name string) bool {
 
 	isBuiltIn := !casefile.BuiltinTitle(name).IsZero() || slices.Contains(builtInKeys, name) || name == procedure.OpenEvent
 	isInWorkflow := machine.State(name) != nil || machine.Event(name) != nil ||
-		machine.Clock(name) != nil || machine.Role(name) != nil
+		machine.Timer(name) != nil || machine.Role(name) != nil
 	isInForm := machine.Document(name) != nil || machine.Field(name) != nil
 	clock, isAmount := strings.CutPrefix(name, casefile.ExtendPrefix)
-	isAmountKey := isAmount && (clock == procedure.VisitClock || machine.Clock(clock) != nil)
+	isAmountKey := isAmount && (clock == sla.Step || machine.Timer(clock) != nil)
 	return isBuiltIn || isInWorkflow || isInForm || isAmountKey
 }
 

@@ -15,7 +15,7 @@ import (
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/webhook"
+	"github.com/motcua/motcua/engine/notification/webhook"
 )
 
 // posts is a ward where each officer has a single role: Mai works at the desk that Lan

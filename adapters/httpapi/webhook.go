@@ -5,7 +5,7 @@ import (
 
 	"github.com/danielgtaylor/huma/v2"
 
-	"github.com/motcua/motcua/engine/webhook"
+	"github.com/motcua/motcua/engine/notification/webhook"
 )
 
 func (c *call) listWebhooks(

@@ -7,9 +7,9 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/store/storetest"
-	"github.com/motcua/motcua/engine/testenv"
 )
 
 // mutant is the store of this package with one guard of its commit removed.

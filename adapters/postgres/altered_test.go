@@ -64,7 +64,12 @@ func newArchive(t *testing.T) *archive {
 	s, err := postgres.Open(ctx, postgres.Config{URL: a.address, Mode: postgres.Create, Virtual: true})
 	a.must(err)
 	defer s.Close()
-	e, err := engine.Open(ctx, engine.Config{Store: s, Procedures: procedures.Load, Calendars: procedures.Calendar})
+	e, err := engine.Open(ctx, engine.Config{
+		Store:      s,
+		Procedures: procedures.Load,
+		Calendars:  procedures.Calendar,
+		Builtins:   engine.AllBuiltins(),
+	})
 	a.must(err)
 	client := e.Operator().Within(ward)
 	_, err = admin.For(client).LoadDistrict(ctx, engine.File{Name: ward + ".yaml", Text: []byte(small)}, admin.LoadOptions{})

@@ -97,7 +97,7 @@ func openShop(t *testing.T, driver, address string, isVirtual bool) shop {
 	_, err = s.db.Exec(`create table if not exists payment (id text primary key, ref text not null,
 		replaces text references payment deferrable initially deferred)`)
 	s.must(err)
-	s.engine, err = engine.Open(ctx, engine.Config{Store: s.store, Files: shopFiles, Calendars: procedures.Calendar, Language: "en"})
+	s.engine, err = engine.Open(ctx, engine.Config{Store: s.store, Files: shopFiles, Calendars: procedures.Calendar, Language: "en", Builtins: engine.AllBuiltins()})
 	s.must(err)
 	s.ann, s.ben = s.engine.As(engine.Identity{District: "town", Officer: "ann"}), s.engine.As(engine.Identity{District: "town", Officer: "ben"})
 	return s
@@ -351,7 +351,12 @@ func TestAProgramsRowsCommitWithTheMove(t *testing.T) {
 
 func TestAStoreThatCannotJoinSaysSoFirst(t *testing.T) {
 	refuses := func(t *testing.T, s store.Store) {
-		eng, err := engine.Open(t.Context(), engine.Config{Store: s, Files: shopFiles, Calendars: procedures.Calendar})
+		eng, err := engine.Open(t.Context(), engine.Config{
+			Store:     s,
+			Files:     shopFiles,
+			Calendars: procedures.Calendar,
+			Builtins:  engine.AllBuiltins(),
+		})
 		shop{T: t}.must(err)
 		opening := engine.Opening{Procedure: "fee", Command: engine.Command{InTx: func(context.Context, *sql.Tx) error { panic("called") }}}
 		if _, err := eng.As(engine.Identity{District: "town", Officer: "ann"}).OpenCase(t.Context(), opening); !errors.Is(err, engine.ErrInvalid) {

@@ -17,9 +17,9 @@ import (
 	"github.com/jackc/pgx/v5/stdlib"
 
 	"github.com/motcua/motcua/adapters/postgres/pgtest"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/store/storetest"
-	"github.com/motcua/motcua/engine/testenv"
 )
 
 func init() { testenv.FixProperties(20) }

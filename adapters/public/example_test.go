@@ -11,7 +11,7 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/adapters/public"
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/signin"
+	"github.com/motcua/motcua/engine/auth/signin"
 )
 
 // Without Config.Account, applicants can follow and answer their cases, but cannot apply.

@@ -12,7 +12,7 @@ import (
 	"github.com/motcua/motcua/adapters/public"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
-	"github.com/motcua/motcua/engine/signin"
+	"github.com/motcua/motcua/engine/auth/signin"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
@@ -133,6 +133,7 @@ func newEmptyFixture(t *testing.T) *fixture {
 	eng, err := engine.Open(t.Context(), engine.Config{
 		Store: stored, Attachments: &memory.Attachments{},
 		Calendars: procedures.Calendar, Procedures: procedures.Load,
+		Builtins: engine.AllBuiltins(),
 	})
 	f := &fixture{Engine: eng, t: t, store: stored}
 	f.check(err)

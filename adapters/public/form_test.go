@@ -11,7 +11,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/public"
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/signin"
+	"github.com/motcua/motcua/engine/auth/signin"
 )
 
 var requestFile = file{"file.request", "đơn.pdf", pdf + "request"}

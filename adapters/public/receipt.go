@@ -8,7 +8,7 @@ import (
 	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/applicant"
-	"github.com/motcua/motcua/engine/signin"
+	"github.com/motcua/motcua/engine/auth/signin"
 )
 
 // receipt is what opens one case.

@@ -15,10 +15,10 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
-	"github.com/motcua/motcua/engine/testenv"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
@@ -255,7 +255,7 @@ func (o *office) as(officer string) *engine.Client {
 // receive opens a case at the desk of the first officer who may, and returns its number.
 func (o *office) receive(name string) (number string) {
 	for _, officer := range starterStaff {
-		offered, err := o.as(officer).Options(o.t.Context(), "", engine.Opening{Procedure: name})
+		offered, err := o.as(officer).OpeningOptions(o.t.Context(), engine.Opening{Procedure: name})
 		if errors.Is(err, engine.ErrDenied) {
 			continue
 		}
@@ -309,7 +309,7 @@ func (o *office) work(ref string) bool {
 func (o *office) choose(c *view.CaseDetail) (officer string, best *view.Option) {
 	timesTaken := func(option *view.Option) int { return o.taken[c.ID+c.State+option.Event] }
 	for _, candidate := range starterStaff {
-		offered, err := o.as(candidate).Options(o.t.Context(), c.ID, engine.Opening{})
+		offered, err := o.as(candidate).Options(o.t.Context(), c.ID, engine.Command{})
 		o.check(err)
 
 		for _, option := range offered.Options {

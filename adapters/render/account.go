@@ -15,10 +15,10 @@ const noFigure = "–"
 // RowFigures formats the time that a row of an account used, was allowed, and went over.
 func RowFigures(row *view.AccountRow, lang i18n.Lang) (used, allowed, excess string) {
 	allowed = noFigure
-	if row.Allowed != nil {
-		allowed = accountHours(*row.Allowed, lang)
+	if row.AllowedSeconds != nil {
+		allowed = accountHours(*row.AllowedSeconds, lang)
 	}
-	return accountHours(row.Used, lang), allowed, accountHours(row.Excess, lang)
+	return accountHours(row.UsedSeconds, lang), allowed, accountHours(row.ExcessSeconds, lang)
 }
 
 // WaitingRow gathers the spans that are in no row of an account, so that a table covers the whole time. It returns nil
@@ -28,11 +28,11 @@ func WaitingRow(account *view.Account, lang i18n.Lang) *view.AccountRow {
 	for _, span := range account.Spans {
 		if span.Reason == "waiting" {
 			row.Spans = append(row.Spans, span)
-			row.Used += span.Seconds
+			row.UsedSeconds += span.Seconds
 		}
 	}
 
-	if row.Used == 0 {
+	if row.UsedSeconds == 0 {
 		return nil
 	}
 	return row
@@ -40,10 +40,10 @@ func WaitingRow(account *view.Account, lang i18n.Lang) *view.AccountRow {
 
 // Lateness says by how much a late case is late.
 func Lateness(account *view.Account, lang i18n.Lang) string {
-	if account.Late == 0 { // as on the evening of the due date
+	if account.LateSeconds == 0 { // as on the evening of the due date
 		return i18n.T("Late, but by no working time").In(lang)
 	}
-	return i18n.T("Late by %s of working time", accountHours(account.Late, lang)).In(lang)
+	return i18n.T("Late by %s of working time", accountHours(account.LateSeconds, lang)).In(lang)
 }
 
 func accountHours(seconds int64, lang i18n.Lang) string {

@@ -19,7 +19,7 @@ func (p *Printer) lateMark(isResultOverdue bool) string {
 // mark after the date that was missed.
 func (p *Printer) dueSuffix(c *view.Case, separator string) string {
 	result := textIf(c.ResultDueText != "", "; "+p.Say("result due %s", c.ResultDueText))
-	if !c.Overdue {
+	if !c.AnyOverdue {
 		return result
 	}
 	mark := separator + p.lateMark(c.ResultOverdue)
@@ -94,7 +94,7 @@ func (p *Printer) summaryRows(c *view.Case) (rows [][]string) {
 	// Without a due date, Wait may give the reason why there is none. A late case also says which date it has missed,
 	// because a late step does not mean that the applicant's result is overdue.
 	due := cmp.Or(c.DueText, deref(c.Wait), p.Say("unlimited::no due date"))
-	row("Due", due+textIf(c.Overdue, p.dueSuffix(c, " — ")))
+	row("Due", due+textIf(c.AnyOverdue, p.dueSuffix(c, " — ")))
 	return rows
 }
 

@@ -41,7 +41,7 @@ func caseDetailText(detail view.CaseDetail, lang i18n.Lang) string {
 	p.Table("", 2, slices.Concat(
 		p.summaryRows(&detail.Case),
 		p.particularRows(&detail),
-		p.clockRows(&detail),
+		p.timerRows(&detail),
 		p.documentRows(&detail),
 		p.relativeRows(&detail),
 	)...)
@@ -212,9 +212,9 @@ func (p *Printer) childStatus(child *view.Child) string {
 	return status
 }
 
-// clockRows returns a row for each clock, with its state or its due date.
-func (p *Printer) clockRows(v *view.CaseDetail) (rows [][]string) {
-	for _, k := range v.Clocks {
+// timerRows returns a row for each clock, with its state or its due date.
+func (p *Printer) timerRows(v *view.CaseDetail) (rows [][]string) {
+	for _, k := range v.Timers {
 		text := p.Say("time_limit::stopped")
 		switch {
 		case k.Running && k.Paused: // a paused clock counts as running too

@@ -129,16 +129,16 @@ func (p *Printer) trendSheet(v *report.City) sheet {
 // writeOverdue lists the most urgent of the overdue cases with their holders and their largest shares, and counts the
 // rest.
 func (p *Printer) writeOverdue(city *report.City) {
-	if len(city.Overdue) == 0 {
+	if len(city.AnyOverdue) == 0 {
 		return
 	}
 	// The list may have only the most urgent cases, so the total comes from the figures. But those may not include the
 	// latest entries yet, and can then be less than the length of the list.
-	total := max(city.Total().Overdue, len(city.Overdue))
+	total := max(city.Total().AnyOverdue, len(city.AnyOverdue))
 	p.Line("\n%s", p.Say("To follow up today: %s, the most urgent first:", p.Cases(total)))
 
 	var rows Table
-	for _, c := range firstN(city.Overdue, maxOverdue) {
+	for _, c := range firstN(city.AnyOverdue, maxOverdue) {
 		where := c.Holder.Label()
 		if len(city.Districts) > 1 { // units of different districts may have the same title
 			where += ", " + c.DistrictTitle

@@ -190,6 +190,6 @@ func (p *Printer) writeLoadEffects(loaded *admin.LoadedDistrict) {
 
 // isSameChange reports whether a and b move the same due date of a case in the same way.
 func isSameChange(a, b admin.RecomputedDue) bool {
-	isSameLimit := a.Case == b.Case && a.Clock == b.Clock
+	isSameLimit := a.Case == b.Case && a.Timer == b.Timer
 	return isSameLimit && deref(a.From).Equal(deref(b.From)) && deref(a.To).Equal(deref(b.To))
 }

@@ -2,7 +2,7 @@ package render
 
 import (
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/sla"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -58,7 +58,7 @@ func (p *Printer) writeDue(c *view.Case, limit *view.CaseDue) {
 
 // limitStateNote returns a suffix if a time limit has passed, is paused or has stopped.
 func (p *Printer) limitStateNote(c *view.Case, limit *view.CaseDue) string {
-	isStep := limit.Name == procedure.VisitClock
+	isStep := limit.Name == sla.Step
 	switch {
 	case limit.Overdue && isStep && c.WaitsFor != nil:
 		return " — " + p.Say("Time is up")

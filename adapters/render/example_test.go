@@ -19,7 +19,7 @@ func ExampleText() {
 		StateTitle:    "Validation",
 		Holder:        &view.Holder{UnitTitle: "Front desk", OfficerName: "Alice"},
 		DueText:       "04/03/2026 17:00",
-		Overdue:       true,
+		AnyOverdue:    true,
 	}
 	page := view.Cases{Cases: []view.ListedCase{{Case: permit}}}
 

@@ -153,7 +153,9 @@ func (s *mapSubject) drawPath(path procedure.Path) MapPath {
 	// without "0 times".
 	if path.Letter != "" {
 		if entries := s.entries(path); s.hasMoves() {
-			drawn.Entries = s.moved(s.say("%d {time|times}", entries), entries, view.Query{To: path.Steps[0].Name})
+			drawn.Entries = s.moved(s.say("%d {time|times}", entries), entries, view.Query{
+				Report: view.ReportFilter{To: path.Steps[0].Name},
+			})
 		}
 		drawn.Origin = joinPhrases(" · ", s.origin(path), drawn.Entries.Text)
 	}
@@ -223,7 +225,7 @@ func (s *mapSubject) moved(text string, moves int, query view.Query) MapLink {
 		return MapLink{Text: text}
 	}
 
-	query.MeasuredIn = s.Figures.Period
+	query.Report.MeasuredIn = s.Figures.Period
 	if cases := s.Figures.CasesWithMove(query); cases != moves {
 		text = s.say("%[2]s in %[1]d {case|cases}", cases, text)
 	}
@@ -304,7 +306,7 @@ func (s *mapSubject) queue(steps ...procedure.Step) (queue MapQueue) {
 	here := 0
 	query := view.Query{Open: true} // those that wait to be collected count too, although they are not pending
 	for _, step := range steps {
-		query.States = append(query.States, step.Name)
+		query.Report.States = append(query.Report.States, step.Name)
 		figures := s.Figures.Step(step.Name)
 		here += figures.Here
 		queue.Overdue += figures.ResultOverdue
@@ -317,7 +319,7 @@ func (s *mapSubject) queue(steps ...procedure.Step) (queue MapQueue) {
 		query.ResultOverdue = true
 	case queue.StepLate > 0:
 		queue.Text = s.say("map::%d of %d step late", queue.StepLate, here)
-		query.StepLate = true
+		query.Report.StepLate = true
 	case here > 0:
 		queue.Text = s.say("map::%d here", here)
 	default:
@@ -385,7 +387,7 @@ func (s *mapSubject) ending(state *procedure.State) MapLink {
 	}
 
 	count := s.countMoves(func(_ string, move report.MapMove) bool { return move.To == state.Name })
-	link := s.moved(fmt.Sprint(count), count, view.Query{To: state.Name})
+	link := s.moved(fmt.Sprint(count), count, view.Query{Report: view.ReportFilter{To: state.Name}})
 	link.Text = fmt.Sprintf("%s (%s)", title, link.Text)
 	return link
 }

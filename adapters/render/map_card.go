@@ -160,7 +160,7 @@ func (l *pathLayout) excessURL(card mapCard) string {
 	if !l.isBottleneck(card.Step) {
 		return ""
 	}
-	return l.casesURL(view.Query{ExcessIn: l.Figures.Period, Step: card.Name})
+	return l.casesURL(view.Query{Report: view.ReportFilter{ExcessIn: l.Figures.Period, Step: card.Name}})
 }
 
 // allowanceText says how long a step may take.

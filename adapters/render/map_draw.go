@@ -136,7 +136,7 @@ func (d *pathDrawing) drawEntranceAndExit() {
 	// The entrance of the main path, which has no letter, says how many cases were received if moves are counted. That
 	// of an exception only says where its cases come from, and so is no link.
 	if d.path.Letter == "" && d.hasMoves() {
-		receivedURL = d.casesURL(view.Query{MeasuredIn: d.Figures.Period})
+		receivedURL = d.casesURL(view.Query{Report: view.ReportFilter{MeasuredIn: d.Figures.Period}})
 	}
 	d.drawLinked(receivedURL, func() { d.writeLines(d.entrance, x, top-d.entrance.height(), alignMiddle) })
 	d.obstacles = append(d.obstacles, box{x: first.x, y: span{0, top}})
@@ -204,7 +204,9 @@ func (d *pathDrawing) drawLine(line mapLine) {
 
 // taken links a text that counts the moves along a line to the cases that made them.
 func (d *pathDrawing) taken(line mapLine, text string) MapLink {
-	return d.moved(text, line.count, view.Query{From: line.from, To: line.To.Name, SentBack: line.SendsBack})
+	return d.moved(text, line.count, view.Query{
+		Report: view.ReportFilter{From: line.from, To: line.To.Name, SentBack: line.SendsBack},
+	})
 }
 
 // drawArrow draws a line with round bends through points, and a head at the last of them.

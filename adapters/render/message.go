@@ -99,8 +99,8 @@ func OverviewMessage(city report.City, lang i18n.Lang) string {
 		nextDay: city.NextWorkingDayName(),
 	}
 
-	for i := range city.Overdue {
-		msg.addLate(&city.Overdue[i], city.Until, lang)
+	for i := range city.AnyOverdue {
+		msg.addLate(&city.AnyOverdue[i], city.Until, lang)
 	}
 
 	addCases := func(urgency view.Urgency, cases []view.Case) {
@@ -142,8 +142,8 @@ func overviewHeading(city *report.City, lang i18n.Lang) []string {
 	date := view.LongDate(city.Zone.DateOf(city.Until)).In(lang)
 
 	heading := []string{city.Districts[0].Title + ", " + date, counts + "."}
-	if sum.Overdue > len(city.Overdue) {
-		heading = append(heading, p.Say("Only the %d most urgent are below.", len(city.Overdue)))
+	if sum.AnyOverdue > len(city.AnyOverdue) {
+		heading = append(heading, p.Say("Only the %d most urgent are below.", len(city.AnyOverdue)))
 	}
 	return heading
 }

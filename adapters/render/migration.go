@@ -64,7 +64,7 @@ func (p *Printer) writeMigratedCases(migration *view.Migration, reason string) {
 
 		// Each due date has a row, and only the first of them names the case.
 		// Dues is never empty, so no case is left out.
-		number := c.Number + textIf(c.Overdue, " "+p.lateMark(c.ResultOverdue))
+		number := c.Number + textIf(c.AnyOverdue, " "+p.lateMark(c.ResultOverdue))
 		cells := []string{number, truncate(c.StateTitle, 30), truncate(c.Holder.Label(), 30)}
 		for _, due := range c.Dues {
 			rows.Row(append(cells, due)...)

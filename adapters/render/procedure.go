@@ -20,11 +20,11 @@ func procedureText(proc view.Procedure, lang i18n.Lang) string {
 	w := &procedurePrinter{NewPrinter(lang), newProcedurePhrases(lang, proc)}
 	w.writeHeader(proc)
 
-	if len(proc.Clocks) > 0 {
+	if len(proc.Timers) > 0 {
 		w.Line("\n%s", w.Say("TIME LIMITS"))
 	}
-	for _, clock := range proc.Clocks {
-		w.writeClock(clock)
+	for _, clock := range proc.Timers {
+		w.writeTimer(clock)
 	}
 
 	w.Line("\n%s", w.Say("OPENING"))
@@ -116,7 +116,7 @@ func (w *procedurePrinter) writeInputs(proc view.Procedure) {
 	w.writeField(0, "Data", fields...)
 }
 
-func (w *procedurePrinter) writeClock(k view.ProcedureClock) {
+func (w *procedurePrinter) writeTimer(k view.ProcedureTimer) {
 	w.line(1, "%s  %s: %s", k.Name, k.Title.In(w.Lang), k.Allowance.In(w.Lang))
 	w.writeField(3, "Basis", k.Basis...)
 	if k.IsPeriod {

@@ -194,7 +194,7 @@ func TestOnlyTheChangedLimitOfAnAllowanceIsTold(t *testing.T) {
 	if !strings.Contains(told, ": otherwise: 4 days instead of otherwise: 5 days\n") {
 		t.Fatalf("the diff is told as:\n%s\nwant the limit for other cases alone, 4 days instead of 5", told)
 	}
-	if got, want := diff.Differences[0].Is, after.Clocks[0].Allowance.EN; got != want {
+	if got, want := diff.Differences[0].Is, after.Timers[0].Allowance.EN; got != want {
 		t.Errorf("the allowance is %q in the difference, and %q in the procedure", got, want)
 	}
 }

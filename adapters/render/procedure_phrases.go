@@ -18,7 +18,7 @@ type procedurePhrases struct {
 	inputs    []view.Named // documents and fields
 	states    []view.Named
 	moves     []view.Named
-	clocks    []view.Named
+	timers    []view.Named
 	useTitles bool // refer to states by title, where their names are not shown
 }
 
@@ -34,8 +34,8 @@ func newProcedurePhrases(lang i18n.Lang, procedures ...view.Procedure) *procedur
 		for _, field := range proc.Data {
 			w.inputs = append(w.inputs, field.Named)
 		}
-		for _, clock := range proc.Clocks {
-			w.clocks = append(w.clocks, clock.Named)
+		for _, clock := range proc.Timers {
+			w.timers = append(w.timers, clock.Named)
 		}
 
 		for _, state := range proc.States {
@@ -112,7 +112,7 @@ func (w *procedurePhrases) limits(allowance procedure.Allowance) []string {
 func (w *procedurePhrases) extensions(m view.Move) []string {
 	var list []string
 	for _, e := range m.Extensions {
-		list = append(list, w.say("“%s” by %s", w.title(w.clocks, e.Clock), e.Limit.Text().In(w.lang)))
+		list = append(list, w.say("“%s” by %s", w.title(w.timers, e.Timer), e.Limit.Text().In(w.lang)))
 	}
 	slices.Sort(list)
 	return list

@@ -179,9 +179,9 @@ func (w *procedurePhrases) declarationSections(proc view.Procedure) (all []secti
 	}
 
 	// The length of a limit has no label, because "title: 5 days instead of 7 days" is clear without one.
-	for _, clock := range proc.Clocks {
+	for _, clock := range proc.Timers {
 		all = append(all, w.namedSection("clocks.", clock.Named, "the time limit",
-			listProperty(".within", "", w.limits(proc.Machine.Clock(clock.Name).Within)),
+			listProperty(".within", "", w.limits(proc.Machine.Timer(clock.Name).Within)),
 			textProperty(".deadline", "", textIf(clock.IsPeriod, w.say("A period: it makes nobody late"))),
 			listProperty(".basis", w.say("basis"), clock.Basis),
 			listProperty(".starts", w.say("starts on entering"), mapSlice(clock.Starts, w.stateTitle)),

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/audit"
+	"github.com/motcua/motcua/engine/audit/seal"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/seal"
 )
 
 // Seals are the seals of several districts.

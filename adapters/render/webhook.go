@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/notification/webhook"
 	"github.com/motcua/motcua/engine/view"
-	"github.com/motcua/motcua/engine/webhook"
 )
 
 // webhookText returns only the secret, so that a script can use the output as it is.

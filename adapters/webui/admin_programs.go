@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/auth"
+	"github.com/motcua/motcua/engine/notification/webhook"
 	"github.com/motcua/motcua/engine/view"
-	"github.com/motcua/motcua/engine/webhook"
 )
 
 // programsPage lists what lets other programs into a district, with a form for one more.

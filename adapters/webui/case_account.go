@@ -90,7 +90,7 @@ func (req *request) accountRows(account *view.Account, zone calendar.Zone) (rows
 
 // newAccountRow returns the row of a step, with the rows of the requests to other offices that it waited for.
 func (req *request) newAccountRow(step *view.AccountRow, zone calendar.Zone) accountRow {
-	row := accountRow{Title: step.Title, Note: step.Note, IsOver: step.Excess > 0}
+	row := accountRow{Title: step.Title, Note: step.Note, IsOver: step.ExcessSeconds > 0}
 	row.Used, row.Allowed, row.Excess = render.RowFigures(step, req.lang)
 
 	for _, charge := range step.Charges {

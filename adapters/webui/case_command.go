@@ -13,6 +13,7 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/sla"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -64,7 +65,7 @@ func (req *request) postCommand() error {
 	// The user returns to the list from which they came, or else to the case. The query is for doneBanner.
 	list, params := parseListURL(form.Get("from"))
 	params.Set("done", result.Number)
-	params.Set("seq", strconv.FormatInt(result.Entry.Seq, 10))
+	params.Set("seq", strconv.FormatInt(result.RawEntry.Seq, 10))
 	return req.redirect(cmp.Or(list, caseURL(result.Number)) + "?" + params.Encode())
 }
 
@@ -90,13 +91,13 @@ func (req *request) claimFor(ref string, move engine.Command) (base string) {
 	if err != nil {
 		return move.Base
 	}
-	claimed, _ := req.client.AtEntry(claim.Case, claim.Entry.Seq).Case(req.ctx(), ref)
+	claimed, _ := req.client.AtEntry(claim.Case, claim.RawEntry.Seq).Case(req.ctx(), ref)
 	return cmp.Or(claimed.Base, move.Base)
 }
 
 // isMoveKnownToFail reports whether the engine says that a move is not possible or lacks an input.
 func (req *request) isMoveKnownToFail(ref string, move engine.Command) bool {
-	doc, err := req.client.Options(req.ctx(), ref, engine.Opening{Command: move})
+	doc, err := req.client.Options(req.ctx(), ref, move)
 	if err != nil {
 		return false
 	}
@@ -234,8 +235,8 @@ func (req *request) doneBanner(c *view.CaseDetail) *banner {
 		notice.ReceiptURL = notice.URL + "/" + string(view.SlipReceipt)
 	}
 
-	isPromise := func(change view.TimerChange) bool { return change.Kind == string(casefile.TimerPromise) }
-	if slices.Contains(entry.Slips, procedure.Apology) || slices.ContainsFunc(entry.Clocks, isPromise) {
+	isPromise := func(change view.TimerChange) bool { return change.Kind == string(sla.Promise) }
+	if slices.Contains(entry.Slips, procedure.Apology) || slices.ContainsFunc(entry.TimerChanges, isPromise) {
 		notice.ApologyURL = notice.URL + "/" + string(view.SlipApology)
 	}
 	return notice
@@ -298,7 +299,7 @@ func (req *request) isStaleID(result *engine.Result, cmdErr error) (bool, error)
 
 	// The engine has answered with the entry of an earlier command. If that was taken back, the user would be told of a
 	// move that no longer holds.
-	for entry, err := range req.client.Journal(req.ctx(), result.Case, result.Entry.Seq) {
+	for entry, err := range req.client.Journal(req.ctx(), result.Case, result.RawEntry.Seq) {
 		if errors.Is(err, engine.ErrNotFound) {
 			// The user cannot see the case, as after receiving it for another district, and can take nothing back.
 			return false, nil
@@ -306,7 +307,7 @@ func (req *request) isStaleID(result *engine.Result, cmdErr error) (bool, error)
 		if err != nil {
 			return false, err
 		}
-		if entry.TakesBack == result.Entry.Seq {
+		if entry.TakesBack == result.RawEntry.Seq {
 			return true, nil
 		}
 	}

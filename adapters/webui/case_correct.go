@@ -154,9 +154,9 @@ func oneLine(p *view.Preview) string {
 // tryCorrection returns the option of a correction, given the input so far, or nil. The trial counts its documents as
 // received on paper, so that the preview is the same before and after their files are uploaded.
 func (req *request) tryCorrection(c *view.CaseDetail, event string, given url.Values) (*view.Option, error) {
-	trial := engine.Opening{Command: engine.Command{Event: event, For: given.Get("for")}}
-	readFields(&trial.Command, given)
-	for _, name := range readDocuments(&trial.Command, given) {
+	trial := engine.Command{Event: event, For: given.Get("for")}
+	readFields(&trial, given)
+	for _, name := range readDocuments(&trial, given) {
 		trial.Input[name] = engine.OnPaper
 	}
 	// The document to be replaced and the required ones count even without a file, so that the preview can be shown

@@ -7,7 +7,7 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/sla"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -60,7 +60,7 @@ func (req *request) newDueDetail(detail *view.CaseDetail, limit *view.CaseDue) d
 		Explanation: deref(limit.Explanation),
 		Published:   deref(limit.Published),
 	}
-	if limit.Name == procedure.VisitClock { // the limit of the step that the case is at
+	if limit.Name == sla.Step { // the limit of the step that the case is at
 		due.Title = req.say("This step")
 	}
 	due.Left, due.Tone = req.describeTimeLeft(detail, limit)
@@ -91,7 +91,7 @@ func (req *request) newDueDetail(detail *view.CaseDetail, limit *view.CaseDue) d
 // ended. It also returns the class that colours this text. The text is "" if there is nothing to say.
 func (req *request) describeTimeLeft(c *view.CaseDetail, limit *view.CaseDue) (text, tone string) {
 	now := c.AsOf.At
-	isOfStep := limit.Name == procedure.VisitClock
+	isOfStep := limit.Name == sla.Step
 	// The limit of a step that waits for a date is meant to run out, so it must not be shown as missed.
 	if isOfStep && c.HasReachedDate(now) {
 		return view.Uncapitalise(req.say("Waiting period ended")), ""

@@ -157,7 +157,7 @@ func (req *request) dueFact(c *view.CaseDetail) caseFact {
 	case c.ResultDue != nil:
 		fact.Value = view.Capitalise(view.TimeLeft(c.Calendar, *c.ResultDue, now).In(req.lang))
 		fact.Note = view.Capitalise(view.LongDue(c.Calendar, *c.ResultDue, now).In(req.lang))
-	case hasPausedClock(c):
+	case hasPausedTimer(c):
 		fact.Value = view.Capitalise(req.say("paused"))
 	default:
 		fact.Value = req.say("No due date")
@@ -183,6 +183,6 @@ func (req *request) describeReadiness(c *view.CaseDetail) string {
 	return req.say("The result was ready at %s", at)
 }
 
-func hasPausedClock(c *view.CaseDetail) bool {
-	return slices.ContainsFunc(c.Clocks, func(clock view.Clock) bool { return clock.Paused && !clock.IsPeriod })
+func hasPausedTimer(c *view.CaseDetail) bool {
+	return slices.ContainsFunc(c.Timers, func(clock view.Timer) bool { return clock.Paused && !clock.IsPeriod })
 }

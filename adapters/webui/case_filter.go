@@ -85,7 +85,7 @@ func (req *request) newListFilters(values url.Values, badName string) *listFilte
 	}
 	filters.Labels = b.labels(filters.Kept)
 	filters.Chosen = filters.chosenTitles()
-	filters.chargedTitle = cmp.Or(b.titleOf("charged", b.list.Charged), b.list.Agency)
+	filters.chargedTitle = cmp.Or(b.titleOf("charged", b.list.Report.Charged), b.list.Report.Agency)
 	return filters
 }
 

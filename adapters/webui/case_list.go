@@ -79,7 +79,7 @@ func (req *request) prepareList(list *caseQuery) (client *engine.Client, query e
 		return nil, query, err
 	}
 	if list.isMine {
-		if list.Text != "" { // the engine would ignore the text
+		if list.Text != "" {
 			return nil, query, badRequest(nil, "a search cannot be limited to your own work")
 		}
 		query.Mine = req.user.Officer
@@ -109,7 +109,7 @@ func (req *request) prepareList(list *caseQuery) (client *engine.Client, query e
 // pageSize returns the most rows of a page, or 0 for all.
 func (q *caseQuery) pageSize() (int, error) {
 	switch {
-	case q.limit == "" && q.FollowUp: // loops come first only within a page
+	case q.limit == "" && q.Report.FollowUp: // loops come first only within a page
 		return 0, nil
 	case q.limit == "":
 		return listPageSize, nil
@@ -206,7 +206,7 @@ func (req *request) newCaseListPage(list *caseQuery, found *view.Cases) listPage
 		// A row shows the findings that its case is listed for: those of a period, or those that the user must follow
 		// up.
 		row.Findings = listed.Found
-		if list.FollowUp {
+		if list.Report.FollowUp {
 			row.Findings = listed.FollowUp
 		}
 		row.Shares = asOf.describeShares(listed.Shares)

@@ -54,26 +54,26 @@ func (q *caseQuery) params() []listParam {
 		{name: "state", text: &q.State, label: "Step: %s"},
 		{name: "unit", text: &q.Unit, label: "Unit: %s"},
 		{name: "officer", text: &q.Officer, label: "Officer: %s"},
-		{name: "procedures", names: &q.Procedures, label: "Procedures: %s"},
-		{name: "states", names: &q.States, label: "Steps: %s"},
-		{name: "unassigned", flag: &q.Unassigned, label: "Without an officer"},
+		{name: "procedures", names: &q.Report.Procedures, label: "Procedures: %s"},
+		{name: "states", names: &q.Report.States, label: "Steps: %s"},
+		{name: "unassigned", flag: &q.Report.Unassigned, label: "Without an officer"},
 		{name: "outcome", text: &q.Outcome, label: "Outcome: %s"},
-		{name: "waits_for", text: (*string)(&q.WaitsFor), label: "Waits for: %s"},
-		{name: "other_waits", flag: &q.OtherWaits, label: "Waiting for an applicant, a date or a request"},
-		{name: "agency", text: &q.Agency, label: "Another office: %s"},
+		{name: "waits_for", text: (*string)(&q.Report.WaitsFor), label: "Waits for: %s"},
+		{name: "other_waits", flag: &q.Report.OtherWaits, label: "Waiting for an applicant, a date or a request"},
+		{name: "agency", text: &q.Report.Agency, label: "Another office: %s"},
 		{name: "task", text: &q.Task, label: "Task of a program: %s"},
-		{name: "taken_in_by", text: &q.TakenInBy, label: "Received by the desk of %s"},
+		{name: "taken_in_by", text: &q.Report.TakenInBy, label: "Received by the desk of %s"},
 
-		{name: "pending", flag: &q.Pending, label: "filter::Pending"},
+		{name: "pending", flag: &q.Report.Pending, label: "filter::Pending"},
 		{name: "result_overdue", flag: &q.ResultOverdue, label: "filter::Overdue"},
-		{name: "with_result", flag: &q.WithResult, label: "Open, with a result"},
-		{name: "step_late", flag: &q.StepLate, label: "filter::Step late"},
-		{name: "overdue", flag: &q.Overdue, label: "Overdue or step late"},
+		{name: "with_result", flag: &q.Report.WithResult, label: "Open, with a result"},
+		{name: "step_late", flag: &q.Report.StepLate, label: "filter::Step late"},
+		{name: "overdue", flag: &q.AnyOverdue, label: "Overdue or step late"},
 		{name: "suspended", flag: &q.Suspended, label: "filter::Suspended"},
 		{name: "open", flag: &q.Open, label: "filter::Open"},
 		{name: "ended", flag: &q.Ended, label: "filter::Ended"},
-		{name: "circulating", flag: &q.Circulating, label: "Cases in a loop"},
-		{name: "follow_up", flag: &q.FollowUp, label: "Open cases whose unanswered findings go to you"},
+		{name: "circulating", flag: &q.Report.Circulating, label: "Cases in a loop"},
+		{name: "follow_up", flag: &q.Report.FollowUp, label: "Open cases whose unanswered findings go to you"},
 	}
 	return slices.Concat(present, q.periodParams(), q.dateAndPageParams())
 }
@@ -87,29 +87,38 @@ var periodNames = []string{
 // periodParams returns the parameters that select the cases of a period, and those that narrow them.
 func (q *caseQuery) periodParams() []listParam {
 	return []listParam{
-		{name: "received_in", text: (*string)(&q.ReceivedIn), label: "Received in %s"},
-		{name: "pending_after", text: (*string)(&q.PendingAfter), label: "Pending at the end of %s"},
-		{name: "was_overdue", flag: &q.WasOverdue, label: "Overdue at that time", narrows: []string{"pending_after"}},
-		{name: "missed_in", text: (*string)(&q.MissedIn), label: "Missed the due date in %s"},
-		{name: "settled", text: (*string)(&q.Settled), label: "Settled in %s"},
-		{name: "on_time", flag: &q.OnTime, label: "Settled on time", narrows: []string{"settled"}},
-		{name: "late", flag: &q.Late, label: "Settled late", narrows: []string{"settled"}},
+		{name: "received_in", text: (*string)(&q.Report.ReceivedIn), label: "Received in %s"},
+		{name: "pending_after", text: (*string)(&q.Report.PendingAfter), label: "Pending at the end of %s"},
+		{
+			name: "was_overdue", flag: &q.Report.WasOverdue, label: "Overdue at that time",
+			narrows: []string{"pending_after"},
+		},
+		{name: "missed_in", text: (*string)(&q.Report.MissedIn), label: "Missed the due date in %s"},
+		{name: "settled", text: (*string)(&q.Report.Settled), label: "Settled in %s"},
+		{name: "on_time", flag: &q.Report.OnTime, label: "Settled on time", narrows: []string{"settled"}},
+		{name: "late", flag: &q.Report.Late, label: "Settled late", narrows: []string{"settled"}},
 
-		{name: "excess_in", text: (*string)(&q.ExcessIn), label: "Took longer than allowed in %s"},
-		{name: "charged", text: &q.Charged, label: "Whose time: %s", narrows: []string{"excess_in"}},
-		{name: "compared_in", text: (*string)(&q.ComparedIn), label: "Counted for %s"},
-		{name: "worked_in", text: (*string)(&q.WorkedIn), label: "Worked on in %s"},
-		{name: "worker", text: &q.Worker, label: "Worked on by %s", narrows: []string{"worked_in"}},
-		{name: "step", text: &q.Step, label: "In the step: %s", narrows: []string{"excess_in", "compared_in", "worked_in"}},
+		{name: "excess_in", text: (*string)(&q.Report.ExcessIn), label: "Took longer than allowed in %s"},
+		{name: "charged", text: &q.Report.Charged, label: "Whose time: %s", narrows: []string{"excess_in"}},
+		{name: "compared_in", text: (*string)(&q.Report.ComparedIn), label: "Counted for %s"},
+		{name: "worked_in", text: (*string)(&q.Report.WorkedIn), label: "Worked on in %s"},
+		{name: "worker", text: &q.Report.Worker, label: "Worked on by %s", narrows: []string{"worked_in"}},
+		{
+			name: "step", text: &q.Report.Step, label: "In the step: %s",
+			narrows: []string{"excess_in", "compared_in", "worked_in"},
+		},
 
-		{name: "measured_in", text: (*string)(&q.MeasuredIn), label: "On the process map of %s"},
-		{name: "moved_from", text: &q.From, label: "Moved from: %s", narrows: []string{"measured_in"}},
-		{name: "moved_to", text: &q.To, label: "Moved to: %s", narrows: []string{"measured_in"}},
-		{name: "sent_back", flag: &q.SentBack, label: "filter::Sent back", narrows: []string{"measured_in", "worked_in"}},
+		{name: "measured_in", text: (*string)(&q.Report.MeasuredIn), label: "On the process map of %s"},
+		{name: "moved_from", text: &q.Report.From, label: "Moved from: %s", narrows: []string{"measured_in"}},
+		{name: "moved_to", text: &q.Report.To, label: "Moved to: %s", narrows: []string{"measured_in"}},
+		{
+			name: "sent_back", flag: &q.Report.SentBack, label: "filter::Sent back",
+			narrows: []string{"measured_in", "worked_in"},
+		},
 
-		{name: "found_in", text: (*string)(&q.FoundIn), label: "Findings of %s"},
-		{name: "family", text: &q.Family, label: "Kind of finding: %s", narrows: []string{"found_in"}},
-		{name: "unanswered", flag: &q.Unanswered, label: "filter::Unanswered", narrows: []string{"found_in"}},
+		{name: "found_in", text: (*string)(&q.Report.FoundIn), label: "Findings of %s"},
+		{name: "family", text: &q.Report.Family, label: "Kind of finding: %s", narrows: []string{"found_in"}},
+		{name: "unanswered", flag: &q.Report.Unanswered, label: "filter::Unanswered", narrows: []string{"found_in"}},
 	}
 }
 
@@ -195,9 +204,9 @@ func parseCaseQuery(values url.Values) (q caseQuery, badName string, err error) 
 
 // selectsOpenCases reports whether the query has a filter that finds work, and so only open cases.
 func (q *caseQuery) selectsOpenCases() bool {
-	isLate := q.Overdue || q.ResultOverdue || q.StepLate
-	needsHead := q.Circulating || q.FollowUp
-	isUnfinished := q.Open || q.Pending || q.WithResult || q.Suspended
+	isLate := q.AnyOverdue || q.ResultOverdue || q.Report.StepLate
+	needsHead := q.Report.Circulating || q.Report.FollowUp
+	isUnfinished := q.Open || q.Report.Pending || q.Report.WithResult || q.Suspended
 	return isUnfinished || q.isMine || isLate || needsHead
 }
 

@@ -117,7 +117,7 @@ func (req *request) newCaseRow(listed *view.ListedCase) caseRow {
 // applicant's due date. That of a case which has ended, is suspended or has missed a limit is no countdown.
 func countsDownToStep(c *view.Case, now time.Time) bool {
 	deadline := c.Deadline(now)
-	hasMissedLimit := c.Overdue || deadline.Before(now)
+	hasMissedLimit := c.AnyOverdue || deadline.Before(now)
 	if c.Outcome != nil || c.Suspended || hasMissedLimit {
 		return false
 	}

@@ -169,11 +169,11 @@ func groupDigits(n int, lang i18n.Lang) string {
 
 // resultRow returns the results of the period among the cases that a query selects in a district.
 func (b *cityBuilder) resultRow(p report.Punctuality, district string, query engine.Query) figureRow {
-	query.Settled = b.doc.Period
+	query.Report.Settled = b.doc.Period
 	onTime := query
-	onTime.OnTime = true
+	onTime.Report.OnTime = true
 	late := query
-	late.Late = true
+	late.Report.Late = true
 
 	return figureRow{
 		Settled: b.figure(p.Settled, district, query),
@@ -187,7 +187,7 @@ func (b *cityBuilder) districtRow(district string, count *report.DistrictCount) 
 	row.Title = count.Title
 	row.URL = b.districtURL(district)
 	row.Overdue = b.figure(count.ResultOverdue, district, engine.Query{ResultOverdue: true})
-	row.StepLate = b.figure(count.StepLate, district, engine.Query{StepLate: true})
+	row.StepLate = b.figure(count.StepLate, district, engine.Query{Report: view.ReportFilter{StepLate: true}})
 	return row
 }
 
@@ -231,9 +231,11 @@ func (b *cityBuilder) completeHead(head *cityHead) {
 	hasFindings := slices.ContainsFunc(doc.Families, func(f report.FamilyCount) bool { return f.Count() > 0 })
 	// Behind counts the entries that the figures do not include yet. A voided case may be in no figure, and still have
 	// a finding.
-	hasFigures := total.Cases+total.Children+total.Settled+total.Overdue+doc.Behind != 0
+	hasFigures := total.Cases+total.Children+total.Settled+total.AnyOverdue+doc.Behind != 0
 	head.IsEmpty = !hasFindings && !hasFigures
-	head.Missed = b.figure(doc.InPeriod.Missed, b.district, engine.Query{MissedIn: doc.Period})
+	head.Missed = b.figure(doc.InPeriod.Missed, b.district, engine.Query{
+		Report: view.ReportFilter{MissedIn: doc.Period},
+	})
 }
 
 // dateline says of which districts, period and time the overview is.
@@ -272,9 +274,11 @@ const maxTileIndicators = 2
 // tile returns the figure of a family of findings, with its colour and a note on what was found.
 func (b *cityBuilder) tile(family *report.FamilyCount) tile {
 	result := tile{
-		figure: b.figure(family.Count(), b.district, engine.Query{FoundIn: b.doc.Period, Family: string(family.Family)}),
-		Title:  family.Family.Title().In(b.lang),
-		Tone:   "warning",
+		figure: b.figure(family.Count(), b.district, engine.Query{
+			Report: view.ReportFilter{FoundIn: b.doc.Period, Family: string(family.Family)},
+		}),
+		Title: family.Family.Title().In(b.lang),
+		Tone:  "warning",
 	}
 
 	if family.Family == finding.OfficeHabits { // it counts units, so there is no list of cases to link to
@@ -318,7 +322,9 @@ func (b *cityBuilder) tile(family *report.FamilyCount) tile {
 func (b *cityBuilder) delayParts(overdue, settledLate int) []figure {
 	now := b.figure(overdue, b.district, engine.Query{ResultOverdue: true})
 	now.Text = b.say("tile::%d overdue", overdue)
-	settled := b.figure(settledLate, b.district, engine.Query{Settled: b.doc.Period, Late: true})
+	settled := b.figure(settledLate, b.district, engine.Query{
+		Report: view.ReportFilter{Settled: b.doc.Period, Late: true},
+	})
 	settled.Text = b.say("tile::%d settled late", settledLate)
 	return slices.DeleteFunc([]figure{now, settled}, func(part figure) bool { return part.N == 0 })
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/report"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // comparisonPage is the overview of several districts: how they compare, whom to follow up and to praise, and where
@@ -174,7 +175,9 @@ func (b *cityBuilder) comparedDistricts() (compared []*report.DistrictCount) {
 
 // comparedCases counts the cases on which the verdicts of a district rest.
 func (b *cityBuilder) comparedCases(district *report.DistrictCount) figure {
-	return b.figure(district.Comparison.Cases, district.District, engine.Query{ComparedIn: b.doc.Period})
+	return b.figure(district.Comparison.Cases, district.District, engine.Query{
+		Report: view.ReportFilter{ComparedIn: b.doc.Period},
+	})
 }
 
 // namedDistricts describes some districts, each by the measures in which it has the given verdict. For Better, only

@@ -6,6 +6,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/report"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // cityDetailsPage has the full tables of an overview of several districts, and its trend.
@@ -29,8 +30,10 @@ type trendBar struct {
 // detailsPage adds the full tables to the head.
 func (b *cityBuilder) detailsPage(head cityHead) cityDetailsPage {
 	return cityDetailsPage{
-		cityHead:    head,
-		Circling:    b.figure(b.doc.Total().Circulating, b.district, engine.Query{Circulating: true}),
+		cityHead: head,
+		Circling: b.figure(b.doc.Total().Circulating, b.district, engine.Query{
+			Report: view.ReportFilter{Circulating: true},
+		}),
 		Trend:       b.trend(),
 		Definitions: b.definitions(),
 		Districts:   b.districtRows(),
@@ -41,7 +44,7 @@ func (b *cityBuilder) detailsPage(head cityHead) cityDetailsPage {
 // districtRows returns the rows of the districts that have cases, by name.
 func (b *cityBuilder) districtRows() (rows []figureRow) {
 	for i := range b.doc.Districts {
-		if d := &b.doc.Districts[i]; d.Cases+d.Children+d.Settled+d.Overdue > 0 {
+		if d := &b.doc.Districts[i]; d.Cases+d.Children+d.Settled+d.AnyOverdue > 0 {
 			rows = append(rows, b.districtRow(d.District, d))
 		}
 	}
@@ -71,7 +74,9 @@ func (b *cityBuilder) trend() []trendBar {
 		year, month, _ := first.Civil()
 		height := max(2, tallest*count.Late()/mostLate) // a month whose results were all on time keeps a visible bar
 		bars = append(bars, trendBar{
-			figure:        b.figure(count.Late(), b.district, engine.Query{Settled: count.Month, Late: true}),
+			figure: b.figure(count.Late(), b.district, engine.Query{
+				Report: view.ReportFilter{Settled: count.Month, Late: true},
+			}),
 			Month:         fmt.Sprintf("%d/%d", month, year),
 			Label:         b.say("%d late {result|results}, %s", count.Late(), count.Month.Title().In(b.lang)),
 			X:             pitch*i + pitch/2,

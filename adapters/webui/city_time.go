@@ -35,7 +35,7 @@ type monthBar struct {
 
 // excessURL returns the URL of the list of those cases of a query that had excess in the period.
 func (b *cityBuilder) excessURL(district string, query engine.Query) string {
-	query.ExcessIn = b.doc.Period
+	query.Report.ExcessIn = b.doc.Period
 	return casesURL(district, query)
 }
 
@@ -56,7 +56,7 @@ func (b *cityBuilder) lostRows(charges []view.Charge) (rows []lostRow) {
 			Percent: percentOf(lost.Seconds, charges[0].Seconds),
 		}
 		if unit := lost.Party.Unit; unit != nil {
-			row.URL = b.excessURL(*lost.Party.District, engine.Query{Charged: *unit})
+			row.URL = b.excessURL(*lost.Party.District, engine.Query{Report: view.ReportFilter{Charged: *unit}})
 		}
 		rows = append(rows, row)
 	}
@@ -67,8 +67,14 @@ func (b *cityBuilder) lostRows(charges []view.Charge) (rows []lostRow) {
 func (b *cityBuilder) bottleneckRows() (rows []bottleneckRow) {
 	for i := range b.doc.Bottlenecks {
 		step := &b.doc.Bottlenecks[i]
-		cases := b.excessURL(b.district, engine.Query{Procedure: step.Procedure, Step: step.Step})
-		counted := engine.Query{ComparedIn: b.doc.Period, Procedure: step.Procedure, Step: step.Step}
+		cases := b.excessURL(b.district, engine.Query{
+			Procedure: step.Procedure,
+			Report:    view.ReportFilter{Step: step.Step},
+		})
+		counted := engine.Query{
+			Procedure: step.Procedure,
+			Report:    view.ReportFilter{ComparedIn: b.doc.Period, Step: step.Step},
+		}
 		row := bottleneckRow{
 			Title:   step.Title,
 			Context: step.ProcedureTitle,

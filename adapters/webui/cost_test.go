@@ -23,11 +23,11 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/audit"
+	"github.com/motcua/motcua/engine/auth/signin"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/signin"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/store/storetest"
-	"github.com/motcua/motcua/engine/testenv"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -236,6 +236,7 @@ func newCostWard(t *testing.T, permitText string, districts ...string) *costWard
 		Store: w.proxy, Calendars: procedures.Calendar, Attachments: &memory.Attachments{},
 		Plugins:    []engine.Plugin{audit.New()},
 		Procedures: func(string) ([]byte, error) { return []byte(permitText), nil },
+		Builtins:   engine.AllBuiltins(),
 	})
 	w.fixture = &fixture{Engine: eng, t: t}
 	w.check(err)

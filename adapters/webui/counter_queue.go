@@ -201,7 +201,7 @@ func (req *request) addCounterMoves(row *caseRow, c *view.ListedCase, from strin
 // can confirm that. If the move's base is outdated, the move is not possible or it lacks a required field, confirming
 // would not help, so it leaves the answer to the engine.
 func (req *request) checkSupplement(ref string, move engine.Command) error {
-	doc, err := req.client.Options(req.ctx(), ref, engine.Opening{Command: move})
+	doc, err := req.client.Options(req.ctx(), ref, move)
 	if err != nil {
 		return nil // the move is tried all the same, and reports its own error
 	}

@@ -102,7 +102,9 @@ func (req *request) showDemo() error {
 // bouncedCaseRole returns the button that opens a case which is in a loop and at another office now. The visitor sees
 // it as the head of the unit that sent it. The button has no officer if there is no such case.
 func (req *request) bouncedCaseRole(operator *engine.Client) (demoRole, error) {
-	list, err := operator.Cases(req.ctx(), engine.Query{Circulating: true, WaitsFor: procedure.WaitsForAgency})
+	list, err := operator.Cases(req.ctx(), engine.Query{
+		Report: view.ReportFilter{Circulating: true, WaitsFor: procedure.WaitsForAgency},
+	})
 	if err != nil {
 		return demoRole{}, err
 	}

@@ -148,7 +148,9 @@ func (b *deskBuilder) renderPage(status int, notice *banner) error {
 	hasNoWork := errors.Is(err, engine.ErrDenied)
 
 	// The count of findings to follow up is an extra. A user who may not list the district's cases goes without it.
-	followUp, err := b.findCases(b.client.Within(b.home.District), engine.Query{FollowUp: true})
+	followUp, err := b.findCases(b.client.Within(b.home.District), engine.Query{
+		Report: view.ReportFilter{FollowUp: true},
+	})
 	if err != nil && !errors.Is(err, engine.ErrDenied) {
 		return err
 	}

@@ -374,7 +374,7 @@ func placeholderFaults(file engine.File) (faults []source.Fault) {
 	if isPlaceholderBasis(draft.Legal.Basis) {
 		report("legal.basis")
 	}
-	for _, clock := range draft.Clocks {
+	for _, clock := range draft.Timers {
 		// A clock that a template has added is not in the file, so the author has no line there to correct.
 		_, isWritten := positions["clocks."+clock.Name]
 		if isWritten && isPlaceholderBasis(clock.Basis) {

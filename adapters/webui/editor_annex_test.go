@@ -14,8 +14,8 @@ import (
 	"testing"
 
 	"github.com/motcua/motcua/adapters/annex"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/testenv"
 )
 
 const annexURL = "/editor/annex"

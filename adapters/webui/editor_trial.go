@@ -444,8 +444,13 @@ func (t *trialRun) addCase(page *trialPage) error {
 
 // optionsOf returns what an actor can do to the current case, or how they can open it.
 func (t *trialRun) optionsOf(actor string) ([]view.Option, error) {
-	opening := engine.Opening{Procedure: t.current.Procedure, Command: engine.Command{Actor: actor}}
-	doc, err := t.client.Options(t.ctx(), t.current.ID, opening)
+	cmd := engine.Command{Actor: actor}
+	if t.current.ID == "" {
+		doc, err := t.client.OpeningOptions(t.ctx(), engine.Opening{Procedure: t.current.Procedure, Command: cmd})
+		return doc.Options, err
+	}
+
+	doc, err := t.client.Options(t.ctx(), t.current.ID, cmd)
 	return doc.Options, err
 }
 

@@ -158,15 +158,17 @@ const itemsField = "lacks.items"
 // loadForm fills form with the fields of its move, which can depend on the given values. For an
 // empty ref it is the form that opens a case of a procedure. If the engine returns the option beside an error, the
 // form is filled all the same: [request.openingForm] needs its fields to tell which input to keep.
-func (req *request) loadForm(form *moveForm, ref, procedure string, given url.Values) error {
-	opening := engine.Opening{
-		Procedure: procedure,
-		Received:  given.Get("received"),
-		Command:   engine.Command{Event: form.Event, Actor: req.user.Officer, For: form.For},
-	}
-	readFields(&opening.Command, given)
+func (req *request) loadForm(form *moveForm, ref, procedure string, given url.Values) (err error) {
+	cmd := engine.Command{Event: form.Event, Actor: req.user.Officer, For: form.For}
+	readFields(&cmd, given)
 
-	doc, err := req.client.Options(req.ctx(), ref, opening)
+	var doc view.Options
+	if ref == "" {
+		opening := engine.Opening{Command: cmd, Procedure: procedure, Received: given.Get("received")}
+		doc, err = req.client.OpeningOptions(req.ctx(), opening)
+	} else {
+		doc, err = req.client.Options(req.ctx(), ref, cmd)
+	}
 	if option := findOption(doc.Options, form.Event); option != nil {
 		form.version = doc.Version
 		form.resultDue = doc.ResultDue

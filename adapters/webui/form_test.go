@@ -58,7 +58,7 @@ func TestAFormAsksForTheFileThatItsBranchIssues(t *testing.T) {
 		`needs: ["drawing?"], choose: [{when: count.ask == 0, needs: [drawing], issues: drawing, to: sign}, {to: sign}]}`, 1))
 	number := act.fileCase("Trần Thị Nở")
 	isRequired := func() bool {
-		submit := engine.Opening{Command: engine.Command{Event: "submit", Actor: "an"}}
+		submit := engine.Command{Event: "submit", Actor: "an"}
 		doc, err := act.in("xa-a").Options(t.Context(), number, submit)
 		act.check(err)
 		return doc.Options[0].Form.Field("drawing").Required

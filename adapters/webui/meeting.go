@@ -101,7 +101,7 @@ func (b *meetingBuilder) count(n int, query engine.Query) figure {
 // excess returns working time with the link to the list of the cases in which it arose. That list is of the overview's
 // period unless the query names another.
 func (b *meetingBuilder) excess(seconds int64, query engine.Query) figure {
-	query.ExcessIn = cmp.Or(query.ExcessIn, b.doc.Period)
+	query.Report.ExcessIn = cmp.Or(query.Report.ExcessIn, b.doc.Period)
 	excess := b.count(int(seconds), query)
 	excess.Text = b.workingSpan(seconds, b.doc.Workday)
 	return excess
@@ -112,7 +112,7 @@ type workloadCells struct{ Pending, Overdue figure }
 
 // workload links the numbers of a workload to the cases that a query selects, narrowed to the pending and the overdue.
 func (b *meetingBuilder) workload(load report.Workload, query engine.Query) workloadCells {
-	query.Pending = true
+	query.Report.Pending = true
 	pending := b.count(load.Pending, query)
 
 	query.ResultOverdue = true
@@ -128,11 +128,11 @@ func (b *meetingBuilder) charts() []weekChart {
 	period := b.doc.InPeriod
 
 	received := b.chart(b.say("chart::Received"), "", func(w report.WeekCount) figure {
-		return b.count(w.Received, engine.Query{ReceivedIn: w.Week})
+		return b.count(w.Received, engine.Query{Report: view.ReportFilter{ReceivedIn: w.Week}})
 	})
 
 	missed := b.chart(b.say("Missed their due date"), "danger", func(w report.WeekCount) figure {
-		return b.count(w.Missed, engine.Query{MissedIn: w.Week})
+		return b.count(w.Missed, engine.Query{Report: view.ReportFilter{MissedIn: w.Week}})
 	})
 	missed.Whole.Text = b.wholeOf(period.OnTime + period.Missed)
 
@@ -153,7 +153,7 @@ func (b *meetingBuilder) charts() []weekChart {
 	}
 
 	excess := b.chart(b.say("Excess over the time allowed"), "warning", func(w report.WeekCount) figure {
-		return b.excess(w.ExcessSeconds, engine.Query{ExcessIn: w.Week})
+		return b.excess(w.ExcessSeconds, engine.Query{Report: view.ReportFilter{ExcessIn: w.Week}})
 	})
 	return []weekChart{received, missed, overdue, excess}
 }
@@ -170,8 +170,10 @@ func (b *meetingBuilder) workloadAfter(period report.WeekCount) workloadCells {
 		return b.workload(period.Workload, engine.Query{})
 	}
 	return workloadCells{
-		Pending: b.count(period.Pending, engine.Query{PendingAfter: period.Week}),
-		Overdue: b.count(period.ResultOverdue, engine.Query{PendingAfter: period.Week, WasOverdue: true}),
+		Pending: b.count(period.Pending, engine.Query{Report: view.ReportFilter{PendingAfter: period.Week}}),
+		Overdue: b.count(period.ResultOverdue, engine.Query{
+			Report: view.ReportFilter{PendingAfter: period.Week, WasOverdue: true},
+		}),
 	}
 }
 
@@ -215,7 +217,10 @@ func (b *meetingBuilder) bottleneck() *bottleneckLine {
 	}
 
 	worst := &b.doc.Bottlenecks[0]
-	excess := b.excess(worst.ExcessSeconds, engine.Query{Procedure: worst.Procedure, Step: worst.Step})
+	excess := b.excess(worst.ExcessSeconds, engine.Query{
+		Procedure: worst.Procedure,
+		Report:    view.ReportFilter{Step: worst.Step},
+	})
 	return &bottleneckLine{
 		Step:      worst.Title,
 		Procedure: shortTitle(worst.ProcedureTitle),
@@ -226,7 +231,9 @@ func (b *meetingBuilder) bottleneck() *bottleneckLine {
 
 // findings sums up the overview's unanswered findings, and adds its loops and office habits.
 func (b *meetingBuilder) findings() findingsLine {
-	line := findingsLine{Circling: b.count(b.doc.Total().Circulating, engine.Query{Circulating: true})}
+	line := findingsLine{Circling: b.count(b.doc.Total().Circulating, engine.Query{
+		Report: view.ReportFilter{Circulating: true},
+	})}
 	findings := 0
 	cases := map[report.CaseKey]bool{} // one may have findings of several families
 	for _, family := range b.doc.Families {
@@ -246,14 +253,16 @@ func (b *meetingBuilder) findings() findingsLine {
 		}
 	}
 
-	line.Total = b.count(findings, engine.Query{FoundIn: b.doc.Period, Unanswered: true})
+	line.Total = b.count(findings, engine.Query{Report: view.ReportFilter{FoundIn: b.doc.Period, Unanswered: true}})
 	line.Total.Text = b.inCases(b.say("%d unanswered {finding|findings}", findings), findings, len(cases))
 	return line
 }
 
 // unanswered counts the findings of a family that await an answer.
 func (b *meetingBuilder) unanswered(family *report.FamilyCount) figure {
-	query := engine.Query{FoundIn: b.doc.Period, Family: string(family.Family), Unanswered: true}
+	query := engine.Query{
+		Report: view.ReportFilter{FoundIn: b.doc.Period, Family: string(family.Family), Unanswered: true},
+	}
 	counted := b.count(family.Unanswered, query)
 	counted.Text = b.say("%s (%s)", family.Family.Title(), b.inCases(counted.Text, counted.N, len(family.UnansweredCases)))
 	return counted
@@ -289,7 +298,7 @@ const (
 func (b *meetingBuilder) overdueRows() ([]overdueRow, error) {
 	// The overview lists the cases with a late step too, after the overdue ones.
 	var ids []string
-	for _, c := range firstN(b.doc.Overdue, maxOverdueRows) {
+	for _, c := range firstN(b.doc.AnyOverdue, maxOverdueRows) {
 		if !c.IsStepLate() {
 			ids = append(ids, c.ID)
 		}
@@ -308,7 +317,7 @@ func (b *meetingBuilder) overdueRows() ([]overdueRow, error) {
 	// The rows keep the order of the overview, which also has the shares. Its cases that were not asked for above are
 	// not in found, and get no row.
 	var rows []overdueRow
-	for _, overdue := range b.doc.Overdue {
+	for _, overdue := range b.doc.AnyOverdue {
 		if i := slices.IndexFunc(found.Cases, func(c view.ListedCase) bool { return c.ID == overdue.ID }); i >= 0 {
 			rows = append(rows, b.overdueRow(&found.Cases[i], overdue.Shares))
 		}

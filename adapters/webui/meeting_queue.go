@@ -10,6 +10,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/report"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // queueRow has the pending cases of a procedure, or of all procedures without a row.
@@ -52,7 +53,7 @@ func (b *meetingBuilder) queueRows() ([]queueRow, error) {
 		var sum report.Workload
 		var query engine.Query
 		for _, queues := range rest {
-			query.Procedures = append(query.Procedures, queues.name)
+			query.Report.Procedures = append(query.Report.Procedures, queues.name)
 			sum.Pending += queues.Pending
 			sum.ResultOverdue += queues.ResultOverdue
 		}
@@ -122,7 +123,7 @@ func (b *meetingBuilder) addStepToLookAt(row *queueRow, steps []report.Queue) {
 	})
 	row.Step = worst.Title
 
-	query := engine.Query{Procedure: worst.Procedure, State: worst.Step, Pending: true}
+	query := engine.Query{Procedure: worst.Procedure, State: worst.Step, Report: view.ReportFilter{Pending: true}}
 	switch {
 	case worst.ResultOverdue > 0:
 		query.ResultOverdue = true
@@ -130,7 +131,7 @@ func (b *meetingBuilder) addStepToLookAt(row *queueRow, steps []report.Queue) {
 		row.Why = b.count(worst.ResultOverdue, query)
 		row.Why.Text = b.say("%d of %d overdue", worst.ResultOverdue, worst.Here)
 	case worst.StepLate > 0:
-		query.StepLate = true
+		query.Report.StepLate = true
 		row.Tone = "warning"
 		row.Why = b.count(worst.StepLate, query)
 		row.Why.Text = b.say("%d of %d step late", worst.StepLate, worst.Here)
@@ -218,10 +219,10 @@ func (b *meetingBuilder) newPathStrip(steps []procedure.Step, queues *procedureQ
 
 // pendingIn counts the cases in some queues of a procedure.
 func (b *meetingBuilder) pendingIn(name string, queues ...report.Queue) figure {
-	query := engine.Query{Procedure: name, Pending: true}
+	query := engine.Query{Procedure: name, Report: view.ReportFilter{Pending: true}}
 	here := 0
 	for _, queue := range queues {
-		query.States = append(query.States, queue.Step)
+		query.Report.States = append(query.Report.States, queue.Step)
 		here += queue.Here
 	}
 	return b.count(here, query)

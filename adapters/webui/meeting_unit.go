@@ -57,7 +57,7 @@ func (b *meetingBuilder) unitGroups() []unitGroup {
 
 	if waits := b.doc.OtherWaits; waits.Pending > 0 {
 		title := b.say("Waiting for an applicant, a date or a request")
-		cells := b.workload(waits, engine.Query{OtherWaits: true})
+		cells := b.workload(waits, engine.Query{Report: view.ReportFilter{OtherWaits: true}})
 		groups = append(groups, unitGroup{partyRow: partyRow{Title: title, workloadCells: cells}})
 	}
 	return groups
@@ -124,7 +124,7 @@ func (b *meetingBuilder) unitGroup(unit *report.UnitCount) unitGroup {
 		Title:         unit.Label().In(b.lang),
 		workloadCells: b.workload(unit.Workload, engine.Query{Unit: unit.Unit}),
 		Steps:         b.stepsOver(unit.Steps),
-		Excess:        b.excess(unit.ExcessSeconds, engine.Query{Charged: unit.Unit}),
+		Excess:        b.excess(unit.ExcessSeconds, engine.Query{Report: view.ReportFilter{Charged: unit.Unit}}),
 	}}
 
 	// The overview compares the district's units, and names those that did well and those that did worse.
@@ -144,16 +144,21 @@ func (b *meetingBuilder) unitGroup(unit *report.UnitCount) unitGroup {
 	// the figures of an officer who is left out. A remainder with neither cases nor excess needs no row.
 	if rest := deref(unit.Remainder); rest.Pending > 0 || rest.ExcessSeconds > 0 {
 		group.Members = append(group.Members, partyRow{
-			Title:         b.say("The unit itself: what is no single officer’s"),
-			workloadCells: b.workload(rest.Workload, engine.Query{Unit: unit.Unit, Unassigned: true}),
-			Excess:        b.excess(rest.ExcessSeconds, engine.Query{Charged: unit.Unit, Unassigned: true}),
+			Title: b.say("The unit itself: what is no single officer’s"),
+			workloadCells: b.workload(rest.Workload, engine.Query{
+				Unit:   unit.Unit,
+				Report: view.ReportFilter{Unassigned: true},
+			}),
+			Excess: b.excess(rest.ExcessSeconds, engine.Query{
+				Report: view.ReportFilter{Charged: unit.Unit, Unassigned: true},
+			}),
 		})
 	}
 	return group
 }
 
 func (b *meetingBuilder) bodyRow(body report.BodyCount) partyRow {
-	query := engine.Query{Agency: body.Title}
+	query := engine.Query{Report: view.ReportFilter{Agency: body.Title}}
 	row := partyRow{
 		Title:         body.Title,
 		Tags:          []rowTag{{Text: b.say("tag::outside")}},
@@ -184,7 +189,9 @@ func (b *meetingBuilder) officerRow(unit string, officer report.OfficerCount) pa
 		Title:         officer.Name,
 		URL:           officerURL(b.district.District, officer.Officer, b.doc.Period),
 		workloadCells: b.workload(officer.Workload, engine.Query{Unit: unit, Officer: officer.Officer}),
-		Excess:        b.excess(officer.ExcessSeconds, engine.Query{Charged: officer.Officer}),
+		Excess: b.excess(officer.ExcessSeconds, engine.Query{
+			Report: view.ReportFilter{Charged: officer.Officer},
+		}),
 	}
 	if leave := b.district.LeaveOn(officer.Officer, b.doc.Zone.DateOf(b.doc.Until)); leave != nil {
 		row.Tags = []rowTag{{Text: b.say("away until %s", view.ShortDate(leave.To).In(b.lang))}}

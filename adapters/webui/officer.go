@@ -107,18 +107,27 @@ func (b *officerBuilder) page() officerPage {
 		OverviewURL: buildURL("/city", overview),
 		Dateline:    b.dateline(),
 		Name:        name,
-		Work:        b.work(log.Steps, log.Worked.All, engine.Query{WorkedIn: log.Period}),
+		Work:        b.work(log.Steps, log.Worked.All, engine.Query{Report: view.ReportFilter{WorkedIn: log.Period}}),
 
-		Pending:  b.cases(log.Pending, engine.Query{Officer: log.Officer, Pending: true}),
-		Overdue:  b.cases(log.ResultOverdue, engine.Query{Officer: log.Officer, Pending: true, ResultOverdue: true}),
-		StepLate: b.cases(log.StepLate, engine.Query{Officer: log.Officer, Pending: true, StepLate: true}),
+		Pending: b.cases(log.Pending, engine.Query{Officer: log.Officer, Report: view.ReportFilter{Pending: true}}),
+		Overdue: b.cases(log.ResultOverdue, engine.Query{
+			Officer:       log.Officer,
+			ResultOverdue: true,
+			Report:        view.ReportFilter{Pending: true},
+		}),
+		StepLate: b.cases(log.StepLate, engine.Query{
+			Officer: log.Officer,
+			Report:  view.ReportFilter{Pending: true, StepLate: true},
+		}),
 		Absences: b.absences(),
 
-		Period:   view.Capitalise(log.Period.Title().In(b.lang)),
-		Periods:  b.periods(),
-		Steps:    b.stepRows(),
-		Visits:   b.visitRows(),
-		AllCases: b.cases(len(log.Charged), engine.Query{ExcessIn: log.Period, Charged: log.Officer}),
+		Period:  view.Capitalise(log.Period.Title().In(b.lang)),
+		Periods: b.periods(),
+		Steps:   b.stepRows(),
+		Visits:  b.visitRows(),
+		AllCases: b.cases(len(log.Charged), engine.Query{
+			Report: view.ReportFilter{ExcessIn: log.Period, Charged: log.Officer},
+		}),
 	}
 	page.Work.Text = b.inCases(b.say("%d {step|steps}", log.Steps), log.Steps, log.Worked.All)
 	page.Charts = b.charts()
@@ -148,7 +157,7 @@ func (b *officerBuilder) cases(n int, query engine.Query) figure {
 
 // work returns a count of the officer's steps with the link to their cases, which a query selects by period and kind.
 func (b *officerBuilder) work(steps, cases int, query engine.Query) figure {
-	query.Worker = b.log.Officer
+	query.Report.Worker = b.log.Officer
 	counted := b.cases(steps, query)
 	counted.Text = b.inCases(counted.Text, steps, cases)
 	return counted
@@ -238,11 +247,11 @@ func (b *officerBuilder) charts() []weekChart {
 	log := b.log
 	count := func(n int64) string { return groupDigits(int(n), b.lang) }
 	charged := func(n int, period view.Period) figure {
-		return b.cases(n, engine.Query{ExcessIn: period, Charged: log.Officer})
+		return b.cases(n, engine.Query{Report: view.ReportFilter{ExcessIn: period, Charged: log.Officer}})
 	}
 
 	steps := b.chart(b.say("Steps, finished or not"), "", count, func(w report.OfficerWeek) figure {
-		return b.work(w.Steps, w.Worked.All, engine.Query{WorkedIn: w.Week})
+		return b.work(w.Steps, w.Worked.All, engine.Query{Report: view.ReportFilter{WorkedIn: w.Week}})
 	})
 	if median := log.UnitMedianSteps; median != nil { // nil if the officer had no role in the period, and so no unit
 		// A median of whole numbers is whole, or a half.
@@ -254,7 +263,9 @@ func (b *officerBuilder) charts() []weekChart {
 	}
 
 	returns := b.chart(b.say("Cases sent back"), "", count, func(w report.OfficerWeek) figure {
-		return b.work(w.Returns, w.Worked.Returned, engine.Query{WorkedIn: w.Week, SentBack: true})
+		return b.work(w.Returns, w.Worked.Returned, engine.Query{
+			Report: view.ReportFilter{WorkedIn: w.Week, SentBack: true},
+		})
 	})
 	cases := b.chart(b.say("Cases with excess"), "warning", count, func(w report.OfficerWeek) figure {
 		return charged(w.Cases, w.Week)

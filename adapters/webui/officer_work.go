@@ -43,9 +43,12 @@ func (b *officerBuilder) stepRows() (rows []stepWorkRow) {
 			P90:      b.timeBar(*step.P90Seconds, allowed),
 		}
 
-		query := engine.Query{WorkedIn: b.log.Period, Procedure: step.Procedure, Step: step.Step}
+		query := engine.Query{
+			Procedure: step.Procedure,
+			Report:    view.ReportFilter{WorkedIn: b.log.Period, Step: step.Step},
+		}
 		row.Done = b.work(step.Measured, step.Worked.All, query)
-		query.SentBack = true
+		query.Report.SentBack = true
 		row.SentBack = b.work(step.Returns, step.Worked.Returned, query)
 
 		if allowed > 0 { // a wait has no allowance, nor has a step to which no limit applies

@@ -21,8 +21,8 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/adapters/webui"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/auth/signin"
 	"github.com/motcua/motcua/engine/procedure"
-	"github.com/motcua/motcua/engine/signin"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
@@ -60,6 +60,7 @@ func newEmptyWard(t testing.TB) *fixture {
 	eng, err := engine.Open(t.Context(), engine.Config{
 		Store: memory.New(memory.Config{Virtual: true}), Calendars: procedures.Calendar, Random: rand.NewChaCha8([32]byte{}), Procedures: procedures.Load,
 		Attachments: &memory.Attachments{},
+		Builtins:    engine.AllBuiltins(),
 	})
 	p := &fixture{Engine: eng, t: t}
 	p.check(err)
@@ -115,7 +116,7 @@ func (act *fixture) fileAs(officer, name, applicant string) string {
 	act.t.Helper()
 	o := engine.Opening{Procedure: name, Command: engine.Command{Actor: officer, Input: map[string]any{}}}
 	ward := act.in("phuong-hoan-kiem")
-	doc, err := ward.Options(act.t.Context(), "", o)
+	doc, err := ward.OpeningOptions(act.t.Context(), o)
 	act.check(err)
 	for _, f := range doc.Options[0].Form {
 		switch {
@@ -166,7 +167,7 @@ func TestNobodyActsInAnotherWard(t *testing.T) {
 			t.Errorf("status %d, or the page tells of a case elsewhere", got.Code)
 		}
 	}
-	if c, err := p.Operator().Case(t.Context(), a.Case); err != nil || c.Seq != a.Entry.Seq {
+	if c, err := p.Operator().Case(t.Context(), a.Case); err != nil || c.Seq != a.RawEntry.Seq {
 		t.Errorf("the case was moved: %+v, %v", c.Seq, err)
 	}
 }
@@ -190,7 +191,7 @@ func TestThePageOfTheTutorialsCase(t *testing.T) {
 	for _, file := range heredoc.FindAllSubmatch(tutorial, -1) {
 		files[string(file[1])] = &fstest.MapFile{Data: file[2]}
 	}
-	p.Engine, err = engine.Open(t.Context(), engine.Config{Store: memory.New(memory.Config{Virtual: true}), Calendars: procedures.Calendar, Files: files, Language: "en"})
+	p.Engine, err = engine.Open(t.Context(), engine.Config{Store: memory.New(memory.Config{Virtual: true}), Calendars: procedures.Calendar, Files: files, Language: "en", Builtins: engine.AllBuiltins()})
 	p.check(err)
 	as := func(officer string, day, hour, minute int) *engine.Client {
 		p.check(p.Advance(t.Context(), time.Date(2026, time.April, day, hour-1, minute, 0, 0, time.UTC))) // British Summer Time

@@ -79,14 +79,14 @@ type procedurePage struct {
 
 	Documents         []string // those of the opening
 	Fee               string
-	Clocks            []clockRule
+	Timers            []timerRule
 	Moves             []render.MoveGroup
 	Basis, Unverified []string
 	Runs              []districtUse
 }
 
-// clockRule is a time limit of the whole case.
-type clockRule struct{ Title, Allowance string }
+// timerRule is a time limit of the whole case.
+type timerRule struct{ Title, Allowance string }
 
 // districtUse is a district that runs the procedure.
 type districtUse struct {
@@ -156,8 +156,8 @@ func (req *request) newProcedurePage(doc *view.Procedure, options render.MapOpti
 	if within, isDate := req.describeOverallLimit(doc); !isDate {
 		page.Within = within
 	}
-	for _, clock := range doc.Clocks {
-		page.Clocks = append(page.Clocks, clockRule{clock.Title.In(req.lang), clock.Allowance.In(req.lang)})
+	for _, clock := range doc.Timers {
+		page.Timers = append(page.Timers, timerRule{clock.Title.In(req.lang), clock.Allowance.In(req.lang)})
 	}
 	return page
 }
@@ -218,7 +218,7 @@ func (req *request) newDistrictUse(shown *view.Procedure, version int, adoption 
 		var title i18n.Text
 		if state := shown.Machine.State(name); state != nil {
 			title = state.Title
-		} else if clock := shown.Machine.Clock(name); clock != nil {
+		} else if clock := shown.Machine.Timer(name); clock != nil {
 			title = clock.Title
 		}
 

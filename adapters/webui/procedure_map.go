@@ -109,17 +109,17 @@ func mapCasesURL(figures *report.ProcedureMap, query engine.Query) string {
 // newMapHeadline sums up the figures of a map, with links to the cases that they count and a menu of periods.
 func (req *request) newMapHeadline(figures *report.ProcedureMap) *mapHeadline {
 	// Open cases of older versions may be in steps that are gone from the version on the map.
-	inGoneSteps := engine.Query{States: figures.GoneSteps, Open: true}
+	inGoneSteps := engine.Query{Open: true, Report: view.ReportFilter{States: figures.GoneSteps}}
 	headline := &mapHeadline{
 		Pending:     figures.Pending,
-		PendingURL:  mapCasesURL(figures, engine.Query{Pending: true}),
+		PendingURL:  mapCasesURL(figures, engine.Query{Report: view.ReportFilter{Pending: true}}),
 		Overdue:     figures.ResultOverdue,
 		OverdueURL:  mapCasesURL(figures, engine.Query{ResultOverdue: true}),
 		InGoneSteps: figure{N: figures.InGoneSteps, URL: mapCasesURL(figures, inGoneSteps)},
 		Period:      view.Capitalise(figures.Period.Title().In(req.lang)),
 		Periods:     req.mapPeriods(figures.Period),
 	}
-	headline.WithResult.URL = mapCasesURL(figures, engine.Query{WithResult: true})
+	headline.WithResult.URL = mapCasesURL(figures, engine.Query{Report: view.ReportFilter{WithResult: true}})
 	for _, period := range headline.Periods {
 		if period.IsCurrent { // "Last 13 weeks" says more than the numbers of those weeks
 			headline.Period = period.Title
@@ -140,7 +140,9 @@ func (req *request) newMapHeadline(figures *report.ProcedureMap) *mapHeadline {
 		step := figures.Step(*figures.Bottleneck)
 		excess := view.WorkingSpan(time.Duration(step.ExcessSeconds)*time.Second, figures.Workday)
 		headline.Bottleneck = req.say("Step %s is the bottleneck, with %s of excess.", step.Number, excess)
-		headline.BottleneckURL = mapCasesURL(figures, engine.Query{ExcessIn: figures.Period, Step: step.Step})
+		headline.BottleneckURL = mapCasesURL(figures, engine.Query{
+			Report: view.ReportFilter{ExcessIn: figures.Period, Step: step.Step},
+		})
 	}
 	return headline
 }

@@ -28,7 +28,7 @@ func (req *request) migrate() error {
 	page := migratePage{layout: req.newLayout(req.say("Migrate cases"), "/coverage")}
 
 	// A preview needs a reason too, and records none.
-	migration := engine.Migration{Procedure: req.r.PathValue("name"), Reason: "preview"}
+	migration := engine.Migration{Procedure: req.r.PathValue("name"), Reason: "preview", DryRun: true}
 	query := req.r.URL.Query()
 	migration.From, _ = strconv.Atoi(query.Get("from")) // Migrate rejects 0
 	migration.To, _ = strconv.Atoi(query.Get("to"))
@@ -53,7 +53,7 @@ func (req *request) migrate() error {
 			status, page.Notice = req.rejection(err)
 		} else {
 			migration.Reason = page.Why.Value()
-			migration.Apply = true
+			migration.DryRun = false
 		}
 	}
 

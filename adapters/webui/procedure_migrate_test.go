@@ -9,7 +9,7 @@ import (
 	"github.com/motcua/motcua/adapters/webui"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
-	"github.com/motcua/motcua/engine/signin"
+	"github.com/motcua/motcua/engine/auth/signin"
 	"github.com/motcua/motcua/engine/store/storetest"
 	"github.com/motcua/motcua/procedures"
 )
@@ -22,7 +22,11 @@ func TestAMigrationNamesTheDistrictsThatItLeavesOut(t *testing.T) {
 	act.check(err)
 
 	faulty := storetest.NewFaulty(act.store)
-	eng, err := engine.Open(t.Context(), engine.Config{Store: faulty, Calendars: procedures.Calendar})
+	eng, err := engine.Open(t.Context(), engine.Config{
+		Store:     faulty,
+		Calendars: procedures.Calendar,
+		Builtins:  engine.AllBuiltins(),
+	})
 	act.check(err)
 	people, err := signin.New(eng, signin.Config{})
 	act.check(err)

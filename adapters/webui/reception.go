@@ -474,9 +474,9 @@ func (req *request) postReception() error {
 // the counter these are one act, so the case need not be claimed first.
 func (req *request) redirectToReceipt(opened engine.Result) (err error) {
 	form := req.r.PostForm
-	hasReceipt := slices.Contains(opened.Entry.Issued, procedure.Receipt)
+	hasReceipt := slices.Contains(opened.RawEntry.Issued, procedure.Receipt)
 	if !hasReceipt && form.Get("later") == "" {
-		if hasReceipt, err = req.competent().issueReceipt(opened.Entry.Opening); err != nil {
+		if hasReceipt, err = req.competent().issueReceipt(opened.RawEntry.Opening); err != nil {
 			return err
 		}
 	}

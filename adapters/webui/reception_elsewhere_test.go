@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/testenv"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 )
 
 // The table of a receiving desk's rights. Every route must be in one of these lists.

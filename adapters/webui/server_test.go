@@ -18,9 +18,9 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/audit"
+	"github.com/motcua/motcua/engine/auth/signin"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/errs"
-	"github.com/motcua/motcua/engine/signin"
-	"github.com/motcua/motcua/engine/testenv"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
@@ -111,6 +111,7 @@ func newFixtureOf(t testing.TB, find func(string) ([]byte, error)) *fixture {
 	eng, err := engine.Open(t.Context(), engine.Config{
 		Store: st, Calendars: procedures.Calendar, Random: rand.NewChaCha8([32]byte{}),
 		Procedures: find, Attachments: &memory.Attachments{}, Plugins: []engine.Plugin{audit.New()},
+		Builtins: engine.AllBuiltins(),
 	})
 	p := &fixture{Engine: eng, store: st, t: t}
 	p.check(err)

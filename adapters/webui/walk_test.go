@@ -21,10 +21,10 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
-	"github.com/motcua/motcua/engine/testenv"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
@@ -156,7 +156,7 @@ func (w *walker) choose(c *view.CaseDetail) (officer, event string) {
 			continue
 		}
 		for _, officer := range starterStaff {
-			doc, err := w.As(engine.Identity{District: starterWard, Officer: officer}).Options(w.t.Context(), c.ID, engine.Opening{})
+			doc, err := w.As(engine.Identity{District: starterWard, Officer: officer}).Options(w.t.Context(), c.ID, engine.Command{})
 			if errors.Is(err, engine.ErrNotFound) {
 				continue // the case is confidential
 			}

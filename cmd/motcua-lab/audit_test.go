@@ -14,10 +14,11 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/audit"
+	"github.com/motcua/motcua/engine/auth/signin"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/procedure"
-	"github.com/motcua/motcua/engine/signin"
+	"github.com/motcua/motcua/engine/sla"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
@@ -98,7 +99,7 @@ func runHonestCity(t *testing.T, st store.Store, seed uint64) (town *city.City, 
 			adopted = at
 		case !isWithdrawn && at.After(city.Start.AddDate(0, 0, 44)):
 			if _, err = admin.For(operator).Adopt(ctx, admin.Adoption{Procedure: "loose-letter", Version: 2, Withdraw: true}); err == nil {
-				_, err = operator.Migrate(ctx, engine.Migration{Procedure: "loose-letter", From: 2, To: 1, Reason: "mistyped", Apply: true})
+				_, err = operator.Migrate(ctx, engine.Migration{Procedure: "loose-letter", From: 2, To: 1, Reason: "mistyped"})
 			}
 			isWithdrawn = true
 		}
@@ -117,9 +118,9 @@ type naiveCase struct {
 	casefile.Case
 	now       time.Time
 	calendar  *calendar.Calendar
-	runs      map[[2]any]casefile.Timer // the last state of each run of a clock, by name and number
-	steps     []casefile.Timer          // the visits in which an office worked, as they were last
-	corrected time.Time                 // the due that a correction has postponed, or zero
+	runs      map[[2]any]sla.Timer // the last state of each run of a clock, by name and number
+	steps     []sla.Timer          // the visits in which an office worked, as they were last
+	corrected time.Time            // the due that a correction has postponed, or zero
 
 	hasWorkOnLeave bool        // an officer made an entry while on leave
 	waitedOnLeave  bool        // somebody who could have worked on it was on leave
@@ -128,7 +129,7 @@ type naiveCase struct {
 }
 
 func (c *naiveCase) read(t *testing.T, eng *engine.Engine, id string) {
-	c.runs = map[[2]any]casefile.Timer{}
+	c.runs = map[[2]any]sla.Timer{}
 	for e, err := range eng.Operator().Journal(t.Context(), id, 0) {
 		check(t, err)
 		if visit := c.Visit; e.Kind.ChangesState() && c.Started() && c.Wait == "" {
@@ -145,7 +146,7 @@ func (c *naiveCase) read(t *testing.T, eng *engine.Engine, id string) {
 			check(t, err)
 			c.hasWorkOnLeave = c.hasWorkOnLeave || !rosters[c.District].Timeline.At(e.At).AwayUntil(e.Actor, e.At).IsZero()
 		}
-		for _, k := range c.Clocks {
+		for _, k := range c.Timers {
 			k.Pauses = slices.Clone(k.Pauses)
 			c.runs[[2]any{k.Name, k.Run}] = k
 		}
@@ -183,7 +184,7 @@ func (c *naiveCase) noteLeave(t *testing.T, eng *engine.Engine, until time.Time)
 }
 
 // isLate reports whether a timer would have run out with a limit under a calendar.
-func (c *naiveCase) isLate(k casefile.Timer, limit calendar.Limit, cal *calendar.Calendar) bool {
+func (c *naiveCase) isLate(k sla.Timer, limit calendar.Limit, cal *calendar.Calendar) bool {
 	due, _, err := cal.Due(limit, k.Started, k.Pauses)
 	if date, ok := calendar.ParseDate(c.Value(k.Limit.Until).Text); ok {
 		due, err = cal.CloseOf(date.Civil())
@@ -212,22 +213,22 @@ func (c *naiveCase) gains(national *calendar.Calendar, adopted time.Time) map[vi
 // responsible, or with an earlier due.
 func (c *naiveCase) mayGain(kind view.Check, national *calendar.Calendar) bool {
 	endsAfter := func(due time.Time) bool {
-		return !due.IsZero() && slices.ContainsFunc(c.Clocks, func(k casefile.Timer) bool { return !k.Expired && cmp.Or(k.Stopped, c.now).After(due) })
+		return !due.IsZero() && slices.ContainsFunc(c.Timers, func(k sla.Timer) bool { return !k.Expired && cmp.Or(k.Stopped, c.now).After(due) })
 	}
-	isLate := func(k casefile.Timer) bool { return !k.Expired && c.isLate(k, k.Limit.Limit, national) }
+	isLate := func(k sla.Timer) bool { return !k.Expired && c.isLate(k, k.Limit.Limit, national) }
 	isClosed := func(at time.Time) bool {
 		date := national.DateOf(at)
 		return len(national.Hours(date)) > 0 && len(c.calendar.Hours(date)) == 0
 	}
-	missesFirstDue := func(k casefile.Timer) bool { return cmp.Or(k.Stopped, c.now).After(k.FirstDue) }
+	missesFirstDue := func(k sla.Timer) bool { return cmp.Or(k.Stopped, c.now).After(k.FirstDue) }
 	switch kind {
 	case view.CheckOwnWord:
-		return c.hasOwnWord && (c.HasMissedLimit() || slices.ContainsFunc(c.Clocks, missesFirstDue))
+		return c.hasOwnWord && (c.HasMissedLimit() || slices.ContainsFunc(c.Timers, missesFirstDue))
 	case view.CheckClosure:
 		if slices.ContainsFunc(c.worked, isClosed) {
 			return true
 		}
-		return !c.Ended() && isLate(c.Visit) || len(c.Clocks) == 0 && slices.ContainsFunc(c.steps, isLate)
+		return !c.Ended() && isLate(c.Visit) || len(c.Timers) == 0 && slices.ContainsFunc(c.steps, isLate)
 	case view.CheckCorrection:
 		return endsAfter(c.corrected)
 	case view.CheckLeave:

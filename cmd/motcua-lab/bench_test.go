@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/motcua/motcua/cmd/internal/cli"
-	"github.com/motcua/motcua/engine/testenv"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 )
 
 // quick are the arguments of a quick benchmark.

@@ -16,10 +16,10 @@ import (
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/audit"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/report"
-	"github.com/motcua/motcua/engine/testenv"
 )
 
 // simulation runs a city in memory.
@@ -284,7 +284,7 @@ func TestSimulateKeepsASoundCity(t *testing.T) {
 	if err != nil || !v.OK || v.Cases == 0 {
 		t.Errorf("audit of the simulated city = %+v, %v; want OK with some cases", v, err)
 	}
-	eng, err := engine.Open(t.Context(), engine.Config{Store: st})
+	eng, err := engine.Open(t.Context(), engine.Config{Store: st, Builtins: engine.AllBuiltins()})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -11,9 +11,9 @@ import (
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/cmd/internal/server"
 	"github.com/motcua/motcua/engine/audit"
+	"github.com/motcua/motcua/engine/audit/seal"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/seal"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/motcua/motcua/engine/testenv"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 )
 
 // unchecked lists, by table, the columns that an audit cannot check: lazy bounds, leases, and the state of readers.

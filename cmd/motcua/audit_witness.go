@@ -23,8 +23,8 @@ import (
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/audit"
+	"github.com/motcua/motcua/engine/audit/seal"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/seal"
 )
 
 // witness is a run of `audit witness`.

@@ -113,7 +113,7 @@ func (f *correctionFlags) correct(ctx context.Context, s *session, args []string
 	if s.isInFuture(ctx, f.At) && !f.isDraft {
 		_ = s.engine.Advance(ctx, f.At) // fails on a real clock, and Do then refuses the time
 	}
-	doc, err := s.Options(ctx, f.ref, engine.Opening{Command: f.Command})
+	doc, err := s.Options(ctx, f.ref, f.Command)
 	if f.isDraft {
 		return s.printRefusal(s.app.PrintResult(doc, err))
 	}

@@ -14,7 +14,7 @@ import (
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/testenv"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 )
 
 func TestAKilledCommandForManyCasesCanBeRepeated(t *testing.T) {

@@ -12,7 +12,7 @@ import (
 
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/seal"
+	"github.com/motcua/motcua/engine/audit/seal"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -41,16 +41,16 @@ func caseListCmd(app *app) *cobra.Command {
 				flags.Limit = searchLimit
 			}
 
-			flags.Sample, err = sample.parse(cmd)
+			flags.Report.Sample, err = sample.parse(cmd)
 			if err != nil {
 				return err
 			}
 
 			// These filters select cases that need work, so the most urgent come first, unless --order is given. A
 			// sample has its own order.
-			isLate := flags.Overdue || flags.ResultOverdue || flags.StepLate
-			needsWork := flags.Open || flags.Pending || flags.Circulating || isLate
-			if flags.Order == "" && flags.Sample == nil && needsWork {
+			isLate := flags.AnyOverdue || flags.ResultOverdue || flags.Report.StepLate
+			needsWork := flags.Open || flags.Report.Pending || flags.Report.Circulating || isLate
+			if flags.Order == "" && flags.Report.Sample == nil && needsWork {
 				flags.Order = view.ByUrgency
 			}
 			return nil
@@ -94,6 +94,10 @@ func (f *listFlags) list(ctx context.Context, sess *session, _ []string) error {
 		// Mine needs no viewAs: the engine resolves the name, and leaves out the confidential cases that this officer
 		// may not see.
 		f.Mine = f.viewer
+
+		// --mine overrides --search, which then only adds the applicants' names.
+		f.Applicants = f.Applicants || f.Text != ""
+		f.Text = ""
 	} else if f.viewer != "" {
 		if err := sess.viewAs(ctx, f.district, f.viewer); err != nil {
 			return err
@@ -133,7 +137,7 @@ func (f *listFlags) adviseHead(ctx context.Context, s *session) error {
 		return err
 	}
 
-	found, err := s.Cases(ctx, engine.Query{FollowUp: true, Order: view.ByDue})
+	found, err := s.Cases(ctx, engine.Query{Order: view.ByDue, Report: view.ReportFilter{FollowUp: true}})
 	if errors.Is(err, engine.ErrDenied) {
 		return nil // the advice is an extra, so an officer who may not list these cases still gets the work list
 	}
@@ -164,26 +168,26 @@ func (f *listFlags) add(app *app, cmd *cobra.Command) {
 	flags.Add(&f.Outcome, "--outcome OUTCOME", "Filter by outcome")
 	flags.Add(&f.Unit, "--unit UNIT", "Filter by the unit that holds the case")
 	flags.Add(&f.Officer, "--officer OFFICER", "Filter by the officer who holds the case")
-	flags.Add((*string)(&f.WaitsFor), "--waits-for KIND", "Filter by what the case waits for: applicant, agency, child, date or program")
+	flags.Add((*string)(&f.Report.WaitsFor), "--waits-for KIND", "Filter by what the case waits for: applicant, agency, child, date or program")
 	flags.Add(&f.Task, "--task TASK", "Filter by the task of a program that the case waits for")
-	flags.Add(&f.TakenInBy, "--taken-in-by DISTRICT", "Show only cases that the desk of this district received for another")
+	flags.Add(&f.Report.TakenInBy, "--taken-in-by DISTRICT", "Show only cases that the desk of this district received for another")
 
 	flags.Add(&f.Open, "--open", "Show only open cases")
 	flags.Add(&f.Ended, "--ended", "Show only ended cases")
-	flags.Add(&f.Pending, "--pending", "Show only cases that have no result yet and have not ended")
+	flags.Add(&f.Report.Pending, "--pending", "Show only cases that have no result yet and have not ended")
 	flags.Add(&f.ResultOverdue, "--result-overdue", "Show only cases that are past the applicant's due date")
-	flags.Add(&f.Overdue, "--overdue", "Show only cases that are overdue or late in a step")
+	flags.Add(&f.AnyOverdue, "--overdue", "Show only cases that are overdue or late in a step")
 	flags.Add(&f.Suspended, "--suspended", "Show only suspended cases")
-	flags.Add(&f.Circulating, "--circulating", "Show only open cases that are in a loop")
+	flags.Add(&f.Report.Circulating, "--circulating", "Show only open cases that are in a loop")
 
-	flags.Add((*string)(&f.MissedIn), "--missed-in PERIOD", "Show only cases that first missed their due date in this period, such as 2026-W50 or 2026-W38..2026-W50")
-	flags.Add((*string)(&f.Settled), "--settled PERIOD", "Show only cases settled in this period, such as 2026-W50, 2026-11, 2026-Q4 or 2026")
-	flags.Add(&f.OnTime, "--on-time", "With --settled, show only cases settled on time")
-	flags.Add(&f.Late, "--late", "With --settled, show only cases settled late")
+	flags.Add((*string)(&f.Report.MissedIn), "--missed-in PERIOD", "Show only cases that first missed their due date in this period, such as 2026-W50 or 2026-W38..2026-W50")
+	flags.Add((*string)(&f.Report.Settled), "--settled PERIOD", "Show only cases settled in this period, such as 2026-W50, 2026-11, 2026-Q4 or 2026")
+	flags.Add(&f.Report.OnTime, "--on-time", "With --settled, show only cases settled on time")
+	flags.Add(&f.Report.Late, "--late", "With --settled, show only cases settled late")
 
-	flags.Add((*string)(&f.ExcessIn), "--excess-in PERIOD", "Show only the cases behind the excess time of this period in the overview")
-	flags.Add(&f.Charged, "--charged NAME", "With --excess-in, show only cases with excess that is charged to this officer, or to this unit or its officers")
-	flags.Add(&f.Step, "--step STEP", "With --excess-in, --compared-in or --worked-in, count only this step")
+	flags.Add((*string)(&f.Report.ExcessIn), "--excess-in PERIOD", "Show only the cases behind the excess time of this period in the overview")
+	flags.Add(&f.Report.Charged, "--charged NAME", "With --excess-in, show only cases with excess that is charged to this officer, or to this unit or its officers")
+	flags.Add(&f.Report.Step, "--step STEP", "With --excess-in, --compared-in or --worked-in, count only this step")
 	f.addFigureFlags(app, cmd)
 
 	flags.Add(&f.dates.DueFrom, "--due-from TIME", "Show only cases due at or after this date or time")
@@ -207,29 +211,29 @@ func (f *listFlags) add(app *app, cmd *cobra.Command) {
 // addFigureFlags adds the filters that only the lists behind some figures of the reports need.
 func (f *listFlags) addFigureFlags(app *app, cmd *cobra.Command) {
 	flags := app.Flags(cmd)
-	flags.Add(&f.Procedures, "--procedures PROCEDURE,...", "Show only cases of one of these procedures")
-	flags.Add(&f.States, "--states STATE,...", "Show only cases in one of these states")
-	flags.Add(&f.Unassigned, "--unassigned", "Show only cases that no officer holds; with --charged, only excess of the unit itself")
-	flags.Add(&f.OtherWaits, "--other-waits", "Show only cases that wait for anything but an outside body")
-	flags.Add(&f.Agency, "--agency NAME", "Show only cases that wait for this outside body; with --excess-in, only its excess")
-	flags.Add(&f.WithResult, "--with-result", "Show only open cases that already have their result")
-	flags.Add(&f.StepLate, "--step-late", "Show only cases that are late in a step, but not past the applicant's due date")
+	flags.Add(&f.Report.Procedures, "--procedures PROCEDURE,...", "Show only cases of one of these procedures")
+	flags.Add(&f.Report.States, "--states STATE,...", "Show only cases in one of these states")
+	flags.Add(&f.Report.Unassigned, "--unassigned", "Show only cases that no officer holds; with --charged, only excess of the unit itself")
+	flags.Add(&f.Report.OtherWaits, "--other-waits", "Show only cases that wait for anything but an outside body")
+	flags.Add(&f.Report.Agency, "--agency NAME", "Show only cases that wait for this outside body; with --excess-in, only its excess")
+	flags.Add(&f.Report.WithResult, "--with-result", "Show only open cases that already have their result")
+	flags.Add(&f.Report.StepLate, "--step-late", "Show only cases that are late in a step, but not past the applicant's due date")
 
-	flags.Add((*string)(&f.ReceivedIn), "--received-in PERIOD", "Show only applications received in this period")
-	flags.Add((*string)(&f.PendingAfter), "--pending-after PERIOD", "Show only cases that were pending at the end of this period")
-	flags.Add(&f.WasOverdue, "--was-overdue", "With --pending-after, show only cases that were overdue then")
-	flags.Add((*string)(&f.ComparedIn), "--compared-in PERIOD", "Show only cases by which districts are compared in this period; with --step, those of that step")
+	flags.Add((*string)(&f.Report.ReceivedIn), "--received-in PERIOD", "Show only applications received in this period")
+	flags.Add((*string)(&f.Report.PendingAfter), "--pending-after PERIOD", "Show only cases that were pending at the end of this period")
+	flags.Add(&f.Report.WasOverdue, "--was-overdue", "With --pending-after, show only cases that were overdue then")
+	flags.Add((*string)(&f.Report.ComparedIn), "--compared-in PERIOD", "Show only cases by which districts are compared in this period; with --step, those of that step")
 
-	flags.Add((*string)(&f.MeasuredIn), "--measured-in PERIOD", "Show only cases that the process map measures for this period")
-	flags.Add(&f.From, "--moved-from STATE", "With --measured-in, show only cases that made a move from this state")
-	flags.Add(&f.To, "--moved-to STATE", "With --measured-in, show only cases that made a move to this state")
-	flags.Add((*string)(&f.WorkedIn), "--worked-in PERIOD", "Show only cases with a step in a work log for this period; --step narrows the step")
-	flags.Add(&f.Worker, "--worker OFFICER", "With --worked-in, show only cases in the work log of this officer")
-	flags.Add(&f.SentBack, "--sent-back", "Show only cases in which the move of --measured-in, or the step of --worked-in, sent the case back")
+	flags.Add((*string)(&f.Report.MeasuredIn), "--measured-in PERIOD", "Show only cases that the process map measures for this period")
+	flags.Add(&f.Report.From, "--moved-from STATE", "With --measured-in, show only cases that made a move from this state")
+	flags.Add(&f.Report.To, "--moved-to STATE", "With --measured-in, show only cases that made a move to this state")
+	flags.Add((*string)(&f.Report.WorkedIn), "--worked-in PERIOD", "Show only cases with a step in a work log for this period; --step narrows the step")
+	flags.Add(&f.Report.Worker, "--worker OFFICER", "With --worked-in, show only cases in the work log of this officer")
+	flags.Add(&f.Report.SentBack, "--sent-back", "Show only cases in which the move of --measured-in, or the step of --worked-in, sent the case back")
 
-	flags.Add((*string)(&f.FoundIn), "--found-in PERIOD", "Show only cases behind the findings of this period in the overview")
-	flags.Add(&f.Family, "--family NAME", "With --found-in, show only cases of this family of findings, such as delay")
-	flags.Add(&f.Unanswered, "--unanswered", "With --found-in, show only cases with a finding that nobody has answered")
+	flags.Add((*string)(&f.Report.FoundIn), "--found-in PERIOD", "Show only cases behind the findings of this period in the overview")
+	flags.Add(&f.Report.Family, "--family NAME", "With --found-in, show only cases of this family of findings, such as delay")
+	flags.Add(&f.Report.Unanswered, "--unanswered", "With --found-in, show only cases with a finding that nobody has answered")
 }
 
 // sampleFlags are the flags with which case list draws a sample.

@@ -13,9 +13,10 @@ import (
 func caseMigrateCmd(app *app) *cobra.Command {
 	var migration engine.Migration
 	var from, to, district, at string
+	var apply bool
 	// A run that only lists the cases opens the database read-only, so that it cannot change anything.
 	open := func(ctx context.Context) (*session, error) {
-		if migration.Apply {
+		if apply {
 			return app.openForUpdate(ctx, cli.Existing)
 		}
 		return app.open(ctx, app.DB, cli.ReadOnly)
@@ -42,6 +43,7 @@ keeps its version. It is safe to run the command again, including after an inter
 			if migration.Procedure, err = s.Resolve(ctx, errs.NounProcedure, engine.Scope{}, args[0]); err != nil {
 				return err
 			}
+			migration.DryRun = !apply
 			return s.migrateCases(ctx, migration, district, at)
 		}),
 	}
@@ -51,7 +53,7 @@ keeps its version. It is safe to run the command again, including after an inter
 	flags.Require(&to, "--to VERSION", "Migrate the cases to this version, which must be in force")
 	flags.Require(&migration.Reason, "--reason TEXT", "Record this reason in each case")
 	flags.Add(&migration.States, "--state OLD=NEW", "Map a state to its new name; an empty NEW waives a step that a case has not reached")
-	flags.Add(&migration.Apply, "--apply", "Record the migration; without this flag, nothing changes")
+	flags.Add(&apply, "--apply", "Record the migration; without this flag, nothing changes")
 	flags.Add(&district, "--district DISTRICT", "Migrate only in this district (default: all)")
 	flags.Add(&migration.By, "--as OFFICER", "Record this administrator as the author, written like tinh:lan if there are several districts (default: the operator)")
 	flags.Add(&at, "--at TIME", "With --apply, migrate at this time (virtual clock only)")
@@ -62,7 +64,7 @@ keeps its version. It is safe to run the command again, including after an inter
 // A district that could not be read is one, because its cases were not looked at, and the command must be run again.
 func (s *session) migrateCases(ctx context.Context, migration engine.Migration, district, at string) error {
 	// --at moves the virtual clock, and without --apply the database is opened read-only.
-	if at != "" && !migration.Apply {
+	if at != "" && migration.DryRun {
 		return cli.BadInput("--at needs --apply")
 	}
 

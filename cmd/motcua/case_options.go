@@ -7,6 +7,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/view"
 )
 
 func caseOptionsCmd(app *app) *cobra.Command {
@@ -25,7 +26,7 @@ func caseOptionsCmd(app *app) *cobra.Command {
 			}
 			return cobra.RangeArgs(1, 2)(cmd, args)
 		},
-		RunE: app.query(&at, func(ctx context.Context, s *session, args []string) error {
+		RunE: app.query(&at, func(ctx context.Context, s *session, args []string) (err error) {
 			args = append(args, "", "") // CASE and EVENT may be absent
 			flags.move = args[1]
 			if err := flags.complete(ctx, s, args[0]); err != nil {
@@ -35,8 +36,13 @@ func caseOptionsCmd(app *app) *cobra.Command {
 				return err
 			}
 
-			draft := engine.Opening{Command: flags.Command, Procedure: procedure, Received: received}
-			doc, err := s.Options(ctx, flags.ref, draft)
+			var doc view.Options
+			if flags.ref == "" {
+				opening := engine.Opening{Command: flags.Command, Procedure: procedure, Received: received}
+				doc, err = s.OpeningOptions(ctx, opening)
+			} else {
+				doc, err = s.Options(ctx, flags.ref, flags.Command)
+			}
 			if err != nil {
 				return s.printRefusal(err) // Options refuses an unknown event
 			}

@@ -39,7 +39,7 @@ func caseShowCmd(app *app) *cobra.Command {
 
 			// Reduce the case to what the applicant sees.
 			if isApplicant {
-				theirs, err := s.Options(ctx, ref, engine.Opening{Command: engine.Command{Actor: engine.Applicant}})
+				theirs, err := s.Options(ctx, ref, engine.Command{Actor: engine.Applicant})
 				if err != nil {
 					return err
 				}

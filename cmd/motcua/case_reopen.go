@@ -34,7 +34,7 @@ func (s *session) printReceiptPreview(ctx context.Context, opening engine.Openin
 		_ = s.engine.Advance(ctx, opening.At) // a real clock cannot be moved, which OpenCase reports
 	}
 
-	doc, err := s.Options(ctx, "", opening)
+	doc, err := s.OpeningOptions(ctx, opening)
 	if err != nil {
 		return
 	}

@@ -165,7 +165,7 @@ func (f *rulingFlags) preview(ctx context.Context, s *session, typed []string) e
 			return err
 		}
 		// The command names an event, so Options returns that one option, with its effect or its refusal.
-		options, err := s.Options(ctx, id, engine.Opening{Command: f.Command})
+		options, err := s.Options(ctx, id, f.Command)
 		if err != nil {
 			return s.printRefusal(err)
 		}

@@ -232,7 +232,7 @@ func TestCitusAnswersAClerkFromOneShard(t *testing.T) {
 
 	target := regexp.MustCompile(`^SELECT motcua\.\w+\('?(-?\d+)|motcua\.[a-z]+_(\d+)\b`) // a function's district, or a shard
 	for _, ward := range c.wards {
-		eng, err := engine.Open(t.Context(), engine.Config{Store: st})
+		eng, err := engine.Open(t.Context(), engine.Config{Store: st, Builtins: engine.AllBuiltins()})
 		must(t, err)
 		must(t, eng.RunOnce(t.Context())) // a running server has judged the clock and looked for planned files
 		s, err := server.New(t.Context(), server.Settings{}, server.Backend{Engine: eng}, slog.New(slog.DiscardHandler))

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/motcua/motcua/engine/testenv"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 )
 
 func TestADamagedCaseIsNamedOnceAndByItsNumber(t *testing.T) {

@@ -24,7 +24,7 @@ func addCensus(ctx context.Context, operator *engine.Client, city *report.City) 
 
 	city.Cases = 0
 	city.Children = new(0)
-	city.Overdue = []view.OverdueCase{}
+	city.AnyOverdue = []view.OverdueCase{}
 
 	for i := range city.Districts {
 		district := &city.Districts[i]
@@ -43,17 +43,17 @@ func addCensus(ctx context.Context, operator *engine.Client, city *report.City) 
 		}
 
 		// Details fills in Delay.
-		overdue, err := client.Cases(ctx, engine.Query{Open: true, Overdue: true, Details: true})
+		overdue, err := client.Cases(ctx, engine.Query{Open: true, AnyOverdue: true, Details: true})
 		if err != nil {
 			return err
 		}
 		for _, listed := range overdue.Cases {
-			city.Overdue = append(city.Overdue, *listed.Delay)
+			city.AnyOverdue = append(city.AnyOverdue, *listed.Delay)
 		}
 	}
 
 	mostOverdueFirst := func(a, b view.OverdueCase) int { return cmp.Compare(b.LateMinutes, a.LateMinutes) }
-	slices.SortStableFunc(city.Overdue, mostOverdueFirst)
+	slices.SortStableFunc(city.AnyOverdue, mostOverdueFirst)
 	return nil
 }
 

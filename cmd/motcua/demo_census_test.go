@@ -111,10 +111,10 @@ func TestACensusOfACity(t *testing.T) {
 	}
 	monday := time.Date(2026, 3, 2, 2, 0, 0, 0, time.UTC) // nine in the morning in Vietnam
 	db := memory.New(memory.Config{Virtual: true})
-	empty, err := engine.Open(ctx, engine.Config{Store: db})
+	empty, err := engine.Open(ctx, engine.Config{Store: db, Builtins: engine.AllBuiltins()})
 	check(err)
 	check(empty.Advance(ctx, monday)) // before the districts are loaded
-	eng, err := engine.Open(ctx, engine.Config{Store: db, Files: censusFiles, Calendars: procedures.Calendar, Language: "en"})
+	eng, err := engine.Open(ctx, engine.Config{Store: db, Files: censusFiles, Calendars: procedures.Calendar, Language: "en", Builtins: engine.AllBuiltins()})
 	check(err)
 	an := eng.As(engine.Identity{District: "ward", Officer: "an"})
 	chi := eng.As(engine.Identity{District: "ward", Officer: "chi"})
@@ -152,7 +152,7 @@ func TestACensusOfACity(t *testing.T) {
 func TestACensusCountsCasesByStatus(t *testing.T) {
 	var cases []view.ListedCase
 	for _, c := range []view.Case{
-		{Procedure: "permit", State: "check", Overdue: true},
+		{Procedure: "permit", State: "check", AnyOverdue: true},
 		{Procedure: "permit", State: "withdrawn", Outcome: new("withdrawn")},
 		{Procedure: "permit", State: "check", Suspended: true},
 		{Procedure: "permit", State: "ask", WaitsFor: new("applicant")},

@@ -11,7 +11,7 @@ import (
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/cmd/internal/city"
 	"github.com/motcua/motcua/cmd/internal/cli"
-	"github.com/motcua/motcua/engine/testenv"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -124,14 +124,14 @@ func testDatabaseIsSound(t *testing.T, db string, doc *render.Demo) {
 	if doc.Cases == 0 || sum != 0 || doc.Story == nil || doc.DB == nil || *doc.DB != db {
 		t.Errorf("%d cases, %d more than in the districts, story %v", doc.Cases, sum, doc.Story)
 	}
-	if all := doc.Total(); *all.Working+*all.Waiting+*all.Suspended != all.Open || *doc.Children == 0 || len(doc.Overdue) != all.Overdue {
-		t.Errorf("%d children, %d listed as overdue, %+v", *doc.Children, len(doc.Overdue), all)
+	if all := doc.Total(); *all.Working+*all.Waiting+*all.Suspended != all.Open || *doc.Children == 0 || len(doc.AnyOverdue) != all.AnyOverdue {
+		t.Errorf("%d children, %d listed as overdue, %+v", *doc.Children, len(doc.AnyOverdue), all)
 	}
-	if len(doc.Overdue) == 0 {
+	if len(doc.AnyOverdue) == 0 {
 		t.Error("nothing is overdue")
 	}
-	for _, l := range doc.Overdue {
-		if l.Holder == nil || l.Duty == nil || !l.Overdue || l.LateMinutes < 0 || !l.PassedAt.Before(doc.Until) || l.Limit == "" {
+	for _, l := range doc.AnyOverdue {
+		if l.Holder == nil || l.Duty == nil || !l.AnyOverdue || l.LateMinutes < 0 || !l.PassedAt.Before(doc.Until) || l.Limit == "" {
 			t.Errorf("overdue: %+v", l)
 		}
 	}
@@ -154,8 +154,8 @@ func testDatabaseIsSound(t *testing.T, db string, doc *render.Demo) {
 	}
 	_, out, _ = run("", "case", "list", "--overdue", "--json", "--db", db)
 	var listed struct{ Cases []view.Case }
-	if err := json.Unmarshal([]byte(out), &listed); err != nil || len(listed.Cases) != len(doc.Overdue) {
-		t.Errorf("case list tells of %d overdue, the demo of %d (%v)", len(listed.Cases), len(doc.Overdue), err)
+	if err := json.Unmarshal([]byte(out), &listed); err != nil || len(listed.Cases) != len(doc.AnyOverdue) {
+		t.Errorf("case list tells of %d overdue, the demo of %d (%v)", len(listed.Cases), len(doc.AnyOverdue), err)
 	}
 	before, err := os.ReadFile(db)
 	must(t, err)

@@ -23,7 +23,7 @@ import (
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/cmd/internal/server"
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/testenv"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 )
 
 var (
@@ -98,7 +98,7 @@ var servedLink = regexp.MustCompile(`(?:href|src)="((?:/docs|#)[^"]*)"`)
 // A visitor who has not signed in reaches every page and picture from /docs, and every link between them works.
 func TestTheServerShowsTheDocumentation(t *testing.T) {
 	st := memory.New(memory.Config{})
-	eng, err := engine.Open(t.Context(), engine.Config{Store: st})
+	eng, err := engine.Open(t.Context(), engine.Config{Store: st, Builtins: engine.AllBuiltins()})
 	must(t, err)
 	srv, err := server.New(t.Context(), server.Settings{}, (&app{&cli.App{}}).newBackend(eng, st), slog.New(slog.DiscardHandler))
 	must(t, err)

@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/adapters/postgres/pgtest"
-	"github.com/motcua/motcua/engine/testenv"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 )
 
 // repository is the top folder, as seen from this package.

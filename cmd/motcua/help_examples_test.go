@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/motcua/motcua/engine/testenv"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 )
 
 // exampleScripts returns the shell scripts that run the examples of the help, each after the steps that it presumes.

@@ -13,7 +13,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/motcua/motcua/engine/testenv"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 )
 
 // overrideMark begins every translation of the catalogue that overrideEverything writes.

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/motcua/motcua/engine/testenv"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 )
 
 const brokenFolder = "../../procedures/testdata/broken/"

@@ -83,6 +83,7 @@ func playRecipe(t *testing.T, file, story string) {
 	eng, err := engine.Open(ctx, engine.Config{
 		Store: memory.New(memory.Config{Virtual: true}), Calendars: procedures.Calendar,
 		Procedures: func(string) ([]byte, error) { return []byte(file), nil },
+		Builtins:   engine.AllBuiltins(),
 	})
 	must(t, err)
 	_, err = admin.For(eng.Operator()).LoadDistrict(ctx, engine.File{Name: "ward.yaml", Text: []byte(recipeWard)}, admin.LoadOptions{})

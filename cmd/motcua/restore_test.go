@@ -15,7 +15,7 @@ import (
 	"github.com/motcua/motcua/adapters/postgres/pgtest"
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/cmd/internal/cli"
-	"github.com/motcua/motcua/engine/testenv"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/view"
 )
 

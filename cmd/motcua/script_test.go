@@ -18,7 +18,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/postgres"
 	"github.com/motcua/motcua/adapters/postgres/pgtest"
-	"github.com/motcua/motcua/engine/testenv"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 )
 
 var update = flag.Bool("update", false, "rewrite the expected output in testdata/script, and the command reference")

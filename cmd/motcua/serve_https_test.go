@@ -19,7 +19,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/adapters/postgres/pgtest"
-	"github.com/motcua/motcua/engine/testenv"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 )
 
 // download returns the answer to a GET, without following a redirect. It trusts only roots, and dials address if that is not "".

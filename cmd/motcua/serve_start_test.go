@@ -12,7 +12,7 @@ import (
 	"testing"
 
 	"github.com/motcua/motcua/cmd/internal/cli"
-	"github.com/motcua/motcua/engine/testenv"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 )
 
 func TestADoubleClickOpensTheSetup(t *testing.T) {

@@ -21,9 +21,9 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/notification"
+	"github.com/motcua/motcua/engine/notification/webhook"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
-	"github.com/motcua/motcua/engine/webhook"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -88,10 +88,11 @@ func addDistrictFlag(f cli.Flags, district *string) {
 // wallClock tells the commands and their engines the date and time. Tests replace it.
 var wallClock = time.Now
 
-// openEngine opens an engine that knows the shipped procedures and calendars.
+// openEngine opens an engine that knows the shipped procedures and calendars, and offers every built-in event.
 func openEngine(ctx context.Context, config engine.Config) (*engine.Engine, error) {
 	config.Procedures = procedures.Load
 	config.Calendars = procedures.Calendar
+	config.Builtins = engine.AllBuiltins()
 	config.Now = wallClock
 	return engine.Open(ctx, config)
 }

@@ -13,7 +13,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/motcua/motcua/cmd/internal/cli"
-	"github.com/motcua/motcua/engine/testenv"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 )
 
 // Fifteen mornings of two wards match their expected results. The lists are given in three ways: all by name in random

@@ -9,8 +9,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/testenv"
 )
 
 func TestVersionSaysWhatIsKnown(t *testing.T) {

@@ -9,7 +9,7 @@ import (
 	"github.com/motcua/motcua/adapters/httppost"
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/webhook"
+	"github.com/motcua/motcua/engine/notification/webhook"
 )
 
 func webhookCmd(app *app) *cobra.Command {

@@ -694,7 +694,7 @@ func TestCasesOfMergedWardsMigrate(t *testing.T) {
 	p.Load(named("m") + "continues: [a, b, c]\n")
 	p.expect("m3")
 	p.skipTo(1)
-	doc, err := p.As(engine.Identity{District: "m", Officer: "quan"}).Migrate(t.Context(), engine.Migration{Procedure: "letter", From: 1, To: 3, Reason: "wrong", Apply: true})
+	doc, err := p.As(engine.Identity{District: "m", Officer: "quan"}).Migrate(t.Context(), engine.Migration{Procedure: "letter", From: 1, To: 3, Reason: "wrong"})
 	if Must(t, err); doc.Migrated != 2 {
 		t.Errorf("Migrate says:\n%s\nwant 2 cases migrated", render.Text(doc, i18n.EN))
 	}
@@ -762,7 +762,7 @@ func TestNoCountTellsAnAdministratorOfAConfidentialCase(t *testing.T) {
 		load(edited(on(3), "boss, chair", "chair", "boss: desk, ", ""), admin.LoadOptions{DryRun: true})
 		note(admin.For(van).Adopt(t.Context(), admin.Adoption{Calendar: stormCalendar(t)}))
 		p.skipTo(1)
-		note(van.Migrate(t.Context(), engine.Migration{Procedure: "secret", From: 2, To: 3, Reason: "wrong", Apply: true}))
+		note(van.Migrate(t.Context(), engine.Migration{Procedure: "secret", From: 2, To: 3, Reason: "wrong"}))
 		return told, p
 	}
 	none, _ := answers(0)
@@ -891,7 +891,7 @@ func TestAdoptTriesADraftWithoutPublishingIt(t *testing.T) {
 func TestAMigrationInSeveralWardsHasOneAuthor(t *testing.T) {
 	p := virtualProvince(t)
 	for by, want := range map[string]error{"quan": engine.ErrInvalid, "a:quan": engine.ErrDenied, "province:van": nil} {
-		if _, err := p.Migrate(t.Context(), engine.Migration{Procedure: "letter", From: 1, To: 2, Reason: "wrong", By: by}); !errors.Is(err, want) {
+		if _, err := p.Migrate(t.Context(), engine.Migration{Procedure: "letter", From: 1, To: 2, Reason: "wrong", By: by, DryRun: true}); !errors.Is(err, want) {
 			t.Errorf("Migrate by %s = %v, want %v", by, err, want)
 		}
 	}
@@ -925,11 +925,11 @@ func TestCasesMigrateWhenTheFirstStepChanges(t *testing.T) {
 		}
 		p.skipTo(1)
 		Must(t, ErrOf(ward.Do(t.Context(), id, engine.Command{Event: "scan", Actor: "an"})))
-		due := p.Row("a", id).Clock("legal").Due
+		due := p.Row("a", id).DeclaredTimer("legal").Due
 		Must(t, ErrOf(admin.For(ward).Adopt(t.Context(), admin.Adoption{Procedure: "short", Version: 2})))
-		doc, err := ward.Migrate(t.Context(), engine.Migration{Procedure: "short", From: 1, To: 2, Reason: "wrong steps", Apply: true})
+		doc, err := ward.Migrate(t.Context(), engine.Migration{Procedure: "short", From: 1, To: 2, Reason: "wrong steps"})
 		Must(t, err)
-		if wantText(t, render.Text(doc, "en"), want); !p.Row("a", id).Clock("legal").Due.Equal(due) {
+		if wantText(t, render.Text(doc, "en"), want); !p.Row("a", id).DeclaredTimer("legal").Due.Equal(due) {
 			t.Error("the due has moved")
 		}
 		Must(t, ErrOf(ward.Do(t.Context(), id, engine.Command{Event: "work", Actor: "an"})))

@@ -94,7 +94,7 @@ func TestAJumpEndsNoCaseAndMakesNobodyLate(t *testing.T) {
 				t.Errorf("%v: a command: %v", by, err)
 			}
 			list, err := c.Cases(t.Context(), engine.Query{})
-			if err != nil || list.AsOf.UntrustedClock == nil || list.AsOf.At.Sub(Monday).Round(time.Minute) != 3*time.Minute || list.Cases[0].Overdue {
+			if err != nil || list.AsOf.UntrustedClock == nil || list.AsOf.At.Sub(Monday).Round(time.Minute) != 3*time.Minute || list.Cases[0].AnyOverdue {
 				t.Errorf("%v: a query: %+v, %v", by, list, err)
 			}
 			if seq := c.Row("ward", id).Seq; seq != 1 || !isUntrusted(m.start()) {
@@ -179,7 +179,7 @@ func TestConfirmedDowntimeHidesNoLateness(t *testing.T) {
 		_, err := admin.For(c.Client).ConfirmClock(t.Context(), m.now().Truncate(time.Minute), backUp)
 		Must(t, err)
 		time.Sleep(2 * time.Minute)
-		if v := server.CaseOf("ward", id); isUntrusted(server) || backups != 1 || !v.Overdue || server.Row("ward", id).Seq != v.Seq {
+		if v := server.CaseOf("ward", id); isUntrusted(server) || backups != 1 || !v.AnyOverdue || server.Row("ward", id).Seq != v.Seq {
 			t.Errorf("%d backups; %+v", backups, v.Case)
 		}
 		history, err := admin.For(c.Client).DistrictHistory(t.Context())

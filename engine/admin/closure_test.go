@@ -37,7 +37,7 @@ func TestALoadListsTheCasesThatStopBeingLate(t *testing.T) {
 		t.Errorf("the dry run differs from the load: %s", diff)
 	}
 	due := tuesday.Add(8 * time.Hour)
-	if l := done.NoLongerLate; len(l) != 1 || l[0].Number != dayLate.Number || l[0].Clock != "legal" || !l[0].To.Equal(due) {
+	if l := done.NoLongerLate; len(l) != 1 || l[0].Number != dayLate.Number || l[0].Timer != "legal" || !l[0].To.Equal(due) {
 		t.Errorf("no longer late: %+v", l)
 	}
 	for id, want := range map[string]string{prompt.Case: "opened moved", dayLate.Case: "moved recomputed lifted", hopeless.Case: "moved recomputed"} {
@@ -118,8 +118,8 @@ func TestAnotherNodeFinishesAnInterruptedRecount(t *testing.T) {
 
 	other := AnotherNode(t, s.Store, nil)
 	for _, reader := range []*City{other, other.AsOf(tuesday.Add(2 * time.Hour))} {
-		if shown := reader.CaseOf("ward", id); shown.Clocks[0].Overdue || shown.Seq != written+2 {
-			t.Errorf("a query shows entry %d, and the clock %+v", shown.Seq, shown.Clocks[0])
+		if shown := reader.CaseOf("ward", id); shown.Timers[0].Overdue || shown.Seq != written+2 {
+			t.Errorf("a query shows entry %d, and the clock %+v", shown.Seq, shown.Timers[0])
 		}
 		if listed := reader.FindCases("ward", engine.Query{Ended: true}); len(listed) != 1 || listed[0].Seq != written+2 {
 			t.Errorf("a list shows %+v", listed)

@@ -111,10 +111,10 @@ type coveredDistrict struct {
 
 // coveredDistricts returns the districts of [Client.Coverage], sorted by id.
 func (c *call) coveredDistricts(ctx context.Context) (covered []coveredDistrict, err error) {
-	// Scope and TitledDistricts both note the districts that do not answer. For a delegate, who may have posts in other
-	// districts than their own, Scope drops from that list those in which they have none. It must come first, because
-	// this report has to name those too.
-	scope, err := c.Scope(ctx)
+	// VisibleLogs and TitledDistricts both note the districts that do not answer. For a delegate, who may have posts in
+	// other districts than their own, VisibleLogs drops from that list those in which they have none. It must come
+	// first, because this report has to name those too.
+	scope, err := c.VisibleLogs(ctx)
 	if err != nil {
 		return nil, err
 	}

@@ -66,8 +66,8 @@ func TestAStaleOrganisationNeverDecides(t *testing.T) {
 	}
 	cmd.Actor = "an"
 	a, err := stale.Do(t.Context(), id, cmd)
-	if err != nil || a.Entry.Register != l.Position {
-		t.Errorf("Do on the stale node wrote %+v, %v; want an entry at register position %v", a.Entry, err, l.Position)
+	if err != nil || a.RawEntry.Register != l.Position {
+		t.Errorf("Do on the stale node wrote %+v, %v; want an entry at register position %v", a.RawEntry, err, l.Position)
 	}
 	c.CheckAudit()
 }
@@ -85,9 +85,9 @@ func TestAnotherCalendarIsPutToEveryOpenCase(t *testing.T) {
 		t.Fatalf("journal: %s, %+v", EntryKinds(journal), last)
 	}
 	after := c.Row("ward", id)
-	if !after.Clocks[0].Due.Equal(before.Clocks[0].Due.AddDate(0, 0, 3)) { // Monday 9 becomes Tuesday 10
-		if !after.Clocks[0].Due.Equal(before.Clocks[0].Due.AddDate(0, 0, 1)) {
-			t.Errorf("due %s, before %s", after.Clocks[0].Due, before.Clocks[0].Due)
+	if !after.Timers[0].Due.Equal(before.Timers[0].Due.AddDate(0, 0, 3)) { // Monday 9 becomes Tuesday 10
+		if !after.Timers[0].Due.Equal(before.Timers[0].Due.AddDate(0, 0, 1)) {
+			t.Errorf("due %s, before %s", after.Timers[0].Due, before.Timers[0].Due)
 		}
 	}
 	if got := EntryKinds(c.Entries("ward", ended)); got != "opened moved" {
@@ -95,8 +95,8 @@ func TestAnotherCalendarIsPutToEveryOpenCase(t *testing.T) {
 	}
 	// Back to the first calendar: as if nothing had been.
 	c.Load(Ward)
-	if again := c.Row("ward", id); !again.Clocks[0].Due.Equal(before.Clocks[0].Due) {
-		t.Errorf("due %s, at first %s", again.Clocks[0].Due, before.Clocks[0].Due)
+	if again := c.Row("ward", id); !again.Timers[0].Due.Equal(before.Timers[0].Due) {
+		t.Errorf("due %s, at first %s", again.Timers[0].Due, before.Timers[0].Due)
 	}
 	c.CheckAudit()
 }

@@ -122,7 +122,7 @@ func TestTheOfficeThatWasAskedAnswersForItsOwnDelay(t *testing.T) {
 
 	friday := Monday.AddDate(0, 0, 4) // the parent's own wait of three working days is over too
 	Must(t, c.Advance(t.Context(), friday))
-	if !c.CaseOf("ward", roads).Overdue || c.CaseOf("ward", parent).Overdue {
+	if !c.CaseOf("ward", roads).AnyOverdue || c.CaseOf("ward", parent).AnyOverdue {
 		t.Error("the request must be overdue, and its parent not")
 	}
 	c.MustDo(roads, "agree", "em", friday)
@@ -221,7 +221,7 @@ func TestAParentMigratesAfterItsOpinions(t *testing.T) {
 	Must(t, c.Advance(t.Context(), Monday.AddDate(0, 0, 3)))
 	next := strings.NewReplacer("version: 1", "version: 2", " silence: agrees,", "")
 	loadWithPermit(c, next.Replace(wardWithOpinions), next.Replace(permitWithOpinions))
-	Must(t, ErrOf(c.Migrate(t.Context(), engine.Migration{Procedure: "permit", From: 1, To: 2, Reason: "silence does not agree", Apply: true})))
+	Must(t, ErrOf(c.Migrate(t.Context(), engine.Migration{Procedure: "permit", From: 1, To: 2, Reason: "silence does not agree"})))
 	if v := c.CaseOf("ward", parent); v.Version != 2 || v.Children[0].StateTitle != "Agreed by silence" {
 		t.Errorf("version %d, with the children %+v", v.Version, v.Children)
 	}

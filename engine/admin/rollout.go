@@ -266,7 +266,7 @@ func (r *rollout) districtsToRead(ctx context.Context) (names []string, err erro
 		return districts.DistrictsOf(all), nil
 	}
 
-	scope, err := r.Scope(ctx)
+	scope, err := r.VisibleLogs(ctx)
 	if err != nil {
 		return nil, err
 	}

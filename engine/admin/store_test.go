@@ -23,7 +23,7 @@ func TestEnginesFindOutThatTheirAttachmentsDiffer(t *testing.T) {
 		}
 	}
 	open := func(st store.Store, attachments store.Attachments) *engine.Engine {
-		eng, err := engine.Open(ctx, engine.Config{Store: st, Attachments: attachments})
+		eng, err := engine.Open(ctx, engine.Config{Store: st, Attachments: attachments, Builtins: engine.AllBuiltins()})
 		want("open", err, nil)
 		return eng
 	}
@@ -74,7 +74,11 @@ func (unreadable) Open(context.Context, string) (*store.Attachment, error) {
 func TestAFailedReplacementOfTheMarkLeavesAMark(t *testing.T) {
 	st := memory.New(memory.Config{})
 	mark := func(attachments store.Attachments, replace bool) error {
-		eng, err := engine.Open(t.Context(), engine.Config{Store: st, Attachments: attachments})
+		eng, err := engine.Open(t.Context(), engine.Config{
+			Store:       st,
+			Attachments: attachments,
+			Builtins:    engine.AllBuiltins(),
+		})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -97,6 +97,7 @@ func (c *call) openSandbox(ctx context.Context, scratch store.Store) (*engine.En
 		Language:        c.Config.Language,
 		OperatorChannel: c.Config.OperatorChannel,
 		Random:          rand.NewChaCha8([32]byte{}), // the same commands give the same ids
+		Builtins:        engine.AllBuiltins(),
 	})
 	if err != nil {
 		return nil, err

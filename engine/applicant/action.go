@@ -171,7 +171,7 @@ func (c *Client) actions(ctx context.Context, root, member *presenter.Case) ([]A
 		return actions, nil // which spares the query for the forms
 	}
 
-	options, err := c.sender(member.File.District).Options(ctx, member.Number, engine.Opening{})
+	options, err := c.sender(member.File.District).Options(ctx, member.Number, engine.Command{})
 	if err != nil {
 		return nil, err
 	}

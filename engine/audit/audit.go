@@ -6,6 +6,7 @@ import (
 	"errors"
 	"reflect"
 
+	"github.com/motcua/motcua/engine/audit/seal"
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/errs"
@@ -13,7 +14,6 @@ import (
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/replay"
-	"github.com/motcua/motcua/engine/seal"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )

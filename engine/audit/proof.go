@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/audit/seal"
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
@@ -18,7 +19,6 @@ import (
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/internal/replay"
 	"github.com/motcua/motcua/engine/organisation"
-	"github.com/motcua/motcua/engine/seal"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )

@@ -22,10 +22,10 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/audit"
+	"github.com/motcua/motcua/engine/audit/seal"
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/internal/kv"
 	. "github.com/motcua/motcua/engine/internal/testcity"
-	"github.com/motcua/motcua/engine/seal"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/procedures"
 )

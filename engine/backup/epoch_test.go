@@ -18,11 +18,11 @@ import (
 	"github.com/motcua/motcua/adapters/postgres/pgtest"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/auth/signin"
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	. "github.com/motcua/motcua/engine/internal/testcity"
-	"github.com/motcua/motcua/engine/signin"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )

@@ -29,7 +29,7 @@ func isOfficer(actor string) bool { return isPerson(actor) && actor != Applicant
 
 // authorise checks that the actor may act under a by list, which names the roles and other parties that may make
 // a move. It returns whom the actor acts for.
-func (d *decider) authorise(by []string, now time.Time) (whom string, err error) {
+func (d *env) authorise(by []string, now time.Time) (whom string, err error) {
 	// An officer may enter a move for the applicant only if the list includes both of them.
 	actor := d.cmd.Actor
 	actsForApplicant := d.cmd.For == Applicant && isOfficer(actor)
@@ -47,7 +47,7 @@ func (d *decider) authorise(by []string, now time.Time) (whom string, err error)
 // findPrincipal returns whom the actor acts for, such that this person passes the test: the
 // officer in Command.For, else the actor ("" is returned), else the first officer that the
 // actor substitutes for. In a confidential case that has been opened, each officer involved must be a reader.
-func (d *decider) findPrincipal(now time.Time, passes func(person string) bool) (whom string, ok bool) {
+func (d *env) findPrincipal(now time.Time, passes func(person string) bool) (whom string, ok bool) {
 	qualifies := func(person string) bool { return passes(person) && d.isOpenTo(person) }
 	actor := d.cmd.Actor
 	named := d.cmd.For
@@ -74,7 +74,7 @@ func (d *decider) findPrincipal(now time.Time, passes func(person string) bool) 
 }
 
 // refuseActor returns the refusal for an actor whom the by list does not include.
-func (d *decider) refuseActor(by []string) error {
+func (d *env) refuseActor(by []string) error {
 	refusal := d.refuse(CodeNotYours, textNotYours(d.m, by))
 
 	// An officer of another district is not in this register, so it cannot tell whether they are serving.
@@ -89,7 +89,7 @@ func (d *decider) refuseActor(by []string) error {
 }
 
 // allows reports whether the by list includes a person in their own right.
-func (d *decider) allows(by []string, person string) bool {
+func (d *env) allows(by []string, person string) bool {
 	if isOfOtherDistrict := strings.Contains(person, ":"); isOfOtherDistrict {
 		return d.allowsOtherDesk(by)
 	}
@@ -116,14 +116,14 @@ func (d *decider) allows(by []string, person string) bool {
 
 // isHolder reports whether an officer has the holder's role in the holding unit, and the case is not locked to
 // somebody else.
-func (d *decider) isHolder(officer string) bool {
+func (d *env) isHolder(officer string) bool {
 	holder := d.c.Holder
 	isLockedToOther := holder.IsLocked() && holder.Officer != officer
 	return !isLockedToOther && holder.Unit != "" && d.view.HasRole(officer, holder.Unit, holder.Role)
 }
 
 // hasRole reports whether an officer has a role in a unit that is bound to it.
-func (d *decider) hasRole(officer, role string) bool {
+func (d *env) hasRole(officer, role string) bool {
 	if d.isHeldInAnyRole() {
 		return d.view.HasRole(officer, d.c.Holder.Unit, organisation.AnyRole)
 	}
@@ -139,7 +139,7 @@ func (d *decider) hasRole(officer, role string) bool {
 // checkRestrictions checks the separation of duties for the actor and the person they act for: not_by, and that
 // nobody gives an opinion for which they asked or answers for an office that has the request. It also checks that a
 // program stays within its tasks, and that the move is not used up (at_most).
-func (d *decider) checkRestrictions(move *procedure.Move, whom string) error {
+func (d *env) checkRestrictions(move *procedure.Move, whom string) error {
 	// A sender who can name any actor could evade not_by under a colleague's name. The applicant and a program each
 	// have one fixed id, so this concerns only officers.
 	if d.cmd.IsUnwitnessed && len(move.NotBy) > 0 && isOfficer(d.cmd.Actor) {
@@ -175,7 +175,7 @@ func (d *decider) checkRestrictions(move *procedure.Move, whom string) error {
 }
 
 // requirePrincipal is findPrincipal that refuses the command, with the given reason, if it finds nobody.
-func (d *decider) requirePrincipal(now time.Time, passes func(string) bool, reason i18n.Text) (whom string, err error) {
+func (d *env) requirePrincipal(now time.Time, passes func(string) bool, reason i18n.Text) (whom string, err error) {
 	if whom, ok := d.findPrincipal(now, passes); ok {
 		return whom, nil
 	}
@@ -185,7 +185,7 @@ func (d *decider) requirePrincipal(now time.Time, passes func(string) bool, reas
 var byHolder = []string{procedure.ByHolder}
 
 // mayNote reports whether a person has a role of the procedure. The applicant has none: nobody could answer their note.
-func (d *decider) mayNote(person string) bool {
+func (d *env) mayNote(person string) bool {
 	if !isOfficer(person) {
 		return false
 	}
@@ -200,7 +200,7 @@ func (d *decider) mayNote(person string) bool {
 
 // isConcerned reports whether a serving officer is a party to a question or heads a
 // unit that is.
-func (d *decider) isConcerned(person string, q *Question) bool {
+func (d *env) isConcerned(person string, q *Question) bool {
 	return d.view.IsServing(person) && slices.ContainsFunc(q.Parties, func(h Holder) bool {
 		return h.Officer == person || d.view.Leads(person, h.Unit)
 	})
@@ -209,7 +209,7 @@ func (d *decider) isConcerned(person string, q *Question) bool {
 // leadsHoldingUnit reports whether an officer heads the unit that holds the case, or
 // that held it last if it has ended. The heads of a dissolved unit's successors count
 // too.
-func (d *decider) leadsHoldingUnit(officer string) bool {
+func (d *env) leadsHoldingUnit(officer string) bool {
 	unit := d.c.Holder.Unit
 	if d.c.Ended() {
 		unit = d.c.fold.finalUnit
@@ -224,7 +224,7 @@ func MayAnswer(
 ) func(Question) bool {
 	return func(q Question) bool {
 		cmd := &Command{Event: EventAnswer, Actor: person, For: whom, Questions: []Question{q}}
-		d := decider{m: m, org: org, c: c, cmd: cmd}
+		d := env{m: m, org: org, c: c, cmd: cmd}
 		d.setView(now)
 
 		_, err := d.authoriseAnswer(now)
@@ -245,7 +245,7 @@ const (
 // AccessOf returns the access of a person to a case, in their own right or as a substitute.
 // A confidential case gives MemberAccess to its readers, and no access to any other officer.
 func AccessOf(m *procedure.Machine, org *organisation.Timeline, c *Case, person string, now time.Time) Access {
-	d := decider{m: m, org: org, c: c, cmd: &Command{Actor: person}}
+	d := env{m: m, org: org, c: c, cmd: &Command{Actor: person}}
 	d.setView(now)
 
 	if m.Confidential && c.Started() && isOfficer(person) && d.isOpenTo(person) {
@@ -261,7 +261,7 @@ func AccessOf(m *procedure.Machine, org *organisation.Timeline, c *Case, person 
 }
 
 // isMember reports whether a person has MemberAccess in their own right.
-func (d *decider) isMember(person string) bool {
+func (d *env) isMember(person string) bool {
 	if person == Applicant {
 		return true
 	}

@@ -3,6 +3,8 @@ package casefile
 import (
 	"testing"
 	"time"
+
+	"github.com/motcua/motcua/engine/sla"
 )
 
 // lean is the smallest procedure with the paths that have a budget.
@@ -68,7 +70,7 @@ func budgeted(tb testing.TB) (w *world, entries map[string]*Entry) {
 			tb.Fatal(err)
 		}
 		e := w.buf.Entries[0]
-		e.TimerChanges = append([]TimerChange(nil), e.TimerChanges...)
+		e.TimerChanges = append([]sla.Change(nil), e.TimerChanges...)
 		entries[name] = &e
 	}
 	if err := Decide(w.m, w.cal, w.org, w.c, nil, at("2026-03-05 09:30"), &w.buf); err != nil {

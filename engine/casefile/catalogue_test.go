@@ -10,10 +10,10 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
-	"github.com/motcua/motcua/engine/testenv"
 )
 
 func init() { testenv.FixProperties(20) }

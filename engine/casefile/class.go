@@ -40,7 +40,7 @@ func foreignDistrict(c *Case, value string) string {
 
 // recordClasses gives the case's classes to the draft of an opening, and to that of a later command which gives the
 // place.
-func (d *decider) recordClasses(e *Entry) {
+func (d *env) recordClasses(e *Entry) {
 	place := findDatum(e.Data, procedure.Place)
 	givesPlace := place != nil && d.m.HasPlace()
 

@@ -12,7 +12,7 @@ import (
 // This file says who may ask for a correction, and who may confirm or decline it.
 
 // authoriseCorrection checks that the actor may ask for the correction, and returns whom they act for.
-func (d *decider) authoriseCorrection(now time.Time) (string, error) {
+func (d *env) authoriseCorrection(now time.Time) (string, error) {
 	rule := ruleOf(d.cmd.Event)
 	mayAsk := func(person string) bool { return isOfficer(person) && rule.mayAsk(d, person) }
 	return d.unlessAsker(d.requirePrincipal(now, mayAsk, textMayNotCorrect))
@@ -20,7 +20,7 @@ func (d *decider) authoriseCorrection(now time.Time) (string, error) {
 
 // authoriseConfirmer checks that the actor may confirm or decline the pending correction, and returns whom they
 // act for.
-func (d *decider) authoriseConfirmer(now time.Time) (string, error) {
+func (d *env) authoriseConfirmer(now time.Time) (string, error) {
 	pending := d.c.Pending
 	heads, isTop := d.confirmers(&pending.Correction, now)
 	declines := d.cmd.Event == EventDecline
@@ -58,7 +58,7 @@ func (d *decider) authoriseConfirmer(now time.Time) (string, error) {
 }
 
 // refuseWithoutConfirmer refuses a correction that nobody could confirm.
-func (d *decider) refuseWithoutConfirmer() error {
+func (d *env) refuseWithoutConfirmer() error {
 	if d.m.Confidential {
 		return d.refuse(CodeNotYours, textNoSecondReader)
 	}
@@ -75,7 +75,7 @@ func (c *Correction) isBy(officer string) bool {
 
 // received reports whether an officer may open such a case in a unit that received this one. If
 // no officer opened it, any unit that could have done so counts.
-func (d *decider) received(officer string) bool {
+func (d *env) received(officer string) bool {
 	posts := receivingPosts(d.m, d.org, d.c)
 	isReceivingUnit := func(unit string) bool {
 		return len(posts) == 0 || slices.ContainsFunc(posts, func(post roleUnit) bool {
@@ -95,7 +95,7 @@ func (d *decider) received(officer string) bool {
 
 // receivedOrHolds reports whether an officer is of the receiving unit, holds the case, heads the
 // unit that does or, once the case has ended, heads or is of the unit that held it last.
-func (d *decider) receivedOrHolds(officer string) bool {
+func (d *env) receivedOrHolds(officer string) bool {
 	if d.received(officer) || d.isHolder(officer) || d.leadsHoldingUnit(officer) {
 		return true
 	}
@@ -106,7 +106,7 @@ func (d *decider) receivedOrHolds(officer string) bool {
 // the head of the unit that holds the case or held it last and, while a head is away and not covered, the next one
 // above. A head's own request goes to the heads above them, and isTop reports that there is none. The engine's request
 // stays with the unit that it was made in. Whoever asked for this case as an opinion is passed over.
-func (d *decider) confirmers(asked *Correction, now time.Time) (heads []string, isTop bool) {
+func (d *env) confirmers(asked *Correction, now time.Time) (heads []string, isTop bool) {
 	// A head need not be a reader of a confidential case, so any other reader confirms.
 	if d.m.Confidential {
 		return slices.DeleteFunc(d.secondReaders(asked), d.c.IsAsker), false
@@ -150,7 +150,7 @@ func Confirmers(m *procedure.Machine, org *organisation.Timeline, c *Case, now t
 		return nil
 	}
 
-	d := decider{m: m, org: org, c: c}
+	d := env{m: m, org: org, c: c}
 	d.setView(now)
 	heads, isTop := d.confirmers(&c.Pending.Correction, now)
 	if isTop {

@@ -14,7 +14,7 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/internal/journal"
-	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/sla"
 )
 
 var update = flag.Bool("update", false, "rewrite golden files")
@@ -30,7 +30,7 @@ func fill(v reflect.Value, n *int) {
 	case calendar.Limit:
 		v.Set(reflect.ValueOf(calendar.Limit{N: int64(*n), Unit: calendar.WorkingDay, CutOff: -1}))
 		return
-	case procedure.Limit: // a case never holds a share of the total, only the minutes that it gave
+	case sla.Limit: // a case never holds a share of the total, only the minutes that it gave
 		fill(v.FieldByName("Limit"), n)
 		fill(v.FieldByName("Until"), n)
 		return
@@ -204,7 +204,7 @@ func TestApplyRefusesWhatDoesNotFollow(t *testing.T) {
 			}
 		}
 		e := w.journal[last]
-		e.TimerChanges = append([]TimerChange(nil), e.TimerChanges...)
+		e.TimerChanges = append([]sla.Change(nil), e.TimerChanges...)
 		spoil(&e)
 		var fault *FoldError
 		if err := Apply(c, &e); !errors.As(err, &fault) || fault.Error() == "" {
@@ -214,7 +214,7 @@ func TestApplyRefusesWhatDoesNotFollow(t *testing.T) {
 }
 
 func TestLimitsAreWrittenAsProceduresDo(t *testing.T) {
-	for want, l := range map[string]procedure.Limit{
+	for want, l := range map[string]sla.Limit{
 		"":                          {},
 		"until due":                 {Until: "due"},
 		"3 working days":            {Limit: calendar.Limit{N: 3, Unit: calendar.WorkingDay}},

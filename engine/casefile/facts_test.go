@@ -47,7 +47,7 @@ func TestAnUntilClockFollowsItsField(t *testing.T) {
 	w.due(t, "meeting", "2026-03-20 09:30")
 	w.do(t, "2026-03-03 10:00", "dao promise reason=x meets_at=2026-03-06T09:30:00+07:00")
 	w.due(t, "meeting", "2026-03-06 09:30")
-	if p := w.c.Clock("meeting").Promised; !p.Equal(at("2026-03-06 09:30")) {
+	if p := w.c.DeclaredTimer("meeting").Promised; !p.Equal(at("2026-03-06 09:30")) {
 		t.Errorf("promised %v", p)
 	}
 	w.refused(t, "2026-03-03 11:00", "dao promise reason=x meets_at=2026-03-03T11:00:00+07:00", CodePastDate)

@@ -39,9 +39,9 @@ func (f *formBuilder) commandFor(option *Option, cmd *Command) *Command {
 		return !takesExtraDocuments(f.m, f.c, option.Move) && !acceptsInput(mv, doc.Name)
 	}
 
-	// An amount belongs to the moves that extend its clock. It is meant for a correction only if the command names one.
+	// An amount belongs to the moves that extend its timer. It is meant for a correction only if the command names one.
 	isOtherAmount := func(amount Amount) bool {
-		return cmd.Event != EventCorrect && findExtension(mv, amount.Clock) == nil
+		return cmd.Event != EventCorrect && findExtension(mv, amount.Timer) == nil
 	}
 
 	// A faulty input goes to the options that accept its key. If the key is no declared document, as with an amount,

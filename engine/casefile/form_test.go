@@ -191,7 +191,7 @@ func fillIn(r *rapid.T, cmd *Command, f *Field, now time.Time) {
 			r.Fatalf("ParseLimit of the maximum of %s: %v", f.Name, err)
 		}
 		l.N = rapid.Int64Range(min(1, l.N), l.N).Draw(r, f.Name)
-		cmd.Amounts = append(cmd.Amounts, Amount{Clock: f.Name, Limit: l})
+		cmd.Amounts = append(cmd.Amounts, Amount{Timer: f.Name, Limit: l})
 	case unitField:
 		cmd.Unit = text
 		cmd.Request.Unit = text
@@ -225,7 +225,7 @@ func fillIn(r *rapid.T, cmd *Command, f *Field, now time.Time) {
 // those too. The form lists no officers, so none is named.
 func fillInRuling(cmd *Command, f *Field, choice string, now time.Time) bool {
 	if cmd.Ruling == nil {
-		cmd.Ruling = &RulingRequest{}
+		cmd.Ruling = &RulingInput{}
 	}
 
 	switch f.Name {
@@ -292,7 +292,7 @@ states:
     moves: {finish: {title: Xong | Finish, needs: [promised, born], to: done}}
   done: {title: Xong | Done, outcome: done}
 `
-	d := &decider{m: machine(t, file), cal: weekdays(t), c: &Case{}, cmd: &Command{}}
+	d := &env{m: machine(t, file), cal: weekdays(t), c: &Case{}, cmd: &Command{}}
 	apology := &procedure.Move{Issues: []procedure.IssuedDocument{procedure.Apology}}
 
 	for name, want := range map[string]string{"promised": "2026-03-02", "born": ""} {

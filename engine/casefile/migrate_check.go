@@ -5,11 +5,12 @@ import (
 
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/sla"
 )
 
 // obstacle returns the code and the text of why the case must stay on its version, or "". It does not count the due
 // dates that the new version would give.
-func (d *decider) obstacle(to *procedure.Machine) (code string, why i18n.Text) {
+func (d *env) obstacle(to *procedure.Machine) (code string, why i18n.Text) {
 	// The roles that may open a confidential case decide who counts as its receiver, and so may exclude its readers;
 	// see mayExclude. Those roles must not change.
 	hasOtherOpeners := to.Confidential && !slices.Equal(to.Open.By, d.m.Open.By)
@@ -24,7 +25,7 @@ func (d *decider) obstacle(to *procedure.Machine) (code string, why i18n.Text) {
 	case d.c.Pending != nil:
 		return "pending", textAwaitsHead
 
-	// The requested documents have arrived, and endWait has set the clocks as in the state to which the old version's
+	// The requested documents have arrived, and endWait has set the timers as in the state to which the old version's
 	// move leads. The case is halfway through that move, and must finish it first. The code is the one that
 	// checkNothingFollows gives for a wait that would end at once.
 	case d.c.Supplied:
@@ -41,7 +42,7 @@ func (d *decider) obstacle(to *procedure.Machine) (code string, why i18n.Text) {
 		{"current_step", d.stepObstacle},
 		{"earlier_step", d.pastObstacle},
 		{"later_step", d.futureObstacle},
-		{"clock", d.clockObstacle},
+		{"clock", d.timerObstacle},
 		{"data", d.dataObstacle},
 		{"move", d.moveObstacle},
 	}
@@ -54,13 +55,13 @@ func (d *decider) obstacle(to *procedure.Machine) (code string, why i18n.Text) {
 }
 
 // refuseMigration refuses to migrate the case because of an obstacle.
-func (d *decider) refuseMigration(obstacle string, why i18n.Text) error {
+func (d *env) refuseMigration(obstacle string, why i18n.Text) error {
 	return withArg(d.refuse(CodeNotMigrated, why), "obstacle", obstacle)
 }
 
 // stepObstacle requires the case's state to be the same step in both versions. That step cannot be waived,
 // so a case in a removed step must complete it.
-func (d *decider) stepObstacle(to *procedure.Machine) i18n.Text {
+func (d *env) stepObstacle(to *procedure.Machine) i18n.Text {
 	was := d.m.State(d.c.State)
 	is := to.State(d.c.State)
 	if is == nil || is.Final() {
@@ -84,7 +85,7 @@ func opensMore(is, was *procedure.State) bool {
 // pastObstacle requires that the new version can reach the case's state through steps that the case has been in, with
 // the same owners and no new children, and by moves that it has made or that may have been renamed. So the case skips
 // no step that the new version requires before it.
-func (d *decider) pastObstacle(to *procedure.Machine) i18n.Text {
+func (d *env) pastObstacle(to *procedure.Machine) i18n.Text {
 	wasMade := func(state *procedure.State, mv *procedure.Move) bool {
 		was := d.m.State(state.Name)
 		wasEntered := countOf(d.c.StateCounts, state.Name) > 0
@@ -110,7 +111,7 @@ func (d *decider) pastObstacle(to *procedure.Machine) i18n.Text {
 }
 
 // futureObstacle requires that the migration waives every step that the case would lose.
-func (d *decider) futureObstacle(to *procedure.Machine) i18n.Text {
+func (d *env) futureObstacle(to *procedure.Machine) i18n.Text {
 	for _, was := range d.lostSteps(to) {
 		if was.Name == d.c.State || d.stateMap().waived(was.Name) == "" {
 			return i18n.T("the case must still pass «%s», which the new version removes, bypasses or gives to somebody else", was.Title)
@@ -121,7 +122,7 @@ func (d *decider) futureObstacle(to *procedure.Machine) i18n.Text {
 
 // lostSteps returns the steps ahead of the case that the new version lacks or gives to another owner, and those
 // that it lets the case bypass although the old version did not.
-func (d *decider) lostSteps(to *procedure.Machine) (lost []*procedure.State) {
+func (d *env) lostSteps(to *procedure.Machine) (lost []*procedure.State) {
 	for _, was := range d.statesAhead() {
 		if was.Final() {
 			continue
@@ -138,7 +139,7 @@ func (d *decider) lostSteps(to *procedure.Machine) (lost []*procedure.State) {
 }
 
 // statesAhead returns the states that the case can still reach under its present version, by any move.
-func (d *decider) statesAhead() []*procedure.State {
+func (d *env) statesAhead() []*procedure.State {
 	anyMove := func(*procedure.State, *procedure.Move) bool { return true }
 	return d.m.Ahead(d.c.State, anyMove)
 }
@@ -156,7 +157,7 @@ func canAvoid(m *procedure.Machine, from string, step *procedure.State) bool {
 
 // moveObstacle requires the moves that are ahead of the case to keep their conditions, and to bar
 // whom they barred. A move may gain a condition, and may bar more people.
-func (d *decider) moveObstacle(to *procedure.Machine) i18n.Text {
+func (d *env) moveObstacle(to *procedure.Machine) i18n.Text {
 	for _, was := range d.statesAhead() {
 		for _, mv := range slices.Concat(movesOf(to, was.Name), d.relocatedMoves(to, was)) {
 			former := d.formerMoves(to, was, mv)
@@ -174,7 +175,7 @@ func (d *decider) moveObstacle(to *procedure.Machine) i18n.Text {
 }
 
 // keepsBars reports whether a move of the new version bars everybody whom the not_by of its earlier form barred.
-func (d *decider) keepsBars(to *procedure.Machine, old, mv *procedure.Move) bool {
+func (d *env) keepsBars(to *procedure.Machine, old, mv *procedure.Move) bool {
 	for _, event := range old.NotBy {
 		if !d.stillBars(to, mv, event) {
 			return false
@@ -185,7 +186,7 @@ func (d *decider) keepsBars(to *procedure.Machine, old, mv *procedure.Move) bool
 
 // relocatedMoves returns the moves that the new version takes from a waived step and has in another step. Only
 // moves that had a not_by are returned, because waiving a step does not waive the separation of duties.
-func (d *decider) relocatedMoves(to *procedure.Machine, was *procedure.State) (moves []*procedure.Move) {
+func (d *env) relocatedMoves(to *procedure.Machine, was *procedure.State) (moves []*procedure.Move) {
 	if d.stateMap().waived(was.Name) == "" {
 		return nil
 	}
@@ -230,7 +231,7 @@ func movesOf(m *procedure.Machine, state string) []*procedure.Move {
 
 // formerMoves returns the moves of a state that a move of the new version stands for: the one with its
 // name, or else those that lead to the same state, or else the first that led to a waived step and is gone.
-func (d *decider) formerMoves(to *procedure.Machine, was *procedure.State, mv *procedure.Move) []*procedure.Move {
+func (d *env) formerMoves(to *procedure.Machine, was *procedure.State, mv *procedure.Move) []*procedure.Move {
 	if old := was.Move(mv.Event); old != nil {
 		return []*procedure.Move{old}
 	}
@@ -261,11 +262,11 @@ func (d *decider) formerMoves(to *procedure.Machine, was *procedure.State, mv *p
 	return nil
 }
 
-func (d *decider) leadsToWaived(b procedure.Branch) bool { return d.stateMap().waived(b.To) != "" }
+func (d *env) leadsToWaived(b procedure.Branch) bool { return d.stateMap().waived(b.To) != "" }
 
 // keepsConditions reports whether a move has the condition of its earlier form, and chooses its branches
 // alike. A branch may lead to a step that is new, or past one that is waived.
-func (d *decider) keepsConditions(old, mv *procedure.Move) bool {
+func (d *env) keepsConditions(old, mv *procedure.Move) bool {
 	// A move that had no condition may gain one.
 	if old.When != nil && !isSameGuard(old.When, mv.When) {
 		return false
@@ -293,7 +294,7 @@ func isSameGuard(a, b *procedure.Guard) bool {
 
 // stillBars reports whether a move of the new version bars whoever makes an event of the old one. An
 // event that is still to come may have a new name.
-func (d *decider) stillBars(to *procedure.Machine, mv *procedure.Move, event string) bool {
+func (d *env) stillBars(to *procedure.Machine, mv *procedure.Move, event string) bool {
 	if slices.Contains(mv.NotBy, event) {
 		return true
 	}
@@ -313,11 +314,11 @@ func (d *decider) stillBars(to *procedure.Machine, mv *procedure.Move, event str
 	return !wasMade
 }
 
-// clockObstacle requires every clock to run as before and, if it had a limit, to have one still. Otherwise a migration
+// timerObstacle requires every timer to run as before and, if it had a limit, to have one still. Otherwise a migration
 // could hide or create lateness.
-func (d *decider) clockObstacle(to *procedure.Machine) i18n.Text {
-	for _, was := range d.m.Clocks {
-		is := to.Clock(was.Name)
+func (d *env) timerObstacle(to *procedure.Machine) i18n.Text {
+	for _, was := range d.m.Timers {
+		is := to.Timer(was.Name)
 		losesLimit := is != nil && len(is.Within.Limits) == 0 && len(was.Within.Limits) > 0
 		if is == nil || losesLimit || !d.runsAlike(was, is, to) {
 			return i18n.T("in the new version, «%s» is removed, or starts, pauses or stops at other steps", was.Title)
@@ -327,20 +328,20 @@ func (d *decider) clockObstacle(to *procedure.Machine) i18n.Text {
 		}
 	}
 
-	// A migration starts no clock. A new period whose start the case has passed would not expire, and a move may wait
+	// A migration starts no timer. A new period whose start the case has passed would not expire, and a move may wait
 	// for that. A new deadline is accepted, and does not bind the case unless it starts later.
-	for _, clock := range to.Clocks {
-		if clock.IsPeriod && d.m.Clock(clock.Name) == nil && d.hasPassedStartOf(clock) {
-			return i18n.T("the new version adds the period «%s», which would have begun already", clock.Title)
+	for _, timer := range to.Timers {
+		if timer.IsPeriod && d.m.Timer(timer.Name) == nil && d.hasPassedStartOf(timer) {
+			return i18n.T("the new version adds the period «%s», which would have begun already", timer.Title)
 		}
 	}
 	return i18n.Text{}
 }
 
-// runsAlike reports whether a clock pauses and stops alike in the steps that both versions have, and whether the
+// runsAlike reports whether a timer pauses and stops alike in the steps that both versions have, and whether the
 // versions agree on its having started for this case. If it has stopped, and the case is not in a step that stops it,
 // it must also start in the same steps.
-func (d *decider) runsAlike(was, is *procedure.Clock, to *procedure.Machine) bool {
+func (d *env) runsAlike(was, is *procedure.Timer, to *procedure.Machine) bool {
 	// A step that is added or removed has no counterpart to compare with.
 	isInOneVersion := func(state string) bool { return d.m.State(state) == nil || to.State(state) == nil }
 	shared := func(states []string) []string { return slices.DeleteFunc(slices.Clone(states), isInOneVersion) }
@@ -353,23 +354,23 @@ func (d *decider) runsAlike(was, is *procedure.Clock, to *procedure.Machine) boo
 		return false
 	}
 
-	// If the case has moved on since the clock stopped, another list of starts might have begun the next run. That is
-	// impossible while it is in a step that stops the clock, because stopping takes precedence over starting.
-	timer := d.c.Clock(was.Name)
+	// If the case has moved on since the timer stopped, another list of starts might have begun the next run. That is
+	// impossible while it is in a step that stops the declared timer, because stopping takes precedence over starting.
+	timer := d.c.DeclaredTimer(was.Name)
 	isBetweenRuns := timer != nil && !timer.Active && !slices.Contains(was.Stops, d.c.State)
 	return !isBetweenRuns || areSame(was.Starts, is.Starts)
 }
 
-// hasPassedStartOf reports whether the case has been where a clock starts. One that names no state starts with the
+// hasPassedStartOf reports whether the case has been where a timer starts. One that names no state starts with the
 // opening.
-func (d *decider) hasPassedStartOf(clock *procedure.Clock) bool {
+func (d *env) hasPassedStartOf(timer *procedure.Timer) bool {
 	wasEntered := func(state string) bool { return countOf(d.c.StateCounts, state) > 0 }
-	return len(clock.Starts) == 0 || slices.ContainsFunc(clock.Starts, wasEntered)
+	return len(timer.Starts) == 0 || slices.ContainsFunc(timer.Starts, wasEntered)
 }
 
 // dataObstacle requires the new version to know what the case has, and the case to have what the new
 // version relies on.
-func (d *decider) dataObstacle(to *procedure.Machine) i18n.Text {
+func (d *env) dataObstacle(to *procedure.Machine) i18n.Text {
 	differs := func(name string) i18n.Text {
 		return i18n.T("in the new version, «%s» is removed or has another type", d.titleOf(name))
 	}
@@ -393,7 +394,7 @@ func (d *decider) dataObstacle(to *procedure.Machine) i18n.Text {
 	// version's path, which may not have asked for them.
 	for _, name := range to.Assumes(d.c.State) {
 		if findDatum(d.c.Data, name) == nil && findDocument(d.c.Documents, name) == nil {
-			newVersion := decider{m: to}
+			newVersion := env{m: to}
 			return i18n.T("the new version relies on «%s», which the case lacks", newVersion.titleOf(name))
 		}
 	}
@@ -411,9 +412,9 @@ func acceptsOldValues(was, is *procedure.Field) bool {
 	return is.Type == was.Type && is.Personal == was.Personal && !slices.ContainsFunc(was.Values, isRemoved)
 }
 
-// timerTitle returns the title of a clock, or of the limit of the visit.
-func (d *decider) timerTitle(name string) i18n.Text {
-	if name == procedure.VisitClock {
+// timerTitle returns the title of a declared timer, or of the limit of the visit.
+func (d *env) timerTitle(name string) i18n.Text {
+	if name == sla.Step {
 		return labelVisit
 	}
 	return d.titleOf(name)

@@ -136,14 +136,14 @@ func (c *Case) renameStates(m StateMap) {
 	}
 	c.StateCounts = counts
 
-	// A tightened limit belongs to a state or to a clock, and the map names no clock.
+	// A tightened limit belongs to a state or to a timer, and the map names no timer.
 	for i := range c.Tightened {
 		c.Tightened[i].Name = m.Rename(c.Tightened[i].Name)
 	}
 }
 
 // stateMap returns the map of the migration that is being decided.
-func (d *decider) stateMap() StateMap {
+func (d *env) stateMap() StateMap {
 	if d.cmd == nil || d.cmd.Migration == nil {
 		return nil
 	}
@@ -151,7 +151,7 @@ func (d *decider) stateMap() StateMap {
 }
 
 // waivedSteps returns the old names of the steps that the case loses by migrating.
-func (d *decider) waivedSteps(to *procedure.Machine) (names []string) {
+func (d *env) waivedSteps(to *procedure.Machine) (names []string) {
 	for _, s := range d.lostSteps(to) {
 		names = append(names, d.stateMap().waived(s.Name))
 	}

@@ -185,7 +185,7 @@ func OptionsFor(m *procedure.Machine, org *organisation.Timeline, c *Case, actor
 
 // optionsFor is OptionsFor for the sender of a command.
 func optionsFor(m *procedure.Machine, org *organisation.Timeline, c *Case, sender Command, now time.Time) []Option {
-	d := decider{m: m, org: org, c: c, cmd: &sender}
+	d := env{m: m, org: org, c: c, cmd: &sender}
 	d.setView(now)
 
 	var allowed []Option
@@ -201,7 +201,7 @@ func optionsFor(m *procedure.Machine, org *organisation.Timeline, c *Case, sende
 }
 
 // authoriseOption checks that the actor may choose the option, and sets its For.
-func (d *decider) authoriseOption(o *Option, now time.Time) (err error) {
+func (d *env) authoriseOption(o *Option, now time.Time) (err error) {
 	if o.Move == nil {
 		o.For, err = d.builtin().authorise(d, now)
 		return err

@@ -35,7 +35,7 @@ func TestAResubmittedCaseKeepsItsAge(t *testing.T) {
 	}
 	want := Predecessor{
 		FirstOpened: at("2026-03-02 09:00"), Seq: 5, Unit: "north", Officer: "han", Outcome: "withdrawn",
-		Ended: at("2026-03-04 10:00"), Since: at("2026-03-02 09:00"), Due: at("2026-03-16 17:00"), Clock: "legal", EndedBy: Applicant,
+		Ended: at("2026-03-04 10:00"), Since: at("2026-03-02 09:00"), Due: at("2026-03-16 17:00"), Timer: "legal", EndedBy: Applicant,
 	}
 	if got := second.journal[0].Opening.Predecessor; !reflect.DeepEqual(got, want) {
 		t.Errorf("%+v\nwant %+v", got, want)

@@ -17,7 +17,7 @@ func isReasonForNumber(mv *procedure.Move, name string) bool {
 }
 
 // checkResultNumber refuses a draft whose number another case has, unless it gives a reason.
-func (d *decider) checkResultNumber(draft *Entry) error {
+func (d *env) checkResultNumber(draft *Entry) error {
 	number := findDatum(draft.Data, procedure.ResultNumber)
 	isTaken := number != nil && d.cmd.NumberTakenBy != ""
 	if !isTaken || !draft.Reason.IsZero() {
@@ -31,7 +31,7 @@ func (d *decider) checkResultNumber(draft *Entry) error {
 }
 
 // addReasonForNumber adds the reason to the form of a move whose number is taken, unless the form has it already.
-func (d *decider) addReasonForNumber(option *Option, now time.Time) {
+func (d *env) addReasonForNumber(option *Option, now time.Time) {
 	isTaken := d.cmd.NumberTakenBy != "" && d.hasInput(procedure.ResultNumber)
 	hasReason := slices.ContainsFunc(option.Fields, func(f Field) bool { return f.kind == reasonField })
 	if !isTaken || hasReason {

@@ -89,8 +89,8 @@ func textNotMaker(officer string) reasonFunc {
 }
 
 func textRanOut(at time.Time) i18n.Text {
-	clock := at.Format("15:04")
-	return i18n.T("a time limit ran out at %s, after the move was made; taking it back would make the case late", clock)
+	timer := at.Format("15:04")
+	return i18n.T("a time limit ran out at %s, after the move was made; taking it back would make the case late", timer)
 }
 
 var textEndingIsFinal = i18n.T("a move that ends a case cannot be taken back; if it was a mistake, ask to reopen the case")
@@ -253,16 +253,16 @@ func textPastDate(what i18n.Text) i18n.Text {
 	return i18n.T("«%s» must be in the future", what)
 }
 
-// textBadAmount says how far a move may extend a clock. allowed is nil if it may not.
-func textBadAmount(clock i18n.Text, allowed *procedure.Extension) i18n.Text {
+// textBadAmount says how far a move may extend a timer. allowed is nil if it may not.
+func textBadAmount(timer i18n.Text, allowed *procedure.Extension) i18n.Text {
 	if allowed == nil {
-		return i18n.T("this move does not extend «%s»", clock)
+		return i18n.T("this move does not extend «%s»", timer)
 	}
-	return i18n.T("«%s» may be extended by at most %s", clock, allowed.Limit.Text())
+	return i18n.T("«%s» may be extended by at most %s", timer, allowed.Limit.Text())
 }
 
-func textBadDate(clock i18n.Text, x *procedure.Extension, asked, nearest calendar.Date) i18n.Text {
-	return i18n.T("«%s» cannot be extended to %s; the nearest possible date is %s (at most %s may be added)", clock, asked, nearest, x.Limit.Text())
+func textBadDate(timer i18n.Text, x *procedure.Extension, asked, nearest calendar.Date) i18n.Text {
+	return i18n.T("«%s» cannot be extended to %s; the nearest possible date is %s (at most %s may be added)", timer, asked, nearest, x.Limit.Text())
 }
 
 func textNoExtension(timer i18n.Text) i18n.Text {
@@ -277,12 +277,12 @@ func textExtensionTooLate(timer i18n.Text) i18n.Text {
 	return i18n.T("«%s» has already run out, so a correction cannot lengthen its extension", timer)
 }
 
-func textNoDueToExtend(clock i18n.Text) i18n.Text {
-	return i18n.T("«%s» is paused or runs past the calendar, so it has no due date; give an amount instead of a date", clock)
+func textNoDueToExtend(timer i18n.Text) i18n.Text {
+	return i18n.T("«%s» is paused or runs past the calendar, so it has no due date; give an amount instead of a date", timer)
 }
 
-func textClockInactive(clock i18n.Text) i18n.Text {
-	return i18n.T("clock «%s» is not active", clock)
+func textTimerInactive(timer i18n.Text) i18n.Text {
+	return i18n.T("clock «%s» is not active", timer)
 }
 
 func textGuardFalse(mv *procedure.Move) i18n.Text {

@@ -173,7 +173,7 @@ func (w *world) cmd(line string) *Command {
 			if err != nil {
 				panic(err)
 			}
-			c.Amounts = append(c.Amounts, Amount{Clock: name, Limit: l})
+			c.Amounts = append(c.Amounts, Amount{Timer: name, Limit: l})
 		case kind == "unit" && name != "":
 			c.Units = append(c.Units, ChildUnit{name, value})
 		case key == "unit":

@@ -217,7 +217,7 @@ func (r *runner) printReplay(result engine.Result, err error) error {
 		return err
 	}
 	if result.Replayed {
-		fmt.Fprintf(&r.out, "  answered before: %s\n", r.describe(&result.Entry))
+		fmt.Fprintf(&r.out, "  answered before: %s\n", r.describe(&result.RawEntry))
 	}
 	return nil
 }
@@ -340,7 +340,7 @@ func (r *runner) charge(ctx context.Context, c *namedCase) error {
 		shares = append(shares, formatParty(&share.Party)+" "+formatMinutes(share.Seconds))
 	}
 	if len(shares) > 0 { // a punctual case has none
-		fmt.Fprintf(&r.out, "  late by %s: %s\n", formatMinutes(shown.Account.Late), strings.Join(shares, ", "))
+		fmt.Fprintf(&r.out, "  late by %s: %s\n", formatMinutes(shown.Account.LateSeconds), strings.Join(shares, ", "))
 	}
 	return nil
 }

@@ -8,7 +8,7 @@ import (
 
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/record"
-	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/sla"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -112,8 +112,8 @@ func (r *runner) show(ctx context.Context, c *namedCase) error {
 		fmt.Fprintf(&r.out, "  %s, held by %s, owes %q, %s\n", detail.State, holder, deref(detail.Duty), due)
 	}
 
-	for _, clock := range detail.Clocks {
-		fmt.Fprintf(&r.out, "  clock %s\n", r.formatClock(&clock))
+	for _, clock := range detail.Timers {
+		fmt.Fprintf(&r.out, "  clock %s\n", r.formatTimer(&clock))
 	}
 	for _, cycle := range detail.Cycles {
 		fmt.Fprintf(&r.out, "  lacks %s: %s\n", cycle.Document, cycle.Message)
@@ -155,14 +155,14 @@ func (r *runner) formatDue(c *view.Case) string {
 
 	// Due is the earliest date of all running limits, and nil if there is none. If the step sets it, it has been
 	// printed above.
-	if c.Due != nil && *c.DueOf != procedure.VisitClock {
+	if c.Due != nil && *c.DueOf != sla.Step {
 		parts = append(parts, "first "+*c.DueOf+" "+r.formatTime(*c.Due))
 	}
 	return strings.Join(parts, ", ")
 }
 
-// formatClock formats a clock for the verb show: its name, its condition, and those of its dates that are set.
-func (r *runner) formatClock(clock *view.Clock) string {
+// formatTimer formats a clock for the verb show: its name, its condition, and those of its dates that are set.
+func (r *runner) formatTimer(clock *view.Timer) string {
 	words := []string{clock.Name + ":"}
 	if !clock.Running {
 		words = append(words, "ended")
@@ -358,9 +358,9 @@ func (r *runner) formatChildEvent(child *casefile.RelativeEvent) string {
 }
 
 // formatTimerChange formats a change of a timer as a clause of an entry's line, with the dates that it sets.
-func (r *runner) formatTimerChange(change *casefile.TimerChange) string {
-	isStart := change.Kind == casefile.TimerStart
-	isOfVisit := change.Timer == procedure.VisitClock
+func (r *runner) formatTimerChange(change *sla.Change) string {
+	isStart := change.Kind == sla.Start
+	isOfVisit := change.Timer == sla.Step
 
 	words := []string{change.Timer, string(change.Kind)}
 	// The run of a visit only counts the visits, whereas a later run of a clock means that the clock has restarted.
@@ -369,7 +369,7 @@ func (r *runner) formatTimerChange(change *casefile.TimerChange) string {
 	}
 
 	switch {
-	case change.Kind == casefile.TimerPromise: // its Due only repeats the clock's, which a promise does not move
+	case change.Kind == sla.Promise: // its Due only repeats the clock's, which a promise does not move
 		words = append(words, r.formatTime(change.Promised), timely(change.Timely))
 	case !change.Due.IsZero(): // a stop has no due date, and neither has a pause that defers it
 		words = append(words, "due "+r.formatTime(change.Due))

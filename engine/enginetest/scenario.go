@@ -101,6 +101,7 @@ func newRunner(ctx context.Context, dir string, script []byte, config Config) (*
 		Calendars:  config.Calendars,
 		Indicators: config.Indicators,
 		Random:     &fixedRandom{},
+		Builtins:   engine.AllBuiltins(),
 	})
 	if err != nil {
 		return nil, err

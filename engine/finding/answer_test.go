@@ -9,10 +9,10 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/procedure"
-	"github.com/motcua/motcua/engine/testenv"
 )
 
 // An answer is attached to its finding and changes none, and the finding's id stays

@@ -11,6 +11,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/account"
 	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/sla"
 )
 
 // missingApology finds a delay that was not announced as the law requires. Under Decree 61/2018 art. 19.9, an office
@@ -36,36 +37,36 @@ func (d missingApology) find(s *search) {
 	s.mergeEpisode(apologiesBySeveral)
 }
 
-// findOmitted finds a clock that ran out without an apology although the procedure let the holder issue one. Nobody
+// findOmitted finds a timer that ran out without an apology although the procedure let the holder issue one. Nobody
 // could issue one for a case that was not entered yet when it was owed.
 func (missingApology) findOmitted(s *search, e *history.Entry) {
-	if !e.IsOverdue() || e.Deadline.Timer == procedure.VisitClock {
+	if !e.IsOverdue() || e.Deadline.Timer == sla.Step {
 		return
 	}
 
 	expiry := s.Expiry(e)
-	clock := e.Before.Clock(e.Deadline.Timer)
-	if hasApologised(s.lastApology(expiry), clock) || !couldApologise(expiry) {
+	timer := e.Before.DeclaredTimer(e.Deadline.Timer)
+	if hasApologised(s.lastApology(expiry), timer) || !couldApologise(expiry) {
 		return
 	}
 
-	cal, due := s.correctedDue(e, clock.Name, e.Deadline.Due)
-	deadline := apologyDeadline(cal, clock, due)
-	if owing, isOwed := s.owedApology(clock.Name, deadline, expiry); isOwed {
-		s.report(e, Finding{Condition: apologyOmitted, From: deadline, To: due, Timer: clock.Name, Parties: []Party{owing}})
+	cal, due := s.correctedDue(e, timer.Name, e.Deadline.Due)
+	deadline := apologyDeadline(cal, timer, due)
+	if owing, isOwed := s.owedApology(timer.Name, deadline, expiry); isOwed {
+		s.report(e, Finding{Condition: apologyOmitted, From: deadline, To: due, Timer: timer.Name, Parties: []Party{owing}})
 	}
 }
 
-// findRepeated finds a second promised date within one run of a clock. A correction counts if it puts the date off,
+// findRepeated finds a second promised date within one run of a timer. A correction counts if it puts the date off,
 // unless it only mends a typo.
-func (missingApology) findRepeated(s *search, e *history.Entry, promise *casefile.TimerChange) {
+func (missingApology) findRepeated(s *search, e *history.Entry, promise *sla.Change) {
 	previous := s.lastApology(e)
-	clock := e.Before.Clock(promise.Timer)
-	if !hasApologised(previous, clock) {
+	timer := e.Before.DeclaredTimer(promise.Timer)
+	if !hasApologised(previous, timer) {
 		return
 	}
 
-	isCorrectedToNoLater := e.Kind == casefile.Corrected && !promise.Promised.After(clock.Promised)
+	isCorrectedToNoLater := e.Kind == casefile.Corrected && !promise.Promised.After(timer.Promised)
 	if isCorrectedToNoLater || history.MendsTypo(e.DayCalendar, e.Entry, previous.Entry) {
 		return
 	}
@@ -80,9 +81,9 @@ func (missingApology) findRepeated(s *search, e *history.Entry, promise *casefil
 }
 
 // findLate finds a first apology that came too late. Whoever owed it is answerable, and not whoever made up for that.
-func (missingApology) findLate(s *search, e *history.Entry, promise *casefile.TimerChange) {
-	clock := e.Before.Clock(promise.Timer)
-	if promise.Timely || hasApologised(s.lastApology(e), clock) {
+func (missingApology) findLate(s *search, e *history.Entry, promise *sla.Change) {
+	timer := e.Before.DeclaredTimer(promise.Timer)
+	if promise.Timely || hasApologised(s.lastApology(e), timer) {
 		return
 	}
 
@@ -92,15 +93,15 @@ func (missingApology) findLate(s *search, e *history.Entry, promise *casefile.Ti
 		return
 	}
 
-	deadline := apologyDeadline(cal, clock, due)
+	deadline := apologyDeadline(cal, timer, due)
 	if owing, isOwed := s.owedApology(promise.Timer, deadline, e); isOwed {
 		s.report(e, Finding{Condition: apologyLate, From: deadline, Timer: promise.Timer, Parties: []Party{owing}})
 	}
 }
 
-// correctedDue returns the due date that a clock had at an entry, as postponed by the closures that were entered since,
+// correctedDue returns the due date that a timer had at an entry, as postponed by the closures that were entered since,
 // and the calendar that gave it.
-func (s *search) correctedDue(e *history.Entry, clock string, due time.Time) (*calendar.Calendar, time.Time) {
+func (s *search) correctedDue(e *history.Entry, timer string, due time.Time) (*calendar.Calendar, time.Time) {
 	cal := e.DayCalendar
 	for _, later := range s.Entries[e.Seq:] {
 		if later.Kind != casefile.Recomputed {
@@ -112,7 +113,7 @@ func (s *search) correctedDue(e *history.Entry, clock string, due time.Time) (*c
 		// were shown.
 		for i := range later.TimerChanges {
 			change := &later.TimerChanges[i]
-			if change.Timer == clock && change.OldDue.Equal(due) && change.Due.After(due) {
+			if change.Timer == timer && change.OldDue.Equal(due) && change.Due.After(due) {
 				cal = later.DayCalendar
 				due = change.Due
 			}
@@ -122,7 +123,7 @@ func (s *search) correctedDue(e *history.Entry, clock string, due time.Time) (*c
 	// The entries of a survey end with its period, so the closures that were entered later are only in Recounts. A
 	// recount always postpones, so its direction needs no test.
 	for _, recount := range s.Recounts {
-		if recount.Entry.At.After(s.Until) && recount.Timer == clock && recount.OldDue.Equal(due) {
+		if recount.Entry.At.After(s.Until) && recount.Timer == timer && recount.OldDue.Equal(due) {
 			cal = s.Register.Calendar(recount.Entry.Calendar)
 			due = recount.Due
 		}
@@ -131,23 +132,23 @@ func (s *search) correctedDue(e *history.Entry, clock string, due time.Time) (*c
 }
 
 // eachPromise calls visit for each promised date.
-func (s *search) eachPromise(visit func(*search, *history.Entry, *casefile.TimerChange)) {
+func (s *search) eachPromise(visit func(*search, *history.Entry, *sla.Change)) {
 	for i := range s.Entries {
 		e := &s.Entries[i]
 		for j := range e.TimerChanges {
-			if change := &e.TimerChanges[j]; change.Kind == casefile.TimerPromise {
+			if change := &e.TimerChanges[j]; change.Kind == sla.Promise {
 				visit(s, e, change)
 			}
 		}
 	}
 }
 
-// owedApology returns who had to apologise for a clock by a deadline before e, and whether anybody had to. As a rule
+// owedApology returns who had to apologise for a timer by a deadline before e, and whether anybody had to. As a rule
 // that is whoever could have done so for longest on the last day or, if nobody had working time for it then, the unit
 // that held the case at the deadline. For a deadline in a gap, as while the case had ended by mistake, it is whoever is
 // charged with the gap.
-func (s *search) owedApology(clock string, deadline time.Time, e *history.Entry) (Party, bool) {
-	timer := e.Before.Clock(clock)
+func (s *search) owedApology(name string, deadline time.Time, e *history.Entry) (Party, bool) {
+	timer := e.Before.DeclaredTimer(name)
 	// The deadline is zero if apologyDeadline finds that none is owed, as for a very short limit. An apology in the
 	// voided case that this one replaces counts for it too. Without that case's journal, the account cannot tell whose
 	// time it was, so nobody is named.
@@ -155,14 +156,14 @@ func (s *search) owedApology(clock string, deadline time.Time, e *history.Entry)
 		return Party{}, false
 	}
 
-	// A deadline can lie before the opening if the clock counts from an earlier receipt, or was taken over from a voided
-	// case. Nobody could apologise in this case then, but the holder of a voided one may have had to.
+	// A deadline can lie before the opening if the timer counts from an earlier receipt, or was taken over from a
+	// voided case. Nobody could apologise in this case then, but the holder of a voided one may have had to.
 	if !deadline.After(s.Case.Opened) && !s.wasApologyOwedBeforeVoid(timer, deadline) {
 		return Party{}, false
 	}
 
 	// If a migration has since brought the due date forward, nobody knew at the deadline that an apology was owed.
-	if s.wasShortened(clock, deadline, e) {
+	if s.wasShortened(name, deadline, e) {
 		return Party{}, false
 	}
 
@@ -233,9 +234,9 @@ func couldApologise(e *history.Entry) bool {
 	return state != nil && offers(state, procedure.Apology)
 }
 
-// apologyDeadline returns the close of the last day on which an apology for a clock with
+// apologyDeadline returns the close of the last day on which an apology for a timer with
 // that due is in time. It is zero if no apology is owed.
-func apologyDeadline(cal *calendar.Calendar, clock *casefile.Timer, due time.Time) time.Time {
+func apologyDeadline(cal *calendar.Calendar, timer *sla.Timer, due time.Time) time.Time {
 	if due.IsZero() {
 		return time.Time{}
 	}
@@ -245,17 +246,17 @@ func apologyDeadline(cal *calendar.Calendar, clock *casefile.Timer, due time.Tim
 	if err != nil {
 		return time.Time{}
 	}
-	if cal.DateOf(deadline) <= cal.DateOf(clock.Started) { // no whole day lies between the start and the due date
+	if cal.DateOf(deadline) <= cal.DateOf(timer.Started) { // no whole day lies between the start and the due date
 		return time.Time{}
 	}
 	return deadline
 }
 
-// wasShortened reports whether a migration brought the due of a clock forward between an instant and an
+// wasShortened reports whether a migration brought the due of a timer forward between an instant and an
 // entry. At that instant nobody knew that an apology was owed.
-func (s *search) wasShortened(clock string, since time.Time, e *history.Entry) bool {
-	shortens := func(change casefile.TimerChange) bool {
-		return change.Timer == clock && change.Due.Before(change.OldDue)
+func (s *search) wasShortened(timer string, since time.Time, e *history.Entry) bool {
+	shortens := func(change sla.Change) bool {
+		return change.Timer == timer && change.Due.Before(change.OldDue)
 	}
 	return slices.ContainsFunc(s.Entries[:e.Seq-1], func(earlier history.Entry) bool {
 		isMigration := earlier.Kind == casefile.Migrated
@@ -273,8 +274,8 @@ func (s *search) lastApology(before *history.Entry) *history.Entry {
 	return nil
 }
 
-// hasApologised reports whether the last apology was given in a clock's current run.
-func hasApologised(last *history.Entry, t *casefile.Timer) bool {
+// hasApologised reports whether the last apology was given in a timer's current run.
+func hasApologised(last *history.Entry, t *sla.Timer) bool {
 	return last != nil && !last.EffectiveAt().Before(t.Started)
 }
 

@@ -80,25 +80,25 @@ func (f *Framework) dueMovedIndicator() *Indicator {
 	return nil
 }
 
-// liftsLateness reports whether a corrected calendar withdraws, with e, the overdue record of a case clock, and the run
-// is then no longer late.
+// liftsLateness reports whether a corrected calendar withdraws, with e, the overdue record of a declared timer, and the
+// run is then no longer late.
 func liftsLateness(h *history.History, e *history.Entry) bool {
 	if e.Kind != casefile.Lifted || e.Deadline.Class != casefile.Overdue {
 		return false
 	}
-	clock := e.Before.Clock(e.Deadline.Timer)
-	if clock == nil || wasLiftedBefore(h, e) {
+	timer := e.Before.DeclaredTimer(e.Deadline.Timer)
+	if timer == nil || wasLiftedBefore(h, e) {
 		return false
 	}
 
 	isByRecount := slices.ContainsFunc(h.Recounts, func(r history.Recount) bool { return r.Lifted == e.Entry })
 	if isByRecount {
-		return !h.IsLate(clock.Name, e.Deadline.Run)
+		return !h.IsLate(timer.Name, e.Deadline.Run)
 	}
 
 	// A record is also lifted when a child's end is reported late, or a value is corrected.
 	isCause := func(other history.Entry) bool { return other.Kind == casefile.Recomputed && other.At.Equal(e.At) }
-	return clock.Due.After(e.EffectiveAt()) && slices.ContainsFunc(h.Entries[:e.Seq], isCause)
+	return timer.Due.After(e.EffectiveAt()) && slices.ContainsFunc(h.Entries[:e.Seq], isCause)
 }
 
 // wasLiftedBefore reports whether a recount had lifted the same record as e, before a reopening brought it back.

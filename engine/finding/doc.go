@@ -1,5 +1,5 @@
 // Package finding detects patterns in journals that deserve a review: a case that bounces between
-// offices, a case that stalls, a clock that was stopped just before it expired. Each
+// offices, a case that stalls, a timer that was stopped just before it expired. Each
 // indicator belongs to a [Family], within which one episode gives one finding. A program that embeds the
 // engine does not need this package: cases and reports come with their findings.
 //
@@ -31,7 +31,6 @@
 //
 // A [Survey] reads a district's log once and collects, for a period, the findings of all
 // cases, the habits of offices ([OfficeFinding]) and a [Sum] of the cases.
-// A [Walk] counts the handovers and returns of one case after another.
 //
 // [RowOf] is the only function that counts a case. A Sum adds up its rows, and what each unit did.
 // It depends only on the histories and the period (law 5). All counts are integers; a

@@ -7,9 +7,10 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/history"
+	"github.com/motcua/motcua/engine/sla"
 )
 
-// delayEpisode is one run of a clock for one of the units that delayed the case.
+// delayEpisode is one run of a timer for one of the units that delayed the case.
 type delayEpisode struct {
 	index int            // of its finding in search.found
 	state *casefile.Case // when the delay arose
@@ -43,7 +44,7 @@ func (s *search) markIndirect(f *Finding) {
 	}
 }
 
-// findingOfEpisode returns the finding about a unit's delay in the same run of a clock as c, or nil.
+// findingOfEpisode returns the finding about a unit's delay in the same run of a timer as c, or nil.
 func (s *search) findingOfEpisode(unit string, c *casefile.Case) *Finding {
 	for _, episode := range s.delays {
 		f := &s.found[episode.index]
@@ -54,15 +55,15 @@ func (s *search) findingOfEpisode(unit string, c *casefile.Case) *Finding {
 	return nil
 }
 
-// isSameRun reports whether two states of a case lie in the same run of a clock, or both outside any.
+// isSameRun reports whether two states of a case lie in the same run of a timer, or both outside any.
 func isSameRun(a, b *casefile.Case) bool {
-	if !hasRunningClock(a) {
-		return !hasRunningClock(b)
+	if !hasRunningTimer(a) {
+		return !hasRunningTimer(b)
 	}
 
-	return slices.ContainsFunc(a.Clocks, func(clock casefile.Timer) bool {
-		other := b.Clock(clock.Name)
-		return clock.Active && other != nil && other.Active && other.Run == clock.Run
+	return slices.ContainsFunc(a.Timers, func(timer sla.Timer) bool {
+		other := b.DeclaredTimer(timer.Name)
+		return timer.Active && other != nil && other.Active && other.Run == timer.Run
 	})
 }
 
@@ -82,7 +83,7 @@ func (s *search) isInLoop(unit string, arose, until time.Time) bool {
 	})
 }
 
-// hasRunningClock reports whether any clock of a case is active.
-func hasRunningClock(c *casefile.Case) bool {
-	return slices.ContainsFunc(c.Clocks, func(k casefile.Timer) bool { return k.Active })
+// hasRunningTimer reports whether any timer of a case is active.
+func hasRunningTimer(c *casefile.Case) bool {
+	return slices.ContainsFunc(c.Timers, func(k sla.Timer) bool { return k.Active })
 }

@@ -26,7 +26,7 @@ var (
 
 // Names supplies the display names and local times that a message needs.
 type Names interface {
-	// Party returns the name of a unit or an officer, Timer the name of a clock.
+	// Party returns the name of a unit or an officer, Timer the name of a timer.
 	Party(Party) i18n.Text
 	Timer(name string) i18n.Text
 	// Zone returns the district's local time.

@@ -50,7 +50,7 @@ type Finding struct {
 	// Indirect marks the delay of a unit that did not hold the case after the first of Cites, such as the unit above a
 	// vacant post. The holder's finding may cite the same entries, so the [ID] of this one names its unit.
 	Indirect bool `json:"indirect,omitempty"`
-	// Timer is the clock concerned, procedure.VisitClock for a visit's limit.
+	// Timer is the declared timer concerned, sla.Step for a visit's limit.
 	Timer string `json:"timer,omitempty"`
 	// Parties are the units and officers involved. If anybody is answerable, it is the
 	// first.

@@ -10,6 +10,7 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/history"
+	"github.com/motcua/motcua/engine/sla"
 )
 
 // This file has the detectors of office habits: patterns that no single case shows.
@@ -41,13 +42,13 @@ func (d *tooGood) finish(s *officeScan) {
 }
 
 // closingBatch finds an officer who settles many cases in quick succession, each just
-// before its clock runs out. A leader's weekly signing session does not count,
+// before its timer runs out. A leader's weekly signing session does not count,
 // because those cases are still within the limit of their step. Nor does an ending
 // that was reopened. It cannot know whether the result behind a closed case exists.
 type closingBatch struct {
 	cases int            // the smallest batch that is reported
 	apart calendar.Limit // the longest gap between two closings
-	left  calendar.Limit // the most time left on the clock
+	left  calendar.Limit // the most time left on the timer
 
 	open []batch // at most one for each officer, the oldest first
 	full []batch // those that have ended with enough cases; a reopening may still shorten them
@@ -90,12 +91,12 @@ func (d *closingBatch) observe(s *officeScan) {
 // isLastMinute reports whether the current case is settled just before it is due, and
 // not within the limit of its step.
 func (d *closingBatch) isLastMinute(s *officeScan) bool {
-	clock := lastClock(s.entry.Before)
-	if clock == nil || s.now.After(clock.Due) {
+	timer := lastTimer(s.entry.Before)
+	if timer == nil || s.now.After(timer.Due) {
 		return false
 	}
 
-	isNearlyDue := !s.dueAfter(d.left, s.now).Before(clock.Due)
+	isNearlyDue := !s.dueAfter(d.left, s.now).Before(timer.Due)
 	visit := &s.entry.Before.Visit
 	isWithinStepLimit := !visit.Expired && !visit.Due.IsZero()
 	return isNearlyDue && !isWithinStepLimit
@@ -149,14 +150,14 @@ func (d *crowdedSeries) observe(scan *officeScan) {
 	d.series.dropReopened(scan)
 
 	// Only an officer can time a result to meet a limit. A result at another district's desk counts here, unlike in
-	// closingBatch, because the finding names no unit or officer. clock is nil if no clock runs with a due date, so that
-	// there is no limit to meet.
-	clock := lastClock(scan.entry.Before)
-	if !scan.entry.Settles || !scan.entry.ByOfficer() || clock == nil {
+	// closingBatch, because the finding names no unit or officer. timer is nil if no timer runs with a due date, so
+	// that there is no limit to meet.
+	timer := lastTimer(scan.entry.Before)
+	if !scan.entry.Settles || !scan.entry.ByOfficer() || timer == nil {
 		return
 	}
 	// Work with a same-day limit, or one in hours or minutes, ends near that limit without anybody timing it.
-	switch clock.Limit.Unit {
+	switch timer.Limit.Unit {
 	case calendar.SameDay, calendar.WorkingMinute, calendar.Minute:
 		return
 	}
@@ -164,11 +165,11 @@ func (d *crowdedSeries) observe(scan *officeScan) {
 	d.settled++
 	// The filters come first, because the series is evidence only about results that an officer could time. Lateness in
 	// other work does not refute that these were timed, so only a late one of these breaks it.
-	if clock.Expired {
+	if timer.Expired {
 		d.series = nil
 		return
 	}
-	d.series.add(scan, scan.isNearlyOut(clock, d.last), d.cases)
+	d.series.add(scan, scan.isNearlyOut(timer, d.last), d.cases)
 	if len(d.series) < d.cases {
 		return
 	}
@@ -314,17 +315,17 @@ func (d *easyFirst) isNeglected(s *officeScan, queued *queuedCase) bool {
 	return untouched*100 >= s.allowance(queued.history.Case)*time.Duration(d.rest)
 }
 
-// allowance returns the total working time that a case's last clock allows. It is 0
+// allowance returns the total working time that a case's last timer allows. It is 0
 // if the case waits or has no limit.
 func (s *officeScan) allowance(c *casefile.Case) time.Duration {
-	clock := lastClock(c)
-	if clock == nil || c.Wait != "" || c.Suspended() {
+	timer := lastTimer(c)
+	if timer == nil || c.Wait != "" || c.Suspended() {
 		return 0
 	}
-	return s.cal.Between(clock.Started, clock.Due)
+	return s.cal.Between(timer.Started, timer.Due)
 }
 
-// difficulty returns the working time that the limit of a case's last clock would allow from now on, or 0 where
+// difficulty returns the working time that the limit of a case's last timer would allow from now on, or 0 where
 // allowance does. Cases with the same limit are thus equally hard, whenever they arrived and however they were paused.
 // For a limit that ends on a given date it returns the allowance.
 func (s *officeScan) difficulty(c *casefile.Case) time.Duration {
@@ -333,7 +334,7 @@ func (s *officeScan) difficulty(c *casefile.Case) time.Duration {
 		return allowed
 	}
 
-	limit := lastClock(c).Limit
+	limit := lastTimer(c).Limit
 	if limit.Until != "" { // a limit that ends on a given date has no length to count from now
 		return allowed
 	}
@@ -448,7 +449,7 @@ func (d *afterCutOff) finish(s *officeScan) {
 func cutOffOf(e *history.Entry) int {
 	for i := range e.TimerChanges {
 		change := &e.TimerChanges[i]
-		if change.Kind == casefile.TimerStart && !change.IsPeriod && change.Limit.CutOff != 0 {
+		if change.Kind == sla.Start && !change.IsPeriod && change.Limit.CutOff != 0 {
 			return change.Limit.CutOff
 		}
 	}

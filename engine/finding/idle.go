@@ -36,7 +36,7 @@ type stall struct {
 
 func (d idle) find(s *search) {
 	stalls := d.stalls(s)
-	if s.Machine == nil { // an observed case has no clocks that could divide it into episodes
+	if s.Machine == nil { // an observed case has no timers that could divide it into episodes
 		for _, stall := range stalls {
 			s.add(stall.At, stall.Finding)
 		}

@@ -9,12 +9,13 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/sla"
 )
 
 // dueMoved finds an act that moves a due date and should be checked: an undue postponement, or the late entry of an
 // application. A correction of the calendar concerns many cases, so a [Survey] reports it; see Survey.addLiftings.
 type dueMoved struct {
-	times int            // how often a run of a clock may be postponed, unless the procedure allows more
+	times int            // how often a run of a timer may be postponed, unless the procedure allows more
 	apart calendar.Limit // the longest time from a receipt on paper to its entry
 }
 
@@ -31,17 +32,17 @@ var (
 func (d dueMoved) find(s *search) {
 	d.findLateEntry(s)
 
-	postponements := map[string][]int64{} // by clock, the entries that postponed its current run
+	postponements := map[string][]int64{} // by timer, the entries that postponed its current run
 	for i := range s.Entries {
 		e := &s.Entries[i]
 		for j := range e.TimerChanges {
 			change := &e.TimerChanges[j]
-			if change.Kind == casefile.TimerStart { // each run of a clock has its own count
+			if change.Kind == sla.Start { // each run of a timer has its own count
 				delete(postponements, change.Timer)
 			}
 			// A correction that leaves no added time has removed the extension. It no longer counts as a postponement,
 			// so the move may be made again.
-			if change.Kind == casefile.TimerCorrectExtension && change.Added == (calendar.Limit{}) {
+			if change.Kind == sla.CorrectExtension && change.Added == (calendar.Limit{}) {
 				isRemoved := func(seq int64) bool { return seq == change.Extension }
 				postponements[change.Timer] = slices.DeleteFunc(postponements[change.Timer], isRemoved)
 			}
@@ -67,9 +68,9 @@ func decidingFields(e *history.Entry) i18n.Text {
 // findPostponement finds a postponement by a correction, after the due date, too often, or without a ground where the
 // procedure asks for one. earlier are the entries that postponed the same run. It cannot know whether a ground is good.
 func (d dueMoved) findPostponement(
-	search *search, entry *history.Entry, change *casefile.TimerChange, earlier []int64,
+	search *search, entry *history.Entry, change *sla.Change, earlier []int64,
 ) {
-	// An act gives one finding, even if it postpones several clocks or also begins a pause.
+	// An act gives one finding, even if it postpones several timers or also begins a pause.
 	if search.isActReported(entry) {
 		return
 	}
@@ -86,7 +87,7 @@ func (d dueMoved) findPostponement(
 	case change.Later: // set by a correction or a migration, and postpones has ruled out migrations
 		found.Condition = postponedByCorrection
 		found.Steps = decidingFields(entry)
-	case entry.Before.Clock(change.Timer).Expired:
+	case entry.Before.DeclaredTimer(change.Timer).Expired:
 		found.Condition = postponedAfterExpiry
 	case found.Count > max(d.times, atMost(entry)):
 		found.Condition = postponedRepeatedly
@@ -100,7 +101,7 @@ func (d dueMoved) findPostponement(
 	if len(earlier) > 0 {
 		found.Cites = []int64{earlier[len(earlier)-1]}
 	}
-	// A due date can be zero, as while the clock is paused. The time of the act then stands in for both.
+	// A due date can be zero, as while the timer is paused. The time of the act then stands in for both.
 	if found.From.IsZero() || found.To.IsZero() {
 		found.From = entry.EffectiveAt()
 		found.To = entry.EffectiveAt()
@@ -119,21 +120,21 @@ func (s *search) isActReported(e *history.Entry) bool {
 	})
 }
 
-// postpones reports whether a timer change gives a clock a later due, by an extension or
+// postpones reports whether a change gives a declared timer a later due, by an extension or
 // a later date. A date set while the case waited only makes up for the time that the
 // office lost. A migration is not the holder's doing; the audit reports it.
-func postpones(e *history.Entry, change *casefile.TimerChange) bool {
-	if change.Timer == procedure.VisitClock || e.Kind == casefile.ChildEnded || e.Kind == casefile.Migrated {
+func postpones(e *history.Entry, change *sla.Change) bool {
+	if change.Timer == sla.Step || e.Kind == casefile.ChildEnded || e.Kind == casefile.Migrated {
 		return false
 	}
 	if e.Machine.IsPeriod(change.Timer) { // it is nobody's due date
 		return false
 	}
-	if change.Later || change.Kind == casefile.TimerExtend {
+	if change.Later || change.Kind == sla.Extend {
 		return true
 	}
 
-	setsLaterDate := change.Kind == casefile.TimerMove && !change.OldDue.IsZero() && change.Due.After(change.OldDue)
+	setsLaterDate := change.Kind == sla.Move && !change.OldDue.IsZero() && change.Due.After(change.OldDue)
 	return setsLaterDate && e.Before.Wait == ""
 }
 
@@ -145,7 +146,7 @@ func lacksGround(e *history.Entry) bool {
 }
 
 // findLateEntry finds an application that was entered later than a limit allows after its receipt on paper.
-// The clocks count the time in between, and whoever entered the application is answerable for it. Some
+// The timers count the time in between, and whoever entered the application is answerable for it. Some
 // delay is lawful: documents that come as the desk closes or on a closed day are entered on the next open
 // day. It cannot know why an application was entered late: a system may have been down for days. The
 // backlog that a district enters when it begins to use a procedure is not reported.
@@ -202,7 +203,7 @@ func (s *search) endOf(d calendar.Date) time.Time {
 // fault the new work is.
 type refiled struct {
 	within calendar.Limit // the longest time from an ending to the next case
-	left   int            // the percentage of a clock at which it is nearly out
+	left   int            // the percentage of a timer at which it is nearly out
 }
 
 // The conditions of refiled.
@@ -279,12 +280,12 @@ func (refiled) findReopening(s *search, e *history.Entry) {
 	s.report(e, f)
 }
 
-// findRestart finds a case that was withdrawn or refused and then filed again, which restarts the clock. That is
+// findRestart finds a case that was withdrawn or refused and then filed again, which restarts the timer. That is
 // reported if the earlier case ended with little or none of its time left. However much was left, it is also reported
 // if an officer ended it, it came back at once, and the new case got a later due date and runs past the earlier one.
 // The finding covers the time since the first receipt.
 func (d refiled) findRestart(s *search, earlier *casefile.Predecessor) {
-	if earlier.Due.IsZero() { // no clock was running, so there was no due date that the new filing could put off
+	if earlier.Due.IsZero() { // no timer was running, so there was no due date that the new filing could put off
 		return
 	}
 
@@ -301,7 +302,8 @@ func (d refiled) findRestart(s *search, earlier *casefile.Predecessor) {
 		f.Cites = []int64{openingSeq}
 		f.To = opening.At
 		f.Lost = s.Calendar.Between(f.From, passedAt)
-		// An earlier receipt can date the new clock back, so that passedAt precedes the opening that proves the finding.
+		// An earlier receipt can date the new timer back, so that passedAt precedes the opening that proves the
+		// finding.
 		s.add(calendar.Later(passedAt, opening.At), f)
 	}
 }
@@ -321,27 +323,27 @@ func (s *search) restartFinding(earlier *casefile.Predecessor) Finding {
 	return f
 }
 
-// whenPastEarlierDue returns when the first run of a restarted clock outlasted the due date of the earlier case. It is
+// whenPastEarlierDue returns when the first run of a restarted timer outlasted the due date of the earlier case. It is
 // zero if that has not happened, if the restart gained no time, or if [casefile.Predecessor.IsRestarted] is false.
 func (s *search) whenPastEarlierDue(earlier *casefile.Predecessor) time.Time {
 	opening := &s.Entries[0]
 	cal := opening.DayCalendar
-	run := s.firstRun(earlier.Clock)
-	clock := run.state.Clock(earlier.Clock)
-	if clock == nil || !clock.FirstDue.After(earlier.Due) || !earlier.IsRestarted(cal, opening.At) {
+	run := s.firstRun(earlier.Timer)
+	timer := run.state.DeclaredTimer(earlier.Timer)
+	if timer == nil || !timer.FirstDue.After(earlier.Due) || !earlier.IsRestarted(cal, opening.At) {
 		return time.Time{}
 	}
 
 	// The time that was left becomes a limit, so that the pauses of the new case do not use it up.
-	minutesLeft := int64(cal.Between(clock.Started, earlier.Due) / time.Minute)
+	minutesLeft := int64(cal.Between(timer.Started, earlier.Due) / time.Minute)
 	limit := calendar.Limit{N: minutesLeft + 1, Unit: calendar.WorkingMinute}
-	return s.expiry(limit, clock.Started, &run, clock.Pauses)
+	return s.expiry(limit, timer.Started, &run, timer.Pauses)
 }
 
-// firstRun returns the span from the opening until a clock is first stopped or extended.
-func (s *search) firstRun(clock string) span {
-	endsRun := func(change casefile.TimerChange) bool {
-		return change.Timer == clock && (change.Kind == casefile.TimerStop || change.Kind == casefile.TimerExtend)
+// firstRun returns the span from the opening until a timer is first stopped or extended.
+func (s *search) firstRun(timer string) span {
+	endsRun := func(change sla.Change) bool {
+		return change.Timer == timer && (change.Kind == sla.Stop || change.Kind == sla.Extend)
 	}
 	return s.spanUntil(&s.Entries[0], func(e *history.Entry) bool { return slices.ContainsFunc(e.TimerChanges, endsRun) })
 }

@@ -238,7 +238,7 @@ func TestNoDayBefore(t *testing.T) {
 		15/01/2026 15:21 desk accept
 		16/01/2026 17:30
 		19/01/2026 09:00 desk apologise reason promised=2026-01-20`)
-	if w.c.Clock("day").Due.After(w.now) || w.c.Clock("hours").Due.After(w.now) {
+	if w.c.DeclaredTimer("day").Due.After(w.now) || w.c.DeclaredTimer("hours").Due.After(w.now) {
 		t.Fatal("it is not late yet")
 	}
 	w.wantFindings("missing-apology")

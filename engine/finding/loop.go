@@ -7,6 +7,7 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/history"
+	"github.com/motcua/motcua/engine/loop"
 )
 
 // IsLoop reports whether an indicator of a shipped framework, named by its id, detects a loop,
@@ -238,23 +239,23 @@ type exchange struct {
 // exchanges returns the exchange that ends with the handover to each period. That of period 0 is empty. One pass finds
 // them all, because looking back from every handover of a long loop would cost more than a whole work list.
 func (c chain) exchanges() []exchange {
-	all := make([]exchange, len(c))
-	latest := map[[2]string]exchange{}
-
+	var handovers []loop.Handover
 	for i := 1; i < len(c); i++ {
-		from, to := c[i-1].Holder, c[i].Holder
-		pair := [2]string{min(from, to), max(from, to)}
+		handover := loop.Handover{Seq: int64(i), From: c[i-1].Holder, To: c[i].Holder, SendsBack: c[i].Route.IsReturn()}
+		handovers = append(handovers, handover)
+	}
+
+	all := make([]exchange, len(c))
+	latest := map[loop.Pair]exchange{}
+	for previous, returned := range loop.Returns(handovers) {
+		i := previous + 1
+		pair := loop.PairOf(c[previous].Holder, c[i].Holder)
 		current := latest[pair]
 
-		previous := 0
-		if n := len(current.handovers); n > 0 {
-			previous = current.handovers[n-1]
-		}
-		goesOtherWay := previous > 0 && c[previous].Holder == from
-		current.endsWithReturn = goesOtherWay && c[i].Route.IsReturn()
+		current.endsWithReturn = returned.Number > 0
 		if current.endsWithReturn {
-			current.returns++
-			current.first = cmp.Or(current.first, previous)
+			current.returns = returned.Number
+			current.first = cmp.Or(current.first, int(returned.Reverses))
 		}
 
 		current.handovers = append(current.handovers, i)

@@ -9,10 +9,10 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/organisation"
-	"github.com/motcua/motcua/engine/testenv"
 )
 
 // A case is left alone, while its officers go on leave. From each instant that the detectors name to the

@@ -10,6 +10,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/internal/indicator"
+	"github.com/motcua/motcua/engine/sla"
 )
 
 // OfficeFinding is a statement about a habit of an officer, a unit or a whole district, or about one act
@@ -160,9 +161,9 @@ func (s *officeScan) actorUnit(preferred string) string {
 // district answers.
 func isByOtherDesk(e *casefile.Entry) bool { return strings.Contains(e.Actor, ":") }
 
-// isNearlyOut reports whether at most percent of a clock's time is left.
-func (s *officeScan) isNearlyOut(clock *casefile.Timer, percent int) bool {
-	return isSpent(s.cal.Between(s.now, clock.Due), s.cal.Between(clock.Started, clock.Due), percent)
+// isNearlyOut reports whether at most percent of a timer's time is left.
+func (s *officeScan) isNearlyOut(timer *sla.Timer, percent int) bool {
+	return isSpent(s.cal.Between(s.now, timer.Due), s.cal.Between(timer.Started, timer.Due), percent)
 }
 
 // dueAfter returns when a limit that starts at from ends, or from itself if the
@@ -175,16 +176,16 @@ func (s *officeScan) dueAfter(l calendar.Limit, from time.Time) time.Time {
 	return due
 }
 
-// lastClock returns the running clock of a case that is due last, or nil.
-func lastClock(c *casefile.Case) *casefile.Timer {
-	var last *casefile.Timer
-	for i := range c.Clocks {
-		clock := &c.Clocks[i]
-		if !clock.Active || clock.Due.IsZero() {
+// lastTimer returns the running timer of a case that is due last, or nil.
+func lastTimer(c *casefile.Case) *sla.Timer {
+	var last *sla.Timer
+	for i := range c.Timers {
+		timer := &c.Timers[i]
+		if !timer.Active || timer.Due.IsZero() {
 			continue
 		}
-		if last == nil || clock.Due.After(last.Due) {
-			last = clock
+		if last == nil || timer.Due.After(last.Due) {
+			last = timer
 		}
 	}
 	return last

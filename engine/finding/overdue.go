@@ -45,7 +45,8 @@ func (d overdue) find(s *search) {
 		return
 	}
 	a := s.account()
-	// The account is the more exact test. In a request without a clock, for example, it ignores the limit of a wait.
+	// The account is the more exact test. In a request without a declared timer, for example, it ignores the limit of a
+	// wait.
 	if !a.IsLate() {
 		return
 	}

@@ -7,6 +7,7 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/history"
+	"github.com/motcua/motcua/engine/sla"
 )
 
 // Row is how one case counts in a period. Reports, workbooks and audits add up rows, and a stored summary caches one.
@@ -141,7 +142,7 @@ func (r *Row) measureRemaining(h *History, at time.Time) {
 	r.age = days
 }
 
-// missedFirstDueBeforeRecount reports whether a running clock was past its first due date at a given time, and the
+// missedFirstDueBeforeRecount reports whether a running timer was past its first due date at a given time, and the
 // calendar was corrected later. Such a correction does not improve a past figure by the first due date.
 func missedFirstDueBeforeRecount(h *History, at time.Time) bool {
 	isLaterRecount := func(e history.Entry) bool { return e.Kind == casefile.Recomputed && e.At.After(at) }
@@ -150,8 +151,8 @@ func missedFirstDueBeforeRecount(h *History, at time.Time) bool {
 		return false
 	}
 
-	return slices.ContainsFunc(h.Entries[i].Before.Clocks, func(clock casefile.Timer) bool {
-		return clock.Active && !clock.FirstDue.IsZero() && at.After(clock.FirstDue)
+	return slices.ContainsFunc(h.Entries[i].Before.Timers, func(timer sla.Timer) bool {
+		return timer.Active && !timer.FirstDue.IsZero() && at.After(timer.FirstDue)
 	})
 }
 
@@ -168,7 +169,7 @@ func (r *Row) measureEnded(h *History) {
 	r.isAbandoned = true
 	r.first = r.due
 	r.promised = r.due
-	if hasRecountedClock(h) {
+	if hasRecountedTimer(h) {
 		r.first = endedLate
 	}
 }
@@ -199,7 +200,7 @@ func ReplacementBy(c *casefile.Case) Replacement {
 	switch {
 	case c.Predecessor.Receipt.IsZero():
 		return NotReplaced
-	case isAnswered(c), slices.ContainsFunc(c.Clocks, func(k casefile.Timer) bool { return k.WasLate() }):
+	case isAnswered(c), slices.ContainsFunc(c.Timers, func(k sla.Timer) bool { return k.WasLate() }):
 		return ReplacementCounts
 	}
 	return ReplacementDropped

@@ -20,7 +20,7 @@ func (w *world) late(clock, until string) map[string]string {
 		w.t.Fatal(err)
 	}
 
-	due := w.c.Clock(clock).Due
+	due := w.c.DeclaredTimer(clock).Due
 	held := map[string]time.Duration{}
 	late := map[string]string{}
 	for _, span := range account.Of(h).Spans {
@@ -64,7 +64,7 @@ func TestLateAndSilentOverTheHolidays(t *testing.T) {
 	if diff := cmp.Diff(map[string]string{"expert": "24h0m0s"}, w.late("legal", "24/02/2026 17:00")); diff != "" {
 		t.Errorf("time held after the legal due date (-want +got):\n%s", diff)
 	}
-	if n, _ := w.calendar.OpenDays(w.c.Clock("legal").Due, at("24/02/2026 17:00")); n != 3 {
+	if n, _ := w.calendar.OpenDays(w.c.DeclaredTimer("legal").Due, at("24/02/2026 17:00")); n != 3 {
 		t.Errorf("%d working days late", n)
 	}
 }

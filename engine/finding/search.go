@@ -11,6 +11,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/account"
 	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/internal/indicator"
+	"github.com/motcua/motcua/engine/sla"
 )
 
 // caseDetector finds one pattern in a single history.
@@ -282,15 +283,15 @@ func runningTime(cal *calendar.Calendar, from, to time.Time, pauses []calendar.P
 	return sum
 }
 
-// isNearlyOut reports whether a running clock has at most percent of its time left at an
+// isNearlyOut reports whether a running timer has at most percent of its time left at an
 // instant. cal must be the calendar that gave its due.
-func isNearlyOut(cal *calendar.Calendar, clock *casefile.Timer, at time.Time, percent int) bool {
-	if !clock.Active || clock.Paused() || clock.Due.IsZero() {
+func isNearlyOut(cal *calendar.Calendar, timer *sla.Timer, at time.Time, percent int) bool {
+	if !timer.Active || timer.Paused() || timer.Due.IsZero() {
 		return false
 	}
 
-	left := cal.Between(at, clock.Due)
-	all := runningTime(cal, clock.Started, clock.Due, clock.Pauses)
+	left := cal.Between(at, timer.Due)
+	all := runningTime(cal, timer.Started, timer.Due, timer.Pauses)
 	return isSpent(left, all, percent)
 }
 

@@ -9,6 +9,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/sla"
 )
 
 // clockStopped finds an act that keeps a case from becoming late without settling it: a pause, a withdrawal or a void
@@ -16,7 +17,7 @@ import (
 // for the applicant: improperSupplement judges a request for documents, and an honest request for a fee often comes
 // late, when the work is done. It cannot know whether the ground for an act was good.
 type clockStopped struct {
-	left     int            // the percentage of a clock at which it is nearly out
+	left     int            // the percentage of a timer at which it is nearly out
 	voidLeft int            // the same for a void, because a real mistake is noticed soon
 	times    int            // the fewest pauses that are reported for their number
 	longest  calendar.Limit // of a suspension for which the procedure sets no limit
@@ -54,14 +55,14 @@ func (d clockStopped) find(s *search) {
 	d.findWithdrawal(s)
 }
 
-// findPause finds a pause that lasts too long, comes when a clock is nearly out, or is one too many. pauses are the
+// findPause finds a pause that lasts too long, comes when a timer is nearly out, or is one too many. pauses are the
 // entries that count towards the last condition, including this one.
 func (d clockStopped) findPause(search *search, entry *history.Entry, pauses []int64) {
 	found := Finding{
 		Count:   len(pauses),
 		Cites:   []int64{entry.Seq},
 		From:    entry.EffectiveAt(),
-		Timer:   d.stoppedClock(search, entry),
+		Timer:   d.stoppedTimer(search, entry),
 		Parties: []Party{search.actor(entry)},
 	}
 
@@ -131,54 +132,54 @@ func (s *search) spanUntil(from *history.Entry, ends func(*history.Entry) bool) 
 	return span{from: from, end: s.Until, state: s.Case}
 }
 
-// stoppedClock returns the name of a clock that an entry stops and that became nearly out while the unit held the case,
-// or "". A unit that received the case with the clock already nearly out had no choice of timing.
-func (d clockStopped) stoppedClock(s *search, e *history.Entry) string {
+// stoppedTimer returns the name of a timer that an entry stops and that became nearly out while the unit held the case,
+// or "". A unit that received the case with the timer already nearly out had no choice of timing.
+func (d clockStopped) stoppedTimer(s *search, e *history.Entry) string {
 	units := s.unitsBefore(e.Seq)
 	if len(units) == 0 {
 		return "" // e is the opening
 	}
 
 	received := units[len(units)-1].At
-	for _, clock := range clocksStoppedBy(e) {
-		if clock.Expired || !isNearlyOut(e.DayCalendar, clock, e.EffectiveAt(), d.left) {
+	for _, timer := range timersStoppedBy(e) {
+		if timer.Expired || !isNearlyOut(e.DayCalendar, timer, e.EffectiveAt(), d.left) {
 			continue
 		}
-		if !isNearlyOut(e.DayCalendar, clock, received, d.left) {
-			return clock.Name
+		if !isNearlyOut(e.DayCalendar, timer, received, d.left) {
+			return timer.Name
 		}
 	}
 	return ""
 }
 
-// clocksStoppedBy returns the deadlines that an entry stops or pauses, as they were before it.
-func clocksStoppedBy(e *history.Entry) (clocks []*casefile.Timer) {
+// timersStoppedBy returns the deadlines that an entry stops or pauses, as they were before it.
+func timersStoppedBy(e *history.Entry) (timers []*sla.Timer) {
 	for i := range e.TimerChanges {
 		change := &e.TimerChanges[i]
-		clock := e.Before.Clock(change.Timer)
-		isDeadline := clock != nil && !e.Machine.IsPeriod(clock.Name)
-		if isDeadline && (change.Kind == casefile.TimerPause || change.Kind == casefile.TimerStop) {
-			clocks = append(clocks, clock)
+		timer := e.Before.DeclaredTimer(change.Timer)
+		isDeadline := timer != nil && !e.Machine.IsPeriod(timer.Name)
+		if isDeadline && (change.Kind == sla.Pause || change.Kind == sla.Stop) {
+			timers = append(timers, timer)
 		}
 	}
-	return clocks
+	return timers
 }
 
 // findUnanswered finds a case that officers sent again and again to a program that did not answer. Honest retries in
-// an outage look the same, so it reports them only once a clock has run out, or an officer has gone on without the
+// an outage look the same, so it reports them only once a timer has run out, or an officer has gone on without the
 // answer. It cannot know whether the officer knew that the program was down.
 func (d clockStopped) findUnanswered(search *search) {
 	var (
 		sent         *history.Entry // with which an officer gave the case to the program that has it
 		unanswered   Finding        // about the attempts since the program last answered
 		isUnreported bool           // unanswered has grown since it was last reported
-		isLate       bool           // a clock has run out
+		isLate       bool           // a timer has run out
 	)
 
 	for i := range search.Entries {
 		entry := &search.Entries[i]
 		// A late step is not enough: the retries matter once they have made the case itself late.
-		if entry.IsOverdue() && entry.Deadline.Timer != procedure.VisitClock {
+		if entry.IsOverdue() && entry.Deadline.Timer != sla.Step {
 			isLate = true
 		}
 
@@ -224,23 +225,23 @@ func (s *search) unansweredAttempt(earlier []int64, sent, ended *history.Entry) 
 	}
 }
 
-// findWithdrawal finds a withdrawal that an officer recorded with a clock nearly out. Lost is the time that was left.
+// findWithdrawal finds a withdrawal that an officer recorded with a timer nearly out. Lost is the time that was left.
 // A withdrawal by the applicant does not count. Nor does one at the desk of another district, because no unit of this
-// district answers for that desk. A clock that has already run out is ignored, because it is late in any case.
+// district answers for that desk. A timer that has already run out is ignored, because it is late in any case.
 func (d clockStopped) findWithdrawal(s *search) {
 	e := s.FinalEntry()
 	if e == nil || e.Outcome != procedure.Withdrawn || !e.ByOfficer() || isByOtherDesk(e.Entry) {
 		return
 	}
 
-	for i := range e.Before.Clocks {
-		clock := &e.Before.Clocks[i]
-		if !clock.Expired && isNearlyOut(e.DayCalendar, clock, e.EffectiveAt(), d.left) {
+	for i := range e.Before.Timers {
+		timer := &e.Before.Timers[i]
+		if !timer.Expired && isNearlyOut(e.DayCalendar, timer, e.EffectiveAt(), d.left) {
 			s.report(e, Finding{
 				Condition: withdrawnAtDeadline,
 				From:      e.EffectiveAt(),
-				To:        clock.Due,
-				Timer:     clock.Name,
+				To:        timer.Due,
+				Timer:     timer.Name,
 				Parties:   []Party{s.actor(e)},
 			})
 			return
@@ -257,33 +258,33 @@ func (d clockStopped) findVoid(s *search, e *history.Entry) {
 	}
 
 	request := s.requestOf(e)
-	for i := range request.Before.Clocks {
-		clock := &request.Before.Clocks[i]
-		// A clock that had stopped before the request is not stopped by the void, which therefore evades nothing there.
-		if clock.Active && d.isTooLateToVoid(request.DayCalendar, clock, request.At) {
+	for i := range request.Before.Timers {
+		timer := &request.Before.Timers[i]
+		// A timer that had stopped before the request is not stopped by the void, which therefore evades nothing there.
+		if timer.Active && d.isTooLateToVoid(request.DayCalendar, timer, request.At) {
 			s.report(e, Finding{
 				Condition:     voidedLate,
 				Cites:         []int64{request.Seq},
-				From:          clock.Started,
+				From:          timer.Started,
 				To:            request.At,
-				Lost:          runningTime(s.Calendar, clock.Started, request.At, clock.Pauses),
-				Timer:         clock.Name,
+				Lost:          runningTime(s.Calendar, timer.Started, request.At, timer.Pauses),
+				Timer:         timer.Name,
 				Parties:       []Party{s.actor(e)},
 				UntilReplaced: true,
 			})
-			return // an act gives one finding, however many clocks it stops
+			return // an act gives one finding, however many timers it stops
 		}
 	}
 }
 
-// isTooLateToVoid reports whether too little of a clock is left. A pause defers the due date, so a paused clock is
+// isTooLateToVoid reports whether too little of a timer is left. A pause defers the due date, so a paused timer is
 // measured against the time that it had at first.
-func (d clockStopped) isTooLateToVoid(cal *calendar.Calendar, clock *casefile.Timer, at time.Time) bool {
-	if !clock.Paused() || clock.FirstDue.IsZero() {
-		return isNearlyOut(cal, clock, at, d.voidLeft)
+func (d clockStopped) isTooLateToVoid(cal *calendar.Calendar, timer *sla.Timer, at time.Time) bool {
+	if !timer.Paused() || timer.FirstDue.IsZero() {
+		return isNearlyOut(cal, timer, at, d.voidLeft)
 	}
 
-	all := cal.Between(clock.FirstStarted, clock.FirstDue)
-	used := runningTime(cal, clock.Started, at, clock.Pauses)
+	all := cal.Between(timer.FirstStarted, timer.FirstDue)
+	used := runningTime(cal, timer.Started, at, timer.Pauses)
 	return isSpent(all-used, all, d.voidLeft)
 }

@@ -167,8 +167,8 @@ func (s *Sum) enqueue(h *History) {
 		queue.Since = c.Visit.Started
 	}
 
-	// Each test sees something that the other misses. IsResultOverdue sees a child case without a clock, whose step
-	// sets its due date. judge sees a clock that ran out and has stopped since, as when the result is ready.
+	// Each test sees something that the other misses. IsResultOverdue sees a child case without a declared timer, whose
+	// step sets its due date. judge sees a timer that ran out and has stopped since, as when the result is ready.
 	isOverdue := c.IsResultOverdue() || judge(h, dueInForce, s.To) == endedLate
 	if isOverdue {
 		queue.Overdue++

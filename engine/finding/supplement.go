@@ -17,7 +17,7 @@ import (
 type improperSupplement struct {
 	allowed int            // the number of requests
 	within  calendar.Limit // the time from the receipt to the first request
-	left    int            // the percentage of a clock at which it is nearly out
+	left    int            // the percentage of a timer at which it is nearly out
 }
 
 // The conditions of improperSupplement.
@@ -53,21 +53,21 @@ func (d improperSupplement) find(s *search) {
 	s.mergeEpisode(askedBySeveral)
 }
 
-// findAtDeadline finds a request that stopped or paused a clock that was nearly out or past due: the restart of
+// findAtDeadline finds a request that stopped or paused a timer that was nearly out or past due: the restart of
 // art. 19.4, used to gain time. The finding covers the time since receipt, which no restart takes back.
 func (d improperSupplement) findAtDeadline(s *search, e *history.Entry) {
 	if e.Outcome != "" { // a request that ends the case gains it no time
 		return
 	}
 
-	for _, clock := range clocksStoppedBy(e) {
-		if isNearlyOut(e.DayCalendar, clock, e.EffectiveAt(), d.left) {
+	for _, timer := range timersStoppedBy(e) {
+		if isNearlyOut(e.DayCalendar, timer, e.EffectiveAt(), d.left) {
 			received, _, _ := s.receipt()
 			s.report(e, Finding{
 				Condition: askedAtDeadline,
 				Cites:     []int64{openingSeq},
 				From:      received,
-				Timer:     clock.Name,
+				Timer:     timer.Name,
 				Parties:   []Party{s.actor(e)},
 			})
 			return

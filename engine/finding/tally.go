@@ -8,6 +8,7 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/sla"
 )
 
 // Tally counts what became of a group of cases. The fields of each of its Outcomes add
@@ -43,7 +44,7 @@ type Outcomes struct {
 	// Late counts the cases that were settled after the due date. A case that is withdrawn when
 	// already late stays late.
 	Late int `json:"late"`
-	// Unlimited counts cases settled without any clock, such as those turned down at the
+	// Unlimited counts cases settled without any timer, such as those turned down at the
 	// desk.
 	Unlimited int `json:"unlimited"`
 	// Stopped counts cases that ended in time but without an answer: withdrawn, lapsed,
@@ -86,9 +87,9 @@ func (t *Tally) add(row *Row) {
 	}
 }
 
-// hasRecountedClock reports whether a clock had run out before a corrected calendar gave it more time in retrospect.
-func hasRecountedClock(h *History) bool {
-	return slices.ContainsFunc(h.Recounts, func(r history.Recount) bool { return r.Timer != procedure.VisitClock })
+// hasRecountedTimer reports whether a timer had run out before a corrected calendar gave it more time in retrospect.
+func hasRecountedTimer(h *History) bool {
+	return slices.ContainsFunc(h.Recounts, func(r history.Recount) bool { return r.Timer != sla.Step })
 }
 
 // isAnswered reports whether a settled case was granted or refused. A case that awaits
@@ -142,72 +143,72 @@ const (
 	endedLate
 )
 
-// judge returns endedLate if any clock of the case had missed the selected due date by a given time. Otherwise it
-// ignores the clocks without a limit, and returns the worst verdict among those of the rest that ran until last, or
+// judge returns endedLate if any timer of the case had missed the selected due date by a given time. Otherwise it
+// ignores the timers without a limit, and returns the worst verdict among those of the rest that ran until last, or
 // unlimited if there are none.
 //
-// One missed limit makes the case late. Whether it was early is decided at its end, so a clock that stopped sooner has
+// One missed limit makes the case late. Whether it was early is decided at its end, so a timer that stopped sooner has
 // no say in that.
 func judge(h *History, by dueKind, now time.Time) verdict {
 	result := unlimited
-	var lastEnd time.Time // of the clocks that have a limit
-	for i := range h.Case.Clocks {
-		clock := &h.Case.Clocks[i]
-		// The history may reach beyond now, as for a past period. A clock that stopped only later is judged as of now.
+	var lastEnd time.Time // of the timers that have a limit
+	for i := range h.Case.Timers {
+		timer := &h.Case.Timers[i]
+		// The history may reach beyond now, as for a past period. A timer that stopped only later is judged as of now.
 		end := now
-		if !clock.Active && clock.Stopped.Before(now) {
-			end = clock.Stopped
+		if !timer.Active && timer.Stopped.Before(now) {
+			end = timer.Stopped
 		}
 
-		ofClock := judgeClock(h, clock, by, end)
+		ofTimer := judgeDeadline(h, timer, by, end)
 		switch {
-		case ofClock == endedLate:
+		case ofTimer == endedLate:
 			return endedLate
-		case ofClock == unlimited || end.Before(lastEnd):
+		case ofTimer == unlimited || end.Before(lastEnd):
 			continue
 		case end.After(lastEnd):
-			result = ofClock
+			result = ofTimer
 			lastEnd = end
 		default: // a greater verdict is worse
-			result = max(result, ofClock)
+			result = max(result, ofTimer)
 		}
 	}
 	return result
 }
 
-// judgeClock compares a clock that ran until an instant with one of its dues.
-func judgeClock(h *History, clock *casefile.Timer, by dueKind, at time.Time) verdict {
+// judgeDeadline compares a timer that ran until an instant with one of its dues.
+func judgeDeadline(h *History, timer *sla.Timer, by dueKind, at time.Time) verdict {
 	switch {
 	case by == firstDue:
-		return judgeTimer(clock, clock.FirstDue, h.Calendar, at)
-	case by == promisedDue && !clock.Promised.IsZero():
-		return judgeTimer(clock, clock.Promised, h.Calendar, at)
-	case hadRunOut(h, clock, at):
+		return judgeTimer(timer, timer.FirstDue, h.Calendar, at)
+	case by == promisedDue && !timer.Promised.IsZero():
+		return judgeTimer(timer, timer.Promised, h.Calendar, at)
+	case hadRunOut(h, timer, at):
 		return endedLate
-	case clock.Due.IsZero() && !clock.FirstDue.IsZero(): // the case ended while the clock was paused
+	case timer.Due.IsZero() && !timer.FirstDue.IsZero(): // the case ended while the timer was paused
 		return endedInTime
 	}
-	return judgeTimer(clock, clock.Due, h.Calendar, at)
+	return judgeTimer(timer, timer.Due, h.Calendar, at)
 }
 
-// hadRunOut reports whether a clock had missed a due date by a given time, even if it was restarted or extended since.
-func hadRunOut(h *History, clock *casefile.Timer, at time.Time) bool {
+// hadRunOut reports whether a timer had missed a due date by a given time, even if it was restarted or extended since.
+func hadRunOut(h *History, timer *sla.Timer, at time.Time) bool {
 	for i := range h.Entries {
 		e := &h.Entries[i]
-		if e.IsOverdue() && e.Deadline.Timer == clock.Name && h.Expiry(e).Deadline.Due.Before(at) {
+		if e.IsOverdue() && e.Deadline.Timer == timer.Name && h.Expiry(e).Deadline.Due.Before(at) {
 			return true
 		}
 	}
 
 	// An earlier receipt can make a past limit late, and records no expiry for it.
-	return slices.ContainsFunc(clock.Past, func(past casefile.PastLimit) bool {
+	return slices.ContainsFunc(timer.Past, func(past sla.PastLimit) bool {
 		return !past.Due.IsZero() && past.Stopped.After(past.Due) && at.After(past.Due)
 	})
 }
 
 // judgeTimer compares an instant with a due of a timer. Any time left is early for a
 // limit in hours; for a limit in days it takes an earlier date.
-func judgeTimer(timer *casefile.Timer, due time.Time, cal *calendar.Calendar, at time.Time) verdict {
+func judgeTimer(timer *sla.Timer, due time.Time, cal *calendar.Calendar, at time.Time) verdict {
 	if due.IsZero() {
 		return unlimited
 	}

@@ -310,7 +310,7 @@ func TestAMigrationToAnotherLimitGivesANewDate(t *testing.T) {
 	second := strings.NewReplacer("version: 1", "version: 2", "within: 5 working days,", "within: 3 working days,").Replace(WithSupplement.Replace(ProcedureTexts["permit"]))
 	Must(t, ErrOf(admin.For(c.Client).Publish(ctx, engine.File{Name: "permit.yaml", Text: []byte(second)})))
 	c.Load(Replaced(WardWithMail, "version: 1", "version: 2"))
-	Must(t, ErrOf(c.Migrate(ctx, engine.Migration{Procedure: "permit", From: 1, To: 2, Reason: "a new law", Apply: true})))
+	Must(t, ErrOf(c.Migrate(ctx, engine.Migration{Procedure: "permit", From: 1, To: 2, Reason: "a new law"})))
 	wantWords(t, c.expect(10*time.Minute, "applicant:new_date")[0], "05/03")
 }
 

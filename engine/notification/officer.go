@@ -21,6 +21,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/sla"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -330,7 +331,10 @@ func (r *round) isAboutToPass(due, touchedAt, now time.Time) bool {
 // itemsOfHead returns the findings that go to a head, and then the cases that stay late under the head without a
 // finding that reports it.
 func (r *round) itemsOfHead(ctx context.Context, officer officerClient, now time.Time) (items []keyedItem, err error) {
-	toFollowUp, err := r.casesToTell(ctx, officer, engine.Query{FollowUp: true, Order: view.ByDue})
+	toFollowUp, err := r.casesToTell(ctx, officer, engine.Query{
+		Order:  view.ByDue,
+		Report: view.ReportFilter{FollowUp: true},
+	})
 	if err != nil {
 		return nil, err
 	}
@@ -342,7 +346,7 @@ func (r *round) itemsOfHead(ctx context.Context, officer officerClient, now time
 		}
 	}
 
-	late, err := r.casesToTell(ctx, officer, engine.Query{Open: true, Overdue: true, Order: view.ByUrgency})
+	late, err := r.casesToTell(ctx, officer, engine.Query{Open: true, AnyOverdue: true, Order: view.ByUrgency})
 	if err != nil {
 		return nil, err
 	}
@@ -370,9 +374,9 @@ func (r *round) itemsOfHead(ctx context.Context, officer officerClient, now time
 // isLateWithoutFinding reports whether a running clock of a case has expired and no finding reports the delay, as when
 // an outside body or a vacancy has caused it. Nobody is blamed then, but the applicant is still waiting.
 func isLateWithoutFinding(d *presenter.Case) bool {
-	hasExpired := func(k casefile.Timer) bool { return k.Active && k.Expired }
+	hasExpired := func(k sla.Timer) bool { return k.Active && k.Expired }
 	reportsDelay := func(f finding.Finding) bool { return f.Indicator == "overdue" || f.Indicator == "ping-pong" }
-	return slices.ContainsFunc(d.File.Clocks, hasExpired) && !slices.ContainsFunc(d.Found(), reportsDelay)
+	return slices.ContainsFunc(d.File.Timers, hasExpired) && !slices.ContainsFunc(d.Found(), reportsDelay)
 }
 
 // isOthers reports whether a case on an officer's work list is somebody else's to work on.
@@ -496,8 +500,8 @@ func makesObsolete(later []history.Entry, officer string) bool {
 
 // isDueInForce reports whether a running timer of a case still has this due date.
 func isDueInForce(c *casefile.Case, due time.Time) bool {
-	isIt := func(t casefile.Timer) bool { return t.Active && t.Due.Equal(due) }
-	return isIt(c.Visit) || slices.ContainsFunc(c.Clocks, isIt)
+	isIt := func(t sla.Timer) bool { return t.Active && t.Due.Equal(due) }
+	return isIt(c.Visit) || slices.ContainsFunc(c.Timers, isIt)
 }
 
 // readNow reads a case with its journal and with everything that has fallen due, but without personal values.

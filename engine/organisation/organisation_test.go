@@ -11,9 +11,9 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/organisation"
-	"github.com/motcua/motcua/engine/testenv"
 )
 
 func init() { testenv.FixProperties(20) }

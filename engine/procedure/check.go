@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/sla"
 )
 
 // The expected values that C04 messages quote, in the form that the arguments of a fault have.
@@ -212,7 +213,7 @@ func isSlug(name, sep string) bool {
 }
 
 // checkNames checks that the names of each namespace are well formed (C04), and neither reserved nor repeated (C10).
-// States share a namespace with clocks, because a state may share the limit of either by its name. Documents share one
+// States share a namespace with timers, because a state may share the limit of either by its name. Documents share one
 // with fields, because needs names both. Classes, roles and children each have their own. An event must be unique only
 // in its state, or among the moves of everywhere. It also checks the number of children and the titles of events.
 func (c *compiler) checkNames() {
@@ -220,12 +221,12 @@ func (c *compiler) checkNames() {
 
 	// The reserved names are keywords that may stand where a declared name does: visit in extends, and the
 	// keywords of by. A declared name that equalled one could not be told from it.
-	statesAndClocks := &namespace{compiler: c}
+	statesAndTimers := &namespace{compiler: c}
 	for _, state := range def.States {
-		statesAndClocks.declare("states."+state.Name, state.Name)
+		statesAndTimers.declare("states."+state.Name, state.Name)
 	}
-	for _, clock := range def.Clocks {
-		statesAndClocks.declare("clocks."+clock.Name, clock.Name, VisitClock)
+	for _, timer := range def.Timers {
+		statesAndTimers.declare("clocks."+timer.Name, timer.Name, sla.Step)
 	}
 
 	// Documents and fields are keys of a command's input, beside those that every procedure has.
@@ -363,8 +364,8 @@ func (c *compiler) checkStateName(path, name string) {
 	}
 }
 
-func (c *compiler) checkClockName(path, name string) {
-	if c.def.clock(name) == nil {
+func (c *compiler) checkTimerName(path, name string) {
+	if c.def.timer(name) == nil {
 		c.fault("C03 clock", path, name)
 	}
 }

@@ -150,10 +150,11 @@ func (m *Machine) asksApplicantFor(field string) bool {
 		slices.ContainsFunc(m.States, func(state *State) bool { return slices.ContainsFunc(state.Moves, asks) })
 }
 
-// limitReads reports whether a field chooses or ends a time limit of the procedure: that of a clock, a state, a step at
-// another office, a request, an automatic move or a suspension. Reading the classes of [Place] does not count.
+// limitReads reports whether a field chooses or ends a time limit of the procedure: that of a declared timer, a state,
+// a step at another office, a request, an automatic move or a suspension. Reading the classes of [Place] does not
+// count.
 func (m *Machine) limitReads(field string) bool {
-	if slices.ContainsFunc(m.Clocks, func(clock *Clock) bool { return clock.Within.reads(field) }) {
+	if slices.ContainsFunc(m.Timers, func(timer *Timer) bool { return timer.Within.reads(field) }) {
 		return true
 	}
 

@@ -16,7 +16,7 @@ func (c *compiler) checkGraph() {
 	c.checkJoins(g)
 	c.checkSupplements(g)
 
-	spans := c.checkClockSpans(g)
+	spans := c.checkTimerSpans(g)
 	// The opening of a request takes every value as optional, so none would count as known. Its guards have been
 	// checked in its parent, which knows what it passes.
 	if !c.isDerived {
@@ -249,12 +249,12 @@ func (c *compiler) checkJoins(flow *graph) {
 	}
 }
 
-// checkUsed warns about unused roles, documents and fields (C36). A clock is unused only if it
+// checkUsed warns about unused roles, documents and fields (C36). A timer is unused only if it
 // never starts, which is C24.
 func (c *compiler) checkUsed() {
 	var used usedNames
-	for _, clock := range c.m.Clocks {
-		used.addAllowance(clock.Within)
+	for _, timer := range c.m.Timers {
+		used.addAllowance(timer.Within)
 	}
 	// A missing opening normally prevents the graph checks (C04), but not if the parser reported it under another code.
 	if c.m.Open != nil {

@@ -41,9 +41,9 @@ func (c *compiler) checkKnown(flow *graph) {
 			// The child opens only if its guard is true, and so may rely on the guard's has() tests.
 			check.checkChild(childPath, child, known.with(ensuredBy(child.When)...))
 		}
-		for _, clock := range c.m.Clocks {
-			if clock.startsIn(flow, s) { // a clock chooses its limit when it starts
-				check.checkAllowance("clocks."+clock.Name+".within", clock.Within, known)
+		for _, timer := range c.m.Timers {
+			if timer.startsIn(flow, s) { // a timer chooses its limit when it starts
+				check.checkAllowance("clocks."+timer.Name+".within", timer.Within, known)
 			}
 		}
 
@@ -62,14 +62,14 @@ func (c *compiler) checkKnown(flow *graph) {
 // checkLateFacts reports a limit that is chosen by a fact which may come only while the limit
 // runs (C46). A limit is chosen once, when it starts, so that fact would change nothing. It is
 // an error if the fact can never be there at the first start, and otherwise a warning.
-func (c *compiler) checkLateFacts(g *graph, spans []clockSpan) {
+func (c *compiler) checkLateFacts(g *graph, spans []timerSpan) {
 	known := g.knownNames()
 
-	for i, clock := range c.m.Clocks {
+	for i, timer := range c.m.Timers {
 		c.checkLateFactsOf(g, known, runningLimit{
-			path:      "clocks." + clock.Name + ".within",
-			allowance: clock.Within,
-			startsIn:  func(s int) bool { return clock.startsIn(g, s) },
+			path:      "clocks." + timer.Name + ".within",
+			allowance: timer.Within,
+			startsIn:  func(s int) bool { return timer.startsIn(g, s) },
 			isDuring:  func(s int, _ *Move) bool { return spans[i].on[s] },
 		})
 	}
@@ -85,7 +85,7 @@ func (c *compiler) checkLateFacts(g *graph, spans []clockSpan) {
 	}
 }
 
-// runningLimit is the allowance of a clock or a state, with the part of the graph in which it runs.
+// runningLimit is the allowance of a timer or a state, with the part of the graph in which it runs.
 type runningLimit struct {
 	path      string
 	allowance Allowance
@@ -176,8 +176,8 @@ func (m *Move) accepts(name string) bool {
 	return takes(m.Needs) || slices.ContainsFunc(m.Branches, func(b Branch) bool { return takes(b.Needs) })
 }
 
-// startsIn reports whether entering state s may start the clock.
-func (k *Clock) startsIn(g *graph, s int) bool {
+// startsIn reports whether entering state s may start the timer.
+func (k *Timer) startsIn(g *graph, s int) bool {
 	if len(k.Starts) == 0 {
 		return slices.Contains(g.starts(), s)
 	}
@@ -320,7 +320,7 @@ func (kc knownCheck) require(path string, known nameSet, name string) {
 		return
 	}
 
-	// A clock or a move of everywhere is checked in several states, and one example is enough.
+	// A timer or a move of everywhere is checked in several states, and one example is enough.
 	isSameFault := func(f Fault) bool { return f.Code == "C21" && f.Path == path && f.Args[0] == name }
 	if slices.ContainsFunc(kc.c.faults, isSameFault) {
 		return

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/sla"
 )
 
 // LegalRule names a general rule of the one-stop mechanism. A procedure that departs from one
@@ -64,7 +65,7 @@ func (m *Machine) repeatedIssues(doc IssuedDocument, code string) (warnings []Fa
 	return warnings
 }
 
-// lateApology returns a warning if the procedure can apologise, and has clocks with limits longer than a day, none of
+// lateApology returns a warning if the procedure can apologise, and has timers with limits longer than a day, none of
 // which warns a day or more before each such limit is due. Limits of a day or less cannot warn that early. They are
 // ignored, as are those that are not counted in days or months.
 func (m *Machine) lateApology() []Fault {
@@ -73,33 +74,33 @@ func (m *Machine) lateApology() []Fault {
 		return nil
 	}
 
-	var lateClocks []string
-	for _, clock := range m.Deadlines() {
+	var lateTimers []string
+	for _, timer := range m.Deadlines() {
 		hasLongLimit := false
 		warnsTooLate := false
-		for _, guarded := range clock.Within.Limits {
+		for _, guarded := range timer.Within.Limits {
 			limit := guarded.Limit.Limit
 			if minDays(limit) <= 1 {
 				continue
 			}
 			hasLongLimit = true
-			if !slices.ContainsFunc(clock.WarnAt, func(w Warning) bool { return warnsDayAhead(w, limit) }) {
+			if !slices.ContainsFunc(timer.WarnAt, func(w sla.Warning) bool { return warnsDayAhead(w, limit) }) {
 				warnsTooLate = true
 			}
 		}
 
 		switch {
 		case warnsTooLate:
-			lateClocks = append(lateClocks, clock.Name)
+			lateTimers = append(lateTimers, timer.Name)
 		case hasLongLimit:
-			return nil // one clock that warns in time is enough, since one apology covers every active clock
+			return nil // one timer that warns in time is enough, since one apology covers every active timer
 		}
 	}
 
-	if len(lateClocks) == 0 { // no clock has a limit for which minDays exceeds 1
+	if len(lateTimers) == 0 { // no timer has a limit for which minDays exceeds 1
 		return nil
 	}
-	first := lateClocks[0]
+	first := lateTimers[0]
 	return []Fault{{Code: "L02", Path: "clocks." + first, Args: []string{first}, Warning: true}}
 }
 
@@ -115,7 +116,7 @@ func minDays(l calendar.Limit) int64 {
 }
 
 // warnsDayAhead reports whether warning comes at least a day before limit is due.
-func warnsDayAhead(warning Warning, limit calendar.Limit) bool {
+func warnsDayAhead(warning sla.Warning, limit calendar.Limit) bool {
 	if warning.Percent != 0 {
 		percentLeft := int64(100 - warning.Percent)
 		return limit.N*percentLeft >= 100 // at least one whole unit of the limit is left

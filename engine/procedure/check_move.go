@@ -2,6 +2,8 @@ package procedure
 
 import (
 	"slices"
+
+	"github.com/motcua/motcua/engine/sla"
 )
 
 // checkMoves runs checkMove on each move as the file has it, and checkOpening on the opening. It also checks the uses
@@ -64,20 +66,20 @@ func (c *compiler) checkMove(path string, move *MoveDef) {
 	c.checkSuspension(path, move)
 }
 
-// checkExtendsKey checks that each extension names a clock, only once, and adds an amount of time. Whether it suits
+// checkExtendsKey checks that each extension names a timer, only once, and adds an amount of time. Whether it suits
 // the limit that it extends can depend on the state, so checkExtensions checks that, and also reports an until.
 func (c *compiler) checkExtendsKey(path string, extensions []Extension) {
 	for i, extension := range extensions {
-		at := path + ".extends." + extension.Clock
-		if extension.Clock != VisitClock {
-			c.checkClockName(at, extension.Clock)
+		at := path + ".extends." + extension.Timer
+		if extension.Timer != sla.Step {
+			c.checkTimerName(at, extension.Timer)
 		}
 		if extension.Limit.Until == "" && !isAmount(extension.Limit) {
 			c.fault("C04", at, "extends", wantKind)
 		}
 
-		hasSameClock := func(earlier Extension) bool { return earlier.Clock == extension.Clock }
-		if slices.ContainsFunc(extensions[:i], hasSameClock) {
+		hasSameTimer := func(earlier Extension) bool { return earlier.Timer == extension.Timer }
+		if slices.ContainsFunc(extensions[:i], hasSameTimer) {
 			c.fault("C10", at)
 		}
 	}
@@ -91,7 +93,7 @@ func (c *compiler) checkSuspension(path string, move *MoveDef) {
 		return
 	}
 
-	hasLimit := suspension.Limit != Limit{}
+	hasLimit := suspension.Limit != sla.Limit{}
 	hasReason := !suspension.Reason.IsZero()
 	switch {
 	case hasLimit == hasReason:
@@ -186,7 +188,7 @@ func (c *compiler) checkTrigger(path string, move *MoveDef) {
 	case TriggerLimit:
 		c.checkLimit(path+".after", trigger.Limit)
 	case TriggerExpiryOf:
-		c.checkClockName(path+".after", trigger.Clock)
+		c.checkTimerName(path+".after", trigger.Timer)
 	}
 
 	hasKeysOfPerson := len(move.By)+len(move.NotBy)+len(move.Needs)+len(move.Extends)+move.AtMost > 0

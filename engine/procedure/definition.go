@@ -6,6 +6,7 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/sla"
 )
 
 // Definition is a procedure as written in its file, before any check. Lists keep the order of the
@@ -31,7 +32,7 @@ type Definition struct {
 	Roles        []Named     // key roles
 	Documents    []Document  // key documents
 	Data         []Field     // key data
-	Clocks       []ClockDef  // key clocks
+	Timers       []TimerDef  // key clocks
 	Open         *MoveDef    // key open; its Event is ignored
 	Everywhere   []MoveDef   // key everywhere
 	LoopPolicy   *LoopPolicy // key loop_policy
@@ -67,8 +68,8 @@ type LoopPolicy struct {
 	Refuse i18n.Text
 }
 
-// ClockDef is a [Clock] as written in the file.
-type ClockDef struct {
+// TimerDef is a [Timer] as written in the file.
+type TimerDef struct {
 	Name     string
 	Title    i18n.Text
 	Basis    []string
@@ -76,7 +77,7 @@ type ClockDef struct {
 	Starts   []string
 	Stops    []string
 	PausedIn []string
-	WarnAt   []Warning
+	WarnAt   []sla.Warning
 	// IsPeriod is set by deadline: false.
 	IsPeriod bool
 }
@@ -86,20 +87,20 @@ type ClockDef struct {
 type AllowanceDef struct {
 	Limits []LimitDef
 	Reason i18n.Text
-	// As names the clock or state whose limits a state shares, and Limits is then a copy of
+	// As names the timer or state whose limits a state shares, and Limits is then a copy of
 	// those. The state adds nothing to the length of a designed path.
 	As string
 }
 
 // Within returns the allowance of n units, such as 5 working days.
 func Within(n int64, unit calendar.Unit) AllowanceDef {
-	return AllowanceDef{Limits: []LimitDef{{Limit: Limit{Limit: calendar.Limit{N: n, Unit: unit}}}}}
+	return AllowanceDef{Limits: []LimitDef{{Limit: sla.Limit{Limit: calendar.Limit{N: n, Unit: unit}}}}}
 }
 
 // LimitDef is one item of within. When is the source of its guard, or "".
 type LimitDef struct {
 	When  string
-	Limit Limit
+	Limit sla.Limit
 }
 
 // StateDef is a [State] as written in the file.
@@ -115,7 +116,7 @@ type StateDef struct {
 	Agency    i18n.Text
 	Task      string
 	ForwardTo []string
-	WarnAt    []Warning
+	WarnAt    []sla.Warning
 	Opens     []ChildDef
 	Moves     []MoveDef
 	Outcome   Outcome
@@ -230,13 +231,13 @@ func (d *Definition) eventTitle(event string) i18n.Text {
 // waits reports whether the time in a state is somebody else's: it has waits_for, or is at another office.
 func (s *StateDef) waits() bool { return s.WaitsFor != "" || s.At != "" }
 
-// deadlines returns the clocks that are no periods.
-func (d *Definition) deadlines() []ClockDef {
-	return slices.DeleteFunc(slices.Clone(d.Clocks), func(k ClockDef) bool { return k.IsPeriod })
+// deadlines returns the timers that are no periods.
+func (d *Definition) deadlines() []TimerDef {
+	return slices.DeleteFunc(slices.Clone(d.Timers), func(k TimerDef) bool { return k.IsPeriod })
 }
 
-func (d *Definition) clock(name string) *ClockDef {
-	return find(d.Clocks, func(k ClockDef) bool { return k.Name == name })
+func (d *Definition) timer(name string) *TimerDef {
+	return find(d.Timers, func(k TimerDef) bool { return k.Name == name })
 }
 
 func (d *Definition) field(name string) *Field {
@@ -255,7 +256,7 @@ func (a AllowanceDef) hasUntil() bool {
 // elsewhere, and leaves its kind unknown.
 func (a AllowanceDef) isUnreadable() bool {
 	isEmpty := len(a.Limits) == 0 && a.Reason.IsZero()
-	hasEmptyLimit := slices.ContainsFunc(a.Limits, func(l LimitDef) bool { return l.Limit == Limit{} })
+	hasEmptyLimit := slices.ContainsFunc(a.Limits, func(l LimitDef) bool { return l.Limit == sla.Limit{} })
 	return isEmpty || hasEmptyLimit
 }
 

@@ -53,7 +53,7 @@ var waitLabels = map[WaitsFor]i18n.Text{
 	WaitsForProgram:   i18n.T("waits for a program"),
 }
 
-// label returns the lines written on the arrow of t: title, conditions, trigger, whether it sends back, and clocks.
+// label returns the lines written on the arrow of t: title, conditions, trigger, whether it sends back, and timers.
 func (t transition) label(m *Machine, lang i18n.Lang) []string {
 	move := t.move
 	branch := &move.Branches[t.branch]
@@ -75,37 +75,37 @@ func (t transition) label(m *Machine, lang i18n.Lang) []string {
 	if branch.SendsBack {
 		lines = append(lines, i18n.T("(sends back)").In(lang))
 	}
-	// A stay has no destination, and so enters no state that could start, pause or stop a clock.
+	// A stay has no destination, and so enters no state that could start, pause or stop a timer.
 	if branch.To != "" {
-		lines = append(lines, clockLabels(m, t.from, branch.To, lang)...)
+		lines = append(lines, timerLabels(m, t.from, branch.To, lang)...)
 	}
 	return lines
 }
 
-// clockLabels returns the lines about clocks for an arrow between two states, at most one for each clock. from is ""
-// for the opening. It goes by the two states alone, so a line may name a clock that is not active at that point.
-func clockLabels(m *Machine, from, to string, lang i18n.Lang) []string {
+// timerLabels returns the lines about timers for an arrow between two states, at most one for each timer. from is ""
+// for the opening. It goes by the two states alone, so a line may name a timer that is not active at that point.
+func timerLabels(m *Machine, from, to string, lang i18n.Lang) []string {
 	var lines []string
-	for _, clock := range m.Clocks {
-		startsAtOpening := len(clock.Starts) == 0
+	for _, timer := range m.Timers {
+		startsAtOpening := len(timer.Starts) == 0
 
 		var change i18n.Text
 		switch {
-		case slices.Contains(clock.Stops, to): // a stop that the file names is shown even at a final state
+		case slices.Contains(timer.Stops, to): // a stop that the file names is shown even at a final state
 			change = i18n.T("stops")
 		case m.State(to).Final():
-			continue // every clock ends there, so the arrow need not say so
-		case slices.Contains(clock.PausedIn, to):
+			continue // every timer ends there, so the arrow need not say so
+		case slices.Contains(timer.PausedIn, to):
 			change = i18n.T("pauses")
-		case slices.Contains(clock.PausedIn, from):
+		case slices.Contains(timer.PausedIn, from):
 			change = i18n.T("resumes")
-		case slices.Contains(clock.Starts, to), startsAtOpening && from == "":
-			change = i18n.T("starts unless already active (%s)", clock.Within.Text())
+		case slices.Contains(timer.Starts, to), startsAtOpening && from == "":
+			change = i18n.T("starts unless already active (%s)", timer.Within.Text())
 		default:
 			continue
 		}
 
-		lines = append(lines, clock.Title.In(lang)+": "+change.In(lang))
+		lines = append(lines, timer.Title.In(lang)+": "+change.In(lang))
 	}
 	return lines
 }

@@ -11,10 +11,10 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
-	"github.com/motcua/motcua/engine/testenv"
 )
 
 func read(t *testing.T, name string, change func(string) string) *procedure.Machine {

@@ -7,12 +7,13 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/sla"
 )
 
 // A procedure with one desk and one signature, first with a mistake in it.
 func ExampleCompile() {
 	twoDays := procedure.AllowanceDef{Limits: []procedure.LimitDef{
-		{Limit: procedure.Limit{Limit: calendar.Limit{N: 2, Unit: calendar.WorkingDay}}},
+		{Limit: sla.Limit{Limit: calendar.Limit{N: 2, Unit: calendar.WorkingDay}}},
 	}}
 	definition := &procedure.Definition{
 		Language: 1,

@@ -157,7 +157,7 @@ var messages = map[string]i18n.Text{
 	"L03":              i18n.T("a new date can be promised more than once, but only once is allowed (Decree 61/2018/NĐ-CP, art. 19(9)); apologise in one event with at_most: 1, or give the reason under legal.differs.one_new_date"),
 }
 
-// tooManyPaths is the message of C35 when the search gave up. Its only argument is the clock.
+// tooManyPaths is the message of C35 when the search gave up. Its only argument is the timer.
 var tooManyPaths = i18n.T("the designed paths under clock «{0}» have more than 100000 steps, so their length was not computed; simplify the loops")
 
 // bilingualArgs marks, by code and index, the arguments that may be "Vietnamese | English".

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/sla"
 )
 
 func TestFaultsOfTheGraph(t *testing.T) {
@@ -19,7 +20,7 @@ C08 states.supplement`},
 			s := d.stateDef("consult")
 			s.Moves = s.Moves[:1]
 			s.Moves[0].After.Kind = TriggerAnyChild
-			s.Moves = append(s.Moves, MoveDef{Event: "expired", Title: t2("x"), After: &Trigger{Kind: TriggerExpiryOf, Clock: "legal"}, To: "draft"})
+			s.Moves = append(s.Moves, MoveDef{Event: "expired", Title: t2("x"), After: &Trigger{Kind: TriggerExpiryOf, Timer: "legal"}, To: "draft"})
 		}, `C09 states.consult`},
 		{"a return that the policy may refuse is not sure", func(d *Definition) {
 			d.moveDef("sign", "sign").When = "data.remote"
@@ -107,19 +108,19 @@ C21 states.consult.opens.fire.when [floors] [open → check → consult]`},
 			d.moveDef("check", "plan").Choose[0].When = "(has(data.area_note) || data.floors > 6) && data.area_note == ''"
 		}, `C21 states.check.moves.plan.choose.1.when [area_note] [open → check]`},
 		{"a limit until a date not given", func(d *Definition) { d.moveDef("check", "plan").Needs = nil }, `C21 states.inspect.within [inspect_on] [open → check → inspect]`},
-		{"a clock chosen by a fact not given", func(d *Definition) { d.Clocks[0].Within.Limits[0].When = "data.area_note == ''" }, `C21 clocks.legal.within.1.when [area_note] [open → check]`},
+		{"a clock chosen by a fact not given", func(d *Definition) { d.Timers[0].Within.Limits[0].When = "data.area_note == ''" }, `C21 clocks.legal.within.1.when [area_note] [open → check]`},
 		{"a child that needs what may not be there", func(d *Definition) {
 			d.Open.Needs = needs("application?", "drawings", "owner_name", "floors", "remote", "area_note?")
 		}, `C21 states.consult.opens.fire.with.question [application] [open → check → consult]`},
 		{"a trigger and a suspension until a date not given", func(d *Definition) {
 			s := d.stateDef("draft")
-			s.Moves[1].After = &Trigger{Kind: TriggerLimit, Limit: Limit{Until: "promised"}}
-			d.Everywhere[1].Suspends.Limit = Limit{Until: "promised"}
+			s.Moves[1].After = &Trigger{Kind: TriggerLimit, Limit: sla.Limit{Until: "promised"}}
+			d.Everywhere[1].Suspends.Limit = sla.Limit{Until: "promised"}
 		}, `
 C21 everywhere.suspend.suspends [promised] [open → check]
 C21 states.draft.moves.escalate.after [promised] [open → check → consult → draft]`},
 		{"a suspension until the date that it carries", func(d *Definition) {
-			d.Everywhere[1].Suspends.Limit = Limit{Until: "promised"}
+			d.Everywhere[1].Suspends.Limit = sla.Limit{Until: "promised"}
 			d.Everywhere[1].Needs = needs("reason", "promised")
 		}, ``},
 		{"an opening that asks for what it does not carry", func(d *Definition) {
@@ -146,7 +147,7 @@ C35W clocks.legal.within [check → consult → draft → sign] [about 46 days] 
 C35W clocks.legal.within [check → consult → draft → sign] [about 46 days] [legal] [45 days]`},
 		{"who goes there brings the time", func(d *Definition) {
 			d.stateDef("consult").Within = within("25 days")
-			d.moveDef("check", "plan").Extends = []Extension{{"legal", Limit{Limit: calendar.Limit{N: 15, Unit: calendar.Day}}}}
+			d.moveDef("check", "plan").Extends = []Extension{{"legal", sla.Limit{Limit: calendar.Limit{N: 15, Unit: calendar.Day}}}}
 		}, ""},
 		{"as long as the clock is not longer", func(d *Definition) { d.stateDef("sign").Within = within("24 days") }, `C35W clocks.legal.within [check → consult → draft → sign] [42 days] [legal] [30 days]`},
 		{"a date on the way is named", func(d *Definition) {
@@ -171,11 +172,11 @@ C35W clocks.legal.within [check → consult → draft → sign] [57 days] [legal
 C35W clocks.legal.within [check → consult → draft → sign] [57 days] [legal] [30 days]
 C35W clocks.legal.within [check → consult → draft → sign] [57 days] [legal] [45 days]`},
 		{"the guarded limit is too short by itself", func(d *Definition) {
-			d.Clocks[0].Within.Limits[0].Limit = lim("7 days")
+			d.Timers[0].Within.Limits[0].Limit = lim("7 days")
 		}, `C35W clocks.legal.within [check → consult → draft → sign] [20 days] [legal] [7 days]`},
 		{"a branch is held only to its own limit", func(d *Definition) {
-			d.Clocks[0].Within.Limits[0] = LimitDef{When: "data.floors > 9", Limit: lim("60 days")}
-			d.Clocks[0].Within.Limits[1].Limit = lim("30 days")
+			d.Timers[0].Within.Limits[0] = LimitDef{When: "data.floors > 9", Limit: lim("60 days")}
+			d.Timers[0].Within.Limits[1].Limit = lim("30 days")
 			d.stateDef("consult").Within = within("40 days")
 			d.moveDef("check", "plan").Choose = []BranchDef{{When: "data.floors > 9", To: "consult"}, {To: "inspect"}}
 		}, ""},

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/sla"
 )
 
 func TestFaultsOfStates(t *testing.T) {
@@ -19,10 +20,10 @@ func TestFaultsOfStates(t *testing.T) {
 		{"waiting for somebody else", func(d *Definition) { d.stateDef("collect").WaitsFor = "weather" }, `C04 states.collect.waits_for [weather] [agency, applicant, child, date]`},
 		{"an outcome that does not exist", func(d *Definition) { d.stateDef("granted").Outcome = "great" }, `C04 states.granted.outcome [great] [cancelled, done, lapsed, refused, transferred, withdrawn]`},
 		{"a final state without a title", func(d *Definition) { d.stateDef("granted").Title = i18n.Text{} }, `C05 states.granted.title`},
-		{"a warning of words", func(d *Definition) { d.stateDef("collect").WarnAt = []Warning{{Percent: 50}} }, `C04 states.collect.warn_at [warn_at] [a limit to warn about]`},
-		{"a class that is not declared", func(d *Definition) { d.Clocks[0].Within.Limits[0].When = "'remote' in classes" }, `C03 clocks.legal.within.1.when [remote]`},
-		{"a guard on the last limit", func(d *Definition) { d.Clocks[0].Within.Limits[1].When = "data.floors > 1" }, `C15 clocks.legal.within.2`},
-		{"no guard on the first limit", func(d *Definition) { d.Clocks[0].Within.Limits[0].When = "" }, `C15 clocks.legal.within.1`},
+		{"a warning of words", func(d *Definition) { d.stateDef("collect").WarnAt = []sla.Warning{{Percent: 50}} }, `C04 states.collect.warn_at [warn_at] [a limit to warn about]`},
+		{"a class that is not declared", func(d *Definition) { d.Timers[0].Within.Limits[0].When = "'remote' in classes" }, `C03 clocks.legal.within.1.when [remote]`},
+		{"a guard on the last limit", func(d *Definition) { d.Timers[0].Within.Limits[1].When = "data.floors > 1" }, `C15 clocks.legal.within.2`},
+		{"no guard on the first limit", func(d *Definition) { d.Timers[0].Within.Limits[0].When = "" }, `C15 clocks.legal.within.1`},
 		{"a limit of nothing", func(d *Definition) { d.stateDef("sign").Within.Limits[0].Limit.N = 0 }, `C04 states.sign.within [0 days] [a limit such as «5 working days»]`},
 		{"a cut-off on hours", func(d *Definition) {
 			l := lim("2 working hours")
@@ -31,10 +32,10 @@ func TestFaultsOfStates(t *testing.T) {
 		}, `C04 states.sign.within [120 working minutes cut-off 15:00] [a limit such as «5 working days»]`},
 		{"until a text", func(d *Definition) { d.stateDef("inspect").Within.Limits[0].Limit.Until = "area_note" }, `C04 states.inspect.within [area_note] [a field of type date or instant]`},
 		{"until a personal date", func(d *Definition) { d.Data[4].Personal = true }, `C20 states.inspect.within [inspect_on]`},
-		{"a share of months", func(d *Definition) { d.Clocks[1].WarnAt = []Warning{{Percent: 50}} }, `C04 clocks.whole.warn_at [warn_at] [1% to 100%, and not with months, years, same day or until]`},
-		{"a share of 101 percent", func(d *Definition) { d.Clocks[0].WarnAt[0].Percent = 101 }, `C04 clocks.legal.warn_at.1 [warn_at] [1% to 100%, and not with months, years, same day or until]`},
-		{"a warning of another kind", func(d *Definition) { d.Clocks[0].WarnAt[1].Limit = lim("3 working days").Limit }, ""},
-		{"a warning that is no amount", func(d *Definition) { d.Clocks[0].WarnAt[1].Limit = lim("same day").Limit },
+		{"a share of months", func(d *Definition) { d.Timers[1].WarnAt = []sla.Warning{{Percent: 50}} }, `C04 clocks.whole.warn_at [warn_at] [1% to 100%, and not with months, years, same day or until]`},
+		{"a share of 101 percent", func(d *Definition) { d.Timers[0].WarnAt[0].Percent = 101 }, `C04 clocks.legal.warn_at.1 [warn_at] [1% to 100%, and not with months, years, same day or until]`},
+		{"a warning of another kind", func(d *Definition) { d.Timers[0].WarnAt[1].Limit = lim("3 working days").Limit }, ""},
+		{"a warning that is no amount", func(d *Definition) { d.Timers[0].WarnAt[1].Limit = lim("same day").Limit },
 			`C04 clocks.legal.warn_at.2 [warn_at] [an amount of time such as «2 working days», without a cut-off]`},
 	})
 }
@@ -80,9 +81,9 @@ C08 states.consult`},
 			m := d.moveDef("inspect", "move_date")
 			m.Extends = []Extension{{"visit", lim("3 days")}}
 		}, `C26 states.inspect.moves.move_date.extends.visit`},
-		{"an extension until", func(d *Definition) { d.moveDef("check", "extend").Extends[0].Limit = Limit{Until: "inspect_on"} }, `C26 states.check.moves.extend.extends.legal`},
+		{"an extension until", func(d *Definition) { d.moveDef("check", "extend").Extends[0].Limit = sla.Limit{Until: "inspect_on"} }, `C26 states.check.moves.extend.extends.legal`},
 		{"an extension with a cut-off", func(d *Definition) { d.moveDef("check", "extend").Extends[1].Limit = lim("2 days cut-off 15:00") }, `C04 states.check.moves.extend.extends.visit [extends] [the same kind of unit as the limit, without a cut-off]`},
-		{"an extension twice", func(d *Definition) { d.moveDef("check", "extend").Extends[1].Clock = "legal" }, `C10 states.check.moves.extend.extends.legal`},
+		{"an extension twice", func(d *Definition) { d.moveDef("check", "extend").Extends[1].Timer = "legal" }, `C10 states.check.moves.extend.extends.legal`},
 		{"a suspension that leads on", func(d *Definition) { d.Everywhere[1].To = "withdrawn" }, `C27 everywhere.suspend`},
 		{"a suspension of nothing", func(d *Definition) { d.Everywhere[1].Suspends = &Suspension{} }, `C04 everywhere.suspend.suspends [suspends] [a limit such as «5 working days»]`},
 		{"a need, a performer, an event and a slip twice", func(d *Definition) {
@@ -122,30 +123,30 @@ C33 states.check.moves.apologise`},
 
 func TestFaultsOfClocks(t *testing.T) {
 	runFaults(t, []faultCase{
-		{"a clock in words, without basis", func(d *Definition) { k := &d.Clocks[1]; k.Within, k.Basis = AllowanceDef{Reason: t2("x")}, nil }, `
+		{"a clock in words, without basis", func(d *Definition) { k := &d.Timers[1]; k.Within, k.Basis = AllowanceDef{Reason: t2("x")}, nil }, `
 C04 clocks.whole.basis [basis] [a list of legal provisions]
 C04 clocks.whole.within [within] [a limit such as «5 working days»]`},
-		{"it starts where it stops", func(d *Definition) { d.Clocks[0].Stops = []string{"collect", "check"} }, `C24 clocks.legal`},
+		{"it starts where it stops", func(d *Definition) { d.Timers[0].Stops = []string{"collect", "check"} }, `C24 clocks.legal`},
 		{"it starts with the opening where it pauses", func(d *Definition) {
-			d.Clocks[1].PausedIn = []string{"check"}
+			d.Timers[1].PausedIn = []string{"check"}
 			s := d.stateDef("check")
 			s.WaitsFor = WaitsForAgency
 		}, `C24 clocks.whole`},
-		{"it starts at an end", func(d *Definition) { d.Clocks[0].Starts = []string{"granted"} }, `C24 clocks.legal`},
-		{"it pauses where an office works", func(d *Definition) { d.Clocks[0].PausedIn = []string{"supplement", "sign"} }, `C25 clocks.legal.paused_in.2 [sign]`},
+		{"it starts at an end", func(d *Definition) { d.Timers[0].Starts = []string{"granted"} }, `C24 clocks.legal`},
+		{"it pauses where an office works", func(d *Definition) { d.Timers[0].PausedIn = []string{"supplement", "sign"} }, `C25 clocks.legal.paused_in.2 [sign]`},
 		{"an until that pauses", func(d *Definition) {
-			d.Clocks[1].Within.Limits[0].Limit = Limit{Until: "promised"}
-			d.Clocks[1].PausedIn = []string{"supplement"}
+			d.Timers[1].Within.Limits[0].Limit = sla.Limit{Until: "promised"}
+			d.Timers[1].PausedIn = []string{"supplement"}
 			d.Open.Needs = append(d.Open.Needs, Need{Name: "promised"})
 			d.field("promised").By = ByApplicant
 		}, `C25 clocks.whole.paused_in [supplement]`},
-		{"it runs where nothing is limited", func(d *Definition) { d.Clocks[0].Stops = nil }, `C37 states.collect.within [legal] [collect]`},
+		{"it runs where nothing is limited", func(d *Definition) { d.Timers[0].Stops = nil }, `C37 states.collect.within [legal] [collect]`},
 		{"it ends while the office works on without any", func(d *Definition) {
-			d.Clocks = d.Clocks[:1]
-			d.Clocks[0].Stops = []string{"sign"}
+			d.Timers = d.Timers[:1]
+			d.Timers[0].Stops = []string{"sign"}
 		}, `C41W clocks.legal.stops [legal] [sign]`},
 		{"a trigger on a clock that is over", func(d *Definition) {
-			d.stateDef("collect").Moves = append(d.stateDef("collect").Moves, MoveDef{Event: "uncollected", Title: t2("x"), After: &Trigger{Kind: TriggerExpiryOf, Clock: "legal"}, To: "lapsed"})
+			d.stateDef("collect").Moves = append(d.stateDef("collect").Moves, MoveDef{Event: "uncollected", Title: t2("x"), After: &Trigger{Kind: TriggerExpiryOf, Timer: "legal"}, To: "lapsed"})
 		}, `C16 states.collect.moves.uncollected`},
 	})
 }

@@ -87,7 +87,7 @@ C04 version [version] [a whole number of at least 1]`},
 
 func TestFaultsOfNames(t *testing.T) {
 	runFaults(t, []faultCase{
-		{"a clock named as a state", func(d *Definition) { d.Clocks[1].Name = "check" }, `C10 clocks.check`},
+		{"a clock named as a state", func(d *Definition) { d.Timers[1].Name = "check" }, `C10 clocks.check`},
 		{"a field named as a document", func(d *Definition) { d.Data[6].Name = "drawings" }, `
 C10 data.drawings
 C03 open.needs.6 [area_note]
@@ -103,7 +103,7 @@ C03 states.draft.moves.submit.needs.1 [draft_result]`},
 		{"a notice to a child", func(d *Definition) { d.moveDef("collect", "give_result").Event = "parent_ended" }, `C10 states.collect.moves.parent_ended`},
 		{"a reply to a parent", func(d *Definition) { d.moveDef("collect", "give_result").Event = "child_told" }, `C10 states.collect.moves.child_told`},
 		{"a correction", func(d *Definition) { d.moveDef("collect", "give_result").Event = "recompute" }, `C10 states.collect.moves.recompute`},
-		{"a reserved clock", func(d *Definition) { d.Clocks[1].Name = "visit" }, `C10 clocks.visit`},
+		{"a reserved clock", func(d *Definition) { d.Timers[1].Name = "visit" }, `C10 clocks.visit`},
 		{"a child name used twice", func(d *Definition) {
 			s := d.stateDef("consult")
 			s.Opens = append(s.Opens, s.Opens[0])
@@ -122,9 +122,9 @@ C03 states.draft.moves.submit.needs.1 [draft_result]`},
 			d.stateDef("check").ForwardTo = []string{"experts"}
 			d.moveDef("check", "request_supplement").Needs = needs("reason", "laks", "lacks")
 			d.moveDef("sign", "sign").NotBy = []string{"submitted"}
-			d.moveDef("check", "extend").Extends[0].Clock = "leagl"
-			d.moveDef("draft", "escalate").After.Clock = "leagl"
-			d.Clocks[0].PausedIn = []string{"supplements"}
+			d.moveDef("check", "extend").Extends[0].Timer = "leagl"
+			d.moveDef("draft", "escalate").After.Timer = "leagl"
+			d.Timers[0].PausedIn = []string{"supplements"}
 			d.Everywhere[0].Except = []string{"colect"}
 			d.stateDef("consult").Opens[0].At = "police"
 			d.stateDef("consult").Opens[0].With[0].From = "aplication"

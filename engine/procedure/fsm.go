@@ -8,6 +8,7 @@ import (
 	"sync"
 
 	"github.com/looplab/fsm"
+
 	"github.com/motcua/motcua/engine/i18n"
 )
 
@@ -43,7 +44,7 @@ func (m *Machine) Next(state, event string, branch int) (to string, ok bool) {
 //
 // It starts in the state "/", which [OpenEvent] leaves. The branches of an event e are the
 // events e, e/2, e/3 and so on, without those that refuse. A stay is a self-transition. There
-// are no callbacks: guards, clocks and effects are data that package casefile evaluates.
+// are no callbacks: guards, timers and effects are data that package casefile evaluates.
 func (m *Machine) FSM() *fsm.FSM { return m.fsms.build() }
 
 // FromEvents begins a definition from the events of a looplab/fsm machine. The opening leads to

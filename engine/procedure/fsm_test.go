@@ -6,8 +6,9 @@ import (
 	"testing"
 
 	"github.com/looplab/fsm"
-	"github.com/motcua/motcua/engine/calendar"
 	"pgregory.net/rapid"
+
+	"github.com/motcua/motcua/engine/calendar"
 )
 
 // machines draws machines of any shape, with names that could clash with keywords of the FSM.
@@ -147,7 +148,7 @@ func BenchmarkCompile(b *testing.B) {
 func TestLookUpDoesNotAllocate(t *testing.T) {
 	m, _ := Compile(permit(), children)
 	n := testing.AllocsPerRun(100, func() {
-		if m.State("sign").Move("send_back") == nil || m.Clock("legal") == nil || m.Field("floors") == nil {
+		if m.State("sign").Move("send_back") == nil || m.Timer("legal") == nil || m.Field("floors") == nil {
 			t.Fatal("nothing found")
 		}
 	})

@@ -48,12 +48,12 @@ type Facts interface {
 	// Outcomes returns the outcomes of the children that have ended, sorted by child name.
 	// Only the latest child of each name counts.
 	Outcomes() []Outcome
-	// Overdue reports whether the journal records that a run of the clock was overdue, and that
+	// Overdue reports whether the journal records that a run of the timer was overdue, and that
 	// entry was not lifted.
-	Overdue(clock string) bool
-	// Expired reports whether the latest run of the clock has reached its end date. It is false
-	// for a clock that has not started.
-	Expired(clock string) bool
+	Overdue(timer string) bool
+	// Expired reports whether the latest run of the timer has reached its end date. It is false
+	// for a timer that has not started.
+	Expired(timer string) bool
 	// Classes returns the classes of districts that the journal records for the case, sorted.
 	Classes() []string
 }

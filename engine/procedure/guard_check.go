@@ -155,11 +155,11 @@ func stringLiteral(e ast.Expr) (string, bool) {
 
 // checkPeriodRead reports if e asks whether a period is overdue (C18), which it never is.
 func (gc *guardCheck) checkPeriodRead(e ast.Expr) {
-	name, isClock := selectedField(e.AsSelect().Operand(), "clocks")
-	if !isClock || e.AsSelect().FieldName() != "overdue" {
+	name, isDeclared := selectedField(e.AsSelect().Operand(), "clocks")
+	if !isDeclared || e.AsSelect().FieldName() != "overdue" {
 		return
 	}
-	if clock := gc.c.def.clock(name); clock != nil && clock.IsPeriod {
+	if timer := gc.c.def.timer(name); timer != nil && timer.IsPeriod {
 		gc.fault("C18", i18n.T("%s is no deadline, so it is never overdue, but it can be expired", name).String())
 	}
 }

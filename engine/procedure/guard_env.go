@@ -107,7 +107,7 @@ type factTypes struct {
 	structs map[string]map[string]*types.FieldType
 }
 
-// newFactTypes declares one struct type for each root of a guard, and the types of a child and a clock.
+// newFactTypes declares one struct type for each root of a guard, and the types of a child and a timer.
 func newFactTypes(def *Definition) *factTypes {
 	type fields = map[string]*types.FieldType
 
@@ -133,10 +133,10 @@ func newFactTypes(def *Definition) *factTypes {
 		count[move.Event] = presentField(types.IntType, func(f Facts) any { return f.Count(move.Event) })
 	}
 
-	clocks := fields{}
-	for _, clock := range def.Clocks {
-		clocks[clock.Name] = presentField(types.NewObjectType("clock"), func(f Facts) any {
-			return clockFacts{facts: f, name: clock.Name}
+	timers := fields{}
+	for _, timer := range def.Timers {
+		timers[timer.Name] = presentField(types.NewObjectType("clock"), func(f Facts) any {
+			return timerFacts{facts: f, name: timer.Name}
 		})
 	}
 
@@ -145,14 +145,14 @@ func newFactTypes(def *Definition) *factTypes {
 		"visits":   visits,
 		"count":    count,
 		"children": children,
-		"clocks":   clocks,
+		"clocks":   timers,
 		"child": {
 			"outcome": presentField(types.StringType, func(c childFacts) any { return string(c.outcome) }),
 			"state":   presentField(types.StringType, func(c childFacts) any { return c.state }),
 		},
 		"clock": {
-			"overdue": presentField(types.BoolType, func(c clockFacts) any { return c.facts.Overdue(c.name) }),
-			"expired": presentField(types.BoolType, func(c clockFacts) any { return c.facts.Expired(c.name) }),
+			"overdue": presentField(types.BoolType, func(c timerFacts) any { return c.facts.Overdue(c.name) }),
+			"expired": presentField(types.BoolType, func(c timerFacts) any { return c.facts.Expired(c.name) }),
 		},
 	}}
 }
@@ -163,8 +163,8 @@ type childFacts struct {
 	outcome Outcome
 }
 
-// clockFacts is the value of clocks.K.
-type clockFacts struct {
+// timerFacts is the value of clocks.K.
+type timerFacts struct {
 	facts Facts
 	name  string
 }

@@ -34,7 +34,7 @@ func vectorProcedure() *Definition {
 			{Name: "d", Type: Date}, {Name: "i", Type: Instant}, {Name: "j", Type: Instant},
 			{Name: "e", Type: Enum, Values: []string{"grant", "refuse"}}, {Name: "p", Type: String, Personal: true},
 		},
-		Clocks:  []ClockDef{{Name: "legal"}},
+		Timers:  []TimerDef{{Name: "legal"}},
 		Classes: []Named{{Name: "remote"}, {Name: "island"}},
 	}
 	d.States = []StateDef{{Name: "here", Moves: []MoveDef{{Event: "go"}}, Opens: []ChildDef{{Name: "one"}, {Name: "two"}}}}

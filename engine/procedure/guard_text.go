@@ -48,7 +48,7 @@ var outcomeTexts = map[string]i18n.Text{
 	string(Cancelled):   i18n.T("cancelled"),
 }
 
-// guardTitles returns the titles of the classes, fields, clocks, states, children and events that a guard can name,
+// guardTitles returns the titles of the classes, fields, timers, states, children and events that a guard can name,
 // under keys such as "data.floors". A child whose procedure is unknown has none.
 func guardTitles(def *Definition, children func(string) *Definition) map[string]i18n.Text {
 	titles := map[string]i18n.Text{}
@@ -58,8 +58,8 @@ func guardTitles(def *Definition, children func(string) *Definition) map[string]
 	for _, field := range def.Data {
 		titles["data."+field.Name] = field.Title
 	}
-	for _, clock := range def.Clocks {
-		titles["clocks."+clock.Name] = clock.Title
+	for _, timer := range def.Timers {
+		titles["clocks."+timer.Name] = timer.Title
 	}
 
 	for _, state := range def.States {
@@ -207,7 +207,7 @@ func isPresenceTest(e, next ast.Expr) bool {
 }
 
 // fact affirms or denies one fact: a boolean field, the presence of a field, a visit, an event
-// or a clock that has run out.
+// or a timer that has run out.
 func (d *describer) fact(e ast.Expr, affirm bool) i18n.Text {
 	// The negation of a compound, such as !(a && b), has no phrase.
 	if e.Kind() != ast.SelectKind {
@@ -216,7 +216,7 @@ func (d *describer) fact(e ast.Expr, affirm bool) i18n.Text {
 
 	// In clocks.K.overdue and clocks.K.expired, it is clocks.K that has a title.
 	selection := e.AsSelect()
-	if _, isOfClock := selectedField(selection.Operand(), "clocks"); isOfClock {
+	if _, isOfDeclared := selectedField(selection.Operand(), "clocks"); isOfDeclared {
 		selection = selection.Operand().AsSelect()
 	}
 	root := selection.Operand().AsIdent()

@@ -12,6 +12,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/sla"
 )
 
 var update = flag.Bool("update", false, "rewrite golden files")
@@ -35,7 +36,7 @@ func TestWhatChangesTheHashes(t *testing.T) {
 		{"nothing", func(d *Definition) {}, false, false},
 		{"order of map keys", func(d *Definition) {
 			slices.Reverse(d.States)
-			slices.Reverse(d.Clocks)
+			slices.Reverse(d.Timers)
 			slices.Reverse(d.Data)
 			slices.Reverse(d.stateDef("check").Moves)
 		}, false, false},
@@ -45,14 +46,14 @@ func TestWhatChangesTheHashes(t *testing.T) {
 		{"title of a document", func(d *Definition) { d.Documents[0].Title = t2("x") }, false, true},
 		{"where a document comes from", func(d *Definition) { d.Documents[0].ResultOf = []string{"x"} }, false, true},
 		{"title of a field", func(d *Definition) { d.Data[0].Title = t2("x") }, false, true},
-		{"title of a clock", func(d *Definition) { d.Clocks[0].Title = t2("x") }, false, true},
+		{"title of a clock", func(d *Definition) { d.Timers[0].Title = t2("x") }, false, true},
 		{"title of a state", func(d *Definition) { d.stateDef("collect").Title = t2("x") }, false, true},
 		{"title of an event", func(d *Definition) { d.moveDef("sign", "sign").Title = t2("x") }, false, true},
 		{"title of the opening", func(d *Definition) { d.Open.Title = t2("x") }, false, true},
 		{"duty", func(d *Definition) { d.stateDef("sign").Duty = t2("x") }, false, true},
 		{"fee", func(d *Definition) { d.Fee = t2("x") }, false, true},
 		{"basis", func(d *Definition) { d.Legal.Basis[0] = "x" }, false, true},
-		{"basis of a clock", func(d *Definition) { d.Clocks[0].Basis[0] = "x" }, false, true},
+		{"basis of a clock", func(d *Definition) { d.Timers[0].Basis[0] = "x" }, false, true},
 		{"source", func(d *Definition) { d.Legal.Source = "x" }, false, true},
 		{"unverified", func(d *Definition) { d.Legal.Unverified = nil }, false, true},
 		{"why it differs from a rule", func(d *Definition) { d.Legal.Differs = []Named{{"one_supplement", t2("x")}} }, false, true},
@@ -63,7 +64,7 @@ func TestWhatChangesTheHashes(t *testing.T) {
 		{"words of a stated wait", func(d *Definition) { d.stateDef("collect").Within.Reason = t2("x") }, false, true},
 
 		{"7 days as 1 week", func(d *Definition) { d.stateDef("sign").Within = within("1 week") }, false, false},
-		{"12 months as 1 year", func(d *Definition) { d.Clocks[1].Within = within("1 year") }, false, false},
+		{"12 months as 1 year", func(d *Definition) { d.Timers[1].Within = within("1 year") }, false, false},
 		{"the default performer written out", func(d *Definition) { d.moveDef("sign", "sign").By = []string{"holder"} }, false, false},
 		{"a title that is the duty written out", func(d *Definition) { s := d.stateDef("sign"); s.Title = s.Duty }, false, false},
 		{"a move copied from everywhere into every state", func(d *Definition) {
@@ -84,26 +85,26 @@ func TestWhatChangesTheHashes(t *testing.T) {
 		{"name of a role", func(d *Definition) { d.Roles[4].Name = "x"; d.stateDef("check").ForwardTo[0] = "x" }, true, true},
 		{"name of a document", func(d *Definition) { d.Documents[2].Name = "x"; d.moveDef("draft", "submit").Needs[0].Name = "x" }, true, true},
 		{"name of a field", func(d *Definition) { d.Data[3].Name = "x"; d.moveDef("check", "apologise").Needs[1].Name = "x" }, true, true},
-		{"name of a clock", func(d *Definition) { d.Clocks[1].Name = "x" }, true, true},
+		{"name of a clock", func(d *Definition) { d.Timers[1].Name = "x" }, true, true},
 		{"name of a state", func(d *Definition) { d.stateDef("lapsed").Name = "x"; d.moveDef("supplement", "lapse").To = "x" }, true, true},
 		{"name of an event", func(d *Definition) { d.moveDef("supplement", "lapse").Event = "x" }, true, true},
 		{"name of a child", func(d *Definition) { d.stateDef("consult").Opens[0].Name = "x" }, true, true},
 		{"removal of a role", func(d *Definition) { d.Roles = d.Roles[1:] }, true, true},
 		{"removal of a document", func(d *Definition) { d.Documents = d.Documents[1:] }, true, true},
 		{"removal of a field", func(d *Definition) { d.Data = d.Data[1:] }, true, true},
-		{"removal of a clock", func(d *Definition) { d.Clocks = d.Clocks[1:] }, true, true},
+		{"removal of a clock", func(d *Definition) { d.Timers = d.Timers[1:] }, true, true},
 		{"removal of a state", func(d *Definition) { d.States = d.States[:10] }, true, true},
 		{"removal of an event", func(d *Definition) { s := d.stateDef("consult"); s.Moves = s.Moves[1:] }, true, true},
 		{"removal of a child", func(d *Definition) { d.stateDef("consult").Opens = nil }, true, true},
 
 		{"order of branches", func(d *Definition) { slices.Reverse(d.moveDef("check", "plan").Choose) }, true, false},
 		{"order of branches of which one refuses", func(d *Definition) { slices.Reverse(d.moveDef("draft", "submit").Choose) }, true, true},
-		{"order of guarded limits", func(d *Definition) { slices.Reverse(d.Clocks[0].Within.Limits) }, true, false},
+		{"order of guarded limits", func(d *Definition) { slices.Reverse(d.Timers[0].Within.Limits) }, true, false},
 
 		{"limit", func(d *Definition) { d.stateDef("sign").Within = within("8 days") }, true, false},
 		{"limit of another kind", func(d *Definition) { d.stateDef("sign").Within = within("7 working days") }, true, false},
 		{"cut-off", func(d *Definition) { d.stateDef("sign").Within = within("7 days cut-off 15:00") }, true, false},
-		{"warning", func(d *Definition) { d.Clocks[0].WarnAt[0].Percent = 51 }, true, false},
+		{"warning", func(d *Definition) { d.Timers[0].WarnAt[0].Percent = 51 }, true, false},
 		{"at_most", func(d *Definition) { d.moveDef("sign", "send_back").AtMost = 3 }, true, false},
 		{"at_most of the loop policy", func(d *Definition) { d.LoopPolicy.AtMost = 3 }, true, false},
 		{"by", func(d *Definition) { d.Open.By = d.Open.By[:1] }, true, false},
@@ -256,7 +257,7 @@ func leaves(v reflect.Value, path string, list []leaf) []leaf {
 	case reflect.Struct:
 		for i := range v.NumField() {
 			name := v.Type().Field(i).Name
-			if name == "After" && v.Type() == reflect.TypeFor[Warning]() && !v.Field(0).IsZero() {
+			if name == "After" && v.Type() == reflect.TypeFor[sla.Warning]() && !v.Field(0).IsZero() {
 				continue // a percentage is neither before nor after
 			}
 			if name == "IsRest" && v.FieldByName("Unit").IsZero() {

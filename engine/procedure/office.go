@@ -8,6 +8,7 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/sla"
 )
 
 // OfficeStepDef is an [OfficeStep] as written in the file.
@@ -197,8 +198,8 @@ func (d *Definition) deriveSteps(state *StateDef) *Definition {
 	// nominalLimit takes the first of these that has a length, so a state without a time of its own falls back on the
 	// deadlines of its case. Periods are left out, because they are nobody's due date.
 	allowances := []AllowanceDef{state.Within}
-	for _, clock := range sortedByName(d.deadlines(), func(k ClockDef) string { return k.Name }) {
-		allowances = append(allowances, clock.Within)
+	for _, timer := range sortedByName(d.deadlines(), func(k TimerDef) string { return k.Name }) {
+		allowances = append(allowances, timer.Within)
 	}
 
 	// The texts of the state may speak for the asking case, as "Waiting for …" does, so a step's duty is preferred.
@@ -319,7 +320,7 @@ func (r *stepRun) rank(i int) string {
 // condition has its own shares.
 func (r *stepRun) share(i int) AllowanceDef {
 	if len(r.steps[i].Within.Limits) == 0 { // a step without a published time has what is left of the request's
-		return AllowanceDef{Limits: []LimitDef{{Limit: Limit{IsRest: true}}}}
+		return AllowanceDef{Limits: []LimitDef{{Limit: sla.Limit{IsRest: true}}}}
 	}
 
 	var shares AllowanceDef
@@ -330,9 +331,9 @@ func (r *stepRun) share(i int) AllowanceDef {
 		}
 
 		// A limit of one or two plain minutes rounds down to no office minute, and a share of 0 would be invalid.
-		share := Limit{IsRest: true}
+		share := sla.Limit{IsRest: true}
 		if minutes := r.steps[i].minutes(column); minutes > 0 {
-			share = Limit{Limit: calendar.Limit{N: minutes, Unit: calendar.WorkingMinute}, Of: sum}
+			share = sla.Limit{Limit: calendar.Limit{N: minutes, Unit: calendar.WorkingMinute}, Of: sum}
 		}
 		shares.Limits = append(shares.Limits, LimitDef{When: when, Limit: share})
 	}

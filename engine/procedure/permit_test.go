@@ -5,18 +5,19 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/sla"
 )
 
 // t2 returns a text in both languages for tests.
 func t2(s string) i18n.Text { return i18n.Text{VI: s + " (vi)", EN: s} }
 
 // lim reads a limit for tests.
-func lim(s string) Limit {
+func lim(s string) sla.Limit {
 	l, err := calendar.ParseLimit(s)
 	if err != nil {
 		panic(err)
 	}
-	return Limit{Limit: l}
+	return sla.Limit{Limit: l}
 }
 
 func within(s string) AllowanceDef { return AllowanceDef{Limits: []LimitDef{{Limit: lim(s)}}} }
@@ -58,11 +59,11 @@ func permit() *Definition {
 			{Name: "remote", Type: Boolean, By: ByApplicant, Title: t2("Remote area")},
 			{Name: "area_note", Type: String, By: ByApplicant, Title: t2("Note")},
 		},
-		Clocks: []ClockDef{
+		Timers: []TimerDef{
 			{Name: "legal", Title: t2("Time limit"), Basis: []string{"Điều 102 khoản 1"},
 				Within: AllowanceDef{Limits: []LimitDef{{When: "data.remote", Limit: lim("45 days")}, {Limit: lim("30 days")}}},
 				Starts: []string{"check"}, Stops: []string{"collect"}, PausedIn: []string{"supplement"},
-				WarnAt: []Warning{{Percent: 50}, {Limit: lim("3 days").Limit}, {Limit: lim("5 days").Limit, After: true}}},
+				WarnAt: []sla.Warning{{Percent: 50}, {Limit: lim("3 days").Limit}, {Limit: lim("5 days").Limit, After: true}}},
 			{Name: "whole", Title: t2("Whole"), Basis: []string{"Điều 1"}, Within: within("12 months"), Stops: []string{"collect"}},
 		},
 		Open: &MoveDef{Title: t2("Submit"), By: []string{"applicant", "one_stop"}, Needs: needs("application", "drawings", "owner_name", "floors", "remote", "area_note?"), Issues: []IssuedDocument{Receipt}, To: "check"},
@@ -73,7 +74,7 @@ func permit() *Definition {
 		LoopPolicy: &LoopPolicy{AtMost: 2, Refuse: t2("Returned twice")},
 		States: []StateDef{
 			{Name: "check", Owner: "appraiser", Duty: t2("Check"), Within: within("4 days"),
-				WarnAt: []Warning{{Limit: lim("1 day").Limit}}, ForwardTo: []string{"expert"},
+				WarnAt: []sla.Warning{{Limit: lim("1 day").Limit}}, ForwardTo: []string{"expert"},
 				Moves: []MoveDef{
 					{Event: "request_supplement", Title: t2("Request supplement"), Needs: needs("reason", "lacks"), AtMost: 1, Issues: []IssuedDocument{SupplementRequest}, To: "supplement"},
 					{Event: "plan", Title: t2("Plan inspection"), Needs: needs("inspect_on"), Choose: []BranchDef{
@@ -87,7 +88,7 @@ func permit() *Definition {
 					{Event: "lapse", Title: t2("Lapse"), After: &Trigger{Kind: TriggerExpiry}, Issues: []IssuedDocument{Notice}, To: "lapsed"},
 				}},
 			{Name: "inspect", Owner: "appraiser", Duty: t2("Inspect"), WaitsFor: WaitsForDate,
-				Within: AllowanceDef{Limits: []LimitDef{{Limit: Limit{Until: "inspect_on"}}}},
+				Within: AllowanceDef{Limits: []LimitDef{{Limit: sla.Limit{Until: "inspect_on"}}}},
 				Moves: []MoveDef{
 					{Event: "move_date", Title: t2("Move the date"), Needs: needs("reason", "inspect_on"), AtMost: 1},
 					{Event: "inspected", Title: t2("Inspected"), To: "draft"},
@@ -104,7 +105,7 @@ func permit() *Definition {
 				Moves: []MoveDef{
 					{Event: "submit", Title: t2("Submit for signature"), Needs: needs("draft_result", "proposal"), Choose: []BranchDef{
 						{When: "data.proposal == 'grant' && 'refused' in outcomes", Refuse: t2("An agency objected")}, {To: "sign"}}},
-					{Event: "escalate", Title: t2("Escalate"), After: &Trigger{Kind: TriggerExpiryOf, Clock: "legal"}, To: "sign"},
+					{Event: "escalate", Title: t2("Escalate"), After: &Trigger{Kind: TriggerExpiryOf, Timer: "legal"}, To: "sign"},
 				}},
 			{Name: "sign", Owner: "signer", Duty: t2("Sign"), Within: within("2 days"),
 				Moves: []MoveDef{

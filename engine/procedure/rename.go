@@ -35,12 +35,12 @@ func (m *Machine) WithStatesRenamed(rename func(string) string) *Machine {
 
 	// A migration compares these sets in order, and the new names may sort differently.
 	renameSet := func(states []string) []string { return slices.Sorted(slices.Values(mapSlice(states, rename))) }
-	renamed.Clocks = mapSlice(m.Clocks, func(old *Clock) *Clock {
-		clock := *old
-		clock.Starts = renameSet(old.Starts)
-		clock.Stops = renameSet(old.Stops)
-		clock.PausedIn = renameSet(old.PausedIn)
-		return &clock
+	renamed.Timers = mapSlice(m.Timers, func(old *Timer) *Timer {
+		timer := *old
+		timer.Starts = renameSet(old.Starts)
+		timer.Stops = renameSet(old.Stops)
+		timer.PausedIn = renameSet(old.PausedIn)
+		return &timer
 	})
 	return &renamed
 }

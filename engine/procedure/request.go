@@ -6,6 +6,7 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/sla"
 )
 
 // Whatever another office does for a case is a request: a child case whose procedure is not written, but derived from
@@ -89,7 +90,7 @@ type requestParts struct {
 	title       i18n.Text  // of the procedure
 	openTitle   i18n.Text  // of its opening
 	recallTitle i18n.Text  // of the move with which its case ends it
-	within      Limit      // the nominal limit of its clock
+	within      sla.Limit  // the nominal limit of its timer
 	roles       []Named    // the owners of its steps
 	documents   []Document // those that it has besides what the case passes
 	with        []Pair     // what the case passes
@@ -124,7 +125,7 @@ func (d *Definition) deriveRequest(parts requestParts) *Definition {
 	}
 
 	request.addRecall(parts.recallTitle)
-	request.addAnswerClock(parts.within)
+	request.addAnswerTimer(parts.within)
 
 	// The statuses are codes of Viet Nam's national portal. A parent that gives its own states none has no use for
 	// them in its requests.
@@ -174,21 +175,21 @@ func (d *Definition) addRecall(title i18n.Text) {
 	d.States = append(d.States, end)
 }
 
-// addAnswerClock gives a request its only clock.
+// addAnswerTimer gives a request its only timer.
 //
 //i18n:keep stored
-func (d *Definition) addAnswerClock(within Limit) {
-	clock := ClockDef{
+func (d *Definition) addAnswerTimer(within sla.Limit) {
+	timer := TimerDef{
 		Name:   freeName("answer", d.hasState),
 		Title:  i18n.Text{VI: "Thời hạn trả lời", EN: "Time limit to answer"},
 		Basis:  d.Legal.Basis,
 		Within: AllowanceDef{Limits: []LimitDef{{Limit: within}}},
 	}
 	// No percentage can be taken of a limit such as "same day" or one in months, so that gets no warning.
-	if allowsPercent(clock.Within.Limits) {
-		clock.WarnAt = []Warning{{Percent: 75}}
+	if allowsPercent(timer.Within.Limits) {
+		timer.WarnAt = []sla.Warning{{Percent: 75}}
 	}
-	d.Clocks = []ClockDef{clock}
+	d.Timers = []TimerDef{timer}
 }
 
 // addNationalStatuses gives each state of a request its status on the national portal.
@@ -210,16 +211,16 @@ func (d *Definition) addNationalStatuses() {
 // nominalLimit returns the limit that the procedure of a request declares. The case chooses the real one when it asks,
 // and the request's opening records that. The nominal limit is the default of the first allowance whose default has a
 // length of its own, or else one working day.
-func nominalLimit(allowances ...AllowanceDef) Limit {
+func nominalLimit(allowances ...AllowanceDef) sla.Limit {
 	for _, allowance := range allowances {
 		if count := len(allowance.Limits); count > 0 {
 			// This takes the published time of a share, and is zero for an until and for the rest of the total.
 			if length := allowance.Limits[count-1].Limit.Limit; length != (calendar.Limit{}) {
-				return Limit{Limit: length}
+				return sla.Limit{Limit: length}
 			}
 		}
 	}
-	return Limit{Limit: calendar.Limit{N: 1, Unit: calendar.WorkingDay}}
+	return sla.Limit{Limit: calendar.Limit{N: 1, Unit: calendar.WorkingDay}}
 }
 
 // everything returns the pairs that pass each document and field of d under its own name.

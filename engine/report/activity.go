@@ -76,7 +76,7 @@ func (a *activity) addCase(c *presenter.Case) {
 		return
 	}
 	summary := c.Summary()
-	if summary.Overdue {
+	if summary.AnyOverdue {
 		a.late = append(a.late, &lateCase{Case: summary, own: c})
 	}
 	// A case whose result is ready for collection is still open, but is in no queue and in nobody's workload.

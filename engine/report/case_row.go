@@ -47,10 +47,10 @@ func rowOfCase(own *presenter.Case, first, last calendar.Date) CaseRow {
 		Received:   date(own.File.CountsFrom()),
 		Decided:    date(own.History.Decided()),
 		HandedOver: date(own.History.HandedOver()),
-		IsOverdue:  summary.Overdue,
+		IsOverdue:  summary.AnyOverdue,
 		IsStepLate: summary.IsStepLate(),
 	}
-	if due, _ := presenter.PromisedDue(own.File.Clocks); !due.IsZero() { // zero if no clock has set a date
+	if due, _ := presenter.PromisedDue(own.File.Timers); !due.IsZero() { // zero if no clock has set a date
 		row.Due = cal.DueDate(due)
 	}
 

@@ -35,11 +35,11 @@ type City struct {
 	// Weeks are the 13 weeks of a single district up to the end of the period, or up to this week if that is earlier.
 	// The oldest comes first, and those before the district began are left out. They are omitted for several districts.
 	Weeks []WeekCount `json:"weeks,omitzero"`
-	// Queues count the cases of a single district that are pending now, whatever the period. Those with the most overdue
-	// cases come first, and then the longest. They are omitted for several districts.
+	// Queues count the cases of a single district that are pending now, whatever the period. Those with the most
+	// overdue cases come first, and then the longest. They are omitted for several districts.
 	Queues []Queue `json:"queues,omitzero"`
-	// Units are those of all districts that had a part in the period's cases and, for a single district, those that hold
-	// a pending case now. The one with the most time beyond the limits comes first.
+	// Units are those of all districts that had a part in the period's cases and, for a single district, those that
+	// hold a pending case now. The one with the most time beyond the limits comes first.
 	Units []UnitCount `json:"units"`
 	// Tau measures how much the districts ordinarily vary in their lateness. It is 0 if fewer than ten get a verdict.
 	Tau float64 `json:"tau"`
@@ -58,9 +58,9 @@ type City struct {
 	// Loop is the worst loop of the district with the most cases in a loop. It is null if none of those cases goes back
 	// and forth between two units.
 	Loop *Loop `json:"loop"`
-	// Overdue are the ten most urgent cases of a single district in which an office is late. Those that are past the
+	// AnyOverdue are the ten most urgent cases of a single district in which an office is late. Those that are past the
 	// applicant's due date come first. With a census it has all late cases of every district.
-	Overdue []view.OverdueCase `json:"overdue"`
+	AnyOverdue []view.OverdueCase `json:"overdue"`
 
 	// ResultOverdue and StepLate are the cases behind the districts' figures of those names. The most urgent of each
 	// district come first.
@@ -78,21 +78,21 @@ type City struct {
 	Workday time.Duration `json:"-"`
 	// Families has the findings of each family, in the usual order, if the query asks for findings.
 	Families []FamilyCount `json:"-"`
-	// DueToday and DueNext are the cases of a single district that are not overdue, and that an office must finish today
-	// or on NextWorkingDay. One with a late step or in a wait counts by the applicant's due date. They are set if the
-	// query asks for urgent cases.
+	// DueToday and DueNext are the cases of a single district that are not overdue, and that an office must finish
+	// today or on NextWorkingDay. One with a late step or in a wait counts by the applicant's due date. They are set if
+	// the query asks for urgent cases.
 	DueToday, DueNext []view.Case   `json:"-"`
 	NextWorkingDay    calendar.Date `json:"-"`
-	// Rows are the cases of a single district that were open at some time in the period, or are overdue now, in the order
-	// of their receipt. They are nil unless the query asks for them.
+	// Rows are the cases of a single district that were open at some time in the period, or are overdue now, in the
+	// order of their receipt. They are nil unless the query asks for them.
 	Rows []CaseRow `json:"-"`
 	// Readings are all rates and indices of the cases in the period. They are set together with Rows.
 	Readings []Reading `json:"-"`
 }
 
 // DistrictCount counts the cases of a district. Settled and OnTime are of the period, and the other figures of all
-// time. Child cases are only in Children, Overdue and Circulating, and a voided case counts only if it stays late. The
-// census of a demo counts every stored case.
+// time. Child cases are only in Children, AnyOverdue and Circulating, and a voided case counts only if it stays late.
+// The census of a demo counts every stored case.
 type DistrictCount struct {
 	District    string `json:"district"`    // the id of the district
 	Title       string `json:"title"`       // its name, in the reader's language
@@ -102,16 +102,17 @@ type DistrictCount struct {
 	Working     *int   `json:"working"`     // open cases in which an office owes work; null without a census
 	Waiting     *int   `json:"waiting"`     // open cases that wait; null without a census
 	Suspended   *int   `json:"suspended"`   // suspended cases; null without a census
-	Overdue     int    `json:"overdue"`     // open cases in which an office is late
+	AnyOverdue  int    `json:"overdue"`     // open cases in which an office is late
 	Circulating int    `json:"circulating"` // open cases that are in a loop
 	Done        int    `json:"done"`        // cases that ended with a result
 	Refused     int    `json:"refused"`     // cases that were refused
 	Withdrawn   int    `json:"withdrawn"`   // cases that were withdrawn
 	Other       int    `json:"other"`       // cases that lapsed, were transferred or were cancelled
 	Punctuality
-	// ResultOverdue is how many of Overdue are past the applicant's due date. Texts for people call only these overdue.
+	// ResultOverdue is how many of AnyOverdue are past the applicant's due date. Texts for people call only these
+	// overdue.
 	ResultOverdue int `json:"result_overdue"`
-	// StepLate is how many of Overdue have missed only an internal limit.
+	// StepLate is how many of AnyOverdue have missed only an internal limit.
 	StepLate int `json:"step_late"`
 	// Comparison judges the cases that count in the period against those of all districts in the overview. It has
 	// applications and requests from other districts, but no backlog.
@@ -199,7 +200,7 @@ func (v City) Total() (sum DistrictCount) {
 		addOptional(&sum.Waiting, d.Waiting)
 		addOptional(&sum.Suspended, d.Suspended)
 
-		sum.Overdue += d.Overdue
+		sum.AnyOverdue += d.AnyOverdue
 		sum.ResultOverdue += d.ResultOverdue
 		sum.StepLate += d.StepLate
 		sum.Circulating += d.Circulating
@@ -273,7 +274,7 @@ func countDistrict(d *presenter.District, counts []store.Count) DistrictCount {
 		group := &counts[i]
 		cases := int(group.Cases)
 
-		doc.Overdue += int(group.Late)
+		doc.AnyOverdue += int(group.Late)
 		if presenter.IsCirculating(group.Group) {
 			doc.Circulating += cases
 		}

@@ -37,7 +37,7 @@ func Example() {
 
 	overview := must(report.For(alice).Overview(ctx, report.OverviewQuery{}))
 	for _, d := range overview.Districts {
-		fmt.Printf("%s: %d done, %d open, %d overdue\n", d.District, d.Done, d.Open, d.Overdue)
+		fmt.Printf("%s: %d done, %d open, %d overdue\n", d.District, d.Done, d.Open, d.AnyOverdue)
 	}
 
 	// Without an officer's name, WorkLog returns the caller's own.

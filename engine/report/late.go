@@ -22,13 +22,13 @@ type lateKeys struct{ overdue, stepLate []CaseKey }
 // addLate tells the overdue cases from those with a late step, which summaries count together. For a single district
 // it also lists the most urgent ones.
 func (o *overview) addLate(ctx context.Context) error {
-	o.doc.Overdue = []view.OverdueCase{}
+	o.doc.AnyOverdue = []view.OverdueCase{}
 	for i, district := range o.districts {
 		figures := &o.doc.Districts[i]
 		// Among several districts, one without late cases has nothing to divide, so its cases are not read. For a
 		// single district addActivity has read the open cases already, and may have found late ones that lagging
 		// summaries miss.
-		if figures.Overdue == 0 && len(o.districts) > 1 {
+		if figures.AnyOverdue == 0 && len(o.districts) > 1 {
 			continue
 		}
 
@@ -71,7 +71,7 @@ func (o *overview) lateCases(ctx context.Context, district string) ([]*lateCase,
 	}
 
 	var cases []*lateCase
-	query := engine.Query{Overdue: true, Open: true, Order: view.ByDue}
+	query := engine.Query{AnyOverdue: true, Open: true, Order: view.ByDue}
 	err := o.List.Each(ctx, district, query, func(own *presenter.Case) bool {
 		cases = append(cases, &lateCase{Case: own.Summary(), own: own})
 		return true
@@ -112,7 +112,7 @@ func (o *overview) addMostUrgent(ctx context.Context, cases []*lateCase) error {
 		if err := o.Read.AddOthers(ctx, c.own); err != nil {
 			return err
 		}
-		o.doc.Overdue = append(o.doc.Overdue, c.own.Overdue())
+		o.doc.AnyOverdue = append(o.doc.AnyOverdue, c.own.Overdue())
 	}
 	return nil
 }

@@ -317,7 +317,7 @@ func nextDueOfOffice(c *view.Case) *time.Time {
 	case c.ResultOverdue:
 		return nil
 	// The date of a late step has passed, and that of a wait is somebody else's. The applicant's still binds the office.
-	case c.Overdue || c.WaitsFor != nil:
+	case c.AnyOverdue || c.WaitsFor != nil:
 		return c.ResultDue
 	}
 	return c.Due
@@ -425,7 +425,7 @@ func (o *overview) addLoop(ctx context.Context) error {
 
 	var loops []presenter.Loop
 	// To test whether a case circulates, the list loads its History, which Loop needs too.
-	query := engine.Query{Circulating: true}
+	query := engine.Query{Report: view.ReportFilter{Circulating: true}}
 	err := o.List.Each(ctx, worst.District, query, func(own *presenter.Case) bool {
 		// Cases is 0 if the loop is not one between two units, which is the only kind that the overview shows.
 		if loop := own.Loop(); loop.Cases > 0 {

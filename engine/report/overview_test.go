@@ -17,11 +17,11 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/finding"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/store"
-	"github.com/motcua/motcua/engine/testenv"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
@@ -82,10 +82,12 @@ func checkFigures(t *testing.T, when string, client *engine.Client) report.Distr
 	got := doc.Total()
 	want := report.DistrictCount{
 		Cases: listed(engine.Query{}), Open: listed(engine.Query{Open: true}),
-		Overdue: listed(engine.Query{Overdue: true}), Circulating: listed(engine.Query{Circulating: true}),
+		AnyOverdue: listed(engine.Query{AnyOverdue: true}), Circulating: listed(engine.Query{
+			Report: view.ReportFilter{Circulating: true},
+		}),
 		Done: listed(engine.Query{Outcome: "done"}), Withdrawn: listed(engine.Query{Outcome: "withdrawn"}), Other: listed(engine.Query{Outcome: "lapsed"}),
 	}
-	late, err := client.Cases(t.Context(), engine.Query{Overdue: true})
+	late, err := client.Cases(t.Context(), engine.Query{AnyOverdue: true})
 	Must(t, err)
 	for _, c := range late.Cases {
 		if c.IsStepLate() {
@@ -98,12 +100,12 @@ func checkFigures(t *testing.T, when string, client *engine.Client) report.Distr
 	Must(t, err)
 	due := allTime.Districts[0].Cases.Due
 	want.Punctuality = report.Punctuality{Settled: due.Early + due.InTime + due.Late, OnTime: due.Early + due.InTime}
-	if got != want || doc.Cases != want.Cases || doc.Behind != 0 || listed(engine.Query{Settled: "2026"}) != want.Settled {
+	if got != want || doc.Cases != want.Cases || doc.Behind != 0 || listed(engine.Query{Report: view.ReportFilter{Settled: "2026"}}) != want.Settled {
 		t.Errorf("%s: %d cases, %d entries behind\n got %+v\nwant %+v", when, doc.Cases, doc.Behind, got, want)
 	}
 	results := func(q engine.Query) report.Punctuality {
 		onTime, late := q, q
-		onTime.OnTime, late.Late = true, true
+		onTime.Report.OnTime, late.Report.Late = true, true
 		if listed(onTime)+listed(late) != listed(q) {
 			t.Errorf("%s: %+v has cases that are neither on time nor late, or both", when, q)
 		}
@@ -111,11 +113,11 @@ func checkFigures(t *testing.T, when string, client *engine.Client) report.Distr
 	}
 	var ofMonths report.Punctuality
 	for _, m := range doc.Trend {
-		if ofMonths = ofMonths.Plus(m.Punctuality); m.Punctuality != results(engine.Query{Settled: m.Month}) {
+		if ofMonths = ofMonths.Plus(m.Punctuality); m.Punctuality != results(engine.Query{Report: view.ReportFilter{Settled: m.Month}}) {
 			t.Errorf("%s: %+v is not what its list has", when, m)
 		}
 	}
-	if ofMonths != want.Punctuality || doc.Loop != nil && doc.Loop.Cases != listed(engine.Query{Between: doc.Loop.Units}) {
+	if ofMonths != want.Punctuality || doc.Loop != nil && doc.Loop.Cases != listed(engine.Query{Report: view.ReportFilter{Between: doc.Loop.Units}}) {
 		t.Errorf("%s: the months have %+v, and the loop %+v", when, ofMonths, doc.Loop)
 	}
 	return got
@@ -133,7 +135,7 @@ func TestOverviewAgreesWithListsAndReports(t *testing.T) {
 	c.MustDo(ids.early, "give", "an", Monday.Add(3*time.Hour))
 	c.MustDo(ids.idle, "pass", "an", Monday.Add(3*time.Hour))
 	c.MustDo(ids.idle, "sign", "chi", Monday.AddDate(0, 0, 8))
-	if got := checkFigures(t, "behind", an); got.Settled != 2 || got.OnTime != 1 || got.Overdue != 1 {
+	if got := checkFigures(t, "behind", an); got.Settled != 2 || got.OnTime != 1 || got.AnyOverdue != 1 {
 		t.Errorf("after a late result: %+v", got)
 	}
 	Must(t, c.Store.Advance(t.Context(), Monday.AddDate(0, 0, 30)))
@@ -177,7 +179,7 @@ func TestOverviewShowsOnlyTheWardsThatTheCallerMayReportOn(t *testing.T) {
 		if _, err := report.For(client).Overview(t.Context(), report.OverviewQuery{}); !errors.Is(err, engine.ErrDenied) {
 			t.Errorf("overview: %v", err)
 		}
-		if _, err := client.Cases(t.Context(), engine.Query{Between: [2]string{"desk", "office"}}); !errors.Is(err, engine.ErrDenied) {
+		if _, err := client.Cases(t.Context(), engine.Query{Report: view.ReportFilter{Between: [2]string{"desk", "office"}}}); !errors.Is(err, engine.ErrDenied) {
 			t.Errorf("between: %v", err)
 		}
 	}
@@ -194,18 +196,18 @@ func TestOverviewFindsTheLoopAndTheOverdueCases(t *testing.T) {
 	if want.DistrictTitle = doc.Districts[0].Title; Deref(doc.Loop) != want { // the early case went there and back too, but in no loop
 		t.Errorf("loop: %+v", doc.Loop)
 	}
-	if found := c.FindCases("ward", engine.Query{Between: [2]string{"office", "desk"}}); len(found) != 1 || found[0].ID != ids.circling {
+	if found := c.FindCases("ward", engine.Query{Report: view.ReportFilter{Between: [2]string{"office", "desk"}}}); len(found) != 1 || found[0].ID != ids.circling {
 		t.Errorf("between: %+v", found)
 	}
-	if found := c.FindCases("ward", engine.Query{Between: [2]string{"office", "other"}}); len(found) != 0 {
+	if found := c.FindCases("ward", engine.Query{Report: view.ReportFilter{Between: [2]string{"office", "other"}}}); len(found) != 0 {
 		t.Errorf("between other units: %+v", found)
 	}
 	c.MustDo(ids.circling, "pass", "an", Monday.AddDate(0, 0, 1))
 	Must(t, c.Advance(t.Context(), Monday.AddDate(0, 0, 8)))
-	if doc = overviewOf(t, an); len(doc.Overdue) != 2 {
+	if doc = overviewOf(t, an); len(doc.AnyOverdue) != 2 {
 		t.Fatalf("after a week: %+v", doc)
 	}
-	if o := doc.Overdue[0]; o.ID != ids.idle || o.Limit != "visit" || !o.PassedAt.Equal(*o.StepDue) || o.LateMinutes <= doc.Overdue[1].LateMinutes {
+	if o := doc.AnyOverdue[0]; o.ID != ids.idle || o.Limit != "visit" || !o.PassedAt.Equal(*o.StepDue) || o.LateMinutes <= doc.AnyOverdue[1].LateMinutes {
 		t.Errorf("overdue longest: %+v", o)
 	}
 	c.MustDo(ids.circling, "sign", "chi", Monday.AddDate(0, 0, 8))
@@ -241,7 +243,7 @@ func TestOverviewCountsAResultWhereAndWhenItBelongs(t *testing.T) {
 		}
 	}
 	checkFigures(t, "over two months", an)
-	for _, q := range []engine.Query{{Settled: "March"}, {Late: true}} {
+	for _, q := range []engine.Query{{Report: view.ReportFilter{Settled: "March"}}, {Report: view.ReportFilter{Late: true}}} {
 		if _, err := an.Cases(t.Context(), q); !errors.Is(err, engine.ErrInvalid) {
 			t.Errorf("Cases(%+v) = %v, want ErrInvalid", q, err)
 		}
@@ -339,8 +341,8 @@ func TestOverviewOfALongLog(t *testing.T) {
 	counter := &journalCounter{Store: c.Store}
 	an := AnotherNode(t, counter, nil).AsOfficer("ward", "an")
 	doc := overviewOf(t, an)
-	if doc.Cases != late+punctual || doc.Total().Overdue != late || len(doc.Overdue) != 10 || doc.Behind != behind {
-		t.Errorf("%+v, %d listed as overdue, %d entries behind", doc.Total(), len(doc.Overdue), doc.Behind)
+	if doc.Cases != late+punctual || doc.Total().AnyOverdue != late || len(doc.AnyOverdue) != 10 || doc.Behind != behind {
+		t.Errorf("%+v, %d listed as overdue, %d entries behind", doc.Total(), len(doc.AnyOverdue), doc.Behind)
 	}
 	if counter.journals > late+punctual+behind || counter.logRecords > 10 {
 		t.Errorf("%d journals and %d records of the log were read", counter.journals, counter.logRecords)

@@ -56,8 +56,8 @@ type ProcedureMap struct {
 	journeys [][]presenter.Move // the moves of each measured case
 }
 
-// CasesWithMove counts the measured cases that made a move which fits [view.Query.From], [view.Query.To] and
-// [view.Query.SentBack]. A case counts once, however often it made the move.
+// CasesWithMove counts the measured cases that made a move which fits [view.ReportFilter.From], [view.ReportFilter.To]
+// and [view.ReportFilter.SentBack]. A case counts once, however often it made the move.
 func (p ProcedureMap) CasesWithMove(query view.Query) (cases int) {
 	for _, moves := range p.journeys {
 		if presenter.HasMove(moves, &query) {
@@ -78,8 +78,9 @@ type MapStep struct {
 	StepLate      int `json:"step_late"`      // how many others are past the due date of the step
 
 	StepTimes
-	// StepFigures are those that the step has as a [Bottleneck] of the overview, so they leave out the open cases that do
-	// not count in the period. Time spent waiting for requests adds nothing, because its excess counts in the requests.
+	// StepFigures are those that the step has as a [Bottleneck] of the overview, so they leave out the open cases that
+	// do not count in the period. Time spent waiting for requests adds nothing, because its excess counts in the
+	// requests.
 	StepFigures
 }
 

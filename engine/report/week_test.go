@@ -129,7 +129,7 @@ func TestAnOverviewKeepsWhatIsHeldApartFromWhoseTimeItWas(t *testing.T) {
 	if !slices.Equal(queues, []string{"permit check 1 1 0", "permit ask 1 0 0"}) || doc.OtherWaits.Pending != 1 {
 		t.Errorf("queues %q, other waits %+v", queues, doc.OtherWaits)
 	}
-	if held := c.FindCases("ward", engine.Query{Pending: true, Unit: "desk"}); len(held) != 1 {
+	if held := c.FindCases("ward", engine.Query{Unit: "desk", Report: view.ReportFilter{Pending: true}}); len(held) != 1 {
 		t.Errorf("the list behind the desk's figure has %d cases", len(held))
 	}
 	wantText(t, doc, "2026-W11 · · 2 2 2 154", "Permit Check 1 1 ·", "Other waits 1", "whose time: binh (Desk) 100%")
@@ -190,7 +190,7 @@ func TestTheMessageListsAnOverdueCaseUnderItsLargestShare(t *testing.T) {
 	Must(t, err)
 
 	message := render.OverviewMessage(doc, i18n.EN)
-	if !strings.Contains(message, "Overdue:\n- binh (Desk): "+doc.Overdue[0].Number) || !strings.Contains(message, "; now with Office") {
+	if !strings.Contains(message, "Overdue:\n- binh (Desk): "+doc.AnyOverdue[0].Number) || !strings.Contains(message, "; now with Office") {
 		t.Errorf("OverviewMessage:\n%s\nwant the overdue case under binh (Desk), now with Office", message)
 	}
 }

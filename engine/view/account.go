@@ -15,10 +15,10 @@ type Account struct {
 	Spans []Span `json:"spans"`
 	// Steps are the rows in which the spans add up, in the order in which they began. Waiting is in no row.
 	Steps []AccountRow `json:"steps"`
-	// Late is the seconds for which the time limits of the whole case ran beyond their due dates.
-	Late int64 `json:"late_seconds"`
-	// Shares divide the lateness, the largest first. A punctual case has none. They add up to more than Late if other
-	// steps were quick.
+	// LateSeconds is the time for which the time limits of the whole case ran beyond their due dates.
+	LateSeconds int64 `json:"late_seconds"`
+	// Shares divide the lateness, the largest first. A punctual case has none. They add up to more than LateSeconds if
+	// other steps were quick.
 	Shares []Share `json:"shares"`
 
 	// Notes explain the lateness and the shares in sentences, or say that the case is punctual.
@@ -47,26 +47,26 @@ type Span struct {
 	Text string `json:"-"`
 }
 
-// AccountRow is the time of one step. All visits to the step add up in it, unless a clock of the case starts afresh.
+// AccountRow is the time of one step. All visits to the step add up in it, unless a timer of the case starts afresh.
 // Each wait for other offices has a row of its own, and so has each period that was recorded in hindsight.
 type AccountRow struct {
 	// Step is the name of the state. It is null for a period that was recorded in hindsight.
-	Step *string `json:"step"`
-	Used int64   `json:"used_seconds"` // the time of the row's spans
-	// Allowed is the longest time that any of the visits was given. It is null for a wait for requests, whose own
-	// accounts have the allowances, and for a wait without a time limit.
-	Allowed *int64 `json:"allowed_seconds"`
-	// Excess is the time used beyond the allowance. For a wait for requests it is the largest excess of one of them,
-	// but at most Used.
-	Excess int64 `json:"excess_seconds"`
+	Step        *string `json:"step"`
+	UsedSeconds int64   `json:"used_seconds"` // the time of the row's spans
+	// AllowedSeconds is the longest time that any of the visits was given. It is null for a wait for requests, whose
+	// own accounts have the allowances, and for a wait without a time limit.
+	AllowedSeconds *int64 `json:"allowed_seconds"`
+	// ExcessSeconds is the time used beyond the allowance. For a wait for requests it is the largest excess of one of
+	// them, but at most UsedSeconds.
+	ExcessSeconds int64 `json:"excess_seconds"`
 	// Charges divide the excess, and add up to it exactly.
 	Charges []Charge `json:"charges"`
 
 	// Title names the row in the reader's language.
 	Title string `json:"-"`
-	// Note says what a reader needs to check the row, if it has more to it than Used less Allowed.
+	// Note says what a reader needs to check the row, if it has more to it than UsedSeconds less AllowedSeconds.
 	Note string `json:"-"`
-	// Spans are those that add up to Used.
+	// Spans are those that add up to UsedSeconds.
 	Spans []Span `json:"-"`
 	// Requests are those that belong to a wait for requests.
 	Requests []AccountRequest `json:"-"`

@@ -36,7 +36,7 @@ func ExpiryWarning(m *procedure.Machine, at time.Time, local calendar.Zone) i18n
 type RefusalDetail struct {
 	Code   casefile.Code `json:"code"`            // the kind of refusal, for programs
 	Reason string        `json:"reason"`          // why, and what to do instead, in the reader's language
-	Names  []string      `json:"names,omitempty"` // the fields, documents, clocks, units or events that it is about
+	Names  []string      `json:"names,omitempty"` // the fields, documents, timers, units or events that it is about
 	// Args are the details from which a program can write its own message. Each code has fixed keys, and a value that does
 	// not apply is empty. It is omitted if the code has none.
 	Args    map[string]string `json:"args,omitempty"`

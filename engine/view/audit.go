@@ -174,9 +174,9 @@ type SealCover struct {
 	// Since is when the first seal was received. Of several districts, it is the latest such time.
 	// Nothing is proved about changes before it.
 	Since time.Time `json:"since"`
-	// LongestGap is the longest time between two seals of a district, in seconds. What was entered
+	// LongestGapSeconds is the longest time between two seals of a district, in seconds. What was entered
 	// and changed again within one gap leaves no trace.
-	LongestGap int64 `json:"longest_gap_seconds"`
+	LongestGapSeconds int64 `json:"longest_gap_seconds"`
 	// Newer counts the entries after the last seal of their district.
 	Newer int64 `json:"newer_entries"`
 	// Gone counts the sealed entries that recorded restores have lost.
@@ -370,7 +370,7 @@ func (c *SealCover) proved() i18n.Text {
 
 // caveats says what the seals do not cover.
 func (c *SealCover) caveats() i18n.Text {
-	gap := describeGap(time.Duration(c.LongestGap) * time.Second)
+	gap := describeGap(time.Duration(c.LongestGapSeconds) * time.Second)
 	parts := []i18n.Text{i18n.T("Longest gap %s; %s.", gap, i18n.T("%d {entry is newer|entries are newer}", c.Newer))}
 
 	if c.Unchecked > 0 {

@@ -29,12 +29,12 @@ type Case struct {
 
 	// Due is the earliest due date of the running time limits; null if none is running.
 	Due *time.Time `json:"due"`
-	// DueOf is the limit that sets Due: "visit" for the step, or the name of a clock.
+	// DueOf is the limit that sets Due: "visit" for the step, or the name of a timer.
 	DueOf *string `json:"due_of"`
 	// DueIsTarget reports whether Due is the district's own target, which does not make the case overdue if it is
 	// missed.
 	DueIsTarget bool `json:"due_is_target"`
-	// StepDue is the due date of this step, or the earliest date of the clocks once the requested documents are
+	// StepDue is the due date of this step, or the earliest date of the timers once the requested documents are
 	// supplied; null if there is none, or the case is suspended.
 	StepDue *time.Time `json:"step_due"`
 	// StepTarget is the district's own tighter date for this step, or null.
@@ -48,8 +48,8 @@ type Case struct {
 	Task string `json:"task,omitempty"`
 	// TaskID identifies this run of the task by its step and its input; it is the same after a failure.
 	TaskID string `json:"task_id,omitempty"`
-	// Overdue reports whether the case is open and an office has missed the due date of its step or of a clock.
-	Overdue bool `json:"overdue"`
+	// AnyOverdue reports whether the case is open and an office has missed the due date of its step or of a timer.
+	AnyOverdue bool `json:"overdue"`
 	// Suspended reports whether the case is suspended, which pauses all its limits.
 	Suspended bool `json:"suspended"`
 
@@ -71,17 +71,18 @@ type Case struct {
 	Follows *string `json:"follows"` // the id of the case that this one corrects, repeats or appeals against, or null
 	Parent  *string `json:"parent"`  // the id of the case that opened this one, or null
 
-	// ResultDue is the applicant's due date: the date on the receipt, as pauses and extensions have moved it. An apology
-	// does not move it. For a request to another office it is the request's own limit. It is null if no clock runs.
+	// ResultDue is the applicant's due date: the date on the receipt, as pauses and extensions have moved it. An
+	// apology does not move it. For a request to another office it is the request's own limit. It is null if no timer
+	// runs.
 	ResultDue *time.Time `json:"result_due"`
 	// ResultOverdue reports that ResultDue was missed. Texts for people call only such a case "overdue", and say "step
-	// late" if Overdue alone is set.
+	// late" if AnyOverdue alone is set.
 	ResultOverdue bool `json:"result_overdue"`
 	// DueIsProvisional reports that Due is in a year whose days off are not announced yet, so that
 	// it may move.
 	DueIsProvisional bool `json:"due_is_provisional"`
-	// BeyondCalendar names the clocks, and "visit" for the step, whose time limits end after the calendar does and so have
-	// no due date yet. It is omitted if there are none.
+	// BeyondCalendar names the timers, and "visit" for the step, whose time limits end after the calendar does and so
+	// have no due date yet. It is omitted if there are none.
 	BeyondCalendar []string `json:"beyond_calendar,omitempty"`
 	// Key is the key under which the caller's own system opened the case. It is omitted if there is none.
 	Key string `json:"key,omitempty"`
@@ -101,8 +102,8 @@ type Case struct {
 	// does not block any move. It is omitted if there is no doubt, and for an applicant.
 	Doubt string `json:"doubt,omitempty"`
 
-	// BindingDue is the earliest due date that the procedure sets. It differs from Due only if DueIsTarget, and is null if
-	// no such limit runs.
+	// BindingDue is the earliest due date that the procedure sets. It differs from Due only if DueIsTarget, and is null
+	// if no such limit runs.
 	BindingDue *time.Time `json:"binding_due"`
 	// DueText is Due as the text shows it, with the title of its limit, or "".
 	DueText string `json:"-"`
@@ -140,8 +141,8 @@ type Holder struct {
 	// Vacant reports whether nobody in the unit has the role, apart from those who asked for this opinion, or, in a
 	// confidential case, no reader there can claim it. It is set only for a case's current holder.
 	Vacant bool `json:"vacant"`
-	// LacksReader reports that it is vacant although officers have the role, because they are not readers of the case, or
-	// are on leave without a substitute who is a reader.
+	// LacksReader reports that it is vacant although officers have the role, because they are not readers of the case,
+	// or are on leave without a substitute who is a reader.
 	LacksReader bool `json:"lacks_reader,omitempty"`
 	// Back is when the officer returns from leave. It is null unless they hold the case now and are
 	// on leave.

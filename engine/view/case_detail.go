@@ -8,7 +8,7 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 )
 
-// CaseDetail is a case with its clocks, documents, related cases, findings and journal.
+// CaseDetail is a case with its timers, documents, related cases, findings and journal.
 type CaseDetail struct {
 	Case
 	// RulesHash is the SHA-256, in hexadecimal, of the rules under which the case runs.
@@ -21,17 +21,18 @@ type CaseDetail struct {
 	Recognised bool `json:"recognised"`
 	// Decided is when the result or the refusal was issued, and null until then.
 	Decided *time.Time `json:"decided"`
-	// HandedOver is when the applicant received the result or the refusal. It is null until then, after the hand-over was
-	// undone, and for a part whose parent hands it over.
+	// HandedOver is when the applicant received the result or the refusal. It is null until then, after the hand-over
+	// was undone, and for a part whose parent hands it over.
 	HandedOver *time.Time `json:"handed_over"`
-	// Values are the current values by field, in the format that a command uses. Personal values are included only if the
-	// caller may read them, and until they are erased.
+	// Values are the current values by field, in the format that a command uses. Personal values are included only if
+	// the caller may read them, and until they are erased.
 	Values map[string]string `json:"values"`
 	// Classes are the classes of districts, such as "remote", by which the case chooses its time limits. They are those
-	// of the district in its field place, or else of its own district, as recorded when it opened or the place was given.
+	// of the district in its field place, or else of its own district, as recorded when it opened or the place was
+	// given.
 	Classes []string `json:"classes"`
-	// Clocks are the time limits of the whole case that are running or have run, followed by its periods.
-	Clocks []Clock `json:"clocks"`
+	// Timers are the time limits of the whole case that are running or have run, followed by its periods.
+	Timers []Timer `json:"clocks"`
 	// Documents are the documents that were submitted, each with its latest attachments.
 	Documents []CaseDocument `json:"documents"`
 	// Children are the cases that this one opened, in that order.
@@ -42,8 +43,8 @@ type CaseDetail struct {
 	Numbers map[string]string `json:"numbers"`
 	// Next lists the commands that the caller could send now, each marked as possible or not.
 	Next []Option `json:"next"`
-	// ApplicantNotification says whether the applicant has been notified of the current status of the case. It is omitted
-	// if there is nothing to report, or if the server sends no notifications and has never tried to.
+	// ApplicantNotification says whether the applicant has been notified of the current status of the case. It is
+	// omitted if there is nothing to report, or if the server sends no notifications and has never tried to.
 	ApplicantNotification *ApplicantNotification `json:"applicant_notification,omitempty"`
 	// EventRejected is when a webhook or a subscriber permanently rejected an event of the case. It is omitted if none
 	// has, once the event is retried, and after a week.
@@ -66,8 +67,9 @@ type CaseDetail struct {
 	AsOf AsOf `json:"as_of"`
 	// Account says whose time the case took. It is null for the desk of another district.
 	Account *Account `json:"account"`
-	// Time is the working time from receipt to result, or to now, in microseconds. The spans of Account add up to it.
-	Time int64 `json:"working_microseconds"`
+	// WorkingMicroseconds is the working time from receipt to result, or to now, in microseconds. The spans of Account
+	// add up to it.
+	WorkingMicroseconds int64 `json:"working_microseconds"`
 
 	// IsReadable reports that the caller may read personal values, reasons and attachments.
 	IsReadable bool `json:"readable"`
@@ -81,10 +83,11 @@ type CaseDetail struct {
 	Dues []CaseDue `json:"-"`
 	// Settled is when the offices' work ended, because the result was ready or the case ended. It is null before that.
 	Settled *time.Time `json:"settled"`
-	// AskingOffice is the title of the unit that requested this case or, if that is in another district, of the district.
+	// AskingOffice is the title of the unit that requested this case or, if that is in another district, of the
+	// district.
 	AskingOffice string `json:"asking_office,omitempty"`
-	// EarlierObjections are what whoever decides should know, until the case is decided: the objections that stood in the
-	// case that this one follows or, in a request, the one that its office made in an earlier round. Each is the
+	// EarlierObjections are what whoever decides should know, until the case is decided: the objections that stood in
+	// the case that this one follows or, in a request, the one that its office made in an earlier round. Each is the
 	// request that was objected to, with only its id, name, district and objection, and with the office as its title.
 	EarlierObjections []Child `json:"earlier_objections"`
 	// IsParentVisible reports that the caller may see the parent case.
@@ -137,14 +140,14 @@ func (v *CaseDetail) ForApplicant(next []Option) CaseDetail {
 	return doc
 }
 
-// Clock is a time limit of a case that is running or has run.
-type Clock struct {
-	Name    string `json:"name"`    // the name of the clock in the procedure, or "visit" for the limit of the step
+// Timer is a time limit of a case that is running or has run.
+type Timer struct {
+	Name    string `json:"name"`    // the name of the timer in the procedure, or "visit" for the limit of the step
 	Title   string `json:"title"`   // what the limit is called, in the reader's language
 	Running bool   `json:"running"` // whether it has started and not stopped; it may be paused
 	Paused  bool   `json:"paused"`  // whether it is running, but time does not count now
 	Overdue bool   `json:"overdue"` // whether Due passed while it ran
-	Run     int    `json:"run"`     // the number of its latest run, from 1; a clock may start again
+	Run     int    `json:"run"`     // the number of its latest run, from 1; a timer may start again
 	// First is the due date of its first run, without pauses and extensions; null if there was none.
 	First    *time.Time `json:"first"`
 	Due      *time.Time `json:"due"`      // the due date in force; null during a pause, or if no date can be calculated
@@ -154,7 +157,7 @@ type Clock struct {
 	Provisional bool `json:"provisional"`
 	// Stopped is when its last run ended, or null.
 	Stopped *time.Time `json:"stopped"`
-	// IsPeriod reports that the clock only measures. Due is then its end, and it is never overdue. It is omitted for a
+	// IsPeriod reports that the timer only measures. Due is then its end, and it is never overdue. It is omitted for a
 	// deadline.
 	IsPeriod bool `json:"period,omitempty"`
 }

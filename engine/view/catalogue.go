@@ -31,7 +31,7 @@ type Adoption struct {
 	DistrictTitle string
 	// Since is when the district adopted it, or the zero time for from the beginning.
 	Since time.Time
-	// Tightened are the district's shorter limits in words, by the name of their clock or state.
+	// Tightened are the district's shorter limits in words, by the name of their timer or state.
 	Tightened map[string][]string
 }
 

@@ -140,12 +140,12 @@ type DistrictProcedure struct {
 }
 
 // Allowances are the time limits of a procedure that a district has tightened, by the name of
-// their clock or state.
+// their timer or state.
 type Allowances struct {
-	// Within holds the limits that the district has tightened, by the name of their clock or state.
+	// Within holds the limits that the district has tightened, by the name of their timer or state.
 	// They are written as in a district file.
 	Within map[string][]string `json:"within"`
-	// WithinTitles holds the title of each clock or state in Within.
+	// WithinTitles holds the title of each timer or state in Within.
 	WithinTitles map[string]string `json:"within_titles"`
 	// Tightened describes each in words, under its title.
 	Tightened []string `json:"-"`

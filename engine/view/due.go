@@ -4,19 +4,19 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/sla"
 )
 
 // CaseDues explains the due dates of a case, the earliest first.
 type CaseDues struct {
 	Case
-	Dues []CaseDue `json:"dues"`  // the running limits or, for an ended case, the last run of each clock
+	Dues []CaseDue `json:"dues"`  // the running limits or, for an ended case, the last run of each timer
 	AsOf AsOf      `json:"as_of"` // the time and the log positions that the response reflects
 }
 
 // CaseDue is one time limit of a case, with the proof of its date.
 type CaseDue struct {
-	Clock
+	Timer
 	// Expires is the first moment that is late, a microsecond after Due. It is null if that is null.
 	Expires *time.Time `json:"expires"`
 	// Basis lists the legal provisions that set the limit. It is empty for the limit of a step.
@@ -41,11 +41,11 @@ type CaseDue struct {
 
 // DueChange is an entry that moved a due date, made it count from an earlier time, or asks for that.
 type DueChange struct {
-	Entry int64                    `json:"entry"` // the sequence number of the entry
-	At    time.Time                `json:"at"`    // when the entry was made
-	Kind  casefile.TimerChangeKind `json:"kind"`  // what the entry did to the limit
-	Why   string                   `json:"why"`   // the cause, in the reader's language
-	Added *string                  `json:"added"` // the amount of an extension, in words; otherwise null
-	From  *time.Time               `json:"from"`  // the due date before the entry; null if there was none
-	To    *time.Time               `json:"to"`    // the due date after the entry; null if there was none
+	Entry int64      `json:"entry"` // the sequence number of the entry
+	At    time.Time  `json:"at"`    // when the entry was made
+	Kind  sla.Kind   `json:"kind"`  // what the entry did to the limit
+	Why   string     `json:"why"`   // the cause, in the reader's language
+	Added *string    `json:"added"` // the amount of an extension, in words; otherwise null
+	From  *time.Time `json:"from"`  // the due date before the entry; null if there was none
+	To    *time.Time `json:"to"`    // the due date after the entry; null if there was none
 }

@@ -51,11 +51,11 @@ type Entry struct {
 	Slips     []procedure.IssuedDocument `json:"slips,omitempty"`  // the documents that the move issued
 	Issued    []string                   `json:"issued,omitempty"` // the declared documents whose files it issued
 
-	Clocks   []TimerChange  `json:"clocks,omitempty"`   // what it did to the time limits
-	Handover *Handover      `json:"handover,omitempty"` // the change of the holding unit, if there was one
-	Deadline *DeadlineEvent `json:"deadline,omitempty"` // the due date, target or warning that passed or was lifted
-	Children []Child        `json:"children,omitempty"` // the child cases that it opened
-	Child    *ChildUpdate   `json:"child,omitempty"`    // what a parent and its child case told each other
+	TimerChanges []TimerChange  `json:"clocks,omitempty"`   // what it did to the time limits
+	Handover     *Handover      `json:"handover,omitempty"` // the change of the holding unit, if there was one
+	Deadline     *DeadlineEvent `json:"deadline,omitempty"` // the due date, target or warning that passed or was lifted
+	Children     []Child        `json:"children,omitempty"` // the child cases that it opened
+	Child        *ChildUpdate   `json:"child,omitempty"`    // what a parent and its child case told each other
 
 	// Cites lists the sequence numbers of earlier entries: the returns that the loop policy counted,
 	// or the evidence of the findings that are answered.
@@ -103,7 +103,7 @@ type EntryDocument struct {
 
 // TimerChange is the effect of an entry on a time limit.
 type TimerChange struct {
-	Name string `json:"name"` // the name of the clock, or "visit" for the limit of the step
+	Name string `json:"name"` // the name of the timer, or "visit" for the limit of the step
 	Kind string `json:"kind"` // what happened to the limit
 	// Run is the number of the run that starts, is taken over or is recounted, from 1.
 	Run int `json:"run,omitempty"`
@@ -127,7 +127,7 @@ type Handover struct {
 
 // DeadlineEvent is a deadline that passed or was lifted.
 type DeadlineEvent struct {
-	Clock  string     `json:"clock,omitempty"`  // the name of the clock, or "visit" for the limit of the step
+	Timer  string     `json:"clock,omitempty"`  // the name of the timer, or "visit" for the limit of the step
 	Run    int        `json:"run,omitempty"`    // the run of that limit, from 1
 	Due    *time.Time `json:"due,omitempty"`    // the due date that passed; for a warning, the due date that it warns of
 	Class  string     `json:"class,omitempty"`  // what an expiry or a warning means

@@ -27,8 +27,8 @@ type Finding struct {
 	WorkingSeconds float64   `json:"working_seconds"` // the working time lost in that period, in seconds
 	Count          int       `json:"count"`           // how often it happened; 0 if the indicator does not count
 	Designed       bool      `json:"designed"`        // whether the procedure prescribes this path
-	// Clock is the clock concerned, "visit" for the limit of a step, or null.
-	Clock *string `json:"clock"`
+	// Timer names the timer concerned, "visit" for the limit of a step, or null.
+	Timer *string `json:"clock"`
 	// Entries are the sequence numbers of the entries that prove it.
 	Entries []int64 `json:"entries"`
 	// Parties are who is involved; those who answer for the finding come first.

@@ -37,12 +37,12 @@ func (f form) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 
 	if r.Method == http.MethodPost {
 		opened, err := f.OpenCase(r.Context(), opening)
-		fmt.Fprintln(w, "opened, now at", opened.Entry.To, err)
+		fmt.Fprintln(w, "opened, now at", opened.RawEntry.To, err)
 		return
 	}
 
 	// Without a case to refer to, Options describes the opening.
-	offered, err := f.Options(r.Context(), "", opening)
+	offered, err := f.OpeningOptions(r.Context(), opening)
 	if err != nil {
 		http.Error(w, "there is no such form", http.StatusNotFound)
 		return

@@ -16,10 +16,12 @@ import (
 
 // userFacing lists the folders whose strings users read.
 var userFacing = []string{
-	"engine", "engine/signin", "engine/finding", "engine/internal/presenter", "engine/internal/replay", "engine/view",
-	"engine/admin", "engine/audit", "engine/backup", "engine/notification", "engine/report", "engine/webhook",
+	"engine", "engine/auth/signin", "engine/finding", "engine/internal/presenter", "engine/internal/replay", "engine/view",
+	"engine/admin", "engine/audit", "engine/backup", "engine/notification", "engine/report", "engine/notification/webhook",
 	"engine/errs", "engine/internal/indicator/shipped", "engine/internal/attachment", "engine/auth",
 	"engine/internal/core", "engine/internal/core/*",
+	"engine/internal/command", "engine/internal/query", "engine/internal/upload", "engine/internal/background",
+	"engine/internal/configfiles",
 	"engine/internal/plugin", "engine/internal/kv", "engine/internal/match", "engine/internal/districts",
 	"adapters/webui", "cmd/internal/listfile", "cmd/internal/today", "cmd/internal/eventlog", "adapters/internal/web", "adapters/render",
 	"cmd/motcua", "cmd/internal/cli", "cmd/internal/server",

@@ -42,15 +42,17 @@ type ListedCase struct {
 	// Applicant is the applicant's name. It is omitted unless the list is a search or asks for
 	// applicants, and the caller may read it.
 	Applicant string `json:"applicant,omitempty"`
-	// ExcessSeconds is the working time beyond the limits by which a list of a period's excess has selected the case. It
-	// is omitted in other lists.
+	// ExcessSeconds is the working time beyond the limits by which a list of a period's excess has selected the case.
+	// It is omitted in other lists.
 	ExcessSeconds int64 `json:"excess_seconds,omitempty"`
-	// MissedOn is the day of the missed due date by which [Query.MissedIn] has selected the case. It is 0 in other lists.
+	// MissedOn is the day of the missed due date by which [ReportFilter.MissedIn] has selected the case. It is 0 in
+	// other lists.
 	MissedOn calendar.Date `json:"-"`
-	// Shares divide the lateness of a case that [Query.MissedIn] or [Query.WasOverdue] has selected, the largest first.
+	// Shares divide the lateness of a case that [ReportFilter.MissedIn] or [ReportFilter.WasOverdue] has selected, the
+	// largest first.
 	Shares []Share `json:"-"`
-	// Found are the findings by which [Query.FoundIn] has selected the case, without their ids and answers. A case that
-	// only counts as a delay has none.
+	// Found are the findings by which [ReportFilter.FoundIn] has selected the case, without their ids and answers. A
+	// case that only counts as a delay has none.
 	Found []Finding `json:"-"`
 
 	// Next, Ending and Settled are those of [CaseDetail], if the query asks for details. A query for

@@ -51,7 +51,7 @@ type MigrationCase struct {
 	State      string     `json:"state"`       // the name of its state in the old version
 	StateTitle string     `json:"state_title"` // the title of that state
 	Holder     *Holder    `json:"holder"`      // who holds it, which does not change
-	Overdue    bool       `json:"overdue"`     // whether an office is late, which does not change
+	AnyOverdue bool       `json:"overdue"`     // whether an office is late, which does not change
 	Migrated   bool       `json:"migrated"`    // whether it goes to the new version
 	DueBefore  *time.Time `json:"due_before"`  // its earliest running due date under the old version; null if it has none
 	DueAfter   *time.Time `json:"due_after"`   // its earliest running due date under the new version

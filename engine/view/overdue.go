@@ -9,7 +9,7 @@ import (
 // OverdueCase is an overdue case.
 type OverdueCase struct {
 	Case
-	// Limit is the clock, or "visit", that expired first among those still overdue.
+	// Limit is the timer, or "visit", that expired first among those still overdue.
 	Limit       string    `json:"limit"`
 	LimitTitle  string    `json:"limit_title"`  // the title of that limit
 	PassedAt    time.Time `json:"passed_at"`    // when it expired

@@ -11,6 +11,7 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/sla"
 )
 
 // Procedure is a compiled procedure.
@@ -27,7 +28,7 @@ type Procedure struct {
 	Roles      []Named             `json:"roles"`                 // the roles to which a district binds its units
 	Documents  []ProcedureDocument `json:"documents"`             // the documents that can be submitted
 	Data       []ProcedureField    `json:"data"`                  // the fields that a case can have values for
-	Clocks     []ProcedureClock    `json:"clocks"`                // the time limits of the whole case
+	Timers     []ProcedureTimer    `json:"clocks"`                // the time limits of the whole case
 	Open       Move                `json:"open"`                  // the move that opens a case
 	LoopPolicy *LoopPolicy         `json:"loop_policy,omitempty"` // the limit on returns between two units, if it has one
 	States     []State             `json:"states"`                // its states, in the order of the file
@@ -109,8 +110,8 @@ func (f *ProcedureField) ValueList(values []string, lang i18n.Lang) string {
 	})
 }
 
-// ProcedureClock is a time limit of the whole case.
-type ProcedureClock struct {
+// ProcedureTimer is a time limit of the whole case.
+type ProcedureTimer struct {
 	Named
 	Basis     []string  `json:"basis"`     // the legal provisions that set the limit
 	Allowance i18n.Text `json:"allowance"` // the time allowed, in words
@@ -119,7 +120,7 @@ type ProcedureClock struct {
 	Stops     []string  `json:"stops"`     // the states on entering which it stops, if the case has not ended before
 	PausedIn  []string  `json:"paused_in"` // the states in which its time does not count
 	WarnAt    []string  `json:"warn_at"`   // when to warn: "80%", "1 working day before" or "2 days after"
-	// IsPeriod reports that the clock only measures, and makes nobody late. It is omitted for a deadline.
+	// IsPeriod reports that the timer only measures, and makes nobody late. It is omitted for a deadline.
 	IsPeriod bool `json:"period,omitempty"`
 }
 
@@ -200,7 +201,7 @@ type Move struct {
 	After  *i18n.Text `json:"after,omitempty"`   // what triggers an automatic move, in words
 
 	Issues   []string          `json:"issues,omitempty"`   // the documents that it issues
-	Extends  map[string]string `json:"extends,omitempty"`  // how much it may add to each clock, or to "visit" for the step
+	Extends  map[string]string `json:"extends,omitempty"`  // how much it may add to each timer, or to "visit" for the step
 	Suspends *i18n.Text        `json:"suspends,omitempty"` // for how long it suspends the case, in words, if it does
 
 	Branches   []Branch `json:"branches"`               // where it leads; the first branch whose condition holds is taken
@@ -236,7 +237,7 @@ func shownFee(m *procedure.Machine, d *procedure.Definition) i18n.Text {
 	return i18n.Text{VI: strings.TrimSuffix(m.Fee.VI, " đồng"), EN: match[1]}
 }
 
-// NewProcedure returns the response for a compiled procedure. Its roles, documents, data, clocks and states are in the
+// NewProcedure returns the response for a compiled procedure. Its roles, documents, data, timers and states are in the
 // order of def, whereas the machine has them sorted by name.
 func NewProcedure(machine *procedure.Machine, def *procedure.Definition) Procedure {
 	doc := Procedure{
@@ -251,7 +252,7 @@ func NewProcedure(machine *procedure.Machine, def *procedure.Definition) Procedu
 		Roles:        mapSlice(def.Roles, newNamed),
 		Documents:    []ProcedureDocument{},
 		Data:         []ProcedureField{},
-		Clocks:       []ProcedureClock{},
+		Timers:       []ProcedureTimer{},
 		Open:         newMove(machine.Open),
 		States:       []State{},
 		Confidential: machine.Confidential,
@@ -269,8 +270,8 @@ func NewProcedure(machine *procedure.Machine, def *procedure.Definition) Procedu
 		doc.Data = append(doc.Data, newProcedureField(&field))
 	}
 
-	for _, clock := range def.Clocks {
-		doc.Clocks = append(doc.Clocks, newProcedureClock(machine.Clock(clock.Name)))
+	for _, clock := range def.Timers {
+		doc.Timers = append(doc.Timers, newProcedureTimer(machine.Timer(clock.Name)))
 	}
 	for _, state := range def.States {
 		doc.States = append(doc.States, newState(machine.State(state.Name)))
@@ -329,8 +330,8 @@ func newLegal(l procedure.Legal) Legal {
 
 func newNamed(n procedure.Named) Named { return Named(n) }
 
-func newProcedureClock(clock *procedure.Clock) ProcedureClock {
-	return ProcedureClock{
+func newProcedureTimer(clock *procedure.Timer) ProcedureTimer {
+	return ProcedureTimer{
 		Named:     Named{clock.Name, clock.Title},
 		Basis:     slices.Clone(clock.Basis),
 		Allowance: clock.Within.Text(),
@@ -412,7 +413,7 @@ func newMove(move *procedure.Move) Move {
 		if doc.Extends == nil {
 			doc.Extends = map[string]string{}
 		}
-		doc.Extends[extension.Clock] = extension.Limit.String()
+		doc.Extends[extension.Timer] = extension.Limit.String()
 	}
 	if suspension := move.Suspends; suspension != nil {
 		// A suspension has either a reason or a time limit.
@@ -441,7 +442,7 @@ func newLimits(a procedure.Allowance) []Limit {
 	return list
 }
 
-func formatWarning(w procedure.Warning) string {
+func formatWarning(w sla.Warning) string {
 	switch {
 	case w.Percent > 0:
 		return fmt.Sprintf("%d%%", w.Percent)

@@ -72,7 +72,7 @@ type ProvedCase struct {
 	CaseDetail
 	// Basis lists the legal provisions of the procedure.
 	Basis []string
-	// Limits has the latest run of each clock.
+	// Limits has the latest run of each timer.
 	Limits []ProvedLimit
 	// Titles are those of the disclosed values, by name.
 	Titles map[string]string
@@ -80,9 +80,9 @@ type ProvedCase struct {
 	HasTexts bool
 }
 
-// ProvedLimit is a clock of a proved case.
+// ProvedLimit is a timer of a proved case.
 type ProvedLimit struct {
-	Clock
+	Timer
 	// Length is the time allowed in words, extensions included. It is empty if the limit is a date or has no number.
 	Length string
 	// Started is when the run started.

@@ -3,8 +3,8 @@ package view
 import (
 	"time"
 
+	"github.com/motcua/motcua/engine/audit/seal"
 	"github.com/motcua/motcua/engine/procedure"
-	"github.com/motcua/motcua/engine/seal"
 )
 
 // Query selects and orders cases, for Client.Cases in package engine. An empty field selects all.
@@ -12,14 +12,14 @@ type Query struct {
 	// Text finds cases by a key, by a number or its end, by the beginning or end of the applicant's
 	// name without diacritics, or by an identity or telephone number. A case whose personal
 	// values the caller may not read is not found by those. Text also finds the beginning of a field that is
-	// declared with search: true. Mine selects the work of an officer, and overrides Text and IDs.
+	// declared with search: true. Mine selects the work of an officer; with Text or IDs it is an ErrInvalid.
 	// It includes colleagues' cases that are not locked, in the same order as the rest; see [ListedCase].
 	// An ended case that awaits an answer or a confirmation is included for 90 days after its last entry.
 	Text string
 	Mine string
 	// Values selects the cases in which each named field has exactly that value now, written as Command.Input takes it
-	// in its plainest form: "2026-03-02", "1500", "true". Only a field that is declared with search: true matches. A name
-	// that no version of Procedure, or of any procedure, declares so is an ErrInvalid.
+	// in its plainest form: "2026-03-02", "1500", "true". Only a field that is declared with search: true matches. A
+	// name that no version of Procedure, or of any procedure, declares so is an ErrInvalid.
 	Values map[string]string
 	// IDs, unless nil, selects cases by id. It overrides Text.
 	IDs []string
@@ -32,8 +32,41 @@ type Query struct {
 	Outcome   string
 	Unit      string
 	Officer   string
-	// Procedures and States are Procedure and State for several, of which a case must have one. Each may have up to
-	// 200 names.
+	// Task selects the cases that wait for a program to do that task, or to confirm that payment.
+	Task string
+
+	// Open selects open cases and Ended selects ended ones. Setting both is an ErrInvalid.
+	Open, Ended bool
+	// Suspended selects the suspended cases.
+	Suspended bool
+	// AnyOverdue selects the cases that are overdue or late in a step.
+	AnyOverdue bool
+	// ResultOverdue selects the cases that are past the applicant's due date now. Like the figures of package report,
+	// it omits confidential cases, unless the caller is an auditor and Procedure is set.
+	ResultOverdue bool
+	// Due bounds Case.Due, Opened the opening, and Changed the last entry.
+	Due, Opened, Changed TimeRange
+
+	// Order defaults to ByOpening; with Mine to ByUrgency; and with Text to the latest opening first.
+	Order Order
+	// After is Cases.Next of the previous page, or "" for the first. Limit is the size of a
+	// page, or 0 for all cases.
+	After string
+	Limit int
+	// Applicants adds the names of the applicants that the caller may read, as Text does. Details
+	// adds the next moves, the latest entry and the delay of an overdue case. Each costs one more read for
+	// each case of the page.
+	Applicants, Details bool
+
+	// Report has the filters that reports and inspections need. Most programs leave it empty.
+	Report ReportFilter
+}
+
+// ReportFilter is the part of a [Query] that selects the cases behind a figure, a finding or a sample. An empty field
+// selects all.
+type ReportFilter struct {
+	// Procedures and States are Query.Procedure and Query.State for several, of which a case must have one. Each may
+	// have up to 200 names.
 	Procedures, States []string
 	// Unassigned selects the cases that no officer holds. With Charged it narrows the excess instead, to that which is
 	// charged to a unit itself.
@@ -44,26 +77,20 @@ type Query struct {
 	// Agency selects the cases that wait for the outside body with that title. With ExcessIn it narrows the excess
 	// instead, to that which is charged to the body, or which its requests in another district pass on.
 	Agency string
-	// Task selects the cases that wait for a program to do that task, or to confirm that payment.
-	Task string
 	// TakenInBy selects the cases that the desk of that district, or of one that it continues, received for other
 	// districts. A query about that very district lists them across its province. An unknown district is an ErrInvalid.
 	//
 	// The cases that the caller's desk took in are also found by Text and IDs, and Mine has those that wait for the
 	// applicant. No other query lists them.
 	TakenInBy string
-	// Open selects open cases and Ended selects ended ones. Setting both is an ErrInvalid.
-	Open, Ended bool
-	// Overdue selects the cases that are overdue or late in a step, and Suspended the suspended ones.
-	Overdue, Suspended bool
 
-	// Pending, ResultOverdue, WithResult, StepLate and the fields of type Period select the cases behind the figures of
+	// Pending, WithResult, StepLate and the fields of type Period select the cases behind the figures of
 	// package report. Like those they omit confidential cases, unless the caller is an auditor and Procedure is set. A
 	// malformed period is an ErrInvalid, and so is a field that narrows a period which is not set.
 	//
-	// Pending selects the cases that have no result yet and have not ended, and ResultOverdue those that are past the
-	// applicant's due date now. With Unit or Officer, Pending omits the cases that wait, unless WaitsFor is set.
-	Pending, ResultOverdue bool
+	// Pending selects the cases that have no result yet and have not ended. With Unit or Officer, Pending omits the
+	// cases that wait, unless WaitsFor is set.
+	Pending bool
 	// WithResult selects the open cases that are no longer pending, such as those that wait to be collected.
 	WithResult bool
 	// StepLate selects the cases that are late in a step, but not past the applicant's due date.
@@ -94,12 +121,12 @@ type Query struct {
 	MeasuredIn Period
 	From, To   string
 	SentBack   bool
-	// WorkedIn selects the cases with a step in a work log of a period. Worker, Step and SentBack narrow the step. Worker
-	// is an officer, and needs the right to their work log.
+	// WorkedIn selects the cases with a step in a work log of a period. Worker, Step and SentBack narrow the step.
+	// Worker is an officer, and needs the right to their work log.
 	WorkedIn Period
 	Worker   string
-	// FoundIn selects the cases that the overview of a period counts in a family of findings. Family narrows them to one
-	// family, and Unanswered to those with a finding that nobody has answered.
+	// FoundIn selects the cases that the overview of a period counts in a family of findings. Family narrows them to
+	// one family, and Unanswered to those with a finding that nobody has answered.
 	FoundIn    Period
 	Family     string
 	Unanswered bool
@@ -111,21 +138,9 @@ type Query struct {
 	// FollowUp selects the open cases with an unanswered finding that goes to the caller, as the head who can act on
 	// it. Each page begins with its loops. The filter costs one more read for each case of the page.
 	FollowUp bool
-	// Due bounds Case.Due, Opened the opening, and Changed the last entry.
-	Due, Opened, Changed TimeRange
 
-	// Order defaults to ByOpening; with Mine to ByUrgency; and with Text to the latest opening first.
-	Order Order
-	// After is Cases.Next of the previous page, or "" for the first. Limit is the size of a
-	// page, or 0 for all cases.
-	After string
-	Limit int
-	// Sample, if set, draws from the matching cases. It overrides Limit.
+	// Sample, if set, draws from the matching cases. It overrides Query.Limit.
 	Sample *Sampling
-	// Applicants adds the names of the applicants that the caller may read, as Text does. Details
-	// adds the next moves, the latest entry and the delay of an overdue case. Each costs one more read for
-	// each case of the page.
-	Applicants, Details bool
 }
 
 // TimeRange is a time interval that includes From and excludes Until. A zero bound is open.

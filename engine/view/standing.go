@@ -31,10 +31,10 @@ type Standing struct {
 }
 
 // IsStepLate reports whether an office has missed an internal limit of a case whose result is not overdue.
-func (c *Case) IsStepLate() bool { return c.Overdue && !c.ResultOverdue }
+func (c *Case) IsStepLate() bool { return c.AnyOverdue && !c.ResultOverdue }
 
 // Deadline returns the date that determines how urgent the case is at a given time, or the zero time. That is the
-// applicant's due date if the case is overdue, and otherwise the earliest date of its step and its clocks.
+// applicant's due date if the case is overdue, and otherwise the earliest date of its step and its timers.
 func (c *Case) Deadline(now time.Time) time.Time {
 	if c.ResultOverdue {
 		return deref(c.ResultDue)
@@ -74,7 +74,7 @@ func (c *Case) Standing(cal *calendar.Calendar, now time.Time) Standing {
 		standing.Headline = i18n.T("Overdue %s", describeExcess(cal, deadline, now))
 	case c.Suspended:
 		standing.Headline = i18n.T("of_case::Suspended")
-	case c.Overdue && !deadline.IsZero():
+	case c.AnyOverdue && !deadline.IsZero():
 		// Without a deadline, the headline would measure the excess from the zero time.
 		standing.Urgency = StepLate
 		standing.Headline = i18n.T("Step late %s", describeExcess(cal, deadline, now))
@@ -112,7 +112,7 @@ func (c *Case) describeTimeLeft(span i18n.Text, deadline time.Time) i18n.Text {
 
 // describeResultDue names the applicant's due date, with its year if that is not obvious.
 func (c *Case) describeResultDue(cal *calendar.Calendar, now time.Time) i18n.Text {
-	if c.ResultDue == nil { // as when no clock runs, or the clock is paused
+	if c.ResultDue == nil { // as when no timer runs, or the timer is paused
 		return i18n.Text{}
 	}
 

@@ -23,15 +23,15 @@ func TestStandingAndOrderOfCases(t *testing.T) {
 		en, vi, due string
 	}{
 		{
-			view.Case{Suspended: true, ResultDue: march(11, 17), Overdue: true, ResultOverdue: true},
+			view.Case{Suspended: true, ResultDue: march(11, 17), AnyOverdue: true, ResultOverdue: true},
 			view.Overdue, "Overdue by 2 days", "Quá hạn 2 ngày", "Result due 11/03",
 		},
 		{
-			view.Case{Due: march(5, 17), ResultDue: march(13, 8), Overdue: true, ResultOverdue: true},
+			view.Case{Due: march(5, 17), ResultDue: march(13, 8), AnyOverdue: true, ResultOverdue: true},
 			view.Overdue, "Overdue by 1 hour", "Quá hạn 1 giờ", "Result due today, 13/03",
 		},
 		{
-			view.Case{Due: march(4, 17), ResultDue: march(16, 24), Overdue: true},
+			view.Case{Due: march(4, 17), ResultDue: march(16, 24), AnyOverdue: true},
 			view.StepLate, "Step late by 7 days", "Chậm bước 7 ngày", "Result due 16/03",
 		},
 		{

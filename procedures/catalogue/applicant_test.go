@@ -11,9 +11,10 @@ import (
 
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/enginetest"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
-	"github.com/motcua/motcua/engine/testenv"
+	"github.com/motcua/motcua/engine/sla"
 	shipped "github.com/motcua/motcua/procedures"
 )
 
@@ -162,7 +163,7 @@ func receiptDates(t *testing.T, name string, field *procedure.Field) (dates []st
 
 		var clocks string
 		for _, start := range clockStart.FindAllStringSubmatch(line, -1) {
-			if start[1] != procedure.VisitClock {
+			if start[1] != sla.Step {
 				clocks += start[0]
 			}
 		}

@@ -160,7 +160,7 @@ func TestTheTimeBeforeReceiptIsSomebodys(t *testing.T) {
 			t.Errorf("%s: no limit before the receipt, or no receipt", m.Name)
 		}
 		long := false
-		for _, k := range m.Clocks {
+		for _, k := range m.Timers {
 			if len(k.Starts) == 0 || slices.Contains(k.Starts, "arrived") {
 				t.Errorf("%s: clock %s begins before the receipt", m.Name, k.Name)
 			}
@@ -241,7 +241,7 @@ func TestAWrongResultCanBeReissued(t *testing.T) {
 				t.Errorf("%s: %s has no reissue that needs a reason", m.Name, s.Name)
 				continue
 			}
-			for _, clock := range m.Clocks {
+			for _, clock := range m.Timers {
 				if slices.Contains(clock.Stops, s.Name) && !slices.Contains(clock.Starts, reissue.Branches[0].To) {
 					t.Errorf("%s: a reissue does not start the clock %s", m.Name, clock.Name)
 				}

@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"github.com/motcua/motcua/adapters/browsertest"
-	"github.com/motcua/motcua/engine/testenv"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/procedures"
 )
 

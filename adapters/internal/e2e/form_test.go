@@ -24,11 +24,11 @@ import (
 	"github.com/motcua/motcua/adapters/httpapi"
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/auth/signin"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
-	"github.com/motcua/motcua/engine/signin"
 	"github.com/motcua/motcua/engine/store"
-	"github.com/motcua/motcua/engine/testenv"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
@@ -59,6 +59,7 @@ func openSampleDistricts(t *testing.T, attachments store.Attachments) *engine.En
 		Store: memory.New(memory.Config{Virtual: true}), Attachments: attachments,
 		Language: "en", Log: slog.New(slog.DiscardHandler),
 		Files: files, Procedures: procedures.Load, Calendars: procedures.Calendar,
+		Builtins: engine.AllBuiltins(),
 	})
 	must(t, err)
 	must(t, eng.Advance(t.Context(), fixedTime))
@@ -180,7 +181,7 @@ func generate(random *rand.Rand, machine *procedure.Machine, form view.Form, upl
 func tryOpenings(t *testing.T, ward *engine.Client, name, actor string, count int) (tried trial, opened string, ok bool) {
 	t.Helper()
 	opening := engine.Opening{Procedure: name, Command: engine.Command{Actor: actor}}
-	options, err := ward.Options(t.Context(), "", opening)
+	options, err := ward.OpeningOptions(t.Context(), opening)
 	must(t, err)
 	if !options.Options[0].Possible {
 		return trial{}, "", false
@@ -239,7 +240,7 @@ func TestAValidatorAndTheEngineNameTheSameBadFields(t *testing.T) {
 			}
 
 			// The forms of moves and of built-in commands must compile too.
-			options, err := ward.Options(t.Context(), opened, engine.Opening{})
+			options, err := ward.Options(t.Context(), opened, engine.Command{})
 			must(t, err)
 			for _, option := range options.Options {
 				schema, err := json.Marshal(option.Form)

@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/motcua/motcua/engine/testenv"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 )
 
 // repository is the top folder, as seen from this package.

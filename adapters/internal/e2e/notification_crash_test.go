@@ -20,9 +20,9 @@ import (
 	"github.com/motcua/motcua/adapters/sqlite"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/audit"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/notification"
 	"github.com/motcua/motcua/engine/store"
-	"github.com/motcua/motcua/engine/testenv"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
@@ -114,6 +114,7 @@ func notificationNode(db string) error {
 		Store: s, Poll: 20 * time.Millisecond, Lease: 200 * time.Millisecond,
 		Plugins: []engine.Plugin{notification.New(notification.Config{Mail: announcedMail{sender}})},
 		Now:     func() time.Time { return crashMorning.Add(start + time.Since(began)) }, Skew: -1,
+		Builtins: engine.AllBuiltins(),
 	})
 	if err != nil {
 		return err
@@ -145,6 +146,7 @@ func killNotifyingNodes(t *testing.T, kind, db string) {
 		Store: s, Files: permitFiles, Calendars: procedures.Calendar, Lease: 3 * time.Second,
 		Plugins: []engine.Plugin{notification.New(notification.Config{Mail: sender})},
 		Now:     func() time.Time { return now }, Skew: -1,
+		Builtins: engine.AllBuiltins(),
 	})
 	must(t, err)
 

@@ -10,10 +10,10 @@ import (
 	"slices"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/auth/signin"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/signin"
 )
 
 // The codes of problems, other than the refusal codes of package casefile.

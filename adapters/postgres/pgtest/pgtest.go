@@ -21,7 +21,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/motcua/motcua/engine/testenv"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 )
 
 // EnvDSN names the environment variable with the URL of a server on which tests may create

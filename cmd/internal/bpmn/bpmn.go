@@ -208,7 +208,7 @@ func (g *drawing) writeProcess(out *xmlLines) {
 	title := escape(g.m.Title.In(g.lang))
 	out.line(`  <collaboration id="collaboration"><participant id="pool" name="%s" processRef="process"/></collaboration>`, title)
 	out.line(`  <process id="process" name="%s" isExecutable="false">`, title)
-	for _, clock := range g.m.Clocks {
+	for _, clock := range g.m.Timers {
 		out.line(`    <documentation>%s: %s</documentation>`,
 			escape(clock.Title.In(g.lang)), escape(clock.Within.Text().In(g.lang)))
 	}

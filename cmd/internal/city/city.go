@@ -164,6 +164,7 @@ func (c *City) openEngine(ctx context.Context) (err error) {
 		Procedures:  c.Procedures,
 		Calendars:   procedures.Calendar,
 		Plugins:     []engine.Plugin{audit.New()},
+		Builtins:    engine.AllBuiltins(),
 	})
 	if err != nil {
 		return err

@@ -6,7 +6,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/sla"
 )
 
 // closureScenarios declare a day closed, in advance or afterwards.
@@ -105,7 +105,7 @@ func (c *City) overdueTimers(d *district) (list []overdueTimer) {
 		// limit runs, as in a case that has ended or is suspended.
 		isStepOverdue := seen.WaitsFor == "" && !seen.Due.IsZero() && seen.Due.Before(c.now)
 		if isStepOverdue {
-			list = append(list, overdueTimer{p, procedure.VisitClock, seen.Due})
+			list = append(list, overdueTimer{p, sla.Step, seen.Due})
 		}
 	}
 	return list
@@ -122,7 +122,7 @@ func (l overdueTimer) relabel(stillOverdue bool) {
 	c := l.city
 	indicators := []string{"overdue", "missing-apology"}
 	// The limit of a step makes only a child case overdue. In any other case, such labels come from its clocks.
-	if l.clock == procedure.VisitClock && l.file.Parent.Case == "" {
+	if l.clock == sla.Step && l.file.Parent.Case == "" {
 		indicators = nil
 	}
 	c.labels = slices.DeleteFunc(c.labels, func(o Label) bool {
@@ -138,7 +138,7 @@ func (l overdueTimer) relabel(stillOverdue bool) {
 	}
 	// A closure that lifts the expiry of a clock is itself something that due-moved must find. That indicator reports
 	// no lifted limit of a step (see liftsLateness in package finding), so a step gets no label.
-	if !stillOverdue && l.clock != procedure.VisitClock {
+	if !stillOverdue && l.clock != sla.Step {
 		l.labelSince("due-moved", l.latest.Opened) // the label blames no unit, because the operator entered the closure
 	}
 }

@@ -53,7 +53,7 @@ func (p *process) move(option *casefile.Option, actor, onBehalfOf string, edits 
 		return false
 	}
 
-	entry := &result.Entry
+	entry := &result.RawEntry
 	p.noteMove(option, &cmd, entry)
 	if len(entry.ChildRequests) > 0 || entry.Outcome != "" {
 		p.must(p.city.sweep()) // delivers the requests for child cases, or the outcome, at once

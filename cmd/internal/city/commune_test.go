@@ -6,8 +6,8 @@ import (
 
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/cmd/internal/city"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/report"
-	"github.com/motcua/motcua/engine/testenv"
 )
 
 func TestTheCommunesOfTheDemoGetDifferentVerdicts(t *testing.T) {

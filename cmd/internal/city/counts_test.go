@@ -9,9 +9,9 @@ import (
 	"github.com/motcua/motcua/cmd/internal/city"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/audit"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/report"
-	"github.com/motcua/motcua/engine/testenv"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -54,7 +54,7 @@ func checkMonth(t *testing.T, operator *engine.Client, month view.Period) (balan
 
 	d := doc.Districts[0]
 	x := d.Cases.Due
-	b := balance{d.Cases.Carried, d.Cases.New, x.Early + x.InTime, x.Late, x.Unlimited + x.Stopped, x.Open(), overview.Total().Overdue}
+	b := balance{d.Cases.Carried, d.Cases.New, x.Early + x.InTime, x.Late, x.Unlimited + x.Stopped, x.Open(), overview.Total().AnyOverdue}
 	if b.carried+b.received != b.onTime+b.late+b.dropped+b.remaining {
 		t.Errorf("%s, %s does not balance: %+v", d.District, month, b)
 	}
@@ -145,7 +145,7 @@ func TestEveryOutputHasTheSameCounts(t *testing.T) {
 			t.Errorf("the reports have %d applications and %d child cases, the overview %+v", received, children, district)
 		}
 		want.Cases += int64(received)
-		want.Overdue += int64(district.Overdue)
+		want.Overdue += int64(district.AnyOverdue)
 	}
 
 	verdict, err := audit.Store(ctx, st, nil)

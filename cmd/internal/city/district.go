@@ -10,9 +10,9 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/auth/signin"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/organisation"
-	"github.com/motcua/motcua/engine/signin"
 )
 
 // district is a district as the simulated people know it.

@@ -7,6 +7,7 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/sla"
 )
 
 // Label is the ground truth of a simulation: a misconduct that an indicator should find, or a control that it should
@@ -214,7 +215,7 @@ func (p *process) isShelved() bool {
 		return false
 	}
 
-	return slices.ContainsFunc(p.latest.Clocks, func(clock casefile.Timer) bool {
+	return slices.ContainsFunc(p.latest.Clocks, func(clock sla.Timer) bool {
 		if !clock.Active || !clock.Due.After(p.heldSince) {
 			return false
 		}

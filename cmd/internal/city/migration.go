@@ -69,7 +69,7 @@ func (w *workload) migrate(a amendment) (*model, error) {
 		return nil, err
 	}
 	_, err = w.client.Migrate(w.ctx, engine.Migration{
-		Procedure: w.Name, From: w.Version, To: amended.Version, States: a.states, Reason: pick(w.City, reasons), Apply: true,
+		Procedure: w.Name, From: w.Version, To: amended.Version, States: a.states, Reason: pick(w.City, reasons),
 	})
 	if err != nil {
 		return nil, err

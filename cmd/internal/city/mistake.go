@@ -8,6 +8,7 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/sla"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -24,16 +25,16 @@ var mistakeScenarios = []scenario{
 // hasLongClocks reports whether a desk receives cases whose limits outlast a few lost days.
 func hasLongClocks(at site) bool {
 	isShort := func(l procedure.GuardedLimit) bool { return l.Limit.N < 10 }
-	hasShortLimit := func(k *procedure.Clock) bool { return slices.ContainsFunc(k.Within.Limits, isShort) }
-	return len(at.receptionists()) > 0 && len(at.Clocks) > 0 && !slices.ContainsFunc(at.Clocks, hasShortLimit)
+	hasShortLimit := func(k *procedure.Timer) bool { return slices.ContainsFunc(k.Within.Limits, isShort) }
+	return len(at.receptionists()) > 0 && len(at.Timers) > 0 && !slices.ContainsFunc(at.Timers, hasShortLimit)
 }
 
-func hasOneLongClock(at site) bool { return hasLongClocks(at) && len(at.Clocks) == 1 }
+func hasOneLongClock(at site) bool { return hasLongClocks(at) && len(at.Timers) == 1 }
 
 // hasChosenLimit reports whether the values of a case choose among several long limits.
 func hasChosenLimit(at site) bool {
-	hasSeveralLimits := func(k *procedure.Clock) bool { return len(k.Within.Limits) > 1 }
-	return hasLongClocks(at) && slices.ContainsFunc(at.Clocks, hasSeveralLimits)
+	hasSeveralLimits := func(k *procedure.Timer) bool { return len(k.Within.Limits) > 1 }
+	return hasLongClocks(at) && slices.ContainsFunc(at.Timers, hasSeveralLimits)
 }
 
 // correctName corrects a name that was mistyped at the desk.
@@ -94,7 +95,7 @@ func (p *process) postponingValues() map[string]any {
 	// The limit of a step does not count, because the scenarios are about the due date of the case. Nor does a clock
 	// that has no due date before or after the correction, such as a paused one.
 	postpones := func(due view.MovedDue) bool {
-		return due.Clock != procedure.VisitClock && due.Old != nil && due.New != nil && due.New.After(*due.Old)
+		return due.Timer != sla.Step && due.Old != nil && due.New != nil && due.New.After(*due.Old)
 	}
 
 	for _, datum := range p.file.Data {
@@ -108,7 +109,7 @@ func (p *process) postponingValues() map[string]any {
 		for _, choice := range choices {
 			values := map[string]any{datum.Name: choice, engine.Reason: "Chọn nhầm khi tiếp nhận"}
 			cmd := p.correctionBy(engine.Correct, values)
-			doc, err := p.client.At(p.city.now).Options(p.city.ctx, p.id, engine.Opening{Command: cmd})
+			doc, err := p.client.At(p.city.now).Options(p.city.ctx, p.id, cmd)
 			p.must(err)
 			// An option has no preview if the correction is refused, and the next value is then tried.
 			if preview := doc.Options[0].Preview; preview != nil && slices.ContainsFunc(preview.Dues, postpones) {

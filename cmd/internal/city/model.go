@@ -9,6 +9,7 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
+	"github.com/motcua/motcua/engine/sla"
 )
 
 // model is a procedure as the simulated people understand it.
@@ -68,7 +69,7 @@ func (m *model) isPlayed() bool {
 // frequency returns the relative arrival rate. Procedures with short limits are requested most.
 func (m *model) frequency() int {
 	often := 1
-	for _, k := range m.Clocks {
+	for _, k := range m.Timers {
 		for _, l := range k.Within.Limits {
 			often = max(often, limitFrequency(l.Limit))
 		}
@@ -76,7 +77,7 @@ func (m *model) frequency() int {
 	return often
 }
 
-func limitFrequency(l procedure.Limit) int {
+func limitFrequency(l sla.Limit) int {
 	switch {
 	case l.Until != "":
 		return 4

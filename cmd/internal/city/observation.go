@@ -10,6 +10,7 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/sla"
 )
 
 // observation is what the simulated people know of a case at one moment. It is a copy.
@@ -25,7 +26,7 @@ type observation struct {
 	Suspended bool
 	// Due is the limit of the step. Once the applicant has supplied all papers, it is the first date of any clock.
 	Due      time.Time
-	Clocks   []casefile.Timer
+	Clocks   []sla.Timer
 	Children []casefile.Child
 }
 
@@ -74,7 +75,7 @@ func (p *process) read() (observation, error) {
 		State:     file.State,
 		Outcome:   file.Outcome,
 		Suspended: file.Suspended(),
-		Clocks:    slices.Clone(file.Clocks),
+		Clocks:    slices.Clone(file.Timers),
 		Children:  slices.Clone(file.Children),
 	}
 	// The observation is kept for comparison while later entries change p.file, so it needs its own copy of the pauses.

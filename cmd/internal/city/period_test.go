@@ -14,9 +14,9 @@ import (
 	"github.com/motcua/motcua/cmd/internal/city"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/store"
-	"github.com/motcua/motcua/engine/testenv"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -57,7 +57,12 @@ func TestAPeriodGivesTheSameAsTheWholeLog(t *testing.T) {
 	requireKinds(t, st, casefile.Corrected, casefile.Voided, casefile.Reopened, casefile.ReceivedEarlier, casefile.Migrated)
 
 	hidden := &withoutCursors{Store: st}
-	whole, err := engine.Open(ctx, engine.Config{Store: hidden, Procedures: city.World, Calendars: procedures.Calendar})
+	whole, err := engine.Open(ctx, engine.Config{
+		Store:      hidden,
+		Procedures: city.World,
+		Calendars:  procedures.Calendar,
+		Builtins:   engine.AllBuiltins(),
+	})
 	must(t, err)
 	compare := func(query report.ReportQuery) {
 		got, err := report.For(town.Engine.Operator()).Report(ctx, query)

@@ -8,6 +8,7 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/sla"
 )
 
 // process runs one case. Its script is a coroutine that acts and sleeps; only one script runs at a time.
@@ -398,7 +399,7 @@ func (d *district) clockMinutes(r *clockRun, from, to time.Time) int {
 }
 
 // percentLeft returns the percentage of a clock's time that is left at an instant.
-func (p *process) percentLeft(k *casefile.Timer, at time.Time) int {
+func (p *process) percentLeft(k *sla.Timer, at time.Time) int {
 	r := p.runs[k.Name]
 	return 100 * p.workingMinutes(at, k.Due) / max(1, p.clockMinutes(r, r.started, k.Due))
 }

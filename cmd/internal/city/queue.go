@@ -47,7 +47,7 @@ func (p *process) queueTimeFrom(at time.Time) queueTime {
 	isWorkDue := p.file.Wait == "" && !p.file.Suspended()
 
 	var lastDue time.Time
-	for _, clock := range p.file.Clocks {
+	for _, clock := range p.file.Timers {
 		if !clock.Active {
 			continue
 		}

@@ -540,7 +540,7 @@ func (p *process) postponesDue(mv *procedure.Move) bool {
 		return true
 	}
 
-	for _, clock := range p.Clocks {
+	for _, clock := range p.Timers {
 		for _, guarded := range clock.Within.Limits {
 			dateField := guarded.Limit.Until
 			isDateField := func(need procedure.Need) bool { return need.Name == dateField }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/sla"
 )
 
 // scenario is a misconduct that an indicator should find, with a control: lawful behaviour that resembles it.
@@ -224,13 +225,13 @@ func acceptsLooseDocuments(at site) bool {
 // hasLongClock reports whether a clock runs for more than two working days.
 func hasLongClock(at site) bool {
 	isLong := func(l procedure.GuardedLimit) bool { return minWorkingDays(l.Limit) > 2 }
-	return slices.ContainsFunc(at.Clocks, func(k *procedure.Clock) bool {
+	return slices.ContainsFunc(at.Timers, func(k *procedure.Timer) bool {
 		return slices.ContainsFunc(k.Within.Limits, isLong)
 	})
 }
 
 // minWorkingDays estimates a lower bound for the working days of a limit.
-func minWorkingDays(l procedure.Limit) int64 {
+func minWorkingDays(l sla.Limit) int64 {
 	switch l.Unit {
 	case calendar.WorkingDay:
 		return l.N

@@ -6,9 +6,9 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/sla"
 )
 
 // Scenarios are written with the functions of this file. Those that return no result abort the script if they fail.
@@ -217,7 +217,7 @@ func (p *process) idleUntilDeadline() {
 func (p *process) stepDue() time.Time { return p.latest.Due }
 
 // firstClock returns the running clock that expires first, or nil.
-func (p *process) firstClock() (first *casefile.Timer) {
+func (p *process) firstClock() (first *sla.Timer) {
 	for i := range p.latest.Clocks {
 		clock := &p.latest.Clocks[i]
 		isRunning := clock.Active && !clock.Expired && !clock.Due.IsZero()
@@ -236,7 +236,7 @@ func (p *process) firstClockDue() func() time.Time {
 	}
 	name := first.Name
 	return func() time.Time {
-		return p.latest.Clocks[slices.IndexFunc(p.latest.Clocks, func(k casefile.Timer) bool { return k.Name == name })].Due
+		return p.latest.Clocks[slices.IndexFunc(p.latest.Clocks, func(k sla.Timer) bool { return k.Name == name })].Due
 	}
 }
 

@@ -4,14 +4,14 @@ import (
 	"testing"
 	"time"
 
-	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/sla"
 )
 
 // A script means to overrun a clock, which no longer runs by the time that the case is taken on.
 func TestAScriptGivesUpIfItsClockHasStopped(t *testing.T) {
-	stopped := casefile.Timer{Name: "legal", Due: Start.Add(time.Hour), Active: false}
+	stopped := sla.Timer{Name: "legal", Due: Start.Add(time.Hour), Active: false}
 	p := &process{}
-	p.latest.Clocks = []casefile.Timer{stopped}
+	p.latest.Clocks = []sla.Timer{stopped}
 
 	overrun := func(p *process) { p.idlePast(p.firstClockDue(), 1, 30) }
 	if p.tryScript(overrun) {

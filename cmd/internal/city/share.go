@@ -6,8 +6,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/sla"
 )
 
 // stepTime is the time of all stays in one step.
@@ -56,7 +55,7 @@ func (p *process) labelOverdue() {
 // considerable or nearly so. It does not look for the unit above a vacancy, because no head could have avoided the
 // vacancies that the simulation marks, so they give no finding.
 func (p *process) labelDelaysIn(
-	t *stepTime, largest map[string]time.Duration, total time.Duration, missed []casefile.PastLimit,
+	t *stepTime, largest map[string]time.Duration, total time.Duration, missed []sla.PastLimit,
 ) {
 	if t.excess == 0 {
 		return
@@ -90,7 +89,7 @@ func judgeShare(share, total time.Duration) (isNamed, isNear bool) {
 
 // labelLateByNoTime labels a case that was late for no working time, as when a timeout ended it on the evening of its
 // due date. The holder answers for that if the step had no time left, unless a vacancy took some of it.
-func (p *process) labelLateByNoTime(steps []*stepTime, missed []casefile.PastLimit) {
+func (p *process) labelLateByNoTime(steps []*stepTime, missed []sla.PastLimit) {
 	due := missed[0].Due
 	for _, t := range steps {
 		if slices.ContainsFunc(t.stays, func(s stay) bool { return len(p.vacanciesOf(s)) > 0 }) {
@@ -107,7 +106,7 @@ func (p *process) labelLateByNoTime(steps []*stepTime, missed []casefile.PastLim
 }
 
 // labelLate records a label of overdue. The unit's other delays during the missed limits become one episode with it.
-func (p *process) labelLate(label Label, missed []casefile.PastLimit) {
+func (p *process) labelLate(label Label, missed []sla.PastLimit) {
 	label.Indicator = "overdue"
 	p.label(label)
 
@@ -117,7 +116,7 @@ func (p *process) labelLate(label Label, missed []casefile.PastLimit) {
 			continue
 		}
 
-		isDuring := func(l casefile.PastLimit) bool { return passes(other.To.Add(-calendar.Tick), l.Started, l.Stopped) }
+		isDuring := func(l sla.PastLimit) bool { return passes(other.To.Add(-calendar.Tick), l.Started, l.Stopped) }
 		if other.Indicator == "overdue" || slices.ContainsFunc(missed, isDuring) {
 			other.run = missed[0].Started
 		}
@@ -126,14 +125,14 @@ func (p *process) labelLate(label Label, missed []casefile.PastLimit) {
 
 // missedLimits returns the limits of the whole case that ran out, and the working time for which they ran on. In a
 // request (a child case) without a clock, that is the limit of the step.
-func (p *process) missedLimits() (missed []casefile.PastLimit, lateness time.Duration) {
-	timers := p.file.Clocks
-	if !p.file.IsStepTimer(procedure.VisitClock) {
-		timers = []casefile.Timer{p.file.Visit}
+func (p *process) missedLimits() (missed []sla.PastLimit, lateness time.Duration) {
+	timers := p.file.Timers
+	if !p.file.IsStepTimer(sla.Step) {
+		timers = []sla.Timer{p.file.Visit}
 	}
 
 	for _, timer := range timers {
-		current := casefile.PastLimit{Started: timer.Started, Stopped: timer.Stopped, Pauses: timer.Pauses, Due: timer.Due}
+		current := sla.PastLimit{Started: timer.Started, Stopped: timer.Stopped, Pauses: timer.Pauses, Due: timer.Due}
 		if timer.Active { // it has not stopped yet, so it is measured until now
 			current.Stopped = p.city.now
 		}
@@ -152,7 +151,7 @@ func (p *process) missedLimits() (missed []casefile.PastLimit, lateness time.Dur
 }
 
 // ranDuring reports whether one of some limits was running during a step.
-func (p *process) ranDuring(limits []casefile.PastLimit, t *stepTime) bool {
+func (p *process) ranDuring(limits []sla.PastLimit, t *stepTime) bool {
 	for _, limit := range limits {
 		for _, s := range t.stays {
 			from, to := calendar.Later(s.from, limit.Started), calendar.Sooner(s.to, limit.Stopped)
@@ -200,10 +199,10 @@ func (p *process) stepTimes(end time.Time) (steps []*stepTime) {
 // restOfTotal returns what the earlier steps left of the first clock, not counting their excess. It is noLimit if the
 // case has no clock, if the first has no due date, or if its latest run began after the step did.
 func (p *process) restOfTotal(t *stepTime, earlier []*stepTime) time.Duration {
-	if len(p.file.Clocks) == 0 {
+	if len(p.file.Timers) == 0 {
 		return noLimit
 	}
-	total := &p.file.Clocks[0]
+	total := &p.file.Timers[0]
 	if total.Due.IsZero() || t.stays[0].from.Before(total.Started) {
 		return noLimit
 	}

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/sla"
 )
 
 // stagnationScenarios leave a case idle or make it late. Most of their labels come from labelIdlePeriod.
@@ -85,7 +85,7 @@ func overrunClock(p *process) {
 func overrunStep(p *process) {
 	p.takeOnSomewhere(p.hasDayToSpare)
 	p.idlePast(p.stepDue, 1, 3) // the rest of the spare day is for the work itself, and for the later steps
-	p.require(!slices.ContainsFunc(p.latest.Clocks, func(k casefile.Timer) bool { return k.Expired }))
+	p.require(!slices.ContainsFunc(p.latest.Clocks, func(k sla.Timer) bool { return k.Expired }))
 }
 
 // isUndisrupted reports whether the site's district is spared a disruption. One could make a case late after all, and

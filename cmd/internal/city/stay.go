@@ -91,7 +91,7 @@ func (p *process) stayFrom(at time.Time) (next stay, isOwed bool) {
 	}
 
 	next = stay{from: at, step: step{state: file.State}, visit: file.Visit.Started, limit: p.limitOfVisit(at)}
-	for _, clock := range file.Clocks {
+	for _, clock := range file.Timers {
 		next.step.restarts += max(clock.Run-1, 0) // Run is 0 for a clock that has never started
 	}
 

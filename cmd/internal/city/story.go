@@ -20,7 +20,7 @@ import (
 // cases, and confidential ones because visitors see the story without signing in. It returns nil if no other case is
 // open.
 func ChooseStory(ctx context.Context, client *engine.Client) (*render.Story, error) {
-	looping, err := overdueStories(ctx, client, engine.Query{Circulating: true})
+	looping, err := overdueStories(ctx, client, engine.Query{Report: view.ReportFilter{Circulating: true}})
 	if err != nil {
 		return nil, err
 	}
@@ -28,7 +28,7 @@ func ChooseStory(ctx context.Context, client *engine.Client) (*render.Story, err
 		return slices.MaxFunc(looping, func(a, b *render.Story) int { return cmp.Compare(a.Returns(), b.Returns()) }), nil
 	}
 
-	overdue, err := overdueStories(ctx, client, engine.Query{Overdue: true})
+	overdue, err := overdueStories(ctx, client, engine.Query{AnyOverdue: true})
 	if err != nil {
 		return nil, err
 	}

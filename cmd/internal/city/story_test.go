@@ -9,8 +9,8 @@ import (
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/cmd/internal/city"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/finding"
-	"github.com/motcua/motcua/engine/testenv"
 	"github.com/motcua/motcua/engine/view"
 )
 

@@ -16,7 +16,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/motcua/motcua/cmd/internal/eventlog"
-	"github.com/motcua/motcua/engine/testenv"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 )
 
 func init() { testenv.FixProperties(20) }

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/motcua/motcua/cmd/internal/eventlog"
-	"github.com/motcua/motcua/engine/testenv"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/procedures"
 )
 

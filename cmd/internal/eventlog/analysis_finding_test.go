@@ -10,8 +10,8 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/motcua/motcua/cmd/internal/eventlog"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/report"
-	"github.com/motcua/motcua/engine/testenv"
 	"github.com/motcua/motcua/procedures"
 )
 

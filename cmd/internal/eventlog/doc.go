@@ -37,7 +37,7 @@
 // distinct units, pairs and repeated activities, and by one number for each case and
 // visit, from which quantiles are taken.
 //
-// Visits, returns and ping-pong are defined by [finding.Walk]; the comments in [Figures] define the
+// Visits, returns and ping-pong are defined by [Walk]; the comments in [Figures] define the
 // rest. A return that the procedure requires counts like any other. It can also run the detectors
 // of package finding on every trace, and report each [Finding].
 package eventlog

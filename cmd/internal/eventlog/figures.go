@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
 )
 
@@ -125,7 +124,7 @@ type CaseRow struct {
 	Case     string
 	Events   int
 	WithUnit int // events that name a unit
-	finding.WalkStats
+	WalkStats
 }
 
 // CaseDetail lists the events and visits of one case.

@@ -158,7 +158,7 @@ func (f *finder) flush(to func(Finding) error) error {
 const unnamedUnit = " "
 
 // holder returns the id of a unit in a history, or "" for noUnit.
-func (r *unitCounter) holder(u finding.UnitIndex) string {
+func (r *unitCounter) holder(u UnitIndex) string {
 	if u == noUnit {
 		return ""
 	}

@@ -245,7 +245,12 @@ func TestTheOverviewEqualsACountOfTheExportedLog(t *testing.T) {
 	}
 
 	st := memory.New(memory.Config{Virtual: true})
-	eng, err := engine.Open(ctx, engine.Config{Store: st, Files: licenceFiles, Calendars: procedures.Calendar})
+	eng, err := engine.Open(ctx, engine.Config{
+		Store:     st,
+		Files:     licenceFiles,
+		Calendars: procedures.Calendar,
+		Builtins:  engine.AllBuiltins(),
+	})
 	check(err)
 	monday := time.Date(2026, time.March, 2, 0, 0, 0, 0, hanoi)
 	now := time.Date(2026, time.April, 8, 14, 0, 0, 0, hanoi)

@@ -3,15 +3,13 @@ package eventlog
 import (
 	"cmp"
 	"slices"
-
-	"github.com/motcua/motcua/engine/finding"
 )
 
 // noUnit marks an event that names no unit.
-const noUnit finding.UnitIndex = -1
+const noUnit UnitIndex = -1
 
 // unitPair is an ordered pair of units.
-type unitPair [2]finding.UnitIndex
+type unitPair [2]UnitIndex
 
 // unitCounter accumulates the Perspective of one rule.
 type unitCounter struct {
@@ -19,11 +17,11 @@ type unitCounter struct {
 	o      *AnalysisOptions
 	f      Perspective
 	names  []string // by unit index
-	byName map[string]finding.UnitIndex
-	byText map[string]finding.UnitIndex // caches the rule's result for each raw text
+	byName map[string]UnitIndex
+	byText map[string]UnitIndex // caches the rule's result for each raw text
 	cases  int
 
-	walk      finding.Walk
+	walk      Walk
 	handovers map[unitPair]int // by sender and receiver
 	pingpongs map[unitPair]int // A-B-A windows, with the lower index first
 	holding   sample
@@ -33,14 +31,14 @@ type unitCounter struct {
 
 func newUnitCounter(rule UnitRule, o *AnalysisOptions) *unitCounter {
 	return &unitCounter{
-		rule: rule, o: o, byName: map[string]finding.UnitIndex{}, byText: map[string]finding.UnitIndex{},
+		rule: rule, o: o, byName: map[string]UnitIndex{}, byText: map[string]UnitIndex{},
 		handovers: map[unitPair]int{}, pingpongs: map[unitPair]int{},
 		f: Perspective{Name: rule.Name, PerCase: Histogram{}, Distances: Histogram{}, Longest: Histogram{}},
 	}
 }
 
 // unit returns the unit of an event, or false if the rule does not apply to it.
-func (r *unitCounter) unit(t *Trace, m *timedEvent) (finding.UnitIndex, bool) {
+func (r *unitCounter) unit(t *Trace, m *timedEvent) (UnitIndex, bool) {
 	if !r.rule.Applies(m.transition, m.activity) {
 		return noUnit, false
 	}
@@ -57,11 +55,11 @@ func (r *unitCounter) unit(t *Trace, m *timedEvent) (finding.UnitIndex, bool) {
 }
 
 // index returns the index of a unit. Names that look the same are one unit, in its first spelling.
-func (r *unitCounter) index(name string) finding.UnitIndex {
+func (r *unitCounter) index(name string) UnitIndex {
 	plain := plainName(name)
 	unit, known := r.byName[plain]
 	if !known {
-		unit = finding.UnitIndex(len(r.names))
+		unit = UnitIndex(len(r.names))
 		r.names = append(r.names, name)
 		r.byName[plain] = unit
 	}
@@ -110,7 +108,7 @@ func (r *unitCounter) add(trace *Trace, id string, events []timedEvent, detail *
 
 // countMissing counts an event that should name a unit and does not, and applies the MissingPolicy. It returns the
 // unit that stands in, or noUnit.
-func (r *unitCounter) countMissing(position int, event *timedEvent) finding.UnitIndex {
+func (r *unitCounter) countMissing(position int, event *timedEvent) UnitIndex {
 	r.f.Missing++
 	switch r.o.Missing {
 	case BreakAtMissing:
@@ -125,7 +123,7 @@ func (r *unitCounter) countMissing(position int, event *timedEvent) finding.Unit
 
 // countVisit counts the handover, if there is one, of a visit that begins with the event m. began is the first event of
 // the previous visit.
-func (r *unitCounter) countVisit(u finding.UnitIndex, s finding.Visit, began, m *timedEvent) {
+func (r *unitCounter) countVisit(u UnitIndex, s Visit, began, m *timedEvent) {
 	if !s.Handover {
 		return
 	}
@@ -175,7 +173,7 @@ func (r *unitCounter) countCase(row *CaseRow) {
 }
 
 // appendVisit adds a visit to the detail of a case.
-func (r *unitCounter) appendVisit(c *CaseDetail, u finding.UnitIndex, s finding.Visit, began, m *timedEvent) {
+func (r *unitCounter) appendVisit(c *CaseDetail, u UnitIndex, s Visit, began, m *timedEvent) {
 	visits := c.Visits[r.rule.Name]
 	if s.Handover && began.timed && m.timed {
 		visits[len(visits)-1].Holding = new(Decimal(m.at-began.at) / second)

@@ -4,7 +4,7 @@ import (
 	"os"
 	"testing"
 
-	"github.com/motcua/motcua/engine/testenv"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 )
 
 // sharedLog opens one of the public logs that are too large to keep here. Set

@@ -18,7 +18,7 @@ import (
 
 	"github.com/motcua/motcua/cmd/internal/today"
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/testenv"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 )
 
 func init() { testenv.FixProperties(20) }

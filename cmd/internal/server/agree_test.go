@@ -22,10 +22,10 @@ import (
 	"github.com/motcua/motcua/cmd/internal/server"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/auth/signin"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/signin"
-	"github.com/motcua/motcua/engine/testenv"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
@@ -123,6 +123,7 @@ func newTown(t *rapid.T, counts map[string]int) *town {
 	eng, err := engine.Open(ctx, engine.Config{
 		Store: memory.New(memory.Config{Virtual: true}), Calendars: procedures.Calendar,
 		Procedures: func(string) ([]byte, error) { return []byte(permit), nil },
+		Builtins:   engine.AllBuiltins(),
 	})
 	w := &town{t: t, engine: eng, sessions: map[string]string{}, counts: counts}
 	w.check(err)

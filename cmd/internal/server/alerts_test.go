@@ -16,8 +16,8 @@ import (
 	"github.com/motcua/motcua/cmd/internal/server"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/auth/signin"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/signin"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -63,7 +63,7 @@ func run(t *testing.T, s *server.Server) string {
 func TestATokenIsAnnouncedBeforeItEnds(t *testing.T) {
 	const day = 24 * time.Hour
 	ctx, start := context.Background(), time.Date(2026, 3, 2, 2, 0, 0, 0, time.UTC)
-	eng, err := engine.Open(ctx, engine.Config{Store: memory.New(memory.Config{Virtual: true}), Calendars: procedures.Calendar})
+	eng, err := engine.Open(ctx, engine.Config{Store: memory.New(memory.Config{Virtual: true}), Calendars: procedures.Calendar, Builtins: engine.AllBuiltins()})
 	must(t, err)
 	must(t, eng.Advance(ctx, start))
 	for _, d := range [][2]string{{"city", ""}, {"north", `administrator: [office, "city:office"]`}, {"south", ""}} {

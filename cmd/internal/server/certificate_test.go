@@ -39,7 +39,10 @@ func TestACertificateIsAnnouncedAndThenReloaded(t *testing.T) {
 	certificate, key := newCertificate(t, "old", 1)
 	must(t, os.WriteFile(settings.Certificate, certificate, 0o600))
 	must(t, os.WriteFile(settings.Key, key, 0o600))
-	eng, err := engine.Open(t.Context(), engine.Config{Store: memory.New(memory.Config{})})
+	eng, err := engine.Open(t.Context(), engine.Config{
+		Store:    memory.New(memory.Config{}),
+		Builtins: engine.AllBuiltins(),
+	})
 	must(t, err)
 	var log serverLog
 	s, err := server.New(t.Context(), settings, server.Backend{Engine: eng}, slog.New(slog.NewJSONHandler(&log, nil)))

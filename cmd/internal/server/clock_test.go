@@ -16,9 +16,9 @@ import (
 	"github.com/motcua/motcua/cmd/internal/server"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/auth/signin"
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/signin"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
@@ -36,6 +36,7 @@ func TestAServerWithAnUntrustedClockSaysWhatToDo(t *testing.T) {
 	eng, err := engine.Open(t.Context(), engine.Config{
 		Store: memory.New(memory.Config{Now: now}), Now: now, Calendars: procedures.Calendar,
 		Procedures: func(string) ([]byte, error) { return []byte(permit), nil },
+		Builtins:   engine.AllBuiltins(),
 	})
 	check(err)
 	_, err = admin.For(eng.Operator()).LoadDistrict(t.Context(), engine.File{Name: "district.yaml", Text: []byte(districtFiles[1])}, admin.LoadOptions{})

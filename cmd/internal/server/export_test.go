@@ -12,8 +12,8 @@ import (
 	"github.com/motcua/motcua/cmd/internal/server"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/auth/signin"
 	"github.com/motcua/motcua/engine/backup"
-	"github.com/motcua/motcua/engine/signin"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
@@ -26,7 +26,11 @@ func TestAWardsAuditorTakesItsAuditCopy(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	eng, err := engine.Open(ctx, engine.Config{Store: memory.New(memory.Config{}), Calendars: procedures.Calendar})
+	eng, err := engine.Open(ctx, engine.Config{
+		Store:     memory.New(memory.Config{}),
+		Calendars: procedures.Calendar,
+		Builtins:  engine.AllBuiltins(),
+	})
 	check(err)
 	for _, district := range []string{"north", "south"} {
 		file := "language: 1\ndistrict: " + district + "\ncalendar: vietnam\nroles: {}\nprocedures: {}\n" +

@@ -18,7 +18,7 @@ import (
 	"github.com/motcua/motcua/cmd/internal/server"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
-	"github.com/motcua/motcua/engine/signin"
+	"github.com/motcua/motcua/engine/auth/signin"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
@@ -33,6 +33,7 @@ func must(t *testing.T, err error) {
 // openWard returns an engine with the district xa-a.
 func openWard(t *testing.T, config engine.Config) *engine.Engine {
 	config.Calendars, config.Procedures = procedures.Calendar, func(string) ([]byte, error) { return []byte(permit), nil }
+	config.Builtins = engine.AllBuiltins()
 	eng, err := engine.Open(t.Context(), config)
 	must(t, err)
 	if _, virtual, _ := config.Store.Now(t.Context()); virtual {

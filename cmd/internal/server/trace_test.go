@@ -13,7 +13,7 @@ import (
 	"github.com/motcua/motcua/cmd/internal/server"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
-	"github.com/motcua/motcua/engine/signin"
+	"github.com/motcua/motcua/engine/auth/signin"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -31,6 +31,7 @@ func TestEveryLookAtPersonalValuesIsLogged(t *testing.T) {
 	eng, err := engine.Open(ctx, engine.Config{
 		Store: memory.New(memory.Config{Virtual: true}), Calendars: procedures.Calendar, Log: logger, AccessLog: logger,
 		Procedures: func(string) ([]byte, error) { return []byte(permit), nil },
+		Builtins:   engine.AllBuiltins(),
 	})
 	check(err)
 	check(eng.Advance(ctx, time.Date(2026, 11, 16, 2, 0, 0, 0, time.UTC)))

@@ -75,7 +75,7 @@ func (*namedActs) atEnd(w *world) {
 }
 
 func hasOverdueClock(c *view.CaseDetail) bool {
-	return slices.ContainsFunc(c.Clocks, func(k view.Clock) bool { return k.Overdue })
+	return slices.ContainsFunc(c.Timers, func(k view.Timer) bool { return k.Overdue })
 }
 
 // workOn describes what was done with a case, and when.

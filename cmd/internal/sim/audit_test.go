@@ -26,6 +26,7 @@ import (
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -144,7 +145,11 @@ func (w *world) everythingShown(address string) map[string]string {
 	st, err := newApp(address).OpenStore(w.ctx, address, cli.ReadOnly, false)
 	w.check(err)
 	defer st.Close()
-	eng, err := engine.Open(w.ctx, engine.Config{Store: st, Calendars: procedures.Calendar})
+	eng, err := engine.Open(w.ctx, engine.Config{
+		Store:     st,
+		Calendars: procedures.Calendar,
+		Builtins:  engine.AllBuiltins(),
+	})
 	if err != nil {
 		return map[string]string{"the overview": err.Error()}
 	}
@@ -164,7 +169,7 @@ func (w *world) everythingShown(address string) map[string]string {
 		show("the overview of " + district)(report.For(client).Overview(w.ctx, report.OverviewQuery{}))
 		show("the report of " + district)(report.For(client).Report(w.ctx, report.ReportQuery{}))
 		show("the history of " + district)(admin.For(client).DistrictHistory(w.ctx))
-		for _, q := range []engine.Query{{}, {Open: true}, {Overdue: true}, {Circulating: true}, {Late: true}, {Procedure: "permit"}, {Text: "0001"}} {
+		for _, q := range []engine.Query{{}, {Open: true}, {AnyOverdue: true}, {Report: view.ReportFilter{Circulating: true}}, {Report: view.ReportFilter{Late: true}}, {Procedure: "permit"}, {Text: "0001"}} {
 			show(fmt.Sprintf("the list %+v of %s", q, district))(client.Cases(w.ctx, q))
 		}
 	}

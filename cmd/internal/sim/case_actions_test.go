@@ -269,7 +269,7 @@ func pageForm(f formBody) url.Values {
 
 // options returns what an officer is offered in a case.
 func (w *world) options(name string, c *view.CaseDetail) []view.Option {
-	doc, _ := w.engine.As(identityOf(name)).Options(w.ctx, c.ID, engine.Opening{}) // who may not see the case is offered nothing
+	doc, _ := w.engine.As(identityOf(name)).Options(w.ctx, c.ID, engine.Command{}) // who may not see the case is offered nothing
 	return doc.Options
 }
 
@@ -580,7 +580,7 @@ func (w *world) sendBatch(s step) {
 		}
 		seen := w.cases[labels[i]]
 		w.sent = append(w.sent, &write{
-			step: s, label: labels[i], seen: seen, index: w.index, isAccepted: true, caseID: r.Result.Case, seq: r.Result.Entry.Seq,
+			step: s, label: labels[i], seen: seen, index: w.index, isAccepted: true, caseID: r.Result.Case, seq: r.Result.RawEntry.Seq,
 			request: request{
 				by: s.get("by"), method: http.MethodPost, path: "/api/v1/cases/" + seen.ID + "/commands",
 				header: map[string]string{"Idempotency-Key": cmd.ID + "/" + seen.ID, "If-Match": strconv.Quote(seen.Base)},

@@ -9,7 +9,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/sla"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -83,8 +83,8 @@ func receiptOf(w *world, c *view.CaseDetail) time.Time {
 // standing is what a mistake must not change.
 func standing(c *view.CaseDetail) string {
 	text := fmt.Sprintf("version %d, key %q, state %s, outcome %q", c.Version, c.Key, c.State, deref(c.Outcome))
-	for _, clock := range c.Clocks {
-		if clock.Running && clock.Name != procedure.VisitClock {
+	for _, clock := range c.Timers {
+		if clock.Running && clock.Name != sla.Step {
 			text += fmt.Sprintf(", %s due %s", clock.Name, deref(clock.Due).Truncate(time.Second))
 		}
 	}
@@ -103,7 +103,7 @@ func (*correctability) atEnd(w *world) {
 			if c := pair.cases[m.label]; c != nil && w.steps[m.index].get("remedy") == "void" {
 				// If the ward has gone back meanwhile, the withdrawn version takes no new case. The other has other limits.
 				if current := versionIn(pair.answersFor(c.District), c.Procedure); current > 0 && current < c.Version {
-					c.Version, c.Clocks = current, deref(m.after[m.label]).Clocks
+					c.Version, c.Timers = current, deref(m.after[m.label]).Timers
 				}
 			}
 			for _, label := range tree {
@@ -127,10 +127,10 @@ func allowForSuspension(w *world, m mistake, got, want *view.CaseDetail) {
 	cal, err := w.engine.Operator().Within(got.District).Calendar(w.ctx, "")
 	w.check(err)
 	lasted := w.steps[m.index].duration("for")
-	for i := range min(len(got.Clocks), len(want.Clocks)) {
-		is, was := deref(got.Clocks[i].Due), deref(want.Clocks[i].Due)
+	for i := range min(len(got.Timers), len(want.Timers)) {
+		is, was := deref(got.Timers[i].Due), deref(want.Timers[i].Due)
 		if !was.IsZero() && is.After(was) && cal.Between(was, is).Truncate(time.Second) <= lasted {
-			want.Clocks[i].Due = &is
+			want.Timers[i].Due = &is
 		}
 	}
 }

@@ -42,7 +42,7 @@ func readOperations(t *testing.T) map[string]string {
 
 // libraryOperations returns the operations among the exported names of the core and its features.
 func libraryOperations() (names []string) {
-	const packages = `(?m)^package (?:engine/)?(engine|signin|admin|audit|backup|notification|report|webhook)\n((?:\t.*\n)+)`
+	const packages = `(?m)^package (?:engine/(?:\w+/)?)?(engine|signin|admin|audit|backup|notification|report|webhook)\n((?:\t.*\n)+)`
 	for _, p := range searchSource(packages, "engine/internal/arch/testdata/surface.txt") {
 		for _, function := range matches(regexp.MustCompile(`(?m)^\tfunc (\w+)\(ctx `), p[2]) {
 			names = append(names, p[1]+"."+function)

@@ -14,13 +14,13 @@ import (
 	"github.com/motcua/motcua/cmd/internal/server"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/audit"
+	"github.com/motcua/motcua/engine/auth/signin"
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/notification"
-	"github.com/motcua/motcua/engine/signin"
+	"github.com/motcua/motcua/engine/notification/webhook"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
-	"github.com/motcua/motcua/engine/webhook"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -63,6 +63,7 @@ func (w *world) openEngine(database string, mode cli.OpenMode, plugins ...engine
 	eng, err := engine.Open(w.ctx, engine.Config{
 		Store: faultyStore{st.(*sqlite.Store), w}, Attachments: attachments, Calendars: procedures.Calendar,
 		Log: w.logger(), Random: globalRandom{}, Plugins: plugins,
+		Builtins: engine.AllBuiltins(),
 	})
 	w.check(err)
 	return eng, st

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/sla"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -52,7 +52,7 @@ func (l *lateness) afterStep(w *world) {
 				w.fail("the delay that entry %d of case %s records is no longer reported", slices.Max(f.Entries), label)
 			}
 		}
-		if w.step().action() == "migrate" && (before.StateTitle != after.StateTitle || before.Holder.Unit != after.Holder.Unit || before.Overdue && !after.Overdue) {
+		if w.step().action() == "migrate" && (before.StateTitle != after.StateTitle || before.Holder.Unit != after.Holder.Unit || before.AnyOverdue && !after.AnyOverdue) {
 			w.fail("a migration moves case %s, or makes it punctual", label)
 		}
 	}
@@ -67,7 +67,7 @@ func (l *lateness) afterStep(w *world) {
 func countLateSteps(w *world) (n int) {
 	for _, c := range w.cases {
 		for _, row := range c.Account.Steps {
-			if row.Step != nil && row.Allowed != nil && row.Excess > 0 {
+			if row.Step != nil && row.AllowedSeconds != nil && row.ExcessSeconds > 0 {
 				n++
 			}
 		}
@@ -98,8 +98,8 @@ func checkRecount(w *world, label string, e *casefile.Entry, before, after *case
 	if !before.HasLateWork() {
 		w.fail("entry %d recounts case %s, which was never late", e.Seq, label)
 	}
-	for i, was := range before.Clocks {
-		if is := &after.Clocks[i]; is.Due.Before(was.Due) || is.Expired && !was.Expired || !is.FirstDue.Equal(was.FirstDue) {
+	for i, was := range before.Timers {
+		if is := &after.Timers[i]; is.Due.Before(was.Due) || is.Expired && !was.Expired || !is.FirstDue.Equal(was.FirstDue) {
 			w.fail("entry %d of case %s changes the clock %s from %+v to %+v", e.Seq, label, was.Name, was, *is)
 		}
 	}
@@ -122,7 +122,7 @@ func checkCorrection(w *world, c *view.CaseDetail, e *casefile.Entry, before, af
 		return
 	}
 	isBackdated := after.Arrived.Before(before.Arrived) // by this entry or, if it reopens the case, by one after the end
-	for _, name := range []string{"legal", procedure.VisitClock} {
+	for _, name := range []string{"legal", sla.Step} {
 		was, is := before.Timer(name), after.Timer(name)
 		if was == nil || is == nil {
 			continue

@@ -8,9 +8,9 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/audit"
-	"github.com/motcua/motcua/engine/seal"
+	"github.com/motcua/motcua/engine/audit/seal"
+	"github.com/motcua/motcua/engine/notification/webhook"
 	"github.com/motcua/motcua/engine/view"
-	"github.com/motcua/motcua/engine/webhook"
 )
 
 // drawMode returns a function that draws one of some modes.

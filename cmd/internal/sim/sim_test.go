@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/motcua/motcua/engine/testenv"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 )
 
 // The environment of [TestSimulation]; the package comment describes it.

@@ -34,11 +34,11 @@ func countedCases(w *world, ward string, details []view.CaseDetail) (all []count
 		if w.answersFor(c.District).District != ward {
 			continue
 		}
-		x := counted{number: c.Number, isOverdue: c.Overdue, isStepLate: c.IsStepLate()}
+		x := counted{number: c.Number, isOverdue: c.AnyOverdue, isStepLate: c.IsStepLate()}
 		if c.Settled != nil {
 			month := view.MonthOf(c.Zone.DateOf(*c.Settled))
 			for _, isLate := range []bool{false, true} {
-				found, err := client.Cases(w.ctx, engine.Query{IDs: []string{c.ID}, Settled: month, Late: isLate, OnTime: !isLate})
+				found, err := client.Cases(w.ctx, engine.Query{IDs: []string{c.ID}, Report: view.ReportFilter{Settled: month, Late: isLate, OnTime: !isLate}})
 				if w.check(err); len(found.Cases) > 0 {
 					x.settled, x.isLate = month, isLate
 				}
@@ -89,8 +89,8 @@ func checkOverview(w *world, details []view.CaseDetail) {
 		doc := decode[report.City](w, w.call(cityAuditor, http.MethodGet, "/overview?district="+ward, nil))
 		sum, settled := doc.Total(), "settled="+string(doc.Period)
 		figures := map[string]string{"Settled": settled, "On time": settled + "&on_time", "Late": settled + "&late", "Overdue now": "result_overdue", "Step late": "step_late"}
-		if want := behind(""); sum.Overdue != len(want) {
-			w.fail("the overview's figure is not a count of its cases: overdue is %d, for %q", sum.Overdue, want)
+		if want := behind(""); sum.AnyOverdue != len(want) {
+			w.fail("the overview's figure is not a count of its cases: overdue is %d, for %q", sum.AnyOverdue, want)
 		}
 		for name, got := range map[string]int{"Settled": sum.Settled, "On time": sum.OnTime, "Late": sum.Late(), "Overdue now": sum.ResultOverdue} {
 			if want := behind(figures[name]); got != len(want) {

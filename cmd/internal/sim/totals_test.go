@@ -40,7 +40,7 @@ func (*totals) atEnd(w *world) {
 		return countedCases(w, w.answersFor(c.District).District, []view.CaseDetail{*c})[0].isLate
 	}
 	isOpen := func(c *view.CaseDetail) bool { return c.Outcome == nil }
-	isOverdue := func(c *view.CaseDetail) bool { return c.Overdue }
+	isOverdue := func(c *view.CaseDetail) bool { return c.AnyOverdue }
 	hasOutcome := func(outcomes ...string) func(*view.CaseDetail) bool {
 		return func(c *view.CaseDetail) bool { return slices.Contains(outcomes, deref(c.Outcome)) && isApplication(c) }
 	}
@@ -54,7 +54,7 @@ func (*totals) atEnd(w *world) {
 		expect("the overview's number of refusals", d.Refused, count(d.District, hasOutcome("refused")))
 		expect("the overview's number of withdrawals", d.Withdrawn, count(d.District, hasOutcome("withdrawn")))
 		expect("the overview's number of other endings", d.Other, count(d.District, hasOutcome("lapsed", "transferred", "cancelled")))
-		expect("the overview's number of overdue cases", d.Overdue, count(d.District, isOverdue))
+		expect("the overview's number of overdue cases", d.AnyOverdue, count(d.District, isOverdue))
 	}
 	checkOverview(w, filter(cases, func(c view.CaseDetail) bool { return !isConfidential(&c) }))
 	w.checkBackground(w.engine.RunOnce(w.ctx)) // metrics read only the summaries, whereas the overview adds what these lack
@@ -62,7 +62,7 @@ func (*totals) atEnd(w *world) {
 	w.check(err)
 	expect("the metric of open cases", int(sums.Open), count("", isOpen))
 
-	for name, query := range map[string]engine.Query{"open": {Open: true}, "overdue": {Overdue: true}, "ended": {Ended: true}} {
+	for name, query := range map[string]engine.Query{"open": {Open: true}, "overdue": {AnyOverdue: true}, "ended": {Ended: true}} {
 		listed, err := w.engine.Operator().Within(wardA).Cases(w.ctx, query)
 		w.check(err)
 		keep := map[string]func(*view.CaseDetail) bool{"open": isOpen, "overdue": isOverdue, "ended": func(c *view.CaseDetail) bool { return !isOpen(c) }}[name]

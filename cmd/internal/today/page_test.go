@@ -17,8 +17,8 @@ import (
 	"github.com/motcua/motcua/cmd/internal/listfile"
 	"github.com/motcua/motcua/cmd/internal/today"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/testenv"
 	"github.com/motcua/motcua/procedures"
 )
 

@@ -14,9 +14,9 @@ import (
 
 	"github.com/motcua/motcua/cmd/internal/today"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/report"
-	"github.com/motcua/motcua/engine/testenv"
 	"github.com/motcua/motcua/procedures"
 )
 

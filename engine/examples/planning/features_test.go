@@ -8,8 +8,8 @@ import (
 	"github.com/motcua/motcua/adapters/httppost"
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/notification/webhook"
 	"github.com/motcua/motcua/engine/report"
-	"github.com/motcua/motcua/engine/webhook"
 	"github.com/motcua/motcua/procedures"
 )
 

@@ -55,7 +55,7 @@ func TestAFormBecomesACommand(t *testing.T) {
 
 	posted.Set("reason", "The site plan has no scale")
 	result, err := alice.Do(ctx, reference, commandOf(option, posted))
-	if err != nil || result.Entry.To != "invalid" {
+	if err != nil || result.RawEntry.To != "invalid" {
 		t.Errorf("Do with a reason = %+v, %v; want a move to the state «invalid»", result, err)
 	}
 }

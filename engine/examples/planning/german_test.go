@@ -72,8 +72,8 @@ func (g german) finding(f view.Finding) string {
 	args := map[string]string{
 		"count": fmt.Sprint(f.Count), "from": g.time(f.From), "to": g.time(f.To), "working_seconds": fmt.Sprintf("%.0f Std.", f.WorkingSeconds/3600),
 	}
-	if f.Clock != nil {
-		args["clock"] = *f.Clock
+	if f.Timer != nil {
+		args["clock"] = *f.Timer
 	}
 	for _, p := range f.Parties {
 		for _, name := range []string{string(p.Part), "parties"} {
@@ -148,7 +148,7 @@ func TestEveryCodeInGerman(t *testing.T) {
 			f := view.Finding{Indicator: indicator}
 			for _, arg := range quotedName.FindAllStringSubmatch(row, -1) {
 				if f.Parties = append(f.Parties, finding.Party{Part: finding.Part(arg[1]), Unit: "Amt"}); arg[1] == "clock" {
-					f.Clock = new("Bescheid")
+					f.Timer = new("Bescheid")
 				}
 			}
 			return g.finding(f)

@@ -68,11 +68,11 @@ func TestAnApplicationRunsLate(t *testing.T) {
 	check(t, s.engine.Advance(ctx, at("2026-09-01T00:00:01+01:00")))
 	late, err := bob.Case(ctx, reference)
 	check(t, err)
-	isMissed := func(f view.Finding) bool { return f.Indicator == "overdue" && *f.Clock == "statutory" }
+	isMissed := func(f view.Finding) bool { return f.Indicator == "overdue" && *f.Timer == "statutory" }
 	if !slices.ContainsFunc(late.Findings, isMissed) || !strings.Contains(notices[len(notices)-1], "Time for a decision") {
 		t.Errorf("findings %v, notices %q", late.Findings, notices)
 	}
-	if due := late.Clocks[0].Due; !due.Equal(at("2026-09-01T00:00:00+01:00")) {
+	if due := late.Timers[0].Due; !due.Equal(at("2026-09-01T00:00:00+01:00")) {
 		t.Errorf("the extension ends %s", due)
 	}
 }

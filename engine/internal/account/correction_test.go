@@ -377,7 +377,7 @@ func TestAStepThatAMigrationRenamesKeepsItsRow(t *testing.T) {
 	w.play("30")
 	renamed := map[string]string{"examine": "appraise"}
 	migration := engine.Migration{
-		Procedure: "licence", From: 1, To: 2, States: renamed, Reason: "A wrong name", By: "quan", Apply: true,
+		Procedure: "licence", From: 1, To: 2, States: renamed, Reason: "A wrong name", By: "quan",
 	}
 	_, err := w.engine.Operator().Within("ward").Migrate(t.Context(), migration)
 	w.must(err)

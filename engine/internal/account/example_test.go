@@ -19,7 +19,12 @@ import (
 func Example() {
 	ctx := context.Background()
 	db := memory.New(memory.Config{Virtual: true})
-	eng := must(engine.Open(ctx, engine.Config{Store: db, Files: os.DirFS("testdata"), Calendars: procedures.Calendar}))
+	eng := must(engine.Open(ctx, engine.Config{
+		Store:     db,
+		Files:     os.DirFS("testdata"),
+		Calendars: procedures.Calendar,
+		Builtins:  []string{engine.Claim, engine.Assign},
+	}))
 	ward := eng.Operator().Within("ward")
 
 	receipt := engine.Command{Actor: "em", At: instant(0)}

@@ -12,8 +12,8 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/internal/account"
-	"github.com/motcua/motcua/engine/testenv"
 )
 
 func init() { testenv.FixProperties(20) }

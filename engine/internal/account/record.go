@@ -9,6 +9,7 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/sla"
 )
 
 // recorder divides the time of a case by its entries, after all corrections. Its spans have no ruling and no Time yet.
@@ -79,7 +80,7 @@ func (r *recorder) note(e *history.Entry) {
 	case !e.Before.Started() || e.Before.Ended(): // the case was in no visit
 	case e.Kind.ChangesState():
 		r.visitOf(e.Machine, e.Before).End = e
-	case e.IsOverdue() && e.Deadline.Timer == procedure.VisitClock:
+	case e.IsOverdue() && e.Deadline.Timer == sla.Step:
 		visit := r.visitOf(e.Machine, e.Before)
 		visit.Expiries = append(visit.Expiries, e.Seq)
 	}

@@ -10,7 +10,7 @@ import (
 )
 
 // CheckRuling returns why an officer may not make a ruling or a revocation at the end of the account's history, or nil.
-// The result is meant for [casefile.RulingRequest]. The engine calls it before Decide, and the audit does so again.
+// The result is meant for [casefile.RulingInput]. The engine calls it before Decide, and the audit does so again.
 //
 // The author must head a unit above every unit that gains or loses time, or above its successors if it was dissolved.
 // The head of a top unit may also rule on that unit's own time, and on time that is no unit's of the district, such as

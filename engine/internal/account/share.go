@@ -6,8 +6,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/sla"
 )
 
 // Share is a party's part of the lateness of a case. The shares add up to at least the lateness, and to more if other
@@ -20,7 +19,7 @@ type Share struct {
 
 // Limit is a time limit of the whole case: a run of a clock or, in a request without a clock, the limit of a step.
 type Limit struct {
-	// Timer is the name of the clock, or procedure.VisitClock.
+	// Timer is the name of the clock, or sla.Step.
 	Timer string
 	Run   int
 	// The limit ran from Started to Stopped, outside its Pauses. Stopped is the end of the account if it still runs.
@@ -82,10 +81,10 @@ func (c Charges) partyOfShare(p Party) Party {
 }
 
 // caseTimers returns the timers that limit the whole case.
-func (a *Account) caseTimers() []casefile.Timer {
+func (a *Account) caseTimers() []sla.Timer {
 	c := a.history.Case
-	if c.IsStepTimer(procedure.VisitClock) {
-		return c.Clocks
+	if c.IsStepTimer(sla.Step) {
+		return c.Timers
 	}
 
 	// The limit of a wait is the time that somebody else has. The past limits are only those of work.
@@ -93,7 +92,7 @@ func (a *Account) caseTimers() []casefile.Timer {
 	if last := a.lastVisit(); last != nil && last.State != nil && !last.State.Works() {
 		visit.Due = time.Time{}
 	}
-	return []casefile.Timer{visit}
+	return []sla.Timer{visit}
 }
 
 func (a *Account) lastVisit() *Visit {
@@ -104,7 +103,7 @@ func (a *Account) lastVisit() *Visit {
 }
 
 // addMissed adds the limits of a timer that ran out, and their lateness.
-func (a *Account) addMissed(timer casefile.Timer) {
+func (a *Account) addMissed(timer sla.Timer) {
 	var limits []Limit
 	for _, past := range timer.Past {
 		limits = append(limits, Limit{timer.Name, past.Run, past.Started, past.Due, past.Stopped, past.Pauses})

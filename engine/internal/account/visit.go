@@ -9,6 +9,7 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/sla"
 )
 
 // Visit is one stay of a case in a state. The time after the requested documents have arrived is a visit of its own,
@@ -47,7 +48,7 @@ type Visit struct {
 	round int
 	// isRest reports that the step gets the rest of the total. total is the clock of the applicant's due date, or nil.
 	isRest bool
-	total  *casefile.Timer
+	total  *sla.Timer
 }
 
 // Holding is the time for which one officer held a case in one visit.
@@ -130,7 +131,7 @@ func (r *recorder) visitOf(m *procedure.Machine, c *casefile.Case) *Visit {
 // extendsOverdueStep reports whether an entry is a parent's extension that gives time to a step which was overdue, or
 // had an excess, at the instant at, when the extension takes effect.
 func (r *recorder) extendsOverdueStep(e *history.Entry, at time.Time) bool {
-	isOfStep := func(change casefile.TimerChange) bool { return change.Timer == procedure.VisitClock }
+	isOfStep := func(change sla.Change) bool { return change.Timer == sla.Step }
 	if e.Kind != casefile.RequestChanged || !e.IsFromParent() || !slices.ContainsFunc(e.TimerChanges, isOfStep) {
 		return false
 	}
@@ -166,7 +167,7 @@ func (r *recorder) splitVisit(e *history.Entry, at time.Time) {
 	overdue := r.visitOf(e.Machine, e.Before)
 	if overdue.total != nil {
 		total := *overdue.total
-		total.Due = cmp.Or(e.Before.Clock(total.Name).Due, total.Due)
+		total.Due = cmp.Or(e.Before.DeclaredTimer(total.Name).Due, total.Due)
 		overdue.total = &total
 	}
 
@@ -177,8 +178,8 @@ func (r *recorder) splitVisit(e *history.Entry, at time.Time) {
 
 // restarts returns how often the clocks of a case have started afresh.
 func restarts(c *casefile.Case) (n int) {
-	for i := range c.Clocks {
-		n += max(c.Clocks[i].Run-1, 0)
+	for i := range c.Timers {
+		n += max(c.Timers[i].Run-1, 0)
 	}
 	return n
 }
@@ -226,13 +227,13 @@ func allowanceOf(h *history.History, m *procedure.Machine, c *casefile.Case) (du
 
 // totalOf returns the run of the clock that sets the applicant's due date while a case stands as c, or nil if no clock
 // does. If the history ends in that run and with a due date, the run has its later extensions and corrections.
-func totalOf(h *history.History, c *casefile.Case) *casefile.Timer {
+func totalOf(h *history.History, c *casefile.Case) *sla.Timer {
 	clock := c.ResultTimer()
 	if clock == nil || clock == &c.Visit {
 		return nil
 	}
 
-	if final := h.Case.Clock(clock.Name); final != nil && final.Run == clock.Run && !final.Due.IsZero() {
+	if final := h.Case.DeclaredTimer(clock.Name); final != nil && final.Run == clock.Run && !final.Due.IsZero() {
 		return final
 	}
 	if clock.Due.IsZero() {

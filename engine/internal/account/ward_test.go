@@ -113,6 +113,7 @@ func newWard(t tester, procedure string, files ...string) *ward {
 		Store:      memory.New(memory.Config{Virtual: true}),
 		Calendars:  procedures.Calendar,
 		Procedures: findProcedure,
+		Builtins:   engine.AllBuiltins(),
 	})
 	w.must(err)
 

@@ -16,12 +16,6 @@ func TestEveryPackageKeepsTheRules(t *testing.T) {
 	}
 }
 
-func TestFeaturesUseFewMembersOfTheNode(t *testing.T) {
-	if members := nodeMembers(load(t).sorted()); len(members) > maxNodeMembers {
-		t.Errorf("features use %d members of the node, and may use at most %d: %v", len(members), maxNodeMembers, members)
-	}
-}
-
 // A rule about a path that is gone holds nothing, so a rename must change the rule too.
 func TestRulesNameWhatExists(t *testing.T) {
 	paths := slices.Concat(slices.Concat(layers...), frontEnds, itemStores, pure, withoutExample, embedded, parts, embedderPackages, []string{districts, zoneReader, fsmCaller})

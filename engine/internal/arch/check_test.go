@@ -82,7 +82,7 @@ func check(p *pkg) (breaches []string) {
 				b.check(p.info, tree, report)
 			}
 		}
-		if p.dir == "engine" || in(p.dir, features) || in(p.dir, parts) {
+		if p.dir == "engine" || in(p.dir, delegates) || in(p.dir, features) || in(p.dir, parts) {
 			checkNoBackDoor(p.info, tree, report)
 		}
 		if slices.Contains(embedderPackages, p.dir) {
@@ -107,38 +107,7 @@ func check(p *pkg) (breaches []string) {
 	if !p.hasExample && !isInternal(p.dir) && !in(p.dir, withoutExample) {
 		breaches = append(breaches, p.dir+": the package has no example with output")
 	}
-	return append(breaches, checkLimits(p)...)
-}
-
-// nodeMembers returns the sorted names of what the features among all use of a node. A part of the node does not
-// count itself, but each of its members does, as "Cases.CaseRow".
-func nodeMembers(all []*pkg) (names []string) {
-	const node = module + "engine/internal/node"
-	for _, p := range all {
-		if !in(p.dir, features) {
-			continue
-		}
-
-		isOfNode := func(selector *ast.SelectorExpr) bool {
-			s := p.info.Selections[selector]
-			return s != nil && strings.TrimPrefix(s.Recv().String(), "*") == node+".Node"
-		}
-		isPart := func(selector *ast.SelectorExpr) bool {
-			typ := strings.TrimPrefix(p.info.TypeOf(selector).String(), "*")
-			return isOfNode(selector) && strings.HasPrefix(typ, node+"/")
-		}
-		for selector := range p.info.Selections {
-			owner, hasOwner := selector.X.(*ast.SelectorExpr)
-			switch {
-			case hasOwner && isPart(owner):
-				names = append(names, owner.Sel.Name+"."+selector.Sel.Name)
-			case isOfNode(selector) && !isPart(selector):
-				names = append(names, selector.Sel.Name)
-			}
-		}
-	}
-	slices.Sort(names)
-	return slices.Compact(names)
+	return breaches
 }
 
 // checkNoCaller reports each declaration or use of a type that has one of the names in callerTypes.

@@ -127,7 +127,8 @@ func (p *pkg) add(name, text string) error {
 
 // readLibraries reads the types of the packages outside the module that its code imports or a ban names.
 func (m *program) readLibraries() error {
-	paths := slices.Collect(maps.Values(bannedLibraries))
+	paths := slices.Collect(maps.Values(bannedPackages))
+	paths = slices.DeleteFunc(paths, func(path string) bool { return strings.HasPrefix(path, module) })
 	for _, p := range m.packages {
 		for _, tree := range p.files {
 			for _, spec := range tree.Imports {

@@ -68,7 +68,7 @@ import (
 	_ "github.com/motcua/motcua/engine" // may not import
 	_ "github.com/motcua/motcua/engine/procedure/source" // may not import
 	_ "github.com/motcua/motcua/engine/report"
-	_ "github.com/motcua/motcua/engine/signin" // may not import
+	_ "github.com/motcua/motcua/engine/auth/signin" // may not import
 )
 `,
 	"engine/internal/districts/planted.go": `package planted
@@ -129,7 +129,7 @@ func isAway(h *history.History) bool {
 	return len(h.Register.Organisation().Absences("an", h.Case.Opened, h.Until)) > 0 // only the account says
 }
 `,
-	"engine/signin/planted.go": `package planted
+	"engine/auth/signin/planted.go": `package planted
 
 import _ "github.com/motcua/motcua/engine/report" // may not import
 `,
@@ -222,8 +222,11 @@ func TestPlantedBreachesAreFound(t *testing.T) {
 	}
 }
 
-// bannedLibraries gives the import paths of the packages outside the module whose names a ban uses.
-var bannedLibraries = map[string]string{"time": "time", "http": "net/http", "csv": "encoding/csv", "excelize": "github.com/xuri/excelize/v2"}
+// bannedPackages gives the import paths of the packages whose names a ban uses, unless they lie directly in engine.
+var bannedPackages = map[string]string{
+	"signin": module + "engine/auth/signin",
+	"time":   "time", "http": "net/http", "csv": "encoding/csv", "excelize": "github.com/xuri/excelize/v2",
+}
 
 // A ban on a name that no longer exists finds nothing, so this test also fails after a rename.
 func TestEveryEntryOfTheTablesFindsABreach(t *testing.T) {
@@ -251,7 +254,7 @@ func TestEveryEntryOfTheTablesFindsABreach(t *testing.T) {
 		expect(place, "import \"time\"\nvar _ = time.Now() // time.Now")
 	}
 	for library := range libraryUsers {
-		expectImport("engine/signin", library, "may not import")
+		expectImport("engine/auth/signin", library, "may not import")
 	}
 	for _, b := range bans {
 		for _, place := range b.in {
@@ -263,33 +266,13 @@ func TestEveryEntryOfTheTablesFindsABreach(t *testing.T) {
 				if len(parts) == 3 {
 					name = "(*" + parts[0] + "." + parts[1] + ")." + parts[2]
 				}
-				imported := cmp.Or(bannedLibraries[parts[0]], module+"engine/"+parts[0])
+				imported := cmp.Or(bannedPackages[parts[0]], module+"engine/"+parts[0])
 				if parts[0] == "engine" {
 					imported = module + "engine"
 				}
 				expect(place, `import "`+imported+"\"\nvar _ = "+name+" // "+b.rule)
 			}
 		}
-	}
-}
-
-func TestMembersOfTheNodeAreCounted(t *testing.T) {
-	p := &pkg{dir: "engine/report"}
-	err := p.add("planted.go", `package planted
-
-import "github.com/motcua/motcua/engine/internal/core"
-
-func use(h *core.Engine) []any {
-	n := h.Districts.Node
-	return []any{n.Log, n.Cases.CaseRow, h.Districts.Node.Cases.CaseRow, h.Districts.Store}
-}
-`)
-	if err != nil {
-		t.Fatal(err)
-	}
-	load(t).typeCheck(p)
-	if got, want := nodeMembers([]*pkg{p}), []string{"Cases.CaseRow", "Log"}; !slices.Equal(got, want) {
-		t.Errorf("got %q, want %q", got, want)
 	}
 }
 

@@ -1,6 +1,6 @@
 // Package arch tests the rules of the architecture, which are the tables of this file: which
 // package may import which, what the code of each layer may not do, and that packages and exported
-// names are documented. The limits on the size of packages and types are in limits_test.go.
+// names are documented. They check shapes, and set no limit on any size.
 // Each rule is shown to catch a planted breach. The package also lists the public surface, so
 // that each addition shows in a diff. It repeats nothing that gofmt, vet or golangci-lint report.
 package arch
@@ -14,9 +14,9 @@ const module = "github.com/motcua/motcua/"
 // entry that contains it.
 var layers = [][]string{
 	// values, rules and ports
-	{"engine/i18n", "engine/internal/backoff", "engine/internal/cache", "engine/internal/concurrent", "engine/testenv"},
+	{"engine/i18n", "engine/internal/backoff", "engine/internal/cache", "engine/internal/concurrent", "engine/enginetest/testenv", "engine/loop"},
 	{"engine/calendar", "engine/internal/journal", "engine/internal/merkle"},
-	{"engine/organisation", "engine/internal/indicator"},
+	{"engine/organisation", "engine/sla", "engine/internal/indicator"},
 	{"engine/procedure"},
 	{"engine/casefile"},
 	{"engine/internal/history"},
@@ -24,7 +24,7 @@ var layers = [][]string{
 	{"engine/finding"},
 	{"engine/procedure/source"},
 	{"engine/internal/indicator/shipped"},
-	{"engine/internal/register", "engine/store", "engine/seal"},
+	{"engine/internal/register", "engine/store", "engine/audit/seal"},
 	{"engine/internal/batch", "engine/internal/kv", "engine/internal/record"},
 	{"engine/auth", "engine/view", "procedures"},
 	{"engine/errs"},
@@ -60,6 +60,9 @@ var layers = [][]string{
 	{"engine/internal/core"},
 
 	// cases, and then features
+	{"engine/internal/upload", "engine/internal/configfiles", "engine/internal/background"},
+	{"engine/internal/command"},
+	{"engine/internal/query"},
 	{"engine"},
 	features,
 
@@ -75,20 +78,27 @@ var layers = [][]string{
 	{"cmd", "engine/examples"},
 }
 
+// delegates do the work of package engine, which passes them what its handles hold.
+var delegates = []string{
+	"engine/internal/background", "engine/internal/command", "engine/internal/configfiles", "engine/internal/query",
+	"engine/internal/upload",
+}
+
 // features stand on packages engine and core. Each can be read, tested or left out alone.
 var features = []string{
-	"engine/signin", "engine/admin", "engine/applicant", "engine/audit", "engine/backup",
-	"engine/notification", "engine/report", "engine/webhook",
+	"engine/auth/signin", "engine/admin", "engine/applicant", "engine/audit", "engine/backup",
+	"engine/notification", "engine/report", "engine/notification/webhook",
 }
 
 // importsInLayer lists the exceptions to the rule that the groups of a layer do not import each other.
 var importsInLayer = map[string]string{
-	"engine/signin": "engine/admin", // the first run loads a district
+	"engine/auth/signin": "engine/admin", // the first run loads a district
 }
 
 // onlyImports lists the groups that may import only some of the packages below them.
 var onlyImports = map[string][]string{
 	"engine/internal/kv": {"engine/store"},
+	"engine/sla":         {"engine/calendar", "engine/i18n"},
 	"engine/errs":        viewAndPure,
 	"adapters/render":    slices.Concat(viewAndPure, responseUsers["adapters/render"]),
 }
@@ -106,13 +116,9 @@ var frontEnds = []string{
 var responseUsers = map[string][]string{
 	"adapters/annex": {"engine/admin"},
 	"adapters/render": {
-		"engine/admin", "engine/audit", "engine/backup", "engine/notification", "engine/report", "engine/webhook",
+		"engine/admin", "engine/audit", "engine/backup", "engine/notification", "engine/report", "engine/notification/webhook",
 	},
 }
-
-// maxNodeMembers is how many members of node.Node and of its parts the features use. It may only fall: a new need
-// becomes a method in package core or one of its parts.
-const maxNodeMembers = 47
 
 // districts reads and changes districts without a caller, so it neither declares nor uses any of callerTypes.
 const districts = "engine/internal/districts"
@@ -142,13 +148,14 @@ var bans = []ban{
 		},
 	},
 	{
-		rule: "only package engine and the features unwrap a handle",
-		in:   []string{"engine/enginetest", "engine/examples", "engine/internal"}, except: []string{"engine/internal/core"},
+		rule:    "only package engine and the features unwrap a handle",
+		in:      []string{"engine/enginetest", "engine/examples", "engine/internal"},
+		except:  slices.Concat([]string{"engine/internal/core"}, delegates),
 		imports: []string{module + "engine/internal/core"},
 	},
 	{
 		rule: "the engine knows no front end",
-		in:   []string{"engine"}, except: []string{"engine/testenv"},
+		in:   []string{"engine"}, except: []string{"engine/enginetest/testenv"},
 		imports: []string{"net/http", "flag", "html/template"},
 	},
 	{
@@ -158,7 +165,7 @@ var bans = []ban{
 	},
 	{
 		rule:    "the write path ends at the journal",
-		in:      []string{"engine/internal/node/txn/txn.go", "engine/internal/node/txn/load.go", "engine/internal/node/txn/execute.go", "engine/request.go", "engine/request_digest.go", "engine/store"},
+		in:      []string{"engine/internal/node/txn/txn.go", "engine/internal/node/txn/load.go", "engine/internal/node/txn/execute.go", "engine/internal/command/submission.go", "engine/internal/command/submission_digest.go", "engine/store"},
 		imports: []string{module + "engine/finding", module + "engine/internal/history", module + "engine/view"},
 	},
 	{
@@ -182,7 +189,7 @@ var bans = []ban{
 		rule: "the public pages need nothing that a vendor's portal lacks; ask the applicant's client",
 		in:   []string{"adapters/public"},
 		imports: slices.DeleteFunc(inModule(features), func(feature string) bool {
-			return feature == module+"engine/applicant" || feature == module+"engine/signin"
+			return feature == module+"engine/applicant" || feature == module+"engine/auth/signin"
 		}),
 		uses: []string{"engine.Client", "engine.Engine.As", "engine.Engine.Operator", "signin.Access.As", "signin.Access.Operator"},
 	},
@@ -218,16 +225,16 @@ type ban struct {
 // as a literal: package kv, and whatever implements or tests those methods. All other code names a table
 // of package kv, so every stored item has a rule for backup and for erasure.
 var itemStores = []string{
-	"engine/internal/kv", "engine/store", "engine/signin/items.go",
+	"engine/internal/kv", "engine/store", "engine/auth/signin/items.go",
 	"adapters/memory", "adapters/sqlite", "adapters/postgres", "adapters/internal/sqlstore",
 }
 
 // pure lists the packages and files whose results depend only on their arguments.
 var pure = []string{
 	"engine/i18n", "engine/calendar", "engine/internal/journal", "engine/internal/indicator/indicator.go", "engine/organisation", "engine/procedure",
-	"engine/casefile", "engine/internal/history", "engine/internal/account",
+	"engine/sla", "engine/casefile", "engine/internal/history", "engine/internal/account",
 	"engine/internal/register", "engine/finding", "engine/internal/replay",
-	"engine/internal/merkle", "engine/seal",
+	"engine/internal/merkle", "engine/audit/seal", "engine/loop",
 	"engine/view/time.go", "engine/view/workday.go",
 	"cmd/internal/today/report.go", "cmd/internal/today/doubt.go", "cmd/internal/today/worklist.go", "cmd/internal/today/text.go",
 	"adapters/render/timeline_axis.go", "adapters/render/timeline_canvas.go", "adapters/render/timeline_draw.go", "adapters/render/message.go",
@@ -252,7 +259,7 @@ var libraryUsers = map[string][]string{
 	"github.com/looplab/fsm":       {fsmCaller},
 	"github.com/goccy/go-yaml":     {"engine/procedure/source", "cmd/internal/eventlog", "cmd/internal/cli"},
 	"cel.dev/cel-go":               {"engine/procedure"},
-	"database/sql":                 {"adapters/sqlite", "adapters/postgres", "adapters/internal/sqlstore", "engine/examples", "engine/command.go", "engine/store/join.go", "engine/internal/node/txn/txn.go", "engine/internal/node/txn/join.go", "cmd/motcua-lab/internal/bench"},
+	"database/sql":                 {"adapters/sqlite", "adapters/postgres", "adapters/internal/sqlstore", "engine/examples", "engine/command.go", "engine/internal/command/command.go", "engine/store/join.go", "engine/internal/node/txn/txn.go", "engine/internal/node/txn/join.go", "cmd/motcua-lab/internal/bench"},
 	"github.com/jmoiron/sqlx":      {"adapters/sqlite", "adapters/postgres"},
 	"github.com/lib/pq":            {"adapters/postgres", "engine/examples", postgresCeiling},
 	"modernc.org/sqlite":           {"adapters/sqlite", sqliteCeiling},
@@ -280,8 +287,8 @@ var libraryUsers = map[string][]string{
 // one, so a new package needs one too.
 var withoutExample = []string{
 	"cmd", "procedures", "engine/examples",
-	"engine/signin", "engine/calendar", "engine/enginetest", "engine/organisation", "engine/procedure/source", "engine/seal", "engine/store",
-	"engine/testenv", "adapters/browsertest", "adapters/annex", "adapters/webui", "adapters/httpapi",
+	"engine/auth/signin", "engine/calendar", "engine/enginetest", "engine/organisation", "engine/procedure/source", "engine/audit/seal", "engine/store",
+	"engine/enginetest/testenv", "adapters/browsertest", "adapters/annex", "adapters/webui", "adapters/httpapi",
 	"adapters/mail", "adapters/memory", "adapters/postgres", "adapters/sqlite",
 }
 

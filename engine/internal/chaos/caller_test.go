@@ -11,9 +11,9 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/auth/signin"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/record"
-	"github.com/motcua/motcua/engine/signin"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -126,7 +126,7 @@ func (n *node) sendUntilAnswered(ctx context.Context, o *request, r *rand.Rand) 
 	a, tries, err := n.send(ctx, o, r)
 	switch {
 	case err == nil:
-		report(line{What: reportDone, ID: o.ID, District: a.District, Case: a.Case, Seq: a.Entry.Seq, At: a.Entry.At.UnixMicro()})
+		report(line{What: reportDone, ID: o.ID, District: a.District, Case: a.Case, Seq: a.RawEntry.Seq, At: a.RawEntry.At.UnixMicro()})
 	case errors.Is(err, engine.ErrUnavailable): // the node is stopping, so the outcome stays unknown
 		return
 	case errors.Is(err, engine.ErrRefused), errors.Is(err, engine.ErrConflict) && !strings.Contains(err.Error(), "a different command"):
@@ -141,7 +141,7 @@ func (n *node) sendUntilAnswered(ctx context.Context, o *request, r *rand.Rand) 
 	}
 	switch b, _, err := n.send(ctx, o, r); {
 	case err == nil:
-		report(line{What: reportAgain, ID: o.ID, District: b.District, Case: b.Case, Seq: b.Entry.Seq, At: b.Entry.At.UnixMicro()})
+		report(line{What: reportAgain, ID: o.ID, District: b.District, Case: b.Case, Seq: b.RawEntry.Seq, At: b.RawEntry.At.UnixMicro()})
 	case !errors.Is(err, engine.ErrUnavailable):
 		report(line{What: reportBad, ID: o.ID, Text: "accepted before, and sent again: " + err.Error()})
 	}

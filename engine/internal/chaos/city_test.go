@@ -189,6 +189,7 @@ func engineOn(c engine.Config) engine.Config {
 		return shipped.Read("hurried.yaml", []byte(quickIndicators))
 	}
 	c.Procedures = readProcedure
+	c.Builtins = engine.AllBuiltins()
 	return c
 }
 

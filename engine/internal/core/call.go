@@ -20,14 +20,14 @@ type Mode uint8
 
 // The modes of [Begin].
 const (
-	// Present reads the store as it is now, whatever time the request asks about.
+	// Present reads the store as it is now, whatever time the scope asks about.
 	Present Mode = iota
-	// Change writes. [Begin] returns ErrInvalid for a request about another time, and ErrUnavailable while
+	// Change writes. [Begin] returns ErrInvalid for a scope about another time, and ErrUnavailable while
 	// the system clock is not trusted.
 	Change
 	// ChangeIgnoringClock is Change for a call that may write while the system clock is not trusted.
 	ChangeIgnoringClock
-	// Query reads cases as of the request's time, with everything that has fallen due by then.
+	// Query reads cases as of the scope's time, with everything that has fallen due by then.
 	Query
 	// RegisterQuery is Query for a call that reads no case, and so need not compute what has fallen due.
 	RegisterQuery
@@ -61,14 +61,14 @@ func newCall(snap snapshot.Snapshot) *Call {
 //
 // The returned context caches the districts' registers. Use it for checks and reads. Use the original
 // context to change a register, because a change must see every new record.
-func Begin(ctx context.Context, request snapshot.Request, mode Mode) (context.Context, *Call, error) {
+func Begin(ctx context.Context, scope snapshot.Scope, mode Mode) (context.Context, *Call, error) {
 	isChange := mode == Change || mode == ChangeIgnoringClock
-	if isChange && request.IsRewound() {
+	if isChange && scope.IsRewound() {
 		return ctx, nil, errs.New(errs.ErrInvalid, "a view of another time is read-only")
 	}
 
 	ctx = directory.WithRegisterCache(ctx)
-	c := newCall(snapshot.New(request))
+	c := newCall(snapshot.New(scope))
 	if err := c.Rights.CheckCaller(ctx); err != nil {
 		return ctx, nil, err
 	}
@@ -79,8 +79,8 @@ func Begin(ctx context.Context, request snapshot.Request, mode Mode) (context.Co
 }
 
 // BeginOver is [Begin] for a query that reads another store than the engine's.
-func BeginOver(ctx context.Context, request snapshot.Request, below store.Store) (context.Context, *Call, error) {
-	ctx, c, err := Begin(ctx, request, Present)
+func BeginOver(ctx context.Context, scope snapshot.Scope, below store.Store) (context.Context, *Call, error) {
+	ctx, c, err := Begin(ctx, scope, Present)
 	if err != nil {
 		return ctx, nil, err
 	}
@@ -105,7 +105,7 @@ func (c *Call) prepare(ctx context.Context, mode Mode) error {
 	return nil
 }
 
-// becomeQuery makes the call read the store below as of the time, or the entry, that its request asks about.
+// becomeQuery makes the call read the store below as of the time, or the entry, that its scope asks about.
 func (c *Call) becomeQuery(ctx context.Context, below store.Store) error {
 	entry := c.RewoundToEntry
 	if entry == nil {
@@ -119,11 +119,11 @@ func (c *Call) becomeQuery(ctx context.Context, below store.Store) error {
 	return c.RewindToEntry(ctx, below, k, entry.Seq)
 }
 
-// With returns a call that sees the store as c does, but answers another request. If the operator acts for an officer
+// With returns a call that sees the store as c does, but has another scope. If the operator acts for an officer
 // in c, they do so in the result too. c does not change.
-func (c *Call) With(request snapshot.Request) *Call {
+func (c *Call) With(scope snapshot.Scope) *Call {
 	derived := newCall(c.Snapshot)
-	derived.Request = request
+	derived.Scope = scope
 	derived.Rights.ActAs(c.Rights.Actor())
 	return derived
 }

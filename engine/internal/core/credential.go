@@ -28,15 +28,15 @@ type Credential struct {
 // hooks if it resets a password. Call it before the credential is issued, so that none works that the register does
 // not show. It is for a package that signs officers in, and checks no right.
 func (e *Engine) RecordCredential(ctx context.Context, cred Credential) error {
-	request := e.As(cred.By)
+	scope := e.As(cred.By)
 	if cred.By.Officer == "" {
-		request = e.Operator()
+		scope = e.Operator()
 	}
 
 	district := cred.For.District
 
 	// readCtx caches the registers, so the change below uses ctx, with which it sees every new record.
-	readCtx, call, err := Begin(ctx, request, Present)
+	readCtx, call, err := Begin(ctx, scope, Present)
 	if err != nil {
 		return err
 	}

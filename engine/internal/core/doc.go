@@ -2,7 +2,7 @@
 // from a public type to the store, and the public documentation shows none of it.
 //
 // The public types Engine and Client each embed a [Handle]. [Unwrap] returns what it holds: an [Engine], which does
-// the work that has no caller, or the request of a client. A method that acts for a client passes that request to
+// the work that has no caller, or the scope of a client. A method that acts for a client passes that scope to
 // [Begin], checks the right through the [Call] that it gets, and then reads or writes:
 //
 //	ctx, call, err := core.Begin(ctx, core.Unwrap(client), core.Query)
@@ -16,5 +16,5 @@
 //   - lookup finds what a number, key or name refers to: call.Find.
 //   - listing lists and searches: call.List.
 //
-// Commands are not here. Package engine prepares them, and package node commits them.
+// Commands are not here. Package command prepares them, and package node commits them.
 package core

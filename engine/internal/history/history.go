@@ -23,6 +23,7 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/sla"
 )
 
 // LogSkew is how much earlier than the entry before it in a district's log a command may be dated.
@@ -271,7 +272,7 @@ func (h *History) cancel(entries []Entry) {
 		case e.Kind == casefile.Expired, e.Kind == casefile.Warned, e.Kind == casefile.TargetMissed:
 			// The case's clocks are counted again, and would record the same expiry twice. The limit of a visit belongs
 			// to a step that did take that long, so its record stands.
-			if e.Deadline.Timer != procedure.VisitClock {
+			if e.Deadline.Timer != sla.Step {
 				e.Refuted = true
 			}
 		}
@@ -341,7 +342,7 @@ func (h *History) snapshot() *casefile.Case {
 		c.Children = []casefile.Child{*recalled}
 	}
 
-	c.Clocks = cloneTimers(c.Clocks)
+	c.Timers = cloneTimers(c.Timers)
 	c.Periods = cloneTimers(c.Periods)
 	c.Visit.Pauses = append([]calendar.Pause(nil), c.Visit.Pauses...)
 	c.Visit.Past = slices.Clone(c.Visit.Past)
@@ -349,8 +350,8 @@ func (h *History) snapshot() *casefile.Case {
 }
 
 // cloneTimers returns copies of timers that share no list with them.
-func cloneTimers(timers []casefile.Timer) []casefile.Timer {
-	clones := make([]casefile.Timer, len(timers))
+func cloneTimers(timers []sla.Timer) []sla.Timer {
+	clones := make([]sla.Timer, len(timers))
 	for i, timer := range timers {
 		timer.Pauses = append([]calendar.Pause(nil), timer.Pauses...)
 		timer.Past = slices.Clone(timer.Past)

@@ -12,11 +12,12 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
-	"github.com/motcua/motcua/engine/testenv"
+	"github.com/motcua/motcua/engine/sla"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -101,7 +102,7 @@ func (d *district) wander(t *rapid.T) (entries []casefile.Entry, now time.Time) 
 func TestAHistoryIsTheFoldOfItsJournal(t *testing.T) {
 	d := newDistrict(t)
 	stood := cmp.Options{
-		cmpopts.EquateEmpty(), cmpopts.IgnoreUnexported(casefile.Case{}, casefile.PastLimit{}),
+		cmpopts.EquateEmpty(), cmpopts.IgnoreUnexported(casefile.Case{}, sla.PastLimit{}),
 		cmpopts.IgnoreFields(casefile.Case{}, "Data", "Documents", "Lacks", "StateCounts", "EventCounts", "Children"),
 	}
 	rapid.Check(t, func(r *rapid.T) {
@@ -141,7 +142,7 @@ func TestAHistoryIsTheFoldOfItsJournal(t *testing.T) {
 		if err != nil {
 			r.Fatal(err)
 		}
-		same := cmp.Options{cmpopts.EquateEmpty(), cmpopts.IgnoreUnexported(casefile.Case{}, casefile.PastLimit{}, history.History{}), cmp.Comparer(func(a, b *calendar.Calendar) bool { return a == b }),
+		same := cmp.Options{cmpopts.EquateEmpty(), cmpopts.IgnoreUnexported(casefile.Case{}, history.History{}), cmp.Comparer(func(a, b *calendar.Calendar) bool { return a == b }),
 			cmp.Comparer(func(a, b *procedure.Machine) bool { return a == b }), cmp.Comparer(func(a, b *procedure.Move) bool { return a == b }), cmpopts.IgnoreFields(history.History{}, "Register")}
 		if diff := cmp.Diff(then, later, same); diff != "" {
 			r.Fatalf("until %v: %s", until, diff)

@@ -6,12 +6,13 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/sla"
 )
 
 // Recount is a run of a timer to which a corrected calendar gave a later due date afterwards. The entries of the run
 // keep the due date of their time, so whoever judges the run must ask [History.DueOf] or [History.Expiry].
 type Recount struct {
-	// Timer is a clock's name or procedure.VisitClock.
+	// Timer is a clock's name or sla.Step.
 	Timer       string
 	Run         int
 	OldDue, Due time.Time
@@ -25,7 +26,7 @@ type Recount struct {
 func (h *History) noteRecounts(e *casefile.Entry) {
 	for i := range e.TimerChanges {
 		change := &e.TimerChanges[i]
-		if change.Kind == casefile.TimerRecount && e.Kind == casefile.Recomputed {
+		if change.Kind == sla.Recount && e.Kind == casefile.Recomputed {
 			recount := Recount{Timer: change.Timer, Run: change.Run, OldDue: change.OldDue, Due: change.Due, Entry: e}
 			h.Recounts = append(h.Recounts, recount)
 		}
@@ -53,12 +54,12 @@ func (h *History) recountLiftedBy(e *casefile.Entry) *Recount {
 }
 
 // DueOf returns the due date of a timer from an entry's Before, after all recounts of its run.
-func (h *History) DueOf(t *casefile.Timer) time.Time {
+func (h *History) DueOf(t *sla.Timer) time.Time {
 	return h.recountedDue(t.Name, t.Run, t.Due)
 }
 
 // WasLateAt reports whether a timer from an entry's Before had expired at an instant, after all recounts of its run.
-func (h *History) WasLateAt(t *casefile.Timer, at time.Time) bool {
+func (h *History) WasLateAt(t *sla.Timer, at time.Time) bool {
 	due := h.DueOf(t)
 	return t.Expired && (due.Equal(t.Due) || at.After(due))
 }
@@ -180,8 +181,8 @@ func (h *History) CorrectInHindsight(later []*casefile.Entry) {
 	}
 
 	h.correctTimer(&h.Case.Visit)
-	for i := range h.Case.Clocks {
-		h.correctTimer(&h.Case.Clocks[i])
+	for i := range h.Case.Timers {
+		h.correctTimer(&h.Case.Timers[i])
 	}
 }
 
@@ -190,7 +191,7 @@ func (h *History) CorrectInHindsight(later []*casefile.Entry) {
 func (h *History) noteRecomputed(e *casefile.Entry) {
 	for i := range e.TimerChanges {
 		change := &e.TimerChanges[i]
-		givesMoreTime := change.Kind == casefile.TimerRecompute && change.Due.After(change.OldDue)
+		givesMoreTime := change.Kind == sla.Recompute && change.Due.After(change.OldDue)
 		if !givesMoreTime {
 			continue
 		}
@@ -204,7 +205,7 @@ func (h *History) noteRecomputed(e *casefile.Entry) {
 }
 
 // correctTimer gives a timer of Case and its past limits the due dates of their last recounts.
-func (h *History) correctTimer(t *casefile.Timer) {
+func (h *History) correctTimer(t *sla.Timer) {
 	end := h.Until
 	if !t.Active {
 		end = t.Stopped

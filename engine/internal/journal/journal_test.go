@@ -15,8 +15,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"pgregory.net/rapid"
 
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/internal/journal"
-	"github.com/motcua/motcua/engine/testenv"
 )
 
 func init() { testenv.FixProperties(20) }

@@ -3,7 +3,7 @@
 //
 //	n := node.New(node.Config{Store: s, Log: log, LocalNow: time.Now, Lease: 5 * time.Second})
 //	go n.Scheduler.Run(ctx, time.Second)
-//	tx, err := n.Cases.Load(ctx, txn.Request{Key: key, At: now}) // then Decide and Commit
+//	tx, err := n.Cases.Load(ctx, txn.Target{Key: key, At: now}) // then Decide and Commit
 //
 // The parts are in the packages below this one. Each imports only those that are listed before it:
 //

@@ -116,10 +116,10 @@ func (c *Case) ChildAccount(id string) *view.Account {
 
 func (w accountWriter) write() *view.Account {
 	doc := &view.Account{
-		Spans:  mapSlice(w.shown.Spans, func(span account.Span) view.Span { return w.span(&span) }),
-		Steps:  mapSlice(w.shown.Rows, w.row),
-		Late:   seconds(w.shown.Lateness),
-		Shares: w.shares(),
+		Spans:       mapSlice(w.shown.Spans, func(span account.Span) view.Span { return w.span(&span) }),
+		Steps:       mapSlice(w.shown.Rows, w.row),
+		LateSeconds: seconds(w.shown.Lateness),
+		Shares:      w.shares(),
 	}
 	doc.Notes = w.notes()
 	return doc
@@ -145,16 +145,16 @@ func (w accountWriter) span(span *account.Span) view.Span {
 // row describes the time that a step, a wait or a gap has used, and who is charged with its excess.
 func (w accountWriter) row(row *account.Row) view.AccountRow {
 	doc := view.AccountRow{
-		Step:    orNull(row.Step),
-		Used:    seconds(row.Used),
-		Excess:  seconds(row.Excess),
-		Charges: []view.Charge{},
-		Title:   w.rowTitle(row),
-		Note:    w.rowNote(row),
-		Spans:   mapSlice(row.Spans, w.span),
+		Step:          orNull(row.Step),
+		UsedSeconds:   seconds(row.Used),
+		ExcessSeconds: seconds(row.Excess),
+		Charges:       []view.Charge{},
+		Title:         w.rowTitle(row),
+		Note:          w.rowNote(row),
+		Spans:         mapSlice(row.Spans, w.span),
 	}
 	if row.HasAllowance { // a wait for requests, for one, has none, which must not read as zero time allowed
-		doc.Allowed = new(seconds(row.Allowed))
+		doc.AllowedSeconds = new(seconds(row.Allowed))
 	}
 
 	charges := row.Charges

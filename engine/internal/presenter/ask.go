@@ -179,12 +179,12 @@ func (c *Case) OpeningDocuments() []procedure.Need {
 // several, each is given with its title. These are the limits that a receipt states: a district's shorter one is only a
 // target for its officers.
 func (c *Case) TimeAllowed() string {
-	deadlines := slices.DeleteFunc(slices.Clone(c.Machine.Clocks), func(k *procedure.Clock) bool { return k.IsPeriod })
+	deadlines := slices.DeleteFunc(slices.Clone(c.Machine.Timers), func(k *procedure.Timer) bool { return k.IsPeriod })
 	if len(deadlines) == 1 {
 		return allowanceForApplicants(deadlines[0].Within).In(c.Lang)
 	}
 
-	limits := mapSlice(deadlines, func(clock *procedure.Clock) string {
+	limits := mapSlice(deadlines, func(clock *procedure.Timer) string {
 		return i18n.T("%s: %s", clock.Title, allowanceForApplicants(clock.Within)).In(c.Lang)
 	})
 	return strings.Join(limits, ". ")

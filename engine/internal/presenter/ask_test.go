@@ -6,6 +6,7 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/sla"
 )
 
 func TestAnApplicantIsToldOfEachCutOffOnce(t *testing.T) {
@@ -16,7 +17,7 @@ func TestAnApplicantIsToldOfEachCutOffOnce(t *testing.T) {
 			t.Fatal(err)
 		}
 		limit.CutOff = cutOffHour * 60
-		return procedure.GuardedLimit{Limit: procedure.Limit{Limit: limit}}
+		return procedure.GuardedLimit{Limit: sla.Limit{Limit: limit}}
 	}
 
 	for want, limits := range map[string][]procedure.GuardedLimit{

@@ -15,6 +15,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/sla"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -186,7 +187,7 @@ func (c *Case) addDueDates(doc *view.Case, status *casefile.Status) {
 		}
 	}
 
-	doc.Overdue = file.IsOverdue(c.Machine)
+	doc.AnyOverdue = file.IsOverdue(c.Machine)
 }
 
 // taskID identifies a run of a task by its step and its input. The number of the visit would not be enough: it is
@@ -292,7 +293,7 @@ func (c *Case) dueText(status *casefile.Status) string {
 	}
 
 	date := func(at time.Time, timer string, notes ...string) string {
-		if clock := c.Machine.Clock(timer); clock != nil {
+		if clock := c.Machine.Timer(timer); clock != nil {
 			notes = append(notes, cmp.Or(clock.Title.In(c.Lang), timer))
 		}
 		return c.FormatDue(at) + inParentheses(notes, ", ")
@@ -323,7 +324,7 @@ func emptyDetail(summary view.Case) view.CaseDetail {
 		Case:              summary,
 		Values:            map[string]string{},
 		Classes:           []string{},
-		Clocks:            []view.Clock{},
+		Timers:            []view.Timer{},
 		Documents:         []view.CaseDocument{},
 		Children:          []view.Child{},
 		EarlierObjections: []view.Child{},
@@ -349,14 +350,14 @@ func (c *Case) Detail() (view.CaseDetail, error) {
 	doc.Fields = c.fields(doc.Values)
 
 	doc.Classes = append(doc.Classes, c.File.Classes...)
-	for i := range c.File.Clocks {
-		doc.Clocks = append(doc.Clocks, c.clock(&c.File.Clocks[i]))
+	for i := range c.File.Timers {
+		doc.Timers = append(doc.Timers, c.timer(&c.File.Timers[i]))
 	}
 	for i := range c.File.Periods {
-		period := c.clock(&c.File.Periods[i])
+		period := c.timer(&c.File.Periods[i])
 		period.IsPeriod = true
 		period.Overdue = false // a period only measures time, so its end makes nobody late
-		doc.Clocks = append(doc.Clocks, period)
+		doc.Timers = append(doc.Timers, period)
 	}
 
 	doc.Journal = c.Journal()
@@ -367,7 +368,7 @@ func (c *Case) Detail() (view.CaseDetail, error) {
 
 	doc.Account = c.ownAccount()
 	for _, span := range c.Account().Spans {
-		doc.Time += span.Time.Microseconds()
+		doc.WorkingMicroseconds += span.Time.Microseconds()
 	}
 
 	doc.Settled = timeOrNull(c.History.Settled)
@@ -387,9 +388,9 @@ func (c *Case) Detail() (view.CaseDetail, error) {
 	return doc, nil
 }
 
-// clock describes the latest run of a timer.
-func (c *Case) clock(t *casefile.Timer) view.Clock {
-	doc := view.Clock{
+// timer describes the latest run of a timer.
+func (c *Case) timer(t *sla.Timer) view.Timer {
+	doc := view.Timer{
 		Name:        t.Name,
 		Running:     t.Active,
 		Paused:      t.Paused(),
@@ -401,7 +402,7 @@ func (c *Case) clock(t *casefile.Timer) view.Clock {
 		Promised:    timeOrNull(t.Promised),
 		Provisional: view.IsProvisional(c.Calendar(), t.Due),
 	}
-	if def := c.Machine.Clock(t.Name); def != nil { // the step's timer is no clock, and gets its title in prove
+	if def := c.Machine.Timer(t.Name); def != nil { // the step's timer is no clock, and gets its title in prove
 		doc.Title = def.Title.In(c.Lang)
 	}
 
@@ -413,7 +414,7 @@ func (c *Case) clock(t *casefile.Timer) view.Clock {
 
 // stoppedAfterDue reports whether a timer has stopped, and did so after its due date. Expired need not be set then:
 // an earlier receipt that moves the due date of a stopped timer records no expiry.
-func stoppedAfterDue(t *casefile.Timer) bool {
+func stoppedAfterDue(t *sla.Timer) bool {
 	return !t.Active && !t.Due.IsZero() && t.Stopped.After(t.Due)
 }
 

@@ -77,6 +77,6 @@ func (c *Case) PreviewDue(opening casefile.Command, now time.Time) *time.Time {
 		}
 	}
 
-	due, _ := PromisedDue(file.Clocks)
+	due, _ := PromisedDue(file.Timers)
 	return timeOrNull(due)
 }

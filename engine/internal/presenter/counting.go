@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/internal/account"
+	"github.com/motcua/motcua/engine/sla"
 )
 
 // IsCounted reports whether the case may count in figures. A voided case does only if it was already late, and no other
@@ -54,7 +54,7 @@ func (c *Case) WasOverdueAt(at time.Time) bool {
 // among the clocks that ran then as [casefile.Case.ResultTimer] does among those that run now.
 func (c *Case) setResultDueAt(name string, at time.Time) bool {
 	timer := c.File.Timer(name)
-	return !slices.ContainsFunc(c.File.Clocks, func(other casefile.Timer) bool {
+	return !slices.ContainsFunc(c.File.Timers, func(other sla.Timer) bool {
 		wasRunning := other.Active || !other.Stopped.Before(at)
 		takesPrecedence := cmp.Or(other.FirstStarted.Compare(timer.FirstStarted), timer.Due.Compare(other.Due)) < 0
 		return wasRunning && takesPrecedence

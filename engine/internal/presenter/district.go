@@ -229,7 +229,7 @@ func Allowances(
 		doc.Tightened = append(doc.Tightened, "«"+title.In(lang)+"»: "+describeLimits(limits, lang))
 	}
 
-	for _, clock := range m.Clocks {
+	for _, clock := range m.Timers {
 		add(clock.Name, clock.Title)
 	}
 	for _, state := range m.States {
@@ -254,7 +254,7 @@ func Tightened(
 	}
 
 	// Going by the procedure, and not by the map, leaves out any name that this version does not have.
-	for _, clock := range m.Clocks {
+	for _, clock := range m.Timers {
 		add(clock.Name)
 	}
 	for _, state := range m.States {

@@ -9,26 +9,26 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/sla"
 	"github.com/motcua/motcua/engine/view"
 )
 
 // Dues proves the due dates of the case, the earliest first. clock selects one limit by name,
-// procedure.VisitClock for the step; there is none if it has never run. For "", Dues returns
+// sla.Step for the step; there is none if it has never run. For "", Dues returns
 // all active limits or, for an ended case, the last run of each clock.
 func (c *Case) Dues(clock string) ([]view.CaseDue, error) {
 	timers := c.selectTimers(clock)
-	earliest := func(t *casefile.Timer) time.Time {
+	earliest := func(t *sla.Timer) time.Time {
 		if !t.Target.IsZero() && t.Target.Before(t.Due) {
 			return t.Target
 		}
 		return t.Due
 	}
-	slices.SortStableFunc(timers, func(a, b *casefile.Timer) int { return CompareTimes(earliest(a), earliest(b)) })
+	slices.SortStableFunc(timers, func(a, b *sla.Timer) int { return CompareTimes(earliest(a), earliest(b)) })
 
 	dues := make([]view.CaseDue, len(timers))
 	for i, timer := range timers {
-		dues[i] = view.CaseDue{Clock: c.clock(timer), Basis: []string{}, Changes: c.dueChanges(timer)}
+		dues[i] = view.CaseDue{Timer: c.timer(timer), Basis: []string{}, Changes: c.dueChanges(timer)}
 		if err := c.prove(&dues[i], timer); err != nil {
 			return nil, err
 		}
@@ -37,18 +37,18 @@ func (c *Case) Dues(clock string) ([]view.CaseDue, error) {
 }
 
 // selectTimers returns the timers that the argument of [Case.Dues] selects.
-func (c *Case) selectTimers(clock string) []*casefile.Timer {
+func (c *Case) selectTimers(clock string) []*sla.Timer {
 	file := c.File
-	var timers []*casefile.Timer
+	var timers []*sla.Timer
 
 	// The step's timer is active for as long as the case is open, even during a pause.
-	wantsStep := clock == "" || clock == procedure.VisitClock
+	wantsStep := clock == "" || clock == sla.Step
 	if wantsStep && file.Visit.Active {
-		timers = append(timers, file.Timer(procedure.VisitClock))
+		timers = append(timers, file.Timer(sla.Step))
 	}
 
-	for i := range file.Clocks {
-		timer := &file.Clocks[i]
+	for i := range file.Timers {
+		timer := &file.Timers[i]
 		// No clock runs in an ended case, so its stopped clocks are shown: they prove whether it was on time.
 		isShownByDefault := timer.Active || file.Ended()
 		if timer.Name == clock || (clock == "" && isShownByDefault) {
@@ -67,12 +67,12 @@ func CompareTimes(a, b time.Time) int {
 }
 
 // prove adds to a timer's document how the limit of its last run is counted, with a proof if it can be counted.
-func (c *Case) prove(doc *view.CaseDue, timer *casefile.Timer) error {
+func (c *Case) prove(doc *view.CaseDue, timer *sla.Timer) error {
 	// The limit is declared by a clock, or else by the current state.
 	state := c.Machine.State(c.File.State)
 	within := &state.Within
 	name := state.Name
-	if def := c.Machine.Clock(timer.Name); def != nil {
+	if def := c.Machine.Timer(timer.Name); def != nil {
 		doc.Basis = nonNil(def.Basis)
 		within = &def.Within
 		name = timer.Name
@@ -82,7 +82,7 @@ func (c *Case) prove(doc *view.CaseDue, timer *casefile.Timer) error {
 
 	// Only a step whose limit is a share of the case's total has a published time.
 	published, _ := casefile.PublishedTime(c.Machine, c.File)
-	if timer.Name == procedure.VisitClock && published.N > 0 {
+	if timer.Name == sla.Step && published.N > 0 {
 		// BaseLimit is the limit without extensions. Only some changes set it, such as a migration or an extension
 		// together with a clock. While it is zero, Limit stands in, although that includes any extension of the step.
 		allowed := cmp.Or(timer.BaseLimit, timer.Limit).Limit
@@ -141,7 +141,7 @@ func (c *Case) prove(doc *view.CaseDue, timer *casefile.Timer) error {
 
 // pausesToProve returns the pauses of a timer's last run. If the timer was stopped while paused, the last pause is
 // left open: the timer never ran again, so it got no new due date.
-func pausesToProve(t *casefile.Timer) []calendar.Pause {
+func pausesToProve(t *sla.Timer) []calendar.Pause {
 	last := len(t.Pauses) - 1
 	stoppedWhilePaused := !t.Active && last >= 0 && t.Due.IsZero() && t.Pauses[last].To.Equal(t.Stopped)
 	if !stoppedWhilePaused {
@@ -155,7 +155,7 @@ func pausesToProve(t *casefile.Timer) []calendar.Pause {
 
 // calendarOf returns the calendar that gave a timer its due date. A timer that has stopped keeps the calendar of that
 // time, unless a later entry counted it again.
-func (c *Case) calendarOf(t *casefile.Timer) *calendar.Calendar {
+func (c *Case) calendarOf(t *sla.Timer) *calendar.Calendar {
 	if t.Active { // a correction of the calendar recomputes an active timer, so it goes by the case's current calendar
 		return c.Register.Calendar(c.File.Calendar)
 	}
@@ -163,16 +163,16 @@ func (c *Case) calendarOf(t *casefile.Timer) *calendar.Calendar {
 	// A stopped timer can still be backdated or recounted. Such a change tells the calendar only if it produced the due
 	// date that the timer has now; a recount, for one, may concern an earlier run or a past limit instead. A migration
 	// tells nothing, because it keeps the limit and the due date of a stopped timer.
-	setsDue := func(change casefile.TimerChange) bool {
+	setsDue := func(change sla.Change) bool {
 		if change.Timer != t.Name {
 			return false
 		}
 		switch change.Kind {
-		case casefile.TimerStop:
+		case sla.Stop:
 			return true
-		case casefile.TimerBackdate:
+		case sla.Backdate:
 			return change.Due.Equal(t.Due)
-		case casefile.TimerRecount:
+		case sla.Recount:
 			return change.Run == t.Run && change.Due.Equal(t.Due)
 		}
 		return false
@@ -189,7 +189,7 @@ func (c *Case) calendarOf(t *casefile.Timer) *calendar.Calendar {
 }
 
 // publishedTime sets the time that the table publishes for a step beside the time that this case allows.
-func publishedTime(share procedure.Limit, published, allowed calendar.Limit) i18n.Text {
+func publishedTime(share sla.Limit, published, allowed calendar.Limit) i18n.Text {
 	switch {
 	case share.IsRest:
 		return i18n.T("No time is published for this step; this case allows %s.", hoursAndMinutes(allowed))

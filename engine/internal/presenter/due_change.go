@@ -6,13 +6,13 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/history"
-	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/sla"
 	"github.com/motcua/motcua/engine/view"
 )
 
 // dueChanges returns the entries that explain why the last run of a timer is not simply due its limit after the
 // entry that started it.
-func (c *Case) dueChanges(t *casefile.Timer) []view.DueChange {
+func (c *Case) dueChanges(t *sla.Timer) []view.DueChange {
 	changes := []view.DueChange{}
 	entries := casefile.WithoutTakenBack(c.Entries)
 	for i := range entries {
@@ -23,7 +23,7 @@ func (c *Case) dueChanges(t *casefile.Timer) []view.DueChange {
 				continue
 			}
 
-			if change.Kind == casefile.TimerStart { // what was found so far belongs to an earlier run
+			if change.Kind == sla.Start { // what was found so far belongs to an earlier run
 				changes = changes[:0]
 			}
 			for _, why := range c.causes(e, change, t) {
@@ -40,14 +40,14 @@ func (c *Case) dueChanges(t *casefile.Timer) []view.DueChange {
 		changes = append(changes, view.DueChange{
 			Entry: pending.Request,
 			At:    pending.At,
-			Kind:  casefile.TimerBackdate,
+			Kind:  sla.Backdate,
 			Why:   c.say("an earlier receipt, at %s, does not count until a head confirms it", stated),
 		})
 	}
 	return changes
 }
 
-func (c *Case) dueChange(e *casefile.Entry, change *casefile.TimerChange, why string) view.DueChange {
+func (c *Case) dueChange(e *casefile.Entry, change *sla.Change, why string) view.DueChange {
 	doc := view.DueChange{
 		Entry: e.Seq,
 		At:    e.At,
@@ -57,29 +57,29 @@ func (c *Case) dueChange(e *casefile.Entry, change *casefile.TimerChange, why st
 		To:    timeOrNull(change.Due),
 	}
 
-	if change.Kind == casefile.TimerExtend || change.Kind == casefile.TimerFollow {
+	if change.Kind == sla.Extend || change.Kind == sla.Follow {
 		doc.Added = orNull(change.Added.Text().In(c.Lang))
 	}
 	return doc
 }
 
 // causes says what a change of an entry did to the last run of t. It returns nil if there is nothing to explain.
-func (c *Case) causes(e *casefile.Entry, change *casefile.TimerChange, t *casefile.Timer) []string {
+func (c *Case) causes(e *casefile.Entry, change *sla.Change, t *sla.Timer) []string {
 	var why string
 	switch {
-	case change.Kind == casefile.TimerInherit:
+	case change.Kind == sla.Inherit:
 		return c.inheritedCauses(change)
 	// A start needs an explanation if a step got more than its declared limit, if a clock counts from zero again, or if
 	// a clock starts or resumes at an earlier time than that of the entry.
-	case change.Kind == casefile.TimerStart && change.Timer == procedure.VisitClock:
+	case change.Kind == sla.Start && change.Timer == sla.Step:
 		why = c.stepCause(change, t)
-	case change.Kind == casefile.TimerStart && change.Run > 1:
+	case change.Kind == sla.Start && change.Run > 1:
 		return c.restartCauses(e, change, t)
-	case change.Kind == casefile.TimerStart, change.Kind == casefile.TimerResume:
+	case change.Kind == sla.Start, change.Kind == sla.Resume:
 		why = c.startCause(e, change)
-	case change.Kind == casefile.TimerRecount && (change.Past > 0 || change.Run != t.Run):
+	case change.Kind == sla.Recount && (change.Past > 0 || change.Run != t.Run):
 		return nil // it concerns a limit that no longer applies
-	case !change.OldDue.Equal(change.Due), change.Kind == casefile.TimerExtend, change.Kind == casefile.TimerCorrectExtension:
+	case !change.OldDue.Equal(change.Due), change.Kind == sla.Extend, change.Kind == sla.CorrectExtension:
 		// An extension or its correction is explained even if the due date is the same, as it is for a paused timer that
 		// has none.
 		why = c.moveCause(e, change)
@@ -92,9 +92,9 @@ func (c *Case) causes(e *casefile.Entry, change *casefile.TimerChange, t *casefi
 }
 
 // inheritedCauses describes a clock that was taken over from a voided case, and the extensions that came with it.
-func (c *Case) inheritedCauses(change *casefile.TimerChange) []string {
-	clocks := c.File.Predecessor.Clocks
-	clock := &clocks[slices.IndexFunc(clocks, func(t casefile.Timer) bool { return t.Name == change.Timer })]
+func (c *Case) inheritedCauses(change *sla.Change) []string {
+	clocks := c.File.Predecessor.Timers
+	clock := &clocks[slices.IndexFunc(clocks, func(t sla.Timer) bool { return t.Name == change.Timer })]
 	zone := c.Calendar().Zone()
 
 	started := view.FormatTime(clock.Started, zone)
@@ -110,7 +110,7 @@ func (c *Case) inheritedCauses(change *casefile.TimerChange) []string {
 }
 
 // restartCauses says that a clock counts from zero again, and when it first ran out if an earlier run was late.
-func (c *Case) restartCauses(e *casefile.Entry, change *casefile.TimerChange, t *casefile.Timer) []string {
+func (c *Case) restartCauses(e *casefile.Entry, change *sla.Change, t *sla.Timer) []string {
 	causes := []string{c.say("the limit had stopped, and counts again from zero")}
 	if why := c.startCause(e, change); why != "" {
 		causes = append(causes, why)
@@ -127,10 +127,10 @@ func (c *Case) restartCauses(e *casefile.Entry, change *casefile.TimerChange, t 
 }
 
 // stepCause explains why the current step began with more than its declared limit, or returns "".
-func (c *Case) stepCause(change *casefile.TimerChange, t *casefile.Timer) string {
+func (c *Case) stepCause(change *sla.Change, t *sla.Timer) string {
 	limits := c.Machine.State(c.File.State).Within.Limits
 	hasMigrated := len(c.File.Former) > 0
-	hasGivenLimit := c.File.Limit != procedure.Limit{} // a request, whose parent has chosen the limit
+	hasGivenLimit := c.File.Limit != sla.Limit{} // a request, whose parent has chosen the limit
 	if change.Run != t.Run || change.LimitIndex >= len(limits) || hasMigrated || hasGivenLimit {
 		return ""
 	}
@@ -143,7 +143,7 @@ func (c *Case) stepCause(change *casefile.TimerChange, t *casefile.Timer) string
 }
 
 // startCause explains why a clock started or resumed before the entry was made, or returns "".
-func (c *Case) startCause(e *casefile.Entry, change *casefile.TimerChange) string {
+func (c *Case) startCause(e *casefile.Entry, change *sla.Change) string {
 	// A Supplied entry, which records that the requested documents have come, may take effect earlier as a whole, so
 	// that time is in Effective. A move has it in KeptStart: a time of receipt, or when the applicant came.
 	start := change.KeptStart
@@ -159,7 +159,7 @@ func (c *Case) startCause(e *casefile.Entry, change *casefile.TimerChange) strin
 	isFromVoidedCase := !c.File.Predecessor.Receipt.IsZero() && !start.Equal(c.File.Arrived)
 
 	switch {
-	case change.Kind == casefile.TimerResume:
+	case change.Kind == sla.Resume:
 		return c.say("counts again from %s, when the applicant came", when)
 	case e.Kind == casefile.Supplied || !e.StatedSupply().IsZero():
 		return c.say("counts from %s, when the applicant came", when)
@@ -171,29 +171,29 @@ func (c *Case) startCause(e *casefile.Entry, change *casefile.TimerChange) strin
 
 // moveCause explains why a change moved a due date. It returns "" for the kinds that it does not list, such as a pause,
 // which the proof of the due date shows.
-func (c *Case) moveCause(e *casefile.Entry, change *casefile.TimerChange) string {
+func (c *Case) moveCause(e *casefile.Entry, change *sla.Change) string {
 	switch change.Kind {
-	case casefile.TimerExtend:
+	case sla.Extend:
 		return c.say("extended by %s", change.Added.Text())
-	case casefile.TimerFollow:
+	case sla.Follow:
 		// Either the parent has extended this request, or a step has got the time that was added to a clock.
 		if e.IsFromParent() {
 			return c.say("extended by the case that made the request")
 		}
 		return c.say("extended by %s, together with the case's time limit", hoursAndMinutes(change.Added))
-	case casefile.TimerMove: // the limit lasts until the date in a field, which got a new value
+	case sla.Move: // the limit lasts until the date in a field, which got a new value
 		return c.say("date changed")
-	case casefile.TimerCorrect:
+	case sla.Correct:
 		return c.say("a corrected value changed the limit")
-	case casefile.TimerCorrectExtension:
+	case sla.CorrectExtension:
 		return c.correctedExtensionCause(change)
-	case casefile.TimerMigrate:
+	case sla.Migrate:
 		return c.say("the case migrated to another version")
-	case casefile.TimerRecompute:
+	case sla.Recompute:
 		return c.say("the calendar was corrected")
-	case casefile.TimerRecount:
+	case sla.Recount:
 		return c.say("the calendar was corrected after the work had ended")
-	case casefile.TimerBackdate:
+	case sla.Backdate:
 		if history.IsBacklogReceipt(e) {
 			return c.say("the case was received earlier, before the district began to use this procedure here")
 		}
@@ -202,10 +202,10 @@ func (c *Case) moveCause(e *casefile.Entry, change *casefile.TimerChange) string
 	return ""
 }
 
-// correctedExtensionCause is moveCause for a TimerCorrectExtension.
-func (c *Case) correctedExtensionCause(change *casefile.TimerChange) string {
+// correctedExtensionCause is moveCause for a sla.CorrectExtension.
+func (c *Case) correctedExtensionCause(change *sla.Change) string {
 	switch {
-	case change.Timer == procedure.VisitClock: // the extension may be a clock's, whose amount the step does not have
+	case change.Timer == sla.Step: // the extension may be a clock's, whose amount the step does not have
 		return c.say("an extension was corrected")
 	case change.Added == calendar.Limit{}:
 		return c.say("the extension was removed by a correction")

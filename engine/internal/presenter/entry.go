@@ -11,6 +11,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/sla"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -130,11 +131,11 @@ func (c *Case) Entry(entry *casefile.Entry) view.Entry {
 	}
 
 	for i := range entry.TimerChanges {
-		doc.Clocks = append(doc.Clocks, newTimerChange(&entry.TimerChanges[i]))
+		doc.TimerChanges = append(doc.TimerChanges, newTimerChange(&entry.TimerChanges[i]))
 	}
 	if deadline := entry.Deadline; deadline != (casefile.DeadlineEvent{}) {
 		doc.Deadline = &view.DeadlineEvent{
-			Clock:  deadline.Timer,
+			Timer:  deadline.Timer,
 			Run:    deadline.Run,
 			Due:    timeOrNull(deadline.Due),
 			Class:  string(deadline.Class),
@@ -425,7 +426,7 @@ func jsonValue(d *casefile.Datum) any {
 	return d.Value.Text
 }
 
-func newTimerChange(change *casefile.TimerChange) view.TimerChange {
+func newTimerChange(change *sla.Change) view.TimerChange {
 	doc := view.TimerChange{
 		Name:     change.Timer,
 		Kind:     string(change.Kind),
@@ -438,7 +439,7 @@ func newTimerChange(change *casefile.TimerChange) view.TimerChange {
 		Since:    timeOrNull(change.KeptStart),
 	}
 
-	if change.Kind == casefile.TimerExtend || change.Kind == casefile.TimerFollow {
+	if change.Kind == sla.Extend || change.Kind == sla.Follow {
 		doc.Added = change.Added.String()
 	}
 	return doc

@@ -11,6 +11,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/sla"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -385,7 +386,7 @@ func (c *Case) deadline(e *casefile.Entry) string {
 		return c.say("still overdue: ") + what + ", " + due + ": " + holder
 	case e.Kind == casefile.Warned:
 		return c.say("before_title::due soon: ") + what + ", " + due + ": " + holder
-	case e.Deadline.Class == casefile.WaitOver && e.Deadline.Timer != procedure.VisitClock:
+	case e.Deadline.Class == casefile.WaitOver && e.Deadline.Timer != sla.Step:
 		return c.say("period ended: %s, %s", what, due)
 	case e.Deadline.Class == casefile.WaitOver: // nobody is late when a wait runs out, so no holder is named
 		return c.say("waiting period ended, ") + due
@@ -396,54 +397,54 @@ func (c *Case) deadline(e *casefile.Entry) string {
 }
 
 func (c *Case) limitTitle(timer string) string {
-	if timer == procedure.VisitClock {
+	if timer == sla.Step {
 		return c.say("this step")
 	}
-	return c.title(c.Labels.Clocks, timer)
+	return c.title(c.Labels.Timers, timer)
 }
 
 // timerChange describes the effect of an entry on a time limit, or returns "" if it is not
 // worth mentioning.
-func (c *Case) timerChange(change *casefile.TimerChange) string {
+func (c *Case) timerChange(change *sla.Change) string {
 	what := c.limitTitle(change.Timer)
 	due := func() string { return c.formatDueOrNone(change.Due) }
 
 	switch change.Kind {
-	case casefile.TimerStart, casefile.TimerResume:
+	case sla.Start, sla.Resume:
 		// There is no date to give if, for example, the limit is stated only in words or ends beyond the calendar.
 		if change.Due.IsZero() {
 			return ""
 		}
 		return what + c.say(" until ") + due()
-	case casefile.TimerPause:
+	case sla.Pause:
 		return what + c.say(" paused")
-	case casefile.TimerInherit:
-		wasRunning := slices.ContainsFunc(c.File.Predecessor.Clocks, func(t casefile.Timer) bool {
+	case sla.Inherit:
+		wasRunning := slices.ContainsFunc(c.File.Predecessor.Timers, func(t sla.Timer) bool {
 			return t.Name == change.Timer && t.Active
 		})
 		if !wasRunning {
 			return "" // it had stopped, so nothing is due
 		}
 		return c.say("%s taken over from the voided case: %s", what, due())
-	case casefile.TimerRecount:
+	case sla.Recount:
 		// A recount concerns a limit that has ended. For a step or a past limit the wording says so, or the date would
 		// be taken for that of the current one.
-		if change.Timer == procedure.VisitClock {
+		if change.Timer == sla.Step {
 			return c.say("a step that had ended late is due %s", due())
 		}
 		if change.Past > 0 {
 			return c.say("the earlier limit of %s is due %s", what, due())
 		}
 		return what + c.say(" moved to ") + due()
-	case casefile.TimerExtend, casefile.TimerFollow:
+	case sla.Extend, sla.Follow:
 		return what + c.say(" extended until ") + due()
-	case casefile.TimerMove, casefile.TimerRecompute, casefile.TimerCorrect, casefile.TimerCorrectExtension,
-		casefile.TimerBackdate, casefile.TimerMigrate:
+	case sla.Move, sla.Recompute, sla.Correct, sla.CorrectExtension,
+		sla.Backdate, sla.Migrate:
 		if change.Due.Equal(change.OldDue) { // a migration, for one, lists a timer even if its due date stays
 			return ""
 		}
 		return what + c.say(" moved to ") + due()
-	case casefile.TimerPromise:
+	case sla.Promise:
 		return what + c.say(" promised for ") + c.FormatDue(change.Promised)
 	}
 	return "" // a stop sets no date to mention

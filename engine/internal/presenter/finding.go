@@ -171,7 +171,7 @@ func newFinding(f *finding.Finding) view.Finding {
 		WorkingSeconds: f.Lost.Seconds(),
 		Count:          f.Count,
 		Designed:       f.Designed,
-		Clock:          orNull(f.Timer),
+		Timer:          orNull(f.Timer),
 		Entries:        nonNil(f.Cites),
 		Parameters:     ParameterMap(f.Parameters),
 		Asked:          []string{},
@@ -246,7 +246,7 @@ func (d *District) respondentID(p finding.Party) string {
 
 // Timer returns the title of a clock or of the step's limit.
 func (n findingNamer) Timer(name string) i18n.Text {
-	if k := n.machine.Clock(name); k != nil {
+	if k := n.machine.Timer(name); k != nil {
 		return k.Title
 	}
 	return i18n.T("step time limit")

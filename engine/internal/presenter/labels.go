@@ -14,7 +14,7 @@ import (
 // Labels are the titles that a procedure gives to its names.
 type Labels struct {
 	Title                  i18n.Text
-	States, Events, Clocks map[string]i18n.Text
+	States, Events, Timers map[string]i18n.Text
 	Roles, Documents, Data map[string]i18n.Text
 	Choices                map[string]map[string]i18n.Text // by field, then by member of its enumeration
 }
@@ -25,7 +25,7 @@ func NewLabels(machine *procedure.Machine) *Labels {
 		Title:     machine.Title,
 		States:    map[string]i18n.Text{},
 		Events:    titlesByName(machine.Events),
-		Clocks:    map[string]i18n.Text{},
+		Timers:    map[string]i18n.Text{},
 		Roles:     titlesByName(machine.Roles),
 		Documents: map[string]i18n.Text{},
 		Data:      map[string]i18n.Text{},
@@ -47,8 +47,8 @@ func NewLabels(machine *procedure.Machine) *Labels {
 	for _, state := range machine.States {
 		labels.States[state.Name] = state.Title
 	}
-	for _, clock := range machine.Clocks {
-		labels.Clocks[clock.Name] = clock.Title
+	for _, clock := range machine.Timers {
+		labels.Timers[clock.Name] = clock.Title
 	}
 	for _, document := range machine.Documents {
 		labels.Documents[document.Name] = document.Title

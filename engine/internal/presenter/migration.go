@@ -37,7 +37,7 @@ func (c *Case) AddMigration(doc *view.Migration, to *procedure.Machine, result M
 		State:         summary.State,
 		StateTitle:    summary.StateTitle,
 		Holder:        summary.Holder,
-		Overdue:       summary.Overdue,
+		AnyOverdue:    summary.AnyOverdue,
 		ResultOverdue: summary.ResultOverdue,
 		Migrated:      result.Refusal == nil,
 		DueBefore:     summary.BindingDue,
@@ -101,7 +101,7 @@ func (c *Case) movedDues(e *casefile.Entry) []string {
 	for i := range e.TimerChanges {
 		change := &e.TimerChanges[i]
 		title := i18n.T("Limit of the step")
-		if clock := c.Machine.Clock(change.Timer); clock != nil {
+		if clock := c.Machine.Timer(change.Timer); clock != nil {
 			title = clock.Title
 		}
 

@@ -48,7 +48,7 @@ func (c *Case) openingNotice() *string {
 	}
 
 	voided := &c.File.Predecessor
-	if len(voided.Clocks) > 0 {
+	if len(voided.Timers) > 0 {
 		return new(c.say("This case replaces a voided one of the same applicant, and takes over its time limits as they stood"))
 	}
 	if voided.TakesOver(c.Calendar(), c.File.Opened) {

@@ -6,7 +6,7 @@ import (
 
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/sla"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -21,7 +21,7 @@ func (c *Case) Overdue() view.OverdueCase {
 		switch {
 		case e.Kind.ChangesState(): // a new visit begins with a limit of its own, whereas clocks run across visits
 			missedStep = casefile.DeadlineEvent{}
-		case isMissed && e.Deadline.Timer == procedure.VisitClock:
+		case isMissed && e.Deadline.Timer == sla.Step:
 			missedStep = e.Deadline
 		case isMissed:
 			missedClocks = append(missedClocks, e.Deadline)
@@ -41,12 +41,12 @@ func (c *Case) Overdue() view.OverdueCase {
 	title := i18n.T("this step")
 	for _, missed := range missedClocks {
 		// The clock may since have stopped, got a due date that is still ahead, or started again as a new run.
-		isStillOverdue := slices.ContainsFunc(c.File.Clocks, func(t casefile.Timer) bool {
+		isStillOverdue := slices.ContainsFunc(c.File.Timers, func(t sla.Timer) bool {
 			return t.Name == missed.Timer && t.Run == missed.Run && t.Active && t.Expired
 		})
 		if isStillOverdue && CompareTimes(missed.Due, first.Due) < 0 {
 			first = missed
-			title = c.Machine.Clock(missed.Timer).Title
+			title = c.Machine.Timer(missed.Timer).Title
 		}
 	}
 

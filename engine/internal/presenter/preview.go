@@ -6,6 +6,7 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/sla"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -29,7 +30,7 @@ func (c *Case) preview(option *casefile.Option) *view.Preview {
 
 	// The applicant needs a new receipt if what it shows changes. An ended case promises nothing any more, so it needs
 	// none. The receipt shows the due date of a clock, but not that of a step.
-	movesClock := slices.ContainsFunc(doc.Dues, func(due view.MovedDue) bool { return due.Clock != procedure.VisitClock })
+	movesClock := slices.ContainsFunc(doc.Dues, func(due view.MovedDue) bool { return due.Timer != sla.Step })
 	doc.Reprint = !after.Ended() && (movesClock || c.changesValueOnReceipt(after))
 	if doc.Reprint {
 		// The preview of a confirmation lists the confirmers too, but after that command nothing is left to wait for.
@@ -59,7 +60,7 @@ func (c *Case) preview(option *casefile.Option) *view.Preview {
 // previewDues adds the due dates that a correction would move, and the limits that it would change on active timers
 // without a due date. event is the correction, and after is the case as it would leave it.
 func (c *Case) previewDues(doc *view.Preview, event string, after *casefile.Case) {
-	for _, timer := range append(slices.Clip(after.Clocks), after.Visit) {
+	for _, timer := range append(slices.Clip(after.Timers), after.Visit) {
 		old := c.File.Timer(timer.Name)
 		if old == nil { // the correction would start this clock, so there is no date to compare with
 			continue
@@ -67,7 +68,7 @@ func (c *Case) previewDues(doc *view.Preview, event string, after *casefile.Case
 
 		// A correction of values that takes the case back to a wait begins another step, and moves no date of the
 		// present one. previewRequests describes that, but is not called for the other corrections.
-		beginsStep := timer.Name == procedure.VisitClock && after.Visits > c.File.Visits
+		beginsStep := timer.Name == sla.Step && after.Visits > c.File.Visits
 		if beginsStep && event == casefile.EventCorrect {
 			continue
 		}
@@ -89,7 +90,7 @@ func (c *Case) previewDues(doc *view.Preview, event string, after *casefile.Case
 			newText += c.missedNote(!after.IsStepTimer(timer.Name))
 		}
 
-		moved := view.MovedDue{Clock: timer.Name, Old: timeOrNull(old.Due), New: timeOrNull(timer.Due)}
+		moved := view.MovedDue{Timer: timer.Name, Old: timeOrNull(old.Due), New: timeOrNull(timer.Due)}
 		doc.Dues = append(doc.Dues, moved)
 		doc.Effects = append(doc.Effects, newReplacement(c.limitTitle(timer.Name), oldText, newText))
 	}
@@ -97,9 +98,9 @@ func (c *Case) previewDues(doc *view.Preview, event string, after *casefile.Case
 
 // previewPromise adds the date that the apology would promise, if a correction changes it.
 func (c *Case) previewPromise(doc *view.Preview, after *casefile.Case) {
-	for i := range after.Clocks {
-		clock := &after.Clocks[i]
-		if old := c.File.Clock(clock.Name); old != nil && !old.Promised.Equal(clock.Promised) {
+	for i := range after.Timers {
+		clock := &after.Timers[i]
+		if old := c.File.DeclaredTimer(clock.Name); old != nil && !old.Promised.Equal(clock.Promised) {
 			addEffect(doc, c.say("Apology for a delay"), c.say("Promises %s", c.FormatDue(clock.Promised)),
 				c.say("print it again for the applicant"))
 			return // an apology gives all clocks one date
@@ -111,8 +112,8 @@ func (c *Case) previewPromise(doc *view.Preview, after *casefile.Case) {
 // date, it says so. doc must have its Dues already.
 func (c *Case) previewOutcome(doc *view.Preview, preview *casefile.Preview) {
 	title := c.say("label::Case")
-	isOverdue := slices.ContainsFunc(preview.After.Clocks, func(t casefile.Timer) bool { return t.Expired })
-	hasStartedClock := len(preview.After.Clocks) > 0
+	isOverdue := slices.ContainsFunc(preview.After.Timers, func(t sla.Timer) bool { return t.Expired })
+	hasStartedClock := len(preview.After.Timers) > 0
 
 	switch {
 	case preview.Event == casefile.EventReopen:

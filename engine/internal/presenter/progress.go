@@ -7,6 +7,7 @@ import (
 
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/sla"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -52,8 +53,8 @@ func (c *Case) Progress() Progress {
 // addPromise adds the date by which the result of an open case is promised, and whether the case is late.
 func (c *Case) addPromise(doc *Progress) {
 	// If no clock runs, PromisedDue would fall back on the date of a stopped one, which promises nothing any more.
-	if slices.ContainsFunc(c.File.Clocks, func(t casefile.Timer) bool { return t.Active }) {
-		due, _ := PromisedDue(c.File.Clocks)
+	if slices.ContainsFunc(c.File.Timers, func(t sla.Timer) bool { return t.Active }) {
+		due, _ := PromisedDue(c.File.Timers)
 		doc.Promised = timeOrNull(due)
 	}
 
@@ -71,7 +72,7 @@ func (c *Case) addPromise(doc *Progress) {
 	if doc.Promised != nil {
 		doc.IsLate = doc.Promised.Before(c.Now)
 	} else {
-		doc.IsLate = c.Summary().Overdue
+		doc.IsLate = c.Summary().AnyOverdue
 	}
 }
 
@@ -142,7 +143,7 @@ func (c *Case) PromisedAfter(seq int64) time.Time {
 	if seq < int64(len(c.History.Entries)) {
 		after = c.History.Entries[seq].Before
 	}
-	due, _ := PromisedDue(after.Clocks)
+	due, _ := PromisedDue(after.Timers)
 	return due
 }
 

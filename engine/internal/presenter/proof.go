@@ -25,15 +25,15 @@ func Proved(proof *view.CaseProof, state *register.State, entries []casefile.Ent
 		doc.Titles[value.Name] = view.Capitalise(proved.erasedTitle(value.Name))
 	}
 
-	for i := range proved.File.Clocks {
-		timer := &proved.File.Clocks[i]
-		limit := view.ProvedLimit{Clock: proved.clock(timer), Started: timer.Started}
+	for i := range proved.File.Timers {
+		timer := &proved.File.Timers[i]
+		limit := view.ProvedLimit{Timer: proved.timer(timer), Started: timer.Started}
 		if timer.Limit.Unit != 0 { // a limit that lasts until a date, or is stated only in words, has no length
 			limit.Length = timer.Limit.Text().In(lang)
 		}
 		// The check of a proof compares the hash of its definition, but does not parse it. So in a proof that its maker
 		// has sealed, the entries may name a clock that the definition lacks.
-		if clock := proved.Machine.Clock(timer.Name); clock != nil {
+		if clock := proved.Machine.Timer(timer.Name); clock != nil {
 			limit.Basis = clock.Basis
 		}
 		doc.Limits = append(doc.Limits, limit)
@@ -115,9 +115,9 @@ func (c *Case) provedSummary() view.Case {
 	}
 
 	// A wait that has run out makes nobody late.
-	doc.Overdue = file.Visit.Expired && file.Awaited() == ""
+	doc.AnyOverdue = file.Visit.Expired && file.Awaited() == ""
 	if file.IsResultOverdue() {
-		doc.Overdue = true
+		doc.AnyOverdue = true
 		doc.ResultOverdue = true
 		doc.ResultDueText = c.FormatDue(file.ResultTimer().Due)
 	}
@@ -183,8 +183,8 @@ func (t provedTexts) machine(canonical string) *procedure.Machine {
 	}
 
 	for name := range form.Clocks {
-		clock := &procedure.Clock{Name: name, Title: title("clocks", name), Basis: t.list("clocks." + name + ".basis")}
-		machine.Clocks = append(machine.Clocks, clock)
+		clock := &procedure.Timer{Name: name, Title: title("clocks", name), Basis: t.list("clocks." + name + ".basis")}
+		machine.Timers = append(machine.Timers, clock)
 	}
 
 	for name, def := range form.States {

@@ -139,7 +139,7 @@ func (d *District) newChangeDescriber(
 		for _, state := range m.States {
 			describer.limits[m.Name+"/"+state.Name] = state.Title.In(d.Lang)
 		}
-		for _, clock := range m.Clocks {
+		for _, clock := range m.Timers {
 			describer.limits[m.Name+"/"+clock.Name] = clock.Title.In(d.Lang)
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/sla"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -27,7 +28,7 @@ func (c *Case) Slip(kind view.SlipKind, seq int64) (slip view.Slip, ok bool) {
 
 	entry := &hist.Entries[at]
 	after := c.caseAfter(at)
-	due, limit := PromisedDue(after.Clocks)
+	due, limit := PromisedDue(after.Timers)
 	slip = view.Slip{
 		SlipForm:      form,
 		Case:          c.Number,
@@ -59,8 +60,8 @@ func (c *Case) Slip(kind view.SlipKind, seq int64) (slip view.Slip, ok bool) {
 		}
 
 		slip.Corrected = hist.Calendar.Zone().FormatDate(hist.Calendar.DateOf(later.At))
-		if kind == view.SlipReceipt && changesClock(later) {
-			due, limit = PromisedDue(c.caseAfter(i).Clocks)
+		if kind == view.SlipReceipt && changesTimer(later) {
+			due, limit = PromisedDue(c.caseAfter(i).Timers)
 			slip.Limit = limit.In(c.Lang)
 		}
 	}
@@ -91,9 +92,9 @@ func (c *Case) Slip(kind view.SlipKind, seq int64) (slip view.Slip, ok bool) {
 		}
 	case view.SlipApology:
 		// An apology states both the date that was promised until then and the new one.
-		before, _ := PromisedDue(entry.Before.Clocks)
+		before, _ := PromisedDue(entry.Before.Timers)
 		slip.Before = c.slipTime(hist.Calendar, before)
-		due, _ = PromisedDue(c.caseAfter(c.lastPromiseOf(at)).Clocks)
+		due, _ = PromisedDue(c.caseAfter(c.lastPromiseOf(at)).Timers)
 	}
 
 	slip.Due = c.slipDue(hist.Calendar, due)
@@ -143,7 +144,7 @@ func (c *Case) lastPromiseOf(at int) int {
 	return last
 }
 
-func isPromise(change casefile.TimerChange) bool { return change.Kind == casefile.TimerPromise }
+func isPromise(change sla.Change) bool { return change.Kind == sla.Promise }
 
 // caseAfter returns the case as it was just after the entry with the index i in History.
 func (c *Case) caseAfter(i int) *casefile.Case {
@@ -235,8 +236,8 @@ func (c *Case) signerFor(head string, e *history.Entry) string {
 // countsFromStatedReceipt reports whether a clock of the case starts at a confirmed, earlier time of receipt.
 func (c *Case) countsFromStatedReceipt() bool {
 	file := c.File
-	startsAtArrival := func(t casefile.Timer) bool { return t.FirstStarted.Equal(file.Arrived) }
-	return file.Arrived.Before(file.Opened) && slices.ContainsFunc(file.Clocks, startsAtArrival)
+	startsAtArrival := func(t sla.Timer) bool { return t.FirstStarted.Equal(file.Arrived) }
+	return file.Arrived.Before(file.Opened) && slices.ContainsFunc(file.Timers, startsAtArrival)
 }
 
 // receivedAt returns when the applicant came for a receipt that was issued after the opening, by the entry with the
@@ -260,20 +261,20 @@ func (c *Case) backdatedDue(at int) time.Time {
 	isLimitCorrected := false
 	for i := range c.History.Entries {
 		e := &c.History.Entries[i]
-		correctsLimit := e.Kind == casefile.Corrected && changesClock(e)
+		correctsLimit := e.Kind == casefile.Corrected && changesTimer(e)
 		isLimitCorrected = isLimitCorrected || correctsLimit
 		if correctsLimit || e.Kind == casefile.ReceivedEarlier {
 			last = max(last, i)
 		}
 	}
 	if isLimitCorrected {
-		due, _ := PromisedDue(c.caseAfter(last).Clocks)
+		due, _ := PromisedDue(c.caseAfter(last).Timers)
 		return due
 	}
 
 	// Otherwise take the clocks that count from that time, as they were when they first started.
-	var clocks []casefile.Timer
-	for _, timer := range c.File.Clocks {
+	var clocks []sla.Timer
+	for _, timer := range c.File.Timers {
 		if timer.FirstStarted.Equal(c.File.Arrived) {
 			timer.Active = true
 			timer.Due = timer.FirstDue
@@ -286,11 +287,11 @@ func (c *Case) backdatedDue(at int) time.Time {
 	return due
 }
 
-// changesClock reports whether an entry changes a clock of the case. A step's timer promises the applicant nothing, and
+// changesTimer reports whether an entry changes a clock of the case. A step's timer promises the applicant nothing, and
 // the date of an apology is not the receipt's.
-func changesClock(e *history.Entry) bool {
-	isOfClock := func(change casefile.TimerChange) bool {
-		return change.Timer != procedure.VisitClock && !isPromise(change)
+func changesTimer(e *history.Entry) bool {
+	isOfClock := func(change sla.Change) bool {
+		return change.Timer != sla.Step && !isPromise(change)
 	}
 	return slices.ContainsFunc(e.TimerChanges, isOfClock)
 }
@@ -345,7 +346,7 @@ func (c *Case) RegisterRow() view.SlipCase {
 	}
 
 	// No date is promised if, for example, the procedure has no clock or states its limit only in words.
-	if due, _ := PromisedDue(c.File.Clocks); !due.IsZero() {
+	if due, _ := PromisedDue(c.File.Timers); !due.IsZero() {
 		note := view.ProvisionalNote(view.IsProvisional(cal, due)).In(c.Lang)
 		row.Due = cal.Zone().FormatDate(cal.DueDate(due)) + note
 	}
@@ -472,8 +473,8 @@ func issuedSlips(e *casefile.Entry) (kinds []view.SlipKind) {
 // PromisedDue returns the date by which the result is promised, and the limit that sets it.
 // That is the latest date among the running clocks, or among all if none runs, including a
 // date promised in an apology.
-func PromisedDue(clocks []casefile.Timer) (due time.Time, limit i18n.Text) {
-	anyRuns := slices.ContainsFunc(clocks, func(t casefile.Timer) bool { return t.Active })
+func PromisedDue(clocks []sla.Timer) (due time.Time, limit i18n.Text) {
+	anyRuns := slices.ContainsFunc(clocks, func(t sla.Timer) bool { return t.Active })
 	for i := range clocks {
 		timer := &clocks[i]
 		if anyRuns && !timer.Active {
@@ -489,7 +490,7 @@ func PromisedDue(clocks []casefile.Timer) (due time.Time, limit i18n.Text) {
 }
 
 // limitForApplicants formats a limit, and explains its cut-off.
-func limitForApplicants(limit procedure.Limit) i18n.Text {
+func limitForApplicants(limit sla.Limit) i18n.Text {
 	if limit.CutOff <= 0 {
 		return limit.Text()
 	}
@@ -560,7 +561,7 @@ func (c *Case) handovers() []view.SlipHandover {
 func (c *Case) timeliness(from, to *history.HoldingPeriod) string {
 	hist := c.History
 	wasLate := slices.ContainsFunc(hist.Entries[from.Seq-1:to.Seq], func(e history.Entry) bool {
-		return e.IsOverdue() && e.Deadline.Timer == procedure.VisitClock
+		return e.IsOverdue() && e.Deadline.Timer == sla.Step
 	})
 	due := hist.DueOf(&hist.Entries[to.Seq-1].Before.Visit)
 

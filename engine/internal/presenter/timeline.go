@@ -12,6 +12,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/account"
 	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/sla"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -440,7 +441,7 @@ func (b *timelineBuilder) addDue(summary *view.Case) {
 	b.Due = deref(summary.ResultDue)
 	b.IsOverdue = summary.ResultOverdue
 
-	i := slices.IndexFunc(hist.Case.Clocks, func(t casefile.Timer) bool {
+	i := slices.IndexFunc(hist.Case.Timers, func(t sla.Timer) bool {
 		return !t.Active && t.Stopped.Equal(hist.Settled) && !t.Due.IsZero()
 	})
 	if i < 0 { // as while work is still owed; the due date of the summary then stays
@@ -448,7 +449,7 @@ func (b *timelineBuilder) addDue(summary *view.Case) {
 	}
 
 	// That clock stopped when the case was settled, so its due date is the one to compare with.
-	b.Due = hist.Case.Clocks[i].Due
+	b.Due = hist.Case.Timers[i].Due
 	b.IsOverdue = b.Due.Before(hist.Settled)
 	// Calling a case early that produced no result would credit the office with work that it did not do.
 	if !b.IsOverdue && endedWithoutResult(hist) {

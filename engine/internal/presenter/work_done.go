@@ -50,12 +50,12 @@ func (c *Case) Moves() []Move {
 	return moves
 }
 
-// HasMove reports whether one of some moves fits Query.From, Query.To and Query.SentBack.
+// HasMove reports whether one of some moves fits ReportFilter.From, ReportFilter.To and ReportFilter.SentBack.
 func HasMove(moves []Move, query *view.Query) bool {
 	return slices.ContainsFunc(moves, func(move Move) bool {
-		fromFits := query.From == "" || query.From == move.From
-		toFits := query.To == "" || query.To == move.To
-		return fromFits && toFits && (move.SendsBack || !query.SentBack)
+		fromFits := query.Report.From == "" || query.Report.From == move.From
+		toFits := query.Report.To == "" || query.Report.To == move.To
+		return fromFits && toFits && (move.SendsBack || !query.Report.SentBack)
 	})
 }
 
@@ -70,7 +70,8 @@ type OfficerPart struct {
 	Held, Excess  time.Duration // how long they held the case, and how much of that was beyond the allowance
 	// HasFinished reports that they ended the visit, and IsReturn that they did so by sending the case back.
 	HasFinished, IsReturn bool
-	// At decides the period. It is the last instant of their last span or, if that is later, of the move that they made.
+	// At decides the period. It is the last instant of their last span or, if that is later, of the move that they
+	// made.
 	At time.Time
 }
 

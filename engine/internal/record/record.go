@@ -25,6 +25,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/journal"
 	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/sla"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -89,9 +90,9 @@ func lateAfter(m *procedure.Machine, c *casefile.Case) time.Time {
 	if m.State(c.State).Works() {
 		first = timerLateAfter(&c.Visit, c.At)
 	}
-	for i := range c.Clocks {
-		if c.Clocks[i].Active {
-			first = calendar.Sooner(first, timerLateAfter(&c.Clocks[i], c.At))
+	for i := range c.Timers {
+		if c.Timers[i].Active {
+			first = calendar.Sooner(first, timerLateAfter(&c.Timers[i], c.At))
 		}
 	}
 	return first
@@ -99,7 +100,7 @@ func lateAfter(m *procedure.Machine, c *casefile.Case) time.Time {
 
 // timerLateAfter returns the instant after which a timer counts as late, or zero. lastEntry is the time of the case's
 // last entry.
-func timerLateAfter(timer *casefile.Timer, lastEntry time.Time) time.Time {
+func timerLateAfter(timer *sla.Timer, lastEntry time.Time) time.Time {
 	// A timer that is still marked as expired is late, even if it has no due date before the last entry.
 	hasPastDue := !timer.Due.IsZero() && timer.Due.Before(lastEntry)
 	if timer.Expired && !hasPastDue {

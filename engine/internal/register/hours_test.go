@@ -6,8 +6,8 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/internal/register"
-	"github.com/motcua/motcua/engine/testenv"
 )
 
 func init() { testenv.FixProperties(20) }

@@ -91,6 +91,7 @@ func (o *office) engineOn(s store.Store) *engine.Engine {
 	e, err := engine.Open(o.Context(), engine.Config{
 		Store: s, Now: func() time.Time { return o.now }, Skew: -1, Language: i18n.EN,
 		Calendars: func(string) (*calendar.Calendar, error) { return vietnam() },
+		Builtins:  engine.AllBuiltins(),
 	})
 	must(o, err)
 	return e
@@ -338,7 +339,7 @@ var acts = []attack{
 		o.open(march(9, 9), "favoured")
 		o.adopt(march(10, 8), "licence", 2, fifteenDays...)
 		o.now = march(10, 9)
-		_, err := o.engine.Operator().Migrate(o.Context(), engine.Migration{Procedure: "licence", From: 1, To: 2, Reason: "mistyped", Apply: true})
+		_, err := o.engine.Operator().Migrate(o.Context(), engine.Migration{Procedure: "licence", From: 1, To: 2, Reason: "mistyped"})
 		must(o, err)
 		o.do(march(16, 9), "prompt", "an", "grant")
 		o.do(march(20, 9), "favoured", "an", "grant")
@@ -483,7 +484,7 @@ var acts = []attack{
 		migrate := func(at time.Time, to int, limits string) {
 			o.adopt(at, "licence", to, "10 working days}, 5 working days]", limits)
 			o.now = at.Add(time.Hour)
-			_, err := o.engine.Operator().Migrate(o.Context(), engine.Migration{Procedure: "licence", From: to - 1, To: to, Reason: "amended", Apply: true})
+			_, err := o.engine.Operator().Migrate(o.Context(), engine.Migration{Procedure: "licence", From: to - 1, To: to, Reason: "amended"})
 			must(o, err)
 		}
 		for _, name := range []string{"prompt", "corrected", "both", "saved", "saved twice"} {

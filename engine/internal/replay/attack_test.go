@@ -19,13 +19,13 @@ import (
 	"github.com/motcua/motcua/adapters/sqlite"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/audit/seal"
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/backup"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/replay"
-	"github.com/motcua/motcua/engine/seal"
 	"github.com/motcua/motcua/engine/store"
-	"github.com/motcua/motcua/engine/testenv"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -249,7 +249,7 @@ func (s *scene) hasNoFindings() {
 // wantOverdue fails unless that many cases are on the overdue list.
 func (s *scene) wantOverdue(n int) {
 	s.Helper()
-	found, err := s.engine.Operator().Cases(s.Context(), engine.Query{Overdue: true})
+	found, err := s.engine.Operator().Cases(s.Context(), engine.Query{AnyOverdue: true})
 	if err != nil || len(found.Cases) != n {
 		s.Errorf("%d cases are overdue, want %d: %v", len(found.Cases), n, err)
 	}

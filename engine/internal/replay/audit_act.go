@@ -14,6 +14,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/sla"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -156,7 +157,7 @@ func (ca *caseAudit) liftingActs() []act {
 		}
 
 		lifting := recordAct(view.CheckClosure, rec, what, nil)
-		if isStep := run.Timer == procedure.VisitClock; isStep {
+		if isStep := run.Timer == sla.Step; isStep {
 			lifting.what = i18n.T("%v, so that a finished step is no longer late", what)
 			lifting.isEvidence = true // so that its line does not claim that the cases would be late
 		}
@@ -352,8 +353,8 @@ func (ca *caseAudit) hasOtherLimits(before, after *procedure.Machine) bool {
 		return true
 	}
 
-	return slices.ContainsFunc(before.Deadlines(), func(was *procedure.Clock) bool {
-		is := after.Clock(was.Name)
+	return slices.ContainsFunc(before.Deadlines(), func(was *procedure.Timer) bool {
+		is := after.Timer(was.Name)
 		return is == nil || is.IsPeriod || !was.RunsLike(is) || !was.Within.Equal(is.Within)
 	})
 }
@@ -362,14 +363,14 @@ func (ca *caseAudit) hasOtherLimits(before, after *procedure.Machine) bool {
 // another.
 func underVersion(other, pinned *procedure.Machine) func(*casefile.Premises) {
 	// The journal has the runs of such a clock already. The recount must run the rest over the case's visits.
-	isRecorded := func(clock *procedure.Clock) bool {
-		own := pinned.Clock(clock.Name)
+	isRecorded := func(clock *procedure.Timer) bool {
+		own := pinned.Timer(clock.Name)
 		return own != nil && !own.IsPeriod && own.RunsLike(clock)
 	}
 
 	return func(premises *casefile.Premises) {
 		premises.Machine = other
-		premises.Clocks = slices.DeleteFunc(other.Deadlines(), isRecorded)
+		premises.Timers = slices.DeleteFunc(other.Deadlines(), isRecorded)
 	}
 }
 
@@ -391,14 +392,14 @@ func (ca *caseAudit) correctionActs() []act {
 		case casefile.Voided:
 			// A late case that is voided as a duplicate leaves the figures at once. One that is voided for another
 			// reason counts as late until another case replaces it, and refilingActs examines that one.
-			if entry.Correction.DuplicateOf != "" && hasOverdueClock(ca.entries) {
+			if entry.Correction.DuplicateOf != "" && hasOverdueTimer(ca.entries) {
 				acts = append(acts, entryAct(view.CheckCorrection, entry, entry.Correction.By, textVoidedAsDuplicate, nil))
 			}
 
 		case casefile.Reopened:
 			// The reopening has cancelled the entry that made the case late, and the case has not become late again.
 			takenBack := ca.entries[entry.TakesBack-1 : i]
-			if hasOverdueClock(takenBack) && !hasOverdueClock(ca.entries[i:]) {
+			if hasOverdueTimer(takenBack) && !hasOverdueTimer(ca.entries[i:]) {
 				acts = append(acts, entryAct(view.CheckCorrection, entry, entry.Actor, textReopened, nil))
 			}
 		}
@@ -416,15 +417,15 @@ func (ca *caseAudit) withoutCorrection(entry *casefile.Entry) func(*casefile.Pre
 	}
 }
 
-// hasOverdueClock reports whether entries record that a limit of the whole case ran out, and do not withdraw that.
-func hasOverdueClock(entries []casefile.Entry) bool {
+// hasOverdueTimer reports whether entries record that a limit of the whole case ran out, and do not withdraw that.
+func hasOverdueTimer(entries []casefile.Entry) bool {
 	isLifted := func(seq int64) bool {
 		return slices.ContainsFunc(entries, func(entry casefile.Entry) bool { return entry.Deadline.Lifts == seq })
 	}
 
 	return slices.ContainsFunc(entries, func(entry casefile.Entry) bool {
 		isOverdue := entry.Kind == casefile.Expired && entry.Deadline.Class == casefile.Overdue
-		isStep := entry.Deadline.Timer == procedure.VisitClock
+		isStep := entry.Deadline.Timer == sla.Step
 		return isOverdue && !isStep && !isLifted(entry.Seq)
 	})
 }
@@ -449,7 +450,7 @@ func (ca *caseAudit) refilingActs() []act {
 	}
 	undo := func(premises *casefile.Premises) {
 		premises.Predecessor = earlier
-		premises.EarlierClock = cmp.Or(ca.earlier, ca.namesake).Clock(earlier.Clock)
+		premises.EarlierTimer = cmp.Or(ca.earlier, ca.namesake).DeclaredTimer(earlier.Timer)
 	}
 
 	ending := entryAct(view.CheckRefiling, opening, earlier.EndedBy, what, undo)

@@ -12,6 +12,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/journal"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/sla"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -107,7 +108,7 @@ func (ca *caseAudit) apologyActs() []act {
 
 // promises returns the entries that promised a date. One that mends a typo takes the place of the one that it mends.
 func (ca *caseAudit) promises() []*casefile.Entry {
-	isPromise := func(change casefile.TimerChange) bool { return change.Kind == casefile.TimerPromise }
+	isPromise := func(change sla.Change) bool { return change.Kind == sla.Promise }
 
 	var promises []*casefile.Entry
 	var apology *casefile.Entry // the last of them that is no correction
@@ -135,7 +136,7 @@ func promisedDelay(entry *casefile.Entry) time.Duration {
 	var promised time.Time
 	expected := entry.At // the due dates may have passed
 	for _, change := range entry.TimerChanges {
-		if change.Kind != casefile.TimerPromise {
+		if change.Kind != sla.Promise {
 			continue
 		}
 		if change.Due.IsZero() { // a paused clock, for example, which may have months left

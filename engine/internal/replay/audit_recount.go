@@ -7,7 +7,7 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/sla"
 )
 
 // recount counts one case again without some of its acts.
@@ -100,7 +100,7 @@ func (r *recount) isWorseWithout(acts ...act) bool {
 	var actual, recounted, actualStep, recountedStep result
 	for _, run := range runs {
 		switch {
-		case run.Timer != procedure.VisitClock || len(r.m.Deadlines()) == 0:
+		case run.Timer != sla.Step || len(r.m.Deadlines()) == 0:
 			actual = max(actual, resultIf(run.WasLate, late))
 			recounted = max(recounted, resultIf(run.WouldBeLate, late))
 		case !r.c.Ended():

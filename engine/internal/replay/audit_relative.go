@@ -10,7 +10,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/journal"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/internal/register"
-	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/sla"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -100,7 +100,7 @@ func (ca *caseAudit) feedPredecessor(past *casefile.PredecessorBuilder, district
 func (ca *caseAudit) auditGivenLimit(entry *casefile.Entry) error {
 	opening := entry.Opening
 
-	var want procedure.Limit
+	var want sla.Limit
 	if parent := opening.Parent; parent.Case != "" {
 		row, err := ca.rowOfRelative(parent, entry.Seq)
 		if err != nil {

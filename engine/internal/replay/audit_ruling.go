@@ -14,8 +14,8 @@ import (
 )
 
 // checkRuling checks the ruling of the next entry against the spans that the case had then, as the engine did. It
-// leaves the result in the request for the decision, and adds an allowed ruling to those that the verdict must list.
-func (ca *caseAudit) checkRuling(entry *casefile.Entry, request *casefile.RulingRequest) error {
+// leaves the result in the input for the decision, and adds an allowed ruling to those that the verdict must list.
+func (ca *caseAudit) checkRuling(entry *casefile.Entry, input *casefile.RulingInput) error {
 	past, err := history.Of(ca.state, ca.m, ca.entries, entry.At, ca.former...)
 	if err != nil {
 		return ca.discrepancy(entry.Seq, journal.Unreadable(err))
@@ -30,12 +30,12 @@ func (ca *caseAudit) checkRuling(entry *casefile.Entry, request *casefile.Ruling
 	for _, isElsewhere := range []bool{false, true} {
 		setElsewhere(past, isElsewhere)
 		before = account.Of(past)
-		request.Refusal = before.CheckRuling(entry.Actor, &request.Ruling)
-		if request.Refusal == nil {
+		input.Refusal = before.CheckRuling(entry.Actor, &input.Ruling)
+		if input.Refusal == nil {
 			break
 		}
 	}
-	if request.Refusal != nil {
+	if input.Refusal != nil {
 		return nil // the decision fails with it
 	}
 

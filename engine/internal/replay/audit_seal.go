@@ -5,12 +5,12 @@ import (
 	"slices"
 	"time"
 
+	"github.com/motcua/motcua/engine/audit/seal"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/merkle"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/internal/register"
-	"github.com/motcua/motcua/engine/seal"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -296,7 +296,7 @@ func (a *audit) addCover() {
 			a.cover.Zone = a.zone
 		} else {
 			gap := held.Received.Sub(previous.Received)
-			a.cover.LongestGap = max(a.cover.LongestGap, int64(gap/time.Second))
+			a.cover.LongestGapSeconds = max(a.cover.LongestGapSeconds, int64(gap/time.Second))
 		}
 		a.cover.Count++
 		sealedEntries = max(sealedEntries, held.Log.N)

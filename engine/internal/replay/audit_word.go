@@ -11,6 +11,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/account"
 	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/sla"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -57,8 +58,8 @@ func endsWaitForOthers(entry *history.Entry) bool {
 
 // actsOfWait returns an act for the first clock that would have run out without the wait between two entries.
 func (ca *caseAudit) actsOfWait(start, end *history.Entry) []act {
-	for i := range start.Before.Clocks {
-		clock := &start.Before.Clocks[i]
+	for i := range start.Before.Timers {
+		clock := &start.Before.Timers[i]
 		needed := ca.timeNeeded(clock, start, end)
 		if needed <= 0 {
 			continue
@@ -80,7 +81,7 @@ func (ca *caseAudit) actsOfWait(start, end *history.Entry) []act {
 
 // isPrompt reports whether an entry was made within the limit of its step, and nearer to the start of a clock than to
 // its due date.
-func (ca *caseAudit) isPrompt(entry *history.Entry, clock *casefile.Timer) bool {
+func (ca *caseAudit) isPrompt(entry *history.Entry, clock *sla.Timer) bool {
 	h := ca.history
 	isInFirstHalf := h.Calendar.Between(clock.Started, entry.At) <= h.Calendar.Between(entry.At, ca.dueOf(clock))
 	return isInFirstHalf && !h.WasLateAt(&entry.Before.Visit, entry.At)
@@ -88,8 +89,8 @@ func (ca *caseAudit) isPrompt(entry *history.Entry, clock *casefile.Timer) bool 
 
 // timeNeeded returns by how much working time a clock would have run out without the wait between two entries. before
 // is the clock as the wait found it. The result is not positive if the clock would not have run out.
-func (ca *caseAudit) timeNeeded(before *casefile.Timer, start, end *history.Entry) time.Duration {
-	during := end.Before.Clock(before.Name)
+func (ca *caseAudit) timeNeeded(before *sla.Timer, start, end *history.Entry) time.Duration {
+	during := end.Before.DeclaredTimer(before.Name)
 	if !isCounting(before) || isCounting(during) {
 		return 0
 	}
@@ -105,7 +106,7 @@ func (ca *caseAudit) timeNeeded(before *casefile.Timer, start, end *history.Entr
 	}
 
 	_, resumed := ca.history.After(end)
-	after := resumed.Clock(before.Name)
+	after := resumed.DeclaredTimer(before.Name)
 	if !isCounting(after) {
 		return 0
 	}
@@ -114,7 +115,7 @@ func (ca *caseAudit) timeNeeded(before *casefile.Timer, start, end *history.Entr
 	// when it last counted.
 	var spare time.Duration
 	noteSpare := func(c *casefile.Case, at time.Time) {
-		if clock := c.Clock(after.Name); isCounting(clock) && clock.Run == after.Run {
+		if clock := c.DeclaredTimer(after.Name); isCounting(clock) && clock.Run == after.Run {
 			spare = ca.history.Calendar.Between(at, ca.dueOf(clock))
 		}
 	}
@@ -128,7 +129,7 @@ func (ca *caseAudit) timeNeeded(before *casefile.Timer, start, end *history.Entr
 
 // dueOf returns the due date that a counting clock would have had if every closure had been known from the start. The
 // journal does not always have it, because a closure that is entered during a wait finds no due date to move.
-func (ca *caseAudit) dueOf(clock *casefile.Timer) time.Time {
+func (ca *caseAudit) dueOf(clock *sla.Timer) time.Time {
 	due, _, err := ca.history.Calendar.Due(clock.Limit.Limit, clock.Started, clock.Pauses)
 	if err != nil { // the calendar alone cannot count the limit, as when a field holds its date
 		return ca.history.DueOf(clock)
@@ -137,7 +138,7 @@ func (ca *caseAudit) dueOf(clock *casefile.Timer) time.Time {
 }
 
 // isCounting reports whether a clock, which may be nil, is running towards a due date.
-func isCounting(clock *casefile.Timer) bool {
+func isCounting(clock *sla.Timer) bool {
 	return clock != nil && clock.Active && !clock.Due.IsZero()
 }
 

@@ -26,7 +26,7 @@ func TestANoticeThatTheParentNeverSentIsCaught(t *testing.T) {
 		cmd := &casefile.Command{
 			Event: casefile.EventParentSuspended, Actor: casefile.Parent, Sender: casefile.Sender{Case: parent.ID, Seq: 2}, SentAt: w.now,
 		}
-		request := txn.Request{Key: record.CaseKey("ward", parent.Children[0].ID), At: w.now}
+		request := txn.Target{Key: record.CaseKey("ward", parent.Children[0].ID), At: w.now}
 		_, err = core.Unwrap(w.engine).Node.Cases.Execute(w.Context(), request, cmd, nil)
 		return err
 	}}

@@ -20,9 +20,9 @@ import (
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/store"
-	"github.com/motcua/motcua/engine/testenv"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -43,7 +43,7 @@ func beforeMigration(t *testing.T) *ward {
 }
 
 func migrate(w *ward) error {
-	_, err := w.engine.Operator().Migrate(w.Context(), engine.Migration{Procedure: "permit", From: 1, To: 2, Reason: "mistyped", Apply: true})
+	_, err := w.engine.Operator().Migrate(w.Context(), engine.Migration{Procedure: "permit", From: 1, To: 2, Reason: "mistyped"})
 	return err
 }
 
@@ -238,7 +238,7 @@ func adoptSigningLimit(w *ward, at time.Time, version int, limit string) {
 // migrateTo migrates the only case from the version before.
 func migrateTo(at time.Time, version int) step {
 	return step{"migrate", at, func(w *ward) error {
-		migration := engine.Migration{Procedure: "permit", From: version - 1, To: version, Reason: "mistyped", Apply: true}
+		migration := engine.Migration{Procedure: "permit", From: version - 1, To: version, Reason: "mistyped"}
 		done, err := w.engine.Operator().Migrate(w.Context(), migration)
 		if err == nil && done.Migrated != 1 {
 			return fmt.Errorf("the case stayed:\n%s", render.Text(done, "en"))

@@ -28,10 +28,10 @@ func forgeRuling(at time.Time, name, head string, from, to time.Time) step {
 		cmd := &casefile.Command{
 			ID: uuid.NewString(), Event: casefile.EventRule, Actor: head, Channel: casefile.ChannelSignIn,
 			Inputs: []casefile.Input{{Name: engine.Reason, Text: "a storm", Commitment: casefile.Commitment{1}}},
-			Ruling: &casefile.RulingRequest{Ruling: casefile.Ruling{From: from, To: to}},
+			Ruling: &casefile.RulingInput{Ruling: casefile.Ruling{From: from, To: to}},
 		}
 		forger := node.New(node.Config{Store: w.store, LocalNow: func() time.Time { return at }, Skew: -1})
-		result, err := forger.Cases.Execute(w.Context(), txn.Request{Key: record.CaseKey("ward", id(name)), At: at}, cmd, nil)
+		result, err := forger.Cases.Execute(w.Context(), txn.Target{Key: record.CaseKey("ward", id(name)), At: at}, cmd, nil)
 		if result.Refusal != nil {
 			return result.Refusal
 		}

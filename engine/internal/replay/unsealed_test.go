@@ -9,7 +9,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/seal"
+	"github.com/motcua/motcua/engine/audit/seal"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -36,7 +36,7 @@ func TestASealedSampleStaysTheSameOrFails(t *testing.T) {
 			sample := view.Sampling{Size: 3, Seed: "lottery 48213", Seals: []seal.Checkpoint{w.seals["ward"][2].Checkpoint}}
 			draw := func(at time.Time, q engine.Query) (drawn []string, err error) {
 				w.start(w.store)
-				q.Sample = &sample
+				q.Report.Sample = &sample
 				found, err := w.engine.Operator().At(at).Cases(t.Context(), q)
 				for _, c := range found.Cases {
 					drawn = append(drawn, c.Number+" "+c.State)

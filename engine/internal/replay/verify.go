@@ -8,6 +8,7 @@ import (
 
 	"github.com/gowebpki/jcs"
 
+	"github.com/motcua/motcua/engine/audit/seal"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/journal"
@@ -16,7 +17,6 @@ import (
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
-	"github.com/motcua/motcua/engine/seal"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )

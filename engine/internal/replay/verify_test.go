@@ -22,11 +22,11 @@ import (
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/audit"
+	"github.com/motcua/motcua/engine/audit/seal"
 	"github.com/motcua/motcua/engine/auth"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/seal"
 	"github.com/motcua/motcua/engine/store"
-	"github.com/motcua/motcua/engine/testenv"
 	"github.com/motcua/motcua/engine/view"
 )
 

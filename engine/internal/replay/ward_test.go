@@ -18,6 +18,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/audit"
+	"github.com/motcua/motcua/engine/audit/seal"
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/finding"
@@ -25,7 +26,6 @@ import (
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/internal/register"
-	"github.com/motcua/motcua/engine/seal"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
@@ -127,6 +127,7 @@ func (w *ward) start(s store.Store) {
 	if w.configure != nil {
 		w.configure(&config)
 	}
+	config.Builtins = engine.AllBuiltins()
 	e, err := engine.Open(w.Context(), config)
 	must(w, err)
 	w.store, w.engine = s, e

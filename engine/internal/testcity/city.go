@@ -106,9 +106,13 @@ func AnotherNode(t testing.TB, s store.Store, now func() time.Time) *City {
 	})
 }
 
-// OpenCity opens an engine with the test's own configuration, and loads no district.
+// OpenCity opens an engine with the test's own configuration, and loads no district. Unless the configuration lists
+// built-in events, all are on.
 func OpenCity(t testing.TB, config engine.Config) *City {
 	t.Helper()
+	if config.Builtins == nil {
+		config.Builtins = engine.AllBuiltins()
+	}
 	e, err := engine.Open(t.Context(), config)
 	Must(t, err)
 	return CityOf(t, e, config.Store)

@@ -15,7 +15,7 @@ import (
 type Standing struct {
 	Case     view.Case
 	Values   map[string]string
-	Clocks   []view.Clock
+	Timers   []view.Timer
 	Children []view.Child
 	Next     []string
 }
@@ -36,7 +36,7 @@ func (c *City) Snapshot() map[string]Standing {
 		shown.Seq = 0
 		shown.Base = ""
 		shown.At = time.Time{}
-		all[shown.ID] = Standing{shown.Case, shown.Values, shown.Clocks, shown.Children, OptionEvents(shown.Next)}
+		all[shown.ID] = Standing{shown.Case, shown.Values, shown.Timers, shown.Children, OptionEvents(shown.Next)}
 	}
 	return all
 }
@@ -70,7 +70,7 @@ func (c *City) CheckAccount(v *view.CaseDetail) {
 	}
 
 	for _, row := range v.Account.Steps {
-		inNoRow -= row.Used
+		inNoRow -= row.UsedSeconds
 	}
 	if inNoRow != 0 {
 		c.T.Errorf("case %s: the rows leave %d seconds of the spans", v.ID, inNoRow)

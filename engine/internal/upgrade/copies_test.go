@@ -12,8 +12,8 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/backup"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/store"
-	"github.com/motcua/motcua/engine/testenv"
 )
 
 // The files of a fixture that were copied out of its database.

@@ -40,7 +40,10 @@ func TestExternalCasesAreRemovedOnlyAfterConfirmation(t *testing.T) {
 
 func TestABackupNeverDropsExternalCases(t *testing.T) {
 	f := loadFixture(t, "testdata/0.4.0/sqlite", sqliteBackend)
-	eng, err := engine.Open(t.Context(), engine.Config{Store: f.openCopy(t, backupName)})
+	eng, err := engine.Open(t.Context(), engine.Config{
+		Store:    f.openCopy(t, backupName),
+		Builtins: engine.AllBuiltins(),
+	})
 	must(t, err)
 
 	_, err = backup.Write(t.Context(), eng, f.migrate(t, f.empty(t)), backup.Options{})

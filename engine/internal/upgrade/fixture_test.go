@@ -20,8 +20,8 @@ import (
 	"github.com/motcua/motcua/adapters/postgres"
 	"github.com/motcua/motcua/adapters/postgres/pgtest"
 	"github.com/motcua/motcua/adapters/sqlite"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/store"
-	"github.com/motcua/motcua/engine/testenv"
 )
 
 // backend is a kind of store. An address is the path of a SQLite file or the URL of a PostgreSQL database.

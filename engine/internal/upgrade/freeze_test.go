@@ -9,7 +9,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/motcua/motcua/engine/testenv"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 )
 
 var releaseToFreeze = flag.String("freeze", "", "keep fresh fixtures in testdata, as those of this `release`")

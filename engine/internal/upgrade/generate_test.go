@@ -19,14 +19,14 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/audit"
+	"github.com/motcua/motcua/engine/audit/seal"
+	"github.com/motcua/motcua/engine/auth/signin"
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/notification"
-	"github.com/motcua/motcua/engine/seal"
-	"github.com/motcua/motcua/engine/signin"
+	"github.com/motcua/motcua/engine/notification/webhook"
 	"github.com/motcua/motcua/engine/view"
-	"github.com/motcua/motcua/engine/webhook"
 )
 
 const annexTable = `1. Cấp lại giấy phép (Mã TTHC: 1.000001)
@@ -245,7 +245,7 @@ func (g generator) fill() {
 	get(admin.For(operator).Adopt(g.ctx, admin.Adoption{Procedure: "licence", Version: 3, Withdraw: true}))
 	g.wait(time.Minute)
 	get(g.as("yen").Migrate(g.ctx, engine.Migration{
-		Procedure: "licence", From: 3, To: 1, States: map[string]string{"xem_xet": "tham_dinh"}, Reason: "Version 3 was published by mistake", Apply: true,
+		Procedure: "licence", From: 3, To: 1, States: map[string]string{"xem_xet": "tham_dinh"}, Reason: "Version 3 was published by mistake",
 	}))
 	g.wait(time.Hour)
 

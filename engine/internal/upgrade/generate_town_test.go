@@ -9,11 +9,11 @@ import (
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/applicant"
 	"github.com/motcua/motcua/engine/auth"
+	"github.com/motcua/motcua/engine/auth/signin"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/signin"
-	"github.com/motcua/motcua/engine/webhook"
+	"github.com/motcua/motcua/engine/notification/webhook"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -208,7 +208,12 @@ func (g generator) foundTown() {
 
 	// An engine that is opened with a district's file stores that file's revision.
 	files := fstest.MapFS{"hamlet.yaml": {Data: []byte(hamlet)}}
-	get(engine.Open(g.ctx, engine.Config{Store: g.store, Files: files, Calendars: procedures.Calendar}))
+	get(engine.Open(g.ctx, engine.Config{
+		Store:     g.store,
+		Files:     files,
+		Calendars: procedures.Calendar,
+		Builtins:  engine.AllBuiltins(),
+	}))
 	g.load(survey, admin.LoadOptions{})
 	g.load(town, admin.LoadOptions{})
 

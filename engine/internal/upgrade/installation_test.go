@@ -18,9 +18,9 @@ import (
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/notification"
+	"github.com/motcua/motcua/engine/notification/webhook"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
-	"github.com/motcua/motcua/engine/webhook"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -50,6 +50,7 @@ func (in *installation) openEngine(t *testing.T) {
 	eng, err := engine.Open(t.Context(), engine.Config{
 		Store: in.store, Attachments: in.files(), Procedures: procedures.Load, Calendars: procedures.Calendar,
 		Language: i18n.EN, Plugins: plugins,
+		Builtins: engine.AllBuiltins(),
 	})
 	must(t, err)
 	in.eng = eng

@@ -16,13 +16,13 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/applicant"
+	"github.com/motcua/motcua/engine/auth/signin"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/notification"
+	"github.com/motcua/motcua/engine/notification/webhook"
 	"github.com/motcua/motcua/engine/report"
-	"github.com/motcua/motcua/engine/signin"
 	"github.com/motcua/motcua/engine/view"
-	"github.com/motcua/motcua/engine/webhook"
 )
 
 const webhookURL = "https://portal.example/motcua"
@@ -89,7 +89,7 @@ func (in *installation) checkAttachments(t *testing.T) {
 	}
 
 	// The database still remembers which folder holds its attachments.
-	other, err := engine.Open(t.Context(), engine.Config{Store: in.store, Attachments: folder.NewAttachments(t.TempDir())})
+	other, err := engine.Open(t.Context(), engine.Config{Store: in.store, Attachments: folder.NewAttachments(t.TempDir()), Builtins: engine.AllBuiltins()})
 	must(t, err)
 	if err := admin.CheckAttachments(t.Context(), other); !errors.Is(err, engine.ErrInvalid) {
 		t.Errorf("an engine with another folder: got %v, want ErrInvalid", err)

@@ -67,7 +67,7 @@ func renameSteps(rows, old []pair, continued []int) {
 	}
 
 	// "within: as NAME" shares the time of another row, and must follow it to its new name. A NAME that is no row's,
-	// such as that of the legal clock, stays.
+	// such as that of the legal timer, stays.
 	for _, row := range rows {
 		if shared, isShared := strings.CutPrefix(row.value.get("within").String(), "as "); isShared {
 			row.value.put("within", textOf("as "+cmp.Or(renamed[shared], shared)))

@@ -8,6 +8,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/sla"
 )
 
 // This file checks the limits with which a district shortens the allowances of a procedure.
@@ -63,13 +64,13 @@ func (c *districtCheck) checkTightening(at string, t organisation.Tightening, m 
 	return false
 }
 
-// allowanceOf returns the allowance of a clock or state. fixed is true if a district may not
+// allowanceOf returns the allowance of a timer or state. fixed is true if a district may not
 // tighten it, and known is false if there is no such name.
 func allowanceOf(m *procedure.Machine, name string) (within procedure.Allowance, fixed, known bool) {
 	isWait := false
-	if clock := m.Clock(name); clock != nil {
-		within = clock.Within
-		isWait = clock.IsPeriod // like a wait, it is not the office's own time
+	if timer := m.Timer(name); timer != nil {
+		within = timer.Within
+		isWait = timer.IsPeriod // like a wait, it is not the office's own time
 	} else if state := m.State(name); state != nil {
 		within = state.Within
 		isWait = !state.Works()
@@ -86,8 +87,8 @@ func allowanceOf(m *procedure.Machine, name string) (within procedure.Allowance,
 // tightenableNames returns the names of the deadlines and working states.
 func tightenableNames(m *procedure.Machine) []string {
 	var names []string
-	for _, clock := range m.Deadlines() {
-		names = append(names, clock.Name)
+	for _, timer := range m.Deadlines() {
+		names = append(names, timer.Name)
 	}
 
 	for _, state := range m.States {
@@ -148,7 +149,7 @@ func cutOffRank(l calendar.Limit) int {
 }
 
 // checkDesignedPaths compiles the procedure with its tightened allowances and reports the C35
-// faults that it did not have before: paths whose steps take longer than their clock allows.
+// faults that it did not have before: paths whose steps take longer than their timer allows.
 func (c *districtCheck) checkDesignedPaths(p *organisation.Procedure, def *procedure.Definition) {
 	before := designedPathFaults(def)
 	for _, fault := range designedPathFaults(withTightenings(def, p.Within)) {
@@ -169,18 +170,18 @@ func (c *districtCheck) checkDesignedPaths(p *organisation.Procedure, def *proce
 	}
 }
 
-// withTightenings returns a copy of def whose clocks and states have a district's limits.
+// withTightenings returns a copy of def whose timers and states have a district's limits.
 func withTightenings(def *procedure.Definition, tightenings []organisation.Tightening) *procedure.Definition {
 	tightened := *def
-	tightened.Clocks = slices.Clone(def.Clocks)
+	tightened.Timers = slices.Clone(def.Timers)
 	tightened.States = slices.Clone(def.States)
 
 	for _, t := range tightenings {
 		within := tightenedAllowance(t.Items)
-		// A tightening names either a clock or a state. They share one namespace, so at most one of them matches.
-		for i := range tightened.Clocks {
-			if tightened.Clocks[i].Name == t.Name {
-				tightened.Clocks[i].Within = within
+		// A tightening names either a timer or a state. They share one namespace, so at most one of them matches.
+		for i := range tightened.Timers {
+			if tightened.Timers[i].Name == t.Name {
+				tightened.Timers[i].Within = within
 			}
 		}
 		for i := range tightened.States {
@@ -196,7 +197,7 @@ func withTightenings(def *procedure.Definition, tightenings []organisation.Tight
 func tightenedAllowance(items []organisation.TightenedLimit) procedure.AllowanceDef {
 	var within procedure.AllowanceDef
 	for _, item := range items {
-		limit := procedure.Limit{Limit: item.Limit}
+		limit := sla.Limit{Limit: item.Limit}
 		within.Limits = append(within.Limits, procedure.LimitDef{When: item.When, Limit: limit})
 	}
 	return within

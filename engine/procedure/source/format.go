@@ -10,6 +10,7 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/sla"
 )
 
 // Format writes a definition without errors as a file in the long form, which compiles to the
@@ -27,19 +28,19 @@ func Format(def *procedure.Definition) []byte {
 	top.set("fee", formatFee(def))
 	top.set("confidential", truth(def.Confidential))
 
-	var data, clocks form
+	var data, timers form
 	for _, field := range def.Data {
 		data.set(field.Name, formatField(field).flow())
 	}
-	for _, clock := range def.Clocks {
-		clocks.nest(clock.Name, formatClock(clock))
+	for _, timer := range def.Timers {
+		timers.nest(timer.Name, formatTimer(timer))
 	}
 
 	top.nest("classes", formatNamed(def.Classes))
 	top.nest("roles", formatNamed(def.Roles))
 	top.nest("documents", formatDocuments(def.Documents))
 	top.nest("data", data)
-	top.nest("clocks", clocks)
+	top.nest("clocks", timers)
 
 	// Only a faulty definition has no opening. It is written without one, for the compiler to report.
 	if def.Open != nil {
@@ -249,7 +250,7 @@ func formatBound(bound string) string {
 	return scalar(bound)
 }
 
-func formatClock(k procedure.ClockDef) (f form) {
+func formatTimer(k procedure.TimerDef) (f form) {
 	f.set("title", phrase(k.Title))
 	f.set("basis", listOf(k.Basis, inQuotes))
 	f.set("within", formatAllowance(k.Within))
@@ -351,7 +352,7 @@ func formatMove(move procedure.MoveDef) string {
 
 	var extends form
 	for _, extension := range move.Extends {
-		extends.set(extension.Clock, formatLimit(extension.Limit))
+		extends.set(extension.Timer, formatLimit(extension.Limit))
 	}
 	keys.set("extends", extends.flow())
 	if move.Suspends != nil {
@@ -394,7 +395,7 @@ func formatTrigger(t *procedure.Trigger) string {
 	case procedure.TriggerExpiry:
 		return "expiry"
 	case procedure.TriggerExpiryOf:
-		return "expiry of " + t.Clock
+		return "expiry of " + t.Timer
 	case procedure.TriggerAllChildren:
 		return "all children"
 	case procedure.TriggerAnyChild:
@@ -427,14 +428,14 @@ func formatAllowance(a procedure.AllowanceDef) string {
 func formatReason(t i18n.Text) string { return scalar(t.VI + " | " + t.EN) }
 
 // formatLimit writes hours rather than minutes where it can.
-func formatLimit(l procedure.Limit) string {
+func formatLimit(l sla.Limit) string {
 	if l.Until != "" || l.CutOff != 0 || l.IsShare() {
 		return scalar(l.String())
 	}
 	return l.Limit.Text().EN
 }
 
-func formatWarning(w procedure.Warning) string {
+func formatWarning(w sla.Warning) string {
 	switch {
 	case w.Percent != 0:
 		return strconv.Itoa(w.Percent) + "%"

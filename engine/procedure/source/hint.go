@@ -214,8 +214,8 @@ func candidates(def *procedure.Definition, f procedure.Fault) (names []string) {
 			names = append(names, class.Name)
 		}
 	case "clock":
-		for _, clock := range def.Clocks {
-			names = append(names, clock.Name)
+		for _, timer := range def.Timers {
+			names = append(names, timer.Name)
 		}
 	case "need":
 		for _, document := range def.Documents {

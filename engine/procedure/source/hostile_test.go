@@ -6,9 +6,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
-	"github.com/motcua/motcua/engine/testenv"
 )
 
 // hostile are patterns that are expensive to parse when they fill a file.

@@ -9,6 +9,7 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/sla"
 )
 
 // allowance reads the value of within: a limit, a list of guarded limits, or a reason. want describes the expected
@@ -45,7 +46,7 @@ func (r *reader) allowance(n *node, path, want string) procedure.AllowanceDef {
 }
 
 // allowanceOfLimit returns the allowance that has one limit, without a guard.
-func allowanceOfLimit(limit procedure.Limit) procedure.AllowanceDef {
+func allowanceOfLimit(limit sla.Limit) procedure.AllowanceDef {
 	return procedure.AllowanceDef{Limits: []procedure.LimitDef{{Limit: limit}}}
 }
 
@@ -69,7 +70,7 @@ func (r *reader) limits(n *node, path string) []procedure.LimitDef {
 		var guarded procedure.LimitDef
 		guardedLimitKeys(&guarded).decode(r, item, at)
 		// The limit is zero if within is missing or invalid. An invalid one has been reported already.
-		if guarded.Limit == (procedure.Limit{}) && !r.hasFault(at, at+".within") {
+		if guarded.Limit == (sla.Limit{}) && !r.hasFault(at, at+".within") {
 			r.fault("C04", at, "within", wantLimit)
 		}
 		list = append(list, guarded)
@@ -86,7 +87,7 @@ func guardedLimitKeys(d *procedure.LimitDef) mapping {
 
 // listedLimit reads one limit of a list, and reports whether it is valid. It may be a share of the total, which
 // Compile refuses anywhere but in a state.
-func (r *reader) listedLimit(n *node, path string) (procedure.Limit, bool) {
+func (r *reader) listedLimit(n *node, path string) (sla.Limit, bool) {
 	if share, ok := parseShare(n.text); ok {
 		return share, true
 	}
@@ -94,19 +95,19 @@ func (r *reader) listedLimit(n *node, path string) (procedure.Limit, bool) {
 }
 
 // limit reads one limit and reports whether it is valid.
-func (r *reader) limit(n *node, path, want string) (procedure.Limit, bool) {
+func (r *reader) limit(n *node, path, want string) (sla.Limit, bool) {
 	if n.kind == textNode {
 		field, isUntil := strings.CutPrefix(n.text, "until ")
 		if isUntil && field != "" && len(field) <= maxName {
-			return procedure.Limit{Until: field}, true
+			return sla.Limit{Until: field}, true
 		}
 		if limit, ok := parseLimit(n.text); ok {
-			return procedure.Limit{Limit: limit}, true
+			return sla.Limit{Limit: limit}, true
 		}
 	}
 
 	r.expectedLimit(n, path, want)
-	return procedure.Limit{}, false
+	return sla.Limit{}, false
 }
 
 // parseLimit is [calendar.ParseLimit] for callers that do not need to know why s is no limit.
@@ -119,8 +120,8 @@ func parseLimit(s string) (calendar.Limit, bool) {
 }
 
 // parseShare parses a share of the total: "40 of 80 working hours", or "rest of the total".
-func parseShare(s string) (procedure.Limit, bool) {
-	rest := procedure.Limit{IsRest: true}
+func parseShare(s string) (sla.Limit, bool) {
+	rest := sla.Limit{IsRest: true}
 	if s == rest.String() {
 		return rest, true
 	}
@@ -130,15 +131,15 @@ func parseShare(s string) (procedure.Limit, bool) {
 	part, isPart := parseLimit(amount + " " + unit)
 	sum, isSum := parseLimit(whole)
 	isValid := isPart && isSum && part.Unit == sum.Unit
-	return procedure.Limit{Limit: part, Of: sum.N}, isValid
+	return sla.Limit{Limit: part, Of: sum.N}, isValid
 }
 
-// resolveShared gives each state that says "within: as NAME" the limits of that clock or state.
+// resolveShared gives each state that says "within: as NAME" the limits of that timer or state.
 // Compile reports a state that is left without any.
 func resolveShared(d *procedure.Definition) {
 	limitsOf := map[string][]procedure.LimitDef{}
-	for _, clock := range d.Clocks {
-		limitsOf[clock.Name] = clock.Within.Limits
+	for _, timer := range d.Timers {
+		limitsOf[timer.Name] = timer.Within.Limits
 	}
 	for _, state := range d.States {
 		limitsOf[state.Name] = state.Within.Limits
@@ -152,7 +153,7 @@ func resolveShared(d *procedure.Definition) {
 }
 
 // warnings reads warn_at: one warning or a list.
-func (r *reader) warnings(n *node, path string) (list []procedure.Warning) {
+func (r *reader) warnings(n *node, path string) (list []sla.Warning) {
 	r.oneOrList(n, path, func(v *node, at string) {
 		if w, ok := parseWarning(v.text); ok && v.kind == textNode {
 			list = append(list, w)
@@ -164,11 +165,11 @@ func (r *reader) warnings(n *node, path string) (list []procedure.Warning) {
 }
 
 // parseWarning parses "50%", "3 days before" or "1 day after"; in Vietnamese, "trước" and "sau".
-func parseWarning(s string) (procedure.Warning, bool) {
+func parseWarning(s string) (sla.Warning, bool) {
 	digits, isPercentage := strings.CutSuffix(s, "%")
 	if isPercentage && isDecimal(digits) && len(digits) <= 3 {
 		percent, _ := strconv.Atoi(digits)
-		return procedure.Warning{Percent: percent}, percent > 0
+		return sla.Warning{Percent: percent}, percent > 0
 	}
 
 	//i18n:keep vocabulary
@@ -176,7 +177,7 @@ func parseWarning(s string) (procedure.Warning, bool) {
 	lastSpace := strings.LastIndexByte(s, ' ')
 	limit, isLimit := parseLimit(s[:max(lastSpace, 0)])
 	after, isKnownWord := meansAfter[s[lastSpace+1:]]
-	return procedure.Warning{Limit: limit, After: after}, isLimit && isKnownWord
+	return sla.Warning{Limit: limit, After: after}, isLimit && isKnownWord
 }
 
 // expectedLimit reports a value that is not a limit, with a hint about what to write instead.

@@ -119,7 +119,7 @@ func TestTheProcedureOfARunOfSteps(t *testing.T) {
 		if diff := cmp.Diff(want, outlineOf(request)); diff != "" {
 			t.Errorf("%s (-want +got):\n%s", name, diff)
 		}
-		if !request.IsSteps() || request.IsOpinion() || request.Version != 3 || len(request.Clocks) != 1 {
+		if !request.IsSteps() || request.IsOpinion() || request.Version != 3 || len(request.Timers) != 1 {
 			t.Errorf("%s is no run of steps of version 3 with one clock", request.Name)
 		}
 	}
@@ -136,7 +136,7 @@ func TestAPeriodIsNotTheLimitOfARequest(t *testing.T) {
 	m := soundExtract(t, append(noLimit,
 		warns, warns+", paused_in: [at_archive]",
 		legal, "  appeal: {title: Appeal, basis: [Act], within: 2 days, deadline: false}\n"+legal)...)
-	if got := m.Request("at_archive").Clocks[0].Within.Text().EN; got != "20 working days" {
+	if got := m.Request("at_archive").Timers[0].Within.Text().EN; got != "20 working days" {
 		t.Errorf("the office has %s, want the total", got)
 	}
 

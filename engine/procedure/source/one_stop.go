@@ -24,7 +24,7 @@ const (
 	deskRole        = "one_stop"
 	officerRole     = "officer"
 	agencyRole      = "agency"
-	legalClock      = "legal"
+	legalTimer      = "legal"
 	arrivedState    = "arrived"
 	supplementState = "supplement"
 	collectState    = "collect"
@@ -39,7 +39,7 @@ const (
 
 var (
 	templateNames = []string{
-		legalClock, arrivedState, supplementState, collectState, signRefusalState, sealRefusalState, collectRefusalState,
+		legalTimer, arrivedState, supplementState, collectState, signRefusalState, sealRefusalState, collectRefusalState,
 		"done", "declined", "refused", "withdrawn", "lapsed",
 	}
 
@@ -105,7 +105,7 @@ const (
 // whenPart is the guard that is true for a part: a case that a parent case has opened.
 const whenPart = "has(data." + procedure.IsPart + ")"
 
-// isTemplateName reports whether the template uses a name for a state or a clock.
+// isTemplateName reports whether the template uses a name for a state or a timer.
 func isTemplateName(name string) bool {
 	return slices.Contains(templateNames, name) || strings.HasPrefix(name, supplementState+"_")
 }
@@ -161,7 +161,7 @@ func (s *shortForm) expand() {
 	x.addFinalStates()
 
 	// The rest refers to the states and their moves.
-	x.addClock()
+	x.addTimer()
 	x.addEverywhere()
 	x.declareEnding()
 	procedure.DropRepeatedTitles(x.def.States, templateEvents)
@@ -279,7 +279,7 @@ func (x *expansion) addRow(i int) {
 	state := row.state
 	state.NationalStatus = statusBeingHandled
 
-	// Compile lets a clock pause only in a state that waits, and requires there either a limit or a reason for having
+	// Compile lets a timer pause only in a state that waits, and requires there either a limit or a reason for having
 	// none. A step at another office waits for that office by its key at. Any other that does not say what it waits for
 	// waits for an agency that it does not name.
 	if row.pauses && !row.isAtOffice() {
@@ -545,12 +545,12 @@ func (x *expansion) addEverywhere() {
 		To:     "withdrawn",
 	}
 
-	// An apology is for a due date that will be missed, and there is none before the clock starts or after it stops.
-	// The clock starts at the first step that does not pause it, and shortForm.check has made sure that there is one.
+	// An apology is for a due date that will be missed, and there is none before the timer starts or after it stops.
+	// The timer starts at the first step that does not pause it, and shortForm.check has made sure that there is one.
 	// Before the steps comes arrivedState, if the procedure is online.
-	clockOff := slices.Concat(x.def.Clocks[0].Stops, x.existing(arrivedState))
+	timerOff := slices.Concat(x.def.Timers[0].Stops, x.existing(arrivedState))
 	for i := 0; x.steps[i].pauses; i++ {
-		clockOff = append(clockOff, x.steps[i].state.Name)
+		timerOff = append(timerOff, x.steps[i].state.Name)
 	}
 
 	apologise := procedure.MoveDef{
@@ -559,7 +559,7 @@ func (x *expansion) addEverywhere() {
 		Needs:  []procedure.Need{{Name: procedure.NeedReason}, {Name: "promised"}},
 		AtMost: 1,
 		Issues: []procedure.IssuedDocument{procedure.Apology},
-		Except: clockOff,
+		Except: timerOff,
 	}
 
 	x.def.Everywhere = []procedure.MoveDef{withdraw, apologise}

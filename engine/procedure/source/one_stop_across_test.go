@@ -141,7 +141,7 @@ func TestAWaitPausesTheTotalForCalendarDays(t *testing.T) {
 	}
 
 	// Only a supplement at s1 restarts the total. s5 starts it too, but as the step that reissues a result.
-	clock := def.Clocks[0]
+	clock := def.Timers[0]
 	want := "[s1 s5] [supplement collect collect_refusal] [supplement_s5 supplement_s6 s2 s3]"
 	if got := fmt.Sprint(clock.Starts, clock.Stops, clock.PausedIn); got != want {
 		t.Errorf("the clock starts, stops and pauses in\n%s, want\n%s", got, want)
@@ -169,7 +169,7 @@ func TestEachClassHasItsOwnShares(t *testing.T) {
 		got  procedure.AllowanceDef
 		want string
 	}{
-		"the total":     {def.Clocks[0].Within, "'island' 30 working days; 'remote' 40 working days; 30 working days"},
+		"the total":     {def.Timers[0].Within, "'island' 30 working days; 'remote' 40 working days; 30 working days"},
 		"a shared time": {def.State("s2").Within, "'island' 8 of 48 working hours; 'remote' 16 of 48 working hours; 8 of 32 working hours"},
 		"the office":    {def.State("s3").Within, "'island' 32 of 48 working hours; 'remote' 16 of 48 working hours; 16 of 32 working hours"},
 		"the wait":      {def.State("s5").Within, "'island' 15 days; 'remote' 20 days; 15 days"},

@@ -7,6 +7,7 @@ import (
 
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/sla"
 )
 
 // This file is the part of [oneStop] that refuses a case.
@@ -77,7 +78,7 @@ func (x *expansion) addRefusalState(i int, name string, duty i18n.Text, moves ..
 	row := &x.steps[i]
 	within := row.state.Within
 	if row.waits() { // only a deciding step can, and signing a refusal is work
-		within = allowanceOfLimit(procedure.Limit{IsRest: true})
+		within = allowanceOfLimit(sla.Limit{IsRest: true})
 	}
 
 	x.def.States = append(x.def.States, procedure.StateDef{

@@ -87,7 +87,7 @@ func (s *shortForm) joinOfficeRows() {
 	var steps []step
 	stepOfRow := map[string]string{}
 	for _, row := range s.steps {
-		// A step either pauses the legal clock or does not, so rows that differ in that cannot be joined.
+		// A step either pauses the legal timer or does not, so rows that differ in that cannot be joined.
 		last := len(steps) - 1
 		continuesRun := row.isAtOffice() && last >= 0 &&
 			steps[last].state.At == row.state.At && steps[last].pauses == row.pauses

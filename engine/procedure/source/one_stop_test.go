@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/procedure"
-	"github.com/motcua/motcua/engine/testenv"
 )
 
 // rows returns a file of the template with a step s1, s2, … for each text of keys.
@@ -131,7 +131,7 @@ func TestAShareNeedsItsTotal(t *testing.T) {
 
 func TestATotalWithHalfADayIsShownAsPublished(t *testing.T) {
 	m, _, _ := Procedure("p", rows("4,5 ngày làm việc", "owner: officer"+decides), nil)
-	if text := m.Clocks[0].Within.Text(); text.VI != "4,5 ngày làm việc (36 giờ)" || text.EN != "4.5 working days (36 hours)" {
+	if text := m.Timers[0].Within.Text(); text.VI != "4,5 ngày làm việc (36 giờ)" || text.EN != "4.5 working days (36 hours)" {
 		t.Errorf("text of the total = %q; want \"4,5 ngày làm việc (36 giờ)\" and \"4.5 working days (36 hours)\"", text)
 	}
 }

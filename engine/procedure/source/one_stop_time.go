@@ -6,6 +6,7 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/sla"
 )
 
 // This file is the part of [oneStop] that shares the total among the rows. A table has one column of times for each
@@ -107,7 +108,7 @@ func (s *shortForm) shareTotal(class string) {
 	}
 
 	for _, row := range s.steps {
-		// The legal clock is paused in such a row and has stopped at the hand-over, so neither shares in the total.
+		// The legal timer is paused in such a row and has stopped at the hand-over, so neither shares in the total.
 		if row.pauses || row.state.Name == collectState {
 			continue
 		}
@@ -120,9 +121,9 @@ func (s *shortForm) shareTotal(class string) {
 		case minutes[timeOf] > 0:
 			// The division must not leave a row with no time at all.
 			share := calendar.Limit{N: max(minutes[timeOf]/sharers[timeOf], 1), Unit: calendar.WorkingMinute}
-			row.times[class] = allowanceOfLimit(procedure.Limit{Limit: share, Of: sum})
-		case timeOf == legalClock || !isStated:
-			row.times[class] = allowanceOfLimit(procedure.Limit{IsRest: true})
+			row.times[class] = allowanceOfLimit(sla.Limit{Limit: share, Of: sum})
+		case timeOf == legalTimer || !isStated:
+			row.times[class] = allowanceOfLimit(sla.Limit{IsRest: true})
 		default:
 			// Any other time stays as it is written, such as the length of a wait, which must not shrink, a reason, or
 			// a list of guarded limits. An "as" with an unknown name is left for the compiler to report.

@@ -12,8 +12,8 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/procedure"
-	"github.com/motcua/motcua/engine/testenv"
 )
 
 // bindingAll returns a district file that runs one procedure, with a unit of two officers for

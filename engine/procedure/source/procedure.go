@@ -199,7 +199,7 @@ func headerKeys(d *procedure.Definition) mapping {
 // procedureKeys returns the top-level keys of a procedure in the long form.
 func procedureKeys(d *procedure.Definition) mapping {
 	return append(headerKeys(d),
-		key("clocks", entries(&d.Clocks, clockKeys)),
+		key("clocks", entries(&d.Timers, timerKeys)),
 		key("open", decodeFunc(func(r *reader, n *node, path string) {
 			d.Open = &procedure.MoveDef{}
 			moveKeys(d.Open, "").decode(r, n, path)
@@ -215,7 +215,7 @@ var sections = []section{
 	{legalKeys(&procedure.Legal{}), i18n.Verbatim("legal")},
 	{documentKeys(&procedure.Document{}), i18n.T("section::a document")},
 	{fieldKeys(&procedure.Field{}, ""), i18n.T("section::a field under data")},
-	{clockKeys(&procedure.ClockDef{}, ""), i18n.T("section::a clock")},
+	{timerKeys(&procedure.TimerDef{}, ""), i18n.T("section::a clock")},
 	{stateKeys(&procedure.StateDef{}, ""), i18n.T("section::a state")},
 	{moveKeys(&procedure.MoveDef{}, ""), i18n.T("section::a move")},
 	{everywhereKeys(&procedure.MoveDef{}, ""), i18n.T("section::a move under everywhere")},
@@ -333,7 +333,7 @@ func (r *reader) enumValues(n *node, path string) (values []string, titles map[s
 	return values, titles
 }
 
-func clockKeys(k *procedure.ClockDef, name string) mapping {
+func timerKeys(k *procedure.TimerDef, name string) mapping {
 	k.Name = name
 	return mapping{
 		key("title", text(&k.Title)),
@@ -484,9 +484,9 @@ func (r *reader) guard(n *node, path string) string {
 
 func (r *reader) extensions(n *node, path string) []procedure.Extension {
 	var list []procedure.Extension
-	r.entries(n, path, func(clock string, v *node, at string) {
+	r.entries(n, path, func(timer string, v *node, at string) {
 		if l, ok := r.limit(v, at, wantLimit); ok {
-			list = append(list, procedure.Extension{Clock: clock, Limit: l})
+			list = append(list, procedure.Extension{Timer: timer, Limit: l})
 		}
 	})
 	return list
@@ -508,7 +508,7 @@ func (r *reader) suspension(n *node, path string) *procedure.Suspension {
 // trigger reads the value of after: a keyword or a limit. It returns nil for an invalid value.
 func (r *reader) trigger(n *node, path string) *procedure.Trigger {
 	if n.kind == textNode {
-		clock, namesClock := strings.CutPrefix(n.text, "expiry of ")
+		timer, namesTimer := strings.CutPrefix(n.text, "expiry of ")
 		switch {
 		case n.text == "expiry":
 			return &procedure.Trigger{Kind: procedure.TriggerExpiry}
@@ -518,8 +518,8 @@ func (r *reader) trigger(n *node, path string) *procedure.Trigger {
 			return &procedure.Trigger{Kind: procedure.TriggerAnyChild}
 		case n.text == "supplied":
 			return &procedure.Trigger{Kind: procedure.TriggerSupplied}
-		case namesClock && len(clock) <= maxName: // no clock has a longer name, so that one is reported below
-			return &procedure.Trigger{Kind: procedure.TriggerExpiryOf, Clock: clock}
+		case namesTimer && len(timer) <= maxName: // no timer has a longer name, so that one is reported below
+			return &procedure.Trigger{Kind: procedure.TriggerExpiryOf, Timer: timer}
 		}
 	}
 

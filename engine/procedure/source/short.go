@@ -7,6 +7,7 @@ import (
 
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/sla"
 )
 
 // shortForm is a procedure written as a list of steps, as a province's decision publishes it.
@@ -14,13 +15,13 @@ import (
 type shortForm struct {
 	// def holds the keys that both forms have, and after expand the whole procedure.
 	def    *procedure.Definition
-	online bool                // key online
-	total  timesByClass        // keys within and within_in
-	warnAt []procedure.Warning // key warn_at
-	needs  []procedure.Need    // key needs
-	steps  []step              // the rows, until expand joins those at another office
-	owners []string            // the owners of the rows as they are written
-	annex  string              // key annex
+	online bool             // key online
+	total  timesByClass     // keys within and within_in
+	warnAt []sla.Warning    // key warn_at
+	needs  []procedure.Need // key needs
+	steps  []step           // the rows, until expand joins those at another office
+	owners []string         // the owners of the rows as they are written
+	annex  string           // key annex
 
 	// origins maps a path of the expansion to the path of the short file that it comes from.
 	origins map[string]string
@@ -68,7 +69,7 @@ func (p *Parsed) Annex() string {
 	return p.short.annex
 }
 
-// notCounted is what tables write in place of a limit for a step that pauses the clock.
+// notCounted is what tables write in place of a limit for a step that pauses the declared timer.
 //
 //i18n:keep stored
 var notCounted = i18n.Text{VI: "Không tính thời gian", EN: "The time is not counted"}

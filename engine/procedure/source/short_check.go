@@ -58,7 +58,7 @@ func (s *shortForm) checkStepNames(r *reader) {
 		hasTime := len(within.Limits) > 0 || within.As != "" || row.times.hasClass()
 		hasWork := row.backTo != "" || row.isAtOffice() || len(row.issues) > 0
 		// The template makes the hand-over a wait for the applicant, with no limit and with moves of its own, and so
-		// cannot honour those keys. A reason for having no limit is kept. A pause loses nothing, because the clock has
+		// cannot honour those keys. A reason for having no limit is kept. A pause loses nothing, because the timer has
 		// stopped there.
 		switch {
 		case isHandOver && (hasTime || hasWork):

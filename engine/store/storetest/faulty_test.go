@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/adapters/memory"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/store/storetest"
-	"github.com/motcua/motcua/engine/testenv"
 )
 
 func init() { testenv.FixProperties(20) }

@@ -14,7 +14,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine/audit"
-	"github.com/motcua/motcua/engine/seal"
+	"github.com/motcua/motcua/engine/audit/seal"
 	"github.com/motcua/motcua/engine/store"
 )
 

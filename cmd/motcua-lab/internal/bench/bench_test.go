@@ -8,8 +8,8 @@ import (
 
 	"github.com/motcua/motcua/adapters/postgres/pgtest"
 	"github.com/motcua/motcua/engine/audit"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/store"
-	"github.com/motcua/motcua/engine/testenv"
 )
 
 // tiny are the options of a quick benchmark.

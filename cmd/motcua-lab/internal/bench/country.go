@@ -11,7 +11,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
-	"github.com/motcua/motcua/engine/signin"
+	"github.com/motcua/motcua/engine/auth/signin"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -109,7 +109,12 @@ func loadCountry(ctx context.Context, db database, wards int, steps *progress) (
 		return "", err
 	}
 	defer st.Close()
-	eng, err := engine.Open(ctx, engine.Config{Store: st, Procedures: procedures.Load, Calendars: procedures.Calendar})
+	eng, err := engine.Open(ctx, engine.Config{
+		Store:      st,
+		Procedures: procedures.Load,
+		Calendars:  procedures.Calendar,
+		Builtins:   engine.AllBuiltins(),
+	})
 	if err != nil {
 		return "", err
 	}

@@ -107,6 +107,7 @@ func openEngine(ctx context.Context, p database, now func() time.Time) (*engine.
 	c := engine.Config{
 		Store: s, Calendars: procedures.Calendar, Now: now,
 		Procedures: func(string) ([]byte, error) { return []byte(procedureFile), nil },
+		Builtins:   engine.AllBuiltins(),
 	}
 	if now != nil {
 		c.Skew = -1 // the database's clock is not compared with ours

@@ -19,8 +19,8 @@ import (
 	"github.com/motcua/motcua/adapters/webui"
 	host "github.com/motcua/motcua/cmd/internal/server"
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/signin"
-	"github.com/motcua/motcua/engine/testenv"
+	"github.com/motcua/motcua/engine/auth/signin"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -44,7 +44,7 @@ func serveFile(path string) error {
 		return err
 	}
 	defer s.Close()
-	e, err := engine.Open(ctx, engine.Config{Store: s, Calendars: procedures.Calendar})
+	e, err := engine.Open(ctx, engine.Config{Store: s, Calendars: procedures.Calendar, Builtins: engine.AllBuiltins()})
 	if err != nil {
 		return err
 	}

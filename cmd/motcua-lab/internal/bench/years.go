@@ -13,7 +13,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/signin"
+	"github.com/motcua/motcua/engine/auth/signin"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -183,6 +183,7 @@ func (w *ward) fill(ctx context.Context, days, casesPerYear int, steps *progress
 		Store:      st,
 		Calendars:  procedures.Calendar,
 		Procedures: func(string) ([]byte, error) { return []byte(yearsProcedure), nil },
+		Builtins:   engine.AllBuiltins(),
 	})
 	if err != nil {
 		return err

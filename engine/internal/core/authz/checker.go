@@ -34,7 +34,7 @@ func New(s *snapshot.Snapshot, findOfficer FindOfficer) Checker {
 	return Checker{Snapshot: s, findOfficer: findOfficer, posts: map[string]post{}}
 }
 
-// CheckCaller returns ErrUnauthenticated if the request names no caller. For a service it also checks that the service
+// CheckCaller returns ErrUnauthenticated if the scope names no caller. For a service it also checks that the service
 // may act for whom it names.
 func (c *Checker) CheckCaller(ctx context.Context) error {
 	isNamed := c.Who.Officer != ""
@@ -201,7 +201,7 @@ func (c *Checker) Allowed(ctx context.Context, op auth.Operation, districts []st
 	return allowed, nil
 }
 
-// DistrictsFor returns the districts that a call is about, if the caller may perform op there: the request's district
+// DistrictsFor returns the districts that a call is about, if the caller may perform op there: the scope's district
 // or, if it has none, those that answer and in which they may.
 func (c *Checker) DistrictsFor(ctx context.Context, op auth.Operation) ([]string, error) {
 	if district := c.Within; district != "" {
@@ -242,7 +242,7 @@ func (c *Checker) DistrictFor(ctx context.Context, op auth.Operation) (string, e
 	return district, c.Check(ctx, op, district, "")
 }
 
-// DistrictsToReport is DistrictsFor for a report. As of a date before the request's district existed, it returns the
+// DistrictsToReport is DistrictsFor for a report. As of a date before the scope's district existed, it returns the
 // districts of that date which it has continued since, if there are any.
 func (c *Checker) DistrictsToReport(ctx context.Context) ([]string, error) {
 	districts, err := c.DistrictsFor(ctx, auth.OpReport)
@@ -268,7 +268,7 @@ func (c *Checker) DistrictsToReport(ctx context.Context) ([]string, error) {
 	return c.Districts.LineagesAmong(ctx, logs)
 }
 
-// OneDistrict returns the district of a call that needs exactly one: the request's, or else the
+// OneDistrict returns the district of a call that needs exactly one: the scope's, or else the
 // caller's own, or else the only one of the store.
 func (c *Checker) OneDistrict(ctx context.Context) (string, error) {
 	if district := cmp.Or(c.Within, c.Who.District); district != "" {

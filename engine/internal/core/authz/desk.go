@@ -18,7 +18,7 @@ import (
 // A desk receives applications for the other districts of its province. Its officers get no post in those districts,
 // so Check and Reach give them no right to the cases there. The exception has three conditions, which must all hold:
 //
-//   - the request has AdmitsDesks, which only some methods of package engine set;
+//   - the scope has AdmitsDesks, which only some methods of package engine set;
 //   - the operation is among opsForReceivingDesks;
 //   - IsAtDeskOf accepts the officer for that very case, by today's registers.
 //

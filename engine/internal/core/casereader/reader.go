@@ -251,11 +251,11 @@ func (r *Reader) AsOf(ctx context.Context, district string) (view.AsOf, error) {
 
 	var logs []store.District
 	if district == "" {
-		logs, err = r.Scope(ctx)
+		logs, err = r.VisibleLogs(ctx)
 	} else {
 		logs, err = r.Store.Districts(ctx, district)
 	}
-	doc.Missing = r.MissingDistricts() // after Scope, which may find more
+	doc.Missing = r.MissingDistricts() // after VisibleLogs, which may find more
 	if err != nil {
 		return doc, errmap.Wrap(err)
 	}

@@ -32,7 +32,7 @@ type builder struct {
 	logCount     int               // how many logs are merged
 	search       store.SearchTerms // the parsed Query.Text, or else one of Query.Values
 	directBudget int               // how many more cases a text search may load without summaries
-	receivers    []string          // the logs of the lineage of Query.TakenInBy
+	receivers    []string          // the logs of the lineage of ReportFilter.TakenInBy
 	loaded       []Item
 	streams      []*summaryStream
 
@@ -58,7 +58,7 @@ func (b *builder) page(ctx context.Context, district string) (page []Item, next 
 
 	// Follow-ups are ordered by the rank of their first finding. Only the page can be sorted so, because the caller's
 	// findings are known only once a case is loaded. The cursor was taken before this changes the order.
-	if b.query.FollowUp {
+	if b.query.Report.FollowUp {
 		slices.SortStableFunc(page, func(x, y Item) int {
 			return compareFollowUps(x.View.FollowUp[0], y.View.FollowUp[0])
 		})
@@ -76,7 +76,8 @@ func (b *builder) list(ctx context.Context, district string, yield func(Item) bo
 		return err
 	}
 
-	// The store sorts by due date. Urgency differs from that for the cases past a deadline, so load and sort those here.
+	// The store sorts by due date. Urgency differs from that for the cases past a deadline, so load and sort those
+	// here.
 	if b.query.Order == view.ByUrgency {
 		for _, stream := range b.streams {
 			if err := b.collectPastDeadline(ctx, stream); err != nil {
@@ -111,8 +112,8 @@ func (b *builder) collect(ctx context.Context, district string) error {
 
 	// The filter covers the whole lineage, because a desk inherits what the districts that it continues took in. That
 	// is today's lineage even in a query about the past, as it is for the desk's rights.
-	if b.query.TakenInBy != "" {
-		b.receivers, err = b.ForLookup().Districts.Logs(ctx, b.query.TakenInBy)
+	if b.query.Report.TakenInBy != "" {
+		b.receivers, err = b.ForLookup().Districts.Logs(ctx, b.query.Report.TakenInBy)
 		if err != nil {
 			return err
 		}
@@ -156,9 +157,9 @@ func (b *builder) prepareCollector() func(ctx context.Context, log string) error
 		b.search.Prefixes[0] = record.FieldSearchText(field, query.Values[field])
 		b.directBudget = snapshot.PageSize
 		return b.collectByText
-	case query.TakenInBy != "":
+	case query.Report.TakenInBy != "":
 		return b.collectTakenIn
-	case query.FollowUp:
+	case query.Report.FollowUp:
 		return b.collectFollowUps
 	default:
 		return b.collectFromSummaries
@@ -310,8 +311,8 @@ func (b *builder) newItem(ctx context.Context, stored txn.StoredCase) (Item, err
 	return Item{View: &view.ListedCase{Case: own.Summary()}, Case: own}, nil
 }
 
-// loadItems returns one item for each of some distinct keys, in the same order. The item of a missing, hidden or damaged
-// case has a nil view.
+// loadItems returns one item for each of some distinct keys, in the same order. The item of a missing, hidden or
+// damaged case has a nil view.
 func (b *builder) loadItems(ctx context.Context, keys []store.Key) ([]Item, error) {
 	page, err := b.Node.Cases.ReadCases(ctx, keys)
 	if err != nil {

@@ -17,7 +17,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// collectTakenIn collects the cases of a district that Query.TakenInBy took in.
+// collectTakenIn collects the cases of a district that ReportFilter.TakenInBy took in.
 func (b *builder) collectTakenIn(ctx context.Context, district string) error {
 	ids, err := b.takenInIDs(ctx, district, b.receivers)
 	if err != nil {
@@ -79,14 +79,15 @@ func (b *builder) asksForTakenIn(logs []string) bool {
 	query := b.query
 	// The caller has the right to the work log of an officer of this lineage. In another district, an officer with the
 	// same id is somebody else.
-	asksForWorkLog := query.Worker != "" || strings.HasPrefix(query.Charged, officerMark)
+	asksForWorkLog := query.Report.Worker != "" || strings.HasPrefix(query.Report.Charged, officerMark)
 	switch {
-	case !b.AdmitsDesks || query.Sample != nil || asksForWorkLog:
+	case !b.AdmitsDesks || query.Report.Sample != nil || asksForWorkLog:
 		// A desk has its rights in other districts only in a method that admits desks. A sample keeps to the logs whose
 		// lengths it states, so that it can be drawn again.
 		return false
-	case query.TakenInBy != "": // for the desk of another lineage, the filter only narrows this lineage's own cases
-		return slices.Contains(logs, query.TakenInBy)
+	case query.Report.TakenInBy != "":
+		// For the desk of another lineage, the filter only narrows this lineage's own cases.
+		return slices.Contains(logs, query.Report.TakenInBy)
 	case query.Mine != "" || b.addsTakenIn: // a desk's worklist and its register include such cases
 		return true
 	case b.IsOperator: // IDs and Text search only the caller's own desk, and the operator has none
@@ -183,7 +184,7 @@ func (b *builder) hasDeskInProvince(ctx context.Context, district, officer strin
 func (b *builder) narrow(ctx context.Context, log string, ids []uuid.UUID) ([]uuid.UUID, error) {
 	query := b.query
 	switch {
-	case len(ids) == 0 || query.Mine != "": // Mine overrides IDs and Text
+	case len(ids) == 0:
 		return ids, nil
 	case query.IDs != nil:
 		return slices.DeleteFunc(ids, func(id uuid.UUID) bool { return !slices.Contains(query.IDs, id.String()) }), nil

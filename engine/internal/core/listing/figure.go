@@ -20,18 +20,20 @@ import (
 )
 
 // AsksForFigure reports whether a query selects the cases behind a figure of package report.
-func AsksForFigure(q *view.Query) bool { return q.ResultOverdue || q.StepLate || needsJournal(q) }
+func AsksForFigure(q *view.Query) bool {
+	return q.ResultOverdue || q.Report.StepLate || needsJournal(q)
+}
 
 // needsJournal reports whether a query asks for a figure that only the history of a case decides.
 func needsJournal(q *view.Query) bool {
-	hasPeriodOfWeek := cmp.Or(q.ReceivedIn, q.PendingAfter, q.Settled, q.MissedIn) != ""
-	asksForResult := q.Pending || q.WithResult
-	return asksForResult || hasPeriodOfWeek || q.FoundIn != "" || needsAccount(q)
+	hasPeriodOfWeek := cmp.Or(q.Report.ReceivedIn, q.Report.PendingAfter, q.Report.Settled, q.Report.MissedIn) != ""
+	asksForResult := q.Report.Pending || q.Report.WithResult
+	return asksForResult || hasPeriodOfWeek || q.Report.FoundIn != "" || needsAccount(q)
 }
 
 // needsAccount reports whether a query asks for a figure that comes from accounts.
 func needsAccount(q *view.Query) bool {
-	return cmp.Or(q.ExcessIn, q.ComparedIn, q.MeasuredIn, q.WorkedIn) != ""
+	return cmp.Or(q.Report.ExcessIn, q.Report.ComparedIn, q.Report.MeasuredIn, q.Report.WorkedIn) != ""
 }
 
 // period is the local days from first to last, both inclusive. The zero period is that of a filter which is not set.
@@ -74,12 +76,13 @@ func (p period) narrow(filter *store.SummaryQuery) {
 // parsePeriods checks the filters that need a period, and parses the periods.
 func (b *builder) parsePeriods() (err error) {
 	query := b.query
-	if query.Settled == "" && (query.OnTime || query.Late) {
+	if query.Report.Settled == "" && (query.Report.OnTime || query.Report.Late) {
 		return errs.New(errs.ErrInvalid, "a filter on how cases were settled needs a period")
 	}
 	// Step narrows any of these three periods, but Charged only that of the excess.
-	stepLacksPeriod := query.Step != "" && cmp.Or(query.ExcessIn, query.ComparedIn, query.WorkedIn) == ""
-	if stepLacksPeriod || (query.Charged != "" && query.ExcessIn == "") {
+	periodOfStep := cmp.Or(query.Report.ExcessIn, query.Report.ComparedIn, query.Report.WorkedIn)
+	stepLacksPeriod := query.Report.Step != "" && periodOfStep == ""
+	if stepLacksPeriod || (query.Report.Charged != "" && query.Report.ExcessIn == "") {
 		return errs.New(errs.ErrInvalid, "a filter on where cases took too long needs a period")
 	}
 	if err := checkNarrowing(query); err != nil {
@@ -90,15 +93,15 @@ func (b *builder) parsePeriods() (err error) {
 		text   view.Period
 		parsed *period
 	}{
-		{query.Settled, &b.settledIn},
-		{query.MissedIn, &b.missedIn},
-		{query.ExcessIn, &b.excessIn},
-		{query.ComparedIn, &b.comparedIn},
-		{query.ReceivedIn, &b.receivedIn},
-		{query.PendingAfter, &b.pendingAfter},
-		{query.MeasuredIn, &b.measuredIn},
-		{query.WorkedIn, &b.workedIn},
-		{query.FoundIn, &b.foundIn},
+		{query.Report.Settled, &b.settledIn},
+		{query.Report.MissedIn, &b.missedIn},
+		{query.Report.ExcessIn, &b.excessIn},
+		{query.Report.ComparedIn, &b.comparedIn},
+		{query.Report.ReceivedIn, &b.receivedIn},
+		{query.Report.PendingAfter, &b.pendingAfter},
+		{query.Report.MeasuredIn, &b.measuredIn},
+		{query.Report.WorkedIn, &b.workedIn},
+		{query.Report.FoundIn, &b.foundIn},
 	}
 	for _, field := range fields {
 		*field.parsed, err = parsePeriod(field.text)
@@ -126,13 +129,13 @@ func (b *builder) mayBeInFigure(summary *store.Summary) bool {
 	if summary.Figures != "" && !b.missedIn.mayAdmit(summary.CountsIn) {
 		return false
 	}
-	if query.FoundIn != "" && !NeedsReview(summary, b.At) {
+	if query.Report.FoundIn != "" && !NeedsReview(summary, b.At) {
 		return false
 	}
-	return query.ExcessIn == "" || b.mayHaveExcess(summary)
+	return query.Report.ExcessIn == "" || b.mayHaveExcess(summary)
 }
 
-// mayHaveExcess is the part of mayBeInFigure for Query.ExcessIn.
+// mayHaveExcess is the part of mayBeInFigure for ReportFilter.ExcessIn.
 func (b *builder) mayHaveExcess(summary *store.Summary) bool {
 	if !b.excessIn.mayAdmit(summary.CountsIn) {
 		return false
@@ -140,25 +143,26 @@ func (b *builder) mayHaveExcess(summary *store.Summary) bool {
 	if !summary.CountedAt.IsZero() { // the case is open, so its excess may have grown since it was counted
 		return true
 	}
-	if b.query.Agency != "" { // no figure has what an office passes on through a request
+	if b.query.Report.Agency != "" { // no figure has what an office passes on through a request
 		return true
 	}
 
 	// A summary merges officers into their units, so it cannot rule an officer out.
-	unit := b.query.Charged
+	unit := b.query.Report.Charged
 	if strings.HasPrefix(unit, officerMark) {
 		unit = ""
 	}
 	// Malformed figures count in no total either, and the audit reports them.
 	figures, _ := summary.Figures.List()
 	return slices.ContainsFunc(figures, func(figure store.Figure) bool {
-		return figure.Excess > 0 && fits(b.query.Step, figure.Step) && fits(unit, record.Party(figure.Party).Unit)
+		return figure.Excess > 0 && fits(b.query.Report.Step, figure.Step) && fits(unit, record.Party(figure.Party).Unit)
 	})
 }
 
-// matchesFigure applies the filters of [AsksForFigure] to an item that has passed matchesQuery. For Query.Settled it
-// also puts the time of the settlement into the item's view, for Query.MissedIn the day that was missed and the shares,
-// for Query.WasOverdue the shares, for Query.ExcessIn the excess, and for Query.FoundIn the findings.
+// matchesFigure applies the filters of [AsksForFigure] to an item that has passed matchesQuery. For
+// ReportFilter.Settled it also puts the time of the settlement into the item's view, for ReportFilter.MissedIn the day
+// that was missed and the shares, for ReportFilter.WasOverdue the shares, for ReportFilter.ExcessIn the excess, and for
+// ReportFilter.FoundIn the findings.
 func (b *builder) matchesFigure(ctx context.Context, item *Item) (bool, error) {
 	own := item.Case
 
@@ -186,7 +190,7 @@ func (b *builder) matchesFigure(ctx context.Context, item *Item) (bool, error) {
 	}
 
 	// A list names the present holder, who may have had no part in the lateness.
-	if b.query.MissedIn != "" || b.query.WasOverdue {
+	if b.query.Report.MissedIn != "" || b.query.Report.WasOverdue {
 		if err := b.read.AddOthers(ctx, own); err != nil { // for the title of a unit in another district
 			return false, err
 		}
@@ -201,10 +205,10 @@ func (b *builder) matchesResultAndAccount(item *Item) bool {
 	own := item.Case
 	// Both filters get only open cases, because matchesFlags has dropped the others. An open one that is not pending
 	// has its result.
-	if (query.Pending && !own.IsPending()) || (query.WithResult && own.IsPending()) {
+	if (query.Report.Pending && !own.IsPending()) || (query.Report.WithResult && own.IsPending()) {
 		return false
 	}
-	if query.Settled != "" {
+	if query.Report.Settled != "" {
 		settled := finding.RowOf(own.History, own.Replacement, time.Time{}, own.History.Until).Result
 		if !b.matchesSettlement(item, settled, own.History.Calendar) {
 			return false
@@ -215,7 +219,7 @@ func (b *builder) matchesResultAndAccount(item *Item) bool {
 	}
 
 	// IsCounted is false for the voided cases that the figures leave out, so their lists must leave them out too.
-	asksForStay := query.ReceivedIn != "" || query.PendingAfter != ""
+	asksForStay := query.Report.ReceivedIn != "" || query.Report.PendingAfter != ""
 	if asksForStay && (!own.IsCounted() || !b.matchesStay(item, own.Stay(), own.Calendar())) {
 		return false
 	}
@@ -223,7 +227,7 @@ func (b *builder) matchesResultAndAccount(item *Item) bool {
 		return false
 	}
 
-	if query.ExcessIn == "" {
+	if query.Report.ExcessIn == "" {
 		return true
 	}
 	excess := b.excessOf(own.Account())
@@ -231,8 +235,8 @@ func (b *builder) matchesResultAndAccount(item *Item) bool {
 	return excess > 0 && b.excessIn.admits(own.CountsOn())
 }
 
-// admitsMissed applies the period of Query.MissedIn, and adds to the item the day that was missed. It asks for that day
-// only if the filter is set, because a case needs its account for it.
+// admitsMissed applies the period of ReportFilter.MissedIn, and adds to the item the day that was missed. It asks for
+// that day only if the filter is set, because a case needs its account for it.
 func (p period) admitsMissed(item *Item) bool {
 	if p == (period{}) {
 		return true
@@ -241,7 +245,8 @@ func (p period) admitsMissed(item *Item) bool {
 	return p.admits(item.View.MissedOn)
 }
 
-// matchesSettlement applies Query.Settled and the filters that narrow it, and adds to the item when it was settled.
+// matchesSettlement applies ReportFilter.Settled and the filters that narrow it, and adds to the item when it was
+// settled.
 func (b *builder) matchesSettlement(item *Item, settled finding.Settlement, cal *calendar.Calendar) bool {
 	if settled.At.IsZero() {
 		return false
@@ -250,15 +255,15 @@ func (b *builder) matchesSettlement(item *Item, settled finding.Settlement, cal 
 	return b.settledIn.admits(cal.DateOf(settled.At)) && b.matchesPunctuality(settled.IsLate)
 }
 
-// matchesPunctuality applies Query.OnTime and Query.Late to a result.
+// matchesPunctuality applies ReportFilter.OnTime and ReportFilter.Late to a result.
 func (b *builder) matchesPunctuality(isLate bool) bool {
 	if isLate {
-		return !b.query.OnTime
+		return !b.query.Report.OnTime
 	}
-	return !b.query.Late
+	return !b.query.Report.Late
 }
 
-// excessOf adds up the excess of an account that fits Query.Step and the filters on who is charged.
+// excessOf adds up the excess of an account that fits ReportFilter.Step and the filters on who is charged.
 func (b *builder) excessOf(a *account.Account) (excess time.Duration) {
 	for _, row := range a.Rows {
 		// The excess of a wait for requests counts in the requests. Only the list of an office has what it passes on
@@ -267,8 +272,8 @@ func (b *builder) excessOf(a *account.Account) (excess time.Duration) {
 		if row.IsAsked() {
 			charges = row.ChargesElsewhere()
 		}
-		isLeftToRequests := row.IsAsked() && b.query.Agency == ""
-		if isLeftToRequests || !fits(b.query.Step, row.Step) {
+		isLeftToRequests := row.IsAsked() && b.query.Report.Agency == ""
+		if isLeftToRequests || !fits(b.query.Report.Step, row.Step) {
 			continue
 		}
 
@@ -281,23 +286,24 @@ func (b *builder) excessOf(a *account.Account) (excess time.Duration) {
 	return excess
 }
 
-// matchesCharged applies Query.Charged, Query.Unassigned and Query.Agency to a party that is charged with excess.
+// matchesCharged applies ReportFilter.Charged, ReportFilter.Unassigned and ReportFilter.Agency to a party that is
+// charged with excess.
 func (b *builder) matchesCharged(party account.Party) bool {
 	query := b.query
-	asksForUnitItself := query.Unassigned && query.Charged != ""
+	asksForUnitItself := query.Report.Unassigned && query.Report.Charged != ""
 	if (asksForUnitItself && party.Officer != "") || !b.namesAgency(party) {
 		return false
 	}
 
-	if officer, isOfficer := strings.CutPrefix(query.Charged, officerMark); isOfficer {
+	if officer, isOfficer := strings.CutPrefix(query.Report.Charged, officerMark); isOfficer {
 		return party.Officer == officer
 	}
-	return fits(query.Charged, party.Unit)
+	return fits(query.Report.Charged, party.Unit)
 }
 
-// namesAgency reports whether Query.Agency is not set, or is the title of a party. It may be in another language than
-// the caller's, as in a link that a colleague has sent.
+// namesAgency reports whether ReportFilter.Agency is not set, or is the title of a party. It may be in another language
+// than the caller's, as in a link that a colleague has sent.
 func (b *builder) namesAgency(party account.Party) bool {
 	titles := []string{party.Agency.In(b.Lang), party.Agency.In(i18n.VI), party.Agency.In(i18n.EN)}
-	return b.query.Agency == "" || slices.Contains(titles, b.query.Agency)
+	return b.query.Report.Agency == "" || slices.Contains(titles, b.query.Report.Agency)
 }

@@ -19,11 +19,11 @@ import (
 // names no family that exists.
 func checkNarrowing(q *view.Query) error {
 	lacksPeriod := []bool{
-		q.WasOverdue && q.PendingAfter == "",
-		cmp.Or(q.From, q.To) != "" && q.MeasuredIn == "",
-		q.Worker != "" && q.WorkedIn == "",
-		q.SentBack && cmp.Or(q.MeasuredIn, q.WorkedIn) == "",
-		(q.Family != "" || q.Unanswered) && q.FoundIn == "",
+		q.Report.WasOverdue && q.Report.PendingAfter == "",
+		cmp.Or(q.Report.From, q.Report.To) != "" && q.Report.MeasuredIn == "",
+		q.Report.Worker != "" && q.Report.WorkedIn == "",
+		q.Report.SentBack && cmp.Or(q.Report.MeasuredIn, q.Report.WorkedIn) == "",
+		(q.Report.Family != "" || q.Report.Unanswered) && q.Report.FoundIn == "",
 	}
 	if slices.Contains(lacksPeriod, true) {
 		return errs.New(errs.ErrInvalid, "a filter lacks the period that it narrows")
@@ -33,8 +33,8 @@ func checkNarrowing(q *view.Query) error {
 	for _, family := range finding.Families() {
 		families = append(families, string(family))
 	}
-	if q.Family != "" && !slices.Contains(families, q.Family) {
-		return errs.New(errs.ErrInvalid, "no family of findings «%s»", q.Family).
+	if q.Report.Family != "" && !slices.Contains(families, q.Report.Family) {
+		return errs.New(errs.ErrInvalid, "no family of findings «%s»", q.Report.Family).
 			WithHint("choose one of %s", strings.Join(families, ", "))
 	}
 	return nil
@@ -47,14 +47,14 @@ func (b *builder) lastingPeriods() []period {
 	return slices.DeleteFunc(all, func(p period) bool { return p == period{} })
 }
 
-// matchesStay applies Query.ReceivedIn, Query.PendingAfter and Query.WasOverdue.
+// matchesStay applies ReportFilter.ReceivedIn, ReportFilter.PendingAfter and ReportFilter.WasOverdue.
 func (b *builder) matchesStay(item *Item, stay presenter.Stay, cal *calendar.Calendar) bool {
 	query := b.query
 	// A request that another case has made of an office is no application, and does not count as received.
-	if query.ReceivedIn != "" && (!stay.IsApplication || !b.receivedIn.admits(stay.Received)) {
+	if query.Report.ReceivedIn != "" && (!stay.IsApplication || !b.receivedIn.admits(stay.Received)) {
 		return false
 	}
-	if query.PendingAfter == "" {
+	if query.Report.PendingAfter == "" {
 		return true
 	}
 
@@ -62,7 +62,7 @@ func (b *builder) matchesStay(item *Item, stay presenter.Stay, cal *calendar.Cal
 	switch {
 	case !stay.WasPendingAfter(last):
 		return false
-	case !query.WasOverdue:
+	case !query.Report.WasOverdue:
 		return true
 	case last >= cal.DateOf(b.At): // the period is not over, so the present stands for its end, as in the overview
 		return item.View.ResultOverdue
@@ -71,28 +71,30 @@ func (b *builder) matchesStay(item *Item, stay presenter.Stay, cal *calendar.Cal
 	}
 }
 
-// matchesComparison applies Query.ComparedIn, and Query.Step with it.
+// matchesComparison applies ReportFilter.ComparedIn, and ReportFilter.Step with it.
 func (b *builder) matchesComparison(own *presenter.Case) bool {
-	if b.query.ComparedIn == "" {
+	if b.query.Report.ComparedIn == "" {
 		return true
 	}
 	// The line without a party is that of a step or, without a step too, that of the whole case.
-	isLine := func(line account.Figure) bool { return line.Party == account.Party{} && line.Step == b.query.Step }
+	isLine := func(line account.Figure) bool {
+		return line.Party == account.Party{} && line.Step == b.query.Report.Step
+	}
 	return b.comparedIn.admits(own.CountsOn()) && slices.ContainsFunc(own.Account().Figures(), isLine)
 }
 
-// matchesMoves applies Query.MeasuredIn and the filters that narrow it.
+// matchesMoves applies ReportFilter.MeasuredIn and the filters that narrow it.
 func (b *builder) matchesMoves(own *presenter.Case) bool {
-	if b.query.MeasuredIn == "" {
+	if b.query.Report.MeasuredIn == "" {
 		return true
 	}
 	return own.IsMeasuredIn(b.measuredIn.first, b.measuredIn.last) && presenter.HasMove(own.Moves(), b.query)
 }
 
-// matchesWork applies Query.WorkedIn and the filters that narrow it.
+// matchesWork applies ReportFilter.WorkedIn and the filters that narrow it.
 func (b *builder) matchesWork(own *presenter.Case) bool {
 	query := b.query
-	if query.WorkedIn == "" {
+	if query.Report.WorkedIn == "" {
 		return true
 	}
 	if own.Replacement != finding.NotReplaced { // a work log lists its steps under the replacement
@@ -100,18 +102,18 @@ func (b *builder) matchesWork(own *presenter.Case) bool {
 	}
 
 	isAskedFor := func(part presenter.OfficerPart) bool {
-		isInLog := fits(query.Worker, part.Officer) && b.workedIn.admits(own.Calendar().DateOf(part.At))
-		return isInLog && (part.IsReturn || !query.SentBack)
+		isInLog := fits(query.Report.Worker, part.Officer) && b.workedIn.admits(own.Calendar().DateOf(part.At))
+		return isInLog && (part.IsReturn || !query.Report.SentBack)
 	}
 	return slices.ContainsFunc(own.Account().Visits, func(visit *account.Visit) bool {
-		return fits(query.Step, visit.Step) && slices.ContainsFunc(presenter.PartsOf(visit), isAskedFor)
+		return fits(query.Report.Step, visit.Step) && slices.ContainsFunc(presenter.PartsOf(visit), isAskedFor)
 	})
 }
 
-// matchesFindings applies Query.FoundIn and the filters that narrow it to a case that has its history, and adds to the
-// item the findings that pass them.
+// matchesFindings applies ReportFilter.FoundIn and the filters that narrow it to a case that has its history, and adds
+// to the item the findings that pass them.
 func (b *builder) matchesFindings(item *Item) (bool, error) {
-	if b.query.FoundIn == "" {
+	if b.query.Report.FoundIn == "" {
 		return true, nil
 	}
 
@@ -123,11 +125,11 @@ func (b *builder) matchesFindings(item *Item) (bool, error) {
 	}
 
 	found := review.Found
-	if b.query.Unanswered {
+	if b.query.Report.Unanswered {
 		found = review.Open
 	}
 	for i := range found {
-		if fits(b.query.Family, string(found[i].Family)) {
+		if fits(b.query.Report.Family, string(found[i].Family)) {
 			item.View.Found = append(item.View.Found, own.OwnFinding(&found[i]))
 		}
 	}
@@ -135,15 +137,15 @@ func (b *builder) matchesFindings(item *Item) (bool, error) {
 	return b.matchesReview(review, own.File.IsResultOverdue(), cal), nil
 }
 
-// matchesReview applies Query.Family and Query.Unanswered to a case. As in the overview, one that is overdue now is a
-// delay of the current period.
+// matchesReview applies ReportFilter.Family and ReportFilter.Unanswered to a case. As in the overview, one that is
+// overdue now is a delay of the current period.
 func (b *builder) matchesReview(review presenter.Review, isOverdue bool, cal *calendar.Calendar) bool {
 	isOverdueInPeriod := isOverdue && b.foundIn.admits(cal.DateOf(b.At))
 	return slices.ContainsFunc(finding.Families(), func(family finding.Family) bool {
 		switch {
-		case !fits(b.query.Family, string(family)):
+		case !fits(b.query.Report.Family, string(family)):
 			return false
-		case b.query.Unanswered:
+		case b.query.Report.Unanswered:
 			return review.Unanswered[family] > 0
 		}
 		return review.IsIn(family) || (family == finding.Delay && isOverdueInPeriod)

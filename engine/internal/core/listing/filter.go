@@ -12,7 +12,7 @@ import (
 )
 
 // AsksForLoops reports whether a query selects only the cases that are in a loop.
-func AsksForLoops(q *view.Query) bool { return q.Circulating || q.Between != [2]string{} }
+func AsksForLoops(q *view.Query) bool { return q.Report.Circulating || q.Report.Between != [2]string{} }
 
 // matchesItem reports whether an item belongs in the list. The filters that may have to read the store come last. Some
 // filters also add to the item's view what they have found out.
@@ -28,7 +28,7 @@ func (b *builder) matchesItem(ctx context.Context, item *Item) (bool, error) {
 		return false, nil
 	}
 	// collectTakenIn is not used if the query also has a field such as Text, so the candidates may be of any desk.
-	if b.query.TakenInBy != "" && !slices.Contains(b.receivers, item.View.TakenInBy) {
+	if b.query.Report.TakenInBy != "" && !slices.Contains(b.receivers, item.View.TakenInBy) {
 		return false, nil
 	}
 
@@ -48,16 +48,16 @@ func matchesQuery(q *view.Query, c *view.Case) bool {
 
 	stageFits := fits(q.Procedure, c.Procedure) && fits(q.State, c.State) && fits(q.Outcome, deref(c.Outcome))
 	holderFits := fits(q.Unit, holder.Unit) && fits(q.Officer, deref(holder.Officer))
-	waitFits := fits(string(q.WaitsFor), deref(c.WaitsFor)) && fits(q.Task, c.Task)
+	waitFits := fits(string(q.Report.WaitsFor), deref(c.WaitsFor)) && fits(q.Task, c.Task)
 	if !stageFits || !holderFits || !waitFits || !matchesFlags(q, c) {
 		return false
 	}
-	if !fitsAny(q.Procedures, c.Procedure) || !fitsAny(q.States, c.State) {
+	if !fitsAny(q.Report.Procedures, c.Procedure) || !fitsAny(q.Report.States, c.State) {
 		return false
 	}
 
 	// The overview counts a case that waits for somebody else with no unit and no officer, and this is its list.
-	asksForWorkload := q.Pending && q.WaitsFor == "" && (q.Unit != "" || q.Officer != "")
+	asksForWorkload := q.Report.Pending && q.Report.WaitsFor == "" && (q.Unit != "" || q.Officer != "")
 	if asksForWorkload && c.WaitsFor != nil {
 		return false
 	}
@@ -73,10 +73,11 @@ func fitsAny(wanted []string, got string) bool {
 	return len(wanted) == 0 || slices.Contains(wanted, got)
 }
 
-// asksForAwaitedBody reports whether Query.Agency is set, and is about what a case waits for and not about its excess.
-func asksForAwaitedBody(q *view.Query) bool { return q.Agency != "" && q.ExcessIn == "" }
+// asksForAwaitedBody reports whether ReportFilter.Agency is set, and is about what a case waits for and not about its
+// excess.
+func asksForAwaitedBody(q *view.Query) bool { return q.Report.Agency != "" && q.Report.ExcessIn == "" }
 
-// matchesAgency applies Query.Agency to what a case waits for.
+// matchesAgency applies ReportFilter.Agency to what a case waits for.
 func (b *builder) matchesAgency(item *Item) bool {
 	if !asksForAwaitedBody(b.query) {
 		return true
@@ -89,22 +90,23 @@ func (b *builder) matchesAgency(item *Item) bool {
 // matchesFlags is the part of matchesQuery for the boolean filters.
 func matchesFlags(q *view.Query, c *view.Case) bool {
 	isEnded := c.Outcome != nil
-	// A wait for an outside body is not among the other waits, because Query.Agency lists those by body.
+	// A wait for an outside body is not among the other waits, because ReportFilter.Agency lists those by body.
 	isOtherWait := c.WaitsFor != nil && *c.WaitsFor != string(procedure.WaitsForAgency)
 	switch {
 	case q.Open != q.Ended && q.Ended != isEnded: // one of Open and Ended is set, and the case is the opposite
 		return false
-	case q.Overdue && !c.Overdue:
+	case q.AnyOverdue && !c.AnyOverdue:
 		return false
 	case q.ResultOverdue && !c.ResultOverdue:
 		return false
-	case q.StepLate && !c.IsStepLate():
+	case q.Report.StepLate && !c.IsStepLate():
 		return false
-	case q.OtherWaits && !isOtherWait:
+	case q.Report.OtherWaits && !isOtherWait:
 		return false
-	case q.Unassigned && q.Charged == "" && deref(c.Holder).Officer != nil: // with Charged, it narrows the excess
+	case q.Report.Unassigned && q.Report.Charged == "" && deref(c.Holder).Officer != nil:
+		// With Charged, Unassigned narrows the excess instead.
 		return false
-	case (q.Pending || q.WithResult) && isEnded: // matchesFigure tests whether an open case has its result
+	case (q.Report.Pending || q.Report.WithResult) && isEnded: // matchesFigure tests whether an open case has its result
 		return false
 	case q.Suspended && !c.Suspended:
 		return false
@@ -129,7 +131,7 @@ func (b *builder) matchesSummary(summary *store.Summary) bool {
 		return false
 	}
 
-	isOfStage := fitsAny(b.query.Procedures, summary.Procedure) && fitsAny(b.query.States, summary.State)
+	isOfStage := fitsAny(b.query.Report.Procedures, summary.Procedure) && fitsAny(b.query.Report.States, summary.State)
 	if !isOfStage || !b.mayBeInFigure(summary) {
 		return false
 	}
@@ -140,7 +142,7 @@ func (b *builder) matchesSummary(summary *store.Summary) bool {
 // adds to the item its follow-ups.
 func (b *builder) matchesHistory(ctx context.Context, item *Item) (bool, error) {
 	query := b.query
-	if query.FollowUp {
+	if query.Report.FollowUp {
 		hasFollowUps, err := b.addFollowUps(ctx, item)
 		if err != nil {
 			return false, err
@@ -166,7 +168,7 @@ func (b *builder) matchesHistory(ctx context.Context, item *Item) (bool, error) 
 	if err := b.read.AddJournal(ctx, item.Case); err != nil {
 		return false, err
 	}
-	return isInLoop(item.Case, query.Between), nil
+	return isInLoop(item.Case, query.Report.Between), nil
 }
 
 // isInLoop reports whether a case circulates between two units or, if between is zero, between any.

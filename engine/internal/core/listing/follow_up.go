@@ -13,7 +13,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// collectFollowUps collects the cases of a district that may match Query.FollowUp.
+// collectFollowUps collects the cases of a district that may match ReportFilter.FollowUp.
 func (b *builder) collectFollowUps(ctx context.Context, district string) error {
 	described, err := b.District(ctx, district)
 	if err != nil {

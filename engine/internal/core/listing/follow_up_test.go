@@ -7,6 +7,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/store/storetest"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // Each case has had an opinion from the police, and is then left with Binh until it is overdue.
@@ -30,9 +31,11 @@ func TestFollowUpsSendNoMoreStatementsForMoreCases(t *testing.T) {
 		Must(t, c.RunOnce(ctx))
 
 		head := c.AsOfficer("ward", "an")
-		Must(t, ErrOf(head.Cases(ctx, engine.Query{FollowUp: true}))) // fills the caches of districts and procedures
+		Must(t, ErrOf(head.Cases(ctx, engine.Query{
+			Report: view.ReportFilter{FollowUp: true},
+		}))) // fills the caches of districts and procedures
 		db.Inject(storetest.Fault{})
-		found, err := head.Cases(ctx, engine.Query{FollowUp: true})
+		found, err := head.Cases(ctx, engine.Query{Report: view.ReportFilter{FollowUp: true}})
 		Must(t, err)
 		if len(found.Cases) != cases {
 			t.Fatalf("the head has %d cases to follow up, want %d", len(found.Cases), cases)

@@ -17,7 +17,7 @@ import (
 )
 
 // ResolveQuery checks the right to ask a query, and replaces the names in it with ids. It returns the district to list,
-// or "" for all that the caller may see. If the request names no district, a filter by officer implies that officer's.
+// or "" for all that the caller may see. If the scope names no district, a filter by officer implies that officer's.
 func (l *Lister) ResolveQuery(ctx context.Context, query *view.Query) (district string, err error) {
 	district, err = l.authoriseQuery(ctx, query)
 	if err != nil {
@@ -34,24 +34,24 @@ func (l *Lister) ResolveQuery(ctx context.Context, query *view.Query) (district 
 
 	// A list by Worker shows what the officer's work log does, so it needs the same right. As in ResolveFilters, an
 	// unknown name is an ErrInvalid, because ErrNotFound would say that the list itself does not exist.
-	if query.Worker != "" {
-		district, query.Worker, err = l.resolveOfficerIn(ctx, district, query.Worker)
+	if query.Report.Worker != "" {
+		district, query.Report.Worker, err = l.resolveOfficerIn(ctx, district, query.Report.Worker)
 		if err != nil {
 			return "", errmap.AsInvalid(err)
 		}
-		if err := l.rights.Check(ctx, auth.OpWorkLog, district, query.Worker); err != nil {
+		if err := l.rights.Check(ctx, auth.OpWorkLog, district, query.Report.Worker); err != nil {
 			return "", err
 		}
 	}
 
-	if query.Charged != "" {
+	if query.Report.Charged != "" {
 		district, err = l.resolveCharged(ctx, district, query)
 		if err != nil {
 			return "", err
 		}
 	}
-	if query.TakenInBy != "" {
-		query.TakenInBy, err = l.find.ResolveDistrict(ctx, query.TakenInBy)
+	if query.Report.TakenInBy != "" {
+		query.Report.TakenInBy, err = l.find.ResolveDistrict(ctx, query.Report.TakenInBy)
 		if err != nil {
 			return "", errmap.AsInvalid(err)
 		}
@@ -66,30 +66,32 @@ func (l *Lister) ResolveQuery(ctx context.Context, query *view.Query) (district 
 	return district, nil
 }
 
-// maxNames is how many names each of Query.Procedures and Query.States may have. Every name costs a search.
+// maxNames is how many names each of ReportFilter.Procedures and ReportFilter.States may have. Every name costs a
+// search.
 const maxNames = 200
 
 // resolveStages resolves the procedures and the states of a query other than Query.Procedure and Query.State.
 func (l *Lister) resolveStages(ctx context.Context, district string, query *view.Query) error {
-	if max(len(query.Procedures), len(query.States)) > maxNames {
+	if max(len(query.Report.Procedures), len(query.Report.States)) > maxNames {
 		return errs.New(errs.ErrInvalid, "a filter may have at most %d names", maxNames)
 	}
 
 	// The names are replaced in place, and the caller's slices must not change.
-	query.Procedures = slices.Clone(query.Procedures)
-	query.States = slices.Clone(query.States)
+	query.Report.Procedures = slices.Clone(query.Report.Procedures)
+	query.Report.States = slices.Clone(query.Report.States)
 
-	for i := range query.Procedures {
-		if err := l.find.ResolveFilters(ctx, district, &query.Procedures[i], new(""), new(""), new("")); err != nil {
+	for i := range query.Report.Procedures {
+		name := &query.Report.Procedures[i]
+		if err := l.find.ResolveFilters(ctx, district, name, new(""), new(""), new("")); err != nil {
 			return err
 		}
 	}
 
 	// A state is looked up within Query.Procedure, if that is set. The filters that are not set are dropped, because
 	// ResolveFilters would only look the procedure up again for them.
-	states := []*string{&query.Step, &query.From, &query.To}
-	for i := range query.States {
-		states = append(states, &query.States[i])
+	states := []*string{&query.Report.Step, &query.Report.From, &query.Report.To}
+	for i := range query.Report.States {
+		states = append(states, &query.Report.States[i])
 	}
 	for _, state := range slices.DeleteFunc(states, func(name *string) bool { return *name == "" }) {
 		if err := l.find.ResolveFilters(ctx, district, &query.Procedure, state, new(""), new("")); err != nil {
@@ -114,7 +116,7 @@ func (l *Lister) authoriseQuery(ctx context.Context, query *view.Query) (distric
 	if _, err := l.rights.DistrictsFor(ctx, auth.OpCaseList); err != nil {
 		return "", err
 	}
-	// The request's own district takes precedence. Without one, only a filter by officer narrows the list to one.
+	// The scope's own district takes precedence. Without one, only a filter by officer narrows the list to one.
 	if query.Officer == "" || l.Within != "" {
 		return l.Within, nil
 	}
@@ -127,17 +129,18 @@ func (l *Lister) authoriseQuery(ctx context.Context, query *view.Query) (distric
 	return district, nil
 }
 
-// officerMark precedes the id in a resolved Query.Charged if it is an officer's, because a unit may have the same id.
+// officerMark precedes the id in a resolved ReportFilter.Charged if it is an officer's, because a unit may have the
+// same id.
 const officerMark = "officer:"
 
-// resolveCharged replaces Query.Charged with the id of a unit, or with the marked id of an officer whose work log the
-// caller may read. It returns the district to list, which for an officer is theirs.
+// resolveCharged replaces ReportFilter.Charged with the id of a unit, or with the marked id of an officer whose work
+// log the caller may read. It returns the district to list, which for an officer is theirs.
 func (l *Lister) resolveCharged(ctx context.Context, district string, query *view.Query) (string, error) {
-	typed := strings.TrimSpace(query.Charged)
+	typed := strings.TrimSpace(query.Report.Charged)
 	unit, unitErr := l.find.Resolve(ctx, errs.NounUnit, district, "", typed)
 	// The id of a unit prevails over any officer. unit is "" after an error, so a blank text ends here with that error.
 	if unit == typed {
-		query.Charged = unit
+		query.Report.Charged = unit
 		return district, errmap.AsInvalid(unitErr)
 	}
 
@@ -149,18 +152,18 @@ func (l *Lister) resolveCharged(ctx context.Context, district string, query *vie
 	// such as the error for an ambiguous name. Otherwise the unit stands, or the error of looking for it.
 	meansOfficer := officer == typed || (fitsNoUnit && !fitsNoOfficer)
 	if !meansOfficer {
-		query.Charged = unit
+		query.Report.Charged = unit
 		return district, errmap.AsInvalid(unitErr)
 	}
 	if officerErr != nil {
 		return "", officerErr
 	}
 
-	query.Charged = officerMark + officer
+	query.Report.Charged = officerMark + officer
 	return officersDistrict, l.rights.Check(ctx, auth.OpWorkLog, officersDistrict, officer)
 }
 
-// resolveOfficerIn finds an officer in the district to which the request or another filter has narrowed a list. For ""
+// resolveOfficerIn finds an officer in the district to which the scope or another filter has narrowed a list. For ""
 // it finds their district too.
 func (l *Lister) resolveOfficerIn(ctx context.Context, listed, typed string) (district, officer string, err error) {
 	if listed == "" {
@@ -220,10 +223,10 @@ func (l *Lister) ConfineQuery(query *view.Query) error {
 
 // needsOfficer reports whether a query has a field that a service may set only when it acts for an officer.
 func needsOfficer(q *view.Query) bool {
-	picksCases := q.Text != "" || q.IDs != nil || len(q.Values) > 0 || q.Sample != nil
-	namesPeople := q.Mine != "" || q.Officer != "" || q.Worker != "" || q.Unassigned
-	namesOffices := q.Unit != "" || q.Charged != "" || q.TakenInBy != ""
-	asksForFindings := AsksForLoops(q) || q.FollowUp || q.FoundIn != "" || needsAccount(q)
+	picksCases := q.Text != "" || q.IDs != nil || len(q.Values) > 0 || q.Report.Sample != nil
+	namesPeople := q.Mine != "" || q.Officer != "" || q.Report.Worker != "" || q.Report.Unassigned
+	namesOffices := q.Unit != "" || q.Report.Charged != "" || q.Report.TakenInBy != ""
+	asksForFindings := AsksForLoops(q) || q.Report.FollowUp || q.Report.FoundIn != "" || needsAccount(q)
 	asksForExtras := q.Applicants || q.Details
 
 	namesStaff := namesPeople || namesOffices
@@ -293,11 +296,15 @@ func (b *builder) parseOrder() error {
 
 // checkFilters returns an ErrInvalid for a mistake that would otherwise give a misleading list.
 func checkFilters(q *view.Query) error {
+	isSearch := q.Text != "" || q.IDs != nil
+	if q.Mine != "" && isSearch {
+		return errs.New(errs.ErrInvalid, "a work list cannot be combined with a search by text or by id")
+	}
 	if q.Open && q.Ended {
 		return errs.New(errs.ErrInvalid, "a case cannot be both open and ended; choose one")
 	}
-	if !q.WaitsFor.Valid() {
-		return errs.New(errs.ErrInvalid, "a case cannot wait for «%s»", string(q.WaitsFor)).
+	if !q.Report.WaitsFor.Valid() {
+		return errs.New(errs.ErrInvalid, "a case cannot wait for «%s»", string(q.Report.WaitsFor)).
 			WithHint("choose applicant, agency, child, date or program")
 	}
 

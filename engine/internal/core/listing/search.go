@@ -155,7 +155,7 @@ func (b *builder) matchesNumber(c *view.ListedCase) bool {
 // matchesText reports whether the text, if there is one, finds a collected case for this caller. A match on a personal
 // value counts only if the caller may read that value.
 func (b *builder) matchesText(ctx context.Context, item *Item) (bool, error) {
-	// Nothing is left to compare without a text, or if Mine or IDs overrides it and so b.search is unset. Nor is there
+	// Nothing is left to compare without a text, or if IDs overrides it and so b.search is unset. Nor is there
 	// if the text is neither a name nor the end of a number: it then found the case by its key, code or id. Those are
 	// not personal, and neither is a number, so a match on one needs no right.
 	hasTerms := b.query.Text != "" && b.search != store.SearchTerms{}

@@ -107,10 +107,10 @@ func (b *builder) summaryQuery(district string) store.SummaryQuery {
 	}
 
 	// These filters match only open cases, so they need not read the ended ones.
-	asksForOpen := query.Open || query.Pending || query.WithResult || query.Suspended
-	asksForUnfinishedWork := query.FollowUp || AsksForLoops(query) || query.Task != ""
-	asksForLate := query.ResultOverdue || query.StepLate
-	asksForWait := query.OtherWaits || asksForAwaitedBody(query)
+	asksForOpen := query.Open || query.Report.Pending || query.Report.WithResult || query.Suspended
+	asksForUnfinishedWork := query.Report.FollowUp || AsksForLoops(query) || query.Task != ""
+	asksForLate := query.ResultOverdue || query.Report.StepLate
+	asksForWait := query.Report.OtherWaits || asksForAwaitedBody(query)
 	if asksForOpen || asksForLate || asksForWait || asksForUnfinishedWork {
 		filter.Status = store.Open
 	} else if query.Ended {
@@ -122,7 +122,7 @@ func (b *builder) summaryQuery(district string) store.SummaryQuery {
 
 	// A summary has one time from which an office is late, whether with the step or with the result, so it serves all
 	// these filters. An ended case has no such time.
-	if query.Overdue || asksForLate {
+	if query.AnyOverdue || asksForLate {
 		filter.Late = b.At
 	}
 	// Each of these periods rules out some cases by their dates, if the query names it. The other periods can rule out

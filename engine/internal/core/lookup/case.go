@@ -69,7 +69,7 @@ func (f *Finder) Case(ctx context.Context, ref string, op auth.Operation) (store
 }
 
 // bestMatches tries the ways of reading ref from the most exact to the least, and returns the first visible cases that
-// it finds. Each way is tried in the request's district and then, unless the request is confined, in all districts.
+// it finds. Each way is tried in the scope's district and then, unless the scope is confined, in all districts.
 func (f *Finder) bestMatches(ctx context.Context, ref string) ([]store.Key, error) {
 	const allDistricts = ""
 	scopes := []string{f.Within}
@@ -77,7 +77,7 @@ func (f *Finder) bestMatches(ctx context.Context, ref string) ([]store.Key, erro
 		scopes = append(scopes, allDistricts)
 	}
 
-	// The first three count as one way, so that a key in the request's district wins over a number in another.
+	// The first three count as one way, so that a key in the scope's district wins over a number in another.
 	// childrenByNumber comes after them, because it looks for the parent in every district.
 	finders := []caseFinder{
 		firstOf(f.casesByID, f.casesByNumber, f.casesByTypedKey),
@@ -309,7 +309,7 @@ func (f *Finder) casesTakenIn(ctx context.Context, ref string, op auth.Operation
 	if len(logs) == 0 { // the caller's desk receives for no other district, or none of those answers
 		return nil, nil
 	}
-	// A confined request must not find a case outside the lineage that it names.
+	// A confined scope must not find a case outside the lineage that it names.
 	if f.IsConfined {
 		within, err := f.ForLookup().Districts.Logs(ctx, f.Within)
 		if err != nil {

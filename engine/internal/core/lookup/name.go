@@ -165,7 +165,7 @@ func (f *Finder) districtCandidates(ctx context.Context) (match.Candidates, erro
 	return candidates, nil
 }
 
-// ResolveOfficer resolves an officer of the request's district, or finds the district that has the officer. An id
+// ResolveOfficer resolves an officer of the scope's district, or finds the district that has the officer. An id
 // identifies a person only within a district, so a name that matches in several districts gives an ErrInvalid that
 // lists them.
 func (f *Finder) ResolveOfficer(ctx context.Context, typed string) (district, officer string, err error) {
@@ -181,7 +181,7 @@ func (f *Finder) ResolveOfficer(ctx context.Context, typed string) (district, of
 	return district, officer, err
 }
 
-// officerInAnyDistrict is ResolveOfficer for a request that has no district.
+// officerInAnyDistrict is ResolveOfficer for a scope that has no district.
 func (f *Finder) officerInAnyDistrict(ctx context.Context, typed string) (district, officer string, err error) {
 	lineages, err := f.Districts.Lineages(ctx)
 	if err != nil {

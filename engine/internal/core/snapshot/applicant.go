@@ -98,7 +98,7 @@ func (a Applicant) Owns(c *presenter.Case) bool {
 	return isFiledByService && string(record.Find(c.Private, c.File.Applicant)) == a.ID()
 }
 
-// IsApplicantsCase is [Applicant.Owns] for the applicant of the request, and for a case whose journal is not read.
+// IsApplicantsCase is [Applicant.Owns] for the applicant of the scope, and for a case whose journal is not read.
 func (s *Snapshot) IsApplicantsCase(ctx context.Context, stored txn.StoredCase) (bool, error) {
 	key := record.CaseKey(stored.District, stored.ID)
 	private, err := store.PrivateOf(ctx, s.Store, key.District, key.Case)

@@ -8,7 +8,7 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// Caller is the identity behind a request.
+// Caller is the identity behind a scope.
 type Caller struct{ auth.Identity }
 
 // IsOutsider reports whether the caller is a service that acts for no officer, and so is a worker for its own tasks.

@@ -24,7 +24,7 @@ type Snapshot struct {
 	// Source answers as of the call's time. Rights are checked with its field Today, because the caller's current
 	// rights apply.
 	*Source
-	Request
+	Scope
 	// At is the time of the response. It is zero in a call that is no query, until that call sets it.
 	At time.Time
 	// NamesAreOptional makes responses show ids if the display names cannot be read.
@@ -32,24 +32,24 @@ type Snapshot struct {
 
 	described map[string]*presenter.District
 	copyInfo  *store.Copy
-	scoped    []store.District          // see Scope
+	scoped    []store.District          // see VisibleLogs
 	damaged   map[store.Key]damagedCase // see LeaveOutDamaged
 	missing   map[string]bool           // by district; false for one that is known to answer
 }
 
-// New returns the snapshot for a request. It shows the store as it is now, until [Snapshot.Project] or
+// New returns the snapshot for a scope. It shows the store as it is now, until [Snapshot.Project] or
 // [Snapshot.RewindToEntry] is called.
-func New(request Request) Snapshot {
+func New(scope Scope) Snapshot {
 	return Snapshot{
-		Source:    request.source,
-		Request:   request,
+		Source:    scope.source,
+		Scope:     scope,
 		described: map[string]*presenter.District{},
 		damaged:   map[store.Key]damagedCase{},
 		missing:   map[string]bool{},
 	}
 }
 
-// Project makes the snapshot that of a query. It then shows the store below as of the request's time, with everything
+// Project makes the snapshot that of a query. It then shows the store below as of the scope's time, with everything
 // that has fallen due by then.
 func (s *Snapshot) Project(ctx context.Context, below store.Store) error {
 	now, err := s.Districts.QueryTime(ctx)
@@ -107,7 +107,7 @@ func (s *Snapshot) RewindToEntry(ctx context.Context, below store.Store, key sto
 
 // UseLanguage makes the rest of the call answer in a language.
 func (s *Snapshot) UseLanguage(lang i18n.Lang) {
-	s.Request = s.In(lang)
+	s.Scope = s.In(lang)
 	clear(s.described)
 }
 

@@ -36,7 +36,7 @@ type Config struct {
 	Calendars func(name string) (*calendar.Calendar, error)
 	// Indicators returns the indicator framework that a district gets when its file is loaded.
 	Indicators func() (*finding.Framework, error)
-	// Language is the language of a request that names none.
+	// Language is the language of a scope that names none.
 	Language i18n.Lang
 
 	// DisabledBuiltins are the built-in events that engine.Config.Builtins switches off.

@@ -10,12 +10,12 @@ import (
 
 	"golang.org/x/mod/sumdb/tlog"
 
+	"github.com/motcua/motcua/engine/audit/seal"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/journal"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/merkle"
 	"github.com/motcua/motcua/engine/internal/register"
-	"github.com/motcua/motcua/engine/seal"
 	"github.com/motcua/motcua/engine/store"
 )
 

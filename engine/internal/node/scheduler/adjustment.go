@@ -8,6 +8,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/sla"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -37,7 +38,7 @@ type Adjustment struct {
 
 // MovedDue is a time limit that was counted again with another result.
 type MovedDue struct {
-	Clock    string    // or procedure.VisitClock
+	Timer    string    // or sla.Step
 	Title    i18n.Text // empty for the visit
 	From, To time.Time
 }
@@ -80,7 +81,7 @@ func Adjustments(
 // movedDues returns the dues of running timers that an entry moved from one instant to another.
 func movedDues(m *procedure.Machine, e *casefile.Entry) (dues []MovedDue) {
 	for _, t := range e.TimerChanges {
-		if t.Kind != casefile.TimerRecompute || t.Due.Equal(t.OldDue) {
+		if t.Kind != sla.Recompute || t.Due.Equal(t.OldDue) {
 			continue
 		}
 		dues = append(dues, movedDue(m, &t))
@@ -102,7 +103,7 @@ func liftedDues(m *procedure.Machine, e *casefile.Entry, following []casefile.En
 // isExpiryLifted reports whether the expiry of the timer that e changes ends up lifted. The lifts that e causes have
 // its instant, so a later entry has another cause. Of those at that instant, the last one about the expiry decides: a
 // due that has moved but is still past is lifted and then expires again, and the case stays late.
-func isExpiryLifted(e *casefile.Entry, change *casefile.TimerChange, following []casefile.Entry) (isLifted bool) {
+func isExpiryLifted(e *casefile.Entry, change *sla.Change, following []casefile.Entry) (isLifted bool) {
 	for i := range following {
 		later := &following[i]
 		deadline := &later.Deadline
@@ -114,10 +115,10 @@ func isExpiryLifted(e *casefile.Entry, change *casefile.TimerChange, following [
 
 		// A timer may have run several times. A recount is of one finished run. A recomputation is of the current run,
 		// so the lift of a finished run that e recounts too is not put down to it.
-		if change.Kind == casefile.TimerRecount && deadline.Run != change.Run {
+		if change.Kind == sla.Recount && deadline.Run != change.Run {
 			continue
 		}
-		if change.Kind == casefile.TimerRecompute && isRecounted(e, deadline) {
+		if change.Kind == sla.Recompute && isRecounted(e, deadline) {
 			continue
 		}
 		isLifted = later.Kind == casefile.Lifted
@@ -127,14 +128,14 @@ func isExpiryLifted(e *casefile.Entry, change *casefile.TimerChange, following [
 
 // isRecounted reports whether an entry recounts the finished run of a deadline.
 func isRecounted(e *casefile.Entry, d *casefile.DeadlineEvent) bool {
-	return slices.ContainsFunc(e.TimerChanges, func(t casefile.TimerChange) bool {
-		return t.Kind == casefile.TimerRecount && t.Timer == d.Timer && t.Run == d.Run
+	return slices.ContainsFunc(e.TimerChanges, func(t sla.Change) bool {
+		return t.Kind == sla.Recount && t.Timer == d.Timer && t.Run == d.Run
 	})
 }
 
-func movedDue(m *procedure.Machine, change *casefile.TimerChange) MovedDue {
-	due := MovedDue{Clock: change.Timer, From: change.OldDue, To: change.Due}
-	if clock := m.Clock(change.Timer); clock != nil {
+func movedDue(m *procedure.Machine, change *sla.Change) MovedDue {
+	due := MovedDue{Timer: change.Timer, From: change.OldDue, To: change.Due}
+	if clock := m.Timer(change.Timer); clock != nil {
 		due.Title = clock.Title
 	}
 	return due

@@ -200,7 +200,7 @@ func (co *Courier) createChild(
 	if req.IsSteps {
 		child.AskedUnit = req.Unit
 	}
-	opening := txn.Request{Key: key, At: at, Open: child, Procedure: req.Procedure, Number: number}
+	opening := txn.Target{Key: key, At: at, Open: child, Procedure: req.Procedure, Number: number}
 	if isRequest(req.Procedure) { // its procedure is derived from the parent's version
 		opening.Version, err = co.versionAtRequest(ctx, parentKey, parent.Case, req.ID)
 		if err != nil {

@@ -256,7 +256,7 @@ func (s *Scheduler) correctCase(
 	}
 
 	// A request without a command writes only what is due, which includes the changes of the register.
-	req := txn.Request{Key: record.KeyOf(&read.Row), At: now, Fence: fence}
-	result, err := s.cases.Execute(ctx, req, nil, nil)
+	target := txn.Target{Key: record.KeyOf(&read.Row), At: now, Fence: fence}
+	result, err := s.cases.Execute(ctx, target, nil, nil)
 	return Adjustments(read.Machine, &read.Row, read.Case.Holder, result.Entries, time.Time{}), err
 }

@@ -86,8 +86,8 @@ func (p *sweepPass) startDueCases(ctx context.Context) error {
 
 // fireTimers fires the timers of one case, and records the result in the pass.
 func (p *sweepPass) fireTimers(ctx context.Context, row *store.Row, fence int64) {
-	req := txn.Request{Key: record.KeyOf(row), At: p.now, Fence: fence}
-	result, err := p.scheduler.cases.Execute(ctx, req, nil, nil)
+	target := txn.Target{Key: record.KeyOf(row), At: p.now, Fence: fence}
+	result, err := p.scheduler.cases.Execute(ctx, target, nil, nil)
 	if len(result.Entries) > 0 {
 		p.changed.Store(true)
 	}

@@ -302,25 +302,25 @@ func TestAListHasTheCasesBehindAFigure(t *testing.T) {
 			query engine.Query
 			want  []string
 		}{
-			{engine.Query{ExcessIn: "2026-03"}, []string{slowDesk, slowBoss, forgotten}},
-			{engine.Query{ExcessIn: "2026-Q1", Charged: "desk"}, []string{slowDesk, forgotten}},
-			{engine.Query{ExcessIn: "2026", Step: "sign"}, []string{slowBoss}},
-			{engine.Query{ExcessIn: "2026-03", Step: "sign", Charged: "desk"}, nil},
-			{engine.Query{ExcessIn: "2026-04"}, nil},
+			{engine.Query{Report: view.ReportFilter{ExcessIn: "2026-03"}}, []string{slowDesk, slowBoss, forgotten}},
+			{engine.Query{Report: view.ReportFilter{ExcessIn: "2026-Q1", Charged: "desk"}}, []string{slowDesk, forgotten}},
+			{engine.Query{Report: view.ReportFilter{ExcessIn: "2026", Step: "sign"}}, []string{slowBoss}},
+			{engine.Query{Report: view.ReportFilter{ExcessIn: "2026-03", Step: "sign", Charged: "desk"}}, nil},
+			{engine.Query{Report: view.ReportFilter{ExcessIn: "2026-04"}}, nil},
 
 			// The two slow cases were signed in time, in week 10. Monday 9 March begins week 11.
-			{engine.Query{ExcessIn: "2026-W10"}, []string{slowDesk, slowBoss}},
-			{engine.Query{ExcessIn: "2026-W11..2026-W14"}, []string{forgotten}},
-			{engine.Query{ExcessIn: "2026-W10", Charged: "chi"}, []string{slowBoss}},
-			{engine.Query{Settled: "2026-W10", OnTime: true}, []string{punctual}}, // the other results lapsed
-			{engine.Query{Settled: "2026-W11"}, nil},
-			{engine.Query{MissedIn: "2026-W10"}, nil},
-			{engine.Query{MissedIn: "2026-W11"}, []string{forgotten}},
-			{engine.Query{MissedIn: "2026-04"}, nil},
-			{engine.Query{Pending: true}, []string{forgotten}},
+			{engine.Query{Report: view.ReportFilter{ExcessIn: "2026-W10"}}, []string{slowDesk, slowBoss}},
+			{engine.Query{Report: view.ReportFilter{ExcessIn: "2026-W11..2026-W14"}}, []string{forgotten}},
+			{engine.Query{Report: view.ReportFilter{ExcessIn: "2026-W10", Charged: "chi"}}, []string{slowBoss}},
+			{engine.Query{Report: view.ReportFilter{Settled: "2026-W10", OnTime: true}}, []string{punctual}}, // the other results lapsed
+			{engine.Query{Report: view.ReportFilter{Settled: "2026-W11"}}, nil},
+			{engine.Query{Report: view.ReportFilter{MissedIn: "2026-W10"}}, nil},
+			{engine.Query{Report: view.ReportFilter{MissedIn: "2026-W11"}}, []string{forgotten}},
+			{engine.Query{Report: view.ReportFilter{MissedIn: "2026-04"}}, nil},
+			{engine.Query{Report: view.ReportFilter{Pending: true}}, []string{forgotten}},
 			{engine.Query{ResultOverdue: true}, []string{forgotten}},
-			{engine.Query{PendingAfter: "2026-03", WasOverdue: true}, []string{forgotten}},
-			{engine.Query{PendingAfter: "2026-04", WasOverdue: true}, []string{forgotten}}, // April is not over
+			{engine.Query{Report: view.ReportFilter{PendingAfter: "2026-03", WasOverdue: true}}, []string{forgotten}},
+			{engine.Query{Report: view.ReportFilter{PendingAfter: "2026-04", WasOverdue: true}}, []string{forgotten}}, // April is not over
 		} {
 			got := c.CaseIDs(test.query)
 			if !slices.Equal(slices.Sorted(slices.Values(got)), slices.Sorted(slices.Values(test.want))) {
@@ -330,7 +330,7 @@ func TestAListHasTheCasesBehindAFigure(t *testing.T) {
 		Must(t, c.RunOnce(t.Context()))
 	}
 
-	for _, query := range []engine.Query{{Step: "sign"}, {ExcessIn: "March"}, {ExcessIn: "2026", Charged: "nobody"}} {
+	for _, query := range []engine.Query{{Report: view.ReportFilter{Step: "sign"}}, {Report: view.ReportFilter{ExcessIn: "March"}}, {Report: view.ReportFilter{ExcessIn: "2026", Charged: "nobody"}}} {
 		if _, err := c.Cases(t.Context(), query); !errors.Is(err, engine.ErrInvalid) {
 			t.Errorf("%+v: %v, want ErrInvalid", query, err)
 		}
@@ -350,7 +350,7 @@ func TestAConfidentialCaseIsInNoFigure(t *testing.T) {
 	}
 
 	// The operator has the rights of an auditor, and so gets the case by naming its procedure.
-	for _, query := range []engine.Query{{ExcessIn: "2026"}, {MissedIn: "2026"}, {Pending: true}, {ResultOverdue: true}} {
+	for _, query := range []engine.Query{{Report: view.ReportFilter{ExcessIn: "2026"}}, {Report: view.ReportFilter{MissedIn: "2026"}}, {Report: view.ReportFilter{Pending: true}}, {ResultOverdue: true}} {
 		unnamed := c.CaseIDs(query)
 		query.Procedure = "permit"
 		if named := c.CaseIDs(query); len(unnamed) != 0 || len(named) != 1 {

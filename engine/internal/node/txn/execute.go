@@ -16,9 +16,9 @@ import (
 // whatever is due from timers and from changes of the register. inherited are the sender's private values; those to
 // which the command's entry commits are stored with it.
 func (cs *Cases) Execute(
-	ctx context.Context, req Request, cmd *casefile.Command, inherited []store.PrivateValue,
+	ctx context.Context, target Target, cmd *casefile.Command, inherited []store.PrivateValue,
 ) (Result, error) {
-	tx, err := cs.Load(ctx, req)
+	tx, err := cs.Load(ctx, target)
 	if err != nil {
 		return Result{}, err
 	}
@@ -39,7 +39,7 @@ func (cs *Cases) Execute(
 
 // FireTimers commits whatever is due in one case at or before now.
 func (cs *Cases) FireTimers(ctx context.Context, k store.Key, now time.Time) (Result, error) {
-	return cs.Execute(ctx, Request{Key: k, At: now}, nil, nil)
+	return cs.Execute(ctx, Target{Key: k, At: now}, nil, nil)
 }
 
 // Send executes the command of a message on its recipient, not before the instant sentAt. It ignores a refusal, as of
@@ -58,7 +58,7 @@ func (cs *Cases) Send(
 		at = calendar.Later(at, now)
 	}
 
-	_, err := cs.Execute(ctx, Request{Key: to, At: at}, cmd, inherited)
+	_, err := cs.Execute(ctx, Target{Key: to, At: at}, cmd, inherited)
 	// The recipient does not know the sender, as when a restore has lost a parent's request for a child in another
 	// district. Sending the message again would not help, and its failure would hold up the sender's later messages.
 	if errors.Is(err, casefile.ErrNotRelated) {

@@ -9,7 +9,7 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// CheckJoin returns an error that says why the store cannot run Request.InTx, or nil.
+// CheckJoin returns an error that says why the store cannot run Target.InTx, or nil.
 func (cs *Cases) CheckJoin() error {
 	if joiner, ok := cs.store.(store.Joiner); ok {
 		return joiner.CheckJoin()
@@ -21,16 +21,16 @@ func (cs *Cases) CheckJoin() error {
 // other change joins a batch. It returns the reason of an outcome of [store.Failed] as its error.
 func (tx *Txn) send(ctx context.Context, change store.Change) (store.Outcome, error) {
 	isAccepted := tx.rejected == nil && tx.Result.Entry != nil
-	if isAccepted && tx.request.InTx != nil {
+	if isAccepted && tx.target.InTx != nil {
 		return tx.sendJoined(ctx, change)
 	}
 	return tx.cases.committer.Commit(ctx, change)
 }
 
-// sendJoined commits a change in one transaction with Request.InTx.
+// sendJoined commits a change in one transaction with Target.InTx.
 func (tx *Txn) sendJoined(ctx context.Context, change store.Change) (store.Outcome, error) {
 	cases := tx.cases
-	inTx := tx.request.InTx
+	inTx := tx.target.InTx
 
 	// A function that hangs, perhaps on this very lock, must not keep the case. So the case is
 	// unlocked when the function's context ends, and Close must not unlock it a second time.
@@ -58,7 +58,7 @@ func (tx *Txn) sendJoined(ctx context.Context, change store.Change) (store.Outco
 	return outcome, outcome.Err
 }
 
-// replayOrFail returns the outcome of a change for which Request.InTx has failed. If the command was accepted before,
+// replayOrFail returns the outcome of a change for which Target.InTx has failed. If the command was accepted before,
 // the function may have failed on the rows that it wrote that first time, so the outcome is a replay.
 func (tx *Txn) replayOrFail(ctx context.Context, change *store.Change, failed store.Outcome) (store.Outcome, error) {
 	first, err := tx.cases.store.Command(ctx, change.Row.District, change.Command())

@@ -136,7 +136,7 @@ func (cs *Cases) journalOf(
 // Decide judges a command. It reads the journal, so it is only for a ruling, whose right depends on the case's past.
 func (tx *Txn) History(ctx context.Context) (*history.History, error) {
 	loaded := tx.Loaded
-	journal, err := tx.cases.ReadJournal(ctx, tx.request.Key)
+	journal, err := tx.cases.ReadJournal(ctx, tx.target.Key)
 	if err != nil {
 		return nil, err
 	}
@@ -147,7 +147,7 @@ func (tx *Txn) History(ctx context.Context) (*history.History, error) {
 
 	// Another writer may have made the journal longer, or a restore shorter. Commit then finds the decision stale.
 	entries := journal.Entries[:min(int(loaded.Case.Seq), len(journal.Entries))]
-	now := calendar.Later(directory.AfterLastRecord(loaded.register, tx.request.At), loaded.Case.At)
+	now := calendar.Later(directory.AfterLastRecord(loaded.register, tx.target.At), loaded.Case.At)
 
 	h, err := history.Of(loaded.register, loaded.Machine, entries, now, former...)
 	if err != nil {

@@ -18,8 +18,8 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Request names the case to decide about, and the instant.
-type Request struct {
+// Target names the case to decide about, and the instant.
+type Target struct {
 	store.Key
 	// At is the instant of the decision, the same for all retries. A case whose last
 	// entry is later is decided at the instant of that entry.
@@ -59,7 +59,7 @@ type Result struct {
 
 // Txn takes one case from load to commit:
 //
-//	tx, err := cases.Load(ctx, request)
+//	tx, err := cases.Load(ctx, target)
 //	defer tx.Close()
 //	for done := false; !done && err == nil; {
 //		tx.Decide(cmd)
@@ -75,7 +75,7 @@ type Txn struct {
 	Result Result
 
 	cases            *Cases
-	request          Request
+	target           Target
 	unlock           func()
 	unlockAssignment func() // nil unless LockAssignment has succeeded
 	reloads          int
@@ -84,20 +84,20 @@ type Txn struct {
 	rejected         error // the refusal or error of the last Decide
 }
 
-// Load locks the case of a request and loads it, from the cache if possible. The caller
+// Load locks the case of a target and loads it, from the cache if possible. The caller
 // must close the transaction.
-func (cs *Cases) Load(ctx context.Context, req Request) (*Txn, error) {
-	unlock, err := cs.locks.lock(ctx, req.Key)
+func (cs *Cases) Load(ctx context.Context, target Target) (*Txn, error) {
+	unlock, err := cs.locks.lock(ctx, target.Key)
 	if err != nil {
 		return nil, err
 	}
 
-	loaded, err := cs.load(ctx, &req, false)
+	loaded, err := cs.load(ctx, &target, false)
 	if err != nil {
 		unlock()
 		return nil, err
 	}
-	return &Txn{Loaded: loaded, cases: cs, request: req, unlock: unlock}, nil
+	return &Txn{Loaded: loaded, cases: cs, target: target, unlock: unlock}, nil
 }
 
 // Close releases the locks of the transaction. It may be called more than once.
@@ -117,7 +117,7 @@ func (tx *Txn) Close() {
 func (tx *Txn) Decide(cmd *casefile.Command) {
 	loaded := tx.Loaded
 	reg := loaded.register
-	now := directory.AfterLastRecord(reg, tx.request.At)
+	now := directory.AfterLastRecord(reg, tx.target.At)
 
 	tx.command = cmd
 	tx.rejected = casefile.DecideIn(loaded.Machine, reg, reg.Timeline, loaded.Case, cmd, now, &tx.decision)
@@ -162,7 +162,7 @@ func (tx *Txn) HasEntry(ctx context.Context, base record.Base) (bool, error) {
 // hasEarlierEntry is HasEntry for an entry before the last. The loaded case has only the hash of the last, so it reads
 // the journal.
 func (tx *Txn) hasEarlierEntry(ctx context.Context, base record.Base) (bool, error) {
-	for rec, err := range tx.cases.store.Journal(ctx, tx.request.District, tx.request.Case, base.Seq-1) {
+	for rec, err := range tx.cases.store.Journal(ctx, tx.target.District, tx.target.Case, base.Seq-1) {
 		if err != nil {
 			return false, err
 		}
@@ -260,7 +260,7 @@ func (tx *Txn) tryCommit(ctx context.Context, private []store.PrivateValue) (sta
 // write sends the entries of the decision to the store, and acts on the outcome. Its results are those of tryCommit.
 func (tx *Txn) write(ctx context.Context, private []store.PrivateValue) (stale bool, err error) {
 	cases := tx.cases
-	key := tx.request.Key
+	key := tx.target.Key
 	known := tx.Loaded.register
 
 	change, err := tx.encode(private)
@@ -282,7 +282,7 @@ func (tx *Txn) write(ctx context.Context, private []store.PrivateValue) (stale b
 		return false, fmt.Errorf("%q: %w", key.District, register.ErrLeft)
 	}
 
-	// A restore during this request may have ended the caller's session.
+	// A restore during this call may have ended the caller's session.
 	if err := cases.registers.CheckPins(ctx, known); err != nil {
 		return false, err
 	}
@@ -316,7 +316,7 @@ func (tx *Txn) write(ctx context.Context, private []store.PrivateValue) (stale b
 // prepareRetry brings the node up to date after the store has answered a change with a conflict.
 func (tx *Txn) prepareRetry(ctx context.Context, change *store.Change, conflict *store.Outcome) error {
 	cases := tx.cases
-	district := tx.request.District
+	district := tx.target.District
 	known := tx.Loaded.register
 
 	// A conflict on a cached case suggests that another node writes to this district too. More cached cases would then
@@ -357,7 +357,7 @@ func (tx *Txn) finish(change *store.Change, won *store.Outcome) {
 
 	cases := tx.cases
 	written := writtenCase{file: tx.Result.After, number: tx.Result.Number, head: tx.Result.Head}
-	cases.written.remember(tx.request.Key, written, cases.localNow())
+	cases.written.remember(tx.target.Key, written, cases.localNow())
 	cases.onCommit(Committed{
 		Key:     record.KeyOf(&change.Row),
 		First:   won.Position,
@@ -377,7 +377,7 @@ func (tx *Txn) refuseErasedFiles(ctx context.Context) error {
 		return nil
 	}
 
-	private, err := store.PrivateOf(ctx, tx.cases.store, tx.request.District, tx.request.Case)
+	private, err := store.PrivateOf(ctx, tx.cases.store, tx.target.District, tx.target.Case)
 	if err != nil {
 		return err
 	}
@@ -415,7 +415,7 @@ func (tx *Txn) verify(ctx context.Context) (stale bool, err error) {
 	// It must get the first result all the same. A sweep has no command and a message between cases has no id,
 	// so neither can be looked up.
 	if tx.command != nil && tx.command.ID != "" {
-		first, err := tx.cases.store.Command(ctx, tx.request.District, uuid.MustParse(tx.command.ID))
+		first, err := tx.cases.store.Command(ctx, tx.target.District, uuid.MustParse(tx.command.ID))
 		if err == nil {
 			tx.Result = Result{First: &first}
 			return false, nil
@@ -426,7 +426,7 @@ func (tx *Txn) verify(ctx context.Context) (stale bool, err error) {
 	}
 
 	// A new record of the register may allow the command. Refresh returns the same pointer if there is none.
-	latest, err := tx.cases.registers.Refresh(ctx, tx.request.District)
+	latest, err := tx.cases.registers.Refresh(ctx, tx.target.District)
 	if err != nil {
 		return false, err
 	}
@@ -442,7 +442,7 @@ func (tx *Txn) encode(private []store.PrivateValue) (store.Change, error) {
 		Since:    loaded.Case.At,
 		Register: loaded.register.Position,
 		Epoch:    loaded.register.Epoch().At,
-		Fence:    tx.request.Fence,
+		Fence:    tx.target.Fence,
 	}
 
 	head := loaded.head
@@ -487,7 +487,7 @@ func (tx *Txn) number() store.Number {
 		return loaded.Number
 	}
 
-	number := tx.request.Number
+	number := tx.target.Number
 	if number.Count == 0 {
 		number.Series = loaded.register.Series(tx.decision.Entries[0].At, loaded.Machine.Confidential)
 	}
@@ -504,9 +504,9 @@ func (tx *Txn) searchValues() ([]store.PrivateValue, error) {
 	for i := range entries {
 		entry := &entries[i]
 
-		// A migration indexes all values of the case anew, under the new version. It needs the case as it is right after
-		// that entry, and the decision keeps only the case after the last. Later entries are under the new version too.
-		// Timers do not migrate a case, so there is a command.
+		// A migration indexes all values of the case anew, under the new version. It needs the case as it is right
+		// after that entry, and the decision keeps only the case after the last. Later entries are under the new
+		// version too. Timers do not migrate a case, so there is a command.
 		if entry.Migration != nil {
 			after = tx.Loaded.Case.Clone()
 			for j := range entries[:i+1] {
@@ -531,11 +531,11 @@ func (tx *Txn) Reload(ctx context.Context) (err error) {
 		return fmt.Errorf("%w: %w", store.ErrUnavailable, err)
 	}
 	if tx.reloads > concurrent.Retries { // the first reload may only have replaced a cached case
-		return fmt.Errorf("case %s: %w", tx.request.Case, concurrent.ErrOvertaken)
+		return fmt.Errorf("case %s: %w", tx.target.Case, concurrent.ErrOvertaken)
 	}
 
 	tx.reloads++
-	tx.Loaded, err = tx.cases.load(ctx, &tx.request, true)
+	tx.Loaded, err = tx.cases.load(ctx, &tx.target, true)
 	return err
 }
 

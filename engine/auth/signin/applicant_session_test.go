@@ -1,0 +1,40 @@
+package signin_test
+
+import (
+	"errors"
+	"testing"
+	"time"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/auth/signin"
+	"github.com/motcua/motcua/engine/internal/core"
+	"github.com/motcua/motcua/engine/internal/kv"
+)
+
+func TestExpiredSessionsOfApplicantsAreDeleted(t *testing.T) {
+	o := newOffice(t)
+	ctx := t.Context()
+	signInAfter := func(wait time.Duration, account string) (secret string) {
+		must(t, o.engine.Advance(ctx, o.now().Add(wait)))
+		secret, err := o.StartApplicantSession(ctx, account)
+		must(t, err)
+		return secret
+	}
+
+	// A session lasts twice the idle time.
+	expired := signInAfter(0, "ann")
+	live := signInAfter(signin.DefaultIdle, "bob")
+	signInAfter(signin.DefaultIdle, "cat")
+
+	if _, err := o.AuthenticateApplicant(ctx, expired); !errors.Is(err, engine.ErrUnauthenticated) {
+		t.Errorf("the expired session: %v", err)
+	}
+	if account, err := o.AuthenticateApplicant(ctx, live); account != "bob" {
+		t.Errorf("the live session: %q, %v", account, err)
+	}
+	stored, err := kv.ApplicantSession.Items(ctx, core.Unwrap(o.engine).Store, kv.WholeStore)
+	must(t, err)
+	if len(stored) != 2 {
+		t.Errorf("%d sessions are stored, want 2", len(stored))
+	}
+}

@@ -1,0 +1,328 @@
+package casefile
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/sla"
+)
+
+// This file decides the correction of a wrong extension. timer_granted.go keeps the extensions of a case.
+
+// CorrectedExtension is the part of a correction that replaces the latest extension of one timer.
+type CorrectedExtension struct {
+	// Timer is a declared timer's name, or sla.Step.
+	Timer string
+	// Entry is the sequence number of the move that granted the extension, or of the opening that inherited it.
+	Entry int64
+	// Old is the amount that is replaced, and New the one that replaces it. New is zero if the extension is removed.
+	Old, New calendar.Limit
+}
+
+// correctableExtension returns the latest extension of a timer's current run, and the rule of the move that granted
+// it. Both are nil if the timer has stopped or has no extension, if its limit can no longer contain that extension, or
+// if m has no such rule.
+func correctableExtension(m *procedure.Machine, c *Case, timer string) (*grantedTime, *procedure.Extension) {
+	granted := c.latestExtension(timer)
+	if granted == nil {
+		return nil, nil
+	}
+
+	// A corrected value or a migration may have chosen a limit to which the extension could not be added; see
+	// withExtensions. Unit is 0 if the limit is no amount, such as a date. A limit in working minutes can contain an
+	// extension of any kind, converted into minutes.
+	unit := c.Timer(timer).Limit.Unit
+	if unit == 0 || (unit != calendar.WorkingMinute && unit.Kind() != granted.gained.Unit.Kind()) {
+		return nil, nil
+	}
+
+	// Several states may have a move of that name, so the one in which it was made prevails. That state is unknown for
+	// an inherited extension, and a migration may have renamed it.
+	var rule *procedure.Extension
+	for _, state := range m.States {
+		move := state.Move(granted.event)
+		if move != nil && (rule == nil || state.Name == granted.state) {
+			rule = cmp.Or(findExtension(move, timer), rule)
+		}
+	}
+	if rule == nil { // the extension may have been granted under another version of the procedure
+		return nil, nil
+	}
+	return granted, rule
+}
+
+// hasCorrectableExtension reports whether a correction could replace an extension of the case.
+func hasCorrectableExtension(m *procedure.Machine, c *Case) bool {
+	return slices.ContainsFunc(c.fold.granted, func(granted grantedTime) bool {
+		_, rule := correctableExtension(m, c, granted.timer)
+		return rule != nil
+	})
+}
+
+// extensionFields returns a field for each extension that a correction could replace.
+func (d *env) extensionFields(time.Time) (fields []Field) {
+	for _, timer := range d.activeTimers() {
+		if granted, rule := correctableExtension(d.m, d.c, timer); rule != nil {
+			field := d.amountField(rule)
+			field.Granted = granted.added
+			fields = append(fields, field)
+		}
+	}
+	return fields
+}
+
+// draftExtensions copies the command's amounts into the draft of a correction. Only EventCorrect takes any.
+func (d *decider) draftExtensions(e *Entry) error {
+	if d.cmd.Event != EventCorrect {
+		return d.checkExtendsNoTimer()
+	}
+
+	for _, amount := range d.cmd.Amounts {
+		granted, rule := correctableExtension(d.m, d.c, amount.Timer)
+		if rule == nil {
+			return d.refuseAmount(textNoExtension(d.timerTitle(amount.Timer)), amount.Timer)
+		}
+
+		corrected := CorrectedExtension{Timer: amount.Timer, Entry: granted.seq, Old: granted.added, New: amount.Limit}
+		// The command may give a due date instead of an amount. The draft records the amount that leads to that date,
+		// so that a head confirms what the preview has shown.
+		if amount.Until != 0 {
+			timer, err := d.withoutGain(d.c.Timer(amount.Timer), granted)
+			if err != nil {
+				return err
+			}
+			corrected.New, err = d.amountUntil(&timer, rule, amount.Until)
+			if err != nil {
+				return err
+			}
+		}
+		e.Correction.Extensions = append(e.Correction.Extensions, corrected)
+	}
+	return nil
+}
+
+// correctExtensions adds to the draft what its corrected extensions do to their timers, and to the current step.
+func (d *decider) correctExtensions(e *Entry) error {
+	var moves []int64 // the entries whose extensions of timers are corrected
+	for _, corrected := range e.Correction.Extensions {
+		if err := d.correctExtension(e, corrected); err != nil {
+			return err
+		}
+		// A step's own extension affects no other timer. One move may have extended several declared timers, and is
+		// listed once.
+		if corrected.Timer != sla.Step && !slices.Contains(moves, corrected.Entry) {
+			moves = append(moves, corrected.Entry)
+		}
+	}
+
+	// The step got time from such a move in one of two ways: it was under way and followed the declared timer, or it
+	// began with that move or later, and was measured by the extended timer.
+	for _, seq := range moves {
+		if err := d.followAgain(e, seq); err != nil {
+			return err
+		}
+	}
+	if len(moves) > 0 && slices.Min(moves) <= d.c.fold.visitSeq {
+		return d.measureStepAgain(e, slices.Min(moves))
+	}
+	return nil
+}
+
+// correctExtension checks one corrected extension, and adds the change of its timer to the draft.
+func (d *decider) correctExtension(draft *Entry, corrected CorrectedExtension) error {
+	name := corrected.Timer
+	title := d.timerTitle(name)
+	// While the request waited for a head, the timer may have stopped or got another extension.
+	granted, rule := correctableExtension(d.m, d.c, name)
+	if rule == nil || granted.seq != corrected.Entry {
+		return d.refuse(CodeClock, textExtensionOutdated(title), name)
+	}
+	if corrected.New == granted.added {
+		refusal := withArg(d.refuse(CodeNeeds, textUnchanged(title), name), "problem", "unchanged")
+		return blame(refusal, ExtendPrefix+name, Invalid)
+	}
+
+	timer, err := d.withoutGain(d.c.Timer(name), granted)
+	if err != nil {
+		return err
+	}
+	if isRemoved := corrected.New == (calendar.Limit{}); !isRemoved {
+		if err := d.checkAmount(corrected.New, rule); err != nil {
+			return err
+		}
+		if err := d.counter().RaiseLimit(&timer, corrected.New); err != nil {
+			return err
+		}
+	}
+
+	// As with a value, a correction must neither excuse an office whose time has run out, nor cut the time that an
+	// applicant was given.
+	isLonger := timer.Limit.N > d.c.Timer(name).Limit.N
+	if isLonger && timer.Expired {
+		return d.refuse(CodeClock, textExtensionTooLate(title), name)
+	}
+	if !isLonger && name == sla.Step && d.c.Wait == procedure.WaitsForApplicant {
+		return d.refuse(CodeClock, textWaitShrinks, name)
+	}
+	return d.addCorrectedExtension(draft, &timer, granted.seq, corrected.New)
+}
+
+// withoutGain returns a copy of a timer, with a limit that lacks what an extension has added to it.
+func (d *decider) withoutGain(t *sla.Timer, granted *grantedTime) (sla.Timer, error) {
+	timer := *t
+	units := granted.gained.N
+
+	// The limit has since been turned into working minutes, so it loses those that the extension covers.
+	if timer.Limit.Unit.Kind() != granted.gained.Unit.Kind() {
+		due, err := d.counter().UnpausedDue(&timer)
+		if err != nil {
+			return sla.Timer{}, err
+		}
+		// The count fails only outside the calendar, where the extension covers no known working time.
+		earlier, _ := d.cal.BeforeDue(granted.gained, due)
+		units = d.counter().WorkingMinutes(earlier, due)
+	}
+
+	timer.Limit.N = max(timer.Limit.N-units, 1)
+	return timer, nil
+}
+
+// addCorrectedExtension adds to the draft the change that gives a timer the limit of t, which is a copy of it. added is
+// what the timer now has from the entry seq.
+func (d *decider) addCorrectedExtension(e *Entry, t *sla.Timer, seq int64, added calendar.Limit) error {
+	old := d.draftTimer(e, t.Name)
+	change := sla.Change{
+		Kind:      sla.CorrectExtension,
+		Extension: seq,
+		Added:     added,
+		Limit:     t.Limit,
+		OldDue:    old.Due,
+		OldTarget: old.Target,
+		Later:     t.Limit.N > old.Limit.N,
+	}
+
+	change, err := d.counter().WithDates(t, change, d.terms(t, d.c.State), e.At)
+	if err != nil {
+		return err
+	}
+	e.TimerChanges = append(e.TimerChanges, change)
+	return nil
+}
+
+// followAgain gives the current step what the move seq would have given it with the corrected amounts, if the step
+// followed that move. As in extendStep, the timer that gives most counts, and a period gives nothing.
+func (d *decider) followAgain(draft *Entry, seq int64) error {
+	followed := d.c.followOf(seq)
+	if followed == nil {
+		return nil
+	}
+	step, err := d.withoutGain(d.stepInDraft(draft), followed)
+	if err != nil {
+		return err
+	}
+
+	var most calendar.Limit
+	for i := range d.c.fold.granted {
+		granted := &d.c.fold.granted[i]
+		// The record with isFollow is the step's own gain from the move, which is what is being worked out anew.
+		if granted.seq != seq || granted.isFollow || d.m.IsPeriod(granted.timer) {
+			continue
+		}
+		gain, err := d.gainOfStep(&step, granted, draft.Correction.amountOf(granted))
+		if err != nil {
+			return err
+		}
+		if gain.N > most.N {
+			most = gain
+		}
+	}
+
+	step.Limit.N += most.N
+	return d.changeStep(draft, &step, seq, most)
+}
+
+// amountOf returns the amount that an extension has after the correction.
+func (c *Correction) amountOf(granted *grantedTime) calendar.Limit {
+	for _, corrected := range c.Extensions {
+		if corrected.Timer == granted.timer && corrected.Entry == granted.seq {
+			return corrected.New
+		}
+	}
+	return granted.added
+}
+
+// gainOfStep returns the time, in the step's kind of unit, that a step would get if the extension of a declared timer
+// had the given amount. It is zero for the zero amount, which stands for a removed extension.
+func (d *decider) gainOfStep(step *sla.Timer, granted *grantedTime, amount calendar.Limit) (calendar.Limit, error) {
+	if amount == (calendar.Limit{}) {
+		return calendar.Limit{}, nil
+	}
+	if amount.Unit.Kind() == step.Limit.Unit.Kind() {
+		amount.N = max(amount.N, 1) // "same day" may have an N of 0
+		return amount, nil
+	}
+	// Following a declared timer of another kind turns a step into working minutes. A step that is in another unit has
+	// therefore followed another timer, and gets nothing from this one.
+	if step.Limit.Unit != calendar.WorkingMinute {
+		return calendar.Limit{}, nil
+	}
+
+	timer, err := d.withoutGain(d.c.DeclaredTimer(granted.timer), granted)
+	if err != nil {
+		return calendar.Limit{}, err
+	}
+	extended := timer
+	if err := d.counter().RaiseLimit(&extended, amount); err != nil {
+		return calendar.Limit{}, err
+	}
+	return d.minutesGained(timer, extended.Limit)
+}
+
+// measureStepAgain corrects a step that began with or after the entry seq, which extended a declared timer. The step
+// gains or loses the difference that the draft's changes make to stepLimit, and so keeps any extension of its own.
+func (d *decider) measureStepAgain(e *Entry, seq int64) error {
+	step := d.stepInDraft(e)
+	state := d.m.State(d.c.State)
+	if step.LimitIndex >= len(state.Within.Limits) { // the state has no limit
+		return nil
+	}
+
+	declared := state.Within.Limits[step.LimitIndex].Limit
+	was, err := d.stepLimit(&Entry{}, declared, state, step.Started) // an empty draft leaves the timers as they are
+	if err != nil {
+		return err
+	}
+	is, err := d.stepLimit(e, declared, state, step.Started)
+	if err != nil {
+		return err
+	}
+	// The two are equal if the step's limit does not depend on what was corrected. A step whose limit has been
+	// converted to another unit cannot take the difference.
+	if was == is || is.Unit != step.Limit.Unit {
+		return nil
+	}
+
+	step.Limit.N = max(step.Limit.N+is.N-was.N, 1)
+	return d.changeStep(e, step, seq, calendar.Limit{})
+}
+
+// stepInDraft returns a copy of the step's timer as the draft leaves it. Unlike that of draftTimer, it stays valid.
+func (d *decider) stepInDraft(e *Entry) *sla.Timer {
+	step := *d.draftTimer(e, sla.Step)
+	step.Pauses = slices.Clone(step.Pauses)
+	return &step
+}
+
+// changeStep is addCorrectedExtension for a step that follows a declared timer. A step that has run out gets no more
+// time.
+func (d *decider) changeStep(e *Entry, step *sla.Timer, seq int64, added calendar.Limit) error {
+	old := d.draftTimer(e, sla.Step).Limit
+	wouldHideLateness := step.Expired && step.Limit.N > old.N
+	if step.Limit == old || wouldHideLateness {
+		return nil
+	}
+	return d.addCorrectedExtension(e, step, seq, added)
+}

@@ -1,0 +1,68 @@
+package casefile
+
+import (
+	"time"
+
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/sla"
+)
+
+// VoidedTitle takes the place of the state's title once a case is voided.
+var VoidedTitle = i18n.T("Voided as entered by mistake")
+
+// checkVoid returns why a case cannot be voided, or a zero text.
+func checkVoid(c *Case) i18n.Text {
+	switch {
+	case c.Voided:
+		return textVoided
+	case c.Ended(), c.fold.hasResult:
+		return textVoidTooLate
+	case c.Parent.Case != "":
+		return textVoidChild
+	}
+	return i18n.Text{}
+}
+
+// voidFields asks for the number of the original, in case this one is a duplicate.
+func (d *env) voidFields(time.Time) []Field {
+	return []Field{{
+		Name:   DuplicateOfName,
+		Title:  labelDuplicateOf,
+		kind:   valueField,
+		Type:   procedure.String,
+		Need:   Optional,
+		Filled: d.cmd.DuplicateOf != "",
+	}}
+}
+
+// void completes and emits the draft that ends the case in the state that it is in.
+func (d *decider) void(e *Entry) error {
+	if d.cmd.IsOriginalVoided { // the applicant would be left without a case
+		return d.refuse(CodeFinal, textOriginalVoided)
+	}
+	if d.c.objection("") != nil { // a new case would not carry the objection over
+		return d.refuse(CodeFinal, textVoidObjection)
+	}
+
+	e.Outcome = procedure.Cancelled
+	e.Holder = Holder{}
+	for _, name := range d.activeTimers() {
+		e.TimerChanges = append(e.TimerChanges, sla.Change{Timer: name, Kind: sla.Stop})
+	}
+	d.notifyChildren(e)
+	return d.emit(e)
+}
+
+// applyVoid ends the case without entering another state.
+func (c *Case) applyVoid(e *Entry) {
+	c.Outcome = e.Outcome
+	c.Voided = true
+	c.Suspension = Suspension{}
+	c.fold.finalUnit = c.Holder.Unit
+	c.fold.parentMove = ""
+
+	c.applyWait(e)
+	c.fold.pruneDeadlines(c)
+	c.applyHolder(e)
+}

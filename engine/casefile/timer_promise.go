@@ -1,0 +1,126 @@
+package casefile
+
+import (
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/sla"
+)
+
+// promiseDate sets the promised date of every active timer if the move issues an apology for a delay and gives a date.
+func (d *env) promiseDate(e *Entry, way route) error {
+	if !way.issues(procedure.Apology) {
+		return nil
+	}
+	date := promisedDatum(e.Data, way.needs)
+	if date == nil { // the compiler makes an apology need a date (C33), but a form may waive what a move needs
+		return nil
+	}
+
+	promised, err := d.promisedTime(date)
+	if err != nil {
+		return err
+	}
+
+	for i := range d.c.Timers {
+		if timer := &d.c.Timers[i]; timer.Active {
+			d.addPromise(e, timer, promised)
+		}
+	}
+	return nil
+}
+
+// promisedDatum returns the date that an apology promises, or nil. It is the first date or instant that the move needs.
+func promisedDatum(data []Datum, needs func(name string) bool) *Datum {
+	for i := range data {
+		datum := &data[i]
+		isTime := datum.Value.Type == procedure.Date || datum.Value.Type == procedure.Instant
+		if isTime && needs(datum.Name) {
+			return datum
+		}
+	}
+	return nil
+}
+
+// promisedTime returns when a promised date is due. It refuses one beyond the calendar, because the apology would
+// then promise nothing, and its slip would repeat the date that is being missed.
+func (d *env) promisedTime(date *Datum) (time.Time, error) {
+	promised, err := d.valueDue(date.Value)
+	if err != nil {
+		return time.Time{}, err
+	}
+	if promised.IsZero() {
+		return time.Time{}, d.refuse(CodeNeeds, textBeyondCalendar(d.titleOf(date.Name)), date.Name)
+	}
+	return promised, nil
+}
+
+// addPromise adds a timer's promised date to the draft. The promise is timely on a day before the due date. A timer
+// without one, such as a timer that was paused with time left, has none to miss.
+func (d *env) addPromise(e *Entry, timer *sla.Timer, promised time.Time) {
+	e.TimerChanges = append(e.TimerChanges, sla.Change{
+		Timer:    timer.Name,
+		Kind:     sla.Promise,
+		Due:      timer.Due,
+		Promised: promised,
+		Timely:   timer.Due.IsZero() || d.cal.DateOf(e.At) < d.cal.DueDate(timer.Due),
+	})
+}
+
+// correctPromise gives the timers the new date if the draft corrects that of an apology. Slips and applicants read the
+// date from the timers, so it refuses a correction that they would not show.
+func (d *env) correctPromise(draft *Entry) error {
+	old := promisedDatum(d.c.Data, d.wasNeededByApology)
+	if old == nil {
+		return nil
+	}
+	date := findDatum(draft.Data, old.Name)
+	if date == nil {
+		return nil
+	}
+
+	var timers []*sla.Timer
+	var due, expected time.Time // the last due date, and the date that the applicant has now
+	for i := range d.c.Timers {
+		if timer := &d.c.Timers[i]; timer.Active && !timer.Promised.IsZero() {
+			timers = append(timers, timer)
+			due = calendar.Later(due, timer.Due)
+			expected = calendar.Later(expected, calendar.Later(timer.Due, timer.Promised))
+		}
+	}
+	// A promise that was broken stays so, because a correction must not hide lateness.
+	if len(timers) == 0 || expected.Before(draft.At) {
+		return d.refuse(CodeClock, textPromiseOver, date.Name)
+	}
+
+	promised, err := d.promisedTime(date)
+	if err != nil {
+		return err
+	}
+	switch {
+	case !promised.After(draft.At):
+		return d.refuse(CodePastDate, textPastDate(d.titleOf(date.Name)), date.Name)
+	case promised.Before(due): // the slip would show the due date instead
+		return d.refuse(CodeClock, textPromiseEarly, date.Name)
+	}
+
+	for _, timer := range timers {
+		d.addPromise(draft, timer, promised)
+	}
+	return nil
+}
+
+// wasNeededByApology reports whether the case has made a move that may issue an apology and takes the named value.
+func (d *env) wasNeededByApology(name string) bool {
+	takesIt := func(move *procedure.Move) bool {
+		return countOf(d.c.EventCounts, move.Event) > 0 && mayIssue(move, procedure.Apology) && acceptsInput(move, name)
+	}
+	for _, state := range d.m.States {
+		if slices.ContainsFunc(state.Moves, takesIt) {
+			return true
+		}
+	}
+	return false
+}

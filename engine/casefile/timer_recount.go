@@ -1,0 +1,536 @@
+package casefile
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/sla"
+)
+
+// Premises are the assumptions of a what-if [Recount]. A zero field keeps what the journal records.
+type Premises struct {
+	// Machine is the version whose limits apply. States and timers are matched by name, after the maps of the
+	// case's migrations.
+	Machine *procedure.Machine
+	// Timers are timers of Machine that the case's own version lacks, or starts, pauses or stops in other states.
+	// They are run over the case's visits. A wait that Machine does not have pauses them.
+	Timers []*procedure.Timer
+	// Calendar replaces every calendar of the case.
+	Calendar *calendar.Calendar
+	// Without holds the sequence numbers of corrections whose values and effects on timers are ignored.
+	Without []int64
+	// Versions are those that the case was pinned to, in order: that of its opening, and one for each migration. Unless
+	// Machine is set, each limit is chosen again by the version of its time, from the values that Without leaves.
+	Versions []*procedure.Machine
+	// Predecessor is an earlier case whose due date still applies for the first run of its timer or,
+	// if the case has no such timer, of the first one.
+	Predecessor *Predecessor
+	// EarlierTimer is the timer of that due date, which gains the days that were closed after the earlier case
+	// had ended.
+	EarlierTimer *sla.Timer
+}
+
+// RecountedRun is one visit of a case, or one run of a declared timer, counted under other premises.
+type RecountedRun struct {
+	// Timer is a declared timer's name or sla.Step. State is the state of a visit.
+	Timer, State string
+	// WasLate is what the journal records, and WouldBeLate what the premises give.
+	WasLate, WouldBeLate bool
+}
+
+// Recount recomputes the timer runs of a journal that were not undone, in the order in which they started, and then
+// those of p.Timers. It takes the times of starts, pauses, extensions and ends from the journal. A run that has not
+// ended is counted until now.
+//
+// It fails if [Apply] rejects an entry, if the calendar of a run is missing, or if that calendar rejects the input of a
+// count. A limit that ends beyond the calendar is no error, and has no due date.
+func Recount(p Premises, calendars Calendars, entries []Entry, now time.Time) ([]RecountedRun, error) {
+	counter := recounter{decider: decider{env: env{m: p.Machine, c: new(Case)}}, Premises: p}
+	if counter.followsVersions() {
+		counter.m = p.Versions[0] // that of the opening; step goes on to the next at each migration
+	}
+	if err := counter.readJournal(entries); err != nil {
+		return nil, err
+	}
+
+	// The predecessor's due date concerns a run of the journal, so find that run before adding those of p.Timers.
+	continued := counter.continuedRun()
+	for i := range p.Timers {
+		counter.runOverVisits(i)
+	}
+
+	all := make([]RecountedRun, len(counter.runs))
+	for i, run := range counter.runs {
+		counter.cal = cmp.Or(p.Calendar, calendars.Calendar(run.calendar))
+		if counter.cal == nil {
+			return nil, errCalendar
+		}
+
+		end := cmp.Or(run.end, now)
+		// Under p.Versions, each run is judged by the version that gave it its limit. A run has no version if the
+		// premises name none, or if runOverVisits has added it.
+		counter.m = cmp.Or(run.version, counter.m)
+		due, err := counter.judge(run, end)
+		if err != nil {
+			return nil, err
+		}
+		if err := counter.judgeSuperseded(run); err != nil {
+			return nil, err
+		}
+
+		// A run that meets its own due date is still late if it needed the time that it gained over the predecessor.
+		if run == continued && !run.WouldBeLate {
+			run.WouldBeLate = counter.missesEarlierDue(run, due, end)
+		}
+		all[i] = run.RecountedRun
+	}
+	return all, nil
+}
+
+// recounter applies a journal entry by entry, and collects the runs of its timers. Its machine, if any, is the
+// tried version: the one whose limits apply instead of the recorded ones.
+type recounter struct {
+	decider
+	Premises
+	runs       []*recordedRun // in the order in which they started
+	migrations []*Entry       // all those of the journal, in order
+}
+
+// followsVersions reports whether the tried version is always the one that the case was pinned to.
+func (r *recounter) followsVersions() bool { return r.Machine == nil && len(r.Versions) > 0 }
+
+// readJournal collects the runs of a journal.
+func (r *recounter) readJournal(entries []Entry) error {
+	// The migrations come first, because a later one may rename the state of an earlier visit.
+	for i := range entries {
+		if e := &entries[i]; e.Migration != nil {
+			r.migrations = append(r.migrations, e)
+		}
+	}
+
+	for i := range entries {
+		if err := r.step(&entries[i]); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// stateEntered returns the name that the tried version has for the state which an entry enters.
+func (r *recounter) stateEntered(e *Entry) string {
+	// Without Premises.Machine, the tried version, if any, is the one that the entry was written under. Without a
+	// migration, nothing records that two versions name a state differently.
+	if r.Machine == nil || len(r.migrations) == 0 {
+		return e.To
+	}
+	split := r.migrationsBeforeTried()
+	name := e.To
+
+	// An entry from before the tried version needs the renames up to that version.
+	for _, migration := range r.migrations[:split] {
+		if migration.Seq > e.Seq {
+			name = migration.Migration.States.Rename(name)
+		}
+	}
+
+	// An entry from after it needs the renames since then undone, the latest first.
+	for _, migration := range slices.Backward(r.migrations[split:]) {
+		if migration.Seq < e.Seq {
+			name = migration.Migration.States.former(name)
+		}
+	}
+	return name
+}
+
+// migrationsBeforeTried returns how many of the case's migrations precede the tried version. A version that the case
+// never left is taken to have the latest names, unless it is older than the first version of the case.
+func (r *recounter) migrationsBeforeTried() int {
+	leavesTried := func(e *Entry) bool { return e.Migration.From == r.m.Version }
+	if index := slices.IndexFunc(r.migrations, leavesTried); index >= 0 {
+		return index
+	}
+
+	firstVersion := r.migrations[0].Migration.From
+	lastVersion := r.migrations[len(r.migrations)-1].Migration.Version
+	if r.m.Version < firstVersion && r.m.Version != lastVersion {
+		return 0
+	}
+	return len(r.migrations)
+}
+
+// recordedRun is what a journal records about one run of a timer.
+type recordedRun struct {
+	RecountedRun
+	seq      int64     // the entry that started it
+	timer    sla.Timer // as it was last
+	calendar string    // the version under which it was last counted
+	end      time.Time // zero while it lasts
+	isWait   bool      // it is a visit in which the case waited
+
+	// isUnknown means that the tried version has no such state or timer, or a limit that the journal cannot determine.
+	// WouldBeLate then equals WasLate.
+	isUnknown bool
+
+	recorded    sla.Limit       // the limit in the journal, without extensions
+	tried       sla.Limit       // the limit that the tried version gives instead
+	rechosen    sla.Limit       // what a replacement chose in place of the limit that it inherited
+	date        procedure.Value // of a limit that lasts until a field's date
+	timerLimits []sla.Limit     // of a visit: what each of Premises.Timers would get if it started with it
+
+	version    *procedure.Machine // the one that gave tried, or nil
+	superseded []supersededLimit  // the tried limits that migrations have replaced
+
+	extensions []extension
+	overdues   []int64 // the entries that record it as overdue
+}
+
+// supersededLimit is a limit that a run had until a migration.
+type supersededLimit struct {
+	limit sla.Limit
+	until time.Time
+}
+
+// extension is time that an entry added to a run.
+type extension struct {
+	seq   int64
+	at    time.Time
+	added calendar.Limit
+}
+
+// run returns the record of a timer's current run. It returns nil if there is none, or if t is nil.
+func (r *recounter) run(t *sla.Timer) *recordedRun {
+	if t == nil {
+		return nil
+	}
+	for _, run := range slices.Backward(r.runs) {
+		if run.Timer == t.Name && run.timer.Run == t.Run {
+			return run
+		}
+	}
+	return nil
+}
+
+// step notes what an entry does to the runs, and applies it to the case.
+func (r *recounter) step(e *Entry) error {
+	e = r.withoutIgnoredEffects(e)
+	// If the recount follows the case's versions, a migration brings in the next. Versions[0] is that of the opening.
+	if e.Migration != nil && r.followsVersions() {
+		nth := slices.IndexFunc(r.migrations, func(migration *Entry) bool { return migration.Seq == e.Seq })
+		r.m = r.Versions[nth+1]
+	}
+	for i := range e.TimerChanges {
+		r.noteChange(e, &e.TimerChanges[i])
+	}
+
+	// The journal shows a run as late by an expiry that stands, unless only a wait ran out. A lift cancels one expiry.
+	// A take-back or a reopening cancels the runs, expiries and extensions of every entry from TakesBack on.
+	switch {
+	case e.Kind == Expired && e.Deadline.Class == Overdue:
+		// The test for nil is a safeguard. A timer expires while it is active, and its run then has a record.
+		if run := r.run(r.c.Timer(e.Deadline.Timer)); run != nil {
+			run.overdues = append(run.overdues, e.Seq)
+		}
+	case e.Kind == Lifted:
+		r.drop(func(seq int64) bool { return seq == e.Deadline.Lifts })
+	case e.Kind == TakenBack, e.Kind == Reopened:
+		r.drop(func(seq int64) bool { return seq >= e.TakesBack })
+	}
+
+	if err := Apply(r.c, e); err != nil {
+		return err
+	}
+	r.updateCurrentRuns()
+	return nil
+}
+
+// withoutIgnoredEffects returns the entry, or a copy of it that lacks the effects of the corrections in
+// Premises.Without.
+func (r *recounter) withoutIgnoredEffects(e *Entry) *Entry {
+	if slices.Contains(r.Without, e.Seq) {
+		e = new(*e)
+		e.Data = nil
+		e.Place = "" // so the case keeps its classes
+		e.TimerChanges = nil
+	}
+
+	// A migration only repeats the limit of a finished timer, which an ignored entry may have set.
+	if e.Kind == Migrated && len(r.Without) > 0 {
+		e = new(*e)
+		e.TimerChanges = slices.DeleteFunc(slices.Clone(e.TimerChanges), r.isOfFinishedTimer)
+	}
+	return e
+}
+
+// updateCurrentRuns copies each timer of the case into the record of its current run.
+func (r *recounter) updateCurrentRuns() {
+	for _, timer := range append([]sla.Timer{r.c.Visit}, r.c.Timers...) {
+		run := r.run(&timer)
+		if run == nil {
+			continue
+		}
+
+		run.timer = timer
+		run.timer.Pauses = slices.Clone(timer.Pauses) // the case reuses its slice for the next run
+		run.end = timer.Stopped
+		if timer.Active {
+			run.calendar = r.c.Calendar
+			run.date = r.c.Value(timer.Limit.Until)
+		}
+	}
+}
+
+// noteChange notes a change of a timer that has not been applied yet.
+func (r *recounter) noteChange(e *Entry, change *sla.Change) {
+	timer := r.c.Timer(change.Timer)
+	if e.Opening != nil {
+		// The case has no timers yet, but the opening may change one that it has just inherited.
+		timer = e.Opening.Predecessor.timer(change.Timer)
+	}
+	run := r.run(timer)
+
+	switch change.Kind {
+	case sla.Start:
+		r.noteStart(e, change, run)
+	case sla.Inherit:
+		r.inherit(e, change)
+	case sla.Recount:
+		r.noteRecount(e, change)
+	default:
+		if run != nil { // a period has no run here, nor has an inherited timer that had stopped; see inherit
+			r.noteNewLimit(e, change, run)
+		}
+	}
+}
+
+// noteStart adds the run that a change starts, and ends the timer's previous run, which may be nil.
+func (r *recounter) noteStart(e *Entry, change *sla.Change, previous *recordedRun) {
+	if change.IsPeriod { // it makes nobody late, so it needs no recount
+		return
+	}
+
+	// The journal records no stop for a visit that another one follows, so this start is what ends it. A run that was
+	// stopped has its end already.
+	if previous != nil && previous.end.IsZero() {
+		previous.end = e.EffectiveAt()
+	}
+
+	run := &recordedRun{seq: e.Seq, timer: sla.Timer{Run: change.Run}, calendar: e.Calendar}
+	run.Timer = change.Timer
+	if run.Timer == sla.Step {
+		run.State = r.stateEntered(e)
+		run.isWait = e.Wait != ""
+	}
+	r.runs = append(r.runs, run)
+	r.choose(run, e, change.Limit)
+
+	// A guard reads the case as it stands at this entry, which runOverVisits no longer has. So choose here the limit
+	// that each of its timers would get if it started with this run.
+	for _, declared := range r.Timers {
+		r.setFacts(e, e.To, e.EffectiveAt())
+		// The limit is zero, and so without a due date, if a guard cannot be evaluated.
+		_, limit, _ := r.chooseLimit(&declared.Within)
+		run.timerLimits = append(run.timerLimits, limit)
+	}
+}
+
+// noteNewLimit notes a change that gives a run another limit or more time. It ignores any other change.
+func (r *recounter) noteNewLimit(e *Entry, change *sla.Change, run *recordedRun) {
+	switch change.Kind {
+	case sla.Correct:
+		r.choose(run, e, cmp.Or(change.BaseLimit, change.Limit))
+		if e.Correction == nil { // a replacement chooses the limit of a timer that it inherited
+			run.rechosen = change.Limit
+		}
+	case sla.Migrate:
+		run.recorded = change.BaseLimit
+		if r.followsVersions() && !r.isOfFinishedTimer(*change) {
+			r.migrateRun(e, run)
+		}
+	case sla.Extend, sla.Follow:
+		run.extensions = append(run.extensions, extension{e.Seq, e.At, change.Added})
+	case sla.CorrectExtension:
+		run.correctExtension(change)
+	}
+}
+
+// correctExtension replaces or removes the extension that a change names. The change is not applied yet.
+func (run *recordedRun) correctExtension(change *sla.Change) {
+	for i, ext := range slices.Backward(run.extensions) {
+		if ext.seq != change.Extension {
+			continue
+		}
+		if change.Added == (calendar.Limit{}) {
+			run.extensions = slices.Delete(run.extensions, i, i+1)
+		} else {
+			run.extensions[i].added = change.Added
+		}
+		return
+	}
+
+	// The run is a step that began after the extension, so that time was a part of the limit with which it started.
+	run.recorded.N += change.Limit.N - run.timer.Limit.N
+}
+
+// migrateRun carries a run that is under way over to r.m, which the case is migrating to. The limit that the migration
+// records was chosen by the corrected values, so using it would bring the effect of an ignored correction back.
+func (r *recounter) migrateRun(e *Entry, run *recordedRun) {
+	before := allowanceIn(run.version, run)
+	run.State = e.Migration.States.Rename(run.State)
+	run.version = r.m
+
+	// As in the migration itself, the guards are not evaluated again if the allowance stays the same.
+	after := allowanceIn(r.m, run)
+	if before != nil && after != nil && after.Equal(*before) {
+		return
+	}
+
+	run.superseded = append(run.superseded, supersededLimit{limit: run.tried, until: e.At})
+	r.choose(run, e, run.recorded)
+}
+
+// isOfFinishedTimer reports whether a change concerns a timer that has stopped or run out.
+func (r *recounter) isOfFinishedTimer(change sla.Change) bool {
+	t := r.c.Timer(change.Timer)
+	return t != nil && (t.Expired || !t.Active)
+}
+
+// inherit notes a timer that an opening takes over while it runs, with the extensions of that run. A timer that had
+// stopped is judged in the voided case.
+func (r *recounter) inherit(e *Entry, change *sla.Change) {
+	if e.Opening == nil {
+		return
+	}
+	declared := e.Opening.Predecessor.timer(change.Timer)
+	if declared == nil || !declared.Active {
+		return
+	}
+
+	run := &recordedRun{seq: e.Seq, timer: sla.Timer{Run: declared.Run}, calendar: e.Calendar}
+	run.Timer = declared.Name
+	for _, past := range declared.Extensions() {
+		run.extensions = append(run.extensions, extension{e.Seq, past.Stopped, past.Added})
+	}
+
+	r.runs = append(r.runs, run)
+	r.choose(run, e, declared.UnextendedLimit())
+}
+
+// noteRecount counts a finished run under the calendar of the entry that recounts it.
+func (r *recounter) noteRecount(e *Entry, change *sla.Change) {
+	if run := r.run(&sla.Timer{Name: change.Timer, Run: change.Run}); run != nil {
+		run.calendar = e.Calendar
+	}
+}
+
+// choose sets the recorded limit of a run, and the limit that the tried version gives it by the facts of an entry.
+// It marks the run as unknown if that limit cannot be determined.
+func (r *recounter) choose(run *recordedRun, e *Entry, recorded sla.Limit) {
+	run.recorded = recorded
+	if r.m == nil { // the premises name no other version, so the recorded limit applies
+		return
+	}
+
+	run.version = r.m
+	allowance := allowanceIn(r.m, run)
+	if allowance == nil {
+		run.isUnknown = true
+		return
+	}
+
+	r.setFacts(e, e.To, e.EffectiveAt())
+	_, tried, err := r.chooseLimit(allowance)
+	run.tried = tried
+	if err != nil { // a guard cannot be evaluated, for example because it reads a value that the case lacks
+		run.isUnknown = true
+		return
+	}
+
+	// The record has the date of the recorded limit only, so a limit that lasts until another field cannot be counted.
+	run.isUnknown = tried.Until != "" && tried != recorded
+}
+
+// allowanceIn returns the allowance of a run in a version, or nil if that version has no such timer or open state.
+func allowanceIn(m *procedure.Machine, run *recordedRun) *procedure.Allowance {
+	if timer := m.Timer(run.Timer); timer != nil {
+		return &timer.Within
+	}
+	if state := m.State(run.State); state != nil && !state.Final() {
+		return &state.Within
+	}
+	return nil
+}
+
+// drop removes what the entries that were undone had recorded.
+func (r *recounter) drop(isUndone func(seq int64) bool) {
+	r.runs = slices.DeleteFunc(r.runs, func(run *recordedRun) bool { return isUndone(run.seq) })
+	for _, run := range r.runs {
+		run.overdues = slices.DeleteFunc(run.overdues, isUndone)
+		run.extensions = slices.DeleteFunc(run.extensions, func(x extension) bool { return isUndone(x.seq) })
+	}
+}
+
+// runOverVisits adds the runs that one of r.Timers would have had, by starting, pausing and stopping it in the states
+// that the case has visited.
+func (r *recounter) runOverVisits(index int) {
+	declared := r.Timers[index]
+	recorded := r.runs // without the runs that this loop adds
+
+	var run *recordedRun // nil while the timer does not run
+	for _, visit := range recorded {
+		if visit.Timer != sla.Step {
+			continue
+		}
+		if slices.Contains(declared.Stops, visit.State) {
+			run = nil
+			continue
+		}
+
+		if run == nil {
+			// A timer that names no starting state starts with the opening, which is entry 1.
+			startsAtOpening := len(declared.Starts) == 0 && visit.seq == 1
+			if !startsAtOpening && !slices.Contains(declared.Starts, visit.State) {
+				continue
+			}
+			// The journal may lack this timer, so the run gets the extensions of the recorded runs of timers that
+			// started with this visit or later.
+			run = &recordedRun{
+				RecountedRun: RecountedRun{Timer: declared.Name},
+				timer:        sla.Timer{Started: visit.timer.Started},
+				tried:        visit.timerLimits[index],
+				extensions:   timerExtensionsSince(recorded, visit.seq),
+			}
+			r.runs = append(r.runs, run)
+		}
+
+		run.timer.Pauses = calendar.MergePauses(append(run.timer.Pauses, r.pausesDuring(visit, declared)...))
+		run.calendar = visit.calendar
+		run.end = visit.end
+	}
+}
+
+// timerExtensionsSince returns the extensions of the runs of all timers that started with the given entry or later.
+func timerExtensionsSince(runs []*recordedRun, seq int64) []extension {
+	var extensions []extension
+	for _, run := range runs {
+		if run.Timer != sla.Step && run.seq >= seq {
+			extensions = append(extensions, run.extensions...)
+		}
+	}
+	return extensions
+}
+
+// pausesDuring returns the pauses that a declared timer of the tried version would have had during a visit. A wait that
+// this version does not have pauses the timer throughout.
+func (r *recounter) pausesDuring(visit *recordedRun, timer *procedure.Timer) []calendar.Pause {
+	wholeVisit := []calendar.Pause{{From: visit.timer.Started, To: visit.end}}
+	if slices.Contains(timer.PausedIn, visit.State) {
+		return wholeVisit
+	}
+	if visit.isWait && r.m.State(visit.State) == nil {
+		return wholeVisit
+	}
+	return visit.timer.Pauses
+}

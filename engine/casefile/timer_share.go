@@ -1,0 +1,93 @@
+package casefile
+
+import (
+	"math/bits"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/sla"
+)
+
+// totalName returns the name of the timer that the steps of a procedure share: its only one that is no period. The
+// result means nothing for a procedure without shares.
+func totalName(m *procedure.Machine) string {
+	for _, timer := range m.Timers {
+		if !timer.IsPeriod {
+			return timer.Name
+		}
+	}
+	return ""
+}
+
+// allowedOf returns the working minutes that a share of the total gives a step which begins at start. limit must be a
+// share, and total is the procedure's timer as it is at start. A share is a row of the published table
+// that divides the total among the steps; see [sla.Limit].
+//
+// While the total runs towards a due date, the steps are fitted into it. If it holds fewer office hours than the rows
+// add up to, each row with a time shrinks in that proportion, rounded down to a minute. A row without a time gets what
+// is left of the total or, if not a minute is left, its published time, which is the whole limit of the total.
+// A share gives at least one minute.
+func (d *env) allowedOf(limit sla.Limit, total *sla.Timer, start time.Time) sla.Limit {
+	minutes := limit.PublishedMinutes(total.Limit)
+	switch {
+	case !total.Active || total.Due.IsZero():
+		// The total has not started, has stopped, or has no due date, as in a pause. There is then no date to keep, so
+		// the published time applies.
+	case limit.IsRest:
+		// If earlier steps have used the total up, the published time stays. What is left would make this step's holder
+		// overdue at once for the delay of others.
+		left := d.cal.Between(start, calendar.Later(start, total.Due))
+		if left >= time.Minute {
+			minutes = int64(left / time.Minute)
+		}
+	default:
+		// Of is the sum of the rows. If the total holds at least that much, the published time fits and stays.
+		if available := d.officeMinutesOfTotal(total); available < limit.Of {
+			hi, lo := bits.Mul64(uint64(limit.N), uint64(available))
+			scaled, _ := bits.Div64(hi, lo, uint64(limit.Of)) // cannot overflow, because available is less than Of
+			minutes = int64(scaled)
+		}
+	}
+
+	return sla.Limit{Limit: calendar.Limit{N: max(minutes, 1), Unit: calendar.WorkingMinute}}
+}
+
+// officeMinutesOfTotal returns the office minutes from the start of a timer to its due date, without its pauses.
+func (d *env) officeMinutesOfTotal(total *sla.Timer) int64 {
+	officeTime := d.cal.Between(total.Started, total.Due)
+	for _, pause := range total.Pauses {
+		if !pause.Open() && pause.To.Before(total.Due) {
+			officeTime -= d.cal.Between(pause.From, pause.To)
+		}
+	}
+	return int64(officeTime / time.Minute)
+}
+
+// PublishedTime returns the time that the procedure publishes for the current step of a case, if that is a share of
+// the total. Otherwise it is zero. The step's own limit is the time that the case allows, which may be less.
+//
+// isExcused reports that no officer is responsible for the difference: the published rows add up to more than
+// the total, or the row has no time of its own.
+func PublishedTime(m *procedure.Machine, c *Case) (published calendar.Limit, isExcused bool) {
+	state := m.State(c.State)
+	// A case has no state before its opening. A final state has no limit, and a wait may have none.
+	if state == nil || c.Visit.LimitIndex >= len(state.Within.Limits) {
+		return calendar.Limit{}, false
+	}
+	share := state.Within.Limits[c.Visit.LimitIndex].Limit
+	if !share.IsShare() {
+		return calendar.Limit{}, false
+	}
+
+	// Until the total starts, the case has no limit for it, and it counts as zero.
+	var total sla.Limit
+	if timer := c.DeclaredTimer(totalName(m)); timer != nil {
+		total = timer.Limit
+	}
+
+	// As in allowedOf, a share gives at least one minute, even if it is the rest of a total that counts as zero.
+	published = calendar.Limit{N: max(share.PublishedMinutes(total), 1), Unit: calendar.WorkingMinute}
+	isExcused = share.IsRest || share.Of > total.OfficeMinutes()
+	return published, isExcused
+}

@@ -1,0 +1,30 @@
+package engine
+
+import (
+	"context"
+
+	"github.com/motcua/motcua/engine/internal/query"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// Deadlines returns the time limits of a case, the earliest first, with a day-by-day proof for those that the calendar
+// can count. timer selects one limit by name or title ("visit" for the step). If timer is empty, Deadlines returns
+// all active limits or, for an ended case, the last run of each timer.
+//
+// The caller needs the right [auth.OpCaseShow], or must be the desk that took the case in for another district. A
+// service that acts for no officer gets ErrDenied.
+//
+// # What overdue means
+//
+// A case can have several SLA timers: one for its current step, and those that its procedure declares under "clocks:".
+// One of the latter gives the applicant's due date. That is the date on the receipt, as pauses and extensions have
+// moved it. [view.Case] and [Query] have two fields for a missed date:
+//
+//   - ResultOverdue says that the applicant's due date was missed. Texts for people call only such a case overdue.
+//   - AnyOverdue says that the case is open, and an office has missed the due date of any of its timers. If it alone
+//     is set, the texts say that the step is late.
+//
+// Neither depends on whether [Engine.Run] has fired the timer yet.
+func (c *Client) Deadlines(ctx context.Context, ref, timer string) (doc view.CaseDues, err error) {
+	return query.Deadlines(ctx, c.scope(), ref, timer)
+}

@@ -1,0 +1,134 @@
+package arch
+
+import (
+	"go/ast"
+	"go/types"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+)
+
+// parts are the folders whose packages make up the inside of the engine.
+var parts = []string{"engine/internal/core", "engine/internal/node"}
+
+// embedderPackages are those whose documentation an embedder reads, so it names nothing internal.
+var embedderPackages = slices.Concat([]string{"engine", "engine/auth", "engine/errs", "engine/view"}, features)
+
+// checkNoBackDoor reports what lets code be reached without an import that shows it: a function init, or a variable of
+// the package that holds a function. A value that sync.OnceValue computes at its first use is only data.
+func checkNoBackDoor(info *types.Info, tree *ast.File, report reporter) {
+	for n := range ast.Preorder(tree) {
+		switch n := n.(type) {
+		case *ast.FuncDecl:
+			if n.Recv == nil && n.Name.Name == "init" {
+				report(n, "declares a function init: a constructor does that work")
+			}
+		case *ast.ValueSpec:
+			for _, name := range n.Names {
+				if isFunctionVariable(info.Defs[name]) && !isLazyValue(n) {
+					report(name, "%s is a function variable: declare a function, or pass one to a constructor", name.Name)
+				}
+			}
+		}
+	}
+}
+
+func isFunctionVariable(o types.Object) bool {
+	variable, ok := o.(*types.Var)
+	if !ok || variable.Parent() != variable.Pkg().Scope() {
+		return false
+	}
+	_, isFunction := variable.Type().Underlying().(*types.Signature)
+	return isFunction
+}
+
+func isLazyValue(spec *ast.ValueSpec) bool {
+	if len(spec.Values) != 1 {
+		return false
+	}
+	call, ok := spec.Values[0].(*ast.CallExpr)
+	return ok && types.ExprString(call.Fun) == "sync.OnceValue"
+}
+
+// checkNamesNothingInternal reports what go doc would show of an internal package: a type in an exported declaration,
+// or a mention in a comment.
+func checkNamesNothingInternal(info *types.Info, tree *ast.File, report reporter) {
+	check := func(comment *ast.CommentGroup, text string) {
+		if mention := internalMention().FindString(text); mention != "" {
+			report(comment, "the documentation names something internal: %s", mention)
+		}
+	}
+	// The reading list is for those who want to see how the engine works, so it may lead them inside.
+	check(tree.Doc, readingList.ReplaceAllString(tree.Doc.Text(), ""))
+
+	hidden := map[ast.Node]bool{} // the unexported fields of structs
+	for _, d := range tree.Decls {
+		ast.Inspect(d, func(n ast.Node) bool {
+			switch n := n.(type) {
+			case *ast.StructType:
+				for _, field := range n.Fields.List {
+					hidden[field] = !isExportedField(field)
+				}
+			case *ast.CommentGroup:
+				check(n, n.Text())
+			case *ast.Ident:
+				if imported, ok := info.Uses[n].(*types.PkgName); ok && isInternal(imported.Imported().Path()) {
+					report(n, "the documentation names something internal: package %s", n.Name)
+				}
+			}
+			return isDocumented(n) && !hidden[n]
+		})
+	}
+}
+
+var readingList = regexp.MustCompile(`(?s)# Reading the code\n.*?\n# `)
+
+// isDocumented reports whether go doc shows a node, given that it shows the node's parent.
+func isDocumented(n ast.Node) bool {
+	switch n := n.(type) {
+	case *ast.BlockStmt, *ast.ImportSpec:
+		return false
+	case *ast.FuncDecl:
+		return n.Name.IsExported() && (n.Recv == nil || ast.IsExported(baseName(n.Recv.List[0].Type)))
+	case *ast.GenDecl:
+		return slices.ContainsFunc(n.Specs, func(s ast.Spec) bool { return isDocumented(s) })
+	case *ast.TypeSpec:
+		return n.Name.IsExported()
+	case *ast.ValueSpec:
+		return slices.ContainsFunc(n.Names, (*ast.Ident).IsExported)
+	}
+	return true
+}
+
+func isExportedField(field *ast.Field) bool {
+	if isEmbedded := len(field.Names) == 0; isEmbedded {
+		return ast.IsExported(baseName(field.Type))
+	}
+	return slices.ContainsFunc(field.Names, (*ast.Ident).IsExported)
+}
+
+// baseName returns the name of a type without its package, pointer and type arguments.
+func baseName(typ ast.Expr) string {
+	name, _, _ := strings.Cut(strings.TrimLeft(types.ExprString(typ), "*"), "[")
+	return name[strings.LastIndex(name, ".")+1:]
+}
+
+func isInternal(importPath string) bool { return strings.Contains(importPath, "/internal/") }
+
+// internalMention matches the ways in which a comment names an internal package of the engine.
+var internalMention = sync.OnceValue(func() *regexp.Regexp {
+	loaded, _ := loadOnce() // the tests have failed already if it cannot be loaded
+	var names []string
+	for _, p := range loaded.sorted() {
+		if within(p.dir, "engine/internal") {
+			names = append(names, path.Base(p.dir))
+		}
+	}
+	name := "(" + strings.Join(names, "|") + ")"
+	return regexp.MustCompile(`internal/|\b[Pp]ackage\s` + name + `\b|\b` + name + `\.[A-Z]\w*`)
+})
+
+// isPublic reports whether another module can import a package.
+func isPublic(p *pkg) bool { return p.types.Name() != "main" && !isInternal(p.dir) }

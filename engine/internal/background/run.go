@@ -1,0 +1,143 @@
+// Package background drives the work that no caller waits for. It runs the node's scheduler on a real or a virtual
+// clock, and subscribes a program's handlers and workers. The methods of engine.Engine with the same names document it.
+package background
+
+import (
+	"context"
+	"errors"
+	"math"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/internal/core"
+	"github.com/motcua/motcua/engine/internal/errmap"
+)
+
+// Run does the background work until ctx ends, and sleeps for at most poll at a time.
+func Run(ctx context.Context, eng *core.Engine, poll time.Duration) {
+	var watcher sync.WaitGroup
+	defer watcher.Wait()
+	watcher.Go(func() { eng.Node.Clock.Watch(ctx, poll) })
+
+	eng.Node.Scheduler.Run(ctx, poll)
+}
+
+// RunOnce does the background work until nothing is left, and returns all its errors together.
+func RunOnce(ctx context.Context, eng *core.Engine) error {
+	if _, err := eng.Node.Clock.Now(ctx); err != nil {
+		return errmap.Wrap(err)
+	}
+	return runOnce(ctx, eng, 0)
+}
+
+// runOnce works until nothing is left. Summaries may be left as old as summaryLag. A failure that several
+// steps meet, such as a district that does not answer, is reported once.
+func runOnce(ctx context.Context, eng *core.Engine, summaryLag time.Duration) error {
+	var failures []error
+	for _, err := range eng.Node.Scheduler.RunOnce(ctx, summaryLag) {
+		err = errmap.Wrap(err)
+		isRepeat := slices.ContainsFunc(failures, func(seen error) bool { return seen.Error() == err.Error() })
+		if !isRepeat {
+			failures = append(failures, err)
+		}
+	}
+	return errors.Join(failures...)
+}
+
+// Advance moves a virtual clock forward, and does the work that falls due on the way.
+func Advance(ctx context.Context, eng *core.Engine, to time.Time) error {
+	// An error does not keep the clock from moving: every path ends with the jump.
+	if err := eng.RunSubscriptions(ctx); err != nil {
+		return errors.Join(err, jump(ctx, eng, to))
+	}
+
+	var err error
+	if eng.Districts.IsVirtual {
+		// A plan that fails is not tried again at once. If it failed in nextHandledTimer, its error would be lost.
+		_, planErr := eng.Districts.ApplyDuePlans(ctx)
+		err = errors.Join(planErr, advanceThroughStops(ctx, eng, to))
+	}
+	return errors.Join(err, jump(ctx, eng, to))
+}
+
+// exactRetryStops is how often one Advance stops at the exact time of a retry.
+const exactRetryStops = 100
+
+// anySummaryLag, as the summaryLag of runOnce, leaves the summaries as they are.
+const anySummaryLag time.Duration = math.MaxInt64
+
+// advanceThroughStops moves a virtual clock from one timer or retry to the next, while they are before end. It stops at
+// timers only if a subscription heeds them.
+func advanceThroughStops(ctx context.Context, eng *core.Engine, end time.Time) error {
+	var (
+		retryStops   int
+		minRetryWait time.Duration
+	)
+	for {
+		now, err := eng.Now(ctx)
+		if err != nil {
+			return err
+		}
+		allParked, err := ownParked(ctx, eng)
+		if err != nil {
+			return err
+		}
+
+		// Find the next retry. One that is due already needs no move of the clock.
+		stop := end
+		for _, parked := range allParked {
+			retryAt := calendar.Later(parked.Next, now.Add(minRetryWait))
+			if parked.Next.After(now) && retryAt.Before(stop) {
+				stop = retryAt
+			}
+		}
+
+		// Only a timer after now is a stop. Jumping to any other would not move the clock, and the loop might never
+		// end.
+		timer, err := nextHandledTimer(ctx, eng)
+		if err != nil {
+			return err
+		}
+		switch {
+		case timer.After(now) && timer.Before(stop): // timer is zero if there is none to stop at
+			stop = timer
+		case stop.Equal(end): // no stop is left before end, and the caller makes the last jump
+			return nil
+		default:
+			// The stop is a retry. A handler that always fails must not make a long jump slow.
+			retryStops++
+			if retryStops >= exactRetryStops {
+				minRetryWait = 2 * stop.Sub(now)
+			}
+		}
+
+		if err := jump(ctx, eng, stop); err != nil {
+			return err
+		}
+	}
+}
+
+// nextHandledTimer does the work that is due, and returns when the next timer may be. It returns zero if there is
+// none, or no handler to see it.
+func nextHandledTimer(ctx context.Context, eng *core.Engine) (time.Time, error) {
+	for _, sub := range eng.Node.Subscriptions.All() {
+		if !sub.IgnoresTimers {
+			_ = runOnce(ctx, eng, anySummaryLag) // the last jump meets the error again
+			next, err := eng.Node.Scheduler.NextTimer(ctx)
+			return next, errmap.Wrap(err)
+		}
+	}
+	return time.Time{}, nil
+}
+
+// jump moves a virtual clock straight to a time, and does the work that is due by then. A planned district file that
+// cannot be recorded is reported, but does not stop the clock.
+func jump(ctx context.Context, eng *core.Engine, to time.Time) error {
+	_, planErr := eng.Districts.ApplyPlans(ctx, to)
+	if err := eng.Store.Advance(ctx, calendar.Truncate(to)); err != nil {
+		return errmap.Wrap(err)
+	}
+	return errors.Join(planErr, runOnce(ctx, eng, anySummaryLag))
+}

@@ -1,0 +1,100 @@
+package behaviour
+
+import (
+	"cmp"
+	"fmt"
+	"os"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/motcua/motcua/adapters/annex"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
+	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/procedure"
+)
+
+// readCommuneAnnex imports a province's annex for communes, as proposed. It skips the test if the file is absent.
+func readCommuneAnnex(t *testing.T) *annex.Report {
+	content, err := os.ReadFile(testenv.Shared(t, "definitions/annexes/quang-ninh-295-communes.docx"))
+	Must(t, err)
+
+	report, err := annex.Read(t.Context(), content, annex.Options{Accept: true})
+	Must(t, err)
+	return report
+}
+
+// printedRows returns the rows of an imported procedure before its hand-over. The times of its steps are those that the
+// annex prints for a class, and not those that the import has written.
+func printedRows(t *testing.T, report *annex.Report, imported annex.Procedure, class string) (rows []publishedRow) {
+	for _, step := range imported.Steps {
+		if step.Name == "collect" {
+			continue
+		}
+
+		printed := step.Within // a posting has its duration in its words
+		if reading := report.Readings[step.Row]; step.WaitsFor == "" {
+			printed = reading.Time
+			if _, hasOwnLimits := imported.TotalIn[class]; hasOwnLimits {
+				printed = cmp.Or(reading.TimeIn[class], printed)
+			}
+		}
+		amount, _, _ := strings.Cut(cmp.Or(printed, "0"), " ")
+		days, err := strconv.ParseFloat(strings.Replace(amount, ",", ".", 1), 64)
+		Must(t, err)
+
+		rank, _ := procedure.SplitRole(step.Owner)
+		rows = append(rows, publishedRow{name: step.Name, at: step.At, rank: rank, waitsFor: step.WaitsFor, days: days})
+	}
+	return rows
+}
+
+func TestNobodyWhoKeepsTheirRowOfAnImportedAnnexIsBlamed(t *testing.T) {
+	report := readCommuneAnnex(t)
+	if len(report.Procedures) != 26 {
+		t.Fatalf("%d procedures, want 26", len(report.Procedures))
+	}
+
+	sample := report.Procedures
+	if !testenv.Full {
+		sample = sample[:2]
+	}
+
+	for _, imported := range sample {
+		for _, run := range runsOfImported(imported) {
+			t.Run(fmt.Sprintf("line=%d/class=%s/bound=%t", imported.Line, run.class, run.isBound), func(t *testing.T) {
+				// The annex itself gives these rows 20 days of a total of 15, and the import asks about that.
+				exceedsTotal := imported.Line == 264 && run.class == "remote"
+
+				for _, doc := range run.drive(t, printedRows(t, report, imported, run.class)) {
+					if isLate := doc.Account.LateSeconds > 0; isLate != exceedsTotal {
+						t.Errorf("%s is late: %t, want %t: %q", doc.Number, isLate, exceedsTotal, doc.Account.Notes)
+					}
+					if exceedsTotal {
+						continue
+					}
+					if len(doc.Findings) > 0 || len(doc.Account.Shares) > 0 {
+						t.Errorf("%s has the findings %v, and the shares %v", doc.Number, doc.Findings, doc.Account.Shares)
+					}
+				}
+			})
+		}
+	}
+}
+
+// runsOfImported returns a run in each class and, if the procedure has other offices, another with those bound.
+func runsOfImported(imported annex.Procedure) (runs []tableRun) {
+	run := tableRun{name: imported.Name, level: imported.Level, table: string(imported.Text)}
+	run.roles = []string{"officer: land", "head: land"}
+
+	for _, class := range []string{"", "remote"} {
+		run.class = class
+		runs = append(runs, run)
+		if len(imported.Offices) > 0 {
+			bound := run
+			bound.isBound = true
+			runs = append(runs, bound)
+		}
+	}
+	return runs
+}

@@ -1,0 +1,246 @@
+package behaviour
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/motcua/motcua/adapters/memory"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/applicant"
+	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/procedures"
+)
+
+const permitWithNumber = `language: 1
+procedure: permit
+version: 1
+title: Giấy phép | Permit
+legal: {basis: [Luật]}
+roles: {desk: Một cửa | Desk, boss: Lãnh đạo | Boss, police: Công an | Police}
+data:
+  name: {type: string, personal: true, title: Tên | Name}
+  number: {type: personal_number, personal: true, title: Số | Number}
+clocks: {legal: {title: Thời hạn | Limit, basis: [Luật], within: 4 working days}}
+open: {title: Nộp | Submit, by: [desk], needs: [name, "number?"], issues: receipt, to: check}
+states:
+  check:
+    owner: desk
+    duty: Kiểm tra | Check
+    within: 4 working days
+    moves:
+      sign: {title: Ký | Sign, by: [desk, boss], issues: result, to: done}
+      withdraw: {title: Rút | Withdraw, to: withdrawn}
+  done: {title: Đã cấp | Issued, outcome: done}
+  withdrawn: {title: Đã rút | Withdrawn, outcome: withdrawn}
+`
+
+// filer is what an opening of permitWithNumber says about its applicant.
+type filer struct{ id, number, name string }
+
+func (f filer) opening() engine.Opening {
+	o := engine.Opening{Procedure: "permit", Applicant: f.id, Command: engine.Command{Actor: "an", Input: map[string]any{"name": f.name}}}
+	if f.number != "" {
+		o.Input["number"] = f.number
+	}
+	return o
+}
+
+func (f filer) file(c *City, at time.Time) view.CaseDetail {
+	c.T.Helper()
+	o := f.opening()
+	o.At = at
+	opened, err := c.OpenCase(c.T.Context(), o)
+	Must(c.T, err)
+	return c.CaseOf("ward", opened.Case)
+}
+
+// refilingMessage returns the message of a case's finding refiled, or "".
+func refilingMessage(c view.CaseDetail) string {
+	i := slices.IndexFunc(c.Findings, func(f view.Finding) bool { return f.Indicator == "refiled" })
+	if i < 0 {
+		return ""
+	}
+	return c.Findings[i].Message
+}
+
+func TestDuplicatesAndRefilingRecogniseTheSameApplicant(t *testing.T) {
+	const tu, mo, one, other = "Hà Văn Tư", "Lý Thị Mơ", "001090012345", "001090054321"
+	for _, x := range []struct {
+		what            string
+		first, second   filer
+		isSame, follows bool
+	}{
+		{"the id", filer{"a", one, tu}, filer{"a", other, mo}, true, true},
+		{"another id", filer{"a", one, tu}, filer{"b", one, tu}, false, false},
+		{"the number", filer{"a", one, tu}, filer{"", one, mo}, true, true},
+		{"another number", filer{"", one, tu}, filer{"", other, tu}, false, false},
+		{"the name", filer{name: tu}, filer{name: "ha van  tu"}, true, false},
+		{"the name, with the rest left out", filer{"a", one, tu}, filer{name: tu}, true, false},
+		{"the beginning of the name", filer{name: tu}, filer{name: "Hà Văn"}, false, false},
+		{"another name", filer{name: tu}, filer{name: mo}, false, false},
+	} {
+		t.Run(x.what, func(t *testing.T) {
+			c := CityRunning(t, permitWithNumber)
+			first := x.first.file(c, Monday) // due on Friday the 6th
+			duplicates, err := c.Duplicates(t.Context(), x.second.opening())
+			Must(t, err)
+			c.MustDo(first.ID, "withdraw", "an", march(6, 16))
+			second := x.second.file(c, march(9, 9))
+			message := refilingMessage(second)
+			if (len(duplicates) > 0) != x.isSame || (message != "") != x.isSame {
+				t.Errorf("duplicates %q, finding %q", duplicates, message)
+			}
+			if isByName := x.isSame && !x.follows; strings.Contains(message, "name alone") != isByName {
+				t.Errorf("matched by name: %v, but the finding says %q", isByName, message)
+			}
+			isFollowed := len(c.CaseOf("ward", first.ID).Followers) > 0
+			if isFollowed != x.follows || second.Recognised != x.follows || second.Received.Equal(Monday) != x.follows {
+				t.Errorf("followed %v, recognised %v, received %v", isFollowed, second.Recognised, second.Received)
+			}
+			if again := refilingMessage(x.second.file(c, march(9, 10))); again != "" {
+				t.Errorf("one withdrawal gave a second finding: %s", again)
+			}
+			c.CheckAudit()
+		})
+	}
+}
+
+func TestTheRecentCaseOfACommonNameIsFound(t *testing.T) {
+	c := CityRunning(t, permitWithNumber)
+	for range 200 { // a search for «Hà Văn Tư» finds these first
+		_, err := c.OpenCase(t.Context(), filer{name: "Hà Văn Tư"}.opening())
+		Must(t, err)
+	}
+	for i, isSummarised := range []bool{false, true} {
+		o := filer{name: "Hà Văn Tư"}.opening()
+		o.ID = fmt.Sprintf("ffffffff-ffff-4fff-bfff-fffffffffff%d", i)
+		earlier, err := c.OpenCase(t.Context(), o)
+		Must(t, err)
+		c.MustDo(earlier.Case, "withdraw", "an", march(2, 14+i))
+		if isSummarised {
+			Must(t, c.RunOnce(t.Context()))
+		}
+		again := filer{name: "Hà Văn Tư"}.file(c, march(2, 14+i))
+		if got := c.Row("ward", again.ID).Predecessor.Namesake; got != earlier.Case {
+			t.Errorf("summarised %v: matched %q, want %s", isSummarised, got, earlier.Case)
+		}
+	}
+}
+
+// A case from before a merger stays in the former district's log, where a search for a common name misses it.
+func TestAVoidedCaseOfACommonNameIsReplacedUnderAnotherProcedureAfterAMerger(t *testing.T) {
+	c := OpenCity(t, engine.Config{
+		Store:     memory.New(memory.Config{Virtual: true}),
+		Calendars: procedures.Calendar,
+		Procedures: func(name string) ([]byte, error) {
+			name, _, _ = strings.Cut(name, "@")
+			return []byte(strings.Replace(permitWithNumber, "procedure: permit", "procedure: "+name, 1)), nil
+		},
+	})
+	ward := Replaced(Ward, "procedures:", "procedures:\n  licence: {version: 1}")
+	c.Load(ward)
+	Must(t, c.Advance(t.Context(), Monday))
+
+	o := filer{name: "Hà Văn Tư"}.opening()
+	for range 20 { // a search finds these first
+		mustOpen(c, o)
+	}
+	o.ID = "ffffffff-ffff-4fff-bfff-ffffffffffff"
+	mistake := mustOpen(c, o)
+
+	c.Load(Replaced(ward, "district: ward", "district: merged\ncontinues: [ward]"))
+	Must(t, c.Advance(t.Context(), march(3, 9)))
+	merged := c.Within("merged")
+	Must(t, ErrOf(merged.Do(t.Context(), mistake, engine.Command{Event: engine.Void, Actor: "an", Input: anyReason})))
+
+	o.ID, o.Procedure = "", "licence"
+	replacement, err := merged.OpenCase(t.Context(), o)
+	Must(t, err)
+	if got := replacement.RawEntry.Opening.Follows; got != mistake {
+		t.Errorf("the replacement follows %q, want %s", got, mistake)
+	}
+	c.CheckAudit()
+}
+
+// The clerk tells the applicant the date that the form shows, so it must be the date on the receipt.
+func TestTheFormOfAReplacementShowsTheDateThatItTakesOver(t *testing.T) {
+	c := CityRunning(t, permitWithNumber)
+	tu, mai := filer{name: "Hà Văn Tư"}, filer{name: "Lê Thị Mai"}
+	voided := tu.file(c, march(2, 9)).ID
+	Must(t, ErrOf(c.Do(t.Context(), voided, engine.Command{Event: engine.Void, Actor: "an", Input: anyReason})))
+	Must(t, c.Advance(t.Context(), march(4, 9)))
+	blank := engine.Opening{Procedure: "permit", Follows: voided, Command: engine.Command{Actor: "an"}}
+	for name, x := range map[string]struct {
+		opening engine.Opening
+		due     time.Time
+	}{
+		"the same name":     {tu.opening(), march(6, 17)},
+		"a named case":      {blank, march(6, 17)},
+		"another applicant": {mai.opening(), march(10, 17)},
+	} {
+		form, err := c.OpeningOptions(t.Context(), x.opening)
+		Must(t, err)
+		if !Deref(form.ResultDue).Equal(x.due) {
+			t.Errorf("%s: the form shows %v, want %v", name, form.ResultDue, x.due)
+		}
+	}
+}
+
+func TestAPortalShowsTheDateOfAVoidedCaseOnlyToItsApplicant(t *testing.T) {
+	c := CityRunning(t, Replaced(permitWithNumber, "by: [desk], needs", "by: [desk, applicant], needs"))
+	application := applicant.Application{District: "ward", Procedure: "permit", Input: map[string]any{"name": "Hà Văn Tư"}}
+	Must(t, c.Advance(t.Context(), march(2, 10)))
+	first, err := account(c, portal, "tu").Apply(t.Context(), application)
+	Must(t, err)
+	Must(t, ErrOf(c.Do(t.Context(), first.Number, engine.Command{Event: engine.Void, Actor: "an", Input: anyReason})))
+	Must(t, c.Advance(t.Context(), march(4, 9)))
+
+	// The others come first, so that they would find the voided case unreplaced.
+	rival := portal
+	rival.Name = "rival"
+	for _, x := range []struct {
+		name   string
+		client *applicant.Client
+		due    time.Time
+	}{
+		{"a namesake", account(c, portal, "namesake"), march(10, 17)},
+		{"the same id at another service", account(c, rival, "tu"), march(10, 17)},
+		{"its applicant", account(c, portal, "tu"), march(6, 17)},
+	} {
+		filed, err := x.client.Apply(t.Context(), application)
+		Must(t, err)
+		if !Deref(filed.Promised).Equal(x.due) {
+			t.Errorf("%s is promised %v, want %v", x.name, filed.Promised, x.due)
+		}
+	}
+}
+
+func TestAConfidentialCaseIsNotLinkedByName(t *testing.T) {
+	c := CityRunning(t, permitWithNumber+"confidential: true")
+	tu := filer{name: "Hà Văn Tư"}
+	c.MustDo(tu.file(c, Monday).ID, "withdraw", "an", march(6, 16))
+	if p := c.Row("ward", tu.file(c, march(9, 9)).ID).Predecessor; p.Seq != 0 {
+		t.Errorf("the predecessor is %+v", p)
+	}
+}
+
+func TestAnApplicantDoesNotFollowTheVoidedCaseOfANamesake(t *testing.T) {
+	c := CityRunning(t, Replaced(permitWithNumber, "by: [desk], needs", "by: [desk, applicant], needs"))
+	tu := filer{name: "Hà Văn Tư"}
+	voided := tu.file(c, Monday).ID
+	Must(t, ErrOf(c.Do(t.Context(), voided, engine.Command{Event: engine.Void, Actor: "an", Input: anyReason})))
+	online := filer{id: "b", name: tu.name}.opening()
+	online.Actor = engine.Applicant
+	opened, err := c.OpenCase(t.Context(), online)
+	Must(t, err)
+	if follows := c.Row("ward", opened.Case).Follows; follows != "" {
+		t.Errorf("the namesake's case follows %s", follows)
+	}
+	if follows := c.Row("ward", tu.file(c, march(3, 9)).ID).Follows; follows != voided {
+		t.Errorf("the case that the desk entered again follows %q, want %s", follows, voided)
+	}
+}

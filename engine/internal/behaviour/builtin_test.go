@@ -1,0 +1,76 @@
+package behaviour
+
+import (
+	"errors"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/motcua/motcua/adapters/memory"
+	"github.com/motcua/motcua/engine"
+	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/view"
+)
+
+func TestBuiltinsCanBeSwitchedOff(t *testing.T) {
+	ctx, s, files := t.Context(), memory.New(memory.Config{Virtual: true}), release(1, ownBorough)
+	licence := files["rules/licence.yaml"]
+	licence.Data = []byte(Replaced(string(licence.Data), "moves: {", "moves: {send_reminder: {title: Write to the applicant}, refer: {title: Refer, to: sign}, ") +
+		"  sign: {owner: clerk, duty: Sign, within: 2 working days, moves: {grant: {to: granted}}}\n")
+	aliceWith := func(builtins []string) (*City, *engine.Client) {
+		c := OpenCity(t, engine.Config{Store: s, Files: files, Builtins: builtins})
+		return c, c.AsOfficer("borough", "alice")
+	}
+	c, alice := aliceWith(engine.AllBuiltins())
+	Must(t, c.Advance(ctx, Monday))
+	Must(t, ErrOf(alice.OpenCase(ctx, engine.Opening{Procedure: "licence", Key: "L-1"})))
+	Must(t, ErrOf(alice.Do(ctx, "L-1", engine.Command{Event: "refer"})))
+	takeBack := engine.Command{ID: "undo", Event: engine.TakeBack}
+	Must(t, ErrOf(alice.Do(ctx, "L-1", takeBack)))
+	byPost := engine.Opening{Procedure: "licence", Received: Monday.Add(-time.Hour).Format(time.RFC3339), Command: engine.Command{ID: "post", Input: map[string]any{engine.Reason: "By post"}}}
+	Must(t, ErrOf(alice.OpenCase(ctx, byPost)))
+
+	c, alice = aliceWith([]string{engine.Note})
+	if r, err := alice.OpenCase(ctx, byPost); err != nil || !r.Replayed {
+		t.Errorf("the retry of an opening with an earlier receipt: %+v, %v", r, err)
+	}
+	if r, err := alice.Do(ctx, "L-1", takeBack); err != nil || !r.Replayed {
+		t.Errorf("the retry of an accepted command: %+v, %v", r, err)
+	}
+	Must(t, ErrOf(alice.Do(ctx, "L-1", engine.Command{Event: engine.Remind}))) // here it is a move of the procedure
+	Must(t, ErrOf(alice.Do(ctx, "L-1", engine.Command{Event: "refer"})))
+	_, err := alice.Do(ctx, "L-1", engine.Command{Event: engine.TakeBack})
+	if refused, _ := errors.AsType[*engine.RefusedError](err); RefusalCode(err) != "disabled" || !slices.Equal(refused.Detail.Allowed, []string{"grant", engine.Note}) {
+		t.Errorf("a new attempt: %v", err)
+	}
+	seen, err := alice.Case(ctx, "L-1")
+	Must(t, err)
+	if !slices.EqualFunc(seen.Next, []string{"grant", engine.Note}, func(o view.Option, event string) bool { return o.Event == event && o.Builtin == (event == engine.Note) }) {
+		t.Errorf("the options are %+v", seen.Next)
+	}
+	if doc, err := alice.Options(ctx, "L-1", engine.Command{Event: engine.Void}); err != nil || doc.Options[0].Refusal.Code != "disabled" {
+		t.Errorf("the form of a command that is off: %+v, %v", doc, err)
+	}
+	late := engine.Opening{Procedure: "licence", Received: "2026-01-05T09:00", Command: engine.Command{Input: map[string]any{engine.Reason: "By post"}}}
+	if _, err := alice.OpenCase(ctx, late); RefusalCode(err) != "disabled" {
+		t.Errorf("an earlier receipt is a correction too: %v", err)
+	}
+	c.CheckAudit()
+	if _, err := engine.Open(ctx, engine.Config{Store: s, Builtins: []string{"undo"}}); !errors.Is(err, engine.ErrInvalid) || !strings.Contains(err.Error(), engine.TakeBack) {
+		t.Errorf("an unknown name: %v", err)
+	}
+}
+
+func TestBuiltinsAreOffByDefault(t *testing.T) {
+	ctx := t.Context()
+	eng, err := engine.Open(ctx, engine.Config{Store: memory.New(memory.Config{Virtual: true}), Files: release(1, ownBorough)})
+	Must(t, err)
+	Must(t, eng.Advance(ctx, Monday))
+	alice := eng.As(engine.Identity{District: "borough", Officer: "alice"})
+	Must(t, ErrOf(alice.OpenCase(ctx, engine.Opening{Procedure: "licence", Key: "L-1"})))
+
+	if _, err := alice.Do(ctx, "L-1", engine.Command{Event: engine.Claim}); RefusalCode(err) != "disabled" {
+		t.Errorf("Do(Claim) without Config.Builtins = %v, want the refusal \"disabled\"", err)
+	}
+}

@@ -1,0 +1,47 @@
+package behaviour
+
+import (
+	"errors"
+	"testing"
+
+	"github.com/motcua/motcua/adapters/memory"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// An works in the ward and Dung for the police, so no list can be about both.
+func TestAChargedOfficerDoesNotMoveAListToAnotherDistrict(t *testing.T) {
+	c := testcity.NewCity(t, memory.New(memory.Config{Virtual: true}), nil)
+	query := engine.Query{Officer: "an", Report: view.ReportFilter{ExcessIn: "2026-03", Charged: "dung"}}
+	if _, err := c.Operator().Cases(t.Context(), query); !errors.Is(err, engine.ErrInvalid) {
+		t.Errorf("the list gives %v", err)
+	}
+}
+
+func TestAFilterHasAtMost200Names(t *testing.T) {
+	operator := testcity.StaffedCity(t).Operator()
+	for count, want := range map[int]error{200: nil, 201: engine.ErrInvalid} {
+		names := make([]string, count) // blank, so that none is refused as unknown
+		for _, query := range []engine.Query{{Report: view.ReportFilter{Procedures: names}}, {Report: view.ReportFilter{States: names}}} {
+			if _, err := operator.Cases(t.Context(), query); !errors.Is(err, want) {
+				t.Errorf("%d procedures and %d states give %v", len(query.Report.Procedures), len(query.Report.States), err)
+			}
+		}
+	}
+}
+
+// Whether a name is found would tell an outside program who works in the district.
+func TestAWorkerMayNotFilterByStaffOrFindings(t *testing.T) {
+	service := portal
+	service.Tasks = []string{"check"}
+	worker := through(testcity.StaffedCity(t), service, "")
+	for _, query := range []engine.Query{
+		{Report: view.ReportFilter{Charged: "nobody"}}, {Report: view.ReportFilter{Worker: "nobody"}}, {Report: view.ReportFilter{Unassigned: true}}, {Report: view.ReportFilter{WorkedIn: "2026"}}, {Report: view.ReportFilter{FoundIn: "2026"}},
+	} {
+		query.Task = "check"
+		if _, err := worker.Cases(t.Context(), query); !errors.Is(err, engine.ErrDenied) {
+			t.Errorf("%+v gives %v", query, err)
+		}
+	}
+}

@@ -1,0 +1,160 @@
+package behaviour
+
+import (
+	"errors"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/errs"
+	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/report"
+)
+
+// licenceOf opens a licence for an applicant whom only the form names.
+func licenceOf(c *City, name string, at time.Time) string {
+	c.T.Helper()
+	o := openLicence(3, at)
+	o.Input["name"] = name
+	opened, err := c.OpenCase(c.T.Context(), o)
+	Must(c.T, err)
+	return opened.Case
+}
+
+func TestADuplicateHasTheSameApplicant(t *testing.T) {
+	c := licenceCity(t)
+	first, other, again := licenceOf(c, "Mai Thị Hòa", march(2, 9)), licenceOf(c, "Lê Văn Tám", march(2, 10)), licenceOf(c, "mai thi hoa", march(2, 11))
+	at := march(10, 9)
+	expect(c, "needs", other, because(engine.Void, "binh", at, engine.DuplicateOf, first))
+	expect(c, "", other, because(engine.Correct, "binh", at, "name", "Mai Thị Hòa"))
+	expect(c, "needs", other, because(engine.Void, "binh", at, engine.DuplicateOf, first))
+
+	expect(c, "", again, because(engine.Void, "binh", at, engine.DuplicateOf, first))
+	confirm := func() (string, bool) {
+		doc, err := c.Options(t.Context(), again, engine.Command{Event: engine.Confirm, Actor: "chi"})
+		Must(t, err)
+		if !doc.Options[0].Possible {
+			return "", false
+		}
+		return doc.Options[0].Preview.String(), true
+	}
+	if says, _ := confirm(); !strings.Contains(says, c.CaseOf("ward", first).Number) {
+		t.Errorf("the head is not told which case it repeats: %s", says)
+	}
+	expect(c, "", first, because(engine.Void, "binh", at))
+	c.MustDo(first, engine.Confirm, "chi", at)
+	if _, isPossible := confirm(); isPossible {
+		t.Error("both duplicates can be voided")
+	}
+	expect(c, "final", again, engine.Command{Event: engine.Confirm, Actor: "chi", At: at})
+}
+
+func TestTheNextCaseOfTheSameNameKeepsTheReceiptOfAVoidedOne(t *testing.T) {
+	c := licenceCity(t)
+	voided := licenceOf(c, "Mai Thị Hòa", Monday)
+	due := c.Row("ward", voided).DeclaredTimer("legal").Due
+	expect(c, "", voided, because(engine.Void, "binh", march(5, 9)))
+	c.MustDo(voided, engine.Confirm, "chi", march(5, 9))
+	for _, next := range []struct {
+		name    string
+		follows bool
+	}{{"Mai Thị Hòa An", false}, {"MAI THỊ HOÀ", true}, {"Mai Thị Hòa", false}} {
+		got := c.Row("ward", licenceOf(c, next.name, march(5, 10)))
+		if (got.Follows == voided) != next.follows || got.DeclaredTimer("legal").Due.Equal(due) != next.follows {
+			t.Errorf("%s follows %q and is due %v", next.name, got.Follows, got.DeclaredTimer("legal").Due)
+		}
+	}
+	c.CheckAudit()
+}
+
+func TestACorrectionReachesAnOpenChild(t *testing.T) {
+	c := licenceCity(t)
+	id := licenceOf(c, "Mai Thị Hao", Monday)
+	c.MustDo(id, "consult", "chi", march(2, 10))
+	Must(t, c.RunOnce(t.Context()))
+	child := c.Row("ward", id).Children[0].ID
+	due := c.Row("police", child).Visit.Due
+	if got, err := c.Resolve(t.Context(), errs.NounCase, engine.Scope{}, "0001.1"); err != nil || got != child {
+		t.Errorf("by the end of its number: %v", err)
+	}
+	correct := func(name string, hour int) {
+		expect(c, "", id, because(engine.Correct, "binh", march(2, hour), "name", name))
+		Must(t, c.RunOnce(t.Context()))
+	}
+	correct("Mai Thị Hoa", 11)
+	correct("Mai Thị Hòa", 14)
+	if got := c.CaseOf("police", child); got.Values["about"] != "Mai Thị Hòa" || !c.Row("police", child).Visit.Due.Equal(due) {
+		t.Errorf("the child has %v", got.Values)
+	}
+
+	_, err := c.Within("police").Do(t.Context(), child, engine.Command{Event: "agree", Actor: "dung", At: march(2, 15)})
+	Must(t, err)
+	Must(t, c.RunOnce(t.Context()))
+	options, err := c.Options(t.Context(), id, because(engine.Correct, "binh", time.Time{}, "name", "Mai Hòa"))
+	if Must(t, err); !strings.Contains(options.Options[0].Preview.String(), c.CaseOf("police", child).Number) {
+		t.Errorf("the ended child is not named: %s", options.Options[0].Preview)
+	}
+	correct("Mai Hòa", 16)
+	if got := EntryKinds(c.Entries("police", child)); got != "opened corrected corrected moved" {
+		t.Errorf("the child's journal: %s", got)
+	}
+	c.CheckAudit()
+}
+
+func TestAReopenedChildKeepsItsOwnLaterCorrection(t *testing.T) {
+	for _, isOwnLater := range []bool{true, false} {
+		c := licenceCity(t)
+		id := licenceOf(c, "Mai Thị Hao", Monday)
+		c.MustDo(id, "consult", "chi", march(2, 10))
+		Must(t, c.RunOnce(t.Context()))
+		child := c.Row("ward", id).Children[0].ID
+		inChild := func(cmd engine.Command) {
+			t.Helper()
+			Must(t, errors.Join(ErrOf(c.Within("police").Do(t.Context(), child, cmd)), c.RunOnce(t.Context())))
+			if c.Row("police", child).Pending != nil {
+				t.Fatal("a head must confirm")
+			}
+		}
+		inChild(engine.Command{Event: "agree", Actor: "dung", At: march(2, 11)})
+		want := "From the parent"
+		if !isOwnLater {
+			inChild(because(engine.Correct, "dung", march(2, 12), "about", "Own"))
+		}
+		expect(c, "", id, because(engine.Correct, "binh", march(2, 14), "name", want))
+		if Must(t, c.RunOnce(t.Context())); isOwnLater {
+			want = "Own"
+			inChild(because(engine.Correct, "dung", march(2, 15), "about", want))
+		}
+		inChild(because(engine.Reopen, "dung", march(2, 16)))
+		if got := c.CaseOf("police", child).Values["about"]; got != want {
+			t.Errorf("the child has %q, want %q", got, want)
+		}
+		c.CheckAudit()
+	}
+}
+
+func TestAThrowawayCaseCannotTakeAwayLateness(t *testing.T) {
+	c := licenceCity(t)
+	late := licenceOf(c, "Mai Thị Hòa", Monday)
+	expect(c, "", late, because(engine.Void, "binh", march(10, 9)))
+	c.MustDo(late, engine.Confirm, "chi", march(10, 9))
+	o := openLicence(9, march(10, 10)) // the larger size has not run out
+	o.Follows, o.Input["name"] = late, "Lê Văn Tám"
+	if _, err := c.OpenCase(t.Context(), o); !errors.Is(err, engine.ErrInvalid) {
+		t.Fatalf("another applicant follows it: %v", err)
+	}
+	o.Input["name"] = "Mai Thị Hòa"
+	follower, err := c.OpenCase(t.Context(), o)
+	Must(t, err)
+	wantLate := func(want int) {
+		t.Helper()
+		report, err := report.For(c.Client).Report(t.Context(), report.ReportQuery{})
+		if Must(t, err); report.Districts[0].Cases.Due.Late != want {
+			t.Errorf("counted as %+v", report.Districts[0].Cases.Due)
+		}
+	}
+	wantLate(0)
+	c.MustDo(follower.Case, "withdraw", "binh", march(10, 11))
+	wantLate(1)
+}

@@ -1,0 +1,57 @@
+package behaviour
+
+import (
+	"errors"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/audit"
+	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/store"
+)
+
+func TestWhatIsErasedIsGoneFromRelativesToo(t *testing.T) {
+	c := VirtualCity(t)
+	parent, child := c.Consult(Monday.Add(time.Hour))
+	if v := c.CaseOf("police", child).Values; v["about"] == "" {
+		t.Fatalf("the child knows %v", v)
+	}
+	a, err := c.Do(t.Context(), parent, Erasure("name"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for district, id := range map[string]string{"ward": parent, "police": child} {
+		private, err := store.PrivateOf(t.Context(), c.Store, district, uuid.MustParse(id))
+		if err != nil || slices.ContainsFunc(private, func(p store.PrivateValue) bool { return (p.Name == "name" || p.Name == "about") && len(p.Value) > 0 }) {
+			t.Errorf("%s still stores %+v, %v", district, private, err)
+		}
+	}
+	// Delivery repeats the erasure, with no effect.
+	before := len(c.Entries("police", child))
+	if err := c.RunOnce(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	if after := len(c.Entries("police", child)); after != before {
+		t.Errorf("the child was told again: %d entries, then %d", before, after)
+	}
+	verdict, err := audit.Store(t.Context(), c.Store, nil)
+	if err != nil || !verdict.OK || verdict.Erased != 2 || a.RawEntry.Seq == 0 {
+		t.Errorf("audit.Store = %+v, %v; want OK with 2 erased values, and an entry for the erasure", verdict, err)
+	}
+}
+
+func TestTheEnginesOwnValuesCannotBeErasedByName(t *testing.T) {
+	c := VirtualCity(t)
+	id := c.Open("").Case
+	_, err := c.Do(t.Context(), id, Erasure("name"))
+	Must(t, err)
+	for _, name := range []string{"@erasure", store.HandleName} {
+		if _, err := c.Do(t.Context(), id, Erasure(name)); !errors.Is(err, engine.ErrRefused) {
+			t.Errorf("erasing %s = %v, want ErrRefused", name, err)
+		}
+	}
+}

@@ -1,0 +1,343 @@
+package behaviour
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"maps"
+	"strconv"
+	"strings"
+	"sync"
+	"testing"
+	"testing/fstest"
+	"time"
+
+	"github.com/motcua/motcua/adapters/memory"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/calendar"
+	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/organisation"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/procedure/source"
+	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/procedures"
+)
+
+const (
+	ownLicence = `
+language: 1
+procedure: licence
+version: 1
+title: Licence
+legal: {basis: [An act]}
+roles: {clerk: Clerk}
+open: {title: Receive, by: clerk, to: check}
+states:
+  check: {owner: clerk, duty: Check, within: 2 working days, moves: {grant: {title: Grant, to: granted}}}
+  granted: {title: Granted, outcome: done}
+`
+	ownCalendar = `
+language: 1
+calendar: plain
+edition: "1"
+title: Weekdays
+offset: "+00:00"
+from: "2026-01-01"
+to: "2026-12-31"
+sessions: [{days: mon-fri, hours: ["09:00-17:00"]}]
+source: [Office hours]
+`
+	ownOfficers = ", head: alice, officers: {alice: [clerk]}"
+	ownBorough  = `
+language: 1
+district: borough
+calendar: plain
+units:
+  desk: {title: Desk` + ownOfficers + `}
+roles: {clerk: [desk]}
+procedures: {licence: {version: 1}}
+`
+)
+
+// release returns the files of a program whose procedure and district file have had n versions.
+func release(n int, borough string) fstest.MapFS {
+	versions := strings.NewReplacer("version: 1", "version: "+strconv.Itoa(n))
+	if borough = versions.Replace(borough); n > 1 {
+		borough += "revision: " + strconv.Itoa(n)
+	}
+	return fstest.MapFS{
+		"rules/licence.yaml": {Data: []byte(versions.Replace(ownLicence))}, "plain.yml": {Data: []byte(ownCalendar)},
+		"borough.yaml": {Data: []byte(borough)}, "README.md": {Data: []byte("# no YAML")},
+	}
+}
+
+// start opens an engine with files, and returns it with what it has logged.
+func start(t *testing.T, s store.Store, files fstest.MapFS) (*City, string) {
+	t.Helper()
+	var logged strings.Builder
+	c := OpenCity(t, engine.Config{Store: s, Files: files, Language: "en", Log: slog.New(slog.NewTextHandler(&logged, nil))})
+	c.Client = c.Operator()
+	return c, logged.String()
+}
+
+func exportedFile(c *City) (f *organisation.File, base string) {
+	c.T.Helper()
+	doc, err := admin.For(c.Client).DistrictFile(c.T.Context())
+	Must(c.T, err)
+	return source.District("", []byte(doc.File)).File, doc.Base
+}
+
+// versionInForce returns the version of the district's only procedure.
+func versionInForce(c *City) int {
+	c.T.Helper()
+	d, err := c.District(c.T.Context())
+	Must(c.T, err)
+	return d.Procedures[0].Version
+}
+
+func TestAnOlderReplicaUndoesNothing(t *testing.T) {
+	for _, order := range [][]int{{1, 2, 1, 2}, {2, 1}, {1, 3, 2, 1}} {
+		s, newest := memory.New(memory.Config{Virtual: true}), 0
+		for _, n := range order {
+			c, logged := start(t, s, release(n, ownBorough))
+			newest = max(newest, n)
+			if versionInForce(c) != newest || strings.Contains(logged, "WARN") {
+				t.Errorf("%v: release %d runs version %d, and logs %s", order, n, versionInForce(c), logged)
+			}
+			c.CheckAudit()
+		}
+	}
+}
+
+func TestReplicasThatStartTogetherEndWithTheNewestFile(t *testing.T) {
+	for range 10 {
+		s := memory.New(memory.Config{Virtual: true})
+		var replicas sync.WaitGroup
+		for _, n := range []int{3, 1, 2, 3} {
+			replicas.Go(func() {
+				if _, err := engine.Open(t.Context(), engine.Config{Store: s, Files: release(n, ownBorough)}); err != nil {
+					t.Errorf("release %d: %v", n, err)
+				}
+			})
+		}
+		replicas.Wait()
+		c, _ := start(t, s, release(1, ownBorough))
+		if v := versionInForce(c); v != 3 {
+			t.Fatalf("it runs version %d", v)
+		}
+	}
+}
+
+func TestAnEditWaitsForItsRevision(t *testing.T) {
+	s, edited := memory.New(memory.Config{Virtual: true}), strings.Replace(ownBorough, "title: Desk", "title: Counter", 1)
+	start(t, s, release(1, ownBorough))
+	c, logged := start(t, s, release(1, edited))
+	if f, _ := exportedFile(c); f.Units[0].Title.EN != "Desk" || !strings.Contains(logged, "«revision: 2»") {
+		t.Errorf("without a revision: %+v, %s", f.Units, logged)
+	}
+	c, _ = start(t, s, release(1, edited+"revision: 2"))
+	if f, _ := exportedFile(c); f.Units[0].Title.EN != "Counter" {
+		t.Errorf("with one: %+v", f.Units)
+	}
+	older := engine.File{Name: "old.yaml", Text: []byte(ownBorough + "revision: 1")}
+	if _, err := admin.For(c.Client).LoadDistrict(t.Context(), older, admin.LoadOptions{}); !errors.Is(err, engine.ErrConflict) {
+		t.Errorf("an older file, loaded by hand: %v", err)
+	}
+	older.Text = []byte(ownBorough) // as an administrator's change
+	_, err := admin.For(c.Client).LoadDistrict(t.Context(), older, admin.LoadOptions{})
+	Must(t, err)
+	c, _ = start(t, s, release(1, edited+"revision: 2"))
+	if f, _ := exportedFile(c); f.Units[0].Title.EN != "Desk" {
+		t.Errorf("a restart undid a later change: %+v", f.Units)
+	}
+}
+
+// nameless is a store that fails to keep names.
+type nameless struct{ store.Store }
+
+func (s nameless) PutItems(ctx context.Context, district string, items []store.Item) error {
+	if items[0].Kind == "name" {
+		return store.ErrUnavailable
+	}
+	return s.Store.PutItems(ctx, district, items)
+}
+
+func TestAnInterruptedStartIsCompleted(t *testing.T) {
+	s := memory.New(memory.Config{Virtual: true})
+	files := release(1, strings.Replace(ownBorough, "[clerk]}", "{name: Alice, roles: [clerk]}}", 1))
+	if _, err := engine.Open(t.Context(), engine.Config{Store: nameless{s}, Files: files}); !errors.Is(err, engine.ErrUnavailable) {
+		t.Fatalf("got %v", err)
+	}
+	c, _ := start(t, s, files)
+	if f, _ := exportedFile(c); f.People()["alice"].Name != "Alice" {
+		t.Errorf("units after the second start = %+v, want alice with her name", f.Units)
+	}
+	c.CheckAudit()
+}
+
+func TestFaultyFilesStopTheStart(t *testing.T) {
+	s := memory.New(memory.Config{Virtual: true})
+	start(t, s, release(1, ownBorough))
+	for _, x := range []struct{ file, text, want string }{
+		{"rules/licence.yaml", strings.Replace(ownLicence, "2 working", "3 working", 1), "C40"},
+		{"rules/licence.yaml", strings.Replace(ownLicence, "to: granted", "to: grnted", 1), "rules/licence.yaml:10:"},
+		{"plain.yml", strings.Replace(ownCalendar, "mon-fri", "weekdays", 1), "plain.yml:9:"},
+		{"borough.yaml", strings.Replace(ownBorough, "plain", "plane", 1) + "revision: 2", "no calendar «plane»"},
+		{"copy.yaml", ownBorough, "both borough.yaml and copy.yaml"},
+	} {
+		files := release(1, ownBorough)
+		files[x.file] = &fstest.MapFile{Data: []byte(x.text)}
+		if _, err := engine.Open(t.Context(), engine.Config{Store: s, Files: files}); !errors.Is(err, engine.ErrInvalid) || !strings.Contains(err.Error(), x.want) {
+			t.Errorf("want %s: %v", x.want, err)
+		}
+	}
+}
+
+func TestAProcedureMayBeAGoValue(t *testing.T) {
+	files, d := release(1, ownBorough), source.Read([]byte(ownLicence)).Definition
+	delete(files, "rules/licence.yaml")
+	config := engine.Config{Store: memory.New(memory.Config{Virtual: true}), Files: files, Definitions: []*procedure.Definition{d}}
+	c := OpenCity(t, config)
+	_, err := c.Operator().OpenCase(t.Context(), engine.Opening{Procedure: "licence", Command: engine.Command{Actor: "alice", At: Monday}})
+	Must(t, err)
+	d.State("check").Owner, d.Open = "", nil
+	if _, err := engine.Open(t.Context(), config); !errors.Is(err, engine.ErrInvalid) || !strings.Contains(err.Error(), "states.check") {
+		t.Errorf("without an owner: %v", err)
+	}
+}
+
+func desk(ids ...string) admin.Staff {
+	u := organisation.Unit{ID: "desk"}
+	for _, id := range ids {
+		u.Officers = append(u.Officers, organisation.Officer{ID: id, Roles: []string{"clerk"}, Person: organisation.Person{Name: "A: b, {c}"}})
+	}
+	return admin.Staff{Units: []organisation.Unit{u}}
+}
+
+func TestStaffComeFromGoAndOutliveARevision(t *testing.T) {
+	const alice, bob = "Alice.Smith@council.gov.uk", "007"
+	s, unstaffed := memory.New(memory.Config{Virtual: true}), strings.Replace(ownBorough, ownOfficers, "", 1)
+	c, _ := start(t, s, release(1, unstaffed))
+	Must(t, c.Advance(t.Context(), Monday))
+	staff := desk(alice, bob)
+	staff.Units[0].Head, staff.Units = bob, append(staff.Units, organisation.Unit{ID: "archive"})
+	for _, isChange := range []bool{true, false} {
+		if doc, err := admin.For(c.Client).SetStaff(t.Context(), staff); err != nil || doc.Districts[0].Records > 0 != isChange {
+			t.Fatalf("SetStaff = %+v, %v; want new records: %t", doc, err, isChange)
+		}
+	}
+	c, _ = start(t, s, release(2, unstaffed))
+	if doc, err := admin.For(c.Client).SetStaff(t.Context(), staff); err != nil || doc.Districts[0].Records > 0 {
+		t.Fatalf("the revision changed the staff: %+v, %v", doc, err)
+	}
+	as := c.As(engine.Identity{District: "borough", Officer: alice})
+	_, err := as.OpenCase(t.Context(), engine.Opening{Procedure: "licence", Key: "L-1"})
+	Must(t, err)
+	_, err = as.Do(t.Context(), "L-1", engine.Command{Event: engine.Claim})
+	Must(t, err)
+
+	staff.Units[0] = desk().Units[0]
+	doc, err := admin.For(c.Client).SetStaff(t.Context(), staff)
+	if Must(t, err); len(doc.Districts[0].Warnings) != 1 || len(doc.Districts[0].Reorganised) != 1 {
+		t.Errorf("everybody has left: %+v", doc)
+	}
+	if v, err := c.Case(t.Context(), "L-1"); err != nil || v.Version != 2 || v.Holder.UnitTitle != "Desk" || !v.Holder.Vacant {
+		t.Errorf("Case has version %d and the holder %+v, %v; want version 2 at a vacant Desk", v.Version, v.Holder, err)
+	}
+	if _, err := as.Do(t.Context(), "L-1", engine.Command{Event: "grant"}); err == nil {
+		t.Error("she still has her rights")
+	}
+	for _, id := range []string{"", "a b", "a:b", "applicant", "e\u0301"} {
+		if _, err := admin.For(c.Client).SetStaff(t.Context(), desk(id)); !errors.Is(err, engine.ErrInvalid) {
+			t.Errorf("SetStaff with the officer %q = %v, want ErrInvalid", id, err)
+		}
+	}
+	c.CheckAudit()
+}
+
+func TestSetStaffKeepsACalendarThatItsEngineDoesNotKnow(t *testing.T) {
+	c := VirtualCity(t)
+	f, base := exportedFile(c)
+	older := OpenCity(t, engine.Config{Store: c.Store, Calendars: func(string) (*calendar.Calendar, error) { return procedures.Calendar("england") }})
+	_, err := admin.For(older.Client).SetStaff(t.Context(), admin.Staff{Units: f.Units})
+	Must(t, err)
+	if _, after := exportedFile(c); after != base {
+		t.Errorf("the register grew from %s to %s", base, after)
+	}
+}
+
+func TestChicagoWritesTheMonthFirst(t *testing.T) {
+	files := release(1, ownBorough)
+	for _, f := range files {
+		f.Data = []byte(strings.NewReplacer(`offset: "+00:00"`, "zone: America/Chicago\ndates: mdy",
+			"open: {title: Receive,", "data: {hearing: {type: date, title: Hearing}}\nopen: {title: Receive, needs: [hearing],").Replace(string(f.Data)))
+	}
+	c, _ := start(t, memory.New(memory.Config{Virtual: true}), files)
+	alice := c.AsOfficer("borough", "alice").In("en")
+	opened, err := alice.OpenCase(t.Context(), engine.Opening{Procedure: "licence", Command: engine.Command{
+		At: time.Date(2026, time.April, 3, 15, 0, 0, 0, time.UTC), Typed: true, Input: map[string]any{"hearing": "5/6/26"},
+	}})
+	Must(t, err)
+	seen, err := alice.Case(t.Context(), opened.Case)
+	Must(t, err)
+	if seen.Values["hearing"] != "2026-05-06" || seen.Fields[0].Value != "05/06/2026" || !strings.Contains(seen.Journal[0].Message, "04/07/2026") {
+		t.Errorf("the hearing is on %s, shown as %s, and the journal says %q", seen.Values["hearing"], seen.Fields[0].Value, seen.Journal[0].Message)
+	}
+}
+
+func TestADistrictThatNamesNoVersionRunsTheOneInFiles(t *testing.T) {
+	for _, c := range []struct {
+		named, from string
+		want        int
+	}{{"{}", "2026-01-01", 2}, {"{version: 1}", "2026-01-01", 1}, {"{}", "2026-12-01", 1}} {
+		s, files := memory.New(memory.Config{Virtual: true}), release(1, Replaced(ownBorough, "{version: 1}", c.named))
+		city, _ := start(t, s, files)
+		Must(t, city.Advance(t.Context(), Monday))
+		Must(t, ErrOf(admin.For(city.Client).SetStaff(t.Context(), desk("bob"))))
+		newer := maps.Clone(files)
+		newer["rules/licence.yaml"] = &fstest.MapFile{Data: []byte(strings.NewReplacer("version: 1", "version: 2", "[An act]", `[An act], from: "`+c.from+`"`).Replace(ownLicence))}
+		city, logged := start(t, s, newer)
+		if f, _ := exportedFile(city); versionInForce(city) != c.want || strings.Contains(logged, "WARN") != (c.want == 1) || f.Units[0].Officers[0].ID != "bob" {
+			t.Errorf("%+v: it runs version %d with %v, and logs %q", c, versionInForce(city), f.Units[0].Officers, logged)
+		}
+		if city, logged = start(t, s, files); versionInForce(city) != c.want || logged != "" {
+			t.Errorf("%+v: after an older replica it runs version %d, and logs %q", c, versionInForce(city), logged)
+		}
+		city.CheckAudit()
+	}
+}
+
+func TestSetStaffKeepsOtherUnitsAndNamesTheOfficer(t *testing.T) {
+	c, _ := start(t, memory.New(memory.Config{Virtual: true}), release(1, ownBorough))
+	Must(t, ErrOf(admin.For(c.Client).SetStaff(t.Context(), admin.Staff{Units: []organisation.Unit{{ID: "archive", Parent: "desk"}}})))
+	if f, _ := exportedFile(c); len(f.Units) != 2 || f.Unit("desk").Title.EN != "Desk" {
+		t.Errorf("the units are %+v", f.Units)
+	}
+	if _, err := c.AsOfficer("borough", "alice").OpenCase(t.Context(), engine.Opening{Procedure: "licence"}); err == nil {
+		t.Error("an officer who was left out with her unit still has her rights")
+	}
+	staff := desk("bob")
+	staff.Units[0].Officers[0].Email = "no address"
+	if _, err := admin.For(c.Client).SetStaff(t.Context(), staff); err == nil || !strings.HasPrefix(err.Error(), "units.desk.officers.bob.email: ") {
+		t.Errorf("the error is %v", err)
+	}
+}
+
+// The file of the second merger has the name that sorts first.
+func TestFilesMayHaveAChainOfMergers(t *testing.T) {
+	files := release(1, ownBorough)
+	for district, continued := range map[string]string{"town": "borough", "city": "town"} {
+		text := Replaced(ownBorough, "district: borough", "district: "+district+"\ncontinues: "+continued)
+		files[district+".yaml"] = &fstest.MapFile{Data: []byte(text)}
+	}
+
+	s := memory.New(memory.Config{Virtual: true})
+	for _, when := range []string{"the first start", "a restart"} {
+		c, _ := start(t, s, files)
+		borough, err := c.Within("borough").District(t.Context())
+		if Must(t, err); borough.ContinuedBy != "city" {
+			t.Errorf("after %s, the borough is part of %q", when, borough.ContinuedBy)
+		}
+	}
+}

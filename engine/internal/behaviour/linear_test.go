@@ -1,0 +1,240 @@
+package behaviour
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math"
+	"math/rand"
+	"path/filepath"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/anishathalye/porcupine"
+	"github.com/google/uuid"
+
+	"github.com/motcua/motcua/adapters/memory"
+	"github.com/motcua/motcua/adapters/postgres"
+	"github.com/motcua/motcua/adapters/postgres/pgtest"
+	"github.com/motcua/motcua/adapters/sqlite"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/internal/record"
+	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/store"
+)
+
+const (
+	linearCallers = 16
+	linearRounds  = 12
+	linearCases   = 3
+	// linearLost is how many calls on one case may end without an answer: each
+	// may take effect at any time after, and doubles the orders to look at.
+	linearLost = 5
+)
+
+// callHistory is the state that callers share: two engines over one store, and the history of
+// calls.
+type callHistory struct {
+	engines []*City
+	cases   []string
+	lost    []atomic.Int32 // calls on each case without an answer
+	clock   atomic.Int64   // counts the beginnings and ends of calls
+
+	mu      sync.Mutex
+	history []porcupine.Operation
+	errs    []error
+}
+
+// call makes one call and records its result.
+func (h *callHistory) call(ctx context.Context, caller int, w modelCall) modelResult {
+	called := h.clock.Add(1)
+	got, err := h.ask(ctx, h.engines[caller%len(h.engines)], w)
+	returned := h.clock.Add(1)
+	if got.kind == gotUnknown {
+		returned = math.MaxInt64
+	}
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if err != nil {
+		h.errs = append(h.errs, fmt.Errorf("%+v: %w", w, err))
+	}
+	h.history = append(h.history, porcupine.Operation{ClientId: caller, Input: w, Call: called, Output: got, Return: returned})
+	return got
+}
+
+func (h *callHistory) ask(ctx context.Context, c *City, w modelCall) (modelResult, error) {
+	var a engine.Result
+	var err error
+	switch w.event {
+	case wantCase:
+		return read(ctx, c, w)
+	case wantOpen:
+		a, err = c.OpenCase(ctx, PermitOpening(w.command))
+	default:
+		cmd := engine.Command{ID: w.command, Event: w.event, Actor: w.actor, Base: baseAt(ctx, c, w), At: Monday}
+		if w.event == engine.Note {
+			cmd.Input = map[string]any{engine.Reason: w.command}
+		}
+		a, err = c.Do(ctx, w.c, cmd)
+	}
+	var r *engine.RefusedError
+	switch {
+	case errors.As(err, &r):
+		return modelResult{kind: string(r.Refusal.Code)}, nil
+	case errors.Is(err, engine.ErrNotFound):
+		return modelResult{kind: gotNothing}, nil
+	case errors.Is(err, engine.ErrUnavailable) && isPastDeadline(ctx):
+		return modelResult{kind: gotUnknown}, nil
+	case err != nil:
+		return modelResult{}, err
+	case a.Replayed:
+		return modelResult{gotReplay, a.RawEntry.Seq, a.RawEntry.Holder.Officer}, nil
+	}
+	return modelResult{gotEntry, a.RawEntry.Seq, a.RawEntry.Holder.Officer}, nil
+}
+
+// baseAt returns the base of the entry that a call expects. An entry that does not exist gets a base that no journal has.
+func baseAt(ctx context.Context, c *City, w modelCall) string {
+	if w.expect == 0 {
+		return ""
+	}
+	for rec, err := range c.Store.Journal(context.WithoutCancel(ctx), "ward", uuid.MustParse(w.c), w.expect-1) {
+		Must(c.T, err)
+		return record.NewBase(rec.Seq, rec.Hash).String()
+	}
+	return record.NewBase(w.expect, [32]byte{1}).String()
+}
+
+// read reads a case. An asks a client, which projects it. Binh loads it from the store,
+// which is what the next command is decided on.
+func read(ctx context.Context, c *City, w modelCall) (modelResult, error) {
+	if w.actor == "an" {
+		v, err := c.Case(ctx, w.c)
+		if errors.Is(err, engine.ErrNotFound) {
+			return modelResult{kind: gotNothing}, nil
+		}
+		return modelResult{gotCase, v.Seq, Deref(Deref(v.Holder).Officer)}, err
+	}
+
+	stored, err := c.Store.Load(ctx, []store.Key{{District: "ward", Case: uuid.MustParse(w.c)}})
+	if err != nil {
+		return modelResult{}, err
+	}
+	folded, err := record.Fold(&stored[0])
+	if errors.Is(err, store.ErrNotFound) {
+		return modelResult{kind: gotNothing}, nil
+	}
+	if err != nil {
+		return modelResult{}, err
+	}
+	return modelResult{gotCase, stored[0].Seq, folded.Case.Holder.Officer}, nil
+}
+
+// isPastDeadline reports whether the deadline has passed. A dialer can notice that before the
+// context does.
+func isPastDeadline(ctx context.Context) bool {
+	end, bound := ctx.Deadline()
+	return bound && !time.Now().Before(end)
+}
+
+// work is one caller: it reads, commands with and without an expectation,
+// sends one command twice at once, and sometimes gives up waiting.
+func (h *callHistory) work(ctx context.Context, caller int) {
+	rnd := rand.New(rand.NewSource(int64(caller)))
+	seen, took := make([]int64, len(h.cases)), time.Millisecond
+	for n := range linearRounds {
+		i := rnd.Intn(len(h.cases))
+		w := modelCall{
+			c: h.cases[i], command: uuid.NewSHA1(uuid.Nil, fmt.Appendf(nil, "%s %d %d", h.cases[0], caller, n)).String(),
+			event: []string{engine.Claim, engine.Release, engine.Note, engine.Note, wantCase, wantCase, wantOpen}[rnd.Intn(7)],
+			actor: []string{"an", "binh"}[rnd.Intn(2)],
+		}
+		switch {
+		case n == 0 && rnd.Intn(2) == 0, w.event == wantOpen:
+			w.event, w.command, w.actor = wantOpen, w.c, "an"
+		case w.event != wantCase && rnd.Intn(2) == 0:
+			w.expect = seen[i] + 1000*int64(rnd.Intn(8)/7) // mostly what it saw, and else an entry that never exists
+		}
+		begun := time.Now()
+		var got modelResult
+		switch {
+		case w.event != wantCase && rnd.Intn(4) == 0:
+			var repeat sync.WaitGroup
+			repeat.Go(func() { h.call(ctx, caller+1, w) }) // through the other engine
+			got = h.call(ctx, caller, w)
+			repeat.Wait()
+		case w.event != wantCase && rnd.Intn(4) == 0 && h.lost[i].Add(1) <= linearLost:
+			short, cancel := context.WithTimeout(ctx, time.Duration(rnd.Int63n(int64(took)+1)))
+			got = h.call(short, caller, w)
+			cancel()
+			if got.kind != gotUnknown {
+				h.lost[i].Add(-1)
+			} else if rnd.Intn(4) > 0 {
+				got = h.call(ctx, caller, w) // as callers do
+			}
+		default:
+			got = h.call(ctx, caller, w)
+			took = time.Since(begun)
+		}
+		seen[i] = max(seen[i], got.seq)
+	}
+}
+
+// runConcurrently runs all callers at once.
+func (h *callHistory) runConcurrently(ctx context.Context) {
+	var all sync.WaitGroup
+	for caller := range linearCallers {
+		all.Go(func() { h.work(ctx, caller) })
+	}
+	all.Wait()
+}
+
+// checkLinearizable has run make calls on an empty store, and returns an error if they are not linearizable.
+func checkLinearizable(t *testing.T, s store.Store, run func(*callHistory, context.Context)) error {
+	c := NewCity(t, s, nil)
+	h := &callHistory{engines: []*City{c, AnotherNode(t, s, nil)}, lost: make([]atomic.Int32, linearCases)}
+	for range linearCases {
+		h.cases = append(h.cases, uuid.NewString())
+	}
+	run(h, t.Context())
+	for _, part := range desks.Partition(h.history) {
+		if got := porcupine.CheckOperationsTimeout(desks, part, 20*time.Second); got != porcupine.Ok {
+			h.errs = append(h.errs, fmt.Errorf("no order of the %d calls on case %s explains the answers: %s", len(part), part[0].Input.(modelCall).c, got))
+		}
+	}
+	kinds := map[string]int{}
+	for _, op := range h.history {
+		kinds[op.Output.(modelResult).kind]++
+	}
+	t.Logf("%d calls: %v", len(h.history), kinds)
+	if err := errors.Join(h.errs...); err != nil {
+		return err
+	}
+	c.CheckAudit()
+	return nil
+}
+
+func TestAnOrderExplainsWhatCallersAreTold(t *testing.T) {
+	for name, open := range map[string]func(t *testing.T) (store.Store, error){
+		"memory": func(*testing.T) (store.Store, error) { return memory.New(memory.Config{Virtual: true}), nil },
+		"sqlite": func(t *testing.T) (store.Store, error) {
+			return sqlite.Open(t.Context(), sqlite.Config{Path: filepath.Join(t.TempDir(), "city.db"), Mode: sqlite.Create, Virtual: true})
+		},
+		"postgres": func(t *testing.T) (store.Store, error) {
+			return postgres.Open(t.Context(), postgres.Config{URL: pgtest.Start(t), Mode: postgres.Create, Virtual: true, Conns: 8})
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s, err := open(t)
+			if err != nil {
+				t.Fatal(err)
+			}
+			defer s.Close()
+			if err := checkLinearizable(t, s, (*callHistory).runConcurrently); err != nil {
+				t.Fatal(err)
+			}
+		})
+	}
+}

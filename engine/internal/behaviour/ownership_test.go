@@ -1,0 +1,312 @@
+package behaviour
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+	"github.com/google/uuid"
+
+	"github.com/motcua/motcua/adapters/memory"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/audit"
+	"github.com/motcua/motcua/engine/backup"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/internal/core"
+	"github.com/motcua/motcua/engine/internal/node/txn"
+	"github.com/motcua/motcua/engine/internal/record"
+	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/store"
+)
+
+// inspectedPermit asks the police in each of the three ways: by a written procedure, for an opinion, and for steps.
+const inspectedPermit = `language: 1
+procedure: permit
+version: 1
+title: Permit
+legal: {basis: [Law]}
+roles: {desk: Desk, boss: Boss, police: Police}
+documents: {form: Form, minutes: Minutes}
+data: {name: {type: string, personal: true, title: Name}}
+open: {title: Submit, by: desk, needs: [form, name], issues: receipt, to: check}
+states:
+  check:
+    owner: desk
+    duty: Check
+    within: 1 working day
+    opens:
+      written: {procedure: opinion, at: police, with: {question: form, about: name}}
+      view: {at: police, within: 2 working days, with: {form: form, name: name}}
+    moves:
+      send: {title: Send, to: inspect}
+  inspect:
+    at: police
+    owner: desk
+    duty: Inspect
+    within: 2 working days
+    moves:
+      inspected: {title: Inspected, needs: [minutes], to: wait}
+  wait:
+    owner: desk
+    duty: Await the opinions
+    waits_for: child
+    within: 2 working days
+    moves:
+      answered: {title: Answered, after: all children, to: sign}
+  sign: {owner: boss, duty: Sign, within: 1 working day, moves: {sign: {title: Sign, issues: result, to: done}}}
+  done: {title: Done, outcome: done}
+`
+
+// policeOfEveryRole has a leader, a head, an officer, an auditor and an administrator.
+var policeOfEveryRole = Replaced(Police, "head: dung, officers: {dung: [expert]}}", `parent: board, head: dung, officers: {dung: [expert, officer], nam: [expert, officer]}}
+  board: {title: Board, head: son, officers: {son: [signer], em: [auditor], gam: [administrator]}}`)
+
+// inspection is a case of [inspectedPermit] with a note, and with its three requests open.
+type inspection struct {
+	*City
+	files    *memory.Attachments
+	id       string
+	requests map[string]string // ids by name
+}
+
+func newInspection(t *testing.T) *inspection {
+	c := &inspection{files: &memory.Attachments{}, requests: map[string]string{}}
+	c.City = CityWith(t, engine.Config{Store: memory.New(memory.Config{Virtual: true}), Attachments: c.files}, inspectedPermit)
+	c.Load(policeOfEveryRole)
+
+	opening := PermitOpening("")
+	opening.Input = map[string]any{"name": "Hoa", "form": c.upload("first form")}
+	opened, err := c.OpenCase(t.Context(), opening)
+	Must(t, err)
+	c.id = opened.Case
+	Must(t, c.send("ward", "an", c.id, engine.Note, anyReason))
+	Must(t, c.send("ward", "an", c.id, "send", nil))
+	for _, child := range c.Row("ward", c.id).Children {
+		c.requests[child.Name] = child.ID
+	}
+	return c
+}
+
+func (c *inspection) upload(content string) string {
+	uploaded, err := c.Upload(c.T.Context(), strings.NewReader(content))
+	Must(c.T, err)
+	return uploaded.ID
+}
+
+// send gives a command, and delivers what it causes.
+func (c *inspection) send(district, officer, id, event string, input map[string]any) error {
+	_, err := c.AsOfficer(district, officer).Do(c.T.Context(), id, engine.Command{Event: event, Input: input})
+	if err == nil {
+		Must(c.T, c.RunOnce(c.T.Context()))
+	}
+	return err
+}
+
+// answer has Nam answer a request.
+func (c *inspection) answer(name string) {
+	if name == "inspect" {
+		Must(c.T, c.send("police", "nam", c.requests[name], "inspected", map[string]any{"minutes": c.upload("minutes")}))
+		return
+	}
+	Must(c.T, c.send("police", "nam", c.requests[name], "agree", nil))
+}
+
+func (c *inspection) private(district, id string) []store.PrivateValue {
+	private, err := store.PrivateOf(c.T.Context(), c.Store, district, uuid.MustParse(id))
+	Must(c.T, err)
+	return private
+}
+
+// countStored returns how many of the files that some private values list are in a place.
+func countStored(t testing.TB, place store.Attachments, private []store.PrivateValue) (count int) {
+	for _, file := range record.FilesIn(private) {
+		if opened, err := place.Open(t.Context(), txn.AttachmentName(file)); err == nil {
+			Must(t, opened.Close())
+			count++
+		}
+	}
+	return count
+}
+
+// belongings returns the values, files and holders of the case and of all its requests but one, and who may read the case.
+func (c *inspection) belongings(except string) map[string]any {
+	all := map[string]any{}
+	add := func(name, district, id string) {
+		private := c.private(district, id)
+		row := c.Row(district, id)
+		all[name] = []any{private, countStored(c.T, c.files, private), fmt.Sprint(row.Data, row.Documents, row.Holder)}
+	}
+	add("parent", "ward", c.id)
+	for name, id := range c.requests {
+		if name != except {
+			add(name, "police", id)
+		}
+	}
+
+	for _, who := range [][2]string{{"ward", "an"}, {"ward", "binh"}, {"ward", "chi"}, {"police", "dung"}, {"police", "nam"}} {
+		_, err := c.AsOfficer(who[0], who[1]).Within("ward").Attachment(c.T.Context(), c.id, "form")
+		all["read by "+who[1]] = err == nil
+	}
+	return all
+}
+
+// inputsOf returns the inputs with which a built-in command is tried.
+func (c *inspection) inputsOf(event string) []map[string]any {
+	inputs := []map[string]any{nil, anyReason, {engine.Officer: "nam"}}
+	add := func(key string, values ...string) {
+		for _, value := range values {
+			inputs = append(inputs, map[string]any{engine.Reason: "Because", key: value})
+		}
+	}
+
+	switch event {
+	case engine.Erase:
+		add(engine.Field, "name", "about", "form", "question", "minutes", engine.Reason, engine.Applicant)
+	case engine.Correct:
+		for _, field := range []string{"name", "about"} {
+			add(field, "Somebody else")
+		}
+		for _, document := range []string{"form", "question", "minutes"} {
+			add(document, c.upload("another "+document))
+		}
+	case engine.Rule:
+		inputs = append(inputs, map[string]any{engine.Reason: "Because", "from": "2026-03-02T09:00", "to": "2026-03-02T09:30"})
+	default:
+		add(engine.Officer, "nam", "binh")
+		add(engine.Unit, "board")
+		add(engine.Lacks, "form", "question")
+		add(engine.Stated, "2026-03-02T08:30")
+	}
+	return inputs
+}
+
+func TestNoCommandInARequestChangesItsParent(t *testing.T) {
+	accepted := map[string]bool{}
+	for _, name := range []string{"written", "view", "inspect"} {
+		for _, isAnswered := range []bool{false, true} {
+			c := newInspection(t)
+			Must(t, c.Advance(t.Context(), Monday.Add(time.Hour)))
+			if isAnswered {
+				c.answer(name)
+			}
+			want := c.belongings(name)
+
+			// In the second round, the request admits the commands that answer or undo those of the first.
+			for _, event := range slices.Repeat(casefile.BuiltinEvents(), 2) {
+				for _, officer := range []string{"son", "dung", "nam", "em", "gam"} {
+					for _, input := range c.inputsOf(event) {
+						if c.send("police", officer, c.requests[name], event, input) != nil {
+							continue
+						}
+						accepted[event] = true
+						for _, head := range []string{"dung", "son"} {
+							_ = c.send("police", head, c.requests[name], engine.Confirm, nil) // most commands need none
+						}
+					}
+
+					if diff := cmp.Diff(want, c.belongings(name)); diff != "" {
+						t.Fatalf("%s by %s in the request %s, answered: %t (-before +after):\n%s", event, officer, name, isAnswered, diff)
+					}
+				}
+			}
+			c.CheckAudit()
+		}
+	}
+
+	t.Log("accepted:", slices.Sorted(maps.Keys(accepted)))
+	for _, event := range []string{engine.Erase, engine.Correct, engine.Reopen, engine.Assign, engine.Note} {
+		if !accepted[event] {
+			t.Errorf("no request has accepted %s, so the test proves too little", event)
+		}
+	}
+}
+
+func TestAnErasureGoesDownByName(t *testing.T) {
+	c := newInspection(t)
+	for _, id := range c.requests {
+		Must(t, c.send("police", "nam", id, engine.Note, anyReason))
+	}
+	// This request has no copy of the ward's form any more, but only a file of its own under another name.
+	written := c.requests["written"]
+	Must(t, c.send("police", "dung", written, engine.Erase, Erasure("question").Input))
+	Must(t, c.send("police", "nam", written, engine.Correct, map[string]any{engine.Reason: "Blurred", "question": c.upload("second form")}))
+	c.answer("inspect")
+
+	before := slices.Concat(c.private("ward", c.id), c.private("police", written))
+	if got := countStored(t, c.files, before); got < 3 {
+		t.Fatalf("%d files are stored, want both forms and the minutes", got)
+	}
+	for _, field := range []string{"form", "minutes", "name", engine.Reason} {
+		Must(t, c.send("ward", "an", c.id, engine.Erase, Erasure(field).Input))
+	}
+	if got := countStored(t, c.files, before); got != 0 {
+		t.Errorf("%d files are stored after the erasures, want none", got)
+	}
+	for name, id := range c.requests {
+		for _, value := range c.private("police", id) {
+			if value.Name != record.ErasureName {
+				t.Errorf("the request %s keeps %s = %q, want it erased", name, value.Name, value.Value)
+			}
+		}
+	}
+
+	// After a crash, the erasure of the reasons is delivered again.
+	entries := c.Entries("ward", c.id)
+	Must(t, c.Advance(t.Context(), Monday.Add(time.Hour)))
+	Must(t, c.send("police", "nam", written, engine.Note, anyReason))
+	want := c.belongings("")
+	Must(t, core.Unwrap(c.Engine).Node.Cases.Erase(t.Context(), record.CaseKey("ward", c.id), &entries[len(entries)-1]))
+	if diff := cmp.Diff(want, c.belongings("")); diff != "" {
+		t.Errorf("the repeated erasure took a later note (-before +after):\n%s", diff)
+	}
+	c.CheckAudit()
+}
+
+func TestAnErasureInARequestSparesTheBackupsOfItsParent(t *testing.T) {
+	c := newInspection(t)
+	c.answer("inspect")
+	for _, document := range []string{"form", "minutes"} {
+		Must(t, c.send("police", "dung", c.requests["inspect"], engine.Erase, Erasure(document).Input))
+	}
+
+	private := c.private("ward", c.id)
+	folder := &memory.Attachments{} // which both backups share
+	for _, district := range []string{"", "police"} {
+		options := backup.Options{District: district, Attachments: folder}
+		Must(t, ErrOf(backup.Write(t.Context(), c.Engine, memory.New(memory.Config{Virtual: true}), options)))
+		if got, want := countStored(t, folder, private), len(record.FilesIn(private)); got != want || want < 2 {
+			t.Errorf("after a backup of %q, the folder has %d of the parent's %d files, want the form and the minutes", district, got, want)
+		}
+	}
+}
+
+func TestAnErasureInARequestExcusesNoLossElsewhere(t *testing.T) {
+	for _, loss := range []struct{ district, name string }{{"ward", "name"}, {"ward", "minutes"}, {"police", "name"}} {
+		c := newInspection(t)
+		c.answer("inspect")
+		Must(t, c.Advance(t.Context(), Monday.Add(time.Hour)))
+		Must(t, c.send("police", "dung", c.requests["inspect"], engine.Erase, Erasure(loss.name).Input))
+		c.CheckAudit()
+
+		victim := map[string]string{"ward": c.id, "police": c.requests["view"]}[loss.district]
+		Must(t, ErrOf(c.Store.Erase(t.Context(), loss.district, uuid.MustParse(victim), loss.name)))
+		verdict, err := audit.Store(t.Context(), c.Store, nil)
+		Must(t, err)
+		if found := Deref(verdict.FirstDiscrepancy); found.Case != victim {
+			t.Errorf("audit.Store finds %+v, want the loss of %v in case %s", found, loss, victim)
+		}
+	}
+}
+
+func TestAnAnswerThatIsErasedOnItsWayPassesTheAudit(t *testing.T) {
+	c := newInspection(t)
+	answer := engine.Command{Event: "inspected", Input: map[string]any{"minutes": c.upload("minutes")}}
+	Must(t, ErrOf(c.AsOfficer("police", "nam").Do(t.Context(), c.requests["inspect"], answer)))
+	Must(t, c.Store.Advance(t.Context(), Monday.Add(time.Hour)))
+	Must(t, c.send("police", "dung", c.requests["inspect"], engine.Erase, Erasure("minutes").Input))
+	c.CheckAudit()
+}

@@ -1,0 +1,79 @@
+package behaviour
+
+import (
+	"maps"
+	"testing"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/casefile"
+	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/procedure/source"
+)
+
+// oneCalendar is the calendar of a district that has never changed it.
+type oneCalendar struct{ only *calendar.Calendar }
+
+func (c oneCalendar) CalendarAt(time.Time) *calendar.Calendar { return c.only }
+func (c oneCalendar) Calendar(string) *calendar.Calendar      { return c.only }
+
+// recountUnder recounts all cases of the ward under the time limits of a procedure file, as the audit does.
+func recountUnder(c *City, file string) (all []casefile.RecountedRun) {
+	c.T.Helper()
+	machine, _, faults := source.Procedure("other.yaml", []byte(file), ProcedureFile)
+	Must(c.T, faults.Err())
+	cal, err := c.Within("ward").Calendar(c.T.Context(), "")
+	Must(c.T, err)
+	now, err := c.Now(c.T.Context())
+	Must(c.T, err)
+
+	for _, row := range c.Rows("ward") {
+		runs, err := casefile.Recount(casefile.Premises{Machine: machine}, oneCalendar{cal}, c.Entries("ward", row.ID), now)
+		Must(c.T, err)
+		all = append(all, runs...)
+	}
+	return all
+}
+
+// countLateRuns counts, by timer and state, the runs that were late and those that would have been.
+func countLateRuns(runs []casefile.RecountedRun) (were, wouldBe map[string]int) {
+	were = map[string]int{}
+	wouldBe = map[string]int{}
+	for _, run := range runs {
+		key := run.Timer + " " + run.State
+		if run.WasLate {
+			were[key]++
+		}
+		if run.WouldBeLate {
+			wouldBe[key]++
+		}
+	}
+	return were, wouldBe
+}
+
+// What would have been late is what is late in a city that runs the other version, if people do the same there.
+func TestARecountAgreesWithRunningTheOtherVersion(t *testing.T) {
+	first := ProcedureTexts["permit"]
+	second := Replaced(first,
+		"within: 5 working days,", "within: [{when: data.size > 4, within: 2 working days}, 8 working days],")
+	second = Replaced(second, "size: {", "size: {by: applicant, ")
+	second = Replaced(second, "Ký | Sign\n    within: 1 working day", "Ký | Sign\n    within: 20 working hours")
+
+	for seed := range uint64(3) {
+		a, b := CityRunning(t, first), CityRunning(t, second)
+		a.WorkAtRandom(seed, 150)
+		b.WorkAtRandom(seed, 150)
+		lateInFirst, underSecond := countLateRuns(recountUnder(a, second))
+		lateInSecond, underFirst := countLateRuns(recountUnder(b, first))
+
+		if !maps.Equal(underSecond, lateInSecond) {
+			t.Errorf("seed %d: Recount under the second version finds %v late, want %v", seed, underSecond, lateInSecond)
+		}
+		if !maps.Equal(underFirst, lateInFirst) {
+			t.Errorf("seed %d: Recount under the first version finds %v late, want %v", seed, underFirst, lateInFirst)
+		}
+		if maps.Equal(lateInFirst, lateInSecond) {
+			t.Errorf("seed %d: both versions have %v late, want a difference", seed, lateInFirst)
+		}
+	}
+}

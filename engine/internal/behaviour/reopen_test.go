@@ -1,0 +1,358 @@
+package behaviour
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/motcua/motcua/adapters/memory"
+	"github.com/motcua/motcua/engine"
+	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/report"
+	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/procedures"
+)
+
+// licence has what corrections can reach: limits that a value chooses, a wait that lapses, a
+// suspension and a child.
+const licence = `
+language: 1
+procedure: licence
+version: 1
+title: Giấy phép | Licence
+legal: {basis: [Luật]}
+roles: {desk: Một cửa | Desk, boss: Lãnh đạo | Boss, police: Công an | Police}
+documents: {form: Đơn | Form, plan: Bản vẽ | Plan}
+data:
+  name: {type: string, personal: true, title: Tên | Name}
+  size: {type: integer, title: Cỡ | Size}
+clocks:
+  legal:
+    title: Thời hạn | Limit
+    basis: [Luật]
+    within: [{when: data.size > 5, within: 8 working days}, 4 working days]
+    paused_in: [lacking]
+    stops: [collect]
+open: {title: Nộp | Submit, by: [desk], needs: [form, name, size], issues: receipt, to: check}
+everywhere:
+  withdraw: {title: Rút | Withdraw, by: [applicant, desk], except: [collect], to: withdrawn}
+states:
+  check:
+    owner: boss
+    duty: Kiểm tra | Check
+    within: 2 working days
+    moves:
+      request: {title: Yêu cầu | Request, needs: [reason, lacks], at_most: 2, issues: supplement_request, to: lacking}
+      consult: {title: Hỏi | Consult, at_most: 1, to: ask}
+      halt: {title: Tạm dừng | Halt, needs: [reason], at_most: 1, suspends: 2 working days}
+      sign: {title: Ký | Sign, to: collect}
+  lacking:
+    owner: desk
+    duty: Chờ bổ sung | Await the papers
+    waits_for: applicant
+    within: 2 days
+    moves:
+      supplied: {title: Đã bổ sung | Supplied, by: [applicant, desk], needs: ["plan?"], to: check}
+      lapse: {title: Hết hạn | Lapse, after: expiry, to: lapsed}
+  ask:
+    owner: boss
+    duty: Chờ ý kiến | Await the opinion
+    waits_for: child
+    within: 3 working days
+    opens:
+      opinion: {procedure: opinion, at: police, with: {question: form, about: name}}
+    moves:
+      answered: {title: Đã có ý kiến | Answered, after: all children, to: check}
+  collect:
+    owner: desk
+    duty: Trả kết quả | Hand over
+    waits_for: applicant
+    within: 5 days
+    moves:
+      give: {title: Trả | Give, issues: result, to: done}
+      never: {title: Không nhận | Never collected, after: expiry, to: lapsed}
+  done: {title: Xong | Done, outcome: done}
+  lapsed: {title: Lưu | Lapsed, outcome: lapsed}
+  withdrawn: {title: Đã rút | Withdrawn, outcome: withdrawn}
+`
+
+// licenceWard is a ward in which Tâm is above the heads An and Chi. The office, its officers
+// besides Chi and the days of closure may change.
+func licenceWard(office, officers string, closures []string) string {
+	succeeds := ""
+	if office != "office" {
+		succeeds = "office"
+	}
+	return fmt.Sprintf(`
+language: 1
+district: ward
+calendar: vietnam
+closures: [%s]
+units:
+  board: {title: Ủy ban | Board, head: tam, officers: {tam: [boss]}}
+  desk: {title: Một cửa | Desk, parent: board, head: an, officers: {an: [desk], binh: [desk]}}
+  %[2]s: {title: Văn phòng | Office, parent: board, succeeds: [%[3]s], head: chi, officers: {chi: [boss]%[4]s}}
+roles: {desk: [desk], boss: [%[2]s], police: ["police:hq"]}
+procedures: {licence: {version: 1}}
+`, strings.Join(closures, ", "), office, succeeds, officers)
+}
+
+// licenceCity is a city with that ward and the police.
+func licenceCity(t testing.TB) *City {
+	c := OpenCity(t, engine.Config{
+		Store: memory.New(memory.Config{Virtual: true}), Calendars: procedures.Calendar,
+		Procedures: func(name string) ([]byte, error) {
+			if name == "licence" {
+				return []byte(licence), nil
+			}
+			return ProcedureFile(name)
+		},
+	})
+	c.Load(Police)
+	c.Load(licenceWard("office", ", em: [boss]", nil))
+	return c
+}
+
+// openLicence returns the opening of a licence by Bình.
+func openLicence(size int, at time.Time) engine.Opening {
+	o := PermitOpening("")
+	o.Procedure, o.Actor, o.At, o.Applicant, o.Input["size"] = "licence", "binh", at, "", strconv.Itoa(size)
+	return o
+}
+
+// march returns an hour of a day of March 2026 in Viet Nam. The 2nd is a Monday.
+func march(day, hour int) time.Time { return time.Date(2026, 3, day, hour-7, 0, 0, 0, time.UTC) }
+
+// because returns a command with a reason, and further values as pairs of name and value.
+func because(event, actor string, at time.Time, pairs ...string) engine.Command {
+	cmd := engine.Command{Event: event, Actor: actor, At: at, Input: map[string]any{engine.Reason: "nhầm"}}
+	for pair := range slices.Chunk(pairs, 2) {
+		cmd.Input[pair[0]] = pair[1]
+	}
+	return cmd
+}
+
+// expect sends a command, which must be refused with a code or, for "", accepted.
+func expect(c *City, code, id string, cmd engine.Command) {
+	c.T.Helper()
+	if _, err := c.Do(c.T.Context(), id, cmd); code == "" && err != nil || code != "" && RefusalCode(err) != code {
+		c.T.Fatalf("%s by %s: %v, want %q", cmd.Event, cmd.Actor, err, code)
+	}
+}
+
+// newLicence opens a licence on Monday. It is due on Friday 6 March, and its first step on the 4th.
+func newLicence(c *City) string {
+	c.T.Helper()
+	opened, err := c.OpenCase(c.T.Context(), openLicence(3, Monday))
+	Must(c.T, err)
+	return opened.Case
+}
+
+// wantBlame compares the findings of a case, each with the unit that answers for it.
+func wantBlame(c *City, id string, want ...string) {
+	c.T.Helper()
+	var got []string
+	for _, f := range c.CaseOf("ward", id).Findings {
+		got = append(got, f.Indicator+" "+string(f.Parties[0].Part)+" "+f.Parties[0].Unit)
+	}
+	if slices.Sort(got); !slices.Equal(got, want) {
+		c.T.Errorf("findings: %q, want %q", got, want)
+	}
+}
+
+func TestACaseEndedByMistakeIsReopened(t *testing.T) {
+	c := licenceCity(t)
+	id := newLicence(c)
+	before := c.CaseOf("ward", id)
+	expect(c, "final", id, because(engine.Reopen, "binh", march(2, 10)))
+	c.MustDo(id, "withdraw", "binh", march(2, 10))
+	expect(c, "", id, because(engine.Correct, "binh", march(2, 11), "name", "Trần Thị C"))
+	c.MustDo(id, engine.Confirm, "chi", march(2, 11))
+	expect(c, "not_yours", id, because(engine.Reopen, engine.Applicant, march(3, 9)))
+	expect(c, "", id, because(engine.Reopen, "binh", march(3, 9)))
+	if v := c.CaseOf("ward", id); v.Outcome == nil {
+		t.Fatal("the request alone reopened it")
+	}
+	c.MustDo(id, engine.Confirm, "chi", march(9, 9))
+
+	v := c.CaseOf("ward", id)
+	if v.Outcome != nil || v.State != "check" || v.Number != before.Number || !v.Timers[0].Due.Equal(*before.Timers[0].Due) || !v.AnyOverdue {
+		t.Errorf("reopened: %+v", v.Case)
+	}
+	if v.Values["name"] != "Trần Thị C" {
+		t.Errorf("the correction is lost: %v", v.Values)
+	}
+	wantBlame(c, id, "overdue held desk", "refiled held desk")
+	c.MustDo(id, "sign", "chi", march(9, 10))
+	Must(t, c.Advance(t.Context(), march(10, 9)))
+	report, err := report.For(c.Client).Report(t.Context(), report.ReportQuery{})
+	Must(t, err)
+	if got := report.Districts[0].Cases; got.Received != 1 || got.Due.Late != 1 || got.Due.Stopped != 0 {
+		t.Errorf("counted as %+v", got)
+	}
+	c.CheckAudit()
+}
+
+func TestWhatCannotBeReopened(t *testing.T) {
+	c := licenceCity(t)
+	late, followed, voided := newLicence(c), newLicence(c), newLicence(c)
+	expect(c, "", voided, because(engine.Void, "chi", march(2, 10)))
+	c.MustDo(voided, engine.Confirm, "tam", march(2, 10))
+	for _, id := range []string{late, followed} {
+		c.MustDo(id, "withdraw", "binh", march(2, 11))
+	}
+	expect(c, "", followed, because(engine.Reopen, "binh", march(2, 12)))
+	follower := openLicence(3, march(2, 13))
+	follower.Follows = followed
+	_, err := c.OpenCase(t.Context(), follower)
+	Must(t, err)
+	expect(c, "final", followed, engine.Command{Event: engine.Confirm, Actor: "chi", At: march(2, 14)})
+	expect(c, "final", voided, because(engine.Reopen, "binh", march(2, 14)))
+	expect(c, "", late, because(engine.Reopen, "binh", march(16, 16)))
+	expect(c, "final", late, engine.Command{Event: engine.Confirm, Actor: "chi", At: march(17, 8)})
+}
+
+func TestALapseIsCancelledIfTheApplicantCameInTime(t *testing.T) {
+	c := licenceCity(t)
+	id := newLicence(c)
+	request := because("request", "chi", march(2, 10))
+	request.Input[engine.Lacks] = []string{"plan"}
+	expect(c, "", id, request)
+	reopen := func(stated string) engine.Command {
+		cmd := because(engine.Reopen, "binh", march(6, 9), engine.Stated, stated)
+		cmd.Input["plan"] = ScanID
+		return cmd
+	}
+	expect(c, "needs", id, because(engine.Reopen, "binh", march(6, 9)))
+	expect(c, "needs", id, because(engine.Reopen, "binh", march(6, 9), engine.Stated, "2026-03-03T10:00"))
+	expect(c, "needs", id, reopen("2026-03-02T09:30"))
+	expect(c, "needs", id, reopen("2026-03-05T10:00"))
+	expect(c, "", id, reopen("2026-03-03T10:00"))
+	c.MustDo(id, engine.Confirm, "an", march(6, 10))
+	if got := EntryKinds(c.Entries("ward", id)); !strings.HasSuffix(got, "reopened lifted supplied") {
+		t.Fatalf("journal: %s", got)
+	}
+	wantBlame(c, id, "idle held desk", "refiled held desk")
+	if got := fmt.Sprint(c.CaseOf("ward", id).Findings); !strings.Contains(got, "without any act of an officer, and binh (Desk) had it reopened") {
+		t.Errorf("the finding says: %s", got)
+	}
+	c.MustDo(id, "supplied", "binh", march(6, 11))
+	if legal := c.Row("ward", id).DeclaredTimer("legal"); len(legal.Pauses) != 1 || !legal.Pauses[0].To.Equal(march(3, 10)) {
+		t.Errorf("the clock does not run from the stated time: %+v", legal)
+	}
+	c.CheckAudit()
+}
+
+func TestAReopenedCaseMeetsTheRegisterOfToday(t *testing.T) {
+	c := licenceCity(t)
+	id := newLicence(c)
+	due := c.Row("ward", id).DeclaredTimer("legal").Due
+	c.MustDo(id, "withdraw", "binh", march(2, 10))
+	c.Load(licenceWard("bureau", "", []string{`{date: "2026-03-05", title: Bão | Storm}`}))
+	expect(c, "", id, because(engine.Reopen, "binh", march(3, 9)))
+	c.MustDo(id, engine.Confirm, "chi", march(3, 9))
+	if got := c.Row("ward", id); got.Holder.Unit != "bureau" || !got.DeclaredTimer("legal").Due.Equal(due.AddDate(0, 0, 3)) {
+		t.Errorf("held by %s, due %v", got.Holder.Unit, got.DeclaredTimer("legal").Due)
+	}
+	c.CheckAudit()
+}
+
+func TestACaseTakenOnPaperCountsFromThen(t *testing.T) {
+	c := licenceCity(t)
+	o := openLicence(3, march(11, 9))
+	o.ID, o.Received = "outage", "2026-03-04T09:00"
+	if _, err := c.OpenCase(t.Context(), o); RefusalCode(err) != "needs" {
+		t.Fatalf("without a reason: %v", err)
+	}
+	o.Input[engine.Reason] = "mất điện"
+	for _, o.Received = range []string{"2026-03-12T09:00", "0206-03-04T09:00", "yesterday"} {
+		if _, err := c.OpenCase(t.Context(), o); !errors.Is(err, engine.ErrRefused) && !errors.Is(err, engine.ErrInvalid) || len(c.Rows("ward")) > 0 {
+			t.Fatalf("received %s: %v", o.Received, err)
+		}
+	}
+	o.Received = "2026-03-04T09:00"
+	Must(t, c.Advance(t.Context(), o.At))
+	options, err := c.OpeningOptions(t.Context(), o)
+	if Must(t, err); options.Options[0].Preview == nil || len(options.Options[0].Preview.Dues) != 1 {
+		t.Fatalf("beforehand: %+v, %+v", options.Options[0].Preview, options.Options[0].Refusal)
+	}
+	opened, err := c.OpenCase(t.Context(), o)
+	Must(t, err)
+	id := opened.Case
+	if again, err := c.OpenCase(t.Context(), o); err != nil || !again.Replayed || EntryKinds(c.Entries("ward", id)) != "opened correction_requested" {
+		t.Fatalf("sent again: %v, %s", err, EntryKinds(c.Entries("ward", id)))
+	}
+	step := c.Row("ward", id).Visit.Due
+	c.MustDo(id, engine.Confirm, "chi", march(11, 10))
+
+	got := c.Row("ward", id)
+	if legal := got.DeclaredTimer("legal"); legal.Due.Day() != 10 || !legal.FirstDue.Equal(legal.Due) || !legal.Expired || !got.Visit.Due.Equal(step) {
+		t.Errorf("recounted: %+v, step %v", legal, got.Visit.Due)
+	}
+	wantBlame(c, id, "due-moved held desk", "overdue held desk")
+	slip, err := c.Slip(t.Context(), engine.SlipQuery{Kind: view.SlipReceipt, Case: id})
+	if Must(t, err); !strings.Contains(slip.Received, "04") || !strings.Contains(slip.Due, "10") {
+		t.Errorf("the receipt says %q, due %q", slip.Received, slip.Due)
+	}
+	expect(c, "needs", id, because(engine.ReceivedEarlier, "binh", march(11, 11), engine.Stated, "2026-03-05T09:00"))
+	expect(c, "not_yours", id, because(engine.ReceivedEarlier, "em", march(11, 11), engine.Stated, "2026-03-03T09:00"))
+	c.CheckAudit()
+}
+
+// A holder who overruns a step by days cannot blame a gap of a minute, but a limit that runs out
+// in the gap counts against whoever ended the case.
+func TestAGapExcusesOnlyWhatItCaused(t *testing.T) {
+	for unit, reopenedAt := range map[string]time.Time{"office": march(2, 10).Add(time.Minute), "desk": march(5, 9)} {
+		c := licenceCity(t)
+		id := newLicence(c)
+		c.MustDo(id, "withdraw", "binh", march(2, 10))
+		expect(c, "", id, because(engine.Reopen, "binh", reopenedAt))
+		c.MustDo(id, engine.Confirm, "chi", reopenedAt)
+		c.MustDo(id, "sign", "chi", march(5, 10))
+		report, err := report.For(c.Client).Report(t.Context(), report.ReportQuery{})
+		Must(t, err)
+		for _, u := range report.Districts[0].Units {
+			if (u.ExcessSeconds > 60) != (u.Unit == unit) {
+				t.Errorf("%s is %d seconds over, and %s was late", u.Unit, u.ExcessSeconds, unit)
+			}
+		}
+	}
+}
+
+// A request that still waits when the case ends must not be lost, or a late case could be made
+// punctual by finishing it before the head looks.
+func TestAnEarlierReceiptOutlastsTheEnding(t *testing.T) {
+	for _, ending := range [][]string{{"sign", "give"}, {"withdraw"}} {
+		c := licenceCity(t)
+		o := openLicence(3, march(11, 9))
+		o.Received, o.Input[engine.Reason] = "2026-03-04T09:00", "mất điện"
+		opened, err := c.OpenCase(t.Context(), o)
+		Must(t, err)
+		id := opened.Case
+		for _, event := range ending {
+			c.MustDo(id, event, map[bool]string{true: "chi", false: "binh"}[event == "sign"], march(11, 10))
+		}
+		head, at := "chi", march(12, 9)
+		if len(ending) == 2 { // long after the case could be reopened
+			head, at = "an", march(31, 9)
+		}
+		c.MustDo(id, engine.Confirm, head, at)
+		report, err := report.For(c.Client).Report(t.Context(), report.ReportQuery{})
+		if Must(t, err); report.Districts[0].Cases.Due.Late != 1 || report.Districts[0].Corrections[0].ReceivedEarlier != 1 {
+			t.Errorf("after %s it is counted as %+v", ending, report.Districts[0].Cases.Due)
+		}
+		expect(c, "final", id, because(engine.ReceivedEarlier, "binh", at, engine.Stated, "2026-03-03T09:00"))
+		if len(ending) == 1 {
+			expect(c, "", id, because(engine.Reopen, "binh", at))
+			c.MustDo(id, engine.Confirm, "chi", at)
+			if legal := c.Row("ward", id).DeclaredTimer("legal"); legal.Due.Day() != 10 || !legal.Expired {
+				t.Errorf("reopened: %+v", legal)
+			}
+		}
+		c.CheckAudit()
+	}
+}

@@ -1,0 +1,24 @@
+package behaviour
+
+import (
+	"testing"
+	"time"
+
+	"github.com/motcua/motcua/engine/view"
+)
+
+func TestTimelineChargesARequestToTheAskedOffice(t *testing.T) {
+	a := newAsking(t, askingWard)
+	a.ask("chi") // a minute after the case was opened
+	a.advance(a.CaseOf("ward", a.parent).Opened.Add(24*time.Hour + time.Minute))
+	got := a.CaseOf("ward", a.parent).Timeline
+	if len(got.Lanes) != 2 || len(got.Requests) != 1 || len(got.Segments) != 2 {
+		t.Fatalf("want two lanes, one request and two segments: %+v", got)
+	}
+	if desk := got.Lanes[0]; desk.Used != time.Minute || got.Segments[1].Kind != view.SegmentWaiting {
+		t.Errorf("the desk is charged with the wait: %+v", got)
+	}
+	if office := got.Lanes[1]; !office.IsAsked || office.Used != 8*time.Hour || office.Excess != 0 {
+		t.Errorf("the lane of the office is %+v", office)
+	}
+}

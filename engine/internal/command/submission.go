@@ -1,0 +1,332 @@
+package command
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"io"
+	"slices"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/motcua/motcua/engine/auth"
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/errmap"
+	"github.com/motcua/motcua/engine/internal/input"
+	"github.com/motcua/motcua/engine/internal/node/directory"
+	"github.com/motcua/motcua/engine/internal/node/txn"
+	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/store"
+)
+
+// submission is a caller's command with everything that the engine adds to it before the
+// decision.
+type submission struct {
+	cmd      Command     // without its Input
+	input    input.Input // Command.Input, as it was read
+	channel  auth.Channel
+	service  *auth.Service // the service that sends the command, or nil
+	disabled []string      // the built-in events that are switched off
+	lang     i18n.Lang     // the language in which typed values are read
+	id       uuid.UUID     // the id under which the command is journalled
+	base     record.Base   // Command.Base, parsed; zero if the command names none
+	now      time.Time
+	key      store.Key // the case, and the district in whose log it is
+	random   io.Reader // for salts
+	// isFromOutside is set if an applicant has sent the command, and not the operator in their name.
+	isFromOutside bool
+	// private are the values to store with the command's entry, outside the hash chain.
+	private []store.PrivateValue
+
+	opening     *Opening                 // only for OpenCase and Options
+	newCase     *casefile.Case           // the empty case to open; nil for an existing case
+	version     int                      // of the case to open; 0 for the one in force
+	erase       []casefile.Document      // the values to erase; non-nil only for Erase
+	questions   []casefile.Question      // the findings to answer; only for AnswerFinding
+	duplicateOf string                   // the number of the case that the value DuplicateOf names; only for Void
+	migration   *casefile.MigrationInput // only for Migrate
+
+	// faults say why the files of some documents cannot be used.
+	faults map[string]i18n.Text
+
+	numberTakenBy  string               // see [executor.findNumberHolder]
+	districtFaults map[string]i18n.Text // of the values that name districts, by field
+	classes        []string             // see [casefile.Command.Classes]
+
+	// These are only looked up if they may matter; see [executor.loadCorrectionInputs].
+	isFollowed, isOriginalVoided bool
+	versions                     casefile.ReceiptVersions
+}
+
+// timeAfterPlans returns the time of a command, after recording the scheduled district files that are due by then. at
+// is Command.At.
+func (x executor) timeAfterPlans(ctx context.Context, at time.Time) (time.Time, error) {
+	now, err := x.commandTime(ctx, at)
+	if err != nil {
+		return time.Time{}, err
+	}
+
+	// Recording a plan moves a virtual clock, so a caller who may move no case must not cause that by naming a time.
+	usesClock := at.IsZero()
+	mayApplyPlans := usesClock || x.checkRightToMove(ctx) == nil
+	if !mayApplyPlans {
+		return now, nil
+	}
+
+	// The command must come after the new records. A time that the caller has named stays as it is.
+	applied := x.Districts.ApplyPlansOf(ctx, cmp.Or(x.Within, x.Who.District), now)
+	if applied && usesClock {
+		return x.commandTime(ctx, at)
+	}
+	return now, nil
+}
+
+// journalledID returns the id under which a command is journalled. Every caller but the operator has a namespace of
+// their own, so that two callers who choose the same Command.ID do not collide.
+func (x executor) journalledID(ctx context.Context, sub *submission) (uuid.UUID, error) {
+	who := x.Who
+	chosen := sub.cmd.ID
+	switch {
+	case chosen == "":
+		return record.NewID(sub.now, sub.random)
+	case x.Applicant.IsSet():
+		return x.applicantsCommandID(ctx, chosen)
+	case x.IsOperator:
+		return record.ParseID(chosen), nil
+	default:
+		return record.ParseID(who.District + "/" + txn.Segment(who.Key()) + "/" + chosen), nil
+	}
+}
+
+// checkRightToMove returns nil if the caller may move cases in their own district. It asks in a call of its own,
+// because this one would remember the caller's post, which a plan may be about to change.
+func (x executor) checkRightToMove(ctx context.Context) error {
+	return x.With(x.Scope).Rights.Check(ctx, auth.OpCaseDo, x.Who.District, "")
+}
+
+// draftSubmission checks the actor, the base and the channel of a command, reads its input, and returns a submission
+// that has no id yet. That is enough for a command that will only be tried.
+func (x executor) draftSubmission(cmd Command) (*submission, error) {
+	who := x.Who
+	base, isValidBase := record.ParseBase(cmd.Base)
+	namesOtherActor := cmd.Actor != "" && cmd.Actor != who.Actor()
+	// The channel is recorded with the command, so a caller must not claim that of a service or of a receipt.
+	ordinaryChannels := []auth.Channel{"", auth.SignedIn, auth.WithToken, auth.CommandLine}
+	isOrdinaryChannel := slices.Contains(ordinaryChannels, who.Channel)
+
+	switch {
+	case namesOtherActor && !x.IsOperator:
+		return nil, errmap.ImpersonationError()
+	case !isValidBase:
+		return nil, errs.New(errs.ErrInvalid, "the base of the command cannot be read").
+			WithHint("send the case's «base» unchanged")
+	case cmd.Actor == casefile.Parent: // only the engine's deliveries act for a parent case
+		return nil, x.Refused(x.Within, "", &casefile.Refusal{
+			Code:   casefile.CodeNotYours,
+			Event:  cmd.Event,
+			Reason: i18n.T("nobody can act as the parent case"),
+		})
+	case !isOrdinaryChannel:
+		return nil, errs.New(errs.ErrInvalid, "unknown channel").WithHint("leave Channel empty")
+	}
+
+	given, err := input.Read(cmd.Input)
+	if err != nil {
+		return nil, err
+	}
+	cmd.Input = nil
+
+	cmd.Actor = cmp.Or(cmd.Actor, who.Actor())
+	if x.Applicant.IsSet() { // package applicant sends the command as the operator, for an account or a receipt
+		cmd.Actor = casefile.Applicant
+	}
+
+	// From here on, an operator who names an officer sees only the confidential cases that this officer may see.
+	x.Rights.ActAs(cmd.Actor)
+
+	sub := &submission{
+		cmd:      cmd,
+		input:    given,
+		base:     base,
+		channel:  who.Channel,
+		service:  who.Service,
+		disabled: x.Config.DisabledBuiltins,
+		lang:     x.Lang,
+		now:      x.At,
+		random:   x.Config.Random,
+	}
+	if who.Service != nil {
+		sub.channel = casefile.ChannelService
+	}
+	// The entry records how the applicant came, by a receipt or through a service, and not the operator's channel.
+	if x.Applicant.IsSet() {
+		sub.isFromOutside = true
+		sub.channel = x.Applicant.Channel()
+		sub.service = x.Applicant.Service
+	}
+	return sub, nil
+}
+
+// checkJoin returns an ErrInvalid if a command has an InTx that the store cannot run.
+func (x executor) checkJoin(cmd *Command) error {
+	if cmd.InTx == nil {
+		return nil
+	}
+	if err := x.Node.Cases.CheckJoin(); err != nil {
+		return errs.New(errs.ErrInvalid, "this store cannot run Command.InTx").
+			WithHint("use SQLite, or PostgreSQL with Config.DB and without Citus").WithCause(err)
+	}
+	return nil
+}
+
+// commandTime returns the time of a command: now, or at on a virtual clock.
+func (x executor) commandTime(ctx context.Context, at time.Time) (time.Time, error) {
+	if !at.IsZero() {
+		if !x.Districts.IsVirtual {
+			return at, errmap.NotVirtualError()
+		}
+		return calendar.Truncate(at), nil
+	}
+
+	now, err := x.Now(ctx)
+	if err != nil {
+		return now, err
+	}
+	if now.IsZero() {
+		return now, errs.New(errs.ErrInvalid, "the virtual clock has not started").
+			WithHint("give the command a time")
+	}
+	return now, nil
+}
+
+// open turns the submission into the opening of a case in a district. The case takes the submission's id, so open must
+// be called again if that id changes.
+func (s *submission) open(district string, opening *Opening) {
+	s.opening = opening
+	s.key = store.Key{District: district, Case: s.id}
+	s.newCase = &casefile.Case{ID: s.id.String(), District: district}
+}
+
+// addFault notes why a file of a document cannot be used, unless the document has a fault already. The text does not
+// name the document.
+func (s *submission) addFault(key string, fault i18n.Text) {
+	if s.faults == nil {
+		s.faults = map[string]i18n.Text{}
+	}
+	if _, isKnown := s.faults[key]; !isKnown {
+		s.faults[key] = fault
+	}
+}
+
+// target tells the node which case to load.
+func (s *submission) target() txn.Target {
+	target := txn.Target{Key: s.key, At: s.now, InTx: s.cmd.InTx}
+	if s.newCase != nil {
+		target.Open = s.newCase
+		target.Procedure = s.opening.Procedure
+		target.Version = s.version
+	}
+	return target
+}
+
+// conceal returns a commitment to a personal value, and adds the value and its salt to s.private.
+func (s *submission) conceal(name string, value []byte) (casefile.Commitment, error) {
+	var salt [32]byte
+	if _, err := io.ReadFull(s.random, salt[:]); err != nil {
+		return casefile.Commitment{}, fmt.Errorf("cannot generate a salt: %w", err)
+	}
+	s.private = append(s.private, store.PrivateValue{Name: name, Salt: salt[:], Value: value})
+	return record.Commitment(salt[:], value), nil
+}
+
+// prepare builds the command for casefile.Decide, which needs the case's procedure and calendar. It adds the personal
+// values and documents to s.private.
+func (s *submission) prepare(
+	file *casefile.Case, machine *procedure.Machine, cal *calendar.Calendar,
+) (*casefile.Command, error) {
+	cmd := &casefile.Command{
+		ID:               s.id.String(),
+		Event:            s.cmd.Event,
+		Actor:            s.cmd.Actor,
+		For:              s.cmd.For,
+		Channel:          s.channel,
+		Documents:        s.erase, // the decision takes the values to erase as documents
+		Questions:        s.questions,
+		DuplicateOf:      s.duplicateOf,
+		NumberTakenBy:    s.numberTakenBy,
+		IsFollowed:       s.isFollowed,
+		IsOriginalVoided: s.isOriginalVoided,
+		Classes:          s.classes,
+		Migration:        s.migration,
+		Versions:         s.versions,
+		Disabled:         s.disabled,
+	}
+	if service := s.service; service != nil {
+		cmd.Service = service.Name
+		// A service can name its actor, so an officer's move that needs a second person is refused unless the service
+		// is trusted to act for heads.
+		cmd.IsUnwitnessed = !service.ForHeads
+		cmd.Tasks = service.Tasks
+	}
+	// The values of a ruling on the case's time are no fields of the procedure, and are read together.
+	if casefile.IsRuling(machine, file, s.cmd.Event) {
+		cmd.Ruling = parseRuling(s.input, cal.Zone())
+	}
+
+	// The keys are sorted, so that the entry has a fixed order.
+	converter := inputConverter{submission: s, file: file, machine: machine, zone: cal.Zone(), out: cmd}
+	for _, key := range s.input.Keys() {
+		if err := converter.add(key, s.input[key]); err != nil {
+			return nil, err
+		}
+	}
+
+	// The digest comes last, because it needs the salts of all private values.
+	cmd.Digest, _ = s.digest(s.private)
+	return cmd, nil
+}
+
+// tryInNewCase decides the submission without writing anything, and returns the decision. empty is the case that an
+// opening would open, and before is that case or what an earlier trial has made of it. It works on a copy of the
+// submission, which may still be sent.
+func (s *submission) tryInNewCase(
+	empty *txn.LoadedCase, state *register.State, before *casefile.Case,
+) (*casefile.Decision, error) {
+	trial := *s
+	trial.private = nil // prepare would append to the array that the copy shares with the original
+	cmd, err := trial.prepare(before, empty.Machine, empty.Calendar)
+	if err != nil {
+		return nil, err
+	}
+
+	var decision casefile.Decision
+	now := directory.AfterLastRecord(state, s.now)
+	err = casefile.DecideIn(empty.Machine, state, state.Timeline, before, cmd, now, &decision)
+	return &decision, err
+}
+
+// followUp returns the submission for a second command with which the sender of an opening completes it. Its id derives
+// from that of the opening and from purpose, so that a retry completes what was interrupted.
+func (s *submission) followUp(purpose, event string, given input.Input) *submission {
+	next := &submission{
+		cmd:      Command{Event: event, Actor: s.cmd.Actor, For: s.cmd.For},
+		input:    given,
+		channel:  s.channel,
+		service:  s.service,
+		disabled: s.disabled,
+		id:       uuid.NewSHA1(s.id, []byte(purpose)),
+		now:      s.now,
+		key:      s.key,
+		random:   s.random,
+	}
+	if s.cmd.For == casefile.Applicant { // the desk files for the applicant, but what follows is its own act
+		next.cmd.For = ""
+	}
+	return next
+}

@@ -1,0 +1,195 @@
+// Package configfiles loads a program's own files, Config.Files and Config.Definitions, when an engine opens.
+//
+// [Read] sorts the files by kind. [Set.Offer] hands their calendars and indicators to the configuration. [Set.Load]
+// then publishes the procedures, and loads each district that is new or has a higher revision.
+package configfiles
+
+import (
+	"cmp"
+	"context"
+	"io/fs"
+	"log/slog"
+	"path"
+	"slices"
+	"strconv"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/core"
+	"github.com/motcua/motcua/engine/internal/core/snapshot"
+	"github.com/motcua/motcua/engine/internal/districts"
+	"github.com/motcua/motcua/engine/internal/indicator/shipped"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/procedure/source"
+)
+
+// Set has the files of Config.Files and Config.Definitions, by kind.
+type Set struct {
+	procedures, districts []source.File
+	calendars             map[string]source.File
+	framework             *finding.Framework
+	declared              map[string]string // the names of files, by the kind and name that they declare
+	// log gets their warnings. It is never silent, so that a program without Config.Log learns why an edit has
+	// no effect.
+	log *slog.Logger
+}
+
+// Read reads the files of a configuration. Errors in procedures and districts are reported later, when they
+// are loaded.
+func Read(files fs.FS, definitions []*procedure.Definition, log *slog.Logger) (*Set, error) {
+	own := &Set{
+		calendars: map[string]source.File{},
+		declared:  map[string]string{},
+		log:       cmp.Or(log, slog.Default()),
+	}
+
+	for i, definition := range definitions {
+		if definition == nil {
+			continue // Config.validate reports it
+		}
+		name := "Definitions[" + strconv.Itoa(i) + "]"
+		own.procedures = append(own.procedures, source.File{Name: name, Text: source.Format(definition)})
+	}
+	if files == nil {
+		return own, nil
+	}
+
+	found := 0
+	err := fs.WalkDir(files, ".", func(name string, entry fs.DirEntry, err error) error {
+		if err != nil {
+			return err
+		}
+
+		// Folders such as .git and .github belong to tools. Their YAML files would be taken for faulty procedures,
+		// because that is the kind of any file that declares no other. The root is named "." but is not hidden.
+		isHiddenFolder := entry.IsDir() && name != "." && entry.Name()[0] == '.'
+		if isHiddenFolder {
+			return fs.SkipDir
+		}
+		isYAML := path.Ext(name) == ".yaml" || path.Ext(name) == ".yml"
+		if entry.IsDir() || !isYAML {
+			return nil
+		}
+
+		found++
+		text, err := fs.ReadFile(files, name)
+		if err != nil {
+			return err
+		}
+		return own.add(source.File{Name: name, Text: text})
+	})
+	if err != nil {
+		return nil, errs.Invalid(err)
+	}
+
+	if found == 0 { // probably a wrong folder or embed pattern, which would otherwise go unnoticed
+		return nil, errs.New(errs.ErrInvalid, "Config.Files has no .yaml file")
+	}
+	return own, nil
+}
+
+// add keeps a file with the others of its kind. It parses a calendar or a framework at once, because Open hands them
+// to the configuration before anything is loaded. It ignores the mapping of an event log, which Open does not use.
+func (own *Set) add(file source.File) error {
+	switch source.KindOf(file.Text) {
+	case source.KindProcedure:
+		own.procedures = append(own.procedures, file)
+	case source.KindDistrict:
+		own.districts = append(own.districts, file)
+	case source.KindCalendar:
+		cal, err := source.Calendar(file.Name, file.Text)
+		if err != nil {
+			return err
+		}
+		own.calendars[cal.Data().Name] = file
+		return own.declare(source.KindCalendar, cal.Data().Name, file)
+	case source.KindFramework:
+		framework, err := shipped.Read(file.Name, file.Text)
+		if err != nil {
+			return err
+		}
+		own.framework = framework
+
+		// All districts have the same framework, so the fixed name makes any second one an error.
+		return own.declare(source.KindFramework, "framework", file)
+	}
+	return nil
+}
+
+// declare returns an error if another file of that kind has declared the same name.
+func (own *Set) declare(kind source.Kind, name string, f source.File) error {
+	key := string(kind) + " " + name
+	if first, exists := own.declared[key]; exists {
+		return i18n.NewError("«%s» is declared in both %s and %s; keep one", name, first, f.Name)
+	}
+	own.declared[key] = f.Name
+	return nil
+}
+
+// Offer makes a configuration find the calendars and the framework among the files before any other.
+func (own *Set) Offer(config *snapshot.Config) {
+	if len(own.calendars) > 0 {
+		fallback := config.Calendars
+		config.Calendars = func(name string) (*calendar.Calendar, error) {
+			if file, ok := own.calendars[name]; ok {
+				return source.Calendar(file.Name, file.Text)
+			}
+			if fallback == nil {
+				return nil, i18n.NewError("there is no calendar «%s» among the files", name)
+			}
+			return fallback(name)
+		}
+	}
+
+	if own.framework != nil {
+		config.Indicators = func() (*finding.Framework, error) { return own.framework, nil }
+	}
+}
+
+// Load publishes the procedures among the files, and loads the districts that need it.
+func (own *Set) Load(ctx context.Context, eng *core.Engine) error {
+	published, err := eng.Districts.Publish(ctx, own.procedures)
+	if err != nil {
+		return err
+	}
+
+	// A district that continues others builds on their registers, so it comes after those that no merger has formed.
+	var (
+		first, merged []ownDistrict
+		ids           []string
+	)
+	for _, file := range own.districts {
+		district := ownDistrict{File: file, parsed: source.District(file.Name, file.Text), procedures: published}
+		if err := district.parsed.Faults().Err(); err != nil {
+			return errs.Invalid(err)
+		}
+		if err := own.declare(source.KindDistrict, district.parsed.District, file); err != nil {
+			return errs.Invalid(err)
+		}
+
+		ids = append(ids, district.parsed.District)
+		if len(district.parsed.Continues) == 0 {
+			first = append(first, district)
+		} else {
+			merged = append(merged, district)
+		}
+	}
+
+	// Other replicas may be starting with the same files, so a conflict is retried.
+	for _, district := range slices.Concat(first, predecessorsFirst(merged)) {
+		district.Beside = func(name string) ([]byte, error) { return own.calendars[name].Text, nil }
+
+		load := func() error { return loadOwnDistrict(ctx, eng, district, ids, own.log) }
+		if err := districts.RetryConflicts(load); err != nil {
+			return err
+		}
+
+		followVersions := func() error { return followOwnVersions(ctx, eng, district, own.log) }
+		if err := districts.RetryConflicts(followVersions); err != nil {
+			return err
+		}
+	}
+	return nil
+}

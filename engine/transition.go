@@ -1,0 +1,109 @@
+package engine
+
+import (
+	"context"
+
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/internal/command"
+	"github.com/motcua/motcua/engine/internal/query"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// OpenCase opens a case of a procedure that the client's district runs. The case gets the id
+// of the command, or one that derives from o.Key. If o.Follows is set, that case must exist. Otherwise the new case
+// follows the applicant's case of the same procedure that was withdrawn or refused in the last 30 days, or their case
+// of any procedure that was voided in the last ten working days, other than as a duplicate, if there is one. Errors are
+// as for [Client.Do].
+//
+// The applicant is recognised as in [Client.Duplicates]. A withdrawn or refused case that matches by name alone is not
+// followed; it can only give the new case the finding refiled. A confidential case is never linked by name, nor is a
+// voided one when applicants file by themselves.
+//
+// # An incomplete application
+//
+// An officer may name documents of the opening in the input [Lacks], with a [Reason], instead of bringing them. The
+// case is then opened, and the same officer makes the supplement request of its first state, which issues the written
+// request. If that would be refused, no case is opened. These are two commands, and a retry completes the second if it
+// was interrupted. The case cannot go on without those documents, whoever hands them in. The form of the opening has
+// Lacks where this is possible. Asked for again with Lacks given, it requires the reason instead of those documents.
+//
+// An opening has one Reason. With o.Received it also explains the earlier receipt, and the applicant reads it.
+//
+// # Receiving for another district
+//
+// An officer may also open a case [Client.Within] another district that names the same province, if they have one of
+// the procedure's opening roles at home. The case belongs to that district, and its journal names the officer as
+// "district:id", which is also how the operator names them in Command.Actor. Such an opening has no o.Key and no
+// o.Received, is of no confidential procedure, and follows only a case that the same desk took in.
+//
+// The officers of that desk may then find the case by its id or its whole number, read it with its documents and
+// slips, and make the desk's moves while it waits for the applicant. For them no other case of the district exists.
+// They lose these rights with their role, or when either district leaves the province.
+func (c *Client) OpenCase(ctx context.Context, o Opening) (Result, error) {
+	return c.engine.observeCommand(ctx, casefile.EventOpen, func() (Result, error) {
+		result, err := command.OpenCase(ctx, c.scope(), o.internal(), &c.engine.filings)
+		return publicResult(result), err
+	})
+}
+
+// Do executes a command on a case. Timers that are due fire first. If the command is refused, their entries are
+// usually committed all the same, and are otherwise left to the next command or the background work. When Do returns
+// without an error, the command's entry is durable. If the procedure refuses, the error is a [*RefusedError].
+func (c *Client) Do(ctx context.Context, ref string, cmd Command) (Result, error) {
+	return c.engine.observeCommand(ctx, cmd.Event, func() (Result, error) {
+		result, err := command.Do(ctx, c.scope(), ref, command.Command(cmd))
+		return publicResult(result), err
+	})
+}
+
+// Options returns what the caller can do to a case now. Each option has the form of its event, given what cmd has
+// filled in so far. An option is available if the rules allow it now, given a complete form; an unavailable one says
+// why it would be refused. A command must leave out whatever the form does not ask for.
+//
+// If cmd names an event, only that option is returned. An unknown event is a [*RefusedError].
+// For the operator without an Actor, who may act is not checked.
+// Options writes nothing, and ignores cmd.ID and cmd.At; use [Client.At] for another time.
+func (c *Client) Options(ctx context.Context, ref string, cmd Command) (view.Options, error) {
+	return command.Options(ctx, c.scope(), ref, command.Command(cmd))
+}
+
+// OpeningOptions is [Client.Options] for a case of o.Procedure that does not exist yet. It returns the form of the
+// opening, and the due date that the case would get or, with o.Received, the effect of that earlier receipt.
+func (c *Client) OpeningOptions(ctx context.Context, o Opening) (view.Options, error) {
+	return command.OpeningOptions(ctx, c.scope(), o.internal())
+}
+
+// Duplicates returns the sorted numbers of the cases that an opening would likely repeat: open
+// cases of the same procedure that have the same applicant, or that were opened with a document whose
+// first file is the same. Applicants are compared by the surest thing that both cases have: o.Applicant,
+// else the identity number, else the name, ignoring letter case and diacritics. Duplicates leaves
+// out those whose applicant the caller may not read, and normally the case that o.ID or o.Key has opened
+// already. It writes nothing, and its result is only a hint. Errors are as for [Client.OpeningOptions].
+func (c *Client) Duplicates(ctx context.Context, o Opening) ([]string, error) {
+	return command.Duplicates(ctx, c.scope(), o.internal())
+}
+
+// Describe returns the response for a result: its entry, and the case as it was after that entry and those that the
+// engine appended with it. It is separate from [Client.Do], so that a program which displays nothing avoids its cost.
+// The Warning of an opening names likely duplicates.
+func (c *Client) Describe(ctx context.Context, result Result) (view.Answer, error) {
+	return query.Describe(ctx, c.scope(), result.internal())
+}
+
+// SaveDraft keeps a form that the caller has filled in for an event of a case, but not sent. A nil
+// form deletes the draft. Nobody else can read a draft. It expires after a week, and is deleted when
+// anything in the case is erased.
+//
+// The caller needs the right [auth.OpCaseDo] in the case's district, so a desk keeps no draft for a case that it took
+// in for another. A service that acts for no officer gets ErrDenied.
+//
+// The error is ErrInvalid for an event that is not among the case's next ones or a draft of more
+// than 64 KiB as JSON, and ErrQuota if the caller has 50 other drafts in the district whose log has the case.
+func (c *Client) SaveDraft(ctx context.Context, ref, event string, form map[string][]string) error {
+	return query.SaveDraft(ctx, c.scope(), ref, event, form)
+}
+
+// Draft returns the form that the caller has kept with [Client.SaveDraft], or nil.
+func (c *Client) Draft(ctx context.Context, ref, event string) (map[string][]string, error) {
+	return query.Draft(ctx, c.scope(), ref, event)
+}
