@@ -42,9 +42,11 @@
 //
 //  1. The state machine: procedure/machine.go has the states and moves, procedure/fsm.go asks looplab/fsm for a
 //     destination, and casefile/move.go chooses a transition and takes it.
-//  2. Timers: [github.com/motcua/motcua/engine/sla] starts, pauses, resumes and extends them.
+//  2. Timers: [github.com/motcua/motcua/engine/sla] starts, pauses, resumes and extends them, and
+//     casefile/timer_change.go decides when.
 //  3. Loops: [github.com/motcua/motcua/engine/loop] counts the returns of a case.
-//  4. The path of a command, from its caller to the commit: internal/command/do.go.
+//  4. The path of a command, from its caller to the commit: internal/command/do.go. The built-in commands are
+//     a table in casefile/builtin.go.
 //
 // The tests of the API are in internal/behaviour.
 //

@@ -65,6 +65,10 @@ func (p *Printer) absenceNote(c *view.Case) string {
 // dueCell returns the deadline of c for a table, or the reason why it has none.
 func (p *Printer) dueCell(c *view.Case) string {
 	suffix := p.dueSuffix(c, " ")
+	if c.Promised != nil {
+		suffix += p.Say("; promised: ") + view.FormatDue(*c.Promised, c.Zone)
+	}
+
 	switch {
 	case c.Outcome != nil:
 		return "-"

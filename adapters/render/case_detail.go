@@ -46,6 +46,9 @@ func caseDetailText(detail view.CaseDetail, lang i18n.Lang) string {
 		p.relativeRows(&detail),
 	)...)
 
+	if detail.EarlierVisits != "" {
+		p.Line("%s", detail.EarlierVisits)
+	}
 	p.writeDoubt("", detail.Doubt)
 	for _, objection := range detail.EarlierObjections {
 		p.Line("%s", objection.Objection)

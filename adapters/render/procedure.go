@@ -122,10 +122,18 @@ func (w *procedurePrinter) writeTimer(k view.ProcedureTimer) {
 	if k.IsPeriod {
 		w.line(3, "%s", w.Say("A period: it makes nobody late"))
 	}
-	if len(k.Starts) == 0 {
+	if k.DueAtMidnight {
+		w.line(3, "%s", w.Say("Due at 24:00 on the last day"))
+	}
+	if k.RollsForward {
+		w.line(3, "%s", w.Say("A due date on a day off moves to the next working day"))
+	}
+
+	if len(k.Starts) == 0 && len(k.StartMoves) == 0 {
 		w.line(3, "%s", w.Say("Starts: when the case is opened"))
 	}
 	w.writeField(3, "Starts on entering", k.Starts...)
+	w.writeField(3, "Starts with the move", k.StartMoves...)
 	w.writeField(3, "Paused in", k.PausedIn...)
 	w.writeField(3, "Stops on entering", k.Stops...)
 	w.writeField(3, "Warnings", k.WarnAt...)

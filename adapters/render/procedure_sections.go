@@ -182,9 +182,13 @@ func (w *procedurePhrases) declarationSections(proc view.Procedure) (all []secti
 	for _, clock := range proc.Timers {
 		all = append(all, w.namedSection("clocks.", clock.Named, "the time limit",
 			listProperty(".within", "", w.limits(proc.Machine.Timer(clock.Name).Within)),
+			textProperty(".due_at", "", textIf(clock.DueAtMidnight, w.say("Due at 24:00 on the last day"))),
+			textProperty(".roll_forward", "",
+				textIf(clock.RollsForward, w.say("A due date on a day off moves to the next working day"))),
 			textProperty(".deadline", "", textIf(clock.IsPeriod, w.say("A period: it makes nobody late"))),
 			listProperty(".basis", w.say("basis"), clock.Basis),
 			listProperty(".starts", w.say("starts on entering"), mapSlice(clock.Starts, w.stateTitle)),
+			listProperty(".start_moves", w.say("starts with the move"), mapSlice(clock.StartMoves, w.event)),
 			listProperty(".stops", w.say("stops on entering"), mapSlice(clock.Stops, w.stateTitle)),
 			listProperty(".paused_in", w.say("paused in"), mapSlice(clock.PausedIn, w.stateTitle)),
 			listProperty(".warn_at", w.say("warnings"), clock.WarnAt)))

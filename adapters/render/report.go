@@ -364,7 +364,7 @@ func (p *reportPrinter) corrections(d *report.DistrictReport) {
 	p.heading("CORRECTIONS")
 	rows := [][]string{{
 		p.Say("UNIT"), p.Say("CORRECTED"), p.Say("VOIDED"), p.Say("REOPENED"),
-		p.Say("RECEIVED EARLIER"), p.Say("BY A HEAD ALONE"),
+		p.Say("TIME OF RECEIPT"), p.Say("BY A HEAD ALONE"),
 	}}
 	for _, unit := range d.Corrections {
 		counts := []int{unit.Corrected, unit.Voided, unit.Reopened, unit.ReceivedEarlier, unit.Alone}

@@ -42,6 +42,8 @@ type casePage struct {
 	Account  *accountTable
 	Findings []findingLine
 	Prompts  []promptNote
+	// EarlierVisits says why little time is left for the step, or is "".
+	EarlierVisits string
 
 	Values, ResultValues       []valueRow
 	Documents, ResultDocuments []documentRow
@@ -150,25 +152,26 @@ func (req *request) renderCase(status int, c *view.CaseDetail, notice *banner, o
 // newCasePage returns the text of a case's page, without the layout, the picture and the moves.
 func (req *request) newCasePage(detail *view.CaseDetail) casePage {
 	page := casePage{
-		Name:         detail.Heading(),
-		Number:       shortNumber(detail.Number),
-		Applicant:    detail.Applicant,
-		Received:     formatReceived(&detail.Case, detail.Calendar),
-		AskingOffice: detail.AskingOffice,
-		Facts:        req.caseFacts(detail),
-		Warnings:     req.caseWarnings(detail),
-		Findings:     req.findingLines(detail),
-		Values:       req.valueRows(detail),
-		Readers:      detail.Readers,
-		CaseURL:      caseURL(detail.Number),
-		JournalURL:   caseURL(detail.Number) + "?journal",
-		Account:      req.newAccountTable(detail),
-		Latest:       req.latestActions(detail),
-		Documents:    req.documentRows(detail),
-		LastReason:   lastReason(detail),
-		Remarks:      req.caseRemarks(detail),
-		Parent:       parentOf(detail),
-		Relatives:    req.relatives(detail),
+		Name:          detail.Heading(),
+		Number:        shortNumber(detail.Number),
+		Applicant:     detail.Applicant,
+		Received:      formatReceived(&detail.Case, detail.Calendar),
+		AskingOffice:  detail.AskingOffice,
+		Facts:         req.caseFacts(detail),
+		Warnings:      req.caseWarnings(detail),
+		EarlierVisits: detail.EarlierVisits,
+		Findings:      req.findingLines(detail),
+		Values:        req.valueRows(detail),
+		Readers:       detail.Readers,
+		CaseURL:       caseURL(detail.Number),
+		JournalURL:    caseURL(detail.Number) + "?journal",
+		Account:       req.newAccountTable(detail),
+		Latest:        req.latestActions(detail),
+		Documents:     req.documentRows(detail),
+		LastReason:    lastReason(detail),
+		Remarks:       req.caseRemarks(detail),
+		Parent:        parentOf(detail),
+		Relatives:     req.relatives(detail),
 	}
 	req.addResult(&page, detail)
 	return page

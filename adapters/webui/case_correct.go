@@ -78,7 +78,7 @@ var mistakeKinds = []mistakeKind{
 	{engine.Correct, documentFields, i18n.T("A file is wrong or missing")},
 	{engine.Correct, extensionFields, i18n.T("An extension is wrong")},
 	{procedure.ReissueEvent, "", i18n.T("The result is wrong and must be issued again")},
-	{engine.ReceivedEarlier, "", i18n.T("The case was received earlier")},
+	{engine.ReceivedEarlier, "", i18n.T("The time of receipt is wrong")},
 	{engine.Void, "", i18n.T("It was entered by mistake, or twice")},
 	{engine.Reopen, "", i18n.T("It was ended by mistake")},
 }

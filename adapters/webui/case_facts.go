@@ -162,6 +162,10 @@ func (req *request) dueFact(c *view.CaseDetail) caseFact {
 	default:
 		fact.Value = req.say("No due date")
 	}
+	if c.Promised != nil {
+		promised := view.LongDue(c.Calendar, *c.Promised, now).In(req.lang)
+		fact.Note = req.say("%s; promised for %s", cmp.Or(fact.Note, fact.Value), promised)
+	}
 
 	// If the case is overdue, the value says by how much. A late step is for dutyFact.
 	if c.Standing(c.Calendar, now).Urgency == view.Overdue {

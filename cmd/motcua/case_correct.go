@@ -27,7 +27,7 @@ func caseCorrectCmd(app *app) *cobra.Command {
 	})
 
 	flags.addValues(app, cmd)
-	app.Flags(cmd).Add(flags.parseReceived, "--received TIME", "Record that the case was received on paper at this earlier time, and count its time limits from then")
+	app.Flags(cmd).Add(flags.parseReceived, "--received TIME", "Correct when the application or a supplement was received, and count the time limits from then")
 	app.Flags(cmd).Add(flags.parseExtension, "--extension CLOCK=AMOUNT", "Replace the latest extension of a time limit; the AMOUNT \"none\" removes it (repeatable)")
 	// With --received the engine gets another command, which takes no extension and no document. A field of --set is
 	// left for the engine to refuse.
@@ -81,7 +81,7 @@ func (f *correctionFlags) verb(app *app, cmd *cobra.Command) *cobra.Command {
 	return cmd
 }
 
-// parseReceived turns a correction of values into the statement of an earlier receipt.
+// parseReceived turns a correction of values into that of a time of receipt.
 func (f *correctionFlags) parseReceived(typed string) error {
 	f.Event = engine.ReceivedEarlier
 	return f.setter(engine.Stated)(typed)

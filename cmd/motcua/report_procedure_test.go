@@ -162,7 +162,6 @@ func officeMinutes(from, to time.Time) (minutes int) {
 
 // figuresFromLog calculates the figures of a week of March 2026, by name. It shares no code with the account.
 func figuresFromLog(cases [][]arrival, week int) map[string]int {
-	allowed := map[string]int{"check": 8 * 60, "decide": 4 * 60}
 	_, thisWeek := signboardEnd.ISOWeek()
 	figures := map[string]int{}
 	times := map[string][]int{}
@@ -177,11 +176,15 @@ func figuresFromLog(cases [][]arrival, week int) map[string]int {
 			continue
 		}
 
+		allowed := map[string]int{"check": 8 * 60, "decide": 4 * 60}
 		used := map[string]int{}
 		from := ""
 		for i, a := range arrivals {
 			figures[from+">"+a.state]++
 			from = a.state
+			if used[a.state] == allowed[a.state] { // a step that has nothing left is shown one more minute
+				allowed[a.state]++
+			}
 			if i+1 < len(arrivals) {
 				used[a.state] += officeMinutes(a.at, arrivals[i+1].at)
 			} else if isOpen {

@@ -98,7 +98,7 @@ func (c *Client) findMove(read *tree, action string) (*presenter.Case, string) {
 // mayMake reports whether a move of a case's procedure is for the caller.
 func (c *Client) mayMake(member *presenter.Case, move *procedure.Move) bool {
 	// Officers can read the code on a receipt, and could otherwise be rid of a case in its applicant's name.
-	if c.who.IsReceipt() && member.Withdraws(move) {
+	if c.who.IsReceipt() && member.Machine.Withdraws(move) {
 		return false
 	}
 	return slices.Contains(move.By, procedure.ByApplicant)

@@ -216,19 +216,24 @@ func (c *Calendar) Provisional(d Date) bool { return c.anyProvisional(int64(d), 
 // day or, if due dates do not roll forward, the date's 24:00. That is when a limit "until DATE" is
 // due. The error is a *RangeError.
 func (c *Calendar) CloseOf(year int, month time.Month, day int) (time.Time, error) {
-	date := int64(DateOf(year, month, day))
+	return c.EndOf(DateOf(year, month, day), Ending{})
+}
+
+// EndOf is [Calendar.CloseOf] for a limit with the given ending.
+func (c *Calendar) EndOf(d Date, ending Ending) (time.Time, error) {
+	date := int64(d)
 	if !c.covers(date) {
 		return time.Time{}, c.rangeError()
 	}
-	if c.data.NoRollForward && !c.isOpen(date) {
-		return c.Midnight(Date(date + 1)), nil
+	if !c.rollsForward(ending) && !c.isOpen(date) {
+		return c.Midnight(d + 1), nil
 	}
 
 	next := c.rankOf(date) // the first open day at or after the date
 	if next == len(c.open) {
 		return time.Time{}, c.rangeError()
 	}
-	return c.instant(c.closeOf(int64(c.open[next]))), nil
+	return c.instant(c.endOf(int64(c.open[next]), ending)), nil
 }
 
 // LastOpen returns t if it is in a session or on its edge, and otherwise the last close

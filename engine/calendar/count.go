@@ -114,11 +114,11 @@ func (c *Calendar) count(limit Limit, units int64, from time.Time, pauses []Paus
 	var end result
 	switch limit.Unit {
 	case Day:
-		end, err = c.countDates(base, base+units, pauses, isDue)
+		end, err = c.countDates(limit.Ending, base, base+units, pauses, isDue)
 	case Month:
-		end, err = c.countDates(base, addMonths(base, units), pauses, isDue)
+		end, err = c.countDates(limit.Ending, base, addMonths(base, units), pauses, isDue)
 	default: // WorkingDay or SameDay
-		end, err = c.countOpenDays(base, units, pauses)
+		end, err = c.countOpenDays(limit.Ending, base, units, pauses)
 	}
 	if err != nil {
 		return result{}, err
@@ -149,7 +149,7 @@ func (c *Calendar) baseDate(limit Limit, start int64) (base int64, provisional b
 	// "Same day" is due at today's close if the start is in time for it, and otherwise at the next close. A late start
 	// must not also move its base on, as below, because that would add a second day.
 	switch {
-	case limit.Unit == SameDay && meetsCutOff && start < c.closeOf(date):
+	case limit.Unit == SameDay && meetsCutOff && start < c.endOf(date, limit.Ending):
 		return date - 1, c.anyProvisional(date, date), nil
 	case limit.Unit == SameDay || meetsCutOff:
 		return date, c.anyProvisional(date, date), nil
@@ -164,9 +164,8 @@ func (c *Calendar) baseDate(limit Limit, start int64) (base int64, provisional b
 	return base, c.anyProvisional(date, base), nil
 }
 
-// countOpenDays finds the close of the nth open day after base, counting only days at
-// whose close the clock runs.
-func (c *Calendar) countOpenDays(base, n int64, pauses []Pause) (result, error) {
+// countOpenDays finds the end of the nth open day after base, counting only days at whose end the clock runs.
+func (c *Calendar) countOpenDays(ending Ending, base, n int64, pauses []Pause) (result, error) {
 	// A count that begins outside the validity fails, unless the clock is paused from then on and needs no date.
 	if !c.covers(base + 1) {
 		if c.isPausedFrom(pauses, (base+1)*day) {
@@ -182,7 +181,7 @@ func (c *Calendar) countOpenDays(base, n int64, pauses []Pause) (result, error) 
 	target := int64(first) + n - 1
 	for i := range pauses {
 		pausedAt := c.local(pauses[i].From)
-		firstPaused := max(c.firstClosing(pausedAt), first)
+		firstPaused := max(c.firstClosing(pausedAt, ending), first)
 		if int64(firstPaused) > target { // the limit is used up before this pause and the later ones
 			break
 		}
@@ -193,7 +192,7 @@ func (c *Calendar) countOpenDays(base, n int64, pauses []Pause) (result, error) 
 			}
 			return result{never: true, provisional: c.anyProvisional(base+1, dayOf(pausedAt))}, nil
 		}
-		firstResumed := c.firstClosing(c.local(pauses[i].To))
+		firstResumed := c.firstClosing(c.local(pauses[i].To), ending)
 		target += int64(max(firstResumed-firstPaused, 0))
 	}
 
@@ -201,13 +200,12 @@ func (c *Calendar) countOpenDays(base, n int64, pauses []Pause) (result, error) 
 		return result{}, c.rangeError()
 	}
 	last := int64(c.open[target])
-	return result{at: c.closeOf(last), provisional: c.anyProvisional(base+1, last)}, nil
+	return result{at: c.endOf(last, ending), provisional: c.anyProvisional(base+1, last)}, nil
 }
 
 // countDates finds the end of the last counted date. That is target, plus one day for
-// each date after base whose 24:00 is paused. A due is rolled forward from a closed date,
-// unless the calendar has NoRollForward.
-func (c *Calendar) countDates(base, target int64, pauses []Pause, isDue bool) (result, error) {
+// each date after base whose 24:00 is paused. A due may roll forward from a closed date.
+func (c *Calendar) countDates(ending Ending, base, target int64, pauses []Pause, isDue bool) (result, error) {
 	for i := range pauses {
 		firstPaused := max(firstEnding(c.local(pauses[i].From)), base+1)
 		if firstPaused > target { // the limit is used up before this pause and the later ones
@@ -233,10 +231,15 @@ func (c *Calendar) countDates(base, target int64, pauses []Pause, isDue bool) (r
 	if !c.covers(target) {
 		return result{}, c.rangeError()
 	}
-	if c.data.NoRollForward {
+	if !c.rollsForward(ending) {
 		return endOfTarget, nil
 	}
 	return c.rollForward(target, pauses)
+}
+
+// rollsForward reports whether a due date moves off a closed date.
+func (c *Calendar) rollsForward(ending Ending) bool {
+	return ending.RollsForward || !c.data.NoRollForward
 }
 
 // rollForward finds the due time of a count whose last date is target. That is the end of target if it is open, and

@@ -25,7 +25,7 @@
 //   - Days and weeks end at 24:00 of the last day: BLDS 148(1), (6). Months
 //     and years end on the corresponding day, or the month's last: 148(3), (4).
 //   - A last day that is closed moves the end to the next open day: 148(5).
-//     Data.NoRollForward turns this off.
+//     Data.NoRollForward turns this off. A limit's [Ending] can turn it on again, or make working days end at 24:00.
 //   - Hours and minutes run from the exact start: 147(1). They are elapsed time, unaffected by
 //     daylight saving.
 //   - Same day, cut-off 15:00: Civil Status Law 2014 art. 5(3), Decree

@@ -151,9 +151,20 @@ func (c *Calendar) rankOf(d int64) int {
 	return int(c.rank[index])
 }
 
-// firstClosing returns the index in c.open of the first open day that closes at or after
-// the local instant.
-func (c *Calendar) firstClosing(local int64) int {
+// endOf returns the local instant at which an open day ends.
+func (c *Calendar) endOf(date int64, ending Ending) int64 {
+	if ending.AtMidnight {
+		return (date + 1) * day
+	}
+	return c.closeOf(date)
+}
+
+// firstClosing returns the index in c.open of the first open day that ends at or after the local instant.
+func (c *Calendar) firstClosing(local int64, ending Ending) int {
+	if ending.AtMidnight {
+		return c.rankOf(firstEnding(local))
+	}
+
 	date := dayOf(local)
 	if c.isOpen(date) && c.closeOf(date) < local {
 		return c.rankOf(date) + 1

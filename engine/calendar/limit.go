@@ -18,9 +18,16 @@ import (
 // CutOffMidnight for 00:00. Only counts of dates may have a cut-off.
 type Limit struct {
 	// The JSON keys are hashed in register records and must not change.
-	N      int64 `json:"N"`
-	Unit   Unit  `json:"Unit"`
-	CutOff int   `json:"Cut"`
+	N      int64  `json:"N"`
+	Unit   Unit   `json:"Unit"`
+	Ending Ending `json:"Ending,omitzero"`
+	CutOff int    `json:"Cut"`
+}
+
+// Ending says how a count of dates ends, where a law departs from the calendar's rules. Hours and minutes ignore it.
+type Ending struct {
+	AtMidnight   bool // a working day ends at 24:00, and not at closing time
+	RollsForward bool // a due date moves off a closed date, even in a calendar with NoRollForward
 }
 
 // CutOffMidnight is the CutOff for 00:00. Every start is at or after it.

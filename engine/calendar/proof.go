@@ -262,8 +262,8 @@ func (c *Calendar) explain(question Question, runs []run, answer Answer) Proof {
 		Offset:      c.zone.OffsetAt(question.Start),
 		Zone:        c.zone,
 		Limit:       question.Limit.String(),
-		Rule:        c.counting(question.Limit.Unit),
-		Source:      c.source(question.Limit.Unit),
+		Rule:        c.counting(question.Limit),
+		Source:      c.source(question.Limit),
 		OnPause:     onPauseResume,
 		Start:       question.Start,
 		Due:         nilIfZero(answer.Due),
@@ -300,23 +300,29 @@ func (c *Calendar) explain(question Question, runs []run, answer Answer) Proof {
 	return proof
 }
 
-// counting describes how the calendar counts a unit.
-func (c *Calendar) counting(u Unit) i18n.Text {
+// counting describes how the calendar counts a limit.
+func (c *Calendar) counting(limit Limit) i18n.Text {
+	u := limit.Unit
 	switch {
+	case u == WorkingDay && limit.Ending.AtMidnight:
+		return i18n.T("working days: the start day is not counted; a day counts if the clock is running at 24:00; due at 24:00 on the last day")
+	case u == SameDay && limit.Ending.AtMidnight:
+		return i18n.T("same day: due at 24:00 on the start day, if that is a working day and the start is before the cut-off; otherwise at 24:00 on the next working day")
 	case u != Day && u != Month:
 		return u.info().counting
-	case c.data.NoRollForward:
+	case !c.rollsForward(limit.Ending):
 		return i18n.T("%s, even if that is a day off", u.info().counting)
 	}
 	return i18n.T("%s or, if that is a day off, on the next working day", u.info().counting)
 }
 
-// source names the provisions on which the counting of a unit rests. The package comment lists
+// source names the provisions on which the counting of a limit rests. The package comment lists
 // them. They are Vietnamese law, so they say nothing of other countries or other rules.
-func (c *Calendar) source(u Unit) i18n.Text {
-	// The law moves a due date in days or months off a closed date, which NoRollForward turns off.
-	departsFromLaw := c.data.NoRollForward && (u == Day || u == Month)
-	if !c.zone.IsVietnam() || departsFromLaw {
+func (c *Calendar) source(limit Limit) i18n.Text {
+	u := limit.Unit
+	staysOnDayOff := !c.rollsForward(limit.Ending) && (u == Day || u == Month)
+	outlastsClosing := limit.Ending.AtMidnight && u.Kind() == OpenDays
+	if !c.zone.IsVietnam() || staysOnDayOff || outlastsClosing {
 		return i18n.Text{}
 	}
 	return u.info().source
@@ -395,6 +401,6 @@ func (c *Calendar) uncountedDays(limit Limit, start, from, to int64) int64 {
 		firstPaused := max(firstEnding(from), base+1)
 		return max(firstEnding(to)-firstPaused, 0)
 	}
-	firstPaused := max(c.firstClosing(from), c.rankOf(base+1))
-	return int64(max(c.firstClosing(to)-firstPaused, 0))
+	firstPaused := max(c.firstClosing(from, limit.Ending), c.rankOf(base+1))
+	return int64(max(c.firstClosing(to, limit.Ending)-firstPaused, 0))
 }

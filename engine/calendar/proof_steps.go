@@ -154,7 +154,7 @@ func (w *walk) dateStep(date, need int64) Step {
 	switch {
 	case len(sessions) == 0:
 		w.explainClosed(&step)
-	case w.isPaused(w.calendar.closeOf(date)):
+	case w.isPaused(w.calendar.endOf(date, w.limit.Ending)):
 		step.Kind = StepPaused
 	default:
 		w.countDay(&step)

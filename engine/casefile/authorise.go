@@ -114,6 +114,17 @@ func (d *env) allows(by []string, person string) bool {
 	return false
 }
 
+// overseesAny reports whether an officer heads a unit whose officers the by list includes, or a unit above it.
+func (d *env) overseesAny(by []string, officer string) bool {
+	oversees := func(unit string) bool { return d.view.Oversees(officer, unit) }
+	return slices.ContainsFunc(by, func(party string) bool {
+		if party == procedure.ByHolder {
+			return oversees(d.c.Holder.Unit)
+		}
+		return d.m.Role(party) != nil && slices.ContainsFunc(d.c.UnitsFor(d.m, d.view, party), oversees)
+	})
+}
+
 // isHolder reports whether an officer has the holder's role in the holding unit, and the case is not locked to
 // somebody else.
 func (d *env) isHolder(officer string) bool {

@@ -30,6 +30,14 @@ func (d *env) checkActive(now time.Time) error {
 	return d.checkOpen(now)
 }
 
+// checkAssignable refuses to change the officer of a case that has ended or, in edition 4, is suspended.
+func (d *env) checkAssignable(now time.Time) error {
+	if d.isEdition4() {
+		return d.checkActive(now)
+	}
+	return d.checkOpen(now)
+}
+
 // refuseEvent refuses an event that the case does not have in its state.
 func (d *env) refuseEvent() error {
 	return d.refuse(CodeNoSuchMove, textNoSuchMove(d.m, d.c, d.cmd.Event))
@@ -246,9 +254,19 @@ func (d *env) checkResume(now time.Time) error {
 	return nil
 }
 
-// authoriseResume admits those who may make the move that suspended the case.
+// authoriseResume admits those who may make the move that suspended the case, and the heads above them.
 func (d *env) authoriseResume(now time.Time) (string, error) {
-	return d.authorise(d.c.suspendingMove(d.m.State(d.c.State)).By, now)
+	by := d.c.suspendingMove(d.m.State(d.c.State)).By
+	whom, refused := d.authorise(by, now)
+	if refused == nil {
+		return whom, nil
+	}
+
+	isHead := func(person string) bool { return d.overseesAny(by, person) }
+	if whom, ok := d.findPrincipal(now, isHead); ok && !d.isEdition4() {
+		return whom, nil
+	}
+	return "", refused
 }
 
 func (d *decider) takeResume(e *Entry) error {

@@ -75,7 +75,7 @@ func (w *world) lastRequest(tb testing.TB) (*world, *Command) {
 	child := &world{m: w.m.Request(req.Name), cal: w.cal, org: w.org}
 	child.c = &Case{
 		ID: req.ID, District: req.District, Parent: CaseRef{w.c.ID, w.c.District},
-		Limit: req.Limit, AtDesk: req.AtDesk, Askers: req.Askers,
+		Limit: req.Limit, Balance: req.Balance, AtDesk: req.AtDesk, Askers: req.Askers,
 	}
 	cmd := &Command{Event: EventOpen, Actor: Parent, Unit: req.Unit, Documents: req.Documents}
 	for _, datum := range req.Data {

@@ -265,7 +265,7 @@ func (d *env) laterDue(date calendar.Date, than time.Time) (time.Time, error) {
 		return time.Time{}, withProblem(d.refuse(CodeNeeds, textMissing(labelRequestDue), RequestDue), Missing)
 	}
 
-	due, err := sla.Counter{Calendar: d.cal}.DateDue(date)
+	due, err := sla.Counter{Calendar: d.cal}.DateDue(date, calendar.Ending{})
 	if err != nil {
 		return time.Time{}, err
 	}

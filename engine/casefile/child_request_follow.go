@@ -265,7 +265,7 @@ func (d *decider) followSuspension(e *Entry) error {
 // much working time as the request does. A date that is not later by this district's calendar changes no timer.
 func (d *decider) followExtension(draft *Entry) error {
 	from := draft.EffectiveAt()
-	due, err := sla.Counter{Calendar: d.cal}.DateDue(draft.Request.Due)
+	due, err := sla.Counter{Calendar: d.cal}.DateDue(draft.Request.Due, calendar.Ending{})
 	if err != nil {
 		return err
 	}

@@ -22,6 +22,11 @@ func (d *decider) resolveLimit(draft *Entry, declared *procedure.Child, req *Chi
 	if limit.IsShare() { // a share is a part of this case's total time, so it becomes working minutes here
 		limit = d.allowedOf(limit, d.draftTimer(draft, totalName(d.m)), start)
 	}
+	if step := d.draftTimer(draft, sla.Step); declared.IsSteps() && !step.Balance.IsZero() {
+		limit = step.Limit
+		req.Balance = step.Balance
+	}
+
 	due, err := d.counter().LimitDue(limit, start, nil)
 	if err != nil {
 		return err

@@ -81,10 +81,7 @@ func (d *decider) missingOpinions(entering *procedure.State) (missing []*procedu
 // checkNothingRequired refuses the move if it gives the case its result, although an opinion is missing. The
 // facts include the move's input, which may be what requires the opinion.
 func (d *decider) checkNothingRequired(way route) error {
-	// A procedure may end as done without issuing anything. If it has issued its decision, the ending only hands it over.
-	endsAsDone := way.to != nil && way.to.Outcome == procedure.Done
-	givesResult := way.issues(procedure.Result) || (endsAsDone && !d.c.fold.hasDecision)
-	if !givesResult {
+	if !d.givesResult(way) {
 		return nil
 	}
 
@@ -95,6 +92,13 @@ func (d *decider) checkNothingRequired(way route) error {
 	office := d.m.OfficeTitle(missing[0].At)
 	reason := i18n.T("the result needs the opinion of «%s», which has not been asked; record the facts by a correction or ask that office first", office)
 	return d.refuse(CodeRequired, reason, missing[0].Name)
+}
+
+// givesResult reports whether a route gives the case its result. A procedure may end as done without issuing anything.
+// If it has issued its decision, the ending only hands it over.
+func (d *env) givesResult(way route) bool {
+	endsAsDone := way.to != nil && way.to.Outcome == procedure.Done
+	return way.issues(procedure.Result) || (endsAsDone && !d.c.fold.hasDecision)
 }
 
 // followFacts redirects the requests that went to a district which their field no longer names, and asks for the

@@ -291,14 +291,18 @@ func (d *decider) measureStepAgain(e *Entry, seq int64) error {
 	}
 
 	declared := state.Within.Limits[step.LimitIndex].Limit
-	was, err := d.stepLimit(&Entry{}, declared, state, step.Started) // an empty draft leaves the timers as they are
+	start := cmp.Or(step.Balance.Since, step.Started)
+	was, err := d.stepLimit(&Entry{}, declared, state, start) // an empty draft leaves the timers as they are
 	if err != nil {
 		return err
 	}
-	is, err := d.stepLimit(e, declared, state, step.Started)
+	is, err := d.stepLimit(e, declared, state, start)
 	if err != nil {
 		return err
 	}
+	was = d.counter().LeftOf(was, step.Balance)
+	is = d.counter().LeftOf(is, step.Balance)
+
 	// The two are equal if the step's limit does not depend on what was corrected. A step whose limit has been
 	// converted to another unit cannot take the difference.
 	if was == is || is.Unit != step.Limit.Unit {

@@ -21,7 +21,7 @@ states:
   survey:
     owner: desk
     duty: Survey
-    within: as legal
+    within: 4 working days
     moves:
       more: {title: More, at_most: 1, extends: {legal: 10 working days}}
       again: {title: Again, at_most: 2, extends: {legal: 3 working days}}
@@ -30,7 +30,7 @@ states:
   sign:
     owner: desk
     duty: Sign
-    within: as legal
+    within: 4 working days
     moves:
       end: {title: Finish, to: done}
   done: {title: Done, outcome: done}
@@ -121,7 +121,9 @@ func TestOnlyTheLatestExtensionIsCorrected(t *testing.T) {
 
 func TestAStepFollowsACorrectedExtension(t *testing.T) {
 	// Six hours from Monday 09:00 end at 16:00. Each added day gives the step eight hours.
-	w := extended(t, strings.NewReplacer("as legal", "6 working hours", "visit: 2 working days", "visit: 2 working hours").Replace(surveyed))
+	inHours := strings.NewReplacer("4 working days\n", "6 working hours\n",
+		"visit: 2 working days", "visit: 2 working hours")
+	w := extended(t, inHours.Replace(surveyed))
 	w.due(t, "visit", "2026-03-16 16:00")
 	w.replaceExtension(t, "2026-03-02 11:00", workingDaysOf("legal", 2))
 	w.due(t, "visit", "2026-03-04 16:00")

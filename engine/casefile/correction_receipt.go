@@ -38,11 +38,32 @@ func checkReceiveEarlier(c *Case) i18n.Text {
 	return i18n.Text{}
 }
 
-// receiptFields asks for a time between the start of the calendar and the receipt that counts so far.
-func (d *env) receiptFields(time.Time) []Field {
-	earliest := d.cal.Midnight(d.cal.Data().From)
-	latest := d.c.Arrived.Add(-calendar.Tick)
-	return []Field{d.statedField(labelReceivedAt, earliest, latest)}
+// mayCorrectReceipt reports whether an officer is of the receiving unit. Its holder may have received a supplement.
+func (d *env) mayCorrectReceipt(officer string) bool {
+	if len(d.c.fold.supplies) == 0 || d.isEdition4() {
+		return d.received(officer)
+	}
+	return d.receivedOrHolds(officer)
+}
+
+// receiptFields asks for a time between the start of the calendar and the entry of whatever was received last.
+func (d *env) receiptFields(now time.Time) []Field {
+	received, latest := d.c.Arrived, d.c.Opened
+	for _, supplied := range d.c.fold.supplies {
+		if supplied.entered.After(supplied.awaited) {
+			received = supplied.came
+			latest = supplied.entered
+		}
+	}
+	if latest.Equal(received) || latest.Equal(now) { // the time must be another, and past
+		latest = latest.Add(-calendar.Tick)
+	}
+
+	label := labelReceivedAt
+	if latest.After(d.c.Opened) {
+		label = labelEitherReceivedAt
+	}
+	return []Field{d.statedField(label, d.cal.Midnight(d.cal.Data().From), latest)}
 }
 
 // statedField returns the required field for Command.Stated, with its inclusive bounds.
@@ -59,12 +80,18 @@ func (d *env) statedField(title i18n.Text, from, until time.Time) Field {
 	}
 }
 
-// receiveEarlier completes and emits the draft that dates the receipt of the case back. The time that this adds
+// receiveEarlier completes and emits the draft that corrects a time of receipt. The time until the opening
 // is charged to the holder that receiver returns, or to nobody if it belongs to the backlog; see isBacklog.
 func (d *decider) receiveEarlier(e *Entry) error {
 	asked := e.Correction
-	if !asked.Stated.Before(d.c.Arrived) {
+	d.setFacts(nil, "", e.At)
+	switch {
+	case d.isEdition4() && !asked.Stated.Before(d.c.Arrived):
 		return d.refuse(CodeNeeds, textNotEarlier(d.minute(d.c.Arrived)), StatedName)
+	case asked.Stated.After(d.c.Opened):
+		return d.correctSupply(e)
+	case asked.Stated.Equal(d.c.Arrived):
+		return d.refuse(CodeNeeds, textSameReceipt, StatedName)
 	}
 	if first := d.cal.Midnight(d.cal.Data().From); asked.Stated.Before(first) {
 		return d.refuse(CodeNeeds, textBeforeCalendar(d.cal.Zone().Format(first, "{date}")), StatedName)
@@ -75,12 +102,11 @@ func (d *decider) receiveEarlier(e *Entry) error {
 		e.Gap.Holder = d.receiver(asked)
 	}
 
-	d.setFacts(nil, "", e.At)
 	for timer := range d.c.timersAndPeriods {
-		if !d.isMovedByReceipt(timer, asked.Stated) {
+		if !timer.FromReception || d.c.startByReceipt(timer, e).Equal(timer.FirstStarted) {
 			continue
 		}
-		if err := d.backdateTimer(e, d.draftTimer(e, timer.Name)); err != nil {
+		if err := d.recountFromReceipt(e, timer.Name, 1); err != nil {
 			return err
 		}
 	}
@@ -88,9 +114,27 @@ func (d *decider) receiveEarlier(e *Entry) error {
 	return d.emitAndMigrate(e)
 }
 
-// isMovedByReceipt reports whether a timer is to count from a stated receipt.
-func (d *env) isMovedByReceipt(t *sla.Timer, stated time.Time) bool {
-	return t.FromReception && stated.Before(t.FirstStarted)
+// PostponesReceipt reports whether the entry corrects a time of receipt to a later one.
+func (e *Entry) PostponesReceipt() bool {
+	return e.Kind == ReceivedEarlier && e.Gap.From.After(e.Gap.To)
+}
+
+// startByReceipt returns from when a timer that reception has started counts, once an entry has corrected the receipt of
+// the application. A replacement never counts from later than the voided case did.
+func (c *Case) startByReceipt(t *sla.Timer, e *Entry) time.Time {
+	if !e.PostponesReceipt() {
+		return calendar.Sooner(t.FirstStarted, e.Gap.From)
+	}
+	return calendar.Later(t.FirstStarted, calendar.Sooner(e.Gap.From, c.Predecessor.Receipt))
+}
+
+// moveToReceipt lets a timer start or resume at the time of receipt that an entry states.
+func (c *Case) moveToReceipt(t *sla.Timer, e *Entry) {
+	if supplied := c.supplyCorrectedBy(e); supplied != nil {
+		supplied.moveTimer(t, e.Gap.From)
+		return
+	}
+	t.MoveStart(1, c.startByReceipt(t, e))
 }
 
 // isReception reports whether an entry, which is not applied yet, is the opening or the move that leaves the first
@@ -127,18 +171,20 @@ func (d *env) keptStart(e *Entry, run int) time.Time {
 // backlogWithin is how long after first adopting a procedure a district may enter the cases that it received before.
 var backlogWithin = calendar.Limit{N: 10, Unit: calendar.WorkingDay}
 
-// isBacklog reports whether the draft is the first to date the receipt back, and dates it before the district first
-// adopted the procedure, for a case that was opened soon after that adoption. Nobody could have entered such a case
-// sooner.
+// isBacklog reports whether the draft dates the receipt before the district first adopted the procedure, for a case
+// that was opened soon after that adoption. Nobody could have entered such a case sooner. A stated receipt that is
+// dated further back does not qualify.
 func (d *env) isBacklog(e *Entry) bool {
-	isFirstStatement := d.c.Arrived.Equal(d.c.Opened)
-	return isFirstStatement && d.isBacklogOpen(e.Correction.Stated, d.c.Opened)
+	stated := e.Correction.Stated
+	goesFurtherBack := d.c.Arrived.Before(d.c.Opened) && stated.Before(d.c.Arrived)
+	return !goesFurtherBack && d.isBacklogOpen(stated, d.c.Opened)
 }
 
 // needsNoHead reports whether the draft enters a backlog while there is time to do so. Stated later, such a receipt
 // could turn the office's own delay into nobody's, so a head confirms it.
 func (d *env) needsNoHead(e *Entry) bool {
-	return d.c.Pending == nil && d.isBacklog(e) && d.isBacklogOpen(e.Correction.Stated, e.At)
+	isFirstStatement := d.c.Pending == nil && d.c.Arrived.Equal(d.c.Opened)
+	return isFirstStatement && d.isBacklog(e) && d.isBacklogOpen(e.Correction.Stated, e.At)
 }
 
 // isBacklogOpen reports whether a receipt precedes the district's first adoption of the procedure, and at is within
@@ -229,12 +275,12 @@ func (c *Case) HasVersionOfStatedReceipt(org *organisation.Timeline) bool {
 func (d *decider) emitAndMigrate(e *Entry) error {
 	to := d.cmd.Versions.For(e.Kind)
 	if to == nil || d.c.Ended() {
-		return d.emit(e)
+		return d.emitReceipt(e)
 	}
 
 	e.Correction.RulesHash = to.RulesHash
 	e.Correction.TextsHash = to.TextsHash
-	if err := d.emit(e); err != nil {
+	if err := d.emitReceipt(e); err != nil {
 		return err
 	}
 
@@ -244,6 +290,17 @@ func (d *decider) emitAndMigrate(e *Entry) error {
 		return d.refuseMigration(refusal.Args["obstacle"], textOtherVersionThen(to.Version, refusal.Reason))
 	}
 	return err
+}
+
+// emitReceipt emits the draft that decides a time of receipt, and lifts the expiries that a later time refutes.
+func (d *decider) emitReceipt(e *Entry) error {
+	if err := d.emit(e); err != nil {
+		return err
+	}
+	if !e.PostponesReceipt() {
+		return nil
+	}
+	return d.liftCorrected()
 }
 
 // migrateForReceipt migrates the case to the version that its time of receipt calls for. Unlike in an ordinary
@@ -301,59 +358,127 @@ func (d *decider) recountFirstDues(e *Entry) error {
 	return nil
 }
 
-// applyReceipt dates the receipt back. If the case has ended since it was requested, that also
+// applyReceipt sets the corrected time of receipt. If the case has ended since it was requested, that also
 // holds after a reopening.
 func (c *Case) applyReceipt(e *Entry) {
-	c.Arrived = e.Gap.From
+	c.fold.supplies = slices.Clone(c.fold.supplies) // copies of the case share the list
+	if supplied := c.supplyCorrectedBy(e); supplied != nil {
+		supplied.came = e.Gap.From
+	} else {
+		c.Arrived = e.Gap.From
+	}
+
 	if before := c.beforeEnding(); before != nil {
-		before.Arrived = c.Arrived
 		before.applyTimerChanges(e) // cannot fail, because an ending starts no timer
+		before.Arrived = c.Arrived
+		before.fold.supplies = c.fold.supplies
+		before.fold.hasPostponedReceipt = e.PostponesReceipt()
 	}
 }
 
-// backdateTimer adds the changes of a timer whose first run starts with the draft's gap. t comes from draftTimer.
-func (d *decider) backdateTimer(e *Entry, t *sla.Timer) error {
+// recountFromReceipt adds the changes of a timer, of which one run depends on the receipt that the draft corrects.
+func (d *decider) recountFromReceipt(e *Entry, name string, run int) error {
+	timer := d.draftTimer(e, name)
 	change := sla.Change{
-		Timer:     t.Name,
+		Timer:     name,
 		Kind:      sla.Backdate,
-		OldDue:    t.Due,
-		OldTarget: t.Target,
-		Due:       t.Due,
-		Target:    t.Target,
+		OldDue:    timer.Due,
+		OldTarget: timer.Target,
+		FirstDue:  timer.FirstDue,
+		Due:       timer.Due,
+		Target:    timer.Target,
 	}
 
-	t.MoveFirstStart(e.Gap.From)
-	dates, err := d.recount(t, d.c.State)
+	firstStarted := timer.FirstStarted
+	d.c.moveToReceipt(timer, e)
+	dates, err := d.recount(timer, d.c.State)
 	if err != nil {
 		return err
 	}
-	// An earlier receipt may only cost the office time, so no date moves later. A later run counts from its own start,
-	// and an "until" limit ends on the date of its field, so the receipt does not affect their due dates.
-	change.FirstDue = calendar.Sooner(dates.First, t.FirstDue)
-	if t.Run == 1 && t.Limit.Until == "" {
-		change.Due = calendar.Sooner(dates.Due, t.Due)
-		change.Target = calendar.Sooner(dates.Target, t.Target)
+	if !timer.FirstStarted.Equal(firstStarted) {
+		change.FirstDue = e.dueByReceipt(timer.FirstDue, dates.First)
+	}
+	// A later run counts from its own start, and an "until" limit ends on the date of its field, so the receipt does not
+	// affect their due dates.
+	if timer.Run == run && timer.Limit.Until == "" {
+		change.Due = e.dueByReceipt(timer.Due, dates.Due)
+		change.Target = e.dueByReceipt(timer.Target, dates.Target)
+		change.Later = isLater(change.Due, timer.Due) || (e.PostponesReceipt() && timer.Paused())
+		change.DueAhead = change.Later && isLater(change.Due, e.At)
 	}
 
 	e.TimerChanges = append(e.TimerChanges, change)
-	return d.backdatePastLimits(e, t)
+	if err := d.recountPastLimits(e, timer, run); err != nil {
+		return err
+	}
+	if name != totalName(d.m) || !timer.Active || change.Due.Equal(change.OldDue) || d.isEdition4() {
+		return nil
+	}
+	return d.refitRest(e, change.Due)
 }
 
-// backdatePastLimits adds the recount of the limits of run 1 that were replaced before the receipt was stated.
-// Otherwise a restart or an extension would hide that they had run out.
-func (d *decider) backdatePastLimits(e *Entry, t *sla.Timer) error {
+// refitRest lets a current step that has the rest of the total end on the total's corrected due date. The step stays
+// as it is during a pause, and if the total had run out before it began.
+func (d *decider) refitRest(e *Entry, totalDue time.Time) error {
+	step := d.draftTimer(e, sla.Step)
+	limits := d.allowance(sla.Step).Limits
+	hasRest := step.LimitIndex < len(limits) && limits[step.LimitIndex].Limit.IsRest
+	if !hasRest || !step.Active || step.Paused() {
+		return nil
+	}
+
+	minutes := d.counter().WorkingMinutes(step.Started, totalDue)
+	for _, pause := range step.Pauses {
+		minutes -= d.counter().WorkingMinutes(pause.From, calendar.Sooner(pause.To, totalDue))
+	}
+	if minutes < 1 {
+		return nil
+	}
+
+	step.Limit = sla.Limit{Limit: calendar.Limit{N: minutes, Unit: calendar.WorkingMinute}}
+	dates, err := d.recount(step, d.c.State)
+	if err != nil {
+		return err
+	}
+	e.TimerChanges = append(e.TimerChanges, sla.Change{
+		Timer:      sla.Step,
+		Kind:       sla.Correct,
+		Limit:      step.Limit,
+		LimitIndex: step.LimitIndex,
+		BaseLimit:  step.Limit,
+		OldDue:     step.Due,
+		OldTarget:  step.Target,
+		Due:        dates.Due,
+		Target:     dates.Target,
+		Later:      isLater(dates.Due, step.Due),
+	})
+	return nil
+}
+
+// dueByReceipt returns the recounted date if it has moved in the same direction as the receipt, and else the old one.
+// The two may have been counted under different calendars.
+func (e *Entry) dueByReceipt(old, recounted time.Time) time.Time {
+	if isLater(recounted, old) == e.PostponesReceipt() {
+		return recounted
+	}
+	return old
+}
+
+// recountPastLimits adds the recount of the limits of a run that were replaced before the receipt was stated.
+// Otherwise a restart or an extension would hide whether they had run out.
+func (d *decider) recountPastLimits(e *Entry, t *sla.Timer, run int) error {
 	for i := range t.Past {
 		past := &t.Past[i]
-		if past.Run != 1 || past.Limit.Until != "" {
+		if past.Run != run || past.Limit.Until != "" {
 			continue
 		}
 
-		due, err := d.counter().Due(past.Timer())
+		recounted, err := d.counter().Due(past.Timer())
 		if err != nil {
 			return err
 		}
-		if isLater(past.Due, due) {
-			recount := sla.Change{Timer: t.Name, Kind: sla.Recount, Run: 1, Past: i + 1, OldDue: past.Due, Due: due}
+		if due := e.dueByReceipt(past.Due, recounted); !due.Equal(past.Due) {
+			recount := sla.Change{Timer: t.Name, Kind: sla.Recount, Run: run, Past: i + 1, OldDue: past.Due, Due: due}
 			e.TimerChanges = append(e.TimerChanges, recount)
 		}
 	}
@@ -393,8 +518,10 @@ func postOf(m *procedure.Machine, org *organisation.View, officer string, roles 
 }
 
 var (
-	labelReceivedAt = i18n.T("When the case was received")
+	labelReceivedAt       = i18n.T("When the case was received")
+	labelEitherReceivedAt = i18n.T("When the application or the supplement was received")
 
+	textSameReceipt      = i18n.T("that time of receipt is recorded already")
 	textReceiptTooLate   = i18n.T("the case has ended, so its time of receipt cannot be changed unless the case is reopened first")
 	textReceiptOfChild   = i18n.T("a child case counts from when it was requested; state the earlier receipt in its parent if needed")
 	textNeverRan         = i18n.T("the district has never run that version")
@@ -411,4 +538,8 @@ func textNotEarlier(arrived string) i18n.Text {
 
 func textBeforeCalendar(first string) i18n.Text {
 	return i18n.T("the calendar begins on %s; check the year", first)
+}
+
+func textAfterEntry(opened string) i18n.Text {
+	return i18n.T("nothing can have been received after it was entered; state a time up to %s for the application or, for a supplement, one between its request and its entry", opened)
 }

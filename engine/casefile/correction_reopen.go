@@ -180,6 +180,11 @@ func (d *decider) restore(e *Entry, before *Case) error {
 			return err
 		}
 	}
+	if d.c.fold.hasPostponedReceipt { // the snapshot has brought the lifted expiries back
+		if err := d.liftCorrected(); err != nil {
+			return err
+		}
+	}
 	return d.followMissedExtension(now)
 }
 
@@ -246,18 +251,21 @@ func (d *env) checkSupply(e *Entry, before *Case) error {
 }
 
 // supplyBounds returns when, at the earliest and at the latest, the wait of a case may be stated to
-// have ended. A wait that was suspended or handed back counts from when it last resumed.
+// have ended.
 func (d *env) supplyBounds(c *Case, now time.Time) (from, until time.Time) {
-	from = c.Visit.Started
-	if n := len(c.Visit.Pauses); n > 0 {
-		from = c.Visit.Pauses[n-1].To
-	}
-
 	until = now
 	if due := d.correctedWaitDue(c, now); !due.IsZero() && due.Before(now) {
 		until = due
 	}
-	return from, until
+	return c.waitingSince(), until
+}
+
+// waitingSince returns when the current wait began or, if it was suspended or handed back, when it last resumed.
+func (c *Case) waitingSince() time.Time {
+	if n := len(c.Visit.Pauses); n > 0 {
+		return c.Visit.Pauses[n-1].To
+	}
+	return c.Visit.Started
 }
 
 // correctedWaitDue returns when the wait of a case ends under the calendar in force, which may have been corrected
@@ -344,6 +352,8 @@ func (c *Case) correctBeforeEnding(e *Entry) {
 // snapshot gets what the correction replaces in it and, as a rule, what is new to the case. What the case has and the
 // snapshot lacks came with an entry that restoring the snapshot cancels, so its correction is dropped with it.
 func (c *Case) correctSnapshot(snapshot *Case, e *Entry) {
+	c.correctMoves(snapshot.fold.moves, e)
+
 	// Two kinds of new values are not added. Those about the handover of the result describe what restoring the
 	// snapshot undoes. Those that a child adds to its answer would stay behind when that answer is taken back.
 	isFromChild := e.Actor == Engine // takePassed records a child's correction under this actor

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/sla"
@@ -213,8 +214,8 @@ func (d *env) checkWaitStays(e *Entry) error {
 // mayBringDateForward reports whether a corrected date is due before the one that the case has, or has a due time
 // that cannot be computed.
 func (d *env) mayBringDateForward(date *Datum) bool {
-	oldDue, _ := d.valueDue(d.c.Value(date.Name))
-	newDue, err := d.valueDue(date.Value)
+	oldDue, _ := d.valueDue(d.c.Value(date.Name), calendar.Ending{})
+	newDue, err := d.valueDue(date.Value, calendar.Ending{})
 	if err != nil {
 		return true
 	}
@@ -250,14 +251,20 @@ func (d *decider) chooseLimitAgain(entry *Entry, name string) error {
 	if !choosesOtherLimit && !correctsUntilDate {
 		return nil
 	}
+
+	var base sla.Limit
 	if choosesOtherLimit {
+		if !timer.Balance.IsZero() {
+			limit = d.counter().LeftOf(limit, timer.Balance)
+			base = limit
+		}
 		timer.Limit, err = d.withExtensions(limit, timer)
 		if err != nil {
 			return err
 		}
 		timer.LimitIndex = newIndex
 	}
-	return d.addCorrectedLimit(entry, timer, sla.Limit{}, oldDue)
+	return d.addCorrectedLimit(entry, timer, base, oldDue)
 }
 
 func isShare(l procedure.GuardedLimit) bool { return l.Limit.IsShare() }
@@ -294,6 +301,7 @@ func (d *decider) chooseShareAgain(entry *Entry) error {
 	}
 
 	base := d.allowedOf(share, d.draftTimer(entry, total), d.c.Visit.Started)
+	base = d.counter().LeftOf(base, d.c.Visit.Balance)
 	step := d.draftTimer(entry, sla.Step)
 	oldDue, err := d.counter().LimitDue(step.Limit, step.Started, nil)
 	if err != nil {
@@ -309,7 +317,7 @@ func (d *decider) chooseShareAgain(entry *Entry) error {
 
 // addCorrectedLimit adds to the draft the change that gives a timer its corrected limit. timer is a copy that has that
 // limit already. oldDue is the due date that the former limit and the uncorrected values give, without pauses. base
-// is what a share of the total gives without extensions, and is zero for a limit that the procedure states.
+// is what a share or a balance gives without extensions, and is zero for a limit that the procedure states.
 func (d *decider) addCorrectedLimit(entry *Entry, timer *sla.Timer, base sla.Limit, oldDue time.Time) error {
 	newDue, err := d.counter().LimitDue(timer.Limit, timer.Started, nil)
 	if err != nil {

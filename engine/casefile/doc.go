@@ -60,6 +60,9 @@ package casefile
 // RulesEdition is the edition of the rules in this package. Every entry records it.
 //
 // Once an edition is released, a change that would decide any command differently needs a new edition, and
-// [DecideUnder] must keep the old one for audits. Lower editions than this one were written by incompatible
-// releases, and are never decided.
-const RulesEdition = 4
+// [DecideUnder] must keep the old one for audits.
+const RulesEdition = 5
+
+// FirstRulesEdition is the edition of release 0.4.0. Lower ones were written by incompatible releases, and are never
+// decided.
+const FirstRulesEdition = 4

@@ -95,11 +95,9 @@ func TestAnEmptyEntryHasBytesToo(t *testing.T) {
 // an earlier version must read, fold and decide the same.
 func TestGoldenJournal(t *testing.T) {
 	const file = "testdata/golden/story.txt"
-	w := newScenario(t)
 	var got strings.Builder
 	var prev [32]byte
-	for i := range w.journal {
-		e := w.journal[i]
+	for _, e := range journalUnder(t, FirstRulesEdition, newScenario(t)) {
 		e.Calendar = "weekdays" // its hash, and those of the procedure, are kept elsewhere
 		if e.Opening != nil {
 			o := *e.Opening
@@ -122,6 +120,27 @@ func TestGoldenJournal(t *testing.T) {
 	if got.String() != string(want) {
 		t.Errorf("the journal reads otherwise than in %s; if that is meant, run with -update and say why", file)
 	}
+}
+
+// journalUnder returns the journal that the commands of a case give under an edition of the rules.
+func journalUnder(t *testing.T, edition int, w *world) (journal []Entry) {
+	c := &Case{ID: w.c.ID, District: w.c.District, Applicant: w.c.Applicant}
+	for i := range w.journal {
+		cmd := CommandOf(w.m, c, &w.journal[i])
+		var decision Decision
+		rules := env{edition: edition, m: w.m, cal: w.cal, org: w.org, c: c, cmd: cmd}
+		if err := decide(rules, w.journal[i].At, &decision); err != nil {
+			t.Fatalf("deciding entry %d under edition %d: %v", i+1, edition, err)
+		}
+
+		for _, e := range decision.Entries {
+			if err := Apply(c, &e); err != nil {
+				t.Fatal(err)
+			}
+			journal = append(journal, e)
+		}
+	}
+	return journal
 }
 
 // newScenario returns a journal with an entry of nearly every kind.

@@ -358,14 +358,17 @@ func (d *env) runsAlike(was, is *procedure.Timer, to *procedure.Machine) bool {
 	// impossible while it is in a step that stops the declared timer, because stopping takes precedence over starting.
 	timer := d.c.DeclaredTimer(was.Name)
 	isBetweenRuns := timer != nil && !timer.Active && !slices.Contains(was.Stops, d.c.State)
-	return !isBetweenRuns || areSame(was.Starts, is.Starts)
+	startsAlike := areSame(was.Starts, is.Starts) && slices.Equal(was.StartMoves, is.StartMoves)
+	return !isBetweenRuns || startsAlike
 }
 
-// hasPassedStartOf reports whether the case has been where a timer starts. One that names no state starts with the
-// opening.
+// hasPassedStartOf reports whether the case has been where a timer starts, or has made a move that starts it.
 func (d *env) hasPassedStartOf(timer *procedure.Timer) bool {
 	wasEntered := func(state string) bool { return countOf(d.c.StateCounts, state) > 0 }
-	return len(timer.Starts) == 0 || slices.ContainsFunc(timer.Starts, wasEntered)
+	wasMade := func(event string) bool { return countOf(d.c.EventCounts, event) > 0 }
+	return timer.StartsAtOpening() ||
+		slices.ContainsFunc(timer.Starts, wasEntered) ||
+		slices.ContainsFunc(timer.StartMoves, wasMade)
 }
 
 // dataObstacle requires the new version to know what the case has, and the case to have what the new

@@ -122,8 +122,16 @@ func (c *Case) renameStates(m StateMap) {
 			child.Name = m.Rename(child.Name)
 		}
 	}
+	for i := range c.fold.visits {
+		c.fold.visits[i].Step = m.Rename(c.fold.visits[i].Step)
+	}
 	for i := range c.fold.entered {
 		c.fold.entered[i].state = m.Rename(c.fold.entered[i].state)
+	}
+	for i := range c.fold.moves {
+		move := &c.fold.moves[i]
+		move.from = m.Rename(move.from)
+		move.to = m.Rename(move.to)
 	}
 
 	// The counts are sorted by name, so the list is built anew. A new name may have a count already, from a state

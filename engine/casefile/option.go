@@ -61,34 +61,30 @@ func Options(m *procedure.Machine, org *organisation.View, c *Case, now time.Tim
 		return []Option{optionOf(m, c, m.Open)}
 	case c.Ended():
 		return nil
-	case c.Suspended():
-		return optionsWhileSuspended(m, c, now)
 	}
 
 	for _, mv := range m.State(c.State).Moves {
 		isOnlyOffices := len(mv.By) == 1 && isLeftToOffice(m, c, mv)
-		if isManual(mv) && !isUsedUp(c, mv) && !isOnlyOffices {
+		awaitsResumption := c.Suspended() && !m.Withdraws(mv)
+		if isManual(mv) && !isUsedUp(c, mv) && !isOnlyOffices && !awaitsResumption {
 			list = append(list, optionOf(m, c, mv))
 		}
 	}
 	return appendBuiltins(list, m, org, c, now)
 }
 
-// optionsWhileSuspended is Options for a suspended case, which can make no move.
-func optionsWhileSuspended(m *procedure.Machine, c *Case, now time.Time) (list []Option) {
-	if c.mayTakeBack(now) {
-		list = append(list, builtinOption(EventTakeBack))
-	}
-
-	// Whoever may suspend the case may also resume it.
+// resumeOption returns the option that resumes a suspended case; see authoriseResume.
+func resumeOption(m *procedure.Machine, c *Case) Option {
 	resume := builtinOption(EventResume)
 	resume.By = c.suspendingMove(m.State(c.State)).By
-	return append(list, builtinOption(EventNote), resume)
+	if slices.Contains(resume.By, procedure.ByHolder) {
+		resume.By = append(slices.Clone(resume.By), ByHead)
+	}
+	return resume
 }
 
-// appendBuiltins appends the everyday built-in events that apply to an open case which is not suspended. Corrections
-// and supervising commands are listed by correctionOptions and supervisionOptions. It leaves out EventErase and
-// EventAnswer too.
+// appendBuiltins appends the everyday built-in events that apply to an open case. Corrections and supervising commands
+// are listed by correctionOptions and supervisionOptions. It leaves out EventErase and EventAnswer too.
 func appendBuiltins(list []Option, m *procedure.Machine, org *organisation.View, c *Case, now time.Time) []Option {
 	add := func(event string) { list = append(list, builtinOption(event)) }
 	if c.mayTakeBack(now) {
@@ -104,6 +100,9 @@ func appendBuiltins(list []Option, m *procedure.Machine, org *organisation.View,
 		add(EventRelease)
 	}
 	add(EventAssign)
+	if c.Suspended() {
+		return append(list, builtinOption(EventNote), resumeOption(m, c))
+	}
 
 	if c.Supplied { // the requested documents have ended a wait, and the holder may reject one as the wrong document
 		add(EventHandBack)
@@ -151,8 +150,7 @@ func isUsedUp(c *Case, mv *procedure.Move) bool {
 // exhaustedOptions lists, for an open case that is not suspended, what Options omits but a person may look for: moves
 // made as often as allowed, and taking back their own recent move if it was final at once.
 func exhaustedOptions(m *procedure.Machine, c *Case, actor string, now time.Time) (list []Option) {
-	// Options offers the moves of a state only in an open case that is not suspended. In any other, a missing move
-	// needs no explanation of its own.
+	// In a case on which nobody can work, a missing move needs no explanation of its own.
 	if !c.Started() || c.Ended() || c.Suspended() {
 		return nil
 	}

@@ -23,7 +23,7 @@ var (
 // Fixed reasons. Those that take arguments follow as functions.
 var (
 	textNotOpened    = i18n.T("the case was never opened; open it first")
-	textSuspended    = i18n.T("the case is suspended; you can only add a note or resume it")
+	textSuspended    = i18n.T("the case is suspended; resume it first")
 	textSupplied     = i18n.T("all requested documents have been supplied")
 	textUnclaimed    = i18n.T("nobody has claimed the case, so there is nothing to release")
 	textNoReceiver   = i18n.T("there is no other unit to forward the case to")

@@ -30,6 +30,8 @@ type alarm struct {
 	rank  rank
 	name  string // timer, visit or event
 	timer *sla.Timer
+	// isPromise means that an expiry or a warning is about the timer's promised date.
+	isPromise bool
 	// For a warning: its index in the procedure's list, and whether it comes after the due.
 	warningIndex int
 	isReminder   bool
@@ -52,7 +54,7 @@ func (a *alarm) before(b *alarm) bool {
 }
 
 // nextAlarm returns the earliest alarm. Its rank is rankNone if there is none. Callers that check a migration or the
-// taking back of a move clear withWarnings, because a warning or reminder that would follow does no harm.
+// taking back of a move clear withWarnings, because a warning, a reminder or a broken promise makes nobody late.
 func (d *decider) nextAlarm(withWarnings bool) (alarm, error) {
 	first := alarm{}
 	if !d.c.Started() || d.c.Ended() {
@@ -75,6 +77,11 @@ func (d *decider) nextAlarm(withWarnings bool) (alarm, error) {
 			continue
 		}
 		if err := offerTimer(timer, d.m.Timer(timer.Name).WarnAt); err != nil {
+			return alarm{}, err
+		}
+	}
+	if withWarnings {
+		if err := d.offerPromiseAlarm(&first); err != nil {
 			return alarm{}, err
 		}
 	}
@@ -149,7 +156,7 @@ func (f *foldState) hasWarned(t *sla.Timer, index int) (forDue, inRun bool) {
 		passed := &f.deadlines[i]
 		isWarningOfRun := passed.kind == Warned && passed.Timer == t.Name && passed.Run == t.Run
 		if isWarningOfRun && passed.WarningIndex == index {
-			inRun = true
+			inRun = inRun || passed.Class != PromiseAhead
 			forDue = forDue || passed.Due.Equal(t.Due)
 		}
 	}

@@ -14,7 +14,9 @@ import (
 func (d *decider) counter() sla.Counter { return sla.Counter{Calendar: d.cal, Fields: d} }
 
 // FieldDue implements [sla.Fields].
-func (d *decider) FieldDue(field string) (time.Time, error) { return d.valueDue(d.facts.Value(field)) }
+func (d *decider) FieldDue(field string, ending calendar.Ending) (time.Time, error) {
+	return d.valueDue(d.facts.Value(field), ending)
+}
 
 // terms returns what the procedure and the district say about a timer. state is the state of a visit.
 func (d *decider) terms(t *sla.Timer, state string) sla.Terms {
@@ -34,13 +36,13 @@ func (d *decider) recount(t *sla.Timer, state string) (sla.Dates, error) {
 }
 
 // valueDue returns when a date or instant value is due, or zero for any other value.
-func (d *env) valueDue(v procedure.Value) (time.Time, error) {
+func (d *env) valueDue(v procedure.Value, ending calendar.Ending) (time.Time, error) {
 	switch v.Type {
 	case procedure.Instant:
 		return v.Time, nil
 	case procedure.Date:
 		date, _ := calendar.ParseDate(v.Text)
-		return sla.Counter{Calendar: d.cal}.DateDue(date)
+		return sla.Counter{Calendar: d.cal}.DateDue(date, ending)
 	}
 	return time.Time{}, nil
 }
@@ -108,17 +110,18 @@ func declaredLimit(allowance *procedure.Allowance, t *sla.Timer, kept sla.Limit,
 // states, each sorted by name.
 func (d *env) tightenedLimits() []TightenedLimit {
 	var list []TightenedLimit
-	add := func(name string) {
+	add := func(name string, ending calendar.Ending) {
 		for i, item := range d.view.Tightened(d.m.Name, name) {
+			item.Limit.Ending = ending
 			list = append(list, TightenedLimit{Name: name, LimitIndex: i, Limit: item.Limit})
 		}
 	}
 
 	for _, timer := range d.m.Timers {
-		add(timer.Name)
+		add(timer.Name, timer.Ending)
 	}
 	for _, state := range d.m.States {
-		add(state.Name)
+		add(state.Name, calendar.Ending{})
 	}
 	return list
 }

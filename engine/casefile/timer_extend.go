@@ -281,7 +281,9 @@ func (d *decider) stepLimit(
 		// without a due date, such as a paused one, gives the search below no time to reach.
 		t := d.draftTimer(e, timer.Name)
 		isLonger := t.Active && t.Limit.N > limit.N && !t.Due.IsZero()
-		if !isLonger || d.baseLimit(t) != declared {
+		asTimer := declared
+		asTimer.Ending = timer.Ending // a step cannot declare one
+		if !isLonger || d.baseLimit(t) != asTimer {
 			continue
 		}
 

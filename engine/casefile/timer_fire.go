@@ -75,12 +75,20 @@ func (d *decider) fire(a *alarm) error {
 	return d.recordDeadline(a)
 }
 
-// recordDeadline records that a due date, a target or a warning has passed.
+// recordDeadline records that a due date, a promised date, a target or a warning has passed.
 func (d *decider) recordDeadline(a *alarm) error {
 	e := d.draftAlarm(a, Expired)
 	e.Deadline = DeadlineEvent{Timer: a.timer.Name, Run: a.timer.Run, Due: a.timer.Due}
 
 	switch {
+	case a.isPromise:
+		e.Deadline.Due = a.timer.Promised
+		e.Deadline.Class = PromiseBroken
+		if a.rank == rankWarning {
+			e.Kind = Warned
+			e.Deadline.WarningIndex = a.warningIndex
+			e.Deadline.Class = PromiseAhead
+		}
 	case a.rank == rankTarget:
 		e.Kind = TargetMissed
 		e.Deadline.Due = a.timer.Target

@@ -179,7 +179,7 @@ func (d *env) passedDateDue(t *sla.Timer) (time.Time, error) {
 		return t.Due, nil
 	}
 
-	due, err := sla.Counter{Calendar: d.cal}.DateDue(day)
+	due, err := sla.Counter{Calendar: d.cal}.DateDue(day, t.Limit.Ending)
 	return calendar.Later(t.Due, due), err
 }
 
@@ -187,7 +187,7 @@ func (d *env) passedDateDue(t *sla.Timer) (time.Time, error) {
 func (f *foldState) hasOwnExpiry(t *sla.Timer) bool {
 	for i := range f.deadlines {
 		passed := &f.deadlines[i]
-		isExpiryOfRun := passed.kind == Expired && passed.Timer == t.Name && passed.Run == t.Run
+		isExpiryOfRun := passed.isLimitExpiry() && passed.Timer == t.Name && passed.Run == t.Run
 		if isExpiryOfRun && t.PastLimitOf(passed.Run, passed.seq) == nil {
 			return true
 		}

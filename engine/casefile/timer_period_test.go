@@ -20,7 +20,7 @@ states:
   work:
     owner: desk
     duty: Examine
-    within: as legal
+    within: 28 days
     moves:
       object: {title: Take an objection, when: "!clocks.comment.expired"}
       prolong: {title: Allow more comments, at_most: 1, extends: {comment: 7 days}}

@@ -9,6 +9,68 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
+// Promised returns the date that an apology has promised for the result. It is zero unless that is later than the due
+// date, which is not known during a pause that began with time left.
+func (c *Case) Promised() time.Time {
+	timer := c.ResultTimer()
+	if timer == nil {
+		return time.Time{}
+	}
+
+	isDueDeferred := timer.Paused() && timer.Due.IsZero()
+	if isDueDeferred || !timer.Promised.After(timer.Due) {
+		return time.Time{}
+	}
+	return timer.Promised
+}
+
+// offerPromiseAlarm offers the next warning or the expiry of the promised date. A pause defers both.
+func (d *decider) offerPromiseAlarm(first *alarm) error {
+	fold := &d.c.fold
+	timer := d.c.ResultTimer()
+	promised := d.c.Promised()
+	if promised.IsZero() || timer.Paused() || !fold.watchesPromise {
+		return nil
+	}
+
+	// The promise is counted as a limit that lasts until a date. Each new date gets its own warnings.
+	promise := sla.Timer{Name: timer.Name, Run: timer.Run, Limit: sla.Limit{Until: "promised"}, Due: promised}
+	promise.Expired = slices.ContainsFunc(fold.deadlines, func(passed passedDeadline) bool {
+		return passed.Class == PromiseBroken && passed.Due.Equal(promised)
+	})
+	given := func(index int) (forDue, inRun bool) {
+		forDue, _ = fold.hasWarned(&promise, index)
+		return forDue, false
+	}
+
+	next, err := d.counter().NextAlarm(&promise, promiseWarnings(d.m.Timer(timer.Name)), given, fold.notBefore)
+	if err != nil {
+		return err
+	}
+	if next.Kind == sla.NoAlarm {
+		return nil
+	}
+
+	d.offer(first, alarm{
+		at:           next.At,
+		rank:         rankOfAlarm[next.Kind],
+		name:         timer.Name,
+		timer:        timer,
+		isPromise:    true,
+		warningIndex: next.Warning,
+	})
+	return nil
+}
+
+// promiseWarnings returns those warnings of a timer that count back from a date, or else one a working day ahead.
+func promiseWarnings(timer *procedure.Timer) []sla.Warning {
+	warnings := slices.DeleteFunc(slices.Clone(timer.WarnAt), func(w sla.Warning) bool { return w.Percent > 0 || w.After })
+	if len(warnings) == 0 {
+		return []sla.Warning{{Limit: calendar.Limit{N: 1, Unit: calendar.WorkingDay}}}
+	}
+	return warnings
+}
+
 // promiseDate sets the promised date of every active timer if the move issues an apology for a delay and gives a date.
 func (d *env) promiseDate(e *Entry, way route) error {
 	if !way.issues(procedure.Apology) {
@@ -47,7 +109,7 @@ func promisedDatum(data []Datum, needs func(name string) bool) *Datum {
 // promisedTime returns when a promised date is due. It refuses one beyond the calendar, because the apology would
 // then promise nothing, and its slip would repeat the date that is being missed.
 func (d *env) promisedTime(date *Datum) (time.Time, error) {
-	promised, err := d.valueDue(date.Value)
+	promised, err := d.valueDue(date.Value, calendar.Ending{})
 	if err != nil {
 		return time.Time{}, err
 	}

@@ -169,6 +169,7 @@ type recordedRun struct {
 	calendar string    // the version under which it was last counted
 	end      time.Time // zero while it lasts
 	isWait   bool      // it is a visit in which the case waited
+	stays    []*Entry  // of a visit: the moves that stayed in its state
 
 	// isUnknown means that the tried version has no such state or timer, or a limit that the journal cannot determine.
 	// WouldBeLate then equals WasLate.
@@ -223,6 +224,11 @@ func (r *recounter) step(e *Entry) error {
 	}
 	for i := range e.TimerChanges {
 		r.noteChange(e, &e.TimerChanges[i])
+	}
+	if e.Kind == Stayed || e.Kind == Suspended {
+		if visit := r.run(&r.c.Visit); visit != nil {
+			visit.stays = append(visit.stays, e)
+		}
 	}
 
 	// The journal shows a run as late by an expiry that stands, unless only a wait ran out. A lift cancels one expiry.
@@ -418,10 +424,13 @@ func (r *recounter) inherit(e *Entry, change *sla.Change) {
 	r.choose(run, e, declared.UnextendedLimit())
 }
 
-// noteRecount counts a finished run under the calendar of the entry that recounts it.
+// noteRecount counts a finished run under the calendar of the entry that recounts it, and from its time of receipt.
 func (r *recounter) noteRecount(e *Entry, change *sla.Change) {
 	if run := r.run(&sla.Timer{Name: change.Timer, Run: change.Run}); run != nil {
 		run.calendar = e.Calendar
+		if e.Kind == ReceivedEarlier && e.Rules > FirstRulesEdition {
+			r.c.moveToReceipt(&run.timer, e)
+		}
 	}
 }
 
@@ -467,6 +476,7 @@ func allowanceIn(m *procedure.Machine, run *recordedRun) *procedure.Allowance {
 func (r *recounter) drop(isUndone func(seq int64) bool) {
 	r.runs = slices.DeleteFunc(r.runs, func(run *recordedRun) bool { return isUndone(run.seq) })
 	for _, run := range r.runs {
+		run.stays = slices.DeleteFunc(run.stays, func(e *Entry) bool { return isUndone(e.Seq) })
 		run.overdues = slices.DeleteFunc(run.overdues, isUndone)
 		run.extensions = slices.DeleteFunc(run.extensions, func(x extension) bool { return isUndone(x.seq) })
 	}
@@ -489,16 +499,15 @@ func (r *recounter) runOverVisits(index int) {
 		}
 
 		if run == nil {
-			// A timer that names no starting state starts with the opening, which is entry 1.
-			startsAtOpening := len(declared.Starts) == 0 && visit.seq == 1
-			if !startsAtOpening && !slices.Contains(declared.Starts, visit.State) {
+			start := startDuring(visit, declared)
+			if start.IsZero() {
 				continue
 			}
 			// The journal may lack this timer, so the run gets the extensions of the recorded runs of timers that
 			// started with this visit or later.
 			run = &recordedRun{
 				RecountedRun: RecountedRun{Timer: declared.Name},
-				timer:        sla.Timer{Started: visit.timer.Started},
+				timer:        sla.Timer{Started: start},
 				tried:        visit.timerLimits[index],
 				extensions:   timerExtensionsSince(recorded, visit.seq),
 			}
@@ -509,6 +518,20 @@ func (r *recounter) runOverVisits(index int) {
 		run.calendar = visit.calendar
 		run.end = visit.end
 	}
+}
+
+// startDuring returns when a visit would have started a declared timer, or zero.
+func startDuring(visit *recordedRun, timer *procedure.Timer) time.Time {
+	startsAtOpening := timer.StartsAtOpening() && visit.seq == 1
+	if startsAtOpening || slices.Contains(timer.Starts, visit.State) {
+		return visit.timer.Started
+	}
+	for _, stay := range visit.stays {
+		if slices.Contains(timer.StartMoves, stay.Event) {
+			return stay.EffectiveAt()
+		}
+	}
+	return time.Time{}
 }
 
 // timerExtensionsSince returns the extensions of the runs of all timers that started with the given entry or later.

@@ -31,7 +31,7 @@ func (r *recounter) judge(run *recordedRun, end time.Time) (time.Time, error) {
 	// run of a timer, which is never a wait.
 	if r.m != nil {
 		state := r.m.State(run.State)
-		limit = run.tried
+		limit = r.counter().LeftOf(run.tried, timer.Balance)
 		isWait = state != nil && !state.Works()
 	}
 	isPeriod := r.m != nil && r.m.IsPeriod(run.Timer) // only in the tried version, or the run would not be here
@@ -53,7 +53,7 @@ func (r *recounter) judge(run *recordedRun, end time.Time) (time.Time, error) {
 	}
 
 	if limit.Until != "" {
-		due, err := r.valueDue(run.date)
+		due, err := r.valueDue(run.date, limit.Ending)
 		if err != nil {
 			return time.Time{}, err
 		}
@@ -114,7 +114,7 @@ func (r *recounter) judgeSuperseded(run *recordedRun) error {
 			continue
 		}
 
-		due, err := r.dueWithExtensions(run, earlier.limit)
+		due, err := r.dueWithExtensions(run, r.counter().LeftOf(earlier.limit, run.timer.Balance))
 		if err != nil {
 			return err
 		}

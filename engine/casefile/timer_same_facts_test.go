@@ -46,7 +46,7 @@ states:
   approve:
     owner: desk
     duty: Duyệt | Approve
-    within: as legal
+    within: 5 working days
     moves:
       sign: {title: Ký | Sign, issues: result, to: collect}
   asked:

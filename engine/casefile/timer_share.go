@@ -66,6 +66,7 @@ func (d *env) officeMinutesOfTotal(total *sla.Timer) int64 {
 
 // PublishedTime returns the time that the procedure publishes for the current step of a case, if that is a share of
 // the total. Otherwise it is zero. The step's own limit is the time that the case allows, which may be less.
+// Earlier visits are taken off it. A request for what they have left has no published times.
 //
 // isExcused reports that no officer is responsible for the difference: the published rows add up to more than
 // the total, or the row has no time of its own.
@@ -76,7 +77,7 @@ func PublishedTime(m *procedure.Machine, c *Case) (published calendar.Limit, isE
 		return calendar.Limit{}, false
 	}
 	share := state.Within.Limits[c.Visit.LimitIndex].Limit
-	if !share.IsShare() {
+	if !share.IsShare() || c.Balance.Used > 0 {
 		return calendar.Limit{}, false
 	}
 
@@ -87,7 +88,8 @@ func PublishedTime(m *procedure.Machine, c *Case) (published calendar.Limit, isE
 	}
 
 	// As in allowedOf, a share gives at least one minute, even if it is the rest of a total that counts as zero.
-	published = calendar.Limit{N: max(share.PublishedMinutes(total), 1), Unit: calendar.WorkingMinute}
+	minutes := share.PublishedMinutes(total) - c.Visit.Balance.Used
+	published = calendar.Limit{N: max(minutes, 1), Unit: calendar.WorkingMinute}
 	isExcused = share.IsRest || share.Of > total.OfficeMinutes()
 	return published, isExcused
 }

@@ -87,7 +87,7 @@ func (missingApology) findLate(s *search, e *history.Entry, promise *sla.Change)
 		return
 	}
 
-	// A day that was closed afterwards may have made the apology timely.
+	// A day that was closed afterwards, or a later time of receipt, may have made the apology timely.
 	cal, due := s.correctedDue(e, promise.Timer, promise.Due)
 	if cal.DateOf(e.At) < cal.DueDate(due) {
 		return
@@ -99,12 +99,12 @@ func (missingApology) findLate(s *search, e *history.Entry, promise *sla.Change)
 	}
 }
 
-// correctedDue returns the due date that a timer had at an entry, as postponed by the closures that were entered since,
-// and the calendar that gave it.
+// correctedDue returns the due date that a timer had at an entry, as postponed since by closures or by a corrected time
+// of receipt, and the calendar that gave it.
 func (s *search) correctedDue(e *history.Entry, timer string, due time.Time) (*calendar.Calendar, time.Time) {
 	cal := e.DayCalendar
 	for _, later := range s.Entries[e.Seq:] {
-		if later.Kind != casefile.Recomputed {
+		if later.Kind != casefile.Recomputed && !later.PostponesReceipt() {
 			continue
 		}
 		// OldDue tells whether the change is about this due date, and not about one that a restart or an extension has

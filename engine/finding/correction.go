@@ -20,7 +20,7 @@ type Corrections struct {
 	Corrected       int    `json:"corrected"`        // how often values or documents were replaced
 	Voided          int    `json:"voided"`           // how many cases were voided
 	Reopened        int    `json:"reopened"`         // how often a case was reopened
-	ReceivedEarlier int    `json:"received_earlier"` // how often an earlier receipt was recorded
+	ReceivedEarlier int    `json:"received_earlier"` // how often a time of receipt was corrected
 	Alone           int    `json:"alone"`            // how many of all these the most senior head made without confirmation
 }
 

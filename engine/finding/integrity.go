@@ -87,7 +87,7 @@ func (d dueMoved) findPostponement(
 	case change.Later: // set by a correction or a migration, and postpones has ruled out migrations
 		found.Condition = postponedByCorrection
 		found.Steps = decidingFields(entry)
-	case entry.Before.DeclaredTimer(change.Timer).Expired:
+	case entry.Before.DeclaredTimer(change.Timer).Expired && !search.isInTimeByReceipt(entry, change.Timer):
 		found.Condition = postponedAfterExpiry
 	case found.Count > max(d.times, atMost(entry)):
 		found.Condition = postponedRepeatedly
@@ -107,6 +107,19 @@ func (d dueMoved) findPostponement(
 		found.To = entry.EffectiveAt()
 	}
 	search.report(entry, found)
+}
+
+// isInTimeByReceipt reports whether the limit that an entry replaced had not run out after all, because the receipt was
+// later than the case then said.
+func (s *search) isInTimeByReceipt(e *history.Entry, timer string) bool {
+	postponesReceipt := func(later history.Entry) bool { return later.PostponesReceipt() }
+	if !slices.ContainsFunc(s.Entries[e.Seq:], postponesReceipt) {
+		return false
+	}
+
+	final := s.Case.DeclaredTimer(timer)
+	wasInTime := func(past sla.PastLimit) bool { return past.Seq == e.Seq && !past.EndedLate() }
+	return final != nil && slices.ContainsFunc(final.Past, wasInTime)
 }
 
 // isActReported reports whether what an entry does to the figures has a finding already: of the current indicator, or
@@ -167,24 +180,21 @@ func (d dueMoved) findLateEntry(s *search) {
 	}
 
 	// If the receipt was corrected more than once, the last correction set the date, and so is the proof.
-	for _, e := range slices.Backward(s.Entries) {
-		if e.Kind == casefile.ReceivedEarlier {
-			s.report(&e, Finding{
-				Condition: enteredLate,
-				Cites:     []int64{openingSeq},
-				From:      received,
-				To:        entered,
-				Parties:   []Party{partyAtFault(&e)},
-			})
-			return
-		}
-	}
+	stated := s.StatedReceipts()
+	proof := stated[len(stated)-1]
+	s.report(proof, Finding{
+		Condition: enteredLate,
+		Cites:     []int64{openingSeq},
+		From:      received,
+		To:        entered,
+		Parties:   []Party{partyAtFault(proof)},
+	})
 }
 
 // isBacklog reports whether the case was received before its district began to use the procedure, so that nobody
 // answers for the time before its opening.
 func (s *search) isBacklog() bool {
-	return slices.ContainsFunc(s.Entries, func(e history.Entry) bool { return history.IsBacklogReceipt(e.Entry) })
+	return slices.ContainsFunc(s.StatedReceipts(), func(e *history.Entry) bool { return history.IsBacklogReceipt(e.Entry) })
 }
 
 // partyAtFault returns who made the mistake that an entry corrects.

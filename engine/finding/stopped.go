@@ -94,10 +94,9 @@ func (d clockStopped) findPause(search *search, entry *history.Entry, pauses []i
 // The finding is renewed each time the pause has doubled, so that it is not forgotten, and once more when it ends. Time
 // in which the desk was vacant does not count.
 //
-// The pause is measured until the case is resumed, or changes its state or its holder. The entries that lift a
-// suspension are among those, so the test of Suspended is a precaution.
+// Every entry that lifts a suspension ends the pause, so the test of Suspended is a precaution.
 func (d clockStopped) longPause(s *search, began *history.Entry, f Finding) (long Finding, isLong bool) {
-	pause := s.spanUntil(began, func(e *history.Entry) bool { return e.Kind == casefile.Resumed || e.IsArrival() })
+	pause := s.spanUntil(began, endsPause)
 	// A suspension with a due date has a limit from the procedure, and d.longest is only for those without one.
 	if !pause.state.Suspended() || !pause.state.Suspension.Due.IsZero() {
 		return Finding{}, false
@@ -120,6 +119,13 @@ func (d clockStopped) longPause(s *search, began *history.Entry, f Finding) (lon
 	}
 	f.Lost = runningTime(s.Calendar, f.From, f.To, vacancies)
 	return f, true
+}
+
+// endsPause reports whether an entry resumes a case, or changes its state or its holder. A change of officer within the
+// unit does not count, or it could hide a long suspension.
+func endsPause(e *history.Entry) bool {
+	isAssignment := e.Kind == casefile.Claimed || e.Kind == casefile.Released || e.Kind == casefile.Assigned
+	return e.Kind == casefile.Resumed || (e.IsArrival() && !isAssignment)
 }
 
 // spanUntil returns the span from an entry to the next one that ends it.

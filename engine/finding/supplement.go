@@ -194,9 +194,8 @@ func (s *search) receipt() (at time.Time, proof *history.Entry, earlier Party) {
 		return voided.Receipt, opening, lastHolder(voided)[0]
 	}
 
-	for i := len(s.Entries) - 1; i > 0; i-- {
-		e := &s.Entries[i]
-		if e.Kind == casefile.ReceivedEarlier && !history.IsBacklogReceipt(e.Entry) {
+	for _, e := range slices.Backward(s.StatedReceipts()) {
+		if !history.IsBacklogReceipt(e.Entry) {
 			return s.Case.Arrived, e, partyAtFault(e)
 		}
 	}

@@ -123,8 +123,9 @@ func TestAnOfficerIsToldWhatCannotWait(t *testing.T) {
 	_, err := notification.For(c.As(engine.Identity{District: "ward", Officer: "binh"})).SetSettings(t.Context(), notification.NotificationSettings{Topics: view.OfficerTopics, Language: i18n.EN})
 	Must(t, err)
 	id := c.OpenWithContact("")
+	c.expect(20*time.Second, "") // the visit costs a whole minute, so the step is still due on Tuesday after the return
 	c.Act(id, "pass", "an")
-	c.expect(time.Minute, "")
+	c.expect(20*time.Second, "")
 	c.Act(id, "back", "chi")
 	wantWords(t, c.expect(0, "an:returned")[0], "1 hồ sơ bị trả lại", "Phạm Chi trả lại", "https://ward.example/cases/ward-260302-0001")
 	c.Act(id, "pass", "binh")
@@ -133,7 +134,7 @@ func TestAnOfficerIsToldWhatCannotWait(t *testing.T) {
 	c.Act(id, engine.Claim, "binh")
 	c.Act(id, engine.Remind, "an")
 	wantWords(t, c.expect(0, "binh:reminder")[0], "Reminded by Nguyễn An")
-	c.expect(time.Hour, "")
+	c.expect(time.Hour+20*time.Second, "")
 
 	// Nothing goes out at night, and in the morning one notification has it all.
 	c.expect(10*time.Hour, "")
@@ -431,5 +432,30 @@ func TestAReturnedCaseIsToldLikeAnAssignedOne(t *testing.T) {
 	returned, assigned := toldTo("binh", false), toldTo("an", true)
 	if !slices.Equal(returned, assigned) || len(returned) < 2 || slices.ContainsFunc(returned, func(told string) bool { return !strings.HasPrefix(told, "binh") }) {
 		t.Errorf("of the returned case: %v\nof the assigned case: %v", returned, assigned)
+	}
+}
+
+// The result is due on Monday 9 March, and promised for Friday 13 March.
+func TestTheHolderOfALateCaseIsWarnedOfItsPromisedDate(t *testing.T) {
+	withApology := strings.NewReplacer(
+		"  size:", "  promised: {type: date, title: Ngày hẹn | New date}\n  size:",
+		"everywhere:", "everywhere:\n  sorry: {title: Xin lỗi | Sorry, needs: [reason, promised], at_most: 1, issues: apology}",
+	)
+	c := newNotifyingCity(t, withApology.Replace(ProcedureTexts["permit"]), nil)
+	id := c.OpenWithContact("")
+	c.Act(id, engine.Claim, "binh")
+	input := map[string]any{engine.Reason: "Bận", "promised": "2026-03-13"}
+	_, err := c.Do(t.Context(), id, engine.Command{Event: "sorry", Actor: "binh", Input: input})
+	Must(t, err)
+
+	Must(t, c.Advance(t.Context(), Monday.AddDate(0, 0, 10)))
+	c.Take()
+	warning := c.expect(24*time.Hour, "binh:due+digest")[0]
+	wantWords(t, warning, "Đã quá hạn", "Hẹn lại trả kết quả vào 17:00 thứ sáu 13/03")
+
+	listed := c.CaseOf("ward", id)
+	const want = "Result due 09/03; promised for 13/03/2026"
+	if got := listed.Standing(listed.Calendar, listed.AsOf.At).Due.EN; got != want {
+		t.Errorf("Standing().Due = %q, want %q", got, want)
 	}
 }

@@ -296,9 +296,11 @@ func (r *round) itemsOf(
 		}
 		items = append(items, pending...)
 
-		if due := listed.DueAt(now); r.isAboutToPass(due, listed.At, now) {
-			key := fmt.Sprintf("%s_due_%d", listed.ID, due.Unix())
-			items = append(items, keyedItem{workItem{Topic: view.TopicDue, Case: &listed.Case}, key})
+		for _, due := range []time.Time{listed.DueAt(now), deref(listed.Promised)} {
+			if r.isAboutToPass(due, listed.At, now) {
+				key := fmt.Sprintf("%s_due_%d", listed.ID, due.Unix())
+				items = append(items, keyedItem{workItem{Topic: view.TopicDue, Case: &listed.Case}, key})
+			}
 		}
 		if isMorning {
 			items = append(items, keyedItem{workItem: workItem{Topic: view.TopicDigest, Case: &listed.Case}})
@@ -476,10 +478,10 @@ func (r *round) pendingIn(ctx context.Context, listed *view.ListedCase, officer 
 				item.Remark = i18n.T("sent back by %s", d.OfficerAt(entry.Actor, entry.At)).In(officer.lang)
 			}
 		} else {
-			// The topic is TopicDue. The warning is obsolete if a later entry has lifted it, if the case is late by now,
-			// or if the due date has moved. After a restore, an entry of another kind may have taken its place.
+			// The topic is TopicDue. The warning is obsolete if a later entry has lifted it. After a restore, an entry of
+			// another kind may have taken its place.
 			isValidWarning := entry.Kind == casefile.Warned && !entry.Refuted
-			isTrue = isValidWarning && !listed.IsLateAt(d.Now) && isDueInForce(d.File, entry.Deadline.Due)
+			isTrue = isValidWarning && isStillAhead(&entry.Deadline, listed, d)
 		}
 
 		if isTrue {
@@ -498,10 +500,16 @@ func makesObsolete(later []history.Entry, officer string) bool {
 	})
 }
 
-// isDueInForce reports whether a running timer of a case still has this due date.
-func isDueInForce(c *casefile.Case, due time.Time) bool {
-	isIt := func(t sla.Timer) bool { return t.Active && t.Due.Equal(due) }
-	return isIt(c.Visit) || slices.ContainsFunc(c.Timers, isIt)
+// isStillAhead reports whether the date of a warning is still in force, and can be met. In a case that is late, only a
+// promised date can.
+func isStillAhead(warning *casefile.DeadlineEvent, listed *view.ListedCase, c *presenter.Case) bool {
+	if warning.Class == casefile.PromiseAhead {
+		return warning.Due.Equal(c.File.Promised()) && !warning.Due.Before(c.Now)
+	}
+
+	hasDate := func(t sla.Timer) bool { return t.Active && t.Due.Equal(warning.Due) }
+	isInForce := hasDate(c.File.Visit) || slices.ContainsFunc(c.File.Timers, hasDate)
+	return isInForce && !listed.IsLateAt(c.Now)
 }
 
 // readNow reads a case with its journal and with everything that has fallen due, but without personal values.

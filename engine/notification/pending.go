@@ -52,7 +52,7 @@ func topicsOf(e *casefile.Entry, m *procedure.Machine) (topics []view.Topic) {
 		topics = append(topics, view.TopicReturned)
 	}
 
-	if e.Kind == casefile.Warned && e.Deadline.Class == casefile.AdvanceWarning {
+	if e.Kind == casefile.Warned && e.Deadline.Class != casefile.Reminder {
 		topics = append(topics, view.TopicDue)
 	}
 	return topics

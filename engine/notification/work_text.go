@@ -168,7 +168,12 @@ func (n *workNotification) sentencesAbout(p *i18n.Printer, item workItem) []stri
 		sentences = append(sentences, p.Say("to do: ")+view.Uncapitalise(cmp.Or(deref(c.Duty), c.StateTitle)))
 	}
 
-	return append(sentences, n.dueSentences(p, c)...)
+	sentences = append(sentences, n.dueSentences(p, c)...)
+	if c.Promised != nil {
+		date := view.LongDue(n.calendar, *c.Promised, n.now).In(p.Lang)
+		sentences = append(sentences, p.Say("result promised for %s", date))
+	}
+	return sentences
 }
 
 // dueSentences names the deadline of a case, and the applicant's due date if that is another. For an overdue case or a

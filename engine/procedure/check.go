@@ -23,7 +23,7 @@ var (
 	wantChildren   = i18n.T("at most 64 child cases").String()
 	wantSuppliers  = i18n.T("at most 64 procedures").String()
 	wantLimit      = i18n.T("a limit such as «5 working days»").String()
-	wantShared     = i18n.T("the name of a clock or a step with a limit of its own").String()
+	wantShared     = i18n.T("the name of a step with a limit of its own").String()
 	wantKind       = i18n.T("the same kind of unit as the limit, without a cut-off").String()
 	wantAmount     = i18n.T("an amount of time such as «2 working days», without a cut-off").String()
 	wantPublic     = i18n.T("a field that is not personal; personal values can always be searched").String()

@@ -178,7 +178,7 @@ func (m *Move) accepts(name string) bool {
 
 // startsIn reports whether entering state s may start the timer.
 func (k *Timer) startsIn(g *graph, s int) bool {
-	if len(k.Starts) == 0 {
+	if k.StartsAtOpening() {
 		return slices.Contains(g.starts(), s)
 	}
 	return slices.Contains(k.Starts, g.states[s].Name)
@@ -263,6 +263,11 @@ func (kc knownCheck) checkMove(move *Move, known nameSet) {
 	known = known.with(ensuredBy(move.When)...)
 	if move.Suspends != nil && move.Suspends.Limit.Until != "" {
 		kc.require(move.path+".suspends", known, move.Suspends.Limit.Until)
+	}
+	for _, timer := range kc.c.m.Timers {
+		if timer.isStartedBy(move) {
+			kc.checkAllowance("clocks."+timer.Name+".within", timer.Within, known)
+		}
 	}
 	for _, branch := range move.Branches {
 		kc.checkGuard(branch.path+".when", branch.When, known)

@@ -97,12 +97,18 @@ func (g *graph) spanOf(timer *Timer) timerSpan {
 		}
 	}
 
-	startsAtOpening := len(timer.Starts) == 0
 	for _, e := range g.openings {
-		enter(e.to, startsAtOpening)
+		enter(e.to, timer.StartsAtOpening())
+	}
+	for s, state := range g.states {
+		if g.reached[s] && slices.ContainsFunc(state.Moves, timer.isStartedBy) {
+			enter(s, true)
+		}
 	}
 	return span
 }
+
+func (k *Timer) isStartedBy(move *Move) bool { return slices.Contains(k.StartMoves, move.Event) }
 
 // isOnAfter reports whether the timer is on after entering s, given whether it was on before.
 // Stopping takes precedence over pausing, and pausing over starting.
@@ -167,7 +173,7 @@ func (c *compiler) checkDesignedPaths(g *graph, spans []timerSpan) {
 				continue
 			}
 
-			search := pathSearch{def: c.def, g: g, timer: declared, span: spans[i], index: index, limit: limit}
+			search := pathSearch{g: g, timer: declared, span: spans[i], index: index, limit: limit}
 			for _, s := range search.starts() {
 				search.visit(s, 0)
 			}
@@ -185,7 +191,6 @@ func (c *compiler) checkDesignedPaths(g *graph, spans []timerSpan) {
 
 // pathSearch is a depth-first search for the longest designed path under one limit of a timer.
 type pathSearch struct {
-	def   *Definition
 	g     *graph
 	timer *Timer
 	span  timerSpan
@@ -279,10 +284,10 @@ func (ps *pathSearch) lengthOf(l sla.Limit) int64 {
 }
 
 // stateLimit returns the largest of a state's limits that can apply together with the timer's. It is zero while the
-// timer is paused, for a stated wait, and for a state that shares a limit which is counted elsewhere.
+// timer is paused, and for a stated wait.
 func (ps *pathSearch) stateLimit(s int) sla.Limit {
 	state := ps.g.states[s]
-	if slices.Contains(ps.timer.PausedIn, state.Name) || ps.def.State(state.Name).Within.As != "" {
+	if slices.Contains(ps.timer.PausedIn, state.Name) {
 		return sla.Limit{}
 	}
 
@@ -376,7 +381,7 @@ func convertsExactly(from, to calendar.Unit) bool {
 // guard (C15). The first limit that fits a case applies, so the last is the default.
 func (c *compiler) checkAllowance(path string, allowance AllowanceDef, checkItem func(path string, limit sla.Limit)) {
 	if allowance.As != "" {
-		return // it shares the limits of the timer or state that As names, which are checked there
+		return // it has the limits of the timer or state that As names, which are checked there
 	}
 
 	// A Reason marks a stated wait, which has no limit, so an allowance cannot have both.
@@ -502,8 +507,11 @@ func (c *compiler) checkTimers() {
 		} else {
 			c.checkAllowance(path+".within", timer.Within, c.checkLimit)
 		}
+		if timer.Ending != (calendar.Ending{}) && !slices.ContainsFunc(timer.Within.Limits, c.endsWithDate) {
+			c.fault("C73", path+".within")
+		}
 
-		c.checkSet(path+".starts", timer.Starts, c.checkStateName)
+		c.checkSet(path+".starts", timer.Starts, c.checkStart)
 		c.checkSet(path+".stops", timer.Stops, c.checkStateName)
 		c.checkSet(path+".paused_in", timer.PausedIn, func(at, name string) {
 			c.checkStateName(at, name)
@@ -535,6 +543,27 @@ func (c *compiler) checkTimers() {
 		}
 		if slices.ContainsFunc(starts, stopsOrPauses) {
 			c.fault("C24", path)
+		}
+	}
+}
+
+// endsWithDate reports whether a limit ends with a whole date, and not at an exact time.
+func (c *compiler) endsWithDate(l LimitDef) bool {
+	if field := c.def.field(l.Limit.Until); field != nil {
+		return field.Type == Date
+	}
+	return l.Limit.Unit != calendar.Minute && l.Limit.Unit != calendar.WorkingMinute
+}
+
+// checkStart checks that a name in starts is a state (C03), or an event whose moves all stay in their state (C24).
+func (c *compiler) checkStart(path, name string) {
+	if c.def.hasState(name) || !c.def.hasEvent(name) {
+		c.checkStateName(path, name)
+		return
+	}
+	for _, move := range c.def.moves() {
+		if move.Event == name && slices.ContainsFunc(move.destinations(), c.def.hasState) {
+			c.fault("C24 leaves", path, name)
 		}
 	}
 }

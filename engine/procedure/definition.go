@@ -74,7 +74,8 @@ type TimerDef struct {
 	Title    i18n.Text
 	Basis    []string
 	Within   AllowanceDef
-	Starts   []string
+	Ending   calendar.Ending // set by due_at and roll_forward
+	Starts   []string        // states and events; a name that is both means the state
 	Stops    []string
 	PausedIn []string
 	WarnAt   []sla.Warning
@@ -87,8 +88,7 @@ type TimerDef struct {
 type AllowanceDef struct {
 	Limits []LimitDef
 	Reason i18n.Text
-	// As names the timer or state whose limits a state shares, and Limits is then a copy of
-	// those. The state adds nothing to the length of a designed path.
+	// As names the state whose limits were copied into Limits. In a version of release 0.4.0, it may name a timer.
 	As string
 }
 

@@ -75,6 +75,11 @@ func (t transition) label(m *Machine, lang i18n.Lang) []string {
 	if branch.SendsBack {
 		lines = append(lines, i18n.T("(sends back)").In(lang))
 	}
+	for _, timer := range m.Timers {
+		if timer.isStartedBy(move) {
+			lines = append(lines, timer.Title.In(lang)+": "+timer.startLabel().In(lang))
+		}
+	}
 	// A stay has no destination, and so enters no state that could start, pause or stop a timer.
 	if branch.To != "" {
 		lines = append(lines, timerLabels(m, t.from, branch.To, lang)...)
@@ -87,8 +92,6 @@ func (t transition) label(m *Machine, lang i18n.Lang) []string {
 func timerLabels(m *Machine, from, to string, lang i18n.Lang) []string {
 	var lines []string
 	for _, timer := range m.Timers {
-		startsAtOpening := len(timer.Starts) == 0
-
 		var change i18n.Text
 		switch {
 		case slices.Contains(timer.Stops, to): // a stop that the file names is shown even at a final state
@@ -99,8 +102,8 @@ func timerLabels(m *Machine, from, to string, lang i18n.Lang) []string {
 			change = i18n.T("pauses")
 		case slices.Contains(timer.PausedIn, from):
 			change = i18n.T("resumes")
-		case slices.Contains(timer.Starts, to), startsAtOpening && from == "":
-			change = i18n.T("starts unless already active (%s)", timer.Within.Text())
+		case slices.Contains(timer.Starts, to), timer.StartsAtOpening() && from == "":
+			change = timer.startLabel()
 		default:
 			continue
 		}
@@ -108,6 +111,10 @@ func timerLabels(m *Machine, from, to string, lang i18n.Lang) []string {
 		lines = append(lines, timer.Title.In(lang)+": "+change.In(lang))
 	}
 	return lines
+}
+
+func (k *Timer) startLabel() i18n.Text {
+	return i18n.T("starts unless already active (%s)", k.Within.Text())
 }
 
 // joinLabel escapes the lines of a label and joins them.

@@ -36,8 +36,8 @@
 //	field     = {"by": WORD, "max": NUMBER, "min": NUMBER, "pattern": REGEXP, "personal": true, "search": true,
 //	             "type": TYPE, "values": [NAME]}
 //	files     = {"accept": [WORD], "max_size": BYTES}
-//	clock     = {"deadline": false, "paused_in": [STATE], "starts": [STATE], "stops": [STATE], "warn_at": [warning],
-//	             "within": [guarded]}
+//	clock     = {"deadline": false, "paused_in": [STATE], "starts": [STATE or EVENT], "stops": [STATE],
+//	             "warn_at": [warning], "within": [guarded]}
 //	state     = {"agency": {"en": TEXT, "vi": TEXT}, "at": OFFICE, "follows": "steps-1", "forward_to": [ROLE],
 //	             "moves": {EVENT: move}, "onward": EVENT, "opens": {NAME: child}, "owner": ROLE, "steps": [step],
 //	             "task": NAME, "waits_for": WORD, "warn_at": [warning], "within": [guarded]}
@@ -52,7 +52,7 @@
 //	branch    = {"issues": [SLIP], "needs": [NAME or NAME"?"], "refuse": true, "sends_back": true, "to": STATE, "when": CEL}
 //	trigger   = limit | "expiry" | {"expiry_of": CLOCK} | "all_children" | "any_child" | "supplied"
 //	warning   = {"before": limit} | {"after": limit} | {"percent": INT}
-//	guarded   = limit with "when": CEL
+//	guarded   = limit with "when": CEL and, from its clock, "due_at": "midnight" and "roll_forward": true
 //	limit     = {"cut": "HH:MM", "n": INT, "of": INT, "unit": UNIT} | {"until": FIELD} | {"rest": true}
 //	OFFICE    = ROLE | FIELD
 //	UNIT      = "same_day" | "working_day" | "working_minute" | "day" | "month" | "minute"

@@ -11,6 +11,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/sla"
 )
@@ -260,7 +261,8 @@ func leaves(v reflect.Value, path string, list []leaf) []leaf {
 			if name == "After" && v.Type() == reflect.TypeFor[sla.Warning]() && !v.Field(0).IsZero() {
 				continue // a percentage is neither before nor after
 			}
-			if name == "IsRest" && v.FieldByName("Unit").IsZero() {
+			qualifiesLimit := name == "IsRest" || (name == "Ending" && v.Type() == reflect.TypeFor[calendar.Limit]())
+			if qualifiesLimit && v.FieldByName("Unit").IsZero() {
 				continue // it counts nothing
 			}
 			list = leaves(v.Field(i), path+"."+name, list)

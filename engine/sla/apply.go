@@ -8,8 +8,8 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 )
 
-// Apply makes one change, effective at the given instant. For Backdate, that is the new start. An inheritance also
-// needs the other timer, and is applied by [Timer.Inherit].
+// Apply makes one change, effective at the given instant. An inheritance also needs the other timer, and is applied by
+// [Timer.Inherit]. Backdate only sets the dates that follow from [Timer.MoveStart] or [Timer.MoveResumption].
 func (t *Timer) Apply(change *Change, at time.Time) {
 	switch change.Kind {
 	case Start:
@@ -27,9 +27,11 @@ func (t *Timer) Apply(change *Change, at time.Time) {
 	case Recount:
 		t.recount(change)
 	case Backdate:
-		t.MoveFirstStart(at)
 		t.FirstDue = change.FirstDue
 		t.setDates(change)
+		if change.Later && !t.Active {
+			t.Expired = t.Expired && t.EndedLate()
+		}
 	case Recompute:
 		// A later step keeps the FirstDue of the former calendar, which is harmless: no step is judged by it.
 		if t.Run == 1 {
@@ -106,6 +108,7 @@ func (t *Timer) start(change *Change, at time.Time) {
 		LimitIndex:      change.LimitIndex,
 		FirstLimitIndex: change.LimitIndex,
 		FirstLimit:      firstLimit,
+		Balance:         change.Balance,
 		Started:         at,
 		FirstStarted:    firstStarted,
 		Pauses:          pauses,
@@ -115,6 +118,10 @@ func (t *Timer) start(change *Change, at time.Time) {
 		Promised:        t.Promised,
 		FromReception:   t.FromReception,
 		Past:            t.Past,
+	}
+	if !t.Balance.IsZero() {
+		t.BaseLimit = t.Limit
+		t.FirstLimit = t.Limit
 	}
 }
 
@@ -169,17 +176,52 @@ func (t *Timer) Inherit(from *Timer, change *Change) {
 	t.Target = change.Target
 }
 
-// MoveFirstStart sets the start of run 1, also in its past limits.
-func (t *Timer) MoveFirstStart(start time.Time) {
-	t.FirstStarted = start
-	if t.Run == 1 {
+// MoveStart sets the start of a run, also in its past limits.
+func (t *Timer) MoveStart(run int, start time.Time) {
+	if run == 1 {
+		t.FirstStarted = start
+	}
+	if t.Run == run {
 		t.Started = start
 	}
 
 	t.Past = slices.Clone(t.Past) // copies of the timer share the list
 	for i := range t.Past {
-		if t.Past[i].Run == 1 {
+		if t.Past[i].Run == run {
 			t.Past[i].Started = start
 		}
 	}
+}
+
+// MoveResumption lets a run that resumed at one time resume at another, also in its past limits.
+func (t *Timer) MoveResumption(run int, from, to time.Time) {
+	if t.Run == run {
+		t.Pauses = withResumption(t.Pauses, from, to)
+	}
+
+	t.Past = slices.Clone(t.Past) // copies of the timer share the list
+	for i := range t.Past {
+		if past := &t.Past[i]; past.Run == run && past.Stopped.After(calendar.Sooner(from, to)) {
+			past.Pauses = withResumption(past.Pauses, from, to)
+		}
+	}
+}
+
+// withResumption returns a copy of pauses with a resumption moved. No pause need end at from: an empty one is not kept,
+// and one that another follows at once is joined to it.
+func withResumption(pauses []calendar.Pause, from, to time.Time) []calendar.Pause {
+	if to.After(from) {
+		return calendar.MergePauses(append(slices.Clone(pauses), calendar.Pause{From: from, To: to}))
+	}
+
+	var moved []calendar.Pause
+	for _, pause := range pauses {
+		if pause.From.Before(to) {
+			moved = append(moved, calendar.Pause{From: pause.From, To: calendar.Sooner(pause.To, to)})
+		}
+		if pause.Open() || pause.To.After(from) {
+			moved = append(moved, calendar.Pause{From: calendar.Later(pause.From, from), To: pause.To})
+		}
+	}
+	return moved
 }

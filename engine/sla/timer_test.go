@@ -99,7 +99,9 @@ func TestAlarmsComeInOrder(t *testing.T) {
 // fieldDates implements sla.Fields.
 type fieldDates map[string]time.Time
 
-func (f fieldDates) FieldDue(field string) (time.Time, error) { return f[field], nil }
+func (f fieldDates) FieldDue(field string, _ calendar.Ending) (time.Time, error) {
+	return f[field], nil
+}
 
 func TestADateThatPassesInAPauseIsDueAtTheResumption(t *testing.T) {
 	counter := sla.Counter{Calendar: office(), Fields: fieldDates{"hearing": march(4, 17)}}

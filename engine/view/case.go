@@ -78,6 +78,8 @@ type Case struct {
 	// ResultOverdue reports that ResultDue was missed. Texts for people call only such a case "overdue", and say "step
 	// late" if AnyOverdue alone is set.
 	ResultOverdue bool `json:"result_overdue"`
+	// Promised is the date that an apology has promised for the result. It is omitted unless it is after ResultDue.
+	Promised *time.Time `json:"promised,omitempty"`
 	// DueIsProvisional reports that Due is in a year whose days off are not announced yet, so that
 	// it may move.
 	DueIsProvisional bool `json:"due_is_provisional"`

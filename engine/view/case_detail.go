@@ -33,6 +33,9 @@ type CaseDetail struct {
 	Classes []string `json:"classes"`
 	// Timers are the time limits of the whole case that are running or have run, followed by its periods.
 	Timers []Timer `json:"clocks"`
+	// EarlierVisits says how much of the current step's time was used before the case came back to it. It is omitted if
+	// none was.
+	EarlierVisits string `json:"earlier_visits,omitempty"`
 	// Documents are the documents that were submitted, each with its latest attachments.
 	Documents []CaseDocument `json:"documents"`
 	// Children are the cases that this one opened, in that order.

@@ -28,7 +28,7 @@ type CaseDue struct {
 	// the calendar ends too soon. Otherwise it is null.
 	Explanation *string `json:"words"`
 	// Published compares the time that the procedure publishes for the step with the time that this case allows, in the
-	// reader's language. It is omitted unless the limit is a share of the total.
+	// reader's language. It is omitted unless the limit is a share of the total, or earlier visits have used some of it.
 	Published *string `json:"published,omitempty"`
 	// Until is the name of the field that holds the date, or null if the date is not taken from a
 	// field.

@@ -116,10 +116,16 @@ type ProcedureTimer struct {
 	Basis     []string  `json:"basis"`     // the legal provisions that set the limit
 	Allowance i18n.Text `json:"allowance"` // the time allowed, in words
 	Within    []Limit   `json:"within"`    // the time allowed; the first limit whose condition holds applies
-	Starts    []string  `json:"starts"`    // the states on entering which it starts; if empty, it starts at the opening
+	Starts    []string  `json:"starts"`    // the states on entering which it starts
 	Stops     []string  `json:"stops"`     // the states on entering which it stops, if the case has not ended before
 	PausedIn  []string  `json:"paused_in"` // the states in which its time does not count
 	WarnAt    []string  `json:"warn_at"`   // when to warn: "80%", "1 working day before" or "2 days after"
+	// StartMoves are the events that start it. Without these and without Starts, it starts at the opening.
+	StartMoves []string `json:"start_moves,omitempty"`
+	// DueAtMidnight reports that its working days end at 24:00, and not at closing time.
+	DueAtMidnight bool `json:"due_at_midnight,omitempty"`
+	// RollsForward reports that a due date on a day off moves to the next working day, in any calendar.
+	RollsForward bool `json:"roll_forward,omitempty"`
 	// IsPeriod reports that the timer only measures, and makes nobody late. It is omitted for a deadline.
 	IsPeriod bool `json:"period,omitempty"`
 }
@@ -332,15 +338,18 @@ func newNamed(n procedure.Named) Named { return Named(n) }
 
 func newProcedureTimer(clock *procedure.Timer) ProcedureTimer {
 	return ProcedureTimer{
-		Named:     Named{clock.Name, clock.Title},
-		Basis:     slices.Clone(clock.Basis),
-		Allowance: clock.Within.Text(),
-		Within:    nonNil(newLimits(clock.Within)),
-		Starts:    nonNil(slices.Clone(clock.Starts)),
-		Stops:     nonNil(slices.Clone(clock.Stops)),
-		PausedIn:  nonNil(slices.Clone(clock.PausedIn)),
-		WarnAt:    mapSlice(clock.WarnAt, formatWarning),
-		IsPeriod:  clock.IsPeriod,
+		Named:         Named{clock.Name, clock.Title},
+		Basis:         slices.Clone(clock.Basis),
+		Allowance:     clock.Within.Text(),
+		Within:        nonNil(newLimits(clock.Within)),
+		Starts:        nonNil(slices.Clone(clock.Starts)),
+		Stops:         nonNil(slices.Clone(clock.Stops)),
+		PausedIn:      nonNil(slices.Clone(clock.PausedIn)),
+		WarnAt:        mapSlice(clock.WarnAt, formatWarning),
+		StartMoves:    slices.Clone(clock.StartMoves),
+		DueAtMidnight: clock.Ending.AtMidnight,
+		RollsForward:  clock.Ending.RollsForward,
+		IsPeriod:      clock.IsPeriod,
 	}
 }
 

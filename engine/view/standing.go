@@ -1,6 +1,7 @@
 package view
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
@@ -26,7 +27,7 @@ type Standing struct {
 	// Headline is "Overdue by 2 days", "Step late by 3 hours" or "4 hours left", in working time. It is zero for a
 	// case that has ended.
 	Headline i18n.Text
-	// Due is "Result due 16/03". It is zero if the case has no ResultDue.
+	// Due is "Result due 16/03", followed by any promised date. It is zero if the case has neither.
 	Due i18n.Text
 }
 
@@ -62,6 +63,10 @@ func (c *Case) Standing(cal *calendar.Calendar, now time.Time) Standing {
 	standing := Standing{Urgency: NoDeadline, Due: c.describeResultDue(cal, now)}
 	if c.Outcome != nil {
 		return standing
+	}
+	if c.Promised != nil {
+		date := cal.Zone().FormatDate(cal.DueDate(*c.Promised))
+		standing.Due = i18n.T("%s; promised for %s", cmp.Or(standing.Due, i18n.T("No due date")), date)
 	}
 
 	deadline := c.Deadline(now)

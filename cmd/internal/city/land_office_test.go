@@ -88,8 +88,9 @@ func testPictureOfTheLandCase(t *testing.T, bounced *view.CaseDetail) {
 		t.Errorf("picture of the land case (-want +got):\n%s", diff)
 	}
 
-	// Three requests are 6, 7 and 2.5 hours over.
-	if want := "A step took too long: Registration (Provincial land office) +15 h 30 min"; picture.Heading != want {
+	// The second request has 10.5 of the 16 hours left, of which the check gets 7 h 52 min. It is 10 h 8 min over, and
+	// leaves nothing for the 19 and 14.5 hours of the later ones.
+	if want := "A step took too long: Registration (Provincial land office) +43 h 38 min"; picture.Heading != want {
 		t.Errorf("its heading is %q", picture.Heading)
 	}
 	if len(picture.Requests) != 0 || len(picture.Loops) != 1 || picture.Loops[0].Returns != 3 {

@@ -104,6 +104,9 @@ func (p *process) stayFrom(at time.Time) (next stay, isOwed bool) {
 		next.step.began = next.visit
 	case "":
 		next.holder = file.Holder
+		if next.limit != noLimit { // a return is given only what is left, but the stays add up against the whole
+			next.limit += time.Duration(file.Visit.Balance.Spent()) * time.Minute
+		}
 		// An officer who alone can do the work answers for the case even without having claimed it.
 		if eligible := file.EligibleOfficers(p.timeline.At(at)); len(eligible) == 1 {
 			next.holder.Officer = cmp.Or(file.Holder.Officer, eligible[0])

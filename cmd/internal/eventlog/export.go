@@ -408,6 +408,8 @@ var systemActivities = map[string]i18n.Text{
 	string(casefile.AdvanceWarning):  i18n.T("Due soon"),
 	string(casefile.Reminder):        i18n.T("Reminder: still overdue"),
 	string(casefile.Overdue):         i18n.T("Overdue"),
+	string(casefile.PromiseAhead):    i18n.T("Promised date is near"),
+	string(casefile.PromiseBroken):   i18n.T("Promised date missed"),
 	string(casefile.WaitOver):        i18n.T("Waiting period ended"),
 	string(casefile.TargetMissed):    i18n.T("District's limit missed"),
 	string(casefile.Lifted):          i18n.T("Earlier record cancelled"),

@@ -20,7 +20,7 @@ type correctability struct{}
 func (*correctability) afterStep(w *world) {
 	for _, label := range sortedKeys(w.cases) {
 		choosesVersion := func(e view.Entry) bool { // a case that has ended has no holder, and does not migrate
-			return e.Kind == casefile.Opened || e.Kind == casefile.ReceivedEarlier && e.Holder != nil
+			return e.Kind == casefile.Opened || statesReceipt(w.cases[label], e) && e.Holder != nil
 		}
 		if slices.ContainsFunc(w.newEntries(label), choosesVersion) {
 			checkVersion(w, label)
@@ -31,6 +31,11 @@ func (*correctability) afterStep(w *world) {
 			w.fail("a mistake in case %s cannot be corrected: "+m.obstacle, m.label)
 		}
 	}
+}
+
+// statesReceipt reports whether an entry says when the application was received, and not a supplement.
+func statesReceipt(c *view.CaseDetail, e view.Entry) bool {
+	return e.Kind == casefile.ReceivedEarlier && !e.Correction.Stated.After(c.Opened)
 }
 
 // checkVersion checks that a case has the version that was in force at its receipt.
@@ -65,7 +70,7 @@ func receiptOf(w *world, c *view.CaseDetail) time.Time {
 	for i, e := range c.Journal {
 		// A receipt that is stated with the opening chooses the version even before a head confirms it.
 		isPending := i == afterOpening && c.Pending != nil && c.Pending.Event == engine.ReceivedEarlier && e.At.Sub(c.Opened) < time.Millisecond
-		if e.Kind == casefile.ReceivedEarlier || isPending {
+		if statesReceipt(c, e) || isPending {
 			received = *e.Correction.Stated
 		}
 	}

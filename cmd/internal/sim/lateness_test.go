@@ -34,8 +34,9 @@ func (l *lateness) afterStep(w *world) {
 		has := func(kind casefile.Kind) bool {
 			return slices.ContainsFunc(entries, func(e view.Entry) bool { return e.Kind == kind })
 		}
-		// A voided duplicate counts nowhere, and a closure may refute a delay.
+		// A voided duplicate counts nowhere, and a closure or a later receipt may refute a delay.
 		isExcused := has(casefile.Voided) || has(casefile.Lifted) || after.Journal[len(after.Journal)-1].Calendar != before.Journal[len(before.Journal)-1].Calendar
+		isExcused = isExcused || has(casefile.ReceivedEarlier) && postponesReceipt(w, after.ID, entries[0].Seq)
 		isAnyExcused = isAnyExcused || isExcused
 		isCorrected = isCorrected || slices.ContainsFunc(entries, func(e view.Entry) bool { return e.Correction != nil || e.Migration != nil })
 		if !isExcused && len(before.Account.Shares) > 0 && len(after.Account.Shares) == 0 {
@@ -61,6 +62,14 @@ func (l *lateness) afterStep(w *world) {
 		w.fail("a correction or migration lowers the number of late steps from %d to %d", l.lateSteps, lateSteps)
 	}
 	l.lateSteps = lateSteps
+}
+
+// postponesReceipt reports whether the entry seq of a case, or a later one, corrects a time of receipt to a later one.
+func postponesReceipt(w *world, id string, seq int64) (found bool) {
+	w.fold(id, func(e *casefile.Entry, _ *casefile.Case) {
+		found = found || e.Seq >= seq && e.PostponesReceipt()
+	})
+	return found
 }
 
 // countLateSteps returns the number of steps in which the accounts of all cases have an excess.
@@ -118,7 +127,9 @@ func checkCorrection(w *world, c *view.CaseDetail, e *casefile.Entry, before, af
 		w.fail("the reopening in entry %d of case %s is not reported", e.Seq, label)
 	case !isConfirmed && e.Kind != casefile.Corrected:
 		w.fail("no head confirmed entry %d of case %s", e.Seq, label)
-	case after.Ended():
+	case e.PostponesReceipt() && e.AllowsMoreTime() && !isReported("due-moved"):
+		w.fail("the later receipt in entry %d of case %s is not reported", e.Seq, label)
+	case after.Ended(), e.PostponesReceipt(), e.Kind == casefile.Reopened && postponesReceipt(w, c.ID, e.TakesBack):
 		return
 	}
 	isBackdated := after.Arrived.Before(before.Arrived) // by this entry or, if it reopens the case, by one after the end

@@ -31,6 +31,9 @@ func TestPlantedFaultsAreNoticed(t *testing.T) {
 		}},
 		{"the facts require more", "required-opinion", signed, "opinion fire", func(w *world) { w.cases["1"].Values["floors"] = "3" }},
 		{"an opinion is never opened", "required-opinion", signed, "opinion water", func(w *world) { delete(w.cases, "1.1") }},
+		{"a punctual step is charged", "allowance", atWard, "has an excess", func(w *world) {
+			w.cases["1.1"].Account.Steps[0].ExcessSeconds = 1
+		}},
 		{"a limit runs on", "silence", silent, "within a suspension", func(w *world) {
 			w.cases["1.1"].Ended = new(begin.Add(32 * time.Hour))
 		}},

@@ -358,7 +358,7 @@ func TestAReplacementBeginsWithTheTimeOfTheVoidedCase(t *testing.T) {
 
 		a := account.Of(h)
 		wantAccount(t, a, `
-			check 2/8
+			check 2/4
 			late 3: procedure 3 (100%)`)
 		if !a.IsIncomplete {
 			t.Error("the account claims to be complete")
@@ -424,4 +424,18 @@ func TestAClosureThatIsEnteredLaterIsNobodysTime(t *testing.T) {
 			sign 56/16: chair 40
 			stamp 3/8`)
 	})
+}
+
+func TestAFalseWithdrawalDuringASuspensionIsNobodysTime(t *testing.T) {
+	w := newWard(t, licence, wardFile)
+	w.play(reachesBinh + `
+		5 binh suspend reason
+		6 em withdraw
+		12 em correction.reopen reason
+		12 head correction.confirm
+		14 binh resume
+		15`)
+	w.want(`
+		check 4/8
+		examine 2/32`)
 }

@@ -246,6 +246,11 @@ func (g *generator) enter(step string) {
 		g.did["restart"] = true
 	}
 	g.visit = &visit{step: step, allowed: allowedHours[step] * 60, run: g.run}
+	for _, m := range g.sheet.minutes {
+		if m.visit != nil && m.visit.step == step && m.visit.run == g.run { // an extension outlasts its visit
+			g.visit.allowed = max(g.visit.allowed, m.visit.allowed)
+		}
+	}
 	g.isSettled = step == "collect"
 
 	if step == "opinions" {
@@ -328,9 +333,10 @@ func (g *generator) answer() {
 	}
 }
 
-// recallSurvey sends the case for a survey, which a head recalls before the fire service can be late.
+// recallSurvey sends the case for a survey, which a head recalls before the fire service can be late. It does so
+// only once, because a second survey might have no time left.
 func (g *generator) recallSurvey() {
-	if g.visit.step != "examine" || !g.try("%s send", g.actor()) {
+	if g.did["recall"] || g.visit.step != "examine" || !g.try("%s send", g.actor()) {
 		return
 	}
 	g.follow()

@@ -43,7 +43,7 @@ func (r *recorder) record(h *history.History) {
 	var now, endOfGaps time.Time
 	for i := range h.Entries {
 		e := &h.Entries[i]
-		gap := gapOf(e)
+		gap := r.gapOf(e)
 
 		// An entry may take effect inside a gap, as an automatic move does after documents that were entered late. The
 		// next holder still could not work before the gap had ended.
@@ -131,7 +131,15 @@ func (r *recorder) cut(at time.Time) {
 }
 
 // gapOf returns the time that an entry accounts for in hindsight. Its bounds are zero if there is none.
-func gapOf(e *history.Entry) Span {
+func (r *recorder) gapOf(e *history.Entry) Span {
+	// A corrected time counts as if it had been stated in the first place.
+	if came := r.history.CorrectedSupply(e); !came.IsZero() {
+		return Span{From: whole(came), To: whole(e.At), Entry: e.Seq, Correction: casefile.Moved, Holder: e.Before.Holder}
+	}
+	if e.Kind == casefile.ReceivedEarlier && !slices.Contains(r.history.StatedReceipts(), e) {
+		return Span{}
+	}
+
 	// Documents that were entered late end the wait from when they came, whether or not a move takes the case on.
 	if e.Kind == casefile.Supplied && e.EffectiveAt().Before(e.At) {
 		came, entered := whole(e.Effective), whole(e.At)
@@ -194,7 +202,8 @@ func (r *recorder) addTimeEnded(reopening *history.Entry, gap Span) {
 	// ended a request has caused the gap, and could otherwise undo its lateness by having the request reopened.
 	gap.Wait = reopening.Gap.Wait
 	gap.Unruled = Attribution{Reason: Waiting}
-	if gap.Wait != casefile.WaitParent { // WaitParent marks a gap that the parent's end has caused
+	staysSuspended := gap.Wait == casefile.WaitSuspended && reopening.Rules > casefile.FirstRulesEdition
+	if gap.Wait != casefile.WaitParent && !staysSuspended { // WaitParent marks a gap that the parent's end has caused
 		if ending := &h.Entries[reopening.TakesBack-1]; ending.ByOfficer() || r.isLateSilence(ending) {
 			gap.Unruled = r.unrecordedBy(ending.Actor, &gap)
 		}

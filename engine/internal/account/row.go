@@ -8,9 +8,8 @@ import (
 )
 
 // Row is the time of one step. All its visits add up, so a return, a forward or a reassignment renews no allowance. A
-// step gets a new row only when a clock of the case starts afresh, or the result is reissued. Each wait for others has
-// a row of its own, and so have each gap, the time that a parent grants to an overdue step, and the desk's time after
-// the recall of a step.
+// step gets a new row only when its timer gives it new time. Each wait for others has a row of its own, and so have
+// each gap, the time that a parent grants to an overdue step, and the desk's time after the recall of a step.
 type Row struct {
 	// Step is "" for a gap. The steps that get the rest of the total share one row, which has the name of the first.
 	Step string
@@ -21,7 +20,7 @@ type Row struct {
 
 	// Used is the time of the spans.
 	Used time.Duration
-	// Allowed is the longest time that any of the visits was given. It is meaningful only if HasAllowance is set.
+	// Allowed is the time that the step's timer gave the visits. It is meaningful only if HasAllowance is set.
 	Allowed time.Duration
 	// HasAllowance is false for a wait for requests, and without any time limit.
 	HasAllowance bool
@@ -40,9 +39,10 @@ type Row struct {
 func (r *Row) IsAsked() bool { return r.Spans[0].Reason == Asked }
 
 // rowKey identifies a row. A wait sets visit and reason, the remainder of a step sets visit, a gap sets gap, and
-// any other row sets round and either step or isRest.
+// any other row sets round and either step and first, or isRest.
 type rowKey struct {
 	step   string
+	first  *Visit
 	isRest bool
 	round  int
 
@@ -106,7 +106,7 @@ func keyOf(span *Span, gapStart int) rowKey {
 	case visit.isRest:
 		return rowKey{isRest: true, round: visit.round}
 	}
-	return rowKey{step: visit.Step, round: visit.round}
+	return rowKey{step: visit.Step, first: visit.first, round: visit.round}
 }
 
 // chargeRows finds the excess of each row, and divides it. It goes in order, because the allowance of a row may depend
@@ -131,9 +131,13 @@ func (a *Account) setAllowance(row *Row, earlier []*Row) {
 		return
 	}
 
+	// A later visit was given only what the earlier ones had left, so what they spent in this row is added back.
+	opening := row.Spans[0].Visit.balance
+	spentElsewhere := min(opening.Used, opening.Allowed)
 	for _, span := range row.Spans {
 		if !span.Visit.Due.IsZero() {
-			row.Allowed = max(row.Allowed, span.Visit.allowed)
+			spent := time.Duration(span.Visit.balance.Spent()-spentElsewhere) * time.Minute
+			row.Allowed = max(row.Allowed, spent+span.Visit.allowed)
 			row.HasAllowance = true
 		}
 	}
@@ -145,6 +149,16 @@ func (a *Account) setAllowance(row *Row, earlier []*Row) {
 	if row.getsRest {
 		row.Allowed = a.restOfTotal(last, earlier)
 		row.HasAllowance = true
+
+		// A later return to an earlier step must not take away time that these steps were shown, and have kept to.
+		if last.Visit.first != nil && !last.To.After(last.Visit.total.Due) {
+			row.Allowed = max(row.Allowed, row.Used)
+		}
+	}
+
+	// A request for an overdrawn step has a minute only because a timer cannot have less.
+	if a.history.Case.Balance.IsOverdrawn() && row.Allowed <= time.Minute {
+		row.Allowed = 0
 	}
 }
 

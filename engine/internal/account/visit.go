@@ -38,6 +38,14 @@ type Visit struct {
 
 	// allowed is the working time until Due.
 	allowed time.Duration
+	// balance is that of the step's timer, unless splitAt is set.
+	balance sla.Balance
+	// first is the visit that began the allowance which this one uses. It is nil if that visit had no limit or was
+	// entered under rules edition 4. Such visits share one row for their step and round.
+	first *Visit
+	// isDated reports that the visit lasts until a date, and isOffClock that the total does not run during it. Neither
+	// is set under rules edition 4.
+	isDated, isOffClock bool
 	// splitAt is set if the visit is the remainder of a step, and so is allowed only the time from then until Due. It is
 	// when the parent granted more time to an overdue step, or when a head recalled the step from another office.
 	splitAt time.Time
@@ -95,6 +103,8 @@ func (r *recorder) visitOf(m *procedure.Machine, c *casefile.Case) *Visit {
 		visit = &Visit{Case: r.history.Case.ID, round: restarts(c) + r.reissues}
 		if key.recalled != "" { // the desk answers only for the time since the step was recalled from the other office
 			visit.splitAt = recallOf(r.history, key.recalled)
+		} else if r.history.Entries[c.Seq-1].Rules > casefile.FirstRulesEdition {
+			r.followTimer(visit, c)
 		}
 		r.ownVisits[key] = visit
 		r.visits = append(r.visits, visit)
@@ -109,7 +119,7 @@ func (r *recorder) visitOf(m *procedure.Machine, c *casefile.Case) *Visit {
 	visit.State = m.State(c.State)
 	// The remainder of a step, which has splitAt, is allowed the time until its due date, and not the rest of the
 	// total.
-	visit.isRest = getsRestBy(visit.State, c.Visit.LimitIndex) && visit.splitAt.IsZero()
+	visit.isRest = getsRestBy(visit.State, c.Visit.LimitIndex) && visit.splitAt.IsZero() && !visit.isOffClock
 	// The clock may have no due date, as in a pause that has not ended. The visit then keeps the total that it had.
 	if total := totalOf(r.history, c); total != nil {
 		visit.total = total
@@ -128,6 +138,32 @@ func (r *recorder) visitOf(m *procedure.Machine, c *casefile.Case) *Visit {
 	return visit
 }
 
+// followTimer lets the step's timer say whether the visit that a case has just begun has new time.
+func (r *recorder) followTimer(visit *Visit, c *casefile.Case) {
+	if c.Supplied || c.Visit.Limit == (sla.Limit{}) {
+		return
+	}
+
+	total := c.ResultTimer()
+	visit.isOffClock = total == nil || total.Paused()
+	visit.isDated = c.Visit.Limit.Until != ""
+	visit.balance = c.Visit.Balance
+	visit.first = visit
+	if visit.balance.IsZero() {
+		return
+	}
+
+	for _, earlier := range r.visits {
+		if earlier.Step != c.State || earlier.round != visit.round || earlier.isDated {
+			continue
+		}
+		visit.first = earlier.first
+		if !earlier.splitAt.IsZero() { // the row from before the split must keep its excess
+			visit.first = visit
+		}
+	}
+}
+
 // extendsOverdueStep reports whether an entry is a parent's extension that gives time to a step which was overdue, or
 // had an excess, at the instant at, when the extension takes effect.
 func (r *recorder) extendsOverdueStep(e *history.Entry, at time.Time) bool {
@@ -141,10 +177,13 @@ func (r *recorder) extendsOverdueStep(e *history.Entry, at time.Time) bool {
 }
 
 // hasExcessWithEarlierVisits reports whether a return has found its step over the allowance, or has taken it there by
-// an instant. The visit itself has a new due date, and so need not be overdue.
+// an instant. Under rules edition 4 the visit itself has a new due date, and so need not be overdue.
 func (r *recorder) hasExcessWithEarlierVisits(visit *Visit, at time.Time) bool {
 	if visit.isRest || !visit.splitAt.IsZero() { // its allowance is not that of a step
 		return false
+	}
+	if !visit.balance.IsZero() {
+		return visit.balance.IsOverdrawn()
 	}
 
 	var used, allowed time.Duration

@@ -142,6 +142,8 @@ func (w *erring) correct(id string) {
 	still, countedNow := w.lateness()
 	// A voided duplicate counts nowhere, and a reopened case meets the closures declared since its end.
 	mayVanish := (after.Voided || after.Calendar != before.Calendar) && countedNow > counted
+	// A later time of receipt may refute the lateness.
+	mayVanish = mayVanish || slices.ContainsFunc(w.Entries("ward", id)[before.Seq:], postponesReceipt)
 	accountNow := w.CaseOf("ward", id).Account
 	if lateSteps(accountNow) < lateSteps(account) && !mayVanish {
 		w.r.Fatalf("a late step vanished from the account: %s", EntryKinds(w.Entries("ward", id)))
@@ -157,6 +159,8 @@ func (w *erring) correct(id string) {
 		}
 	}
 }
+
+func postponesReceipt(e casefile.Entry) bool { return e.PostponesReceipt() }
 
 // areSharesOutgrown reports whether a case has become so much later that overdue names nobody in the ward, although
 // none of their shares has shrunk. A share is named from a fifth, or from eight hours.
@@ -293,7 +297,10 @@ func (w *erring) checkDues(id string, doc *report.DistrictReport, seen map[strin
 		if !isConfirmed && !e.Kind.IsAnnotation() && e.Kind != casefile.Corrected {
 			w.r.Fatalf("%s: no head confirmed entry %d", id, e.Seq)
 		}
-		if c.Ended() {
+		if e.PostponesReceipt() && e.AllowsMoreTime() && !isReported("due-moved", e.Seq) {
+			w.r.Fatalf("%s: the later receipt %d is not reported", id, e.Seq)
+		}
+		if c.Ended() || slices.ContainsFunc(w.Entries("ward", id)[open.Seq:e.Seq], postponesReceipt) {
 			continue
 		}
 		isBackdated := c.Arrived.Before(open.Arrived) // by this entry or, if it reopens the case, by one after the end

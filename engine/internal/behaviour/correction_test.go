@@ -2,14 +2,17 @@ package behaviour
 
 import (
 	"errors"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/errs"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/report"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // licenceOf opens a licence for an applicant whom only the form names.
@@ -157,4 +160,72 @@ func TestAThrowawayCaseCannotTakeAwayLateness(t *testing.T) {
 	wantLate(0)
 	c.MustDo(follower.Case, "withdraw", "binh", march(10, 11))
 	wantLate(1)
+}
+
+func TestAReceiptWithDayAndMonthSwappedIsCorrected(t *testing.T) {
+	c := licenceCity(t)
+	id := licenceOf(c, "Mai Thị Hòa", march(3, 8))
+	expect(c, "", id, because(engine.ReceivedEarlier, "binh", march(3, 9), engine.Stated, "2026-02-03T09:00"))
+	c.MustDo(id, engine.Confirm, "chi", march(3, 9))
+	expect(c, "", id, because(engine.ReceivedEarlier, "binh", march(3, 10), engine.Stated, "2026-03-02T10:00"))
+	if !c.CaseOf("ward", id).ResultOverdue {
+		t.Error("the case is in time before the head confirms, want it overdue")
+	}
+	c.MustDo(id, engine.Confirm, "chi", march(3, 11))
+	wantInTimeByReceipt(c, id, march(2, 10), march(6, 17))
+}
+
+func TestASupplementThatWasDatedTooEarlyIsCorrected(t *testing.T) {
+	c := licenceCity(t)
+	id := newLicence(c)
+	expect(c, "", id, WithInput(because("request", "chi", march(6, 9)), engine.Lacks, []string{"plan"}))
+	supplied := engine.Command{Event: "supplied", Actor: "binh", At: march(9, 10)}
+	expect(c, "", id, WithInput(WithInput(supplied, "plan", ScanID), engine.Stated, "2026-03-06T10:00"))
+	expect(c, "", id, because(engine.ReceivedEarlier, "binh", march(9, 11), engine.Stated, "2026-03-09T09:00"))
+	c.MustDo(id, engine.Confirm, "chi", march(9, 11))
+	wantInTimeByReceipt(c, id, march(9, 9), march(9, 17))
+}
+
+// wantInTimeByReceipt checks that a case counts from a postponed receipt, and that the audit tells of the time gained.
+func wantInTimeByReceipt(c *City, id string, received, due time.Time) {
+	c.T.Helper()
+	got := c.CaseOf("ward", id)
+	c.CheckAccount(&got)
+	c.CheckProofs(&got)
+	if got.ResultOverdue || got.Account.LateSeconds > 0 || !got.ResultDue.Equal(due) {
+		c.T.Errorf("the result is due %v and %d s late, want %v and in time", got.ResultDue, got.Account.LateSeconds, due)
+	}
+
+	var unrecorded []time.Time
+	for _, span := range got.Account.Spans {
+		if span.Reason == "unrecorded" || span.Reason == "backlog" {
+			unrecorded = append(unrecorded, span.From)
+		}
+	}
+	if len(unrecorded) != 1 || !unrecorded[0].Equal(received) {
+		c.T.Errorf("the account has unrecorded time from %v, want only from %v", unrecorded, received)
+	}
+
+	verdict, err := audit.Store(c.T.Context(), c.Store, nil)
+	Must(c.T, err)
+	tellsGain := func(f view.AuditFinding) bool {
+		return f.Check == view.CheckCorrection && strings.Contains(f.Message.EN, "working time gained")
+	}
+	if !verdict.OK || !slices.ContainsFunc(verdict.Findings, tellsGain) {
+		c.T.Errorf("the audit gives %+v, want it to pass and list the time gained", verdict)
+	}
+}
+
+func TestThePreviewShowsThatAMistypedTimeMovesTheApplication(t *testing.T) {
+	c := licenceCity(t)
+	id := licenceOf(c, "Mai Thị Hòa", march(3, 8))
+	cmd := because(engine.ReceivedEarlier, "binh", march(3, 9), engine.Stated, "2026-02-03T09:00")
+	options, err := c.In("en").Options(t.Context(), id, cmd)
+	Must(t, err)
+
+	i := slices.IndexFunc(options.Options, func(o view.Option) bool { return o.Event == cmd.Event })
+	got := options.Options[i].Preview.Effects[0]
+	if want := "03/03/2026 08:00 → 03/02/2026 09:00"; got.Title != "Receipt of the application" || got.Text != want {
+		t.Errorf("Options previews %+v, want the receipt of the application as %q", got, want)
+	}
 }

@@ -298,7 +298,7 @@ func TestACaseTakenOnPaperCountsFromThen(t *testing.T) {
 	if Must(t, err); !strings.Contains(slip.Received, "04") || !strings.Contains(slip.Due, "10") {
 		t.Errorf("the receipt says %q, due %q", slip.Received, slip.Due)
 	}
-	expect(c, "needs", id, because(engine.ReceivedEarlier, "binh", march(11, 11), engine.Stated, "2026-03-05T09:00"))
+	expect(c, "needs", id, because(engine.ReceivedEarlier, "binh", march(11, 11), engine.Stated, "2026-03-11T10:30"))
 	expect(c, "not_yours", id, because(engine.ReceivedEarlier, "em", march(11, 11), engine.Stated, "2026-03-03T09:00"))
 	c.CheckAudit()
 }

@@ -77,10 +77,10 @@ func TestAnOpenCaseHasADueOrAWait(t *testing.T) {
 	if _, err := c.Do(t.Context(), a.Case, cmd); err != nil {
 		t.Fatal(err)
 	}
-	look("work", false, "Until power is back", "take_back", "note", "resume")
+	look("work", false, "Until power is back", "take_back", "claim", "assign", "note", "resume")
 	may, err := c.As(engine.Identity{District: "ward", Officer: "an"}).Options(t.Context(), a.Case, engine.Command{})
 	possible := OptionEvents(slices.DeleteFunc(may.Options, func(o view.Option) bool { return !o.Possible || casefile.IsCorrection(o.Event) }))
-	if slices.Sort(possible); err != nil || !slices.Equal(possible, []string{"note", "resume", "rule", "take_back"}) {
+	if slices.Sort(possible); err != nil || !slices.Equal(possible, []string{"assign", "claim", "note", "resume", "rule", "take_back"}) {
 		t.Errorf("possible: %v, %v", possible, err)
 	}
 	c.MustDo(a.Case, "resume", "an", Monday.Add(2*time.Hour))

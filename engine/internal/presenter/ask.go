@@ -32,7 +32,7 @@ func (c *Case) Asking() []*Case {
 func (c *Case) AskTitle() string {
 	state := c.Machine.State(c.File.State)
 	fee, _ := c.FeeToPay()
-	isAnswer := func(move *procedure.Move) bool { return isByApplicant(move) && !c.Withdraws(move) }
+	isAnswer := func(move *procedure.Move) bool { return isByApplicant(move) && !c.Machine.Withdraws(move) }
 
 	switch {
 	case len(c.File.Lacks) > 0:
@@ -87,14 +87,7 @@ func (c *Case) FeeToPay() (amount *int64, text string) {
 // the case does not, nor does one that the procedure offers everywhere. It needs Definition.
 func (c *Case) IsAnswer(state *procedure.State, move *procedure.Move) bool {
 	isOfEvent := func(own procedure.MoveDef) bool { return own.Event == move.Event }
-	return slices.ContainsFunc(c.Definition.State(state.Name).Moves, isOfEvent) && !c.Withdraws(move)
-}
-
-// Withdraws reports whether a move can end the case as withdrawn.
-func (c *Case) Withdraws(move *procedure.Move) bool {
-	return slices.ContainsFunc(move.Branches, func(branch procedure.Branch) bool {
-		return branch.To != "" && c.Machine.State(branch.To).Outcome == procedure.Withdrawn
-	})
+	return slices.ContainsFunc(c.Definition.State(state.Name).Moves, isOfEvent) && !c.Machine.Withdraws(move)
 }
 
 // HasMoveForApplicant reports whether the applicant has a move in any state of the case's procedure.

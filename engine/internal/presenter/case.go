@@ -182,6 +182,7 @@ func (c *Case) addDueDates(doc *view.Case, status *casefile.Status) {
 	if result := file.ResultTimer(); result != nil {
 		doc.ResultDue = timeOrNull(result.Due)
 		doc.ResultOverdue = result.Expired
+		doc.Promised = timeOrNull(file.Promised())
 		if !result.Due.IsZero() && !result.Due.Equal(status.Limit) { // DueText has the date of Limit already
 			doc.ResultDueText = c.FormatDue(result.Due)
 		}
@@ -359,6 +360,7 @@ func (c *Case) Detail() (view.CaseDetail, error) {
 		period.Overdue = false // a period only measures time, so its end makes nobody late
 		doc.Timers = append(doc.Timers, period)
 	}
+	doc.EarlierVisits = c.earlierVisits().In(c.Lang)
 
 	doc.Journal = c.Journal()
 	doc.Pending = c.pending(doc.Journal)

@@ -82,7 +82,9 @@ func (c *Case) prove(doc *view.CaseDue, timer *sla.Timer) error {
 
 	// Only a step whose limit is a share of the case's total has a published time.
 	published, _ := casefile.PublishedTime(c.Machine, c.File)
-	if timer.Name == sla.Step && published.N > 0 {
+	if timer.Balance.Used > 0 {
+		doc.Published = new(c.earlierVisits().In(c.Lang))
+	} else if timer.Name == sla.Step && published.N > 0 {
 		// BaseLimit is the limit without extensions. Only some changes set it, such as a migration or an extension
 		// together with a clock. While it is zero, Limit stands in, although that includes any extension of the step.
 		allowed := cmp.Or(timer.BaseLimit, timer.Limit).Limit
@@ -130,7 +132,8 @@ func (c *Case) prove(doc *view.CaseDue, timer *sla.Timer) error {
 			continue
 		}
 		// The longer limit has been counted within the calendar, so a RangeError is not expected here.
-		target, err := count(tightened.Limit)
+		left := sla.Counter{Calendar: c.calendarOf(timer)}.LeftOf(sla.Limit{Limit: tightened.Limit}, timer.Balance)
+		target, err := count(left.Limit)
 		if err != nil {
 			return err
 		}
@@ -197,6 +200,18 @@ func publishedTime(share sla.Limit, published, allowed calendar.Limit) i18n.Text
 		return i18n.T("Published time: %s; this case allows all of it.", hoursAndMinutes(published))
 	}
 	return i18n.T("Published time: %s; this case allows %s, because its total holds fewer office hours than the steps add up to.", hoursAndMinutes(published), hoursAndMinutes(allowed))
+}
+
+// earlierVisits says why a step that was entered again, or the request for such a step, has less than its whole time.
+func (c *Case) earlierVisits() i18n.Text {
+	balance := cmp.Or(c.File.Visit.Balance, c.File.Balance)
+	if balance.Used == 0 || c.File.Ended() {
+		return i18n.Text{}
+	}
+
+	used := hoursAndMinutes(calendar.Limit{N: balance.Used, Unit: calendar.WorkingMinute})
+	allowed := hoursAndMinutes(calendar.Limit{N: balance.Allowed, Unit: calendar.WorkingMinute})
+	return i18n.T("The case has been at this step before, for %s of the %s allowed. A return gives no new time.", used, allowed)
 }
 
 // hoursAndMinutes is the text of a limit, except that many working minutes are also given in hours.

@@ -41,7 +41,7 @@ func (c *Case) dueChanges(t *sla.Timer) []view.DueChange {
 			Entry: pending.Request,
 			At:    pending.At,
 			Kind:  sla.Backdate,
-			Why:   c.say("an earlier receipt, at %s, does not count until a head confirms it", stated),
+			Why:   c.say("a time of receipt, %s, does not count until a head confirms it", stated),
 		})
 	}
 	return changes
@@ -194,6 +194,9 @@ func (c *Case) moveCause(e *casefile.Entry, change *sla.Change) string {
 	case sla.Recount:
 		return c.say("the calendar was corrected after the work had ended")
 	case sla.Backdate:
+		if e.PostponesReceipt() || e.Correction.Supply != 0 {
+			return c.say("a time of receipt was corrected to %s", view.FormatTime(e.Correction.Stated, c.Calendar().Zone()))
+		}
 		if history.IsBacklogReceipt(e) {
 			return c.say("the case was received earlier, before the district began to use this procedure here")
 		}

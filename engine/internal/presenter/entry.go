@@ -331,6 +331,9 @@ func (c *Case) briefAction(entry *casefile.Entry, doc *view.Entry) (what, to str
 		isStep := c.File.IsStepTimer(deadline.Timer) // a step is only "late"; "overdue" is kept for the other limits
 		isReminder := entry.Kind == casefile.Warned && deadline.Class == casefile.Reminder
 		switch {
+		case entry.Kind == casefile.Lifted: // it has the deadline of the entry that it cancels
+		case deadline.Class == casefile.PromiseAhead, deadline.Class == casefile.PromiseBroken:
+			return c.promiseDeadline(deadline), ""
 		case entry.Kind == casefile.Expired && isStep:
 			return c.say("step late"), ""
 		case entry.Kind == casefile.Expired:

@@ -378,6 +378,8 @@ func (c *Case) deadline(e *casefile.Entry) string {
 	// An expiry that makes an office late is in capitals, so that it stands out from warnings, from the reminders that
 	// follow it, and from the district's own targets. A step is only "late"; "overdue" is kept for the other limits.
 	switch {
+	case e.Deadline.Class == casefile.PromiseAhead, e.Deadline.Class == casefile.PromiseBroken:
+		return c.promiseDeadline(&e.Deadline) + ": " + holder
 	case e.Kind == casefile.TargetMissed:
 		return c.say("district's limit missed (") + what + ", " + due + "): " + holder
 	case isReminder && isStep:
@@ -394,6 +396,15 @@ func (c *Case) deadline(e *casefile.Entry) string {
 		return c.say("STEP LATE") + ", " + due + ": " + holder
 	}
 	return c.say("OVERDUE ") + what + ", " + due + ": " + holder
+}
+
+// promiseDeadline describes a promised date that has passed or is about to.
+func (c *Case) promiseDeadline(deadline *casefile.DeadlineEvent) string {
+	what := c.say("Promised date is near")
+	if deadline.Class == casefile.PromiseBroken {
+		what = c.say("Promised date missed")
+	}
+	return view.Uncapitalise(what) + ", " + c.FormatDue(deadline.Due)
 }
 
 func (c *Case) limitTitle(timer string) string {

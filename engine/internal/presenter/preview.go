@@ -20,6 +20,12 @@ func (c *Case) preview(option *casefile.Option) *view.Preview {
 		Confirmers: mapSlice(preview.Confirmers, c.person),
 		Alone:      preview.Alone,
 	}
+	// The stated time decides whether the application or a supplement is meant, so a typing error must show.
+	if !after.Arrived.Equal(c.File.Arrived) {
+		zone := c.Calendar().Zone()
+		was, is := view.FormatDue(c.File.Arrived, zone), view.FormatDue(after.Arrived, zone)
+		doc.Effects = append(doc.Effects, newReplacement(c.say("Receipt of the application"), was, is))
+	}
 	c.previewDues(doc, preview.Event, after)
 
 	version, versionAside := c.versionEffect(option)
@@ -136,10 +142,21 @@ func (c *Case) previewOutcome(doc *view.Preview, preview *casefile.Preview) {
 	case preview.Event == casefile.EventReceivedEarlier && !hasStartedClock && len(c.Machine.Deadlines()) > 0:
 		aside := c.say("those that start on acceptance will count from the stated time")
 		addEffect(doc, c.say("Time limits"), c.say("Not started yet"), aside)
-	case len(doc.Dues) == 0:
+	case len(doc.Dues) > 0:
+	// No date in force moves, but that of an earlier run may.
+	case wasLate(preview.After) && !wasLate(c.File):
+		addEffect(doc, c.say("Time limits"), c.say("The case will count as late"), "")
+	case wasLate(c.File) && !wasLate(preview.After):
+		addEffect(doc, c.say("Time limits"), c.say("The case will no longer count as late"), "")
+	default:
 		aside := textIf(isOverdue, c.say("a due date that has passed is never moved later"))
 		addEffect(doc, c.say("Time limits"), c.say("Unchanged"), aside)
 	}
+}
+
+// wasLate reports whether a finished run of one of the case's deadlines ended late.
+func wasLate(file *casefile.Case) bool {
+	return slices.ContainsFunc(file.Timers, func(t sla.Timer) bool { return t.WasLate() })
 }
 
 // changesValueOnReceipt reports whether after differs from the case in the applicant's name or in a contact field.
@@ -226,12 +243,6 @@ func (c *Case) previewReach(doc *view.Preview, after *casefile.Case) {
 	})
 
 	c.previewRequests(doc, after)
-	isReadByRules := func(d casefile.Datum) bool { return c.Machine.Reads(d.Name) }
-	// The rules may have chosen the path so far by the old value. In its first visit, the case has no past steps.
-	if c.keepsPathAndRequests(after) && c.File.Visits > 1 && slices.ContainsFunc(changed.Data, isReadByRules) {
-		aside := c.say("no step is repeated, and no child case is opened or closed")
-		addEffect(doc, c.say("Past steps"), c.say("They remain valid"), aside)
-	}
 
 	isChanged := func(need procedure.Need) bool {
 		return slices.ContainsFunc(changed.Data, func(d casefile.Datum) bool { return d.Name == need.Name })
@@ -272,13 +283,6 @@ func (c *Case) previewRequests(doc *view.Preview, after *casefile.Case) {
 		step := casefile.StatusOf(c.Machine, after).Title.In(c.Lang)
 		addEffect(doc, c.say("label::Case"), c.say("Goes back to «%s»", step), c.say("the steps after it are repeated"))
 	}
-}
-
-// keepsPathAndRequests reports whether a correction is sure to repeat no step, and to make or recall no request. A
-// suspended case follows its facts only when it resumes, so nothing is sure there.
-func (c *Case) keepsPathAndRequests(after *casefile.Case) bool {
-	keepsStep := after.Visits == c.File.Visits && after.Holder.Office == c.File.Holder.Office
-	return keepsStep && len(after.Children) == len(c.File.Children) && !after.Suspended()
 }
 
 // reopening says where a reopened case would stand, and what becomes of the time or the moves since.

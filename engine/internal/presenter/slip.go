@@ -55,7 +55,7 @@ func (c *Case) Slip(kind view.SlipKind, seq int64) (slip view.Slip, ok bool) {
 	for i := at + 1; i < len(hist.Entries); i++ {
 		later := &hist.Entries[i]
 		migratesForReceipt := later.Migration != nil && later.Migration.ForReceipt
-		if later.Kind != casefile.Corrected && !migratesForReceipt {
+		if later.Kind != casefile.Corrected && !migratesForReceipt && !correctsReceiptOf(later, entry) {
 			continue
 		}
 
@@ -233,6 +233,14 @@ func (c *Case) signerFor(head string, e *history.Entry) string {
 	return ""
 }
 
+// correctsReceiptOf reports whether an entry replaces a mistyped time of receipt on which an earlier entry relied.
+func correctsReceiptOf(e, earlier *history.Entry) bool {
+	if e.Kind == casefile.ReceivedEarlier && e.Correction.Supply != 0 {
+		return e.Correction.Supply <= earlier.Seq
+	}
+	return e.PostponesReceipt()
+}
+
 // countsFromStatedReceipt reports whether a clock of the case starts at a confirmed, earlier time of receipt.
 func (c *Case) countsFromStatedReceipt() bool {
 	file := c.File
@@ -245,11 +253,12 @@ func (c *Case) countsFromStatedReceipt() bool {
 // the receipt of that case, so that the applicant keeps the original date.
 func (c *Case) receivedAt(at int) time.Time {
 	entry := &c.History.Entries[at]
+	came := cmp.Or(c.History.CorrectedSupply(entry), entry.StatedSupply())
 	issuesReceipt := func(e history.Entry) bool { return slices.Contains(e.Issued, procedure.Receipt) }
 	if slices.ContainsFunc(c.History.Entries[:at], issuesReceipt) {
-		return cmp.Or(entry.StatedSupply(), entry.At)
+		return cmp.Or(came, entry.At)
 	}
-	return cmp.Or(entry.StatedSupply(), c.File.Predecessor.Receipt, entry.At)
+	return cmp.Or(came, c.File.Predecessor.Receipt, entry.At)
 }
 
 // backdatedDue returns the due that a receipt promises when it counts from the confirmed, earlier time. at is the
@@ -263,7 +272,8 @@ func (c *Case) backdatedDue(at int) time.Time {
 		e := &c.History.Entries[i]
 		correctsLimit := e.Kind == casefile.Corrected && changesTimer(e)
 		isLimitCorrected = isLimitCorrected || correctsLimit
-		if correctsLimit || e.Kind == casefile.ReceivedEarlier {
+		datesApplication := e.Kind == casefile.ReceivedEarlier && e.Correction.Supply == 0
+		if correctsLimit || datesApplication {
 			last = max(last, i)
 		}
 	}
@@ -544,7 +554,7 @@ func (c *Case) handovers() []view.SlipHandover {
 
 		// The move ended a wait for the applicant, and states when they came. The limit of that step was the
 		// applicant's, so it does not tell whether the unit passed the case on in time.
-		if stated := entry.StatedSupply(); !stated.IsZero() {
+		if stated := cmp.Or(hist.CorrectedSupply(entry), entry.StatedSupply()); !stated.IsZero() {
 			row.Result = ""
 			row.Note += c.say(" (the applicant came at %s)", c.slipTime(hist.Calendar, stated))
 		}

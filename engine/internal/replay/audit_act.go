@@ -104,8 +104,8 @@ func (ca *caseAudit) findActs() error {
 	return nil
 }
 
-// evidenceActs returns the erasures, the migrations that waived a step, and the admissions by somebody who was no
-// reader. They are listed whatever their effect.
+// evidenceActs returns the erasures, the postponed receipts, the migrations that waived a step, and the admissions by
+// somebody who was no reader. They are listed whatever their effect.
 func (ca *caseAudit) evidenceActs() []act {
 	var acts []act
 	for i := range ca.entries {
@@ -115,6 +115,10 @@ func (ca *caseAudit) evidenceActs() []act {
 		switch {
 		case entry.Kind == casefile.Erased:
 			acts = append(acts, evidenceAct(view.CheckErasure, entry, entry.Actor, textErased))
+		case entry.PostponesReceipt():
+			postponing := evidenceAct(view.CheckCorrection, entry, entry.Correction.By, textReceivedLater)
+			postponing.gain = ca.history.Entries[i].TimeGained()
+			acts = append(acts, postponing)
 		case migration != nil && len(migration.Waived) > 0:
 			steps := "«" + strings.Join(migration.Waived, "», «") + "»"
 			what := i18n.T("migrated «%s» from version %d to %d, and waived the step %s",
@@ -262,7 +266,7 @@ func (ca *caseAudit) versionByReceipt() versionChoice {
 	for i := range ca.entries {
 		entry := &ca.entries[i]
 		switch {
-		case entry.Kind == casefile.ReceivedEarlier:
+		case entry.Kind == casefile.ReceivedEarlier && entry.Correction.Supply == 0:
 			choice.entry = entry
 			choice.receipts = append(choice.receipts, entry.Seq)
 		case entry.Kind == casefile.CorrectionDeclined && entry.Correction.Event == casefile.EventReceivedEarlier:
@@ -524,6 +528,7 @@ func (a *audit) reportActs() {
 var (
 	textErased            = i18n.T("erased personal values")
 	textCorrected         = i18n.T("corrected a value that decides the time limit")
+	textReceivedLater     = i18n.T("corrected a time of receipt to a later one")
 	textReopened          = i18n.T("reopened a case, which undid its lateness")
 	textVersionOfReceipt  = i18n.T("stated an earlier receipt, which gave a case an earlier version")
 	textVersionKept       = i18n.T("declined an earlier receipt, but the case kept the version of that time")

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/journal"
 	"github.com/motcua/motcua/engine/internal/kv"
@@ -44,6 +45,7 @@ type districtScope struct {
 	orphan, misplaced error
 
 	// From the log.
+	edition  int              // of the rules, in the last entry so far
 	openings map[string]int64 // seen so far, by series
 	seals    []heldSeal       // in the order of their receipt
 	times    timeline
@@ -431,7 +433,13 @@ func (a *audit) auditLogEntry(leaf *record.Leaf, wantPosition int64) error {
 		return a.entryDiscrepancy(leaf, i18n.T("entries missing immediately before it in the district's log: %d", missing))
 	}
 
-	a.noteTime(leaf)
+	head := casefile.DecodeHead(leaf.Bytes) // its case has been audited
+	if head.Rules < a.edition {
+		return a.entryDiscrepancy(leaf, olderEdition(head.Rules, a.edition))
+	}
+	a.edition = head.Rules
+
+	a.noteTime(leaf, &head)
 	return a.auditCount(leaf)
 }
 

@@ -10,7 +10,6 @@ import (
 	"github.com/motcua/motcua/engine/internal/journal"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/internal/register"
-	"github.com/motcua/motcua/engine/sla"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -100,7 +99,7 @@ func (ca *caseAudit) feedPredecessor(past *casefile.PredecessorBuilder, district
 func (ca *caseAudit) auditGivenLimit(entry *casefile.Entry) error {
 	opening := entry.Opening
 
-	var want sla.Limit
+	var want casefile.ChildRequest
 	if parent := opening.Parent; parent.Case != "" {
 		row, err := ca.rowOfRelative(parent, entry.Seq)
 		if err != nil {
@@ -119,11 +118,14 @@ func (ca *caseAudit) auditGivenLimit(entry *casefile.Entry) error {
 		if request == nil {
 			return nil
 		}
-		want = request.Limit
+		want = *request
 	}
 
-	if opening.Limit != want {
-		return ca.discrepancy(entry.Seq, journal.Differs("limit", opening.Limit, want))
+	if opening.Limit != want.Limit {
+		return ca.discrepancy(entry.Seq, journal.Differs("limit", opening.Limit, want.Limit))
+	}
+	if opening.Balance != want.Balance {
+		return ca.discrepancy(entry.Seq, journal.Differs("balance", opening.Balance, want.Balance))
 	}
 	return nil
 }

@@ -75,8 +75,7 @@ func (t *timeline) passFences(position int64) {
 }
 
 // noteTime checks the date of the next entry of the log. It keeps the first discrepancy for auditTimes.
-func (a *audit) noteTime(leaf *record.Leaf) {
-	entry := casefile.DecodeHead(leaf.Bytes) // its case has been audited
+func (a *audit) noteTime(leaf *record.Leaf, entry *casefile.Entry) {
 	times := &a.times
 	times.passFences(leaf.Position)
 	times.latest = calendar.Later(times.latest, entry.At)

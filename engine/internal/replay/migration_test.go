@@ -299,7 +299,7 @@ func TestAForgedOpeningIsCaught(t *testing.T) {
 		want  string
 	}{
 		"as it is":          {monday.Add(time.Hour), func(*ward, *casefile.Entry) {}, ""},
-		"under older rules": {monday.Add(time.Hour), func(_ *ward, e *casefile.Entry) { e.Rules-- }, "which this version of motcua does not know"},
+		"under older rules": {monday.Add(time.Hour), func(_ *ward, e *casefile.Entry) { e.Rules = 3 }, "which this version of motcua does not know"},
 		"under a version that was only published": {monday.Add(time.Hour), func(w *ward, e *casefile.Entry) {
 			p, err := w.engine.Operator().Procedure(w.Context(), "permit", 2)
 			must(w, err)

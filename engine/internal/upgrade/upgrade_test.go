@@ -58,6 +58,7 @@ func TestUpgrade(t *testing.T) {
 		t.Run("file of the release", in.checkWardFile)
 		t.Run("deliveries", in.checkDeliveries)
 		t.Run("rebuilt totals", in.checkTotals)
+		t.Run("endings", in.endOpenCases)
 
 		after, err := f.replay(t, s)
 		must(t, err)
@@ -252,7 +253,7 @@ func (in *installation) moveOpenCases(t *testing.T) {
 		_, err := in.in(m.Case, m.Officer).Do(t.Context(), in.want.Cases[m.Case], engine.Command{Event: m.Event, Input: m.Values})
 		must(t, err)
 		must(t, in.eng.RunOnce(t.Context()))
-		equal(t, m.Case+" after "+m.Event, in.state(t, m.Case), m.State)
+		equal(t, m.Case+" after "+m.Event, in.state(t, m.Case), in.stateAfter(m))
 		delete(unmoved, m.Case)
 	}
 	equal(t, "the open cases that were not moved", unmoved, map[string]bool{})

@@ -254,6 +254,13 @@ func formatTimer(k procedure.TimerDef) (f form) {
 	f.set("title", phrase(k.Title))
 	f.set("basis", listOf(k.Basis, inQuotes))
 	f.set("within", formatAllowance(k.Within))
+	if k.Ending.AtMidnight {
+		f.set("due_at", "midnight")
+	}
+	if k.Ending.RollsForward {
+		f.set("roll_forward", "true")
+	}
+
 	f.set("starts", set(k.Starts))
 	f.set("stops", set(k.Stops))
 	f.set("paused_in", set(k.PausedIn))

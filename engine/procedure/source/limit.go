@@ -3,6 +3,7 @@ package source
 import (
 	"cmp"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -150,6 +151,19 @@ func resolveShared(d *procedure.Definition) {
 			within.Limits = limitsOf[within.As]
 		}
 	}
+}
+
+// copiedTimerLimits returns an error for each state that says "within: as CLOCK".
+func copiedTimerLimits(d *procedure.Definition) (faults []procedure.Fault) {
+	for _, state := range d.States {
+		name := state.Within.As
+		isNamed := func(timer procedure.TimerDef) bool { return timer.Name == name }
+		if name != "" && slices.ContainsFunc(d.Timers, isNamed) {
+			path := "states." + state.Name + ".within"
+			faults = append(faults, procedure.Fault{Code: "C72", Path: path, Args: []string{name}})
+		}
+	}
+	return faults
 }
 
 // warnings reads warn_at: one warning or a list.

@@ -196,6 +196,16 @@ func positiveInt[I ~int](i *I) decoder {
 
 func boolean(b *bool) decoder { return with(b, (*reader).boolean) }
 
+// only reads a key that has a single valid value.
+func only(value string, isSet *bool) decoder {
+	return decodeFunc(func(r *reader, n *node, path string) {
+		*isSet = n.text == value
+		if !*isSet {
+			r.expected(n, path, value)
+		}
+	})
+}
+
 // textValue decodes a string with v's UnmarshalText.
 func textValue(v encoding.TextUnmarshaler, want string) decoder {
 	return decodeFunc(func(r *reader, n *node, path string) { r.unmarshal(n, path, want, v) })

@@ -18,7 +18,22 @@ import (
 func Procedure(
 	file string, b []byte, lookup func(name string) ([]byte, error),
 ) (*procedure.Machine, *procedure.Definition, Faults) {
-	readOther := func(name string) *Parsed {
+	return Read(b).Compile(file, parsing(lookup))
+}
+
+// Published is [Procedure] for a version that is published already. It accepts "within: as CLOCK", as release 0.4.0
+// did, because the cases of such a version must still run.
+func Published(
+	file string, b []byte, lookup func(name string) ([]byte, error),
+) (*procedure.Machine, *procedure.Definition, Faults) {
+	parsed := Read(b)
+	parsed.isPublished = true
+	return parsed.Compile(file, parsing(lookup))
+}
+
+// parsing returns a lookup that parses what the given one finds.
+func parsing(lookup func(name string) ([]byte, error)) func(name string) *Parsed {
+	return func(name string) *Parsed {
 		if lookup == nil {
 			return nil
 		}
@@ -28,8 +43,6 @@ func Procedure(
 		}
 		return Read(other)
 	}
-
-	return Read(b).Compile(file, readOther)
 }
 
 // Parsed is a procedure file that has been read but not compiled. It is immutable, so callers
@@ -40,6 +53,7 @@ type Parsed struct {
 
 	reader      *reader
 	isProcedure bool       // Definition is complete enough to compile
+	isPublished bool       // see Published
 	short       *shortForm // nil for the long form
 }
 
@@ -94,6 +108,10 @@ func (p *Parsed) Compile(
 
 	others := &related{lookup: lookup, definitions: map[string]*procedure.Definition{}, broken: map[string]bool{}}
 	machine, compileFaults := procedure.Compile(def, others.find, readFaults...)
+	if copies := copiedTimerLimits(def); len(copies) > 0 && !p.isPublished {
+		machine = nil
+		compileFaults = append(compileFaults, copies...)
+	}
 
 	for _, f := range compileFaults {
 		// C71 warns that a move brings a document which the applicant cannot see, and then waits for them. In the short
@@ -339,6 +357,8 @@ func timerKeys(k *procedure.TimerDef, name string) mapping {
 		key("title", text(&k.Title)),
 		key("basis", strs(&k.Basis)),
 		key("within", allowance(&k.Within, wantLimit)),
+		key("due_at", only("midnight", &k.Ending.AtMidnight)),
+		key("roll_forward", only("true", &k.Ending.RollsForward)),
 		key("starts", words(&k.Starts)),
 		key("stops", words(&k.Stops)),
 		key("paused_in", words(&k.PausedIn)),

@@ -35,7 +35,7 @@ func TestTheReferenceHasExactlyTheKeysOfTheParser(t *testing.T) {
 		"At the top of any file": header, "At the top of a long file": sections[0].mapping[len(header):],
 		"At the top of a short file": shortSections[0].mapping[len(header):], "In a step": shortSections[1].mapping,
 		"In legal": sections[1].mapping, "In a document": sections[2].mapping, "In a field": sections[3].mapping,
-		"In a clock": sections[4].mapping, "In a state": sections[5].mapping, "In a move": sections[7].mapping,
+		"In a timer": sections[4].mapping, "In a state": sections[5].mapping, "In a move": sections[7].mapping,
 		"In a branch": sections[8].mapping, "In a child": sections[9].mapping, "In loop_policy": sections[10].mapping,
 		"In a step at another office": sections[11].mapping,
 	} {

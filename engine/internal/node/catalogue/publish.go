@@ -233,7 +233,19 @@ func (p *publication) compile(file source.File) Published {
 	}
 
 	machine, def, faults := p.parse(file.Text).Compile(file.Name, findChild)
+	if machine == nil && p.isStored(file) {
+		machine, def, faults = source.Published(file.Name, file.Text, p.lookup)
+	}
 	return Published{Machine: machine, Definition: def, Warnings: faults}
+}
+
+// isStored reports whether the version that a file declares is published already. visit checks that its rules are
+// the same.
+func (p *publication) isStored(file source.File) bool {
+	declared := p.parse(file.Text).Definition
+	return slices.ContainsFunc(p.existing, func(def store.Definition) bool {
+		return def.Procedure == declared.Name && versionOf(def) == declared.Version
+	})
 }
 
 // visit adds a compiled file to p.pending, once, after the files of its children. It returns a *LockedError if the file

@@ -193,6 +193,7 @@ func (co *Courier) createChild(
 		Parent:      casefile.CaseRef{Case: parent.Case.ID, District: parentKey.District},
 		Askers:      askers,
 		Limit:       req.Limit,
+		Balance:     req.Balance,
 		AtDesk:      req.AtDesk,
 	}
 	// A request of steps remembers the unit that was asked, because that unit is preferred to the district's bindings

@@ -1,0 +1,38 @@
+package replay_test
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/i18n"
+)
+
+func TestEditionsNeverGoDown(t *testing.T) {
+	// withOldOpening opens the cases "first" and "second", one of them under edition 4.
+	withOldOpening := func(name string) *ward {
+		w := newWard(t, forger{inMemory(), t, func(e *casefile.Entry) {
+			if e.Opening.Case == id(name) {
+				e.Rules = 4
+			}
+		}})
+		w.play(load(monday.Add(-time.Hour), "an", wardFile), open(monday, "first"), open(monday.Add(time.Hour), "second"))
+		return w
+	}
+
+	if found := auditOf(t, withOldOpening("first").store, nil).FirstDiscrepancy; found != nil {
+		t.Errorf("the audit of edition 4 and then 5 found %v, want nothing", found)
+	}
+
+	const want = "edition 4, although an earlier entry has edition 5"
+	for where, w := range map[string]*ward{
+		"the log":   withOldOpening("second"),
+		"a journal": forgeMigration(t, func(_ *ward, e *casefile.Entry) { e.Rules = 4 }),
+	} {
+		found := auditOf(t, w.store, nil).FirstDiscrepancy
+		if found == nil || !strings.Contains(found.Message.In(i18n.EN), want) {
+			t.Errorf("the audit of an edition that goes down in %s found %v, want %q", where, found, want)
+		}
+	}
+}

@@ -1,0 +1,99 @@
+package upgrade
+
+import (
+	"errors"
+	"maps"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// stateAfter returns the state that a move must lead to. That is the release's own, except where 0.4.0 gave a step that
+// was entered again its whole limit.
+func (in *installation) stateAfter(m move) string {
+	if strings.Contains(in.dir, "0.4.0") && m.Case == "objection" {
+		// The step has an hour, and 9 November was closed. Its two visits took 12 minutes and 1 minute of the next day,
+		// so 47 minutes are left at 08:47.
+		return strings.Replace(m.State, "due 2026-11-10T02:47:00Z", "due 2026-11-10T02:34:00Z", 1)
+	}
+	return m.State
+}
+
+// endOpenCases takes every open case onward until it ends. A day passes whenever all of them wait.
+func (in *installation) endOpenCases(t *testing.T) {
+	var open []string
+	for range 40 {
+		open = nil
+		hasMoved := false
+		for _, district := range []string{"ward", "town", "survey"} {
+			all, err := in.eng.Operator().Within(district).Cases(t.Context(), engine.Query{})
+			must(t, err)
+			for _, c := range all.Cases {
+				if c.Outcome == nil {
+					open = append(open, c.Procedure+" in "+c.State)
+					hasMoved = in.moveOnward(t, district, c.Number, c.Holder.Unit) || hasMoved
+				}
+			}
+		}
+		if open == nil {
+			return
+		}
+
+		must(t, in.eng.RunOnce(t.Context()))
+		if !hasMoved {
+			must(t, in.eng.Advance(t.Context(), get(in.eng.Now(t.Context())).Add(24*time.Hour)))
+		}
+	}
+	t.Errorf("these cases are still open, want none: %q", open)
+}
+
+// moveOnward lets an officer of a unit make a move towards the result of a case, and reports whether one could.
+func (in *installation) moveOnward(t *testing.T, district, number, unit string) bool {
+	units := get(in.eng.Operator().Within(district).District(t.Context())).Units
+	holder := units[slices.IndexFunc(units, func(u view.Unit) bool { return u.ID == unit })]
+
+	for _, officer := range slices.Sorted(maps.Keys(holder.Officers)) {
+		client := in.eng.As(engine.Identity{District: district, Officer: officer})
+		offered, err := client.Options(t.Context(), number, engine.Command{})
+		if errors.Is(err, engine.ErrNotFound) { // the case is confidential
+			continue
+		}
+		must(t, err)
+
+		for _, option := range offered.Options {
+			if option.Onward && option.Possible {
+				_, err := client.Do(t.Context(), number, engine.Command{Event: option.Event, Input: filledIn(option.Form)})
+				if err != nil {
+					t.Errorf("Do(%s, %s) = %v, want no error", number, option.Event, err)
+				}
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// filledIn returns a value for each required field of a form.
+func filledIn(form view.Form) values {
+	input := values{}
+	for _, field := range form {
+		switch {
+		case !field.Required:
+		case len(field.Choices) > 0:
+			input[field.Name] = field.Choices[0].Value
+		case field.Type == view.TypeBoolean:
+			input[field.Name] = "false"
+		case field.Format == view.DateFormat:
+			input[field.Name] = "2026-11-12"
+		case field.ValueType == "":
+			input[field.Name] = engine.OnPaper
+		default:
+			input[field.Name] = "001226000002"
+		}
+	}
+	return input
+}
