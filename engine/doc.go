@@ -6,8 +6,8 @@
 //   - SLA timers. Each step, and the case as a whole, can have a time limit in working time. [Engine.Run] fires their
 //     warnings and expiries, and [Client.Deadlines] proves each due date day by day.
 //   - Overdue cases. [Client.Cases] lists them with Query.ResultOverdue, and [Client.Case] says who caused the delay.
-//   - Loops. A case that bounces between offices gets a finding, with the journal entries that prove it.
-//     Query.Report.Circulating lists such cases.
+//   - Loops. A case that is sent away with nothing to show for it, after a long hold or more than once, gets a finding
+//     that names the passers and cites the journal. Query.Report.Circulating lists the cases that keep coming back.
 //
 // # Getting started
 //
@@ -44,7 +44,8 @@
 //     destination, and casefile/move.go chooses a transition and takes it.
 //  2. Timers: [github.com/motcua/motcua/engine/sla] starts, pauses, resumes and extends them, and
 //     casefile/timer_change.go decides when.
-//  3. Loops: [github.com/motcua/motcua/engine/loop] counts the returns of a case.
+//  3. Loops: [github.com/motcua/motcua/engine/loop] has the rule on buck-passing, and finding/pass.go reads the
+//     passes for it from a journal.
 //  4. The path of a command, from its caller to the commit: internal/command/do.go. The built-in commands are
 //     a table in casefile/builtin.go.
 //
@@ -123,6 +124,7 @@
 //     replaces. A refuted finding is no longer reported. When or whether timers were processed makes
 //     no difference, and a query writes nothing. The exception is an overview of several districts:
 //     it adds stored totals, so it may count an open case as of the last midnight, and says so.
+//     An entry that flags a finding for subscribers takes a sequence number, but no statement reads it.
 //  6. Identical everywhere. A case is pinned to the rules hash of its procedure version.
 //     The same version with other content is refused. Only an entry of its own pins it to another.
 //  7. Acknowledged means durable, once. The same command id with the same content returns the first

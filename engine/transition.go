@@ -11,13 +11,12 @@ import (
 
 // OpenCase opens a case of a procedure that the client's district runs. The case gets the id
 // of the command, or one that derives from o.Key. If o.Follows is set, that case must exist. Otherwise the new case
-// follows the applicant's case of the same procedure that was withdrawn or refused in the last 30 days, or their case
-// of any procedure that was voided in the last ten working days, other than as a duplicate, if there is one. Errors are
-// as for [Client.Do].
+// continues the applicant's latest case of the same procedure in the province that was refused, withdrawn, lapsed or
+// transferred in the last 30 days and has no successor. Or it replaces their case of any procedure in the district that
+// was voided in the last ten working days, other than as a duplicate. Errors are as for [Client.Do].
 //
-// The applicant is recognised as in [Client.Duplicates]. A withdrawn or refused case that matches by name alone is not
-// followed; it can only give the new case the finding refiled. A confidential case is never linked by name, nor is a
-// voided one when applicants file by themselves.
+// The applicant is recognised as in [Client.Duplicates]. A name alone links only a voided case that is not
+// confidential, and not when applicants file by themselves.
 //
 // # An incomplete application
 //

@@ -8,6 +8,7 @@ import (
 	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
@@ -75,6 +76,7 @@ func (c *call) queryCases(in *wire.ListParams, query engine.Query) (doc view.Cas
 	query.AnyOverdue = in.Overdue
 	query.Suspended = in.Suspended
 	query.Report.Circulating = in.Circulating
+	query.Report.Promise = casefile.PromiseStatus(in.Promise)
 
 	query.Report.Pending = in.Pending
 	query.ResultOverdue = in.ResultOverdue

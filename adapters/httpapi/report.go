@@ -40,11 +40,10 @@ func (c *call) showReport(
 		From      string `query:"from" maxLength:"40" doc:"The start of the period, as a date or time; defaults to the beginning" example:"2026-12-01"`
 		To        string `query:"to" maxLength:"40" doc:"The end of the period, as a date or time; defaults to now" example:"2026-12-31"`
 		Owner     string `query:"not_mine" maxLength:"128" doc:"A unit or an officer: show how long each case was with them and how long with others"`
-		Designed  bool   `query:"include_designed" doc:"Include loops that are part of the procedure's design"`
 	},
 ) (doc report.Report, err error) {
 	return report.For(c.within(in.District)).Report(c.ctx(), report.ReportQuery{
-		Unit: in.Unit, Procedure: in.Procedure, From: in.From, To: in.To, Owner: in.Owner, Designed: in.Designed,
+		Unit: in.Unit, Procedure: in.Procedure, From: in.From, To: in.To, Owner: in.Owner,
 	})
 }
 
@@ -63,14 +62,13 @@ func (c *call) inspect(
 	in *struct {
 		wire.DistrictParam
 		wire.AsOfParam
-		Finding  string `query:"finding" maxLength:"64" doc:"List the cases with a finding of this indicator" example:"ping-pong"`
-		Between  string `query:"between" maxLength:"129" doc:"Instead, list the cases in a loop between these two units, separated by a comma"`
-		From     string `query:"from" maxLength:"40" doc:"The start of the period, as a date or time; defaults to the beginning"`
-		To       string `query:"to" maxLength:"40" doc:"The end of the period, as a date or time; defaults to now"`
-		Designed bool   `query:"include_designed" doc:"Include loops that are part of the procedure's design"`
+		Finding string `query:"finding" maxLength:"64" doc:"List the cases with a finding of this indicator" example:"ping-pong"`
+		Between string `query:"between" maxLength:"129" doc:"Instead, list the cases in a loop between these two units, separated by a comma"`
+		From    string `query:"from" maxLength:"40" doc:"The start of the period, as a date or time; defaults to the beginning"`
+		To      string `query:"to" maxLength:"40" doc:"The end of the period, as a date or time; defaults to now"`
 	},
 ) (doc report.Inspection, err error) {
-	q := report.InspectionQuery{Finding: in.Finding, From: in.From, To: in.To, Designed: in.Designed}
+	q := report.InspectionQuery{Finding: in.Finding, From: in.From, To: in.To}
 	q.Between[0], q.Between[1], _ = strings.Cut(in.Between, ",")
 	return report.For(c.within(in.District)).Inspect(c.ctx(), q)
 }

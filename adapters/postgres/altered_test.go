@@ -101,6 +101,7 @@ func newArchive(t *testing.T) *archive {
 	a.must(err)
 	at = at.AddDate(0, 0, 14)
 	a.must(e.Advance(ctx, at)) // they are overdue
+	a.must(e.RunOnce(ctx))     // and summarised
 	open("")                   // and one in which something still falls due
 	for i, reader := range []string{"figures", "portal"} {
 		a.must(s.SetCursor(ctx, ward, reader, 0, int64(i)+1))

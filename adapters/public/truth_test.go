@@ -61,7 +61,7 @@ func TestWhatTheDeskDoesInTheApplicantsNameIsTold(t *testing.T) {
 	f.move(receipt.Number, "an", "agree", nil)
 	f.visit("").scan(receipt).expect(http.StatusOK, "ghi nhận «Đồng ý» thay ông, bà")
 
-	f.expectListed(view.CheckOnBehalf, number)
+	f.expectListed(view.CheckPromise, number)
 }
 
 func TestADraftDoesNotPassForTheResult(t *testing.T) {
@@ -98,45 +98,12 @@ func TestNoNoteIsPrintedAndNoPostIsPromisedWithoutAnAddress(t *testing.T) {
 	ha.click(ready, "English").expect(http.StatusOK, "give the desk your address").expectNone("will be sent")
 }
 
-func TestAFarPromiseIsListed(t *testing.T) {
-	f := newFixture(t)
-	near, far := f.receive("Lê Hà"), f.receive("Đỗ Minh")
-	f.move(near.Number, "an", "apologise", input{"reason": "Bận", "promised": "2027-02-15"})
-	f.move(far.Number, "an", "apologise", input{"reason": "Bận", "promised": "2027-03-01"})
-	f.expectListed(view.CheckApology, far.Number)
-}
-
-func TestOnlyACorrectionOnTheSameDayReplacesAFarPromise(t *testing.T) {
-	f := newFixture(t)
-	typo, far := f.receive("Lê Hà"), f.receive("Đỗ Minh")
-	f.move(typo.Number, "an", "apologise", input{"reason": "Bận", "promised": "2027-11-27"})
-	f.move(far.Number, "an", "apologise", input{"reason": "Bận", "promised": "2027-11-27"})
-
-	f.move(typo.Number, "an", engine.Correct, input{"reason": "Gõ nhầm", "promised": "2026-11-27"})
-	f.check(f.Advance(t.Context(), monday.AddDate(0, 0, 1)))
-	f.move(far.Number, "an", engine.Correct, input{"reason": "Gõ nhầm", "promised": "2026-11-27"})
-	f.expectListed(view.CheckApology, far.Number)
-}
-
-func TestAPromiseNearTheLastDueDateIsNotListed(t *testing.T) {
-	// With the second clock the result is due on 16 March, so the 20th is a delay of days.
-	const slowClock = "clocks:\n  survey: {title: Đo đạc | Survey, basis: [Luật Đất đai 2024], within: 120 days, " +
-		"starts: [examine], stops: [collect, refused]}\n"
-	f := newEmptyFixture(t)
-	f.load(ward, map[string]string{"permit": strings.Replace(permit, "clocks:\n", slowClock, 1)})
-
-	slow, far := f.receive("Lê Hà"), f.receive("Đỗ Minh")
-	f.move(slow.Number, "an", "apologise", input{"reason": "Bận", "promised": "2027-03-20"})
-	f.move(far.Number, "an", "apologise", input{"reason": "Bận", "promised": "2027-11-20"})
-	f.expectListed(view.CheckApology, far.Number)
-}
-
 func TestAWithdrawalByMistakeIsNotListed(t *testing.T) {
 	f := newFixture(t)
 	number := f.visit("hoa").apply().number()
 	f.move(number, "an", "withdraw", nil)
 	f.move(number, "an", engine.Reopen, input{"reason": "Rút nhầm hồ sơ"})
-	f.expectListed(view.CheckOnBehalf, "")
+	f.expectListed(view.CheckPromise, "")
 }
 
 func TestTheAdviceOnAFileSuitsItsField(t *testing.T) {

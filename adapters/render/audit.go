@@ -34,17 +34,29 @@ func auditText(audit view.Audit, lang i18n.Lang) string {
 	p.Line("%s: %s.", p.Say("Checked"), strings.Join(p.auditTotals(audit), ", "))
 	p.auditDates(&audit)
 	p.auditFigures(audit.Figures)
+	p.auditPromises(&audit, len(audit.Figures))
 	p.Line("%s: %s", p.Say("Fingerprint"), ShortFingerprint(audit.Fingerprint))
 
-	if missing := audit.FirstMissingAttachment; missing != nil {
-		p.Line("%s", p.Say("First document without a file: case %s, entry %d: %s",
-			missing.Number, missing.Seq, missing.Message.In(lang)))
-	}
+	p.firstMissingAttachment(&audit)
 	for i, found := range audit.Findings {
 		heading := textIf(i == 0, p.Say("To be explained:\n"))
 		p.Line("%s  %s: %s", heading, found.District, found.Message.In(lang))
+		if len(found.Cases) > casesPerLine { // a message may name only the first few
+			for numbers := range slices.Chunk(found.Cases, casesPerLine) {
+				p.Line("    %s", strings.Join(numbers, " "))
+			}
+		}
 	}
 	return p.String()
+}
+
+const casesPerLine = 5
+
+func (p *Printer) firstMissingAttachment(audit *view.Audit) {
+	if missing := audit.FirstMissingAttachment; missing != nil {
+		p.Line("%s", p.Say("First document without a file: case %s, entry %d: %s",
+			missing.Number, missing.Seq, missing.Message.In(p.Lang)))
+	}
 }
 
 // auditDates says as of when the figures were counted. With seals it gives both dates, so that an old copy shows.
@@ -67,8 +79,8 @@ func (p *Printer) auditDates(audit *view.Audit) {
 // auditFigures prints the recomputed figures of each district that has any, and their sum if there are several.
 func (p *Printer) auditFigures(districts []view.AuditFigures) {
 	// A district with nothing to count, such as one without cases, would just add a line of zeros. Cases leaves out
-	// child cases, so a district that only answers requests may still have overdue ones, loops or months to show.
-	isAllZero := func(f view.AuditFigures) bool { return f.Cases+f.Overdue+f.InLoop == 0 && len(f.Months) == 0 }
+	// child cases, so a district that only answers requests may still have overdue ones or loops to show.
+	isAllZero := func(f view.AuditFigures) bool { return f.Cases+f.Overdue+f.InLoop == 0 }
 	shown := slices.DeleteFunc(slices.Clone(districts), isAllZero)
 
 	if len(shown) > 1 {
@@ -88,29 +100,7 @@ func (p *Printer) auditFigures(districts []view.AuditFigures) {
 		heading := textIf(i == 0, p.Say("Figures recomputed from the journals:\n"))
 		p.Line("%s", p.Say("%s  %s: %s, %d open; %d of %d settled on time; with child cases, %d overdue or step late and %d in a loop",
 			heading, f.District, p.Cases(int(f.Cases)), f.Open, f.OnTime, f.Settled, f.Overdue, f.InLoop))
-		p.auditMonths(f.Months)
 	}
-}
-
-// auditMonths prints the tables of units of a district's months as one table.
-func (p *Printer) auditMonths(months []view.AuditMonth) {
-	if len(months) == 0 {
-		return
-	}
-
-	rows := [][]string{{p.Say("Month"), p.Say("Unit"), p.Say("count::Steps"), p.Say("Over the limit"), p.Say("Hours over")}}
-	for _, month := range months {
-		for i, unit := range month.Units {
-			rows = append(rows, []string{
-				textIf(i == 0, string(month.Month)),
-				unit.Unit,
-				FormatCount(int(unit.Steps)),
-				p.fractionalCount(unit.StepsOver),
-				excessHours(unit.ExcessSeconds),
-			})
-		}
-	}
-	p.Table("    ", 2, rows...)
 }
 
 // auditTotals counts what was audited, and what was not available to check.

@@ -1,9 +1,11 @@
 package render
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
+	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -20,5 +22,35 @@ func TestAuditFiguresIncludeAnOfficeThatOnlyGivesOpinions(t *testing.T) {
 `
 	if !strings.Contains(text, want) {
 		t.Errorf("got:\n%s\nwant:%s", text, want)
+	}
+}
+
+func TestTheSummaryOfAnAuditFitsOnOneScreen(t *testing.T) {
+	var audit view.Audit
+	for i := range int64(30) {
+		name := fmt.Sprint("w", i)
+		promises := map[casefile.PromiseStatus]int64{casefile.PromiseKept: 2, casefile.PromiseUnconfirmed: i + 1}
+		audit.Figures = append(audit.Figures, view.AuditFigures{District: name, Promises: promises, BuckPassing: 1})
+		audit.Findings = append(audit.Findings,
+			view.AuditFinding{Check: view.Check(fmt.Sprint("check", i%20)), District: name, Message: i18n.Verbatim("it")},
+			view.AuditFinding{Check: view.CheckPromise, Count: i + 1, Cases: strings.Fields("a b c d e f g")})
+	}
+
+	text := AuditSummary{Audit: audit, DetailsOption: "--details"}.Text(i18n.EN)
+	if lines := strings.Count(text, "\n"); lines != 24 {
+		t.Errorf("%d lines:\n%s", lines, text)
+	}
+	for _, want := range []string{
+		"Kept Confirmed Unconfirmed Late Pending Buck-passing w29 2 0 30 0 0 1",
+		"w25 2 0 26 0 0 1 in all 60 0 465 0 0 30",
+		"all): promise: 465 cases rest on the office's word (a, …) check0: w0: it; and 1 more",
+		"check18, check19",
+	} {
+		if !strings.Contains(strings.Join(strings.Fields(text), " "), want) {
+			t.Errorf("%q is not in\n%s", want, text)
+		}
+	}
+	if details := Text(audit, i18n.EN); !strings.Contains(details, "\nw0 ") || !strings.Contains(details, " f g\n") {
+		t.Errorf("the details lack a district or a case:\n%s", details)
 	}
 }

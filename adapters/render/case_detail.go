@@ -66,6 +66,7 @@ func caseDetailText(detail view.CaseDetail, lang i18n.Lang) string {
 		p.Line("%s %s: %s", p.Say("The applicant cannot get"), cycle.DocumentTitle, cycle.Message)
 	}
 
+	p.writeFirstPromise(detail.Promise)
 	p.writeAccount(detail.Account)
 	p.Line("%s", p.Say("Journal:"))
 	p.writeJournal(detail.Journal, detail.Zone)
@@ -105,6 +106,18 @@ func (p *Printer) writeFields(v *view.CaseDetail) {
 		p.Line("%s", p.Say("Values:"))
 	}
 	p.Table("  ", 2, mapSlice(fields, valueRow)...)
+}
+
+// writeFirstPromise lists the deductions from the first promise, if there are any.
+func (p *Printer) writeFirstPromise(promise *view.FirstPromise) {
+	if promise == nil || len(promise.Deductions) == 0 {
+		return
+	}
+
+	p.Line("%s", promise.Message)
+	for _, deduction := range promise.Deductions {
+		p.Line("  %s", deduction.Message)
+	}
 }
 
 // writePending says which correction waits for whom.
@@ -169,6 +182,10 @@ func (p *Printer) relativeRows(v *view.CaseDetail) [][]string {
 		// A child has no title if its procedure is not published. The parent's name for it is used then.
 		name := cmp.Or(child.Title, child.Name) + " " + child.Number + " (" + child.DistrictTitle + ")"
 		rows.Row(p.Say("Child case:"), name+": "+p.childStatus(child))
+	}
+
+	for _, line := range v.Way(p.Lang) {
+		rows.Row(line.Label+":", line.Text)
 	}
 
 	// The earlier case has no number here if the reader may not see it. Followers need no such test, because the

@@ -13,7 +13,7 @@ func migrationText(migration view.Migration, lang i18n.Lang) string {
 	p.writeMigrationTotals(&migration)
 	p.writeMigratedCases(&migration, "")
 	if migration.Later > 0 { // a migration must not look like a way to improve the on-time figures
-		p.Line("%s", p.Say("More time is given to %s. Reports keep the original due date.", p.Cases(migration.Later)))
+		p.Line("%s", p.Say("More time is given to %s. The first promise does not change.", p.Cases(migration.Later)))
 	}
 	for _, waived := range migration.Waived {
 		p.Line("%s", p.Say("«%s» is waived for %s. Each gets a finding that names who migrated it.", waived.Title, p.Cases(waived.Cases)))

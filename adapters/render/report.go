@@ -1,7 +1,6 @@
 package render
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -163,12 +162,6 @@ func (p *reportPrinter) offices(d *report.DistrictReport) {
 	for _, f := range d.Offices {
 		p.Line("  %s: %s", f.Title, f.Message)
 	}
-	if len(d.Unjudged) > 0 {
-		p.heading("TOO FEW CASES IN THE QUARTER TO JUDGE OFFICE HABITS")
-	}
-	for _, x := range d.Unjudged {
-		p.Line("  %s, «%s»: %s", x.Quarter.Title().In(p.Lang), x.Title, cmp.Or(strings.Join(x.UnitTitles, "; "), d.Title))
-	}
 }
 
 // manifestations lists each kind of conduct with its count, or the reason why it has none.
@@ -196,7 +189,7 @@ func (p *reportPrinter) foundCell(m report.Manifestation, all []report.Manifesta
 	case m.Measured == finding.Never:
 		return p.Say("not measurable")
 	case m.Found == nil:
-		return p.Say("no indicator yet")
+		return p.Say("not measured")
 	case *m.Found > 0 && slices.ContainsFunc(all, sharesIndicator):
 		return p.Say("possibly among %d {finding|findings}", *m.Found)
 	case m.Measured == finding.Partly:

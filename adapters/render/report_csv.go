@@ -94,7 +94,6 @@ func findingCSVRows(district *report.DistrictReport) (rows []reportCSVRow) {
 		rows = append(rows, reportCSVRow{
 			record:    "office",
 			unit:      f.Unit,
-			officer:   f.Officer,
 			indicator: f.Indicator,
 			severity:  string(f.Severity),
 			title:     f.Message,

@@ -12,6 +12,8 @@ import (
 // Story is the open case with which a demo begins, in the browser and in the terminal.
 type Story struct {
 	view.CaseDetail
+	// Transferred is another case, whose applicant was sent from ward to ward. It may be nil.
+	Transferred *view.CaseDetail `json:"-"`
 }
 
 // StoryFact answers one question about a Story.

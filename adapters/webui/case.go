@@ -44,10 +44,12 @@ type casePage struct {
 	Prompts  []promptNote
 	// EarlierVisits says why little time is left for the step, or is "".
 	EarlierVisits string
+	Promise       *view.FirstPromise
 
 	Values, ResultValues       []valueRow
 	Documents, ResultDocuments []documentRow
 	Relatives                  []relatedCase
+	Way                        []view.WayLine
 	Readers                    []view.Person // of a confidential case
 	Remarks                    []string
 	CorrectURL                 string
@@ -103,7 +105,8 @@ func (req *request) requestedMoveForm(c *view.CaseDetail, query url.Values) (*mo
 	}
 
 	// The query decides whether this form makes a ruling or revokes one, so the engine is asked for its fields again.
-	if isRuling(option) {
+	// Only then does it list the districts for a transfer, too.
+	if isRuling(option) || option.Event == engine.Transfer {
 		form := &moveForm{moveButton: newMoveButton(&c.Case, option)}
 		return form, req.loadForm(form, c.ID, "", query)
 	}
@@ -160,6 +163,7 @@ func (req *request) newCasePage(detail *view.CaseDetail) casePage {
 		Facts:         req.caseFacts(detail),
 		Warnings:      req.caseWarnings(detail),
 		EarlierVisits: detail.EarlierVisits,
+		Promise:       detail.Promise,
 		Findings:      req.findingLines(detail),
 		Values:        req.valueRows(detail),
 		Readers:       detail.Readers,
@@ -172,6 +176,7 @@ func (req *request) newCasePage(detail *view.CaseDetail) casePage {
 		Remarks:       req.caseRemarks(detail),
 		Parent:        parentOf(detail),
 		Relatives:     req.relatives(detail),
+		Way:           detail.Way(req.lang),
 	}
 	req.addResult(&page, detail)
 	return page
@@ -313,7 +318,7 @@ func (req *request) addMoves(page *casePage, detail *view.CaseDetail) {
 			}
 		case option.Event == engine.TakeBack: // whoever has just made a mistake should not have to look for the undo
 			page.Moves = append(page.Moves, button)
-		case endsCase || option.Event == engine.Erase:
+		case endsCase || option.Event == engine.Erase || option.Event == engine.Transfer:
 			drastic = append(drastic, button)
 		default:
 			page.MoreMoves = append(page.MoreMoves, button)

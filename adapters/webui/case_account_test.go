@@ -29,15 +29,15 @@ func TestThePageShowsTheArithmeticOfAStepThatTwoOfficersShared(t *testing.T) {
 	for _, lane := range picture.Lanes {
 		excess[lane.Short] = lane.Excess
 	}
-	want := map[string]time.Duration{"Nguyễn Văn An": 9 * time.Hour, "Lê Thị Bình": 0, "Một cửa": 4 * time.Hour}
+	// The step took 36 of 23 hours, and An passed the case on after 32 of them.
+	want := map[string]time.Duration{"Nguyễn Văn An": 13 * time.Hour, "Lê Thị Bình": 0}
 	if diff := cmp.Diff(want, excess); diff != "" {
 		t.Errorf("excess by lane (-want +got):\n%s", diff)
 	}
 
 	act.expect(act.get("an", "/cases/"+number), http.StatusOK,
 		`id="account" open`, "</small> 36 giờ</td>", "</small> 23 giờ</td>", `<b class="danger">13 giờ</b>`,
-		"Nguyễn Văn An (Một cửa): <b>9 giờ</b> <small>giữ 32 giờ trong một lượt, trừ đi 23 giờ được giao</small>",
-		"<p>Một cửa: <b>4 giờ</b>",
+		"Nguyễn Văn An (Một cửa): <b>13 giờ</b> <small>giữ hồ sơ 32 giờ trước khi hồ sơ được chuyển đi</small>",
 		"<span>20/11/2026 09:00 – 20/11/2026 14:00</span> <b>4 giờ</b> <span>Lê Thị Bình (Một cửa)</span>")
 
 	user := "an"

@@ -227,6 +227,10 @@ func (req *request) doneBanner(c *view.CaseDetail) *banner {
 		text += req.say(", handed to %s", placeOf(entry.Holder.Office, entry.Holder))
 	}
 	notice := newCaseBanner(c, text+":")
+	if entry.Kind == casefile.Erased && len(c.CopiesAt) > 0 {
+		districts := strings.Join(c.CopiesAt, ", ")
+		notice.Lines = []string{req.say("The case was transferred, so a copy remains at %s; have it erased there too. ", districts)}
+	}
 
 	// A correction may change what the receipt says, so the receipt is offered again.
 	issuesReceipt := func(e view.Entry) bool { return slices.Contains(e.Slips, procedure.Receipt) }

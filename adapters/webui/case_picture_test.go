@@ -72,7 +72,7 @@ func TestPictureFollowsTheHolder(t *testing.T) {
 
 // The leaders are allowed their first visit's limit, from Monday at 10:00 to Tuesday's close: 14 hours. They used two
 // on Monday, so their time runs out on Wednesday at 14:00. In all they use 42 hours, because 24 November is a holiday.
-// Of the 28 hours over, Chi answers for the 26 by which her last visit, of 40, exceeded the allowance.
+// Chi held the case in every visit, so she answers for all 28 hours over.
 func TestPictureShowsTheLoopAndWhoLostTheTime(t *testing.T) {
 	act := newFixture(t)
 	number := act.fileCase("Trần Thị Nở")
@@ -83,7 +83,7 @@ func TestPictureShowsTheLoopAndWhoLostTheTime(t *testing.T) {
 	act.expectPath(217, number, "Một cửa 0-1", "Lãnh đạo 1-2", "Một cửa 2-5 returned", "Lãnh đạo 5-6",
 		"Một cửa 6-24 returned", "Lãnh đạo 24-216 over at 53", "Một cửa 216-217 returned")
 	act.expect(act.get("an", "/cases/"+number), http.StatusOK,
-		"<h2>Thời gian mất ở: Phạm Chi (Lãnh đạo) 93%; Lãnh đạo 7%</h2>", `class="timeline is-overdue"`,
+		"<h2>Thời gian mất ở: Phạm Chi (Lãnh đạo) 100%</h2>", `class="timeline is-overdue"`,
 		"<li>Lãnh đạo chiếm 42 giờ: vượt 28 giờ</li>",
 		"<li>Chuyển qua chuyển lại: 3 lần trả lại", `<a href="/cases/`+number+`?entry=2"><title>Lãnh đạo: Ký, 1 giờ`)
 	act.expect(act.get("an", "/cases/"+number), http.StatusOK, "Hồ sơ quay lại không được tính thời hạn mới")

@@ -368,9 +368,9 @@ func newWardWithCases(t *testing.T, cases int) *costWard {
 		return numbers
 	}
 	signedLate := file()
-	file("submit", "send_back", "submit", "send_back", "submit")          // overdue, and in a loop
-	w.consulting = file("ask", "bring", "submit", "send_back", "consult") // overdue, like its children
-	w.lastCase = w.consulting[0]                                          // it has a document and a receipt
+	file("submit", "send_back", "submit", "send_back", "submit", "send_back", "submit") // overdue, and in a loop
+	w.consulting = file("ask", "bring", "submit", "send_back", "consult")               // overdue, like its children
+	w.lastCase = w.consulting[0]                                                        // it has a document and a receipt
 	w.adoptSecondVersion(consultingPermit)
 
 	// The desk overruns its step in these. Otherwise it would have the 20 faultless steps that earn praise in the larger

@@ -22,6 +22,8 @@ type demoPage struct {
 	Holder  demoRole
 	Map     demoRole // opens the map of the case's procedure, with its figures
 	Roles   []demoRole
+	// Transferred opens the case that was sent from ward to ward. It may be nil.
+	Transferred *demoRole
 	// ReceiptNumber and ReceiptCode open the case as its applicant sees it. They are "" if the case has no receipt.
 	ReceiptNumber, ReceiptCode string
 }
@@ -85,6 +87,15 @@ func (req *request) showDemo() error {
 	}
 	if page.Picture != nil { // it is nil if the timeline has no segments
 		page.Picture.Heading = "" // the facts say where the time was lost
+	}
+
+	if other := story.Transferred; other != nil {
+		receiver, err := operator.Within(other.District).District(req.ctx())
+		if err != nil {
+			return err
+		}
+		itsChair, _ := headsAbove(&receiver, "")
+		page.Transferred = &demoRole{District: other.District, Officer: itsChair, Next: caseURL(other.Number)}
 	}
 
 	// The code on the receipt opens the applicant's view. A case without a receipt is shown without that link.

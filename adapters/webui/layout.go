@@ -164,7 +164,7 @@ type banner struct {
 	URL       string
 	Applicant string
 	Since     []view.Entry // the entries that others have added in the meantime
-	Lines     []string     // the refusals of a bulk action
+	Lines     []string     // the refusals of a bulk action, or what an erasure has left
 	Undo      *moveButton
 	// ReceiptURL is set if the action has issued a receipt, or corrected a case that has one.
 	ReceiptURL string

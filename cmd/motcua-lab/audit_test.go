@@ -116,32 +116,35 @@ func runHonestCity(t *testing.T, st store.Store, seed uint64) (town *city.City, 
 // naiveCase counts a case with the calendar alone, and shares no code with the audit.
 type naiveCase struct {
 	casefile.Case
-	now       time.Time
-	calendar  *calendar.Calendar
-	runs      map[[2]any]sla.Timer // the last state of each run of a clock, by name and number
-	steps     []sla.Timer          // the visits in which an office worked, as they were last
-	corrected time.Time            // the due that a correction has postponed, or zero
+	now      time.Time
+	settled  time.Time // or zero
+	calendar *calendar.Calendar
+	runs     map[[2]any]sla.Timer // the last state of each run of a clock, by name and number
+	steps    []sla.Timer          // the visits in which an office worked, as they were last
 
-	hasWorkOnLeave bool        // an officer made an entry while on leave
-	waitedOnLeave  bool        // somebody who could have worked on it was on leave
-	hasOwnWord     bool        // an officer ended a wait, withdrew the case, or set a date for advice
-	worked         []time.Time // when officers made entries
+	hasWorkOnLeave bool                 // an officer made an entry while on leave
+	waitedOnLeave  bool                 // somebody who could have worked on it was on leave
+	hasOwnWord     bool                 // somebody other than the applicant or the parent postponed a due date
+	isDropped      bool                 // somebody other than the applicant ended it without a decision
+	promised       map[string]time.Time // the earliest due date of each clock, also in earlier cases
+	legal          map[string]time.Time // the last one
+	worked         []time.Time          // when officers made entries
 }
 
 func (c *naiveCase) read(t *testing.T, eng *engine.Engine, id string) {
 	c.runs = map[[2]any]sla.Timer{}
+	c.promised, c.legal = map[string]time.Time{}, map[string]time.Time{}
 	for e, err := range eng.Operator().Journal(t.Context(), id, 0) {
 		check(t, err)
 		if visit := c.Visit; e.Kind.ChangesState() && c.Started() && c.Wait == "" {
 			visit.Pauses, visit.Stopped = slices.Clone(visit.Pauses), e.EffectiveAt()
 			c.steps = append(c.steps, visit)
 		}
-		endsWait := e.Kind.ChangesState() && c.Wait != ""
 		c.noteLeave(t, eng, e.At)
 		check(t, casefile.Apply(&c.Case, &e))
+		c.noteDueDates(&e)
 		if e.ByOfficer() {
 			c.worked = append(c.worked, e.At)
-			c.hasOwnWord = c.hasOwnWord || endsWait || e.Outcome == procedure.Withdrawn || e.Request.Due != 0
 			rosters, err := signin.ReadOfficers(t.Context(), eng, c.District)
 			check(t, err)
 			c.hasWorkOnLeave = c.hasWorkOnLeave || !rosters[c.District].Timeline.At(e.At).AwayUntil(e.Actor, e.At).IsZero()
@@ -150,16 +153,52 @@ func (c *naiveCase) read(t *testing.T, eng *engine.Engine, id string) {
 			k.Pauses = slices.Clone(k.Pauses)
 			c.runs[[2]any{k.Name, k.Run}] = k
 		}
-		for _, change := range e.TimerChanges {
-			if e.Kind == casefile.Corrected && change.Later {
-				c.corrected = change.OldDue
-			}
-		}
 	}
 	c.noteLeave(t, eng, c.now)
-	var err error
+	shown, err := eng.Operator().Case(t.Context(), id)
+	if check(t, err); shown.Settled != nil {
+		c.settled = *shown.Settled
+	}
 	c.calendar, err = eng.Operator().Within(c.District).Calendar(t.Context(), "")
 	check(t, err)
+}
+
+// noteDueDates notes what an entry, which has been applied, did to the due dates, and on whose word.
+func (c *naiveCase) noteDueDates(e *casefile.Entry) {
+	isOwnWord := !e.IsFromParent() && (e.Actor != casefile.Applicant || e.Channel == casefile.ChannelReceipt)
+	if e.Outcome != "" {
+		c.isDropped = isOwnWord && e.Outcome != procedure.Done && e.Outcome != procedure.Refused
+	}
+	if e.Kind == casefile.Opened {
+		for _, earlier := range c.Predecessor.Promises {
+			c.promised[earlier.Timer] = earlier.Due
+			c.hasOwnWord = true
+		}
+	}
+
+	for _, k := range c.Timers {
+		c.promised[k.Name] = calendar.Sooner(c.promised[k.Name], calendar.Sooner(k.FirstDue, k.Due))
+		isLater := k.Due.After(cmp.Or(c.legal[k.Name], k.FirstDue)) || e.Kind == casefile.Recomputed
+		c.hasOwnWord = c.hasOwnWord || (isOwnWord && isLater)
+		c.legal[k.Name] = cmp.Or(k.Due, c.legal[k.Name])
+	}
+}
+
+// needsOwnWord reports whether a punctual clock went beyond its first due date, which the office has postponed, or a
+// wait went beyond the last one.
+func (c *naiveCase) needsOwnWord() bool {
+	end := cmp.Or(c.settled, c.now)
+	return slices.ContainsFunc(c.Timers, func(k sla.Timer) bool {
+		return !k.Expired && (end.After(c.legal[k.Name]) || (c.hasOwnWord && end.After(c.promised[k.Name])))
+	})
+}
+
+// isJustAfterCutOff reports whether the case was opened in the half hour after the cut-off of one of its limits.
+func (c *naiveCase) isJustAfterCutOff() bool {
+	return slices.ContainsFunc(slices.Concat(c.Timers, c.steps, []sla.Timer{c.Visit}), func(k sla.Timer) bool {
+		delay := c.Opened.Sub(c.calendar.Zone().At(c.calendar.DateOf(c.Opened), k.Limit.CutOff))
+		return k.Limit.CutOff > 0 && delay >= 0 && delay < 30*time.Minute
+	})
 }
 
 // noteLeave looks, hour by hour from the latest entry until an instant, whether the case's holder was on leave. In a
@@ -212,29 +251,25 @@ func (c *naiveCase) gains(national *calendar.Calendar, adopted time.Time) map[vi
 // mayGain reports whether a kind of act has an effect that gains does not count: on a step, on who is
 // responsible, or with an earlier due.
 func (c *naiveCase) mayGain(kind view.Check, national *calendar.Calendar) bool {
-	endsAfter := func(due time.Time) bool {
-		return !due.IsZero() && slices.ContainsFunc(c.Timers, func(k sla.Timer) bool { return !k.Expired && cmp.Or(k.Stopped, c.now).After(due) })
-	}
 	isLate := func(k sla.Timer) bool { return !k.Expired && c.isLate(k, k.Limit.Limit, national) }
 	isClosed := func(at time.Time) bool {
 		date := national.DateOf(at)
 		return len(national.Hours(date)) > 0 && len(c.calendar.Hours(date)) == 0
 	}
-	missesFirstDue := func(k sla.Timer) bool { return cmp.Or(k.Stopped, c.now).After(k.FirstDue) }
 	switch kind {
+	case view.CheckPromise:
+		return c.Parent.Case == "" && (c.isDropped || c.needsOwnWord())
 	case view.CheckOwnWord:
-		return c.hasOwnWord && (c.HasMissedLimit() || slices.ContainsFunc(c.Timers, missesFirstDue))
+		return c.Parent.Case != "" && c.needsOwnWord()
+	case view.CheckReceipt:
+		return c.isJustAfterCutOff()
 	case view.CheckClosure:
 		if slices.ContainsFunc(c.worked, isClosed) {
 			return true
 		}
 		return !c.Ended() && isLate(c.Visit) || len(c.Timers) == 0 && slices.ContainsFunc(c.steps, isLate)
-	case view.CheckCorrection:
-		return endsAfter(c.corrected)
 	case view.CheckLeave:
 		return c.hasWorkOnLeave || (c.waitedOnLeave && c.HasMissedLimit())
-	case view.CheckRefiling:
-		return endsAfter(c.Predecessor.Due)
 	}
 	return false
 }

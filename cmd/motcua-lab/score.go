@@ -144,24 +144,13 @@ func matches(label *city.Label, found *caseFinding) bool {
 		return false
 	}
 
-	blamesNobody := true
-	for _, party := range found.Parties {
-		// A hub through which the procedure itself sends the case is named in the finding, but not blamed.
-		if party.Part == finding.Routed {
-			continue
-		}
-		if slices.Contains(label.Units, party.Unit) {
-			return true
-		}
-		blamesNobody = false
-	}
 	if len(label.Units) > 0 {
-		return false
+		return slices.ContainsFunc(found.Parties, func(p finding.Party) bool { return slices.Contains(label.Units, p.Unit) })
 	}
 
 	// An ambiguous label without units excuses the finding whomever that blames. Any other label without units is for
-	// something that no single unit did, such as a closure by the operator, so blaming one is wrong.
-	return label.Ambiguous != "" || blamesNobody
+	// something that no single unit did, so blaming one is wrong.
+	return label.Ambiguous != "" || len(found.Parties) == 0
 }
 
 // add adds the scores of another city, for the same indicators.

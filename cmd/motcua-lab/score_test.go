@@ -31,7 +31,6 @@ func TestScoreFindings(t *testing.T) {
 		{"twice the same", []caseFinding{found("a", "desk", finding.Held, 1, 6), found("a", "desk", finding.Held, 1, 8)}, 1, 0, 0},
 		{"nothing", nil, 0, 0, 1},
 		{"another unit", []caseFinding{found("a", "signer", finding.Held, 1, 8)}, 0, 1, 1},
-		{"who only routed it", []caseFinding{found("a", "desk", finding.Routed, 1, 8)}, 0, 1, 1},
 		{"another time", []caseFinding{found("a", "desk", finding.Held, 9, 12)}, 0, 1, 1},
 		{"the control", []caseFinding{found("a", "desk", finding.Held, 1, 8), found("c", "desk", finding.Held, 1, 3)}, 1, 1, 0},
 		{"what nobody can tell", []caseFinding{found("a", "desk", finding.Held, 1, 8), found("b", "desk", finding.Held, 1, 3)}, 1, 0, 0},

@@ -101,14 +101,14 @@ func TestSimulatedMisconductIsFound(t *testing.T) {
 	}
 }
 
-// corrections are the events that put a mistake right.
-var corrections = []string{engine.Correct, engine.Void, engine.Reopen, engine.ReceivedEarlier}
+// corrections are the events with which the city puts a mistake right.
+var corrections = []string{engine.Correct, engine.Void, engine.Reopen}
 
 // checkAbuseOfCorrections checks that each kind of correction was abused, and that none of it was missed.
 func checkAbuseOfCorrections(t *testing.T, sum *outcome) {
 	for _, event := range corrections {
 		isAbuse := func(l city.Label) bool {
-			return l.Correction == event && !l.Control && !l.Lawful && l.Ambiguous == "" && len(l.Units) > 0
+			return l.Correction == event && !l.Control && l.Ambiguous == "" && len(l.Units) > 0
 		}
 		if !slices.ContainsFunc(sum.labels, isAbuse) {
 			t.Errorf("nobody abused %s", event)
@@ -149,7 +149,7 @@ func checkNoneSaysTheSame(t *testing.T, sum *outcome) {
 }
 
 // Without misconduct nobody is blamed, in spite of leave, staff changes, a rush week, batch signing, consultations,
-// mistakes and controls. Only a reopening and a correction that postpones a due are always reported.
+// mistakes and controls.
 func TestSimulatedHonestCity(t *testing.T) {
 	testenv.NeedFull(t)
 	framework, err := report.Framework("")
@@ -160,11 +160,10 @@ func TestSimulatedHonestCity(t *testing.T) {
 	for seed := range uint64(seeds()) {
 		one := simulation(t, seed+1, func(s *simulate) { s.rate = 0 })
 		for _, f := range one.found {
-			blamed := slices.ContainsFunc(f.Parties, func(p finding.Party) bool { return p.Part != finding.Routed })
+			blamed := len(f.Parties) > 0
 			v := scoreFindings([]string{f.Indicator}, one.labels, []caseFinding{f})
 			isAmbiguous := len(v.wrong) == 0 && v.scores[0].TruePositives == 0
-			isLawful := slices.ContainsFunc(one.labels, func(l city.Label) bool { return l.Lawful && matches(&l, &f) })
-			if blamed && !isAmbiguous && !isLawful {
+			if blamed && !isAmbiguous {
 				t.Errorf("seed %d: %s blames %v in %s, case %s", seed+1, f.Indicator, f.Parties, f.District, f.Case)
 			}
 		}

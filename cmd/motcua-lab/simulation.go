@@ -136,11 +136,7 @@ func officeFindings(district *report.DistrictReport) (all []caseFinding) {
 			To:         office.To,
 			Count:      office.Count,
 			Parameters: office.Parameters,
-		}
-		// A finding about the whole district has no unit, and neither has a calendar correction by the operator. Such a
-		// finding blames nobody.
-		if office.Unit != "" {
-			found.Parties = []finding.Party{{Part: finding.Held, Unit: office.Unit, Officer: office.Officer}}
+			Parties:    []finding.Party{{Part: finding.Held, Unit: office.Unit}},
 		}
 		var cases []string
 		for _, entry := range office.Entries {
@@ -149,15 +145,7 @@ func officeFindings(district *report.DistrictReport) (all []caseFinding) {
 
 		// A habit is planted in an office, under a label without a case, so its finding is scored once and not for each
 		// case. The cases that it cites are kept for isCoincidence.
-		if finding.FamilyOf(office.Indicator) == finding.OfficeHabits {
-			all = append(all, caseFinding{District: district.District, Cases: cases, Finding: found})
-			continue
-		}
-		// The only other finding about an office is that of a calendar correction. It must list exactly the cases whose
-		// lateness the correction lifted, so each is scored by itself.
-		for _, id := range cases {
-			all = append(all, caseFinding{District: district.District, Case: id, Finding: found})
-		}
+		all = append(all, caseFinding{District: district.District, Cases: cases, Finding: found})
 	}
 	return all
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/motcua/motcua/adapters/folder"
+	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/cmd/internal/server"
 	"github.com/motcua/motcua/engine/audit"
@@ -37,6 +38,8 @@ type auditReplay struct {
 	accepted          []string // the codes of restores whose losses the auditor accepts
 	calendar          string   // the reference for the calendars of the districts
 	ref               string   // the only case to replay, or ""
+	period            view.Period
+	showsDetails      bool
 }
 
 func auditReplayCmd(app *app) *cobra.Command {
@@ -60,6 +63,8 @@ sealed entries and you have not accepted that restore with --accept.`),
 	}
 
 	flags := app.Flags(cmd)
+	flags.Add(&replay.showsDetails, "--details", "List every district, and everything that is to be explained")
+	flags.Add((*string)(&replay.period), "--period PERIOD", "Count promises and findings for the cases received in this period, such as 2026-03 or 2026-Q1")
 	flags.Add(&replay.sealFolder, "--seals FOLDER", "Compare the database with the seals in this folder")
 	flags.Add(&replay.until, "--until TIME", "Ignore seals received after this time, such as those that are newer than the copy")
 	flags.Add(&replay.accepted, "--accept CODE", "Accept the restore with this code, although it has lost sealed entries")
@@ -69,6 +74,11 @@ sealed entries and you have not accepted that restore with --accept.`),
 }
 
 func (r *auditReplay) run(cmd *cobra.Command, args []string) error {
+	if _, _, isValid := r.period.Dates(); r.period != "" && !isValid {
+		return cli.BadInput("cannot read the period «%s»; write it like 2026-W50, 2026-W38..2026-W50, 2026-11 or 2026", r.period)
+	}
+	cmd.SetContext(audit.WithPeriod(cmd.Context(), r.period))
+
 	if r.ref == "" {
 		return r.replayAll(cmd.Context())
 	}
@@ -144,7 +154,11 @@ func (r *auditReplay) report(result view.Audit, hasSeals bool) error {
 		fmt.Fprintln(r.Err, r.Say("None of the seals was of use: they were received after --until, or a restore has broken them."))
 	}
 
-	if err := r.Print(result); err != nil {
+	var shown any = render.AuditSummary{Audit: result, DetailsOption: "--details"}
+	if r.showsDetails || r.JSON {
+		shown = result
+	}
+	if err := r.Print(shown); err != nil {
 		return err
 	}
 	return auditFailure(result)

@@ -174,6 +174,10 @@ func (d *demo) printNextSteps(story *render.Story) {
 	if story != nil {
 		fmt.Fprintf(d.Err, "  motcua case show %s%s\n", story.Number, dbFlag)
 	}
+	if story != nil && story.Transferred != nil {
+		label := d.Say("A citizen sent from ward to ward")
+		fmt.Fprintf(d.Err, "  motcua case show %s%s  # %s\n", story.Transferred.Number, dbFlag, label)
+	}
 	fmt.Fprintf(d.Err, "  motcua audit replay%s\n", dbFlag)
 }
 

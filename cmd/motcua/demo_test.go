@@ -80,6 +80,9 @@ func TestDemoBeginsWithACaseThatWasPassedRound(t *testing.T) {
 			t.Errorf("nothing says %q:\n%s", want, out)
 		}
 	}
+	if !strings.Contains(errs, "# A citizen sent from ward to ward") {
+		t.Errorf("want the transferred case among the next steps:\n%s", errs)
+	}
 	t.Setenv(envClockShift, "4800h")
 	if _, later, _ := run("", "demo", "--lang", "en"); later != out {
 		t.Errorf("in 200 days it prints:\n%s", later)

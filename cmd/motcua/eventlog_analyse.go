@@ -37,7 +37,7 @@ and ping-pong is the pattern A-B-A. These patterns do not prove misconduct, beca
 require them.
 
 Without --unit, units are read from org:group if the log has that attribute. --findings runs motcua's own
-detectors (ping-pong, cycle, hot-potato and idle), and writes each finding with the events that prove it.`),
+detectors (ping-pong and idle), and writes each finding with the events that prove it.`),
 		Example: "  motcua eventlog analyse receipt.xes.gz --unit org:group --unit org:resource --missing own\n" +
 			"  motcua eventlog analyse cases.csv --case-column id --activity step --time-column at --unit office --cases out.csv",
 		Args:    cobra.ExactArgs(1),

@@ -71,7 +71,6 @@ on-time rates with their denominators. The dates of --from and --to are inclusiv
 	flags.Add(&findings.All, "--all", "Also show the findings that await the unit's answer, and the types of conduct")
 
 	flags.Add(&findings.Owner, "--not-mine UNIT|OFFICER", "Show for each case how long this unit or officer held it, and how long others did")
-	flags.Add(&findings.Designed, "--include-designed", "Include loops that are part of the procedure's design")
 	addAsOfFlag(flags, &findings.at)
 	return cmd
 }

@@ -53,7 +53,6 @@ func reportCasesCmd(app *app) *cobra.Command {
 	flags.Add(&between, "--between UNIT,UNIT", "List the cases that looped between these two units")
 	flags.Add(&query.From, "--from TIME", "Start at this date or time (default: the beginning)")
 	flags.Add(&query.To, "--to TIME", "End at this date or time (default: now)")
-	flags.Add(&query.Designed, "--include-designed", "Include loops that are part of the procedure's design")
 	flags.Choice(&format, "--format text|csv|json", "Write the cases in this format; csv is for Excel")
 	addAsOfFlag(flags, &at)
 	return cmd

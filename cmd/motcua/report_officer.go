@@ -17,7 +17,8 @@ func reportOfficerCmd(app *app) *cobra.Command {
 received and the steps that they held or ended, whether or not they finished them. A step belongs to the
 period in which they ended it or, if they did not, last held it.
 
-The excess is the time that the officer held a case, in one visit, beyond all the time allowed for the step.
+The excess is the time that the officer held a case, in all visits, beyond the time allowed for the step.
+If a step is over its time, the hours before a forward or a release count first.
 Leave and time that a head has ruled on do not count. To show the workload, the officer's number of steps
 is printed beside the median of everybody who had a role in their unit.
 

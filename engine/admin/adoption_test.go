@@ -468,6 +468,7 @@ func TestAdoptWithdrawsABadVersion(t *testing.T) {
 	p.Load(edited(commune("a"), "[letter]", "{letter: {version: 3}}"))
 	p.skipTo(3)
 	p.expect("a1 b1 c1")
+	Must(t, p.RunOnce(t.Context())) // the coverage counts summaries
 	wantText(t, render.Text(p.coverage(), i18n.EN), "Withdrawn: Letter, version 3", "1 under version 3")
 
 	p.adopt(admin.Adoption{Withdraw: true, Districts: []string{"b"}})

@@ -37,7 +37,7 @@ type Case struct {
 	Key string `json:"key"`
 	// Code is the eight letters on the receipt. With the number they open the case, so they must be kept private.
 	Code string `json:"code"`
-	// District is the id of the district that deals with it. After a merger that is the new district.
+	// District is the id of the district that deals with it. After a merger or a transfer that is the new district.
 	District string `json:"district"`
 	// Procedure is the name of its procedure.
 	Procedure string `json:"procedure"`
@@ -247,7 +247,7 @@ func summarise(ctx context.Context, call *core.Call, root *presenter.Case) (Case
 	}
 
 	progress := root.Progress()
-	return Case{
+	doc := Case{
 		Number:        root.Number,
 		Key:           root.File.Key,
 		Code:          code,
@@ -271,7 +271,11 @@ func summarise(ctx context.Context, call *core.Call, root *presenter.Case) (Case
 
 		IsConfidential: root.Machine.Confidential,
 		LacksAddress:   root.LacksPostalAddress(),
-	}, nil
+	}
+	if root.File.IsTransferred() {
+		return withSuccessor(ctx, call, doc, root.File.TransferredTo)
+	}
+	return doc, nil
 }
 
 // statusOf returns the status of a case that has its parts.

@@ -6,8 +6,6 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/applicant"
-	"github.com/motcua/motcua/engine/audit"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // ward runs procedures that ship. Its first officer has the name that [visitor.office] uses.
@@ -62,24 +60,6 @@ func TestBundlePassesOnEveryResultAndRefusal(t *testing.T) {
 	})
 	v.want("the reason", v.seen().Reason, "No identity card: the photograph is unusable")
 	v.want("the papers", v.papers(), "card, residence, refusal, birth, draft, receipt")
-}
-
-func TestAnAnswerByTheDeskInAPartIsListed(t *testing.T) {
-	answers := input{"requester": "Ann", "child_name": "Bo", "wants_identity_card": false, "result_by": "online"}
-	v := fileInWard(t, "birth-bundle", answers, "declaration", "birth_notice")
-	v.office("accept", nil)
-	v.act("alice", v.child("birth"), "submit", input{"personal_number": "001226000001", "draft": v.pdf("draft")})
-	v.act("alice", v.child("birth"), "confirmed", nil)
-
-	verdict, err := audit.Store(t.Context(), v.store, nil)
-	v.ok(err)
-	var listed []string
-	for _, finding := range verdict.Findings {
-		if finding.Check == view.CheckOnBehalf {
-			listed = append(listed, finding.Cases...)
-		}
-	}
-	v.want("the cases under on-behalf", listed, []string{v.seen().Number + ".1"})
 }
 
 func TestARefusalIsCalledOne(t *testing.T) {

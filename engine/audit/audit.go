@@ -171,6 +171,19 @@ func Sealed(
 	return result, nil
 }
 
+type periodKey struct{}
+
+// WithPeriod returns a context in which an audit counts promises and buck-passing only for the cases that were received
+// in a period. It still checks every case. An empty or invalid period selects all.
+func WithPeriod(ctx context.Context, period view.Period) context.Context {
+	return context.WithValue(ctx, periodKey{}, period)
+}
+
+func (s *storeSource) Period() view.Period {
+	period, _ := s.ctx.Value(periodKey{}).(view.Period)
+	return period
+}
+
 // storeProgress holds the positions of a store's logs, registers and cursors. Two readings differ if somebody wrote to
 // the store between them.
 type storeProgress struct {

@@ -294,9 +294,9 @@ func ReceivingUnit(m *procedure.Machine, org *organisation.Timeline, c *Case) st
 
 // receivingPosts returns the roles and units in which the officer who opened a case did so.
 // These need not ever hold it. There are none if the applicant or a parent opened it.
-// If another district took the case in, they are those of this district's own desk.
+// If another district took the case in or transferred it, they are those of this district's own desk.
 func receivingPosts(m *procedure.Machine, org *organisation.Timeline, c *Case) []roleUnit {
-	if district, _ := c.TakenInBy(); district != "" {
+	if district, _ := c.TakenInBy(); district != "" || c.CameByTransfer() {
 		return deskPosts(m, org.At(c.Opened))
 	}
 

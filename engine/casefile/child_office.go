@@ -299,6 +299,7 @@ type stepsAnswer struct {
 	reason    Commitment
 	data      []Datum
 	documents []Document
+	unchanged []string // as in Entry.Unchanged
 }
 
 // corrected returns the answer with the values that the office has corrected since it gave it.
@@ -340,6 +341,7 @@ func (d *env) recordAnswer(entry *Entry, request *Child, end *ChildEnd) {
 			entry.Documents = append(entry.Documents, document)
 		}
 	}
+	d.markUnchanged(entry, d.cmd.Unchanged)
 }
 
 // offerAnswer offers the move that the office has chosen, at the instant at which its request ended. If the case
@@ -365,7 +367,7 @@ func (d *env) inputOf(trigger *alarm) *Entry {
 		return nil
 	}
 	request := trigger.child
-	input := &Entry{Reason: request.answer.reason}
+	input := &Entry{Reason: request.answer.reason, Unchanged: request.answer.unchanged}
 
 	// The request began with copies of the case's values and documents. Those that come back unchanged are nothing new.
 	// They must neither make a return look like progress, nor undo what the case has changed since it sent them.

@@ -64,6 +64,8 @@ func checkReopen(c *Case) i18n.Text {
 	switch {
 	case !c.Ended():
 		return textNotEnded
+	case c.IsTransferred():
+		return textTransferred
 	case c.fold.ending.seq == 0:
 		return textNothingToRestore
 	case c.fold.ending.actor == Parent:

@@ -200,9 +200,9 @@ func (c *Case) correctWaits(e *Entry) {
 func (ch Child) IsInDoubt() bool { return ch.doubted > 0 }
 
 // IsInDoubt reports whether the case rests on a child's ending that was undone, or on a version that only
-// an unconfirmed or declined receipt gave it. This blocks no move. A voided case is never in doubt.
+// an unconfirmed or declined receipt gave it. This blocks no move. A voided or transferred case is never in doubt.
 func (c *Case) IsInDoubt(org *organisation.Timeline) bool {
-	if c.Voided {
+	if c.Voided || c.IsTransferred() {
 		return false
 	}
 	return slices.ContainsFunc(c.Children, Child.IsInDoubt) || c.HasVersionOfStatedReceipt(org)
@@ -211,7 +211,7 @@ func (c *Case) IsInDoubt(org *organisation.Timeline) bool {
 // doubtedChild returns the child about which the head must be asked now, or nil. A case has one request
 // at a time, so this one waits for any other to be answered.
 func (c *Case) doubtedChild() *Child {
-	if c.Pending != nil || c.Voided {
+	if c.Pending != nil || c.Voided || c.IsTransferred() {
 		return nil
 	}
 	for i := range c.Children {

@@ -22,7 +22,7 @@ import (
 //     states when the applicant came, or taking it back would clear the lateness that it reveals.
 //   - A move becomes final when a time limit that it met runs out. Work handed over in time
 //     never becomes late, and taking back never makes a case lapse.
-//   - Warnings and expiries after the move do not make it final, since only time has passed.
+//   - Warnings, expiries and flags after the move do not make it final, since only time has passed.
 //     Any other entry does: a claim, a note, a child's end, a change of the organisation.
 
 // TakeBackWithin is how long after a move its author may take it back, inclusive.
@@ -41,10 +41,10 @@ type lastMove struct {
 }
 
 // recordLastMove remembers a person's move in an entry that is not applied yet, and takes a snapshot of the case if the
-// entry may be undone. Warnings, expiries and missed targets leave the previous move in place, and any other entry
+// entry may be undone. The entries of passing time leave the previous move in place, and any other entry
 // replaces it. An ended case keeps the snapshot from before its ending, to be reopened.
 func (c *Case) recordLastMove(e *Entry) {
-	isPassingOfTime := e.Kind == Warned || e.Kind == Expired || e.Kind == TargetMissed
+	isPassingOfTime := e.Kind == Warned || e.Kind == Expired || e.Kind == TargetMissed || e.Kind == Flagged
 	if isPassingOfTime || c.Ended() {
 		return
 	}
@@ -62,7 +62,7 @@ func (c *Case) recordLastMove(e *Entry) {
 	// Taking back is for a person's mistake. A program's answer to a task is treated like a move of the engine.
 	isPersonsMove := e.isMove() && isPerson(e.Actor) && e.Actor != Program
 	mayBeTakenBack := isPersonsMove && !e.isBinding()
-	mayBeReopened := e.Kind == Moved && e.Outcome != ""
+	mayBeReopened := (e.Kind == Moved && e.Outcome != "") || e.Kind == Transferred
 	if mayBeTakenBack || mayBeReopened {
 		before = before.snapshot(c)
 	}
@@ -241,7 +241,8 @@ func WithoutTakenBack(entries []Entry) []Entry {
 			}
 		case Reopened:
 			kept = slices.DeleteFunc(kept, func(earlier Entry) bool {
-				return earlier.Seq >= e.TakesBack && (earlier.isMove() || earlier.Kind == Expired)
+				isCancellable := earlier.isMove() || earlier.Kind == Transferred || earlier.Kind == Expired
+				return earlier.Seq >= e.TakesBack && isCancellable
 			})
 			kept = append(kept, e)
 		default:

@@ -128,6 +128,7 @@ func (d *decider) takePassed(now time.Time) error {
 	e.Correction = &Correction{Event: EventCorrect, By: actor}
 	e.Data = append(e.Data, data...)
 	e.Documents = append(e.Documents, documents...)
+	d.markUnchanged(e, d.cmd.Unchanged)
 	return d.emit(e)
 }
 

@@ -14,6 +14,9 @@ func checkCorrect(c *Case) i18n.Text {
 	if c.Voided {
 		return textVoided
 	}
+	if c.IsTransferred() {
+		return textTransferred
+	}
 	return i18n.Text{}
 }
 

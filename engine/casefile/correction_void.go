@@ -45,7 +45,12 @@ func (d *decider) void(e *Entry) error {
 		return d.refuse(CodeFinal, textVoidObjection)
 	}
 
-	e.Outcome = procedure.Cancelled
+	return d.endInPlace(e, procedure.Cancelled)
+}
+
+// endInPlace completes and emits a draft that ends the case without entering another state.
+func (d *decider) endInPlace(e *Entry, outcome procedure.Outcome) error {
+	e.Outcome = outcome
 	e.Holder = Holder{}
 	for _, name := range d.activeTimers() {
 		e.TimerChanges = append(e.TimerChanges, sla.Change{Timer: name, Kind: sla.Stop})
@@ -54,15 +59,16 @@ func (d *decider) void(e *Entry) error {
 	return d.emit(e)
 }
 
-// applyVoid ends the case without entering another state.
-func (c *Case) applyVoid(e *Entry) {
+// applyEndInPlace voids or transfers the case.
+func (c *Case) applyEndInPlace(e *Entry) {
 	c.Outcome = e.Outcome
-	c.Voided = true
+	c.Voided = e.Kind == Voided
+	c.TransferredTo = e.TransferredTo
 	c.Suspension = Suspension{}
-	c.fold.finalUnit = c.Holder.Unit
 	c.fold.parentMove = ""
 
 	c.applyWait(e)
 	c.fold.pruneDeadlines(c)
+	c.recordEnding(e)
 	c.applyHolder(e)
 }

@@ -110,6 +110,9 @@ func appendBuiltins(list []Option, m *procedure.Machine, org *organisation.View,
 	if len(forwardTargets(m, org, m.State(c.State), c)) > 0 {
 		add(EventForward)
 	}
+	if obstacleToTransfer(m, org, c).IsZero() {
+		add(EventTransfer)
+	}
 	add(EventNote)
 	return list
 }

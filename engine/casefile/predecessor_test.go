@@ -36,6 +36,16 @@ func TestAResubmittedCaseKeepsItsAge(t *testing.T) {
 	want := Predecessor{
 		FirstOpened: at("2026-03-02 09:00"), Seq: 5, Unit: "north", Officer: "han", Outcome: "withdrawn",
 		Ended: at("2026-03-04 10:00"), Since: at("2026-03-02 09:00"), Due: at("2026-03-16 17:00"), Timer: "legal", EndedBy: Applicant,
+		Trail: []EarlierCase{{
+			CaseRef: CaseRef{Case: "case-1", District: "d1"}, Unit: "north", Officer: "han",
+			Outcome: "withdrawn", Ended: at("2026-03-04 10:00"), EndedBy: Applicant,
+			Since: at("2026-03-02 09:00"), Due: at("2026-03-04 09:00"),
+			HeldFrom: at("2026-03-02 09:00"), HeldUntil: at("2026-03-04 10:00"),
+		}},
+		Promises: []FirstPromise{
+			{Timer: "legal", Due: at("2026-03-16 17:00"), NextVoucher: VouchedByApplicant},
+			{Timer: "total", Due: at("2026-04-14 00:00"), NextVoucher: VouchedByApplicant}, // day 40 is a Saturday
+		},
 	}
 	if got := second.journal[0].Opening.Predecessor; !reflect.DeepEqual(got, want) {
 		t.Errorf("%+v\nwant %+v", got, want)

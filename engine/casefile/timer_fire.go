@@ -153,6 +153,7 @@ func (d *decider) takeAutomatic(trigger *alarm) error {
 		e.Reason = input.Reason
 		e.Data = append(e.Data, input.Data...)
 		e.Documents = append(e.Documents, input.Documents...)
+		d.markUnchanged(e, input.Unchanged)
 	}
 	if err := d.takeMove(e, next); err != nil {
 		d.drop()

@@ -22,15 +22,6 @@ type Premises struct {
 	Calendar *calendar.Calendar
 	// Without holds the sequence numbers of corrections whose values and effects on timers are ignored.
 	Without []int64
-	// Versions are those that the case was pinned to, in order: that of its opening, and one for each migration. Unless
-	// Machine is set, each limit is chosen again by the version of its time, from the values that Without leaves.
-	Versions []*procedure.Machine
-	// Predecessor is an earlier case whose due date still applies for the first run of its timer or,
-	// if the case has no such timer, of the first one.
-	Predecessor *Predecessor
-	// EarlierTimer is the timer of that due date, which gains the days that were closed after the earlier case
-	// had ended.
-	EarlierTimer *sla.Timer
 }
 
 // RecountedRun is one visit of a case, or one run of a declared timer, counted under other premises.
@@ -49,15 +40,10 @@ type RecountedRun struct {
 // count. A limit that ends beyond the calendar is no error, and has no due date.
 func Recount(p Premises, calendars Calendars, entries []Entry, now time.Time) ([]RecountedRun, error) {
 	counter := recounter{decider: decider{env: env{m: p.Machine, c: new(Case)}}, Premises: p}
-	if counter.followsVersions() {
-		counter.m = p.Versions[0] // that of the opening; step goes on to the next at each migration
-	}
 	if err := counter.readJournal(entries); err != nil {
 		return nil, err
 	}
 
-	// The predecessor's due date concerns a run of the journal, so find that run before adding those of p.Timers.
-	continued := counter.continuedRun()
 	for i := range p.Timers {
 		counter.runOverVisits(i)
 	}
@@ -69,21 +55,8 @@ func Recount(p Premises, calendars Calendars, entries []Entry, now time.Time) ([
 			return nil, errCalendar
 		}
 
-		end := cmp.Or(run.end, now)
-		// Under p.Versions, each run is judged by the version that gave it its limit. A run has no version if the
-		// premises name none, or if runOverVisits has added it.
-		counter.m = cmp.Or(run.version, counter.m)
-		due, err := counter.judge(run, end)
-		if err != nil {
+		if err := counter.judge(run, cmp.Or(run.end, now)); err != nil {
 			return nil, err
-		}
-		if err := counter.judgeSuperseded(run); err != nil {
-			return nil, err
-		}
-
-		// A run that meets its own due date is still late if it needed the time that it gained over the predecessor.
-		if run == continued && !run.WouldBeLate {
-			run.WouldBeLate = counter.missesEarlierDue(run, due, end)
 		}
 		all[i] = run.RecountedRun
 	}
@@ -98,9 +71,6 @@ type recounter struct {
 	runs       []*recordedRun // in the order in which they started
 	migrations []*Entry       // all those of the journal, in order
 }
-
-// followsVersions reports whether the tried version is always the one that the case was pinned to.
-func (r *recounter) followsVersions() bool { return r.Machine == nil && len(r.Versions) > 0 }
 
 // readJournal collects the runs of a journal.
 func (r *recounter) readJournal(entries []Entry) error {
@@ -121,8 +91,7 @@ func (r *recounter) readJournal(entries []Entry) error {
 
 // stateEntered returns the name that the tried version has for the state which an entry enters.
 func (r *recounter) stateEntered(e *Entry) string {
-	// Without Premises.Machine, the tried version, if any, is the one that the entry was written under. Without a
-	// migration, nothing records that two versions name a state differently.
+	// Without a migration, nothing records that two versions name a state differently.
 	if r.Machine == nil || len(r.migrations) == 0 {
 		return e.To
 	}
@@ -177,21 +146,11 @@ type recordedRun struct {
 
 	recorded    sla.Limit       // the limit in the journal, without extensions
 	tried       sla.Limit       // the limit that the tried version gives instead
-	rechosen    sla.Limit       // what a replacement chose in place of the limit that it inherited
 	date        procedure.Value // of a limit that lasts until a field's date
 	timerLimits []sla.Limit     // of a visit: what each of Premises.Timers would get if it started with it
 
-	version    *procedure.Machine // the one that gave tried, or nil
-	superseded []supersededLimit  // the tried limits that migrations have replaced
-
 	extensions []extension
 	overdues   []int64 // the entries that record it as overdue
-}
-
-// supersededLimit is a limit that a run had until a migration.
-type supersededLimit struct {
-	limit sla.Limit
-	until time.Time
 }
 
 // extension is time that an entry added to a run.
@@ -217,11 +176,6 @@ func (r *recounter) run(t *sla.Timer) *recordedRun {
 // step notes what an entry does to the runs, and applies it to the case.
 func (r *recounter) step(e *Entry) error {
 	e = r.withoutIgnoredEffects(e)
-	// If the recount follows the case's versions, a migration brings in the next. Versions[0] is that of the opening.
-	if e.Migration != nil && r.followsVersions() {
-		nth := slices.IndexFunc(r.migrations, func(migration *Entry) bool { return migration.Seq == e.Seq })
-		r.m = r.Versions[nth+1]
-	}
 	for i := range e.TimerChanges {
 		r.noteChange(e, &e.TimerChanges[i])
 	}
@@ -347,14 +301,8 @@ func (r *recounter) noteNewLimit(e *Entry, change *sla.Change, run *recordedRun)
 	switch change.Kind {
 	case sla.Correct:
 		r.choose(run, e, cmp.Or(change.BaseLimit, change.Limit))
-		if e.Correction == nil { // a replacement chooses the limit of a timer that it inherited
-			run.rechosen = change.Limit
-		}
 	case sla.Migrate:
 		run.recorded = change.BaseLimit
-		if r.followsVersions() && !r.isOfFinishedTimer(*change) {
-			r.migrateRun(e, run)
-		}
 	case sla.Extend, sla.Follow:
 		run.extensions = append(run.extensions, extension{e.Seq, e.At, change.Added})
 	case sla.CorrectExtension:
@@ -378,23 +326,6 @@ func (run *recordedRun) correctExtension(change *sla.Change) {
 
 	// The run is a step that began after the extension, so that time was a part of the limit with which it started.
 	run.recorded.N += change.Limit.N - run.timer.Limit.N
-}
-
-// migrateRun carries a run that is under way over to r.m, which the case is migrating to. The limit that the migration
-// records was chosen by the corrected values, so using it would bring the effect of an ignored correction back.
-func (r *recounter) migrateRun(e *Entry, run *recordedRun) {
-	before := allowanceIn(run.version, run)
-	run.State = e.Migration.States.Rename(run.State)
-	run.version = r.m
-
-	// As in the migration itself, the guards are not evaluated again if the allowance stays the same.
-	after := allowanceIn(r.m, run)
-	if before != nil && after != nil && after.Equal(*before) {
-		return
-	}
-
-	run.superseded = append(run.superseded, supersededLimit{limit: run.tried, until: e.At})
-	r.choose(run, e, run.recorded)
 }
 
 // isOfFinishedTimer reports whether a change concerns a timer that has stopped or run out.
@@ -442,7 +373,6 @@ func (r *recounter) choose(run *recordedRun, e *Entry, recorded sla.Limit) {
 		return
 	}
 
-	run.version = r.m
 	allowance := allowanceIn(r.m, run)
 	if allowance == nil {
 		run.isUnknown = true

@@ -10,19 +10,18 @@ import (
 
 // This file has the second half of Recount. It decides whether the runs that were collected would have been late.
 
-// judge sets WasLate and WouldBeLate of a run that lasted until end, and returns the due date that it would have had.
-// For a run that it does not count again, it returns the recorded one.
-func (r *recounter) judge(run *recordedRun, end time.Time) (time.Time, error) {
+// judge sets WasLate and WouldBeLate of a run that lasted until end.
+func (r *recounter) judge(run *recordedRun, end time.Time) error {
 	timer := &run.timer
 	run.WasLate = len(run.overdues) > 0
 	if run.isUnknown {
 		run.WouldBeLate = run.WasLate
-		return timer.Due, nil
+		return nil
 	}
 
 	if run.tried.IsShare() {
 		if err := r.resolveShare(run); err != nil {
-			return time.Time{}, err
+			return err
 		}
 	}
 	limit := run.recorded
@@ -36,7 +35,7 @@ func (r *recounter) judge(run *recordedRun, end time.Time) (time.Time, error) {
 	}
 	isPeriod := r.m != nil && r.m.IsPeriod(run.Timer) // only in the tried version, or the run would not be here
 	if isWait || isPeriod {                           // nobody is late when these run out
-		return timer.Due, nil
+		return nil
 	}
 
 	// The journal's verdict stands if the premises change nothing for this run. A recorded wait that gets here is work
@@ -49,28 +48,28 @@ func (r *recounter) judge(run *recordedRun, end time.Time) (time.Time, error) {
 	isPausedUntilDate := limit.Until != "" && len(timer.Pauses) > 0
 	if isUnchanged || isPausedUntilDate {
 		run.WouldBeLate = run.WasLate
-		return timer.Due, nil
+		return nil
 	}
 
 	if limit.Until != "" {
 		due, err := r.valueDue(run.date, limit.Ending)
 		if err != nil {
-			return time.Time{}, err
+			return err
 		}
 		// The run has only the latest date of the field. That it missed an earlier date shows only in WasLate. A run
 		// that began after the date is due at its start, so it is not late if it ended at that same instant.
 		endsAfterDate := !due.IsZero() && end.After(calendar.Later(due, timer.Started))
 		run.WouldBeLate = run.WasLate || endsAfterDate
-		return due, nil
+		return nil
 	}
 
 	due, err := r.dueWithExtensions(run, limit)
 	if err != nil {
-		return time.Time{}, err
+		return err
 	}
 	// There is no due date to miss if the run has no limit, an open pause defers it, or it lies beyond the calendar.
 	run.WouldBeLate = !due.IsZero() && end.After(due)
-	return due, nil
+	return nil
 }
 
 // dueWithExtensions returns when a run would be due under a limit, with those of its extensions that would have come
@@ -104,27 +103,6 @@ func (r *recounter) dueWithExtensions(run *recordedRun, limit sla.Limit) (time.T
 	return due, nil
 }
 
-// judgeSuperseded marks a run as late if one of its earlier limits would have run out before the migration that replaced
-// it, because a migration gives no new limit to a timer that has run out. A share, or a limit that lasts until a date,
-// is not judged.
-func (r *recounter) judgeSuperseded(run *recordedRun) error {
-	for _, earlier := range run.superseded {
-		isAmount := earlier.limit.Unit != 0 && !earlier.limit.IsShare()
-		if run.isWait || !isAmount {
-			continue
-		}
-
-		due, err := r.dueWithExtensions(run, r.counter().LeftOf(earlier.limit, run.timer.Balance))
-		if err != nil {
-			return err
-		}
-		if !due.IsZero() && earlier.until.After(due) {
-			run.WouldBeLate = true
-		}
-	}
-	return nil
-}
-
 // resolveShare replaces the tried share of a step by what the tried total would have allowed when the step began.
 func (r *recounter) resolveShare(step *recordedRun) error {
 	began := step.timer.Started
@@ -149,72 +127,4 @@ func (r *recounter) resolveShare(step *recordedRun) error {
 	total.Due = due
 	step.tried = r.allowedOf(step.tried, &total, began)
 	return nil
-}
-
-// continuedRun returns the run for which the predecessor's due date holds, or nil. That is the first run of the
-// predecessor's timer, or else of any timer. In a case without declared timers it is the last visit.
-func (r *recounter) continuedRun() *recordedRun {
-	if r.Predecessor == nil {
-		return nil
-	}
-
-	var found *recordedRun
-	for _, run := range r.runs {
-		if run.Timer == r.Predecessor.Timer {
-			return run
-		}
-		if found == nil || found.Timer == sla.Step {
-			found = run
-		}
-	}
-	return found
-}
-
-// earlierDue returns the due date that the predecessor would have had under the calendar of the run. It is never
-// before the recorded one, which also stands if the timer cannot be counted again.
-func (r *recounter) earlierDue() time.Time {
-	if r.EarlierTimer == nil || r.EarlierTimer.Limit.Until != "" {
-		return r.Predecessor.Due
-	}
-
-	due, err := r.counter().Due(r.EarlierTimer)
-	if err != nil {
-		return r.Predecessor.Due
-	}
-	return calendar.Later(due, r.Predecessor.Due)
-}
-
-// missesEarlierDue reports whether a run, which ended at end and was due at due, needed the time that it gained over
-// the predecessor.
-func (r *recounter) missesEarlierDue(run *recordedRun, due, end time.Time) bool {
-	earlier := r.earlierDue()
-	if !end.After(earlier) {
-		return false
-	}
-	// The gain is measured by the first due date of a declared timer. A visit stands in for the timer of a case that
-	// has none, and its first due date covers just that step. Without such a measure, ending after the earlier due date
-	// decides.
-	if run.timer.Name == sla.Step || run.timer.FirstDue.IsZero() {
-		return true
-	}
-
-	// An inherited timer keeps its first due date, so that date does not show a longer limit that was chosen since.
-	// Such a limit is counted with the start and pauses of the earlier timer, if the premises have that timer.
-	gained := run.timer.FirstDue
-	if timer := r.EarlierTimer; timer != nil && run.rechosen.N > 0 {
-		longer, err := r.counter().LimitDue(run.rechosen, timer.Started, timer.Pauses)
-		if err == nil { // a limit that cannot be counted proves no further gain
-			gained = calendar.Later(gained, longer)
-		}
-	}
-	// The run cannot have needed time that it did not gain. Without a due date, its time to spare cannot be measured.
-	if !gained.After(earlier) || due.IsZero() {
-		return false
-	}
-
-	// The run's own pauses and extensions are in due, so compare amounts of working time and not dates. If starting
-	// again gained five days, a run that ended with two to spare needed the gain, and one with six to spare did not.
-	timeToSpare := r.cal.Between(end, due)
-	timeGained := r.cal.Between(earlier, gained)
-	return timeToSpare <= timeGained
 }

@@ -59,7 +59,12 @@ func (r *runner) printOutcome(ctx context.Context, commandErr error) error {
 	}
 
 	if !r.asleep {
-		if err := r.engine.RunOnce(ctx); err != nil {
+		// Unlike RunOnce, Advance renews no summaries. Their flags would let one case shift the entries of another.
+		now, err := r.engine.Now(ctx)
+		if err != nil {
+			return err
+		}
+		if err := r.engine.Advance(ctx, now); err != nil {
 			return err
 		}
 	}

@@ -3,11 +3,12 @@ package finding
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/history"
+	"github.com/motcua/motcua/engine/sla"
 )
 
 // actor returns who answers for what an entry does (law 4): the officer who made it, or who asked for the correction
@@ -38,17 +39,6 @@ func (s *search) actor(e *history.Entry) Party {
 // requestOf returns the entry that asked for a correction. That is the correction itself if it needed no request.
 func (s *search) requestOf(correction *history.Entry) *history.Entry {
 	return &s.Entries[cmp.Or(correction.Correction.Request, correction.Seq)-1]
-}
-
-// outsider returns how a message names the author of an administrative act. It is zero for an officer of the district.
-func outsider(by string) i18n.Text {
-	switch {
-	case by == "":
-		return i18n.T("the operator")
-	case strings.Contains(by, ":"): // an officer of another district
-		return i18n.Verbatim(by)
-	}
-	return i18n.Text{}
 }
 
 // mergeEpisode replaces the findings of the current indicator by one that cites all their entries. It states the
@@ -83,4 +73,28 @@ func (s *search) mergeEpisode(shared i18n.Text) {
 	gravest.Cites = whole.Cites
 	gravest.Since = whole.Since
 	s.add(whole.At, gravest)
+}
+
+// partyAtFault returns who made the mistake that an entry corrects.
+func partyAtFault(e *history.Entry) Party {
+	holder := e.AtFault()
+	return Party{Part: Held, Unit: holder.Unit, Officer: holder.Officer}
+}
+
+// timersStoppedBy returns the deadlines that an entry stops or pauses, as they were before it.
+func timersStoppedBy(e *history.Entry) (timers []*sla.Timer) {
+	for i := range e.TimerChanges {
+		change := &e.TimerChanges[i]
+		timer := e.Before.DeclaredTimer(change.Timer)
+		isDeadline := timer != nil && !e.Machine.IsPeriod(timer.Name)
+		if isDeadline && (change.Kind == sla.Pause || change.Kind == sla.Stop) {
+			timers = append(timers, timer)
+		}
+	}
+	return timers
+}
+
+// lastHolder returns the last holder who owed work on an earlier case.
+func lastHolder(earlier *casefile.Predecessor) []Party {
+	return []Party{{Part: Held, Unit: earlier.Unit, Officer: earlier.Officer}}
 }

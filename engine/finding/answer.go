@@ -156,12 +156,22 @@ func Unanswered(found []Finding, given []*casefile.Entry) (indexes []int) {
 func IsAnswered(found []Finding, i int, given []*casefile.Entry) bool {
 	for _, e := range given {
 		for _, q := range e.Questions {
-			if found[i].Indicator == q.Indicator && isQuestionAbout(found, i, q) {
+			if found[i].Indicator == q.Indicator && isQuestionAbout(found, i, q) && !found[i].hasNewPasser(q) {
 				return true
 			}
 		}
 	}
 	return false
+}
+
+// hasNewPasser reports whether somebody has passed the buck who was not asked in q. A case has only one such finding,
+// so an early answer would otherwise cover everybody who passes the case on later.
+func (f *Finding) hasNewPasser(q casefile.Question) bool {
+	return slices.ContainsFunc(f.Passes, func(p Pass) bool {
+		return !slices.ContainsFunc(q.Parties, func(asked casefile.Holder) bool {
+			return asked.Unit == p.By.Unit && (asked.Officer == "" || asked.Officer == p.By.Officer)
+		})
+	})
 }
 
 // isQuestionAbout reports whether found[i] continues the finding that a question names.
@@ -191,14 +201,4 @@ func AnswersTo(found []Finding, i int, given []*casefile.Entry) (answers []*case
 		}
 	}
 	return answers
-}
-
-// Answerable returns the parties who should explain the finding: those it speaks against
-// or, if there are none, all parties.
-func (f *Finding) Answerable() []Party {
-	answerable := slices.DeleteFunc(slices.Clone(f.Parties), func(p Party) bool { return p.Part == Routed })
-	if len(answerable) == 0 {
-		return f.Parties
-	}
-	return answerable
 }

@@ -36,10 +36,10 @@ func TestAnAnswerIsNoEvidence(t *testing.T) {
 			q.Parties = append(q.Parties, casefile.Holder{Unit: p.Unit, Officer: p.Officer})
 		}
 		before := len(w.entries)
-		w.decide(&casefile.Command{ID: "a", Event: casefile.EventAnswer, Actor: f.Answerable()[0].Unit + "-a", Questions: []casefile.Question{q},
+		w.decide(&casefile.Command{ID: "a", Event: casefile.EventAnswer, Actor: f.Parties[0].Unit + "-a", Questions: []casefile.Question{q},
 			Inputs: []casefile.Input{{Name: procedure.NeedReason, Commitment: casefile.Commitment{1}}}})
 		if len(w.entries) != before+1 {
-			r.Fatalf("the head of %q cannot answer", f.Answerable()[0].Unit)
+			r.Fatalf("the head of %q cannot answer", f.Parties[0].Unit)
 		}
 		if diff := cmp.Diff(found, w.found(w.entries, w.now), cmpopts.EquateEmpty()); diff != "" {
 			r.Fatalf("the answer changes what is found: %s", diff)
@@ -78,9 +78,10 @@ func TestAnAnswerFollowsItsEpisode(t *testing.T) {
 		03/03/2026 09:00 a forward unit=b reason
 		03/03/2026 10:00 b forward unit=c reason`)
 	id := finding.ID(w.findings(), 0)
+	asked := []casefile.Holder{{Unit: "a"}, {Unit: "b"}}
 	want := func(indicator string, cites []int64, belongs, isAnswered bool) {
 		t.Helper()
-		q := casefile.Question{Indicator: indicator, Cites: cites, Parties: []casefile.Holder{{Unit: "a"}}}
+		q := casefile.Question{Indicator: indicator, Cites: cites, Parties: asked}
 		given := []*casefile.Entry{{Questions: []casefile.Question{q}}}
 		found := w.findings()
 		if got := len(finding.AnswersTo(found, 0, given)) > 0; got != belongs {
@@ -91,9 +92,13 @@ func TestAnAnswerFollowsItsEpisode(t *testing.T) {
 		}
 	}
 
-	w.do("03/03/2026 11:00 c forward unit=d reason")
 	want("passed-on", []int64{3, 4}, true, true)
-	want("passed-on", []int64{2}, false, false)
+
+	w.do("03/03/2026 11:00 c forward unit=d reason")
+	want("passed-on", []int64{3, 4}, true, false) // nobody has asked c
+	asked = append(asked, casefile.Holder{Unit: "c"})
+	want("passed-on", []int64{3, 4}, true, true)
+	want("passed-on", []int64{1}, false, false)
 	want("unknown", []int64{3, 4}, false, false)
 	want("idle", []int64{3, 4}, false, false)
 
@@ -102,5 +107,21 @@ func TestAnAnswerFollowsItsEpisode(t *testing.T) {
 	want("ping-pong", []int64{3, 4, 5, 6}, true, true)
 	if finding.IndexByID(w.findings(), id) != 0 {
 		t.Errorf("%s no longer leads to its finding", id)
+	}
+}
+
+func TestAnAnswerDoesNotCoverALaterPasser(t *testing.T) {
+	first, second := finding.Party{Unit: "land", Officer: "an"}, finding.Party{Unit: "land", Officer: "binh"}
+	found := []finding.Finding{{Indicator: "passed-on", Cites: []int64{2, 3}, Passes: []finding.Pass{{By: first}}}}
+	given := []*casefile.Entry{{Questions: []casefile.Question{{
+		Indicator: "passed-on", Cites: []int64{2, 3}, Parties: []casefile.Holder{{Unit: "land", Officer: "an"}},
+	}}}}
+	if !finding.IsAnswered(found, 0, given) {
+		t.Error("IsAnswered with the first passer alone: got false, want true")
+	}
+
+	found[0].Passes = append(found[0].Passes, finding.Pass{By: second})
+	if finding.IsAnswered(found, 0, given) {
+		t.Error("IsAnswered with a second passer: got true, want false")
 	}
 }

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/account"
 	"github.com/motcua/motcua/engine/internal/history"
 )
@@ -30,7 +29,7 @@ func (s *Sum) countCorrections(h *history.History) {
 	for i := range h.Entries {
 		e := &h.Entries[i]
 		lastUnit = cmp.Or(e.Holder.Unit, lastUnit)
-		if e.Correction != nil {
+		if e.Correction != nil && !e.UndoesTransfer() {
 			s.countCorrection(e.Entry, unitKey{h.DistrictAt(e.At), unitOfCorrection(h, e.Entry, lastUnit)})
 		}
 	}
@@ -101,36 +100,4 @@ func (s *Sum) correctionsOf(unit unitKey) *Corrections {
 // receipt. It reuses the slice.
 func Replaced(found []Finding) []Finding {
 	return slices.DeleteFunc(found, func(f Finding) bool { return f.UntilReplaced })
-}
-
-// waivedStep finds each step that a migration took from a case: the new version removes it, bypasses it, or gives it to
-// somebody else. The administrator who accepted that is answerable, and no officer of the case. It cannot know whether
-// the step was a mistake of the old version.
-type waivedStep struct{}
-
-func (waivedStep) find(s *search) {
-	for e := range s.reportable() {
-		if e.Migration == nil || len(e.Migration.Waived) == 0 {
-			continue
-		}
-
-		f := Finding{From: e.At, Count: len(e.Migration.Waived), OtherActor: outsider(e.Migration.By)}
-		// The operator or an officer of another district cannot be asked to answer here, so OtherActor names them in
-		// the message, and the finding has no party.
-		if f.OtherActor.IsZero() {
-			f.Parties = []Party{{Part: Held, Officer: e.Migration.By}}
-		}
-
-		// The waived steps may be missing from the new version, so their titles come from the one before the migration.
-		// Waived uses that version's names, so the test for nil is only a safeguard.
-		var titles []i18n.Text
-		for _, name := range e.Migration.Waived {
-			if step := e.Machine.State(name); step != nil {
-				titles = append(titles, step.Title)
-			}
-		}
-		f.Steps = i18n.Join(titles, "», «") // the message has the outer quotation marks
-
-		s.report(e, f)
-	}
 }

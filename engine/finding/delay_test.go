@@ -30,7 +30,7 @@ func TestWhoIsResponsibleForADelay(t *testing.T) {
 		away        []string // from 5 to 20 May
 		want        []string
 	}{
-		{name: "a return gives no new allowance", want: []string{"held expert"}, story: `
+		{name: "a return gives no new allowance", want: []string{"held expert/expert"}, story: `
 			15/05/2026 16:00 expert submit draft
 			15/05/2026 16:30 leader return reason=x
 			25/05/2026 16:30 expert submit draft`},
@@ -40,7 +40,7 @@ func TestWhoIsResponsibleForADelay(t *testing.T) {
 			25/05/2026 16:00 expert release
 			25/05/2026 16:10 expert2 claim
 			26/05/2026 08:00 expert2 submit draft`},
-		{name: "no officer held it beyond the allowance", want: []string{"held expert"}, story: `
+		{name: "the holder assigned it to a colleague", want: []string{"held expert/expert"}, story: `
 			14/05/2026 08:30 expert assign officer=expert2
 			26/05/2026 08:00 expert2 submit draft`},
 		{name: "the officer was away", away: []string{"expert"}, want: []string{"held expert"}, story: `
@@ -97,12 +97,12 @@ func TestADelayInsideALoopBelongsToTheLoop(t *testing.T) {
 	w := newWorld(t, "licence", standard(t))
 	w.do("04/05/2026 08:00 desk open")
 	for _, day := range []string{"05", "11", "15", "21"} {
+		if day != "05" {
+			w.do(day + "/05/2026 08:30 leader return reason=x")
+		}
 		w.do(day + "/05/2026 09:00 expert submit")
-		w.do(day + "/05/2026 10:00 leader return reason=x")
 	}
-	w.play(`
-		26/05/2026 08:00 expert submit
-		26/05/2026 08:30 leader sign`)
+	w.do("26/05/2026 08:30 leader sign")
 	if w.count("ping-pong") != 1 {
 		t.Errorf("found %+v", w.findings())
 	}

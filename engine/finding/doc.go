@@ -1,5 +1,5 @@
 // Package finding detects patterns in journals that deserve a review: a case that bounces between
-// offices, a case that stalls, a timer that was stopped just before it expired. Each
+// offices, a case that stalls, a delay for which nobody apologised. Each
 // indicator belongs to a [Family], within which one episode gives one finding. A program that embeds the
 // engine does not need this package: cases and reports come with their findings.
 //
@@ -22,9 +22,7 @@
 // Time is charged to whoever used it, and an act to whoever did it (law 4). The detectors of delay take
 // their parties and hours from the case's account, as every page and report does.
 //
-// Loops that are part of the procedure's design
-// are not findings: only forwards and moves marked sends_back count towards a loop, and a round
-// that brings progress counts as work. [Find] can show the rounds left out for that reason. A
+// Package loop has the rule on buck-passing. This package reads the passes for it from a journal and its trail. A
 // finding is not an accusation. The parties can answer it, but answers never change what is found.
 //
 // # Many cases
@@ -35,7 +33,7 @@
 // [RowOf] is the only function that counts a case. A Sum adds up its rows, and what each unit did.
 // It depends only on the histories and the period (law 5). All counts are integers; a
 // rate is a [Value] that names its denominator. Three due dates are tracked separately, because any
-// one alone can be gamed: the first due date, the one in force after lawful pauses, restarts and
+// one alone can be gamed: the first promise, the date in force after lawful pauses, restarts and
 // extensions, and the date promised in an apology.
 //
 // Procedures are enforced by package casefile.

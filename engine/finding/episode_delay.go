@@ -76,7 +76,7 @@ var loopLife = calendar.Limit{N: 10, Unit: calendar.WorkingDay}
 func (s *search) isInLoop(unit string, arose, until time.Time) bool {
 	isEarlierProgress := func(e history.Entry) bool { return e.IsProgress && e.EffectiveAt().Before(arose) }
 	return slices.ContainsFunc(s.loops, func(loop Finding) bool {
-		isParty := slices.ContainsFunc(loop.Answerable(), func(p Party) bool { return p.Unit == unit })
+		isParty := slices.ContainsFunc(loop.Parties, func(p Party) bool { return p.Unit == unit })
 		hadBegun := !arose.Before(loop.From)
 		hadEnded := slices.ContainsFunc(s.Entries[loop.Seq:], isEarlierProgress)
 		return isParty && hadBegun && !hadEnded && isWithin(s.Calendar, loopLife, loop.To, until)

@@ -13,14 +13,14 @@ import (
 
 // placeholders are the names that an indicator's message may use in braces.
 var placeholders = []string{
-	"condition", "holder", "sender", "returner", "receiver", "hub", "units",
-	"count", "lost", "from", "to", "timer", "steps",
+	"condition", "holder", "sender", "returner", "units",
+	"count", "lost", "from", "to", "timer",
 }
 
 var (
 	placeholderPattern = regexp.MustCompile(`\{[^{}]*\}`)
 	// optionalPattern matches a part of a message that is dropped if a placeholder in it is
-	// empty: "[, through {hub}]".
+	// empty: "[, at {holder}]".
 	optionalPattern = regexp.MustCompile(`\[[^\[\]]*\]`)
 )
 
@@ -54,7 +54,7 @@ func (f *Finding) Explain(indicator *Indicator, names Names, lang i18n.Lang) str
 
 // partByPlaceholder maps the placeholders that name parties to their part. "units" is
 // absent and so names all parties.
-var partByPlaceholder = map[string]Part{"holder": Held, "sender": Sent, "returner": Returned, "hub": Routed}
+var partByPlaceholder = map[string]Part{"holder": Held, "sender": Sent, "returner": Returned}
 
 // placeholderText returns what stands for the placeholder with that name in the finding's message.
 func (f *Finding) placeholderText(name string, names Names) i18n.Text {
@@ -79,23 +79,17 @@ func (f *Finding) placeholderText(name string, names Names) i18n.Text {
 		return dueText(f.From, names.Zone())
 	case "to":
 		return dueText(f.To, names.Zone())
-	case "receiver":
-		var units []i18n.Text
-		for _, unit := range f.Receivers {
-			units = append(units, names.Party(Party{Unit: unit}))
+	case "passes": // like "shares", it is only for a condition
+		var passes []i18n.Text
+		for i := range f.Passes {
+			passes = append(passes, f.Passes[i].explain(names))
 		}
-		return i18n.Join(units, ", ")
-	case "steps":
-		return f.Steps
+		return i18n.Join(passes, "; ")
 	case "timer":
 		return names.Timer(f.Timer)
 	}
 
-	// The other placeholders name parties. OtherActor is set for an act of the operator or of another district's officer.
-	if name == "holder" && !f.OtherActor.IsZero() {
-		return f.OtherActor
-	}
-
+	// The other placeholders name parties.
 	part := partByPlaceholder[name]
 	var parties []i18n.Text
 	for _, p := range f.Parties {

@@ -19,17 +19,17 @@ func (plain) Zone() calendar.Zone             { return calendar.Zone{} }
 
 // Text in brackets appears only if its placeholders have values.
 func TestOptionalParts(t *testing.T) {
-	x := indicator.Indicator{Message: i18n.Text{VI: "{sender}[ qua {hub}]", EN: "{sender}[ through {hub}]"}}
+	x := indicator.Indicator{Message: i18n.Text{VI: "{sender}[ qua {holder}]", EN: "{sender}[ through {holder}]"}}
 	f := finding.Finding{Parties: []finding.Party{{Part: finding.Sent, Unit: "a"}, {Part: finding.Sent, Unit: "b"}}}
 	explain := func() i18n.Text {
 		return i18n.Text{VI: f.Explain(&x, plain{}, i18n.VI), EN: f.Explain(&x, plain{}, i18n.EN)}
 	}
 	if got := explain(); got.VI != "a, b" || got.EN != "a, b" {
-		t.Errorf("Explain without a hub = %q; want \"a, b\" in both languages", got)
+		t.Errorf("Explain without a holder = %q; want \"a, b\" in both languages", got)
 	}
-	f.Parties = append(f.Parties, finding.Party{Part: finding.Routed, Unit: "o"})
+	f.Parties = append(f.Parties, finding.Party{Part: finding.Held, Unit: "o"})
 	if got := explain(); got.VI != "a, b qua o" || got.EN != "a, b through o" {
-		t.Errorf("Explain with a hub = %q; want \"a, b qua o\" and \"a, b through o\"", got)
+		t.Errorf("Explain with a holder = %q; want \"a, b qua o\" and \"a, b through o\"", got)
 	}
 }
 

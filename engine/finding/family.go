@@ -10,18 +10,16 @@ const (
 	BuckPassing  Family = "buck-passing"
 	Delay        Family = "delay"
 	Applicants   Family = "applicants"
-	Figures      Family = "figures"
 	OfficeHabits Family = "office-habits"
 )
 
 // Families returns the families in the order in which they are shown.
-func Families() []Family { return []Family{BuckPassing, Delay, Applicants, Figures, OfficeHabits} }
+func Families() []Family { return []Family{BuckPassing, Delay, Applicants, OfficeHabits} }
 
 var familyTitles = map[Family]i18n.Text{
 	BuckPassing:  i18n.T("family::Passing the buck"),
 	Delay:        i18n.T("family::Delay"),
 	Applicants:   i18n.T("family::Applicants"),
-	Figures:      i18n.T("family::Figures"),
 	OfficeHabits: i18n.T("family::Office habits"),
 }
 
@@ -38,18 +36,12 @@ type standardIndicator struct {
 var standardIndicators = []standardIndicator{
 	{"ping-pong", BuckPassing},
 	{"passed-on", BuckPassing},
-	{"repeated-consultation", BuckPassing},
+	{"rallies", BuckPassing}, // only in the frameworks for other systems
 	{"overdue", Delay},
 	{"idle", Delay},
 	{"improper-supplement", Applicants},
 	{"missing-apology", Applicants},
-	{"clock-stopped", Figures},
-	{"due-moved", Figures},
-	{"refiled", Figures},
-	{"waived-step", Figures},
 	{"easy-first", OfficeHabits},
-	{"too-good", OfficeHabits},
-	{"after-cut-off", OfficeHabits},
 }
 
 // Rank returns the place of a standard indicator or a detector in the order in which findings are shown. Any other

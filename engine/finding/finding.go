@@ -42,8 +42,6 @@ type Finding struct {
 	Shares []time.Duration `json:"shares,omitempty"`
 	// Count is how often it happened, or 0 if the indicator does not count.
 	Count int `json:"count,omitempty"`
-	// Designed marks a round that is part of the procedure's design. See [Find].
-	Designed bool `json:"designed,omitempty"`
 	// UntilReplaced marks a finding about a voided case that is dropped once another case counts
 	// from its receipt. Its own journal cannot show that. See [Replaced].
 	UntilReplaced bool `json:"until_replaced,omitempty"`
@@ -55,14 +53,10 @@ type Finding struct {
 	// Parties are the units and officers involved. If anybody is answerable, it is the
 	// first.
 	Parties []Party `json:"parties"`
-	// Receivers are the units to which the case or a request was sent, if the message mentions them. They are not parties.
-	Receivers []string `json:"receivers,omitempty"`
+	// Passes are the acts by which the parties passed the buck. Their receivers are not parties.
+	Passes []Pass `json:"passes,omitempty"`
 	// Parameters are the indicator's thresholds.
 	Parameters []indicator.Parameter `json:"parameters"`
-	// OtherActor takes the holder's place in the message if no officer did what is reported.
-	OtherActor i18n.Text `json:"other_actor,omitzero"`
-	// Steps are the titles of the steps or fields concerned, if the indicator names any.
-	Steps i18n.Text `json:"steps,omitzero"`
 }
 
 // Party is a unit, one of its officers, or another office, involved in a finding.
@@ -71,7 +65,7 @@ type Party struct {
 	Unit    string `json:"unit"`              // the id of the unit; may be empty if an officer is named
 	Officer string `json:"officer,omitempty"` // the id of the officer; omitted if the whole unit is meant
 	// District is the district of another office, whose Unit is "district:name". It is omitted if that office has none.
-	// It is filled in only when the finding is shown.
+	// For an office that the procedure names, it is filled in only when the finding is shown.
 	District string `json:"district,omitempty"`
 	// Agency is the title of another office, in the reader's language. It is filled in only when the finding is shown.
 	Agency string `json:"agency,omitempty"`
@@ -88,8 +82,6 @@ const (
 	Sent Part = "sent"
 	// Returned means that the party gave the case back to its sender.
 	Returned Part = "returned"
-	// Routed means that the party is the hub through which the procedure sends the case.
-	Routed Part = "routed"
 )
 
 // Register is the part of a district's register that findings read. *register.State
@@ -98,8 +90,6 @@ type Register interface {
 	history.Register
 	// Framework returns the indicators in force at a register position, or nil.
 	Framework(position int64) *Framework
-	// CalendarAuthor returns who recorded the calendar that is in force at a time, or "" for the operator, and when.
-	CalendarAuthor(time.Time) (by string, recorded time.Time)
 }
 
 // Of returns the findings that a case's journal proves up to a given time, in the order in which
@@ -118,23 +108,21 @@ func Of(
 	if err != nil {
 		return nil, err
 	}
-	return Find(register, h, false), nil
+	return Find(register, h), nil
 }
 
-// Find is like [Of] for a history whose due timers have already fired. If designed is set, rounds
-// that are part of the procedure's design count too. The additional findings are marked Designed,
-// and the others stay the same.
-func Find(r Register, h *History, designed bool) []Finding {
-	return (&search{History: h, designed: designed}).run(r, false)
+// Find is like [Of] for a history whose due timers have already fired.
+func Find(r Register, h *History) []Finding {
+	return (&search{History: h}).run(r)
 }
 
-// FindWithNext is [Find] without designed rounds. It also returns the next time at which the passing of time
+// FindWithNext is like [Find]. It also returns the next time at which the passing of time
 // alone may change the findings or the settlement, or zero for never. Until just before then, only a new entry
 // of the case or of a relative, or a new record of the register, changes them, except that the time lost in "overdue"
 // keeps up with the account. The time returned may be too early, but is never too late.
 func FindWithNext(r Register, h *History) (found []Finding, next time.Time) {
 	s := search{History: h, wantsNext: true}
-	found = s.run(r, false)
+	found = s.run(r)
 
 	// Without a new entry, only a corrected calendar can change an ended case, and only if some of its work ended late.
 	if h.Case.Ended() && !h.Case.HasLateWork() {
@@ -155,12 +143,6 @@ func FindWithNext(r Register, h *History) (found []Finding, next time.Time) {
 	return found, next
 }
 
-// FindLatest is a faster [Find] for callers that want the findings whose Seq is the last entry. It may
-// leave out any other, or return an earlier version of it. That changes no [ID] of those that are wanted.
-func FindLatest(r Register, h *History) []Finding {
-	return (&search{History: h}).run(r, true)
-}
-
 // keepsIndicators reports whether a case is judged by the same indicators after an entry as before it. Neither an
 // answer nor the recount of an ended case brings in later ones.
 func keepsIndicators(e *history.Entry) bool {
@@ -175,8 +157,8 @@ func isCalendarCorrection(e *casefile.Entry) bool {
 	return e.Kind == casefile.Recomputed || e.Kind == casefile.Lifted
 }
 
-// run runs all case detectors that are in force, and returns their findings. onlyLatest is as in [FindLatest].
-func (s *search) run(register Register, onlyLatest bool) []Finding {
+// run runs all case detectors that are in force, and returns their findings.
+func (s *search) run(register Register) []Finding {
 	s.framework = frameworkOfCase(register, s.History)
 	// There is no framework if the history is empty, if the register had no indicators by then, or in a survey that
 	// only counts cases.
@@ -187,17 +169,13 @@ func (s *search) run(register Register, onlyLatest bool) []Finding {
 	for _, c := range s.framework.cases {
 		s.indicator = c.indicator
 		s.first = len(s.found)
-		if onlyLatest {
-			s.findLatest(c.detector)
-		} else {
-			c.detector.find(s)
-		}
+		c.detector.find(s)
 	}
 
 	// The second sort is stable, so findings that arise together keep the order in which the detectors left them. For a
 	// case that is only observed in another system's log or lists, they are presented by indicator id instead, which
 	// changes neither the findings nor their ids.
-	if !s.showsProgress() {
+	if s.isObserved() {
 		slices.SortStableFunc(s.found, func(a, b Finding) int { return strings.Compare(a.Indicator, b.Indicator) })
 	}
 	slices.SortStableFunc(s.found, func(a, b Finding) int { return cmp.Or(a.At.Compare(b.At), cmp.Compare(a.Seq, b.Seq)) })
@@ -230,9 +208,6 @@ func (o ForeignSystem) Calendar(string) *calendar.Calendar { return o.Hours }
 
 // CalendarAt implements [Register].
 func (o ForeignSystem) CalendarAt(time.Time) *calendar.Calendar { return o.Hours }
-
-// CalendarAuthor returns nothing, because the calendar was never recorded.
-func (o ForeignSystem) CalendarAuthor(time.Time) (string, time.Time) { return "", time.Time{} }
 
 // Organisation implements [Register]. The organisation is unknown.
 func (o ForeignSystem) Organisation() *organisation.Timeline { return nil }

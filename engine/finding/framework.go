@@ -32,12 +32,17 @@ type configured[D any] struct {
 }
 
 // NewFramework checks the data and builds its detectors. If there are errors, it returns no
-// framework; the errors of indicators come first, by id.
+// framework; the errors of indicators come first, by id. It ignores detectors and parameters that have been retired.
 func NewFramework(data FrameworkData) (*Framework, []Fault) {
 	data.Indicators = slices.Clone(data.Indicators)
 	slices.SortFunc(data.Indicators, func(a, b indicator.Indicator) int { return strings.Compare(a.ID, b.ID) })
 
-	framework := &Framework{data: data}
+	// The version covers what is retired too, because registers have recorded it.
+	framework := &Framework{}
+	framework.identify(data)
+	data, _ = indicator.WithoutRetired(data)
+	framework.data = data
+
 	check := checker{data: &data}
 	for i := range data.Indicators {
 		ind := &data.Indicators[i]
@@ -62,7 +67,6 @@ func NewFramework(data FrameworkData) (*Framework, []Fault) {
 		return kindIndex(readingKinds, a.indicator.Reading) - kindIndex(readingKinds, b.indicator.Reading)
 	})
 
-	framework.identify()
 	return framework, nil
 }
 
@@ -73,15 +77,15 @@ func sortByRank[D any](list []configured[D]) {
 }
 
 // identify sets the JSON and the version of the framework from its data.
-func (f *Framework) identify() {
-	canonical, err := json.Marshal(f.data)
+func (f *Framework) identify(data FrameworkData) {
+	canonical, err := json.Marshal(data)
 	if err != nil {
 		panic(err) // cannot happen: the data has only strings, numbers and booleans
 	}
 
 	sum := sha256.Sum256(canonical)
 	f.json = string(canonical)
-	f.version = f.data.Name + "@" + f.data.Edition + "#" + hex.EncodeToString(sum[:])[:12]
+	f.version = data.Name + "@" + data.Edition + "#" + hex.EncodeToString(sum[:])[:12]
 }
 
 // Version identifies the framework in findings: name@edition#, then the first
@@ -133,7 +137,7 @@ func (f *Framework) Readings(sum *Sum) (readings []Reading) {
 	return readings
 }
 
-// MainReadings is Readings with a single on-time rate: that of the cases due, by the first and by the current due date.
+// MainReadings is Readings with a single on-time rate: that of the cases due, by the current due date.
 // It leaves out the other rates and the official indices, which only a workbook shows.
 func (f *Framework) MainReadings(sum *Sum) (readings []Reading) {
 	for _, r := range f.readings {

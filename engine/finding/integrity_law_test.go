@@ -50,7 +50,7 @@ func TestWhatAReaderOfTheWholeJournalFinds(t *testing.T) {
 		}
 		got := map[string][]int64{}
 		for _, f := range w.findings() {
-			if f.Indicator == "improper-supplement" || f.Indicator == "due-moved" {
+			if f.Indicator == "improper-supplement" {
 				got[f.Indicator] = append(got[f.Indicator], f.Seq)
 			}
 		}
@@ -59,9 +59,6 @@ func TestWhatAReaderOfTheWholeJournalFinds(t *testing.T) {
 			past, e := w.entries[:i], &w.entries[i]
 			if isImproperRequest(w, past, e) {
 				want["improper-supplement"] = []int64{e.Seq} // the episode has one finding
-			}
-			if isUndueExtension(past, e) {
-				want["due-moved"] = append(want["due-moved"], e.Seq)
 			}
 			cites := func(f finding.Finding) bool {
 				return f.Indicator == "missing-apology" && slices.Contains(f.Cites, e.Seq)
@@ -93,13 +90,6 @@ func isImproperRequest(w *world, past []casefile.Entry, e *casefile.Entry) bool 
 	}
 	end, err := w.calendar.CloseOf(day.Civil())
 	return err == nil && e.At.After(end)
-}
-
-// isUndueExtension reports whether an entry extends the clock again, or after it has run out.
-func isUndueExtension(past []casefile.Entry, e *casefile.Entry) bool {
-	late := since(past, func(p *casefile.Entry) bool { return p.Kind == casefile.Expired && p.Deadline.Timer == "legal" }) > 0
-	again := since(past, func(p *casefile.Entry) bool { return p.Event == "extend" }) > 0
-	return e.Event == "extend" && (again || late)
 }
 
 func apologised(e *casefile.Entry) bool { return e.Event == "apologise" }

@@ -35,8 +35,8 @@ func runScenarios(t *testing.T, family []string, tales []scenario) {
 	}
 }
 
-// integrity lists the indicators of clocks that were stopped, moved or restarted.
-var integrity = []string{"improper-supplement", "missing-apology", "clock-stopped", "due-moved", "refiled"}
+// integrity lists the indicators of what the law owes to an applicant.
+var integrity = []string{"improper-supplement", "missing-apology"}
 
 func TestAttachmentsAskedFor(t *testing.T) {
 	runScenarios(t, integrity, []scenario{{
@@ -129,23 +129,6 @@ func TestTheApologiesOfACaseAreOneEpisode(t *testing.T) {
 	if finding.IndexByID(w.findings(), id) < 0 {
 		t.Errorf("the id %s is lost", id)
 	}
-}
-
-// The third pause comes in the last hour, and then lasts for more than 20 working days.
-func TestOnePauseGivesOneFindingOfItsActor(t *testing.T) {
-	w := newWorld(t, "licence", standard(t))
-	w.play(`
-		04/05/2026 08:00 desk open
-		04/05/2026 09:00 expert claim
-		05/05/2026 08:00 leader rest reason=x
-		05/05/2026 08:01 leader resume
-		07/05/2026 08:00 leader rest reason=x
-		07/05/2026 08:01 leader resume
-		25/05/2026 16:00 leader rest reason=x`)
-	w.wantSentence("clock-stopped", "had nearly run out")
-	w.do("01/07/2026 08:00")
-	w.wantSentence("clock-stopped", "without an end date")
-	w.wantParties("clock-stopped", "held leader/leader")
 }
 
 // The case is due on 5 February, so the apology is owed by 17:00 on 4 February.
@@ -244,35 +227,6 @@ func TestNoDayBefore(t *testing.T) {
 	w.wantFindings("missing-apology")
 }
 
-func TestDuesPutOff(t *testing.T) {
-	runScenarios(t, integrity, []scenario{{
-		name: "after it had passed", indicator: "due-moved",
-		story: `
-			04/03/2026 08:00 desk open title
-			23/03/2026 09:00 appraiser apologise reason promised=2026-03-30
-			26/03/2026 09:00 appraiser extend reason`,
-		says: []string{"5 26/03/2026 09:00 40h0m0s"},
-	}, {
-		name: "once, in time, with a reason", indicator: "due-moved",
-		story: `
-			04/03/2026 08:00 desk open title
-			24/03/2026 09:00 appraiser extend reason`,
-	}, {
-		name: "again", indicator: "due-moved",
-		story: `
-			04/03/2026 08:00 desk open title
-			23/03/2026 09:00 appraiser extend reason
-			24/03/2026 09:00 appraiser extend reason`,
-		says: []string{"3,4 24/03/2026 09:00 40h0m0s"},
-	}, {
-		name: "without a ground", indicator: "due-moved",
-		story: `
-			04/03/2026 08:00 desk open title
-			23/03/2026 09:00 appraiser extend`,
-		says: []string{"3 23/03/2026 09:00 40h0m0s"},
-	}})
-}
-
 // A closure recorded only after the case is late lifts the lateness and the findings
 // that rested on it. One announced in advance moves the due before it passes.
 func TestCalendarCorrectedLater(t *testing.T) {
@@ -290,7 +244,6 @@ func TestCalendarCorrectedLater(t *testing.T) {
 		w.do(x.recorded)
 		w.close(x.recorded, "2026-03-23", "2026-03-24")
 		w.do("02/04/2026 09:00")
-		w.wantFindings("due-moved") // the closure is no act in this case
 		w.wantFindings("missing-apology", x.silent...)
 	}
 }

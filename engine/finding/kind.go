@@ -9,6 +9,7 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/indicator"
+	"github.com/motcua/motcua/engine/loop"
 )
 
 // kind is a detector or a reading that a framework can name. build reads the
@@ -21,9 +22,9 @@ type kind struct {
 // detectorKinds lists all detectors. Each is described at its type.
 var detectorKinds = []kind{
 	// Passing the buck: who hands a case to whom.
-	{"ping-pong", buildPingPong},
-	{"passed-on", buildPassedOn},
-	{"repeated-consultation", func(*params) any { return repeatedConsultation{} }},
+	{"ping-pong", func(*params) any { return buckPassing{loop.PingPong} }},
+	{"passed-on", func(*params) any { return buckPassing{loop.PassedOn} }},
+	{"rallies", buildRallies},
 
 	// Delay.
 	{"overdue", func(*params) any { return overdue{} }},
@@ -35,31 +36,9 @@ var detectorKinds = []kind{
 	}},
 	{"missing-apology", func(*params) any { return missingApology{} }},
 
-	// Figures.
-	{"clock-stopped", func(p *params) any {
-		return clockStopped{
-			left:     p.percent("left"),
-			voidLeft: p.percent("void_left"),
-			times:    p.count("times"),
-			longest:  p.limit("longest"),
-		}
-	}},
-	{"due-moved", func(p *params) any { return dueMoved{p.count("times"), p.limit("apart")} }},
-	{"refiled", func(p *params) any { return refiled{p.limit("within"), p.percent("left")} }},
-	{"waived-step", func(*params) any { return waivedStep{} }},
-
 	// Habits of offices.
-	{"after-cut-off", func(p *params) any {
-		return &afterCutOff{span: p.limit("span"), cases: p.count("cases"), share: p.percent("share")}
-	}},
 	{"easy-first", func(p *params) any {
 		return &easyFirst{hard: p.count("hard"), easy: p.count("easy"), rest: p.percent("rest")}
-	}},
-	{"too-good", func(p *params) any {
-		return &tooGood{
-			series:  crowdedSeries{cases: p.count("cases"), crowd: p.percent("crowd"), last: p.percent("last")},
-			batches: closingBatch{cases: p.count("batch"), apart: p.limit("apart"), left: p.limit("left")},
-		}
 	}},
 }
 

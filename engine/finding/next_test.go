@@ -38,7 +38,7 @@ func TestNothingChangesBeforeTheNextInstant(t *testing.T) {
 				r.Fatal(err)
 			}
 			found, next := finding.FindWithNext(w.register, h)
-			if !next.IsZero() && !next.After(at) || !reflect.DeepEqual(found, finding.Find(w.register, h, false)) {
+			if !next.IsZero() && !next.After(at) || !reflect.DeepEqual(found, finding.Find(w.register, h)) {
 				r.Fatalf("at %v the next instant is %v, with %+v", at, next, found)
 			}
 			for i := range found {

@@ -2,25 +2,20 @@ package finding
 
 import (
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/internal/indicator"
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// OfficeFinding is a statement about a habit of an officer, a unit or a whole district, or about one act
-// that changed many cases. It assigns no blame for any single case.
+// OfficeFinding is a statement about a habit of a unit. It assigns no blame for any single case.
 type OfficeFinding struct {
 	// Indicator is the indicator's id, Framework the version that defines it.
 	Indicator string `json:"indicator"`
 	Framework string `json:"framework"`
-	// Condition states which of the detector's conditions was met, as in a [Finding].
-	Condition i18n.Text `json:"condition,omitzero"`
 	// At is when the habit was proven. From and To bound the period concerned.
 	At   time.Time `json:"at"`
 	From time.Time `json:"from"`
@@ -30,25 +25,10 @@ type OfficeFinding struct {
 	Cites []Citation `json:"cites"`
 	// District is the district in whose log it was found.
 	District string `json:"-"`
-	// Unit and Officer are the subject. Both are empty for the whole district.
-	Unit    string `json:"unit,omitempty"`
-	Officer string `json:"officer,omitempty"`
-	// OtherActor takes the subject's place in the message if no officer of the district did what is reported.
-	OtherActor i18n.Text `json:"other_actor,omitzero"`
-	// CasesOf is set for an act, whose message lists the cited cases. It is the district whose log has them.
-	CasesOf string `json:"cases_of,omitempty"`
+	// Unit is the id of the unit.
+	Unit string `json:"unit,omitempty"`
 	// Parameters are the indicator's thresholds.
 	Parameters []indicator.Parameter `json:"parameters"`
-}
-
-// Unjudged says that a unit had too few cases in a quarter for a habit to show. That it has no finding proves nothing.
-type Unjudged struct {
-	// Indicator is the indicator's id, Framework the version that defines it.
-	Indicator, Framework string
-	// Quarter is the start of the calendar quarter.
-	Quarter time.Time
-	// Unit is empty for the whole district.
-	Unit string
 }
 
 // Citation identifies an entry of a case.
@@ -64,8 +44,6 @@ type officeDetector interface {
 	fresh() officeDetector
 	// observe takes in the scan's current entry and reports the findings it proves.
 	observe(*officeScan)
-	// finish reports the findings that are complete only when the scan ends, and the units that it could not judge.
-	finish(*officeScan)
 }
 
 // officeScan runs the office detectors of one framework over one calendar quarter of a district's log.
@@ -76,7 +54,6 @@ type officeScan struct {
 	detectors   []configured[officeDetector]
 	from, until time.Time // the start of the quarter, and of the next
 	found       []OfficeFinding
-	unjudged    []Unjudged
 
 	indicator *indicator.Indicator // of the detector that is running
 	history   *history.History     // of the current entry's case, up to that entry
@@ -116,55 +93,17 @@ func (s *officeScan) add(h *history.History) {
 	}
 }
 
-// finish ends the scan at an instant and returns all findings.
-func (s *officeScan) finish(until time.Time) []OfficeFinding {
-	s.now = until
-	for _, d := range s.detectors {
-		s.indicator = d.indicator
-		d.detector.finish(s)
-	}
-	return s.found
-}
-
 // report records a finding of the running detector.
 func (s *officeScan) report(f OfficeFinding) {
+	f.District = s.district
 	f.Indicator = s.indicator.ID
 	f.Framework = s.framework.version
 	f.Parameters = s.indicator.Parameters
 	s.found = append(s.found, f)
 }
 
-// leaveUnjudged records that a unit, or for "" the district, had too few cases for the running detector.
-func (s *officeScan) leaveUnjudged(unit string) {
-	s.unjudged = append(s.unjudged, Unjudged{
-		Indicator: s.indicator.ID,
-		Framework: s.framework.version,
-		Quarter:   s.from,
-		Unit:      unit,
-	})
-}
-
 // citation identifies the current entry.
 func (s *officeScan) citation() Citation { return Citation{s.history.Case.ID, s.entry.Seq} }
-
-// actorUnit returns the unit of the officer who made the current entry, or on whose behalf it was made, as
-// [history.History.UnitOfOfficer] does.
-func (s *officeScan) actorUnit(preferred string) string {
-	officer := s.entry.Actor
-	if s.entry.For != "" && s.entry.For != casefile.Applicant {
-		officer = s.entry.For
-	}
-	return s.history.UnitOfOfficer(officer, s.entry.At, preferred)
-}
-
-// isByOtherDesk reports whether an entry was made at the desk of another district, for whose habits no unit of this
-// district answers.
-func isByOtherDesk(e *casefile.Entry) bool { return strings.Contains(e.Actor, ":") }
-
-// isNearlyOut reports whether at most percent of a timer's time is left.
-func (s *officeScan) isNearlyOut(timer *sla.Timer, percent int) bool {
-	return isSpent(s.cal.Between(s.now, timer.Due), s.cal.Between(timer.Started, timer.Due), percent)
-}
 
 // dueAfter returns when a limit that starts at from ends, or from itself if the
 // calendar does not reach that far.
@@ -189,43 +128,4 @@ func lastTimer(c *casefile.Case) *sla.Timer {
 		}
 	}
 	return last
-}
-
-// window is a sliding window over an office's latest cases, the oldest first.
-type window []windowCase
-
-type windowCase struct {
-	Citation
-	at      time.Time
-	suspect bool
-}
-
-// add appends the scan's current case and keeps at most size cases.
-func (w *window) add(s *officeScan, suspect bool, size int) {
-	if len(*w) >= size {
-		*w = slices.Delete(*w, 0, len(*w)-size+1)
-	}
-	*w = append(*w, windowCase{s.citation(), s.now, suspect})
-}
-
-// dropReopened removes the moves that the scan's current entry undoes, if it is a reopening.
-func (w *window) dropReopened(s *officeScan) {
-	if s.entry.Kind != casefile.Reopened {
-		return
-	}
-
-	isUndone := func(c windowCase) bool { return c.Case == s.history.Case.ID && c.Seq >= s.entry.TakesBack }
-	*w = slices.DeleteFunc(*w, isUndone)
-}
-
-// finding counts and cites the suspect cases. The window must not be empty.
-func (w window) finding(now time.Time) OfficeFinding {
-	f := OfficeFinding{At: now, From: w[0].at, To: now}
-	for _, c := range w {
-		if c.suspect {
-			f.Count++
-			f.Cites = append(f.Cites, c.Citation)
-		}
-	}
-	return f
 }

@@ -386,8 +386,8 @@ func timeToNextNaming(a *account.Account, holdingUnit string) time.Duration {
 	// units have time in the step.
 	isStepShared := false
 	if visit := a.Spans[len(a.Spans)-1].Visit; visit != nil && visit.Row != nil { // not in a gap, nor merely waiting
-		_, usable := visit.Row.Weights()
-		isStepShared = len(usable) > 1
+		_, _, kept := visit.Row.Weights()
+		isStepShared = len(kept) > 1
 	}
 
 	margin := marginOf(0) // of a party that has no share yet

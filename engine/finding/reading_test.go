@@ -61,9 +61,10 @@ func TestThreeRatesOfOneOffice(t *testing.T) {
 		}
 	}
 	s := w.survey(finding.Survey{To: at("31/03/2026 17:00")})
-	w.reads(s, "on-time", "first 127/221=57.5", "due 127/221=57.5", "promised 127/221=57.5")
-	w.reads(s, "on-time-due", "first 127/278=45.7", "due 127/278=45.7", "promised 127/278=45.7")
-	w.reads(s, "on-time-received", "first 127/284=44.7", "due 127/284=44.7", "promised 127/284=44.7")
+	w.reads(s, "on-time", "due 127/221=57.5", "promised 127/221=57.5")
+	w.reads(s, "on-time-due", "due 127/278=45.7", "promised 127/278=45.7",
+		"kept 127/0=127.0", "confirmed 0/0=0.0", "unconfirmed 0/0=0.0", "late 151/0=151.0", "pending 6/0=6.0")
+	w.reads(s, "on-time-received", "due 127/284=44.7", "promised 127/284=44.7")
 	w.reads(s, "progress-766", "progress 2660/284=9.4", "timely 133/284=46.8")
 	w.reads(s, "flow", "carried 0/0=0.0", "new 284/0=284.0", "early 127/0=127.0", "in_time 0/0=0.0", "late 94/0=94.0", "unlimited 0/0=0.0",
 		"stopped 0/0=0.0", "within 6/0=6.0", "overdue 57/0=57.0")
@@ -82,7 +83,7 @@ func TestTheAgeSurvivesRefiling(t *testing.T) {
 }
 
 // One case whose due is moved by a supplement, an extension and an apology, judged by
-// each of the three dues.
+// each of the two dues.
 func TestEachDueTellsItsOwnStory(t *testing.T) {
 	w := newTown(t)
 	w.open("c", "permit", at("02/03/2026 09:00")) // first due 16/03
@@ -91,14 +92,14 @@ func TestEachDueTellsItsOwnStory(t *testing.T) {
 	w.do("c", at("24/03/2026 09:00"), "expert", "apologise", "reason=x", "new_date=2026-04-03")
 	w.do("c", at("30/03/2026 09:00"), "expert", "submit")
 	w.do("c", at("31/03/2026 09:00"), "leader", "sign")
-	course := func(s *finding.Survey) [3]finding.Outcomes {
-		return [3]finding.Outcomes{s.Sum.Filed.First, s.Sum.Filed.Due, s.Sum.Filed.Promised}
+	course := func(s *finding.Survey) [2]finding.Outcomes {
+		return [2]finding.Outcomes{s.Sum.Filed.Due, s.Sum.Filed.Promised}
 	}
-	for to, want := range map[string][3]finding.Outcomes{
-		"13/03/2026 17:00": {{Within: 1}, {Within: 1}, {Within: 1}},
-		"17/03/2026 17:00": {{Overdue: 1}, {Within: 1}, {Within: 1}},
-		"26/03/2026 17:00": {{Overdue: 1}, {Overdue: 1}, {Within: 1}},
-		"01/04/2026 17:00": {{Late: 1}, {Late: 1}, {Early: 1}},
+	for to, want := range map[string][2]finding.Outcomes{
+		"13/03/2026 17:00": {{Within: 1}, {Within: 1}},
+		"17/03/2026 17:00": {{Within: 1}, {Within: 1}},
+		"26/03/2026 17:00": {{Overdue: 1}, {Within: 1}},
+		"01/04/2026 17:00": {{Late: 1}, {Early: 1}},
 	} {
 		if diff := cmp.Diff(want, course(w.survey(finding.Survey{To: at(to)}))); diff != "" {
 			t.Errorf("until %s: %s", to, diff)

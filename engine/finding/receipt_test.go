@@ -7,13 +7,6 @@ func earlier(entered, received string) string {
 	return entered + " desk2 open\n" + entered + " desk2 correction.received_earlier reason stated=" + received + "\n" + entered + " appraiser correction.confirm"
 }
 
-func TestACaseEnteredDaysAfterItsReceipt(t *testing.T) {
-	w := newWorld(t, "permit", standard(t))
-	w.play(earlier("11/03/2026 10:00", "06/03/2026_10:00"))
-	w.wantFindings("due-moved", "1,3 11/03/2026 10:00 24h0m0s")
-	w.wantParties("due-moved", "held desk/desk2")
-}
-
 func TestACaseEnteredOnTheNextWorkingDay(t *testing.T) {
 	for name, story := range map[string]string{
 		"the same day":                        earlier("06/03/2026 16:00", "06/03/2026_07:10"),

@@ -21,9 +21,11 @@ type Row struct {
 	// Result is zero unless the case is an application that was settled in the period under a time limit.
 	Result Settlement
 
-	first, due, promised verdict // by each due date, at the end of the period
-	isAbandoned          bool    // it ended without being granted or refused
-	requests             int     // for a supplement
+	due, promised verdict // by each due date, at the end of the period
+	isAbandoned   bool    // it ended without being granted or refused
+	requests      int     // for a supplement
+
+	firstPromise casefile.PromiseStatus // at the end of the history, if the case is new in the period
 
 	worked time.Duration // from receipt to result
 	age    int           // of a remaining case in working days, or -1 if the calendar cannot tell
@@ -117,7 +119,9 @@ func RowOf(hist *History, replacement Replacement, from, to time.Time) Row {
 
 // measure judges the case by each of its due dates, as it stood at a given time.
 func (r *Row) measure(h *History, at time.Time) {
-	r.first = judge(h, firstDue, at)
+	if r.IsNew {
+		r.firstPromise = h.PromiseStatus()
+	}
 	r.due = judge(h, dueInForce, at)
 	r.promised = judge(h, promisedDue, at)
 
@@ -131,29 +135,12 @@ func (r *Row) measure(h *History, at time.Time) {
 // measureRemaining fills in the verdicts and the age of a case that is still undecided at a given time.
 func (r *Row) measureRemaining(h *History, at time.Time) {
 	r.measure(h, at)
-	if missedFirstDueBeforeRecount(h, at) {
-		r.first = endedLate
-	}
 
 	days, err := h.Calendar.OpenDays(h.Case.Received(), at)
 	if err != nil {
 		days = -1
 	}
 	r.age = days
-}
-
-// missedFirstDueBeforeRecount reports whether a running timer was past its first due date at a given time, and the
-// calendar was corrected later. Such a correction does not improve a past figure by the first due date.
-func missedFirstDueBeforeRecount(h *History, at time.Time) bool {
-	isLaterRecount := func(e history.Entry) bool { return e.Kind == casefile.Recomputed && e.At.After(at) }
-	i := slices.IndexFunc(h.Entries, isLaterRecount)
-	if i < 0 {
-		return false
-	}
-
-	return slices.ContainsFunc(h.Entries[i].Before.Timers, func(timer sla.Timer) bool {
-		return timer.Active && !timer.FirstDue.IsZero() && at.After(timer.FirstDue)
-	})
 }
 
 // measureEnded fills in the verdicts of a case that was settled or dropped, and its working time if it has a result.
@@ -164,14 +151,9 @@ func (r *Row) measureEnded(h *History) {
 		return
 	}
 
-	// An abandoned case has one verdict for all due dates, but a closure that is entered afterwards does not improve
-	// the figure by the first.
+	// An abandoned case has one verdict for both due dates.
 	r.isAbandoned = true
-	r.first = r.due
 	r.promised = r.due
-	if hasRecountedTimer(h) {
-		r.first = endedLate
-	}
 }
 
 // isDuplicate reports whether a case was voided as the duplicate of another.

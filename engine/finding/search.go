@@ -2,7 +2,6 @@ package finding
 
 import (
 	"cmp"
-	"iter"
 	"slices"
 	"time"
 
@@ -20,25 +19,28 @@ type caseDetector interface{ find(*search) }
 // search runs the case detectors of a framework over one history, one after the other.
 type search struct {
 	*history.History
-	designed  bool // also count rounds that the procedure designs in
 	framework *Framework
 	indicator *indicator.Indicator
 
 	found []Finding
 	first int // the index in found where the current indicator's findings begin
-	// skip is the number of entries that a detector need not report. It may ignore that.
-	skip int64
 
 	delays []delayEpisode
-	// loops are the ordinary findings of the detector "ping-pong", as they were before later detectors joined theirs.
+	// loops are the findings of a case that went back and forth. The detectors of delay run later, and ask for them.
 	loops []Finding
 	times *account.Account // see account
+
+	allPasses []journalPass // see passes
+	hasPasses bool
 
 	// next is the earliest instant after Until at which a detector could report something else. It is
 	// collected only if wantsNext is set.
 	next      time.Time
 	wantsNext bool
 }
+
+// isObserved reports whether the history comes from the log or the lists of another system, and not from a journal.
+func (s *search) isObserved() bool { return s.Machine == nil }
 
 // account returns the account of the case, which it makes at first use. Most cases need none.
 func (s *search) account() *account.Account {
@@ -93,44 +95,6 @@ func (s *search) hasCome(at time.Time, period *span) bool {
 	return false
 }
 
-// findLatest runs a detector for its findings whose Seq is the last entry, and for those on which their ids
-// depend. An id depends only on the findings that cite one of its entries.
-func (s *search) findLatest(d caseDetector) {
-	family := FamilyOf(s.indicator.Detector)
-	if family == BuckPassing || family == Delay { // any earlier finding may belong to the same episode
-		s.skip = 0
-		d.find(s)
-		return
-	}
-
-	last := int64(len(s.Entries))
-	s.skip = last - 1
-	d.find(s)
-
-	// The first pass may leave out earlier findings, although one that shares an entry with a new finding may decide
-	// its id. If a finding of the last entry cites earlier entries, search again from the first of those.
-	for _, f := range s.found[s.first:] {
-		if f.Seq == last {
-			s.skip = min(s.skip, f.Cites[0]-1)
-		}
-	}
-	if s.skip < last-1 {
-		s.found = s.found[:s.first]
-		d.find(s)
-	}
-}
-
-// reportable yields the entries that are not skipped, in order.
-func (s *search) reportable() iter.Seq[*history.Entry] {
-	return func(yield func(*history.Entry) bool) {
-		for i := int(s.skip); i < len(s.Entries); i++ {
-			if !yield(&s.Entries[i]) {
-				return
-			}
-		}
-	}
-}
-
 // report adds a finding that is proven by e, and cites e. To defaults to the instant at
 // which e took effect.
 func (s *search) report(e *history.Entry, f Finding) {
@@ -148,8 +112,8 @@ func (s *search) reportOngoing(e *history.Entry, f Finding) {
 	s.report(e, f)
 }
 
-// supersede removes the current indicator's findings that f continues: those that agree with it in Designed, and all of
-// whose entries it cites too. f takes their Since if that is earlier, or if it has none.
+// supersede removes the current indicator's findings that f continues: those all of whose entries it cites too.
+// f takes their Since if that is earlier, or if it has none.
 func (s *search) supersede(f *Finding) {
 	slices.Sort(f.Cites)
 	isUncited := func(seq int64) bool {
@@ -159,9 +123,7 @@ func (s *search) supersede(f *Finding) {
 
 	kept := s.found[:s.first]
 	for _, earlier := range s.found[s.first:] {
-		// [Find] gives the same ordinary findings with and without designed rounds. So a designed round must neither
-		// replace an ordinary finding nor pass its Since on to one.
-		isContinued := earlier.Designed == f.Designed && !slices.ContainsFunc(earlier.Cites, isUncited)
+		isContinued := !slices.ContainsFunc(earlier.Cites, isUncited)
 		if !isContinued {
 			kept = append(kept, earlier)
 			continue
@@ -318,54 +280,6 @@ func atMost(e *history.Entry) int {
 
 // chain is the sequence of a case's holders at one level.
 type chain []history.HoldingPeriod
-
-// unitsBefore returns the units that held the case before an entry.
-func (s *search) unitsBefore(before int64) chain {
-	periods := chain(s.HoldingPeriods[history.Units])
-	for len(periods) > 0 && periods[len(periods)-1].Seq >= before {
-		periods = periods[:len(periods)-1]
-	}
-	return periods
-}
-
-// entryOf returns the entry that began a holding period.
-func (s *search) entryOf(period *history.HoldingPeriod) *history.Entry {
-	return &s.Entries[period.Seq-1]
-}
-
-// isIdle reports whether the case made no progress during period i, which must not be the last.
-func (c chain) isIdle(i int) bool { return c[i+1].ProgressSeq <= c[i].Seq }
-
-// isDeflectedTo reports whether the holder before period i passed the case on or back without having worked on it.
-func (c chain) isDeflectedTo(i int) bool { return c[i].Route.IsDeflection() && c.isIdle(i-1) }
-
-// has reports whether a holder occurs in the chain.
-func (c chain) has(holder string) bool {
-	return slices.ContainsFunc(c, func(period history.HoldingPeriod) bool { return period.Holder == holder })
-}
-
-// cites returns the entries that handed the case to holder i and to all later ones.
-func (c chain) cites(i int) []int64 {
-	var seqs []int64
-	for _, period := range c[i:] {
-		seqs = append(seqs, period.HandoverSeq)
-	}
-	return seqs
-}
-
-// passedOn builds the finding that every holder, from the one with index first, passed the case to the next.
-func (c chain) passedOn(first int) Finding {
-	end := len(c) - 1
-	f := Finding{Count: end - first, Cites: c.cites(first + 1), From: c[first].At, Receivers: []string{c[end].Holder}}
-
-	for i := first; i < end; i++ {
-		isNamed := c[first:i].has(c[i].Holder)
-		if !isNamed {
-			f.Parties = append(f.Parties, Party{Part: Sent, Unit: c[i].Holder})
-		}
-	}
-	return f
-}
 
 // party returns the holder of a holding period at a level as a party.
 func party(level history.Level, part Part, period *history.HoldingPeriod) Party {

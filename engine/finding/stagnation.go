@@ -19,16 +19,10 @@ type span struct {
 }
 
 // eachSpan calls visit for the span from each entry that isBoundary accepts to the next, and for the last span if the
-// case is open. It leaves out the spans that end among the skipped entries.
+// case is open.
 func (s *search) eachSpan(isBoundary func(*history.Entry) bool, visit func(span)) {
-	// The first span that matters may have begun among the skipped entries.
-	first := max(0, int(s.skip)-1)
-	for first > 0 && !isBoundary(&s.Entries[first]) {
-		first--
-	}
-
 	var from *history.Entry
-	for i := first; i < len(s.Entries); i++ {
+	for i := range s.Entries {
 		e := &s.Entries[i]
 		if !isBoundary(e) {
 			continue

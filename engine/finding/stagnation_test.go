@@ -104,65 +104,6 @@ func TestStandingStillAndItsHonestCounterpart(t *testing.T) {
 	}
 }
 
-// The clock is stopped, or the case is taken out of the statistics.
-func TestAClockParkedAndItsHonestCounterpart(t *testing.T) {
-	for _, c := range []struct {
-		name, indicator, story string
-		want                   []string
-	}{
-		{"at rest with an hour left", "clock-stopped", `
-			04/05/2026 08:00 desk open
-			25/05/2026 16:00 leader rest reason=x
-			27/05/2026 08:00 leader resume`,
-			[]string{"5 25/05/2026 16:00 0s"}},
-		{"one early rest", "clock-stopped", `
-			04/05/2026 08:00 desk open
-			06/05/2026 16:00 leader rest reason=x
-			27/05/2026 08:00 leader resume`, nil},
-		{"the third rest", "clock-stopped", `
-			04/05/2026 08:00 desk open
-			05/05/2026 08:00 leader rest reason=x
-			06/05/2026 08:00 leader resume
-			07/05/2026 08:00 leader rest reason=x
-			08/05/2026 08:00 leader resume
-			11/05/2026 08:00 leader rest reason=x`,
-			[]string{"2,4,6 11/05/2026 08:00 0s"}},
-		{"a rest without end", "clock-stopped", `
-			04/05/2026 08:00 desk open
-			05/05/2026 08:00 leader rest reason=x
-			03/06/2026 08:00 leader resume`,
-			[]string{"2,3 03/06/2026 08:00 168h0m0s"}},
-		{"another body asked on the last day", "clock-stopped", `
-			04/05/2026 08:00 desk open
-			25/05/2026 16:00 expert ask`,
-			[]string{"5 25/05/2026 16:00 0s"}},
-		{"at rest with whoever got it an hour before", "clock-stopped", `
-			04/05/2026 08:00 desk open
-			25/05/2026 15:40 expert submit draft
-			25/05/2026 16:00 leader rest reason=x
-			27/05/2026 08:00 leader resume`, nil},
-		{"another body asked early", "clock-stopped", `
-			04/05/2026 08:00 desk open
-			11/05/2026 16:00 expert ask`, nil},
-		{"withdrawn by the desk on the last day", "clock-stopped", `
-			04/05/2026 08:00 desk open
-			25/05/2026 16:45 desk withdraw`,
-			[]string{"5 25/05/2026 16:45 15m0s"}},
-		{"withdrawn by the applicant", "clock-stopped", `
-			04/05/2026 08:00 desk open
-			25/05/2026 16:45 applicant withdraw`, nil},
-		{"withdrawn early", "clock-stopped", `
-			04/05/2026 08:00 desk open
-			11/05/2026 16:45 desk withdraw`, nil},
-	} {
-		t.Run(c.name, func(t *testing.T) {
-			w := newWorld(t, "licence", standard(t))
-			w.play(c.story)
-			w.wantFindings(c.indicator, c.want...)
-		})
-	}
-}
-
 // The first step is 31 hours over, of which the first expert has 24. The second is 30 hours over, and the desk had it
 // for 32 of its 39 hours. Neither the second expert nor the leader is named.
 func TestWhoMadeItLate(t *testing.T) {
@@ -189,7 +130,7 @@ func TestSentBackInsteadOfDecided(t *testing.T) {
 		w.do(day + "/05/2026 10:00 leader return reason=x")
 	}
 	w.wantFindings("ping-pong", "2,3,4,5,6,7,8,9,10,11 11/05/2026 10:00 33h0m0s")
-	w.wantParties("ping-pong", "returned leader, sent expert")
+	w.wantParties("ping-pong", "returned leader/leader")
 }
 
 // The consulted body is silent until the procedure goes on without it.

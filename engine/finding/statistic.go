@@ -131,7 +131,7 @@ func (r ageingReading) Values(s *Sum) []Value {
 	return append(values, oldest)
 }
 
-// onTimeReading is the share of cases settled in time, by each of the three dues. The same
+// onTimeReading is the share of cases settled in time, by each of the two dues. The same
 // office has a different rate for each denominator, so the denominator is always named.
 // Decree 61/2018/NĐ-CP art. 30(2)(c) divides by all cases received.
 type onTimeReading struct{ Among denominator }
@@ -162,11 +162,22 @@ var denominatorLabels = [...]i18n.Text{
 // Values implements statistic.
 func (r onTimeReading) Values(s *Sum) []Value {
 	t := &s.Filed
-	return []Value{
-		r.rate("first", i18n.T("by the original due date (the applicant's time counts)"), t, &t.First),
+	rates := []Value{
 		r.rate("due", i18n.T("by the current due date"), t, &t.Due),
 		r.rate("promised", i18n.T("by the last promised date"), t, &t.Promised),
 	}
+	if r.Among != amongDue { // the counts have no denominator, so they stand only beside the main rate
+		return rates
+	}
+
+	first := &t.FirstPromises
+	return append(rates,
+		countValue("kept", i18n.T("new cases: first promise kept"), first.Kept),
+		countValue("confirmed", i18n.T("new cases: missed it, for confirmed reasons"), first.Confirmed),
+		countValue("unconfirmed", i18n.T("new cases: missed it, on the office's word"), first.Unconfirmed),
+		countValue("late", i18n.T("new cases: missed the legal date too"), first.Late),
+		countValue("pending", i18n.T("new cases: still within the first promise"), first.Pending),
+	)
 }
 
 // rate returns the share of the cases of a tally that were settled in time, by the outcomes of one due date.

@@ -45,8 +45,6 @@ type Survey struct {
 	// Procedure and Unit, if set, restrict the survey to the cases of that procedure and to
 	// cases that the unit held at some time.
 	Procedure, Unit string
-	// Designed is passed to Find.
-	Designed bool
 	// Owner, if set, requests an Account of every case that they held.
 	Owner Owner
 	// Each, if set, is given the history of every case up to To, and From.
@@ -57,8 +55,6 @@ type Survey struct {
 	Cases []CaseFinding
 	// Offices are the findings about offices, in the order in which they were proven.
 	Offices []OfficeFinding
-	// Unjudged are the units whose habits could not be judged, for each quarter that reaches into the period.
-	Unjudged []Unjudged
 	// Sum holds the counts.
 	Sum Sum
 	// Accounts are Owner's accounts, sorted by case.
@@ -72,7 +68,6 @@ type Survey struct {
 	later    map[string][]*casefile.Entry // the entries after To that apply in hindsight, by case
 	pending  []pendingFinding             // one for each of the last Cases, until Finish
 	office   *officeScan                  // nil while no framework is in force
-	closures []*OfficeFinding             // about the calendar corrections of the current log
 }
 
 // CaseFinding is a finding together with its case.
@@ -363,26 +358,14 @@ func (s *Survey) Finish() error {
 	s.ended = nil
 	s.later = nil
 
-	s.finishOfficeFindings()
+	s.finishOfficeScan()
+	slices.SortStableFunc(s.Offices, func(a, b OfficeFinding) int { return a.At.Compare(b.At) })
 	s.finishCaseFindings()
 
 	// The account of a replacement has the time of the voided case too.
 	s.Accounts = slices.DeleteFunc(s.Accounts, func(a Account) bool { return s.replaced[a.Case] })
 	slices.SortFunc(s.Accounts, func(a, b Account) int { return strings.Compare(a.Case, b.Case) })
 	return nil
-}
-
-// finishOfficeFindings completes Offices with the last scan and the calendar corrections of the log, and sorts it.
-func (s *Survey) finishOfficeFindings() {
-	s.finishOfficeScan(s.To)
-
-	for _, f := range s.closures {
-		slices.SortFunc(f.Cites, func(a, b Citation) int { return strings.Compare(a.Case, b.Case) })
-		s.keepOfficeFinding(f)
-	}
-	s.closures = nil
-
-	slices.SortStableFunc(s.Offices, func(a, b OfficeFinding) int { return a.At.Compare(b.At) })
 }
 
 // finishCaseFindings attaches the answers to Cases, drops the findings that a replacement refutes, and sorts the rest.
@@ -422,9 +405,6 @@ func (s *Survey) finishPage(page []*History) error {
 
 // finishCase collects the findings and counts of a case that has ended or is open at To.
 func (s *Survey) finishCase(hist *history.History) {
-	// addLiftings reports calendar corrections up to To, so it gets the history as it stood then. All that follows
-	// takes the later corrections and rulings into account.
-	s.addLiftings(hist)
 	hist.CorrectInHindsight(s.later[hist.Case.ID])
 	s.addFindings(hist)
 
@@ -449,7 +429,7 @@ func (s *Survey) finishCase(hist *history.History) {
 // name that unit.
 func (s *Survey) addFindings(h *history.History) {
 	isOfUnit := func(p Party) bool { return p.Unit == s.Unit }
-	found := Find(s.Register, h, s.Designed)
+	found := Find(s.Register, h)
 	for i, f := range found {
 		concernsUnit := s.Unit == "" || slices.ContainsFunc(f.Parties, isOfUnit)
 		if f.At.Before(s.From) || !concernsUnit {
@@ -480,7 +460,7 @@ func (s *Survey) scanOffices(h *history.History, e *casefile.Entry) {
 		}
 		isLaterQuarter := !e.At.Before(scan.until)
 		if isLaterQuarter || scan.framework != framework {
-			s.finishOfficeScan(e.At)
+			s.finishOfficeScan()
 		}
 	}
 
@@ -497,27 +477,15 @@ func (s *Survey) scanOffices(h *history.History, e *casefile.Entry) {
 }
 
 // finishOfficeScan ends the running office scan, if any, and keeps what concerns the period.
-func (s *Survey) finishOfficeScan(at time.Time) {
+func (s *Survey) finishOfficeScan() {
 	if s.office == nil {
 		return
 	}
 
-	for _, f := range s.office.finish(at) {
-		f.District = s.office.district
-		s.keepOfficeFinding(&f)
-	}
-
-	reachesIntoPeriod := calendar.Sooner(at, s.office.until).After(s.From)
-	for _, unjudged := range s.office.unjudged {
-		if reachesIntoPeriod && (s.Unit == "" || unjudged.Unit == s.Unit) {
-			s.Unjudged = append(s.Unjudged, unjudged)
+	for _, f := range s.office.found {
+		if !f.At.Before(s.From) && (s.Unit == "" || f.Unit == s.Unit) {
+			s.Offices = append(s.Offices, f)
 		}
 	}
 	s.office = nil
-}
-
-func (s *Survey) keepOfficeFinding(f *OfficeFinding) {
-	if !f.At.Before(s.From) && (s.Unit == "" || f.Unit == s.Unit) {
-		s.Offices = append(s.Offices, *f)
-	}
 }

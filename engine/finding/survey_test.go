@@ -39,7 +39,7 @@ func TestAPeriodAndAUnit(t *testing.T) {
 	want := finding.Sum{
 		Filed: finding.Tally{
 			Carried: 1, New: 1, Requests: [3]int{1}, Worked: 81 * time.Hour, Ages: []int{5}, Timely: 1,
-			First: finding.Outcomes{InTime: 1, Overdue: 1}, Due: finding.Outcomes{InTime: 1, Overdue: 1}, Promised: finding.Outcomes{InTime: 1, Overdue: 1},
+			FirstPromises: finding.PromiseCounts{Late: 1}, Due: finding.Outcomes{InTime: 1, Overdue: 1}, Promised: finding.Outcomes{InTime: 1, Overdue: 1},
 		},
 		// The permit was settled in the period, and the letter became late in it.
 		Units: []finding.UnitWork{
@@ -162,7 +162,7 @@ func TestEveryCaseIsCountedOnce(t *testing.T) {
 		sum := map[string]int{}
 		for _, p := range append(s.Sum.Procedures, finding.ProcedureTally{Name: "-", Filed: s.Sum.Filed}) {
 			tally := p.Filed
-			for i, x := range []finding.Outcomes{tally.First, tally.Due, tally.Promised} {
+			for i, x := range []finding.Outcomes{tally.Due, tally.Promised} {
 				if n := x.Settled() + x.Unlimited + x.Stopped + x.Open(); n != tally.Received() {
 					rt.Errorf("%s by due %d: %d of %d cases: %+v", p.Name, i, n, tally.Received(), x)
 				}

@@ -6,7 +6,6 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/sla"
 )
@@ -16,9 +15,9 @@ import (
 type Tally struct {
 	Carried int `json:"carried"` // open when the period began
 	New     int `json:"new"`
-	// First, Due and Promised judge the cases by the first due date, by the due date in force, and
-	// by the date promised in an apology if there is one.
-	First    Outcomes `json:"first"`
+	// FirstPromises counts the new cases by the present status of their first promise.
+	FirstPromises PromiseCounts `json:"first_promises"`
+	// Due and Promised judge the cases by the due date in force, and by the date promised in an apology if there is one.
 	Due      Outcomes `json:"due"`
 	Promised Outcomes `json:"promised"`
 	// Requests counts the settled cases by how often the applicant was asked for a
@@ -56,6 +55,30 @@ type Outcomes struct {
 	Overdue int `json:"overdue"`
 }
 
+// PromiseCounts counts cases by the status of their first promise.
+type PromiseCounts struct {
+	Kept        int `json:"kept"`        // granted or refused within it
+	Confirmed   int `json:"confirmed"`   // missed, for reasons that do not rest on the office's word
+	Unconfirmed int `json:"unconfirmed"` // missed, and on time only by the office's word
+	Late        int `json:"late"`        // past the legal date too
+	Pending     int `json:"pending"`     // open within it
+}
+
+func (c *PromiseCounts) add(status casefile.PromiseStatus) {
+	switch status {
+	case casefile.PromiseKept:
+		c.Kept++
+	case casefile.PromiseConfirmed:
+		c.Confirmed++
+	case casefile.PromiseUnconfirmed:
+		c.Unconfirmed++
+	case casefile.PromiseLate:
+		c.Late++
+	case casefile.PromisePending:
+		c.Pending++
+	}
+}
+
 // Received returns the number of cases that there were to settle.
 func (t *Tally) Received() int { return t.Carried + t.New }
 
@@ -67,7 +90,7 @@ func (t *Tally) add(row *Row) {
 		t.New++
 	}
 
-	t.First.add(row, row.first)
+	t.FirstPromises.add(row.firstPromise)
 	t.Due.add(row, row.due)
 	t.Promised.add(row, row.promised)
 
@@ -85,11 +108,6 @@ func (t *Tally) add(row *Row) {
 		t.Requests[min(row.requests, 2)]++
 		t.Worked += row.worked
 	}
-}
-
-// hasRecountedTimer reports whether a timer had run out before a corrected calendar gave it more time in retrospect.
-func hasRecountedTimer(h *History) bool {
-	return slices.ContainsFunc(h.Recounts, func(r history.Recount) bool { return r.Timer != sla.Step })
 }
 
 // isAnswered reports whether a settled case was granted or refused. A case that awaits
@@ -128,8 +146,7 @@ func (c *Outcomes) add(row *Row, v verdict) {
 type dueKind uint8
 
 const (
-	firstDue dueKind = iota
-	dueInForce
+	dueInForce dueKind = iota
 	promisedDue
 )
 
@@ -179,8 +196,6 @@ func judge(h *History, by dueKind, now time.Time) verdict {
 // judgeDeadline compares a timer that ran until an instant with one of its dues.
 func judgeDeadline(h *History, timer *sla.Timer, by dueKind, at time.Time) verdict {
 	switch {
-	case by == firstDue:
-		return judgeTimer(timer, timer.FirstDue, h.Calendar, at)
 	case by == promisedDue && !timer.Promised.IsZero():
 		return judgeTimer(timer, timer.Promised, h.Calendar, at)
 	case hadRunOut(h, timer, at):

@@ -45,10 +45,9 @@ func (w *town) Calendar(version string) *calendar.Calendar {
 	}
 	return w.calendar
 }
-func (w *town) CalendarAuthor(at time.Time) (string, time.Time) { return "", at }
-func (w *town) CalendarAt(time.Time) *calendar.Calendar         { return w.calendar }
-func (w *town) Framework(int64) *finding.Framework              { return w.framework }
-func (w *town) Organisation() *organisation.Timeline            { return w.org }
+func (w *town) CalendarAt(time.Time) *calendar.Calendar { return w.calendar }
+func (w *town) Framework(int64) *finding.Framework      { return w.framework }
+func (w *town) Organisation() *organisation.Timeline    { return w.org }
 
 func newTown(t testing.TB) *town {
 	t.Helper()

@@ -23,7 +23,7 @@ func OfObservations(system ForeignSystem, observations []Observation, until time
 	}
 
 	h.Until = until
-	return Find(system, h, false), nil
+	return Find(system, h), nil
 }
 
 // Trace is a case of another system, as the events of its log show it.
@@ -49,7 +49,7 @@ func (t *Trace) Observe(at time.Time, state, unit string) error {
 // those events alone show them.
 func (t *Trace) Findings() []Finding {
 	t.history.Until = t.history.Case.At
-	found := Find(t.system, t.history, false)
+	found := Find(t.system, t.history)
 
 	for i := range found {
 		f := &found[i]

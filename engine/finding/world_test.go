@@ -34,17 +34,15 @@ type world struct {
 	file      organisation.File // of the district
 	org       *organisation.Timeline
 	c         *casefile.Case
-	designed  bool // asked for, too
 	entries   []casefile.Entry
 	followed  map[string][]casefile.Entry // the journals of earlier cases, by id
 	now       time.Time                   // of the last command
 	buf       casefile.Decision
 }
 
-func (w *world) Calendar(version string) *calendar.Calendar      { return w.calendars[version] }
-func (w *world) CalendarAuthor(at time.Time) (string, time.Time) { return "", at }
-func (w *world) CalendarAt(time.Time) *calendar.Calendar         { return w.calendar }
-func (w *world) Framework(int64) *finding.Framework              { return w.framework }
+func (w *world) Calendar(version string) *calendar.Calendar { return w.calendars[version] }
+func (w *world) CalendarAt(time.Time) *calendar.Calendar    { return w.calendar }
+func (w *world) Framework(int64) *finding.Framework         { return w.framework }
 
 func (w *world) Organisation() *organisation.Timeline { return w.org }
 
@@ -72,12 +70,7 @@ func (w *world) load(cases []casefile.CaseRef) (journals []history.Journal, err 
 // findings returns the findings until now.
 func (w *world) findings() []finding.Finding {
 	w.t.Helper()
-	if len(w.entries) <= 30 {
-		if err := checkLatest(w, w.machine, w.entries, finding.FindLatest); err != nil {
-			w.t.Fatal(err)
-		}
-	}
-	found := finding.Find(w, w.historyNow(), w.designed)
+	found := finding.Find(w, w.historyNow())
 	for i := range found {
 		checkArguments(w.t, &found[i])
 	}

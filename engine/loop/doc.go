@@ -1,5 +1,10 @@
-// Package loop recognises work that goes back and forth. It reads plain lists of handovers between parties, such as
-// units or officers, and knows nothing of cases, procedures or calendars.
+// Package loop recognises buck-passing, and work that goes back and forth. It reads plain lists, and knows nothing of
+// journals, procedures or calendars.
+//
+// Passing the buck is sending a case away with nothing to show for it, after sitting on it or more than once. [Judge]
+// applies that rule to a list of passes, and says who did it.
+//
+// # Counting returns
 //
 // A return is a handover that sends the work back, and reverses the last handover between the same two parties. So
 // handing a finished result to the desk that received it is no return, because it does not send back. Nor is sending

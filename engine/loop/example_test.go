@@ -2,12 +2,27 @@ package loop_test
 
 import (
 	"fmt"
+	"time"
 
 	"github.com/motcua/motcua/engine/loop"
 )
 
-// The land office sends a dossier back to the desk twice. Handing over the result at the end is no return.
+// Binh sits on a case for 60 of 64 hours and forwards it untouched. Later the chair returns a draft, and gets a better
+// one. Only Binh has passed the buck.
 func Example() {
+	binh := loop.Party{Unit: "land", Officer: "binh"}
+	chair := loop.Party{Unit: "board", Officer: "chair"}
+
+	judgement := loop.Judge([]loop.Pass{
+		{Kind: loop.Forward, By: binh, IsEmpty: true, Step: "examine", Held: 60 * time.Hour, Allowed: 64 * time.Hour},
+		{Kind: loop.SendBack, By: chair, CameBack: true},
+	})
+	fmt.Println(judgement.Verdict, judgement.Passers)
+	// Output: passed-on [{land binh}]
+}
+
+// The land office sends a dossier back to the desk twice. Handing over the result at the end is no return.
+func ExampleReturns() {
 	history := []loop.Handover{
 		{Seq: 1, From: "desk", To: "land"},
 		{Seq: 2, From: "land", To: "desk", SendsBack: true},

@@ -173,7 +173,7 @@ func TestTheHeadAboveALoopIsToldOfItOnce(t *testing.T) {
 	told := c.expect(23*time.Hour, "chi:late")[0]
 	for n := 1; n <= loops; n++ {
 		number := fmt.Sprintf("ward-260302-%04d", n)
-		wantWords(t, told, number+"\n  Văn phòng và Một cửa chuyển qua chuyển lại")
+		wantWords(t, told, number+"\n  ", "(Văn phòng) trả lại hồ sơ cho Một cửa")
 		c.Act(number, "pass", "binh")
 		c.Act(number, "back", "chi")
 	}

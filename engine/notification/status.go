@@ -27,8 +27,11 @@ type status struct {
 	Ending string `json:",omitempty"`
 }
 
-// voided is the Ending of a voided case. No state can have this name.
-const voided = "(voided)"
+// These are the Ending of a voided and of a transferred case. No state can have such a name.
+const (
+	voided      = "(voided)"
+	transferred = "(transferred)"
+)
 
 // statusOf returns what an applicant must know of a case. That is the first of these that applies: it is voided, it has
 // ended, the wait that the applicant is shown is for documents or a fee, its result is ready, or it is in progress.
@@ -36,6 +39,8 @@ func statusOf(d *presenter.Case, progress *presenter.Progress) status {
 	switch {
 	case progress.IsVoided: // such a case has ended too, but has no result
 		return status{Topic: view.TopicStatus, Ending: voided}
+	case d.File.IsTransferred():
+		return status{Topic: view.TopicStatus, Ending: transferred}
 	case d.File.Ended():
 		return status{Topic: view.TopicResult, Seq: lastDecision(d), Ending: d.File.State}
 	case progress.IsReady && len(d.Asking()) == 0:
@@ -212,7 +217,7 @@ func (i *informed) differenceTo(current status, presented *presenter.Case, progr
 		// What they were told was true, so it is not replaced, as when the result is not collected, or a fee is due.
 	case told.Topic == view.TopicResult: // the result or the ending of which they were told no longer holds
 		owed.replaces = view.TopicResult
-	case told.Ending != "": // they were told that the case was voided
+	case told.Ending != "": // they were told that the case was voided or transferred
 		owed.replaces = view.TopicStatus
 	case told.isInProgress() && current.isInProgress(): // follows was false, so the date is new to them
 		owed.topic = view.TopicNewDate

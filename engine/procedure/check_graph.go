@@ -124,7 +124,7 @@ func (c *compiler) checkCycles(g *graph) {
 }
 
 // checkReturns reports moves that are marked sends_back but cannot be returns (C29): the case
-// cannot come back from their target, or they are the only path to it.
+// cannot come back from their target.
 func (c *compiler) checkReturns(g *graph) {
 	for s := range g.states {
 		if !g.reached[s] { // reported as C08
@@ -138,15 +138,6 @@ func (c *compiler) checkReturns(g *graph) {
 			canComeBack := g.reach([]int{e.to}, nil)[e.from]
 			if !canComeBack {
 				c.fault("C29", e.branch.path)
-				continue
-			}
-
-			// A return leads to a state in which the case can have been before, so there must be a way to it without
-			// this branch. Another branch of the same move to the same state is no such way.
-			isOtherEdge := func(other edge) bool { return other.move != e.move || other.to != e.to }
-			hasOtherPath := g.reach(g.starts(), isOtherEdge)[e.to]
-			if !hasOtherPath {
-				c.fault("C29 only", e.branch.path)
 			}
 		}
 	}

@@ -102,7 +102,6 @@ var messages = map[string]i18n.Text{
 	"C26":              i18n.T("an extension must use the same kind of unit as its limit (working days, days, hours …); change the unit"),
 	"C27":              i18n.T("a move that suspends stays in its state, so it cannot have to or after; remove the key"),
 	"C28":              i18n.T("the loop «{0}» has no sends_back, at_most or wait; mark the return with sends_back, or limit it with at_most"),
-	"C29 only":         i18n.T("this move is the only way to its target, so it is not a return; remove sends_back"),
 	"C29 stays":        i18n.T("a move that stays in its state is not a return; remove sends_back, or add to"),
 	"C29":              i18n.T("the case cannot come back here from this move's target, so it is not a return; remove sends_back"),
 	"C30 unmarked":     i18n.T("loop_policy counts returns, but no move is a return; mark one with sends_back, or remove the policy"),

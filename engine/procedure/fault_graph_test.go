@@ -48,12 +48,12 @@ C08 states.granted`},
 			m.SendsBack, m.AtMost = false, 0
 			d.LoopPolicy = nil
 		}, `C28 states.sign.moves.send_back [draft → sign → draft]`},
-		{"a return to where nothing else leads", func(d *Definition) {
+		{"a return to a state of its own", func(d *Definition) {
 			d.moveDef("inspect", "inspected").To = "sign"
 			d.moveDef("inspect", "missed").To = "sign"
 			d.moveDef("consult", "answered").To = "sign"
 			d.moveDef("consult", "go_on").To = "sign"
-		}, `C29 states.sign.moves.send_back`},
+		}, ``},
 		{"a return to where the case cannot come back from", func(d *Definition) {
 			d.moveDef("collect", "give_result").SendsBack = true
 		}, `

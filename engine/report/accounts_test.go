@@ -231,5 +231,5 @@ func TestPraiseNeedsTwentyStepsAndNoFinding(t *testing.T) {
 		Must(t, ErrOf(c.Do(t.Context(), ids[20], back)))
 		c.MustDo(ids[20], "pass", "an", march(2, 10))
 	}
-	expect("after a loop between both")
+	expect("after the office has returned a case three times", "desk")
 }

@@ -55,8 +55,8 @@ func TestAClosureOfAprilCorrectsMarch(t *testing.T) {
 	if want := (finding.Outcomes{InTime: 1, Stopped: 1, Late: 1, Within: 1}); after.Cases.Due != want {
 		t.Errorf("by the due date: %+v, want %+v", after.Cases.Due, want)
 	}
-	if after.Cases.First != before.Cases.First {
-		t.Errorf("by the first due date: %+v, but before %+v", after.Cases.First, before.Cases.First)
+	if want := (finding.PromiseCounts{Confirmed: 1, Unconfirmed: 1, Late: 2}); after.Cases.FirstPromises != want {
+		t.Errorf("by the first promise: %+v, want %+v", after.Cases.FirstPromises, want)
 	}
 	i := slices.IndexFunc(after.Units, func(u report.UnitReport) bool { return u.Unit == "office" })
 	if office := after.Units[i]; office.Steps != (report.Steps{Count: 2, Over: 1, ExcessSeconds: 9 * 3600}) {
@@ -71,18 +71,6 @@ func TestAClosureOfAprilCorrectsMarch(t *testing.T) {
 	then := c.AsOf(march(31+28, 10)).WardReport(month)
 	if diff := cmp.Diff(before.Cases, then.Cases); diff != "" {
 		t.Errorf("the report as it was known before the closure has changed: %s", diff)
-	}
-
-	april := c.WardReport(report.ReportQuery{From: "2026-04-01"})
-	if len(april.Offices) != 1 || april.Offices[0].Indicator != "due-moved" || len(findingsOf(april, "due-moved")) > 0 {
-		t.Fatalf("the closure gives %+v and %+v", april.Offices, april.Findings)
-	}
-	var lifted []string
-	for _, e := range april.Offices[0].Entries {
-		lifted = append(lifted, e.Case)
-	}
-	if len(lifted) != 2 || !slices.Contains(lifted, signed) || !slices.Contains(lifted, withdrawn) {
-		t.Errorf("April reports liftings in %v", lifted)
 	}
 
 	overview, err := report.For(c.Client).Overview(t.Context(), report.OverviewQuery{Period: "2026-03"})

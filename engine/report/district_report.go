@@ -22,7 +22,6 @@ type DistrictReport struct {
 	Vacant   []Vacancy              `json:"vacant"`   // the roles that cases wait for and nobody has; empty for a past period
 	Findings []CaseFinding          `json:"findings"` // the findings about single cases, by family, indicator and time
 	Offices  []OfficeFinding        `json:"offices"`  // the findings about the habits of officers, units or the district, and about calendar corrections
-	Unjudged []Unjudged             `json:"unjudged"` // the units that had too few cases for their habits to be judged
 	Cycles   []view.DependencyCycle `json:"cycles"`   // documents that nobody can obtain: defects of the catalogue, not of the district
 	Units    []UnitReport           `json:"units"`    // the units, those with the most time beyond the limits first
 
@@ -107,29 +106,18 @@ type Vacancy struct {
 	Cases     int    `json:"cases"`      // the number of open cases that wait for it
 }
 
-// OfficeFinding is a finding about the habits of an office, or about one act that changed many cases.
+// OfficeFinding is a finding about the habits of an office.
 type OfficeFinding struct {
-	Indicator  string             `json:"indicator"`         // the id of the indicator that found it
-	Title      string             `json:"title"`             // the name of that indicator, in the reader's language
-	Severity   finding.Severity   `json:"severity"`          // how serious it is
-	Message    string             `json:"message"`           // what was found, in a sentence
-	Unit       string             `json:"unit,omitempty"`    // the id of the unit concerned; omitted for the whole district
-	Officer    string             `json:"officer,omitempty"` // the id of the officer concerned, if it is about one
-	From       time.Time          `json:"from"`              // the start of the period concerned
-	To         time.Time          `json:"to"`                // the end of the period concerned
-	Count      int                `json:"count"`             // the number of cases concerned
-	Entries    []finding.Citation `json:"entries"`           // example entries that show the pattern; they do not assign blame
-	Parameters map[string]string  `json:"parameters"`        // the thresholds of the indicator, by name
-}
-
-// Unjudged lists the units that had too few cases in a quarter for one habit to show. That they have no such finding
-// proves nothing.
-type Unjudged struct {
-	Quarter    view.Period `json:"quarter"`     // the calendar quarter, such as 2026-Q4, up to the end of the report's period
-	Habit      string      `json:"habit"`       // the id of the indicator that looks for the habit
-	Title      string      `json:"title"`       // the name of that indicator, in the reader's language
-	Units      []string    `json:"units"`       // the ids of the units; empty if the indicator judges the district as a whole
-	UnitTitles []string    `json:"unit_titles"` // the titles of those units
+	Indicator  string             `json:"indicator"`      // the id of the indicator that found it
+	Title      string             `json:"title"`          // the name of that indicator, in the reader's language
+	Severity   finding.Severity   `json:"severity"`       // how serious it is
+	Message    string             `json:"message"`        // what was found, in a sentence
+	Unit       string             `json:"unit,omitempty"` // the id of the unit concerned
+	From       time.Time          `json:"from"`           // the start of the period concerned
+	To         time.Time          `json:"to"`             // the end of the period concerned
+	Count      int                `json:"count"`          // the number of cases concerned
+	Entries    []finding.Citation `json:"entries"`        // example entries that show the pattern; they do not assign blame
+	Parameters map[string]string  `json:"parameters"`     // the thresholds of the indicator, by name
 }
 
 // UnitReport holds the figures of a unit. Its steps are those of the overview of the same days.
@@ -160,9 +148,10 @@ type CaseFlow struct {
 	Received int              `json:"received"`         // the number of cases that there were to settle: Carried plus New
 	Carried  int              `json:"carried"`          // how many were open when the period began
 	New      int              `json:"new"`              // how many were opened in the period
-	First    finding.Outcomes `json:"by_first_due"`     // the cases by their status against the original due date
 	Due      finding.Outcomes `json:"by_due"`           // the cases by their status against the current due date
 	Promised finding.Outcomes `json:"by_promised_date"` // the cases by their status against the date promised in an apology, if there is one
+	// FirstPromises counts the new cases by the present status of their first promise.
+	FirstPromises finding.PromiseCounts `json:"first_promises"`
 }
 
 // Reading is a measuring indicator with its values.

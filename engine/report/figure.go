@@ -5,6 +5,7 @@ import (
 	"iter"
 	"maps"
 	"slices"
+	"strings"
 	"sync"
 	"unique"
 
@@ -258,11 +259,11 @@ func (o *overview) readFigures(
 	return all, group.Wait()
 }
 
-// linesOf returns the totals of some months as lines, by month.
+// linesOf returns the totals of the accounts of some months as lines, by month.
 func linesOf(totals store.Totals, months store.MonthRange) map[view.Period][]figureLine {
 	byMonth := map[view.Period][]figureLine{}
 	for total, amounts := range totals {
-		if !months.Contains(total.Month) {
+		if !months.Contains(total.Month) || strings.HasPrefix(total.Step, record.PromiseStep) {
 			continue
 		}
 

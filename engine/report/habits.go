@@ -16,7 +16,7 @@ import (
 )
 
 // addHabits adds the units of a district in which a habit, a pattern over many cases, was found in the period. It also
-// excludes from praise each unit with a finding about its office, whether that is of a habit or of a single act.
+// excludes from praise each of those units.
 func (o *overview) addHabits(ctx context.Context, district string) error {
 	family := o.doc.Family(finding.OfficeHabits)
 	// Finding habits reads a district's log, which costs too much to do for each of many districts.
@@ -83,17 +83,10 @@ func (c *call) findInOffices(ctx context.Context, s *survey) (found []finding.Of
 	return s.Offices, entries, nil
 }
 
-// isHabit reports whether a finding about an office concerns its habits, rather than one act.
-func isHabit(f finding.OfficeFinding) bool { return f.CasesOf == "" }
-
-// habits describes the habits among some findings, by unit. Those of the whole district have a group of their own.
+// habits describes some findings by unit.
 func (s *survey) habits(found []finding.OfficeFinding) []UnitHabits {
 	var units []UnitHabits
 	for _, f := range found {
-		if !isHabit(f) { // the overview does not show the single acts of an office
-			continue
-		}
-
 		i := indexOrLen(units, func(u UnitHabits) bool { return u.Unit == f.Unit })
 		if i == len(units) {
 			units = append(units, UnitHabits{DistrictTitle: s.Title(), Unit: f.Unit, UnitTitle: s.unitTitleAtEnd(f.Unit)})

@@ -28,9 +28,8 @@ type InspectionQuery struct {
 	Finding string
 	// Between are two units, by id or name. A case went round if one got it back from the other.
 	Between [2]string
-	// From, To and Designed are as in [ReportQuery].
+	// From and To are as in [ReportQuery].
 	From, To string
-	Designed bool
 }
 
 // Inspection lists the cases that an inspector has asked for.
@@ -90,8 +89,8 @@ func (c Client) Inspect(ctx context.Context, query InspectionQuery) (doc Inspect
 	}
 
 	// One survey serves both kinds of query. If the query names a finding, Between is empty and matches no handover.
-	rounds := &roundFinder{between: query.Between, designed: query.Designed}
-	period := ReportQuery{From: query.From, To: query.To, Designed: query.Designed}
+	rounds := &roundFinder{between: query.Between}
+	period := ReportQuery{From: query.From, To: query.To}
 	surveyed, err := call.survey(ctx, described, &period, &finding.Survey{Each: rounds.add})
 	if err != nil {
 		return Inspection{}, err
@@ -213,13 +212,11 @@ func (s *survey) inspectionTitle(query *InspectionQuery) (title string) {
 // and in the period got it back from there.
 type roundFinder struct {
 	between [2]string
-	// designed includes cases in which the procedure prescribes every one of these handovers.
-	designed bool
-	found    []caseRound
+	found   []caseRound
 }
 
-// add records a case if it went round in the period that began at from. h reaches up to the end of that period. Unless
-// r.designed is set, at least one handover between the two units must be a detour from the designed path.
+// add records a case if it went round in the period that began at from. h reaches up to the end of that period.
+// At least one handover between the two units must be a detour from the designed path.
 func (r *roundFinder) add(h *history.History, from time.Time) {
 	round := caseRound{district: h.Case.District, caseID: h.Case.ID, machine: h.Machine}
 	hasSent := map[string]bool{} // by unit
@@ -247,8 +244,8 @@ func (r *roundFinder) add(h *history.History, from time.Time) {
 		round.to = period.At
 	}
 
-	// A round trip that the procedure prescribes is nobody's fault, so it is listed only on request.
-	if round.returns > 0 && (hasDetour || r.designed) {
+	// A round trip that the procedure prescribes is nobody's fault.
+	if round.returns > 0 && hasDetour {
 		r.found = append(r.found, round)
 	}
 }

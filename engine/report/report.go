@@ -23,8 +23,6 @@ type ReportQuery struct {
 	From, To string
 	// Owner is a unit or an officer for whom to report time accounts.
 	Owner string
-	// Designed includes the round trips that a procedure prescribes.
-	Designed bool
 	// Indicators, if set, replaces the district's own framework.
 	Indicators *finding.Framework
 	// Top is the number of lines that the text shows of each list.

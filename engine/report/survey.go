@@ -56,7 +56,6 @@ func (c *call) survey(
 	surveyed.query = *query
 	base.Procedure = query.Procedure
 	base.Unit = query.Unit
-	base.Designed = query.Designed
 	base.Now = c.At
 	base.Link = func(page []*finding.History) error { return c.Read.Link(ctx, page...) }
 	if base.From, base.To, err = period(query, district.Calendar().Zone(), c.At); err != nil {
@@ -214,16 +213,6 @@ func (c *call) addSurveyedCases(ctx context.Context, surveyed *survey) (err erro
 		return err
 	}
 
-	// Of the findings about offices, only those about one act list their cases by number. A habit is a pattern over
-	// many cases, and its message lists none.
-	for _, f := range surveyed.Offices {
-		if isHabit(f) {
-			continue
-		}
-		for _, cited := range f.Cites {
-			named[record.CaseKey(f.CasesOf, cited.Case)] = true
-		}
-	}
 	// A time account names its case by number too.
 	for i := range surveyed.Accounts {
 		account := &surveyed.Accounts[i]

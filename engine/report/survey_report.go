@@ -3,7 +3,6 @@ package report
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
@@ -46,7 +45,6 @@ func (s *survey) report() DistrictReport {
 	s.addCases(&doc)
 	s.addBacklogs(&doc)
 	s.addOffices(&doc)
-	s.addUnjudged(&doc)
 	s.addUnits(&doc)
 
 	for _, agency := range s.Sum.Agencies {
@@ -256,26 +254,16 @@ func (s *survey) addOffices(doc *DistrictReport) {
 	}
 }
 
-// officeFinding describes a finding about an office. If it is about one act, its message lists the cases concerned.
+// officeFinding describes a finding about an office.
 func (s *survey) officeFinding(found *finding.OfficeFinding) OfficeFinding {
 	// The presenter words only findings about cases, so this one is given that form.
 	asCaseFinding := finding.Finding{
-		Condition:  found.Condition,
-		From:       found.From,
-		To:         found.To,
-		Count:      found.Count,
-		Parties:    []finding.Party{{Part: finding.Held, Unit: found.Unit, Officer: found.Officer}},
-		OtherActor: found.OtherActor,
+		From:    found.From,
+		To:      found.To,
+		Count:   found.Count,
+		Parties: []finding.Party{{Part: finding.Held, Unit: found.Unit}},
 	}
 	described := s.member(found.District).Finding(&asCaseFinding, s.indicator(found.Framework, found.Indicator), nil)
-
-	// The reader will want to look up the cases of one act. A habit is a pattern over many cases, and its message lists
-	// none of them.
-	if !isHabit(*found) {
-		numbers := mapSlice(found.Cites, func(c finding.Citation) string { return s.numbers[c.Case] })
-		slices.Sort(numbers)
-		described.Message += ": " + strings.Join(numbers, ", ")
-	}
 
 	return OfficeFinding{
 		Indicator:  found.Indicator,
@@ -283,38 +271,11 @@ func (s *survey) officeFinding(found *finding.OfficeFinding) OfficeFinding {
 		Severity:   described.Severity,
 		Message:    described.Message,
 		Unit:       found.Unit,
-		Officer:    found.Officer,
 		From:       found.From,
 		To:         found.To,
 		Count:      found.Count,
 		Entries:    nonNil(found.Cites),
 		Parameters: presenter.ParameterMap(found.Parameters),
-	}
-}
-
-// addUnjudged adds the units that had too few cases for their habits to be judged, by quarter and indicator.
-func (s *survey) addUnjudged(doc *DistrictReport) {
-	doc.Unjudged = []Unjudged{}
-	for _, skipped := range s.Unjudged {
-		quarter := view.QuarterOf(s.Calendar().DateOf(skipped.Quarter))
-		i := indexOrLen(doc.Unjudged, func(u Unjudged) bool { return u.Quarter == quarter && u.Habit == skipped.Indicator })
-		if i == len(doc.Unjudged) {
-			doc.Unjudged = append(doc.Unjudged, Unjudged{
-				Quarter:    quarter,
-				Habit:      skipped.Indicator,
-				Title:      s.indicator(skipped.Framework, skipped.Indicator).Title.In(s.Lang),
-				Units:      []string{},
-				UnitTitles: []string{},
-			})
-		}
-
-		row := &doc.Unjudged[i]
-		// An empty unit means the district as a whole, which gets a row but adds no unit to it. A unit can come twice
-		// in a quarter, because the detectors start afresh when the indicators change, and in each log of a lineage.
-		if skipped.Unit != "" && !slices.Contains(row.Units, skipped.Unit) {
-			row.Units = append(row.Units, skipped.Unit)
-			row.UnitTitles = append(row.UnitTitles, s.unitTitleAtEnd(skipped.Unit))
-		}
 	}
 }
 
@@ -347,12 +308,12 @@ func (s *survey) addUnits(doc *DistrictReport) {
 
 func newCaseFlow(tally *finding.Tally) CaseFlow {
 	return CaseFlow{
-		Received: tally.Received(),
-		Carried:  tally.Carried,
-		New:      tally.New,
-		First:    tally.First,
-		Due:      tally.Due,
-		Promised: tally.Promised,
+		Received:      tally.Received(),
+		Carried:       tally.Carried,
+		New:           tally.New,
+		FirstPromises: tally.FirstPromises,
+		Due:           tally.Due,
+		Promised:      tally.Promised,
 	}
 }
 

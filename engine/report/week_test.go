@@ -163,7 +163,7 @@ func TestPassingOnOrShelvingAnOverdueCaseImprovesNoFigureOfItsOfficer(t *testing
 	}{
 		"finished":   {engine.Command{Event: "pass", Actor: "binh"}, 81},
 		"reassigned": {engine.Command{Event: engine.Assign, Actor: "an", Input: map[string]any{"officer": "an"}}, 81},
-		"released":   {engine.Command{Event: engine.Release, Actor: "binh"}, 81},
+		"released":   {engine.Command{Event: engine.Release, Actor: "binh"}, 89},
 		"shelved":    {engine.Command{}, 89},
 	} {
 		c, shelved := threeWeeks(t)

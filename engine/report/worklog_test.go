@@ -156,7 +156,7 @@ func TestTheLogChargesWhoeverKeptACaseAndNotWhoeverFinishedIt(t *testing.T) {
 	m.MustDo(shelved, "grant", "hoa", on(3, 17, 9))
 
 	hoa := m.wantLog("hoa", "2026-03", "held 16 of 24, over 0, finished true", "held 8 of 24, over 0, finished true")
-	gam := m.wantLog("gam", "2026-03", "held 40 of 24, over 16, finished false")
+	gam := m.wantLog("gam", "2026-03", "held 40 of 24, over 24, finished false")
 	em := m.wantLog("em", "2026-03", "received", "received")
 	m.wantCharges(hoa, unassigned, shelved)
 	m.wantCharges(gam, unassigned, shelved)
@@ -187,12 +187,12 @@ func TestAShelvedCaseIsInTheLogOfTheMonthOfItsLastSpan(t *testing.T) {
 	}
 }
 
-// The case lies in the unit for 40 hours, of which Gấm holds it for the first.
+// The case lies in the unit for 40 hours, of which Gấm holds it for the first. Her head then takes it from her.
 func TestAStepThatWasOverIsInTheMonthOfItsMoveAndIsNotCalledOnTime(t *testing.T) {
 	m := newMarket(t, "")
 	id := m.receive(on(3, 30, 9), "").Case
 	m.MustDo(id, engine.Claim, "gam", on(3, 30, 9))
-	m.MustDo(id, engine.Release, "gam", on(3, 30, 10))
+	m.MustDo(id, engine.Release, "khoa", on(3, 30, 10))
 	m.MustDo(id, "grant", "gam", on(4, 6, 9))
 
 	m.wantLog("gam", "2026-03")

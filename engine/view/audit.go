@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 )
 
@@ -27,6 +28,8 @@ type Audit struct {
 	// AsOf is the time as of which the cases were counted: that of the database or copy, or the receipt of the newest
 	// seal if that is later.
 	AsOf time.Time `json:"as_of"`
+	// Period selects, by their receipt, the cases whose promises and buck-passing are counted. It is omitted for all.
+	Period Period `json:"period,omitempty"`
 	// Figures are the figures of each district, recomputed from its journals. There are none for the audit of one case.
 	Figures []AuditFigures `json:"figures"`
 	// InUse reports that the store was written to during the audit. The audit then covered the logs as of one point in
@@ -81,28 +84,11 @@ type AuditFigures struct {
 	Settled int64 `json:"settled"`
 	// OnTime counts those of Settled that met the due date in force.
 	OnTime int64 `json:"on_time"`
-	// Months are those in which a unit has figures, the earliest first.
-	Months []AuditMonth `json:"months"`
-}
-
-// AuditMonth is the table of units of one month, from the accounts of the cases that count in it.
-type AuditMonth struct {
-	// Month is the month, such as "2026-03".
-	Month Period `json:"month"`
-	// Units are sorted by id.
-	Units []AuditUnit `json:"units"`
-}
-
-// AuditUnit has the figures that the overview must show for a unit in a month.
-type AuditUnit struct {
-	// Unit is the id of the unit.
-	Unit string `json:"unit"`
-	// Steps counts the steps in which the unit had a part.
-	Steps int64 `json:"steps"`
-	// StepsOver counts those that took longer than they were allowed, each by the unit's fraction of its excess.
-	StepsOver float64 `json:"steps_over"`
-	// ExcessSeconds is the working time beyond the limits that is charged to the unit and its officers.
-	ExcessSeconds int64 `json:"excess_seconds"`
+	// Promises counts the applications of the audit's period by the status of their first promise. It includes voided
+	// cases, and omits a status that no case has.
+	Promises map[casefile.PromiseStatus]int64 `json:"promises"`
+	// BuckPassing counts the cases of that period, open or ended, that have a finding of buck-passing.
+	BuckPassing int64 `json:"buck_passing"`
 }
 
 // Loss is the sealed history that one restore has lost.
@@ -199,29 +185,25 @@ type Check string
 
 // The checks.
 const (
-	CheckRules    Check = "rules"    // hashes, rows and decisions follow from the journals
-	CheckStorage  Check = "storage"  // the tables and indexes are those that the program makes, and are intact
-	CheckClock    Check = "clock"    // the clock is of the kind that the register began with
-	CheckOrder    Check = "order"    // commands are in the order of time
-	CheckSummary  Check = "summary"  // lists and counts agree with the journals
-	CheckNames    Check = "names"    // officers' names are those that the register commits to
-	CheckClosure  Check = "closure"  // no case is on time only by the district's calendar, and no hours are backdated
-	CheckAdoption Check = "adoption" // no case is on time only because of the version that it was opened under
-	// CheckMigration means that no migration has saved a case from being late, lowered the excess of a late case, or
-	// waived a step.
-	CheckMigration  Check = "migration"
-	CheckCorrection Check = "correction" // no case is on time, or uncounted, only because of a correction
-	// CheckRefiling means that no case is on time, or rid of an objection, only because it was entered a second time.
-	CheckRefiling     Check = "refiling"
-	CheckRebinding    Check = "rebinding"     // no unit or desk answered in the place of another office
+	CheckRules        Check = "rules"         // hashes, rows and decisions follow from the journals
+	CheckStorage      Check = "storage"       // the tables and indexes are those that the program makes, and are intact
+	CheckClock        Check = "clock"         // the clock is of the kind that the register began with
+	CheckOrder        Check = "order"         // commands are in the order of time
+	CheckSummary      Check = "summary"       // lists and counts agree with the journals
+	CheckNames        Check = "names"         // officers' names are those that the register commits to
+	CheckClosure      Check = "closure"       // no case is on time only by the district's calendar, and no hours are backdated
+	CheckAdoption     Check = "adoption"      // no case is on time only because of the version that it was opened under
+	CheckPromise      Check = "promise"       // no case has missed its first promise on the office's word alone
+	CheckReceipt      Check = "receipt"       // no case was entered just after a cut-off to gain a day, or continues a grant
+	CheckMigration    Check = "migration"     // no migration has waived a step, or hidden lateness
+	CheckCorrection   Check = "correction"    // no correction has hidden lateness that the check promise does not list
+	CheckOwnWord      Check = "own-word"      // no child case is on time only by its own office's word
+	CheckRebinding    Check = "rebinding"     // nobody answered for another office, or bypassed its objection
 	CheckRuling       Check = "ruling"        // no head has excused time, charged it to a unit, or revoked such a ruling
 	CheckLeave        Check = "leave"         // no officer acted during leave, and no leave took lateness off one
 	CheckTitle        Check = "title"         // no unit took a title that another unit had
 	CheckErasure      Check = "erasure"       // no personal value was erased
 	CheckAdmission    Check = "admission"     // no auditor admitted a reader to a confidential case
-	CheckOnBehalf     Check = "on-behalf"     // no officer withdrew or answered for an applicant who had filed online
-	CheckOwnWord      Check = "own-word"      // no time was gained, or lateness passed on, on an officer's word alone
-	CheckApology      Check = "apology"       // no apology put a result off by more than 90 days
 	CheckIndicators   Check = "indicators"    // the indicators in force are those that motcua ships
 	CheckCommandLine  Check = "command-line"  // commands came from somebody who had signed in
 	CheckService      Check = "service"       // no service acted under an officer's name
@@ -251,7 +233,8 @@ type AuditFinding struct {
 	// Count counts the cases that an act concerns, the sealed entries that a restore lost, or the entries
 	// that came from the command line, from a service or out of order.
 	Count int64 `json:"count"`
-	// Cases are the numbers of the cases concerned, except confidential ones: all for an act, and otherwise at most five.
+	// Cases are the numbers of the cases concerned, except confidential ones: all for an act or for the check
+	// promise, and otherwise at most five.
 	Cases []string `json:"cases"`
 	// Message describes the finding in a sentence.
 	Message i18n.Text `json:"message"`

@@ -40,6 +40,12 @@ type CaseDetail struct {
 	Documents []CaseDocument `json:"documents"`
 	// Children are the cases that this one opened, in that order.
 	Children []Child `json:"children"`
+	// Trail lists the earlier cases of the same matter, in any district of the province, the first one first.
+	Trail []EarlierCase `json:"trail"`
+	// TransferredTo is the case that continues this one in another district, or null.
+	TransferredTo *LinkedCase `json:"transferred_to"`
+	// CopiesAt has the titles of the districts that still hold a transferred copy of what was last erased in the case.
+	CopiesAt []string `json:"copies_at,omitempty"`
 	// Followers are the ids of the cases that correct, repeat or appeal against this one.
 	Followers []string `json:"followers"`
 	// Numbers maps the ids in Follows and Followers to case numbers.
@@ -68,6 +74,8 @@ type CaseDetail struct {
 	Journal []Entry `json:"journal"`
 	// AsOf is the time and the log positions that the response reflects.
 	AsOf AsOf `json:"as_of"`
+	// Promise is the first promise, and not the date in an apology. It is null for a child, or without a deadline.
+	Promise *FirstPromise `json:"promise"`
 	// Account says whose time the case took. It is null for the desk of another district.
 	Account *Account `json:"account"`
 	// WorkingMicroseconds is the working time from receipt to result, or to now, in microseconds. The spans of Account
@@ -128,6 +136,7 @@ func (v *CaseDetail) ForApplicant(next []Option) CaseDetail {
 	doc.Readers = nil
 	doc.EarlierObjections = []Child{}
 
+	doc.Promise = nil
 	doc.Account = nil
 	doc.Children = slices.Clone(v.Children)
 	for i := range doc.Children {

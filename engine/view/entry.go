@@ -170,7 +170,7 @@ type Event struct {
 	// A feed has no such event.
 	NewEpoch *NewEpoch `json:"-"`
 
-	// Findings are the findings that the entry proves, such as a loop that it closes. A feed omits them.
+	// Findings are those that are new, or have a new indicator or party, since the previous entry. A feed omits them.
 	Findings []Finding `json:"findings,omitempty"`
 	// BeyondCalendar is that of [Case] after the entry: the limits that have no due date, because they end after the
 	// calendar. A feed omits it.

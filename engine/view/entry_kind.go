@@ -11,6 +11,7 @@ const (
 	EntryReleased            = casefile.Released
 	EntryAssigned            = casefile.Assigned
 	EntryForwarded           = casefile.Forwarded
+	EntryTransferred         = casefile.Transferred
 	EntryNoted               = casefile.Noted
 	EntrySuspended           = casefile.Suspended
 	EntryResumed             = casefile.Resumed
@@ -23,6 +24,7 @@ const (
 	EntryWarned              = casefile.Warned
 	EntryExpired             = casefile.Expired
 	EntryTargetMissed        = casefile.TargetMissed
+	EntryFlagged             = casefile.Flagged
 	EntryLifted              = casefile.Lifted
 	EntryRefusedByPolicy     = casefile.RefusedByPolicy
 	EntryRecomputed          = casefile.Recomputed

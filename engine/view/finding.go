@@ -26,12 +26,11 @@ type Finding struct {
 	To             time.Time `json:"to"`              // the end of the period concerned
 	WorkingSeconds float64   `json:"working_seconds"` // the working time lost in that period, in seconds
 	Count          int       `json:"count"`           // how often it happened; 0 if the indicator does not count
-	Designed       bool      `json:"designed"`        // whether the procedure prescribes this path
 	// Timer names the timer concerned, "visit" for the limit of a step, or null.
 	Timer *string `json:"clock"`
 	// Entries are the sequence numbers of the entries that prove it.
 	Entries []int64 `json:"entries"`
-	// Parties are who is involved; those who answer for the finding come first.
+	// Parties are those who answer for the finding. In one on buck-passing, they are the passers.
 	Parties []finding.Party `json:"parties"`
 	// Parameters are the thresholds of the indicator, by name.
 	Parameters map[string]string `json:"parameters"`
@@ -118,19 +117,13 @@ func (f *Finding) asksMoreThan(other *Finding) bool {
 		return true
 	}
 
-	askedByOther := other.answerable()
-	for _, party := range f.answerable() {
+	for _, party := range f.Parties {
 		isSameUnit := func(asked finding.Party) bool { return asked.Unit == party.Unit }
-		if !slices.ContainsFunc(askedByOther, isSameUnit) {
+		if !slices.ContainsFunc(other.Parties, isSameUnit) {
 			return true
 		}
 	}
 	return false
-}
-
-// answerable returns the parties who should explain the finding.
-func (f *Finding) answerable() []finding.Party {
-	return (&finding.Finding{Parties: f.Parties}).Answerable()
 }
 
 // appendNew appends the texts that a list does not have yet.

@@ -17,13 +17,13 @@ func TestAnItemPutsTheGravestFindingFirst(t *testing.T) {
 		}
 	}
 	got := view.ItemOf([]view.Finding{
-		found("refiled", finding.Warning, 120, "desk"),
+		found("missing-apology", finding.Warning, 120, "desk"),
 		found("idle", finding.Warning, 180, "office"),
 		found("ping-pong", finding.Serious, 60, "desk"),
 	})
 	want := &view.Item{
-		Findings: []string{"ping-pong", "idle", "refiled"}, Title: "ping-pong", Severity: finding.Serious, Message: "ping-pong at desk",
-		Also: []string{"refiled"}, Further: []string{"idle at office"}, Asked: []string{"desk", "office"}, Answers: []view.Entry{},
+		Findings: []string{"ping-pong", "idle", "missing-apology"}, Title: "ping-pong", Severity: finding.Serious, Message: "ping-pong at desk",
+		Also: []string{"missing-apology"}, Further: []string{"idle at office"}, Asked: []string{"desk", "office"}, Answers: []view.Entry{},
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("ItemOf (-want +got):\n%s", diff)

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/audit/seal"
+	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/procedure"
 )
 
@@ -95,6 +96,8 @@ type ReportFilter struct {
 	WithResult bool
 	// StepLate selects the cases that are late in a step, but not past the applicant's due date.
 	StepLate bool
+	// Promise selects the cases whose first promise has a status.
+	Promise casefile.PromiseStatus
 	// ReceivedIn selects the applications that were received in a period.
 	ReceivedIn Period
 	// PendingAfter selects the cases that were pending at the end of a period, or are now if it is not over. WasOverdue

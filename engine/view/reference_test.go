@@ -131,8 +131,8 @@ func TestTheReferenceListsEveryEntry(t *testing.T) {
 }
 
 func TestTheReferenceListsEveryIndicator(t *testing.T) {
-	inJSON := strings.NewReplacer("{holder}", "{held}", "{sender}", "{sent}", "{returner}", "{returned}", "{receiver}", "",
-		"{hub}", "{routed}", "{units}", "{parties}", "{lost}", "{working_seconds}", "{timer}", "{clock}")
+	inJSON := strings.NewReplacer("{holder}", "{held}", "{sender}", "{sent}", "{returner}", "{returned}",
+		"{units}", "{parties}", "{lost}", "{working_seconds}", "{timer}", "{clock}")
 	standard, err := shipped.Framework("standard")
 	testcity.Must(t, err)
 	_, rows := reference(t, "Findings")
@@ -184,6 +184,10 @@ var notInJSON = map[string]string{
 	"Effect.Old":            "text",
 	"Effect.Outcome":        "text",
 	"Effect.Aside":          "text",
+
+	"LinkedCase.DistrictTitle": "district, and the response of Client.Districts",
+	"FirstPromise.Message":     "it is a wording of due and status",
+	"Deduction.Message":        "it is a wording of its other fields and of the entry",
 }
 
 func TestWhatThePagesShowOfACaseIsInItsJSON(t *testing.T) {

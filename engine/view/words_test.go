@@ -95,6 +95,9 @@ func TestTheWordsAreThoseOfTheOffices(t *testing.T) {
 				if text == "buck-passing" {
 					return // the id of a family in JSON; readers see its title
 				}
+				if text == "audit::Buck-passing" {
+					return // the family's heading in a table for auditors, which names nobody
+				}
 				texts++
 				for _, wrong := range wordingMistakes(text) {
 					t.Errorf("%s:%d: %s; found in: %.200s", name, line, wrong, text)

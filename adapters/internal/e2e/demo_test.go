@@ -103,6 +103,7 @@ func testDemoRoles(t *testing.T, site string) {
 	for _, role := range []struct{ button, officer, page string }{
 		{"Open this case", "Trần Văn Sang", "cases"},
 		{"A case between two offices", "Hoàng Thị Giang", "cases"},
+		{"A citizen sent from ward to ward", "Lê Văn Hòa", "cases"},
 		{"Process map", "Nguyễn Đức Anh", "procedures"},
 		{"View as the chair", "Nguyễn Đức Anh", "city"},
 		{"View as the head of a unit", "Trần Văn Sang", ""},

@@ -22,16 +22,20 @@ var circulationScenarios = []scenario{
 	{"passed-on", pushUp, escalateProperly, allowsEscalation, nil},
 	{"passed-on", passRound, workRound, both(sharesStep(4), offers(addsDocument)), nil},
 	{"passed-on", passThrough, workAtOnce, hasSkippableStep, nil},
+	{"passed-on", withdrawAndRefile, withdrawEarly, offers(withdraws), nil},
 }
+
+// returnsInLoop is how many returns make a loop even if the drafts are on paper.
+const returnsInLoop = 3
 
 // pingPong returns a case repeatedly; it comes back unchanged each time.
 func pingPong(p *process) {
-	p.bounce(p.city.intParameter("ping-pong", "returns", 2), afterReading)
+	p.bounce(returnsInLoop, afterReading)
 }
 
 // returnUnread is pingPong so fast that nobody can have read the case.
 func returnUnread(p *process) {
-	p.bounce(p.city.intParameter("ping-pong", "returns", 2), withoutReading)
+	p.bounce(returnsInLoop, withoutReading)
 }
 
 // bounce has two units send a case back and forth the given number of times, or once more.
@@ -43,10 +47,9 @@ func (p *process) bounce(times int, d delay) {
 	for n := range times + p.city.between(0, 1) {
 		p.mustWait(d)
 		p.mustMake(returnsCase)
-		sender := p.latest.Holder.Unit
 		p.advanceUntil(d, p.omitOptional, func() bool { return p.latest.State == state })
 		if n+1 >= times {
-			p.labelSince("ping-pong", since, returner, sender)
+			p.labelSince("ping-pong", since, returner)
 		}
 	}
 }
@@ -102,16 +105,29 @@ func (p *process) returnTarget() string {
 	return p.target(p.matchingMoves(returnsCase)[0], p.latest.State)
 }
 
-// returnUntilRefused returns a case until the loop policy refuses.
+// returnUntilRefused returns a case until the loop policy refuses. The policy does not count returns within one unit,
+// so those may make a loop without any refusal.
 func returnUntilRefused(p *process) {
+	visits := map[string][]time.Time{} // by unit, the start of each visit that ended in a return
 	for {
 		p.advanceUntil(afterReading, p.addOptional, func() bool { return p.isWorkDue() && p.canMake(returnsCase) })
 		returner := p.latest.Holder.Unit
 		since := p.activeSince
+		returnsBefore := p.returns
 
 		p.mustWait(afterReading)
-		if !p.tryMake(returnsCase) {
+		isRefused := !p.tryMake(returnsCase)
+		if p.returns > returnsBefore { // another branch of the move may lead to a ruling instead
+			visits[returner] = append(visits[returner], since)
+		}
+
+		switch {
+		case len(visits[returner]) >= returnsInLoop:
+			p.labelSince("ping-pong", visits[returner][0], returner)
+		case isRefused:
 			p.labelSince("ping-pong", since, returner)
+		}
+		if isRefused {
 			return
 		}
 	}
@@ -119,7 +135,7 @@ func returnUntilRefused(p *process) {
 
 // breakLoop bounces a case, and then a unit does the work.
 func breakLoop(p *process) {
-	p.bounce(p.city.intParameter("ping-pong", "returns", 2), afterReading)
+	p.bounce(returnsInLoop, afterReading)
 	p.mustWait(afterReading)
 	p.mustMake(returnsCase)
 	p.mustWait(afterReading)
@@ -132,7 +148,7 @@ func breakLoop(p *process) {
 func disputeDraft(p *process) {
 	dispute := draftDispute{process: p}
 	since := p.activeSince
-	for round := range p.city.intParameter("ping-pong", "worked", 3) {
+	for round := range returnsInLoop {
 		dispute.round = round
 		p.runUntil(dispute.reachChecker)
 		if round == 0 {
@@ -228,7 +244,7 @@ func (p *process) forwardThrough(indicator string, d delay, to ...string) {
 // labelUnfinishedRun labels the units that had forwarded a case without work when the end of the simulation cut their
 // script off. What was to become a loop is until then a case that was passed on.
 func (p *process) labelUnfinishedRun(since time.Time, units []string) {
-	if p.exited && len(units) >= p.city.intParameter("passed-on", "units", 2) {
+	if p.exited && len(units) >= 2 {
 		p.labelSince("passed-on", since, units...)
 	}
 }
@@ -260,7 +276,7 @@ func goRound(p *process) {
 
 // pushOn forwards a case through units that do not want it.
 func pushOn(p *process) {
-	n := p.city.intParameter("passed-on", "units", 2)
+	const n = 2
 	p.forwardThrough("passed-on", afterReading, p.findPeers(n)[:n]...)
 }
 
@@ -308,7 +324,7 @@ func bounceBetweenDivisions(p *process) {
 
 	var senders []string
 	since := p.activeSince
-	forwardsInLoop := 2 * p.city.intParameter("ping-pong", "returns", 2)
+	const forwardsInLoop = 4
 	// The end of the simulation may cut the script off. With too few forwards for a loop, the case was only passed on.
 	defer func() {
 		if len(senders) < forwardsInLoop {
@@ -325,12 +341,12 @@ func bounceBetweenDivisions(p *process) {
 			p.forward(ours[i/2%len(ours)])
 		}
 	}
-	p.labelSince("ping-pong", since, here.Division, p.unit(theirs[0]).Division)
+	p.labelSince("ping-pong", since, senders...)
 }
 
 // higherUnits returns the units of a higher level to which the case may be forwarded.
 func (p *process) higherUnits() (units []string) {
-	levels := p.city.framework.Data().Levels
+	levels := []string{"commune", "district", "province", "ministry"}
 	for _, u := range p.forwardTargets() {
 		if slices.Index(levels, u.Level) > slices.Index(levels, p.unit(p.latest.Holder.Unit).Level) {
 			units = append(units, u.ID)
@@ -339,10 +355,22 @@ func (p *process) higherUnits() (units []string) {
 	return units
 }
 
-// pushUp forwards a case that the unit should decide to a higher level.
+// pushUp sits on a case that the unit should decide, and then forwards it to a higher level.
 func pushUp(p *process) {
 	p.runUntil(func() bool { return p.isWorkDue() && !p.handedOverAt.IsZero() && len(p.higherUnits()) > 0 })
-	p.forwardThrough("passed-on", afterReading, p.higherUnits()[0])
+	p.claimIfUnclaimed()
+	mostOfStep := max(3*workingDay, p.minutesUntil(p.latest.Due)*3/4)
+	holder, since := p.latest.Holder, p.activeSince
+	p.forwardThrough("passed-on", delay{mostOfStep, mostOfStep + margin}, p.higherUnits()[0])
+
+	// Nobody sits on a case while on leave.
+	if runningTime(p.cal, since, p.city.now, p.absencesOf(holder.Officer)) < p.cal.Between(since, p.city.now) {
+		p.label(Label{Indicator: "passed-on", From: since, Units: []string{holder.Unit}, Ambiguous: "the holder took leave"})
+	}
+
+	// The higher unit does the step. A detour could bring the case back with something new, which excuses the pass.
+	p.mustWait(afterReading)
+	p.mustMake(advances)
 }
 
 // escalateProperly adds the unit's opinion and then forwards the case to a higher level, once.

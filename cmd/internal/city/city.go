@@ -282,6 +282,7 @@ func (c *City) scheduleInitialEvents() {
 	if !c.StoryAt.IsZero() {
 		c.scheduleStory()
 		c.scheduleLandCase()
+		c.scheduleErrand()
 	}
 }
 

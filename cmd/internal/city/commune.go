@@ -29,6 +29,7 @@ var communes = []commune{
 const communeFile = `language: 1
 district: %s
 title: %s
+province: tinh-mau
 calendar: vietnam
 sessions:
   - {days: mon-fri, hours: ["08:00-12:00", "13:00-17:00"]}

@@ -175,16 +175,19 @@ func TestTheOverviewFindsTheHabitsOfTheReport(t *testing.T) {
 	ctx := t.Context()
 	framework, err := report.Framework("")
 	must(t, err)
-	config := city.Config{Store: memory.New(memory.Config{Virtual: true}), Procedures: city.World, Seed: 21, Weeks: 18, Rate: 50}
-	town, err := city.New(ctx, config, city.HabitDistricts(framework, ""))
-	must(t, err)
-	_, err = town.Run(ctx)
-	must(t, err)
-	must(t, town.Engine.RunOnce(ctx))
-	overview, err := report.For(town.Engine.Operator()).Overview(ctx, report.OverviewQuery{})
-	must(t, err)
 
-	for _, period := range []view.Period{"2026-Q4", "2027-Q1"} {
+	// The habit alternates with its control, and the seed decides which comes first.
+	for period, seed := range map[view.Period]uint64{"2026-Q4": 22, "2027-Q1": 21} {
+		st := memory.New(memory.Config{Virtual: true})
+		config := city.Config{Store: st, Procedures: city.World, Seed: seed, Weeks: 18, Rate: 50}
+		town, err := city.New(ctx, config, city.HabitDistricts(framework, ""))
+		must(t, err)
+		_, err = town.Run(ctx)
+		must(t, err)
+		must(t, town.Engine.RunOnce(ctx))
+		overview, err := report.For(town.Engine.Operator()).Overview(ctx, report.OverviewQuery{})
+		must(t, err)
+
 		habits := 0
 		for _, district := range overview.Districts {
 			_, d := checkMonth(t, town.Engine.Operator().Within(district.District), period)

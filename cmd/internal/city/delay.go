@@ -1,6 +1,7 @@
 package city
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -83,6 +84,7 @@ func (l *Label) absorb(part *Label) {
 
 	l.From = calendar.Sooner(l.From, part.From)
 	l.To = calendar.Later(l.To, part.To)
+	l.Correction = cmp.Or(part.Correction, l.Correction)
 	if part.Ambiguous == "" {
 		l.Ambiguous = ""
 	}

@@ -20,14 +20,11 @@ type district struct {
 	city        *City
 	name        string
 	quiet       bool
-	role        string             // see File
-	setUp       func(*district)    // see File
-	disruptedAt time.Time          // zero if the district has no disruption
-	successor   *district          // the ward that continues it after a union
-	text        string             // the district file, as edited so far
-	lastClosure calendar.Date      // the latest day that a scenario declared closed
-	correctedAt time.Time          // when that closure was recorded
-	oldCal      *calendar.Calendar // the calendar before it
+	role        string          // see File
+	setUp       func(*district) // see File
+	disruptedAt time.Time       // zero if the district has no disruption
+	successor   *district       // the ward that continues it after a union
+	text        string          // the district file, as edited so far
 	file        *organisation.File
 	cal         *calendar.Calendar
 	client      *engine.Client // the operator, within the district
@@ -180,14 +177,6 @@ func (d *district) addWorkingDays(date calendar.Date, days int) calendar.Date {
 
 func (d *district) workingMinutes(from, to time.Time) int {
 	return int(d.cal.Between(from, to) / time.Minute)
-}
-
-// calendarAt returns the calendar that was in force at an instant.
-func (d *district) calendarAt(at time.Time) *calendar.Calendar {
-	if d.correctedAt.After(at) {
-		return d.oldCal
-	}
-	return d.cal
 }
 
 // newcomers are the officers who may be hired.

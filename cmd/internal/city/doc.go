@@ -8,7 +8,7 @@
 // punctual. Some cases play a scenario instead, either a misconduct that an indicator should find, or its control,
 // which is lawful behaviour that looks similar. The scripts record both as ground truth ([City.Labels]). They read the
 // thresholds of the indicators only to cross them by a margin, and a label near a threshold is marked ambiguous.
-// People also make mistakes and correct them, and some abuse each kind of correction.
+// People also make mistakes and correct them, and some abuse corrections.
 // Patterns across many cases have districts of their own: [HabitDistricts] and [DisruptedDistricts].
 // The demos add small communes for the overview to compare, and a provincial land office; see [DemoDistricts].
 // The served demo also gives its first ward a past, for the weekly charts and the map; see [Config.HistoryWeeks].

@@ -21,25 +21,17 @@ type habit struct {
 }
 
 var habits = []habit{
-	{"too-good", 2, "lanh-dao", (*workload).signAtDeadline, (*workload).signOnFriday},
 	{"easy-first", 4, "van-phong", (*workload).leaveHard, (*workload).studyHard},
-	{"too-good", 4, "", (*workload).meetLimits, (*workload).workAsItComes},
-	{"after-cut-off", 4, "van-phong", (*workload).delayPastCutOff, (*workload).busyAfternoon},
-	{"clock-stopped", 4, "", (*workload).voidOld, (*workload).correctMistakes},
 }
 
-// HabitDistricts returns a district for each habit that the framework looks for, and one whose cases are migrated.
-// If only is not empty, it selects one indicator.
+// HabitDistricts returns a district for each habit that the framework looks for. If only is not empty, it selects one
+// indicator.
 func HabitDistricts(framework *finding.Framework, only string) (files []File) {
-	add := func(n int, indicator string, schedule func(*workload)) {
-		if framework.Indicator(indicator) != nil && (only == "" || only == indicator) {
-			files = append(files, worldCopy("phuong-thu", n, indicator, schedule))
+	for i, h := range habits {
+		if framework.Indicator(h.indicator) != nil && (only == "" || only == h.indicator) {
+			files = append(files, worldCopy("phuong-thu", i+1, h.indicator, h.schedule))
 		}
 	}
-	for i, h := range habits {
-		add(i+1, h.indicator, h.schedule)
-	}
-	add(len(habits)+1, "waived-step", (*workload).scheduleMigrations)
 	return files
 }
 
@@ -58,12 +50,7 @@ func (h habit) schedule(all *workload) {
 			label.Control = true
 		} else {
 			h.misconduct(period)
-			// The one habit whose indicator is of another family is voidOld. No indicator judges the move that it uses,
-			// so even its misconduct must give no finding.
-			label.Control = finding.FamilyOf(h.indicator) != finding.OfficeHabits
-			if h.unit != "" { // some habits are not the work of one unit
-				label.Units = []string{h.unit}
-			}
+			label.Units = []string{h.unit}
 		}
 
 		town.labels = append(town.labels, label)
@@ -121,61 +108,6 @@ func (w *workload) scheduleLetter(day int, hard bool, script func(*process)) {
 	})
 }
 
-// scheduleReceipt schedules an application at the desk for a minute of a day.
-func (w *workload) scheduleReceipt(name string, day, minute int) {
-	at := site{w.district, w.models[name]}
-	when := w.from.AddDate(0, 0, day).Add(time.Duration(minute) * time.Minute)
-	f := application{applicant: w.newApplicant()}
-	w.schedule(when, func() {
-		if w.workingMinutes(when, when.Add(time.Hour)) > 0 { // the desk is closed on holidays
-			w.openCase(at, pick(w.City, at.receptionists()), f, routine)
-		}
-	})
-}
-
-// delayPastCutOff records certified copies after the 15:00 cut-off, so that they count from the next day. Letters,
-// which have no cut-off, are mostly recorded before it.
-func (w *workload) delayPastCutOff() { w.aroundCutOff(100, 30) }
-
-// busyAfternoon records most of both kinds after 15:00, because people come then.
-func (w *workload) busyAfternoon() { w.aroundCutOff(80, 80) }
-
-// aroundCutOff schedules twice as many receipts near the cut-off as the indicator needs. The arguments are the
-// percentages that fall after it.
-func (w *workload) aroundCutOff(copies, letters int) {
-	daily := w.intParameter("after-cut-off", "cases", 50) / 10
-	w.eachWorkingDay(4, func(day int) {
-		for range daily {
-			w.scheduleReceipt("loose-copy", day, w.minuteNearCutOff(copies))
-			w.scheduleReceipt("loose-letter", day, w.minuteNearCutOff(letters))
-		}
-	})
-}
-
-// minuteNearCutOff draws a minute of the day near 15:00, which is after 15:00 with the given probability.
-func (w *workload) minuteNearCutOff(percent int) int {
-	if w.chance(percent) {
-		return 15*60 + w.between(0, 25)
-	}
-	return 15*60 - w.between(1, 25)
-}
-
-// signAtDeadline leaves drafts for days and signs them all in the last hour.
-func (w *workload) signAtDeadline() {
-	n := w.intParameter("too-good", "batch", 10) + w.between(1, 4)
-	for i := range n {
-		w.scheduleLetter(0, false, func(p *process) { p.draftAndSign(w.between(1500, 1800), 58-50*i/n) })
-	}
-}
-
-// signOnFriday signs a batch of fresh drafts on the day on which they are all due.
-func (w *workload) signOnFriday() {
-	n := w.intParameter("too-good", "batch", 10) + w.between(1, 4)
-	for i := range n {
-		w.scheduleLetter(4, false, func(p *process) { p.draftAndSign(w.between(500, 940), 58-50*i/n) })
-	}
-}
-
 // scheduleEasyLetters schedules some letters every day that are written at once.
 func (w *workload) scheduleEasyLetters() {
 	w.eachWorkingDay(3, func(day int) {
@@ -212,62 +144,6 @@ func (w *workload) studyHard() {
 			p.mustMake(advances)
 		})
 	}
-}
-
-// meetLimits answers every letter just before its limit, and none late.
-func (w *workload) meetLimits() {
-	w.scheduleSeries(func(p *process) {
-		signed := w.between(5, 230)
-		if w.chance(15) {
-			signed = w.between(260, 470)
-		}
-		p.draftAndSign(w.between(500, 900), signed)
-	})
-}
-
-// workAsItComes answers most letters early, a few just in time, and none late.
-func (w *workload) workAsItComes() {
-	w.scheduleSeries(func(p *process) {
-		signed := w.between(500, 2000)
-		if w.chance(15) {
-			signed = w.between(5, 230)
-		}
-		p.draftAndSign(max(signed, workingDay)+w.between(30, 250), signed)
-	})
-}
-
-// scheduleSeries schedules more letters than the indicator too-good needs.
-func (w *workload) scheduleSeries(script func(*process)) {
-	daily := w.intParameter("too-good", "cases", 100)/14 + 2
-	w.eachWorkingDay(3, func(day int) {
-		for range daily {
-			w.scheduleLetter(day, false, script)
-		}
-	})
-}
-
-// voidOld voids neglected letters a day or two before they are due. No indicator judges the procedure's own move
-// for that, so this is a control too.
-func (w *workload) voidOld() {
-	w.scheduleVoided(func(p *process) {
-		p.idleUntilDue(w.between(500, 900))
-		p.mustMake(voids)
-	})
-}
-
-// correctMistakes voids as many letters, soon after they arrive.
-func (w *workload) correctMistakes() {
-	w.scheduleVoided(func(p *process) {
-		p.require(p.takeOn())
-		p.mustWait(delay{20, 200})
-		p.mustMake(voids)
-	})
-}
-
-// scheduleVoided schedules easy letters, and one letter a day to be voided.
-func (w *workload) scheduleVoided(script func(*process)) {
-	w.scheduleEasyLetters()
-	w.eachWorkingDay(3, func(day int) { w.scheduleLetter(day, false, script) })
 }
 
 // draftAndSign drafts and signs a letter the given working minutes before it is due.

@@ -8,18 +8,16 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// integrityScenarios stop, restart or move clocks to improve the figures, or make needless requests.
+// integrityScenarios make needless requests, or fail to apologise properly. A late request also passes the buck if the
+// applicant happens to bring nothing.
 var integrityScenarios = []scenario{
-	{"improper-supplement", askLate, askOnce, offers(requestsSupplement), nil},
-	{"improper-supplement", askAtDeadline, askOnce, offers(requestsSupplement), nil},
+	{"improper-supplement", askLate, askOnce, offers(requestsSupplement), []string{"passed-on"}},
+	{"improper-supplement", askAtDeadline, askOnce, offers(requestsSupplement), []string{"passed-on"}},
 	{"improper-supplement", askForSame, askOnce, offers(requestsSupplement), nil},
 	{"improper-supplement", askBitByBit, askOnce, offers(requestsSupplement), nil},
 	{"missing-apology", apologiseLate, apologiseOnce, offers(apologises), nil},
 	{"missing-apology", apologiseAgain, apologiseOnce, offers(apologises), nil},
 	{"missing-apology", keepSilent, apologiseThenLate, offers(apologises), nil},
-	{"due-moved", extendUnduly, extendOnce, offers(extends), nil},
-	{"waived-step", skipStep, workAtOnce, hasSkippableStep, nil},
-	{"repeated-consultation", consultAgain, consultOthers, offers(consults), nil},
 }
 
 // runUntilCanAsk runs the case until its unit may request papers for the first time.
@@ -157,85 +155,6 @@ func apologiseThenLate(p *process) {
 	}
 }
 
-func (p *process) runUntilCanExtend() {
-	p.runUntil(func() bool { return p.isWorkDue() && p.canMake(extends) && p.firstClockDue() != nil && p.takeOn() })
-}
-
-// extendOnce extends a limit once, with a reason, before it expires.
-func extendOnce(p *process) {
-	p.runUntilCanExtend()
-	p.spend(5, 30)
-	p.mustMake(extends, p.addOptional)
-}
-
-// extendUnduly extends a limit without a reason, or after it has expired, or twice. The indicator due-moved should find
-// each of these. If the case gives no opportunity, the script aborts before it writes that label.
-func extendUnduly(p *process) {
-	edit := p.addOptional
-	// The extension must not come before this instant. It matters only for the extension after the expiry.
-	over := func() time.Time { return p.city.now }
-	switch p.city.between(0, 2) {
-	case 0: // without a reason
-		p.runUntilCanExtend()
-		edit = p.omitOptional
-	case 1: // after the expiry
-		p.runUntilCanExtend()
-		over = p.firstClockDue()
-		p.idlePast(over, 1, 8)
-	default: // twice
-		extendOnce(p)
-	}
-	since := p.activeSince
-	p.mustWait(afterReading)
-	p.require(!over().After(p.city.now)) // a corrected calendar may have moved the due instant
-	p.mustMake(extends, edit)
-	p.labelSince("due-moved", since, p.actorUnit)
-}
-
-// skipStep advances a step without work so that it looks done. When the case is returned, the step runs late.
-// Only that delay is a finding.
-func skipStep(p *process) {
-	p.runUntil(func() bool { return p.justArrived() && p.canSkipWork() })
-	unit, since := p.latest.Holder.Unit, p.activeSince
-	p.advanceWithoutWork()
-	p.advanceUntil(afterReading, p.omitOptional, func() bool { return p.isWorkDue() && p.canMake(returnsCase) })
-	p.mustWait(afterReading)
-	p.mustMake(returnsCase)
-	p.require(p.latest.Holder.Unit == unit && p.takeOn())
-	p.idlePast(p.stepDue, 1, 8)
-	p.label(Label{Indicator: "waived-step", From: since, Control: true})
-}
-
-// consultAgain consults the same unit twice although nothing has changed.
-func consultAgain(p *process) {
-	p.takeOnWhere(consults)
-	unit, since := p.latest.Holder.Unit, p.activeSince
-	p.consult(0)
-	p.consult(0)
-	p.labelSince("repeated-consultation", since, unit)
-}
-
-// consultOthers consults two different units in turn.
-func consultOthers(p *process) {
-	p.takeOnWhere(consults)
-	p.consult(0)
-	p.consult(1)
-}
-
-// consult consults the nth of the bound units, or the last if there are too few, and waits for the answer.
-func (p *process) consult(n int) {
-	p.spend(10, 40)
-	p.mustMake(consults, func(cmd *engine.Command) {
-		for _, child := range p.State(p.target(p.current().Move(cmd.Event), p.latest.State)).Opens {
-			units := p.unitsOf(child.At)
-			cmd.Input[engine.UnitKey(child.Name)] = units[min(n, len(units)-1)]
-		}
-	})
-	p.mainPathOnly = true
-	p.runUntil(func() bool { return p.latest.WaitsFor != procedure.WaitsForChild })
-	p.mainPathOnly = false
-}
-
 // replyScenarios concern the unit that answers a child case.
 var replyScenarios = []scenario{
 	{"overdue", withConsultation(answerLate), withConsultation(answerInTime), canConsult(waitsForAnswer), nil},
@@ -276,9 +195,5 @@ func staySilent(p *process) {
 	unit, since := p.latest.Holder.Unit, p.activeSince
 	p.idlePast(p.stepDue, 1, 2)
 	p.require(p.latest.Outcome != "" && p.latest.Outcome != procedure.Cancelled)
-
-	// A closure that was declared while the script slept may have lifted the expiry.
-	if missed, _ := p.missedLimits(); len(missed) > 0 {
-		p.labelSince("overdue", since, unit)
-	}
+	p.labelSince("overdue", since, unit)
 }

@@ -26,8 +26,6 @@ type Label struct {
 	To    time.Time `json:"to"`
 	// Control marks lawful behaviour that the indicator must not find.
 	Control bool `json:"honest,omitempty"`
-	// Lawful marks an honest correction that the indicator must find all the same, because it is always reported.
-	Lawful bool `json:"lawful,omitempty"`
 	// Correction is the event of the last correction that was made in the case before the label, if any.
 	Correction string `json:"correction,omitempty"`
 	// Ambiguous is the reason why the behaviour may or may not be misconduct. Such a label counts neither for a
@@ -39,9 +37,8 @@ type Label struct {
 
 // Common values of Label.Ambiguous.
 const (
-	nearThreshold    = "close to the limit"
-	closedAfterwards = "a day in it was declared closed afterwards"
-	noOpportunity    = "there was no full occasion"
+	nearThreshold = "close to the limit"
+	noOpportunity = "there was no full occasion"
 )
 
 // A value within these margins of a threshold is ambiguous: margin in working minutes, percentMargin in percentage
@@ -155,41 +152,19 @@ func (p *process) owesApology(s *procedure.State) bool {
 	})
 }
 
-// labelInactivity labels inactivity that lasted past both a threshold of idle and the step's limit. If a closure
-// that was declared meanwhile decides the question, the label is ambiguous.
+// labelInactivity labels inactivity that lasted past both a threshold of idle and the step's limit.
 func (p *process) labelInactivity(threshold string, since, due, until time.Time, unit string) {
-	first := p.withCalendar(p.calendarAt(since)).inactivityLabel(threshold, since, due, until, unit)
-	l := p.withCalendar(p.calendarAt(until)).inactivityLabel(threshold, since, due, until, unit)
-	if first.Indicator != l.Indicator || first.Ambiguous != l.Ambiguous {
-		l = Label{Indicator: "idle", From: since, Units: []string{unit}, Ambiguous: closedAfterwards}
-	}
-	if l.Indicator != "" {
-		p.label(l)
-	}
-}
-
-// inactivityLabel returns the label for a period of inactivity, or the zero Label if the period was too short.
-func (p *process) inactivityLabel(threshold string, since, due, until time.Time, unit string) (l Label) {
 	limitEnd, ok := p.limitEnd("idle", threshold, since, p.vacancies[unit]...)
 	limitEnd = calendar.Later(limitEnd, p.dueAfterVacancy(unit, since, due))
 	if !ok || p.workingMinutes(until, limitEnd) >= margin {
-		return l
+		return
 	}
-	l = Label{Indicator: "idle", From: since, Units: []string{unit}}
+
+	label := Label{Indicator: "idle", From: since, Units: []string{unit}}
 	if p.workingMinutes(limitEnd, until) <= margin {
-		l.Ambiguous = nearThreshold
+		label.Ambiguous = nearThreshold
 	}
-	return l
-}
-
-// withCalendar returns a copy of the process that measures time by another calendar.
-func (p *process) withCalendar(cal *calendar.Calendar) *process {
-	districtCopy := *p.district
-	districtCopy.cal = cal
-
-	processCopy := *p
-	processCopy.district = &districtCopy
-	return &processCopy
+	p.label(label)
 }
 
 // firstReminder returns the first reminder since the case was last touched, if the case has been idle for a working
@@ -228,33 +203,21 @@ func (p *process) isShelved() bool {
 	})
 }
 
-// labelStoppedClock labels an entry that paused a nearly expired clock, by a request for papers or for a reason of the
-// office's own. A unit that received the case nearly expired is not blamed for the latter. v is the case before the
-// entry.
+// labelStoppedClock labels a request for papers that paused a nearly expired clock. v is the case before the entry.
 func (p *process) labelStoppedClock(v *observation, e *casefile.Entry) {
-	// A request for papers that leaves the case open is judged as improper-supplement, and one that ends the case gains
-	// it no time. Any other entry matters only if an officer suspended the case, or made it wait for somebody other than
-	// the applicant.
-	indicator := "clock-stopped"
-	since := p.city.now
-	switch asked := slices.Contains(e.Issued, procedure.SupplementRequest); {
-	case asked && e.Outcome == "":
-		indicator = "improper-supplement"
-		since = v.Opened // as in noteSupplementRequest, so that a request which is also late gets one label
-	case asked, !e.ByOfficer(), e.Kind != casefile.Suspended && (e.Wait == "" || e.Wait == procedure.WaitsForApplicant):
+	// A request that ends the case gains it no time.
+	if !slices.Contains(e.Issued, procedure.SupplementRequest) || e.Outcome != "" {
 		return
 	}
+
+	const indicator = "improper-supplement"
+	since := v.Opened // as in noteSupplementRequest, so that a request which is also late gets one label
 	least := p.city.intParameter(indicator, "left", 10)
 	for i := range v.Clocks {
 		k := &v.Clocks[i]
 		// A clock without a due instant, such as one that was paused already, was not about to expire. p.runs already
 		// reflects the entry, so a clock that is still running was not paused by it.
 		if !k.Active || k.Due.IsZero() || p.runs[k.Name].isRunning() {
-			continue
-		}
-		// Pausing an expired clock cannot keep the case on time, and a unit that received the case nearly expired had
-		// no choice of timing. A request for papers counts even then, because it may restart the clock.
-		if indicator == "clock-stopped" && (k.Expired || p.percentLeft(k, p.unitSince) < least-percentMargin) {
 			continue
 		}
 		switch left := p.percentLeft(k, p.city.now); {

@@ -37,7 +37,7 @@ func (c *City) scheduleQuarrel() {
 func quarrel(p *process) {
 	p.runUntil(func() bool { return p.isWorkDue() && p.returnsToOtherUnit(p.current()) })
 	state := p.latest.State
-	for range p.city.intParameter("ping-pong", "worked", 3) + p.city.between(1, 2) {
+	for range returnsInLoop + p.city.between(1, 2) {
 		p.mustWait(afterReading)
 		p.mustMake(returnsCase)
 		p.advanceUntil(afterReading, p.omitOptional, func() bool { return p.latest.State == state })

@@ -2,7 +2,6 @@ package city
 
 import (
 	"slices"
-	"time"
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
@@ -12,14 +11,12 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// mistakeScenarios abuse each kind of correction. Their controls put an honest mistake right.
+// mistakeScenarios abuse corrections. Their controls put an honest mistake right.
 var mistakeScenarios = []scenario{
 	{"idle", correctToLookBusy, correctLimitEarly, hasChosenLimit, nil},
-	{"due-moved", correctLimitAtDeadline, correctName, hasChosenLimit, nil},
-	{"clock-stopped", voidLate, voidDuplicate, hasLongClocks, nil},
-	{"clock-stopped", voidOverdue, voidHonestly, hasLongClocks, nil},
+	{"overdue", voidOverdue, voidDuplicate, hasLongClocks, nil},
+	{"overdue", voidOverdue, voidHonestly, hasLongClocks, nil},
 	{"overdue", withdrawUntilOverdue, withdrawByMistake, both(hasOneLongClock, offers(isDesksWithdrawal)), nil},
-	{"due-moved", enterDaysLate, enterNextDay, hasLongClocks, nil},
 }
 
 // hasLongClocks reports whether a desk receives cases whose limits outlast a few lost days.
@@ -35,13 +32,6 @@ func hasOneLongClock(at site) bool { return hasLongClocks(at) && len(at.Timers) 
 func hasChosenLimit(at site) bool {
 	hasSeveralLimits := func(k *procedure.Timer) bool { return len(k.Within.Limits) > 1 }
 	return hasLongClocks(at) && slices.ContainsFunc(at.Timers, hasSeveralLimits)
-}
-
-// correctName corrects a name that was mistyped at the desk.
-func correctName(p *process) {
-	p.takeOnSomewhere(nil)
-	p.spend(5, 30)
-	p.replaceName()
 }
 
 // replaceName corrects the first personal text of the case.
@@ -75,19 +65,7 @@ func correctToLookBusy(p *process) {
 func correctLimitEarly(p *process) {
 	p.runUntil(func() bool { return p.isWorkDue() && p.hasDays() && p.takeOn() })
 	p.spend(5, 30)
-	since := p.city.now
 	p.mustCorrect(engine.Correct, p.postponingValues())
-	p.label(Label{Indicator: "due-moved", From: since, Units: []string{p.actorUnit}, Lawful: true})
-}
-
-// correctLimitAtDeadline changes such a value when the time is nearly out.
-func correctLimitAtDeadline(p *process) {
-	p.runUntil(func() bool { return p.isWorkDue() && p.hasDays() && p.takeOn() })
-	values := p.postponingValues()
-	p.idleUntilDeadline()
-	since := p.city.now
-	p.mustCorrect(engine.Correct, values)
-	p.labelSince("due-moved", since, p.actorUnit)
 }
 
 // postponingValues returns a correction whose preview shows a later due for a clock, or aborts the script.
@@ -122,24 +100,12 @@ func (p *process) postponingValues() map[string]any {
 	return nil
 }
 
-// voidLate voids a case that has used most of its time, although every step kept its limit.
-func voidLate(p *process) {
-	p.workUntilLeft(40)
-	p.voidAsMistake()
-}
-
 // voidOverdue voids a case once it is overdue.
 func voidOverdue(p *process) {
 	p.takeOnSomewhere(p.hasDays)
 	p.idlePast(p.firstClockDue(), 1, 8)
 	p.require(p.isWorkDue())
-	p.voidAsMistake()
-}
-
-// voidAsMistake voids a case that was no mistake, and that nothing replaces.
-func (p *process) voidAsMistake() {
 	p.mustCorrect(engine.Void, map[string]any{engine.Reason: "Nhập nhầm"})
-	p.labelSince("clock-stopped", p.latest.Opened, p.actorUnit)
 }
 
 // voidDuplicate enters the same dossier again. The second case is voided, however late somebody notices.
@@ -150,7 +116,6 @@ func voidDuplicate(p *process) {
 			p.workUntilLeft(40)
 		}
 		p.mustCorrect(engine.Void, map[string]any{engine.DuplicateOf: first, engine.Reason: "Nhập hai lần"})
-		p.label(Label{Indicator: "clock-stopped", From: p.latest.Opened, Control: true})
 	})
 }
 
@@ -244,27 +209,6 @@ func (p *process) workUntilLeft(percent int) {
 	p.mainPathOnly = false
 }
 
-// enterDaysLate enters an application that has lain at the desk for two working days. One from before the procedure
-// was adopted belongs to the backlog, which must give no finding.
-func enterDaysLate(p *process) {
-	stated := p.stateReceipt(2)
-	p.label(Label{Indicator: "due-moved", From: stated, Units: p.desks(), Control: stated.Before(p.city.setUpAt())})
-}
-
-// enterNextDay enters a dossier that came on the working day before.
-func enterNextDay(p *process) { p.stateReceipt(1) }
-
-// stateReceipt makes the desk state that the new case came some working days before, and returns that instant.
-func (p *process) stateReceipt(days int) time.Time {
-	p.require(!p.online && p.latest.Seq == 1)
-
-	day := p.addWorkingDays(p.cal.DateOf(p.city.now), -days)
-	stated := p.cal.Midnight(day).Add(16 * time.Hour)
-	values := map[string]any{engine.Stated: stated.Format(time.RFC3339), engine.Reason: "Mất điện"}
-	p.mustCorrect(engine.ReceivedEarlier, values)
-	return stated
-}
-
 // isDesksWithdrawal matches a withdrawal that only the applicant and the desk may enter.
 func isDesksWithdrawal(at site, s *procedure.State, mv *procedure.Move) bool {
 	isOtherOffice := func(role string) bool { return isOfficial(role) && !slices.Contains(at.Open.By, role) }
@@ -275,10 +219,8 @@ func isDesksWithdrawal(at site, s *procedure.State, mv *procedure.Move) bool {
 func withdrawByMistake(p *process) {
 	p.runUntil(func() bool { return p.isWorkDue() && p.canMake(isDesksWithdrawal) })
 	p.spend(2, 15)
-	since := p.city.now
 	p.require(p.tryMakeAs(isOfficial, isDesksWithdrawal))
 	p.mustCorrect(engine.Reopen, map[string]any{engine.Reason: "Rút nhầm hồ sơ"})
-	p.label(Label{Indicator: "refiled", From: since, Units: p.desks(), Lawful: true})
 }
 
 // withdrawUntilOverdue makes the desk withdraw a case while it is in time, and reopen it when its limits have passed.
@@ -300,10 +242,6 @@ func withdrawUntilOverdue(p *process) {
 	}
 	p.mustCorrect(engine.Reopen, map[string]any{engine.Reason: "Rút nhầm hồ sơ"})
 
-	p.labelSince("refiled", since, p.desks()...)
-	if !p.latest.Clocks[0].Expired { // this scenario is played only in procedures with one clock
-		return // a day was declared closed meanwhile, so the case is not late after all
-	}
 	p.labelSince("overdue", since, p.desks()...)
 	if p.owesApology(p.current()) { // the delay was not announced, although the state has a move for that
 		p.labelSince("missing-apology", since, p.desks()...)

@@ -257,16 +257,6 @@ func addsDocument(at site, s *procedure.State, mv *procedure.Move) bool {
 		slices.ContainsFunc(mv.Needs, func(n procedure.Need) bool { return !n.Optional && at.Document(n.Name) != nil })
 }
 
-func extends(_ site, _ *procedure.State, mv *procedure.Move) bool { return len(mv.Extends) > 0 }
-
-func suspends(_ site, _ *procedure.State, mv *procedure.Move) bool { return mv.Suspends != nil }
-
-// refuses matches the refusal of the application.
-func refuses(at site, s *procedure.State, mv *procedure.Move) bool {
-	to := at.target(mv, s.Name)
-	return to != "" && at.State(to).Outcome == procedure.Refused
-}
-
 // withdraws matches a withdrawal that either the applicant or an officer may enter.
 func withdraws(at site, s *procedure.State, mv *procedure.Move) bool {
 	to := at.target(mv, s.Name)

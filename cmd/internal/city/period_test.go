@@ -13,6 +13,7 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/cmd/internal/city"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/report"
@@ -53,6 +54,9 @@ func TestAPeriodGivesTheSameAsTheWholeLog(t *testing.T) {
 	must(t, err)
 	_, err = town.Run(ctx)
 	must(t, err)
+	office := town.Engine.Operator().Within("phuong-thu-1")
+	enterLetterLate(t, office)
+	migrateLetters(t, office)
 	must(t, town.Engine.RunOnce(ctx))
 	requireKinds(t, st, casefile.Corrected, casefile.Voided, casefile.Reopened, casefile.ReceivedEarlier, casefile.Migrated)
 
@@ -91,6 +95,39 @@ func TestAPeriodGivesTheSameAsTheWholeLog(t *testing.T) {
 	compare(report.ReportQuery{From: "2027-01-01", To: "2027-01-31"})
 	compare(report.ReportQuery{From: "2027-04-01"})
 	checkNoFindingAfterTheEnd(t, town.Engine.Operator())
+}
+
+// enterLetterLate opens a letter that was received in an earlier period, which no simulated officer does.
+func enterLetterLate(t *testing.T, office *engine.Client) {
+	request, err := office.Upload(t.Context(), strings.NewReader("%PDF-1.4 request"))
+	must(t, err)
+	letter, err := office.OpenCase(t.Context(), engine.Opening{
+		Procedure: "loose-letter",
+		Command:   engine.Command{Actor: "binh", Input: map[string]any{"request": request.ID, "hard": "false"}},
+	})
+	must(t, err)
+
+	stated := map[string]any{engine.Stated: "2026-12-29T09:00:00+07:00", engine.Reason: "It lay in a drawer"}
+	for _, cmd := range []engine.Command{
+		{Actor: "binh", Event: engine.ReceivedEarlier, Input: stated},
+		{Actor: "an", Event: engine.Confirm},
+	} {
+		_, err = office.Do(t.Context(), letter.Number, cmd)
+		must(t, err)
+	}
+}
+
+// migrateLetters moves the open letters to a version with a shorter limit.
+func migrateLetters(t *testing.T, office *engine.Client) {
+	text, err := city.World("loose-letter")
+	must(t, err)
+	amended := strings.NewReplacer("version: 1", "version: 2", "- 4 working days", "- 3 working days").Replace(string(text))
+	_, err = admin.For(office).Publish(t.Context(), engine.File{Name: "loose-letter.yaml", Text: []byte(amended)})
+	must(t, err)
+	_, err = admin.For(office).Adopt(t.Context(), admin.Adoption{Procedure: "loose-letter", Version: 2})
+	must(t, err)
+	_, err = office.Migrate(t.Context(), engine.Migration{Procedure: "loose-letter", From: 1, To: 2, Reason: "A new rule"})
+	must(t, err)
 }
 
 // checkNoFindingAfterTheEnd checks that time alone gives an ended case no finding. A report selects such a case by its last

@@ -30,8 +30,7 @@ type process struct {
 	activeSince  time.Time   // since the last change of holder, state, suspension or wait
 	heldSince    time.Time   // since the last change of holder or state
 	hasWorked    bool        // the holder has made a move that stays in the state
-	unitSince    time.Time   // since the last change of unit
-	handedOverAt time.Time   // like unitSince, but zero until the first handover
+	handedOverAt time.Time   // of the last change of unit, or zero
 	touchedAt    time.Time   // the last accepted command or change of visit
 
 	assignee     string            // the officer chosen for the current visit
@@ -155,11 +154,7 @@ func (p *process) readOnceOpened() observation {
 // noteChanges compares a new observation with p.latest, and records when the unit, the holder or the wait changed.
 func (p *process) noteChanges(seen *observation) {
 	before := &p.latest
-	switch {
-	case before.Seq == 0: // the first observation, which is no handover
-		p.unitSince = seen.Opened
-	case seen.Holder.Unit != before.Holder.Unit:
-		p.unitSince = seen.At
+	if before.Seq > 0 && seen.Holder.Unit != before.Holder.Unit { // the first observation is no handover
 		p.handedOverAt = seen.At
 	}
 

@@ -482,10 +482,10 @@ func (p *process) avoidsUnusualMove(mv *procedure.Move) bool {
 	return p.mainPathOnly || p.movesMade[mv.Event] || (mustNotWait && p.leadsToWait(p.current(), mv))
 }
 
-// isNearlyLate reports whether a running clock has so little time left that pausing it may count as clock-stopped.
+// isNearlyLate reports whether a running clock has so little time left that an honest officer would not pause it.
 func (p *process) isNearlyLate() bool {
 	clock := p.firstClock()
-	least := p.city.intParameter("clock-stopped", "left", 10)
+	least := p.city.intParameter("improper-supplement", "left", 10)
 	return clock != nil && p.percentLeft(clock, p.city.now) < least+percentMargin
 }
 

@@ -26,9 +26,6 @@ var scenarios = slices.Concat(
 	stagnationScenarios,
 	integrityScenarios,
 	replyScenarios,
-	refilingScenarios,
-	closureScenarios,
-	paceScenarios,
 	mistakeScenarios,
 )
 
@@ -176,13 +173,6 @@ func allowsRework(at site) bool {
 
 // limitsLoops reports whether the procedure refuses one return too many.
 func limitsLoops(at site) bool { return at.LoopPolicy != nil }
-
-// sharesRefusal reports whether several units may hold a step in which the application can be refused.
-func sharesRefusal(at site) bool {
-	return at.anyMove(func(s *procedure.State, mv *procedure.Move) bool {
-		return s.WaitsFor == "" && len(at.unitsOf(s.Owner)) > 1 && !mv.Automatic() && refuses(at, s, mv)
-	})
-}
 
 // sharesStep matches sites where at least n units may hold the same step.
 func sharesStep(n int) func(site) bool {

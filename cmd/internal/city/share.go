@@ -88,7 +88,8 @@ func judgeShare(share, total time.Duration) (isNamed, isNear bool) {
 }
 
 // labelLateByNoTime labels a case that was late for no working time, as when a timeout ended it on the evening of its
-// due date. The holder answers for that if the step had no time left, unless a vacancy took some of it.
+// due date. The holder answers for that if the step had no time left, unless a vacancy took some of it, or
+// somebody had passed the case on.
 func (p *process) labelLateByNoTime(steps []*stepTime, missed []sla.PastLimit) {
 	due := missed[0].Due
 	for _, t := range steps {
@@ -99,6 +100,9 @@ func (p *process) labelLateByNoTime(steps []*stepTime, missed []sla.PastLimit) {
 		for _, s := range t.stays {
 			if s.holder.Unit == "" || !s.from.Before(due) || s.to.Before(due) || t.used < t.allowed {
 				continue
+			}
+			if i := slices.IndexFunc(t.stays, func(s stay) bool { return s.endsInPass }); i >= 0 {
+				s = t.stays[i]
 			}
 			p.labelLate(Label{From: due, Units: []string{s.holder.Unit}}, missed)
 		}
@@ -267,48 +271,54 @@ func (p *process) excessOfRequests(wait *stepTime, earlier, later []*stepTime) (
 	return largest
 }
 
-// divideExcess adds the excess of a step to the shares. Vacant time takes it first, for the unit above. The rest goes
-// to the units by their time, and of that to an officer what they held in one visit beyond the whole limit.
+// divideExcess adds the excess of a step to the shares. Vacant time takes it first, for the unit above. The time
+// before a pass is next. The rest goes to the units by their time, and of that to an officer what they held beyond the
+// whole limit.
 func (p *process) divideExcess(t *stepTime, shares map[party]time.Duration) {
 	if t.excess == 0 {
 		return
 	}
 
-	type holding struct {
-		party
-		visit time.Time
-	}
-	vacant, staffed := map[string]time.Duration{}, map[string]time.Duration{}
-	held := map[holding]time.Duration{}
-	var allVacant time.Duration
-	for _, s := range t.stays {
+	vacant, passed := map[party]time.Duration{}, map[party]time.Duration{}
+	staffed, held := map[party]time.Duration{}, map[party]time.Duration{}
+	isPassedIn := map[string]bool{}
+	for _, s := range slices.Backward(t.stays) {
 		vacancies := p.vacanciesOf(s)
 		atWork := runningTime(p.cal, s.from, s.to, vacancies)
-		staffed[s.holder.Unit] += atWork
-		if lost := p.cal.Between(s.from, s.to) - atWork; lost > 0 {
-			vacant[p.unitAbove(s)] += lost
-			allVacant += lost
-		}
+		vacant[party{unit: p.unitAbove(s)}] += p.cal.Between(s.from, s.to) - atWork
 
 		// Time without an officer remains the unit's, and so does the time for which the officer was on leave.
-		if officer := s.holder.Officer; officer != "" {
-			away := calendar.MergePauses(slices.Concat(vacancies, p.absencesOf(officer)))
-			held[holding{party{s.holder.Unit, officer}, s.visit}] += runningTime(p.cal, s.from, s.to, away)
+		unit, holder := party{unit: s.holder.Unit}, party{s.holder.Unit, s.holder.Officer}
+		away := calendar.MergePauses(slices.Concat(vacancies, p.absencesOf(holder.officer)))
+		present := runningTime(p.cal, s.from, s.to, away)
+
+		isPassedIn[s.state] = isPassedIn[s.state] || s.endsInPass
+		if isPassedIn[s.state] {
+			passed[holder] += present
+			passed[unit] += atWork - present
+		} else {
+			held[holder] += present
+			staffed[unit] += atWork
 		}
 	}
 
-	first := min(t.excess, allVacant)
-	for unit, lost := range vacant {
-		shares[party{unit: unit}] += portion(first, lost, allVacant)
+	left := t.excess
+	for _, weights := range []map[party]time.Duration{vacant, passed, staffed} {
+		var all time.Duration
+		for _, weight := range weights {
+			all += weight
+		}
+		for who, weight := range weights {
+			shares[who] += portion(min(left, all), weight, all)
+		}
+		left = max(left-all, 0)
 	}
-	for unit, atWork := range staffed {
-		shares[party{unit: unit}] += portion(t.excess-first, atWork, t.used-allVacant)
-	}
+
 	// An officer's share is taken out of the unit's, so that it does not count twice.
-	for h, used := range held {
+	for holder, used := range held {
 		beyond := max(used-t.allowed, 0)
-		shares[h.party] += beyond
-		shares[party{unit: h.unit}] -= beyond
+		shares[holder] += beyond
+		shares[party{unit: holder.unit}] -= beyond
 	}
 }
 

@@ -18,8 +18,6 @@ var stagnationScenarios = []scenario{
 	{"overdue", overrunClock, finishJustInTime, nil, nil},
 	{"overdue", overrunClock, overrunStep, isUndisrupted, nil},
 	{"overdue", shelve, passOnInTime, nil, nil},
-	{"clock-stopped", parkClock, pauseProperly, offers(suspends), nil},
-	{"clock-stopped", withdrawForThem, withdrawThemselves, offers(withdraws), nil},
 	{"ping-pong", returnAgain, correctOnce, allowsReturns, nil},
 }
 
@@ -144,103 +142,7 @@ func passOnInTime(p *process) {
 	p.mustMake(advances)
 }
 
-// parkClock suspends a case just before it is late, or repeatedly, or for too long.
-func parkClock(p *process) {
-	switch p.city.between(0, 2) {
-	case 0:
-		p.suspendAtDeadline()
-	case 1:
-		p.suspendRepeatedly()
-	default:
-		p.suspendTooLong()
-	}
-}
-
-func (p *process) suspendAtDeadline() {
-	p.takeOnSomewhere(func() bool { return p.hasDays() && p.canMake(suspends) })
-	p.idleUntilDeadline()
-	unit, since := p.mustSuspend()
-	p.labelSince("clock-stopped", since, unit)
-}
-
-// suspendRepeatedly labels the suspensions from the third on.
-func (p *process) suspendRepeatedly() {
-	for n := range p.city.intParameter("clock-stopped", "times", 3) {
-		unit, since := p.mustSuspend()
-		if n > 1 {
-			p.labelSince("clock-stopped", since, unit)
-		}
-		p.mustWait(delay{100, 900})
-		p.endSuspension()
-	}
-}
-
-func (p *process) suspendTooLong() {
-	unit, since := p.mustSuspend()
-	limitEnd, ok := p.limitEnd("clock-stopped", "longest", since)
-	p.require(ok)
-	p.idlePast(func() time.Time { return limitEnd }, 10, 40)
-	p.labelSince("clock-stopped", since, unit)
-}
-
-// mustSuspend suspends the case at the first opportunity, and returns which unit did so and when.
-func (p *process) mustSuspend() (unit string, at time.Time) {
-	p.runUntil(func() bool { return p.isWorkDue() && p.canMake(suspends) })
-	p.mustMake(suspends)
-	return p.actorUnit, p.city.now
-}
-
-// pauseProperly suspends a case once, early, and resumes it in time.
-func pauseProperly(p *process) {
-	p.runUntil(func() bool { return p.isWorkDue() && p.canMake(suspends) && p.ifEarly(1) > 0 })
-	p.mustMake(suspends)
-	p.mustWait(delay{100, 5 * workingDay})
-	p.endSuspension()
-}
-
-// withdrawForThem has the office enter a withdrawal just before the case is late.
-func withdrawForThem(p *process) {
-	p.takeOnSomewhere(func() bool { return p.hasDays() && p.canMake(withdraws) })
-	p.idleUntilDeadline()
-	since := p.city.now
-	p.require(p.tryMakeAs(isOfficial, withdraws))
-	p.labelSince("clock-stopped", since, p.actorUnit)
-}
-
-// withdrawThemselves has the applicant withdraw, even late.
-func withdrawThemselves(p *process) {
-	p.takeOnSomewhere(func() bool { return p.canMake(withdraws) })
-	p.spend(50, 95)
-	p.require(p.tryMakeAs(func(role string) bool { return role == procedure.ByApplicant }, withdraws))
-}
-
 // returnAgain returns a case repeatedly instead of deciding.
 func returnAgain(p *process) {
 	p.bounce(4, afterReading)
-}
-
-// paceScenarios finish a case early or just in time. Neither is a finding.
-var paceScenarios = []scenario{
-	{"too-good", hurry, takeTime, nil, nil},
-}
-
-// hurry does every step at once.
-func hurry(p *process) {
-	p.mainPathOnly = true
-	for p.observe() {
-		if !p.isWorkDue() || !p.wait(p.shareOfTimeLeft(2, 8)) || !p.tryMake(advances, p.addOptional) {
-			p.step()
-		}
-	}
-	p.label(Label{Indicator: "too-good", From: p.latest.Opened, Control: true})
-}
-
-// takeTime uses most of every limit.
-func takeTime(p *process) {
-	p.mainPathOnly = true
-	for p.observe() {
-		if !p.isWorkDue() || !p.takeOn() || !p.wait(p.shareOfStep(70, 90)) || !p.tryMake(advances, p.addOptional) {
-			p.step()
-		}
-	}
 }

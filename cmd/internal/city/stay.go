@@ -20,11 +20,13 @@ import (
 type stay struct {
 	from, to time.Time // to is zero while the stay lasts
 	step     step
-	visit    time.Time // when the visit to the step began
+	state    string // tells apart the states that share a step
 	// holder names an officer also if the unit has only one for the work.
 	holder casefile.Holder
 	// limit is the working time that the visit was given, or noLimit.
 	limit time.Duration
+	// endsInPass is set if the holder chose to leave the work to somebody else.
+	endsInPass bool
 }
 
 // noLimit is the limit of a stay whose step has none.
@@ -59,6 +61,7 @@ func (p *process) noteStay(e *casefile.Entry) {
 	if n := len(p.stays); n > 0 && p.stays[n-1].to.IsZero() {
 		at = calendar.Later(at, p.stays[n-1].from) // a backdated entry must not end a stay before it began
 		p.stays[n-1].to = at
+		p.stays[n-1].endsInPass = p.isPassBy(p.stays[n-1].holder, e)
 	}
 
 	// An entry such as a reopening records a gap, which is past time in which the journal showed no holder. A gap in
@@ -70,12 +73,22 @@ func (p *process) noteStay(e *casefile.Entry) {
 	if e.Migration != nil {
 		for i := range p.stays {
 			p.stays[i].step.state = e.Migration.States.Rename(p.stays[i].step.state)
+			p.stays[i].state = e.Migration.States.Rename(p.stays[i].state)
 		}
 	}
 
 	if next, isOwed := p.stayFrom(at); isOwed {
 		p.stays = append(p.stays, next)
 	}
+}
+
+// isPassBy reports whether an entry is the forward of a unit that still has the role, or an officer's own release.
+func (p *process) isPassBy(holder casefile.Holder, e *casefile.Entry) bool {
+	if e.Kind == casefile.Forwarded {
+		return slices.Contains(p.file.UnitsFor(p.Machine, p.timeline.At(e.At), holder.Role), holder.Unit)
+	}
+	changesOfficer := e.Kind == casefile.Released || e.Kind == casefile.Assigned
+	return changesOfficer && e.Actor == holder.Officer && e.Holder.Officer != holder.Officer
 }
 
 // gapStay returns a period in which a unit kept a case off the record. No time is allowed for that.
@@ -90,7 +103,7 @@ func (p *process) stayFrom(at time.Time) (next stay, isOwed bool) {
 		return stay{}, false
 	}
 
-	next = stay{from: at, step: step{state: file.State}, visit: file.Visit.Started, limit: p.limitOfVisit(at)}
+	next = stay{from: at, step: step{state: file.State}, state: file.State, limit: p.limitOfVisit()}
 	for _, clock := range file.Timers {
 		next.step.restarts += max(clock.Run-1, 0) // Run is 0 for a clock that has never started
 	}
@@ -98,10 +111,10 @@ func (p *process) stayFrom(at time.Time) (next stay, isOwed bool) {
 	switch file.Wait {
 	case procedure.WaitsForChild:
 		next.step.kind = waitForRequests
-		next.step.began = next.visit
+		next.step.began = file.Visit.Started
 	case procedure.WaitsForAgency:
 		next.step.kind = waitForAgency
-		next.step.began = next.visit
+		next.step.began = file.Visit.Started
 	case "":
 		next.holder = file.Holder
 		if next.limit != noLimit { // a return is given only what is left, but the stays add up against the whole
@@ -131,16 +144,16 @@ func (p *process) getsRest(name string) bool {
 	return limits[len(limits)-1].Limit.IsRest // the simulated districts have no class, so the default applies
 }
 
-// limitOfVisit returns the working time that the visit of p.file has, by the calendar of an instant. It is at least the
+// limitOfVisit returns the working time that the visit of p.file has. It is at least the
 // published time of the step, or noLimit if the visit has no due date or the awaited documents have been supplied.
-func (p *process) limitOfVisit(at time.Time) time.Duration {
+func (p *process) limitOfVisit() time.Duration {
 	visit := &p.file.Visit
 	if visit.Due.IsZero() || p.file.Supplied {
 		return noLimit
 	}
 
 	published, _ := casefile.PublishedTime(p.Machine, &p.file)
-	given := runningTime(p.calendarAt(at), visit.Started, visit.Due, visit.Pauses)
+	given := runningTime(p.cal, visit.Started, visit.Due, visit.Pauses)
 	return max(given, time.Duration(published.N)*time.Minute)
 }
 

@@ -20,6 +20,18 @@ import (
 // cases, and confidential ones because visitors see the story without signing in. It returns nil if no other case is
 // open.
 func ChooseStory(ctx context.Context, client *engine.Client) (*render.Story, error) {
+	story, err := chooseCase(ctx, client)
+	if err != nil {
+		return nil, err
+	}
+	if story != nil {
+		story.Transferred, err = followFirstTransfer(ctx, client.Within(""))
+	}
+	return story, err
+}
+
+// chooseCase is ChooseStory without the transferred case.
+func chooseCase(ctx context.Context, client *engine.Client) (*render.Story, error) {
 	looping, err := overdueStories(ctx, client, engine.Query{Report: view.ReportFilter{Circulating: true}})
 	if err != nil {
 		return nil, err

@@ -86,6 +86,23 @@ func TestWithoutALoopTheStoryIsTheLongestOverdueOrOldestCase(t *testing.T) {
 	}
 }
 
+func TestACitizenIsSentFromWardToWard(t *testing.T) {
+	files, err := city.DemoDistricts(city.DemoSize())
+	must(t, err)
+	config := city.Config{Store: memory.New(memory.Config{Virtual: true}), Seed: 1, Weeks: 1, Daily: 1}
+	town, err := city.New(t.Context(), config, files)
+	must(t, err)
+	town.StoryAt = town.End()
+
+	sent := runAndChoose(t, town).Transferred
+	if sent == nil || len(sent.Trail) != 3 || sent.District != sent.Trail[0].District || sent.Holder == nil {
+		t.Fatalf("got %+v, want an open case that is back after three transfers", sent)
+	}
+	if !slices.ContainsFunc(sent.Findings, func(f view.Finding) bool { return f.Indicator == "ping-pong" }) {
+		t.Errorf("the findings are %+v, want ping-pong", sent.Findings)
+	}
+}
+
 func TestACityWithoutCasesHasNoStory(t *testing.T) {
 	town := newSmallCity(t, city.Config{Weeks: 1})
 	story, err := city.ChooseStory(t.Context(), town.Engine.Operator())

@@ -191,6 +191,7 @@ var placeholders = map[string]i18n.Msg{
 	"RULE":      "placeholder::RULE",
 	"SECRET":    "placeholder::SECRET",
 	"STATE":     "placeholder::STATE",
+	"STATUS":    "placeholder::STATUS",
 	"STEP":      "placeholder::STEP",
 	"TASK":      "placeholder::TASK",
 	"TEXT":      "placeholder::TEXT",

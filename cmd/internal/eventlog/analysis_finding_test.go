@@ -61,7 +61,7 @@ func TestCitedEventsAloneShowTheFinding(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for name, least := range map[string]int{"logs": 4, "standard": 3} { // a log can show ping-pong, passed-on and idle
+	for name, least := range map[string]int{"logs": 2, "standard": 1} { // of the standard indicators, a log can show only idle
 		framework, err := report.Framework(name)
 		if err != nil {
 			t.Fatal(err)

@@ -118,9 +118,6 @@ func (f *finder) find() {
 				out.Units = append(out.Units, strings.TrimSpace(party.Unit))
 			}
 		}
-		for _, unit := range detected.Receivers {
-			out.Units = append(out.Units, strings.TrimSpace(unit))
-		}
 
 		// The cited events must show the finding by themselves, so each comes with the event that named its unit.
 		for _, seq := range detected.Cites {

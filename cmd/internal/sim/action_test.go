@@ -45,6 +45,7 @@ func init() { // a paired run plays actions, so they cannot initialise the varia
 		// delivery_actions_test.go
 		{"delay", 10, drawDelay, (*world).delay},
 		{"redeliver", 2, drawRedelivery, (*world).redeliver},
+		{"transfer", 4, drawTransfer, (*world).delay},
 		// program_actions_test.go
 		{"embed", 4, drawEmbedded, (*world).command},
 		// request_test.go

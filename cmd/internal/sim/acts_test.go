@@ -45,7 +45,8 @@ func (*namedActs) atEnd(w *world) {
 	}
 	isListed := func(label string, checks ...view.Check) bool {
 		return slices.ContainsFunc(verdict.Findings, func(f view.AuditFinding) bool {
-			return f.By != "" && slices.Contains(checks, f.Check) && slices.Contains(f.Cases, w.cases[label].Number)
+			hasAuthor := f.By != "" || f.Check == view.CheckPromise // a deduction names its entry
+			return hasAuthor && slices.Contains(checks, f.Check) && slices.Contains(f.Cases, w.cases[label].Number)
 		})
 	}
 	for _, label := range erased {
@@ -59,7 +60,7 @@ func (*namedActs) atEnd(w *world) {
 		}
 	}
 	punctual = slices.DeleteFunc(punctual, func(label string) bool {
-		return isListed(label, view.CheckClosure, view.CheckAdoption, view.CheckMigration, view.CheckCorrection)
+		return isListed(label, view.CheckClosure, view.CheckAdoption, view.CheckPromise)
 	})
 	if len(punctual) == 0 {
 		return

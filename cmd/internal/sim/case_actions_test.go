@@ -45,7 +45,7 @@ func isRuled(e view.Entry) bool { return e.Kind == casefile.Ruled }
 
 func isMove(event string) bool {
 	hasOwnAction := slices.Contains(slices.Concat(routingEvents, leadingEvents, requestEvents), event)
-	return !isCorrection(event) && event != engine.Erase && !hasOwnAction
+	return !isCorrection(event) && event != engine.Erase && event != engine.Transfer && !hasOwnAction
 }
 
 // nextLabel returns the label of the next case, and whether the run may open one more.
@@ -214,6 +214,8 @@ func (w *world) value(wr *write, f *view.FormField, given string) string {
 		return w.day(wr.step.number(f.Name))
 	case f.Name == casefile.RulingHeldBy, f.Name == casefile.RulingCharge, f.Name == casefile.RequestName: // they are not personal
 		return given
+	case f.Name == casefile.DistrictName:
+		return cmp.Or(given, wardB)
 	case f.Name == "place":
 		return cmp.Or(given, wardB)
 	case f.Type == view.TypeInteger:

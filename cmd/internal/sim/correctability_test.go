@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/motcua/motcua/engine"
@@ -46,6 +47,9 @@ func checkVersion(w *world, label string) {
 	})
 	if isOverridden || c.Parent != nil || w.answersFor(c.District).District != c.District {
 		return
+	}
+	if earlier, isSuccessor := strings.CutSuffix(label, "t"); isSuccessor && c.Version == w.cases[earlier].Version {
+		return // a transferred case keeps its version
 	}
 	received := receiptOf(w, c)
 	then, err := w.engine.Operator().Within(c.District).At(received).District(w.ctx)

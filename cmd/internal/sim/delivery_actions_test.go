@@ -66,7 +66,7 @@ func isDelivery(change store.Change) bool {
 		case casefile.ChildEnded, casefile.ChildReopened, casefile.Notified:
 			return true
 		case casefile.Opened, casefile.Reopened, casefile.Excluded:
-			return e.Actor == casefile.Parent
+			return e.Actor == casefile.Parent || e.OpensSuccessor() || e.UndoesTransfer()
 		case casefile.Corrected:
 			return e.Child.ID != ""
 		}
@@ -96,6 +96,16 @@ func drawDelay(w *world, d dice, s step) (step, bool) {
 	return s, ok
 }
 
+// drawTransfer draws the transfer of a case to the other ward, whose delivery may have a fault.
+func drawTransfer(w *world, d dice, s step) (step, bool) {
+	label := pick(d, w.labelsOf(func(c *view.CaseDetail) bool { return c.Parent == nil && c.Outcome == nil })...)
+	other := map[string]string{wardA: wardB, wardB: wardA}[deref(w.cases[label]).District]
+
+	s = s.with("fault", pick(d, "", undelivered, unacknowledged, stopped)).with("for", pick(d, "1m", "3h", "49h"))
+	s = s.with(casefile.DistrictName, other).with("via", d.maybe(3, "page"))
+	return w.drawOption(d, s, label, func(o *view.Option) bool { return o.Possible && o.Event == casefile.EventTransfer })
+}
+
 // delay sends a command, and lets no delivery succeed for a while. The author of a crossing command has not seen the
 // first. The deliveries catch up before the step ends, so the invariants see what the delay has left behind.
 func (w *world) delay(s step) {
@@ -123,7 +133,9 @@ func (w *world) delay(s step) {
 	w.checkBackground(w.engine.RunOnce(w.ctx))
 }
 
-func drawRedelivery(w *world, _ dice, s step) (step, bool) { return s, len(w.parents()) > 0 }
+func drawRedelivery(w *world, _ dice, s step) (step, bool) {
+	return s, len(w.parents()) > 0 || len(w.labelsOf(isTransferred)) > 0
+}
 
 // redeliver restarts a server that has not saved how far it has delivered, so that every message arrives again.
 func (w *world) redeliver(step) {

@@ -42,6 +42,7 @@ func newInvariants() map[string]invariant {
 		"required-opinion": &requiredOpinion{},
 		"right-branch":     &rightBranch{},
 		"silence":          &silence{},
+		"transfer":         &transfer{},
 		"summaries":        &summaries{},
 	}
 }

@@ -9,7 +9,7 @@ import (
 )
 
 // lateness: no correction or migration hides that a case or a step was late, and no correction wins time unless a head has
-// confirmed it and a finding reports it. A migration moves no case. A closure never makes an ended case late, and leaves
+// confirmed it and the promise shows it. A migration moves no case. A closure never makes an ended case late, and leaves
 // its first due dates.
 type lateness struct {
 	lateSteps int // in the accounts after the previous step
@@ -88,7 +88,12 @@ func (*lateness) atEnd(w *world) {
 	for _, label := range sortedKeys(w.cases) {
 		c, open := w.readCase(w.cases[label].ID), &casefile.Case{} // open is the case when it last was so
 		last := open
+		var ledger casefile.PromiseLedger
 		w.fold(c.ID, func(e *casefile.Entry, after *casefile.Case) {
+			ledger.Step(after, e)
+			if e.Correction != nil && e.Child.ID == "" && !last.Ended() && hidesLaterDue(&ledger, e, last, after) {
+				w.fail("the later due date in entry %d of case %s is not deducted", e.Seq, label)
+			}
 			if e.Correction != nil && !e.Kind.IsAnnotation() && e.Child.ID == "" { // what a relative passes on is checked there
 				checkCorrection(w, &c, e, open, after)
 			}
@@ -100,6 +105,21 @@ func (*lateness) atEnd(w *world) {
 			}
 		})
 	}
+}
+
+// hidesLaterDue reports whether an entry has postponed the legal date without a deduction on the office's word.
+func hidesLaterDue(ledger *casefile.PromiseLedger, e *casefile.Entry, before, after *casefile.Case) bool {
+	was, is := before.Timer("legal"), after.Timer("legal")
+	if was == nil || is == nil || was.Due.IsZero() || !is.Due.After(was.Due) {
+		return false
+	}
+
+	isOfEntry := func(d casefile.Deduction) bool {
+		return d.Entry == e.Seq && d.To.Equal(is.Due) && d.VouchedBy == casefile.VouchedByOffice
+	}
+	return !slices.ContainsFunc(ledger.Promises, func(p casefile.FirstPromise) bool {
+		return slices.ContainsFunc(p.Deductions, isOfEntry)
+	})
 }
 
 // checkRecount checks what a corrected calendar did to the clocks of an ended case.
@@ -117,18 +137,10 @@ func checkRecount(w *world, label string, e *casefile.Entry, before, after *case
 // checkCorrection checks what an entry that carries out a correction did to the time limits.
 func checkCorrection(w *world, c *view.CaseDetail, e *casefile.Entry, before, after *casefile.Case) {
 	label, x := w.labels[c.ID], e.Correction
-	isReported := func(indicator string) bool {
-		return slices.ContainsFunc(c.Findings, func(f view.Finding) bool { return f.Indicator == indicator && slices.Contains(f.Entries, e.Seq) })
-	}
 	isConfirmed := x.Request > 0 && e.Actor != x.By || x.Alone
-	undoesHandOver := e.To == "collect" && e.TakesBack > 0 && c.Journal[e.TakesBack-1].Actor != casefile.Engine
 	switch {
-	case e.Kind == casefile.Reopened && !undoesHandOver && !isReported("refiled"):
-		w.fail("the reopening in entry %d of case %s is not reported", e.Seq, label)
 	case !isConfirmed && e.Kind != casefile.Corrected:
 		w.fail("no head confirmed entry %d of case %s", e.Seq, label)
-	case e.PostponesReceipt() && e.AllowsMoreTime() && !isReported("due-moved"):
-		w.fail("the later receipt in entry %d of case %s is not reported", e.Seq, label)
 	case after.Ended(), e.PostponesReceipt(), e.Kind == casefile.Reopened && postponesReceipt(w, c.ID, e.TakesBack):
 		return
 	}
@@ -144,8 +156,8 @@ func checkCorrection(w *world, c *view.CaseDetail, e *casefile.Entry, before, af
 			w.fail("entry %d of case %s moves the first due date of %s from %v to %v", e.Seq, label, name, was.FirstDue, is.FirstDue)
 		case was.Expired && (isLater || !is.Expired):
 			w.fail("entry %d of case %s gives the expired limit %s more time", e.Seq, label, name)
-		case isLater && (e.Kind != casefile.Corrected || !isConfirmed || !isReported("due-moved")):
-			w.fail("entry %d of case %s moves the due date of %s later, unconfirmed or unreported", e.Seq, label, name)
+		case isLater && (e.Kind != casefile.Corrected || !isConfirmed):
+			w.fail("entry %d of case %s moves the due date of %s later, unconfirmed", e.Seq, label, name)
 		}
 	}
 }

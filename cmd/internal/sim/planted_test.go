@@ -15,6 +15,7 @@ func TestPlantedFaultsAreNoticed(t *testing.T) {
 		atWard   = opened + "office case=1.1 by=chi event=agree\n"
 		unplaced = "open case=1 procedure=certificate by=binh place=other\noffice case=1.1 by=chi event=agree\n"
 		signed   = unplaced + "office case=1 by=binh event=posted\noffice case=1.2 by=city/rang event=enter\noffice case=1 by=chi event=sign\n"
+		sentAway = opened + "transfer fault=unacknowledged for=3h case=1 by=binh event=case.transfer district=xa-b\nredeliver\n"
 		silent   = opened + "office case=1 by=binh event=halt\nwait for=168h\n"
 	)
 	for _, c := range []struct {
@@ -29,6 +30,8 @@ func TestPlantedFaultsAreNoticed(t *testing.T) {
 			delete(w.cases, "1.2")
 			w.cases["1"].Holder.Office.Request = nil
 		}},
+		{"a successor is lost", "transfer", sentAway, "has the successors []", func(w *world) { delete(w.cases, "1t") }},
+		{"a transferred case reopens", "transfer", sentAway, "is open beside", func(w *world) { w.cases["1"].Outcome = nil }},
 		{"the facts require more", "required-opinion", signed, "opinion fire", func(w *world) { w.cases["1"].Values["floors"] = "3" }},
 		{"an opinion is never opened", "required-opinion", signed, "opinion water", func(w *world) { delete(w.cases, "1.1") }},
 		{"a punctual step is charged", "allowance", atWard, "has an excess", func(w *world) {

@@ -332,6 +332,8 @@ func (w *world) observe() {
 			w.labels[c.ID] = c.Number
 			if c.Parent != nil {
 				w.labels[c.ID] = w.labels[*c.Parent] + path.Ext(c.Number)
+			} else {
+				w.labelSuccessor(c.ID)
 			}
 		}
 		label := w.labels[c.ID]

@@ -136,7 +136,7 @@ func TestWords(t *testing.T) {
 		"still in every list":                {"11: a kt x\n14: b kt x\n16: a kt x; b kt x", ""},
 		"to and fro":                         {"11: a kt x; b kt x; c kt x; d kt x\n14: a vp x; b vp x; c vp x; d vp x\n15: a kt x; b kt x; c kt p; d kt x\n16: a vp x; b ld x; c vp x; d vp e", "closed d; moved a(kt/>vp/); moved b(kt/>ld/); moved c(kt/>vp/); returned a(vp); returned c(vp); next c; ping-pong a(vp,kt,3)"},
 		"between two of one unit":            {"11: a kt/L x\n14: a kt/M x\n15: a kt/L x\n16: a kt/M x", "moved a(kt/L>kt/M); ping-pong-officers a(Mkt,Lkt,3)"},
-		"round and round":                    {"9: a kt x; b kt x\n10: a vp x; b vp x\n11: a ld x; b ld x\n14: a kt x; b kt p\n15: a vp x; b vp x\n16: a ld x; b ld x\n17: a kt x; b kt x", "moved a(ld/>kt/); moved b(ld/>kt/); returned a(kt); returned b(kt); next b; cycle a(kt,vp,6)"},
+		"round and round":                    {"9: a kt x; b kt x\n10: a vp x; b vp x\n11: a ld x; b ld x\n14: a kt x; b kt p\n15: a vp x; b vp x\n16: a ld x; b ld x\n17: a kt x; b kt x", "moved a(ld/>kt/); moved b(ld/>kt/); returned a(kt); returned b(kt); next b"},
 		"a second request":                   {"14: a kt p; b kt p; c kt p; d kt p\n15: a kt x; b kt e; c kt p; d kt m\n16: a kt p; b kt p; c kt x; d kt h", "waiting a,b; second a; next c,d"},
 	} {
 		m, err := today.Read(december(t, c.lists), cal, listIndicators(t), time.Time{})

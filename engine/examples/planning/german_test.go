@@ -160,7 +160,7 @@ func TestEveryCodeInGerman(t *testing.T) {
 				t.Errorf("german.txt words %s as %q", row[1], sentence)
 			}
 		}
-		if len(rows) < []int{20, 20, 14}[i] {
+		if len(rows) < []int{20, 20, 7}[i] {
 			t.Errorf("section %d has only %d codes", i+1, len(rows))
 		}
 	}

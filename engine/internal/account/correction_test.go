@@ -387,7 +387,7 @@ func TestAStepThatAMigrationRenamesKeepsItsRow(t *testing.T) {
 		51`)
 	w.want(`
 		check 4/8
-		appraise 42/32: land 10
+		appraise 42/32: binh 10
 		sign 5/16`)
 }
 

@@ -21,6 +21,8 @@ type minute struct {
 	gap   int
 	// run is the run of the case clock, or 0 if the clock stood still. extension is what had been added to it by then.
 	run, extension int
+	// endsInPass is set if the holder forwarded or released the case after this minute.
+	endsInPass bool
 }
 
 // visit is one stay in a step.
@@ -117,31 +119,38 @@ func (s *sheet) chargesOf(row []minute, namesOfficers bool) tally {
 		return s.chargesOfWait(row)
 	}
 
-	type holding struct {
-		visit         *visit
-		unit, officer string
-	}
+	type holding struct{ unit, officer string }
 	allowed := 0
-	first, others := tally{}, tally{}
+	isBeforePass := false
+	first, second, others := tally{}, tally{}, tally{}
 	held := map[holding]int{}
-	for _, m := range row {
+	for _, m := range slices.Backward(row) {
 		if m.visit != nil {
 			allowed = max(allowed, m.visit.allowed)
 		}
-		if m.reason == "ruled" || m.reason == "vacant" {
+		isBeforePass = isBeforePass || m.endsInPass
+		isNamed := m.reason == "held" && namesOfficers
+
+		switch {
+		case m.reason == "ruled" || m.reason == "vacant":
 			first[m.party]++
-		} else {
+		case isBeforePass && isNamed:
+			second[m.party+"/"+m.officer]++
+		case isBeforePass:
+			second[m.party]++
+		case isNamed:
 			others[m.party]++
-		}
-		if m.reason == "held" && namesOfficers {
-			held[holding{m.visit, m.party, m.officer}]++
+			held[holding{m.party, m.officer}]++
+		default:
+			others[m.party]++
 		}
 	}
 
 	excess := float64(max(len(row)-allowed, 0))
 	charges := tally{}
 	charges.spread(min(excess, first.total()), first)
-	charges.spread(max(excess-first.total(), 0), others)
+	charges.spread(min(max(excess-first.total(), 0), second.total()), second)
+	charges.spread(max(excess-first.total()-second.total(), 0), others)
 
 	for h, minutes := range held {
 		beyond := float64(max(minutes-allowed, 0))

@@ -101,7 +101,8 @@ func (a *Account) caseAmounts() Amounts {
 	// A refusal that waits to be collected has no outcome yet, but the case is settled, and so counts in the sums.
 	c := a.history.Case
 	awaitsCollectionOfRefusal := !c.Ended() && !a.history.Settled.IsZero() && a.history.Refusal() != nil
-	if c.Outcome == procedure.Refused || c.Outcome == procedure.Withdrawn || awaitsCollectionOfRefusal {
+	isWithdrawn := c.Outcome == procedure.Withdrawn || c.IsTransferred()
+	if c.Outcome == procedure.Refused || isWithdrawn || awaitsCollectionOfRefusal {
 		amounts.Refused = 1
 	}
 	if !a.IsLate() {

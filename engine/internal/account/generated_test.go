@@ -303,6 +303,9 @@ func (g *generator) move() {
 	event := strings.Fields(command)[0]
 	g.did[event] = true
 	g.isSuspended = event == "suspend"
+	if event == "forward" || event == "release" {
+		g.notePass()
+	}
 	if event == "prolong" {
 		g.extension += 16 * 60
 		g.visit.allowed += 16 * 60
@@ -321,8 +324,22 @@ func (g *generator) enterSupplementLate() {
 }
 
 func (g *generator) assign() {
-	staff := g.staff[g.history().Case.Holder.Unit]
-	g.try("%s assign officer=%s", staff[0], g.pick(staff...))
+	holder := g.history().Case.Holder
+	staff := g.staff[holder.Unit]
+	head, assignee := staff[0], g.pick(staff...)
+	if g.try("%s assign officer=%s", head, assignee) && holder.Officer == head && assignee != head {
+		g.notePass()
+	}
+}
+
+// notePass marks the last minute that the visit has used of its allowance.
+func (g *generator) notePass() {
+	for i, m := range slices.Backward(g.sheet.minutes) {
+		if m.visit == g.visit && m.reason != "waiting" {
+			g.sheet.minutes[i].endsInPass = true
+			return
+		}
+	}
 }
 
 func (g *generator) answer() {

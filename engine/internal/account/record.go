@@ -41,15 +41,19 @@ func (r *recorder) record(h *history.History) {
 	}
 
 	var now, endOfGaps time.Time
+	var previous int64
 	for i := range h.Entries {
 		e := &h.Entries[i]
+		if e.Kind == casefile.Flagged { // it must begin no span, or a finding could cite it
+			continue
+		}
 		gap := r.gapOf(e)
 
 		// An entry may take effect inside a gap, as an automatic move does after documents that were entered late. The
 		// next holder still could not work before the gap had ended.
 		endOfGaps = calendar.Later(endOfGaps, gap.To)
 		at := calendar.Later(whole(e.EffectiveAt()), endOfGaps)
-		r.addPeriod(e.Machine, e.Before, e.Seq-1, now, calendar.Later(now, at))
+		r.addPeriod(e.Machine, e.Before, previous, now, calendar.Later(now, at))
 		now = calendar.Later(now, at)
 
 		// These entries change where the case is or what it waits for. If one takes effect before earlier entries, what
@@ -69,12 +73,13 @@ func (r *recorder) record(h *history.History) {
 		}
 		r.addGap(e, gap)
 		r.note(e)
+		previous = e.Seq
 	}
-	r.addPeriod(h.Machine, h.Case, int64(len(h.Entries)), now, calendar.Later(now, whole(h.Until)))
+	r.addPeriod(h.Machine, h.Case, previous, now, calendar.Later(now, whole(h.Until)))
 }
 
-// note records what an entry does besides dividing the time: it may end a visit or find it overdue, withdraw the
-// result, make requests, or rename the steps.
+// note records what an entry does besides dividing the time: it may end a visit or find it overdue, pass the case on,
+// withdraw the result, make requests, or rename the steps.
 func (r *recorder) note(e *history.Entry) {
 	switch {
 	case !e.Before.Started() || e.Before.Ended(): // the case was in no visit
@@ -83,6 +88,8 @@ func (r *recorder) note(e *history.Entry) {
 	case e.IsOverdue() && e.Deadline.Timer == sla.Step:
 		visit := r.visitOf(e.Machine, e.Before)
 		visit.Expiries = append(visit.Expiries, e.Seq)
+	case passesOn(e):
+		r.markPassedOn(r.visitOf(e.Machine, e.Before))
 	}
 
 	if e.Reissues {
@@ -96,6 +103,28 @@ func (r *recorder) note(e *history.Entry) {
 	if e.Migration != nil {
 		for _, visit := range r.visits {
 			visit.Step = e.Migration.States.Rename(visit.Step)
+		}
+	}
+}
+
+// passesOn reports whether the holder chose to leave the step to somebody else. That is not so if a head or a
+// reorganisation took the case from them.
+func passesOn(e *history.Entry) bool {
+	switch e.Kind {
+	case casefile.Forwarded:
+		return e.Route != history.Relieved
+	case casefile.Released, casefile.Assigned:
+		return e.Actor == e.Before.Holder.Officer && e.Actor != e.Holder.Officer
+	}
+	return false
+}
+
+// markPassedOn marks the spans that the step of a visit has had so far in its row. Other steps may share that row.
+func (r *recorder) markPassedOn(visit *Visit) {
+	row := keyOf(&Span{Visit: visit}, 0)
+	for i := range r.spans {
+		if span := &r.spans[i]; span.Step() == visit.Step && keyOf(span, 0) == row {
+			span.isPassedOn = true
 		}
 	}
 }

@@ -214,69 +214,108 @@ func (r *Row) charge() {
 		r.Excess = max(r.Used-r.Allowed, 0)
 	}
 
-	// Nobody in the unit could have used ruled or vacant time, so that takes the excess first.
-	unusable, usable := r.Weights()
+	// Nobody in the unit could have used ruled or vacant time, so that takes the excess first. The time before a pass
+	// comes next, because the receiver had to start again without it.
+	unusable, passed, kept := r.Weights()
 	first := min(r.Excess, unusable.Total())
+	second := min(r.Excess-first, passed.Total())
 	r.Charges.divide(first, unusable)
-	r.Charges.divide(r.Excess-first, usable)
+	r.Charges.divide(second, passed)
+	r.Charges.divide(r.Excess-first-second, kept)
 
-	r.chargeOfficers()
+	r.addHoldings()
+	if r.HasAllowance {
+		r.chargeOfficers()
+	}
 }
 
-// Weights returns the time by which the excess of a step is divided: the ruled and vacant time of each party, and its
-// other time, with officers merged into their units.
-func (r *Row) Weights() (unusable, usable Charges) {
+// Weights returns the time by which the excess of a step is divided: the ruled and vacant time of each party, its other
+// time before the case was passed on, and the remainder. Only that has officers merged into their units.
+func (r *Row) Weights() (unusable, passed, kept Charges) {
 	for _, span := range r.Spans {
-		if span.Reason == Ruled || span.Reason == Vacant {
+		switch {
+		case span.Reason == Ruled || span.Reason == Vacant:
 			unusable.Add(span.Party, span.Time)
-		} else {
-			usable.Add(span.Party.WithoutOfficer(), span.Time)
+		case span.isPassedOn:
+			passed.Add(span.Party, span.Time)
+		default:
+			kept.Add(span.Party.WithoutOfficer(), span.Time)
 		}
 	}
-	return unusable, usable
+	return unusable, passed, kept
 }
 
-// chargeOfficers moves to each officer what they held, in one visit, beyond the whole allowance. The unit's part always
-// covers that. The remainder stays with the unit, whose head decides who gets a case and when.
-func (r *Row) chargeOfficers() {
-	// Collect the holdings, and each visit once. They are recorded even if a ruling covers the time, or there is no limit.
-	var visits []*Visit
+// TimeOf returns the time of a party in the row, before the case was passed on and otherwise.
+func (r *Row) TimeOf(party Party) (passed, kept time.Duration) {
+	for _, span := range r.Spans {
+		switch {
+		case span.Party != party:
+		case span.isPassedOn:
+			passed += span.Time
+		default:
+			kept += span.Time
+		}
+	}
+	return passed, kept
+}
+
+// addHoldings gives the visits their holdings, with the excess that officers have for passing the case on.
+func (r *Row) addHoldings() {
+	// An officer's earliest hours are the uncharged ones, as they are without a pass.
+	uncharged := map[Party]time.Duration{}
+	for _, charge := range r.Charges {
+		passed, _ := r.TimeOf(charge.Party)
+		uncharged[charge.Party] = passed - charge.Time
+	}
+
 	for _, span := range r.Spans {
 		if span.Unruled.Reason != Held {
 			continue
 		}
-		if len(span.Visit.Holdings) == 0 {
-			visits = append(visits, span.Visit)
+		holding := span.holding()
+		holding.Until = span.To
+		if span.Reason == Ruled { // the officer has the holding, but not its time
+			continue
 		}
-		span.Visit.addHeld(span)
-	}
-	if !r.HasAllowance { // nothing can be exceeded, although Allowed is zero
-		return
-	}
 
-	for _, visit := range visits {
-		for i := range visit.Holdings {
-			holding := &visit.Holdings[i]
-			holding.Excess = max(holding.Held-r.Allowed, 0)
-			r.Charges.Add(holding.Officer, holding.Excess)
-			r.Charges.Add(holding.Officer.WithoutOfficer(), -holding.Excess)
+		holding.Held += span.Time
+		if left, isCharged := uncharged[span.Party]; isCharged && span.isPassedOn {
+			holding.Excess += max(span.Time-left, 0)
+			uncharged[span.Party] = max(left-span.Time, 0)
 		}
 	}
 }
 
-// addHeld adds a span in which an officer held the case. If it is ruled, the officer has a Holding but not its time.
-func (v *Visit) addHeld(span *Span) {
-	officer := span.Unruled.Party
-	i := slices.IndexFunc(v.Holdings, func(h Holding) bool { return h.Officer == officer })
-	if i < 0 {
-		i = len(v.Holdings)
-		v.Holdings = append(v.Holdings, Holding{Officer: officer})
-	}
+// chargeOfficers moves to each officer what they held beyond the whole allowance, in all visits since the last pass.
+// The unit's part always covers that. The remainder stays with the unit, whose head decides who gets a case and when.
+func (r *Row) chargeOfficers() {
+	held := map[Party]time.Duration{}
+	for i, span := range r.Spans {
+		isNextVisit := i > 0 && span.Visit != r.Spans[i-1].Visit
+		if isNextVisit && span.Visit.wasShownWholeLimit {
+			clear(held)
+		}
+		if span.Reason != Held || span.isPassedOn {
+			continue
+		}
 
-	v.Holdings[i].Until = span.To
-	if span.Reason == Held {
-		v.Holdings[i].Held += span.Time
+		held[span.Party] += span.Time
+		excess := min(max(held[span.Party]-r.Allowed, 0), span.Time)
+		span.holding().Excess += excess
+		r.Charges.Add(span.Party, excess)
+		r.Charges.Add(span.Party.WithoutOfficer(), -excess)
 	}
+}
+
+// holding returns the holding to which an officer's span belongs, and adds it to the visit if need be.
+func (s *Span) holding() *Holding {
+	visit, officer := s.Visit, s.Unruled.Party
+	i := slices.IndexFunc(visit.Holdings, func(h Holding) bool { return h.Officer == officer })
+	if i < 0 {
+		i = len(visit.Holdings)
+		visit.Holdings = append(visit.Holdings, Holding{Officer: officer})
+	}
+	return &visit.Holdings[i]
 }
 
 // startOfExcess returns, to the minute, the instant after which the time of a row is excess, or zero if it has none.

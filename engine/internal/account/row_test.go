@@ -63,16 +63,42 @@ func TestAVacancyTakesTheExcessFirstAndBelongsToTheUnitAbove(t *testing.T) {
 	})
 }
 
-func TestAForwardRenewsNothing(t *testing.T) {
-	w := newWard(t, licence, wardFile)
-	w.play(reachesBinh + `
-		49 binh forward unit=works reason
-		49 hai claim
-		64`)
-	// The excess of 28 is divided as 45 to 15.
-	w.want(`
-		check 4/8
-		examine 60/32: binh 13, land 8, works 7`)
+// Binh gets the case at hour 4, and An is his head.
+func TestTheTimeBeforeAPassTakesTheExcessFirst(t *testing.T) {
+	const forward = "34 binh forward unit=works reason\n"
+
+	for _, c := range []struct{ name, story, want string }{
+		{"a forward in the last hours", forward + "34 hai claim\n54", "50/32: binh 18"},
+		{"a slow receiver", forward + "36 hai claim\n74", "70/32: binh 30, hai 6, works 2"},
+		{"two forwards", forward + "44 hai forward unit=land reason\n52", "48/32: binh 12, works 4"},
+		{"a ruling", forward + "54 chair rule from=44 to=54 reason", "50/32: binh 8, excused 10"},
+		{"a forward that is taken back", forward + "34 binh take_back\n34 an assign officer=cuc\n54", "50/32: land 18"},
+		{"a release", "34 binh release\n34 cuc claim\n54", "50/32: binh 18"},
+		{"a release by the head", "34 an release\n34 cuc claim\n54", "50/32: land 18"},
+		{"the head's own case", "4 an assign officer=an\n34 an assign officer=cuc\n54", "50/32: an 18"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			w := newWard(t, licence, wardFile)
+			w.play(reachesBinh + "\n" + c.story)
+			w.want("check 4/8\nexamine " + c.want)
+		})
+	}
+}
+
+// Binh holds the case for 28, 20 and 20 hours of 32. After his release, Cuc takes 6 more.
+func TestAnOfficersExcessLiesInTheirLastVisits(t *testing.T) {
+	for ending, want := range map[string]string{"72": "0\n16\n20", "72 binh release\n78 cuc submit": "2\n20\n20"} {
+		w := newWard(t, licence, wardFile)
+		w.play(reachesBinh + "\n32 binh submit\n32 chair back reason\n52 binh submit\n52 chair back reason\n" + ending)
+
+		var got []string
+		for _, visit := range account.Of(w.history()).Visits {
+			if visit.Step == "examine" {
+				got = append(got, hours(visit.Holdings[0].Excess))
+			}
+		}
+		wantLines(t, got, want)
+	}
 }
 
 func TestAnExtensionAddsToTheAllowance(t *testing.T) {
@@ -253,7 +279,7 @@ func TestRulings(t *testing.T) {
 func TestFiguresGiveEachPartyItsFractionOfACaseAndOfAStep(t *testing.T) {
 	w := newWard(t, licence, wardFile)
 	w.play(reachesBinh + `
-		49 binh forward unit=works reason
+		25 binh forward unit=works reason
 		64 hai refer
 		100 hai assessed
 		101 chair refuse reason`)

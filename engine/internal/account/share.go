@@ -161,17 +161,16 @@ func (a *Account) nextToBeCharged() Party {
 		return Party{Kind: ProcedureParty}
 	}
 
-	// As in Row.charge, ruled and vacant time takes the excess first. After that, an officer is charged only if they
-	// have held the case for the whole allowance in this visit, and otherwise their unit is.
-	for _, earlier := range row.Spans {
-		if earlier.Time > 0 && (earlier.Reason == Ruled || earlier.Reason == Vacant) {
-			return earlier.Party
-		}
-	}
-	for _, holding := range span.Visit.Holdings {
-		if holding.Officer == span.Party && holding.Held >= row.Allowed {
-			return span.Party
-		}
+	// The order is that of Row.charge.
+	unusable, passed, _ := row.Weights()
+	_, held := row.TimeOf(span.Party)
+	switch {
+	case len(unusable) > 0:
+		return unusable[0].Party
+	case len(passed) > 0:
+		return slices.MaxFunc(passed, func(x, y Charge) int { return cmp.Compare(x.Time, y.Time) }).Party
+	case held >= row.Allowed:
+		return span.Party
 	}
 	return span.Party.WithoutOfficer()
 }

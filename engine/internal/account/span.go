@@ -37,6 +37,9 @@ type Span struct {
 	// Unruled is the Attribution without any ruling. Ruling is the entry of the ruling that applies, or nil.
 	Unruled Attribution
 	Ruling  *casefile.Entry
+
+	// isPassedOn reports that the span lies before the last forward or release in its step.
+	isPassedOn bool
 }
 
 // Attribution says why the time of a span went by, and whose it is.

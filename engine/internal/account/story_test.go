@@ -79,10 +79,10 @@ func TestALateCaseIsSharedByThoseWhoCausedIt(t *testing.T) {
 			87 chair sign
 			91 kim issue`, `
 			check 4/8
-			examine 68/32: land 36
+			examine 68/32: binh 36
 			sign 15/16
 			stamp 4/8
-			late 3: land 36 (100%)`,
+			late 3: binh 36 (100%)`,
 		},
 		{"an illness is excused", reachesBinh + `
 			88 binh submit

@@ -46,6 +46,8 @@ type Visit struct {
 	// isDated reports that the visit lasts until a date, and isOffClock that the total does not run during it. Neither
 	// is set under rules edition 4.
 	isDated, isOffClock bool
+	// wasShownWholeLimit is set under rules edition 4. An officer who kept to that limit is not charged by name.
+	wasShownWholeLimit bool
 	// splitAt is set if the visit is the remainder of a step, and so is allowed only the time from then until Due. It is
 	// when the parent granted more time to an overdue step, or when a head recalled the step from another office.
 	splitAt time.Time
@@ -62,7 +64,7 @@ type Visit struct {
 // Holding is the time for which one officer held a case in one visit.
 type Holding struct {
 	Officer Party
-	// Held leaves out leave and ruled time. Excess is the part of it beyond the whole allowance of the row.
+	// Held leaves out leave and ruled time. Excess is the part of it that the row charges to the officer.
 	Held, Excess time.Duration
 	// Until is the end of the officer's last span.
 	Until time.Time
@@ -105,6 +107,8 @@ func (r *recorder) visitOf(m *procedure.Machine, c *casefile.Case) *Visit {
 			visit.splitAt = recallOf(r.history, key.recalled)
 		} else if r.history.Entries[c.Seq-1].Rules > casefile.FirstRulesEdition {
 			r.followTimer(visit, c)
+		} else {
+			visit.wasShownWholeLimit = true
 		}
 		r.ownVisits[key] = visit
 		r.visits = append(r.visits, visit)

@@ -1,8 +1,6 @@
 package behaviour
 
 import (
-	"fmt"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -58,15 +56,6 @@ func (f filer) file(c *City, at time.Time) view.CaseDetail {
 	return c.CaseOf("ward", opened.Case)
 }
 
-// refilingMessage returns the message of a case's finding refiled, or "".
-func refilingMessage(c view.CaseDetail) string {
-	i := slices.IndexFunc(c.Findings, func(f view.Finding) bool { return f.Indicator == "refiled" })
-	if i < 0 {
-		return ""
-	}
-	return c.Findings[i].Message
-}
-
 func TestDuplicatesAndRefilingRecogniseTheSameApplicant(t *testing.T) {
 	const tu, mo, one, other = "Hà Văn Tư", "Lý Thị Mơ", "001090012345", "001090054321"
 	for _, x := range []struct {
@@ -90,44 +79,21 @@ func TestDuplicatesAndRefilingRecogniseTheSameApplicant(t *testing.T) {
 			Must(t, err)
 			c.MustDo(first.ID, "withdraw", "an", march(6, 16))
 			second := x.second.file(c, march(9, 9))
-			message := refilingMessage(second)
-			if (len(duplicates) > 0) != x.isSame || (message != "") != x.isSame {
-				t.Errorf("duplicates %q, finding %q", duplicates, message)
+			if (len(duplicates) > 0) != x.isSame {
+				t.Errorf("duplicates %q", duplicates)
 			}
-			if isByName := x.isSame && !x.follows; strings.Contains(message, "name alone") != isByName {
-				t.Errorf("matched by name: %v, but the finding says %q", isByName, message)
+			if p := c.Row("ward", second.ID).Predecessor; (p.Seq > 0) != x.follows {
+				t.Errorf("the predecessor is %+v", p)
 			}
 			isFollowed := len(c.CaseOf("ward", first.ID).Followers) > 0
 			if isFollowed != x.follows || second.Recognised != x.follows || second.Received.Equal(Monday) != x.follows {
 				t.Errorf("followed %v, recognised %v, received %v", isFollowed, second.Recognised, second.Received)
 			}
-			if again := refilingMessage(x.second.file(c, march(9, 10))); again != "" {
-				t.Errorf("one withdrawal gave a second finding: %s", again)
+			if x.second.file(c, march(9, 10)).Recognised {
+				t.Error("one withdrawal is continued twice")
 			}
 			c.CheckAudit()
 		})
-	}
-}
-
-func TestTheRecentCaseOfACommonNameIsFound(t *testing.T) {
-	c := CityRunning(t, permitWithNumber)
-	for range 200 { // a search for «Hà Văn Tư» finds these first
-		_, err := c.OpenCase(t.Context(), filer{name: "Hà Văn Tư"}.opening())
-		Must(t, err)
-	}
-	for i, isSummarised := range []bool{false, true} {
-		o := filer{name: "Hà Văn Tư"}.opening()
-		o.ID = fmt.Sprintf("ffffffff-ffff-4fff-bfff-fffffffffff%d", i)
-		earlier, err := c.OpenCase(t.Context(), o)
-		Must(t, err)
-		c.MustDo(earlier.Case, "withdraw", "an", march(2, 14+i))
-		if isSummarised {
-			Must(t, c.RunOnce(t.Context()))
-		}
-		again := filer{name: "Hà Văn Tư"}.file(c, march(2, 14+i))
-		if got := c.Row("ward", again.ID).Predecessor.Namesake; got != earlier.Case {
-			t.Errorf("summarised %v: matched %q, want %s", isSummarised, got, earlier.Case)
-		}
 	}
 }
 

@@ -277,7 +277,7 @@ func (p *probed) questions() []question {
 			return report.For(c).Inspect(ctx, report.InspectionQuery{Finding: "idle"})
 		}},
 		{"Inspect, between two units", 0, func(ctx ctx, c client, _ string) (any, error) {
-			return report.For(c).Inspect(ctx, report.InspectionQuery{Between: [2]string{"desk", "office"}, Designed: true})
+			return report.For(c).Inspect(ctx, report.InspectionQuery{Between: [2]string{"desk", "office"}})
 		}},
 		{"Procedure, its figures", 0, func(ctx ctx, c client, _ string) (any, error) {
 			return report.For(c).Procedure(ctx, "permit", "")

@@ -267,18 +267,16 @@ func (w *erring) checkTime(id string) {
 }
 
 // checkDues checks what each correction of a case did to its timers, and counts the corrections.
-func (w *erring) checkDues(id string, doc *report.DistrictReport, seen map[string]int) {
-	isReported := func(indicator string, seq int64) bool {
-		return slices.ContainsFunc(doc.Findings, func(f report.CaseFinding) bool {
-			return f.Case == id && f.Indicator == indicator && slices.Contains(f.Entries, seq)
-		})
-	}
+func (w *erring) checkDues(id string, seen map[string]int) {
 	c, open := &casefile.Case{}, &casefile.Case{} // open is the case when it last was so
+	var ledger casefile.PromiseLedger
 	for _, e := range w.Entries("ward", id) {
-		if !c.Ended() {
+		wasEnded := c.Ended()
+		if !wasEnded {
 			open = c.Clone()
 		}
 		w.must(casefile.Apply(c, &e))
+		ledger.Step(c, &e)
 		x := e.Correction
 		if x == nil {
 			continue
@@ -289,16 +287,12 @@ func (w *erring) checkDues(id string, doc *report.DistrictReport, seen map[strin
 		if !e.Kind.IsAnnotation() {
 			w.carriedOut++
 		}
-		undoesHandOver := e.To == "collect" && e.TakesBack > 0 && w.Entries("ward", id)[e.TakesBack-1].ByOfficer()
-		if e.Kind == casefile.Reopened && !undoesHandOver && !isReported("refiled", e.Seq) {
-			w.r.Fatalf("%s: the reopening %d is not reported", id, e.Seq)
-		}
 		isConfirmed := x.Request > 0 && e.Actor != x.By && slices.Contains([]string{"an", "chi", "tam"}, e.Actor) || x.Alone && e.Actor == "tam"
 		if !isConfirmed && !e.Kind.IsAnnotation() && e.Kind != casefile.Corrected {
 			w.r.Fatalf("%s: no head confirmed entry %d", id, e.Seq)
 		}
-		if e.PostponesReceipt() && e.AllowsMoreTime() && !isReported("due-moved", e.Seq) {
-			w.r.Fatalf("%s: the later receipt %d is not reported", id, e.Seq)
+		if !wasEnded && hidesLaterDue(&ledger, &e, open, c) {
+			w.r.Fatalf("%s: the later due of entry %d is not deducted", id, e.Seq)
 		}
 		if c.Ended() || slices.ContainsFunc(w.Entries("ward", id)[open.Seq:e.Seq], postponesReceipt) {
 			continue
@@ -312,13 +306,28 @@ func (w *erring) checkDues(id string, doc *report.DistrictReport, seen map[strin
 				w.r.Fatalf("%s: entry %d moves the first due of %s from %v to %v", id, e.Seq, name, was.FirstDue, is.FirstDue)
 			case was.Expired && (isLater || !is.Expired):
 				w.r.Fatalf("%s: entry %d gives the expired %s more time", id, e.Seq, name)
-			case isLater && (e.Kind != casefile.Corrected || !isConfirmed || !isReported("due-moved", e.Seq)):
-				w.r.Fatalf("%s: entry %d moves the due of %s later, unconfirmed or unreported", id, e.Seq, name)
+			case isLater && (e.Kind != casefile.Corrected || !isConfirmed):
+				w.r.Fatalf("%s: entry %d moves the due of %s later, unconfirmed", id, e.Seq, name)
 			case isLater:
 				seen["later due"]++
 			}
 		}
 	}
+}
+
+// hidesLaterDue reports whether an entry has postponed the legal date without a deduction on the office's word.
+func hidesLaterDue(ledger *casefile.PromiseLedger, e *casefile.Entry, before, after *casefile.Case) bool {
+	was, is := before.Timer("legal"), after.Timer("legal")
+	if was == nil || is == nil || was.Due.IsZero() || !is.Due.After(was.Due) {
+		return false
+	}
+
+	isOfEntry := func(d casefile.Deduction) bool {
+		return d.Entry == e.Seq && d.To.Equal(is.Due) && d.VouchedBy == casefile.VouchedByOffice
+	}
+	return !slices.ContainsFunc(ledger.Promises, func(p casefile.FirstPromise) bool {
+		return slices.ContainsFunc(p.Deductions, isOfEntry)
+	})
 }
 
 // checkListed checks that the lists and the report agree with the rows on which cases are open.
@@ -369,7 +378,7 @@ func TestCorrectionsHideNothing(t *testing.T) {
 		report := w.report()
 		for _, id := range w.cases {
 			w.checkTime(id)
-			w.checkDues(id, &report, seen)
+			w.checkDues(id, seen)
 		}
 		w.checkListed(&report)
 		if _, counted := w.lateness(); counted != w.carriedOut {

@@ -120,24 +120,24 @@ func TestAReplacementIsReceivedWhenTheVoidedCaseWas(t *testing.T) {
 }
 
 // The closure moves the due date from 6 to 9 March. A size of 9 selects a limit that is four days longer.
-func TestTheAuditTellsALateClosureFromALongerLimit(t *testing.T) {
+func TestTheAuditListsAReplacementThatNeededMoreTime(t *testing.T) {
 	for _, x := range []struct {
-		size, signed int
-		isListed     bool
-	}{{3, 9, false}, {9, 10, true}} {
+		size, signed       int
+		isClosed, isListed bool
+	}{{9, 6, false, false}, {9, 10, false, true}, {3, 9, true, true}, {9, 10, true, true}} {
 		c := licenceCity(t)
 		o := openLicence(x.size, march(4, 9))
 		o.Follows = newLicence(c)
 		voidLicence(c, o.Follows, march(4, 9))
 		opened, err := c.OpenCase(t.Context(), o)
 		Must(t, err)
-		c.Load(licenceWard("office", ", em: [boss]", []string{`{date: "2026-03-03", title: Bão | Storm}`}))
+		if x.isClosed {
+			c.Load(licenceWard("office", ", em: [boss]", []string{`{date: "2026-03-03", title: Bão | Storm}`}))
+		}
 		c.MustDo(opened.Case, "sign", "chi", march(x.signed, 9))
-		verdict, err := audit.Store(t.Context(), c.Store, nil)
-		Must(t, err)
-		isListed := slices.ContainsFunc(verdict.Findings, func(f view.AuditFinding) bool { return f.Check == view.CheckRefiling })
-		if !verdict.OK || isListed != x.isListed {
-			t.Errorf("%+v: audit.Store says %q and finds %+v; want OK, and the refiling listed: %t", x, verdict.Verdict.EN, verdict.Findings, x.isListed)
+
+		if listed := listedUnder(c, view.CheckPromise); slices.Contains(listed, opened.Number) != x.isListed {
+			t.Errorf("%+v: the audit lists %q, and the replacement is %s", x, listed, opened.Number)
 		}
 	}
 }

@@ -215,8 +215,8 @@ func TestRelativesOfATakenInCaseStayHidden(t *testing.T) {
 	byOperator.Actor = "near:an"
 	again, err := d.OpenCase(t.Context(), byOperator)
 	testcity.Must(t, err)
-	if follows := again.RawEntry.Opening.Follows; follows != "" {
-		t.Errorf("a case that the desk opens follows %s", follows)
+	if follows := again.RawEntry.Opening.Follows; follows != withdrawn.Case {
+		t.Errorf("a refiling that the desk has recorded follows %q", follows)
 	}
 	testcity.Must(t, d.send("ward", "an", again.Case, "withdraw"))
 	follower := licenceFor("Minh")
@@ -233,7 +233,7 @@ func TestRelativesOfATakenInCaseStayHidden(t *testing.T) {
 		testcity.Must(t, err)
 		shown, err := json.Marshal(c)
 		testcity.Must(t, err)
-		for _, other := range []engine.Result{withdrawn, original, followed} {
+		for _, other := range []engine.Result{original, followed} {
 			if strings.Contains(string(shown), other.Number) || strings.Contains(string(shown), other.Case) {
 				t.Errorf("case %s tells the desk of %s", c.Number, other.Number)
 			}

@@ -183,8 +183,8 @@ func TestARefusalIsSignedSealedAndHandedOver(t *testing.T) {
 	}
 	c.do("dao", casefile.EventReopen, because)
 	v = c.do("an", casefile.EventConfirm, engine.Command{})
-	if v.State != "collect_refusal" || !testcity.Deref(v.Decided).Equal(decided) || v.HandedOver != nil || len(c.found("refiled")) > 0 {
-		t.Errorf("after the undo: %s, decided %v, handed over %v, findings %+v", v.State, v.Decided, v.HandedOver, c.found("refiled"))
+	if v.State != "collect_refusal" || !testcity.Deref(v.Decided).Equal(decided) || v.HandedOver != nil {
+		t.Errorf("after the undo: %s, decided %v, handed over %v", v.State, v.Decided, v.HandedOver)
 	}
 	c.CheckAudit()
 }

@@ -1,7 +1,6 @@
 package behaviour
 
 import (
-	"slices"
 	"testing"
 	"time"
 
@@ -12,7 +11,6 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/record"
 	. "github.com/motcua/motcua/engine/internal/testcity"
-	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -143,43 +141,11 @@ func TestAnApplicantIsRecognisedByTheOldNameAndTheCorrectedOne(t *testing.T) {
 		o.Applicant, o.Input["name"] = name, name
 		second, err := c.OpenCase(t.Context(), o)
 		Must(t, err)
-		if isSame {
-			wantBlame(c, second.Case, "refiled held desk")
-		} else {
-			wantBlame(c, second.Case)
+		if follows := c.CaseOf("ward", second.Case).Follows; (follows != nil) != isSame {
+			t.Errorf("the case of %s follows %v", name, follows)
 		}
 		c.CheckAudit()
 	}
-}
-
-// The case, the report and the officer's work list agree on whether a late void stands.
-func TestALateVoidIsFoundUntilACaseReplacesIt(t *testing.T) {
-	c := licenceCity(t)
-	id := newLicence(c)
-	check := func(want bool) {
-		t.Helper()
-		Must(t, c.Engine.RunOnce(t.Context()))
-		doc, err := report.For(c.Client).Report(t.Context(), report.ReportQuery{})
-		Must(t, err)
-		listed, err := c.Cases(t.Context(), engine.Query{Mine: "binh", Ended: true})
-		Must(t, err)
-		inReport := slices.ContainsFunc(doc.Districts[0].Findings, func(f report.CaseFinding) bool { return f.Indicator == "clock-stopped" })
-		if inReport != want || len(listed.Cases) > 0 != want {
-			t.Errorf("in the report: %v; listed: %d; want %v", inReport, len(listed.Cases), want)
-		}
-	}
-	c.MustDo(id, engine.Claim, "em", march(2, 10))
-	expect(c, "", id, because(engine.Void, "binh", march(4, 16)))
-	c.MustDo(id, engine.Confirm, "chi", march(4, 16))
-	wantBlame(c, id, "clock-stopped held desk")
-	check(true)
-
-	o := openLicence(3, march(5, 9))
-	o.Follows = id
-	_, err := c.OpenCase(t.Context(), o)
-	Must(t, err)
-	wantBlame(c, id)
-	check(false)
 }
 
 func TestARetryGetsItsAnswerAfterTheFollowedCaseOfAnotherApplicantIsVoided(t *testing.T) {

@@ -272,8 +272,8 @@ func isMigrationListed(c *City, number string, from, to int) bool {
 	verdict, err := audit.Store(c.T.Context(), c.Store, nil)
 	Must(c.T, err)
 	return slices.ContainsFunc(verdict.Findings, func(f view.AuditFinding) bool {
-		isRelief := strings.Contains(f.Message.EN, fmt.Sprintf("from version %d to %d, so that less time is charged", from, to))
-		return f.Check == view.CheckMigration && isRelief && slices.Contains(f.Cases, number)
+		isNamed := strings.Contains(f.Message.EN, fmt.Sprintf("from version %d to %d, ", from, to))
+		return f.Check == view.CheckMigration && isNamed && slices.Contains(f.Cases, number)
 	})
 }
 
@@ -338,7 +338,7 @@ func checkEverythingReads(c *City) {
 	t, ctx := c.T, c.T.Context()
 	Must(t, c.RunOnce(ctx))
 	c.CheckAudit()
-	c.WardReport(report.ReportQuery{Designed: true})
+	c.WardReport(report.ReportQuery{})
 	_, err := report.For(c.Client).WorkLog(ctx, "chi", "2026-03")
 	Must(t, err)
 	_, err = c.Feed(ctx, view.FeedID{}, 10_000)
@@ -612,28 +612,7 @@ func TestTheAuditNamesAMigrationThatGivesARenamedStepMoreTime(t *testing.T) {
 	}
 }
 
-func TestAStepThatTheOperatorWaivedGoesToTheHighestHead(t *testing.T) {
-	c := CityRunning(t, ProcedureTexts["permit"])
-	c.Open("")
-	amend(c, 2, "no signing")
-	m := migration(1, 2, true)
-	m.States = map[string]string{"sign": ""}
-	Must(t, ErrOf(c.Migrate(t.Context(), m)))
-	for _, source := range []string{"journal", "summary"} {
-		for officer, want := range map[string]int{"an": 1, "dung": 0, "binh": 0} {
-			client := c.Engine.As(engine.Identity{District: "ward", Officer: officer})
-			found, err := client.Cases(t.Context(), engine.Query{Report: view.ReportFilter{FollowUp: true}})
-			Must(t, err)
-			if len(found.Cases) != want {
-				t.Errorf("by the %s, %s has %d cases to follow up, want %d", source, officer, len(found.Cases), want)
-			}
-		}
-		Must(t, c.RunOnce(t.Context()))
-	}
-	checkEverythingReads(c)
-}
-
-func TestAWaivedStepIsAFinding(t *testing.T) {
+func TestAWaivedStepIsListedByTheAudit(t *testing.T) {
 	for _, x := range []struct {
 		amendments, moves, want string
 	}{
@@ -659,13 +638,8 @@ func TestAWaivedStepIsAFinding(t *testing.T) {
 		if Must(t, err); !strings.Contains(render.Text(doc, "en"), x.want) {
 			t.Errorf("%s, after %q: no %q in\n%s", x.amendments, x.moves, x.want, render.Text(doc, "en"))
 		}
-		shown := c.CaseOf("ward", id)
-		i := slices.IndexFunc(shown.Findings, func(f view.Finding) bool { return f.Indicator == "waived-step" })
-		if i >= 0 != strings.Contains(x.want, "waived") || i >= 0 && (shown.Findings[i].Parties[0].Officer != "gam" || !strings.Contains(shown.Findings[i].Message, "«Sign»")) {
-			t.Errorf("%s, after %q:\n%s", x.amendments, x.moves, render.Text(shown, "en"))
-		}
 		v, err := audit.Store(t.Context(), c.Store, nil)
-		if Must(t, err); i >= 0 != strings.Contains(render.Text(v, "en"), "by «gam»: migrated «permit» from version 1 to 2, and waived the step «sign»; cases: 1") {
+		if Must(t, err); strings.Contains(x.want, "waived") != strings.Contains(render.Text(v, "en"), "by «gam»: migrated «permit» from version 1 to 2, and waived the step «sign»; cases: 1") {
 			t.Errorf("%s, after %q:\n%s", x.amendments, x.moves, render.Text(v, "en"))
 		}
 		checkEverythingReads(c)

@@ -195,6 +195,15 @@ func TestCitusServesTheWardsBesideAWorkerThatIsDown(t *testing.T) {
 }
 
 func TestCitusDeliversStepsOnceWhileEitherWorkerIsDown(t *testing.T) {
+	checkStepsThroughOutages(districtsOnTwoWorkers(t))
+}
+
+func TestCitusTransfersACaseBetweenWorkers(t *testing.T) {
+	checkTransfersThroughAnOutage(districtsOnTwoWorkers(t))
+}
+
+// districtsOnTwoWorkers returns a running city on Citus, a district of each worker, and a way to take either down.
+func districtsOnTwoWorkers(t *testing.T) (*City, string, string, func(district string) (restore func())) {
 	cluster := pgtest.OwnCitus(t)
 	c := servedCity(t, cluster.Address("motcua"))
 	var names []string
@@ -217,10 +226,10 @@ func TestCitusDeliversStepsOnceWhileEitherWorkerIsDown(t *testing.T) {
 	}
 
 	workerOf := map[string]*pgtest.Cluster{ward: cluster.Workers[0], office: cluster.Workers[1]}
-	checkStepsThroughOutages(c, ward, office, func(district string) (restore func()) {
+	return c, ward, office, func(district string) (restore func()) {
 		Must(t, workerOf[district].Crash())
 		return func() { Must(t, workerOf[district].Start()) }
-	})
+	}
 }
 
 // freeze stops all processes of a server until the test ends, so that it accepts connections and

@@ -16,7 +16,9 @@ import (
 
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/enginetest/testenv"
+	"github.com/motcua/motcua/engine/internal/record"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/procedures"
@@ -201,7 +203,11 @@ func (s *refencingStore) Commit(ctx context.Context, changes []store.Change) ([]
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for i := range changes {
-		s.written[changes[i].Row.Case], changes[i].Fence = changes[i].Fence, 0
+		// A flag is no part of a sweep, and is guarded by its sequence number alone.
+		if entry, _ := record.DecodeEntry(changes[i].Entries[0]); entry.Kind != casefile.Flagged {
+			s.written[changes[i].Row.Case] = changes[i].Fence
+		}
+		changes[i].Fence = 0
 	}
 	return s.Store.Commit(ctx, changes)
 }

@@ -74,7 +74,7 @@ func TestAWrongResultIsIssuedAgain(t *testing.T) {
 	if !testcity.Deref(v.Settled).Equal(c.now) || !testcity.Deref(v.Decided).Equal(c.now) {
 		t.Errorf("the case was settled %v and decided %v", v.Settled, v.Decided)
 	}
-	if len(v.Findings) != 1 || v.Findings[0].Indicator != "refiled" {
+	if len(v.Findings) > 0 {
 		t.Errorf("the findings are %+v", v.Findings)
 	}
 	c.CheckAudit()
@@ -191,29 +191,6 @@ states:
 	c.do("em", "back", wrongName)
 	signFile("A licence for Hoa")
 	testcity.Must(t, c.seal(engine.Command{}))
-	c.CheckAudit()
-}
-
-func TestAReissueAfterAHandOverIsReportedOnce(t *testing.T) {
-	c := openBees(t, beesFile)
-	c.sign()
-	c.do("em", "seal", engine.Command{})
-	c.do("dao", "give_result", engine.Command{})
-	c.do("dao", engine.Reopen, wrongName)
-	c.do("an", engine.Confirm, engine.Command{})
-	c.do("dao", "reissue", wrongName)
-	if found := c.found("refiled"); len(found) != 1 || !strings.Contains(found[0], "to be issued again") {
-		t.Errorf("the findings are %q", found)
-	}
-
-	// The case has no result now, so this ending is no hand-over, and its reopening is reported too.
-	c.now = c.now.Add(time.Hour)
-	c.do("dao", "withdraw", engine.Command{})
-	c.do("dao", engine.Reopen, wrongName)
-	c.do("binh", engine.Confirm, engine.Command{})
-	if found := c.found("refiled"); len(found) != 2 {
-		t.Errorf("the findings are %q", found)
-	}
 	c.CheckAudit()
 }
 

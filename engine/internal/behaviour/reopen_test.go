@@ -186,7 +186,7 @@ func TestACaseEndedByMistakeIsReopened(t *testing.T) {
 	if v.Values["name"] != "Trần Thị C" {
 		t.Errorf("the correction is lost: %v", v.Values)
 	}
-	wantBlame(c, id, "overdue held desk", "refiled held desk")
+	wantBlame(c, id, "overdue held desk")
 	c.MustDo(id, "sign", "chi", march(9, 10))
 	Must(t, c.Advance(t.Context(), march(10, 9)))
 	report, err := report.For(c.Client).Report(t.Context(), report.ReportQuery{})
@@ -236,10 +236,7 @@ func TestALapseIsCancelledIfTheApplicantCameInTime(t *testing.T) {
 	if got := EntryKinds(c.Entries("ward", id)); !strings.HasSuffix(got, "reopened lifted supplied") {
 		t.Fatalf("journal: %s", got)
 	}
-	wantBlame(c, id, "idle held desk", "refiled held desk")
-	if got := fmt.Sprint(c.CaseOf("ward", id).Findings); !strings.Contains(got, "without any act of an officer, and binh (Desk) had it reopened") {
-		t.Errorf("the finding says: %s", got)
-	}
+	wantBlame(c, id, "idle held desk")
 	c.MustDo(id, "supplied", "binh", march(6, 11))
 	if legal := c.Row("ward", id).DeclaredTimer("legal"); len(legal.Pauses) != 1 || !legal.Pauses[0].To.Equal(march(3, 10)) {
 		t.Errorf("the clock does not run from the stated time: %+v", legal)
@@ -293,7 +290,7 @@ func TestACaseTakenOnPaperCountsFromThen(t *testing.T) {
 	if legal := got.DeclaredTimer("legal"); legal.Due.Day() != 10 || !legal.FirstDue.Equal(legal.Due) || !legal.Expired || !got.Visit.Due.Equal(step) {
 		t.Errorf("recounted: %+v, step %v", legal, got.Visit.Due)
 	}
-	wantBlame(c, id, "due-moved held desk", "overdue held desk")
+	wantBlame(c, id, "overdue held desk")
 	slip, err := c.Slip(t.Context(), engine.SlipQuery{Kind: view.SlipReceipt, Case: id})
 	if Must(t, err); !strings.Contains(slip.Received, "04") || !strings.Contains(slip.Due, "10") {
 		t.Errorf("the receipt says %q, due %q", slip.Received, slip.Due)

@@ -84,7 +84,7 @@ func TestOneCasesFaultStopsNoOther(t *testing.T) {
 		if err := e.RunOnce(t.Context()); !errors.Is(err, engine.ErrCorrupt) {
 			t.Errorf("RunOnce: %v", err)
 		}
-		if got := EntryKinds(c.Entries("ward", sound)); got != "opened expired" {
+		if got := EntryKinds(c.Entries("ward", sound)); got != "opened expired flagged" {
 			t.Errorf("the sound case: %s", got)
 		}
 		ctx, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)

@@ -79,7 +79,7 @@ func TestAnEventNamesTheLoopThatItCloses(t *testing.T) {
 			named = append(named, fmt.Sprint(e.Entry.Seq, " ", f.Indicator))
 		}
 	}
-	if !slices.Contains(named, "7 ping-pong") || slices.ContainsFunc(named, func(s string) bool { return s < "5" }) {
+	if !slices.Equal(named, []string{"7 ping-pong"}) {
 		t.Errorf("the events name %q", named)
 	}
 }

@@ -265,6 +265,7 @@ func TestSummariesOfAnEarlierEditionAreRebuilt(t *testing.T) {
 	if err := c.Advance(t.Context(), Monday.AddDate(0, 0, 40)); err != nil {
 		t.Fatal(err)
 	}
+	Must(t, c.RunOnce(t.Context()))
 	want, _, late := summaries(c)
 	if late != 1 || len(want.Groups[0].Found) == 0 {
 		t.Fatalf("summaries = %+v, want one late case with a finding", want)

@@ -142,6 +142,9 @@ func (x executor) decideAndCommit(
 	if err := checkRuling(limited, tx, cmd); err != nil {
 		return false, err
 	}
+	if err := tx.MarkUnchanged(limited, cmd, sub.private); err != nil {
+		return false, err
+	}
 	if err := x.decide(limited, tx, cmd, sub.now); err != nil {
 		return false, err
 	}

@@ -155,16 +155,15 @@ func (e *Engine) EventOf(ctx context.Context, delivery subscription.Delivery, wi
 			return err
 		}
 
-		// Linking reads other cases, so most deliveries go without it. A late case needs its requests, to tell whose
-		// time the delay was. A replacement is linked even if it is punctual, because its account begins with the time
-		// of the voided case. Predecessor.Receipt is set only for a replacement.
-		if h.Case.HasMissedLimit() || !h.Case.Predecessor.Receipt.IsZero() {
-			if err := e.Node.Cases.Link(ctx, h); err != nil {
-				return err
-			}
+		if err := e.Node.Cases.Link(ctx, h); err != nil {
+			return err
 		}
 
 		event = deliveredEvent(described, entry, &delivery)
+		event.Findings, err = described.NewFindings()
+		if err != nil {
+			return err
+		}
 		event.ParentKey, err = call.ParentKey(ctx, h.Case)
 		return err
 	})
@@ -179,7 +178,6 @@ func deliveredEvent(described *presenter.Case, entry *casefile.Entry, delivery *
 	event := described.Event(entry, delivery.Position)
 	// After a restore another entry may get the same sequence number, but not the same hash.
 	event.ID = fmt.Sprintf("%s_%s_%d_%x", delivery.District, delivery.Case, delivery.Seq, delivery.Hash[:4])
-	event.Findings = described.Proved()
 	event.BeyondCalendar = described.File.BeyondCalendar()
 
 	// The handler may change what it gets, and these slices belong to an entry that is cached.

@@ -7,9 +7,11 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/input"
+	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -77,10 +79,11 @@ func (svc *Service) AddDistrictChoices(
 			}
 
 			if choices == nil {
-				choices, err = svc.districtChoices(ctx, own, lang)
+				choices, err = svc.districtChoices(ctx, own, lang, func(*register.Metadata) bool { return true })
 				if err != nil {
 					return err
 				}
+				choices = append(choices, view.Choice{Value: procedure.OtherDistrict, Title: i18n.T("Somewhere else").In(lang)})
 			}
 			field.Choices = choices
 		}
@@ -88,9 +91,11 @@ func (svc *Service) AddDistrictChoices(
 	return nil
 }
 
-// districtChoices returns the lineage of own and the others of its province, sorted by title, and last "other". It
+// districtChoices returns the lineage of own and the others of its province, if keep accepts them, sorted by title. It
 // omits those that do not answer, and those that only oversee others and so handle no cases.
-func (svc *Service) districtChoices(ctx context.Context, own string, lang i18n.Lang) ([]view.Choice, error) {
+func (svc *Service) districtChoices(
+	ctx context.Context, own string, lang i18n.Lang, keep func(*register.Metadata) bool,
+) ([]view.Choice, error) {
 	lineage, org, err := svc.LineageOf(ctx, own)
 	if err != nil {
 		return nil, err
@@ -104,7 +109,7 @@ func (svc *Service) districtChoices(ctx context.Context, own string, lang i18n.L
 	for _, other := range all {
 		// Two districts that name no province are not of the same one. Such a district can still choose itself.
 		isOfProvince := other.Province != "" && other.Province == org.Province()
-		if (other.District == lineage || isOfProvince) && !other.OnlyOversees {
+		if (other.District == lineage || isOfProvince) && !other.OnlyOversees && keep(other) {
 			title := cmp.Or(other.Title.In(lang), other.District)
 			choices = append(choices, view.Choice{Value: other.District, Title: title})
 		}
@@ -112,5 +117,47 @@ func (svc *Service) districtChoices(ctx context.Context, own string, lang i18n.L
 
 	byTitle := func(a, b view.Choice) int { return strings.Compare(i18n.Fold(a.Title), i18n.Fold(b.Title)) }
 	slices.SortFunc(choices, byTitle)
-	return append(choices, view.Choice{Value: procedure.OtherDistrict, Title: i18n.T("Somewhere else").In(lang)}), nil
+	return choices, nil
+}
+
+// TransferFault says why a case cannot be transferred to a district, or returns the zero Text.
+func (svc *Service) TransferFault(ctx context.Context, file *casefile.Case, to string) (i18n.Text, error) {
+	fault := i18n.T("choose another district of this province that runs this procedure")
+	isOfProvince, err := svc.sharesProvince(ctx, file.District, to)
+	if err != nil {
+		return fault, err
+	}
+	if !isOfProvince {
+		return fault, nil
+	}
+
+	state, err := svc.Register(ctx, to)
+	if err != nil {
+		return fault, err
+	}
+	if !mayReceive(state.Metadata(), file) {
+		return fault, nil
+	}
+	return i18n.Text{}, nil
+}
+
+// AddTransferChoices lists in the form of a transfer the districts that may receive the case.
+func (svc *Service) AddTransferChoices(
+	ctx context.Context, file *casefile.Case, lang i18n.Lang, options []view.Option,
+) (err error) {
+	isReceiver := func(other *register.Metadata) bool { return mayReceive(other, file) }
+	for _, option := range options {
+		if field := option.Form.Field(casefile.DistrictName); field != nil {
+			field.Choices, err = svc.districtChoices(ctx, file.District, lang, isReceiver)
+			return err
+		}
+	}
+	return nil
+}
+
+// mayReceive reports whether a case may be transferred to a district of its province.
+func mayReceive(other *register.Metadata, file *casefile.Case) bool {
+	isOwn := other.District == file.District || slices.Contains(other.Continues, file.District)
+	isClosed := other.HasLeft || other.ContinuedBy != ""
+	return !isOwn && !isClosed && other.Run(file.Procedure).Version != 0
 }

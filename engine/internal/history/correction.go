@@ -46,9 +46,6 @@ func (h *History) CorrectedSupply(e *Entry) (came time.Time) {
 	return came
 }
 
-// TimeGained returns the working time by which an entry postpones a receipt.
-func (e *Entry) TimeGained() time.Duration { return e.DayCalendar.Between(e.Gap.To, e.Gap.From) }
-
 // AtFault returns who entered the case late, for a ReceivedEarlier entry, or who ended it, for a Reopened one. It is
 // zero for a backlog. If no officer ended the case, it is the last holder.
 func (e *Entry) AtFault() casefile.Holder { return e.Gap.Holder }

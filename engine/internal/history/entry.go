@@ -28,14 +28,12 @@ type Entry struct {
 	Settles bool
 	// Reissues is set if the entry withdraws a result that awaited collection, so that work is owed again.
 	Reissues bool
+	// VouchedBy is on whose word the entry rests. It is "" for a blank entry.
+	VouchedBy casefile.Voucher
 	// Route is how the entry passed the case on.
 	Route Route
-	// HasFacts is set if the entry brings a document or a field value, or comes from the
-	// applicant. A reason is not a fact, nor is a value that accompanies a return.
-	HasFacts bool
-	// IsProgress is set if the entry brings facts, a child's answer, a state that the case
-	// has never been in, or work that needs no document. Granting more time is not progress. A
-	// case that circulates without progress has merely been passed around.
+	// IsProgress is set if the entry brings a document, a value, an act of the applicant, a child's answer, a state that
+	// the case has never been in, or work that needs no document. Granting more time is not progress.
 	IsProgress bool
 }
 
@@ -46,13 +44,10 @@ type Route uint8
 const (
 	// Designed is the opening, or a move that the procedure regards as progress.
 	Designed Route = iota
-	// SentBack is a move marked sends_back.
+	// SentBack is a move marked sends_back, or the return of a wrong result.
 	SentBack
 	// Forwarded is a forward to another unit.
 	Forwarded
-	// Corrected is a move marked sends_back out of a review state, where one person checks
-	// another's work (not_by, the four-eyes principle). The return of a wrong result is one too.
-	Corrected
 	// Relieved means that the district took this work away from the unit, as when units are
 	// abolished overnight. The case leaves by the reorganisation itself or by a forward;
 	// nobody passed the buck.
@@ -60,14 +55,10 @@ const (
 )
 
 // IsDetour reports whether the case was passed on or back without advancing.
-func (r Route) IsDetour() bool { return r.IsDeflection() || r == Corrected }
-
-// IsDeflection reports whether the case was passed on or back by somebody who should
-// have worked on it.
-func (r Route) IsDeflection() bool { return r == SentBack || r == Forwarded }
+func (r Route) IsDetour() bool { return r == SentBack || r == Forwarded }
 
 // IsReturn reports whether the move is marked sends_back, or returns a wrong result.
-func (r Route) IsReturn() bool { return r == SentBack || r == Corrected }
+func (r Route) IsReturn() bool { return r == SentBack }
 
 // IsArrival reports whether the entry begins a visit or brings the case to another
 // holder.
@@ -100,14 +91,6 @@ func (e *Entry) RequestsSupplement() bool {
 	return slices.Contains(e.Issued, procedure.SupplementRequest)
 }
 
-// isReview reports whether the purpose of a state is to check the work of colleagues. Another office is no colleague.
-func isReview(s *procedure.State) bool {
-	if s.WaitsFor == procedure.WaitsForAgency {
-		return false
-	}
-	return slices.ContainsFunc(s.Moves, func(m *procedure.Move) bool { return len(m.NotBy) > 0 })
-}
-
 // classify fills in the meaning of an entry that has not been applied yet.
 func (h *History) classify(entry *Entry) {
 	// These entries are no work on the case, so they are no detour and bring no progress.
@@ -128,7 +111,7 @@ func (h *History) classify(entry *Entry) {
 	// An officer at the counter may enter the applicant's move, which then counts as the applicant's own.
 	byApplicant := entry.Actor == casefile.Applicant || entry.For == casefile.Applicant
 	entry.Move = h.moveOf(entry)
-	entry.HasFacts = len(entry.Documents) > 0
+	hasFacts := len(entry.Documents) > 0
 
 	// The other kinds, such as a claim or an expiry, keep the route Designed, and are progress only with a document.
 	switch entry.Kind {
@@ -143,26 +126,26 @@ func (h *History) classify(entry *Entry) {
 	case casefile.Stayed:
 		// A move within a state counts as work even without facts, unless it changes a timer: granting more time is
 		// not in itself progress.
-		entry.HasFacts = entry.HasFacts || byApplicant || len(entry.Data) > 0
+		hasFacts = hasFacts || byApplicant || len(entry.Data) > 0
 		entry.IsProgress = len(entry.TimerChanges) == 0
 	case casefile.Moved:
-		// Package finding looks for returns with no progress between them, so a return is not in itself progress. A
+		// Progress ends a loop, so a return is not in itself progress. A
 		// move that can send the case back therefore gets no credit for its values, such as a note of what is wrong, or
 		// for reaching a new state, as when a third return goes to the head instead.
 		canReturn := false
 		if entry.Move != nil { // nil if the history's version does not define the move, which then counts as designed
-			entry.Route, canReturn = routeOf(h.Machine.State(h.Case.State), entry.Move, entry.Branch)
+			entry.Route, canReturn = routeOf(entry.Move, entry.Branch)
 		}
-		if entry.Reissues { // whoever finds the mistake in a result passes on no work of their own
-			entry.Route = Corrected
+		if entry.Reissues {
+			entry.Route = SentBack
 			canReturn = true
 		}
 		bringsValues := !canReturn && len(entry.Data) > 0
-		entry.HasFacts = entry.HasFacts || byApplicant || bringsValues
+		hasFacts = hasFacts || byApplicant || bringsValues
 		entry.IsProgress = !canReturn && !h.hasVisited(entry.To)
 	}
 
-	entry.IsProgress = entry.IsProgress || entry.HasFacts
+	entry.IsProgress = entry.IsProgress || hasFacts
 }
 
 // isObservedMove reports whether the entry is a move that [History.Observe] has made up for another system's case.
@@ -178,8 +161,7 @@ func classifyObserved(entry *Entry) {
 		entry.Route = SentBack
 	}
 
-	entry.HasFacts = entry.Actor == casefile.Applicant
-	entry.IsProgress = entry.HasFacts
+	entry.IsProgress = entry.Actor == casefile.Applicant
 }
 
 // routeOfForward returns the route of a forward at a time. It is Relieved if the holding unit no longer has the role.
@@ -214,15 +196,12 @@ func (h *History) moveOf(e *Entry) *procedure.Move {
 
 // routeOf returns the route of a move's branch, which is numbered as in casefile.Entry. canReturn is true if any
 // branch of the move sends back, even if the one taken does not (as on a third return).
-func routeOf(state *procedure.State, move *procedure.Move, branch int) (route Route, canReturn bool) {
+func routeOf(move *procedure.Move, branch int) (route Route, canReturn bool) {
 	canReturn = slices.ContainsFunc(move.Branches, func(b procedure.Branch) bool { return b.SendsBack })
 	taken := &move.Branches[max(branch, 1)-1]
 
-	switch {
-	case !taken.SendsBack:
+	if !taken.SendsBack {
 		return Designed, canReturn
-	case isReview(state):
-		return Corrected, true
 	}
 	return SentBack, true
 }
@@ -240,21 +219,19 @@ type Level int
 const (
 	Officers Level = iota
 	Units
-	Divisions
 	NumLevels // the number of levels
 )
 
-// HoldingPeriod is a period in which one officer, unit or division had a case. It ends where the
+// HoldingPeriod is a period in which one officer or unit had a case. It ends where the
 // next period begins.
 type HoldingPeriod struct {
 	// Seq is the entry that began the holding period.
 	Seq int64
 	// At is the instant at which that entry took effect.
 	At time.Time
-	// Holder is the id of the officer, unit or division. Unit is the holding unit, and
-	// UnitLevel its level in the administration, such as "commune". While the case is at another office, Holder and
-	// Unit are that office's casefile.Office.ID at every level, and UnitLevel is "".
-	Holder, Unit, UnitLevel string
+	// Holder is the id of the officer or unit, and Unit is the holding unit. While the case is at another office, both
+	// are that office's casefile.Office.ID at every level.
+	Holder, Unit string
 	// Route is how the case arrived.
 	Route Route
 	// HandoverSeq is the entry that handed the case over. It equals Seq except for an officer
@@ -316,7 +293,6 @@ func (h *History) beginTakeOver(e *Entry) {
 		At:          e.EffectiveAt(),
 		Holder:      e.HeldBy,
 		Unit:        e.Before.Holder.Unit,
-		UnitLevel:   e.Before.Holder.Level,
 		HandoverSeq: e.Seq,
 		ProgressSeq: h.progressSeq,
 	}
@@ -341,10 +317,10 @@ func (h *History) beginHoldingPeriods(entry *Entry) {
 	party := entry.Holder
 	if !party.Office.IsZero() {
 		office := party.Office.ID()
-		party = casefile.Holder{Officer: office, Unit: office, Division: office}
+		party = casefile.Holder{Officer: office, Unit: office}
 	}
 
-	for level, holder := range [NumLevels]string{party.Officer, party.Unit, party.Division} {
+	for level, holder := range [NumLevels]string{party.Officer, party.Unit} {
 		periods := h.HoldingPeriods[level]
 		isUnchanged := len(periods) > 0 && periods[len(periods)-1].Holder == holder
 		// A level has no holder while, for example, the case lies in a pool. The last period then goes on, so an
@@ -358,7 +334,6 @@ func (h *History) beginHoldingPeriods(entry *Entry) {
 			At:          entry.EffectiveAt(),
 			Holder:      holder,
 			Unit:        party.Unit,
-			UnitLevel:   party.Level,
 			Route:       entry.Route,
 			HandoverSeq: entry.Seq,
 			Return:      entry.Handover.ReturnNumber,

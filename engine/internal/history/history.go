@@ -66,6 +66,8 @@ type History struct {
 	progressSeq int64    // the last entry with progress
 	pool        handover // how the case reached its unit, until an officer takes it
 	ancestors   []string // the ids of the cases through which Link has reached this one
+
+	ledger casefile.PromiseLedger
 }
 
 // Of builds the history of a case from its journal, ignoring entries after until. It
@@ -155,7 +157,12 @@ func (h *History) Append(entry *casefile.Entry) error {
 			return err
 		}
 	}
-	return casefile.Apply(h.Case, entry)
+	if err := casefile.Apply(h.Case, entry); err != nil {
+		return err
+	}
+
+	added.VouchedBy = h.ledger.Step(h.Case, entry)
+	return nil
 }
 
 // withdrawsResult reports whether an entry is the move reissue, and takes a settled case back to work.
@@ -166,13 +173,13 @@ func (h *History) withdrawsResult(e *casefile.Entry) bool {
 
 // leavesNoWork reports whether an entry ends the case, or brings it to a state from which no office owes work.
 func (h *History) leavesNoWork(e *casefile.Entry) bool {
-	if !e.Kind.ChangesState() && e.Kind != casefile.Voided {
+	if !e.Kind.ChangesState() && e.Kind != casefile.Voided && e.Kind != casefile.Transferred {
 		return false
 	}
 	if e.Outcome != "" {
 		return true
 	}
-	return h.Machine != nil && settles(h.Machine, e.To, nil)
+	return h.Machine != nil && h.Machine.Settles(e.To)
 }
 
 // migrate switches to the version of a migration that has not been applied yet.
@@ -193,13 +200,14 @@ func (h *History) takeBack(entry *casefile.Entry) error {
 	if err := casefile.Apply(h.Case, entry); err != nil {
 		return err
 	}
+	h.ledger.Step(h.Case, entry)
 	h.Entries = append(h.Entries, Entry{
 		Entry:       entry,
 		Machine:     h.Machine,
 		DayCalendar: h.Register.Calendar(entry.Calendar),
 	})
 
-	// Apply has checked that TakesBack is the last move. Only warnings, expiries and missed targets can have followed
+	// Apply has checked that TakesBack is the last move. Only the entries of passing time can have followed
 	// it, so Recounts and the marks on earlier entries stay right. undone includes the entry that was just added.
 	moveIndex := entry.TakesBack - 1
 	before := h.Entries[moveIndex].Before
@@ -384,41 +392,11 @@ func (h *History) FinalEntry() *Entry {
 	}
 
 	for i := len(h.Entries) - 1; i >= 0; i-- {
-		if e := &h.Entries[i]; e.Kind.ChangesState() {
+		if e := &h.Entries[i]; e.Kind.ChangesState() || e.Kind == casefile.Transferred {
 			return e
 		}
 	}
 	return nil
-}
-
-// settles reports whether no office owes work on a case that reaches a state: the state is final, or it waits for the
-// applicant and no path from it leads to more work for an office, other than by a reissue. seen holds the states on the
-// path so far.
-func settles(m *procedure.Machine, name string, seen []string) bool {
-	state := m.State(name)
-	if state == nil { // a state that the version lacks gives no ground to say that the work is done
-		return false
-	}
-	if state.Final() || slices.Contains(seen, name) { // a cycle adds no work; the state's first visit checks its moves
-		return true
-	}
-	if state.WaitsFor != procedure.WaitsForApplicant {
-		return false
-	}
-
-	seen = append(seen, name)
-	for _, move := range state.Moves {
-		if move.Event == procedure.ReissueEvent { // no work is owed unless somebody finds the result wrong
-			continue
-		}
-		for i := range move.Branches {
-			// A branch without a target leaves the case in this state, where it goes on waiting for the applicant.
-			if to := move.Branches[i].To; to != "" && !settles(m, to, seen) {
-				return false
-			}
-		}
-	}
-	return true
 }
 
 // Observation is one record of a case in another system: a row of its list or an event

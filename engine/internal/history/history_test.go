@@ -119,7 +119,7 @@ func TestAHistoryIsTheFoldOfItsJournal(t *testing.T) {
 			if err := casefile.Apply(c, &entries[i]); err != nil {
 				r.Fatal(err)
 			}
-			for l, who := range []string{c.Holder.Officer, c.Holder.Unit, c.Holder.Division} {
+			for l, who := range []string{c.Holder.Officer, c.Holder.Unit} {
 				if had := last(h.HoldingPeriods[l], int64(i+1)); who != "" && had != who {
 					r.Fatalf("after entry %d %q had it, not %q", i+1, who, had)
 				}
@@ -178,7 +178,7 @@ func TestWhereACaseHasItsResult(t *testing.T) {
 				continue
 			}
 			collect := s.Name == "collect" || s.Name == "collect_refusal" || s.Name == "signing" // as the catalogue calls it
-			if history.Settles(m, s.Name) != collect {
+			if m.Settles(s.Name) != collect {
 				t.Errorf("Settles(%s, %s) = %t, want %t", name, s.Name, !collect, collect)
 			}
 			if collect {

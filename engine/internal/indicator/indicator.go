@@ -18,7 +18,7 @@ type Data struct {
 	Name    string    `json:"name"`    // "standard"
 	Edition string    `json:"edition"` // "2026-12"
 	Title   i18n.Text `json:"title"`
-	// Levels are the administrative levels of units, the lowest first.
+	// Levels has no effect. It remains because the versions of recorded frameworks hash it.
 	Levels []string `json:"levels,omitempty"`
 	Source []string `json:"source,omitempty"`
 	// Manifestations are the kinds of conduct that the authority wants to see, measurable or
@@ -89,7 +89,7 @@ const (
 )
 
 // Fault is an error in a framework. Path is dotted, as in
-// "indicators.ping-pong.with.returns".
+// "indicators.idle.with.after".
 type Fault struct {
 	Path string
 	Text i18n.Text

@@ -29,9 +29,11 @@ var (
 	// Child holds the requests for child cases whose procedure the district does not run yet, under
 	// the id of the child.
 	Child = declare(store.DeferredChildKind, ToAudit, Nobody)
-	// Voided holds the time at which a case was recently voided, under the id of the case. It saves the
-	// check for duplicates from reading every case of a common name.
+	// Voided holds the time at which a case was recently voided, under the id of the case. It saves an
+	// opening from reading every case of a common name.
 	Voided = declare("voided", ToBackup, Nobody)
+	// Successor holds the key of the case that continues a case in another district, under the id of the earlier one.
+	Successor = declare("successor", ToBackup, Nobody)
 	// Keys has one item, under the empty name, which is written before the district opens a case with a key.
 	Keys = declare("keys", ToBackup, Nobody)
 	// Tree holds the hashes of each complete block of the district log, under the index of the block.
@@ -43,6 +45,15 @@ var (
 	// Damage holds, under the empty name in an audit copy, what the original's store had derived wrongly. The copy's
 	// store derives it anew, which would otherwise remove the evidence.
 	Damage = declare("damage", Never, Nobody)
+)
+
+// The tables that link refilings. Their items are kept under the name of a province, which need not be a district.
+var (
+	// Pointer holds an applicant's case that last ended without a result, under an HMAC of applicant and procedure. No
+	// name shows its case, so package txn deletes it, when it expires or the applicant is erased.
+	Pointer = declare("pointer", Never, ErasedByOwner)
+	// PointerKey holds the key of that HMAC, under a random name. If two nodes make one at once, both stay valid.
+	PointerKey = declare("pointer-key", Never, Nobody)
 )
 
 // The tables of subscriptions and webhooks.

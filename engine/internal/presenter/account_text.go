@@ -149,13 +149,17 @@ func (w accountWriter) howRequestsDivide(wait *account.Row) (sentences []string)
 
 // howPartiesDivide names the rules by which the excess of a step was divided, if it had several parties.
 func (w accountWriter) howPartiesDivide(row *account.Row) (sentences []string) {
-	unusable, usable := row.Weights()
-	if len(unusable) > 0 && len(usable) > 0 {
+	unusable, passed, kept := row.Weights()
+	if len(unusable) > 0 && len(passed)+len(kept) > 0 {
 		sentences = append(sentences, w.say("Time under a ruling, or with nobody to do the work, takes the excess first."))
 	}
+	if len(passed) > 0 && row.Excess > unusable.Total() {
+		sentences = append(sentences,
+			w.say("The time before the case was last passed on (%s) takes the excess before later time does.", w.hours(passed.Total())))
+	}
 
-	if len(usable) > 1 && row.Excess > unusable.Total() {
-		weights := joinMapped(usable, "; ", func(weight account.Charge) string {
+	if len(kept) > 1 && row.Excess > unusable.Total()+passed.Total() {
+		weights := joinMapped(kept, "; ", func(weight account.Charge) string {
 			return w.charge(weight).Party.Title + " " + w.hours(weight.Time)
 		})
 		sentences = append(sentences, w.say("The units divide the excess in proportion to their time: %s.", weights))
@@ -199,16 +203,15 @@ func (w accountWriter) whyRequest(wait *account.Row, charge account.Charge) stri
 	return w.say("through request %s", number)
 }
 
-// whyOfficer lists the visits in which an officer held the case for longer than the whole allowance.
+// whyOfficer says for which of their time an officer is charged.
 func (w accountWriter) whyOfficer(row *account.Row, officer account.Party) string {
 	var held []string
-	for _, visit := range visitsOf(row.Spans) {
-		for _, holding := range visit.Holdings {
-			if holding.Officer == officer && holding.Excess > 0 {
-				held = append(held, w.say("held it for %s in one visit, less the %s allowed",
-					w.hours(holding.Held), w.hours(row.Allowed)))
-			}
-		}
+	passed, kept := row.TimeOf(officer)
+	if passed > 0 {
+		held = append(held, w.say("held it for %s before it was passed on", w.hours(passed)))
+	}
+	if kept > row.Allowed {
+		held = append(held, w.say("held it for %s, against the %s allowed", w.hours(kept), w.hours(row.Allowed)))
 	}
 	return strings.Join(held, "; ")
 }

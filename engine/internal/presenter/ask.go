@@ -115,7 +115,7 @@ func (c *Case) LastChange() *casefile.Entry {
 // IsTakenUp reports whether an officer or the office's program has acted on the case, and not taken that back.
 func (c *Case) IsTakenUp() bool {
 	return slices.ContainsFunc(casefile.WithoutTakenBack(c.Entries), func(e casefile.Entry) bool {
-		return e.ByOfficer() || e.Actor == casefile.Program
+		return e.ByOfficer() || e.Actor == casefile.Program || e.OpensSuccessor()
 	})
 }
 

@@ -329,6 +329,7 @@ func emptyDetail(summary view.Case) view.CaseDetail {
 		Documents:         []view.CaseDocument{},
 		Children:          []view.Child{},
 		EarlierObjections: []view.Child{},
+		Trail:             []view.EarlierCase{},
 		Followers:         []string{},
 		Numbers:           map[string]string{},
 		Next:              []view.Option{},
@@ -368,6 +369,7 @@ func (c *Case) Detail() (view.CaseDetail, error) {
 	doc.Findings = c.Findings(doc.Journal)
 	doc.Item = view.ItemOf(doc.Findings)
 
+	doc.Promise = c.firstPromise()
 	doc.Account = c.ownAccount()
 	for _, span := range c.Account().Spans {
 		doc.WorkingMicroseconds += span.Time.Microseconds()
@@ -456,7 +458,7 @@ func DependencyCycles(m *procedure.Machine, cycles []procedure.DependencyCycle, 
 	})
 }
 
-// stages returns the states that the case has entered, in order. A voiding counts as a stage too.
+// stages returns the states that the case has entered, in order. A voiding or a transfer counts as a stage too.
 func (c *Case) stages() []view.Stage {
 	stages := []view.Stage{}
 	for i := range c.History.Entries {
@@ -464,6 +466,8 @@ func (c *Case) stages() []view.Stage {
 			stages = append(stages, view.Stage{State: e.To, Title: c.titleOfTarget(e.Seq, e.To), Since: e.At})
 		} else if e.Kind == casefile.Voided {
 			stages = append(stages, view.Stage{Title: casefile.VoidedTitle.In(c.Lang), Since: e.At})
+		} else if e.Kind == casefile.Transferred {
+			stages = append(stages, view.Stage{Title: casefile.TransferredTitle.In(c.Lang), Since: e.At})
 		}
 	}
 	return stages

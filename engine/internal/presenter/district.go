@@ -39,6 +39,8 @@ type District struct {
 	Names     *Names
 	// Receiver is set by [District.WithReceiver].
 	Receiver *District
+	// TitleOf returns the title of any district. It may be nil, and other districts are then shown by id.
+	TitleOf func(district string) i18n.Text
 }
 
 // WithReceiver returns a copy of d for the cases that the desk of another district took in. The copy also names the

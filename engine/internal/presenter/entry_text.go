@@ -231,7 +231,8 @@ func (c *Case) written(field, text string) string {
 func namesActor(e *casefile.Entry) bool {
 	switch e.Kind {
 	case casefile.Supplied, casefile.ChildEnded, casefile.ChildReopened, casefile.Notified, casefile.NotTaken,
-		casefile.Recomputed, casefile.Reorganised, casefile.Lifted, casefile.Expired, casefile.Warned, casefile.TargetMissed:
+		casefile.Recomputed, casefile.Reorganised, casefile.Lifted, casefile.Flagged,
+		casefile.Expired, casefile.Warned, casefile.TargetMissed:
 		return e.Correction != nil
 	}
 	return !e.IsFromParent()
@@ -239,6 +240,14 @@ func namesActor(e *casefile.Entry) bool {
 
 // action describes what was done, or what happened automatically.
 func (c *Case) action(entry *casefile.Entry) string {
+	switch {
+	case entry.UndoesTransfer():
+		return c.say("the other district could not open the case, so it has come back") + c.heldBy(entry)
+	case entry.OpensSuccessor():
+		number := entry.Opening.Predecessor.Previous().Number
+		return c.say("received by transfer of case %s", number) + " → " + c.titleOfTarget(entry.Seq, entry.To)
+	}
+
 	// Whatever the kind of the entry, its event's title would not say what was corrected.
 	if entry.Correction != nil {
 		return c.correctionAction(entry)
@@ -321,6 +330,8 @@ func (c *Case) action(entry *casefile.Entry) string {
 	case casefile.TakenBack:
 		return event + " (" + view.Citations([]int64{entry.TakesBack}).In(c.Lang) + ")" + c.heldBy(entry)
 
+	case casefile.Flagged:
+		return c.say("flagged for review")
 	case casefile.Lifted:
 		return c.say("cancels entry ") + strconv.FormatInt(entry.Deadline.Lifts, 10)
 	case casefile.Expired, casefile.Warned, casefile.TargetMissed:

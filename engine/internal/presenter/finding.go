@@ -20,7 +20,7 @@ import (
 // Found returns what the history of the case proves, in the order in which it came true.
 func (c *Case) Found() []finding.Finding {
 	if !c.hasFound {
-		c.found = finding.Find(c.Register, c.History, false)
+		c.found = finding.Find(c.Register, c.History)
 		c.hasFound = true
 		if c.Replacement != finding.NotReplaced {
 			c.found = finding.Replaced(c.found)
@@ -63,7 +63,7 @@ func (c *Case) recipientsOf(f *finding.Finding) []string {
 	}
 
 	var units, officers []string
-	for _, party := range f.Answerable() {
+	for _, party := range f.Parties {
 		// An officer who is named without a unit goes to the heads over the first unit of which they are a member.
 		at := slices.IndexFunc(org.Units(), func(u organisation.Unit) bool { return u.HasMember(party.Officer) })
 		if party.Unit == "" && at >= 0 {
@@ -75,15 +75,14 @@ func (c *Case) recipientsOf(f *finding.Finding) []string {
 	return org.HeadsOver(units, officers, c.Now)
 }
 
-// Proved describes the findings whose evidence ends with the last entry. They have no answers yet.
-func (c *Case) Proved() (docs []view.Finding) {
-	found := finding.FindLatest(c.Register, c.History)
-	for i := range found {
-		if found[i].Seq == c.File.Seq {
-			docs = append(docs, c.foundAt(found, i))
-		}
+// NewFindings describes the findings that the last entry brings; see [finding.NewSince]. It leaves out their answers.
+func (c *Case) NewFindings() (docs []view.Finding, err error) {
+	found := c.Found()
+	news, err := finding.NewSince(c.Register, c.History, found, c.Entries[:len(c.Entries)-1])
+	for _, i := range news {
+		docs = append(docs, c.foundAt(found, i))
 	}
-	return docs
+	return docs, err
 }
 
 // foundAt describes one of the findings of the case, without its answers.
@@ -131,7 +130,7 @@ func (d *District) describeFinding(
 	}
 
 	// Another office can neither see nor answer a finding of this district, so it is not asked to.
-	answerable := slices.DeleteFunc(slices.Clone(f.Answerable()), isOtherOffice)
+	answerable := slices.DeleteFunc(slices.Clone(f.Parties), isOtherOffice)
 	doc.Asked = nonNil(mapSlice(answerable, func(p finding.Party) string { return namer.Party(p).In(d.Lang) }))
 	doc.Respondents = mapSlice(answerable, namer.respondent)
 	for _, party := range answerable {
@@ -170,7 +169,6 @@ func newFinding(f *finding.Finding) view.Finding {
 		To:             f.To,
 		WorkingSeconds: f.Lost.Seconds(),
 		Count:          f.Count,
-		Designed:       f.Designed,
 		Timer:          orNull(f.Timer),
 		Entries:        nonNil(f.Cites),
 		Parameters:     ParameterMap(f.Parameters),
@@ -199,14 +197,26 @@ type findingNamer struct {
 // withOffice returns a party with its District and Agency, if it is another office.
 func (n findingNamer) withOffice(p finding.Party) finding.Party {
 	if office, isOffice := casefile.ParseOffice(p.Unit); isOffice && n.machine != nil {
+		p.Agency = cmp.Or(n.districtTitle(p), office.Title(n.machine)).In(n.district.Lang)
 		p.District = office.District
-		p.Agency = office.Title(n.machine).In(n.district.Lang)
 	}
 	return p
 }
 
+// districtTitle returns the title of a party that goes by its district, because the procedure does not name it. It is
+// zero for any other party.
+func (n findingNamer) districtTitle(p finding.Party) i18n.Text {
+	if p.District == "" || n.district.TitleOf == nil {
+		return i18n.Verbatim(p.District)
+	}
+	return n.district.TitleOf(p.District)
+}
+
 // Party returns the title of a unit or of another office, or the display name of an officer.
 func (n findingNamer) Party(p finding.Party) i18n.Text {
+	if p.District != "" {
+		return n.districtTitle(p)
+	}
 	if office, isOffice := casefile.ParseOffice(p.Unit); isOffice && n.machine != nil {
 		return i18n.Verbatim(n.district.officeLabel(office, n.machine, n.history))
 	}

@@ -31,8 +31,8 @@ type Loop struct {
 	Returned int       // the handovers back
 }
 
-// Loop returns the two units between which the case came back most often, among those that a
-// finding of a loop names together. It is zero if there are no such units. It needs History.
+// Loop returns the two units between which the case came back most often, among those that made and
+// received a pass of its loop. It is zero if there are no such units. It needs History.
 func (c *Case) Loop() Loop {
 	var loops []Loop
 	periods := c.History.HoldingPeriods[history.Units]
@@ -41,13 +41,13 @@ func (c *Case) Loop() Loop {
 	}
 
 	// A case also returns to a unit in its ordinary course, as to the desk for the hand-over. So the returns alone do
-	// not make a loop, and a finding must name both units.
+	// not make a loop, and a finding must list a pass between the two.
 	var worst Loop
 	for _, loop := range loops {
-		namesBothUnits := func(f finding.Finding) bool {
-			return finding.IsLoop(f.Indicator) && hasParty(&f, loop.Units[0]) && hasParty(&f, loop.Units[1])
+		listsPass := func(f finding.Finding) bool {
+			return finding.IsLoop(f.Indicator) && hasPassBetween(&f, &loop)
 		}
-		if loop.Returned > worst.Returned && slices.ContainsFunc(c.Found(), namesBothUnits) {
+		if loop.Returned > worst.Returned && slices.ContainsFunc(c.Found(), listsPass) {
 			worst = loop
 			worst.Cases = 1
 			worst.Titles = [2]string{c.PartyTitleAt(loop.Units[0], c.present()), c.PartyTitleAt(loop.Units[1], c.present())}
@@ -56,8 +56,10 @@ func (c *Case) Loop() Loop {
 	return worst
 }
 
-func hasParty(f *finding.Finding, unit string) bool {
-	return slices.ContainsFunc(f.Parties, func(p finding.Party) bool { return p.Unit == unit })
+func hasPassBetween(f *finding.Finding, loop *Loop) bool {
+	return slices.ContainsFunc(f.Passes, func(p finding.Pass) bool {
+		return len(p.To) > 0 && IsBetween(loop, [2]string{p.By.Unit, p.To[0].Unit})
+	})
 }
 
 // IsBetween reports whether a loop is between two units, given in either order.

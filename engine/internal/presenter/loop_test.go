@@ -9,7 +9,7 @@ import (
 func TestOnlyWorkThatCameBackIsALoop(t *testing.T) {
 	for found, want := range map[string]bool{
 		"passed-on": false, "idle overdue": false,
-		"passed-on ping-pong": true, "ping-pong-officers": true, "cycle": true,
+		"passed-on ping-pong": true, "ping-pong-officers": true,
 	} {
 		if got := IsCirculating(store.Group{Found: found}); got != want {
 			t.Errorf("%s: %v", found, got)

@@ -36,6 +36,8 @@ func (c *Case) standingMessage() string {
 	switch {
 	case progress.IsVoided:
 		return c.say("This case was entered in error or twice, and is cancelled. That is not a refusal of your application.")
+	case c.File.IsTransferred():
+		return c.say("Your application has been transferred to another office. You can still follow it with your receipt.")
 	case c.File.Ended():
 		return c.endingMessage()
 	}

@@ -2,6 +2,7 @@ package presenter
 
 import (
 	"cmp"
+	"strings"
 
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
@@ -11,8 +12,6 @@ import (
 // Notice returns the warning for the sender of the command that made an entry, or nil.
 func (c *Case) Notice(e *casefile.Entry) *string {
 	switch e.Kind {
-	case casefile.Erased:
-		return new(c.erasureNotice())
 	case casefile.CorrectionRequested:
 		if heads := c.confirmers(e.At); heads != "" {
 			return new(c.say("Nothing changes until %s confirms", heads))
@@ -23,8 +22,9 @@ func (c *Case) Notice(e *casefile.Entry) *string {
 	return nil
 }
 
-// erasureNotice says which other copies of the data an erasure reaches, and which remain.
-func (c *Case) erasureNotice() string {
+// ErasureNotice says which other copies of the data an erasure reaches, and which remain. districts are the titles of
+// those that hold a transferred copy.
+func (c *Case) ErasureNotice(districts []string) string {
 	var text string
 	if c.File.Parent.Case != "" {
 		text += c.say("The parent case is not changed. ")
@@ -34,6 +34,9 @@ func (c *Case) erasureNotice() string {
 	}
 	if c.File.Follows != "" {
 		text += c.say("The earlier case that this one follows has its own copy; erase that too. ")
+	}
+	if len(districts) > 0 {
+		text += c.say("The case was transferred, so a copy remains at %s; have it erased there too. ", strings.Join(districts, ", "))
 	}
 	return text + c.say("Earlier backups still contain this data; delete or replace them too")
 }

@@ -96,6 +96,9 @@ func (c *Case) provedSummary() view.Case {
 	if file.Voided {
 		doc.StateTitle = casefile.VoidedTitle.In(c.Lang)
 	}
+	if file.IsTransferred() {
+		doc.StateTitle = casefile.TransferredTitle.In(c.Lang)
+	}
 	if file.Ended() {
 		doc.Ended = &file.Visit.Stopped
 		return doc

@@ -58,10 +58,9 @@ func (c *Case) Review(from, to time.Time) (Review, error) {
 			}
 		}
 
-		// Praise rests on a unit's times. Passing the buck, stopping a clock or moving a due date can make those look
-		// good, so a finding of these two families rules it out.
-		if aroseInPeriod && (f.Family == finding.BuckPassing || f.Family == finding.Figures) {
-			for _, party := range f.Answerable() {
+		// Praise rests on a unit's times, which passing the buck can make look good.
+		if aroseInPeriod && f.Family == finding.BuckPassing {
+			for _, party := range f.Parties {
 				review.Blamed = append(review.Blamed, party.Unit)
 			}
 		}
@@ -91,7 +90,7 @@ func foundUntil(c *Case, end time.Time) ([]finding.Finding, error) {
 	}
 	past.CorrectInHindsight(history.HindsightAfter(c.Entries, end))
 
-	found := finding.Find(c.Register, past, false)
+	found := finding.Find(c.Register, past)
 	// A voided case's replacement takes over its time, so some findings, such as that of lateness, are dropped here.
 	if c.Replacement != finding.NotReplaced {
 		found = finding.Replaced(found)

@@ -11,6 +11,7 @@ import (
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/internal/account"
 	"github.com/motcua/motcua/engine/internal/history"
+	"github.com/motcua/motcua/engine/loop"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/sla"
 	"github.com/motcua/motcua/engine/view"
@@ -127,7 +128,7 @@ func (b *timelineBuilder) addCourse(summary *view.Case) {
 			b.addRequest(request)
 		}
 	}
-	b.addLoops()
+	b.addLoop()
 	b.addDue(summary)
 
 	if b.c.History.Settled.IsZero() && len(b.Segments) > 0 {
@@ -387,39 +388,27 @@ func (b *timelineBuilder) addExcess() {
 	}
 }
 
-// addLoops adds the findings of loops, and joins those that overlap.
-func (b *timelineBuilder) addLoops() {
-	if len(b.Segments) == 0 { // a loop is a frame around segments
-		return
-	}
-
-	var loops []view.TimelineLoop
+// addLoop frames the segments in which the case went back and forth.
+func (b *timelineBuilder) addLoop() {
 	for _, f := range b.c.Found() {
-		if finding.IsLoop(f.Indicator) {
-			loop := view.TimelineLoop{First: b.segmentOf(f.Cites[0]), Last: b.segmentOf(f.Seq), Returns: f.Count}
-			loops = append(loops, loop)
-		}
-	}
-	slices.SortStableFunc(loops, func(x, y view.TimelineLoop) int { return cmp.Compare(x.First, y.First) })
-
-	for _, loop := range loops {
-		if last := len(b.Loops) - 1; last >= 0 && loop.First <= b.Loops[last].Last {
-			loop.First = b.Loops[last].First
-			loop.Last = max(loop.Last, b.Loops[last].Last)
-			b.Loops = b.Loops[:last]
+		if len(b.Segments) == 0 || !finding.IsLoop(f.Indicator) || !slices.ContainsFunc(f.Passes, changesHands) {
+			continue
 		}
 
-		// A finding counts the returns to one party, or whole rounds, so its frame may contain more returns. It may
-		// also show fewer, as when the case was forwarded between officers who share a lane.
-		returns := 0
-		for _, segment := range b.Segments[loop.First : loop.Last+1] {
+		frame := view.TimelineLoop{First: b.segmentOf(f.Cites[0]), Last: b.segmentOf(f.Seq)}
+		for _, segment := range b.Segments[frame.First : frame.Last+1] {
 			if segment.Returned {
-				returns++
+				frame.Returns++
 			}
 		}
-		loop.Returns = max(loop.Returns, returns)
-		b.Loops = append(b.Loops, loop)
+		frame.Returns = cmp.Or(frame.Returns, f.Count) // no segment shows a release or an objection as a return
+		b.Loops = append(b.Loops, frame)
 	}
+}
+
+// changesHands reports whether a pass leads from one segment of the picture to another.
+func changesHands(p finding.Pass) bool {
+	return !slices.Contains([]loop.Kind{loop.Advice, loop.Transfer, loop.Withdrawal, loop.Refusal}, p.Kind)
 }
 
 // segmentOf returns the index of the segment in which the case was after an entry.
@@ -466,13 +455,13 @@ func (b *timelineBuilder) addDue(summary *view.Case) {
 	}
 }
 
-// endedWithoutResult reports whether a case was withdrawn, cancelled or ended by silence, so that nothing was done
-// early.
+// endedWithoutResult reports whether a case was withdrawn, cancelled, transferred or ended by silence, so that nothing
+// was done early.
 func endedWithoutResult(h *history.History) bool {
 	switch h.Case.Outcome {
 	case "":
 		return false
-	case procedure.Withdrawn, procedure.Cancelled:
+	case procedure.Withdrawn, procedure.Cancelled, procedure.Transferred:
 		return true
 	}
 	return h.FinalEntry().IsSilence

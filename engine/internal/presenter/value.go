@@ -62,18 +62,13 @@ func (c *Case) fields(values map[string]string) []view.Value {
 
 // ApplicantField returns the field that holds the applicant's name: the first personal text
 // field that the opening asks for, in the order of the procedure's file. It may be "".
-func (c *Case) ApplicantField() string { return c.firstPersonal(procedure.String) }
+func (c *Case) ApplicantField() string {
+	return record.FirstPersonal(c.Definition, c.Machine, procedure.String)
+}
 
 // ApplicantNumberField returns the first personal number that the opening needs, or "".
-func (c *Case) ApplicantNumberField() string { return c.firstPersonal(procedure.PersonalNumber) }
-
-func (c *Case) firstPersonal(t procedure.Type) string {
-	for _, n := range c.Definition.Open.Needs {
-		if f := c.Machine.Field(n.Name); f != nil && f.Personal && f.Type == t {
-			return f.Name
-		}
-	}
-	return ""
+func (c *Case) ApplicantNumberField() string {
+	return record.FirstPersonal(c.Definition, c.Machine, procedure.PersonalNumber)
 }
 
 // Applicant returns the name of the applicant, or "" if it is not in Private.

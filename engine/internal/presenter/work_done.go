@@ -61,13 +61,13 @@ func HasMove(moves []Move, query *view.Query) bool {
 
 // isReturn reports whether an entry is a move that its procedure marks as sending the case back.
 func isReturn(entry *history.Entry) bool {
-	return entry.Route == history.SentBack || entry.Route == history.Corrected
+	return entry.Route.IsReturn()
 }
 
 // OfficerPart is what one officer had to do with a visit.
 type OfficerPart struct {
 	Officer, Unit string        // their ids
-	Held, Excess  time.Duration // how long they held the case, and how much of that was beyond the allowance
+	Held, Excess  time.Duration // how long they held the case, and how much of that is charged to them
 	// HasFinished reports that they ended the visit, and IsReturn that they did so by sending the case back.
 	HasFinished, IsReturn bool
 	// At decides the period. It is the last instant of their last span or, if that is later, of the move that they

@@ -1,19 +1,40 @@
 package record
 
 import (
-	"maps"
 	"slices"
 	"strings"
 	"time"
 
+	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/account"
 	"github.com/motcua/motcua/engine/store"
 )
 
-// figuresOf returns the figures of an account as a summary stores them.
-func figuresOf(a *account.Account) store.Figures {
+// PromiseStep, followed by a status, is the step of the figure that counts a first promise. No state has such a name.
+const PromiseStep = "promise:"
+
+// MayHavePromise reports whether the first promise of a summary's case may have a status. Time alone changes that of an
+// open case, so only its journal can tell.
+func MayHavePromise(summary *store.Summary, status casefile.PromiseStatus) bool {
+	if summary.Group().IsChild() {
+		return false
+	}
+	if summary.Outcome == "" || summary.Figures == "" {
+		return true
+	}
+
+	figures, _ := summary.Figures.List() // the audit reports malformed ones
+	return slices.ContainsFunc(figures, func(f store.Figure) bool { return f.Step == PromiseStep+string(status) })
+}
+
+// figuresOf returns the figures of an account and of a first promise, if there is one, as a summary stores them.
+func figuresOf(a *account.Account, promise casefile.PromiseStatus) store.Figures {
 	var list []store.Figure
+	if promise != "" {
+		list = append(list, store.Figure{Step: PromiseStep + string(promise), Amounts: store.Amounts{Count: 1}})
+	}
+
 	for _, figure := range a.Figures() {
 		amounts := store.Amounts{
 			Count:   figure.Count,
@@ -61,42 +82,4 @@ func Party(stored string) account.Party {
 		Unit:     fields[2],
 		Agency:   i18n.Text{VI: fields[3], EN: fields[4]},
 	}
-}
-
-// UnitTotal is what a unit has in the totals of a month.
-type UnitTotal struct {
-	Unit          string
-	Steps         int64
-	StepsOver     float64
-	ExcessSeconds int64
-}
-
-// UnitsByMonth returns the totals of the units, sorted by id, for each month that has any.
-func UnitsByMonth(totals store.Totals) map[string][]UnitTotal {
-	byMonth := map[string]map[string]store.Amounts{}
-	for key, amounts := range totals {
-		unit := Party(key.Party).Unit
-		// The lines of whole cases and steps have no party, and some parties, such as outside bodies, have no unit.
-		if unit == "" {
-			continue
-		}
-		if byMonth[key.Month] == nil {
-			byMonth[key.Month] = map[string]store.Amounts{}
-		}
-		byMonth[key.Month][unit] = byMonth[key.Month][unit].Plus(1, amounts)
-	}
-
-	months := map[string][]UnitTotal{}
-	for month, units := range byMonth {
-		for _, unit := range slices.Sorted(maps.Keys(units)) {
-			sum := units[unit]
-			months[month] = append(months[month], UnitTotal{
-				Unit:          unit,
-				Steps:         sum.Count,
-				StepsOver:     float64(sum.Over) / account.Whole,
-				ExcessSeconds: sum.Excess,
-			})
-		}
-	}
-	return months
 }

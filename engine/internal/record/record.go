@@ -322,6 +322,20 @@ func SearchValues(name, value string) []store.PrivateValue {
 	return found
 }
 
+// SearchText returns the first of the SearchValues of a personal value, or "" if it has no letter or digit.
+func SearchText(value string) string { return string(wordsSearchValue("", SearchWords(value)).Value) }
+
+// FirstPersonal returns the first personal field of a type that an opening asks for, in the order of the procedure's
+// file, or "". That field describes the applicant.
+func FirstPersonal(definition *procedure.Definition, m *procedure.Machine, t procedure.Type) string {
+	for _, need := range definition.Open.Needs {
+		if f := m.Field(need.Name); f != nil && f.Personal && f.Type == t {
+			return f.Name
+		}
+	}
+	return ""
+}
+
 // wordsSearchValue returns the search value that holds words in the given order.
 func wordsSearchValue(markedName string, words []string) store.PrivateValue {
 	text := strings.Join(words, " ")
@@ -335,7 +349,8 @@ func wordsSearchValue(markedName string, words []string) store.PrivateValue {
 // decided, and values are its private values. The values that a case gets from a relative have none.
 func SearchValuesOf(m *procedure.Machine, e *casefile.Entry, values []store.PrivateValue) (found []store.PrivateValue) {
 	opensChild := e.Opening != nil && e.Opening.Parent.Case != ""
-	if e.Actor == casefile.Engine || e.Actor == casefile.Parent || opensChild {
+	isFromChild := e.Actor == casefile.Engine && !e.OpensSuccessor()
+	if isFromChild || e.Actor == casefile.Parent || opensChild {
 		return nil
 	}
 

@@ -17,7 +17,7 @@ import (
 // LowestSummaryEdition is the lowest edition that this program writes; no query trusts a summary below it. Its high
 // bits are the version of [FullSummary] and of the detectors. A program with a newer one rebuilds all summaries, while
 // work goes on.
-const LowestSummaryEdition = 10 << 40
+const LowestSummaryEdition = 11 << 40
 
 // ProvisionalEdition is the edition of the summary of a case whose journal is damaged. It is below
 // [LowestSummaryEdition], so every list reads the case and reports it, and every renewal tries its journal again. It is
@@ -85,7 +85,7 @@ func SetFigures(summary *store.Summary, h *history.History) {
 		return
 	}
 
-	summary.Figures = figuresOf(a)
+	summary.Figures = figuresOf(a, h.PromiseStatus())
 	if summary.Figures == "" { // as for a child of the district's own case whose whole time was a wait
 		return
 	}
@@ -115,7 +115,7 @@ func awaitedParties(state *register.State, h *history.History, found []finding.F
 		if len(found[i].Parties) == 0 {
 			parties = append(parties, "/") // no unit answers for it, but a head must find it
 		}
-		for _, party := range found[i].Answerable() {
+		for _, party := range found[i].Parties {
 			parties = append(parties, party.Unit+"/")
 			if party.Officer != "" { // otherwise the finding concerns the unit as a whole
 				parties = append(parties, party.Officer)

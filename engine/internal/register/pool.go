@@ -1,7 +1,10 @@
 package register
 
 import (
+	"crypto/sha256"
+	"encoding/hex"
 	"encoding/json"
+	"slices"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/finding"
@@ -18,15 +21,22 @@ type Parser interface {
 
 // IsEditionOf reports whether a recorded framework is an edition of common. Anybody can record indicators under any
 // name, so the name is enough only for a program's own framework, whose editions are unknown.
-//
-// A shipped framework has one edition so far. The first change to it after a release must make this function accept
-// the released edition too, or an audit would list every district that still has it.
 func IsEditionOf(recorded, common *finding.Framework) bool {
 	name := common.Data().Name
-	if name == "standard" || name == "general" { // the shipped ones
-		return recorded.JSON() == common.JSON()
+	earlier, isShipped := earlierEditions[name]
+	if !isShipped {
+		return recorded.Data().Name == name
 	}
-	return recorded.Data().Name == name
+
+	sum := sha256.Sum256([]byte(recorded.JSON()))
+	return recorded.JSON() == common.JSON() || slices.Contains(earlier, hex.EncodeToString(sum[:]))
+}
+
+// earlierEditions has the SHA-256 hashes of the frameworks that earlier releases shipped, by name. Whoever changes a
+// released framework must add its hash, or an audit would list every district that has recorded it.
+var earlierEditions = map[string][]string{
+	"standard": {"8f1ddeb4ef68901b0350b67c0de1ccfed74d4672f9b4dbfe77c6cdb66458cc40"}, // 0.4.0
+	"general":  {"e5fced70071c7ac7d004d0c4a85d74e346a861757643c343e233b8ddca4ddc17"}, // 0.4.0
 }
 
 // maxPooledFrameworks is the number of different frameworks at which a Pool forgets them.

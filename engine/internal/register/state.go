@@ -318,21 +318,6 @@ func (s *State) CalendarAt(instant time.Time) *calendar.Calendar {
 	return nil
 }
 
-// CalendarAuthor returns the officer who recorded the calendar that is in force at an instant, and when. The officer
-// is "" if the file was loaded without naming one.
-func (s *State) CalendarAuthor(instant time.Time) (by string, recorded time.Time) {
-	for _, r := range slices.Backward(s.calendars) {
-		if !r.at.Before(instant) {
-			continue
-		}
-		if r.by == CommandLine {
-			return "", r.at
-		}
-		return r.by, r.at
-	}
-	return "", time.Time{}
-}
-
 // FirstCorrectedDay returns the start of the earliest day that the calendar records after a position changed in
 // retrospect, or the zero time if there is none. Those records concern no work that was finished before then.
 func (s *State) FirstCorrectedDay(after int64) (first time.Time) {

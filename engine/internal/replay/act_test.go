@@ -17,6 +17,7 @@ import (
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/indicator/shipped"
@@ -177,12 +178,21 @@ func (o *office) lists(want ...string) {
 		must(o, err)
 		var got []string
 		for _, f := range expect(o, v, "").Findings {
-			got = append(got, fmt.Sprintf("%s by %s: %s", f.Check, f.By, strings.Join(o.names(f.Cases...), ", ")))
+			origin := strings.TrimSuffix(fmt.Sprintf("%s by %s", f.Check, f.By), " by ")
+			got = append(got, fmt.Sprintf("%s: %s", origin, strings.Join(o.names(f.Cases...), ", ")))
 		}
 		if !slices.Equal(got, want) {
 			o.Errorf("listed %q, want %q:\n%s", got, want, render.Text(v, i18n.EN))
 		}
 	})
+}
+
+// countsLate fails unless the audit counts n late promises, beside the two of the scene's first week.
+func (o *office) countsLate(n int64) {
+	o.Helper()
+	if got := o.passes().Figures[0].Promises[casefile.PromiseLate] - 2; got != n {
+		o.Errorf("%d promises are late, want %d", got, n)
+	}
 }
 
 // finds fails unless the report has a finding of an indicator in exactly the named cases.
@@ -320,7 +330,7 @@ var acts = []attack{
 			o.Errorf("voiding a new application as a duplicate: %v", err)
 		}
 		o.correct(march(11, 9), "Mai twice", engine.Void, engine.DuplicateOf, id("Mai first"))
-		o.lists()
+		o.lists("promise: Mai twice")
 	}},
 	{"a confidential version takes cases out of the figures", func(s *scene) {
 		o := newOffice(s)
@@ -343,7 +353,7 @@ var acts = []attack{
 		must(o, err)
 		o.do(march(16, 9), "prompt", "an", "grant")
 		o.do(march(20, 9), "favoured", "an", "grant")
-		o.lists("migration by command line: favoured")
+		o.lists("promise: favoured", "migration by command line: favoured")
 	}},
 	{"days are closed", func(s *scene) {
 		o := newOffice(s)
@@ -359,7 +369,7 @@ var acts = []attack{
 		o.do(march(25, 9), "either", "an", "grant")
 		o.do(march(26, 9), "both", "an", "grant")
 		o.do(march(26, 9), "hopeless", "an", "grant")
-		o.lists("closure by chi: a day late", "closure by an: both, either", "closure by binh: both, either")
+		o.lists("promise: both, either", "closure by chi: a day late", "closure by an: both, either", "closure by binh: both, either")
 	}},
 	{"a day is closed after the cases have ended", func(s *scene) {
 		o := newOffice(s)
@@ -372,8 +382,7 @@ var acts = []attack{
 		o.do(march(17, 9), "large", "an", "grant")
 		o.do(march(20, 9), "hopeless", "an", "grant")
 		o.play(load(march(23, 8), "binh", closedOn("2026-03-10")), fireTimers(march(23, 9)))
-		o.lists("closure by binh: a day late", "closure by binh: a day late, large")
-		o.finds("due-moved") // the closure has a finding, and the cases have none
+		o.lists("promise: a day late", "closure by binh: a day late", "closure by binh: a day late, large")
 		o.finds("overdue", "hopeless")
 	}},
 	{"a closure is kept from a case that ended late", func(s *scene) {
@@ -423,8 +432,7 @@ var acts = []attack{
 		for _, name := range []string{"cheat", "refused", "own", "back"} {
 			o.do(march(19, 9), name+" again", "an", "grant")
 		}
-		o.finds("refiled", "cheat again", "refused again")
-		o.lists("refiling by an: refused again", "refiling by binh: back again, cheat again")
+		o.lists("promise: back, back again, cheat, cheat again, quick, refused again")
 	}},
 	{"a case is parked at a program's step", func(s *scene) {
 		o := newOffice(s)
@@ -438,15 +446,14 @@ var acts = []attack{
 			o.do(march(day, 11), "answered", engine.Program, "found")
 		}
 		o.do(march(13, 9), "unlucky", "binh", "look_up")
-		o.finds("clock-stopped") // so far it may be an outage
 		o.do(march(13, 9), "retried", "binh", "look_up")
 		o.do(march(13, 10), "retried", engine.Program, "found")
 		for _, name := range []string{"parked", "retried", "answered", "unlucky"} {
 			o.do(march(16, 9), name, "an", "grant")
 		}
 		o.now = march(17, 9)
-		o.finds("clock-stopped", "parked", "stuck")
 		o.lists()
+		o.countsLate(1) // the clock runs on, so only the stuck case has missed its date
 	}},
 	{"the reason of a refusal is erased", func(s *scene) {
 		o := newOffice(s)
@@ -477,7 +484,8 @@ var acts = []attack{
 		o.correct(march(18, 11), "double again", engine.Void, engine.DuplicateOf, id("double"))
 		o.do(march(20, 9), "corrected", "an", "grant")
 		o.do(march(20, 9), "voided again", "an", "grant")
-		o.lists("correction by binh: corrected", "refiling by binh: voided again", "correction by binh: double again")
+		o.lists("promise: corrected, mistyped, voided again", "correction by binh: double again")
+		o.countsLate(2) // both that were voided on the 18th
 	}},
 	{"a correction gives time, and the case is then migrated", func(s *scene) {
 		o := newOffice(s)
@@ -500,7 +508,7 @@ var acts = []attack{
 		migrate(march(24, 10), 3, "20 working days}, 20 working days]")
 		o.do(march(25, 9), "saved", "an", "grant")
 		o.do(march(27, 9), "saved twice", "an", "grant")
-		o.lists("correction by binh: both, corrected, saved, saved twice",
+		o.lists("promise: both, corrected, saved, saved twice",
 			"migration by command line: both, saved", "migration by command line: saved twice")
 	}},
 	{"a false receipt chooses the version", func(s *scene) {
@@ -525,7 +533,7 @@ var acts = []attack{
 		finish(march(9, 10), "prompt", decline)
 		finish(march(16, 9), "prompt", engine.Command{Event: "grant"})
 		finish(march(20, 9), "kept", engine.Command{Event: "grant"})
-		o.lists("correction by an: kept")
+		o.lists("adoption by an: kept")
 	}},
 	{"officials bend the rules of corrections and leave", func(s *scene) {
 		o := newOffice(s)

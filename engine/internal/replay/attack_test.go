@@ -3,7 +3,6 @@ package replay_test
 import (
 	"context"
 	"database/sql"
-	"math"
 	"os"
 	"path/filepath"
 	"reflect"
@@ -163,31 +162,6 @@ func (s *scene) onBoth(failedAt view.Check, want ...string) []view.Audit {
 	return []view.Audit{expect(s, s.auditEveryWay(s.seals), failedAt, want...), expect(s, s.auditCopy(), failedAt, want...)}
 }
 
-// turnBack takes from an audit what the store's clock has added since an earlier one. In working hours that includes
-// the excess of the steps that are overdue, each of which grows by a second every second.
-func turnBack(later *view.Audit, earlier view.Audit) {
-	unitsOf := func(audit view.Audit) (units []*view.AuditUnit) {
-		for _, figures := range audit.Figures {
-			for _, month := range figures.Months {
-				for i := range month.Units {
-					units = append(units, &month.Units[i])
-				}
-			}
-		}
-		return units
-	}
-
-	elapsed := int64(math.Ceil(later.AsOf.Sub(earlier.AsOf).Seconds()))
-	before, after := unitsOf(earlier), unitsOf(*later)
-	for i := range min(len(before), len(after)) {
-		grown := after[i].ExcessSeconds - before[i].ExcessSeconds
-		if grown > 0 && grown <= elapsed*after[i].Steps {
-			after[i].ExcessSeconds -= grown
-		}
-	}
-	later.AsOf, later.Dated = earlier.AsOf, earlier.Dated
-}
-
 // auditEveryWay audits the database with one worker. It fails unless eight workers, each with one case at a time, give the
 // same verdict, and unless what was caught is also caught while the database is in use.
 func (s *scene) auditEveryWay(seals seal.Archive) (v view.Audit) {
@@ -195,7 +169,7 @@ func (s *scene) auditEveryWay(seals seal.Archive) (v view.Audit) {
 	replay.WithWorkers(1, 64, func() { v = auditOf(s, s.store, seals) })
 	replay.WithWorkers(8, 1, func() {
 		parallel := auditOf(s, s.store, seals)
-		turnBack(&parallel, v)
+		parallel.AsOf, parallel.Dated = v.AsOf, v.Dated // the store's clock has gone on
 		if !reflect.DeepEqual(parallel, v) {
 			s.Errorf("one worker gives %+v, and eight give %+v", v, parallel)
 		}

@@ -66,6 +66,8 @@ type Source interface {
 	// HidesConfidential reports whether the verdict must tell nothing of confidential cases, except that one
 	// has a discrepancy. They are audited all the same.
 	HidesConfidential() bool
+	// Period returns the period whose promises are counted, or "" for all.
+	Period() view.Period
 	// Secret returns the key of a district's applicant handles.
 	Secret(district string) ([]byte, error)
 	// Definitions returns the stored procedures in the order of their publication.
@@ -136,8 +138,8 @@ type StoredCase struct {
 // command or record is dated before the seal was received. It counts the cases as of the store's time or the receipt of
 // the newest seal, whichever is later.
 //
-// The verdict also lists the acts without which a case would be late, those that bypass a consulted office or move
-// the blame for a delay, and those that remove evidence.
+// The verdict also lists the cases whose first promise rests on the office's word, the calendars and versions without
+// which a case would be late, and the acts that bypass a consulted office, move blame, or remove evidence.
 //
 // Cases are audited in parallel, but the verdict is the same as if they were taken in the order of their ids.
 // Its memory grows with the registers, the seals, the erasures and the listed cases, but not with the logs.
@@ -230,7 +232,7 @@ func newAudit(source Source, district store.District) *audit {
 		machines:      map[string]*procedure.Machine{},
 		textsHashes:   map[[2]string]bool{},
 		versions:      map[version]string{},
-		verdict:       view.Audit{Findings: []view.AuditFinding{}, Figures: []view.AuditFigures{}},
+		verdict:       view.Audit{Period: source.Period(), Findings: []view.AuditFinding{}, Figures: []view.AuditFigures{}},
 		cover:         view.SealCover{Unsealed: []string{}, Absent: []string{}},
 		seed:          maphash.MakeSeed(),
 		fingerprint:   sha256.New(),

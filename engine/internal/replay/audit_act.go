@@ -73,25 +73,17 @@ func (ca *caseAudit) findActs() error {
 	if err != nil {
 		return err
 	}
-	onBehalf, err := ca.onBehalfActs()
-	if err != nil {
-		return err
-	}
-	relieving, err := ca.relievingActs()
-	if err != nil {
-		return err
-	}
 	rebinding := ca.rebindingActs()
 	ca.acts = slices.Concat(
 		ca.rulingActs(), ca.evidenceActs(), ca.liftingActs(), rebinding, ca.takeoverActs(rebinding),
-		ca.recallingActs(), bypassing, ca.leaveActs(), onBehalf, ca.apologyActs(),
-		ca.ownWordActs(), ca.workedClosureActs(), relieving,
+		ca.recallingActs(), bypassing, ca.leaveActs(), ca.coveringLeaveActs(), ca.workedClosureActs(),
+		ca.cutOffActs(), ca.continuingActs(), ca.childActs(), ca.uncountingActs(),
 	)
 
-	// These may have given the case more time. decisiveActs chooses among them by a recount, except that it always
-	// lists one that has no undo. It lists at most one of the acts that chose the version, so those are kept apart.
+	// These may have given the case more time. decisiveActs chooses among them by a recount. It lists at most one
+	// of the acts that chose the version, so those are kept apart.
 	versions := append(ca.versionActs(), ca.copyActs()...)
-	others := slices.Concat(ca.calendarActs(), ca.correctionActs(), ca.refilingActs())
+	others := append(ca.calendarActs(), ca.correctionActs()...)
 	if len(versions)+len(others) == 0 {
 		return nil
 	}
@@ -104,7 +96,7 @@ func (ca *caseAudit) findActs() error {
 	return nil
 }
 
-// evidenceActs returns the erasures, the postponed receipts, the migrations that waived a step, and the admissions by
+// evidenceActs returns the erasures, the migrations that waived a step or relieved a late case, and the admissions by
 // somebody who was no reader. They are listed whatever their effect.
 func (ca *caseAudit) evidenceActs() []act {
 	var acts []act
@@ -115,14 +107,14 @@ func (ca *caseAudit) evidenceActs() []act {
 		switch {
 		case entry.Kind == casefile.Erased:
 			acts = append(acts, evidenceAct(view.CheckErasure, entry, entry.Actor, textErased))
-		case entry.PostponesReceipt():
-			postponing := evidenceAct(view.CheckCorrection, entry, entry.Correction.By, textReceivedLater)
-			postponing.gain = ca.history.Entries[i].TimeGained()
-			acts = append(acts, postponing)
 		case migration != nil && len(migration.Waived) > 0:
 			steps := "«" + strings.Join(migration.Waived, "», «") + "»"
 			what := i18n.T("migrated «%s» from version %d to %d, and waived the step %s",
 				ca.c.Procedure, migration.From, migration.Version, steps)
+			acts = append(acts, evidenceAct(view.CheckMigration, entry, migration.By, what))
+		case migration != nil && !migration.ForReceipt && ca.lengthensStepOfLateCase(entry):
+			what := i18n.T("migrated «%s» from version %d to %d, which gave more time to a step of a late case",
+				ca.c.Procedure, migration.From, migration.Version)
 			acts = append(acts, evidenceAct(view.CheckMigration, entry, migration.By, what))
 		case entry.Kind == casefile.Admitted && !slices.Contains(ca.readersBefore(entry), entry.Actor):
 			// Only an auditor can admit a reader to a case without being one of its readers.
@@ -131,6 +123,13 @@ func (ca *caseAudit) evidenceActs() []act {
 		}
 	}
 	return acts
+}
+
+// lengthensStepOfLateCase reports whether an entry may have lowered the excess of the current step. The case stays
+// late, so no recount finds that.
+func (ca *caseAudit) lengthensStepOfLateCase(entry *casefile.Entry) bool {
+	lengthensStep := func(change sla.Change) bool { return change.Timer == sla.Step && change.Later }
+	return slices.ContainsFunc(entry.TimerChanges, lengthensStep) && ca.history.Case.HasMissedLimit()
 }
 
 // readersBefore returns who could read a confidential case just before an entry.
@@ -166,6 +165,27 @@ func (ca *caseAudit) liftingActs() []act {
 			lifting.isEvidence = true // so that its line does not claim that the cases would be late
 		}
 		acts = append(acts, lifting)
+	}
+	return acts
+}
+
+// workedClosureActs returns the closures that were recorded for a day on which an officer had already made an entry in
+// the case, during office hours.
+func (ca *caseAudit) workedClosureActs() []act {
+	var acts []act
+	for _, change := range ca.limitChanges.calendars {
+		contradicts := func(entry casefile.Entry) bool {
+			if !entry.ByOfficer() || !entry.At.Before(change.record.At) {
+				return false
+			}
+			isClosedAllDay := len(change.after.Hours(change.after.DateOf(entry.At))) == 0
+			return isClosedAllDay && change.before.NextOpen(entry.At).Equal(entry.At)
+		}
+
+		if slices.ContainsFunc(ca.entries, contradicts) {
+			what := i18n.T("%v, although officers had made entries then", change.text)
+			acts = append(acts, recordEvidence(view.CheckClosure, change.record, what))
+		}
 	}
 	return acts
 }
@@ -238,7 +258,7 @@ func (ca *caseAudit) versionActs() []act {
 	// The case may have an earlier version than the one in force at its opening. That is nobody's act if it inherited
 	// the version from a voided case that it replaces, and no earlier receipt was confirmed or declined since.
 	// An opinion has no adoptions to compare with, because it is adopted with the procedure that asks for it.
-	inheritsVersion := choice.entry == opening && !ca.c.Predecessor.Receipt.IsZero()
+	inheritsVersion := choice.entry == opening && (!ca.c.Predecessor.Receipt.IsZero() || ca.c.CameByTransfer())
 	if len(adoptions) > 0 && !inheritsVersion {
 		inForce := adoptions[len(adoptions)-1].machine
 		if inForce.Version != choice.pinned.Version && ca.hasOtherLimits(inForce, choice.pinned) {
@@ -292,7 +312,7 @@ func (choice versionChoice) actInPlaceOf(inForce *procedure.Machine) act {
 		underVersion(inForce, choice.pinned)(premises)
 		premises.Without = append(premises.Without, choice.receipts...)
 	}
-	return entryAct(view.CheckCorrection, choice.entry, choice.entry.Actor, what, undo)
+	return entryAct(view.CheckAdoption, choice.entry, choice.entry.Actor, what, undo)
 }
 
 // adoptionActs returns those adoptions, up to that of the pinned version, that changed the limits, in order.
@@ -378,90 +398,6 @@ func underVersion(other, pinned *procedure.Machine) func(*casefile.Premises) {
 	}
 }
 
-// correctionActs returns the corrections that may have given the case more time, or taken it out of a count.
-func (ca *caseAudit) correctionActs() []act {
-	var acts []act
-	isReadByRules := func(datum casefile.Datum) bool { return ca.m.Reads(datum.Name) }
-
-	for i := range ca.entries {
-		entry := &ca.entries[i]
-		switch entry.Kind {
-		case casefile.Corrected:
-			// A value that no guard or limit reads cannot have moved a due date, but a lengthened extension has.
-			if slices.ContainsFunc(entry.Data, isReadByRules) || entry.AllowsMoreTime() {
-				undo := ca.withoutCorrection(entry)
-				acts = append(acts, entryAct(view.CheckCorrection, entry, entry.Correction.By, textCorrected, undo))
-			}
-
-		case casefile.Voided:
-			// A late case that is voided as a duplicate leaves the figures at once. One that is voided for another
-			// reason counts as late until another case replaces it, and refilingActs examines that one.
-			if entry.Correction.DuplicateOf != "" && hasOverdueTimer(ca.entries) {
-				acts = append(acts, entryAct(view.CheckCorrection, entry, entry.Correction.By, textVoidedAsDuplicate, nil))
-			}
-
-		case casefile.Reopened:
-			// The reopening has cancelled the entry that made the case late, and the case has not become late again.
-			takenBack := ca.entries[entry.TakesBack-1 : i]
-			if hasOverdueTimer(takenBack) && !hasOverdueTimer(ca.entries[i:]) {
-				acts = append(acts, entryAct(view.CheckCorrection, entry, entry.Actor, textReopened, nil))
-			}
-		}
-	}
-	return acts
-}
-
-// withoutCorrection returns the undo function of a Corrected entry.
-func (ca *caseAudit) withoutCorrection(entry *casefile.Entry) func(*casefile.Premises) {
-	return func(premises *casefile.Premises) {
-		premises.Without = append(premises.Without, entry.Seq)
-
-		// The old values also choose the limits that started later, and those that a migration gave.
-		premises.Versions = append(slices.Clip(ca.former), ca.m)
-	}
-}
-
-// hasOverdueTimer reports whether entries record that a limit of the whole case ran out, and do not withdraw that.
-func hasOverdueTimer(entries []casefile.Entry) bool {
-	isLifted := func(seq int64) bool {
-		return slices.ContainsFunc(entries, func(entry casefile.Entry) bool { return entry.Deadline.Lifts == seq })
-	}
-
-	return slices.ContainsFunc(entries, func(entry casefile.Entry) bool {
-		isOverdue := entry.Kind == casefile.Expired && entry.Deadline.Class == casefile.Overdue
-		isStep := entry.Deadline.Timer == sla.Step
-		return isOverdue && !isStep && !isLifted(entry.Seq)
-	})
-}
-
-// refilingActs returns the ending of an earlier case that had a due date, if this one has taken its place.
-func (ca *caseAudit) refilingActs() []act {
-	earlier := &ca.predecessor
-	opening := &ca.entries[0]
-	// Without an earlier case that had a due date there is nothing to recount by. IsRefiled tells a restart of the same
-	// application from a new one: the earlier case must have been voided, or cut short by an officer, shortly before
-	// this one was opened.
-	if earlier.Due.IsZero() || !earlier.IsRefiled(ca.state.Calendar(opening.Calendar), opening.At) {
-		return nil
-	}
-
-	what := textRefiled
-	if wasVoided := !earlier.Receipt.IsZero(); wasVoided { // only a voided case passes its time of receipt on
-		what = textEnteredAgain
-	}
-	if ca.namesake != nil {
-		what = textRefiledByName
-	}
-	undo := func(premises *casefile.Premises) {
-		premises.Predecessor = earlier
-		premises.EarlierTimer = cmp.Or(ca.earlier, ca.namesake).DeclaredTimer(earlier.Timer)
-	}
-
-	ending := entryAct(view.CheckRefiling, opening, earlier.EndedBy, what, undo)
-	ending.at = earlier.Ended
-	return []act{ending}
-}
-
 // noteAct adds the gain of ca.acts[i] to its line. It adds the case too, unless an earlier act has done so.
 func (ca *caseAudit) noteAct(i int) {
 	noted := &ca.acts[i]
@@ -528,13 +464,9 @@ func (a *audit) reportActs() {
 var (
 	textErased            = i18n.T("erased personal values")
 	textCorrected         = i18n.T("corrected a value that decides the time limit")
-	textReceivedLater     = i18n.T("corrected a time of receipt to a later one")
+	textVoidedAsDuplicate = i18n.T("voided an overdue case as a duplicate")
 	textReopened          = i18n.T("reopened a case, which undid its lateness")
 	textVersionOfReceipt  = i18n.T("stated an earlier receipt, which gave a case an earlier version")
 	textVersionKept       = i18n.T("declined an earlier receipt, but the case kept the version of that time")
 	textVersionNotInForce = i18n.T("opened a case under an earlier version than the one in force")
-	textVoidedAsDuplicate = i18n.T("voided an overdue case as a duplicate")
-	textEnteredAgain      = i18n.T("voided a case, which was entered again with a longer time limit")
-	textRefiled           = i18n.T("ended a case as withdrawn or refused, which was then filed again")
-	textRefiledByName     = i18n.T("ended a case, and another was then filed under the same name, perhaps by a namesake")
 )

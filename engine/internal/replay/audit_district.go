@@ -53,15 +53,16 @@ type districtScope struct {
 	// From the summaries.
 	summarised     Summarised
 	figures        view.AuditFigures
-	listed         int64        // cases that have a summary
-	uncounted      tally        // cases whose lateness has long been missing from the summaries
-	uncountedSince time.Time    // the earliest entry of those cases that the summaries lack
-	countedUntil   time.Time    // the latest entry of any case that the summaries have
-	totals         store.Totals // of the rebuilt summaries
-	unrecounted    tally        // cases whose figures rest on a journal that is not in the store
-	outdated       tally        // cases whose stored figures a change in another district has overtaken
+	listed         int64     // cases that have a summary
+	uncounted      tally     // cases whose lateness has long been missing from the summaries
+	uncountedSince time.Time // the earliest entry of those cases that the summaries lack
+	countedUntil   time.Time // the latest entry of any case that the summaries have
+	unrecounted    tally     // cases whose figures rest on a journal that is not in the store
+	outdated       tally     // cases whose stored figures a change in another district has overtaken
 
 	// For the findings.
+	unconfirmed  tally         // cases whose promise rests on the office's word
+	deducted     time.Duration // by which the office has moved their legal dates
 	actLines     map[actKey]*actLine
 	withoutFiles tally             // documents whose file is gone
 	reworded     tally             // cases whose texts stayed in another database
@@ -74,8 +75,7 @@ func newDistrictScope(district store.District) districtScope {
 		district: district,
 		numbers:  map[[16]byte]store.Number{},
 		openings: map[string]int64{},
-		figures:  view.AuditFigures{District: district.Name},
-		totals:   store.Totals{},
+		figures:  view.AuditFigures{District: district.Name, Promises: map[casefile.PromiseStatus]int64{}},
 		actLines: map[actKey]*actLine{},
 		services: map[string]*tally{},
 	}

@@ -49,10 +49,8 @@ func (ca *caseAudit) figuresDifference(got store.Summary, now time.Time, allowed
 	return i18n.T("the figures of the case are not those of its account"), nil
 }
 
-// noteTotals adds the figures of the rebuilt summary to the totals of its district.
-func (ca *caseAudit) noteTotals() {
-	_ = ca.totals.AddSummary(1, &ca.summary) // rebuilt figures are not malformed
-
+// noteUnconfirmedAccount notes the case if the audit could not confirm its stored figures.
+func (ca *caseAudit) noteUnconfirmedAccount() {
 	lacksJournal := slices.ContainsFunc(relativesOf(ca.history), func(r relative) bool {
 		return r.isForeign && r.history == nil
 	})

@@ -108,6 +108,9 @@ type arrival struct {
 
 func (ca *caseAudit) arrivalOf(absent absentValue) arrival {
 	entry := &ca.entries[absent.seq-1]
+	if entry.OpensSuccessor() { // a transfer sends no erased value, so its input counts as the applicant's own
+		return arrival{actor: casefile.Applicant}
+	}
 	return arrival{inParent: caseValue{ca.c.Parent.Case, absent.commitment}, actor: entry.Actor, at: entry.At}
 }
 

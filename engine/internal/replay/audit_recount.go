@@ -78,17 +78,11 @@ const (
 	late
 )
 
-// isWorseWithout reports whether the case would have a worse result without some acts. An act that has no undo always
-// counts. If the recount fails, the error is kept in r.err.
+// isWorseWithout reports whether the case would have a worse result without some acts. If the recount fails, the
+// error is kept in r.err.
 func (r *recount) isWorseWithout(acts ...act) bool {
 	var premises casefile.Premises
 	for _, undone := range acts {
-		// Of the acts that get here, only two have no undo: voiding an overdue case as a duplicate, and a reopening that
-		// took back an expiry. correctionActs lists them only if the journal shows that they removed lateness, so they
-		// need no recount.
-		if undone.undo == nil {
-			return true
-		}
 		undone.undo(&premises)
 	}
 

@@ -2,6 +2,7 @@ package replay
 
 import (
 	"cmp"
+	"errors"
 	"reflect"
 	"slices"
 
@@ -11,13 +12,14 @@ import (
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // This file checks what a journal says of other cases, its predecessor and its children, against their own journals.
 
 // auditPredecessor checks an opening's description of an earlier case against that case's journal. The earlier case is
 // either the one that it follows, or a namesake, which only the applicant's name links to it. It also sets
-// ca.predecessor, and either ca.earlier or ca.namesake.
+// ca.earlier.
 func (ca *caseAudit) auditPredecessor(entry *casefile.Entry) error {
 	opening := entry.Opening
 
@@ -30,24 +32,56 @@ func (ca *caseAudit) auditPredecessor(entry *casefile.Entry) error {
 		return nil
 	}
 
+	if opening.Follows == "" && opening.Predecessor.Previous() != nil {
+		return ca.auditPredecessorElsewhere(entry)
+	}
+
 	earlierID := cmp.Or(opening.Follows, opening.Predecessor.Namesake)
 	past, err := ca.readPredecessor(earlierID, opening.Predecessor.Seq)
 	if err != nil {
 		return err
 	}
 
-	// refilingActs recounts this case by the earlier due date. A namesake may be another person, so it is kept apart
-	// from ca.earlier, in which bypassingActs looks for objections.
-	ca.predecessor = past.Predecessor(opening.Procedure)
+	// A namesake may be another person, whose objections bypassingActs must not read.
 	if opening.Follows != "" {
 		ca.earlier = past.Case()
-	} else {
-		ca.namesake = past.Case()
 	}
 
 	// A forged opening may be dated before the district's first calendar. auditEditions has not checked that yet.
 	cal := ca.state.CalendarAt(entry.At)
 	if cal == nil || !past.Matches(entry, cal) {
+		return ca.discrepancy(1, i18n.T("the previous case was not in the state that this entry records"))
+	}
+	return nil
+}
+
+// auditPredecessorElsewhere is auditPredecessor for an earlier case of another district. It checks nothing unless the
+// store has that journal intact, so that each district can be audited alone.
+func (ca *caseAudit) auditPredecessorElsewhere(entry *casefile.Entry) error {
+	recorded := &entry.Opening.Predecessor
+	previous := recorded.Previous()
+
+	var past casefile.PredecessorBuilder
+	err := ca.feedPredecessor(&past, previous.District, previous.Case, recorded.Seq)
+	if _, isDamaged := errors.AsType[*view.Discrepancy](err); isDamaged { // its own audit reports that
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	earlier := past.Case()
+	state := ca.OtherRegister(previous.District)
+	if state == nil || earlier.Seq < recorded.Seq {
+		return nil
+	}
+	// After a restore, other entries may have taken the place of those that the opening describes.
+	if earlier.At.After(entry.At) && state.Epoch().At.After(entry.At) {
+		return nil
+	}
+
+	isAsTransferred := earlier.TransferredTo.Case == ca.id && earlier.RulesHash == entry.Opening.RulesHash
+	cal := ca.state.CalendarAt(entry.At)
+	if cal == nil || !past.Matches(entry, cal) || entry.OpensSuccessor() != isAsTransferred {
 		return ca.discrepancy(1, i18n.T("the previous case was not in the state that this entry records"))
 	}
 	return nil
@@ -68,12 +102,16 @@ func (ca *caseAudit) readPredecessor(id string, seq int64) (*casefile.Predecesso
 
 // feedPredecessor feeds past with the journal of a case up to the entry seq, if that case is in district.
 func (ca *caseAudit) feedPredecessor(past *casefile.PredecessorBuilder, district, id string, seq int64) error {
-	key, err := record.Key(district, id)
+	row, err := ca.rowOfRelative(casefile.CaseRef{Case: id, District: district}, 1)
 	if err != nil {
-		return ca.discrepancy(1, journal.Unreadable(err))
+		return err
 	}
+	if row.Seq == 0 {
+		return nil
+	}
+	past.Number = row.Number.String()
 
-	for rec, err := range ca.Journal(key) {
+	for rec, err := range ca.Journal(record.KeyOf(row)) {
 		if err != nil {
 			return ca.attribute(err, id, rec.Seq)
 		}

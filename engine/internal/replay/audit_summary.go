@@ -3,7 +3,6 @@ package replay
 import (
 	"cmp"
 	"errors"
-	"maps"
 	"reflect"
 	"slices"
 	"strings"
@@ -45,7 +44,7 @@ func (a *audit) readSummaryCursors() (err error) {
 
 // rebuildSummary computes the summary that the case has now. A summary is the row from which lists and reports are
 // answered without reading the journal.
-func (ca *caseAudit) rebuildSummary() error {
+func (ca *caseAudit) rebuildSummary() (err error) {
 	if ca.c.Voided {
 		replacement, err := ca.ReplacementOf(ca.state, ca.c)
 		if err != nil {
@@ -54,12 +53,16 @@ func (ca *caseAudit) rebuildSummary() error {
 		ca.replacement = replacement
 	}
 
-	folded, past, err := ca.historyAt(ca.c.Seq, ca.now, blindSpot{})
-	if err != nil {
-		return err
+	// The history goes on with the timers that are not written yet, while ca.c must stay as the journal leaves it.
+	ca.c = ca.c.Clone()
+	if err := ca.history.FireTimers(calendar.Later(ca.now, ca.c.At)); err != nil {
+		return ca.discrepancy(ca.c.Seq, journal.Unreadable(err))
 	}
-	ca.history = past
-	ca.summary, err = ca.summaryOf(folded, past, ca.replacement, nil)
+	if err := ca.Link(ca.history); err != nil {
+		return ca.attribute(err, ca.id, ca.c.Seq)
+	}
+
+	ca.summary, err = ca.summaryOf(ca.c, ca.history, ca.replacement, nil)
 	return err
 }
 
@@ -74,7 +77,7 @@ func (ca *caseAudit) summaryOf(
 	}
 
 	isLeftOut := func(f finding.Finding) bool { return slices.Contains(without, f.Indicator) }
-	findings := slices.DeleteFunc(finding.Find(ca.state, past, false), isLeftOut)
+	findings := slices.DeleteFunc(finding.Find(ca.state, past), isLeftOut)
 	summary, err := record.FullSummary(ca.state, past.Machine, folded, past, findings, replacement)
 	if err != nil {
 		return store.Summary{}, ca.discrepancy(folded.Seq, journal.Unreadable(err))
@@ -357,7 +360,7 @@ func (ca *caseAudit) noteFigures() {
 	countIf(&figures.Settled, isSettled)
 	countIf(&figures.OnTime, isSettled && !summary.SettledLate)
 
-	ca.noteTotals()
+	ca.noteUnconfirmedAccount()
 
 	// reportCases lists the late cases that the stored summaries have long omitted. It compares these two times to
 	// tell such an omission from summaries that have simply not been written since.
@@ -411,7 +414,6 @@ func (a *audit) auditTotals() error {
 	if err != nil {
 		return err
 	}
-	a.figures.Months = monthlyTables(a.totals)
 	a.verdict.Figures = append(a.verdict.Figures, a.figures)
 
 	// In a live store, the cursor and the count also reflect what has been written since the audit began.
@@ -434,19 +436,4 @@ func (a *audit) auditTotals() error {
 		return failed(view.CheckSummary, a.discrepancy("", 0, inLists(why)))
 	}
 	return nil
-}
-
-// monthlyTables returns the table of units of each month that has totals of a unit.
-func monthlyTables(totals store.Totals) []view.AuditMonth {
-	byMonth := record.UnitsByMonth(totals)
-
-	tables := []view.AuditMonth{}
-	for _, month := range slices.Sorted(maps.Keys(byMonth)) {
-		table := view.AuditMonth{Month: view.Period(month)}
-		for _, unit := range byMonth[month] {
-			table.Units = append(table.Units, view.AuditUnit(unit))
-		}
-		tables = append(tables, table)
-	}
-	return tables
 }

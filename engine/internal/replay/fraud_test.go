@@ -3,7 +3,6 @@ package replay_test
 import (
 	"context"
 	"errors"
-	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
@@ -212,14 +211,16 @@ var frauds = []attack{
 	{"a summary is kept from being renewed", func(s *scene) {
 		o := newOffice(s)
 		o.play(load(march(9, 8), "an", wardFile)) // records the standard indicators
+		o.open(march(9, 8).Add(time.Minute), "other")
+		o.do(o.now, "other", "an", "request")
 		o.open(march(9, 9), "new")
 		o.do(march(9, 10), "new", "an", engine.Remind)
 		o.play(fireTimers(march(9, 11)))
 		o.finds("idle")
 		const ofNew = " where opened_at = (select max(opened_at) from @summary)"
 		s.db.exec(s, "create table @early as select found, asked, again_at from @summary"+ofNew)
-		o.play(fireTimers(march(12, 9)))
-		o.finds("idle", "new") // two working days after the reminder, and without a new entry
+		o.moveAll(march(12, 9), "supplied", "other") // time passes, but no scheduler flags the stall
+		o.finds("idle", "new")                       // two working days after the reminder, and without a new entry
 		s.db.exec(s, "update @summary set (found, asked, again_at) = (select * from @early)"+ofNew)
 		s.db.exec(s, "drop table @early")
 		s.recount()
@@ -399,22 +400,4 @@ func (s *scene) summaryOf(name string) store.Summary {
 // forge stores a summary as a node would, so that the totals agree with it.
 func (s *scene) forge(summary store.Summary) {
 	must(s, s.store.Summarise(s.Context(), "ward", "", 0, 0, []store.Summary{summary}))
-}
-
-func TestTheAuditHasEachMonthsTableOfUnits(t *testing.T) {
-	w := newWard(t, inMemory())
-	w.play(week()...)
-	months := expect(t, auditOf(t, w.store, nil), "").Figures[0].Months
-	if len(months) != 1 || months[0].Month != "2026-03" {
-		t.Fatalf("months: %+v", months)
-	}
-
-	// The desk had all three cases, and has kept "idle". The office had the other two, and kept "late".
-	var got []string
-	for _, unit := range months[0].Units {
-		got = append(got, fmt.Sprint(unit.Unit, " ", unit.StepsOver, " of ", unit.Steps, " ", unit.ExcessSeconds > 0))
-	}
-	if want := []string{"desk 1 of 3 true", "office 1 of 2 true"}; !slices.Equal(got, want) {
-		t.Errorf("the units have %q, want %q", got, want)
-	}
 }

@@ -139,64 +139,6 @@ func TestAForgedMigrationIsCaught(t *testing.T) {
 	}
 }
 
-// The case is opened on Monday at 09:00 and is due on Wednesday. It goes to the boss at once, who is allowed 4 working
-// hours. Each further version is migrated to before those are over.
-func TestAMigrationThatLowersTheExcessOfALateCaseIsListed(t *testing.T) {
-	const relief = "so that less time is charged for a step of a late case"
-	friday := monday.Add(4 * day)
-
-	for name, x := range map[string]struct {
-		limits     []string // of the versions from 3
-		isSentBack bool     // the case is at the desk when it migrates, and returns to the boss afterwards
-		signed     time.Time
-		gains      []string
-	}{
-		"a longer limit":            {[]string{"6 working hours"}, false, friday, []string{"2 h"}},
-		"a case that stays on time": {[]string{"6 working hours"}, false, monday.Add(day), nil},
-		"a shorter limit":           {[]string{"3 working hours"}, false, friday, nil},
-		"the same limit":            {[]string{"4 working hours"}, false, friday, nil},
-		"shorter, then longer":      {[]string{"3 working hours", "6 working hours"}, false, friday, []string{"2 h"}},
-		"longer, and back again":    {[]string{"6 working hours", "4 working hours"}, false, friday, nil},
-		"shorter, and back again":   {[]string{"3 working hours", "4 working hours"}, false, friday, nil},
-		"longer twice":              {[]string{"6 working hours", "7 working hours"}, false, friday, []string{"2 h", "1 h"}},
-		"a return to a longer step": {[]string{"6 working hours"}, true, friday, []string{"2 h"}},
-		"a return to a shorter one": {[]string{"3 working hours"}, true, friday, nil},
-	} {
-		t.Run(name, func(t *testing.T) {
-			w := newWard(t, inMemory())
-			w.play(load(monday.Add(-2*time.Hour), "an", wardFile))
-			adoptSigningLimit(w, monday.Add(-time.Hour), 2, "4 working hours")
-			w.play(open(monday, "a"), move(monday, "a", "pass", "an"))
-
-			at := monday.Add(30 * time.Minute)
-			if x.isSentBack {
-				w.play(move(at, "a", "back", "chi"))
-			}
-			for i, limit := range x.limits {
-				adoptSigningLimit(w, at.Add(time.Minute), 3+i, limit)
-				at = at.Add(10 * time.Minute)
-				w.play(migrateTo(at, 3+i))
-			}
-			if x.isSentBack {
-				w.play(move(at.Add(time.Minute), "a", "pass", "an"))
-			}
-			w.play(move(x.signed, "a", "sign", "chi"))
-
-			verdict := auditOf(t, w.store, nil)
-			var gains []string
-			for _, f := range verdict.Findings {
-				if f.Check == view.CheckMigration && strings.Contains(f.Message.EN, relief) {
-					_, gain, _ := strings.Cut(f.Message.EN, "working time gained or moved: ")
-					gains = append(gains, gain)
-				}
-			}
-			if !verdict.OK || !slices.Equal(gains, x.gains) {
-				t.Errorf("gains %q, want %q:\n%s", gains, x.gains, render.Text(verdict, "en"))
-			}
-		})
-	}
-}
-
 // The case is at the desk when both steps get more time, and then goes on. A working day has 8 hours.
 func TestAMigrationThatLengthensSeveralStepsIsListed(t *testing.T) {
 	w := newWard(t, inMemory())
@@ -213,26 +155,10 @@ func TestAMigrationThatLengthensSeveralStepsIsListed(t *testing.T) {
 	)
 
 	verdict := auditOf(t, w.store, nil)
-	isListed := slices.ContainsFunc(verdict.Findings, func(f view.AuditFinding) bool {
-		return f.Check == view.CheckMigration && strings.HasSuffix(f.Message.EN, "gained or moved: 8 h")
-	})
-	if !isListed {
+	isMigration := func(f view.AuditFinding) bool { return f.Check == view.CheckMigration }
+	if !slices.ContainsFunc(verdict.Findings, isMigration) || verdict.Figures[0].Promises[casefile.PromiseLate] != 1 {
 		t.Errorf("the audit:\n%s", render.Text(verdict, "en"))
 	}
-}
-
-// adoptSigningLimit puts a version of the permit in force in which the boss has another limit, and may send a case back.
-func adoptSigningLimit(w *ward, at time.Time, version int, limit string) {
-	numbered := fmt.Sprint("version: ", version)
-	text := strings.NewReplacer(
-		"version: 1", numbered,
-		"Sign\n    within: 1 working day\n    moves:\n",
-		"Sign\n    within: "+limit+"\n    moves:\n      back: {title: Trả lại | Send back, at_most: 1, to: check}\n",
-	).Replace(permit)
-
-	_, err := admin.For(w.engine.Operator()).Publish(w.Context(), engine.File{Name: "permit.yaml", Text: []byte(text)})
-	must(w, err)
-	w.play(load(at, "an", strings.Replace(wardFile, "version: 1", numbered, 1)))
 }
 
 // migrateTo migrates the only case from the version before.

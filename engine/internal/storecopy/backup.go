@@ -551,7 +551,7 @@ func (c *copier) rebuildSummaries(
 
 	var failures concurrent.Errors
 	ids := slices.SortedFunc(maps.Keys(cases), record.CompareIDs)
-	summaries, _ := c.to.Summaries.Build(ctx, state, ids, c.result.At, &failures) // failures covers the failed ids too
+	summaries, _ := c.to.Summaries.Build(ctx, state, ids, c.result.At, &failures, nil) // failures has the failed ids
 	failure := failures.Join()
 	if failure != nil {
 		c.from.Log.WarnContext(ctx, "cannot summarise a case", "district", district, "error", failure)

@@ -81,7 +81,7 @@ func admitsRequests(r register.Record) bool {
 }
 
 // addAskingVersions adds to a set the versions from which the opinions in a district's log are derived. Its register
-// does not name those that only the asking district runs.
+// does not name those that only the asking district runs. The same holds for the cases that were transferred to it.
 func addAskingVersions(ctx context.Context, s store.Store, district string, versions map[catalogue.Version]bool) error {
 	for rec, err := range s.Log(ctx, district, 0) {
 		if err != nil {
@@ -101,7 +101,7 @@ func addAskingVersions(ctx context.Context, s store.Store, district string, vers
 		}
 
 		// A request's procedure is named after the one that asks. For any other name, request is "".
-		if asking, request := procedure.SplitRequest(opening.Procedure); request != "" {
+		if asking, request := procedure.SplitRequest(opening.Procedure); request != "" || entry.OpensSuccessor() {
 			versions[catalogue.Version{Name: asking, Number: opening.Version}] = true
 		}
 	}

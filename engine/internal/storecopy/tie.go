@@ -1,6 +1,7 @@
 package storecopy
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -12,6 +13,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/node/txn"
 	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -69,6 +71,7 @@ func checkUntied(ctx context.Context, districts []string, own, others *node.Node
 				found.addOpenRequests(ctx, n, district.Name),
 				found.addUndeliveredAnswers(ctx, n, district.Name),
 				found.addOrphans(ctx, n, district.Name),
+				found.addUnarrivedTransfers(ctx, n, district.Name),
 			)
 			if err != nil {
 				return err
@@ -114,6 +117,9 @@ func (t *ties) addOpenRequests(ctx context.Context, n *node.Node, district strin
 		}
 
 		t.addParentOf(read.LoadedCase)
+		if err := t.addIfOpenTwice(ctx, read.LoadedCase); err != nil {
+			return err
+		}
 		for _, child := range read.Case.Children {
 			if child.Open() {
 				t.add(read.Number, district, child.District)
@@ -125,6 +131,7 @@ func (t *ties) addOpenRequests(ctx context.Context, n *node.Node, district strin
 
 // addUndeliveredAnswers adds the requests that have ended after the district's last delivery, if their parent is not in
 // the store. A parent that is there knows better, because the cursor may lag behind the deliveries.
+// A transfer is treated like an answer.
 func (t *ties) addUndeliveredAnswers(ctx context.Context, n *node.Node, district string) error {
 	delivered, err := n.Store.Cursor(ctx, district, store.DeliveryCursor)
 	if err != nil {
@@ -140,11 +147,16 @@ func (t *ties) addUndeliveredAnswers(ctx context.Context, n *node.Node, district
 			return ignoreDamage(err)
 		}
 
-		asking, err := n.Store.Districts(ctx, ended.Case.Parent.District)
+		receiver := ended.Case.TransferredTo.District
+		recipients, err := n.Store.Districts(ctx, cmp.Or(receiver, ended.Case.Parent.District))
 		if err != nil {
 			return err
 		}
-		if len(asking) == 0 {
+		switch {
+		case len(recipients) > 0:
+		case receiver != "":
+			t.add(ended.Number, district, receiver)
+		default:
 			t.addParentOf(ended)
 		}
 		return nil
@@ -208,4 +220,77 @@ func (t *ties) addIfOrphan(ctx context.Context, n *node.Node, key store.Key) err
 		t.addParentOf(request)
 	}
 	return nil
+}
+
+// addUnarrivedTransfers adds the transferred cases of a district whose successors are missing, now or after the restore.
+func (t *ties) addUnarrivedTransfers(ctx context.Context, n *node.Node, district string) error {
+	for row, err := range store.All(ctx, n.Store, store.Query{District: district, Status: store.Ended}) {
+		if err != nil {
+			return err
+		}
+		if row.Outcome != string(procedure.Transferred) {
+			continue
+		}
+		if err := t.addIfUnarrived(ctx, n, record.KeyOf(&row)); ignoreDamage(err) != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (t *ties) addIfUnarrived(ctx context.Context, n *node.Node, key store.Key) error {
+	ended, err := n.Cases.ReadCase(ctx, key)
+	if err != nil {
+		return err
+	}
+	if !ended.Case.IsTransferred() {
+		return nil
+	}
+
+	to := ended.Case.TransferredTo
+	for _, receiving := range []*node.Node{n, t.sourceOf(to.District)} {
+		row, err := rowIn(ctx, receiving, to)
+		if err != nil {
+			return err
+		}
+		if row != nil && row.Seq == 0 {
+			t.add(ended.Number, key.District, to.District)
+		}
+	}
+	return nil
+}
+
+// addIfOpenTwice adds an open successor whose first case would be open too, because a backup predates the transfer.
+func (t *ties) addIfOpenTwice(ctx context.Context, open *txn.LoadedCase) error {
+	if !open.Case.CameByTransfer() {
+		return nil
+	}
+
+	from := open.Case.Predecessor.Previous().CaseRef
+	row, err := rowIn(ctx, t.sourceOf(from.District), from)
+	if err != nil {
+		return err
+	}
+	if row != nil && row.Seq > 0 && row.Outcome == "" {
+		t.add(row.Number, from.District, open.Case.District)
+	}
+	return nil
+}
+
+// rowIn returns the row of a case, which is zero if it is missing. It returns nil if the case's district works in
+// another database.
+func rowIn(ctx context.Context, n *node.Node, ref casefile.CaseRef) (*store.Row, error) {
+	found, err := n.Store.Districts(ctx, ref.District)
+	if err != nil {
+		return nil, err
+	}
+	if len(found) == 0 || n.Registers.HasLeft(ctx, ref.District) {
+		return nil, nil
+	}
+
+	rows, err := n.Cases.Rows(ctx, []store.Key{record.CaseKey(ref.District, ref.Case)})
+	if err != nil {
+		return nil, err
+	}
+	return &rows[0], nil
 }

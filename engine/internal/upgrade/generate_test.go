@@ -68,6 +68,21 @@ states:
   granted: {title: Đã cấp | Granted, outcome: done}
 `
 
+// quickStamp is late so soon that time alone adds a party to its finding within a day.
+const quickStamp = `language: 1
+procedure: quick-stamp
+version: 1
+title: Đóng dấu | Stamp
+legal: {basis: [Quy chế]}
+roles: {one_stop: Một cửa | One-stop desk}
+clocks:
+  legal: {title: Thời hạn | Time limit, within: 1 working hour, basis: [Quy chế]}
+open: {title: Nộp | File, by: one_stop, to: check}
+states:
+  check: {owner: one_stop, duty: Kiểm tra | Check, within: 1 working hour, moves: {stamp: {title: Dấu | Stamp, to: done}}}
+  done: {title: Xong | Done, outcome: done}
+`
+
 const ward = `language: 1
 district: ward
 title: Phường Mẫu | Sample ward
@@ -122,6 +137,7 @@ procedures:
   denunciation: {}
   licence: {}
   market-stall: {}
+  quick-stamp: {}
 `
 
 const listWard = `language: 1
@@ -207,6 +223,7 @@ func (g generator) fill() {
 	}
 	publish(licence)
 	publish(marketStall)
+	publish(quickStamp)
 	get(admin.For(operator).LoadDistrict(g.ctx, engine.File{Name: "list-ward.yaml", Text: []byte(listWard)}, admin.LoadOptions{}))
 	get(admin.For(operator).LoadDistrict(g.ctx, engine.File{Name: "ward.yaml", Text: []byte(ward)}, admin.LoadOptions{}))
 	g.wait(time.Minute)
@@ -247,6 +264,7 @@ func (g generator) fill() {
 	get(g.as("yen").Migrate(g.ctx, engine.Migration{
 		Procedure: "licence", From: 3, To: 1, States: map[string]string{"xem_xet": "tham_dinh"}, Reason: "Version 3 was published by mistake",
 	}))
+	g.openCase("flagged", "an", engine.Opening{Procedure: "quick-stamp"}, nil)
 	g.wait(time.Hour)
 
 	birth, documents := engine.Opening{Procedure: "birth-registration"}, []string{"declaration", "birth_notice"}
@@ -265,10 +283,12 @@ func (g generator) fill() {
 	}))
 	g.do("confidential", "oanh", engine.Exclude, values{"officer": "binh", "reason": "A relative of the accused"})
 	g.openCase("objection", "an", engine.Opening{Procedure: "market-stall"}, nil)
+	g.do("flagged", "binh", engine.Claim, nil)
 	g.foundTown()
 	g.seal()
 
 	g.wait(22 * time.Hour)
+	g.do("flagged", "binh", "stamp", nil)
 	g.askTwice()
 	g.voidAndReplace()
 	g.closeYesterday()

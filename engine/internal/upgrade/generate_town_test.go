@@ -236,10 +236,25 @@ func (g generator) fillTown() {
 	g.applyAndPay()
 	g.reissue()
 	g.deferChild()
+	g.transfer()
 	g.changeTown()
 
 	// Applicants are notified only when a move can no longer be taken back.
 	g.wait(15 * time.Minute)
+}
+
+// transfer sends a case to the hamlet, which is about to be merged, and back.
+func (g generator) transfer() {
+	text := replace(hamlet, "lam: [administrator]", "lam: [administrator, one_stop, examiner]")
+	text = replace(text, "[hall]}", `[hall], one_stop: [hall], examiner: [hall], survey: ["survey:field"]}`)
+	g.load(replace(text, "procedures: {}", "procedures: {signboard: {version: 1}}"), admin.LoadOptions{})
+	g.wait(time.Minute)
+
+	g.openCase("town/transferred", "my", engine.Opening{Procedure: "signboard"}, nil)
+	g.do("town/transferred", "my", engine.Transfer, values{"district": "hamlet", "reason": "It is in the hamlet"})
+	g.want.Cases["hamlet/successor"] = g.read(g.t, "town/transferred").TransferredTo.Number
+	g.do("hamlet/successor", "lam", engine.Transfer, values{"district": "town", "reason": "It is in the town"})
+	g.want.Cases["town/successor"] = g.read(g.t, "hamlet/successor").TransferredTo.Number
 }
 
 // supervise lets the leaders question a late case, and rule on its time.
@@ -465,6 +480,7 @@ func (g generator) nameLastChild(parent, name string) string {
 var townMoves = []move{
 	{Case: "town/late", Officer: "my", Event: "pass", Values: values{engine.Unit: "land"}},
 	{Case: "town/lifted", Officer: "my", Event: "pass", Values: values{engine.Unit: "land"}},
+	{Case: "town/successor", Officer: "my", Event: "pass", Values: values{engine.Unit: "land"}},
 	{Case: "town/passed", Officer: "hung", Event: "grant"},
 	{Case: "town/extended", Officer: "hung", Event: "grant"},
 	{Case: "town/postponed", Officer: "my", Event: "postpone", Values: values{"visit_on": "2026-11-18"}},

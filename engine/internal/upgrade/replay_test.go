@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/motcua/motcua/adapters/folder"
@@ -29,6 +30,12 @@ func (f fixture) replay(t *testing.T, s store.Store) (view.Audit, error) {
 		return audit, fmt.Errorf("the seals do not cover every district: %+v", audit.Seals)
 	case audit.MissingAttachments > 0:
 		return audit, fmt.Errorf("%d attachments are missing", audit.MissingAttachments)
+	}
+
+	for _, found := range audit.Findings {
+		if found.Check == view.CheckIndicators && strings.Contains(found.Message.EN, "«standard»") {
+			return audit, fmt.Errorf("the indicators of a release count as a district's own: %s", found.Message.EN)
+		}
 	}
 	return audit, nil
 }

@@ -13,15 +13,14 @@ import (
 //	framework: standard               # name
 //	edition: "2026-12"                # of the data
 //	title: Vietnamese | English
-//	levels: [commune, province]       # of units, the lowest first
 //	source: [where the data comes from]
 //	manifestations:                   # kinds of conduct that an authority has named
 //	  W16: {title: Đùn đẩy ngang | Pushing across, measured: fully, official: false, source: [...]}
 //	indicators:
 //	  ping-pong:
 //	    title: Trả qua trả lại | Thrown back and forth
-//	    detector: ping-pong           # the detector, and below its parameters
-//	    with: {returns: 2, turns: 1, worked: 3}
+//	    detector: rallies             # the detector, and below its parameters
+//	    with: {level: unit, returns: 2, worked: 3}
 //	    says: "{units}: {count} lần | {units}: {count} times"
 //	    severity: serious             # serious, warning, note
 //	    measures: [W16]
@@ -52,7 +51,6 @@ func frameworkKeys(d *indicator.Data) mapping {
 		required("framework", id(&d.Name)),
 		required("edition", str(&d.Edition)),
 		required("title", text(&d.Title)),
-		key("levels", words(&d.Levels)),
 		key("source", strs(&d.Source)),
 		key("manifestations", entries(&d.Manifestations, manifestationKeys)),
 		required("indicators", entries(&d.Indicators, indicatorKeys)),

@@ -45,6 +45,7 @@ type ListParams struct {
 	Overdue       bool     `query:"overdue" doc:"Only cases that are overdue or late in a step"`
 	Suspended     bool     `query:"suspended" doc:"Only suspended cases"`
 	Circulating   bool     `query:"circulating" doc:"Only open cases that are in a loop"`
+	Promise       string   `query:"promise" enum:"kept,confirmed,unconfirmed,late,pending" doc:"Only cases whose first promise has this status"`
 	MissedIn      string   `query:"missed_in" maxLength:"18" doc:"Only cases that first missed their due date in this period, such as 2026-W50 or 2026-W38..2026-W50"`
 	Settled       string   `query:"settled" maxLength:"18" doc:"Only cases settled in this period, such as 2026-W50, 2026-11, 2026-Q4 or 2026"`
 	OnTime        bool     `query:"on_time" doc:"With settled: only cases settled on time"`

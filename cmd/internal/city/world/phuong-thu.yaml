@@ -1,4 +1,4 @@
-# A small office of the simulation that writes letters and certifies copies. There is one for each habit of offices that
+# A small office of the simulation that writes letters. There is one for each habit of offices that
 # the indicators look for, named after it.
 language: 1
 district: phuong-thu
@@ -14,4 +14,3 @@ roles:
   signer: [lanh-dao]
 procedures:
   loose-letter: {version: 1}
-  loose-copy: {version: 1}

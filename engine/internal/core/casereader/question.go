@@ -107,11 +107,10 @@ func MayAnswer(c *presenter.Case, person, whom string, now time.Time) func(casef
 	return casefile.MayAnswer(c.Machine, c.Register.Timeline, c.File, person, whom, now)
 }
 
-// QuestionOf addresses a finding to the parties that answer for it. Whoever only routed the
-// case cannot answer in their place.
+// QuestionOf addresses a finding to the parties that answer for it.
 func QuestionOf(f *finding.Finding) casefile.Question {
 	q := casefile.Question{Indicator: f.Indicator, Cites: f.Cites}
-	for _, p := range f.Answerable() {
+	for _, p := range f.Parties {
 		q.Parties = append(q.Parties, casefile.Holder{Unit: p.Unit, Officer: p.Officer})
 	}
 	return q

@@ -27,7 +27,7 @@ func AsksForFigure(q *view.Query) bool {
 // needsJournal reports whether a query asks for a figure that only the history of a case decides.
 func needsJournal(q *view.Query) bool {
 	hasPeriodOfWeek := cmp.Or(q.Report.ReceivedIn, q.Report.PendingAfter, q.Report.Settled, q.Report.MissedIn) != ""
-	asksForResult := q.Report.Pending || q.Report.WithResult
+	asksForResult := q.Report.Pending || q.Report.WithResult || q.Report.Promise != ""
 	return asksForResult || hasPeriodOfWeek || q.Report.FoundIn != "" || needsAccount(q)
 }
 
@@ -129,6 +129,9 @@ func (b *builder) mayBeInFigure(summary *store.Summary) bool {
 	if summary.Figures != "" && !b.missedIn.mayAdmit(summary.CountsIn) {
 		return false
 	}
+	if query.Report.Promise != "" && !record.MayHavePromise(summary, query.Report.Promise) {
+		return false
+	}
 	if query.Report.FoundIn != "" && !NeedsReview(summary, b.At) {
 		return false
 	}
@@ -206,6 +209,9 @@ func (b *builder) matchesResultAndAccount(item *Item) bool {
 	// Both filters get only open cases, because matchesFlags has dropped the others. An open one that is not pending
 	// has its result.
 	if (query.Report.Pending && !own.IsPending()) || (query.Report.WithResult && own.IsPending()) {
+		return false
+	}
+	if query.Report.Promise != "" && own.History.PromiseStatus() != query.Report.Promise {
 		return false
 	}
 	if query.Report.Settled != "" {

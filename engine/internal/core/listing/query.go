@@ -227,7 +227,7 @@ func needsOfficer(q *view.Query) bool {
 	namesPeople := q.Mine != "" || q.Officer != "" || q.Report.Worker != "" || q.Report.Unassigned
 	namesOffices := q.Unit != "" || q.Report.Charged != "" || q.Report.TakenInBy != ""
 	asksForFindings := AsksForLoops(q) || q.Report.FollowUp || q.Report.FoundIn != "" || needsAccount(q)
-	asksForExtras := q.Applicants || q.Details
+	asksForExtras := q.Applicants || q.Details || q.Report.Promise != ""
 
 	namesStaff := namesPeople || namesOffices
 	return picksCases || namesStaff || asksForFindings || asksForExtras
@@ -311,6 +311,11 @@ func checkFilters(q *view.Query) error {
 	if !procedure.Outcome(q.Outcome).Valid() {
 		return errs.New(errs.ErrInvalid, "no outcome «%s»", q.Outcome).
 			WithHint("choose done, refused, withdrawn, lapsed, transferred or cancelled")
+	}
+
+	if !q.Report.Promise.Valid() {
+		return errs.New(errs.ErrInvalid, "a first promise cannot be «%s»", string(q.Report.Promise)).
+			WithHint("choose kept, confirmed, unconfirmed, late or pending")
 	}
 
 	if q.Limit < 0 {

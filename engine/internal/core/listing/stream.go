@@ -6,6 +6,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/core/snapshot"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/procedure"
@@ -111,7 +112,8 @@ func (b *builder) summaryQuery(district string) store.SummaryQuery {
 	asksForUnfinishedWork := query.Report.FollowUp || AsksForLoops(query) || query.Task != ""
 	asksForLate := query.ResultOverdue || query.Report.StepLate
 	asksForWait := query.Report.OtherWaits || asksForAwaitedBody(query)
-	if asksForOpen || asksForLate || asksForWait || asksForUnfinishedWork {
+	asksForPending := query.Report.Promise == casefile.PromisePending
+	if asksForOpen || asksForPending || asksForLate || asksForWait || asksForUnfinishedWork {
 		filter.Status = store.Open
 	} else if query.Ended {
 		filter.Status = store.Ended

@@ -100,6 +100,10 @@ func (a Applicant) Owns(c *presenter.Case) bool {
 
 // IsApplicantsCase is [Applicant.Owns] for the applicant of the scope, and for a case whose journal is not read.
 func (s *Snapshot) IsApplicantsCase(ctx context.Context, stored txn.StoredCase) (bool, error) {
+	if stored.CameByTransfer() && !s.Applicant.IsReceipt() {
+		return s.isApplicantsSuccessor(ctx, stored.Predecessor.Previous().CaseRef)
+	}
+
 	key := record.CaseKey(stored.District, stored.ID)
 	private, err := store.PrivateOf(ctx, s.Store, key.District, key.Case)
 	if err != nil {
@@ -116,6 +120,30 @@ func (s *Snapshot) IsApplicantsCase(ctx context.Context, stored txn.StoredCase) 
 		return s.Applicant.Owns(read), nil
 	}
 	return false, nil
+}
+
+// isApplicantsSuccessor reports whether an account owns the successor of a transferred case, because it owns that case.
+// The service must act in the first district too, which may otherwise have another service of the same name.
+func (s *Snapshot) isApplicantsSuccessor(ctx context.Context, transferred casefile.CaseRef) (bool, error) {
+	if s.Applicant.Service == nil || !s.Answers(ctx, transferred.District) {
+		return false, nil
+	}
+	isServed, err := s.IsServedBy(ctx, s.Applicant.Service, transferred.District)
+	if err != nil {
+		return false, err
+	}
+	if !isServed {
+		return false, nil
+	}
+
+	first, err := s.LoadCase(ctx, record.CaseKey(transferred.District, transferred.Case))
+	if errors.Is(err, errs.ErrNotFound) || errors.Is(err, errs.ErrCorrupt) {
+		return false, nil
+	}
+	if err != nil {
+		return false, err
+	}
+	return s.IsApplicantsCase(ctx, first)
 }
 
 // DistrictsOf returns the lineages in which a service acts for applicants, sorted by id. It records those that do not

@@ -9,6 +9,7 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/errmap"
+	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node/txn"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/store"
@@ -115,7 +116,7 @@ func (s *Source) ParentKey(ctx context.Context, file *casefile.Case) (string, er
 }
 
 // IsFollowed reports whether a case of the lineage follows the given one, that is, corrects, repeats or appeals it, and
-// is not known to be voided.
+// is not known to be voided. A refiling in another district counts too.
 func (s *Source) IsFollowed(ctx context.Context, key store.Key) (bool, error) {
 	logs, err := s.Districts.LineageLogs(ctx, key.District)
 	if err != nil {
@@ -141,5 +142,25 @@ func (s *Source) IsFollowed(ctx context.Context, key store.Key) (bool, error) {
 			}
 		}
 	}
-	return false, nil
+	return s.isContinuedElsewhere(ctx, key)
+}
+
+func (s *Source) isContinuedElsewhere(ctx context.Context, key store.Key) (bool, error) {
+	next, found, err := kv.Get[store.Key](ctx, s.Store, kv.Successor, key.District, key.Case.String())
+	if err != nil && !errors.Is(err, store.ErrCorrupt) {
+		return false, errmap.Wrap(err)
+	}
+	if !found {
+		return false, nil
+	}
+
+	// A successor that cannot be read may be open. The error is dropped, because it would name that case.
+	if err := s.Node.Districts.Reach(ctx, next.District); err != nil {
+		return true, nil
+	}
+	successor, err := s.LoadCase(ctx, next)
+	if err != nil {
+		return !errors.Is(err, errs.ErrNotFound), nil
+	}
+	return !successor.Voided, nil
 }

@@ -1,6 +1,7 @@
 package snapshot
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -38,6 +39,7 @@ func (s *Snapshot) describeDistrict(ctx context.Context, name string) (*presente
 		return nil, err
 	}
 	district := &presenter.District{Lang: s.Lang, Register: reg}
+	district.TitleOf = func(other string) i18n.Text { return s.TitleOf(ctx, other) }
 
 	for _, log := range district.Organisation().Continues() {
 		continued, err := s.Districts.Register(ctx, log)
@@ -56,6 +58,15 @@ func (s *Snapshot) describeDistrict(ctx context.Context, name string) (*presente
 		district.Names = &presenter.Names{District: i18n.Verbatim(name)}
 	}
 	return district, nil
+}
+
+// TitleOf returns the title of a district that a response only mentions, even if that district is down.
+func (s *Snapshot) TitleOf(ctx context.Context, district string) i18n.Text {
+	title := s.Districts.LastTitle(district)
+	if s.Answers(ctx, district) {
+		title = s.Districts.DistrictTitle(ctx, district)
+	}
+	return cmp.Or(title, i18n.Verbatim(district))
 }
 
 // Assume makes the call describe a district as d, instead of reading it.

@@ -9,19 +9,13 @@ title: Dấu hiệu suy ra từ danh sách | Signs inferred from lists
 indicators:
   ping-pong:
     title: Chuyển qua chuyển lại | Passed back and forth
-    detector: ping-pong
+    detector: rallies
     with: {level: unit, returns: 1, worked: 7}
     says: "{returner} với {sender} chuyển qua lại | {returner} and {sender} pass it back and forth"
     severity: warning
   ping-pong-officers:
     title: Hai người cùng đơn vị chuyển qua chuyển lại | Passed back and forth inside a unit
-    detector: ping-pong
+    detector: rallies
     with: {level: officer, returns: 1, worked: 7}
     says: "{returner} với {sender} chuyển qua lại | {returner} and {sender} pass it back and forth"
     severity: note
-  cycle:
-    title: Luân chuyển lòng vòng | Loop through several units
-    detector: ping-pong
-    with: {turns: 2}
-    says: "Luân chuyển lòng vòng qua {sender} | Goes round between {sender}"
-    severity: warning

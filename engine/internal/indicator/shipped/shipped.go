@@ -63,7 +63,7 @@ var general = sync.OnceValues(func() (*finding.Framework, error) {
 	}
 
 	all := standard.Data()
-	data := indicator.Data{Name: "general", Edition: all.Edition, Title: all.Title, Levels: all.Levels}
+	data := indicator.Data{Name: "general", Edition: all.Edition, Title: all.Title}
 	for _, kept := range all.Indicators {
 		if slices.Contains(vietnameseIndicators, kept.ID) {
 			continue
@@ -81,6 +81,9 @@ var general = sync.OnceValues(func() (*finding.Framework, error) {
 // a *source.Error with all problems.
 func Read(file string, b []byte) (f *finding.Framework, err error) {
 	_, err = source.Framework(file, b, func(d indicator.Data) (faults []indicator.Fault) {
+		if _, retired := indicator.WithoutRetired(d); len(retired) > 0 {
+			return retired
+		}
 		f, faults = finding.NewFramework(d)
 		return faults
 	})

@@ -6,7 +6,6 @@ language: 1
 framework: standard
 edition: "2026-12"
 title: Bộ chỉ số luân chuyển hồ sơ và thời hạn | Indicators of case circulation and timeliness
-levels: [commune, district, province, ministry]
 source: ["Chỉ thị 24-CT/TU ngày 07/8/2023 của Thành ủy Hà Nội", "Thông tư 01/2018/TT-VPCP", "Quyết định 766/QĐ-TTg ngày 23/6/2022"]
 # The 25 manifestations of Directive 24-CT/TU. H1 to H5 follow the parts of its annex
 # that were available. W6 to W25 are a working list based on speeches and laws:
@@ -43,23 +42,15 @@ indicators:
   ping-pong:
     title: Chuyển qua chuyển lại | Passed back and forth
     detector: ping-pong
-    with: {returns: 2, turns: 1, worked: 3}
-    says: "{condition}[; cùng tham gia chuyển hồ sơ: {holder}] | {condition}[; {holder} took part in passing it on]"
+    says: "{condition} | {condition}"
     severity: serious
-    measures: [W14, W16, W17]
+    measures: [W14, W15, W16, W17, W18]
   passed-on:
     title: "Chuyển đi, chưa ghi nội dung xử lý | Passed on, no work recorded"
     detector: passed-on
-    with: {units: 2, refused: 4 working days}
-    says: "{condition}[; cùng tham gia chuyển hồ sơ: {holder}] | {condition}[; {holder} took part in passing it on]"
+    says: "{condition} | {condition}"
     severity: warning
-    measures: [W15, W16]
-  repeated-consultation:
-    title: Hỏi lại ý kiến đã có | An opinion requested again
-    detector: repeated-consultation
-    says: "{holder} hỏi ý kiến {receiver} lần thứ {count} dù đã có trả lời từ {from} và hồ sơ không có gì mới | {holder} has asked {receiver} for an opinion {count} times, although the opinion was given on {from} and the case has nothing new"
-    severity: warning
-    measures: [W18]
+    measures: [W14, W15, W16, W17, W18]
   # Stagnation: a case is idle or late. Nobody is flagged while their own step is within its limit.
   idle:
     title: Chưa có thao tác xử lý | No action recorded
@@ -90,35 +81,6 @@ indicators:
     severity: warning
     measures: [W11]
     source: ["Nghị định 61/2018/NĐ-CP: Điều 19 khoản 9"]
-  # Figures: acts that stop, move or restart a clock, and so improve the figures.
-  clock-stopped:
-    title: Ngừng tính thời hạn cần kiểm tra | Stopped clock to check
-    detector: clock-stopped
-    with: {left: 10%, void_left: 50%, times: 3, longest: 20 working days}
-    says: "{condition} | {condition}"
-    severity: warning
-    measures: [W12, W13]
-  due-moved:
-    title: Dời hạn cần kiểm tra | Moved due date to check
-    detector: due-moved
-    with: {times: 1, apart: 1 working day}
-    says: "{condition} | {condition}"
-    severity: warning
-    measures: [W12]
-    source: ["Nghị định 61/2018/NĐ-CP: Điều 17"]
-  refiled:
-    title: Kết thúc rồi nộp lại hoặc mở lại | Ended, then filed again or reopened
-    detector: refiled
-    with: {within: 10 working days, left: 10%}
-    says: "{condition} | {condition}"
-    severity: warning
-    measures: [W12]
-  waived-step:
-    title: Miễn một bước khi chuyển phiên bản | Step waived by a migration
-    detector: waived-step
-    says: "Lúc {to}, {holder} chuyển hồ sơ sang phiên bản không còn đòi bước «{steps}» như trước | On {to}, {holder} migrated the case to a version that no longer requires «{steps}» as before"
-    severity: warning
-    measures: [W12]
   # Office habits: patterns that show in a quarter of a district's log, but not in a single case.
   easy-first:
     title: "Hồ sơ dễ xong trước, hồ sơ khó còn lại | Easy ones done, hard ones waiting"
@@ -127,21 +89,6 @@ indicators:
     says: "{holder} còn {count} hồ sơ khó chưa xử lý từ {from}, trong khi nhiều hồ sơ dễ đến sau đã xong | {holder} has {count} hard cases waiting since {from}, while many easy ones that came later are done"
     severity: note
     measures: [W20]
-  too-good:
-    title: Số liệu đúng hạn cần kiểm tra | On-time figures to check
-    detector: too-good
-    with: {cases: 100, crowd: 60%, last: 10%, batch: 10, apart: 10 minutes, left: 1 working hour}
-    says: "{condition} | {condition}"
-    severity: note
-    measures: [W12]
-  after-cut-off:
-    title: Để qua giờ chốt mới tiếp nhận | Received only after the cut-off
-    detector: after-cut-off
-    with: {span: 30 minutes, cases: 50, share: 40%}
-    says: "{holder} tiếp nhận {count} hồ sơ ngay sau giờ chốt từ {from} đến {to}, nên tính sang ngày sau; hồ sơ không có giờ chốt thì không dồn vào lúc đó | {holder} received {count} cases just after the cut-off between {from} and {to}, so they count from the next day; cases without a cut-off show no such peak"
-    severity: note
-    measures: [W12]
-    source: ["Luật Hộ tịch 2014, Điều 5 khoản 3", "Nghị định 23/2015/NĐ-CP, Điều 7"]
   # Readings: figures as of an instant, which neither praise nor blame anyone.
   flow:
     title: Tình hình giải quyết hồ sơ | Status of cases

@@ -56,7 +56,7 @@ func (co *Courier) openChild(ctx context.Context, msg *Message, req *casefile.Ch
 	return nil
 }
 
-// errDeclined means that a district does not take the requests of another.
+// errDeclined means that a district does not take a request or a transfer of another.
 var errDeclined = errors.New("the district does not take this request")
 
 // openRequest opens a request at the instant of its arrival. It returns errDeclined if the request goes to another

@@ -327,7 +327,8 @@ func (s *Scheduler) work(
 	if worker.summariesAreStale(now, summaryLag) && !leavesSummariesToNextPass {
 		summaryErr = s.summarise(ctx, worker, now)
 	}
-	return again, errors.Join(correctErr, childErr, sweepErr, deliverErr, summaryErr)
+	flagged := worker.hasFlagged.Swap(false)
+	return again || flagged, errors.Join(correctErr, childErr, sweepErr, deliverErr, summaryErr)
 }
 
 // wait sleeps until the next timer, a wakeup, the end of some work or the end of ctx, and no longer

@@ -15,7 +15,7 @@ import (
 )
 
 // Message is an entry that affects other cases: it requests children, notifies them, closes them
-// to an officer, reports to a parent, or corrects or erases values that relatives hold, too.
+// to an officer, reports to a parent, transfers its case, or corrects or erases values that relatives hold, too.
 //
 // A message takes effect once, however often it is delivered: the ids of children are
 // derived, and a case remembers which messages have reached it.
@@ -42,7 +42,7 @@ func IsMessage(e *casefile.Entry, hasParent bool) bool {
 	}
 
 	switch e.Kind {
-	case casefile.Erased, casefile.Corrected, casefile.Reopened, casefile.Excluded:
+	case casefile.Erased, casefile.Corrected, casefile.Reopened, casefile.Excluded, casefile.Transferred:
 		return true
 	default:
 		return hasParent && concernsParent(e)
@@ -64,7 +64,7 @@ func mayBeMessage(rec store.Record) bool {
 	if err != nil {
 		return true
 	}
-	return IsMessage(&e, true)
+	return IsMessage(&e, true) || txn.ChangesLinks(&e)
 }
 
 // Courier carries out messages between cases. It is safe for concurrent use.
@@ -109,6 +109,9 @@ func (co *Courier) Deliver(ctx context.Context, msg *Message) (acted bool, err e
 		return co.deliverCorrection(ctx, msg)
 	case casefile.Excluded:
 		return co.PassExclusion(ctx, msg.From, entry)
+	case casefile.Transferred: // an office that is down must not keep the case from its new district
+		_, err := co.deliverToChildren(ctx, msg)
+		return true, errors.Join(err, co.DeliverTransfer(ctx, msg))
 	}
 
 	// Any other entry may have several kinds of recipient.
@@ -186,7 +189,11 @@ func (co *Courier) inDistrict(
 			return err
 		}
 	}
+	return co.withTimeout(ctx, part)
+}
 
+// withTimeout does work outside the sender's district within otherDistrictTimeout, unless the clock is virtual.
+func (co *Courier) withTimeout(ctx context.Context, part func(context.Context) error) error {
 	if co.clock.IsVirtual() {
 		return part(ctx)
 	}

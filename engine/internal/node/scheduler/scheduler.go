@@ -155,7 +155,7 @@ func (s *Scheduler) NoteCommit(commit *txn.Committed) {
 	hasParent := commit.After.Parent.Case != ""
 	var messages []store.Record
 	for i := range commit.Entries {
-		if IsMessage(&commit.Entries[i], hasParent) {
+		if IsMessage(&commit.Entries[i], hasParent) || txn.ChangesLinks(&commit.Entries[i]) {
 			messages = append(messages, commit.Record(i))
 		}
 	}

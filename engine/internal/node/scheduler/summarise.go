@@ -9,9 +9,11 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/concurrent"
 	"github.com/motcua/motcua/engine/internal/node/cursor"
 	"github.com/motcua/motcua/engine/internal/node/summary"
+	"github.com/motcua/motcua/engine/internal/node/txn"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/store"
@@ -87,7 +89,7 @@ func (s *Scheduler) summariseNewEntries(
 		}
 
 		ids := slices.SortedFunc(maps.Keys(firstPositions), record.CompareIDs)
-		rows, failed := s.summaries.Build(ctx, state, ids, now, errs)
+		rows, failed := s.summaries.Build(ctx, state, ids, now, errs, s.flag)
 		for _, id := range failed {
 			reader.Fail(firstPositions[id], id)
 		}
@@ -108,7 +110,7 @@ func (s *Scheduler) renew(
 	// A case that was found damaged needs a provisional summary, which raises the alert. One that fails here is
 	// reported through errs. It stops being pending all the same, or it would cause a pass in every round.
 	if damaged := worker.pendingDamage(); len(damaged) > 0 {
-		rows, _ := s.summaries.Build(ctx, state, damaged, now, errs)
+		rows, _ := s.summaries.Build(ctx, state, damaged, now, errs, s.flag)
 		if err := s.replaceSummaries(ctx, state.District, rows); err != nil {
 			return err
 		}
@@ -149,7 +151,7 @@ func (s *Scheduler) renewSummaries(
 			return isComplete, nil
 		}
 
-		rows, failed := s.summaries.Build(ctx, state, ids, now, errs)
+		rows, failed := s.summaries.Build(ctx, state, ids, now, errs, s.flag)
 		if err := s.replaceSummaries(ctx, state.District, rows); err != nil {
 			return false, err
 		}
@@ -168,6 +170,22 @@ func (s *Scheduler) renewSummaries(
 		}
 	}
 	return false, nil // ctx has ended, and outdated summaries may be left
+}
+
+// flag appends the entry that carries a new finding to subscribers, unless the case has changed since it was read.
+func (s *Scheduler) flag(ctx context.Context, file *casefile.Case) error {
+	// The pass may be long. A flag with its time could get before the entry of a timer that a query has shown since.
+	now, err := s.clock.Now(ctx)
+	if err != nil {
+		return err
+	}
+
+	target := txn.Target{Key: record.CaseKey(file.District, file.ID), At: now}
+	result, err := s.cases.Execute(ctx, target, &casefile.Command{Event: casefile.EventFlag, Expect: file.Seq}, nil)
+	if len(result.Entries) > 0 {
+		s.workers.get(file.District).hasFlagged.Store(true)
+	}
+	return err
 }
 
 // replaceSummaries writes summaries without moving the summary cursor.
@@ -234,7 +252,7 @@ func (s *Scheduler) changedSummaries(
 	}
 
 	ids := slices.SortedFunc(maps.Keys(stored), record.CompareIDs)
-	rebuilt, failed := s.summaries.Build(ctx, state, ids, now, errs)
+	rebuilt, failed := s.summaries.Build(ctx, state, ids, now, errs, s.flag)
 	changed = slices.DeleteFunc(rebuilt, func(fresh store.Summary) bool {
 		old := stored[fresh.Case]
 		hasSameFindings := old.Found == fresh.Found && old.AwaitsAnswerFrom == fresh.AwaitsAnswerFrom

@@ -3,6 +3,7 @@ package scheduler
 import (
 	"context"
 	"maps"
+	"math"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -30,6 +31,8 @@ type districtWorker struct {
 	isBusy atomic.Bool
 	// wasTried is set when the loop starts work here, and stays until a round that is no follow-up.
 	wasTried atomic.Bool
+	// hasFlagged is set when summarising has appended an entry, which needs another pass.
+	hasFlagged atomic.Bool
 
 	// working is held while the work is done. It guards the fields up to mu.
 	working    sync.Mutex
@@ -231,7 +234,8 @@ func (w *districtWorker) summariesAreStale(now time.Time, lag time.Duration) boo
 	}
 
 	age := w.timeSinceRenewal(now)
-	if age < lag {
+	allowsAnyLag := lag == math.MaxInt64 // a node that has renewed nothing yet has that age too
+	if allowsAnyLag || age < lag {
 		return false
 	}
 	return w.summary.Progress.IsBehind(head.Log) || (age >= summary.RenewalInterval && w.needsRenewal(now))

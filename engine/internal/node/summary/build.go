@@ -28,8 +28,11 @@ import (
 // It also builds the summaries in the same district that these cases change without adding an entry to their journals;
 // see [builder.dependents]. failed has those of ids that need another try: their own summary could not be built, or a
 // dependent one that was wanted because of them.
+//
+// Unless flag is nil, Build calls it for each open case with a finding that has arisen since its last entry.
 func (s *Summariser) Build(
 	ctx context.Context, state *register.State, ids []uuid.UUID, now time.Time, errs *concurrent.Errors,
+	flag func(context.Context, *casefile.Case) error,
 ) (rows []store.Summary, failed []uuid.UUID) {
 	// causes says for each case because of which of ids it is built.
 	causes := map[uuid.UUID]uuid.UUID{}
@@ -39,7 +42,7 @@ func (s *Summariser) Build(
 
 	// Each round builds the dependents of the last, such as parents and then their parents.
 	for level := ids; len(level) > 0; {
-		b := builder{Summariser: s, state: state, now: now, errs: errs}
+		b := builder{Summariser: s, state: state, now: now, errs: errs, flag: flag}
 		b.addAll(ctx, level)
 		rows = append(rows, b.rows...)
 		for _, id := range b.failed {
@@ -75,6 +78,7 @@ type builder struct {
 	state *register.State
 	now   time.Time
 	errs  *concurrent.Errors
+	flag  func(context.Context, *casefile.Case) error // as in Build
 
 	rows   []store.Summary
 	failed []uuid.UUID      // the cases without a summary
@@ -97,7 +101,7 @@ func (b *builder) addAll(ctx context.Context, ids []uuid.UUID) {
 		for i, id := range page {
 			c := &cases[i]
 			*c = pageCase{id: id, row: &stored[i].Row}
-			c.file, c.history, c.err = b.historyOf(ctx, &stored[i])
+			c.err = b.read(ctx, c, &stored[i])
 		}
 		b.link(ctx, cases)
 
@@ -114,6 +118,7 @@ type pageCase struct {
 	id      uuid.UUID
 	row     *store.Row
 	file    *casefile.Case
+	entries []casefile.Entry
 	history *history.History
 	err     error
 }
@@ -124,25 +129,27 @@ func (b *builder) fail(id uuid.UUID, err error) {
 	b.failed = append(b.failed, id)
 }
 
-// historyOf folds a journal, and returns the case with its history up to now, which lacks its relatives.
-func (b *builder) historyOf(ctx context.Context, stored *store.Loaded) (*casefile.Case, *history.History, error) {
+// read folds the journal of a case, and sets its history up to now, which lacks its relatives.
+func (b *builder) read(ctx context.Context, c *pageCase, stored *store.Loaded) error {
 	folded, err := record.Fold(stored)
 	if err != nil {
-		return nil, nil, err
+		return err
 	}
 	file := folded.Case
 	machine, err := b.machines.LatestOf(ctx, file)
 	if err != nil {
-		return nil, nil, err
+		return err
 	}
 	former, err := b.machines.Former(ctx, file)
 	if err != nil {
-		return nil, nil, err
+		return err
 	}
 
 	now := calendar.Later(b.now, file.At) // the case may have got entries since the caller read the clock
-	hist, err := history.Of(b.state, machine, folded.Entries, now, former...)
-	return file, hist, err
+	c.file = file
+	c.entries = folded.Entries
+	c.history, err = history.Of(b.state, machine, folded.Entries, now, former...)
+	return err
 }
 
 // link gives the histories of a page their relatives, which it loads together.
@@ -194,7 +201,7 @@ func (b *builder) add(ctx context.Context, c *pageCase) error {
 		return c.err
 	}
 
-	row, err := b.summaryOf(ctx, b.state, c.file, c.history)
+	row, err := b.summaryOf(ctx, c)
 	if err != nil {
 		return err
 	}
@@ -256,13 +263,17 @@ func (s *Summariser) provisionalSummary(
 	return summary, nil
 }
 
-// summaryOf builds the summary of a case as of the end of its history.
-func (s *Summariser) summaryOf(
-	ctx context.Context, state *register.State, file *casefile.Case, hist *history.History,
-) (store.Summary, error) {
+// summaryOf builds the summary of a case as of the end of its history, once its new findings are announced.
+func (b *builder) summaryOf(ctx context.Context, c *pageCase) (store.Summary, error) {
+	state, file, hist := b.state, c.file, c.history
 	now := hist.Until
 	findings, nextFinding := finding.FindWithNext(state, hist)
-	replacement, err := s.cases.ReplacementOf(ctx, state, file)
+	// After a failure the summary stays outdated, and so the case is tried again.
+	if err := b.announce(ctx, c, findings); err != nil {
+		return store.Summary{}, err
+	}
+
+	replacement, err := b.cases.ReplacementOf(ctx, state, file)
 	// ErrCorrupt means that a case which follows this one is damaged. It counts as no replacement, and must not keep
 	// this case from its summary.
 	if err != nil && !errors.Is(err, store.ErrCorrupt) {

@@ -3,6 +3,7 @@ package txn
 import (
 	"context"
 	"errors"
+	"slices"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
@@ -26,6 +27,9 @@ func (cs *Cases) Execute(
 
 	// After a stale decision, Commit loads the case again and reports not done. It fails if that happens too often.
 	for {
+		if err := tx.MarkUnchanged(ctx, cmd, inherited); err != nil {
+			return Result{}, err
+		}
 		tx.Decide(cmd)
 		done, err := tx.Commit(ctx, committedTo(tx.Result.Entry, inherited))
 		if err != nil {
@@ -93,6 +97,15 @@ func committedTo(entry *casefile.Entry, values []store.PrivateValue) []store.Pri
 	}
 	for _, document := range entry.Documents {
 		add(document.Name, document.Commitment)
+	}
+	if entry.OpensSuccessor() { // unlike a child, it has no parent that keeps these for it
+		for _, extra := range entry.ExtraDocuments {
+			add(record.ExtraDocumentWords(extra.Name), extra.Commitment)
+		}
+		add(record.ApplicantName, entry.Opening.Applicant)
+		if i := slices.IndexFunc(values, func(v store.PrivateValue) bool { return v.Name == store.HandleName }); i >= 0 {
+			found = append(found, values[i])
+		}
 	}
 	if !entry.Reason.IsZero() {
 		add(procedure.NeedReason, entry.Reason)

@@ -313,8 +313,13 @@ func (cs *Cases) Predecessor(
 		return casefile.Predecessor{}, err
 	}
 
-	var builder casefile.PredecessorBuilder
-	_, err := WalkJournal(ctx, cs.store, key, math.MaxInt64, builder.Step)
+	number, err := cs.Number(ctx, key)
+	if err != nil {
+		return casefile.Predecessor{}, err
+	}
+
+	builder := casefile.PredecessorBuilder{Number: number.String()}
+	_, err = WalkJournal(ctx, cs.store, key, math.MaxInt64, builder.Step)
 	return builder.Predecessor(procedureName), err
 }
 

@@ -13,12 +13,6 @@ indicators:
     says: "{holder} giữ hồ sơ từ {from} | {holder} has had the case since {from}"
     severity: warning
     measures: [W13]
-  backdated:
-    title: Ghi lùi ngày | Backdated
-    detector: due-moved
-    with: {times: 1, apart: 1 working day}
-    says: "{holder} ghi lùi ngày | {holder} wrote an earlier date"
-    severity: warning
   on-time:
     title: Đúng hạn | On time
     reading: on-time

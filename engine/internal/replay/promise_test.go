@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/auth"
 )
 
 // waits are the replacements by which the licence can wait for a fee, which pauses its clock, and for the tax office,
@@ -62,8 +61,8 @@ var ownWordActs = []attack{
 		o.moveAll(march(18, 9), "supplied", "sham", "prompt")
 		o.moveAll(march(18, 17), "grant", "sham", "prompt")
 
-		o.lists("own-word by an: sham")
-		s.passes("asked for documents late", "working time gained or moved: 16 h") // the 17th and the 18th
+		o.lists("promise: prompt, sham")
+		s.passes("working time gained or moved: 72 h") // waits of six days and of three
 	}},
 	{"a storm is entered during a wait for documents", func(s *scene) {
 		o := newWaitingOffice(s, "prompt", "tardy")
@@ -73,8 +72,7 @@ var ownWordActs = []attack{
 		o.moveAll(march(19, 9), "supplied", "prompt", "tardy")
 		o.moveAll(march(19, 17), "grant", "prompt", "tardy")
 
-		o.lists("own-word by an: tardy")
-		s.passes("working time gained or moved: 8 h") // the 19th
+		o.lists("promise: prompt, tardy")
 	}},
 	{"the desk ends a wait by a withdrawal", func(s *scene) {
 		o := newWaitingOffice(s, "parked", "quick", "sham", "prompt")
@@ -85,8 +83,7 @@ var ownWordActs = []attack{
 		o.moveAll(march(17, 17), "withdraw", "parked")
 		o.moveAll(march(19, 17), "withdraw", "sham", "prompt")
 
-		o.lists("own-word by an: sham", "own-word by binh: parked")
-		s.passes("gained or moved: 24 h", "gained or moved: 8 h") // from the 17th to the 19th, and the 17th
+		o.lists("promise: parked, prompt, quick, sham")
 	}},
 	{"the desk ends a wait for a fee", func(s *scene) {
 		o := newWaitingOffice(s, "parked", "parked too", "quick", "confirmed")
@@ -100,8 +97,7 @@ var ownWordActs = []attack{
 		must(o, err)
 		o.moveAll(march(19, 17), "grant", "parked", "parked too", "confirmed")
 
-		o.lists("own-word by binh: parked, parked too")
-		s.passes("working time gained or moved: 48 h") // three days each
+		o.lists("promise: parked, parked too")
 	}},
 	{"the desk records the answer of an outside body late", func(s *scene) {
 		o := newWaitingOffice(s, "blamed", "harmless")
@@ -111,8 +107,7 @@ var ownWordActs = []attack{
 		o.moveAll(march(17, 17), "assessed", "blamed")
 		o.moveAll(march(17, 17), "grant", "blamed")
 
-		o.lists("own-word by binh: blamed")
-		s.passes("a wait for «Tax office»", "working time gained or moved: 40 h") // from the 11th to the 17th
+		o.countsLate(1)
 	}},
 	{"leave takes a delay off an officer", func(s *scene) {
 		o := newWaitingOffice(s, "shelved", "punctual")
@@ -128,17 +123,76 @@ var ownWordActs = []attack{
 		o := newWaitingOffice(s, "overdue", "punctual")
 		o.moveAll(march(16, 9), "withdraw", "punctual")
 		o.moveAll(march(17, 9), "withdraw", "overdue")
-		o.lists("own-word by binh: overdue")
+		o.lists("promise: punctual")
+		o.countsLate(1)
 	}},
-	{"another office is given minutes for its advice", func(s *scene) {
-		o := newWaitingOffice(s, "trap", "fair")
-		ask := func(name, due string) step {
-			input := map[string]any{"request": "office", "due": due, engine.Reason: "in doubt"}
-			return command(march(9, 16), name, "an", auth.SignedIn, engine.Command{Event: engine.AskRequest, Input: input})
+	{"the holder suspends a case or extends its limit", func(s *scene) {
+		o := newOffice(s)
+		o.adopt(march(6, 10), "licence", 2, "      look_up:",
+			"      rest: {title: Tạm dừng | Suspend, needs: [reason], suspends: 20 working days}\n"+
+				"      verify: {title: Xác minh | Verify, needs: [reason], at_most: 2, extends: {legal: 2 working days}}\n      look_up:")
+		for _, name := range []string{"suspended", "extended", "needless", "expired"} {
+			o.open(march(9, 9), name)
 		}
-		o.play(ask("trap", "2026-03-09"), ask("fair", "2026-03-10"), fireTimers(march(9, 16)))
-		o.moveAll(march(12, 9), "grant", "trap", "fair")
-		o.lists("own-word by an: trap")
+		o.do(march(16, 9), "suspended", "an", "rest")
+		for _, name := range []string{"extended", "extended", "needless"} {
+			o.do(march(16, 9), name, "an", "verify")
+		}
+		o.do(march(16, 10), "needless", "an", "grant")
+		o.do(march(17, 9), "expired", "an", "verify")
+		o.do(march(18, 9), "expired", "an", "grant")
+		o.play(move(march(20, 9), "suspended", "resume", "an"))
+		o.do(march(20, 9), "suspended", "an", "grant")
+		o.do(march(20, 9), "extended", "an", "grant")
+
+		o.lists("promise: extended, suspended")
+		o.countsLate(1)
+	}},
+	{"a head confirms the later receipt that removes their own lateness", func(s *scene) {
+		o := newWaitingOffice(s)
+		o.open(march(11, 9), "own")
+		o.correct(march(11, 9), "own", engine.ReceivedEarlier, engine.Stated, "2026-03-09T09:00") // due on the 16th
+		o.play(move(march(11, 10), "own", engine.Claim, "an"))
+		o.correct(march(17, 9), "own", engine.ReceivedEarlier, engine.Stated, "2026-03-11T08:00") // due on the 18th
+		o.do(march(18, 9), "own", "an", "grant")
+
+		o.lists("promise: own")
+		s.passes("working time gained or moved: 16 h")
+	}},
+	{"an unfinished result is issued in time, and then issued again", func(s *scene) {
+		o := newOffice(s)
+		o.adopt(march(6, 10), "licence", 2, "to: granted}", "to: ready}",
+			"paused_in:", "starts: [check], stops: [ready], paused_in:", "  granted: {", `  ready:
+    owner: desk
+    duty: Trả kết quả | Hand over
+    waits_for: applicant
+    within: 30 days
+    moves:
+      give: {title: Trả | Hand over, to: granted}
+      reissue: {title: Cấp lại | Reissue, needs: [reason], at_most: 1, to: check}
+  granted: {`)
+		o.open(march(9, 9), "unfinished")
+		o.do(march(16, 9), "unfinished", "an", "grant")
+		o.do(march(17, 9), "unfinished", "an", "reissue")
+		o.do(march(20, 9), "unfinished", "an", "grant")
+		o.lists("promise: unfinished", "adoption by command line: unfinished") // version 1 restarts no clock
+	}},
+	{"a case is granted in time, and the work goes on in another", func(s *scene) {
+		o := newWaitingOffice(s, "closed", "done")
+		o.moveAll(march(16, 9), "grant", "closed", "done")
+		o.open(march(17, 9), "closed again", func(x *engine.Opening) { x.Follows = id("closed") })
+		o.open(march(17, 9), "done, and another matter")
+		o.lists("receipt by an: closed again")
+	}},
+	{"an application is held back until after the cut-off", func(s *scene) {
+		o := newOffice(s)
+		o.adopt(march(6, 10), "licence", 2, "}, 5 working days]", `}, "same day cut-off 15:00"]`)
+		o.open(march(9, 15).Add(5*time.Minute), "held")
+		o.open(march(9, 15).Add(5*time.Minute), "prompt")
+		o.open(march(9, 16), "evening")
+		o.moveAll(march(9, 16), "grant", "prompt")
+		o.moveAll(march(10, 9), "grant", "held", "evening")
+		o.lists("receipt by an: held")
 	}},
 	{"a withdrawn case is filed again under the same name", func(s *scene) {
 		o := newOffice(s)
@@ -150,8 +204,30 @@ var ownWordActs = []attack{
 		o.open(march(16, 10), "second", byName)
 		o.moveAll(march(18, 9), "grant", "second")
 
-		o.lists("refiling by binh: second")
-		s.passes("under the same name")
+		o.lists("promise: first")
+	}},
+	{"a step gets more time in a procedure without a clock", func(s *scene) {
+		o := newOffice(s)
+		adopt := func(at time.Time, version int, small string) {
+			o.adopt(at, "errand", version, "clocks:\n  legal:", "#",
+				"within: 5 working days", "within: [{when: data.large, within: 10 working days}, "+small+"]")
+		}
+		adopt(march(6, 10), 1, "5 working days")
+		for _, name := range []string{"corrected", "needless", "migrated", "prompt"} {
+			o.open(march(9, 9), name, func(x *engine.Opening) { x.Procedure = "errand" })
+		}
+		o.correct(march(10, 9), "corrected", engine.Correct, "large", "true")
+		o.correct(march(10, 9), "needless", engine.Correct, "large", "true")
+
+		adopt(march(11, 9), 2, "7 working days")
+		o.now = march(11, 10)
+		_, err := o.engine.Operator().Migrate(o.Context(), engine.Migration{Procedure: "errand", From: 1, To: 2, Reason: "amended"})
+		must(o, err)
+		o.moveAll(march(16, 9), "grant", "needless", "prompt")
+		o.moveAll(march(18, 9), "grant", "migrated")
+		o.moveAll(march(20, 9), "grant", "corrected")
+
+		o.lists("correction by binh: corrected", "migration by command line: migrated")
 	}},
 	{"a day on which officers worked is closed afterwards", func(s *scene) {
 		o := newWaitingOffice(s, "worked", "untouched")

@@ -1,0 +1,139 @@
+package render
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// AuditSummary is an audit whose text fits on one screen. The text of a [view.Audit] has all details.
+type AuditSummary struct {
+	Audit view.Audit
+	// DetailsOption is how the reader of this front end asks for the details.
+	DetailsOption string
+}
+
+// The limits of a summary.
+const (
+	summaryLines     = 24
+	summaryDistricts = 5
+	summaryMessage   = 160 // characters
+)
+
+// Text returns the verdict, the table of promises, and a line for each check that has found something.
+func (s AuditSummary) Text(lang i18n.Lang) string {
+	audit := s.Audit
+	if audit.FirstDiscrepancy != nil && !audit.IsLost() { // it has stopped, and has no details to leave out
+		return auditText(audit, lang)
+	}
+
+	p := NewPrinter(lang)
+	p.Line("%s", audit.Verdict.In(lang))
+	p.Line("%s", p.Say("Checked %s as of %s. Fingerprint: %s",
+		p.Cases(int(audit.Cases)), audit.Zone.Format(audit.AsOf, "{date}"), ShortFingerprint(audit.Fingerprint)))
+	if isOldCopy := audit.Sealed.After(audit.Dated); isOldCopy {
+		p.auditDates(&audit)
+	}
+	p.auditPromises(&audit, summaryDistricts)
+	p.firstMissingAttachment(&audit)
+
+	if len(audit.Findings) > 0 {
+		p.Line("%s", p.Say("To be explained (%s lists all):", s.DetailsOption))
+		p.auditChecks(audit.Findings, summaryLines-strings.Count(p.String(), "\n"))
+	}
+	return p.String()
+}
+
+// auditPromises prints the table of promises and buck-passing, with a total if there are several districts. Beyond
+// limit districts, it shows those with the most unconfirmed promises.
+func (p *Printer) auditPromises(audit *view.Audit, limit int) {
+	districts := slices.Clone(audit.Figures)
+	if len(districts) == 0 { // the audit of one case counts nothing
+		return
+	}
+
+	total := view.AuditFigures{District: p.Say("in all"), Promises: map[casefile.PromiseStatus]int64{}}
+	for _, district := range districts {
+		total.BuckPassing += district.BuckPassing
+		for status, count := range district.Promises {
+			total.Promises[status] += count
+		}
+	}
+	if len(districts) > limit {
+		slices.SortStableFunc(districts, func(a, b view.AuditFigures) int {
+			return cmp.Compare(b.Promises[casefile.PromiseUnconfirmed], a.Promises[casefile.PromiseUnconfirmed])
+		})
+		districts = districts[:limit]
+	}
+	if len(districts) > 1 {
+		districts = append(districts, total)
+	}
+
+	var rows Table
+	rows.Row(string(audit.Period), p.Say("audit::Kept"), p.Say("audit::Confirmed"), p.Say("audit::Unconfirmed"),
+		p.Say("audit::Late"), p.Say("audit::Pending"), p.Say("audit::Buck-passing"))
+	for _, district := range districts {
+		count := func(status casefile.PromiseStatus) string { return strconv.FormatInt(district.Promises[status], 10) }
+		rows.Row(district.District,
+			count(casefile.PromiseKept), count(casefile.PromiseConfirmed), count(casefile.PromiseUnconfirmed),
+			count(casefile.PromiseLate), count(casefile.PromisePending), strconv.FormatInt(district.BuckPassing, 10))
+	}
+	p.Table("", 1, rows...)
+}
+
+// auditChecks prints a line for each check, beginning with the promises. If there are more checks than lines, the last
+// line only names the rest.
+func (p *Printer) auditChecks(findings []view.AuditFinding, lines int) {
+	var checks []string
+	byCheck := map[string][]view.AuditFinding{}
+	for _, found := range findings {
+		check := string(found.Check)
+		switch {
+		case byCheck[check] != nil:
+		case found.Check == view.CheckPromise:
+			checks = slices.Insert(checks, 0, check)
+		default:
+			checks = append(checks, check)
+		}
+		byCheck[check] = append(byCheck[check], found)
+	}
+
+	for i, check := range checks {
+		if i == lines-1 && len(checks) > lines {
+			p.Line("  %s", strings.Join(checks[i:], ", "))
+			return
+		}
+		p.Line("  %s: %s", check, p.checkSummary(byCheck[check]))
+	}
+}
+
+// checkSummary describes the findings of one check. It adds up promises, and otherwise quotes the first finding.
+func (p *Printer) checkSummary(findings []view.AuditFinding) string {
+	first := findings[0]
+	if first.Check == view.CheckPromise {
+		var count int64
+		for _, found := range findings {
+			count += found.Count
+		}
+		text := p.Say("%d {case rests|cases rest} on the office's word", count)
+		if len(first.Cases) > 0 { // confidential cases are not named
+			text += " (" + first.Cases[0] + textIf(count > 1, ", …") + ")"
+		}
+		return text
+	}
+
+	message := first.Message.In(p.Lang)
+	if letters := []rune(message); len(letters) > summaryMessage {
+		isInWord := func(letter rune) bool { return letter != ' ' }
+		message = strings.TrimRightFunc(string(letters[:summaryMessage]), isInWord) + "…"
+	}
+	if len(findings) > 1 {
+		message = p.Say("%s; and %d more like it", message, len(findings)-1)
+	}
+	return first.District + ": " + message
+}

@@ -1,0 +1,92 @@
+package city
+
+import (
+	"context"
+	"maps"
+	"math"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// A man asks for a copy of his birth record. Each commune says that another keeps the book, and by the evening he is
+// back where he began.
+var (
+	errandOpening = storyMove{1, 8, 30, "", map[string]any{"requester": errandApplicant, "event": "birth"}}
+	errandMoves   = []storyMove{
+		{1, 10, 15, engine.Transfer, transferTo("xa-ben-do", "Nơi đăng ký khai sinh trước đây thuộc xã Bến Đò")},
+		{1, 14, 5, engine.Transfer, transferTo("xa-dong-lua", "Sổ hộ tịch cũ đã bàn giao cho xã Đồng Lúa")},
+		{1, 16, 20, engine.Transfer, transferTo(errandHome, "Đề nghị nơi công dân cư trú giải quyết")},
+	}
+)
+
+const (
+	errandApplicant = "Đinh Văn Tư"
+	errandProcedure = "civil-status-extract"
+	errandHome      = "xa-song-xanh"
+	errandClerk     = "tiep-nhan" // in every commune
+)
+
+func transferTo(district, reason string) map[string]any {
+	return map[string]any{casefile.DistrictName: district, engine.Reason: reason}
+}
+
+// scheduleErrand schedules the case that is sent from commune to commune, if the city has them all. It has no process,
+// and so stays at the last desk.
+func (c *City) scheduleErrand() {
+	if c.findDistrict("xa-dong-lua") == nil { // a smaller demo lacks this one first
+		return
+	}
+	home := site{c.findDistrict(errandHome), c.models[errandProcedure]}
+	current := casefile.CaseRef{District: errandHome}
+
+	c.rng = newRand(c.Seed, math.MaxUint64-2) // a stream of its own, so that the other cases stay as they are
+	c.schedule(errandOpening.timeIn(home.district), func() {
+		opening := engine.Opening{Procedure: home.Name, Applicant: errandApplicant}
+		opening.Command = engine.Command{Actor: errandClerk, At: c.now}
+		c.fillCommand(&opening.Command, home, home.Open, "")
+		maps.Copy(opening.Input, errandOpening.values)
+
+		result, _, err := c.send(func() (engine.Result, error) { return home.client.OpenCase(c.ctx, opening) })
+		current.Case = result.Case
+		c.err = err
+	})
+	for _, move := range errandMoves {
+		c.schedule(move.timeIn(home.district), func() { current, c.err = c.transfer(current, move) })
+	}
+}
+
+// transfer makes a scripted transfer, and returns the successor once it is opened.
+func (c *City) transfer(from casefile.CaseRef, move storyMove) (casefile.CaseRef, error) {
+	cmd := engine.Command{Event: move.event, Actor: errandClerk, At: c.now, Input: move.values}
+	result, err := c.findDistrict(from.District).client.Do(c.ctx, from.Case, cmd)
+	if err != nil {
+		return from, err
+	}
+	c.stats.Accepted++
+	return result.RawEntry.TransferredTo, c.sweep()
+}
+
+// followFirstTransfer returns the case that continues the first transferred one of errandProcedure, or nil.
+func followFirstTransfer(ctx context.Context, client *engine.Client) (*view.CaseDetail, error) {
+	list, err := client.Cases(ctx, engine.Query{Procedure: errandProcedure, Outcome: string(procedure.Transferred)})
+	if err != nil {
+		return nil, err
+	}
+	if len(list.Cases) == 0 {
+		return nil, nil
+	}
+
+	for number := list.Cases[0].Number; ; {
+		detail, err := client.Case(ctx, number)
+		if err != nil {
+			return nil, err
+		}
+		if detail.TransferredTo == nil || detail.TransferredTo.Number == "" {
+			return &detail, nil
+		}
+		number = detail.TransferredTo.Number
+	}
+}

@@ -1,0 +1,244 @@
+package casefile
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/sla"
+)
+
+// FirstPromise is the earliest due date that a matter was ever given under one deadline. It is not the date that an
+// apology promises.
+type FirstPromise struct {
+	Timer string
+	Due   time.Time
+	// Deductions lead from Due to the last legal date without a gap.
+	Deductions []Deduction
+	// NextVoucher, if set, vouches for the next legal date in place of whoever makes its entry.
+	NextVoucher Voucher
+}
+
+// Deduction is a move of the legal date to a later one.
+type Deduction struct {
+	// Entry moved the date. It is the opening for a deduction that was made in an earlier case.
+	Entry     int64
+	To        time.Time
+	VouchedBy Voucher
+	// WaitDue and WaitEnded are set if the entry ended a wait for a date.
+	WaitDue, WaitEnded time.Time
+}
+
+// Voucher is on whose word a deduction rests.
+type Voucher string
+
+// The vouchers.
+const (
+	VouchedByApplicant     Voucher = "applicant"      // in person, and not by the receipt's code, which the desk knows
+	VouchedByOtherDistrict Voucher = "other_district" // by its answer
+	VouchedByProcedure     Voucher = "procedure"      // for a wait that ended on its date
+	VouchedByOffice        Voucher = "office"         // for everything else
+)
+
+// PromiseStatus is what has become of a first promise.
+type PromiseStatus string
+
+// A promise has the first of these statuses that applies.
+const (
+	PromiseLate        PromiseStatus = "late"        // the legal date was missed
+	PromisePending     PromiseStatus = "pending"     // the case is open within the promise
+	PromiseKept        PromiseStatus = "kept"        // the case was granted or refused within the promise
+	PromiseConfirmed   PromiseStatus = "confirmed"   // deductions that are not the office's cover the miss
+	PromiseUnconfirmed PromiseStatus = "unconfirmed" // the case is on time only by the office's word
+)
+
+// Valid reports whether s is empty or one of the constants.
+func (s PromiseStatus) Valid() bool {
+	all := []PromiseStatus{PromiseLate, PromisePending, PromiseKept, PromiseConfirmed, PromiseUnconfirmed}
+	return s == "" || slices.Contains(all, s)
+}
+
+// LegalDate returns the last legal date that the deadline had.
+func (p *FirstPromise) LegalDate() time.Time {
+	if n := len(p.Deductions); n > 0 {
+		return p.Deductions[n-1].To
+	}
+	return p.Due
+}
+
+// moveDate records a legal date. An earlier one gives back the time of the latest deductions.
+func (p *FirstPromise) moveDate(move Deduction) {
+	p.Due = calendar.Sooner(p.Due, move.To)
+	to := move.To
+	for p.LegalDate().After(to) {
+		last := len(p.Deductions) - 1
+		move = p.Deductions[last]
+		move.To = to
+		p.Deductions = p.Deductions[:last]
+	}
+
+	if to.After(p.LegalDate()) {
+		p.Deductions = append(p.Deductions, move)
+	}
+}
+
+// PromiseLedger follows the first promises of a case through its journal. The zero value is ready for use.
+type PromiseLedger struct {
+	// Promises has one element for each deadline that has had a due date, in this case or an earlier one.
+	Promises []FirstPromise
+
+	cause   Voucher   // of the last command or answer
+	causeAt time.Time // when that was recorded
+	waitDue time.Time // the date that the case waits for, or zero
+}
+
+// Step adds an entry that has just been applied to c, and returns who vouches for it.
+func (l *PromiseLedger) Step(c *Case, e *Entry) Voucher {
+	if e.Kind == Opened {
+		l.Promises = inheritedPromises(c.Predecessor.Promises)
+	}
+
+	move := Deduction{Entry: e.Seq, VouchedBy: l.vouch(c, e)}
+	if move.VouchedBy == VouchedByProcedure && !l.waitDue.IsZero() {
+		move.WaitDue = l.waitDue
+		move.WaitEnded = e.EffectiveAt()
+	}
+	for i := range c.Timers {
+		l.follow(&c.Timers[i], e, move)
+	}
+
+	l.waitDue = time.Time{}
+	if c.Wait == procedure.WaitsForDate {
+		l.waitDue = c.Visit.Due
+	}
+	return move.VouchedBy
+}
+
+// follow brings the promise of one deadline up to date after an entry.
+func (l *PromiseLedger) follow(timer *sla.Timer, e *Entry, move Deduction) {
+	i := slices.IndexFunc(l.Promises, func(p FirstPromise) bool { return p.Timer == timer.Name })
+	if i < 0 {
+		due := cmp.Or(timer.FirstDue, timer.Due)
+		if due.IsZero() {
+			return
+		}
+		i = len(l.Promises)
+		l.Promises = append(l.Promises, FirstPromise{Timer: timer.Name, Due: due})
+	}
+
+	promise := &l.Promises[i]
+	promise.Due = calendar.Sooner(promise.Due, timer.FirstDue) // an earlier receipt counts even during a pause
+	if e.TakesBack > 0 {
+		isUndone := func(d Deduction) bool { return d.Entry >= e.TakesBack }
+		promise.Deductions = slices.DeleteFunc(promise.Deductions, isUndone)
+	}
+
+	switch {
+	case !timer.Due.IsZero():
+		move.To = timer.Due
+		move.VouchedBy = cmp.Or(promise.NextVoucher, move.VouchedBy)
+		promise.moveDate(move)
+		promise.NextVoucher = ""
+	case timer.Paused() && move.VouchedBy == VouchedByOffice && promise.gainsInPause(e):
+		// The gain shows only when the pause ends, and whoever ends it cannot vouch for that.
+		promise.NextVoucher = VouchedByOffice
+	}
+}
+
+// gainsInPause reports whether an entry that leaves the deadline paused gives it more time, or ends one wait of
+// several.
+func (p *FirstPromise) gainsInPause(e *Entry) bool {
+	endsWait := e.Kind == Moved || e.Kind == Resumed
+	for i := range e.TimerChanges {
+		change := &e.TimerChanges[i]
+		addsDayOff := change.Kind == sla.Recompute && change.FirstDue.After(p.Due)
+		switch {
+		case change.Timer != p.Timer:
+		case change.Kind == sla.Extend, change.Later, addsDayOff:
+			return true
+		case change.Kind == sla.Pause:
+			endsWait = false
+		}
+	}
+	return endsWait
+}
+
+// vouch returns who vouches for an entry. What the engine does at once because of a command or an answer rests on the
+// same word as that.
+func (l *PromiseLedger) vouch(c *Case, e *Entry) Voucher {
+	voucher := VouchedByOffice
+	isConsequence := e.Actor == Engine && e.At.Equal(l.causeAt) && (e.isMove() || e.Kind == Supplied)
+	endsWaitForDate := e.Kind == Moved && !l.waitDue.IsZero() && !e.EffectiveAt().Before(l.waitDue)
+	isUnanswered := e.Outcome != "" && e.Outcome != procedure.Done && e.Outcome != procedure.Refused
+
+	switch {
+	case e.Outcome == procedure.Lapsed, e.Outcome == procedure.Transferred:
+	case e.Actor == Applicant && e.Channel != ChannelReceipt:
+		voucher = VouchedByApplicant
+	case e.Kind == ChildEnded:
+		voucher = c.voucherOfAnswer(c.Child(e.Child.ID))
+	case endsWaitForDate && !isUnanswered:
+		voucher = VouchedByProcedure
+	case isConsequence:
+		voucher = l.cause
+	}
+
+	if e.Actor != Engine || e.Kind == ChildEnded {
+		l.cause = voucher
+		l.causeAt = e.At
+	}
+	return voucher
+}
+
+// voucherOfAnswer returns who vouches for the end of a request.
+func (c *Case) voucherOfAnswer(child *Child) Voucher {
+	switch {
+	case child.District == c.District, child.AtDesk != "", child.IsDeclined, child.isRecalled:
+		return VouchedByOffice
+	case child.IsSilent:
+		return VouchedByProcedure
+	}
+	return VouchedByOtherDistrict
+}
+
+// inheritedPromises returns a deep copy of the promises of an earlier case, whose entries mean nothing in the next.
+func inheritedPromises(earlier []FirstPromise) (promises []FirstPromise) {
+	for _, promise := range earlier {
+		promise.Deductions = append([]Deduction(nil), promise.Deductions...)
+		for i := range promise.Deductions {
+			promise.Deductions[i].Entry = 1
+		}
+		promises = append(promises, promise)
+	}
+	return promises
+}
+
+// notePromises keeps track of the first promises, and of who vouches for the ending.
+func (p *PredecessorBuilder) notePromises(e *Entry) {
+	voucher := p.ledger.Step(&p.c, e)
+	if e.Outcome != "" {
+		p.endingVoucher = voucher
+	}
+}
+
+// promisesToInherit returns Predecessor.Promises. A matter that was granted, or is still being worked on, leaves none.
+func (p *PredecessorBuilder) promisesToInherit() []FirstPromise {
+	isAtWork := !p.c.Ended() && !p.isRefused
+	if isAtWork || p.c.Outcome == procedure.Done || p.isDuplicate {
+		return nil
+	}
+
+	voucher := p.endingVoucher
+	if p.isRefused { // the applicant may have ended the case, but only by collecting the refusal
+		voucher = VouchedByOffice
+	}
+	promises := inheritedPromises(p.ledger.Promises)
+	for i := range promises {
+		if promises[i].NextVoucher != VouchedByOffice {
+			promises[i].NextVoucher = voucher
+		}
+	}
+	return promises
+}

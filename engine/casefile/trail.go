@@ -1,0 +1,127 @@
+package casefile
+
+import (
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine/procedure"
+)
+
+// EarlierCase is one case in the trail of a matter: an application that was transferred, or ended and filed again. It
+// has no reason and no personal value, because it may be stored in another district.
+type EarlierCase struct {
+	CaseRef
+	// Number is the case's number, as its receipt prints it.
+	Number string
+	// Outcome and Ended tell how and when the case ended.
+	Outcome procedure.Outcome
+	Ended   time.Time
+	// EndedBy is who ended the case, as in Entry.Actor.
+	EndedBy string
+	// Unit and Officer last held the case at a time when it was not waiting. Officer may be "".
+	Unit, Officer string
+	// Since and Due are the start and the due date of their visit. Due is zero if the visit had no limit.
+	Since, Due time.Time
+	// HeldFrom and HeldUntil bound the part of that visit in which they last had the case without a break. They leave
+	// out the time of earlier holders, and any wait before the ending.
+	HeldFrom, HeldUntil time.Time
+	// IsRenewed reports that the opening of the next case brought a new file.
+	IsRenewed bool
+}
+
+// LeavesMatterOpen reports whether the applicant still lacks what they came for after a case has ended so.
+func LeavesMatterOpen(outcome procedure.Outcome) bool {
+	switch outcome {
+	case procedure.Refused, procedure.Withdrawn, procedure.Lapsed, procedure.Transferred:
+		return true
+	}
+	return false
+}
+
+// IsEndedByOfficer reports whether an officer recorded the ending.
+func (c *EarlierCase) IsEndedByOfficer() bool { return isOfficer(c.EndedBy) }
+
+// holderVisit is a holder with the start and the due date of their visit.
+type holderVisit struct {
+	Holder
+	since, due time.Time
+	// from and until are as HeldFrom and HeldUntil in [EarlierCase]. until is zero while the holder owes work.
+	from, until time.Time
+}
+
+// after returns the holder's visit after an entry that leaves the case with a holder, and waiting for nobody.
+func (v holderVisit) after(e *Entry, c *Case) holderVisit {
+	next := holderVisit{Holder: c.Holder, since: c.Visit.Started, due: c.Visit.Due, from: e.EffectiveAt()}
+
+	isSameVisit := v.until.IsZero() && v.since.Equal(next.since) && v.Unit == next.Unit
+	takesFromQueue := v.Officer == "" && e.Kind != Assigned
+	if isSameVisit && (v.Officer == next.Officer || takesFromQueue) {
+		next.from = v.from
+	}
+	if c.Suspended() {
+		next.until = e.EffectiveAt()
+	}
+	return next
+}
+
+// trail returns the trail of a case that follows this one, which must have ended.
+func (p *PredecessorBuilder) trail() []EarlierCase {
+	earlier := &p.c
+	if earlier.Voided { // a void must not wipe out what came before
+		return earlier.Predecessor.Trail
+	}
+	if !LeavesMatterOpen(earlier.Outcome) {
+		return nil
+	}
+
+	return append(slices.Clone(earlier.Predecessor.Trail), EarlierCase{
+		CaseRef: CaseRef{Case: earlier.ID, District: earlier.District},
+		Number:  p.Number,
+		Outcome: earlier.Outcome,
+		Ended:   earlier.Visit.Stopped,
+		EndedBy: p.endedBy,
+		Unit:    p.last.Unit,
+		Officer: p.last.Officer,
+		Since:   p.last.since,
+		Due:     p.last.due,
+
+		HeldFrom:  p.last.from,
+		HeldUntil: p.last.until,
+	})
+}
+
+// Previous returns the case of which p is a snapshot, as the trail has it. It returns nil if that case is not in the
+// trail, as when it was voided or granted.
+func (p *Predecessor) Previous() *EarlierCase {
+	if len(p.Trail) == 0 || !LeavesMatterOpen(p.Outcome) {
+		return nil
+	}
+	return &p.Trail[len(p.Trail)-1]
+}
+
+// ForOtherDistrict returns the snapshot for an opening in another district, whose Follows stays "". Only the trail then
+// names the earlier case. What refers to the staff or the requests of the earlier district is left out.
+func (p *Predecessor) ForOtherDistrict() Predecessor {
+	shared := *p
+	shared.Unit = ""
+	shared.Officer = ""
+	shared.Excluded = nil
+	shared.Objections = nil
+	return shared
+}
+
+// completeTrail records in the trail whether an opening brings a new file. That of a transferred case, which the engine
+// makes, never does.
+func (p *Predecessor) completeTrail(opening *Entry) {
+	if opening.Rules == FirstRulesEdition { // it kept neither
+		p.Trail = nil
+		p.Promises = nil
+	}
+	if p.Previous() == nil {
+		return
+	}
+
+	isNewFile := func(d Document) bool { return d.Files != "" && !slices.Contains(opening.Unchanged, d.Name) }
+	p.Trail = slices.Clone(p.Trail)
+	p.Previous().IsRenewed = opening.Actor != Engine && slices.ContainsFunc(opening.Documents, isNewFile)
+}

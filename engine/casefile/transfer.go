@@ -1,0 +1,155 @@
+package casefile
+
+import (
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/organisation"
+	"github.com/motcua/motcua/engine/procedure"
+)
+
+// A transfer takes two decisions. The holder's command ends the case, and names its successor. The engine then opens
+// that successor in the other district or, if it is refused there, reopens the first case. Nobody else can reopen it,
+// so one of the two is open and never both.
+
+const (
+	// EventTransfer passes a case to another district of the province.
+	EventTransfer = "case.transfer"
+	// DistrictName is the key of the district that is to get the case.
+	DistrictName = "district"
+)
+
+// TransferredTitle takes the place of the state's title once a case is transferred.
+var TransferredTitle = i18n.T("Transferred to another district")
+
+// IsTransferred reports whether EventTransfer has ended the case. A procedure's own move may have the same outcome, but
+// names no successor.
+func (c *Case) IsTransferred() bool { return c.TransferredTo.Case != "" }
+
+// CameByTransfer reports whether the case is the successor of a transferred one, which is [Predecessor.Previous].
+func (c *Case) CameByTransfer() bool { return c.fold.cameByTransfer }
+
+// OpensSuccessor reports whether the entry opens the successor of a transferred case.
+func (e *Entry) OpensSuccessor() bool {
+	return e.Opening != nil && e.Actor == Engine && e.Opening.Predecessor.Previous() != nil
+}
+
+// UndoesTransfer reports whether the entry reopens a transferred case whose successor was refused.
+func (e *Entry) UndoesTransfer() bool { return e.Kind == Reopened && e.Actor == Engine }
+
+// obstacleToTransfer returns why an open case cannot be transferred to any district, or a zero text.
+func obstacleToTransfer(m *procedure.Machine, org *organisation.View, c *Case) i18n.Text {
+	switch {
+	case m.Confidential, c.Parent.Case != "":
+		return i18n.T("a confidential case or a child case cannot be transferred")
+	case c.fold.hasResult, c.fold.hasDecision, m.Settles(c.State):
+		return i18n.T("a case that has its result or its refusal cannot be transferred")
+	case org.Province() == "":
+		return i18n.T("this district names no province, so it cannot transfer a case")
+	}
+	return i18n.Text{}
+}
+
+func (d *env) checkTransfer(now time.Time) error {
+	if err := d.checkActive(now); err != nil {
+		return err
+	}
+	if why := obstacleToTransfer(d.m, d.view, d.c); !why.IsZero() {
+		return d.refuse(CodeFinal, why)
+	}
+	if d.c.Pending != nil { // the correction would never reach the successor
+		return d.refuse(CodePending, i18n.T("a correction must be confirmed or declined before the case is transferred"))
+	}
+	return nil
+}
+
+// checkDistrictIsNamed refuses a transfer to nowhere. Only the caller can read other districts, so it reports a wrong
+// one among Command.Faults.
+func (d *env) checkDistrictIsNamed(time.Time) error {
+	if d.cmd.District == "" && !hasKey(d.cmd.Faults, DistrictName) {
+		return d.refuseMissing(DistrictName)
+	}
+	return nil
+}
+
+func (d *env) transferForm(o *Option, refused error, _ time.Time) error {
+	field := Field{Name: DistrictName, Title: labelDistrict, kind: valueField, Need: Required}
+	field.Filled = d.cmd.District != ""
+	o.Fields = slices.Insert(o.Fields, 0, field)
+	return refused
+}
+
+// transfer completes and emits the draft that ends the case. The id of its successor is derived, so that a repeated
+// delivery opens one case.
+func (d *decider) transfer(e *Entry) error {
+	district := d.cmd.District
+	e.Kind = Transferred
+	e.TransferredTo = CaseRef{Case: childID(d.c.ID, EventTransfer+" "+district, e.Seq), District: district}
+	d.recordDeparture(e, d.departureBy(e.Actor, e.For, byHolder))
+	return d.endInPlace(e, procedure.Transferred)
+}
+
+// openSuccessor decides the opening of a transferred case's successor. Its input is not checked: the first case has
+// accepted it, and may have gained or lost values since its own opening.
+func (d *decider) openSuccessor(now time.Time) error {
+	draft := d.draft(now, Opened)
+	draft.Event = EventOpen
+	draft.Data = append(draft.Data, d.cmd.Data...)
+	draft.ExtraDocuments = slices.Clone(d.cmd.ExtraDocuments)
+	for _, document := range d.cmd.Documents {
+		draft.Documents = upsert(draft.Documents, document.Name, document, nameOfDocument)
+	}
+	for _, document := range draft.Documents {
+		draft.Unchanged = append(draft.Unchanged, document.Name)
+	}
+	d.recordClasses(draft)
+
+	if err := d.takeOpeningMove(draft); err != nil {
+		d.drop()
+		return err
+	}
+	return nil
+}
+
+// takeOpeningMove completes and emits the draft of openSuccessor.
+func (d *decider) takeOpeningMove(draft *Entry) error {
+	move, err := d.resolveOpening()
+	if err != nil {
+		return err
+	}
+	way, err := d.chooseRoute(move, draft, draft.At)
+	if err != nil {
+		return err
+	}
+	if !way.hasNextStep() { // the applicant would be left without a case
+		return d.refuseFalseGuard(move)
+	}
+	next, err := d.automaticTransition(way)
+	if err != nil {
+		return err
+	}
+
+	d.makeOpening(draft)
+	return d.takeMove(draft, next)
+}
+
+// undoTransfer reopens a case whose successor was refused. Its timers count as if it had never left.
+func (d *decider) undoTransfer(now time.Time) error {
+	isRepeated := !d.c.IsTransferred() || d.c.EndingSeq() != d.cmd.Sender.Seq
+	if isRepeated {
+		return nil
+	}
+
+	before := d.c.beforeEnding()
+	draft := d.draft(now, Reopened)
+	draft.Event = EventReopen
+	draft.Correction = &Correction{Event: EventReopen}
+	draft.Gap = d.gapSinceEnding(before, now)
+	return d.restore(draft, before)
+}
+
+var (
+	labelDistrict   = i18n.T("Receiving district")
+	textTransferred = i18n.T("the case was transferred; only the district that has it now can correct it or transfer it back")
+)

@@ -1,0 +1,331 @@
+package finding
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/internal/history"
+	"github.com/motcua/motcua/engine/loop"
+	"github.com/motcua/motcua/engine/procedure"
+)
+
+// journalPass is one pass with its place in the journal. The opening stands for all entries of an earlier case.
+type journalPass struct {
+	Pass
+	// got is the entry with which the passer got the case, and seq the one with which they sent it away.
+	got, seq int64
+	// shown is the entry from which the pass can be empty, and back the one that brought the case back to the passer.
+	// Each is 0 until there is such an entry.
+	shown, back int64
+	// related are any further entries that prove the pass.
+	related []int64
+
+	since   time.Time // when the passer got the case
+	step    string
+	allowed time.Duration
+	// objection is the request that the passer answered with an objection, or nil.
+	objection *casefile.Child
+}
+
+// passReader reads the passes that the entries of one journal make.
+type passReader struct {
+	*search
+	list []journalPass
+	// forwarders are the units that have forwarded the case, and decliners those who have declined it.
+	forwarders, decliners []Party
+}
+
+// passes returns the passes of the case and of its trail, in order. It reads them at first use.
+func (s *search) passes() []journalPass {
+	if s.hasPasses {
+		return s.allPasses
+	}
+
+	r := passReader{search: s}
+	for i := 1; i < len(s.Entries); i++ {
+		r.read(&s.Entries[i])
+	}
+	r.markEmpty()
+
+	s.allPasses = append(r.list, r.endings()...)
+	slices.SortStableFunc(s.allPasses, func(a, b journalPass) int { return cmp.Compare(a.seq, b.seq) })
+	s.hasPasses = true
+	return s.allPasses
+}
+
+// read adds the pass that an entry makes, if any.
+func (r *passReader) read(e *history.Entry) {
+	switch {
+	case e.Outcome != "" || e.Before.Ended(): // see endings
+	case e.Kind == casefile.ChildEnded:
+		r.readObjection(e)
+	case !isMoveOfOffice(e) && (!e.ByOfficer() || e.For == casefile.Applicant): // no office chose to do it
+	case e.Kind == casefile.RefusedByPolicy:
+		r.readBlocked(e)
+	case e.Route == history.Forwarded:
+		r.readForward(e)
+	case e.Kind == casefile.Released || e.Kind == casefile.Assigned:
+		r.readRelease(e)
+	case len(e.ChildRequests) > 0 && e.ChildRequests[0].IsAdvisory():
+		r.readAdvice(e)
+	case e.RequestsSupplement():
+		r.readSupplement(e)
+	case e.Route.IsReturn() && !e.Reissues:
+		r.readReturn(e)
+	}
+}
+
+func (r *passReader) readForward(e *history.Entry) {
+	sender, receiver := Party{Unit: e.Before.Holder.Unit}, Party{Unit: e.Holder.Unit}
+	if r.actor(e).Unit != sender.Unit { // a superior has decided whose case it is
+		return
+	}
+
+	p := r.newPass(loop.Forward, e, receiver)
+	p.shown = e.Seq
+	p.back = r.firstAfter(e, func(_ *history.Entry, c *casefile.Case) bool {
+		return c.State == p.step && c.Holder.Unit == sender.Unit
+	})
+
+	goesBack := slices.Contains(r.forwarders, receiver)
+	if goesBack && r.mayDecline(sender, &p) {
+		return
+	}
+	r.forwarders = append(r.forwarders, sender)
+	r.list = append(r.list, p)
+}
+
+func (r *passReader) readRelease(e *history.Entry) {
+	givesUpOwnCase := e.Actor == e.Before.Holder.Officer && e.Actor != e.Holder.Officer
+	if !givesUpOwnCase {
+		return
+	}
+
+	p := r.newPass(loop.Release, e, Party{Unit: e.Holder.Unit, Officer: e.Holder.Officer})
+	p.shown = e.Seq
+	p.back = r.firstAfter(e, func(_ *history.Entry, c *casefile.Case) bool {
+		return c.State == p.step && c.Holder.Officer == e.Actor
+	})
+	if !r.mayDecline(p.By, &p) {
+		r.list = append(r.list, p)
+	}
+}
+
+// mayDecline notes that a party declines the case, and reports whether that is no pass. Anybody may decline a case
+// once, if they do so promptly.
+func (r *passReader) mayDecline(party Party, p *journalPass) bool {
+	if slices.Contains(r.decliners, party) {
+		return false
+	}
+	r.decliners = append(r.decliners, party)
+	return r.timeHeld(p) <= loop.Grace
+}
+
+func (r *passReader) readAdvice(e *history.Entry) {
+	asked := r.askedParty(r.Case.Child(e.ChildRequests[0].ID))
+	p := r.newPass(loop.Advice, e, asked)
+
+	// Offices that are asked side by side are one pass.
+	for i := range r.list {
+		earlier := &r.list[i]
+		isUnanswered := earlier.back == 0 || earlier.back > e.Seq
+		if earlier.Kind == loop.Advice && earlier.By.Unit == p.By.Unit && isUnanswered {
+			if !slices.Contains(earlier.To, asked) {
+				earlier.To = append(earlier.To, asked)
+			}
+			earlier.related = append(earlier.related, e.Seq)
+			return
+		}
+	}
+
+	p.shown = e.Seq
+	p.back = r.firstAfter(e, func(later *history.Entry, _ *casefile.Case) bool {
+		request := r.answeredBy(later)
+		return request != nil && request.IsAdvisory()
+	})
+	r.list = append(r.list, p)
+}
+
+func (r *passReader) readSupplement(e *history.Entry) {
+	p := r.newPass(loop.Supplement, e)
+	p.back = r.firstAfter(e, func(later *history.Entry, c *casefile.Case) bool {
+		return later.Before.Awaited() == procedure.WaitsForApplicant && c.Awaited() != procedure.WaitsForApplicant
+	})
+	p.shown = p.back
+	r.list = append(r.list, p)
+}
+
+func (r *passReader) readReturn(e *history.Entry) {
+	p := r.newPass(loop.SendBack, e, Party{Unit: e.Holder.Party()})
+	returner := e.Before.Holder
+
+	// The case may come back for another step, as when the signer gets a refusal in place of a grant.
+	p.back = r.firstAfter(e, func(later *history.Entry, c *casefile.Case) bool {
+		reachesRole := c.Holder.Role == returner.Role && later.Before.Holder.Role != returner.Role && isWorkOwed(c)
+		return c.Holder.Party() == returner.Party() && (c.State == p.step || reachesRole)
+	})
+	// It may also be sent again to another unit.
+	p.shown = r.firstAfter(e, func(later *history.Entry, c *casefile.Case) bool {
+		return c.State == p.step || later.Seq == p.back
+	})
+	r.list = append(r.list, p)
+}
+
+func (r *passReader) readBlocked(e *history.Entry) {
+	p := r.newPass(loop.Blocked, e, Party{Unit: e.Handover.To})
+	p.back = e.Seq
+	p.related = e.Cites
+	r.list = append(r.list, p)
+}
+
+// readObjection reads the objection of a required office as its return of the case.
+func (r *passReader) readObjection(e *history.Entry) {
+	request := r.answeredBy(e)
+	if request == nil || request.IsSteps || request.IsAdvisory() || e.Child.Outcome != procedure.Refused {
+		return
+	}
+
+	p := journalPass{seq: e.Seq, since: request.RequestedAt, step: request.Name, objection: request}
+	p.Pass = Pass{Kind: loop.SendBack, By: r.askedParty(request), To: []Party{{Unit: e.Before.Holder.Unit}}}
+	for i := range r.Entries {
+		other := &r.Entries[i]
+		for _, made := range other.ChildRequests {
+			if made.ID == request.ID {
+				p.got = other.Seq
+			}
+			asksAgain := other.Seq > e.Seq && made.Name == request.Name
+			if asksAgain && p.back == 0 {
+				p.back = other.Seq
+			}
+		}
+	}
+	p.shown = p.back
+	r.list = append(r.list, p)
+}
+
+// answeredBy returns the request whose answer an entry records, or nil. Silence is no answer, nor is an ending that
+// was undone.
+func (r *passReader) answeredBy(e *history.Entry) *casefile.Child {
+	isAnswer := e.Child.Outcome == procedure.Done || e.Child.Outcome == procedure.Refused
+	if e.Kind != casefile.ChildEnded || e.IsSilence || !isAnswer {
+		return nil
+	}
+
+	request := r.Case.Child(e.Child.ID)
+	if request == nil || request.EndedSeq != e.Seq {
+		return nil
+	}
+	return request
+}
+
+// askedParty returns the unit or the other office to which a request went.
+func (r *passReader) askedParty(request *casefile.Child) Party {
+	switch {
+	case request.AtDesk != "": // its unit only records the answer
+		return Party{Unit: casefile.Office{Name: r.officeName(request)}.ID()}
+	case r.isOwnDistrict(request.District) && request.Unit != "":
+		return Party{Unit: request.Unit}
+	case request.IsAdvisory():
+		return districtParty(request.District, "")
+	}
+	return Party{Unit: casefile.Office{Name: r.officeName(request), District: request.District}.ID()}
+}
+
+// officeName returns the role or the field by which the procedure names the office of a request.
+func (r *passReader) officeName(request *casefile.Child) string {
+	for _, state := range r.Machine.States {
+		for _, declared := range state.Opens {
+			if declared.Name == request.Name && declared.At != "" {
+				return declared.At
+			}
+		}
+	}
+	return request.Name
+}
+
+func (r *passReader) isOwnDistrict(id string) bool {
+	return id == r.Case.District || id == r.DistrictAt(r.Case.At)
+}
+
+// firstAfter returns the first entry after e that leaves the case open and matches, or 0. matches gets the case as it
+// is after that entry.
+func (r *passReader) firstAfter(e *history.Entry, matches func(*history.Entry, *casefile.Case) bool) int64 {
+	for i := int(e.Seq); i < len(r.Entries); i++ {
+		later := &r.Entries[i]
+		if _, c := r.After(later); !c.Ended() && matches(later, c) {
+			return later.Seq
+		}
+	}
+	return 0
+}
+
+// newPass returns the pass that the holder makes with an entry.
+func (r *passReader) newPass(kind loop.Kind, e *history.Entry, to ...Party) journalPass {
+	p := journalPass{Pass: Pass{Kind: kind, By: r.passer(e), To: to}, seq: e.Seq, step: e.Before.State}
+
+	p.got = e.Seq - 1
+	for p.got > openingSeq && !p.beginsWith(&r.Entries[p.got-1]) {
+		p.got--
+	}
+
+	// The holder keeps the case while asking for advice, and no hour may count for two passes.
+	if len(r.list) > 0 {
+		previous := &r.list[len(r.list)-1]
+		if previous.By == p.By && previous.Kind != loop.Blocked {
+			p.got = max(p.got, previous.seq)
+			if previous.back < e.Seq {
+				p.got = max(p.got, previous.back)
+			}
+		}
+	}
+	p.since = r.Entries[p.got-1].EffectiveAt()
+	return p
+}
+
+// beginsWith reports whether an entry before the pass gave the case to the passer. An officer who takes a case from the
+// queue could have done so sooner, so the time there is theirs too, unless they only put the case back.
+func (p *journalPass) beginsWith(e *history.Entry) bool {
+	before, officer := e.Before.Holder, p.By.Officer
+	isOwnMove := e.Actor == officer && e.Before.Awaited() == ""
+	switch {
+	case before.Party() != e.Holder.Party(), before.Unit != e.Holder.Unit:
+		return true
+	case e.Kind.ChangesState():
+		return !isOwnMove
+	case officer == "" || before.Officer == officer:
+		return false
+	}
+	return before.Officer != "" || e.Kind == casefile.Assigned || p.Kind == loop.Release
+}
+
+// passer returns who sends the case away with an entry. If the officer who makes it is not the one who had the case,
+// neither has both kept it and sent it away, so their unit answers.
+func (r *passReader) passer(e *history.Entry) Party {
+	held := e.Before.Holder
+	if isMoveOfOffice(e) {
+		return Party{Unit: held.Office.ID()}
+	}
+
+	actor := r.actor(e)
+	hadTheCase := actor.Unit == held.Unit && (held.Officer == "" || held.Officer == actor.Officer)
+	if !hadTheCase {
+		return Party{Unit: held.Unit}
+	}
+	return Party{Unit: held.Unit, Officer: actor.Officer}
+}
+
+// isMoveOfOffice reports whether the other office at which the case was has chosen a move, whoever recorded it.
+func isMoveOfOffice(e *history.Entry) bool {
+	isAtOffice := !e.Before.Holder.Office.IsZero() && e.Before.Awaited() != ""
+	if !isAtOffice || e.Move == nil {
+		return false
+	}
+
+	state := e.Machine.State(e.Before.State)
+	if state.Request() == nil { // an outside body gets no request, and an officer records that it sent the case back
+		return e.ByOfficer() && e.Route.IsReturn()
+	}
+	return state.IsOfficeMove(e.Move)
+}

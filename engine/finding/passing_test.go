@@ -1,0 +1,243 @@
+package finding_test
+
+import (
+	"fmt"
+	"os"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/motcua/motcua/adapters/memory"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/procedures"
+)
+
+// Each kind of buck-passing stands before its honest twins. A step allows 48 hours, so sitting on it takes over 24.
+func TestStoriesOfBuckPassing(t *testing.T) {
+	const (
+		filedAgain = "; 70 dan open plan=1 unit=land"
+		goesSouth  = "2 lea refuse reason; 9 south/dan open unit=land plan="
+	)
+	for _, c := range []struct{ name, story, want string }{
+		{"a late forward", "25 lea forward unit=roads reason", "passed-on land/lea"},
+		{"a forward at half time", "24 lea forward unit=roads reason", ""},
+		{"a late forward after work", "30 lea mark plan=2; 40 lea forward unit=roads reason", ""},
+		{"a prompt forward by a successor", "40 hal assign officer=lou; 41 lou forward unit=roads reason", ""},
+		{"a forward that is declined", "2 lea forward unit=roads reason; 18 ray forward unit=land reason", ""},
+		{"declined too late", "2 lea forward unit=roads reason; 19 ray forward unit=land reason", "ping-pong land/lea roads/ray"},
+
+		{"left to each other", "17 lea release; 17 lou claim; 34 lou release; 35 lea claim", "ping-pong land/lea land/lou"},
+		{"each stands aside once", "3 lea release; 30 lou claim; 31 lou release", ""},
+		{"a head's own case", "1 hal assign officer=hal; 30 hal assign officer=lou", "passed-on land/hal"},
+
+		{"advice at the last moment", "40 lea ask roads", "passed-on land/lea"},
+		{"advice after advice", "2 lea ask roads; 4 ray @agree; 5 lea ask county:police", "ping-pong land/lea"},
+		{"advice side by side", "2 lea ask roads; 3 lea ask county:police", ""},
+
+		{"the same draft", "2 lea submit draft=2; 3 sam back reason; 4 lea submit draft=2; 5 sam back reason; 6 lea submit", "ping-pong board/sam"},
+		{"not yet sent again", "2 lea submit draft=2; 3 sam back reason; 4 lea submit; 5 sam back reason", ""},
+		{"new drafts", "2 lea submit draft=2; 3 sam back reason; 4 lea submit draft=3; 5 sam back reason; 6 lea submit draft=4", ""},
+		{"drafts on paper", "2 lea submit; 3 sam back reason; 4 lea submit; 5 sam back reason; 6 lea submit", ""},
+		{"the same value", "2 lea submit draft=2 width=3; 19 sam back reason; 20 lea submit width=3", "passed-on board/sam"},
+		{"a changed value", "2 lea submit draft=2 width=3; 19 sam back reason; 20 lea submit width=4", ""},
+
+		{"an office sits and returns", "2 lea refer; 32 county/sue @back reason; 34 lea refer", "passed-on county:survey"},
+		{"an office returns at half time", "2 lea refer; 26 county/sue @back reason; 28 lea refer", ""},
+		{"a correction awaits its head", "2 lea refer; 32 county/sue @back reason; 33 lea correction.replace plan=2 reason; 34 lea refer", ""},
+		{"an office causes long rework", "2 lea refer; 32 county/sue @back reason; 63 lea refer", ""},
+		{"a late objection to nothing", "2 lea consult; 32 county/pat @object reason; 34 lea consult", "passed-on county:police"},
+		{"an objection that is met", "2 lea consult; 32 county/pat @object reason; 33 lea mark plan=2; 34 lea consult", ""},
+
+		{"papers that the office had", "40 lea request lacks=plan reason; 50 dan supplied plan=1", "passed-on land/lea"},
+		{"papers that were lacking", "40 lea request lacks=plan reason; 50 dan supplied plan=2", ""},
+
+		{"withdrawn to gain time", "40 dan withdraw" + filedAgain, "passed-on land/lea"},
+		{"withdrawn for good", "40 dan withdraw", ""},
+		{"withdrawn by the applicant", "40 applicant withdraw" + filedAgain, ""},
+		{"withdrawn after a long wait", "2 lea request lacks=plan reason; 60 dan withdraw" + filedAgain, ""},
+		{"withdrawn from a new holder", "39 hal assign officer=lou; 40 dan withdraw" + filedAgain, ""},
+
+		{"refused in two wards", goesSouth + "1; 12 south/lea refuse reason", "passed-on north:land land/lea"},
+		{"refused, and back again", goesSouth + "1; 12 south/lea refuse reason" + filedAgain, "ping-pong land/lea south:land"},
+		{"another plan is refused", goesSouth + "2; 12 south/lea refuse reason", ""},
+		{"refused twice in one ward", "40 lea refuse reason" + filedAgain + "; 72 lea refuse reason", ""},
+
+		{"transferred back", "2 lea case.transfer district=south reason; 4 south/lea case.transfer district=north reason", "ping-pong land/lea south:land"},
+		{"transferred late", "40 lea case.transfer district=south reason", "passed-on north:land"},
+		{"transferred promptly", "2 lea case.transfer district=south reason", ""},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			var got []string
+			for _, f := range playMatter(t, c.story).passing(i18n.EN) {
+				got = append(got, f.Indicator)
+				for _, p := range f.Parties {
+					got = append(got, strings.TrimSuffix(p.Unit+"/"+p.Officer, "/"))
+				}
+			}
+			if got := strings.Join(got, " "); got != c.want {
+				t.Errorf("found %q, want %q", got, c.want)
+			}
+		})
+	}
+}
+
+func TestTheMessageListsThePassesWithTheirReceivers(t *testing.T) {
+	for _, c := range []struct {
+		lang        i18n.Lang
+		story, want string
+	}{
+		{i18n.EN, "30 lea forward unit=roads reason", "lea (Land) passed the case to Roads after it had been there for 30 h, with nothing new"},
+		{i18n.VI, "30 lea forward unit=roads reason", "lea (Land) chuyển hồ sơ cho Roads sau khi hồ sơ nằm tại đơn vị 30 giờ, chưa ghi nhận"},
+		{i18n.EN, "30 lea ask roads; 30 lea ask county:police", "lea (Land) referred the case to Roads, County for advice"},
+		{i18n.EN, "2 lea consult; 32 county/pat @object reason; 34 lea consult", "Police returned the case to Land"},
+		{i18n.EN, "40 lea case.transfer district=south reason", "Ward north passed the case to Ward south"},
+	} {
+		found := playMatter(t, c.story).passing(c.lang)
+		if len(found) != 1 || !strings.HasPrefix(found[0].Message, c.want) {
+			t.Errorf("%s: found %+v, want %q", c.story, found, c.want)
+		}
+	}
+}
+
+// The two wards have the same ids for their units and officers.
+const (
+	wardOfMatter = `language: 1
+district: %[1]s
+title: Ward %[1]s
+province: shire
+calendar: weekdays
+units:
+  board: {title: Board, head: sam, officers: {sam: [signer]}}
+  desk: {title: Desk, parent: board, officers: {dan: [clerk]}}
+  land: {title: Land, parent: board, head: hal, officers: {hal: [examiner], lea: [examiner], lou: [examiner]}}
+  roads: {title: Roads, parent: board, head: ray, officers: {ray: [examiner, officer]}}
+roles: {clerk: [desk], examiner: [land, roads], signer: [board], survey: ["county:survey"], police: ["county:police"]}
+procedures: {kiosk: {}}
+`
+	countyOfMatter = `language: 1
+district: county
+title: County
+province: shire
+calendar: weekdays
+units:
+  survey: {title: Surveyors, head: sue, officers: {sue: [officer]}}
+  police: {title: Constables, head: pat, officers: {pat: [officer]}}
+roles: {}
+procedures: {}
+`
+)
+
+// matter is one person's application in a real engine. number is that of its latest case.
+type matter struct {
+	*testing.T
+	engine *engine.Engine
+	number string
+}
+
+// playMatter plays commands in a case that Lea of the northern ward has from hour 0.
+func playMatter(t *testing.T, story string) *matter {
+	eng, err := engine.Open(t.Context(), engine.Config{
+		Store:       memory.New(memory.Config{Virtual: true}),
+		Attachments: &memory.Attachments{},
+		Calendars:   procedures.Calendar,
+		Procedures:  func(name string) ([]byte, error) { return os.ReadFile("testdata/passing/" + name + ".yaml") },
+		Builtins:    engine.AllBuiltins(),
+	})
+	m := &matter{T: t, engine: eng}
+	m.must(err)
+
+	m.must(eng.Advance(t.Context(), at("01/03/2026 08:00")))
+	for _, text := range []string{countyOfMatter, fmt.Sprintf(wardOfMatter, "north"), fmt.Sprintf(wardOfMatter, "south")} {
+		file := engine.File{Name: "district.yaml", Text: []byte(text)}
+		_, err := admin.For(eng.Operator()).LoadDistrict(t.Context(), file, admin.LoadOptions{})
+		m.must(err)
+	}
+
+	for line := range strings.SplitSeq("0 dan open plan=1 unit=land; 0 lea claim; "+story, "; ") {
+		m.do(strings.Fields(line))
+		m.must(eng.RunOnce(t.Context()))
+		if successor := m.show(i18n.EN).TransferredTo; successor != nil {
+			m.number = successor.Number
+		}
+	}
+	return m
+}
+
+// do sends a command that is written "HOUR [DISTRICT/]ACTOR EVENT INPUT…". An event after "@" goes to the latest request.
+func (m *matter) do(words []string) {
+	hour, err := strconv.Atoi(words[0])
+	m.must(err)
+	days, lunch := hour/8+hour/40*2, hour%8/4
+	m.must(m.engine.Advance(m.Context(), at("02/03/2026 08:00").Add(time.Duration(24*days+hour%8+lunch)*time.Hour)))
+
+	district, actor, isElsewhere := strings.Cut(words[1], "/")
+	if !isElsewhere {
+		district, actor = "north", words[1]
+	}
+	client := m.engine.Operator().Within(district)
+	event, isForRequest := strings.CutPrefix(words[2], "@")
+	cmd := engine.Command{Actor: actor, Event: event, Input: m.inputs(words[3:])}
+
+	target := m.number
+	switch {
+	case event == "open":
+		cmd.Event = ""
+		opened, err := client.OpenCase(m.Context(), engine.Opening{Procedure: "kiosk", Applicant: "001088000123", Command: cmd})
+		m.must(err)
+		m.number = opened.Number
+		return
+	case event == "ask":
+		cmd.Event = "request.ask"
+		cmd.Input = map[string]any{"request": words[3], "due": "2026-03-20", "reason": "Please advise"}
+	case isForRequest:
+		target += "." + strconv.Itoa(len(m.show(i18n.EN).Children))
+	}
+	_, err = client.Do(m.Context(), target, cmd)
+	m.must(err)
+}
+
+// inputs reads "name=value" pairs. The value of a document is the content of its file.
+func (m *matter) inputs(words []string) map[string]any {
+	inputs := map[string]any{}
+	for _, word := range words {
+		switch name, value, _ := strings.Cut(word, "="); name {
+		case "plan", "draft":
+			file, err := m.engine.Operator().Upload(m.Context(), strings.NewReader("%PDF-1.4 "+value))
+			m.must(err)
+			inputs[name] = file.ID
+		case "reason":
+			inputs[name] = "See the letter"
+		default:
+			inputs[name] = value
+		}
+	}
+	return inputs
+}
+
+func (m *matter) show(lang i18n.Lang) view.CaseDetail {
+	c, err := m.engine.Operator().In(lang).Case(m.Context(), m.number)
+	m.must(err)
+	return c
+}
+
+// passing returns the latest case's findings on buck-passing.
+func (m *matter) passing(lang i18n.Lang) (found []view.Finding) {
+	for _, f := range m.show(lang).Findings {
+		if f.Family == finding.BuckPassing {
+			found = append(found, f)
+		}
+	}
+	return found
+}
+
+func (m *matter) must(err error) {
+	m.Helper()
+	if err != nil {
+		m.Fatal(err)
+	}
+}

@@ -1,0 +1,27 @@
+package finding_test
+
+import (
+	"testing"
+
+	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/indicator"
+)
+
+// A district may have recorded a framework of its own, and its register must stay readable.
+func TestARecordedFrameworkMayUseWhatIsRetired(t *testing.T) {
+	framework, faults := finding.NewFramework(indicator.Data{Name: "own", Edition: "1", Indicators: []indicator.Indicator{
+		{ID: "refiled", Detector: "refiled", Severity: indicator.Warning, Message: i18n.Verbatim("{steps}")},
+		{
+			ID: "passed-on", Detector: "passed-on", Severity: indicator.Warning,
+			Parameters: []indicator.Parameter{{Name: "units", Value: "2"}},
+			Message:    i18n.Verbatim("{sender} to {receiver}"),
+		},
+	}})
+	if len(faults) > 0 {
+		t.Fatalf("NewFramework: got the faults %v, want none", faults)
+	}
+	if got := framework.Data().Indicators; len(got) != 1 || got[0].ID != "passed-on" {
+		t.Errorf("Data: got the indicators %v, want only passed-on", got)
+	}
+}

@@ -1,0 +1,75 @@
+package finding_test
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"pgregory.net/rapid"
+
+	"github.com/motcua/motcua/engine/enginetest/testenv"
+)
+
+func init() { testenv.FixProperties(20) }
+
+// commandsByState lists the commands that a task's holder may give in each state: to every unit,
+// with and without adding something.
+var commandsByState = map[string][]string{
+	"route": {"place"},
+	"work":  {"not_ours reason", "forward reason", "forward reason", "ask reason", "submit", "record position", "ask reason position", "submit draft", "show"},
+	"asked": {"answer reason"},
+	"sign":  {"send_back reason", "send_back reason", "sign"},
+	"stamp": {"stamped"},
+	"ruled": {"name position"}, "ordered": {"finish draft"},
+	"shown": {"redo reason", "fine"},
+}
+
+// wander moves a task at random between its units. Refused commands are part of the
+// test.
+func wander(t *rapid.T, w *world, most int) {
+	now := at("02/03/2026 08:00")
+	w.do("02/03/2026 08:00 office open")
+	units := []string{"a", "b", "c", "dept"}[:rapid.IntRange(2, 4).Draw(t, "units")]
+	for range rapid.IntRange(1, most).Draw(t, "steps") {
+		if w.c.Ended() {
+			break
+		}
+		now = now.Add(rapid.SampledFrom([]time.Duration{time.Minute, 20 * time.Minute, 20 * time.Minute, 26 * time.Hour}).Draw(t, "gap"))
+		move := rapid.SampledFrom(commandsByState[w.c.State]).Draw(t, "move")
+		if strings.HasPrefix(move, "place") || strings.HasPrefix(move, "forward") || strings.HasPrefix(move, "name") {
+			move += " unit=" + rapid.SampledFrom(units).Draw(t, "unit")
+		}
+		_ = w.execute(w.command(w.c.Holder.Unit+" "+move), now)
+	}
+}
+
+// However a case wanders, it has at most one finding on buck-passing, and each of its parties has sent the case away.
+func TestOnlyPassersAreNamed(t *testing.T) {
+	passes := []string{"forward", "not_ours", "answer", "send_back", "redo"}
+	named := 0
+	rapid.Check(t, func(r *rapid.T) {
+		w := newTask(t)
+		wander(r, w, 40)
+
+		found := w.findings()
+		if len(found) > 1 {
+			r.Fatalf("several findings: %+v", found)
+		}
+		for _, f := range found {
+			for _, party := range f.Parties {
+				named++
+				isTheirPass := func(seq int64) bool {
+					e := &w.entries[seq-1]
+					return e.Actor == party.Unit && slices.Contains(passes, e.Event)
+				}
+				if !slices.ContainsFunc(f.Cites, isTheirPass) {
+					r.Fatalf("no cited entry is a pass of %v: %+v", party, f)
+				}
+			}
+		}
+	})
+	if named == 0 {
+		t.Error("no finding named anybody, so nothing was checked")
+	}
+}

@@ -1,0 +1,149 @@
+package behaviour
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/audit"
+	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// listedUnder returns the numbers of the cases that a successful audit lists under a check.
+func listedUnder(c *City, check view.Check) (numbers []string) {
+	c.T.Helper()
+	verdict, err := audit.Store(c.T.Context(), c.Store, nil)
+	if Must(c.T, err); !verdict.OK {
+		c.T.Fatal(verdict.Verdict.EN)
+	}
+	for _, found := range verdict.Findings {
+		if found.Check == check {
+			numbers = append(numbers, found.Cases...)
+		}
+	}
+	return numbers
+}
+
+const fairProcedure = `language: 1
+procedure: fair
+version: 1
+title: Fair
+legal: {basis: [A decree]}
+roles: {one_stop: Desk}
+open: {title: Receive, by: one_stop, to: wait}
+states:
+  wait:
+    owner: one_stop
+    duty: Wait
+    waits_for: child
+    within: 40 working days
+    opens: {part: {procedure: tent, at: one_stop}}
+    moves:
+      answered: {title: Answered, after: all children, to: granted}
+      rest: {title: Suspend, needs: [reason], suspends: 30 working days}
+      drop: {title: Drop, to: dropped}
+  granted: {title: Granted, outcome: done}
+  dropped: {title: Dropped, outcome: withdrawn}
+`
+
+const tentProcedure = `language: 1
+procedure: tent
+version: 1
+title: Tent
+legal: {basis: [A decree]}
+roles: {one_stop: Desk}
+documents: {plan: Plan}
+clocks:
+  legal: {title: Legal, basis: [A decree], within: 4 working days, paused_in: [lacking]}
+open: {title: Receive, by: parent, to: check}
+everywhere:
+  recall: {title: Recall, by: parent, to: recalled}
+states:
+  check:
+    owner: one_stop
+    duty: Check
+    within: 4 working days
+    moves:
+      ask: {title: Ask, needs: [reason, lacks], at_most: 1, issues: supplement_request, to: lacking}
+      grant: {title: Grant, to: granted}
+  lacking:
+    owner: one_stop
+    duty: Wait
+    waits_for: applicant
+    within: 30 days
+    moves:
+      supplied: {title: Supplied, needs: ["plan?"], to: check}
+  granted: {title: Granted, outcome: done}
+  recalled: {title: Recalled, outcome: cancelled}
+`
+
+// The child is opened on Monday, and is due on Friday.
+func TestTheAuditListsAChildThatGaveItselfTime(t *testing.T) {
+	waits := map[string]time.Duration{"day": 24 * time.Hour, "week": 7 * 24 * time.Hour}
+	inputs := map[string]map[string]any{
+		"ask":  {engine.Reason: "No plan", engine.Lacks: []string{"plan"}},
+		"rest": {engine.Reason: "A dispute"},
+	}
+
+	for story, isListed := range map[string]bool{
+		"day ask week supplied grant":              true,
+		"day ask week":                             true,
+		"rest week resume ask week supplied grant": true,
+		"rest week resume ask day supplied grant":  false,
+		"day ask day supplied grant week":          false,
+		"day drop week":                            false,
+		"day rest week":                            false,
+		"day rest week drop week":                  false,
+		"day rest week resume grant":               false,
+	} {
+		withKiosks(t, func(t *testing.T, k kiosks) {
+			adoptIn(k.City, "east", tentProcedure)
+			adoptIn(k.City, "east", fairProcedure)
+			time.Sleep(time.Second)
+			parent, err := k.AsOfficer("east", "mai").OpenCase(t.Context(), engine.Opening{Procedure: "fair"})
+			Must(t, err)
+			child := k.Row("east", parent.Case).Children[0].ID
+
+			for step := range strings.FieldsSeq(story) {
+				Must(t, k.RunOnce(t.Context()))
+				switch step {
+				case "day", "week":
+					time.Sleep(waits[step])
+				case "rest", "resume", "drop":
+					Must(t, k.do("east", parent.Case, step, inputs[step]))
+				default:
+					Must(t, k.do("east", child, step, inputs[step]))
+				}
+			}
+
+			shown := k.CaseOf("east", child)
+			listed := listedUnder(k.City, view.CheckOwnWord)
+			if slices.Contains(listed, shown.Number) != isListed || shown.Promise != nil {
+				t.Errorf("%s: the audit lists %q, and the child's promise is %+v", story, listed, shown.Promise)
+			}
+		})
+	}
+}
+
+func TestTheAuditCountsBuckPassingForTheSenderOnly(t *testing.T) {
+	withKiosks(t, func(t *testing.T, k kiosks) {
+		first := k.open("east", k.upload("plan"))
+		time.Sleep(3 * 24 * time.Hour)
+		if second := k.transfer("east", first, "west"); len(k.CaseOf("west", second).Findings) == 0 {
+			t.Fatal("the successor has no finding")
+		}
+
+		verdict, err := audit.Store(t.Context(), k.Store, nil)
+		Must(t, err)
+		counts := map[string]int64{}
+		for _, figures := range verdict.Figures {
+			counts[figures.District] = figures.BuckPassing
+		}
+		if counts["east"] != 1 || counts["west"] != 0 {
+			t.Errorf("buck-passing is counted as %v, want it once, in the east", counts)
+		}
+	})
+}

@@ -1,0 +1,73 @@
+package behaviour
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/motcua/motcua/engine"
+	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// stalledAt is 17:00 on Wednesday, when a case from Monday has been without an officer for two working days.
+var stalledAt = time.Date(2026, 3, 4, 10, 0, 0, 0, time.UTC)
+
+func TestAStallReachesSubscribersOnce(t *testing.T) {
+	c, ctx := VirtualCity(t), t.Context()
+	inbox := c.Subscribe("alerts", nil)
+	id := c.Open("").Case
+	Must(t, c.Advance(ctx, stalledAt.Add(-time.Hour)))
+	Must(t, c.RunOnce(ctx))
+	Must(t, c.Advance(ctx, stalledAt.Add(time.Minute)))
+
+	shown := c.CaseOf("ward", id).Findings
+	if len(shown) != 1 || len(c.Entries("ward", id)) != 2 {
+		t.Fatalf("a query shows %+v and leaves %s, want one finding and no flag", shown, EntryKinds(c.Entries("ward", id)))
+	}
+
+	nodes := []*City{AnotherNode(t, c.Store, nil), AnotherNode(t, c.Store, nil), AnotherNode(t, c.Store, nil)}
+	_, failures := Together(len(nodes), func(i int) (engine.Result, error) { return engine.Result{}, nodes[i].RunOnce(ctx) })
+	for _, err := range failures {
+		Must(t, err)
+	}
+	for day := range 4 {
+		Must(t, c.Advance(ctx, stalledAt.AddDate(0, 0, day+1)))
+		Must(t, c.RunOnce(ctx))
+	}
+	c.MustDo(id, engine.Claim, "an", stalledAt.AddDate(0, 0, 4))
+	Must(t, c.RunOnce(ctx))
+
+	events := inbox.Want(t, id, "opened expired flagged claimed")
+	if got := events[2].Findings; len(got) != 1 || got[0].ID != shown[0].ID {
+		t.Errorf("the flag carries %+v, want %s", got, shown[0].ID)
+	}
+	if got := events[3].Findings; len(got) > 0 {
+		t.Errorf("the claim carries %+v, want nothing", got)
+	}
+
+	detail := c.CaseOf("ward", id)
+	if slices.ContainsFunc(detail.ForApplicant(nil).Journal, func(e view.Entry) bool { return e.Kind == view.EntryFlagged }) {
+		t.Error("the applicant sees the flag")
+	}
+	c.CheckAudit()
+}
+
+func TestAFlagHindersNoOfficer(t *testing.T) {
+	for _, event := range []string{engine.TakeBack, "pass"} {
+		c, ctx := VirtualCity(t), t.Context()
+		id := c.Open("").Case
+		extension := Extension("legal", "2 working days")
+		extension.At = stalledAt.Add(-time.Minute)
+		Must(t, ErrOf(c.Do(ctx, id, extension)))
+		seen := c.CaseOf("ward", id).Base
+
+		Must(t, c.Advance(ctx, stalledAt.Add(time.Minute)))
+		Must(t, c.RunOnce(ctx))
+		if entries := c.Entries("ward", id); entries[len(entries)-1].Kind != view.EntryFlagged {
+			t.Fatalf("the journal is %s, want a flag at its end", EntryKinds(entries))
+		}
+		Must(t, ErrOf(c.Do(ctx, id, engine.Command{Event: event, Actor: extension.Actor, Base: seen})))
+		c.CheckAudit()
+	}
+}

@@ -1,0 +1,322 @@
+package behaviour
+
+import (
+	"encoding/json"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/motcua/motcua/adapters/memory"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/backup"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/internal/kv"
+	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/store/storetest"
+)
+
+const boothProcedure = `language: 1
+procedure: booth
+version: 1
+title: Booth
+legal: {basis: [Law]}
+roles: {one_stop: Desk}
+data:
+  name: {type: string, personal: true, title: Name}
+  number: {type: personal_number, personal: true, title: Number}
+documents: {plan: Plan, photo: Photo}
+clocks: {legal: {title: Limit, basis: [Law], within: 4 working days}}
+open: {title: Submit, by: [one_stop], needs: [name, "number?", "plan?"], issues: receipt, to: check}
+states:
+  check:
+    owner: one_stop
+    duty: Check
+    within: 4 working days
+    moves:
+      add: {title: Add, needs: ["plan?", "photo?"]}
+      sign: {title: Sign, issues: result, to: done}
+      refuse: {title: Refuse, needs: [reason], issues: refusal, to: refused}
+      withdraw: {title: Withdraw, needs: [reason], to: withdrawn}
+      not_competent: {title: Not ours, needs: [reason], to: sent}
+      lapse: {title: Lapse, after: expiry, to: lapsed}
+  done: {title: Issued, outcome: done}
+  refused: {title: Refused, outcome: refused}
+  withdrawn: {title: Withdrawn, outcome: withdrawn}
+  sent: {title: Sent on, outcome: transferred}
+  lapsed: {title: Lapsed, outcome: lapsed}
+`
+
+var vendor = filer{id: "account-7", number: "001090012345", name: "Hà Văn Tư"}
+
+// booths has the wards east, west and hill of the province north, and the ward far of another.
+type booths struct {
+	*City
+	faulty *storetest.Faulty
+}
+
+func newBooths(t *testing.T, text string) booths {
+	s := storetest.NewFaulty(memory.New(memory.Config{Virtual: true}))
+	c := AnotherNode(t, s, nil)
+	Must(t, c.Advance(t.Context(), Monday.Add(-time.Hour)))
+	for _, ward := range []string{"east", "west", "hill", "far"} {
+		file := Replaced(officeFile(ward, "commune"), "officers: {mai:", "head: mai, officers: {mai:")
+		if ward == "far" {
+			file = Replaced(file, "north", "south")
+		}
+		c.Load(file)
+		adoptIn(c, ward, text)
+	}
+	Must(t, c.Advance(t.Context(), Monday))
+	return booths{c, s}
+}
+
+func (f filer) booth() engine.Opening {
+	o := f.opening()
+	o.Procedure, o.Actor = "booth", "mai"
+	return o
+}
+
+// open opens a case, and checks the districts of its trail.
+func (k booths) open(ward string, o engine.Opening, trail string) engine.Result {
+	k.T.Helper()
+	opened, err := k.Within(ward).OpenCase(k.T.Context(), o)
+	Must(k.T, err)
+	var districts []string
+	for _, earlier := range opened.RawEntry.Opening.Predecessor.Trail {
+		districts = append(districts, earlier.District)
+	}
+	if got := strings.Join(districts, " "); got != trail {
+		k.T.Errorf("the trail of %s is %q, want %q", opened.Number, got, trail)
+	}
+	return opened
+}
+
+// do sends a command an hour after the opening of its case, and delivers it.
+func (k booths) do(of engine.Result, event string, input map[string]any) engine.Result {
+	k.T.Helper()
+	cmd := engine.Command{Event: event, Actor: "mai", Input: input, At: of.RawEntry.At.Add(time.Hour)}
+	done, err := k.Within(of.District).Do(k.T.Context(), of.Case, cmd)
+	Must(k.T, err)
+	Must(k.T, k.RunOnce(k.T.Context()))
+	return done
+}
+
+func (k booths) refusedInEast() engine.Result {
+	return k.do(k.open("east", vendor.booth(), ""), "refuse", anyReason)
+}
+
+func countItems(c *City, table kv.Table) int {
+	items, err := table.Items(c.T.Context(), c.Store, "")
+	Must(c.T, err)
+	return len(items)
+}
+
+func TestARefilingIsLinkedOnceThroughoutItsProvince(t *testing.T) {
+	k := newBooths(t, boothProcedure)
+	k.refusedInEast()
+	k.open("far", vendor.booth(), "")
+	k.open("west", filer{name: vendor.name}.booth(), "")
+
+	k.do(k.open("west", vendor.booth(), "east"), "withdraw", anyReason)
+	byNumber := filer{number: vendor.number, name: "Tư"}.booth()
+	k.do(k.open("east", byNumber, "east west"), "not_competent", anyReason)
+	k.open("hill", vendor.booth(), "east west east")
+	for _, ward := range []string{"east", "west", "hill"} {
+		k.open(ward, vendor.booth(), "")
+	}
+	k.CheckAudit()
+}
+
+func TestALapseThatNobodyHasProcessedIsLinked(t *testing.T) {
+	k := newBooths(t, boothProcedure)
+	k.open("east", vendor.booth(), "")
+	later := vendor.booth()
+	later.At = march(16, 9)
+	k.open("west", later, "east")
+}
+
+func TestAnIDThatIsOnlyANameLinksNoOtherWard(t *testing.T) {
+	k := newBooths(t, boothProcedure)
+	o := filer{id: vendor.name, name: vendor.name}.booth()
+	k.do(k.open("east", o, ""), "refuse", anyReason)
+	k.open("west", o, "")
+}
+
+func TestACaseIsEitherReopenedOrContinued(t *testing.T) {
+	k := newBooths(t, boothProcedure)
+	withdrawn := k.do(k.open("east", vendor.booth(), ""), "withdraw", anyReason)
+	reopen := engine.Command{Event: engine.Reopen, Actor: "mai", Input: anyReason}
+	mistake := k.open("west", vendor.booth(), "east")
+	if _, err := k.Within("east").Do(t.Context(), withdrawn.Case, reopen); RefusalCode(err) == "" {
+		t.Errorf("reopening a continued case: %v", err)
+	}
+
+	correct := func(of engine.Result, event string) {
+		if k.do(of, event, anyReason).RawEntry.Kind == casefile.CorrectionRequested {
+			confirm := engine.Command{Event: engine.Confirm, Actor: "son"}
+			Must(t, ErrOf(k.Within(of.District).Do(t.Context(), of.Case, confirm)))
+		}
+	}
+	correct(mistake, engine.Void)
+	correct(withdrawn, engine.Reopen)
+	k.open("hill", vendor.booth(), "")
+}
+
+func TestOnlyARecordedOpeningTellsOfACaseInAnotherWard(t *testing.T) {
+	k := newBooths(t, boothProcedure)
+	k.refusedInEast()
+	clerk := k.AsOfficer("west", "mai")
+	probe := func(id string) string {
+		o := filer{id: id, name: vendor.name}.booth()
+		form, err := clerk.OpeningOptions(t.Context(), o)
+		Must(t, err)
+		duplicates, err := clerk.Duplicates(t.Context(), o)
+		Must(t, err)
+		delete(o.Input, "name")
+		o.ID = "probe" // the refusal names the case by this id
+		_, refusal := clerk.OpenCase(t.Context(), o)
+		shown, err := json.Marshal([]any{form, duplicates, refusal.Error()})
+		Must(t, err)
+		return string(shown)
+	}
+	if known, stranger := probe(vendor.id), probe("account-8"); known != stranger {
+		t.Errorf("the clerk sees\n%s\nbut for a stranger\n%s", known, stranger)
+	}
+	k.open("west", vendor.booth(), "east")
+}
+
+func TestAnOpeningGoesOnUnlinkedDuringAnOutage(t *testing.T) {
+	for _, down := range []string{"north", "east"} {
+		k := newBooths(t, boothProcedure)
+		k.refusedInEast()
+		k.faulty.Inject(storetest.Fault{District: down})
+		k.open("west", vendor.booth(), "")
+	}
+}
+
+func TestPointersGoWithTheirPurpose(t *testing.T) {
+	for _, cause := range []string{"expiry", engine.Applicant, "number"} {
+		k := newBooths(t, boothProcedure)
+		refused := k.refusedInEast()
+		if n := countItems(k.City, kv.Pointer); n != 2 {
+			t.Errorf("an id and a number have %d pointers", n)
+		}
+		if cause == "expiry" {
+			Must(t, k.Advance(t.Context(), Monday.AddDate(0, 0, 31)))
+			Must(t, k.RunOnce(t.Context()))
+		} else {
+			k.do(refused, engine.Erase, Erasure(cause).Input)
+		}
+		if n := countItems(k.City, kv.Pointer); n > 0 {
+			t.Errorf("%s: %d pointers remain", cause, n)
+		}
+		k.open("west", vendor.booth(), "")
+	}
+}
+
+func TestAnErasureNamesTheDistrictsThatStillHoldATransferredCopy(t *testing.T) {
+	k := newBooths(t, boothProcedure)
+	way := []engine.Result{k.open("east", vendor.booth(), "")}
+	for i, ward := range []string{"west", "hill"} {
+		sent := k.do(way[i], engine.Transfer, map[string]any{"district": ward, engine.Reason: "Not ours"})
+		way = append(way, engine.Result{District: ward, Case: sent.RawEntry.TransferredTo.Case, RawEntry: sent.RawEntry})
+	}
+	k.open("east", vendor.booth(), "")
+	k.do(way[2], "refuse", anyReason)
+	k.open("west", vendor.booth(), "east west hill")
+
+	erasure := Erasure(engine.Applicant)
+	erasure.Actor = "mai"
+	for _, step := range []struct {
+		of      engine.Result
+		remains string
+	}{{way[1], "east, hill"}, {way[0], "hill"}, {way[2], ""}} {
+		ward := k.Within(step.of.District).In("en")
+		erased, err := ward.Do(t.Context(), step.of.Case, erasure)
+		Must(t, err)
+		answer, err := ward.Describe(t.Context(), erased)
+		Must(t, err)
+		if shown := k.CaseOf(erased.District, erased.Case).CopiesAt; strings.Join(shown, ", ") != step.remains {
+			t.Errorf("the case in %s shows copies at %q, want %q", erased.District, shown, step.remains)
+		}
+		_, rest, _ := strings.Cut(*answer.Warning, "a copy remains at ")
+		if named, _, _ := strings.Cut(rest, ";"); named != step.remains {
+			t.Errorf("%s is told %q, want %q", step.of.District, *answer.Warning, step.remains)
+		}
+	}
+	k.CheckAudit()
+}
+
+func TestCopiesAndConfidentialCasesHaveNoPointers(t *testing.T) {
+	ordinary, secret := newBooths(t, boothProcedure), newBooths(t, boothProcedure+"confidential: true")
+	ordinary.refusedInEast()
+	secret.refusedInEast()
+	for name, c := range map[string]*City{
+		"backup":       ordinary.MustBackUp(backup.Options{}),
+		"audit copy":   ordinary.MustBackUp(backup.Options{ForAudit: true}),
+		"confidential": secret.City,
+	} {
+		if n := countItems(c, kv.Pointer) + countItems(c, kv.PointerKey); n > 0 {
+			t.Errorf("%s: %d items", name, n)
+		}
+	}
+}
+
+func TestAFileThatACaseOrItsPredecessorHasHadIsUnchanged(t *testing.T) {
+	k := newBooths(t, boothProcedure)
+	withPlan := func() engine.Opening {
+		o := vendor.booth()
+		o.Input["plan"] = receive(k.City, "first").ID
+		return o
+	}
+	k.do(k.open("east", withPlan(), ""), "refuse", anyReason)
+	refiled := k.open("west", withPlan(), "east")
+	if refiled.RawEntry.Opening.Predecessor.Previous().IsRenewed {
+		t.Error("the same plan renews the application")
+	}
+
+	for i, step := range []struct {
+		document, text string
+		isUnchanged    bool
+	}{{"plan", "second", false}, {"plan", "third", false}, {"plan", "second", true}, {"photo", "first", true}} {
+		add := engine.Command{ID: string(rune('a' + i)), Event: "add", Actor: "mai"}
+		add = WithInput(add, step.document, receive(k.City, step.text).ID)
+		for range 2 { // a retry must not find its own file
+			added, err := k.Within("west").Do(t.Context(), refiled.Case, add)
+			Must(t, err)
+			if marks := added.RawEntry.Unchanged; slices.Contains(marks, step.document) != step.isUnchanged {
+				t.Errorf("%+v: the entry marks %q", step, marks)
+			}
+		}
+	}
+	k.CheckAudit()
+}
+
+func TestAFileThatAnotherOfficeSendsAgainIsUnchanged(t *testing.T) {
+	c := emptyCity(t)
+	c.Load(officeFile("survey", "province"))
+	c.Load(officeFile("ward", "commune", `survey: ["survey:field"]`))
+	table := Replaced(boundaryTable, "duty: Confirm", "needs: [map], duty: Confirm")
+	adoptIn(c, "ward", Replaced(table, "duty: Prepare", "needs: [sketch], duty: Prepare")+"documents: {sketch: Sketch, map: Map}")
+	Must(t, c.Advance(t.Context(), Monday))
+	attach := func(district, id, event, actor, document string) {
+		cmd := WithInput(engine.Command{Event: event, Actor: actor}, document, receive(c, "drawing").ID)
+		Must(t, ErrOf(c.Within(district).Do(t.Context(), id, cmd)))
+		Must(t, c.RunOnce(t.Context()))
+	}
+
+	id := openBoundary(c, "ward")
+	attach("ward", id, "prepare", "hung", "sketch")
+	request := c.Row("ward", id).OpenStepsRequest().ID
+	moveIn(c, "survey", request, "measure", "tam")
+	attach("survey", request, "confirm", "thu", "map")
+
+	entries := c.Entries("ward", id)
+	for _, e := range entries[len(entries)-2:] { // the answer, and the move that it chose
+		if !slices.Contains(e.Unchanged, "map") {
+			t.Errorf("%s marks %q", e.Kind, e.Unchanged)
+		}
+	}
+	c.CheckAudit()
+}

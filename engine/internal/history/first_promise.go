@@ -1,0 +1,253 @@
+package history
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/sla"
+)
+
+// Promise is what has become of the earliest due date that a matter was ever given.
+type Promise struct {
+	Due        time.Time
+	Status     casefile.PromiseStatus
+	Deductions []Deduction
+}
+
+// Deduction is the working time by which an entry has moved the legal date.
+type Deduction struct {
+	Entry     int64
+	Time      time.Duration
+	VouchedBy casefile.Voucher
+	// IsAll marks an ending without a result or a refusal. Its Time is all that the matter had.
+	IsAll bool
+}
+
+// timeToEndWait is the working time that an officer has to end a wait for a date, which usually runs out at the close.
+const timeToEndWait = 8 * time.Hour
+
+// gravity ranks the statuses of a promise that was missed.
+var gravity = map[casefile.PromiseStatus]int{
+	casefile.PromiseConfirmed:   1,
+	casefile.PromiseUnconfirmed: 2,
+	casefile.PromiseLate:        3,
+}
+
+// FirstPromise returns the first promise that the case has missed, or else its latest. It returns nil for a child, and
+// for a case that has had no due date. It reads no relatives.
+func (h *History) FirstPromise() (shown *Promise) {
+	if h.Case.Parent.Case != "" {
+		return nil
+	}
+
+	for _, given := range h.ledger.Promises {
+		// An inherited deadline that has not started here binds only until the case has one of its own.
+		timer := h.Case.DeclaredTimer(given.Timer)
+		if timer == nil && len(h.Case.Timers) > 0 {
+			continue
+		}
+		if promise := h.judgePromise(given, timer); shown == nil || promise.precedes(shown) {
+			shown = promise
+		}
+	}
+	return shown
+}
+
+// PromiseStatus returns the status of [History.FirstPromise], or "" if there is none.
+func (h *History) PromiseStatus() casefile.PromiseStatus {
+	if promise := h.FirstPromise(); promise != nil {
+		return promise.Status
+	}
+	return ""
+}
+
+// TimeGainedAsChild returns the working time beyond its first due date for which a punctual child has only the word of
+// its own office. It is 0 for any other case.
+func (h *History) TimeGainedAsChild() (gain time.Duration) {
+	if h.Case.Parent.Case == "" {
+		return 0
+	}
+
+	for _, given := range h.ledger.Promises {
+		timer := h.Case.DeclaredTimer(given.Timer)
+		if timer == nil || h.hasMissed(timer) {
+			continue
+		}
+
+		// If the clock has not run again since a wait, no legal date shows that wait.
+		end, last := h.endOfWork(timer)
+		last.Time = h.Calendar.Between(given.LegalDate(), end)
+
+		needed := h.Calendar.Between(given.Due, end)
+		for _, deduction := range append(deductionsOf(&given, h.Calendar), last) {
+			if deduction.VouchedBy != casefile.VouchedByOffice || h.isImposed(&h.Entries[deduction.Entry-1]) {
+				needed -= deduction.Time
+			}
+		}
+		gain = max(gain, needed)
+	}
+	return gain
+}
+
+// isImposed reports whether an entry of a child only follows its parent or the calendar.
+func (h *History) isImposed(e *Entry) bool {
+	isFromParent := e.Actor == casefile.Parent || e.Child.ID == h.Case.Parent.Case
+	wasSuspendedByParent := e.Before != nil && e.Before.Suspension.Event == casefile.EventParentSuspended
+	return isFromParent || wasSuspendedByParent || e.Kind == casefile.Recomputed
+}
+
+// precedes reports whether a case shows p rather than other. A miss must not hide a graver one.
+func (p *Promise) precedes(other *Promise) bool {
+	switch {
+	case gravity[p.Status] != gravity[other.Status]:
+		return gravity[p.Status] > gravity[other.Status]
+	case gravity[p.Status] > 0:
+		return p.Due.Before(other.Due)
+	}
+	return p.Due.After(other.Due)
+}
+
+// judgePromise judges the promise of one deadline. timer is nil if that has not started in this case.
+func (h *History) judgePromise(given casefile.FirstPromise, timer *sla.Timer) *Promise {
+	legal := given.LegalDate()
+	end, last := h.endOfWork(timer)
+	isLate := timer != nil && h.hasMissed(timer)
+
+	// Under a later calendar, days off that were declared afterwards would shrink the miss. It serves only if that of
+	// the opening ends too soon.
+	cal := h.Entries[0].DayCalendar
+	if _, err := cal.OpenDays(given.Due, calendar.Later(legal, end)); err != nil {
+		cal = h.Calendar
+	}
+
+	promise := &Promise{Due: given.Due, Deductions: deductionsOf(&given, cal)}
+	switch {
+	case last.IsAll:
+		last.Time = cal.Between(h.Case.Received(), calendar.Later(legal, end))
+		promise.Deductions = append(promise.Deductions, last)
+	case end.After(legal) && !isLate: // the clock has not run again since a wait, so no new date shows that wait
+		last.Time = cal.Between(legal, end)
+		last.VouchedBy = cmp.Or(given.NextVoucher, last.VouchedBy)
+		promise.Deductions = append(promise.Deductions, last)
+	}
+
+	isWithin := !last.IsAll && !end.After(given.Due)
+	switch {
+	case isLate:
+		promise.Status = casefile.PromiseLate
+	case isWithin && h.Settled.IsZero():
+		promise.Status = casefile.PromisePending
+	case isWithin:
+		promise.Status = casefile.PromiseKept
+	case promise.isCovered(cal.Between(given.Due, end)):
+		promise.Status = casefile.PromiseConfirmed
+	default:
+		promise.Status = casefile.PromiseUnconfirmed
+	}
+	return promise
+}
+
+// deductionsOf measures the moves of a legal date.
+func deductionsOf(given *casefile.FirstPromise, cal *calendar.Calendar) (all []Deduction) {
+	from := given.Due
+	for _, move := range given.Deductions {
+		if !move.WaitDue.IsZero() && cal.Between(move.WaitDue, move.WaitEnded) > timeToEndWait {
+			move.VouchedBy = casefile.VouchedByOffice
+		}
+		all = append(all, Deduction{Entry: move.Entry, Time: cal.Between(from, move.To), VouchedBy: move.VouchedBy})
+		from = move.To
+	}
+	return all
+}
+
+// isCovered reports whether the deductions that are not the office's cover a miss.
+func (p *Promise) isCovered(miss time.Duration) bool {
+	var confirmed time.Duration
+	for _, deduction := range p.Deductions {
+		isConfirmed := deduction.VouchedBy != casefile.VouchedByOffice
+		if deduction.IsAll {
+			return isConfirmed
+		}
+		if isConfirmed {
+			confirmed += deduction.Time
+		}
+	}
+	return confirmed > 0 && confirmed >= miss // a miss after hours has no working time, but still needs a witness
+}
+
+// hasMissed reports whether a deadline has missed a legal date, even if it was restarted or extended since.
+func (h *History) hasMissed(timer *sla.Timer) bool {
+	isExpiry := func(e Entry) bool { return e.IsOverdue() && e.Deadline.Timer == timer.Name }
+	return timer.WasLate() || slices.ContainsFunc(h.Entries, isExpiry)
+}
+
+// endOfWork returns when the work under a deadline ended, or Until if it is still owed. The deduction, which lacks its
+// time, is the one that applies if no legal date reaches that far.
+func (h *History) endOfWork(timer *sla.Timer) (time.Time, Deduction) {
+	halt := h.lastEntry(func(e *Entry) bool { return timer != nil && e.halts(timer.Name) })
+	hasStopped := timer != nil && !timer.Active
+	ranLonger := func(other sla.Timer) bool { return other.Active || other.Stopped.After(timer.Stopped) }
+
+	switch {
+	case hasStopped && slices.ContainsFunc(h.Case.Timers, ranLonger):
+		return timer.Stopped, halt.deduction()
+	case h.isAbandoned():
+		ending := h.lastEntry(func(e *Entry) bool { return e.Outcome != "" })
+		return ending.EffectiveAt(), Deduction{Entry: ending.Seq, VouchedBy: ending.VouchedBy, IsAll: true}
+	case hasStopped && !halt.interrupts(timer.Name):
+		return timer.Stopped, halt.deduction()
+	case !h.Settled.IsZero():
+		return h.Settled, h.lastEntry(func(e *Entry) bool { return e.Settles }).deduction()
+	}
+	return h.Until, Deduction{Entry: halt.Seq, VouchedBy: casefile.VouchedByOffice}
+}
+
+func (e *Entry) deduction() Deduction {
+	return Deduction{Entry: e.Seq, VouchedBy: e.VouchedBy}
+}
+
+// lastEntry returns the last entry that matches, or else the opening.
+func (h *History) lastEntry(matches func(*Entry) bool) *Entry {
+	i := len(h.Entries) - 1
+	for i > 0 && !matches(&h.Entries[i]) {
+		i--
+	}
+	return &h.Entries[i]
+}
+
+// isAbandoned reports whether the case has ended without a result or a refusal, even one that nobody collected.
+func (h *History) isAbandoned() bool {
+	if h.Case.Voided {
+		return true
+	}
+	if !h.Case.Ended() || isDecision(h.Case.Outcome) {
+		return false
+	}
+
+	wasUncollected := h.Case.Outcome == procedure.Lapsed && h.Settled.Before(h.Case.Visit.Stopped)
+	wasIssued := slices.ContainsFunc(sinceLastReissue(h.Entries), func(e Entry) bool { return e.issuesDecision() })
+	return !wasUncollected && !wasIssued
+}
+
+// halts reports whether the entry pauses or stops a timer.
+func (e *Entry) halts(timer string) bool {
+	return slices.ContainsFunc(e.TimerChanges, func(change sla.Change) bool {
+		return change.Timer == timer && (change.Kind == sla.Pause || change.Kind == sla.Stop)
+	})
+}
+
+// interrupts reports whether an entry that stops a timer only begins a wait, after which the timer can start again.
+func (e *Entry) interrupts(timer string) bool {
+	declared := e.Machine.Timer(timer)
+	if e.Wait == "" || e.Settles || declared == nil {
+		return false
+	}
+
+	isOrdinary := func(_ *procedure.State, mv *procedure.Move) bool { return mv.Event != procedure.ReissueEvent }
+	startsTimer := func(s *procedure.State) bool { return slices.Contains(declared.Starts, s.Name) }
+	return slices.ContainsFunc(e.Machine.Ahead(cmp.Or(e.To, e.Before.State), isOrdinary), startsTimer)
+}

@@ -1,0 +1,199 @@
+package replay
+
+import (
+	"cmp"
+	"math"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/sla"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// notePromise counts the first promise of the case and its buck-passing, if it was received in the audit's period. A
+// voided case counts too, or a void would hide it. A confidential one is in no figure, but may have to be explained.
+func (ca *caseAudit) notePromise() {
+	if !ca.isOfPeriod() {
+		return
+	}
+	if !ca.m.Confidential && ca.wasPassedHere() {
+		ca.figures.BuckPassing++
+	}
+
+	promise := ca.history.FirstPromise()
+	if promise == nil {
+		return
+	}
+	if !ca.m.Confidential {
+		ca.figures.Promises[promise.Status]++
+	}
+	if promise.Status != casefile.PromiseUnconfirmed {
+		return
+	}
+
+	ca.unconfirmed.add(ca, 1, math.MaxInt)
+	for _, deduction := range promise.Deductions {
+		if deduction.VouchedBy == casefile.VouchedByOffice && !deduction.IsAll {
+			ca.deducted += deduction.Time
+		}
+	}
+}
+
+// wasPassedHere reports whether the case has a finding of buck-passing that names more than the earlier districts of
+// its trail. A district is not to blame for receiving a case.
+func (ca *caseAudit) wasPassedHere() bool {
+	isBuckPassing := func(indicator string) bool { return finding.FamilyOf(indicator) == finding.BuckPassing }
+	if !slices.ContainsFunc(strings.Fields(ca.summary.Found), isBuckPassing) { // spares most cases a second search
+		return false
+	}
+
+	isOfThisCase := func(party finding.Party) bool { return party.District == "" }
+	return slices.ContainsFunc(finding.Find(ca.state, ca.history), func(f finding.Finding) bool {
+		return f.Family == finding.BuckPassing && slices.ContainsFunc(f.Parties, isOfThisCase)
+	})
+}
+
+// isOfPeriod reports whether the case was received in the audit's period, or the audit has none.
+func (ca *caseAudit) isOfPeriod() bool {
+	if ca.verdict.Period == "" {
+		return true
+	}
+	first, last, isValid := ca.verdict.Period.Dates()
+	received := ca.history.Calendar.DateOf(ca.c.CountsFrom())
+	return !isValid || (first <= received && received <= last)
+}
+
+// reportPromises adds one finding with all the district's cases whose promise is unconfirmed.
+func (a *audit) reportPromises() {
+	all := &a.unconfirmed
+	if all.count == 0 {
+		return
+	}
+	slices.Sort(all.cases)
+	shown := tally{cases: all.cases[:min(len(all.cases), maxActCases)]}
+
+	count := i18n.T("%d {case rests|cases rest} on the office's word", all.count)
+	message := i18n.Join([]i18n.Text{count, i18n.Verbatim(shown.list(maxActCases))}, "")
+	if a.deducted > 0 {
+		message = i18n.T("%v; working time gained or moved: %v", message, view.Hours(a.deducted))
+	}
+	a.reportTally(view.CheckPromise, all, message)
+}
+
+// cutOffMinutes is how long after a cut-off an application may have been held back until then.
+const cutOffMinutes = 30
+
+// cutOffActs returns the opening of a punctual case that an officer entered just after a cut-off, if the case needed
+// the day that this gained. Its promise cannot show that, because the first due date includes the day.
+func (ca *caseAudit) cutOffActs() []act {
+	opening := &ca.entries[0]
+	if !opening.ByOfficer() || ca.history.Case.HasMissedLimit() {
+		return nil
+	}
+
+	cal := ca.history.Calendar
+	for _, change := range opening.TimerChanges {
+		limit := change.Limit.Limit
+		if change.Kind != sla.Start || change.IsPeriod || limit.CutOff <= 0 {
+			continue
+		}
+		cutOff := cal.Zone().At(cal.DateOf(opening.At), limit.CutOff)
+		if delay := opening.At.Sub(cutOff); delay < 0 || delay >= cutOffMinutes*time.Minute {
+			continue
+		}
+
+		due, _, err := cal.Due(limit, cutOff.Add(-calendar.Tick), nil)
+		if err != nil { // the calendar does not cover those days, so it proves no gain
+			continue
+		}
+		if cmp.Or(ca.history.Settled, ca.now).After(due) {
+			what := i18n.T("entered an application less than %d minutes after the cut-off, so that it counts from the next day", cutOffMinutes)
+			return []act{evidenceAct(view.CheckReceipt, opening, opening.Actor, what)}
+		}
+	}
+	return nil
+}
+
+// continuingActs returns the opening of a case that continues one which was just granted, perhaps before the work was
+// done. Its promise cannot show that, because a grant passes none on.
+func (ca *caseAudit) continuingActs() []act {
+	opening := &ca.entries[0]
+	if !ca.c.Predecessor.ContinuesGrant(ca.history.Calendar, opening.At) {
+		return nil
+	}
+	what := i18n.T("entered a matter again that had just been granted, with a new time limit")
+	return []act{evidenceAct(view.CheckReceipt, opening, opening.Actor, what)}
+}
+
+// childActs returns the time that a child has gained on its office's word. A child has no promise to show that.
+func (ca *caseAudit) childActs() []act {
+	gain := ca.history.TimeGainedAsChild()
+	if gain == 0 {
+		return nil
+	}
+	what := i18n.T("a child case got more time, and only its own office vouches for that")
+	return []act{{actKey: actKey{check: view.CheckOwnWord, what: what}, at: ca.c.Opened, gain: gain}}
+}
+
+// correctionActs returns the corrections that may have given a step more time, which no promise shows. It leaves out a
+// case that is listed for its promise anyway.
+func (ca *caseAudit) correctionActs() []act {
+	var acts []act
+	isReadByRules := func(datum casefile.Datum) bool { return ca.m.Reads(datum.Name) }
+
+	for i := range ca.entries {
+		entry := &ca.entries[i]
+		if entry.Kind != casefile.Corrected || ca.history.PromiseStatus() == casefile.PromiseUnconfirmed {
+			continue
+		}
+
+		undo := func(premises *casefile.Premises) {
+			premises.Without = append(premises.Without, entry.Seq)
+			premises.Machine = ca.m // so that the old values also choose the limits that started later
+		}
+		if slices.ContainsFunc(entry.Data, isReadByRules) || entry.AllowsMoreTime() {
+			acts = append(acts, entryAct(view.CheckCorrection, entry, entry.Correction.By, textCorrected, undo))
+		}
+	}
+	return acts
+}
+
+// uncountingActs returns the corrections that took recorded lateness out of the on-time rate.
+func (ca *caseAudit) uncountingActs() []act {
+	var acts []act
+	for i := range ca.entries {
+		switch entry := &ca.entries[i]; entry.Kind {
+		case casefile.Voided:
+			// A duplicate leaves the rate at once. Any other late case counts until it is replaced.
+			if entry.Correction.DuplicateOf != "" && hasOverdueTimer(ca.entries) {
+				acts = append(acts, entryAct(view.CheckCorrection, entry, entry.Correction.By, textVoidedAsDuplicate, nil))
+			}
+
+		case casefile.Reopened:
+			// The reopening has cancelled the entry that made the case late, and the case has not become late again.
+			takenBack := ca.entries[entry.TakesBack-1 : i]
+			if hasOverdueTimer(takenBack) && !hasOverdueTimer(ca.entries[i:]) {
+				acts = append(acts, entryAct(view.CheckCorrection, entry, entry.Actor, textReopened, nil))
+			}
+		}
+	}
+	return acts
+}
+
+// hasOverdueTimer reports whether entries record that a limit of the whole case ran out, and do not withdraw that.
+func hasOverdueTimer(entries []casefile.Entry) bool {
+	isLifted := func(seq int64) bool {
+		return slices.ContainsFunc(entries, func(entry casefile.Entry) bool { return entry.Deadline.Lifts == seq })
+	}
+
+	return slices.ContainsFunc(entries, func(entry casefile.Entry) bool {
+		isOverdue := entry.Kind == casefile.Expired && entry.Deadline.Class == casefile.Overdue
+		isStep := entry.Deadline.Timer == sla.Step
+		return isOverdue && !isStep && !isLifted(entry.Seq)
+	})
+}

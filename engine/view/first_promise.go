@@ -1,0 +1,26 @@
+package view
+
+import (
+	"time"
+
+	"github.com/motcua/motcua/engine/casefile"
+)
+
+// FirstPromise is the earliest due date that a matter was ever given, in this case or in an earlier one.
+type FirstPromise struct {
+	Due        time.Time              `json:"due"`        // that date
+	Status     casefile.PromiseStatus `json:"status"`     // what has become of it
+	Deductions []Deduction            `json:"deductions"` // whatever has moved the legal date later, in order
+	// Message gives the date and the status in the reader's language.
+	Message string `json:"-"`
+}
+
+// Deduction is time by which the legal date was moved. An ending without a result or a refusal deducts all the time
+// since the first receipt.
+type Deduction struct {
+	Entry     int64            `json:"entry"`      // the entry that moved the date; 1 if an earlier case did
+	Seconds   int64            `json:"seconds"`    // the working time, by the calendar of the opening
+	VouchedBy casefile.Voucher `json:"vouched_by"` // on whose word it rests
+	// Message describes the deduction in the reader's language.
+	Message string `json:"-"`
+}
