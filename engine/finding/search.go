@@ -1,7 +1,6 @@
 package finding
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
@@ -157,27 +156,6 @@ func (s *search) add(at time.Time, f Finding) {
 	}
 
 	s.found = append(s.found, f)
-}
-
-// holder returns the holder just before an entry as a party.
-func holder(p Part, e *history.Entry) Party {
-	return Party{Part: p, Unit: e.Before.Holder.Unit, Officer: e.Before.Holder.Officer}
-}
-
-// actingHolder is holder for a finding about what the entry does, and not about the time before it. An officer who
-// had the case without a lock does not answer for somebody else's act.
-func actingHolder(part Part, e *history.Entry) Party {
-	party := holder(part, e)
-	isOthersAct := e.ByOfficer() && cmp.Or(e.For, e.Actor) != party.Officer
-	if !e.Before.Holder.MayBeTakenOver() || !isOthersAct {
-		return party
-	}
-
-	party.Officer = ""
-	if e.TakenFrom != "" { // a colleague took the case over with this entry
-		party.Officer = e.HeldBy
-	}
-	return party
 }
 
 // isWorkOwed reports whether an office owes work on a case: it is open, not suspended
