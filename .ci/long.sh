@@ -4,7 +4,7 @@
 #   ./test.sh crash    200 kill -9 rounds on each store instead of 5 (MOTCUA_CRASH_ROUNDS)
 #   ./test.sh sim      an hour of the simulation of all features together, with new seeds instead of six fixed ones (MOTCUA_SIM_TIME)
 #   ./test.sh cities   ten simulated cities of each kind instead of one, and the audit of ten honest ones (MOTCUA_SIMULATE_SEEDS)
-#   ./test.sh province a decision of 50 procedures in 120 wards, in a browser, instead of 4 in 3
+#   ./test.sh province from an empty folder to a rollout in 130 wards, in a browser, instead of in 5
 #   ./test.sh nodes    an hour of many nodes on one database while everything fails, instead of one round of faults (MOTCUA_NODES_TIME), and planted bugs
 #   ./test.sh scripts  every script of the command line on PostgreSQL too, instead of eight
 #   ./test.sh citus    a coordinator and two workers where Citus is installed, or MOTCUA_TEST_CITUS_DSN
@@ -56,7 +56,8 @@ crash() {
 sim() {
   export MOTCUA_SIM_TIME=${MOTCUA_SIM_TIME:-1h}
   say "the simulation, $MOTCUA_SIM_TIME"
-  (cd cmd/internal/sim && go test -count=1 -timeout 0) # without a package named, go test prints a failure at once
+  (cd cmd/internal/sim && go test -count=1 -timeout 0 -skip '^TestProvince$') # without a package named, go test prints a failure at once
+  (cd cmd/internal/sim && MOTCUA_SIM_TIME=2m go test -count=1 -timeout 0 -run '^TestProvince$') # its runs are far shorter
 }
 
 cities() {
@@ -67,8 +68,8 @@ cities() {
 
 province() {
   install_browser
-  say "a decision of 50 procedures in 120 wards"
-  MOTCUA_PROVINCE=1 run_tests -run TestADecisionIsOneAct ./adapters/webui
+  say "from an empty folder to a rollout in 130 wards"
+  MOTCUA_TEST_PROVINCE=1 run_tests -run TestFromAnEmptyFolder ./adapters/internal/e2e
 }
 
 nodes() {

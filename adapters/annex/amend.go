@@ -17,6 +17,12 @@ import (
 // no new version is needed.
 func (t *table) amend(result *Procedure, opts *Options) {
 	result.Text = appendKeptRows(result.Text, t.keptRows())
+	if whole := t.splits; whole != nil {
+		merged := source.Amend(whole.file, whole.defaultBase(), result.Text, 1)
+		result.Text = nameLine().ReplaceAllLiteral(merged.File, nameLine().Find(result.Text))
+		result.Steps = stepsAsAmended(result.Steps, merged.Steps)
+	}
+
 	old := t.amends
 	if old == nil {
 		return
@@ -57,6 +63,9 @@ func (t *table) amend(result *Procedure, opts *Options) {
 	}
 }
 
+// nameLine matches the line of a file that names its procedure.
+var nameLine = pattern(`(?m)^procedure: .*$`)
+
 // isLaterThan reports whether the procedure is of a later decision than an import: one that has replaced the import's,
 // or takes effect after it.
 func (p *published) isLaterThan(opts *Options) bool {
@@ -69,14 +78,22 @@ func (p *published) isLaterThan(opts *Options) bool {
 	return takesEffectLater || slices.Contains(p.formerDecisions, decision)
 }
 
-// base returns the file that the kept rows build, or nil if there are none. Where the published file differs from it,
-// somebody has edited that by hand.
+// base returns the file that the kept rows build, or else [published.defaultBase]. Where the published file differs
+// from it, somebody has edited that by hand.
 func (p *published) base(opts *Options) []byte {
 	if p.table == nil {
-		return nil
+		return p.defaultBase()
 	}
-	return p.table.draft(p.Name, opts)
+
+	base := p.table.plan().file(p.Name, opts)
+	if !bytes.Contains(p.file, []byte("applicant_name:")) { // release 0.4.0 has imported it, and nobody has removed these
+		return addedSince040().ReplaceAll(base, nil)
+	}
+	return base
 }
+
+// addedSince040 matches the parts of a file that the import of release 0.4.0 did not write.
+var addedSince040 = pattern(`(?m)^(?:data:\n.*\nneeds|sector|  applicant_name|    not_by): .*\n|applicant_name\?, `)
 
 // stepsAsAmended returns the steps of a report with the names and the values that they have in the amended file.
 func stepsAsAmended(steps []Step, amended map[string]source.AmendedStep) (kept []Step) {

@@ -12,6 +12,8 @@
 // What the check cannot settle is a [Doubt]. A procedure with an open doubt is withheld, and no doubt becomes part of
 // a procedure. A table that matches a procedure of the [Catalogue] becomes its next version.
 //
+// A catalogue sheet lists procedures without their steps, and needs no worksheet: see sheet.go.
+//
 // To read the code, begin with worksheet.go and structure.go, which both halves use. The first half starts in
 // guess.go, and the second in build.go.
 package annex
@@ -39,6 +41,8 @@ type Options struct {
 	Accept bool
 	// Catalogue holds the procedures that the annex may amend, and whose answers it reuses.
 	Catalogue Catalogue
+	// Progress is called after each row of a catalogue sheet.
+	Progress func(done, total int)
 }
 
 // flags names, as the command line does, the options that are set and that go into the procedures but not into the
@@ -63,10 +67,23 @@ const MaxFile = officefile.MaxFile
 // document (.docx), a workbook, or text whose cells are separated by commas, semicolons, tabs or bars. The content
 // decides the format. An error is an [i18n.Error], and means that the whole file is refused; a table that cannot be
 // used is only listed in Report.LeftOut. If ctx ends, Read stops before the next table and returns its error.
+//
+// Read also recognises a catalogue sheet, by its headings. A row sets the sector, fee and documents of the published
+// procedures with its code and level, or else becomes a procedure with default steps.
 func Read(ctx context.Context, content []byte, opts Options) (*Report, error) {
 	sheet, isWorksheet, err := readWorksheet(content)
 	if err != nil {
 		return nil, err
+	}
+
+	if !isWorksheet {
+		list, err := readCatalogueSheet(content)
+		if err != nil {
+			return nil, err
+		}
+		if list != nil {
+			return list.build(ctx, &opts)
+		}
 	}
 
 	var hidden []omission

@@ -100,10 +100,14 @@ func (b *builder) leaveOutStrayRows(s *structure, firstHeading int) {
 // add adds the procedure of a table to the report, with its doubts. The error says why it cannot become one.
 func (b *builder) add(t *table) error {
 	// A table that is left out takes its name too, so that the names of the others stay when it is corrected.
-	name := b.names.take(t.name())
+	name := b.names.take(procedureName(t.fullTitle(), t.codes()))
 	// The work of planning grows faster than the number of rows, so that is bounded first. checkFits limits the steps.
 	if t.isTooLong() {
 		return errTooLong
+	}
+
+	if t.amendsImport() { // a part of an annex may lack the heading
+		t.sector = cmp.Or(t.sector, t.amends.table.sector)
 	}
 
 	plan := t.plan()
@@ -133,11 +137,12 @@ func (b *builder) add(t *table) error {
 	return nil
 }
 
-// lint returns the first error of a procedure's file, or nil if it compiles.
+// lint returns the first error of a procedure's file, or nil if it compiles. Its children (C34) are left to
+// publishing, which can look them up.
 func lint(file []byte) error {
 	_, _, faults := source.Procedure("", file, nil)
 	for _, fault := range faults {
-		if !fault.Warning {
+		if !fault.Warning && fault.Code != "C34" {
 			return i18n.NewError("%s %s", fault.Code, fault.Text())
 		}
 	}

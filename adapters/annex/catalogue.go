@@ -2,9 +2,9 @@ package annex
 
 import (
 	"context"
+	"maps"
 	"slices"
 
-	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
@@ -12,7 +12,10 @@ import (
 
 // Catalogue holds the published procedures that an annex may amend, with the answers that were given when they were
 // imported. The zero Catalogue is empty.
-type Catalogue struct{ procedures []*published }
+type Catalogue struct {
+	procedures []*published
+	divisions  []view.Choice // as in [view.Catalogue]
+}
 
 // published is the version of a procedure on which its amendment builds.
 type published struct {
@@ -29,41 +32,43 @@ type published struct {
 	table *table
 }
 
-// LoadCatalogue reads the procedures of a coverage with find, which is the method Procedure of an engine's client. Of
+// LoadCatalogue reads the listed procedures with find, which is the method Procedure of an engine's client. Of
 // each procedure it takes the highest version that is in force, is scheduled, or names a decision and is not withdrawn.
 // If there is none, it takes the highest. It stops at the first error of find, and returns that.
 func LoadCatalogue(
 	ctx context.Context,
-	coverage admin.Coverage,
+	listed view.Catalogue,
 	find func(ctx context.Context, name string, version int) (view.Procedure, error),
 ) (Catalogue, error) {
-	var catalogue Catalogue
-	for _, p := range coverage.Procedures {
-		isAdopted := func(v admin.VersionCoverage) bool {
-			schedulesIt := func(s admin.ScheduledAdoption) bool { return s.Procedure == p.Procedure && s.Version == v.Version }
-			return v.Districts > 0 || slices.ContainsFunc(coverage.Scheduled, schedulesIt)
-		}
+	versionsOf := map[string][]view.CatalogueVersion{}
+	for _, v := range listed.Procedures {
+		versionsOf[v.Procedure] = append(versionsOf[v.Procedure], v)
+	}
+
+	catalogue := Catalogue{divisions: listed.Divisions}
+	for _, name := range slices.Sorted(maps.Keys(versionsOf)) {
+		versions := versionsOf[name]
 
 		// An amendment should not inherit from a later version that was withdrawn or was only a draft. A version that
 		// names a decision is official even if no district runs it, as may be so for one of the province.
-		last := p.Versions[len(p.Versions)-1]
+		last := versions[len(versions)-1]
 		base := last
-		for _, v := range p.Versions {
+		for _, v := range versions {
 			hasStandingDecision := v.Decision != "" && !v.IsWithdrawn
-			if isAdopted(v) || hasStandingDecision {
+			if v.IsAdopted || hasStandingDecision {
 				base = v
 			}
 		}
 
-		doc, err := find(ctx, p.Procedure, base.Version)
+		doc, err := find(ctx, name, base.Version)
 		if err != nil {
 			return Catalogue{}, err
 		}
 		// The next version needs a free number, so it follows the last one even if it builds on an earlier one.
-		added := catalogue.add(doc.File, last.Version+1, isAdopted(base))
+		added := catalogue.add(doc.File, last.Version+1, base.IsAdopted)
 		added.isWithdrawn = base.IsWithdrawn
 		// The decisions of the earlier versions let an import notice that its annex has been superseded.
-		for _, v := range p.Versions {
+		for _, v := range versions {
 			if v.Version < base.Version && v.Decision != "" {
 				added.formerDecisions = append(added.formerDecisions, i18n.Fold(v.Decision))
 			}

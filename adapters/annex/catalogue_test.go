@@ -30,11 +30,11 @@ func TestTheCatalogueIsLoadedFromAStore(t *testing.T) {
 	}
 	read := func(annex, decision string) Procedure {
 		t.Helper()
-		coverage, err := operator.Coverage(ctx)
+		listed, err := eng.Operator().Procedures(ctx)
 		if err != nil {
 			t.Fatal(err)
 		}
-		catalogue, err := LoadCatalogue(ctx, coverage, eng.Operator().Procedure)
+		catalogue, err := LoadCatalogue(ctx, listed, eng.Operator().Procedure)
 		if err != nil {
 			t.Fatal(err)
 		}

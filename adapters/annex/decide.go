@@ -57,6 +57,20 @@ func (t *table) proposeDecision(roles map[*entry]role) (proposed *entry, isSure 
 	return candidate, !t.mayGoHigher(candidate) && !t.mayOnlyHandOver(candidate, signers)
 }
 
+// examinerBefore returns the name of the step whose actor may not also decide: the last of an officer, who drafts the
+// result, or else that of a head. It returns "" if the table gives both steps to one role, or another office decides.
+func (p *outline) examinerBefore(deciding *state) string {
+	for _, rank := range []string{procedure.RankOfficer, procedure.RankHead} {
+		for _, s := range slices.Backward(p.states[:slices.Index(p.states, deciding)]) {
+			areInOwnOffice := s.at == "" && deciding.at == ""
+			if areInOwnOffice && s.rank() == rank && s.owner != deciding.owner {
+				return s.name
+			}
+		}
+	}
+	return ""
+}
+
 // earlyHandOver returns a step of the desk or a clerk that says it hands over the result before the decision, or nil.
 func (p *outline) earlyHandOver() *entry {
 	deciding := slices.IndexFunc(p.states, func(s *state) bool { return s.row().Decides })

@@ -31,7 +31,7 @@ const (
 	DoubtColumn  = "column"  // there is a second column of times
 	DoubtActor   = "actor"   // an actor is not understood, or a step names nobody
 	DoubtRow     = "row"     // a row has no clear part in the procedure, or the title is missing
-	DoubtTime    = "time"    // a cell is not one limit
+	DoubtTime    = "time"    // a cell is not one limit, or words qualify the limit
 	DoubtSum     = "sum"     // the total is missing, or differs from the sum of the steps
 	DoubtWait    = "wait"    // a wait is not of a usual sort
 	DoubtDecides = "decides" // another step may decide, or the hand-over comes first
@@ -64,6 +64,7 @@ func (p *outline) doubts() []doubt {
 	c.checkRows()
 	c.checkCutRows()
 	c.checkTotal()
+	c.checkTotalQualifiers()
 	c.checkDecision()
 	c.checkEarlyResults()
 	return c.doubts
@@ -238,11 +239,13 @@ func (c *checker) checkStep(step *entry) {
 	c.checkTimes(step)
 }
 
-// checkTimes asks about each time of a row that the procedure uses, if it is not one limit.
+// checkTimes asks about each time of a row that the procedure uses, if it is not just one limit.
 func (c *checker) checkTimes(e *entry) {
 	for _, used := range c.balances {
 		if cell := e.times[used.class]; e.limits[used.class].isUnclear {
 			c.ask(DoubtTime, e, cell, i18n.T("«%s» is not one time limit. Which limit applies?", shorten(cell, 120)))
+		} else if e != c.totalRow {
+			c.checkQualifier(e, used.class)
 		}
 	}
 }

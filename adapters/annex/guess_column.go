@@ -89,6 +89,10 @@ func (r *Row) joinSubheadings(below *Row) {
 	for column := first; column < end; column++ {
 		r.Cells[column] = cleanCell(spanning + " – " + below.Cells[column])
 	}
+
+	// With the repeated cells, the row would be taken for a step.
+	clear(below.Cells[:first])
+	clear(below.Cells[end:])
 }
 
 // headingKey returns the same key for headings that have the same words in the same columns.

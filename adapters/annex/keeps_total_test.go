@@ -47,7 +47,7 @@ func TestWhoeverKeepsTheirRowKeepsTheTotal(t *testing.T) {
 				continue
 			}
 			tables++
-			office := onePersonFor(t, m)
+			office := staffFor(t, m)
 			for i := tables % stride; i < len(hours); i += stride {
 				if problem := actAtTheLastMinute(t, m, cal, office, hours[i]); problem != "" {
 					t.Errorf("%s:%d, received %s: %s", filepath.Base(file), p.Line, cal.Local(hours[i]), problem)
@@ -61,8 +61,8 @@ func TestWhoeverKeepsTheirRowKeepsTheTotal(t *testing.T) {
 	}
 }
 
-// onePersonFor returns a district in which the officer "an" has every role of a procedure, except its offices.
-func onePersonFor(t *testing.T, m *procedure.Machine) *organisation.Timeline {
+// staffFor returns a district in which the officers "an" and "binh" have every role of a procedure, except its offices.
+func staffFor(t *testing.T, m *procedure.Machine) *organisation.Timeline {
 	file := organisation.File{Units: []organisation.Unit{{ID: "office"}}}
 	var roles []string
 	for _, r := range m.Roles {
@@ -71,6 +71,7 @@ func onePersonFor(t *testing.T, m *procedure.Machine) *organisation.Timeline {
 		}
 	}
 	file.SetPost("office", "an", roles)
+	file.SetPost("office", "binh", roles)
 	office, err := (*organisation.Timeline)(nil).With(1, time.Date(2025, 1, 1, 0, 0, 0, 0, time.UTC), calendar.Vietnam.Zone(), file.Facts())
 	must(t, err)
 	return office
@@ -82,6 +83,9 @@ func actAtTheLastMinute(t *testing.T, m *procedure.Machine, cal *calendar.Calend
 	for {
 		var d casefile.Decision
 		command := &casefile.Command{Event: event, Actor: "an"}
+		if m.Separates(event) { // the examiner may not decide
+			command.Actor = "binh"
+		}
 		if event == casefile.EventOpen && m.Field("place") != nil {
 			command.Inputs = []casefile.Input{{Name: "place", Text: "other"}} // the desk then records the commune's steps
 		}

@@ -63,6 +63,31 @@ func (c Catalogue) match(tables []*table) {
 			}
 		}
 	}
+
+	for _, t := range tables {
+		if t.amends != nil && t.amends.defaultBase() != nil {
+			t.shareWithCases(filter(tables, func(other *table) bool { return !isSettled[other] }))
+		}
+	}
+}
+
+// shareWithCases finds, among some new tables, the other cases of the procedure that t amends. A catalogue sheet has
+// one row for all of them, so each needs its documents and fee.
+func (t *table) shareWithCases(tables []*table) {
+	for _, other := range tables {
+		codes := other.identity().code
+		codes.Level = other.level
+		isSibling := len(t.parents) > 0 && slices.Equal(t.parents, other.parents)
+
+		switch {
+		case t.amends.HasCodeOf(codes):
+			other.splits = t.amends
+		case isSibling && codes.Code == "":
+			other.splits = t.amends
+			other.amendsDoubt = i18n.T("This seems to be another case of «%s». Does it have the same documents and fee? If not, give it a code of its own.",
+				shorten(t.amends.Title.VI, 120))
+		}
+	}
 }
 
 // proposeBest proposes one of a table's pairings, which are in the order of their likeness.
@@ -110,10 +135,20 @@ type identity struct {
 	code  source.Heading // only its Code is set
 	title string         // folded
 	words wordSet        // of the title
+	plain string         // the title as [words] gives it
 }
 
 func newIdentity(code, title string) identity {
-	return identity{code: source.Heading{Code: code}, title: i18n.Fold(title), words: titleWords(title)}
+	return identity{code: source.Heading{Code: code}, title: i18n.Fold(title), words: titleWords(title), plain: words(title)}
+}
+
+// likenessTo returns the [likeness] of two titles. One that begins with the other is near it, however much it adds.
+func (id identity) likenessTo(other identity) float64 {
+	shared := likeness(id.words, other.words)
+	if begins(id.plain, other.plain) || begins(other.plain, id.plain) {
+		return max(shared, nearTitle)
+	}
+	return shared
 }
 
 func (t *table) identity() identity { return newIdentity(strings.Join(t.codes(), ", "), t.fullTitle()) }
@@ -134,7 +169,7 @@ func (p *pairing) compare(own, other identity) {
 	p.hasSameCode = p.hasSameCode || own.code.HasCodeOf(other.code)
 	p.hasOtherCode = !p.hasSameCode && (p.hasOtherCode || bothHaveCodes)
 	p.hasSameTitle = p.hasSameTitle || (own.title != "" && own.title == other.title)
-	p.likeness = max(p.likeness, likeness(own.words, other.words))
+	p.likeness = max(p.likeness, own.likenessTo(other))
 }
 
 // isSure reports whether the table amends the procedure beyond doubt. One national code may have a procedure at each

@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	"github.com/motcua/motcua/adapters/annex"
-	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
@@ -224,11 +223,11 @@ Tổng;;;9 ngày làm việc
 
 // catalogueOf returns a catalogue in which one district runs the first version of a procedure.
 func catalogueOf(t *testing.T, p annex.Procedure) annex.Catalogue {
-	coverage := admin.Coverage{Procedures: []admin.ProcedureCoverage{
-		{Procedure: p.Name, Versions: []admin.VersionCoverage{{Version: 1, Districts: 1}}},
+	listed := view.Catalogue{Procedures: []view.CatalogueVersion{
+		{VersionRef: view.VersionRef{Procedure: p.Name, Version: 1}, IsAdopted: true},
 	}}
 	find := func(context.Context, string, int) (view.Procedure, error) { return view.Procedure{File: p.Text}, nil }
-	catalogue, err := annex.LoadCatalogue(t.Context(), coverage, find)
+	catalogue, err := annex.LoadCatalogue(t.Context(), listed, find)
 	must(t, err)
 	return catalogue
 }

@@ -13,7 +13,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Report says what became of an annex or a worksheet.
+// Report says what became of an annex, a worksheet or a catalogue sheet.
 type Report struct {
 	// Decision is that of the options or of the annex, or "" if neither names one.
 	Decision string `json:"decision"`
@@ -28,7 +28,7 @@ type Report struct {
 	// LeftOut lists the parts of the file that did not become procedures.
 	LeftOut []LeftOut `json:"left_out"`
 
-	// Worksheet is complete, and shows the open doubts in its rows.
+	// Worksheet is complete, and shows the open doubts in its rows. It is nil for a catalogue sheet.
 	Worksheet *Worksheet `json:"-"`
 	// Readings has one entry for each of Worksheet.Rows.
 	Readings []Reading `json:"-"`
@@ -65,6 +65,8 @@ type Procedure struct {
 	// Lost names what was written by hand in that version and is not in the new one, the waits that are removed, and a
 	// later decision that the annex undoes.
 	Lost []string `json:"lost,omitempty"`
+	// Note says what a row of a catalogue sheet states in vain, or is "".
+	Note string `json:"note,omitempty"`
 
 	// Text is the procedure's file. For an unchanged procedure it is the published file if that belongs to the same
 	// decision, and otherwise nil.
@@ -162,6 +164,8 @@ type Reading struct {
 type LeftOut struct {
 	// Line is where it begins.
 	Line int `json:"line"`
+	// Title is set for a row of a catalogue sheet.
+	Title string `json:"title,omitempty"`
 	// Why is the reason, for a person.
 	Why string `json:"why"`
 }
@@ -183,19 +187,20 @@ func (r *Report) Withheld() (count int) {
 // exception is the very file that was read: if it lies at the worksheet's path, it just stays as it is. If writing
 // fails, what was written so far stays.
 func (r *Report) Save(folder, worksheet string, lang i18n.Lang) error {
-	worksheet = cmp.Or(worksheet, filepath.Join(folder, "worksheet.xlsx"))
-	sheet, err := r.Worksheet.File(worksheet, lang)
-	if err != nil {
-		return err
-	}
-
 	var files []outputFile
-	// The officer may correct the worksheet and import it where it lies. It would then count as other content.
-	isInput := r.content != nil && outputFile{worksheet, r.content}.isWritten()
-	if !isInput {
-		files = append(files, outputFile{worksheet, sheet})
+	if r.Worksheet != nil {
+		r.WorksheetFile = cmp.Or(worksheet, filepath.Join(folder, "worksheet.xlsx"))
+		sheet, err := r.Worksheet.File(r.WorksheetFile, lang)
+		if err != nil {
+			return err
+		}
+
+		// The officer may correct the worksheet and import it where it lies. It would then count as other content.
+		isInput := r.content != nil && outputFile{r.WorksheetFile, r.content}.isWritten()
+		if !isInput {
+			files = append(files, outputFile{r.WorksheetFile, sheet})
+		}
 	}
-	r.WorksheetFile = worksheet
 
 	for i := range r.Procedures {
 		p := &r.Procedures[i]
@@ -269,6 +274,9 @@ func (r *Report) Text(lang i18n.Lang) string {
 		out.procedure(&p)
 	}
 	for _, left := range r.LeftOut {
+		if left.Title != "" {
+			left.Why = "«" + left.Title + "»: " + left.Why
+		}
 		out.say("line %d: left out: %s", left.Line, left.Why)
 	}
 
@@ -335,6 +343,9 @@ func (out *reportPrinter) procedure(p *Procedure) {
 	for _, lost := range p.Lost {
 		out.say("  ! lost: %s", lost)
 	}
+	if p.Note != "" {
+		out.lines = append(out.lines, "  ! "+p.Note)
+	}
 }
 
 func (out *reportPrinter) actor(actor Actor) {
@@ -373,6 +384,10 @@ func (out *reportPrinter) summary(r *Report) {
 	}
 
 	out.paragraph("Written: %d. Unchanged: %d. Withheld: %d. Left out: %d.", written, unchanged, r.Withheld(), len(r.LeftOut))
+	if r.Worksheet == nil {
+		out.say("Lines are rows of the sheet. To correct one, change it there and import the sheet again.")
+		return
+	}
 	if r.Withheld() > 0 {
 		out.say("Answer in %s: correct each row in doubt, or put x in its column «checked». Then import that file.", r.WorksheetFile)
 	} else {

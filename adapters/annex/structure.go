@@ -35,9 +35,14 @@ type table struct {
 	level          string
 	isLevelGuessed bool
 
+	// sector is that of the last heading before its first step that names one, or "".
+	sector string
+
 	// amends is the procedure of which it is the next version, or nil. amendsDoubt asks about that, or is zero.
 	amends      *published
 	amendsDoubt i18n.Text
+	// splits is the procedure of a catalogue sheet of which it is a further case, or nil.
+	splits *published
 }
 
 // The levels of a procedure. In a worksheet, commune is also the office of a commune's committee.
@@ -113,6 +118,8 @@ func (s *structure) divide(givenLevel string) (tables []*table) {
 	var current *table
 	var open []*entry // the latest title and its parents
 	statedLevel := ""
+	sector := ""
+	hasStep := map[*table]bool{}
 
 	for _, e := range s.entries {
 		// A level that a line states holds for the tables after it, until another is stated. A phase may name a level
@@ -140,6 +147,12 @@ func (s *structure) divide(givenLevel string) (tables []*table) {
 			// No title has come yet, so the step stands in for one. The rows before it belong to no table.
 			begin(nil)
 			current.rows = []*entry{e}
+		}
+
+		sector = cmp.Or(sectorIn(e), sector)
+		if e.Kind == KindStep && !hasStep[current] {
+			hasStep[current] = true
+			current.sector = sector
 		}
 	}
 	return tables
@@ -227,6 +240,10 @@ func (t *table) actorOf(step *entry) *entry { return t.actors[actorKey(step.acto
 // procedure's file keeps them, so that the next import can reuse the officer's answers.
 func (t *table) keptRows() []Row {
 	var actors, rows []*entry
+	if t.sector != "" {
+		rows = append(rows, &entry{Row: &Row{Kind: KindNote, Cells: []string{sectorLabel + t.sector}}})
+	}
+
 	var heading *entry // the last one in rows
 	for _, e := range slices.Concat(t.parents, t.ownRows(), t.closingNotes()) {
 		if e.Kind == KindHeading { // it is added with the first row that needs it

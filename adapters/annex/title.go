@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/motcua/motcua/engine/view"
 )
 
 // This file makes the title, the codes and the name of a procedure, and finds the number of the decision.
@@ -51,6 +53,38 @@ func plainTitle(title string) string {
 		return ""
 	}
 	return strings.ToUpper(string(letters[0])) + string(letters[1:])
+}
+
+// sectorLabel begins the note in which a procedure's kept rows have its sector.
+//
+//i18n:keep stored
+const sectorLabel = "Lĩnh vực: "
+
+//i18n:keep vocabulary
+var (
+	// sectorHeading matches a heading that names a sector, and captures the rest of it.
+	sectorHeading = pattern(`^(?:\P{Ll}*|(?i:phần|mục|danh mục|quy trình nội bộ|thủ tục hành chính) .*?)(?i:lĩnh vực) ?:? (.+)`)
+	// afterSector matches what may follow the name of the sector, such as the number of its procedures.
+	afterSector = pattern(`(?i)(?:[(:\d]| (?:thuộc|áp dụng|cấp xã|cấp tỉnh|trên địa bàn)).*`)
+)
+
+// sectorIn returns the sector that a row names as a heading, or "".
+func sectorIn(e *entry) string {
+	text := unnumbered(e.duty)
+	// The name of a procedure may speak of a sector too, so only the headings before it count.
+	if e.Kind == KindTitle && !begins(words(text), "linh vuc") {
+		text = titleHeadings().FindString(e.duty)
+	}
+	match := sectorHeading().FindStringSubmatch(text)
+	if match == nil || e.isWork() {
+		return ""
+	}
+
+	sector := strings.Trim(afterSector().ReplaceAllString(match[1], ""), " .,;)-–")
+	if sector == strings.ToUpper(sector) {
+		sector = strings.ToLower(sector)
+	}
+	return view.Capitalise(sector)
 }
 
 // titles returns the rows of the table's parents and of its own title.
@@ -111,11 +145,11 @@ func NameOf(title string) string {
 	return strings.TrimPrefix(name, "-")
 }
 
-// name returns the first words of the title, and the code if there is one.
-func (t *table) name() string {
-	name := cmp.Or(NameOf(t.fullTitle()), "thu-tuc")
-	if codes := t.codes(); len(codes) > 0 {
-		name += "-" + strings.Replace(codes[0], ".", "-", 1)
+// procedureName returns the first words of the title, and the code if there is one.
+func procedureName(title string, codes []string) string {
+	name := cmp.Or(NameOf(title), "thu-tuc")
+	if len(codes) > 0 {
+		name += "-" + strings.Replace(nationalCode().FindString(codes[0]), ".", "-", 1)
 	}
 	return name
 }

@@ -132,11 +132,16 @@ func roundStored(text string) string {
 
 // textRecords returns the cells of a worksheet that was saved as text, or nil if the text is no worksheet.
 func textRecords(content []byte) ([][]string, error) {
-	text := decodeText(content)
-	separator, ok := worksheetSeparator(text)
+	separator, ok := worksheetSeparator(decodeText(content))
 	if !ok {
 		return nil, nil
 	}
+	return delimitedRecords(content, separator)
+}
+
+// delimitedRecords returns a record for each row of a sheet that a spreadsheet program has saved as text.
+func delimitedRecords(content []byte, separator rune) ([][]string, error) {
+	text := decodeText(content)
 	if err := checkTextSize(text); err != nil {
 		return nil, err
 	}

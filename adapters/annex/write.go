@@ -10,13 +10,13 @@ import (
 	"github.com/motcua/motcua/engine/procedure/source"
 )
 
-// draft returns the file of the table as the first version of a procedure.
-func (t *table) draft(name string, opts *Options) []byte { return t.plan().file(name, opts) }
-
 // file returns the plan in the short form, as the first version of a procedure.
 func (p *outline) file(name string, opts *Options) []byte {
 	file := &procedureFile{plan: p}
-	file.header(name)
+	file.header(name, p.fullTitle(), p.level, p.codes())
+	if p.sector != "" {
+		file.line("sector: %s", quote(p.sector))
+	}
 	file.legal(opts)
 	file.totals()
 	file.declarations()
@@ -39,13 +39,13 @@ func (f *procedureFile) line(format string, args ...any) { fmt.Fprintf(&f.text, 
 // quote returns a text as a YAML string. A bar would divide it into two languages.
 func quote(s string) string { return strconv.Quote(strings.ReplaceAll(s, "|", "/")) }
 
-func (f *procedureFile) header(name string) {
+func (f *procedureFile) header(name, title, level string, codes []string) {
 	f.line("language: 1\nprocedure: %s\nversion: 1", name)
-	if codes := f.plan.codes(); len(codes) > 0 {
+	if len(codes) > 0 {
 		f.line(`code: ["%s"]`, strings.Join(codes, `", "`))
 	}
-	f.line("level: %s", f.plan.level)
-	f.line("title: %s", quote(f.plan.fullTitle()))
+	f.line("level: %s", level)
+	f.line("title: %s", quote(title))
 }
 
 // legal writes the decision and its date.
@@ -65,7 +65,7 @@ func (f *procedureFile) legal(opts *Options) {
 // totals writes the template, the total, and the classes with their totals.
 func (f *procedureFile) totals() {
 	f.line("follows: one-stop-3")
-	f.line("within: %s", quote(f.plan.balances[0].binding().String()))
+	f.line("within: %s", quote(f.plan.within(f.plan.balances[0])))
 
 	classes := f.plan.balances[1:]
 	if len(classes) == 0 {
@@ -73,7 +73,7 @@ func (f *procedureFile) totals() {
 	}
 	f.line("within_in:")
 	for _, b := range classes {
-		f.line("  %s: %s", b.class, quote(b.binding().String()))
+		f.line("  %s: %s", b.class, quote(f.plan.within(b)))
 	}
 	f.line("classes:")
 	for _, b := range classes {
@@ -81,16 +81,33 @@ func (f *procedureFile) totals() {
 	}
 }
 
-// declarations writes the field for the commune, the other offices and the intermediate results.
+// within returns the total of a class, with its cut-off.
+func (p *outline) within(b balance) string {
+	within, _ := withCutOff(b.binding(), p.totalRow.times[b.class])
+	return within
+}
+
+// fields writes the fields of the opening. The template supplies the applicant's name only to a file without fields, so
+// the first field that somebody adds would remove it.
+//
+//i18n:keep stored
+func (f *procedureFile) fields(needsPlace bool) {
+	needs := "applicant_name?"
+	f.line("data:\n  applicant_name: {type: string, personal: true, title: %q}", "Họ tên người nộp | Name of the applicant")
+	if needsPlace {
+		f.line("  %s: {type: district, title: %q}", place, "Xã, phường | Commune or ward")
+		needs += ", " + place
+	}
+	f.line("needs: [%s]", needs)
+}
+
+// declarations writes the fields, the other offices and the intermediate results.
 func (f *procedureFile) declarations() {
 	// The field place names the commune that a province's case concerns. It is needed if that commune does a step, or
 	// if the total depends on its class: balances has the ordinary total, and then one for each class of districts. A
 	// commune's procedure has the classes of its own district, and needs no field for them.
 	hasClasses := f.plan.level == province && len(f.plan.balances) > 1
-	if hasClasses || slices.ContainsFunc(f.plan.states, func(s *state) bool { return s.at == place }) {
-		//i18n:keep stored
-		f.line("data:\n  %s: {type: district, title: %q}\nneeds: [%s]", place, "Xã, phường | Commune or ward", place)
-	}
+	f.fields(hasClasses || slices.ContainsFunc(f.plan.states, func(s *state) bool { return s.at == place }))
 
 	for i, office := range f.plan.offices() {
 		if i == 0 {
@@ -122,6 +139,7 @@ func (f *procedureFile) state(step *state) {
 	f.quoted("written", step.written())
 	if step.row().Decides { // no result leaves before this step
 		f.word("decides", "true")
+		f.word("not_by", f.plan.examinerBefore(step))
 	}
 	f.word("at", step.at)
 	f.word("issues", step.document)

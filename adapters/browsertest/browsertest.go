@@ -218,6 +218,16 @@ func (b *Browser) navigate(action chromedp.Action[chromedp.Void]) {
 	defer cancel()
 	_, err := chromedp.RunResponse(ctx, action)
 	b.check(err)
+
+	// A page that has shown progress may lead on by itself. While it does, the expression can fail.
+	const hasArrived = `document.readyState === "complete" && !document.querySelector("meta[content^='0; url=']")`
+	for {
+		if isThere, _ := chromedp.Run(ctx, chromedp.Evaluate[bool](hasArrived)); isThere {
+			return
+		}
+		b.check(ctx.Err())
+		time.Sleep(50 * time.Millisecond)
+	}
 }
 
 // namedKeys are the keys that [Browser.Press] knows by name.

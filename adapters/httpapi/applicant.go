@@ -132,7 +132,7 @@ func (c *call) sendPaper(ref, id string) error {
 		return c.sendPrintable(&issued)
 	}
 	c.w.Header().Set("Content-Type", "application/json")
-	_ = jsonFormat.Marshal(c.w, issued) // a failed write means that the client has gone
+	_ = huma.DefaultJSONFormat.Marshal(c.w, issued) // a failed write means that the client has gone
 	return nil
 }
 

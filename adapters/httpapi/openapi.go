@@ -68,7 +68,7 @@ func (s *server) humaConfig() huma.Config {
 			},
 		},
 		Formats: map[string]huma.Format{
-			"application/json": jsonFormat, "json": jsonFormat, "text/plain": plainTextFormat,
+			"application/json": huma.DefaultJSONFormat, "json": huma.DefaultJSONFormat, "text/plain": plainTextFormat,
 		},
 		DefaultFormat:                "application/json",
 		RejectUnknownQueryParameters: true,

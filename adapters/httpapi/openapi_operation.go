@@ -19,9 +19,8 @@ var operationDescriptions = map[string]string{
 	"procedure-lint": "The body is a procedure file, in YAML. Nothing is stored. A file with errors also gets status 200: read `ok`.",
 	"procedure-publish": "The body is a procedure file, in YAML. The rules of a published version never change. " +
 		"No district uses the version before it is adopted.",
-	"procedure-adopt": "Checks every district first, and records nothing unless all are ready. If some districts cannot be written, the error names them: " +
-		"retry the same request. Open cases keep their version. The caller must administer each district. " +
-		"An adoption made by an administrator of all districts can be cancelled or withdrawn only by such an administrator.",
+	"procedure-adopt": "Changes each standard in one transaction, and then its members copy it. One that cannot be reached catches up by itself. " +
+		"Open cases keep their version. The caller must administer the standard.",
 
 	"case-list": "Returns one page of the district's cases that match all the filters. " +
 		"While `next` is not null, pass it as `after` to get the following page.",
@@ -104,5 +103,5 @@ var operationDescriptions = map[string]string{
 	"district-seal": "Requires no sign-in, so the operator cannot lock a witness out by disabling its account. A seal (a signed checkpoint) reveals only how many " +
 		"entries and register records there are. Store `seal` together with the time at which you received it.",
 	"case-audit": "Replays one case as a district audit does, and also returns the hash of each entry.",
-	"coverage":   "Compares all districts. A district's figures are given only if the caller may see its report.",
+	"coverage":   "Compares each district's register with the standard of its province. It has no figures of cases.",
 }

@@ -314,6 +314,6 @@ var operations = []operation{
 	},
 	{
 		"coverage", http.MethodGet, "/coverage", auth.OpProcedureShow, handle((*call).showCoverage),
-		i18n.T("Show which districts use which procedures, and how well"),
+		i18n.T("Say whether all wards are identical, or list the exceptions"),
 	},
 }

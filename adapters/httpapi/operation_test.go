@@ -23,12 +23,14 @@ import (
 
 // notServed lists the client's methods that no route calls, with the reasons.
 var notServed = map[string]string{
+	"CloseDays":    "a program sends the closures in each district's file",
 	"ConfirmClock": "a person must read the time from another clock",
 	"District":     "GET /districts/{district} has the same document, and says what it rests on",
 	"Draft":        "a program keeps its own drafts",
 	"SaveDraft":    "likewise",
 	"DoEach":       "a program sends one command for each case",
 	"Duplicates":   "the notice in the answer to an opening names them",
+	"Join":         "a district joins once, from the command line",
 	"Journal":      "the document of a case has its journal; raw entries are for programs that embed the engine",
 	"Prove":        "a proof rests on a witness's seal, which a server does not have",
 	"Resolve":      "it guesses what people mean, and a program says it",

@@ -44,15 +44,14 @@ func (c *call) adopt(
 	in *struct {
 		Body struct {
 			Procedure string   `json:"procedure,omitempty" maxLength:"64" doc:"The name of a published procedure" example:"extract"`
-			Version   int      `json:"version,omitempty" minimum:"1" doc:"Its version; defaults to the latest, and to all when cancelling or withdrawing" example:"1"`
+			Version   int      `json:"version,omitempty" minimum:"1" doc:"Its version; defaults to the latest, and to all when withdrawing" example:"1"`
 			Decision  string   `json:"decision,omitempty" maxLength:"200" doc:"In place of a procedure: the number of a decision, for all versions that name it"`
 			Calendar  string   `json:"calendar,omitempty" maxLength:"262144" doc:"In place of a procedure: the text of a calendar file"`
-			Districts []string `json:"districts,omitempty" maxItems:"10000" doc:"The ids of the districts; defaults to all that run the procedure, or to all if none does"`
+			Districts []string `json:"districts,omitempty" maxItems:"10000" doc:"The ids of the districts, as for a pilot; defaults to all wards of each standard that the caller administers"`
 			On        string   `json:"on,omitempty" maxLength:"10" doc:"The date from which it is in force; defaults to the date in the procedure, or now" example:"2027-01-01"`
 			Variant   bool     `json:"variant,omitempty" doc:"Allow a procedure beside another with the same national code and level"`
-			Cancel    bool     `json:"cancel,omitempty" doc:"Cancel the scheduled adoption"`
 			Withdraw  bool     `json:"withdraw,omitempty" doc:"Return to the previous version; without a version, stop running the procedure"`
-			DryRun    bool     `json:"dry_run,omitempty" doc:"Only check. Districts that are not ready are then listed in the response instead of causing an error"`
+			DryRun    bool     `json:"dry_run,omitempty" doc:"Only check. Unbound roles and other obstacles are then listed in the response instead of causing an error"`
 		}
 	},
 ) (doc admin.Rollout, err error) {
@@ -63,7 +62,6 @@ func (c *call) adopt(
 		Decision:  body.Decision,
 		Districts: body.Districts,
 		IsVariant: body.Variant,
-		Cancel:    body.Cancel,
 		Withdraw:  body.Withdraw,
 		DryRun:    body.DryRun,
 	}
@@ -87,11 +85,11 @@ func (c *call) adopt(
 	}
 
 	// Within("") widens the scope to all districts. Otherwise a body that names none would mean the caller's own only.
-	// If districts are not ready, Adopt returns their details beside the error. For a dry run, those are the answer.
+	// If a standard refuses, Adopt returns the details beside the error. For a dry run, those are the answer.
 	// An ErrInvalid without districts is about the request itself, such as fields that contradict each other.
 	doc, err = admin.For(c.client.Within("")).Adopt(c.ctx(), adoption)
-	hasUnreadyDistricts := errors.Is(err, engine.ErrInvalid) && doc.Districts != nil
-	if adoption.DryRun && hasUnreadyDistricts {
+	isRefused := errors.Is(err, engine.ErrInvalid) && doc.Districts != nil
+	if adoption.DryRun && isRefused {
 		return doc, nil
 	}
 	if err != nil {

@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"net/http"
 	"slices"
-	"strings"
 
+	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine/applicant"
 	"github.com/motcua/motcua/engine/i18n"
 )
@@ -21,10 +21,12 @@ type offersPage struct {
 	HasSignInFailed bool
 	CanSignIn       bool
 	IsIncomplete    bool   // some districts cannot be reached now
-	Search          string // the words that titles must have
+	Search          string // what the applicant typed
+	IsPartial       bool   // nothing has all the words of Search
 	IsChoice        bool   // the applicant chooses among Districts, of which the search may have left none
 	Districts       []applicant.District
 	Offers          []districtOffers
+	Pages           web.Pages // of the offers
 }
 
 // districtOffers are the offers of a district that match a search.
@@ -56,8 +58,8 @@ func (req *request) showHome() error {
 		return req.renderOffers(page, districts)
 	}
 
-	page.Districts = slices.DeleteFunc(districts, func(d applicant.District) bool {
-		return !matches(d.Title, page.Search)
+	page.Districts, page.IsPartial = web.Search(districts, page.Search, func(d applicant.District) web.Searchable {
+		return web.Searchable{Title: d.Title}
 	})
 	return req.render(http.StatusOK, "offers.html", page)
 }
@@ -73,31 +75,35 @@ func (req *request) showDistrict() error {
 	return req.renderOffers(page, []applicant.District{district})
 }
 
+// renderOffers shows one page of the districts' offers that match the search.
 func (req *request) renderOffers(page offersPage, districts []applicant.District) error {
-	for _, district := range districts {
+	type row struct {
+		applicant.Offer
+		district int // an index of districts
+	}
+	var rows []row
+	for i, district := range districts {
 		all, err := req.account.Offers(req.ctx(), district.District)
 		if err != nil {
 			return err
 		}
-
-		offers := slices.DeleteFunc(all.Offers, func(o applicant.Offer) bool { return !matches(o.Title, page.Search) })
-		slices.SortFunc(offers, func(a, b applicant.Offer) int { return compareTitles(a.Title, b.Title) })
-		if len(offers) > 0 {
-			page.Offers = append(page.Offers, districtOffers{district, offers})
+		slices.SortFunc(all.Offers, func(a, b applicant.Offer) int { return compareTitles(a.Title, b.Title) })
+		for _, offer := range all.Offers {
+			rows = append(rows, row{offer, i})
 		}
+		page.Offers = append(page.Offers, districtOffers{District: district})
 	}
+
+	rows, page.IsPartial = web.Search(rows, page.Search, func(r row) web.Searchable {
+		return web.Searchable{Title: r.Title, Code: r.Code, Sector: r.Sector}
+	})
+	rows, page.Pages = web.PageOf(rows, req.r.URL)
+
+	for _, r := range rows {
+		page.Offers[r.district].Offers = append(page.Offers[r.district].Offers, r.Offer)
+	}
+	page.Offers = slices.DeleteFunc(page.Offers, func(d districtOffers) bool { return d.Offers == nil })
 	return req.render(http.StatusOK, "offers.html", page)
-}
-
-// matches reports whether a title has every word of a search. Many people type Vietnamese without its accents.
-func matches(title, search string) bool {
-	folded := i18n.Fold(title)
-	for word := range strings.FieldsSeq(search) {
-		if !strings.Contains(folded, i18n.Fold(word)) {
-			return false
-		}
-	}
-	return true
 }
 
 // compareTitles orders titles alphabetically, ignoring case and accents.

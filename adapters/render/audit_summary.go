@@ -50,28 +50,22 @@ func (s AuditSummary) Text(lang i18n.Lang) string {
 }
 
 // auditPromises prints the table of promises and buck-passing, with a total if there are several districts. Beyond
-// limit districts, it shows those with the most unconfirmed promises.
+// limit districts, it shows those with the most unconfirmed promises, and adds up the others.
 func (p *Printer) auditPromises(audit *view.Audit, limit int) {
 	districts := slices.Clone(audit.Figures)
 	if len(districts) == 0 { // the audit of one case counts nothing
 		return
 	}
 
-	total := view.AuditFigures{District: p.Say("in all"), Promises: map[casefile.PromiseStatus]int64{}}
-	for _, district := range districts {
-		total.BuckPassing += district.BuckPassing
-		for status, count := range district.Promises {
-			total.Promises[status] += count
-		}
-	}
-	if len(districts) > limit {
+	if len(districts) > limit+1 { // a single other district needs no more room under its own name
 		slices.SortStableFunc(districts, func(a, b view.AuditFigures) int {
 			return cmp.Compare(b.Promises[casefile.PromiseUnconfirmed], a.Promises[casefile.PromiseUnconfirmed])
 		})
-		districts = districts[:limit]
+		others := districts[limit:]
+		districts = append(districts[:limit], sumPromises(p.Say("%d other {district|districts}", len(others)), others))
 	}
 	if len(districts) > 1 {
-		districts = append(districts, total)
+		districts = append(districts, sumPromises(p.Say("in all"), audit.Figures))
 	}
 
 	var rows Table
@@ -84,6 +78,18 @@ func (p *Printer) auditPromises(audit *view.Audit, limit int) {
 			count(casefile.PromiseLate), count(casefile.PromisePending), strconv.FormatInt(district.BuckPassing, 10))
 	}
 	p.Table("", 1, rows...)
+}
+
+// sumPromises adds up some rows of the table of promises.
+func sumPromises(label string, districts []view.AuditFigures) view.AuditFigures {
+	sum := view.AuditFigures{District: label, Promises: map[casefile.PromiseStatus]int64{}}
+	for _, district := range districts {
+		sum.BuckPassing += district.BuckPassing
+		for status, count := range district.Promises {
+			sum.Promises[status] += count
+		}
+	}
+	return sum
 }
 
 // auditChecks prints a line for each check, beginning with the promises. If there are more checks than lines, the last

@@ -42,7 +42,7 @@ func TestTheSummaryOfAnAuditFitsOnOneScreen(t *testing.T) {
 	}
 	for _, want := range []string{
 		"Kept Confirmed Unconfirmed Late Pending Buck-passing w29 2 0 30 0 0 1",
-		"w25 2 0 26 0 0 1 in all 60 0 465 0 0 30",
+		"w25 2 0 26 0 0 1 25 other districts 50 0 325 0 0 25 in all 60 0 465 0 0 30",
 		"all): promise: 465 cases rest on the office's word (a, …) check0: w0: it; and 1 more",
 		"check18, check19",
 	} {
@@ -52,5 +52,10 @@ func TestTheSummaryOfAnAuditFitsOnOneScreen(t *testing.T) {
 	}
 	if details := Text(audit, i18n.EN); !strings.Contains(details, "\nw0 ") || !strings.Contains(details, " f g\n") {
 		t.Errorf("the details lack a district or a case:\n%s", details)
+	}
+
+	audit.Figures = audit.Figures[:6]
+	if text := (AuditSummary{Audit: audit}).Text(i18n.EN); strings.Count(text, "\nw") != 6 {
+		t.Errorf("one of six districts is missing:\n%s", text)
 	}
 }

@@ -1,8 +1,11 @@
 package render
 
 import (
+	"cmp"
 	"fmt"
+	"strings"
 
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -23,5 +26,29 @@ func catalogueText(c view.Catalogue, lang i18n.Lang) string {
 		rows.Row(v.Procedure, v.Code, truncate(v.Title, 60), fmt.Sprint(v.Version), districts)
 	}
 	p.Table("", 3, rows...)
+
+	for _, v := range c.Procedures {
+		for _, adoption := range v.UnderWay {
+			titles := mapSlice(adoption.Districts, func(id string) string { return titleOf(c.Titles, id) })
+			places := cmp.Or(p.places(titles), p.Say("all wards"))
+			p.Line("%s: %s, %s: %s", AdoptionStage(adoption, view.FormatDate, lang), v.Title, p.Version(v.Version), places)
+		}
+	}
 	return p.String()
+}
+
+// AdoptionStage says whether an adoption is a pilot, and when it starts or ends. It is "" for one that is simply in force.
+func AdoptionStage(adoption view.Adoption, formatDate func(calendar.Date) string, lang i18n.Lang) string {
+	p := NewPrinter(lang)
+	var parts []string
+	if adoption.IsPilot {
+		parts = append(parts, p.Say("pilot"))
+	}
+	if adoption.From != 0 {
+		parts = append(parts, p.Say("scheduled for %s", formatDate(adoption.From)))
+	}
+	if adoption.Until != 0 {
+		parts = append(parts, p.Say("withdrawn from %s", formatDate(adoption.Until)))
+	}
+	return view.Capitalise(strings.Join(parts, ", "))
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
@@ -23,6 +24,7 @@ type Demo struct {
 	Refused  int            `json:"refused"`
 	Refusals []RefusalCount `json:"refusals"` // the most frequent first
 	Story    *Story         `json:"story"`    // the case that the text begins with; null if no case is open
+	Coverage admin.Coverage `json:"coverage"`
 	report.City
 	ActiveDistricts int `json:"-"` // districts that received cases of their own
 }
@@ -56,12 +58,7 @@ func demoText(d Demo, lang i18n.Lang) string {
 	day := func(t time.Time) string { return calendar.Vietnam.Zone().Format(t, "{date}") }
 	p.Line("%s", p.Say("A sample city: %d districts, %d weeks, from %s to %s, seed %d.",
 		d.ActiveDistricts, d.Weeks, day(d.From), day(d.Until), d.Seed))
-	children := ""
-	if d.Children != nil {
-		children = p.Say(" (%d of them child cases)", *d.Children)
-	}
-	p.Line("%s", p.Say("%d cases%s, %d journal entries; %d commands accepted, %d refused.",
-		d.Cases, children, d.Entries, d.Accepted, d.Refused))
+	p.Line("%s", CoverageVerdict(d.Coverage, lang))
 	p.writeDemoDistricts(d.Districts)
 	return p.String()
 }

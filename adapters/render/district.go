@@ -97,9 +97,6 @@ func (p *Printer) writeDistrictProcedures(district *view.District) {
 		}
 		p.Table("  ", 2, rows...)
 
-		for _, limit := range proc.Tightened {
-			p.Line("    %s %s", p.Say("shortened"), limit)
-		}
 		for _, note := range proc.Unverified { // the points of its legal basis that no lawyer has confirmed
 			p.Line("    ! %s: %s", p.Say("unverified"), note)
 		}

@@ -20,11 +20,16 @@ func rolloutText(rollout admin.Rollout, lang i18n.Lang) string {
 	for _, line := range RolloutLines(rollout, lang) {
 		p.Line("%s", line)
 	}
+	for _, role := range rollout.Unbound {
+		if role.IsOffice {
+			p.Line("%s", p.Say("The office «%s» (%s) is not bound, so the desk will record its answers.", role.Title, role.Role))
+		}
+	}
 	return p.String()
 }
 
 // RolloutLines describes a rollout: the versions that were left alone or concern no district, each outcome with its
-// districts, the warnings, and what became of open cases. The lines about versions and districts are indented.
+// districts, the notes and vacancies, and what became of open cases. The lines before the vacancies are indented.
 func RolloutLines(rollout admin.Rollout, lang i18n.Lang) []string {
 	p := NewPrinter(lang)
 	var lines []string
@@ -40,7 +45,10 @@ func RolloutLines(rollout admin.Rollout, lang i18n.Lang) []string {
 	}
 
 	lines = append(lines, p.rolloutOutcomeLines(rollout)...)
-	lines = append(lines, p.rolloutWarningLines(rollout)...)
+	for _, note := range rollout.Notes {
+		lines = append(lines, "  "+note)
+	}
+	lines = append(lines, mapSlice(rollout.Vacancies, p.vacancyLine)...)
 	lines = append(lines, p.rolloutCaseLines(rollout)...)
 	if rollout.IsDryRun {
 		lines = append(lines, p.Say("This was only a check; nothing was recorded."))
@@ -56,12 +64,6 @@ func RolloutLines(rollout admin.Rollout, lang i18n.Lang) []string {
 
 // rolloutOutcomeLines returns a line for each outcome with its districts, in the order of first appearance.
 func (p *Printer) rolloutOutcomeLines(rollout admin.Rollout) (lines []string) {
-	// Withdrawing a version from all districts also bars it from later use, so it has an outcome even if it concerns no
-	// district.
-	if rollout.IsWithdrawal && len(rollout.Districts) == 0 {
-		return []string{p.Say("  withdrawn; no district runs it, and no district returns to it")}
-	}
-
 	var outcomes []string
 	titles := map[string][]string{} // of districts, by outcome
 	for _, district := range rollout.Districts {
@@ -74,25 +76,6 @@ func (p *Printer) rolloutOutcomeLines(rollout admin.Rollout) (lines []string) {
 
 	for _, outcome := range outcomes {
 		lines = append(lines, "  "+outcome+": "+p.places(titles[outcome]))
-	}
-	return lines
-}
-
-// rolloutWarningLines returns a line for each warning. Districts with the same warning share its line.
-func (p *Printer) rolloutWarningLines(rollout admin.Rollout) (lines []string) {
-	var warnings []string
-	titles := map[string][]string{} // of districts, by warning
-	for _, district := range rollout.Districts {
-		for _, warning := range district.Warnings {
-			if titles[warning] == nil {
-				warnings = append(warnings, warning)
-			}
-			titles[warning] = append(titles[warning], district.Title)
-		}
-	}
-
-	for _, warning := range warnings {
-		lines = append(lines, "  "+p.places(titles[warning])+": "+warning)
 	}
 	return lines
 }
@@ -127,18 +110,17 @@ func (p *Printer) rolloutCaseLines(rollout admin.Rollout) (lines []string) {
 
 // rolloutOutcome says what happened in a district.
 func (p *Printer) rolloutOutcome(r admin.Rollout, d *admin.RolloutDistrict) string {
-	switch d.Status {
-	case admin.RolloutUnchanged:
-		return p.Say("in force already")
-	case admin.RolloutCancelled:
-		return p.Say("no longer scheduled")
-	case admin.RolloutBarred:
+	switch {
+	case d.Status == admin.RolloutBehind:
+		return p.Say("not reached yet, and will catch up by itself")
+	case d.Status == admin.RolloutUnchanged && r.IsWithdrawal:
 		return p.Say("withdrawn while not in force")
-	case admin.RolloutRefused:
-		return p.Say("not ready")
-	case admin.RolloutLeft:
-		return p.Say("not written yet")
+	case d.Status == admin.RolloutUnchanged && d.To > r.Version:
+		return p.Say("stays on the higher version %d until that is withdrawn", d.To)
+	case d.Status == admin.RolloutUnchanged:
+		return p.Say("in force already")
 	}
+
 	// The change was made, or is scheduled for the date On. A withdrawal has these two statuses too.
 	when := p.Say("from now")
 	if d.On != nil {

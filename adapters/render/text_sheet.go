@@ -11,7 +11,7 @@ import (
 	"github.com/xuri/excelize/v2"
 )
 
-// TextSheet is a workbook of one sheet, which a person corrects in a spreadsheet program. Every cell has the format
+// TextSheet is a sheet of a workbook, which a person corrects in a spreadsheet program. Every cell has the format
 // of text, also in rows that the person adds, so that "01" or "0,5" does not become a number, nor "=1" a formula.
 type TextSheet struct {
 	// Name is shown on the tab of the sheet. Excel allows 31 characters.
@@ -72,13 +72,22 @@ var tintColours = map[Tint]string{TintGrey: "F1F3F6", TintBlue: "DFE8FA", TintYe
 // lastSheetRow is the last row that a sheet can have, counted from 0.
 const lastSheetRow = excelize.TotalRows - 1
 
-// Write writes the workbook as an .xlsx file. It fails if writing fails, or if Excel does not allow the name or the
-// size of the sheet.
-func (s *TextSheet) Write(out io.Writer) error { return writeWorkbook(out, s.addTo) }
+// Write writes an .xlsx file with the sheet and any that follow it. It fails if writing fails, or if Excel does not
+// allow the name or the size of a sheet.
+func (s *TextSheet) Write(out io.Writer, following ...*TextSheet) error {
+	return writeWorkbook(out, func(book *excelize.File) error {
+		for i, sheet := range append([]*TextSheet{s}, following...) {
+			if err := sheet.addTo(book, i); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+}
 
-// addTo adds the sheet to an empty workbook.
-func (s *TextSheet) addTo(book *excelize.File) error {
-	stream, err := startSheet(book, 0, s.Name)
+// addTo adds the sheet to a workbook, at an index.
+func (s *TextSheet) addTo(book *excelize.File, index int) error {
+	stream, err := startSheet(book, index, s.Name)
 	if err != nil {
 		return err
 	}

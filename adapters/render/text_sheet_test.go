@@ -12,7 +12,8 @@ func TestChoicesFitExcelsLimitAndAreNoFormula(t *testing.T) {
 	choices := []string{"=1+1", long, strings.Repeat("😀", 30), "c"} // Excel counts an emoji as two characters
 	sheet := TextSheet{Name: "a", Columns: []TextColumn{{Width: 10, Choices: choices}}}
 
-	lists, err := reopen(t, sheet.addTo).GetDataValidations("a")
+	add := func(book *excelize.File) error { return sheet.addTo(book, 0) }
+	lists, err := reopen(t, add).GetDataValidations("a")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -35,7 +36,8 @@ func TestLongTextTakesTheEmptyCellsItNeeds(t *testing.T) {
 		"a row that never may": {TextRow{Cells: []string{"", long}}, ""},
 	} {
 		sheet.Rows = []TextRow{c.row}
-		merged, err := reopen(t, sheet.addTo).GetMergeCells("a")
+		add := func(book *excelize.File) error { return sheet.addTo(book, 0) }
+		merged, err := reopen(t, add).GetMergeCells("a")
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -38,18 +38,24 @@ type administration struct {
 func (s *server) mountAdmin(mux *http.ServeMux) {
 	mux.Handle("GET /history", s.handle(about((*administration).showHistory)))
 	for pattern, handler := range map[string]func(*administration) error{
-		"GET /admin":               (*administration).showAdmin,
-		"GET /admin/district.yaml": (*administration).downloadDistrict,
-		"GET /admin/{change}":      (*administration).change,
-		"POST /admin/{change}":     (*administration).change,
-		"POST /admin/cancellation": (*administration).cancelPlan,
-		"POST /admin/approval":     (*administration).approve,
-		"GET /admin/invitation":    (*administration).invite,
-		"POST /admin/invitation":   (*administration).invite,
-		"GET /admin/tokens":        (*administration).tokens,
-		"POST /admin/tokens":       (*administration).tokens,
-		"GET /admin/webhooks":      (*administration).webhooks,
-		"POST /admin/webhooks":     (*administration).webhooks,
+		"GET /admin":                (*administration).showAdmin,
+		"GET /admin/district.yaml":  (*administration).downloadDistrict,
+		"GET /admin/{change}":       (*administration).change,
+		"POST /admin/{change}":      (*administration).change,
+		"POST /admin/cancellation":  (*administration).cancelPlan,
+		"POST /admin/approval":      (*administration).approve,
+		"GET /admin/invitation":     (*administration).invite,
+		"POST /admin/invitation":    (*administration).invite,
+		"GET /admin/members":        (*administration).showMembers,
+		"POST /admin/members":       (*administration).loadMembers,
+		"GET /admin/members.xlsx":   (*administration).downloadBlankBook,
+		"POST /admin/members/slips": (*administration).inviteAdministrators,
+		"GET /admin/storm":          (*administration).closeDistricts,
+		"POST /admin/storm":         (*administration).closeDistricts,
+		"GET /admin/tokens":         (*administration).tokens,
+		"POST /admin/tokens":        (*administration).tokens,
+		"GET /admin/webhooks":       (*administration).webhooks,
+		"POST /admin/webhooks":      (*administration).webhooks,
 	} {
 		mux.Handle(pattern, s.handle(administer(handler)))
 	}
@@ -171,6 +177,10 @@ func (a *administration) showAdmin() error {
 		},
 	}
 
+	if a.file.Wards != nil {
+		page.Columns[0] = slices.Insert(page.Columns[0], 0, a.memberSection())
+	}
+
 	// A form that redirects here after a change says in the query whether that was planned or recorded.
 	query := a.r.URL.Query()
 	if on, isPlanned := calendar.ParseDate(query.Get("planned")); isPlanned {
@@ -198,8 +208,17 @@ func (a *administration) showAdmin() error {
 	if page.History, err = a.history(5, 0); err != nil {
 		return err
 	}
-	if page.Elsewhere, err = a.othersAdministered(); err != nil {
+
+	if a.district.IsMember {
+		page.Columns[1] = a.leaveToProvince(page.Columns[1])
+	}
+	others, err := a.othersAdministered()
+	if err != nil {
 		return err
+	}
+	for _, other := range others {
+		address := buildURL("/admin", url.Values{"district": {other.Value}})
+		page.Elsewhere = append(page.Elsewhere, link{other.Title, address})
 	}
 	return a.render(http.StatusOK, "admin.html", page)
 }
@@ -284,23 +303,32 @@ func (a *administration) sendsNoNotifications() bool {
 	return !settings.HasMail && !settings.HasGateway
 }
 
-// othersAdministered links to the wards of somebody in a city's offices, which run no procedures.
-func (a *administration) othersAdministered() ([]link, error) {
-	if len(a.district.Procedures) > 0 {
+// othersAdministered returns the other districts that the user administers, by title. It looks for them only in a
+// province, or in an office that runs no procedures.
+func (a *administration) othersAdministered() (others []view.Choice, err error) {
+	isProvince := a.file.Wards != nil
+	if !isProvince && len(a.district.Procedures) > 0 {
 		return nil, nil
 	}
-	all, err := a.client.Within("").Districts(a.ctx())
+
+	// The response about a province names its districts, which saves describing the procedures of each.
+	client := a.client
+	if !isProvince {
+		client = client.Within("")
+	}
+	all, err := client.Districts(a.ctx())
 	if err != nil {
 		return nil, err
 	}
-
-	var links []link
 	for _, d := range all.Districts {
-		if d.District != a.district.District && a.can(auth.OpDistrictLoad, d.District) {
-			links = append(links, link{d.Title, buildURL("/admin", url.Values{"district": {d.District}})})
-		}
+		others = append(others, view.Choice{Value: d.District, Title: d.Title})
+		others = append(others, d.ReceivesFor...)
 	}
-	return links, nil
+
+	others = slices.DeleteFunc(others, func(other view.Choice) bool {
+		return other.Value == a.district.District || !a.can(auth.OpDistrictLoad, other.Value)
+	})
+	return sortedChoices(others), nil
 }
 
 func (a *administration) wardSection() adminSection {
@@ -372,6 +400,9 @@ func (a *administration) officerRow(id, name string) adminRow {
 // calendarSection has the rows of this year and the next, followed by the district's recent and coming closures.
 func (a *administration) calendarSection() adminSection {
 	section := adminSection{Title: a.say("Days off"), Actions: []link{a.link("Close a day", "/admin/closure")}}
+	if a.file.Wards != nil {
+		section.Actions = append(section.Actions, a.link("Close several districts", "/admin/storm"))
+	}
 	for year := a.today.Year(); year <= a.today.Year()+1; year++ {
 		if row, ok := a.yearRow(year); ok {
 			section.Rows = append(section.Rows, row)
@@ -428,10 +459,10 @@ func (a *administration) unitSection() adminSection {
 			Title:   choice.Title,
 			Detail:  a.say("%d {officer|officers}", len(unit.Officers)),
 			Warning: a.district.Vacancy(unit.ID, a.lang),
-			Actions: []link{
-				a.link("Edit", "/admin/unit", "unit", unit.ID),
-				a.link("Merge into another unit", "/admin/merger", "unit", unit.ID),
-			},
+			Actions: []link{a.link("Edit", "/admin/unit", "unit", unit.ID)},
+		}
+		if !a.isStandardUnit(unit.ID) {
+			row.Actions = append(row.Actions, a.link("Merge into another unit", "/admin/merger", "unit", unit.ID))
 		}
 		if unit.Head != "" {
 			row.Detail += a.say("; head: %s", a.district.OfficerName(unit.Head))

@@ -9,46 +9,49 @@ import (
 	"sync"
 	"time"
 
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 )
-
-// maxClosedDays is the longest closure that a form takes. A longer one is a mistyped date.
-const maxClosedDays = 60
 
 // closeDays closes the office on one day or on several in a row, all day or for one session.
 func (c *change) closeDays() error {
 	c.title = c.say("Close a day")
 	c.lead = c.say("The due dates of open cases are recalculated.")
 
-	first := c.ask("date", "date", c.say("Date"), "").required()
-	last := c.ask("to", "date", c.say("Last day"), "").hint(c.say("If there are several."))
-	from := first.date()
-	to := cmp.Or(last.date(), from)
+	closure, first := c.askClosure()
+	// With a mistyped year, the loop below could add a closure for each of thousands of days.
+	if !isClosablePeriod(closure.From, closure.To) {
+		return nil
+	}
 
-	var closure calendar.Closure
+	for day := closure.From; day <= closure.To; day++ {
+		if hasClosureOn(c.file.Closures, day) {
+			first.refuse("%s is closed already; to change that, open it again first.", c.cal.Zone().FormatDate(day))
+		}
+		closed := calendar.Closure{Date: day, Hours: closure.Hours, Title: closure.Reason}
+		c.file.Closures = append(c.file.Closures, closed)
+	}
+	return nil
+}
+
+// askClosure asks for the days, the hours and the reason of a closure. first is the input for its first day.
+func (c *change) askClosure() (closure admin.Closure, first *input) {
+	first = c.ask("date", "date", c.say("Date"), "").required()
+	last := c.ask("to", "date", c.say("Last day"), "").hint(c.say("If there are several."))
+	closure.From = first.date()
+	closure.To = cmp.Or(last.date(), closure.From)
+	if !isClosablePeriod(closure.From, closure.To) {
+		last.refuse("The last day must follow the first, by at most %d days.", admin.MaxClosedDays)
+	}
+
 	hours := c.choose("hours", c.say("Hours"), "", c.say("All day"), c.openingHours())
 	if span, ok := calendar.ParseSession(hours.Value()); ok { // "All day" is empty, and gives a closure without hours
 		closure.Hours = []calendar.Session{span}
 	}
-	closure.Title = c.ask("reason", "text", c.say("Reason"), "").required().title(i18n.Text{})
-
-	// Unlike other refusals, this one returns at once. With a mistyped year, the loop below could add a closure
-	// for each of thousands of days.
-	if !isClosablePeriod(from, to) {
-		last.refuse("The last day must follow the first, by at most %d days.", maxClosedDays)
-		return nil
-	}
-
-	for day := from; day <= to; day++ {
-		if hasClosureOn(c.file.Closures, day) {
-			first.refuse("%s is closed already; to change that, open it again first.", c.cal.Zone().FormatDate(day))
-		}
-		closure.Date = day
-		c.file.Closures = append(c.file.Closures, closure)
-	}
-	return nil
+	closure.Reason = c.ask("reason", "text", c.say("Reason"), "").required().title(i18n.Text{})
+	return closure, first
 }
 
 // openingHours returns each span in which the office or its counter is open on some day, once.
@@ -65,7 +68,7 @@ func (c *change) openingHours() []view.Choice {
 }
 
 // isClosablePeriod reports whether a form accepts two dates as the first and the last day of a closure.
-func isClosablePeriod(from, to calendar.Date) bool { return from <= to && to-from < maxClosedDays }
+func isClosablePeriod(from, to calendar.Date) bool { return from <= to && to-from < admin.MaxClosedDays }
 
 func hasClosureOn(closures []calendar.Closure, day calendar.Date) bool {
 	return slices.ContainsFunc(closures, func(x calendar.Closure) bool { return x.Date == day })
@@ -153,8 +156,8 @@ func formatClosures(list []calendar.Closure, lang i18n.Lang, local calendar.Zone
 	var lines []string
 	for len(list) > 0 {
 		n := 1
-		// A run is cut at maxClosedDays, because readClosures refuses a longer period.
-		for n < min(len(list), maxClosedDays) && list[n].Date == list[n-1].Date+1 && list[n].Title == list[0].Title {
+		// A run is cut at admin.MaxClosedDays, because readClosures refuses a longer period.
+		for n < min(len(list), admin.MaxClosedDays) && list[n].Date == list[n-1].Date+1 && list[n].Title == list[0].Title {
 			n++
 		}
 		days := dateRange(local, list[0].Date, list[n-1].Date)

@@ -80,9 +80,13 @@ type touchedCase struct {
 
 // change shows a form. If it is posted, it shows what it would do or, once that was seen, does it.
 func (a *administration) change() error {
-	edit := changes[path.Base(a.r.URL.Path)]
+	name := path.Base(a.r.URL.Path)
+	edit := changes[name]
 	if edit == nil {
 		return errNoPage
+	}
+	if a.isLeftToProvince(name) {
+		return errLeftToProvince
 	}
 
 	form, err := a.newInputs()
@@ -92,6 +96,10 @@ func (a *administration) change() error {
 	c := &change{administration: a, inputs: form}
 	if err := edit(c); err != nil {
 		return err
+	}
+	// Elsewhere the bindings follow the posts, but those of a member are the province's.
+	if changesPosts := name == "officer" || name == "departure"; changesPosts && a.district.IsMember {
+		a.file.Roles = source.District("", []byte(a.exported.File)).Roles
 	}
 
 	// A file's base identifies the state of the district from which it was exported. A posted form keeps the base of

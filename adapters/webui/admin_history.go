@@ -4,6 +4,7 @@ import (
 	"net/http"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/auth"
@@ -45,7 +46,8 @@ func (a *administration) history(n int, before int64) (history, error) {
 		row := newHistoryRow(a.cal.Zone().FormatDate(plan.On), plan.Author(a.lang), plan.Changes)
 		// The history is not for administrators alone, but only they may cancel a plan. A plan without an id is an
 		// adoption, which CancelPlan does not accept.
-		if mayCancel && plan.ID != "" {
+		isOwn := !strings.ContainsAny(plan.By, ": ") // neither "district:officer" nor "command line"
+		if mayCancel && plan.ID != "" && (isOwn || !a.managesOnlyStaff()) {
 			row.CancelURL = a.url("/admin/cancellation", "plan", plan.ID)
 		}
 		result.Plans = append(result.Plans, row)

@@ -39,7 +39,7 @@ func (f *inputs) check() error {
 // input is one question of a form.
 type input struct {
 	Name, Label, Hint string
-	// Kind is "select", "ticks", "long" or the type of an HTML input.
+	// Kind is "select", "ticks", "districts", "long" or the type of an HTML input.
 	Kind    string
 	Choices []view.Choice
 	// Folded are more choices of check boxes, which are rarely ticked.

@@ -9,10 +9,8 @@ import (
 
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/auth/signin"
 	"github.com/motcua/motcua/engine/organisation"
-	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -65,17 +63,14 @@ func (a *administration) inviteAll() error {
 	var waiting []string
 	for _, officer := range a.officers() {
 		id := officer.Value
-		_, err := a.Access.PasswordInfo(a.ctx(), engine.Identity{District: district, Officer: id})
-		if err == nil { // they have a password
-			continue
-		}
-		if !errors.Is(err, engine.ErrUnauthenticated) { // that error means that they have none
+		hasPassword, err := a.hasPassword(district, id)
+		if err != nil {
 			return err
 		}
 
 		// The user is signed in already, and needs no slip. Somebody whom the file lists without a role, and who heads no
 		// unit, is not serving and could not use one.
-		if id != a.user.Officer && rosters[district].HasServedSince(id, a.now) {
+		if !hasPassword && id != a.user.Officer && rosters[district].HasServedSince(id, a.now) {
 			waiting = append(waiting, id)
 			page.Waiting = append(page.Waiting, officer.Title)
 		}
@@ -88,43 +83,67 @@ func (a *administration) inviteAll() error {
 	return a.render(http.StatusOK, "admin_invitation.html", page)
 }
 
-// printInvitations invites officers, which cancels their earlier invitations. Their slips are the answer to this
-// request, and cannot be had again.
+// hasPassword reports whether an officer has set a password.
+func (a *administration) hasPassword(district, officer string) (bool, error) {
+	_, err := a.Access.PasswordInfo(a.ctx(), engine.Identity{District: district, Officer: officer})
+	if errors.Is(err, engine.ErrUnauthenticated) {
+		return false, nil
+	}
+	if err != nil {
+		return false, err
+	}
+	return true, nil
+}
+
+// printInvitations invites officers of the district, and answers with their slips.
 func (a *administration) printInvitations(officers ...string) error {
-	// Read the file again, because this request may have added the officers.
-	current, err := admin.For(a.client).DistrictFile(a.ctx())
+	slips, err := a.issueSlips(a.district.District, officers)
 	if err != nil {
 		return err
 	}
-	file := source.District("", []byte(current.File))
-	people := file.People()
+	return a.printSlips(slips)
+}
 
-	page := invitationPage{adminLayout: a.newAdminLayout(a.say("Invitation"))}
+// printSlips answers with slips, which cannot be had again.
+func (a *administration) printSlips(slips []invitationSlip) error {
+	a.w.Header().Set("Cache-Control", "no-store") // whoever has a slip can set the password
+	page := invitationPage{adminLayout: a.newAdminLayout(a.say("Invitation")), Slips: slips}
+	return a.render(http.StatusOK, "admin_invitation.html", page)
+}
+
+// issueSlips invites officers of a district, which cancels their earlier invitations.
+func (a *administration) issueSlips(district string, officers []string) (slips []invitationSlip, err error) {
+	// The district is read again, because this request may have added the officers.
+	rosters, err := signin.ReadOfficers(a.ctx(), a.engine, district)
+	if err != nil {
+		return nil, err
+	}
+	roster := rosters[district]
+
 	for _, officer := range officers {
-		invitation, err := a.Access.As(a.user, a.lang).Invite(a.ctx(), a.district.District, officer, a.siteURL())
+		invitation, err := a.Access.As(a.user, a.lang).Invite(a.ctx(), district, officer, a.siteURL())
 		if err != nil {
-			return err
+			return nil, err
 		}
-		slip, err := newInvitationSlip(invitation, people[officer])
+		slip, err := newInvitationSlip(invitation, roster.People[officer])
 		if err != nil {
-			return err
+			return nil, err
 		}
 
-		slip.Ward = a.district.Title
-		slip.By = page.User
-		slip.Until = view.FormatTime(invitation.Until, a.cal.Zone())
+		slip.Ward = roster.Title.In(a.lang)
+		slip.By = a.home.OfficerName(a.user.Officer)
+		slip.Until = view.FormatTime(invitation.Until, roster.Zone)
 		slip.Trust = a.newTrust()
 		// A post in outsideUnit only lets an officer enter the answers of outside bodies, so it is not their own unit.
 		// The slip of somebody without another post names no unit.
+		units := roster.Organisation.Units()
 		isTheirUnit := func(u organisation.Unit) bool { return u.ID != outsideUnit && u.ListsOfficer(officer) }
-		if i := slices.IndexFunc(file.Units, isTheirUnit); i >= 0 {
-			slip.Unit = file.Units[i].Title.In(a.lang) // it tells namesakes apart
+		if i := slices.IndexFunc(units, isTheirUnit); i >= 0 {
+			slip.Unit = units[i].Title.In(a.lang) // it tells namesakes apart
 		}
-		page.Slips = append(page.Slips, slip)
+		slips = append(slips, slip)
 	}
-
-	a.w.Header().Set("Cache-Control", "no-store") // whoever has a slip can set the password
-	return a.render(http.StatusOK, "admin_invitation.html", page)
+	return slips, nil
 }
 
 func newInvitationSlip(invitation view.Invitation, person organisation.Person) (invitationSlip, error) {

@@ -116,10 +116,8 @@ func (c *change) adopt(dryRun bool) ([]string, error) {
 		if err != nil {
 			// A dry run does not see the edited file, which will be loaded first and is meant to fill the missing
 			// roles, so a refusal for those alone is passed over. If the change has a date, the file may only be
-			// planned, so the error stands. A refusal comes with a report on this district, whose Problems are the
-			// obstacles other than unfilled roles. An earlier failure, such as a missing right, comes with no report.
-			districts := doc.Districts
-			lacksOnlyRoles := len(districts) == 1 && districts[0].Unfilled != nil && districts[0].Problems == nil
+			// planned, so the error stands.
+			lacksOnlyRoles := len(doc.Unbound) > 0 && len(doc.Problems) == 0 && !doc.IsDuplicate
 			willBeFilled := dryRun && c.on == 0 && lacksOnlyRoles
 			if !willBeFilled {
 				return nil, err

@@ -42,7 +42,7 @@ func TestAnAdoptedProcedureIsUntickedAndTicked(t *testing.T) {
 	_, err := admin.For(act.As(engine.Identity{District: "xa-a", Officer: "khoa"})).Adopt(t.Context(), admin.Adoption{Procedure: "permit"})
 	act.check(err)
 	act.change("/admin/procedures", url.Values{"was.procedures": {"permit"}, "on": {"2026-11-18"}}, "Thôi áp dụng Cấp giấy phép")
-	act.expect(act.get("an", "/history"), http.StatusOK, "18/11/2026", "Cấp giấy phép: thôi áp dụng")
+	act.expect(act.get("an", "/history"), http.StatusOK, "Cấp giấy phép, phiên bản 1 (Xã A): thu hồi từ 18/11/2026")
 	act.check(act.Advance(t.Context(), monday.AddDate(0, 0, 3)))
 	act.expectFile("no permit")
 	act.change("/admin/departure?officer=chi", url.Values{})

@@ -326,8 +326,10 @@ func (c *change) editUnit() error {
 	}
 
 	c.title = cmp.Or(unit.Title.In(c.lang), c.say("Add a unit"))
-	unit.Title = c.ask("title", "text", c.say("of_unit::Name"), unit.Title.In(c.lang)).required().title(unit.Title)
-	unit.Parent = c.choose("parent", c.say("Part of"), unit.Parent, c.say("No other unit"), parents).Value()
+	if !c.isStandardUnit(id) {
+		unit.Title = c.ask("title", "text", c.say("of_unit::Name"), unit.Title.In(c.lang)).required().title(unit.Title)
+		unit.Parent = c.choose("parent", c.say("Part of"), unit.Parent, c.say("No other unit"), parents).Value()
+	}
 	unit.Head = c.choose("head", c.say("Head"), unit.Head, c.say("Nobody yet"), c.officers()).Value()
 	forApplicants := c.say("Applicants see it.")
 	unit.Phone = c.ask("phone", "tel", c.say("Telephone"), unit.Phone).hint(forApplicants).Value()
@@ -364,8 +366,13 @@ func (c *change) askAssignment(unit *organisation.Unit) {
 	unit.Assignment = organisation.Assignment(in.Value())
 }
 
-// askBodies asks for which of the procedures' bodies a unit works. It returns nil if they name no body.
+// askBodies asks for which of the procedures' bodies a unit works. It returns nil if they name no body, or if
+// the province decides that.
 func (c *change) askBodies(unit string) *input {
+	if len(c.district.StandardUnits) > 0 || c.managesOnlyStaff() {
+		return nil
+	}
+
 	var choices []view.Choice
 	var current []string
 

@@ -246,3 +246,24 @@ document.addEventListener("keydown", (e) => {
   menu.open = false;
   menu.querySelector("summary").focus();
 });
+
+// A list of many districts is searched by name, without accents. Without this, the browser's own search does it.
+for (const picker of document.querySelectorAll(".district-picker")) {
+  const fold = (text) => text.toLowerCase().normalize("NFD").replace(/\p{M}/gu, "").replaceAll("\u0111", "d").trim();
+  const search = picker.querySelector("[type=search]"), labels = [...picker.querySelectorAll("label")];
+  const refresh = () => {
+    const names = search.value.split(/[,;]/).map(fold).filter(Boolean);
+    for (const label of labels) label.hidden = names.length > 0 && !names.some((name) => fold(label.textContent).includes(name));
+    picker.querySelector("output").value = `${picker.querySelectorAll(":checked").length}/${labels.length}`;
+  };
+  for (const button of picker.querySelectorAll("button")) {
+    button.addEventListener("click", () => {
+      for (const label of labels) if (!label.hidden) label.control.checked = button.value === "all";
+      refresh();
+    });
+  }
+  search.addEventListener("keydown", (e) => e.key === "Enter" && e.preventDefault());
+  picker.addEventListener("input", refresh);
+  search.parentElement.hidden = false;
+  refresh();
+}

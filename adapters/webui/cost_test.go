@@ -61,7 +61,7 @@ var costQueries = map[string][]string{
 // cost of a refusal proves nothing.
 var refusedRoutes = []string{
 	"/demo", "/docs", "/docs/{name...}", "/setup", "/trust", "/trust/motcua.crt", "/resume/{token}",
-	"/decision",
+	"/decision", "/admin/members", "/admin/members.xlsx", "/admin/storm",
 }
 
 // Law 9: every GET route of the API and the web UI reads as many rows after four quarters as after the last two of them.

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -17,8 +18,8 @@ type counterPage struct {
 	layout
 	reception
 	Notice   *banner
-	Frequent []view.Choice // the procedures that have a button
-	Query    string        // what the user searched for
+	Frequent []catalogueRow // the procedures that have a button
+	Query    string         // what the user searched for
 	Found    []caseRow
 	HasMore  bool // the search found more cases than Found has
 	Queue    counterQueue
@@ -26,9 +27,9 @@ type counterPage struct {
 	IsReady bool
 }
 
-// FocusesMatch reports whether the first of several procedures that a search found has the focus.
+// FocusesMatch reports whether the first of the procedures that a search found has the focus.
 func (p *counterPage) FocusesMatch() bool {
-	return p.Query != "" && len(p.Matches) > 1 && p.Found == nil
+	return p.Query != "" && len(p.Matches) > 0 && p.Chosen.Value == "" && p.Found == nil
 }
 
 // FocusesSearch reports whether the search field has the focus, because nothing else waits for input.
@@ -76,7 +77,13 @@ func (req *request) showCounter() error {
 	if err := req.addOpening(page, nil); err != nil {
 		return err
 	}
-	return req.render(http.StatusOK, "counter.html", page)
+	return req.renderCounter(http.StatusOK, page)
+}
+
+// renderCounter renders the counter with one page of the procedures that match.
+func (req *request) renderCounter(status int, page *counterPage) error {
+	page.Matches, page.Pages = web.PageOf(page.Matches, req.r.URL)
+	return req.render(status, "counter.html", page)
 }
 
 // renderCounterRefusal shows a case at the counter again, with the form of the move that was refused. form may be nil.
@@ -117,13 +124,14 @@ func (req *request) newCounterPage(notice *banner) (*counterPage, error) {
 // usualProcedure returns the procedure that the user received last, or else the most frequent one, or "".
 func (req *request) usualProcedure(page *counterPage) string {
 	last, _ := req.r.Cookie(procedureCookie) // nil if the browser has none
-	if last != nil && hasChoice(page.Procedures, last.Value) {
+	isLast := func(row catalogueRow) bool { return row.Name == last.Value }
+	if last != nil && slices.ContainsFunc(page.Procedures, isLast) {
 		return last.Value
 	}
 	if len(page.Frequent) == 0 {
 		return ""
 	}
-	return page.Frequent[0].Value
+	return page.Frequent[0].Name
 }
 
 // searchAtCounter finds both cases and procedures. If no case matches, the query chooses the procedure. If at most one
@@ -140,6 +148,9 @@ func (req *request) searchAtCounter(page *counterPage) error {
 	// The procedures that match are offered beside the cases, but none is chosen.
 	page.choose(page.Query, page.Procedures)
 	page.Chosen = view.Choice{}
+	if page.IsPartial { // a person's name may share words with a title by chance
+		page.Matches = nil
+	}
 
 	slices.SortStableFunc(found, func(a, b *view.ListedCase) int {
 		openFirst := btoi(a.Outcome != nil) - btoi(b.Outcome != nil)
@@ -195,14 +206,14 @@ const (
 )
 
 // frequentProcedures returns those of the procedures that get a button, the most frequent first.
-func (req *request) frequentProcedures(among []view.Choice) ([]view.Choice, error) {
+func (req *request) frequentProcedures(among []catalogueRow) ([]catalogueRow, error) {
 	received, err := req.countReceived()
 	if err != nil {
 		return nil, err
 	}
 
 	sorted := slices.Clone(among)
-	slices.SortStableFunc(sorted, func(a, b view.Choice) int { return received[b.Value] - received[a.Value] })
+	slices.SortStableFunc(sorted, func(a, b catalogueRow) int { return received[b.Name] - received[a.Name] })
 	return firstN(sorted, frequentButtons), nil
 }
 

@@ -3,95 +3,136 @@ package webui_test
 import (
 	"context"
 	"fmt"
-	"html"
 	"net/http"
 	"net/http/httptest"
 	"net/url"
-	"regexp"
 	"strings"
 	"testing"
 
 	"github.com/motcua/motcua/adapters/browsertest"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
-	"github.com/motcua/motcua/engine/calendar"
 )
 
-// provinceFixture has twelve wards, which Van of the province administers. They differ in the permit,
-// of which version 3 is scheduled, and three of them lack the licence.
-func provinceFixture(t *testing.T) *fixture {
-	p := newFixture(t)
-	publish := func(replacements ...string) {
-		_, err := admin.For(p.Operator()).Publish(t.Context(), engine.File{Name: "p.yaml", Text: []byte(strings.NewReplacer(replacements...).Replace(permit))})
-		p.check(err)
+// memberWard is the file of a ward of newStandardProvince, given its number.
+const memberWard = `language: 1
+district: xa-%[1]d
+title: Xã %[1]d
+province: tinh
+units:
+  mot-cua: {officers: {an: [one_stop], khoa: [administrator]}}
+  lanh-dao: {officers: {chi: [signer], em: [clerk]}}
+  kt: {officers: {kt: [officer], tp: [head]}}
+  vh: {officers: {vh: [officer], tv: [head]}}
+`
+
+// newStandardProvince has a standard that binds no division yet, some wards, and a land office without a signer.
+func newStandardProvince(t *testing.T, wards int) *fixture {
+	p := newFixtureOf(t, nil)
+	p.load(`language: 1
+district: tinh
+title: Tỉnh Sông An
+province: tinh
+calendar: vietnam
+units: {so: {title: Sở Tư pháp, level: province, officers: {van: [administrator, auditor]}}}
+roles: {administrator: so, auditor: so}
+wards:
+  units:
+    mot-cua: {title: Trung tâm, level: commune}
+    lanh-dao: {title: Ủy ban}
+    kt: {title: Phòng Kinh tế}
+    vh: {title: Phòng Văn hóa - Xã hội}
+  roles: {one_stop: mot-cua, signer: lanh-dao, clerk: lanh-dao, administrator: mot-cua}
+`)
+	p.load("language: 1\ndistrict: dat\ntitle: Văn phòng đất đai\nprovince: tinh\n" +
+		"units: {cn: {title: Chi nhánh 1, level: province, officers: {binh: [officer]}}}\n")
+	for i := 1; i <= wards; i++ {
+		p.load(fmt.Sprintf(memberWard, i))
 	}
-	for name, title := range map[string]string{"licence": "Đăng ký hộ kinh doanh | Licence", "birth": "Đăng ký khai sinh | Birth", "burial": "Trợ cấp mai táng | Burial"} {
-		publish("procedure: permit", "procedure: "+name, "Cấp giấy phép | Permit", title)
-	}
-	p.load("language: 1\ndistrict: tinh\ntitle: Tỉnh\ncalendar: vietnam\nunits: {so: {title: Sở, officers: {van: [administrator]}}}\nroles: {administrator: so}")
-	var wards []string
-	for i := range 12 {
-		runs := "[permit, birth, licence]"
-		if wards = append(wards, fmt.Sprintf("xa-%c", 'a'+i)); i >= 9 {
-			runs = "[permit, birth]"
-		}
-		p.load(strings.NewReplacer("xa-a", wards[i], "Xã A | Ward A", fmt.Sprintf("Xã %c", 'A'+i), "{permit: {version: 1}}", runs,
-			"roles: {desk", `roles: {administrator: "tinh:so", desk`).Replace(wardFile))
-	}
-	p.fileCase("Hà Văn Tư")
-	publish("version: 1", "version: 2")
-	publish("version: 1", "version: 3", "within: 5 working days", "within: 4 working days")
-	for _, a := range []admin.Adoption{{Version: 2, Districts: wards[5:]}, {Version: 3, On: calendar.DateOf(2027, 1, 1)}} {
-		a.Procedure = "permit"
-		_, err := admin.For(p.Operator()).Adopt(t.Context(), a)
-		p.check(err)
-	}
-	p.check(p.RunOnce(t.Context()))
 	return p
 }
 
-func TestCoverageSaysWhichWardsLackWhat(t *testing.T) {
-	p := provinceFixture(t)
-	page := p.get("tinh:van", "/coverage")
-	p.expect(page, http.StatusOK, "1 trên 3 thủ tục", "cả 12 địa phương", "Phiên bản 2: 7 địa phương", "Phiên bản 1: Xã A, Xã B và", "3 nơi khác",
-		"1 hồ sơ đang giải quyết vẫn theo phiên bản 1", "Chưa áp dụng: Xã J, Xã K, Xã L", "Áp dụng phiên bản 2", "01/01/2027", "4 ngày làm việc", "Hủy lịch", "Trợ cấp mai táng")
-	p.expect(p.get("tinh:van", "/coverage?format=csv"), http.StatusOK, "Đăng ký hộ kinh doanh,Xã I,1", "Đăng ký hộ kinh doanh,Xã J,")
-
-	cancel := url.Values{"procedure": {"permit"}, "version": {"3"}}
-	if page := p.get("xa-b:an", "/coverage"); strings.Contains(page.text, "Hủy lịch") || strings.Contains(page.text, "vẫn theo phiên bản") {
-		t.Errorf("a clerk of another ward sees: %s", page.text)
-	}
-	p.expect(p.post("an", "/coverage/cancel", cancel), http.StatusForbidden)
-	p.expect(p.post("tinh:van", "/coverage/cancel", url.Values{"procedure": {"permit"}}), http.StatusNotFound)
-	p.expect(p.get("tinh:van", "/coverage"), http.StatusOK, "01/01/2027")
-	p.post("tinh:van", "/coverage/cancel", cancel)
-	if page := p.get("tinh:van", "/coverage"); strings.Contains(page.text, "01/01/2027") {
-		t.Errorf("still scheduled: %s", page.text)
-	}
-	p.expect(p.post("tinh:van", "/coverage/cancel", cancel), http.StatusNotFound, "không có trong lịch áp dụng")
-}
-
-func TestCoverageInABrowser(t *testing.T) {
-	browsertest.Chromium(t) // skips the test before its fixture is built
-	p := provinceFixture(t)
+func TestFromAnImportThroughAPilotToIdenticalWards(t *testing.T) {
+	b, p := browsertest.Start(t), newStandardProvince(t, 12)
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		p.ServeHTTP(w, r.WithContext(context.WithValue(r.Context(), userKey{}, "tinh:van")))
+		p.ServeHTTP(w, r.WithContext(context.WithValue(r.Context(), userKey{}, jurist)))
 	}))
 	t.Cleanup(server.Close)
-	b := browsertest.Start(t)
-	b.Scripts(false)
-	b.Open(server.URL + "/coverage")
-	b.Click("Hủy lịch")
+
+	annex := strings.ReplaceAll(decisionAnnex(5), "Công an xã", "Lãnh đạo Chi nhánh Văn phòng Đăng ký đất đai")
+	b.Open(server.URL + "/editor/annex?lang=en")
+	b.Upload("Or choose a file", writePage(t, "annex.txt", annex))
+	b.Type("Decision", "15/QĐ-UBND")
+	b.Submit("Read the tables")
+	b.Submit("Preview the adoption")
+	b.Submit("Only publish")
+	b.Open(server.URL + "/procedures")
+	b.Submit("Put in force")
+
+	// The divisions are guessed from their titles, and only the land office has to be chosen.
+	b.Type("Chi nhánh Văn phòng", "Văn phòng đất đai: Chi nhánh 1")
+	b.Click("Only in some districts")
+	for _, ward := range []string{"Xã 3", "Xã 4", "Xã 5"} {
+		b.Click(ward)
+	}
+	b.Submit("Preview")
+	b.Expect("In force from now: Xã 3, Xã 4, Xã 5", "for 5 procedures: Văn phòng đất đai")
+	b.Inspect("pilot")
+	b.Submit("Confirm")
+	b.Submit("See whether all wards")
+	b.Expect("5 exceptions; 9 of 12 wards", "Another version", "Roles that nobody has")
 	b.Inspect("coverage")
-	b.Submit("Xác nhận hủy")
-	b.Expect("Áp dụng phiên bản 3")
+
+	b.Open(server.URL + "/procedures")
+	b.Submit("Roll out")
+	if strings.Contains(b.Text(), "Which unit") {
+		t.Errorf("the rollout asks for a binding again:\n%s", b.Text())
+	}
+	b.Type("From", "2026-11-18")
+	b.Submit("Preview")
+	b.Submit("Confirm")
+	b.Open(server.URL + "/procedures")
+	b.Expect("Pilot", "Scheduled for 18/11/2026")
+	b.Inspect("rollouts")
+	b.Submit("Withdraw")
+	b.Expect("This ends the running pilot as well as the schedule")
+	b.Inspect("withdrawal")
+
+	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 2)))
+	p.check(p.RunOnce(t.Context()))
+	b.Open(server.URL + "/coverage")
+	b.Expect("All 12 wards are identical.", "5 procedures are in force")
+
+	b.Open(server.URL + "/procedures")
+	b.Click("Decisions in force")
+	b.Submit("Withdraw")
+	b.Submit("Confirm")
+	b.Submit("See whether all wards")
+	b.Expect("All 12 wards are identical.", "0 procedures are in force")
 }
 
-func TestCoverageLeadsToTheWardsThatLackAProcedure(t *testing.T) {
-	p := provinceFixture(t)
-	link := regexp.MustCompile(`href="(/procedures/licence/adopt[^"]*)"`).FindStringSubmatch(p.get("tinh:van", "/coverage").Body.String())
-	preview := p.get("tinh:van", html.UnescapeString(link[1]))
-	p.expect(preview, http.StatusOK, "từ bây giờ: Xã J, Xã K, Xã L")
-	form := url.Values{"district": {"xa-j", "xa-k", "xa-l"}, "sure": {confirmation.FindStringSubmatch(preview.text)[1]}}
-	p.expect(p.post("tinh:van", "/procedures/licence/adopt?version=1", form), http.StatusOK, "Đã ghi cho <b>3 địa phương")
+func TestCoverageShowsAStormToAnyClerk(t *testing.T) {
+	p := newStandardProvince(t, 3)
+	p.expect(p.get("xa-1:an", "/coverage"), http.StatusOK, "Cả 3 xã, phường")
+
+	p.load(fmt.Sprintf(memberWard, 2) + `closures: [{date: "2026-11-19", title: Bão số 9}]`)
+	p.expect(p.get("xa-1:an", "/coverage"), http.StatusOK, "1 ngoại lệ", "19/11/2026: “Bão số 9”", "Xã 2")
+}
+
+func TestARoleThatNoTitleSuggestsIsAskedForBeforeAnyConfirmation(t *testing.T) {
+	p := newStandardProvince(t, 2)
+	draft := engine.File{Name: "draft.yaml", Text: []byte(strings.Replace(permit, "procedure: permit", "procedure: draft", 1))}
+	_, err := admin.For(p.Operator()).Publish(t.Context(), engine.File{Name: "permit.yaml", Text: []byte(permit)}, draft)
+	p.check(err)
+	p.expect(p.get("xa-1:khoa", "/decision"), http.StatusForbidden)
+
+	page := p.get(jurist, "/decision")
+	p.expect(page, http.StatusOK, `name="bind.desk"`)
+	if confirmation.MatchString(page.text) {
+		t.Error("an adoption with an unbound role can be confirmed")
+	}
+
+	form := url.Values{"bind.desk": {"mot-cua"}, "without": {"draft"}}
+	form.Set("sure", confirmation.FindStringSubmatch(p.post(jurist, "/decision", form).text)[1])
+	p.expect(p.post(jurist, "/decision", form), http.StatusOK, "Đã ghi cho <b>2 địa phương", "Chưa có ai là “Một cửa”, cần cho 1 thủ tục")
 }

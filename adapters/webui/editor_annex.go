@@ -9,6 +9,7 @@ import (
 	"errors"
 	"io"
 	"net/http"
+	"net/url"
 	"slices"
 	"strings"
 
@@ -35,7 +36,8 @@ type annexPage struct {
 	Decision, From, Level *input
 
 	Report    *annex.Report // nil until an annex has been read
-	Worksheet string        // that of Report, as packWorksheet writes it
+	Worksheet string        // that of Report, or the catalogue sheet, as packFile writes it
+	Sheet     *sheetPart    // nil unless Report is of a catalogue sheet
 	Tab       string        // one of the annexTab constants
 
 	Questions  []annexQuestion  // the open ones, at most maxAnnexQuestions
@@ -83,7 +85,7 @@ func (req *request) showAnnex() error {
 	status := http.StatusOK
 	err := req.processAnnexForm(&page)
 	// A form that waited for a sign-in is shown again, whichever button sent it.
-	wantsWorkbook := page.Report != nil && req.r.PostForm.Has("download") && req.withheld == nil
+	wantsWorkbook := page.Report != nil && !page.isSheet() && req.r.PostForm.Has("download") && req.withheld == nil
 	switch {
 	case isRolloutRefusal(err): // it is shown with the form, so that the user keeps their worksheet
 		status, page.Notice = req.rejection(err)
@@ -92,11 +94,32 @@ func (req *request) showAnnex() error {
 	case wantsWorkbook:
 		return req.sendWorkbook(page.Report.Worksheet)
 	case page.IsDone && page.Wards == 0: // published but not adopted, which the decision's page offers next
-		return req.redirect(decisionURL(page.Report.Decision))
+		return req.offerAdoption(page.Report)
 	default: // Stale is nil unless the user has confirmed an outdated preview
 		page.Notice = page.Stale
 	}
 	return req.render(status, "editor_annex.html", page)
+}
+
+// offerAdoption leads to the adoption of what an import has published.
+func (req *request) offerAdoption(report *annex.Report) error {
+	if report.Decision != "" {
+		return req.redirect(buildURL("/decision", url.Values{"number": {report.Decision}}))
+	}
+	catalogue, err := req.client.Procedures(req.ctx())
+	if err != nil {
+		return err
+	}
+
+	// The rows of a sheet share no decision, and are too many for an address. So that names the other waiting versions.
+	query := url.Values{}
+	for _, waiting := range req.groupRollouts(&catalogue).versions("") {
+		isImported := func(p annex.Procedure) bool { return p.Name == waiting.Procedure && p.Text != nil }
+		if !slices.ContainsFunc(report.Procedures, isImported) {
+			query.Add("without", waiting.Procedure)
+		}
+	}
+	return req.redirect(buildURL("/decision", query))
 }
 
 // processAnnexForm fills the page, and acts on the form if it was posted. After a refusal, the page has as much as
@@ -123,6 +146,10 @@ func (req *request) processAnnexForm(page *annexPage) error {
 	// With a report, the page is filled even after an error: it shows the earlier worksheet and the refusal.
 	if page.Report == nil {
 		return readErr
+	}
+
+	if page.isSheet() {
+		return req.processSheet(page)
 	}
 
 	// "show" is the button of a tab, and "tab" the one that was open.
@@ -173,12 +200,15 @@ func (req *request) readAnnex(page *annexPage) (annexFocus, error) {
 	// replace it, and the worksheet is read first even then, in case that file is refused.
 	posted := req.r.PostForm
 	if packed := posted.Get("worksheet"); packed != "" {
-		content, err := unpackWorksheet(packed)
+		content, err := unpackFile(packed)
 		if err != nil {
 			return annexFocus{}, err
 		}
 		if err := page.read(req.ctx(), content, options); err != nil {
 			return annexFocus{}, err
+		}
+		if page.isSheet() { // it is corrected in the file
+			return annexFocus{}, nil
 		}
 		if !posted.Has("upload") {
 			return page.correct(req.ctx(), posted, options)
@@ -194,11 +224,11 @@ func (req *request) readAnnex(page *annexPage) (annexFocus, error) {
 
 // annexOptions returns the options for reading an annex, with the published procedures that it may amend.
 func (req *request) annexOptions(page *annexPage) (annex.Options, error) {
-	coverage, err := admin.For(req.client).Coverage(req.ctx())
+	listed, err := req.client.Procedures(req.ctx())
 	if err != nil {
 		return annex.Options{}, err
 	}
-	catalogue, err := annex.LoadCatalogue(req.ctx(), coverage, req.client.Procedure)
+	catalogue, err := annex.LoadCatalogue(req.ctx(), listed, req.client.Procedure)
 	if err != nil {
 		return annex.Options{}, err
 	}
@@ -209,6 +239,7 @@ func (req *request) annexOptions(page *annexPage) (annex.Options, error) {
 		From:      page.From.date(),
 		Level:     page.Level.Value(),
 		Catalogue: catalogue,
+		Progress:  func(done, total int) { req.showProgress(req.say("Reading the catalogue sheet"))(done, total) },
 	}, nil
 }
 
@@ -239,6 +270,11 @@ func (p *annexPage) read(ctx context.Context, content []byte, options annex.Opti
 	}
 
 	p.Report = report
+	if p.isSheet() {
+		p.Worksheet = packFile(content)
+		return nil
+	}
+
 	p.Decision.Values = []string{report.Decision}
 	if len(report.Procedures) > 0 {
 		p.Pasted = ""
@@ -258,24 +294,28 @@ func worksheetCSV(sheet *annex.Worksheet) ([]byte, error) {
 }
 
 // packWorksheet returns a worksheet as the value of one hidden input. An input for each cell would exceed the number
-// of values that a form may have. It is compressed because every button sends it.
+// of values that a form may have.
 func packWorksheet(sheet *annex.Worksheet) (string, error) {
 	content, err := worksheetCSV(sheet)
 	if err != nil {
 		return "", err
 	}
+	return packFile(content), nil
+}
 
+// packFile returns a file as the value of a hidden input. It is compressed because every button sends it.
+func packFile(content []byte) string {
 	var packed bytes.Buffer
 	compressor, _ := flate.NewWriter(&packed, flate.DefaultCompression) // fails only for an invalid level
 	// Writes to a Buffer cannot fail.
 	_, _ = compressor.Write(content)
 	_ = compressor.Close()
-	return base64.RawURLEncoding.EncodeToString(packed.Bytes()), nil
+	return base64.RawURLEncoding.EncodeToString(packed.Bytes())
 }
 
-// unpackWorksheet is the inverse of packWorksheet. It stops one byte beyond the limit of a file, which is enough for
+// unpackFile is the inverse of packFile. It stops one byte beyond the limit of a file, which is enough for
 // [annex.Read] to refuse the worksheet as too large.
-func unpackWorksheet(packed string) ([]byte, error) {
+func unpackFile(packed string) ([]byte, error) {
 	decompressor := flate.NewReader(base64.NewDecoder(base64.RawURLEncoding, strings.NewReader(packed)))
 	content, err := io.ReadAll(io.LimitReader(decompressor, annex.MaxFile+1))
 	if err != nil {
@@ -333,7 +373,7 @@ func (req *request) describeAnnex(page *annexPage, focus annexFocus) error {
 // addAnnexProcedures lists and counts the procedures of the report.
 func (req *request) addAnnexProcedures(page *annexPage) error {
 	// Finding the changes compiles a procedure, so it is done only for the tabs that show them.
-	showsChanges := page.Tab == annexTabProcedures || page.Tab == annexTabPreview
+	showsChanges := page.Tab == annexTabProcedures || page.Tab == annexTabPreview || page.isSheet()
 	for _, table := range page.Report.Procedures {
 		switch {
 		case table.IsWithheld: // it has an open question, and is not published whatever it would change
@@ -395,6 +435,10 @@ func (req *request) unboundOffices(sheet *worksheetView) ([]string, error) {
 	var titles []string
 	for _, table := range sheet.report.Procedures {
 		for _, office := range table.Offices {
+			if req.r.PostForm.Get("bind."+office.Name) != "" { // the adoption binds it
+				continue
+			}
+
 			// A district can bind an office for all its procedures, or just for one that it runs already.
 			bindsIt := func(d view.District) bool {
 				return slices.Contains(d.Bound, office.Name) || len(d.Runs(table.Name).Roles[office.Name]) > 0

@@ -20,6 +20,7 @@ type annexQuestion struct {
 	Controls  []*input
 	Answer    string // what the user has confirmed; "" while it is open
 	IsOfActor bool   // it is about the row of an actor, which has a tab of its own
+	IsYesOrNo bool   // confirming may replace a published procedure, so the button must not speak of keeping
 }
 
 // maxAnnexQuestions is the most open questions that the page shows at once. Others follow as those are answered.
@@ -30,6 +31,7 @@ func (v *worksheetView) openQuestions() (questions []annexQuestion) {
 	for _, doubt := range firstN(v.report.Doubts, maxAnnexQuestions) {
 		question := v.question(&doubt)
 		question.Controls = v.controls(&doubt)
+		question.IsYesOrNo = doubt.Code == annex.DoubtAmends
 		questions = append(questions, question)
 	}
 	return questions

@@ -197,7 +197,7 @@ func TestAnAnnexKeepsItsButtonsWhileItsPageStays(t *testing.T) {
 	b.Type("Paste the tables", plainAnnex)
 	b.Submit("Read the tables")
 	b.Submit("Preview the adoption")
-	b.Expect("cannot run it yet", "New procedures that would be published Cấp phép đào đường")
+	b.Expect("Ward A: bind «kinh_te» to a unit", "New procedures that would be published Cấp phép đào đường")
 	b.Inspect("annex-refused")
 }
 
@@ -241,7 +241,7 @@ func TestOnlyWhatIsReadyIsPublished(t *testing.T) {
 	page := p.post(jurist, annexURL, url.Values{"pasted": {decisionAnnex(2) + strings.ReplaceAll(treeAnnex, "\t", ";")}})
 	p.expect(page, http.StatusOK, "Đã đọc 3 thủ tục", "2 thủ tục đã sẵn sàng")
 	page = p.pressAnnex(jurist, page, "show", "preview")
-	p.expect(page, http.StatusOK, "1 trên 1 địa phương chưa sẵn sàng", "vì còn câu hỏi: 1 thủ tục", "chặt hạ cây xanh")
+	p.expect(page, http.StatusUnprocessableEntity, "Xã A: hãy gán «kinh_te»", "vì còn câu hỏi: 1 thủ tục", "chặt hạ cây xanh")
 	p.expect(p.pressAnnex(jurist, page, "publish", "1"), http.StatusUnprocessableEntity, "Hãy điền vào đây")
 
 	publish := []string{"publish", "1", "decision", "12/QĐ-UBND"}
@@ -275,9 +275,9 @@ func TestAnOfficeThatNoDistrictHasBoundIsNamed(t *testing.T) {
 	const unbound = "Chưa địa phương nào gắn"
 	p := newProvince(t, 1)
 	page := p.confirmAll(jurist, p.post(jurist, annexURL, url.Values{"pasted": {landAnnex}}))
-	for _, tab := range []string{"actors", "preview"} {
-		p.expect(p.pressAnnex(jurist, page, "show", tab), http.StatusOK, unbound, "Thuế (thue)")
-	}
+	p.expect(p.pressAnnex(jurist, page, "show", "actors"), http.StatusOK, unbound, "Thuế (thue)")
+	// The preview is refused, because the ward has not bound its own roles either.
+	p.expect(p.pressAnnex(jurist, page, "show", "preview"), http.StatusUnprocessableEntity, unbound, "Thuế (thue)")
 
 	p.load("language: 1\ndistrict: xa-b\ncalendar: vietnam\nunits: {doi: {title: Đội thuế, officers: {ba: [officer]}}}\n" +
 		`roles: {thue: doi, administrator: ["tinh:so"]}`)

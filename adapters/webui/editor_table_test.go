@@ -77,14 +77,14 @@ func TestProcedureIsMendedAsATable(t *testing.T) {
 	press("add", "2", func(f url.Values) { f["cell.steps.within"][1] = "2,5 ngày" }, "Người làm, bước mới")
 	press("cell.up", "3", func(f url.Values) {
 		f["cell.steps.owner"][2], f["cell.steps.within"][2], f["cell.steps.duty"][2] = "Trưởng phòng Kinh tế", "1/2 ngày", "Xem xét"
-		f["cell.documents.title"][0], f["cell.data.title"][0] = "Ảnh chụp cây", "Số cây"
-		f["cell.data.type"][0], f["cell.data.personal"], f["cell.documents.optional"] = "integer", nil, []string{"0"}
+		f["cell.documents.title"][0], f["cell.data.title"][1] = "Ảnh chụp cây", "Số cây"
+		f["cell.data.type"][1], f["cell.data.personal"], f["cell.documents.optional"] = "integer", []string{"0"}, []string{"0"}
 		f.Set("cell.fee", "50000")
 	}, "<b>6 bước</b> cộng lại <b>5 ngày làm việc</b>, khớp")
 	if got := fmt.Sprint(sent(page, "text")["cell.steps"]); got != "[tiep_nhan_kiem_tra tham_dinh_ho_so cho_y_kien_ve xem_xet ky_duyet collect]" {
 		t.Errorf("the steps are %s", got)
 	}
-	press("show", "file", nil, `<li id="L1">`, "owner: head@kinh_te", "fee: 50000", `needs: ["anh_chup_cay?", so_cay]`, "so_cay: {title: Số cây, type: integer}")
+	press("show", "file", nil, `<li id="L1">`, "owner: head@kinh_te", "fee: 50000", `needs: ["applicant_name?", "anh_chup_cay?", so_cay]`, "so_cay: {title: Số cây, type: integer}")
 	press("show", "table", func(f url.Values) { f.Set("text", f.Get("text")+"warn_at: never\n") }, "Tệp YAML, dòng ")
 	press("cell.remove", "2", nil, "warn_at: never")
 	// The rows of the annex stay as they were imported.

@@ -155,7 +155,7 @@ func TestProcedureIsPublishedFromTheEditor(t *testing.T) {
 	if to := got.Header().Get("Location"); to != "/procedures/permit/adopt?version=2" {
 		t.Fatalf("POST /editor/publish = %d to %q, want a redirect to the adoption of version 2:\n%s", got.Code, to, got.text)
 	}
-	p.expect(p.get("an", "/procedures/permit?version=2"), 200, "permit · phiên bản 2", `<b>Xã A</b> <a href="?version=1">phiên bản 1</a> từ 16/11/2026`)
+	p.expect(p.get("an", "/procedures/permit?version=2"), 200, "permit · phiên bản 2", `<b>Xã A</b> <a href="?version=1">phiên bản 1</a>`)
 	form.Set("text", strings.Replace(form.Get("text"), "within: 30 days", "within: 60 days", 1))
 	p.expect(p.post("chi", "/editor/publish", form), http.StatusUnprocessableEntity, `class="notice fault"`, "hãy ghi version: 3")
 }

@@ -34,6 +34,8 @@ type layout struct {
 	// layout. It is nil on a page that belongs to no request.
 	Damaged  func() string
 	ClockBar *clockBar // nil outside a demo
+
+	MayWriteProcedures bool
 }
 
 // navTab is a link in the navigation bar.
@@ -53,8 +55,10 @@ func (req *request) addNavigation(header *layout, current string) {
 	subTabs := []navTab{
 		link("/procedures", req.say("Catalogue")),
 		link("/coverage", req.say("By district")),
-		link("/editor/annex", req.say("Import an annex")),
-		link("/editor", req.say("Editor")),
+	}
+	header.MayWriteProcedures = req.mayWriteProcedures()
+	if header.MayWriteProcedures {
+		subTabs = append(subTabs, link("/editor/annex", req.say("Import an annex")), link("/editor", req.say("Editor")))
 	}
 	if slices.ContainsFunc(subTabs, func(t navTab) bool { return t.Current }) {
 		procedures.Current = true

@@ -3,12 +3,12 @@ package webui
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"net/http"
 	"slices"
 	"strconv"
 	"strings"
 
+	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/calendar"
@@ -21,12 +21,38 @@ import (
 type cataloguePage struct {
 	layout
 	Own, Others []catalogueRow
+	InUse       int // how many procedures the district runs
+	Query       string
+	IsPartial   bool // no row has all the words of Query
+	Pages       web.Pages
+	Rollouts    rollouts // empty unless the user may adopt
 }
 
 // catalogueRow is a version of a procedure: the one that the user's district runs, or else the usual one.
 type catalogueRow struct {
-	Name, Title, Code string
-	Version           int
+	Name, Title, Code, Sector string
+	Version                   int
+}
+
+func rowOfRun(p view.DistrictProcedure) catalogueRow {
+	return catalogueRow{Name: p.Procedure, Title: p.Title, Code: p.Code, Sector: p.Sector, Version: p.Version}
+}
+
+func rowOfVersion(v view.CatalogueVersion) catalogueRow {
+	return catalogueRow{Name: v.Procedure, Title: v.Title, Code: v.Code, Sector: v.Sector, Version: v.Version}
+}
+
+func (r catalogueRow) texts() web.Searchable {
+	return web.Searchable{Title: r.Title, Code: r.Code, Sector: r.Sector}
+}
+
+// sortRows sorts procedures by title, and then by name. It folds each title only once, as there may be thousands.
+func sortRows(rows []catalogueRow) {
+	keys := make(map[string]string, len(rows))
+	for _, row := range rows {
+		keys[row.Name] = i18n.Fold(row.Title) + " " + row.Name
+	}
+	slices.SortFunc(rows, func(a, b catalogueRow) int { return cmp.Compare(keys[a.Name], keys[b.Name]) })
 }
 
 // showCatalogue lists the procedures that the user's district runs, and then the others in their usual versions.
@@ -37,22 +63,40 @@ func (req *request) showCatalogue() error {
 	}
 
 	page := cataloguePage{layout: req.newLayout(req.say("Procedures"), "/procedures")}
-	others := doc.Usual()
-	for _, v := range doc.Procedures {
-		if slices.Contains(v.Districts, req.home.District) {
-			page.Own = append(page.Own, catalogueRow{v.Procedure, v.Title, v.Code, v.Version})
-			delete(others, v.Procedure)
+	req.addCatalogueRows(&page, doc.Usual())
+	isFrontPage := page.Query == "" && page.Pages.PreviousURL == ""
+	if isFrontPage && req.can(auth.OpProcedureAdopt, req.user.District) {
+		page.Rollouts = req.groupRollouts(&doc)
+	}
+	return req.render(http.StatusOK, "catalogue.html", page)
+}
+
+// addCatalogueRows adds one page of the procedures that match the search. It deletes from usual those that the user's
+// district runs.
+func (req *request) addCatalogueRows(page *cataloguePage, usual map[string]view.CatalogueVersion) {
+	var own, others []catalogueRow
+	for _, run := range req.home.Procedures {
+		own = append(own, rowOfRun(run))
+		delete(usual, run.Procedure)
+	}
+	for _, version := range usual {
+		others = append(others, rowOfVersion(version))
+	}
+	sortRows(own)
+	sortRows(others)
+	page.InUse = len(own)
+
+	page.Query = strings.TrimSpace(req.r.URL.Query().Get("q"))
+	rows := slices.Concat(own, others)
+	rows, page.IsPartial = web.Search(rows, page.Query, catalogueRow.texts)
+	rows, page.Pages = web.PageOf(rows, req.r.URL)
+	for _, row := range rows {
+		if _, isOther := usual[row.Name]; isOther {
+			page.Others = append(page.Others, row)
+		} else {
+			page.Own = append(page.Own, row)
 		}
 	}
-	for _, name := range slices.Sorted(maps.Keys(others)) { // so that equal titles come in the same order each time
-		v := others[name]
-		page.Others = append(page.Others, catalogueRow{v.Procedure, v.Title, v.Code, v.Version})
-	}
-
-	byTitle := func(a, b catalogueRow) int { return compareTitles(a.Title, b.Title) }
-	slices.SortFunc(page.Own, byTitle)
-	slices.SortFunc(page.Others, byTitle)
-	return req.render(http.StatusOK, "catalogue.html", page)
 }
 
 // versionOrUsual returns a version of a procedure or, for 0, the one that most districts run.
@@ -70,12 +114,13 @@ func (req *request) versionOrUsual(name string, version int) (view.Procedure, er
 // procedurePage shows a published procedure: its map, and below that what is needed only for reference.
 type procedurePage struct {
 	layout
-	ID, Code string
-	Version  int
-	Within   string // the time limit of the whole case, if that is one fixed length
-	CanAdopt bool
-	Figures  *mapHeadline // nil if the map has no figures
-	Map      drawnMap
+	ID, Code   string
+	Version    int
+	Within     string // the time limit of the whole case, if that is one fixed length
+	CanAdopt   bool
+	Migrations []view.Choice // links that bring the cases of other versions to this one
+	Figures    *mapHeadline  // nil if the map has no figures
+	Map        drawnMap
 
 	Documents         []string // those of the opening
 	Fee               string
@@ -90,9 +135,8 @@ type timerRule struct{ Title, Allowance string }
 
 // districtUse is a district that runs the procedure.
 type districtUse struct {
-	District, Since string
-	Version         int      // 0 if it is the one shown
-	Tightened       []string // the limits that the district has shortened
+	District string
+	Version  int
 }
 
 // showProcedure shows the version in the URL. Without one, it shows the version of the district whose figures
@@ -124,8 +168,7 @@ func (req *request) showProcedure() error {
 	}
 
 	page := req.newProcedurePage(&doc, options)
-	page.Runs, err = req.districtUses(&doc)
-	if err != nil {
+	if err := req.addUses(&page); err != nil {
 		return err
 	}
 	return req.render(http.StatusOK, "procedure.html", page)
@@ -183,49 +226,26 @@ func (req *request) openingDocuments(doc *view.Procedure) (titles []string) {
 	return titles
 }
 
-// districtUses lists the districts that run any version of a procedure.
-func (req *request) districtUses(doc *view.Procedure) ([]districtUse, error) {
+// addUses adds the districts that run any version of the procedure and, if its own version is in force, the migrations.
+func (req *request) addUses(page *procedurePage) error {
 	all, err := req.client.Procedures(req.ctx())
 	if err != nil {
-		return nil, err
+		return err
 	}
 
-	var uses []districtUse
-	for _, published := range all.Procedures {
-		if published.Procedure != doc.Procedure {
-			continue
+	versions := slices.DeleteFunc(all.Procedures, func(v view.CatalogueVersion) bool { return v.Procedure != page.ID })
+	isInForce := slices.ContainsFunc(versions, func(v view.CatalogueVersion) bool {
+		return v.Version == page.Version && len(v.Districts) > 0
+	})
+	for _, published := range versions {
+		for _, title := range titlesOf(published.Districts, all.Titles) {
+			page.Runs = append(page.Runs, districtUse{District: title, Version: published.Version})
 		}
-		for _, adoption := range published.Adoptions {
-			uses = append(uses, req.newDistrictUse(doc, published.Version, adoption))
+		if isInForce && published.Version != page.Version {
+			page.Migrations = append(page.Migrations, req.migrationLink(page.ID, published.Version, page.Version))
 		}
 	}
-	return uses, nil
-}
-
-// newDistrictUse describes a district that runs a version of the procedure that the page shows.
-func (req *request) newDistrictUse(shown *view.Procedure, version int, adoption view.Adoption) districtUse {
-	use := districtUse{District: adoption.DistrictTitle}
-	if !adoption.Since.IsZero() { // zero means that the district has run it from the beginning
-		use.Since = req.cal.Zone().Format(adoption.Since, "{date}")
-	}
-	if version != shown.Version { // its limits belong to a version that the page does not show
-		use.Version = version
-		return use
-	}
-
-	for _, name := range slices.Sorted(maps.Keys(adoption.Tightened)) {
-		// A district tightens the limit of a step, or that of a clock.
-		var title i18n.Text
-		if state := shown.Machine.State(name); state != nil {
-			title = state.Title
-		} else if clock := shown.Machine.Timer(name); clock != nil {
-			title = clock.Title
-		}
-
-		limits := strings.Join(adoption.Tightened[name], req.say(" or "))
-		use.Tightened = append(use.Tightened, req.say("“%s” is shortened to %s", title, limits))
-	}
-	return use
+	return nil
 }
 
 // describeOverallLimit words the time limit of the whole case, or returns "" unless there is exactly one.

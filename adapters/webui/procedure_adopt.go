@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"net/url"
 	"slices"
 	"strconv"
 	"strings"
@@ -14,77 +13,65 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/auth"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
 )
 
-// adoptPage puts a published version or a whole decision in force, or takes it back. It shows what that does before it
-// is confirmed.
+// adoptPage puts published versions in force, or withdraws them. It shows what that does before it is confirmed.
 type adoptPage struct {
 	layout
 	rolloutPart
-	URL         string // of the page, without Undo
-	Decision    string // "" for one version, which Name and Version identify
-	Name, Title string
-	Version     int
-	Undo        string // "", "cancel" or "withdraw"
-	Notice      *banner
-	On, Where   *input // nil if they are not asked
+	Subject   string
+	Withdraws bool
+	Notice    *banner
+	On        *input
+	LeftOut   *input // nil unless the subject is a batch
 }
 
-// rolloutPart is the preview or the result of an adoption.
+// rolloutPart is the questions of an adoption, with its preview or its result.
 type rolloutPart struct {
-	Versions []admin.RolloutVersion
-	Wards    int
-	Unplaced int // the Versions that an adoption brings to no ward
-	Refusals []wardRefusal
-	Refusing int
-	Variant  *input // asked if two procedures have one code
-	Outcome  []string
+	Where    *input   // nil if there is only one district
+	Bindings []*input // one for each role that the standard does not bind
+	Variant  *input   // asked if two procedures have one code
+	Problems []string // the reasons for asking that
+
+	Versions   []admin.RolloutVersion
+	Wards      int
+	Unplaced   int // the Versions that an adoption brings to no ward
+	Outcome    []string
+	Migrations []view.Choice // links, for the open cases that stay behind
 	// Previewed stands for the answers and the versions that Outcome is about. It is "" if they cannot be confirmed.
 	Previewed string
 	Stale     *banner // set if another preview was confirmed
 	IsDone    bool
 }
 
-// wardRefusal is why some wards are not ready.
-type wardRefusal struct {
-	Why   string
-	Wards []string
-}
-
-// adopt previews the adoption of the version or the decision in the URL or, with ?undo, its cancellation or withdrawal.
-// It makes the change once the form confirms the preview.
+// adopt previews the adoption of what the URL names or, with ?withdraw, its withdrawal. It makes the change once the
+// form confirms the preview.
 func (req *request) adopt() error {
-	if err := req.client.Can(req.ctx(), auth.OpProcedureAdopt, ""); err != nil {
+	if err := req.client.Can(req.ctx(), auth.OpProcedureAdopt, req.user.District); err != nil {
 		return err
 	}
-
-	query := req.r.URL.Query()
-	page := adoptPage{layout: req.newLayout(req.say("Put in force"), "/procedures"), Undo: query.Get("undo")}
-	if name := req.r.PathValue("name"); name == "" { // the route /decision
-		page.Decision = query.Get("number")
-		page.URL = decisionURL(page.Decision)
-		page.Title = page.Decision
-	} else {
-		version, _ := strconv.Atoi(query.Get("version")) // 0 means the latest
-		doc, err := req.client.Procedure(req.ctx(), name, version)
-		if err != nil {
-			return err
-		}
-
-		page.Name = doc.Procedure
-		page.Title = doc.Title.In(req.lang)
-		page.Version = doc.Version
-		page.URL = "/procedures/" + page.Name + "/adopt?version=" + strconv.Itoa(page.Version)
-	}
-
 	form, err := req.newInputs()
 	if err != nil {
 		return err
 	}
 
+	page := adoptPage{
+		layout:    req.newLayout(req.say("Put in force"), "/procedures"),
+		Withdraws: req.r.URL.Query().Has("withdraw"),
+		On:        form.ask("on", "date", req.say("From"), "").hint(req.say("empty: as soon as possible")),
+	}
+	adoption, err := req.adoptionInURL(&page, &form)
+	if err != nil {
+		return err
+	}
+	adoption.Withdraw = page.Withdraws
+	adoption.On = page.On.date()
+
 	status := http.StatusOK
-	err = req.askAndRollOut(&page, &form)
+	err = req.rollOut(&page.rolloutPart, &form, adoption)
 	switch {
 	case isRolloutRefusal(err):
 		status, page.Notice = req.rejection(err)
@@ -96,16 +83,45 @@ func (req *request) adopt() error {
 	return req.render(status, "procedure_adopt.html", page)
 }
 
-func (req *request) askAndRollOut(p *adoptPage, form *inputs) error {
-	a, err := req.askAdoption(p, form)
-	if err != nil {
-		return err
+// adoptionInURL returns what the URL names: a version, a decision, a batch, or else all that waits.
+func (req *request) adoptionInURL(page *adoptPage, form *inputs) (adoption admin.Adoption, err error) {
+	query := req.r.URL.Query()
+	if decision := query.Get("number"); decision != "" {
+		page.Subject = req.say("Decision %s", decision)
+		return admin.Adoption{Decision: decision}, nil
 	}
-	return req.rollOut(&p.rolloutPart, form, a)
-}
+	if name := req.r.PathValue("name"); name != "" {
+		version, _ := strconv.Atoi(query.Get("version")) // 0 means the latest
+		doc, err := req.client.Procedure(req.ctx(), name, version)
+		if err != nil {
+			return admin.Adoption{}, err
+		}
+		page.Subject = req.say("%v, version %d", doc.Title, doc.Version)
+		return admin.Adoption{Procedure: doc.Procedure, Version: doc.Version}, nil
+	}
 
-func decisionURL(decision string) string {
-	return buildURL("/decision", url.Values{"number": {decision}})
+	catalogue, err := req.client.Procedures(req.ctx())
+	if err != nil {
+		return admin.Adoption{}, err
+	}
+	versions := req.groupRollouts(&catalogue).versions(query.Get("batch"))
+	if len(versions) == 0 {
+		message := i18n.T("these procedures have been put in force or withdrawn meanwhile; see the catalogue")
+		return admin.Adoption{}, &engine.Error{Kind: engine.ErrNotFound, Message: message}
+	}
+
+	var choices []view.Choice
+	for _, version := range versions {
+		choices = append(choices, view.Choice{Value: version.Procedure, Title: version.Title})
+	}
+	page.LeftOut = form.tick("without", req.say("Tick any that are to be left out"), query["without"], choices)
+	for _, version := range versions {
+		if !page.LeftOut.Has(version.Procedure) {
+			adoption.Versions = append(adoption.Versions, version.VersionRef)
+		}
+	}
+	page.Subject = req.say("%d {procedure|procedures}", len(adoption.Versions))
+	return adoption, nil
 }
 
 // isRolloutRefusal reports whether an error of an adoption is shown on its page.
@@ -116,72 +132,17 @@ func isRolloutRefusal(err error) bool {
 		errors.Is(err, engine.ErrUnavailable)
 }
 
-// askAdoption asks when and where, and returns the adoption with the answers. If the wards cannot be read, it returns
-// that error, but keeps the questions that it could ask, because the page may be shown with the error.
-func (req *request) askAdoption(page *adoptPage, form *inputs) (admin.Adoption, error) {
-	adoption := admin.Adoption{
-		Procedure: page.Name,
-		Version:   page.Version,
-		Decision:  page.Decision,
-		Cancel:    page.Undo == "cancel",
-		Withdraw:  page.Undo == "withdraw",
-	}
-	if !adoption.Cancel { // cancelling drops a scheduled change, so it has no date of its own
-		page.On = form.ask("on", "date", req.say("From"), "").hint(req.say("empty: as soon as possible"))
-		adoption.On = page.On.date()
-	}
-
-	wards, err := req.administeredWards()
-	if len(wards) > 1 {
-		page.Where = req.askWards(page, form, wards)
-		adoption.Districts = page.Where.Values
-	}
-	if len(adoption.Districts) > 0 { // the user has ticked some wards
-		return adoption, err
-	}
-
-	// Without districts, the engine chooses among all of them. That is for a central administrator, so anybody
-	// else names their own wards. If there is only one ward, the user was not asked where, so an adoption names it:
-	// the engine would leave it out of a new procedure of the province's level, for example. A central undo names no
-	// ward, because a withdrawal bars the version only if it is for all districts.
-	isCentral := req.can(auth.OpProcedurePublish, "")
-	adoptsInOnlyWard := len(wards) == 1 && page.Undo == ""
-	if !isCentral || adoptsInOnlyWard {
-		for _, ward := range wards {
-			adoption.Districts = append(adoption.Districts, ward.District)
-		}
-	}
-	return adoption, err
-}
-
-// rollOut previews an adoption. It makes it only if no ward refuses, and the form is valid and confirms that preview.
+// rollOut previews an adoption. It makes it only if the form is valid and confirms that preview.
 func (req *request) rollOut(part *rolloutPart, form *inputs, adoption admin.Adoption) error {
-	client := admin.For(req.client.Within(""))
-	variant := form.tick("variant", "", nil, []view.Choice{
-		{Value: "yes", Title: req.say("The procedures with one code are variants, and run side by side")},
-	})
-	adoption.IsVariant = variant.Has("yes")
-
-	// If wards are not ready, Adopt returns the details beside its error, so read the response first.
-	adoption.DryRun = true
-	rollout, err := client.Adopt(req.ctx(), adoption)
-	hasDuplicate := slices.ContainsFunc(rollout.Districts, func(d admin.RolloutDistrict) bool { return d.IsDuplicate })
-	// Once the box is ticked, the preview may report no duplicate, but the form must keep the answer.
-	if adoption.IsVariant || hasDuplicate {
-		part.Variant = variant
+	rollout, err := req.previewAdoption(part, form, &adoption)
+	part.Versions = rollout.Versions
+	isUnanswered := func(in *input) bool { return in.IsRequired && in.Value() == "" }
+	if slices.ContainsFunc(part.Bindings, isUnanswered) {
+		return nil // err says that roles are unbound, for which the page asks instead
 	}
-	isUndo := adoption.Cancel || adoption.Withdraw
-	// A cancellation or a withdrawal is not meant to place a version, and one that a higher version has replaced is
-	// left alone on purpose. Neither counts as unplaced.
-	for _, version := range rollout.Versions {
-		if !isUndo && version.Districts == 0 && !version.IsAmended {
-			part.Unplaced++
-		}
-	}
-
-	req.addRefusals(part, &rollout)
-	if part.Refusing > 0 {
-		return nil // err is the refusal of those wards, and the page lists their reasons instead
+	if rollout.IsDuplicate {
+		part.Problems = rollout.Problems
+		return nil // the cases of one procedure share its code, so this is a question too
 	}
 	if err != nil {
 		return err
@@ -192,7 +153,8 @@ func (req *request) rollOut(part *rolloutPart, form *inputs, adoption admin.Adop
 	isConfirmed := form.posted.Get("sure") == digest && form.check() == nil
 	if isConfirmed {
 		adoption.DryRun = false
-		if rollout, err = client.Adopt(req.ctx(), adoption); err != nil {
+		adoption.Progress = req.showProgress(req.say("The districts are copying the standard"))
+		if rollout, err = admin.For(req.client.Within("")).Adopt(req.ctx(), adoption); err != nil {
 			return err
 		}
 		part.IsDone = true
@@ -204,10 +166,150 @@ func (req *request) rollOut(part *rolloutPart, form *inputs, adoption admin.Adop
 		}
 	}
 
-	for _, line := range render.RolloutLines(rollout, req.lang) {
+	req.addOutcome(part, &rollout)
+	return nil
+}
+
+// previewAdoption asks where, and for what the standard lacks. It adds the answers to the adoption, and tries it.
+func (req *request) previewAdoption(part *rolloutPart, form *inputs, adoption *admin.Adoption) (admin.Rollout, error) {
+	catalogue, err := req.client.Procedures(req.ctx())
+	if err != nil {
+		return admin.Rollout{}, err
+	}
+	adoption.Districts = req.askWhere(part, form, &catalogue)
+	variant := form.tick("variant", "", nil, []view.Choice{
+		{Value: "yes", Title: req.say("The procedures with one code are variants, and run side by side")},
+	})
+	adoption.IsVariant = variant.Has("yes")
+
+	// Adopt returns the details beside a refusal.
+	client := admin.For(req.client.Within(""))
+	adoption.DryRun = true
+	rollout, refusal := client.Adopt(req.ctx(), *adoption)
+	if adoption.Bindings, err = req.askBindings(part, form, rollout.Unbound, catalogue.Departments); err != nil {
+		return admin.Rollout{}, err
+	}
+	if len(adoption.Bindings) > 0 {
+		rollout, refusal = client.Adopt(req.ctx(), *adoption)
+	}
+
+	// Once the box is ticked, the preview reports no duplicate, but the form must keep the answer.
+	if adoption.IsVariant || rollout.IsDuplicate {
+		part.Variant = variant
+	}
+	return rollout, refusal
+}
+
+// askWhere offers the districts in which the user may adopt, and returns those to name.
+func (req *request) askWhere(part *rolloutPart, form *inputs, catalogue *view.Catalogue) []string {
+	var choices []view.Choice
+	for district, title := range catalogue.Titles {
+		if !slices.Contains(catalogue.Provinces, district) && req.can(auth.OpProcedureAdopt, district) {
+			choices = append(choices, view.Choice{Value: district, Title: title})
+		}
+	}
+
+	// A lone district is named, or it would not get a new procedure of the province's level.
+	if len(choices) == 1 && choices[0].Value == req.user.District {
+		return []string{req.user.District}
+	}
+	part.Where = form.tick("district", req.say("The wards of a pilot, or departments"), nil, sortedChoices(choices))
+	return part.Where.Values
+}
+
+// askBindings asks for the unit of each unbound role, and returns the answers.
+func (req *request) askBindings(
+	part *rolloutPart, form *inputs, unbound []admin.UnboundRole, departments []string,
+) (map[string][]string, error) {
+	bindings := map[string][]string{}
+	if len(unbound) == 0 {
+		return bindings, nil
+	}
+	own, err := req.standardUnits(part.Where == nil)
+	if err != nil {
+		return nil, err
+	}
+	if len(own) == 0 {
+		return bindings, nil
+	}
+	elsewhere, err := req.unitsOfDepartments(departments)
+	if err != nil {
+		return nil, err
+	}
+
+	for _, role := range unbound {
+		var in *input
+		if role.IsOffice {
+			none := req.say("Leave it to each ward")
+			in = form.choose("bind."+role.Role, role.Title, "", none, slices.Concat(elsewhere, own))
+		} else {
+			in = form.choose("bind."+role.Role, role.Title, role.Unit, "", own).required()
+		}
+
+		part.Bindings = append(part.Bindings, in)
+		if in.Value() != "" {
+			bindings[role.Role] = in.Values
+		}
+	}
+	return bindings, nil
+}
+
+// standardUnits returns the units of the standard that the user's district keeps. There are none if the user also
+// adopts for independent districts, each of which has units of its own.
+func (req *request) standardUnits(isLone bool) (units []view.Choice, err error) {
+	exported, err := admin.For(req.client).DistrictFile(req.ctx())
+	if err != nil {
+		return nil, err
+	}
+
+	file := source.District("", []byte(exported.File)).File
+	if file.Wards != nil {
+		file = file.Wards.File()
+	} else if !isLone {
+		return nil, nil
+	}
+	for _, unit := range file.Units {
+		units = append(units, view.Choice{Value: unit.ID, Title: unit.Title.In(req.lang)})
+	}
+	return sortedChoices(units), nil
+}
+
+// unitsOfDepartments returns the units of those departments that the user administers, as DISTRICT:UNIT.
+func (req *request) unitsOfDepartments(departments []string) (units []view.Choice, err error) {
+	for _, id := range departments {
+		if !req.can(auth.OpProcedureAdopt, id) {
+			continue
+		}
+		department, err := req.client.Within(id).District(req.ctx())
+		if err != nil {
+			return nil, err
+		}
+		for _, unit := range department.Units {
+			units = append(units, view.Choice{Value: id + ":" + unit.ID, Title: department.Title + ": " + unit.Title})
+		}
+	}
+	return sortedChoices(units), nil
+}
+
+// addOutcome describes a rollout, and offers to migrate the cases that it leaves behind.
+func (req *request) addOutcome(part *rolloutPart, rollout *admin.Rollout) {
+	part.Wards = len(rollout.Districts)
+	for _, line := range render.RolloutLines(*rollout, req.lang) {
 		part.Outcome = append(part.Outcome, view.Capitalise(strings.TrimSpace(line)))
 	}
-	return nil
+
+	// A withdrawal is not meant to place a version, and one that a higher version has replaced is left alone on purpose.
+	for _, version := range rollout.Versions {
+		if !rollout.IsWithdrawal && version.Districts == 0 && !version.IsAmended {
+			part.Unplaced++
+		}
+	}
+
+	for _, left := range rollout.Left {
+		link := req.migrationLink(left.Procedure, left.From, left.To)
+		link.Title += ": " + left.Title
+		part.Migrations = append(part.Migrations, link)
+	}
 }
 
 // previewDigest identifies the answers, the files and the change of version in each ward, so that a confirmation
@@ -226,74 +328,4 @@ func previewDigest(a *admin.Adoption, preview *admin.Rollout) string {
 		fmt.Fprintln(h, d.District, d.From, d.To)
 	}
 	return fmt.Sprintf("%x", h.Sum(nil))
-}
-
-// askWards asks where. With ?rest, the wards that run other procedures but not this version are ticked at first.
-func (req *request) askWards(page *adoptPage, form *inputs, wards []view.District) *input {
-	var choices []view.Choice
-	var rest []string
-	for _, ward := range wards {
-		choices = append(choices, view.Choice{Value: ward.District, Title: ward.Title})
-		if len(ward.Procedures) > 0 && ward.Runs(page.Name).Version != page.Version {
-			rest = append(rest, ward.District)
-		}
-	}
-
-	in := form.tick("district", "", nil, choices)
-	if req.r.URL.Query().Has("rest") {
-		in.Values = rest
-	}
-	return in
-}
-
-// administeredWards returns the wards in which the user may adopt, by title. Any that the engine returns beside an
-// error are returned too, so that the page can still ask where.
-func (req *request) administeredWards() ([]view.District, error) {
-	all, err := req.client.Within("").Districts(req.ctx())
-	var wards []view.District
-	for _, ward := range all.Districts {
-		if req.can(auth.OpProcedureAdopt, ward.District) {
-			wards = append(wards, ward)
-		}
-	}
-
-	slices.SortFunc(wards, func(a, b view.District) int { return compareTitles(a.Title, b.Title) })
-	return wards, err
-}
-
-// addRefusals adds the versions of a rollout, the number of its wards, and the wards that are not ready. Those with the
-// same reason share a line.
-func (req *request) addRefusals(part *rolloutPart, rollout *admin.Rollout) {
-	part.Wards = len(rollout.Districts)
-	part.Versions = rollout.Versions
-
-	for _, ward := range rollout.Districts {
-		if ward.Status != admin.RolloutRefused {
-			continue
-		}
-
-		var reasons, likelyUnits []string
-		for _, role := range ward.Unfilled {
-			reasons = append(reasons, req.say("nobody is “%s”", role.Title))
-			// Unit is the engine's guess at the unit that should fill the role. It is "" if there is no guess, and
-			// several roles may point to one unit.
-			if role.Unit != "" && !slices.Contains(likelyUnits, role.Unit) {
-				likelyUnits = append(likelyUnits, role.Unit)
-			}
-		}
-		reasons = append(reasons, ward.Problems...)
-		why := sentence(strings.Join(reasons, "; "))
-		title := ward.Title
-		if likelyUnits != nil { // the guesses go with the ward, so that wards with different units can share a line
-			title += req.say(" (probably %s)", strings.Join(likelyUnits, "; "))
-		}
-
-		i := slices.IndexFunc(part.Refusals, func(r wardRefusal) bool { return r.Why == why })
-		if i < 0 {
-			i = len(part.Refusals)
-			part.Refusals = append(part.Refusals, wardRefusal{Why: why})
-		}
-		part.Refusals[i].Wards = append(part.Refusals[i].Wards, title)
-		part.Refusing++
-	}
 }

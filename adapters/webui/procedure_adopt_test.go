@@ -7,7 +7,6 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"net/url"
-	"os"
 	"regexp"
 	"strings"
 	"testing"
@@ -71,11 +70,8 @@ func decisionAnnex(n int) (annex string) {
 
 // A decision takes six actions, without YAML, shell or scripts.
 func TestADecisionIsOneAct(t *testing.T) {
-	tables, wards := 4, 3
-	if os.Getenv("MOTCUA_PROVINCE") != "" {
-		tables, wards = 50, 120
-	}
-	b, p := browsertest.Start(t), newProvinceWithBodies(t, wards)
+	const tables, wards = 4, 3
+	b, p := browsertest.Start(t), newStandardProvince(t, wards)
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		who := jurist
 		if strings.HasPrefix(r.URL.Path, "/reception") || strings.HasPrefix(r.URL.Path, "/cases") {
@@ -133,14 +129,10 @@ func TestADecisionIsOneAct(t *testing.T) {
 	p.check(p.RunOnce(t.Context()))
 
 	// It is withdrawn as one, and its open case goes back to the version before.
-	b.Open(s.URL + "/coverage")
-	b.Submit("16/QĐ-UBND")
+	b.Open(s.URL + "/decision?withdraw&number=" + url.QueryEscape("16/QĐ-UBND"))
 	b.Inspect("adopt")
-	b.Submit("Thu hồi quyết định này")
 	b.Submit("Xác nhận")
 	expectInForce(map[int]int{1: tables * wards})
-	b.Open(s.URL + "/coverage")
-	b.Inspect("decisions")
 	b.Submit("Chuyển hồ sơ của phiên bản 2 sang phiên bản 1")
 	b.Type("Lý do", "Quyết định đã thu hồi")
 	b.Inspect("migrate")
@@ -186,7 +178,7 @@ func TestAdoptionIsPreviewedAndKeepsToTheRights(t *testing.T) {
 		return form
 	}
 	all := confirm(jurist, page, url.Values{})
-	for who, status := range map[string]int{"": 303, "an": 403, "chi": 403, "nobody": 403, "khoa": 403} { // it is only published
+	for who, status := range map[string]int{"": 303, "an": 403, "chi": 403, "nobody": 403} {
 		p.expect(p.get(who, page), status)
 		p.expect(p.post(who, page, all), status)
 	}
@@ -203,8 +195,7 @@ func TestAdoptionIsPreviewedAndKeepsToTheRights(t *testing.T) {
 	p.expect(p.post("khoa", page, confirm("khoa", page, url.Values{"district": {"xa-2"}})), 200, "Đã ghi cho <b>1 địa phương")
 	expectVersions("222")
 	p.expect(p.post(jurist, page, confirm(jurist, page, url.Values{})), 200, "Đã ghi cho <b>3 địa phương")
-	p.expect(p.get("khoa", page+"&undo=withdraw"), http.StatusForbidden)
-	p.post(jurist, page+"&undo=withdraw", confirm(jurist, page+"&undo=withdraw", url.Values{"district": {"xa-3"}}))
+	p.post(jurist, page+"&withdraw", confirm(jurist, page+"&withdraw", url.Values{"district": {"xa-3"}}))
 	expectVersions("221")
 }
 
@@ -234,7 +225,7 @@ func TestAmendedCasesCanBeMigrated(t *testing.T) {
 	_, err := admin.For(p.Operator()).Adopt(t.Context(), admin.Adoption{Files: []engine.File{next}})
 	p.check(err)
 	p.check(p.RunOnce(t.Context()))
-	p.expect(p.get(jurist, "/coverage"), 200, "Chuyển hồ sơ của phiên bản 1 sang phiên bản 2")
+	p.expect(p.get(jurist, "/procedures/permit"), 200, "Chuyển hồ sơ của phiên bản 1 sang phiên bản 2")
 }
 
 // Drafts and links start from the version in force, not from a later one that is only published.

@@ -1,6 +1,7 @@
 package webui
 
 import (
+	"fmt"
 	"net/http"
 	"strconv"
 
@@ -25,7 +26,7 @@ func (req *request) migrate() error {
 	if err != nil {
 		return err
 	}
-	page := migratePage{layout: req.newLayout(req.say("Migrate cases"), "/coverage")}
+	page := migratePage{layout: req.newLayout(req.say("Migrate cases"), "/procedures")}
 
 	// A preview needs a reason too, and records none.
 	migration := engine.Migration{Procedure: req.r.PathValue("name"), Reason: "preview", DryRun: true}
@@ -57,6 +58,8 @@ func (req *request) migrate() error {
 		}
 	}
 
+	report := req.showProgress(page.Title)
+	migration.Progress = func(cases int) { report(cases, 0) }
 	if page.Result, err = req.client.Within("").Migrate(req.ctx(), migration); err != nil {
 		return err
 	}
@@ -81,4 +84,12 @@ func (req *request) droppedSteps(m *engine.Migration) (steps []view.Choice, err 
 		}
 	}
 	return steps, nil
+}
+
+// migrationLink returns the link to the page that migrates cases, with its address as the value.
+func (req *request) migrationLink(procedure string, from, to int) view.Choice {
+	return view.Choice{
+		Value: fmt.Sprintf("/procedures/%s/migrate?from=%d&to=%d", procedure, from, to),
+		Title: req.say("Migrate the cases of version %d to version %d", from, to),
+	}
 }

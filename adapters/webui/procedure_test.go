@@ -23,7 +23,7 @@ func TestTheProcedurePageShowsTheMap(t *testing.T) {
 	p.expect(page, 200, "<h1>Cấp giấy phép</h1>", "thời hạn 5 ngày làm việc",
 		"<title>1. Kiểm tra, trình ký. Một cửa. 2 ngày làm việc</title>", "<title>2. Ký. Người ký. 1 ngày làm việc</title>",
 		"<title>A1. Chờ bổ sung. Một cửa. Chờ người nộp. 30 ngày</title>", "từ bước 1", "Kết thúc khác:\n  Đã rút",
-		"<td>Đo</td>", "<b>Xã A</b> từ 16/11/2026")
+		"<td>Đo</td>", "<b>Xã A</b>")
 	if strings.Contains(page.text, "m-dot") || strings.Contains(page.text, "/cases?") {
 		t.Error("an administrator sees figures")
 	}

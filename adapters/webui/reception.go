@@ -21,8 +21,10 @@ import (
 type reception struct {
 	Districts    []view.Choice // the user's own, then the others for which they receive; nil if there are none
 	Elsewhere    view.Choice   // the competent district, unless that is the user's own
-	Procedures   []view.Choice
-	Matches      []view.Choice // the procedures that match what the user typed
+	Procedures   []catalogueRow
+	Matches      []catalogueRow // the procedures that match what the user typed
+	IsPartial    bool           // none of Matches has all the words
+	Pages        web.Pages      // of Matches
 	Chosen       view.Choice
 	IsNotInForce bool // the district does not run the chosen procedure now, so the time of receipt comes first
 
@@ -107,7 +109,7 @@ func (req *request) addProcedures(p *reception) error {
 	if p.Elsewhere.Value == "" {
 		for _, own := range req.home.Procedures {
 			if own.MayOpen {
-				p.Procedures = append(p.Procedures, view.Choice{Value: own.Procedure, Title: own.Title})
+				p.Procedures = append(p.Procedures, rowOfRun(own))
 			}
 		}
 	} else {
@@ -118,12 +120,12 @@ func (req *request) addProcedures(p *reception) error {
 		for _, version := range all.Procedures {
 			// The client is confined to the other district, so Districts is empty unless that one runs the version.
 			if len(version.Districts) > 0 {
-				p.Procedures = append(p.Procedures, view.Choice{Value: version.Procedure, Title: version.Title})
+				p.Procedures = append(p.Procedures, rowOfVersion(version))
 			}
 		}
 	}
 
-	slices.SortFunc(p.Procedures, func(a, b view.Choice) int { return compareTitles(a.Title, b.Title) })
+	sortRows(p.Procedures)
 	return nil
 }
 
@@ -139,21 +141,26 @@ func (req *request) renderReception(status int, notice *banner, open *moveForm) 
 	if err := req.addOpening(p, open); err != nil {
 		return err
 	}
-	return req.render(status, "counter.html", p)
+	return req.renderCounter(status, p)
 }
 
 // chooseProcedure finds what the user typed among the procedures that they receive or else, for their own district,
 // among those not in force.
 func (req *request) chooseProcedure(p *counterPage, input string) error {
 	p.choose(input, p.Procedures)
-	if len(p.Matches) > 0 || input == "" || p.Elsewhere.Value != "" {
+	isFound := len(p.Matches) > 0 && !p.IsPartial
+	if isFound || input == "" || p.Elsewhere.Value != "" {
 		return nil
 	}
 	others, err := req.proceduresNotInForce()
 	if err != nil {
 		return err
 	}
+
 	p.choose(input, others)
+	if len(p.Matches) == 0 || p.IsPartial { // partial matches are offered only among the procedures in force
+		p.choose(input, p.Procedures)
+	}
 	p.IsNotInForce = p.Chosen.Value != ""
 	return nil
 }
@@ -307,14 +314,14 @@ func (req *request) emptyOpeningForm(name string) (*moveForm, error) {
 }
 
 // proceduresNotInForce returns the published procedures that the user's district does not run now.
-func (req *request) proceduresNotInForce() (list []view.Choice, err error) {
+func (req *request) proceduresNotInForce() (list []catalogueRow, err error) {
 	all, err := req.client.Within(req.home.District).Procedures(req.ctx())
 	if err != nil {
 		return nil, err
 	}
 	for _, v := range slices.Backward(all.Procedures) {
-		if req.home.Runs(v.Procedure).Version == 0 && (len(list) == 0 || list[len(list)-1].Value != v.Procedure) {
-			list = append(list, view.Choice{Value: v.Procedure, Title: v.Title})
+		if req.home.Runs(v.Procedure).Version == 0 && (len(list) == 0 || list[len(list)-1].Name != v.Procedure) {
+			list = append(list, rowOfVersion(v))
 		}
 	}
 	return list, nil
@@ -366,42 +373,29 @@ func (req *request) openingForm(name string, given url.Values) (*moveForm, error
 	return form, nil
 }
 
-// choose finds procedures by their name, by a part of their title or, failing that, by words of the title in any
-// order. It selects a single match.
-func (p *reception) choose(input string, among []view.Choice) {
+// choose finds procedures by their name, or else with [web.Search]. It selects a single match, unless that is partial.
+func (p *reception) choose(input string, among []catalogueRow) {
 	folded := i18n.Fold(input)
-	var byPart, byWords []view.Choice
-	for _, c := range among {
-		title := i18n.Fold(c.Title)
-		if c.Value == input || title == folded { // an exact match wins, even if longer titles contain it
-			byPart = []view.Choice{c}
+	p.Chosen = view.Choice{}
+	p.Matches = nil
+	p.IsPartial = false
+
+	for _, row := range among {
+		if row.Name == input {
+			p.Matches = []catalogueRow{row}
 			break
 		}
-		if strings.Contains(title, folded) {
-			byPart = append(byPart, c)
-		} else if hasWords(c.Title, input) {
-			byWords = append(byWords, c)
+		if i18n.Fold(row.Title) == folded { // a whole title wins, even if longer titles contain it
+			p.Matches = append(p.Matches, row)
 		}
 	}
-
-	p.Matches = byPart
-	if byPart == nil {
-		p.Matches = byWords
+	if p.Matches == nil {
+		p.Matches, p.IsPartial = web.Search(among, input, catalogueRow.texts)
 	}
 
-	p.Chosen = view.Choice{}
-	if len(p.Matches) == 1 && folded != "" { // an empty input matches every title, but chooses none
-		p.Chosen = p.Matches[0]
+	if len(p.Matches) == 1 && !p.IsPartial && folded != "" { // an empty input matches every title, but chooses none
+		p.Chosen = view.Choice{Value: p.Matches[0].Name, Title: p.Matches[0].Title}
 	}
-}
-
-// hasWords reports whether a title has each of the words, which are separated by spaces.
-func hasWords(title, words string) bool {
-	inTitle := map[string]bool{}
-	for word := range strings.FieldsSeq(title) {
-		inTitle[i18n.Fold(word)] = true
-	}
-	return !slices.ContainsFunc(strings.Fields(words), func(word string) bool { return !inTitle[i18n.Fold(word)] })
 }
 
 // postReception opens a case, and leads to the slip that the applicant takes away, or else to the case's page.

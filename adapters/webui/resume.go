@@ -32,6 +32,7 @@ var resumers = map[string]func(*request) error{
 	"POST /reception":            (*request).postReception,
 	"POST /cases/{case}":         (*request).postCommand,
 	"POST /cases/{case}/correct": (*request).postCorrect,
+	"POST /admin/storm":          administer((*administration).closeDistricts),
 	"POST /admin/{change}":       administer((*administration).change),
 	"POST /many":                 (*request).postBulk,
 	"/editor":                    (*request).checkFile,

@@ -152,18 +152,17 @@ func (s *server) mountOversightPages(mux *http.ServeMux) {
 func (s *server) mountProcedurePages(mux *http.ServeMux) {
 	mux.Handle("GET /procedures", s.handle((*request).showCatalogue))        // procedure.go
 	mux.Handle("GET /coverage", s.handle((*request).showCoverage))           // coverage.go
-	mux.Handle("POST /coverage/cancel", s.handle((*request).cancelAdoption)) // coverage.go
 	mux.Handle("GET /procedures/{name}", s.handle((*request).showProcedure)) // procedure.go
 	mux.Handle("/procedures/{name}/adopt", s.handle((*request).adopt))       // procedure_adopt.go
 	mux.Handle("/decision", s.handle((*request).adopt))                      // procedure_adopt.go
 	mux.Handle("/procedures/{name}/migrate", s.handle((*request).migrate))   // procedure_migrate.go
 
-	mux.Handle("/editor", s.handle((*request).showEditor))               // editor.go
-	mux.Handle("POST /editor/check", s.handle((*request).checkFile))     // editor.go
-	mux.Handle("POST /editor/publish", s.handle((*request).publishFile)) // editor.go
-	mux.Handle("POST /editor/file", s.handle((*request).downloadFile))   // editor.go
-	mux.Handle("/editor/annex", s.handle((*request).showAnnex))          // editor_annex.go
-	mux.Handle("/editor/walk", s.handle((*request).runTrial))            // editor_trial.go
+	mux.Handle("/editor", s.handle(forWriters((*request).showEditor)))      // editor.go
+	mux.Handle("POST /editor/check", s.handle((*request).checkFile))        // editor.go
+	mux.Handle("POST /editor/publish", s.handle((*request).publishFile))    // editor.go
+	mux.Handle("POST /editor/file", s.handle((*request).downloadFile))      // editor.go
+	mux.Handle("/editor/annex", s.handle(forWriters((*request).showAnnex))) // editor_annex.go
+	mux.Handle("/editor/walk", s.handle((*request).runTrial))               // editor_trial.go
 }
 
 // handle adapts the handler of a page that requires sign-in. If the handler returns an

@@ -106,6 +106,10 @@ func (req *request) setUp() error {
 		return err
 	}
 
+	if req.r.URL.Query().Has("province") {
+		return form.setUpProvince()
+	}
+
 	administrator, err := form.askEverything()
 	if err != nil {
 		return err
@@ -162,12 +166,19 @@ func (s *setup) askEverything() (administrator string, err error) {
 	return administrator, nil
 }
 
-// askWard asks for the name and the code of the ward. Its id is made of the name.
+// askWard asks for the name and the code of the ward.
 func (s *setup) askWard() {
 	//i18n:keep sample
 	name := s.ask("ward", "text", s.say("Name on receipts"), "").hint(s.say("Such as: Phường An Hòa")).required()
+	s.setName(name)
+	s.page.Ward = name
+	s.page.Code = s.askCode()
+}
+
+// setName gives the district its title, and an id that is made of it.
+func (s *setup) setName(name *input) {
 	firstLanguage, _, _ := strings.Cut(name.Value(), "|")
-	id := slug(firstLanguage)
+	id := organisation.Slug(firstLanguage)
 
 	s.file.Title = name.title(i18n.Text{})
 	s.file.District = id
@@ -176,22 +187,6 @@ func (s *setup) askWard() {
 	if id == "" {
 		name.refuse("The name needs a Latin letter or a digit.")
 	}
-
-	s.page.Ward = name
-	s.page.Code = s.askCode()
-}
-
-// maxSlug is the most bytes of an id that is made of a title.
-const maxSlug = 48
-
-// slug makes an id of a title, such as "phuong-an-hoa". It is "" if the title has no Latin letter or digit.
-func slug(title string) string {
-	var words []string
-	for word := range strings.FieldsSeq(title) {
-		words = append(words, strings.FieldsFunc(i18n.Fold(word), func(r rune) bool { return r > 'z' })...)
-	}
-	id := strings.Join(words, "-")
-	return strings.TrimSuffix(id[:min(len(id), maxSlug)], "-")
 }
 
 // maxStaff is the most people that a set-up takes.
@@ -294,7 +289,7 @@ func (s *setup) unitTitle(cell string) string {
 
 // unitID returns the id of the unit that a cell names.
 func (s *setup) unitID(cell string) string {
-	id := cmp.Or(slug(s.unitTitle(cell)), "unit")
+	id := cmp.Or(organisation.Slug(s.unitTitle(cell)), "unit")
 	if id == outsideUnit || id == committeeUnit {
 		id += "-2"
 	}
@@ -506,6 +501,11 @@ func (s *setup) finish(administrator string) error {
 		return badRequest(nil, "nothing is recorded yet: fix this, or press Finish again to leave it as it is")
 	}
 
+	return s.create(administrator)
+}
+
+// create records the district, and leads its administrator on.
+func (s *setup) create(administrator string) error {
 	invitation, err := s.Access.SetUp(s.ctx(), signin.Setup{
 		Link:          s.link,
 		Attempt:       s.attempt,
@@ -539,7 +539,12 @@ func setupFile(f *organisation.File) engine.File {
 	return engine.File{Name: "setup", Text: source.FormatDistrict(f)}
 }
 
-// leadToPassword sends the administrator to choose a password, and from there to invite the staff.
+// leadToPassword sends the administrator to choose a password, and from there to invite the staff of a ward, or to
+// upload the workbook of a province.
 func (s *setup) leadToPassword(invitation string) error {
-	return s.redirect(buildURL("/password", url.Values{"invitation": {invitation}, "next": {"/admin/invitation"}}))
+	next := "/admin/invitation"
+	if s.r.URL.Query().Has("province") {
+		next = "/admin/members"
+	}
+	return s.redirect(buildURL("/password", url.Values{"invitation": {invitation}, "next": {next}}))
 }

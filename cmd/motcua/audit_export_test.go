@@ -215,8 +215,8 @@ func openThroughAService(t *testing.T, db string) {
 	defer st.Close()
 	eng, err := openEngine(t.Context(), engine.Config{Store: st})
 	must(t, err)
-	portal := &auth.Service{Name: "portal", Procedures: []string{"certified-copy"}, ForOfficers: true}
-	_, err = eng.As(engine.Identity{District: "phuong-hoan-kiem", Officer: "em", Service: portal}).OpenCase(t.Context(), engine.Opening{
+	portal := &auth.Service{Name: "portal", Procedures: []string{"certified-copy"}, ForOfficers: true, ForHeads: true}
+	_, err = eng.As(engine.Identity{District: "phuong-hoan-kiem", Officer: "diep", Service: portal}).OpenCase(t.Context(), engine.Opening{
 		Procedure: "certified-copy",
 		Command: engine.Command{
 			Input: map[string]any{"requester": "B", "copies": "1", "original": engine.OnPaper, "copy": engine.OnPaper},

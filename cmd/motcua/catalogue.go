@@ -56,7 +56,7 @@ func (a *app) openCatalogue(ctx context.Context) (*session, error) {
 func catalogueCoverageCmd(app *app) *cobra.Command {
 	return &cobra.Command{
 		Use:   "coverage",
-		Short: app.Say("Show each district's versions, on-time rates and scheduled changes"),
+		Short: app.Say("Say whether all wards are identical, or list the exceptions"),
 		Args:  cobra.NoArgs,
 		RunE: app.query(new(""), func(ctx context.Context, s *session, _ []string) error {
 			doc, err := admin.For(s.Client).Coverage(ctx)
@@ -64,7 +64,7 @@ func catalogueCoverageCmd(app *app) *cobra.Command {
 				return err
 			}
 
-			if len(doc.Districts) == 0 {
+			if len(doc.Titles) == 0 {
 				defer s.advise("Load one with motcua district load.")
 			}
 			return app.Print(doc)

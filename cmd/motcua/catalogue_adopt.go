@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -29,8 +30,8 @@ func catalogueAdoptCmd(app *app) *cobra.Command {
 		Use:   "adopt [NAME@VERSION|FILE...|FOLDER]",
 		Short: app.Say("Put a decision, a procedure or a calendar in force"),
 		Long: app.Say(`Put a version of a procedure in force for new cases. Open cases keep their version. The change applies
-to every district that runs the procedure, or to all districts if none runs it yet. If any district is
-not ready, nothing is recorded. If the command is interrupted, run it again.
+to each standard that you administer, and so to all wards of a province. For a pilot, name some wards
+with --district. A ward that cannot be reached catches up by itself.
 
 A FILE is a calendar, or a procedure that the command publishes first. The procedures of a folder or
 of a decision are adopted together. A new provincial procedure is adopted only by the districts that
@@ -47,7 +48,6 @@ of a decision are adopted together. A new provincial procedure is adopted only b
 	flags.Add(&adopt.Districts, "--district DISTRICT", "Change only this district (repeatable)")
 	flags.Add(&adopt.Decision, "--decision NUMBER", "Adopt all published procedures of this decision")
 	flags.Add(&adopt.IsVariant, "--variant", "Allow a second procedure with the same code and level")
-	flags.Add(&adopt.Cancel, "--cancel", "Cancel the scheduled change")
 	flags.Add(&adopt.Withdraw, "--withdraw", "Withdraw the version and return to the previous one; without a version, withdraw the whole procedure")
 	flags.Add(&adopt.DryRun, "--dry-run", "Check the change without recording it")
 	flags.Add(&adopt.at, "--at TIME", "Record the change at this time (virtual clock only)")
@@ -65,7 +65,7 @@ func (adopt *catalogueAdopt) run(ctx context.Context, s *session, args []string)
 	bar.Done()
 	s.warn(doc.Warnings)
 
-	// A script also gets the details of a failure, such as the districts that are not ready. Districts is nil if Adopt
+	// A script also gets the details of a failure, such as the roles that are unbound. Districts is nil if Adopt
 	// failed before it had any, for example on an unknown version.
 	hasDetailsForScript := s.app.JSON && doc.Districts != nil
 	if adoptErr == nil || hasDetailsForScript {
@@ -74,8 +74,7 @@ func (adopt *catalogueAdopt) run(ctx context.Context, s *session, args []string)
 		}
 	}
 
-	// Print the error here. It may name the districts that are left, and after Ctrl-C cli.Interruptible would
-	// replace it.
+	// Print the error here. The advice must follow it.
 	if adoptErr != nil {
 		adoptErr = &cli.ExitError{Status: s.app.PrintError(adoptErr)}
 	}
@@ -125,6 +124,8 @@ func (adopt *catalogueAdopt) readFiles(args []string) error {
 		return err
 	}
 
+	// The engine asks the lookups of all files, and each may read a whole folder. So only one file of a folder has one.
+	hasLookup := map[string]bool{}
 	for _, path := range paths {
 		text, err := cli.ReadFile(path)
 		if err != nil {
@@ -135,7 +136,13 @@ func (adopt *catalogueAdopt) readFiles(args []string) error {
 			adopt.Calendar, err = source.Calendar(path, text)
 			return err
 		}
-		adopt.Files = append(adopt.Files, procedureFile(path, text))
+
+		file := engine.File{Name: path, Text: text}
+		if folder := filepath.Dir(path); !hasLookup[folder] {
+			file = procedureFile(path, text)
+			hasLookup[folder] = true
+		}
+		adopt.Files = append(adopt.Files, file)
 	}
 	return nil
 }
@@ -168,9 +175,9 @@ func (adopt *catalogueAdopt) readName(ctx context.Context, s *session, arg strin
 		adopt.Version, err = parseVersion(version)
 		return err
 	}
-	// Without a version, --cancel and --withdraw apply to every version of the procedure. An adoption gets no default
+	// Without a version, --withdraw applies to every version of the procedure. An adoption gets no default
 	// here, so that a bare name does not put in force a version that the user did not mean.
-	if !adopt.Cancel && !adopt.Withdraw {
+	if !adopt.Withdraw {
 		return cli.BadInput("name the version, as in %s@2; see motcua catalogue list", name)
 	}
 	return nil
@@ -178,25 +185,19 @@ func (adopt *catalogueAdopt) readName(ctx context.Context, s *session, arg strin
 
 // advise names the commands for what is left to do.
 func (adopt *catalogueAdopt) advise(s *session, doc *admin.Rollout) {
-	isRefused := func(d admin.RolloutDistrict) bool { return d.Status == admin.RolloutRefused }
-	if slices.ContainsFunc(doc.Districts, isRefused) {
-		s.advise("Fix the files of these districts and load them with motcua district load, or name the districts that are ready with --district.")
+	if slices.ContainsFunc(doc.Unbound, func(role admin.UnboundRole) bool { return !role.IsOffice }) {
+		s.advise("Bind the roles in the district's file, or under wards in a province's, and load it with motcua district load.")
 	}
-
-	// Such a district would have two procedures with the same code and level, which only --variant allows.
-	if slices.ContainsFunc(doc.Districts, func(d admin.RolloutDistrict) bool { return d.IsDuplicate }) {
+	if doc.IsDuplicate && !adopt.IsVariant {
 		s.advise("If they are variants of one procedure, add --variant.")
 	}
 
 	// A district that goes back to an earlier version has probably found a fault, and its open cases stay on the faulty
-	// one. To is 0 if no version remains to migrate them to. The command is printed only for the first such district
-	// with open cases, so that it is not repeated for each district of a province.
-	for _, district := range doc.Districts {
-		wentBack := 0 < district.To && district.To < district.From
-		if wentBack && district.OpenCases > 0 {
-			command := fmt.Sprintf("motcua case migrate %s --from %d --to %d", doc.Procedure, district.From, district.To)
+	// one.
+	for _, left := range doc.Left {
+		if left.To < left.From {
+			command := fmt.Sprintf("motcua case migrate %s --from %d --to %d", left.Procedure, left.From, left.To)
 			s.advise("To move them off a faulty version: %s", command)
-			break
 		}
 	}
 }

@@ -79,10 +79,11 @@ states:
   check:
     owner: desk
     duty: Kiểm tra | Check
+    national_status: 4
     within: 3 minutes
     warn_at: [1%]
     moves: {give: {title: Trả | Give, issues: result, to: done}}
-  done: {title: Xong | Done, outcome: done}
+  done: {title: Xong | Done, outcome: done, national_status: 10}
 `
 
 // alwaysOpen is a calendar on which that timer fires whenever the test runs.
@@ -107,35 +108,62 @@ roles: {desk: [desk]}
 procedures: {permit: {version: 1}}
 `
 
-// country is six wards on Citus, and a clerk's token for each.
+// country is six wards on PostgreSQL or Citus, and a clerk's token for each.
 type country struct {
-	*pgtest.Citus
-	t      *testing.T
-	db     *sql.DB // the coordinator, as the superuser
-	wards  []string
-	tokens map[string]string
+	*pgtest.Citus // nil on plain PostgreSQL
+	t             *testing.T
+	db            *sql.DB // the coordinator, as the superuser
+	wards         []string
+	tokens        map[string]string
 }
 
+// newCountry has independent wards on Citus.
 func newCountry(t *testing.T) *country {
-	c := &country{Citus: pgtest.OwnCitus(t), t: t, tokens: map[string]string{}}
+	c := emptyCitusCountry(t)
+	c.loadWards(hurriedWard)
+	return c
+}
+
+func emptyCitusCountry(t *testing.T) *country {
+	cluster := pgtest.OwnCitus(t)
+	succeed(t, "migrate", "--db", cluster.Address("motcua"))
+	c := emptyCountry(t, cluster.Address("motcua_node"), cluster.Address("postgres"))
+	c.Citus = cluster
+	return c
+}
+
+// emptyCountry takes the addresses of one database for a node and for the superuser.
+func emptyCountry(t *testing.T, node, superuser string) *country {
 	t.Chdir(t.TempDir())
-	succeed(t, "migrate", "--db", c.Address("motcua"))
-	node := c.Address("motcua_node")
 	t.Setenv("MOTCUA_DB", node)
 	t.Setenv("MOTCUA_ATTACHMENTS", t.TempDir())
 	must(t, os.WriteFile("permit.yaml", []byte(hurried), 0o600))
 	must(t, os.WriteFile("always.yaml", []byte(alwaysOpen), 0o600))
-	for i := range 6 {
-		ward := fmt.Sprint("ward-", i)
-		must(t, os.WriteFile(ward+".yaml", fmt.Appendf(nil, hurriedWard, ward), 0o600))
-		succeed(t, "district", "load", ward+".yaml", "--db", node)
-		c.wards, c.tokens[ward] = append(c.wards, ward), strings.TrimSpace(succeed(t, "token", "new", "--as", "an", "--district", ward, "--db", node))
-	}
-	var err error
-	c.db, err = sql.Open("postgres", c.Address("postgres"))
+
+	db, err := sql.Open("postgres", superuser)
 	must(t, err)
-	t.Cleanup(func() { _ = c.db.Close() })
-	return c
+	t.Cleanup(func() { _ = db.Close() })
+	return &country{t: t, db: db, tokens: map[string]string{}}
+}
+
+// run runs the program on the country's database, and returns its output.
+func (c *country) run(args ...string) string {
+	c.t.Helper()
+	return strings.TrimSpace(succeed(c.t, append(args, "--db", os.Getenv("MOTCUA_DB"))...))
+}
+
+// load creates a district from the format of its file, and a token for its officer An.
+func (c *country) load(district, format string) {
+	must(c.t, os.WriteFile(district+".yaml", fmt.Appendf(nil, format, district), 0o600))
+	c.run("district", "load", district+".yaml")
+	c.tokens[district] = c.run("token", "new", "--as", "an", "--district", district)
+}
+
+func (c *country) loadWards(format string) {
+	for i := range 6 {
+		c.wards = append(c.wards, fmt.Sprint("ward-", i))
+		c.load(c.wards[i], format)
+	}
 }
 
 // column returns the first column of a query's rows.
@@ -254,7 +282,7 @@ func TestCitusAnswersAClerkFromOneShard(t *testing.T) {
 	}
 }
 
-// traffic is clerks who open and finish cases in every ward, and repeat a request until it is answered.
+// traffic is clerks who open and finish cases in some wards, and repeat a request until it is answered.
 type traffic struct {
 	*country
 	stop     atomic.Bool
@@ -266,12 +294,12 @@ type traffic struct {
 	longest time.Duration                // of a request, with its repetitions
 }
 
-func (c *country) startTraffic(urls ...string) *traffic {
+func (c *country) startTraffic(wards []string, urls ...string) *traffic {
 	l := &traffic{country: c, numbers: map[string]map[string]string{}}
-	for _, ward := range c.wards {
+	for _, ward := range wards {
 		l.numbers[ward] = map[string]string{}
 	}
-	for _, ward := range c.wards {
+	for _, ward := range wards {
 		for _, url := range urls {
 			l.clerks.Go(func() { l.run(c.clerk(url, ward)) })
 		}
@@ -309,7 +337,7 @@ func (l *traffic) run(k clerk) {
 	}
 }
 
-// await waits until every ward has finished three more cases.
+// await waits until each of its wards has finished three more cases.
 func (l *traffic) await() {
 	l.t.Helper()
 	done := func(ward string) int {
@@ -317,7 +345,7 @@ func (l *traffic) await() {
 		defer l.mu.Unlock()
 		return len(l.numbers[ward])
 	}
-	for _, ward := range l.wards {
+	for ward := range l.numbers {
 		before := done(ward)
 		eventually(l.t, ward+" finishes cases", func() bool { return done(ward) >= before+3 })
 	}
@@ -344,7 +372,7 @@ func (l *traffic) finish(more int) {
 		having count(distinct number) <> count(number) or max(number) <> count(number)`); len(wrong) > 0 {
 		l.t.Errorf("numbers repeat or skip in %v", wrong)
 	}
-	if a := auditOf(l.t, l.Address("motcua_node")); a.Cases != cases+more {
+	if a := auditOf(l.t, os.Getenv("MOTCUA_DB")); a.Cases != cases+more {
 		l.t.Errorf("%d cases were acknowledged, and the database has %d", cases+more, a.Cases)
 	}
 	l.t.Logf("%d writes acknowledged, %d requests repeated, longest wait %v", 2*cases, l.repeated.Load(), l.longest.Round(time.Millisecond))
@@ -362,7 +390,7 @@ func eventually(t *testing.T, what string, holds func() bool) {
 // Every shard leaves a worker, and then some come back.
 func TestCitusRebalancesUnderLoad(t *testing.T) {
 	c := newCountry(t)
-	l := c.startTraffic(startServer(t)["url"], startServer(t)["url"])
+	l := c.startTraffic(c.wards, startServer(t)["url"], startServer(t)["url"])
 	l.await()
 	host, port, _ := strings.Cut(c.Workers[0].Host(), ":")
 	before := c.wardsOn(c.Workers[0])
@@ -387,7 +415,7 @@ func TestCitusOutlivesAWorker(t *testing.T) {
 func outliveWorker(t *testing.T, fail, revive func(*pgtest.Cluster) error) {
 	c := newCountry(t)
 	servers := []map[string]string{startServer(t), startServer(t)}
-	l := c.startTraffic(servers[0]["url"], servers[1]["url"])
+	l := c.startTraffic(c.wards, servers[0]["url"], servers[1]["url"])
 	l.await()
 	lost, others := c.wardsOn(c.Workers[0]), c.wardsOn(c.Workers[1])
 	if len(lost) == 0 || len(others) == 0 {

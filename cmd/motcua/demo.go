@@ -14,6 +14,7 @@ import (
 	"github.com/motcua/motcua/cmd/internal/city"
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/procedures"
@@ -141,6 +142,9 @@ func (d *demo) summarise(
 		doc.DB = new(cli.Redact(d.DB))
 	}
 
+	if doc.Coverage, err = admin.For(operator).Coverage(ctx); err != nil {
+		return render.Demo{}, err
+	}
 	if doc.Story, err = city.ChooseStory(ctx, operator); err != nil {
 		return render.Demo{}, err
 	}
@@ -178,6 +182,7 @@ func (d *demo) printNextSteps(story *render.Story) {
 		label := d.Say("A citizen sent from ward to ward")
 		fmt.Fprintf(d.Err, "  motcua case show %s%s  # %s\n", story.Transferred.Number, dbFlag, label)
 	}
+	fmt.Fprintf(d.Err, "  motcua catalogue coverage%s\n", dbFlag)
 	fmt.Fprintf(d.Err, "  motcua audit replay%s\n", dbFlag)
 }
 

@@ -92,7 +92,7 @@ func TestDemoBeginsWithACaseThatWasPassedRound(t *testing.T) {
 // The next steps go to standard error, so that the summary does not depend on where the city is kept.
 func TestDemoSpeaksEnglishAndSaysWhatToTypeNext(t *testing.T) {
 	status, out, errs := run("", append(small, "--lang", "en")...)
-	for _, want := range []string{"A sample city: 2 districts", "Who holds it now:", "Overdue now", "Step late"} {
+	for _, want := range []string{"A sample city: 2 districts", "2 exceptions;", "Who holds it now:", "Overdue now", "Step late"} {
 		if status != 0 || !strings.Contains(out, want) {
 			t.Errorf("exit %d; nothing says %q", status, want)
 		}
@@ -113,6 +113,15 @@ func TestDemoCity(t *testing.T) {
 	var doc render.Demo
 	must(t, json.Unmarshal([]byte(runDemo(t, "--json", "--seed", "1", "--weeks", "3", "--db", db)), &doc))
 	t.Run("database is sound", func(t *testing.T) { testDatabaseIsSound(t, db, &doc) })
+	t.Run("only the storm and the pilot are exceptions", func(t *testing.T) {
+		const want = `2 exceptions; 1 of 3 wards follow the standard exactly.
+  02/12/2026: “Storm no. 12”: Dong Anh commune
+  Division of a parcel of land, version 1: Xuan Huong ward
+`
+		if _, out, errs := run("", "catalogue", "coverage", "--lang", "en", "--db", db); out != want {
+			t.Errorf("the coverage is:\n%s%s", out, errs)
+		}
+	})
 	t.Run("report", func(t *testing.T) { testReport(t, db) })
 	t.Run("export round trip", func(t *testing.T) { testExportRoundTrip(t, db) })
 	t.Run("export keys are defined", func(t *testing.T) { testExportKeysAreDefined(t, db) })
@@ -180,7 +189,7 @@ func TestDemoMakesAsManyDistrictsAsAsked(t *testing.T) {
 			t.Errorf("%s is called otherwise inside", f.Name)
 		}
 	}
-	const want = "phuong-hoan-kiem.yaml phuong-xuan-huong.yaml xa-dong-anh.yaml phuong-hoan-kiem-2.yaml phuong-xuan-huong-2.yaml thanh-pho.yaml " +
+	const want = "thanh-pho.yaml phuong-hoan-kiem.yaml phuong-xuan-huong.yaml xa-dong-anh.yaml phuong-hoan-kiem-2.yaml phuong-xuan-huong-2.yaml " +
 		"xa-song-xanh.yaml xa-doi-che.yaml xa-ben-do.yaml xa-dong-lua.yaml xa-nui-may.yaml van-phong-dat-dai.yaml"
 	if got := strings.Join(names, " "); got != want {
 		t.Errorf("districts: %s", got)

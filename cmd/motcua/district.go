@@ -14,7 +14,7 @@ import (
 func districtCmd(app *app) *cobra.Command {
 	return cli.Group("district", app.Say("Load and inspect districts: units, officers, roles and calendars"),
 		districtLoadCmd(app), districtExportCmd(app), districtShowCmd(app), districtHistoryCmd(app),
-		districtCancelCmd(app), districtEraseCmd(app), districtNewCmd(app))
+		districtCloseCmd(app), districtJoinCmd(app), districtCancelCmd(app), districtEraseCmd(app), districtNewCmd(app))
 }
 
 func districtShowCmd(app *app) *cobra.Command {

@@ -24,20 +24,23 @@ import (
 // districtLoad is `motcua district load`.
 type districtLoad struct {
 	admin.LoadOptions
-	at, on                string
-	districts, procedures []engine.File
+	at, on, province              string
+	districts, procedures, sheets []engine.File
 }
 
 func districtLoadCmd(app *app) *cobra.Command {
 	load := &districtLoad{}
 	cmd := &cobra.Command{
 		Use:   "load FILE|FOLDER|NAME...",
-		Short: app.Say("Load district files, or a sample (") + strings.Join(procedures.Districts(), ", ") + ")",
+		Short: app.Say("Load district files, a province's workbook, or a sample (") + strings.Join(procedures.Districts(), ", ") + ")",
 		Example: `  motcua district load phuong-hoan-kiem
   motcua district load ward.yaml --on 2027-07-01`,
 		Args: cobra.MinimumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := load.readFiles(withFoldersExpanded(args)); err != nil {
+				return err
+			}
+			if err := load.checkSheets(); err != nil {
 				return err
 			}
 			if load.DryRun && load.at != "" {
@@ -50,6 +53,7 @@ func districtLoadCmd(app *app) *cobra.Command {
 	flags := app.Flags(cmd)
 	flags.Add(&load.By, "--as OFFICER", "Record this officer as the author (default: the command line)")
 	flags.Add(&load.on, "--on DATE", "Schedule the file to take effect on this date, such as 2026-07-01")
+	flags.Add(&load.province, "--province ID", "Load the workbook into this province, if there are several")
 	flags.Add(&load.DryRun, "--dry-run", "Show what the file would change and which open cases it affects, without recording it")
 	flags.Add(&load.at, "--at TIME", "Record the change at this time (virtual clock only)")
 	return cmd
@@ -94,6 +98,10 @@ func (l *districtLoad) readFiles(args []string) error {
 		}
 
 		file := engine.File{Name: arg, Text: text, Beside: lookups[arg]}
+		if isSpreadsheet(arg) {
+			l.sheets = append(l.sheets, file)
+			continue
+		}
 		if source.DeclaresProcedure(text) {
 			l.procedures = append(l.procedures, file)
 			continue
@@ -151,12 +159,14 @@ type districtSource struct {
 }
 
 // inLoadOrder returns the files of districts, which are given by id, in the order in which they are loaded. A district
-// follows those that it continues, because it builds on their registers. Where that allows, it also follows those
-// whose units it binds, so that its bindings are checked. The ids decide the rest.
+// follows its province and those that it continues, because it builds on their registers. Where that allows, it also
+// follows those whose units it binds, so that its bindings are checked. The ids decide the rest.
 func inLoadOrder(districts map[string]districtSource) (files []engine.File) {
 	ids := slices.Sorted(maps.Keys(districts))
 	ids = neededFirst(ids, func(id string) []string { return boundDistricts(districts[id].parsed) })
-	ids = neededFirst(ids, func(id string) []string { return districts[id].parsed.Continues })
+	ids = neededFirst(ids, func(id string) []string {
+		return append([]string{districts[id].parsed.Province}, districts[id].parsed.Continues...)
+	})
 
 	for _, id := range ids {
 		files = append(files, districts[id].file)
@@ -234,6 +244,10 @@ func (l *districtLoad) run(ctx context.Context, sess *session) (err error) {
 	}
 	if err := sess.advanceTo(ctx, l.at, l.districts...); err != nil {
 		return err
+	}
+
+	if len(l.sheets) > 0 {
+		return l.loadSheets(ctx, sess)
 	}
 
 	// A dry run must write nothing, so it does not publish the procedures. It finds them through File.Beside, which

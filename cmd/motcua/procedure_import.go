@@ -11,7 +11,6 @@ import (
 
 	"github.com/motcua/motcua/adapters/annex"
 	"github.com/motcua/motcua/cmd/internal/cli"
-	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 )
@@ -31,7 +30,7 @@ func procedureImportCmd(app *app) *cobra.Command {
 	importer := &procedureImport{app: app}
 	cmd := &cobra.Command{
 		Use:   "import FILE",
-		Short: app.Say("Convert the annex of a decision into procedure files"),
+		Short: app.Say("Convert the annex of a decision, or a catalogue sheet, into procedure files"),
 		Long: app.Say(`Convert the annex of a decision (.docx, .xlsx, .csv or text) into procedure files, one for each table.
 
 The command also writes a worksheet, which has the cells of the annex and says what each row and column is.
@@ -39,7 +38,8 @@ A procedure about which there is a question is withheld, and the exit status is 
 in the worksheet, and import that instead of the annex.
 
 If there is a database, a table with the same code and level as a published procedure becomes that
-procedure's next version, and the answers that were given for it are reused.`),
+procedure's next version, and the answers that were given for it are reused.`) + "\n\n" +
+			app.Say("A catalogue sheet has one row for each procedure, which gives its sector, fee and documents."),
 		//i18n:keep sample
 		Example: `  motcua procedure import phu-luc.docx --out imported --decision "15/QĐ-UBND ngày 05/01/2027" --from 2027-02-01
   motcua procedure import imported/worksheet.xlsx --out answered --decision "15/QĐ-UBND ngày 05/01/2027" --from 2027-02-01`,
@@ -103,7 +103,7 @@ func (p *procedureImport) run(cmd *cobra.Command, args []string) (err error) {
 		return cli.ErrBadInput
 	}
 	// This advice is for a person. A program finds the empty decision in the JSON.
-	if report.Decision == "" && !p.JSON {
+	if report.Decision == "" && report.Worksheet != nil && !p.JSON {
 		fmt.Fprintln(p.Err, p.Say("The annex does not name its decision; give it with --decision."))
 	}
 	if report.Withheld() > 0 {
@@ -124,9 +124,9 @@ func (a *app) annexCatalogue(ctx context.Context) (annex.Catalogue, error) {
 	}
 	defer s.close()
 
-	coverage, err := admin.For(s.Client).Coverage(ctx)
+	listed, err := s.Procedures(ctx)
 	if err != nil {
 		return annex.Catalogue{}, err
 	}
-	return annex.LoadCatalogue(ctx, coverage, s.Procedure)
+	return annex.LoadCatalogue(ctx, listed, s.Procedure)
 }

@@ -24,7 +24,7 @@ is printed beside the median of everybody who had a role in their unit.
 
 The report also counts what the officer holds now, and their excess as the overview has it. With --json it
 has the figures of 13 weeks.`),
-		Example: "  motcua report officer --as dung --period 2026-12",
+		Example: "  motcua report officer --as minh --period 2026-12",
 		Args:    cobra.NoArgs,
 		RunE: app.query(&at, func(ctx context.Context, s *session, _ []string) error {
 			if err := s.within(ctx, &district); err != nil {

@@ -53,7 +53,7 @@ procedures: [letter]
 `
 }
 
-// testProvince has the wards a, b and c on version 1 of the letter. Versions 2 and 3 are published.
+// testProvince has the independent wards a, b and c on version 1 of the letter. Versions 2 and 3 are published.
 type testProvince struct{ *City }
 
 func newProvince(t testing.TB, s store.Store) testProvince {
@@ -89,24 +89,20 @@ func (p testProvince) adopt(a admin.Adoption) admin.Rollout {
 	return doc
 }
 
-func (p testProvince) coverage() admin.Coverage {
-	p.T.Helper()
-	doc, err := admin.For(p.Client).Coverage(p.T.Context())
-	Must(p.T, err)
-	return doc
-}
-
 // expect checks the versions of the letter in the wards, such as "a1 b2".
 func (p testProvince) expect(want string) {
 	p.T.Helper()
+	catalogue, err := p.Procedures(p.T.Context())
+	Must(p.T, err)
 	var got []string
-	for _, x := range p.coverage().Procedures {
-		for _, d := range x.Districts {
-			if x.Procedure == "letter" {
-				got = append(got, fmt.Sprint(d.District, d.Version))
+	for _, version := range catalogue.Procedures {
+		for _, district := range version.Districts {
+			if version.Procedure == "letter" {
+				got = append(got, fmt.Sprint(district, version.Version))
 			}
 		}
 	}
+	slices.Sort(got)
 	if strings.Join(got, " ") != want {
 		p.T.Fatalf("in force: %v, want %s", got, want)
 	}
@@ -154,36 +150,11 @@ func TestAdoptLeavesOpenCasesAndOutlastsFiles(t *testing.T) {
 		}
 		wantText(t, strings.Join(l.Warnings, ""), warning)
 	}
-	p.Load(commune("d")) // a new ward gets what the others run, not the highest
-	p.expect("a2 b2 c2 d2")
-	Must(t, p.RunOnce(t.Context()))
-	wantText(t, render.Text(p.coverage(), i18n.EN), "Open cases: Letter: 1 under version 1, 2 under version 2")
+	p.expect("a2 b2 c2")
 	p.CheckAudit()
 }
 
-func TestAdoptWritesNothingIfOneWardRefuses(t *testing.T) {
-	p := virtualProvince(t)
-	next := letterFile(4, "chair")
-	next.Text = []byte(edited(string(next.Text), "work: {owner: desk", "work: {owner: expert", "roles: {", "roles: {expert: Chuyên viên | Expert, "))
-	p.publish(next)
-	ready := func(name string) string {
-		return edited(commune(name), "chi: [boss]", "chi: [boss, chair, expert]", "roles: {", "roles: {chair: desk, expert: desk, ")
-	}
-	p.Load(ready("a"))
-	p.Load(edited(ready("b"), ", chair, expert]", ", chair]", "[letter]", "{letter: {within: {work: 8 working days}}}"))
-	doc, err := admin.For(p.Client).Adopt(t.Context(), admin.Adoption{Procedure: "letter", Version: 4})
-	if !errors.Is(err, engine.ErrInvalid) || len(doc.Districts[2].Unfilled) != 2 {
-		t.Fatalf("Adopt = %+v, %v; want ErrInvalid and 2 unfilled roles in the third ward", doc, err)
-	}
-	wantText(t, err.Error(), "«b»: give to an officer: Expert («expert»); allowance of «work» is looser",
-		"«c»: bind to a unit where someone has the role: Signatory («chair»), Expert («expert»)")
-	p.expect("a1 b1 c1")
-
-	_, err = p.TryLoad(edited(commune("d"), "[letter]", "{letter: {version: 4}}", "an: [desk]", "an: [boss]"), admin.LoadOptions{})
-	wantText(t, fmt.Sprint(err), "role «expert» of the procedure is not bound", "role «chair» of the procedure is not bound", "has role «desk»")
-}
-
-// Whichever write fails, the wards that are named are exactly those left, and repeating finishes them.
+// Whichever write fails, repeating the call finishes the remaining standards.
 func TestAdoptThatIsBrokenOffIsFinishedByRepeating(t *testing.T) {
 	for call := 1; call <= 3; call++ {
 		faulty := storetest.NewFaulty(memory.New(memory.Config{Virtual: true}))
@@ -195,10 +166,9 @@ func TestAdoptThatIsBrokenOffIsFinishedByRepeating(t *testing.T) {
 		if !errors.Is(err, engine.ErrUnavailable) {
 			t.Fatal(err)
 		}
-		wantText(t, err.Error(), "done in 2 of 3 districts; left: "+"abc"[call-1:call]+";")
 		Must(t, ErrOf(admin.For(p.Client).Adopt(t.Context(), a)))
-		if common := p.coverage().Common; len(common) != 2 {
-			t.Errorf("call %d: in all wards: %v", call, common)
+		if got := p.runs("a") + p.runs("b") + p.runs("c"); got != "note1note1note1" {
+			t.Errorf("call %d: in force: %s", call, got)
 		}
 		p.CheckAudit()
 	}
@@ -241,11 +211,11 @@ func TestADecisionIsAdoptedAndTakenBackAsOne(t *testing.T) {
 
 	p.publish(files...)
 	Must(t, ErrOf(adopt(admin.Adoption{Decision: "1/qd", On: dayAfter(2)}, ",")))
-	Must(t, ErrOf(adopt(admin.Adoption{Decision: "1/QĐ", Cancel: true}, ",")))
+	Must(t, ErrOf(adopt(admin.Adoption{Decision: "1/QĐ", Withdraw: true}, ",")))
 	p.skipTo(3)
 	faulty.Inject(storetest.Fault{Op: "Append", Call: 2})
 	_, err = adopt(admin.Adoption{Decision: first}, "x1 yy1,")
-	wantText(t, fmt.Sprint(err), "done in 2 of 3 districts; left: b;")
+	wantText(t, fmt.Sprint(err), "recorded in 1 of 3 standards")
 	doc, _ := adopt(admin.Adoption{Decision: first}, "x1 yy1,x1 yy1")
 	wantText(t, render.Text(doc, i18n.EN), "concerns no district: z")
 
@@ -268,69 +238,38 @@ func TestADecisionIsAdoptedAndTakenBackAsOne(t *testing.T) {
 // Decision N issues version N of x. The first also has a procedure of the province, which no district runs.
 func TestDecisionsOnOneProcedure(t *testing.T) {
 	type step struct {
-		do         string // adopt, cancel or withdraw a decision, or wait
-		n, day     int
-		runs, says string
+		do     string // adopt or withdraw a decision, or wait
+		n, day int
+		runs   string
 	}
 	for name, steps := range map[string][]step{
 		"a schedule is displaced, and returns": {
-			{"adopt", 2, 5, "x1", ""},
-			{"adopt", 3, 0, "x3", "version 2 of «x» (decision 2/QĐ), scheduled for 07/03/2026, will be skipped"},
-			{"withdraw", 3, 0, "x1", "version 2 of «x» (decision 2/QĐ) is scheduled again, for 07/03/2026"},
-			{"wait", 0, 6, "x2", ""},
+			{"adopt", 2, 5, "x1"}, {"adopt", 3, 0, "x3"}, {"withdraw", 3, 0, "x1"}, {"wait", 0, 6, "x2"},
 		},
-		"a displaced schedule is cancelled": {
-			{"adopt", 2, 5, "x1", ""}, {"adopt", 3, 0, "x3", ""}, {"cancel", 2, 0, "x3", "no longer scheduled"},
-			{"withdraw", 3, 0, "x1", "a, b, c: «x» returns to version 1 (decision 1/QĐ)"}, {"wait", 0, 6, "x1", ""},
+		"the earlier of two schedules is withdrawn": {
+			{"adopt", 2, 3, "x1"}, {"adopt", 3, 5, "x1"}, {"withdraw", 2, 0, "x1"}, {"wait", 0, 4, "x1"}, {"wait", 0, 6, "x3"},
 		},
-		"the earlier of two schedules is cancelled": {
-			{"adopt", 2, 3, "x1", ""}, {"adopt", 3, 5, "x1", "(decision 2/QĐ) stays scheduled"}, {"cancel", 2, 0, "x1", ""},
-			{"wait", 0, 4, "x1", ""}, {"wait", 0, 6, "x3", ""},
-		},
-		"a scheduled amendment outlasts a withdrawal": {
-			{"adopt", 2, 5, "x1", ""}, {"withdraw", 1, 0, "", "(decision 2/QĐ) stays scheduled"}, {"wait", 0, 6, "x2", ""},
-		},
-		"an amendment outlasts a scheduled withdrawal": {
-			{"adopt", 2, 3, "x1", ""}, {"withdraw", 1, 5, "x1", ""}, {"wait", 0, 6, "x2", ""},
-		},
-		"no return to a version that only waits": {
-			{"adopt", 2, 5, "x1", ""}, {"withdraw", 1, 0, "", ""}, {"adopt in a", 3, 0, "x3", ""}, {"withdraw", 3, 0, "", ""}, {"wait", 0, 6, "x2", ""},
-		},
-		"a scheduled start is taken over": {
-			{"adopt", 2, 5, "x1", ""}, {"withdraw", 1, 0, "", ""}, {"adopt", 3, 0, "", "(decision 2/QĐ), scheduled for 07/03/2026, will be skipped"}, {"wait", 0, 6, "x3", ""},
-		},
-		"no return to a withdrawn decision": {
-			{"adopt", 2, 0, "x2", ""}, {"withdraw", 1, 0, "x2", "no district returns to it"}, {"withdraw", 2, 0, "", "take no new cases"},
-		},
-		"no scheduled return to it either": {
-			{"adopt", 2, 0, "x2", ""}, {"withdraw", 2, 5, "x2", ""}, {"withdraw", 1, 0, "x2", ""}, {"wait", 0, 6, "", ""},
-		},
-		"only the wards that ran it are counted": {{"withdraw", 1, 0, "", "withdrawn from now: a, b, c\n  a, b, c: "}},
+		"a scheduled amendment outlasts a withdrawal":  {{"adopt", 2, 5, "x1"}, {"withdraw", 1, 0, ""}, {"wait", 0, 6, "x2"}},
+		"an amendment outlasts a scheduled withdrawal": {{"adopt", 2, 3, "x1"}, {"withdraw", 1, 5, "x1"}, {"wait", 0, 6, "x2"}},
+		"a scheduled withdrawal is called off":         {{"withdraw", 1, 5, "x1"}, {"adopt", 1, 0, "x1"}, {"wait", 0, 6, "x1"}},
+		"a lower version changes nothing":              {{"adopt", 3, 0, "x3"}, {"adopt", 2, 0, "x3"}, {"withdraw", 3, 0, "x2"}},
+		"no return to a withdrawn decision":            {{"adopt", 2, 0, "x2"}, {"withdraw", 1, 0, "x2"}, {"withdraw", 2, 0, ""}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			p := virtualProvince(t)
 			p.publish(decided("x", 1, "1/QĐ"), decided("z", 1, "1/QĐ", "legal:", "level: province\nlegal:"), decided("x", 2, "2/QĐ"), decided("x", 3, "3/QĐ"))
-			for _, s := range append([]step{{"adopt", 1, 0, "x1", ""}}, steps...) {
-				a := admin.Adoption{Decision: fmt.Sprint(s.n, "/QĐ"), Cancel: s.do == "cancel", Withdraw: s.do == "withdraw"}
-				if s.day > 0 {
-					a.On = dayAfter(s.day)
-				}
-				if s.do == "adopt in a" {
-					a.Districts = []string{"a"}
-				}
+			for _, s := range append([]step{{"adopt", 1, 0, "x1"}}, steps...) {
 				if s.do == "wait" {
 					p.skipTo(s.day)
 				} else {
-					for _, a.DryRun = range []bool{true, false} {
-						doc, err := admin.For(p.Client).Adopt(t.Context(), a)
-						Must(t, err)
-						wantText(t, render.Text(doc, i18n.EN), s.says)
-					}
+					a := admin.Adoption{Decision: fmt.Sprint(s.n, "/QĐ"), Withdraw: s.do == "withdraw", On: dayAfter(s.day)}
+					Must(t, ErrOf(admin.For(p.Client).Adopt(t.Context(), a)))
 				}
 				if got := p.runs("a"); got != s.runs {
-					t.Fatalf("%+v: in force: %q", s, got)
+					t.Fatalf("after %+v, in force: %q", s, got)
 				}
 			}
+			p.CheckAudit()
 		})
 	}
 }
@@ -338,7 +277,7 @@ func TestDecisionsOnOneProcedure(t *testing.T) {
 func TestARefusedAdoptionPublishesNothing(t *testing.T) {
 	p := virtualProvince(t)
 	_, err := admin.For(p.Client).Adopt(t.Context(), admin.Adoption{Files: []engine.File{letterFile(4, "chair")}})
-	wantText(t, fmt.Sprint(err), "nothing was recorded", "publish the files first")
+	wantText(t, fmt.Sprint(err), "nothing was recorded")
 	Must(t, ErrOf(admin.For(p.Client).Adopt(t.Context(), admin.Adoption{Files: []engine.File{letterFile(4, "boss")}})))
 	p.expect("a4 b4 c4")
 }
@@ -373,30 +312,15 @@ func TestAdoptKeepsAProcedureAbleToOpenItsParts(t *testing.T) {
 	}
 	Must(t, adopt(decided("whole", 1, "2/QĐ")))
 	p.publish(part(1, "old"))
-	wantText(t, fmt.Sprint(adopt(whole(2, "old"))), "version 2 of «whole» opens «part»; adopt that procedure first")
+	wantText(t, fmt.Sprint(adopt(whole(2, "old"))), "version 2 of «whole» opens «part», which would not be in force")
 	Must(t, adopt(part(1, "old")))
 	Must(t, adopt(whole(2, "old")))
 	wantText(t, fmt.Sprint(adopt(part(2, "new"))), "version 2 of «whole» cannot open version 2 of «part»")
 	p.publish(part(2, "new"))
 	wantText(t, fmt.Sprint(adopt(whole(3, "new"))), "version 3 of «whole» cannot open version 1 of «part»")
 	Must(t, adopt(whole(3, "new"), part(2, "new")))
-}
-
-// A ward that has moved to another database lacks the scheduled versions until they are published there.
-func TestAScheduledDecisionWaitsAsOne(t *testing.T) {
-	p := virtualProvince(t)
-	x, y := decided("x", 1, "1/QĐ"), decided("yy", 1, "1/QĐ")
-	Must(t, ErrOf(admin.For(p.Client).Adopt(t.Context(), admin.Adoption{Files: []engine.File{x, y}, On: dayAfter(3)})))
-	moved := testProvince{p.MustBackUp(backup.Options{District: "a"})}
-	moved.Client = moved.Within("")
-	moved.publish(x)
-	if err := moved.Advance(t.Context(), Monday.AddDate(0, 0, 4)); !errors.Is(err, engine.ErrInvalid) || moved.runs("a") != "" {
-		t.Fatalf("in force: %q, %v", moved.runs("a"), err)
-	}
-	moved.publish(y)
-	if moved.Load(commune("a")); moved.runs("a") != "x1 yy1" {
-		t.Errorf("in force: %q", moved.runs("a"))
-	}
+	_, err := admin.For(p.Client).Adopt(t.Context(), admin.Adoption{Procedure: "part", Withdraw: true, On: dayAfter(3)})
+	wantText(t, fmt.Sprint(err), "would not be in force")
 }
 
 func TestAdoptOnADate(t *testing.T) {
@@ -404,10 +328,7 @@ func TestAdoptOnADate(t *testing.T) {
 	p.adopt(admin.Adoption{Version: 2, On: dayAfter(9)})
 	p.adopt(admin.Adoption{Version: 2, On: dayAfter(3)}) // in its place
 	p.adopt(admin.Adoption{Version: 3, On: dayAfter(5)})
-	p.adopt(admin.Adoption{Version: 3, Cancel: true})
-	if s := p.coverage().Scheduled; len(s) != 1 || s[0].On != dayAfter(3) || len(s[0].Districts) != 3 {
-		t.Fatalf("scheduled adoptions = %+v, want one on %v in 3 wards", s, dayAfter(3))
-	}
+	p.adopt(admin.Adoption{Version: 3, Withdraw: true})
 	p.Load(edited(commune("a"), "chi: [boss]", "chi: [boss], dao: [desk]"))
 	Must(t, ErrOf(p.TryLoad(edited(commune("b"), "chi:", "cam:"), admin.LoadOptions{On: dayAfter(4)})))
 	p.adopt(admin.Adoption{Version: 3, Districts: []string{"c"}})
@@ -419,9 +340,6 @@ func TestAdoptOnADate(t *testing.T) {
 		if d, err := p.Within(ward).District(t.Context()); err != nil || d.Units[0].Officers[officer] == nil {
 			t.Errorf("%s has lost %s: %v", ward, officer, err)
 		}
-	}
-	if s := p.coverage().Scheduled; len(s) != 0 {
-		t.Errorf("scheduled adoptions after their date = %+v, want none", s)
 	}
 	p.CheckAudit()
 }
@@ -443,14 +361,13 @@ func TestAdoptKeepsToTheDateOfTheVersion(t *testing.T) {
 	refuse := func(file string, o admin.LoadOptions) {
 		t.Helper()
 		_, err := p.TryLoad(file, o)
-		wantText(t, fmt.Sprint(err), "would hold up what is scheduled for 09/03/2026: version 4")
+		wantText(t, fmt.Sprint(err), "is adopted, and needs the role «chair»")
 	}
 	for _, o := range []admin.LoadOptions{{}, {DryRun: true}, {On: dayAfter(1)}} {
 		refuse(commune("a"), o)
 	}
-	refuse(edited(ready, "[letter]", "{letter: {within: {work: 8 working days}}}"), admin.LoadOptions{})
 	refuse(commune("m")+"continues: [a]\n", admin.LoadOptions{})
-	p.Load(edited(commune("a"), "[letter]", "[]"))
+	p.Load(edited(ready, "[letter]", "[]"))
 	refuse(commune("a"), admin.LoadOptions{})
 	p.Load(ready)
 	p.Load(edited(ready, "boss, chair", "boss"))
@@ -464,12 +381,10 @@ func TestAdoptWithdrawsABadVersion(t *testing.T) {
 	p.adopt(admin.Adoption{Version: 3, Districts: []string{"b"}, On: dayAfter(2)})
 	p.file("a")
 	wantText(t, render.Text(p.adopt(admin.Adoption{Version: 3, Withdraw: true}), i18n.EN),
-		"back to version 1 from now: a", "no longer scheduled: b", "Open cases that stay under version 3: 1")
+		"back to version 1 from now: a", "Open cases that stay under version 3: 1")
 	p.Load(edited(commune("a"), "[letter]", "{letter: {version: 3}}"))
 	p.skipTo(3)
 	p.expect("a1 b1 c1")
-	Must(t, p.RunOnce(t.Context())) // the coverage counts summaries
-	wantText(t, render.Text(p.coverage(), i18n.EN), "Withdrawn: Letter, version 3", "1 under version 3")
 
 	p.adopt(admin.Adoption{Withdraw: true, Districts: []string{"b"}})
 	wantText(t, strings.Join(p.Load(commune("b")).Warnings, ""), "«letter» was withdrawn")
@@ -486,31 +401,16 @@ func TestAdoptWhoMay(t *testing.T) {
 		allowed bool
 	}{
 		{p.As(engine.Identity{District: "a", Officer: "an"}), admin.Adoption{Version: 2}, false},
-		{quan.Within(""), admin.Adoption{Version: 2}, false},
 		{quan, admin.Adoption{Version: 2, Districts: []string{"b"}}, false},
-		{quan, admin.Adoption{Version: 2}, false}, // it is only published
-		{van, admin.Adoption{Version: 2, Districts: []string{"b"}}, true},
-		{quan, admin.Adoption{Version: 2}, false}, // it is on trial in one ward
-		{van, admin.Adoption{Version: 2, Districts: []string{"c"}}, true},
-		{quan, admin.Adoption{DryRun: true}, true}, // he may catch up
-		{van, admin.Adoption{Version: 2, On: dayAfter(1)}, true},
-		{quan, admin.Adoption{Cancel: true}, false},
-		{quan, admin.Adoption{Version: 2, On: dayAfter(30)}, false},
+		{quan.Within(""), admin.Adoption{Version: 3}, true}, // only in his own ward
 		{van, admin.Adoption{Version: 2}, true},
-		{quan, admin.Adoption{Version: 1}, false},
-		{quan, admin.Adoption{Withdraw: true}, false},
-		{quan, admin.Adoption{Version: 3}, false},
-		{van, admin.Adoption{Version: 3, Districts: []string{"a"}}, true},
-		{quan, admin.Adoption{Version: 2}, false},
-		{van, admin.Adoption{Version: 3, Withdraw: true}, true},
-		{quan, admin.Adoption{Version: 3}, false},
 	} {
 		step.what.Procedure = "letter"
 		if _, err := admin.For(step.who).Adopt(t.Context(), step.what); step.allowed && err != nil || !step.allowed && !errors.Is(err, engine.ErrDenied) {
 			t.Fatalf("step %d: %v", i, err)
 		}
 	}
-	p.expect("a2 b2 c2")
+	p.expect("a3 b2 c2")
 	history, err := admin.For(p.Within("b")).DistrictHistory(t.Context())
 	if last := history.Changes[len(history.Changes)-1]; err != nil || last.By != "province:van" {
 		t.Errorf("last change of DistrictHistory = %+v, %v; want one by province:van", last, err)
@@ -538,7 +438,6 @@ func TestAdoptACalendar(t *testing.T) {
 	wantText(t, fmt.Sprint(ErrOf(admin.For(p.Within("a")).Adopt(t.Context(), admin.Adoption{Calendar: england}))), "another time zone")
 	p.adopt(admin.Adoption{Calendar: next, Districts: []string{"b"}, On: dayAfter(1)})
 	wantText(t, render.Text(p.adopt(admin.Adoption{Calendar: next, Districts: []string{"a"}}), i18n.EN), "Due dates of open cases that have moved: 1")
-	wantText(t, render.Text(p.coverage(), i18n.EN), "Calendars differ: weekdays@1 (b, c), weekdays@2 (a)", "edition 2: b")
 	if l := p.Load(own); l.Records != 0 || len(l.Warnings) != 0 {
 		t.Errorf("the file undoes it: %+v", l)
 	}
@@ -567,14 +466,14 @@ func TestAdoptSaysWhatIsAmissWithACalendar(t *testing.T) {
 	data.From, data.To = calendar.DateOf(2026, 1, 1), calendar.DateOf(2026, 12, 31)
 	doc, err := adopt("0") // it sorts before the edition that ships
 	Must(t, err)
-	wantText(t, render.Text(doc, i18n.EN), "a, b, c, province: the calendar covers only 01/01/2026 to 31/12/2026")
+	wantText(t, render.Text(doc, i18n.EN), "covers only 01/01/2026 to 31/12/2026")
 	if l := p.Load(commune("a")); l.Records != 0 || len(l.Warnings) != 0 {
 		t.Errorf("an unedited file: %+v", l)
 	}
 }
 
 // In any order of adoptions, files with any version, planned files and passing days, a ward runs the
-// version that was last adopted.
+// highest version that was adopted.
 func TestAdoptIsUndoneByNoFile(t *testing.T) {
 	for seed := range uint64(8) {
 		p, r, today := virtualProvince(t), rand.New(rand.NewPCG(seed, 0)), 0
@@ -584,7 +483,7 @@ func TestAdoptIsUndoneByNoFile(t *testing.T) {
 			file := edited(commune("a"), "[letter]", []string{"[]", "[letter]", fmt.Sprintf("{letter: {version: %d}}", version)}[r.IntN(3)])
 			switch r.IntN(4) {
 			case 0:
-				want = p.adopt(admin.Adoption{Version: version}).Version
+				want = max(want, p.adopt(admin.Adoption{Version: version}).Version)
 			case 1:
 				p.Load(file)
 			case 2:
@@ -645,39 +544,6 @@ func TestNoCaseRunsBeforeItsVersionApplies(t *testing.T) {
 	}
 }
 
-// A version that the province withdraws reaches no ward, whether or not any has had it.
-func TestAWithdrawnVersionIsBarredToAllWards(t *testing.T) {
-	for name, before := range map[string]*admin.Adoption{
-		"in force":  {Version: 3, Districts: []string{"b"}},
-		"scheduled": {Version: 3, On: dayAfter(2)},
-		"unused":    nil,
-	} {
-		p := virtualProvince(t)
-		if before != nil {
-			p.adopt(*before)
-		}
-		if doc := p.adopt(admin.Adoption{Version: 3, Withdraw: true}); before == nil {
-			wantText(t, render.Text(doc, i18n.EN), "withdrawn while not in force")
-		}
-		wantText(t, render.Text(p.coverage(), i18n.EN), "Withdrawn: Letter, version 3")
-		quan := p.As(engine.Identity{District: "a", Officer: "quan"})
-		if _, err := admin.For(quan).Adopt(t.Context(), admin.Adoption{Procedure: "letter", Version: 3}); !errors.Is(err, engine.ErrDenied) {
-			t.Errorf("%s: Adopt of the withdrawn version = %v, want ErrDenied", name, err)
-		}
-		p.adopt(admin.Adoption{Districts: []string{"a"}})
-		for _, ward := range []string{"c", "d"} {
-			l := p.Load(edited(commune(ward), "[letter]", "{letter: {version: 3}}"))
-			wantText(t, strings.Join(l.Warnings, ""), "version 3 of «letter» was withdrawn")
-		}
-		p.expect("a2 b1 c1 d1")
-
-		again := p.adopt(admin.Adoption{Version: 3}) // it was sound after all
-		wantText(t, render.Text(again, i18n.EN), "version 3 was withdrawn earlier")
-		p.Load(edited(commune("e"), "[letter]", "{letter: {version: 3}}"))
-		p.expect("a3 b3 c3 d3 e3")
-	}
-}
-
 // The cases of all districts in a merged ward can follow it, whatever each had adopted before.
 func TestCasesOfMergedWardsMigrate(t *testing.T) {
 	p := virtualProvince(t)
@@ -699,26 +565,15 @@ func TestCasesOfMergedWardsMigrate(t *testing.T) {
 	if Must(t, err); doc.Migrated != 2 {
 		t.Errorf("Migrate says:\n%s\nwant 2 cases migrated", render.Text(doc, i18n.EN))
 	}
-	Must(t, p.RunOnce(t.Context()))
-	wantText(t, render.Text(p.coverage(), i18n.EN), "2 under version 3")
 	p.CheckAudit()
 	p.MustBackUp(backup.Options{District: "m"})
 }
 
-// A ward that moves to another database takes along only the versions that it has run.
-func TestAScheduledVersionWaitsToBePublishedAfterAMove(t *testing.T) {
+func TestAWardTakesItsScheduledVersionToAnotherDatabase(t *testing.T) {
 	p := virtualProvince(t)
 	p.adopt(admin.Adoption{Version: 2, On: dayAfter(3)})
-	moved := testProvince{p.MustBackUp(backup.Options{District: "a"})}
-	moved.Client = moved.Within("")
-	wantText(t, strings.Join(moved.Load(edited(commune("a"), "chi:", "cam:")).Warnings, ""), "has to wait until it is published here")
-	if err := moved.Advance(t.Context(), Monday.AddDate(0, 0, 4)); !errors.Is(err, engine.ErrInvalid) {
-		t.Fatal(err)
-	}
-	wantText(t, render.Text(moved.coverage(), i18n.EN), "due, but not recorded yet\n  a: version 2 of «letter» has to wait until it is published here")
-	moved.publish(letterFile(2, "boss"))
-	wantText(t, render.Text(moved.coverage(), i18n.EN), "The districts are ready")
-	moved.Load(commune("a"))
+	moved := nodeOn(t, p.MustBackUp(backup.Options{District: "a"}).Store)
+	moved.skipTo(4)
 	moved.expect("a2")
 }
 
@@ -776,9 +631,6 @@ func TestNoCountTellsAnAdministratorOfAConfidentialCase(t *testing.T) {
 	if Must(t, err); len(migrated.Cases) != 4 || slices.ContainsFunc(migrated.Cases, func(c view.ListedCase) bool { return c.Version == 2 }) {
 		t.Errorf("after the migration: %+v", migrated.Cases)
 	}
-	if text := render.Text(p.coverage(), i18n.EN); strings.Contains(text, "under version") {
-		t.Errorf("the operator's coverage counts them:\n%s", text)
-	}
 }
 
 // stormCalendar returns a second edition of the calendar, which closes the day 3 after Monday.
@@ -827,32 +679,6 @@ func TestAPlannedFileDoesNotBringBackTheCalendarBesideIt(t *testing.T) {
 	}
 }
 
-// Publishing changes no rule: a ward's own administrator gets no other version than the usual one,
-// by no file, for no date, and not by dropping the procedure first.
-func TestAWardDoesNotChooseItsVersion(t *testing.T) {
-	p := virtualProvince(t)
-	load := func(procedures string, on calendar.Date) string {
-		quan := p.As(engine.Identity{District: "a", Officer: "quan"}).In(i18n.EN)
-		doc, err := admin.For(quan).LoadDistrict(t.Context(), DistrictFile(edited(commune("a"), "[letter]", procedures)), admin.LoadOptions{On: on})
-		Must(t, err)
-		return render.Text(doc, i18n.EN)
-	}
-	wantText(t, load("{letter: {version: 3}}", 0), "version 3 of «letter» is not used")
-	load("{letter: {version: 3}}", dayAfter(1))
-	p.skipTo(2)
-	p.expect("a1 b1 c1")
-
-	p.adopt(admin.Adoption{Version: 2, Districts: []string{"b", "c"}})
-	load("{letter: {version: 2}}", 0)
-	load("{letter: {version: 1}}", 0)
-	p.expect("a2 b2 c2")
-
-	p.adopt(admin.Adoption{Withdraw: true, Districts: []string{"b", "c"}})
-	load("[]", 0)
-	load("{letter: {version: 3}}", 0)
-	p.expect("a2")
-}
-
 func TestAWardDoesNotDeposeTheProvince(t *testing.T) {
 	p := virtualProvince(t)
 	alone := edited(commune("a"), `[desk, "province:office"]`, "desk")
@@ -863,21 +689,6 @@ func TestAWardDoesNotDeposeTheProvince(t *testing.T) {
 		}
 	}
 	p.Load(alone)
-}
-
-// A ward that waits for its first version starts with the new one, on its own date.
-func TestAdoptReachesWardsThatAreScheduledToStart(t *testing.T) {
-	for on, want := range map[int][2]string{0: {"a2", "a2 b2"}, 5: {"a1", "a1 b1"}} {
-		p := virtualProvince(t)
-		p.adopt(admin.Adoption{Withdraw: true, Districts: []string{"b", "c"}})
-		p.adopt(admin.Adoption{Version: 1, Districts: []string{"b"}, On: dayAfter(3)})
-		p.adopt(admin.Adoption{Version: 2, On: dayAfter(on)})
-		p.expect(want[0])
-		p.skipTo(3)
-		p.expect(want[1])
-		p.skipTo(5)
-		p.expect("a2 b2")
-	}
 }
 
 func TestAdoptTriesADraftWithoutPublishingIt(t *testing.T) {
@@ -970,7 +781,7 @@ func TestAFailingStoreLetsNoVersionInWithoutItsPart(t *testing.T) {
 			t.Fatalf("the version was adopted when read %d failed", call)
 		}
 		if !faulty.Fired() {
-			wantText(t, err.Error(), "adopt that procedure first")
+			wantText(t, err.Error(), "would not be in force")
 			return
 		}
 	}
@@ -989,4 +800,11 @@ func TestAdoptNamesTheFilesThatDeclareOneVersion(t *testing.T) {
 		t.Fatal(err)
 	}
 	wantText(t, err.Error(), "one.yaml and two.yaml both declare letter")
+}
+
+func TestAnOfficeWithOtherWorkDoesNotHoldUpANewVersion(t *testing.T) {
+	p := virtualProvince(t)
+	p.Load("language: 1\ndistrict: police\ncalendar: weekdays\nunits: {post: {title: Post, officers: {son: [officer]}}}\nroles: {officer: post}")
+	p.adopt(admin.Adoption{Version: 2})
+	p.expect("a2 b2 c2")
 }

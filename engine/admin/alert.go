@@ -176,7 +176,8 @@ func registerAlerts(meta *register.Metadata, now time.Time) (all []view.Alert) {
 		return all
 	}
 
-	if !meta.DecidedUntil.IsZero() { // zero for an empty register, which has no calendar
+	// An empty register has no calendar, and that of a member is for its province to extend.
+	if !meta.DecidedUntil.IsZero() && !meta.IsMember {
 		// DecidedUntil is a local midnight, but is kept in UTC, where it may still be in the old year.
 		year := meta.DecidedUntil.Add(24 * time.Hour).Year()
 		all = append(all, view.Alert{

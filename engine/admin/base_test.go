@@ -135,23 +135,6 @@ func TestStaffWithABaseUndoesNoDeparture(t *testing.T) {
 	}
 }
 
-func TestAnAdoptionIsToldOfAScheduledDeparture(t *testing.T) {
-	p := virtualProvince(t)
-	p.publish(letterFile(4, "chair"))
-	ready := func(ward string) string {
-		return edited(commune(ward), "chi: [boss]", "chi: [boss], dung: [chair]", "roles: {", "roles: {chair: desk, ")
-	}
-	for ward, planned := range map[string]string{"a": commune("a"), "b": edited(ready("b"), "chi:", "cam:")} {
-		p.Load(ready(ward))
-		Must(t, ErrOf(p.TryLoad(planned, admin.LoadOptions{On: dayAfter(3)})))
-		doc, err := admin.For(p.In(i18n.EN)).Adopt(t.Context(), admin.Adoption{Procedure: "letter", Version: 4, Districts: []string{ward}, DryRun: true})
-		Must(t, err)
-		if got := fmt.Sprint(doc.Districts[0].Warnings); strings.Contains(got, "no longer fits") != (ward == "a") {
-			t.Errorf("warnings of Adopt in %s = %s, want «no longer fits» in ward a only", ward, got)
-		}
-	}
-}
-
 // Both authors set the desk's telephone number. The second one's stays, and the first one's other changes are made.
 func TestAScheduledFileOverwritesOnlyWhatItsAuthorWasToldOf(t *testing.T) {
 	for name, x := range map[string]struct {

@@ -3,6 +3,7 @@ package admin
 import (
 	"cmp"
 	"context"
+	"errors"
 	"io/fs"
 	"slices"
 
@@ -17,7 +18,6 @@ import (
 	"github.com/motcua/motcua/engine/internal/node/scheduler"
 	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/register"
-	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -66,17 +66,20 @@ type LoadOptions struct {
 // Procedures that the file names and the store lacks are published too. They are looked up with f.Beside, if the caller
 // is a central administrator, and otherwise with Config.Procedures.
 //
-// The file need not name versions. A district keeps the version that it runs, and starts a new procedure in the version
-// that most districts run, or else in the highest. Only a central administrator can name any other version. A file
-// never undoes [Client.Adopt].
+// The file need not name versions. A district keeps the version that it runs, and starts a new procedure in the
+// highest. A file never undoes [Client.Adopt].
 //
-// The caller needs [auth.OpDistrictLoad] in the file's district, in every district that it continues, in every
-// district whose auditors or administrators the file changes, and in every district whose units lose those roles. No
-// file may take the administration of its district away from its own author.
+// A new district whose province has a standard becomes a member. Its file has no calendar and no procedures, and must
+// not contradict the standard. A change to the province's file reaches all members.
 //
-// Only a central administrator can change the district's province. The caller also needs the right in a district whose
-// office code the file takes, or whose title within the province. They need it in a district whose unit becomes auditor
-// or administrator too, unless that district consents and the caller is an officer of the file's own.
+// The caller needs [auth.OpDistrictLoad] in the file's district, in every district that it continues, and in every
+// district whose auditors or administrators the file changes. They also need it in a district whose office code the
+// file takes, or whose title within the province. No file may take the administration of its district away from its
+// own author.
+//
+// To create a member of a province, or to change more of it than its units and leave, the author must administer the
+// province. For any other district, only a central administrator can change the province or the classes. Only the
+// operator gives the role of auditor or administrator to a unit of another district, or takes it away.
 //
 // LoadDistrict returns
 //
@@ -117,12 +120,7 @@ func (c Client) DistrictFile(ctx context.Context) (DistrictFile, error) {
 	if err != nil {
 		return DistrictFile{}, errmap.Wrap(err)
 	}
-	for key := range state.Timeline.Adoptions() {
-		// The adoption of a calendar is recorded under this key, beside those of the procedures.
-		if key != organisation.BaseCalendar {
-			doc.Adopted = append(doc.Adopted, key)
-		}
-	}
+	doc.Adopted = slices.DeleteFunc(state.Adopted(), func(name string) bool { return !state.IsAdopted(name) })
 	return doc, nil
 }
 
@@ -261,13 +259,39 @@ func (c *call) authorOf(ctx context.Context, f *engine.File, by string) (string,
 		return "", errmap.ImpersonationError()
 	}
 
+	decider, err := c.deciderOf(ctx, district, file.Province)
+	if err != nil {
+		return "", err
+	}
 	// The right is needed in the predecessors too, because the district takes over all their cases.
-	for _, d := range append([]string{district}, file.Continues...) {
+	for _, d := range append([]string{decider}, file.Continues...) {
 		if err := c.Rights.Check(ctx, auth.OpDistrictLoad, d, ""); err != nil {
 			return "", err
 		}
 	}
 	return c.Rights.AuthorIn(ctx, district)
+}
+
+// deciderOf returns the district whose administrators may load a file: the province for a new member, and otherwise
+// the file's own district.
+func (c *call) deciderOf(ctx context.Context, district, province string) (string, error) {
+	if province == "" {
+		return district, nil
+	}
+	if _, err := c.Districts.Register(ctx, district); !errors.Is(err, errs.ErrNotFound) {
+		return district, err
+	}
+
+	keeper, err := c.Districts.Register(ctx, province)
+	switch {
+	case errors.Is(err, errs.ErrNotFound):
+		return district, nil
+	case err != nil:
+		return "", err
+	case keeper.Timeline.Latest().Wards() == nil:
+		return district, nil
+	}
+	return province, nil
 }
 
 // describeLoad describes the result of loading a file that takes effect on the given date, or now for 0.

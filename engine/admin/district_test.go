@@ -187,7 +187,7 @@ closures: [{date: "2027-01-01", title: Tết}, {date: "2026-03-06", hours: ["13:
 worked: [{date: "2027-01-09", for: "2027-01-01", title: Làm bù}]
 leave: [{officer: an, from: "2026-03-09", to: "2026-03-10", hours: ["08:00-12:00"], substitute: binh}]`)
 	full = Replaced(full, "binh: [desk]", `binh: {name: "O'Bình #2", login: "007", email: binh@ward.example, roles: [desk]}`)
-	full = Replaced(full, "permit: {version: 1}", "permit: {version: 1, roles: {desk: desk}, within: {check: same day}}")
+	full = Replaced(full, "permit: {version: 1}", "permit: {version: 1, roles: {desk: desk}}")
 	c := VirtualCity(t)
 	check := func(when string) {
 		text := editedFile(c, func(*organisation.File) {})

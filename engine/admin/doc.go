@@ -23,12 +23,14 @@
 //
 //   - Check the draft. [Client.Lint] reports its errors, and [Client.Trial] runs it with invented cases.
 //   - [Client.Publish] adds the version to the catalogue, which all districts share.
-//   - [Client.Adopt] puts the version in force in some or all districts, now or on a later date.
-//   - [Client.Coverage] shows which district runs which version.
+//   - [Client.Adopt] adds the version to a standard, for some or all districts, now or from a later date.
+//   - [Client.Coverage] lists the districts that differ from their standard.
 //
-// A central administrator is a caller who has [auth.OpProcedurePublish], which requires the role of administrator in
-// every district. The operator is one too. The administrator of a single district cannot undo a central administrator's
-// adoption.
+// A province keeps one standard for all its members, and any other district keeps its own. Adopt finds what is meant
+// (adoption_subject.go), drafts the change of each standard (adoption_draft.go), checks it (adoption_check.go), and
+// then records it and reconciles the districts (adoption.go).
+//
+// A central administrator is a caller who has [auth.OpProcedurePublish]. The operator is one too.
 //
 // # Start-up and monitoring
 //

@@ -2,6 +2,7 @@ package admin_test
 
 import (
 	"errors"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -72,9 +73,10 @@ func TestADistrictsOwnFileOpensNoDoorToAnother(t *testing.T) {
 		"its code, respelt":      {"shore", shore + "code: H.71\n", "office code"},
 		"another's id as a code": {"shore", shore + "code: WARD\n", "office code"},
 		"a neighbour's title":    {"lake", Replaced(lake, "Xã Hồ", "xã  TÂN AN."), "has the title"},
-		"a stranger's auditors":  {"shore", delegating(shore, `auditor: ["hill:watch"]`), "consent"},
-		"its administrators":     {"shore", delegating(shore, `administrator: [office, "hill:office"]`), "consent"},
-		"an unborn district":     {"shore", delegating(shore, `auditor: ["unborn:watch"]`), "consent"},
+		"a stranger's auditors":  {"shore", delegating(shore, `auditor: ["hill:watch"]`), "only the operator"},
+		"its administrators":     {"shore", delegating(shore, `administrator: [office, "hill:office"]`), "only the operator"},
+		"a neighbour's auditors": {"lake", delegating(lake, `auditor: ["hill:watch"]`), "only the operator"},
+		"an unborn district":     {"shore", delegating(shore, `auditor: ["unborn:watch"]`), "only the operator"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			c := newNeighbours(t)
@@ -119,26 +121,7 @@ func TestATitleIsUniqueOnlyWithinItsProvince(t *testing.T) {
 	Must(t, ErrOf(loadOwn(c, "lake", Replaced(lake, "Xã Hồ", "Xã Tân Ân"), admin.LoadOptions{})))
 }
 
-func TestADelegationByOneSideTiesNoHands(t *testing.T) {
-	c := newNeighbours(t)
-	audited := Replaced(lake, "roles: {}", `roles: {auditor: ["hill:watch"]}`)
-	Must(t, ErrOf(loadOwn(c, "lake", audited, admin.LoadOptions{})))
-	Must(t, c.AsOfficer("hill", "thu").Within("lake").Can(t.Context(), auth.OpAudit, ""))
-
-	// That the operator changes the rest of the binding gives the lake no say either.
-	c.Load(Replaced(audited, `"hill:watch"`, `office, "hill:watch"`))
-	Must(t, c.AsOfficer("hill", "son").Can(t.Context(), auth.OpPasswordReset, "thu"))
-	Must(t, ErrOf(loadOwn(c, "hill", Replaced(hill, "thu:", "van:"), admin.LoadOptions{})))
-
-	// A delegation that the operator has made is protected.
-	c.Load(Replaced(shore, "roles: {}", `roles: {auditor: ["hill:watch"]}`))
-	if _, err := loadOwn(c, "hill", Replaced(hill, "thu:", "xuan:"), admin.LoadOptions{}); !errors.Is(err, engine.ErrDenied) {
-		t.Errorf("replacing the shore's auditor: %v", err)
-	}
-	c.CheckAudit()
-}
-
-func TestAMergerKeepsTheOriginOfADelegation(t *testing.T) {
+func TestAMergerKeepsADelegation(t *testing.T) {
 	audited := Replaced(lake, "roles: {}", `roles: {auditor: ["hill:watch"]}`)
 	peak := Replaced(hill, "district: hill", "district: peak\ncontinues: [hill]")
 	bay := Replaced(audited, "district: lake", "district: bay\ncontinues: [lake]")
@@ -151,26 +134,20 @@ func TestAMergerKeepsTheOriginOfADelegation(t *testing.T) {
 		"of the audited":  {[]string{bay}, "hill", hill, "bay"},
 		"of both":         {[]string{peak, bay}, "peak", peak, "bay"},
 	} {
-		for origin, want := range map[string]error{"one-sided": nil, "agreed": engine.ErrDenied} {
-			t.Run(name+", "+origin, func(t *testing.T) {
-				c := newNeighbours(t)
-				if origin == "agreed" {
-					c.Load(audited)
-				} else {
-					Must(t, ErrOf(loadOwn(c, "lake", audited, admin.LoadOptions{})))
-				}
-				for _, merger := range x.mergers {
-					c.Load(merger)
-				}
-				Must(t, c.AsOfficer(x.auditing, "thu").Within(x.audited).Can(t.Context(), auth.OpAudit, ""))
+		t.Run(name, func(t *testing.T) {
+			c := newNeighbours(t)
+			c.Load(audited)
+			for _, merger := range x.mergers {
+				c.Load(merger)
+			}
+			Must(t, c.AsOfficer(x.auditing, "thu").Within(x.audited).Can(t.Context(), auth.OpAudit, ""))
 
-				_, err := loadOwn(c, x.auditing, Replaced(x.file, "thu:", "van:"), admin.LoadOptions{})
-				if !errors.Is(err, want) {
-					t.Errorf("replacing the auditor: %v, want %v", err, want)
-				}
-				c.CheckAudit()
-			})
-		}
+			_, err := loadOwn(c, x.auditing, Replaced(x.file, "thu:", "van:"), admin.LoadOptions{})
+			if !errors.Is(err, engine.ErrDenied) {
+				t.Errorf("replacing the auditor: %v, want it denied", err)
+			}
+			c.CheckAudit()
+		})
 	}
 }
 
@@ -267,9 +244,8 @@ func TestAdoptionListsTheUnboundOffices(t *testing.T) {
 	rollout, err := admin.For(c.Operator().In(i18n.EN)).Adopt(t.Context(), admin.Adoption{Files: files, Districts: []string{"ward"}})
 	Must(t, err)
 
-	ward := rollout.Districts[0]
-	if ward.Status != admin.RolloutAdopted || len(ward.Warnings) != 1 {
-		t.Fatalf("Adopt in the ward = %+v, want it adopted with one warning", ward)
+	want := []admin.UnboundRole{{Role: "tax", Title: "Tax office", IsOffice: true}}
+	if rollout.Districts[0].Status != admin.RolloutAdopted || !slices.Equal(rollout.Unbound, want) {
+		t.Errorf("Adopt = %+v, want it adopted with %+v", rollout, want)
 	}
-	wantText(t, ward.Warnings[0], "«Tax office» (tax) is not bound")
 }

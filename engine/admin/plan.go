@@ -1,14 +1,15 @@
 package admin
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/districts"
-	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -47,11 +48,30 @@ func (c Client) CancelPlan(ctx context.Context, id string) error {
 		}
 	}
 
+	if err := call.checkMayCancel(ctx, plan); err != nil {
+		return err
+	}
+
 	by, err := call.Rights.AuthorIn(ctx, district)
 	if err != nil {
 		return err
 	}
 	return call.Districts.DropPlan(ctx, plan, by)
+}
+
+// checkMayCancel keeps a member's own administrator from cancelling a file of the province or the operator.
+func (c *call) checkMayCancel(ctx context.Context, plan *districts.Plan) error {
+	if c.IsOperator || plan.Author.District == plan.District {
+		return nil
+	}
+	_, org, err := c.Districts.LineageOf(ctx, plan.District)
+	if err != nil {
+		return err
+	}
+	if org.Membership() == nil {
+		return nil
+	}
+	return c.Rights.Check(ctx, auth.OpDistrictLoad, org.Province(), "")
 }
 
 // describePlans describes the plans of a district. An adoption gets no id, because [Client.CancelPlan] does not accept
@@ -74,15 +94,11 @@ func (c *call) describePlans(ctx context.Context, d *presenter.District) (docs [
 			doc.Changes = append(doc.Changes, change.In(d.Lang))
 		}
 
-		// An adoption has no file whose changes could be listed, so one line names what is adopted.
+		// An adoption that 0.4.0 scheduled has no file whose changes could be listed.
 		if plan.Adoption != nil {
-			published, err := c.Node.Machines.List(ctx)
-			if err != nil {
-				return nil, errmap.Wrap(err)
-			}
-			scheduled := c.describeScheduled(plan.Adoption, doc.On, published)
 			doc.ID = ""
-			doc.Changes = []string{scheduled.Title + ": " + scheduled.What(d.Lang)}
+			what := cmp.Or(plan.Adoption.Procedure, i18n.T("the calendar").In(d.Lang))
+			doc.Changes = []string{i18n.T("adoption or withdrawal of «%s»", what).In(d.Lang)}
 		}
 		docs = append(docs, doc)
 	}

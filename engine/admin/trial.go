@@ -30,8 +30,6 @@ import (
 //
 //   - A role that is vacant in the district goes to a new unit with two invented officers, so that one can check the
 //     other's work.
-//   - The district's tightened time limits for this procedure are dropped, because they belong to the version that it
-//     runs.
 //   - Other districts that may receive child cases do not reveal their officers. Each of their units has two invented
 //     officers.
 //
@@ -197,8 +195,7 @@ func (t trialHost) staffWithPlayers(ctx context.Context, district string) error 
 	return t.amend(ctx, district, &file)
 }
 
-// putInForce makes a district run a procedure without tightened time limits, and gives invented officers the vacant
-// roles that the trial needs.
+// putInForce makes a district run a procedure, and gives invented officers the vacant roles that the trial needs.
 func (t trialHost) putInForce(ctx context.Context, district string, machine *procedure.Machine) error {
 	state, err := t.Districts.Register(ctx, district)
 	if err != nil {
@@ -225,28 +222,16 @@ func (t trialHost) putInForce(ctx context.Context, district string, machine *pro
 		run.Roles = append(run.Roles, organisation.Binding{Role: role.Name, Units: []string{unit.ID}})
 	}
 
-	// The tightened limits belong to the version that the district runs, and would hide the draft's own. Their keys
-	// have the form "procedure/name".
-	var removals []organisation.Fact
-	for _, fact := range state.Timeline.Facts() {
-		if fact.Kind == organisation.TighteningFact && strings.HasPrefix(fact.Key, machine.Name+"/") {
-			// A fact without a body removes the fact of that kind and key.
-			removals = append(removals, organisation.Fact{Kind: fact.Kind, Key: fact.Key})
-		}
-	}
-
 	file := &organisation.File{Procedures: []organisation.Procedure{run}, Units: units}
-	return t.amend(ctx, district, file, removals...)
+	return t.amend(ctx, district, file)
 }
 
-// amend adds the facts of a partial file, and further changes, to a district's register.
-func (t trialHost) amend(
-	ctx context.Context, district string, file *organisation.File, changes ...organisation.Fact,
-) error {
+// amend adds the facts of a partial file to a district's register.
+func (t trialHost) amend(ctx context.Context, district string, file *organisation.File) error {
 	records := func(s *register.State, at time.Time) ([]register.Record, error) {
 		current := s.Timeline.Facts()
 		added := slices.DeleteFunc(file.Facts(), func(fact organisation.Fact) bool { return slices.Contains(current, fact) })
-		return s.RecordsForFacts(append(added, changes...), register.CommandLine, at)
+		return s.RecordsForFacts(added, register.CommandLine, at)
 	}
 	_, err := t.Districts.AppendWithNames(ctx, district, file.People(), register.CommandLine, records)
 	return err

@@ -284,8 +284,8 @@ func TestRefusedInputSpendsNothing(t *testing.T) {
 
 // The county has made its survey confidential since the licence was published.
 func TestConfidentialChildShowsNothing(t *testing.T) {
-	forBoth(t, func(v *visitor) {
-		v.revise("county", "survey", "legal:", "confidential: true\nlegal:")
+	revise := func(w *world) { w.revise("county", "survey", "legal:", "confidential: true\nlegal:") }
+	forBothAfter(t, revise, func(v *visitor) {
 		v.accept()
 		v.office("consult", nil)
 		v.act("sam", v.child("east"), "request", input{"reason": marker, "lacks": "deed"})
@@ -312,8 +312,8 @@ func TestConfidentialChildShowsNothing(t *testing.T) {
 }
 
 func TestChildAsksBeforeItIsStored(t *testing.T) {
-	forBoth(t, func(v *visitor) {
-		v.revise("county", "survey", "by: parent, to: study", "by: parent, to: confirm")
+	revise := func(w *world) { w.revise("county", "survey", "by: parent, to: study", "by: parent, to: confirm") }
+	forBothAfter(t, revise, func(v *visitor) {
 		v.accept()
 
 		// Unlike visitor.office, this does not let the engine deliver to the county.

@@ -40,11 +40,11 @@ func (c *Client) Apply(ctx context.Context, application Application) (Case, erro
 	if err != nil {
 		return Case{}, err
 	}
-	_, machine, err := c.findOffer(queryCtx, call, application.District, application.Procedure)
+	_, run, err := c.findOffer(queryCtx, call, application.District, application.Procedure)
 	if err != nil {
 		return Case{}, err
 	}
-	if !isOnline(machine) {
+	if !isOnline(run) {
 		return Case{}, errs.New(errs.ErrDenied, "this application can be made only at the desk")
 	}
 

@@ -161,10 +161,8 @@ func TestApplyIsIdempotent(t *testing.T) {
 	}
 }
 
-// A district's shorter limit is a target for its officers, and is promised to nobody.
 func TestOfferStatesTheLimitOfTheReceipt(t *testing.T) {
 	w := newWorld(t)
-	w.loadLike("licence: {version: 1}", "licence: {version: 1, within: {legal: 6 working days}}")
 	offer, err := w.account("").Offer(t.Context(), "town", "licence")
 	w.ok(err)
 

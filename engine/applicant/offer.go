@@ -7,10 +7,14 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/cache"
 	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/errmap"
+	"github.com/motcua/motcua/engine/internal/node/catalogue"
 	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -46,6 +50,10 @@ type Offer struct {
 	Procedure string `json:"procedure"`
 	// Title is its title.
 	Title string `json:"title"`
+	// Code is its code in the national catalogue, if it has one.
+	Code string `json:"code,omitempty"`
+	// Sector is its field of work, if it names one.
+	Sector string `json:"sector,omitempty"`
 	// Documents are those that an application has.
 	Documents []Document `json:"documents"`
 	// Fee says in words what it costs. It is "" if the procedure does not say.
@@ -107,7 +115,7 @@ func (c *Client) Offers(ctx context.Context, district string) (Offers, error) {
 	if err != nil {
 		return Offers{}, err
 	}
-	described, machines, err := c.offered(ctx, call, district)
+	described, runs, err := c.offered(ctx, call, district)
 	if err != nil {
 		return Offers{}, err
 	}
@@ -115,9 +123,9 @@ func (c *Client) Offers(ctx context.Context, district string) (Offers, error) {
 		return Offers{}, errmap.NoDistrict(district)
 	}
 
-	list := Offers{Offers: make([]Offer, len(machines))}
-	for i, machine := range machines {
-		list.Offers[i], err = offerOf(ctx, call, described, machine)
+	list := Offers{Offers: make([]Offer, len(runs))}
+	for i, run := range runs {
+		list.Offers[i], err = offerOf(ctx, call, described, run)
 		if err != nil {
 			return Offers{}, err
 		}
@@ -132,7 +140,7 @@ func (c *Client) Offer(ctx context.Context, district, procedure string) (Offer, 
 	if err != nil {
 		return Offer{}, err
 	}
-	described, machine, err := c.findOffer(ctx, call, district, procedure)
+	described, run, err := c.findOffer(ctx, call, district, procedure)
 	if err != nil {
 		return Offer{}, err
 	}
@@ -140,7 +148,7 @@ func (c *Client) Offer(ctx context.Context, district, procedure string) (Offer, 
 		return Offer{}, errmap.NoDistrict(district)
 	}
 
-	offer, err := offerOf(ctx, call, described, machine)
+	offer, err := offerOf(ctx, call, described, run)
 	if err != nil {
 		return Offer{}, err
 	}
@@ -172,7 +180,7 @@ func (c *Client) beginAsService(ctx context.Context) (context.Context, *core.Cal
 // refuse a district that has been merged into another, because an application from before may still be retried there.
 func (c *Client) offered(
 	ctx context.Context, call *core.Call, district string,
-) (*presenter.District, []*procedure.Machine, error) {
+) (*presenter.District, []*source.Summary, error) {
 	isServed, err := call.IsServedBy(ctx, c.who.Service, district)
 	if err != nil {
 		return nil, nil, err
@@ -195,64 +203,95 @@ func (c *Client) offered(
 	}
 
 	today := described.Calendar().DateOf(now)
-	return described, slices.DeleteFunc(runs, func(machine *procedure.Machine) bool {
+	return described, slices.DeleteFunc(runs, func(run *source.Summary) bool {
 		// The engine refuses to open a case before the version's first date. A last date that has passed only gives a
 		// warning, so it is not tested here.
-		isInForce := machine.Legal.From <= today
-		return !isForPublic(machine) || !isInForce || !c.who.Service.Offers(machine)
+		isInForce := run.Legal.From <= today
+		return !isForPublic(run) || !isInForce || !c.who.Service.Offers(run.Name, run.Confidential)
 	}), nil
 }
 
 // findOffer is [Client.offered] for one procedure.
 func (c *Client) findOffer(
 	ctx context.Context, call *core.Call, district, name string,
-) (*presenter.District, *procedure.Machine, error) {
-	described, machines, err := c.offered(ctx, call, district)
+) (*presenter.District, *source.Summary, error) {
+	described, runs, err := c.offered(ctx, call, district)
 	if err != nil {
 		return nil, nil, err
 	}
 
-	i := slices.IndexFunc(machines, func(machine *procedure.Machine) bool { return machine.Name == name })
+	i := slices.IndexFunc(runs, func(run *source.Summary) bool { return run.Name == name })
 	if i < 0 {
 		return nil, nil, errs.New(errs.ErrNotFound, "this district does not offer that procedure").
 			About(errs.NounProcedure)
 	}
-	return described, machines[i], nil
+	return described, runs[i], nil
 }
 
 // isForPublic reports whether people apply for a procedure, which is then no internal task and no mere part of another.
-func isForPublic(machine *procedure.Machine) bool {
-	isOpenedByOfficer := slices.ContainsFunc(machine.Open.By, func(by string) bool { return machine.Role(by) != nil })
-	opensWithReceipt := isOpenedByOfficer && machine.Open.IssuesReceipt()
-	return isOnline(machine) || opensWithReceipt || machine.IsReceivedAnywhere()
+func isForPublic(run *source.Summary) bool {
+	opens := func(role procedure.Named) bool { return slices.Contains(run.OpenedBy, role.Name) }
+	opensWithReceipt := run.OpensWithReceipt && slices.ContainsFunc(run.Roles, opens)
+	return isOnline(run) || opensWithReceipt || run.IsReceivedAnywhere
 }
 
-func isOnline(machine *procedure.Machine) bool {
-	return slices.Contains(machine.Open.By, procedure.ByApplicant)
+func isOnline(run *source.Summary) bool {
+	return slices.Contains(run.OpenedBy, procedure.ByApplicant)
 }
 
-// offerOf describes a procedure of a district, without its form.
+// offerKey identifies a cached offer.
+type offerKey struct {
+	run  *source.Summary
+	lang i18n.Lang
+}
+
+// offerOf describes a procedure of a district, without its form. Offers are cached, so that a list of them keeps no
+// procedure compiled.
 func offerOf(
-	ctx context.Context, call *core.Call, district *presenter.District, machine *procedure.Machine,
+	ctx context.Context, call *core.Call, district *presenter.District, run *source.Summary,
 ) (Offer, error) {
+	offers := cache.Shared[offerKey, Offer](&call.Node.Caches)
+	key := offerKey{run: run, lang: call.Lang}
+	offer, isCached := offers.Get(key)
+	if !isCached {
+		published, err := call.Node.Machines.Peek(ctx, run.Name, run.Version)
+		if err != nil {
+			return Offer{}, errmap.Wrap(err)
+		}
+		offer = newOffer(published, call.Lang)
+		offers.Put(key, offer)
+	}
+
+	offer.Documents = slices.Clone(offer.Documents)
+	offer.Online = isOnline(run)
+	offer.IsVietnamese = district.Calendar().Zone().IsVietnam()
+	return offer, nil
+}
+
+// newOffer returns the texts of an offer, which are the same in every district.
+func newOffer(published catalogue.Published, lang i18n.Lang) Offer {
 	// The methods that describe the time limit and the documents belong to a case, so a blank one stands in.
-	empty := &presenter.Case{District: district, Machine: machine, File: new(casefile.Case)}
-	if err := call.Read.AddProcedure(ctx, empty); err != nil {
-		return Offer{}, err
+	machine := published.Machine
+	empty := &presenter.Case{
+		District:   &presenter.District{Lang: lang},
+		Machine:    machine,
+		Definition: published.Definition,
+		Labels:     presenter.NewLabels(machine),
+		File:       new(casefile.Case),
 	}
 
 	offer := Offer{
-		Procedure:    machine.Name,
-		Title:        machine.Title.In(call.Lang),
-		Documents:    []Document{},
-		Fee:          machine.Fee.In(call.Lang),
-		Within:       empty.TimeAllowed(),
-		Online:       isOnline(machine),
-		IsVietnamese: district.Calendar().Zone().IsVietnam(),
+		Procedure: machine.Name,
+		Title:     machine.Title.In(lang),
+		Code:      machine.Code,
+		Sector:    machine.Sector.In(lang),
+		Documents: []Document{},
+		Fee:       machine.Fee.In(lang),
+		Within:    empty.TimeAllowed(),
 	}
 	for _, need := range empty.OpeningDocuments() {
 		document := Document{Name: need.Name, Title: empty.DocumentTitle(need.Name), Required: !need.Optional}
 		offer.Documents = append(offer.Documents, document)
 	}
-	return offer, nil
+	return offer
 }

@@ -193,10 +193,14 @@ type visitor struct {
 }
 
 // forBoth runs a test for an account and for a receipt, each with a new application for a licence.
-func forBoth(t *testing.T, test func(v *visitor)) {
+func forBoth(t *testing.T, test func(v *visitor)) { forBothAfter(t, func(*world) {}, test) }
+
+// forBothAfter is forBoth in a world that is changed before the application.
+func forBothAfter(t *testing.T, change func(*world), test func(v *visitor)) {
 	for _, kind := range []string{"account", "receipt"} {
 		t.Run(kind, func(t *testing.T) {
 			w := newWorld(t)
+			change(w)
 			test(w.file(w.application(w.account("ann"), "town"), kind == "receipt"))
 		})
 	}

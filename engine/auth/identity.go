@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/procedure"
 )
 
 // Identity identifies the caller: an officer of a district, or a [Service] with or without one. The engine trusts
@@ -71,9 +70,9 @@ func (s *Service) Serves(district, province string) bool {
 }
 
 // Offers reports whether the service's applicants may open and see the cases of a procedure.
-func (s *Service) Offers(m *procedure.Machine) bool {
-	isListed := len(s.Procedures) == 0 || slices.Contains(s.Procedures, m.Name)
-	return s.ForApplicants && isListed && !m.Confidential
+func (s *Service) Offers(name string, isConfidential bool) bool {
+	isListed := len(s.Procedures) == 0 || slices.Contains(s.Procedures, name)
+	return s.ForApplicants && isListed && !isConfidential
 }
 
 // Channel is the entry point through which a command came. It is a string: one of the constants below, or empty.

@@ -82,7 +82,8 @@ type Right struct {
 	Officer   Reach
 	Head      Reach
 	Auditor   Reach
-	// Administrators maintain the register and manage access. They see no cases.
+	// Administrators maintain the register and manage access. They see no cases. In a member of a province, its own
+	// administrators can neither adopt nor migrate.
 	Administrator Reach
 }
 

@@ -129,9 +129,10 @@ func (c *Calendar) WithOverrides(o Overrides) (*Calendar, error) {
 }
 
 // isSuperseded reports whether what c says about a date is only a proposal, for a year whose days off the district
-// has announced itself.
+// has announced itself, or the district has fixed that date.
 func (c *Calendar) isSuperseded(date Date, overrides *Overrides) bool {
-	return c.Provisional(date) && slices.Contains(overrides.Announced, date.Year())
+	isAnnounced := c.Provisional(date) && slices.Contains(overrides.Announced, date.Year())
+	return isAnnounced || slices.Contains(overrides.Fixed, date)
 }
 
 // closuresWith returns the district's closures, each merged with the closure of c on its date, followed by the other
@@ -148,7 +149,7 @@ func (c *Calendar) closuresWith(overrides *Overrides) []Closure {
 			continue
 		}
 		if i, isClosedByBoth := ownIndex[inherited.Date]; isClosedByBoth {
-			closures[i] = closures[i].merge(inherited)
+			closures[i] = closures[i].Merge(inherited)
 		} else {
 			closures = append(closures, inherited)
 		}
@@ -316,8 +317,8 @@ func (c *Closure) remaining(sessions []Session) []Session {
 	return open
 }
 
-// merge combines two closures of one date, keeping the title and basis of c.
-func (c Closure) merge(other Closure) Closure {
+// Merge combines two closures of one date, keeping the title and basis of c.
+func (c Closure) Merge(other Closure) Closure {
 	if len(c.Hours) == 0 || len(other.Hours) == 0 { // one of them closes the whole day
 		c.Hours = nil
 		return c

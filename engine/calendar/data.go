@@ -89,6 +89,9 @@ type Overrides struct {
 	// Announced are years whose days off the district lists in full. While such a year is provisional
 	// in the base, the days that the base proposes for it are dropped.
 	Announced []int `json:"announced,omitempty"`
+	// Fixed are dates on which the closures and worked days of the base do not apply. They keep the past of a district
+	// that was merged into another.
+	Fixed []Date `json:"fixed,omitempty"`
 }
 
 // Offset is an offset of local time from UTC, in minutes. Its text form is

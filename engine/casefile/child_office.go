@@ -388,13 +388,18 @@ func (d *env) inputOf(trigger *alarm) *Entry {
 // are those to which the district binds the role. In a request of steps, the unit that was asked takes their place if
 // somebody there has the role.
 func (c *Case) UnitsFor(m *procedure.Machine, org *organisation.View, role string) []string {
-	bound := org.BoundUnits(m.Name, role)
 	if !m.IsSteps() {
-		return bound
+		return org.BoundUnits(m.Name, role)
 	}
+	return UnitsForStep(org, m.Name, c.AskedUnit, role)
+}
+
+// UnitsForStep is [Case.UnitsFor] for a request of steps that was sent to a unit, under the named procedure.
+func UnitsForStep(org *organisation.View, name, askedUnit, role string) []string {
+	bound := org.BoundUnits(name, role)
 
 	// A rank in a body is had only in the units to which the district binds that body.
-	asked := org.CurrentUnit(c.AskedUnit)
+	asked := org.CurrentUnit(askedUnit)
 	_, body := procedure.SplitRole(role)
 	isOfBody := body == "" || slices.Contains(bound, asked)
 	if isOfBody && len(org.OfficersInRole(asked, role)) > 0 {

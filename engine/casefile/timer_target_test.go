@@ -1,21 +1,33 @@
 package casefile
 
 import (
+	"encoding/json"
 	"testing"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/organisation"
 )
 
-// tightWorld is a district that gives itself less time.
+// tightWorld is a district that gave itself less time under 0.4.0.
 func tightWorld(t *testing.T) *world {
-	f := district
-	f.Procedures = []organisation.Procedure{{Name: "permit", Version: 1, Within: []organisation.Tightening{
-		{Name: "check", Items: []organisation.TightenedLimit{{Limit: calendar.Limit{N: 8 * 60, Unit: calendar.WorkingMinute}}}},
-		{Name: "legal", Items: []organisation.TightenedLimit{{Limit: calendar.Limit{N: 3, Unit: calendar.WorkingDay}}}},
-	}}}
+	facts := district.Facts()
+	for name, limit := range map[string]calendar.Limit{
+		"check": {N: 8 * 60, Unit: calendar.WorkingMinute},
+		"legal": {N: 3, Unit: calendar.WorkingDay},
+	} {
+		body, err := json.Marshal([]organisation.TightenedLimit{{Limit: limit}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		facts = append(facts, organisation.Fact{Kind: organisation.TighteningFact, Key: "permit/" + name, Body: string(body)})
+	}
+	org, err := (*organisation.Timeline)(nil).With(7, at("2026-01-01 00:00"), calendar.Vietnam.Zone(), facts)
+	if err != nil {
+		t.Fatal(err)
+	}
+
 	w := newWorld(t, "permit")
-	w.org = timeline(t, f)
+	w.org = org
 	e := w.do(t, "2026-03-02 09:00", "applicant open application owner_name=An unit=north floors=3")
 	if len(e.Opening.Tightened) != 2 {
 		t.Fatalf("opening = %+v; want 2 tightened limits", e.Opening)

@@ -40,7 +40,7 @@ func (v *View) with(position int64, zone calendar.Zone, changes []Fact) (*View, 
 	next.successors.unshare(counts[UnitFact]) // a unit's fact also names the units that it succeeds
 	next.leave.unshare(counts[LeaveFact])
 	next.bindings.unshare(counts[BindingFact])
-	next.procedures.unshare(counts[ProcedureFact])
+	next.procedures.recent.unshare(counts[ProcedureFact])
 	next.tightenings.unshare(counts[TighteningFact])
 	next.continues.unshare(counts[ContinuesFact])
 	next.answers.unshare(counts[AnswersFact])
@@ -52,6 +52,7 @@ func (v *View) with(position int64, zone calendar.Zone, changes []Fact) (*View, 
 		}
 	}
 
+	next.procedures.settle()
 	if counts[UnitFact] > 0 { // otherwise the resolved units of v still hold, and are shared
 		next.resolveDivisions()
 	}
@@ -77,6 +78,10 @@ func (v *View) apply(change Fact) (err error) {
 		v.code, err = parseTextBody(body)
 	case ProvinceFact:
 		v.province, err = parseTextBody(body)
+	case WardsFact:
+		v.wards, err = ParseBody[*Wards](cmp.Or(body, "null"))
+	case MemberFact:
+		v.membership, err = ParseBody[*Membership](cmp.Or(body, "null"))
 	case ApplyOnlineFact:
 		v.applyOnline, err = ParseBody[bool](cmp.Or(body, "false")) // a removal switches it off
 	case ClassesFact:
@@ -88,11 +93,8 @@ func (v *View) apply(change Fact) (err error) {
 	case BindingFact:
 		err = v.bindings.apply(owner, name, body)
 	case ProcedureFact:
-		err = v.procedures.apply("", key, body)
-	case AdoptionFact:
-		// A view has no table for it. It is checked here, because the timeline later parses it unchecked. An empty body
-		// fails too, so an adoption cannot be removed.
-		_, err = ParseBody[Adoption](body)
+		err = v.procedures.apply(key, body)
+	case AdoptionFact: // package register reads it
 	case TighteningFact:
 		err = v.tightenings.apply(owner, name, body)
 	case ContinuesFact:
@@ -142,7 +144,7 @@ func (v *View) addSuccessor(old, unit string) {
 	}
 }
 
-// ParseBody parses the body of a fact: a Unit, a Leave, an Adoption, the units of a binding as
+// ParseBody parses the body of a fact: a Unit, a Leave, the units of a binding as
 // []string, the version of a procedure as int, or a tightening as []TightenedLimit.
 func ParseBody[T any](body string) (value T, err error) {
 	switch v := any(&value).(type) {
@@ -217,12 +219,14 @@ func (t *table[T]) put(owner, name string, value T) {
 	(*t)[at].value = value
 }
 
+var errNoFact = errors.New("removes a fact that does not exist")
+
 // apply stores the value of a fact's body, or deletes the row if the body is empty.
 func (t *table[T]) apply(owner, name, body string) error {
 	if body == "" {
 		at, found := t.search(owner, name)
 		if !found {
-			return errors.New("removes a fact that does not exist")
+			return errNoFact
 		}
 		*t = slices.Delete(*t, at, at+1)
 		return nil

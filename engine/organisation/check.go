@@ -22,7 +22,7 @@ type Fault struct {
 
 // Check returns errors and warnings that are detectable in the file alone, such as undeclared or duplicate names,
 // cycles in the tree, and leave that ends before it begins. It does not check what depends on the procedures, such as
-// unbound roles or tightened limits. If it returns only warnings, and Continues has no repeats, the file's Facts have
+// unbound roles. If it returns only warnings, and Continues has no repeats, the file's Facts have
 // unique keys.
 func (f *File) Check() []Fault {
 	check := checker{units: map[string]*Unit{}, officers: map[string]bool{}}
@@ -45,6 +45,9 @@ func (f *File) Check() []Fault {
 	check.checkAllLeave(f)
 	check.checkBindings("roles.", f.Roles)
 	check.checkProcedures(f.Procedures)
+	if f.Wards != nil {
+		check.checkWards(f)
+	}
 	return check.faults
 }
 
@@ -90,7 +93,6 @@ func (c *checker) checkProcedures(procedures []Procedure) {
 			c.fault(path, "an opinion comes with its procedure and is not adopted separately; name «%s» instead", parent)
 		}
 		c.checkBindings(path+".roles.", proc.Roles)
-		checkNames(c, path+".within.", proc.Within, func(t *Tightening) string { return t.Name })
 	}
 }
 

@@ -58,11 +58,12 @@ const wholePart = "*"
 // they are no part of their own. A procedure without a version has its version in base, which may be nil.
 func (f *File) parts(base *File) map[part]any {
 	all := map[part]any{
-		{i18n.T("the district's title"), ""}:    f.Title,
-		{i18n.T("the office's code"), ""}:       f.Code,
-		{i18n.T("the district's province"), ""}: f.Province,
-		{i18n.T("the calendar"), ""}:            f.Calendar,
-		{i18n.T("the working hours"), ""}:       f.Sessions,
+		{i18n.T("the district's title"), ""}:      f.Title,
+		{i18n.T("the office's code"), ""}:         f.Code,
+		{i18n.T("the district's province"), ""}:   f.Province,
+		{i18n.T("the standard of the wards"), ""}: f.Wards,
+		{i18n.T("the calendar"), ""}:              f.Calendar,
+		{i18n.T("the working hours"), ""}:         f.Sessions,
 	}
 	for _, closure := range f.Closures {
 		all[part{i18n.T("the closure on %s", closure.Date), ""}] = closure
@@ -135,7 +136,7 @@ func (f *File) addOfficerParts(all map[part]any) {
 	}
 }
 
-// addProcedureParts adds the version and the tightenings of each procedure. base is as in [File.parts].
+// addProcedureParts adds the version of each procedure. base is as in [File.parts].
 func (f *File) addProcedureParts(all map[part]any, base *File) {
 	for _, p := range f.Procedures {
 		if p.Version == 0 && base != nil {
@@ -148,9 +149,6 @@ func (f *File) addProcedureParts(all map[part]any, base *File) {
 		all[part{procedure, wholePart}] = p
 		if p.Version != 0 {
 			all[part{procedure, "version"}] = p.Version
-		}
-		for _, tightening := range p.Within {
-			all[part{procedure, "within " + tightening.Name}] = tightening
 		}
 	}
 }

@@ -3,7 +3,6 @@ package organisation
 import (
 	"cmp"
 	"encoding/json"
-	"maps"
 	"slices"
 	"strings"
 )
@@ -15,6 +14,8 @@ type Kind string
 const (
 	CodeFact        Kind = "code"         // the prefix of the district's case numbers; no key
 	ProvinceFact    Kind = "province"     // the province, whose districts consent to each other; no key
+	WardsFact       Kind = "wards"        // the Wards of a province; no key
+	MemberFact      Kind = "member"       // the Membership of a ward or department; no key
 	ApplyOnlineFact Kind = "apply online" // that the public pages take applications; no key
 	ClassesFact     Kind = "classes"      // the classes of districts to which it belongs; no key
 	AnswersFact     Kind = "answers"      // the consent to another district; key: that district
@@ -22,8 +23,8 @@ const (
 	LeaveFact       Kind = "leave"        // an officer's absence; key: "officer from"
 	BindingFact     Kind = "binding"      // the units of a role; key: "role" or "procedure/role"
 	ProcedureFact   Kind = "procedure"    // the version in force; key: the procedure's name
-	AdoptionFact    Kind = "adoption"     // an Adoption; key: the procedure's name, or BaseCalendar
-	TighteningFact  Kind = "tightening"   // a shorter allowance; key: "procedure/name"
+	AdoptionFact    Kind = "adoption"     // an adoption by 0.4.0; key: the procedure's name, or none for a calendar
+	TighteningFact  Kind = "tightening"   // a shorter limit, only until 0.4.0; key: "procedure/name"
 	ContinuesFact   Kind = "continues"    // a merger into this district; key: a district that it has taken over
 	ContinuedByFact Kind = "continued by" // a merger into another district; key: that district
 )
@@ -61,6 +62,12 @@ func (f *File) Facts() []Fact {
 	if f.Province != "" {
 		add(ProvinceFact, "", f.Province)
 	}
+	if f.Wards != nil {
+		add(WardsFact, "", f.Wards)
+	}
+	if f.Membership != nil {
+		add(MemberFact, "", f.Membership)
+	}
 	if f.ApplyOnline {
 		add(ApplyOnlineFact, "", true)
 	}
@@ -91,14 +98,6 @@ func (f *File) Facts() []Fact {
 		for _, binding := range proc.Roles {
 			add(BindingFact, proc.Name+"/"+binding.Role, binding.Units)
 		}
-		for _, tightening := range proc.Within {
-			add(TighteningFact, proc.Name+"/"+tightening.Name, tightening.Items)
-		}
-	}
-	// No file states adoptions. The loader sets Inherited, so that a new district keeps those of its predecessors.
-	// The keys are sorted only because a pure package may not walk a map in its random order.
-	for _, key := range slices.Sorted(maps.Keys(f.Inherited)) {
-		add(AdoptionFact, key, f.Inherited[key])
 	}
 
 	slices.SortFunc(list, compareFacts)

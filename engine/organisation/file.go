@@ -60,9 +60,10 @@ type File struct {
 	// Roles apply to every procedure that has no binding of its own for them.
 	Roles      []Binding
 	Procedures []Procedure
-	// Inherited are the adoptions that a new district takes over from those that it continues, by
-	// key. No file can state them.
-	Inherited map[string]Adoption
+	// Wards is nil unless the district is a province. It is replaced, and never modified.
+	Wards *Wards
+	// Membership is nil unless the district is a member of its province. No file can state it; see [File.Follow].
+	Membership *Membership
 }
 
 // HasOfficer reports whether the file names a person as an officer or a head.
@@ -78,6 +79,7 @@ func (f *File) ForContinued(district string, before *View) *File {
 	g.District = district
 	g.ContinuedBy = f.District
 	g.Continues = before.Continues()
+	g.Wards = before.Wards()
 	return &g
 }
 
@@ -308,19 +310,10 @@ type Procedure struct {
 	Version int
 	// Roles replace the district's own bindings of the same roles.
 	Roles []Binding
-	// Within lists the tightened allowances.
-	Within []Tightening
 }
 
-// Tightening is a shorter allowance for one clock or state. It has one item for each
-// limit in the procedure's list, in the same order.
-type Tightening struct {
-	Name  string
-	Items []TightenedLimit
-}
-
-// TightenedLimit is one limit of a Tightening. When repeats the source text of the guard
-// of the limit it tightens, or is "" if that has none.
+// TightenedLimit is a limit that a district shortened under 0.4.0. No file can add one. When repeats the source text
+// of the guard of the limit that it shortens, or is "" if that has none.
 type TightenedLimit struct {
 	When  string         `json:"when,omitempty"`
 	Limit calendar.Limit `json:"limit"`

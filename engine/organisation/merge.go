@@ -59,7 +59,7 @@ func mergeFiles(yields bool, base, edited, current *File) (*File, error) {
 }
 
 // mergeFileFields merges three files field by field. It leaves the officers' personal details to the caller. The result
-// has no Revision or Base, which describe one edition of a file, and no ContinuedBy or Inherited, which no file states.
+// has no Revision or Base, which describe one edition of a file, and no ContinuedBy or Membership, which no file states.
 func mergeFileFields(yields bool, base, edited, current *File) *File {
 	closureDate := func(c calendar.Closure) calendar.Date { return c.Date }
 	workedDate := func(d calendar.WorkedDay) calendar.Date { return d.Date }
@@ -72,6 +72,7 @@ func mergeFileFields(yields bool, base, edited, current *File) *File {
 		Title:       pick(yields, base.Title, edited.Title, current.Title),
 		Code:        pick(yields, base.Code, edited.Code, current.Code),
 		Province:    pick(yields, base.Province, edited.Province, current.Province),
+		Wards:       pick(yields, base.Wards, edited.Wards, current.Wards),
 		ApplyOnline: pick(yields, base.ApplyOnline, edited.ApplyOnline, current.ApplyOnline),
 		Classes:     mergeSet(base.Classes, edited.Classes, current.Classes),
 		Answers:     mergeSet(base.Answers, edited.Answers, current.Answers),
@@ -218,11 +219,9 @@ func mergeBinding(_ bool, base, edited, current Binding) Binding {
 }
 
 func mergeProcedure(yields bool, base, edited, current Procedure) Procedure {
-	tighteningName := func(t Tightening) string { return t.Name }
 
 	current.Version = pick(yields, base.Version, edited.Version, current.Version)
 	// A role that a procedure leaves out has the district's units, and not none, so its removal is a change of its own.
 	current.Roles = mergeList(false, base.Roles, edited.Roles, current.Roles, boundRole, mergeBinding)
-	current.Within = mergeList(yields, base.Within, edited.Within, current.Within, tighteningName, pick)
 	return current
 }

@@ -40,8 +40,7 @@ func ward() *organisation.File {
 		},
 		Procedures: []organisation.Procedure{{
 			Name: "certified-copy", Version: 1,
-			Roles:  []organisation.Binding{{Role: "justice", Units: []string{"to-1"}}},
-			Within: []organisation.Tightening{{Name: "legal", Items: []organisation.TightenedLimit{{Limit: calendar.Limit{N: 2, Unit: calendar.WorkingDay}}}}},
+			Roles: []organisation.Binding{{Role: "justice", Units: []string{"to-1"}}},
 		}},
 	}
 }
@@ -115,9 +114,6 @@ func TestBindingsRolesAndDivisions(t *testing.T) {
 	}
 	if v.Version("certified-copy") != 1 || v.Version("another") != 0 || !cmp.Equal(v.Procedures(), []string{"certified-copy"}) {
 		t.Error("versions")
-	}
-	if got := v.Tightened("certified-copy", "legal"); len(got) != 1 || got[0].Limit.N != 2 || v.Tightened("certified-copy", "check") != nil {
-		t.Errorf("tightened: %v", got)
 	}
 }
 
@@ -195,7 +191,6 @@ func draw(t *rapid.T, label string) *organisation.File {
 	if len(p.Roles) > 0 && rapid.Bool().Draw(t, label+" other desk") {
 		p.Roles[0].Units = []string{"mot-cua", "to-1"}
 	}
-	p.Within = p.Within[:rapid.IntRange(0, 1).Draw(t, label+" within")]
 	f.Roles = f.Roles[:rapid.IntRange(0, 2).Draw(t, label+" roles")]
 	if rapid.IntRange(0, 5).Draw(t, label+" empty") == 0 {
 		return &organisation.File{District: f.District, Calendar: f.Calendar}
@@ -219,7 +214,6 @@ func TestCheckNamesEveryFault(t *testing.T) {
 	f.Units = append(f.Units, f.Units[1], organisation.Unit{ID: "a:b"})
 	f.Leave = append(f.Leave, organisation.Leave{Officer: "binh", Substitute: "an", From: f.Leave[0].From, To: f.Leave[0].From})
 	f.Roles = append(f.Roles, f.Roles[1], organisation.Binding{Role: "certified-copy/justice"}, organisation.Binding{})
-	f.Procedures[0].Within = append(f.Procedures[0].Within, f.Procedures[0].Within[0])
 	f.Procedures = append(f.Procedures, organisation.Procedure{Name: "certified-copy"})
 	var got []string
 	for _, fault := range f.Check() {
@@ -236,7 +230,7 @@ func TestCheckNamesEveryFault(t *testing.T) {
 		"leave.0.to", "leave.1.substitute", "leave.2.officer", "leave.2.substitute", "leave.3.from",
 		"roles.justice", "roles.certified-copy/justice", "roles.", "roles.one_stop",
 		"procedures.certified-copy",
-		"procedures.certified-copy.roles.justice", "procedures.certified-copy.within.legal",
+		"procedures.certified-copy.roles.justice",
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("paths of the faults from Check (-want +got):\n%s", diff)

@@ -62,26 +62,6 @@ func (t *Timeline) countBefore(instant time.Time) int {
 	return n
 }
 
-// InForceSince returns when the current version of a procedure was recorded, or zero if
-// the district does not run it.
-func (t *Timeline) InForceSince(procedure string) (since time.Time) {
-	version := t.Latest().Version(procedure)
-	if version == 0 {
-		return time.Time{}
-	}
-
-	for _, m := range slices.Backward(t.moments) {
-		if m.isIdle {
-			continue
-		}
-		if m.view.Version(procedure) != version {
-			break
-		}
-		since = m.at
-	}
-	return since
-}
-
 // HasServedSince reports whether an officer serves now, and no record after a given time left them
 // without a post.
 func (t *Timeline) HasServedSince(officer string, since time.Time) bool {
@@ -206,4 +186,35 @@ func (t *Timeline) WithPosition(position int64, at time.Time) *Timeline {
 	view := *t.Latest()
 	view.position = position
 	return &Timeline{moments: append(slices.Clip(moments), moment{at: at, view: &view, isIdle: true}), facts: t.Facts()}
+}
+
+// DiffFile returns the changes that recording a file makes. The file must have passed Check.
+func (t *Timeline) DiffFile(f *File) []Fact {
+	return slices.DeleteFunc(Diff(t.Facts(), f.Facts()), func(change Fact) bool { return change.Kind == AdoptionFact })
+}
+
+// Versions returns the versions of a procedure that the district has run, in that order. 0 stands
+// for a time after the first in which it ran none.
+func (t *Timeline) Versions(procedure string) []int {
+	if t == nil {
+		return nil
+	}
+	return t.versionsIn(procedure, len(t.moments))
+}
+
+// VersionsBefore is Versions as of a given time. Its last element is the version in force then.
+func (t *Timeline) VersionsBefore(procedure string, instant time.Time) []int {
+	return t.versionsIn(procedure, t.countBefore(instant))
+}
+
+// versionsIn is Versions for the first n moments.
+func (t *Timeline) versionsIn(procedure string, n int) (versions []int) {
+	last := 0
+	for i := range n {
+		if m := &t.moments[i]; !m.isIdle && m.view.Version(procedure) != last {
+			last = m.view.Version(procedure)
+			versions = append(versions, last)
+		}
+	}
+	return versions
 }

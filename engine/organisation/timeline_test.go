@@ -75,20 +75,18 @@ type answers struct {
 	Units    []organisation.Unit
 	Bound    map[string][]string
 	Versions map[string]int
-	Tight    map[string][]organisation.TightenedLimit
 	Above    []string
 	StandIn  []string
 }
 
 func ask(v *organisation.View, now time.Time) answers {
-	a := answers{Position: v.Position(), Bound: map[string][]string{}, Versions: map[string]int{}, Tight: map[string][]organisation.TightenedLimit{}}
+	a := answers{Position: v.Position(), Bound: map[string][]string{}, Versions: map[string]int{}}
 	a.Units = append(a.Units, v.Units()...)
 	for _, p := range []string{"certified-copy", "another"} {
 		for _, r := range []string{"one_stop", "justice", "nobody"} {
 			a.Bound[p+"/"+r] = v.BoundUnits(p, r)
 		}
 		a.Versions[p] = v.Version(p)
-		a.Tight[p] = v.Tightened(p, "legal")
 	}
 	for i := range a.Units {
 		for k := range a.Units {

@@ -52,3 +52,16 @@ func isAlike(a, b string) bool {
 	hasInitial := len(a) == 1 || len(b) == 1
 	return a == b || (hasInitial && a[0] == b[0])
 }
+
+// maxSlug is the most bytes of an id that is made of a title.
+const maxSlug = 48
+
+// Slug makes an id of a title, such as "phuong-an-hoa". It is "" if the title has no Latin letter or digit.
+func Slug(title string) string {
+	var words []string
+	for word := range strings.FieldsSeq(title) {
+		words = append(words, strings.FieldsFunc(i18n.Fold(word), func(r rune) bool { return r > 'z' })...)
+	}
+	id := strings.Join(words, "-")
+	return strings.TrimSuffix(id[:min(len(id), maxSlug)], "-")
+}

@@ -14,6 +14,8 @@ type View struct {
 	position    int64
 	code        string
 	province    string
+	wards       *Wards
+	membership  *Membership
 	applyOnline bool
 	classes     []string      // sorted; replaced and never modified
 	zone        calendar.Zone // for the local dates of leave
@@ -21,7 +23,7 @@ type View struct {
 	resolved    []Unit        // the same units, with their divisions resolved
 	leave       table[Leave]
 	bindings    table[[]string]
-	procedures  table[int]
+	procedures  versionTable
 	tightenings table[[]TightenedLimit]
 	successors  table[[]string] // by dissolved unit
 	continues   table[bool]     // by district
@@ -54,9 +56,20 @@ func (v *View) ContinuedBy() string {
 func (v *View) Classes() []string { return v.classes }
 
 // IsDepartment reports whether some of the district's units state a level, and none is of the commune level.
+// A member stays what it was when it joined.
 func (v *View) IsDepartment() bool {
-	statesLevel := slices.ContainsFunc(v.resolved, func(u Unit) bool { return u.Level != "" })
-	return statesLevel && !slices.ContainsFunc(v.resolved, func(u Unit) bool { return u.Level == "commune" })
+	if v.membership != nil {
+		return v.membership.IsDepartment
+	}
+	return areAboveCommune(v.resolved)
+}
+
+// IsDepartment reports whether some of the file's units state a level, and none is of the commune level.
+func (f *File) IsDepartment() bool { return areAboveCommune(f.Units) }
+
+func areAboveCommune(units []Unit) bool {
+	statesLevel := slices.ContainsFunc(units, func(u Unit) bool { return u.Level != "" })
+	return statesLevel && !slices.ContainsFunc(units, func(u Unit) bool { return u.Level == "commune" })
 }
 
 // Province returns the province whose districts consent to each other, and whose desks receive applications for each
@@ -180,6 +193,11 @@ func (v *View) BoundUnits(procedure, role string) []string {
 		}
 	}
 	return nil
+}
+
+// BindsByProcedure reports whether any procedure has bindings of its own.
+func (v *View) BindsByProcedure() bool {
+	return slices.ContainsFunc(v.bindings, func(binding row[[]string]) bool { return binding.owner != "" })
 }
 
 // UnitsOfBody returns the units to which a role written rank@body belongs: those of the body's units in which
@@ -361,17 +379,16 @@ func (v *View) OfficersInRole(unit, role string) []string {
 // Version returns the version of a procedure that new cases get, or 0 if the district
 // does not run it.
 func (v *View) Version(procedure string) int {
-	if n := v.procedures.find("", procedure); n != nil {
-		return *n
-	}
-	return 0
+	version, _ := v.procedures.find(procedure)
+	return version
 }
 
 // Procedures returns the names of the procedures that the district runs, sorted.
 func (v *View) Procedures() []string {
-	names := make([]string, len(v.procedures))
-	for i := range v.procedures {
-		names[i] = v.procedures[i].name
+	rows := v.procedures.rows()
+	names := make([]string, len(rows))
+	for i := range rows {
+		names[i] = rows[i].name
 	}
 	return names
 }
@@ -380,7 +397,7 @@ func (v *View) Procedures() []string {
 // offices of a province do.
 func (v *View) OnlyOversees() bool {
 	bindsProcedureRole := func(binding row[[]string]) bool { return !IsBuiltInRole(binding.name) }
-	return len(v.procedures) == 0 && !slices.ContainsFunc(v.bindings, bindsProcedureRole)
+	return !slices.ContainsFunc(v.bindings, bindsProcedureRole) && len(v.procedures.rows()) == 0
 }
 
 // Tightened returns the district's shorter limits for a clock or state of a procedure,
@@ -390,16 +407,6 @@ func (v *View) Tightened(procedure, name string) []TightenedLimit {
 		return *items
 	}
 	return nil
-}
-
-// TightenedNames returns the clocks and states of a procedure whose limits the district has
-// shortened, sorted.
-func (v *View) TightenedNames(procedure string) (names []string) {
-	first, _ := v.tightenings.search(procedure, "")
-	for at := first; at < len(v.tightenings) && v.tightenings[at].owner == procedure; at++ {
-		names = append(names, v.tightenings[at].name)
-	}
-	return names
 }
 
 // Vacancies returns the sorted, disjoint intervals within [from, to) in which nobody
@@ -510,6 +517,8 @@ func (v *View) File(district string, people map[string]Person) *File {
 		Continues:   v.Continues(),
 		Code:        v.code,
 		Province:    v.province,
+		Wards:       v.wards,
+		Membership:  v.membership,
 		ApplyOnline: v.applyOnline,
 		Classes:     slices.Clone(v.classes),
 		Answers:     v.Answers(),
@@ -532,14 +541,10 @@ func (v *View) File(district string, people map[string]Person) *File {
 	for _, r := range v.bindings {
 		bindings[r.owner] = append(bindings[r.owner], Binding{r.name, slices.Clone(r.value)})
 	}
-	within := map[string][]Tightening{} // by procedure
-	for _, r := range v.tightenings {
-		within[r.owner] = append(within[r.owner], Tightening{r.name, slices.Clone(r.value)})
-	}
 
 	file.Roles = bindings[""]
-	for _, r := range v.procedures {
-		proc := Procedure{Name: r.name, Version: r.value, Roles: bindings[r.name], Within: within[r.name]}
+	for _, r := range v.procedures.rows() {
+		proc := Procedure{Name: r.name, Version: r.value, Roles: bindings[r.name]}
 		file.Procedures = append(file.Procedures, proc)
 	}
 	return file

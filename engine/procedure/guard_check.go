@@ -180,7 +180,7 @@ func (gc *guardCheck) domain(e ast.Expr, loop ast.ComprehensionExpr) *Field {
 }
 
 // childValues returns the possible values of children.NAME.state or children.NAME.outcome: ""
-// before the child has ended, the ends of its procedure, and the outcome cancelled for a child
+// before the child has ended, the ends of its procedure, and the outcome cancelled for a request
 // that could not be opened. It returns nil if the procedure is unknown.
 func (gc *guardCheck) childValues(name, field string) []string {
 	child := gc.c.def.child(name)

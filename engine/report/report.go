@@ -149,15 +149,21 @@ func ownerIn(d *presenter.District, id string) finding.Owner {
 // completeReport adds what no log shows: the dependency cycles, in which nobody can obtain a document because
 // procedures require each other's results.
 func (c *call) completeReport(ctx context.Context, doc *DistrictReport, s *survey) error {
-	for _, machine := range s.runs {
-		if s.query.Procedure != "" && s.query.Procedure != machine.Name {
+	for _, run := range s.runs {
+		isAskedFor := s.query.Procedure == "" || s.query.Procedure == run.Name
+		if !isAskedFor || !run.NeedsResults {
 			continue
 		}
-		cycles, err := c.Districts.FindCycles(ctx, s.Organisation(), machine)
+
+		published, err := c.Districts.Procedure(ctx, run.Name, run.Version)
 		if err != nil {
 			return err
 		}
-		doc.Cycles = append(doc.Cycles, presenter.DependencyCycles(machine, cycles, s.Lang)...)
+		cycles, err := c.Districts.FindCycles(ctx, s.Organisation(), published.Machine)
+		if err != nil {
+			return err
+		}
+		doc.Cycles = append(doc.Cycles, presenter.DependencyCycles(published.Machine, cycles, s.Lang)...)
 	}
 	return nil
 }

@@ -20,6 +20,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -30,7 +31,7 @@ type survey struct {
 	*finding.Survey
 	query ReportQuery
 	// runs are the procedures that the district runs.
-	runs []*procedure.Machine
+	runs []*source.Summary
 	// numbers are the numbers of the cases that the survey names, and journals the journals of
 	// those with an answered finding, both by id.
 	numbers  map[string]string

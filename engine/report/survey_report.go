@@ -119,8 +119,8 @@ func (s *survey) isReady(f *view.Finding) bool {
 func (s *survey) addCases(doc *DistrictReport) {
 	// A counted procedure may be one that the district no longer runs, so the counts supply titles too.
 	titles := map[string]string{} // by procedure
-	for _, machine := range s.runs {
-		titles[machine.Name] = machine.Title.In(s.Lang)
+	for _, run := range s.runs {
+		titles[run.Name] = run.Title.In(s.Lang)
 	}
 	for i := range s.Sum.Procedures {
 		counted := &s.Sum.Procedures[i]

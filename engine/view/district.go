@@ -27,6 +27,10 @@ type District struct {
 	// Province is shared by the districts whose desks receive applications for each other. It is omitted if the
 	// district names none.
 	Province string `json:"province,omitempty"`
+	// IsMember reports that the district follows the standard of its province.
+	IsMember bool `json:"member,omitempty"`
+	// StandardUnits are the ids of the units that it has from that standard.
+	StandardUnits []string `json:"standard_units,omitempty"`
 	// ApplyOnline reports that the district lets applicants apply on the server's own public pages.
 	ApplyOnline bool `json:"apply_online,omitempty"`
 	// Classes are the classes of districts to which it belongs, such as "remote". They are omitted if there are none.
@@ -122,33 +126,21 @@ type Unit struct {
 	Vacant []string `json:"vacant,omitempty"`
 }
 
-// DistrictProcedure is a procedure as a district runs it: the units bound to each role, and
-// the allowances that the district tightened.
+// DistrictProcedure is a procedure as a district runs it, with the units bound to each role.
 type DistrictProcedure struct {
 	Procedure string `json:"procedure"`  // the name of the procedure
 	Version   int    `json:"version"`    // the version under which the district opens new cases
 	RulesHash string `json:"rules_hash"` // the SHA-256, in hexadecimal, of that version's rules
 	Title     string `json:"title"`      // the title of the procedure
 	// Roles are the units bound to each role; "district:unit" is one of another district.
-	Roles map[string][]string `json:"roles"`
-	Allowances
-	Unverified []string `json:"unverified"` // the points of its legal basis that no lawyer has confirmed
+	Roles      map[string][]string `json:"roles"`
+	Unverified []string            `json:"unverified"`       // the points of its legal basis that no lawyer has confirmed
+	Code       string              `json:"code,omitempty"`   // its code in the national catalogue, if it has one
+	Sector     string              `json:"sector,omitempty"` // its field of work, if its file names one
 	// MayOpen reports that the caller has a role that opens cases of it.
 	MayOpen bool `json:"-"`
 	// IsForPublic reports that its cases are applications from the public, and neither internal tasks nor confidential.
 	IsForPublic bool `json:"-"`
-}
-
-// Allowances are the time limits of a procedure that a district has tightened, by the name of
-// their timer or state.
-type Allowances struct {
-	// Within holds the limits that the district has tightened, by the name of their timer or state.
-	// They are written as in a district file.
-	Within map[string][]string `json:"within"`
-	// WithinTitles holds the title of each timer or state in Within.
-	WithinTitles map[string]string `json:"within_titles"`
-	// Tightened describes each in words, under its title.
-	Tightened []string `json:"-"`
 }
 
 // titleOf returns the title of name, or name itself if it has none.

@@ -157,8 +157,7 @@ procedures:
   first-land-certificate: {roles: {kinh_te: [do-thi]}}
   funeral-support: {}
   house-construction-permit: {roles: {kinh_te: [do-thi]}}
-  household-business:
-    within: {legal: 2 working days, arrived: 4 working hours, examine: 8 working hours, sign: 3 working hours, issue: 3 working hours}
+  household-business: {}
   household-business-closing: {}
   land-transfer: {}
   land-use-change: {roles: {kinh_te: [do-thi]}}

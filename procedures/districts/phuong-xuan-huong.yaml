@@ -120,8 +120,7 @@ procedures:
   assigned-task: {}
   birth-bundle: {}
   birth-registration: {}
-  certified-copy:
-    within: {legal: same day cut-off 16:00, compare: 30 working minutes}
+  certified-copy: {}
   certified-signature: {}
   civil-status-correction: {}
   civil-status-extract: {}
@@ -132,8 +131,7 @@ procedures:
   first-complaint: {}
   first-land-certificate: {}
   funeral-support: {}
-  house-construction-permit:
-    within: {legal: 6 working days, check: 2 working days}
+  house-construction-permit: {}
   household-business: {}
   household-business-closing: {}
   land-transfer: {}

@@ -80,7 +80,7 @@ func testDemoMeasures(t *testing.T, site string, lang i18n.Lang, story []string)
 
 	b.Open(site + "/demo")
 	b.Submit(i18n.T("A case between two offices").In(lang))
-	b.Expect("Lê Văn Bình", i18n.T("%s follows up", "Đỗ Gia Khánh").In(lang))
+	b.Expect("Lê Văn Bình", i18n.T("%s follows up", "Ngô Quang Tâm").In(lang))
 	inspect("demo-land-office")
 
 	b.Open(site + "/demo")
@@ -102,8 +102,8 @@ func testDemoRoles(t *testing.T, site string) {
 	b.Expect("Dong Anh commune")
 	for _, role := range []struct{ button, officer, page string }{
 		{"Open this case", "Trần Văn Sang", "cases"},
-		{"A case between two offices", "Hoàng Thị Giang", "cases"},
-		{"A citizen sent from ward to ward", "Lê Văn Hòa", "cases"},
+		{"A case between two offices", "Đỗ Đức Sơn", "cases"},
+		{"A citizen sent from ward to ward", "Trần Quang Hùng", "cases"},
 		{"Process map", "Nguyễn Đức Anh", "procedures"},
 		{"View as the chair", "Nguyễn Đức Anh", "city"},
 		{"View as the head of a unit", "Trần Văn Sang", ""},

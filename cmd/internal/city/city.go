@@ -136,13 +136,23 @@ func New(ctx context.Context, config Config, files []File) (*City, error) {
 
 	for i, file := range files {
 		if town.Live && parsed[i].Code == "" { // visitors expect numbers of the official form
-			file.Text = fmt.Appendf(slices.Clip(file.Text), "code: H99.12.%02d\n", i+1)
+			file.Text = fmt.Appendf(slices.Clip(file.Text), "code: H99.12.%02d\n", i)
 		}
 		if err := town.addDistrict(ctx, file, parsed[i]); err != nil {
 			return nil, err
 		}
 	}
 
+	if isProvince := parsed[0].Wards != nil; isProvince {
+		if err := town.adoptCatalogue(ctx); err != nil {
+			return nil, err
+		}
+	}
+	for _, d := range town.districts {
+		if err := d.refresh(ctx); err != nil {
+			return nil, err
+		}
+	}
 	if town.HistoryWeeks > 0 {
 		town.districts[0].giveHistory()
 	}
@@ -182,6 +192,7 @@ func (c *City) publishProcedures(ctx context.Context, files []File) ([]*organisa
 		if err := d.Faults().Err(); err != nil {
 			return nil, err
 		}
+		d.File.Procedures = append(d.File.Procedures, file.played...)
 		parsed[i] = d.File
 
 		for _, p := range d.File.Procedures {
@@ -212,9 +223,6 @@ func (c *City) addDistrict(ctx context.Context, file File, parsed *organisation.
 		setUp: file.setUp,
 		text:  string(file.Text),
 		file:  parsed,
-	}
-	if err := d.refresh(ctx); err != nil {
-		return err
 	}
 	c.districts = append(c.districts, d)
 	return nil

@@ -10,7 +10,7 @@
 // thresholds of the indicators only to cross them by a margin, and a label near a threshold is marked ambiguous.
 // People also make mistakes and correct them, and some abuse corrections.
 // Patterns across many cases have districts of their own: [HabitDistricts] and [DisruptedDistricts].
-// The demos add small communes for the overview to compare, and a provincial land office; see [DemoDistricts].
+// The demos are one province, with small communes for the overview to compare and a land office; see [DemoDistricts].
 // The served demo also gives its first ward a past, for the weekly charts and the map; see [Config.HistoryWeeks].
 //
 // Scripts select moves by effect, so they work with any procedure. Only habits and disruptions name procedures, those

@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -15,7 +16,8 @@ type File struct {
 	Text  []byte
 	Quiet bool
 
-	role string // the indicator of the habit, or the name of the disruption, that the district is made for
+	played []organisation.Procedure // those for which people apply in a member, whose file names none
+	role   string                   // the indicator of the habit, or the name of the disruption, that the district is made for
 	// setUp, if set, schedules a workload in place of random arrivals. As a function, it keeps the code of habits and
 	// disruptions out of programs that do not ask for them.
 	setUp func(*district)

@@ -1,33 +1,17 @@
 package city
 
 import (
-	"bytes"
-	"fmt"
 	"math"
-	"slices"
 
 	"github.com/motcua/motcua/engine"
 )
 
-// The demos have a provincial land office, which does some steps of one procedure for one ward.
+// The demos have a provincial land office, which does some steps of a procedure that one ward pilots.
 const (
 	landOffice    = "van-phong-dat-dai"
 	landWard      = "phuong-xuan-huong"
 	landProcedure = "parcel-split"
 )
-
-// withLandOffice adds the land office to the files of the sample districts, and has its ward run its procedure.
-func withLandOffice(files []File) []File {
-	const heading = "\nprocedures:\n"
-	adoption := fmt.Appendf(nil, "%s  %s: {roles: {land_office: [%q]}}\n", heading, landProcedure, landOffice+":dang-ky")
-
-	ward := &files[slices.IndexFunc(files, func(f File) bool { return f.Name == landWard+".yaml" })]
-	ward.Text = bytes.Replace(ward.Text, []byte(heading), adoption, 1)
-
-	office := worldFile(landOffice)
-	office.Quiet = true
-	return append(files, office)
-}
 
 // landMove is one move of the case that bounces between the ward and the land office.
 type landMove struct {

@@ -44,15 +44,15 @@ func TestACaseBouncesBetweenAWardAndTheLandOffice(t *testing.T) {
 			t.Errorf("the other offices are %+v", week.Bodies)
 		}
 
-		atDesk, err := ward.Cases(t.Context(), engine.Query{Unit: "kinh-te", Report: view.ReportFilter{Pending: true}})
+		atDesk, err := ward.Cases(t.Context(), engine.Query{Unit: "do-thi", Report: view.ReportFilter{Pending: true}})
 		must(t, err)
-		if pending := week.Unit("phuong-xuan-huong", "kinh-te").Pending; pending != 0 || len(atDesk.Cases) != 0 {
+		if pending := week.Unit("phuong-xuan-huong", "do-thi").Pending; pending != 0 || len(atDesk.Cases) != 0 {
 			t.Errorf("the unit that follows up counts %d, and lists %d", pending, len(atDesk.Cases))
 		}
 	})
 }
 
-// The office is open from 07:30 to 11:30 and from 13:30 to 17:00. It has 12 hours to check, and 4 to approve.
+// The office is open from 08:00 to 12:00 and from 13:00 to 17:00. It has 12 hours to check, and 4 to approve.
 func testPictureOfTheLandCase(t *testing.T, bounced *view.CaseDetail) {
 	picture := bounced.Timeline
 	local := func(at time.Time) string { return bounced.Calendar.Local(at).Format("Mon 15:04") }
@@ -75,22 +75,22 @@ func testPictureOfTheLandCase(t *testing.T, bounced *view.CaseDetail) {
 	const check = " Check the drawing at Registration (Provincial land office)"
 	want := []string{
 		"Mon 08:30 Prepare the file",
-		"Mon 14:00" + check, // 5.5 hours
+		"Mon 14:00" + check, // 5 hours
 		"Tue 10:00 Prepare the file, returned",
-		"Tue 15:00" + check + ", over",                                    // 18 hours
+		"Tue 15:00" + check + ", over",                                    // 18.5 hours
 		"Fri 08:30 Approve the map at Directors (Provincial land office)", // 2.5 hours
 		"Fri 11:00 Prepare the file, returned",
-		"Fri 15:00" + check + ", over", // 19 hours
+		"Fri 15:00" + check + ", over", // 19.5 hours
 		"Wed 09:30 Prepare the file, returned",
-		"Wed 15:30" + check + ", over", // 14.5 hours
+		"Wed 15:30" + check + ", over", // 15.5 hours
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("picture of the land case (-want +got):\n%s", diff)
 	}
 
-	// The second request has 10.5 of the 16 hours left, of which the check gets 7 h 52 min. It is 10 h 8 min over, and
-	// leaves nothing for the 19 and 14.5 hours of the later ones.
-	if want := "A step took too long: Registration (Provincial land office) +43 h 38 min"; picture.Heading != want {
+	// The second request has 11 of the 16 hours left, of which the check gets 8 h 15 min. It is 10 h 15 min over, and
+	// leaves nothing for the 19.5 and 15.5 hours of the later ones.
+	if want := "A step took too long: Registration (Provincial land office) +45 h 15 min"; picture.Heading != want {
 		t.Errorf("its heading is %q", picture.Heading)
 	}
 	if len(picture.Requests) != 0 || len(picture.Loops) != 1 || picture.Loops[0].Returns != 3 {

@@ -61,9 +61,9 @@ func newModel(m *procedure.Machine, def *procedure.Definition) *model {
 }
 
 // isPlayed reports whether the city's people open cases of the procedure. Those that only a parent case opens come by
-// themselves, and confidential ones would show in no report. That of the land office has only its scripted case.
+// themselves, and confidential ones would show in no report.
 func (m *model) isPlayed() bool {
-	return !m.Confidential && m.Name != landProcedure && !slices.Equal(m.Open.By, []string{procedure.ByParent})
+	return !m.Confidential && !slices.Equal(m.Open.By, []string{procedure.ByParent})
 }
 
 // frequency returns the relative arrival rate. Procedures with short limits are requested most.

@@ -26,7 +26,6 @@ const (
 	errandApplicant = "Đinh Văn Tư"
 	errandProcedure = "civil-status-extract"
 	errandHome      = "xa-song-xanh"
-	errandClerk     = "tiep-nhan" // in every commune
 )
 
 func transferTo(district, reason string) map[string]any {
@@ -45,7 +44,7 @@ func (c *City) scheduleErrand() {
 	c.rng = newRand(c.Seed, math.MaxUint64-2) // a stream of its own, so that the other cases stay as they are
 	c.schedule(errandOpening.timeIn(home.district), func() {
 		opening := engine.Opening{Procedure: home.Name, Applicant: errandApplicant}
-		opening.Command = engine.Command{Actor: errandClerk, At: c.now}
+		opening.Command = engine.Command{Actor: home.receptionists()[0], At: c.now}
 		c.fillCommand(&opening.Command, home, home.Open, "")
 		maps.Copy(opening.Input, errandOpening.values)
 
@@ -60,8 +59,9 @@ func (c *City) scheduleErrand() {
 
 // transfer makes a scripted transfer, and returns the successor once it is opened.
 func (c *City) transfer(from casefile.CaseRef, move storyMove) (casefile.CaseRef, error) {
-	cmd := engine.Command{Event: move.event, Actor: errandClerk, At: c.now, Input: move.values}
-	result, err := c.findDistrict(from.District).client.Do(c.ctx, from.Case, cmd)
+	at := site{c.findDistrict(from.District), c.models[errandProcedure]}
+	cmd := engine.Command{Event: move.event, Actor: at.receptionists()[0], At: c.now, Input: move.values}
+	result, err := at.client.Do(c.ctx, from.Case, cmd)
 	if err != nil {
 		return from, err
 	}

@@ -109,10 +109,10 @@ func TestASecondDownloadInAFolderIsNamed(t *testing.T) {
 // Corrections could give these headings a meaning, and the list would then lack its last cases.
 func TestACutListIsRefusedWhateverItsHeadings(t *testing.T) {
 	const whole = "Cột 1;Cột 2;Cột 3\nA-261201-0001;Lan;17/12/2026\nA-261201-0002;Lan;18/12/2026"
-	if _, err := readCSV(whole); err != nil {
+	if _, err := readBook([]byte(whole)); err != nil {
 		t.Errorf("the whole list: %v", err)
 	}
-	if _, err := readCSV(strings.TrimSuffix(whole, "n;18/12/2026")); !errors.Is(err, officefile.ErrDamaged) {
+	if _, err := readBook([]byte(strings.TrimSuffix(whole, "n;18/12/2026"))); !errors.Is(err, officefile.ErrDamaged) {
 		t.Errorf("the cut list: %v", err)
 	}
 }

@@ -1,10 +1,6 @@
 package listfile
 
 import (
-	"bytes"
-	"encoding/csv"
-	"errors"
-	"io"
 	"slices"
 	"strings"
 	"unicode"
@@ -14,115 +10,9 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// maxLine is the most bytes in a line of text.
-const maxLine = 1 << 20
-
-// readBook reads a file, detecting the format from its content, not its name.
-func readBook(b []byte) (*officefile.Book, error) {
-	switch {
-	case len(b) > officefile.MaxFile:
-		return nil, officefile.ErrLarge
-	case bytes.HasPrefix(b, []byte("PK")): // a ZIP archive
-		return officefile.ReadXLSX(b)
-	case bytes.HasPrefix(b, []byte("\xD0\xCF\x11\xE0")): // a compound file of Office 97-2003
-		return officefile.ReadXLS(b)
-	}
-	text := officefile.Decode(b)
-	start := strings.ToLower(strings.TrimSpace(text[:min(len(text), 4096)]))
-	switch {
-	case strings.ContainsRune(start, 0): // some other binary format
-		return nil, i18n.NewError("the file is not a list; export it again as .xlsx or .csv")
-	// This is the XML format of Excel 2003. A web page that Excel has saved may name the same namespace.
-	case strings.HasPrefix(start, "<") && strings.Contains(start, "urn:schemas-microsoft-com:office:spreadsheet") &&
-		!strings.Contains(start, "<html"):
-		return officefile.ReadXML(text)
-	case strings.HasPrefix(start, "<"):
-		return officefile.ReadHTML(text)
-	}
-	return readCSV(text)
-}
-
-// readCSV reads delimited text. It uses the separator that "sep=" declares, or else the
-// first of semicolon, comma, tab and bar that yields a header row.
-func readCSV(text string) (*officefile.Book, error) {
-	// Some files end their lines with a carriage return alone, which encoding/csv does not recognise.
-	if !strings.Contains(text, "\n") {
-		text = strings.ReplaceAll(text, "\r", "\n")
-	}
-
-	separators := ";,\t|"
-	// By a convention of Excel, a first line such as "sep=;" declares the separator, and is not a row.
-	if first, rest, _ := strings.Cut(text, "\n"); len(first) >= 5 && strings.EqualFold(first[:4], "sep=") {
-		separators = first[4:5]
-		text = rest
-	}
-
-	// encoding/csv splits a whole line into cells before the limits of a Book apply to them.
-	for line := range strings.Lines(text) {
-		if len(line) > maxLine {
-			return nil, officefile.ErrLarge
-		}
-	}
-
-	// If no separator yields a known header, take the one that yields the most cells. The user's corrections may
-	// still give those a meaning.
-	var best *officefile.Book
-	var isTruncated bool
-	for _, separator := range separators {
-		book, truncated, err := splitCSV(text, separator)
-		if err != nil {
-			return nil, err
-		}
-		isKnown := hasHeadings(book)
-		if isKnown || best == nil || book.Size() > best.Size() {
-			best = book
-			isTruncated = truncated
-		}
-		if isKnown {
-			break
-		}
-	}
-
-	if isTruncated { // the cases that were cut off would seem to have left the list
-		return nil, officefile.ErrDamaged
-	}
-	return best, nil
-}
-
-// splitCSV reads text with one separator. It also reports whether the text seems to end inside the row of a case.
-func splitCSV(text string, separator rune) (book *officefile.Book, truncated bool, err error) {
-	reader := csv.NewReader(strings.NewReader(text))
-	reader.Comma = separator
-	reader.FieldsPerRecord = -1
-	reader.LazyQuotes = true
-	reader.ReuseRecord = true
-
-	book = &officefile.Book{}
-	width := 0
-	for {
-		cells, err := reader.Read()
-		if errors.Is(err, io.EOF) {
-			// A short last row that ends with a line break is taken to be complete.
-			return book, truncated && !strings.HasSuffix(text, "\n"), nil
-		}
-		if err != nil { // these settings accept any text, so "sep=" has declared an invalid separator, such as a quote
-			return nil, false, officefile.ErrDamaged
-		}
-
-		// A total or a signature is often shorter than the row above, so only a short row of a case suggests a cut.
-		truncated = len(cells) < width && looksLikeCase(cells)
-		width = len(cells)
-
-		line, _ := reader.FieldPos(0)
-		for column, value := range cells {
-			if inner, ok := strings.CutPrefix(value, `="`); ok { // Excel's way to keep text from becoming a number
-				value = strings.TrimSuffix(inner, `"`)
-			}
-			if err := book.Put(line, column, value); err != nil {
-				return nil, false, err
-			}
-		}
-	}
+// readBook reads a list of cases in any format.
+func readBook(content []byte) (*officefile.Book, error) {
+	return officefile.List{HasHeadings: hasHeadings, IsItem: looksLikeCase}.Read(content)
 }
 
 // looksLikeCase reports whether a row has a code, or begins with a row number.

@@ -261,15 +261,15 @@ func drawAdoption(w *world, d dice, s step) (step, bool) {
 		s = s.with("decision", "yes")
 	}
 	if d.oneIn(4) {
-		return s.with(pick(d, "withdraw", "withdraw", "cancel"), "yes"), true
+		return s.with("withdraw", "yes"), true
 	}
 	return s.with("on", d.maybe(3, "1")), true
 }
 
-// adopt puts a version in force in the wards that run the procedure, withdraws it, or cancels its scheduled adoption.
+// adopt puts a version in force in the wards, or withdraws it.
 // For opinions it concerns only the city. A decision is that version of both the permit and the survey.
 func (w *world) adopt(s step) {
-	body := map[string]any{"procedure": s.get("procedure"), "withdraw": s.has("withdraw"), "cancel": s.has("cancel")}
+	body := map[string]any{"procedure": s.get("procedure"), "withdraw": s.has("withdraw")}
 	if s.get("procedure") == "opinion" {
 		body["districts"] = []string{city}
 	}

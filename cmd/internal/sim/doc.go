@@ -37,6 +37,13 @@
 //     round_test.go has the model of requests to other offices, which two of them share.
 //     planted_test.go shows that those about other offices notice a fault.
 //
+// # The province
+//
+// [TestProvince] is a second, smaller simulation, with the same kind of script, shrinking, time and seed.
+// It drives the library on a store in memory, and mixes changes of a province's standard with new wards, mergers,
+// outages and kills. Background work is a step like any other there, so a ward can stay behind. identical_test.go
+// compares the wards with province_model_test.go, and testdata/province has the files and the scripts that once failed.
+//
 // # Adding a feature
 //
 // Joining is compulsory. testdata/operations.txt must name an action, or a reason why there is none, for each

@@ -2,6 +2,7 @@ package sim
 
 import (
 	"fmt"
+	"iter"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
@@ -91,11 +92,9 @@ func explain(t *testing.T, steps script, v violation) string {
 	return fmt.Sprintf("# %s: %s\n%s", v.invariant, strings.ReplaceAll(v.message, "\n", "\n# "), steps)
 }
 
-// TestSimulation plays a script for each of many seeds. It goes on after a violation, and reports each kind once.
-// A long run also plays testdata/rare, which has what fewer than one seed in a hundred reaches.
-func TestSimulation(t *testing.T) {
+// seeds yields the seeds that the environment asks for.
+func seeds(t *testing.T) iter.Seq[uint64] {
 	first, runs, end := uint64(1), uint64(shortRuns), time.Time{}
-	var c *coverage
 	if !testenv.Full {
 		runs /= 2
 	}
@@ -104,7 +103,7 @@ func TestSimulation(t *testing.T) {
 		if err != nil {
 			t.Fatal("MOTCUA_SIM_TIME: ", err)
 		}
-		first, runs, end, c = uint64(time.Now().Unix())*1000, 0, time.Now().Add(length), newCoverage()
+		first, runs, end = uint64(time.Now().Unix())*1000, 0, time.Now().Add(length)
 	}
 	if seedSetting != "" {
 		var err error
@@ -113,9 +112,30 @@ func TestSimulation(t *testing.T) {
 		}
 		runs = 1
 	}
+
+	return func(yield func(uint64) bool) {
+		seed := first
+		for ; seed < first+runs || time.Now().Before(end); seed++ {
+			if !yield(seed) {
+				return
+			}
+		}
+		fmt.Printf("%d runs, from seed %d\n", seed-first, first)
+	}
+}
+
+// TestSimulation plays a script for each of many seeds. It goes on after a violation, and reports each kind once.
+// A long run also plays testdata/rare, which has what fewer than one seed in a hundred reaches.
+func TestSimulation(t *testing.T) {
+	var c *coverage
+	if timeSetting != "" {
+		c = newCoverage()
+	}
+
 	var reported []violation
-	seed := first
-	for ; seed < first+runs || time.Now().Before(end); seed++ {
+	runs := 0
+	for seed := range seeds(t) {
+		runs++
 		t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) {
 			steps, found := simulate(t, seed, c)
 			for _, v := range found {
@@ -128,13 +148,12 @@ func TestSimulation(t *testing.T) {
 			}
 		})
 	}
-	fmt.Printf("%d runs, from seed %d\n", seed-first, first)
 	if c == nil {
 		return
 	}
 	playFolder(t, "rare", c)
 	if missing := c.missing(readOperations(t)); len(missing) > 0 {
-		if fmt.Printf("never occurred: %s\n", strings.Join(missing, ", ")); seed-first >= coveringRuns {
+		if fmt.Printf("never occurred: %s\n", strings.Join(missing, ", ")); runs >= coveringRuns {
 			t.Error("add an action that brings these about, or an exemption in testdata/operations.txt")
 		}
 	}
@@ -148,6 +167,15 @@ func TestRegressions(t *testing.T) {
 
 // playFolder plays each script in a folder of testdata.
 func playFolder(t *testing.T, folder string, c *coverage) {
+	eachScript(t, folder, func(t *testing.T, steps script) {
+		for _, v := range replay(t, steps, checkedInvariants(), c) {
+			t.Errorf("%s, after step %d: %s", v.invariant, v.step+1, v.message)
+		}
+	})
+}
+
+// eachScript runs a subtest for each script in a folder of testdata.
+func eachScript(t *testing.T, folder string, play func(*testing.T, script)) {
 	files, err := filepath.Glob(filepath.Join("testdata", folder, "*.txt"))
 	if err != nil || len(files) == 0 {
 		t.Fatal("no scripts: ", err)
@@ -158,9 +186,7 @@ func playFolder(t *testing.T, folder string, c *coverage) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			for _, v := range replay(t, parseScript(string(text)), checkedInvariants(), c) {
-				t.Errorf("%s, after step %d: %s", v.invariant, v.step+1, v.message)
-			}
+			play(t, parseScript(string(text)))
 		})
 	}
 }

@@ -69,7 +69,7 @@ var layers = [][]string{
 	// adapters, and the helpers of tests, which need a store
 	{"adapters/render", "adapters/officefile", "adapters/browsertest"},
 	{"adapters/internal"},
-	{"adapters/memory", "adapters/sqlite", "adapters/postgres", "adapters/annex", "adapters/folder", "adapters/attachmentbucket", "adapters/httppost", "adapters/mail"},
+	{"adapters/memory", "adapters/sqlite", "adapters/postgres", "adapters/annex", "adapters/memberbook", "adapters/folder", "adapters/attachmentbucket", "adapters/httppost", "adapters/mail"},
 	{"engine/enginetest", "engine/internal/testcity"},
 	{"adapters/httpapi"},
 	{"adapters/webui", "adapters/public"},
@@ -109,6 +109,7 @@ var viewAndPure = slices.Concat([]string{"engine/view"}, pure)
 // import package engine or, apart from responseUsers, a feature.
 var frontEnds = []string{
 	"adapters/httpapi", "adapters/webui", "adapters/public", "adapters/internal/web", "cmd/motcua", "cmd/internal/cli",
+	"adapters/memberbook",
 }
 
 // responseUsers lists the other adapters that import features, and which. They use only the types of responses,

@@ -135,9 +135,33 @@ func nextHandledTimer(ctx context.Context, eng *core.Engine) (time.Time, error) 
 // jump moves a virtual clock straight to a time, and does the work that is due by then. A planned district file that
 // cannot be recorded is reported, but does not stop the clock.
 func jump(ctx context.Context, eng *core.Engine, to time.Time) error {
+	stopErr := stopAtAdoptions(ctx, eng, to)
 	_, planErr := eng.Districts.ApplyPlans(ctx, to)
 	if err := eng.Store.Advance(ctx, calendar.Truncate(to)); err != nil {
 		return errmap.Wrap(err)
 	}
-	return errors.Join(planErr, runOnce(ctx, eng, anySummaryLag))
+	return errors.Join(stopErr, planErr, runOnce(ctx, eng, anySummaryLag))
+}
+
+// stopAtAdoptions moves a virtual clock to each start and end of an adoption up to a time, and reconciles the districts
+// there, as the background job would on a real clock.
+func stopAtAdoptions(ctx context.Context, eng *core.Engine, to time.Time) (failures error) {
+	for eng.Districts.IsVirtual {
+		now, err := eng.Now(ctx)
+		if err != nil {
+			return err
+		}
+		_, next, _ := eng.Districts.Behind(ctx, now) // the job meets the error again
+		if next.IsZero() || next.After(to) {
+			break
+		}
+
+		_, planErr := eng.Districts.ApplyPlans(ctx, next)
+		if err := eng.Store.Advance(ctx, next); err != nil {
+			return errmap.Wrap(err)
+		}
+		_, err = eng.Districts.ReconcileDue(ctx)
+		failures = errors.Join(failures, planErr, err)
+	}
+	return failures
 }

@@ -416,6 +416,13 @@ func (p *probed) questions() []question {
 			f := source.District("", []byte(p.file)).File
 			return admin.For(c).SetStaff(ctx, admin.Staff{Units: f.Units, Roles: f.Roles, Leave: f.Leave})
 		}},
+		{"CloseDays", changing, func(ctx ctx, c client, _ string) (any, error) {
+			storm := admin.Closure{Districts: []string{"ward"}, From: April, Reason: i18n.Verbatim("Storm")}
+			return admin.For(c).CloseDays(ctx, storm)
+		}},
+		{"Join", changing | refused, func(ctx ctx, c client, _ string) (any, error) {
+			return admin.For(c).Join(ctx, admin.Joining{Districts: []string{"ward"}})
+		}},
 		{"CancelPlan", changing | refused, func(ctx ctx, c client, _ string) (any, error) { return nil, admin.For(c).CancelPlan(ctx, "2026-04-01") }},
 		{"LoadDistrict, for a date", changing, load(p.file, admin.LoadOptions{On: April})},
 		{"LoadDistrict, that continues the ward", changing | refused, load(OtherWard+"continues: [ward]\n", admin.LoadOptions{})},

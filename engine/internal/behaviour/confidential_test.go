@@ -341,7 +341,7 @@ func TestNoSharedTotalCountsAConfidentialCaseWhoeverAsks(t *testing.T) {
 	}
 	isTotal := func(q *question) bool {
 		method, _, _ := strings.Cut(q.name, ",")
-		return slices.Contains([]string{"Overview", "Report", "Inspect", "WorkLog", "Coverage"}, method) || q.name == "Slip, the register"
+		return slices.Contains([]string{"Overview", "Report", "Inspect", "WorkLog"}, method) || q.name == "Slip, the register"
 	}
 	sameReplies(t, with.probe(clients(with), nil, isTotal), without.probe(clients(without), nil, isTotal), isLogPosition)
 	metrics, err := report.Totals(t.Context(), with.Engine)
@@ -467,14 +467,6 @@ func TestAProcedureBecomesConfidential(t *testing.T) {
 		t.Errorf("an outsider reads %s: %v", late.Number, err)
 	}
 	Must(t, ErrOf(c.Do(ctx, late.Case, engine.Command{Event: engine.Confirm, Actor: "binh"})))
-
-	Must(t, c.RunOnce(ctx))
-	coverage, err := admin.For(c.Client).Coverage(ctx)
-	Must(t, err)
-	permit := coverage.Procedures[slices.IndexFunc(coverage.Procedures, func(p admin.ProcedureCoverage) bool { return p.Procedure == "permit" })]
-	if permit.Districts[0].Cases != 2 || permit.Versions[0].OpenCases != 2 || permit.Versions[1].OpenCases != 0 {
-		t.Errorf("the coverage is %+v, want the two ordinary cases", permit)
-	}
 
 	// An ordinary case would show the number of the case that it duplicates.
 	adoptText(t, c, 3, Replaced(ConfidentialPermit, "\nconfidential: true", ""))

@@ -123,10 +123,7 @@ func TestAFirstRequestCostsTheSameAmongFewAndManyWards(t *testing.T) {
 			return refused(ErrOf(n.TryLoad(Replaced(nationWard(0), "an-0", "an-7"), admin.LoadOptions{By: "chi"})), engine.ErrInvalid)
 		},
 		"adoption for all": func(n *City) error {
-			return refused(ErrOf(admin.For(administrator(n)).Adopt(ctx, admin.Adoption{Procedure: "permit"})), engine.ErrDenied)
-		},
-		"cancellation for all": func(n *City) error {
-			return refused(ErrOf(admin.For(administrator(n)).Adopt(ctx, admin.Adoption{Procedure: "permit", Cancel: true})), engine.ErrNotFound)
+			return ErrOf(admin.For(administrator(n)).Adopt(ctx, admin.Adoption{Procedure: "permit", DryRun: true}))
 		},
 		"totals": func(n *City) error { return ErrOf(report.Totals(ctx, n.Engine)) },
 	}
@@ -190,7 +187,7 @@ func TestMetadataThatIsMissingOrBehindChangesNoAnswer(t *testing.T) {
 		return a
 	}
 	want := ask()
-	if !slices.Equal(want.audited, []string{"ward-0", "ward-1", "ward-2"}) || want.signsIn.District != "ward-2" || len(want.coverage.Districts) != 20 {
+	if !slices.Equal(want.audited, []string{"ward-0", "ward-1", "ward-2"}) || want.signsIn.District != "ward-2" || len(want.coverage.Titles) != 20 {
 		t.Fatalf("answers with current metadata = %+v, want ward-0 to ward-2 audited, a sign-in at ward-2 and 20 districts", want)
 	}
 	for name, value := range map[string][]byte{"behind": old, "missing": nil, "unreadable": []byte("{")} {
@@ -204,46 +201,34 @@ func TestMetadataThatIsMissingOrBehindChangesNoAnswer(t *testing.T) {
 	}
 }
 
-func TestACancellationForAllIsRefusedIfAnyOtherWardAwaitsTheVersion(t *testing.T) {
-	c, ctx := newNation(t, 4), t.Context()
-	n := c.newNode(nil)
-	stop := admin.Adoption{Procedure: "permit", Withdraw: true, On: April, Districts: []string{"ward-0"}}
-	Must(t, ErrOf(admin.For(n.AsOfficer("ward-0", "chi")).Adopt(ctx, stop)))
-	cancel := func() error {
-		return ErrOf(admin.For(n.AsOfficer("ward-0", "chi").Within("")).Adopt(ctx, admin.Adoption{Procedure: "permit", Cancel: true, DryRun: true}))
-	}
-	Must(t, cancel())
-	stop.Districts = []string{"ward-3"}
-	Must(t, ErrOf(admin.For(n.AsOfficer("ward-3", "chi")).Adopt(ctx, stop)))
-	if err := cancel(); !errors.Is(err, engine.ErrDenied) || !strings.Contains(err.Error(), "number 3") {
-		t.Errorf("got %v", err)
-	}
-}
-
 func TestAnAuditFindsAlteredMetadata(t *testing.T) {
 	c, ctx := newNation(t, 2), t.Context()
 	value, err := c.Item(ctx, kv.Metadata.Kind(), "ward-1", "")
 	Must(t, err)
-	// An audit compares these bytes. If they must change for an existing register, so must the kind of kv.Metadata.
+	// An audit compares these fields. If an existing register gets another or a new value, kv.Metadata needs a new kind.
 	const stored = `{"district":"ward-1","title":{"vi":"Xã số 1","en":"Ward number 1"},` +
 		`"position":11,"began":"1970-01-01T00:00:00.000001Z","changed_at":"1970-01-01T00:00:00.000001Z",` +
-		`"calendar":"vietnam+ward-1","edition":"2026-09",` +
-		`"calendar_title":{"vi":"Lịch làm việc công chức Việt Nam 2020-2030","en":"Working calendar of Viet Nam 2020-2030"},` +
 		`"decided_until":"2026-12-31T17:00:00Z","codes":["ward-1"],"overseers":{"auditor":["ward-0:office"]},"bound":["ward-0"],` +
 		`"runs":[{"n":"permit","v":1}],"logins":"84S/eZQ5kPk="}`
 	if string(value) != stored {
 		t.Errorf("the metadata is %s", value)
 	}
 	for old, altered := range map[string]string{
-		"ward-0:office": "ward-0:desk",                         // an auditor
-		"84S/":          "AAAA",                                // a login
-		"Xã số 1":       "Xã số 2",                             // the title
-		`"calendar":`:   `"continued_by":"ward-0","calendar":`, // hides it at sign-in
+		"ward-0:office": "ward-0:desk",                      // an auditor
+		"84S/":          "AAAA",                             // a login
+		"Xã số 1":       "Xã số 2",                          // the title
+		`"codes":`:      `"continued_by":"ward-0","codes":`, // hides it at sign-in
 	} {
 		Must(t, c.PutItems(ctx, "ward-1", []store.Item{{Kind: kv.Metadata.Kind(), Value: []byte(Replaced(string(value), old, altered))}}))
 		if doc, err := audit.For(c.newNode(nil).Within("ward-1")).Audit(ctx, ""); err != nil || !strings.Contains(doc.Audit.Verdict.EN, "metadata") {
 			t.Errorf("Audit with %s planted says %q, %v; want it to name the metadata", altered, doc.Audit.Verdict.EN, err)
 		}
+	}
+
+	older := Replaced(stored, `"codes":`, `"calendar":"vietnam+ward-1","edition":"2026-09","codes":`)
+	Must(t, kv.Metadata.PutBytes(ctx, c, "ward-1", "", []byte(older)))
+	if doc, err := audit.For(c.newNode(nil).Within("ward-1")).Audit(ctx, ""); err != nil || strings.Contains(doc.Audit.Verdict.EN, "metadata") {
+		t.Errorf("Audit with fields that only 0.4.0 wrote says %q, %v; want no fault in the metadata", doc.Audit.Verdict.EN, err)
 	}
 }
 

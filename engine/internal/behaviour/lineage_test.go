@@ -124,14 +124,8 @@ func TestAWardIsAskedForAsOne(t *testing.T) {
 	}
 	coverage, err := admin.For(c.Client).Coverage(t.Context())
 	Must(t, err)
-	counted := map[string]int64{}
-	for _, p := range coverage.Procedures {
-		for _, d := range p.Districts {
-			counted[d.District] += d.Cases
-		}
-	}
-	if !maps.Equal(counted, map[string]int64{"city-ward": 2, "police": 0}) {
-		t.Errorf("counted %v", counted)
+	if got := slices.Sorted(maps.Keys(coverage.Titles)); !slices.Equal(got, []string{"city-ward", "police"}) {
+		t.Errorf("the coverage has %v, want no district that was continued", got)
 	}
 	c.CheckAudit()
 }

@@ -202,7 +202,10 @@ func namesWhatItLacks(t *testing.T, c *engine.Client) {
 	districts, err := c.Districts(ctx)
 	check(districts, districts.AsOf.Missing, len(districts.Districts), err)
 	coverage, err := admin.For(c).Coverage(ctx)
-	check(coverage, coverage.Missing, len(coverage.Districts), err)
+	Must(t, err)
+	if first := coverage.Exceptions[0]; first.Kind != admin.ExceptionBehind || !slices.Equal(first.Districts, []string{"police"}) {
+		t.Errorf("the first exception is %+v, want that the police are behind", first)
+	}
 }
 
 // lockedStore is a store in which the writes of some districts hang, as under a lock, while they

@@ -83,7 +83,7 @@ func (x executor) prepareFor(ctx context.Context, sub *submission, loaded *txn.L
 	// other two checks limit a service and keep keys secret, which protects nothing in a scratch store.
 	if isOpening && !x.Node.Epochs.IsTrial() {
 		err := cmp.Or(
-			x.Rights.CheckOpening(machine),
+			x.Rights.CheckOpening(machine.Name, machine.Confidential),
 			x.checkKeyless(ctx, sub, machine),
 			checkInForce(machine, loaded.Calendar, sub.now),
 		)

@@ -41,6 +41,8 @@ type submission struct {
 	random   io.Reader // for salts
 	// isFromOutside is set if an applicant has sent the command, and not the operator in their name.
 	isFromOutside bool
+	// followsStandard is set for an opening that is not merely tried, and so may reconcile its district.
+	followsStandard bool
 	// private are the values to store with the command's entry, outside the hash chain.
 	private []store.PrivateValue
 
@@ -85,6 +87,19 @@ func (x executor) timeAfterPlans(ctx context.Context, at time.Time) (time.Time, 
 		return x.commandTime(ctx, at)
 	}
 	return now, nil
+}
+
+// followStandard reconciles a district that is behind its standard, and dates the command after that.
+func (x executor) followStandard(ctx context.Context, sub *submission, district string) {
+	// If the command names a time that a virtual clock has not reached, the copy fits in before it.
+	if !sub.cmd.At.IsZero() {
+		if clock, err := x.Node.Clock.Now(ctx); err == nil && clock.Before(sub.now) {
+			x.Districts.CatchUp(ctx, district, sub.now.Add(-calendar.Tick))
+		}
+	}
+
+	sub.now = x.Districts.CatchUp(ctx, district, sub.now)
+	x.At = sub.now
 }
 
 // journalledID returns the id under which a command is journalled. Every caller but the operator has a namespace of

@@ -170,10 +170,13 @@ func (own *Set) Load(ctx context.Context, eng *core.Engine) error {
 		}
 
 		ids = append(ids, district.parsed.District)
-		if len(district.parsed.Continues) == 0 {
-			first = append(first, district)
-		} else {
+		switch {
+		case len(district.parsed.Continues) > 0:
 			merged = append(merged, district)
+		case district.parsed.Wards != nil: // its members need its standard
+			first = slices.Insert(first, 0, district)
+		default:
+			first = append(first, district)
 		}
 	}
 

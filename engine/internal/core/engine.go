@@ -17,7 +17,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/plugin"
 	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/register"
-	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -68,16 +68,14 @@ func (e *Engine) AddHooks(hooks plugin.Hooks) { e.Hooks = append(e.Hooks, hooks)
 
 // openCases implements [districts.Above].OpenCases. With an error it returns the cases found until then, which some
 // callers still count.
-func (e *Engine) openCases(
-	ctx context.Context, district, procedure string, at, openedBefore time.Time,
-) ([]*casefile.Case, error) {
-	ctx, call, err := Begin(ctx, e.Operator().ConfinedTo(district).Rewound(at), Query)
+func (e *Engine) openCases(ctx context.Context, district, procedure string) ([]*casefile.Case, error) {
+	ctx, call, err := Begin(ctx, e.Operator().ConfinedTo(district), Query)
 	if err != nil {
 		return nil, err
 	}
 
 	var open []*casefile.Case
-	query := view.Query{Procedure: procedure, Open: true, Opened: view.TimeRange{Until: openedBefore}}
+	query := view.Query{Procedure: procedure, Open: true}
 	err = call.List.Each(ctx, district, query, func(own *presenter.Case) bool {
 		open = append(open, own.File)
 		return true
@@ -87,7 +85,7 @@ func (e *Engine) openCases(
 
 // describeHistory implements [districts.Above].History.
 func (e *Engine) describeHistory(
-	ctx context.Context, d *presenter.District, changes []register.Change, runs []*procedure.Machine,
+	ctx context.Context, d *presenter.District, changes []register.Change, runs []*source.Summary,
 ) (view.RegisterHistory, error) {
 	ctx, call, err := Begin(ctx, e.Operator().In(d.Lang), Present)
 	if err != nil {

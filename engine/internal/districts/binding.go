@@ -112,17 +112,7 @@ func (o *organisations) redirectOthers(file *organisation.File, by string) error
 				return nil, nil
 			}
 
-			records, err := state.RecordsForFacts(changes, by, now)
-			if err != nil {
-				return nil, err
-			}
-			// A delegation whose unit is renamed here must keep its origin, or it would count as made by this file's
-			// author.
-			earlier, err := o.currentDelegations(state, other.District)
-			if err != nil {
-				return nil, err
-			}
-			return state.WithOrigins(records, earlier, by, now)
+			return state.RecordsForFacts(changes, by, now)
 		}
 		if _, err := o.service.AppendToRegister(o.ctx, other.District, rebind); err != nil {
 			return err

@@ -3,6 +3,7 @@ package districts
 import (
 	"cmp"
 	"encoding/json"
+	"slices"
 	"strings"
 	"time"
 
@@ -15,21 +16,85 @@ import (
 	"github.com/motcua/motcua/engine/procedure/source"
 )
 
-// RebasedCalendar returns the calendar that a district would have with data as the base under its own hours and
-// closures. on is the date for which the change is scheduled, or 0 if it takes effect now. It writes nothing. If the two
-// do not make a valid calendar, the error is ErrInvalid.
-func RebasedCalendar(
-	district *register.State, data *calendar.Data, on calendar.Date, now time.Time,
-) (*calendar.Calendar, error) {
-	kept, err := overridesOf(district)
+// standardCalendar returns a district's calendar under an adoption, which may be zero, and its description. New hours
+// apply from the start of the adoption, however late it is recorded.
+func standardCalendar(state *register.State, adoption register.Adoption) (*calendar.Calendar, keptOverrides, error) {
+	kept, err := overridesOf(state)
 	if err != nil {
-		return nil, err
+		return nil, kept, err
 	}
-	cal, _, err := withOverrides(data, kept.Overrides)
+	if adoption.Calendar == nil {
+		return state.LatestCalendar(), kept, nil
+	}
+
+	cal, kept, err := withOverrides(adoption.Calendar, kept.Overrides)
 	if err != nil {
-		return nil, err
+		return nil, kept, err
 	}
-	return keepEarlierHours(district, cal, hoursChange(cal, on, now))
+	cal, err = keepEarlierHours(state, cal, hoursChange(cal, 0, adoption.From))
+	return cal, kept, err
+}
+
+// asBase returns a province's calendar as the base of a member's.
+func asBase(standard *calendar.Calendar) *calendar.Data {
+	base := standard.Data()
+	base.Name = BaseCalendarName(base)
+	return &base
+}
+
+// copiedCalendar returns a member's calendar on that of its province, and its description. It gets the province's
+// changes of hours with their dates or, if it has hours of its own, the changes of the working days.
+func copiedCalendar(member *register.State, standard *calendar.Calendar) (*calendar.Calendar, keptOverrides, error) {
+	old, err := overridesOf(member)
+	if err != nil {
+		return nil, old, err
+	}
+	base := asBase(standard)
+	cal, kept, err := withOverrides(base, old.Overrides)
+	if err != nil {
+		return nil, kept, err
+	}
+	kept.Base = base
+
+	before, beforeErr := withOwnHours(*old.Base, old.Overrides.Sessions)
+	after, afterErr := withOwnHours(*base, old.Overrides.Sessions)
+	if err := cmp.Or(beforeErr, afterErr); err != nil {
+		return nil, kept, err
+	}
+	data := cal.Data()
+	data.Earlier = register.FollowHours(member.LatestCalendar().Data(), before, after)
+
+	isTooOld := func(hours calendar.EarlierSessions) bool { return hours.Until < data.From }
+	data.Earlier = slices.DeleteFunc(slices.Clone(data.Earlier), isTooOld)
+	cal, err = calendar.New(data)
+	return cal, kept, err
+}
+
+// withOwnHours lays a member's own hours, if it has any, over the present and the earlier hours of its province.
+func withOwnHours(base calendar.Data, own []calendar.Sessions) (calendar.Data, error) {
+	if len(own) == 0 {
+		return base, nil
+	}
+
+	base.Earlier = slices.Clone(base.Earlier)
+	periods := []*[]calendar.Sessions{&base.Sessions}
+	for i := range base.Earlier {
+		periods = append(periods, &base.Earlier[i].Sessions)
+	}
+
+	week := base // without what may not fit the hours of another period
+	week.Earlier = nil
+	week.Counter = nil
+	week.Worked = nil
+	for _, hours := range periods {
+		week.Sessions = *hours
+		cal, _, err := withOverrides(&week, calendar.Overrides{Sessions: own})
+		if err != nil {
+			return calendar.Data{}, err
+		}
+		*hours = cal.Data().Sessions
+	}
+	return base, nil
 }
 
 // hoursChange returns the change by which the office hours of a calendar apply from the first day that has not begun
@@ -54,13 +119,20 @@ func keepEarlierHours(
 	return dated, nil
 }
 
-// calendarFor returns the calendar that the file puts in force in a register, if it is recorded now.
-func (f *checkedFile) calendarFor(state *register.State, now time.Time) (*calendar.Calendar, error) {
+// calendarFor returns the calendar that the file puts in force in a register, if it is recorded now, and its
+// description.
+func (f *checkedFile) calendarFor(state *register.State, now time.Time) (*calendar.Calendar, keptOverrides, error) {
+	cal, kept, err := f.withOwnPast(state, now)
+	if err != nil {
+		return nil, kept, err
+	}
+
 	change := hoursChange(f.calendar, cmp.Or(f.opts.On, f.opts.plannedFor), now)
 	if f.SessionsFrom != 0 && !f.opts.KeepsRules {
 		change = register.HoursChange{From: f.SessionsFrom, IsStated: true}
 	}
-	return keepEarlierHours(state, f.calendar, change)
+	cal, err = keepEarlierHours(state, cal, change)
+	return cal, kept, err
 }
 
 // BaseCalendarName returns the name of the calendar on which a district's calendar is based.
@@ -78,6 +150,7 @@ type keptOverrides struct {
 	// Version is the version of the resulting calendar, without the hours of earlier days.
 	Version string `json:"version"`
 	// Name is the name of the base calendar. Base is nil if that calendar was adopted, or comes from Config.Calendars.
+	// In a member, it is the calendar of the province.
 	Name      string             `json:"name"`
 	Base      *calendar.Data     `json:"base,omitempty"`
 	Overrides calendar.Overrides `json:"overlay"`
@@ -115,7 +188,7 @@ func counterWarnings(file source.DistrictFile, cal *calendar.Calendar) source.Fa
 func (svc *Service) loadCalendar(
 	file *organisation.File, local source.Lookup, adopted *calendar.Data,
 ) (*calendar.Calendar, keptOverrides, error) {
-	if adopted != nil { // a file cannot undo an adoption; see adoptedCalendar for the warning
+	if adopted != nil { // a file cannot undo an adoption; see overruledCalendar for the warning
 		return withOverrides(adopted, file.Overrides())
 	}
 
@@ -196,13 +269,11 @@ func withOverrides(base *calendar.Data, o calendar.Overrides) (*calendar.Calenda
 	return cal, keptOverrides{Version: cal.Version(), Name: base.Name, Overrides: o}, nil
 }
 
-// adoptedCalendar returns the base calendar that a file's district has adopted, or nil. It warns if the file names
-// another calendar, or has beside it a calendar with other content and the same or a later edition.
-// chooseVersions must have set file.Inherited.
-func adoptedCalendar(file source.DistrictFile, local source.Lookup) (base *calendar.Data, warnings source.Faults) {
-	base = file.Inherited[organisation.BaseCalendar].Calendar
+// overruledCalendar warns if a file names another calendar than the adopted one, which may be nil, or has beside it a
+// calendar with other content and the same or a later edition.
+func overruledCalendar(file source.DistrictFile, local source.Lookup, base *calendar.Data) (warnings source.Faults) {
 	if base == nil {
-		return nil, nil
+		return nil
 	}
 
 	var beside *calendar.Calendar
@@ -219,5 +290,5 @@ func adoptedCalendar(file source.DistrictFile, local source.Lookup) (base *calen
 		note := i18n.T("calendar «%s» was adopted and stays in force; another calendar or edition must be adopted, too", edition)
 		warnings = append(warnings, file.Warning("calendar", note))
 	}
-	return base, warnings
+	return warnings
 }

@@ -87,13 +87,13 @@ func (svc *Service) highestVersion(ctx context.Context, name string) (int, error
 }
 
 // Procedures returns the procedures that a district runs, sorted by name, in the version that new cases get.
-func (svc *Service) Procedures(ctx context.Context, org *organisation.View) (runs []*procedure.Machine, err error) {
+func (svc *Service) Procedures(ctx context.Context, org *organisation.View) (runs []*source.Summary, err error) {
 	for _, name := range org.Procedures() {
-		published, err := svc.Node.Machines.Find(ctx, name, org.Version(name))
+		summary, err := svc.Node.Machines.Summary(ctx, name, org.Version(name))
 		if err != nil {
 			return nil, errmap.Wrap(err)
 		}
-		runs = append(runs, published.Machine)
+		runs = append(runs, summary)
 	}
 	return runs, nil
 }

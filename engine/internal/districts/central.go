@@ -17,6 +17,18 @@ func (o *organisations) checkCentralKeys(file *checkedFile) error {
 		return nil
 	}
 
+	// The administrator of a province can create districts, so no district makes itself one.
+	wasProvince := file.before != nil && file.before.Wards() != nil
+	if isProvince := file.Wards != nil; isProvince != wasProvince {
+		return errCentralKey("wards")
+	}
+
+	// A province decides who its members are, and their classes; see checkMemberRights.
+	isLeaving := file.Province == "" && file.before != nil && file.before.Membership() != nil
+	if file.Membership != nil || isLeaving {
+		return nil
+	}
+
 	// A merger gives the file's keys to the districts that it continues, so it must not change theirs either.
 	for _, district := range append([]string{file.District}, file.Continues...) {
 		before := cmp.Or(o.find(district), new(organisation.View)) // a new district has had no key set

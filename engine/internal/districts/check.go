@@ -6,7 +6,6 @@ import (
 	"errors"
 	"slices"
 	"strconv"
-	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
@@ -26,8 +25,11 @@ import (
 type checkedFile struct {
 	source.DistrictFile
 	// opts are the options of the load. The check has replaced the name in By with the author's id.
-	opts      LoadOptions
-	before    *organisation.View // the district as it was when the file was checked, or nil
+	opts     LoadOptions
+	before   *organisation.View // the district as it was when the file was checked, or nil
+	standard *completion        // nil unless the district is a member, or is leaving with its copy
+	// inherited are the adoptions that a new independent district takes over from its predecessors.
+	inherited []register.Record
 	calendar  *calendar.Calendar
 	overrides keptOverrides
 	framework *finding.Framework // nil keeps the one in force
@@ -47,11 +49,11 @@ func (f *checkedFile) result() Loaded {
 
 // checkFile parses a district file and checks it against the store. It writes nothing.
 func (svc *Service) checkFile(ctx context.Context, file source.File, opts LoadOptions) (*checkedFile, error) {
-	checked := &checkedFile{DistrictFile: source.District(file.Name, file.Text), opts: opts}
+	orgs := &organisations{service: svc, ctx: ctx}
+	checked := orgs.readFile(file, opts)
 	if opts.Amend != nil { // some callers adjust the parsed file, for example to allow vacant roles
 		opts.Amend(&checked.DistrictFile)
 	}
-	orgs := &organisations{service: svc, ctx: ctx}
 	orgs.updateBindings(checked.File)
 	checked.before = orgs.find(checked.District)
 
@@ -67,8 +69,8 @@ func (svc *Service) checkFile(ctx context.Context, file source.File, opts LoadOp
 		return nil, err
 	}
 
-	adopted, overruled := adoptedCalendar(checked.DistrictFile, file.Beside)
-	checked.warnings = append(checked.warnings, overruled...)
+	adopted := orgs.adoptedCalendar(checked)
+	checked.warnings = append(checked.warnings, overruledCalendar(checked.DistrictFile, file.Beside, adopted)...)
 	// The author is warned about the text of a calendar beside the file, even if an adopted one is used instead.
 	if file.Beside != nil { // nil if the file came without other files
 		own, _ := file.Beside(checked.Calendar) // the calendar need not be beside the file; loadRules looks further
@@ -85,7 +87,7 @@ func (svc *Service) checkFile(ctx context.Context, file source.File, opts LoadOp
 
 	// From here on, Continues is the rest of the lineage, and not only the districts that the file names.
 	checked.Continues = orgs.allContinued(checked.File)
-	if err := orgs.checkKeepsSchedule(checked); err != nil {
+	if err := orgs.checkKeepsStandard(checked); err != nil {
 		return nil, err
 	}
 	stranded, err := orgs.strandedCaseWarnings(file.Name, checked.File, procedures.older)
@@ -108,7 +110,11 @@ type fileProcedures struct {
 // checkProcedures chooses and compiles the versions that a file runs, and then runs
 // [source.DistrictFile.Check], which checks the file against those versions and against the districts in force.
 func (o *organisations) checkProcedures(file *checkedFile, beside source.Lookup) (found fileProcedures, err error) {
-	overruled := o.chooseVersions(file.DistrictFile, beside, file.opts.IsAlone)
+	if file.standard != nil {
+		return fileProcedures{}, o.checkWithoutProcedures(file)
+	}
+
+	overruled := o.chooseVersions(file, beside)
 	file.machines, file.publish, err = o.service.compileProcedures(o.ctx, file.File, beside)
 	if err != nil {
 		return fileProcedures{}, errmap.WrapFileError(err)
@@ -148,9 +154,17 @@ func (o *organisations) checkProcedures(file *checkedFile, beside source.Lookup)
 	return found, nil
 }
 
+// checkWithoutProcedures is checkProcedures for a file that gets its procedures from the standard.
+func (o *organisations) checkWithoutProcedures(file *checkedFile) error {
+	file.warnings = file.Check(nil, o.withNames)
+	file.Procedures = file.standard.procedures
+	file.publish = func(context.Context) error { return nil }
+	return errmap.WrapFileError(cmp.Or(o.err, file.warnings.Err()))
+}
+
 // checkAuthor replaces the name of a file's author with their id. It then checks the changes that depend on who makes
-// them: those to central keys, to the code and title, to delegations, to logins, and to the author's own role as
-// administrator.
+// them: those to a member, to central keys, to the code and title, to delegations, to logins, and to the author's own
+// role as administrator.
 func (o *organisations) checkAuthor(file *checkedFile) error {
 	// The operator is no officer, and the author of a scheduled file was identified when it was scheduled. Any other
 	// text that is not the id of a possible author may be an officer's name.
@@ -165,13 +179,16 @@ func (o *organisations) checkAuthor(file *checkedFile) error {
 		file.opts.By = id
 	}
 
+	if err := o.checkMemberRights(file); err != nil {
+		return err
+	}
 	if err := o.checkCentralKeys(file); err != nil {
 		return err
 	}
 	if err := o.checkCodeAndTitle(file); err != nil {
 		return err
 	}
-	if err := o.checkNewOverseers(file); err != nil {
+	if err := o.checkGrants(file); err != nil {
 		return err
 	}
 	if err := o.checkDelegation(file.File, file.opts.By); err != nil {
@@ -196,6 +213,10 @@ func (o *organisations) resolveOfficer(district, typed string) (id string, found
 // checkDates warns of the versions that do not apply on the date on which a file takes effect. If such a version is
 // not valid yet and the district runs another, the district stays on that one, so the file must suit it too.
 func (o *organisations) checkDates(file *checkedFile, procedures fileProcedures) error {
+	if file.standard != nil { // its adoptions have the dates
+		return nil
+	}
+
 	on := file.opts.On
 	if on == 0 { // without a date, the file is checked as of today
 		now, err := o.service.Now(o.ctx)
@@ -262,13 +283,18 @@ func (svc *Service) holdBackEarly(
 // that exists keeps the calendar in force, and the framework stays nil. adopted is as in [Service.loadCalendar].
 func (svc *Service) loadRules(file *checkedFile, local source.Lookup, adopted *calendar.Data) (err error) {
 	state := svc.Node.Registers.Cached(file.District)
-	if file.opts.KeepsRules && state != nil {
+	if file.opts.KeepsRules && state != nil && !file.opts.Joins {
 		file.calendar = state.LatestCalendar()
 		file.overrides, err = overridesOf(state)
 		return err
 	}
 
-	file.calendar, file.overrides, err = svc.loadCalendar(file.File, local, adopted)
+	if file.standard != nil {
+		file.calendar, file.overrides, err = withOverrides(file.standard.base, file.Overrides())
+		file.overrides.Base = file.standard.base
+	} else {
+		file.calendar, file.overrides, err = svc.loadCalendar(file.File, local, adopted)
+	}
 	if err != nil {
 		return err
 	}
@@ -426,7 +452,7 @@ func (o *organisations) openCasesText(log string, machine *procedure.Machine) (i
 		return i18n.T("there may be some (confidential)"), nil
 	}
 
-	open, err := o.service.config.Above.OpenCases(o.ctx, log, machine.Name, time.Time{}, time.Time{})
+	open, err := o.service.config.Above.OpenCases(o.ctx, log, machine.Name)
 	if err != nil {
 		return i18n.Text{}, err
 	}

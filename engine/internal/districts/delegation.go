@@ -16,13 +16,10 @@ import (
 )
 
 // A district delegates when it binds the role of auditor or administrator to a unit of another lineage. The file of
-// that lineage then decides who has the role. Three rules follow:
+// that lineage then decides who has the role. Two rules follow:
 //
-//   - A district delegates by itself only to one that consents. Anything else needs an administrator of both.
+//   - Only the operator makes or removes a delegation, except that every member delegates to its province.
 //   - Only somebody who administers the delegating district may change who its delegates are, or how they sign in.
-//     That does not hold if it has delegated by itself, because its file must not tie the hands of another district.
-//     A merger on either side does not change who has made a delegation.
-//   - A district cannot dismiss those who oversee it. That also needs an administrator of their lineage.
 
 // DelegatedPost returns the post that an officer has as a delegate in another lineage. home is the officer's own
 // lineage, and org is its organisation. overseers are the [register.Overseers] of the other lineage.
@@ -46,8 +43,8 @@ func MayBeDelegate(org *organisation.View, officer string) bool {
 }
 
 // DelegatingDistricts returns the other lineages in which an officer of a district is auditor or administrator,
-// sorted, except those that have delegated by themselves. Whoever resets the officer's password or erases their login
-// needs that right in these lineages too. An unknown district gives an empty result.
+// sorted. Whoever resets the officer's password or erases their login needs that right in these lineages too.
+// An unknown district gives an empty result.
 func (svc *Service) DelegatingDistricts(ctx context.Context, district, officer string) ([]string, error) {
 	lineage, org, err := svc.LineageOf(ctx, district)
 	if errors.Is(err, errs.ErrNotFound) { // an unknown district has no officers who could be delegates
@@ -71,45 +68,6 @@ func (svc *Service) DelegatingDistricts(ctx context.Context, district, officer s
 
 	orgs := &organisations{service: svc, ctx: ctx}
 	return orgs.delegating(append(org.Continues(), lineage), includesOfficer)
-}
-
-// currentDelegations returns the delegations of a register, with the names that their units now have in a binding of
-// district.
-func (o *organisations) currentDelegations(state *register.State, district string) ([]register.Delegation, error) {
-	all := state.Delegations()
-	for i := range all {
-		all[i].Unit = o.currentUnit(all[i].Unit, district)
-	}
-	return all, errmap.Wrap(o.err)
-}
-
-// delegationsBefore returns the delegations that a file may take over: those of its district, whose register is own,
-// and those of the districts that it merges.
-func (o *organisations) delegationsBefore(file *organisation.File, own *register.State) ([]register.Delegation, error) {
-	all, err := o.currentDelegations(own, file.District)
-	if err != nil {
-		return nil, err
-	}
-
-	for _, district := range file.Continues {
-		// A district that was merged earlier is skipped. Since then its register has only mirrored the continuing
-		// district's files, and has not kept the origins of their delegations.
-		org := o.find(district) // nil after a failed read, whose error is returned below
-		if org == nil || org.ContinuedBy() != "" {
-			continue
-		}
-
-		state, err := o.service.Node.Registers.Get(o.ctx, district)
-		if err != nil {
-			return nil, errmap.Wrap(err)
-		}
-		merged, err := o.currentDelegations(state, file.District)
-		if err != nil {
-			return nil, err
-		}
-		all = append(all, merged...)
-	}
-	return all, errmap.Wrap(o.err)
 }
 
 // delegate is an officer of one lineage who has a role in another.
@@ -146,19 +104,19 @@ func delegates(
 }
 
 // delegating returns the other lineages that delegate to the districts of one lineage, and whose delegated units
-// satisfy match. It ignores the delegations that a lineage has made by itself.
+// satisfy match.
 func (o *organisations) delegating(districts []string, match func(units map[string][]string) bool) ([]string, error) {
 	lineages, err := o.service.AllMetadata(o.ctx)
 	lineages = slices.DeleteFunc(lineages, func(lineage *register.Metadata) bool {
 		isOwn := slices.Contains(districts, lineage.District)
-		units := delegatedUnits(lineage.AgreedOverseers(), districts)
+		units := delegatedUnits(lineage.Overseers, districts)
 		return isOwn || len(units) == 0 || !match(units)
 	})
 	return DistrictsOf(lineages), cmp.Or(err, errmap.Wrap(o.err))
 }
 
 // checkDelegation returns ErrDenied if a valid file changes the delegates of another lineage that its author does not
-// administer. It then runs checkKeepsOverseers. by is as in [LoadOptions]; the operator is exempt from both checks.
+// administer. by is as in [LoadOptions].
 func (o *organisations) checkDelegation(file *organisation.File, by string) error {
 	if by == register.CommandLine { // the operator administers every district
 		return nil
@@ -184,119 +142,71 @@ func (o *organisations) checkDelegation(file *organisation.File, by string) erro
 			Hint:    i18n.T("leave the units to which it delegates as they are, or ask an administrator of both districts to load the file"),
 		}
 	}
-	if o.err != nil { // after a failed read, author may have returned the wrong home for the next check
-		return errmap.Wrap(o.err)
-	}
-
-	return o.checkKeepsOverseers(file, home, officer)
+	return errmap.Wrap(o.err)
 }
 
-// checkNewOverseers returns ErrDenied if a valid file newly gives the role of auditor or administrator to a unit of
-// another lineage, and its author may not do so; see [organisations.mayDelegate].
-func (o *organisations) checkNewOverseers(file *checkedFile) error {
-	if !file.opts.IsAlone { // the author administers every district
+// checkGrants returns ErrDenied if a valid file makes or removes a delegation, and its author is not the operator.
+func (o *organisations) checkGrants(file *checkedFile) error {
+	// Only the operator can create an independent district, whichever of its officers is named as the author.
+	isFirstFile := file.before == nil && file.Membership == nil && len(file.Continues) == 0
+	if file.opts.By == register.CommandLine || isFirstFile || file.opts.isForecast {
 		return nil
-	}
-	// A valid file describes the whole district, so previewing it on an empty timeline shows its bindings.
-	after, err := (*organisation.Timeline)(nil).Preview(file.File)
-	if err != nil {
-		return errs.Invalid(err)
 	}
 
 	lineage := append(o.allContinued(file.File), file.District)
-	overseers := register.Overseers(after)
-	for _, role := range slices.Sorted(maps.Keys(overseers)) {
-		var known []string
-		for _, log := range lineage {
-			if before := o.find(log); before != nil { // nil for a new district, or after a failed read
-				known = append(known, o.currentUnits(before.BoundUnits("", role), file.District)...)
-			}
-		}
-
-		// A unit that has the role already needs no new permission. Nor does a unit of a district that the file
-		// continues, which is a part of the same lineage.
-		for _, unit := range overseers[role] {
-			district, _, _ := strings.Cut(unit, ":")
-			isNew := !slices.Contains(known, unit) && !slices.Contains(lineage, district)
-			if !isNew || o.mayDelegate(file, after, district) {
-				continue
-			}
-			if o.err != nil { // a right or a consent that could not be read is not a missing one
-				return errmap.Wrap(o.err)
-			}
-			return errs.New(errs.ErrDenied, "the role «%s» cannot be given to «%s» without the consent of that district", role, unit).
-				WithHint("ask an administrator of both districts to load the file")
+	after, copied := o.grantsOf(file.File, lineage)
+	var before []grant
+	for _, district := range lineage {
+		if org := o.find(district); org != nil { // nil for a new district, or after a failed read
+			all, ofStandard := o.grantsOf(org.File(district, nil), lineage)
+			before = append(before, all...)
+			copied = append(copied, ofStandard...)
 		}
 	}
-	return errmap.Wrap(o.err)
-}
-
-// mayDelegate reports whether the author of a file may delegate to another district. after is the organisation that the
-// file describes. They may if they administer that district. Its consent is enough only for an officer of the
-// delegating district, because the register takes any other author for somebody who acts for both.
-func (o *organisations) mayDelegate(file *checkedFile, after *organisation.View, district string) bool {
-	home, officer := o.author(file.File, file.opts.By)
-	if o.administers(home, officer, district) {
-		return true
-	}
-
-	named := o.find(district)
-	return home == file.District && named != nil && named.ConsentsTo(file.District, after)
-}
-
-// checkKeepsOverseers returns ErrDenied if a valid file takes the role of auditor or administrator from an existing
-// unit of another lineage that its author does not administer.
-func (o *organisations) checkKeepsOverseers(file *organisation.File, home, officer string) error {
-	// A valid file describes the whole district, so previewing it on an empty timeline shows its bindings.
-	after, err := (*organisation.Timeline)(nil).Preview(file)
-	if err != nil {
-		return errs.Invalid(err)
-	}
-
-	lineage := append(o.allContinued(file), file.District)
-	for _, log := range lineage {
-		before := o.find(log)
-		if before == nil { // a new district has no overseers to lose; after a failed read, o.err is returned below
-			continue
-		}
-
-		for _, role := range []string{organisation.Auditor, organisation.Administrator} {
-			for _, unit := range o.currentUnits(before.BoundUnits("", role), file.District) {
-				// Only an outside unit that is no longer bound to the role is dismissed. A unit of the lineage itself,
-				// including one that the file merges into it, is the district's own affair.
-				district, _, isForeign := strings.Cut(unit, ":")
-				isOutside := isForeign && !slices.Contains(lineage, district)
-				if !isOutside || slices.Contains(after.BoundUnits("", role), unit) {
-					continue
-				}
-				if err := o.checkMayDismiss(unit, role, home, officer); err != nil {
-					return err
-				}
-			}
-		}
-	}
-	return errmap.Wrap(o.err)
-}
-
-// checkMayDismiss returns ErrDenied unless an officer of home may take a role from a unit of another lineage, which
-// is given as "district:unit". Anybody may dismiss a unit that no longer exists.
-func (o *organisations) checkMayDismiss(unit, role, home, officer string) error {
-	district, id, _ := strings.Cut(unit, ":")
-	org := o.find(district)
-	unitExists := org != nil && org.Unit(org.CurrentUnit(id)) != nil
-	if !unitExists || o.administers(home, officer, district) {
-		return nil
-	}
-	if o.err != nil { // a right that could not be read is not a missing right
+	if o.err != nil {
 		return errmap.Wrap(o.err)
 	}
 
-	title := o.service.DistrictTitle(o.ctx, district)
-	return &errs.Error{
-		Kind:    errs.ErrDenied,
-		Message: i18n.T("a district cannot take the role «%s» from %v by itself", role, title),
-		Hint:    i18n.T("keep «%s» in that role, or ask an administrator of both districts to load the file", unit),
+	for _, given := range slices.Concat(before, after) {
+		isKept := slices.Contains(before, given) && slices.Contains(after, given)
+		if !isKept && !slices.Contains(copied, given) {
+			return errs.New(errs.ErrDenied, "only the operator can give the role «%s» to «%s» of another district, or take it away", given.role, given.unit).
+				WithHint("leave that role as it is, or ask the operator to load the file")
+		}
 	}
+	return nil
+}
+
+// grant is the delegation of a role to a unit, which is written "district:unit".
+type grant struct {
+	role, unit string
+	isForWards bool // a province's standard makes it for all wards
+}
+
+// grantsOf returns the delegations of a file to units outside a lineage, and those that its membership brings.
+func (o *organisations) grantsOf(file *organisation.File, lineage []string) (all, copied []grant) {
+	among := func(bindings []organisation.Binding, isForWards bool) (grants []grant) {
+		for _, binding := range bindings {
+			if binding.Role != organisation.Auditor && binding.Role != organisation.Administrator {
+				continue
+			}
+			for _, unit := range o.currentUnits(binding.Units, file.District) {
+				if district, _, isForeign := strings.Cut(unit, ":"); isForeign && !slices.Contains(lineage, district) {
+					grants = append(grants, grant{binding.Role, unit, isForWards})
+				}
+			}
+		}
+		return grants
+	}
+
+	all = among(file.Roles, false)
+	if file.Wards != nil {
+		all = append(all, among(file.Wards.Roles, true)...)
+	}
+	if file.Membership != nil {
+		copied = among(file.Membership.Roles, false)
+	}
+	return all, copied
 }
 
 // concernedBy returns the other lineages whose delegates a file changes. It compares who holds the roles before and
@@ -325,7 +235,23 @@ func (o *organisations) concernedBy(file *organisation.File) ([]string, error) {
 	changesDelegates := func(units map[string][]string) bool {
 		return isMerger || !maps.Equal(delegates(units, before, peopleBefore), delegates(units, after, file.People()))
 	}
+
+	// Most files change nobody who could be a delegate. They must not fail because some other district is down.
+	if !isMerger && !slices.ContainsFunc(possibleDelegations(before, after), changesDelegates) {
+		return nil, errmap.Wrap(o.err)
+	}
 	return o.delegating(append(continued, file.District), changesDelegates)
+}
+
+// possibleDelegations returns a delegation of both roles for each unit that an organisation names, before or after a
+// change.
+func possibleDelegations(before, after *organisation.View) (all []map[string][]string) {
+	for _, unit := range slices.Concat(before.Units(), after.Units()) {
+		for _, id := range append([]string{unit.ID}, unit.Succeeds...) {
+			all = append(all, map[string][]string{organisation.Administrator: {id}, organisation.Auditor: {id}})
+		}
+	}
+	return all
 }
 
 // author returns the district and the id of a file's author. The author of the first file of a merged district

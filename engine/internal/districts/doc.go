@@ -14,9 +14,12 @@
 // together with its predecessors. It has the id of that district. Cases stay in the log of the district that opened
 // them, so a lineage has one log for each of its districts.
 //
-// An adoption sets the version of a procedure, or the base calendar, that a district uses. No district file can
-// undo it. A plan is a district file or an adoption that is scheduled for a date. It is stored outside the register,
-// which has its digest, and is used only if it matches (plan_seal.go).
+// A standard is a calendar, the adoptions of procedures and, in a province, the units and bindings of the wards. Its
+// keeper is the province, or an independent district itself. A member follows the standard of its province, and has a
+// copy in its own register. No district file can undo an adoption.
+//
+// A plan is a district file that is scheduled for a date. It is stored outside the register, which has its digest, and
+// is used only if it matches (plan_seal.go).
 //
 // # Where to start
 //
@@ -26,6 +29,8 @@
 //     To read many, use [Service.ListMetadata].
 //   - To change a district, edit its [Service.CurrentFile] and call [Service.Load]. Loading first checks the file
 //     (check.go), and then previews it (preview.go), schedules it (plan_file.go) or records it (load.go).
+//   - To change a standard, edit a [Draft] and call [Service.Commit]. [Service.Reconcile] then appends the
+//     [Difference] to each register that follows it.
 //   - To add other records to a register, use [Service.AppendToRegister] or [Service.AppendEvidence].
 //
 // # Errors

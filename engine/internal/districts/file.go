@@ -117,7 +117,7 @@ func (svc *Service) fileOf(
 	file.Announced = kept.Overrides.Announced
 
 	for i, p := range file.Procedures {
-		if state.Timeline.Adoption(p.Name) != nil { // the adoption decides the version, whatever the file says
+		if state.IsAdopted(p.Name) { // the adoption decides the version, whatever the file says
 			file.Procedures[i].Version = 0
 		}
 	}
@@ -133,7 +133,7 @@ func (svc *Service) fileOf(
 	if orgs.err != nil {
 		return nil, errmap.Wrap(orgs.err)
 	}
-	return file, nil
+	return withoutStandard(file), nil
 }
 
 // addSucceeded adds to the units of a file those predecessors that only the register of a continued district

@@ -30,9 +30,11 @@ type LoadOptions struct {
 	By string
 	// Alongside lists districts that need not exist yet. A binding to one of them gives no warning.
 	Alongside []string
-	// IsAlone says that the author does not administer all districts, and so cannot choose versions, nor change a
+	// IsAlone says that the author does not administer all districts, and so cannot change a
 	// key of [checkKeepsCentralKeys].
 	IsAlone bool
+	// Joins makes an independent district a member of its province, whose standard then overrules the file.
+	Joins bool
 	// KeepsRules keeps the calendar and the indicators in force, even if this engine has other editions.
 	KeepsRules bool
 	// Amend, if set, changes the parsed file before it is checked against the store.
@@ -41,6 +43,9 @@ type LoadOptions struct {
 	// plannedFor is the date of the scheduled file that is being checked again, or 0 for any other file. Its author was
 	// checked when it was scheduled.
 	plannedFor calendar.Date
+	// isForecast says that the scheduled file is only tried, on top of other people's changes that are not recorded
+	// yet. Its differences from the register are therefore not all its author's.
+	isForecast bool
 }
 
 // Loaded is the result of loading a district file.
@@ -77,6 +82,7 @@ func (svc *Service) Load(ctx context.Context, file source.File, opts LoadOptions
 	isScheduled := opts.On != 0
 	if !isScheduled && !opts.DryRun {
 		svc.TryApplyPlans(ctx, now)
+		svc.catchUpLineage(ctx, source.District(file.Name, file.Text).File, now)
 	}
 
 	// A file that was exported names the state from which it was made, its base. Only its edits since then apply.
@@ -134,7 +140,7 @@ func (svc *Service) loadNow(ctx context.Context, file source.File, opts LoadOpti
 		}
 	}
 
-	if err := svc.previewPlans(ctx, &loaded, before, checked.File, nil, now); err != nil {
+	if err := svc.previewPlans(ctx, &loaded, before, withoutStandard(checked.File), nil, now); err != nil {
 		return Loaded{}, err
 	}
 	return loaded, nil
@@ -181,15 +187,12 @@ func (svc *Service) record(ctx context.Context, file *checkedFile) (loaded Loade
 	if err != nil {
 		return Loaded{}, err
 	}
-	heldUp, err := svc.scheduleWarnings(ctx, file.DistrictFile)
-	if err != nil {
-		return Loaded{}, err
-	}
-	loaded.Warnings = slices.Concat(loaded.Warnings, withdrawn, heldUp)
+	loaded.Warnings = append(loaded.Warnings, withdrawn...)
 
 	if err := svc.correctCases(ctx, &loaded); err != nil {
 		return Loaded{}, err
 	}
+	svc.spreadStandard(ctx, file, state, &loaded)
 	return loaded, nil
 }
 
@@ -208,7 +211,7 @@ func (svc *Service) recordFile(
 			return nil, err
 		}
 
-		cal, err := checked.calendarFor(state, now)
+		cal, kept, err := checked.calendarFor(state, now)
 		if err != nil {
 			return nil, err
 		}
@@ -217,14 +220,14 @@ func (svc *Service) recordFile(
 			return nil, err
 		}
 
-		// A continued district keeps its own title, and the origins of delegations are read only from the continuing one.
+		// A continued district keeps its own title.
 		if file.District == checked.District {
-			records, err = svc.withTitleAndOrigins(ctx, state, records, file, by, now)
+			records, err = state.WithTitle(records, file.Title, by, now)
 			if err != nil {
 				return nil, err
 			}
 		}
-		records, err = state.WithOverrides(records, jsonOf(checked.overrides), by, now)
+		records, err = state.WithOverrides(records, jsonOf(kept), by, now)
 		if err != nil {
 			return nil, err
 		}
@@ -235,6 +238,10 @@ func (svc *Service) recordFile(
 			return records, nil
 		}
 
+		records, err = state.RecordsForEvidence(append(records, checked.inherited...), by, now)
+		if err != nil {
+			return nil, err
+		}
 		records, err = svc.withWaitingPlans(ctx, state, records, by, now)
 		if err != nil {
 			return nil, err
@@ -242,24 +249,6 @@ func (svc *Service) recordFile(
 		return svc.withInheritedEpoch(ctx, state, records, by, now)
 	}
 	return svc.AppendWithNames(ctx, file.District, file.People(), by, changes)
-}
-
-// withTitleAndOrigins adds to the records of a file its title, and the origins of the delegations that it takes over.
-func (svc *Service) withTitleAndOrigins(
-	ctx context.Context, state *register.State, records []register.Record, file *organisation.File, by string,
-	now time.Time,
-) ([]register.Record, error) {
-	orgs := &organisations{service: svc, ctx: ctx}
-	earlier, err := orgs.delegationsBefore(file, state)
-	if err != nil {
-		return nil, err
-	}
-
-	records, err = state.WithOrigins(records, earlier, by, now)
-	if err != nil {
-		return nil, err
-	}
-	return state.WithTitle(records, file.Title, by, now)
 }
 
 // withInheritedEpoch adds to the first records of a district the epoch with which it must begin, if there is one. A

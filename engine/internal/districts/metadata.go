@@ -3,7 +3,6 @@ package districts
 import (
 	"context"
 	"slices"
-	"time"
 
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/node/directory"
@@ -117,13 +116,4 @@ func DistrictsOf(metadata []*register.Metadata) []string {
 type TitledDistrict struct {
 	*register.Metadata
 	Title string
-}
-
-// Adopted returns the time since which the district has run its version of a procedure. It returns the zero time if
-// the version was recorded before a virtual clock started.
-func (d TitledDistrict) Adopted(run register.Run) time.Time {
-	if since := d.Since(run); !since.Truncate(time.Second).Equal(VirtualEpoch) {
-		return since
-	}
-	return time.Time{}
 }

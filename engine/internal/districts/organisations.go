@@ -18,10 +18,7 @@ type organisations struct {
 	ctx     context.Context
 	err     error
 
-	// These fields are read on first use.
-	withdrawn Withdrawals
-	published map[string][]int
-	lineages  []*register.Metadata
+	published map[string][]int // read on first use
 }
 
 // find returns the current organisation of a district, or nil if the district is unknown or cannot be read.

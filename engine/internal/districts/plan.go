@@ -17,7 +17,7 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Plan is a district file or an adoption that is scheduled for a date. It is stored as JSON in [kv.Plan], and a
+// Plan is a district file that is scheduled for a date. It is stored as JSON in [kv.Plan], and a
 // register commits to its digest, so that nobody can alter what will be recorded under the name of its author.
 type Plan struct {
 	// At is the time at which the date begins.
@@ -45,8 +45,8 @@ type Plan struct {
 	IsAlone bool `json:"alone,omitempty"`
 	// Salt keeps the digest of a file from revealing a name that is erased later.
 	Salt []byte `json:"salt,omitempty"`
-	// Adoption is set if the plan is an adoption. Of the fields above, such a plan has only At and By.
-	Adoption *Adoption `json:"adoption,omitempty"`
+	// Adoption is set only in plans of 0.4.0. Of the fields above, such a plan has only At and By.
+	Adoption *oldAdoption `json:"adoption,omitempty"`
 
 	// District and ID are the key of the plan's item, and [Service.Plans] sets them. The id begins with the
 	// date, as YYYY-MM-DD.

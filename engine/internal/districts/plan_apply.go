@@ -14,7 +14,6 @@ import (
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/node/directory"
-	"github.com/motcua/motcua/engine/internal/register"
 )
 
 // planPollInterval is how often an engine checks for plans. It is short enough that a plan stored by another engine
@@ -62,18 +61,15 @@ func (svc *Service) ApplyPlans(ctx context.Context, now time.Time) (applied bool
 		nextCheck = math.MaxInt64 // no other engine is expected to store plans, so there is nothing to poll for
 	}
 
-	for rest := plans; len(rest) > 0; {
-		batch := leadingBatch(rest)
-		rest = rest[len(batch):]
-		first := &batch[0]
-		if first.At.After(now) { // the plans are sorted by time, so none of the rest is due either
-			nextCheck = min(nextCheck, first.At.UnixMicro())
+	for _, plan := range plans {
+		if plan.At.After(now) { // the plans are sorted by time, so none of the rest is due either
+			nextCheck = min(nextCheck, plan.At.UnixMicro())
 			break
 		}
 
-		isApplied, err := svc.applyBatch(ctx, batch)
+		isApplied, err := svc.applyPlan(ctx, plan)
 		if err != nil {
-			failures = append(failures, fmt.Errorf("%s, %s: %w", first.District, first.ID, err))
+			failures = append(failures, fmt.Errorf("%s, %s: %w", plan.District, plan.ID, err))
 		}
 		applied = applied || isApplied
 	}
@@ -128,37 +124,29 @@ func (svc *Service) ApplyPlansOf(ctx context.Context, district string, now time.
 	return svc.TryApplyPlans(ctx, now)
 }
 
-// applyBatch records plans that [leadingBatch] has grouped and whose date has come, and removes those that it has
-// recorded. It skips those that genuinePlans rejects.
-func (svc *Service) applyBatch(ctx context.Context, batch []Plan) (applied bool, err error) {
-	batch, err = svc.genuinePlans(ctx, batch)
+// applyPlan records a plan whose date has come, and removes it. It skips one that genuinePlans rejects.
+func (svc *Service) applyPlan(ctx context.Context, unchecked Plan) (applied bool, err error) {
+	genuine, err := svc.genuinePlans(ctx, []Plan{unchecked})
 	if err != nil {
 		return false, err
 	}
-	if len(batch) == 0 { // the items were altered, for example, or another engine has just applied the plans
+	if len(genuine) == 0 { // the item was altered, for example, or another engine has just applied the plan
 		return false, nil
 	}
-
-	// The plans are recorded together, under the author of the first. leadingBatch has grouped them by the author that
-	// their items name, but genuinePlans has replaced that with the author in the register, or with the operator if no
-	// register has the plan. If those differ, no officer is proved to have decided the whole batch, so it is attributed
-	// to the operator.
-	first := &batch[0]
-	if slices.ContainsFunc(batch, func(p Plan) bool { return p.By != first.By }) {
-		first.By = register.CommandLine
-	}
+	plan := &genuine[0]
 
 	// A record takes the clock's time, so a virtual clock must first reach the plan's date.
 	if svc.IsVirtual {
-		if err := svc.Store.Advance(ctx, first.At); err != nil {
+		if err := svc.Store.Advance(ctx, plan.At); err != nil {
 			return false, errmap.Wrap(err)
 		}
 	}
 
-	if first.Adoption != nil {
-		return svc.applyAdoptions(ctx, batch)
+	apply := svc.applyFile
+	if plan.Adoption != nil {
+		apply = svc.applyOldAdoption
 	}
-	if err := svc.applyFile(ctx, first); err != nil {
+	if err := apply(ctx, plan); err != nil {
 		return false, err
 	}
 	return true, nil

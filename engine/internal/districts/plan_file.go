@@ -200,6 +200,7 @@ func (svc *Service) checkPlan(ctx context.Context, plan *Plan) (_ *checkedFile, 
 // checkPlanAs checks a text in the place of a plan's file.
 func (svc *Service) checkPlanAs(ctx context.Context, p *Plan, text []byte, position int64) (*checkedFile, error) {
 	opts := LoadOptions{By: p.By, IsAlone: p.IsAlone, Position: position, plannedFor: p.Date()}
+	opts.isForecast = p.Base != nil && position == 0
 	return svc.checkFile(ctx, source.File{Name: p.Name, Text: text, Beside: p.lookup}, opts)
 }
 
@@ -299,7 +300,7 @@ func (l *Loaded) warnOfPlan(p *Plan, message i18n.Text) {
 
 // reviewPlans follows the recording of a file. It drops the plans that the file has superseded, the district's plans
 // whose author has lost the right to load them, and its damaged ones whose date has come. It adds a warning to loaded
-// for each. It also tries the district's overdue adoptions again.
+// for each.
 func (svc *Service) reviewPlans(ctx context.Context, loaded *Loaded, now time.Time) error {
 	damaged, err := svc.dropDamagedPlans(ctx, loaded.District, now)
 	if err != nil {
@@ -323,28 +324,13 @@ func (svc *Service) reviewPlans(ctx context.Context, loaded *Loaded, now time.Ti
 	if err != nil {
 		return err
 	}
-	for len(plans) > 0 {
-		batch := leadingBatch(plans)
-		plans = plans[len(batch):]
-		first := &batch[0]
-
-		// Only a file can lapse, because an adoption has no Rights, and a file is always a batch of its own.
-		lapsed, err := svc.dropIfLapsed(ctx, first)
+	for _, plan := range plans {
+		lapsed, err := svc.dropIfLapsed(ctx, &plan)
 		if err != nil {
 			return err
 		}
 		if lapsed {
-			loaded.warnOfPlan(first, first.lapsedText())
-			continue
-		}
-
-		// The file may have made the district ready for an adoption that was held up. ErrInvalid means that
-		// it has not, which is no fault of this load.
-		if isOverdueAdoption := first.Adoption != nil && !first.At.After(now); isOverdueAdoption {
-			_, err := svc.applyAdoptions(ctx, batch)
-			if err != nil && !errors.Is(err, errs.ErrInvalid) {
-				return err
-			}
+			loaded.warnOfPlan(&plan, plan.lapsedText())
 		}
 	}
 	return nil
@@ -365,7 +351,7 @@ func (svc *Service) previewPlans(
 
 	isAdded := func(plan *Plan) bool { return added != nil && plan.ID == added.ID }
 	plans = slices.DeleteFunc(plans, func(plan Plan) bool {
-		// Adoptions are left to checkKeepsSchedule. Files that are due are left to ApplyPlans and reviewPlans.
+		// Files that are due are left to ApplyPlans and reviewPlans.
 		isFutureFile := plan.Adoption == nil && plan.At.After(now)
 		return !isFutureFile || isAdded(&plan) // added replaces a stored plan with its id
 	})

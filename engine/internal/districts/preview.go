@@ -11,7 +11,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/node/scheduler"
 	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/register"
-	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/procedure/source"
 )
 
 // preview returns what recording a file now would change. In a dry run it also finds the cases that
@@ -83,8 +83,8 @@ type fileTrial struct {
 	records       []register.Record
 }
 
-// tryFile returns what a file would do to a register now. It leaves out the names, the calendar overrides, the origins
-// of delegations, and the plans and the epoch of a new district. district is the file's district, or one that it
+// tryFile returns what a file would do to a register now. It leaves out the names, the calendar overrides, and the
+// plans and the epoch of a new district. district is the file's district, or one that it
 // continues. tryFile writes nothing.
 func (svc *Service) tryFile(ctx context.Context, checked *checkedFile, district string) (fileTrial, error) {
 	now, err := svc.Now(ctx)
@@ -106,7 +106,7 @@ func (svc *Service) tryFile(ctx context.Context, checked *checkedFile, district 
 	if isContinued {
 		file = checked.ForContinued(district, before.Timeline.Latest())
 	}
-	cal, err := checked.calendarFor(before, now)
+	cal, _, err := checked.calendarFor(before, now)
 	if err != nil {
 		return fileTrial{}, err
 	}
@@ -175,7 +175,7 @@ func (svc *Service) describeRecords(
 	stored = stored[:min(int64(len(stored)), trial.before.Position)] // the register may have grown since the trial
 	changes := register.Changes(append(stored, trial.records...))
 
-	var runs []*procedure.Machine
+	var runs []*source.Summary
 	// The procedures in force supply the titles of those that the file drops. A new district has none.
 	if trial.before.Position > 0 {
 		runs, err = svc.Procedures(ctx, trial.before.Timeline.Latest())
@@ -184,7 +184,7 @@ func (svc *Service) describeRecords(
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(file.machines)) {
-		runs = append(runs, file.machines[name].Machine)
+		runs = append(runs, source.Summarise(file.machines[name].Machine))
 	}
 
 	// A history is written in one language, and the result needs both.

@@ -1,8 +1,8 @@
 package districts
 
 import (
-	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"time"
 
@@ -140,15 +140,6 @@ func (svc *Service) RegisterChanges(ctx context.Context, district string) ([]reg
 	return register.Changes(records), errmap.Wrap(err)
 }
 
-// lineageRegister returns the current register of the lineage to which a district belongs.
-func (svc *Service) lineageRegister(ctx context.Context, district string) (*register.State, error) {
-	state, err := svc.Register(ctx, district)
-	if err != nil {
-		return nil, err
-	}
-	return svc.Register(ctx, cmp.Or(state.Timeline.Latest().ContinuedBy(), district))
-}
-
 // registerUpdate is what a change added to the register of one district.
 type registerUpdate struct {
 	District string
@@ -178,4 +169,10 @@ func RetryConflicts(change func() error) (err error) {
 		}
 	}
 	return err
+}
+
+// jsonOf encodes plain data, for which encoding cannot fail.
+func jsonOf(v any) string {
+	b, _ := json.Marshal(v)
+	return string(b)
 }

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
-	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
@@ -20,7 +19,6 @@ import (
 	"github.com/motcua/motcua/engine/internal/plugin"
 	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/register"
-	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -46,13 +44,12 @@ type Config struct {
 // Above has the three questions that loading a district must ask package engine, which stands above this package.
 // They are answered without checking any right.
 type Above struct {
-	// OpenCases lists the cases of a procedure that were open in a lineage at the time at, and had been opened
-	// before openedBefore. A zero at means now, and a zero openedBefore sets no bound. It lists no confidential case.
-	OpenCases func(ctx context.Context, district, procedure string, at, openedBefore time.Time) ([]*casefile.Case, error)
+	// OpenCases lists the open cases of a procedure in a lineage. It lists no confidential case.
+	OpenCases func(ctx context.Context, district, procedure string) ([]*casefile.Case, error)
 	// History describes the changes of a register in the language of d. runs are the procedures whose
 	// titles it may need.
 	History func(
-		ctx context.Context, d *presenter.District, changes []register.Change, runs []*procedure.Machine,
+		ctx context.Context, d *presenter.District, changes []register.Change, runs []*source.Summary,
 	) (view.RegisterHistory, error)
 	// Officer returns the id of the officer of a district whose id or name somebody has typed.
 	Officer func(ctx context.Context, district, typed string) (string, error)
@@ -73,7 +70,8 @@ type Service struct {
 	Present *Service
 
 	*shared
-	plans planSchedule
+	plans         planSchedule
+	nextReconcile atomic.Int64 // when to look for districts that are behind, in Unix microseconds
 }
 
 // shared is what a service has in common with the services that serve its queries.
@@ -87,8 +85,8 @@ type shared struct {
 	destinations sync.Map // a *destination, by name
 }
 
-// New returns the service of a node, and adds to the node the job that applies plans. It must be called before the
-// node runs.
+// New returns the service of a node, and adds to the node the jobs that apply plans and reconcile districts. It must be
+// called before the node runs.
 func New(n *node.Node, config Config) *Service {
 	svc := &Service{Store: n.Store, Node: n, IsVirtual: n.Virtual, shared: &shared{
 		config: config,
@@ -99,6 +97,12 @@ func New(n *node.Node, config Config) *Service {
 	n.Scheduler.AddJob(scheduler.Job{
 		Name:        "plans",
 		Do:          svc.ApplyDuePlans,
+		BeforeCases: true,
+		MaxInterval: planPollInterval,
+	})
+	n.Scheduler.AddJob(scheduler.Job{
+		Name:        "standards",
+		Do:          svc.ReconcileDue,
 		BeforeCases: true,
 		MaxInterval: planPollInterval,
 	})

@@ -86,7 +86,7 @@ func (svc *Service) recordedTitle(ctx context.Context, district string) (i18n.Te
 	return metadata[0].Title, nil
 }
 
-// present returns the service from which titles and withdrawals are read. Queries about the past show today's.
+// present returns the service from which titles are read. Queries about the past show today's.
 func (svc *Service) present() *Service {
 	if svc.Present != nil {
 		return svc.Present

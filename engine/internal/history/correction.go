@@ -49,6 +49,3 @@ func (h *History) CorrectedSupply(e *Entry) (came time.Time) {
 // AtFault returns who entered the case late, for a ReceivedEarlier entry, or who ended it, for a Reopened one. It is
 // zero for a backlog. If no officer ended the case, it is the last holder.
 func (e *Entry) AtFault() casefile.Holder { return e.Gap.Holder }
-
-// UndoneEndingAt returns the time of the ending that a Reopened entry undoes.
-func (e *Entry) UndoneEndingAt() time.Time { return e.Gap.From }

@@ -10,7 +10,7 @@ var (
 	// name, so the engine erases a name only after the register has recorded the erasure.
 	Name = declare("name", ToBackup, ErasedByOwner)
 	// Metadata holds a summary of a district's register, with a checksum of each login, under the empty
-	// name. An audit compares it with the register, so metadata with other content needs a new table.
+	// name. An audit compares it with the register, so a new or changed value for an old register needs a new table.
 	Metadata = declare("metadata", ToBackup, DerivedFromNames)
 	// Plan holds the district files and adoptions that are scheduled for a date. Each name begins with that date.
 	// The register has the digest of each.
@@ -120,8 +120,7 @@ var (
 	// Probe briefly holds an item, under the empty name, by which a node finds out whether the database takes writes.
 	// To test the machine of one district, the item is kept under that district.
 	Probe = declare("probe", Never, Nobody)
-	// Withdrawal has an item NAME@VERSION for each procedure version that has been withdrawn from all districts. It
-	// tells a load whether to consult the registers, which decide.
+	// Withdrawal is the index of withdrawn versions that 0.4.0 kept. Nothing reads it.
 	Withdrawal = declare("withdrawal", ToBackup, Nobody)
 	// ReservedService has an item NAME@PROVINCE for each service that the operator has authorised for a province.
 	ReservedService = declare("reserved-service", ToBackup, Nobody)

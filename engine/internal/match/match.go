@@ -56,12 +56,8 @@ func (all *Candidates) Add(id string, gone bool, title i18n.Text, aliases ...str
 	*all = append(*all, Candidate{ID: id, Title: title, aliases: aliases, gone: gone})
 }
 
-// AddProcedure adds a procedure if noun is [errs.NounProcedure], and otherwise the states of the procedure.
-func (all *Candidates) AddProcedure(noun errs.Noun, m *procedure.Machine, gone bool) {
-	if noun == errs.NounProcedure {
-		all.Add(m.Name, gone, m.Title)
-		return
-	}
+// AddStates adds the states of a procedure.
+func (all *Candidates) AddStates(m *procedure.Machine, gone bool) {
 	for _, s := range m.States {
 		all.Add(s.Name, gone, s.Title)
 	}

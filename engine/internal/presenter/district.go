@@ -4,13 +4,13 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/organisation"
-	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -104,7 +104,7 @@ func (d *District) Holder(h casefile.Holder) view.Holder {
 
 // Document describes the district with the procedures that it runs. It leaves some fields, such as Planned and
 // Elsewhere, to the caller.
-func (d *District) Document(runs []*procedure.Machine) view.District {
+func (d *District) Document(runs []*source.Summary) view.District {
 	org := d.Organisation()
 	doc := view.District{
 		District:    d.Register.District,
@@ -122,11 +122,17 @@ func (d *District) Document(runs []*procedure.Machine) view.District {
 		Leave:       []view.Leave{},
 		Names:       map[string]string{},
 		Roles:       d.RoleTitles(runs),
-		Procedures:  []view.DistrictProcedure{},
 	}
 
 	for _, binding := range org.File(doc.District, nil).Roles {
 		doc.Bound = append(doc.Bound, binding.Role)
+	}
+
+	if membership := org.Membership(); membership != nil {
+		doc.IsMember = true
+		for _, unit := range membership.Units {
+			doc.StandardUnits = append(doc.StandardUnits, unit.ID)
+		}
 	}
 
 	for id, person := range d.Names.Officers {
@@ -163,40 +169,57 @@ func (d *District) Document(runs []*procedure.Machine) view.District {
 	}
 
 	// The procedures come last, because they mark vacant roles in doc.Units.
-	for _, machine := range runs {
-		d.addProcedure(&doc, machine)
-	}
+	d.addProcedures(&doc, runs)
 	return doc
 }
 
-// addProcedure adds a procedure to the document of the district, and marks the units in which its roles are vacant.
-func (d *District) addProcedure(doc *view.District, m *procedure.Machine) {
+// addProcedures adds procedures to the document of the district. Those with the same bindings share one map, because
+// a province's wards would otherwise keep hundreds of thousands.
+func (d *District) addProcedures(doc *view.District, runs []*source.Summary) {
 	org := d.Organisation()
-	run := view.DistrictProcedure{
-		Procedure:  m.Name,
-		Version:    m.Version,
-		RulesHash:  m.RulesHash,
-		Title:      m.Title.In(d.Lang),
-		Roles:      map[string][]string{},
-		Allowances: Allowances(m, register.Tightened(org, m.Name), d.Lang),
-		Unverified: nonNil(m.Legal.Unverified),
-	}
+	shared := map[string]map[string][]string{}
+	doc.Procedures = make([]view.DistrictProcedure, len(runs))
 
-	for _, role := range m.Roles {
-		bound := nonNil(org.BoundUnits(m.Name, role.Name))
-		run.Roles[role.Name] = bound
-		for _, vacant := range source.VacantUnits(m, role.Name, bound, org.Unit) {
-			// Several procedures may share a role, and a unit lists it once.
-			if unit := doc.Unit(vacant.ID); !slices.Contains(unit.Vacant, role.Name) {
-				unit.Vacant = append(unit.Vacant, role.Name)
-			}
+	for i, run := range runs {
+		bindings := map[string][]string{}
+		var key strings.Builder
+		for _, role := range run.Roles {
+			bound := nonNil(org.BoundUnits(run.Name, role.Name))
+			bindings[role.Name] = bound
+			key.WriteString(role.Name + "=" + strings.Join(bound, ",") + " ")
+		}
+		for _, need := range run.RoleNeeds {
+			markVacant(doc, need.Role, need.Staffing.VacantUnits(need.Role, bindings[need.Role], org.Unit))
+		}
+		if shared[key.String()] == nil {
+			shared[key.String()] = bindings
+		}
+
+		doc.Procedures[i] = view.DistrictProcedure{
+			Procedure:   run.Name,
+			Version:     run.Version,
+			RulesHash:   run.RulesHash,
+			Code:        run.Code,
+			Sector:      run.Sector.In(d.Lang),
+			Title:       run.Title.In(d.Lang),
+			Roles:       shared[key.String()],
+			Unverified:  nonNil(run.Legal.Unverified),
+			IsForPublic: run.IsReceivedAnywhere,
 		}
 	}
-	doc.Procedures = append(doc.Procedures, run)
+}
+
+// markVacant notes that a role is vacant in some units. Several procedures may share a role, and a unit lists it once.
+func markVacant(doc *view.District, role string, units []*organisation.Unit) {
+	for _, vacant := range units {
+		if unit := doc.Unit(vacant.ID); !slices.Contains(unit.Vacant, role) {
+			unit.Vacant = append(unit.Vacant, role)
+		}
+	}
 }
 
 // RoleTitles returns the titles of all roles in a district that runs these procedures.
-func (d *District) RoleTitles(runs []*procedure.Machine) map[string]string {
+func (d *District) RoleTitles(runs []*source.Summary) map[string]string {
 	titles := map[string]string{
 		organisation.ListReader:    view.Keyword(organisation.ListReader).In(d.Lang),
 		organisation.Auditor:       view.Keyword(organisation.Auditor).In(d.Lang),
@@ -209,60 +232,6 @@ func (d *District) RoleTitles(runs []*procedure.Machine) map[string]string {
 		}
 	}
 	return titles
-}
-
-// Allowances describes the limits of a procedure that a district has tightened: those of
-// clocks, then those of states.
-func Allowances(
-	m *procedure.Machine, tightened map[string][]organisation.TightenedLimit, lang i18n.Lang,
-) view.Allowances {
-	doc := view.Allowances{Within: map[string][]string{}, WithinTitles: map[string]string{}}
-	add := func(name string, title i18n.Text) {
-		limits := tightened[name]
-		if limits == nil { // the district has not shortened this limit
-			return
-		}
-
-		// A clock or state may have alternative limits. When is the condition that chooses one, or "" if it has none.
-		doc.Within[name] = mapSlice(limits, func(l organisation.TightenedLimit) string {
-			return textIf(l.When != "", l.When+": ") + l.Limit.String()
-		})
-		doc.WithinTitles[name] = title.In(lang)
-		doc.Tightened = append(doc.Tightened, "«"+title.In(lang)+"»: "+describeLimits(limits, lang))
-	}
-
-	for _, clock := range m.Timers {
-		add(clock.Name, clock.Title)
-	}
-	for _, state := range m.States {
-		add(state.Name, state.Title)
-	}
-	return doc
-}
-
-// Tightened returns the limits of [Allowances] in words, without their conditions, by
-// the name of their clock or state. It is nil if there are none.
-func Tightened(
-	m *procedure.Machine, tightened map[string][]organisation.TightenedLimit, lang i18n.Lang,
-) map[string][]string {
-	var words map[string][]string
-	add := func(name string) {
-		for _, l := range tightened[name] {
-			if words == nil {
-				words = map[string][]string{}
-			}
-			words[name] = append(words[name], l.Limit.Text().In(lang))
-		}
-	}
-
-	// Going by the procedure, and not by the map, leaves out any name that this version does not have.
-	for _, clock := range m.Timers {
-		add(clock.Name)
-	}
-	for _, state := range m.States {
-		add(state.Name)
-	}
-	return words
 }
 
 func describeLimits(limits []organisation.TightenedLimit, lang i18n.Lang) string {

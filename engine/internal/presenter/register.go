@@ -14,14 +14,14 @@ import (
 	"github.com/motcua/motcua/engine/internal/indicator"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/organisation"
-	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
 )
 
 // RegisterHistory describes the changes of the district's register. runs are the procedures whose titles it may need,
 // and elsewhere has the titles of the other districts and their units that the changes name; see [Elsewhere].
 func (d *District) RegisterHistory(
-	changes []register.Change, runs []*procedure.Machine, elsewhere map[string]string,
+	changes []register.Change, runs []*source.Summary, elsewhere map[string]string,
 ) (view.RegisterHistory, error) {
 	doc := view.RegisterHistory{
 		District: d.Register.District,
@@ -79,6 +79,14 @@ func Elsewhere(changes []register.Change) (districts, units []string, err error)
 				return nil, nil, err
 			}
 			units = append(units, bound...)
+		case register.AdoptionsKind:
+			adoptions, err := organisation.ParseBody[[]register.Adoption](cmp.Or(ch.Body, "null"))
+			if err != nil {
+				return nil, nil, err
+			}
+			for _, adoption := range adoptions {
+				districts = append(districts, adoption.Districts...)
+			}
 		}
 	}
 	return districts, units, nil
@@ -101,7 +109,6 @@ type changeDescriber struct {
 
 	units             map[string]string             // each unit's first title, updated as changes are described
 	roles, procedures map[string]string             // current titles
-	limits            map[string]string             // titles by "procedure/limit"
 	names             map[int64]register.NameChange // by position
 
 	// at is the time of the change that is being described.
@@ -120,7 +127,7 @@ func (r *changeDescriber) officer(id string) string {
 // newChangeDescriber collects the titles and names that the changes refer to. Its arguments are those of
 // [District.RegisterHistory]. It adds the district's own units to elsewhere.
 func (d *District) newChangeDescriber(
-	changes []register.Change, runs []*procedure.Machine, elsewhere map[string]string,
+	changes []register.Change, runs []*source.Summary, elsewhere map[string]string,
 ) (*changeDescriber, error) {
 	records := mapSlice(changes, func(change register.Change) register.Record { return change.Record })
 	describer := &changeDescriber{
@@ -130,18 +137,11 @@ func (d *District) newChangeDescriber(
 		units:      elsewhere,
 		roles:      d.RoleTitles(runs),
 		procedures: map[string]string{},
-		limits:     map[string]string{},
 		names:      register.NameChanges(records),
 	}
 
 	for _, m := range runs {
 		describer.procedures[m.Name] = m.Title.In(d.Lang)
-		for _, state := range m.States {
-			describer.limits[m.Name+"/"+state.Name] = state.Title.In(d.Lang)
-		}
-		for _, clock := range m.Timers {
-			describer.limits[m.Name+"/"+clock.Name] = clock.Title.In(d.Lang)
-		}
 	}
 
 	// A change may name a unit before the record that defines it, so each unit starts out with its first title.
@@ -203,6 +203,12 @@ func (r *changeDescriber) describe(change *register.Change) (string, error) {
 		})
 	case register.WithdrawalKind:
 		return describeAs(change, r.withdrawal)
+	case register.AdoptionsKind:
+		return describeAs(change, r.adoptions)
+	case register.CopyKind:
+		return describeAs(change, func(_ string, _, copied *register.Copy) string {
+			return r.Say("agrees with the standard as of its change no. %d", copied.Position)
+		})
 	case register.ScheduleKind:
 		return describeAs(change, r.schedule)
 	case register.OmissionKind:
@@ -230,6 +236,15 @@ func (r *changeDescriber) describeFact(change *register.Change) (string, error) 
 		return describeAs(change, func(_ string, old, now *string) string {
 			return r.nowAndBefore(r.Say("province whose desks receive for each other"), deref(old), deref(now))
 		})
+	case organisation.WardsFact:
+		return describeAs(change, func(_ string, old, now *organisation.Wards) string {
+			return r.nowAndBefore(r.Say("the standard of the wards"), r.wards(old), r.wards(now))
+		})
+	case organisation.MemberFact:
+		if isRemoved {
+			return r.Say("no longer follows the standard of the province"), nil
+		}
+		return r.Say("follows the standard of the province"), nil
 	case organisation.ApplyOnlineFact:
 		if isRemoved {
 			return r.Say("no longer takes applications on the public pages"), nil
@@ -307,7 +322,7 @@ func (r *changeDescriber) withdrawal(_ string, _, withdrawal *register.Withdrawa
 	if withdrawal.IsLifted {
 		return r.Say("version %d of «%s» may be used again", withdrawal.Version, withdrawal.Procedure)
 	}
-	return r.Say("version %d of «%s» is withdrawn from all districts", withdrawal.Version, withdrawal.Procedure)
+	return r.Say("version %d of «%s» is withdrawn", withdrawal.Version, withdrawal.Procedure)
 }
 
 func (r *changeDescriber) omission(_ string, _, omission *register.Omission) string {
@@ -323,6 +338,8 @@ func (r *changeDescriber) lines(ch *register.Change, message string) (lines []st
 	switch {
 	case ch.Kind == register.CalendarKind && ch.Before != "":
 		return r.calendarParts
+	case ch.Kind == register.CopyKind: // the records before it say what has changed
+		return nil
 	case ch.Kind == register.NamesKind:
 		named := func(ids []string) []string { // with the id, since the name is in question
 			return mapSlice(ids, func(id string) string { return r.officer(id) + textIf(r.officer(id) != id, " ("+id+")") })
@@ -400,13 +417,12 @@ func (r *changeDescriber) version(n *int) string {
 	return r.Say("version ") + fmt.Sprint(*n)
 }
 
-func (r *changeDescriber) adoption(key string, _, a *organisation.Adoption) string {
+func (r *changeDescriber) adoption(key string, _, a *register.Adoption) string {
 	what := r.Say("procedure ") + titleOf(r.procedures, key)
 	if a.Calendar != nil {
 		what = a.Calendar.Title.In(r.Lang) + r.Say(", edition ") + a.Calendar.Edition
 	}
-	return what + r.Say(": follows the catalogue, and no longer the district's file") +
-		textIf(a.IsCommon, r.Say("; decided by an administrator of all districts"))
+	return what + r.Say(": follows the catalogue, and no longer the district's file")
 }
 
 // tightening describes a change of a district's own limits. Its key is "procedure/limit".
@@ -419,7 +435,7 @@ func (r *changeDescriber) tightening(key string, old, now *[]organisation.Tighte
 	}
 
 	procedure, name, _ := strings.Cut(key, "/")
-	what := r.Say("limit «") + cmp.Or(r.limits[key], name) + r.Say("» of ") + titleOf(r.procedures, procedure)
+	what := r.Say("limit «") + name + r.Say("» of ") + titleOf(r.procedures, procedure)
 	return r.nowAndBefore(what, limits(old), limits(now))
 }
 

@@ -167,9 +167,6 @@ func (s *State) addEpoch(r *Record) (reason i18n.Text) {
 	}
 
 	s.epochs = append(slices.Clip(s.epochs), epoch)
-	if epoch.Cause == Joined {
-		s.withdrawals = nil // they concern the catalogue of the other database
-	}
 	return i18n.Text{}
 }
 

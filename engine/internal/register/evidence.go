@@ -20,7 +20,9 @@ const (
 	ScheduleKind   = "schedule"   // changes were scheduled for a date, or are no longer scheduled
 	OverridesKind  = "overlay"    // a file describes the calendar in force in another way
 	TitleKind      = "title"      // the district got the title in the body
-	WithdrawalKind = "withdrawal" // a version of a procedure was withdrawn from all districts, or that was lifted
+	WithdrawalKind = "withdrawal" // a version of a procedure was withdrawn as faulty, or that was lifted
+	AdoptionsKind  = "adoptions"  // the body has every adoption of the procedure in the key
+	CopyKind       = "copy"       // the register was reconciled with the standard of the district in the key
 )
 
 // The kinds of evidence that only 0.4.0 wrote, about the external cases that it stored.
@@ -33,7 +35,7 @@ const (
 func isEvidence(kind string) bool {
 	switch kind {
 	case ListKind, ListErasureKind, ListReminderKind, TokenKind, InvitationKind, WebhookKind, ApprovalKind,
-		OmissionKind, ScheduleKind, OverridesKind, TitleKind, WithdrawalKind:
+		OmissionKind, ScheduleKind, OverridesKind, TitleKind, WithdrawalKind, AdoptionsKind, CopyKind:
 		return true
 	}
 	return false
@@ -71,7 +73,7 @@ type Omission struct {
 }
 
 // Evidence returns a record of one of these kinds for [State.RecordsForEvidence]. body must be its Credential,
-// Webhook, Omission, Schedule, Withdrawal or title, or an empty struct for an approval.
+// Webhook, Omission, Schedule, Withdrawal, Copy, adoptions or title, or an empty struct for an approval.
 func Evidence(kind, key string, body any) Record {
 	text, _ := json.Marshal(body) // these types cannot fail
 	return Record{Kind: kind, Key: key, Body: string(text)}

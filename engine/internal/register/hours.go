@@ -81,3 +81,35 @@ func sameSessions(a, b []calendar.Sessions) bool {
 		return x.Days == y.Days && x.Season == y.Season && slices.Equal(x.Hours, y.Hours)
 	})
 }
+
+// FollowHours returns the earlier hours of a member whose province has changed its calendar from before to after. The
+// member keeps its own past up to the first day on which those two differ.
+func FollowHours(member, before, after calendar.Data) []calendar.EarlierSessions {
+	if HasSameHours(member, before) {
+		return after.Earlier
+	}
+	day := after.From
+	for day <= after.To && sameSessions(hoursOn(before, day), hoursOn(after, day)) {
+		day++
+	}
+	if day > after.To {
+		return member.Earlier
+	}
+
+	isReplaced := func(hours calendar.EarlierSessions) bool { return hours.Until >= day-1 }
+	own := slices.DeleteFunc(slices.Clone(member.Earlier), isReplaced)
+	own = append(own, calendar.EarlierSessions{Until: day - 1, Sessions: hoursOn(member, day-1)})
+
+	isPast := func(hours calendar.EarlierSessions) bool { return hours.Until < day }
+	return append(own, slices.DeleteFunc(slices.Clone(after.Earlier), isPast)...)
+}
+
+// hoursOn returns the regular office hours that are in force on a day.
+func hoursOn(data calendar.Data, day calendar.Date) []calendar.Sessions {
+	for _, earlier := range data.Earlier {
+		if day <= earlier.Until {
+			return earlier.Sessions
+		}
+	}
+	return data.Sessions
+}

@@ -33,10 +33,12 @@ type Metadata struct {
 	IsDepartment bool     `json:"is_department,omitempty"`
 	HasLeft      bool     `json:"has_left,omitempty"`
 	HasLists     bool     `json:"has_lists,omitempty"` // the register has records on the external cases of 0.4.0
-	// Calendar, Edition and CalendarTitle are those of the calendar in force.
-	Calendar      string    `json:"calendar"`
-	Edition       string    `json:"edition"`
-	CalendarTitle i18n.Text `json:"calendar_title"`
+	IsProvince   bool     `json:"is_province,omitempty"`
+	IsMember     bool     `json:"is_member,omitempty"`
+	// Standard and Adopted are [State.MarkFor] a member and for the district itself. Copy is [State.Copy].
+	Standard Mark `json:"standard,omitzero"`
+	Adopted  Mark `json:"adopted,omitzero"`
+	Copy     Copy `json:"copy,omitzero"`
 	// DecidedUntil is when the first provisional year of the calendar begins, or else when it ends.
 	DecidedUntil time.Time `json:"decided_until,omitzero"`
 	// LastLoss is when the last epoch began before which work may have been lost, or zero.
@@ -47,14 +49,10 @@ type Metadata struct {
 	Codes []string `json:"codes"`
 	// Overseers is [Overseers] of the latest organisation.
 	Overseers map[string][]string `json:"overseers,omitempty"`
-	// OneSided are those Overseers whom an officer of this lineage has appointed. They restrict nothing in their own.
-	OneSided map[string][]string `json:"one_sided,omitempty"`
 	// Bound are the districts whose units it binds as district:unit, sorted. They may include this one.
 	Bound []string `json:"bound,omitempty"`
 	// Runs are the procedures that it has ever run, sorted by name.
 	Runs []Run `json:"runs,omitempty"`
-	// Withdrawals are those of [State].
-	Withdrawals []Withdrawal `json:"withdrawals,omitempty"`
 	// Logins is nil if they are not known. The register has none; see [Metadata.SetLogins].
 	Logins []byte `json:"logins,omitempty"`
 }
@@ -62,16 +60,8 @@ type Metadata struct {
 // Run is a procedure in one district.
 type Run struct {
 	Name string `json:"n"`
-	// Version is in force, or 0. If it is 0, Last is the one that was before.
+	// Version is in force, or 0.
 	Version int `json:"v,omitempty"`
-	Last    int `json:"last,omitempty"`
-	// After is how long after Metadata.Began the version in force was recorded.
-	After     time.Duration `json:"after,omitempty"`
-	IsAdopted bool          `json:"adopted,omitempty"`
-	// Withdrawn is [organisation.Timeline.Withdrawn].
-	Withdrawn []int `json:"withdrawn,omitempty"`
-	// Tightened is [Tightened] of the latest organisation.
-	Tightened map[string][]organisation.TightenedLimit `json:"tightened,omitempty"`
 }
 
 // Metadata returns the metadata of the register, without logins.
@@ -89,15 +79,20 @@ func (s *State) Metadata() *Metadata {
 		ApplyOnline:  org.ApplyOnline(),
 		OnlyOversees: org.OnlyOversees(),
 		IsDepartment: org.IsDepartment(),
+		IsProvince:   org.Wards() != nil,
+		IsMember:     org.Membership() != nil,
+		Adopted:      s.adoptedMark,
+		Copy:         Copy{Mark: s.lastCopy.Mark, Next: s.lastCopy.Next},
 		HasLeft:      s.HasLeft(),
 		HasLists:     s.hasLists,
 		Overseers:    Overseers(org),
-		OneSided:     s.oneSidedOverseers(),
 		Bound:        boundDistricts(s.Timeline.Facts()),
-		Withdrawals:  s.withdrawals,
+	}
+	if meta.IsProvince {
+		meta.Standard = s.standardMark
 	}
 	if cal := s.LatestCalendar(); cal != nil { // an empty register has none
-		meta.setCalendar(cal)
+		meta.DecidedUntil = decidedUntil(cal)
 	}
 
 	for _, epoch := range s.epochs {
@@ -112,23 +107,19 @@ func (s *State) Metadata() *Metadata {
 	codes, procedures := s.codesAndProceduresSince(meta.Began)
 	meta.Codes = codes
 	for _, name := range procedures {
-		meta.Runs = append(meta.Runs, s.runOf(name, meta.Began))
+		meta.Runs = append(meta.Runs, Run{Name: name, Version: org.Version(name)})
 	}
 	return meta
 }
 
-// setCalendar sets the fields that describe the calendar in force.
-func (m *Metadata) setCalendar(cal *calendar.Calendar) {
+// decidedUntil returns [Metadata.DecidedUntil] for a calendar.
+func decidedUntil(cal *calendar.Calendar) time.Time {
 	data := cal.Data()
-	m.Calendar = data.Name
-	m.Edition = data.Edition
-	m.CalendarTitle = data.Title
-
 	firstUndecided := data.To + 1
 	if len(data.Provisional) > 0 {
 		firstUndecided = calendar.DateOf(slices.Min(data.Provisional), time.January, 1)
 	}
-	m.DecidedUntil = cal.Zone().At(firstUndecided, 0).UTC()
+	return cal.Zone().At(firstUndecided, 0).UTC()
 }
 
 // codesAndProceduresSince returns [Metadata.Codes], and the sorted names of all the procedures that the district has
@@ -148,29 +139,6 @@ func (s *State) codesAndProceduresSince(began time.Time) (codes, procedures []st
 	return slices.Sorted(maps.Keys(codeSet)), slices.Sorted(maps.Keys(procedureSet))
 }
 
-// runOf describes a procedure that the district runs or has run. began is the instant of the first record.
-func (s *State) runOf(procedure string, began time.Time) Run {
-	org := s.Timeline.Latest()
-	run := Run{
-		Name:      procedure,
-		Version:   org.Version(procedure),
-		IsAdopted: s.Timeline.Adoption(procedure) != nil,
-		Withdrawn: s.Timeline.Withdrawn(procedure),
-		Tightened: Tightened(org, procedure),
-	}
-	if run.Version != 0 {
-		run.After = s.Timeline.InForceSince(procedure).Sub(began)
-		return run
-	}
-
-	// The district no longer runs the procedure, so the list of its versions ends with 0, and the one before that is
-	// the last that it ran. The list is empty if the procedure was only ever recorded with version 0.
-	if versions := s.Timeline.Versions(procedure); len(versions) > 1 {
-		run.Last = versions[len(versions)-2]
-	}
-	return run
-}
-
 // Run returns a procedure in the district, or the zero Run if it has never had it.
 func (m *Metadata) Run(procedure string) Run {
 	compareName := func(run Run, name string) int { return strings.Compare(run.Name, name) }
@@ -180,9 +148,6 @@ func (m *Metadata) Run(procedure string) Run {
 	}
 	return m.Runs[i]
 }
-
-// Since returns when the version in force was recorded.
-func (m *Metadata) Since(r Run) time.Time { return m.Began.Add(r.After) }
 
 // Overseers returns the units of other districts to which an organisation binds the roles of auditor and
 // administrator, by role, or nil.
@@ -199,17 +164,6 @@ func Overseers(org *organisation.View) (units map[string][]string) {
 		}
 	}
 	return units
-}
-
-// Tightened returns the limits of a procedure that an organisation has shortened, by clock or state, or nil.
-func Tightened(org *organisation.View, procedure string) (limits map[string][]organisation.TightenedLimit) {
-	for _, name := range org.TightenedNames(procedure) {
-		if limits == nil {
-			limits = map[string][]organisation.TightenedLimit{}
-		}
-		limits[name] = org.Tightened(procedure, name)
-	}
-	return limits
 }
 
 // boundDistricts returns the other districts whose units the facts bind to a role, sorted. Such a unit is written
@@ -270,14 +224,4 @@ func loginMark(login string, isID bool) [2]byte {
 		sum |= 1
 	}
 	return [2]byte{byte(sum >> 8), byte(sum)}
-}
-
-// ReportedWithdrawn returns the versions that reports call withdrawn, given the highest published version. There are
-// none if only district files have set the version, and the district now runs the highest version or none.
-func (r Run) ReportedWithdrawn(highest int) []int {
-	runsOlderVersion := r.Version != 0 && r.Version < highest
-	if r.IsAdopted || runsOlderVersion {
-		return r.Withdrawn
-	}
-	return nil
 }

@@ -54,8 +54,7 @@ type Record struct {
 	Overrides string
 	// Title is set in the first record, to the district's first title in JSON. Later titles have records of TitleKind.
 	Title string
-	// Origins is set in a binding that takes over delegations from before a merger. It maps their units, in JSON, to
-	// [Delegation.IsOneSided], which the author of this record does not decide.
+	// Origins is set only in some bindings that 0.4.0 recorded. It is kept because their hashes cover it.
 	Origins string
 	// Prev is the hash of the previous record, or zero for the first.
 	Prev [32]byte

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -53,11 +54,17 @@ type State struct {
 	names      Names               // in force
 	namings    map[string][]naming // by officer, in the order of their records
 
-	delegations      []Delegation
 	withdrawals      []Withdrawal
 	schedule         Schedule
 	overrides        string // of the latest calendar
 	headBeforeEpochs [32]byte
+
+	// The standard that the register keeps, and its copies of the one that it follows.
+	adoptions                 map[string][]Adoption // by procedure
+	standardMark, adoptedMark Mark
+	standardBy, wardsBy       string
+	lastCopy                  Copy
+	datedCopies               []Copy // those with an Effective, in the order of their records
 }
 
 type calendarRecord struct {
@@ -104,6 +111,11 @@ func Excerpt(district string, records []Record) (*State, error) {
 func (s *State) With(records []Record) (*State, error) {
 	// The copy shares its slices and maps with s, so whatever changes one must clip or clone it first.
 	next := *s
+	if slices.ContainsFunc(records, setsAdoptions) { // once, because a catalogue comes as thousands of records
+		next.adoptions = map[string][]Adoption{}
+		maps.Copy(next.adoptions, s.adoptions)
+	}
+
 	for len(records) > 0 {
 		n := 1 // records of one instant change the organisation together
 		for n < len(records) && records[n].At.Equal(records[0].At) {
@@ -139,6 +151,7 @@ func (s *State) fold(records []Record) error {
 			facts = append(facts, rec.fact())
 			factPositions = append(factPositions, rec.Position)
 		}
+		s.noteStandard(rec)
 		s.advanceTo(rec)
 	}
 
@@ -183,6 +196,10 @@ func (s *State) apply(rec *Record) (isFact bool, reason i18n.Text) {
 		return false, s.setTitle(rec.Body)
 	case WithdrawalKind:
 		return false, s.addWithdrawal(rec)
+	case AdoptionsKind, string(organisation.AdoptionFact):
+		return rec.Kind != AdoptionsKind, s.setAdoptions(rec)
+	case CopyKind:
+		return false, s.addCopy(rec)
 	case EpochKind:
 		return false, s.addEpoch(rec)
 	case ApprovalKind:
@@ -195,7 +212,7 @@ func (s *State) apply(rec *Record) (isFact bool, reason i18n.Text) {
 	case GapKind: // it puts nothing in force, but must be well formed
 		return false, rec.readBody(new(Gap))
 	default: // an unknown kind is taken for a fact too, and the timeline then refuses it
-		return true, s.noteDelegations(rec)
+		return true, i18n.Text{}
 	}
 }
 
@@ -429,7 +446,13 @@ func (s *State) RecordsForFile(
 		changes = append(changes, Record{Kind: RevisionKind, Body: strconv.Itoa(f.Revision)})
 	}
 	changes = append(changes, s.frameworkChange(framework)...)
-	changes = append(changes, recordsOf(s.Timeline.DiffFile(f))...)
+
+	// A procedure may have been adopted since the file was checked.
+	keepsOwnStandard := f.Membership == nil && f.ContinuedBy == ""
+	facts := slices.DeleteFunc(s.Timeline.DiffFile(f), func(change organisation.Fact) bool {
+		return keepsOwnStandard && change.Kind == organisation.ProcedureFact && s.IsAdopted(change.Key)
+	})
+	changes = append(changes, recordsOf(facts)...)
 	return s.chain(changes, by, at)
 }
 

@@ -551,7 +551,11 @@ func (a *audit) auditMetadata() error {
 	if err != nil {
 		return err
 	}
-	if !bytes.Equal(stored, rebuilt) {
+	read, err := json.Marshal(got) // without the fields of 0.4.0 that no query reads any more
+	if err != nil {
+		return err
+	}
+	if !bytes.Equal(read, rebuilt) {
 		return failed(view.CheckSummary, a.discrepancy("", 0, i18n.T("the stored metadata of the register does not match the register")))
 	}
 	return nil

@@ -2,6 +2,7 @@ package storecopy
 
 import (
 	"context"
+	"encoding/json"
 	"slices"
 	"strconv"
 
@@ -56,9 +57,17 @@ func (c *copier) copyDefinitions(ctx context.Context) error {
 	return c.to.Store.PutDefinitions(ctx, definitions)
 }
 
-// addAdoptedVersions adds to a set the versions that the records of a register put in force.
+// addAdoptedVersions adds to a set the versions that the records of a register put in force, now or later.
 func addAdoptedVersions(records []register.Record, versions map[catalogue.Version]bool) {
 	for _, rec := range records {
+		if rec.Kind == register.AdoptionsKind {
+			var adoptions []register.Adoption
+			_ = json.Unmarshal([]byte(rec.Body), &adoptions) // the audit of the copy reports a damaged record
+			for _, adoption := range adoptions {
+				versions[catalogue.Version{Name: rec.Key, Number: adoption.Version}] = true
+			}
+		}
+
 		if rec.Kind != string(organisation.ProcedureFact) {
 			continue
 		}

@@ -285,6 +285,7 @@ func (g generator) fill() {
 	g.openCase("objection", "an", engine.Opening{Procedure: "market-stall"}, nil)
 	g.do("flagged", "binh", engine.Claim, nil)
 	g.foundTown()
+	g.foundProvince()
 	g.seal()
 
 	g.wait(22 * time.Hour)

@@ -188,7 +188,7 @@ procedures:
   archive-search: {}
   birth-registration: {}
   boundary: {}
-  signboard: {version: 1, within: {check: 2 working hours}}
+  signboard: {version: 1}
 `
 
 // portal is the service through which the applicant citizen files and follows cases in the town.
@@ -495,4 +495,18 @@ var townMoves = []move{
 	{Case: "town/deferred", Officer: "my", Event: "withdraw"},
 	{Case: "town/paid", Officer: "my", Event: "send", Values: values{"copies": engine.OnPaper}},
 	{Case: "town/reissued", Officer: "my", Event: "give_result"},
+}
+
+// foundProvince creates a province with a standard, and one member.
+func (g *generator) foundProvince() {
+	const province = `language: 1
+district: west
+calendar: vietnam
+units: {office: {title: Văn phòng | Office}}
+wards: {units: {hall: {title: Trụ sở | Hall, level: commune}}}
+`
+	for _, text := range []string{province, "language: 1\ndistrict: westfield\nprovince: west\n"} {
+		file := engine.File{Name: "west.yaml", Text: []byte(text)}
+		get(admin.For(g.eng.Operator()).LoadDistrict(g.ctx, file, admin.LoadOptions{}))
+	}
 }

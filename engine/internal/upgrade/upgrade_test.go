@@ -144,8 +144,9 @@ func (in *installation) checkVersions(t *testing.T) {
 		}
 	}
 
-	// Without a version, Adopt takes the highest one that is not withdrawn.
-	rollout, err := admin.For(in.eng.Operator()).Adopt(t.Context(), admin.Adoption{Procedure: "licence", DryRun: true})
+	// Without a version, Adopt takes the highest one that is not withdrawn. It is confined to the ward, because a
+	// province whose standard binds none of these roles would refuse it.
+	rollout, err := admin.For(in.operator()).Adopt(t.Context(), admin.Adoption{Procedure: "licence", DryRun: true})
 	must(t, err)
 	equal(t, "the version on offer", rollout.Version, 1)
 	opened, err := in.as("an").OpenCase(t.Context(), engine.Opening{Procedure: "licence"})

@@ -82,6 +82,13 @@ func Amend(published, base, draft []byte, version int) Amendment {
 		merge.lose(i18n.T("all steps and rules of the version that was written by hand, including any step for payment and any rule on who may file"))
 	}
 
+	// Without a list of needs, the opening would require what the draft adds as optional.
+	for _, need := range next.get("needs").texts() {
+		if name, isOptional := strings.CutSuffix(need, "?"); isOptional && !declares(file, name) {
+			spellOutNeeds(file, published)
+		}
+	}
+
 	draftNames := keysOf(next.get("steps")) // before the steps are renamed
 	isRestated := false
 	if hasTable(former) {
@@ -153,6 +160,11 @@ func assumeBase(file, draft *node) *node {
 	if containsCodes(file.get("code").String(), draft.get("code").texts()) {
 		base.put("code", draft.get("code"))
 	}
+	// An annex only adds to what the opening asks for.
+	base.put("needs", nil)
+	for _, field := range base.get("data").entries() {
+		base.get("data").put(field.key.text, draft.get("data").get(field.key.text))
+	}
 	// What was unverified concerns the decision that the annex replaces.
 	base.put("legal", file.get("legal"))
 
@@ -186,6 +198,11 @@ func assumeRow(step, row *node) *node {
 	// A row that states its time also says whether the total counts it.
 	if row.hasKey("within") {
 		base.put("pauses", step.get("pauses"))
+	}
+
+	// Without the key in the base, replacing a separation of duties that was written by hand is reported.
+	if !step.hasKey("written") {
+		base.put("not_by", nil)
 	}
 
 	// If the annex names the same actor as before, another owner was probably a correction. Without the key in the

@@ -18,6 +18,7 @@ func nameAsPublished(base, draft, file *node) {
 	rows := draft.get("steps").pairs
 	if base == nil { // there are no former rows, so the new ones are compared with the file's own steps
 		renameSteps(rows, published, alignRows(published, rows, rowLikeness))
+		barByEvent(rows, file)
 		return
 	}
 
@@ -43,6 +44,18 @@ func nameAsPublished(base, draft, file *node) {
 		}
 	}
 	renameSteps(rows, known, continued)
+	barByEvent(slices.Concat(former, rows), file)
+}
+
+// barByEvent replaces each published step in the not_by of some rows by its event, which may have another name.
+func barByEvent(rows []pair, file *node) {
+	for _, row := range rows {
+		for _, barred := range row.value.get("not_by").members() {
+			if step := file.get("steps").get(barred.text); step != nil {
+				barred.text = cmp.Or(step.get("event").String(), defaultEvent(barred.text))
+			}
+		}
+	}
 }
 
 // renameSteps gives each row the name of the old step that it continues, as [alignRows] has found. A new row, except
@@ -67,8 +80,11 @@ func renameSteps(rows, old []pair, continued []int) {
 	}
 
 	// "within: as NAME" shares the time of another row, and must follow it to its new name. A NAME that is no row's,
-	// such as that of the legal timer, stays.
+	// such as that of the legal timer, stays. The same holds for not_by.
 	for _, row := range rows {
+		for _, barred := range row.value.get("not_by").members() {
+			barred.text = cmp.Or(renamed[barred.text], barred.text)
+		}
 		if shared, isShared := strings.CutPrefix(row.value.get("within").String(), "as "); isShared {
 			row.value.put("within", textOf("as "+cmp.Or(renamed[shared], shared)))
 		}

@@ -163,8 +163,8 @@ func (n *node) putLike(model *node, key string, value *node) {
 	n.pairs = slices.Insert(n.pairs, at, pair{model.pairs[position].key, value})
 }
 
-// mergeOpeningNeeds merges the top-level key needs item by item, because the annex names at most the place there, and
-// everything else was added by hand.
+// mergeOpeningNeeds merges the top-level key needs item by item, because the annex names only the applicant and the
+// place there.
 func mergeOpeningNeeds(file, base, draft *node) {
 	// Without a list, the opening needs everything that no step needs. That includes whatever the draft adds.
 	if !file.hasKey("needs") {
@@ -191,7 +191,7 @@ func (m *merger) mergeSteps(file, base, draft *node) {
 	formerOwners := ownersOf(published)
 
 	steps := &node{kind: mapNode}
-	var dropped []pair
+	var dropped, removedByHand []pair
 	for _, name := range stepOrder(published, base, draft) {
 		present := published.entry(name)
 		former := base.get(name)
@@ -201,6 +201,7 @@ func (m *merger) mergeSteps(file, base, draft *node) {
 		case present.value == nil && former == nil: // the annex adds it
 			steps.pairs = append(steps.pairs, next)
 		case present.value == nil && isSameValue(former, next.value): // it was removed by hand, and stays removed
+			removedByHand = append(removedByHand, next)
 		case present.value == nil: // it was removed by hand, but the annex has changed it since, and so brings it back
 			m.lose(i18n.T("the removal of the step «%v», which the annex has changed", dutyOf(next.value)))
 			steps.pairs = append(steps.pairs, next)
@@ -220,7 +221,7 @@ func (m *merger) mergeSteps(file, base, draft *node) {
 		m.reportDropped(step, base.get(step.key.text), steps)
 		dropNeeds(file, steps, slices.Concat(step.value.get("needs").texts(), step.value.get("issues").texts()))
 	}
-	dropReferences(steps, dropped)
+	dropReferences(steps, slices.Concat(dropped, removedByHand))
 	dropUnusedRoles(file, formerOwners, steps)
 	file.put("steps", steps)
 }
@@ -312,7 +313,7 @@ func (m *merger) reportDropped(dropped pair, former, steps *node) {
 func eventOfStep(step pair) string { return cmp.Or(step.value.get("event").String(), step.key.text) }
 
 // isEndedBy reports whether event is that of the step p. The event of a step whose name is reserved ends in _done: see
-// [shortForm.forward].
+// [defaultEvent].
 func (p pair) isEndedBy(event string) bool {
 	return event == eventOfStep(p) || event == p.key.text+"_done"
 }

@@ -23,43 +23,85 @@ type DistrictFile struct {
 	reader *reader
 }
 
-// District reads a district file and checks it on its own. [DistrictFile.Check] checks it
-// against its procedures.
+// District reads a district file and checks it on its own. [DistrictFile.Check] checks it against its procedures.
+//
+// A member's file makes sense only together with the standard of its province, so only its syntax is checked.
 func District(file string, b []byte) DistrictFile {
-	district := &organisation.File{}
-	fileReader, parsed := decodeFile(file, b, districtKeys(district))
-	result := DistrictFile{File: district, reader: fileReader}
-	if !parsed { // nothing was read, so there is nothing to check
-		return result
+	district, parsed := readDistrict(file, b)
+	if parsed && !district.isOfMember() {
+		district.checkAlone(nil)
 	}
+	return district
+}
+
+// CompletedDistrict is [District] for a caller who knows the standard. complete adds it to the file, and returns the
+// contradictions. The result is checked in full.
+func CompletedDistrict(file string, b []byte, complete func(*organisation.File) []organisation.Fault) DistrictFile {
+	district, parsed := readDistrict(file, b)
+	if parsed {
+		district.checkAlone(complete(district.File))
+	}
+	return district
+}
+
+func readDistrict(file string, b []byte) (district DistrictFile, parsed bool) {
+	district.File = new(organisation.File)
+	district.reader, parsed = decodeFile(file, b, districtKeys(district.File))
+	return district, parsed
+}
+
+// isOfMember reports whether the file seems to be a member's. The export of one that is leaving names no province.
+func (d DistrictFile) isOfMember() bool {
+	leavesOutCalendar := d.Calendar == "" && (d.Province != "" || d.Base != "")
+	return d.Membership != nil || leavesOutCalendar
+}
+
+// reportMissingKeys reports the keys that only a member may leave out.
+func (d DistrictFile) reportMissingKeys() {
+	require := func(path string, hasValue bool) {
+		isWritten := d.reader.positions.has(path) || slices.Contains(d.reader.misspelt, path)
+		if !hasValue && !isWritten {
+			d.reader.fault("C04", path, lastKey(path), wantKey)
+		}
+	}
+
+	require("calendar", d.Calendar != "")
+	require("units", d.Units != nil)
+	for _, unit := range d.Units {
+		require("units."+unit.ID+".title", !unit.Title.IsZero())
+	}
+}
+
+// checkAlone reports the faults that the file has on its own, after some that are known already.
+func (d DistrictFile) checkAlone(known []organisation.Fault) {
+	d.reportMissingKeys()
 
 	// An unknown key in a unit may be a failed declaration, which would explain unknown names. After "oficers:", for
 	// example, the unit's officers are undeclared, and each mention of them would be one more fault.
-	hasUnknownKey := slices.ContainsFunc(fileReader.faults, func(f Fault) bool {
+	hasUnknownKey := slices.ContainsFunc(d.reader.faults, func(f Fault) bool {
 		return f.Code == "C01" && strings.HasPrefix(f.Path, "units.")
 	})
 
-	for _, found := range district.Check() {
+	for _, found := range append(known, d.File.Check()...) {
 		path := countFromOne(found.Path)
 		isUnknownName := found.Unknown != ""
 		// A value that could not be read is empty or incomplete in district, and Check would report it a second time.
-		followsFromEarlier := fileReader.hasFault(path, path) || (isUnknownName && hasUnknownKey)
+		followsFromEarlier := d.reader.hasFault(path, path) || (isUnknownName && hasUnknownKey)
 		if followsFromEarlier {
 			continue
 		}
 
 		// An undeclared name is probably misspelt, so it gets the fault that suggests a declared one.
 		if isUnknownName {
-			fault := fileReader.fault("C03", path, excerpt(found.Unknown))
-			fault.Hint = didYouMean(found.Unknown, districtNames(district, path))
+			fault := d.reader.fault("C03", path, excerpt(found.Unknown))
+			fault.Hint = didYouMean(found.Unknown, districtNames(d.File, path))
 			continue
 		}
 
-		fault := fileReader.fault("C04", path)
+		fault := d.reader.fault("C04", path)
 		fault.Message = found.Text
 		fault.Warning = found.Warning
 	}
-	return result
 }
 
 // Faults returns the errors and warnings that [District] found.
@@ -91,18 +133,40 @@ func districtKeys(f *organisation.File) mapping {
 		key("apply_online", boolean(&f.ApplyOnline)),
 		key("classes", words(&f.Classes)),
 		key("answers", words(&f.Answers)),
-		required("calendar", word(&f.Calendar)),
+		key("calendar", word(&f.Calendar)),
 		key("sessions", items(&f.Sessions, sessionKeys)),
 		key("sessions_from", date(&f.SessionsFrom)),
 		key("closures", with(&f.Closures, (*reader).closures)),
 		key("worked", items(&f.Worked, workedDayKeys)),
 		key("announced", items(&f.Announced, positiveInt[int])),
 		key("indicators", decodeFunc(ignoreIndicators)),
-		required("units", entries(&f.Units, unit)),
+		key("units", entries(&f.Units, unit)),
 		key("leave", items(&f.Leave, leaveKeys)),
 		key("roles", with(&f.Roles, (*reader).bindings)),
 		key("procedures", with(&f.Procedures, (*reader).districtProcedures)),
+		key("wards", with(&f.Wards, (*reader).wards)),
 	}
+}
+
+// wards reads the standard units and bindings of a province.
+func (r *reader) wards(n *node, path string) *organisation.Wards {
+	wards := new(organisation.Wards)
+	mapping{
+		required("units", entries(&wards.Units, standardUnit)),
+		key("roles", with(&wards.Roles, (*reader).bindings)),
+	}.decode(r, n, path)
+	return wards
+}
+
+func standardUnit(u *organisation.StandardUnit, name string) decoder {
+	u.ID = name
+	return withID(name, mapping{
+		required("title", text(&u.Title)),
+		key("parent", id(&u.Parent)),
+		key("level", word(&u.Level)),
+		key("division", word(&u.Division)),
+		key("succeeds", words(&u.Succeeds)),
+	})
 }
 
 // ignoreIndicators warns of the key with which a district once chose its own indicators.
@@ -119,7 +183,7 @@ func unit(u *organisation.Unit, name string) decoder {
 
 func unitKeys(u *organisation.Unit) mapping {
 	return mapping{
-		required("title", text(&u.Title)),
+		key("title", text(&u.Title)),
 		key("parent", id(&u.Parent)),
 		key("level", word(&u.Level)),
 		key("division", word(&u.Division)),
@@ -319,28 +383,15 @@ func districtProcedureKeys(p *organisation.Procedure, name string) mapping {
 	return mapping{
 		key("version", positiveInt(&p.Version)),
 		key("roles", with(&p.Roles, (*reader).bindings)),
-		key("within", entries(&p.Within, tightening)),
+		key("within", decodeFunc(ignoreShortenedLimits)),
 	}
 }
 
-// tightening decodes the limits with which a district shortens an allowance. It rejects a reason and an until
-// limit, which have no amount to compare.
-func tightening(t *organisation.Tightening, name string) decoder {
-	t.Name = name
-	return decodeFunc(func(r *reader, n *node, path string) {
-		within := r.allowance(n, path, wantLimit)
-		if !within.Reason.IsZero() {
-			r.fault("C04", path, excerpt(within.Reason.String()), wantLimit)
-		}
-
-		for _, def := range within.Limits {
-			if def.Limit.Until != "" {
-				r.fault("C04", path, def.Limit.String(), wantCounted)
-				continue
-			}
-			t.Items = append(t.Items, organisation.TightenedLimit{When: def.When, Limit: def.Limit.Limit})
-		}
-	})
+// ignoreShortenedLimits warns of a key of 0.4.0, so that the file of an upgraded district still loads.
+func ignoreShortenedLimits(r *reader, _ *node, path string) {
+	fault := r.fault("C04", path)
+	fault.Message = i18n.T("«within» is ignored, because a district can no longer shorten time limits; remove it, and adopt a version with shorter limits")
+	fault.Warning = true
 }
 
 // countFromOne converts a path of package organisation, which counts leave and classes from 0, to one that
@@ -365,6 +416,13 @@ func districtNames(f *organisation.File, path string) []string {
 	expectsUnit := strings.HasSuffix(path, ".parent") || strings.Contains(path, "roles.")
 
 	var names []string
+	if strings.HasPrefix(path, "wards.") {
+		for _, unit := range f.Wards.Units {
+			names = append(names, unit.ID)
+		}
+		return names
+	}
+
 	for _, unit := range f.Units {
 		if expectsUnit {
 			names = append(names, unit.ID)

@@ -22,7 +22,6 @@ type ProcedureLookup func(name string, version int) (*procedure.Machine, *proced
 //
 //   - every role is bound, and roles that hold or move cases are bound within this district;
 //   - every name is declared;
-//   - tightened allowances are no longer than the procedure's, and still fit the designed path (C35);
 //   - the procedures have no dependency cycle (C42);
 //   - every duty has an officer;
 //   - every removed unit has a successor.
@@ -42,7 +41,7 @@ func (d DistrictFile) Check(procedures ProcedureLookup, inForce DistrictLookup, 
 	check := d.newCheck(inForce, others)
 	for i := range d.Procedures {
 		entry := &d.Procedures[i]
-		machine, def := procedures(entry.Name, entry.Version)
+		machine, _ := procedures(entry.Name, entry.Version)
 		if machine == nil {
 			// Its roles are unknown too, so checkRoleNames must not report any name as undeclared.
 			check.rolesIncomplete = true
@@ -51,7 +50,6 @@ func (d DistrictFile) Check(procedures ProcedureLookup, inForce DistrictLookup, 
 		}
 
 		check.checkBindings(entry, machine)
-		check.checkTightened(entry, machine, def)
 	}
 
 	// A district that was merged into another cannot load a file any more, so further faults would not help.
@@ -105,6 +103,7 @@ func (d DistrictFile) newCheck(inForce DistrictLookup, others []*procedure.Machi
 		allowsVacancies: d.AllowsVacancies,
 		current:         current,
 		others:          others,
+		rolesIncomplete: d.isOfMember(),
 	}
 
 	// Any district may use these roles and the ranks, whichever procedures it runs.
@@ -158,7 +157,7 @@ type districtCheck struct {
 	allowsVacancies bool
 	current         *organisation.View   // the district as it is in force; empty for a new one
 	roles           map[string]bool      // the roles and bodies that the file may name
-	rolesIncomplete bool                 // a procedure was not found, so roles may be missing
+	rolesIncomplete bool                 // a procedure was not found, or the province chooses them
 	others          []*procedure.Machine // not in the file, but their roles are accepted too
 	unbound         []string             // the roles that were reported as not bound
 }

@@ -49,9 +49,27 @@ func FormatDistrict(file *organisation.File) []byte {
 		// form.set would leave out a procedure for which the district sets nothing.
 		procedures.set(p.Name, cmp.Or(formatDistrictProcedure(p).flow(), "{}"))
 	}
-	top.nestOrEmpty("procedures", procedures)
+	if file.Calendar != "" || procedures != nil { // a member's file has neither
+		top.nestOrEmpty("procedures", procedures)
+	}
+	if file.Wards != nil {
+		top.nest("wards", formatWards(file.Wards))
+	}
 
 	return []byte(strings.Join(top, "\n") + "\n")
+}
+
+func formatWards(wards *organisation.Wards) (f form) {
+	var units form
+	for _, u := range wards.Units {
+		unit := organisation.Unit{
+			Title: u.Title, Parent: u.Parent, Level: u.Level, Division: u.Division, Succeeds: u.Succeeds,
+		}
+		units.nestOrEmpty(u.ID, formatUnit(&unit))
+	}
+	f.nestOrEmpty("units", units)
+	f.nest("roles", formatBindings(wards.Roles))
+	return f
 }
 
 func formatSessions(sessions calendar.Sessions) (f form) {
@@ -88,14 +106,8 @@ func formatLeave(leave organisation.Leave) (f form) {
 
 // formatDistrictProcedure writes what a district sets for one procedure, which may be nothing.
 func formatDistrictProcedure(p organisation.Procedure) (f form) {
-	var within form
-	for _, tightened := range p.Within {
-		within.set(tightened.Name, formatTightening(tightened.Items))
-	}
-
 	f.set("version", number(p.Version))
 	f.set("roles", formatBindings(p.Roles).flow())
-	f.set("within", within.flow())
 	return f
 }
 
@@ -151,8 +163,4 @@ func formatBindings(list []organisation.Binding) (f form) {
 		f.set(b.Role, set(b.Units))
 	}
 	return f
-}
-
-func formatTightening(items []organisation.TightenedLimit) string {
-	return formatAllowance(tightenedAllowance(items))
 }

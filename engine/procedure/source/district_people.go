@@ -15,7 +15,7 @@ import (
 func (c *districtCheck) checkStaffing(p *organisation.Procedure, m *procedure.Machine) {
 	for _, role := range m.Roles {
 		at, units := c.boundUnits(p, role.Name)
-		vacant := VacantUnits(m, role.Name, units, c.unit)
+		vacant := staffingOf(m, role.Name).VacantUnits(role.Name, units, c.unit)
 		if len(vacant) == 0 || c.hasFault(at, at) {
 			continue
 		}
@@ -30,31 +30,39 @@ func (c *districtCheck) checkStaffing(p *organisation.Procedure, m *procedure.Ma
 	c.checkSeparation(p, m)
 }
 
-// VacantUnits returns those of a role's units in which nobody has it. Unless the role holds requests, it returns
-// none if the role has no work, or if it holds no cases and another unit can make its moves. find returns a unit by
-// its id, or nil for one that cannot be checked, such as a unit of another district.
-func VacantUnits(
-	m *procedure.Machine, role string, units []string, find func(string) *organisation.Unit,
-) (vacant []*organisation.Unit) {
+// Staffing says which of the units that are bound to a role need an officer in that role.
+type Staffing uint8
+
+const (
+	inNoUnit   Staffing = iota // the role only says where a child case goes
+	inAnyUnit                  // it only makes moves
+	inEachUnit                 // it holds cases or requests, which would wait unseen in a vacant unit
+)
+
+// staffingOf returns the staffing that a role of a procedure needs.
+func staffingOf(m *procedure.Machine, role string) Staffing {
+	holdsCases := func(m *procedure.Machine) bool { return holds(m, role) }
+	switch {
+	case holdsCases(m) || slices.ContainsFunc(m.Requests, holdsCases):
+		return inEachUnit
+	case acts(m, role):
+		return inAnyUnit
+	}
+	return inNoUnit
+}
+
+// VacantUnits returns those of a role's units that need an officer in it, and have none. A unit that find does not know
+// is taken to have one.
+func (s Staffing) VacantUnits(role string, units []string, find func(string) *organisation.Unit) []*organisation.Unit {
+	var vacant []*organisation.Unit
 	for _, id := range units {
 		if unit := find(id); unit != nil && len(unit.OfficersInRole(role)) == 0 {
 			vacant = append(vacant, unit)
 		}
 	}
 
-	// A request would wait unseen in a vacant unit, even if the role has no work in m itself.
-	holdsRequests := slices.ContainsFunc(m.Requests, func(request *procedure.Machine) bool {
-		return holds(request, role)
-	})
-	if holdsRequests {
-		return vacant
-	}
-
-	// A role that holds cases needs an officer in each of its units, because a case waits in the unit that holds it.
-	// One that only makes moves needs an officer in just one, and a unit that cannot be checked is taken to have one.
-	// A role that neither holds nor moves cases needs none: it can only say where a child case goes.
-	anotherUnitCanMove := len(vacant) < len(units) && !holds(m, role)
-	if anotherUnitCanMove || !acts(m, role) {
+	anotherUnitCanMove := s == inAnyUnit && len(vacant) < len(units)
+	if anotherUnitCanMove || s == inNoUnit {
 		return nil
 	}
 	return vacant

@@ -115,7 +115,7 @@ func TestAMalformedClassIsReportedAtItsOwnItem(t *testing.T) {
 	}
 }
 
-func TestAnAllowanceShorterThanTheDesignedPathIsRefused(t *testing.T) {
+func TestAShortenedLimitIsIgnoredWithAWarning(t *testing.T) {
 	b, err := os.ReadFile("../../../procedures/testdata/base.yaml")
 	if err != nil {
 		t.Fatal(err)
@@ -127,56 +127,11 @@ district: xa-mau
 calendar: vietnam
 units: {mot-cua: {title: Một cửa | One-stop desk, officers: {an: [desk, signer], binh: signer}}}
 roles: {desk: mot-cua, signer: mot-cua}
-procedures: {sample: {version: 1, within: {legal: %s}}}
+procedures: {sample: {version: 1, within: {legal: 3 working days}}}
 `
-	for limit, want := range map[string]string{
-		"5 working days": "",
-		"3 working days": "",
-		"2 working days": "x.yaml:6:44 procedures.sample.within.legal: C35 the designed path «check → sign» takes «3 working days», but clock «legal» allows only «2 working days»; the clock applies, so shorten a step if you can",
-	} {
-		faults := District("x.yaml", []byte(strings.Replace(text, "%s", limit, 1))).Check(running, nil)
-		got := ""
-		for _, f := range faults {
-			got += f.String()
-		}
-		if got != want {
-			t.Errorf("%s: got %q, want %q", limit, got, want)
-		}
-	}
-}
-
-func TestWhichAllowanceIsTighter(t *testing.T) {
-	for _, c := range []struct {
-		district, procedure string
-		want                bool
-	}{
-		{"2 working hours", "3 working hours", true},
-		{"90 working minutes", "3 working hours", true},
-		{"3 working hours", "2 working hours", false},
-		{"1 day", "2 working days", false},
-		{"6 days", "1 week", true},
-		{"11 months", "1 year", true},
-		{"same day", "1 working day", true},
-		{"1 working day", "same day", false},
-		{"same day cut-off 16:00", "same day cut-off 15:00", true},
-		{"same day", "same day cut-off 15:00", true},
-		{"same day cut-off 14:00", "same day cut-off 15:00", false},
-		{"same day cut-off 15:00", "same day", false},
-		{"same day cut-off 00:00", "same day cut-off 15:00", false},
-		{"2 working days cut-off 15:00", "3 working days", false},
-		{"2 working days", "3 working days cut-off 15:00", true},
-	} {
-		a, err := calendar.ParseLimit(c.district)
-		if err != nil {
-			t.Fatal(err)
-		}
-		b, err := calendar.ParseLimit(c.procedure)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if got := neverLater(a, b); got != c.want {
-			t.Errorf("%s within %s: %v", c.district, c.procedure, got)
-		}
+	faults := District("x.yaml", []byte(text)).Check(running, nil)
+	if len(faults) != 1 || !faults[0].Warning || faults[0].Path != "procedures.sample.within" {
+		t.Errorf("faults = %v; want one warning about the key within", faults)
 	}
 }
 

@@ -18,6 +18,7 @@ type Heading struct {
 	Code         string
 	Level        string
 	Title        i18n.Text
+	Sector       i18n.Text
 	Decision     string        // as in [procedure.Legal]
 	From         calendar.Date // likewise
 	Confidential bool
@@ -42,7 +43,7 @@ func (h Heading) HasCodeOf(other Heading) bool {
 }
 
 // headingKeys are the top-level keys that make up a Heading.
-var headingKeys = []string{"procedure", "version", "code", "level", "title", "legal", "confidential"}
+var headingKeys = []string{"procedure", "version", "code", "level", "title", "sector", "legal", "confidential"}
 
 // ReadHeading returns the heading of a procedure file that has no errors. It parses only the lines
 // of these keys if it can, which is many times faster than [Read]. For an invalid file the result
@@ -61,6 +62,7 @@ func ReadHeading(b []byte) Heading {
 		Code:         def.Code,
 		Level:        def.Level,
 		Title:        def.Title,
+		Sector:       def.Sector,
 		Decision:     def.Legal.Decision,
 		From:         def.Legal.From,
 		Confidential: def.Confidential,

@@ -20,7 +20,11 @@ func FuzzReadHeading(f *testing.F) {
 	f.Fuzz(func(t *testing.T, b []byte) {
 		got := source.ReadHeading(b)
 		d, _, faults := source.Parse("", b)
-		if want := (source.Heading{Name: d.Name, Version: d.Version, Code: d.Code, Title: d.Title, Confidential: d.Confidential}); faults.Err() == nil && got != want {
+		want := source.Heading{
+			Name: d.Name, Version: d.Version, Code: d.Code, Level: d.Level, Title: d.Title, Sector: d.Sector,
+			Decision: d.Legal.Decision, From: d.Legal.From, Confidential: d.Confidential,
+		}
+		if faults.Err() == nil && got != want {
 			t.Errorf("%+v, want %+v", got, want)
 		}
 	})

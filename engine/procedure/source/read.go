@@ -43,7 +43,6 @@ var (
 	wantSeason    = i18n.T("a season in quotes, such as \"04-16..10-15\"").String()
 	wantID        = i18n.T("at most 64 lower-case letters, digits, - and _").String()
 	wantKey       = i18n.T("this key").String()
-	wantCounted   = i18n.T("a counted limit, not until").String()
 	wantBranches  = i18n.T("a list of branches").String()
 	wantGuard     = i18n.T("a CEL condition in quotes").String()
 )

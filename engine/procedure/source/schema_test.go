@@ -87,7 +87,7 @@ func TestTheSchemaKnowsExactlyTheKeysOfTheParser(t *testing.T) {
 		"district.schema.json": {
 			"": districtKeys(&organisation.File{}), "unit": unitKeys(&organisation.Unit{}), "officer": officerKeys(&organisation.Officer{}), "leave": leaveKeys(&organisation.Leave{}),
 			"binding": districtProcedureKeys(&organisation.Procedure{}, ""), "session": sessionKeys(&calendar.Sessions{}), "closure": closureKeys(&calendar.Closure{}, nil),
-			"workedDay": workedDayKeys(&calendar.WorkedDay{}), "guardedLimit": limit,
+			"workedDay": workedDayKeys(&calendar.WorkedDay{}),
 		},
 		"indicators.schema.json": {
 			"": frameworkKeys(&indicator.Data{}), "manifestation": manifestationKeys(&indicator.Manifestation{}, ""), "indicator": indicatorKeys(&indicator.Indicator{}, ""),

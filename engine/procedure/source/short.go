@@ -214,19 +214,20 @@ func (r *reader) codes(n *node, path string) string {
 	return strings.Join(list, ", ")
 }
 
-// forward returns the move that ends step i and leads to the state next. Without the key event, its event has the name
-// of the step, followed by _done if the engine or the template uses that name.
+// defaultEvent returns the name of a step, followed by _done if the engine or the template has an event of that name.
+func defaultEvent(step string) string {
+	if procedure.IsReservedEvent(step) || slices.Contains(templateEvents, step) {
+		return step + "_done"
+	}
+	return step
+}
+
+// forward returns the move that ends step i and leads to the state next.
 func (s *shortForm) forward(i int, next string) procedure.MoveDef {
 	row := s.steps[i]
 	move := row.move
 	move.To = next
-	if move.Event == "" {
-		move.Event = row.state.Name
-		if procedure.IsReservedEvent(move.Event) || slices.Contains(templateEvents, move.Event) {
-			move.Event += "_done"
-		}
-	}
-
+	move.Event = cmp.Or(move.Event, defaultEvent(row.state.Name))
 	move.Title = cmp.Or(move.Title, procedure.ForwardTitle(cmp.Or(row.state.Title, row.state.Duty), i))
 
 	// For a document under issues, the applicant gets a notice. The "?" adds the document's file if the case has one.

@@ -345,9 +345,7 @@ func (t *Table) putSection(root *node, key, noun string, items []TableItem, chan
 	section := cmp.Or(root.get(key), &node{kind: mapNode})
 	root.put(key, section) // so that isTaken sees the new items too
 	// Documents and fields share one namespace, because needs names both.
-	isTaken := func(name string) bool {
-		return root.get("documents").get(name) != nil || root.get("data").get(name) != nil
-	}
+	isTaken := func(name string) bool { return declares(root, name) }
 
 	var kept []string
 	for _, item := range items {

@@ -2,10 +2,7 @@
 language: 1
 district: van-phong-dat-dai
 title: Văn phòng đất đai tỉnh | Provincial land office
-answers: [phuong-xuan-huong]
-calendar: vietnam
-sessions:
-  - {days: mon-fri, hours: ["07:30-11:30", "13:30-17:00"]}
+province: thanh-pho
 units:
   giam-doc:
     title: Ban Giám đốc | Directors
@@ -19,8 +16,5 @@ units:
     head: tuyet
     officers: {tuyet: {name: Mạc Thị Tuyết, roles: [officer]}}
 roles:
-  administrator: ["thanh-pho:kiem-soat-thu-tuc"]
-  auditor: ["thanh-pho:thanh-tra-thanh-pho", "thanh-pho:uy-ban"]
   officer: [dang-ky]
   head: [giam-doc]
-procedures: {}

@@ -15,4 +15,4 @@ motcua case list --sample 20 --seed "lottery 03/12: 48213" --seal seal.txt
 motcua report overview --period 2026-Q4 --format xlsx > quy-4.xlsx
 motcua report findings --from 2026-12-01 --to 2026-12-31 --format csv > thang-12.csv
 motcua report findings --not-mine kinh-te
-motcua report officer --as dung --period 2026-12
+motcua report officer --as minh --period 2026-12

@@ -107,7 +107,7 @@ func (c *Checker) IsAtDeskOf(
 	if file.Started() && !isOurIntake {
 		return false, nil
 	}
-	return HasOpeningRole(org, machine, officer), nil
+	return HasAnyRole(org, machine.Name, machine.Open.By, officer), nil
 }
 
 // TookIn reports whether the caller is at the desk that took a case in, and the method admits such a desk.
@@ -204,15 +204,10 @@ func (c *Checker) LogsInProvince(ctx context.Context, home string) ([]string, er
 	return logs, nil
 }
 
-// HasOpeningRole reports whether an officer has a role that opens cases of a procedure.
-func HasOpeningRole(org *organisation.View, m *procedure.Machine, officer string) bool {
-	return hasAnyRole(org, m, m.Open.By, officer)
-}
-
-// hasAnyRole reports whether an officer has one of a procedure's roles, in a unit that is bound to it.
-func hasAnyRole(org *organisation.View, m *procedure.Machine, roles []string, officer string) bool {
+// HasAnyRole reports whether an officer has one of a procedure's roles, in a unit that is bound to it.
+func HasAnyRole(org *organisation.View, procedureName string, roles []string, officer string) bool {
 	for _, role := range roles {
-		for _, unit := range org.BoundUnits(m.Name, role) {
+		for _, unit := range org.BoundUnits(procedureName, role) {
 			if org.HasRole(officer, unit, role) {
 				return true
 			}

@@ -152,7 +152,7 @@ func (c *Checker) HandsOutReceipt(ctx context.Context, machine *procedure.Machin
 	}
 
 	roles := receiptRoles(machine)
-	handsOut := func(officer string) bool { return hasAnyRole(org, machine, roles, officer) }
+	handsOut := func(officer string) bool { return HasAnyRole(org, machine.Name, roles, officer) }
 	return handsOut(c.Who.Officer) || slices.ContainsFunc(org.StandsInFor(c.Who.Officer, now), handsOut), nil
 }
 

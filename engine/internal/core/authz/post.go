@@ -34,10 +34,17 @@ func (p *post) reach(right *auth.Right) auth.Reach {
 	if p.IsAuditor {
 		widest = max(widest, right.Auditor)
 	}
-	if p.IsAdministrator {
+	if p.IsAdministrator && !p.isLeftToProvince(right.Operation) {
 		widest = max(widest, right.Administrator)
 	}
 	return widest
+}
+
+// isLeftToProvince reports whether the post is one of a member's own, and the operation decides which rules its cases
+// follow.
+func (p *post) isLeftToProvince(op auth.Operation) bool {
+	isInMember := p.Organisation != nil && p.Organisation.Membership() != nil
+	return isInMember && (op == auth.OpProcedureAdopt || op == auth.OpCaseMigrate)
 }
 
 // allows reports whether the post has a right for the data of officer, where "" is the post's own holder.

@@ -116,9 +116,9 @@ func isOpenToWorkers(op auth.Operation) bool {
 
 // CheckOpening returns ErrDenied if the caller, or the applicant's service, is a service that may not open a case of a
 // procedure.
-func (c *Checker) CheckOpening(m *procedure.Machine) error {
-	isClosedToCaller := c.Who.Service != nil && !c.Who.Covers(m)
-	isClosedToApplicant := c.Applicant.Service != nil && !c.Applicant.Service.Offers(m)
+func (c *Checker) CheckOpening(name string, isConfidential bool) error {
+	isClosedToCaller := c.Who.Service != nil && !c.Who.Covers(name, isConfidential)
+	isClosedToApplicant := c.Applicant.Service != nil && !c.Applicant.Service.Offers(name, isConfidential)
 	if isClosedToCaller || isClosedToApplicant {
 		return errs.New(errs.ErrDenied, "this service may not open cases of that procedure")
 	}
@@ -129,7 +129,7 @@ func (c *Checker) CheckOpening(m *procedure.Machine) error {
 func (c *Checker) isServed(ctx context.Context, m *procedure.Machine, file *casefile.Case) (bool, error) {
 	who := c.Who
 	switch {
-	case !who.Covers(m):
+	case !who.Covers(m.Name, m.Confidential):
 		return false, nil
 	case !who.IsOutsider(): // it acts for an officer
 		return true, nil

@@ -3,11 +3,13 @@ package casereader
 import (
 	"context"
 	"slices"
+	"time"
 
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/internal/districts"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/node/directory"
-	"github.com/motcua/motcua/engine/internal/presenter"
+	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -23,22 +25,38 @@ func (r *Reader) Catalogue(ctx context.Context) (view.Catalogue, error) {
 		return view.Catalogue{}, errmap.Wrap(err)
 	}
 
-	// A confined request does not read all registers for the withdrawals. It sees those in its own register, below.
-	var withdrawals districts.Withdrawals
-	if !r.IsConfined {
-		// Districts that do not answer are tolerated, because the registers of the others record these withdrawals too.
-		withdrawals, err = r.Districts.Withdrawals(ctx)
-		if _, err := directory.Missing(err); err != nil {
-			return view.Catalogue{}, errmap.Wrap(err)
+	keepers, err := r.keepers(ctx, titled)
+	if err != nil {
+		return view.Catalogue{}, err
+	}
+	now, err := r.Districts.Now(ctx)
+	if err != nil {
+		return view.Catalogue{}, err
+	}
+	for _, keeper := range keepers {
+		now = calendar.Later(now, keeper.At) // another node's clock may be ahead
+	}
+
+	doc := view.Catalogue{
+		Procedures: make([]view.CatalogueVersion, len(published)),
+		Missing:    r.MissingDistricts(),
+		Titles:     map[string]string{},
+	}
+	for _, district := range titled {
+		doc.Titles[district.District] = district.Title
+		switch {
+		case district.IsProvince:
+			doc.Provinces = append(doc.Provinces, district.District)
+		case district.IsMember && district.IsDepartment:
+			doc.Departments = append(doc.Departments, district.District)
+		}
+	}
+	for _, keeper := range keepers {
+		if wards := keeper.Timeline.Latest().Wards(); wards != nil {
+			doc.Divisions = append(doc.Divisions, divisionsOf(wards)...)
 		}
 	}
 
-	highest := map[string]int{} // the versions of a procedure are listed in ascending order
-	for i := range published {
-		highest[published[i].Name] = published[i].Version
-	}
-
-	doc := view.Catalogue{Procedures: make([]view.CatalogueVersion, len(published)), Missing: r.MissingDistricts()}
 	for i := range published {
 		listed := &published[i]
 		version := &doc.Procedures[i]
@@ -50,18 +68,17 @@ func (r *Reader) Catalogue(ctx context.Context) (view.Catalogue, error) {
 		}
 		version.Title = listed.Title.In(r.Lang)
 		version.Code = listed.Code
+		version.Sector = listed.Sector.In(r.Lang)
 		version.Level = listed.Level
 		version.Decision = listed.Decision
 
-		if err := r.addAdoptions(ctx, version, titled); err != nil {
-			return view.Catalogue{}, err
+		version.Districts = []string{}
+		for _, district := range titled {
+			if district.Run(listed.Name).Version == listed.Version {
+				version.Districts = append(version.Districts, district.District)
+			}
 		}
-		// A version that some district still runs is shown as in use, even if another has withdrawn it. Otherwise it
-		// may have been withdrawn from all districts, or by one that went back to an earlier version or none.
-		if isUnused := len(version.Districts) == 0; isUnused {
-			version.IsWithdrawn = withdrawals.Has(listed.Name, listed.Version) ||
-				isWithdrawnInAny(titled, listed.Name, listed.Version, highest[listed.Name])
-		}
+		addAdoptions(version, keepers, titled, now)
 	}
 	return doc, nil
 }
@@ -79,39 +96,67 @@ func (r *Reader) catalogueDistricts(ctx context.Context) ([]districts.TitledDist
 	return []districts.TitledDistrict{{Metadata: district.Register.Metadata(), Title: district.Title()}}, nil
 }
 
-// addAdoptions adds to a version of the catalogue those of the districts that run it.
-func (r *Reader) addAdoptions(
-	ctx context.Context, version *view.CatalogueVersion, titled []districts.TitledDistrict,
-) error {
-	version.Districts = []string{}
-	for i, district := range titled {
-		run := district.Run(version.Procedure)
-		if run.Version != version.Version {
-			continue
-		}
-
-		adoption := view.Adoption{DistrictTitle: district.Title, Since: district.Adopted(run)}
-		// Describing the limits that a district has shortened takes the compiled procedure. It is compiled only then,
-		// because a province's whole catalogue would take seconds.
-		if run.Tightened != nil {
-			m, err := r.Node.Machines.Get(ctx, version.RulesHash)
+// keepers returns the registers that have adoptions. A country may have thousands of independent districts, so of
+// those it reads only the first few, and the caller's own.
+func (r *Reader) keepers(ctx context.Context, titled []districts.TitledDistrict) (list []*register.State, err error) {
+	for _, district := range titled {
+		hasAdopted := !district.IsMember && district.Adopted.Position > 0
+		isAffordable := len(list) < directory.FewDistricts || district.District == r.Who.District
+		if district.IsProvince || (hasAdopted && isAffordable) {
+			state, err := r.Districts.Register(ctx, district.District)
 			if err != nil {
-				return errmap.Wrap(err)
+				return nil, err
 			}
-			adoption.Tightened = presenter.Tightened(m, run.Tightened, r.Lang)
+			list = append(list, state)
 		}
-
-		version.Districts = append(version.Districts, district.District)
-		version.Adoptions = slices.Grow(version.Adoptions, len(titled)-i) // room for all remaining districts at once
-		version.Adoptions = append(version.Adoptions, adoption)
 	}
-	return nil
+	return list, nil
 }
 
-// isWithdrawnInAny reports whether the register of any of the districts shows a version of a procedure as withdrawn.
-// highest is the procedure's highest published version.
-func isWithdrawnInAny(titled []districts.TitledDistrict, name string, version, highest int) bool {
-	return slices.ContainsFunc(titled, func(district districts.TitledDistrict) bool {
-		return slices.Contains(district.Run(name).ReportedWithdrawn(highest), version)
-	})
+// addAdoptions adds what the standards say about a version, whose Districts must be set.
+func addAdoptions(
+	version *view.CatalogueVersion, keepers []*register.State, titled []districts.TitledDistrict, now time.Time,
+) {
+	version.IsAdopted = len(version.Districts) > 0
+	for _, keeper := range keepers {
+		for _, adoption := range keeper.Adoptions(version.Procedure) {
+			if adoption.Version != version.Version || adoption.HasEnded(now) {
+				continue
+			}
+			version.IsAdopted = true
+			doc := describeAdoption(keeper, version.Procedure, adoption, titled, now)
+			if doc.IsPilot || doc.From != 0 || doc.Until != 0 {
+				version.UnderWay = append(version.UnderWay, doc)
+			}
+		}
+	}
+
+	hasWithdrawn := func(keeper *register.State) bool {
+		return keeper.IsWithdrawn(version.Procedure, version.Version, now)
+	}
+	version.IsWithdrawn = !version.IsAdopted && slices.ContainsFunc(keepers, hasWithdrawn)
+}
+
+// describeAdoption describes an adoption that has not ended. It names the successors of districts that were merged.
+func describeAdoption(
+	keeper *register.State, procedure string, adoption register.Adoption, titled []districts.TitledDistrict, now time.Time,
+) (doc view.Adoption) {
+	if adoption.From.After(now) {
+		doc.From = keeper.LatestCalendar().DateOf(adoption.From)
+	}
+	if !adoption.Until.IsZero() {
+		doc.Until = keeper.LatestCalendar().DateOf(adoption.Until)
+	}
+
+	isNamed := func(district string) bool { return slices.Contains(adoption.Districts, district) }
+	for _, district := range titled {
+		if !isNamed(district.District) && !slices.ContainsFunc(district.Continues, isNamed) {
+			continue
+		}
+		doc.Districts = append(doc.Districts, district.District)
+		if isWard := district.IsMember && !district.IsDepartment; isWard {
+			doc.IsPilot = adoption.Version > keeper.CommonVersion(procedure, now)
+		}
+	}
+	return doc
 }

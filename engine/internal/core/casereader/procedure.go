@@ -1,11 +1,10 @@
 package casereader
 
 import (
+	"cmp"
 	"context"
-	"errors"
 	"slices"
 
-	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/record"
@@ -48,24 +47,40 @@ func (r *Reader) addChildLabels(ctx context.Context, c *presenter.Case) error {
 			c.ChildLabels[name] = labels
 			continue
 		}
-		// Any other child gets the labels of the latest version of its procedure, which the reader keeps once it has
-		// looked them up.
-		if labels := r.latestLabels[name]; labels != nil {
-			c.ChildLabels[name] = labels
-			continue
-		}
 
-		published, err := r.Districts.Procedure(ctx, name, 0)
-		if errors.Is(err, errs.ErrNotFound) { // an unpublished child has no labels
-			continue
-		}
+		labels, err := r.writtenLabels(ctx, name)
 		if err != nil {
-			return err
+			return errmap.Wrap(err)
 		}
-		r.latestLabels[name] = r.LabelsOf(published.Machine)
-		c.ChildLabels[name] = r.latestLabels[name]
+		if labels != nil {
+			c.ChildLabels[name] = labels
+		}
 	}
 	return nil
+}
+
+// writtenLabels returns the labels of all versions of a child's procedure, where a later version takes precedence,
+// because the parent does not record which one the child has. It returns nil for an unpublished procedure.
+func (r *Reader) writtenLabels(ctx context.Context, name string) (*presenter.Labels, error) {
+	labels := r.latestLabels[name]
+	if labels != nil {
+		return labels, nil
+	}
+
+	versions, err := r.Node.Machines.Versions(ctx, name)
+	if len(versions) == 0 { // otherwise the cached versions will do, even if the store has failed
+		return nil, err
+	}
+	for _, version := range versions {
+		published, err := r.Node.Machines.Find(ctx, name, version)
+		if err != nil {
+			return nil, err
+		}
+		own := r.LabelsOf(published.Machine)
+		labels = own.Or(cmp.Or(labels, own))
+	}
+	r.latestLabels[name] = labels
+	return labels, nil
 }
 
 // requestLabels returns the labels of a request's procedure in the versions that a case has had, where a later

@@ -23,8 +23,7 @@ import (
 type Reader struct {
 	*snapshot.Snapshot
 	rights *authz.Checker
-	// latestLabels has the labels of each procedure's latest version that the call has read, by name. Finding the latest
-	// version asks the store, which a list must not do for each of its cases.
+	// latestLabels has the results of writtenLabels, by name, because finding the versions reads the store.
 	latestLabels map[string]*presenter.Labels
 }
 

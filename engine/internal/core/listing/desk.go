@@ -13,6 +13,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -176,7 +177,7 @@ func (b *builder) hasDeskInProvince(ctx context.Context, district, officer strin
 	if err != nil {
 		return false, err
 	}
-	mayOpen := func(m *procedure.Machine) bool { return authz.HasOpeningRole(org, m, officer) }
+	mayOpen := func(run *source.Summary) bool { return authz.HasAnyRole(org, run.Name, run.OpenedBy, officer) }
 	return slices.ContainsFunc(runs, mayOpen), nil
 }
 

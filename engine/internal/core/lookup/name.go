@@ -334,11 +334,20 @@ func (f *Finder) addInForce(
 			continue
 		}
 
+		if noun == errs.NounProcedure { // only a search for states needs the compiled procedure
+			summary, err := f.Node.Machines.Summary(ctx, name, org.Version(name))
+			if err != nil {
+				return errmap.Wrap(err)
+			}
+			candidates.Add(name, false, summary.Title)
+			continue
+		}
+
 		published, err := f.Node.Machines.Find(ctx, name, org.Version(name))
 		if err != nil {
 			return errmap.Wrap(err)
 		}
-		candidates.AddProcedure(noun, published.Machine, false)
+		candidates.AddStates(published.Machine, false)
 	}
 	return nil
 }
@@ -375,7 +384,7 @@ func (f *Finder) addPublished(
 			m = m.Request(requestName)
 		}
 		if m != nil { // nil if this version has no such request
-			candidates.AddProcedure(noun, m, isSuperseded)
+			candidates.AddStates(m, isSuperseded)
 		}
 	}
 	return nil

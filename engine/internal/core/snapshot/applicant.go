@@ -90,7 +90,7 @@ func (a Applicant) Owns(c *presenter.Case) bool {
 	if a.IsReceipt() {
 		return record.CaseKey(c.File.District, c.File.ID) == a.Receipt
 	}
-	if a.Service == nil || a.Account == "" || !a.Service.Offers(c.Machine) {
+	if a.Service == nil || a.Account == "" || !a.Service.Offers(c.Machine.Name, c.Machine.Confidential) {
 		return false
 	}
 

@@ -40,10 +40,10 @@ func (c Caller) Person() string {
 
 // Covers reports whether the caller, who must be a service, deals with the cases of a procedure. The procedure of a
 // request comes with its parent and is in no list of procedures, so the parent's name covers it as its own does.
-func (c Caller) Covers(m *procedure.Machine) bool {
-	parent, _ := procedure.SplitRequest(m.Name)
-	isNamed := slices.Contains(c.Service.Procedures, m.Name) || slices.Contains(c.Service.Procedures, parent)
-	return isNamed && !m.Confidential
+func (c Caller) Covers(name string, isConfidential bool) bool {
+	parent, _ := procedure.SplitRequest(name)
+	isNamed := slices.Contains(c.Service.Procedures, name) || slices.Contains(c.Service.Procedures, parent)
+	return isNamed && !isConfidential
 }
 
 // HasTask reports whether the caller, who must be a service, does a task.

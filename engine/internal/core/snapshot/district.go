@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"reflect"
 	"slices"
 	"strings"
 
@@ -14,7 +15,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/register"
-	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -180,7 +181,7 @@ func (s *Snapshot) titleElsewhere(ctx context.Context, name string) (string, err
 
 // History describes the changes of a register. runs are the procedures whose titles it may need.
 func (s *Snapshot) History(
-	ctx context.Context, district *presenter.District, changes []register.Change, runs []*procedure.Machine,
+	ctx context.Context, district *presenter.District, changes []register.Change, runs []*source.Summary,
 ) (view.RegisterHistory, error) {
 	otherDistricts, otherUnits, err := presenter.Elsewhere(changes)
 	if err != nil {
@@ -206,12 +207,12 @@ type cachedDistrict struct {
 	doc      view.District
 	register *register.State
 	names    *presenter.Names
-	runs     []*procedure.Machine
+	runs     []*source.Summary
 }
 
 // CachedResponse returns the part of the response for a district that is the same for all callers. Every page needs
 // it, and it grows with the procedures, so it is cached for as long as the register, the names and runs are the same.
-func (s *Source) CachedResponse(district *presenter.District, runs []*procedure.Machine) view.District {
+func (s *Source) CachedResponse(district *presenter.District, runs []*source.Summary) view.District {
 	key := districtKey{district: district.Register.District, lang: district.Lang}
 	if cached, ok := s.districtCache.Get(key); ok {
 		hasSameDistrict := cached.register == district.Register && cached.names == district.Names
@@ -221,6 +222,14 @@ func (s *Source) CachedResponse(district *presenter.District, runs []*procedure.
 	}
 
 	doc := district.Document(runs)
+
+	// The wards of a province have equal procedures, so they share one list.
+	last, isKnown := s.lastProcedures.Get(district.Lang)
+	if isKnown && reflect.DeepEqual(last, doc.Procedures) {
+		doc.Procedures = last
+	}
+	s.lastProcedures.Put(district.Lang, doc.Procedures)
+
 	s.districtCache.Put(key, &cachedDistrict{doc: doc, register: district.Register, names: district.Names, runs: runs})
 	return doc
 }

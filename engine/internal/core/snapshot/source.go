@@ -21,6 +21,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // Config is the part of an engine's configuration that the code below package engine needs. Unless a comment says
@@ -88,6 +89,8 @@ type caches struct {
 	secrets       *cache.Cache[string, []byte] // by district
 	labels        *cache.Cache[*procedure.Machine, *presenter.Labels]
 	districtCache *cache.Cache[districtKey, *cachedDistrict]
+	// lastProcedures are those of the response that was cached last.
+	lastProcedures *cache.Cache[i18n.Lang, []view.DistrictProcedure]
 }
 
 // NewSource returns the source of an engine that runs on a node. above answers what package districts must ask of
@@ -96,9 +99,10 @@ func NewSource(n *node.Node, config *Config, above districts.Above) *Source {
 	s := &Source{Config: config, Store: config.Store, Node: n}
 	s.Today = s
 	s.caches = &caches{
-		secrets:       cache.New[string, []byte](&n.Caches),
-		labels:        cache.New[*procedure.Machine, *presenter.Labels](&n.Caches),
-		districtCache: cache.New[districtKey, *cachedDistrict](&n.Caches),
+		secrets:        cache.New[string, []byte](&n.Caches),
+		labels:         cache.New[*procedure.Machine, *presenter.Labels](&n.Caches),
+		districtCache:  cache.New[districtKey, *cachedDistrict](&n.Caches),
+		lastProcedures: cache.New[i18n.Lang, []view.DistrictProcedure](&n.Caches),
 	}
 
 	s.Districts = districts.New(n, districts.Config{

@@ -36,9 +36,11 @@ type cache struct {
 	byRulesHash map[string]Published    // with the latest texts
 	byTextsHash map[[2]string]Published // by rules hash and texts hash, if that is an earlier one or a request's
 	rulesHashes map[Version]string
-	byFileHash  map[[32]byte]Published // those published by this process
-	listed      []Listed               // the result of List for the first listedDefs of defs
+	summaries   map[Version]*source.Summary // with the latest texts
+	byFileHash  map[[32]byte]Published      // those published by this process
+	listed      []Listed                    // the result of List for the first listedDefs of defs
 	listedDefs  int
+	fits        sync.Map // the results of CanOpen, by the two rules hashes
 }
 
 // Version names a version of a procedure.
@@ -60,6 +62,7 @@ func (m *Machines) ClearCache() {
 		byRulesHash: map[string]Published{},
 		byTextsHash: map[[2]string]Published{},
 		rulesHashes: map[Version]string{},
+		summaries:   map[Version]*source.Summary{},
 		byFileHash:  map[[32]byte]Published{},
 	})
 }
@@ -236,10 +239,27 @@ func (m *Machines) Former(ctx context.Context, c *casefile.Case) (former []*proc
 	return former, nil
 }
 
-// get returns the procedure of a rules hash from the cache, or else compiles it with its latest texts.
+// get is peek, and caches the result.
 func (m *Machines) get(ctx context.Context, rulesHash string) (Published, error) {
 	cache := m.cache.Load()
 	if found := cache.find(rulesHash); found.Machine != nil {
+		return found, nil
+	}
+
+	found, err := m.peek(ctx, rulesHash)
+	if err != nil {
+		return Published{}, err
+	}
+
+	cache.mu.Lock()
+	defer cache.mu.Unlock()
+	cache.byRulesHash[rulesHash] = found
+	return found, nil
+}
+
+// peek returns the procedure of a rules hash from the cache, or else compiles it with its latest texts.
+func (m *Machines) peek(ctx context.Context, rulesHash string) (Published, error) {
+	if found := m.cache.Load().find(rulesHash); found.Machine != nil {
 		return found, nil
 	}
 
@@ -249,7 +269,7 @@ func (m *Machines) get(ctx context.Context, rulesHash string) (Published, error)
 	}
 	for i, def := range slices.Backward(all) { // the last one has the latest texts
 		if def.RulesHash == rulesHash {
-			return cache.compile(all, i)
+			return compileStored(all, i)
 		}
 	}
 	return Published{}, fmt.Errorf("procedure of rules hash %q: %w", rulesHash, store.ErrNotFound)
@@ -392,6 +412,10 @@ func (m *Machines) List(ctx context.Context) ([]Listed, error) {
 		stored, isStored := latest[rulesHash]
 		return isStored && stored.TextsHash != cached.TextsHash
 	})
+	maps.DeleteFunc(cache.summaries, func(_ Version, cached *source.Summary) bool {
+		stored, isStored := latest[cached.RulesHash]
+		return isStored && stored.TextsHash != cached.TextsHash
+	})
 	return list, nil
 }
 
@@ -473,18 +497,5 @@ func compileStored(all []store.Definition, i int) (Published, error) {
 	if found.RulesHash != def.RulesHash {
 		return Published{}, corrupt(nil)
 	}
-	return found, nil
-}
-
-// compile is compileStored for the latest texts of a rules hash, and caches the result.
-func (c *cache) compile(all []store.Definition, i int) (Published, error) {
-	found, err := compileStored(all, i)
-	if err != nil {
-		return Published{}, err
-	}
-
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.byRulesHash[found.RulesHash] = found
 	return found, nil
 }

@@ -73,3 +73,17 @@ states:
 		t.Errorf("Prepare() = %v for the published file, want no error", err)
 	}
 }
+
+func TestASummaryKeepsNothingCompiled(t *testing.T) {
+	stored := memory.New(memory.Config{})
+	putVersion(t, stored, extract)
+	machines := New(stored)
+
+	summary, err := machines.Summary(t.Context(), "extract", 1)
+	if err != nil || summary.Name != "extract" {
+		t.Fatalf("Summary() = %+v, %v", summary, err)
+	}
+	if kept := len(machines.cache.Load().byRulesHash); kept > 0 {
+		t.Errorf("%d procedures stay compiled", kept)
+	}
+}

@@ -121,6 +121,10 @@ func (m *Machines) alreadyPublished(files []source.File) []Published {
 	return found
 }
 
+// maxKeptCompiled is the largest publication that stays compiled. A larger one is a catalogue, of which few procedures
+// will have a case soon.
+const maxKeptCompiled = 100
+
 // put stores a publication, and adds it to the cache under which it was prepared. It fails if someone has meanwhile
 // given one of its versions other rules.
 func (m *Machines) put(ctx context.Context, pub *publication, cache *cache) error {
@@ -137,6 +141,11 @@ func (m *Machines) put(ctx context.Context, pub *publication, cache *cache) erro
 	cache.mu.Lock()
 	defer cache.mu.Unlock()
 	for fileHash, published := range pub.done {
+		cache.summaries[Version{Name: published.Name, Number: published.Version}] = source.Summarise(published.Machine)
+		if len(pub.done) > maxKeptCompiled {
+			delete(cache.byRulesHash, published.RulesHash) // it may have earlier texts
+			continue
+		}
 		cache.byFileHash[fileHash] = published
 		cache.byRulesHash[published.RulesHash] = published
 	}

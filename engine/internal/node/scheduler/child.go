@@ -18,10 +18,12 @@ import (
 )
 
 // openChild opens a child that msg requests. A request, whose procedure is derived from the parent's, is opened when it
-// arrives or never; see [Courier.openRequest]. A child with a written procedure is opened at the first instant from msg
-// at which its district accepts it; see [Courier.acceptedFrom]. Until then the parent waits, because a missing child is
-// no answer. A child whose opening is refused is reported to the parent as cancelled.
+// arrives or never; see [Courier.openRequest]. A child with a written procedure may wait; see [Courier.openWritten].
 func (co *Courier) openChild(ctx context.Context, msg *Message, req *casefile.ChildRequest) error {
+	if !isRequest(req.Procedure) {
+		return co.openOrDefer(ctx, msg, req)
+	}
+
 	child, err := record.RelativeKey(msg.From, req.District, req.ID)
 	if err != nil {
 		return err
@@ -34,24 +36,8 @@ func (co *Courier) openChild(ctx context.Context, msg *Message, req *casefile.Ch
 		return nil
 	}
 
-	if isRequest(req.Procedure) {
-		if err := co.openRequest(ctx, msg, req, child); err != nil {
-			return co.handleUnopenedChild(ctx, msg, req, child, err)
-		}
-		return nil
-	}
-
-	at, err := co.acceptedFrom(ctx, msg, req)
-	if err != nil {
-		// This failure too may be permanent, as when the district has adopted a version that the store lacks.
-		return co.handleUnopenedChild(ctx, msg, req, child, err)
-	}
-	if at.IsZero() {
-		return co.deferChild(ctx, msg, req)
-	}
-
-	if err := co.createChild(ctx, msg.From, child, req, at); err != nil {
-		return co.handleUnopenedChild(ctx, msg, req, child, err)
+	if err := co.openRequest(ctx, msg, req, child); err != nil {
+		return co.handleUnopenedRequest(ctx, msg, req, child, err)
 	}
 	return nil
 }
@@ -68,7 +54,7 @@ func (co *Courier) openRequest(ctx context.Context, msg *Message, req *casefile.
 		return err
 	}
 	if req.District == msg.From.District { // a district needs no consent from itself
-		return co.createChild(ctx, msg.From, child, req, arrived)
+		return co.createChild(ctx, msg.From, req, txn.Target{Key: child, At: arrived})
 	}
 
 	read := co.registerReader()
@@ -86,7 +72,7 @@ func (co *Courier) openRequest(ctx context.Context, msg *Message, req *casefile.
 	if asked.HasLeft() || !consentedAt.Equal(at) {
 		return errDeclined
 	}
-	return co.createChild(ctx, msg.From, child, req, at)
+	return co.createChild(ctx, msg.From, req, txn.Target{Key: child, At: at})
 }
 
 // promptDelivery is the longest delay with which a request still counts as having arrived when it was made.
@@ -118,14 +104,13 @@ func (co *Courier) caseExists(ctx context.Context, key store.Key) (bool, error) 
 	return true, nil
 }
 
-// handleUnopenedChild handles a failure to open a child. If the child is still missing and the failure is taken to be
-// permanent, the parent is told that the child is cancelled. Any other failure that leaves it missing is returned, so
+// handleUnopenedRequest handles a failure to open a request. If the request is still missing and the failure is taken
+// to be permanent, the parent is told that it is cancelled. Any other failure that leaves it missing is returned, so
 // that the opening is tried again.
-func (co *Courier) handleUnopenedChild(
+func (co *Courier) handleUnopenedRequest(
 	ctx context.Context, msg *Message, req *casefile.ChildRequest, child store.Key, failure error,
 ) error {
-	// The child may exist all the same: the result was lost, or another process opened it.
-	exists, err := co.caseExists(ctx, child)
+	exists, err := co.checkFailedOpening(ctx, msg.From, child, failure)
 	if err != nil {
 		return err
 	}
@@ -133,27 +118,41 @@ func (co *Courier) handleUnopenedChild(
 		return nil
 	}
 
-	// Another attempt would meet the same refusal, or again miss what the opening needs, such as its district or its
-	// procedure. The parent would then wait for ever.
-	_, isRefused := errors.AsType[*casefile.Refusal](failure)
-	isPermanent := isRefused || errors.Is(failure, errDeclined) || errors.Is(failure, store.ErrNotFound)
-	if !isPermanent {
-		return failure
-	}
-
-	co.log.WarnContext(ctx, "cannot open a child case",
-		"district", msg.From.District, "case", msg.From.Case.String(), "child", req.Name, "reason", failure)
 	end := &casefile.ChildEnd{Case: req.ID, Outcome: procedure.Cancelled, At: msg.Entry.At}
 	// If a request is marked as declined, the parent's own desk may act for the office that was asked. A request with
 	// AtDesk was meant for that desk already, so there is nobody left to fall back on.
-	end.IsDeclined = isRequest(req.Procedure) && req.AtDesk == ""
+	end.IsDeclined = req.AtDesk == ""
 	cmd := &casefile.Command{Event: casefile.EventChildEnded, Actor: casefile.Engine, End: end}
 	return co.cases.Send(ctx, msg.From, cmd, msg.Entry.At, nil)
 }
 
-// createChild executes the opening of a child. A refusal is returned as the error.
+// checkFailedOpening reports whether a child exists although its opening failed: the result was lost, or another
+// process opened it. Otherwise it returns the failure if another attempt may succeed, and else only logs it.
+func (co *Courier) checkFailedOpening(ctx context.Context, parent, child store.Key, failure error) (bool, error) {
+	exists, err := co.caseExists(ctx, child)
+	if err != nil {
+		return false, err
+	}
+	if exists {
+		return true, nil
+	}
+
+	// Another attempt would meet the same refusal, or again miss what the opening needs, such as its district.
+	_, isRefused := errors.AsType[*casefile.Refusal](failure)
+	isPermanent := isRefused || errors.Is(failure, errDeclined) || errors.Is(failure, store.ErrNotFound)
+	if !isPermanent {
+		return false, failure
+	}
+
+	co.log.WarnContext(ctx, "cannot open a child case",
+		"district", parent.District, "case", parent.Case.String(), "child", child.Case.String(), "reason", failure)
+	return false, nil
+}
+
+// createChild executes the opening of a child. opening has its key, its time and, for a written procedure, its
+// version. A refusal is returned as the error.
 func (co *Courier) createChild(
-	ctx context.Context, parentKey, key store.Key, req *casefile.ChildRequest, at time.Time,
+	ctx context.Context, parentKey store.Key, req *casefile.ChildRequest, opening txn.Target,
 ) error {
 	parent, err := co.cases.ReadCase(ctx, parentKey)
 	if err != nil {
@@ -170,7 +169,7 @@ func (co *Courier) createChild(
 	if err != nil {
 		return err
 	}
-	askers, err := co.registerReader().AskersOf(ctx, parentKey.District, req, at)
+	askers, err := co.registerReader().AskersOf(ctx, parentKey.District, req, opening.At)
 	if err != nil {
 		return err
 	}
@@ -201,7 +200,9 @@ func (co *Courier) createChild(
 	if req.IsSteps {
 		child.AskedUnit = req.Unit
 	}
-	opening := txn.Target{Key: key, At: at, Open: child, Procedure: req.Procedure, Number: number}
+	opening.Open = child
+	opening.Procedure = req.Procedure
+	opening.Number = number
 	if isRequest(req.Procedure) { // its procedure is derived from the parent's version
 		opening.Version, err = co.versionAtRequest(ctx, parentKey, parent.Case, req.ID)
 		if err != nil {
@@ -220,7 +221,7 @@ func (co *Courier) createChild(
 		cmd.Inputs = append(cmd.Inputs, req.Data[i].Input())
 	}
 	if place := placeOfWritten(req); place != "" {
-		cmd.Classes, err = co.registerReader().ClassesOf(ctx, place, at)
+		cmd.Classes, err = co.registerReader().ClassesOf(ctx, place, opening.At)
 		if err != nil {
 			return err
 		}

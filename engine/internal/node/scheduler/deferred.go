@@ -15,32 +15,53 @@ import (
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node/directory"
 	"github.com/motcua/motcua/engine/internal/node/summary"
+	"github.com/motcua/motcua/engine/internal/node/txn"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/store"
 )
 
-// acceptedFrom returns the first instant, not before the request msg, at which a district accepts a child that has a
-// written procedure: it runs a version that applies and, unless it is the parent's own, it consents to the parent's. It
-// returns zero if there is none yet.
-func (co *Courier) acceptedFrom(ctx context.Context, msg *Message, req *casefile.ChildRequest) (time.Time, error) {
-	requestedAt := msg.Entry.At
-	isAtHome := req.District == msg.From.District
+// openWritten opens a child with a written procedure at the first instant at which its district accepts it, unless it
+// exists. It returns that instant, or zero if the child must wait. Its parent then waits too, because a missing child
+// is no answer.
+func (co *Courier) openWritten(ctx context.Context, msg *Message, req *casefile.ChildRequest) (time.Time, error) {
+	key, err := record.RelativeKey(msg.From, req.District, req.ID)
+	if err != nil {
+		return time.Time{}, err
+	}
+	opened, err := co.cases.ReadCase(ctx, key)
+	if err == nil { // the message has been delivered before
+		return opened.Case.Opened, nil
+	}
+	if !errors.Is(err, store.ErrNotFound) {
+		return time.Time{}, err
+	}
 
-	// At home the cached register usually shows that the child is accepted, which spares a read of the store. Another
-	// district's may lack the withdrawal of its consent.
-	if isAtHome {
-		isAccepted, err := co.isAcceptedByCachedRegister(ctx, req, requestedAt)
+	child, err := co.newWrittenChild(ctx, msg, req, key)
+	if err != nil {
+		return time.Time{}, err
+	}
+
+	// At home the cached register usually lets the child open, which spares a read of the store. Another district's may
+	// lack the withdrawal of its consent.
+	if req.District == msg.From.District {
+		at, err := co.openWhenAccepted(ctx, child, co.registers.Get)
 		if err != nil {
 			return time.Time{}, err
 		}
-		if isAccepted {
-			return requestedAt, nil
+		if !at.IsZero() {
+			return at, nil
 		}
 	}
+	return co.openWhenAccepted(ctx, child, co.registerReader())
+}
 
-	read := co.registerReader()
-	state, err := read(ctx, req.District)
+// openWhenAccepted is [Courier.openWritten] by the register that read returns. An opening that is refused is tried
+// again after each later change of that register, which may have supplied a missing unit.
+func (co *Courier) openWhenAccepted(
+	ctx context.Context, child *writtenChild, read directory.RegisterReader,
+) (time.Time, error) {
+	state, err := read(ctx, child.District)
 	if errors.Is(err, directory.ErrNoDistrict) { // it may be created later, so the child waits instead of failing
 		return time.Time{}, nil
 	}
@@ -51,17 +72,66 @@ func (co *Courier) acceptedFrom(ctx context.Context, msg *Message, req *casefile
 		return time.Time{}, nil
 	}
 
-	// Either condition may end before the other begins, so they are tried in turn until both hold at one instant.
-	for from := directory.AfterLastRecord(state, requestedAt); !from.IsZero(); {
-		runsFrom, err := co.firstAcceptance(ctx, state, req, from)
+	for from := directory.AfterLastRecord(state, child.earliest); ; {
+		at, err := co.acceptedFrom(ctx, state, child, from)
 		if err != nil {
 			return time.Time{}, err
 		}
-		if runsFrom.IsZero() || isAtHome {
+		if at.IsZero() {
+			return time.Time{}, nil
+		}
+
+		isOpen, err := co.tryOpening(ctx, state, child, at)
+		if err != nil {
+			return time.Time{}, err
+		}
+		if isOpen {
+			return at, nil
+		}
+
+		nextChange := state.Timeline.NextChange(at)
+		if nextChange.IsZero() {
+			return time.Time{}, nil
+		}
+		from = nextChange.Add(calendar.Tick)
+	}
+}
+
+// tryOpening opens a child at an instant at which its district accepts it. It reports false if the opening is refused,
+// or misses something that it needs.
+func (co *Courier) tryOpening(
+	ctx context.Context, state *register.State, child *writtenChild, at time.Time,
+) (isOpen bool, err error) {
+	version, _, err := co.versionOfWritten(ctx, state, child, at)
+	if err != nil {
+		return false, err
+	}
+	opening := txn.Target{Key: child.key, At: at, Version: version}
+	failure := co.createChild(ctx, child.parentKey, child.ChildRequest, opening)
+	if failure == nil {
+		return true, nil
+	}
+	return co.checkFailedOpening(ctx, child.parentKey, child.key, failure)
+}
+
+// acceptedFrom returns the first instant, not before from, at which a district accepts a child: it has a version that
+// applies and, unless it is the parent's own, it consents to the parent's. It returns zero if there is none yet.
+func (co *Courier) acceptedFrom(
+	ctx context.Context, state *register.State, child *writtenChild, from time.Time,
+) (time.Time, error) {
+	asker := child.parentKey.District
+
+	// Either condition may end before the other begins, so they are tried in turn until both hold at one instant.
+	for !from.IsZero() {
+		runsFrom, err := co.firstAcceptance(ctx, state, child, from)
+		if err != nil {
+			return time.Time{}, err
+		}
+		if runsFrom.IsZero() || child.District == asker {
 			return runsFrom, nil
 		}
 
-		from, err = read.ConsentedFrom(ctx, state, msg.From.District, runsFrom)
+		from, err = co.registerReader().ConsentedFrom(ctx, state, asker, runsFrom)
 		if err != nil {
 			return time.Time{}, err
 		}
@@ -81,37 +151,17 @@ func (co *Courier) registerReader() directory.RegisterReader {
 	return co.registers.Refresh
 }
 
-// isAcceptedByCachedRegister reports whether the child's district runs a version that applies at an instant, as far as
-// its cached register shows. A false result is not final: [Courier.acceptedFrom] then reads the register again.
-func (co *Courier) isAcceptedByCachedRegister(
-	ctx context.Context, req *casefile.ChildRequest, at time.Time,
-) (bool, error) {
-	state, err := co.registers.Get(ctx, req.District)
-	if err != nil {
-		return false, err
-	}
-	if state.HasLeft() { // the district has moved to another database, unless it has been reopened since
-		return false, nil
-	}
-
-	begins, err := co.appliesFrom(ctx, state, req.Procedure, directory.AfterLastRecord(state, at))
-	if err != nil {
-		return false, err
-	}
-	return !begins.IsZero() && !begins.After(at), nil
-}
-
 // firstAcceptance goes through the changes of a register from the instant at, and returns the first instant at which
 // the district runs a version of the child's procedure that applies. It returns zero if there is none yet.
 func (co *Courier) firstAcceptance(
-	ctx context.Context, state *register.State, req *casefile.ChildRequest, at time.Time,
+	ctx context.Context, state *register.State, child *writtenChild, at time.Time,
 ) (time.Time, error) {
 	for {
-		begins, err := co.appliesFrom(ctx, state, req.Procedure, at)
+		version, begins, err := co.versionOfWritten(ctx, state, child, at)
 		if err != nil {
 			return time.Time{}, err
 		}
-		runsVersion := !begins.IsZero()
+		runsVersion := version != 0
 		if runsVersion && !begins.After(at) {
 			return at, nil
 		}
@@ -119,33 +169,13 @@ func (co *Courier) firstAcceptance(
 		// A version that applies only later counts if no change of the register can replace it before then.
 		nextChange := state.Timeline.NextChange(at)
 		if runsVersion && (nextChange.IsZero() || !begins.After(nextChange)) {
-			return co.ifReached(ctx, req.District, begins)
+			return co.ifReached(ctx, child.District, begins)
 		}
 		if nextChange.IsZero() {
 			return time.Time{}, nil
 		}
 		at = nextChange.Add(calendar.Tick) // a record counts only after its instant
 	}
-}
-
-// appliesFrom returns when the version that a district runs at an instant begins to apply, or zero
-// if it runs none.
-func (co *Courier) appliesFrom(
-	ctx context.Context, state *register.State, procedure string, at time.Time,
-) (time.Time, error) {
-	version := state.Timeline.At(at).Version(procedure)
-	if version == 0 {
-		return time.Time{}, nil
-	}
-
-	machine, err := co.machines.Find(ctx, procedure, version)
-	if err != nil {
-		return time.Time{}, err
-	}
-	if machine.Legal.From == 0 {
-		return time.Unix(0, 0), nil // it has always applied, and the zero time would mean that there is no version
-	}
-	return state.LatestCalendar().Midnight(machine.Legal.From), nil
 }
 
 // ifReached returns an instant if it has come. Otherwise it returns zero, and has the deferred
@@ -169,11 +199,18 @@ type deferredChild struct {
 	Seq      int64     `json:"seq"`
 }
 
-// deferChild stores an item for a child that cannot be opened yet. If the child turns out to be accepted by then, it
-// opens the district's deferred children at once.
-func (co *Courier) deferChild(ctx context.Context, msg *Message, req *casefile.ChildRequest) error {
+// openOrDefer opens a child with a written procedure, or else stores an item, so that it is tried again.
+func (co *Courier) openOrDefer(ctx context.Context, msg *Message, req *casefile.ChildRequest) error {
+	at, err := co.openWritten(ctx, msg, req)
+	if err != nil {
+		return err
+	}
+	if !at.IsZero() {
+		return nil
+	}
+
 	deferred := deferredChild{District: msg.From.District, Case: msg.From.Case, Seq: msg.Entry.Seq}
-	err := kv.Child.Put(ctx, co.store, req.District, req.ID, deferred)
+	err = kv.Child.Put(ctx, co.store, req.District, req.ID, deferred)
 	// A projection cannot store items. Its query must not fail for that, and just sees no child yet.
 	if errors.Is(err, store.ErrReadOnly) {
 		return nil
@@ -183,14 +220,7 @@ func (co *Courier) deferChild(ctx context.Context, msg *Message, req *casefile.C
 	}
 
 	// The procedure may have been recorded meanwhile, by someone who did not see the item.
-	at, err := co.acceptedFrom(ctx, msg, req)
-	if err != nil {
-		return err
-	}
-	if at.IsZero() {
-		return nil
-	}
-	return co.openDeferredChildren(ctx, req.District)
+	return co.completeDeferred(ctx, msg, req)
 }
 
 // openDeferredChildren opens the deferred children that a district can take now, and
@@ -209,8 +239,7 @@ func (co *Courier) openDeferredChildren(ctx context.Context, district string) er
 	return errors.Join(errs...)
 }
 
-// openDeferredChild opens the child of an item of [kv.Child] and removes the item, unless the child must wait longer.
-// The item goes last, so that the next call completes one that was interrupted.
+// openDeferredChild is [Courier.completeDeferred] for an item of [kv.Child].
 func (co *Courier) openDeferredChild(ctx context.Context, item store.Item) error {
 	msg, err := co.readDeferredRequest(ctx, item)
 	if err != nil {
@@ -222,10 +251,13 @@ func (co *Courier) openDeferredChild(ctx context.Context, item store.Item) error
 	if i < 0 {
 		return kv.Child.Delete(ctx, co.store, item.District, item.Name)
 	}
-	req := &requests[i]
+	return co.completeDeferred(ctx, msg, &requests[i])
+}
 
-	// openChild makes this test too, but does not tell whether the child still waits, nor the instant of its opening.
-	at, err := co.acceptedFrom(ctx, msg, req)
+// completeDeferred opens a deferred child and removes its item, unless the child must wait longer. The item goes last,
+// so that the next call completes one that was interrupted.
+func (co *Courier) completeDeferred(ctx context.Context, msg *Message, req *casefile.ChildRequest) error {
+	at, err := co.openWritten(ctx, msg, req)
 	if err != nil {
 		return err
 	}
@@ -233,13 +265,10 @@ func (co *Courier) openDeferredChild(ctx context.Context, item store.Item) error
 		return nil
 	}
 
-	if err := co.openChild(ctx, msg, req); err != nil {
-		return err
-	}
 	if err := co.redeliver(ctx, msg, req, at); err != nil {
 		return err
 	}
-	return kv.Child.Delete(ctx, co.store, item.District, item.Name)
+	return kv.Child.Delete(ctx, co.store, req.District, req.ID)
 }
 
 // readDeferredRequest returns the message that an item of [kv.Child] names. Its Entry is zero if the parent's journal
@@ -265,7 +294,7 @@ func (co *Courier) readDeferredRequest(ctx context.Context, item store.Item) (*M
 }
 
 // redeliver gives a deferred child what its parent has told its children since the request msg. It must be called after
-// openChild, so that later messages reach the child by themselves. Erasures are not repeated, because the opening
+// the opening, so that later messages reach the child by themselves. Erasures are not repeated, because the opening
 // copies private values from the parent's store, which no longer has the erased ones.
 func (co *Courier) redeliver(ctx context.Context, msg *Message, req *casefile.ChildRequest, openedAt time.Time) error {
 	child, err := record.RelativeKey(msg.From, req.District, req.ID)

@@ -16,4 +16,3 @@ roles:
 procedures:
   certified-copy:
     roles: {signer: [ubnd]}
-    within: {legal: same day cut-off 16:00, compare: 30 working minutes}

@@ -17,4 +17,3 @@ roles:
 procedures:
   certified-copy:
     version: 2
-    within: {legal: same day cut-off 16:00, compare: 30 working minutes}

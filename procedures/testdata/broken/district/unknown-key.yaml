@@ -19,4 +19,3 @@ procedures:
     version: 2
     moves: {}
     roles: {signer: [ubnd]}
-    within: {legal: same day cut-off 16:00, compare: 30 working minutes}

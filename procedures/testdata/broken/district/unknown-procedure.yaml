@@ -19,4 +19,3 @@ procedures:
   certified-copy:
     version: 7
     roles: {signer: [ubnd]}
-    within: {legal: same day cut-off 16:00, compare: 30 working minutes}

@@ -31,7 +31,7 @@ roles:
   auditor: ["city:inspectorate"]
   administrator: ["city:office"]
 procedures:
-  permit: {version: 1, within: {examine: 1 working day}}
+  permit: {version: 1}
   survey: {version: 1}
   consent: {version: 1}
   opinion: {version: 1}

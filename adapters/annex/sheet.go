@@ -1,0 +1,333 @@
+package annex
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/motcua/motcua/adapters/officefile"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/procedure/source"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// sheetRow is a row of a catalogue sheet.
+type sheetRow struct {
+	source.Details
+	line                             int
+	title, decision, division, limit string
+}
+
+// sheetBuilder makes the report of a catalogue sheet.
+type sheetBuilder struct {
+	builder
+	level string
+	// lineOf has the row that has described a code, or the published procedure of a name.
+	lineOf map[string]int
+	// withoutCode are the published procedures of the level that only their titles identify.
+	withoutCode map[*published]identity
+}
+
+// build adds each row to a report, as procedures or as left out.
+func (s *catalogueSheet) build(ctx context.Context, opts *Options) (*Report, error) {
+	report := &Report{Procedures: []Procedure{}, Actors: []Actor{}, Doubts: []Doubt{}, LeftOut: []LeftOut{}}
+	b := &sheetBuilder{
+		builder:     builder{report: report, opts: opts, names: newNamer("-", opts.Catalogue.names())},
+		level:       cmp.Or(opts.Level, commune),
+		lineOf:      map[string]int{},
+		withoutCode: map[*published]identity{},
+	}
+	for _, p := range opts.Catalogue.procedures {
+		if p.Code == "" && cmp.Or(p.Level, commune) == b.level {
+			b.withoutCode[p] = newIdentity("", p.Title.VI)
+		}
+	}
+
+	for i, cells := range s.Rows {
+		if err := ctx.Err(); err != nil {
+			return nil, err
+		}
+
+		listed, err := s.read(cells, opts)
+		if err == nil {
+			err = b.addRow(listed)
+		}
+		if err != nil {
+			why := i18n.ErrorText(err).In(opts.Lang)
+			report.LeftOut = append(report.LeftOut, LeftOut{Line: listed.line, Title: shorten(listed.title, 120), Why: why})
+		}
+		if opts.Progress != nil {
+			opts.Progress(i+1, len(s.Rows))
+		}
+	}
+	return report, nil
+}
+
+// wholeCode matches a cell that is one national code, perhaps with a province's suffix.
+var wholeCode = pattern(`^\d\.\d{6}(?:\.[.\dH]{1,20})?$`)
+
+// maxDocuments is far above what any procedure asks for.
+const maxDocuments = 200
+
+// read returns what a row says, even with the error for which it cannot be used.
+func (s *catalogueSheet) read(r officefile.Row, opts *Options) (*sheetRow, error) {
+	listed := &sheetRow{
+		Details: source.Details{
+			Code:      roundStored(s.text(r, codeColumn)),
+			Sector:    s.text(r, sectorColumn),
+			Fee:       s.text(r, feeColumn),
+			Documents: s.lines(r, documentsColumn),
+			From:      opts.From,
+		},
+		line:     r.Line,
+		title:    s.text(r, titleColumn),
+		decision: decisionLead().ReplaceAllString(cmp.Or(s.text(r, decisionColumn), opts.Decision), ""),
+		division: s.text(r, divisionColumn),
+		limit:    s.text(r, limitColumn),
+	}
+
+	switch {
+	case s.Hidden[r.Line]:
+		return listed, i18n.NewError("the row is hidden; show it to import it")
+	case len(r.Cells) > s.width:
+		return listed, i18n.NewError("the row has more cells than there are headings; check that each text is in its column")
+	case !wholeCode().MatchString(listed.Code):
+		return listed, i18n.NewError("the code is not like 1.000080; write all its digits, in a cell that is formatted as text")
+	case len(listed.Documents) > maxDocuments:
+		return listed, i18n.NewError("the row lists more than %d documents; write each on one line", maxDocuments)
+	}
+	return listed, nil
+}
+
+// addRow completes the published procedures that a row describes, or else adds a new one. After an error it has added
+// nothing.
+func (b *sheetBuilder) addRow(r *sheetRow) error {
+	described := b.describedBy(r)
+	keys := []string{nationalCode().FindString(r.Code)}
+	for _, old := range described {
+		keys = append(keys, old.Name)
+	}
+	for _, key := range keys {
+		if line := b.lineOf[key]; line != 0 {
+			return i18n.NewError("row %d describes this procedure already; keep one of the two rows", line)
+		}
+		b.lineOf[key] = r.line
+	}
+	if len(described) == 0 {
+		return b.addDefault(r)
+	}
+
+	var completed []Procedure
+	for _, old := range described {
+		result := b.complete(old, r)
+		if !result.IsUnchanged {
+			if err := lint(result.Text); err != nil {
+				return err
+			}
+		}
+		completed = append(completed, result)
+	}
+	b.report.Procedures = append(b.report.Procedures, completed...)
+	return nil
+}
+
+// describedBy returns the published procedures with a row's code, or else those with its title and no code.
+func (b *sheetBuilder) describedBy(r *sheetRow) []*published {
+	all := b.opts.Catalogue.procedures
+	heading := source.Heading{Code: r.Code, Level: b.level}
+	if found := filter(all, func(p *published) bool { return p.HasCodeOf(heading) }); len(found) > 0 {
+		return found
+	}
+
+	title := i18n.Fold(plainTitle(r.title))
+	return filter(all, func(p *published) bool { return title != "" && b.withoutCode[p].title == title })
+}
+
+// complete returns a published procedure with the details of a row. Its steps and its total stay.
+func (b *sheetBuilder) complete(old *published, r *sheetRow) Procedure {
+	amended := r.Apply(old.file, old.next)
+	result := b.procedureOf(r, amended.File)
+	result.Amends = old.Version
+	result.IsUnchanged = !amended.IsChanged
+	for _, lost := range amended.Lost {
+		result.Lost = append(result.Lost, lost.In(b.opts.Lang))
+	}
+
+	total := r.total()
+	isSameTotal := result.Total != nil && strings.TrimLeft(*result.Total, "0") == strings.TrimLeft(total, "0")
+	if r.limit != "" && !isSameTotal {
+		note := i18n.T("The published time limit stays, and the row's «%s» is not used. An annex or the editor changes it.", r.limit)
+		result.Note = note.In(b.opts.Lang)
+	}
+
+	// As with an annex, the same decision gets its published file, with which its adoption can be finished.
+	if result.IsUnchanged && i18n.Fold(old.Decision) != i18n.Fold(r.decision) {
+		result.Text = nil
+	}
+	return result
+}
+
+// defaultSteps have no times, because those would accuse officers of missing limits that nobody has published.
+//
+//i18n:keep stored
+const defaultSteps = `steps:
+  tiep_nhan:
+    owner: one_stop
+    written: Bộ phận Một cửa | One-stop desk
+    duty: Tiếp nhận | Receive
+  tham_dinh:
+    owner: officer@%s
+    written: %s
+    duty: Thẩm định | Examine
+  ky_duyet:
+    owner: signer
+    written: Người ký | Signer
+    decides: true
+    not_by: tham_dinh
+    duty: Ký duyệt | Decide`
+
+// defaultDivision captures the arguments of defaultSteps in a file that has them.
+//
+//i18n:keep stored
+var defaultDivision = pattern(`owner: "?officer@(\w+)"?\n +written: (.+)\n +duty: Thẩm định \| Examine\n`)
+
+// defaultBase returns the parts that an annex replaces in a procedure with defaultSteps, and nil for any other. Without
+// it, they would be taken for edits by hand.
+func (p *published) defaultBase() []byte {
+	division := defaultDivision().FindSubmatch(p.file)
+	short := source.ReadTable(p.file, i18n.VI)
+	if division == nil || short == nil {
+		return nil
+	}
+
+	file := &procedureFile{}
+	file.header(p.Name, p.Title.VI, cmp.Or(p.Level, commune), nil)
+	file.line("follows: one-stop-3\nwithin: %s", quote(short.Total))
+	file.fields(false)
+	file.line(defaultSteps, division[1], division[2])
+	return file.text.Bytes()
+}
+
+// addDefault adds a new procedure with defaultSteps.
+func (b *sheetBuilder) addDefault(r *sheetRow) error {
+	title := plainTitle(r.title)
+	if title == "" {
+		return i18n.NewError("the title is missing; write it")
+	}
+	division, err := b.divisionOf(r.division)
+	if err != nil {
+		return err
+	}
+	total := r.total()
+	if r.limit == "" {
+		//i18n:keep sample
+		return i18n.NewError("the time limit is missing; write one, such as «5 ngày làm việc»")
+	}
+	if total == "" {
+		//i18n:keep sample
+		return i18n.NewError("«%s» is not just one time limit with its unit; write it like «5 ngày làm việc» or «5 ngày làm việc, giờ chốt 15:00»", shorten(r.limit, 300))
+	}
+
+	codes := []string{r.Code}
+	file := &procedureFile{}
+	file.header(b.names.take(procedureName(title, codes)), title, b.level, codes)
+	file.line("follows: one-stop-3\nwithin: %s", quote(total))
+	file.legal(&Options{Decision: r.decision, From: r.From})
+	file.fields(false)
+	file.line(defaultSteps, division.Value, quote(division.Title))
+
+	text := r.Apply(file.text.Bytes(), 1).File
+	if err := lint(text); err != nil {
+		return err
+	}
+	result := b.procedureOf(r, text)
+	b.askAboutNearTitle(&result)
+	b.report.Procedures = append(b.report.Procedures, result)
+	return nil
+}
+
+// total returns the row's time limit in the procedure language, or "" unless that is all that its cell says.
+func (r *sheetRow) total() string {
+	found := cmp.Or(sameDayLimit(r.limit), oneAmount(r.limit, "")).inOfficeHours()
+	within, rest := withCutOff(found, r.limit)
+	if !found.isZero() && unreadWords(rest, found) == "" {
+		return within
+	}
+	return ""
+}
+
+// divisionOf returns the body and the title of the division that a cell names. If a province's standard gives the
+// wards their units, it must be one of those.
+func (b *sheetBuilder) divisionOf(written string) (view.Choice, error) {
+	bodyOf := func(title string) string {
+		_, name := procedure.SplitRole(RoleOf(shorten(title, maxCell)))
+		return name
+	}
+	name := bodyOf(written)
+
+	standard := b.opts.Catalogue.divisions
+	if written == "" || b.level != commune || len(standard) == 0 {
+		if name == "" {
+			return view.Choice{}, i18n.NewError("no division is named; write the one that examines the application")
+		}
+		return view.Choice{Value: name, Title: written}, nil
+	}
+
+	units := filter(standard, func(unit view.Choice) bool { return i18n.Fold(unit.Title) == i18n.Fold(written) })
+	if len(units) == 0 && name != "" { // it may be another name of a unit, as "Phòng VHXH" is
+		units = filter(standard, func(unit view.Choice) bool { return bodyOf(unit.Title) == name })
+	}
+	if len(units) == 0 {
+		return view.Choice{}, i18n.NewError("the wards have no unit «%s»; write one of the province's standard, or add it there", shorten(written, 120))
+	}
+
+	// Of several bodies at the unit, an annex would name the dictionary's. For a unit without any, the adoption asks.
+	isOfDictionary := func(unit view.Choice) bool { return name != "" && unit.Value == name }
+	unit := units[max(slices.IndexFunc(units, isOfDictionary), 0)]
+	unit.Value = cmp.Or(unit.Value, name, keyName(unit.Title, "phong"))
+	return unit, nil
+}
+
+// askAboutNearTitle raises a doubt if a new procedure may be a published one that has no code.
+func (b *sheetBuilder) askAboutNearTitle(result *Procedure) {
+	own := newIdentity("", result.Title)
+	for _, old := range b.opts.Catalogue.procedures {
+		if other, lacksCode := b.withoutCode[old]; !lacksCode || own.likenessTo(other) < nearTitle {
+			continue
+		}
+
+		text := i18n.T("«%s» is published without a code. Is this a new procedure? If it is the same, give the row that title.", old.Title.VI)
+		b.report.Doubts = append(b.report.Doubts, Doubt{
+			Code:       DoubtAmends,
+			Lines:      []int{result.Line},
+			Text:       text.In(b.opts.Lang),
+			Procedures: []int{len(b.report.Procedures)},
+		})
+		result.IsWithheld = !b.opts.Accept
+		return
+	}
+}
+
+// procedureOf describes the file that a row has given.
+func (b *sheetBuilder) procedureOf(r *sheetRow, file []byte) Procedure {
+	heading := source.ReadHeading(file)
+	result := Procedure{
+		Line:    r.line,
+		Title:   heading.Title.VI,
+		Name:    heading.Name,
+		Level:   b.level,
+		TotalIn: map[string]string{},
+		Steps:   []Step{},
+		Text:    file,
+	}
+
+	if short := source.ReadTable(file, i18n.VI); short != nil {
+		result.Total = &short.Total
+		for _, step := range short.Steps {
+			result.Steps = append(result.Steps, Step{Line: r.line, Name: step.Name, Within: step.Within, Decides: step.Decides})
+		}
+	}
+	return result
+}

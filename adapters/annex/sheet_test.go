@@ -1,0 +1,240 @@
+package annex
+
+import (
+	"errors"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/motcua/motcua/engine/enginetest/testenv"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/procedure/source"
+	"github.com/motcua/motcua/engine/view"
+)
+
+const (
+	listHeading = "Mã TTHC;Tên thủ tục;Lĩnh vực;Quyết định;Đơn vị giải quyết;Thời hạn;Phí, lệ phí;Thành phần hồ sơ\n"
+	goatsRow    = "1.900077;Cấp thẻ cho đàn dê thả núi của hộ gia đình;Chăn nuôi;7/QĐ-BNN;Phòng Kinh tế;9 Ngày làm việc;" +
+		"20.000 đồng;\"Đơn xin thẻ\nẢnh đàn dê\"\n"
+)
+
+// wantParts fails unless a file has each part, apart from quotation marks.
+func wantParts(t *testing.T, file []byte, parts ...string) {
+	t.Helper()
+	for _, part := range parts {
+		if !strings.Contains(strings.ReplaceAll(string(file), `"`, ""), part) {
+			t.Errorf("no %q in\n%s", part, file)
+		}
+	}
+}
+
+// publishRow publishes the procedure of one row of a catalogue sheet.
+func (r *registry) publishRow(row string) Procedure {
+	r.Helper()
+	p := r.read(listHeading + row).Procedures[0]
+	r.put(p.Name, p.Text)
+	return p
+}
+
+// checkSheet imports a catalogue sheet, whose procedures must compile, and must be unchanged by a second import.
+func checkSheet(t *testing.T, content []byte) *Report {
+	opts := Options{Lang: i18n.EN}
+	report, err := Read(t.Context(), content, opts)
+	if _, isInWords := errors.AsType[i18n.Error](err); isInWords {
+		return &Report{}
+	}
+	must(t, err)
+	for _, p := range report.Procedures {
+		must(t, lint(p.Text))
+		opts.Catalogue.add(p.Text, 2, true)
+	}
+
+	again, err := Read(t.Context(), content, opts)
+	must(t, err)
+	for _, p := range again.Procedures {
+		if !p.IsUnchanged || p.Note != "" {
+			t.Fatalf("row %d changes again: %s\n%s", p.Line, p.Note, p.Text)
+		}
+	}
+	return report
+}
+
+func FuzzCatalogueSheet(f *testing.F) {
+	f.Add(goatsRow)
+	f.Add("1.000001.H05;a: b;true;#;Sở Y tế;trong ngày;007;\"x | y\n- z\nnull\nx / y\"\n;;\n")
+	f.Add("2.000001;A;1;;Phòng B;2 ngày, giờ chốt 15:00;0;applicant name\n")
+	f.Fuzz(func(t *testing.T, rows string) { checkSheet(t, []byte(listHeading+rows)) })
+}
+
+func TestTheNationalRecordsGive82Procedures(t *testing.T) {
+	content, err := os.ReadFile(testenv.Shared(t, "definitions/province/catalogue.csv"))
+	must(t, err)
+	if report := checkSheet(t, content); len(report.Procedures) != 82 || len(report.LeftOut) != 218 {
+		t.Error(report.Text(i18n.EN))
+	}
+}
+
+func TestAWorkbookHasACatalogueSheetUnderATitle(t *testing.T) {
+	book := xlsxOf(t, once(xlsxRow("Danh mục")+xlsxRow("Title,Code,Sector,Decision,Division,Time limit,Fee,Documents")+
+		xlsxRow("Đào giếng,1.9000030000000001,Thủy lợi,8/QĐ,Phòng Kinh tế,2 Giờ,5000,Đơn")))
+	wantParts(t, allTexts(checkSheet(t, []byte(book))), "dao-gieng-1-900003", "within: 2 giờ làm việc", "fee: 5000")
+}
+
+func TestABadRowIsLeftOutWithItsNumber(t *testing.T) {
+	for row, want := range map[string]string{
+		"1.00008;A;;;Phòng Kinh tế;1 ngày":                 "all its digits",
+		"1.900077;A;;;Phòng Kinh tế;1 ngày":                "row 2 describes",
+		"1.000001;;;;Phòng Kinh tế;1 ngày":                 "title is missing",
+		"1.000001;A;;;;1 ngày":                             "no division",
+		"1.000001;A;;;Phòng Tư pháp;1 ngày":                "no unit «Phòng Tư pháp»",
+		"1.000001;A;;;Phòng Kinh tế;":                      "limit is missing",
+		"1.000001;A;;;Phòng Kinh tế;1":                     "«1» is not",
+		"1.000001;A;;;Phòng Kinh tế;\"3 ngày; 5 ngày\"":    "«3 ngày; 5 ngày» is not",
+		"1.000001;A;;;Phòng Kinh tế;1 ngày (trước 15 giờ)": "(trước 15 giờ)» is not",
+		"1.000001;A;;;Phòng Kinh tế;1 ngày;70;000;Đơn":     "more cells",
+	} {
+		standard := Catalogue{divisions: []view.Choice{{Value: "economy", Title: "Phòng Kinh tế, Hạ tầng và Đô thị"}}}
+		report, err := Read(t.Context(), []byte(listHeading+goatsRow+row), Options{Lang: i18n.EN, Catalogue: standard})
+		must(t, err)
+		if left := report.LeftOut; len(left) != 1 || left[0].Line != 3 || !strings.Contains(left[0].Why, want) {
+			t.Errorf("%s: left out %v, want %q in row 3", row, left, want)
+		}
+		wantParts(t, allTexts(report), "officer@economy")
+	}
+}
+
+func TestAnAnnexAndASheetKeepEachOthersParts(t *testing.T) {
+	r := newRegistry(t)
+	details := []string{"sector: Chăn nuôi", "fee: 20.000 đồng", "needs: [applicant_name?, don_xin_the?, anh_dan_de?]"}
+	wantParts(t, r.publishRow(goatsRow).Text, append(details, "within: 9 ngày làm việc", "not_by: tham_dinh")...)
+
+	steps := []string{"within: 6 ngày làm việc", "Kiểm đếm đàn dê", "not_by: tham_dinh"}
+	second := r.publish(r.read(goats)).Procedures[0]
+	wantParts(t, second.Text, append(details, steps...)...)
+	if second.Amends != 1 || len(second.Lost) > 0 {
+		t.Errorf("the annex amends version %d and loses %q", second.Amends, second.Lost)
+	}
+	r.wantNoChange(listHeading + goatsRow)
+
+	third := r.publishRow(r.changed(goatsRow, "20.000 đồng", "", "Ảnh đàn dê", "Sổ tiêm"))
+	wantParts(t, third.Text, append(steps, "version: 3", "fee: 20.000 đồng", "don_xin_the?, so_tiem?]")...)
+	if strings.Join(third.Lost, "") != "the document «Ảnh đàn dê»" || !strings.Contains(third.Note, "9 Ngày làm việc") {
+		t.Errorf("the sheet loses %q and notes %q", third.Lost, third.Note)
+	}
+	r.wantNoChange(goats)
+}
+
+func TestEachCaseOfASplitProcedureKeepsItsDocumentsAndFee(t *testing.T) {
+	r := newRegistry(t)
+	r.publishRow(goatsRow)
+	_, steps, _ := strings.Cut(goats, goatsTitle)
+	split := r.changed(goats, goatsTitle, goatsTitle+"1.1. Trường hợp cấp mới\n") + "1.2. Trường hợp mất thẻ\n" + steps
+
+	for _, annex := range []string{split, r.changed(split, " (Mã TTHC: 1.900077)", "")} {
+		cases := r.read(annex).Procedures
+		if len(cases) != 2 || cases[0].Name == cases[1].Name {
+			t.Fatalf("the cases are %+v", cases)
+		}
+		for _, p := range cases {
+			wantParts(t, p.Text, "procedure: "+p.Name+"\n", "code: [1.900077]", "fee: 20.000 đồng", "anh_dan_de?", "Kiểm đếm")
+			if annex != split && !p.IsWithheld {
+				t.Errorf("%s is matched without a code, and without a question", p.Name)
+			}
+		}
+	}
+}
+
+func TestNoRuleOfTheDefaultStepsOutlivesThem(t *testing.T) {
+	r := newRegistry(t)
+	r.publishRow(goatsRow)
+	twoSignatures := r.changed(goats, "Soát xét thẻ;Lãnh đạo Phòng Kinh tế", "Ký duyệt;Chủ tịch UBND xã")
+	if p := r.read(twoSignatures).Procedures[0]; len(p.Lost) > 0 || strings.Count(string(p.Text), "not_by") != 1 {
+		t.Errorf("the annex loses %q, and gives\n%s", p.Lost, p.Text)
+	}
+}
+
+func TestASheetCompletesTheShippedProcedures(t *testing.T) {
+	files, _ := filepath.Glob(testenv.Root(t) + "/procedures/catalogue/*.yaml")
+	completed := 0
+	for _, name := range files {
+		file, err := os.ReadFile(name)
+		must(t, err)
+		if source.KindOf(file) != source.KindProcedure {
+			continue
+		}
+
+		r := newRegistry(t)
+		r.put(name, file)
+		heading := source.ReadHeading(file)
+		if code := nationalCode().FindString(heading.Code); code != "" && heading.Level != province {
+			wantParts(t, r.publishRow(code+";;;;;;;Sổ tiêm").Text, "procedure: "+heading.Name, "so_tiem?")
+			completed++
+		}
+	}
+	if completed == 0 {
+		t.Error("no procedure has a code")
+	}
+}
+
+func TestATitleThatBeginsWithAnotherIsAskedAbout(t *testing.T) {
+	r := newRegistry(t)
+	r.publish(r.read(r.changed(goats, goatsTitle, "1. Cấp thẻ\n")))
+	r.wantDoubts(r.read(goats), DoubtAmends)
+	r.wantDoubts(r.read(listHeading+goatsRow), DoubtAmends)
+	wantParts(t, r.publishRow("1.900077;Cấp thẻ").Text, "procedure: cap-the\n", "code: [1.900077]")
+}
+
+func TestAnImportNamesTheApplicantAndBarsTheExaminer(t *testing.T) {
+	parts := []string{"  applicant_name:", "needs: [applicant_name?]", "not_by: kiem_dem_dan_de"}
+	r := newRegistry(t)
+	first := r.publish(r.read(goats)).Procedures[0]
+	wantParts(t, first.Text, parts...)
+
+	r.put(first.Name, addedSince040().ReplaceAll(first.Text, nil))
+	wantParts(t, allTexts(r.read(goats)), append(parts, "version: 2")...)
+}
+
+func TestTheSectorComesFromTheHeadingAbove(t *testing.T) {
+	for _, top := range []string{
+		"II. LĨNH VỰC CHĂN NUÔI (02 TTHC)\n" + goatsTitle,
+		"QUY TRÌNH NỘI BỘ LĨNH VỰC CHĂN NUÔI THUỘC THẨM QUYỀN CỦA XÃ\n" + goatsTitle,
+		"I. Lĩnh vực chăn nuôi\n1. Cấp phép trong lĩnh vực khác\n",
+		goatsTitle + "Lĩnh vực: Chăn nuôi\n",
+	} {
+		r := newRegistry(t)
+		annex := r.changed(goats, goatsTitle, top) + "III. LĨNH VỰC THỦY LỢI\n" + plain
+		report := r.publish(r.read(annex))
+		wantParts(t, report.Procedures[0].Text, "sector: Chăn nuôi\n")
+		wantParts(t, report.Procedures[1].Text, "sector: Thủy lợi\n")
+		r.wantNoChange(annex)
+		r.wantNoChange(plain)
+	}
+}
+
+func TestWordsBesideALimitAreKeptOrAskedAbout(t *testing.T) {
+	for qualifier, want := range map[string]string{
+		" (nhận sau 15 giờ thì tính từ hôm sau)": DoubtTime,
+		" (trước 15h00)":                   DoubtTime,
+		" kể từ ngày nộp thuế":             DoubtTime,
+		", không kể thời gian niêm yết":    DoubtTime,
+		" cho mỗi thửa":                    DoubtTime,
+		" kể từ ngày nhận đủ hồ sơ hợp lệ": "",
+	} {
+		r := newRegistry(t)
+		for _, place := range []string{"3 ngày", "6 ngày làm việc", "Tổng thời gian"} {
+			r.wantDoubts(r.read(r.changed(goats, place, place+qualifier)), want)
+		}
+		r.wantDoubts(r.read(r.changed(goats, goatsTitle, goatsTitle+"Thời hạn: 6 ngày"+qualifier+"\n")), want)
+	}
+
+	r := newRegistry(t)
+	remarked := goats + "Ghi chú: hồ sơ nhận sau 15 giờ tính từ hôm sau\n"
+	r.wantDoubts(r.read(remarked), DoubtTime)
+
+	for _, content := range []string{goats, listHeading + goatsRow} {
+		report := r.read(r.changed(content, "làm việc", "làm việc (giờ chốt 15:00)"))
+		r.wantDoubts(report, "")
+		wantParts(t, allTexts(report), "ngày làm việc, giờ chốt 15:00\n")
+	}
+}

@@ -1,0 +1,53 @@
+package memberbook_test
+
+import (
+	"context"
+	"fmt"
+	"log"
+
+	"github.com/motcua/motcua/adapters/memberbook"
+	"github.com/motcua/motcua/adapters/memory"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/procedures"
+)
+
+// Two sheets create a ward with the standard units of its province.
+func ExampleLoader_Load() {
+	ctx := context.Background()
+	eng, err := engine.Open(ctx, engine.Config{Store: memory.New(memory.Config{}), Calendars: procedures.Calendar})
+	if err != nil {
+		log.Fatal(err)
+	}
+
+	province := engine.File{Name: "tinh.yaml", Text: []byte(`language: 1
+district: tinh
+province: tinh
+calendar: weekdays
+units: {vp: {title: Văn phòng, level: province, officers: {lan: administrator}}}
+roles: {administrator: vp}
+wards:
+  units: {ubnd: {title: Ủy ban, level: commune}}
+  roles: {signer: ubnd}
+`)}
+	if _, err := admin.For(eng.Operator()).LoadDistrict(ctx, province, admin.LoadOptions{}); err != nil {
+		log.Fatal(err)
+	}
+
+	districts := engine.File{Name: "districts.csv", Text: []byte("Mã cơ quan,Tên cơ quan\n00004,Xã Tân An\n")}
+	staff := engine.File{Name: "staff.csv", Text: []byte(`Mã cơ quan,Tài khoản,Họ và tên,Đơn vị,Vai trò
+00004,yen,Lê Yến,Ủy ban,signer administrator
+`)}
+	loader := memberbook.Loader{
+		Engine:  eng,
+		Client:  eng.Operator(),
+		Checked: func(done, total int) { fmt.Println("checked", done, "of", total) },
+		Loaded:  func(done, total int) { fmt.Println("loaded", done, "of", total) },
+	}
+	if _, _, err := loader.Load(ctx, districts, staff); err != nil {
+		log.Fatal(err)
+	}
+	// Output:
+	// checked 1 of 1
+	// loaded 1 of 1
+}

@@ -1,0 +1,130 @@
+package officefile
+
+import (
+	"bytes"
+	"encoding/csv"
+	"errors"
+	"io"
+	"strings"
+
+	"github.com/motcua/motcua/engine/i18n"
+)
+
+// maxLine is the most bytes in a line of text.
+const maxLine = 1 << 20
+
+// List describes a kind of table, so that it can be recognised in delimited text.
+type List struct {
+	// HasHeadings reports whether a book has the headings of the list, and so was split at the right separator.
+	HasHeadings func(*Book) bool
+	// IsItem, if set, tells an item of the list from a total or a signature. Text that ends inside an item is refused.
+	IsItem func(cells []string) bool
+}
+
+// Read reads a file, detecting the format from its content, not its name.
+func (l List) Read(b []byte) (*Book, error) {
+	switch {
+	case len(b) > MaxFile:
+		return nil, ErrLarge
+	case bytes.HasPrefix(b, []byte("PK")): // a ZIP archive
+		return ReadXLSX(b)
+	case bytes.HasPrefix(b, []byte("\xD0\xCF\x11\xE0")): // a compound file of Office 97-2003
+		return ReadXLS(b)
+	}
+	text := Decode(b)
+	start := strings.ToLower(strings.TrimSpace(text[:min(len(text), 4096)]))
+	switch {
+	case strings.ContainsRune(start, 0): // some other binary format
+		return nil, i18n.NewError("the file is not a list; export it again as .xlsx or .csv")
+	// This is the XML format of Excel 2003. A web page that Excel has saved may name the same namespace.
+	case strings.HasPrefix(start, "<") && strings.Contains(start, "urn:schemas-microsoft-com:office:spreadsheet") &&
+		!strings.Contains(start, "<html"):
+		return ReadXML(text)
+	case strings.HasPrefix(start, "<"):
+		return ReadHTML(text)
+	}
+	return l.readCSV(text)
+}
+
+// readCSV reads delimited text. It uses the separator that "sep=" declares, or else the
+// first of semicolon, comma, tab and bar that yields a header row.
+func (l List) readCSV(text string) (*Book, error) {
+	// Some files end their lines with a carriage return alone, which encoding/csv does not recognise.
+	if !strings.Contains(text, "\n") {
+		text = strings.ReplaceAll(text, "\r", "\n")
+	}
+
+	separators := ";,\t|"
+	// By a convention of Excel, a first line such as "sep=;" declares the separator, and is not a row.
+	if first, rest, _ := strings.Cut(text, "\n"); len(first) >= 5 && strings.EqualFold(first[:4], "sep=") {
+		separators = first[4:5]
+		text = rest
+	}
+
+	// encoding/csv splits a whole line into cells before the limits of a Book apply to them.
+	for line := range strings.Lines(text) {
+		if len(line) > maxLine {
+			return nil, ErrLarge
+		}
+	}
+
+	// If no separator yields a known header, take the one that yields the most cells. The user's corrections may
+	// still give those a meaning.
+	var best *Book
+	var isTruncated bool
+	for _, separator := range separators {
+		book, truncated, err := l.splitCSV(text, separator)
+		if err != nil {
+			return nil, err
+		}
+		isKnown := l.HasHeadings(book)
+		if isKnown || best == nil || book.Size() > best.Size() {
+			best = book
+			isTruncated = truncated
+		}
+		if isKnown {
+			break
+		}
+	}
+
+	if isTruncated { // the items that were cut off would seem to have left the list
+		return nil, ErrDamaged
+	}
+	return best, nil
+}
+
+// splitCSV reads text with one separator. It also reports whether the text seems to end inside the row of an item.
+func (l List) splitCSV(text string, separator rune) (book *Book, truncated bool, err error) {
+	reader := csv.NewReader(strings.NewReader(text))
+	reader.Comma = separator
+	reader.FieldsPerRecord = -1
+	reader.LazyQuotes = true
+	reader.ReuseRecord = true
+
+	book = &Book{}
+	width := 0
+	for {
+		cells, err := reader.Read()
+		if errors.Is(err, io.EOF) {
+			// A short last row that ends with a line break is taken to be complete.
+			return book, truncated && !strings.HasSuffix(text, "\n"), nil
+		}
+		if err != nil { // these settings accept any text, so "sep=" has declared an invalid separator, such as a quote
+			return nil, false, ErrDamaged
+		}
+
+		// A total or a signature is often shorter than the row above, so only a short row of an item suggests a cut.
+		truncated = len(cells) < width && l.IsItem != nil && l.IsItem(cells)
+		width = len(cells)
+
+		line, _ := reader.FieldPos(0)
+		for column, value := range cells {
+			if inner, ok := strings.CutPrefix(value, `="`); ok { // Excel's way to keep text from becoming a number
+				value = strings.TrimSuffix(inner, `"`)
+			}
+			if err := book.Put(line, column, value); err != nil {
+				return nil, false, err
+			}
+		}
+	}
+}

@@ -1,0 +1,220 @@
+package sim
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/motcua/motcua/adapters/memory"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/audit"
+	"github.com/motcua/motcua/engine/backup"
+	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/store/storetest"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// letter is an application, and what a ward has made of it.
+type letter struct {
+	ward, id     string
+	receipt, due time.Time
+	version      int
+}
+
+// applyEverywhere checks the definition of identical: the same application, received at the same instant, gets the
+// same version and due date in every ward, unless coverage lists an exception. An exception is no licence, either: a
+// member differs only as the province has decided. Every ward works unless it is down itself.
+func (p *province) applyEverywhere(s step) {
+	var letters []letter
+	for _, name := range p.model.liveWards() {
+		// An outage of this store fails every call about two districts, as when a merged ward confirms a receipt.
+		readsSeveral := p.down != "" && s.has("ago") && len(p.model.wards[name].lineage) > 1
+		if !p.isDown(name) && !readsSeveral {
+			letters = append(letters, p.apply(name, s.duration("ago")))
+		}
+	}
+
+	// An opening makes its ward catch up, so having been behind before it excuses nothing.
+	listed := p.exceptions()
+	for _, got := range letters {
+		p.checkIdentical(got, listed[got.ward])
+		if p.down != keeper && p.isUnderStandard(got) {
+			p.checkVersion(got)
+			p.checkDue(got)
+		}
+	}
+	p.letters = append(p.letters, letters...)
+}
+
+// apply enters an application that a ward received some time ago.
+func (p *province) apply(ward string, ago time.Duration) letter {
+	got := letter{ward: ward, receipt: p.now}
+	opening := engine.Opening{Procedure: "letter"}
+	if ago > 0 {
+		got.receipt = p.now.Add(-ago).Truncate(time.Minute)
+		opening.Received = got.receipt.Format("2006-01-02 15:04")
+		opening.Input = map[string]any{engine.Reason: "Power cut"}
+	}
+	opened, err := p.officer(ward, "an").OpenCase(p.ctx, opening)
+	p.check(err)
+	got.id = opened.Case
+
+	if c := p.read(&got); c.Pending != nil {
+		p.check(errorOf(p.officer(ward, "chi").Do(p.ctx, got.id, engine.Command{Event: engine.Confirm})))
+		p.read(&got)
+	}
+	return got
+}
+
+// read returns the case of a letter, and notes its version and due date.
+func (p *province) read(got *letter) view.CaseDetail {
+	c, err := p.engine.Operator().Within(got.ward).Case(p.ctx, got.id)
+	p.check(err)
+	got.version = c.Version
+	got.due = c.Timers[0].Due.In(p.now.Location())
+	return c
+}
+
+// exceptions returns the kinds of exception that coverage lists for each district.
+func (p *province) exceptions() map[string]map[admin.ExceptionKind]bool {
+	doc, err := admin.For(p.engine.Operator()).Coverage(p.ctx)
+	p.check(err)
+
+	listed := map[string]map[admin.ExceptionKind]bool{}
+	for _, exception := range doc.Exceptions {
+		for _, district := range exception.Districts {
+			if listed[district] == nil {
+				listed[district] = map[admin.ExceptionKind]bool{}
+			}
+			listed[district][exception.Kind] = exception.Kind != p.hidden
+		}
+	}
+	return listed
+}
+
+// checkIdentical compares a letter with that of a ward without any exception.
+func (p *province) checkIdentical(got letter, listed map[admin.ExceptionKind]bool) {
+	if listed[admin.ExceptionBehind] || listed[admin.ExceptionIndependent] {
+		return
+	}
+
+	// Coverage shows the present. A pilot or an independence that has ended since the receipt was listed in its time.
+	usual := new(wardModel)
+	ward := p.model.wards[got.ward]
+	wasListed := p.model.dependsOnPastPilot(ward, got.receipt, p.now) || got.receipt.Before(ward.joined)
+	want := p.model.versionFor(usual, got.receipt, p.now)
+	if got.version != want && !listed[admin.ExceptionVersion] && !wasListed {
+		p.fail("ward %s gives version %d instead of %d, and coverage lists no exception", got.ward, got.version, want)
+	}
+
+	if want := p.model.due(usual, got.version, got.receipt); !got.due.Equal(want) && !listed[admin.ExceptionCalendar] {
+		p.fail("ward %s gives the due date %v instead of %v, and coverage lists no exception", got.ward, got.due, want)
+	}
+}
+
+// isUnderStandard reports whether the ward of a letter has been a member ever since the receipt.
+func (p *province) isUnderStandard(got letter) bool {
+	return p.model.isMember(got.ward) && got.receipt.After(p.model.wards[got.ward].joined)
+}
+
+func (p *province) checkVersion(got letter) {
+	if want := p.model.versionFor(p.model.wards[got.ward], got.receipt, p.now); got.version != want {
+		p.fail("ward %s gives version %d, but the province has decided on %d", got.ward, got.version, want)
+	}
+}
+
+func (p *province) checkDue(got letter) {
+	if want := p.model.due(p.model.wards[got.ward], got.version, got.receipt); !got.due.Equal(want) {
+		p.fail("a receipt of %v in ward %s is due at %v, but the province's decisions give %v",
+			got.receipt, got.ward, got.due, want)
+	}
+}
+
+// checkSettled checks that the background work alone has made the wards and their open cases catch up, and that
+// coverage lists no exception without a cause.
+func (p *province) checkSettled(step) {
+	listed := p.exceptions()
+	for _, name := range p.model.liveWards() {
+		ward := p.model.wards[name]
+		want := map[admin.ExceptionKind]bool{
+			admin.ExceptionBehind:      false,
+			admin.ExceptionIndependent: ward.isIndependent,
+			admin.ExceptionVersion:     p.model.isPilot(ward, p.now) && !ward.isIndependent,
+			admin.ExceptionCalendar:    ward.mayHaveOwnDays() && listed[name][admin.ExceptionCalendar],
+		}
+		for _, kind := range sortedKeys(want) {
+			if listed[name][kind] != want[kind] {
+				p.fail("coverage lists ward %s under "+string(kind)+": %t", name, listed[name][kind])
+			}
+		}
+	}
+
+	// The cases of a merged ward mix its past with its successor's future, which is modelled only if neither differs.
+	for _, name := range filter(p.model.liveWards(), p.model.isMember) {
+		lineage := sortedKeys(p.model.wards[name].lineage)
+		isPlain := !slices.ContainsFunc(lineage, func(id string) bool { return p.model.wards[id].mayHaveOwnDays() })
+		for _, got := range p.letters {
+			isOwn := got.ward == name && p.isUnderStandard(got)
+			if isOwn || (isPlain && slices.Contains(lineage, got.ward)) {
+				p.read(&got)
+				p.checkDue(got)
+			}
+		}
+	}
+}
+
+// auditEachAlone audits a copy of each ward that has neither the province nor any other ward.
+func (p *province) auditEachAlone(step) {
+	for _, name := range p.model.liveWards() {
+		alone := memory.New(memory.Config{Virtual: true})
+		p.check(errorOf(backup.Write(p.ctx, p.engine, alone, backup.Options{District: name})))
+		verdict, err := audit.Store(p.ctx, alone, nil)
+		p.check(err)
+		if !verdict.OK {
+			p.fail("ward %s fails its audit: %s", name, deref(verdict.FirstDiscrepancy).English)
+		}
+	}
+}
+
+// deafStore has a planted bug: after the founding, ward b never stores a copy of the standard.
+type deafStore struct{ store.Store }
+
+func (s deafStore) Append(ctx context.Context, district string, expect int64, records []store.RegisterRecord) error {
+	if district == "b" && records[0].At.After(begin.AddDate(0, 0, 1)) {
+		return store.ErrUnavailable
+	}
+	return s.Store.Append(ctx, district, expect, records)
+}
+
+func TestPlantedBugsOfAProvinceAreNoticed(t *testing.T) {
+	deafen := func(p *province) { p.faulty = storetest.NewFaulty(deafStore{p.disk}) }
+	hide := func(kind admin.ExceptionKind) func(*province) {
+		return func(p *province) { p.hidden = kind }
+	}
+
+	// The letters come on Monday 23 November, and version 1 makes them due on the 30th.
+	for _, c := range []struct {
+		change step
+		plant  func(*province)
+		want   string
+	}{
+		{"adopt version=2", deafen, "ward b gives version 1, but the province has decided on 2"},
+		{"holiday day=1", deafen, "ward b is due at 2026-11-30 17:00"},
+		{"hours days=5 until=16", deafen, "ward b is due at 2026-11-30 17:00"},
+		{"adopt version=2 wards=c", hide(admin.ExceptionVersion), "ward c gives version 2 instead of 1"},
+		{"storm wards=a day=1", hide(admin.ExceptionCalendar), "ward a gives the due date 2026-12-01 17:00"},
+	} {
+		t.Run(string(c.change), func(t *testing.T) {
+			steps := script{c.change, "apply"}
+			if found := replayProvince(t, steps, nil); found != nil {
+				t.Fatal("the honest run fails: ", found)
+			}
+			if found := replayProvince(t, steps, c.plant); !strings.Contains(deref(found).message, c.want) {
+				t.Errorf("got the violation %v, want one with %q", found, c.want)
+			}
+		})
+	}
+}

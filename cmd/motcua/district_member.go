@@ -1,0 +1,105 @@
+package main
+
+import (
+	"context"
+
+	"github.com/spf13/cobra"
+
+	"github.com/motcua/motcua/cmd/internal/cli"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/i18n"
+)
+
+// manyDistricts has the flags of a command that changes several districts.
+type manyDistricts struct {
+	dryRun bool
+	at     string
+}
+
+// addFlags adds those flags to a command.
+func (m *manyDistricts) addFlags(app *app, cmd *cobra.Command) {
+	flags := app.Flags(cmd)
+	flags.Add(&m.dryRun, "--dry-run", "Show what would change, without recording it")
+	flags.Add(&m.at, "--at TIME", "Record the change at this time (virtual clock only)")
+}
+
+// prepare replaces the names of districts with their ids, and moves a virtual clock.
+func (m *manyDistricts) prepare(ctx context.Context, s *session, names []string) error {
+	if m.dryRun && m.at != "" {
+		return cli.BadInput("--dry-run does not move the clock; leave out --at")
+	}
+	for i := range names {
+		if err := s.resolve(ctx, errs.NounDistrict, engine.Scope{}, &names[i]); err != nil {
+			return err
+		}
+	}
+	return s.advanceTo(ctx, m.at)
+}
+
+func districtJoinCmd(app *app) *cobra.Command {
+	var many manyDistricts
+	cmd := &cobra.Command{
+		Use:   "join DISTRICT...",
+		Short: app.Say("Make independent districts members of the province that they name"),
+		Args:  cobra.MinimumNArgs(1),
+		RunE: app.update(func(ctx context.Context, s *session, names []string) error {
+			if err := many.prepare(ctx, s, names); err != nil {
+				return err
+			}
+			return app.PrintResult(admin.For(s.Client).Join(ctx, admin.Joining{Districts: names, DryRun: many.dryRun}))
+		}),
+	}
+
+	many.addFlags(app, cmd)
+	return cmd
+}
+
+// districtClose is `motcua district close`.
+type districtClose struct {
+	manyDistricts
+	on, to, hours, reason string
+}
+
+func districtCloseCmd(app *app) *cobra.Command {
+	closing := &districtClose{}
+	cmd := &cobra.Command{
+		Use:   "close DISTRICT...",
+		Short: app.Say("Give districts a day off, as for a storm, and recalculate their due dates"),
+		Args:  cobra.MinimumNArgs(1),
+		RunE:  app.update(closing.run),
+	}
+
+	flags := app.Flags(cmd)
+	flags.Require(&closing.on, "--on DATE", "Close this day, which may have passed")
+	flags.Add(&closing.to, "--to DATE", "Also close the following days, up to this one")
+	flags.Add(&closing.hours, "--hours TEXT", "Close only these hours, such as 13:00-17:00")
+	flags.Require(&closing.reason, "--reason TEXT", "Say why the offices are closed")
+	closing.addFlags(app, cmd)
+	return cmd
+}
+
+func (c *districtClose) run(ctx context.Context, s *session, names []string) (err error) {
+	closure := admin.Closure{Districts: names, DryRun: c.dryRun}
+	closure.Reason, _ = i18n.Parse(c.reason) // the engine refuses an empty reason
+
+	zone := s.zoneOf(ctx, nil)
+	if closure.From, err = parseOptionalDate(c.on, zone); err != nil {
+		return err
+	}
+	if closure.To, err = parseOptionalDate(c.to, zone); err != nil {
+		return err
+	}
+	if hours, ok := calendar.ParseSession(c.hours); ok {
+		closure.Hours = []calendar.Session{hours}
+	} else if c.hours != "" {
+		return cli.BadInput("invalid hours %q; write them like 13:00-17:00", c.hours)
+	}
+
+	if err := c.prepare(ctx, s, closure.Districts); err != nil {
+		return err
+	}
+	return s.app.PrintResult(admin.For(s.Client).CloseDays(ctx, closure))
+}

@@ -1,0 +1,48 @@
+package main
+
+import (
+	"context"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/motcua/motcua/adapters/memberbook"
+	"github.com/motcua/motcua/cmd/internal/cli"
+)
+
+func isSpreadsheet(path string) bool {
+	return slices.Contains([]string{".xlsx", ".xls", ".csv", ".tsv"}, strings.ToLower(filepath.Ext(path)))
+}
+
+// checkSheets refuses arguments that do not go with a workbook, or that need one.
+func (l *districtLoad) checkSheets() error {
+	hasSheets := len(l.sheets) > 0
+	switch {
+	case !hasSheets && l.province != "":
+		return cli.BadInput("--province is only for a workbook; a district file names its own province")
+	case hasSheets && len(l.districts)+len(l.procedures) > 0: // a bad row would leave the other files loaded
+		return cli.BadInput("load the YAML files first, and then the workbook by itself")
+	}
+	return nil
+}
+
+// loadSheets loads the workbook of a province.
+func (l *districtLoad) loadSheets(ctx context.Context, sess *session) error {
+	bar := sess.app.Progress(1, sess.app.Say("Loading the districts"))
+	loader := memberbook.Loader{
+		Engine:   sess.engine,
+		Client:   sess.Client,
+		Province: l.province,
+		Options:  l.LoadOptions,
+		Checked:  func(done, total int) { bar.Update(done, 2*total) },
+		Loaded:   func(done, total int) { bar.Update(total+done, 2*total) },
+	}
+	result, notes, err := loader.Load(ctx, l.sheets...)
+	bar.Done()
+	if err != nil {
+		return err
+	}
+
+	sess.warn(notes.Lines(sess.app.Lang))
+	return sess.app.Print(result)
+}
