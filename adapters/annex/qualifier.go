@@ -12,6 +12,8 @@ import (
 // any other word beside a limit is asked about.
 
 // These patterns match the result of [words].
+//
+//i18n:keep vocabulary
 var (
 	// neutralWords say only what holds for every limit.
 	neutralWords = pattern(`\b(?:(?:ke |tinh )?tu (?:ngay|khi) (?:tiep )?nhan (?:duoc |day |du )*ho so(?: day du| va| hop le)*|` +

@@ -81,9 +81,8 @@ func (c *call) queryCases(in *wire.ListParams, query engine.Query) (doc view.Cas
 	query.Report.Pending = in.Pending
 	query.ResultOverdue = in.ResultOverdue
 	query.Report.MissedIn = view.Period(in.MissedIn)
-	query.Report.Settled = view.Period(in.Settled)
-	query.Report.OnTime = in.OnTime
-	query.Report.Late = in.Late
+	query.Report.OnTimeIn = view.Period(in.OnTimeIn)
+	query.Report.PassedIn = view.Period(in.PassedIn)
 
 	query.Report.ExcessIn = view.Period(in.ExcessIn)
 	query.Report.Charged = in.Charged
@@ -156,18 +155,15 @@ func (c *call) listWork(
 
 // addFigureFilters copies further filters, with which a client can list the cases behind a figure of a report.
 func addFigureFilters(query *engine.Query, in *wire.ListParams) {
-	query.Report.Procedures = in.Procedures
 	query.Report.States = in.States
 	query.Report.Unassigned = in.Unassigned
 	query.Report.OtherWaits = in.OtherWaits
 	query.Report.Agency = in.Agency
-	query.Report.WithResult = in.WithResult
 	query.Report.StepLate = in.StepLate
 
 	query.Report.ReceivedIn = view.Period(in.ReceivedIn)
 	query.Report.PendingAfter = view.Period(in.PendingAfter)
 	query.Report.WasOverdue = in.WasOverdue
-	query.Report.ComparedIn = view.Period(in.ComparedIn)
 
 	query.Report.MeasuredIn = view.Period(in.MeasuredIn)
 	query.Report.From = in.From

@@ -62,7 +62,7 @@ var operationDescriptions = map[string]string{
 	"mine": "Takes the same filters and paging parameters as the list of cases. `why` explains why each case is in the officer's work list.",
 	"find": "Takes the same filters and paging parameters as the list of cases. Applicants' names are included if the caller may read them.",
 	"overview": "Reads precomputed summaries, so it is fast even for many districts. To get the cases behind a figure, list cases " +
-		"with the filters `pending`, `result_overdue`, `missed_in`, `excess_in`, `settled` or `circulating`. " +
+		"with the filters `pending`, `result_overdue`, `missed_in`, `excess_in`, `on_time_in` or `circulating`. " +
 		"The page `/city/excel` has the same figures as a workbook.",
 	"report-cases": "Reads the journals, as a report does. The page `/audit/cases?format=csv` has the same table as CSV.",
 	"report-procedure": "Has the figures of the process map. The queues are those of now, whatever the period. " +

@@ -15,7 +15,7 @@ func (c *call) showWorkLog(
 		wire.AsOfParam
 		District string `query:"district" maxLength:"64" doc:"The district; defaults to the caller's"`
 		As       string `query:"as" maxLength:"128" doc:"The officer; defaults to the caller"`
-		Month    string `query:"month" maxLength:"7" doc:"The month; defaults to the current month" example:"2026-12"`
+		Month    string `query:"month" maxLength:"7" doc:"The month; defaults to the last four weeks" example:"2026-12"`
 	},
 ) (doc report.WorkLog, err error) {
 	return report.For(c.within(in.District)).WorkLog(c.ctx(), in.As, in.Month)
@@ -25,7 +25,7 @@ func (c *call) showOverview(
 	in *struct {
 		wire.AsOfParam
 		District string `query:"district" maxLength:"64" doc:"The district; defaults to all on which the caller may report"`
-		Period   string `query:"period" maxLength:"18" doc:"The month, quarter or year whose results are counted or, for one district, a week such as 2026-W50 or a range such as 2026-W38..2026-W50; defaults to the current month" example:"2026-Q4"`
+		Period   string `query:"period" maxLength:"18" doc:"The month, quarter or year to count, or a week such as 2026-W50 or a range such as 2026-W38..2026-W50; defaults to the last four weeks" example:"2026-Q4"`
 	},
 ) (doc report.City, err error) {
 	return report.For(c.client.Within(in.District)).Overview(c.ctx(), report.OverviewQuery{Period: view.Period(in.Period)})
@@ -52,7 +52,7 @@ func (c *call) showProcedureMap(
 		wire.DistrictParam
 		wire.AsOfParam
 		Name   string `path:"name" maxLength:"64" doc:"The name of a procedure that the district runs" example:"certified-copy"`
-		Period string `query:"period" maxLength:"18" doc:"The week, range of weeks, month, quarter or year whose cases are measured; defaults to the last 13 weeks" example:"2026-W38..2026-W50"`
+		Period string `query:"period" maxLength:"18" doc:"The week, range of weeks, month, quarter or year whose cases are measured; defaults to the last four weeks" example:"2026-W38..2026-W50"`
 	},
 ) (doc report.ProcedureMap, err error) {
 	return report.For(c.within(in.District)).Procedure(c.ctx(), in.Name, view.Period(in.Period))

@@ -126,8 +126,8 @@ const (
 	sqlSetCursor         = `select motcua.cursor_v1($1, $2, $3, $4)`
 	sqlLease             = `select motcua.lease_v1($1, $2, $3)`
 
-	sqlSummarise = `select motcua.summarise_v1($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16,
-		$17, $18, $19, $20, $21, $22, $23, $24, $25, $26)`
+	sqlSummarise = `select motcua.summarise_v2($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16,
+		$17, $18, $19, $20, $21, $22, $23, $24, $25, $26, $27)`
 	// Summaries of the cases that match search terms; sqlstore substitutes other orders for
 	// opened_at. The matching cases are collected first, and then the index of the order is scanned
 	// until the page is full. If too many values match, they are not collected: each case is tested

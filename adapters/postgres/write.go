@@ -227,14 +227,14 @@ func (s *Store) Summarise(ctx context.Context, district, reader string, from, to
 	return cursorError(result, district, reader, from)
 }
 
-// summaryTypes are the element types of the arrays that summarise_v1 takes, with a line for each paragraph of
+// summaryTypes are the element types of the arrays that summarise_v2 takes, with a line for each paragraph of
 // putSummary.
 var summaryTypes = [...]oid.Oid{
 	oid.T_uuid, oid.T_int8, oid.T_int8, oid.T_timestamptz,
 	oid.T_text, oid.T_text, oid.T_text, oid.T_text, oid.T_text, oid.T_text,
 	oid.T_timestamptz, oid.T_timestamptz, oid.T_timestamptz, oid.T_bool,
 	oid.T_text, oid.T_timestamptz, oid.T_timestamptz, oid.T_text,
-	oid.T_timestamptz, oid.T_text, oid.T_text, oid.T_timestamptz,
+	oid.T_timestamptz, oid.T_text, oid.T_text, oid.T_timestamptz, oid.T_text,
 }
 
 // putSummary appends one element for a summary to each column. A missing RefreshAt or Due becomes a date in the far
@@ -266,6 +266,7 @@ func putSummary(columns []array, summary *store.Summary) {
 	columns[19].text(string(summary.Figures))
 	columns[20].text(summary.CountsIn)
 	columns[21].instant(summary.CountedAt)
+	columns[22].text(summary.Outline)
 }
 
 // Erase implements [store.PrivateValues]. The values become unreadable at once. Their bytes leave

@@ -59,6 +59,11 @@ func TestACitizenAppliesAndGetsTheResultInABrowser(t *testing.T) {
 
 	b.Click("Thay mái")
 	b.Type("Số tầng", "2")
+	b.Eval(`document.querySelector("[value=post]").checked = true`)
+	b.Submit("Xem lại")
+	b.Expect("Chưa gửi được")
+	b.Inspect("public-post-without-address")
+	b.Type("Địa chỉ", "5 Hàng Gai")
 	b.Press("Enter") // it must not remove the file
 	b.Expect("Xem lại trước khi gửi", "trang-1.pdf")
 	b.Inspect("public-check")

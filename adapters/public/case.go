@@ -10,6 +10,7 @@ import (
 	"github.com/motcua/motcua/engine/applicant"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -232,14 +233,11 @@ func (req *request) stages(c *applicant.Case) []stage {
 	if c.Status == applicant.Filed {
 		first.Title = req.say("for_applicant::Filed")
 	}
-	if c.ResultBy == resultOnline {
+	if c.ResultBy == procedure.ResultOnline {
 		result.Title = req.say("for_applicant::The result, online")
 	}
 	return []stage{first, work, result}
 }
-
-// resultOnline is the value of the field result_by with which an applicant asks for the result online.
-const resultOnline = "online"
 
 // due formats a due time, or returns "" for nil.
 func (req *request) due(c *applicant.Case, at *time.Time, now time.Time) string {

@@ -29,7 +29,7 @@ func TestTheCasePageSaysWhatToDo(t *testing.T) {
 	minh.press(checking, "Xác nhận").expect(http.StatusOK, "25/11", "Ngày hẹn trước là", "23/11")
 
 	f.check(f.Advance(t.Context(), monday.AddDate(0, 0, 14)))
-	minh.click(minh.scan(receipt), "English").expect(http.StatusOK, "25 Nov, and is late").expectNone("is being processed")
+	minh.click(minh.scan(receipt), "English").expect(http.StatusOK, "25 Nov, and is overdue").expectNone("is being processed")
 }
 
 func TestAnApologyReachesTheApplicant(t *testing.T) {

@@ -71,10 +71,11 @@ func TestADraftDoesNotPassForTheResult(t *testing.T) {
 	f.move(receipt.Number, "an", "agree", nil)
 
 	signed := f.read(receipt.Number).Next[0].Form.Field("signed")
-	if signed == nil || signed.Help == "" {
+	if signed == nil || signed.Help == "" || !signed.Required || !signed.NeedsFile {
 		t.Errorf("the signer is not told that a file is expected: %+v", signed)
 	}
-	f.move(receipt.Number, "chi", "sign", nil)
+	f.move(receipt.Number, "chi", "sign", input{"signed": f.upload(pdf)})
+	f.move(receipt.Number, "an", engine.Erase, input{"field": "signed", "reason": "Theo yêu cầu"})
 
 	minh := f.visit("")
 	minh.click(minh.scan(receipt), "English").
@@ -87,9 +88,11 @@ func TestNoNoteIsPrintedAndNoPostIsPromisedWithoutAnAddress(t *testing.T) {
 		Procedure: "permit",
 		Command: engine.Command{Actor: "an", Input: input{
 			"owner": "Lê Hà", "work": "roof", "floors": 2, "request": engine.OnPaper, "result_by": "post", "remark": "Hay khiếu kiện",
+			"address": "5 Hàng Gai",
 		}},
 	})
 	f.check(err)
+	f.move(opened.Number, "an", engine.Erase, input{"field": "address", "reason": "Theo yêu cầu"})
 	f.grant(opened.Number, pdf)
 
 	ha := f.visit("")

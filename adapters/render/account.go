@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -47,7 +48,7 @@ func Lateness(account *view.Account, lang i18n.Lang) string {
 }
 
 func accountHours(seconds int64, lang i18n.Lang) string {
-	return view.Hours(time.Duration(seconds) * time.Second).In(lang)
+	return calendar.DurationText(time.Duration(seconds) * time.Second).In(lang)
 }
 
 // writeAccount writes the arithmetic of a case's time: its rows, then its lateness and the shares.

@@ -90,7 +90,7 @@ func (p *Printer) auditFigures(districts []view.AuditFigures) {
 			sum.Open += f.Open
 			sum.Overdue += f.Overdue
 			sum.InLoop += f.InLoop
-			sum.Settled += f.Settled
+			sum.Due += f.Due
 			sum.OnTime += f.OnTime
 		}
 		shown = append(shown, sum)
@@ -98,8 +98,8 @@ func (p *Printer) auditFigures(districts []view.AuditFigures) {
 
 	for i, f := range shown {
 		heading := textIf(i == 0, p.Say("Figures recomputed from the journals:\n"))
-		p.Line("%s", p.Say("%s  %s: %s, %d open; %d of %d settled on time; with child cases, %d overdue or step late and %d in a loop",
-			heading, f.District, p.Cases(int(f.Cases)), f.Open, f.OnTime, f.Settled, f.Overdue, f.InLoop))
+		p.Line("%s", p.Say("%s  %s: %s, %d open; %d of %d on time; with child cases, %d overdue or step late and %d in a loop",
+			heading, f.District, p.Cases(int(f.Cases)), f.Open, f.OnTime, f.Due, f.Overdue, f.InLoop))
 	}
 }
 

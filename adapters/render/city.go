@@ -1,8 +1,10 @@
 package render
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/report"
@@ -10,158 +12,199 @@ import (
 )
 
 const (
-	maxOverdue = 20 // how many cases the text lists
-	maxShares  = 2  // how many shares it names for each
+	maxOverdue = 5 // how many cases the text lists
+	maxShares  = 2 // how many shares it names for each
 )
 
-// cityText returns the results, a single district's weeks, queues and workloads, the comparisons, where the time was
-// lost, the worst loop and the overdue cases with their holders.
+// cityText follows the overview's page: the headline, the table of districts or units, and the overdue cases.
 func cityText(city report.City, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	p.WriteString(missingText(city.Missing, lang) + damagedText(city.Damaged, lang))
-	p.writeCityTotals(&city)
-	p.writeResults(&city)
-	p.writeWeeks(&city)
-	p.writeQueues(&city)
-	p.writeWorkloads(&city)
-	p.writeComparisons(&city)
-	p.writeBottlenecks(&city)
-	p.writeLost(&city)
-	p.writeFamilies(&city)
-	p.writeWorstLoop(&city)
+	p.writeCityHeadline(&city)
+	p.writeCityTable(&city)
 	p.writeOverdue(&city)
+	p.writeCityWarnings(city.Total())
 	return p.String()
 }
 
-// writeCityTotals writes the figures of all districts together, and what they leave out.
-func (p *Printer) writeCityTotals(city *report.City) {
-	sum := city.Total()
-	period := view.Capitalise(city.Period.Title().In(p.Lang))
-	p.Line("%s", p.Say("%s: %s settled, %d on time.", period, p.Cases(sum.Settled), sum.OnTime))
-	p.Line("%s", p.Say("Now: %s overdue, %d with a late step, %d in a loop.",
-		p.Cases(sum.ResultOverdue), sum.StepLate, sum.Circulating))
-
+// writeCityHeadline writes the on-time rate, the cases that are overdue now, and the bottleneck.
+func (p *Printer) writeCityHeadline(city *report.City) {
+	first, last, _ := city.Period.Dates()
+	zone := city.Zone
+	p.Line("%s", p.Say("%s · %s to %s · as of %s",
+		p.cityScope(city), zone.FormatDate(first), zone.FormatDate(last), view.FormatTime(city.Until, zone)))
 	if city.Behind > 0 {
-		p.Line("%s", p.Say("Not counted yet: the latest %s.", p.Say("%d {entry|entries}", city.Behind)))
-	}
-	if caveat := city.Caveat(); !caveat.IsZero() {
-		p.Line("%s", caveat.In(p.Lang))
-	}
-}
-
-// writeResults writes the results by district and month.
-func (p *Printer) writeResults(city *report.City) {
-	if len(city.Districts) > 1 {
-		p.writeSheet(p.resultSheet(city))
-	}
-	p.writeSheet(p.trendSheet(city))
-}
-
-// writeSheet writes a sheet of the workbook as a table of text, unless it has only its heading.
-func (p *Printer) writeSheet(s sheet) {
-	if len(s.rows) <= 1 {
-		return
+		p.Line("%s", p.Say("%d recent {change|changes} not counted yet", city.Behind))
 	}
 
-	var rows Table
-	for _, row := range s.rows {
-		rows.Row(mapSlice(row, func(cell any) string { return fmt.Sprint(cell) })...)
+	total := city.Total()
+	onTime := p.Say("No case was settled or late in this period.")
+	if total.Due() > 0 {
+		onTime = p.Say("%s of cases were on time.", p.Percent(int64(total.OnTime), int64(total.Due())))
 	}
-	p.Line("")
-	p.Table("  ", 1, rows...)
-}
-
-func (p *Printer) writeWorstLoop(city *report.City) {
-	loop := city.Loop
-	if loop == nil {
-		return
+	overdue := p.Say("Nothing is overdue today.")
+	if total.ResultOverdue > 0 {
+		overdue = p.Say("%s {case is|cases are} overdue today.", FormatCount(total.ResultOverdue))
 	}
+	p.Line("%s %s", onTime, overdue)
 
-	sent := p.Say("handovers::%d {time|times}", loop.Sent)
-	returned := p.Say("handovers::%d {time|times}", loop.Returned)
-	p.Line("%s", p.Say("\nThe worst loop, in %s: %s passed work to %s %s and got it back %s, in %s.",
-		loop.DistrictTitle, loop.Titles[0], loop.Titles[1], sent, returned, p.Cases(loop.Cases)))
-}
-
-// writeFamilies writes the families in which something was found.
-func (p *Printer) writeFamilies(v *report.City) {
-	var rows [][]string
-	for _, f := range v.Families {
-		switch {
-		case len(f.Cases) > 0:
-			rows = append(rows, []string{f.Family.Title().In(p.Lang), p.Cases(f.Count())})
-		case len(f.Units) > 0:
-			rows = append(rows, []string{f.Family.Title().In(p.Lang), p.Say("%d {unit|units}", f.Count())})
-		}
-	}
-	if len(rows) > 0 {
-		p.Line("\n%s", p.Say("To review:"))
-		p.Table("  ", 2, rows...)
+	if len(city.Bottlenecks) > 0 {
+		worst := &city.Bottlenecks[0]
+		excess := p.Say("%s of excess", accountHours(worst.ExcessSeconds, p.Lang))
+		p.Line("%s %s (%s), %s.", p.Say("Bottleneck:"), worst.Title, worst.ProcedureTitle, excess)
 	}
 }
 
-func resultHeading(p *Printer, first string) []any {
-	return []any{first, p.Say("Settled"), p.Say("On time"), p.Say("Late")}
-}
-
-func punctualityRow(n report.Punctuality, title string) []any {
-	return []any{title, n.Settled, n.OnTime, n.Late()}
-}
-
-// resultSheet returns the results by district.
-func (p *Printer) resultSheet(city *report.City) sheet {
-	heading := append(resultHeading(p, p.Say("District")), p.Say("Overdue now"), p.Say("Step late"), p.Say("In a loop"))
-	rows := [][]any{heading}
-	for _, district := range city.Districts {
-		row := punctualityRow(district.Punctuality, district.Title)
-		rows = append(rows, append(row, district.ResultOverdue, district.StepLate, district.Circulating))
+// cityScope names the district of an overview, or counts them if it has several.
+func (p *Printer) cityScope(city *report.City) string {
+	if len(city.Districts) == 1 {
+		return city.Districts[0].Title
 	}
-	return sheet{name: p.Say("By district"), rows: rows}
+	return p.Say("%d {district|districts}", len(activeDistricts(city)))
 }
 
-func (p *Printer) trendSheet(v *report.City) sheet {
-	rows := mapSlice(v.Trend, func(m report.MonthCount) []any {
-		return punctualityRow(m.Punctuality, view.Capitalise(m.Month.Title().In(p.Lang)))
+// activeDistricts returns the districts that take or have had cases, those with the most overdue cases first.
+func activeDistricts(city *report.City) []report.DistrictCount {
+	isIdle := func(d report.DistrictCount) bool { return d.Cases+d.Children == 0 && !d.RunsProcedures }
+	active := slices.DeleteFunc(slices.Clone(city.Districts), isIdle)
+	slices.SortStableFunc(active, func(x, y report.DistrictCount) int {
+		byTitle := cmp.Compare(i18n.Fold(x.Title), i18n.Fold(y.Title))
+		return cmp.Or(cmp.Compare(y.ResultOverdue, x.ResultOverdue), byTitle)
 	})
-	return sheet{name: p.Say("By month"), rows: slices.Insert(rows, 0, resultHeading(p, p.Say("Month")))}
+	return active
 }
 
-// writeOverdue lists the most urgent of the overdue cases with their holders and their largest shares, and counts the
-// rest.
-func (p *Printer) writeOverdue(city *report.City) {
-	if len(city.AnyOverdue) == 0 {
-		return
+// writeCityTable writes the total, and then the units of a single district, or else the districts.
+func (p *Printer) writeCityTable(city *report.City) {
+	heading := []string{
+		"", p.Say("Verdict"), p.Say("chart::Received"), p.Say("On time"), p.Say("First promise kept"),
+		p.Say("Overdue now"), p.Say("column::Passing the buck"),
 	}
-	// The list may have only the most urgent cases, so the total comes from the figures. But those may not include the
-	// latest entries yet, and can then be less than the length of the list.
-	total := max(city.Total().AnyOverdue, len(city.AnyOverdue))
-	p.Line("\n%s", p.Say("To follow up today: %s, the most urgent first:", p.Cases(total)))
+	sum := city.Total()
+	total := p.cityRow(p.Say("Total"), "", sum.Counts, sum.ResultOverdue)
 
 	var rows Table
-	for _, c := range firstN(city.AnyOverdue, maxOverdue) {
-		where := c.Holder.Label()
-		if len(city.Districts) > 1 { // units of different districts may have the same title
-			where += ", " + c.DistrictTitle
+	if len(city.Districts) == 1 {
+		heading = append(heading, p.Say("column::Excess"))
+		total = append(total, p.excessHours(city.InPeriod.ExcessSeconds))
+		rows = p.cityUnitRows(city)
+	} else {
+		for _, district := range activeDistricts(city) {
+			verdict := p.cityVerdict(city, district.District, district.Comparison.Verdict)
+			rows = append(rows, p.cityRow(district.Title, verdict, district.Counts, district.ResultOverdue))
 		}
-
-		standing := c.Standing(c.Calendar, city.Until)
-		rows.Row(
-			standing.Headline.In(p.Lang), standing.Due.In(p.Lang), c.Number, truncate(c.Title, 32),
-			where, p.largestShares(c.Shares),
-		)
 	}
-	p.Table("  ", len(rows[0]), rows...)
 
-	if more := total - len(rows); more > 0 {
+	p.Line("")
+	p.Table("  ", 2, append(Table{heading, total}, rows...)...)
+}
+
+// cityUnitRows returns the units of a single district, and whoever else holds its overdue cases or has delayed it.
+func (p *Printer) cityUnitRows(city *report.City) (rows Table) {
+	singledOut := slices.Concat(city.FollowUp, city.Praised)
+	for _, unit := range city.Units {
+		verdict := p.cityVerdict(city, unit.Unit, unit.Comparison.Verdict)
+		// Most units are alone in doing their steps, and would for ever have "too few" to be compared with.
+		standsOut := unit.Comparison.Verdict == report.Watch || slices.Contains(singledOut, unit.Unit)
+		if !standsOut {
+			verdict = ""
+		}
+		row := p.cityRow(unit.Label().In(p.Lang), verdict, unit.Counts, unit.ResultOverdue)
+		rows = append(rows, append(row, p.excessHours(unit.ExcessSeconds)))
+	}
+
+	addOther := func(title string, overdue int, excessSeconds int64) {
+		if overdue > 0 || excessSeconds > 0 {
+			rows.Row(title, "", "", "", "", FormatCount(overdue), "", p.excessHours(excessSeconds))
+		}
+	}
+	for _, body := range city.Bodies {
+		addOther(body.Title, body.ResultOverdue, body.ExcessSeconds+body.RequestSeconds)
+	}
+	for _, lost := range city.Lost {
+		if lost.Party.Unit == nil && lost.Party.Agency == nil {
+			addOther(lost.Party.Title, 0, lost.Seconds)
+		}
+	}
+	addOther(p.Say("Other waits"), city.OtherWaits.ResultOverdue, 0)
+	return rows
+}
+
+func (p *Printer) cityRow(title, verdict string, counts report.Counts, overdue int) []string {
+	return []string{
+		title, verdict, FormatCount(counts.Received), p.rateOf(counts.OnTime, counts.Due()),
+		p.rateOf(counts.PromiseKept, counts.Due()), FormatCount(overdue), FormatCount(counts.BuckPassing),
+	}
+}
+
+// rateOf formats a rate after the counts behind it.
+func (p *Printer) rateOf(part, whole int) string {
+	if whole == 0 {
+		return noFigure
+	}
+	return fmt.Sprintf("%d/%d %6s", part, whole, p.Percent(int64(part), int64(whole)))
+}
+
+// cityVerdict says whether to follow up or to praise a district or a unit, or else how its lateness compares.
+func (p *Printer) cityVerdict(city *report.City, id string, lateness report.Verdict) string {
+	switch {
+	case slices.Contains(city.FollowUp, id):
+		return p.Say("To follow up")
+	case slices.Contains(city.Praised, id):
+		return p.Say("Well done")
+	case lateness == report.Better: // praise was withheld, and this word would give it after all
+		lateness = report.AsExpected
+	}
+	return view.Capitalise(lateness.Title().In(p.Lang))
+}
+
+// writeOverdue lists the cases that have been overdue for longest, with their holders and their largest shares, and
+// counts the rest.
+func (p *Printer) writeOverdue(city *report.City) {
+	var rows Table
+	listed := 0
+	for _, c := range firstN(city.AnyOverdue, maxOverdue) {
+		if c.IsStepLate() { // these follow the overdue ones
+			break
+		}
+		listed++
+		rows.Row(c.Standing(c.Calendar, city.Until).Headline.In(p.Lang), c.Number+" · "+truncate(c.Title, 60))
+		if c.WaitsFor != nil && c.AtOffice() == nil { // the table counts it for no unit
+			rows.Row("", p.Say("Waiting for an applicant, a date or a request"))
+		} else {
+			rows.Row("", p.Say("Holds it now")+": "+c.Holder.Label())
+		}
+		if len(c.Shares) > 0 {
+			rows.Row("", p.largestShares(c.Shares))
+		}
+	}
+	if listed == 0 {
+		return
+	}
+
+	p.Line("\n%s:", p.Say("Longest overdue"))
+	p.Table("  ", len(rows[0]), rows...)
+	if more := city.Total().ResultOverdue - listed; more > 0 {
 		p.Line("%s", p.Say("  and %d more", more))
 	}
 }
 
-// largestShares says whose time most of a case's lateness was, or returns "" if it has no shares.
-func (p *Printer) largestShares(shares []view.Share) string {
-	if len(shares) == 0 {
-		return ""
+// writeCityWarnings counts the cases that are in a loop, and those that are late only in a step.
+func (p *Printer) writeCityWarnings(total report.DistrictCount) {
+	var warnings []string
+	if total.Circulating > 0 {
+		warnings = append(warnings, p.Say("%s {case is|cases are} in a loop.", FormatCount(total.Circulating)))
 	}
+	if total.StepLate > 0 {
+		warnings = append(warnings, p.Say("%s step late", FormatCount(total.StepLate))+".")
+	}
+	if len(warnings) > 0 {
+		p.Line("\n%s", strings.Join(warnings, " "))
+	}
+}
+
+// largestShares says whose time most of a case's lateness was.
+func (p *Printer) largestShares(shares []view.Share) string {
 	describe := func(share view.Share) string { return share.Party.Title + " " + share.PercentText() }
 	return p.Say("whose time: %s", joinMapped(firstN(shares, maxShares), ", ", describe))
 }

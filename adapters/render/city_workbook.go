@@ -15,8 +15,8 @@ import (
 )
 
 // Workbook writes an overview as an Excel file (.xlsx). Its sheets are the totals with their definitions, the workloads
-// of a single district or else the results and the comparison of the districts, the units, the bottlenecks, the time
-// lost, and the results by month. If the overview has rows, the totals are followed by the periodic report by field and
+// of a single district or else the table of districts, the bottlenecks, and the time lost.
+// If the overview has rows, the totals are followed by the periodic report by field and
 // procedure, and by a row for each case. If it has readings, the last sheet has those rates and indices. The first
 // sheet names any districts that could not be read. Workbook fails if writing fails, or if a sheet has more rows than
 // Excel allows.
@@ -29,9 +29,9 @@ func Workbook(out io.Writer, v report.City, lang i18n.Lang) error {
 	if len(v.Districts) == 1 {
 		sheets = append(sheets, p.workloadSheet(&v))
 	} else {
-		sheets = append(sheets, p.resultSheet(&v), p.comparisonSheet(&v))
+		sheets = append(sheets, p.districtSheet(&v))
 	}
-	sheets = append(sheets, p.unitSheet(&v), p.bottleneckSheet(&v), p.lostSheet(&v), p.trendSheet(&v))
+	sheets = append(sheets, p.bottleneckSheet(&v), p.lostSheet(&v))
 	if len(v.Readings) > 0 {
 		sheets = append(sheets, p.readingSheet(v.Readings))
 	}
@@ -58,18 +58,13 @@ func (p *Printer) readingSheet(readings []report.Reading) sheet {
 
 // totalSheet returns the first sheet: the totals, and notes on how they are counted.
 func (p *Printer) totalSheet(city *report.City) sheet {
-	scope := p.Say("%d {district|districts}", len(city.Districts))
-	if len(city.Districts) == 1 {
-		scope = city.Districts[0].Title
-	}
-
-	heading := resultHeading(p, scope+", "+city.Period.Title().In(p.Lang))
 	sum := city.Total()
 	totals := sheet{name: p.Say("Totals"), bold: map[int]bool{1: true}}
 	totals.rows = [][]any{
-		append(heading, p.Say("Overdue now"), p.Say("Step late")),
-		append(punctualityRow(sum.Punctuality, p.Say("Total")), sum.ResultOverdue, sum.StepLate),
+		p.countsHeading(p.cityScope(city) + ", " + city.Period.Title().In(p.Lang)),
+		countsRow(p.Say("Total"), &sum),
 		nil,
+		{p.Say("Step late"), sum.StepLate},
 		{p.Say("In a loop"), sum.Circulating},
 		{p.Say("As of ") + view.FormatTime(city.Until, city.Zone)},
 		nil,
@@ -99,7 +94,7 @@ var periodicColumns = []struct {
 	{i18n.T("in_period::Received"), func(r *report.CaseRow) bool { return r.IsNew }},
 	{i18n.T("Settled"), func(r *report.CaseRow) bool { return r.IsSettled }},
 	{i18n.T("On time"), func(r *report.CaseRow) bool { return r.IsSettled && !r.IsLate }},
-	{i18n.T("Late"), func(r *report.CaseRow) bool { return r.IsLate }},
+	{i18n.T("prescribed::Late"), func(r *report.CaseRow) bool { return r.IsLate }},
 	{i18n.T("Ended otherwise"), func(r *report.CaseRow) bool { return r.IsDropped }},
 	{i18n.T("Remaining"), func(r *report.CaseRow) bool { return r.IsRemaining }},
 	{i18n.T("Overdue now"), func(r *report.CaseRow) bool { return r.IsOverdue && !r.IsStepLate }},

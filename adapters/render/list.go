@@ -96,7 +96,7 @@ func (p *Printer) whyCell(c *view.ListedCase) string {
 		parts = append(parts, p.Say("a correction needs confirmation"))
 	}
 	if c.Asked && !slices.ContainsFunc(c.Prompts, func(x view.Prompt) bool { return x.Kind == casefile.Asked }) {
-		parts = append(parts, p.Say("a finding needs an answer"))
+		parts = append(parts, p.Say("a leader has returned the answer"))
 	}
 	for _, x := range c.Prompts {
 		parts = append(parts, x.Message)

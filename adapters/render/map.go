@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
@@ -173,7 +172,7 @@ func pathAnchor(letter string) string { return "path" + textIf(letter != "", "-"
 func (s *mapSubject) say(msg i18n.Msg, args ...any) string { return msg.In(s.Lang, args...) }
 
 func (s *mapSubject) duration(seconds int64) string {
-	return view.WorkingSpan(time.Duration(seconds)*time.Second, s.Figures.Workday).In(s.Lang)
+	return accountHours(seconds, s.Lang)
 }
 
 // roleOf returns who does a step: the role or the field that names another office, or else the step's owner.

@@ -190,9 +190,9 @@ func (l *pathLayout) allowanceLabel(card mapCard, room int) label {
 func (l *pathLayout) timesHeight(card mapCard, room int) int {
 	switch {
 	case card.hasBullet():
-		return bulletHeight + lineHeight
+		return bulletHeight + 2*lineHeight
 	case card.figures.Measured > 0:
-		return lineHeight
+		return 2 * lineHeight
 	}
 	return l.allowanceLabel(card, room).height()
 }
@@ -298,7 +298,9 @@ func (d *pathDrawing) drawTimes(card mapCard, room span, top int) {
 	}
 	median := emphasise("map::median %s", *card.figures.MedianSeconds)
 	p90 := emphasise("map::90%% within %s", *card.figures.P90Seconds)
-	d.printf(`<text class="m-note" x="%d" y="%d">%s · %s</text>`, room.start, top+baseline, median, p90)
+	for i, line := range []string{median, p90} {
+		d.printf(`<text class="m-note" x="%d" y="%d">%s</text>`, room.start, top+baseline+i*lineHeight, line)
+	}
 }
 
 // drawBullet draws the median and the 90th percentile of a step as bars. The allowance is always in the middle of the

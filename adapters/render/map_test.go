@@ -9,7 +9,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"pgregory.net/rapid"
 
@@ -51,7 +50,7 @@ func inventFigures(proc *view.Procedure, seed uint64) *report.ProcedureMap {
 	paths := procedure.NewPaths(proc.Machine, proc.Definition)
 	main := paths[0].Steps
 
-	figures := &report.ProcedureMap{Workday: 8 * time.Hour, Bottleneck: &main[len(main)/2].Name}
+	figures := &report.ProcedureMap{Bottleneck: &main[len(main)/2].Name}
 	figures.Moves = []report.MapMove{{To: main[0].Name, Count: 400}}
 	for _, step := range paths.Steps() {
 		row := report.MapStep{Step: step.Name, Here: []int{0, 1, 3, 7, 19, 120}[random.IntN(6)]}

@@ -136,7 +136,7 @@ func overviewHeading(city *report.City, lang i18n.Lang) []string {
 	p := NewPrinter(lang)
 	sum := city.Total()
 	counts := p.Say("%s overdue", p.Cases(sum.ResultOverdue)) +
-		textIf(sum.StepLate > 0, p.Say(", %d with a late step", sum.StepLate)) +
+		textIf(sum.StepLate > 0, p.Say(", %d step late", sum.StepLate)) +
 		textIf(len(city.DueToday) > 0, p.Say(", %d to finish today", len(city.DueToday))) +
 		textIf(len(city.DueNext) > 0, p.Say(", %d due %s", len(city.DueNext), city.NextWorkingDayName().In(lang)))
 	date := view.LongDate(city.Zone.DateOf(city.Until)).In(lang)

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"math"
 	"strings"
-	"time"
 
 	"github.com/motcua/motcua/engine/i18n"
 )
@@ -15,11 +14,6 @@ func FormatCount(n int) string {
 		return "·"
 	}
 	return fmt.Sprint(n)
-}
-
-// FormatHours formats a non-negative duration as hours and minutes, as in "7:05". It drops the seconds.
-func FormatHours(d time.Duration) string {
-	return fmt.Sprintf("%d:%02d", d/time.Hour, d%time.Hour/time.Minute)
 }
 
 // FormatPoints formats a non-negative number that is given in tenths. For example, 186 is "18.6" in
@@ -53,11 +47,10 @@ func (p *Printer) fractionalCount(n float64) string {
 	return p.decimal(n)
 }
 
-// excessHours formats seconds of excess for a table, as in "7:05". It rounds to the minute, as the page of a case
-// does. None is written as "·".
-func excessHours(seconds int64) string {
+// excessHours formats seconds of excess for a table. None is written as "·".
+func (p *Printer) excessHours(seconds int64) string {
 	if seconds == 0 {
 		return FormatCount(0)
 	}
-	return FormatHours((time.Duration(seconds) * time.Second).Round(time.Minute))
+	return accountHours(seconds, p.Lang)
 }

@@ -208,8 +208,8 @@ func (p *reportPrinter) accounts(district *report.DistrictReport) {
 	}}
 	addRow := func(a report.TimeAccount, mark string) {
 		part := p.Percent(int64(a.Worked), int64(a.Worked+a.Watched+a.Others))
-		rows.Row(a.CaseNumber, truncate(a.ProcedureTitle, 40), FormatHours(fromSeconds(a.Worked)),
-			FormatHours(fromSeconds(a.Watched)), FormatHours(fromSeconds(a.Others)), part, mark)
+		rows.Row(a.CaseNumber, truncate(a.ProcedureTitle, 40), p.hoursOrDash(&a.Worked),
+			p.hoursOrDash(&a.Watched), p.hoursOrDash(&a.Others), part, mark)
 	}
 
 	var sum report.TimeAccount
@@ -231,10 +231,10 @@ func (p *reportPrinter) accounts(district *report.DistrictReport) {
 }
 
 func (p *reportPrinter) units(d *report.DistrictReport) {
-	rows := Table{{"", p.Say("steps"), p.Say("over the limit"), p.Say("hours over")}}
+	rows := Table{{"", p.Say("steps"), p.Say("step late"), p.Say("excess")}}
 	for _, u := range d.Units {
 		if u.Steps != (report.Steps{}) {
-			rows.Row(u.Label().In(p.Lang), FormatCount(u.Count), p.fractionalCount(u.Over), excessHours(u.ExcessSeconds))
+			rows.Row(u.Label().In(p.Lang), FormatCount(u.Count), p.fractionalCount(u.Over), p.excessHours(u.ExcessSeconds))
 		}
 	}
 	if len(rows) > 1 {
@@ -252,9 +252,9 @@ func (p *reportPrinter) agencies(d *report.DistrictReport) {
 		return
 	}
 	p.heading("TIME SPENT WAITING FOR OUTSIDE BODIES")
-	rows := Table{{"", p.Say("asked"), p.Say("late"), p.Say("hours")}}
+	rows := Table{{"", p.Say("asked"), p.Say("late"), p.Say("waited")}}
 	for _, x := range d.Agencies {
-		rows.Row(truncate(x.Title, 40), FormatCount(x.Asked), FormatCount(x.Late), fmt.Sprint(int(x.Waited/3600)))
+		rows.Row(truncate(x.Title, 40), FormatCount(x.Asked), FormatCount(x.Late), p.hoursOrDash(&x.Waited))
 	}
 	p.Table("  ", 1, rows...)
 }
@@ -269,23 +269,6 @@ func (p *reportPrinter) items(d *report.DistrictReport) {
 	if len(rows) > 1 {
 		p.heading("DOCUMENTS REQUESTED THAT THE PROCEDURE DOES NOT LIST")
 		p.Table("  ", 1, rows...)
-	}
-}
-
-// caseHeads returns the column headings for flowCells.
-func (p *reportPrinter) caseHeads() []string {
-	return []string{
-		p.Say("carried over"), p.Say("in_period::new"),
-		p.Say("early"), p.Say("on time"), p.Say("late"),
-		p.Say("no limit"), p.Say("stopped"), p.Say("open"), p.Say("already::overdue"),
-	}
-}
-
-func flowCells(c report.CaseFlow) []string {
-	x := &c.Due
-	return []string{
-		FormatCount(c.Carried), FormatCount(c.New), FormatCount(x.Early), FormatCount(x.InTime), FormatCount(x.Late),
-		FormatCount(x.Unlimited), FormatCount(x.Stopped), FormatCount(x.Within), FormatCount(x.Overdue),
 	}
 }
 
@@ -305,9 +288,11 @@ func (p *reportPrinter) procedureRows(d *report.DistrictReport) (rows []report.P
 
 func (p *reportPrinter) cases(d *report.DistrictReport) {
 	p.heading("CASES (by current due date)")
-	rows := Table{append([]string{""}, p.caseHeads()...)}
+	rows := Table{{"", p.Say("in_period::new"), p.Say("on time"), p.Say("late"), p.Say("open")}}
 	for _, x := range p.procedureRows(d) {
-		rows.Row(append([]string{truncate(x.Title, 44)}, flowCells(x.Cases)...)...)
+		c := &x.Cases
+		rows.Row(truncate(x.Title, 44),
+			FormatCount(c.New), FormatCount(c.OnTime), FormatCount(c.Missed), FormatCount(c.Due.Open()))
 	}
 	p.Table("  ", 1, rows...)
 }
@@ -338,11 +323,10 @@ func (p *Printer) readingValue(v report.ReadingValue) string {
 	return p.decimal(*v.Value)
 }
 
-// selectReadings returns either the on-time rate or the other readings. It skips the reading "flow", which the table of
-// cases shows in full.
+// selectReadings returns either the on-time rate or the other readings.
 func selectReadings(d report.DistrictReport, rates bool) (some []report.Reading) {
 	for _, x := range d.Readings {
-		if x.Reading != "flow" && (x.Reading == "on-time") == rates {
+		if (x.Reading == "on-time") == rates {
 			some = append(some, x)
 		}
 	}

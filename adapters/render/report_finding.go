@@ -90,6 +90,6 @@ func (p *reportPrinter) indicator(found []report.CaseFinding, zone calendar.Zone
 func (p *reportPrinter) findingNotes(f *report.CaseFinding) string {
 	// In the other families, WorkingSeconds need not be a loss. By default it is the length of the finding's period.
 	measuresLoss := f.Family == finding.BuckPassing || f.Family == finding.Delay
-	lost := p.Say("lost ") + finding.FormatWorkingTime(fromSeconds(f.WorkingSeconds)).In(p.Lang)
+	lost := p.Say("lost ") + calendar.DurationText(fromSeconds(f.WorkingSeconds)).In(p.Lang)
 	return textIf(measuresLoss && f.WorkingSeconds > 0, "; "+lost)
 }

@@ -93,16 +93,3 @@ func TestAWorkLogExplainsTwoTotalsOfExcessThatDiffer(t *testing.T) {
 		t.Errorf("equal totals are explained:\n%s", text)
 	}
 }
-
-func TestTheTextAndTheWorkbookExpectTheSameWithoutAVerdict(t *testing.T) {
-	comparison := report.Comparison{Cases: 3, Expected: 1.5, Verdict: report.TooFew}
-	district := report.DistrictCount{Comparison: report.DistrictComparison{Comparison: comparison}}
-	city := &report.City{Districts: []report.DistrictCount{district}}
-
-	p := NewPrinter(i18n.EN)
-	p.writeDistrictComparisons(city)
-	const expectedColumn = 3
-	if cell := p.comparisonSheet(city).rows[1][expectedColumn]; cell != 1.5 || !strings.Contains(p.String(), " 1.5 ") {
-		t.Errorf("the workbook expects %v, and the text is:\n%s", cell, p.String())
-	}
-}

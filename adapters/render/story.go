@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"time"
 
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
@@ -101,13 +102,12 @@ func (s *Story) Facts(lang i18n.Lang) []StoryFact {
 	return []StoryFact{holder, due, lost}
 }
 
-// OverdueBy says how late an overdue case is, in the working hours of its picture and its account. Lists count a day
-// that has only begun as a whole one, which beside the picture would look like a mistake.
+// OverdueBy is the headline of an overdue case, where there is room to say that its hours are working time.
 func OverdueBy(c *view.CaseDetail) i18n.Text {
 	now := c.AsOf.At
 	if c.ResultDue != nil {
 		if late := c.Calendar.Between(*c.ResultDue, now); late >= time.Minute {
-			return i18n.T("Overdue by %s of working time", view.Hours(late))
+			return i18n.T("Overdue by %s of working time", calendar.DurationText(late))
 		}
 	}
 

@@ -1,6 +1,7 @@
 package render
 
 import (
+	"cmp"
 	"slices"
 	"sort"
 	"time"
@@ -58,7 +59,7 @@ func newTimeAxis(timeline *view.Timeline, cal *calendar.Calendar, room span) *ti
 	// The axis grows from end, one stretch at a time. If the case was due before its first segment, the axis starts at
 	// that date, so that the line of the missed date is in the picture.
 	end := timeline.Segments[0].From
-	axis := &timeAxis{cal: cal, day: view.WorkdayFrom(cal, cal.DateOf(end)), span: room}
+	axis := &timeAxis{cal: cal, day: workdayFrom(cal, cal.DateOf(end)), span: room}
 	if timeline.IsOverdue {
 		end = calendar.Sooner(end, timeline.Due)
 	}
@@ -245,4 +246,14 @@ func (a *timeAxis) isToScale(at time.Time) bool {
 
 func (a *timeAxis) tickAt(at time.Time, label i18n.Text) tick {
 	return tick{around(a.position(at), 0), []i18n.Text{label}}
+}
+
+// workdayFrom returns the length of a full working day in the fortnight that starts on a date.
+func workdayFrom(cal *calendar.Calendar, first calendar.Date) time.Duration {
+	const fortnight = 14 // longer than any holiday
+	var longest time.Duration
+	for d := first; d < first+fortnight; d++ {
+		longest = max(longest, cal.Between(cal.Midnight(d), cal.Midnight(d+1)))
+	}
+	return cmp.Or(longest, 8*time.Hour)
 }

@@ -43,7 +43,7 @@ func newNarrator(t *view.Timeline, cal *calendar.Calendar, l i18n.Lang) narrator
 func (n narrator) say(msg i18n.Msg, args ...any) string { return msg.In(n.lang, args...) }
 
 func (n narrator) duration(d time.Duration) string {
-	return view.Hours(d).In(n.lang)
+	return calendar.DurationText(d).In(n.lang)
 }
 
 func (n narrator) period(from, to time.Time) string {
@@ -85,7 +85,7 @@ func (n narrator) describeSegment(s view.TimelineSegment) string {
 	text += ": " + textIf(s.Title != "", s.Title+", ")
 	text += n.duration(n.cal.Between(s.From, s.To)) + ", " + n.period(s.From, s.To)
 	if !s.OverAt.IsZero() {
-		text += n.say("; over its time since %s", view.LongTime(n.cal, s.OverAt))
+		text += n.say("; step late since %s", view.LongTime(n.cal, s.OverAt))
 	}
 	return text
 }

@@ -235,9 +235,9 @@ func (d *drawing) labelBars() {
 		}
 		excess := span{b.overFrom, b.along.end}
 		if d.isUpright { // text runs across an upright bar, which is too narrow to hold it
-			d.labelBeside(b, excess, "t-late t-small", d.say("Over its time"))
+			d.labelBeside(b, excess, "t-late t-small", d.say("Step late"))
 		} else {
-			d.labelInside(b, excess, "t-on-excess", d.say("Held beyond the time allowed"), d.say("Over its time"))
+			d.labelInside(b, excess, "t-on-excess", d.say("Step late"))
 		}
 	}
 	for _, b := range d.bars {

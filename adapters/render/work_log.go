@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
@@ -58,7 +59,7 @@ func (p *Printer) writeWorkTotals(log *report.WorkLog) {
 	for _, work := range log.Items {
 		excess += fromSeconds(work.Excess)
 	}
-	ofSteps := view.Hours(excess).In(p.Lang)
+	ofSteps := calendar.DurationText(excess).In(p.Lang)
 	ofCases := p.stepTime(&log.ExcessSeconds)
 
 	p.Line("%s", p.Say("Without an excess of their own %d, with one %d, without a limit %d; excess in all: %s",
@@ -117,5 +118,5 @@ func (p *Printer) hoursOrDash(seconds *float64) string {
 	if seconds == nil || *seconds == 0 {
 		return "-"
 	}
-	return view.Hours(fromSeconds(*seconds)).In(p.Lang)
+	return calendar.DurationText(fromSeconds(*seconds)).In(p.Lang)
 }

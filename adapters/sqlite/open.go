@@ -190,6 +190,12 @@ func (s *Store) prepare(ctx context.Context, config Config, upToDate bool) (err 
 	s.readers.SetMaxOpenConns(readConns)
 	s.readers.SetMaxIdleConns(readConns) // the default of 2 would close the others, with their prepared statements
 
+	var applied int64
+	if err := s.get(ctx, &applied, sqlVersion); err != nil {
+		return err
+	}
+	s.lacksOutline = applied == 1
+
 	_, s.virtual, err = s.Clock(ctx)
 	if err != nil {
 		return err

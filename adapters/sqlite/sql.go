@@ -79,14 +79,15 @@ const (
 	sqlSetCursor = `update reader set position = ?3 where district_id = ?1 and reader = ?2 and position = ?4`
 
 	sqlSummarise = `insert into summary (district_id, case_id, seq, edition, again_at, procedure, state, outcome, unit, officer, month,
-			due_at, late_at, settled_at, late, found, opened_at, changed_at, asked, received_at, figures, counts_in, counted_at)
-		values (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12, ?13, ?14, ?15, ?16, ?17, ?18, ?19, ?20, ?21, ?22, ?23)
+			due_at, late_at, settled_at, late, found, opened_at, changed_at, asked, received_at, figures, counts_in, counted_at, outline)
+		values (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12, ?13, ?14, ?15, ?16, ?17, ?18, ?19, ?20, ?21, ?22, ?23, ?24)
 		on conflict (district_id, case_id) do update set seq = excluded.seq, edition = excluded.edition, again_at = excluded.again_at,
 			procedure = excluded.procedure, state = excluded.state, outcome = excluded.outcome,
 			unit = excluded.unit, officer = excluded.officer, month = excluded.month, due_at = excluded.due_at, late_at = excluded.late_at,
 			settled_at = excluded.settled_at, late = excluded.late, found = excluded.found,
 			opened_at = excluded.opened_at, changed_at = excluded.changed_at, asked = excluded.asked,
-			received_at = excluded.received_at, figures = excluded.figures, counts_in = excluded.counts_in, counted_at = excluded.counted_at
+			received_at = excluded.received_at, figures = excluded.figures, counts_in = excluded.counts_in, counted_at = excluded.counted_at,
+			outline = excluded.outline
 		where seq <= excluded.seq`
 	// Summaries of the cases that match search terms; sqlstore substitutes other orders for
 	// opened_at. The matching cases are collected first. Then only the index of the order is
@@ -101,7 +102,7 @@ const (
 			limit min(?4 << 9, 10000) + 1)
 		select s.case_id, s.seq, s.edition, s.again_at, s.procedure, s.state, s.outcome, s.unit, s.officer, s.month,
 			s.opened_at, s.changed_at, s.due_at, s.late_at, s.settled_at, s.late, s.found, s.asked,
-			s.received_at, s.figures, s.counts_in, s.counted_at
+			s.received_at, s.figures, s.counts_in, s.counted_at, s.outline
 		from summary o cross join summary s using (district_id, case_id) where o.district_id = ?1 and (o.opened_at, o.case_id) > (?2, ?3)
 		and (o.case_id in (select case_id from numbers indexed by numbers_end
 				where district_id = ?1 and number = ?24 and substr(series, length(series) - length(?25) + 1) = ?25)

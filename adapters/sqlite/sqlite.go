@@ -53,7 +53,8 @@ type Store struct {
 	wall    func() time.Time
 	place   place // unset in a reader and in a view
 
-	migrations sqlstore.Migrations // the schema that this program creates
+	migrations   sqlstore.Migrations // the schema that this program creates
+	lacksOutline bool                // the file is of 0.4.0, and is read without being migrated
 
 	isSuspect atomic.Bool // a statement has met damage since the file was last checked
 
@@ -240,6 +241,9 @@ var fromPostgres = strings.NewReplacer(
 	"$", "?",
 )
 
+// withoutOutline rewrites a query for a file of 0.4.0, whose summaries lack that column.
+var withoutOutline = strings.NewReplacer(", outline", ", '' as outline", ", s.outline", ", '' as outline")
+
 // statement returns a prepared statement, preparing it on first use.
 func (s *Store) statement(ctx context.Context, on sqlx.PreparerContext, statement string) (*sqlx.Stmt, error) {
 	s.mu.Lock()
@@ -253,6 +257,9 @@ func (s *Store) statement(ctx context.Context, on sqlx.PreparerContext, statemen
 		return stmt, nil
 	}
 
+	if s.lacksOutline {
+		statement = withoutOutline.Replace(statement)
+	}
 	stmt, err := sqlx.PreparexContext(ctx, on, fromPostgres.Replace(statement))
 	if err != nil {
 		return nil, err

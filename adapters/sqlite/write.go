@@ -352,7 +352,7 @@ func (t *tx) putSummaries(districtID int64, rows []store.Summary) error {
 			row.Procedure, row.State, row.Outcome, row.Unit, row.Officer, row.Month,
 			sqlstore.OrNever(row.Due).UnixMicro(), micros(row.Late), micros(row.Settled), row.SettledLate, row.Found,
 			row.Opened.UnixMicro(), row.Changed.UnixMicro(), row.AwaitsAnswerFrom,
-			row.Received.UnixMicro(), string(row.Figures), row.CountsIn, micros(row.CountedAt))
+			row.Received.UnixMicro(), string(row.Figures), row.CountsIn, micros(row.CountedAt), row.Outline)
 		if err != nil {
 			return err
 		}

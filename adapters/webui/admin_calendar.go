@@ -68,7 +68,9 @@ func (c *change) openingHours() []view.Choice {
 }
 
 // isClosablePeriod reports whether a form accepts two dates as the first and the last day of a closure.
-func isClosablePeriod(from, to calendar.Date) bool { return from <= to && to-from < admin.MaxClosedDays }
+func isClosablePeriod(from, to calendar.Date) bool {
+	return from <= to && to-from < admin.MaxClosedDays
+}
 
 func hasClosureOn(closures []calendar.Closure, day calendar.Date) bool {
 	return slices.ContainsFunc(closures, func(x calendar.Closure) bool { return x.Date == day })

@@ -176,7 +176,7 @@ func TestAClosureShowsWhichCasesStopBeingLate(t *testing.T) {
 	act.check(act.Advance(t.Context(), monday.AddDate(0, 0, 3))) // the step was due on Wednesday
 	act.move(number, "binh", "withdraw")
 	storm := url.Values{"date": {"2026-11-17"}, "reason": {"Bão"}}
-	act.change("/admin/closure", storm, "Hồ sơ sẽ không còn bị tính quá hạn", number, "19/11/2026")
+	act.change("/admin/closure", storm, "Hồ sơ sẽ không còn bị tính trễ hạn", number, "19/11/2026")
 }
 
 func TestANewcomerGetsNoIDOfALeaver(t *testing.T) {

@@ -38,10 +38,11 @@ type casePage struct {
 	Reviews          []reviewNote
 	Question         *promptNote // what a leader has asked the user to explain
 
-	Picture  *picture
-	Account  *accountTable
-	Findings []findingLine
-	Prompts  []promptNote
+	Picture      *picture
+	FoldsPicture bool
+	Account      *accountTable
+	Findings     []findingLine
+	Prompts      []promptNote
 	// EarlierVisits says why little time is left for the step, or is "".
 	EarlierVisits string
 	Promise       *view.FirstPromise
@@ -134,6 +135,7 @@ func (req *request) renderCase(status int, c *view.CaseDetail, notice *banner, o
 	page.layout = req.newLayout(page.Name+" "+page.Number, "")
 	page.Notice = notice
 	page.Picture = req.newPicture(c)
+	page.FoldsPicture = page.Picture != nil && !isLateOrPassedRound(c)
 
 	// The order matters: addSupervision and addMoves make a button the primary one only if nothing that was added
 	// before it asks for a decision.
@@ -314,6 +316,7 @@ func (req *request) addMoves(page *casePage, detail *view.CaseDetail) {
 			// The optional inputs let the button send the move at once. That would skip the confirmation of a move that
 			// ends the case without a result, and compete with the decision if there is one.
 			if button.Primary && !endsCase {
+				button.TakesFee = takesFee(&detail.Ending, option)
 				page.Extras = req.extrasOf(&button, option)
 			}
 		case option.Event == engine.TakeBack: // whoever has just made a mistake should not have to look for the undo

@@ -119,5 +119,5 @@ func (req *request) spanLines(step *view.AccountRow, zone calendar.Zone) (lines 
 }
 
 func (req *request) hours(seconds int64) string {
-	return view.Hours(time.Duration(seconds) * time.Second).In(req.lang)
+	return calendar.DurationText(time.Duration(seconds) * time.Second).In(req.lang)
 }

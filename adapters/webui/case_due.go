@@ -102,7 +102,8 @@ func (req *request) describeTimeLeft(c *view.CaseDetail, limit *view.CaseDue) (t
 	if limit.Due != nil && limit.Running && c.Outcome == nil {
 		text = view.TimeLeft(c.Calendar, *limit.Due, now).In(req.lang)
 	}
-	if text == "" || !limit.Overdue {
+	isWait := isOfStep && c.WaitsFor != nil // nobody is late when a wait runs out
+	if text == "" || !limit.Overdue || isWait {
 		return text, ""
 	}
 

@@ -98,6 +98,9 @@ func (req *request) dutyFact(detail *view.CaseDetail) caseFact {
 	date := view.LongDue(detail.Calendar, due, now)
 	if !due.Before(now) {
 		fact.Note = req.say("This step: %s, until %s", view.TimeLeft(detail.Calendar, due, now), date)
+		if detail.WaitsFor != nil { // a wait may last months, and is nobody's working time
+			fact.Note = req.say("Waiting until %s", date)
+		}
 		return fact
 	}
 

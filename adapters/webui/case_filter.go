@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
@@ -130,7 +131,7 @@ func (b *filterBuilder) readTitles() {
 	b.procedureTitle = published.Title.In(b.lang)
 }
 
-// menus returns the menus that filter the list by procedure, step, unit and officer.
+// menus returns the menus that filter the list by ward, procedure, step, unit and officer.
 func (b *filterBuilder) menus() []filterMenu {
 	var procedures, units, officers []view.Choice
 	for _, adopted := range b.district.Procedures {
@@ -148,12 +149,31 @@ func (b *filterBuilder) menus() []filterMenu {
 	if b.list.Procedure == "" { // each procedure has its own steps
 		anyStep = b.say("Choose a procedure first")
 	}
-	return []filterMenu{
+	menus := []filterMenu{
 		b.menu("procedure", b.say("Procedure"), b.say("All procedures"), sortedChoices(procedures)),
 		b.menu("state", b.say("Step"), anyStep, b.steps),
 		b.menu("unit", b.say("Unit that holds it"), b.say("All units"), sortedChoices(units)),
 		b.menu("officer", b.say("Officer who holds it"), b.say("All officers"), officers),
 	}
+	if wards := b.wards(); len(wards) > 1 {
+		menus = slices.Insert(menus, 0, b.menu("district", b.say("District"), view.Capitalise(b.say("all wards")), wards))
+	}
+	return menus
+}
+
+// wards returns the districts in the care of a user of a province's offices, which run no procedures.
+func (b *filterBuilder) wards() (wards []view.Choice) {
+	if len(b.home.Procedures) > 0 {
+		return nil
+	}
+
+	all, _ := b.client.Within("").Districts(b.ctx()) // the list is of use without the menu
+	for _, district := range all.Districts {
+		if len(district.Procedures) > 0 {
+			wards = append(wards, view.Choice{Value: district.District, Title: district.Title})
+		}
+	}
+	return sortedChoices(wards)
 }
 
 // menu returns the menu of a parameter. A value that is not among the options, such as a former officer, is added to
@@ -238,8 +258,10 @@ func (b *filterBuilder) titleOf(name, value string) string {
 		title = b.district.Title
 	case "procedure":
 		title = b.procedureTitle
-	case "procedures":
-		title = shortTitle(b.district.Runs(value).Title)
+	case "promise":
+		if value == string(casefile.PromiseKept) {
+			title = b.say("promise::kept")
+		}
 	case "family":
 		if family := finding.Family(value); slices.Contains(finding.Families(), family) {
 			title = family.Title().In(b.lang)

@@ -70,6 +70,10 @@ func (req *request) newFindingLine(detail *view.CaseDetail, found []view.Finding
 			line.AskedAt = req.formatMoment(detail, prompt.Seq)
 		}
 	}
+	isAnyQuestioned := slices.ContainsFunc(respondents, func(id string) bool { return wasQuestioned(detail, id) })
+	if slices.Contains(respondents, req.user.Officer) && !isAnyQuestioned {
+		line.AwaitedFrom = "" // their own name there would read as a demand
+	}
 
 	for i := range found {
 		f := &found[i]
@@ -106,8 +110,8 @@ func (req *request) citedRows(c *view.CaseDetail, f *view.Finding) (rows []journ
 	return rows
 }
 
-// findingStep returns what the user can do about the findings of one family, or nil: send the missing apology, answer,
-// or ask a respondent who has not been asked yet.
+// findingStep returns what the user can do about the findings of one family, or nil: send the missing apology, answer
+// once a leader has asked, or ask a respondent who has not been asked yet.
 func (req *request) findingStep(detail *view.CaseDetail, found []view.Finding, respondents []string) *moveButton {
 	lacksApology := slices.ContainsFunc(found, func(f view.Finding) bool { return f.Indicator == "missing-apology" })
 	apology := slices.IndexFunc(detail.Next, func(o view.Option) bool { return o.IsApology && o.Possible })
@@ -119,7 +123,7 @@ func (req *request) findingStep(detail *view.CaseDetail, found []view.Finding, r
 	answer := deref(findOption(detail.Next, engine.AnswerFinding))
 	// A substitute answers for the absent officer, so it is that officer who must be among the respondents.
 	answersAs := cmp.Or(deref(answer.For), req.user.Officer)
-	if answer.Possible && slices.Contains(respondents, answersAs) {
+	if answer.Possible && slices.Contains(respondents, answersAs) && wasQuestioned(detail, answersAs) {
 		if isPossible(detail.Next, engine.Explain) { // a leader's question comes first, and has a form of its own
 			return nil
 		}
@@ -141,4 +145,14 @@ func (req *request) findingStep(detail *view.CaseDetail, found []view.Finding, r
 		}
 	}
 	return nil
+}
+
+// wasQuestioned reports whether a leader has ever asked an officer to explain a case, or returned their answer.
+func wasQuestioned(c *view.CaseDetail, officer string) bool {
+	return slices.ContainsFunc(c.Journal, func(e view.Entry) bool {
+		if e.Review != nil && !e.Review.Accepted {
+			return cmp.Or(e.For, e.Actor) == officer
+		}
+		return e.Kind == casefile.Asked && e.Officer == officer
+	})
 }

@@ -39,18 +39,18 @@ func TestLeaderAsksAndAccepts(t *testing.T) {
 	p.expect(p.get("chi", address+"?journal"), http.StatusOK, "<h2>Đã đôn đốc</h2>", "<q>Trình trong hôm nay</q> <small>09:00 16/11, Lê Thị Bình: giải trình")
 }
 
-// A late case asks its holder for an answer, but its button is the work. Once it has gone to a
-// colleague, only the answer is left.
+// A late case unfolds its picture, but asks its holder for no answer, even once it has gone to a colleague.
 func TestLeaderReassignsALateCase(t *testing.T) {
 	p := newFixture(t)
 	number := p.fileCase("Trần Thị Nở")
 	p.move(number, "binh", "claim")
+	const folded, explain, link = `<details class="course">`, `>Giải trình</a>`, `href="/reassign?from=binh"`
+	p.expect(p.get("binh", "/cases/"+number), http.StatusOK, folded)
 	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 8))) // idle for more than five working days
-	const explain, link = `#findings">Giải trình</a>`, `href="/reassign?from=binh"`
-	desk := p.get("binh", "/")
-	if p.expect(desk, http.StatusOK, "Có dấu hiệu cần giải trình"); strings.Contains(desk.text, explain) {
-		t.Error("the button is not the work")
-	}
+	p.expectNone(p.get("binh", "/"), explain, "cần giải trình")
+	late := p.get("binh", "/cases/"+number)
+	p.expect(late, http.StatusOK, `class="picture"`, `id="findings"`)
+	p.expectNone(late, folded, explain, "Chưa có giải trình")
 	if strings.Contains(p.get("binh", "/cases?officer=binh").text+p.get("chi", "/cases?officer=binh").text, link) {
 		t.Error("somebody who does not lead Binh is offered the reassignment")
 	}
@@ -66,7 +66,7 @@ func TestLeaderReassignsALateCase(t *testing.T) {
 	p.expect(p.get("an", address), http.StatusOK, "Sẽ giao 1 hồ sơ của Lê Thị Bình cho Nguyễn Văn An.", "Trần Thị Nở", `action="`+address+`"`)
 	p.expect(p.post("an", address, nil), http.StatusOK, "Đã giao 1 hồ sơ")
 	p.expect(p.post("an", address, nil), http.StatusOK, "không giữ hồ sơ nào")
-	p.expect(p.get("binh", "/"), http.StatusOK, explain)
+	p.expectNone(p.get("binh", "/"), explain, number)
 }
 
 // An officer whom both a leader and a finding ask has one form, and types the explanation once.
@@ -123,6 +123,8 @@ func TestTheDeskOfAHeadLinksToUnansweredFindings(t *testing.T) {
 		p.press("chi", p.get("chi", "/cases/"+loop+"?do=send_back"), loop, "send_back", url.Values{"value.reason": {"Không thuộc thẩm quyền"}})
 	}
 	const address = "/cases?follow_up=true"
+	p.expect(p.get("chi", "/"), http.StatusOK, address+`">2 hồ sơ`)
+	p.check(p.RunOnce(t.Context())) // the summaries must give the same count
 	p.expect(p.get("chi", "/"), http.StatusOK, address+`">2 hồ sơ`)
 	if strings.Contains(p.get("an", "/").text+p.get("binh", "/").text, address) {
 		t.Error("a party to the findings has the link")

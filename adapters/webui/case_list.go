@@ -229,15 +229,14 @@ func (req *request) newCaseListPage(list *caseQuery, found *view.Cases) listPage
 	return page
 }
 
-// describeExcess gives the excess for which a case is listed, in working days like the reports, or "" if it has none.
+// describeExcess gives the excess for which a case is listed, or "" if it has none.
 // It says whose the excess is, because the row also names the present holder, who may have had no part in it.
 func (req *request) describeExcess(listed *view.ListedCase, chargedTitle string) string {
 	if listed.ExcessSeconds == 0 {
 		return ""
 	}
 
-	workday := view.WorkdayFrom(listed.Calendar, listed.Calendar.DateOf(req.now))
-	excess := req.workingSpan(listed.ExcessSeconds, workday)
+	excess := req.hours(listed.ExcessSeconds)
 	if chargedTitle == "" {
 		return req.say("%s of excess in working time, not necessarily the present holder’s", excess)
 	}

@@ -53,8 +53,8 @@ func TestTheParametersOfTheListAreItsFilters(t *testing.T) {
 		"circulating":                      {nam},
 		"missed_in=2026-W48":               {tam, no},
 		"missed_in=2026-W47":               nil,
-		"settled=2026-W47..2026-W48":       {tam, tam},
-		"settled=2026-W48&late":            {tam},
+		"on_time_in=2026-W47..2026-W48":    {tam},
+		"on_time_in=2026-12&promise=kept":  {tam, tam},
 		"excess_in=2026-W48&charged=chi":   {tam, no},
 		"opened_from=2026-12-01&pending":   {nam},
 		"pending&at=2026-11-17":            {tam, no},
@@ -71,27 +71,26 @@ func TestAListWithABadParameterMarksIt(t *testing.T) {
 	p, _ := newBusyWard(t)
 	label := func(text string) string { return `<li class="bad">\s*` + text }
 	for query, mark := range map[string]string{
-		"colour=red":                       label("colour"),
-		"pending=perhaps":                  `name="pending" value="true" aria-invalid`,
-		"open&ended":                       `name="ended" value="true" checked aria-invalid`,
-		"procedure=none":                   `name="procedure" aria-invalid`,
-		"procedure=permit&state=none":      `name="state" aria-invalid`,
-		"unit=mot-cua&unit=lanh-dao":       `name="unit" aria-invalid`,
-		"pending&officer=nobody":           `name="officer" aria-invalid`,
-		"missed_in=2025-W53&settled=2026":  label("Trễ hạn trong 2025-W53"),
-		"settled=2026-W50..2026-W49":       label(".*2026-W50..2026-W49"),
-		"moved_to=sign":                    label(".*sign"),
-		"found_in=2026&family=none":        label(".*none"),
-		"procedures=permit,none":           label(".*none"),
-		"late":                             label("Xong quá hạn"),
-		"excess_in=2026&charged=nobody":    label(".*nobody"),
-		"due_from=2026-11-01&due_to=never": label(".*never"),
-		"at=never":                         label(".*never"),
-		"order=size":                       label(".*size"),
-		"limit=-1":                         label("-1"),
-		"after=start":                      label("after"),
-		"q=tam&mine":                       label("Việc của tôi"),
-		"unit=%zz":                         "notice fault",
+		"colour=red":                         label("colour"),
+		"pending=perhaps":                    `name="pending" value="true" aria-invalid`,
+		"open&ended":                         `name="ended" value="true" checked aria-invalid`,
+		"procedure=none":                     `name="procedure" aria-invalid`,
+		"procedure=permit&state=none":        `name="state" aria-invalid`,
+		"unit=mot-cua&unit=lanh-dao":         `name="unit" aria-invalid`,
+		"pending&officer=nobody":             `name="officer" aria-invalid`,
+		"missed_in=2025-W53&on_time_in=2026": label("Trễ hạn trong 2025-W53"),
+		"on_time_in=2026-W50..2026-W49":      label(".*2026-W50..2026-W49"),
+		"moved_to=sign":                      label(".*sign"),
+		"found_in=2026&family=none":          label(".*none"),
+		"promise=none":                       label(".*none"),
+		"excess_in=2026&charged=nobody":      label(".*nobody"),
+		"due_from=2026-11-01&due_to=never":   label(".*never"),
+		"at=never":                           label(".*never"),
+		"order=size":                         label(".*size"),
+		"limit=-1":                           label("-1"),
+		"after=start":                        label("after"),
+		"q=tam&mine":                         label("Việc của tôi"),
+		"unit=%zz":                           "notice fault",
 	} {
 		page := p.get("an", "/cases?"+query)
 		body := page.Body.String()
@@ -122,10 +121,10 @@ func TestAListSaysWhatItLists(t *testing.T) {
 
 	// Tám's case has its result, and Nở's is still overdue.
 	page := p.get("chi", "/cases?missed_in=2026-W48")
-	if got := strings.Count(page.text, "Trễ hạn trả ngày 23/11/2026"); got != 2 {
+	if got := strings.Count(page.text, "Trễ hạn: hạn trả là 23/11/2026"); got != 2 {
 		t.Errorf("%d rows give the missed due date in:\n%s", got, page.text)
 	}
-	if got := strings.Count(page.text, "Thời gian trễ thuộc về: "); got != 2 {
+	if got := strings.Count(page.text, "Thời gian trễ hạn thuộc về: "); got != 2 {
 		t.Errorf("%d rows say whose time it was in:\n%s", got, page.text)
 	}
 
@@ -139,8 +138,8 @@ func TestAListSaysWhatItLists(t *testing.T) {
 
 func TestALabelRemovesItsFilterAndAHeadingSorts(t *testing.T) {
 	p, _ := newBusyWard(t)
-	const address = "/cases?settled=2026-11&late&unit=mot-cua&limit=5"
-	p.expect(p.get("an", address), http.StatusOK, `name="settled" value="2026-11"`, `value="mot-cua" selected`)
+	const address = "/cases?on_time_in=2026-11&charged=mot-cua&unit=mot-cua&limit=5"
+	p.expect(p.get("an", address), http.StatusOK, `name="on_time_in" value="2026-11"`, `value="mot-cua" selected`)
 	if got := p.linkTo("an", address, "tháng 11/2026"); got != "/cases?limit=5&unit=mot-cua" {
 		t.Errorf("without its period, the list is %s", got)
 	}
@@ -168,9 +167,9 @@ func TestALabelKeepsTheFiltersThatNarrowAnotherPeriodToo(t *testing.T) {
 
 func TestAListOfSeveralPagesIsCountedUnlessItHasTheWholeHistory(t *testing.T) {
 	p, _ := newBusyWard(t)
-	const results = "/cases?settled=2026&limit=3"
-	p.expect(p.get("an", results), http.StatusOK, "<b>4 hồ sơ</b>")
-	p.expect(p.get("an", p.linkTo("an", results, `rel="next"`)), http.StatusOK, "<b>4 hồ sơ</b>")
+	const results = "/cases?on_time_in=2026&limit=2"
+	p.expect(p.get("an", results), http.StatusOK, "<b>3 hồ sơ</b>")
+	p.expect(p.get("an", p.linkTo("an", results, `rel="next"`)), http.StatusOK, "<b>3 hồ sơ</b>")
 	p.expect(p.get("an", "/cases?limit=3"), http.StatusOK, "<b>Hơn 3 hồ sơ</b>")
 
 	// A work list has only open cases.
@@ -200,4 +199,11 @@ func TestTheListInABrowser(t *testing.T) {
 	b.Click("Pending")
 	b.Submit("Filter")
 	b.Expect("2 cases")
+}
+
+func TestProvinceFiltersAListByWard(t *testing.T) {
+	act := newProvince(t, 2)
+	const overdue = "/cases?result_overdue=true"
+	act.expect(act.get(jurist, overdue), http.StatusOK, `<select name="district"`, `<option value="xa-2">`)
+	act.expect(act.get(jurist, overdue+"&district=xa-2"), http.StatusOK, `<option value="xa-2" selected>`)
 }

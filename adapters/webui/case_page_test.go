@@ -45,11 +45,15 @@ func TestAFindingOffersEachReaderTheNextStep(t *testing.T) {
 	const ask = "?do=" + engine.AskExplanation + "&officer=binh"
 
 	lines := p.get("binh", address).section("findings")
-	p.expect(lines, http.StatusOK, "Chờ giải trình của Lê Thị Bình", "?do="+engine.AnswerFinding, `?do=sorry#do">Lập phiếu xin lỗi`)
+	p.expect(lines, http.StatusOK, `?do=sorry#do">Lập phiếu xin lỗi`)
+	p.expectNone(lines, "giải trình", "?do="+engine.AnswerFinding) // no leader has asked yet
+
+	lines = p.get("chi", address).section("findings")
+	p.expect(lines, http.StatusOK, "Chưa có giải trình của Lê Thị Bình")
 	if n := strings.Count(lines.text, `class="tag warning"`); n != 2 {
 		t.Errorf("a delay and a missing apology take %d lines", n)
 	}
-	p.expectNone(p.get("chi", address).section("findings"), "?do=")
+	p.expectNone(lines, "?do=")
 	p.expect(p.get("an", address).section("findings"), http.StatusOK, ask)
 
 	form := p.get("an", address+ask)
@@ -57,6 +61,7 @@ func TestAFindingOffersEachReaderTheNextStep(t *testing.T) {
 	lines = p.press("an", form, number, engine.AskExplanation, url.Values{"value.reason": {"Vì sao?"}}).section("findings")
 	p.expect(lines, http.StatusOK, "Đã yêu cầu giải trình lúc 09:00 02/12.")
 	p.expectNone(lines, ask)
+	p.expect(p.get("binh", address), http.StatusOK, `id="question"`, "Chưa có giải trình của Lê Thị Bình")
 }
 
 func TestAMistypedApologyIsCorrectedAndPrintedAgain(t *testing.T) {
@@ -118,7 +123,7 @@ func TestTheFindingsOfAFamilyShareOneLine(t *testing.T) {
 	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 14)))
 	p.move(number, "an", "submit")
 	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 28)))
-	lines := p.get("an", "/cases/"+number).section("findings")
+	lines := p.get("binh", "/cases/"+number).section("findings") // neither finding names her
 	p.expect(lines, http.StatusOK, "Căn cứ và 1 dấu hiệu khác", "Một cửa (người đứng đầu: Nguyễn Văn An); Phạm Chi (Lãnh đạo)")
 	if n := strings.Count(lines.text, `class="tag`); n != 1 {
 		t.Errorf("two delays take %d lines", n)

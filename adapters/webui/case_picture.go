@@ -2,8 +2,10 @@ package webui
 
 import (
 	"html/template"
+	"slices"
 
 	"github.com/motcua/motcua/adapters/render"
+	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -35,4 +37,11 @@ func (req *request) drawPicture(c *view.CaseDetail, entryURL string) *picture {
 		Wide:    template.HTML(render.Timeline(&timeline, c.Calendar, render.WideTimeline, req.lang)),
 		Narrow:  template.HTML(render.Timeline(&timeline, c.Calendar, render.PhoneTimeline, req.lang)),
 	}
+}
+
+// isLateOrPassedRound reports whether the picture of a case is worth the room that it takes from the work.
+func isLateOrPassedRound(c *view.CaseDetail) bool {
+	isLate := c.AnyOverdue || c.Timeline.IsOverdue || len(deref(c.Account).Shares) > 0
+	isPassing := func(f view.Finding) bool { return f.Family == finding.BuckPassing }
+	return isLate || len(c.Timeline.Loops) > 0 || slices.ContainsFunc(c.Findings, isPassing)
 }

@@ -54,10 +54,10 @@ func (q *caseQuery) params() []listParam {
 		{name: "state", text: &q.State, label: "Step: %s"},
 		{name: "unit", text: &q.Unit, label: "Unit: %s"},
 		{name: "officer", text: &q.Officer, label: "Officer: %s"},
-		{name: "procedures", names: &q.Report.Procedures, label: "Procedures: %s"},
 		{name: "states", names: &q.Report.States, label: "Steps: %s"},
 		{name: "unassigned", flag: &q.Report.Unassigned, label: "Without an officer"},
 		{name: "outcome", text: &q.Outcome, label: "Outcome: %s"},
+		{name: "promise", text: (*string)(&q.Report.Promise), label: "First promise: %s"},
 		{name: "waits_for", text: (*string)(&q.Report.WaitsFor), label: "Waits for: %s"},
 		{name: "other_waits", flag: &q.Report.OtherWaits, label: "Waiting for an applicant, a date or a request"},
 		{name: "agency", text: &q.Report.Agency, label: "Another office: %s"},
@@ -66,7 +66,6 @@ func (q *caseQuery) params() []listParam {
 
 		{name: "pending", flag: &q.Report.Pending, label: "filter::Pending"},
 		{name: "result_overdue", flag: &q.ResultOverdue, label: "filter::Overdue"},
-		{name: "with_result", flag: &q.Report.WithResult, label: "Open, with a result"},
 		{name: "step_late", flag: &q.Report.StepLate, label: "filter::Step late"},
 		{name: "overdue", flag: &q.AnyOverdue, label: "Overdue or step late"},
 		{name: "suspended", flag: &q.Suspended, label: "filter::Suspended"},
@@ -80,7 +79,7 @@ func (q *caseQuery) params() []listParam {
 
 // periodNames are the names of the parameters whose value is a period.
 var periodNames = []string{
-	"received_in", "pending_after", "missed_in", "settled", "excess_in", "compared_in", "worked_in", "measured_in",
+	"received_in", "pending_after", "missed_in", "on_time_in", "passed_in", "excess_in", "worked_in", "measured_in",
 	"found_in",
 }
 
@@ -93,19 +92,20 @@ func (q *caseQuery) periodParams() []listParam {
 			name: "was_overdue", flag: &q.Report.WasOverdue, label: "Overdue at that time",
 			narrows: []string{"pending_after"},
 		},
-		{name: "missed_in", text: (*string)(&q.Report.MissedIn), label: "Missed the due date in %s"},
-		{name: "settled", text: (*string)(&q.Report.Settled), label: "Settled in %s"},
-		{name: "on_time", flag: &q.Report.OnTime, label: "Settled on time", narrows: []string{"settled"}},
-		{name: "late", flag: &q.Report.Late, label: "Settled late", narrows: []string{"settled"}},
+		{name: "missed_in", text: (*string)(&q.Report.MissedIn), label: "Became late in %s"},
+		{name: "on_time_in", text: (*string)(&q.Report.OnTimeIn), label: "On time in %s"},
+		{name: "passed_in", text: (*string)(&q.Report.PassedIn), label: "Received in %s, and passed round"},
 
 		{name: "excess_in", text: (*string)(&q.Report.ExcessIn), label: "Took longer than allowed in %s"},
-		{name: "charged", text: &q.Report.Charged, label: "Whose time: %s", narrows: []string{"excess_in"}},
-		{name: "compared_in", text: (*string)(&q.Report.ComparedIn), label: "Counted for %s"},
+		{
+			name: "charged", text: &q.Report.Charged, label: "Counted for: %s",
+			narrows: []string{"excess_in", "received_in", "on_time_in", "missed_in", "passed_in"},
+		},
 		{name: "worked_in", text: (*string)(&q.Report.WorkedIn), label: "Worked on in %s"},
 		{name: "worker", text: &q.Report.Worker, label: "Worked on by %s", narrows: []string{"worked_in"}},
 		{
 			name: "step", text: &q.Report.Step, label: "In the step: %s",
-			narrows: []string{"excess_in", "compared_in", "worked_in"},
+			narrows: []string{"excess_in", "worked_in"},
 		},
 
 		{name: "measured_in", text: (*string)(&q.Report.MeasuredIn), label: "On the process map of %s"},
@@ -206,7 +206,7 @@ func parseCaseQuery(values url.Values) (q caseQuery, badName string, err error) 
 func (q *caseQuery) selectsOpenCases() bool {
 	isLate := q.AnyOverdue || q.ResultOverdue || q.Report.StepLate
 	needsHead := q.Report.Circulating || q.Report.FollowUp
-	isUnfinished := q.Open || q.Report.Pending || q.Report.WithResult || q.Suspended
+	isUnfinished := q.Open || q.Report.Pending || q.Suspended
 	return isUnfinished || q.isMine || isLate || needsHead
 }
 

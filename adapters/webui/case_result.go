@@ -86,3 +86,31 @@ func quoteReason(e *view.Entry) string {
 	}
 	return e.By + ": " + view.Uncapitalise(shortTitle(e.Brief.Action)) + ". “" + e.ReasonText + "”"
 }
+
+// describeHandOver says in a row how the decision is to reach the applicant, and what it costs.
+func (req *request) describeHandOver(row *caseRow, ending *view.Ending) {
+	switch {
+	case ending.ResultBy == "": // the user may not read it
+	case ending.IsOnline && req.IsInternal: // the applicant can get it only through a portal that calls the API
+		row.Delivery = req.say("The result is online, but this server has no public address: tell the applicant")
+	case ending.IsOnline:
+		row.Delivery = req.say("The result is online")
+	case ending.ResultBy == procedure.ResultOnline:
+		row.Delivery = req.say("Wanted online: attach the file, or hand over at the desk")
+	case ending.ResultBy != procedure.ResultByPost:
+		row.Delivery = req.say("Hand over at the desk")
+	case ending.Address == "":
+		row.Delivery = req.say("Send by post: ask for the address")
+	default:
+		row.Delivery = req.say("Send by post to %s", ending.Address)
+	}
+
+	row.Fee = ending.Fee
+	row.FeePaid = ending.FeePaid
+}
+
+// takesFee reports whether a result has a fee that is unpaid, and that a move can record.
+func takesFee(ending *view.Ending, option *view.Option) bool {
+	field := option.Form.Field(procedure.FeePaid)
+	return ending.Fee != "" && ending.FeePaid == "" && field != nil && isNumber(field)
+}

@@ -398,8 +398,7 @@ func (c *counter) certifyACopy() {
 	c.Submit("Xác nhận")
 	c.results()
 	c.Submit("Nguyễn Thị Hường")
-	c.Inspect("hand-over")
-	c.Click("Kèm tệp, ghi thêm")
+	c.Inspect("hand-over") // the fee is unpaid, so the details are unfolded
 	c.Type("Người nhận", "Nguyễn Văn Tẫn")
 	c.Type("Phí, lệ phí đã thu", "4.000")
 	c.Submit("Trả kết quả")

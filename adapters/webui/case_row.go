@@ -29,6 +29,9 @@ type caseRow struct {
 	Findings []view.Finding // those for which the case is listed
 	Remark   string         // what happened last, or what else the user should know
 	IsNew    bool           // somebody else has acted since the user last saw the list
+	Delivery string         // how a decision is to reach the applicant
+	Fee      string         // what it costs
+	FeePaid  string
 	Doubt    string
 	Refusal  string // why an action on the case was refused
 
@@ -93,9 +96,12 @@ func (req *request) newCaseRow(listed *view.ListedCase) caseRow {
 	}
 	// MissedOn is set only in a list of missed due dates. The case may since have ended, or got another due date.
 	if listed.MissedOn != 0 {
-		row.Due = req.say("Missed the due date of %s", cal.Zone().Format(cal.Midnight(listed.MissedOn), "{date}"))
+		row.Due = req.say("Late: it was due on %s", cal.Zone().Format(cal.Midnight(listed.MissedOn), "{date}"))
 	}
 
+	if listed.Queue == view.QueueResults && listed.Settled != nil {
+		req.describeHandOver(&row, &listed.Ending)
+	}
 	if listed.AskingOffice != "" { // the case is a request from that office
 		row.Tags = append(row.Tags, rowTag{Text: req.say("Asked by %s", listed.AskingOffice)})
 	}

@@ -56,19 +56,18 @@ func TestAWardsOverviewAnswers(t *testing.T) {
 		t.Errorf("without cases:\n%s", empty.text)
 	}
 	p, overdue := newBusyWard(t)
-	p.expect(p.get("chi", "/city"), 200, "2 hồ sơ xong đúng hạn", "Hôm nay 1 hồ sơ quá hạn", "Trần Thị Nở", "/cases/"+overdue+"?do=")
+	p.expect(p.get("chi", "/city"), 200, "đúng hạn đạt 60,0%", "Hôm nay 1 hồ sơ quá hạn", "Trần Thị Nở", "/cases/"+overdue+"?do=")
 	p.expect(p.get("an", "/city"), 200, "1 hồ sơ đang lòng vòng", "Luân chuyển hồ sơ (1)")
-	p.expect(p.get("an", "/city?details"), 200, "Luân chuyển hồ sơ (1)")     // one district has no full tables
 	p.expectNone(p.get("an", "/city?period=2026-11"), "Luân chuyển hồ sơ (") // the loop began in December
-	p.expect(p.get("an", "/city?period=2026-Q4"), 200, "3 hồ sơ xong đúng hạn", "2 hồ sơ bị trễ hạn")
-	p.expectNone(p.get("an", "/city?details"), "Biểu dương") // two steps earn no praise
+	p.expect(p.get("an", "/city?period=2026-Q4"), 200, "đúng hạn đạt 60,0%", "3 trên 5")
+	p.expectNone(p.get("an", "/city"), "Biểu dương") // two steps earn no praise
 	for _, address := range []string{"/city?", "/city?period=2026-11", "/city?period=2026", "/city?period=2026-W47..2026-W49"} {
 		p.followFigures("an", address, 10)
 	}
 	if strings.Contains(p.get("binh", "/city").text, engine.Remind) {
 		t.Error("somebody who leads nobody is offered to remind")
 	}
-	for _, address := range []string{"/city?period=11/2026", "/city/excel?period=2026-13", "/cases?settled=2026-Q5"} {
+	for _, address := range []string{"/city?period=11/2026", "/city/excel?period=2026-13", "/cases?on_time_in=2026-Q5"} {
 		if page := p.get("an", address); page.Code/100 != 4 || !strings.Contains(page.text, "Không đọc được kỳ") {
 			t.Errorf("GET %s = %d, want a 4xx page saying that the period cannot be read", address, page.Code)
 		}
@@ -83,7 +82,8 @@ func TestTheOverviewOpensInExcel(t *testing.T) {
 	defer book.Close()
 	// One signature came 41 working hours late, and another has been due for 89.
 	for name, want := range map[string][]string{
-		"Tổng hợp": {"Tổng cộng", "2", "1", "1", "1", "0"}, "Theo đơn vị": {"Lãnh đạo (nay là =Lãnh <đạo> &)", "3", "2.00", "2.00", "chưa đủ số liệu", "130.00"}, "Theo tháng": {"Tháng 11/2026", "2", "1", "1"},
+		"Tổng hợp":         {"Tổng cộng", "3", "1", "2", "1", "1", "0"},
+		"Đơn vị và cán bộ": {"Lãnh đạo (nay là =Lãnh <đạo> &)", "1", "1", "130.00"},
 	} {
 		rows, err := book.GetRows(name)
 		if err != nil || !slices.ContainsFunc(rows, func(row []string) bool { return slices.Equal(row, want) }) {
@@ -95,23 +95,23 @@ func TestTheOverviewOpensInExcel(t *testing.T) {
 	quarter, err := excelize.OpenReader(p.get("an", "/city/excel?period=2026-Q4").Body)
 	p.check(err)
 	defer quarter.Close()
-	title, err := quarter.GetCellValue("Theo đơn vị", "A2")
+	title, err := quarter.GetCellValue("Đơn vị và cán bộ", "A2")
 	p.check(err)
-	if formula, err := quarter.GetCellFormula("Theo đơn vị", "A2"); title != "=Lãnh <đạo> & (trước là Lãnh đạo)" || formula != "" || err != nil {
+	if formula, err := quarter.GetCellFormula("Đơn vị và cán bộ", "A2"); title != "=Lãnh <đạo> & (trước là Lãnh đạo)" || formula != "" || err != nil {
 		t.Errorf("the name %q became the formula %q: %v", title, formula, err)
 	}
 }
 
 func TestThePageTheMessageAndTheWorkbookAgree(t *testing.T) {
 	p, overdue := newBusyWard(t)
-	p.expect(p.get("an", "/city?period=2026-12&message"), 200, "2 hồ sơ xong đúng hạn", "Hôm nay 1 hồ sơ quá hạn",
+	p.expect(p.get("an", "/city?period=2026-12&message"), 200, "đúng hạn đạt 100,0%", "Hôm nay 1 hồ sơ quá hạn",
 		"\n1 hồ sơ quá hạn", overdue+" (")
 
-	book, err := excelize.OpenReader(p.get("an", "/city/excel").Body)
+	book, err := excelize.OpenReader(p.get("an", "/city/excel?period=2026-12").Body)
 	p.check(err)
 	defer book.Close()
 	for name, want := range map[string][]string{
-		"Tổng hợp":        {"Tổng cộng|2|2|0|1|0"},
+		"Tổng hợp":        {"Tổng cộng|3|2|0|2|1|1"},
 		"Báo cáo định kỳ": {"Tổng cộng||1|3|2|2|0|0|2|1|0", "|Cấp giấy phép|1|3|2|2|0|0|2|1|0"},
 		"Hồ sơ": { // five working days from Monday 16 November, and from Friday 4 December
 			overdue + "||Cấp giấy phép|Lãnh đạo|Ký|16/11/2026|23/11/2026|||1||||||1|1",
@@ -163,13 +163,13 @@ func (act *fixture) workIn(district string, events ...string) string {
 func TestCityOfManyDistricts(t *testing.T) {
 	p := newTown(t, map[string]int{"xa-b": 1, "xa-c": 2, "xa-d": 1, "xa-e": 3, "xa-f": 2, "xa-g": 1})
 	page := p.get("dung", "/city")
-	p.expect(page, 200, "10 hồ sơ chậm bước", "6 địa phương")
-	p.expect(page, 200, "Chưa đủ hồ sơ để so sánh", "mới tính đến hết ngày hôm trước")
-	p.expect(p.get("dung", "/city?district=xa-e"), 200, "3 hồ sơ chậm bước", "Hồ sơ đang dồn ở đâu")
+	p.expect(page, 200, "8 địa phương", ">Xã xa-h</a>") // two have had no case
+	p.expect(page, 200, "Chưa đủ số liệu", "mới tính đến hết ngày hôm trước")
+	p.expect(p.get("dung", "/city?district=xa-e"), 200, "3 hồ sơ chậm bước")
 	p.expect(p.audit("dung", "/audit?district=xa-c"), 200, "mục của 2 hồ sơ", `<option value="xa-c" selected>Xã xa-c</option>`)
 	p.expect(p.get("dung", "/cases?q=van+tam"), 200, "<b>10 hồ sơ</b>", "Xã xa-e")
 	p.expect(p.get("an", "/cases?q=van+tam"), 200, "Không tìm thấy")
-	for _, address := range []string{"/cases?q=van+tam&", "/audit?", "/city?", "/city/excel?", "/cases?settled=2026&", "/cases?open&"} {
+	for _, address := range []string{"/cases?q=van+tam&", "/audit?", "/city?", "/city/excel?", "/cases?on_time_in=2026&", "/cases?open&"} {
 		p.expect(p.get("an", address+"district=xa-c"), http.StatusForbidden)
 	}
 
@@ -179,16 +179,15 @@ func TestCityOfManyDistricts(t *testing.T) {
 			p.workIn(name, "submit", "sign")
 		}
 		p.check(p.RunOnce(t.Context()))
-		p.expect(p.get("dung", "/city"), 200, "7 hồ sơ đã giải quyết xong", "trong đó 7 đúng hạn")
+		p.expect(p.get("dung", "/city?period="+monday.AddDate(0, 0, day).Format("2006-01")), 200, ">7 trên 7<")
 	}
-	p.expect(p.get("dung", "/city?period=2026-11"), 200, "7 hồ sơ đã giải quyết xong", "trong đó 7 đúng hạn")
+	p.expect(p.get("dung", "/city?period=2026-11"), 200, ">7 trên 7<")
 
-	// The comparison links only to lateness. This case is overdue, and its time was lost in one unit.
+	// This case is overdue, and its time was lost in one unit.
 	p.workIn("xa-b", "submit")
 	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 35)))
 	p.check(p.RunOnce(t.Context()))
-	p.followFigures("dung", "/city?period=2026", 2)
-	p.followFigures("dung", "/city?period=2026&details", 10)
+	p.followFigures("dung", "/city?period=2026", 10)
 }
 
 func TestAFigureOpensAllItsCases(t *testing.T) {
@@ -228,19 +227,17 @@ func TestTheOverviewInABrowser(t *testing.T) {
 	city := serve(town, "dung")
 	b.Open(city + "?lang=en")
 	b.Inspect("overview-city")
-	b.Open(city + "?details")
 	b.Submit("Ward xa-c")
-	b.Expect("2 with a late step")
+	b.Expect("2 step late")
 
 	compared := serve(newComparedTown(t), "dung")
 	for _, lang := range []string{"vi", "en"} {
 		b.Open(compared + "?period=2026-11&lang=" + lang)
 		b.Inspect("overview-verdicts-" + lang)
 	}
-	b.Submit("Table and method")
-	b.Inspect("overview-verdicts-table")
+	b.Submit("On time")
 	b.Submit("Ward xa-d")
-	b.Expect("24 of 30", "Bottleneck of the period: Sign")
+	b.Expect("6 of 30", "Bottleneck: Sign")
 	b.Inspect("overview-units")
 }
 
@@ -249,7 +246,7 @@ func TestTheOverviewDoesNotCallALateStepOverdue(t *testing.T) {
 	number := p.fileCase("Mai Thị Hoa")
 	p.move(number, "an", "submit")
 	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 4)))
-	p.expect(p.get("chi", "/city"), 200, "Hôm nay không có hồ sơ quá hạn", "1 hồ sơ chậm bước", "1/1 chậm bước")
+	p.expect(p.get("chi", "/city"), 200, "Hôm nay không có hồ sơ quá hạn", "1 hồ sơ chậm bước")
 	p.expect(p.get("chi", "/city?message"), 200, "0 hồ sơ quá hạn, 1 chậm bước", "Chậm bước:\n", number, "23/11")
 	p.expectNone(p.get("chi", "/cases?result_overdue"), number)
 }
@@ -260,24 +257,28 @@ func TestTheMessageCountsAResultThatIsDueBehindALateStep(t *testing.T) {
 	p.move(p.fileCase("Mai Thị Hoa"), "an", "submit")
 
 	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 4)))
-	p.expect(p.getInEnglish("chi", "/city?message"), 200, "1 with a late step, 1 due Monday.")
+	p.expect(p.getInEnglish("chi", "/city?message"), 200, "1 step late, 1 due Monday.")
 	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 7)))
-	p.expect(p.getInEnglish("chi", "/city?message"), 200, "1 with a late step, 1 to finish today.")
+	p.expect(p.getInEnglish("chi", "/city?message"), 200, "1 step late, 1 to finish today.")
 	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 9)))
 	p.expect(p.getInEnglish("chi", "/city?message"), 200, "1 case overdue.")
 }
 
-// A case that is voided after half its time is in no figure, but has a finding.
+// A case that is voided in time is in no figure, but keeps the finding that it went round.
 func TestAPeriodWithOnlyAFindingIsNotEmpty(t *testing.T) {
-	p := newTown(t, nil)
-	number := p.workIn("xa-b", "submit")
-	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 11)))
+	p := newFixture(t)
+	number := p.fileCase("Vũ Nam")
+	for range 4 {
+		p.move(number, "an", "submit")
+		p.move(number, "chi", "send_back")
+	}
 	void := engine.Command{Event: engine.Void, Actor: "an", Input: map[string]any{engine.Reason: "Nhầm thủ tục"}}
-	_, err := p.in("xa-b").Do(t.Context(), number, void)
+	_, err := p.in("xa-a").Do(t.Context(), number, void)
 	p.check(err)
 	p.check(p.RunOnce(t.Context()))
 
-	for _, address := range []string{"/city", "/city?details"} {
-		p.expect(p.getInEnglish("dung", address), http.StatusOK, "no case was settled")
-	}
+	page := p.getInEnglish("chi", "/city")
+	p.expectLines(page, "Received 0")
+	p.expect(page, http.StatusOK, "unanswered finding")
+	p.followFigures("chi", "/city", 2)
 }

@@ -84,31 +84,56 @@ addEventListener("click", (e) => {
 });
 addEventListener("pageshow", () => caseBoxes().some((box) => box.checked) && updateBar());
 
-// The desk updates itself, and the count in its title. Without this, the user reloads it. The rows stay as they are
-// while a form is open or a case is selected, and while the user may be about to press a button.
+// The desk and the inbox of the counter update themselves. Without this, the user reloads the page. Nothing changes
+// while a form is open in the list, a case is selected, or the user may be about to press one of its buttons.
 const desk = document.querySelector("[data-since]");
 if (desk) {
-  let activeAt = 0;
-  for (const type of ["pointermove", "pointerdown", "keydown"]) addEventListener(type, () => (activeAt = Date.now()));
-  const update = async () => {
-    const hasForm = () => desk.querySelector("form.do, .row-pick :checked");
+  let activeAt = 0, hasTyped = false;
+  document.querySelector("main.counter")?.addEventListener("input", () => (hasTyped = true));
+  for (const type of ["pointermove", "pointerdown", "keydown"]) desk.addEventListener(type, () => (activeAt = Date.now()));
+  desk.addEventListener("input", (e) => e.target.toggleAttribute("data-typed", e.target.value !== e.target.defaultValue));
+  const hasForm = () => desk.querySelector("form.do, .row-pick :checked");
+  const currentAddress = () => {
     const home = desk.querySelector(".tabs [aria-current]") ?? document.querySelector(".top nav [aria-current]");
-    const address = hasForm() || location.pathname !== home.pathname ? home.href : location.href;
+    return desk.dataset.address ?? (hasForm() || location.pathname !== home.pathname ? home.href : location.href);
+  };
+  // turned is the part in which the user has asked for another page.
+  const update = async (turned) => {
+    const address = currentAddress();
     const response = await fetch(address, { headers: { "Motcua-Unattended": desk.dataset.since } }).catch(() => {});
-    if (response?.redirected && !hasForm()) return location.assign(address); // the session has ended
+    if (response?.redirected && !hasForm() && !hasTyped) return location.assign(address); // the session has ended
     const page = new DOMParser().parseFromString(response?.ok ? await response.text().catch(() => "") : "", "text/html");
     const now = page.querySelector("[data-since]");
-    if (!now) return;
+    if (!now || address !== currentAddress()) return;
     document.title = page.title;
-    if (hasForm() || Date.now() - activeAt < 3000 || !getSelection().isCollapsed) return;
-    const parts = (main) => [...main.querySelectorAll(":scope > :not(.notice)")], old = parts(desk), fresh = parts(now);
-    const focused = document.activeElement, row = focused.closest(".work li[id]")?.id;
-    fresh.forEach((part, i) => old[i]?.isEqualNode(part) || (old[i] ? old[i].replaceWith(part) : desk.append(part)));
+    const isBusy = hasForm() || Date.now() - activeAt < 3000 || !getSelection().isCollapsed;
+    if (isBusy && !turned) return;
+
+    const parts = (list) => [...list.querySelectorAll(":scope > :not(.notice)")], old = parts(desk), fresh = parts(now);
+    const focused = document.activeElement, place = focused.closest("[id][tabindex]")?.id;
+    fresh.forEach((part, i) => {
+      if (!old[i]) return desk.append(part);
+      // A field that the user is filling in moves into its new row. If there is none, its part stays as it is.
+      const fields = [...old[i].querySelectorAll(".row-action :is([data-typed], input:focus)")];
+      const twinOf = (field) => part.querySelector(`[id="${field.closest("li").id}"] [name="${field.name}"]`);
+      if (old[i].isEqualNode(part) || (old[i] !== turned && !fields.every(twinOf))) return;
+      fields.forEach((field) => twinOf(field)?.replaceWith(field));
+      old[i].replaceWith(part);
+    });
     old.slice(fresh.length).forEach((part) => part.remove());
-    if (!focused.isConnected) document.getElementById(row)?.focus({ preventScroll: true });
+    if (focused === document.activeElement) return;
+    (focused.isConnected ? focused : document.getElementById(place))?.focus({ preventScroll: true });
   };
   setInterval(update, 20000);
   document.addEventListener("visibilitychange", () => document.hidden || update());
+
+  // The pages of the inbox change in place, so that a half-filled form stays. Without this, they are links.
+  desk.addEventListener("click", (e) => {
+    if (!e.target.matches(".queue [rel]") || e.ctrlKey || e.metaKey || e.shiftKey) return;
+    e.preventDefault();
+    desk.dataset.address = e.target.href;
+    update(e.target.closest("[id]"));
+  });
 }
 
 // Edits to a procedure file exist only in the page until its form is submitted, so warn
@@ -153,6 +178,14 @@ opening?.addEventListener("change", async () => {
   if (!(await updated) && request === pending) document.getElementById("due").replaceChildren(); // it may be wrong now
 });
 
+// One click ticks all the required documents. Without this, each takes its own.
+const tickAll = opening?.querySelector("[data-tick]");
+if (tickAll) {
+  const boxes = opening.querySelectorAll('[data-required] [name^="paper."]');
+  tickAll.hidden = boxes.length < 2;
+  tickAll.addEventListener("click", () => boxes.forEach((box) => box.checked || box.click()));
+}
+
 // What the clerk has typed follows them to another procedure, also by way of a search or of the list of procedures.
 // Without this, the new form is empty. Documents are left behind, because each procedure asks for its own. The answers
 // are personal data, so the next page takes them out of the storage, whichever page it is.
@@ -180,19 +213,47 @@ if (location.protocol.startsWith("http")) { // a page that was saved as a file m
   };
   counter?.addEventListener("click", (e) => e.target.closest("[data-switch]") && passOn());
   counter?.querySelector(".counter-search").addEventListener("submit", passOn);
+
+  // The amount in a row follows the clerk into the full form of the same case.
+  const fee = "[name='number.fee_paid']", fullFee = document.querySelector(`form.do ${fee}`);
+  if (fullFee) fullFee.value = answers[fullFee.form.action] || fullFee.value;
+  addEventListener("click", (e) => {
+    const typed = e.target.closest(".row-action a")?.closest("li").querySelector(fee);
+    if (typed) sessionStorage.answers = JSON.stringify({ [typed.form.action]: typed.value });
+  });
 }
 
-// The tabs of the counter change in place, so that a half-filled form stays. Without this, they are links.
-const queue = document.getElementById("queue");
-queue?.addEventListener("click", async (e) => {
-  const link = e.target.closest("[data-queue]");
-  if (!link || e.ctrlKey || e.metaKey || e.shiftKey) return;
+// The inbox never discards what the clerk has entered elsewhere at the counter: its buttons then act in place, and its
+// links warn before they leave. So do those of the notice. Without this, both load a new page.
+const endangersInput = (control) => {
+  const source = control?.closest(".queue li, .notice");
+  if (!source) return false;
+  const fields = counter.querySelectorAll(".columns input:not([type=hidden], [type=radio]), :is(.answers, .do) textarea");
+  return [...fields].some((field) => !source.contains(field) && (field.type === "checkbox" ? field.checked : field.value));
+};
+if (counter) addEventListener("click", (e) => (dirty = endangersInput(e.target.closest("a[href^='/']"))));
+counter?.addEventListener("submit", async (e) => {
+  const form = e.target;
+  if (!endangersInput(form)) return;
   e.preventDefault();
-  const text = await fetch(link.href).then((response) => response.text()).catch(() => "");
-  const fresh = new DOMParser().parseFromString(text, "text/html").getElementById(queue.id);
-  if (!fresh) return location.assign(link.href);
-  queue.replaceChildren(...fresh.childNodes);
-  queue.querySelector("[aria-current]")?.focus();
+  const body = new URLSearchParams(new FormData(form));
+  const html = await fetch(form.action, { method: "POST", body }).then((response) => response.text()).catch(() => "");
+  const page = new DOMParser().parseFromString(html, "text/html"), notice = page.querySelector(".counter > .notice");
+  if (!notice) { // only a whole page can say what went wrong, and a move that is sent twice is made once
+    dirty = true;
+    setTimeout(() => enable(form, true));
+    return form.submit();
+  }
+
+  const inbox = page.querySelector(".queue");
+  for (const typed of desk.querySelectorAll("[data-typed]")) {
+    page.getElementById(typed.closest("li").id)?.querySelector(".fee")?.replaceWith(typed);
+  }
+  desk.replaceChildren(...inbox.childNodes);
+  counter.querySelector(":scope > .notice")?.remove();
+  counter.prepend(notice);
+  notice.tabIndex = -1;
+  notice.focus();
 });
 
 // The link that attaches files shows their names. Without this, the browser's own control does.

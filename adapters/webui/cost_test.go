@@ -48,7 +48,7 @@ var costQueries = map[string][]string{
 	"/api/v1/work-log":           {"", "month=2026-11"},
 	"/audit/cases":               {"finding=overdue", "between=mot-cua&and=lanh-dao&to=2026-11-30"},
 	"/audit/sample":              {"sample=2&seed=a"},
-	"/cases":                     {"limit=20", "q=Newcomer", "pending", "result_overdue", "suspended", "missed_in=2026-W45..2026-W50", "settled=2026-11", "excess_in=2026-11&charged=an", "step_late", "received_in=2026-11", "pending_after=2026-11", "compared_in=2026-11", "measured_in=2026-11", "worked_in=2026-11", "found_in=2026-11"},
+	"/cases":                     {"limit=20", "q=Newcomer", "pending", "result_overdue", "suspended", "missed_in=2026-W45..2026-W50", "on_time_in=2026-11", "excess_in=2026-11&charged=an", "step_late", "received_in=2026-11", "pending_after=2026-11", "passed_in=2026-11", "measured_in=2026-11", "worked_in=2026-11", "found_in=2026-11"},
 	"/city":                      {"", "message", "period=2026-11"},
 	"/city/excel":                {"", "period=2026-11"},
 	"/procedures/{name}":         {"", "period=2026-11"},
@@ -111,7 +111,7 @@ var pageQueries = map[string][]string{
 	},
 	"/cases": {
 		"", "q=Newcomer", "pending&procedure=permit", "result_overdue", "circulating", "missed_in=2026-W45..2026-W53",
-		"settled=2026-12", "excess_in=2026-12&charged=an", "received_in=2026-12", "compared_in=2026-12",
+		"on_time_in=2026-12", "excess_in=2026-12&charged=an", "received_in=2026-12", "passed_in=2026-12",
 		"measured_in=2026-12", "worked_in=2026-12", "found_in=2026-12",
 	},
 	"/api/v1/mine":     {"", "at=2026-12-16T02:00:00Z"},
@@ -438,8 +438,6 @@ func (w *costWard) work(month time.Month) {
 	w.check(w.Advance(ctx, day.AddDate(0, 0, 18)))
 	for _, number := range late {
 		w.move(number, "chi", "sign")
-		// Until its findings are answered, even an ended case is on a work list.
-		w.answerFinding(number)
 	}
 	w.check(w.RunOnce(ctx))
 }
@@ -512,7 +510,7 @@ func (w *costWard) request(officer, address string) *httptest.ResponseRecorder {
 // meteredStore counts the cases, summaries, entries and items that a store returns.
 type meteredStore struct {
 	store.Store
-	rows atomic.Int64
+	rows, journals atomic.Int64
 }
 
 func (s *meteredStore) Rows(ctx context.Context, keys []store.Key) ([]store.Row, error) {
@@ -539,6 +537,7 @@ func (s *meteredStore) Items(ctx context.Context, kind, district string) ([]stor
 }
 
 func (s *meteredStore) Load(ctx context.Context, keys []store.Key) ([]store.Loaded, error) {
+	s.journals.Add(int64(len(keys)))
 	cases, err := s.Store.Load(ctx, keys)
 	for i := range cases {
 		s.rows.Add(1 + int64(len(cases[i].Journal)))
@@ -547,6 +546,7 @@ func (s *meteredStore) Load(ctx context.Context, keys []store.Key) ([]store.Load
 }
 
 func (s *meteredStore) Journal(ctx context.Context, district string, id uuid.UUID, after int64) iter.Seq2[store.Record, error] {
+	s.journals.Add(1)
 	return s.counted(s.Store.Journal(ctx, district, id, after))
 }
 

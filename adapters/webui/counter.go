@@ -2,10 +2,10 @@ package webui
 
 import (
 	"cmp"
+	"errors"
 	"net/http"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine"
@@ -108,13 +108,14 @@ func (req *request) newCounterPage(notice *banner) (*counterPage, error) {
 		return nil, err
 	}
 
-	frequent, err := req.frequentProcedures(page.Procedures)
-	if err != nil {
+	work, err := req.outlineWork()
+	if err != nil && !errors.Is(err, engine.ErrDenied) {
 		return nil, err
 	}
-	page.Frequent = frequent
+	byUse := func(a, b catalogueRow) int { return work.Received[b.Name] - work.Received[a.Name] }
+	page.Frequent = firstN(slices.SortedStableFunc(slices.Values(page.Procedures), byUse), frequentButtons)
 
-	page.Queue, err = req.newCounterQueue()
+	page.Queue, err = req.newCounterQueue(work)
 	if err != nil {
 		return nil, err
 	}
@@ -157,9 +158,8 @@ func (req *request) searchAtCounter(page *counterPage) error {
 		return cmp.Or(openFirst, view.CompareUrgency(&a.Case, &b.Case, req.now))
 	})
 	page.HasMore = len(found) > counterRows
-	found = firstN(found, counterRows)
-	page.Found, err = req.newCounterRows(found, page.Queue.URL)
-	if err != nil {
+	found, err = req.addFound(page, firstN(found, counterRows))
+	if err != nil || len(found) == 0 {
 		return err
 	}
 
@@ -186,68 +186,31 @@ func (req *request) addCase(page *counterPage, ref string, form *moveForm) error
 		return err
 	}
 
-	listed := &view.ListedCase{Case: c.Case, Calendar: req.cal}
-	page.Found, err = req.newCounterRows([]*view.ListedCase{listed}, page.Queue.URL)
-	if err != nil {
+	found, err := req.addFound(page, []*view.ListedCase{{Case: c.Case}})
+	if err != nil || len(found) == 0 {
 		return err
 	}
 
 	if form == nil {
-		form, err = req.newRowForm(listed, req.r.URL.Query().Get("do"), page.Queue.URL)
+		form, err = req.newRowForm(found[0], req.r.URL.Query().Get("do"), page.Queue.URL)
 	}
 	page.Found[0].Form = form
 	return err
 }
 
-// The buttons of the counter are the procedures that the district received most often lately.
-const (
-	frequentButtons = 4
-	frequentDays    = 30
-)
-
-// frequentProcedures returns those of the procedures that get a button, the most frequent first.
-func (req *request) frequentProcedures(among []catalogueRow) ([]catalogueRow, error) {
-	received, err := req.countReceived()
-	if err != nil {
-		return nil, err
+// addFound puts the rows of cases into the main card, and returns the cases with their details.
+func (req *request) addFound(page *counterPage, cases []*view.ListedCase) ([]*view.ListedCase, error) {
+	var wanted []*view.OutlinedCase
+	for _, c := range cases {
+		wanted = append(wanted, &view.OutlinedCase{ID: c.ID})
 	}
 
-	sorted := slices.Clone(among)
-	slices.SortStableFunc(sorted, func(a, b catalogueRow) int { return received[b.Name] - received[a.Name] })
-	return firstN(sorted, frequentButtons), nil
+	found, err := req.readWork(wanted)
+	for _, c := range found {
+		page.Found = append(page.Found, req.newCounterRow(c, page.Queue.URL))
+	}
+	return found, err
 }
 
-// intake is how many cases of each procedure a district had received lately, at some time.
-type intake struct {
-	at     time.Time
-	counts map[string]int
-}
-
-// countReceived counts the district's recent cases by procedure. If it has read more than listPageSize cases, the count
-// is reused for an hour. Each user has their own, because not all of them see the same confidential cases.
-func (req *request) countReceived() (map[string]int, error) {
-	user := [2]string{req.user.District, req.user.Officer}
-	stored, _ := req.intakes.Load(user)
-	// Abs keeps a count from living on if the clock is set back.
-	if last, ok := stored.(intake); ok && req.now.Sub(last.at).Abs() < time.Hour {
-		return last.counts, nil
-	}
-
-	lately := view.TimeRange{From: req.now.AddDate(0, 0, -frequentDays)}
-	recent, err := req.counterCases(engine.Query{Opened: lately})
-	if err != nil {
-		return nil, err
-	}
-	counts := map[string]int{}
-	for _, c := range recent {
-		if c.Parent == nil { // a child case was not received at the counter
-			counts[c.Procedure]++
-		}
-	}
-
-	// A short list is cheap to read again, and then the buttons follow each new case at once.
-	if len(recent) > listPageSize {
-		req.intakes.Store(user, intake{at: req.now, counts: counts})
-	}
-	return counts, nil
-}
+// frequentButtons is how many of the procedures that the district received most often lately have a button.
+const frequentButtons = 4

@@ -10,6 +10,7 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/motcua/motcua/adapters/browsertest"
 	"github.com/motcua/motcua/engine"
@@ -45,7 +46,7 @@ func (act *fixture) fileMaritalStatus(actor, applicant string, moves ...string) 
 	return opened.Number
 }
 
-// busyCounter is the sample ward at 8:00 on Tuesday 1 December, with a case in each tab and one with the signer.
+// busyCounter is the sample ward at 8:00 on Tuesday 1 December, with a case in each section and one with the signer.
 type busyCounter struct {
 	*fixture
 	online, ready, lacking string
@@ -178,14 +179,14 @@ func TestCounterWorksByKeyboardWithoutScripts(t *testing.T) {
 	b.Expect("Họ tên người yêu cầu")
 
 	b.Open(home)
-	press("Chờ bổ sung", "Enter")
 	press("Đã bổ sung", "Enter")
 	press("Giấy xác nhận đã cấp", "Space")
 	press("Xác nhận", "Enter")
 	c.expectState(c.lacking, "check")
 }
 
-// Changing the tab keeps what was typed, and the due date follows an answer that changes the time limit.
+// The due date follows an answer that changes the time limit. An update of the inbox, or another page of it, leaves the
+// form alone.
 func TestCounterFormIsUpdatedInPlace(t *testing.T) {
 	browsertest.Chromium(t) // skips the test before its fixture is built
 	c := newBusyCounter(t)
@@ -197,11 +198,40 @@ func TestCounterFormIsUpdatedInPlace(t *testing.T) {
 	b.Expect("Chưa tính được ngày hẹn trả")
 	b.Click("Bổ sung")
 	await("thứ ba 01/12")
-	b.Click("Chờ trả kết quả")
-	await("Trần Quang Tâm")
-	if got := b.Eval(`document.querySelector("[name='value.kind']:checked")?.value`); got != "addition" {
-		t.Errorf("after a change of tab the answer is %s", got)
+
+	b.Upload("", writePage(t, "scan.pdf", "%PDF-1.7"))
+	b.Type("Họ tên", "Mai Thi")
+	for i := range 5 {
+		now, err := c.Now(t.Context())
+		c.check(err)
+		c.check(c.Advance(t.Context(), now.Add(time.Minute)))
+		c.fileMaritalStatus("em", fmt.Sprint("Owner ", i), "em accept", "nga submit", "anh sign", "kim stamped")
 	}
+	expect := func(expression, want string) {
+		t.Helper()
+		if got := b.Eval(expression); got != want {
+			t.Errorf("%s is %q, want %q", expression, got, want)
+		}
+	}
+
+	b.Eval(`document.dispatchEvent(new Event("visibilitychange"))`)
+	await("Chờ trả kết quả 6")
+	expect(`document.querySelector("#results .row-case a").textContent`, "Owner 4")
+	b.Press(" Hoa")
+	expect("document.activeElement.value", "Mai Thi Hoa")
+
+	b.Type("Số tiền đã thu", "15")
+	c.fileMaritalStatus("em", "Owner 5", "em accept", "nga submit", "anh sign", "kim stamped")
+	b.Eval(`document.dispatchEvent(new Event("visibilitychange"))`)
+	await("Chờ trả kết quả 7")
+	b.Press("000")
+	expect("document.activeElement.value", "15000")
+	expect(`document.activeElement.closest("li").querySelector("a").textContent`, "Owner 4")
+
+	b.Click("và 2")
+	await("Trần Quang Tâm")
+	expect(`document.querySelector("[name='value.kind']:checked").value`, "addition")
+	expect(`document.querySelector("[type=file]").files[0].name`, "scan.pdf")
 }
 
 // The two procedures have different fields for the applicant's name.
@@ -258,15 +288,15 @@ func TestCounterIsTheHomeOfClerksOnly(t *testing.T) {
 	}
 }
 
-func TestCounterTabsAndButtons(t *testing.T) {
+func TestCounterSectionsAndButtons(t *testing.T) {
 	c := newBusyCounter(t)
 	home := c.get("em", "/reception?tab=unknown")
-	c.expect(home, http.StatusOK, `aria-current="page">Chờ tiếp nhận 1`, "Chờ trả kết quả 1", "Chờ bổ sung 1", "Nộp trực tuyến ngày 01/12", `value="desk" checked`)
+	c.expect(home, http.StatusOK, "Cần làm 1", "Chờ trả kết quả 1", "Chờ bổ sung 1", "Nộp trực tuyến ngày 01/12", `value="desk" checked`)
 	results := c.get("em", "/reception?tab=results&from=99")
 	c.expect(results, http.StatusOK, `href="tel:0900000712"`)
 	c.expect(c.press("em", results, c.ready, "note", nil), http.StatusUnprocessableEntity, "Quầy một cửa", `name="value.reason"`)
 	called := c.press("em", results, c.ready, "note", url.Values{"value.reason": {"Hẹn chiều nay"}})
-	c.expect(called, http.StatusOK, `aria-current="page">Chờ trả kết quả 1`, "Hẹn chiều nay")
+	c.expect(called, http.StatusOK, "Chờ trả kết quả 1", "Hẹn chiều nay")
 	c.expect(c.get("em", "/reception?q=giay+phep+ruou"), http.StatusOK, `name="procedure" value="alcohol-retail-licence"`)
 	c.expect(c.get("em", "/reception?q=zzz"), http.StatusOK, "Không có thủ tục hay hồ sơ nào")
 
@@ -281,4 +311,54 @@ func TestCounterTabsAndButtons(t *testing.T) {
 			t.Errorf("after %d days the buttons are %v", days, buttons)
 		}
 	}
+}
+
+func TestCertifiedCopyTakesSevenClicks(t *testing.T) {
+	browsertest.Chromium(t) // skips the test before its fixture is built
+	act := newEmptyWard(t)
+	act.fileCopy("desk", "") // so that the procedure is among the most used
+	officer := "em"
+	b, site := act.browse(&officer)
+	arrive := func(next string) {
+		officer = next
+		b.Open(site + "/?signed-in&lang=en")
+	}
+	click := func(press func(string), name string) {
+		b.Eval(`onmousedown = () => { sessionStorage.clicks = Number(sessionStorage.clicks ?? 0) + 1 }`)
+		press(name)
+	}
+
+	arrive("em")
+	click(b.Submit, "Certification of copies")
+	b.Eval("new Promise(requestAnimationFrame)") // a page sets its focus when it is first drawn
+	b.Press("Mai Thi Hoa")
+	b.TabTo("Number of copies")
+	b.Press("3")
+	click(b.Click, "Tick all required")
+	b.Inspect("copy-reception")
+	click(b.Submit, "Receive and print")
+	b.Expect("2.000 đồng/trang")
+	b.Inspect("copy-receipt")
+	if sheets := b.Print("copy-receipt"); sheets != 1 {
+		t.Errorf("the receipt takes %d sheets", sheets)
+	}
+	click(b.Submit, "Submit for signature")
+	arrive("anh")
+	click(b.Submit, "Sign")
+	arrive("kim")
+	click(b.Submit, "Stamped")
+
+	arrive("em")
+	b.Expect("Hand over at the desk", "2,000 VND a page")
+	b.Inspect("copy-hand-over")
+	b.TabTo("Amount paid")
+	b.Press("6000")
+	click(b.Submit, "Hand over")
+	if got := b.Eval("sessionStorage.clicks"); got != "7" {
+		t.Errorf("it took %s clicks, want 7", got)
+	}
+
+	b.Open(site + "/register")
+	b.Expect("Đã trả kết quả", "đã thu trong kỳ: 6.000 đồng")
+	b.Inspect("copy-register")
 }

@@ -3,107 +3,79 @@ package webui
 import (
 	"errors"
 	"regexp"
-	"strconv"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 )
 
-// counterQueue is the tabs of the counter, and one page of the open tab.
+// counterQueue is the clerk's inbox.
 type counterQueue struct {
-	URL                  string // of this page of the open tab
-	Tabs                 []navTab
-	Rows                 []caseRow
-	PreviousURL, NextURL string
-	Remaining            int // the number of cases after this page
+	URL      string // of the counter with these pages of the sections
+	Since    string // what happened after this instant is new
+	Sections []workList
+	IsEmpty  bool
 }
 
-// queueTabs lists the tabs in their order. The first is the one in which the office's own time runs.
-var queueTabs = []struct {
-	queue view.Queue
-	title i18n.Text
-}{
-	{view.QueueApplications, i18n.T("queue::To accept")},
-	{view.QueueResults, i18n.T("queue::To hand over")},
-	{view.QueueSupplements, i18n.T("queue::Supplements")},
+// sectionOf returns the section of the counter that lists a case of the user's work, or "" if they need not act on it.
+func (req *request) sectionOf(c *view.OutlinedCase) string {
+	tab := req.tabOf(c)
+	if tab == toDoTab || tab == explainTab || c.Queue == view.QueueApplications {
+		return toDoTab
+	}
+	return string(c.Queue)
 }
 
-// newCounterQueue returns the tabs that have cases. The open one is the one that the URL names, or else the first.
-func (req *request) newCounterQueue() (counterQueue, error) {
-	work, err := req.counterCases(engine.Query{Mine: req.user.Officer})
-	if err != nil {
-		return counterQueue{}, err
+// newCounterQueue returns the inbox, with one page of each section.
+func (req *request) newCounterQueue(work view.Outline) (counterQueue, error) {
+	const results, supplements = string(view.QueueResults), string(view.QueueSupplements)
+	bySection := groupWork(work, req.sectionOf)
+	// Whoever stands at the counter has most likely come for the result that has just arrived.
+	slices.SortStableFunc(bySection[results], func(a, b *view.OutlinedCase) int { return b.Since.Compare(a.Since) })
+
+	desk := &deskBuilder{request: req, lastVisit: req.noteVisit(), from: buildURL("/reception", req.listPosition())}
+	queue := counterQueue{
+		URL:     desk.from,
+		Since:   desk.lastVisit.UTC().Format(time.RFC3339Nano),
+		IsEmpty: len(bySection[""]) == len(work.Cases),
+		Sections: []workList{
+			{Name: toDoTab, Title: req.say("tab::To do"), Cases: bySection[toDoTab]},
+			{Name: results, Title: req.say("queue::To hand over"), Cases: bySection[results]},
+			{Name: supplements, Title: req.say("queue::Supplements"), Cases: bySection[supplements]},
+		},
 	}
-	byTab := map[string][]*view.ListedCase{}
-	for _, c := range work {
-		if c.Queue != "" { // the user's other work is not done at the counter
-			byTab[string(c.Queue)] = append(byTab[string(c.Queue)], c)
+
+	for i, pageSize := range []int{deskRows, counterRows, counterRows} {
+		section := &queue.Sections[i]
+		shown, err := req.readWork(section.turnTo("/reception", req.requestedRow(section), pageSize))
+		if err != nil {
+			return counterQueue{}, err
 		}
-	}
-
-	params := req.listPosition()
-	open := ""
-	skip := 0
-	// The tab of the URL may have been emptied since. Its position must not carry over to the tab that opens instead.
-	if name := params.Get("tab"); byTab[name] != nil {
-		open = name
-		skip, _ = strconv.Atoi(params.Get("from")) // an invalid number means the first page
-	}
-
-	var queue counterQueue
-	for _, tab := range queueTabs {
-		name := string(tab.queue)
-		if byTab[name] == nil {
-			continue
+		for _, c := range shown {
+			section.Rows = append(section.Rows, desk.queuedRow(c))
 		}
-		if open == "" {
-			open = name
-		}
-		title := tab.title.In(req.lang) + " " + strconv.Itoa(len(byTab[name]))
-		queue.Tabs = append(queue.Tabs, navTab{URL: tabURL("/reception", name, 0), Title: title, Current: name == open})
-	}
-
-	// The tab may have fewer cases now than when the URL was made.
-	cases := byTab[open]
-	skip = max(0, min(skip, len(cases)-1))
-	until := min(skip+counterRows, len(cases))
-	queue.URL = tabURL("/reception", open, skip)
-	queue.Remaining = len(cases) - until
-	if skip > 0 {
-		queue.PreviousURL = tabURL("/reception", open, skip-counterRows)
-	}
-	if queue.Remaining > 0 {
-		queue.NextURL = tabURL("/reception", open, until)
-	}
-
-	queue.Rows, err = req.newQueuedRows(cases[skip:until], queue.URL)
-	if err != nil {
-		return counterQueue{}, err
 	}
 	return queue, nil
 }
 
-// newQueuedRows is newCounterRows for the open tab of the queue.
-func (req *request) newQueuedRows(cases []*view.ListedCase, from string) ([]caseRow, error) {
-	rows, err := req.newCounterRows(cases, from)
-	if err != nil {
-		return nil, err
+// queuedRow returns the row of a case in the inbox of the counter.
+func (b *deskBuilder) queuedRow(c *view.ListedCase) (row caseRow) {
+	if c.Queue == "" || c.Confirms || c.Asked {
+		row = b.workRow(c)
+		row.Checkbox = nil
+	} else {
+		row = b.newCounterRow(c, b.from)
 	}
+	row.Anchor = "queued-" + row.Anchor // the main card may have the same case
 
-	for i, c := range cases {
-		row := &rows[i]
-		row.Anchor = "queued-" + row.Anchor // the main card may have the same case
-
-		// The duty of a settled case says since when its result has been ready, unless it still lacks documents.
-		if c.Settled != nil && c.ResultDue == nil && row.Tone == "" {
-			row.Left = ""
-			row.Due = ""
-		}
+	// The duty of a settled case says since when its result has been ready, unless it still lacks documents.
+	if c.Settled != nil && c.ResultDue == nil && row.Tone == "" {
+		row.Left = ""
+		row.Due = ""
 	}
-	return rows, nil
+	return row
 }
 
 // counterCases lists cases of the user's district. There are none for a post that does not handle cases.
@@ -123,21 +95,14 @@ func (req *request) counterCases(q engine.Query) ([]*view.ListedCase, error) {
 	return cases, nil
 }
 
-// newCounterRows adds their details to the cases, and returns their rows. Their moves lead back to the address from.
-func (req *request) newCounterRows(cases []*view.ListedCase, from string) ([]caseRow, error) {
-	if err := req.complete(cases, true); err != nil {
-		return nil, err
+// newCounterRow returns the row of a case that has its details. Its moves lead back to the address from.
+func (req *request) newCounterRow(c *view.ListedCase, from string) caseRow {
+	row := req.newCaseRow(c)
+	if c.Queue != "" {
+		req.describeWait(&row, c)
+		req.addCounterMoves(&row, c, from)
 	}
-
-	rows := make([]caseRow, len(cases))
-	for i, c := range cases {
-		rows[i] = req.newCaseRow(c)
-		if c.Queue != "" {
-			req.describeWait(&rows[i], c)
-			req.addCounterMoves(&rows[i], c, from)
-		}
-	}
-	return rows, nil
+	return row
 }
 
 // phoneNumber matches a telephone number in a text that may also have an e-mail address.
@@ -179,6 +144,7 @@ func (req *request) addCounterMoves(row *caseRow, c *view.ListedCase, from strin
 
 	if option := onwardMove(&c.Case, c.Next); option != nil {
 		row.Move = newButton(option)
+		row.Move.TakesFee = takesFee(&c.Ending, option)
 		// A move that needs input opens its form. One whose inputs are optional is made with one click, and has a
 		// separate link to them.
 		if needsInput(option) {

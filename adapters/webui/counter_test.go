@@ -44,3 +44,37 @@ func TestTheSetUpOffersCounterHours(t *testing.T) {
 		t.Errorf("the sessions are %v, and the counter hours %v", cal.Data().Sessions, cal.Data().Counter)
 	}
 }
+
+func TestTheCounterShowsWhatTheClerkMustDo(t *testing.T) {
+	act := newFixture(t)
+	number := act.fileCase("Mai Thị Hoa")
+	inbox := func() response {
+		act.check(act.RunOnce(t.Context()))
+		return act.get("an", "/reception")
+	}
+
+	submitted := act.press("an", inbox(), number, "submit", nil)
+	act.expect(submitted, http.StatusOK, "Quầy một cửa")
+	act.expectRows(submitted)
+	act.expectRows(inbox())
+	act.move(number, "chi", "send_back")
+	act.expect(act.row(inbox(), "queued-"+number), http.StatusOK, "Mai Thị Hoa", "Bị trả lại 1 lần")
+}
+
+func TestTheCounterFindsWhatPeopleSayAndShow(t *testing.T) {
+	act := newFixture(t)
+	number := act.fileForSignature(2)[0]
+	search := func(text string) response { return act.get("an", "/reception?q="+url.QueryEscape(text)) }
+	for _, text := range []string{
+		"Số: xa-a-261116-0001/TNHS", "XA A 261116 0001 / tnhs", "Số: 261116–0001.", "2611160001", "261116-1", "0001/TNHS",
+	} {
+		act.expectRows(search(text), number)
+	}
+	act.expectRows(search("Số: xa-b-261116-0001/TNHS"))
+
+	ward := newEmptyWard(t)
+	_, found, _ := strings.Cut(ward.get("em", "/reception?q="+url.QueryEscape("giấy khai sinh")).text, `class="columns"`)
+	if !strings.Contains(found, "birth-registration") {
+		t.Errorf("the search does not offer birth registration:\n%s", found)
+	}
+}

@@ -30,13 +30,11 @@ type deskPage struct {
 	AtCounter int      // the cases that the counter lists instead
 	Since     string   // what happened after this instant is new
 
-	ListTabs             []navTab
-	Rows                 []caseRow
-	PreviousURL, NextURL string
-	Remaining            int    // the number of cases after this page
-	SelectAll            string // the value of the check box that selects all rows; "" if no row has one
-	Bulk                 bulkForm
-	Units                []unitGroup // those that the user heads, in the tab unitTab
+	ListTabs  []navTab
+	List      workList // the open tab
+	SelectAll string   // the value of the check box that selects all rows; "" if no row has one
+	Bulk      bulkForm
+	Units     *partyTable // those that the user heads, in the tab unitTab
 }
 
 // The tabs of the work list, as the parameter "tab" names them.
@@ -46,12 +44,6 @@ const (
 	waitingTab = "waiting"
 	explainTab = "explain"
 )
-
-// deskTab is a tab of the work list with all its cases.
-type deskTab struct {
-	name, title string
-	cases       []*view.ListedCase
-}
 
 func (req *request) showDesk() error {
 	notice, err := req.deskBanner()
@@ -136,51 +128,42 @@ type deskBuilder struct {
 	// selected has the numbers of the cases that stay selected, each with the reason for its refusal or "".
 	selected  map[string]string
 	lastVisit time.Time
+	from      string // the address to which the moves of the rows lead back
 }
 
 // renderPage reads the user's work and renders the desk with one page of the current tab.
 func (b *deskBuilder) renderPage(status int, notice *banner) error {
 	// Some posts, such as an administrator's, have no work list. They still get the page.
-	work, err := b.findCases(b.client, engine.Query{Mine: b.user.Officer})
+	work, err := b.outlineWork()
 	if err != nil && !errors.Is(err, engine.ErrDenied) {
 		return err
 	}
 	hasNoWork := errors.Is(err, engine.ErrDenied)
+	team := b.teamWorkload(work)
 
-	// The count of findings to follow up is an extra. A user who may not list the district's cases goes without it.
-	followUp, err := b.findCases(b.client.Within(b.home.District), engine.Query{
-		Report: view.ReportFilter{FollowUp: true},
-	})
-	if err != nil && !errors.Is(err, engine.ErrDenied) {
-		return err
-	}
-	team, err := b.teamWorkload()
-	if err != nil {
-		return err
-	}
-
+	b.from = buildURL("/", b.listPosition())
 	b.lastVisit = b.noteVisit()
 	page := deskPage{
 		layout:    b.newLayout(b.say("My work"), "/"),
 		Notice:    notice,
 		HasNoWork: hasNoWork,
-		FollowUp:  len(followUp.Cases),
+		FollowUp:  work.FollowUps,
 		Since:     b.lastVisit.UTC().Format(time.RFC3339Nano),
 	}
-	byTab := b.sortWork(work.Cases)
+	byTab := groupWork(work, b.tabOf)
 	page.AtCounter = len(byTab[""])
 	b.addHeadline(&page, byTab[toDoTab], len(byTab[explainTab]))
 
-	tabs := []deskTab{
-		{toDoTab, b.say("tab::To do"), byTab[toDoTab]},
-		{unitTab, b.say("tab::My unit"), byTab[unitTab]},
-		{waitingTab, b.say("tab::Waiting elsewhere"), byTab[waitingTab]},
-		{explainTab, b.say("tab::To explain"), byTab[explainTab]},
+	tabs := []workList{
+		{Name: toDoTab, Title: b.say("tab::To do"), Cases: byTab[toDoTab]},
+		{Name: unitTab, Title: b.say("tab::My unit"), Cases: byTab[unitTab]},
+		{Name: waitingTab, Title: b.say("tab::Waiting elsewhere"), Cases: byTab[waitingTab]},
+		{Name: explainTab, Title: b.say("tab::To explain"), Cases: byTab[explainTab]},
 	}
 	// Empty tabs are hidden, but the unit's tab also shows a head the workload of the team, so they keep it.
-	tabs = slices.DeleteFunc(tabs, func(tab deskTab) bool {
-		showsTeam := tab.name == unitTab && team != nil
-		return len(tab.cases) == 0 && !showsTeam
+	tabs = slices.DeleteFunc(tabs, func(tab workList) bool {
+		showsTeam := tab.Name == unitTab && team != nil
+		return len(tab.Cases) == 0 && !showsTeam
 	})
 	if len(tabs) > 0 {
 		if err := b.addList(&page, tabs, team); err != nil {
@@ -191,28 +174,22 @@ func (b *deskBuilder) renderPage(status int, notice *banner) error {
 	return b.render(status, "desk.html", page)
 }
 
-// sortWork returns the cases of each tab, by urgency and then by number.
-func (req *request) sortWork(work []view.ListedCase) map[string][]*view.ListedCase {
-	byTab := map[string][]*view.ListedCase{}
-	for i := range work {
-		tab := req.tabOf(&work[i])
-		byTab[tab] = append(byTab[tab], &work[i])
+// groupWork returns the cases of each list, the most urgent first.
+func groupWork(work view.Outline, listOf func(*view.OutlinedCase) string) map[string][]*view.OutlinedCase {
+	byList := map[string][]*view.OutlinedCase{}
+	for _, c := range work.Cases {
+		name := listOf(c)
+		byList[name] = append(byList[name], c)
 	}
-
-	for _, cases := range byTab {
-		slices.SortFunc(cases, func(a, b *view.ListedCase) int {
-			return cmp.Or(view.CompareUrgency(&a.Case, &b.Case, req.now), cmp.Compare(a.Number, b.Number))
-		})
-	}
-	return byTab
+	return byList
 }
 
 // tabOf returns the tab that lists a case of the user's work, or "" if the counter lists it.
-func (req *request) tabOf(c *view.ListedCase) string {
-	switch why := *c.Why; {
+func (req *request) tabOf(c *view.OutlinedCase) string {
+	switch why := c.Why; {
 	case c.Confirms:
 		return toDoTab
-	case needsOnlyAnswer(c):
+	case needsOnlyAnswer(why, c.Asked):
 		return explainTab
 	case why == view.WhyReturned:
 		return unitTab
@@ -224,15 +201,14 @@ func (req *request) tabOf(c *view.ListedCase) string {
 	return toDoTab
 }
 
-// needsOnlyAnswer reports whether the user must answer a finding or a leader, and has no other work on the case.
-func needsOnlyAnswer(c *view.ListedCase) bool {
-	why := *c.Why
+// needsOnlyAnswer reports whether the user must answer a leader, and has no other work on the case.
+func needsOnlyAnswer(why view.Why, isAsked bool) bool {
 	isWithOthers := why == view.WhyWaiting || why == view.WhyReturned
-	return why == view.WhyAsked || (c.Asked && isWithOthers)
+	return why == view.WhyAsked || (isAsked && isWithOthers)
 }
 
 // addHeadline says how much work there is and how urgent it is, and puts the total into the page's title.
-func (b *deskBuilder) addHeadline(page *deskPage, toDo []*view.ListedCase, toExplain int) {
+func (b *deskBuilder) addHeadline(page *deskPage, toDo []*view.OutlinedCase, toExplain int) {
 	switch {
 	case page.HasNoWork:
 		page.Headline = b.say("Your post does not handle cases")
@@ -246,9 +222,7 @@ func (b *deskBuilder) addHeadline(page *deskPage, toDo []*view.ListedCase, toExp
 
 	counts := map[view.Urgency]int{}
 	for _, c := range toDo {
-		// The engine's lists always set Calendar, so the fallback is a precaution.
-		standing := c.Standing(cmp.Or(c.Calendar, b.cal), b.now)
-		counts[standing.Urgency]++
+		counts[c.Urgency]++
 	}
 	if n := counts[view.Overdue]; n > 0 {
 		page.Counts = append(page.Counts, rowTag{b.say("%d overdue", n), "danger"})
@@ -267,18 +241,18 @@ func (b *deskBuilder) addHeadline(page *deskPage, toDo []*view.ListedCase, toExp
 }
 
 // addList adds the links to the tabs, and one page of the current tab.
-func (b *deskBuilder) addList(page *deskPage, tabs []deskTab, team []colleague) error {
-	current, from := b.locate(tabs)
+func (b *deskBuilder) addList(page *deskPage, tabs []workList, team []colleague) error {
+	current, row := b.locate(tabs)
 	for _, tab := range tabs {
-		link := navTab{URL: tabURL("/", tab.name, 0), Title: tab.title, Current: tab.name == current.name}
-		if len(tab.cases) > 0 { // the unit's tab may have no cases, and be there only for the team's workload
-			link.Title += " " + strconv.Itoa(len(tab.cases))
+		link := navTab{URL: tabURL("/", tab.Name, 0), Title: tab.Title, Current: tab.Name == current.Name}
+		if len(tab.Cases) > 0 { // the unit's tab may have no cases, and be there only for the team's workload
+			link.Title += " " + strconv.Itoa(len(tab.Cases))
 		}
 		page.ListTabs = append(page.ListTabs, link)
 	}
 	// A user who heads no unit has no team. They may still have this tab, for the cases that they can take over from
 	// colleagues, but it then shows no workload.
-	if current.name == unitTab && team != nil {
+	if current.Name == unitTab && team != nil {
 		units, err := b.headedUnits()
 		if err != nil {
 			return err
@@ -286,42 +260,32 @@ func (b *deskBuilder) addList(page *deskPage, tabs []deskTab, team []colleague) 
 		page.Units = units
 	}
 
-	shown := firstN(current.cases[from:], deskRows)
-	page.Remaining = len(current.cases) - from - len(shown)
-	if from > 0 {
-		page.PreviousURL = tabURL("/", current.name, from-deskRows)
-	}
-	if page.Remaining > 0 {
-		page.NextURL = tabURL("/", current.name, from+deskRows)
-	}
-
-	if err := b.complete(shown, true); err != nil {
+	page.List = current
+	shown, err := b.readWork(page.List.turnTo("/", row, deskRows))
+	if err != nil {
 		return err
 	}
 	page.Bulk = b.newBulkForm(anyOffer(shown), team)
 	return b.addRows(page, shown)
 }
 
-// locate returns the tab to show and the index of its first row. The page of a case with an open form prevails over
+// locate returns the tab to show and the index of a row on its page. A case with an open form prevails over
 // the position in the URL. An unknown tab means the first one.
-func (b *deskBuilder) locate(tabs []deskTab) (current deskTab, from int) {
+func (b *deskBuilder) locate(tabs []workList) (current workList, row int) {
 	position := b.listPosition()
 	number := cmp.Or(deref(b.open).Case, b.r.URL.Query().Get("case"))
-	hasOpenForm := func(c *view.ListedCase) bool { return c.Number == number }
+	hasOpenForm := func(c *view.OutlinedCase) bool { return c.Number == number }
 
 	current = tabs[0]
 	for _, tab := range tabs {
-		if i := slices.IndexFunc(tab.cases, hasOpenForm); i >= 0 {
-			return tab, i - i%deskRows
+		if i := slices.IndexFunc(tab.Cases, hasOpenForm); i >= 0 {
+			return tab, i
 		}
-		if tab.name == position.Get("tab") {
+		if tab.Name == position.Get("tab") {
 			current = tab
 		}
 	}
-
-	from, _ = strconv.Atoi(position.Get("from")) // an invalid offset means the first page
-	from = max(0, min(from, len(current.cases)-1))
-	return current, from - from%deskRows
+	return current, b.requestedRow(&current)
 }
 
 // visitCookie holds when the desk was last shown in this browser, and to whom.
@@ -348,35 +312,6 @@ func (req *request) noteVisit() time.Time {
 	return previous
 }
 
-// complete adds the applicants to the cases that the desk shows and, with details, their moves
-// and latest entries. The work list leaves these out, because each costs a read.
-func (req *request) complete(cases []*view.ListedCase, details bool) error {
-	if len(cases) == 0 { // a query without IDs would not be limited to these cases
-		return nil
-	}
-
-	query := engine.Query{Applicants: true, Details: details}
-	for _, c := range cases {
-		query.IDs = append(query.IDs, c.ID)
-	}
-	doc, err := req.findCases(req.client, query)
-	if err != nil {
-		return err
-	}
-
-	for _, full := range doc.Cases {
-		// Only the work list says why a case concerns the user, so keep those fields.
-		listed := cases[slices.Index(query.IDs, full.ID)]
-		full.Why = listed.Why
-		full.Asked = listed.Asked
-		full.Confirms = listed.Confirms
-		full.For = listed.For
-		full.ForName = listed.ForName
-		*listed = full
-	}
-	return nil
-}
-
 // colleague is an officer of a unit that the user heads, with their load in that unit.
 type colleague struct {
 	ID, Name string
@@ -384,37 +319,18 @@ type colleague struct {
 }
 
 // teamWorkload returns the officers of the units that the user heads, the least loaded first.
-func (req *request) teamWorkload() ([]colleague, error) {
+func (req *request) teamWorkload(work view.Outline) []colleague {
 	var team []colleague
 	for _, unit := range req.home.Units {
 		if !req.heads(unit) {
 			continue
 		}
 		for _, officer := range slices.Sorted(maps.Keys(unit.Officers)) {
-			member, err := req.officerWorkload(unit.ID, officer)
-			if err != nil {
-				return nil, err
-			}
-			team = append(team, member)
+			held := work.Held[[2]string{unit.ID, officer}]
+			team = append(team, colleague{ID: officer, Name: req.home.OfficerName(officer), Cases: held})
 		}
 	}
 
 	slices.SortStableFunc(team, func(a, b colleague) int { return a.Cases - b.Cases })
-	return team, nil
-}
-
-// officerWorkload counts the open cases that an officer holds in a unit. Waiting cases do not count as load.
-func (req *request) officerWorkload(unit, officer string) (colleague, error) {
-	held, err := req.findCases(req.client, engine.Query{Unit: unit, Officer: officer, Open: true})
-	if err != nil {
-		return colleague{}, err
-	}
-
-	member := colleague{ID: officer, Name: req.home.OfficerName(officer)}
-	for i := range held.Cases {
-		if held.Cases[i].WaitsFor == nil {
-			member.Cases++
-		}
-	}
-	return member, nil
+	return team
 }

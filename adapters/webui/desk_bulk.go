@@ -116,11 +116,11 @@ type bulkPage struct {
 
 // confirmBulk asks to confirm an event. If event is "", it offers everything that the selected cases have in common.
 func (req *request) confirmBulk(selection []selectedCase, event string) error {
-	cases, changed, err := req.loadSelection(selection)
+	work, err := req.outlineWork()
 	if err != nil {
 		return err
 	}
-	team, err := req.teamWorkload()
+	cases, changed, err := req.loadSelection(work, selection)
 	if err != nil {
 		return err
 	}
@@ -137,7 +137,7 @@ func (req *request) confirmBulk(selection []selectedCase, event string) error {
 
 	page := bulkPage{
 		layout:  req.newLayout(title, "/"),
-		Bulk:    req.newBulkForm(offer, team),
+		Bulk:    req.newBulkForm(offer, req.teamWorkload(work)),
 		BackURL: buildURL("/", req.listPosition()),
 	}
 	for _, c := range cases {
@@ -175,22 +175,16 @@ func ownTitleTags(c *view.ListedCase, offer bulkOffer) (tags []rowTag) {
 
 // loadSelection returns the selected cases that are still on the user's work list as they were listed, and the rest.
 func (req *request) loadSelection(
-	selection []selectedCase,
+	work view.Outline, selection []selectedCase,
 ) (cases []*view.ListedCase, changed []selectedCase, err error) {
-	work, err := req.findCases(req.client, engine.Query{Mine: req.user.Officer})
-	if err != nil {
-		return nil, nil, err
-	}
-
-	// The applicant and the moves cost a read for each case, so only the selected cases are completed with them.
-	var listed []*view.ListedCase
-	for i := range work.Cases {
-		c := &work.Cases[i]
+	var selected []*view.OutlinedCase
+	for _, c := range work.Cases {
 		if slices.ContainsFunc(selection, func(s selectedCase) bool { return s.number == c.Number }) {
-			listed = append(listed, c)
+			selected = append(selected, c)
 		}
 	}
-	if err := req.complete(listed, true); err != nil {
+	listed, err := req.readWork(selected)
+	if err != nil {
 		return nil, nil, err
 	}
 

@@ -22,7 +22,7 @@ func (b *deskBuilder) addRows(page *deskPage, cases []*view.ListedCase) (err err
 		if row.Checkbox != nil {
 			values = append(values, row.Checkbox.Value)
 		}
-		page.Rows = append(page.Rows, row)
+		page.List.Rows = append(page.List.Rows, row)
 	}
 
 	page.SelectAll = strings.Join(values, ",")
@@ -81,7 +81,7 @@ func (b *deskBuilder) addRemark(row *caseRow, c *view.ListedCase) {
 	case row.IsNew:
 		row.Remark = c.Latest.By + ": " + view.Uncapitalise(shortTitle(c.Latest.Brief.Action))
 	case c.Asked:
-		row.Remark = b.say("A finding awaits your answer")
+		row.Remark = b.say("A leader has returned your answer")
 	}
 }
 
@@ -99,7 +99,7 @@ func (req *request) draftLinks(c *view.ListedCase) (links []documentLink) {
 
 // addMove gives a row its main button, if it has one. The case page offers all other moves.
 func (b *deskBuilder) addMove(row *caseRow, c *view.ListedCase) {
-	// A leader's question comes before the work. A finding does not, so it has the button only if there is no work.
+	// A leader's question comes before the work. A returned answer has the button only if there is no work.
 	isQuestioned := slices.ContainsFunc(c.Prompts, func(prompt view.Prompt) bool {
 		return prompt.Kind == casefile.Asked && prompt.Officer == b.actorIn(&c.Case)
 	})
@@ -110,16 +110,17 @@ func (b *deskBuilder) addMove(row *caseRow, c *view.ListedCase) {
 		row.Move = &moveButton{Title: b.say("See the request"), FormURL: caseURL(c.Number) + "#pending"}
 	case isQuestioned:
 		row.Move = &moveButton{Title: b.say("Explain"), FormURL: caseURL(c.Number) + "#question"}
-	case needsOnlyAnswer(c):
+	case needsOnlyAnswer(*c.Why, c.Asked):
 		row.Move = &moveButton{Title: b.say("Explain"), FormURL: caseURL(c.Number) + "#findings"}
 	case option != nil:
 		row.Move = b.deskButton(c, option)
+		row.Move.TakesFee = takesFee(&c.Ending, option)
 		// The button makes such a move in one click, so a second link is needed to reach its optional fields.
 		hasOnlyOptionalFields := row.Move.FormURL == "" && len(option.Form) > 0
 		if hasOnlyOptionalFields {
 			row.ExtrasURL = rowFormURL(row.Move.From, c.Number, option.Event)
 		}
-	// A finding awaits the user's answer in a case that is still their work, but has no usual move, as when its step
+	// The user's answer was returned in a case that is still their work, but has no usual move, as when its step
 	// can only end it without a result. The case page has both the finding and the other moves.
 	case c.Asked:
 		row.Move = &moveButton{Title: b.say("See the case"), FormURL: caseURL(c.Number)}
@@ -156,7 +157,7 @@ func onwardMove(c *view.Case, options []view.Option) *view.Option {
 // deskButton returns the button for an option. It opens a form only if the option needs input.
 func (b *deskBuilder) deskButton(c *view.ListedCase, option *view.Option) *moveButton {
 	m := newMoveButton(&c.Case, option)
-	m.From = buildURL("/", b.listPosition())
+	m.From = b.from
 	if needsInput(option) {
 		m.FormURL = rowFormURL(m.From, c.Number, option.Event)
 	}
@@ -172,5 +173,5 @@ func (b *deskBuilder) openForm(c *view.ListedCase) (*moveForm, error) {
 	if b.open != nil || q.Get("case") != c.Number {
 		return nil, nil
 	}
-	return b.newRowForm(c, q.Get("do"), buildURL("/", b.listPosition()))
+	return b.newRowForm(c, q.Get("do"), b.from)
 }

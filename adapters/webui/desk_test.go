@@ -2,14 +2,18 @@ package webui_test
 
 import (
 	"fmt"
+	"maps"
 	"net/http"
 	"net/url"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/procedures"
 )
 
 // tenDayPermit is due ten working days after its receipt. Its first step has two of them.
@@ -68,7 +72,7 @@ func TestALateStepDoesNotHideTheDueDate(t *testing.T) {
 	act.move(number, "an", "claim")
 	for _, address := range []string{"/", "/cases", "/cases?officer=an", "/cases?q=hoa"} {
 		row := act.row(act.get("an", address), number)
-		act.expect(row, http.StatusOK, `class="warning">Chậm bước 6 ngày`, "Hạn trả 01/12")
+		act.expect(row, http.StatusOK, `class="warning">Chậm bước 41 giờ`, "Hạn trả 01/12")
 		act.expectNone(row, "Quá hạn", "danger")
 	}
 }
@@ -89,7 +93,7 @@ func TestUrgentWorkComesFirstWhoeverClaimedIt(t *testing.T) {
 	for _, address := range []string{"/", "/cases?q=hoa"} {
 		page := act.get("an", address)
 		act.expectRows(page, overdue, unclaimed, stepLate, claimed)
-		act.expect(act.row(page, overdue), http.StatusOK, `class="danger">Quá hạn 2 ngày`, "quay lại với tôi")
+		act.expect(act.row(page, overdue), http.StatusOK, `class="danger">Quá hạn 9 giờ`, "quay lại với tôi")
 	}
 	act.expect(act.get("an", "/"), http.StatusOK, "4 việc đang chờ", ">2 quá hạn<", ">1 chậm bước<", "Bị trả lại 1 lần")
 }
@@ -155,9 +159,9 @@ func TestTheCountdownAboveTheDueDateIsTheApplicants(t *testing.T) {
 		row := act.row(act.get("an", address), number)
 		times, duty := row, row
 		times.text, duty.text, _ = strings.Cut(row.text, `class="row-duty"`)
-		act.expect(times, http.StatusOK, "Còn 10 ngày", "Hạn trả 01/12")
-		act.expectNone(times, "2 ngày")
-		act.expect(duty, http.StatusOK, "Còn 2 ngày ở bước này")
+		act.expect(times, http.StatusOK, "Còn 87 giờ", "Hạn trả 01/12")
+		act.expectNone(times, "23 giờ")
+		act.expect(duty, http.StatusOK, "Còn 23 giờ ở bước này")
 	}
 }
 
@@ -341,5 +345,97 @@ func TestAnApplicantIsAnsweredInOneAction(t *testing.T) {
 		search("ngo")
 		b.Expect(want...)
 		b.Inspect("search-" + lang)
+	}
+}
+
+// That holds from the first request on, because the summaries have all that it takes to count and sort the cases.
+func TestAWorkListReadsOnlyItsRowsAndTheirRelatives(t *testing.T) {
+	w := newWardWithCases(t, 40)
+	for i := range 30 {
+		w.move(w.fileCase(fmt.Sprint("Neighbour ", i)), "binh", "claim")
+	}
+	changed := w.fileCase("Lý Thu")
+	w.check(w.RunOnce(t.Context()))
+
+	expectReads := func(address string, want int64, words ...string) {
+		t.Helper()
+		w.meter.journals.Store(0)
+		w.expect(w.get("an", address), http.StatusOK, words...)
+		if got := w.meter.journals.Load(); got != want {
+			t.Errorf("%s reads %d journals, want %d", address, got, want)
+		}
+	}
+	expectReads("/", 9, "Cần làm 9")
+	expectReads("/reception", 9+5, "Cần làm 9", "Chờ bổ sung 8")
+	expectReads("/?tab=waiting", 8*3, "Chờ nơi khác 8") // each has two children
+
+	w.move(changed, "binh", "claim")
+	w.check(w.RunOnce(t.Context()))
+	expectReads("/", 8, "Cần làm 8")
+
+	w.serve() // its new tokens lengthen the register
+	w.check(w.RunOnce(t.Context()))
+	expectReads("/", 8, "Cần làm 8")
+}
+
+// One node only reads, while another does all the work. The outline from its memory must equal the full lists.
+func TestTheOutlineFollowsOtherNodesAndTheTime(t *testing.T) {
+	writer := newFixture(t)
+	ward := strings.Replace(wardFile, "head: an,", "parent: lanh-dao, head: an,", 1) +
+		`leave: [{officer: an, from: "2026-11-30", to: "2026-11-30", hours: ["13:00-17:00"]}]`
+	writer.load(ward)
+	reader, err := engine.Open(t.Context(), engine.Config{Store: writer.store, Calendars: procedures.Calendar})
+	writer.check(err)
+
+	read := func(officer string, query engine.Query) view.Cases {
+		doc, err := reader.As(engine.Identity{District: "xa-a", Officer: officer}).Cases(t.Context(), query)
+		writer.check(err)
+		return doc
+	}
+	compare := func(stage, officer string) {
+		now, err := writer.Now(t.Context())
+		writer.check(err)
+		outline := read(officer, engine.Query{Mine: officer, Outline: true}).Outline
+		followUps := read(officer, engine.Query{Report: view.ReportFilter{FollowUp: true}}).Cases
+
+		got := map[string]string{"follow-ups": fmt.Sprint(outline.FollowUps)}
+		for _, c := range outline.Cases {
+			got[c.Number] = fmt.Sprint(c.Why, c.Queue, c.Urgency, c.Deadline)
+		}
+		want := map[string]string{"follow-ups": fmt.Sprint(len(followUps))}
+		for _, c := range read(officer, engine.Query{Mine: officer}).Cases {
+			want[c.Number] = fmt.Sprint(*c.Why, c.Queue, c.Urgency(c.Calendar, now), c.Deadline(now))
+		}
+		if !maps.Equal(got, want) {
+			t.Errorf("%s, for %s:\n got %v\nwant %v", stage, officer, got, want)
+		}
+	}
+
+	numbers := writer.fileForSignature(3)
+	held := writer.fileCase("Lý Thu")
+	advance := func(days int, hours time.Duration) func() {
+		return func() { writer.check(writer.Advance(t.Context(), monday.AddDate(0, 0, days).Add(hours*time.Hour))) }
+	}
+	for _, stage := range []struct {
+		name  string
+		reach func()
+	}{
+		{"claimed", func() { writer.move(held, "binh", "claim") }},
+		{"sent back", func() { writer.move(numbers[0], "chi", "send_back") }},
+		{"ended", func() { writer.move(numbers[1], "chi", "sign") }},
+		{"due today", advance(1, 0)},
+		{"overdue", advance(14, 0)},
+		{"a head is away", advance(14, 5)},
+		{"the head is back", advance(14, 9)},
+		{"an officer has left", func() {
+			writer.load(strings.Replace(ward, ", binh: {name: Lê Thị Bình, roles: [desk]}", "", 1))
+		}},
+	} {
+		stage.reach()
+		for _, when := range []string{"before", "after"} {
+			compare(stage.name+", "+when+" the summaries", "an")
+			compare(stage.name+", "+when+" the summaries", "chi")
+			writer.check(writer.RunOnce(t.Context()))
+		}
 	}
 }

@@ -72,16 +72,13 @@ var withoutCounts = []string{
 	tooltip.String() + `|<p class="hid">.*?</p>`, // these say in words what a drawing shows
 	`<summary.*?</summary>`,                      // that of an exception has its links below it
 	`<table class="moves">.*|<ul class="lines muted">.*?</ul>|<p class="eyebrow">.*?</p>`,
-	`<g class="m-number".*?</g>|<svg class="plot".*?</svg>.*?</svg>|<p class="week-axis">.*?</p>`,
-	`<th .*?</th>|<td class="number whose wide">.*?</td>`, // titles, and fractions of steps
-	// The funnel counts districts, and a verdict compares fractions of cases.
-	`<section class="card funnel">.*?</section>|<td><p>[\d.]+ / [\d.]+</p>|[\d.]+ late, [\d.]+ expected|at least 20 cases`,
-	`Missed their due date</h2>.*?</b>`, // its whole is the sum of the headline's two links
+	`<g class="m-number".*?</g>|<p class="week-axis">.*?</p>`,
+	`<th .*?</th>`, // titles
 	markup.String(),
 	`\b\d+([/:-]\d+)+|\d+ (Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec)\w*|\b20\d\d\b`,
 	`[\d.]+ ?(%|h\b|min|(working )?(hour|day)s?|districts?)|present on \d+ of`,
 	`(?i)(steps?|usually|median is|sent back) [A-Z]?[\d.]+|×[\d.]+`,
-	`\b0\b`,
+	`\b0( of \d+)?\b|Last 4 weeks`,
 }
 
 // expectNoBareCount fails if a page has a number that is not a link, unless it is known to count no cases.
@@ -130,8 +127,8 @@ func TestAListByExcessShowsTheExcessOfEachCase(t *testing.T) {
 	p := newSlowSigner(t)
 	page := p.getInEnglish("chi", "/cases?excess_in=2026-W48&charged=chi")
 	const whose = " of excess in working time, charged to "
-	if short, long := strings.Count(page.text, ">1 day"+whose), strings.Count(page.text, ">7 days"+whose); short != 6 || long != 1 {
-		t.Errorf("%d cases have a day of excess, and %d have 7, in:\n%s", short, long, page.text)
+	if short, long := strings.Count(page.text, ">8 h"+whose), strings.Count(page.text, ">56 h"+whose); short != 6 || long != 1 {
+		t.Errorf("%d cases have 8 hours of excess, and %d have 56, in:\n%s", short, long, page.text)
 	}
 	p.followFigures("chi", "/officers/chi", 12)
 	p.expect(p.get("binh", "/cases?worked_in=2026-W48&worker=chi"), http.StatusForbidden)

@@ -28,6 +28,7 @@ type moveButton struct {
 	IsSigned     bool   // Reason is that of a signed refusal, which the clerk cannot change
 	Claims       bool   // nobody has the case, so the user claims it by making the move
 	Primary      bool   // the first move that leads towards the result
+	TakesFee     bool   // the field for the amount paid is in plain view
 	receivedFor  string // see the function of that name
 }
 

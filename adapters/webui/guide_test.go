@@ -96,7 +96,7 @@ func TestThePicturesOfTheGuideAreUpToDate(t *testing.T) {
 	)
 
 	// A leader's pages need some weeks of work.
-	newCrowdedWard(t).checkPictures(guidePicture{"week", "chi", "/city", 808})
+	newCrowdedWard(t).checkPictures(guidePicture{"week", "chi", "/city", 864})
 	newQueuedWard(t).checkPictures(guidePicture{"map", "chi", "/procedures/permit", 700})
 }
 

@@ -65,10 +65,15 @@ func (req *request) addNavigation(header *layout, current string) {
 		header.SubTabs = subTabs
 	}
 
+	overview := link("/city", req.say("Overview"))
+	if period := req.chosenPeriod(); period != "" {
+		overview.URL = periodURL("/city", "", period)
+	}
+
 	if req.canReceive() {
 		header.Tabs = append(header.Tabs, link("/reception", req.say("Counter")))
 	}
-	header.Tabs = append(header.Tabs, link("/", req.say("My work")), link("/city", req.say("Overview")), procedures)
+	header.Tabs = append(header.Tabs, link("/", req.say("My work")), overview, procedures)
 
 	district := req.user.District
 	audit := link("/audit", req.say("Audit"))

@@ -24,8 +24,7 @@ type officerPage struct {
 	Pending, Overdue, StepLate figure
 	Absences                   []string // sentences about their leave, and about whom they covered for
 
-	Period      string
-	Periods     []periodLink
+	Periods     periodMenu
 	ReassignURL string // "" unless the user can reassign the officer's cases
 
 	Charts   []weekChart
@@ -33,12 +32,6 @@ type officerPage struct {
 	Visits   []visitRow
 	Charged  []chargedRow // the first of those that AllCases counts
 	AllCases figure
-}
-
-// periodLink is an item of the menu of periods, on an officer's page or a process map.
-type periodLink struct {
-	Title, URL string
-	IsCurrent  bool
 }
 
 // chargedRow is a case with an excess of the officer.
@@ -57,13 +50,12 @@ func officerURL(district, officer string, period view.Period) string {
 	return "/officers/" + url.PathEscape(officer) + "?" + query.Encode()
 }
 
-// showOfficer shows an officer of the district in the URL, or else of the user's, by default in the current week.
+// showOfficer shows an officer of the district in the URL, or else of the user's.
 func (req *request) showOfficer() error {
 	params := req.r.URL.Query()
 	client := req.client.Within(cmp.Or(params.Get("district"), req.user.District))
-	period := cmp.Or(params.Get("period"), string(view.WeekOf(req.cal.DateOf(req.now))))
 
-	log, err := report.For(client).WorkLog(req.ctx(), req.r.PathValue("officer"), period)
+	log, err := report.For(client).WorkLog(req.ctx(), req.r.PathValue("officer"), params.Get("period"))
 	if err != nil {
 		return err
 	}
@@ -100,11 +92,10 @@ type officerBuilder struct {
 func (b *officerBuilder) page() officerPage {
 	log := b.log
 	name := cmp.Or(log.OfficerName, log.Officer)
-	overview := url.Values{"district": {b.district.District}, "period": {string(log.Period)}}
 	page := officerPage{
 		layout:      b.newLayout(name, "/city"),
 		UnitTitle:   b.district.Title,
-		OverviewURL: buildURL("/city", overview),
+		OverviewURL: periodURL("/city", b.district.District, log.Period),
 		Dateline:    b.dateline(),
 		Name:        name,
 		Work:        b.work(log.Steps, log.Worked.All, engine.Query{Report: view.ReportFilter{WorkedIn: log.Period}}),
@@ -121,8 +112,7 @@ func (b *officerBuilder) page() officerPage {
 		}),
 		Absences: b.absences(),
 
-		Period:  view.Capitalise(log.Period.Title().In(b.lang)),
-		Periods: b.periods(),
+		Periods: b.newPeriodMenu(log.Period),
 		Steps:   b.stepRows(),
 		Visits:  b.visitRows(),
 		AllCases: b.cases(len(log.Charged), engine.Query{
@@ -138,7 +128,7 @@ func (b *officerBuilder) page() officerPage {
 		page.UnitTitle = unit.Title
 	}
 	if len(log.Charged) > 0 {
-		page.Excess = b.say("%[2]s of excess in %[1]d {case|cases}", len(log.Charged), b.span(log.ExcessSeconds))
+		page.Excess = b.say("%[2]s of excess in %[1]d {case|cases}", len(log.Charged), b.hours(log.ExcessSeconds))
 	}
 
 	// The page that reassigns cases looks for the officer in the user's own district. So it is offered only for that
@@ -162,8 +152,6 @@ func (b *officerBuilder) work(steps, cases int, query engine.Query) figure {
 	counted.Text = b.inCases(counted.Text, steps, cases)
 	return counted
 }
-
-func (b *officerBuilder) span(seconds int64) string { return b.workingSpan(seconds, b.log.Workday) }
 
 // workingDays returns the working days of the period that have begun.
 func (b *officerBuilder) workingDays() (days []calendar.Date) {
@@ -223,66 +211,43 @@ func (b *officerBuilder) absences() (sentences []string) {
 	return sentences
 }
 
-// periods returns the latest weeks, and then this month and the one before, for the monthly self-assessment.
-func (b *officerBuilder) periods() []periodLink {
-	today := b.calendar.DateOf(b.now)
-	firstOfMonth, _, _ := view.MonthOf(today).Dates()
-	offered := view.WeeksUntil(today, chartWeeks).Weeks()
-	slices.Reverse(offered)
-	offered = append(offered, view.MonthOf(today), view.MonthOf(firstOfMonth-1))
-
-	periods := make([]periodLink, len(offered))
-	for i, period := range offered {
-		periods[i] = periodLink{
-			Title:     view.Capitalise(period.Title().In(b.lang)),
-			URL:       officerURL(b.district.District, b.log.Officer, period),
-			IsCurrent: period == b.log.Period,
-		}
-	}
-	return periods
-}
-
 // charts returns the four figures of the period, each above its weeks.
 func (b *officerBuilder) charts() []weekChart {
 	log := b.log
-	count := func(n int64) string { return groupDigits(int(n), b.lang) }
 	charged := func(n int, period view.Period) figure {
 		return b.cases(n, engine.Query{Report: view.ReportFilter{ExcessIn: period, Charged: log.Officer}})
 	}
 
-	steps := b.chart(b.say("Steps, finished or not"), "", count, func(w report.OfficerWeek) figure {
+	steps := b.chart(b.say("Steps, finished or not"), "", func(w report.OfficerWeek) figure {
 		return b.work(w.Steps, w.Worked.All, engine.Query{Report: view.ReportFilter{WorkedIn: w.Week}})
 	})
 	if median := log.UnitMedianSteps; median != nil { // nil if the officer had no role in the period, and so no unit
 		// A median of whole numbers is whole, or a half.
-		text := count(int64(*median))
+		text := groupDigits(int(*median), b.lang)
 		if hasHalf := *median > float64(int64(*median)); hasHalf {
 			text = b.say("number::%d.%d", int(*median), 5)
 		}
 		steps.Note = b.say("the unit's median is %s", text)
 	}
 
-	returns := b.chart(b.say("Cases sent back"), "", count, func(w report.OfficerWeek) figure {
+	returns := b.chart(b.say("Cases sent back"), "", func(w report.OfficerWeek) figure {
 		return b.work(w.Returns, w.Worked.Returned, engine.Query{
 			Report: view.ReportFilter{WorkedIn: w.Week, SentBack: true},
 		})
 	})
-	cases := b.chart(b.say("Cases with excess"), "warning", count, func(w report.OfficerWeek) figure {
+	cases := b.chart(b.say("Cases with excess"), "warning", func(w report.OfficerWeek) figure {
 		return charged(w.Cases, w.Week)
 	})
-	excess := b.chart(b.say("officer::Excess"), "warning", b.span, func(w report.OfficerWeek) figure {
+	excess := b.chart(b.say("officer::Excess"), "warning", func(w report.OfficerWeek) figure {
 		amount := charged(int(w.ExcessSeconds), w.Week)
-		amount.Text = b.span(w.ExcessSeconds)
+		amount.Text = b.hours(w.ExcessSeconds)
 		return amount
 	})
 	return []weekChart{steps, returns, cases, excess}
 }
 
-// chart draws a figure of each of the log's weeks, below that of the period. format writes the usual amount, which is
-// the median of the weeks before the last.
-func (b *officerBuilder) chart(
-	title, tone string, format func(int64) string, figureOf func(report.OfficerWeek) figure,
-) weekChart {
+// chart draws a figure of each of the log's weeks, below that of the period.
+func (b *officerBuilder) chart(title, tone string, figureOf func(report.OfficerWeek) figure) weekChart {
 	log := b.log
 	values := make([]weekValue, len(log.Weeks))
 	for i, week := range log.Weeks {
@@ -290,7 +255,7 @@ func (b *officerBuilder) chart(
 		values[i] = weekValue{week: week.Week, amount: int64(amount.N), text: amount.Text, url: amount.URL}
 	}
 
-	chart := b.newWeekChart(title, tone, values)
+	chart := b.newWeekChart(title, tone, log.Period, values)
 	chart.Figure = figureOf(report.OfficerWeek{
 		Week:          log.Period,
 		Steps:         log.Steps,
@@ -299,10 +264,6 @@ func (b *officerBuilder) chart(
 		ExcessSeconds: log.ExcessSeconds,
 		Worked:        log.Worked,
 	})
-	// There is no usual amount without an earlier week, and the figure of a longer period cannot be compared with it.
-	if usual, ok := usualAmount(values); ok && len(b.log.Period.Weeks()) == 1 {
-		chart.Note = b.say("usually %s", format(usual))
-	}
 	return chart
 }
 
@@ -332,7 +293,7 @@ func (b *officerBuilder) chargedRows(client *engine.Client) (rows []chargedRow, 
 }
 
 func (b *officerBuilder) chargedRow(listed *view.ListedCase, charged report.ChargedCase) chargedRow {
-	row := chargedRow{caseRow: b.newCaseRow(listed), Excess: b.span(charged.ExcessSeconds)}
+	row := chargedRow{caseRow: b.newCaseRow(listed), Excess: b.hours(charged.ExcessSeconds)}
 	row.IsOwn = deref(deref(listed.Holder).Officer) == b.log.Officer
 	if charged.IsPending {
 		return row

@@ -46,8 +46,8 @@ func newSlowSigner(t *testing.T) *fixture {
 
 func TestTheOfficersPageKeepsWhatIsHeldApartFromWhoseTimeItWas(t *testing.T) {
 	p := newSlowSigner(t)
-	page := p.get("chi", "/officers/chi")
-	p.expect(page, http.StatusOK, ">8 bước<", "vượt 13 ngày ở 7 hồ sơ", "1 hồ sơ đang giải quyết", "1 quá hạn",
+	page := p.get("chi", "/officers/chi?period=2026-W48")
+	p.expect(page, http.StatusOK, ">8 bước<", "vượt 104 giờ ở 7 hồ sơ", "1 hồ sơ đang giải quyết", "1 quá hạn",
 		"có mặt 4 trên 4 ngày làm việc", "Đỗ Thanh Hải", "Cán bộ này")
 	p.expect(p.get("chi", "/officers/chi?period=2026-W47"), http.StatusOK, "1 bước</a>, không vượt thời gian", "1 hồ sơ đang giải quyết")
 
@@ -61,7 +61,7 @@ func TestTheOfficersPageKeepsWhatIsHeldApartFromWhoseTimeItWas(t *testing.T) {
 		}
 	}
 
-	p.expect(p.get("an", "/officers/binh"), http.StatusOK,
+	p.expect(p.get("an", "/officers/binh?period=2026-W48"), http.StatusOK,
 		"có mặt 2 trên 4 ngày làm việc", "Nghỉ 2 ngày, do Nguyễn Văn An làm thay.", "Hiện không giữ hồ sơ nào")
 	p.expect(p.get("an", "/officers/an"), http.StatusOK, "Làm thay Lê Thị Bình 2 ngày.")
 }

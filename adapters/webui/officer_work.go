@@ -1,8 +1,6 @@
 package webui
 
 import (
-	"net/url"
-
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
@@ -52,10 +50,10 @@ func (b *officerBuilder) stepRows() (rows []stepWorkRow) {
 		row.SentBack = b.work(step.Returns, step.Worked.Returned, query)
 
 		if allowed > 0 { // a wait has no allowance, nor has a step to which no limit applies
-			row.Allowed = b.span(allowed)
+			row.Allowed = b.hours(allowed)
 		}
 		if b.district.Runs(step.Procedure).Procedure != "" {
-			row.MapURL = buildURL("/procedures/"+step.Procedure, url.Values{"district": {b.district.District}})
+			row.MapURL = periodURL("/procedures/"+step.Procedure, b.district.District, b.log.Period)
 		}
 		rows = append(rows, row)
 	}
@@ -64,7 +62,7 @@ func (b *officerBuilder) stepRows() (rows []stepWorkRow) {
 
 // timeBar measures some seconds against an allowance, which is 0 if there is none.
 func (b *officerBuilder) timeBar(seconds, allowed int64) timeBar {
-	bar := timeBar{Text: b.span(seconds)}
+	bar := timeBar{Text: b.hours(seconds)}
 	if allowed == 0 {
 		return bar
 	}
@@ -89,7 +87,7 @@ func (b *officerBuilder) visitRows() (rows []visitRow) {
 			Procedure: item.Title,
 			Did:       item.Did,
 			Received:  view.FormatTime(item.Received, item.Zone),
-			Held:      b.span(int64(item.Held)),
+			Held:      b.hours(int64(item.Held)),
 			IsOver:    item.Excess > 0,
 		}
 		if item.Finished { // Done is nil unless this officer made the move that ended the visit

@@ -4,9 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"html/template"
-	"time"
 
-	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/auth"
@@ -35,9 +33,7 @@ type mapHeadline struct {
 	Bottleneck             string // a sentence, or "" if no step has excess
 	BottleneckURL          string // of the cases behind that excess
 	InGoneSteps            figure
-	WithResult             figure // the open cases that are no longer pending, which the cards count too
-	Period                 string
-	Periods                []periodLink
+	Periods                periodMenu
 	IsOfAnotherPeriod      bool // the period does not include today
 }
 
@@ -116,21 +112,8 @@ func (req *request) newMapHeadline(figures *report.ProcedureMap) *mapHeadline {
 		Overdue:     figures.ResultOverdue,
 		OverdueURL:  mapCasesURL(figures, engine.Query{ResultOverdue: true}),
 		InGoneSteps: figure{N: figures.InGoneSteps, URL: mapCasesURL(figures, inGoneSteps)},
-		Period:      view.Capitalise(figures.Period.Title().In(req.lang)),
-		Periods:     req.mapPeriods(figures.Period),
+		Periods:     req.newPeriodMenu(figures.Period),
 	}
-	headline.WithResult.URL = mapCasesURL(figures, engine.Query{Report: view.ReportFilter{WithResult: true}})
-	for _, period := range headline.Periods {
-		if period.IsCurrent { // "Last 13 weeks" says more than the numbers of those weeks
-			headline.Period = period.Title
-		}
-	}
-
-	open := figures.InGoneSteps
-	for _, step := range figures.Steps {
-		open += step.Here
-	}
-	headline.WithResult.N = open - figures.Pending
 
 	first, last, _ := figures.Period.Dates() // the report has checked it
 	today := req.cal.DateOf(req.now)
@@ -138,32 +121,11 @@ func (req *request) newMapHeadline(figures *report.ProcedureMap) *mapHeadline {
 
 	if figures.Bottleneck != nil { // it is the step with the most excess, and nil if no step has any
 		step := figures.Step(*figures.Bottleneck)
-		excess := view.WorkingSpan(time.Duration(step.ExcessSeconds)*time.Second, figures.Workday)
+		excess := req.hours(step.ExcessSeconds)
 		headline.Bottleneck = req.say("Step %s is the bottleneck, with %s of excess.", step.Number, excess)
 		headline.BottleneckURL = mapCasesURL(figures, engine.Query{
 			Report: view.ReportFilter{ExcessIn: figures.Period, Step: step.Step},
 		})
 	}
 	return headline
-}
-
-// mapPeriods returns the periods that the page offers: some recent weeks, and then this month and the one before.
-func (req *request) mapPeriods(current view.Period) (periods []periodLink) {
-	add := func(period view.Period, title string) {
-		query := req.r.URL.Query()
-		query.Set("period", string(period))
-		periods = append(periods, periodLink{Title: title, URL: web.WithQuery(req.r, query), IsCurrent: period == current})
-	}
-
-	today := req.cal.DateOf(req.now)
-	add(view.WeekOf(today), req.say("This week"))
-	for _, weeks := range []int{4, 13, 26} {
-		add(view.WeeksUntil(today, weeks), req.say("Last %d weeks", weeks))
-	}
-
-	firstOfMonth, _, _ := view.MonthOf(today).Dates()
-	for _, month := range []view.Period{view.MonthOf(today), view.MonthOf(firstOfMonth - 1)} {
-		add(month, view.Capitalise(month.Title().In(req.lang)))
-	}
-	return periods
 }

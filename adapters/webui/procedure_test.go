@@ -57,8 +57,8 @@ func TestTheMapHasFiguresForALeader(t *testing.T) {
 	page := p.get("chi", "/procedures/permit")
 
 	// The signer's day ended on Tuesday at 17:00, after 15 hours, so each of the two cases has 32 hours of excess.
-	p.expect(page, 200, "3 hồ sơ đang giải quyết", "2 hồ sơ quá hạn", "Bước 2 đang tắc, vượt 8 ngày.",
-		"4 hồ sơ nộp", "1/1 chậm bước", "2/2 quá hạn", "1 lần trả lại", "Đã cấp (1)", "Đã rút (0)", "13 tuần gần đây")
+	p.expect(page, 200, "3 hồ sơ đang giải quyết", "2 hồ sơ quá hạn", "Bước 2 đang tắc, vượt 64 giờ.",
+		"4 hồ sơ nộp", "1/1 chậm bước", "2/2 quá hạn", "1 lần trả lại", "Đã cấp (1)", "Đã rút (0)", "<summary>4 tuần gần đây")
 	if tinted := regexp.MustCompile(`m-bottleneck" data-step="(\w+)"`).FindStringSubmatch(page.text); tinted[1] != "sign" {
 		t.Errorf("the tinted card is %s", tinted[1])
 	}
@@ -70,8 +70,8 @@ func TestTheMapHasFiguresForALeader(t *testing.T) {
 		`data-step="examine" href="([^"]*)"`:     1,
 		`data-step="sign" href="([^"]*)"`:        2,
 
-		`href="([^"]*excess_in[^"]*step=sign)"[^>]*>Bước 2 đang tắc`: 2,
-		`href="([^"]*excess_in[^"]*step=sign)">\s*<text[^>]*>Vượt 8`: 2,
+		`href="([^"]*excess_in[^"]*step=sign)"[^>]*>Bước 2 đang tắc`:  2,
+		`href="([^"]*excess_in[^"]*step=sign)">\s*<text[^>]*>Vượt 64`: 2,
 	} {
 		address := html.UnescapeString(regexp.MustCompile(link).FindStringSubmatch(page.text)[1])
 		list := p.get("an", address)
@@ -101,7 +101,7 @@ func TestTheMapOfAConfidentialProcedureDoesNotClaimThatNoCaseIsPending(t *testin
 
 	page := p.getInEnglish("chi", "/procedures/permit")
 	p.expect(page, http.StatusOK, `data-step="examine"`)
-	p.expectNone(page, "is pending", "Last 13 weeks")
+	p.expectNone(page, "is pending", "Last 4 weeks")
 }
 
 func TestTheMapInABrowser(t *testing.T) {
@@ -123,24 +123,21 @@ func TestTheMapInABrowser(t *testing.T) {
 	b.Inspect("map-editor")
 }
 
-func TestTheHeadingOfTheMapAccountsForEveryCaseOnItsCards(t *testing.T) {
+func TestACaseWithItsResultIsNotPendingOnTheMap(t *testing.T) {
 	p := newFixtureWith(t, strings.Replace(strings.Replace(permit, "to: done", "to: collect", 1), "stops: [done]", "stops: [collect]", 1)+
 		"  collect: {owner: desk, duty: Trả kết quả | Hand over, waits_for: applicant, within: 30 days, moves: {hand_over: {title: Trả | Hand over, to: done}}}\n")
 	p.fileCase("Lê Văn Tám")
-	p.expectNone(p.getInEnglish("chi", "/procedures/permit"), "The map also has")
-
 	p.workIn("xa-a", "submit", "sign")
-	p.expect(p.getInEnglish("chi", "/procedures/permit"), http.StatusOK,
-		"1 case is pending", "The map also has 1 open case that has its result.")
+	p.expect(p.getInEnglish("chi", "/procedures/permit"), http.StatusOK, "1 case is pending")
 	p.followFigures("chi", "/procedures/permit", 5)
 }
 
-// A case that reaches the signer at 9:00 has until 17:00 on the next day. That is 15 working hours, or 1.9 days.
+// A case that reaches the signer at 9:00 has until 17:00 on the next day. That is 15 working hours, or 15 h.
 func TestAnAllowanceReadsTheSameOnEveryPage(t *testing.T) {
 	p, _ := newWardAtMeeting(t)
 	p.expect(p.getInEnglish("chi", "/procedures/permit"), http.StatusOK,
-		">allowed 1.9 days<", "Signatory · allowed 1.9 days · time limit 1 working day", "«Allowed» is")
-	p.expect(p.getInEnglish("chi", "/officers/chi"), http.StatusOK, ">allowed 1.9 days<", "«Allowed» is")
+		">allowed 15 h<", "Signatory · allowed 15 h · time limit 1 working day", "«Allowed» is")
+	p.expect(p.getInEnglish("chi", "/officers/chi"), http.StatusOK, ">allowed 15 h<", "«Allowed» is")
 }
 
 func TestALaneNamesItsUnitAsTheMeetingDoes(t *testing.T) {

@@ -8,7 +8,6 @@ import (
 	"log/slog"
 	"net/http"
 	"net/url"
-	"sync"
 
 	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/adapters/render"
@@ -64,8 +63,6 @@ type server struct {
 	Config
 	engine     *engine.Engine
 	savedForms *savedForms
-	// intakes maps a district and an officer to the [intake] that was last counted for them.
-	intakes sync.Map
 }
 
 // New returns the web UI's handler, which is safe for concurrent use. It must be served

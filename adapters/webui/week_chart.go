@@ -1,9 +1,7 @@
 package webui
 
 import (
-	"slices"
 	"strings"
-	"time"
 
 	"github.com/motcua/motcua/engine/view"
 )
@@ -26,6 +24,7 @@ type weekChart struct {
 type weekBar struct {
 	X, Y, Height float64
 	Tooltip      string
+	IsInPeriod   bool
 	URL          string // of the cases behind the bar; "" if there are none
 }
 
@@ -39,8 +38,8 @@ type weekValue struct {
 // chartWeeks is the number of weeks for which a chart has room.
 const chartWeeks = 13
 
-// newWeekChart draws some weeks, the oldest first. The caller adds the figure and its note.
-func (req *request) newWeekChart(title, tone string, values []weekValue) weekChart {
+// newWeekChart draws some weeks, the oldest first, and marks those of a period. The caller adds the figure.
+func (req *request) newWeekChart(title, tone string, period view.Period, values []weekValue) weekChart {
 	const stub = 2 // the height of a week with nothing, which tells it from a week that is omitted
 
 	chart := weekChart{Title: title, Tone: tone}
@@ -56,14 +55,17 @@ func (req *request) newWeekChart(title, tone string, values []weekValue) weekCha
 
 	// The latest week is always at the right edge, so a young district leaves room on the left.
 	firstSlot := chartWeeks - len(values)
+	firstDay, lastDay, _ := period.Dates()
 	var tooltips []string
 	for i, value := range values {
 		height := float64(max(stub, percentOf(value.amount, largest)))
+		monday, sunday, _ := value.week.Dates()
 		bar := weekBar{
-			X:       float64(100*(firstSlot+i)) / chartWeeks,
-			Y:       100 - height,
-			Height:  height,
-			Tooltip: view.Capitalise(value.week.Title().In(req.lang)) + ": " + value.text,
+			X:          float64(100*(firstSlot+i)) / chartWeeks,
+			Y:          100 - height,
+			Height:     height,
+			Tooltip:    view.Capitalise(value.week.Title().In(req.lang)) + ": " + value.text,
+			IsInPeriod: monday <= lastDay && firstDay <= sunday,
 		}
 		if value.amount > 0 {
 			bar.URL = value.url
@@ -87,27 +89,4 @@ func (req *request) newWeekChart(title, tone string, values []weekValue) weekCha
 func (req *request) mondayLabel(week view.Period) string {
 	monday, _, _ := week.Dates()
 	return view.ShortDate(monday).In(req.lang)
-}
-
-// usualAmount returns the median of all weeks but the last, by nearest rank, so that it is an amount that some week
-// had. It returns false if there is no earlier week.
-func usualAmount(values []weekValue) (amount int64, ok bool) {
-	if len(values) < 2 {
-		return 0, false
-	}
-
-	var earlier []int64
-	for _, value := range values[:len(values)-1] {
-		earlier = append(earlier, value.amount)
-	}
-	slices.Sort(earlier)
-	return earlier[(len(earlier)-1)/2], true
-}
-
-// workingSpan describes seconds of working time in hours or in days of the given length, and no time as "0".
-func (req *request) workingSpan(seconds int64, workday time.Duration) string {
-	if seconds == 0 {
-		return "0"
-	}
-	return view.WorkingSpan(time.Duration(seconds)*time.Second, workday).In(req.lang)
 }

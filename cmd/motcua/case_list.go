@@ -177,18 +177,17 @@ func (f *listFlags) add(app *app, cmd *cobra.Command) {
 	flags.Add(&f.Ended, "--ended", "Show only ended cases")
 	flags.Add(&f.Report.Pending, "--pending", "Show only cases that have no result yet and have not ended")
 	flags.Add(&f.ResultOverdue, "--result-overdue", "Show only cases that are past the applicant's due date")
-	flags.Add(&f.AnyOverdue, "--overdue", "Show only cases that are overdue or late in a step")
+	flags.Add(&f.AnyOverdue, "--overdue", "Show only cases that are overdue or step late")
 	flags.Add(&f.Suspended, "--suspended", "Show only suspended cases")
 	flags.Add(&f.Report.Circulating, "--circulating", "Show only open cases that are in a loop")
 
 	flags.Add((*string)(&f.Report.MissedIn), "--missed-in PERIOD", "Show only cases that first missed their due date in this period, such as 2026-W50 or 2026-W38..2026-W50")
-	flags.Add((*string)(&f.Report.Settled), "--settled PERIOD", "Show only cases settled in this period, such as 2026-W50, 2026-11, 2026-Q4 or 2026")
-	flags.Add(&f.Report.OnTime, "--on-time", "With --settled, show only cases settled on time")
-	flags.Add(&f.Report.Late, "--late", "With --settled, show only cases settled late")
+	flags.Add((*string)(&f.Report.OnTimeIn), "--on-time-in PERIOD", "Show only applications that got their result, or ended, on time in this period")
+	flags.Add((*string)(&f.Report.PassedIn), "--passed-in PERIOD", "Show only cases received in this period that were passed round")
 
 	flags.Add((*string)(&f.Report.ExcessIn), "--excess-in PERIOD", "Show only the cases behind the excess time of this period in the overview")
-	flags.Add(&f.Report.Charged, "--charged NAME", "With --excess-in, show only cases with excess that is charged to this officer, or to this unit or its officers")
-	flags.Add(&f.Report.Step, "--step STEP", "With --excess-in, --compared-in or --worked-in, count only this step")
+	flags.Add(&f.Report.Charged, "--charged NAME", "Narrow a figure of the overview to this unit or, with --excess-in, to this officer")
+	flags.Add(&f.Report.Step, "--step STEP", "With --excess-in or --worked-in, count only this step")
 	f.addFigureFlags(app, cmd)
 
 	flags.Add(&f.dates.DueFrom, "--due-from TIME", "Show only cases due at or after this date or time")
@@ -213,18 +212,15 @@ func (f *listFlags) add(app *app, cmd *cobra.Command) {
 // addFigureFlags adds the filters that only the lists behind some figures of the reports need.
 func (f *listFlags) addFigureFlags(app *app, cmd *cobra.Command) {
 	flags := app.Flags(cmd)
-	flags.Add(&f.Report.Procedures, "--procedures PROCEDURE,...", "Show only cases of one of these procedures")
 	flags.Add(&f.Report.States, "--states STATE,...", "Show only cases in one of these states")
 	flags.Add(&f.Report.Unassigned, "--unassigned", "Show only cases that no officer holds; with --charged, only excess of the unit itself")
 	flags.Add(&f.Report.OtherWaits, "--other-waits", "Show only cases that wait for anything but an outside body")
 	flags.Add(&f.Report.Agency, "--agency NAME", "Show only cases that wait for this outside body; with --excess-in, only its excess")
-	flags.Add(&f.Report.WithResult, "--with-result", "Show only open cases that already have their result")
-	flags.Add(&f.Report.StepLate, "--step-late", "Show only cases that are late in a step, but not past the applicant's due date")
+	flags.Add(&f.Report.StepLate, "--step-late", "Show only cases that are step late, but not overdue")
 
 	flags.Add((*string)(&f.Report.ReceivedIn), "--received-in PERIOD", "Show only applications received in this period")
 	flags.Add((*string)(&f.Report.PendingAfter), "--pending-after PERIOD", "Show only cases that were pending at the end of this period")
 	flags.Add(&f.Report.WasOverdue, "--was-overdue", "With --pending-after, show only cases that were overdue then")
-	flags.Add((*string)(&f.Report.ComparedIn), "--compared-in PERIOD", "Show only cases by which districts are compared in this period; with --step, those of that step")
 
 	flags.Add((*string)(&f.Report.MeasuredIn), "--measured-in PERIOD", "Show only cases that the process map measures for this period")
 	flags.Add(&f.Report.From, "--moved-from STATE", "With --measured-in, show only cases that made a move from this state")

@@ -18,7 +18,7 @@ received and the steps that they held or ended, whether or not they finished the
 period in which they ended it or, if they did not, last held it.
 
 The excess is the time that the officer held a case, in all visits, beyond the time allowed for the step.
-If a step is over its time, the hours before a forward or a release count first.
+If a step is late, the hours before a forward or a release count first.
 Leave and time that a head has ruled on do not count. To show the workload, the officer's number of steps
 is printed beside the median of everybody who had a role in their unit.
 
@@ -40,7 +40,7 @@ has the figures of 13 weeks.`),
 
 	flags := app.Flags(cmd)
 	flags.Require(&officer, "--as OFFICER", "List the work of this officer")
-	flags.Add(&period, "--period PERIOD", "Select the period, such as 2026-12 or 2026-W50 (default: the current month)")
+	flags.Add(&period, "--period PERIOD", "Count this period, such as 2026-W50, 2026-W38..2026-W50, 2026-11, 2026-Q4 or 2026 (default: the last four weeks)")
 	flags.Add(&district, "--district DISTRICT", "Filter by district")
 	addAsOfFlag(flags, &at)
 	return cmd

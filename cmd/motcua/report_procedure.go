@@ -35,7 +35,7 @@ If the period includes today, the times and moves also cover every open case, as
 	}
 
 	flags := app.Flags(cmd)
-	flags.Add(&period, "--period PERIOD", "Measure this period, such as 2026-W50, 2026-W38..2026-W50 or 2026-11 (default: the last 13 weeks)")
+	flags.Add(&period, "--period PERIOD", "Count this period, such as 2026-W50, 2026-W38..2026-W50, 2026-11, 2026-Q4 or 2026 (default: the last four weeks)")
 	flags.Add(&district, "--district DISTRICT", "Filter by district")
 	addAsOfFlag(flags, &at)
 	return cmd

@@ -38,7 +38,7 @@ func testReport(t *testing.T, db string) {
 		}
 	}
 	var late struct{ Cases []view.Case }
-	_, out, _ = run("", "case", "list", "--settled", "2026", "--late", "--json", "--db", db)
+	_, out, _ = run("", "case", "list", "--missed-in", "2026", "--json", "--db", db)
 	must(t, json.Unmarshal([]byte(out), &late))
 	listed.Cases = slices.DeleteFunc(listed.Cases, func(c view.Case) bool { // a voided case counts only as a late result
 		return c.StateTitle == casefile.VoidedTitle.EN && !slices.ContainsFunc(late.Cases, func(o view.Case) bool { return o.ID == c.ID })

@@ -305,7 +305,8 @@ func TestConfidentialChildShowsNothing(t *testing.T) {
 		v.ok(errOf(child.client.Do(t.Context(), child.number, agree, nil)))
 		v.act("sam", v.child("west"), "finish", input{"signed": v.pdf(marker)})
 		v.office("go_on", nil)
-		v.office("grant", nil)
+		v.office("grant", input{"signed": v.pdf("licence")})
+		v.office(engine.Erase, input{"field": "signed", "reason": marker}) // only the child has a file now
 		v.want("the papers of the result", v.papers(), "receipt")
 		v.want("a download is promised", strings.Contains(v.seen().Message, "download"), false)
 	})

@@ -62,6 +62,8 @@ type Case struct {
 	Late bool `json:"late"`
 	// ResultBy is how the applicant chose to get the result, such as "online". It is "" if they did not choose.
 	ResultBy string `json:"result_by"`
+	// Fee is the amount that the office has charged, or else what the procedure says of its fee, or "".
+	Fee string `json:"fee"`
 	// Desk is where to come and whom to call.
 	Desk view.Desk `json:"desk"`
 	// Asks are what the office is waiting for from the applicant, the earliest due first.
@@ -263,6 +265,7 @@ func summarise(ctx context.Context, call *core.Call, root *presenter.Case) (Case
 		FirstPromised: localOrNull(zone, progress.FirstPromised),
 		Late:          progress.IsLate,
 		ResultBy:      root.Values()[procedure.ResultBy],
+		Fee:           root.Fee(),
 		Desk:          progress.Desk,
 		Asks:          asks,
 		Incomplete:    root.HasUnreadParts,

@@ -35,7 +35,7 @@ func TestStatusFollowsTheCase(t *testing.T) {
 		v.wait(5 * 24 * time.Hour)
 		v.want("late after the promise", v.seen().Late, true)
 
-		v.office("grant", input{"reason": marker})
+		v.office("grant", input{"reason": marker, "signed": v.pdf("licence")})
 		seen = v.seen()
 		v.want("the hand-over is no ask", []any{seen.Status, len(seen.Asks), seen.Late}, "[ready 0 false]")
 
@@ -58,8 +58,8 @@ func TestApologyReachesTheApplicant(t *testing.T) {
 		isSorry := strings.Contains(seen.Message, "apolog") || strings.Contains(seen.Message, "sorry")
 		v.want("the headline apologises", isSorry, true)
 
-		v.office("grant", nil)
-		v.want("once the result is ready", v.papers()+v.seen().Reason, "apology, receipt")
+		v.office("grant", input{"signed": v.pdf("licence")})
+		v.want("once the result is ready", v.papers()+v.seen().Reason, "licence, apology, receipt")
 	})
 }
 
@@ -109,7 +109,7 @@ func TestResponsesHaveExactlyTheirFields(t *testing.T) {
 		return strings.Join(slices.Sorted(maps.Keys(members)), " ")
 	}
 	seen := v.seen()
-	w.want("a case", keys(seen), "actions asks code desk district first_promised incomplete key late message number "+
+	w.want("a case", keys(seen), "actions asks code desk district fee first_promised incomplete key late message number "+
 		"outcome papers procedure promised reason received result_by status title")
 	w.want("an ask", keys(seen.Asks[0]), "actions amount documents due reason title")
 	w.want("an action", keys(seen.Actions[0]), "event form id title")
@@ -164,7 +164,8 @@ func TestListSendsNoMoreStatementsForMoreCases(t *testing.T) {
 				v.office("consult", nil)
 				v.act("sam", v.child("east"), "finish", input{"signed": v.pdf("east")})
 				v.office("go_on", nil)
-				v.office("grant", nil)
+				v.office("grant", input{"signed": v.pdf("licence")})
+				v.office(engine.Erase, input{"field": "signed", "reason": marker}) // only the child has a file now
 			case 3:
 				v.office(engine.Void, input{"reason": marker})
 			}

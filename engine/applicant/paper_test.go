@@ -35,6 +35,7 @@ func TestReceiptOpensNoResultThatIsCollected(t *testing.T) {
 		w := newWorld(t)
 		application := w.application(w.account("ann"), "town")
 		application.Input["result_by"] = resultBy
+		application.Input["address"] = "3 Mill Lane"
 		owner := w.file(application, false)
 		owner.accept()
 		owner.office("show", input{"draft": w.pdf("draft")})
@@ -96,7 +97,9 @@ func TestAReissueEndsARefusalAndAnApology(t *testing.T) {
 	w.revise("town", "licence", "      give_now:", turnDown+"      give_now:")
 	application := w.application(w.account("ann"), "town")
 	application.Input["result_by"] = "post"
+	application.Input["address"] = "3 Mill Lane"
 	v := w.file(application, false)
+	v.office(engine.Erase, input{"field": "address", "reason": marker})
 
 	v.accept()
 	v.office("apologise", input{"reason": "We are short of staff", "promised": "2026-03-31"})
@@ -112,7 +115,7 @@ func TestAReissueAfterTheHandOverAdvisesReopening(t *testing.T) {
 	w := newWorld(t)
 	v := w.file(w.application(w.account("ann"), "town"), false)
 	v.accept()
-	v.office("grant", nil)
+	v.office("grant", input{"signed": v.pdf("licence")})
 	v.office("give", nil)
 
 	reissue := engine.Command{Event: "reissue", Actor: "alice", Input: input{"reason": marker}}
@@ -155,6 +158,7 @@ func TestOnlyIssuedFilesArePapers(t *testing.T) {
 		v.want("after its correction", v.papers(), "mended, first, receipt")
 
 		v.do(v.action("agree"), nil)
+		v.office(engine.Correct, input{"result_by": "desk", "reason": marker})
 		v.office("grant", input{"signed": engine.OnPaper})
 		v.want("with a result on paper", v.papers(), "mended, first, receipt")
 	})

@@ -1,10 +1,13 @@
 package applicant_test
 
 import (
+	"errors"
+	"fmt"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/applicant"
 )
 
@@ -39,6 +42,7 @@ func TestBundlePassesOnEveryResultAndRefusal(t *testing.T) {
 	v.act("alice", v.child("birth"), "submit", input{"personal_number": "001226000001", "draft": v.pdf("draft")})
 	v.do(v.action("confirmed"), nil)
 	v.act("anh", v.child("birth"), "sign", nil)
+	v.wantLacking("signed", v.child("birth"), "stamped", nil)
 	v.act("alice", v.child("birth"), "stamped", input{"signed": v.pdf("birth")})
 
 	v.want("withdrawals once the birth is registered", len(v.seen().Actions), 0)
@@ -119,7 +123,7 @@ func TestExampleSaysHowToPayAndAcknowledgesThePayment(t *testing.T) {
 func TestReasonOfAnEndingWithoutANoticeIsInternal(t *testing.T) {
 	forBoth(t, func(v *visitor) {
 		v.accept()
-		v.office("grant", nil)
+		v.office("grant", input{"signed": v.pdf("licence")})
 		v.office("give", input{"reason": marker})
 		v.want("the reason", v.seen().Reason, "")
 	})
@@ -133,7 +137,7 @@ func (v *visitor) wantSaid(words string) {
 
 // acceptedBirth returns a registration of a birth that was filed online, and that the desk has accepted.
 func acceptedBirth(t *testing.T, resultBy string) *visitor {
-	answers := input{"requester": "Ann", "child_name": "Bo", "result_by": resultBy}
+	answers := input{"requester": "Ann", "child_name": "Bo", "result_by": resultBy, "address": "3 Mill Lane"}
 	v := fileInWard(t, "birth-registration", answers, "declaration", "birth_notice")
 	v.office("accept", nil)
 	return v
@@ -157,6 +161,7 @@ func TestParentSeesTheCorrectedDraftAndLearnsOfAReissue(t *testing.T) {
 
 func TestRefusalIsNeverCalledAResult(t *testing.T) {
 	v := acceptedBirth(t, "post")
+	v.act("anh", v.number, engine.Erase, input{"field": "address", "reason": marker})
 	v.want("the address is lacking", v.seen().LacksAddress, true)
 
 	v.office("propose_refusal", input{"reason": "It is registered already"})
@@ -165,6 +170,7 @@ func TestRefusalIsNeverCalledAResult(t *testing.T) {
 	v.want("the reason", v.seen().Reason, "It is registered already")
 	v.want("the file", v.seen().Papers[1].Title, "Signed refusal – Birth registration")
 	v.wantSaid("To get the written refusal by post")
+	v.office("give_refusal", nil)
 }
 
 func TestOnlineResultWithoutAFileIsAtTheDesk(t *testing.T) {
@@ -172,7 +178,43 @@ func TestOnlineResultWithoutAFileIsAtTheDesk(t *testing.T) {
 	v.office("submit", input{"personal_number": "001226000001", "draft": v.pdf("draft")})
 	v.do(v.action("confirmed"), nil)
 	v.act("anh", v.seen().Number, "sign", nil)
-	v.office("stamped", nil)
+	v.office("stamped", input{"signed": v.pdf("birth")})
+	v.act("anh", v.number, engine.Erase, input{"field": "signed", "reason": marker})
 	v.office("give_result", nil)
 	v.wantSaid("no file of the result. If you do not have the result yet, please contact the desk.")
+}
+
+// wantLacking checks that the office's command is refused for one input.
+func (v *visitor) wantLacking(key, ref, event string, answers input) {
+	_, err := v.city.Operator().Do(v.Context(), ref, engine.Command{Event: event, Actor: "alice", Input: answers})
+	refused, ok := errors.AsType[*engine.RefusedError](err)
+	if !ok || len(refused.Fields) != 1 || refused.Fields[0].Field != key {
+		v.Fatalf("%s gave %v, want a refusal for %s", event, err, key)
+	}
+}
+
+func TestTheChosenDeliveryNeedsItsMeans(t *testing.T) {
+	v := acceptedBirth(t, "online")
+	v.want("the fee", strings.HasPrefix(v.seen().Fee, "Free when registered in time"), true)
+	v.office("submit", input{"personal_number": "001226000001", "draft": v.pdf("draft")})
+	v.do(v.action("confirmed"), nil)
+	v.act("anh", v.number, "sign", nil)
+	v.wantLacking("signed", v.number, "stamped", nil)
+	v.wantLacking("signed", v.number, "stamped", input{"signed": engine.OnPaper})
+
+	v.act("anh", v.number, engine.Erase, input{"field": "address", "reason": marker})
+	v.wantLacking("address", v.number, engine.Correct, input{"result_by": "post", "reason": marker})
+	v.office(engine.Correct, input{"result_by": "post", "address": "4 Mill Lane", "reason": marker})
+	v.act("anh", v.number, engine.Confirm, nil)
+	v.office("stamped", nil)
+
+	v.wantLacking("signed", v.number, engine.Correct, input{"result_by": "online", "reason": marker})
+	v.office(engine.Correct, input{"result_by": "online", "signed": v.pdf("birth"), "reason": marker})
+	v.act("anh", v.number, engine.Confirm, nil)
+	v.wantSaid("you can download it")
+
+	posted := v.application(v.account("bo"), "town")
+	posted.Input["result_by"] = "post"
+	_, err := v.account("bo").Apply(t.Context(), posted)
+	v.want("an application without an address", strings.Contains(fmt.Sprint(err), "enter the address"), true)
 }

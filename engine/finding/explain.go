@@ -62,11 +62,11 @@ func (f *Finding) placeholderText(name string, names Names) i18n.Text {
 	case "count":
 		return i18n.Verbatim(strconv.Itoa(f.Count))
 	case "lost":
-		return FormatWorkingTime(f.Lost)
+		return calendar.DurationText(f.Lost)
 	case "shares": // a condition of overdue uses it, although an indicator's own message cannot
 		var hours []i18n.Text
 		for _, share := range f.Shares {
-			hours = append(hours, FormatWorkingTime(share))
+			hours = append(hours, calendar.DurationText(share))
 		}
 		return i18n.Join(hours, ", ")
 	case "from":
@@ -101,20 +101,6 @@ func (f *Finding) placeholderText(name string, names Names) i18n.Text {
 }
 
 const instantLayout = "{date} 15:04"
-
-// FormatWorkingTime formats a duration in hours and minutes, truncated to the minute.
-func FormatWorkingTime(d time.Duration) i18n.Text {
-	hours := int(d / time.Hour)
-	minutes := int(d % time.Hour / time.Minute)
-
-	switch {
-	case minutes == 0:
-		return i18n.T("%d h", hours)
-	case hours == 0:
-		return i18n.T("%d min", minutes)
-	}
-	return i18n.T("%d h %d min", hours, minutes)
-}
 
 // dueText formats a time that may be a due, as view.FormatDue does: midnight is 24:00 of the day before.
 func dueText(t time.Time, zone calendar.Zone) i18n.Text {

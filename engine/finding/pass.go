@@ -11,6 +11,19 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
+// WasPassedHere reports whether a finding of buck-passing names a unit or, given "", any party in the case's own district.
+// A district is not to blame for receiving a case, or for getting it back from an office elsewhere.
+func WasPassedHere(found []Finding, district, unit string) bool {
+	isHere := func(party Party) bool {
+		office, isOffice := casefile.ParseOffice(party.Unit)
+		isElsewhere := party.District != "" || (isOffice && office.District != district)
+		return !isElsewhere && (unit == "" || party.Unit == unit)
+	}
+	return slices.ContainsFunc(found, func(f Finding) bool {
+		return f.Family == BuckPassing && slices.ContainsFunc(f.Parties, isHere)
+	})
+}
+
 // journalPass is one pass with its place in the journal. The opening stands for all entries of an earlier case.
 type journalPass struct {
 	Pass

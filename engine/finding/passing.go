@@ -127,7 +127,7 @@ func (p *Pass) explain(names Names) i18n.Text {
 		text = i18n.T("%s %d times", text, p.Times)
 	}
 	if p.Held > loop.Grace {
-		text = i18n.T("%s after it had been there for %s", text, FormatWorkingTime(p.Held))
+		text = i18n.T("%s after it had been there for %s", text, calendar.DurationText(p.Held))
 	}
 
 	switch p.Empty {

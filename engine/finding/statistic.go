@@ -79,7 +79,7 @@ func (flowReading) Values(s *Sum) []Value {
 		countValue("new", i18n.T("in_period::new"), filed.New),
 		countValue("early", i18n.T("settled early"), outcomes.Early),
 		countValue("in_time", i18n.T("settled on time"), outcomes.InTime),
-		countValue("late", i18n.T("settled late"), outcomes.Late),
+		countValue("late", i18n.T("prescribed::settled late"), outcomes.Late),
 		countValue("unlimited", i18n.T("answered at the desk, no time limit"), outcomes.Unlimited),
 		countValue("stopped", i18n.T("withdrawn, stopped or transferred"), outcomes.Stopped),
 		countValue("within", i18n.T("open, within the limit"), outcomes.Within),
@@ -100,7 +100,7 @@ func (r tasksReading) Values(s *Sum) []Value {
 
 	return []Value{
 		countValue("done_in_time", i18n.T("done on time"), tasks.Early+tasks.InTime+tasks.Unlimited),
-		countValue("done_late", i18n.T("done late"), tasks.Late),
+		countValue("done_late", i18n.T("prescribed::done late"), tasks.Late),
 		countValue("running_in_time", i18n.T("in progress, within the limit"), tasks.Within),
 		countValue("running_overdue", i18n.T("in progress, overdue"), tasks.Overdue),
 	}
@@ -169,6 +169,11 @@ func (r onTimeReading) Values(s *Sum) []Value {
 	if r.Among != amongDue { // the counts have no denominator, so they stand only beside the main rate
 		return rates
 	}
+
+	// The main rate is that of the overview. The others belong to the statutory workbook.
+	rates[0].Part = int64(t.OnTime)
+	rates[0].Whole = int64(t.OnTime + t.Missed)
+	rates[0].Among = i18n.T("cases that ended on time or became late in the period")
 
 	first := &t.FirstPromises
 	return append(rates,

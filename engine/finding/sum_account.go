@@ -57,6 +57,11 @@ func (s *Sum) addAccountOf(c countedCase) {
 		return
 	}
 
+	if a.IsInRate() {
+		s.Filed.addToRate(a.IsLate())
+		s.procedureTally(c.History).Filed.addToRate(a.IsLate())
+	}
+
 	// A wait for an outside body stays one whatever a ruling says about its time. Of the other rows, a gap is no step,
 	// and one without an allowance, such as a wait for requests, has no limit to be judged by.
 	for _, row := range a.Rows {

@@ -38,7 +38,7 @@ func TestAPeriodAndAUnit(t *testing.T) {
 	s := w.survey(finding.Survey{From: at("05/03/2026 00:00"), To: at("17/03/2026 17:00")})
 	want := finding.Sum{
 		Filed: finding.Tally{
-			Carried: 1, New: 1, Requests: [3]int{1}, Worked: 81 * time.Hour, Ages: []int{5}, Timely: 1,
+			Carried: 1, New: 1, OnTime: 1, Missed: 1, Requests: [3]int{1}, Worked: 81 * time.Hour, Ages: []int{5}, Timely: 1,
 			FirstPromises: finding.PromiseCounts{Late: 1}, Due: finding.Outcomes{InTime: 1, Overdue: 1}, Promised: finding.Outcomes{InTime: 1, Overdue: 1},
 		},
 		// The permit was settled in the period, and the letter became late in it.

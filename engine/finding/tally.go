@@ -15,6 +15,9 @@ import (
 type Tally struct {
 	Carried int `json:"carried"` // open when the period began
 	New     int `json:"new"`
+	// OnTime and Missed count the applications as the overview does.
+	OnTime int `json:"on_time"`
+	Missed int `json:"missed"`
 	// FirstPromises counts the new cases by the present status of their first promise.
 	FirstPromises PromiseCounts `json:"first_promises"`
 	// Due and Promised judge the cases by the due date in force, and by the date promised in an apology if there is one.
@@ -107,6 +110,14 @@ func (t *Tally) add(row *Row) {
 	if !row.IsRemaining && !row.isAbandoned {
 		t.Requests[min(row.requests, 2)]++
 		t.Worked += row.worked
+	}
+}
+
+func (t *Tally) addToRate(isLate bool) {
+	if isLate {
+		t.Missed++
+	} else {
+		t.OnTime++
 	}
 }
 

@@ -83,8 +83,6 @@ func TestNobodyIsToldToComeForAResultThatIsDelivered(t *testing.T) {
 	const come = "The result is ready. Please bring your receipt to collect it from:"
 	for _, x := range []struct{ resultBy, signed, want string }{
 		{"online", ScanID, "The result is ready, and you can download it."},
-		{"online", engine.OnPaper, come},
-		{"online", "", come},
 		{"desk", ScanID, come},
 		{"post", "", "The result is ready, and will be sent to you by post."},
 	} {

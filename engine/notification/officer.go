@@ -286,7 +286,7 @@ func (r *round) itemsOf(
 		items = append(items, prompts...)
 
 		// The remaining items of a work list are only for cases on which the officer can work now. A case that has
-		// ended can be on the list too, as when the officer must answer a finding about it.
+		// ended can be on the list too, as when the officer must answer a leader about it.
 		if listed.Outcome != nil || *listed.Why == view.WhyWaiting || isOthers(listed) {
 			continue
 		}

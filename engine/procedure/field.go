@@ -168,6 +168,12 @@ const (
 	ResultBy = "result_by" // how the applicant wants to get the result
 )
 
+// The values of [ResultBy] with which the applicant need not come for the result.
+const (
+	ResultByPost = "post"
+	ResultOnline = "online"
+)
+
 // ContactFields are the applicant's contact details on the prescribed receipt (form 01 of
 // Thông tư 03/2025/TT-VPCP and of its successor). The opening of any procedure that issues a
 // receipt accepts them without a declaration. A procedure that declares one of these names

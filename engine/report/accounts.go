@@ -38,17 +38,7 @@ type partySum struct {
 // addAccounts adds what comes from the accounts of the cases: the comparisons, the units, the time lost and the
 // bottlenecks.
 func (o *overview) addAccounts(ctx context.Context) error {
-	first, last, _ := o.doc.Period.Dates() // addResults has checked it
-
-	// A bottleneck needs the figures of the months before the period, its baseline, and those of the trend. The trend
-	// ends with this month at the latest, so it starts before the baseline if the period begins in a later month.
-	since := min(monthBefore(first, baselineMonths), o.doc.Trend[0].Month)
-	figures, err := o.sumFigures(ctx, since, view.MonthOf(last))
-	if err != nil {
-		return err
-	}
-
-	sums := o.sumAccounts(figures)
+	sums := o.sumPeriod()
 	if o.activity != nil { // only the overview of a single district has read who holds its cases
 		o.activity.addHolders(sums)
 	}
@@ -57,38 +47,27 @@ func (o *overview) addAccounts(ctx context.Context) error {
 	if err := o.addParties(ctx, slices.SortedFunc(maps.Values(sums.parties), compareParties)); err != nil {
 		return err
 	}
-	return o.addBottlenecks(ctx, sums.steps, figures)
+	return o.addBottlenecks(ctx, sums.steps)
 }
 
-// sumAccounts adds up the accounts of the period, from the figures of months unless it is weekly.
-func (o *overview) sumAccounts(figures figureSums) *periodSums {
-	if o.activity != nil && o.doc.Period.IsWeekly() {
-		return sumPeriod(o.activity.periodFigures(), o.districts, []view.Period{o.doc.Period})
-	}
-
-	first, last, _ := o.doc.Period.Dates() // addResults has checked it
-	var months []view.Period
-	for back := 0; monthBefore(last, back) >= view.MonthOf(first); back++ {
-		months = append(months, monthBefore(last, back))
-	}
-	return sumPeriod(figures, o.districts, months)
-}
-
-// sumPeriod adds up the figures of some districts in some months, or in a weekly period that is keyed like a month.
-func sumPeriod(figures figureSums, districts []string, months []view.Period) *periodSums {
+// sumPeriod adds up the totals of the period.
+func (o *overview) sumPeriod() *periodSums {
 	sums := &periodSums{
-		late:    make([][]sample, len(districts)),
-		excused: make([][]sample, len(districts)),
-		refused: make([][]sample, len(districts)),
+		late:    make([][]sample, len(o.districts)),
+		excused: make([][]sample, len(o.districts)),
+		refused: make([][]sample, len(o.districts)),
 		steps:   map[stepKey]account.Amounts{},
 		parties: map[unique.Handle[account.Party]]*partySum{},
 	}
 
 	lines := map[figureKey]account.Amounts{}
-	for i, district := range districts {
+	for i, district := range o.districts {
 		clear(lines)
-		for _, month := range months {
-			for line := range figures.of(district, month) {
+		for _, total := range o.totals[district] {
+			if !o.period.contains(total.day) {
+				continue
+			}
+			for _, line := range total.lines {
 				lines[line.Key] = lines[line.Key].Plus(line.Amounts)
 			}
 		}
@@ -97,9 +76,6 @@ func sumPeriod(figures figureSums, districts []string, months []view.Period) *pe
 			// There are three kinds of lines, which [account.Figure] describes: those of a party, those of a step with
 			// all its parties together, and those of whole cases, which have neither a party nor a step.
 			switch {
-			case amounts == account.Amounts{}:
-				// The lines of a key cancel out if a case that was counted again no longer has it. Adding them could
-				// list a unit that has no part in the period.
 			case key.Party != nobody:
 				sums.addParty(district, key, amounts)
 			case key.Step.Value().step != "":
@@ -114,10 +90,8 @@ func sumPeriod(figures figureSums, districts []string, months []view.Period) *pe
 
 // addCases adds the cases of a procedure to the district with an index.
 func (s *periodSums) addCases(i int, kind stepKey, amounts account.Amounts) {
-	// If a summary is renewed between the read of the totals and the recount, its change may be added to totals that
-	// lack its case. A rate of no cases would not be a number.
 	cases := int(amounts.Count)
-	if cases <= 0 {
+	if cases <= 0 { // only in damaged totals; a rate of no cases would not be a number
 		return
 	}
 
@@ -147,13 +121,9 @@ func sampleOf(kind stepKey, amounts account.Amounts) sample {
 
 // addComparisons judges the districts by each of their three figures.
 func (o *overview) addComparisons(sums *periodSums) {
-	var late, excused, refused []Comparison
-	funnels := &o.doc.Funnels
-	late, funnels.Late = compare(sums.late)
-	excused, funnels.Excused = compare(sums.excused)
-	refused, funnels.Refused = compare(sums.refused)
-
-	o.doc.Tau = funnels.Late.Tau
+	late := compare(sums.late)
+	excused := compare(sums.excused)
+	refused := compare(sums.refused)
 	for i := range o.doc.Districts {
 		o.doc.Districts[i].Comparison = DistrictComparison{Comparison: late[i], Excused: excused[i], Refused: refused[i]}
 	}
@@ -185,7 +155,7 @@ func (o *overview) addParties(ctx context.Context, sums []*partySum) error {
 		}
 	}
 
-	comparisons, _ := compare(samples)
+	comparisons := compare(samples)
 	for i := range o.doc.Units {
 		o.doc.Units[i].Comparison = comparisons[i]
 	}

@@ -69,15 +69,13 @@ func wantText(t *testing.T, doc report.City, want ...string) {
 	}
 }
 
-// Of the 100 cases that fall due in March, 25 are late and 15 are withdrawn.
+// Of the 100 cases that fall due in March, 25 are late and 15 are withdrawn. A ward of 32 is compared with 68.
 func TestDistrictsGetVerdictsInsteadOfRanks(t *testing.T) {
 	c := overviewCity(t)
 	wards, cases := map[string]*City{}, map[string][]string{}
 	for name, n := range map[string]int{"brisk": 32, "picky": 32, "shelving": 32, "hamlet": 4} {
-		c.Load(Replaced(StaffedWard, "district: ward", "district: "+name))
-		ward := *c
-		ward.Client = c.Within(name)
-		wards[name], cases[name] = &ward, openMany(&ward, n)
+		wards[name] = addWard(c, StaffedWard, name)
+		cases[name] = openMany(wards[name], n)
 	}
 
 	moveAll(wards["picky"], cases["picky"][17:], "withdraw", "applicant", march(3, 9))
@@ -91,9 +89,9 @@ func TestDistrictsGetVerdictsInsteadOfRanks(t *testing.T) {
 
 	doc := overviewIn(c, "", "2026-03")
 	for name, want := range map[string]report.Comparison{
-		"brisk":    {Cases: 32, Observed: 0, Expected: 8, Verdict: report.Better},
-		"picky":    {Cases: 32, Observed: 0, Expected: 8, Verdict: report.Better},
-		"shelving": {Cases: 32, Observed: 24, Expected: 8, Verdict: report.Worse},
+		"brisk":    {Cases: 32, Observed: 0, Expected: 11.764706, Verdict: report.Better},
+		"picky":    {Cases: 32, Observed: 0, Expected: 11.764706, Verdict: report.Better},
+		"shelving": {Cases: 32, Observed: 24, Expected: 0.470588, Verdict: report.Worse},
 		"hamlet":   {Cases: 4, Observed: 1, Expected: 1, Verdict: report.TooFew},
 	} {
 		if got := doc.District(name).Comparison.Comparison; got != want {
@@ -105,18 +103,18 @@ func TestDistrictsGetVerdictsInsteadOfRanks(t *testing.T) {
 		}
 	}
 
-	refused := report.Comparison{Cases: 32, Observed: 15, Expected: 4.8, Verdict: report.Worse}
+	refused := report.Comparison{Cases: 32, Observed: 15, Expected: 0, Verdict: report.Worse}
 	if got := doc.District("picky").Comparison.Refused; got != refused {
 		t.Errorf("withdrawn: got %+v, want %+v", got, refused)
 	}
 	if got := fmt.Sprint(doc.FollowUp, doc.Praised); got != "[shelving picky] [brisk]" {
 		t.Errorf("to follow up, and praised: %s", got)
 	}
-	wantText(t, doc, "shelving: 24 late, 8.0 expected", "picky: 15 refused or withdrawn, 4.8 expected", "last midnight")
+	wantText(t, doc, "shelving To follow up 32 8/32", "picky To follow up 32 32/32", "brisk Well done 32 32/32")
 
 	// A report on one district has nothing to compare it with.
 	alone := overviewIn(c, "shelving", "2026-03")
-	if got := alone.Districts[0].Comparison; got.Verdict != report.TooFew || got.Expected != 24 {
+	if got := alone.Districts[0].Comparison; got.Verdict != report.TooFew || got.Expected != 0 {
 		t.Errorf("alone: %+v", got)
 	}
 }
@@ -142,13 +140,13 @@ func TestASlowStepIsABottleneckEvenIfNoCaseIsLate(t *testing.T) {
 			{Month: "2025-11"}, {Month: "2025-12"}, {Month: "2026-01"}, {Month: "2026-02"},
 			{Month: "2026-03", StepFigures: inMarch}, {Month: "2026-04", StepFigures: inApril},
 		},
-		ProcedureTitle: "Permit", Title: "Sign", Allowance: "1 working day",
+		ProcedureTitle: "Permit", Title: "Sign",
 	}}
 	april := overviewIn(c, "ward", "2026-04")
 	if diff := cmp.Diff(want, april.Bottlenecks); diff != "" {
 		t.Errorf("bottlenecks of April (-want +got):\n%s", diff)
 	}
-	wantText(t, april, "Sign Permit improving 2/24 4:00 75% 8%", "Desk: all 24 steps within their limits")
+	wantText(t, april, "Bottleneck: Sign (Permit), 4 h of excess", "Desk Well done")
 
 	for period, verdict := range map[view.Period]report.Verdict{"2026-Q1": report.TooFew, "2026-Q2": report.Better} {
 		if doc := overviewIn(c, "ward", period); doc.Bottlenecks[0].Verdict != verdict || fmt.Sprint(doc.Praised) != "[desk]" {

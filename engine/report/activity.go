@@ -6,17 +6,22 @@ import (
 
 	"github.com/motcua/motcua/engine/internal/account"
 	"github.com/motcua/motcua/engine/internal/presenter"
+	"github.com/motcua/motcua/engine/internal/record"
 )
 
 // activity adds up what the overview of a single district reads from the cases themselves: the open ones, and those
-// of its period and its weeks. Stored totals would not do, because they know months and units, but no weeks or officers.
+// of its period and its weeks. Stored totals would not do, because they may lag, and know no officers.
 type activity struct {
 	district string
 	// period is that of the overview, and weeks are those of City.Weeks.
-	period weekTally
+	period *weekTally
 	weeks  []weekTally
-	// figures are those of the cases that count in the period, as the totals of a month have them.
+	// figures are those of the cases that count in the period.
 	figures map[figureKey]account.Amounts
+	// counts are those of each unit by its id, and under "" those of the district.
+	counts map[string]dailyCounts
+
+	withFindings []*presenter.Case // those that are open or were active in the period
 
 	late   []*lateCase // the cases in which an office is late now
 	queues map[queueKey]*Queue
@@ -26,46 +31,52 @@ type activity struct {
 	otherWaits Workload
 }
 
-// addActivity reads the cases of a single district, and adds its weeks and its queues. It leaves the rest of what it
+// addActivity reads the cases of a single district, and adds its queues. It leaves the rest of what it
 // has found to later steps.
 func (o *overview) addActivity(ctx context.Context) error {
-	// An overview of several districts has no weeks or queues, and takes its figures from stored totals.
+	// An overview of several districts has no queues, and takes its figures from stored totals.
 	if len(o.districts) != 1 {
 		return nil
 	}
 
 	district := o.districts[0]
-	today := o.doc.Zone.DateOf(o.At)
 	sums := &activity{
 		district: district,
-		period:   newWeekTally(o.doc.Period, today),
+		period:   &o.period,
+		weeks:    o.weeks,
+		counts:   map[string]dailyCounts{},
 		figures:  map[figureKey]account.Amounts{},
 		queues:   map[queueKey]*Queue{},
 		staff:    map[account.Party]*OfficerCount{},
 		bodies:   map[account.Party]*BodyCount{},
 	}
-	sums.weeks = recentWeeks(o.described[district], min(sums.period.last, today), today)
 
 	days := activityOf(sums.period.dateRange, sums.weeks)
+	days.WithUncounted = true // or voiding a case would hide its findings
 	if err := o.List.EachActive(ctx, district, days, sums.addCase); err != nil {
 		return err
 	}
 
 	o.activity = sums
-	o.doc.InPeriod = sums.period.WeekCount
-	o.doc.Weeks = mapSlice(sums.weeks, func(week weekTally) WeekCount { return week.WeekCount })
 	o.doc.Queues = sums.sortedQueues()
-	if o.doc.Period.IsWeekly() { // addResults can count only whole months
-		o.doc.Districts[0].Punctuality = sums.period.results
-	}
 	return nil
 }
 
 // addCase adds a case, which must have its account, to the period and the weeks. If the case is open, it also counts it
 // in the figures of the present.
 func (a *activity) addCase(c *presenter.Case) {
+	endedEarlier := c.File.Ended() && c.Calendar().DateOf(c.File.At) < a.period.first
+	if !endedEarlier && len(c.Found()) > 0 {
+		a.withFindings = append(a.withFindings, c)
+	}
+	if !c.IsCounted() {
+		return
+	}
+
 	days := daysOfCase(c)
 	a.addDays(&days)
+	a.addCounts(c)
+
 	// The cases that are open, or that are read for the weeks, may count in another period or not yet at all.
 	if a.period.contains(days.countsOn) {
 		a.addFigures(c)
@@ -100,11 +111,34 @@ func (a *activity) addFigures(c *presenter.Case) {
 	}
 }
 
-// periodFigures returns the figures of the period as if it were one month, whose name is that of the period.
-func (a *activity) periodFigures() figureSums {
-	var lines []figureLine
-	for key, amounts := range a.figures {
-		lines = append(lines, figureLine{Key: key, Amounts: amounts})
+// addCounts counts a case for the district, and for each unit that it names.
+func (a *activity) addCounts(c *presenter.Case) {
+	units := map[string]bool{"": true}
+	for _, span := range c.Account().Spans {
+		units[span.Party.Unit] = true
 	}
-	return figureSums{districtMonth{a.district, a.period.Week}: {lines}}
+	for _, share := range c.Account().Shares {
+		units[share.Party.Unit] = true
+	}
+	for _, found := range c.Found() {
+		for _, party := range found.Parties {
+			units[party.Unit] = true
+		}
+	}
+
+	for unit := range units {
+		if a.counts[unit] == nil {
+			a.counts[unit] = dailyCounts{}
+		}
+		a.counts[unit].addCases(1, record.DaysOf(c.History, c.Account(), c.Found(), unit))
+	}
+}
+
+// total returns what was counted, as if it were stored under the first day of the period.
+func (a *activity) total() *total {
+	sum := &total{day: a.period.first, counts: a.counts[""]}
+	for key, amounts := range a.figures {
+		sum.lines = append(sum.lines, figureLine{Key: key, Amounts: amounts})
+	}
+	return sum
 }

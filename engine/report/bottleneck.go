@@ -10,7 +10,6 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/errs"
-	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/account"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
@@ -21,6 +20,8 @@ const (
 	maxBottlenecks = 10
 	// baselineMonths is how many months before the period a bottleneck is compared with.
 	baselineMonths = 5
+	// trendMonths is the length of [Bottleneck.Months].
+	trendMonths = 6
 )
 
 // Bottleneck is a step of a procedure in which the cases of the period went beyond their time, in any district of the
@@ -30,16 +31,15 @@ type Bottleneck struct {
 	Step      string `json:"step"`      // the name of the state
 	StepFigures
 	// Verdict compares the share of cases over the limit with that of the five months before the period.
-	Verdict Verdict `json:"verdict"`
-	// Months has the figures of the step in the same six months as the overview's trend.
-	Months []StepMonth `json:"months"`
+	Verdict Verdict `json:"verdict,omitempty"`
+	// Months has the figures of the step in the six months up to the end of the period, or up to now. Like Verdict,
+	// it is omitted for several districts.
+	Months []StepMonth `json:"months,omitempty"`
 
 	// ProcedureTitle and Title name the procedure and the step in the reader's language.
 	ProcedureTitle, Title string `json:"-"`
 	// Agency is the outside body that the step waits for, or "".
 	Agency string `json:"-"`
-	// Allowance is the published time of the step. It is "" if there is none, or if it depends on the case.
-	Allowance string `json:"-"`
 }
 
 // StepFigures add up one step of the cases that count in a period. [Steps] says which those are.
@@ -56,48 +56,52 @@ type StepMonth struct {
 	StepFigures
 }
 
-// Trend returns the verdict in words.
-func (b Bottleneck) Trend() i18n.Text {
-	switch b.Verdict {
-	case Worse:
-		return i18n.T("trend::worsening")
-	case Better:
-		return i18n.T("trend::improving")
-	case AsExpected:
-		return i18n.T("trend::as before")
-	}
-	return b.Verdict.Title()
-}
-
 func stepFiguresOf(sum account.Amounts) StepFigures {
 	return StepFigures{Cases: int(sum.Count), Over: int(sum.Over / account.Whole), ExcessSeconds: seconds(sum.Excess)}
 }
 
-// addBottlenecks adds the steps with the most excess in the period. figures must reach back to the baseline.
-func (o *overview) addBottlenecks(ctx context.Context, ofPeriod map[stepKey]account.Amounts, figures figureSums) error {
+// addBottlenecks adds the steps with the most excess in the period.
+func (o *overview) addBottlenecks(ctx context.Context, ofPeriod map[stepKey]account.Amounts) error {
 	steps := slowestSteps(ofPeriod)
-	byMonth := o.monthsOfSteps(steps, figures)
-	first, _, _ := o.doc.Period.Dates() // addResults has checked it
-
 	o.doc.Bottlenecks = make([]Bottleneck, len(steps))
 	for i, step := range steps {
+		name := step.Value()
+		o.doc.Bottlenecks[i] = Bottleneck{
+			Procedure: name.procedure, Step: name.step, StepFigures: stepFiguresOf(ofPeriod[step]),
+		}
+		if err := o.describeStep(ctx, &o.doc.Bottlenecks[i]); err != nil {
+			return err
+		}
+	}
+
+	if len(o.districts) != 1 || len(steps) == 0 {
+		return nil
+	}
+	return o.addTrends(ctx, steps, ofPeriod)
+}
+
+// addTrends adds the months and the verdict of each bottleneck of a single district.
+func (o *overview) addTrends(ctx context.Context, steps []stepKey, ofPeriod map[stepKey]account.Amounts) error {
+	lastDay := min(o.period.last, o.doc.Zone.DateOf(o.At))
+	first, _, _ := monthBefore(o.period.first, baselineMonths).Dates()
+	_, last, _ := view.MonthOf(lastDay).Dates()
+	totals, err := o.totalsBetween(ctx, first, last)
+	if err != nil {
+		return err
+	}
+
+	for i, step := range steps {
+		byMonth := monthsOfStep(step, totals[o.districts[0]])
 		var before account.Amounts
 		for back := 1; back <= baselineMonths; back++ {
-			before = before.Plus(byMonth[monthBefore(first, back)][i])
+			before = before.Plus(byMonth[monthBefore(o.period.first, back)])
 		}
 
 		bottleneck := &o.doc.Bottlenecks[i]
-		*bottleneck = Bottleneck{
-			Procedure:   step.Value().procedure,
-			Step:        step.Value().step,
-			StepFigures: stepFiguresOf(ofPeriod[step]),
-			Verdict:     judgeTrend(sampleOf(step, ofPeriod[step]), sampleOf(step, before)),
-			Months: mapSlice(o.doc.Trend, func(m MonthCount) StepMonth {
-				return StepMonth{Month: m.Month, StepFigures: stepFiguresOf(byMonth[m.Month][i])}
-			}),
-		}
-		if err := o.describeStep(ctx, bottleneck); err != nil {
-			return err
+		bottleneck.Verdict = judgeTrend(sampleOf(step, ofPeriod[step]), sampleOf(step, before))
+		for back := trendMonths - 1; back >= 0; back-- {
+			month := monthBefore(lastDay, back)
+			bottleneck.Months = append(bottleneck.Months, StepMonth{month, stepFiguresOf(byMonth[month])})
 		}
 	}
 	return nil
@@ -114,20 +118,16 @@ func slowestSteps(all map[stepKey]account.Amounts) []stepKey {
 	return steps[:min(len(steps), maxBottlenecks)]
 }
 
-// monthsOfSteps adds up the lines of some steps over all districts. A month has the amounts in the order of the steps.
-func (o *overview) monthsOfSteps(steps []stepKey, figures figureSums) map[view.Period][maxBottlenecks]account.Amounts {
-	byMonth := map[view.Period][maxBottlenecks]account.Amounts{}
-	for part := range figures {
-		sums := byMonth[part.month]
-		for line := range figures.of(part.district, part.month) {
-			if line.Key.Party != nobody {
-				continue
-			}
-			if i := slices.Index(steps, line.Key.Step); i >= 0 {
-				sums[i] = sums[i].Plus(line.Amounts)
+// monthsOfStep adds up the lines of a step by month.
+func monthsOfStep(step stepKey, totals []*total) map[view.Period]account.Amounts {
+	byMonth := map[view.Period]account.Amounts{}
+	for _, total := range totals {
+		for _, line := range total.lines {
+			if line.Key == (figureKey{Step: step, Party: nobody}) {
+				month := view.MonthOf(total.day)
+				byMonth[month] = byMonth[month].Plus(line.Amounts)
 			}
 		}
-		byMonth[part.month] = sums
 	}
 	return byMonth
 }
@@ -149,9 +149,6 @@ func (o *overview) describeStep(ctx context.Context, b *Bottleneck) error {
 	b.ProcedureTitle = machine.Title.In(o.Lang)
 	b.Title = state.Title.In(o.Lang)
 	b.Agency = state.Agency.In(o.Lang)
-	if limits := state.Within.Limits; len(limits) == 1 { // of several limits, the one that applies depends on the case
-		b.Allowance = limits[0].Limit.Text().In(o.Lang)
-	}
 	return nil
 }
 

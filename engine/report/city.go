@@ -8,6 +8,7 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/presenter"
+	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -29,11 +30,8 @@ type City struct {
 	// Damaged are the cases whose journals cannot be read. No list includes them, and the figures count them as they
 	// were last known, if at all.
 	Damaged []view.DamagedCase `json:"damaged,omitempty"`
-	// Trend has the results of the six months up to the end of the period, or up to this month if
-	// that is earlier. The oldest comes first.
-	Trend []MonthCount `json:"trend"`
-	// Weeks are the 13 weeks of a single district up to the end of the period, or up to this week if that is earlier.
-	// The oldest comes first, and those before the district began are left out. They are omitted for several districts.
+	// Weeks are the 13 weeks up to the end of the period, or up to this week if that is earlier.
+	// The oldest comes first, and those before any district began are left out.
 	Weeks []WeekCount `json:"weeks,omitzero"`
 	// Queues count the cases of a single district that are pending now, whatever the period. Those with the most
 	// overdue cases come first, and then the longest. They are omitted for several districts.
@@ -41,8 +39,6 @@ type City struct {
 	// Units are those of all districts that had a part in the period's cases and, for a single district, those that
 	// hold a pending case now. The one with the most time beyond the limits comes first.
 	Units []UnitCount `json:"units"`
-	// Tau measures how much the districts ordinarily vary in their lateness. It is 0 if fewer than ten get a verdict.
-	Tau float64 `json:"tau"`
 	// Lost is the working time beyond the limits that each party is charged with, the most first. Officers are merged
 	// into their units.
 	Lost []view.Charge `json:"lost"`
@@ -55,28 +51,18 @@ type City struct {
 	// district is better in its lateness, and neither other figure is to watch or worse. A unit is better, or had no
 	// excess in at least 20 steps. The period has no finding against it for passing the buck, figures or habits.
 	Praised []string `json:"praised"`
-	// Loop is the worst loop of the district with the most cases in a loop. It is null if none of those cases goes back
-	// and forth between two units.
-	Loop *Loop `json:"loop"`
 	// AnyOverdue are the ten most urgent cases of a single district in which an office is late. Those that are past the
 	// applicant's due date come first. With a census it has all late cases of every district.
 	AnyOverdue []view.OverdueCase `json:"overdue"`
 
-	// ResultOverdue and StepLate are the cases behind the districts' figures of those names. The most urgent of each
-	// district come first.
-	ResultOverdue, StepLate []CaseKey `json:"-"`
-	// InPeriod has the figures of a week for the whole period of a single district. Its Week is that period.
+	// InPeriod has the figures of a week for the whole period. Its Week is that period.
 	InPeriod WeekCount `json:"-"`
 	// Bodies are the outside bodies for which a pending case of a single district waits, or that had a part in the
 	// period's cases. The one with the most time beyond the limits comes first.
 	Bodies []BodyCount `json:"-"`
 	// OtherWaits counts the pending cases of a single district that are with no unit and no outside body.
 	OtherWaits Workload `json:"-"`
-	// Funnels give the limits of the comparisons of districts, for a plot.
-	Funnels Funnels `json:"-"`
-	// Workday is the length of a full working day in the first district, for showing working time in days.
-	Workday time.Duration `json:"-"`
-	// Families has the findings of each family, in the usual order, if the query asks for findings.
+	// Families has the findings of each family, in the usual order, if the query asks for those of one district.
 	Families []FamilyCount `json:"-"`
 	// DueToday and DueNext are the cases of a single district that are not overdue, and that an office must finish
 	// today or on NextWorkingDay. One with a late step or in a wait counts by the applicant's due date. They are set if
@@ -90,7 +76,7 @@ type City struct {
 	Readings []Reading `json:"-"`
 }
 
-// DistrictCount counts the cases of a district. Settled and OnTime are of the period, and the other figures of all
+// DistrictCount counts the cases of a district. Counts and Comparison are of the period, and the other figures of all
 // time. Child cases are only in Children, AnyOverdue and Circulating, and a voided case counts only if it stays late.
 // The census of a demo counts every stored case.
 type DistrictCount struct {
@@ -108,35 +94,19 @@ type DistrictCount struct {
 	Refused     int    `json:"refused"`     // cases that were refused
 	Withdrawn   int    `json:"withdrawn"`   // cases that were withdrawn
 	Other       int    `json:"other"`       // cases that lapsed, were transferred or were cancelled
-	Punctuality
+	Counts
+	// Weeks has its counts in each of City.Weeks.
+	Weeks []Counts `json:"-"`
+	// RunsProcedures tells a ward that has had no case from an office that only supervises.
+	RunsProcedures bool `json:"-"`
 	// ResultOverdue is how many of AnyOverdue are past the applicant's due date. Texts for people call only these
 	// overdue.
 	ResultOverdue int `json:"result_overdue"`
 	// StepLate is how many of AnyOverdue have missed only an internal limit.
 	StepLate int `json:"step_late"`
-	// Comparison judges the cases that count in the period against those of all districts in the overview. It has
+	// Comparison judges the cases that count in the period against those of the other districts in the overview. It has
 	// applications and requests from other districts, but no backlog.
 	Comparison DistrictComparison `json:"comparison"`
-}
-
-// Punctuality counts results, as reports do.
-type Punctuality struct {
-	Settled int `json:"settled"` // the number of applications that were settled under a time limit
-	OnTime  int `json:"on_time"` // how many of them were settled by the due date in force
-}
-
-// Late returns the number of late results.
-func (p Punctuality) Late() int { return p.Settled - p.OnTime }
-
-// Plus returns the sum of two counts.
-func (p Punctuality) Plus(o Punctuality) Punctuality {
-	return Punctuality{Settled: p.Settled + o.Settled, OnTime: p.OnTime + o.OnTime}
-}
-
-// MonthCount counts the results of a month.
-type MonthCount struct {
-	Month view.Period `json:"month"` // the month, such as "2026-11"
-	Punctuality
 }
 
 // UnitCount has the figures of a unit.
@@ -150,13 +120,18 @@ type UnitCount struct {
 	// FormerTitles are the other names that it had in the period, the earliest first.
 	FormerTitles []string `json:"former_titles"`
 	Steps
+	// Counts has the cases in which the unit had a part. It is late only in those of whose lateness it has a share.
+	// They are counted only for a single district. After a merger, one of the units with the same id has them all.
+	Counts
+	// Weeks has its counts in each of City.Weeks.
+	Weeks []Counts `json:"-"`
 	// Workload is what the unit and its officers hold now, without the cases that wait for somebody else. It is
 	// counted only for a single district.
 	Workload
 	// Officers are those who have a role in the unit, hold one of its cases or are charged with its excess, the most
 	// excess first. Only those are listed whose work log the caller may read. They are omitted for several districts.
 	Officers []OfficerCount `json:"officers,omitzero"`
-	// Comparison judges its steps over the limit against those of all units in the overview.
+	// Comparison judges its steps over the limit against those of the other units in the overview.
 	Comparison Comparison `json:"comparison"`
 
 	// DistrictTitle names the district of the overview in whose figures the unit counts.
@@ -209,7 +184,7 @@ func (v City) Total() (sum DistrictCount) {
 		sum.Refused += d.Refused
 		sum.Withdrawn += d.Withdrawn
 		sum.Other += d.Other
-		sum.Punctuality = sum.Plus(d.Punctuality)
+		sum.Counts = sum.plus(d.Counts)
 	}
 	return sum
 }
@@ -217,32 +192,17 @@ func (v City) Total() (sum DistrictCount) {
 // Definitions returns the paragraphs that tell a reader what the main figures count.
 func (v City) Definitions() []i18n.Text {
 	all := []i18n.Text{
-		i18n.T("Settled: cases with a time limit that got a result or a refusal in the period, whether or not it was handed over. A withdrawal counts only if it was late."),
-		i18n.T("Settled late: after the due date."),
-		i18n.T("Missed their due date: cases whose first missed due date lies in the period, settled or not. A late case that is settled in a later period is «settled late» in that one, so the two counts can differ."),
-		i18n.T("Overdue: open cases that are past the due date on the applicant's receipt now, whatever the period. Time spent waiting for the applicant does not count."),
-		i18n.T("Step late: open cases in which an office has missed an internal limit, but which are not overdue."),
-		i18n.T("Steps and time over: a case received here counts in the period in which it first missed a due date, even if it is still open, and otherwise in the period in which it ended. Time over is working time beyond the limit of a step. A step that several units overran counts for each in proportion."),
-		i18n.T("Time before a case was entered is in no step, so a unit can have time over without a step over its limit. The page of a case gives the cause."),
-		i18n.T("Expected: what a district or a unit would have had at the rate of all in this report, with its own procedures or steps. A verdict needs 20 cases, and 20 of others to compare them with. «As expected» means that chance explains the difference."),
+		i18n.T("On time or late: a case counts on the day when it first missed its due date, or else on that of its result or ending."),
+		i18n.T("First promise kept: granted or refused by the first date that the applicant was given."),
+		i18n.T("Passing the buck: cases received in the period that were sent away here with nothing to show for it."),
 	}
-	// A single district is compared with no other, and its overdue cases are counted afresh, so it needs neither text.
-	if len(v.Districts) > 1 {
-		all = append(all,
-			i18n.T("Late in the district: the late cases, less their shares that are excused, or belong to an outside body or another district. Excused shares and refusals are compared too, because they could hide lateness."),
-			v.Caveat(),
-		)
+	if len(v.Districts) == 1 {
+		return append(all, i18n.T("A unit counts the cases in which it had a part, and is late only if it caused some of the delay."))
 	}
-	return all
-}
-
-// Caveat says how current the figures of several districts are. It is the zero Text for a single district, whose
-// overdue cases are counted afresh.
-func (v City) Caveat() i18n.Text {
-	if len(v.Districts) <= 1 {
-		return i18n.Text{}
-	}
-	return i18n.T("The time of a case that is still open may be counted as of the last midnight.")
+	return append(all,
+		i18n.T("A verdict compares late cases with those of the other districts in the same procedures. It needs 20 cases."),
+		i18n.T("The time of a case that is still open may be counted as of the last midnight."),
+	)
 }
 
 // NextWorkingDayName names NextWorkingDay: "ngày mai", or "thứ hai" on a Friday.
@@ -267,14 +227,20 @@ func (v City) Unit(district, id string) UnitCount {
 }
 
 // countDistrict adds up the counts of a district and its predecessors. They must be grouped by their findings, which
-// also mark child cases and loops. Its results are those of all time.
+// also mark child cases, overdue ones and loops.
 func countDistrict(d *presenter.District, counts []store.Count) DistrictCount {
 	doc := DistrictCount{District: d.Register.District, Title: d.Title()}
+	doc.RunsProcedures = len(d.Organisation().Procedures()) > 0
 	for i := range counts {
 		group := &counts[i]
 		cases := int(group.Cases)
 
 		doc.AnyOverdue += int(group.Late)
+		if strings.HasSuffix(group.Found, record.OverdueMark) {
+			doc.ResultOverdue += int(group.Late)
+		} else {
+			doc.StepLate += int(group.Late)
+		}
 		if presenter.IsCirculating(group.Group) {
 			doc.Circulating += cases
 		}
@@ -286,7 +252,6 @@ func countDistrict(d *presenter.District, counts []store.Count) DistrictCount {
 		}
 
 		doc.Cases += cases
-		doc.Punctuality = doc.Plus(punctuality(group))
 		switch procedure.Outcome(group.Outcome) {
 		case "":
 			doc.Open += cases

@@ -7,7 +7,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Places are compared by indirect standardisation, on a funnel plot: D. Spiegelhalter, "Funnel plots for comparing
+// Places are compared by indirect standardisation, as in D. Spiegelhalter, "Funnel plots for comparing
 // institutional performance", Statistics in Medicine 24 (2005). The square root of a count of rare events is close to
 // normal with a variance of a quarter, whatever its mean, so the limits need nothing but square roots.
 const (
@@ -26,7 +26,7 @@ type Verdict string
 
 // The verdicts. The first that applies decides.
 const (
-	TooFew     Verdict = "too_few"     // there are under 20 cases, or under 20 to compare them with
+	TooFew     Verdict = "too_few"     // there are under 20 comparable cases, or under 20 to compare them with
 	Worse      Verdict = "worse"       // the figure is so high that chance hardly explains it
 	Watch      Verdict = "watch"       // it is unusually high
 	Better     Verdict = "better"      // it is unusually low
@@ -48,12 +48,12 @@ func (v Verdict) Title() i18n.Text {
 	return i18n.T("verdict::too few to say")
 }
 
-// Comparison sets a figure of a district or a unit against what all in the overview would have had with the same work.
+// Comparison sets a figure of a district or a unit against what the others would have had with the same work.
 type Comparison struct {
 	Cases int `json:"cases"` // the number of cases that are compared or, for a unit, of its steps
 	// Observed is how many of them the figure counts. A case or a step may count as a fraction.
 	Observed float64 `json:"observed"`
-	// Expected is the sum, over its procedures or steps, of its cases times the rate of all together.
+	// Expected is the sum, over its procedures or steps, of its cases times the rate of the others.
 	Expected float64 `json:"expected"`
 	Verdict  Verdict `json:"verdict"` // whether the difference is more than chance
 }
@@ -69,49 +69,17 @@ type DistrictComparison struct {
 	Refused Comparison `json:"refused"` // the cases that were refused or withdrawn
 }
 
-// Funnel has the limits within which places differ by chance. They narrow, relative to the expected number, as that
-// number grows.
-type Funnel struct {
-	// Tau measures the ordinary variation between places, which widens the limits. It is 0 for fewer than ten places.
-	Tau float64
-}
-
-// Funnels are those by which an overview compares its districts.
-type Funnels struct {
-	// Late, Excused and Refused belong to the figures of a [DistrictComparison].
-	Late, Excused, Refused Funnel
-}
-
-// Limits are the observed numbers at which the verdict changes.
-type Limits struct {
-	// Better is the number below which a figure is better. It is 0 if too little is expected for any to be.
-	Better float64
-	// Watch and Worse are the numbers above which a figure has those verdicts.
-	Watch, Worse float64
-}
-
-// Limits returns the limits for an expected number.
-func (f Funnel) Limits(expected float64) Limits {
+// judge returns the verdict on a figure that rests on enough cases. tau is the ordinary variation between places.
+func judge(observed, expected, tau float64) Verdict {
 	root := math.Sqrt(expected)
-	spread := math.Sqrt(0.25 + expected*f.Tau*f.Tau)
+	spread := math.Sqrt(0.25 + expected*tau*tau)
 
-	// A place must be below the lower limit with one more case, because the approximation is poor near zero.
-	lowRoot := max(root-unusualDeviations*spread, 0)
-	return Limits{
-		Better: max(square(lowRoot)-1, 0),
-		Watch:  square(root + unusualDeviations*spread),
-		Worse:  square(root + alarmDeviations*spread),
-	}
-}
-
-// judge returns the verdict on a figure that rests on enough cases.
-func (f Funnel) judge(observed, expected float64) Verdict {
-	switch limits := f.Limits(expected); {
-	case observed > limits.Worse:
+	switch {
+	case math.Sqrt(observed) > root+alarmDeviations*spread:
 		return Worse
-	case observed > limits.Watch:
+	case math.Sqrt(observed) > root+unusualDeviations*spread:
 		return Watch
-	case observed < limits.Better:
+	case math.Sqrt(observed+1) < root-unusualDeviations*spread: // one more, because the approximation is poor near zero
 		return Better
 	}
 	return AsExpected
@@ -128,7 +96,8 @@ type sample struct {
 
 // compare judges some places against each other. A place has at most one sample of each kind, and no empty one. The
 // comparisons are in the order of the places.
-func compare(places [][]sample) ([]Comparison, Funnel) {
+func compare(places [][]sample) []Comparison {
+	var whole sample
 	pooled := map[stepKey]sample{}
 	for _, samples := range places {
 		for _, s := range samples {
@@ -136,40 +105,54 @@ func compare(places [][]sample) ([]Comparison, Funnel) {
 			all.cases += s.cases
 			all.observed += s.observed
 			pooled[s.kind] = all
+			whole.cases += s.cases
+			whole.observed += s.observed
 		}
 	}
 
 	comparisons := make([]Comparison, len(places))
 	for i, samples := range places {
-		comparisons[i] = standardise(samples, pooled)
+		comparisons[i] = standardise(samples, pooled, whole)
 	}
 
-	funnel := Funnel{Tau: estimateTau(comparisons)}
+	tau := estimateTau(comparisons)
 	for i := range comparisons {
 		if c := &comparisons[i]; c.Verdict != TooFew {
-			c.Verdict = funnel.judge(c.Observed, c.Expected)
+			c.Verdict = judge(c.Observed, c.Expected, tau)
 		}
 	}
-	return comparisons, funnel
+	return comparisons
 }
 
-// standardise returns the comparison of a place, given the samples of all places together. It sets no verdict but
-// TooFew.
-func standardise(samples []sample, pooled map[stepKey]sample) (c Comparison) {
-	casesOfOthers := 0
+// standardise returns the comparison of a place, given the samples of all places together, by kind and as a whole. It
+// sets no verdict but TooFew.
+func standardise(samples []sample, pooled map[stepKey]sample, whole sample) (c Comparison) {
+	var casesOfOthers, unmatched int
 	for _, s := range samples {
-		all := pooled[s.kind]
 		c.Cases += s.cases
 		c.Observed += s.observed
-		c.Expected += float64(s.cases) * all.observed / float64(all.cases)
-		casesOfOthers += all.cases - s.cases
+
+		all := pooled[s.kind]
+		others := all.cases - s.cases
+		if others == 0 {
+			unmatched += s.cases
+			continue
+		}
+		c.Expected += float64(s.cases) * (all.observed - s.observed) / float64(others)
+		casesOfOthers += others
+	}
+
+	// Work that nobody else has is held to the others' overall rate. Leaving it out would hide any failure in it.
+	if others := whole.cases - c.Cases; others > 0 {
+		c.Expected += float64(unmatched) * max(whole.observed-c.Observed, 0) / float64(others)
 	}
 
 	// The samples come in no order, which would otherwise show in the last digits of the sums.
 	c.Observed = roundToMillionths(c.Observed)
 	c.Expected = roundToMillionths(c.Expected)
 
-	if c.Cases < minCompared || casesOfOthers < minCompared {
+	// Such work cannot make up the number, though, or a verdict could rest on a single comparable case.
+	if c.Cases-unmatched < minCompared || casesOfOthers < minCompared {
 		c.Verdict = TooFew
 	}
 	return c
@@ -217,5 +200,5 @@ func judgeTrend(period, before sample) Verdict {
 	}
 
 	expected := float64(period.cases) * before.observed / float64(before.cases)
-	return Funnel{}.judge(period.observed, expected)
+	return judge(period.observed, expected, 0)
 }

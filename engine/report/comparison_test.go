@@ -5,9 +5,6 @@ import (
 	"math/rand/v2"
 	"testing"
 	"unique"
-
-	"github.com/motcua/motcua/engine/internal/account"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // casesOf returns the sample of a procedure.
@@ -18,8 +15,7 @@ func casesOf(procedure string, cases int, late float64) sample {
 func isNear(got, want float64) bool { return math.Abs(got-want) < 0.005 }
 
 func TestVerdictsOnDistricts(t *testing.T) {
-	// A quarter of the 160 cases were late, so 36 cases expect 9, whose root is 3. With a spread of a half, the roots of
-	// the limits are 2.02, 3.98 and 4.545.
+	// Of 160 permits 40 were late. The first ward expects 36 × 37/124, at the rate of the others.
 	places := [][]sample{
 		{casesOf("permit", 36, 3)},
 		{casesOf("permit", 36, 0)},
@@ -29,53 +25,51 @@ func TestVerdictsOnDistricts(t *testing.T) {
 		{casesOf("grant", 50, 50), casesOf("licence", 1, 0)},
 		{casesOf("grant", 10, 0), casesOf("licence", 9, 0)},
 		nil,
+		{casesOf("burial", 23, 23)},
 	}
 	want := []Comparison{
-		{36, 3, 9, Better},
-		{36, 0, 9, Better},
-		{36, 16, 9, Watch},
-		{36, 21, 9, Worse},
-		{16, 0, 4, TooFew},
-		{51, 50, 41.666667, TooFew}, // the others have 19 cases of its procedures
-		{19, 0, 8.333333, TooFew},
+		{36, 3, 10.741935, Better},
+		{36, 0, 11.612903, Better},
+		{36, 16, 6.967742, Watch},
+		{36, 21, 5.516129, Worse},
+		{16, 0, 4.444444, TooFew},
+		{51, 50, 0, TooFew}, // the others have 19 cases of its procedures
+		{19, 0, 10, TooFew},
 		{0, 0, 0, TooFew},
+		{23, 23, 9, TooFew}, // nobody else has burials, and 90 of the other 230 cases were late
 	}
 
-	got, funnel := compare(places)
+	got := compare(places)
 	for i := range want {
 		if got[i] != want[i] {
 			t.Errorf("place %d: got %+v, want %+v", i, got[i], want[i])
 		}
 	}
-	if funnel.Tau != 0 {
-		t.Errorf("four districts have a tau of %v", funnel.Tau)
-	}
 }
 
-// A recount has changed the shares of a case that the totals did not have yet.
-func TestAChangeWithoutItsCaseIsNotCompared(t *testing.T) {
-	key := figureKey{Step: unique.Make(stepName{procedure: "permit"}), Party: nobody}
-	change := figureLine{Key: key, Amounts: account.Amounts{Over: -account.Whole / 4, Excused: account.Whole / 4}}
-	figures := figureSums{{"ward", "2026-03"}: {{change}}}
-
-	got, _ := compare(sumPeriod(figures, []string{"ward"}, []view.Period{"2026-03"}).late)
-	if want := (Comparison{Verdict: TooFew}); got[0] != want {
-		t.Errorf("got %+v, want %+v", got[0], want)
+func TestAVerdictNeedsTwentyCasesOfKindsThatOthersHave(t *testing.T) {
+	for births, want := range map[int]Verdict{19: TooFew, 20: AsExpected} {
+		got := compare([][]sample{
+			{casesOf("birth", births, 1), casesOf("opinion", 30, 0)},
+			{casesOf("birth", 100, 2)},
+		})
+		if got[0].Verdict != want {
+			t.Errorf("with %d births: got %s, want %s", births, got[0].Verdict, want)
+		}
 	}
 }
 
 // The first ward has the lower rate in both procedures, but the higher one in all: 27.5 % against 9.2 %.
 func TestAWardWithHarderWorkIsNotWorse(t *testing.T) {
-	got, _ := compare([][]sample{
+	got := compare([][]sample{
 		{casesOf("land", 900, 270), casesOf("birth", 100, 1)},
 		{casesOf("land", 100, 40), casesOf("birth", 900, 49)},
 	})
 
-	// The rates of both together are 31 % and 5 %.
-	if c := got[0]; !isNear(c.Expected, 279+5) || c.Observed != 271 || c.Verdict != AsExpected {
+	if c := got[0]; !isNear(c.Expected, 360+49.0/9) || c.Observed != 271 || c.Verdict != Better {
 		t.Errorf("the ward with the land cases: %+v", c)
 	}
-	if c := got[1]; !isNear(c.Expected, 31+45) || c.Observed != 89 || c.Verdict != AsExpected {
+	if c := got[1]; !isNear(c.Expected, 30+9) || c.Observed != 89 || c.Verdict != Worse {
 		t.Errorf("the ward with the births: %+v", c)
 	}
 }
@@ -97,19 +91,11 @@ func TestTauIgnoresThePlacesThatStandOut(t *testing.T) {
 	}
 }
 
-func TestTheLimitsOfAFunnel(t *testing.T) {
-	for _, c := range []struct {
-		tau, expected float64
-		want          Limits
-	}{
-		{0, 9, Limits{2.02*2.02 - 1, 3.98 * 3.98, 4.545 * 4.545}},
-		{0, 0, Limits{0, 0.98 * 0.98, 1.545 * 1.545}},
-		{0, 2.25, Limits{0, 2.48 * 2.48, 3.045 * 3.045}},
-		{0.12, 100, Limits{7.452*7.452 - 1, 12.548 * 12.548, 14.017 * 14.017}}, // the spread is √(0.25 + 1.44) = 1.3
-	} {
-		got := Funnel{Tau: c.tau}.Limits(c.expected)
-		if !isNear(got.Better, c.want.Better) || !isNear(got.Watch, c.want.Watch) || !isNear(got.Worse, c.want.Worse) {
-			t.Errorf("tau %v, %v expected: got %+v, want %+v", c.tau, c.expected, got, c.want)
+// The spread is √(0.25 + 1.44) = 1.3, so the limits are 7.452² − 1, 12.548² and 14.017².
+func TestOrdinaryVariationWidensTheLimits(t *testing.T) {
+	for observed, want := range map[float64]Verdict{54: Better, 55: AsExpected, 157: AsExpected, 196: Watch, 197: Worse} {
+		if got := judge(observed, 100, 0.12); got != want {
+			t.Errorf("%v: got %s, want %s", observed, got, want)
 		}
 	}
 }
@@ -152,7 +138,7 @@ func (c simulatedCity) period() []Comparison {
 		places[i] = []sample{casesOf("permit", cases, c.lateAmong(cases, rate))}
 	}
 
-	verdicts, _ := compare(places)
+	verdicts := compare(places)
 	return verdicts
 }
 

@@ -150,6 +150,8 @@ type CaseFlow struct {
 	New      int              `json:"new"`              // how many were opened in the period
 	Due      finding.Outcomes `json:"by_due"`           // the cases by their status against the current due date
 	Promised finding.Outcomes `json:"by_promised_date"` // the cases by their status against the date promised in an apology, if there is one
+	OnTime   int              `json:"on_time"`          // the applications that the overview counts as on time
+	Missed   int              `json:"missed"`           // those that it counts as late
 	// FirstPromises counts the new cases by the present status of their first promise.
 	FirstPromises finding.PromiseCounts `json:"first_promises"`
 }

@@ -3,28 +3,24 @@ package report
 import (
 	"context"
 	"errors"
-	"slices"
+	"time"
 
 	"github.com/google/uuid"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/internal/cache"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // addHabits adds the units of a district in which a habit, a pattern over many cases, was found in the period. It also
 // excludes from praise each of those units.
 func (o *overview) addHabits(ctx context.Context, district string) error {
 	family := o.doc.Family(finding.OfficeHabits)
-	// Finding habits reads a district's log, which costs too much to do for each of many districts.
-	if o.isOfManyDistricts() {
-		family.IsOmitted = true
-		return nil
-	}
-
 	surveyed, err := o.newSurvey(ctx, o.described[district], &finding.Survey{})
 	if err != nil {
 		return err
@@ -33,11 +29,7 @@ func (o *overview) addHabits(ctx context.Context, district string) error {
 	surveyed.From = from
 	surveyed.To = calendar.Sooner(to, o.At) // the current period has not ended yet
 
-	// Even one district's log is too costly to read at every call if the district is busy.
-	const mayLag = true
-	found, err := readOrReuse(o, district, mayLag, func() ([]finding.OfficeFinding, int, error) {
-		return o.findInOffices(ctx, surveyed)
-	})
+	found, err := o.findOrReuse(ctx, district, surveyed)
 	if errors.Is(err, store.ErrCorrupt) {
 		// readLog leaves out the journals with a lost or altered entry, but one that passes that check may still be
 		// unreadable. That must not make the whole overview fail.
@@ -51,15 +43,38 @@ func (o *overview) addHabits(ctx context.Context, district string) error {
 	for i := range found {
 		o.blamed[found[i].Unit] = true
 	}
-	for _, unit := range surveyed.habits(found) {
-		family.Units = append(family.Units, unit)
-		for _, f := range unit.Findings {
-			if !slices.Contains(family.Indicators, f.Title) {
-				family.Indicators = append(family.Indicators, f.Title)
-			}
-		}
-	}
+	family.Units = surveyed.habits(found)
 	return nil
+}
+
+// habitsTTL is how long the habits of a busy district are kept, because its log is too costly to read at every call.
+const habitsTTL = 15 * time.Minute
+
+// keptHabits are the findings about a district's offices, as of readAt. Calls share them, so they must not be changed.
+type keptHabits struct {
+	found  []finding.OfficeFinding
+	period view.Period
+	readAt time.Time
+}
+
+// findOrReuse is findInOffices with a cache, which an overview of the past does not use.
+func (o *overview) findOrReuse(ctx context.Context, district string, s *survey) ([]finding.OfficeFinding, error) {
+	shared := cache.Shared[string, keptHabits](&o.Today.Node.Caches)
+	last, ok := shared.Get(district)
+	// Without Abs, a value would outlast habitsTTL after the clock is set back.
+	isCurrent := ok && last.period == o.doc.Period && o.At.Sub(last.readAt).Abs() < habitsTTL
+	if isCurrent && !o.isOfPast() {
+		return last.found, nil
+	}
+
+	found, entries, err := o.findInOffices(ctx, s)
+	if err != nil {
+		return nil, err
+	}
+	if entries > maxFreshReads && !o.isOfPast() {
+		shared.Put(district, keptHabits{found: found, period: o.doc.Period, readAt: o.At})
+	}
+	return found, nil
 }
 
 // findInOffices returns the findings about offices that a report on the survey's period has, and the number of entries

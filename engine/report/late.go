@@ -16,60 +16,34 @@ type lateCase struct {
 	own *presenter.Case
 }
 
-// lateKeys divides the late cases of a district into the two kinds.
-type lateKeys struct{ overdue, stepLate []CaseKey }
-
-// addLate tells the overdue cases from those with a late step, which summaries count together. For a single district
-// it also lists the most urgent ones.
+// addLate counts the late cases again from the cases themselves, where that is cheap: a summary calls a case overdue
+// only once its timer has fired. For a single district it also lists the most urgent ones.
 func (o *overview) addLate(ctx context.Context) error {
 	o.doc.AnyOverdue = []view.OverdueCase{}
+	if o.activity != nil { // it has read all open cases
+		o.doc.Districts[0].divideLate(o.activity.late)
+		slices.SortFunc(o.activity.late, o.compareLate)
+		return o.addMostUrgent(ctx, o.activity.late)
+	}
+
 	for i, district := range o.districts {
 		figures := &o.doc.Districts[i]
-		// Among several districts, one without late cases has nothing to divide, so its cases are not read. For a
-		// single district addActivity has read the open cases already, and may have found late ones that lagging
-		// summaries miss.
-		if figures.AnyOverdue == 0 && len(o.districts) > 1 {
+		isCostly := figures.AnyOverdue > maxFreshReads/len(o.districts)
+		if figures.AnyOverdue == 0 || isCostly {
 			continue
 		}
 
-		keys, err := readOrReuse(o, district, o.isOfManyDistricts(), func() (lateKeys, int, error) {
-			return o.readLate(ctx, district)
-		})
+		cases, err := o.lateCases(ctx, district)
 		if err != nil {
 			return err
 		}
-
-		figures.ResultOverdue = len(keys.overdue)
-		figures.StepLate = len(keys.stepLate)
-		o.doc.ResultOverdue = append(o.doc.ResultOverdue, keys.overdue...)
-		o.doc.StepLate = append(o.doc.StepLate, keys.stepLate...)
+		figures.divideLate(cases)
 	}
 	return nil
 }
 
-// readLate returns the late cases of a district, and their number. In the overview of a single district, which is
-// never served from the cache, it also lists the most urgent ones.
-func (o *overview) readLate(ctx context.Context, district string) (keys lateKeys, rows int, err error) {
-	cases, err := o.lateCases(ctx, district)
-	if err != nil {
-		return lateKeys{}, 0, err
-	}
-	slices.SortFunc(cases, o.compareLate)
-
-	if len(o.districts) == 1 {
-		if err := o.addMostUrgent(ctx, cases); err != nil {
-			return lateKeys{}, 0, err
-		}
-	}
-	return divideLate(district, cases), len(cases), nil
-}
-
 // lateCases returns the late cases of a district, in no order. It builds no history.
 func (o *overview) lateCases(ctx context.Context, district string) ([]*lateCase, error) {
-	if o.activity != nil { // it has read all open cases
-		return o.activity.late, nil
-	}
-
 	var cases []*lateCase
 	query := engine.Query{AnyOverdue: true, Open: true, Order: view.ByDue}
 	err := o.List.Each(ctx, district, query, func(own *presenter.Case) bool {
@@ -86,16 +60,15 @@ func (o *overview) compareLate(a, b *lateCase) int {
 	return cmp.Or(byUrgency, presenter.CompareTimes(deref(a.Due), deref(b.Due)), cmp.Compare(a.ID, b.ID))
 }
 
-func divideLate(district string, cases []*lateCase) (keys lateKeys) {
+// divideLate sets ResultOverdue and StepLate from all late cases of the district.
+func (d *DistrictCount) divideLate(cases []*lateCase) {
+	d.StepLate = 0
 	for _, c := range cases {
-		key := CaseKey{District: district, ID: c.ID}
 		if c.IsStepLate() {
-			keys.stepLate = append(keys.stepLate, key)
-		} else {
-			keys.overdue = append(keys.overdue, key)
+			d.StepLate++
 		}
 	}
-	return keys
+	d.ResultOverdue = len(cases) - d.StepLate
 }
 
 // addMostUrgent lists the first late cases of a single district. The cases must be sorted by urgency.

@@ -3,17 +3,20 @@ package report
 import (
 	"cmp"
 	"context"
+	"maps"
 	"slices"
 	"time"
 
+	"github.com/google/uuid"
+
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/presenter"
+	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -30,19 +33,19 @@ const (
 	maxRecounted = 1000
 	// maxRecountedAfterUpgrade is how many more it reads in place of summaries that an older program wrote.
 	maxRecountedAfterUpgrade = 100_000
+	// maxFreshReads is how many rows one part of an overview may read at every call, in all its districts together.
+	maxFreshReads = 5000
 )
 
 // OverviewQuery selects the content of an overview.
 type OverviewQuery struct {
-	// Period is the period whose results are counted. The default is the current month. A week or a range of weeks
-	// is possible only for a single district.
+	// Period is the period whose cases are counted. The default is [view.DefaultPeriod].
 	Period view.Period
 	// Urgent adds the cases that must be finished today or on the next working day, and lists up to 100 overdue cases
 	// instead of ten. Rows adds a row for each case of the period, and all rates and indices, which costs a read of the
 	// period's journals. Both apply only to the overview of a single district.
 	Urgent, Rows bool
-	// Findings adds the families of findings. It costs a read of the journals of the period's cases that are
-	// late or have a finding and, for up to four districts, of the logs of the period's quarters.
+	// Findings adds the families of findings of a single district. It costs a read of the logs of the period's quarters.
 	Findings bool
 }
 
@@ -52,7 +55,7 @@ type OverviewQuery struct {
 //
 // The figures come from stored summaries, and from the journals of the cases that are late. For a single district it
 // also reads those of the open cases, and of the cases of the period and of its 13 weeks, from which come its weeks,
-// queues and officers, and the results and accounts of a weekly period. So the cost of these figures does not grow with
+// queues and officers, and the counts and accounts of the period. So the cost of these figures does not grow with
 // the history. Before a unit is praised, the findings of the period are read too. Short logs, of up to 1000 entries
 // together, are counted exactly, and so is the past, for which every journal is read. Otherwise what comes from
 // summaries can lag:
@@ -60,13 +63,10 @@ type OverviewQuery struct {
 //   - If the summaries of a long log are behind, City.Behind says by how many entries. A timer that is due but has not
 //     fired yet then makes its case overdue, but does not move it.
 //   - In an overview of several districts, the time of an open case may be counted as of the last midnight.
-//   - In an overview of more than four districts, a result that is recorded for an earlier month may count for the
-//     current month until its district is counted again.
-//   - Office habits in a busy district may be a quarter of an hour old. In an overview of more than four districts, so
-//     may the other findings, and the division of the late cases into overdue and step late.
+//   - Office habits in a busy district may be a quarter of an hour old.
 //
 // It needs the right [auth.OpReport], and for the row of an officer [auth.OpWorkLog]. It returns [engine.ErrInvalid] if
-// the period is malformed, or is weekly and there are several districts.
+// the period is malformed.
 func (c Client) Overview(ctx context.Context, query OverviewQuery) (City, error) {
 	ctx, call, err := c.begin(ctx, core.Query)
 	if err != nil {
@@ -76,11 +76,6 @@ func (c Client) Overview(ctx context.Context, query OverviewQuery) (City, error)
 	if err != nil {
 		return City{}, err
 	}
-	// Summaries are added up by month. A week must be counted from the journals, which is done only for one district.
-	if query.Period.IsWeekly() && len(districts) > 1 {
-		return City{}, errs.New(errs.ErrInvalid, "weeks are counted for only one district at a time").
-			WithHint("name a district, or choose a month, a quarter or a year")
-	}
 
 	o := overview{
 		call:            call,
@@ -89,16 +84,14 @@ func (c Client) Overview(ctx context.Context, query OverviewQuery) (City, error)
 		districts:       districts,
 		recounted:       map[string][]store.Count{},
 		recountedTotals: map[string]store.Totals{},
-		leftOut:         map[string]bool{},
 		described:       map[string]*presenter.District{},
-		settled:         map[string]Punctuality{},
 		blamed:          map[string]bool{},
 	}
 
 	// The order matters: a step reads what the earlier ones have left in o.
 	steps := []func(context.Context) error{
-		o.catchUp, o.addFigures, o.addResults, o.addActivity, o.addAccounts, o.addWorkloads, o.addLoop, o.addLate,
-		o.addFindings, o.addDueSoon, o.addRows, o.addReadings,
+		o.catchUp, o.addFigures, o.setPeriod, o.addActivity, o.readTotals, o.addCounts, o.addAccounts, o.addWorkloads,
+		o.addLate, o.addFindings, o.addDueSoon, o.addRows, o.addReadings,
 	}
 	for _, step := range steps {
 		if err := step(ctx); err != nil {
@@ -119,13 +112,14 @@ type overview struct {
 	districts []string
 	recounted map[string][]store.Count       // fresh counts by log, which replace the stored summaries
 	described map[string]*presenter.District // by district
-	settled   map[string]Punctuality         // the results of all time, by district
 
 	recountedTotals map[string]store.Totals // the figures of the logs in recounted
-	leftOut         map[string]bool         // the districts with a log that is not counted
 	blamed          map[string]bool         // the units of a single district that must not be praised
 
-	activity *activity // nil unless the overview is of a single district
+	period   weekTally
+	weeks    []weekTally         // those of City.Weeks
+	totals   map[string][]*total // by district
+	activity *activity           // nil unless the overview is of a single district
 }
 
 // catchUp recounts the short logs whose summaries are behind, as far as a budget allows, and all logs if the overview
@@ -175,9 +169,6 @@ func (o *overview) catchUp(ctx context.Context) error {
 		if isObsolete {
 			o.recounted[log.District] = nil
 			log.Summarised = 0
-
-			owner := slices.IndexFunc(logs, func(own []string) bool { return slices.Contains(own, log.District) })
-			o.leftOut[o.districts[owner]] = true
 		}
 		o.doc.Behind += int(max(0, log.End-log.Summarised)) // max is a safeguard: no cursor is past the end
 	}
@@ -214,9 +205,13 @@ func (o *overview) recount(ctx context.Context, log string) (bool, error) {
 		return false, errmap.Wrap(err)
 	}
 
+	var damaged []uuid.UUID
 	counts := make([]store.Count, len(summaries))
 	for i := range summaries {
 		summary := &summaries[i]
+		if summary.Edition == record.ProvisionalEdition {
+			damaged = append(damaged, summary.Case)
+		}
 		counts[i] = summary.Count()
 		// Summary.Count leaves these two out, because they depend on the time of the overview. Late is the time after
 		// which an office is late. It is zero if there is none, as in a case that has ended.
@@ -226,38 +221,21 @@ func (o *overview) recount(ctx context.Context, log string) (bool, error) {
 		}
 	}
 	o.recounted[log] = counts
+	if err := o.reportDamaged(ctx, log, damaged); err != nil {
+		return false, err
+	}
 
 	o.recountedTotals[log] = store.Totals{}
 	return true, errmap.Wrap(addSummaries(o.recountedTotals[log], summaries))
 }
 
-// countCases returns the counts of each district, its predecessors included. It reads summaries, so its cost does not
-// depend on the length of the journals. A group may occur more than once in a district's counts. recounted replaces the
-// counts of some logs, and may be nil.
-//
-// Findings that arise only from the passing of time may be a quarter of an hour old. Count.Late is exact.
-func (c *call) countCases(
-	ctx context.Context, districts []string, by store.Grouping, recounted map[string][]store.Count,
-) (map[string][]store.Count, error) {
-	logs, err := c.Districts.LogsOfEach(ctx, districts)
-	if err != nil {
-		return nil, err
-	}
-	counts, err := c.List.CountLogs(ctx, logs, by, recounted)
-	if err != nil {
-		return nil, err
-	}
-
-	byDistrict := map[string][]store.Count{}
-	for i, district := range districts {
-		byDistrict[district] = counts[i]
-	}
-	return byDistrict, nil
-}
-
-// addFigures counts the cases of each district, and keeps its description and its results of all time for later steps.
+// addFigures counts the cases of each district, and keeps its description for later steps.
 func (o *overview) addFigures(ctx context.Context) error {
-	counts, err := o.countCases(ctx, o.districts, store.Grouping{Found: true}, o.recounted)
+	logs, err := o.Districts.LogsOfEach(ctx, o.districts)
+	if err != nil {
+		return err
+	}
+	counts, err := o.List.CountLogs(ctx, logs, o.recounted)
 	if err != nil {
 		return err
 	}
@@ -271,14 +249,25 @@ func (o *overview) addFigures(ctx context.Context) error {
 		o.described[district] = described
 		if i == 0 { // an overview has one zone, even if its districts differ
 			o.doc.Zone = described.Calendar().Zone()
-			o.doc.Workday = view.WorkdayFrom(described.Calendar(), o.doc.Zone.DateOf(o.At))
 		}
 
 		figures := &o.doc.Districts[i]
-		*figures = countDistrict(described, counts[district])
-		o.settled[district] = figures.Punctuality
+		*figures = countDistrict(described, counts[i])
 		o.doc.Cases += figures.Cases
 	}
+	return nil
+}
+
+// setPeriod checks the period, and chooses the weeks that lead up to its end.
+func (o *overview) setPeriod(context.Context) error {
+	today := o.doc.Zone.DateOf(o.At)
+	o.doc.Period = cmp.Or(o.doc.Period, view.DefaultPeriod(today))
+	if _, err := daysOf(o.doc.Period); err != nil {
+		return err
+	}
+
+	o.period = newWeekTally(o.doc.Period, today)
+	o.weeks = recentWeeks(min(o.period.last, today), today, slices.Collect(maps.Values(o.described))...)
 	return nil
 }
 
@@ -349,7 +338,6 @@ func (o *overview) addRows(ctx context.Context) error {
 	}
 
 	district := o.districts[0]
-	first, last, _ := o.doc.Period.Dates() // addResults has checked it
 	o.doc.Rows = []CaseRow{}
 
 	fieldByProcedure := map[string]string{} // by the folded title
@@ -359,7 +347,7 @@ func (o *overview) addRows(ctx context.Context) error {
 		if journalErr != nil {
 			return false
 		}
-		row := rowOfCase(own, first, last)
+		row := rowOfCase(own, o.period.first, o.period.last)
 
 		// A version need not name a field. Its rows must not erase the one that another version has named.
 		if row.Field != "" {
@@ -374,7 +362,7 @@ func (o *overview) addRows(ctx context.Context) error {
 	}
 
 	// A case that ended before the period cannot count in it, so the ended ones are limited to those changed since.
-	since := view.TimeRange{From: o.described[district].Calendar().Midnight(first)}
+	since := view.TimeRange{From: o.described[district].Calendar().Midnight(o.period.first)}
 	for _, query := range []engine.Query{{Open: true}, {Ended: true, Changed: since}} {
 		if err := o.List.Each(ctx, district, query, addRow); err != nil {
 			return err
@@ -403,40 +391,12 @@ func (o *overview) addReadings(ctx context.Context) error {
 		return nil
 	}
 
-	first, last, _ := o.doc.Period.Dates() // addResults has checked it
-	query := ReportQuery{From: first.String(), To: last.String()}
+	query := ReportQuery{From: o.period.first.String(), To: o.period.last.String()}
 	surveyed, err := o.survey(ctx, o.described[o.districts[0]], &query, &finding.Survey{})
 	if err != nil {
 		return err
 	}
 
 	o.doc.Readings = surveyed.allReadings()
-	return nil
-}
-
-// addLoop adds the worst loop of the district that has the most cases in loops.
-func (o *overview) addLoop(ctx context.Context) error {
-	if o.doc.Total().Circulating == 0 {
-		return nil
-	}
-	worst := slices.MaxFunc(o.doc.Districts, func(a, b DistrictCount) int {
-		return cmp.Compare(a.Circulating, b.Circulating)
-	})
-
-	var loops []presenter.Loop
-	// To test whether a case circulates, the list loads its History, which Loop needs too.
-	query := engine.Query{Report: view.ReportFilter{Circulating: true}}
-	err := o.List.Each(ctx, worst.District, query, func(own *presenter.Case) bool {
-		// Cases is 0 if the loop is not one between two units, which is the only kind that the overview shows.
-		if loop := own.Loop(); loop.Cases > 0 {
-			loops = presenter.AddLoop(loops, loop)
-		}
-		return true
-	})
-	if err != nil {
-		return err
-	}
-
-	o.doc.Loop = worstLoop(o.described[worst.District], loops)
 	return nil
 }

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"iter"
 	"math"
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -98,27 +99,13 @@ func checkFigures(t *testing.T, when string, client *engine.Client) report.Distr
 	}
 	allTime, err := report.For(client).Report(t.Context(), report.ReportQuery{})
 	Must(t, err)
-	due := allTime.Districts[0].Cases.Due
-	want.Punctuality = report.Punctuality{Settled: due.Early + due.InTime + due.Late, OnTime: due.Early + due.InTime}
-	if got != want || doc.Cases != want.Cases || doc.Behind != 0 || listed(engine.Query{Report: view.ReportFilter{Settled: "2026"}}) != want.Settled {
+	want.Counts = report.Counts{
+		Received: want.Cases, OnTime: allTime.Districts[0].Cases.OnTime, Missed: allTime.Districts[0].Cases.Missed,
+		PromiseKept: listed(engine.Query{Report: view.ReportFilter{OnTimeIn: "2026", Promise: "kept"}}),
+		BuckPassing: listed(engine.Query{Report: view.ReportFilter{PassedIn: "2026"}}),
+	}
+	if !reflect.DeepEqual(got, want) || doc.Cases != want.Cases || doc.Behind != 0 {
 		t.Errorf("%s: %d cases, %d entries behind\n got %+v\nwant %+v", when, doc.Cases, doc.Behind, got, want)
-	}
-	results := func(q engine.Query) report.Punctuality {
-		onTime, late := q, q
-		onTime.Report.OnTime, late.Report.Late = true, true
-		if listed(onTime)+listed(late) != listed(q) {
-			t.Errorf("%s: %+v has cases that are neither on time nor late, or both", when, q)
-		}
-		return report.Punctuality{Settled: listed(q), OnTime: listed(onTime)}
-	}
-	var ofMonths report.Punctuality
-	for _, m := range doc.Trend {
-		if ofMonths = ofMonths.Plus(m.Punctuality); m.Punctuality != results(engine.Query{Report: view.ReportFilter{Settled: m.Month}}) {
-			t.Errorf("%s: %+v is not what its list has", when, m)
-		}
-	}
-	if ofMonths != want.Punctuality || doc.Loop != nil && doc.Loop.Cases != listed(engine.Query{Report: view.ReportFilter{Between: doc.Loop.Units}}) {
-		t.Errorf("%s: the months have %+v, and the loop %+v", when, ofMonths, doc.Loop)
 	}
 	return got
 }
@@ -127,7 +114,9 @@ func TestOverviewAgreesWithListsAndReports(t *testing.T) {
 	c := overviewCity(t)
 	ids, an := fillForOverview(c), c.AsOfficer("ward", "an")
 	first := checkFigures(t, "before any summary", an)
-	if want := (report.DistrictCount{Cases: 4, Open: 3, Circulating: 1, Withdrawn: 1, Punctuality: report.Punctuality{Settled: 1, OnTime: 1}}); first != want {
+	counts := report.Counts{Received: 4, OnTime: 2, PromiseKept: 1, BuckPassing: 1}
+	want := report.DistrictCount{Cases: 4, Open: 3, Circulating: 1, Withdrawn: 1, Counts: counts}
+	if !reflect.DeepEqual(first, want) {
 		t.Errorf("got %+v, want %+v", first, want)
 	}
 	Must(t, c.RunOnce(t.Context()))
@@ -135,7 +124,7 @@ func TestOverviewAgreesWithListsAndReports(t *testing.T) {
 	c.MustDo(ids.early, "give", "an", Monday.Add(3*time.Hour))
 	c.MustDo(ids.idle, "pass", "an", Monday.Add(3*time.Hour))
 	c.MustDo(ids.idle, "sign", "chi", Monday.AddDate(0, 0, 8))
-	if got := checkFigures(t, "behind", an); got.Settled != 2 || got.OnTime != 1 || got.AnyOverdue != 1 {
+	if got := checkFigures(t, "behind", an); got.Missed != 2 || got.OnTime != 2 || got.AnyOverdue != 1 {
 		t.Errorf("after a late result: %+v", got)
 	}
 	Must(t, c.Store.Advance(t.Context(), Monday.AddDate(0, 0, 30)))
@@ -144,7 +133,7 @@ func TestOverviewAgreesWithListsAndReports(t *testing.T) {
 	}
 	Must(t, c.RunOnce(t.Context()))
 	checkFigures(t, "settled again", an)
-	if then := checkFigures(t, "in the past", an.At(Monday.Add(2*time.Hour))); then != first {
+	if then := checkFigures(t, "in the past", an.At(Monday.Add(2*time.Hour))); !reflect.DeepEqual(then, first) {
 		t.Errorf("in the past %+v, at the time %+v", then, first)
 	}
 }
@@ -167,7 +156,7 @@ func TestOverviewShowsOnlyTheWardsThatTheCallerMayReportOn(t *testing.T) {
 		for _, d := range doc.Districts {
 			districts = append(districts, d.District)
 		}
-		hasCases := doc.Cases+len(doc.Units)+len(doc.Praised)+doc.Trend[5].Settled > 0 || doc.Loop != nil
+		hasCases := doc.Cases+len(doc.Units)+len(doc.Praised)+doc.InPeriod.Received > 0
 		if !slices.Equal(districts, x.want) || hasCases != slices.Contains(x.want, "ward") {
 			t.Errorf("want %v, got %+v", x.want, doc)
 		}
@@ -179,8 +168,8 @@ func TestOverviewShowsOnlyTheWardsThatTheCallerMayReportOn(t *testing.T) {
 		if _, err := report.For(client).Overview(t.Context(), report.OverviewQuery{}); !errors.Is(err, engine.ErrDenied) {
 			t.Errorf("overview: %v", err)
 		}
-		if _, err := client.Cases(t.Context(), engine.Query{Report: view.ReportFilter{Between: [2]string{"desk", "office"}}}); !errors.Is(err, engine.ErrDenied) {
-			t.Errorf("between: %v", err)
+		if _, err := client.Cases(t.Context(), engine.Query{Report: view.ReportFilter{PassedIn: "2026"}}); !errors.Is(err, engine.ErrDenied) {
+			t.Errorf("list: %v", err)
 		}
 	}
 	if _, err := report.For(c.As(engine.Identity{})).Overview(t.Context(), report.OverviewQuery{}); !errors.Is(err, engine.ErrUnauthenticated) {
@@ -188,23 +177,13 @@ func TestOverviewShowsOnlyTheWardsThatTheCallerMayReportOn(t *testing.T) {
 	}
 }
 
-func TestOverviewFindsTheLoopAndTheOverdueCases(t *testing.T) {
+func TestOverviewFindsTheOverdueCases(t *testing.T) {
 	c := overviewCity(t)
 	ids, an := fillForOverview(c), c.AsOfficer("ward", "an")
-	want := report.Loop{District: "ward", Units: [2]string{"desk", "office"}, Titles: [2]string{"Desk", "Office"}, Cases: 1, Sent: 3, Returned: 3}
-	doc := overviewOf(t, an)
-	if want.DistrictTitle = doc.Districts[0].Title; Deref(doc.Loop) != want { // the early case went there and back too, but in no loop
-		t.Errorf("loop: %+v", doc.Loop)
-	}
-	if found := c.FindCases("ward", engine.Query{Report: view.ReportFilter{Between: [2]string{"office", "desk"}}}); len(found) != 1 || found[0].ID != ids.circling {
-		t.Errorf("between: %+v", found)
-	}
-	if found := c.FindCases("ward", engine.Query{Report: view.ReportFilter{Between: [2]string{"office", "other"}}}); len(found) != 0 {
-		t.Errorf("between other units: %+v", found)
-	}
 	c.MustDo(ids.circling, "pass", "an", Monday.AddDate(0, 0, 1))
 	Must(t, c.Advance(t.Context(), Monday.AddDate(0, 0, 8)))
-	if doc = overviewOf(t, an); len(doc.AnyOverdue) != 2 {
+	doc := overviewOf(t, an)
+	if len(doc.AnyOverdue) != 2 {
 		t.Fatalf("after a week: %+v", doc)
 	}
 	if o := doc.AnyOverdue[0]; o.ID != ids.idle || o.Limit != "visit" || !o.PassedAt.Equal(*o.StepDue) || o.LateMinutes <= doc.AnyOverdue[1].LateMinutes {
@@ -212,12 +191,12 @@ func TestOverviewFindsTheLoopAndTheOverdueCases(t *testing.T) {
 	}
 	c.MustDo(ids.circling, "sign", "chi", Monday.AddDate(0, 0, 8))
 	c.MustDo(ids.circling, "give", "an", Monday.AddDate(0, 0, 8))
-	if doc = overviewOf(t, an); doc.Loop != nil {
-		t.Errorf("the case has ended, but not its loop: %+v", doc.Loop)
+	if doc = overviewOf(t, an); doc.Total().Circulating > 0 {
+		t.Errorf("the case has ended, but not its loop: %+v", doc.Total())
 	}
 }
 
-// A result counts in the month in which it was settled, but the steps of a late case in the month of its due date.
+// A late case counts in the month of its due date, and not in that of its result.
 func TestOverviewCountsAResultWhereAndWhenItBelongs(t *testing.T) {
 	c := overviewCity(t)
 	quick, slow, slowest := c.Open("").Case, c.Open("").Case, c.Open("").Case
@@ -231,19 +210,23 @@ func TestOverviewCountsAResultWhereAndWhenItBelongs(t *testing.T) {
 	Must(t, c.RunOnce(t.Context()))
 	an := c.AsOfficer("ward", "an")
 	for period, want := range map[view.Period]string{
-		"2026-03": "[office 1 of 3, 161 h desk 1 of 3, 25 h], trend until {2026-03 {2 1}}",
-		"":        "[], trend until {2026-04 {1 0}}",
-		"2026-Q1": "[office 1 of 3, 161 h desk 1 of 3, 25 h], trend until {2026-03 {2 1}}",
-		"2026":    "[office 1 of 3, 161 h desk 1 of 3, 25 h], trend until {2026-04 {1 0}}",
+		"2026-03": "[office 1 of 3, 161 h desk 1 of 3, 25 h], 2 of 3 late",
+		"2026-04": "[], 0 of 0 late",
+		"":        "[office 1 of 2, 161 h desk 1 of 2, 25 h], 2 of 2 late", // from 9 March
 	} {
 		doc, err := report.For(an).Overview(t.Context(), report.OverviewQuery{Period: period})
 		Must(t, err)
-		if got := fmt.Sprintf("%v, trend until %v", stepsOfUnits(doc), doc.Trend[5]); got != want {
+		if got := fmt.Sprintf("%v, %d of %d late", stepsOfUnits(doc), doc.InPeriod.Missed, doc.InPeriod.Due()); got != want {
 			t.Errorf("Overview(%q) = %q, want %q", period, got, want)
 		}
 	}
+	for _, unit := range overviewOf(t, an).Units {
+		if want := (report.Counts{Received: 3, OnTime: 2, Missed: 1, PromiseKept: 1}); unit.Counts != want {
+			t.Errorf("%s, which made one case late, has %+v", unit.Unit, unit.Counts)
+		}
+	}
 	checkFigures(t, "over two months", an)
-	for _, q := range []engine.Query{{Report: view.ReportFilter{Settled: "March"}}, {Report: view.ReportFilter{Late: true}}} {
+	for _, q := range []engine.Query{{Report: view.ReportFilter{OnTimeIn: "March"}}, {Report: view.ReportFilter{Charged: "desk"}}} {
 		if _, err := an.Cases(t.Context(), q); !errors.Is(err, engine.ErrInvalid) {
 			t.Errorf("Cases(%+v) = %v, want ErrInvalid", q, err)
 		}
@@ -256,7 +239,7 @@ func TestAnOverviewHasNoCensus(t *testing.T) {
 	c.MustDo(ids.idle, "consult", "an", Monday.Add(2*time.Hour))
 	Must(t, c.RunOnce(t.Context()))
 	doc := overviewOf(t, c.AsOfficer("ward", "an"))
-	if text := render.Text(doc, "en"); doc.Children != nil || !strings.Contains(text, "Now: 0 cases overdue, 0 with a late step, 1 in a loop.") {
+	if text := render.Text(doc, "en"); doc.Children != nil || !strings.Contains(text, "1 case is in a loop.") {
 		t.Errorf("an officer gets %+v\n%s", doc, text)
 	}
 }
@@ -307,7 +290,7 @@ func TestTheFindingsOfAnOverviewDoNotReadEarlierQuarters(t *testing.T) {
 	an := AnotherNode(t, counter, nil).AsOfficer("ward", "an")
 	doc, err := report.For(an).Overview(t.Context(), report.OverviewQuery{Findings: true})
 	Must(t, err)
-	if n := doc.Family(finding.Delay).Count(); n != 1 || counter.journals > 5 {
+	if n := len(doc.Family(finding.Delay).UnansweredCases); n != 1 || counter.journals > 5 {
 		t.Errorf("%d cases are delayed, and %d journals were read", n, counter.journals)
 	}
 	if counter.logRecords > 100 {
@@ -347,9 +330,7 @@ func TestOverviewOfALongLog(t *testing.T) {
 	if counter.journals > late+punctual+behind || counter.logRecords > 10 {
 		t.Errorf("%d journals and %d records of the log were read", counter.journals, counter.logRecords)
 	}
-	if text := render.Text(doc, "en"); !strings.Contains(text, "Not counted yet: the latest 1 entry.") || !strings.Contains(text, "and 1090 more") {
-		t.Errorf("overview:\n%s\nwant 1 entry not counted yet, and «and 1090 more»", text)
-	}
+	wantText(t, doc, "1 recent change not counted yet", "1100 step late")
 }
 
 // upgradedStore passes every log off as too long to recount and as having obsolete summaries, until it is renewed.
@@ -405,7 +386,7 @@ func TestResultsThatWereLeftOutKeepTheirMonth(t *testing.T) {
 	for _, want := range []int{0, 5} {
 		doc, err := client.Overview(t.Context(), report.OverviewQuery{Period: "2026-03"})
 		Must(t, err)
-		if got := doc.Total().Settled; got != want {
+		if got := doc.Total().OnTime; got != want {
 			t.Errorf("March has %d results, want %d; %d entries are behind", got, want, doc.Behind)
 		}
 		upgraded.isRenewed = true

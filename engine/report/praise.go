@@ -19,6 +19,7 @@ func singleOut(doc *City, blamed map[string]bool) {
 	if len(doc.Districts) == 1 {
 		worse, better = outstandingUnits(doc.Districts[0].District, doc.Units, blamed)
 	} else {
+		withholdPraise(doc.Districts)
 		worse, better = outstandingDistricts(doc.Districts)
 	}
 
@@ -30,6 +31,23 @@ func singleOut(doc *City, blamed map[string]bool) {
 	idOf := func(j judged) string { return j.id }
 	doc.FollowUp = mapSlice(worse, idOf)
 	doc.Praised = mapSlice(better, idOf)
+}
+
+// withholdPraise takes the verdict Better from each district that has more overdue cases, in proportion to those
+// compared, than all districts together.
+func withholdPraise(districts []DistrictCount) {
+	var overdue, cases int
+	for i := range districts {
+		overdue += districts[i].ResultOverdue
+		cases += districts[i].Comparison.Cases
+	}
+
+	for i := range districts {
+		own := &districts[i].Comparison
+		if own.Verdict == Better && districts[i].ResultOverdue*cases > overdue*own.Cases {
+			own.Verdict = AsExpected
+		}
+	}
 }
 
 // deviation measures how far a figure lies above what was expected, on the scale on which chance is the same for all.
@@ -65,12 +83,14 @@ func outstandingUnits(district string, units []UnitCount, blamed map[string]bool
 		// Often no other unit has the same steps, so a unit needs a way to be praised without being compared.
 		isFaultless := unit.ExcessSeconds == 0 && unit.Count >= minCompared
 		isGood := isFaultless || unit.Comparison.Verdict == Better
+		// The row counts a case by its receipt, so the finding itself may be of a later period.
+		isBlamed := blamed[unit.Unit] || unit.BuckPassing > 0
 
 		switch {
 		case unit.District != district:
 		case unit.Comparison.Verdict == Worse:
 			worse = append(worse, judged{unit.Unit, unit.Comparison})
-		case isGood && !blamed[unit.Unit]:
+		case isGood && !isBlamed:
 			better = append(better, judged{unit.Unit, unit.Comparison})
 		}
 	}

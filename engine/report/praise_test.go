@@ -23,7 +23,11 @@ func TestWhichDistrictsAreFollowedUpAndPraised(t *testing.T) {
 		ward("slow", figure(50, Worse), usual, usual),
 		ward("slowish", figure(26, Watch), usual, usual),
 		ward("tiny", figure(90, TooFew), usual, usual),
+		ward("shelves", figure(4, Better), usual, usual),
 	}}
+	// Each of the nine has 100 cases, so one overdue case is exactly in proportion.
+	doc.Districts[1].ResultOverdue = 1
+	doc.Districts[8].ResultOverdue = 8
 	singleOut(&doc, nil)
 	if got := fmt.Sprint(doc.FollowUp, doc.Praised); got != "[refuses slow excuses] [perfect good]" {
 		t.Errorf("districts followed up and praised = %s, want [refuses slow excuses] [perfect good]", got)
@@ -40,6 +44,8 @@ func TestWhichUnitsAreFollowedUpAndPraised(t *testing.T) {
 	}
 	former := unit("former", 50, 0, Better)
 	former.District = "merged"
+	passer := unit("passer", 50, 0, Better)
+	passer.BuckPassing = 1
 
 	doc := City{Districts: []DistrictCount{{District: "ward"}}, Units: []UnitCount{
 		unit("slow", 40, 9000, Worse),
@@ -49,6 +55,7 @@ func TestWhichUnitsAreFollowedUpAndPraised(t *testing.T) {
 		unit("twenty", 20, 0, TooFew),
 		unit("nineteen", 19, 0, TooFew),
 		former,
+		passer,
 	}}
 	singleOut(&doc, map[string]bool{"blamed": true})
 	if got := fmt.Sprint(doc.FollowUp, doc.Praised); got != "[slow] [quick twenty]" {

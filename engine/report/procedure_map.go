@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"slices"
-	"time"
 
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/errs"
@@ -15,9 +14,6 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
-
-// mapWeeks is the number of weeks that a process map covers by default.
-const mapWeeks = 13
 
 // ProcedureMap has the figures of one procedure in one district, as its process map shows them. They are of two kinds.
 //
@@ -48,8 +44,6 @@ type ProcedureMap struct {
 
 	// Machine is the version that the district runs. It is shared, and must not be changed.
 	Machine *procedure.Machine `json:"-"`
-	// Workday is the length of a working day, by which the figures are shown in days.
-	Workday time.Duration `json:"-"`
 	// GoneSteps are the names of the steps of the cases that InGoneSteps counts.
 	GoneSteps []string `json:"-"`
 
@@ -115,7 +109,7 @@ func (p ProcedureMap) Step(name string) MapStep {
 }
 
 // Procedure returns the figures of a procedure in the client's district. name is its name or its title. period is ""
-// for the last 13 weeks. It reads the journals of the procedure's cases that are open, or were received by the end of
+// for the last four weeks. It reads the journals of the procedure's cases that are open, or were received by the end of
 // the period and have changed since it began.
 //
 // It needs the right [auth.OpReport]. It returns [engine.ErrNotFound] if the district does not run the procedure, and
@@ -140,7 +134,7 @@ func (c Client) Procedure(ctx context.Context, name string, period view.Period) 
 
 	cal := described.Calendar()
 	today := cal.DateOf(call.At)
-	period = cmp.Or(period, view.WeeksUntil(today, mapWeeks))
+	period = cmp.Or(period, view.DefaultPeriod(today))
 	days, err := daysOf(period)
 	if err != nil {
 		return ProcedureMap{}, err
@@ -166,7 +160,6 @@ func (c Client) Procedure(ctx context.Context, name string, period view.Period) 
 	doc.Title = published.Title.In(call.Lang)
 	doc.Period = period
 	doc.Machine = published.Machine
-	doc.Workday = view.WorkdayFrom(cal, today)
 
 	doc.AsOf, err = call.Read.AsOf(ctx, district)
 	if err != nil {

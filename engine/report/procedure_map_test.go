@@ -127,7 +127,7 @@ func TestAMapAddsUpVisitsAndCountsOpenCasesOnlyToday(t *testing.T) {
 		"approve>draft 1, back true",
 		"approve>granted 2, back false",
 		"police>draft 1, back false")
-	if doc.Pending != 2 || Deref(doc.Bottleneck) != "draft" || doc.Period != "2025-W51..2026-W11" {
+	if doc.Pending != 2 || Deref(doc.Bottleneck) != "draft" || doc.Period != "2026-W08..2026-W11" {
 		t.Errorf("%d pending in %s, and the bottleneck is %q", doc.Pending, doc.Period, Deref(doc.Bottleneck))
 	}
 

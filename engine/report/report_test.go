@@ -126,10 +126,8 @@ func TestLatenessIsPutWhereItArose(t *testing.T) {
 	}
 	wantShares("binh")
 
-	mine, err := c.Cases(t.Context(), engine.Query{Mine: "chi"})
-	Must(t, err)
-	_, err = c.Do(t.Context(), id, engine.Command{Event: engine.AnswerFinding, Actor: "chi", Input: map[string]any{engine.Reason: "x"}})
-	if err == nil || mine.Cases[0].Asked {
+	_, err := c.Do(t.Context(), id, engine.Command{Event: engine.AnswerFinding, Actor: "chi", Input: map[string]any{engine.Reason: "x"}})
+	if err == nil {
 		t.Error("the later holder answers for the delay")
 	}
 

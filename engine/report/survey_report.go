@@ -311,6 +311,8 @@ func newCaseFlow(tally *finding.Tally) CaseFlow {
 		Received:      tally.Received(),
 		Carried:       tally.Carried,
 		New:           tally.New,
+		OnTime:        tally.OnTime,
+		Missed:        tally.Missed,
 		FirstPromises: tally.FirstPromises,
 		Due:           tally.Due,
 		Promised:      tally.Promised,

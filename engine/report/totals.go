@@ -82,7 +82,7 @@ func Totals(ctx context.Context, eng *engine.Engine) (totals StoreTotals, err er
 // count counts the open and the overdue cases of districts.
 func count(ctx context.Context, n *node.Node, names []string, now time.Time) (StoreTotals, error) {
 	totals := StoreTotals{Districts: len(names)}
-	byDistrict, err := n.Summaries.Count(ctx, names, now, store.Grouping{Found: true})
+	byDistrict, err := n.Summaries.Count(ctx, names, now)
 	for _, counts := range byDistrict {
 		for _, group := range counts {
 			if isOpen := group.Outcome == ""; isOpen {

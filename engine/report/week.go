@@ -4,7 +4,6 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/internal/core/listing"
 	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/view"
@@ -13,14 +12,10 @@ import (
 // overviewWeeks is the greatest length of [City.Weeks] and of [WorkLog.Weeks].
 const overviewWeeks = 13
 
-// WeekCount has the figures of a district in one week. Received and OnTime count only applications, and the others also
-// the requests that a case has made of an office of the district.
+// WeekCount has the figures of one week. Workload and ExcessSeconds include requests, and are 0 for several districts.
 type WeekCount struct {
-	Week     view.Period `json:"week"`     // the ISO week, such as "2026-W50"
-	Received int         `json:"received"` // the cases that were received in it
-	OnTime   int         `json:"on_time"`  // the cases that were settled in it by their due date
-	// Missed counts the cases whose first missed due date lies in the week, whether or not they have a result since.
-	Missed int `json:"missed"`
+	Week view.Period `json:"week"` // the ISO week, such as "2026-W50"
+	Counts
 	// Workload is as of the end of the week or, in the current week, as of now.
 	Workload
 	// ExcessSeconds is the working time beyond the limits in the cases that count in the week.
@@ -32,7 +27,6 @@ type weekTally struct {
 	WeekCount
 	dateRange
 	hasEnded bool
-	results  Punctuality
 }
 
 // newWeekTally returns the empty tally of a period, which must be well formed.
@@ -41,16 +35,19 @@ func newWeekTally(period view.Period, today calendar.Date) weekTally {
 	return weekTally{WeekCount: WeekCount{Week: period}, dateRange: dateRange{first, last}, hasEnded: last < today}
 }
 
-// recentWeeks returns the empty tallies of the weeks up to that of a day, without those before the district began.
-func recentWeeks(district *presenter.District, lastDay, today calendar.Date) []weekTally {
-	began := district.Register.Timeline.NextChange(time.Time{})
-	for _, predecessor := range district.Continued {
-		began = calendar.Sooner(began, predecessor.Timeline.NextChange(time.Time{}))
+// recentWeeks returns the empty tallies of the weeks up to that of a day, without those before any district began.
+func recentWeeks(lastDay, today calendar.Date, districts ...*presenter.District) (weeks []weekTally) {
+	firstDay := today
+	for _, district := range districts {
+		began := district.Register.Timeline.NextChange(time.Time{})
+		for _, predecessor := range district.Continued {
+			began = calendar.Sooner(began, predecessor.Timeline.NextChange(time.Time{}))
+		}
+		firstDay = min(firstDay, district.Calendar().DateOf(began))
 	}
 
-	var weeks []weekTally
 	for _, period := range view.WeeksUntil(lastDay, overviewWeeks).Weeks() {
-		if week := newWeekTally(period, today); week.last >= district.Calendar().DateOf(began) {
+		if week := newWeekTally(period, today); week.last >= firstDay {
 			weeks = append(weeks, week)
 		}
 	}
@@ -68,22 +65,11 @@ func activityOf(period dateRange, weeks []weekTally) listing.Activity {
 	return days
 }
 
-// add counts a case's receipt, missed due date, excess and result, each if its day lies in the period. It also counts
-// the case in the workload if it was pending at the end of the period, or is pending now in one that has not ended.
+// add counts a case's excess if its day lies in the period. It also counts the case in the workload if it
+// was pending at the end of the period, or is pending now in one that has not ended.
 func (t *weekTally) add(c *caseDays) {
-	if c.IsApplication && t.contains(c.Received) {
-		t.Received++
-	}
-	if t.contains(c.missed) {
-		t.Missed++
-	}
 	if t.contains(c.countsOn) {
 		t.ExcessSeconds += seconds(c.excess)
-	}
-
-	if t.contains(c.Settled) {
-		t.OnTime += c.result.OnTime
-		t.results = t.results.Plus(c.result)
 	}
 
 	// A period that has not ended has no last day to look back on, so it takes the case as it is now.
@@ -98,10 +84,6 @@ func (t *weekTally) add(c *caseDays) {
 // caseDays is what the weeks need of a case. A day that the case does not have is 0.
 type caseDays struct {
 	presenter.Stay
-	// missed is the day of the first due date that it missed.
-	missed calendar.Date
-	// result is zero unless the case is an application that was settled under a time limit.
-	result Punctuality
 	// excess is that of its account, which counts on the day countsOn.
 	excess   time.Duration
 	countsOn calendar.Date
@@ -112,13 +94,7 @@ type caseDays struct {
 
 // daysOfCase returns the days of a case.
 func daysOfCase(c *presenter.Case) caseDays {
-	days := caseDays{Stay: c.Stay(), missed: c.MissedOn(), countsOn: c.CountsOn(), isOverdue: c.File.IsResultOverdue()}
-
-	// The row covers the case's whole life. It has a result only for an application that was settled under a time
-	// limit, and any other case counts neither as on time nor as late.
-	if result := finding.RowOf(c.History, c.Replacement, time.Time{}, c.History.Until).Result; !result.At.IsZero() {
-		days.result = resultOf(result).Punctuality
-	}
+	days := caseDays{Stay: c.Stay(), countsOn: c.CountsOn(), isOverdue: c.File.IsResultOverdue()}
 
 	for _, row := range c.Account().Rows {
 		// A request has an account of its own, in which the excess of a wait for it counts.

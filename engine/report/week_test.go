@@ -79,17 +79,9 @@ func TestWeeksCountUnfinishedWork(t *testing.T) {
 		Must(t, c.RunOnce(t.Context()))
 	}
 
-	for period, results := range map[view.Period]report.Punctuality{
-		"2026-W10": {Settled: 1, OnTime: 1}, "2026-W11": {}, "2026-W12": {Settled: 1},
-	} {
-		if got := overviewIn(c, "ward", period).Total().Punctuality; got != results {
-			t.Errorf("%s has the results %+v", period, got)
-		}
-	}
-
-	// These weeks have all the cases of March, whose figures come from the stored totals.
+	// These weeks have all the cases of March.
 	weeks, month := overviewIn(c, "ward", "2026-W10..2026-W13"), overviewIn(c, "ward", "2026-03")
-	if diff := cmp.Diff([]any{month.Units, month.Lost, month.Districts}, []any{weeks.Units, weeks.Lost, weeks.Districts}); diff != "" {
+	if diff := cmp.Diff([]any{month.Units, month.Lost, month.Total()}, []any{weeks.Units, weeks.Lost, weeks.Total()}); diff != "" {
 		t.Errorf("figures of March differ from those of its weeks (-month +weeks):\n%s", diff)
 	}
 }
@@ -132,7 +124,7 @@ func TestAnOverviewKeepsWhatIsHeldApartFromWhoseTimeItWas(t *testing.T) {
 	if held := c.FindCases("ward", engine.Query{Unit: "desk", Report: view.ReportFilter{Pending: true}}); len(held) != 1 {
 		t.Errorf("the list behind the desk's figure has %d cases", len(held))
 	}
-	wantText(t, doc, "2026-W11 · · 2 2 2 154", "Permit Check 1 1 ·", "Other waits 1", "whose time: binh (Desk) 100%")
+	wantText(t, doc, "Total · 0/2 0.0% 0/2 0.0% 1 · 154 h", "Bottleneck: Check", "whose time: binh (Desk) 100%")
 }
 
 func TestAnOfficersRowNeedsTheRightToTheirWorkLog(t *testing.T) {
@@ -210,14 +202,14 @@ func TestAConfidentialCaseIsInNoWeekAndNoQueue(t *testing.T) {
 	c.Open("")
 
 	doc := overviewIn(c, "ward", "")
-	if len(doc.Queues) != 0 || len(doc.Units) != 0 || doc.InPeriod != (report.WeekCount{Week: "2026-03"}) {
+	if len(doc.Queues) != 0 || len(doc.Units) != 0 || doc.InPeriod != (report.WeekCount{Week: "2026-W07..2026-W10"}) {
 		t.Errorf("queues %+v, units %+v, in the period %+v", doc.Queues, doc.Units, doc.InPeriod)
 	}
 }
 
-func TestWeeksAreForOneDistrict(t *testing.T) {
+func TestBadWeeksAreRefusedAndQueuesAreForOneDistrict(t *testing.T) {
 	c, _ := threeWeeks(t)
-	for period, district := range map[view.Period]string{"2026-W11": "", "2025-W53": "ward", "2026-W11..2026-W10": "ward"} {
+	for period, district := range map[view.Period]string{"2025-W53": "ward", "2026-W11..2026-W10": "ward"} {
 		_, err := report.For(c.Within(district)).Overview(t.Context(), report.OverviewQuery{Period: period})
 		if !errors.Is(err, engine.ErrInvalid) {
 			t.Errorf("%s in %q: %v", period, district, err)
@@ -226,7 +218,7 @@ func TestWeeksAreForOneDistrict(t *testing.T) {
 
 	encoded, err := json.Marshal(overviewIn(c, "", "2026-03"))
 	Must(t, err)
-	for _, field := range []string{`"weeks"`, `"queues"`, `"officers"`} {
+	for _, field := range []string{`"queues"`, `"officers"`} {
 		if strings.Contains(string(encoded), field) {
 			t.Errorf("several districts have %s", field)
 		}

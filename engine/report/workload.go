@@ -148,6 +148,7 @@ func (o *overview) addWorkloads(ctx context.Context) error {
 		return nil
 	}
 
+	o.addUnitCounts()
 	for i := range o.doc.Units {
 		if err := o.addStaff(ctx, &o.doc.Units[i]); err != nil {
 			return err

@@ -55,8 +55,6 @@ type WorkLog struct {
 	ByStep []StepWork `json:"-"`
 	// Charged are the cases behind ExcessSeconds, the largest excess first.
 	Charged []ChargedCase `json:"-"`
-	// Workday is the length of a working day, by which the figures are shown in days.
-	Workday time.Duration `json:"-"`
 }
 
 // WorkCount counts one kind of work: one move of one procedure, or its steps that the officer did not finish.
@@ -118,7 +116,7 @@ type CompletedWork struct {
 // the time that they held it. Confidential cases are left out.
 //
 // officer is an id or a name, or "" for the caller. period has the form of a [view.Period], such as "2026-12" or
-// "2026-W50", or is "" for the current month. The cases of the 13 weeks of WorkLog.Weeks are read too.
+// "2026-W50", or is "" for [view.DefaultPeriod]. The cases of the 13 weeks of WorkLog.Weeks are read too.
 //
 // It needs the right [auth.OpWorkLog] for that officer: officers may see their own work, heads that of their units,
 // and auditors everybody's. It returns [engine.ErrNotFound] if the officer is unknown, and [engine.ErrInvalid] if the
@@ -139,12 +137,12 @@ func (c Client) WorkLog(ctx context.Context, officer, period string) (doc WorkLo
 
 	cal := described.Calendar()
 	today := cal.DateOf(call.At)
-	asked := cmp.Or(view.Period(period), view.MonthOf(today))
+	asked := cmp.Or(view.Period(period), view.DefaultPeriod(today))
 	days, err := daysOf(asked)
 	if err != nil {
 		return WorkLog{}, err
 	}
-	weeks := recentWeeks(described, min(days.last, today), today)
+	weeks := recentWeeks(min(days.last, today), today, described)
 
 	activity := activityOf(days, weeks)
 	activity.WithUncounted = true // work that was done in a case stays in the log if the case is voided
@@ -159,7 +157,6 @@ func (c Client) WorkLog(ctx context.Context, officer, period string) (doc WorkLo
 		doc.Month = string(asked)
 	}
 	doc.Weeks = mapSlice(weeks, func(week weekTally) OfficerWeek { return work.figuresOf(&week, cal) })
-	doc.Workday = view.WorkdayFrom(cal, today)
 
 	if err := call.addPost(ctx, &doc, district, &work, days.bounds(cal)); err != nil {
 		return WorkLog{}, err

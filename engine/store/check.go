@@ -228,7 +228,7 @@ func CheckSummaries(district, reader string, from, to int64, rows []Summary) err
 			return invalid("the summary of an ended case still has a holder or a due date")
 		}
 
-		err := checkText(row.Procedure, row.State, row.Outcome, row.Unit, row.Officer, row.Month, row.Found)
+		err := checkText(row.Procedure, row.State, row.Outcome, row.Unit, row.Officer, row.Month, row.Found, row.Outline)
 		if err != nil {
 			return err
 		}

@@ -40,19 +40,22 @@ type Summary struct {
 	// whether that was after the due date in force.
 	Settled     time.Time
 	SettledLate bool
-	// Found lists the ids of the indicators that have findings: sorted, distinct and separated by
-	// spaces. In a confidential case they follow [ConfidentialMark], and in another child case [ChildMark].
+	// Found lists the ids of the indicators that have findings: sorted, distinct and separated by spaces. They follow
+	// [ConfidentialMark] in a confidential case, or else [ChildMark] in a child. A final "*" marks an overdue case.
 	Found string
 	// AwaitsAnswerFrom lists the officers and units that owe an answer to a finding, separated by
-	// spaces. A unit is followed by "/".
+	// spaces. A unit is followed by "/", and an officer whom a leader has asked by "?".
 	AwaitsAnswerFrom string
+	// Outline is what else a work list needs to count and sort the case, in a form that a store does not interpret. It
+	// is "" in a case that has ended or is confidential.
+	Outline string
 
-	// Figures are what the case adds to the [Totals] of the local month CountsIn. Both are "" in a case that does not
-	// count yet, and in one that is confidential or [Uncounted].
+	// Figures are what the case adds to the [Totals] of CountsIn. That is the part of a local month that lies in one
+	// week, named by its first day: "2026-03-09". Both are "" in a case that is confidential or [Uncounted].
 	Figures  Figures
 	CountsIn string
-	// CountedAt is the instant as of which the figures of an open case were counted. It is zero without figures, and
-	// once the case has ended, because time no longer changes them.
+	// CountedAt is the instant as of which the figures of an open case were counted. It is zero while time cannot
+	// change them: until the case is late or has its result, and once it has ended.
 	CountedAt time.Time
 }
 

@@ -6,8 +6,8 @@ import (
 	"slices"
 )
 
-// Figure is one line of what a case adds to the totals of a month. A store only adds up the amounts of equal steps and
-// parties, and gives neither a meaning.
+// Figure is one line of what a case adds to the totals of Summary.CountsIn. A store only adds up the amounts of equal
+// steps and parties, and gives neither a meaning.
 type Figure struct {
 	Step, Party string
 	Amounts
@@ -117,13 +117,13 @@ func (t Totals) Months() (months []string) {
 	return slices.Compact(months)
 }
 
-// MonthRange is the months from First to Last, both inclusive, in the form "2026-03".
+// MonthRange is the values of Summary.CountsIn from First to Last, both inclusive.
 type MonthRange struct{ First, Last string }
 
 // Contains reports whether a month is within the range.
 func (r MonthRange) Contains(month string) bool { return r.First <= month && month <= r.Last }
 
-// Revision tells whether the totals of a district in a month have changed.
+// Revision tells whether the totals of a district under one Summary.CountsIn have changed.
 type Revision struct {
 	District, Month string
 	// Number is at least 1, and grows with every write that changes one of those totals.

@@ -4,8 +4,6 @@ import (
 	"fmt"
 	"math"
 	"time"
-
-	"github.com/motcua/motcua/engine/i18n"
 )
 
 // Account says whose time a case took, from its receipt to its result or to now. Every report adds up such accounts.
@@ -113,18 +111,4 @@ type Party struct {
 
 	// Title names the party in the reader's language. An officer's name is followed by their unit.
 	Title string `json:"-"`
-}
-
-// Hours describes the working time of an account to the nearest minute: "38 h" or "7 h 15 min".
-func Hours(d time.Duration) i18n.Text {
-	minutes := int(d.Round(time.Minute) / time.Minute)
-	switch {
-	case minutes == 0 && d > 0:
-		return i18n.T("under 1 min")
-	case minutes%60 == 0:
-		return i18n.T("%d h", minutes/60)
-	case minutes < 60:
-		return i18n.T("%d min", minutes)
-	}
-	return i18n.T("%d h %d min", minutes/60, minutes%60)
 }

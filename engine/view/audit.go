@@ -80,9 +80,9 @@ type AuditFigures struct {
 	Overdue int64 `json:"overdue"`
 	// InLoop counts the open cases that have a finding of a loop, including child cases.
 	InLoop int64 `json:"in_loop"`
-	// Settled counts the cases that were settled under a time limit.
-	Settled int64 `json:"settled"`
-	// OnTime counts those of Settled that met the due date in force.
+	// Due counts the applications that are on time or late, as the overview does.
+	Due int64 `json:"due"`
+	// OnTime counts those of Due that missed no due date.
 	OnTime int64 `json:"on_time"`
 	// Promises counts the applications of the audit's period by the status of their first promise. It includes voided
 	// cases, and omits a status that no case has.
@@ -353,7 +353,7 @@ func (c *SealCover) proved() i18n.Text {
 
 // caveats says what the seals do not cover.
 func (c *SealCover) caveats() i18n.Text {
-	gap := describeGap(time.Duration(c.LongestGapSeconds) * time.Second)
+	gap := calendar.DurationText(time.Duration(c.LongestGapSeconds) * time.Second)
 	parts := []i18n.Text{i18n.T("Longest gap %s; %s.", gap, i18n.T("%d {entry is newer|entries are newer}", c.Newer))}
 
 	if c.Unchecked > 0 {
@@ -372,18 +372,4 @@ func (c *SealCover) caveats() i18n.Text {
 	}
 
 	return i18n.Join(parts, "")
-}
-
-// describeGap describes elapsed time. It rounds to the nearest unit that it uses.
-func describeGap(d time.Duration) i18n.Text {
-	const day = 24 * time.Hour
-	isWholeHours := d >= time.Hour && d%time.Hour < time.Minute
-
-	switch {
-	case d >= 3*day:
-		return i18n.T("%d {day|days}", int(d.Round(day)/day))
-	case d >= 3*time.Hour || isWholeHours:
-		return i18n.T("%d {hour|hours}", int(d.Round(time.Hour)/time.Hour))
-	}
-	return i18n.T("%d {minute|minutes}", int(d.Round(time.Minute)/time.Minute))
 }

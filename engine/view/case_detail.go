@@ -238,6 +238,12 @@ type Ending struct {
 	// IsSignedWithdrawn and IsNumberWithdrawn report that the signed file and the result's number are still those that
 	// a reissue has withdrawn.
 	IsSignedWithdrawn, IsNumberWithdrawn bool
+	// ResultBy and Address are those values of a decided case, if the caller may read them.
+	ResultBy, Address string
+	// IsOnline reports that the applicant has chosen to download the decision, and can.
+	IsOnline bool
+	// Fee is what a result costs, and FeePaid is the amount that was recorded. Each may be "".
+	Fee, FeePaid string
 }
 
 // CaseFile is one attachment of a document.

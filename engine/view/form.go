@@ -52,6 +52,8 @@ type FormField struct {
 	Accept []string
 	// MaxBytes bounds the size of each file of a document. It binds applicants, and not officers.
 	MaxBytes int64
+	// IsRequiredForPost reports that this is the address, and that a command which chooses the post must give it.
+	IsRequiredForPost bool
 
 	// JSON Schema has no keywords for the following, so they are zero in a form that was read from JSON.
 
@@ -101,8 +103,26 @@ func (f Form) MarshalJSON() ([]byte, error) {
 		if f[i].Required {
 			schema.Required = append(schema.Required, f[i].Name)
 		}
+		if f[i].IsRequiredForPost {
+			schema.If = requiring(procedure.ResultBy, map[string]any{"const": procedure.ResultByPost})
+			schema.Then = requiring(f[i].Name, f[i].notEmpty())
+		}
 	}
 	return json.Marshal(schema)
+}
+
+// requiring returns the schema of an input that has a key, with a value that matches a schema.
+func requiring(key string, value any) map[string]any {
+	return map[string]any{"properties": map[string]any{key: value}, "required": []string{key}}
+}
+
+// notEmpty returns a schema that refuses an empty text in the field, because that counts as absent.
+func (f *FormField) notEmpty() FormProperty {
+	property := FormProperty{Type: f.Type}
+	if f.Type == TypeString {
+		property.MinLength = max(f.MinLength, 1)
+	}
+	return property
 }
 
 // property returns the schema of the field.
@@ -162,6 +182,7 @@ func (f *Form) UnmarshalJSON(data []byte) error {
 	*f = make(Form, len(schema.Properties))
 	for i, property := range schema.Properties {
 		(*f)[i] = fieldOf(&property, slices.Contains(schema.Required, property.Key))
+		(*f)[i].IsRequiredForPost = schema.Then != nil && property.Key == procedure.Address
 	}
 	return nil
 }

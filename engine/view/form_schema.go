@@ -22,6 +22,10 @@ type FormSchema struct {
 	Required []string `json:"required"`
 	// AdditionalProperties is always false: any other key is refused.
 	AdditionalProperties bool `json:"additionalProperties"`
+	// If is a schema that matches an input which has the result posted. It is omitted unless that requires an address.
+	If map[string]any `json:"if,omitempty"`
+	// Then is the schema that requires the address of such an input.
+	Then map[string]any `json:"then,omitempty"`
 }
 
 // FormProperty is one field of a form. A keyword that does not apply is omitted.

@@ -48,6 +48,20 @@ func TestAFormIsAFlatSchemaInItsOwnOrder(t *testing.T) {
 	wantSchema(t, nil, `{"type": "object", "properties": {}, "required": [], "additionalProperties": false}`)
 }
 
+func TestThePostRequiresAnAddress(t *testing.T) {
+	form := view.Form{{Name: "result_by", Type: "string"}, {Name: "address", Type: "string", IsRequiredForPost: true}}
+	const schema = `{"type": "object", "properties": {"result_by": {"type": "string"}, "address": {"type": "string"}},
+		"required": [], "additionalProperties": false,
+		"if": {"properties": {"result_by": {"const": "post"}}, "required": ["result_by"]},
+		"then": {"properties": {"address": {"type": "string", "minLength": 1}}, "required": ["address"]}}`
+	wantSchema(t, form, schema)
+
+	var got view.Form
+	if err := json.Unmarshal([]byte(schema), &got); err != nil || !reflect.DeepEqual(got, form) {
+		t.Errorf("got %+v, %v", got, err)
+	}
+}
+
 func TestABoundWithoutAKeywordIsDescribed(t *testing.T) {
 	due := view.FormField{Name: "due", Title: "Due", Help: "Ask first.", Type: "string", Format: "date", Min: "2026-03-02", Limits: "Not before 02/03/2026."}
 	wantSchema(t, view.Form{due}, `{"type": "object", "properties": {

@@ -14,7 +14,29 @@ type Cases struct {
 	// Sample says how the cases were drawn. It is omitted unless they are a sample.
 	Sample *Sample `json:"sample,omitempty"`
 
-	IsWorklist bool `json:"-"` // the page lists one officer's work
+	IsWorklist bool    `json:"-"` // the page lists one officer's work
+	Outline    Outline `json:"-"` // set if the query asks for it
+}
+
+// Outline is enough of an officer's work to count it, and to choose the cases that are then read by their ids.
+type Outline struct {
+	Cases     []*OutlinedCase   // the most urgent first, and then by number
+	FollowUps int               // how many cases [ReportFilter.FollowUp] selects
+	Held      map[[2]string]int // the cases of the officer's units that wait for nobody, by unit and holder
+	Received  map[string]int    // about the last hundred applications of the past 30 days, by procedure
+}
+
+// OutlinedCase is a case in an [Outline]. Its fields are those of [ListedCase].
+type OutlinedCase struct {
+	ID, Number      string
+	Why             Why
+	Asked, Confirms bool
+	For             *string
+	ForName         string
+	Queue           Queue
+	Urgency         Urgency
+	Deadline        time.Time
+	Since           time.Time // when the present step began
 }
 
 // Queue names the cases that wait for the same kind of work at the counter.
@@ -30,7 +52,7 @@ const (
 // ListedCase is a case in a list.
 type ListedCase struct {
 	Case
-	// Asked reports whether a finding or a leader awaits the answer of the officer whose work is listed.
+	// Asked reports whether a leader awaits the answer of the officer whose work is listed.
 	Asked bool `json:"asked"`
 	// Why is why it is among that officer's work; null in other lists.
 	Why *Why `json:"why"`
@@ -56,7 +78,7 @@ type ListedCase struct {
 	Found []Finding `json:"-"`
 
 	// Next, Ending and Settled are those of [CaseDetail], if the query asks for details. A query for
-	// settled cases sets Settled too.
+	// settled cases sets Settled too. Next lacks corrections, transfers, rulings, answers, exclusions and flags.
 	Next    []Option   `json:"-"`
 	Ending  Ending     `json:"-"`
 	Settled *time.Time `json:"-"`
@@ -91,7 +113,7 @@ const (
 	WhyReturned   Why = "returned"   // a colleague has it without a lock, so they may take it over
 	WhySubstitute Why = "substitute" // it belongs to an officer they stand in for
 	WhyWaiting    Why = "waiting"    // it is theirs, but waits for someone else
-	WhyAsked      Why = "asked"      // it is not theirs now, but they must answer a finding or a leader
+	WhyAsked      Why = "asked"      // it is not theirs now, but they must answer a leader
 	// WhyVacant means that they lead its unit, where nobody has the role, or may admit the reader that it lacks.
 	WhyVacant Why = "vacant"
 	WhyAbsent Why = "absent" // they lead its unit, and its officer is away without a substitute

@@ -24,6 +24,9 @@ func WeekOf(d calendar.Date) Period {
 	return Period(fmt.Sprintf("%04d-W%02d", year, week))
 }
 
+// DefaultPeriod returns the period of a report for which none is chosen: the last four weeks, including this one.
+func DefaultPeriod(today calendar.Date) Period { return WeeksUntil(today, 4) }
+
 // WeeksUntil returns the range of n weeks that ends with the week of a date. For one week, it is that week.
 func WeeksUntil(d calendar.Date, n int) Period {
 	if n <= 1 {

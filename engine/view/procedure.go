@@ -232,11 +232,11 @@ type Branch struct {
 // feeInDong matches the English text that a fee gets if the file gives only a number.
 var feeInDong = regexp.MustCompile(`^([0-9,]+) VND$`)
 
-// shownFee returns a procedure's fee. A number has no unit unless the procedure is written in Vietnamese.
+// ShownFee returns a procedure's fee. A number has no unit unless the procedure is written in Vietnamese.
 // The machine keeps the unit, because the hash of its texts is in journals.
-func shownFee(m *procedure.Machine, d *procedure.Definition) i18n.Text {
+func ShownFee(m *procedure.Machine, d *procedure.Definition) i18n.Text {
 	match := feeInDong.FindStringSubmatch(m.Fee.EN)
-	if match == nil || !m.Fee.HasVietnamese() || d.HasVietnamese() {
+	if match == nil || !m.Fee.HasVietnamese() || d == nil || d.HasVietnamese() {
 		return m.Fee
 	}
 	//i18n:keep vocabulary
@@ -252,7 +252,7 @@ func NewProcedure(machine *procedure.Machine, def *procedure.Definition) Procedu
 		Title:        machine.Title,
 		Legal:        newLegal(machine.Legal),
 		Sector:       orNull(machine.Sector),
-		Fee:          orNull(shownFee(machine, def)),
+		Fee:          orNull(ShownFee(machine, def)),
 		Level:        machine.Level,
 		Classes:      mapSlice(def.Classes, newNamed),
 		Roles:        mapSlice(def.Roles, newNamed),

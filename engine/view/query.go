@@ -58,6 +58,9 @@ type Query struct {
 	// adds the next moves, the latest entry and the delay of an overdue case. Each costs one more read for
 	// each case of the page.
 	Applicants, Details bool
+	// Outline asks for Cases.Outline instead of a page. It needs Mine, ignores the other fields, and is not for
+	// services. An engine reads a case for its outlines once, and again when the case or its findings may differ.
+	Outline bool
 
 	// Report has the filters that reports and inspections need. Most programs leave it empty.
 	Report ReportFilter
@@ -66,9 +69,8 @@ type Query struct {
 // ReportFilter is the part of a [Query] that selects the cases behind a figure, a finding or a sample. An empty field
 // selects all.
 type ReportFilter struct {
-	// Procedures and States are Query.Procedure and Query.State for several, of which a case must have one. Each may
-	// have up to 200 names.
-	Procedures, States []string
+	// States is Query.State for up to 200 states, of which a case must have one.
+	States []string
 	// Unassigned selects the cases that no officer holds. With Charged it narrows the excess instead, to that which is
 	// charged to a unit itself.
 	Unassigned bool
@@ -85,15 +87,13 @@ type ReportFilter struct {
 	// applicant. No other query lists them.
 	TakenInBy string
 
-	// Pending, WithResult, StepLate and the fields of type Period select the cases behind the figures of
+	// Pending, StepLate and the fields of type Period select the cases behind the figures of
 	// package report. Like those they omit confidential cases, unless the caller is an auditor and Procedure is set. A
 	// malformed period is an ErrInvalid, and so is a field that narrows a period which is not set.
 	//
 	// Pending selects the cases that have no result yet and have not ended. With Unit or Officer, Pending omits the
 	// cases that wait, unless WaitsFor is set.
 	Pending bool
-	// WithResult selects the open cases that are no longer pending, such as those that wait to be collected.
-	WithResult bool
 	// StepLate selects the cases that are late in a step, but not past the applicant's due date.
 	StepLate bool
 	// Promise selects the cases whose first promise has a status.
@@ -104,21 +104,16 @@ type ReportFilter struct {
 	// narrows them to those that were past the applicant's due date then.
 	PendingAfter Period
 	WasOverdue   bool
-	// MissedIn selects the cases that first missed their due date in a period, whatever has become of them since.
-	MissedIn Period
-	// Settled selects the applications that were settled under a time limit in a period. OnTime and Late narrow them to
-	// those that met or missed their due date, and are an ErrInvalid without Settled.
-	Settled      Period
-	OnTime, Late bool
+	// OnTimeIn selects the applications that got their result, or ended, in a period without missing a due date.
+	// MissedIn selects those that first missed one in it. PassedIn selects the cases that were received in it and have
+	// a finding of buck-passing against their district. Charged narrows these three, and ReceivedIn, to a unit's count.
+	OnTimeIn, MissedIn, PassedIn Period
 	// ExcessIn selects the cases that add excess time to the figures of a period. Charged narrows them to those with
 	// excess that is charged to an officer, or to a unit or its officers, and Step to those with excess in a step; with
-	// both, it must be the same excess. These two are an ErrInvalid without ExcessIn. Naming an officer needs the right
+	// both, it must be the same excess. Naming an officer needs the right
 	// to their work log. If a text fits both, an id prevails over a name, and then a unit over an officer.
 	ExcessIn      Period
 	Charged, Step string
-	// ComparedIn selects the cases by which districts are compared in a period or, with Step, those that count for
-	// that step.
-	ComparedIn Period
 	// MeasuredIn selects the cases that a process map measures for a period. From, To and SentBack narrow them to
 	// those with a move that leaves a state, enters a state, and is a return; with several, it must be the same move.
 	MeasuredIn Period
@@ -128,16 +123,14 @@ type ReportFilter struct {
 	// Worker is an officer, and needs the right to their work log.
 	WorkedIn Period
 	Worker   string
-	// FoundIn selects the cases that the overview of a period counts in a family of findings. Family narrows them to
+	// FoundIn selects the cases with a finding of a period, as the overview has them. Family narrows them to
 	// one family, and Unanswered to those with a finding that nobody has answered.
 	FoundIn    Period
 	Family     string
 	Unanswered bool
 
-	// Circulating selects the open cases that are in a loop. Between narrows them to those that go back and forth
-	// between the two units with these ids.
+	// Circulating selects the open cases that are in a loop.
 	Circulating bool
-	Between     [2]string
 	// FollowUp selects the open cases with an unanswered finding that goes to the caller, as the head who can act on
 	// it. Each page begins with its loops. The filter costs one more read for each case of the page.
 	FollowUp bool

@@ -54,6 +54,8 @@ type Slip struct {
 	Before        string         `json:"before"`              // the date promised before an apology
 	Signer        string         `json:"signer"`              // the name of who signs
 	Handovers     []SlipHandover `json:"handovers,omitempty"` // the rows of the control sheet
+	// Fee is what a receipt says of the fee. In the register, it is the total that was paid in the period.
+	Fee string `json:"fee,omitempty"`
 	// ResultNumber is the number of a signed refusal. It is omitted if it is not known.
 	ResultNumber string `json:"result_number,omitempty"`
 	// SignerTitle is the capacity in which it was signed, such as "KT. CHỦ TỊCH". It is omitted if it is not known.
@@ -104,6 +106,7 @@ func (s Slip) Rows(lang i18n.Lang) (rows [][]string) {
 	if s.Kind == SlipReceipt { // other slips may have the value, but only the printed receipt has this line
 		row("Delivery of the result", s.ResultBy)
 	}
+	row("Fee", s.Fee)
 	row("Code for the look-up", s.Code)
 	row("The desk's e-mail", s.Desk.Email)
 	row("Signed by", s.Signer)

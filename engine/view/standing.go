@@ -24,7 +24,7 @@ const (
 // Standing is how a case stands against its time limits, in the words that every list uses.
 type Standing struct {
 	Urgency Urgency
-	// Headline is "Overdue by 2 days", "Step late by 3 hours" or "4 hours left", in working time. It is zero for a
+	// Headline is "Overdue by 16 h", "Step late by 3 h" or "4 h left", in working time. It is zero for a
 	// case that has ended.
 	Headline i18n.Text
 	// Due is "Result due 16/03", followed by any promised date. It is zero if the case has neither.
@@ -58,9 +58,25 @@ func CompareUrgency(a, b *Case, now time.Time) int {
 	return first.Compare(second)
 }
 
+// Urgency is that of [Case.Standing], without the cost of its words.
+func (c *Case) Urgency(cal *calendar.Calendar, now time.Time) Urgency {
+	switch deadline := c.Deadline(now); {
+	case c.ResultOverdue:
+		return Overdue
+	case c.Outcome != nil || c.Suspended || deadline.IsZero():
+		return NoDeadline
+	case c.AnyOverdue:
+		return StepLate
+	// If the time of somebody outside has run out, no office is late, so the case ranks with today's work.
+	case deadline.Before(now) || cal.DueDate(deadline) == cal.DateOf(now):
+		return DueToday
+	}
+	return OnTime
+}
+
 // Standing describes the case at the time of the response that contains it. cal is its district's calendar.
 func (c *Case) Standing(cal *calendar.Calendar, now time.Time) Standing {
-	standing := Standing{Urgency: NoDeadline, Due: c.describeResultDue(cal, now)}
+	standing := Standing{Urgency: c.Urgency(cal, now), Due: c.describeResultDue(cal, now)}
 	if c.Outcome != nil {
 		return standing
 	}
@@ -75,40 +91,32 @@ func (c *Case) Standing(cal *calendar.Calendar, now time.Time) Standing {
 	// on which nobody can work meanwhile.
 	switch {
 	case c.ResultOverdue:
-		standing.Urgency = Overdue
 		standing.Headline = i18n.T("Overdue %s", describeExcess(cal, deadline, now))
 	case c.Suspended:
 		standing.Headline = i18n.T("of_case::Suspended")
 	case c.AnyOverdue && !deadline.IsZero():
 		// Without a deadline, the headline would measure the excess from the zero time.
-		standing.Urgency = StepLate
 		standing.Headline = i18n.T("Step late %s", describeExcess(cal, deadline, now))
 	case deadline.IsZero() && c.WaitsFor != nil:
 		standing.Headline = i18n.T("Waiting")
 	case deadline.IsZero():
 		standing.Headline = i18n.T("No due date")
 	case deadline.Before(now):
-		// No office is recorded as late, as when the time of somebody outside the office has run out. So the case ranks
-		// with today's work, and not with the delays.
-		standing.Urgency = DueToday
 		standing.Headline = i18n.T("Time is up")
 	default:
-		standing.Urgency = OnTime
-		if cal.DueDate(deadline) == cal.DateOf(now) {
-			standing.Urgency = DueToday
-		}
-		standing.Headline = c.describeTimeLeft(describeRemainder(cal, deadline, now), deadline)
+		standing.Headline = c.describeTimeLeft(cal, deadline, now)
 	}
 	return standing
 }
 
 // describeTimeLeft says what the time is left for, if deadline is that of a wait, or of a step in a case whose result
 // has another due date. It could otherwise be taken for the applicant's due date.
-func (c *Case) describeTimeLeft(span i18n.Text, deadline time.Time) i18n.Text {
+func (c *Case) describeTimeLeft(cal *calendar.Calendar, deadline, now time.Time) i18n.Text {
+	span := calendar.DurationText(cal.Between(now, deadline))
 	switch {
 	case deadline.Equal(deref(c.ResultDue)):
-	case c.WaitsFor != nil:
-		return i18n.T("%s left to wait", span)
+	case c.WaitsFor != nil: // a wait may last months, and is nobody's working time
+		return i18n.T("Waiting until %s", cal.Zone().FormatDate(cal.DueDate(deadline)))
 	case c.ResultDue != nil:
 		return i18n.T("%s left for the step", span)
 	}
@@ -135,34 +143,6 @@ func (c *Case) describeResultDue(cal *calendar.Calendar, now time.Time) i18n.Tex
 	}
 
 	return i18n.T("Result due %s%s", date, ProvisionalNote(IsProvisional(cal, *c.ResultDue)))
-}
-
-// describeExcess says by how much working time a deadline was missed or, if none has passed, since when.
-func describeExcess(cal *calendar.Calendar, due, now time.Time) i18n.Text {
-	if isClosedSince(cal, due, now) {
-		return i18n.T("since %s", describeMoment(cal, due, now))
-	}
-	span := describeHours(cal.Between(due, now))
-	if n := daysLate(cal, due, now); n > 0 {
-		span = describeDaysBriefly(n)
-	}
-	return i18n.T("countdown::by %s", span)
-}
-
-// describeRemainder describes the working time until a deadline.
-func describeRemainder(cal *calendar.Calendar, due, now time.Time) i18n.Text {
-	if n := daysLeft(cal, due, now); n > 0 {
-		return describeDaysBriefly(n)
-	}
-	return describeHours(cal.Between(now, due))
-}
-
-// describeDaysBriefly is describeDays for a narrow column.
-func describeDaysBriefly(n int) i18n.Text {
-	if n >= minDaysForMonths {
-		return describeDays(n)
-	}
-	return i18n.T("%d {day|days}", n)
 }
 
 // NearDay names a day after today. After a week of holidays a weekday would be ambiguous.

@@ -8,29 +8,27 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// TimeLeft describes the working time until due, or by how much due was missed: "còn 1 giờ
-// rưỡi", "còn 3 ngày làm việc", "trễ 2 ngày làm việc". Remaining time is rounded down, so that
-// nobody counts on time they do not have. While the office has been closed since due, it is "trễ từ 25/12".
+// TimeLeft describes the working time until due: "3 h left", "24 h of work left". After due it says only that the time
+// is up, because a wait that runs out makes nobody late. [Case.Standing] names the kinds of lateness.
 func TimeLeft(cal *calendar.Calendar, due, now time.Time) i18n.Text {
-	if isClosedSince(cal, due, now) {
-		return i18n.T("late since %s", describeMoment(cal, due, now))
-	}
 	if due.Before(now) {
-		return describeDelay(cal, due, now)
+		return i18n.T("time is up")
 	}
 
-	left := describeHours(cal.Between(now, due))
-	if n := daysLeft(cal, due, now); n > 0 {
-		left = describeDays(n)
-	} else if cal.DueDate(due) != cal.DateOf(now) { // on the same day, hours need no label
+	left := calendar.DurationText(cal.Between(now, due))
+	if cal.DueDate(due) != cal.DateOf(now) { // on the same day, hours need no label
 		left = i18n.T("%s of work", left)
 	}
 	return i18n.T("%s left", left)
 }
 
-// isClosedSince reports whether due has passed and the office has not been open since.
-func isClosedSince(cal *calendar.Calendar, due, now time.Time) bool {
-	return now.Sub(due) > time.Minute && cal.Between(due, now) == 0
+// describeExcess says by how much working time a deadline was missed or, if none has passed, since when.
+func describeExcess(cal *calendar.Calendar, due, now time.Time) i18n.Text {
+	excess := cal.Between(due, now)
+	if excess == 0 {
+		return i18n.T("since %s", describeMoment(cal, due, now))
+	}
+	return i18n.T("countdown::by %s", calendar.DurationText(excess))
 }
 
 // describeMoment gives the time of day of a due time that is today, and the date of any other.
@@ -41,88 +39,12 @@ func describeMoment(cal *calendar.Calendar, due, now time.Time) i18n.Text {
 	return ShortDate(cal.DueDate(due))
 }
 
-// daysLeft counts the working days after today, up to and including the due date. It returns 0 if less than a
-// workday remains, which is described in hours.
-func daysLeft(cal *calendar.Calendar, due, now time.Time) int {
-	last := cal.DueDate(due)
-	lastDay := cal.Between(cal.Midnight(last), cal.Midnight(last+1))
-	if last == cal.DateOf(now) || cal.Between(now, due) < min(workday, lastDay) {
-		return 0
-	}
-	return openDays(cal, now, cal.Midnight(last))
-}
-
-// TimeSaved describes how much working time a result came before or after due: "sớm 2 giờ",
-// "trễ 3 giờ".
+// TimeSaved describes how much working time a result came before or after due: "2 h early", "late by 3 h".
 func TimeSaved(cal *calendar.Calendar, result, due time.Time) i18n.Text {
 	if due.Before(result) {
-		return describeDelay(cal, due, result)
+		return i18n.T("late %s", describeExcess(cal, due, result))
 	}
-	return i18n.T("%s early", describeSpan(cal, result, due))
-}
-
-func lateBy(span i18n.Text) i18n.Text { return i18n.T("time::%s late", span) }
-
-// describeDelay describes by how much a due time was missed.
-func describeDelay(cal *calendar.Calendar, due, at time.Time) i18n.Text {
-	if n := daysLate(cal, due, at); n > 0 {
-		return lateBy(describeDays(n))
-	}
-	return lateBy(describeHours(cal.Between(due, at)))
-}
-
-// daysLate counts the working days after the due date, up to and including the day of at. It returns 0 for a delay
-// that is described in hours: less than a workday after a due time that was before the office closed.
-func daysLate(cal *calendar.Calendar, due, at time.Time) int {
-	endOfDueDate := cal.Midnight(cal.DueDate(due) + 1)
-	isDueAtClosing := cal.Between(due, endOfDueDate) == 0
-	if !isDueAtClosing && cal.Between(due, at) < workday {
-		return 0
-	}
-	return openDays(cal, due.Add(-calendar.Tick), at.Add(-calendar.Tick))
-}
-
-// workday is the shortest working time that is described in days.
-const workday = 8 * time.Hour
-
-func describeSpan(cal *calendar.Calendar, from, to time.Time) i18n.Text {
-	open := cal.Between(from, to)
-	if n := openDays(cal, from, to.Add(-calendar.Tick)); open >= workday && n > 0 {
-		return describeDays(n)
-	}
-	return describeHours(open)
-}
-
-// openDays counts the working days after the date of from. Outside the calendar's range it
-// counts every date.
-func openDays(cal *calendar.Calendar, from, to time.Time) int {
-	n, err := cal.OpenDays(from, to)
-	if err != nil {
-		n = int(cal.DateOf(to) - cal.DateOf(from))
-	}
-	return n
-}
-
-// minDaysForMonths is the number of working days from which a span is described in months.
-const minDaysForMonths = 60
-
-func describeDays(n int) i18n.Text {
-	if n >= minDaysForMonths {
-		return i18n.T("%d {month|months}", n/21)
-	}
-	return i18n.T("%d working {day|days}", n)
-}
-
-func describeHours(open time.Duration) i18n.Text {
-	h := int(open / time.Hour)
-	half := open%time.Hour >= 30*time.Minute
-	switch {
-	case h == 0:
-		return i18n.T("%d {minute|minutes}", max(1, int(open/time.Minute)))
-	case half && h < 4:
-		return i18n.T("%d½ hours", h)
-	}
-	return i18n.T("%d {hour|hours}", h)
+	return i18n.T("%s early", calendar.DurationText(cal.Between(result, due)))
 }
 
 // IsProvisional reports whether a due date falls in a year whose days off are not announced yet, so

@@ -71,6 +71,36 @@ var offices = map[string]string{
 	"xoá":                             "xóa",
 }
 
+// lateness maps the one wording of each kind of lateness, as the glossary gives it, to its former rivals.
+var lateness = map[string]*regexp.Regexp{
+	"overdue":   regexp.MustCompile(`^past the due date$|%d late now`),
+	"late":      regexp.MustCompile(`finished late|^missed (the|their) due date`),
+	"step late": regexp.MustCompile(`over the limit|over its time($|[,.]| since)|late in a step|with a late step`),
+	"trễ hạn":   regexp.MustCompile(`(xong|xong nhưng|có hạn,) (quá|trễ) hạn|(chậm|muộn) hạn|(^|hồ sơ |gian )trễ($|[,.]| [^h])`),
+	"chậm bước": regexp.MustCompile(`vượt hạn($|[^ ]| [^m])|giữ quá (lâu|thời gian)|trễ bước`),
+}
+
+// A translation names the same kind of lateness as its original. Statutory forms keep their own words.
+func TestLatenessIsTranslatedOneWay(t *testing.T) {
+	catalogue, err := os.ReadFile("../i18n/locales/vi.po")
+	if err != nil {
+		t.Fatal(err)
+	}
+	late := regexp.MustCompile(`\blate\b`)
+	for entry := range strings.SplitSeq(strings.ToLower(string(catalogue)), "\n\n") {
+		en, vi, _ := strings.Cut(entry, "\nmsgstr")
+		isLate := late.MatchString(en) || strings.Contains(en, "miss")
+		isOverdue := strings.Contains(en, "overdue")
+		switch {
+		case strings.Contains(en, `msgctxt "prescribed"`):
+		case isOverdue && !isLate && strings.Contains(vi, "trễ hạn"),
+			isLate && !isOverdue && strings.Contains(vi, "quá hạn"),
+			strings.Contains(en, "step late") && !strings.Contains(vi, "chậm bước"):
+			t.Errorf("overdue is «quá hạn», late is «trễ hạn» and step late is «chậm bước»; found:\n%s", entry)
+		}
+	}
+}
+
 // verdicts lists words that assign guilt, where there is only something to check.
 var verdicts = []string{
 	"đùn đẩy", "né tránh", "ngâm hồ sơ", "cố tình", "đổ lỗi", "thủ phạm", "kẻ ",
@@ -116,6 +146,7 @@ func TestTheWordsAreThoseOfTheOffices(t *testing.T) {
 func TestWrongWordsAreNoticed(t *testing.T) {
 	for text, wrong := range map[string]int{
 		"Nằm im": 1, "để hồ sơ NẰM IM": 1, "Thôi": 1, "thôi giữ vai trò": 0, "Uỷ ban huỷ": 2, "He was to blame": 1, "Chưa phân công": 0,
+		"Xong quá hạn": 1, "trễ 2 giờ": 1, "Trễ hạn": 0, "Over the limit": 1,
 	} {
 		if got := wordingMistakes(text); len(got) != wrong {
 			t.Errorf("wordingMistakes(%q) = %q, want %d mistakes", text, got, wrong)
@@ -133,6 +164,11 @@ func wordingMistakes(text string) (wrong []string) {
 		whole, alone := strings.CutPrefix(old, "=")
 		if alone && small == whole || !alone && strings.Contains(small, old) {
 			wrong = append(wrong, "«"+whole+"» is «"+better+"» in the offices")
+		}
+	}
+	for wording, rivals := range lateness {
+		if rival := rivals.FindString(small); rival != "" {
+			wrong = append(wrong, "«"+rival+"» is «"+wording+"» in the glossary")
 		}
 	}
 	for _, word := range verdicts {

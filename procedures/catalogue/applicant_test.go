@@ -142,7 +142,11 @@ func receiptDates(t *testing.T, name string, field *procedure.Field) (dates []st
 	const at = "02/11/2026 09:00 "
 	var script strings.Builder
 	for i, answer := range answers(field) {
-		fmt.Fprintf(&script, "%s%s as=c%d\n", at, p.does("open "+name, "", p.Open, field.Name+"="+answer), i)
+		opening := p.does("open "+name, "", p.Open, field.Name+"="+answer)
+		if field.Name == procedure.ResultBy && answer == procedure.ResultByPost {
+			opening += " address=Huế"
+		}
+		fmt.Fprintf(&script, "%s%s as=c%d\n", at, opening, i)
 		if field.MayFill(procedure.ByApplicant) {
 			fmt.Fprintf(&script, "%s%s accept @c%d\n", at, p.officer("one_stop"), i)
 		}

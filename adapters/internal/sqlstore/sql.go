@@ -6,7 +6,7 @@ const (
 	JournalColumns = `case_id, seq, position, command_id, hash, bytes`
 	SummaryColumns = `case_id, seq, edition, again_at, procedure, state, outcome, unit, officer, month,
 		opened_at, changed_at, due_at, late_at, settled_at, late, found, asked,
-		received_at, figures, counts_in, counted_at`
+		received_at, figures, counts_in, counted_at, outline`
 )
 
 // AmongCases is the condition that a row belongs to one of the cases in the second parameter.

@@ -55,6 +55,7 @@ type summaryRow struct {
 	Figures    string  `db:"figures"`
 	CountsIn   string  `db:"counts_in"`
 	CountedAt  Instant `db:"counted_at"`
+	Outline    string  `db:"outline"`
 }
 
 // Summaries implements [store.Summaries].
@@ -171,6 +172,7 @@ func (r *summaryRow) summary(district string) (store.Summary, error) {
 		SettledLate:      r.Late,
 		Found:            r.Found,
 		AwaitsAnswerFrom: r.Asked,
+		Outline:          r.Outline,
 		Figures:          store.Figures(r.Figures),
 		CountsIn:         r.CountsIn,
 		CountedAt:        r.CountedAt.Time,

@@ -36,7 +36,7 @@ func RequestOf(ctx context.Context) Request {
 
 // rootLink matches an attribute whose value is a path from the root, up to its slash. Text that
 // people wrote cannot match, because templates escape its quotes.
-var rootLink = regexp.MustCompile(`(\s(?:href|src|action|formaction|data-check)=")(/[^/])`)
+var rootLink = regexp.MustCompile(`(\s(?:href|src|action|formaction|data-check|data-address)=")(/[^/])`)
 
 // Rebase returns a page whose links lead to paths under Base.
 func (r Request) Rebase(page []byte) []byte {

@@ -28,7 +28,8 @@ func TestTheCommunesOfTheDemoGetDifferentVerdicts(t *testing.T) {
 	for id, want := range map[string]report.Verdict{
 		"xa-song-xanh": report.Better,
 		"xa-doi-che":   report.Worse,
-		"xa-ben-do":    report.AsExpected,
+		"xa-ben-do":    report.Better, // 5 late for 12.4 at the others' rate, and √(5+1) < √12.4 - 1.96/2
+		"xa-dong-lua":  report.AsExpected,
 		"xa-nui-may":   report.TooFew,
 	} {
 		if got := doc.District(id).Comparison; got.Verdict != want {

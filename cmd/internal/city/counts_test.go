@@ -61,10 +61,10 @@ func checkMonth(t *testing.T, operator *engine.Client, month view.Period) (balan
 	if rows := balanceOf(overview.Rows); rows != b {
 		t.Errorf("%s, %s: the workbook has %+v, the report %+v", d.District, month, rows, b)
 	}
-	if n := overview.Total(); n.OnTime != b.onTime || n.Late() != b.late || n.ResultOverdue+n.StepLate != b.overdue {
+	if n := overview.Total(); n.Received != b.received || n.OnTime != d.Cases.OnTime || n.Missed != d.Cases.Missed || n.ResultOverdue+n.StepLate != b.overdue {
 		t.Errorf("%s, %s: the overview has %+v, the report %+v", d.District, month, n, b)
 	}
-	checkFamilies(t, &overview, &d)
+	checkFamilies(t, operator, &overview, &d)
 	checkHours(t, operator, &overview, &d)
 	for _, id := range []string{"on-time", "on-time-received", "progress-766", "one-door-9"} {
 		is := func(r report.Reading) bool { return r.Indicator == id }
@@ -75,8 +75,48 @@ func checkMonth(t *testing.T, operator *engine.Client, month view.Period) (balan
 	return b, d
 }
 
+// checkCounts compares the counts of a district with its row in the province, and those and its units' with their lists.
+func checkCounts(t *testing.T, operator *engine.Client, own *report.City) {
+	period := own.Period
+	province, err := report.For(operator.Within("")).Overview(t.Context(), report.OverviewQuery{Period: period})
+	must(t, err)
+	page := own.Districts[0]
+	row := province.District(page.District)
+	hasSameWeeks := slices.Equal(row.Weeks[len(row.Weeks)-len(page.Weeks):], page.Weeks)
+	if row.Counts != page.Counts || row.ResultOverdue != page.ResultOverdue || !hasSameWeeks {
+		t.Errorf("%s: the province has %+v, the district %+v", period, row, page)
+	}
+
+	byUnit := map[string]report.Counts{"": page.Counts}
+	for _, unit := range own.Units {
+		if byUnit[unit.Unit] == (report.Counts{}) {
+			byUnit[unit.Unit] = unit.Counts
+		} else if unit.Counts != (report.Counts{}) {
+			t.Errorf("%s counts the cases of %s in two rows", page.District, unit.Unit)
+		}
+	}
+	for unit, counts := range byUnit {
+		length := func(filter view.ReportFilter) int {
+			filter.Charged = unit
+			found, err := operator.Cases(t.Context(), engine.Query{Report: filter})
+			must(t, err)
+			return len(found.Cases)
+		}
+		listed := report.Counts{
+			Received:    length(view.ReportFilter{ReceivedIn: period}),
+			OnTime:      length(view.ReportFilter{OnTimeIn: period}),
+			Missed:      length(view.ReportFilter{MissedIn: period}),
+			PromiseKept: length(view.ReportFilter{OnTimeIn: period, Promise: "kept"}),
+			BuckPassing: length(view.ReportFilter{PassedIn: period}),
+		}
+		if counts != listed {
+			t.Errorf("%s %s, %s: counted %+v, listed %+v", page.District, unit, period, counts, listed)
+		}
+	}
+}
+
 // checkFamilies compares the findings of an overview, which reads only a part of the log, with those of the report.
-func checkFamilies(t *testing.T, overview *report.City, d *report.DistrictReport) {
+func checkFamilies(t *testing.T, operator *engine.Client, overview *report.City, d *report.DistrictReport) {
 	var got, want []string
 	for _, f := range d.Findings {
 		want = append(want, f.Case+" "+f.Indicator)
@@ -86,14 +126,16 @@ func checkFamilies(t *testing.T, overview *report.City, d *report.DistrictReport
 			want = append(want, f.Message)
 		}
 	}
-	for _, family := range overview.Families {
-		for _, c := range family.Cases {
-			for _, f := range family.Findings[c.ID] {
-				if !f.At.Before(*d.From) {
-					got = append(got, c.ID+" "+f.Indicator)
-				}
+	listed, err := operator.Cases(t.Context(), engine.Query{Report: view.ReportFilter{FoundIn: overview.Period}})
+	must(t, err)
+	for _, c := range listed.Cases {
+		for _, f := range c.Found {
+			if !f.At.Before(*d.From) {
+				got = append(got, c.ID+" "+f.Indicator)
 			}
 		}
+	}
+	for _, family := range overview.Families {
 		for _, unit := range family.Units {
 			for _, f := range unit.Findings {
 				got = append(got, f.Message)
@@ -125,6 +167,13 @@ func TestEveryOutputHasTheSameCounts(t *testing.T) {
 	var want view.AuditFigures
 	var voided, reopened int
 	for _, district := range overview.Districts {
+		for _, period := range []view.Period{"", "2026-W49", "2026-11"} { // the week lies in two months
+			operator := town.Engine.Operator().Within(district.District)
+			own, err := report.For(operator).Overview(ctx, report.OverviewQuery{Period: period})
+			must(t, err)
+			checkCounts(t, operator, &own)
+		}
+
 		var remaining, received, children int
 		for _, month := range []view.Period{"2026-10", "2026-11", "2026-12", "2027-01"} {
 			b, d := checkMonth(t, town.Engine.Operator().Within(district.District), month)
@@ -134,8 +183,8 @@ func TestEveryOutputHasTheSameCounts(t *testing.T) {
 			remaining = b.remaining
 			received += b.received
 			children += d.Children.New
-			want.Settled += int64(b.onTime + b.late)
-			want.OnTime += int64(b.onTime)
+			want.Due += int64(d.Cases.OnTime + d.Cases.Missed)
+			want.OnTime += int64(d.Cases.OnTime)
 			for _, unit := range d.Corrections {
 				voided += unit.Voided
 				reopened += unit.Reopened
@@ -154,14 +203,14 @@ func TestEveryOutputHasTheSameCounts(t *testing.T) {
 	for _, f := range verdict.Figures {
 		got.Cases += f.Cases
 		got.Overdue += f.Overdue
-		got.Settled += f.Settled
+		got.Due += f.Due
 		got.OnTime += f.OnTime
 	}
 	if !verdict.OK || !reflect.DeepEqual(got, want) {
 		t.Errorf("%s\nthe audit has %+v, the reports %+v", verdict.Verdict.EN, got, want)
 	}
-	if len(overview.Lost) == 0 {
-		t.Error("the city proves too little: it lost no time")
+	if n := overview.Total(); min(len(overview.Lost), n.Missed, n.BuckPassing, n.OnTime-n.PromiseKept) == 0 {
+		t.Errorf("the city proves too little: %+v", n)
 	}
 	merged := len(verdict.Figures) - len(overview.Districts)
 	if children := overview.Total().Children; min(voided, reopened, children, merged) == 0 {

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"math"
 	"strconv"
+	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -89,8 +90,14 @@ func checkHours(t *testing.T, operator *engine.Client, overview *report.City, d 
 	for _, u := range overview.Units {
 		unitSeconds = append(unitSeconds, u.ExcessSeconds)
 	}
+	for _, body := range overview.Bodies {
+		unitSeconds = append(unitSeconds, body.ExcessSeconds)
+	}
+	if overview.OtherWaits.Pending > 0 {
+		unitSeconds = append(unitSeconds, 0)
+	}
 	same("the workbook has other lost time", lostSeconds, secondsInSheet(t, book, "Time lost"))
-	same("the workbook has other units", unitSeconds, secondsInSheet(t, book, "By unit"))
+	same("the workbook has other units", unitSeconds, secondsInSheet(t, book, "Units and officers"))
 }
 
 // chargesOfCases adds up the charges on the pages of the cases behind the figures of a period.
@@ -119,6 +126,9 @@ func secondsInSheet(t *testing.T, book *excelize.File, sheet string) (seconds []
 	must(t, err)
 
 	for _, row := range rows[1:] {
+		if strings.HasPrefix(row[0], " ") { // a detail of the row above, such as an officer
+			continue
+		}
 		hours, err := strconv.ParseFloat(row[len(row)-1], 64)
 		must(t, err)
 		seconds = append(seconds, int64(math.Round(hours*3600)))

@@ -62,7 +62,7 @@ func (t *figuresPrinter) log() {
 	t.summary(t.Say("Longest wait in a case, days"), figures.Idle, 1)
 	if due := figures.Due; due != nil {
 		lateShare := t.Percent(int64(due.Late), int64(due.Cases))
-		t.Line("%s (%s): %s %s %d (%s)", t.Say("Past the due date"),
+		t.Line("%s (%s): %s %s %d (%s)", t.Say("Late"),
 			due.Attribute, t.Printer.Cases(due.Cases), t.Say("with a due date, late:"), due.Late, lateShare)
 	}
 }

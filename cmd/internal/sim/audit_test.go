@@ -169,7 +169,7 @@ func (w *world) everythingShown(address string) map[string]string {
 		show("the overview of " + district)(report.For(client).Overview(w.ctx, report.OverviewQuery{}))
 		show("the report of " + district)(report.For(client).Report(w.ctx, report.ReportQuery{}))
 		show("the history of " + district)(admin.For(client).DistrictHistory(w.ctx))
-		for _, q := range []engine.Query{{}, {Open: true}, {AnyOverdue: true}, {Report: view.ReportFilter{Circulating: true}}, {Report: view.ReportFilter{Late: true}}, {Procedure: "permit"}, {Text: "0001"}} {
+		for _, q := range []engine.Query{{}, {Open: true}, {AnyOverdue: true}, {Report: view.ReportFilter{Circulating: true}}, {Report: view.ReportFilter{MissedIn: "2026"}}, {Procedure: "permit"}, {Text: "0001"}} {
 			show(fmt.Sprintf("the list %+v of %s", q, district))(client.Cases(w.ctx, q))
 		}
 	}

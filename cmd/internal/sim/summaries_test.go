@@ -36,7 +36,8 @@ func (w *world) compareSummaries() {
 				fresh = append(fresh, f.Indicator)
 			}
 			slices.Sort(fresh)
-			stored := strings.Fields(strings.TrimLeft(s.Found, store.ConfidentialMark+store.ChildMark))
+			const marks = store.ConfidentialMark + store.ChildMark + "*" // the last is that of an overdue case
+			stored := strings.Fields(strings.Trim(s.Found, marks))
 			if fresh = slices.Compact(fresh); !slices.Equal(stored, fresh) {
 				w.fail("at %v the summary of %s has the findings %v, but the case has %v", w.now, c.Number, stored, fresh)
 			}

@@ -12,7 +12,6 @@ import (
 
 	"github.com/xuri/excelize/v2"
 
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -21,30 +20,15 @@ import (
 type counted struct {
 	number                string
 	isOverdue, isStepLate bool
-	// settled is the month of its result, or "".
-	settled view.Period
-	isLate  bool
 }
 
-// countedCases returns the cases of a ward's lineage. Whether a case has a result under a time limit is taken from the
-// list of settled cases, which reads its journal; the invariant lateness checks that verdict.
+// countedCases returns the cases of a ward's lineage.
 func countedCases(w *world, ward string, details []view.CaseDetail) (all []counted) {
-	client := w.engine.Operator().Within(ward)
 	for _, c := range details {
 		if w.answersFor(c.District).District != ward {
 			continue
 		}
-		x := counted{number: c.Number, isOverdue: c.AnyOverdue, isStepLate: c.IsStepLate()}
-		if c.Settled != nil {
-			month := view.MonthOf(c.Zone.DateOf(*c.Settled))
-			for _, isLate := range []bool{false, true} {
-				found, err := client.Cases(w.ctx, engine.Query{IDs: []string{c.ID}, Report: view.ReportFilter{Settled: month, Late: isLate, OnTime: !isLate}})
-				if w.check(err); len(found.Cases) > 0 {
-					x.settled, x.isLate = month, isLate
-				}
-			}
-		}
-		all = append(all, x)
+		all = append(all, counted{number: c.Number, isOverdue: c.AnyOverdue, isStepLate: c.IsStepLate()})
 	}
 	return all
 }
@@ -54,10 +38,7 @@ func (c *counted) selects(q url.Values) bool {
 	if q.Has("result_overdue") || q.Has("step_late") {
 		return c.isOverdue && c.isStepLate == q.Has("step_late")
 	}
-	if !q.Has("settled") {
-		return c.isOverdue
-	}
-	return string(c.settled) == q.Get("settled") && (!q.Has("late") || c.isLate) && (!q.Has("on_time") || !c.isLate)
+	return c.isOverdue
 }
 
 var (
@@ -87,27 +68,24 @@ func checkOverview(w *world, details []view.CaseDetail) {
 			return numbers
 		}
 		doc := decode[report.City](w, w.call(cityAuditor, http.MethodGet, "/overview?district="+ward, nil))
-		sum, settled := doc.Total(), "settled="+string(doc.Period)
-		figures := map[string]string{"Settled": settled, "On time": settled + "&on_time", "Late": settled + "&late", "Overdue now": "result_overdue", "Step late": "step_late"}
+		sum := doc.Total()
 		if want := behind(""); sum.AnyOverdue != len(want) {
 			w.fail("the overview's figure is not a count of its cases: overdue is %d, for %q", sum.AnyOverdue, want)
 		}
-		for name, got := range map[string]int{"Settled": sum.Settled, "On time": sum.OnTime, "Late": sum.Late(), "Overdue now": sum.ResultOverdue} {
-			if want := behind(figures[name]); got != len(want) {
-				w.fail("the overview's figure is not a count of its cases: %q is %d, for %q", name, got, want)
+		for _, row := range decode[report.City](w, w.call(cityAuditor, http.MethodGet, "/overview", nil)).Districts {
+			if row.District == ward && (row.Counts != sum.Counts || row.ResultOverdue != len(behind("result_overdue"))) {
+				w.fail("the overview's figure is not a count of its cases: the city has %+v, the ward %+v", row, sum)
 			}
 		}
-		checkOverviewPage(w, ward, doc.Period, behind)
-		checkWorkbook(w, ward, figures, behind)
+		checkOverviewPage(w, ward, behind)
+		checkWorkbook(w, ward, sum, behind)
 	}
 }
 
 // checkOverviewPage opens each figure of a ward's page. Those that [counted] knows nothing of are compared only with their lists.
-func checkOverviewPage(w *world, ward string, month view.Period, behind func(query string) []string) {
-	// The page opens on a week, and counted knows results by their month.
-	pages := w.get(cityAuditor, "/city?district="+ward).Body.String() +
-		w.get(cityAuditor, "/city?district="+ward+"&period="+string(month)).Body.String()
-	for _, link := range figureLink.FindAllStringSubmatch(pages, -1) {
+func checkOverviewPage(w *world, ward string, behind func(query string) []string) {
+	page := w.get(cityAuditor, "/city?district="+ward).Body.String()
+	for _, link := range figureLink.FindAllStringSubmatch(page, -1) {
 		query := html.UnescapeString(link[1])
 		var listed []string
 		for _, row := range caseLink.FindAllStringSubmatch(w.get(cityAuditor, "/cases?"+query).Body.String(), -1) {
@@ -126,7 +104,7 @@ func checkOverviewPage(w *world, ward string, month view.Period, behind func(que
 			continue
 		}
 		slices.Sort(listed)
-		isCounted := !regexp.MustCompile(`\b(missed_in|received_in|found_in|circulating|pending|pending_after)=|settled=\d+-W`).MatchString(query)
+		isCounted := !regexp.MustCompile(`\b(on_time_in|passed_in|missed_in|received_in|found_in|circulating|pending|pending_after)=`).MatchString(query)
 		if link[2] != strconv.Itoa(len(listed)) || isCounted && !slices.Equal(listed, behind(query)) {
 			w.fail("a figure of the overview's page is not a count of its cases: %s is %s and opens %q, for %q", query, link[2], listed, behind(query))
 		}
@@ -134,7 +112,7 @@ func checkOverviewPage(w *world, ward string, month view.Period, behind func(que
 }
 
 // checkWorkbook compares the rows of a ward's workbook with the cases, and its other sheets with the rows.
-func checkWorkbook(w *world, ward string, figures map[string]string, behind func(query string) []string) {
+func checkWorkbook(w *world, ward string, sum report.DistrictCount, behind func(query string) []string) {
 	book, err := excelize.OpenReader(w.get(cityAuditor, "/city/excel?district="+ward).Body)
 	w.check(err)
 	defer book.Close()
@@ -160,12 +138,14 @@ func checkWorkbook(w *world, ward string, figures map[string]string, behind func
 		slices.Sort(numbers)
 		return numbers
 	}
-	for column, query := range figures {
+	for column, query := range map[string]string{"Overdue now": "result_overdue", "Step late": "step_late"} {
 		if got := marked(column, func(map[string]string) bool { return true }); !slices.Equal(got, behind(query)) {
 			w.fail("the workbook marks other cases: under %q it has %q, for %q", column, got, behind(query))
 		}
-		if got := sheet("Totals")[0][column]; got != strconv.Itoa(len(behind(query))) {
-			w.fail("a total of the workbook is not a count of its cases: %q is %s, for %q", column, got, behind(query))
+	}
+	for column, want := range map[string]int{"On time": sum.OnTime, "Late": sum.Missed, "Overdue now": sum.ResultOverdue} {
+		if got := sheet("Totals")[0][column]; got != strconv.Itoa(want) {
+			w.fail("a total of the workbook is not a count of its cases: %q is %s, for %d", column, got, want)
 		}
 	}
 	field := ""

@@ -37,7 +37,7 @@ func (*totals) atEnd(w *world) {
 		if !isVoided(c) {
 			return c.Parent == nil
 		}
-		return countedCases(w, w.answersFor(c.District).District, []view.CaseDetail{*c})[0].isLate
+		return isListedAsLate(w, c)
 	}
 	isOpen := func(c *view.CaseDetail) bool { return c.Outcome == nil }
 	isOverdue := func(c *view.CaseDetail) bool { return c.AnyOverdue }
@@ -90,4 +90,11 @@ func (*totals) atEnd(w *world) {
 		return true
 	})
 	expect("the report's number of corrections", reported, made)
+}
+
+func isListedAsLate(w *world, c *view.CaseDetail) bool {
+	query := engine.Query{IDs: []string{c.ID}, Report: view.ReportFilter{MissedIn: view.WeeksUntil(c.Zone.DateOf(c.At), 52)}}
+	found, err := w.engine.Operator().Within(w.answersFor(c.District).District).Cases(w.ctx, query)
+	w.check(err)
+	return len(found.Cases) > 0
 }

@@ -26,8 +26,8 @@ func TestDailyReportMessage(t *testing.T) {
 2 hồ sơ quá hạn, 1 phải xong hôm nay, 1 hạn thứ hai.
 
 Quá hạn:
-- Lê An: H99.31-261201-0002 (quá hạn 5 ngày)
-- Văn phòng: H99.31-261201-0001 (quá hạn 1 ngày)
+- Lê An: H99.31-261201-0002 (quá hạn 32 giờ)
+- Văn phòng: H99.31-261201-0001 (quá hạn từ 17/12)
 
 Hôm nay:
 - Lê An: H99.31-261201-0003
@@ -39,8 +39,8 @@ Thứ hai:
 2 cases overdue, 1 due today, 1 due Monday.
 
 Overdue:
-- Lê An: H99.31-261201-0002 (5 days overdue)
-- Văn phòng: H99.31-261201-0001 (1 day overdue)
+- Lê An: H99.31-261201-0002 (overdue by 32 h)
+- Văn phòng: H99.31-261201-0001 (overdue since 17 Dec)
 
 Today:
 - Lê An: H99.31-261201-0003
@@ -58,8 +58,8 @@ Monday:
 func TestALongMessageCounts(t *testing.T) {
 	day := calendar.DateOf(2026, time.December, 18)
 	for n, want := range map[int]string{
-		20:  "- Lan: A-261201-0000 (quá hạn 1 ngày), A-261201-0001 (quá hạn 1 ngày), ",
-		100: "A-261201-0009 (quá hạn 1 ngày) và 90 khác\n",
+		20:  "- Lan: A-261201-0000 (quá hạn từ 17/12), A-261201-0001 (quá hạn từ 17/12), ",
+		100: "A-261201-0009 (quá hạn từ 17/12) và 90 khác\n",
 	} {
 		var all []today.Case
 		for i := range n {

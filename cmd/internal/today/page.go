@@ -90,7 +90,7 @@ type worklistGroup struct {
 type caseRow struct {
 	Code, Number, Title string
 	Class               string // late, now, next
-	When                string // "trễ 8 ngày", "từ 23/12"
+	When                string // "quá hạn 64 giờ", "từ 23/12"
 	Due                 string
 	Origin              string // where it became late, if not with its holder, or why it is listed before its due
 	From, To            Holder

@@ -134,7 +134,7 @@ func TestOldLists(t *testing.T) {
 	p := page(t, later, i18n.VI)
 	for _, want := range []string{"1 hồ sơ quá hạn", "theo danh sách ngày 07/01"} {
 		if !strings.Contains(p, want) {
-			t.Errorf("five days overduer the page does not have %q", want)
+			t.Errorf("five days later the page does not have %q", want)
 		}
 	}
 }

@@ -75,9 +75,9 @@ func (p *printer) progressIndex() {
 			p.printf(msg, n, render.FormatPoints(index.Cost(n), p.Lang))
 		}
 	}
-	writeCost(index.LateOpen, "; %d late now cost %s")
-	writeCost(index.LateEnded, "; %d finished late cost %s")
-	writeCost(index.LateGone, "; %d that were late when they left the list or began to wait cost %s")
+	writeCost(index.LateOpen, "; %d overdue now cost %s")
+	writeCost(index.LateEnded, "; %d settled late cost %s")
+	writeCost(index.LateGone, "; %d that were overdue when they left the list or began to wait cost %s")
 	writeCost(index.Second, "; %d with a second request for documents cost %s")
 	p.WriteString(".\n")
 }
@@ -125,7 +125,7 @@ func (p *printer) worklists() {
 }
 
 func (p *printer) row(status, code, detail string) {
-	p.Line("%s", strings.TrimRight(fmt.Sprintf("  %-15s  %s  %s", status, code, detail), " "))
+	p.Line("%s", strings.TrimRight(fmt.Sprintf("  %-23s  %s  %s", status, code, detail), " "))
 }
 
 func (p *printer) more(n int) {

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 	"unicode/utf8"
 
 	"github.com/motcua/motcua/engine/i18n"
@@ -106,21 +105,20 @@ func (m *Report) PlaceName() string {
 	return strings.Join(words, " ")
 }
 
-// When describes how late the case is or when it is due: "quá hạn 8 ngày", "quá hạn 2 giờ", "hôm nay",
+// When describes how late the case is or when it is due: "quá hạn 64 giờ", "quá hạn từ 17/12", "hôm nay",
 // "ngày mai", "thứ hai".
 func (r WorkItem) When(m *Report) i18n.Text {
-	switch {
-	case r.Urgency == view.DueToday:
+	if r.Urgency == view.DueToday {
 		return i18n.T("today")
-	case r.Urgency == view.DueTomorrow:
+	}
+	if r.Urgency == view.DueTomorrow {
 		return m.NextWorkingDayName()
-	case r.Days > 0:
-		return i18n.T("duration::%s overdue", i18n.T("%d {day|days}", r.Days))
 	}
-	if hours := int(m.Calendar.Between(r.Due.Deadline(m.Calendar), m.AsOf) / time.Hour); hours > 0 {
-		return i18n.T("duration::%s overdue", i18n.T("%d {hour|hours}", hours))
-	}
-	return i18n.T("overdue")
+
+	// The words are the overview's, so that a case is equally late wherever it is shown.
+	overdue := view.Case{ResultDue: new(r.Due.Deadline(m.Calendar)), ResultOverdue: true}
+	headline := overdue.Standing(m.Calendar, m.AsOf).Headline
+	return i18n.Text{VI: view.Uncapitalise(headline.VI), EN: view.Uncapitalise(headline.EN)}
 }
 
 // Deadline returns when a case that is not yet overdue is due, if When does not say it all: "trước

@@ -6,6 +6,7 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/sla"
 )
 
 // Whole is one whole case or step in [Amounts]. Fractions are counted in millionths, so that sums are exact and do not
@@ -62,6 +63,17 @@ func (a *Account) CountsOn() calendar.Date {
 		return h.Calendar.DateOf(h.Settled)
 	}
 	return 0
+}
+
+// IsInRate reports whether the case counts in the on-time rate by now. Only an application with a due date does, because
+// many quick requests would make any rate look good. Sending a case elsewhere in time earns nothing either.
+func (a *Account) IsInRate() bool {
+	c := a.history.Case
+	if c.Parent.Case != "" || a.CountsOn() == 0 {
+		return false
+	}
+	hadDueDate := slices.ContainsFunc(c.Timers, func(t sla.Timer) bool { return !t.FirstDue.IsZero() })
+	return a.IsLate() || (hadDueDate && c.Outcome != procedure.Transferred)
 }
 
 // Figures returns what the case adds to the sums of the day of [Account.CountsOn]. It leaves out the waits for

@@ -16,7 +16,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// An officer who must answer a finding sees that among their options, and its form is
+// An officer who may answer a finding sees that among their options, and its form is
 // all they need. Others see the finding once it is answered, or after three working
 // days.
 func TestAQuestionFindsWhoCanAnswer(t *testing.T) {
@@ -51,11 +51,11 @@ func TestAQuestionFindsWhoCanAnswer(t *testing.T) {
 		}
 		return "", false
 	}
-	if why, asked := mine("an"); why != view.WhyUnclaimed || !asked {
+	if why, asked := mine("an"); why != view.WhyUnclaimed || asked {
 		t.Errorf("%s, asked %v", why, asked)
 	}
 	c.MustDo(id, "withdraw", "an", friday)
-	if why, asked := mine("an"); why != view.WhyAsked || !asked {
+	if why, asked := mine("an"); why != "" || asked {
 		t.Errorf("once the case has ended: %s, asked %v", why, asked)
 	}
 	answered := 0
@@ -77,9 +77,6 @@ func TestAQuestionFindsWhoCanAnswer(t *testing.T) {
 	found := c.CaseOf("ward", id).Findings
 	if answered != 1 || len(found) != 1 || slices.ContainsFunc(found, func(f view.Finding) bool { return len(f.Answers) != 1 }) {
 		t.Fatalf("%d answers to %+v", answered, found)
-	}
-	if why, asked := mine("an"); why != "" || asked {
-		t.Errorf("everything is answered: %s, asked %v", why, asked)
 	}
 	isReady := func(at time.Time) bool {
 		t.Helper()

@@ -17,6 +17,7 @@ import (
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/backup"
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/record"
@@ -24,6 +25,7 @@ import (
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/store/storetest"
+	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -184,6 +186,32 @@ func TestATransferTakesTheWholeCaseAlong(t *testing.T) {
 		k.CheckAudit()
 		for _, ward := range []string{"east", "west"} {
 			Must(t, ErrOf(report.For(k.Within(ward)).Overview(t.Context(), report.OverviewQuery{})))
+		}
+	})
+}
+
+func TestATransferCountsAgainstItsSenderOnly(t *testing.T) {
+	withKiosks(t, func(t *testing.T, k kiosks) {
+		id := k.open("east", nil)
+		time.Sleep(30 * 24 * time.Hour)
+		late := k.transfer("east", id, "west")
+		Must(t, k.do("west", late, "grant", nil))
+		prompt := k.transfer("east", k.open("east", nil), "west")
+		Must(t, k.do("west", prompt, "grant", nil))
+		Must(t, k.RunOnce(t.Context()))
+
+		query := report.OverviewQuery{Period: view.WeeksUntil(calendar.DateOf(time.Now().Date())+1, 8)}
+		for ward, want := range map[string]report.Counts{
+			"east": {Received: 2, Missed: 1, BuckPassing: 1},
+			"west": {Received: 2, OnTime: 2, PromiseKept: 1},
+		} {
+			for _, scope := range []string{ward, ""} {
+				doc, err := report.For(k.Within(scope)).Overview(t.Context(), query)
+				Must(t, err)
+				if got := doc.District(ward).Counts; got != want {
+					t.Errorf("%s within %q has %+v, want %+v", ward, scope, got, want)
+				}
+			}
 		}
 	})
 }

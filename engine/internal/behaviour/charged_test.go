@@ -23,10 +23,9 @@ func TestAFilterHasAtMost200Names(t *testing.T) {
 	operator := testcity.StaffedCity(t).Operator()
 	for count, want := range map[int]error{200: nil, 201: engine.ErrInvalid} {
 		names := make([]string, count) // blank, so that none is refused as unknown
-		for _, query := range []engine.Query{{Report: view.ReportFilter{Procedures: names}}, {Report: view.ReportFilter{States: names}}} {
-			if _, err := operator.Cases(t.Context(), query); !errors.Is(err, want) {
-				t.Errorf("%d procedures and %d states give %v", len(query.Report.Procedures), len(query.Report.States), err)
-			}
+		query := engine.Query{Report: view.ReportFilter{States: names}}
+		if _, err := operator.Cases(t.Context(), query); !errors.Is(err, want) {
+			t.Errorf("%d states give %v", count, err)
 		}
 	}
 }

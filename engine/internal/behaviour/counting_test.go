@@ -12,7 +12,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// marchFigures are the applications that the ward received in March 2026, and the late results among them.
+// marchFigures are the applications that the ward received in March 2026, and the late ones among them.
 type marchFigures struct{ received, late int }
 
 // wantMarchFigures checks every response that has these figures, before and after the summaries catch up.
@@ -28,13 +28,13 @@ func wantMarchFigures(c *City, want marchFigures) {
 	for range 2 {
 		doc, err := report.For(client).Report(ctx, report.ReportQuery{From: "2026-03-01", To: "2026-03-31"})
 		Must(c.T, err)
-		check("report", doc.Districts[0].Cases.New, doc.Districts[0].Cases.Due.Late)
+		check("report", doc.Districts[0].Cases.New, doc.Districts[0].Cases.Missed)
 
 		overview, err := report.For(client).Overview(ctx, report.OverviewQuery{Period: "2026-03", Rows: true})
 		Must(c.T, err)
-		check("overview", overview.Cases, overview.Total().Late())
+		check("overview", overview.Cases, overview.Total().Missed)
 
-		late, err := client.Cases(ctx, engine.Query{Report: view.ReportFilter{Settled: "2026-03", Late: true}})
+		late, err := client.Cases(ctx, engine.Query{Report: view.ReportFilter{MissedIn: "2026-03"}})
 		Must(c.T, err)
 		check("rows and list", len(overview.Rows), len(late.Cases))
 
@@ -45,7 +45,7 @@ func wantMarchFigures(c *City, want marchFigures) {
 		}
 		for _, f := range verdict.Figures {
 			if f.District == "ward" {
-				check("audit", int(f.Cases), int(f.Settled-f.OnTime))
+				check("audit", int(f.Cases), int(f.Due-f.OnTime))
 			}
 		}
 		Must(c.T, c.Engine.RunOnce(ctx))
@@ -86,7 +86,7 @@ func TestALateVoidCountsUntilItIsReplaced(t *testing.T) {
 	voidLicence(c, id, march(10, 9))
 	wantMarchFigures(c, marchFigures{received: 1, late: 1})
 	id = replaceLicence(c, id, march(10, 9))
-	wantMarchFigures(c, marchFigures{received: 1})
+	wantMarchFigures(c, marchFigures{received: 1, late: 1})
 	voidLicence(c, id, march(10, 9))
 	wantMarchFigures(c, marchFigures{received: 1, late: 1})
 }

@@ -136,8 +136,8 @@ func TestTheDelayOfAnOutsideBodyCountsForNoUnit(t *testing.T) {
 		doc, err := report.For(c.At(c.now)).Overview(t.Context(), report.OverviewQuery{})
 		testcity.Must(t, err)
 		isCharged := func(unit report.UnitCount) bool { return unit.Over > 0 || unit.ExcessSeconds > 0 }
-		if doc.Total().Late() != 1 || slices.ContainsFunc(doc.Units, isCharged) {
-			t.Errorf("an answer after %d days: %d late, counted for %+v", days, doc.Total().Late(), doc.Units)
+		if doc.Total().Missed != 1 || slices.ContainsFunc(doc.Units, isCharged) {
+			t.Errorf("an answer after %d days: %d late, counted for %+v", days, doc.Total().Missed, doc.Units)
 		}
 	}
 }

@@ -193,14 +193,15 @@ func TestAReviewRemovesNoFinding(t *testing.T) {
 		Event: engine.ReturnAnswer,
 		Input: map[string]any{"answer": last},
 	}, "who was away?")
-	if !l.work("an")[0].Asked {
-		t.Error("a returned answer still counts")
+	isAsked := func(c view.ListedCase) bool { return c.Asked }
+	if !slices.ContainsFunc(l.work("uyen"), isAsked) || l.work("an")[0].Asked {
+		t.Error("want a returned answer to ask its author, and nobody else")
 	}
 	l.mustSend("uyen", engine.Command{
 		Event: engine.AcceptAnswer,
 		Input: map[string]any{"answer": l.answerFinding("an", "I was")},
 	}, "")
-	if got := len(l.seenBy("son").Findings); got != findings || l.work("an")[0].Asked {
+	if got := len(l.seenBy("son").Findings); got != findings || slices.ContainsFunc(l.work("uyen"), isAsked) {
 		t.Errorf("%d findings of %d are left, or one awaits an answer", got, findings)
 	}
 	l.CheckAudit()

@@ -2,6 +2,7 @@ package behaviour
 
 import (
 	"errors"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -77,7 +78,7 @@ func TestTheNewHolderIsNotChargedWithEarlierDelay(t *testing.T) {
 	if held["an"].Microseconds() != before.WorkingMicroseconds || held["binh"] != time.Hour {
 		t.Errorf("of %d microseconds, they held it for %v", after.WorkingMicroseconds, held)
 	}
-	if l.work("binh")[0].Asked || !l.work("an")[0].Asked {
+	if ids := after.Findings[0].RespondentIDs; slices.Contains(ids, "binh") || !slices.Contains(ids, "an") {
 		t.Error("the question about the delay went with the case")
 	}
 }

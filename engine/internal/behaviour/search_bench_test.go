@@ -39,7 +39,8 @@ insert into MOTCUA.private select district_id, ID, 1, v.name, BYTES(v.salt$, BYT
 		union all select 'name', '0123456789abcdef0123456789abcdef', 1 union all select 'phone', '0123456789abcdef0123456789abcdef', 3) v;
 drop table model;
 create temp table model as select * from MOTCUA.summary;
-insert into MOTCUA.summary select district_id, ID, seq, edition, again_at, procedure, state, outcome, unit, officer, month, AT, changed_at, due_at, late_at, settled_at, late, found, asked
+insert into MOTCUA.summary select district_id, ID, seq, edition, again_at, procedure, state, outcome, unit, officer, month, AT, changed_at, due_at, late_at, settled_at, late, found, asked,
+	received_at, '', '', counted_at, outline
 	from crowd x cross join model`
 
 // BenchmarkFind searches a ward with a million cases by number and by name.

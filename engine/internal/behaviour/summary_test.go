@@ -227,10 +227,10 @@ func TestPagesOfWorkAreAllOfIt(t *testing.T) {
 	same("up to date", 7, 8, 0)
 	c.MustDo(ids[0], "pass", "an", Monday.Add(time.Hour))
 	same("behind", 6, 8, 1)
-	if err := c.Advance(t.Context(), Monday.AddDate(0, 0, 40)); err != nil { // findings ask for answers
+	if err := c.Advance(t.Context(), Monday.AddDate(0, 0, 40)); err != nil {
 		t.Fatal(err)
 	}
-	same("late", 8, 8, 1)
+	same("late", 6, 8, 1) // a finding puts no case on anybody's list
 }
 
 // Summaries count settled cases as a report that reads the log does.

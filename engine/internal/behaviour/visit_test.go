@@ -92,7 +92,8 @@ func checkStoredFindings(c *City, now time.Time) (found int) {
 		slices.Sort(fresh)
 		fresh = slices.Compact(fresh)
 
-		if row.Seq != detail.Seq || !slices.Equal(strings.Fields(row.Found), fresh) {
+		stored := strings.Fields(strings.TrimSuffix(row.Found, "*")) // without the mark of an overdue case
+		if row.Seq != detail.Seq || !slices.Equal(stored, fresh) {
 			c.T.Fatalf("at %v %s has %q after entry %d, but its summary has %q after entry %d",
 				now, detail.Number, fresh, detail.Seq, row.Found, row.Seq)
 		}

@@ -102,6 +102,9 @@ func (x executor) prepareFor(ctx context.Context, sub *submission, loaded *txn.L
 	if err := x.findNumberHolder(ctx, sub, machine, loaded.Case); err != nil {
 		return nil, err
 	}
+	if err := x.findRecipient(ctx, sub, machine, loaded.Case); err != nil {
+		return nil, err
+	}
 	if err := sub.readDistricts(ctx, x, machine, loaded.Case); err != nil {
 		return nil, err
 	}

@@ -58,6 +58,7 @@ type submission struct {
 	faults map[string]i18n.Text
 
 	numberTakenBy  string               // see [executor.findNumberHolder]
+	recipient      *casefile.Recipient  // see [executor.findRecipient]
 	districtFaults map[string]i18n.Text // of the values that name districts, by field
 	classes        []string             // see [casefile.Command.Classes]
 
@@ -275,6 +276,7 @@ func (s *submission) prepare(
 		Questions:        s.questions,
 		DuplicateOf:      s.duplicateOf,
 		NumberTakenBy:    s.numberTakenBy,
+		Recipient:        s.recipient,
 		IsFollowed:       s.isFollowed,
 		IsOriginalVoided: s.isOriginalVoided,
 		Classes:          s.classes,

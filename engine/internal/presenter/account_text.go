@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/account"
 	"github.com/motcua/motcua/engine/procedure"
@@ -15,7 +16,9 @@ import (
 // This file has the words of an account. They state its figures and the rule that was applied, so that a reader can
 // check the arithmetic, but they work out no charge themselves.
 
-func (d *District) hours(amount time.Duration) string { return view.Hours(amount).In(d.Lang) }
+func (d *District) hours(amount time.Duration) string {
+	return calendar.DurationText(amount).In(d.Lang)
+}
 
 // stepTitle names the step of a span. A span without a visit is a gap, in which the journal showed no holder and which
 // was recorded in hindsight. It is named by its cause.

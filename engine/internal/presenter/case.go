@@ -60,6 +60,8 @@ type Case struct {
 	HasUnreadParts bool
 	// DescendantHasResultFile is set if a descendant has a file of the result. It is read only where Message needs it.
 	DescendantHasResultFile bool
+	// Recipient is how the result can be sent. It is read only for forms, and may be nil.
+	Recipient *casefile.Recipient
 	// Root is the ancestor whose receipt the applicant holds. It is read only for a slip, and is otherwise nil.
 	Root *Case
 
@@ -81,7 +83,7 @@ var unknownDue = i18n.T("no due date yet: it falls beyond the calendar")
 func (c *Case) Summary() view.Case {
 	file := c.File
 	cal := c.Calendar()
-	status := casefile.StatusOf(c.Machine, file)
+	status := record.ListedStatus(c.Machine, file)
 	doc := view.Case{
 		Number:        c.Number,
 		ID:            file.ID,
@@ -133,14 +135,6 @@ func (c *Case) Summary() view.Case {
 		return doc
 	}
 
-	// The date for which the case waited has come. It is no deadline that anybody has missed, because nobody could act
-	// earlier. So the visit's timer is left out, and only the clocks set a due date.
-	if file.Wait == procedure.WaitsForDate && file.Visit.Expired {
-		afterWait := *file
-		afterWait.Visit.Active = false
-		status = casefile.StatusOf(c.Machine, &afterWait)
-	}
-
 	doc.Holder = c.currentHolder()
 	doc.Duty = orNull(status.Duty.In(c.Lang))
 	doc.WaitsFor = orNull(string(file.Awaited()))
@@ -165,13 +159,7 @@ func (c *Case) addDueDates(doc *view.Case, status *casefile.Status) {
 	doc.BeyondCalendar = file.BeyondCalendar()
 
 	// The step gets either a due date or, in Wait, the reason why it has none.
-	// Once the requested documents have arrived, the holder must act next. The visit's timer measured the applicant's
-	// wait and is paused, so the earliest date of the clocks serves as that of the step.
-	if file.Supplied {
-		doc.StepDue = timeOrNull(status.Due)
-	} else {
-		doc.StepDue = timeOrNull(status.StepDue)
-	}
+	doc.StepDue = timeOrNull(status.StepDue)
 	if doc.StepDue == nil {
 		doc.Wait = orNull(c.waitReason(status))
 	} else {

@@ -5,45 +5,14 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
 
 // Queue returns what the case waits for at the counter, or "".
 func (c *Case) Queue() view.Queue {
-	// The counter can do nothing for a suspended case, which refuses moves until it is resumed.
-	if c.File.Ended() || c.File.Suspended() {
-		return ""
-	}
-
-	machine := c.Machine
-	state := machine.State(c.File.State)
-	if state.WaitsFor != procedure.WaitsForApplicant {
-		// A new application is in the queue while it is in a first step that can issue its receipt.
-		isFirst := slices.ContainsFunc(machine.Open.Branches, func(b procedure.Branch) bool { return b.To == state.Name })
-		if isFirst && slices.ContainsFunc(state.Moves, (*procedure.Move).IssuesReceipt) {
-			return view.QueueApplications
-		}
-		return ""
-	}
-
-	if state.IsPayment() { // even if paying completes the case, there is nothing to hand over yet
-		return view.QueueSupplements
-	}
-
-	// The applicant is awaited either to bring something or to collect the result. The moves of the state tell which.
-	// It is a supplement if a move lets the case go on and none completes it. Anything else counts as a result to
-	// collect, even if no move completes the case, as with a refusal.
-	continues := func(move *procedure.Move) bool { return machine.NextOpenState(move) != nil }
-	completes := func(move *procedure.Move) bool {
-		return slices.ContainsFunc(move.Branches, func(b procedure.Branch) bool {
-			return b.To != "" && machine.State(b.To).Outcome == procedure.Done
-		})
-	}
-	if slices.ContainsFunc(state.Moves, continues) && !slices.ContainsFunc(state.Moves, completes) {
-		return view.QueueSupplements
-	}
-	return view.QueueResults
+	return view.Queue(record.QueueOf(c.Machine, c.File))
 }
 
 // PreviewDue returns the due date that the receipt would show if the case were opened and accepted now. The opening may

@@ -30,15 +30,6 @@ func (c *Case) CountsOn() calendar.Date {
 	return c.Account().CountsOn()
 }
 
-// MissedOn returns the day of the first due date that the case missed, or 0 if it is punctual or does not count. It
-// needs History and Replacement.
-func (c *Case) MissedOn() calendar.Date {
-	if !c.Account().IsLate() {
-		return 0
-	}
-	return c.CountsOn()
-}
-
 // WasOverdueAt reports whether the case was past the applicant's due date at a past instant, after all corrections. A
 // due date at that very instant counts as passed, so that one at midnight is missed on the day that it ends. It needs
 // History.

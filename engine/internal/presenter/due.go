@@ -219,7 +219,7 @@ func hoursAndMinutes(l calendar.Limit) i18n.Text {
 	if l.Unit != calendar.WorkingMinute || l.N < 60 || l.N%60 == 0 {
 		return l.Text()
 	}
-	return i18n.T("%d h %d min of working time", l.N/60, l.N%60)
+	return i18n.T("%s of working time", calendar.DurationText(time.Duration(l.N)*time.Minute))
 }
 
 // DueChangeText names a time limit with its former and its new due date. The visit has no title.

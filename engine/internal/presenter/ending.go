@@ -38,6 +38,7 @@ func (c *Case) Ending() view.Ending {
 	// The decision supersedes the draft, which could be mistaken for it.
 	if isDecided := !c.History.Decided().IsZero(); isDecided {
 		doc.IsRefusal = isRefusal
+		c.addHandOver(&doc)
 		return doc
 	}
 
@@ -53,6 +54,28 @@ func (c *Case) Ending() view.Ending {
 		}
 	}
 	return doc
+}
+
+// addHandOver adds what the desk must know in order to hand the decision over.
+func (c *Case) addHandOver(doc *view.Ending) {
+	values := c.Values()
+	switch {
+	case c.WantsResultOnline():
+		doc.ResultBy = procedure.ResultOnline
+		doc.IsOnline = c.isDeliveredOnline()
+	case values[procedure.ResultBy] == procedure.ResultByPost:
+		doc.ResultBy = procedure.ResultByPost
+		doc.Address = values[procedure.Address]
+	case c.IsReadable: // any other caller cannot tell what the applicant chose
+		doc.ResultBy = "desk"
+	}
+
+	if !doc.IsRefusal {
+		doc.Fee = c.Fee()
+	}
+	if paid := values[procedure.FeePaid]; paid != "" {
+		doc.FeePaid = c.written(procedure.FeePaid, paid)
+	}
 }
 
 // signerTitle returns in what capacity a leader of the committee has signed: as its chair, who heads the topmost unit,

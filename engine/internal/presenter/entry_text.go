@@ -198,11 +198,7 @@ func (c *Case) written(field, text string) string {
 
 	switch f.Type {
 	case procedure.Money:
-		// An amount carries no currency. In Viet Nam it is the đồng; elsewhere the number stands alone.
-		if c.Calendar().Zone().IsVietnam() {
-			return c.say("%s VND", i18n.Number(text))
-		}
-		return i18n.Number(text).In(c.Lang)
+		return c.Money(text)
 	case procedure.Decimal:
 		return i18n.Number(text).In(c.Lang)
 	case procedure.Integer:

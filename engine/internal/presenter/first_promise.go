@@ -3,8 +3,8 @@ package presenter
 import (
 	"slices"
 
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/view"
@@ -51,7 +51,7 @@ func (c *Case) firstPromise() *view.FirstPromise {
 		entry := &c.History.Entries[deduction.Entry-1]
 		at := view.FormatTime(entry.At, zone)
 		voucher := voucherTexts[deduction.VouchedBy]
-		amount := finding.FormatWorkingTime(deduction.Time)
+		amount := calendar.DurationText(deduction.Time)
 		if deduction.IsAll {
 			amount = i18n.T("all the time")
 		}

@@ -38,7 +38,17 @@ func (c *Case) form(option *casefile.Option, needs []procedure.Need) view.Form {
 			form = append(form, field)
 		}
 	}
+	c.requireAddressForPost(form)
 	return form
+}
+
+// requireAddressForPost marks the optional address of a form that can choose the post, if the case surely lacks one.
+func (c *Case) requireAddressForPost(form view.Form) {
+	address := form.Field(procedure.Address)
+	isOptional := address != nil && !address.Required && !address.IsConditional
+	if isOptional && form.Field(procedure.ResultBy) != nil {
+		address.IsRequiredForPost = !c.File.Started() || (c.Recipient != nil && !c.Recipient.HasAddress)
+	}
 }
 
 // requestFields returns the fields in which documents are requested: lacks for the known ones, and a list that names
@@ -106,6 +116,8 @@ func (c *Case) formField(asked *casefile.Field) view.FormField {
 	if field.Name == procedure.FeePaid && c.File.Started() {
 		if fee, written := c.FeeToPay(); fee != nil {
 			field.Help = strings.TrimSpace(c.say("The fee due is %s.", written) + " " + field.Help)
+		} else if stated := c.Fee(); stated != "" {
+			field.Help = strings.TrimSpace(c.say("Fee:") + " " + stated + ". " + field.Help)
 		}
 	}
 
@@ -252,10 +264,10 @@ func (c *Case) describeDocument(field *view.FormField, hasFileLimits bool) {
 		field.Title = c.DocumentTitle(field.Name)
 	}
 
-	// Signed is the document of the result or the refusal. An officer could otherwise record it as on paper, unaware
-	// that the applicant expects a file.
-	if field.Name == procedure.Signed && c.WantsResultOnline() {
-		expected := c.say("The applicant wants the result online, and must come to the desk unless you attach the file.")
+	// Signed is the document of the result or the refusal. The officer is told why it needs a file.
+	isOnline := c.Recipient != nil && c.Recipient.MayDownload && c.Recipient.ResultBy == procedure.ResultOnline
+	if field.Name == procedure.Signed && isOnline {
+		expected := c.say("The applicant wants the result online, so attach its file.")
 		field.Help = strings.TrimSpace(expected + " " + field.Help)
 	}
 

@@ -10,12 +10,6 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// The values of [procedure.ResultBy] with which the applicant need not come for the result.
-const (
-	resultByPost = "post"
-	resultOnline = "online"
-)
-
 // Message tells the applicant in a few sentences how their case stands, and what they have to do. It is the headline
 // of every page and notification. A notification may reach a stranger, so it has no reason and no person's name.
 //
@@ -110,7 +104,7 @@ func (c *Case) refusalMessage() string {
 		return refused + " " + c.say("You can download the written refusal.")
 	case c.LacksPostalAddress():
 		return refused
-	case c.Values()[procedure.ResultBy] == resultByPost:
+	case c.Values()[procedure.ResultBy] == procedure.ResultByPost:
 		return refused + " " + c.say("The written refusal will be sent to you by post.")
 	default:
 		return refused + " " + c.say("Please bring your receipt to collect the written refusal from: %s.", c.collectFrom())
@@ -132,7 +126,7 @@ func (c *Case) readyMessage() string {
 		return come + " " + c.say("No file of it is available.")
 	case c.LacksPostalAddress(): // nothing can be posted yet, and addressMessage asks for the address
 		return c.say("The result is ready.")
-	case c.Values()[procedure.ResultBy] == resultByPost:
+	case c.Values()[procedure.ResultBy] == procedure.ResultByPost:
 		return c.say("The result is ready, and will be sent to you by post.")
 	default:
 		return come
@@ -180,7 +174,7 @@ func (c *Case) remedyMessage() string {
 // LacksPostalAddress reports whether the applicant of an open case has chosen the post, and has left the address empty.
 func (c *Case) LacksPostalAddress() bool {
 	values := c.Values()
-	return !c.File.Ended() && values[procedure.ResultBy] == resultByPost && values[procedure.Address] == ""
+	return !c.File.Ended() && values[procedure.ResultBy] == procedure.ResultByPost && values[procedure.Address] == ""
 }
 
 // onBehalfMessage tells the applicant of the last move that an officer made in their name, and how to object. It
@@ -259,7 +253,7 @@ func (c *Case) promiseMessage(progress *Progress) string {
 	due := c.DueInWords(*progress.Promised)
 	switch {
 	case progress.IsLate:
-		return c.say("The result was due by %s, and is late.", due)
+		return c.say("The result was due by %s, and is overdue.", due)
 	case progress.PromisedBefore != nil:
 		return c.say("The result is now due by %s.", due)
 	default:
@@ -282,7 +276,7 @@ func (c *Case) hasApologised() bool {
 // WantsResultOnline reports whether the applicant has chosen to get the result online, and can: the receipt of a
 // confidential case opens no file. It needs the private values.
 func (c *Case) WantsResultOnline() bool {
-	return !c.Machine.Confidential && c.Values()[procedure.ResultBy] == resultOnline
+	return !c.Machine.Confidential && c.Values()[procedure.ResultBy] == procedure.ResultOnline
 }
 
 // isDeliveredOnline reports whether the applicant wants the result online, and the office has attached a file for it.

@@ -105,6 +105,13 @@ func (c *Case) issuedDocuments(entries []casefile.Entry) []Paper {
 		if isDecision {
 			documents = slices.Concat(documents, e.Documents)
 		}
+		if e.Kind == casefile.Corrected && isDecided { // it may add the signed file that the decision came without
+			signed := current[procedure.Signed]
+			isIssued := slices.ContainsFunc(issued, func(p Paper) bool { return p.Document == signed && p.Seq >= lastReissue })
+			if slices.Contains(e.Documents, signed) && !isIssued {
+				documents = []casefile.Document{signed}
+			}
+		}
 		for _, document := range documents {
 			// An attachment that is issued again is listed once, as of its last issue.
 			issued = slices.DeleteFunc(issued, func(earlier Paper) bool { return earlier.Document == document })

@@ -16,25 +16,14 @@ type Review struct {
 	// Open are those of Found that nobody has answered, and Unanswered counts them.
 	Open       []finding.Finding
 	Unanswered map[finding.Family]int
-	// IsSettledLate reports that the case is a late result of the period.
-	IsSettledLate bool
 	// Blamed are the units that the case keeps from being praised.
 	Blamed []string
-}
-
-// IsIn reports whether the case counts in a family. An application that was settled late in the period counts as a
-// delay, even if its finding is that of a loop.
-func (r Review) IsIn(family finding.Family) bool {
-	if family == finding.Delay && r.IsSettledLate {
-		return true
-	}
-	return slices.ContainsFunc(r.Found, func(f finding.Finding) bool { return f.Family == family })
 }
 
 // Review examines the case for the period between from and to, both inclusive. It needs History.
 func (c *Case) Review(from, to time.Time) (Review, error) {
 	row := finding.RowOf(c.History, c.Replacement, from, to)
-	review := Review{IsSettledLate: row.Result.IsLate}
+	var review Review
 	isCurrentPeriod := !c.Now.Before(from) && !c.Now.After(to)
 
 	found, err := foundUntil(c, to)

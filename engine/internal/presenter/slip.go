@@ -80,6 +80,7 @@ func (c *Case) Slip(kind view.SlipKind, seq int64) (slip view.Slip, ok bool) {
 			slip.Received = c.slipTime(hist.Calendar, c.receivedAt(at))
 		}
 		slip.Documents = c.titlesOfDocumentsIn(hist.Entries[:at+1])
+		slip.Fee = cmp.Or(c.Root, c).Fee()
 	case view.SlipSupplement:
 		due = after.Visit.Due // the applicant's limit, and not the date of the result
 		for _, name := range entry.Lacks {
@@ -333,62 +334,6 @@ func (c *Case) contact() (address, phone, resultBy string) {
 	return values[procedure.Address], values[procedure.Phone], resultBy
 }
 
-// RegisterSlip returns the register of cases without its rows, on the form in force on a date.
-func (d *District) RegisterSlip(on calendar.Date) view.Slip {
-	form, _ := d.formOf(view.SlipRegister, on)
-	return view.Slip{SlipForm: form, DistrictTitle: d.Title()}
-}
-
-// RegisterRow returns the row of the case in the register.
-func (c *Case) RegisterRow() view.SlipCase {
-	cal := c.Calendar()
-	day := func(t time.Time) string { return textIf(!t.IsZero(), cal.Zone().Format(t, "{date}")) }
-	address, phone, resultBy := c.contact()
-	row := view.SlipCase{
-		Number:     c.Number,
-		Procedure:  c.Machine.Title.In(c.Lang),
-		Received:   cal.Zone().FormatDate(cal.DateOf(c.File.CountsFrom())),
-		Applicant:  c.Applicant(),
-		Contact:    address + textIf(address != "" && phone != "", ", ") + phone,
-		ResultBy:   resultBy,
-		Decided:    day(c.History.Decided()),
-		HandedOver: day(c.History.HandedOver()),
-	}
-
-	// No date is promised if, for example, the procedure has no clock or states its limit only in words.
-	if due, _ := PromisedDue(c.File.Timers); !due.IsZero() {
-		note := view.ProvisionalNote(view.IsProvisional(cal, due)).In(c.Lang)
-		row.Due = cal.Zone().FormatDate(cal.DueDate(due)) + note
-	}
-
-	if c.File.Ended() {
-		ending := casefile.StatusOf(c.Machine, c.File).Title.In(c.Lang)
-		// A case that was withdrawn or has lapsed has no date of a decision, so the note says when it ended.
-		if row.Decided == "" {
-			ending += ", " + day(c.File.Visit.Stopped)
-		}
-		row.Notes = []string{ending}
-	} else if c.Ending().IsRefusal {
-		// A refusal that awaits collection leaves the case open, and its date in Decided would pass for a result's.
-		row.Notes = []string{c.say("Refused")}
-	}
-
-	// Of the remaining values, the register records only the result's number, and how it was handed over and paid for.
-	for _, field := range c.fields(c.Values()) {
-		switch field.Name {
-		case procedure.CollectedBy:
-			row.Recipient = field.Value
-		case procedure.ResultNumber:
-			if !c.hasWithdrawnNumber() {
-				row.Notes = append(row.Notes, field.Title+": "+field.Value)
-			}
-		case procedure.PostalCode, procedure.FeePaid:
-			row.Notes = append(row.Notes, field.Title+": "+field.Value)
-		}
-	}
-	return row
-}
-
 // prescribedForm holds the parts of a form that are the same in every circular.
 type prescribedForm struct {
 	kind      view.SlipKind
@@ -577,7 +522,7 @@ func (c *Case) timeliness(from, to *history.HoldingPeriod) string {
 
 	switch {
 	case wasLate:
-		return c.say("Late")
+		return c.say("prescribed::Late")
 	case due.IsZero():
 		return ""
 	case hist.Calendar.DueDate(due) == hist.Calendar.DateOf(to.At):

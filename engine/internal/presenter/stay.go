@@ -4,8 +4,6 @@ import "github.com/motcua/motcua/engine/calendar"
 
 // Stay says from when to when a case was pending.
 type Stay struct {
-	// IsApplication is false for a request that another case has made of an office.
-	IsApplication bool
 	// Settled is the day of the case's result or ending, and 0 while it is pending.
 	Received, Settled calendar.Date
 	// WasOverdueAfter reports whether the case was past the applicant's due date at the end of a past day on which it
@@ -22,7 +20,6 @@ func (s Stay) WasPendingAfter(day calendar.Date) bool {
 func (c *Case) Stay() Stay {
 	cal := c.History.Calendar
 	stay := Stay{
-		IsApplication:   c.File.Parent.Case == "",
 		Received:        cal.DateOf(c.File.CountsFrom()),
 		WasOverdueAfter: func(day calendar.Date) bool { return c.WasOverdueAt(cal.Midnight(day + 1)) },
 	}

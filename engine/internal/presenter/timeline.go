@@ -487,7 +487,7 @@ func (c *Case) timelineHeading() string {
 		charges.Add(charge.Party, charge.Time)
 	}
 	if len(charges) == 0 {
-		return c.say("No unit has gone over its time")
+		return c.say("No unit has any excess")
 	}
 
 	slices.SortStableFunc(charges, func(x, y account.Charge) int { return cmp.Compare(y.Time, x.Time) })

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/command"
 	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/core/listing"
@@ -34,9 +35,12 @@ func Cases(ctx context.Context, scope snapshot.Scope, query view.Query) (view.Ca
 		page []listing.Item
 		next string
 	)
-	if query.Report.Sample != nil {
+	switch {
+	case query.Outline:
+		doc.Outline, err = call.List.Outline(ctx, district, query.Mine)
+	case query.Report.Sample != nil:
 		page, doc.Sample, err = call.draw(ctx, district, &query)
-	} else {
+	default:
 		page, next, err = call.page(ctx, district, &query)
 	}
 	if err != nil {
@@ -94,7 +98,11 @@ func (c reader) loadForCompletion(ctx context.Context, query *view.Query, items 
 		return err
 	}
 
-	if !showsApplicants(query) {
+	// The form of a decision depends on how it is to be sent, which is a personal value.
+	needsRecipient := func(item listing.Item) bool {
+		return query.Details && item.Case.File.MayIssueDecision(item.Case.Machine)
+	}
+	if !showsApplicants(query) && !slices.ContainsFunc(items, needsRecipient) {
 		return nil
 	}
 	return c.Read.LoadPrivate(ctx, c.withLocalParents(ctx, listing.LoadedCases(items)))
@@ -185,6 +193,12 @@ func (c reader) addListedDetails(ctx context.Context, doc *view.ListedCase, own 
 		doc.Delay = new(own.Overdue())
 	}
 
-	doc.Next, err = command.NextMoves(ctx, c.Call, own)
+	doc.Next, err = command.NextMoves(ctx, c.Call, own, unlistedEvents...)
 	return err
+}
+
+// unlistedEvents are not offered in a list. Whoever sends one must read the case first, and their forms are costly.
+var unlistedEvents = []string{
+	casefile.EventCorrect, casefile.EventVoid, casefile.EventReopen, casefile.EventReceivedEarlier,
+	casefile.EventTransfer, casefile.EventRule, casefile.EventAnswer, casefile.EventExclude, casefile.EventFlag,
 }

@@ -65,7 +65,7 @@ func filtersByChangingData(query *view.Query) bool {
 	if byState || byStatus || byHolder || byTime {
 		return true
 	}
-	return listing.AsksForLoops(query) || listing.AsksForFigure(query)
+	return query.Report.Circulating || listing.AsksForFigure(query)
 }
 
 // lot is a case that a sample may draw. The lots with the lowest ranks are drawn.

@@ -3,12 +3,15 @@ package query
 import (
 	"cmp"
 	"context"
+	"slices"
+	"strconv"
 
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/core"
+	"github.com/motcua/motcua/engine/internal/core/listing"
 	"github.com/motcua/motcua/engine/internal/core/snapshot"
 	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/record"
@@ -124,7 +127,7 @@ func (c reader) useLanguageOfForms(ctx context.Context, district string) error {
 	return nil
 }
 
-// registerSlip fills in one page of the slip that lists the cases which the client's district opened in a period.
+// registerSlip fills in one page of the slip that lists the cases that the client's district received in a period.
 func registerSlip(ctx context.Context, scope snapshot.Scope, query *SlipQuery) (slip view.Slip, err error) {
 	// With desks admitted, the page can include the cases that the district took in for others.
 	ctx, call, err := begin(ctx, scope.WithDesks(), core.Query)
@@ -145,13 +148,14 @@ func registerSlip(ctx context.Context, scope snapshot.Scope, query *SlipQuery) (
 	}
 
 	cal := district.Calendar()
+	days := view.TimeRange{From: cal.Midnight(query.From), Until: cal.Midnight(query.Until)}
 	received := &view.Query{
-		Opened:     view.TimeRange{From: cal.Midnight(query.From), Until: cal.Midnight(query.Until)},
+		Opened:     view.TimeRange{From: days.From}, // a case that came on paper may be entered on any later day
 		After:      query.After,
 		Limit:      query.Limit,
 		Applicants: true,
 	}
-	page, next, err := call.List.PageWithTakenIn(ctx, name, received)
+	page, next, err := call.List.PageWithTakenIn(ctx, name, received, days)
 	if err != nil {
 		return slip, err
 	}
@@ -171,6 +175,24 @@ func registerSlip(ctx context.Context, scope snapshot.Scope, query *SlipQuery) (
 		}
 		slip.Cases = append(slip.Cases, item.Case.RegisterRow())
 	}
+
+	// A fee counts on the day of its payment, whenever the case was received, so that the total agrees with the till.
+	// Such a case may have no row, so the values of the slip name each payment.
+	var total int64
+	period := listing.Activity{First: query.From, Last: query.Until - 1}
+	err = call.List.EachActive(ctx, name, period, func(c *presenter.Case) {
+		if amount, at := c.Payment(); amount != 0 && days.Contains(at) {
+			total += amount
+			paid := district.Money(strconv.FormatInt(amount, 10))
+			slip.Values = append(slip.Values, view.Value{Title: c.Number, Value: paid})
+		}
+	})
+	if err != nil {
+		return slip, err
+	}
+	slip.Fee = district.Money(strconv.FormatInt(total, 10))
+	slices.SortFunc(slip.Values, func(a, b view.Value) int { return cmp.Compare(a.Title, b.Title) })
+
 	slip.Next = next
 	slip.Damaged, _ = call.DamagedCases() // the error only holds the causes of the damage, which an audit reports
 	return slip, nil

@@ -11,7 +11,8 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// PromiseStep, followed by a status, is the step of the figure that counts a first promise. No state has such a name.
+// PromiseStep, followed by a status, is the step of the figure that counts the case itself. No state has such a name.
+// In place of a party it has the [Days] of the case. The status of the first promise is empty until the account counts.
 const PromiseStep = "promise:"
 
 // MayHavePromise reports whether the first promise of a summary's case may have a status. Time alone changes that of an
@@ -28,13 +29,8 @@ func MayHavePromise(summary *store.Summary, status casefile.PromiseStatus) bool 
 	return slices.ContainsFunc(figures, func(f store.Figure) bool { return f.Step == PromiseStep+string(status) })
 }
 
-// figuresOf returns the figures of an account and of a first promise, if there is one, as a summary stores them.
-func figuresOf(a *account.Account, promise casefile.PromiseStatus) store.Figures {
-	var list []store.Figure
-	if promise != "" {
-		list = append(list, store.Figure{Step: PromiseStep + string(promise), Amounts: store.Amounts{Count: 1}})
-	}
-
+// figuresOf returns the figures of an account as a summary stores them.
+func figuresOf(a *account.Account) (list []store.Figure) {
 	for _, figure := range a.Figures() {
 		amounts := store.Amounts{
 			Count:   figure.Count,
@@ -45,7 +41,7 @@ func figuresOf(a *account.Account, promise casefile.PromiseStatus) store.Figures
 		}
 		list = append(list, store.Figure{Step: figure.Step, Party: encodeParty(figure.Party), Amounts: amounts})
 	}
-	return store.FiguresOf(list)
+	return list
 }
 
 // Amounts returns the stored amounts of a figure or a total as an account has them.

@@ -79,6 +79,10 @@ func Summary(machine *procedure.Machine, file *casefile.Case) (store.Summary, er
 	}
 
 	var err error
+	summary.Outline, err = encodeOutline(machine, file)
+	if err != nil {
+		return summary, err
+	}
 	summary.Case, err = uuid.Parse(file.ID)
 	return summary, err
 }

@@ -1,6 +1,7 @@
 package record
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -17,7 +18,7 @@ import (
 // LowestSummaryEdition is the lowest edition that this program writes; no query trusts a summary below it. Its high
 // bits are the version of [FullSummary] and of the detectors. A program with a newer one rebuilds all summaries, while
 // work goes on.
-const LowestSummaryEdition = 11 << 40
+const LowestSummaryEdition = 12 << 40
 
 // ProvisionalEdition is the edition of the summary of a case whose journal is damaged. It is below
 // [LowestSummaryEdition], so every list reads the case and reports it, and every renewal tries its journal again. It is
@@ -34,6 +35,13 @@ func SummaryEdition(state *register.State) int64 {
 // because who may confirm changes with leave, without a change of the case.
 const AwaitsHead = "?"
 
+// Questioned follows, in Summary.AwaitsAnswerFrom, the id of an officer whom a leader has asked to explain.
+const Questioned = "?"
+
+// OverdueMark ends Summary.Found while a case is past the applicant's due date. Stored counts can then tell such cases
+// from those with only a late step.
+const OverdueMark = "*"
+
 // FullSummary is [Summary] with the fields that need the history of c and its findings. It sets all but Edition and
 // RefreshAt. Nodes store its result and audits compare with it, so a new field belongs here or in Summary.
 func FullSummary(
@@ -47,6 +55,9 @@ func FullSummary(
 		found = finding.Replaced(slices.Clone(found)) // Replaced reuses the slice, which is the caller's
 	}
 	summary.Found = strings.TrimSpace(summary.Found + " " + indicatorIDs(found))
+	if c.IsResultOverdue() {
+		summary.Found = strings.TrimSpace(summary.Found + " " + OverdueMark)
+	}
 	summary.AwaitsAnswerFrom = awaitedParties(state, h, found)
 	if c.Pending != nil { // the mark lets heads find the corrections that await confirmation
 		summary.AwaitsAnswerFrom = strings.TrimSpace(AwaitsHead + " " + summary.AwaitsAnswerFrom)
@@ -64,12 +75,12 @@ func FullSummary(
 		summary.Month = result.Month
 	}
 
-	SetFigures(&summary, h)
+	SetFigures(&summary, h, found)
 	return summary, err
 }
 
 // SetFigures sets Figures, CountsIn and CountedAt in an otherwise complete summary, as of the end of a history.
-func SetFigures(summary *store.Summary, h *history.History) {
+func SetFigures(summary *store.Summary, h *history.History, found []finding.Finding) {
 	// An audit passes a copy of a stored summary, whose figures must not survive an early return.
 	summary.Figures = ""
 	summary.CountsIn = ""
@@ -80,19 +91,26 @@ func SetFigures(summary *store.Summary, h *history.History) {
 	}
 
 	a := account.Of(h)
-	day := a.CountsOn()
-	if day == 0 { // the case has no result and has missed no due date, so it counts in no month yet
+	days := DaysOf(h, a, found, "")
+	ofCase := store.Figure{Step: PromiseStep, Party: days.encode(), Amounts: store.Amounts{Count: 1}}
+	var figures []store.Figure
+	countsOn := a.CountsOn()
+	if countsOn != 0 {
+		figures = figuresOf(a)
+		ofCase.Step += string(h.PromiseStatus())
+	}
+	if days != (Days{}) {
+		figures = append(figures, ofCase)
+	}
+	if len(figures) == 0 { // as for a child of the district's own case whose whole time was a wait
 		return
 	}
 
-	summary.Figures = figuresOf(a, h.PromiseStatus())
-	if summary.Figures == "" { // as for a child of the district's own case whose whole time was a wait
-		return
-	}
-	summary.CountsIn = day.String()[:len("2006-01")]
-	// The figures of an open case can change with time alone, as its excess grows, so the summary says as of when they
-	// were counted. Those of an ended case need no date.
-	if isOpen := summary.Outcome == ""; isOpen {
+	summary.Figures = store.FiguresOf(figures)
+	summary.CountsIn = TotalDay(max(countsOn, days.Received, days.BuckPassing)).String()
+	// The account of an open case can change with time alone, as its excess grows, so the summary says as of when it
+	// was counted.
+	if isOpen := summary.Outcome == ""; isOpen && countsOn != 0 {
 		summary.CountedAt = h.Until
 	}
 }
@@ -123,12 +141,33 @@ func awaitedParties(state *register.State, h *history.History, found []finding.F
 		}
 	}
 
-	for _, prompt := range h.Case.Prompts {
-		if prompt.Kind == casefile.Asked { // a reminder is a prompt too, but asks for no answer
-			parties = append(parties, prompt.Officer)
-		}
+	for _, officer := range QuestionedOfficers(h, func() []finding.Finding { return found }) {
+		parties = append(parties, officer+Questioned)
 	}
 
 	slices.Sort(parties)
 	return strings.Join(slices.Compact(parties), " ")
+}
+
+// QuestionedOfficers returns those who owe a leader an explanation: they were asked, or their answer was returned and
+// its finding has no other. A finding alone asks nobody. Findings are costly, so find is called only after a return.
+func QuestionedOfficers(h *history.History, find func() []finding.Finding) (officers []string) {
+	for _, prompt := range h.Case.Prompts {
+		if prompt.Kind == casefile.Asked { // a reminder is a prompt too, but asks for no answer
+			officers = append(officers, prompt.Officer)
+		}
+	}
+
+	for i := range h.Entries {
+		if h.Entries[i].Kind != casefile.AnswerReturned {
+			continue
+		}
+		returned := h.Entries[h.Entries[i].Answer-1].Entry
+		found := find()
+		wasCovered := func(index int) bool { return finding.IsAnswered(found, index, []*casefile.Entry{returned}) }
+		if slices.ContainsFunc(finding.Unanswered(found, finding.AnswerEntries(h)), wasCovered) {
+			officers = append(officers, cmp.Or(returned.For, returned.Actor))
+		}
+	}
+	return officers
 }

@@ -239,7 +239,7 @@ type attack struct {
 // attacks are those that alter the history or its meaning.
 var attacks = []attack{
 	{"a late case is made punctual", func(s *scene) {
-		s.passes("Unchanged since 12:00 on 2 March 2026, according to 3 seals. Longest gap 48 hours; 0 entries are newer.")
+		s.passes("Unchanged since 12:00 on 2 March 2026, according to 3 seals. Longest gap 48 h; 0 entries are newer.")
 		s.play(open(thursday.Add(time.Hour), "new"), move(thursday.Add(2*time.Hour), "new", "pass", "an"))
 		s.passes("2 entries are newer") // growth
 		s.hasNoFindings()

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/store"
@@ -29,7 +30,7 @@ func (ca *caseAudit) figuresDifference(got store.Summary, now time.Time, allowed
 		}
 		instants = []time.Time{got.CountedAt}
 	case got.Outcome == "":
-		// An open case without CountedAt claims to have no figures yet. It begins to count with an entry, which is its
+		// An open case without CountedAt claims that its account does not count. That begins with an entry, which is its
 		// result or a missed due date, so the claim passes if it was true at the last entry that the summary has.
 		instants = append(instants, got.Changed)
 	}
@@ -41,7 +42,7 @@ func (ca *caseAudit) figuresDifference(got store.Summary, now time.Time, allowed
 		}
 
 		want := got
-		record.SetFigures(&want, past)
+		record.SetFigures(&want, past, finding.Find(ca.state, past))
 		if allowed.admitsFigures(got, want, past) {
 			return i18n.Text{}, nil
 		}

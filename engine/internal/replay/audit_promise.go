@@ -44,18 +44,14 @@ func (ca *caseAudit) notePromise() {
 	}
 }
 
-// wasPassedHere reports whether the case has a finding of buck-passing that names more than the earlier districts of
-// its trail. A district is not to blame for receiving a case.
+// wasPassedHere is [finding.WasPassedHere] for the district of the case.
 func (ca *caseAudit) wasPassedHere() bool {
 	isBuckPassing := func(indicator string) bool { return finding.FamilyOf(indicator) == finding.BuckPassing }
 	if !slices.ContainsFunc(strings.Fields(ca.summary.Found), isBuckPassing) { // spares most cases a second search
 		return false
 	}
 
-	isOfThisCase := func(party finding.Party) bool { return party.District == "" }
-	return slices.ContainsFunc(finding.Find(ca.state, ca.history), func(f finding.Finding) bool {
-		return f.Family == finding.BuckPassing && slices.ContainsFunc(f.Parties, isOfThisCase)
-	})
+	return finding.WasPassedHere(finding.Find(ca.state, ca.history), ca.history.Case.District, "")
 }
 
 // isOfPeriod reports whether the case was received in the audit's period, or the audit has none.
@@ -80,7 +76,7 @@ func (a *audit) reportPromises() {
 	count := i18n.T("%d {case rests|cases rest} on the office's word", all.count)
 	message := i18n.Join([]i18n.Text{count, i18n.Verbatim(shown.list(maxActCases))}, "")
 	if a.deducted > 0 {
-		message = i18n.T("%v; working time gained or moved: %v", message, view.Hours(a.deducted))
+		message = i18n.T("%v; working time gained or moved: %v", message, calendar.DurationText(a.deducted))
 	}
 	a.reportTally(view.CheckPromise, all, message)
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/account"
 	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/internal/journal"
 	"github.com/motcua/motcua/engine/internal/record"
@@ -349,7 +350,7 @@ func (ca *caseAudit) noteFigures() {
 	}
 	isApplication := !summary.Group().IsChild()
 	isOpen := summary.Outcome == ""
-	isSettled := !summary.Settled.IsZero()
+	times := account.Of(ca.history)
 
 	// As in the overview, a child case is no application, but it does count as overdue when its office is late.
 	figures := &ca.figures
@@ -357,8 +358,8 @@ func (ca *caseAudit) noteFigures() {
 	countIf(&figures.Open, isApplication && isOpen)
 	countIf(&figures.Overdue, !summary.Late.IsZero() && summary.Late.Before(ca.now))
 	countIf(&figures.InLoop, isOpen && slices.ContainsFunc(strings.Fields(summary.Found), finding.IsLoop))
-	countIf(&figures.Settled, isSettled)
-	countIf(&figures.OnTime, isSettled && !summary.SettledLate)
+	countIf(&figures.Due, times.IsInRate())
+	countIf(&figures.OnTime, times.IsInRate() && !times.IsLate())
 
 	ca.noteUnconfirmedAccount()
 

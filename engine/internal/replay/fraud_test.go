@@ -34,7 +34,7 @@ func acceptingAll(v view.Audit) view.Audit {
 }
 
 // weekFigures are the recomputed figures of the week.
-const weekFigures = "ward: 3 cases, 1 open; 1 of 2 settled on time; with child cases, 1 overdue or step late and 0 in a loop"
+const weekFigures = "ward: 3 cases, 1 open; 1 of 3 on time; with child cases, 1 overdue or step late and 0 in a loop"
 
 // publish publishes a procedure file.
 func publish(at time.Time, file string) step {
@@ -52,13 +52,13 @@ func (s *scene) show(name string) string {
 	return render.Text(shown, i18n.EN)
 }
 
-// wantOnTime fails unless the overview shows that many cases as settled on time.
+// wantOnTime fails unless the overview shows that many cases as on time.
 func (w *ward) wantOnTime(n int) {
 	w.Helper()
 	w.start(w.store)
 	doc, err := report.For(w.engine.Operator()).Overview(w.Context(), report.OverviewQuery{})
-	if must(w, err); doc.Districts[0].Punctuality.OnTime != n {
-		w.Errorf("the overview shows %+v, want %d on time", doc.Districts[0].Punctuality, n)
+	if must(w, err); doc.Districts[0].Counts.OnTime != n {
+		w.Errorf("the overview shows %+v, want %d on time", doc.Districts[0].Counts, n)
 	}
 }
 
@@ -88,7 +88,7 @@ var frauds = []attack{
 	{"the totals are improved", func(s *scene) {
 		s.onBoth("", weekFigures)
 		s.db.exec(s, "update @tally set late = 0")
-		s.wantOnTime(2)
+		s.wantOnTime(1) // a ward counts from its journals
 		s.onBoth(view.CheckSummary, "the totals for overviews")
 	}},
 	{"a unit's excess is removed from the totals", func(s *scene) {
@@ -148,10 +148,10 @@ var frauds = []attack{
 			invented = "x" + invented
 		}
 		s.db.exec(s, `insert into @summary select district_id, `+invented+`, seq, edition, again_at, procedure, state, outcome, unit, officer, month,
-			opened_at, changed_at, due_at, late_at, settled_at, late, found, asked, received_at, '', '', counted_at
+			opened_at, changed_at, due_at, late_at, settled_at, late, found, asked, received_at, '', '', counted_at, outline
 			from @summary where outcome <> '' and not late`)
 		s.recount()
-		s.wantOnTime(2)
+		s.wantOnTime(1) // a ward counts from its journals
 		s.onBoth(view.CheckSummary, "case lists have the case, but it has no journal")
 	}},
 	{"an entry stays in the sealed log, but is hidden from its case", func(s *scene) {

@@ -123,6 +123,15 @@ func (in *installation) checkTotals(t *testing.T) {
 	must(t, err)
 	const leftOut = 2
 	equal(t, "the cases in the overview", overview.Cases+overview.Total().Children, len(all.Cases)-leftOut)
+
+	// A district counts from its journals, and several from the stored totals.
+	city, err := report.For(in.eng.Operator()).Overview(t.Context(), report.OverviewQuery{})
+	must(t, err)
+	for _, row := range city.Districts {
+		own, err := report.For(in.operator().Within(row.District)).Overview(t.Context(), report.OverviewQuery{})
+		must(t, err)
+		equal(t, "the counts of "+row.District, row.Counts, own.Total().Counts)
+	}
 }
 
 func (in *installation) checkCorrections(t *testing.T) {

@@ -20,7 +20,7 @@ func summary(c int, seq int64) store.Summary {
 		Case: id(c), Seq: seq, Edition: 1, Procedure: "copy", State: "check", Unit: "một-cửa", Officer: "lan",
 		Month: "2026-03", Due: hour(20), Late: hour(30), RefreshAt: hour(5), Found: "idle overdue",
 		Settled: hour(4), SettledLate: true, Opened: start, Changed: hour(seq), AwaitsAnswerFrom: "lan một-cửa/",
-		Received: start, CountsIn: "2026-03", CountedAt: hour(seq + 1),
+		Received: start, CountsIn: "2026-03-30", CountedAt: hour(seq + 1), Outline: fmt.Sprintf(`{"seq":%d}`, seq),
 		Figures: store.FiguresOf([]store.Figure{{Step: "check", Party: "một-cửa", Amounts: store.Amounts{Count: 1}}}),
 	}
 }

@@ -44,17 +44,17 @@ func checkTotals(t testing.TB, s store.Store) {
 		}
 	}
 
-	all, err := s.Totals(ctx, []string{"d1", "d2", "nowhere"}, store.MonthRange{First: "2026-03", Last: "2026-04"})
+	all, err := s.Totals(ctx, []string{"d1", "d2", "nowhere"}, store.MonthRange{First: "2026-03-30", Last: "2026-04-01"})
 	ok(t, err)
-	want := sumFigures(kept, "2026-03")
-	maps.Copy(want, sumFigures(kept, "2026-04"))
+	want := sumFigures(kept, "2026-03-30")
+	maps.Copy(want, sumFigures(kept, "2026-04-01"))
 	same(t, "totals of two months", all["d1"], want)
 	same(t, "totals of the other district", len(all["d2"]), 1)
 	same(t, "totals of an unknown district", len(all["nowhere"]), 0)
 }
 
 // figuredMonths are the months in which checkTotals writes figures.
-var figuredMonths = []string{"2026-02", "2026-03", "2026-04"}
+var figuredMonths = []string{"2026-03-23", "2026-03-30", "2026-04-01"}
 
 // figuredCase is a summary, and the list from which its figures were made.
 type figuredCase struct {

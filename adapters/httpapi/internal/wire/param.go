@@ -42,28 +42,24 @@ type ListParams struct {
 	Ended         bool     `query:"ended" doc:"Only ended cases"`
 	Pending       bool     `query:"pending" doc:"Only cases that have no result yet and have not ended"`
 	ResultOverdue bool     `query:"result_overdue" doc:"Only cases that are past the applicant's due date"`
-	Overdue       bool     `query:"overdue" doc:"Only cases that are overdue or late in a step"`
+	Overdue       bool     `query:"overdue" doc:"Only cases that are overdue or step late"`
 	Suspended     bool     `query:"suspended" doc:"Only suspended cases"`
 	Circulating   bool     `query:"circulating" doc:"Only open cases that are in a loop"`
 	Promise       string   `query:"promise" enum:"kept,confirmed,unconfirmed,late,pending" doc:"Only cases whose first promise has this status"`
 	MissedIn      string   `query:"missed_in" maxLength:"18" doc:"Only cases that first missed their due date in this period, such as 2026-W50 or 2026-W38..2026-W50"`
-	Settled       string   `query:"settled" maxLength:"18" doc:"Only cases settled in this period, such as 2026-W50, 2026-11, 2026-Q4 or 2026"`
-	OnTime        bool     `query:"on_time" doc:"With settled: only cases settled on time"`
-	Late          bool     `query:"late" doc:"With settled: only cases settled late"`
+	OnTimeIn      string   `query:"on_time_in" maxLength:"18" doc:"Only applications that got their result, or ended, on time in this period"`
+	PassedIn      string   `query:"passed_in" maxLength:"18" doc:"Only cases received in this period that were passed round"`
 	ExcessIn      string   `query:"excess_in" maxLength:"18" doc:"Only the cases behind the excess time of this period in the overview"`
-	Charged       string   `query:"charged" maxLength:"128" doc:"With excess_in: only cases with excess that is charged to this unit or its officers, or to this officer, which needs the right to their work log"`
-	Step          string   `query:"step" maxLength:"64" doc:"With excess_in, compared_in or worked_in: count only this step"`
-	Procedures    []string `query:"procedures" maxItems:"200" doc:"Only cases of one of these procedures"`
+	Charged       string   `query:"charged" maxLength:"128" doc:"Narrows a figure of the overview to this unit or, with excess_in, to this officer, which needs the right to their work log"`
+	Step          string   `query:"step" maxLength:"64" doc:"With excess_in or worked_in: count only this step"`
 	States        []string `query:"states" maxItems:"200" doc:"Only cases in one of these states"`
 	Unassigned    bool     `query:"unassigned" doc:"Only cases that no officer holds; with charged, only excess of the unit itself"`
 	OtherWaits    bool     `query:"other_waits" doc:"Only cases that wait for anything but an outside body"`
 	Agency        string   `query:"agency" maxLength:"256" doc:"Only cases that wait for this outside body; with excess_in, only its excess"`
-	WithResult    bool     `query:"with_result" doc:"Only open cases that already have their result"`
-	StepLate      bool     `query:"step_late" doc:"Only cases that are late in a step, but not past the applicant's due date"`
+	StepLate      bool     `query:"step_late" doc:"Only cases that are step late, but not overdue"`
 	ReceivedIn    string   `query:"received_in" maxLength:"18" doc:"Only applications received in this period"`
 	PendingAfter  string   `query:"pending_after" maxLength:"18" doc:"Only cases that were pending at the end of this period"`
 	WasOverdue    bool     `query:"was_overdue" doc:"With pending_after: only cases that were overdue then"`
-	ComparedIn    string   `query:"compared_in" maxLength:"18" doc:"Only cases by which districts are compared in this period; with step, those of that step"`
 	MeasuredIn    string   `query:"measured_in" maxLength:"18" doc:"Only cases that the process map measures for this period"`
 	From          string   `query:"moved_from" maxLength:"128" doc:"With measured_in: only cases that made a move from this state"`
 	To            string   `query:"moved_to" maxLength:"128" doc:"With measured_in: only cases that made a move to this state"`

@@ -4,9 +4,11 @@ const addFormats = require("ajv-formats");
 
 const ajv = addFormats(new Ajv({ strict: true, allErrors: true, keywords: ["x-upload"] }));
 const keyOf = (error) => error.params.missingProperty ?? error.params.additionalProperty ?? error.instancePath.split("/")[1];
+// The error of "if" names no key. It only sums up those of "then", which are listed too.
+const isOfKey = (error) => error.keyword !== "if";
 
 const verdicts = JSON.parse(require("fs").readFileSync(0)).map(({ schema, inputs }) => {
   const validate = ajv.compile(schema);
-  return (inputs ?? []).map((input) => (validate(input) ? [] : [...new Set(validate.errors.map(keyOf))].sort()));
+  return (inputs ?? []).map((input) => (validate(input) ? [] : [...new Set(validate.errors.filter(isOfKey).map(keyOf))].sort()));
 });
 console.log(JSON.stringify(verdicts));

@@ -18,6 +18,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/auth/signin"
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -269,29 +270,38 @@ func pastSummary(n int, edition int64) store.Summary {
 		SettledLate: n%9 == 0,
 		Found:       []string{"", "", "", "", "idle", "idle overdue", "ping-pong"}[n%7],
 		Month:       ended.Format("2006-01"),
-		CountsIn:    ended.Format("2006-01"),
+		CountsIn:    totalDay(ended).String(),
 	}
 	// Kind 0 keeps the procedure that the districts really run. The other names exist only in summaries.
 	if kind > 0 {
 		summary.Procedure = fmt.Sprint("bench-", kind)
 	}
-	summary.Figures = pastFigures(summary.SettledLate)
+	summary.Figures = pastFigures(totalDay(opened), totalDay(ended), summary.SettledLate)
 	binary.BigEndian.PutUint64(summary.Case[8:], uint64(n)|1<<63)
 	return summary
 }
 
+// totalDay returns the day of Summary.CountsIn for a time.
+func totalDay(at time.Time) calendar.Date {
+	monday, _, _ := view.WeekOf(calendar.DateOf(at.Date())).Dates()
+	return max(monday, calendar.DateOf(at.Year(), at.Month(), 1))
+}
+
 // pastFigures returns the figures of a past case of three steps, each of which was an hour over if the case was late.
 // They name no unit, because the rows are copied between districts, and a unit belongs to one.
-func pastFigures(isLate bool) store.Figures {
+func pastFigures(received, ended calendar.Date, isLate bool) store.Figures {
+	ofDays := store.Figure{Step: "promise:kept", Party: fmt.Sprintf("%d %d 0 %[2]d 0", received, ended)}
 	ofCase, ofStep := store.Amounts{Count: 1}, store.Amounts{Count: 1}
 	if isLate {
 		const whole = 1_000_000 // fractions are counted in millionths
 		ofCase.Over = whole
 		ofStep.Over = whole
 		ofStep.Excess = 3600
+		ofDays = store.Figure{Step: "promise:late", Party: fmt.Sprintf("%d 0 %d 0 0", received, ended)}
 	}
 
-	figures := []store.Figure{{Amounts: ofCase}}
+	ofDays.Count = 1
+	figures := []store.Figure{ofDays, {Amounts: ofCase}}
 	for _, step := range []string{"check", "review", "sign"} {
 		figures = append(figures, store.Figure{Step: step, Amounts: ofStep})
 	}

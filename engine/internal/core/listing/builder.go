@@ -25,19 +25,22 @@ import (
 type builder struct {
 	*Lister
 	query        *view.Query
-	addsTakenIn  bool      // also list what the district's desk took in for others, as its register does
-	after        *position // the parsed Query.After, or nil for the first page
+	addsTakenIn  bool           // also list what the district's desk took in for others, as its register does
+	received     view.TimeRange // the register's period, which must contain the receipt from which a case counts
+	after        *position      // the parsed Query.After, or nil for the first page
 	order        store.Order
 	descending   bool
 	logCount     int               // how many logs are merged
 	search       store.SearchTerms // the parsed Query.Text, or else one of Query.Values
+	office       string            // what precedes the day, if Query.Text is a number
 	directBudget int               // how many more cases a text search may load without summaries
 	receivers    []string          // the logs of the lineage of ReportFilter.TakenInBy
 	loaded       []Item
 	streams      []*summaryStream
+	outline      *view.Outline // if set, a work list fills it instead of adding streams
 
 	// These are the parsed fields of the query.
-	settledIn, missedIn, excessIn, comparedIn               period
+	onTimeIn, missedIn, excessIn, passedIn                  period
 	receivedIn, pendingAfter, measuredIn, workedIn, foundIn period
 }
 
@@ -148,7 +151,7 @@ func (b *builder) prepareCollector() func(ctx context.Context, log string) error
 	case query.IDs != nil:
 		return b.collectNamed
 	case query.Text != "":
-		b.search = parseSearch(query.Text)
+		b.search, b.office = parseSearch(query.Text)
 		b.directBudget = snapshot.PageSize
 		return b.collectByText
 	case len(query.Values) > 0:

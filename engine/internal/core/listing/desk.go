@@ -31,6 +31,7 @@ func (b *builder) collectTakenIn(ctx context.Context, district string) error {
 // If the query sets Open, Mine or Opened, it leaves out those that a current summary rules out by status or opening.
 func (b *builder) takenInIDs(ctx context.Context, log string, receivers []string) ([]uuid.UUID, error) {
 	filter := store.SummaryQuery{District: log, Opened: store.TimeRange(b.query.Opened)}
+	filter.Received = store.TimeRange(b.received)
 	if b.query.Open || b.query.Mine != "" { // a worklist has only open cases from other districts
 		filter.Status = store.Open
 	}

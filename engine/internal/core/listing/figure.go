@@ -9,8 +9,6 @@ import (
 
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/errs"
-	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/account"
 	"github.com/motcua/motcua/engine/internal/presenter"
@@ -26,14 +24,18 @@ func AsksForFigure(q *view.Query) bool {
 
 // needsJournal reports whether a query asks for a figure that only the history of a case decides.
 func needsJournal(q *view.Query) bool {
-	hasPeriodOfWeek := cmp.Or(q.Report.ReceivedIn, q.Report.PendingAfter, q.Report.Settled, q.Report.MissedIn) != ""
-	asksForResult := q.Report.Pending || q.Report.WithResult || q.Report.Promise != ""
-	return asksForResult || hasPeriodOfWeek || q.Report.FoundIn != "" || needsAccount(q)
+	asksForResult := q.Report.Pending || q.Report.Promise != ""
+	return asksForResult || asksForCount(q) || cmp.Or(q.Report.PendingAfter, q.Report.FoundIn) != "" || needsAccount(q)
+}
+
+// asksForCount reports whether a query selects by the [record.Days] of a case.
+func asksForCount(q *view.Query) bool {
+	return cmp.Or(q.Report.ReceivedIn, q.Report.OnTimeIn, q.Report.MissedIn, q.Report.PassedIn) != ""
 }
 
 // needsAccount reports whether a query asks for a figure that comes from accounts.
 func needsAccount(q *view.Query) bool {
-	return cmp.Or(q.Report.ExcessIn, q.Report.ComparedIn, q.Report.MeasuredIn, q.Report.WorkedIn) != ""
+	return cmp.Or(q.Report.ExcessIn, q.Report.PassedIn, q.Report.MeasuredIn, q.Report.WorkedIn) != ""
 }
 
 // period is the local days from first to last, both inclusive. The zero period is that of a filter which is not set.
@@ -52,13 +54,9 @@ func (p period) admits(day calendar.Date) bool {
 	return p == period{} || (day != 0 && p.first <= day && day <= p.last)
 }
 
-// mayAdmit reports whether any day of a month, such as "2026-03", passes the filter. The month is "" if the case has
-// none.
-func (p period) mayAdmit(month string) bool {
-	if p == (period{}) {
-		return true
-	}
-	return store.MonthRange{First: string(view.MonthOf(p.first)), Last: string(view.MonthOf(p.last))}.Contains(month)
+// mayAdmit is admits for Summary.CountsIn.
+func (p period) mayAdmit(countsIn string) bool {
+	return p == period{} || store.MonthRange{First: p.first.String(), Last: p.last.String()}.Contains(countsIn)
 }
 
 // narrow excludes from a filter the cases that cannot count in the period: those received after it, and those last
@@ -76,15 +74,6 @@ func (p period) narrow(filter *store.SummaryQuery) {
 // parsePeriods checks the filters that need a period, and parses the periods.
 func (b *builder) parsePeriods() (err error) {
 	query := b.query
-	if query.Report.Settled == "" && (query.Report.OnTime || query.Report.Late) {
-		return errs.New(errs.ErrInvalid, "a filter on how cases were settled needs a period")
-	}
-	// Step narrows any of these three periods, but Charged only that of the excess.
-	periodOfStep := cmp.Or(query.Report.ExcessIn, query.Report.ComparedIn, query.Report.WorkedIn)
-	stepLacksPeriod := query.Report.Step != "" && periodOfStep == ""
-	if stepLacksPeriod || (query.Report.Charged != "" && query.Report.ExcessIn == "") {
-		return errs.New(errs.ErrInvalid, "a filter on where cases took too long needs a period")
-	}
 	if err := checkNarrowing(query); err != nil {
 		return err
 	}
@@ -93,10 +82,10 @@ func (b *builder) parsePeriods() (err error) {
 		text   view.Period
 		parsed *period
 	}{
-		{query.Report.Settled, &b.settledIn},
+		{query.Report.OnTimeIn, &b.onTimeIn},
 		{query.Report.MissedIn, &b.missedIn},
 		{query.Report.ExcessIn, &b.excessIn},
-		{query.Report.ComparedIn, &b.comparedIn},
+		{query.Report.PassedIn, &b.passedIn},
 		{query.Report.ReceivedIn, &b.receivedIn},
 		{query.Report.PendingAfter, &b.pendingAfter},
 		{query.Report.MeasuredIn, &b.measuredIn},
@@ -122,17 +111,14 @@ func (b *builder) mayBeInFigure(summary *store.Summary) bool {
 		return query.Procedure != ""
 	}
 
-	if !b.settledIn.mayAdmit(summary.Month) || !b.matchesPunctuality(summary.SettledLate) {
-		return false
-	}
-	// A late case counts in the month in which it first missed its due date, but only a case with figures stores that.
-	if summary.Figures != "" && !b.missedIn.mayAdmit(summary.CountsIn) {
+	countsInPeriod := b.onTimeIn.mayAdmit(summary.CountsIn) && b.missedIn.mayAdmit(summary.CountsIn)
+	if isEnded := summary.Outcome != ""; isEnded && !countsInPeriod {
 		return false
 	}
 	if query.Report.Promise != "" && !record.MayHavePromise(summary, query.Report.Promise) {
 		return false
 	}
-	if query.Report.FoundIn != "" && !NeedsReview(summary, b.At) {
+	if cmp.Or(query.Report.FoundIn, query.Report.PassedIn) != "" && !needsReview(summary, b.At) {
 		return false
 	}
 	return query.Report.ExcessIn == "" || b.mayHaveExcess(summary)
@@ -163,7 +149,7 @@ func (b *builder) mayHaveExcess(summary *store.Summary) bool {
 }
 
 // matchesFigure applies the filters of [AsksForFigure] to an item that has passed matchesQuery. For
-// ReportFilter.Settled it also puts the time of the settlement into the item's view, for ReportFilter.MissedIn the day
+// ReportFilter.OnTimeIn it also puts the time of the settlement into the item's view, for ReportFilter.MissedIn the day
 // that was missed and the shares, for ReportFilter.WasOverdue the shares, for ReportFilter.ExcessIn the excess, and for
 // ReportFilter.FoundIn the findings.
 func (b *builder) matchesFigure(ctx context.Context, item *Item) (bool, error) {
@@ -206,30 +192,21 @@ func (b *builder) matchesFigure(ctx context.Context, item *Item) (bool, error) {
 func (b *builder) matchesResultAndAccount(item *Item) bool {
 	query := b.query
 	own := item.Case
-	// Both filters get only open cases, because matchesFlags has dropped the others. An open one that is not pending
-	// has its result.
-	if (query.Report.Pending && !own.IsPending()) || (query.Report.WithResult && own.IsPending()) {
+	if query.Report.Pending && !own.IsPending() {
 		return false
 	}
 	if query.Report.Promise != "" && own.History.PromiseStatus() != query.Report.Promise {
 		return false
 	}
-	if query.Report.Settled != "" {
-		settled := finding.RowOf(own.History, own.Replacement, time.Time{}, own.History.Until).Result
-		if !b.matchesSettlement(item, settled, own.History.Calendar) {
-			return false
-		}
-	}
-	if !b.missedIn.admitsMissed(item) {
-		return false
-	}
 
 	// IsCounted is false for the voided cases that the figures leave out, so their lists must leave them out too.
-	asksForStay := query.Report.ReceivedIn != "" || query.Report.PendingAfter != ""
-	if asksForStay && (!own.IsCounted() || !b.matchesStay(item, own.Stay(), own.Calendar())) {
+	if asksForCount(query) && (!own.IsCounted() || !b.matchesDays(item)) {
 		return false
 	}
-	if !b.matchesComparison(own) || !b.matchesMoves(own) || !b.matchesWork(own) {
+	if query.Report.PendingAfter != "" && (!own.IsCounted() || !b.matchesStay(item, own.Stay(), own.Calendar())) {
+		return false
+	}
+	if !b.matchesMoves(own) || !b.matchesWork(own) {
 		return false
 	}
 
@@ -241,32 +218,24 @@ func (b *builder) matchesResultAndAccount(item *Item) bool {
 	return excess > 0 && b.excessIn.admits(own.CountsOn())
 }
 
-// admitsMissed applies the period of ReportFilter.MissedIn, and adds to the item the day that was missed. It asks for
-// that day only if the filter is set, because a case needs its account for it.
-func (p period) admitsMissed(item *Item) bool {
-	if p == (period{}) {
-		return true
+// matchesDays applies the filters of asksForCount.
+func (b *builder) matchesDays(item *Item) bool {
+	own := item.Case
+	filter := &b.query.Report
+	unit := filter.Charged
+	if filter.ExcessIn != "" { // Charged narrows the excess instead
+		unit = ""
 	}
-	item.View.MissedOn = item.Case.MissedOn()
-	return p.admits(item.View.MissedOn)
-}
 
-// matchesSettlement applies ReportFilter.Settled and the filters that narrow it, and adds to the item when it was
-// settled.
-func (b *builder) matchesSettlement(item *Item, settled finding.Settlement, cal *calendar.Calendar) bool {
-	if settled.At.IsZero() {
-		return false
+	days := record.DaysOf(own.History, own.Account(), own.Found(), unit)
+	if filter.MissedIn != "" {
+		item.View.MissedOn = days.Missed
 	}
-	item.View.Settled = &settled.At
-	return b.settledIn.admits(cal.DateOf(settled.At)) && b.matchesPunctuality(settled.IsLate)
-}
-
-// matchesPunctuality applies ReportFilter.OnTime and ReportFilter.Late to a result.
-func (b *builder) matchesPunctuality(isLate bool) bool {
-	if isLate {
-		return !b.query.Report.OnTime
+	if filter.OnTimeIn != "" && !own.IsPending() {
+		item.View.Settled = &own.History.Settled
 	}
-	return !b.query.Report.Late
+	return b.receivedIn.admits(days.Received) && b.passedIn.admits(days.BuckPassing) &&
+		b.onTimeIn.admits(days.OnTime) && b.missedIn.admits(days.Missed)
 }
 
 // excessOf adds up the excess of an account that fits ReportFilter.Step and the filters on who is charged.

@@ -15,10 +15,11 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// checkNarrowing returns an ErrInvalid if a filter on moves, work, findings or the end of a period lacks its period, or
-// names no family that exists.
+// checkNarrowing returns an ErrInvalid if a filter lacks its period, or names no family that exists.
 func checkNarrowing(q *view.Query) error {
 	lacksPeriod := []bool{
+		q.Report.Step != "" && cmp.Or(q.Report.ExcessIn, q.Report.WorkedIn) == "",
+		q.Report.Charged != "" && q.Report.ExcessIn == "" && !asksForCount(q),
 		q.Report.WasOverdue && q.Report.PendingAfter == "",
 		cmp.Or(q.Report.From, q.Report.To) != "" && q.Report.MeasuredIn == "",
 		q.Report.Worker != "" && q.Report.WorkedIn == "",
@@ -43,44 +44,23 @@ func checkNarrowing(q *view.Query) error {
 // lastingPeriods returns those periods of the query in which an open case may count without having changed since they
 // began. They rule out only ended cases by their dates.
 func (b *builder) lastingPeriods() []period {
-	all := []period{b.receivedIn, b.pendingAfter, b.measuredIn, b.workedIn, b.foundIn}
+	all := []period{b.receivedIn, b.passedIn, b.pendingAfter, b.measuredIn, b.workedIn, b.foundIn}
 	return slices.DeleteFunc(all, func(p period) bool { return p == period{} })
 }
 
-// matchesStay applies ReportFilter.ReceivedIn, ReportFilter.PendingAfter and ReportFilter.WasOverdue.
+// matchesStay applies ReportFilter.PendingAfter and ReportFilter.WasOverdue.
 func (b *builder) matchesStay(item *Item, stay presenter.Stay, cal *calendar.Calendar) bool {
-	query := b.query
-	// A request that another case has made of an office is no application, and does not count as received.
-	if query.Report.ReceivedIn != "" && (!stay.IsApplication || !b.receivedIn.admits(stay.Received)) {
-		return false
-	}
-	if query.Report.PendingAfter == "" {
-		return true
-	}
-
 	last := b.pendingAfter.last
 	switch {
 	case !stay.WasPendingAfter(last):
 		return false
-	case !query.Report.WasOverdue:
+	case !b.query.Report.WasOverdue:
 		return true
 	case last >= cal.DateOf(b.At): // the period is not over, so the present stands for its end, as in the overview
 		return item.View.ResultOverdue
 	default:
 		return stay.WasOverdueAfter(last)
 	}
-}
-
-// matchesComparison applies ReportFilter.ComparedIn, and ReportFilter.Step with it.
-func (b *builder) matchesComparison(own *presenter.Case) bool {
-	if b.query.Report.ComparedIn == "" {
-		return true
-	}
-	// The line without a party is that of a step or, without a step too, that of the whole case.
-	isLine := func(line account.Figure) bool {
-		return line.Party == account.Party{} && line.Step == b.query.Report.Step
-	}
-	return b.comparedIn.admits(own.CountsOn()) && slices.ContainsFunc(own.Account().Figures(), isLine)
 }
 
 // matchesMoves applies ReportFilter.MeasuredIn and the filters that narrow it.
@@ -133,29 +113,13 @@ func (b *builder) matchesFindings(item *Item) (bool, error) {
 			item.View.Found = append(item.View.Found, own.OwnFinding(&found[i]))
 		}
 	}
-	// The case may match although none was added, because a late result or an overdue case counts as a delay by itself.
-	return b.matchesReview(review, own.File.IsResultOverdue(), cal), nil
+	return len(item.View.Found) > 0, nil
 }
 
-// matchesReview applies ReportFilter.Family and ReportFilter.Unanswered to a case. As in the overview, one that is
-// overdue now is a delay of the current period.
-func (b *builder) matchesReview(review presenter.Review, isOverdue bool, cal *calendar.Calendar) bool {
-	isOverdueInPeriod := isOverdue && b.foundIn.admits(cal.DateOf(b.At))
-	return slices.ContainsFunc(finding.Families(), func(family finding.Family) bool {
-		switch {
-		case !fits(b.query.Report.Family, string(family)):
-			return false
-		case b.query.Report.Unanswered:
-			return review.Unanswered[family] > 0
-		}
-		return review.IsIn(family) || (family == finding.Delay && isOverdueInPeriod)
-	})
-}
-
-// NeedsReview reports whether a summary shows a finding or a delay, or may be out of date.
-func NeedsReview(s *store.Summary, now time.Time) bool {
+// needsReview reports whether a summary shows a finding or a delay, or may be out of date.
+func needsReview(s *store.Summary, now time.Time) bool {
 	past := store.TimeRange{Until: now}
 	// Found holds only the mark in a child case without findings.
 	hasFindings := s.Found != "" && s.Found != store.ChildMark
-	return hasFindings || s.SettledLate || past.Contains(s.Late) || past.Contains(s.RefreshAt)
+	return hasFindings || past.Contains(s.Late) || past.Contains(s.RefreshAt)
 }

@@ -11,9 +11,6 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// AsksForLoops reports whether a query selects only the cases that are in a loop.
-func AsksForLoops(q *view.Query) bool { return q.Report.Circulating || q.Report.Between != [2]string{} }
-
 // matchesItem reports whether an item belongs in the list. The filters that may have to read the store come last. Some
 // filters also add to the item's view what they have found out.
 func (b *builder) matchesItem(ctx context.Context, item *Item) (bool, error) {
@@ -25,6 +22,9 @@ func (b *builder) matchesItem(ctx context.Context, item *Item) (bool, error) {
 		return false, nil
 	}
 	if !matchesQuery(b.query, &item.View.Case) || !b.matchesValues(item) || !b.matchesAgency(item) {
+		return false, nil
+	}
+	if !b.received.Contains(item.Case.File.CountsFrom()) {
 		return false, nil
 	}
 	// collectTakenIn is not used if the query also has a field such as Text, so the candidates may be of any desk.
@@ -52,7 +52,7 @@ func matchesQuery(q *view.Query, c *view.Case) bool {
 	if !stageFits || !holderFits || !waitFits || !matchesFlags(q, c) {
 		return false
 	}
-	if !fitsAny(q.Report.Procedures, c.Procedure) || !fitsAny(q.Report.States, c.State) {
+	if !fitsAny(q.Report.States, c.State) {
 		return false
 	}
 
@@ -106,7 +106,7 @@ func matchesFlags(q *view.Query, c *view.Case) bool {
 	case q.Report.Unassigned && q.Report.Charged == "" && deref(c.Holder).Officer != nil:
 		// With Charged, Unassigned narrows the excess instead.
 		return false
-	case (q.Report.Pending || q.Report.WithResult) && isEnded: // matchesFigure tests whether an open case has its result
+	case q.Report.Pending && isEnded: // matchesFigure tests whether an open case has its result
 		return false
 	case q.Suspended && !c.Suspended:
 		return false
@@ -131,11 +131,10 @@ func (b *builder) matchesSummary(summary *store.Summary) bool {
 		return false
 	}
 
-	isOfStage := fitsAny(b.query.Report.Procedures, summary.Procedure) && fitsAny(b.query.Report.States, summary.State)
-	if !isOfStage || !b.mayBeInFigure(summary) {
+	if !fitsAny(b.query.Report.States, summary.State) || !b.mayBeInFigure(summary) {
 		return false
 	}
-	return !AsksForLoops(b.query) || presenter.IsCirculating(summary.Group())
+	return !b.query.Report.Circulating || presenter.IsCirculating(summary.Group())
 }
 
 // matchesHistory applies the filters that may need the journal of a case: on follow-ups, figures and loops. The first
@@ -162,19 +161,11 @@ func (b *builder) matchesHistory(ctx context.Context, item *Item) (bool, error) 
 		}
 	}
 
-	if !AsksForLoops(query) {
+	if !query.Report.Circulating {
 		return true, nil
 	}
 	if err := b.read.AddJournal(ctx, item.Case); err != nil {
 		return false, err
 	}
-	return isInLoop(item.Case, query.Report.Between), nil
-}
-
-// isInLoop reports whether a case circulates between two units or, if between is zero, between any.
-func isInLoop(c *presenter.Case, between [2]string) bool {
-	if !c.IsCirculating() {
-		return false
-	}
-	return between == [2]string{} || presenter.IsBetween(new(c.Loop()), between)
+	return item.Case.IsCirculating(), nil
 }

@@ -24,7 +24,7 @@ func (b *builder) collectFollowUps(ctx context.Context, district string) error {
 	// work: addFollowUps makes the exact test, which includes the caller's district.
 	officer := b.Who.Officer
 	org := described.Organisation()
-	if !org.HeadsAnyUnit(officer) && !slices.ContainsFunc(org.StandsInFor(officer, b.At), org.HeadsAnyUnit) {
+	if !b.getsFindings(org) {
 		return nil
 	}
 
@@ -40,6 +40,12 @@ func (b *builder) collectFollowUps(ctx context.Context, district string) error {
 		}
 	}
 	return nil
+}
+
+// getsFindings reports whether the caller heads a unit, or stands in for somebody who does.
+func (b *builder) getsFindings(org *organisation.View) bool {
+	officer := b.Who.Officer
+	return org.HeadsAnyUnit(officer) || slices.ContainsFunc(org.StandsInFor(officer, b.At), org.HeadsAnyUnit)
 }
 
 // mayFollowUp reports whether a summary can be of a case with a finding that goes to an officer. A summary merges the

@@ -63,10 +63,11 @@ func (l *Lister) Page(ctx context.Context, district string, q *view.Query) (page
 
 // PageWithTakenIn is [Lister.Page] with the cases that the district's desk took in for others, which its register of
 // applications shows too.
+// It keeps to the cases that were received in a period, whenever they were entered.
 func (l *Lister) PageWithTakenIn(
-	ctx context.Context, district string, q *view.Query,
+	ctx context.Context, district string, q *view.Query, received view.TimeRange,
 ) (page []Item, next string, err error) {
-	b := builder{Lister: l, query: q, addsTakenIn: true}
+	b := builder{Lister: l, query: q, addsTakenIn: true, received: received}
 	return b.page(ctx, district)
 }
 
@@ -111,10 +112,10 @@ func (l *Lister) Each(ctx context.Context, district string, q view.Query, visit 
 // whose stored summaries will not do, because they are behind or the query is about the past. If some logs do not
 // answer, CountLogs returns the counts of the others together with the error.
 func (l *Lister) CountLogs(
-	ctx context.Context, groups [][]string, by store.Grouping, recounted map[string][]store.Count,
+	ctx context.Context, groups [][]string, recounted map[string][]store.Count,
 ) ([][]store.Count, error) {
 	count := func(ctx context.Context, logs []string) (map[string][]store.Count, error) {
-		return l.Node.Summaries.Count(ctx, logs, l.At, by)
+		return l.Node.Summaries.Count(ctx, logs, l.At)
 	}
 	parts, err := directory.Gather(ctx, l.Node.Directory, slices.Concat(groups...), count)
 

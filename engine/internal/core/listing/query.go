@@ -66,26 +66,17 @@ func (l *Lister) ResolveQuery(ctx context.Context, query *view.Query) (district 
 	return district, nil
 }
 
-// maxNames is how many names each of ReportFilter.Procedures and ReportFilter.States may have. Every name costs a
-// search.
+// maxNames is how many names ReportFilter.States may have. Every name costs a search.
 const maxNames = 200
 
-// resolveStages resolves the procedures and the states of a query other than Query.Procedure and Query.State.
+// resolveStages resolves the states of a query other than Query.State.
 func (l *Lister) resolveStages(ctx context.Context, district string, query *view.Query) error {
-	if max(len(query.Report.Procedures), len(query.Report.States)) > maxNames {
+	if len(query.Report.States) > maxNames {
 		return errs.New(errs.ErrInvalid, "a filter may have at most %d names", maxNames)
 	}
 
 	// The names are replaced in place, and the caller's slices must not change.
-	query.Report.Procedures = slices.Clone(query.Report.Procedures)
 	query.Report.States = slices.Clone(query.Report.States)
-
-	for i := range query.Report.Procedures {
-		name := &query.Report.Procedures[i]
-		if err := l.find.ResolveFilters(ctx, district, name, new(""), new(""), new("")); err != nil {
-			return err
-		}
-	}
 
 	// A state is looked up within Query.Procedure, if that is set. The filters that are not set are dropped, because
 	// ResolveFilters would only look the procedure up again for them.
@@ -159,6 +150,10 @@ func (l *Lister) resolveCharged(ctx context.Context, district string, query *vie
 		return "", officerErr
 	}
 
+	if query.Report.ExcessIn == "" { // only a unit has counts of cases
+		return "", errs.New(errs.ErrInvalid, "a filter lacks the period that it narrows")
+	}
+
 	query.Report.Charged = officerMark + officer
 	return officersDistrict, l.rights.Check(ctx, auth.OpWorkLog, officersDistrict, officer)
 }
@@ -226,7 +221,7 @@ func needsOfficer(q *view.Query) bool {
 	picksCases := q.Text != "" || q.IDs != nil || len(q.Values) > 0 || q.Report.Sample != nil
 	namesPeople := q.Mine != "" || q.Officer != "" || q.Report.Worker != "" || q.Report.Unassigned
 	namesOffices := q.Unit != "" || q.Report.Charged != "" || q.Report.TakenInBy != ""
-	asksForFindings := AsksForLoops(q) || q.Report.FollowUp || q.Report.FoundIn != "" || needsAccount(q)
+	asksForFindings := q.Report.Circulating || q.Report.FollowUp || q.Report.FoundIn != "" || needsAccount(q)
 	asksForExtras := q.Applicants || q.Details || q.Report.Promise != ""
 
 	namesStaff := namesPeople || namesOffices

@@ -91,14 +91,13 @@ func (b *builder) withKeyed(ctx context.Context, district string, ids []uuid.UUI
 
 // parseSearch parses a search text as the end of a number, and as words of a name. The
 // words are searched in both orders, to match the name's beginning or its end.
-func parseSearch(text string) store.SearchTerms {
-	var terms store.SearchTerms
+func parseSearch(text string) (terms store.SearchTerms, office string) {
 	number := strings.TrimSpace(strings.ReplaceAll(i18n.Plain(text), "–", "-"))
-	terms.NumberEnd, _ = lookup.ParseNumberEnd(number) // zero if the text is no number
+	office, terms.NumberEnd = lookup.ParsePrintedNumber(number)
 
 	words := record.SearchWords(text)
 	if len(strings.Join(words, "")) < minNameLength {
-		return terms
+		return terms, office
 	}
 
 	terms.Prefixes[0] = strings.Join(words, " ")
@@ -106,7 +105,7 @@ func parseSearch(text string) store.SearchTerms {
 		slices.Reverse(words)
 		terms.Prefixes[1] = strings.Join(words, " ")
 	}
-	return terms
+	return terms, office
 }
 
 // searchIDs returns at most limit cases in a district's log that the text finds. A text that is an id is returned as
@@ -149,7 +148,8 @@ func (b *builder) matchesNumber(c *view.ListedCase) bool {
 	}
 
 	number, ok := store.ParseNumber(c.Number)
-	return ok && number.EndsWith(b.search.NumberEnd)
+	end := b.search.NumberEnd
+	return ok && number.EndsWith(end) && lookup.FitsOffice(b.office, strings.TrimSuffix(number.Series, end.Series))
 }
 
 // matchesText reports whether the text, if there is one, finds a collected case for this caller. A match on a personal
@@ -180,10 +180,11 @@ func (b *builder) matchesText(ctx context.Context, item *Item) (bool, error) {
 
 	// The index may have found the case by a value that a field no longer has, or by a field that only a former
 	// version made searchable. If neither is possible, it found a personal value. A case with needsTextCheck did not
-	// come from the index at all, so its values have not been compared yet.
+	// come from the index at all, so its values have not been compared yet. Nor have those of a case that only has
+	// the day and count of another office's number.
 	hasSearchableField := slices.ContainsFunc(m.Fields, record.IsSearchable)
 	mayBeStale := hasSearchableField || len(file.Former) > 0
-	if !item.needsTextCheck && !mayBeStale {
+	if !item.needsTextCheck && !mayBeStale && b.office == "" {
 		return true, nil
 	}
 

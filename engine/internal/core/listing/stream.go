@@ -101,6 +101,7 @@ func (b *builder) summaryQuery(district string) store.SummaryQuery {
 		Due:        store.TimeRange(query.Due),
 		Opened:     store.TimeRange(query.Opened),
 		Changed:    store.TimeRange(query.Changed),
+		Received:   store.TimeRange(b.received),
 		Search:     b.search,
 		Order:      b.order,
 		Descending: b.descending,
@@ -108,8 +109,8 @@ func (b *builder) summaryQuery(district string) store.SummaryQuery {
 	}
 
 	// These filters match only open cases, so they need not read the ended ones.
-	asksForOpen := query.Open || query.Report.Pending || query.Report.WithResult || query.Suspended
-	asksForUnfinishedWork := query.Report.FollowUp || AsksForLoops(query) || query.Task != ""
+	asksForOpen := query.Open || query.Report.Pending || query.Suspended
+	asksForUnfinishedWork := query.Report.FollowUp || query.Report.Circulating || query.Task != ""
 	asksForLate := query.ResultOverdue || query.Report.StepLate
 	asksForWait := query.Report.OtherWaits || asksForAwaitedBody(query)
 	asksForPending := query.Report.Promise == casefile.PromisePending
@@ -129,7 +130,7 @@ func (b *builder) summaryQuery(district string) store.SummaryQuery {
 	}
 	// Each of these periods rules out some cases by their dates, if the query names it. The other periods can rule out
 	// only ended cases; see separateEnded.
-	for _, p := range []period{b.settledIn, b.missedIn, b.excessIn, b.comparedIn} {
+	for _, p := range []period{b.onTimeIn, b.missedIn, b.excessIn} {
 		p.narrow(&filter)
 	}
 

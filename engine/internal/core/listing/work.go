@@ -11,7 +11,6 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/internal/core/casereader"
 	"github.com/motcua/motcua/engine/internal/core/snapshot"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/presenter"
@@ -39,7 +38,7 @@ func (b *builder) collectWork(ctx context.Context, district string) error {
 	if err != nil {
 		return errmap.Wrap(err)
 	}
-	work.asked, err = b.casesAwaitingAnswer(ctx, work.org, district, changed)
+	work.asked, err = b.casesAwaitingAnswer(ctx, district, changed)
 	if err != nil {
 		return err
 	}
@@ -52,6 +51,11 @@ func (b *builder) collectWork(ctx context.Context, district string) error {
 		return err
 	}
 	if err := b.collectByID(ctx, district, slices.Collect(maps.Keys(upFront))); err != nil {
+		return err
+	}
+	if b.outline != nil {
+		err := b.outlineLog(ctx, described, work, upFront)
+		b.keepLoadedWork(work, district)
 		return err
 	}
 	b.keepLoadedWork(work, district)
@@ -85,7 +89,7 @@ func (b *builder) keepLoadedWork(work *workload, district string) {
 // addOpenConfidential adds the open confidential cases of a district's log to a set. Any of them may wait for a reader
 // to be admitted, which changes with the organisation and so is in no summary.
 func (b *builder) addOpenConfidential(ctx context.Context, district *presenter.District, ids map[uuid.UUID]bool) error {
-	names, _, err := b.Node.Machines.Confidential(ctx)
+	names, err := b.Node.Machines.Confidential(ctx)
 	if err != nil {
 		return errmap.Wrap(err)
 	}
@@ -142,7 +146,7 @@ func newWorkload(district *presenter.District, officer string, now time.Time) *w
 	return w
 }
 
-// mayInclude reports whether the case of a summary can be part of the work. A summary does not say whether a
+// mayInclude reports whether the case of a summary can be part of the work. It does not ask whether a
 // colleague's case is locked.
 func (w *workload) mayInclude(summary *store.Summary) bool {
 	isUnclaimed := summary.Officer == ""
@@ -273,17 +277,16 @@ func (item *Item) isOpinionAskedBy(person string) bool {
 	return item.Case.File.IsAsker(person)
 }
 
-// endedCaseLife is how long after its last entry an ended case can be in a work list. Otherwise the findings that
-// nobody answers would fill the list year after year. They stay in the reports, and a leader's question brings a case
-// back.
+// endedCaseLife is how long after its last entry an ended case can be in a work list. Otherwise the questions that
+// nobody answers would fill the list year after year.
 const endedCaseLife = 90 * 24 * time.Hour
 
-// casesAwaitingAnswer returns, as true, the cases with a finding or a leader's question that the officer must answer.
+// casesAwaitingAnswer returns, as true, the cases with a leader's question that the officer must answer.
 // It adds as false the others whose summary shows a pending correction, because a summary does not say who may confirm
 // it. The summaries of the changed cases are out of date, so it reads their journals, and adds none of them as false.
 // Of the unchanged cases, it omits the ended ones that last changed more than endedCaseLife ago.
 func (b *builder) casesAwaitingAnswer(
-	ctx context.Context, org *organisation.View, district string, changed []uuid.UUID,
+	ctx context.Context, district string, changed []uuid.UUID,
 ) (map[uuid.UUID]bool, error) {
 	officer := b.query.Mine
 	awaiting, err := b.Store.AwaitingAnswer(ctx, district, b.At.Add(-endedCaseLife))
@@ -291,14 +294,9 @@ func (b *builder) casesAwaitingAnswer(
 		return nil, errmap.Wrap(err)
 	}
 
-	// A party is an officer, or a unit followed by "/", for which its leaders answer.
-	answersFor := func(party string) bool {
-		unit, isUnit := strings.CutSuffix(party, "/")
-		return party == officer || (isUnit && org.Leads(officer, unit))
-	}
 	asked := map[uuid.UUID]bool{}
 	for id, parties := range awaiting {
-		if slices.ContainsFunc(strings.Fields(parties), answersFor) {
+		if slices.Contains(strings.Fields(parties), officer+record.Questioned) {
 			asked[id] = true
 		} else if strings.HasPrefix(parties, record.AwaitsHead) { // the mark of a pending correction
 			asked[id] = false
@@ -326,7 +324,7 @@ func (b *builder) casesAwaitingAnswer(
 	return asked, nil
 }
 
-// mustAnswer reports whether a case has a finding or a leader's question that the officer Query.Mine must answer.
+// mustAnswer reports whether a case has a leader's question that the officer Query.Mine must answer.
 func (b *builder) mustAnswer(ctx context.Context, key store.Key) (bool, error) {
 	c, err := b.read.Case(ctx, key)
 	if errors.Is(err, store.ErrCorrupt) { // the list reports the case when it loads it
@@ -336,7 +334,5 @@ func (b *builder) mustAnswer(ctx context.Context, key store.Key) (bool, error) {
 		return false, err
 	}
 
-	officer := b.query.Mine
-	mayAnswer := casereader.MayAnswer(c, officer, "", b.At)
-	return c.File.IsAsked(officer) || slices.ContainsFunc(b.read.OpenQuestions(c), mayAnswer), nil
+	return slices.Contains(record.QuestionedOfficers(c.History, c.Found), b.query.Mine), nil
 }

@@ -38,6 +38,33 @@ func splitReceiptNumber(typed string) (office, end string) {
 // numberLabels are what people copy from before a number, folded. The first stands for no label.
 var numberLabels = []string{"", "so", "ma", "maso", "mahoso", "sohoso", "no"}
 
+// printedEnd matches the end of a number as people copy it from a receipt. Its groups are the day and the count.
+var printedEnd = regexp.MustCompile(`(?i)(?:(\d{6}m?)[\s\p{Pd}]*)?(\d{1,4})[\s/]*(?:tnhs)?[\s.]*$`)
+
+// ParsePrintedNumber is [ParseNumberEnd] for a search, which also takes "Số: H29 261201 0001/TNHS". It returns what
+// precedes the day, for [FitsOffice], and a zero end if the text is no number.
+func ParsePrintedNumber(typed string) (office string, end store.Number) {
+	groups := printedEnd.FindStringSubmatch(typed)
+	if groups == nil {
+		return "", store.Number{}
+	}
+
+	before, day, count := strings.TrimSuffix(typed, groups[0]), groups[1], groups[2]
+	if day == "" {
+		end, _ = ParseNumberEnd(before + count)
+		return "", end
+	}
+	end, _ = ParseNumberEnd(strings.ToUpper(day) + "-" + count)
+	return i18n.Fold(before), end
+}
+
+// FitsOffice reports whether the office that [ParsePrintedNumber] has returned is, but for a label, the end of a code.
+func FitsOffice(office, code string) bool {
+	return slices.ContainsFunc(numberLabels, func(label string) bool {
+		return strings.HasSuffix(i18n.Fold(code), strings.TrimPrefix(office, label))
+	})
+}
+
 // ReceiptKey reduces a typed number to its day and count, under which guesses at its code are counted. The office's
 // code is no part of the key, because a receipt may open without it.
 func ReceiptKey(typed string) string {

@@ -331,12 +331,12 @@ func (m *Machines) rulesHashOf(ctx context.Context, version Version) (string, er
 	return "", fmt.Errorf("procedure %q version %d: %w", version.Name, version.Number, store.ErrNotFound)
 }
 
-// Confidential returns the names of the procedures that have a confidential version, sorted, and whether one of
-// them has an ordinary version too. The requests of the confidential versions are among the names.
-func (m *Machines) Confidential(ctx context.Context) (names []string, isMixed bool, err error) {
+// Confidential returns the names of the procedures that have a confidential version, sorted. The requests of the
+// confidential versions are among the names.
+func (m *Machines) Confidential(ctx context.Context) (names []string, err error) {
 	list, err := m.List(ctx)
 	if err != nil {
-		return nil, false, err
+		return nil, err
 	}
 
 	for i := range list {
@@ -346,7 +346,7 @@ func (m *Machines) Confidential(ctx context.Context) (names []string, isMixed bo
 		// A request is as confidential as its parent. The list does not show requests, so the version is compiled.
 		machine, err := m.Get(ctx, list[i].RulesHash)
 		if err != nil {
-			return nil, false, err
+			return nil, err
 		}
 		names = append(names, machine.Name)
 		for _, request := range machine.Requests {
@@ -354,12 +354,8 @@ func (m *Machines) Confidential(ctx context.Context) (names []string, isMixed bo
 		}
 	}
 
-	// A caller may tell confidential cases by the name of their procedure, but not if that name has both kinds.
-	isMixed = slices.ContainsFunc(list, func(version Listed) bool {
-		return !version.Confidential && slices.Contains(names, version.Name)
-	})
 	slices.Sort(names)
-	return slices.Compact(names), isMixed, nil
+	return slices.Compact(names), nil
 }
 
 // Listed is a stored version as a list shows it.

@@ -142,7 +142,7 @@ func excuse(c *City, district, id, head string) {
 func TestAnEntryOfARequestRenewsItsEndedParent(t *testing.T) {
 	c := newCity(t, inMemory(), askingItself)
 	lateWithLateRequest(c, "ward", "chi")
-	permits := store.TotalKey{Month: "2026-03", Procedure: "permit"}
+	permits := store.TotalKey{Month: "2026-03-09", Procedure: "permit"}
 	if before := wantRecount(c, "before the ruling")[permits]; before.Count != 1 || before.Excused != 0 {
 		t.Fatalf("before the ruling, the permits have %+v", before)
 	}
@@ -312,8 +312,8 @@ func TestAListHasTheCasesBehindAFigure(t *testing.T) {
 			{engine.Query{Report: view.ReportFilter{ExcessIn: "2026-W10"}}, []string{slowDesk, slowBoss}},
 			{engine.Query{Report: view.ReportFilter{ExcessIn: "2026-W11..2026-W14"}}, []string{forgotten}},
 			{engine.Query{Report: view.ReportFilter{ExcessIn: "2026-W10", Charged: "chi"}}, []string{slowBoss}},
-			{engine.Query{Report: view.ReportFilter{Settled: "2026-W10", OnTime: true}}, []string{punctual}}, // the other results lapsed
-			{engine.Query{Report: view.ReportFilter{Settled: "2026-W11"}}, nil},
+			{engine.Query{Report: view.ReportFilter{OnTimeIn: "2026-W10"}}, []string{punctual, slowDesk, slowBoss}},
+			{engine.Query{Report: view.ReportFilter{OnTimeIn: "2026-W11"}}, nil},
 			{engine.Query{Report: view.ReportFilter{MissedIn: "2026-W10"}}, nil},
 			{engine.Query{Report: view.ReportFilter{MissedIn: "2026-W11"}}, []string{forgotten}},
 			{engine.Query{Report: view.ReportFilter{MissedIn: "2026-04"}}, nil},
@@ -355,6 +355,19 @@ func TestAConfidentialCaseIsInNoFigure(t *testing.T) {
 		query.Procedure = "permit"
 		if named := c.CaseIDs(query); len(unnamed) != 0 || len(named) != 1 {
 			t.Errorf("%+v lists %q, and without its procedure %q", query, named, unnamed)
+		}
+	}
+}
+
+func TestAUnitIsNotLateForItsNamesakeInAnotherDistrict(t *testing.T) {
+	c := newCity(t, inMemory(), Replaced(Ward, "units:\n", "units:\n  hq: {title: Hall, officers: {hoa: [desk]}}\n"))
+	lateWithLateRequest(c, "police", "dung")
+
+	for unit, want := range map[string]int{"": 1, "hq": 0} {
+		late, err := c.Cases(t.Context(), engine.Query{Report: view.ReportFilter{MissedIn: "2026-03", Charged: unit}})
+		Must(t, err)
+		if len(late.Cases) != want {
+			t.Errorf("%q has %d late cases, want %d", unit, len(late.Cases), want)
 		}
 	}
 }

@@ -112,31 +112,11 @@ func (s *Summariser) HasObsolete(ctx context.Context, log cursor.Log) (bool, err
 }
 
 // Count is [store.Summaries.Count] without the [store.Uncounted] cases, and without the confidential ones, whose
-// existence could otherwise be inferred from the totals.
-//
-// Confidential cases are marked in Found, so Count may group by Found as well, and a group may then occur more than
-// once. Uncounted cases are told by their Outcome.
-func (s *Summariser) Count(
-	ctx context.Context, districts []string, now time.Time, by store.Grouping,
-) (all map[string][]store.Count, err error) {
-	// Adding Found to a count by procedure alone would take the largest of the stored groupings. There the
-	// procedures' names are used instead, unless a procedure has both confidential and ordinary versions.
-	needsFound := true
-	var confidential []string
-	if by == (store.Grouping{Procedure: true}) {
-		confidential, needsFound, err = s.machines.Confidential(ctx)
-		if err != nil {
-			return nil, err
-		}
-	}
-	by.Found = needsFound
-
-	all, err = s.store.Count(ctx, districts, now, by)
+// existence could otherwise be inferred from the totals. It groups by Found, which has the marks.
+func (s *Summariser) Count(ctx context.Context, districts []string, now time.Time) (map[string][]store.Count, error) {
+	all, err := s.store.Count(ctx, districts, now, store.Grouping{Found: true})
 	for district, counts := range all {
-		all[district] = slices.DeleteFunc(counts, func(c store.Count) bool {
-			isConfidentialByName := !by.Found && slices.Contains(confidential, c.Procedure)
-			return !c.IsShared() || isConfidentialByName
-		})
+		all[district] = slices.DeleteFunc(counts, func(c store.Count) bool { return !c.IsShared() })
 	}
 	return all, err
 }

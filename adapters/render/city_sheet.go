@@ -4,48 +4,26 @@ import (
 	"github.com/motcua/motcua/engine/report"
 )
 
-// maxQueues is how many queues the text lists.
-const maxQueues = 10
-
-// writeWeeks writes the weeks of a single district, the oldest first.
-func (p *Printer) writeWeeks(city *report.City) {
-	if len(city.Weeks) == 0 {
-		return
+// countsHeading is the heading above rows of countsRow.
+func (p *Printer) countsHeading(first string) []any {
+	return []any{
+		first, p.Say("chart::Received"), p.Say("On time"), p.Say("Late"), p.Say("First promise kept"),
+		p.Say("Overdue now"), p.Say("column::Passing the buck"),
 	}
-
-	rows := Table{{
-		p.Say("Week"), p.Say("Received"), p.Say("On time"), p.Say("Missed the due date"),
-		p.Say("Pending at its end"), p.Say("Of those, overdue"), p.Say("Hours over"),
-	}}
-	for _, week := range city.Weeks {
-		rows.Row(
-			string(week.Week), FormatCount(week.Received), FormatCount(week.OnTime), FormatCount(week.Missed),
-			FormatCount(week.Pending), FormatCount(week.ResultOverdue), excessHours(week.ExcessSeconds),
-		)
-	}
-	p.Line("")
-	p.Table("  ", 1, rows...)
 }
 
-// writeQueues writes the first queues of a single district, and counts the rest.
-func (p *Printer) writeQueues(city *report.City) {
-	if len(city.Queues) == 0 {
-		return
-	}
+func countsRow(title string, d *report.DistrictCount) []any {
+	return []any{title, d.Received, d.OnTime, d.Missed, d.PromiseKept, d.ResultOverdue, d.BuckPassing}
+}
 
-	rows := Table{{p.Say("Procedure"), p.Say("Step"), p.Say("Pending now"), p.Say("Overdue now"), p.Say("Step late")}}
-	for _, queue := range firstN(city.Queues, maxQueues) {
-		rows.Row(
-			truncate(queue.ProcedureTitle, 32), truncate(queue.Title, 32),
-			FormatCount(queue.Here), FormatCount(queue.ResultOverdue), FormatCount(queue.StepLate),
-		)
+// districtSheet has the overview's table of districts.
+func (p *Printer) districtSheet(city *report.City) sheet {
+	rows := [][]any{append(p.countsHeading(p.Say("District")), p.Say("Verdict"))}
+	for _, district := range activeDistricts(city) {
+		verdict := p.cityVerdict(city, district.District, district.Comparison.Verdict)
+		rows = append(rows, append(countsRow(district.Title, &district), verdict))
 	}
-	p.Line("\n%s", p.Say("Where cases queue:"))
-	p.Table("  ", 2, rows...)
-
-	if more := len(city.Queues) - maxQueues; more > 0 {
-		p.Line("%s", p.Say("  and %d more", more))
-	}
+	return sheet{name: p.Say("By district"), rows: rows}
 }
 
 // workloadRow is what a unit, an officer or an outside body holds now, beside its excess in the period.
@@ -86,27 +64,31 @@ func (p *Printer) workloadRows(city *report.City) (rows []workloadRow) {
 	return rows
 }
 
-// writeWorkloads writes the rows of workloadRows, unless the overview has several districts.
-func (p *Printer) writeWorkloads(city *report.City) {
-	if len(city.Districts) != 1 {
-		return
-	}
-
-	rows := Table{{p.Say("Unit"), p.Say("Pending now"), p.Say("Overdue now"), p.Say("Hours over")}}
-	for _, row := range p.workloadRows(city) {
-		rows.Row(row.title, FormatCount(row.Pending), FormatCount(row.ResultOverdue), excessHours(row.excessSeconds))
-	}
-	if len(rows) > 1 {
-		p.Line("\n%s", p.Say("Who holds the cases now, and whose time it was in the period:"))
-		p.Table("  ", 1, rows...)
-	}
-}
-
 // workloadSheet has the rows of workloadRows.
 func (p *Printer) workloadSheet(city *report.City) sheet {
-	rows := [][]any{{p.Say("Unit"), p.Say("Pending now"), p.Say("Overdue now"), p.Say("Hours over")}}
+	rows := [][]any{{p.Say("Unit"), p.Say("Pending now"), p.Say("Overdue now"), p.Say("Hours of excess")}}
 	for _, row := range p.workloadRows(city) {
 		rows = append(rows, []any{row.title, row.Pending, row.ResultOverdue, inHours(row.excessSeconds)})
 	}
 	return sheet{name: p.Say("Units and officers"), rows: rows}
 }
+
+// bottleneckSheet has a row for each of the slowest steps.
+func (p *Printer) bottleneckSheet(city *report.City) sheet {
+	rows := [][]any{{p.Say("Procedure"), p.Say("Step"), p.Say("Cases with excess"), p.Say("Hours of excess")}}
+	for _, step := range city.Bottlenecks {
+		rows = append(rows, []any{step.ProcedureTitle, step.Title, step.Over, inHours(step.ExcessSeconds)})
+	}
+	return sheet{name: p.Say("Bottlenecks"), rows: rows}
+}
+
+// lostSheet has the time that each party has lost.
+func (p *Printer) lostSheet(city *report.City) sheet {
+	rows := [][]any{{p.Say("Charged to"), p.Say("Hours of excess")}}
+	for _, charge := range city.Lost {
+		rows = append(rows, []any{charge.Party.Title, inHours(charge.Seconds)})
+	}
+	return sheet{name: p.Say("Time lost"), rows: rows}
+}
+
+func inHours(seconds int64) float64 { return float64(seconds) / 3600 }

@@ -44,12 +44,18 @@ units:
 roles: {officer: field}
 `
 
+// newSurveyedWard returns a ward whose survey office is another district.
+func newSurveyedWard(t *testing.T, permit string) *fixture {
+	p := newFixtureOf(t, func(string) ([]byte, error) { return []byte(permit), nil })
+	p.load(surveyFile)
+	p.load(strings.Replace(wardFile, "roles: {desk:", "province: coast\nroles: {survey: [\"survey:field\"], desk:", 1))
+	return p
+}
+
 // A case goes to an office of another district at 9:00 on Monday 16 November. The office has one day, and the result is
 // due on Wednesday, in week 47. A week later the office has had five days, so it is four over.
 func TestTheMeetingShowsTheDelayOfAnOfficeInAnotherDistrict(t *testing.T) {
-	p := newFixtureOf(t, func(string) ([]byte, error) { return []byte(surveyedPermit), nil })
-	p.load(surveyFile)
-	p.load(strings.Replace(wardFile, "roles: {desk:", "province: coast\nroles: {survey: [\"survey:field\"], desk:", 1))
+	p := newSurveyedWard(t, surveyedPermit)
 	number := p.fileCase("Trần Thị Nở")
 	p.move(number, "an", "send")
 	p.check(p.RunOnce(t.Context()))
@@ -58,11 +64,11 @@ func TestTheMeetingShowsTheDelayOfAnOfficeInAnotherDistrict(t *testing.T) {
 
 	const (
 		week = "/city?period=2026-W47"
-		row  = "Survey office outside Its excess on requests counts in its own figures, and not in the chart above."
+		row  = "Survey office outside"
 	)
 	page := p.getInEnglish("chi", week)
-	p.expectLines(page, row+" 1 1 4 days", "Excess over the time allowed 0")
-	p.expect(page, http.StatusOK, "call or write to that office", "1 case was overdue at the end of this period.")
+	p.expectLines(page, row+" 1 1 32 h", "Overdue, of those pending 1 of 1 at the end of the period")
+	p.expect(page, http.StatusOK, "call or write to that office")
 	p.followFigures("chi", week, 5)
 	p.expect(p.getInEnglish("chi", week+"&message"), http.StatusOK, "now with Survey office")
 	p.expect(p.getInEnglish("chi", "/cases?pending_after=2026-W47&was_overdue"), http.StatusOK,
@@ -72,7 +78,7 @@ func TestTheMeetingShowsTheDelayOfAnOfficeInAnotherDistrict(t *testing.T) {
 	_, err := p.in("survey").Do(t.Context(), number+".1", engine.Command{Event: "measured", Actor: "hai"})
 	p.check(err)
 	p.check(p.RunOnce(t.Context()))
-	p.expectLines(p.getInEnglish("chi", week), row+" 0 0 4 days")
+	p.expectLines(p.getInEnglish("chi", week), row+" 0 0 32 h")
 	p.followFigures("chi", week, 3)
 }
 
@@ -87,10 +93,50 @@ func TestTheUnitsAddUpToTheChartAfterARuling(t *testing.T) {
 
 	page := p.getInEnglish("chi", "/city")
 	p.expectLines(page,
-		"Excess over the time allowed 6.1 days usually 0",
-		"Leaders 1 1 0.7 of 1 4.1 days",
-		"Excused 0 0 2 days",
+		"Excess 49 h",
+		"Leaders 2 50.0% 1 of 2 50.0% 1 of 2 1 1 0 33 h",
+		"Excused 16 h",
 	)
-	p.expect(page, http.StatusOK, "Missed their due date: cases whose first")
 	p.expectNone(page, "follow_up")
+}
+
+func TestAWardIsNotBlamedForTheReturnsOfAnOfficeElsewhere(t *testing.T) {
+	const back = "back: {title: Back, needs: [reason], sends_back: true, to: check}"
+	permit := strings.Replace(surveyedPermit, "{measured:", "{"+back+", measured:", 1)
+	p := newSurveyedWard(t, permit)
+	number := p.fileCase("Trần Thị Nở")
+	for i, request := range []string{".1", ".2", ".3"} {
+		p.move(number, "an", "send")
+		p.check(p.RunOnce(t.Context()))
+		p.check(p.Advance(t.Context(), monday.AddDate(0, 0, i+1)))
+		_, err := p.in("survey").Do(t.Context(), number+request, engine.Command{
+			Event: "back", Actor: "hai", Input: map[string]any{engine.Reason: "Unclear"},
+		})
+		p.check(err)
+		p.check(p.RunOnce(t.Context()))
+	}
+
+	p.expect(p.getInEnglish("chi", "/cases/"+number), http.StatusOK, "Survey office returned the case to")
+	page := p.getInEnglish("chi", "/city")
+	p.expect(page, http.StatusOK, "received_in=")
+	p.expectNone(page, "passed_in=")
+}
+
+func TestNoOfficerHoldsAnOverdueCaseThatWaits(t *testing.T) {
+	permit := strings.Replace(surveyedPermit, "at: survey",
+		"waits_for: child\n    opens: {opinion: {at: survey, within: 30 days}}", 1)
+	permit = strings.Replace(permit, "title: Measured,", "title: Measured, after: all children,", 1)
+	p := newSurveyedWard(t, permit)
+	p.move(p.fileCase("Trần Thị Nở"), "an", "send")
+	p.check(p.RunOnce(t.Context()))
+	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 7)))
+	p.check(p.RunOnce(t.Context()))
+
+	const waiting = "Waiting for an applicant, a date or a request"
+	page := p.getInEnglish("chi", "/city")
+	p.expectLines(page, waiting+" 1 1")
+	_, holder, _ := strings.Cut(page.text, `data-label="Holds it now">`)
+	if !strings.HasPrefix(strings.TrimSpace(holder), waiting) {
+		t.Errorf("the case is held by %.60s", holder)
+	}
 }

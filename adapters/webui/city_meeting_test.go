@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/motcua/motcua/adapters/browsertest"
 	"github.com/motcua/motcua/engine"
@@ -62,58 +63,54 @@ func newWardAtMeeting(t *testing.T) (p *fixture, overdue string) {
 	return p, overdue
 }
 
-func TestTheMeetingOpensOnThisWeek(t *testing.T) {
+const leadersAtMeeting = "Leaders 2 50.0% 1 of 2 50.0% 1 of 2 1 1 0 49 h"
+
+func TestTheMeetingOpensOnTheLastFourWeeks(t *testing.T) {
 	p, overdue := newWardAtMeeting(t)
+	const scope = "?district=xa-a&period=2026-W45..2026-W48"
 	page := p.getInEnglish("chi", "/city")
-	p.expect(page, http.StatusOK, "Week 48 of 2026", `href="/procedures/permit"`, "/cases/"+overdue,
-		`href="/officers/chi?district=xa-a&period=2026-W48"`, "Off the main path: 1", "Delay (")
+	p.expect(page, http.StatusOK,
+		"<summary>Last 4 weeks", "/procedures/permit"+scope, "/officers/chi"+scope, "/cases/"+overdue, "Delay (")
 	p.expectLines(page,
-		"0 results were on time, and 1 case missed its due date. 1 case is overdue today.",
-		"Received 1 usually 3",
-		"Missed their due date 1 of 1 usually 0",
-		"Overdue, of those pending 1 of 3 usually 0",
-		"Excess over the time allowed 6.1 days usually 0",
-		"Permit 3 1 Sign 1 of 1 overdue",
-		"Leaders 1 1 1 of 1 6.1 days",
+		"50.0% of cases were on time. 1 case is overdue today.",
+		"Received 4",
+		"Late 1",
+		"Overdue, of those pending 1 of 3 now",
+		"Excess 49 h",
+		"Total 4 50.0% 1 of 2 50.0% 1 of 2 3 1 0 49 h",
+		leadersAtMeeting,
 		"Waiting for an applicant, a date or a request 1 0",
 	)
 	p.followFigures("chi", "/city", 8)
 
 	// What is held now is the same in an earlier week, but whose time it was is not.
 	p.expectLines(p.getInEnglish("chi", "/city?period=2026-W47"),
-		"1 result was on time, and no case missed its due date. 1 case is overdue today.",
+		"100.0% of cases were on time. 1 case is overdue today.",
 		"Received 3",
-		"Leaders 1 1 0 of 1 0",
+		"Overdue, of those pending 0 of 2 at the end of the period",
+		"Phạm Chi 1 1 0",
 	)
 	p.followFigures("chi", "/city?period=2026-W47", 6)
 	p.expect(p.get("chi", "/city?period=2026-W54"), http.StatusUnprocessableEntity)
 }
 
-// Week 47 received three cases, and week 48 one.
-func TestTheChartsOfALongerPeriodHaveItsOwnFigures(t *testing.T) {
-	p, _ := newWardAtMeeting(t)
-	for _, period := range []string{"2026-11", "2026-W47..2026-W48"} {
-		page := p.getInEnglish("chi", "/city?period="+period)
-		p.expectLines(page,
-			"Received 4 in the whole period",
-			"Missed their due date 1 of 2 in the whole period",
-			"Overdue, of those pending 1 of 3 now",
-			"Excess over the time allowed 6.1 days in the whole period",
-		)
-		p.followFigures("chi", "/city?period="+period, 8)
-	}
-	p.expectLines(p.getInEnglish("chi", "/city?period=2026-W46..2026-W47"),
-		"Overdue, of those pending 0 of 2 at the end of the period")
+// Chi sends the overdue case back at 8:00 on Monday, so it waits in a step that did not delay it.
+func TestMondaysPagesNameOnlyLastWeeksBottleneck(t *testing.T) {
+	p, overdue := newWardAtMeeting(t)
+	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 14).Add(-time.Hour)))
+	p.move(overdue, "chi", "send_back")
+
+	p.expect(p.getInEnglish("chi", "/city"), http.StatusOK, "Bottleneck: <b>Sign</b>", "56 h of excess")
+	p.expect(p.getInEnglish("chi", "/officers/chi"), http.StatusOK, "56 h of excess")
 }
 
-// The overdue case was due on Monday the 23rd. That is four days ago, of which one was a holiday.
-func TestThePagesSayThatTheirDaysAreWorkingDays(t *testing.T) {
+// The overdue case was due on Monday the 23rd. After the holiday, two working days and an hour have passed.
+func TestThePagesSayThatTheirHoursAreWorkingHours(t *testing.T) {
 	p, _ := newWardAtMeeting(t)
 	for _, address := range []string{"/city", "/officers/chi"} {
-		p.expect(p.getInEnglish("chi", address), http.StatusOK,
-			"Overdue by 3 days", "days overdue and days of excess are working days")
+		p.expect(p.getInEnglish("chi", address), http.StatusOK, "Overdue by 17 h", "hours are working hours")
 	}
-	p.expect(p.getInEnglish("chi", "/procedures/permit"), http.StatusOK, "Days of excess are working days.")
+	p.expect(p.getInEnglish("chi", "/procedures/permit"), http.StatusOK, "Hours are working hours.")
 }
 
 func TestAUnitUnfoldsOnlyIntoOfficersWhoseWorkLogsTheUserMayRead(t *testing.T) {
@@ -130,11 +127,11 @@ func TestAUnitUnfoldsOnlyIntoOfficersWhoseWorkLogsTheUserMayRead(t *testing.T) {
 func TestMyUnitHasTheRowsOfTheMeeting(t *testing.T) {
 	p, _ := newWardAtMeeting(t)
 	page := p.getInEnglish("chi", "/?tab=unit")
-	p.expectLines(page, "Leaders 1 1 1 of 1 6.1 days", "Phạm Chi 1 1 6.1 days")
+	p.expectLines(page, leadersAtMeeting, "Phạm Chi 1 1 49 h")
 	p.expectNone(page, "Lê Thị Bình")
 
 	// The overview has no row for a unit without work.
-	p.expectLines(newFixture(t).getInEnglish("an", "/?tab=unit"), "Desk 0 0 0", "Lê Thị Bình 0 0 0")
+	p.expectLines(newFixture(t).getInEnglish("an", "/?tab=unit"), "Desk 0 0 0 0 0", "Lê Thị Bình 0 0 0")
 }
 
 // newCrowdedWard fills every table of the meeting. It has eight units and seven procedures, all with long titles, and
@@ -208,8 +205,8 @@ func TestTheMeetingPrintsOnOneSheet(t *testing.T) {
 	b.Scripts(false)
 	for _, lang := range []string{"vi", "en"} {
 		b.Open(server.URL + "/city?lang=" + lang)
-		rows := `["overdue-cases", "queues", "units"].map((table) => document.querySelectorAll("." + table + " tbody tr:not(.member)").length)`
-		if got := b.Eval(rows); got != "5,6,9" { // the ninth counts the waits
+		rows := `["overdue-cases", "parties"].map((table) => document.querySelectorAll("." + table + " tbody tr:not(.member)").length)`
+		if got := b.Eval(rows); got != "5,10" { // with the total and the waits
 			t.Errorf("%s: the tables have %s rows", lang, got)
 		}
 		b.Inspect("meeting-" + lang)
@@ -233,7 +230,7 @@ func TestAPastPeriodSaysWhichFiguresAreOfToday(t *testing.T) {
 	p, _ := newWardAtMeeting(t)
 	const mark = `<span class="tag">hôm nay, không theo kỳ</span>`
 	p.expect(p.get("chi", "/city?period=2026-W47"), http.StatusOK,
-		"Quá hạn lâu nhất "+mark, "Hồ sơ đang dồn ở đâu "+mark, "Hôm nay đang giữ")
+		"Quá hạn lâu nhất "+mark, "Hôm nay đang giữ")
 	p.expect(p.get("chi", "/officers/chi?period=2026-W47"), http.StatusOK, "Hôm nay đang giữ:")
 	p.expect(p.get("chi", "/procedures/permit?period=2026-W47"), http.StatusOK, "là của hôm nay, không theo kỳ")
 
@@ -243,8 +240,7 @@ func TestAPastPeriodSaysWhichFiguresAreOfToday(t *testing.T) {
 }
 
 // The desk and the signer of this ward each did 30 steps without excess.
-func TestPraiseSaysWhatItIsFor(t *testing.T) {
+func TestAUnitWithoutExcessIsPraised(t *testing.T) {
 	p := newComparedTown(t)
-	p.expect(p.getInEnglish("dung", "/city?period=2026-11&district=xa-b"), http.StatusOK,
-		"Well done in the period’s finished work")
+	p.expect(p.getInEnglish("dung", "/city?period=2026-11&district=xa-b"), http.StatusOK, "Well done")
 }

@@ -1,0 +1,85 @@
+package webui
+
+import (
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/report"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// districtCharts returns the charts of one district.
+func (b *cityBuilder) districtCharts() []weekChart {
+	overdue := b.chart(b.say("Overdue, of those pending"), "danger", func(w report.WeekCount) figure {
+		return b.workloadAfter(w).Overdue
+	})
+	overdue.Whole = b.workloadAfter(b.doc.InPeriod).Pending
+	overdue.Whole.Text = b.wholeOf(overdue.Whole.N)
+	overdue.Note = b.say("chart::now")
+	if b.isOver(b.doc.Period) {
+		overdue.Note = b.say("at the end of the period")
+	}
+
+	excess := b.chart(b.say("officer::Excess"), "warning", func(w report.WeekCount) figure {
+		return b.excess(w.ExcessSeconds, engine.Query{Report: view.ReportFilter{ExcessIn: w.Week}})
+	})
+	return []weekChart{b.receivedChart(), b.lateChart(), overdue, excess}
+}
+
+// provinceCharts returns the charts of several districts, whose weeks have neither workloads nor excess.
+func (b *cityBuilder) provinceCharts() []weekChart {
+	onTime := b.chart(b.say("On time"), "", func(w report.WeekCount) figure {
+		return b.count(w.OnTime, engine.Query{Report: view.ReportFilter{OnTimeIn: w.Week}})
+	})
+	return []weekChart{b.receivedChart(), onTime, b.lateChart()}
+}
+
+func (b *cityBuilder) receivedChart() weekChart {
+	return b.chart(b.say("chart::Received"), "", func(w report.WeekCount) figure {
+		return b.count(w.Received, engine.Query{Report: view.ReportFilter{ReceivedIn: w.Week}})
+	})
+}
+
+func (b *cityBuilder) lateChart() weekChart {
+	return b.chart(b.say("Late"), "danger", func(w report.WeekCount) figure {
+		return b.count(w.Missed, engine.Query{Report: view.ReportFilter{MissedIn: w.Week}})
+	})
+}
+
+// chart draws one amount of every week, below that of the period.
+func (b *cityBuilder) chart(title, tone string, figureOf func(report.WeekCount) figure) weekChart {
+	var values []weekValue
+	for _, week := range b.doc.Weeks {
+		amount := figureOf(week)
+		values = append(values, weekValue{week: week.Week, amount: int64(amount.N), text: amount.Text, url: amount.URL})
+	}
+
+	chart := b.newWeekChart(title, tone, b.doc.Period, values)
+	chart.Figure = figureOf(b.doc.InPeriod)
+	return chart
+}
+
+// isOver reports whether a well-formed period has ended.
+func (b *cityBuilder) isOver(period view.Period) bool {
+	_, lastDay, _ := period.Dates()
+	return lastDay < b.doc.Zone.DateOf(b.doc.Until)
+}
+
+// workloadAfter links the workload of a period, which is that at its end or, if it is not over, that of now.
+func (b *cityBuilder) workloadAfter(period report.WeekCount) workloadCells {
+	if !b.isOver(period.Week) {
+		return b.workload(period.Workload, engine.Query{})
+	}
+	return workloadCells{
+		Pending: b.count(period.Pending, engine.Query{Report: view.ReportFilter{PendingAfter: period.Week}}),
+		Overdue: b.count(period.ResultOverdue, engine.Query{
+			Report: view.ReportFilter{PendingAfter: period.Week, WasOverdue: true},
+		}),
+	}
+}
+
+// wholeOf returns the end of "6 of 64", or "" where it would read "0 of 0".
+func (b *cityBuilder) wholeOf(n int) string {
+	if n == 0 {
+		return ""
+	}
+	return b.say("whole::of %s", groupDigits(n, b.lang))
+}

@@ -1,0 +1,63 @@
+package webui
+
+import (
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/report"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// findingsLine counts the findings that await an answer.
+type findingsLine struct {
+	// Each figure counts findings, and links to their cases. Families has those families that have any.
+	Total    figure
+	Families []figure
+	Circling figure // the cases that are in a loop
+	StepLate figure
+
+	// Habits belong to no case, and nobody is asked to answer them.
+	Habits          []report.UnitHabits
+	AreHabitsUnread bool
+}
+
+// findings sums up the overview's unanswered findings, and adds its loops, late steps and office habits.
+func (b *cityBuilder) findings() *findingsLine {
+	total := b.doc.Total()
+	line := &findingsLine{
+		Circling: b.count(total.Circulating, engine.Query{Report: view.ReportFilter{Circulating: true}}),
+		StepLate: b.count(total.StepLate, engine.Query{Report: view.ReportFilter{StepLate: true}}),
+	}
+
+	findings := 0
+	cases := map[string]bool{} // one may have findings of several families
+	for _, family := range b.doc.Families {
+		findings += family.Unanswered
+		for _, key := range family.UnansweredCases {
+			cases[key] = true
+		}
+
+		if family.Unanswered > 0 {
+			line.Families = append(line.Families, b.unanswered(&family))
+		}
+		// Habits are found in units and not in cases, so they are listed apart. The overview omits them if it could not
+		// look for them, as when the district's log is corrupt.
+		if family.Family == finding.OfficeHabits {
+			line.Habits = family.Units
+			line.AreHabitsUnread = family.IsOmitted
+		}
+	}
+
+	line.Total = b.count(findings, engine.Query{Report: view.ReportFilter{FoundIn: b.doc.Period, Unanswered: true}})
+	line.Total.Text = b.inCases(b.say("%d unanswered {finding|findings}", findings), findings, len(cases))
+	return line
+}
+
+// unanswered counts the findings of a family that await an answer.
+func (b *cityBuilder) unanswered(family *report.FamilyCount) figure {
+	query := engine.Query{
+		Report: view.ReportFilter{FoundIn: b.doc.Period, Family: string(family.Family), Unanswered: true},
+	}
+	counted := b.count(family.Unanswered, query)
+	counted.Text = b.say("%s (%s)", family.Family.Title(), b.inCases(counted.Text, counted.N, len(family.UnansweredCases)))
+	return counted
+}

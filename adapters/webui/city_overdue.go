@@ -1,0 +1,138 @@
+package webui
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/auth"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// overdueRow is an overdue case, with who holds it now and whose time it was.
+type overdueRow struct {
+	Delay            string // "Overdue by 16 h"
+	URL, Name, Title string // Name is the applicant's, or else the number of the case
+	Returns          int    // how often it was sent back
+	Holder, Step     string
+	Reminder         string // who has reminded the holder and when, or why nobody can
+	Shares           []shareCell
+	Move             *moveButton
+}
+
+// shareCell is a party's share of the lateness of a case. Only an officer has a URL.
+type shareCell struct{ Title, URL, Percent string }
+
+// The most overdue cases that the overview shows, and the most shares of each.
+const (
+	maxOverdueRows = 5
+	maxShareCells  = 2
+)
+
+// overdueRows returns the cases that have been overdue for longest.
+func (b *cityBuilder) overdueRows() ([]overdueRow, error) {
+	// The overview lists the cases with a late step too, after the overdue ones.
+	var ids []string
+	for _, c := range firstN(b.doc.AnyOverdue, maxOverdueRows) {
+		if !c.IsStepLate() {
+			ids = append(ids, c.ID)
+		}
+	}
+	if ids == nil { // a query without IDs would select every case
+		return nil, nil
+	}
+
+	// The overview has neither the applicants nor what the user can do.
+	query := engine.Query{IDs: ids, Applicants: true, Details: true}
+	found, err := b.findCases(b.client.Within(b.district.District), query)
+	if err != nil {
+		return nil, err
+	}
+
+	// The rows keep the order of the overview, which also has the shares. Its cases that were not asked for above are
+	// not in found, and get no row.
+	var rows []overdueRow
+	for _, overdue := range b.doc.AnyOverdue {
+		if i := slices.IndexFunc(found.Cases, func(c view.ListedCase) bool { return c.ID == overdue.ID }); i >= 0 {
+			rows = append(rows, b.overdueRow(&found.Cases[i], overdue.Shares))
+		}
+	}
+	return rows, nil
+}
+
+func (b *cityBuilder) overdueRow(c *view.ListedCase, shares []view.Share) overdueRow {
+	listed := b.newCaseRow(c)
+	holder := deref(c.Holder)
+	// The holder is the other office that is doing the step, or else the officer, or else the unit of an unclaimed
+	// case. The user's own name is not replaced by "Me", because the page is handed round.
+	holderName := cmp.Or(deref(c.AtOffice()).Label, holder.OfficerLabel(), holder.UnitTitle, holder.Unit)
+	if c.WaitsFor != nil && c.AtOffice() == nil { // the table of units counts it in this row, and for no officer
+		holderName = b.say("Waiting for an applicant, a date or a request")
+	}
+
+	row := overdueRow{
+		Delay:    listed.Left,
+		URL:      listed.URL,
+		Name:     cmp.Or(listed.Applicant, listed.Number),
+		Title:    shortTitle(c.Heading()),
+		Returns:  deref(c.Latest.Handover).Return,
+		Holder:   holderName,
+		Step:     c.StateTitle,
+		Reminder: b.reminder(c),
+		Move:     b.followUpMove(c),
+	}
+
+	for _, share := range firstN(shares, maxShareCells) {
+		row.Shares = append(row.Shares, b.shareCell(share))
+	}
+	return row
+}
+
+// reminder says who has reminded the holder of a case and when, or why nobody can. It returns "" otherwise.
+func (b *cityBuilder) reminder(c *view.ListedCase) string {
+	// A request in the district itself is a case of its own, whose holder can be reminded.
+	if office := c.AtOffice(); office != nil && deref(office.District) != b.district.District {
+		return b.say("A reminder cannot be sent from here: call or write to that office.")
+	}
+
+	// A case has at most one reminder. Its other prompts are requests for explanations, which the row has no cell for.
+	for _, prompt := range c.Prompts {
+		if prompt.Kind == casefile.Reminded {
+			return view.Capitalise(prompt.Message)
+		}
+	}
+	return ""
+}
+
+func (b *cityBuilder) shareCell(share view.Share) shareCell {
+	cell := shareCell{Title: share.Party.Title, Percent: share.PercentText()}
+	if share.Party.Officer == nil {
+		return cell
+	}
+
+	// The share is on the page of its case too, but the officer's page needs the right to their work log.
+	officer := *share.Party.Officer
+	cell.Title = b.district.OfficerName(officer)
+	if b.client.Within(b.district.District).Can(b.ctx(), auth.OpWorkLog, officer) == nil {
+		cell.URL = officerURL(b.district.District, officer, b.doc.Period)
+	}
+	return cell
+}
+
+// followUpMove returns what the user can do about a late case, or nil. It offers no second reminder on one day.
+func (b *cityBuilder) followUpMove(c *view.ListedCase) *moveButton {
+	isRemindedToday := slices.ContainsFunc(c.Prompts, func(p view.Prompt) bool {
+		return p.Kind == casefile.Reminded && c.Calendar.DateOf(p.At) == c.Calendar.DateOf(b.doc.Until)
+	})
+
+	switch {
+	case isPossible(c.Next, engine.AcceptAnswer):
+		return &moveButton{Title: b.say("Read the answer"), FormURL: caseURL(c.Number)}
+	case deref(c.Holder).Officer == nil && isPossible(c.Next, engine.Assign):
+		return &moveButton{Title: b.say("Assign"), FormURL: formURL(c.Number, engine.Assign)}
+	case isRemindedToday || !isPossible(c.Next, engine.Remind):
+		return nil
+	}
+	return &moveButton{Title: b.say("Remind"), FormURL: formURL(c.Number, engine.Remind)}
+}

@@ -1,0 +1,255 @@
+package webui
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/motcua/motcua/adapters/render"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/report"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// partyTable is the table of an overview: the units of one district, or else the districts.
+type partyTable struct {
+	IsOfUnits bool
+	Headings  []partyHeading
+	Total     *partyRow // nil if the table has only some of the units
+	Rows      []partyRow
+}
+
+// Groups returns the total, and then each row followed by its members.
+func (t partyTable) Groups() (groups [][]partyRow) {
+	if t.Total != nil {
+		groups = append(groups, []partyRow{*t.Total})
+	}
+	for _, row := range t.Rows {
+		groups = append(groups, append([]partyRow{row}, row.Members...))
+	}
+	return groups
+}
+
+// partyHeading is the heading of a column, with the link that sorts by it.
+type partyHeading struct {
+	Title, URL string
+	Order      string // "ascending" or "descending" if the table is sorted by this column
+}
+
+// partyRow has the figures of a district, a unit, an officer or an outside body. A figure that does not apply to the
+// party has no text.
+type partyRow struct {
+	Title, URL, Tag string
+	IsTotal, isUnit bool
+
+	Received, BuckPassing figure
+	OnTime, PromiseKept   rate
+	workloadCells
+	Excess  figure // in seconds
+	Trend   trend
+	Verdict verdictCell
+
+	Members []partyRow // of a unit: the officers whose work logs the user may read, and its remainder
+	IsOpen  bool
+}
+
+// rate is a part of the cases that count in the period. It is zero if none does.
+type rate struct {
+	Percent string
+	Cases   figure // "52 of 63"
+	whole   int
+}
+
+// share returns the rate as a fraction. It is NaN without cases.
+func (r rate) share() float64 {
+	return float64(r.Cases.N) / float64(r.whole)
+}
+
+// trend has a small bar for the late cases of each week. Its paths are for the drawing in city_table.html.
+type trend struct {
+	Weeks, Late string // the paths of the baseline and of the bars
+	Label       string // the numbers, for those who cannot see the bars
+}
+
+// verdictCell says how a district or a unit compares with the others.
+type verdictCell struct {
+	rowTag
+	Reason  string // for following it up, unless that is its lateness
+	concern int    // the worse the verdict, the higher
+}
+
+// partyColumn is a column of a partyTable.
+type partyColumn struct {
+	name  string // in the URL, where a leading minus reverses the order
+	title i18n.Msg
+	// value is what the column sorts by. The first click puts those on top who need attention.
+	value        func(*partyRow) float64
+	isDescending bool
+	isOfUnits    bool
+}
+
+// partyColumns are the sortable columns after the name, in the order of the cells in city_table.html.
+var partyColumns = []partyColumn{{
+	name: "received", title: "chart::Received", isDescending: true,
+	value: func(row *partyRow) float64 { return float64(row.Received.N) },
+}, {
+	name: "on_time", title: "On time",
+	value: func(row *partyRow) float64 { return row.OnTime.share() },
+}, {
+	name: "promise", title: "First promise kept",
+	value: func(row *partyRow) float64 { return row.PromiseKept.share() },
+}, {
+	name: "pending", title: "Holds now", isDescending: true, isOfUnits: true,
+	value: func(row *partyRow) float64 { return float64(row.Pending.N) },
+}, {
+	name: "overdue", title: "Overdue now", isDescending: true,
+	value: func(row *partyRow) float64 { return float64(row.Overdue.N) },
+}, {
+	name: "passing", title: "column::Passing the buck", isDescending: true,
+	value: func(row *partyRow) float64 { return float64(row.BuckPassing.N) },
+}, {
+	name: "excess", title: "column::Excess", isDescending: true, isOfUnits: true,
+	value: func(row *partyRow) float64 { return float64(row.Excess.N) },
+}, {
+	name: "verdict", title: "Verdict", isDescending: true,
+	value: func(row *partyRow) float64 { return float64(row.Verdict.concern) },
+}}
+
+// sortTable adds the headings of a table, and sorts its rows by the column that the URL names, or the usual one.
+func (b *cityBuilder) sortTable(table *partyTable, usual string) {
+	// Rows with equal values are in the order of their names, the units before any other party.
+	slices.SortStableFunc(table.Rows, func(x, y partyRow) int {
+		return cmp.Or(btoi(y.isUnit)-btoi(x.isUnit), compareTitles(x.Title, y.Title))
+	})
+
+	names := partyColumn{name: "name", title: "District", value: func(*partyRow) float64 { return 0 }}
+	if table.IsOfUnits {
+		names.title = "Unit"
+	}
+
+	chosen, isReversed := strings.CutPrefix(cmp.Or(b.r.URL.Query().Get("sort"), usual), "-")
+	for _, column := range append([]partyColumn{names}, partyColumns...) {
+		if column.isOfUnits && !table.IsOfUnits {
+			continue
+		}
+
+		heading := partyHeading{Title: b.say(column.title), URL: b.urlWith("sort", column.name)}
+		if column.name == chosen {
+			heading.Order = column.sort(table.Rows, isReversed)
+			if !isReversed {
+				heading.URL = b.urlWith("sort", "-"+column.name)
+			}
+		}
+		table.Headings = append(table.Headings, heading)
+	}
+}
+
+// sort sorts rows by the column, and returns the name of their order.
+func (c partyColumn) sort(rows []partyRow, isReversed bool) string {
+	slices.SortStableFunc(rows, func(x, y partyRow) int {
+		if c.isDescending {
+			return cmp.Compare(c.value(&y), c.value(&x))
+		}
+		return cmp.Compare(c.value(&x), c.value(&y))
+	})
+	if isReversed {
+		slices.Reverse(rows)
+	}
+	// A row without a rate is neither the best nor the worst, so it comes last in both orders.
+	slices.SortStableFunc(rows, func(x, y partyRow) int {
+		return btoi(math.IsNaN(c.value(&x))) - btoi(math.IsNaN(c.value(&y)))
+	})
+
+	if c.isDescending == isReversed {
+		return "ascending"
+	}
+	return "descending"
+}
+
+// districtRow returns the figures of a district, or of all if it has no id.
+func (b *cityBuilder) districtRow(district *report.DistrictCount) partyRow {
+	row := b.countsRow(district.District, "", district.Counts)
+	row.Title = district.Title
+	row.Overdue = b.countIn(district.District, district.ResultOverdue, engine.Query{ResultOverdue: true})
+	row.Trend = newTrend(district.Weeks)
+	return row
+}
+
+// countsRow links the counts of the period to their cases in a district, and in one of its units unless that is "".
+func (b *cityBuilder) countsRow(district, unit string, counts report.Counts) partyRow {
+	count := func(n int, filter view.ReportFilter) figure {
+		filter.Charged = unit
+		return b.countIn(district, n, engine.Query{Report: filter})
+	}
+
+	period := b.doc.Period
+	kept := view.ReportFilter{OnTimeIn: period, Promise: casefile.PromiseKept}
+	return partyRow{
+		Received:    count(counts.Received, view.ReportFilter{ReceivedIn: period}),
+		OnTime:      b.rate(count(counts.OnTime, view.ReportFilter{OnTimeIn: period}), counts.Due()),
+		PromiseKept: b.rate(count(counts.PromiseKept, kept), counts.Due()),
+		BuckPassing: count(counts.BuckPassing, view.ReportFilter{PassedIn: period}),
+	}
+}
+
+func (b *cityBuilder) rate(part figure, whole int) rate {
+	if whole == 0 {
+		return rate{}
+	}
+	part.Text += " " + b.wholeOf(whole)
+	return rate{Percent: render.NewPrinter(b.lang).Percent(int64(part.N), int64(whole)), Cases: part, whole: whole}
+}
+
+// newTrend draws some weeks, the oldest first.
+func newTrend(weeks []report.Counts) (drawn trend) {
+	const (
+		baseline = 20 // the Y on which the bars stand, and the height of the tallest
+		pitch    = 6  // from one bar to the next
+	)
+	most := 5 // a single late case must not look like a crisis
+	for _, week := range weeks {
+		most = max(most, week.Missed)
+	}
+
+	var numbers []string
+	for i, week := range weeks {
+		x := pitch * (chartWeeks - len(weeks) + i)
+		drawn.Weeks += fmt.Sprintf("M%d %dv1", x, baseline)
+		if week.Missed > 0 {
+			drawn.Late += fmt.Sprintf("M%d %dv-%d", x, baseline, max(1, baseline*week.Missed/most))
+		}
+		numbers = append(numbers, strconv.Itoa(week.Missed))
+	}
+	drawn.Label = strings.Join(numbers, ", ")
+	return drawn
+}
+
+// verdict returns the verdict on the district or the unit with an id. Only one that calls for action has a colour.
+func (b *cityBuilder) verdict(id string, compared report.DistrictComparison) verdictCell {
+	cell := verdictCell{rowTag: rowTag{Text: view.Capitalise(compared.Verdict.Title().In(b.lang))}}
+	switch {
+	case slices.Contains(b.doc.FollowUp, id):
+		cell = verdictCell{rowTag: rowTag{b.say("To follow up"), "danger"}, concern: 2}
+	case slices.Contains(b.doc.Praised, id):
+		cell = verdictCell{rowTag: rowTag{b.say("Well done"), "success"}, concern: -1}
+	case compared.Verdict == report.Watch:
+		cell.Tone = "warning"
+		cell.concern = 1
+	case compared.Verdict == report.Better: // praise was withheld, and this word would give it after all
+		cell.Text = view.Capitalise(report.AsExpected.Title().In(b.lang))
+	}
+
+	// No other column would explain these two.
+	switch report.Worse {
+	case compared.Refused.Verdict:
+		cell.Reason = b.say("Refused or withdrawn")
+	case compared.Excused.Verdict:
+		cell.Reason = b.say("Excused or outside")
+	}
+	return cell
+}

@@ -1,0 +1,22 @@
+package calendar
+
+import (
+	"time"
+
+	"github.com/motcua/motcua/engine/i18n"
+)
+
+// DurationText writes every measured duration that people read, to the nearest minute: "38 h" or "7 h 15 min". It
+// uses no days, because working days differ in length, and the parts of a delay must visibly add up.
+func DurationText(d time.Duration) i18n.Text {
+	minutes := int(d.Round(time.Minute) / time.Minute)
+	switch {
+	case minutes == 0 && d > 0:
+		return i18n.T("under 1 min")
+	case minutes%60 == 0:
+		return i18n.T("%d h", minutes/60)
+	case minutes < 60:
+		return i18n.T("%d min", minutes)
+	}
+	return i18n.T("%d h %d min", minutes/60, minutes%60)
+}

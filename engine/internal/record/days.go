@@ -1,0 +1,78 @@
+package record
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/internal/account"
+	"github.com/motcua/motcua/engine/internal/history"
+)
+
+// Days are those on which a case is in each count of an overview, or 0. Summaries, overviews and lists all take them
+// from [DaysOf], and so cannot disagree.
+type Days struct {
+	Received, OnTime, Missed, PromiseKept, BuckPassing calendar.Date
+}
+
+// DaysOf returns the days of a case for one unit or, given "", for its district. Only BuckPassing needs the findings.
+// A unit counts the cases in which it had a part, and is late only with a share of the lateness.
+func DaysOf(h *history.History, a *account.Account, found []finding.Finding, unit string) (days Days) {
+	countsOn := a.CountsOn()
+	received := h.Calendar.DateOf(h.Case.CountsFrom())
+	if countsOn != 0 { // an ending may be dated before the receipt
+		received = min(received, countsOn)
+	}
+	if finding.WasPassedHere(found, h.Case.District, unit) {
+		days.BuckPassing = received
+	}
+
+	// A share may be that of an office in another district, whose units can have the same ids.
+	isUnit := func(party account.Party) bool {
+		return party.Unit == unit && (party.District == h.Case.District || party.District == h.DistrictAt(h.Until))
+	}
+	hasShare := unit == "" || slices.ContainsFunc(a.Shares, func(s account.Share) bool { return isUnit(s.Party) })
+	hadPart := hasShare || slices.ContainsFunc(a.Spans, func(s account.Span) bool { return isUnit(s.Party) })
+	if !hadPart || h.Case.Parent.Case != "" {
+		return days
+	}
+
+	days.Received = received
+	switch {
+	case !a.IsInRate():
+	case a.IsLate() && hasShare:
+		days.Missed = countsOn
+	default:
+		days.OnTime = countsOn
+		if h.PromiseStatus() == casefile.PromiseKept {
+			days.PromiseKept = countsOn
+		}
+	}
+	return days
+}
+
+// TotalDay returns the day under which stored totals count a day: the start of its week or of its month, whichever is
+// later. Every period can be added up from such totals. It returns 0 for 0.
+func TotalDay(day calendar.Date) calendar.Date {
+	if day == 0 {
+		return 0
+	}
+	_, _, dayOfMonth := day.Civil()
+	sinceMonday := (int(day.Weekday()) + 6) % 7
+	return day - calendar.Date(min(sinceMonday, dayOfMonth-1))
+}
+
+const daysFormat = "%d %d %d %d %d"
+
+func (d Days) encode() string {
+	return fmt.Sprintf(daysFormat,
+		TotalDay(d.Received), TotalDay(d.OnTime), TotalDay(d.Missed), TotalDay(d.PromiseKept), TotalDay(d.BuckPassing))
+}
+
+// ParseDays returns the days of a figure with [PromiseStep]. It is for the audit to report malformed ones.
+func ParseDays(party string) (d Days) {
+	_, _ = fmt.Sscanf(party, daysFormat, &d.Received, &d.OnTime, &d.Missed, &d.PromiseKept, &d.BuckPassing)
+	return d
+}
