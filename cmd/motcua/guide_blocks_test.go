@@ -26,7 +26,6 @@ var (
 var testedElsewhere = []section{
 	tryItSection, installSection, goGetSection, appRoleSection, dumpSection, repairSection, citusSection,
 	{"docs/http.md", "Use it from TypeScript"}, // TestGuideForTypeScript
-	{"docs/http.md", "A page on your site"},    // TestGuideForTypeScript
 	{"docs/operations.md", "Install"},          // testdata/install.sh
 	{"docs/province.md", ""},                   // testdata/failover.sh, which fails if it misses a block
 	{"docs/reference/commands.md", ""},         // TestExamplesRun, except the example for Let's Encrypt

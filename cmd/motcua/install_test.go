@@ -50,9 +50,11 @@ func TestGoInstall(t *testing.T) {
 		}
 	})
 	t.Run("as a library", func(t *testing.T) {
-		_, out, err := runWithProxy(t, readGoMod(t), get)
-		if err != nil || !strings.Contains(out, "added "+published.Path+" "+published.Version) {
-			t.Errorf("the module was not added: %v\n%s", err, out)
+		clone, err := filepath.Abs(moduleRoot)
+		must(t, err)
+		_, out, err := runWithProxy(t, readGoMod(t), strings.Replace(get, "~/motcua", "'"+clone+"'", 1))
+		if err != nil || !strings.Contains(out, "Highways Inspect the site and decide") {
+			t.Errorf("the first program did not run: %v\n%s", err, out)
 		}
 	})
 	t.Run("with an exclude line", func(t *testing.T) {

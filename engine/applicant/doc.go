@@ -14,5 +14,5 @@
 // they can be shown whole. A case, action or paper that is not the caller's is engine.ErrNotFound, exactly like one
 // that does not exist.
 //
-// The guide is cmd/motcua/docs/go.md.
+// The guide is cmd/motcua/docs/portal.md.
 package applicant

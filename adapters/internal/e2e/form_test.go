@@ -12,7 +12,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -301,20 +300,16 @@ createRoot(document.querySelector("main")).render(
 );
 `
 
-// bundleRenderer writes a page with the HTTP guide's component, as it stands there, and returns its folder.
+// bundleRenderer writes a page with the component that the HTTP guide offers, and returns its folder.
 func bundleRenderer(t *testing.T, token string) string {
 	t.Helper()
 	modules := nodeModules(t, "esbuild", "react", "react-dom", "@rjsf/core", "@rjsf/utils", "@rjsf/validator-ajv8")
-	guide, err := os.ReadFile(filepath.Join(repository, "cmd/motcua/docs/http.md"))
+	component, err := os.ReadFile(filepath.Join(repository, "adapters/httpapi/testdata/Opening.jsx"))
 	must(t, err)
-	component := regexp.MustCompile("(?s)```jsx\n(// Opening.jsx\n.*?)```").FindSubmatch(guide)
-	if component == nil {
-		t.Fatal("the guide has no Opening.jsx")
-	}
 
 	site := t.TempDir()
 	for name, text := range map[string]string{
-		"Opening.jsx": string(component[1]),
+		"Opening.jsx": string(component),
 		"page.jsx":    fmt.Sprintf(rendererPage, token),
 		"index.html":  `<!doctype html><meta charset="utf-8"><main></main><output></output><script src="page.js"></script>`,
 	} {

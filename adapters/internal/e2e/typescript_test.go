@@ -18,9 +18,6 @@ import (
 	"github.com/motcua/motcua/adapters/postgres/pgtest"
 )
 
-// namedFile matches a block of a guide whose first line is a comment with the name of its file.
-var namedFile = regexp.MustCompile("(?ms)^```\\w+\n((?:#|//|<!--) (\\w+\\.\\w+)(?: -->)?\n.*?)^```$")
-
 // fencedBlock matches a block of a guide, with its language.
 var fencedBlock = regexp.MustCompile("(?ms)^```(\\w*)\n(.*?)^```$")
 
@@ -80,9 +77,13 @@ func TestGuideForTypeScript(t *testing.T) {
 	origin := httptest.NewServer(site)
 	defer origin.Close()
 
+	sample, err := filepath.Glob(filepath.Join(repository, "adapters/httpapi/testdata/typescript/*"))
+	must(t, err)
 	files := "cd " + folder + "\ncat > planning.yaml <<'END'\n" + string(procedure) + "END\n"
-	for _, file := range namedFile.FindAllStringSubmatch(guide, -1) {
-		files += "cat > " + file[2] + " <<'END'\n" + file[1] + "END\n"
+	for _, file := range sample {
+		text, err := os.ReadFile(file)
+		must(t, err)
+		files += "cat > " + filepath.Base(file) + " <<'END'\n" + string(text) + "END\n"
 	}
 	files += "cat >> api.ts <<'END'\n" + plantedTypeErrors + "END\n"
 	const installed = `npm() { ln -s "$modules" node_modules; }; npx() { "$@"; }` // the packages are here already

@@ -1,8 +1,8 @@
-// Planning is the service that cmd/motcua/docs/go.md builds: householder planning applications in an
+// Planning is the service that cmd/motcua/docs/go.md quotes: householder planning applications in an
 // English borough. It files one application and works until it is interrupted. It keeps its cases in
 // planning.db, or in the PostgreSQL database that DATABASE_URL names.
 //
-//	go run github.com/motcua/motcua/engine/examples/planning
+//	go run ./engine/examples/planning
 package main
 
 import (

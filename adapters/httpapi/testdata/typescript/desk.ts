@@ -1,0 +1,22 @@
+// A page that uses an officer's own token. It lists their cases, each with a button for its first possible move.
+import { asRead, connect, must } from "./api";
+
+const form = document.forms[0], list = document.querySelector("ul")!, output = document.querySelector("output")!;
+
+form.onsubmit = async (event) => {
+  event.preventDefault();
+  const api = connect(form.token.value);
+  list.replaceChildren();
+  for (const { id } of (await must(api.GET("/mine"))).cases) {
+    const c = await must(api.GET("/cases/{case}", { params: { path: { case: id } } }));
+    const move = c.next.find((o) => o.possible), row = document.createElement("li"), button = document.createElement("button");
+    if (!move) continue;
+    button.textContent = move.title;
+    button.onclick = async () => {
+      const { data, error } = await api.POST("/cases/{case}/commands", { params: asRead(c), body: { event: move.event } });
+      output.value = data ? `${data.key} is now with ${data.holder?.unit_title}` : error.detail;
+    };
+    row.append(`${c.key}: ${c.subject} `, button);
+    list.append(row);
+  }
+};
