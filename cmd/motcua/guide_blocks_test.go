@@ -14,7 +14,6 @@ type section struct{ file, heading string }
 // These sections have commands that need more than an empty folder, so each has a test of its own.
 var (
 	tryItSection   = section{"../../README.md", "Try it"}
-	installSection = section{"docs/tutorial.md", "Tutorial"}
 	goGetSection   = section{"docs/go.md", "Embed motcua in Go"}
 	appRoleSection = section{"docs/go.md", "10. Switch to PostgreSQL"}
 	dumpSection    = section{"docs/reference/postgresql.md", "Backups"}
@@ -24,12 +23,15 @@ var (
 
 // testedElsewhere lists the sections whose commands [TestGuides] does not run, because another test covers them.
 var testedElsewhere = []section{
-	tryItSection, installSection, goGetSection, appRoleSection, dumpSection, repairSection, citusSection,
+	tryItSection, goGetSection, appRoleSection, dumpSection, repairSection, citusSection,
 	{"docs/http.md", "Use it from TypeScript"}, // TestGuideForTypeScript
 	{"docs/operations.md", "Install"},          // testdata/install.sh
 	{"docs/province.md", ""},                   // testdata/failover.sh, which fails if it misses a block
 	{"docs/reference/commands.md", ""},         // TestExamplesRun, except the example for Let's Encrypt
-	{"../../README.md", "A procedure"},         // TestTheReadmeQuotesTheTutorial
+
+	// TestTheReadmeQuotesTheTutorial
+	{"../../README.md", "Loops are caught"},
+	{"../../README.md", "Auditors replay the history"},
 }
 
 // dataKinds are the kinds of block that hold no commands.

@@ -34,7 +34,7 @@ func TestModuleCanBePublished(t *testing.T) {
 }
 
 func TestGoInstall(t *testing.T) {
-	install := installSection.commands(t, 1)[0]
+	install := "go install " + published.Path + "/cmd/motcua@latest"
 	get := goGetSection.commands(t, 1)[0]
 	if os.Getenv("MOTCUA_TEST_INSTALL") == "" {
 		t.Skip("compiles every dependency again; run ./test.sh install")
