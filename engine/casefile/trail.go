@@ -100,13 +100,13 @@ func (p *Predecessor) Previous() *EarlierCase {
 }
 
 // ForOtherDistrict returns the snapshot for an opening in another district, whose Follows stays "". Only the trail then
-// names the earlier case. What refers to the staff or the requests of the earlier district is left out.
+// names the earlier case. What refers to the staff of the earlier district is left out. Objections stay, because
+// whoever decides the matter must know of them.
 func (p *Predecessor) ForOtherDistrict() Predecessor {
 	shared := *p
 	shared.Unit = ""
 	shared.Officer = ""
 	shared.Excluded = nil
-	shared.Objections = nil
 	return shared
 }
 

@@ -216,6 +216,34 @@ func TestATransferCountsAgainstItsSenderOnly(t *testing.T) {
 	})
 }
 
+func TestAnObjectionIsStillShownAfterATransfer(t *testing.T) {
+	withKiosks(t, func(t *testing.T, k kiosks) {
+		adoptIn(k.City, "east", strings.NewReplacer(
+			"version: 1", "version: 2",
+			"{one_stop: Desk}", "{one_stop: Desk, signer: Board}",
+			"duty: Check\n", "duty: Check\n    opens: {view: {at: signer, within: 1 working day}}\n",
+			"      measure:", "      heard: {title: Heard, after: all children}\n      measure:",
+		).Replace(kioskProcedure))
+		time.Sleep(time.Second)
+		first := k.open("east", nil)
+		Must(t, k.RunOnce(t.Context()))
+		objection := engine.Command{Event: "object", Input: anyReason}
+		Must(t, ErrOf(k.AsOfficer("east", "son").Do(t.Context(), k.Row("east", first).Children[0].ID, objection)))
+		Must(t, k.RunOnce(t.Context()))
+
+		doc, err := k.AsOfficer("west", "mai").Case(t.Context(), k.transfer("east", first, "west"))
+		Must(t, err)
+		const want = "Board objected to the earlier case"
+		if text := render.Text(doc, i18n.EN); !strings.Contains(text, want) {
+			t.Errorf("the successor does not say %q:\n%s", want, text)
+		}
+
+		time.Sleep(time.Minute)
+		Must(t, k.RunOnce(t.Context()))
+		k.CheckAudit()
+	})
+}
+
 func TestWhatATransferRefuses(t *testing.T) {
 	withKiosks(t, func(t *testing.T, k kiosks) {
 		k.Load(officeFile("idle", "commune"))
