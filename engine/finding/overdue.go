@@ -12,6 +12,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/account"
 	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/sla"
 )
 
 // The conditions of overdue.
@@ -257,6 +258,8 @@ func partyOf(p account.Party) Party { return Party{Part: Held, Unit: p.Unit, Off
 
 // proofOf returns the entry that shows that a limit was missed.
 func (s *search) proofOf(missed *account.Limit) *history.Entry {
+	movesLimit := func(change sla.Change) bool { return change.Timer == missed.Timer && !change.Due.Equal(change.OldDue) }
+
 	proof := &s.Entries[0] // a replacement may take over a limit that had ended late already
 	for i := range s.Entries {
 		e := &s.Entries[i]
@@ -264,7 +267,10 @@ func (s *search) proofOf(missed *account.Limit) *history.Entry {
 		case e.IsOverdue() && e.Deadline.Timer == missed.Timer && e.Deadline.Run == missed.Run:
 			return e
 		case e.Kind == casefile.ReceivedEarlier: // it records no expiry for a limit that had already ended
-			proof = e
+			isFirstCorrection := proof.Kind != casefile.ReceivedEarlier
+			if isFirstCorrection || slices.ContainsFunc(e.TimerChanges, movesLimit) {
+				proof = e
+			}
 		}
 	}
 	return proof

@@ -121,3 +121,27 @@ func TestAnEarlierReceiptCanLeaveAShareTooSmallToName(t *testing.T) {
 	shares["desk/"] = time.Hour
 	check("after the correction", 14*time.Hour, shares, false)
 }
+
+// Both receipts are on 3 March, so only the first correction moves the due date, from the 23rd to the 10th.
+func TestAFindingDatesFromTheCorrectionThatMadeTheCaseLate(t *testing.T) {
+	c := emptyCity(t)
+	c.Load(officeFile("east", "commune"))
+	adoptIn(c, "east", Replaced(kioskProcedure, "within: 5 working days", "within: 5 working days, stops: [ready]"))
+	Must(t, c.Advance(t.Context(), march(16, 9)))
+	c.Client = c.Within("east")
+	filing := engine.Command{Actor: "mai", Input: map[string]any{"owner": "Lan", "area": 9}}
+	id := mustOpen(c, engine.Opening{Procedure: "kiosk", Command: filing})
+	moveIn(c, "east", id, "grant", "mai")
+
+	for i, stated := range []string{"2026-03-03T10:00", "2026-03-03T09:00"} {
+		correction := because(engine.ReceivedEarlier, "mai", march(17+i, 9), engine.Stated, stated)
+		Must(t, ErrOf(c.Do(t.Context(), id, correction)))
+		moveIn(c, "east", id, engine.Confirm, "son")
+	}
+
+	findings := c.CaseOf("east", id).Findings
+	i := slices.IndexFunc(findings, func(found view.Finding) bool { return found.Indicator == "overdue" })
+	if i < 0 || !findings[i].Since.Equal(march(17, 9)) {
+		t.Errorf("the findings are %+v, want overdue since 17 March at 09:00", findings)
+	}
+}
