@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine/calendar"
@@ -280,9 +281,11 @@ func (t *figuresPrinter) detail(c CaseDetail) {
 	}
 }
 
-func (t *figuresPrinter) instant(at string) string {
-	if at == "" {
+// instant shows a time in the calendar's zone, because in UTC it may fall on another date than in the office.
+func (t *figuresPrinter) instant(text string) string {
+	at, err := time.Parse(time.RFC3339Nano, text)
+	if err != nil { // the text is empty for an event without a time
 		return t.Say("(no time)")
 	}
-	return at
+	return t.Assumed.Local(at).Format(time.RFC3339)
 }
