@@ -237,6 +237,28 @@ func TestALateCopyHasTheProvincesDatesAndAuthors(t *testing.T) {
 	p.MustBackUp(backup.Options{District: "b"}).CheckAudit()
 }
 
+func TestATransferToAWardThatIsBehindGetsTheProvincesHours(t *testing.T) {
+	p, db := newStandard(t)
+	db.Inject(storetest.Fault{District: "b"})
+	p.Load(standardKeeper + threeDayWeek)
+	p.sleepUntil(1)
+	db.Inject(storetest.Fault{})
+
+	sender := p.AsOfficer("a", "an")
+	opened, err := sender.OpenCase(t.Context(), engine.Opening{Procedure: "letter"})
+	Must(t, err)
+	transfer := engine.Command{Event: engine.Transfer, Input: map[string]any{"district": "b", engine.Reason: "Not ours"}}
+	Must(t, ErrOf(sender.Do(t.Context(), opened.Case, transfer)))
+	p.skipTo(2)
+
+	// Nine working days are three weeks of three days.
+	successor := p.Row("b", p.Row("a", opened.Case).TransferredTo.Case)
+	if due := successor.Visit.Due.Format(time.DateOnly); due != dayAfter(22).String() {
+		t.Errorf("the successor is due on %s, want %s", due, dayAfter(22))
+	}
+	p.CheckAudit()
+}
+
 func TestAWardKeepsItsOwnPastHoursWhenTheProvincesChange(t *testing.T) {
 	p, _ := newStandard(t)
 	p.Load(followingWard("a") + threeDayWeek)
