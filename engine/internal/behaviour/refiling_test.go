@@ -128,6 +128,24 @@ func TestARefilingIsLinkedOnceThroughoutItsProvince(t *testing.T) {
 	k.CheckAudit()
 }
 
+func TestAClerkLinksARefilingToACaseThatSheCannotRead(t *testing.T) {
+	k := newBooths(t, boothProcedure)
+	refused := k.refusedInEast()
+	clerk := k.AsOfficer("west", "mai")
+
+	opened, err := clerk.OpenCase(t.Context(), vendor.booth())
+	Must(t, err)
+	shown, err := clerk.Case(t.Context(), opened.Case)
+	Must(t, err)
+	if len(shown.Trail) != 1 || shown.Trail[0].Number != refused.Number {
+		t.Errorf("the trail is %+v, want only %s", shown.Trail, refused.Number)
+	}
+	if _, err := clerk.Within("east").Case(t.Context(), refused.Case); err == nil {
+		t.Error("the clerk reads the earlier case, want an error")
+	}
+	k.CheckAudit()
+}
+
 func TestALapseThatNobodyHasProcessedIsLinked(t *testing.T) {
 	k := newBooths(t, boothProcedure)
 	k.open("east", vendor.booth(), "")
