@@ -50,7 +50,7 @@ type buildInfo struct {
 }
 
 // developmentVersion is the version of a build that records none.
-const developmentVersion = "0.4.0 (development)"
+const developmentVersion = "0.5.0 (development)"
 
 // describeBuild reports what Go recorded in info, which is nil if the binary has no build information. If there is
 // neither a version nor a commit, as with -buildvcs=false, it asks git about source, the folder of the build.
@@ -71,7 +71,7 @@ func describeBuild(info *debug.BuildInfo, source string) buildInfo {
 		}
 	}
 
-	// A build with a version but no commit, as from `go install …@v0.4.1`, is identified by that version. The folder
+	// A build with a version but no commit, as from `go install …@v0.5.1`, is identified by that version. The folder
 	// may have changed since the build, so it is consulted only if nothing else is known.
 	if build.Version == developmentVersion && build.Revision == "" {
 		if revision, modified, ok := readCheckout(source); ok {
