@@ -12,10 +12,21 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
+// isOf040 reports whether release 0.4.0 wrote the fixture.
+func (f fixture) isOf040() bool { return strings.Contains(f.dir, "0.4.0") }
+
+// districtsWithCases lists the districts that have cases. The town answers for those of the hamlet, which it continues.
+func (f fixture) districtsWithCases() []string {
+	if f.isOf040() {
+		return []string{"ward", "town", "survey"}
+	}
+	return []string{"ward", "town", "survey", "westfield", "westbank"}
+}
+
 // stateAfter returns the state that a move must lead to. That is the release's own, except where 0.4.0 gave a step that
 // was entered again its whole limit.
 func (in *installation) stateAfter(m move) string {
-	if strings.Contains(in.dir, "0.4.0") && m.Case == "objection" {
+	if in.isOf040() && m.Case == "objection" {
 		// The step has an hour, and 9 November was closed. Its two visits took 12 minutes and 1 minute of the next day,
 		// so 47 minutes are left at 08:47.
 		return strings.Replace(m.State, "due 2026-11-10T02:47:00Z", "due 2026-11-10T02:34:00Z", 1)
@@ -29,7 +40,7 @@ func (in *installation) endOpenCases(t *testing.T) {
 	for range 40 {
 		open = nil
 		hasMoved := false
-		for _, district := range []string{"ward", "town", "survey"} {
+		for _, district := range in.districtsWithCases() {
 			all, err := in.eng.Operator().Within(district).Cases(t.Context(), engine.Query{})
 			must(t, err)
 			for _, c := range all.Cases {

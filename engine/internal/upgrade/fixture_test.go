@@ -102,7 +102,7 @@ const createRole = `do $$ begin
 end $$`
 
 // expected is the file expected.json: what the release itself reported about its fixture. Cases are
-// referred to by the names that the README lists.
+// referred to by the names that the generator gives them.
 type expected struct {
 	// Fingerprint and Attachments, the number of files checked, come from the release's audit.
 	Fingerprint string

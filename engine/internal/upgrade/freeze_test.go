@@ -30,6 +30,7 @@ func TestFreeze(t *testing.T) {
 	for name, source := range generated {
 		must(t, os.CopyFS(filepath.Join(dir, name), os.DirFS(source)))
 	}
+	must(t, os.WriteFile(filepath.Join(dir, "procedures.sum"), procedureSums(t), 0o644))
 
 	// The tests take a folder for a release once it has this file, so it is written last.
 	must(t, os.WriteFile(filepath.Join(dir, "migrations.sum"), migrationSums(t), 0o644))

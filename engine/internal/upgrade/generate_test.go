@@ -24,6 +24,8 @@ import (
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/core"
+	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/notification"
 	"github.com/motcua/motcua/engine/notification/webhook"
 	"github.com/motcua/motcua/engine/view"
@@ -294,6 +296,8 @@ func (g generator) fill() {
 	g.voidAndReplace()
 	g.closeYesterday()
 	g.fillTown()
+	g.refile()
+	g.confirmClock()
 	surveyAudit := audit.For(operator.Within("survey"))
 	get(surveyAudit.Request(g.ctx))
 	planned := replace(get(admin.For(g.as("yen")).DistrictFile(g.ctx)).File, "      binh:", "      cuc: {name: Mai Thị Cúc, roles: [one_stop]}\n      binh:")
@@ -348,6 +352,20 @@ func (g generator) closeYesterday() {
 	text := get(yen.DistrictFile(g.ctx)).File + "closures:\n  - {date: \"2026-11-09\", title: Bão | Storm}\n"
 	get(yen.LoadDistrict(g.ctx, engine.File{Name: "ward.yaml", Text: []byte(text)}, admin.LoadOptions{}))
 	g.wait(time.Minute)
+}
+
+// confirmClock writes what [admin.Client.ConfirmClock] does. That call would refuse, since a virtual clock never jumps.
+func (g generator) confirmClock() {
+	now := get(g.eng.Now(g.ctx))
+	gap := register.Gap{From: now.Add(-time.Minute), To: now}
+	records := func(s *register.State, at time.Time) ([]register.Record, error) {
+		return s.RecordsForGap(gap, register.CommandLine, at)
+	}
+
+	ctx, call, err := core.Begin(g.ctx, core.Unwrap(g.eng.Operator()), core.Change)
+	check(err)
+	get(call.Districts.AppendAt(ctx, "list-ward", now, records))
+	check(call.Node.Clock.Trust(ctx, now))
 }
 
 // moveOn moves every open case, and records where each move leads.

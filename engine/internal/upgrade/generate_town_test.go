@@ -496,17 +496,3 @@ var townMoves = []move{
 	{Case: "town/paid", Officer: "my", Event: "send", Values: values{"copies": engine.OnPaper}},
 	{Case: "town/reissued", Officer: "my", Event: "give_result"},
 }
-
-// foundProvince creates a province with a standard, and one member.
-func (g *generator) foundProvince() {
-	const province = `language: 1
-district: west
-calendar: vietnam
-units: {office: {title: Văn phòng | Office}}
-wards: {units: {hall: {title: Trụ sở | Hall, level: commune}}}
-`
-	for _, text := range []string{province, "language: 1\ndistrict: westfield\nprovince: west\n"} {
-		file := engine.File{Name: "west.yaml", Text: []byte(text)}
-		get(admin.For(g.eng.Operator()).LoadDistrict(g.ctx, file, admin.LoadOptions{}))
-	}
-}

@@ -51,10 +51,17 @@ func TestUpgrade(t *testing.T) {
 		t.Run("credentials", in.checkCredentials)
 		t.Run("key, draft and settings", in.checkKeyDraftAndSettings)
 		t.Run("applicant", in.checkApplicant)
+		if !f.isOf040() {
+			t.Run("standard", in.checkStandard)
+			t.Run("transfers", in.checkTransfers)
+		}
 
 		t.Run("moves", in.moveOpenCases)
 		t.Run("digests", in.checkDigests)
 		t.Run("scheduled file", in.checkScheduledFile)
+		if !f.isOf040() {
+			t.Run("refiling", in.checkRefiling)
+		}
 		t.Run("file of the release", in.checkWardFile)
 		t.Run("deliveries", in.checkDeliveries)
 		t.Run("rebuilt totals", in.checkTotals)
@@ -309,7 +316,7 @@ func (in *installation) checkDeliveries(t *testing.T) {
 	}
 
 	var events, posts []string
-	for _, district := range []string{"ward", "town", "survey"} {
+	for _, district := range in.districtsWithCases() {
 		all, err := in.eng.Operator().Within(district).Cases(t.Context(), engine.Query{})
 		must(t, err)
 		for _, c := range all.Cases {

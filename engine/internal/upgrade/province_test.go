@@ -1,0 +1,124 @@
+package upgrade
+
+import (
+	"testing"
+	"time"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/calendar"
+)
+
+const ferryPass = `language: 1
+procedure: ferry-pass
+version: 1
+title: Cấp thẻ đi phà | Ferry pass
+legal: {basis: [Quy chế]}
+roles: {one_stop: Một cửa | One-stop desk}
+clocks:
+  legal: {title: Thời hạn | Time limit, within: 5 working days, basis: [Quy chế]}
+open: {title: Nộp | File, by: one_stop, to: check}
+states:
+  check:
+    owner: one_stop
+    duty: Kiểm tra | Check
+    within: 5 working days
+    moves:
+      grant: {title: Cấp | Grant, to: granted}
+      withdraw: {title: Rút | Withdraw, to: withdrawn}
+  granted: {title: Đã cấp | Granted, outcome: done}
+  withdrawn: {title: Đã rút | Withdrawn, outcome: withdrawn}
+`
+
+const west = `language: 1
+district: west
+calendar: vietnam
+units: {office: {title: Văn phòng | Office}}
+wards:
+  units: {hall: {title: Trụ sở | Hall, level: commune}}
+  roles: {one_stop: hall}
+`
+
+const westfield = `language: 1
+district: westfield
+province: west
+units: {hall: {head: kim, officers: {kim: [one_stop]}}}
+`
+
+const westDepartment = `language: 1
+district: west-transport
+province: west
+units: {roads: {title: Giao thông | Roads, level: province}}
+`
+
+// foundProvince creates a province with two wards and a department. It rolls out one version of a procedure, pilots the
+// second in westbank, and schedules the third.
+func (g generator) foundProvince() {
+	operator := admin.For(g.eng.Operator())
+	westbank := replace(westfield, "westfield", "westbank") + "closures: [{date: \"2026-11-13\", title: Lũ | Flood}]\n"
+	for _, text := range []string{west, westfield, westbank, westDepartment} {
+		get(operator.LoadDistrict(g.ctx, engine.File{Name: "west.yaml", Text: []byte(text)}, admin.LoadOptions{}))
+	}
+
+	adopt := func(version, district string, on calendar.Date) {
+		file := engine.File{Name: "ferry-pass.yaml", Text: []byte(replace(ferryPass, "version: 1", version))}
+		get(operator.Adopt(g.ctx, admin.Adoption{Files: []engine.File{file}, Districts: []string{district}, On: on}))
+	}
+	adopt("version: 1", "west", 0)
+	adopt("version: 2", "westbank", 0)
+	adopt("version: 3", "west", calendar.DateOf(2026, 11, 12))
+}
+
+// refiling opens a case for an applicant who files the same matter again and again.
+var refiling = engine.Opening{Procedure: "ferry-pass", Applicant: "001226000003"}
+
+// refile sends an applicant away from both wards, which leaves a pointer to the second case.
+func (g generator) refile() {
+	for _, name := range []string{"westfield/sent-away", "westbank/refiled"} {
+		g.openCase(name, "kim", refiling, nil)
+		g.do(name, "kim", "withdraw", nil)
+		g.wait(time.Minute)
+	}
+}
+
+// checkStandard checks that the pilot and the flood are still the only exceptions among the province's members.
+func (in *installation) checkStandard(t *testing.T) {
+	coverage, err := admin.For(in.eng.Operator()).Coverage(t.Context())
+	must(t, err)
+
+	got := map[string][]string{}
+	for _, exception := range coverage.Exceptions {
+		if exception.Kind != "independent" {
+			got[exception.Subject] = exception.Districts
+		}
+	}
+	equal(t, "the exceptions", got, map[string][]string{"ferry-pass@2": {"westbank"}, "2026-11-13": {"westbank"}})
+}
+
+// checkRefiling checks that a third application is linked by the release's pointer, and gets the scheduled version.
+func (in *installation) checkRefiling(t *testing.T) {
+	desk := in.eng.As(engine.Identity{District: "westfield", Officer: "kim"})
+	opened, err := desk.OpenCase(t.Context(), refiling)
+	must(t, err)
+	in.want.Cases["westfield/third"] = opened.Number
+
+	equal(t, "the version", in.read(t, "westfield/third").Version, 3)
+	in.checkTrail(t, "westfield/third", "westfield/sent-away", "westbank/refiled")
+}
+
+func (in *installation) checkTransfers(t *testing.T) {
+	in.checkTrail(t, "town/successor", "town/transferred", "hamlet/successor")
+	equal(t, "the successor", in.read(t, "town/transferred").TransferredTo.Number, in.want.Cases["hamlet/successor"])
+}
+
+// checkTrail checks the earlier cases of a case. All are given by their names in expected.json.
+func (in *installation) checkTrail(t *testing.T, name string, earlierNames ...string) {
+	var got, want []string
+	for _, earlier := range in.read(t, name).Trail {
+		got = append(got, earlier.Number)
+	}
+	for _, earlier := range earlierNames {
+		want = append(want, in.want.Cases[earlier])
+	}
+	equal(t, "the trail of "+name, got, want)
+}
