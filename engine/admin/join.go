@@ -7,6 +7,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/districts"
 	"github.com/motcua/motcua/engine/internal/node/catalogue"
@@ -25,7 +26,7 @@ type Joining struct {
 
 // Join makes independent districts members of the province that each names. They take its standard, and keep their own
 // hours and days off. It checks all districts before it changes any. A member stays as it is, so an interrupted call
-// can be repeated.
+// can be repeated. The result warns of the procedures that a district stops running.
 //
 // The caller needs [auth.OpDistrictLoad] in each district and in its province. The error is [engine.ErrInvalid] if
 // that province has no standard, if a due date would move, or if a [VacantRole] would appear.
@@ -36,13 +37,15 @@ func (c Client) Join(ctx context.Context, req Joining) (LoadResult, error) {
 	}
 
 	var files []engine.File
+	dropped := map[string][]string{} // by district
 	for _, district := range slices.Compact(slices.Sorted(slices.Values(req.Districts))) {
 		current, err := For(c.client.Within(district)).DistrictFile(ctx)
 		if err != nil {
 			return LoadResult{}, err
 		}
 		file := engine.File{Name: district, Text: []byte(current.File)}
-		if err := call.checkJoining(ctx, district, file); err != nil {
+		dropped[district], err = call.checkJoining(ctx, district, file)
+		if err != nil {
 			return LoadResult{}, err
 		}
 		files = append(files, file)
@@ -54,41 +57,60 @@ func (c Client) Join(ctx context.Context, req Joining) (LoadResult, error) {
 		if err != nil {
 			return LoadResult{}, err
 		}
-		doc.Districts = append(doc.Districts, loaded.Districts...)
+		joined := loaded.Districts[0]
+		if names := dropped[file.Name]; len(names) > 0 {
+			warning := i18n.T(
+				"the ward stops taking new cases of %s; to resume, adopt each for the province with motcua catalogue adopt",
+				strings.Join(names, ", "))
+			joined.Warnings = append(joined.Warnings, warning.In(call.Lang))
+			joined.Cautions = append(joined.Cautions, warning)
+		}
+		doc.Districts = append(doc.Districts, joined)
 	}
 	return doc, nil
 }
 
-// checkJoining returns why a district with its current file cannot join its province, or nil.
-func (c *call) checkJoining(ctx context.Context, district string, file engine.File) error {
+// checkJoining checks that a district with its current file can join its province, and returns the procedures that it
+// would stop running.
+func (c *call) checkJoining(ctx context.Context, district string, file engine.File) (dropped []string, err error) {
 	by, err := c.authorOf(ctx, &file, "")
 	if err != nil {
-		return err
+		return nil, err
 	}
 	before, err := c.Districts.Register(ctx, district)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	if before.Timeline.Latest().Wards() != nil {
-		return errs.New(errs.ErrInvalid, "%v is a province, and cannot become a member", before.Title)
+		return nil, errs.New(errs.ErrInvalid, "%v is a province, and cannot become a member", before.Title)
 	}
 
 	tried, err := c.Districts.Load(ctx, file, districts.LoadOptions{Joins: true, DryRun: true, By: by})
 	if err != nil {
-		return err
+		return nil, err
 	}
 	after := tried.Previewed.Register.Timeline.Latest()
 	if after.Membership() == nil {
-		return errs.New(errs.ErrInvalid, "%v names no province that has a standard", before.Title).
+		return nil, errs.New(errs.ErrInvalid, "%v names no province that has a standard", before.Title).
 			WithHint("give its file the key province, and give the file of that province the key wards")
 	}
 
 	movesDue := func(a scheduler.Adjustment) bool { return len(a.Dues) > 0 || len(a.Lifted) > 0 }
 	if slices.ContainsFunc(tried.Adjusted, movesDue) {
-		return errs.New(errs.ErrInvalid, "%v cannot join, because the province's calendar would move a due date", before.Title).
+		return nil, errs.New(errs.ErrInvalid, "%v cannot join, because the province's calendar would move a due date",
+			before.Title).
 			WithHint("first give it the province's days off, and write its present hours into its file")
 	}
-	return c.checkNoNewVacancy(ctx, before, after)
+	if err := c.checkNoNewVacancy(ctx, before, after); err != nil {
+		return nil, err
+	}
+
+	for _, name := range before.Timeline.Latest().Procedures() {
+		if after.Version(name) == 0 {
+			dropped = append(dropped, name)
+		}
+	}
+	return dropped, nil
 }
 
 // checkNoNewVacancy returns ErrInvalid if an organisation has vacancies that a district does not have yet.
