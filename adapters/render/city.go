@@ -43,7 +43,12 @@ func (p *Printer) writeCityHeadline(city *report.City) {
 		onTime = p.Say("%s of cases were on time.", p.Percent(int64(total.OnTime), int64(total.Due())))
 	}
 	overdue := p.Say("Nothing is overdue today.")
-	if total.ResultOverdue > 0 {
+	// An application that waits for another district can be overdue in both, there as a child case.
+	countsChildren := len(city.Districts) > 1 && total.Children > 0
+	switch {
+	case total.ResultOverdue > 0 && countsChildren:
+		overdue = p.Say("%s {case is|cases are} overdue today, counting child cases.", FormatCount(total.ResultOverdue))
+	case total.ResultOverdue > 0:
 		overdue = p.Say("%s {case is|cases are} overdue today.", FormatCount(total.ResultOverdue))
 	}
 	p.Line("%s %s", onTime, overdue)

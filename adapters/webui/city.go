@@ -27,6 +27,9 @@ type cityPage struct {
 	Table       partyTable
 	Definitions []string
 
+	// CountsChildren says that Total may have an application in one district, and its child case in another.
+	CountsChildren bool
+
 	// Only the overview of one district has these.
 	MessageURL string
 	Message    string // for the group chat, if the URL asks for it
@@ -147,6 +150,7 @@ func (b *cityBuilder) provincePage() cityPage {
 	}
 
 	page := b.page(b.say("%d {district|districts}", len(rows)))
+	page.CountsChildren = b.doc.Total().Children > 0
 	page.Charts = b.provinceCharts()
 	page.Table = partyTable{Total: &page.Total, Rows: rows}
 	b.sortTable(&page.Table, "overdue")

@@ -1,0 +1,26 @@
+package render
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/report"
+)
+
+func TestTheHeadlineSaysThatItCountsChildCases(t *testing.T) {
+	ward := report.DistrictCount{Cases: 1, ResultOverdue: 1}
+	landOffice := report.DistrictCount{Children: 1, ResultOverdue: 1}
+	for want, districts := range map[string][]report.DistrictCount{
+		"2 cases are overdue today, counting child cases.": {ward, landOffice},
+		"2 cases are overdue today.":                       {ward, ward},
+		"1 case is overdue today.":                         {landOffice},
+		"Nothing is overdue today.":                        {{Cases: 1}, {Children: 1}},
+	} {
+		p := NewPrinter(i18n.EN)
+		p.writeCityHeadline(&report.City{Period: "2026-W47", Districts: districts})
+		if got := p.String(); !strings.Contains(got, want) {
+			t.Errorf("the headline is %q, want %q", got, want)
+		}
+	}
+}
