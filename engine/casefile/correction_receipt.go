@@ -259,6 +259,9 @@ func (c *Case) HasVersionOfStatedReceipt(org *organisation.Timeline) bool {
 	if org == nil || hasMigrated || isChild || isReceiptConfirmed {
 		return false
 	}
+	if c.CameByTransfer() { // it has the version that it had in the district that sent it
+		return false
+	}
 	if org.At(c.Opened).Version(c.Procedure) == c.Version {
 		return false
 	}

@@ -448,3 +448,17 @@ func checkTransfersThroughAnOutage(c *City, east, west string, takeDown func(dis
 	}
 	c.CheckAudit()
 }
+
+func TestATransferAfterARolloutLeavesNoDoubt(t *testing.T) {
+	withKiosks(t, func(t *testing.T, k kiosks) {
+		first := k.open("east", k.upload("plan"))
+		time.Sleep(time.Second)
+		adoptIn(k.City, "west", Replaced(kioskProcedure, "version: 1", "version: 2"))
+		time.Sleep(time.Hour)
+
+		doc := k.CaseOf("west", k.transfer("east", first, "west"))
+		if doc.Version != 1 || doc.Doubt != "" {
+			t.Errorf("the successor has version %d and the doubt %q, want version 1 and none", doc.Version, doc.Doubt)
+		}
+	})
+}
