@@ -74,6 +74,9 @@ func (p *Printer) auditDates(audit *view.Audit) {
 	dated := view.FormatTime(audit.Dated, audit.Zone)
 	sealed := view.FormatTime(audit.Sealed, audit.Zone)
 	p.Line("%s", p.Say("Counted as of %s. The database is dated %s, and the newest seal was received on %s.", asOf, dated, sealed))
+	if len(audit.Figures) > 1 && audit.Sealed.After(audit.Dated) {
+		p.Line("%s", p.Say("A seal advances the time only for its own district."))
+	}
 }
 
 // auditFigures prints the recomputed figures of each district that has any, and their sum if there are several.

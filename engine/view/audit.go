@@ -26,7 +26,7 @@ type Audit struct {
 	// if there are none.
 	Losses []Loss `json:"losses,omitempty"`
 	// AsOf is the time as of which the cases were counted: that of the database or copy, or the receipt of the newest
-	// seal if that is later.
+	// seal if that is later. A seal advances the time only for its own district.
 	AsOf time.Time `json:"as_of"`
 	// Period selects, by their receipt, the cases whose promises and buck-passing are counted. It is omitted for all.
 	Period Period `json:"period,omitempty"`
@@ -344,7 +344,16 @@ func (v Audit) unacceptedLosses() i18n.Text {
 // proved says since when the seals show the history to be unchanged.
 func (c *SealCover) proved() i18n.Text {
 	date := formatTime(c.Zone.Local(c.Since), "15:04 on 2 January 2006")
-	parts := []i18n.Text{i18n.T("Unchanged since %s, according to %s", date, i18n.T("%d {seal|seals}", c.Count))}
+	seals := i18n.T("%d {seal|seals}", c.Count)
+	claim := i18n.T("Unchanged since %s, according to %s", date, seals)
+	// A copy of one ward looks like a copy from which the others were deleted. Only the auditor knows what was asked
+	// for, so the audit passes, but begins with what is missing.
+	if len(c.Absent) > 0 {
+		claim = i18n.T("PARTIAL: this copy lacks %s, of which there are seals. The rest is unchanged since %s, according to %s",
+			strings.Join(c.Absent, ", "), date, seals)
+	}
+
+	parts := []i18n.Text{claim}
 	if c.Gone > 0 {
 		parts = append(parts, i18n.T(", except for %s lost in a restore", i18n.T("%d {sealed entry|sealed entries}", c.Gone)))
 	}
@@ -359,9 +368,6 @@ func (c *SealCover) caveats() i18n.Text {
 	if c.Unchecked > 0 {
 		entries := i18n.T("short::%d {entry|entries}", c.Unchecked)
 		parts = append(parts, i18n.T(" The restore broke the seal of %s before it, so a rewrite there cannot be ruled out.", entries))
-	}
-	if len(c.Absent) > 0 {
-		parts = append(parts, i18n.T(" This copy lacks %s, of which there are seals.", strings.Join(c.Absent, ", ")))
 	}
 	if len(c.Unsealed) > 0 {
 		unsealed := strings.Join(c.Unsealed, ", ")

@@ -136,7 +136,7 @@ type StoredCase struct {
 // That cannot detect a history that was rewritten with fresh hashes. If seals is not nil, Audit
 // also checks that each log and register begins with what each seal covers, and that no later
 // command or record is dated before the seal was received. It counts the cases as of the store's time or the receipt of
-// the newest seal, whichever is later.
+// their district's newest seal, whichever is later.
 //
 // The verdict also lists the cases whose first promise rests on the office's word, the calendars and versions without
 // which a case would be late, and the acts that bypass a consulted office, move blame, or remove evidence.
@@ -194,7 +194,7 @@ type audit struct {
 	textsHashes map[[2]string]bool            // that are stored, by rules hash and texts hash
 	versions    map[version]string            // their rules hashes
 
-	// now is the time as of which the cases are counted; see catchUpWithSeals.
+	// now is the time as of which the current district's cases are counted; see catchUpWithSeals.
 	now time.Time
 
 	// What the store says of itself.
@@ -243,7 +243,7 @@ func newAudit(source Source, district store.District) *audit {
 
 // finish completes the verdict. A discrepancy in err becomes part of it; other errors are returned.
 func (a *audit) finish(err error, fingerprint []byte) (view.Audit, error) {
-	a.verdict.AsOf = a.now.UTC()
+	a.verdict.AsOf = calendar.Later(a.dated, a.verdict.Sealed).UTC()
 	a.verdict.Dated = a.dated
 	a.verdict.Zone = a.zone
 	a.verdict.Fingerprint = hex.EncodeToString(fingerprint)
@@ -283,9 +283,6 @@ func (a *audit) run() error {
 	districts, err := a.Districts()
 	if err != nil {
 		return a.attribute(err, "", 0)
-	}
-	if err := a.catchUpWithSeals(districts); err != nil {
-		return err
 	}
 
 	for _, district := range districts {

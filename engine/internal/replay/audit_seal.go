@@ -27,26 +27,16 @@ type heldSeal struct {
 	logMatches bool
 }
 
-// catchUpWithSeals advances a.now to the receipt of the newest seal of some districts, if that is later. A district in
-// which nothing has happened since an old copy was made has the same seal as that copy. It could otherwise hand in the
-// old copy, in which its cases were not overdue yet.
-func (a *audit) catchUpWithSeals(districts []store.District) error {
-	if a.archive == nil {
-		return nil
+// catchUpWithSeals sets a.now to the receipt of the district's newest seal, or to the store's time if that is later. A
+// district in which nothing has happened since an old copy was made has the same seal as that copy. It could otherwise
+// hand in the old copy, in which its cases were not overdue yet. The seals of other districts do not count, because
+// they cannot show that this one has done no work since.
+func (a *audit) catchUpWithSeals(seals []seal.Kept) {
+	a.now = a.dated
+	for _, kept := range seals {
+		a.now = calendar.Later(a.now, kept.Received)
+		a.verdict.Sealed = calendar.Later(a.verdict.Sealed, kept.Received)
 	}
-
-	for _, district := range districts {
-		all, err := a.archive.Seals(district.Name)
-		if err != nil {
-			return err
-		}
-		for _, kept := range all {
-			a.verdict.Sealed = calendar.Later(a.verdict.Sealed, kept.Received)
-		}
-	}
-
-	a.now = calendar.Later(a.now, a.verdict.Sealed)
-	return nil
 }
 
 // readSeals reads the district's seals from the witness's archive, if there is one.
@@ -62,6 +52,7 @@ func (a *audit) readSeals() error {
 	for _, kept := range all {
 		a.seals = append(a.seals, a.newHeldSeal(kept))
 	}
+	a.catchUpWithSeals(all)
 	return nil
 }
 

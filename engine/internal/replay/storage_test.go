@@ -1,6 +1,7 @@
 package replay_test
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -89,6 +90,32 @@ func TestAnOldCopyIsCountedAsOfTheNewestSeal(t *testing.T) {
 			"Counted as of 06/03/2026 09:00. The database is dated 02/03/2026 10:00, and the newest seal was received on 06/03/2026 09:00.")
 		if !v.AsOf.Equal(friday) || v.Figures[0].Overdue != 1 {
 			t.Errorf("under a newer seal: as of %v, %+v", v.AsOf, v.Figures)
+		}
+		return nil
+	}))
+}
+
+// Nothing shows what the ward did after Monday, so its step that was due on Tuesday may have been done in time.
+func TestASealOfAnotherDistrictMakesNoCaseOverdue(t *testing.T) {
+	w := newWard(t, inMemory())
+	yardFile := strings.Replace(wardFile, "district: ward", "district: yard", 1)
+	w.play(load(monday.Add(-2*time.Hour), "an", yardFile), load(monday.Add(-time.Hour), "an", wardFile))
+	w.play(open(monday, "shelved"), fireTimers(monday), witness(monday))
+	w.seals["yard"][0].Received = monday.Add(4 * day)
+
+	copied := monday.Add(time.Hour)
+	w.now = copied
+	write := func(to *sqlite.Store) error {
+		_, err := backup.Write(t.Context(), w.engine, to, backup.Options{ForAudit: true})
+		return err
+	}
+	config := sqlite.Config{Path: t.TempDir() + "/audit.db", Now: func() time.Time { return copied }}
+	must(t, sqlite.WriteAtomically(t.Context(), config, true, write, func(old *sqlite.Store) error {
+		v := expect(t, auditOf(t, old, w.seals), "", "A seal advances the time only for its own district.")
+		for _, figures := range v.Figures {
+			if figures.Overdue != 0 {
+				t.Errorf("figures = %+v, want no overdue case", figures)
+			}
 		}
 		return nil
 	}))
