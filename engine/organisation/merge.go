@@ -219,7 +219,6 @@ func mergeBinding(_ bool, base, edited, current Binding) Binding {
 }
 
 func mergeProcedure(yields bool, base, edited, current Procedure) Procedure {
-
 	current.Version = pick(yields, base.Version, edited.Version, current.Version)
 	// A role that a procedure leaves out has the district's units, and not none, so its removal is a change of its own.
 	current.Roles = mergeList(false, base.Roles, edited.Roles, current.Roles, boundRole, mergeBinding)
