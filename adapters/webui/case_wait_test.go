@@ -56,7 +56,7 @@ func TestAPostingSaysWhenItCanBeEnded(t *testing.T) {
 	const button = `value="posted"`
 
 	page := act.get("binh", "/cases/"+number)
-	act.expect(page, http.StatusOK, "<b>Kết thúc niêm yết</b>: chưa hết thời gian chờ; việc này thực hiện được từ 00:00 ", "Đang chờ đến ngày", ", đến ")
+	act.expect(page, http.StatusOK, "<b>Kết thúc niêm yết</b>: chưa hết thời gian chờ; việc này thực hiện được từ 00:00 ", "Đang chờ đến ngày", "Chờ đến hết thứ ba 01/12")
 	act.expectNone(page, button)
 	act.expectNone(act.get("binh", "/"), button)
 	if c := listed(); *c.Why != view.WhyWaiting {
