@@ -155,6 +155,21 @@ func TestASlowStepIsABottleneckEvenIfNoCaseIsLate(t *testing.T) {
 	}
 }
 
+// The case is late in March, and its summary is of 09:00. The desk has 41 hours of excess then, and 43 at 11:00.
+func TestTheMonthsOfABottleneckCountAnOpenCaseAsOfNow(t *testing.T) {
+	c := overviewCity(t)
+	c.OpenNow()
+	Must(t, c.Advance(t.Context(), march(11, 9)))
+	Must(t, c.RunOnce(t.Context()))
+	Must(t, c.Store.Advance(t.Context(), march(11, 11)))
+
+	got := overviewIn(c, "ward", "2026-03").Bottlenecks[0]
+	want := report.StepFigures{Cases: 1, Over: 1, ExcessSeconds: 43 * 3600}
+	if got.StepFigures != want || got.Months[5].StepFigures != want {
+		t.Errorf("the bottleneck is %+v, want %+v in both the period and March", got, want)
+	}
+}
+
 // The desk is 41 hours over when it passes on the case, which is late by then. The office then adds 73 of its own.
 func TestTimeLostAfterTheDueDateCountsToo(t *testing.T) {
 	c := overviewCity(t)

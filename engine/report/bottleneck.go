@@ -8,10 +8,14 @@ import (
 	"slices"
 	"time"
 
+	"github.com/google/uuid"
+
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/account"
+	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -89,9 +93,14 @@ func (o *overview) addTrends(ctx context.Context, steps []stepKey, ofPeriod map[
 	if err != nil {
 		return err
 	}
+	growth, err := o.growthOfOpenCases(ctx, o.districts[0])
+	if err != nil {
+		return err
+	}
+	current := slices.AppendSeq(totals[o.districts[0]], maps.Values(totalsByDay(growth)))
 
 	for i, step := range steps {
-		byMonth := monthsOfStep(step, totals[o.districts[0]])
+		byMonth := monthsOfStep(step, current)
 		var before account.Amounts
 		for back := 1; back <= baselineMonths; back++ {
 			before = before.Plus(byMonth[monthBefore(o.period.first, back)])
@@ -105,6 +114,57 @@ func (o *overview) addTrends(ctx context.Context, steps []stepKey, ofPeriod map[
 		}
 	}
 	return nil
+}
+
+// growthOfOpenCases returns what time has added to the figures of a district since their totals were stored.
+func (o *overview) growthOfOpenCases(ctx context.Context, district string) (store.Totals, error) {
+	logs, err := o.Districts.Logs(ctx, district)
+	if err != nil {
+		return nil, err
+	}
+
+	growth := store.Totals{}
+	for _, log := range logs {
+		if _, isRecounted := o.recounted[log]; isRecounted {
+			continue
+		}
+		if err := o.addGrowth(ctx, log, growth); err != nil {
+			return nil, errmap.Wrap(err)
+		}
+	}
+	return growth, nil
+}
+
+// addGrowth subtracts the stored figures of a log's open cases from growth, and adds their present ones.
+func (o *overview) addGrowth(ctx context.Context, log string, growth store.Totals) error {
+	ids := map[uuid.UUID]bool{}
+	open := store.SummaryQuery{District: log, Status: store.Open, Order: store.ByDue}
+	for summary, err := range store.AllSummaries(ctx, o.Store, open) {
+		if err != nil {
+			return err
+		}
+		// A case whose due date moves during the read can come twice.
+		if summary.CountedAt.IsZero() || ids[summary.Case] {
+			continue
+		}
+		ids[summary.Case] = true
+		if err := growth.AddSummary(-1, &summary); err != nil {
+			return err
+		}
+	}
+	if len(ids) == 0 { // Fresh would count all cases
+		return nil
+	}
+
+	reg, err := o.Districts.Register(ctx, log)
+	if err != nil {
+		return err
+	}
+	fresh, err := o.Node.Summaries.Fresh(ctx, reg, o.At, slices.Collect(maps.Keys(ids))...)
+	if err != nil {
+		return err
+	}
+	return addSummaries(growth, fresh)
 }
 
 // slowestSteps returns the steps with the most excess, the slowest first.
