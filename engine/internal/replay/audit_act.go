@@ -256,9 +256,9 @@ func (ca *caseAudit) versionActs() []act {
 	acts := ca.adoptionActs(adoptions, choice.pinned)
 
 	// The case may have an earlier version than the one in force at its opening. That is nobody's act if it inherited
-	// the version from a voided case that it replaces, and no earlier receipt was confirmed or declined since.
+	// the version by a transfer, or from a voided case with no earlier receipt confirmed or declined since.
 	// An opinion has no adoptions to compare with, because it is adopted with the procedure that asks for it.
-	inheritsVersion := choice.entry == opening && (!ca.c.Predecessor.Receipt.IsZero() || ca.c.CameByTransfer())
+	inheritsVersion := ca.c.CameByTransfer() || (choice.entry == opening && !ca.c.Predecessor.Receipt.IsZero())
 	if len(adoptions) > 0 && !inheritsVersion {
 		inForce := adoptions[len(adoptions)-1].machine
 		if inForce.Version != choice.pinned.Version && ca.hasOtherLimits(inForce, choice.pinned) {
