@@ -13,6 +13,9 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/backup"
+	"github.com/motcua/motcua/engine/internal/core"
+	"github.com/motcua/motcua/engine/internal/node/scheduler"
+	"github.com/motcua/motcua/engine/internal/record"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/store/storetest"
@@ -256,6 +259,56 @@ func TestATransferToAWardThatIsBehindGetsTheProvincesHours(t *testing.T) {
 	if due := successor.Visit.Due.Format(time.DateOnly); due != dayAfter(22).String() {
 		t.Errorf("the successor is due on %s, want %s", due, dayAfter(22))
 	}
+	p.CheckAudit()
+}
+
+// enquiry opens a letter as its child, in another office.
+const enquiry = `language: 1
+procedure: enquiry
+version: 1
+title: Enquiry
+legal: {basis: [Law]}
+roles: {desk: Desk, writer: Writer}
+open: {title: File, by: desk, to: wait}
+states:
+  wait:
+    owner: desk
+    duty: Await the letter
+    waits_for: child
+    within: 20 working days
+    opens: {letter: {procedure: letter, at: writer}}
+    moves: {answered: {title: Answered, after: all children, to: done}}
+  done: {title: Done, outcome: done}
+`
+
+func TestAChildInAWardThatWasDownGetsTheVersionOfTheStandard(t *testing.T) {
+	p, db := newStandard(t)
+	for _, version := range []int{4, 5} {
+		file := letterFile(version, "boss")
+		file.Text = []byte(edited(string(file.Text), "by: desk", "by: parent"))
+		p.publish(file)
+	}
+	p.adopt(admin.Adoption{Version: 4})
+	p.publish(engine.File{Name: "enquiry.yaml", Text: []byte(enquiry)})
+	p.Load(edited(commune("asker"), "boss: desk", `writer: "b:desk"`, "[letter]", "[enquiry]"))
+	p.Load(followingWard("b") + "answers: [asker]\n")
+	p.adopt(admin.Adoption{Version: 5, On: dayAfter(1)})
+
+	db.Inject(storetest.Fault{District: "b"})
+	p.sleepUntil(1)
+	opened, err := p.AsOfficer("asker", "an").OpenCase(t.Context(), engine.Opening{Procedure: "enquiry"})
+	Must(t, err)
+	p.sleepUntil(2)
+	db.Inject(storetest.Fault{})
+
+	// The request arrives before any background work has reconciled the ward.
+	request := &scheduler.Message{From: record.CaseKey("asker", opened.Case), Entry: opened.RawEntry}
+	Must(t, ErrOf(core.Unwrap(p.Engine).Node.Scheduler.Courier().Deliver(t.Context(), request)))
+
+	if child := p.Row("b", opened.RawEntry.ChildRequests[0].ID); child.Version != 5 {
+		t.Errorf("the child has version %d, want 5", child.Version)
+	}
+	p.skipTo(3)
 	p.CheckAudit()
 }
 

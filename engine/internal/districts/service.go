@@ -94,6 +94,7 @@ func New(n *node.Node, config Config) *Service {
 		titles: cache.New[struct{}, cachedTitles](&n.Caches),
 	}}
 
+	n.Scheduler.Courier().CatchUp = svc.CatchUp
 	n.Scheduler.AddJob(scheduler.Job{
 		Name:        "plans",
 		Do:          svc.ApplyDuePlans,

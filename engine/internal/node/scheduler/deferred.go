@@ -53,6 +53,14 @@ func (co *Courier) openWritten(ctx context.Context, msg *Message, req *casefile.
 			return at, nil
 		}
 	}
+
+	if co.CatchUp != nil {
+		now, err := co.clock.Now(ctx)
+		if err != nil {
+			return time.Time{}, err
+		}
+		co.CatchUp(ctx, req.District, now)
+	}
 	return co.openWhenAccepted(ctx, child, co.registerReader())
 }
 
@@ -72,7 +80,9 @@ func (co *Courier) openWhenAccepted(
 		return time.Time{}, nil
 	}
 
-	for from := directory.AfterLastRecord(state, child.earliest); ; {
+	// A district that was behind its standard takes the child only once it has the version that the others had.
+	earliest := calendar.Later(child.earliest, state.CaughtUpWith(child.dated))
+	for from := directory.AfterLastRecord(state, earliest); ; {
 		at, err := co.acceptedFrom(ctx, state, child, from)
 		if err != nil {
 			return time.Time{}, err

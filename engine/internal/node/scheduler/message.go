@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"time"
 
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/node/catalogue"
@@ -69,6 +70,10 @@ func mayBeMessage(rec store.Record) bool {
 
 // Courier carries out messages between cases. It is safe for concurrent use.
 type Courier struct {
+	// CatchUp reconciles a district if it is behind its standard at an instant. It must be set before the node runs, and
+	// is nil in a query, which writes nothing.
+	CatchUp func(ctx context.Context, district string, at time.Time) time.Time
+
 	store           store.Store
 	machines        *catalogue.Machines
 	districts       *directory.Districts
