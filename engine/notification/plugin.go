@@ -106,9 +106,9 @@ type Sender interface {
 	// SendNotification makes one attempt to send a notification. The context ends after the engine's HandlerTimeout.
 	//
 	// An *errs.UnreachableError pauses the sender for all recipients. After an *errs.RejectedError this notification
-	// is not tried again, nor any other to the same address if IsAddress is set.
-	// After any other error only this notification is tried again. The error is stored and logged, so
-	// it must not name the recipient.
+	// is not tried again, nor any other to the same address if IsAddress is set. No list of applicants' addresses is
+	// kept, so each of their cases tries once. After any other error only this notification is tried again. The error
+	// is stored and logged, so it must not name the recipient.
 	SendNotification(context.Context, view.Notification) error
 }
 

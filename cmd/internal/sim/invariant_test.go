@@ -22,7 +22,7 @@ func newInvariants() map[string]invariant {
 		"durability":       &durability{numbers: map[string]string{}},
 		"mirror":           &mirror{},
 		"mailbox":          &mailbox{},
-		"progress":         &progress{refused: map[string]bool{}},
+		"progress":         &progress{refused: map[string]int{}, inherited: map[string]string{}},
 		"no-lost-update":   &noLostUpdate{},
 		"correctability":   &correctability{},
 		"totals":           &totals{},

@@ -14,8 +14,10 @@ import (
 // progress: the server respects what its peers answer. While its work cannot finish, the gauge turns negative, and once
 // the peers have recovered, the work finishes.
 type progress struct {
-	// refused are the addresses that the mail server has refused for good since the last restore.
-	refused map[string]bool
+	// refused counts how often the mail server has refused each address for good since the last restore.
+	refused map[string]int
+	// inherited has the address that each successor of a transfer has brought along, by its label.
+	inherited map[string]string
 	// quietUntil is the time before which the receiver has asked to be left alone.
 	quietUntil time.Time
 	// failingSince is the time of the first post that the receiver has turned away since it last accepted one, or zero.
@@ -27,16 +29,28 @@ func isAlerted(w *world, what string) bool {
 	return slices.ContainsFunc(w.alerts(w.ctx), func(a view.Alert) bool { return a.What == what && a.IsDue() })
 }
 
-func (p *progress) afterStep(w *world) {
+// checkRefusals allows one attempt at a mailbox that does not exist, and another in each case that a transfer has taken
+// it to, because districts share no record of their mail.
+func (p *progress) checkRefusals(w *world) {
+	for label, c := range w.cases {
+		if strings.HasSuffix(label, "t") && p.inherited[label] == "" {
+			p.inherited[label] = c.Values[procedure.Phone]
+		}
+	}
 	if w.restored == w.index {
 		clear(p.refused) // a restore loses the record of what was sent
 	}
 	for _, msg := range w.mail.find(func(msg message) bool { return msg.index == w.index && msg.isRefused }) {
-		if p.refused[msg.to] {
+		successors := filter(sortedKeys(p.inherited), func(label string) bool { return p.inherited[label] == msg.to })
+		if p.refused[msg.to] > len(successors) {
 			w.fail("the mailbox %s does not exist, and is tried again", msg.to)
 		}
-		p.refused[msg.to] = true
+		p.refused[msg.to]++
 	}
+}
+
+func (p *progress) afterStep(w *world) {
+	p.checkRefusals(w)
 	if action := w.step().action(); action == "webhook" || action == "recover" || w.restored == w.index {
 		p.quietUntil, p.failingSince = time.Time{}, time.Time{} // an administrator may end the pause
 	}
