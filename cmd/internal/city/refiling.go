@@ -34,8 +34,9 @@ func (p *process) scheduleApplication(at site, d delay, f application, script fu
 // withdrawAndRefile has the office withdraw a case that is nearly late. The applicant applies again.
 func withdrawAndRefile(p *process) {
 	p.takeOnSomewhere(func() bool { return p.hasDays() && p.canMake(withdraws) })
-	tookOn := p.city.now
+	tookOn, officer := p.city.now, p.latest.Holder.Officer
 	p.idleUntilDeadline()
+	p.require(p.latest.Holder.Officer == officer) // whoever takes over from a colleague has not sat on the case
 	p.require(p.workingMinutes(tookOn, p.city.now) > 2*workingDay+margin)
 	unit, since := p.latest.Holder.Unit, p.latest.Opened
 	p.require(p.tryMakeAs(isOfficial, withdraws))
