@@ -11,6 +11,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
 )
@@ -88,6 +89,16 @@ func normalised(tb testing.TB, entries []Entry) (out []string) {
 	return out
 }
 
+// differsByClosedDays reports whether the case has returned to a step of which the closed days leave more in one
+// district: its limit is in calendar days, or another amount of working time has passed since the first visit.
+func (h *history) differsByClosedDays(other *world, now, there time.Time) bool {
+	here, away := h.c.Visit.Balance, other.c.Visit.Balance
+	if here.IsZero() || away.IsZero() {
+		return false
+	}
+	return here.Whole.Unit == calendar.Day || h.cal.Between(here.Since, now) != other.cal.Between(away.Since, there)
+}
+
 // compared drives the same random commands through a case in both districts and returns
 // the first difference. Which limit ends first may depend on the closed days, and the
 // walk stops there. steps counts the commands.
@@ -112,7 +123,11 @@ func (h *history) compared(r *rapid.T, tb testing.TB, other *world, steps *int) 
 		if cmd != nil && cmd.End != nil {
 			cmd.End.At = now // an earlier end would be a different working time in each district
 		}
-		if here, away := put(cmd); here != away {
+		here, away := put(cmd)
+		if h.differsByClosedDays(other, now, there) {
+			return ""
+		}
+		if here != away {
 			return fmt.Sprintf("%+v:\n%s\nelsewhere:\n%s", cmd, here, away)
 		}
 		*steps++

@@ -80,9 +80,11 @@ func TestAsOfIsWhatWasTrueThen(t *testing.T) {
 						break
 					}
 					district, id = "police", v.Children[len(v.Children)-1].ID
-					if err := lazy.RunOnce(t.Context()); err != nil { // which opens the child
-						r.Fatal(err)
-					}
+					// This opens the child. RunOnce would also flag findings in this city alone, and the id of a
+					// later child depends on the number of its entry.
+					lazyNow, _, err := lazy.Store.Now(t.Context())
+					Must(t, err)
+					Must(t, lazy.Advance(t.Context(), lazyNow))
 				}
 				if slices.Contains([]string{"more", "back", "object"}, cmd.Event) {
 					cmd.Input = map[string]any{"reason": "why"}
@@ -149,7 +151,7 @@ func (f readOnlyStore) PutDefinitions(context.Context, []store.Definition) error
 	return f.write("definitions")
 }
 
-func (f readOnlyStore) Erase(context.Context, string, uuid.UUID, ...string) (int, error) {
+func (f readOnlyStore) Erase(context.Context, string, uuid.UUID, int64, ...string) (int, error) {
 	return 0, f.write("an erasure")
 }
 

@@ -69,6 +69,7 @@ func TestRelativesAgreeAfterAnyReopening(t *testing.T) {
 		if report := w.report(); report.Cases.Received != 1 || (report.Cases.Due.Open() == 1) != (!parent.Ended() && parent.State != "collect") {
 			r.Fatalf("the case in %s is counted as %+v", parent.State, report.Cases)
 		}
+		w.must(w.RunOnce(r.Context())) // Advance has not flagged the new findings
 		written := len(f.DistrictLog("ward")) + len(f.DistrictLog("police"))
 		w.must(AnotherNode(t, forgetful{f.Store}, nil).RunOnce(r.Context()))
 		if len(f.DistrictLog("ward"))+len(f.DistrictLog("police")) != written {
