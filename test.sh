@@ -148,6 +148,7 @@ fi
 
 make_scratch
 trap finish EXIT
+trap 'exit 1' HUP INT TERM # or finish would call an interrupted run passed
 if [ $# = 0 ]; then
   everything
 else
