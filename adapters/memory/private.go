@@ -47,7 +47,9 @@ func copyPrivate(p store.PrivateValue) store.PrivateValue {
 }
 
 // Erase implements [store.PrivateValues].
-func (s *Store) Erase(ctx context.Context, name string, id uuid.UUID, names ...string) (erased int, err error) {
+func (s *Store) Erase(
+	ctx context.Context, name string, id uuid.UUID, through int64, names ...string,
+) (erased int, err error) {
 	isNamed := func(name string) bool { return len(names) == 0 || slices.Contains(names, name) }
 	err = s.write(ctx, func() error {
 		d := s.districtOrEmpty(name)
@@ -57,6 +59,9 @@ func (s *Store) Erase(ctx context.Context, name string, id uuid.UUID, names ...s
 		}
 
 		stored.private = slices.DeleteFunc(stored.private, func(value store.PrivateValue) bool {
+			if value.Seq > through {
+				return false
+			}
 			// A search value goes with the value from which it was derived, and by the contract is not counted.
 			// Overwriting it would gain nothing, because the index has a copy in a string.
 			if source, isSearchValue := searchSource(value.Name); isSearchValue && isNamed(source) {

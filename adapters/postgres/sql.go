@@ -121,7 +121,7 @@ const (
 	sqlRollbackSavepoint = `rollback to savepoint one`
 	sqlReleaseSavepoint  = `release savepoint one`
 	sqlSetSecret         = `select motcua.adopt_v1($1, $2)`
-	sqlErase             = `select motcua.erase_v1($1, $2, $3)`
+	sqlErase             = `select motcua.erase_v2($1, $2, $3, $4)`
 	sqlPutItems          = `select motcua.put_v1($1, $2, $3, $4, $5)`
 	sqlSetCursor         = `select motcua.cursor_v1($1, $2, $3, $4)`
 	sqlLease             = `select motcua.lease_v1($1, $2, $3)`

@@ -271,12 +271,12 @@ func putSummary(columns []array, summary *store.Summary) {
 
 // Erase implements [store.PrivateValues]. The values become unreadable at once. Their bytes leave
 // the table at its next vacuum, and the write-ahead log, its archive and backups when those expire.
-func (s *Store) Erase(ctx context.Context, district string, id uuid.UUID, names ...string) (int, error) {
+func (s *Store) Erase(ctx context.Context, district string, id uuid.UUID, through int64, names ...string) (int, error) {
 	list := array{elem: oid.T_text}
 	for _, name := range names {
 		list.text(name)
 	}
-	return call[int](ctx, s, sqlErase, sqlstore.DistrictID(district), id, list.bytes())
+	return call[int](ctx, s, sqlErase, sqlstore.DistrictID(district), id, through, list.bytes())
 }
 
 // SetSecret implements [store.PrivateValues].

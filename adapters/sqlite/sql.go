@@ -61,11 +61,11 @@ const (
 		values (?1, ?2, ?3, ?4, ?5, ?6, ?7)`
 
 	sqlNewPrivate        = `insert into private (district_id, case_id, seq, name, salt, value) values (?1, ?2, ?3, ?4, ?5, ?6)`
-	sqlErase             = `delete from private where district_id = ?1 and case_id = ?2`
+	sqlErase             = `delete from private where district_id = ?1 and case_id = ?2 and seq <= ?3`
 	sqlSetSecret         = `update district set secret = ?2 where district_id = ?1 and log_size = 0`
-	sqlEraseSearchValues = `delete from private
-		where district_id = ?1 and case_id = ?2 and name >= '@find' and name < '@finf' and (?3 = '' or substr(name, 7) = ?3)`
-	sqlEraseName = `delete from private where district_id = ?1 and case_id = ?2 and name = ?3`
+	sqlEraseSearchValues = `delete from private where district_id = ?1 and case_id = ?2 and seq <= ?3
+		and name >= '@find' and name < '@finf' and (?4 = '' or substr(name, 7) = ?4)`
+	sqlEraseName = `delete from private where district_id = ?1 and case_id = ?2 and seq <= ?3 and name = ?4`
 
 	sqlPutItem   = `insert into item (district_id, district, kind, name, value) values (?1, ?2, ?3, ?4, ?5)`
 	sqlEraseItem = `delete from item where district_id = ?1 and kind = ?2 and name = ?3`

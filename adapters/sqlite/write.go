@@ -207,10 +207,10 @@ func (s *Store) PutDefinitions(ctx context.Context, definitions []store.Definiti
 // Erase implements [store.PrivateValues]. If it erases a value, it also clears the copies of deleted values and items
 // that SQLite may have left in the file's pages and its WAL. Within [Store.Atomically], the copies go only at the end
 // of the transaction. If only emptying the WAL fails, the values are erased, and their count comes with the error.
-func (s *Store) Erase(ctx context.Context, name string, id uuid.UUID, names ...string) (int, error) {
+func (s *Store) Erase(ctx context.Context, name string, id uuid.UUID, through int64, names ...string) (int, error) {
 	var erased int64
 	err := s.write(ctx, func(t *tx) (err error) {
-		erased, err = t.deletePrivate(sqlstore.DistrictID(name), id, names)
+		erased, err = t.deletePrivate(sqlstore.DistrictID(name), id, through, names)
 		if err != nil {
 			return err
 		}
@@ -232,23 +232,23 @@ func (s *Store) Erase(ctx context.Context, name string, id uuid.UUID, names ...s
 	return int(erased), s.emptyWAL(ctx)
 }
 
-// deletePrivate deletes the named private values of a case, or all if none is named, with their search values.
+// deletePrivate deletes the private values that [Store.Erase] selects, with their search values.
 // It returns how many it deleted. Search values are not counted, so they are deleted by a statement of their own.
-func (t *tx) deletePrivate(districtID int64, id uuid.UUID, names []string) (int64, error) {
+func (t *tx) deletePrivate(districtID int64, id uuid.UUID, through int64, names []string) (int64, error) {
 	if len(names) == 0 {
 		// For this statement, "" matches every name.
-		if _, err := t.exec(sqlEraseSearchValues, districtID, id[:], ""); err != nil {
+		if _, err := t.exec(sqlEraseSearchValues, districtID, id[:], through, ""); err != nil {
 			return 0, err
 		}
-		return t.exec(sqlErase, districtID, id[:])
+		return t.exec(sqlErase, districtID, id[:], through)
 	}
 
 	var total int64
 	for _, name := range names {
-		if _, err := t.exec(sqlEraseSearchValues, districtID, id[:], name); err != nil {
+		if _, err := t.exec(sqlEraseSearchValues, districtID, id[:], through, name); err != nil {
 			return 0, err
 		}
-		deleted, err := t.exec(sqlEraseName, districtID, id[:], name)
+		deleted, err := t.exec(sqlEraseName, districtID, id[:], through, name)
 		if err != nil {
 			return 0, err
 		}

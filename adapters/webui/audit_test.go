@@ -1,6 +1,7 @@
 package webui_test
 
 import (
+	"math"
 	"net/http"
 	"strings"
 	"testing"
@@ -40,7 +41,7 @@ func TestJournalIsAuditedFromThePage(t *testing.T) {
 		t.Error("who may not audit is shown the way there")
 	}
 
-	if n, err := p.store.Erase(t.Context(), "xa-a", uuid.MustParse(p.id(number)), "owner"); n != 1 || err != nil { // without any entry for it
+	if n, err := p.store.Erase(t.Context(), "xa-a", uuid.MustParse(p.id(number)), math.MaxInt64, "owner"); n != 1 || err != nil { // without any entry for it
 		t.Fatalf("Erase = %d, %v; want 1", n, err)
 	}
 	p.expect(p.audit("an", "/audit"), 200, `<b class="danger">Không khớp</b>: <a href="/cases/`+number+`">hồ sơ `+number+`, mục 1: `)

@@ -136,11 +136,10 @@ type PrivateValues interface {
 	// Private returns the values of case ids[i] that have not been erased at index i, sorted by seq and name, in one
 	// read. The ids must be distinct.
 	Private(ctx context.Context, district string, ids []uuid.UUID) ([][]PrivateValue, error)
-	// Erase removes a case's values with the given names, under any seq, or all its values if no
-	// name is given. It returns how many it removed. Search values go with the value they were
-	// derived from, and are not counted. As far as the store can ensure it, the bytes have left its
-	// files when Erase returns.
-	Erase(ctx context.Context, district string, id uuid.UUID, names ...string) (int, error)
+	// Erase removes a case's values with the given names, or with any name if none is given. It spares those whose Seq
+	// is greater than through, and returns how many it removed. Search values go with the value they were derived
+	// from, and are not counted. As far as the store can ensure it, the bytes have left its files when Erase returns.
+	Erase(ctx context.Context, district string, id uuid.UUID, through int64, names ...string) (int, error)
 	// Search returns at most limit distinct cases that have a search value (see SearchPrefix)
 	// beginning with text, in order of those values. The empty text finds nothing.
 	Search(ctx context.Context, district, text string, limit int) ([]uuid.UUID, error)

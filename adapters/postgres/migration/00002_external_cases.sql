@@ -1,10 +1,12 @@
 -- Removes the external cases of 0.4.0. The store applies this only if there are none, or the operator has confirmed it.
 -- The registers keep their records on the lists. Release 0.4.0 would take the lists for lost, so it is not allowed.
--- It also gives the summaries a column for work lists, which is filled when they are computed again.
+-- It also gives the summaries a column for work lists, which is filled when they are computed again,
+-- and lets an erasure spare later values.
 
 -- +goose Up
 -- The functions come first, because Citus refuses to change one after a statement that ran on several shards at once.
 drop function motcua.summarise_v1;
+drop function motcua.erase_v1;
 
 -- +goose StatementBegin
 -- This is summarise_v1 with the column outline.
@@ -113,8 +115,27 @@ end
 $$;
 -- +goose StatementEnd
 
-revoke all on function motcua.summarise_v2 from public;
-grant execute on function motcua.summarise_v2 to motcua_app;
+-- +goose StatementBegin
+-- Removes the named values, or all if no name is given, of the entries up to a_through. Returns their number.
+create function motcua.erase_v2(a_district bigint, a_case uuid, a_through bigint, a_name text[]) returns bigint
+language plpgsql volatile security definer
+set search_path = pg_catalog, motcua, pg_temp set enable_seqscan = off set jit = off set lock_timeout = '2s' as $$
+declare
+    erased bigint;
+begin
+    perform 1 from district d where d.district_id = a_district for no key update;
+    delete from private p where p.district_id = a_district and p.case_id = a_case and p.seq <= a_through
+        and p.name >= '@find' and p.name < '@finf' and (cardinality(a_name) = 0 or substr(p.name, 7) = any (a_name));
+    delete from private p where p.district_id = a_district and p.case_id = a_case and p.seq <= a_through
+        and (cardinality(a_name) = 0 or p.name = any (a_name));
+    get diagnostics erased = row_count;
+    return erased;
+end
+$$;
+-- +goose StatementEnd
+
+revoke all on function motcua.summarise_v2, motcua.erase_v2 from public;
+grant execute on function motcua.summarise_v2, motcua.erase_v2 to motcua_app;
 
 alter table motcua.summary add column outline text not null default '';
 

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 	"testing"
@@ -89,7 +90,7 @@ func TestTheSameCommandAgainGivesTheFirstAnswer(t *testing.T) {
 	if _, err := c.OpenCase(t.Context(), other); !errors.Is(err, engine.ErrConflict) {
 		t.Fatalf("other name: %v", err)
 	}
-	if n, err := c.Store.Erase(t.Context(), "ward", uuid.MustParse(id), "name"); n != 1 || err != nil {
+	if n, err := c.Store.Erase(t.Context(), "ward", uuid.MustParse(id), math.MaxInt64, "name"); n != 1 || err != nil {
 		t.Fatalf("Erase = %d, %v; want 1", n, err)
 	}
 	if again, err := c.OpenCase(t.Context(), other); err != nil || !again.Replayed {

@@ -8,10 +8,12 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/audit"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/store/storetest"
 )
 
 func TestWhatIsErasedIsGoneFromRelativesToo(t *testing.T) {
@@ -54,4 +56,45 @@ func TestTheEnginesOwnValuesCannotBeErasedByName(t *testing.T) {
 			t.Errorf("erasing %s = %v, want ErrRefused", name, err)
 		}
 	}
+}
+
+func TestAnInterruptedErasureSparesLaterNotes(t *testing.T) {
+	db := storetest.NewFaulty(memory.New(memory.Config{Virtual: true}))
+	c := CityWith(t, engine.Config{Store: db}, ProcedureTexts["permit"])
+	c.Load(policeOfEveryRole)
+	parent, child := c.Consult(Monday.Add(time.Hour))
+	question := map[string]any{"request": "board", "due": "2026-03-03", engine.Reason: "before"}
+	ask := engine.Command{Event: engine.AskRequest, Input: question}
+	Must(t, ErrOf(c.AsOfficer("police", "dung").Do(t.Context(), child, ask)))
+	Must(t, c.RunOnce(t.Context()))
+
+	cases := []struct{ district, officer, id string }{
+		{"ward", "an", parent}, {"police", "dung", child}, {"police", "son", c.Row("police", child).Children[0].ID},
+	}
+	writeNotes := func(text string) {
+		for _, at := range cases {
+			note := engine.Command{Event: engine.Note, Input: map[string]any{engine.Reason: text}}
+			Must(t, ErrOf(c.AsOfficer(at.district, at.officer).Do(t.Context(), at.id, note)))
+		}
+	}
+
+	writeNotes("before")
+	db.Inject(storetest.Fault{Op: "Erase", Call: 1})
+	if _, err := c.Do(t.Context(), parent, Erasure(engine.Reason)); err == nil {
+		t.Fatal("the erasure was not interrupted")
+	}
+	Must(t, db.Advance(t.Context(), Monday.Add(2*time.Hour)))
+	writeNotes("after")
+	db.Inject(storetest.Fault{})
+	Must(t, c.RunOnce(t.Context()))
+
+	for _, at := range cases {
+		private, err := store.PrivateOf(t.Context(), db, at.district, uuid.MustParse(at.id))
+		Must(t, err)
+		notes := slices.DeleteFunc(private, func(p store.PrivateValue) bool { return p.Name != engine.Reason })
+		if len(notes) != 1 || string(notes[0].Value) != "after" {
+			t.Errorf("the case of %s keeps the notes %+v, want only the later one", at.officer, notes)
+		}
+	}
+	c.CheckAudit()
 }

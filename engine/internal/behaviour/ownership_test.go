@@ -3,6 +3,7 @@ package behaviour
 import (
 	"fmt"
 	"maps"
+	"math"
 	"slices"
 	"strings"
 	"testing"
@@ -293,7 +294,7 @@ func TestAnErasureInARequestExcusesNoLossElsewhere(t *testing.T) {
 		c.CheckAudit()
 
 		victim := map[string]string{"ward": c.id, "police": c.requests["view"]}[loss.district]
-		Must(t, ErrOf(c.Store.Erase(t.Context(), loss.district, uuid.MustParse(victim), loss.name)))
+		Must(t, ErrOf(c.Store.Erase(t.Context(), loss.district, uuid.MustParse(victim), math.MaxInt64, loss.name)))
 		verdict, err := audit.Store(t.Context(), c.Store, nil)
 		Must(t, err)
 		if found := Deref(verdict.FirstDiscrepancy); found.Case != victim {

@@ -2,6 +2,7 @@ package behaviour
 
 import (
 	"errors"
+	"math"
 	"slices"
 	"strings"
 	"testing"
@@ -114,7 +115,7 @@ func TestCasesAreFoundByTheCurrentValueOfASearchableField(t *testing.T) {
 	c.CheckAudit()
 	c.MustBackUp(backup.Options{}).CheckAudit()
 
-	Must(t, ErrOf(c.Store.Erase(ctx, "ward", uuid.MustParse(sign))))
+	Must(t, ErrOf(c.Store.Erase(ctx, "ward", uuid.MustParse(sign), math.MaxInt64)))
 	if verdict, err := audit.Store(ctx, c.Store, nil); err == nil && verdict.OK {
 		t.Error("the audit passes although a case can no longer be found")
 	}

@@ -297,8 +297,10 @@ func (s proxy) Private(ctx context.Context, district string, ids []uuid.UUID) ([
 	return get(ctx, s.of(district), "Private", call)
 }
 
-func (s proxy) Erase(ctx context.Context, district string, id uuid.UUID, names ...string) (int, error) {
-	return get(ctx, s.of(district), "Erase", func() (int, error) { return s.inner.Erase(ctx, district, id, names...) })
+func (s proxy) Erase(ctx context.Context, district string, id uuid.UUID, through int64, names ...string) (int, error) {
+	return get(ctx, s.of(district), "Erase", func() (int, error) {
+		return s.inner.Erase(ctx, district, id, through, names...)
+	})
 }
 
 func (s proxy) Search(ctx context.Context, district, text string, limit int) ([]uuid.UUID, error) {

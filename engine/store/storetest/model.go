@@ -3,6 +3,7 @@ package storetest
 import (
 	"errors"
 	"maps"
+	"math"
 	"slices"
 	"testing"
 	"time"
@@ -252,7 +253,7 @@ func (m *model) erase(r *rapid.T) {
 	name, district := m.district(r)
 	caseID := id(rapid.IntRange(1, 5).Draw(r, "case"))
 
-	erased, err := m.s.Erase(ctx, name, caseID)
+	erased, err := m.s.Erase(ctx, name, caseID, math.MaxInt64)
 	ok(t, err)
 
 	want := 0

@@ -2,6 +2,7 @@ package storetest
 
 import (
 	"fmt"
+	"math"
 	"math/rand/v2"
 	"slices"
 	"testing"
@@ -293,7 +294,7 @@ func checkSummarySearch(t testing.TB, db store.Store) {
 	wantSearches(t, db, rows)
 
 	// Erasing the field also removes its search value, which leaves five of the six cases named "nguyen van an".
-	erased, err := db.Erase(ctx, "d1", id(4), "name")
+	erased, err := db.Erase(ctx, "d1", id(4), math.MaxInt64, "name")
 	ok(t, err)
 	same(t, "erased", erased, 1)
 	query := store.SummaryQuery{District: "d1", Limit: 40, Search: store.SearchTerms{Prefixes: [2]string{"nguyen v"}}}

@@ -38,7 +38,7 @@ type Overlay struct {
 	cases     map[store.Key]*overlayCase
 	log       map[string][]store.Record
 	commands  map[uuid.UUID]store.Record
-	erased    map[store.Key][]string // names of the private values that are hidden
+	erased    map[store.Key][]valueKey // the private values that are hidden
 }
 
 // overlayCase is a case that was changed in memory. It has its whole journal, and only the new private values.
@@ -61,7 +61,7 @@ func NewOverlay(below store.Store, at time.Time, past bool) *Overlay {
 		commands:  map[uuid.UUID]store.Record{},
 		page:      cache.NewRecent[store.Key, store.Loaded](txn.PageWithRelatives),
 		private:   cache.NewRecent[store.Key, []store.PrivateValue](txn.PageWithRelatives),
-		erased:    map[store.Key][]string{},
+		erased:    map[store.Key][]valueKey{},
 	}
 }
 
@@ -397,8 +397,8 @@ func (s *Overlay) Private(ctx context.Context, district string, ids []uuid.UUID)
 		if changed := s.cases[key]; changed != nil {
 			all[i] = append(all[i], changed.private...)
 		}
-		// [Overlay.Erase] cannot delete from the store below, and only notes the names to hide.
-		isErased := func(v store.PrivateValue) bool { return slices.Contains(s.erased[key], v.Name) }
+		// [Overlay.Erase] cannot delete from the store below, and only notes what to hide.
+		isErased := func(v store.PrivateValue) bool { return slices.Contains(s.erased[key], valueKey{v.Seq, v.Name}) }
 		all[i] = slices.DeleteFunc(all[i], isErased)
 	}
 	return all, nil
@@ -420,8 +420,16 @@ func (s *Overlay) storedPrivate(ctx context.Context, keys []store.Key) ([][]stor
 	return all, err
 }
 
-// Erase hides the values with these names, or all if none is named. The store below keeps them.
-func (s *Overlay) Erase(ctx context.Context, district string, id uuid.UUID, names ...string) (int, error) {
+// valueKey identifies a private value within its case.
+type valueKey struct {
+	seq  int64
+	name string
+}
+
+// Erase implements [store.PrivateValues] by hiding the values. The store below keeps them.
+func (s *Overlay) Erase(
+	ctx context.Context, district string, id uuid.UUID, through int64, names ...string,
+) (int, error) {
 	before, err := store.PrivateOf(ctx, s, district, id)
 	if err != nil {
 		return 0, err
@@ -430,8 +438,9 @@ func (s *Overlay) Erase(ctx context.Context, district string, id uuid.UUID, name
 	key := store.Key{District: district, Case: id}
 	s.mu.Lock()
 	for _, value := range before {
-		if len(names) == 0 || slices.Contains(names, value.Name) {
-			s.erased[key] = append(s.erased[key], value.Name)
+		isNamed := len(names) == 0 || slices.Contains(names, value.Name)
+		if isNamed && value.Seq <= through {
+			s.erased[key] = append(s.erased[key], valueKey{value.Seq, value.Name})
 		}
 	}
 	s.mu.Unlock()

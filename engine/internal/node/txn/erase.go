@@ -26,9 +26,13 @@ func (cs *Cases) Erase(ctx context.Context, key store.Key, entry *casefile.Entry
 		return err
 	}
 
+	// An ancestor's erasure reaches all descendants by name itself, as of its own time. The entry that records it here
+	// may be much later, and so takes only copies.
 	var names []string
-	for _, value := range entry.Documents {
-		names = append(names, value.Name)
+	if isOwn := entry.Actor != casefile.Engine; isOwn {
+		for _, value := range entry.Documents {
+			names = append(names, value.Name)
+		}
 	}
 	return cs.eraseInChildren(ctx, loaded, entry, names)
 }
@@ -150,17 +154,17 @@ func (cs *Cases) valuesToErase(
 		}
 	}
 
-	erased := namesErasedBy(erasure, private)
+	erased, lastCopy := namesErasedBy(erasure, private)
 	for _, value := range private {
 		if value.Seq <= lastSeq && slices.Contains(names, value.Name) {
 			erased = append(erased, value.Name)
 		}
 	}
 
-	// A store erases all values of a name, and the journal must record each one that is gone.
+	// A store erases all values of a name up to some entry, and the journal must record each one that is gone.
 	var values []casefile.Document
 	for _, value := range private {
-		if slices.Contains(erased, value.Name) {
+		if value.Seq <= max(lastSeq, lastCopy) && slices.Contains(erased, value.Name) {
 			commitment := record.Commitment(value.Salt, value.Value)
 			values = append(values, casefile.Document{Name: value.Name, Commitment: commitment, Files: files[commitment]})
 		}
@@ -168,7 +172,8 @@ func (cs *Cases) valuesToErase(
 	return values, nil
 }
 
-// EraseOwn removes the private values of a case to which an Erased entry commits, with all others of the same names.
+// EraseOwn removes the private values of a case to which an Erased entry commits, with the earlier ones of the same
+// names. It spares later ones, which officers can write before an interrupted erasure is completed.
 func (cs *Cases) EraseOwn(ctx context.Context, key store.Key, entry *casefile.Entry) error {
 	private, err := store.PrivateOf(ctx, cs.store, key.District, key.Case)
 	if err != nil {
@@ -176,7 +181,7 @@ func (cs *Cases) EraseOwn(ctx context.Context, key store.Key, entry *casefile.En
 	}
 
 	// Nothing is left if the erasure is repeated. Without names, the store would erase all values of the case.
-	names := namesErasedBy(entry, private)
+	names, lastSeq := namesErasedBy(entry, private)
 	if len(names) == 0 {
 		return nil
 	}
@@ -185,20 +190,23 @@ func (cs *Cases) EraseOwn(ctx context.Context, key store.Key, entry *casefile.En
 		names = append(names, store.HandleName)
 	}
 
-	_, err = cs.store.Erase(ctx, key.District, key.Case, names...)
+	_, err = cs.store.Erase(ctx, key.District, key.Case, lastSeq, names...)
 	return err
 }
 
-// namesErasedBy returns the distinct names of those private values to which an Erased entry commits.
-func namesErasedBy(entry *casefile.Entry, private []store.PrivateValue) (names []string) {
+// namesErasedBy returns the distinct names of those private values to which an Erased entry commits, and the Seq of
+// the last.
+func namesErasedBy(entry *casefile.Entry, private []store.PrivateValue) (names []string, lastSeq int64) {
 	for _, value := range private {
 		commitment := record.Commitment(value.Salt, value.Value)
 		isSameValue := func(erased casefile.Document) bool { return erased.Commitment == commitment }
-		if slices.ContainsFunc(entry.Documents, isSameValue) && !slices.Contains(names, value.Name) {
+		if slices.ContainsFunc(entry.Documents, isSameValue) {
 			names = append(names, value.Name)
+			lastSeq = max(lastSeq, value.Seq)
 		}
 	}
-	return names
+	slices.Sort(names)
+	return slices.Compact(names), lastSeq
 }
 
 // DraftName returns the name of an item of [kv.Draft].
