@@ -311,3 +311,23 @@ func TestAnAnswerThatIsErasedOnItsWayPassesTheAudit(t *testing.T) {
 	Must(t, c.send("police", "dung", c.requests["inspect"], engine.Erase, Erasure("minutes").Input))
 	c.CheckAudit()
 }
+
+func TestTheAskingCaseKeepsTheReasonForAnOpinion(t *testing.T) {
+	c := newInspection(t)
+	Must(t, c.send("police", "nam", c.requests["view"], "object", map[string]any{engine.Reason: "No fire exit"}))
+	Must(t, c.send("police", "nam", c.requests["written"], "object", map[string]any{engine.Reason: "Our own affair"}))
+	Must(t, c.send("police", "dung", c.requests["view"], engine.Erase, Erasure(engine.Reason).Input))
+
+	doc, err := c.AsOfficer("ward", "an").Case(t.Context(), c.id)
+	Must(t, err)
+	var reasons []string
+	for _, entry := range doc.Journal {
+		if entry.Kind == casefile.ChildEnded {
+			reasons = append(reasons, entry.ReasonText)
+		}
+	}
+	if want := []string{"No fire exit", ""}; !slices.Equal(reasons, want) {
+		t.Errorf("the answers have the reasons %q, want %q", reasons, want)
+	}
+	c.CheckAudit()
+}
