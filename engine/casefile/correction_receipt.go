@@ -34,6 +34,8 @@ func checkReceiveEarlier(c *Case) i18n.Text {
 		return textReceiptTooLate
 	case c.Parent.Case != "":
 		return textReceiptOfChild
+	case c.CameByTransfer() && !slices.ContainsFunc(c.fold.supplies, supply.isCorrectable):
+		return textReceiptOfSuccessor
 	}
 	return i18n.Text{}
 }
@@ -50,7 +52,7 @@ func (d *env) mayCorrectReceipt(officer string) bool {
 func (d *env) receiptFields(now time.Time) []Field {
 	received, latest := d.c.Arrived, d.c.Opened
 	for _, supplied := range d.c.fold.supplies {
-		if supplied.entered.After(supplied.awaited) {
+		if supplied.isCorrectable() {
 			received = supplied.came
 			latest = supplied.entered
 		}
@@ -90,6 +92,8 @@ func (d *decider) receiveEarlier(e *Entry) error {
 		return d.refuse(CodeNeeds, textNotEarlier(d.minute(d.c.Arrived)), StatedName)
 	case asked.Stated.After(d.c.Opened):
 		return d.correctSupply(e)
+	case d.c.CameByTransfer(): // its desk would be charged with the time that the other district took
+		return d.refuse(CodeNeeds, textReceiptOfSuccessor, StatedName)
 	case asked.Stated.Equal(d.c.Arrived):
 		return d.refuse(CodeNeeds, textSameReceipt, StatedName)
 	}
@@ -524,11 +528,12 @@ var (
 	labelReceivedAt       = i18n.T("When the case was received")
 	labelEitherReceivedAt = i18n.T("When the application or the supplement was received")
 
-	textSameReceipt      = i18n.T("that time of receipt is recorded already")
-	textReceiptTooLate   = i18n.T("the case has ended, so its time of receipt cannot be changed unless the case is reopened first")
-	textReceiptOfChild   = i18n.T("a child case counts from when it was requested; state the earlier receipt in its parent if needed")
-	textNeverRan         = i18n.T("the district has never run that version")
-	textOnlyHeadDeclines = i18n.T("the case has the version of the stated time and cannot migrate to another, so only the head can decline this request")
+	textSameReceipt        = i18n.T("that time of receipt is recorded already")
+	textReceiptTooLate     = i18n.T("the case has ended, so its time of receipt cannot be changed unless the case is reopened first")
+	textReceiptOfSuccessor = i18n.T("a transferred case counts here from its arrival; its first receipt is already on record")
+	textReceiptOfChild     = i18n.T("a child case counts from when it was requested; state the earlier receipt in its parent if needed")
+	textNeverRan           = i18n.T("the district has never run that version")
+	textOnlyHeadDeclines   = i18n.T("the case has the version of the stated time and cannot migrate to another, so only the head can decline this request")
 )
 
 func textOtherVersionThen(version int, why i18n.Text) i18n.Text {

@@ -76,6 +76,9 @@ func (d *decider) correctSupply(e *Entry) error {
 	return d.emitReceipt(e)
 }
 
+// isCorrectable reports whether the applicant can have come at any other time.
+func (s supply) isCorrectable() bool { return s.entered.After(s.awaited) }
+
 // moveTimer lets a timer start or resume at another time than s.came.
 func (s *supply) moveTimer(t *sla.Timer, to time.Time) {
 	for _, began := range s.timers {

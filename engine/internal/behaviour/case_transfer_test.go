@@ -463,34 +463,30 @@ func TestATransferAfterARolloutLeavesNoDoubt(t *testing.T) {
 	})
 }
 
-func TestACorrectedReceiptLeavesATransferredCaseOnItsVersion(t *testing.T) {
+// An earlier receipt would charge the west with the east's time, and could give the case another version.
+func TestATransferredCaseCannotBeReceivedBeforeItsArrival(t *testing.T) {
 	withKiosks(t, func(t *testing.T, k kiosks) {
 		first := k.open("east", k.upload("plan"))
-		time.Sleep(time.Second)
-		shorter := Replaced(kioskProcedure, "5 working days", "3 working days")
-		adoptIn(k.City, "west", Replaced(shorter, "version: 1", "version: 2"))
-		time.Sleep(2 * time.Hour)
+		time.Sleep(time.Hour)
 		second := k.transfer("east", first, "west")
-
-		stated := map[string]any{casefile.StatedName: "2026-03-02T10:00", engine.Reason: "The papers came first"}
-		for _, answer := range []engine.Command{{Event: engine.Decline, Input: anyReason}, {Event: engine.Confirm}} {
-			Must(t, k.do("west", second, engine.ReceivedEarlier, stated))
-			Must(t, ErrOf(k.AsOfficer("west", "son").Do(t.Context(), second, answer)))
-			if got := k.Row("west", second).Version; got != 1 {
-				t.Errorf("after %s, the successor has version %d, want 1", answer.Event, got)
+		receivedAt := func(clock string) error {
+			input := map[string]any{engine.Stated: "2026-03-02T" + clock, engine.Reason: "By the paper receipt"}
+			return k.do("west", second, engine.ReceivedEarlier, input)
+		}
+		wantRefusal := func() {
+			t.Helper()
+			if err := receivedAt("09:00"); err == nil || !strings.Contains(err.Error(), "counts here from its arrival") {
+				t.Errorf("stating the first receipt = %v, want a refusal", err)
 			}
 		}
+		wantRefusal()
 
-		// On Friday the case is in time only by its own version, which nobody in the west has chosen.
-		time.Sleep(4 * 24 * time.Hour)
-		Must(t, k.do("west", second, "grant", nil))
-		verdict, err := audit.Store(t.Context(), k.Store, nil)
-		Must(t, err)
-		for _, found := range verdict.Findings {
-			if found.District == "west" {
-				t.Errorf("the audit says of the west: %s", found.Message.EN)
-			}
-		}
+		// The time of a supplement can still be corrected.
+		Must(t, k.do("west", second, "ask", map[string]any{engine.Reason: "Blurred", engine.Lacks: []string{"plan"}}))
+		time.Sleep(time.Hour)
+		Must(t, k.do("west", second, "supplied", map[string]any{"plan": engine.OnPaper}))
+		wantRefusal()
+		Must(t, receivedAt("10:30"))
 		k.CheckAudit()
 	})
 }
