@@ -223,7 +223,7 @@ type AuditFinding struct {
 	Check Check `json:"check"`
 	// District is the id of the district.
 	District string `json:"district"`
-	// By is the author of the act or the register record: an officer's id, "command line" or "engine". It is
+	// By is the author of the act or the register record: an officer's id, "command line" or "the engine". It is
 	// omitted for other findings, and so is At. A refiling after an objection has a time, but no author.
 	By string `json:"by,omitempty"`
 	// At is when it was done, or first done.

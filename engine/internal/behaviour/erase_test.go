@@ -44,6 +44,11 @@ func TestWhatIsErasedIsGoneFromRelativesToo(t *testing.T) {
 	if err != nil || !verdict.OK || verdict.Erased != 2 || a.RawEntry.Seq == 0 {
 		t.Errorf("audit.Store = %+v, %v; want OK with 2 erased values, and an entry for the erasure", verdict, err)
 	}
+	for _, found := range verdict.Findings {
+		if found.District == "police" && found.By != "the engine" {
+			t.Errorf("the audit says of the police: %s", found.Message.EN)
+		}
+	}
 }
 
 func TestTheEnginesOwnValuesCannotBeErasedByName(t *testing.T) {

@@ -106,7 +106,8 @@ func (ca *caseAudit) evidenceActs() []act {
 
 		switch {
 		case entry.Kind == casefile.Erased:
-			acts = append(acts, evidenceAct(view.CheckErasure, entry, entry.Actor, textErased))
+			by := cmp.Or(entry.Actor, byEngine) // which passes on the erasure of an ancestor
+			acts = append(acts, evidenceAct(view.CheckErasure, entry, by, textErased))
 		case migration != nil && len(migration.Waived) > 0:
 			steps := "«" + strings.Join(migration.Waived, "», «") + "»"
 			what := i18n.T("migrated «%s» from version %d to %d, and waived the step %s",
@@ -256,9 +257,9 @@ func (ca *caseAudit) versionActs() []act {
 	acts := ca.adoptionActs(adoptions, choice.pinned)
 
 	// The case may have an earlier version than the one in force at its opening. That is nobody's act if it inherited
-	// the version by a transfer, or from a voided case with no earlier receipt confirmed or declined since.
+	// the version from a voided case that it replaces, and no earlier receipt was confirmed or declined since.
 	// An opinion has no adoptions to compare with, because it is adopted with the procedure that asks for it.
-	inheritsVersion := ca.c.CameByTransfer() || (choice.entry == opening && !ca.c.Predecessor.Receipt.IsZero())
+	inheritsVersion := choice.entry == opening && (!ca.c.Predecessor.Receipt.IsZero() || ca.c.CameByTransfer())
 	if len(adoptions) > 0 && !inheritsVersion {
 		inForce := adoptions[len(adoptions)-1].machine
 		if inForce.Version != choice.pinned.Version && ca.hasOtherLimits(inForce, choice.pinned) {

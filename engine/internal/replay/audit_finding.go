@@ -88,12 +88,15 @@ func (a *audit) reportTally(check view.Check, found *tally, message i18n.Text) {
 	a.report(view.AuditFinding{Check: check, Count: found.count, Cases: found.cases, Message: message})
 }
 
+// byEngine is the [view.AuditFinding.By] of what the engine did by itself. No officer's id has a space.
+const byEngine = "the engine"
+
 // author names the author of a record or of an act.
 func author(by string) i18n.Text {
 	switch by {
 	case register.CommandLine:
 		return i18n.T("the command line")
-	case casefile.Engine:
+	case casefile.Engine, byEngine:
 		return i18n.T("the engine")
 	}
 	return i18n.Verbatim("«" + by + "»")
