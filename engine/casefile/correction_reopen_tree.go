@@ -281,6 +281,11 @@ func (d *env) notifyOfReopening(e *Entry, before *Case) {
 			e.Notices = append(e.Notices, ChildNotice{ID: child.ID, District: child.District})
 		case !isRequestCancelled && d.isNeededAgain(child, before):
 			e.Notices = append(e.Notices, ChildNotice{ID: child.ID, District: child.District, Reopens: true})
+
+			// The request has resumed in order to end, and would run out while its case is suspended again.
+			if before.Suspended() && before.wantsAnswer(&before.Children[i]) && !d.isEdition4() {
+				e.Notices = append(e.Notices, ChildNotice{ID: child.ID, District: child.District, Change: NoticeSuspends})
+			}
 		}
 	}
 }
