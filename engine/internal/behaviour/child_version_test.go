@@ -122,3 +122,24 @@ func TestAChildWaitsForAVersionThatItsParentUnderstands(t *testing.T) {
 	c.upgrade(11, Police)
 	c.wantObjectionHeard(parent, child, 2)
 }
+
+// The reopening has two notices for the child: it is needed again, and it is suspended again.
+func TestADeferredChildOfAReopenedCaseIsSuspendedWithIt(t *testing.T) {
+	c := newRenamingCity(t)
+	const halt = "      halt: {title: Halt, needs: [reason], suspends: 20 days}\n"
+	c.texts["permit"] = Replaced(c.texts["permit"], "      answered:", halt+"      answered:")
+	c.upgrade(6, Replaced(Police, "district: police", "district: county"), Ward)
+	parent := c.Open("").Case
+	child := c.consult(parent, 10)
+
+	expect(c.City, "", parent, because("halt", "an", march(2, 10)))
+	c.MustDo(parent, "withdraw", "binh", march(2, 10))
+	expect(c.City, "", parent, because(engine.Reopen, "binh", march(2, 10)))
+	c.MustDo(parent, engine.Confirm, "an", march(2, 10))
+	c.upgrade(11, Police)
+
+	if got := c.Row("police", child); !got.Suspended() {
+		t.Errorf("the child is not suspended after %s", EntryKinds(c.Entries("police", child)))
+	}
+	c.CheckAudit()
+}

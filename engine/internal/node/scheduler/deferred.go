@@ -334,12 +334,13 @@ func (co *Courier) redeliver(ctx context.Context, msg *Message, req *casefile.Ch
 	}
 
 	for _, entry := range missed {
-		i := slices.IndexFunc(entry.Notices, func(notice casefile.ChildNotice) bool { return notice.ID == req.ID })
-		if i < 0 {
-			continue
-		}
-		if err := co.notifyChild(ctx, &Message{From: msg.From, Entry: entry}, &entry.Notices[i]); err != nil {
-			return err
+		for _, notice := range entry.Notices {
+			if notice.ID != req.ID {
+				continue
+			}
+			if err := co.notifyChild(ctx, &Message{From: msg.From, Entry: entry}, &notice); err != nil {
+				return err
+			}
 		}
 	}
 
