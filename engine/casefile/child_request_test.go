@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/organisation"
@@ -611,5 +612,22 @@ func TestStepsAreOfferedOnceTheirOfficeIsBound(t *testing.T) {
 	w.manage(t, "2026-03-02 09:30", "head request.ask measure", "")
 	if office := w.c.Holder.Office; office.District != "hill" {
 		t.Errorf("the case is at %+v", office)
+	}
+}
+
+// The warning comes on Thursday at 17:00, a working day before the opinion is due.
+func TestASuspendedRequestGetsNoWarningWithoutADate(t *testing.T) {
+	w, safety := askingSafety(t)
+	w.do(t, "2026-03-05 17:00", "duc halt reason=court")
+	w.deliver(t, "2026-03-05 17:00", 1, safety)
+
+	var dates []time.Time
+	for _, e := range safety.journal {
+		if e.Kind == Warned {
+			dates = append(dates, e.Deadline.Due)
+		}
+	}
+	if len(dates) != 1 || !dates[0].Equal(at("2026-03-06 17:00")) {
+		t.Errorf("the warnings are of %v, want one of Friday", dates)
 	}
 }

@@ -129,6 +129,10 @@ var rankOfAlarm = [...]rank{sla.Expiry: rankExpiry, sla.MissedTarget: rankTarget
 
 // offerTimerAlarms offers the next alarm of an active timer.
 func (d *decider) offerTimerAlarms(first *alarm, t *sla.Timer, warnings []sla.Warning) error {
+	if t.Paused() && t.Due.IsZero() && !d.isEdition4() { // there is no date to warn of until the timer resumes
+		warnings = nil
+	}
+
 	given := func(index int) (forDue, inRun bool) { return d.c.fold.hasWarned(t, index) }
 	next, err := d.counter().NextAlarm(t, warnings, given, d.c.fold.notBefore)
 	if err != nil {
