@@ -48,7 +48,7 @@ type parentChanges struct {
 	missedDue  calendar.Date
 	missedFrom time.Time
 
-	reopened time.Time // when it was last reopened, or zero
+	reopened time.Time // when its own office last reopened it, or zero
 }
 
 // suspendRequests adds to the draft of a suspension a notice for each open request.
@@ -226,7 +226,7 @@ func (d *decider) followChange(change *Command, now time.Time) error {
 }
 
 // earliestEffect returns the instant before which a late delivery cannot take effect, so that the pauses of each timer
-// stay in order. That is when the case was last reopened, or a timer last started, paused or resumed. An extension adds
+// stay in order. That is when its office last reopened it, or a timer last started, paused or resumed. An extension adds
 // no pause, and so may precede a reopening or the current step.
 func (c *Case) earliestEffect(event string) time.Time {
 	last := calendar.Later(c.Opened, c.Suspension.Since)

@@ -418,8 +418,8 @@ func (c *Case) applyReopening(reopening *Entry) {
 		c.fold.requestReopened = reopening.At
 	}
 	// If the parent's suspension or resumption is delivered late, it must not take effect before this reopening; see
-	// earliestEffect.
-	if c.Parent.Case != "" {
+	// earliestEffect. Only a parent that has closed the case by mistake can have been suspended all that time.
+	if c.Parent.Case != "" && reopening.Actor != Parent {
 		c.fold.followed.reopened = reopening.At
 	}
 }

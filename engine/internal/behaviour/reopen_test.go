@@ -353,3 +353,32 @@ func TestAnEarlierReceiptOutlastsTheEnding(t *testing.T) {
 		c.CheckAudit()
 	}
 }
+
+// The opinion is asked for on Monday the 2nd, and due on Wednesday. The suspension takes the five working days from
+// the 3rd to the 9th, so it is then due on the 11th.
+func TestARequestKeepsTheWholeSuspensionOfAReopenedCase(t *testing.T) {
+	const halt = "      halt: {title: Halt, needs: [reason], suspends: 20 days}\n"
+	permit := Replaced(ProcedureTexts["permit"], "      answered:", halt+"      answered:")
+	permit = Replaced(permit, "procedure: opinion, at: police", "at: police, within: 2 working days, silence: agrees")
+	c := CityWith(t, engine.Config{Store: memory.New(memory.Config{Virtual: true})}, permit)
+	parent, child := c.Consult(march(2, 10))
+
+	for _, cmd := range []engine.Command{
+		because("halt", "an", march(2, 18)),
+		{Event: "withdraw", Actor: "binh", At: march(3, 9)},
+		because(engine.Reopen, "binh", march(9, 9)),
+		{Event: engine.Confirm, Actor: "an", At: march(9, 9)},
+		because(engine.Resume, "an", march(9, 18)),
+	} {
+		expect(c, "", parent, cmd)
+		Must(t, c.RunOnce(t.Context()))
+	}
+
+	got := c.CaseOf("police", child)
+	if !Deref(got.Due).Equal(march(11, 17)) || got.AnyOverdue || len(got.Findings) > 0 {
+		t.Errorf("the request is due %v with the findings %v, want %v and none", got.Due, got.Findings, march(11, 17))
+	}
+	c.CheckAccount(&got)
+	c.CheckProofs(&got)
+	c.CheckAudit()
+}

@@ -116,3 +116,12 @@ func KeysOf(rows []store.Row) []store.Key {
 	}
 	return keys
 }
+
+// SentAt returns from when the change applies that an entry sends to a request. A case that is reopened into a
+// suspension counts as suspended throughout its mistaken ending, and so do its requests.
+func SentAt(e *casefile.Entry, change casefile.NoticeChange) time.Time {
+	if e.Kind == casefile.Reopened && change == casefile.NoticeSuspends {
+		return e.Gap.From
+	}
+	return e.EffectiveAt()
+}

@@ -75,6 +75,6 @@ func sendsChange(sent *casefile.Entry, child string, recorded *casefile.Entry) b
 	hasNotice := slices.ContainsFunc(sent.Notices, func(notice casefile.ChildNotice) bool {
 		return notice.ID == child && notice.Change == recorded.Change()
 	})
-	isBackdated := recorded.EffectiveAt().Before(sent.EffectiveAt())
+	isBackdated := recorded.EffectiveAt().Before(record.SentAt(sent, recorded.Change()))
 	return hasNotice && !isBackdated && sent.Request.Due == recorded.Request.Due
 }

@@ -264,7 +264,7 @@ func (co *Courier) notifyChild(ctx context.Context, msg *Message, notice *casefi
 	switch {
 	case notice.Change != "":
 		cmd.Event = string(notice.Change)
-		cmd.SentAt = msg.Entry.EffectiveAt()
+		cmd.SentAt = record.SentAt(&msg.Entry, notice.Change)
 		cmd.Request.Due = msg.Entry.Request.Due
 	case notice.Reopens:
 		cmd.Event = casefile.EventParentReopened
