@@ -8,16 +8,13 @@ import (
 	"github.com/motcua/motcua/engine/store/storetest"
 )
 
-// commitSQL is the commit function as the migration makes it.
-func commitSQL(t testing.TB) string {
+// commitSQL is the commit function as the migrations make it.
+func commitSQL(t testing.TB) (text string) {
 	t.Helper()
-	b, err := migrations.ReadFile("migration/00001_schema.sql")
-	if err != nil {
+	if err := fresh(t, false).db.Get(&text, "select pg_get_functiondef('motcua.commit_v3'::regproc)"); err != nil {
 		t.Fatal(err)
 	}
-	_, text, _ := strings.Cut(string(b), "create function motcua.commit_v1")
-	text, _, _ = strings.Cut(text, "-- +goose StatementEnd")
-	return "create or replace function motcua.commit_v1" + text
+	return text
 }
 
 const (

@@ -6,7 +6,6 @@ import (
 	"database/sql/driver"
 	"errors"
 	"fmt"
-	"io/fs"
 	"net/url"
 	"strings"
 	"sync"
@@ -17,10 +16,8 @@ import (
 	"github.com/jmoiron/sqlx"
 	"github.com/lib/pq"
 
-	"github.com/motcua/motcua/adapters/internal/sqlstore"
 	"github.com/motcua/motcua/adapters/postgres/pgtest"
 	"github.com/motcua/motcua/engine/store"
-	"github.com/motcua/motcua/engine/store/storetest"
 )
 
 // as returns the address for another user of the same server.
@@ -133,21 +130,6 @@ func TestAnIncompatibleDatabaseGetsNoWrite(t *testing.T) {
 	if after := nextTransaction(); after != before {
 		t.Errorf("the next transaction id went from %s to %s", before, after)
 	}
-}
-
-func TestNeighbouringReleasesShareADatabase(t *testing.T) { checkUpgrade(t, address(fresh(t, false))) }
-
-// checkUpgrade takes a database through later releases, the first of which adds a column and a table.
-func checkUpgrade(t *testing.T, owner string) {
-	const step = `alter table motcua.cases add column weight integer not null default 1;
-		create table motcua.scale (district_id bigint primary key);`
-	storetest.Upgrade(t, migrations, "motcua.", step, func(files fs.FS, reading bool) (store.Store, error) {
-		c := Config{URL: owner, migrations: sqlstore.Migrations{FS: files}}
-		if reading {
-			c.Mode = ReadOnly
-		}
-		return Open(ctx, c)
-	})
 }
 
 func TestSeveralNodesMayOpenAnEmptyDatabaseAtOnce(t *testing.T) {

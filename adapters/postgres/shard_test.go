@@ -82,7 +82,8 @@ func TestEveryFunctionWritesOneShard(t *testing.T) {
 	}
 	if err := fresh(t, false).db.Select(&functions, `select proname as name, prosrc as source, array_to_string(proconfig, ' ') as settings,
 		coalesce(proargnames[1] = 'a_district' and proargtypes[0] = 'bigint'::regtype, false) as of_district,
-		not proretset and prorettype <> 'record'::regtype as scalar from pg_proc where pronamespace = 'motcua'::regnamespace`); err != nil {
+		not proretset and prorettype <> 'record'::regtype as scalar from pg_proc
+		where pronamespace = 'motcua'::regnamespace and prosrc not like '%MC003%'`); err != nil {
 		t.Fatal(err)
 	}
 	others := map[string]bool{}
@@ -108,7 +109,7 @@ func TestEveryFunctionWritesOneShard(t *testing.T) {
 		}
 	}
 	// The first is never called on Citus, and the second only reads.
-	if names := slices.Sorted(maps.Keys(others)); !slices.Equal(names, []string{"batch_v1", "virtual_v1"}) {
+	if names := slices.Sorted(maps.Keys(others)); !slices.Equal(names, []string{"batch_v3", "virtual_v3"}) {
 		t.Errorf("functions that use tables of districts and are not sent to a worker: %v", names)
 	}
 }

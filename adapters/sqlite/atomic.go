@@ -18,6 +18,7 @@ func (s *Store) Atomically(ctx context.Context, do func(store.Store) error) erro
 	err := s.write(ctx, func(t *tx) error {
 		view := newStore(s.path, s.wall)
 		view.migrations = s.migrations
+		view.version = s.version
 		view.conn = s.conn
 		view.virtual = s.virtual
 		view.isView = true

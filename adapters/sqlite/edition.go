@@ -15,6 +15,9 @@ import (
 // applicationID spells "mtcu", and marks a file as ours.
 const applicationID = 0x6d746375
 
+// sharedEdition is the schema edition that the third migration gives a file, so that releases 0.4.0 and 0.5.0 refuse it.
+const sharedEdition = 17
+
 // header is what the first migration writes to the header of a file. It is zero until then.
 type header struct{ application, edition int64 }
 
@@ -31,7 +34,7 @@ func readHeader(ctx context.Context, db *sqlx.DB) (head header, err error) {
 
 // checkEdition returns ErrEdition for a file that is ours, but of another schema edition.
 func (h header) checkEdition() error {
-	if h.application != applicationID {
+	if h.application != applicationID || h.edition == sharedEdition {
 		return nil
 	}
 	return sqlstore.CheckEdition(h.edition)

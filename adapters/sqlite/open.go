@@ -2,8 +2,6 @@ package sqlite
 
 import (
 	"context"
-	"database/sql"
-	"embed"
 	"errors"
 	"fmt"
 	"io"
@@ -16,7 +14,6 @@ import (
 	"time"
 
 	"github.com/jmoiron/sqlx"
-	"github.com/pressly/goose/v3"
 	lib "modernc.org/sqlite/lib"
 
 	"github.com/motcua/motcua/adapters/internal/sqlstore"
@@ -81,8 +78,7 @@ const readConns = 4
 // Open opens a database file. It returns
 //
 //   - ErrMissing if there is none and Mode is not Create;
-//   - ErrForeign if it belongs to another program, and ErrNewer if to a newer motcua that does not
-//     allow this one;
+//   - ErrForeign if it belongs to another program, and ErrNewer if to a newer motcua;
 //   - ErrEdition if it belongs to an incompatible release, and then neither it nor its -wal is changed;
 //   - ErrCorrupt if it is damaged or not a database;
 //   - ErrUnavailable if it cannot be opened.
@@ -124,6 +120,7 @@ func open(ctx context.Context, config Config) (*Store, error) {
 	s := newStore(config.Path, config.Now)
 	s.tempDir = tempDir
 	s.migrations = config.migrations
+	s.version = config.migrations.Count()
 	if config.Mode != ReadOnly {
 		makePrivate(config.Path)
 		s.writer, err = connect(ctx, config, false)
@@ -173,7 +170,7 @@ func newStore(path string, wall func() time.Time) *Store {
 // whether it is a copy.
 func (s *Store) prepare(ctx context.Context, config Config, upToDate bool) (err error) {
 	if !upToDate { // open has refused a reader in this state, so there is a writer
-		if err := migrate(ctx, config.migrations, s.writer.DB); err != nil {
+		if err := migrate(ctx, config.migrations, s.writer); err != nil {
 			return err
 		}
 	}
@@ -280,7 +277,7 @@ func probe(ctx context.Context, config Config) (upToDate bool, err error) {
 		return false, err
 	}
 
-	if !slices.Contains(tables, versionTable) { // no migration has been started, so all are pending
+	if !slices.Contains(tables, versionTable) { // no migration has been committed, so all are pending
 		return false, nil
 	}
 	return probeMigrations(ctx, config, db)
@@ -288,31 +285,18 @@ func probe(ctx context.Context, config Config) (upToDate bool, err error) {
 
 // probeMigrations is the rest of [probe], for a file that has a record of its migrations.
 func probeMigrations(ctx context.Context, config Config, db *sqlx.DB) (upToDate bool, err error) {
-	// applied is 0 if the first migration was interrupted, or another process is still running it.
 	var applied int64
 	if err := db.GetContext(ctx, &applied, sqlVersion); err != nil {
 		return false, err
 	}
-
-	get := func(ctx context.Context, dest any, statement string, args ...any) error {
-		return db.GetContext(ctx, dest, fromPostgres.Replace(statement), args...)
-	}
-	isComplete, err := config.migrations.IsComplete(ctx, applied, get)
-	if err != nil {
+	known := config.migrations.Count()
+	if err := sqlstore.CheckVersion(applied, known); err != nil {
 		return false, err
 	}
+	isComplete := applied == known
 
-	if config.Mode == ReadOnly {
-		// A reader cannot migrate, but it may not need the migrations that are pending. With none applied there is
-		// nothing to read, and open turns the false below into ErrMissing.
-		if !isComplete && applied > 0 {
-			return true, config.migrations.CheckReadable(applied)
-		}
-		return isComplete, nil
-	}
-
-	if applied == 0 { // the first migration creates the table of the mark, so there is none to read yet
-		return false, nil
+	if config.Mode == ReadOnly { // a reader cannot migrate, but it may not need the migrations that are pending
+		return true, config.migrations.CheckReadable(applied)
 	}
 
 	// An audit copy lacks data that an engine needs, so it is refused for writing, before any migration changes it.
@@ -333,10 +317,10 @@ func probeMigrations(ctx context.Context, config Config, db *sqlx.DB) (upToDate 
 	return isComplete, sqlstore.CheckNoExternalCases(ctx, applied, selectAll)
 }
 
-// onlyBookkeeping reports whether the tables are just those that exist before the first migration.
+// onlyBookkeeping reports whether the tables are just those that older releases made before the first migration.
 func onlyBookkeeping(tables []string) bool {
 	for _, t := range tables {
-		if t != versionTable && t != "sqlite_sequence" {
+		if t != gooseTable && t != "sqlite_sequence" {
 			return false
 		}
 	}
@@ -419,28 +403,6 @@ func ping(ctx context.Context, db *sqlx.DB, timeout time.Duration) error {
 		}
 		time.Sleep(5 * time.Millisecond)
 	}
-}
-
-//go:embed migration/*.sql
-var migrations embed.FS
-
-// versionTable is where goose records applied migrations.
-const versionTable = "goose_db_version"
-
-// migrate applies the pending migrations. It retries, because another process may be doing the
-// same.
-func migrate(ctx context.Context, steps sqlstore.Migrations, db *sql.DB) (err error) {
-	const attempts = 5
-	for range attempts {
-		err = steps.Apply(ctx, goose.DialectSQLite3, db)
-		if err == nil {
-			return nil
-		}
-		if ctx.Err() != nil {
-			return err
-		}
-	}
-	return err
 }
 
 // ErrUnfinished means that a file in a read-only folder has commits in its -wal, which only a

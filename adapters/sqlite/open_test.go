@@ -19,7 +19,6 @@ import (
 
 	"github.com/motcua/motcua/adapters/internal/sqlstore"
 	"github.com/motcua/motcua/engine/store"
-	"github.com/motcua/motcua/engine/store/storetest"
 )
 
 var start = time.Date(2026, 3, 2, 1, 0, 0, 0, time.UTC)
@@ -101,7 +100,7 @@ func TestAFileThatIsNotOursIsRefusedAndLeftAlone(t *testing.T) {
 		}
 		return path
 	}
-	newer := changed("newer.db", "insert into goose_db_version (version_id, is_applied) values (999, 1)")
+	newer := changed("newer.db", "insert into compatibility (version, oldest) values (999, 1)")
 	early := changed("early.db", "pragma user_version = 0")
 	for path, want := range map[string]error{other: store.ErrForeign, text: store.ErrCorrupt, newer: store.ErrNewer, early: store.ErrForeign} {
 		before, err := os.ReadFile(path)
@@ -163,15 +162,11 @@ func TestADamagedFileIsCorrupt(t *testing.T) {
 // The next writer finishes an interrupted migration. A reader does not, but reads a file of any release:
 // otherwise its backups could be neither restored nor deleted, and its audit copies not audited.
 func TestAHalfDoneMigrationIsFinished(t *testing.T) {
-	known, err := sqlstore.Migrations{FS: migrations}.Count()
-	if err != nil || known < 1 {
-		t.Fatalf("%d migrations, error %v", known, err)
-	}
 	files, err := fs.Sub(migrations, "migration")
 	if err != nil {
 		t.Fatal(err)
 	}
-	for step := int64(-1); step <= known; step++ {
+	for step := int64(-1); step <= lastGooseVersion; step++ {
 		for _, mode := range []Mode{Existing, Create, ReadOnly} {
 			path := filepath.Join(t.TempDir(), "half.db")
 			if step < 0 { // before the first byte
@@ -224,7 +219,7 @@ func withNextMigration(t *testing.T, comment string) sqlstore.Migrations {
 	if err := os.CopyFS(folder, migrations); err != nil {
 		t.Fatal(err)
 	}
-	text := comment + "-- +goose Up\nDROP INDEX cases_follows;"
+	text := comment + "DROP INDEX cases_follows;"
 	if err := os.WriteFile(filepath.Join(folder, "migration", "99999_next.sql"), []byte(text), 0o600); err != nil {
 		t.Fatal(err)
 	}
@@ -240,18 +235,6 @@ func TestAReaderDoesWithoutAMigrationThatSaysSo(t *testing.T) {
 			t.Errorf("with the comment %q: %v, want %v", comment, err, want)
 		}
 	}
-}
-
-func TestNeighbouringReleasesShareAFile(t *testing.T) {
-	path := filepath.Join(t.TempDir(), "ward.db")
-	const step = "alter table cases add column weight integer not null default 1;"
-	storetest.Upgrade(t, migrations, "", step, func(files fs.FS, reading bool) (store.Store, error) {
-		c := Config{Path: path, Mode: Create, migrations: sqlstore.Migrations{FS: files}}
-		if reading {
-			c.Mode = ReadOnly
-		}
-		return Open(ctx, c)
-	})
 }
 
 func TestSeveralMayCreateOneFileAtOnce(t *testing.T) {

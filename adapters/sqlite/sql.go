@@ -24,13 +24,14 @@ const (
 	sqlSomeCursors   = `select name, reader, position from reader join district using (district_id)
 		where district_id in (select value from json_each(?1))`
 
-	sqlTables  = `select name from sqlite_schema where type = 'table' order by name`
-	sqlVersion = `select coalesce(max(version_id), 0) from goose_db_version where is_applied`
+	sqlTables     = `select name from sqlite_schema where type = 'table' order by name`
+	sqlVersion    = `select coalesce(max(version), 0) from compatibility where version > 0`
+	sqlNewVersion = `insert into compatibility (version, oldest) values (?1, ?1) on conflict do nothing`
+	sqlLeaveGoose = `delete from goose_db_version where version_id between 1 and ?1`
 
-	// The line ends of a definition depend on the system on which the program was built. The table of the migrations is
-	// a library's, and SQLite makes its own tables.
+	// The line ends of a definition depend on the system on which the program was built. SQLite makes its own tables.
 	sqlSchema = `select name, tbl_name, replace(coalesce(sql, ''), char(13, 10), char(10)) as definition from sqlite_schema
-		where tbl_name <> 'goose_db_version' and tbl_name not like 'sqlite%' order by name`
+		where tbl_name not like 'sqlite%' order by name`
 
 	sqlDistrict = `select district_id, name, log_size, register_size, last_at, epoch_at, fence, lease_owner, lease_until
 		from district where name = ?1`

@@ -94,7 +94,7 @@ func TestEveryStatementIsUsedAndStandsInSqlGo(t *testing.T) {
 func isStray(name string) bool { return strings.HasPrefix(name, "sqlStray") }
 
 // scans are the statements that may scan or sort: they read few rows, count a whole district, or use virtual tables.
-var scans = map[string]bool{"sqlCount": true, "sqlAllDistricts": true, "SQLDirectory": true, "sqlCursors": true, "sqlAllItems": true, "sqlOtherDefinition": true, "sqlVersion": true, "sqlTables": true, "sqlSchema": true, "sqlWrongTally": true, "sqlErasablePages": true, "sqlSetPage": true}
+var scans = map[string]bool{"sqlCount": true, "sqlAllDistricts": true, "SQLDirectory": true, "sqlCursors": true, "sqlAllItems": true, "sqlOtherDefinition": true, "sqlLeaveGoose": true, "sqlTables": true, "sqlSchema": true, "sqlWrongTally": true, "sqlErasablePages": true, "sqlSetPage": true}
 
 // explain returns the query plan of a statement.
 func explain(t *testing.T, s *Store, statement string) (steps []string) {
@@ -119,8 +119,7 @@ func explain(t *testing.T, s *Store, statement string) (steps []string) {
 }
 
 func TestEveryStatementUsesAnIndex(t *testing.T) {
-	s := create(t, false)
-	defer s.Close()
+	s := openUntilCleanup(t, Config{Path: fileOf050(t)}) // only an upgraded file has goose's table
 	for name, statement := range statements(t) {
 		plan := explain(t, s, statement)
 		for _, detail := range plan {

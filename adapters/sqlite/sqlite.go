@@ -54,6 +54,7 @@ type Store struct {
 	place   place // unset in a reader and in a view
 
 	migrations   sqlstore.Migrations // the schema that this program creates
+	version      int64               // the number of those migrations
 	lacksOutline bool                // the file is of 0.4.0, and is read without being migrated
 
 	isSuspect atomic.Bool // a statement has met damage since the file was last checked
@@ -123,6 +124,9 @@ func (s *Store) transact(ctx context.Context, do func(*tx, *sql.Tx) error) error
 	}
 	defer func() { _ = sqlTx.Rollback() }() // a no-op after Commit
 	t := &tx{ctx: ctx, s: s}
+	if err := t.checkVersion(); err != nil {
+		return err
+	}
 
 	// A backup that is written to has become a live database. Its mark would let WriteAtomically replace it.
 	if !s.copy.At.IsZero() {

@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/jmoiron/sqlx"
-	"github.com/pressly/goose/v3"
 
 	"github.com/motcua/motcua/adapters/internal/sqlstore"
 	"github.com/motcua/motcua/engine/i18n"
@@ -82,15 +81,11 @@ func (s *Store) checkSchema(ctx context.Context) error {
 	return nil
 }
 
-// ownSchema returns the schema that the migrations up to the version applied create, by running them in memory.
+// ownSchema returns the schema that the migrations up to the version applied create, by running them in memory. A file
+// that is opened read-only is not migrated, so it may lack the latest.
 func ownSchema(ctx context.Context, steps sqlstore.Migrations, applied int64) ([]schemaObject, error) {
-	known, err := steps.Count()
-	if err != nil {
+	if err := sqlstore.CheckVersion(applied, steps.Count()); err != nil {
 		return nil, err
-	}
-	var pending []int64 // a file that is opened read-only is not migrated, so it may lack the latest
-	for version := applied + 1; version <= known; version++ {
-		pending = append(pending, version)
 	}
 
 	db, err := sqlx.Open("sqlite", ":memory:")
@@ -100,7 +95,7 @@ func ownSchema(ctx context.Context, steps sqlstore.Migrations, applied int64) ([
 	defer db.Close()
 	db.SetMaxOpenConns(1) // each connection would have a database of its own
 
-	if err := steps.Apply(ctx, goose.DialectSQLite3, db.DB, goose.WithExcludeVersions(pending)); err != nil {
+	if err := migrateTo(ctx, steps, db, applied); err != nil {
 		return nil, err
 	}
 

@@ -14,18 +14,16 @@ import (
 
 // unchecked lists, by table, the columns that an audit cannot check: lazy bounds, leases, and the state of readers.
 var unchecked = map[string]string{
-	"cases":            "sweep_at",
-	"reader":           "district_id reader position",
-	"summary":          "edition again_at asked counted_at", // an instant nearby gives the same figures
-	"tally":            "procedure month unit",              // not every grouping reads them
-	"revision":         "number",                            // it only tells a node when to read totals again
-	"copy":             "one at audit",                      // it has a row in a copy only
-	"item":             "district_id district kind name value",
-	"district":         "fence lease_owner lease_until epoch_at",
-	"clock":            "one", // its schema allows one value
-	"compatibility":    "version oldest",
-	"goose_db_version": "id version_id is_applied tstamp",
-	"sqlite_sequence":  "name seq",
+	"cases":         "sweep_at",
+	"reader":        "district_id reader position",
+	"summary":       "edition again_at asked counted_at", // an instant nearby gives the same figures
+	"tally":         "procedure month unit",              // not every grouping reads them
+	"revision":      "number",                            // it only tells a node when to read totals again
+	"copy":          "one at audit",                      // it has a row in a copy only
+	"item":          "district_id district kind name value",
+	"district":      "fence lease_owner lease_until epoch_at",
+	"clock":         "one", // its schema allows one value
+	"compatibility": "version oldest",
 }
 
 // query returns the first column of the answer.

@@ -46,7 +46,7 @@ var (
 	// ErrEdition is the ErrForeign for a motcua database of another schema edition, which no migration
 	// can convert. Nothing was written.
 	ErrEdition = fmt.Errorf("%w: written by an incompatible release", ErrForeign)
-	// ErrNewer means that a newer motcua has migrated the database, and no longer allows this one.
+	// ErrNewer means that a newer motcua has migrated the database, so this one may not write to it.
 	ErrNewer = errors.New("the database is from a newer motcua")
 	// ErrOlder means that the database needs a migration, which this role or a read-only store
 	// cannot apply.

@@ -362,6 +362,12 @@ func AllSummaries(ctx context.Context, s Summaries, query SummaryQuery) iter.Seq
 	}
 }
 
+// Versioned is a store whose database a newer release can migrate while it is open.
+type Versioned interface {
+	// CheckVersion returns ErrNewer if that has happened. Every write then fails.
+	CheckVersion(ctx context.Context) error
+}
+
 // Checker is a store that can find damage which the reads of [Store] would not reveal to an audit:
 // rows of a district that does not exist, or wrong values in columns that only the store uses.
 // Checking is slow, because it reads every key.

@@ -3,11 +3,8 @@ package sqlstore
 import (
 	"bytes"
 	"context"
-	"database/sql"
 	"fmt"
 	"io/fs"
-
-	"github.com/pressly/goose/v3"
 
 	"github.com/motcua/motcua/engine/store"
 )
@@ -32,40 +29,28 @@ func CheckEdition(found int64) error {
 	return &store.EditionError{Found: found, Wanted: edition}
 }
 
-// Migrations are a store's SQL files in the folder migration, numbered from 1. A released migration never changes. A
-// later one should keep whatever the previous release uses, so that nodes of that release can keep working.
+// Migrations are a store's SQL files in the folder migration, numbered from 1. The version of a database is the number
+// of those applied to it. A released migration never changes.
 //
-// Each migration enters in the table compatibility the oldest program that it allows, by the number
-// of migrations that this program knows. One that enters nothing allows no program that lacks it.
+// No release may write once a later one has migrated: it would decide by older rules, and an entry of an older rules
+// edition after one of a newer fails the audit for good. So a new rules edition needs a migration too.
 type Migrations struct{ fs.FS }
 
-// Count returns the number of migrations.
-func (m Migrations) Count() (int64, error) {
-	files, err := fs.Glob(m, "migration/*.sql")
-	return int64(len(files)), err
+// Files returns the paths of the migrations, in order.
+func (m Migrations) Files() []string {
+	files, _ := fs.Glob(m, "migration/*.sql") // fails only for a malformed pattern
+	return files
 }
 
-// IsComplete reports whether a database, given the number of migrations applied to it, has all that this
-// program knows. If it has more, get reads whether they allow this program, and otherwise the error is
-// ErrNewer.
-func (m Migrations) IsComplete(ctx context.Context, applied int64, get Query) (bool, error) {
-	known, err := m.Count()
-	if err != nil {
-		return false, err
-	}
-	if applied <= known {
-		return applied == known, nil
-	}
+// Count returns the number of migrations.
+func (m Migrations) Count() int64 { return int64(len(m.Files())) }
 
-	var required int64
-	if err := get(ctx, &required, sqlOldestProgram, applied); err != nil {
-		return false, err
+// CheckVersion returns ErrNewer if more migrations were applied to a database than this program knows.
+func CheckVersion(applied, known int64) error {
+	if applied > known {
+		return fmt.Errorf("%w: its schema has version %d, and this program knows only %d", store.ErrNewer, applied, known)
 	}
-	if known < required {
-		return false, fmt.Errorf("%w: its schema needs a program that knows %d migrations, this one knows %d",
-			store.ErrNewer, required, known)
-	}
-	return true, nil
+	return nil
 }
 
 // notForReaders is the line by which a migration says that a program can read a database that lacks it.
@@ -74,11 +59,7 @@ const notForReaders = "-- Readers do not need this migration.\n"
 // CheckReadable returns ErrOlder unless a database, given the number of migrations applied to it, can be read as it
 // is. Reading a backup or an audit copy does not migrate it, so it stays readable only while that holds.
 func (m Migrations) CheckReadable(applied int64) error {
-	files, err := fs.Glob(m, "migration/*.sql")
-	if err != nil {
-		return err
-	}
-
+	files := m.Files()
 	for pending := applied; pending < int64(len(files)); pending++ {
 		text, err := fs.ReadFile(m, files[pending])
 		if err != nil {
@@ -107,24 +88,4 @@ func CheckNoExternalCases(ctx context.Context, applied int64, selectAll Query) e
 		return nil
 	}
 	return &store.ExternalCasesError{Cases: store.CountExternalCases(lists), Lists: len(lists)}
-}
-
-// Apply applies the pending migrations, each in its own transaction, so that the next call finishes
-// an interrupted run.
-func (m Migrations) Apply(
-	ctx context.Context, dialect goose.Dialect, db *sql.DB, options ...goose.ProviderOption,
-) error {
-	files, err := fs.Sub(m, "migration")
-	if err != nil {
-		return err
-	}
-
-	options = append(options, goose.WithDisableGlobalRegistry(true))
-	provider, err := goose.NewProvider(dialect, db, files, options...)
-	if err != nil {
-		return err
-	}
-
-	_, err = provider.Up(ctx)
-	return err
 }

@@ -25,8 +25,6 @@ const (
 
 	SQLDirectory = `select name from motcua.district order by name`
 
-	sqlOldestProgram = `select coalesce(max(oldest), $1) from motcua.compatibility where version = $1`
-
 	sqlRegisterPage = `select position, at, kind, hash, bytes from motcua.register
 		where district_id = $1 and position > $2 order by position limit $3`
 

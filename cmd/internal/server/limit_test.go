@@ -101,3 +101,50 @@ func TestADamagedFileRaisesAnAlertThatNamesTheBackup(t *testing.T) {
 	stop()
 	<-ended
 }
+
+func TestAServerThatFindsANewerSchemaSaysSoAndIsNotReady(t *testing.T) {
+	ctx, stop := context.WithCancel(t.Context())
+	defer stop()
+	file := filepath.Join(t.TempDir(), "motcua.db")
+	st, err := sqlite.Open(ctx, sqlite.Config{Path: file, Mode: sqlite.Create})
+	must(t, err)
+	defer st.Close()
+
+	var log bytes.Buffer
+	backend := server.Backend{Engine: newNightly(t, "", st).Engine, SQLite: st}
+	s, err := server.New(ctx, server.Settings{}, backend, slog.New(slog.NewTextHandler(&log, nil)))
+	must(t, err)
+	l, err := (&net.ListenConfig{}).Listen(ctx, "tcp", "127.0.0.1:0")
+	must(t, err)
+	ended := make(chan error, 1)
+	go func() { ended <- s.Run(ctx, l) }()
+
+	readyz := "http://" + l.Addr().String() + "/readyz"
+	if status, body := get(t, readyz); status != http.StatusOK {
+		t.Errorf("before the upgrade, /readyz answers %d: %s", status, body)
+	}
+
+	db, err := sql.Open("sqlite", file+"?_pragma=busy_timeout(5000)")
+	must(t, err)
+	defer db.Close()
+	_, err = db.ExecContext(ctx, "insert into compatibility (version, oldest) values (999, 999)")
+	must(t, err)
+
+	const cause = "from a newer motcua"
+	if status, body := get(t, readyz); status != http.StatusServiceUnavailable || !strings.Contains(body, cause) {
+		t.Errorf("after the upgrade, /readyz answers %d: %s", status, body)
+	}
+	isAboutVersion := func(a view.Alert) bool { return a.What == "write_version" && a.IsDue() }
+	for end := time.Now().Add(time.Minute); !slices.ContainsFunc(s.Alerts(ctx), isAboutVersion); {
+		if time.Now().After(end) {
+			t.Fatalf("the alerts are %+v", s.Alerts(ctx))
+		}
+		time.Sleep(50 * time.Millisecond)
+	}
+
+	stop()
+	<-ended
+	if !strings.Contains(log.String(), cause) {
+		t.Errorf("the log does not name the cause:\n%s", &log)
+	}
+}

@@ -69,6 +69,9 @@ func Wrap(err error) error {
 	case errors.Is(err, store.ErrNoSpace):
 		return errs.New(errs.ErrUnavailable, "the database's disk is full").
 			WithHint("tell the operator, and then send the same command again with the same id").WithCause(err)
+	case errors.Is(err, store.ErrNewer):
+		return errs.New(errs.ErrUnavailable, "a newer motcua has upgraded the database, so this server can save nothing").
+			WithHint("tell the operator, and then send the same command again with the same id").WithCause(err)
 	case errors.Is(err, store.ErrNotVirtual): // the caller has tried to set the time of a real clock
 		return NotVirtualError()
 	case errors.Is(err, store.ErrInvalid):

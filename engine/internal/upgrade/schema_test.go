@@ -60,8 +60,9 @@ func (b backend) migratedSchema(t *testing.T, address string) (lines []string) {
 	return lines
 }
 
+// An upgraded file keeps the tables of goose, which are no longer motcua's.
 const sqliteSchema = `
-select sql from sqlite_schema where sql is not null
+select sql from sqlite_schema where sql is not null and name not in ('goose_db_version', 'sqlite_sequence')
 union all select 'application_id ' || application_id from pragma_application_id
 union all select 'user_version ' || user_version from pragma_user_version
 union all select 'compatibility ' || version || ' ' || oldest from compatibility`

@@ -1,126 +1,92 @@
 package storetest
 
 import (
-	"errors"
 	"fmt"
 	"go/ast"
 	"go/parser"
 	"go/token"
-	"io/fs"
-	"maps"
 	"strconv"
 	"strings"
 	"testing"
-	"testing/fstest"
+	"time"
 
 	"github.com/google/uuid"
 
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Upgrade checks rolling upgrades of an empty SQL store whose migrations are files. The next release
-// adds step, and migrates while a node of this release works. Both then write side by side, and this
-// release can start again, until a later migration no longer allows it.
+// Upgrade checks that an empty SQL store stops writing when a newer release migrates its database. It calls migrate
+// while old is committing. That must migrate the database, and return it as the newer release opens it.
 //
-// schema is what precedes the names of tables. open opens the database with the given migrations.
-func Upgrade(
-	t *testing.T, files fs.FS, schema, step string, open func(steps fs.FS, reading bool) (store.Store, error),
-) {
+// Each commit that old has acknowledged must be stored, and each later write must fail with an error that contains
+// the text refusal.
+func Upgrade(t *testing.T, old store.Store, migrate func() store.Store, refusal string) {
 	t.Helper()
+	enrol(t, old, "d1")
+	win(t, old, change("d1", id(1), 0, 1, cmd(1)))
 
-	// allowing returns the statement by which the migration after a release allows that release.
-	allowing := func(release fstest.MapFS) string {
-		const insert = "insert into %scompatibility (version, oldest) values (%d, %d);"
-		return fmt.Sprintf(insert, schema, len(release)+1, len(release))
-	}
-	this := readMigrations(t, files)
-	next := withMigration(this, step+allowing(this))
-	third := withMigration(next, allowing(next))
-	undeclared := withMigration(third, "select 1;")
-
-	// opens opens the database as a release would, and fails the test unless the error is want. If an error is wanted,
-	// there is no store to close.
-	opens := func(release fstest.MapFS, reading bool, want error) store.Store {
-		t.Helper()
-		s, err := open(release, reading)
-		if err == nil {
-			t.Cleanup(func() { _ = s.Close() })
-		}
-		if !errors.Is(err, want) {
-			t.Fatalf("a program that knows %d migrations, reading %v: %v, want %v", len(release), reading, err, want)
-		}
-		return s
-	}
-
-	running := opens(this, false, nil)
-	enrol(t, running, "d1")
-	opens(next, true, store.ErrOlder) // a read-only store does not migrate, so it finds the schema too old
-
-	// The next release migrates while this one commits.
 	migrated := make(chan struct{})
-	worked := make(chan error, 1)
-	go func() { worked <- commitUntil(running, migrated) }()
-	newer := opens(next, false, nil)
+	acknowledged := make(chan int64, 1)
+	go func() { acknowledged <- commitUntil(old, migrated) }()
+	newer := migrate()
+	stored := int64(len(journal(t, newer, "d1", id(1))))
 	close(migrated)
-	ok(t, <-worked)
+	same(t, "the acknowledged entries", <-acknowledged, stored)
 
-	// Both releases write to one case in turn, and this release can start again.
-	for seq, s := range []store.Store{running, newer, opens(this, false, nil), newer} {
-		win(t, s, change("d1", id(1), int64(seq), 1, cmd(seq+1)))
+	next := change("d1", id(1), stored, 1, cmd(int(stored)+1))
+	for name, err := range tryWrites(old, next) {
+		if err == nil || !strings.Contains(err.Error(), refusal) {
+			t.Errorf("%s by the older release: %v, want an error with %q", name, err, refusal)
+		}
 	}
-	same(t, "entries", len(journal(t, opens(this, true, nil), "d1", id(1))), 4)
-
-	// The third release allows only the one before it. A migration that declares nothing allows no earlier release.
-	opens(third, false, nil)
-	opens(next, false, nil)
-	opens(this, false, store.ErrNewer)
-	opens(this, true, store.ErrNewer)
-	opens(undeclared, false, nil)
-	opens(third, false, store.ErrNewer)
+	for name, err := range tryWrites(newer, next) {
+		if err != nil {
+			t.Errorf("%s by the newer release: %v", name, err)
+		}
+	}
 }
 
-// commitUntil opens one case after another in district d1, until stop is closed or a commit fails.
-func commitUntil(s store.Store, stop <-chan struct{}) error {
-	for n := 100; ; n++ {
-		if _, err := s.Commit(ctx, []store.Change{change("d1", id(n), 0, 1, cmd(n))}); err != nil {
-			return err
-		}
-
+// commitUntil adds one entry after another to the case of [Upgrade], until stop is closed or a commit fails. It returns
+// the length of the journal, as acknowledged.
+func commitUntil(s store.Store, stop <-chan struct{}) (seq int64) {
+	for seq = 1; ; seq++ {
 		select {
 		case <-stop:
-			return nil
-		default:
+			return seq
+		case <-time.After(time.Millisecond): // lets the migration get its locks
+		}
+
+		if err := tryCommit(s, change("d1", id(1), seq, 1, cmd(int(seq)+1))); err != nil {
+			return seq
 		}
 	}
 }
 
-// readMigrations returns the migrations of a store, each of which must state the oldest program
-// that it allows.
-func readMigrations(t *testing.T, files fs.FS) fstest.MapFS {
-	t.Helper()
-	names, err := fs.Glob(files, "migration/*.sql")
-	ok(t, err)
-
-	all := fstest.MapFS{}
-	for i, name := range names {
-		text, err := fs.ReadFile(files, name)
-		ok(t, err)
-
-		declaration := fmt.Sprintf("compatibility (version, oldest) values (%d, ", i+1)
-		if !strings.Contains(strings.ToLower(string(text)), declaration) {
-			t.Errorf("%s does not state the oldest program that it allows", name)
-		}
-		all[name] = &fstest.MapFile{Data: text}
+// tryCommit returns an error unless a change wins.
+func tryCommit(s store.Store, c store.Change) error {
+	outcomes, err := s.Commit(ctx, []store.Change{c})
+	if err != nil {
+		return err
 	}
-	return all
+	if outcomes[0].Kind != store.Won {
+		return fmt.Errorf("the change has not won: %+v", outcomes[0])
+	}
+	return nil
 }
 
-// withMigration returns a release's migrations and one more.
-func withMigration(release fstest.MapFS, statements string) fstest.MapFS {
-	name := fmt.Sprintf("migration/%05d_next.sql", len(release)+1)
-	next := maps.Clone(release)
-	next[name] = &fstest.MapFile{Data: []byte("-- +goose Up\n" + statements)}
-	return next
+// tryWrites commits a change, makes several other kinds of write in its district, and returns the result of each.
+func tryWrites(s store.Store, c store.Change) map[string]error {
+	_, leaseErr := s.Lease(ctx, "d1", id(2), time.Minute)
+	return map[string]error{
+		"a commit":       tryCommit(s, c),
+		"a lease":        leaseErr,
+		"a record":       s.Append(ctx, "d2", 0, []store.RegisterRecord{record(1, start)}),
+		"a cursor":       s.SetCursor(ctx, "d1", "reader", 0, 1),
+		"a summary":      s.Summarise(ctx, "d1", store.SummaryCursor, 0, 0, []store.Summary{summary(1, 1)}),
+		"an item":        s.PutItems(ctx, "d1", []store.Item{{Kind: "draft", Name: "a", Value: []byte("b")}}),
+		"an erased item": s.PutItems(ctx, "d1", []store.Item{{Kind: "draft", Name: "a"}}),
+		"a definition":   s.PutDefinitions(ctx, []store.Definition{sampleDefinition("copy", "1", "a", "b", "c")}),
+	}
 }
 
 // Statements returns the SQL statements of a store by name, with white space collapsed. They are the constants and

@@ -6,6 +6,7 @@
 package health
 
 import (
+	"context"
 	"log/slog"
 	"sync"
 	"sync/atomic"
@@ -69,6 +70,14 @@ func (m *Monitor) BeginRun() (end func()) {
 
 // IsRunning reports whether the background work is running, so that every job is called regularly.
 func (m *Monitor) IsRunning() bool { return m.runs.Load() > 0 }
+
+// CheckVersion returns [store.ErrNewer] if a newer release has migrated the database since the node opened it.
+func (m *Monitor) CheckVersion(ctx context.Context) error {
+	if versioned, ok := m.store.(store.Versioned); ok {
+		return versioned.CheckVersion(ctx)
+	}
+	return nil
+}
 
 // Status describes the background work of a node.
 type Status struct {
