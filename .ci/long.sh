@@ -1,4 +1,5 @@
 # The long runs, for each night and before a release. test.sh reads this file, and lends it its functions.
+# A run that could test nothing fails.
 #
 #   ./test.sh race     the most concurrent tests under -race; with MOTCUA_RACE=all, all packages with goroutines
 #   ./test.sh crash    200 kill -9 rounds on each store instead of 5 (MOTCUA_CRASH_ROUNDS)
@@ -30,8 +31,7 @@ race() {
   local packages=(./engine/internal/behaviour ./engine/{admin,report,audit,backup,notification,notification/webhook} ./engine/procedure ./adapters/memory) tests='AtOnce|OneWins|ManyCallers|Run|Sweep|Suite|Store|Subscription|Event|Parked|Handler'
   debian gcc:build-essential
   if ! has gcc; then
-    skip "the race detector: there is no C compiler, and none may be installed by this user"
-    return
+    untested "the race detector: there is no C compiler, and none may be installed by this user"
   fi
   install_postgres
   if [ "${MOTCUA_RACE:-}" = all ]; then
@@ -56,8 +56,8 @@ crash() {
 sim() {
   export MOTCUA_SIM_TIME=${MOTCUA_SIM_TIME:-1h}
   say "the simulation, $MOTCUA_SIM_TIME"
-  (cd cmd/internal/sim && go test -count=1 -timeout 0 -skip '^TestProvince$') # without a package named, go test prints a failure at once
-  (cd cmd/internal/sim && MOTCUA_SIM_TIME=2m go test -count=1 -timeout 0 -run '^TestProvince$') # its runs are far shorter
+  run_tests -timeout 0 -skip '^TestProvince$' ./cmd/internal/sim
+  MOTCUA_SIM_TIME=2m run_tests -timeout 0 -run '^TestProvince$' ./cmd/internal/sim # its runs are far shorter
 }
 
 cities() {
@@ -76,6 +76,7 @@ nodes() {
   local packages
   TMPDIR=$user_tmp # an hour of data may not fit in memory
   install_postgres
+  has initdb || untested "many nodes: PostgreSQL is not installed" # a few short tests would pass without it
   export MOTCUA_NODES_TIME=${MOTCUA_NODES_TIME:-1h}
   say "many nodes on one database, $MOTCUA_NODES_TIME"
   mapfile -t packages < <(holding 'Nodes')
@@ -95,8 +96,7 @@ citus() {
   elif compgen -G "/usr/lib/postgresql/*/lib/citus.so" >/dev/null; then
     export MOTCUA_TEST_CITUS=1
   else
-    skip "ALL TESTS ON CITUS: the extension is not installed, and MOTCUA_TEST_CITUS_DSN is not set"
-    return
+    untested "Citus: the extension is not installed, and MOTCUA_TEST_CITUS_DSN is not set"
   fi
   say "Citus"
   mapfile -t packages < <(holding 'Citus')
@@ -111,8 +111,7 @@ failover() {
   for tool in systemd-nspawn:systemd-container debootstrap:debootstrap ip:iproute2 pgrep:procps curl:curl jq:jq; do
     debian "$tool"
     if ! has "${tool%:*}"; then
-      echo "the package ${tool#*:} is not installed, and may not be installed by this user" >&2
-      return 1
+      untested "the failover: the package ${tool#*:} is not installed, and may not be installed by this user"
     fi
   done
   say "a province under Patroni"
@@ -125,8 +124,7 @@ bucket() {
   local installed=$cache/seaweedfs
   PATH=$PATH:$installed/bin
   if ! has weed && ! { has micromamba && micromamba create --quiet --yes --root-prefix "$cache/mamba" --prefix "$installed" --channel conda-forge seaweedfs; }; then
-    skip "papers in a bucket: the program weed of SeaweedFS is not on the PATH, and micromamba cannot install it"
-    return
+    untested "papers in a bucket: the program weed of SeaweedFS is not on the PATH, and micromamba cannot install it"
   fi
   install_postgres
   say "papers in a bucket"
@@ -134,7 +132,7 @@ bucket() {
 }
 
 rows() {
-  ls "${MOTCUA_SHARED:-../shared}/definitions/tables" >/dev/null # without its samples this run must fail, not skip
+  [ -d "${MOTCUA_SHARED:-../shared}/definitions/tables" ] || untested "the sample tables are not in ../shared or MOTCUA_SHARED"
   say "every sample table from every office hour of a year"
   MOTCUA_EVERY_HOUR=1 run_tests -run KeepsTheTotal ./adapters/annex
 }
@@ -152,8 +150,7 @@ seals() {
 alerts() {
   debian promtool:promtool promtool:prometheus
   if ! has promtool; then
-    skip "the alerts: promtool is not installed, and may not be installed by this user"
-    return
+    untested "the alerts: promtool is not installed, and may not be installed by this user"
   fi
   say "promtool"
   promtool check rules cmd/internal/server/alerts.yaml
@@ -192,7 +189,7 @@ release() {
 
 otel() {
   say "OpenTelemetry"
-  go -C engine/examples/otel test -count=1 ./...
+  (cd engine/examples/otel && run_tests ./...)
 }
 
 go_install() {
@@ -213,19 +210,22 @@ fuzz() {
     target=${target#func }
     dir=./$(dirname "$file")
     say "$target in $dir"
-    go test -run "^$" -fuzz "^$target\$" -fuzztime "${FUZZTIME:-30s}" -fuzzminimizetime 10x "$dir" || failed+=$'\n'"!! FAILED: $target in $dir"
+    go test -run "^$" -fuzz "^$target\$" -fuzztime "${FUZZTIME:-30s}" -fuzzminimizetime 10x "$dir" | tee -a "$scratch/fuzzed" ||
+      failed+=$'\n'"!! FAILED: $target in $dir"
   done 3< <(git ls-files '*_test.go' | xargs grep -nHoE '^func Fuzz[A-Za-z0-9_]+')
   if [ -n "$failed" ]; then
     say "go test has kept each failing input in testdata/fuzz of its package$failed"
     return 1
   fi
+  grep -qs '^fuzz: .* execs: [1-9]' "$scratch/fuzzed" || untested "no fuzz target tried a new input"
 }
 
 bench() {
   TMPDIR=$user_tmp # a benchmark must wait for a real disk
   install_postgres
   has initdb || skip "the benchmarks on PostgreSQL: it is not installed"
-  go test -run '^$' -bench . -benchmem ./...
+  go test -run '^$' -bench . -benchmem ./... | tee "$scratch/measured"
+  grep -q ' ns/op' "$scratch/measured" || untested "no benchmark ran"
   go run ./cmd/motcua-lab bench --life 8
 }
 

@@ -1,17 +1,4 @@
-# Reads the events of go test -json, and lists the skipped tests under their reasons.
-
-# field returns a string of the current event, or "".
-function field(name) {
-  if (!match($0, "\"" name "\":\"([^\"\\\\]|\\\\.)*")) return ""
-  return substr($0, RSTART + length(name) + 4, RLENGTH - length(name) - 4)
-}
-
-field("Test") == "" { next }
-
-{
-  test = field("Package") " " field("Test")
-  sub(/^github.com\/motcua\/motcua\//, "", test)
-}
+# Follows event.awk, and lists the skipped tests under their reasons.
 
 # The last line that a test logs before it is skipped gives the reason. Only testscript logs more after that.
 field("Action") == "output" && !/WORK=/ {
