@@ -20,10 +20,18 @@ const (
 	maxUnzip   = 128 << 20 // bytes after unpacking
 	maxText    = 32 << 20  // bytes of text kept from a file
 	maxToken   = 4 << 20   // bytes of one tag or one text in XML or HTML; a tag's attributes take many times that
-	maxCells   = 2 << 20   // cells kept from a file
+	maxCells   = 2 << 20   // cells kept from a file, in all its sheets together
+	maxCell    = 1 << 20   // bytes of one cell; Excel allows 32,767 letters
 	maxColumns = 256       // columns beyond this are ignored
 	maxParts   = 10_000    // files in an archive, and relationships of one of them
-	maxSheets  = 1000      // sheets in an archive
+	maxSheets  = 1000      // sheets that a workbook lists
+)
+
+// Whatever else a book keeps counts towards maxCells, as the number of cells that take about the same memory.
+const (
+	rowCost   = 2
+	mergeCost = 2
+	sheetCost = 8
 )
 
 // stringOverhead is the memory that a string takes besides its bytes. It makes empty strings count towards maxText.
@@ -67,6 +75,24 @@ type Row struct {
 // Size returns a measure of how many cells the book holds.
 func (b *Book) Size() int { return b.cells }
 
+// checkSize returns [ErrLarge] once the book has spent its budget of cells or of text.
+func (b *Book) checkSize() error {
+	if b.cells > maxCells || b.text > maxText {
+		return ErrLarge
+	}
+	return nil
+}
+
+// bounded returns a visitor that ends a walk as soon as the book is too large.
+func (b *Book) bounded(visit func(*markup) error) func(*markup) error {
+	return func(token *markup) error {
+		if err := visit(token); err != nil {
+			return err
+		}
+		return b.checkSize()
+	}
+}
+
 // set writes a cell and returns by how many cells the row grew.
 func (r *Row) set(column int, text string) (added int) {
 	added = max(column+1-len(r.Cells), 0)
@@ -82,6 +108,7 @@ type MergedCell struct{ Column, From, To int }
 func (b *Book) addSheet(name string) {
 	b.active = len(b.Sheets)
 	b.Sheets = append(b.Sheets, Sheet{Name: name})
+	b.cells += sheetCost
 }
 
 // current returns the sheet being read, adding one if there is none.
@@ -98,18 +125,15 @@ func (b *Book) hide(line int) {
 	if sheet.Hidden == nil {
 		sheet.Hidden = map[int]bool{}
 	}
-
-	// A hidden line counts as a cell, so that the map cannot grow without bound.
+	sheet.Hidden[line] = true
 	b.cells++
-	if b.cells <= maxCells {
-		sheet.Hidden[line] = true
-	}
 }
 
 // merge records a merged cell in the current sheet.
 func (b *Book) merge(m MergedCell) {
 	s := b.current()
 	s.Merged = append(s.Merged, m)
+	b.cells += mergeCost
 }
 
 // Put writes a cell of the current sheet. Lines must come in order; columns count from
@@ -118,25 +142,23 @@ func (b *Book) Put(line, column int, text string) error {
 	if text == "" || column < 0 || column >= maxColumns {
 		return nil
 	}
+	if len(text) > maxCell {
+		return ErrLarge
+	}
 
 	sheet := b.current()
 	if len(sheet.Rows) == 0 || sheet.Rows[len(sheet.Rows)-1].Line != line {
 		sheet.Rows = append(sheet.Rows, Row{Line: line})
-		b.cells += 2 // a row takes about the memory of two cells
+		b.cells += rowCost
 	}
 	row := &sheet.Rows[len(sheet.Rows)-1]
 	b.cells += row.set(column, text)
 	b.text += len(text)
-
-	if b.cells > maxCells || b.text > maxText {
-		return ErrLarge
-	}
-	return nil
+	return b.checkSize()
 }
 
 // fillMerged copies the text of each merged cell into the rows that it covers. It adds no row that was not stored.
 func (b *Book) fillMerged() error {
-	filled := 0
 	for _, sheet := range b.Sheets {
 		rows := sheet.Rows
 		for _, merged := range sheet.Merged {
@@ -149,12 +171,13 @@ func (b *Book) fillMerged() error {
 
 			text := rows[top].Cells[merged.Column]
 			for i := top + 1; i < len(rows) && rows[i].Line <= merged.To; i++ {
-				// The size of the book bounds neither the work, because ranges may overlap, nor the memory, because a
-				// range far to the right widens each of its rows.
+				// A copy counts even if its row does not grow, because ranges may overlap. Its text counts too, because
+				// the caller will clean and keep each copy.
 				added := rows[i].set(merged.Column, text)
-				filled += max(added, 1)
-				if filled > maxCells {
-					return ErrLarge
+				b.cells += max(added, 1)
+				b.text += len(text)
+				if err := b.checkSize(); err != nil {
+					return err
 				}
 			}
 		}

@@ -31,7 +31,7 @@ func ReadPackage(content []byte) (*Book, error) {
 	}
 
 	reader := &wordReader{book: &Book{}, lists: lists}
-	if err := zipped.walkPart(mainPart, reader.visit); err != nil {
+	if err := zipped.walkPart(mainPart, reader.book.bounded(reader.visit)); err != nil {
 		return nil, err
 	}
 	if !reader.whole { // the main part is missing or truncated, which walkPart does not report
@@ -82,7 +82,7 @@ var leftOut = []string{"fallback", "movefrom", "pprchange", "tcprchange", "trprc
 // <p/>, has no end tag.
 func (w *wordReader) visit(token *markup) error {
 	// The text of a paragraph or a table is held here until that ends, so the limits of Book.Put would apply too late.
-	if w.size > maxText {
+	if w.size > maxText || w.text.Len() > maxCell {
 		return ErrLarge
 	}
 

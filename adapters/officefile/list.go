@@ -95,6 +95,11 @@ func (l List) readCSV(text string) (*Book, error) {
 
 // splitCSV reads text with one separator. It also reports whether the text seems to end inside the row of an item.
 func (l List) splitCSV(text string, separator rune) (book *Book, truncated bool, err error) {
+	// The length of a line does not bound the cells of a row, which quoted line ends can carry through the whole file.
+	if strings.Count(text, string(separator)) > maxCells {
+		return nil, false, ErrLarge
+	}
+
 	reader := csv.NewReader(strings.NewReader(text))
 	reader.Comma = separator
 	reader.FieldsPerRecord = -1

@@ -25,6 +25,9 @@ type attribute struct{ key, value []byte }
 // maxAttributes is how many attributes of a tag are kept. The tags that are read have far fewer.
 const maxAttributes = 100
 
+// maxAttribute is how many bytes of an attribute are kept in XML. Those that are read are short names and paths.
+const maxAttribute = 500
+
 // walk calls visit for each token until it fails or the document ends.
 func walk(r io.Reader, isHTML bool, visit func(*markup) error) error {
 	m := &markup{Tokenizer: html.NewTokenizer(r), isHTML: isHTML}
@@ -59,6 +62,9 @@ func (m *markup) readTag() {
 	for more && len(m.attrs) < maxAttributes {
 		var a attribute
 		a.key, a.value, more = m.TagAttr()
+		if !m.isHTML {
+			a.value = a.value[:min(len(a.value), maxAttribute)]
+		}
 		m.attrs = append(m.attrs, a)
 	}
 	if !m.isHTML {
@@ -67,6 +73,15 @@ func (m *markup) readTag() {
 }
 
 func (m *markup) isText() bool { return m.kind == html.TextToken }
+
+// appendText adds the token's text to that of a cell, which any number of tokens may make up.
+func (m *markup) appendText(cell *strings.Builder) error {
+	cell.Write(m.Text())
+	if cell.Len() > maxCell {
+		return ErrLarge
+	}
+	return nil
+}
 
 func (m *markup) opens(name string) bool {
 	return string(m.name) == name && (m.kind == html.StartTagToken || m.kind == html.SelfClosingTagToken)
@@ -102,7 +117,7 @@ func (m *markup) number(name string, fallback int) int {
 // ReadXML reads an Excel 2003 XML spreadsheet.
 func ReadXML(text string) (*Book, error) {
 	reader := &xmlReader{book: &Book{}}
-	if err := walk(strings.NewReader(text), false, reader.visit); err != nil {
+	if err := walk(strings.NewReader(text), false, reader.book.bounded(reader.visit)); err != nil {
 		return nil, err
 	}
 	if !reader.whole {
@@ -135,7 +150,7 @@ func (x *xmlReader) visit(token *markup) error {
 		x.inNote = !token.empty
 	case token.isText():
 		if x.inside {
-			x.value.Write(token.Text())
+			return token.appendText(&x.value)
 		}
 	case token.closes("workbook"):
 		x.whole = true
@@ -178,7 +193,7 @@ func (x *xmlReader) visit(token *markup) error {
 func ReadHTML(text string) (*Book, error) {
 	book := &Book{}
 	var open []*table // the tables that have not ended, the innermost last
-	err := walk(strings.NewReader(text), true, func(token *markup) error {
+	visit := func(token *markup) error {
 		if token.opens("table") {
 			if len(open) == maxNestedTables { // each open table takes memory
 				return ErrDamaged
@@ -197,8 +212,8 @@ func ReadHTML(text string) (*Book, error) {
 			return innermost.endRow()
 		}
 		return innermost.visit(token)
-	})
-	if err != nil {
+	}
+	if err := walk(strings.NewReader(text), true, book.bounded(visit)); err != nil {
 		return nil, err
 	}
 
@@ -244,7 +259,7 @@ func (t *table) visit(token *markup) error {
 	switch {
 	case token.isText():
 		if t.inside {
-			t.text.Write(token.Text())
+			return token.appendText(&t.text)
 		}
 	case token.opens("br"), token.opens("p"), token.opens("div"), token.opens("li"): // each separates words
 		t.text.WriteByte(' ')

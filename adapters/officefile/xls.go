@@ -108,6 +108,9 @@ func (w *workbook) read(stream []byte) error {
 				return err
 			}
 		}
+		if err := w.book.checkSize(); err != nil {
+			return err
+		}
 		at = next
 	}
 
@@ -116,6 +119,9 @@ func (w *workbook) read(stream []byte) error {
 	}
 	return nil
 }
+
+// maxContinued is the most parts of a record. A full part has 8 kB, so no sound file within MaxFile has as many.
+const maxContinued = 100_000
 
 // continuedRecordAt is like [recordAt], but also takes the CONTINUE records that follow.
 func continuedRecordAt(stream []byte, at int) (id int, parts [][]byte, next int) {
@@ -129,6 +135,9 @@ func continuedRecordAt(stream []byte, at int) (id int, parts [][]byte, next int)
 		followingID, more, after := recordAt(stream, next)
 		if followingID != recContinue || after < 0 {
 			break
+		}
+		if len(parts) == maxContinued {
+			return 0, nil, -1
 		}
 		parts = append(parts, more)
 		next = after
@@ -158,6 +167,9 @@ func (w *workbook) readRecord(id int, record *recordReader) error {
 	case recDateMode:
 		w.book.Epoch = epoch1904 * min(record.u16(), 1) // the value is 1 if dates count from 1904
 	case recSheet:
+		if len(w.sheets) == maxSheets {
+			return ErrLarge
+		}
 		offset := record.u32()
 		isHidden := record.u16()&3 != 0 // 1 is hidden, and 2 is "very hidden"
 		nameLength := record.u8()

@@ -123,7 +123,7 @@ func ReadXLSX(content []byte) (*Book, error) {
 		book.addSheet(sheet.name)
 		book.current().IsHidden = sheet.state == "hidden" || sheet.state == "veryHidden"
 		reader := &sheetReader{book: book, shared: shared}
-		if err := zipped.walkPart(targets[sheet.id], reader.visit); err != nil {
+		if err := zipped.walkPart(targets[sheet.id], book.bounded(reader.visit)); err != nil {
 			return nil, err
 		}
 	}
@@ -177,7 +177,7 @@ func (a *archive) sharedStrings(part string) ([]string, error) {
 		case token.closes("rph"):
 			phonetic = false
 		case token.isText() && inside:
-			text.Write(token.Text())
+			return token.appendText(&text)
 		case token.closes("si"), token.opens("si") && token.empty: // an empty string has an index too
 			shared = append(shared, cellEscapes.Replace(text.String()))
 			size += text.Len() + stringOverhead
@@ -209,7 +209,7 @@ func (c *sheetReader) visit(token *markup) error {
 	switch {
 	case token.isText():
 		if c.inside {
-			c.value.Write(token.Text())
+			return token.appendText(&c.value)
 		}
 	case token.opens("row"):
 		// A row or a cell may omit its position, and then follows the one before.
@@ -232,7 +232,7 @@ func (c *sheetReader) visit(token *markup) error {
 	case token.closes("c"):
 		return c.endCell()
 	case token.opens("mergecell"):
-		return c.merge(token.attr("ref"))
+		c.merge(token.attr("ref"))
 	}
 	return nil
 }
@@ -256,18 +256,13 @@ func (c *sheetReader) endCell() error {
 }
 
 // merge records a range of merged cells, such as "A2:B5", if it spans several rows.
-func (c *sheetReader) merge(ref string) error {
+func (c *sheetReader) merge(ref string) {
 	from, to, _ := strings.Cut(ref, ":")
 	column, top := parseCellRef(from)
 	_, bottom := parseCellRef(to)
 	if bottom > top {
 		c.book.merge(MergedCell{Column: column, From: top, To: bottom})
 	}
-
-	if len(c.book.current().Merged) > maxCells {
-		return ErrLarge
-	}
-	return nil
 }
 
 // parseCellRef parses "AB12" as column 27 and line 12. A missing column is -1, a missing

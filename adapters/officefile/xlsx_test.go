@@ -21,22 +21,27 @@ func TestManySmallElementsAreTooLarge(t *testing.T) {
 		"sheets":        {"_rels/.rels": workbook, "xl/workbook.xml": strings.Repeat("<sheet/>", maxSheets+1)},
 		"parts":         manyParts,
 	} {
-		var b bytes.Buffer
-		z := zip.NewWriter(&b)
-		for part, text := range parts {
-			w, err := z.Create(part)
-			if err == nil {
-				_, err = io.WriteString(w, text)
-			}
-			if err != nil {
-				t.Fatal(err)
-			}
-		}
-		if err := z.Close(); err != nil {
-			t.Fatal(err)
-		}
-		if _, err := ReadPackage(b.Bytes()); !errors.Is(err, ErrLarge) {
+		if _, err := ReadPackage([]byte(zipOf(t, parts))); !errors.Is(err, ErrLarge) {
 			t.Errorf("ReadPackage of %s: %v; want ErrLarge", name, err)
 		}
 	}
+}
+
+func zipOf(t *testing.T, parts map[string]string) string {
+	t.Helper()
+	var b bytes.Buffer
+	z := zip.NewWriter(&b)
+	for part, text := range parts {
+		w, err := z.Create(part)
+		if err == nil {
+			_, err = io.WriteString(w, text)
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	if err := z.Close(); err != nil {
+		t.Fatal(err)
+	}
+	return b.String()
 }
