@@ -31,6 +31,14 @@ const (
 	maxClosingNotes = 50
 )
 
+// Limits on a report.
+const (
+	// maxListed is how many parts that are left out, and how many questions, [Report.Text] lists.
+	maxListed = 100
+	// maxReason is the most letters of a reason, which may be an error of the compiler that quotes whole cells.
+	maxReason = 1000
+)
+
 // isTooLong reports whether a table has so many rows that it is left out, without a look at them.
 func (t *table) isTooLong() bool { return len(t.rows) > maxTableRows }
 
@@ -70,6 +78,24 @@ func (b *textBudget) spend(texts []string) error {
 	}
 	if *b > maxText {
 		return officefile.ErrLarge
+	}
+	return nil
+}
+
+// checkBookSize refuses a file with too many rows or too much text in all its sheets together, including hidden ones.
+func checkBookSize(book *officefile.Book) error {
+	rows := 0
+	var budget textBudget
+	for _, sheet := range book.Sheets {
+		rows += len(sheet.Rows)
+		if rows > maxRows {
+			return officefile.ErrLarge
+		}
+		for _, r := range sheet.Rows {
+			if err := budget.spend(r.Cells); err != nil {
+				return err
+			}
+		}
 	}
 	return nil
 }

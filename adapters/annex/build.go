@@ -58,7 +58,8 @@ func (w *Worksheet) build(ctx context.Context, hidden []omission, opts *Options)
 }
 
 func (b *builder) leaveOut(line int, why i18n.Text) {
-	b.report.LeftOut = append(b.report.LeftOut, LeftOut{Line: line, Why: why.In(b.opts.Lang)})
+	reason := shorten(why.In(b.opts.Lang), maxReason)
+	b.report.LeftOut = append(b.report.LeftOut, LeftOut{Line: line, Why: reason})
 }
 
 // addTables adds each table to the report, as a procedure or as left out, until ctx ends.

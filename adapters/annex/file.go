@@ -3,6 +3,7 @@ package annex
 import (
 	"bytes"
 	"encoding/csv"
+	"errors"
 	"io"
 	"slices"
 	"strings"
@@ -82,23 +83,11 @@ func readSheets(content []byte) (sheets [][]row, skipped []omission, err error) 
 	if err != nil {
 		return nil, nil, err
 	}
+	if err := checkBookSize(book); err != nil {
+		return nil, nil, err
+	}
 
-	count := 0
-	var budget textBudget
 	for _, sheet := range book.Sheets {
-		// The limit is on the size of the whole file, so hidden sheets count too: readBook holds them like the others.
-		count += len(sheet.Rows)
-		if count > maxRows {
-			return nil, nil, officefile.ErrLarge
-		}
-		// The text has a limit of its own, because a merged cell repeats its text in each row: a small file can hold a
-		// great deal.
-		for _, r := range sheet.Rows {
-			if err := budget.spend(r.Cells); err != nil {
-				return nil, nil, err
-			}
-		}
-
 		if sheet.IsHidden {
 			skipped = append(skipped, omission{1, i18n.T("the sheet %q is hidden", shorten(sheet.Name, 80))})
 			continue
@@ -157,6 +146,9 @@ func readBook(b []byte) (*officefile.Book, error) {
 		return officefile.ReadPackage(b)
 	case bytes.HasPrefix(b, compoundMark):
 		book, err := officefile.ReadXLS(b)
+		if errors.Is(err, officefile.ErrLarge) {
+			return nil, err
+		}
 		if err != nil {
 			// An old Word file is the likeliest cause. ReadXLS would advise saving it as .xlsx, whereas errFormat names
 			// .docx too. The rarer errors, as for a locked or damaged workbook, get the same advice.

@@ -119,6 +119,9 @@ func TestHostileFileTakesBoundedMemory(t *testing.T) {
 			endTable), large},
 		"a long cell of a worksheet, merged downwards": {xlsxOf(t, heading,
 			once(xlsxRow(",,note,,,,,,,"+long)), repeated{xlsxRow("1"), 5000}, once(`<mergeCell ref="J2:J1048576"/>`)), large},
+		"a long cell of a catalogue sheet, merged downwards": {xlsxOf(t,
+			once(xlsxRow("Code,Title,Sector,Decision,Division,Time limit,Fee,Documents")),
+			once(xlsxRow("1,"+long)), repeated{xlsxRow("1"), 3000}, once(`<mergeCell ref="B2:B9999"/>`)), large},
 		"a merged cell far to the right": {xlsxOf(t,
 			once(`<row><c r="IV1"><v>1</v></c></row>`), repeated{xlsxRow("1"), 200_000}, once(`<mergeCell ref="IV1:IV1048576"/>`)), large},
 		"all merged over all": {xlsxOf(t,
@@ -244,5 +247,20 @@ func TestStepsWithoutAnyHeadingAreNotBuilt(t *testing.T) {
 	must(t, err)
 	if len(report.Procedures) != 0 || len(report.LeftOut) != 1 {
 		t.Errorf("procedures %v, left out %v", report.Procedures, report.LeftOut)
+	}
+}
+
+func TestAReportListsAtMost100Faults(t *testing.T) {
+	report := &Report{
+		LeftOut: slices.Repeat([]LeftOut{{Why: "no code"}}, 130),
+		Doubts:  slices.Repeat([]Doubt{{Text: "Which?"}}, 101),
+	}
+	text := report.Text(i18n.EN)
+	for part, want := range map[string]int{
+		"no code": 100, "and 30 more": 1, "Left out: 130": 1, "Which?": 100, "and 1 more": 1,
+	} {
+		if got := strings.Count(text, part); got != want {
+			t.Errorf("%q occurs %d times, want %d", part, got, want)
+		}
 	}
 }

@@ -267,18 +267,19 @@ func (f outputFile) create() error {
 }
 
 // Text returns the report for a terminal, after [Report.Save]. The questions come just before the closing summary, so
-// that they stay in view.
+// that they stay in view. It lists at most 100 of them, and 100 parts that are left out.
 func (r *Report) Text(lang i18n.Lang) string {
 	out := &reportPrinter{lang: lang}
 	for _, p := range r.Procedures {
 		out.procedure(&p)
 	}
-	for _, left := range r.LeftOut {
+	for _, left := range r.LeftOut[:min(len(r.LeftOut), maxListed)] {
 		if left.Title != "" {
 			left.Why = "«" + left.Title + "»: " + left.Why
 		}
 		out.say("line %d: left out: %s", left.Line, left.Why)
 	}
+	out.unlisted(len(r.LeftOut))
 
 	if len(r.Actors) > 0 {
 		out.paragraph("Who acts:")
@@ -290,9 +291,10 @@ func (r *Report) Text(lang i18n.Lang) string {
 	if len(r.Doubts) > 0 {
 		out.paragraph("Questions:")
 	}
-	for _, question := range r.Doubts {
+	for _, question := range r.Doubts[:min(len(r.Doubts), maxListed)] {
 		out.doubt(question)
 	}
+	out.unlisted(len(r.Doubts))
 
 	out.summary(r)
 	return strings.Join(out.lines, "\n") + "\n"
@@ -313,6 +315,13 @@ func (out *reportPrinter) say(msg i18n.Msg, args ...any) {
 func (out *reportPrinter) paragraph(msg i18n.Msg, args ...any) {
 	out.lines = append(out.lines, "")
 	out.say(msg, args...)
+}
+
+// unlisted ends a list that is too long with the number of items that it omits.
+func (out *reportPrinter) unlisted(total int) {
+	if total > maxListed {
+		out.say("items::and %d more", total-maxListed)
+	}
 }
 
 // procedure adds the lines about one procedure.

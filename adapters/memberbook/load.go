@@ -33,8 +33,8 @@ type Loader struct {
 // Load loads a workbook, or its sheets as CSV files. The notes name the rows that were left out, and any warnings.
 //
 // If any row is faulty, nothing is loaded, and the error is an [engine.ErrInvalid] whose message has a heading and then
-// a line for each fault. Each district has a transaction of its own. After any other error, the result has those that
-// were loaded, and the same call loads the rest.
+// a line for each fault, up to 100. Each district has a transaction of its own. After any other error, the result has
+// those that were loaded, and the same call loads the rest.
 func (l Loader) Load(ctx context.Context, files ...engine.File) (result admin.LoadResult, notes Remarks, err error) {
 	planned, err := l.plan(ctx, files)
 	if err != nil {
@@ -85,7 +85,7 @@ func (l Loader) plan(ctx context.Context, files []engine.File) (*plan, error) {
 	}
 
 	rows := readBook(files)
-	if rows.isIncomplete {
+	if rows.isIncomplete || rows.faults.isOverfull() {
 		return nil, rows.faults.refusal()
 	}
 	if len(rows.districts)+len(rows.staff)+len(rows.faults) == 0 {
@@ -166,6 +166,10 @@ func (l Loader) export(ctx context.Context, district string) (*organisation.File
 func (l Loader) check(ctx context.Context, planned *plan) error {
 	l.Options.DryRun = true
 	for i, m := range planned.members {
+		if planned.faults.isOverfull() {
+			break
+		}
+
 		_, err := l.loadMember(ctx, m)
 		switch refused, hasFaults := errors.AsType[*source.Error](err); {
 		case hasFaults:

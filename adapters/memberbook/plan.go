@@ -41,9 +41,10 @@ type member struct {
 	id           string
 	isNew        bool
 	isDepartment bool
-	units        []organisation.StandardUnit // those that a cell may name
-	file         *organisation.File          // for a district that exists, the loader sets it between newPlan and fill
-	posts        map[string]row              // the staff rows, by their path in the file
+	units        []organisation.StandardUnit    // those that a cell may name
+	file         *organisation.File             // for an existing district, the loader sets it between newPlan and fill
+	posts        map[string]row                 // the staff rows, by their path in the file
+	people       map[string]organisation.Person // those of the staff rows, by login
 }
 
 // newPlan finds the district of each row.
@@ -226,7 +227,12 @@ func (p *plan) checkIsNew(m *member) {
 func (p *plan) fill() {
 	p.addAllStaff() // first, because it creates the units of departments
 
+	isRoleColumn := p.roleColumns()
 	for _, m := range p.members {
+		if p.faults.isOverfull() {
+			return
+		}
+
 		if title := m.row.cell(titleColumn); title != "" && title != m.file.Title.VI && title != m.file.Title.EN {
 			m.file.Title = titleOf(title)
 		}
@@ -234,7 +240,7 @@ func (p *plan) fill() {
 			m.file.Classes = classes
 		}
 		for i, heading := range m.row.headings {
-			if m.row.cells[i] != "" && p.isRoleColumn(heading) {
+			if m.row.cells[i] != "" && isRoleColumn[heading] {
 				p.bind(m, strings.ToLower(heading.EN), m.row.cells[i])
 			}
 		}
@@ -248,16 +254,19 @@ var (
 	unitReference = regexp.MustCompile(`^[\w.]*\d[\w.]* ?: ?\pL`)
 )
 
-// isRoleColumn tells the column of a role from one that the office keeps for itself, such as row numbers or notes.
-func (p *plan) isRoleColumn(heading i18n.Text) bool {
-	if slices.Contains(knownColumns, heading) {
-		return false
+// roleColumns tells the columns of roles from those that the office keeps for itself, such as row numbers or notes.
+func (p *plan) roleColumns() map[i18n.Text]bool {
+	isRole := map[i18n.Text]bool{}
+	for _, r := range p.districts {
+		for i, heading := range r.headings {
+			code, _, hasColon := strings.Cut(r.cells[i], ":")
+			namesUnit := hasColon && (p.byCode[codeKey(code)] != nil || unitReference.MatchString(r.cells[i]))
+			if namesUnit || strings.Contains(heading.EN, "_") {
+				isRole[heading] = !slices.Contains(knownColumns, heading)
+			}
+		}
 	}
-	namesUnit := func(r row) bool {
-		code, _, hasColon := strings.Cut(r.cell(heading), ":")
-		return hasColon && (p.byCode[codeKey(code)] != nil || unitReference.MatchString(r.cell(heading)))
-	}
-	return strings.Contains(heading.EN, "_") || slices.ContainsFunc(p.districts, namesUnit)
+	return isRole
 }
 
 // bind binds a role of a district to the unit that a cell names.

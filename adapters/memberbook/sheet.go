@@ -1,6 +1,7 @@
 package memberbook
 
 import (
+	"errors"
 	"io"
 	"regexp"
 	"slices"
@@ -35,16 +36,24 @@ var (
 	knownColumns    = slices.Concat(staffColumns, []i18n.Text{titleColumn, levelColumn, classesColumn, emailColumn})
 )
 
-// The limits of a sheet. They bound the work, because a merged cell repeats its text in each of its rows.
+// An upload has one budget for all its files and sheets, because its size in bytes says little: it is compressed, and
+// a merged cell repeats its text in each of its rows. The budget suffices for 200 districts with 40,000 officers.
 const (
-	maxRows      = 50_000
-	maxCellBytes = 2000
+	maxCells = 500_000
+	// bytesPerCell is how much text counts as one more cell.
+	bytesPerCell = 16
+	// districtCells is what a district counts as besides its row, because it becomes a whole file.
+	districtCells = 100
 )
+
+// maxCellBytes is far above the length of any title or name.
+const maxCellBytes = 2000
 
 // book has the rows of all sheets.
 type book struct {
 	districts, staff []row
 	faults           Remarks
+	spent            int // of maxCells
 	// isIncomplete says that a whole sheet could not be read, so that the rows of the others cannot be judged.
 	isIncomplete bool
 }
@@ -73,24 +82,54 @@ func (r row) names(column i18n.Text) []string {
 
 // readBook reads workbooks and CSV files. The headings tell the sheets apart, so their names and order do not matter.
 func readBook(files []engine.File) *book {
-	list := officefile.List{HasHeadings: hasHeadings}
 	all := &book{}
 	for _, file := range files {
-		content, err := list.Read(file.Text)
+		name := shorten(file.Name, maxQuoted)
+		err := all.readFile(name, file.Text)
+		if errors.Is(err, officefile.ErrLarge) {
+			refused := &book{} // without the faults so far, which could crowd this one out
+			refused.reject(place{sheet: name}, "the workbook is too large; delete the sheets and columns that are not needed, or load fewer districts at a time")
+			return refused
+		}
 		if err != nil {
-			all.reject(place{sheet: file.Name}, "%v", i18n.ErrorText(err))
-			continue
-		}
-		if !hasHeadings(content) {
-			all.reject(place{sheet: file.Name}, "no headings were found; a sheet of districts needs «%v», and a sheet of staff needs «%v»",
-				i18n.Join(districtColumns, ", "), i18n.Join(staffColumns, ", "))
-		}
-
-		for _, sheet := range content.Sheets {
-			all.readSheet(strings.TrimSuffix(file.Name+", "+officefile.Clean(sheet.Name), ", "), sheet)
+			all.reject(place{sheet: name}, "%v", i18n.ErrorText(err))
 		}
 	}
 	return all
+}
+
+// readFile adds the rows of all sheets of a file.
+func (b *book) readFile(name string, text []byte) error {
+	content, err := officefile.List{HasHeadings: hasHeadings}.Read(text)
+	if err != nil {
+		return err
+	}
+	if !hasHeadings(content) {
+		b.reject(place{sheet: name}, "no headings were found; a sheet of districts needs «%v», and a sheet of staff needs «%v»",
+			i18n.Join(districtColumns, ", "), i18n.Join(staffColumns, ", "))
+	}
+
+	for _, sheet := range content.Sheets {
+		fullName := strings.TrimSuffix(name+", "+shorten(clean(sheet.Name), maxQuoted), ", ")
+		if err := b.readSheet(fullName, sheet); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// spend counts a row towards the budget. A short row is padded to its headings, and so counts as that wide.
+func (b *book) spend(cells []string, headings int) error {
+	size := 0
+	for _, cell := range cells {
+		size += len(cell)
+	}
+
+	b.spent += max(len(cells), headings) + size/bytesPerCell
+	if b.spent > maxCells {
+		return officefile.ErrLarge
+	}
+	return nil
 }
 
 // reject notes why a file or a sheet cannot be read.
@@ -143,14 +182,13 @@ func isTooLong(cell string) bool { return len(cell) > maxCellBytes }
 func clean(cell string) string { return officefile.Clean(strings.ToValidUTF8(cell, "")) }
 
 // readSheet adds the rows of a sheet. It skips whatever stands above the headings, such as a title or instructions.
-func (b *book) readSheet(name string, sheet officefile.Sheet) {
-	if len(sheet.Rows) > maxRows {
-		b.reject(place{sheet: name}, "%v", i18n.ErrorText(officefile.ErrLarge))
-		return
-	}
-
+func (b *book) readSheet(name string, sheet officefile.Sheet) error {
 	var headings []i18n.Text
 	for _, line := range sheet.Rows {
+		if err := b.spend(line.Cells, len(headings)); err != nil {
+			return err
+		}
+
 		at := place{name, line.Line}
 		switch found := headingsOf(line.Cells); {
 		case found != nil:
@@ -163,6 +201,7 @@ func (b *book) readSheet(name string, sheet officefile.Sheet) {
 			b.addRow(row{at, headings, line.Cells}, sheet.IsHidden || sheet.Hidden[line.Line])
 		}
 	}
+	return nil
 }
 
 func isOfStaff(headings []i18n.Text) bool {
@@ -224,6 +263,7 @@ func (b *book) addRow(r row, isHidden bool) {
 		b.staff = append(b.staff, r)
 	default:
 		b.districts = append(b.districts, r)
+		b.spent += districtCells
 	}
 }
 

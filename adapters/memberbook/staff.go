@@ -2,6 +2,7 @@ package memberbook
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -34,6 +35,7 @@ func (p *plan) addAllStaff() {
 		}
 
 		m.posts = map[string]row{}
+		m.people = map[string]organisation.Person{}
 		for _, r := range m.staff {
 			login := r.cell(loginColumn)
 			key := strings.ToLower(login)
@@ -86,7 +88,8 @@ func (p *plan) addPost(m *member, r row) {
 
 	unit := m.unitInFile(id)
 	unit.Head = cmp.Or(unit.Head, login)
-	person := cmp.Or(m.file.People()[login], r.person())
+	person := cmp.Or(m.people[login], r.person())
+	m.people[login] = person
 	unit.Officers = append(unit.Officers, organisation.Officer{ID: login, Roles: r.names(rolesColumn), Person: person})
 }
 
@@ -102,7 +105,9 @@ func (p *plan) checkRoles(m *member) {
 		return !slices.Contains(known, rank)
 	}
 
-	for _, r := range m.posts {
+	// In the order of the rows, so that the same faults are listed each time if there are too many.
+	byPlace := func(a, b row) int { return a.compare(b.place) }
+	for _, r := range slices.SortedFunc(maps.Values(m.posts), byPlace) {
 		if slices.ContainsFunc(r.names(rolesColumn), isUnknown) {
 			p.faults.add(r.place, "«%s» has an unknown role; write roles that are bound to a unit, or some of these: %s",
 				r.cell(rolesColumn), strings.Join(usualRoles, ", "))

@@ -40,7 +40,7 @@ type annexPage struct {
 	Sheet     *sheetPart    // nil unless Report is of a catalogue sheet
 	Tab       string        // one of the annexTab constants
 
-	Questions  []annexQuestion  // the open ones, at most maxAnnexQuestions
+	Questions  []annexQuestion  // the open ones, at most maxListedFaults
 	Answered   []annexQuestion  // those that the user has confirmed
 	Actors     []annexActor     // only on their tab
 	Procedures []annexProcedure // those of Report
@@ -281,6 +281,9 @@ func (p *annexPage) read(ctx context.Context, content []byte, options annex.Opti
 	}
 	return nil
 }
+
+// LeftOut lists the parts of an annex that did not become procedures.
+func (p annexPage) LeftOut() faultList[annex.LeftOut] { return newFaultList(p.Report.LeftOut) }
 
 // refusedAnnex turns an error of the package annex into an ErrInvalid, whose message is shown with the form instead of
 // on an error page.

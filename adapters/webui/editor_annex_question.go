@@ -23,12 +23,9 @@ type annexQuestion struct {
 	IsYesOrNo bool   // confirming may replace a published procedure, so the button must not speak of keeping
 }
 
-// maxAnnexQuestions is the most open questions that the page shows at once. Others follow as those are answered.
-const maxAnnexQuestions = 100
-
 // openQuestions returns the questions that withhold procedures.
 func (v *worksheetView) openQuestions() (questions []annexQuestion) {
-	for _, doubt := range firstN(v.report.Doubts, maxAnnexQuestions) {
+	for _, doubt := range firstN(v.report.Doubts, maxListedFaults) {
 		question := v.question(&doubt)
 		question.Controls = v.controls(&doubt)
 		question.IsYesOrNo = doubt.Code == annex.DoubtAmends

@@ -12,6 +12,9 @@ import (
 type sheetPart struct {
 	// LeftOut has one group of rows for each reason, the smallest first, because hundreds may lack the same cell.
 	LeftOut [][]annex.LeftOut
+	// MoreLeftOut counts the rows that LeftOut omits.
+	MoreLeftOut int
+	Doubts      faultList[annex.Doubt]
 	// IsAccepted means that the user takes the procedures in doubt for new ones.
 	IsAccepted bool
 }
@@ -21,7 +24,14 @@ func (p *annexPage) isSheet() bool { return p.Report != nil && p.Report.Workshee
 
 // processSheet previews a catalogue sheet or, if the form confirms it, publishes all of its procedures or none.
 func (req *request) processSheet(page *annexPage) error {
-	page.Sheet = &sheetPart{LeftOut: groupByReason(page.Report.LeftOut), IsAccepted: req.r.PostForm.Has("accept")}
+	// The rows are grouped before the list is cut, so that a frequent reason does not hide the rare ones.
+	leftOut := newFaultList(slices.Concat(groupByReason(page.Report.LeftOut)...))
+	page.Sheet = &sheetPart{
+		LeftOut:     groupByReason(leftOut.Shown),
+		MoreLeftOut: leftOut.More,
+		Doubts:      newFaultList(page.Report.Doubts),
+		IsAccepted:  req.r.PostForm.Has("accept"),
+	}
 	if page.Sheet.IsAccepted {
 		for i := range page.Report.Procedures {
 			page.Report.Procedures[i].IsWithheld = false

@@ -1,6 +1,8 @@
 package webui_test
 
 import (
+	"net/http"
+	"net/url"
 	"strings"
 	"testing"
 )
@@ -46,4 +48,26 @@ func TestACatalogueSheetIsPublishedInTheBrowser(t *testing.T) {
 	b.Expect("1 procedure", "Recorded for")
 	b.Open(site + "/decision")
 	b.Expect("2 procedures")
+}
+
+func TestAnImportListsAtMost100Faults(t *testing.T) {
+	act := newFixture(t)
+	expectListed := func(pasted, fault string, want int, texts ...string) {
+		t.Helper()
+		page := act.post("an", annexURL, url.Values{"pasted": {pasted}})
+		act.expect(page, http.StatusOK, texts...)
+		if listed := strings.Count(page.text, fault); listed != want {
+			t.Errorf("%q is listed %d times, want %d", fault, listed, want)
+		}
+	}
+
+	// The last row has a reason of its own, which the others must not hide.
+	sheet := "Code,Title,Sector,Decision,Division,Time limit,Fee,Documents\n" +
+		strings.Repeat("x,Đổi thẻ\n", 129) + "1.900001,Đào giếng\n"
+	expectListed(sheet, "Đổi thẻ", 99, "Đào giếng", "và 30 mục khác")
+
+	worksheet := "line,key,kind,at,owner,decides,issues,checked,doubt\n" +
+		",,heading,,,,,,,TT,Công việc,Người thực hiện,Thời gian\n" +
+		strings.Repeat(",,title,,,,,,,1. Lấp ao\n", 140)
+	expectListed(worksheet, "Lấp ao»:", 100, "và 40 mục khác")
 }

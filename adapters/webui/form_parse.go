@@ -160,3 +160,18 @@ func isRefusal(err error) bool {
 	isBadInput := errors.Is(err, engine.ErrInvalid) || errors.Is(err, engine.ErrConflict)
 	return isRefusedCommand || isBadInput || errors.Is(err, engine.ErrQuota) || web.IsClockUntrusted(err)
 }
+
+// maxListedFaults is how many errors or questions a page lists about an uploaded or pasted table. The others come into
+// view as those are dealt with.
+const maxListedFaults = 100
+
+// faultList is the start of a list of errors or questions, with the number of those that are not shown.
+type faultList[T any] struct {
+	Shown []T
+	More  int
+}
+
+func newFaultList[T any](all []T) faultList[T] {
+	shown := firstN(all, maxListedFaults)
+	return faultList[T]{Shown: shown, More: len(all) - len(shown)}
+}

@@ -39,8 +39,8 @@ type setupPage struct {
 	Hours, Saturday    *input
 	Contact            []*input // of the desk
 	Staff              []staffMember
-	Skipped            []string // pasted rows that were not understood
-	Repeated           []string // the names in pasted rows that were taken only once
+	Skipped            faultList[string] // pasted rows that were not understood
+	Repeated           faultList[string] // the names in pasted rows that were taken only once
 	Units              []setupUnit
 	Chair              *input
 	Procedures         *input
@@ -202,12 +202,18 @@ func (s *setup) askStaff() {
 	pasted, skipped := parseStaff(s.posted.Get("pasted"))
 	// Two equal rows in one paste may be namesakes, so the user is told that only one was taken. A row that the table
 	// already has is dropped silently, so that a sheet can be pasted again with additions.
-	for i, row := range pasted {
-		if slices.Contains(pasted[:i], row) {
-			s.page.Repeated = append(s.page.Repeated, row.Name)
+	var repeated []string
+	isSeen := map[staffRow]bool{}
+	for _, row := range pasted {
+		if len(rows) > maxStaff {
+			break
+		}
+		if isSeen[row] {
+			repeated = append(repeated, row.Name)
 		} else if !slices.Contains(rows, row) {
 			rows = append(rows, row)
 		}
+		isSeen[row] = true
 	}
 	if len(rows) > maxStaff {
 		rows = rows[:maxStaff]
@@ -221,7 +227,8 @@ func (s *setup) askStaff() {
 	s.checkCells()
 
 	s.page.Pasted = in
-	s.page.Skipped = skipped
+	s.page.Skipped = newFaultList(skipped)
+	s.page.Repeated = newFaultList(repeated)
 	s.page.Staff = s.staff
 }
 

@@ -3,6 +3,7 @@ package webui
 import (
 	"cmp"
 	"encoding/csv"
+	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -89,7 +90,7 @@ func parseStaff(pasted string) (rows []staffRow, skipped []string) {
 		case hasOneText && !isNumberedPerson && unitName.MatchString(i18n.Fold(title)):
 			above.Unit = title
 		case isStray || !isPersonName(row.Name):
-			skipped = append(skipped, strings.Join(words, " "))
+			skipped = append(skipped, cleanCell(strings.Join(words, " ")))
 		default:
 			row.fillFromAbove(above)
 			rows = append(rows, row)
@@ -109,8 +110,14 @@ func (r *staffRow) fillFromAbove(above staffRow) {
 	}
 }
 
-// cleanCell returns the text of a cell on one line, with single spaces.
-func cleanCell(cell string) string { return strings.Join(strings.Fields(i18n.Plain(cell)), " ") }
+// maxCellLength is in letters. It bounds the page, which repeats a unit or a post in each row that inherits it.
+const maxCellLength = 300
+
+// cleanCell returns the text of a cell on one line, with single spaces, and cut after maxCellLength letters.
+func cleanCell(cell string) string {
+	text := strings.Join(strings.Fields(i18n.Plain(cell)), " ")
+	return strings.TrimSpace(fmt.Sprintf("%.*s", maxCellLength, text))
+}
 
 // splitTable returns the cells of text whose columns are separated by tabs, semicolons or commas.
 func splitTable(pasted string) [][]string {

@@ -223,3 +223,18 @@ func (act *fixture) expectOutsideAnswers() {
 	_, err = as("lanmt").Do(ctx, asked.Cases[0].Number, engine.Command{Event: "confirm", Input: map[string]any{"reply": engine.OnPaper}})
 	act.check(err)
 }
+
+func TestAPastedStaffListGivesABoundedPage(t *testing.T) {
+	act, address := newSetup(t)
+	pasted := "Lê An\tPhòng " + strings.Repeat("x", 50_000) + "\n" +
+		strings.Repeat("Lê Hà\t\tVăn thư\n", 151) + strings.Repeat("?\n", 130)
+
+	page := act.post("", address, filledIn(act.get("", address), url.Values{"ward": {"An Hòa"}, "pasted": {pasted}}))
+	act.expect(page, http.StatusOK, "và 30 mục khác", "và 50 mục khác")
+	if listed := strings.Count(page.text, "«?»"); listed != 100 {
+		t.Errorf("%d skipped rows are listed", listed)
+	}
+	if strings.Contains(page.Body.String(), strings.Repeat("x", 301)) {
+		t.Error("the page repeats the long cell")
+	}
+}
