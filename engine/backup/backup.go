@@ -30,7 +30,7 @@ type Result struct {
 	ExternalCases int
 }
 
-// Write copies the engine's store into to, which must be empty and may be of any kind. The copy has the journals,
+// Write copies the engine's store into to, which must be empty and may be of another kind. The copy has the journals,
 // registers and procedures and, unless opts.ForAudit is set, the personal values, accounts and secrets. It shows one
 // point in time, although other writers continue meanwhile and are not blocked.
 //
@@ -52,6 +52,7 @@ type Result struct {
 //
 //   - [engine.ErrNotFound] if opts.District is unknown;
 //   - [engine.ErrInvalid] if to has a district, or if opts.Leave is set without a district or for an audit copy;
+//   - [engine.ErrInvalid] for an audit copy if to is not a [store.CopyMarker];
 //   - [engine.ErrConflict] if opts.Leave is set while an open request or an undelivered answer ties the district to
 //     one that stays behind;
 //   - [engine.ErrUnavailable], before it copies anything, if attachments are to be copied and the engine's attachments
@@ -70,6 +71,12 @@ func Write(ctx context.Context, e *engine.Engine, to store.Store, opts Options) 
 	// A transfer moves one district, which must be able to work from the copy. An audit copy cannot be restored.
 	if opts.Leave && (opts.ForAudit || opts.District == "") {
 		return Result{}, errs.New(errs.ErrInvalid, "to move a district out, name the district and make a full copy")
+	}
+
+	// Only its mark keeps an audit copy from being restored as a backup.
+	if _, canBeMarked := to.(store.CopyMarker); opts.ForAudit && !canBeMarked {
+		return Result{}, errs.New(errs.ErrInvalid, "this kind of store cannot be marked as an audit copy").
+			WithHint("write the audit copy to a SQLite file")
 	}
 
 	logs, err := logsToCopy(ctx, host, opts.District)

@@ -2,13 +2,16 @@ package testcity
 
 import (
 	"context"
+	"path/filepath"
 	"strings"
 	"time"
 
 	"github.com/motcua/motcua/adapters/memory"
+	"github.com/motcua/motcua/adapters/sqlite"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/backup"
+	"github.com/motcua/motcua/engine/store"
 )
 
 // CheckAudit fails the test unless an audit of the store finds no discrepancy. It retries for a moment, because
@@ -36,11 +39,19 @@ func (c *City) Approve() {
 	Must(c.T, ErrOf(admin.For(c.Engine.Operator()).Approve(c.T.Context(), "")))
 }
 
-// MustBackUp writes a backup to a store in memory, verifies it, and returns a city over the backup.
-// A backup that is not an audit copy must also pass [City.CheckAudit].
+// MustBackUp writes a backup to a store in memory, or an audit copy to a SQLite file, and returns a city over the copy.
+// The copy must be verified, and pass [City.CheckAudit].
 func (c *City) MustBackUp(how backup.Options) *City {
 	c.T.Helper()
-	to := memory.New(memory.Config{Virtual: true})
+	var to store.Store = memory.New(memory.Config{Virtual: true})
+	if how.ForAudit {
+		path := filepath.Join(c.T.TempDir(), "audit.db")
+		file, err := sqlite.Open(c.T.Context(), sqlite.Config{Path: path, Mode: sqlite.Create, Virtual: true})
+		Must(c.T, err)
+		c.T.Cleanup(func() { _ = file.Close() })
+		to = file
+	}
+
 	made, err := backup.Write(c.T.Context(), c.Engine, to, how)
 	if err != nil {
 		c.T.Fatal(err)
@@ -50,8 +61,6 @@ func (c *City) MustBackUp(how backup.Options) *City {
 	}
 
 	copied := AnotherNode(c.T, to, nil)
-	if !how.ForAudit {
-		copied.CheckAudit()
-	}
+	copied.CheckAudit()
 	return copied
 }
