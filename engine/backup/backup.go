@@ -24,7 +24,7 @@ type Options = store.BackupOptions
 // Result describes a finished copy.
 type Result struct {
 	store.BackupResult
-	// Damaged has the cases that [Write] has copied although their row or one of their entries is lost or altered.
+	// Damaged has the cases that [Write] has copied although their row, an entry or a personal value is lost or altered.
 	Damaged []view.DamagedCase
 	// ExternalCases is how many external cases a restore has left behind in a backup of 0.4.0.
 	ExternalCases int
@@ -41,7 +41,8 @@ type Result struct {
 //
 // A damaged case is copied as it is, and named in Result.Damaged. A lost entry gets a placeholder, and a lost row is
 // rebuilt from the journal. Damage that cannot be traced to a case fails the copy with [engine.ErrCorrupt]. Either way,
-// the engine's background work raises the alert "damage".
+// the engine's background work raises the alert "damage". A case that lacks a personal value without an erasure is
+// named in Result.Damaged too, but raises no alert, because it can still be worked on.
 //
 // opts.Leave transfers a district to another database. The district is read-only in the copy until the copy is
 // restored. It becomes read-only in the engine's store before the copying begins, and stays so if the copying fails. In

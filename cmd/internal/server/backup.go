@@ -33,7 +33,7 @@ type Backups struct {
 	Engine *engine.Engine
 	// Write writes and verifies a backup, atomically. It returns the cases that are damaged in it.
 	Write func(ctx context.Context, file string) ([]view.DamagedCase, error)
-	// Log, if set, is told of the files that are left alone.
+	// Log, if set, is told of the files that are left alone, and of a backup with damaged cases.
 	Log *slog.Logger
 
 	since  atomic.Pointer[time.Time] // when the server started, or last found the database empty
@@ -295,6 +295,10 @@ func (b *Backups) Ensure(ctx context.Context, now time.Time) error {
 		return err
 	}
 	b.newest.Store(&file)
+	if len(damaged) > 0 && b.Log != nil {
+		b.Log.WarnContext(ctx, "the backup has damaged cases, so earlier backups are kept; run motcua audit replay",
+			"file", file, "cases", len(damaged))
+	}
 
 	if mayBeCopy { // own may then have the original's backups, which the copy must not delete
 		return nil

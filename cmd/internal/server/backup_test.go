@@ -76,8 +76,13 @@ func TestABackupWithADamagedCaseDisplacesNone(t *testing.T) {
 		_, err := write(ctx, file)
 		return []view.DamagedCase{{District: "ward"}}, err
 	}
+	var log strings.Builder
+	b.Log = slog.New(slog.NewTextHandler(&log, nil))
 	if kept := b.ensure(15); len(kept) != 15 {
 		t.Errorf("with damage, the folder has %q", kept)
+	}
+	if !strings.Contains(log.String(), "the backup has damaged cases") {
+		t.Errorf("with damage, the log has %q", log.String())
 	}
 
 	b.Write = write

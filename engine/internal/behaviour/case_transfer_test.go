@@ -185,6 +185,7 @@ func TestATransferTakesTheWholeCaseAlong(t *testing.T) {
 		Must(t, k.RunOnce(t.Context()))
 		k.CheckAudit()
 		for _, ward := range []string{"east", "west"} {
+			checkBackupWarnings(k.City, ward)
 			Must(t, ErrOf(report.For(k.Within(ward)).Overview(t.Context(), report.OverviewQuery{})))
 		}
 	})

@@ -292,6 +292,7 @@ func TestAnErasureInARequestExcusesNoLossElsewhere(t *testing.T) {
 		Must(t, c.Advance(t.Context(), Monday.Add(time.Hour)))
 		Must(t, c.send("police", "dung", c.requests["inspect"], engine.Erase, Erasure(loss.name).Input))
 		c.CheckAudit()
+		checkBackupWarnings(c.City, "")
 
 		victim := map[string]string{"ward": c.id, "police": c.requests["view"]}[loss.district]
 		Must(t, ErrOf(c.Store.Erase(t.Context(), loss.district, uuid.MustParse(victim), math.MaxInt64, loss.name)))
@@ -299,6 +300,9 @@ func TestAnErasureInARequestExcusesNoLossElsewhere(t *testing.T) {
 		Must(t, err)
 		if found := Deref(verdict.FirstDiscrepancy); found.Case != victim {
 			t.Errorf("audit.Store finds %+v, want the loss of %v in case %s", found, loss, victim)
+		}
+		for _, district := range []string{"", loss.district} {
+			checkBackupWarnings(c.City, district, c.CaseOf(loss.district, victim).Number)
 		}
 	}
 }
@@ -310,6 +314,40 @@ func TestAnAnswerThatIsErasedOnItsWayPassesTheAudit(t *testing.T) {
 	Must(t, c.Store.Advance(t.Context(), Monday.Add(time.Hour)))
 	Must(t, c.send("police", "dung", c.requests["inspect"], engine.Erase, Erasure("minutes").Input))
 	c.CheckAudit()
+	checkBackupWarnings(c.City, "")
+
+	// Nor does a backup warn if the request, which records the erasure, is in another database.
+	alone := checkBackupWarnings(c.City, "ward")
+	checkBackupWarnings(AnotherNode(t, alone, nil), "")
+}
+
+func TestABackupDoesNotWarnOfAValueThatWasErasedBeforeARequest(t *testing.T) {
+	c := VirtualCity(t)
+	id := c.Open("").Case
+	Must(t, ErrOf(c.Do(t.Context(), id, Erasure("name"))))
+	c.MustDo(id, "consult", "an", Monday.Add(time.Hour))
+	Must(t, c.RunOnce(t.Context()))
+
+	checkBackupWarnings(c, "")
+	alone := checkBackupWarnings(c, "police")
+	checkBackupWarnings(AnotherNode(t, alone, nil), "")
+}
+
+// checkBackupWarnings returns a backup of a district, or of all, which must warn of exactly the given case numbers.
+func checkBackupWarnings(c *City, district string, want ...string) *memory.Store {
+	c.T.Helper()
+	to := memory.New(memory.Config{Virtual: true})
+	result, err := backup.Write(c.T.Context(), c.Engine, to, backup.Options{District: district})
+	Must(c.T, err)
+
+	var got []string
+	for _, damaged := range result.Damaged {
+		got = append(got, damaged.Number)
+	}
+	if !slices.Equal(got, want) {
+		c.T.Errorf("a backup of %q warns of %q, want %q", district, got, want)
+	}
+	return to
 }
 
 func TestTheAskingCaseKeepsTheReasonForAnOpinion(t *testing.T) {

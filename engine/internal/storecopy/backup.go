@@ -67,6 +67,9 @@ func Backup(
 	if err := c.run(ctx); err != nil {
 		return c.result, nil, err
 	}
+	if err := c.findLostValues(ctx); err != nil {
+		return c.result, nil, err
+	}
 
 	// The restore item makes whoever first writes to the copy begin an epoch. With the cause Left, the districts stay
 	// closed instead, and a restore treats them as moving. An audit copy is only for reading, and gets no such item.
@@ -164,7 +167,8 @@ type copiedCase struct {
 	// seqAtStart is the case's sequence before the end of the log was fixed. The row after
 	// any earlier entry will be overwritten, so it need not be complete.
 	seqAtStart int64
-	isDamaged  bool // an entry or the row is lost or altered
+	isDamaged  bool            // an entry, a private value or the row is lost or altered
+	absent     []expectedValue // the private values that were not found, whether erased or lost
 }
 
 // readStart reads the data that must not be newer than the logs: the cursors, how far each case is, and the items. It

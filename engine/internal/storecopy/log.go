@@ -149,6 +149,7 @@ type copiedChange struct {
 	at         time.Time
 	hasCommand bool
 	hasPrivate bool // an entry may have private values, including search values
+	expected   []expectedValue
 }
 
 // add appends the next entry of the log if it belongs to this change, and reports whether it did. entry is nil if rec
@@ -165,6 +166,7 @@ func (s *copiedChange) add(rec store.Record, entry *casefile.Entry) bool {
 	if entry == nil {
 		s.hasPrivate = true
 	} else {
+		s.expected = append(s.expected, expectedValues(entry)...)
 		s.hasPrivate = s.hasPrivate || len(record.Commitments(entry)) > 0 || record.MayHaveFieldSearchValues(entry)
 		s.at = entry.At
 	}
@@ -273,6 +275,7 @@ func (c *copier) prepareChange(
 	if err != nil {
 		return store.Change{}, err
 	}
+	progress.noteAbsent(copied.expected, values)
 	change.Private = slices.DeleteFunc(values, func(value store.PrivateValue) bool {
 		return value.Seq <= change.Expect || value.Seq > copied.seq()
 	})

@@ -40,7 +40,7 @@ func (c *City) Approve() {
 }
 
 // MustBackUp writes a backup to a store in memory, or an audit copy to a SQLite file, and returns a city over the copy.
-// The copy must be verified, and pass [City.CheckAudit].
+// The copy must be verified, have no damaged case, and pass [City.CheckAudit].
 func (c *City) MustBackUp(how backup.Options) *City {
 	c.T.Helper()
 	var to store.Store = memory.New(memory.Config{Virtual: true})
@@ -55,6 +55,9 @@ func (c *City) MustBackUp(how backup.Options) *City {
 	made, err := backup.Write(c.T.Context(), c.Engine, to, how)
 	if err != nil {
 		c.T.Fatal(err)
+	}
+	if len(made.Damaged) > 0 {
+		c.T.Errorf("the backup warns of %v", made.Damaged)
 	}
 	if err := backup.Verify(c.T.Context(), to, made); err != nil {
 		c.T.Fatal(err)
