@@ -20,22 +20,20 @@ type Export struct {
 // and the findings follow.
 func auditText(audit view.Audit, lang i18n.Lang) string {
 	p := NewPrinter(lang)
-	p.Line("%s", audit.Verdict.In(lang))
-	// An audit stops at a discrepancy, so its totals would be incomplete. History that a restore has lost is the
-	// exception: what remains was checked in full.
-	if discrepancy := audit.FirstDiscrepancy; discrepancy != nil && !audit.IsLost() {
-		// The verdict names a case by its number if it has one, so the id that finds its rows in the database is added.
-		if discrepancy.Number != "" {
-			p.Line("  %s", p.Say("internal id: %s", discrepancy.Case))
-		}
+	p.auditVerdict(&audit)
+	if hasStopped(&audit) {
 		return p.String()
 	}
 
-	p.Line("%s: %s.", p.Say("Checked"), strings.Join(p.auditTotals(audit), ", "))
+	if !audit.IsUnverified {
+		p.Line("%s: %s.", p.Say("Checked"), strings.Join(p.auditTotals(audit), ", "))
+	}
 	p.auditDates(&audit)
 	p.auditFigures(audit.Figures)
 	p.auditPromises(&audit, len(audit.Figures))
-	p.Line("%s: %s", p.Say("Fingerprint"), ShortFingerprint(audit.Fingerprint))
+	if !audit.IsUnverified { // a failed audit may not have hashed every log
+		p.Line("%s: %s", p.Say("Fingerprint"), ShortFingerprint(audit.Fingerprint))
+	}
 
 	p.firstMissingAttachment(&audit)
 	for i, found := range audit.Findings {
@@ -51,6 +49,24 @@ func auditText(audit view.Audit, lang i18n.Lang) string {
 }
 
 const casesPerLine = 5
+
+// hasStopped reports whether a discrepancy has left an audit with nothing to report but its verdict.
+func hasStopped(audit *view.Audit) bool {
+	return audit.FirstDiscrepancy != nil && !audit.IsLost() && !audit.IsUnverified
+}
+
+// auditVerdict prints the verdict, and a warning if the report that follows is unverified.
+func (p *Printer) auditVerdict(audit *view.Audit) {
+	p.Line("%s", audit.Verdict.In(p.Lang))
+	// The verdict names a case by its number if it has one, so the id that finds its rows in the database is added.
+	if discrepancy := audit.FirstDiscrepancy; discrepancy != nil && discrepancy.Number != "" {
+		p.Line("  %s", p.Say("internal id: %s", discrepancy.Case))
+	}
+	if audit.IsUnverified {
+		p.Line("%s", p.Say("UNVERIFIED: the audit has failed, so nothing below is proved. Cases counted: %d; omitted: %d.",
+			audit.Cases, audit.Omitted))
+	}
+}
 
 func (p *Printer) firstMissingAttachment(audit *view.Audit) {
 	if missing := audit.FirstMissingAttachment; missing != nil {

@@ -44,6 +44,7 @@ type auditResult struct {
 	Fingerprint    string
 	Discrepancy    string
 	CaseURL        string // the case with the discrepancy
+	Unverified     string // the warning that precedes the findings of an audit that has failed
 }
 
 // exportLink is a download for auditors.
@@ -190,6 +191,11 @@ func (req *request) newAuditResult(verdict *view.Audit) *auditResult {
 	}
 
 	result.Discrepancy = discrepancy.Text().In(req.lang)
+	if verdict.IsUnverified {
+		result.Unverified = req.say(
+			"UNVERIFIED: the audit has failed, so nothing below is proved. Cases counted: %d; omitted: %d.",
+			verdict.Cases, verdict.Omitted)
+	}
 	// A discrepancy names no case if it is not in one, as in the register, or if the case is hidden as confidential.
 	if discrepancy.Case != "" {
 		// It has only the id if the case's row was not at hand, as when the store itself reports the damage.

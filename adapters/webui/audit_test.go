@@ -45,6 +45,7 @@ func TestJournalIsAuditedFromThePage(t *testing.T) {
 		t.Fatalf("Erase = %d, %v; want 1", n, err)
 	}
 	p.expect(p.audit("an", "/audit"), 200, `<b class="danger">Không khớp</b>: <a href="/cases/`+number+`">hồ sơ `+number+`, mục 1: `)
+	p.expect(p.get("an", "/audit"), 200, "CHƯA XÁC MINH", "Số hồ sơ đã tính: 2; không tính được: 0.")
 }
 
 // Every page names the lost hours for a week, and the audit page for good.

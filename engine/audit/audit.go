@@ -141,6 +141,9 @@ func Sealed(
 		attachments: attachments,
 		calendars:   calendars,
 	}
+	if !isDamaged {
+		source.before = &before
+	}
 	result, err := replay.Audit(source, seals)
 	if err != nil {
 		return view.Audit{}, errmap.Wrap(err)

@@ -7,6 +7,7 @@ import (
 	"io"
 	"iter"
 	"math"
+	"reflect"
 	"slices"
 	"sync"
 	"time"
@@ -45,6 +46,8 @@ type storeSource struct {
 	// live has the districts to audit while others write, with their positions at the start of the audit. It is nil if
 	// nobody writes to the store.
 	live []store.District
+	// before, if set, is where a store stood when an audit began that assumes that nobody writes to it.
+	before *storeProgress
 	// machines, if set, supplies the procedures that the engine has compiled already.
 	machines *catalogue.Machines
 	// hidesConfidential is set if the caller is no auditor.
@@ -236,6 +239,18 @@ func (s *storeSource) Item(table kv.Table, district, name string) ([]byte, error
 func (s *storeSource) HidesConfidential() bool { return s.hidesConfidential }
 
 func (s *storeSource) IsLive() bool { return s.live != nil }
+
+// WillRepeat reports whether somebody has written to the store unexpectedly, so that [Sealed] will audit it again.
+func (s *storeSource) WillRepeat() bool {
+	if s.before == nil || s.IsLive() {
+		return false
+	}
+	now, err := readProgress(s.ctx, s.store)
+	if err != nil {
+		return false
+	}
+	return !reflect.DeepEqual(*s.before, now)
+}
 
 func (s *storeSource) Secret(district string) ([]byte, error) { return s.store.Secret(s.ctx, district) }
 
