@@ -67,9 +67,6 @@ func Backup(
 	if err := c.run(ctx); err != nil {
 		return c.result, nil, err
 	}
-	if err := c.findLostValues(ctx); err != nil {
-		return c.result, nil, err
-	}
 
 	// The restore item makes whoever first writes to the copy begin an epoch. With the cause Left, the districts stay
 	// closed instead, and a restore treats them as moving. An audit copy is only for reading, and gets no such item.
@@ -116,10 +113,15 @@ func (c *copier) run(ctx context.Context) error {
 			return err
 		}
 		if !again {
-			return c.finish(ctx)
+			break
 		}
 		c.from.Log.InfoContext(ctx, "values were erased during the copy; copying continues")
 	}
+
+	if err := c.finish(ctx); err != nil {
+		return err
+	}
+	return c.findLostValues(ctx)
 }
 
 // names returns the districts that have been copied, sorted.
