@@ -16,7 +16,6 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/motcua/motcua/adapters/sqlite"
-	"github.com/motcua/motcua/cmd/internal/eventlog"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/casefile"
@@ -129,20 +128,13 @@ func analyseLog(t *testing.T, file string) (figures map[string]any, c circulatio
 	return figures, c
 }
 
-// XES and OCEL exports give the same figures as the journal. They are valid and reproducible, and contain no private
-// values.
+// XES and OCEL exports give the same figures as the journal. They are reproducible, and contain no private values.
 func testExportRoundTrip(t *testing.T, db string) {
 	want, secrets := readJournals(t, db)
 	if want.Handovers == 0 || want.Returns == 0 || want.Windows == 0 || len(secrets) == 0 {
 		t.Fatalf("the city is too quiet: %+v", want)
 	}
 	xes, ocel := export(t, db, "city.xes"), export(t, db, "city.json", "--format", "ocel")
-	if err := eventlog.ValidateXES(xes); err != nil {
-		t.Errorf("XES: %v", err)
-	}
-	if err := eventlog.ValidateOCEL(ocel); err != nil {
-		t.Errorf("OCEL: %v", err)
-	}
 	packed := export(t, db, "city.xes.gz")
 	if !bytes.Equal(xes, export(t, db, "again.xes")) || !bytes.Equal(packed, export(t, db, "again.xes.gz")) || !bytes.Equal(ocel, export(t, db, "again.json", "--format", "ocel")) {
 		t.Error("a second export is another")

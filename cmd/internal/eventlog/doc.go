@@ -21,8 +21,7 @@
 // Globals are not used as defaults, a missing attribute stays missing, and case ids are kept byte
 // for byte. A [Mapping] says which attributes hold the activity, the time and the unit.
 //
-// [Export] writes motcua's journals as XES or OCEL. [ValidateXES] and [ValidateOCEL] check a file
-// against its standard; they share no code with the readers and writers.
+// [Export] writes motcua's journals as XES or OCEL.
 //
 // # Figures
 //
