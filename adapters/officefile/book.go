@@ -45,15 +45,10 @@ var (
 
 // Book is the text of a file in any format: its sheets with their non-empty rows.
 type Book struct {
-	Sheets []Sheet
-	// Epoch is day 0 of serial dates, in days since 30 December 1899.
-	Epoch       int
+	Sheets      []Sheet
 	active      int // the index of the sheet being read
 	cells, text int // cells and bytes of text kept so far
 }
-
-// epoch1904 is the epoch of workbooks that count dates from 1904.
-const epoch1904 = 1462
 
 // Sheet is a sheet of a workbook, a table of a web page, or a whole text.
 type Sheet struct {
@@ -71,9 +66,6 @@ type Row struct {
 	Line  int
 	Cells []string
 }
-
-// Size returns a measure of how many cells the book holds.
-func (b *Book) Size() int { return b.cells }
 
 // checkSize returns [ErrLarge] once the book has spent its budget of cells or of text.
 func (b *Book) checkSize() error {

@@ -10,7 +10,7 @@ import (
 )
 
 // workbookOf returns a workbook with one shared string, whose sheets all have the same name and content.
-func workbookOf(t *testing.T, sheets int, name, shared, content string) string {
+func workbookOf(t testing.TB, sheets int, name, shared, content string) string {
 	t.Helper()
 	return zipOf(t, map[string]string{
 		"_rels/.rels":     `<Relationship Type="x/officeDocument" Target="book"/>`,

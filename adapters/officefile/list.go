@@ -17,8 +17,6 @@ const maxLine = 1 << 20
 type List struct {
 	// HasHeadings reports whether a book has the headings of the list, and so was split at the right separator.
 	HasHeadings func(*Book) bool
-	// IsItem, if set, tells an item of the list from a total or a signature. Text that ends inside an item is refused.
-	IsItem func(cells []string) bool
 }
 
 // Read reads a file, detecting the format from its content, not its name.
@@ -47,7 +45,7 @@ func (l List) Read(b []byte) (*Book, error) {
 }
 
 // readCSV reads delimited text. It uses the separator that "sep=" declares, or else the
-// first of semicolon, comma, tab and bar that yields a header row.
+// first of semicolon, comma, tab and bar that yields a header row. Without one, the book is empty.
 func (l List) readCSV(text string) (*Book, error) {
 	// Some files end their lines with a carriage return alone, which encoding/csv does not recognise.
 	if !strings.Contains(text, "\n") {
@@ -68,36 +66,23 @@ func (l List) readCSV(text string) (*Book, error) {
 		}
 	}
 
-	// If no separator yields a known header, take the one that yields the most cells. The user's corrections may
-	// still give those a meaning.
-	var best *Book
-	var isTruncated bool
 	for _, separator := range separators {
-		book, truncated, err := l.splitCSV(text, separator)
+		book, err := splitCSV(text, separator)
 		if err != nil {
 			return nil, err
 		}
-		isKnown := l.HasHeadings(book)
-		if isKnown || best == nil || book.Size() > best.Size() {
-			best = book
-			isTruncated = truncated
-		}
-		if isKnown {
-			break
+		if l.HasHeadings(book) {
+			return book, nil
 		}
 	}
-
-	if isTruncated { // the items that were cut off would seem to have left the list
-		return nil, ErrDamaged
-	}
-	return best, nil
+	return &Book{}, nil
 }
 
-// splitCSV reads text with one separator. It also reports whether the text seems to end inside the row of an item.
-func (l List) splitCSV(text string, separator rune) (book *Book, truncated bool, err error) {
+// splitCSV reads text with one separator.
+func splitCSV(text string, separator rune) (*Book, error) {
 	// The length of a line does not bound the cells of a row, which quoted line ends can carry through the whole file.
 	if strings.Count(text, string(separator)) > maxCells {
-		return nil, false, ErrLarge
+		return nil, ErrLarge
 	}
 
 	reader := csv.NewReader(strings.NewReader(text))
@@ -106,21 +91,15 @@ func (l List) splitCSV(text string, separator rune) (book *Book, truncated bool,
 	reader.LazyQuotes = true
 	reader.ReuseRecord = true
 
-	book = &Book{}
-	width := 0
+	book := &Book{}
 	for {
 		cells, err := reader.Read()
 		if errors.Is(err, io.EOF) {
-			// A short last row that ends with a line break is taken to be complete.
-			return book, truncated && !strings.HasSuffix(text, "\n"), nil
+			return book, nil
 		}
 		if err != nil { // these settings accept any text, so "sep=" has declared an invalid separator, such as a quote
-			return nil, false, ErrDamaged
+			return nil, ErrDamaged
 		}
-
-		// A total or a signature is often shorter than the row above, so only a short row of an item suggests a cut.
-		truncated = len(cells) < width && l.IsItem != nil && l.IsItem(cells)
-		width = len(cells)
 
 		line, _ := reader.FieldPos(0)
 		for column, value := range cells {
@@ -128,7 +107,7 @@ func (l List) splitCSV(text string, separator rune) (book *Book, truncated bool,
 				value = strings.TrimSuffix(inner, `"`)
 			}
 			if err := book.Put(line, column, value); err != nil {
-				return nil, false, err
+				return nil, err
 			}
 		}
 	}

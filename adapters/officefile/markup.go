@@ -157,8 +157,6 @@ func (x *xmlReader) visit(token *markup) error {
 	case token.opens("worksheet"):
 		x.book.addSheet(token.attr("name"))
 		x.line = 0
-	case token.opens("date1904"):
-		x.book.Epoch = epoch1904
 	case token.opens("row"):
 		x.line = token.number("index", x.line+1)
 		x.nextColumn = 0

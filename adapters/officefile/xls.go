@@ -58,7 +58,6 @@ var errLocked = i18n.NewError("the file is password-protected; save it without a
 const (
 	recFormula  = 0x0006
 	recEnd      = 0x000A
-	recDateMode = 0x0022
 	recPassword = 0x002F
 	recContinue = 0x003C
 	recSheet    = 0x0085
@@ -164,8 +163,6 @@ func (w *workbook) readRecord(id int, record *recordReader) error {
 	switch id {
 	case recPassword: // the rest of the workbook is encrypted
 		return errLocked
-	case recDateMode:
-		w.book.Epoch = epoch1904 * min(record.u16(), 1) // the value is 1 if dates count from 1904
 	case recSheet:
 		if len(w.sheets) == maxSheets {
 			return ErrLarge

@@ -105,7 +105,7 @@ func ReadXLSX(content []byte) (*Book, error) {
 	if err != nil {
 		return nil, err
 	}
-	sheets, epoch, err := zipped.listSheets(mainPart)
+	sheets, err := zipped.listSheets(mainPart)
 	if err != nil {
 		return nil, err
 	}
@@ -118,7 +118,7 @@ func ReadXLSX(content []byte) (*Book, error) {
 		return nil, err
 	}
 
-	book := &Book{Epoch: epoch}
+	book := &Book{}
 	for _, sheet := range sheets {
 		book.addSheet(sheet.name)
 		book.current().IsHidden = sheet.state == "hidden" || sheet.state == "veryHidden"
@@ -136,12 +136,10 @@ func ReadXLSX(content []byte) (*Book, error) {
 // sheetRef is a sheet as its workbook lists it. id is that of the relationship which leads to its part.
 type sheetRef struct{ name, id, state string }
 
-// listSheets reads the main part of a workbook, which names its sheets and the epoch of its dates.
-func (a *archive) listSheets(part string) (sheets []sheetRef, epoch int, err error) {
+// listSheets reads the main part of a workbook, which names its sheets.
+func (a *archive) listSheets(part string) (sheets []sheetRef, err error) {
 	err = a.walkPart(part, func(token *markup) error {
 		switch {
-		case token.opens("workbookpr") && token.flag("date1904"):
-			epoch = epoch1904
 		case token.opens("sheet") && len(sheets) == maxSheets:
 			return ErrLarge
 		case token.opens("sheet"):
@@ -150,9 +148,9 @@ func (a *archive) listSheets(part string) (sheets []sheetRef, epoch int, err err
 		return nil
 	})
 	if err != nil {
-		return nil, 0, err
+		return nil, err
 	}
-	return sheets, epoch, nil
+	return sheets, nil
 }
 
 // sharedStrings reads the table of strings that cells refer to by index, without

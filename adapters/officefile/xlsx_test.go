@@ -27,7 +27,7 @@ func TestManySmallElementsAreTooLarge(t *testing.T) {
 	}
 }
 
-func zipOf(t *testing.T, parts map[string]string) string {
+func zipOf(t testing.TB, parts map[string]string) string {
 	t.Helper()
 	var b bytes.Buffer
 	z := zip.NewWriter(&b)

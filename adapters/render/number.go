@@ -16,9 +16,9 @@ func FormatCount(n int) string {
 	return fmt.Sprint(n)
 }
 
-// FormatPoints formats a non-negative number that is given in tenths. For example, 186 is "18.6" in
+// formatTenths formats a non-negative number that is given in tenths. For example, 186 is "18.6" in
 // English and "18,6" in Vietnamese.
-func FormatPoints(n int, lang i18n.Lang) string {
+func formatTenths(n int, lang i18n.Lang) string {
 	return i18n.T("number::%d.%d", n/10, n%10).In(lang)
 }
 
@@ -28,7 +28,7 @@ func (p *Printer) Percent(part, whole int64) string {
 	if whole == 0 {
 		return "-"
 	}
-	return FormatPoints(int((part*2000+whole)/(2*whole)), p.Lang) + "%"
+	return formatTenths(int((part*2000+whole)/(2*whole)), p.Lang) + "%"
 }
 
 // decimal formats f with one decimal place and the language's separator.

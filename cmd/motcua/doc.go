@@ -11,7 +11,7 @@
 //
 // A command parses its flags, calls an engine.Client and prints the response. It contains no business rules. Files are
 // named after their commands. All commands share session.go (the database and its client), resolve.go (names to ids),
-// files.go (files and built-in names), lists.go (lists from other systems) and access.go (tokens and passwords).
+// files.go (files and built-in names) and access.go (tokens and passwords).
 //
 // The engine's errors never name a command or a flag; cmd/internal/cli/status.go adds such hints. After you change a
 // command or its help, regenerate the reference, from which the man pages are also built:

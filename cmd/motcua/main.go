@@ -21,12 +21,12 @@ var program = cli.Program{
 		app.IsAbroad = func() bool { return !app.storeZone(root.Context()).IsVietnam() }
 
 		var showsVersion bool
-		root.Args = existingPaths
-		root.RunE = func(cmd *cobra.Command, names []string) error {
+		root.Args = cobra.NoArgs
+		root.RunE = func(cmd *cobra.Command, _ []string) error {
 			if showsVersion {
 				return app.printVersion(cmd, nil)
 			}
-			return app.runWithoutVerb(cmd, names)
+			return app.runWithoutVerb(cmd)
 		}
 
 		root.Long = app.Say(`motcua is a workflow engine for public administration, with SLA deadlines in working time and a
@@ -38,10 +38,10 @@ is Vietnamese.
 
 The exit status is 0 on success, 1 if a command is refused or an audit or comparison fails, 2 for invalid
 usage or input (including errors that procedure lint finds), and 3 if the database or the machine fails.`)
-		root.Example = "  motcua serve\n  motcua serve --demo\n  motcua today\n  motcua case list --overdue"
+		root.Example = "  motcua serve\n  motcua serve --demo\n  motcua case list --overdue"
 		app.Flags(root).Add(&showsVersion, "--version", "flag::Print the version of motcua")
 
-		cli.AddSection(root, app.Say("Start"), serveCmd(app), demoCmd(app), todayCmd(app))
+		cli.AddSection(root, app.Say("Start"), serveCmd(app), demoCmd(app))
 		cli.AddSection(root, app.Say("Work"), caseCmd(app))
 		cli.AddSection(root, app.Say("Define"),
 			procedureCmd(app), catalogueCmd(app), districtCmd(app), calendarCmd(app))

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"html"
-	"io"
 	"log/slog"
 	"path/filepath"
 	"strings"
@@ -84,26 +83,20 @@ func (s *serve) announce(addresses map[string]string, setupLink string) {
 		}
 	}
 
-	isClicked := s.onClickedStart != nil
-	if isClicked {
+	if s.isClicked {
 		lines = append(lines, "", s.Say("Keep this window open: closing it stops motcua."))
-		defer s.onClickedStart() // it prompts for dragged files, and the prompt must come below these lines
 	}
 	_ = s.PrintEither(addresses, strings.Join(lines, "\n")+"\n")
 
 	// --json suggests that a script has started the server, and it gets the link from the output.
 	canShowSetup := needsSetup && !s.JSON && s.HasDesktop()
-	if isClicked || canShowSetup {
+	if s.isClicked || canShowSetup {
 		go s.browse(page)
 	}
 }
 
 // browse opens an address through a private file, because other users can read the arguments of a browser.
 func (s *serve) browse(address string) {
-	quiet := *s.App
-	quiet.In = nil
-	quiet.Out = io.Discard
-	quiet.Err = io.Discard
 	page := fmt.Sprintf(`<!doctype html><title>motcua</title><meta http-equiv="refresh" content="0; url=%[1]s"><a href="%[1]s">motcua</a>`, html.EscapeString(address))
-	_ = quiet.OpenBrowser("serve.html", []byte(page)) // the address has been printed
+	_ = cli.OpenBrowser([]byte(page)) // the address has been printed
 }

@@ -51,6 +51,21 @@ func TestADoubleClickOpensTheSetup(t *testing.T) {
 	must(t, <-ended)
 }
 
+func TestAFailedDoubleClickWaitsForEnter(t *testing.T) {
+	var window strings.Builder
+	keyboard := strings.NewReader("\n")
+	env := map[string]string{"MOTCUA_LISTEN": "127.0.0.1:99999"}
+	a := &app{&cli.App{
+		Name: "motcua", DB: filepath.Join(t.TempDir(), "motcua.db"), In: keyboard, Out: io.Discard, Err: &window,
+		Getenv: func(name string) string { return env[name] },
+	}}
+
+	must(t, a.serveOnClick(t.Context()))
+	if keyboard.Len() > 0 || !strings.Contains(window.String(), "Enter") {
+		t.Errorf("the window closes at once, after:\n%s", &window)
+	}
+}
+
 // stopOnWrite stops a server as soon as it prints something.
 type stopOnWrite context.CancelFunc
 

@@ -13,8 +13,8 @@
 // A case detector is a stateless function of one history. Every caller therefore gets the same
 // findings as of a given time (law 5), and a finding disappears when a later entry or a corrected
 // calendar refutes it: a day that is declared closed afterwards can remove a finding but never
-// create one. The same detectors read motcua's journals and, through [ForeignSystem], the logs and
-// lists of other systems.
+// create one. The same detectors read motcua's journals and, through [ForeignSystem], the logs
+// of other systems.
 //
 // Some findings arise only because time passes. Their detectors also say when they could fire next
 // ([FindWithNext]), so that stored findings need not be computed again before then.

@@ -12,7 +12,7 @@ import (
 // literature on ticket routing): the case goes out once more after "returns" returns in a row, or is returned for the
 // "worked"-th time. "level" says whether the holders are units, or officers of one unit.
 //
-// A log or a list shows neither why a case was handed over nor what came with it, so both holders are named.
+// A log shows neither why a case was handed over nor what came with it, so both holders are named.
 type rallies struct {
 	level           history.Level
 	returns, worked int

@@ -38,7 +38,7 @@ type search struct {
 	wantsNext bool
 }
 
-// isObserved reports whether the history comes from the log or the lists of another system, and not from a journal.
+// isObserved reports whether the history comes from the log of another system, and not from a journal.
 func (s *search) isObserved() bool { return s.Machine == nil }
 
 // account returns the account of the case, which it makes at first use. Most cases need none.

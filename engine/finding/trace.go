@@ -9,23 +9,6 @@ import (
 	"github.com/motcua/motcua/engine/internal/history"
 )
 
-// Observation shows who has a case of another system at some time, and in which state.
-type Observation = history.Observation
-
-// OfObservations is like [Of] for a case of another system. The findings cite the observations by number, from 1.
-// It fails if the observations are not in the order of their times.
-func OfObservations(system ForeignSystem, observations []Observation, until time.Time) ([]Finding, error) {
-	h := history.New(system, nil)
-	for _, observation := range observations {
-		if err := h.Observe(observation); err != nil {
-			return nil, err
-		}
-	}
-
-	h.Until = until
-	return Find(system, h), nil
-}
-
 // Trace is a case of another system, as the events of its log show it.
 type Trace struct {
 	system  ForeignSystem

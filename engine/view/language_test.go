@@ -23,7 +23,7 @@ var userFacing = []string{
 	"engine/internal/command", "engine/internal/query", "engine/internal/upload", "engine/internal/background",
 	"engine/internal/configfiles",
 	"engine/internal/plugin", "engine/internal/kv", "engine/internal/match", "engine/internal/districts",
-	"adapters/webui", "cmd/internal/listfile", "cmd/internal/today", "cmd/internal/eventlog", "adapters/internal/web", "adapters/render",
+	"adapters/webui", "cmd/internal/eventlog", "adapters/internal/web", "adapters/render",
 	"cmd/motcua", "cmd/internal/cli", "cmd/internal/server",
 }
 

@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -17,8 +16,8 @@ func (a *App) HasDesktop() bool {
 }
 
 // OpenBrowser shows a page in the browser. It saves the page in a file that only the user can read, replacing the
-// previous file of that name. It prints the file's path, and waits for the command that opens the file.
-func (a *App) OpenBrowser(file string, page []byte) error {
+// previous one, and waits for the command that opens the file.
+func OpenBrowser(page []byte) error {
 	// The browser may read the file after this program has ended, so it cannot be a temporary one that is removed.
 	cache, err := os.UserCacheDir()
 	if err != nil {
@@ -29,18 +28,11 @@ func (a *App) OpenBrowser(file string, page []byte) error {
 		return err
 	}
 
-	path := filepath.Join(dir, file)
+	path := filepath.Join(dir, "serve.html")
 	if err := os.WriteFile(path, page, 0o600); err != nil {
 		return err
 	}
-	fmt.Fprintln(a.Out, path)
-
-	// Some browsers run in the terminal, and need its streams.
-	browser := browserCommand(path)
-	browser.Stdin = a.In
-	browser.Stdout = a.Out
-	browser.Stderr = a.Err
-	return browser.Run()
+	return browserCommand(path).Run()
 }
 
 // browserCommand returns the command that opens a file in the user's browser.

@@ -1,16 +1,5 @@
 # The examples that need no database.
 
-motcua today
-mkdir "Danh sách"
-cat >"Danh sách/2026-11-09.csv" <<'END'
-Mã hồ sơ;Đơn vị xử lý;Cán bộ xử lý;Trạng thái;Hạn xử lý
-H1.2-261101-0001;Một cửa;Lan;Đang xử lý;10/11/2026
-END
-motcua today "Danh sách" --format html > today.html
-motcua today "Danh sách" --column "Hạn xử lý=due"
-cp "$testdata/list.xlsx" danh-sach-2026-12-17.xlsx
-motcua today danh-sach-2026-12-17.xlsx
-
 motcua procedure new permit
 motcua procedure lint permit.yaml --strict
 motcua procedure show birth-registration
