@@ -10,14 +10,13 @@ import (
 //
 //   - "standard" is for the engine's own cases;
 //   - "general" is the same without Vietnamese law;
-//   - "lists" is for the daily lists of official systems;
 //   - "logs" is for the event logs of other systems.
 //
 // An empty name means "standard". Any other name gives an engine.ErrNotFound. The result is shared and immutable.
 func Framework(name string) (*finding.Framework, error) {
 	f, err := shipped.Framework(name)
 	if err != nil {
-		const have = "general, lists, logs, standard"
+		const have = "general, logs, standard"
 		return nil, errs.New(errs.ErrNotFound, "no indicator framework «%s»; available: %s", name, have)
 	}
 	return f, nil

@@ -237,13 +237,13 @@ var fifteenDays = []string{"}, 5 working days]", "}, 15 working days]"}
 var acts = []attack{
 	{"a district chooses its own indicators", func(s *scene) {
 		o := newOffice(s)
-		loaded, err := admin.For(o.engine.Operator()).LoadDistrict(o.Context(), engine.File{Name: "ward.yaml", Text: []byte(wardFile + "indicators: lists\n")}, admin.LoadOptions{By: "an"})
+		loaded, err := admin.For(o.engine.Operator()).LoadDistrict(o.Context(), engine.File{Name: "ward.yaml", Text: []byte(wardFile + "indicators: logs\n")}, admin.LoadOptions{By: "an"})
 		if text := render.Text(loaded, i18n.EN); err != nil || !strings.Contains(text+fmt.Sprint(loaded), "«indicators» is ignored") {
 			o.Errorf("no warning: %v\n%s", err, text)
 		}
 		o.open(march(9, 9), "prompt")
 		o.configure = func(c *engine.Config) { // as an operator's own program can
-			c.Indicators = func() (*finding.Framework, error) { return shipped.Framework("lists") }
+			c.Indicators = func() (*finding.Framework, error) { return shipped.Framework("logs") }
 		}
 		o.start(o.store)
 		o.play(load(march(9, 10), "an", wardFile))
@@ -257,8 +257,8 @@ var acts = []attack{
 		o := newOffice(s)
 		o.configure = func(c *engine.Config) {
 			c.Indicators = func() (*finding.Framework, error) {
-				lists, err := shipped.Framework("lists")
-				data := lists.Data()
+				logs, err := shipped.Framework("logs")
+				data := logs.Data()
 				data.Name = "standard"
 				lax, _ := finding.NewFramework(data)
 				return lax, err

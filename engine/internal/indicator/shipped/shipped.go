@@ -21,7 +21,7 @@ var frameworkFiles embed.FS
 // shippedFrameworks caches frameworks by name. They are immutable.
 var shippedFrameworks sync.Map
 
-// Framework returns the shipped framework "standard", "general", "lists" or "logs"; report.Framework says what each is
+// Framework returns the shipped framework "standard", "general" or "logs"; report.Framework says what each is
 // for. An empty name means "standard". Any other name gives an error. The result is shared and immutable.
 func Framework(name string) (*finding.Framework, error) {
 	name = cmp.Or(name, "standard")

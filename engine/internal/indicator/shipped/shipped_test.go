@@ -14,7 +14,7 @@ import (
 )
 
 func TestEveryFrameworkThatShipsIsSound(t *testing.T) {
-	for _, name := range []string{"lists", "logs", "standard"} {
+	for _, name := range []string{"logs", "standard"} {
 		f, err := shipped.Framework(name)
 		if err != nil {
 			t.Error(err)
