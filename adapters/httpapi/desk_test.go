@@ -40,7 +40,7 @@ var deskRights = map[deskRight][]string{
 		"procedure-adopt", "case-list", "case-reassign", "case-migrate",
 		"mine", "find", "work-log", "feed", "webhook-list", "webhook-add", "webhook-change", "webhook-remove", "webhook-retry",
 		"token-list", "token-revoke", "approval-show", "approval-give", "invitation-new",
-		"overview", "report", "report-cases", "report-procedure", "audit-request", "audit-latest", "case-audit",
+		"overview", "report", "report-procedure", "audit-request", "audit-latest", "case-audit",
 	},
 }
 

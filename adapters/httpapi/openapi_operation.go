@@ -64,7 +64,6 @@ var operationDescriptions = map[string]string{
 	"overview": "Reads precomputed summaries, so it is fast even for many districts. To get the cases behind a figure, list cases " +
 		"with the filters `pending`, `result_overdue`, `missed_in`, `excess_in`, `on_time_in` or `circulating`. " +
 		"The page `/city/excel` has the same figures as a workbook.",
-	"report-cases": "Reads the journals, as a report does. The page `/audit/cases?format=csv` has the same table as CSV.",
 	"report-procedure": "Has the figures of the process map. The queues are those of now, whatever the period. " +
 		"If the period includes today, the times and moves also cover every open case, as if its step ended now.",
 	"work-log": "Each item is a case received, or a step that the officer held or ended, with its times from the case's account.",

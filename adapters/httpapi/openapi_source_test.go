@@ -85,7 +85,6 @@ func (s *sourceCode) closedSets() []closedSet {
 		ofType("SlipKind", "A printed form of the one-stop desk.", "view.SlipKind"),
 		ofType("TimerChangeKind", "What an entry did to a time limit.", "sla.Kind", "view.TimerChange.Kind"),
 		ofType("ValueUnit", "The unit of a figure in a reading.", "finding.ValueUnit"),
-		ofType("Verdict", "How a figure compares with that of the others.", "report.Verdict"),
 		ofType("WaitsFor", "What a case waits for.", "procedure.WaitsFor", "view.Case.WaitsFor", "view.State.WaitsFor", "?waits_for"),
 		ofType("Why", "Why a case is among an officer's work.", "view.Why"),
 		{"ApplicantOutcome", "How a case ended, or the empty text while it is open.",

@@ -55,7 +55,6 @@ var tour = []struct{ operation, who, method, path, body string }{
 	{"case-list", "an", http.MethodGet, "/cases?open=true", ""},
 	{"work-log", "an", http.MethodGet, "/work-log", ""},
 	{"report", "an", http.MethodGet, "/reports/xa-a", ""},
-	{"report-cases", "an", http.MethodGet, "/reports/xa-a/cases?between=mot-cua,lanh-dao", ""},
 	{"report-procedure", "an", http.MethodGet, "/reports/xa-a/procedures/extract", ""},
 	{"audit-request", "chi", http.MethodPost, "/districts/xa-a/audits", ""},
 	{"audit-latest", "chi", http.MethodGet, "/districts/xa-a/audits/latest", ""},

@@ -284,10 +284,6 @@ var operations = []operation{
 		i18n.T("Report findings, late cases, loops and on-time rates"),
 	},
 	{
-		"report-cases", http.MethodGet, "/reports/{district}/cases", auth.OpReport, handle((*call).inspect),
-		i18n.T("List the cases with a finding, or in a loop between two units"),
-	},
-	{
 		"report-procedure", http.MethodGet, "/reports/{district}/procedures/{name}", auth.OpReport,
 		handle((*call).showProcedureMap),
 		i18n.T("Show where a procedure's cases queue, and how long each step takes"),

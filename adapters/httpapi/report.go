@@ -1,8 +1,6 @@
 package httpapi
 
 import (
-	"strings"
-
 	"github.com/motcua/motcua/adapters/httpapi/internal/wire"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/audit"
@@ -56,21 +54,6 @@ func (c *call) showProcedureMap(
 	},
 ) (doc report.ProcedureMap, err error) {
 	return report.For(c.within(in.District)).Procedure(c.ctx(), in.Name, view.Period(in.Period))
-}
-
-func (c *call) inspect(
-	in *struct {
-		wire.DistrictParam
-		wire.AsOfParam
-		Finding string `query:"finding" maxLength:"64" doc:"List the cases with a finding of this indicator" example:"ping-pong"`
-		Between string `query:"between" maxLength:"129" doc:"Instead, list the cases in a loop between these two units, separated by a comma"`
-		From    string `query:"from" maxLength:"40" doc:"The start of the period, as a date or time; defaults to the beginning"`
-		To      string `query:"to" maxLength:"40" doc:"The end of the period, as a date or time; defaults to now"`
-	},
-) (doc report.Inspection, err error) {
-	q := report.InspectionQuery{Finding: in.Finding, From: in.From, To: in.To}
-	q.Between[0], q.Between[1], _ = strings.Cut(in.Between, ",")
-	return report.For(c.within(in.District)).Inspect(c.ctx(), q)
 }
 
 func (c *call) showCoverage(*struct{ wire.AsOfParam }) (doc admin.Coverage, err error) {

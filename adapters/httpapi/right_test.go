@@ -66,7 +66,6 @@ var sampleRequests = map[string]struct{ method, path, body string }{
 	"feed":               {http.MethodGet, "/feed?district={district}", ""},
 	"overview":           {http.MethodGet, "/overview?district={district}", ""},
 	"report":             {http.MethodGet, "/reports/{district}", ""},
-	"report-cases":       {http.MethodGet, "/reports/{district}/cases?finding=ping-pong", ""},
 	"report-procedure":   {http.MethodGet, "/reports/{district}/procedures/extract", ""},
 	"audit-request":      {http.MethodPost, "/districts/{district}/audits", ""},
 	"audit-latest":       {http.MethodGet, "/districts/{district}/audits/latest", ""},

@@ -8,18 +8,15 @@ import (
 
 	"github.com/xuri/excelize/v2"
 
-	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
 )
 
 // Workbook writes an overview as an Excel file (.xlsx). Its sheets are the totals with their definitions, the workloads
-// of a single district or else the table of districts, the bottlenecks, and the time lost.
-// If the overview has rows, the totals are followed by the periodic report by field and
-// procedure, and by a row for each case. If it has readings, the last sheet has those rates and indices. The first
-// sheet names any districts that could not be read. Workbook fails if writing fails, or if a sheet has more rows than
-// Excel allows.
+// of a single district or else the table of districts, and the bottlenecks. If the overview has rows, the totals are
+// followed by the periodic report by field and procedure, and by a row for each case. The first sheet names any
+// districts that could not be read. Workbook fails if writing fails, or if a sheet has more rows than Excel allows.
 func Workbook(out io.Writer, v report.City, lang i18n.Lang) error {
 	p := NewPrinter(lang)
 	sheets := []sheet{p.totalSheet(&v)}
@@ -31,29 +28,8 @@ func Workbook(out io.Writer, v report.City, lang i18n.Lang) error {
 	} else {
 		sheets = append(sheets, p.districtSheet(&v))
 	}
-	sheets = append(sheets, p.bottleneckSheet(&v), p.lostSheet(&v))
-	if len(v.Readings) > 0 {
-		sheets = append(sheets, p.readingSheet(v.Readings))
-	}
+	sheets = append(sheets, p.bottleneckSheet(&v))
 	return writeWorkbook(out, func(book *excelize.File) error { return addFigures(book, sheets) })
-}
-
-// readingSheet has a row for each value of each rate and index.
-func (p *Printer) readingSheet(readings []report.Reading) sheet {
-	s := sheet{name: p.Say("Rates and indices"), bold: map[int]bool{}}
-	s.rows = [][]any{{s.name, p.Say("Value"), p.Say("How the figures are counted")}}
-	for _, r := range readings {
-		s.bold[len(s.rows)] = true
-		s.rows = append(s.rows, []any{r.Title, "", r.Description})
-		for _, v := range r.Values {
-			var cell any = p.readingValue(v)
-			if v.Unit == finding.UnitCases {
-				cell = int(v.Part)
-			}
-			s.rows = append(s.rows, []any{v.Title, cell})
-		}
-	}
-	return s
 }
 
 // totalSheet returns the first sheet: the totals, and notes on how they are counted.

@@ -6,7 +6,7 @@
 //     the same for a value of unknown type, and [OverviewMessage] shortens an overview for a chat group.
 //   - [Timeline] draws the picture of a case in SVG, and [TimelineFacts] says the same in words.
 //   - [Map] draws the process map of a procedure in SVG, and [MoveTable] lists its moves and conditions.
-//   - [ReportCSV], [InspectionCSV] and [Workbook] write files for a spreadsheet. A [TextSheet] is a
+//   - [ReportCSV] and [Workbook] write files for a spreadsheet. A [TextSheet] is a
 //     workbook for a person to correct.
 //   - [QRCode] encodes a link in SVG.
 //   - [Printer] and [CSV] let a front end write its own tables in the same style.

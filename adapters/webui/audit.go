@@ -19,16 +19,15 @@ import (
 // auditPage offers the audit of a district and its exports.
 type auditPage struct {
 	layout
-	Epochs          []string       // the breaks in the history of the audited district
-	Districts       []view.Choice  // those that the user may audit
-	Audited         string         // the selected district
-	Job             audit.AuditJob // the latest audit; zero if there is none
-	Requested       string         // the time of Job
-	IsPending       bool           // Job is queued or running
-	Reloads         bool           // the page reloads itself, so it has no fields to type in
-	Result          *auditResult
-	Findings, Units []view.Choice // of the selected district, to look for cases by
-	// From and To are the period that the forms offer.
+	Epochs    []string       // the breaks in the history of the audited district
+	Districts []view.Choice  // those that the user may audit
+	Audited   string         // the selected district
+	Job       audit.AuditJob // the latest audit; zero if there is none
+	Requested string         // the time of Job
+	IsPending bool           // Job is queued or running
+	Reloads   bool           // the page reloads itself, so it has no fields to type in
+	Result    *auditResult
+	// From and To are the period that the form of a sample offers.
 	From, To calendar.Date
 	// IsAuditor adds the tools of auditors: seals, the replay of a case, samples and Exports.
 	IsAuditor bool
@@ -125,10 +124,6 @@ func (req *request) addAuditedDistricts(page *auditPage) error {
 		}
 
 		page.Requested = view.FormatTime(page.Job.RequestedAt, district.Zone)
-		page.Findings = district.Findings
-		for _, unit := range district.Units {
-			page.Units = append(page.Units, view.Choice{Value: unit.ID, Title: unit.Title})
-		}
 		for _, epoch := range district.Epochs {
 			page.Epochs = append(page.Epochs, epoch.Message().In(req.lang))
 		}

@@ -29,12 +29,13 @@ func TestJournalIsAuditedFromThePage(t *testing.T) {
 	p.expect(p.post("binh", "/audit", nil), http.StatusForbidden)
 	p.post("an", "/audit", nil)
 	p.expect(p.get("an", "/audit?progress"), 200, "đang chờ bắt đầu", "<progress", "Ngừng cập nhật trang này")
-	p.expect(p.get("an", "/audit"), 200, "Theo dõi tiến độ", `action="/audit/cases"`)
+	p.expect(p.get("an", "/audit"), 200, "Theo dõi tiến độ")
 	p.expect(p.audit("an", "/audit"), 200, "<b>Nhất quán: mọi mục nhật ký đều đúng quy tắc</b>", "<b>3 mục của 2 hồ sơ</b>",
 		"Không có niêm phong thì không loại trừ được việc nhật ký đã bị viết lại.")
 	p.expectNone(p.audit("an", "/audit"), "Dấu đối chiếu", "Mã khởi tạo", "XES", "motcua audit") // a head is no auditor
 	audited, _ := newAdministered(t)
-	p.expect(audited.audit("oanh", "/audit"), 200, "Dấu đối chiếu", "Mã khởi tạo", "motcua audit witness")
+	p.expect(audited.audit("oanh", "/audit"), 200, "Dấu đối chiếu", "Mã khởi tạo", "motcua audit witness",
+		`name="from" type="date" value="2026-11-01"`)
 	p.expect(p.get("an", "/cases/"+number+"?entry=1"), 200, "Đã kiểm tra lại <b>2 mục</b>", "Mã băm của mục này: <code>", `rel="next" href="/cases/`+number+`?entry=2"`)
 	p.expect(p.get("binh", "/audit"), http.StatusForbidden)
 	if page := p.get("binh", "/"); strings.Contains(page.text, `href="/audit"`) {
@@ -65,43 +66,20 @@ func TestPagesNameTheLostHours(t *testing.T) {
 	p.expect(p.get("an", "/audit"), 200, lost)
 }
 
-func TestAnInspectorFindsCasesFromThePage(t *testing.T) {
+func TestAnInspectorDrawsASample(t *testing.T) {
 	p := newFixture(t)
-	round, straight := p.fileCase("Trần Thị Nở"), p.fileCase("Lê Văn Tám")
-	p.move(straight, "an", "submit")
-	for range 4 {
-		p.move(round, "an", "submit")
-		p.move(round, "chi", "send_back")
-	}
-	page := p.get("an", "/audit")
-	p.expect(page, 200, `<option value="ping-pong">`, `<option value="lanh-dao">`)
-	for _, query := range []string{"finding=ping-pong", "between=mot-cua&and=lanh-dao", "between=lanh-dao&and=mot-cua&from=" + monday.Format("2006-01-02")} {
-		for _, format := range []string{"", "&format=csv"} {
-			page := p.get("an", "/audit/cases?"+query+format)
-			if p.expect(page, 200, round); strings.Contains(page.text, straight) || strings.HasPrefix(page.text, "\ufeffMã hồ sơ,") == (format == "") {
-				t.Errorf("GET /audit/cases?%s%s = %s\nwant the requested format, without the case %s", query, format, page.text, straight)
-			}
-		}
-	}
-	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 2)))
-	if page := p.get("an", "/audit/cases?between=mot-cua&and=lanh-dao&from="+monday.AddDate(0, 0, 1).Format("2006-01-02")); strings.Contains(page.text, round) {
-		t.Error("a case is listed that went round before the period")
-	}
-	p.expect(p.get("an", "/audit/cases?finding=none"), http.StatusUnprocessableEntity)
-	p.expect(p.get("an", "/audit/sample?sample=5&seed=48213&entries=1"), 200, "Chọn trong 1 hồ sơ", round)
+	first := p.fileCase("Trần Thị Nở")
+	p.fileCase("Lê Văn Tám")
+	p.expect(p.get("an", "/audit/sample?sample=5&seed=48213&entries=1"), 200, "Chọn trong 1 hồ sơ", first)
 
-	// In December, the pages leave November out unless they are asked for it.
+	// In December, the sample leaves November out unless it is asked for it.
 	p.check(p.Advance(t.Context(), monday.AddDate(0, 1, 0)))
-	p.expect(p.get("an", "/audit"), 200, `value="2026-12-01"`, `value="2026-12-16"`)
-	for _, address := range []string{"/audit/cases?between=mot-cua&and=lanh-dao", "/audit/sample?sample=5&seed=1"} {
-		page := p.get("an", address)
-		p.expect(page, 200, "01/12/2026")
-		if strings.Contains(page.text, round) {
-			t.Errorf("%s lists a case of November", address)
-		}
-		p.expect(p.get("an", address+"&to=2026-11-16"), 200, round, "01/11/2026", "16/11/2026")
-		p.expect(p.get("an", address+"&from=soon"), http.StatusUnprocessableEntity)
-	}
+	const address = "/audit/sample?sample=5&seed=1"
+	page := p.get("an", address)
+	p.expect(page, 200, "01/12/2026", "16/12/2026")
+	p.expectNone(page, first)
+	p.expect(p.get("an", address+"&to=2026-11-16"), 200, first, "01/11/2026", "16/11/2026")
+	p.expect(p.get("an", address+"&from=soon"), http.StatusUnprocessableEntity)
 }
 
 func TestAReplayStaysInTheJournal(t *testing.T) {

@@ -144,7 +144,7 @@ func (b *cityBuilder) provincePage() cityPage {
 		if district := &b.doc.Districts[i]; district.RunsProcedures || district.Cases+district.Children > 0 {
 			row := b.districtRow(district)
 			row.URL = periodURL("/city", district.District, b.doc.Period)
-			row.Verdict = b.verdict(district.District, district.Comparison)
+			row.Praise = b.doc.DistrictPraise(*district).In(b.lang)
 			rows = append(rows, row)
 		}
 	}
@@ -153,7 +153,7 @@ func (b *cityBuilder) provincePage() cityPage {
 	page.CountsChildren = b.doc.Total().Children > 0
 	page.Charts = b.provinceCharts()
 	page.Table = partyTable{Total: &page.Total, Rows: rows}
-	b.sortTable(&page.Table, "overdue")
+	b.sortTable(&page.Table, "missed")
 	return page
 }
 

@@ -50,9 +50,10 @@ type partyRow struct {
 	Received, BuckPassing figure
 	OnTime, PromiseKept   rate
 	workloadCells
-	Excess  figure // in seconds
-	Trend   trend
-	Verdict verdictCell
+	Excess figure // in seconds
+	Trend  trend
+	Praise string
+	missed int // in the period
 
 	Members []partyRow // of a unit: the officers whose work logs the user may read, and its remainder
 	IsOpen  bool
@@ -74,13 +75,6 @@ func (r rate) share() float64 {
 type trend struct {
 	Weeks, Late string // the paths of the baseline and of the bars
 	Label       string // the numbers, for those who cannot see the bars
-}
-
-// verdictCell says how a district or a unit compares with the others.
-type verdictCell struct {
-	rowTag
-	Reason  string // for following it up, unless that is its lateness
-	concern int    // the worse the verdict, the higher
 }
 
 // partyColumn is a column of a partyTable.
@@ -116,8 +110,11 @@ var partyColumns = []partyColumn{{
 	name: "excess", title: "column::Excess", isDescending: true, isOfUnits: true,
 	value: func(row *partyRow) float64 { return float64(row.Excess.N) },
 }, {
-	name: "verdict", title: "Verdict", isDescending: true,
-	value: func(row *partyRow) float64 { return float64(row.Verdict.concern) },
+	name: "praised", title: "Well done", isDescending: true,
+	value: func(row *partyRow) float64 { return float64(btoi(row.Praise != "")) },
+}, {
+	name: "missed", title: "Late, by week", isDescending: true,
+	value: func(row *partyRow) float64 { return float64(row.missed) },
 }}
 
 // sortTable adds the headings of a table, and sorts its rows by the column that the URL names, or the usual one.
@@ -194,6 +191,7 @@ func (b *cityBuilder) countsRow(district, unit string, counts report.Counts) par
 		OnTime:      b.rate(count(counts.OnTime, view.ReportFilter{OnTimeIn: period}), counts.Due()),
 		PromiseKept: b.rate(count(counts.PromiseKept, kept), counts.Due()),
 		BuckPassing: count(counts.BuckPassing, view.ReportFilter{PassedIn: period}),
+		missed:      counts.Missed,
 	}
 }
 
@@ -227,29 +225,4 @@ func newTrend(weeks []report.Counts) (drawn trend) {
 	}
 	drawn.Label = strings.Join(numbers, ", ")
 	return drawn
-}
-
-// verdict returns the verdict on the district or the unit with an id. Only one that calls for action has a colour.
-func (b *cityBuilder) verdict(id string, compared report.DistrictComparison) verdictCell {
-	cell := verdictCell{rowTag: rowTag{Text: view.Capitalise(compared.Verdict.Title().In(b.lang))}}
-	switch {
-	case slices.Contains(b.doc.FollowUp, id):
-		cell = verdictCell{rowTag: rowTag{b.say("To follow up"), "danger"}, concern: 2}
-	case slices.Contains(b.doc.Praised, id):
-		cell = verdictCell{rowTag: rowTag{b.say("Well done"), "success"}, concern: -1}
-	case compared.Verdict == report.Watch:
-		cell.Tone = "warning"
-		cell.concern = 1
-	case compared.Verdict == report.Better: // praise was withheld, and this word would give it after all
-		cell.Text = view.Capitalise(report.AsExpected.Title().In(b.lang))
-	}
-
-	// No other column would explain these two.
-	switch report.Worse {
-	case compared.Refused.Verdict:
-		cell.Reason = b.say("Refused or withdrawn")
-	case compared.Excused.Verdict:
-		cell.Reason = b.say("Excused or outside")
-	}
-	return cell
 }

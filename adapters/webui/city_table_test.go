@@ -8,8 +8,7 @@ import (
 	"github.com/motcua/motcua/engine"
 )
 
-// newComparedTown has three wards of 30 cases, of which 0, 6 and 24 are late, and one of 3 punctual cases. At the
-// rate of the others, 14.3, 11.4 and 2.9 late cases are expected of the large ones.
+// newComparedTown has three wards of 30 cases, of which 0, 6 and 24 are late, and one of 3 punctual cases.
 func newComparedTown(t *testing.T) *fixture {
 	p := newTown(t, nil)
 	var unsigned []func()
@@ -49,10 +48,10 @@ func TestAWardsRowInTheProvinceEqualsItsOwnPage(t *testing.T) {
 	p.expectLines(page,
 		"67.7% of cases were on time. Nothing is overdue today.",
 		"Total 93 67.7% 63 of 93 67.7% 63 of 93 0 0",
-		"Ward xa-b 30 100.0% 30 of 30 100.0% 30 of 30 0 0 Well done",
-		"Ward xa-c 30 80.0% 24 of 30 80.0% 24 of 30 0 0 As expected",
-		"Ward xa-d "+figures+" To follow up",
-		"Ward xa-e 3 100.0% 3 of 3 100.0% 3 of 3 0 0 Too few to say",
+		"Ward xa-b 30 100.0% 30 of 30 100.0% 30 of 30 0 0 All 30 on time",
+		"Ward xa-c 30 80.0% 24 of 30 80.0% 24 of 30 0 0",
+		"Ward xa-d "+figures,
+		"Ward xa-e 3 100.0% 3 of 3 100.0% 3 of 3 0 0",
 	)
 	p.expect(page, http.StatusOK, "Bottleneck: <b>Sign</b>", "990 h of excess", ward) // 30 cases, each 33 hours over
 	p.expectLines(p.getInEnglish("dung", ward), "Total "+figures+" 0 792 h")          // it holds none, and 24 were over
@@ -68,7 +67,7 @@ var wardOfRow = regexp.MustCompile(`>Ward xa-([b-e])</a>`)
 func TestTheTableOfWardsIsSorted(t *testing.T) {
 	p := newComparedTown(t)
 	for column, want := range map[string]string{
-		"": "bcde", "-name": "edcb", "on_time": "dcbe", "-on_time": "ebcd", "-received": "edcb", "verdict": "dceb",
+		"": "dcbe", "-name": "edcb", "on_time": "dcbe", "-on_time": "ebcd", "-received": "edcb", "praised": "bcde",
 	} {
 		page := p.getInEnglish("dung", "/city?sort="+column)
 		got := ""

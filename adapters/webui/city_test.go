@@ -60,7 +60,7 @@ func TestAWardsOverviewAnswers(t *testing.T) {
 	p.expect(p.get("an", "/city"), 200, "1 hồ sơ đang lòng vòng", "Luân chuyển hồ sơ (1)")
 	p.expectNone(p.get("an", "/city?period=2026-11"), "Luân chuyển hồ sơ (") // the loop began in December
 	p.expect(p.get("an", "/city?period=2026-Q4"), 200, "đúng hạn đạt 60,0%", "3 trên 5")
-	p.expectNone(p.get("an", "/city"), "Biểu dương") // two steps earn no praise
+	p.expectNone(p.get("an", "/city"), "không vượt giờ") // two steps earn no praise
 	for _, address := range []string{"/city?", "/city?period=2026-11", "/city?period=2026", "/city?period=2026-W47..2026-W49"} {
 		p.followFigures("an", address, 10)
 	}
@@ -164,7 +164,7 @@ func TestCityOfManyDistricts(t *testing.T) {
 	p := newTown(t, map[string]int{"xa-b": 1, "xa-c": 2, "xa-d": 1, "xa-e": 3, "xa-f": 2, "xa-g": 1})
 	page := p.get("dung", "/city")
 	p.expect(page, 200, "8 địa phương", ">Xã xa-h</a>") // two have had no case
-	p.expect(page, 200, "Chưa đủ số liệu", "mới tính đến hết ngày hôm trước")
+	p.expect(page, 200, "Biểu dương: có từ 20 hồ sơ", "mới tính đến hết ngày hôm trước")
 	p.expect(p.get("dung", "/city?district=xa-e"), 200, "3 hồ sơ chậm bước")
 	p.expect(p.audit("dung", "/audit?district=xa-c"), 200, "mục của 2 hồ sơ", `<option value="xa-c" selected>Xã xa-c</option>`)
 	p.expect(p.get("dung", "/cases?q=van+tam"), 200, "<b>10 hồ sơ</b>", "Xã xa-e")
@@ -233,7 +233,7 @@ func TestTheOverviewInABrowser(t *testing.T) {
 	compared := serve(newComparedTown(t), "dung")
 	for _, lang := range []string{"vi", "en"} {
 		b.Open(compared + "?period=2026-11&lang=" + lang)
-		b.Inspect("overview-verdicts-" + lang)
+		b.Inspect("overview-praise-" + lang)
 	}
 	b.Submit("On time")
 	b.Submit("Ward xa-d")

@@ -109,11 +109,7 @@ func (b *cityBuilder) unitRow(unit *report.UnitCount) partyRow {
 	row.Excess = b.excess(unit.ExcessSeconds, engine.Query{Report: view.ReportFilter{Charged: unit.Unit}})
 	row.Trend = newTrend(unit.Weeks)
 	row.isUnit = true
-
-	// Most units are alone in doing their steps, and would for ever have "too few" to be compared with.
-	if verdict := b.verdict(unit.Unit, report.DistrictComparison{Comparison: unit.Comparison}); verdict.concern != 0 {
-		row.Verdict = verdict
-	}
+	row.Praise = b.doc.UnitPraise(*unit).In(b.lang)
 
 	for _, officer := range unit.Officers {
 		row.Members = append(row.Members, b.officerRow(unit.Unit, officer))

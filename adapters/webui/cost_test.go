@@ -37,16 +37,14 @@ var unmeteredRoutes = []string{"/audit/export/{as}", "/api/v1/feed", "/api/v1/di
 
 // costQueries are the queries that routes need, or that make them do other work.
 var costQueries = map[string][]string{
-	"/api/v1/cases":                    {"limit=20", "open=true", "overdue=true", "sample=2&seed=a&opened_from=2026-12-01"},
-	"/api/v1/find":                     {"text=Newcomer"},
-	"/api/v1/overview":                 {"", "period=2026-11"},
-	"/api/v1/reports/{district}":       {"from=2026-12-01", "from=2026-11-01&to=2026-11-30", "from=2026-12-01&procedure=permit"},
-	"/api/v1/reports/{district}/cases": {"finding=overdue&from=2026-12-01"},
+	"/api/v1/cases":              {"limit=20", "open=true", "overdue=true", "sample=2&seed=a&opened_from=2026-12-01"},
+	"/api/v1/find":               {"text=Newcomer"},
+	"/api/v1/overview":           {"", "period=2026-11"},
+	"/api/v1/reports/{district}": {"from=2026-12-01", "from=2026-11-01&to=2026-11-30", "from=2026-12-01&procedure=permit"},
 
 	"/api/v1/reports/{district}/procedures/{name}": {"", "period=2026-11", "period=2026-W50"},
 
 	"/api/v1/work-log":           {"", "month=2026-11"},
-	"/audit/cases":               {"finding=overdue", "between=mot-cua&and=lanh-dao&to=2026-11-30"},
 	"/audit/sample":              {"sample=2&seed=a"},
 	"/cases":                     {"limit=20", "q=Newcomer", "pending", "result_overdue", "suspended", "missed_in=2026-W45..2026-W50", "on_time_in=2026-11", "excess_in=2026-11&charged=an", "step_late", "received_in=2026-11", "pending_after=2026-11", "passed_in=2026-11", "measured_in=2026-11", "worked_in=2026-11", "found_in=2026-11"},
 	"/city":                      {"", "message", "period=2026-11"},

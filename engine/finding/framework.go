@@ -138,7 +138,7 @@ func (f *Framework) Readings(sum *Sum) (readings []Reading) {
 }
 
 // MainReadings is Readings with a single on-time rate: that of the cases due, by the current due date.
-// It leaves out the balance, the other rates and the official indices, which only a workbook shows.
+// It leaves out the balance, the other rates and the official indices.
 func (f *Framework) MainReadings(sum *Sum) (readings []Reading) {
 	for _, r := range f.readings {
 		values := r.detector.Values(sum)

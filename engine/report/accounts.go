@@ -18,9 +18,6 @@ import (
 
 // periodSums adds up the accounts of the cases that count in the period of an overview.
 type periodSums struct {
-	// The samples of the three figures of a district, in the order of the overview's districts.
-	late, excused, refused [][]sample
-
 	steps   map[stepKey]account.Amounts
 	parties map[unique.Handle[account.Party]]*partySum
 }
@@ -31,19 +28,15 @@ type partySum struct {
 	account.Amounts
 	// district is that of the overview in whose cases the party first appeared.
 	district string
-	// steps has a sample for each step in which a unit had a part.
-	steps []sample
 }
 
-// addAccounts adds what comes from the accounts of the cases: the comparisons, the units, the time lost and the
-// bottlenecks.
+// addAccounts adds what comes from the accounts of the cases: the units, the time lost and the bottlenecks.
 func (o *overview) addAccounts(ctx context.Context) error {
 	sums := o.sumPeriod()
 	if o.activity != nil { // only the overview of a single district has read who holds its cases
 		o.activity.addHolders(sums)
 	}
 
-	o.addComparisons(sums)
 	if err := o.addParties(ctx, slices.SortedFunc(maps.Values(sums.parties), compareParties)); err != nil {
 		return err
 	}
@@ -53,15 +46,12 @@ func (o *overview) addAccounts(ctx context.Context) error {
 // sumPeriod adds up the totals of the period.
 func (o *overview) sumPeriod() *periodSums {
 	sums := &periodSums{
-		late:    make([][]sample, len(o.districts)),
-		excused: make([][]sample, len(o.districts)),
-		refused: make([][]sample, len(o.districts)),
 		steps:   map[stepKey]account.Amounts{},
 		parties: map[unique.Handle[account.Party]]*partySum{},
 	}
 
 	lines := map[figureKey]account.Amounts{}
-	for i, district := range o.districts {
+	for _, district := range o.districts {
 		clear(lines)
 		for _, total := range o.totals[district] {
 			if !o.period.contains(total.day) {
@@ -74,30 +64,16 @@ func (o *overview) sumPeriod() *periodSums {
 
 		for key, amounts := range lines {
 			// There are three kinds of lines, which [account.Figure] describes: those of a party, those of a step with
-			// all its parties together, and those of whole cases, which have neither a party nor a step.
+			// all its parties together, and those of whole cases, which no figure here needs.
 			switch {
 			case key.Party != nobody:
 				sums.addParty(district, key, amounts)
 			case key.Step.Value().step != "":
 				sums.steps[key.Step] = sums.steps[key.Step].Plus(amounts)
-			default:
-				sums.addCases(i, key.Step, amounts)
 			}
 		}
 	}
 	return sums
-}
-
-// addCases adds the cases of a procedure to the district with an index.
-func (s *periodSums) addCases(i int, kind stepKey, amounts account.Amounts) {
-	cases := int(amounts.Count)
-	if cases <= 0 { // only in damaged totals; a rate of no cases would not be a number
-		return
-	}
-
-	s.late[i] = append(s.late[i], sampleOf(kind, amounts))
-	s.excused[i] = append(s.excused[i], sample{kind: kind, cases: cases, observed: fromMillionths(amounts.Excused)})
-	s.refused[i] = append(s.refused[i], sample{kind: kind, cases: cases, observed: float64(amounts.Refused)})
 }
 
 // addParty adds what a party has in one step of a district's cases.
@@ -109,42 +85,22 @@ func (s *periodSums) addParty(district string, key figureKey, amounts account.Am
 	}
 
 	sum.Amounts = sum.Plus(amounts)
-	if amounts.Count > 0 {
-		sum.steps = append(sum.steps, sampleOf(key.Step, amounts))
-	}
 }
 
-// sampleOf returns the sample of the cases or steps that were over their time.
-func sampleOf(kind stepKey, amounts account.Amounts) sample {
-	return sample{kind: kind, cases: int(amounts.Count), observed: fromMillionths(amounts.Over)}
-}
-
-// addComparisons judges the districts by each of their three figures.
-func (o *overview) addComparisons(sums *periodSums) {
-	late := compare(sums.late)
-	excused := compare(sums.excused)
-	refused := compare(sums.refused)
-	for i := range o.doc.Districts {
-		o.doc.Districts[i].Comparison = DistrictComparison{Comparison: late[i], Excused: excused[i], Refused: refused[i]}
-	}
-}
-
-// addParties adds the time that each party has lost, and the units with their comparisons.
+// addParties adds the time that each party has lost, and the units.
 func (o *overview) addParties(ctx context.Context, sums []*partySum) error {
 	o.doc.Lost = []view.Charge{}
 	o.doc.Units = []UnitCount{}
-	var samples [][]sample // of each unit
 
 	for _, sum := range sums {
 		var described view.Party
 		var err error
 		// Time is also charged to parties without a unit, such as an outside body, an excused cause or another
-		// district's desk. They are left out of the list of units and of their comparison.
+		// district's desk. They are left out of the list of units.
 		if sum.party.Unit == "" {
 			described, err = o.describeOtherParty(ctx, sum.party, sum.district)
 		} else {
 			described, err = o.addUnit(ctx, sum)
-			samples = append(samples, sum.steps)
 		}
 		if err != nil {
 			return err
@@ -153,11 +109,6 @@ func (o *overview) addParties(ctx context.Context, sums []*partySum) error {
 		if sum.Excess > 0 { // a unit that has kept within its limits has a sum too
 			o.doc.Lost = append(o.doc.Lost, view.Charge{Party: described, Seconds: seconds(sum.Excess)})
 		}
-	}
-
-	comparisons := compare(samples)
-	for i := range o.doc.Units {
-		o.doc.Units[i].Comparison = comparisons[i]
 	}
 
 	slices.SortStableFunc(o.doc.Units, func(a, b UnitCount) int { return compareSteps(a.Steps, b.Steps) })
@@ -177,7 +128,7 @@ func compareParties(x, y *partySum) int {
 	)
 }
 
-// addUnit adds a unit without its comparison, and returns it as a party. Both have its title at the end of the period.
+// addUnit adds a unit, and returns it as a party. Both have its title at the end of the period.
 func (o *overview) addUnit(ctx context.Context, sum *partySum) (view.Party, error) {
 	party := sum.party
 	district, err := o.District(ctx, party.District)

@@ -69,8 +69,8 @@ func wantText(t *testing.T, doc report.City, want ...string) {
 	}
 }
 
-// Of the 100 cases that fall due in March, 25 are late and 15 are withdrawn. A ward of 32 is compared with 68.
-func TestDistrictsGetVerdictsInsteadOfRanks(t *testing.T) {
+// Of the 100 cases that fall due in March, 25 are late and 15 are withdrawn.
+func TestDistrictsAreSortedByMissedResultsAndPraisedForNone(t *testing.T) {
 	c := overviewCity(t)
 	wards, cases := map[string]*City{}, map[string][]string{}
 	for name, n := range map[string]int{"brisk": 32, "picky": 32, "shelving": 32, "hamlet": 4} {
@@ -88,35 +88,14 @@ func TestDistrictsGetVerdictsInsteadOfRanks(t *testing.T) {
 	Must(t, c.RunOnce(t.Context()))
 
 	doc := overviewIn(c, "", "2026-03")
-	for name, want := range map[string]report.Comparison{
-		"brisk":    {Cases: 32, Observed: 0, Expected: 11.764706, Verdict: report.Better},
-		"picky":    {Cases: 32, Observed: 0, Expected: 11.764706, Verdict: report.Better},
-		"shelving": {Cases: 32, Observed: 24, Expected: 0.470588, Verdict: report.Worse},
-		"hamlet":   {Cases: 4, Observed: 1, Expected: 1, Verdict: report.TooFew},
-	} {
-		if got := doc.District(name).Comparison.Comparison; got != want {
-			t.Errorf("%s: got %+v, want %+v", name, got, want)
-		}
-		// Every case was checked at the desk, and only the late ones overran that step.
-		if got := doc.Unit(name, "desk").Comparison; got != want {
-			t.Errorf("the desk of %s: got %+v, want %+v", name, got, want)
-		}
+	if got := doc.Districts[0].District + " " + doc.Districts[1].District; got != "shelving hamlet" {
+		t.Errorf("the first districts are %s", got)
 	}
-
-	refused := report.Comparison{Cases: 32, Observed: 15, Expected: 0, Verdict: report.Worse}
-	if got := doc.District("picky").Comparison.Refused; got != refused {
-		t.Errorf("withdrawn: got %+v, want %+v", got, refused)
+	// A case that is withdrawn before its due date is on time.
+	if got := fmt.Sprint(doc.Praised); got != "[brisk picky]" {
+		t.Errorf("praised: %s", got)
 	}
-	if got := fmt.Sprint(doc.FollowUp, doc.Praised); got != "[shelving picky] [brisk]" {
-		t.Errorf("to follow up, and praised: %s", got)
-	}
-	wantText(t, doc, "shelving To follow up 32 8/32", "picky To follow up 32 32/32", "brisk Well done 32 32/32")
-
-	// A report on one district has nothing to compare it with.
-	alone := overviewIn(c, "shelving", "2026-03")
-	if got := alone.Districts[0].Comparison; got.Verdict != report.TooFew || got.Expected != 0 {
-		t.Errorf("alone: %+v", got)
-	}
+	wantText(t, doc, "shelving 32 8/32", "brisk All 32 on time 32 32/32")
 }
 
 // Every case is on time, but in March the office keeps 18 of 24 for 2 hours too long, and in April 2 of 24.
@@ -135,7 +114,7 @@ func TestASlowStepIsABottleneckEvenIfNoCaseIsLate(t *testing.T) {
 	inMarch := report.StepFigures{Cases: 24, Over: 18, ExcessSeconds: 36 * 3600}
 	inApril := report.StepFigures{Cases: 24, Over: 2, ExcessSeconds: 4 * 3600}
 	want := []report.Bottleneck{{
-		Procedure: "permit", Step: "sign", StepFigures: inApril, Verdict: report.Better,
+		Procedure: "permit", Step: "sign", StepFigures: inApril,
 		Months: []report.StepMonth{
 			{Month: "2025-11"}, {Month: "2025-12"}, {Month: "2026-01"}, {Month: "2026-02"},
 			{Month: "2026-03", StepFigures: inMarch}, {Month: "2026-04", StepFigures: inApril},
@@ -146,11 +125,11 @@ func TestASlowStepIsABottleneckEvenIfNoCaseIsLate(t *testing.T) {
 	if diff := cmp.Diff(want, april.Bottlenecks); diff != "" {
 		t.Errorf("bottlenecks of April (-want +got):\n%s", diff)
 	}
-	wantText(t, april, "Bottleneck: Sign (Permit), 4 h of excess", "Desk Well done")
+	wantText(t, april, "Bottleneck: Sign (Permit), 4 h of excess", "Desk 24 steps, no excess")
 
-	for period, verdict := range map[view.Period]report.Verdict{"2026-Q1": report.TooFew, "2026-Q2": report.Better} {
-		if doc := overviewIn(c, "ward", period); doc.Bottlenecks[0].Verdict != verdict || fmt.Sprint(doc.Praised) != "[desk]" {
-			t.Errorf("%s: %+v, and %q are praised", period, doc.Bottlenecks, doc.Praised)
+	for _, period := range []view.Period{"2026-Q1", "2026-Q2"} {
+		if doc := overviewIn(c, "ward", period); fmt.Sprint(doc.Praised) != "[desk]" {
+			t.Errorf("%s: %q are praised", period, doc.Praised)
 		}
 	}
 }

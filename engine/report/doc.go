@@ -11,7 +11,6 @@
 //     it is fast enough for a home page.
 //   - [Client.Report] returns a [Report]: the findings and counts of a period. A finding is a pattern in a journal that
 //     deserves a review, such as a case that bounces between two offices; package finding defines them.
-//   - [Client.Inspect] returns an [Inspection]: the cases behind one kind of finding, or behind a loop between two units.
 //   - [Client.Procedure] returns a [ProcedureMap]: the queue and the times of each step of one procedure, and its moves.
 //   - [Client.WorkLog] returns a [WorkLog]: the cases that one officer received in a period, the steps that they held,
 //     and the excess that is charged to them.
@@ -19,7 +18,7 @@
 //
 // Most other types of the package are parts of these responses.
 //
-// Report, Inspect, Procedure and WorkLog read the cases that are open or were active in the period, so their cost does
+// Report, Procedure and WorkLog read the cases that are open or were active in the period, so their cost does
 // not grow with the years before it. Summaries only select those cases; every figure comes from journals. The whole log
 // is read for a period without a start, as of a past time, and while the summaries are rebuilt. To list or read
 // individual cases, use [engine.Client.Cases] and [engine.Client.Case].

@@ -10,7 +10,7 @@ import (
 	"github.com/motcua/motcua/engine/report"
 )
 
-func TestTheCommunesOfTheDemoGetDifferentVerdicts(t *testing.T) {
+func TestTheDemoHasAPraisedCommuneAndALateOne(t *testing.T) {
 	testenv.NeedFull(t)
 	files, err := city.DemoDistricts(city.DemoSize())
 	must(t, err)
@@ -25,18 +25,10 @@ func TestTheCommunesOfTheDemoGetDifferentVerdicts(t *testing.T) {
 
 	doc, err := report.For(town.Engine.Operator()).Overview(t.Context(), report.OverviewQuery{})
 	must(t, err)
-	for id, want := range map[string]report.Verdict{
-		"xa-song-xanh": report.Better,
-		"xa-doi-che":   report.Worse,
-		"xa-ben-do":    report.Better, // 5 late for 12.4 at the others' rate, and √(5+1) < √12.4 - 1.96/2
-		"xa-dong-lua":  report.AsExpected,
-		"xa-nui-may":   report.TooFew,
-	} {
-		if got := doc.District(id).Comparison; got.Verdict != want {
-			t.Errorf("%s has %+v, want %s", id, got.Comparison, want)
-		}
+	if !slices.Equal(doc.Praised, []string{"xa-song-xanh"}) {
+		t.Errorf("the praised districts are %q", doc.Praised)
 	}
-	if !slices.Equal(doc.FollowUp, []string{"xa-doi-che"}) {
-		t.Errorf("the districts to follow up are %q", doc.FollowUp)
+	if first := doc.Districts[0].District; first != "xa-doi-che" {
+		t.Errorf("%s has the most missed results", first)
 	}
 }

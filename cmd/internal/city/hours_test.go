@@ -83,10 +83,7 @@ func checkHours(t *testing.T, operator *engine.Client, overview *report.City, d 
 	must(t, err)
 	defer book.Close()
 
-	var lostSeconds, unitSeconds []int64
-	for _, charge := range overview.Lost {
-		lostSeconds = append(lostSeconds, charge.Seconds)
-	}
+	var unitSeconds []int64
 	for _, u := range overview.Units {
 		unitSeconds = append(unitSeconds, u.ExcessSeconds)
 	}
@@ -96,7 +93,6 @@ func checkHours(t *testing.T, operator *engine.Client, overview *report.City, d 
 	if overview.OtherWaits.Pending > 0 {
 		unitSeconds = append(unitSeconds, 0)
 	}
-	same("the workbook has other lost time", lostSeconds, secondsInSheet(t, book, "Time lost"))
 	same("the workbook has other units", unitSeconds, secondsInSheet(t, book, "Units and officers"))
 }
 

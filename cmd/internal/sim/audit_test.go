@@ -162,7 +162,7 @@ func (w *world) everythingShown(address string) map[string]string {
 	}
 	overview, err := report.For(eng.Operator()).Overview(w.ctx, report.OverviewQuery{})
 	show("the overview")(overview, err)
-	show("the cases in the overview")(countsOfCases(&overview), err)
+	show("the cases in the overview")(overview.Districts, err)
 	show("the metrics")(report.Totals(w.ctx, eng))
 	for _, district := range sortedKeys(w.districts) {
 		client := eng.Operator().Within(district)
@@ -182,16 +182,6 @@ func (w *world) everythingShown(address string) map[string]string {
 		}
 	}
 	return shown
-}
-
-// countsOfCases returns the numbers of cases in an overview, without the shares and hours that grow with time.
-func countsOfCases(overview *report.City) (counts []report.DistrictCount) {
-	for _, district := range overview.Districts {
-		compared := report.Comparison{Cases: district.Comparison.Cases}
-		district.Comparison = report.DistrictComparison{Comparison: compared}
-		counts = append(counts, district)
-	}
-	return counts
 }
 
 // tables is the operator's direct connection to a database.

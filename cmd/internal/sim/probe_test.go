@@ -47,14 +47,12 @@ func searchSource(pattern string, files ...string) (found [][]string) {
 
 // probeQueries are the queries that routes need, or that make them show more.
 var probeQueries = map[string][]string{
-	"/api/v1/find":                     {"text=0001", "text=0002"},
-	"/cases":                           {"", "q=0001", "q=0002", "pending", "procedure=complaint&result_overdue"},
-	"/api/v1/cases":                    {"", "overdue=true", "procedure=complaint", "sample=2&seed=a"},
-	"/api/v1/reports/{district}":       {"", "procedure=complaint"},
-	"/api/v1/reports/{district}/cases": {"finding=overdue", "finding=idle"},
-	"/api/v1/work-log":                 {"", "as=hoa", "as=binh"},
-	"/audit/cases":                     {"finding=overdue"},
-	"/register":                        {"on=2026-11"},
+	"/api/v1/find":               {"text=0001", "text=0002"},
+	"/cases":                     {"", "q=0001", "q=0002", "pending", "procedure=complaint&result_overdue"},
+	"/api/v1/cases":              {"", "overdue=true", "procedure=complaint", "sample=2&seed=a"},
+	"/api/v1/reports/{district}": {"", "procedure=complaint"},
+	"/api/v1/work-log":           {"", "as=hoa", "as=binh"},
+	"/register":                  {"on=2026-11"},
 }
 
 // probes returns the addresses to which the GET routes lead, with a case in the place of {case}.

@@ -193,7 +193,6 @@ func (b *borough) work() {
 	b.see(b.op.Deadlines(ctx, "P1", ""))
 	b.see(b.op.Cases(ctx, engine.Query{}))
 	b.see(report.For(b.op).Report(ctx, report.ReportQuery{}))
-	b.see(report.For(b.op).Inspect(ctx, report.InspectionQuery{Finding: "ping-pong"}))
 	b.see(report.For(b.op).Overview(ctx, report.OverviewQuery{}))
 	b.see(report.For(b.op).WorkLog(ctx, "alice", "2026-06"))
 	b.see(b.op.District(ctx))

@@ -10,8 +10,6 @@ motcua case open birth-registration --as diep --set requester="Ann Lee" --set ch
 save loaded
 
 motcua report overview --period 2026-W50
-motcua report cases --finding ping-pong --from 2026-12-01 --to 2026-12-31
-motcua report cases --between trung-tam,ho-tich --format csv > di-lai.csv
 motcua report procedure certified-copy
 motcua report procedure certified-copy --period 2026-W50 --json
 

@@ -4,20 +4,10 @@ import (
 	"net/http"
 	"strconv"
 
-	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
 )
-
-// inspectionPage lists the cases with a finding, or that went round between two units.
-type inspectionPage struct {
-	layout
-	Heading  string
-	Rows     []caseRow
-	TableURL string
-}
 
 // auditedPeriod returns the first and the last day of the period in the URL. By default it ends today, and begins with
 // the month in which it ends.
@@ -42,55 +32,6 @@ func (req *request) dateParam(name string, fallback calendar.Date) (calendar.Dat
 		return 0, badDate(text)
 	}
 	return day, nil
-}
-
-// showInspection lists the cases of a district that had one kind of finding in a period, or went round between two
-// units. It sends a page or, for ?format=csv, a CSV file.
-func (req *request) showInspection() error {
-	district, err := req.auditedDistrict()
-	if err != nil {
-		return err
-	}
-	from, to, err := req.auditedPeriod()
-	if err != nil {
-		return err
-	}
-
-	params := req.r.URL.Query()
-	doc, err := report.For(req.client.Within(district)).Inspect(req.ctx(), report.InspectionQuery{
-		Finding: params.Get("finding"),
-		Between: [2]string{params.Get("between"), params.Get("and")},
-		From:    from.String(),
-		To:      to.String(),
-	})
-	if err != nil {
-		return err
-	}
-	req.noteDamaged(doc.AsOf.Damaged)
-
-	if params.Get("format") == "csv" {
-		req.w.Header().Set("Content-Type", "text/csv; charset=utf-8")
-		req.w.Header().Set("Content-Disposition", `attachment; filename="`+doc.District+`.csv"`)
-		return render.InspectionCSV(req.w, doc, req.lang)
-	}
-
-	params.Set("format", "csv")
-	page := inspectionPage{
-		layout:   req.newLayout(doc.Title, "/audit"),
-		Heading:  doc.Heading().In(req.lang),
-		TableURL: buildURL(req.r.URL.Path, params),
-	}
-	for i := range doc.Cases {
-		c := &doc.Cases[i]
-		page.Rows = append(page.Rows, caseRow{
-			URL:    caseURL(c.CaseNumber),
-			Number: c.CaseNumber,
-			Title:  c.ProcedureTitle,
-			Duty:   c.Message,
-			Left:   doc.Zone.Format(c.To, "{date}"),
-		})
-	}
-	return req.render(http.StatusOK, "audit_cases.html", page)
 }
 
 // showSample draws a sample of the cases that a district opened in a period.
