@@ -137,26 +137,6 @@ func (f *Framework) Readings(sum *Sum) (readings []Reading) {
 	return readings
 }
 
-// MainReadings is Readings with a single on-time rate: that of the cases due, by the current due date.
-// It leaves out the balance, the other rates and the official indices.
-func (f *Framework) MainReadings(sum *Sum) (readings []Reading) {
-	for _, r := range f.readings {
-		values := r.detector.Values(sum)
-		switch reading := r.detector.(type) {
-		case flowReading, progressReading, oneStopReading:
-			continue
-		case onTimeReading:
-			if reading.Among != amongDue {
-				continue
-			}
-			values = slices.DeleteFunc(values, func(v Value) bool { return v.Name == "promised" })
-		}
-
-		readings = append(readings, Reading{r.indicator, values})
-	}
-	return readings
-}
-
 // checker collects the faults of a framework's data while it builds the detectors.
 type checker struct {
 	data   *indicator.Data

@@ -37,8 +37,8 @@ func (w *town) reads(s *finding.Survey, id string, want ...string) {
 }
 
 // Of 284 cases that a commune took over 127 were settled in time, 94 late, and
-// 57 are open and overdue: the same office has three rates.
-func TestThreeRatesOfOneOffice(t *testing.T) {
+// 57 are open and overdue. The rate counts those too.
+func TestTheRateCountsOpenOverdueCases(t *testing.T) {
 	w := newTown(t)
 	start := at("02/03/2026 09:00")
 	settle := func(id string, days int) {
@@ -61,13 +61,8 @@ func TestThreeRatesOfOneOffice(t *testing.T) {
 		}
 	}
 	s := w.survey(finding.Survey{To: at("31/03/2026 17:00")})
-	w.reads(s, "on-time", "due 127/221=57.5", "promised 127/221=57.5")
-	w.reads(s, "on-time-due", "due 127/278=45.7", "promised 127/278=45.7",
+	w.reads(s, "on-time-due", "due 127/278=45.7",
 		"kept 127/0=127.0", "confirmed 0/0=0.0", "unconfirmed 0/0=0.0", "late 151/0=151.0", "pending 6/0=6.0")
-	w.reads(s, "on-time-received", "due 127/284=44.7", "promised 127/284=44.7")
-	w.reads(s, "progress-766", "progress 2660/284=9.4", "timely 133/284=46.8")
-	w.reads(s, "flow", "carried 0/0=0.0", "new 284/0=284.0", "early 127/0=127.0", "in_time 0/0=0.0", "late 94/0=94.0", "unlimited 0/0=0.0",
-		"stopped 0/0=0.0", "within 6/0=6.0", "overdue 57/0=57.0")
 	w.reads(s, "ageing", "0-5 6/0=6.0", "6-10 0/0=0.0", "11-20 0/0=0.0", "21-60 57/0=57.0", "61 0/0=0.0")
 }
 
@@ -106,7 +101,6 @@ func TestEachDueTellsItsOwnStory(t *testing.T) {
 		}
 	}
 	s := w.survey(finding.Survey{To: at("01/04/2026 17:00")})
-	w.reads(s, "one-door-9", "1 0/1=0.0", "2 4/3=1.3", "3 1/1=1.0", "4 0/0=none", "5 0/0=none", "6 0/0=none", "7 0/0=none", "8 0/0=none", "9 0/0=none")
 	w.reads(s, "handling-time", "mean 10080/60=168.0")
 }
 

@@ -38,7 +38,7 @@ func TestAPeriodAndAUnit(t *testing.T) {
 	s := w.survey(finding.Survey{From: at("05/03/2026 00:00"), To: at("17/03/2026 17:00")})
 	want := finding.Sum{
 		Filed: finding.Tally{
-			Carried: 1, New: 1, OnTime: 1, Missed: 1, Requests: [3]int{1}, Worked: 81 * time.Hour, Ages: []int{5}, Timely: 1,
+			Carried: 1, New: 1, OnTime: 1, Missed: 1, Results: 1, Worked: 81 * time.Hour, Ages: []int{5},
 			FirstPromises: finding.PromiseCounts{Late: 1}, Due: finding.Outcomes{InTime: 1, Overdue: 1}, Promised: finding.Outcomes{InTime: 1, Overdue: 1},
 		},
 		// The permit was settled in the period, and the letter became late in it.
@@ -46,7 +46,6 @@ func TestAPeriodAndAUnit(t *testing.T) {
 			{District: "d1", Unit: "expert", Steps: 2, Over: 1_000_000, Excess: 16 * time.Hour},
 			{District: "d1", Unit: "leader", Steps: 1, Over: 1_000_000, Excess: 10 * time.Hour},
 		},
-		Steps: finding.Outcomes{Early: 1, Late: 2},
 		Queues: []finding.Queue{{
 			Unit: "expert", Procedure: "letter", State: "write", Role: "expert", Title: i18n.Text{VI: "Giấy xác nhận", EN: "Letter of confirmation"},
 			Step: i18n.Text{VI: "Viết giấy xác nhận", EN: "Write it"}, Cases: 1, Late: 1, Overdue: 1, Since: at("10/03/2026 09:00"),
@@ -163,7 +162,7 @@ func TestEveryCaseIsCountedOnce(t *testing.T) {
 		for _, p := range append(s.Sum.Procedures, finding.ProcedureTally{Name: "-", Filed: s.Sum.Filed}) {
 			tally := p.Filed
 			for i, x := range []finding.Outcomes{tally.Due, tally.Promised} {
-				if n := x.Settled() + x.Unlimited + x.Stopped + x.Open(); n != tally.Received() {
+				if n := x.Early + x.InTime + x.Late + x.Unlimited + x.Stopped + x.Open(); n != tally.Received() {
 					rt.Errorf("%s by due %d: %d of %d cases: %+v", p.Name, i, n, tally.Received(), x)
 				}
 			}

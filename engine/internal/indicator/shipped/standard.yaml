@@ -89,7 +89,8 @@ indicators:
     says: "{holder} còn {count} hồ sơ khó chưa xử lý từ {from}, trong khi nhiều hồ sơ dễ đến sau đã xong | {holder} has {count} hard cases waiting since {from}, while many easy ones that came later are done"
     severity: note
     measures: [W20]
-  # Readings: figures as of an instant, which neither praise nor blame anyone.
+  # Readings: figures as of an instant, which neither praise nor blame anyone. Reports show only on-time-due,
+  # handling-time, ageing and task-statuses. The others belong to this edition as registers have recorded it.
   flow:
     title: Tình hình giải quyết hồ sơ | Status of cases
     reading: flow
