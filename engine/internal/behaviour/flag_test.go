@@ -19,7 +19,7 @@ func TestAStallReachesSubscribersOnce(t *testing.T) {
 	id := c.Open("").Case
 	Must(t, c.Advance(ctx, stalledAt.Add(-time.Hour)))
 	Must(t, c.RunOnce(ctx))
-	Must(t, c.Advance(ctx, stalledAt.Add(time.Minute)))
+	Must(t, c.Store.Advance(ctx, stalledAt.Add(time.Minute))) // only the clock moves, so nothing is flagged yet
 
 	shown := c.CaseOf("ward", id).Findings
 	if len(shown) != 1 || len(c.Entries("ward", id)) != 2 {

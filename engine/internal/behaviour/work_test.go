@@ -157,7 +157,8 @@ func TestAdvanceOverAYearOfFailuresIsBounded(t *testing.T) {
 		calls++
 		return errors.New("down")
 	})
-	c.Open("")
+	// The case ends, because the daily renewals of an open one are stops too, and a retry that is due runs at any stop.
+	c.MustDo(c.Open("").Case, "withdraw", "an", Monday.Add(time.Minute))
 	Must(t, c.Advance(t.Context(), end))
 	if now, err := c.Now(t.Context()); err != nil || now.Before(end) || calls < 100 || calls > 120 {
 		t.Errorf("at %s after %d calls: %v", now, calls, err)
