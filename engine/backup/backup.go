@@ -53,6 +53,7 @@ type Result struct {
 //
 //   - [engine.ErrNotFound] if opts.District is unknown;
 //   - [engine.ErrInvalid] if to has a district, or if opts.Leave is set without a district or for an audit copy;
+//   - [engine.ErrInvalid] if one of the two stores has a virtual clock, and the other a real one;
 //   - [engine.ErrInvalid] for an audit copy if to is not a [store.CopyMarker];
 //   - [engine.ErrConflict] if opts.Leave is set while an open request or an undelivered answer ties the district to
 //     one that stays behind;
@@ -91,6 +92,10 @@ func Write(ctx context.Context, e *engine.Engine, to store.Store, opts Options) 
 		}
 	}
 
+	if err := checkDestinationClock(ctx, host, source, to); err != nil {
+		return Result{}, err
+	}
+
 	// In the wrong folder, every attachment would seem to be missing, and the copy would be made without them. Only
 	// marked attachments can tell the right folder, and an audit copy takes no attachments.
 	copiesAttachments := opts.Attachments != nil && !opts.ForAudit
@@ -113,6 +118,30 @@ func Write(ctx context.Context, e *engine.Engine, to store.Store, opts Options) 
 
 	result.Damaged, err = storecopy.NoteDamaged(ctx, host.Node, to, damaged)
 	return result, copyError(err)
+}
+
+// checkDestinationClock refuses a destination with the other kind of clock, in which the copy would fail its audit.
+// source is the mark of the engine's store as a copy.
+func checkDestinationClock(ctx context.Context, host *core.Engine, source store.Copy, to store.Store) error {
+	needsVirtual := host.Districts.IsVirtual
+	if !source.At.IsZero() { // the clock of a backup stands still, whichever kind its original has
+		needsVirtual = source.Virtual
+	}
+	_, isVirtual, err := to.Now(ctx)
+	if err != nil {
+		return errmap.Wrap(err)
+	}
+
+	switch {
+	case isVirtual == needsVirtual:
+		return nil
+	case needsVirtual:
+		return errs.New(errs.ErrInvalid, "the database has a virtual clock, and the backup's destination a real one").
+			WithHint("write the backup to a new database with a virtual clock")
+	default:
+		return errs.New(errs.ErrInvalid, "the database has a real clock, and the backup's destination a virtual one").
+			WithHint("write the backup to a new database with a real clock")
+	}
 }
 
 // checkNoExternalCases refuses a database of 0.4.0 that has been opened only for reading, and so still has them.

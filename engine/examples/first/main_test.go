@@ -28,7 +28,7 @@ func TestItRunsTwiceWithTheSameAnswer(t *testing.T) {
 		main()
 	})
 	lines := strings.Split(string(must(os.ReadFile("out"))), "\n")
-	if len(lines) != 3 || lines[0] != lines[1] || !strings.HasPrefix(lines[0], "Highways Inspect the site and decide 2026-11-17 17:00") {
+	if len(lines) != 3 || lines[0] != lines[1] || !strings.HasPrefix(lines[0], "Highways Inspect the site and decide 2026-11-19 17:00") {
 		t.Errorf("it printed %q", lines)
 	}
 }

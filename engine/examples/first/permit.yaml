@@ -6,6 +6,7 @@ legal: {basis: ["Highways Act 1980, section 139"]}
 roles: {clerk: Clerk, inspector: Highways inspector}
 data:
   site: {type: string, title: Where the skip will stand}
+clocks: {decision: {title: Time to decide, within: 7 working days, basis: [Bylaw 7]}}
 open: {title: Receive, by: clerk, needs: [site], to: received}
 states:
   received:

@@ -351,7 +351,7 @@ func (c *copier) finish(ctx context.Context) error {
 		return nil
 	}
 	err := c.to.Store.Advance(ctx, c.result.At)
-	if errors.Is(err, store.ErrNotVirtual) { // the receiving store has the real clock
+	if errors.Is(err, store.ErrNotVirtual) { // the source is a backup, whose real clock only stands still
 		return nil
 	}
 	return err
