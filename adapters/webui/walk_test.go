@@ -223,7 +223,7 @@ func (w *walker) send(officer string, form *html.Node) response {
 		case kind == "hidden" || kind == "radio" || value != "":
 			values[name] = value
 		case kind == "date":
-			values[name] = w.now.AddDate(0, 0, 20).Format(time.DateOnly)
+			values[name] = max(w.now.AddDate(0, 0, 20).Format(time.DateOnly), attribute(input, "min"))
 		case name == "value."+engine.Stated: // the applicant came just now
 		case strings.HasPrefix(name, "value."+casefile.ExtendPrefix): // the limit is extended by the most allowed
 		case kind == "datetime-local":

@@ -45,15 +45,15 @@ func TestAnUntilClockFollowsItsField(t *testing.T) {
 	w := factsWorld(t, "")
 	w.do(t, "2026-03-02 10:00", "dao come meets_at=2026-03-20T09:30:00+07:00")
 	w.due(t, "meeting", "2026-03-20 09:30")
-	w.do(t, "2026-03-03 10:00", "dao promise reason=x meets_at=2026-03-06T09:30:00+07:00")
-	w.due(t, "meeting", "2026-03-06 09:30")
-	if p := w.c.DeclaredTimer("meeting").Promised; !p.Equal(at("2026-03-06 09:30")) {
+	w.do(t, "2026-03-03 10:00", "dao promise reason=x meets_at=2026-03-13T09:30:00+07:00")
+	w.due(t, "meeting", "2026-03-13 09:30")
+	if p := w.c.DeclaredTimer("meeting").Promised; !p.Equal(at("2026-03-13 09:30")) {
 		t.Errorf("promised %v", p)
 	}
 	w.refused(t, "2026-03-03 11:00", "dao promise reason=x meets_at=2026-03-03T11:00:00+07:00", CodePastDate)
-	w.sweep(t, "2026-03-05 18:00")
-	if e := w.journal[len(w.journal)-1]; e.Kind != Warned || e.Deadline.Timer != "meeting" || !e.At.Equal(at("2026-03-05 17:00")) {
-		t.Errorf("last entry = %+v; want a warning of meeting at 2026-03-05 17:00", e)
+	w.sweep(t, "2026-03-12 18:00")
+	if e := w.journal[len(w.journal)-1]; e.Kind != Warned || e.Deadline.Timer != "meeting" || !e.At.Equal(at("2026-03-12 17:00")) {
+		t.Errorf("last entry = %+v; want a warning of meeting at 2026-03-12 17:00", e)
 	}
 }
 

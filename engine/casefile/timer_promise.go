@@ -85,6 +85,9 @@ func (d *env) promiseDate(e *Entry, way route) error {
 	if err != nil {
 		return err
 	}
+	if err := d.checkPromiseAfterDue(date); err != nil {
+		return err
+	}
 
 	for i := range d.c.Timers {
 		if timer := &d.c.Timers[i]; timer.Active {
@@ -92,6 +95,78 @@ func (d *env) promiseDate(e *Entry, way route) error {
 		}
 	}
 	return nil
+}
+
+// dueBeforePromise returns the due date after which an apology must promise the result, or zero if there is none.
+// It is the date before the move, so an apology that also extends the limit may promise the extended date.
+func (d *env) dueBeforePromise() time.Time {
+	timer := d.c.ResultTimer()
+	if timer == nil || d.isBeforeEdition6() {
+		return time.Time{}
+	}
+	return timer.Due
+}
+
+// firstDateAfter returns the first date that ends after a due time. That is the same day if the office closes later.
+func (d *env) firstDateAfter(due time.Time) calendar.Date {
+	date := d.cal.DueDate(due)
+	end, err := d.cal.EndOf(date, calendar.Ending{})
+	if err != nil { // promisedTime refuses a date beyond the calendar
+		return date
+	}
+	if end.After(due) {
+		return date
+	}
+	return date + 1
+}
+
+// checkPromiseAfterDue refuses a promise that announces no delay, because it would use up the only apology.
+func (d *env) checkPromiseAfterDue(date *Datum) error {
+	due := d.dueBeforePromise()
+	if due.IsZero() {
+		return nil
+	}
+
+	first := d.firstDateAfter(due)
+	isAfterDue := date.Value.Time.After(due)
+	if date.Value.Type == procedure.Date {
+		promised, _ := calendar.ParseDate(date.Value.Text) // parseValue has checked the text
+		isAfterDue = promised >= first
+	}
+	if isAfterDue {
+		return nil
+	}
+
+	reason := textPromiseNotAfterDue(d.titleOf(date.Name), d.cal.Zone().FormatDate(d.cal.DueDate(due)))
+	refusal := withArg(d.refuse(CodeClock, reason, date.Name), "nearest", first.String())
+	return blame(refusal, date.Name, Invalid)
+}
+
+// boundPromise raises the lower bound of an apology's date to the one that checkPromiseAfterDue enforces.
+func (d *env) boundPromise(field *Field, now time.Time) {
+	switch due := d.dueBeforePromise(); {
+	case due.IsZero():
+	case field.Type == procedure.Date:
+		field.Min = max(d.cal.DateOf(now), d.firstDateAfter(due)).String()
+	case field.Type == procedure.Instant:
+		field.Min = calendar.Later(now, due).Add(calendar.Tick).Format(time.RFC3339Nano)
+	}
+}
+
+// isOnlyForApology reports whether a move needs an input for an apology, and on no branch without one.
+func isOnlyForApology(move *procedure.Move, name string) bool {
+	isNeeded := false
+	for i := range move.Branches {
+		way := route{move: move, branch: &move.Branches[i]}
+		if !way.needs(name) {
+			continue
+		}
+		if !way.issues(procedure.Apology) {
+			return false
+		}
+		isNeeded = true
+	}
+	return isNeeded
 }
 
 // promisedDatum returns the date that an apology promises, or nil. It is the first date or instant that the move needs.
@@ -166,6 +241,9 @@ func (d *env) correctPromise(draft *Entry) error {
 		return d.refuse(CodePastDate, textPastDate(d.titleOf(date.Name)), date.Name)
 	case promised.Before(due): // the slip would show the due date instead
 		return d.refuse(CodeClock, textPromiseEarly, date.Name)
+	}
+	if err := d.checkPromiseAfterDue(date); err != nil {
+		return err
 	}
 
 	for _, timer := range timers {

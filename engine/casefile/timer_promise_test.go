@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/motcua/motcua/engine/procedure"
 )
 
 const survey = `
@@ -92,7 +94,7 @@ func TestAPromiseAlwaysHasAWarningAndMovesNoDueDate(t *testing.T) {
 }
 
 // sendUnderEdition4 is send for a command of release 0.4.0.
-func (w *world) sendUnderEdition4(t *testing.T, when, line string) error {
+func (w *world) sendUnderEdition4(t testing.TB, when, line string) error {
 	err := decide(env{edition: 4, m: w.m, cal: w.cal, org: w.org, c: w.c, cmd: w.cmd(line)}, at(when), &w.buf)
 	w.applyEntries(t)
 	return err
@@ -111,4 +113,35 @@ func TestAPromiseOfEdition4IsWatchedFromTheNextEntry(t *testing.T) {
 	w.do(t, "2026-03-18 09:00", "hoa note reason=x")
 	w.sweep(t, "2026-03-31 09:00")
 	w.hasPromiseEntries(t, "warned 18/03 17:00", "expired 20/03 17:00")
+}
+
+func TestAnApologyMustPromiseADateAfterTheDueDate(t *testing.T) {
+	const now = "2026-03-02 09:00"
+	for name, test := range map[string]struct{ old, new, tooEarly, first string }{
+		"a limit in days":  {"", "", "2026-03-16", "2026-03-17"},
+		"due in a morning": {"working days", "working hours", "2026-03-02", "2026-03-03"},
+		"an instant":       {"type: date", "type: instant", "2026-03-16T10:00:00Z", "2026-03-16T10:00:00.000001Z"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := newSurvey(t, strings.ReplaceAll(survey, test.old, test.new))
+			d := &env{m: w.m, cal: w.cal, c: w.c, cmd: &Command{}}
+			apology := w.m.State("measure").Move("apologise")
+			if got := d.needField(apology, procedure.Need{Name: "promised"}, at(now)).Min; got != test.first {
+				t.Errorf("the form's minimum is %s, want %s", got, test.first)
+			}
+
+			w.refused(t, now, "hoa apologise reason=x promised="+test.tooEarly, CodeClock)
+			w.do(t, now, "hoa apologise reason=x promised="+test.first)
+			w.refused(t, now, "hoa correction.replace reason=x promised="+test.tooEarly, CodeClock)
+		})
+	}
+}
+
+func TestAnEarlyPromiseStandsBeforeEdition6(t *testing.T) {
+	w := newSurvey(t, survey)
+	cmd := w.cmd("hoa apologise reason=x promised=2026-03-10")
+	old := env{edition: 5, m: w.m, cal: w.cal, org: w.org, c: w.c, cmd: cmd}
+	if err := decide(old, at("2026-03-02 09:00"), &w.buf); err != nil {
+		t.Error(err)
+	}
 }

@@ -277,16 +277,16 @@ func TestALateCaseStaysLateWhileSuspended(t *testing.T) {
 func TestAnApologyPromisesAndMovesNoDue(t *testing.T) {
 	w := opened(t, "floors=3")
 	w.refused(t, "2026-03-03 10:00", "dao apologise reason=x promised=2026-03-02", CodePastDate)
-	e := w.do(t, "2026-03-13 10:00", "dao apologise reason=x promised=2026-03-20")
+	e := w.do(t, "2026-03-13 10:00", "dao apologise reason=x promised=2026-04-20")
 	w.due(t, "legal", "2026-03-16 17:00")
 	legal := w.c.DeclaredTimer("legal")
-	if !legal.Promised.Equal(at("2026-03-20 17:00")) || !e.TimerChanges[0].Timely {
-		t.Errorf("after apologise: promised %v, timer changes %+v; want 2026-03-20 17:00, timely", legal.Promised, e.TimerChanges)
+	if !legal.Promised.Equal(at("2026-04-20 17:00")) || !e.TimerChanges[0].Timely {
+		t.Errorf("after apologise: promised %v, timer changes %+v; want 2026-04-20 17:00, timely", legal.Promised, e.TimerChanges)
 	}
-	w.refused(t, "2026-03-13 11:00", "dao apologise reason=x promised=2026-03-23", CodeAtMost)
+	w.refused(t, "2026-03-13 11:00", "dao apologise reason=x promised=2026-04-23", CodeAtMost)
 
 	w = opened(t, "floors=3")
-	e = w.do(t, "2026-03-16 10:00", "dao apologise reason=x promised=2026-03-20")
+	e = w.do(t, "2026-03-16 10:00", "dao apologise reason=x promised=2026-04-20")
 	if e.TimerChanges[0].Timely {
 		t.Error("an apology on the day of due is late")
 	}

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
@@ -193,6 +194,9 @@ func (c *City) repair(cmd *engine.Command, at site, mv *procedure.Move, refusal 
 		}
 		return len(cmd.Input) > before
 
+	case casefile.CodeClock:
+		return postponePromise(cmd, at, refusal)
+
 	case casefile.CodeNumberTaken: // somebody outside the simulation has used the number, so take the next
 		c.addInput(cmd, at, procedure.ResultNumber)
 		return true
@@ -256,4 +260,23 @@ func (p *process) addOptional(cmd *engine.Command) {
 			p.city.addInput(cmd, p.site, n.Name)
 		}
 	}
+}
+
+// postponePromise replaces a promised date that was refused as too early, and reports whether there was one.
+func postponePromise(cmd *engine.Command, at site, refusal *casefile.Refusal) bool {
+	nearest, ok := calendar.ParseDate(refusal.Args["nearest"])
+	if !ok {
+		return false
+	}
+	field := at.Field(refusal.Names[0])
+	if field == nil { // the refusal is about the extension of a timer
+		return false
+	}
+
+	aWeekLater := (nearest + 7).String()
+	if field.Type == procedure.Instant {
+		aWeekLater += "T09:00"
+	}
+	cmd.Input[field.Name] = aWeekLater
+	return true
 }
