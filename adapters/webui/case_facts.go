@@ -105,6 +105,9 @@ func (req *request) dutyFact(detail *view.CaseDetail) caseFact {
 	}
 
 	fact.Note = req.say("It was due at %s", date)
+	if detail.LateStepNote != "" {
+		fact.Note += "; " + detail.LateStepNote
+	}
 	switch {
 	case detail.IsStepLate():
 		fact.Warning = detail.Standing(detail.Calendar, now).Headline.In(req.lang)

@@ -1,0 +1,95 @@
+package notification_test
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/i18n"
+	. "github.com/motcua/motcua/engine/internal/testcity"
+)
+
+// newWarnedCases returns two cases of an at 09:00 on Monday 9 March, their last day. Their first step is late, and an
+// has been told of Friday's warnings.
+func newWarnedCases(t *testing.T) (c *notifyingCity, first, second string) {
+	c = newNotifyingCity(t, Replaced(ProcedureTexts["permit"], "1 working day after", "1 working day before"), nil)
+	first, second = c.OpenWithContact(""), c.OpenWithContact("")
+	c.Act(first, engine.Claim, "an")
+	c.Act(second, engine.Claim, "an")
+	Must(t, c.Advance(t.Context(), Monday.AddDate(0, 0, 6)))
+	c.Take()
+	c.expect(24*time.Hour, "an:due+digest")
+	return c, first, second
+}
+
+func (c *notifyingCity) assign(id, officer string) {
+	c.T.Helper()
+	cmd := engine.Command{Event: engine.Assign, Actor: "an", Input: map[string]any{engine.Officer: officer}}
+	_, err := c.Do(c.T.Context(), id, cmd)
+	Must(c.T, err)
+}
+
+func TestWhoeverGetsACaseAfterItsWarningIsToldOnce(t *testing.T) {
+	c, id, _ := newWarnedCases(t)
+	c.assign(id, "binh")
+	wantWords(t, c.expect(10*time.Minute, "binh:due")[0], "17:00", "đã hết thời gian")
+	c.assign(id, "an")
+	c.expect(10*time.Minute, "")
+	c.assign(id, "binh")
+	c.expect(5*time.Hour, "")
+	c.Act(id, "pass", "binh")
+	c.expect(10*time.Minute, "chi:due")
+
+	const want = "opened claimed expired warned assigned assigned assigned moved"
+	if got := EntryKinds(c.Entries("ward", id)); got != want {
+		t.Errorf("journal = %s, want %s", got, want)
+	}
+
+	Must(t, c.Advance(t.Context(), Monday.AddDate(0, 0, 8)))
+	left, err := c.Store.Items(t.Context(), "pending-notification", "ward")
+	Must(t, err)
+	if len(left) > 0 {
+		t.Errorf("pending after the due date: %s", ItemsText(left))
+	}
+}
+
+func TestAWarningIsNotHeldBackBeyondItsDate(t *testing.T) {
+	c, first, second := newWarnedCases(t)
+	c.expect(6*time.Hour, "")
+	c.assign(first, "binh")
+	c.expect(10*time.Minute, "binh:due")
+	c.assign(second, "binh")
+	c.expect(10*time.Minute, "binh:due")
+}
+
+func TestASubstituteIsToldOfAnEarlierWarning(t *testing.T) {
+	c, _, _ := newWarnedCases(t)
+	c.Load(WardWithMail + `leave: [{officer: an, from: "2026-03-09", to: "2026-03-09", substitute: binh}]`)
+	c.expect(10*time.Minute, "binh:due")
+}
+
+// The check is due on Tuesday evening, and the case returns to it on Wednesday.
+func TestALateStepSaysIfItHadNoTimeLeft(t *testing.T) {
+	const note = "bước này đã hết thời gian"
+	c := newNotifyingCity(t, ProcedureTexts["permit"], nil)
+	id := c.OpenWithContact("")
+	hasNote := func(want bool) {
+		t.Helper()
+		detail, err := c.Client.In(i18n.VI).Case(t.Context(), id)
+		Must(t, err)
+		expiry := detail.Journal[len(detail.Journal)-1].Message
+		if strings.Contains(detail.LateStepNote, note) != want || strings.Contains(expiry, note) != want {
+			t.Errorf("the case says %q and its last entry %q; want the note: %t", detail.LateStepNote, expiry, want)
+		}
+	}
+
+	Must(t, c.Advance(t.Context(), Monday.AddDate(0, 0, 2)))
+	hasNote(false)
+	c.Act(id, engine.Claim, "binh") // from the queue in which the time ran out
+	hasNote(false)
+	c.Act(id, "pass", "binh")
+	c.Act(id, "back", "chi")
+	Must(t, c.Advance(t.Context(), Monday.AddDate(0, 0, 2).Add(time.Hour)))
+	hasNote(true)
+}
