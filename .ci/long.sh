@@ -17,7 +17,7 @@
 #   ./test.sh otel     the example for OpenTelemetry, which is a module of its own
 #   ./test.sh release  a release for this machine, with its archive, package and image; as root, also the package's installation
 #   ./test.sh install  go install of the checkout as a release, from a module proxy in a folder
-#   ./test.sh fuzz     100 new random cases of each property instead of 40 fixed ones (RAPID_CHECKS), and every fuzz target for 30 s (FUZZTIME=5m for longer)
+#   ./test.sh fuzz     100 new random cases of each property instead of 40 fixed ones (RAPID_CHECKS), 300 new walks instead of 20, and every fuzz target for 30 s (FUZZTIME=5m for longer)
 #   ./test.sh bench    every benchmark, with its ceiling beside it
 
 export GOTESTSUM_FORMAT=${GOTESTSUM_FORMAT:-standard-verbose} # long runs log their progress and their figures
@@ -206,6 +206,9 @@ fuzz() {
   mapfile -t packages < <(git grep -l testenv.FixProperties -- '*_test.go' | xargs -n 1 dirname | sort -u | sed 's|^|./|')
   RAPID_SEED=0 RAPID_CHECKS=${RAPID_CHECKS:-100} GOTESTSUM_FORMAT=pkgname \
     run_tests -timeout 60m -skip "$alone" "${packages[@]}" || failed=$'\n!! FAILED: the random cases'
+  say "300 new walks, in which all readers must agree on what was late"
+  MOTCUA_NEW_WALKS=300 GOTESTSUM_FORMAT=pkgname \
+    run_tests -timeout 30m -run ReadersAgreeOnWalks ./engine/internal/account || failed+=$'\n!! FAILED: the walks'
   while IFS=: read -r -u 3 file _ target; do
     target=${target#func }
     dir=./$(dirname "$file")

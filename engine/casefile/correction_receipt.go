@@ -447,6 +447,9 @@ func (d *decider) refitRest(e *Entry, totalDue time.Time) error {
 	if err != nil {
 		return err
 	}
+
+	// An expiry of the step's present limit is left to liftCorrected.
+	runsAgain := step.Expired && dates.Due.After(e.At) && !d.c.fold.hasOwnExpiry(step)
 	e.TimerChanges = append(e.TimerChanges, sla.Change{
 		Timer:      sla.Step,
 		Kind:       sla.Correct,
@@ -458,6 +461,7 @@ func (d *decider) refitRest(e *Entry, totalDue time.Time) error {
 		Due:        dates.Due,
 		Target:     dates.Target,
 		Later:      isLater(dates.Due, step.Due),
+		DueAhead:   runsAgain && !d.isBeforeEdition6(),
 	})
 	return nil
 }

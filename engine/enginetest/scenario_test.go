@@ -8,7 +8,9 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/enginetest"
+	"github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -39,9 +41,10 @@ func TestScenarios(t *testing.T) {
 }
 
 func play(t *testing.T, script string) {
-	got, err := enginetest.Run(t.Context(), filepath.Dir(script), enginetest.Config{
-		Procedures: procedures.Load, Calendars: procedures.Calendar,
-	})
+	config := enginetest.Config{Procedures: procedures.Load, Calendars: procedures.Calendar}
+	config.AfterLine(func(eng *engine.Engine, district, id string) { testcity.CompareReaders(t, eng, district, id) })
+
+	got, err := enginetest.Run(t.Context(), filepath.Dir(script), config)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -50,7 +50,7 @@ func (p *Previewer) Preview(ctx context.Context, state, next *register.State) (a
 		if err := casefile.DecideIn(machine, next, next.Timeline, file, nil, now, &decision); err != nil {
 			return nil, fmt.Errorf("case %s: %w", row.Case, err)
 		}
-		all = append(all, scheduler.Adjustments(machine, &row, file.Holder, decision.Entries, next.At)...)
+		all = append(all, scheduler.Adjustments(machine, &row, file, decision.Entries, next.At)...)
 
 		before := step{machine: machine, org: state.Timeline, file: file, at: now}
 		file = decision.After()

@@ -6,6 +6,7 @@ import (
 
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/sla"
@@ -45,10 +46,11 @@ type MovedDue struct {
 
 // Adjustments returns what the register did to a case in those of its entries that are not before since. A preview
 // sets since, so that earlier changes which had not reached the case yet are not put down to the one that it shows.
-// holder held the case before the first entry.
+// c is the case before the first entry.
 func Adjustments(
-	m *procedure.Machine, row *store.Row, holder casefile.Holder, entries []casefile.Entry, since time.Time,
+	m *procedure.Machine, row *store.Row, c *casefile.Case, entries []casefile.Entry, since time.Time,
 ) (adjustments []Adjustment) {
+	holder := c.Holder
 	for i := range entries {
 		entry := &entries[i]
 		previous := holder
@@ -67,7 +69,7 @@ func Adjustments(
 			From:           previous,
 			To:             holder,
 			Dues:           movedDues(m, entry),
-			Lifted:         liftedDues(m, entry, entries[i+1:]),
+			Lifted:         liftedDues(m, c, entry, entries[i+1:]),
 			IsConfidential: m.Confidential,
 		}
 		// A case records a new calendar even if that moves none of its due dates, which is nothing to tell people.
@@ -89,11 +91,11 @@ func movedDues(m *procedure.Machine, e *casefile.Entry) (dues []MovedDue) {
 	return dues
 }
 
-// liftedDues returns the dues that an entry moved so far that the following entries lift their expiry, and do not
-// record it again.
-func liftedDues(m *procedure.Machine, e *casefile.Entry, following []casefile.Entry) (dues []MovedDue) {
+// liftedDues returns the dues that an entry moved so far that they are met. For a limit that was still running in c,
+// that shows in the following entries, which lift its expiry and do not record it again.
+func liftedDues(m *procedure.Machine, c *casefile.Case, e *casefile.Entry, following []casefile.Entry) (dues []MovedDue) {
 	for _, change := range e.TimerChanges {
-		if isExpiryLifted(e, &change, following) {
+		if history.EndsLateness(c, &change) || isExpiryLifted(e, &change, following) {
 			dues = append(dues, movedDue(m, &change))
 		}
 	}

@@ -258,5 +258,5 @@ func (s *Scheduler) correctCase(
 	// A request without a command writes only what is due, which includes the changes of the register.
 	target := txn.Target{Key: record.KeyOf(&read.Row), At: now, Fence: fence}
 	result, err := s.cases.Execute(ctx, target, nil, nil)
-	return Adjustments(read.Machine, &read.Row, read.Case.Holder, result.Entries, time.Time{}), err
+	return Adjustments(read.Machine, &read.Row, read.Case, result.Entries, time.Time{}), err
 }
