@@ -448,6 +448,12 @@ func (d *decider) refitRest(e *Entry, totalDue time.Time) error {
 		return err
 	}
 
+	// An earlier receipt excuses nobody, so it does not put off a date that was missed.
+	putsOffMissedDate := step.Expired && isLater(dates.Due, step.Due)
+	if putsOffMissedDate && !e.PostponesReceipt() && !d.isBeforeEdition6() {
+		return nil
+	}
+
 	// An expiry of the step's present limit is left to liftCorrected.
 	runsAgain := step.Expired && dates.Due.After(e.At) && !d.c.fold.hasOwnExpiry(step)
 	e.TimerChanges = append(e.TimerChanges, sla.Change{
