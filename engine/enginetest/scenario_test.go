@@ -10,6 +10,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/enginetest"
+	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/procedures"
 )
@@ -42,7 +43,11 @@ func TestScenarios(t *testing.T) {
 
 func play(t *testing.T, script string) {
 	config := enginetest.Config{Procedures: procedures.Load, Calendars: procedures.Calendar}
-	config.AfterLine(func(eng *engine.Engine, district, id string) { testcity.CompareReaders(t, eng, district, id) })
+	config.AfterLine(func(eng *engine.Engine, district, id string) {
+		ctx, call, err := core.Begin(t.Context(), core.Unwrap(eng.Operator()), core.Query)
+		testcity.Must(t, err)
+		testcity.CompareReaders(ctx, t, call.Read.Case, district, id)
+	})
 
 	got, err := enginetest.Run(t.Context(), filepath.Dir(script), config)
 	if err != nil {
