@@ -336,7 +336,9 @@ func TestABackupDoesNotWarnOfAValueThatWasErasedBeforeARequest(t *testing.T) {
 // checkBackupWarnings returns a backup of a district, or of all, which must warn of exactly the given case numbers.
 func checkBackupWarnings(c *City, district string, want ...string) *memory.Store {
 	c.T.Helper()
-	to := memory.New(memory.Config{Virtual: true})
+	_, isVirtual, err := c.Store.Now(c.T.Context())
+	Must(c.T, err)
+	to := memory.New(memory.Config{Virtual: isVirtual})
 	result, err := backup.Write(c.T.Context(), c.Engine, to, backup.Options{District: district})
 	Must(c.T, err)
 
