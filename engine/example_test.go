@@ -276,7 +276,7 @@ func ExampleClient_Cases() {
 		work, err := client.Cases(ctx, engine.Query{Mine: officer, Limit: 20})
 		check(err)
 		for _, permit := range work.Cases {
-			fmt.Printf("%s has %s: %s\n", officer, permit.Key, *permit.Duty)
+			fmt.Printf("%s has %s: %s\n", officer, permit.Application.Key, *permit.Duty)
 		}
 	}
 	// Output:
@@ -294,9 +294,9 @@ func ExampleEngine_On() {
 	err = eng.On(ctx, "letters", func(_ context.Context, event view.Event) error {
 		switch event.Entry.Kind {
 		case view.EntryOpened:
-			fmt.Println(event.Key, "was received")
+			fmt.Println(event.Application.Key, "was received")
 		case view.EntryMoved:
-			fmt.Println(event.Key, "has moved on")
+			fmt.Println(event.Application.Key, "has moved on")
 		}
 		return nil // after an error, the event is delivered again
 	})

@@ -23,6 +23,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/chromedp/cdproto/browser"
 	"github.com/chromedp/cdproto/emulation"
 	"github.com/chromedp/cdproto/page"
 	"github.com/chromedp/chromedp"
@@ -209,6 +210,33 @@ func (b *Browser) Submit(name string) {
 	element := b.find(clickable, name)
 	b.Eval(string(element) + `.closest("[target]")?.removeAttribute("target")`)
 	b.navigate(chromedp.Click(element))
+}
+
+// Download clicks a link, and returns the name and the content of the file that the browser saves.
+func (b *Browser) Download(link string) (name, content string) {
+	b.t.Helper()
+	folder := b.t.TempDir()
+	params := browser.SetDownloadBehaviorParams{Behavior: "allow", DownloadPath: folder}
+	_, err := chromedp.Call(b.ctx, browser.SetDownloadBehavior, params)
+	b.check(err)
+	b.Click(link)
+
+	for start := time.Now(); time.Since(start) < timeout; time.Sleep(20 * time.Millisecond) {
+		files, err := os.ReadDir(folder)
+		b.check(err)
+		if len(files) != 1 {
+			continue
+		}
+
+		name = files[0].Name()
+		if isPartial := strings.HasPrefix(name, ".") || strings.HasSuffix(name, ".crdownload"); !isPartial {
+			saved, err := os.ReadFile(filepath.Join(folder, name))
+			b.check(err)
+			return name, string(saved)
+		}
+	}
+	b.t.Fatalf("%q downloads nothing", link)
+	return "", ""
 }
 
 // navigate runs an action and waits for the page that it opens.

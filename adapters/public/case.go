@@ -68,6 +68,8 @@ type casePage struct {
 	Asks          []ask
 	Stages        []stage // none unless the applicant only has to wait
 	Papers        []paper
+	// Notice is the latest notice while the case is with the office. It may be an invitation, so it is shown first.
+	Notice *paper
 	// Downloads are the files that matter now: all of the decision or, during an ask, the latest paper, such as a draft.
 	Downloads []paper
 	Actions   []link // those that no ask holds
@@ -158,6 +160,9 @@ func (req *request) showCase(own *ownCase) error {
 	switch {
 	case isWithOffice:
 		page.Stages = req.stages(&own.Case)
+		if i := slices.IndexFunc(own.Papers, isNotice); i >= 0 {
+			page.Notice = &page.Papers[i]
+		}
 	case isUnderWay && len(own.Papers) > 0 && own.Papers[0].Kind == applicant.FileKind:
 		page.Downloads = page.Papers[:1]
 	case !isUnderWay:
@@ -221,6 +226,8 @@ func (req *request) papers(c *applicant.Case) []paper {
 	}
 	return papers
 }
+
+func isNotice(p applicant.Paper) bool { return p.Kind == string(view.SlipNotice) }
 
 func isReceipt(p applicant.Paper) bool { return p.Kind == string(view.SlipReceipt) }
 

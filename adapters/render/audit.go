@@ -117,7 +117,7 @@ func (p *Printer) auditFigures(districts []view.AuditFigures) {
 
 	for i, f := range shown {
 		heading := textIf(i == 0, p.Say("Figures recomputed from the journals:\n"))
-		p.Line("%s", p.Say("%s  %s: %s, %d open; %d of %d on time; with child cases, %d overdue or step late and %d in a loop",
+		p.Line("%s", p.Say("%s  %s: %s, %d open; %d of %d on time; %d overdue or step late and %d in a loop",
 			heading, f.District, p.Cases(int(f.Cases)), f.Open, f.OnTime, f.Due, f.Overdue, f.InLoop))
 	}
 }

@@ -17,8 +17,8 @@ func TestAuditFiguresIncludeAnOfficeThatOnlyGivesOpinions(t *testing.T) {
 		{District: "empty"},
 	}}, i18n.EN)
 	const want = `
-  department: 0 cases, 0 open; 0 of 0 on time; with child cases, 1 overdue or step late and 0 in a loop
-  in all: 8 cases, 1 open; 3 of 7 on time; with child cases, 2 overdue or step late and 0 in a loop
+  department: 0 cases, 0 open; 0 of 0 on time; 1 overdue or step late and 0 in a loop
+  in all: 8 cases, 1 open; 3 of 7 on time; 2 overdue or step late and 0 in a loop
 `
 	if !strings.Contains(text, want) {
 		t.Errorf("got:\n%s\nwant:%s", text, want)

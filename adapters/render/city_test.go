@@ -8,14 +8,13 @@ import (
 	"github.com/motcua/motcua/engine/report"
 )
 
-func TestTheHeadlineSaysThatItCountsChildCases(t *testing.T) {
+func TestTheHeadlineCountsOverdueApplications(t *testing.T) {
 	ward := report.DistrictCount{Cases: 1, ResultOverdue: 1}
-	landOffice := report.DistrictCount{Children: 1, ResultOverdue: 1}
+	landOffice := report.DistrictCount{Children: 1, StepLate: 1}
 	for want, districts := range map[string][]report.DistrictCount{
-		"2 cases are overdue today, counting child cases.": {ward, landOffice},
-		"2 cases are overdue today.":                       {ward, ward},
-		"1 case is overdue today.":                         {landOffice},
-		"Nothing is overdue today.":                        {{Cases: 1}, {Children: 1}},
+		"2 cases are overdue today.": {ward, ward},
+		"1 case is overdue today.":   {ward, landOffice},
+		"Nothing is overdue today.":  {{Cases: 1}, {Children: 1}},
 	} {
 		p := NewPrinter(i18n.EN)
 		p.writeCityHeadline(&report.City{Period: "2026-W47", Districts: districts})

@@ -285,7 +285,7 @@ func (s *mapSubject) pathTitle(path procedure.Path) string {
 func (s *mapSubject) origin(path procedure.Path) string {
 	switch {
 	case path.Letter == "" && s.hasMoves():
-		return s.say("map::%d received", s.entries(path))
+		return s.say("%d {case|cases}", s.entries(path))
 	case path.Letter == "":
 		return s.proc.Open.Title.In(s.Lang)
 	}

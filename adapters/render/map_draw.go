@@ -132,13 +132,13 @@ func (d *pathDrawing) drawEntranceAndExit() {
 	x := first.x.middle()
 	top := first.y.start - arrowLength
 	d.drawArrow("m-onward", []image.Point{{x, top + 3}, {x, first.y.start}}, d.thickness(d.entries(d.path)))
-	receivedURL := ""
-	// The entrance of the main path, which has no letter, says how many cases were received if moves are counted. That
+	measuredURL := ""
+	// The entrance of the main path, which has no letter, says how many cases were measured if moves are counted. That
 	// of an exception only says where its cases come from, and so is no link.
 	if d.path.Letter == "" && d.hasMoves() {
-		receivedURL = d.casesURL(view.Query{Report: view.ReportFilter{MeasuredIn: d.Figures.Period}})
+		measuredURL = d.casesURL(view.Query{Report: view.ReportFilter{MeasuredIn: d.Figures.Period}})
 	}
-	d.drawLinked(receivedURL, func() { d.writeLines(d.entrance, x, top-d.entrance.height(), alignMiddle) })
+	d.drawLinked(measuredURL, func() { d.writeLines(d.entrance, x, top-d.entrance.height(), alignMiddle) })
 	d.obstacles = append(d.obstacles, box{x: first.x, y: span{0, top}})
 
 	if !d.rejoins() {

@@ -15,7 +15,7 @@ import (
 // applicationID spells "mtcu", and marks a file as ours.
 const applicationID = 0x6d746375
 
-// sharedEdition is the schema edition that the third migration gives a file, so that releases 0.4.0 and 0.5.0 refuse it.
+// sharedEdition is the schema edition that the third migration gives a file, so that 0.4.0 and 0.5.0 refuse it.
 const sharedEdition = 17
 
 // header is what the first migration writes to the header of a file. It is zero until then.

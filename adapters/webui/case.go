@@ -143,6 +143,7 @@ func (req *request) renderCase(status int, c *view.CaseDetail, notice *banner, o
 	page.Pending = req.newPendingNote(c)
 	req.addSupervision(&page, c)
 	req.addMoves(&page, c)
+	req.addSequel(&page, c)
 	if page.Account != nil { // some cases are shown without an account of their time
 		page.Account.offerRulings(c)
 	}
@@ -165,7 +166,6 @@ func (req *request) newCasePage(detail *view.CaseDetail) casePage {
 		Facts:         req.caseFacts(detail),
 		Warnings:      req.caseWarnings(detail),
 		EarlierVisits: detail.EarlierVisits,
-		Promise:       detail.Promise,
 		Findings:      req.findingLines(detail),
 		Values:        req.valueRows(detail),
 		Readers:       detail.Readers,
@@ -174,11 +174,15 @@ func (req *request) newCasePage(detail *view.CaseDetail) casePage {
 		Account:       req.newAccountTable(detail),
 		Latest:        req.latestActions(detail),
 		Documents:     req.documentRows(detail),
-		LastReason:    lastReason(detail),
+		LastReason:    req.lastReason(detail),
 		Remarks:       req.caseRemarks(detail),
 		Parent:        parentOf(detail),
 		Relatives:     req.relatives(detail),
 		Way:           detail.Way(req.lang),
+	}
+	// Without a deduction or an earlier case, the first promise only repeats the due date.
+	if len(deref(detail.Promise).Deductions) > 0 || len(detail.Trail) > 0 {
+		page.Promise = detail.Promise
 	}
 	req.addResult(&page, detail)
 	return page
@@ -212,8 +216,8 @@ func (req *request) caseRemarks(c *view.CaseDetail) (remarks []string) {
 	if c.Phone != "" && c.Values[procedure.Phone] == "" { // a child case has it from its parent
 		remarks = append(remarks, req.say("Telephone: %s.", c.Phone))
 	}
-	if c.Key != "" {
-		remarks = append(remarks, req.say("Key: %s.", c.Key))
+	if c.Application.Key != "" {
+		remarks = append(remarks, req.say("Key: %s.", c.Application.Key))
 	}
 	if c.TakenInBy != "" {
 		remarks = append(remarks, req.say("The desk of %s received it for %s.", c.TakenInByTitle, c.DistrictTitle))
@@ -337,6 +341,36 @@ func (req *request) addMoves(page *casePage, detail *view.CaseDetail) {
 		page.MoreMoves = append(page.MoreMoves, moveButton{Title: title, FormURL: reassignURL(*holder.Officer)})
 	}
 	page.MoreMoves = append(page.MoreMoves, drastic...)
+}
+
+// addSequel offers what is left to do for a case that has ended while its application goes on.
+func (req *request) addSequel(page *casePage, c *view.CaseDetail) {
+	button := moveButton{Primary: !page.hasDecision()}
+	switch {
+	case c.TransferredTo != nil && c.IsReadable:
+		button.Title = req.say("Print the notice for the applicant")
+		button.FormURL = page.CaseURL + "/" + string(view.SlipTransfer)
+	case isReplaceable(c) && req.canReceive() && !req.isElsewhere(c.District):
+		counter := reception{Follows: c.Number}
+		button.Title = req.say("Enter a replacement")
+		button.FormURL = counter.ProcedureURL(c.Procedure)
+	default:
+		return
+	}
+	page.Moves = append(page.Moves, button)
+}
+
+// isReplaceable reports whether a case is a voided application that no other case follows.
+func isReplaceable(c *view.CaseDetail) bool {
+	if c.Ended == nil || c.Parent != nil || len(c.Followers) > 0 {
+		return false
+	}
+	for _, e := range slices.Backward(c.Journal) {
+		if e.Outcome != "" {
+			return e.Kind == casefile.Voided
+		}
+	}
+	return false
 }
 
 // extrasOf returns the form of an onward move that can be made without any input although it takes some, or else nil.

@@ -35,11 +35,17 @@ func (req *request) caseFacts(c *view.CaseDetail) []caseFact {
 		outcome.Note = req.say("Handed over at %s", ended)
 	}
 
-	// A case that ended with no decision, and with no result to compare with its due date, shows only its status.
-	if c.Decided == nil && c.Timeline.ResultText == "" {
-		return []caseFact{outcome}
+	facts := []caseFact{outcome}
+	if to := c.TransferredTo; to != nil {
+		number := cmp.Or(to.Number, req.say("Its number is not known yet; reload this page in a moment."))
+		facts = append(facts, caseFact{Label: req.say("Transferred to"), Value: to.DistrictTitle, Note: number})
 	}
-	return []caseFact{outcome, req.dueFact(c)}
+
+	// A case that ended with no decision, and with no result to compare with its due date, shows no due date.
+	if c.Decided == nil && c.Timeline.ResultText == "" {
+		return facts
+	}
+	return append(facts, req.dueFact(c))
 }
 
 // holderFact names the other office at which a case is, or else the officer who holds it, or else the unit.
@@ -165,6 +171,10 @@ func (req *request) dueFact(c *view.CaseDetail) caseFact {
 		fact.Note = view.Capitalise(view.LongDue(c.Calendar, *c.ResultDue, now).In(req.lang))
 	case hasPausedTimer(c):
 		fact.Value = view.Capitalise(req.say("paused"))
+	case c.Promise != nil && len(c.Trail) > 0: // no clock runs here, but the applicant has been given a date
+		fact.Label = req.say("First promise")
+		fact.HasProof = false // the earlier case has it
+		fact.Value = view.Capitalise(view.LongDue(c.Calendar, c.Promise.Due, now).In(req.lang))
 	default:
 		fact.Value = req.say("No due date")
 	}

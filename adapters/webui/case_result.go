@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -67,11 +68,17 @@ func (req *request) undoHandOver(c *view.CaseDetail) *moveButton {
 }
 
 // lastReason says with which reason a case that is not settled yet came to its current step, or returns "".
-func lastReason(c *view.CaseDetail) string {
+func (req *request) lastReason(c *view.CaseDetail) string {
 	if c.Settled != nil {
 		return ""
 	}
 	for _, e := range slices.Backward(c.Journal) {
+		// The engine opens a transferred case, but the reason is the sender's.
+		isArrival := e.Kind == casefile.Opened && e.Actor == casefile.Engine && len(c.Trail) > 0
+		if isArrival && e.ReasonText != "" {
+			sender := c.Trail[len(c.Trail)-1].DistrictTitle
+			return req.say("Transferred here") + " (" + sender + "): “" + e.ReasonText + "”"
+		}
 		if e.To != "" {
 			return quoteReason(&e)
 		}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"time"
 
+	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -72,6 +73,7 @@ func (req *request) newCaseRow(listed *view.ListedCase) caseRow {
 		Title:     listed.Heading(),
 		Duty:      cmp.Or(deref(listed.Duty), listed.StateTitle),
 		Doubt:     listed.Doubt,
+		Remark:    listed.Arrival,
 	}
 	row.Holder, row.HolderNote = req.describeRowHolder(&listed.Case)
 
@@ -93,6 +95,10 @@ func (req *request) newCaseRow(listed *view.ListedCase) caseRow {
 	// A settled case has no due date left to show once its clock has stopped.
 	if listed.Settled != nil && listed.ResultDue == nil {
 		row.Due = req.say("Settled on %s", cal.Zone().Format(*listed.Settled, "{date}"))
+	}
+	if deref(listed.Outcome) == string(procedure.Transferred) { // the applicant is still waiting, elsewhere
+		row.Left = view.Capitalise(req.say("transferred"))
+		row.Due = req.say("Transferred on %s", cal.Zone().Format(*listed.Ended, "{date}"))
 	}
 	// MissedOn is set only in a list of missed due dates. The case may since have ended, or got another due date.
 	if listed.MissedOn != 0 {

@@ -27,9 +27,6 @@ type cityPage struct {
 	Table       partyTable
 	Definitions []string
 
-	// CountsChildren says that Total may have an application in one district, and its child case in another.
-	CountsChildren bool
-
 	// Only the overview of one district has these.
 	MessageURL string
 	Message    string // for the group chat, if the URL asks for it
@@ -122,7 +119,7 @@ func (b *cityBuilder) page(scope string) cityPage {
 		Periods:  b.newPeriodMenu(b.doc.Period),
 		ExcelURL: periodURL("/city/excel", b.district.District, b.doc.Period),
 		// Rows of zeros would suggest that cases were checked.
-		IsEmpty:    total.Cases+total.Children+total.AnyOverdue+total.BuckPassing+b.doc.Behind == 0,
+		IsEmpty:    total.Cases+total.Children+total.AnyOverdue+total.BuckPassing+len(b.doc.Units)+b.doc.Behind == 0,
 		Bottleneck: b.bottleneck(),
 	}
 	for _, text := range b.doc.Definitions() {
@@ -150,7 +147,6 @@ func (b *cityBuilder) provincePage() cityPage {
 	}
 
 	page := b.page(b.say("%d {district|districts}", len(rows)))
-	page.CountsChildren = b.doc.Total().Children > 0
 	page.Charts = b.provinceCharts()
 	page.Table = partyTable{Total: &page.Total, Rows: rows}
 	b.sortTable(&page.Table, "missed")

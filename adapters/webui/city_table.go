@@ -189,7 +189,7 @@ func (b *cityBuilder) countsRow(district, unit string, counts report.Counts) par
 	return partyRow{
 		Received:    count(counts.Received, view.ReportFilter{ReceivedIn: period}),
 		OnTime:      b.rate(count(counts.OnTime, view.ReportFilter{OnTimeIn: period}), counts.Due()),
-		PromiseKept: b.rate(count(counts.PromiseKept, kept), counts.Due()),
+		PromiseKept: b.rate(count(counts.PromiseKept, kept), counts.Promised),
 		BuckPassing: count(counts.BuckPassing, view.ReportFilter{PassedIn: period}),
 		missed:      counts.Missed,
 	}

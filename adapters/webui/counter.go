@@ -101,6 +101,7 @@ func (req *request) renderCounterRefusal(status int, notice *banner, ref string,
 // newCounterPage returns the counter with an empty main card.
 func (req *request) newCounterPage(notice *banner) (*counterPage, error) {
 	page := &counterPage{layout: req.newLayout(req.say("One-stop counter"), "/reception"), Notice: notice}
+	page.Follows = req.r.FormValue(followsParam)
 	if err := req.addDistricts(&page.reception); err != nil {
 		return nil, err
 	}

@@ -1,6 +1,7 @@
 package webui
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"errors"
 	"fmt"
@@ -144,7 +145,7 @@ func (req *request) confirmBulk(selection []selectedCase, event string) error {
 		row := req.newCaseRow(c)
 		row.Checkbox = newRowCheckbox(c, true)
 		row.Draft = req.draftLinks(c)
-		row.Remark = quoteReason(&c.Latest)
+		row.Remark = cmp.Or(c.Arrival, quoteReason(&c.Latest))
 		row.Tags = append(row.Tags, ownTitleTags(c, offer)...)
 		page.Rows = append(page.Rows, row)
 	}

@@ -76,6 +76,8 @@ func (b *deskBuilder) addRemark(row *caseRow, c *view.ListedCase) {
 		row.Remark = view.Capitalise(c.Prompts[len(c.Prompts)-1].Message)
 	case row.IsNew && c.Latest.Actor == casefile.Parent: // its parent case has acted, so there is no officer to name
 		row.Remark = b.say("From an interlinked case")
+	case c.Arrival != "":
+		row.Remark = c.Arrival
 	case c.Latest.Kind == casefile.Moved && c.Latest.ReasonText != "": // even if not new: it may say what to put right
 		row.Remark = quoteReason(&c.Latest)
 	case row.IsNew:

@@ -166,6 +166,7 @@ func (req *request) loadForm(form *moveForm, ref, procedure string, given url.Va
 	var doc view.Options
 	if ref == "" {
 		opening := engine.Opening{Command: cmd, Procedure: procedure, Received: given.Get("received")}
+		opening.Follows = given.Get(followsParam)
 		doc, err = req.client.OpeningOptions(req.ctx(), opening)
 	} else {
 		doc, err = req.client.Options(req.ctx(), ref, cmd)
@@ -225,6 +226,8 @@ func (req *request) warning(option *view.Option) string {
 	}
 
 	switch {
+	case option.Event == engine.Transfer:
+		return req.say("A transfer is final: only the receiving district can send the case back. Its officers will read your reason.")
 	case len(ends) > 0:
 		return req.say(
 			"This ends the case (%s). Reopening it needs a head's confirmation.", strings.Join(ends, req.say(" or ")))

@@ -8,6 +8,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -300,6 +301,9 @@ func (b *officerBuilder) chargedRow(listed *view.ListedCase, charged report.Char
 	}
 
 	row.Tone = ""
+	if deref(listed.Outcome) == string(procedure.Transferred) { // the row says so, and nothing was settled
+		return row
+	}
 	row.Left = b.say("Settled on time")
 	if charged.IsLate {
 		row.Left = b.say("Settled late")

@@ -58,7 +58,7 @@ func TestTheMapHasFiguresForALeader(t *testing.T) {
 
 	// The signer's day ended on Tuesday at 17:00, after 15 hours, so each of the two cases has 32 hours of excess.
 	p.expect(page, 200, "3 hồ sơ đang giải quyết", "2 hồ sơ quá hạn", "Bước 2 đang tắc, vượt 64 giờ.",
-		"4 hồ sơ nộp", "1/1 chậm bước", "2/2 quá hạn", "1 lần trả lại", "Đã cấp (1)", "Đã rút (0)", "<summary>4 tuần gần đây")
+		">4 hồ sơ<", "1/1 chậm bước", "2/2 quá hạn", "1 lần trả lại", "Đã cấp (1)", "Đã rút (0)", "<summary>4 tuần gần đây")
 	if tinted := regexp.MustCompile(`m-bottleneck" data-step="(\w+)"`).FindStringSubmatch(page.text); tinted[1] != "sign" {
 		t.Errorf("the tinted card is %s", tinted[1])
 	}

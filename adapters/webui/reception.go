@@ -28,6 +28,9 @@ type reception struct {
 	Chosen       view.Choice
 	IsNotInForce bool // the district does not run the chosen procedure now, so the time of receipt comes first
 
+	// Follows is the number of the voided case that the new one replaces, or "".
+	Follows string
+
 	Form *moveForm
 	// These are the fields of Form in the order of the page: what is typed, what is chosen, what is handed in, and the
 	// optional questions that are folded away.
@@ -48,11 +51,17 @@ type reception struct {
 	CommandID     string // makes a double submission open only one case
 }
 
+// followsParam names the voided case that an opening replaces.
+const followsParam = "follows"
+
 // ProcedureURL returns the address of the form of a procedure or, for "", of the list of procedures.
 func (p *reception) ProcedureURL(name string) string {
 	params := url.Values{"procedure": {name}}
 	if p.Elsewhere.Value != "" {
 		params.Set("district", p.Elsewhere.Value)
+	}
+	if p.Follows != "" { // a case is often voided because its procedure was wrong
+		params.Set(followsParam, p.Follows)
 	}
 	return buildURL("/reception", params)
 }
@@ -80,8 +89,8 @@ func (req *request) competent() *request {
 // addDistricts adds the districts among which the user chooses the competent one.
 func (req *request) addDistricts(p *reception) error {
 	// Desks receive for each other only within a province. The choice is for desk officers, so a user who may
-	// open no case in their own district does not get it.
-	if req.home.Province != "" && req.canReceive() {
+	// open no case in their own district does not get it. A replacement stays in the district of the voided case.
+	if req.home.Province != "" && req.canReceive() && p.Follows == "" {
 		own, err := req.client.Within(req.home.District).Districts(req.ctx())
 		if err != nil {
 			return err
@@ -285,13 +294,13 @@ func (p *reception) arrange(form *moveForm) {
 // emptyOpeningForm returns the form that opens a case, with its defaults: the result is collected at the counter, if
 // that is offered, and a required yes-or-no question is answered with no. The due date may depend on them.
 func (req *request) emptyOpeningForm(name string) (*moveForm, error) {
-	form, err := req.openingForm(name, nil)
+	defaults := url.Values{followsParam: {req.r.FormValue(followsParam)}}
+	form, err := req.openingForm(name, defaults)
 	if err != nil {
 		return nil, err
 	}
 
 	const atDesk = "desk"
-	defaults := url.Values{}
 	for _, field := range form.Fields {
 		switch {
 		case field.IsYesOrNo && !field.Optional:
@@ -355,6 +364,11 @@ func (req *request) openingForm(name string, given url.Values) (*moveForm, error
 	// Load the form again without the input that it cannot use, even if there was no error. If there was one, that
 	// input may have caused it. Each round drops something, so this ends.
 	usable := maps.Clone(given)
+	// The engine gives no form for the replacement of another applicant's case, and what was typed must not be lost.
+	if errors.Is(err, engine.ErrInvalid) && given.Has(followsParam) {
+		delete(usable, followsParam)
+		return req.openingForm(name, usable)
+	}
 	// The invalid input may be the time of receipt, which is not among the form's fields and so is not dropped below.
 	// The page still shows what was typed there, because addOpening takes it from the request.
 	if errors.Is(err, engine.ErrInvalid) {
@@ -409,6 +423,7 @@ func (req *request) postReception() error {
 	opening := engine.Opening{
 		Procedure: form.Get("procedure"),
 		Received:  form.Get("received"),
+		Follows:   form.Get(followsParam),
 		Command:   engine.Command{ID: form.Get("id")},
 	}
 	readFields(&opening.Command, form)

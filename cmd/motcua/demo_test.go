@@ -149,14 +149,19 @@ func testDatabaseIsSound(t *testing.T, db string, doc *render.Demo) {
 	}
 	status, out, errs := run("", "audit", "replay", "--json", "--db", db)
 	var verdict struct {
-		OK             bool
-		Cases, Entries int
-		Findings       []view.AuditFinding
+		OK       bool
+		Entries  int
+		Figures  []view.AuditFigures
+		Findings []view.AuditFinding
 	}
 	if err := json.Unmarshal([]byte(out), &verdict); err != nil {
 		t.Fatalf("decoding the output of audit replay: %v\n%s", err, errs)
 	}
-	if status != 0 || !verdict.OK || verdict.Cases != doc.Cases || verdict.Entries != doc.Entries {
+	applications := 0
+	for _, figures := range verdict.Figures {
+		applications += int(figures.Cases)
+	}
+	if status != 0 || !verdict.OK || applications != doc.Cases || verdict.Entries != doc.Entries {
 		t.Errorf("audit: exit %d, %+v, told %d and %d", status, verdict, doc.Cases, doc.Entries)
 	}
 	for _, f := range verdict.Findings {

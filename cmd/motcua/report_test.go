@@ -40,8 +40,9 @@ func testReport(t *testing.T, db string) {
 	var late struct{ Cases []view.Case }
 	_, out, _ = run("", "case", "list", "--missed-in", "2026", "--json", "--db", db)
 	must(t, json.Unmarshal([]byte(out), &late))
-	listed.Cases = slices.DeleteFunc(listed.Cases, func(c view.Case) bool { // a voided case counts only as a late result
-		return c.StateTitle == casefile.VoidedTitle.EN && !slices.ContainsFunc(late.Cases, func(o view.Case) bool { return o.ID == c.ID })
+	listed.Cases = slices.DeleteFunc(listed.Cases, func(c view.Case) bool {
+		countsOnlyIfLate := c.StateTitle == casefile.VoidedTitle.EN || c.StateTitle == casefile.TransferredTitle.EN
+		return countsOnlyIfLate && !slices.ContainsFunc(late.Cases, func(o view.Case) bool { return o.ID == c.ID })
 	})
 	if cases != len(listed.Cases) || findings == 0 {
 		t.Errorf("%d cases and %d findings, %d cases are listed", cases, findings, len(listed.Cases))

@@ -7,6 +7,8 @@
 //     name opened for it.
 //   - [WithReceipt] is for whoever has the number and the code that are printed on a receipt. It opens that one case.
 //
+// Both follow the application through transfers and replacements, under its first number, code and key.
+//
 // A portal needs to know no procedure. [Client.Offer] and each [Action] have a form, whose answers are the input of
 // [Client.Apply] and [Client.Do]. What a child case needs from the applicant is shown as if their own case needed it.
 //

@@ -55,7 +55,7 @@ func TestBundlePassesOnEveryResultAndRefusal(t *testing.T) {
 	v.act("alice", v.child("identity"), "record_refusal", input{"reason": marker})
 	v.want("before the hand-over", v.seen().Message, "You can download what has been issued so far. "+
 		"That may not be the whole answer, so please look again until the case is closed.")
-	v.want("the title of the part's result", v.seen().Papers[1].Title, "Signed result of the birth registration")
+	v.want("the title of the part's result", v.seen().Papers[2].Title, "Signed result of the birth registration")
 
 	v.office("give_result", input{
 		"residence_result": v.pdf("residence"),
@@ -63,7 +63,7 @@ func TestBundlePassesOnEveryResultAndRefusal(t *testing.T) {
 		"reason":           "No identity card: the photograph is unusable",
 	})
 	v.want("the reason", v.seen().Reason, "No identity card: the photograph is unusable")
-	v.want("the papers", v.papers(), "card, residence, refusal, birth, draft, receipt")
+	v.want("the papers", v.papers(), "card, residence, refusal, notice, notice, birth, draft, receipt")
 }
 
 func TestARefusalIsCalledOne(t *testing.T) {
@@ -113,10 +113,10 @@ func TestExampleSaysHowToPayAndAcknowledgesThePayment(t *testing.T) {
 	v.office("charge", input{"fee_due": 15, "reason": "Pay at the till", "invoice": v.pdf("invoice")})
 	v.want("how to pay", v.seen().Asks[0].Reason, "Pay at the till")
 	v.wantSaid("Otherwise the case will be closed.")
-	v.want("before the payment", v.papers(), "invoice, receipt")
+	v.want("before the payment", v.papers(), "invoice, notice, receipt")
 
 	v.office("paid", input{"fee_paid": 15, "fee_receipt": v.pdf("15 paid")})
-	v.want("after it", v.papers(), "receipt, 15 paid, invoice, receipt")
+	v.want("after it", v.papers(), "receipt, 15 paid, invoice, notice, receipt")
 	v.want("withdrawals after it", len(v.seen().Actions), 0)
 }
 

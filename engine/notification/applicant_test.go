@@ -105,9 +105,10 @@ func TestTheReplacementOfAVoidedCaseIsAnnounced(t *testing.T) {
 	c.correct(voided, engine.Void, "an")
 	o := PermitOpening("")
 	o.At, o.Follows, o.Input["phone"] = time.Time{}, voided, citizen
-	replacement, err := c.OpenCase(t.Context(), o)
-	Must(t, err)
-	wantWords(t, c.expect(10*time.Minute, "applicant:status")[0], replacement.Number, "đang được giải quyết")
+	Must(t, ErrOf(c.OpenCase(t.Context(), o)))
+
+	const firstNumber = "ward-260302-0001"
+	wantWords(t, c.expect(10*time.Minute, "applicant:status")[0], firstNumber, "đang được giải quyết")
 	c.expect(time.Hour, "")
 }
 

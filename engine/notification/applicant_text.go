@@ -16,7 +16,7 @@ func (a *applicant) message(site string) view.Notification {
 	body.Line("%s", body.Say(`Dear applicant,
 
 About your case %s (%s):
-`, a.Number, a.Machine.Title))
+`, a.firstNumber, a.Machine.Title))
 
 	// replaces is TopicResult if a result or an ending of which the applicant was told no longer holds. It is
 	// TopicStatus if they were told that the case was voided, or if a restore may have lost what they were told.
@@ -37,7 +37,7 @@ About your case %s (%s):
 	}
 	a.writeContact(body, site)
 
-	subject := body.Say("Case ") + a.Number + " " + a.summary(body)
+	subject := body.Say("Case ") + a.firstNumber + " " + a.summary(body)
 	// An applicant who believes that there is a result may come to collect it, so the subject itself warns them.
 	if a.owed.replaces == view.TopicResult {
 		subject += body.Say(" (correction)")
@@ -109,7 +109,7 @@ func (a *applicant) writeMissing(body *i18n.Printer, site string) {
 // no address to link to.
 func (a *applicant) writeContact(body *i18n.Printer, site string) {
 	if site != "" {
-		number := url.QueryEscape(a.Number)
+		number := url.QueryEscape(a.firstNumber)
 		body.Line("%s", body.Say("\nFor the details, enter the eight-letter code from your slip at:\n%s/lookup?number=%s", site, number))
 	} else {
 		body.Line("\n%s", body.Say("For the details, please ask the desk below."))

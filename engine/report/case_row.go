@@ -11,8 +11,8 @@ import (
 )
 
 // CaseRow is a case as the periodic report counts it. An application is either carried over or new, and is either
-// settled, dropped or remaining. A child case, or a case of another period, is none of these and has a row only if it
-// is overdue.
+// settled, dropped or remaining. A child case, one whose application counts elsewhere, or one of another period, is
+// none of these and has a row only if an office is late in it.
 type CaseRow struct {
 	Number, Procedure, Status string
 	// Field is the sector of the procedure, or "".
@@ -68,8 +68,8 @@ func rowOfCase(own *presenter.Case, first, last calendar.Date) CaseRow {
 
 	from, to := boundsOf(own.District, first, last)
 	counted := finding.RowOf(own.History, own.Replacement, from, to)
-	// The report's balance counts applications only, so a child case keeps the zero Flow.
-	if !counted.IsChild {
+	// The report's balance counts applications only, so any other case keeps the zero Flow.
+	if counted.IsApplication {
 		row.Flow = counted.Flow
 	}
 	return row

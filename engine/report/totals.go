@@ -19,8 +19,8 @@ type StoreTotals struct {
 	// Districts is the number of districts that were counted. A district is missing if its database did not answer, or
 	// if it has moved to another database.
 	Districts int
-	// Open is the number of open cases in those districts, and Overdue the number of open cases in which an office is
-	// late. Both come from the stored summaries, which may lag behind the journals.
+	// Open is the number of open applications in those districts, and Overdue the number of open cases in which an
+	// office is late. Both come from the stored summaries, which may lag behind the journals.
 	Open, Overdue int64
 }
 
@@ -85,10 +85,11 @@ func count(ctx context.Context, n *node.Node, names []string, now time.Time) (St
 	byDistrict, err := n.Summaries.Count(ctx, names, now)
 	for _, counts := range byDistrict {
 		for _, group := range counts {
-			if isOpen := group.Outcome == ""; isOpen {
+			// An application has one open case at most, which need not be the one in which an overview counts it.
+			if isOpen := group.Outcome == ""; isOpen && !group.IsChild() {
 				totals.Open += group.Cases
-				totals.Overdue += group.Late
 			}
+			totals.Overdue += group.Late
 		}
 	}
 	return totals, err

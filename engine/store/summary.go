@@ -41,7 +41,8 @@ type Summary struct {
 	Settled     time.Time
 	SettledLate bool
 	// Found lists the ids of the indicators that have findings: sorted, distinct and separated by spaces. They follow
-	// [ConfidentialMark] in a confidential case, or else [ChildMark] in a child. A final "*" marks an overdue case.
+	// [ConfidentialMark] in a confidential case, or else any [ChildMark] or [ElsewhereMark]. A final "*" marks an
+	// overdue case.
 	Found string
 	// AwaitsAnswerFrom lists the officers and units that owe an answer to a finding, separated by
 	// spaces. A unit is followed by "/", and an officer whom a leader has asked by "?".
@@ -213,6 +214,14 @@ const ChildMark = "+"
 
 // IsChild reports whether the group is of child cases. Only a grouping by Found can tell.
 func (g Group) IsChild() bool { return strings.HasPrefix(g.Found, ChildMark) }
+
+// ElsewhereMark begins Summary.Found in a case whose application counts in another case, because of a transfer.
+const ElsewhereMark = "="
+
+// IsApplication reports whether the cases of a shared group count as applications. Only a grouping by Found can tell.
+func (g Group) IsApplication() bool {
+	return !g.IsChild() && !strings.HasPrefix(g.Found, ElsewhereMark)
+}
 
 // Uncounted is the Summary.Outcome of a voided case that is listed, but counts in no figure.
 const Uncounted = "uncounted"

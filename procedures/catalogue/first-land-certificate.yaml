@@ -2,7 +2,7 @@
 # First land certificate. Not the office's time: fifteen days of public posting, the tax office, the owner's payment.
 language: 1
 procedure: first-land-certificate
-version: 3
+version: 4
 code: "1.013978"
 title: "Đăng ký, cấp Giấy chứng nhận đất lần đầu | First registration and certificate of land"
 sector: Đất đai | Land
@@ -99,7 +99,7 @@ states:
     duty: "Xét ý kiến phản đối, kết luận đủ hay không đủ điều kiện | Weigh the objections, conclude"
     within: 3 working days
     moves:
-      eligible: {title: "Đủ điều kiện, gửi cơ quan thuế | Eligible, send to the tax office", needs: [posting_record], issues: notice, to: tax}
+      eligible: {title: "Đủ điều kiện, gửi cơ quan thuế | Eligible, send to the tax office", needs: [posting_record], take_back: false, to: tax}
       propose_refusal: {title: Trình từ chối | Propose a refusal, needs: [posting_record, reason, "draft?"], to: sign_refusal}
       send_back: {title: Trả lại để kiểm tra thêm | Send back, needs: [reason], sends_back: true, at_most: 1, to: check}
   tax:

@@ -2,7 +2,7 @@
 # The end of a household business. Its taxes come first: the tax office is asked, not the owner.
 language: 1
 procedure: household-business-closing
-version: 3
+version: 4
 code: "1.001266"
 title: Chấm dứt hoạt động hộ kinh doanh | Closing of a household business
 sector: Hộ kinh doanh | Household businesses
@@ -72,7 +72,7 @@ states:
     duty: "Hỏi cơ quan thuế, trình ký thông báo | Ask the tax office, submit the notice for signature"
     within: 12 working hours
     moves:
-      ask_taxes: {title: Hỏi cơ quan thuế | Ask the tax office, at_most: 1, issues: notice, to: taxes}
+      ask_taxes: {title: Hỏi cơ quan thuế | Ask the tax office, at_most: 1, take_back: false, to: taxes}
       submit:
         title: Trình ký | Submit for signature
         needs: ["draft?"]

@@ -2,7 +2,7 @@
 # Change of land-use purpose: decided first, paid for next, and two results in the end, the decision and the certificate.
 language: 1
 procedure: land-use-change
-version: 3
+version: 4
 title: Chuyển mục đích sử dụng đất của cá nhân | Change of the purpose of land use
 sector: Đất đai | Land
 legal:
@@ -100,10 +100,11 @@ states:
     moves:
       allow:
         title: Cho phép chuyển mục đích | Allow the change
+        take_back: false
         not_by: [submit, forward_up]
         choose:
           - {when: "!data.fits_plan", refuse: Không phù hợp quy hoạch nên không thể cho phép | It does not fit the plan so it cannot be allowed}
-          - {issues: notice, to: pricing}
+          - {to: pricing}
       sign_refusal: {title: Ký văn bản từ chối | Sign the refusal, needs: [reason, "signed?", "result_number?"], issues: refusal, to: collect_refusal}
   pricing:
     national_status: 4

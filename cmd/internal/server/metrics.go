@@ -52,7 +52,7 @@ func (s *Server) serveMetrics(w http.ResponseWriter, r *http.Request) {
 	// The totals are nil if their last reading has failed, or if the first has not finished yet.
 	if totals := awaitTotals(brief); totals != nil {
 		out.gauge("motcua_districts", "The districts that responded.", float64(totals.Districts))
-		out.gauge("motcua_cases_open", "The open cases of those districts.", float64(totals.Open))
+		out.gauge("motcua_cases_open", "The open applications of those districts.", float64(totals.Open))
 		out.gauge("motcua_cases_overdue", "The open cases in which an office is late.", float64(totals.Overdue))
 	}
 

@@ -462,6 +462,9 @@ func (w *world) supply(s step) {
 		return
 	}
 	receipt, err := w.engine.Operator().ReceiptCode(w.ctx, c.ID)
+	if errors.Is(err, engine.ErrDenied) { // the application has moved on to another case
+		return
+	}
 	w.check(err)
 	scanned := w.get(anonymous, "/lookup?"+url.Values{"number": {receipt.Number}, "letters": {receipt.Code}}.Encode())
 	cookie, _, _ := strings.Cut(scanned.Header().Get("Set-Cookie"), ";")

@@ -91,7 +91,8 @@ func receiptOf(w *world, c *view.CaseDetail) time.Time {
 
 // standing is what a mistake must not change.
 func standing(c *view.CaseDetail) string {
-	text := fmt.Sprintf("version %d, key %q, state %s, outcome %q", c.Version, c.Key, c.State, deref(c.Outcome))
+	text := fmt.Sprintf("version %d, key %q, state %s, outcome %q",
+		c.Version, c.Application.Key, c.State, deref(c.Outcome))
 	for _, clock := range c.Timers {
 		if clock.Running && clock.Name != sla.Step {
 			text += fmt.Sprintf(", %s due %s", clock.Name, deref(clock.Due).Truncate(time.Second))

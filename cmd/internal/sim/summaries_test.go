@@ -36,7 +36,7 @@ func (w *world) compareSummaries() {
 				fresh = append(fresh, f.Indicator)
 			}
 			slices.Sort(fresh)
-			const marks = store.ConfidentialMark + store.ChildMark + "*" // the last is that of an overdue case
+			const marks = store.ConfidentialMark + store.ChildMark + store.ElsewhereMark + "*" // "*" means overdue
 			stored := strings.Fields(strings.Trim(s.Found, marks))
 			if fresh = slices.Compact(fresh); !slices.Equal(stored, fresh) {
 				w.fail("at %v the summary of %s has the findings %v, but the case has %v", w.now, c.Number, stored, fresh)

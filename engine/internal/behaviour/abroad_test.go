@@ -261,7 +261,7 @@ func TestLimitBeyondTheCalendarIsReported(t *testing.T) {
 	b := newBorough(t, englishBorough)
 	heard := map[string][]string{}
 	b.see(nil, b.eng.On(t.Context(), "dues", func(_ context.Context, e view.Event) error {
-		heard[e.Key] = e.BeyondCalendar
+		heard[e.Application.Key] = e.BeyondCalendar
 		return nil
 	}))
 	if r := b.open("early", "2035-11-01T10:00"); r.BeyondCalendar != nil {

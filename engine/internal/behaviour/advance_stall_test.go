@@ -53,11 +53,11 @@ func stallsHeard(t *testing.T, calls int) map[string]string {
 
 	heard := map[string]string{}
 	Must(t, eng.On(ctx, "alerts", func(ctx context.Context, event view.Event) error {
-		if len(event.Findings) == 0 || heard[event.Key] != "" {
+		if len(event.Findings) == 0 || heard[event.Application.Key] != "" {
 			return nil
 		}
 		now, err := eng.Now(ctx)
-		heard[event.Key] = now.UTC().Format("2 Jan 15:04")
+		heard[event.Application.Key] = now.UTC().Format("2 Jan 15:04")
 		return err
 	}))
 

@@ -203,8 +203,8 @@ func TestATransferCountsAgainstItsSenderOnly(t *testing.T) {
 
 		query := report.OverviewQuery{Period: view.WeeksUntil(calendar.DateOf(time.Now().Date())+1, 8)}
 		for ward, want := range map[string]report.Counts{
-			"east": {Received: 2, Missed: 1, BuckPassing: 1},
-			"west": {Received: 2, OnTime: 2, PromiseKept: 1},
+			"east": {Received: 1, Missed: 1, Promised: 1, BuckPassing: 1},
+			"west": {Received: 1, OnTime: 1, Promised: 1, PromiseKept: 1},
 		} {
 			for _, scope := range []string{ward, ""} {
 				doc, err := report.For(k.Within(scope)).Overview(t.Context(), query)
@@ -237,6 +237,10 @@ func TestAnObjectionIsStillShownAfterATransfer(t *testing.T) {
 		const want = "Board objected to the earlier case"
 		if text := render.Text(doc, i18n.EN); !strings.Contains(text, want) {
 			t.Errorf("the successor does not say %q:\n%s", want, text)
+		}
+		Must(t, k.RunOnce(t.Context()))
+		if back := k.CaseOf("east", k.transfer("west", doc.ID, "east")); len(back.EarlierObjections) != 1 {
+			t.Errorf("after a second transfer, the objections are %+v", back.EarlierObjections)
 		}
 
 		time.Sleep(time.Minute)
@@ -329,7 +333,7 @@ func TestALateSuccessorCountsFromItsArrival(t *testing.T) {
 			t.Errorf("a case on its way is transferred to %+v", to)
 		}
 		for _, ward := range []string{"east", "west"} {
-			empty := memory.New(memory.Config{Virtual: true})
+			empty := memory.New(memory.Config{})
 			_, err := backup.Write(t.Context(), k.Engine, empty, backup.Options{District: ward, Leave: true})
 			if !errors.Is(err, engine.ErrConflict) {
 				t.Errorf("%s leaves while the case is on its way: %v", ward, err)
@@ -394,8 +398,8 @@ func TestAnApplicantFollowsATransferredCase(t *testing.T) {
 		Must(t, err)
 		got, err := receipt.Case(ctx, filed.Number)
 		Must(t, err)
-		isAtWest := got.District == "west" && strings.Contains(got.Message, number)
-		if !isAtWest || got.Status != applicant.Waiting || got.Code != filed.Code || got.Asks[0].Reason != "" {
+		isAtWest := got.District == "west" && got.Number == filed.Number
+		if !isAtWest || got.Status != applicant.Waiting || got.Code != filed.Code || got.Asks[0].Reason != "No plan" {
 			t.Errorf("the first receipt shows %+v", got)
 		}
 

@@ -40,8 +40,8 @@ func TestAKeyOpensOneCaseAndNamesIt(t *testing.T) {
 			t.Errorf("%s with other content: %v", key, err)
 		}
 		for _, client := range []*engine.Client{an, c.Operator()} {
-			if v, err := client.Case(t.Context(), key); err != nil || v.ID != first.Case || v.Key != key {
-				t.Errorf("%s leads to %s with key %q: %v", key, v.Number, v.Key, err)
+			if v, err := client.Case(t.Context(), key); err != nil || v.ID != first.Case || v.Application.Key != key {
+				t.Errorf("%s leads to %s with key %q: %v", key, v.Number, v.Application.Key, err)
 			}
 		}
 		if r, err := an.Do(t.Context(), key, engine.Command{Event: engine.Claim}); err != nil || r.Case != first.Case {
@@ -62,7 +62,7 @@ func TestAKeyOpensOneCaseAndNamesIt(t *testing.T) {
 		}
 	}
 	events, err := c.Feed(t.Context(), view.FeedID{Position: 1}, 1)
-	if Must(t, err); events[0].Key != "PP-1234567" {
+	if Must(t, err); events[0].Application.Key != "PP-1234567" {
 		t.Errorf("event: %+v", events[0])
 	}
 	c.CheckAudit()

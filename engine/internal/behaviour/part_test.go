@@ -172,7 +172,9 @@ func TestOnlyThoseWhoMayReadTheApplicantsCaseGetItsCode(t *testing.T) {
 	// Not even the code that the district's secret gives for the child opens anything.
 	ctx, call, err := core.Begin(t.Context(), core.Unwrap(c.Operator()), core.Query)
 	Must(t, err)
-	derived, err := call.ReceiptCode(ctx, record.CaseKey("police", c.child(0)))
+	childAlone, err := call.ApplicationAt(ctx, record.CaseKey("police", c.child(0)))
+	Must(t, err)
+	derived, err := call.ReceiptCode(ctx, childAlone)
 	Must(t, err)
 	for _, number := range []string{c.receipt.Number, c.receipt.Number + ".1"} {
 		if _, err := applicant.WithReceipt(t.Context(), c.Engine, number, derived); !errors.Is(err, engine.ErrUnauthenticated) {

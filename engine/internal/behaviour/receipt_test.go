@@ -214,7 +214,7 @@ func TestAReplacementTakesTheKeyOfAVoidedCase(t *testing.T) {
 	if appeal := mustOpen(c, opening("", "HS-77", 6)); c.Row("ward", appeal).Key != "" {
 		t.Error("a case has taken the key of one that is not voided")
 	}
-	if got := c.CaseOf("ward", "HS-77"); got.ID != third || got.Key != "HS-77" {
+	if got := c.CaseOf("ward", "HS-77"); got.ID != third || got.Application.Key != "HS-77" {
 		t.Errorf("the key leads to %s, not to %s", got.ID, third)
 	}
 	if got := c.CaseIDs(engine.Query{Text: "HS-77"}); len(got) != 3 || !slices.Contains(got, third) {

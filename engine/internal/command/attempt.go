@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"math"
+	"slices"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
@@ -105,6 +106,9 @@ func (x executor) prepareFor(ctx context.Context, sub *submission, loaded *txn.L
 	if err := x.findRecipient(ctx, sub, machine, loaded.Case); err != nil {
 		return nil, err
 	}
+	if err := x.findFiled(ctx, sub, machine, loaded.Case); err != nil {
+		return nil, err
+	}
 	if err := sub.readDistricts(ctx, x, machine, loaded.Case); err != nil {
 		return nil, err
 	}
@@ -148,6 +152,7 @@ func (x executor) decideAndCommit(
 	if err := tx.MarkUnchanged(limited, cmd, sub.private); err != nil {
 		return false, err
 	}
+	cmd.Unchanged = slices.DeleteFunc(cmd.Unchanged, sub.supplementsOnPaper)
 	if err := x.decide(limited, tx, cmd, sub.now); err != nil {
 		return false, err
 	}

@@ -56,7 +56,7 @@ func (c *Case) AskReason() string {
 	for _, e := range slices.Backward(casefile.WithoutTakenBack(c.Entries)) {
 		isRequest := len(e.Lacks) > 0 || slices.Contains(e.Issued, procedure.SupplementRequest)
 		if isRequest || slices.Contains(e.Issued, procedure.Notice) {
-			return c.reasons()[e.Seq]
+			return c.reasonForApplicant(&e)
 		}
 		if e.Kind.ChangesState() { // an earlier request belongs to another wait
 			break

@@ -119,6 +119,10 @@ func (c *Case) proposedReason(entries []casefile.Entry) string {
 // reasonForApplicant returns the reason that the applicant is given for an entry. If a clerk has sealed a signed
 // refusal, that is the reason which was signed, whatever the clerk has entered.
 func (c *Case) reasonForApplicant(e *casefile.Entry) string {
+	if e.Kind == casefile.Transferred || e.OpensSuccessor() { // a transfer's reason is for the receiving office
+		return ""
+	}
+
 	entered := c.reasons()[e.Seq]
 	at := slices.IndexFunc(c.History.Entries, func(other history.Entry) bool { return other.Seq == e.Seq })
 	if at < 0 || !slices.Contains(e.Issued, procedure.Refusal) {

@@ -28,7 +28,10 @@ func (c *Case) form(option *casefile.Option, needs []procedure.Need) view.Form {
 		field := c.formField(&fields[i])
 		// Move is nil for a built-in command, whose reason is no part of a refusal.
 		if field.Name == procedure.NeedReason && option.Move != nil {
-			field.Help = c.refusalReasonHelp(option.Move)
+			field.Help = cmp.Or(c.refusalReasonHelp(option.Move), c.noticeReasonHelp(option.Move))
+		}
+		if fields[i].IsDocument() {
+			field.Help = strings.TrimSpace(field.Help + " " + c.earlierFilesHelp(option, field.Name))
 		}
 
 		// EventHandBack is about documents that the case already has, so it cannot name new ones.

@@ -50,6 +50,8 @@ func (c *Case) standingMessage() string {
 	switch {
 	case isWaiting:
 		sentences = append(sentences, c.waitMessage())
+	case c.File.Suspended():
+		sentences = append(sentences, c.say("The office has suspended its work on the case."))
 	case !c.IsTakenUp(): // it was filed, but nobody at the office has acted on it yet
 		sentences = append(sentences, c.say("We have received your application."))
 	case !isApologetic && !isPromiseBroken: // otherwise the message begins with the apology, or with the delay

@@ -6,6 +6,7 @@ import (
 
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -17,7 +18,7 @@ func (c *Case) Notice(e *casefile.Entry) *string {
 			return new(c.say("Nothing changes until %s confirms", heads))
 		}
 	case casefile.Opened:
-		return c.openingNotice()
+		return c.withReceiptNotice(c.openingNotice())
 	}
 	return nil
 }
@@ -52,14 +53,26 @@ func (c *Case) openingNotice() *string {
 
 	voided := &c.File.Predecessor
 	if len(voided.Timers) > 0 {
-		return new(c.say("This case replaces a voided one of the same applicant, and takes over its time limits as they stood"))
+		return new(c.say("This case replaces a voided one, and takes over its time limits as they stood"))
 	}
 	if voided.TakesOver(c.Calendar(), c.File.Opened) {
 		from := view.FormatTime(voided.Receipt, zone)
-		return new(c.say("This case replaces a voided one of the same applicant, so its time limits count from %s", from))
+		return new(c.say("This case replaces a voided one, so its time limits count from %s", from))
 	}
 
 	return orNull(view.ExpiryWarning(c.Machine, c.File.Opened, zone).In(c.Lang))
+}
+
+// withReceiptNotice adds to the notice of a replacement's opening, which may be nil, which receipt leads to the case.
+func (c *Case) withReceiptNotice(notice *string) *string {
+	if c.File.Predecessor.Outcome != procedure.Cancelled {
+		return notice
+	}
+	if c.File.Origin.Case != "" {
+		return extendNotice(notice, c.say("The applicant keeps the first receipt, whose number and code still work"))
+	}
+	text := c.say("The applicant needs the new receipt: the earlier one does not lead to this case")
+	return extendNotice(notice, text)
 }
 
 // WithCalendarNotice adds to a notice, which may be nil, that a limit ends after the calendar does.

@@ -37,9 +37,12 @@ func (c *Case) NeedsApplicant() bool {
 		return true
 	}
 
-	// No office owes work any more, but the applicant may have to pay or answer before the hand-over.
-	state := c.Machine.State(c.File.State)
-	leadsOn := func(move *procedure.Move) bool { return isByApplicant(move) && c.Machine.NextOpenState(move) != nil }
+	return asksBeforeHandOver(c.Machine, c.Machine.State(c.File.State))
+}
+
+// asksBeforeHandOver reports whether the applicant has to pay or answer in a state in which no office owes work.
+func asksBeforeHandOver(m *procedure.Machine, state *procedure.State) bool {
+	leadsOn := func(move *procedure.Move) bool { return isByApplicant(move) && m.NextOpenState(move) != nil }
 	return state.NationalStatus.NeedsApplicant() || state.IsPayment() || slices.ContainsFunc(state.Moves, leadsOn)
 }
 
@@ -75,7 +78,7 @@ func (c *Case) addressToRoot(slip *view.Slip, issued time.Time) {
 	// A request to supplement keeps its own due date, by which the applicant must answer. Its time of receipt is that
 	// of the application, and so the root's, whereas a receipt keeps the time of what it acknowledges.
 	if slip.Kind == view.SlipSupplement {
-		slip.Received = root.slipTime(root.History.Calendar, root.File.CountsFrom())
+		slip.Received = root.slipTime(root.History.Calendar, root.firstReceived())
 		return
 	}
 

@@ -15,13 +15,21 @@ import (
 func (c *Case) Values() map[string]string {
 	values := map[string]string{}
 	for i := range c.File.Data {
-		if d := &c.File.Data[i]; d.Commitment.IsZero() {
-			values[d.Name] = d.Input().Text
-		} else if value := c.PrivateValue(d.Name, d.Commitment); value != nil {
-			values[d.Name] = string(value)
+		datum := &c.File.Data[i]
+		if text, isKnown := c.textOfDatum(datum); isKnown {
+			values[datum.Name] = text
 		}
 	}
 	return values
+}
+
+// textOfDatum writes a value as a command gives it. isKnown is false for a personal value that is not in Private.
+func (c *Case) textOfDatum(datum *casefile.Datum) (text string, isKnown bool) {
+	if datum.Commitment.IsZero() {
+		return datum.Input().Text, true
+	}
+	value := c.PrivateValue(datum.Name, datum.Commitment)
+	return string(value), value != nil
 }
 
 // PrivateValue returns the value of that name behind a commitment, or nil.

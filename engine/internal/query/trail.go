@@ -3,8 +3,11 @@ package query
 import (
 	"context"
 	"slices"
+	"time"
 
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
@@ -23,16 +26,48 @@ func (c reader) addTrail(ctx context.Context, doc *view.CaseDetail, file *casefi
 			Ended:      earlier.Ended,
 		})
 	}
-	if !file.IsTransferred() {
-		return
+	if file.IsTransferred() {
+		doc.TransferredTo = new(c.linkToSuccessor(ctx, file))
+	}
+}
+
+// linkToSuccessor describes the case that continues a transferred one.
+func (c reader) linkToSuccessor(ctx context.Context, file *casefile.Case) view.LinkedCase {
+	to := file.TransferredTo
+	linked := c.linkTo(ctx, to.District)
+	if c.Answers(ctx, to.District) {
+		// After an error, the number is shown as not known.
+		numbers, _ := c.Numbers(ctx, []store.Key{record.CaseKey(to.District, to.Case)})
+		linked.Number = numbers[to.Case]
+	}
+	return linked
+}
+
+// readTrail returns the earlier cases of the matter, for its timeline.
+func (c reader) readTrail(ctx context.Context, file *casefile.Case) (trail []presenter.TrailCase) {
+	for _, earlier := range file.Predecessor.Trail {
+		trail = append(trail, presenter.TrailCase{
+			EarlierCase:   earlier,
+			DistrictTitle: c.linkTo(ctx, earlier.District).DistrictTitle,
+			Received:      c.receiptOfEarlier(ctx, earlier),
+		})
+	}
+	return trail
+}
+
+// receiptOfEarlier returns when an earlier case was received. If that case cannot be read, it returns the start of its
+// last step, which is the earliest time that the snapshot proves.
+func (c reader) receiptOfEarlier(ctx context.Context, earlier casefile.EarlierCase) time.Time {
+	proven := calendar.Sooner(earlier.Since, earlier.Ended)
+	if !c.Answers(ctx, earlier.District) {
+		return proven
 	}
 
-	to := file.TransferredTo
-	doc.TransferredTo = new(c.linkTo(ctx, to.District))
-	if c.Answers(ctx, to.District) {
-		numbers, _ := c.Numbers(ctx, []store.Key{record.CaseKey(to.District, to.Case)})
-		doc.TransferredTo.Number = numbers[to.Case]
+	loaded, err := c.LoadCase(ctx, record.CaseKey(earlier.District, earlier.Case))
+	if err != nil {
+		return proven
 	}
+	return loaded.CountsFrom()
 }
 
 // linkTo describes a case of a district, without its number.

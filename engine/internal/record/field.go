@@ -6,6 +6,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 )
@@ -61,7 +62,8 @@ func FieldSearchValues(m *procedure.Machine, data []casefile.Datum) (found []sto
 // EntrySearchValues returns the search values that an entry adds for searchable fields. m and c are the version and
 // the case after the entry. A migration adds them for all values, because the new version may make more fields
 // searchable. Those of a replaced value stay, so whoever searches must check the current value. An opening at the desk
-// of another district adds the value that [TakenInSearchText] finds.
+// of another district adds the value that [TakenInSearchText] finds, and one that continues an application adds its
+// first number and key.
 func EntrySearchValues(m *procedure.Machine, c *casefile.Case, e *casefile.Entry) []store.PrivateValue {
 	data := e.Data
 	if e.Migration != nil {
@@ -73,6 +75,9 @@ func EntrySearchValues(m *procedure.Machine, c *casefile.Case, e *casefile.Entry
 		district, _ := c.TakenInBy()
 		found = append(found, store.PrivateValue{Name: takenInName, Value: []byte(TakenInSearchText(district))})
 	}
+	if hasOrigin(e) {
+		found = append(found, originSearchValues(e.Opening.Origin)...)
+	}
 
 	for i := range found {
 		found[i].Seq = e.Seq
@@ -82,7 +87,38 @@ func EntrySearchValues(m *procedure.Machine, c *casefile.Case, e *casefile.Entry
 
 // MayHaveFieldSearchValues reports whether [EntrySearchValues] can return any for an entry, under some version.
 func MayHaveFieldSearchValues(e *casefile.Entry) bool {
-	return len(e.Data) > 0 || e.Migration != nil || isTakenIn(e)
+	return len(e.Data) > 0 || e.Migration != nil || isTakenIn(e) || hasOrigin(e)
+}
+
+// The names of the search values for the first number and the key of an application. No erasure names them.
+const (
+	firstNumberName = store.SearchPrefix + fieldExactMark + "@number"
+	firstKeyName    = store.SearchPrefix + fieldExactMark + "@key"
+)
+
+func hasOrigin(e *casefile.Entry) bool { return e.Opening != nil && e.Opening.Origin.Case != "" }
+
+// originSearchValues lets a district find a case by what its applicant was first given, without asking the sender.
+func originSearchValues(origin casefile.Origin) []store.PrivateValue {
+	found := []store.PrivateValue{{Name: firstNumberName, Value: []byte(FirstNumberSearchText(origin.Number))}}
+	if origin.Key != "" {
+		found = append(found, store.PrivateValue{Name: firstKeyName, Value: []byte(FirstKeySearchText(origin.Key))})
+	}
+	return found
+}
+
+// FirstNumberSearchText returns the text that finds the cases whose application began under the day and the count of a
+// number. It leaves out the office's code, as people often do. No typed text matches it.
+func FirstNumberSearchText(number string) string {
+	const dayAndCountLength = len("2612010001")
+	folded := i18n.Fold(number)
+	return "\x05" + folded[max(0, len(folded)-dayAndCountLength):] + "\x00"
+}
+
+// FirstKeySearchText returns the text that finds the cases which continue an application with a key. It has a hash,
+// because a key may be too long for the index. No typed text matches it.
+func FirstKeySearchText(key string) string {
+	return "\x06" + deriveID("first key", norm.NFC.String(key)).String()
 }
 
 // takenInName is the name of the search value that tells which district took a case in. No erasure names it.

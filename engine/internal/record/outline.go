@@ -62,9 +62,9 @@ func encodeOutline(machine *procedure.Machine, file *casefile.Case) (string, err
 	if status.IsTarget {
 		outline.Target = status.Due.UTC()
 	}
-	if result := file.ResultTimer(); result != nil && result.Expired {
+	if file.IsResultOverdue() {
 		outline.IsOverdue = true
-		outline.ResultDue = result.Due.UTC()
+		outline.ResultDue = file.ResultTimer().Due.UTC()
 	}
 
 	text, err := json.Marshal(outline)

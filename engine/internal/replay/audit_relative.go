@@ -11,6 +11,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/journal"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -22,6 +23,12 @@ import (
 // ca.earlier.
 func (ca *caseAudit) auditPredecessor(entry *casefile.Entry) error {
 	opening := entry.Opening
+
+	// This much needs no earlier journal. An origin gives the holder of another case's receipt access to this case.
+	followsVoided := opening.Follows != "" && opening.Predecessor.Outcome == procedure.Cancelled
+	if opening.Origin != (casefile.Origin{}) && !entry.OpensSuccessor() && !followsVoided {
+		return ca.discrepancy(1, i18n.T("the previous case was not in the state that this entry records"))
+	}
 
 	// A child follows no case, but it inherits the officers who are excluded from its parent.
 	var none casefile.Predecessor

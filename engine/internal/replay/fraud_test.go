@@ -34,7 +34,7 @@ func acceptingAll(v view.Audit) view.Audit {
 }
 
 // weekFigures are the recomputed figures of the week.
-const weekFigures = "ward: 3 cases, 1 open; 1 of 3 on time; with child cases, 1 overdue or step late and 0 in a loop"
+const weekFigures = "ward: 3 cases, 1 open; 1 of 3 on time; 1 overdue or step late and 0 in a loop"
 
 // publish publishes a procedure file.
 func publish(at time.Time, file string) step {

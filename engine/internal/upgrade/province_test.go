@@ -6,7 +6,13 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/applicant"
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/internal/core"
+	"github.com/motcua/motcua/engine/internal/core/snapshot"
+	"github.com/motcua/motcua/engine/internal/node/txn"
+	"github.com/motcua/motcua/engine/view"
 )
 
 const ferryPass = `language: 1
@@ -106,9 +112,39 @@ func (in *installation) checkRefiling(t *testing.T) {
 	in.checkTrail(t, "westfield/third", "westfield/sent-away", "westbank/refiled")
 }
 
+// ownReceipt derives the receipt that a case was given at its opening. Nobody can print that after a transfer.
+func (in *installation) ownReceipt(t *testing.T, name string) view.ReceiptCode {
+	doc := in.read(t, name)
+	ctx, call, err := core.Begin(t.Context(), core.Unwrap(in.eng.Operator()), core.Query)
+	must(t, err)
+	key, err := call.Find.Case(ctx, doc.Number, auth.OpCaseShow)
+	must(t, err)
+	stored, err := call.LoadCase(ctx, key)
+	must(t, err)
+
+	code, err := call.ReceiptCode(ctx, snapshot.Application{Cases: []txn.StoredCase{stored}})
+	must(t, err)
+	return view.ReceiptCode{Number: doc.Number, Code: code}
+}
+
 func (in *installation) checkTransfers(t *testing.T) {
 	in.checkTrail(t, "town/successor", "town/transferred", "hamlet/successor")
 	equal(t, "the successor", in.read(t, "town/transferred").TransferredTo.Number, in.want.Cases["hamlet/successor"])
+
+	// The successors that 0.5.0 has opened record no origin.
+	first := in.ownReceipt(t, "town/transferred")
+	printed, err := in.in("town/successor", "my").ReceiptCode(t.Context(), in.want.Cases["town/successor"])
+	must(t, err)
+	equal(t, "the receipt that the last desk prints", printed, first)
+
+	holder, err := applicant.WithReceipt(t.Context(), in.eng, first.Number, first.Code)
+	must(t, err)
+	for _, name := range []string{"town/transferred", "hamlet/successor", "town/successor"} {
+		seen, err := holder.Case(t.Context(), in.want.Cases[name])
+		must(t, err)
+		equal(t, "the applicant's number for "+name, seen.Number, in.want.Cases["town/transferred"])
+		equal(t, "it leads to the open case", seen.Status != applicant.Ended && !seen.Incomplete, true)
+	}
 }
 
 // checkTrail checks the earlier cases of a case. All are given by their names in expected.json.

@@ -22,12 +22,12 @@ func (printer) Send(_ context.Context, url, _, _ string, body []byte) error {
 	var post struct {
 		Type      string
 		Timestamp time.Time
-		Data      struct{ Key string }
+		Data      struct{ Application struct{ Key string } }
 	}
 	if err := json.Unmarshal(body, &post); err != nil {
 		return err
 	}
-	fmt.Println(url, post.Type, post.Data.Key, post.Timestamp.Format(time.DateOnly))
+	fmt.Println(url, post.Type, post.Data.Application.Key, post.Timestamp.Format(time.DateOnly))
 	return nil
 }
 

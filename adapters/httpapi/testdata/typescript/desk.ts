@@ -14,9 +14,9 @@ form.onsubmit = async (event) => {
     button.textContent = move.title;
     button.onclick = async () => {
       const { data, error } = await api.POST("/cases/{case}/commands", { params: asRead(c), body: { event: move.event } });
-      output.value = data ? `${data.key} is now with ${data.holder?.unit_title}` : error.detail;
+      output.value = data ? `${data.application.key} is now with ${data.holder?.unit_title}` : error.detail;
     };
-    row.append(`${c.key}: ${c.subject} `, button);
+    row.append(`${c.application.key}: ${c.subject} `, button);
     list.append(row);
   }
 };

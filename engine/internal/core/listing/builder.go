@@ -311,7 +311,8 @@ func (b *builder) newItem(ctx context.Context, stored txn.StoredCase) (Item, err
 	if err != nil {
 		return Item{}, err
 	}
-	return Item{View: &view.ListedCase{Case: own.Summary()}, Case: own}, nil
+	isApplication := own.File.CountsAsApplication() && !own.Machine.Confidential
+	return Item{View: &view.ListedCase{Case: own.Summary(), IsApplication: isApplication}, Case: own}, nil
 }
 
 // loadItems returns one item for each of some distinct keys, in the same order. The item of a missing, hidden or

@@ -93,7 +93,9 @@ func movedDues(m *procedure.Machine, e *casefile.Entry) (dues []MovedDue) {
 
 // liftedDues returns the dues that an entry moved so far that they are met. For a limit that was still running in c,
 // that shows in the following entries, which lift its expiry and do not record it again.
-func liftedDues(m *procedure.Machine, c *casefile.Case, e *casefile.Entry, following []casefile.Entry) (dues []MovedDue) {
+func liftedDues(
+	m *procedure.Machine, c *casefile.Case, e *casefile.Entry, following []casefile.Entry,
+) (dues []MovedDue) {
 	for _, change := range e.TimerChanges {
 		if history.EndsLateness(c, &change) || isExpiryLifted(e, &change, following) {
 			dues = append(dues, movedDue(m, &change))

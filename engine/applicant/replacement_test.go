@@ -1,0 +1,43 @@
+package applicant_test
+
+import (
+	"context"
+	"testing"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/store"
+)
+
+// withoutFollowers is a store as an opening sees it while a rival has not committed yet.
+type withoutFollowers struct{ store.Store }
+
+func (withoutFollowers) Followers(context.Context, string, uuid.UUID) ([]uuid.UUID, error) {
+	return nil, nil
+}
+
+func TestOnlyOneOfTwoSimultaneousReplacementsGetsTheReceipt(t *testing.T) {
+	j := newJourney(t)
+	j.ok(j.transferTo("village")) // the successor has no key that would make its replacements collide
+	opening := engine.Opening{Procedure: "licence", Follows: j.current}
+	opening.Input = input{"form": engine.OnPaper, "name": "Ann Archer"}
+	j.replace("")
+	j.wait(time.Second)
+
+	db := j.store
+	j.connect(withoutFollowers{db})
+	rival, err := j.clerk().OpenCase(t.Context(), opening)
+	j.ok(err)
+	j.want("the origin of the later one", rival.RawEntry.Opening.Origin.Number, j.filed.Number)
+	j.connect(db)
+
+	j.want("the code of the earlier one", j.printed().Code, j.filed.Code)
+	j.current = rival.Number
+	own := j.printed()
+	j.want("what the receipt of the later one opens", j.lookUp(own.Number, own.Code).Number, rival.Number)
+	_, err = j.byReceipt().client.Case(t.Context(), rival.Number)
+	j.wantError("the later one with the first receipt", err, engine.ErrNotFound)
+	j.city.CheckAudit()
+}

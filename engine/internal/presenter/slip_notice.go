@@ -1,0 +1,144 @@
+package presenter
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/sla"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// issuesNotice reports whether an entry gives the applicant a notice. That of a transfer comes from the receiver, so
+// that a transfer which never arrives has none. A withdrawal has the stop notice instead.
+func issuesNotice(e *casefile.Entry) bool {
+	return e.OpensSuccessor() || (slices.Contains(e.Issued, procedure.Notice) && e.Outcome != procedure.Withdrawn)
+}
+
+// issuedNotices returns the notices that some entries of the case have issued, and that still stand.
+func (c *Case) issuedNotices(entries []casefile.Entry) []Paper {
+	if c.File.Voided { // nobody must follow an invitation in a case that was entered by mistake
+		return nil
+	}
+
+	var notices []Paper
+	for i := range entries {
+		e := &entries[i]
+		isOfDecision := slices.Contains(e.Issued, procedure.Result) || slices.Contains(e.Issued, procedure.Refusal)
+		isWithdrawn := isOfDecision && e.Seq < c.History.LastReissue()
+		if !issuesNotice(e) || isWithdrawn {
+			continue
+		}
+
+		// The title has the dates, so that an applicant who opens no paper still learns when to come.
+		notice := Paper{Seq: e.Seq, At: e.At, Slip: view.SlipNotice, Title: c.noticeTitle(e), Reason: c.noticeReason(e)}
+		dates := mapSlice(c.noticeDates(e), func(date view.Value) string { return date.Title + ": " + date.Value })
+		if len(dates) > 0 {
+			notice.Title += " (" + strings.Join(dates, "; ") + ")"
+		}
+		notices = append(notices, notice)
+	}
+	return notices
+}
+
+// makeNotice turns a slip into the notice of an entry.
+func (c *Case) makeNotice(slip *view.Slip, e *casefile.Entry) {
+	slip.Title = c.noticeTitle(e)
+	slip.Values = c.noticeDates(e)
+	slip.Reason = c.noticeReason(e)
+
+	// On any other notice, the result's due date could pass for the day on which to come or to pay.
+	extendsResult := func(change sla.Change) bool { return change.Kind == sla.Extend && change.Timer != sla.Step }
+	if !slices.ContainsFunc(e.TimerChanges, extendsResult) {
+		slip.Due = ""
+	}
+}
+
+func (c *Case) noticeTitle(e *casefile.Entry) string {
+	if e.OpensSuccessor() {
+		return c.say("Notice: Application transferred to %s", c.Title())
+	}
+	return c.say("Notice: %s", c.title(c.Labels.Events, e.Event))
+}
+
+// noticeDates returns the dates and times that were entered with a notice, as corrected since.
+func (c *Case) noticeDates(e *casefile.Entry) []view.Value {
+	if e.Opening != nil { // its values are those of the application
+		return nil
+	}
+
+	dates := map[string]string{}
+	for _, datum := range e.Data {
+		field := c.History.Entries[e.Seq-1].Machine.Field(datum.Name)
+		isDate := field != nil && (field.Type == procedure.Date || field.Type == procedure.Instant)
+		if !isDate {
+			continue
+		}
+		if text, isKnown := c.textOfDatum(c.asCorrected(datum, e.Seq)); isKnown {
+			dates[datum.Name] = text
+		}
+	}
+	return c.fields(dates)
+}
+
+// asCorrected returns a value of the entry seq with the corrections that it got before a move entered another.
+func (c *Case) asCorrected(datum casefile.Datum, seq int64) *casefile.Datum {
+	for _, later := range c.History.Entries[seq:] {
+		i := slices.IndexFunc(later.Data, func(other casefile.Datum) bool { return other.Name == datum.Name })
+		if i < 0 || later.Kind.IsAnnotation() { // a request for a correction only proposes its values
+			continue
+		}
+		if later.Kind != casefile.Corrected {
+			break
+		}
+		datum = later.Data[i]
+	}
+	return &datum
+}
+
+// noticeReason returns the reason of a notice that closes the application, or that asks the applicant for something.
+// Any other reason is the office's own: that of a suspension, for example, may name a third party.
+func (c *Case) noticeReason(e *casefile.Entry) string {
+	at := int(e.Seq - 1)
+	after := c.caseAfter(at)
+
+	closes := e.Outcome != "" && c.File.Parent.Case == ""
+	asks := MayNeedApplicant(after) && stateAsksApplicant(c.History.Entries[at].Machine, after.State)
+	return textIf(closes || asks, c.reasonForApplicant(e))
+}
+
+// stateAsksApplicant reports whether a state waits for the applicant to do more than collect the decision.
+func stateAsksApplicant(m *procedure.Machine, name string) bool {
+	state := m.State(name)
+	return state.WaitsFor == procedure.WaitsForApplicant && (!m.Settles(name) || asksBeforeHandOver(m, state))
+}
+
+// noticeReasonHelp tells an officer whether a move's notice will show its reason; see [Case.noticeReason]. It returns
+// "" if the move issues no notice, or if the case may have no applicant who reads it.
+func (c *Case) noticeReasonHelp(move *procedure.Move) string {
+	if c.Machine.Confidential || c.File.Parent.Case != "" || !c.File.Started() || isByApplicant(move) {
+		return ""
+	}
+
+	help := ""
+	for _, branch := range move.Branches {
+		issued := slices.Concat(move.Issues, branch.Issues)
+		if !slices.Contains(issued, procedure.Notice) {
+			continue
+		}
+
+		to := cmp.Or(branch.To, c.File.State)
+		closes := c.Machine.State(to).Outcome != ""
+		if closes || stateAsksApplicant(c.Machine, to) || slices.ContainsFunc(issued, alwaysStatesReason) {
+			return c.say("The applicant will read this, word for word.")
+		}
+		help = c.say("The applicant gets a notice with the title and the dates, but without this reason.")
+	}
+	return help
+}
+
+func alwaysStatesReason(issued procedure.IssuedDocument) bool {
+	return issued == procedure.Refusal || issued == procedure.Apology || issued == procedure.SupplementRequest
+}

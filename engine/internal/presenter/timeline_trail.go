@@ -1,0 +1,71 @@
+package presenter
+
+import (
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// TrailCase is an earlier case of the matter, with what the snapshot in the journal lacks.
+type TrailCase struct {
+	casefile.EarlierCase
+	// DistrictTitle is the name of its district.
+	DistrictTitle string
+	// Received is when that district received it.
+	Received time.Time
+}
+
+// addTrail begins the path with one bar for each earlier case, in a lane for its district. The units, officers and
+// charges of those cases are for their own districts to see.
+func (b *timelineBuilder) addTrail() {
+	arrival := b.c.File.CountsFrom()
+
+	var end time.Time
+	for _, earlier := range b.c.Trail {
+		// Segments must not overlap, but a stated time of receipt may precede the end of the case before.
+		start := calendar.Later(end, calendar.Sooner(earlier.Received, arrival))
+		end = calendar.Later(start, calendar.Sooner(earlier.Ended, arrival))
+
+		lane := b.laneOf(laneKey{title: earlier.DistrictTitle}, end)
+		b.Lanes[lane].Used += b.c.History.Calendar.Between(start, end)
+		b.Segments = append(b.Segments, view.TimelineSegment{
+			Lane:  lane,
+			From:  start,
+			To:    end,
+			Title: view.Capitalise(view.Keyword(string(earlier.Outcome)).In(b.c.Lang)),
+		})
+	}
+}
+
+// heading says where the time went. The account covers only this case, so it cannot clear the earlier ones.
+func (b *timelineBuilder) heading() string {
+	if len(b.c.Trail) == 0 {
+		return b.c.timelineHeading()
+	}
+
+	hasLostTime := len(b.shown.Shares) > 0 || len(chargesOf(b.shown)) > 0
+	if !hasLostTime {
+		return b.trailHeading()
+	}
+	return b.c.say("%s. Since then, %s", b.trailHeading(), view.Uncapitalise(b.c.timelineHeading()))
+}
+
+// trailHeading counts the earlier cases, and their working time.
+func (b *timelineBuilder) trailHeading() string {
+	trail := b.c.Trail
+
+	var spent time.Duration
+	for _, bar := range b.Segments[:len(trail)] {
+		spent += b.c.History.Calendar.Between(bar.From, bar.To)
+	}
+
+	wasFiledAgain := slices.ContainsFunc(trail, func(c TrailCase) bool { return c.Outcome != procedure.Transferred })
+	if wasFiledAgain {
+		return b.c.say("%d earlier {case|cases} took %s", len(trail), calendar.DurationText(spent))
+	}
+	return b.c.say("Transferred %d {time|times}: it took %s to get here", len(trail), calendar.DurationText(spent))
+}

@@ -1,0 +1,71 @@
+package presenter
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/internal/history"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// Arrival says why a case was transferred here, and what its applicant was promised. It is "" for any other case, and
+// once the case has left its first step. It needs History.
+func (c *Case) Arrival() string {
+	if !c.File.CameByTransfer() || c.File.Visits > 1 || c.File.Ended() {
+		return ""
+	}
+
+	text := c.say("Transferred here")
+	if reason := c.PrivateValue(procedure.NeedReason, c.Entries[0].Reason); len(reason) > 0 {
+		text += ": “" + string(reason) + "”"
+	}
+	if promise := c.History.FirstPromise(); promise != nil {
+		text += ". " + c.say("First promise: %s", c.FormatDue(promise.Due))
+	}
+	return text
+}
+
+// TransferWarning tells the sender of a transfer where the case has gone, and what is left to do.
+func (c *Case) TransferWarning(to view.LinkedCase) string {
+	number := cmp.Or(to.Number, c.say("its number is not known yet"))
+	return c.say("Transferred to %s, %s. This is final; print the slip «%s» for the applicant",
+		to.DistrictTitle, number, string(view.SlipTransfer))
+}
+
+// TransferSlip fills in the slip with which the sender of a transferred case tells the applicant where it has gone. It
+// has no reason, which is written for the receiver, and no code, which would open the receiver's case to the sender.
+func (c *Case) TransferSlip(to view.LinkedCase) view.Slip {
+	cal := c.History.Calendar
+	transfer := c.lastTransfer()
+
+	form, _ := c.formOf(view.SlipTransfer, cal.DateOf(c.File.Opened))
+	form.Title = c.say("Notice of transfer")
+
+	slip := view.Slip{
+		SlipForm:      form,
+		Case:          c.applicationRef().Number,
+		DistrictTitle: c.Title(),
+		Procedure:     c.Machine.Title.In(c.Lang),
+		Applicant:     c.Applicant(),
+		Received:      c.slipTime(cal, c.firstReceived()),
+		Day:           c.slipDay(cal.DateOf(transfer.At)),
+		TransferredTo: to.DistrictTitle + textIf(to.Number != "", ", "+to.Number),
+	}
+	if promise := c.History.FirstPromise(); promise != nil {
+		slip.Before = c.slipDue(cal, promise.Due)
+	}
+	c.addIssuer(&slip, transfer)
+	return slip
+}
+
+// lastTransfer returns the latest entry that transferred the case, or nil.
+func (c *Case) lastTransfer() *history.Entry {
+	for i, e := range slices.Backward(c.History.Entries) {
+		if e.Kind == casefile.Transferred {
+			return &c.History.Entries[i]
+		}
+	}
+	return nil
+}
