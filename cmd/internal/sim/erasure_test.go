@@ -20,6 +20,11 @@ type erasure struct{}
 // isName reports whether a marker is the name of an officer.
 func isName(marker string) bool { return strings.HasSuffix(marker, "namex") }
 
+// isObjection reports whether a write answers a request with an objection.
+func isObjection(wr *write) bool {
+	return wr.seen != nil && wr.seen.Parent != nil && wr.step.get("event") == "object"
+}
+
 // erasedBy returns the markers that an accepted write has erased.
 func erasedBy(w *world, erasing *write) (markers []string) {
 	s := erasing.step
@@ -28,6 +33,7 @@ func erasedBy(w *world, erasing *write) (markers []string) {
 		case !wr.isAccepted || !w.survives(wr.index):
 		case s.action() == "forget" && wr.step.get("officer") == s.get("officer"):
 			markers = append(markers, wr.markers["name"])
+		case s.get("field") == engine.Reason && isObjection(wr): // the asking case keeps a copy, which its own head erases
 		case s.action() == "erase" && wr.step.get("case") == s.get("case") && cmp.Or(wr.caseID, erasing.caseID) == erasing.caseID:
 			markers = append(markers, wr.markers[strings.Replace(s.get("field"), engine.Applicant, procedure.Phone, 1)])
 		}
