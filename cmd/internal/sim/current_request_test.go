@@ -91,6 +91,9 @@ func checkInquiry(w *world, c *view.CaseDetail, r *rounds, q *inquiry) {
 	if child.State == "recalled" || child.Outcome == nil && isTold(child) {
 		w.fail("the request %s is current, but was told that it is no longer needed", q.label)
 	}
+	if c.Procedure != "project" { // the adviser of a request is given its figure, and returns none
+		return
+	}
 	// The project keeps the figure of a request under the name of that request.
 	figure := child.Values["figure"]
 	if q.Name != "roads" && q.ended > 0 && q.doubted == 0 && figure != "" && c.Values[q.Name] != figure {
