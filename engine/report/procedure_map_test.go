@@ -181,3 +181,19 @@ func TestAMapRefusesWhatDoesNotExist(t *testing.T) {
 		}
 	}
 }
+
+func TestAMapOutlastsItsProcedure(t *testing.T) {
+	m := newKioskMarket(t)
+	m.fileKiosks(3, 2)
+
+	neverRun := strings.Replace(kioskProcedure, "version: 1", "version: 2", 1)
+	_, err := admin.For(m.Client).Publish(t.Context(), engine.File{Name: "kiosk.yaml", Text: []byte(neverRun)})
+	Must(t, err)
+	m.Load(strings.Replace(marketWard, "{stall: {version: 1}}", "{}", 1))
+
+	doc, err := report.For(m.Client).Procedure(t.Context(), "kiosk", "")
+	Must(t, err)
+	if doc.Version != 1 || doc.Step("draft").Here != 2 {
+		t.Errorf("the map is of version %d with %d drafts, want version 1 with 2", doc.Version, doc.Step("draft").Here)
+	}
+}

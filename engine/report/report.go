@@ -122,11 +122,11 @@ func (c Client) Report(ctx context.Context, query ReportQuery) (Report, error) {
 	return doc, nil
 }
 
-// matchesProcedureFilter reports whether the query names no procedure, or one that the district runs or of which the
-// survey has counted cases.
+// matchesProcedureFilter reports whether the query names no procedure, or one that the district has run or of which
+// the survey has counted cases.
 func (s *survey) matchesProcedureFilter() bool {
 	name := s.query.Procedure
-	return name == "" || len(s.Sum.Procedures) > 0 || s.Organisation().Version(name) > 0
+	return name == "" || len(s.Sum.Procedures) > 0 || lastVersion(s.District, name) > 0
 }
 
 // ownerIn looks an id up among the present and former units of a district, first as a unit and then as an officer. It
