@@ -20,8 +20,8 @@ func officerInviteCmd(app *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "invite",
 		Short: app.Say("Create a link for an officer to set their password"),
-		Long: app.Say(`Print a link with which an officer sets their own password. The link works once and expires after three
-days. Create a new link if the officer forgets the password or loses their phone.
+		Long: app.Say(`Print a link with which an officer sets their own password. The link works once and expires after seven
+days. If the officer forgets the password or loses their phone, create a new link, which lasts three days.
 
 Heads of units, auditors and administrators also need an authenticator app on their phone.`),
 		Example: "  motcua officer invite --as an --server https://motcua.phuong.example",

@@ -225,8 +225,8 @@ func (c *Client) RevokeToken(ctx context.Context, district, id string) error {
 const NounToken errs.Noun = "token"
 
 // Invite returns a link, at the address server, with which an officer can set a password once,
-// within three days. It cancels their earlier invitations; their old password stays valid until
-// they use the link.
+// within seven days, or three if they have one already. It cancels their earlier invitations; their
+// old password stays valid until they use the link.
 func (c *Client) Invite(ctx context.Context, district, officer, server string) (view.Invitation, error) {
 	district = cmp.Or(district, c.who.District)
 	if err := c.engine.Within(district).Can(ctx, auth.OpPasswordReset, officer); err != nil {
@@ -234,7 +234,11 @@ func (c *Client) Invite(ctx context.Context, district, officer, server string) (
 	}
 
 	invitation := grant{district: district, Officer: officer, By: c.who}
-	secret, invitation, err := c.access.issue(ctx, kv.Invitation, invitation, invitationLife)
+	life, err := c.access.invitationLife(ctx, invitation.identity())
+	if err != nil {
+		return view.Invitation{}, err
+	}
+	secret, invitation, err := c.access.issue(ctx, kv.Invitation, invitation, life)
 	if err != nil {
 		return view.Invitation{}, err
 	}

@@ -306,8 +306,26 @@ func errBadCredentials() error {
 	}
 }
 
-// invitationLife is how long an invitation is valid.
-const invitationLife = 3 * 24 * time.Hour
+const (
+	// firstInvitationLife lets the invitation of an officer without a password outlast a long weekend.
+	firstInvitationLife = 7 * 24 * time.Hour
+	// resetLife is shorter, because a reset takes over an account that is in use.
+	resetLife = 3 * 24 * time.Hour
+	// setupLife is that of a set-up link, and of the invitation to which the same link leads again.
+	setupLife = 3 * 24 * time.Hour
+)
+
+// invitationLife returns how long a new invitation of an officer is valid.
+func (a *Access) invitationLife(ctx context.Context, who engine.Identity) (time.Duration, error) {
+	_, err := a.loadAccount(ctx, who)
+	if errors.Is(err, engine.ErrUnauthenticated) {
+		return firstInvitationLife, nil
+	}
+	if err != nil {
+		return 0, err
+	}
+	return resetLife, nil
+}
 
 // Invitation holds the details for the page on which an officer sets a password.
 type Invitation struct {

@@ -359,6 +359,28 @@ func TestAPasswordEndsWithThePost(t *testing.T) {
 	must(t, err)
 }
 
+func TestAFirstInvitationOutlastsAReset(t *testing.T) {
+	for hasPassword, days := range map[bool]int{false: 7, true: 3} {
+		o := newOffice(t)
+		if hasPassword {
+			o.accept("binh", "")
+		}
+		invitation := o.invite(o.As(gam, i18n.EN), "ward", "binh")
+		now, err := o.engine.Now(t.Context())
+		must(t, err)
+		end := now.AddDate(0, 0, days)
+
+		must(t, o.engine.Advance(t.Context(), end.Add(-time.Minute)))
+		_, err = o.Invitation(t.Context(), invitation, "")
+		must(t, err)
+
+		must(t, o.engine.Advance(t.Context(), end))
+		if _, err := o.Invitation(t.Context(), invitation, ""); !errors.Is(err, engine.ErrUnauthenticated) {
+			t.Errorf("after %d days, the invitation gives %v, want ErrUnauthenticated", days, err)
+		}
+	}
+}
+
 func TestAnInvitationEndsWithItsIssuersRight(t *testing.T) {
 	o := newOffice(t)
 	invitation := o.invite(o.As(gam, i18n.EN), "ward", "binh")

@@ -43,7 +43,7 @@ func (a *Access) NewSetupLink(ctx context.Context) (secret string, err error) {
 
 	secret = rand.Text()
 	link := grant{district: setupDistrict, name: hash(secret)}
-	if _, err := a.saveGrant(ctx, kv.Setup, link, invitationLife); err != nil {
+	if _, err := a.saveGrant(ctx, kv.Setup, link, setupLife); err != nil {
 		return "", err
 	}
 	return secret, nil
@@ -139,7 +139,7 @@ func (a *Access) SetUp(ctx context.Context, setup Setup) (invitation string, err
 	}
 
 	invited := grant{district: who.District, Officer: who.Officer, By: who}
-	invitation, _, err = a.issueWith(ctx, kv.Invitation, invited, invitationLife, setupRandom(setup.Link, setup.Attempt))
+	invitation, _, err = a.issueWith(ctx, kv.Invitation, invited, setupLife, setupRandom(setup.Link, setup.Attempt))
 	if err != nil {
 		return "", err
 	}
