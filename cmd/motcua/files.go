@@ -105,7 +105,7 @@ func readProcedureFile(file string, given ...source.Lookup) (parsedProcedure, er
 
 	lookup := firstOf(lookupInFolder(filepath.Dir(file)), firstOf(given...), procedures.Load)
 	parsed := parsedProcedure{text: text}
-	parsed.machine, parsed.definition, parsed.faults = source.Procedure(file, text, lookup)
+	parsed.machine, parsed.definition, parsed.faults = source.Lint(file, text, lookup)
 	return parsed, nil
 }
 

@@ -60,13 +60,16 @@ func TestTheExamplesOfTheReferenceHold(t *testing.T) {
 		if code == "C40" { // only a store can tell
 			continue
 		}
+		if strings.Contains(item, ": a short file ") {
+			text = example(t, "The short form")
+		}
 		for _, c := range change.FindAllStringSubmatch(item, -1) {
 			if c[3] != "" {
 				c[2] += "\n    " + c[3]
 			}
 			text = strings.Replace(text, c[1], c[2], 1)
 		}
-		_, _, faults := Procedure(code, []byte(text), lookup)
+		_, _, faults := Lint(code, []byte(text), lookup)
 		isWarning := strings.HasPrefix(item[3:], ", a warning:")
 		if !slices.ContainsFunc(faults, func(f Fault) bool { return f.Code == code && f.Warning == isWarning }) {
 			t.Errorf("%s\ngives:\n%s", item, formatFaults(faults))

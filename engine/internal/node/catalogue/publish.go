@@ -91,7 +91,7 @@ func (m *Machines) Check(ctx context.Context, f source.File, shipped source.Look
 	if err != nil {
 		return Published{}, err
 	}
-	machine, def, faults := source.Procedure(f.Name, f.Text, firstOf(latestIn(all), shipped))
+	machine, def, faults := source.Lint(f.Name, f.Text, firstOf(latestIn(all), shipped))
 	return Published{Machine: machine, Definition: def, Warnings: faults}, nil
 }
 
