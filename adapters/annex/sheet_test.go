@@ -47,6 +47,12 @@ func checkSheet(t *testing.T, content []byte) *Report {
 	must(t, err)
 	for _, p := range report.Procedures {
 		must(t, lint(p.Text))
+		_, _, faults := source.Lint("", p.Text, nil)
+		for _, fault := range faults {
+			if fault.Code == "C74" || fault.Code == "C75" {
+				t.Errorf("row %d: %v", p.Line, fault)
+			}
+		}
 		opts.Catalogue.add(p.Text, 2, true)
 	}
 
@@ -123,6 +129,75 @@ func TestAnAnnexAndASheetKeepEachOthersParts(t *testing.T) {
 		t.Errorf("the sheet loses %q and notes %q", third.Lost, third.Note)
 	}
 	r.wantNoChange(goats)
+}
+
+func TestARowAmendsAllThatARowBuilt(t *testing.T) {
+	r := newRegistry(t)
+	first := r.publishRow(goatsRow)
+	r.put(first.Name, append([]byte("online: true\n"), first.Text...))
+
+	row := goatsRow
+	want := []string{"procedure: " + first.Name, "online: true", "code: [1.900077]", "not_by: tham_dinh"}
+	for i, change := range []struct{ old, next, part string }{
+		{"9 Ngày", "7 ngày", "within: 7 ngày làm việc"},
+		{"Phòng Kinh tế", "Văn phòng", "owner: officer@van_phong"},
+		{"7/QĐ-BNN", "8/QĐ-BNN", "decision: 8/QĐ-BNN"},
+		{"thả núi", "thả đồi", "title: Cấp thẻ cho đàn dê thả đồi"},
+		{"20.000", "30.000", "fee: 30.000 đồng"},
+	} {
+		row = r.changed(row, change.old, change.next)
+		want = append(want, change.part)
+		amended := r.publishRow(row)
+		wantParts(t, amended.Text, want...)
+		if amended.Amends != i+1 || amended.IsUnchanged || amended.Note != "" || len(amended.Lost) > 0 {
+			t.Errorf("%s: amends version %d, notes %q, loses %q", change.next, amended.Amends, amended.Note, amended.Lost)
+		}
+		r.wantNoChange(listHeading + row)
+	}
+
+	r.wantNoChange(listHeading + "1.900077;;;8/QĐ-BNN")
+}
+
+func TestARowThatCannotAmendEverythingAmendsNothing(t *testing.T) {
+	r := newRegistry(t)
+	opts := Options{Lang: i18n.EN}
+	opts.Catalogue.divisions = []view.Choice{{Value: "kinh_te", Title: "Phòng Kinh tế"}}
+	opts.Catalogue.add(r.publishRow(goatsRow).Text, 2, true)
+
+	for old, bad := range map[string]string{"9 Ngày làm việc": "7", "Phòng Kinh tế": "Phòng Tư pháp"} {
+		report, err := Read(t.Context(), []byte(listHeading+r.changed(goatsRow, old, bad, "20.000", "30.000")), opts)
+		must(t, err)
+		if len(report.Procedures) > 0 || len(report.LeftOut) != 1 {
+			t.Errorf("%s gives\n%s", bad, report.Text(i18n.EN))
+		}
+	}
+}
+
+func TestAnOlderRowSaysWhatItUndoes(t *testing.T) {
+	r := newRegistry(t)
+	opts := Options{Lang: i18n.EN}
+	later := r.publishRow(r.changed(goatsRow, "7/QĐ", "8/QĐ")).Text
+	opts.Catalogue.add(later, 3, true).formerDecisions = []string{i18n.Fold("7/QĐ-BNN")}
+
+	report, err := Read(t.Context(), []byte(listHeading+goatsRow), opts)
+	must(t, err)
+	if lost := report.Procedures[0].Lost; len(lost) != 1 || !strings.Contains(lost[0], "8/QĐ-BNN") {
+		t.Errorf("the row loses %q", lost)
+	}
+}
+
+func TestARowSaysWhichDocumentsAreRequired(t *testing.T) {
+	r := newRegistry(t)
+	row := r.changed(goatsRow, "Đơn xin thẻ", "Đơn xin thẻ (bắt buộc)")
+	wantParts(t, r.publishRow(row).Text, "don_xin_the, anh_dan_de?]", "don_xin_the: Đơn xin thẻ\n")
+	r.wantNoChange(listHeading + row)
+
+	r.publish(r.read(goats))
+	moved := r.publishRow(r.changed(goatsRow, "Ảnh đàn dê", "Ảnh đàn dê (Bắt buộc)."))
+	wantParts(t, moved.Text, "don_xin_the?, anh_dan_de]")
+	if strings.Join(moved.Lost, "") != "the requirement to bring «Đơn xin thẻ»" {
+		t.Errorf("the row loses %q", moved.Lost)
+	}
 }
 
 func TestEachCaseOfASplitProcedureKeepsItsDocumentsAndFee(t *testing.T) {
