@@ -3,7 +3,7 @@
 # whoever asks later is shown as late (indicator improper-supplement).
 language: 1
 procedure: alcohol-retail-licence
-version: 2
+version: 3
 code: "2.000620"
 title: Cấp giấy phép bán lẻ rượu | Licence to sell alcohol by retail
 sector: Lưu thông hàng hóa trong nước | Domestic trade
@@ -39,11 +39,13 @@ documents:
 data:
   shop_name: {type: string, max: 200, title: Tên cửa hàng | Name of the shop,
     help: "Tên ghi trên biển hiệu, sẽ in vào giấy phép. | The name on the sign, which the licence will show."}
+  applicant_name: {type: string, personal: true, max: 100, title: Họ tên người nộp | Name of the applicant,
+    help: "Ghi đầy đủ, có dấu, đúng như trên thẻ căn cước. | In full and with accents, as on the identity card."}
 follows: one-stop-3
 online: true
 within: 10 ngày làm việc
 warn_at: [50%, 1 ngày làm việc trước]
-needs: [application, "registration?", premises, supply_contract, shop_name]
+needs: [application, "registration?", premises, supply_contract, shop_name, "applicant_name?"]
 steps:
   appraise:
     owner: officer@kinh_te

@@ -38,7 +38,7 @@ func TestCatalogueIsSound(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			machine, _, faults := source.Procedure(file, b, lookup)
+			machine, _, faults := source.Lint(file, b, lookup)
 			expected := warned[file]
 			for _, f := range faults {
 				if f.Warning && len(expected) > 0 && expected[0] == f.Code {

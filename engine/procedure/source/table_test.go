@@ -77,7 +77,7 @@ func TestTableEdits(t *testing.T) {
 		"a paper joins the list": {1, func(x *source.Table) {
 			x.Documents[1].IsOptional, x.Documents[2] = false, source.TableItem{Title: "Bản vẽ"}
 		},
-			"needs: [application, registration, supply_contract, shop_name, ban_ve];result_of", "premises"},
+			`needs: [application, registration, supply_contract, shop_name, "applicant_name?", ban_ve];result_of`, "premises"},
 		"a new office": {3, func(x *source.Table) { x.Steps[6].Office = "Kho bạc" }, "kho_bac: Kho bạc;at: kho_bac", "tax"},
 		"a known office": {3, func(x *source.Table) { x.Steps[2].Office, x.Steps[8].Office = "", "xã có khu vực biển" },
 			"confirm: {owner;Draft the decision, at: place", "xa_co"},
