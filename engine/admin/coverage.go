@@ -162,7 +162,9 @@ func (s *survey) compare(ctx context.Context, member *register.State) error {
 		s.addBehind(member.District)
 	}
 	s.compareVersions(province, member, now)
-	s.compareCalendars(province.LatestCalendar(), member)
+	if err := s.compareCalendars(ctx, province.LatestCalendar(), member); err != nil {
+		return err
+	}
 
 	org := member.Timeline.Latest()
 	if !org.IsWard() {
@@ -219,23 +221,24 @@ func (s *survey) compareVersions(province, member *register.State, now time.Time
 }
 
 // compareCalendars compares the working hours of every day, so that it does not matter how a difference came about.
-func (s *survey) compareCalendars(standard *calendar.Calendar, member *register.State) {
+func (s *survey) compareCalendars(ctx context.Context, standard *calendar.Calendar, member *register.State) error {
 	add := func(subject string, title i18n.Text) { s.add(member.District, ExceptionCalendar, subject, title) }
 	own := member.LatestCalendar()
 	data := own.Data()
 	if edition := districts.CalendarEdition(data); edition != districts.CalendarEdition(standard.Data()) {
 		add(edition, i18n.T("%s, edition %s", data.Title, data.Edition))
-		return
+		return nil
+	}
+
+	dates, err := s.differingDays(ctx, standard, member)
+	if err != nil {
+		return err
 	}
 
 	ownOccasions := occasions(own)
 	standardOccasions := occasions(standard)
 	began := own.DateOf(member.Timeline.NextChange(time.Time{}))
-	for date := data.From; date <= data.To; date++ {
-		if slices.Equal(own.Hours(date), standard.Hours(date)) {
-			continue
-		}
-
+	for _, date := range dates {
 		day := own.Zone().FormatDate(date)
 		occasion := ownOccasions[date]
 		switch {
@@ -249,6 +252,31 @@ func (s *survey) compareCalendars(standard *calendar.Calendar, member *register.
 			add(date.String(), i18n.T("%s: “%v”", day, occasion))
 		}
 	}
+	return nil
+}
+
+// differingDays returns the days on which a member has other hours than the standard. It leaves out the past days
+// before the receipt of every open case, because they can move no due date any more.
+func (s *survey) differingDays(
+	ctx context.Context, standard *calendar.Calendar, member *register.State,
+) (dates []calendar.Date, err error) {
+	own := member.LatestCalendar()
+	data := own.Data()
+	for date := data.From; date <= data.To; date++ {
+		if !slices.Equal(own.Hours(date), standard.Hours(date)) {
+			dates = append(dates, date)
+		}
+	}
+	if len(dates) == 0 || dates[0] >= own.DateOf(s.now) { // no case needs to be read
+		return dates, nil
+	}
+
+	since, err := s.List.OpenSince(ctx, member.District, s.now)
+	if err != nil {
+		return nil, err
+	}
+	first, _ := slices.BinarySearch(dates, own.DateOf(since))
+	return dates[first:], nil
 }
 
 // occasions returns the titles of a calendar's closures and of its days that are worked by swap.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"time"
 
 	"github.com/google/uuid"
 
@@ -144,4 +145,51 @@ func (a Activity) selects(c *presenter.Case) bool {
 	cal := c.Calendar()
 	wasActive := cal.DateOf(c.File.CountsFrom()) <= a.Last && cal.DateOf(c.File.At) >= a.First
 	return wasActive || !c.File.Ended()
+}
+
+// OpenSince returns the earliest instant from which an open case of a district's lineage counts, or now if there is
+// none. It reads only the cases whose summaries are behind.
+func (l *Lister) OpenSince(ctx context.Context, district string, now time.Time) (time.Time, error) {
+	logs, err := l.Districts.Logs(ctx, district)
+	if err != nil {
+		return time.Time{}, err
+	}
+
+	since := now
+	note := func(receipt time.Time) { since = calendar.Sooner(since, receipt) }
+	for _, log := range logs {
+		if err := l.eachOpenReceipt(ctx, log, note); err != nil {
+			return time.Time{}, err
+		}
+	}
+	return since, nil
+}
+
+// eachOpenReceipt visits the instant from which each open case of a log counts.
+func (l *Lister) eachOpenReceipt(ctx context.Context, log string, visit func(time.Time)) error {
+	behind, err := l.Node.Summaries.Unsummarised(ctx, log)
+	if err != nil {
+		return errmap.Wrap(err)
+	}
+	for page := range slices.Chunk(store.Keys(log, behind), snapshot.PageSize) {
+		items, err := l.Load(ctx, page)
+		if err != nil {
+			return err
+		}
+		for _, c := range LoadedCases(items) {
+			if !c.File.Ended() {
+				visit(c.File.CountsFrom())
+			}
+		}
+	}
+
+	for summary, err := range store.AllSummaries(ctx, l.Store, store.SummaryQuery{District: log, Status: store.Open}) {
+		if err != nil {
+			return errmap.Wrap(err)
+		}
+		if _, isBehind := slices.BinarySearchFunc(behind, summary.Case, record.CompareIDs); !isBehind {
+			visit(summary.Received)
+		}
+	}
+	return nil
 }
