@@ -204,7 +204,7 @@ func TestSheetsAsOfficesSaveThem(t *testing.T) {
 func TestTheBlankWorkbookIsFilledIn(t *testing.T) {
 	f := newFixture(t)
 	var blank bytes.Buffer
-	f.must(WriteBlank(&blank, f.file("tinh").Wards.Units, i18n.VI))
+	f.must(WriteBlank(&blank, f.file("tinh").Wards, i18n.VI))
 	workbook, err := excelize.OpenReader(&blank)
 	f.must(err)
 	f.must(workbook.SetCellStr("Cơ quan", "E1", "land_office"))

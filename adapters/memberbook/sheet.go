@@ -267,11 +267,11 @@ func (b *book) addRow(r row, isHidden bool) {
 	}
 }
 
-// WriteBlank writes an empty workbook, which offers the standard units of a province. Its cells have the format of
-// text, so a code keeps its leading zeros.
-func WriteBlank(out io.Writer, units []organisation.StandardUnit, lang i18n.Lang) error {
+// WriteBlank writes an empty workbook, which offers the units and roles of a province's standard. Its cells have the
+// format of text, so a code keeps its leading zeros.
+func WriteBlank(out io.Writer, standard *organisation.Wards, lang i18n.Lang) error {
 	var unitTitles []string
-	for _, unit := range units {
+	for _, unit := range standard.Units {
 		// A choice cannot have these characters, and a unit is found without them.
 		unitTitles = append(unitTitles, strings.NewReplacer(",", "", `"`, "").Replace(unit.Title.In(lang)))
 	}
@@ -290,7 +290,7 @@ func WriteBlank(out io.Writer, units []organisation.StandardUnit, lang i18n.Lang
 		column(loginColumn, 20),
 		column(nameColumn, 30),
 		column(unitColumn, 40, unitTitles...),
-		column(rolesColumn, 26, usualRoles...),
+		column(rolesColumn, 26, offeredRoles(standard)...),
 		column(emailColumn, 30),
 	}}
 	return districts.Write(out, &staff)

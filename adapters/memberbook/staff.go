@@ -14,6 +14,21 @@ import (
 // usualRoles are the roles that any district may give, whichever procedures it runs.
 var usualRoles = []string{"one_stop", "officer", "head", "signer", "clerk", "administrator", "auditor", "list_reader"}
 
+// appointments are the roles of the shipped complaint and denunciation. No rank implies them, because they admit their
+// holders to confidential cases.
+var appointments = []string{"reception", "inspector", "decider"}
+
+// offeredRoles returns the usual roles, and the appointments that a standard binds.
+func offeredRoles(standard *organisation.Wards) []string {
+	roles := slices.Clone(usualRoles)
+	for _, binding := range standard.Roles {
+		if slices.Contains(appointments, binding.Role) {
+			roles = append(roles, binding.Role)
+		}
+	}
+	return roles
+}
+
 // addAllStaff gives the staff rows to the districts that have no staff.
 func (p *plan) addAllStaff() {
 	// Officers sign in without naming their district, so a login must be free in all of them.
@@ -110,7 +125,7 @@ func (p *plan) checkRoles(m *member) {
 	for _, r := range slices.SortedFunc(maps.Values(m.posts), byPlace) {
 		if slices.ContainsFunc(r.names(rolesColumn), isUnknown) {
 			p.faults.add(r.place, "«%s» has an unknown role; write roles that are bound to a unit, or some of these: %s",
-				r.cell(rolesColumn), strings.Join(usualRoles, ", "))
+				r.cell(rolesColumn), strings.Join(offeredRoles(p.province.Wards), ", "))
 		}
 	}
 }

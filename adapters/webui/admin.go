@@ -140,6 +140,8 @@ type adminPage struct {
 	Alerts      *adminSection
 	Columns     [2][]adminSection
 	Staff, Runs int
+	IsProvince  bool
+	Districts   int // those of a province
 	HasVacancy  bool
 	History     history
 	Elsewhere   []link // the other districts that the user administers
@@ -173,12 +175,8 @@ func (a *administration) showAdmin() error {
 		HasVacancy:  slices.ContainsFunc(a.district.Units, func(u view.Unit) bool { return len(u.Vacant) > 0 }),
 		Columns: [2][]adminSection{
 			{a.staffSection(), a.unitSection()},
-			{a.wardSection(), a.calendarSection(), a.procedureSection(), a.serverSection()},
+			{a.wardSection(), a.calendarSection(), a.procedureSection(a.district.Procedures), a.serverSection()},
 		},
-	}
-
-	if a.file.Wards != nil {
-		page.Columns[0] = slices.Insert(page.Columns[0], 0, a.memberSection())
 	}
 
 	// A form that redirects here after a change says in the query whether that was planned or recorded.
@@ -219,6 +217,12 @@ func (a *administration) showAdmin() error {
 	for _, other := range others {
 		address := buildURL("/admin", url.Values{"district": {other.Value}})
 		page.Elsewhere = append(page.Elsewhere, link{other.Title, address})
+	}
+
+	if a.file.Wards != nil {
+		if err := a.describeProvince(&page, others); err != nil {
+			return err
+		}
 	}
 	return a.render(http.StatusOK, "admin.html", page)
 }
@@ -476,13 +480,13 @@ func (a *administration) unitSection() adminSection {
 const maxProcedureRows = 10
 
 // procedureSection names the first procedures in force, by title, and counts the rest to keep the overview short.
-func (a *administration) procedureSection() adminSection {
+func (a *administration) procedureSection(runs []view.DistrictProcedure) adminSection {
 	section := adminSection{
 		Title:   a.say("Procedures in force"),
-		Actions: []link{a.link("Choose procedures", "/admin/procedures")},
+		Actions: []link{{a.say("Catalogue"), "/procedures"}},
 	}
 
-	inForce := slices.SortedFunc(slices.Values(a.district.Procedures), func(x, y view.DistrictProcedure) int {
+	inForce := slices.SortedFunc(slices.Values(runs), func(x, y view.DistrictProcedure) int {
 		return compareTitles(x.Title, y.Title)
 	})
 	for _, p := range firstN(inForce, maxProcedureRows) {

@@ -24,18 +24,17 @@ import (
 // changes are the forms that change a district, by the last part of their address. Each asks for its
 // inputs and edits the district's file with the answers. Previewing and loading it is the same for all.
 var changes = map[string]func(*change) error{
-	"district":   (*change).editWard,         // admin_ward.go
-	"officer":    (*change).editOfficer,      // admin_staff.go
-	"departure":  (*change).removeOfficer,    // admin_staff.go
-	"absence":    (*change).editAbsence,      // admin_staff.go
-	"unit":       (*change).editUnit,         // admin_staff.go
-	"merger":     (*change).mergeUnit,        // admin_staff.go
-	"hours":      (*change).editHours,        // admin_hours.go
-	"closure":    (*change).closeDays,        // admin_calendar.go
-	"reopening":  (*change).reopenDay,        // admin_calendar.go
-	"year":       (*change).editYear,         // admin_calendar.go
-	"procedures": (*change).chooseProcedures, // admin_procedures.go
-	"file":       (*change).replaceFile,
+	"district":  (*change).editWard,      // admin_ward.go
+	"officer":   (*change).editOfficer,   // admin_staff.go
+	"departure": (*change).removeOfficer, // admin_staff.go
+	"absence":   (*change).editAbsence,   // admin_staff.go
+	"unit":      (*change).editUnit,      // admin_staff.go
+	"merger":    (*change).mergeUnit,     // admin_staff.go
+	"hours":     (*change).editHours,     // admin_hours.go
+	"closure":   (*change).closeDays,     // admin_calendar.go
+	"reopening": (*change).reopenDay,     // admin_calendar.go
+	"year":      (*change).editYear,      // admin_calendar.go
+	"file":      (*change).replaceFile,
 }
 
 // change is a form that changes a district, while it is filled in, previewed and confirmed.
@@ -48,8 +47,6 @@ type change struct {
 	upload []byte
 	// newcomers are the officers whose invitations are printed afterwards.
 	newcomers []string
-	// adoptions follow the file, for what no file can change.
-	adoptions []admin.Adoption
 	// warnings add to the preview what no file tells.
 	warnings []string
 }
@@ -139,8 +136,7 @@ func (c *change) answerPost(page *changePage) error {
 }
 
 // submit loads the edited file if it passes the checks, the user has confirmed its preview, and the form is neither
-// stale nor withheld. If it passes the checks but is not to be loaded yet, the page gets the preview of a dry run. The
-// adoptions are recorded after the file and separately from it, so the file stays loaded if one of them fails.
+// stale nor withheld. If it passes the checks but is not to be loaded yet, the page gets the preview of a dry run.
 func (c *change) submit(page *changePage) (isDone bool, err error) {
 	if err := c.check(); err != nil {
 		return false, err
@@ -151,7 +147,7 @@ func (c *change) submit(page *changePage) (isDone bool, err error) {
 	}
 
 	// The preview carries this digest, so a confirmation counts only for the change that was previewed.
-	digest := fmt.Sprintf("%x", sha256.Sum256(fmt.Append(slices.Clip(text), c.on, c.adoptions)))
+	digest := fmt.Sprintf("%x", sha256.Sum256(fmt.Append(slices.Clip(text), c.on)))
 	isConfirmed := c.posted.Get("confirm") == digest
 	// The values of a stale form were made from an earlier file, but are applied to this one.
 	isStale := page.Base != c.exported.Base
@@ -160,11 +156,6 @@ func (c *change) submit(page *changePage) (isDone bool, err error) {
 	dryRun := !isConfirmed || isStale || c.withheld != nil
 
 	options := admin.LoadOptions{On: c.on, DryRun: dryRun}
-	// A change may consist of adoptions alone, to which adopt gives the date. Loading the unchanged file with that date
-	// would store an empty plan beside them. A dry run stores nothing, so it can keep the date.
-	if !dryRun && string(text) == c.exported.File {
-		options.On = 0
-	}
 	result, err := admin.For(c.client).LoadDistrict(c.ctx(), engine.File{Name: digest[:12], Text: text}, options)
 	if err != nil {
 		return false, err
@@ -176,16 +167,11 @@ func (c *change) submit(page *changePage) (isDone bool, err error) {
 		page.Notice = &banner{Text: c.say("Somebody else has changed the district in the meantime, so nothing is recorded yet. Check the preview again, and confirm.")}
 	}
 
-	adopted, err := c.adopt(dryRun)
-	if err != nil {
-		return false, err
-	}
 	if !dryRun {
 		return true, nil
 	}
 
 	loaded := &result.Districts[0]
-	loaded.Changes = append(loaded.Changes, adopted...)
 	if err := c.dropOldWarnings(loaded); err != nil {
 		return false, err
 	}

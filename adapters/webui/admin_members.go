@@ -184,7 +184,7 @@ func (a *administration) downloadBlankBook() error {
 	}
 	a.w.Header().Set("Content-Type", "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet")
 	a.w.Header().Set("Content-Disposition", `attachment; filename="`+a.file.District+`.xlsx"`)
-	return memberbook.WriteBlank(a.w, a.file.Wards.Units, a.lang)
+	return memberbook.WriteBlank(a.w, a.file.Wards, a.lang)
 }
 
 // inviteAdministrators prints a slip for each administrator of the districts that are waiting.

@@ -29,7 +29,7 @@ func (a *administration) isLeftToProvince(name string) bool {
 	if !a.district.IsMember || changes[name] == nil || slices.Contains(staffChanges, name) {
 		return false
 	}
-	isOfStandard := name == "procedures" || name == "year"
+	isOfStandard := name == "year"
 	return isOfStandard || a.managesOnlyStaff()
 }
 

@@ -29,7 +29,7 @@ units: {desk: {officers: {khoa: [administrator], an: {name: An, roles: [clerk]}}
 func TestAMemberIsOfferedOnlyItsPeople(t *testing.T) {
 	act := newDelta(t)
 	for _, address := range []string{
-		"/admin/procedures", "/admin/hours", "/admin/closure", "/admin/year", "/admin/storm", "/editor", "/editor/annex",
+		"/admin/hours", "/admin/closure", "/admin/year", "/admin/storm", "/editor", "/editor/annex",
 	} {
 		act.expectNone(act.get("khoa", "/admin"), address)
 		act.expectNone(act.get("khoa", "/procedures"), address)

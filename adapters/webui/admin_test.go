@@ -106,7 +106,7 @@ func TestOnlyAnAdministratorAdministers(t *testing.T) {
 		"GET /admin?", "GET /admin/district.yaml?", "GET /admin/tokens?", "POST /admin/tokens?", "POST /admin/cancellation?plan=1", "POST /admin/approval?",
 		"/admin/webhooks?", "GET /admin/invitation?officer=an", "POST /admin/invitation?officer=an", "GET /history?",
 		"/admin/officer?", "/admin/departure?officer=an", "/admin/absence?officer=an", "/admin/unit?", "/admin/merger?unit=mot-cua",
-		"/admin/hours?", "/admin/closure?", "/admin/reopening?date=2026-12-01", "/admin/year?year=2027", "/admin/procedures?", "/admin/file?",
+		"/admin/hours?", "/admin/closure?", "/admin/reopening?date=2026-12-01", "/admin/year?year=2027", "/admin/file?",
 	} {
 		methods := []string{http.MethodGet, http.MethodPost}
 		if method, path, hasMethod := strings.Cut(route, " "); hasMethod {

@@ -25,7 +25,8 @@ type cataloguePage struct {
 	Query       string
 	IsPartial   bool // no row has all the words of Query
 	Pages       web.Pages
-	Rollouts    rollouts // empty unless the user may adopt
+	Rollouts    rollouts     // empty unless the user may adopt
+	Shipped     shippedOffer // empty unless they may also publish
 }
 
 // catalogueRow is a version of a procedure: the one that the user's district runs, or else the usual one.
@@ -67,6 +68,9 @@ func (req *request) showCatalogue() error {
 	isFrontPage := page.Query == "" && page.Pages.PreviousURL == ""
 	if isFrontPage && req.can(auth.OpProcedureAdopt, req.user.District) {
 		page.Rollouts = req.groupRollouts(&doc)
+		if req.can(auth.OpProcedurePublish, "") {
+			page.Shipped = req.offerShipped(&doc)
+		}
 	}
 	return req.render(http.StatusOK, "catalogue.html", page)
 }

@@ -83,7 +83,12 @@ func (req *request) adopt() error {
 	return req.render(status, "procedure_adopt.html", page)
 }
 
-// adoptionInURL returns what the URL names: a version, a decision, a batch, or else all that waits.
+var errBatchIsGone = &engine.Error{
+	Kind:    engine.ErrNotFound,
+	Message: i18n.T("these procedures have been put in force or withdrawn meanwhile; see the catalogue"),
+}
+
+// adoptionInURL returns what the URL names: a version, a decision, shipped procedures, a batch, or else all that waits.
 func (req *request) adoptionInURL(page *adoptPage, form *inputs) (adoption admin.Adoption, err error) {
 	query := req.r.URL.Query()
 	if decision := query.Get("number"); decision != "" {
@@ -104,10 +109,12 @@ func (req *request) adoptionInURL(page *adoptPage, form *inputs) (adoption admin
 	if err != nil {
 		return admin.Adoption{}, err
 	}
+	if query.Has("shipped") {
+		return req.shippedAdoption(page, form, &catalogue)
+	}
 	versions := req.groupRollouts(&catalogue).versions(query.Get("batch"))
 	if len(versions) == 0 {
-		message := i18n.T("these procedures have been put in force or withdrawn meanwhile; see the catalogue")
-		return admin.Adoption{}, &engine.Error{Kind: engine.ErrNotFound, Message: message}
+		return admin.Adoption{}, errBatchIsGone
 	}
 
 	var choices []view.Choice
@@ -243,7 +250,7 @@ func (req *request) askBindings(
 			none := req.say("Leave it to each ward")
 			in = form.choose("bind."+role.Role, role.Title, "", none, slices.Concat(elsewhere, own))
 		} else {
-			in = form.choose("bind."+role.Role, role.Title, role.Unit, "", own).required()
+			in = askUnitsOf(form, role, own).required()
 		}
 
 		part.Bindings = append(part.Bindings, in)

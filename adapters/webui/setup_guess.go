@@ -17,21 +17,17 @@ var usualHolders = map[string][]string{
 	"clerk":          {"vanthu|registry", "vanphong|office", "motcua|hanhchinhcong|desk"},
 	outsideUnit:      {"vanthu|registry", "vanphong|office", "motcua|hanhchinhcong|desk"}, // who enters their answers
 	outsideSecond:    {"vanphong|office", leaders},
-	"office":         {"vanphong|office"},
-	"civil_status":   {"hotich|tuphap|civil|justice", "vanphong|office"},
+	"van_phong":      {"hotich|tuphap|civil|justice", "vanphong|office"},
 	"kinh_te":        {"kinhte|^p?ktht|econom"},
 	"van_hoa_xa_hoi": {"vanhoa|xahoi|vhxh|social"},
-	"council":        {"vanhoa|xahoi|vhxh|social"},
 	"inspector":      {"thanhtra|inspect", "vanphong|office"},
 	"signer":         {leaders},
-	"assigner":       {leaders},
-	"dialogue_host":  {leaders},
 }
 
 const leaders = "chutich|chair|^p?ct(ubnd|$)|^lanhdao|^leader"
 
 // outsideRoles are usually those of other bodies.
-var outsideRoles = []string{"elsewhere", "verifier", "van_phong_dang_ky"}
+var outsideRoles = []string{inquiryRole, "van_phong_dang_ky"}
 
 // suggest returns the likely answer for a role, in the form of [change.fillRoles], or "".
 func (s *setup) suggest(role neededRole) string {

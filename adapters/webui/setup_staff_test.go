@@ -60,7 +60,7 @@ func TestTheChairAndHeadsAreProposedByTheirPosts(t *testing.T) {
 
 func TestTheRolesOfAbbreviatedUnitsAreGuessed(t *testing.T) {
 	s := setup{staff: []staffMember{{staffRow: staffRow{Unit: "TT HCC"}}, {staffRow: staffRow{Unit: "Phòng KT, HT&ĐT"}}, {staffRow: staffRow{Unit: "VP HĐND&UBND"}}}}
-	for i, role := range []string{"one_stop", "kinh_te", "office"} {
+	for i, role := range []string{"one_stop", "kinh_te", "van_phong"} {
 		if found := s.usuallyHolding(role); len(found) != 1 || found[0].Unit != s.staff[i].Unit {
 			t.Errorf("%s is guessed to be %v", role, found)
 		}

@@ -91,21 +91,22 @@ func TestAWardIsSetUp(t *testing.T) {
 	act.check(err)
 	f := source.District("", []byte(exported.File)).File
 	outside := f.Unit("outside")
-	if len(f.Procedures) != len(procedures.Names()) || outside.Parent != "" || !slices.Equal(slices.Sorted(slices.Values(outside.OfficersInRole("verifier"))), []string{"khoatv", "lanmt"}) ||
+	if len(f.Procedures) != len(procedures.Names()) || outside.Parent != "" || !slices.Equal(slices.Sorted(slices.Values(outside.OfficersInRole("officer"))), []string{"khoatv", "lanmt"}) ||
 		f.Unit("committee").Head != "anhnd" || !slices.Equal(f.Unit("lanh-dao-ubnd").OfficersInRole("decider"), []string{"anhnd"}) {
 		t.Errorf("the ward is\n%s", exported.File)
 	}
 	for _, unit := range f.Units {
-		want := len(unit.Officers)
-		if unit.ID == "lanh-dao-ubnd" || unit.ID == "outside" {
-			want = 0
+		takesTasks := !slices.Contains([]string{"committee", "lanh-dao-ubnd", "outside"}, unit.ID)
+		heads, officers := unit.OfficersInRole("head"), unit.OfficersInRole("officer")
+		if takesTasks && (len(heads) != 1 || len(officers) != len(unit.Officers)-1) {
+			t.Errorf("%s has the heads %v and the officers %v", unit.ID, heads, officers)
 		}
-		for _, role := range []string{"lead", "supporter"} {
+		for _, role := range []string{"chu_tri", "phoi_hop"} {
 			isBound := slices.ContainsFunc(f.Roles, func(b organisation.Binding) bool {
 				return b.Role == role && slices.Contains(b.Units, unit.ID)
 			})
-			if got := len(unit.OfficersInRole(role)); got != want || isBound != (want > 0) {
-				t.Errorf("in %s, %d officers are %s, want %d; bound: %t", unit.ID, got, role, want, isBound)
+			if isBound != takesTasks {
+				t.Errorf("%s is bound to %s: %t", role, unit.ID, isBound)
 			}
 		}
 	}

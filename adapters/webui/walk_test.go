@@ -58,9 +58,12 @@ func TestEveryProcedureReachesItsResultThroughThePages(t *testing.T) {
 // open child cases.
 var detours = map[string]string{"assigned-task": "ask_support", "marriage-registration": "verify"}
 
-// walker is the staff of a starter ward that runs the starter procedure and the whole catalogue.
+// walker is the staff of a district.
 type walker struct {
 	*fixture
+	district    string
+	staff       []string
+	detours     map[string]string
 	definitions []*procedure.Definition
 	now         time.Time
 	attachments int
@@ -72,8 +75,12 @@ const starterWard = "starter-ward"
 
 var starterStaff = []string{"diep", "em", "hanh", "ich", "anh", "bach"}
 
+// newWalker returns the staff of a starter ward that runs the starter procedure and the whole catalogue.
 func newWalker(t *testing.T) *walker {
-	w := &walker{fixture: newFixture(t), now: monday, done: map[string]bool{}, taken: map[string]int{}}
+	w := &walker{
+		fixture: newFixture(t), district: starterWard, staff: starterStaff, detours: detours,
+		now: monday, done: map[string]bool{}, taken: map[string]int{},
+	}
 	find := func(name string) ([]byte, error) {
 		if name == "starter" {
 			return procedures.Skeleton(name, i18n.VI), nil
@@ -93,8 +100,8 @@ func newWalker(t *testing.T) *walker {
 
 // receive opens a case at the reception of the first officer who may, and returns its id.
 func (w *walker) receive(name string) string {
-	for _, officer := range starterStaff {
-		page := w.get(starterWard+":"+officer, "/reception?procedure="+name)
+	for _, officer := range w.staff {
+		page := w.get(w.district+":"+officer, "/reception?procedure="+name)
 		if form := findForm(page, "procedure", name); form != nil {
 			ref := strings.Split(w.submit(officer, form, "procedure", name).Path, "/")[2]
 			return w.read(ref).ID
@@ -106,7 +113,7 @@ func (w *walker) receive(name string) string {
 
 func (w *walker) read(ref string) view.CaseDetail {
 	w.check(w.RunOnce(w.t.Context()))
-	c, err := w.in(starterWard).Case(w.t.Context(), ref)
+	c, err := w.in(w.district).Case(w.t.Context(), ref)
 	w.check(err)
 	return c
 }
@@ -145,7 +152,7 @@ func (w *walker) choose(c *view.CaseDetail) (officer, event string) {
 	moves := slices.Clone(d.States[slices.IndexFunc(d.States, func(s procedure.StateDef) bool { return s.Name == c.State })].Moves)
 	rank := func(m procedure.MoveDef) int {
 		n := w.taken[c.ID+c.State+m.Event]
-		if n == 0 && detours[c.Procedure] == m.Event {
+		if n == 0 && w.detours[c.Procedure] == m.Event {
 			return -1
 		}
 		return n
@@ -155,8 +162,8 @@ func (w *walker) choose(c *view.CaseDetail) (officer, event string) {
 		if m.To == "" && len(m.Choose) == 0 {
 			continue
 		}
-		for _, officer := range starterStaff {
-			doc, err := w.As(engine.Identity{District: starterWard, Officer: officer}).Options(w.t.Context(), c.ID, engine.Command{})
+		for _, officer := range w.staff {
+			doc, err := w.As(engine.Identity{District: w.district, Officer: officer}).Options(w.t.Context(), c.ID, engine.Command{})
 			if errors.Is(err, engine.ErrNotFound) {
 				continue // the case is confidential
 			}
@@ -172,11 +179,11 @@ func (w *walker) choose(c *view.CaseDetail) (officer, event string) {
 
 // act makes a move with the form that the case page has for it, or links to.
 func (w *walker) act(officer string, c *view.CaseDetail, event string) {
-	page := w.get(starterWard+":"+officer, "/cases/"+c.Number)
+	page := w.get(w.district+":"+officer, "/cases/"+c.Number)
 	if findForm(page, "do", event) == nil {
 		for a := range parsePage(page).Descendants() {
 			if to, err := url.Parse(attribute(a, "href")); err == nil && to.Query().Get("do") == event {
-				page = w.get(starterWard+":"+officer, cmp.Or(to.Path, "/cases/"+c.Number)+"?"+to.RawQuery)
+				page = w.get(w.district+":"+officer, cmp.Or(to.Path, "/cases/"+c.Number)+"?"+to.RawQuery)
 				break
 			}
 		}
@@ -199,7 +206,7 @@ func (w *walker) submit(officer string, form *html.Node, name, value string) *ur
 	if err != nil || got.Code != http.StatusSeeOther {
 		w.t.Fatalf("%s=%s: status %d\n%s", name, value, got.Code, got.text)
 	}
-	w.expect(w.get(starterWard+":"+officer, to.RequestURI()), http.StatusOK)
+	w.expect(w.get(w.district+":"+officer, to.RequestURI()), http.StatusOK)
 	return to
 }
 
@@ -243,7 +250,7 @@ func (w *walker) send(officer string, form *html.Node) response {
 		w.check(parts.WriteField(name, values[name]))
 	}
 	w.check(parts.Close())
-	ctx := context.WithValue(w.t.Context(), userKey{}, starterWard+":"+officer)
+	ctx := context.WithValue(w.t.Context(), userKey{}, w.district+":"+officer)
 	r := httptest.NewRequestWithContext(ctx, http.MethodPost, attribute(form, "action"), &body)
 	r.Header.Set("Content-Type", parts.FormDataContentType())
 	recorder := httptest.NewRecorder()

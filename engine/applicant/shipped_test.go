@@ -17,8 +17,8 @@ district: ward
 province: shire
 calendar: vietnam
 units:
-  hall: {title: Hall, head: anh, officers: {alice: [one_stop, civil_status, verifier, clerk, archivist, cashier], anh: [signer]}}
-roles: {one_stop: [hall], civil_status: [hall], verifier: [hall], elsewhere: [hall], signer: [hall], clerk: [hall],
+  hall: {title: Hall, head: anh, officers: {alice: [one_stop, officer, clerk, archivist, cashier], anh: [signer]}}
+roles: {one_stop: [hall], van_phong: [hall], elsewhere: [hall], signer: [hall], clerk: [hall],
   archivist: [hall], cashier: [hall]}
 procedures: {birth-bundle: {}, birth-registration: {}, record-answer: {}, verification-request: {}, archive-search: {}}
 `

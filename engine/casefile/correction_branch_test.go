@@ -139,11 +139,11 @@ func TestAFoundlingIsNotRegisteredWithoutItsPosting(t *testing.T) {
 	const (
 		now     = "2026-03-02 09:00"
 		correct = "one_stop-1-b correction.replace foundling=true reason=x"
-		submit  = "civil_status-1-b submit personal_number=001226000001 unit=signer-1"
+		submit  = "officer@van_phong-1-b submit personal_number=001226000001 unit=signer-1"
 		back    = "signer-1-b send_back reason=x"
 	)
 	o.do(t, now, "one_stop-1-b open requester=A child_name=B foundling=false declaration unit=one_stop-1")
-	o.do(t, now, "one_stop-1-b accept unit=civil_status-1")
+	o.do(t, now, "one_stop-1-b accept unit=officer@van_phong-1")
 	o.do(t, now, submit)
 	o.refused(t, now, correct, CodeGuard)
 
@@ -155,7 +155,7 @@ func TestAFoundlingIsNotRegisteredWithoutItsPosting(t *testing.T) {
 	o.refused(t, now, "signer-1-b sign unit=clerk-1", CodeGuard)
 
 	o.do(t, now, back)
-	o.do(t, now, "civil_status-1-a correction.confirm")
+	o.do(t, now, "officer@van_phong-1-a correction.confirm")
 	o.refused(t, now, "signer-1-b take_back", CodeFinal)
 	o.refused(t, now, submit, CodeGuard)
 }

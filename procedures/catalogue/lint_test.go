@@ -252,7 +252,7 @@ func TestAWrongResultCanBeReissued(t *testing.T) {
 
 // Divisions are named as imported tables name them, so that a ward binds each of them once.
 func TestDivisionsAreRanksOfBodies(t *testing.T) {
-	bodies := []string{"", "kinh_te", "van_hoa_xa_hoi", "van_phong_dang_ky"}
+	bodies := []string{"", "kinh_te", "van_hoa_xa_hoi", "van_phong", "van_phong_dang_ky", "chu_tri", "phoi_hop"}
 	for _, m := range machines(t) {
 		for _, r := range m.Roles {
 			if _, body := procedure.SplitRole(r.Name); strings.HasSuffix(r.Name, "_head") || !slices.Contains(bodies, body) {

@@ -16,9 +16,9 @@ units:
     level: commune
     head: anh
     officers:
-      anh: {name: Nguyễn Đức Anh, login: anh, roles: [signer, decider, dialogue_host, assigner]}
-      bach: {name: Trần Xuân Bách, login: bach, roles: [signer, dialogue_host]}
-      cuong: {name: Lê Mạnh Cường, login: cuong, roles: [signer, dialogue_host, assigner]}
+      anh: {name: Nguyễn Đức Anh, login: anh, roles: [signer, decider]}
+      bach: {name: Trần Xuân Bách, login: bach, roles: [signer]}
+      cuong: {name: Lê Mạnh Cường, login: cuong, roles: [signer]}
   trung-tam:
     title: Trung tâm Phục vụ hành chính công | Public administration service centre
     phone: 0900 000 100 # with the address, what the citizen's look-up shows
@@ -36,8 +36,8 @@ units:
     level: commune
     head: hanh
     officers:
-      hanh: {name: Vũ Thị Hạnh, login: hanh, roles: [office, lead, supporter]}
-      ich: {name: Đỗ Văn Ích, login: ich, roles: [office, lead, supporter, administrator]}
+      hanh: {name: Vũ Thị Hạnh, login: hanh, roles: [head, clerk]}
+      ich: {name: Đỗ Văn Ích, login: ich, roles: [officer, clerk, administrator]}
   van-thu:
     title: Tổ Văn thư | Registry
     parent: van-phong
@@ -52,9 +52,9 @@ units:
     level: commune
     head: minh
     officers:
-      minh: {name: Phan Quang Minh, login: minh, roles: [civil_status, verifier]}
-      nga: {name: Ngô Thị Nga, login: nga, roles: [civil_status, verifier]}
-      oi: {name: Dương Văn Ơi, login: oi, roles: [civil_status, verifier]}
+      minh: {name: Phan Quang Minh, login: minh, roles: [officer]}
+      nga: {name: Ngô Thị Nga, login: nga, roles: [officer]}
+      oi: {name: Dương Văn Ơi, login: oi, roles: [officer]}
   kinh-te-ha-tang: {title: "Phòng Kinh tế, Hạ tầng và Đô thị | Division of economy, infrastructure and town", parent: ubnd, level: commune}
   kinh-te:
     title: Tổ Kinh tế | Economy team
@@ -62,26 +62,26 @@ units:
     level: commune
     head: phong
     officers:
-      phong: {name: Nguyễn Hải Phong, login: phong, roles: [head, lead, supporter]}
-      quynh: {name: Lê Thị Quỳnh, login: quynh, roles: [officer, lead, supporter]}
-      ron: {name: Trịnh Văn Rôn, login: ron, roles: [officer, lead, supporter]}
+      phong: {name: Nguyễn Hải Phong, login: phong, roles: [head]}
+      quynh: {name: Lê Thị Quỳnh, login: quynh, roles: [officer]}
+      ron: {name: Trịnh Văn Rôn, login: ron, roles: [officer]}
   do-thi:
     title: Tổ Hạ tầng và Đô thị | Infrastructure and town team
     parent: kinh-te-ha-tang
     level: commune
     head: sang
     officers:
-      sang: {name: Trần Văn Sang, login: sang, roles: [head, lead, supporter, infrastructure]}
-      thuy: {name: Nguyễn Thu Thủy, login: thuy, roles: [officer, lead, supporter, infrastructure]}
-      uy: {name: Hồ Quốc Uy, login: uy, roles: [officer, lead, supporter]}
+      sang: {name: Trần Văn Sang, login: sang, roles: [head, infrastructure]}
+      thuy: {name: Nguyễn Thu Thủy, login: thuy, roles: [officer, infrastructure]}
+      uy: {name: Hồ Quốc Uy, login: uy, roles: [officer]}
   van-hoa:
     title: Phòng Văn hóa - Xã hội | Division of culture and social affairs
     parent: ubnd
     level: commune
     head: vy
     officers:
-      vy: {name: Lý Thảo Vy, login: vy, roles: [head, officer, council, lead, supporter]}
-      xuan: {name: Nguyễn Thị Xuân, login: xuan, roles: [officer, council, lead, supporter]}
+      vy: {name: Lý Thảo Vy, login: vy, roles: [head, officer@van_hoa_xa_hoi]}
+      xuan: {name: Nguyễn Thị Xuân, login: xuan, roles: [officer]}
   thanh-tra:
     title: Tổ xác minh | Verification team
     parent: van-phong
@@ -121,28 +121,23 @@ roles:
   administrator: [van-phong, "thanh-pho:kiem-soat-thu-tuc"]
   auditor: ["thanh-pho:thanh-tra-thanh-pho", "thanh-pho:uy-ban"]
   one_stop: [trung-tam]
-  civil_status: [ho-tich]
-  verifier: [ho-tich]
+  van_phong: [ho-tich]
   elsewhere: ["xa-dong-anh:tu-phap", "phuong-xuan-huong:tu-phap"]
   signer: [lanh-dao]
   decider: [lanh-dao]
-  dialogue_host: [lanh-dao]
-  assigner: [lanh-dao]
   clerk: [van-thu]
-  office: [van-phong]
   kinh_te: [kinh-te]
   inspector: [thanh-tra]
   reception: [tiep-dan]
-  lead: [kinh-te, do-thi, van-hoa, van-phong]
-  supporter: [van-hoa, do-thi, kinh-te, van-phong]
+  chu_tri: [kinh-te, do-thi, van-hoa, van-phong]
+  phoi_hop: [van-hoa, do-thi, kinh-te, van-phong]
   van_hoa_xa_hoi: [van-hoa]
-  council: [van-hoa]
   van_phong_dang_ky: [dat-dai]
   fire_police: [canh-sat-pccc]
   infrastructure: [do-thi]
 procedures:
   alcohol-retail-licence: {}
-  assigned-task: {}
+  assigned-task: {roles: {clerk: [van-phong]}}
   birth-bundle: {}
   birth-registration: {}
   certified-copy: {}

@@ -16,16 +16,16 @@ units:
     level: commune
     head: huong
     officers:
-      huong: {name: Nguyễn Thị Hương, login: huong, roles: [signer, decider, dialogue_host, assigner]}
-      lam: {name: Trần Hoài Lâm, login: lam, roles: [signer, dialogue_host, assigner]}
+      huong: {name: Nguyễn Thị Hương, login: huong, roles: [signer, decider]}
+      lam: {name: Trần Hoài Lâm, login: lam, roles: [signer]}
   van-phong:
     title: Văn phòng HĐND và UBND | Office of the People's Council and Committee
     parent: ubnd
     level: commune
     head: khoa
     officers:
-      khoa: {name: Lê Đăng Khoa, login: khoa, roles: [office, clerk, lead, supporter]}
-      yen: {name: Phạm Thị Yến, login: yen, roles: [office, clerk, lead, supporter, administrator]}
+      khoa: {name: Lê Đăng Khoa, login: khoa, roles: [head, clerk]}
+      yen: {name: Phạm Thị Yến, login: yen, roles: [officer, clerk, administrator]}
   mot-cua:
     title: Trung tâm Phục vụ hành chính công | Public administration service centre
     parent: ubnd
@@ -40,25 +40,25 @@ units:
     level: commune
     head: chi
     officers:
-      chi: {name: Lê Thị Chi, login: chi, roles: [civil_status, verifier, supporter]}
-      dung: {name: Phạm Tiến Dũng, login: dung, roles: [civil_status, verifier, supporter]}
+      chi: {name: Lê Thị Chi, login: chi, roles: [officer]}
+      dung: {name: Phạm Tiến Dũng, login: dung, roles: [officer]}
   kinh-te:
     title: "Phòng Kinh tế, Hạ tầng và Đô thị | Division of economy, infrastructure and town"
     parent: ubnd
     level: commune
     head: giang
     officers:
-      giang: {name: Hoàng Thị Giang, login: giang, roles: [head, lead, supporter]}
-      hai: {name: Vũ Minh Hải, login: hai, roles: [officer, lead, supporter]}
-      khanh: {name: Đỗ Gia Khánh, login: khanh, roles: [officer, lead, supporter]}
+      giang: {name: Hoàng Thị Giang, login: giang, roles: [head]}
+      hai: {name: Vũ Minh Hải, login: hai, roles: [officer]}
+      khanh: {name: Đỗ Gia Khánh, login: khanh, roles: [officer]}
   van-hoa:
     title: Phòng Văn hóa - Xã hội | Division of culture and social affairs
     parent: ubnd
     level: commune
     head: mai
     officers:
-      mai: {name: Bùi Thị Mai, login: mai, roles: [head, officer, council, lead, supporter, inspector]}
-      nam: {name: Đặng Hoài Nam, login: nam, roles: [officer, council, lead, supporter, inspector]}
+      mai: {name: Bùi Thị Mai, login: mai, roles: [head, officer@van_hoa_xa_hoi, inspector]}
+      nam: {name: Đặng Hoài Nam, login: nam, roles: [officer, inspector]}
   tiep-dan:
     title: Bộ phận tiếp công dân | Citizen reception
     parent: van-phong
@@ -96,22 +96,17 @@ roles:
   administrator: [van-phong, "thanh-pho:kiem-soat-thu-tuc"]
   auditor: ["thanh-pho:thanh-tra-thanh-pho", "thanh-pho:uy-ban"]
   one_stop: [mot-cua]
-  civil_status: [tu-phap]
-  verifier: [tu-phap]
+  van_phong: [tu-phap]
   elsewhere: ["phuong-hoan-kiem:ho-tich", "xa-dong-anh:tu-phap"]
   signer: [lanh-dao]
   decider: [lanh-dao]
-  dialogue_host: [lanh-dao]
-  assigner: [lanh-dao]
   clerk: [van-phong]
-  office: [van-phong]
   kinh_te: [kinh-te]
   inspector: [van-hoa]
   reception: [tiep-dan]
-  lead: [kinh-te, van-hoa, van-phong]
-  supporter: [van-hoa, kinh-te, tu-phap, van-phong]
+  chu_tri: [kinh-te, van-hoa, van-phong]
+  phoi_hop: [van-hoa, kinh-te, tu-phap, van-phong]
   van_hoa_xa_hoi: [van-hoa]
-  council: [van-hoa]
   van_phong_dang_ky: [dat-dai]
   fire_police: [cong-an]
   infrastructure: [ha-tang]

@@ -18,16 +18,16 @@ units:
     level: commune
     head: bao
     officers:
-      bao: {name: Nguyễn Quốc Bảo, login: bao, roles: [signer, decider, dialogue_host, assigner]}
-      cam: {name: Trần Thị Cẩm, login: cam, roles: [signer, dialogue_host]}
+      bao: {name: Nguyễn Quốc Bảo, login: bao, roles: [signer, decider]}
+      cam: {name: Trần Thị Cẩm, login: cam, roles: [signer]}
   van-phong:
     title: Văn phòng HĐND và UBND | Office of the People's Council and Committee
     parent: ubnd
     level: commune
     head: duc
     officers:
-      duc: {name: Lê Minh Đức, login: duc, roles: [office, clerk, lead, supporter, reception]}
-      hien: {name: Phạm Thị Hiền, login: hien, roles: [office, clerk, lead, supporter, reception, administrator]}
+      duc: {name: Lê Minh Đức, login: duc, roles: [head, clerk, reception]}
+      hien: {name: Phạm Thị Hiền, login: hien, roles: [officer, clerk, reception, administrator]}
   mot-cua:
     title: Trung tâm Phục vụ hành chính công | Public administration service centre
     parent: van-phong
@@ -42,25 +42,25 @@ units:
     level: commune
     head: nhung
     officers:
-      nhung: {name: Đỗ Hồng Nhung, login: nhung, roles: [civil_status, verifier, inspector]}
-      phat: {name: Bùi Tấn Phát, login: phat, roles: [civil_status, verifier, inspector]}
+      nhung: {name: Đỗ Hồng Nhung, login: nhung, roles: [officer, inspector]}
+      phat: {name: Bùi Tấn Phát, login: phat, roles: [officer, inspector]}
   chuyen-mon:
     title: Phòng Kinh tế | Division of the economy
     parent: ubnd
     level: commune
     head: quy
     officers:
-      quy: {name: Đặng Văn Quý, login: quy, roles: [head, lead, supporter, infrastructure]}
-      sy: {name: Phan Văn Sỹ, login: sy, roles: [officer, lead, supporter, infrastructure]}
-      thu: {name: Ngô Thị Thu, login: thu, roles: [officer, lead, supporter]}
+      quy: {name: Đặng Văn Quý, login: quy, roles: [head, infrastructure]}
+      sy: {name: Phan Văn Sỹ, login: sy, roles: [officer, infrastructure]}
+      thu: {name: Ngô Thị Thu, login: thu, roles: [officer]}
   xa-hoi:
     title: Phòng Văn hóa - Xã hội | Division of culture and social affairs
     parent: ubnd
     level: commune
     head: vui
     officers:
-      vui: {name: Nguyễn Thị Vui, login: vui, roles: [head, officer, council, lead, supporter]}
-      xuyen: {name: Trần Văn Xuyên, login: xuyen, roles: [officer, council, lead, supporter]}
+      vui: {name: Nguyễn Thị Vui, login: vui, roles: [head, officer@van_hoa_xa_hoi]}
+      xuyen: {name: Trần Văn Xuyên, login: xuyen, roles: [officer]}
   cong-an:
     title: Công an xã | Commune police
     level: commune
@@ -84,22 +84,17 @@ roles:
   administrator: [van-phong, "thanh-pho:kiem-soat-thu-tuc"]
   auditor: ["thanh-pho:thanh-tra-thanh-pho", "thanh-pho:uy-ban"]
   one_stop: [mot-cua]
-  civil_status: [tu-phap]
-  verifier: [tu-phap]
+  van_phong: [tu-phap]
   elsewhere: ["phuong-hoan-kiem:ho-tich", "phuong-xuan-huong:tu-phap"]
   signer: [lanh-dao]
   decider: [lanh-dao]
-  dialogue_host: [lanh-dao]
-  assigner: [lanh-dao]
   clerk: [van-phong]
-  office: [van-phong]
   kinh_te: [chuyen-mon]
   inspector: [tu-phap]
   reception: [van-phong]
-  lead: [chuyen-mon, xa-hoi, van-phong]
-  supporter: [xa-hoi, chuyen-mon, van-phong]
+  chu_tri: [chuyen-mon, xa-hoi, van-phong]
+  phoi_hop: [xa-hoi, chuyen-mon, van-phong]
   van_hoa_xa_hoi: [xa-hoi]
-  council: [xa-hoi]
   van_phong_dang_ky: [dat-dai]
   fire_police: [cong-an]
   infrastructure: [chuyen-mon]

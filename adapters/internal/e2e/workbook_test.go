@@ -32,3 +32,61 @@ func TestAWorkbookSetsUpAProvince(t *testing.T) {
 	b.Open(b.site + "/admin/members")
 	b.Expect("Tại 11 cơ quan")
 }
+
+// Nobody writes YAML, and nobody has to bind a role.
+func TestANewProvinceRegistersABirth(t *testing.T) {
+	p := setUpProvince(t)
+	p.uploadSheets("Code,Title\n4,Xã Bình An\n", `Code,Login,Name,Unit,Roles
+4,anh,Đỗ Đức Anh,Ủy ban nhân dân,signer
+4,em,Đỗ Thị Em,Trung tâm Phục vụ hành chính công,one_stop
+4,kim,Đỗ Thị Kim,Văn phòng HĐND và UBND,"head, clerk"
+4,minh,Đỗ Văn Minh,Văn phòng HĐND và UBND,officer
+`)
+	p.Submit("Hoặc bắt đầu với các thủ tục có sẵn")
+	p.inspectInBothLanguages("shipped-offer")
+	p.Submit("Áp dụng 28 thủ tục")
+	p.inspectInBothLanguages("shipped-adoption")
+	p.Submit("Xác nhận")
+	p.Open(p.site + "/admin")
+	p.Expect("1 cơ quan trong tỉnh, 28 thủ tục")
+	p.inspectInBothLanguages("province-administration")
+
+	p.Submit("Xã Bình An")
+	p.Submit("In phiếu mời")
+	p.Submit("In 4 phiếu mời")
+	desk := browsertest.Start(t)
+	signIn := func(name string) {
+		slip := fmt.Sprintf(`[...document.querySelectorAll(".invitation")].find((s) => s.innerText.includes(%q))`, name)
+		desk.Open(p.Eval(slip + `.querySelector(".code code").innerText`))
+		choosePassword(t, desk)
+	}
+
+	signIn("Đỗ Thị Em")
+	site := desk.Eval("location.origin")
+	desk.Open(site + "/reception?procedure=birth-registration")
+	desk.Type("Họ tên người đi đăng ký", "Trần Thị Nở")
+	desk.Type("Họ tên trẻ", "Trần Bảo An")
+	desk.Eval(`document.querySelector("fieldset [type=checkbox]").click()`) // the declaration is on paper
+	desk.Submit("Tiếp nhận, in")
+	address := site + casePath(desk)
+
+	signIn("Đỗ Văn Minh")
+	desk.Open(address + "?do=submit")
+	desk.Type("Số định danh cá nhân", "001226000001")
+	desk.Submit("Xác nhận")
+	for _, turn := range [][2]string{{"Đỗ Đức Anh", "Ký"}, {"Đỗ Thị Kim", "Đã đóng dấu"}} {
+		signIn(turn[0])
+		desk.Open(address)
+		desk.Submit(turn[1])
+	}
+	desk.Open(address)
+	desk.Expect("Trần Bảo An", "Trả giấy khai sinh")
+}
+
+// inspectInBothLanguages leaves the page in Vietnamese.
+func (p *provinceStory) inspectInBothLanguages(name string) {
+	for _, lang := range []string{"en", "vi"} {
+		p.Open(p.Eval(fmt.Sprintf(`((to) => (to.searchParams.set("lang", %q), to.href))(new URL(location))`, lang)))
+		p.Inspect(name + "-" + lang)
+	}
+}

@@ -41,7 +41,7 @@ func DemoDistricts(n int) ([]File, error) {
 		named := sample.parse()
 		ward := newMember(model, len(wards), named.District, named.Title)
 		ward.Quiet = sample.Quiet
-		ward.played = named.Procedures
+		ward.played = slices.DeleteFunc(named.Procedures, isForDepartments)
 		wards = append(wards, ward)
 	}
 	for _, m := range small {
@@ -53,6 +53,9 @@ func DemoDistricts(n int) ([]File, error) {
 	}
 	return slices.Concat([]File{province}, wards, []File{worldFile(landOffice)}), nil
 }
+
+// isForDepartments reports whether a procedure of the sample wards is one that a province does not give to its wards.
+func isForDepartments(p organisation.Procedure) bool { return p.Name == "land-transfer" }
 
 // parse reads a shipped file, which has no faults.
 func (f File) parse() *organisation.File { return source.District(f.Name, f.Text).File }

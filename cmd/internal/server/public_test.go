@@ -28,8 +28,8 @@ title: Xã Bắc | North commune
 calendar: vietnam
 apply_online: true
 units:
-  office: {title: Văn phòng | Office, level: commune, head: an, officers: {an: [one_stop, clerk, civil_status], em: [signer]}}
-roles: {one_stop: [office], clerk: [office], civil_status: [office], signer: [office]}
+  office: {title: Văn phòng | Office, level: commune, head: an, officers: {an: [one_stop, clerk, officer], em: [signer]}}
+roles: {one_stop: [office], clerk: [office], van_phong: [office], signer: [office]}
 procedures: {civil-status-extract: {}}
 `
 	_, err = admin.For(eng.Operator()).LoadDistrict(t.Context(), engine.File{Name: "north.yaml", Text: []byte(file)}, admin.LoadOptions{})

@@ -21,9 +21,6 @@ func (c *change) boundTo(role string) []string {
 	return nil
 }
 
-// isElsewhere reports whether a binding names a unit of another district, as in "district:unit".
-func isElsewhere(unit string) bool { return strings.Contains(unit, ":") }
-
 // neededRole is a role of some procedures. One that only receives child cases needs a unit, and no officer.
 type neededRole struct {
 	procedure.Named
@@ -164,6 +161,7 @@ func (c *change) fillRoles(list []*procedure.Definition, suggest func(neededRole
 	}
 
 	c.fillOutside(ofOutside, suggest)
+	c.hostInquiries()
 }
 
 // askOffice asks whether an office is one of the district's own units. Without an answer it stays unbound.
@@ -178,21 +176,48 @@ func (c *change) askOffice(role neededRole, label string, choices []view.Choice)
 // taskProcedure is the shipped procedure by which the leaders give a task to a unit.
 const taskProcedure = "assigned-task"
 
-// fillTaskRoles lets any unit but the leaders' lead or support a task, by giving both roles to all its officers. It
-// leaves a role alone that the district has bound already.
+// taskBodies are the bodies that lead and support a task. Unlike others, they stand for any of several units.
+var taskBodies = []string{"chu_tri", "phoi_hop"}
+
+// fillTaskRoles lets any unit but the leaders' lead or support a task, and gives its staff their ranks.
 func (c *change) fillTaskRoles() {
-	for _, role := range []string{"lead", "supporter"} {
-		if c.boundTo(role) != nil {
+	var units []string
+	for i := range c.file.Units {
+		unit := &c.file.Units[i]
+		if c.isLeadersUnit(unit) {
 			continue
 		}
+		units = append(units, unit.ID)
+		for _, officer := range unit.Officers {
+			c.addRank(unit.ID, officer.ID, usualRank(unit, officer.ID))
+		}
+	}
 
-		for _, unit := range c.file.Units {
-			if unit.ID == outsideUnit || c.isLeadersUnit(&unit) {
-				continue
-			}
-			for _, officer := range unit.Officers {
-				c.addRole(unit.ID, officer.ID, role)
-			}
+	for _, body := range taskBodies {
+		c.file.Roles = organisation.WithBinding(c.file.Roles, body, units)
+	}
+}
+
+// By inquiryProcedure, the shipped procedures ask the commune in inquiryRole. There, inquiryBody answers.
+const (
+	inquiryProcedure = "verification-request"
+	inquiryRole      = "elsewhere"
+	inquiryBody      = "van_phong"
+)
+
+// hostInquiries lets the unit that stands for other communes hold the inquiries to them. Otherwise the ward's own
+// office would get them, and be charged with their time.
+func (c *change) hostInquiries() {
+	units := c.boundTo(inquiryRole)
+	i := slices.IndexFunc(c.file.Procedures, func(p organisation.Procedure) bool { return p.Name == inquiryProcedure })
+	if i < 0 || units == nil {
+		return
+	}
+
+	c.file.Procedures[i].Roles = organisation.WithBinding(nil, inquiryBody, units)
+	if host := c.file.Unit(units[0]); len(host.OfficersInRole(procedure.RankOfficer)) == 0 {
+		for _, officer := range host.Officers {
+			c.addRank(host.ID, officer.ID, procedure.RankOfficer)
 		}
 	}
 }
@@ -252,14 +277,9 @@ func (c *change) fillRanks(body string, roles []neededRole) {
 		}
 
 		rank, _ := procedure.SplitRole(role.Name)
-		defer c.restoreBinding(rank, slices.Clone(c.boundTo(rank))) // addRole binds the unit to the plain role
 		for _, officer := range unit.Officers {
-			defaultRank := procedure.RankOfficer
-			if officer.ID == unit.Head {
-				defaultRank = procedure.RankHead
-			}
-			if rank == defaultRank {
-				c.addRole(unit.ID, officer.ID, rank)
+			if rank == usualRank(unit, officer.ID) {
+				c.addRank(unit.ID, officer.ID, rank)
 			}
 		}
 		if len(unit.OfficersInRole(role.Name)) > 0 {
@@ -270,9 +290,24 @@ func (c *change) fillRanks(body string, roles []neededRole) {
 		label := c.say("Who is «%s»?", role.Title.In(c.lang))
 		in := c.choose("role."+role.Name, label, "", "", c.posts()).hint(c.someOf(role.procedures)).required()
 		if in.Value() != "" {
-			c.addRole(unit.ID, officerOf(in.Value()), rank)
+			c.addRank(unit.ID, officerOf(in.Value()), rank)
 		}
 	}
+}
+
+// usualRank returns the rank that a member of a unit gets without a question.
+func usualRank(unit *organisation.Unit, officer string) string {
+	if officer == unit.Head {
+		return procedure.RankHead
+	}
+	return procedure.RankOfficer
+}
+
+// addRank is addRole for a rank in a body. It does not bind the unit to the plain role of that name.
+func (c *change) addRank(unit, officer, rank string) {
+	bound := slices.Clone(c.boundTo(rank))
+	c.addRole(unit, officer, rank)
+	c.restoreBinding(rank, bound)
 }
 
 // restoreBinding binds a rank to the units that it had. Giving somebody a rank binds their unit to the plain role of
@@ -368,7 +403,8 @@ func (c *change) fillOutside(roles []neededRole, suggest func(neededRole) string
 	}
 
 	staff := len(unit.Officers) // before the answers add to them
-	if staff < 1 && slices.ContainsFunc(roles, func(r neededRole) bool { return r.needsPerson }) {
+	hasAnswers := func(r neededRole) bool { return r.needsPerson || r.Name == inquiryRole }
+	if staff < 1 && slices.ContainsFunc(roles, hasAnswers) {
 		askOfficer(outsideUnit, c.say("Who enters the answers of outside bodies?"),
 			c.say("Only for the roles that you gave to «Outside bodies»; the desk enters the answers in interlinked cases. The waiting time does not count against your offices."))
 	}
