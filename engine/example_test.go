@@ -41,7 +41,7 @@ func Example() {
 	ward, err := procedures.District("phuong-hoan-kiem")
 	check(err)
 	operator := admin.For(eng.Operator())
-	_, err = operator.LoadDistrict(ctx, engine.File{Name: "ward.yaml", Text: ward}, admin.LoadOptions{})
+	_, err = operator.LoadDistricts(ctx, []engine.File{{Name: "ward.yaml", Text: ward}}, admin.LoadOptions{})
 	check(err)
 
 	monday := time.Date(2026, 11, 16, 2, 0, 0, 0, time.UTC) // 09:00 in Viet Nam
@@ -103,7 +103,7 @@ func ExampleClient_DoEach() {
 	ward, err := procedures.District("phuong-hoan-kiem")
 	check(err)
 	operator := admin.For(eng.Operator())
-	_, err = operator.LoadDistrict(ctx, engine.File{Name: "ward.yaml", Text: ward}, admin.LoadOptions{})
+	_, err = operator.LoadDistricts(ctx, []engine.File{{Name: "ward.yaml", Text: ward}}, admin.LoadOptions{})
 	check(err)
 	check(eng.Advance(ctx, time.Date(2026, 11, 16, 2, 0, 0, 0, time.UTC)))
 
@@ -380,7 +380,7 @@ func ExampleClient_Upload() {
 	ward, err := procedures.District("phuong-hoan-kiem")
 	check(err)
 	operator := admin.For(eng.Operator())
-	_, err = operator.LoadDistrict(ctx, engine.File{Name: "ward.yaml", Text: ward}, admin.LoadOptions{})
+	_, err = operator.LoadDistricts(ctx, []engine.File{{Name: "ward.yaml", Text: ward}}, admin.LoadOptions{})
 	check(err)
 
 	// Each upload returns an ID, which the command gives under the name of the document.

@@ -8,6 +8,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -63,7 +64,7 @@ func (c *call) loadDistrict(
 		DryRun  bool   `query:"dry_run" doc:"Only report what the file changes, and which open cases it affects"`
 		RawBody []byte `contentType:"application/yaml"`
 	},
-) (doc admin.LoadResult, err error) {
+) (doc admin.Effect, err error) {
 	options := admin.LoadOptions{DryRun: in.DryRun}
 	if in.On != "" { // without a date, the file takes effect at once
 		date, ok := calendar.ParseDate(in.On)
@@ -73,8 +74,11 @@ func (c *call) loadDistrict(
 		options.On = date
 	}
 
+	if source.DeclaresProcedure(in.RawBody) { // LoadDistricts would publish it
+		return doc, c.invalid("body", "this is a procedure; send a district file")
+	}
 	file := engine.File{Name: in.District + ".yaml", Text: in.RawBody}
-	return admin.For(c.within(in.District)).LoadDistrict(c.ctx(), file, options)
+	return admin.For(c.within(in.District)).LoadDistricts(c.ctx(), []engine.File{file}, options)
 }
 
 func (c *call) showDistrictFile(in *struct{ wire.DistrictParam }) (admin.DistrictFile, error) {

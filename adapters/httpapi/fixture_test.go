@@ -117,7 +117,8 @@ func newFixture(t testing.TB, stopping ...chan struct{}) *fixture {
 // load loads a district file as the operator.
 func (w *fixture) load(t testing.TB, file string) {
 	t.Helper()
-	_, err := admin.For(w.Operator()).LoadDistrict(t.Context(), engine.File{Name: "ward.yaml", Text: []byte(file)}, admin.LoadOptions{})
+	files := []engine.File{{Name: "ward.yaml", Text: []byte(file)}}
+	_, err := admin.For(w.Operator()).LoadDistricts(t.Context(), files, admin.LoadOptions{})
 	check(t, err)
 }
 

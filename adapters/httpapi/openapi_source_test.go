@@ -80,7 +80,7 @@ func (s *sourceCode) closedSets() []closedSet {
 		ofType("Voucher", "On whose word a deduction rests.", "casefile.Voucher"),
 		ofType("RefusalCode", "Why a command is not possible.", "casefile.Code"),
 		ofType("ExceptionKind", "How a district differs from the standard.", "admin.ExceptionKind"),
-		ofType("RolloutStatus", "What an adoption did in a district.", "admin.RolloutStatus"),
+		ofType("EffectStatus", "Whether a change is in force in a district.", "admin.EffectStatus"),
 		ofType("Severity", "How serious a finding is, the most serious first.", "indicator.Severity"),
 		ofType("SlipKind", "A printed form of the one-stop desk.", "view.SlipKind"),
 		ofType("TimerChangeKind", "What an entry did to a time limit.", "sla.Kind", "view.TimerChange.Kind"),

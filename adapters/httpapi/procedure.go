@@ -54,7 +54,7 @@ func (c *call) adopt(
 			DryRun    bool     `json:"dry_run,omitempty" doc:"Only check. Unbound roles and other obstacles are then listed in the response instead of causing an error"`
 		}
 	},
-) (doc admin.Rollout, err error) {
+) (doc admin.Effect, err error) {
 	body := &in.Body
 	adoption := admin.Adoption{
 		Procedure: body.Procedure,
@@ -68,7 +68,7 @@ func (c *call) adopt(
 	if body.On != "" {
 		date, ok := calendar.ParseDate(body.On)
 		if !ok {
-			return admin.Rollout{}, c.invalid("body.on", "write the date like 2027-01-01")
+			return admin.Effect{}, c.invalid("body.on", "write the date like 2027-01-01")
 		}
 		adoption.On = date
 	}
@@ -76,11 +76,11 @@ func (c *call) adopt(
 	if body.Calendar != "" {
 		// Adopt checks the right too, but a caller who lacks it should not make the server parse a file first.
 		if err := c.client.Can(c.ctx(), auth.OpProcedureAdopt, ""); err != nil {
-			return admin.Rollout{}, err
+			return admin.Effect{}, err
 		}
 		adoption.Calendar, err = source.Calendar("calendar.yaml", []byte(body.Calendar))
 		if err != nil {
-			return admin.Rollout{}, err
+			return admin.Effect{}, err
 		}
 	}
 
@@ -93,7 +93,7 @@ func (c *call) adopt(
 		return doc, nil
 	}
 	if err != nil {
-		return admin.Rollout{}, err
+		return admin.Effect{}, err
 	}
 	return doc, nil
 }

@@ -207,7 +207,8 @@ func (w *fixture) planIn(t *testing.T, path, district string) string {
 	operator := w.Operator().Within(district)
 	current, err := admin.For(operator).DistrictFile(t.Context())
 	check(t, err)
-	_, err = admin.For(operator).LoadDistrict(t.Context(), engine.File{Text: []byte(current.File)}, admin.LoadOptions{On: calendar.DateOf(2027, 1, 1)})
+	files := []engine.File{{Text: []byte(current.File)}}
+	_, err = admin.For(operator).LoadDistricts(t.Context(), files, admin.LoadOptions{On: calendar.DateOf(2027, 1, 1)})
 	check(t, err)
 	history, err := admin.For(operator).DistrictHistory(t.Context())
 	check(t, err)

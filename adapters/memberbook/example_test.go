@@ -30,7 +30,8 @@ wards:
   units: {ubnd: {title: Ủy ban, level: commune}}
   roles: {signer: ubnd}
 `)}
-	if _, err := admin.For(eng.Operator()).LoadDistrict(ctx, province, admin.LoadOptions{}); err != nil {
+	files := []engine.File{province}
+	if _, err := admin.For(eng.Operator()).LoadDistricts(ctx, files, admin.LoadOptions{}); err != nil {
 		log.Fatal(err)
 	}
 
@@ -38,16 +39,11 @@ wards:
 	staff := engine.File{Name: "staff.csv", Text: []byte(`Mã cơ quan,Tài khoản,Họ và tên,Đơn vị,Vai trò
 00004,yen,Lê Yến,Ủy ban,signer administrator
 `)}
-	loader := memberbook.Loader{
-		Engine:  eng,
-		Client:  eng.Operator(),
-		Checked: func(done, total int) { fmt.Println("checked", done, "of", total) },
-		Loaded:  func(done, total int) { fmt.Println("loaded", done, "of", total) },
-	}
-	if _, _, err := loader.Load(ctx, districts, staff); err != nil {
+	loader := memberbook.Loader{Engine: eng, Client: eng.Operator()}
+	effect, _, err := loader.Load(ctx, districts, staff)
+	if err != nil {
 		log.Fatal(err)
 	}
-	// Output:
-	// checked 1 of 1
-	// loaded 1 of 1
+	fmt.Println(len(effect.Districts), "district is new:", effect.Districts[0].IsNew)
+	// Output: 1 district is new: true
 }

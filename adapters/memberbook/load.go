@@ -24,53 +24,38 @@ type Loader struct {
 	Client *engine.Client
 	// Province is the id of the province. It may be empty if there is only one.
 	Province string
-	// Options apply to each district.
+	// Options are those of [admin.Client.LoadDistricts].
 	Options admin.LoadOptions
-	// Checked and Loaded are called after each district, in the two stages of a load. Both are required.
-	Checked, Loaded func(done, total int)
 }
 
 // Load loads a workbook, or its sheets as CSV files. The notes name the rows that were left out, and any warnings.
 //
 // If any row is faulty, nothing is loaded, and the error is an [engine.ErrInvalid] whose message has a heading and then
-// a line for each fault, up to 100. Each district has a transaction of its own. After any other error, the result has
+// a line for each fault, up to 100. Each district has a transaction of its own. After any other error, the effect has
 // those that were loaded, and the same call loads the rest.
-func (l Loader) Load(ctx context.Context, files ...engine.File) (result admin.LoadResult, notes Remarks, err error) {
+func (l Loader) Load(ctx context.Context, files ...engine.File) (effect admin.Effect, notes Remarks, err error) {
 	planned, err := l.plan(ctx, files)
 	if err != nil {
-		return result, nil, err
-	}
-	l.Options.Alongside = nil
-	for _, m := range planned.members {
-		l.Options.Alongside = append(l.Options.Alongside, m.id)
+		return admin.Effect{}, nil, err
 	}
 
-	if err := l.check(ctx, planned); err != nil {
-		return result, nil, err
+	// The files are tried even if some rows are known to be faulty, so that the user learns of all faults at once.
+	l.Options.DryRun = l.Options.DryRun || len(planned.faults) > 0
+	if !planned.faults.isOverfull() {
+		effect, err = admin.For(l.Client.Within("")).LoadDistricts(ctx, planned.files(), l.Options)
+	}
+	if err != nil && len(effect.Districts) == 0 {
+		planned.addRefusal(err)
+	}
+	if len(planned.faults) > 0 {
+		return admin.Effect{}, nil, planned.faults.refusal()
+	}
+	if err != nil {
+		return effect, nil, err
 	}
 
-	for i, m := range departmentsFirst(planned.members) {
-		loaded, err := l.loadMember(ctx, m)
-		if err != nil {
-			return result, nil, err
-		}
-
-		// The warnings cite lines of a file that the user has never seen.
-		loaded.Warnings = []string{}
-		for _, caution := range loaded.Cautions {
-			planned.notes.add(m.row.place, "%v", caution)
-		}
-		result.Districts = append(result.Districts, loaded)
-		l.Loaded(i+1, len(planned.members))
-	}
-	return result, planned.notes, nil
-}
-
-// departmentsFirst orders districts so that an interrupted load leaves no ward bound to a missing department.
-func departmentsFirst(members []*member) []*member {
-	departments := slices.DeleteFunc(slices.Clone(members), func(m *member) bool { return !m.isDepartment })
-	wards := slices.DeleteFunc(slices.Clone(members), func(m *member) bool { return m.isDepartment })
-	return append(departments, wards...)
+	planned.takeWarnings(&effect)
+	return effect, planned.notes, nil
 }
 
 // plan makes the district files of a workbook.
@@ -162,46 +147,52 @@ func (l Loader) export(ctx context.Context, district string) (*organisation.File
 	return source.District("", []byte(exported.File)).File, nil
 }
 
-// check tries every file, even if some rows are known to be faulty, so that the user learns of all faults at once.
-func (l Loader) check(ctx context.Context, planned *plan) error {
-	l.Options.DryRun = true
-	for i, m := range planned.members {
-		if planned.faults.isOverfull() {
-			break
-		}
-
-		_, err := l.loadMember(ctx, m)
-		switch refused, hasFaults := errors.AsType[*source.Error](err); {
-		case hasFaults:
-			planned.addFileFaults(m, refused.Faults)
-		case errors.Is(err, engine.ErrInvalid), errors.Is(err, engine.ErrDenied):
-			planned.faults.add(m.row.place, "%v", i18n.ErrorText(err))
-		case err != nil:
-			return err
-		}
-		l.Checked(i+1, len(planned.members))
+// files returns the district files, each named by the id of its district.
+func (p *plan) files() (files []engine.File) {
+	for _, m := range p.members {
+		files = append(files, engine.File{Name: m.id, Text: source.FormatDistrict(m.file)})
 	}
-
-	if len(planned.faults) > 0 {
-		return planned.faults.refusal()
-	}
-	return nil
+	return files
 }
 
-// addFileFaults reports the errors of a district's file at the rows that they come from.
-func (p *plan) addFileFaults(m *member, faults source.Faults) {
-	for _, fault := range faults {
-		if !fault.Warning {
+// addRefusal reports the errors of the district files at the rows that they come from. It ignores other errors.
+func (p *plan) addRefusal(err error) {
+	refused, hasFaults := errors.AsType[*source.Error](err)
+	if !hasFaults {
+		// Only the refusal of a single file can come without its name.
+		isRefusal := errors.Is(err, engine.ErrInvalid) || errors.Is(err, engine.ErrDenied)
+		if isRefusal && len(p.members) == 1 {
+			p.faults.add(p.members[0].row.place, "%v", i18n.ErrorText(err))
+		}
+		return
+	}
+
+	for _, fault := range refused.Faults {
+		if m := p.memberWithID(fault.File); m != nil && !fault.Warning {
 			p.faults.add(m.placeOf(fault.Path), "%v", fault.Text())
 		}
 	}
 }
 
-func (l Loader) loadMember(ctx context.Context, m *member) (admin.LoadedDistrict, error) {
-	file := engine.File{Name: m.id, Text: source.FormatDistrict(m.file)}
-	result, err := admin.For(l.Client.Within("")).LoadDistrict(ctx, file, l.Options)
-	if err != nil {
-		return admin.LoadedDistrict{}, err
+// takeWarnings turns the warnings of an effect into notes, because they cite files that the user has never seen.
+func (p *plan) takeWarnings(effect *admin.Effect) {
+	for i, district := range effect.Districts {
+		m := p.memberWithID(district.District)
+		if m == nil {
+			continue
+		}
+
+		effect.Districts[i].Warnings = []string{}
+		for _, caution := range district.Cautions {
+			p.notes.add(m.row.place, "%v", caution)
+		}
 	}
-	return result.Districts[0], nil
+}
+
+// memberWithID returns the member that describes a district, or nil.
+func (p *plan) memberWithID(id string) *member {
+	if i := slices.IndexFunc(p.members, func(m *member) bool { return m.id == id }); i >= 0 {
+		return p.members[i]
+	}
+	return nil
 }

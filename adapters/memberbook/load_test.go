@@ -79,9 +79,8 @@ func newFixture(t *testing.T) *fixture {
 	f.must(err)
 	f.must(eng.Advance(t.Context(), time.Date(2026, 2, 2, 1, 0, 0, 0, time.UTC)))
 
-	ignore := func(int, int) {}
 	lan := eng.As(engine.Identity{District: "tinh", Officer: "lan"})
-	f.Loader = Loader{Engine: eng, Client: lan, Checked: ignore, Loaded: ignore}
+	f.Loader = Loader{Engine: eng, Client: lan}
 	f.loadFile(provinceFile)
 	return f
 }
@@ -96,7 +95,7 @@ func (f *fixture) must(err error) {
 func (f *fixture) loadFile(text string) {
 	f.t.Helper()
 	file := engine.File{Name: "file", Text: []byte(text)}
-	_, err := admin.For(f.Engine.Operator()).LoadDistrict(f.t.Context(), file, admin.LoadOptions{})
+	_, err := admin.For(f.Engine.Operator()).LoadDistricts(f.t.Context(), []engine.File{file}, admin.LoadOptions{})
 	f.must(err)
 }
 

@@ -72,7 +72,8 @@ func newArchive(t *testing.T) *archive {
 	})
 	a.must(err)
 	client := e.Operator().Within(ward)
-	_, err = admin.For(client).LoadDistrict(ctx, engine.File{Name: ward + ".yaml", Text: []byte(small)}, admin.LoadOptions{})
+	files := []engine.File{{Name: ward + ".yaml", Text: []byte(small)}}
+	_, err = admin.For(client).LoadDistricts(ctx, files, admin.LoadOptions{})
 	a.must(err)
 	at := time.Date(2026, 11, 16, 2, 0, 0, 0, time.UTC)
 	scan, err := client.Upload(ctx, strings.NewReader("scan"))

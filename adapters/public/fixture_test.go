@@ -186,7 +186,7 @@ func (f *fixture) load(district string, beside map[string]string) {
 		}
 		return nil, nil
 	}
-	_, err := admin.For(f.Operator()).LoadDistrict(f.t.Context(), file, admin.LoadOptions{})
+	_, err := admin.For(f.Operator()).LoadDistricts(f.t.Context(), []engine.File{file}, admin.LoadOptions{})
 	f.check(err)
 }
 

@@ -181,10 +181,8 @@ func (a *administration) showAdmin() error {
 
 	// A form that redirects here after a change says in the query whether that was planned or recorded.
 	query := a.r.URL.Query()
-	if on, isPlanned := calendar.ParseDate(query.Get("planned")); isPlanned {
-		page.Notice = &banner{Text: a.say("The change will be recorded on %s.", a.cal.Zone().FormatDate(on))}
-	} else if query.Has("recorded") {
-		page.Notice = &banner{Text: a.say("The change is recorded.")}
+	if on, isPlanned := calendar.ParseDate(query.Get("planned")); isPlanned || query.Has("recorded") {
+		page.Notice = a.recordedNotice(on)
 	}
 
 	approval, err := a.newApprovalForm()

@@ -12,13 +12,11 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
-	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // changes are the forms that change a district, by the last part of their address. Each asks for its
@@ -49,6 +47,8 @@ type change struct {
 	newcomers []string
 	// warnings add to the preview what no file tells.
 	warnings []string
+	// effect is set once the change has been previewed or made.
+	effect admin.Effect
 }
 
 type changePage struct {
@@ -58,21 +58,14 @@ type changePage struct {
 	Base         string // of the district's file, when the user last saw what the form would change
 	TakesFile    bool
 	Preview      *preview
+	Result       *effectPart // set once the change is made
 }
 
 // preview says what a change would do. Digest identifies it, so that nothing else is confirmed.
 type preview struct {
 	Digest, Confirm, Caveat string
-	Changes, Warnings       []string
-	Cases, MoreCases        []touchedCase
-	// NoLongerLate has a row for each time limit that a case stops missing. Confidential cases are only counted.
-	NoLongerLate             []touchedCase
-	ConfidentialNoLongerLate int
-}
-
-type touchedCase struct {
-	Number, URL string // URL is "" for those who see no cases
-	Effects     []string
+	Warnings                []string
+	Effect                  *effectPart
 }
 
 // change shows a form. If it is posted, it shows what it would do or, once that was seen, does it.
@@ -130,7 +123,7 @@ func (c *change) answerPost(page *changePage) error {
 	}
 
 	if isDone {
-		return c.finish()
+		return c.finish(page)
 	}
 	return c.render(http.StatusOK, "admin_change.html", page)
 }
@@ -144,6 +137,8 @@ func (c *change) submit(page *changePage) (isDone bool, err error) {
 	text := c.upload
 	if text == nil {
 		text = source.FormatDistrict(c.file)
+	} else if source.DeclaresProcedure(text) { // LoadDistricts would publish it
+		return false, badRequest(nil, "this is a procedure; send a district file")
 	}
 
 	// The preview carries this digest, so a confirmation counts only for the change that was previewed.
@@ -155,8 +150,11 @@ func (c *change) submit(page *changePage) (isDone bool, err error) {
 	// and the reason is returned as the error.
 	dryRun := !isConfirmed || isStale || c.withheld != nil
 
-	options := admin.LoadOptions{On: c.on, DryRun: dryRun}
-	result, err := admin.For(c.client).LoadDistrict(c.ctx(), engine.File{Name: digest[:12], Text: text}, options)
+	if len(c.newcomers) > 0 {
+		c.w.Header().Set("Cache-Control", "no-store") // printSlips sets it too late if progress is shown
+	}
+	options := admin.LoadOptions{On: c.on, DryRun: dryRun, Progress: c.showChangeProgress(dryRun)}
+	c.effect, err = admin.For(c.client).LoadDistricts(c.ctx(), []engine.File{{Name: digest[:12], Text: text}}, options)
 	if err != nil {
 		return false, err
 	}
@@ -171,22 +169,26 @@ func (c *change) submit(page *changePage) (isDone bool, err error) {
 		return true, nil
 	}
 
-	loaded := &result.Districts[0]
+	loaded := &c.effect.Districts[0]
 	if err := c.dropOldWarnings(loaded); err != nil {
 		return false, err
 	}
-	page.Preview = c.newPreview(loaded, digest)
+	for _, caution := range loaded.Cautions {
+		c.warnings = append(c.warnings, c.inWords(caution))
+	}
+	page.Preview = c.newPreview(digest)
 	return false, c.withheld
 }
 
 // dropOldWarnings removes the warnings that the district has without the change too.
-func (c *change) dropOldWarnings(loaded *admin.LoadedDistrict) error {
+func (c *change) dropOldWarnings(loaded *admin.DistrictEffect) error {
 	if len(loaded.Cautions) == 0 {
 		return nil
 	}
 
 	current := engine.File{Text: []byte(c.exported.File)}
-	unchanged, err := admin.For(c.client).LoadDistrict(c.ctx(), current, admin.LoadOptions{DryRun: true})
+	files := []engine.File{current}
+	unchanged, err := admin.For(c.client).LoadDistricts(c.ctx(), files, admin.LoadOptions{DryRun: true})
 	if isRefusal(err) { // the current file has a fault, which the change mends
 		return nil
 	}
@@ -201,14 +203,30 @@ func (c *change) dropOldWarnings(loaded *admin.LoadedDistrict) error {
 }
 
 // finish answers the request that has recorded or planned the change.
-func (c *change) finish() error {
-	switch {
-	case c.on != 0:
-		return c.redirect(c.url("/admin", "planned", c.on.String()))
-	case len(c.newcomers) > 0:
+func (c *change) finish(page *changePage) error {
+	if c.on == 0 && len(c.newcomers) > 0 {
 		return c.printInvitations(c.newcomers...)
 	}
+
+	// The overview has the district's own history and plans, but shows neither cases nor other districts.
+	page.Result = c.newEffectPart(c.effect)
+	isOther := func(d admin.DistrictEffect) bool { return d.District != c.district.District }
+	switch {
+	case page.Result.TouchesCases() || slices.ContainsFunc(c.effect.Districts, isOther):
+		page.Notice = c.recordedNotice(c.on)
+		return c.render(http.StatusOK, "admin_changed.html", page)
+	case c.on != 0:
+		return c.redirect(c.url("/admin", "planned", c.on.String()))
+	}
 	return c.redirect(c.url("/admin", "recorded", ""))
+}
+
+// recordedNotice says that a change is planned for a date or, for 0, that it is recorded.
+func (a *administration) recordedNotice(on calendar.Date) *banner {
+	if on != 0 {
+		return &banner{Text: a.say("The change will be recorded on %s.", a.cal.Zone().FormatDate(on))}
+	}
+	return &banner{Text: a.say("The change is recorded.")}
 }
 
 // askDate asks when the change takes effect.
@@ -223,79 +241,17 @@ func (c *change) askDate() {
 	}
 }
 
-// maxTouchedRows is how many cases a preview shows unfolded.
-const maxTouchedRows = 10
-
 // newPreview puts the result of a dry run into words.
-func (c *change) newPreview(loaded *admin.LoadedDistrict, digest string) *preview {
-	p := &preview{Digest: digest, Confirm: c.say("Confirm"), Warnings: c.warnings}
+func (c *change) newPreview(digest string) *preview {
+	p := &preview{Digest: digest, Confirm: c.say("Confirm"), Warnings: c.warnings, Effect: c.newEffectPart(c.effect)}
 	if c.on != 0 {
 		date := c.cal.Zone().FormatDate(c.on)
 		p.Caveat = c.say("These are today's open cases. The change is recorded on %s, and does not undo earlier work.", date)
 	} else if len(c.newcomers) > 0 {
 		p.Confirm = c.say("Add, and print the invitation")
 	}
-
-	for _, line := range loaded.Changes {
-		p.Changes = append(p.Changes, view.Capitalise(line))
-	}
-	for _, warning := range loaded.Cautions {
-		p.Warnings = append(p.Warnings, c.inWords(warning))
-	}
-	c.addTouchedCases(p, loaded)
 	return p
 }
-
-// addTouchedCases adds to a preview the cases that the change would affect.
-func (c *change) addTouchedCases(into *preview, loaded *admin.LoadedDistrict) {
-	// Being an administrator gives no right to see cases. Without that right, the numbers are not links.
-	maySee := c.can(auth.OpCaseShow, c.district.District)
-	newRow := func(number string) touchedCase {
-		if !maySee {
-			return touchedCase{Number: number}
-		}
-		return touchedCase{Number: number, URL: caseURL(number)}
-	}
-
-	for _, limit := range loaded.NoLongerLate {
-		row := newRow(limit.Number)
-		row.Effects = []string{view.Capitalise(limit.Message)}
-		into.NoLongerLate = append(into.NoLongerLate, row)
-	}
-	into.ConfidentialNoLongerLate = loaded.ConfidentialNoLongerLate
-
-	// All other effects on one case share a row.
-	var rows []touchedCase
-	rowOf := map[string]int{}
-	addEffect := func(number, effect string) {
-		i, hasRow := rowOf[number]
-		if !hasRow {
-			i = len(rows)
-			rowOf[number] = i
-			rows = append(rows, newRow(number))
-		}
-		rows[i].Effects = append(rows[i].Effects, view.Capitalise(effect))
-	}
-
-	for _, moved := range loaded.Reorganised {
-		// A holder without an officer's name, as of a case that nobody has claimed, is named by its unit.
-		from := cmp.Or(moved.From.OfficerName, moved.From.UnitTitle)
-		to := cmp.Or(moved.To.OfficerName, c.say("%s, unassigned", moved.To.UnitTitle))
-		addEffect(moved.Number, from+" → "+to)
-	}
-	for _, unattended := range loaded.Unattended {
-		addEffect(unattended.Number, unattended.Message)
-	}
-	for _, due := range loaded.MovedDues {
-		addEffect(due.Number, due.Message)
-	}
-
-	into.Cases = firstN(rows, maxTouchedRows)
-	into.MoreCases = rows[len(into.Cases):]
-}
-
-// Touched returns the number of cases in Cases and MoreCases. It does not count the rows of NoLongerLate.
-func (p *preview) Touched() int { return len(p.Cases) + len(p.MoreCases) }
 
 // refusal is [request.rejection] with one line for each distinct fault of the file that is not a mere warning. Only the
 // form that takes a whole file shows line numbers.

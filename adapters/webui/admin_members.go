@@ -23,6 +23,7 @@ type membersPage struct {
 	adminLayout
 	memberSurvey
 	Action, BlankURL, SlipsURL string
+	Result                     *effectPart // set if a workbook has just been loaded
 }
 
 // memberSurvey says how many districts a province has, and which of them cannot invite their own staff yet.
@@ -47,9 +48,9 @@ func (a *administration) memberSection() adminSection {
 	}
 }
 
-func (a *administration) showMembers() error { return a.renderMembers(http.StatusOK, nil) }
+func (a *administration) showMembers() error { return a.renderMembers(http.StatusOK, nil, nil) }
 
-func (a *administration) renderMembers(status int, notice *banner) error {
+func (a *administration) renderMembers(status int, notice *banner, result *effectPart) error {
 	survey, err := a.surveyMembers()
 	if err != nil {
 		return err
@@ -61,6 +62,7 @@ func (a *administration) renderMembers(status int, notice *banner) error {
 		Action:       a.url("/admin/members"),
 		BlankURL:     a.url("/admin/members.xlsx"),
 		SlipsURL:     a.url("/admin/members/slips"),
+		Result:       result,
 	}
 	page.Notice = notice
 	return a.render(status, "admin_members.html", page)
@@ -125,32 +127,33 @@ func (a *administration) addToSurvey(survey *memberSurvey, id string, roster sig
 func (a *administration) loadMembers() error {
 	files, err := a.uploadedSheets()
 	if err != nil {
-		return a.renderMembers(a.rejection(err))
+		status, notice := a.rejection(err)
+		return a.renderMembers(status, notice, nil)
 	}
 
 	loader := memberbook.Loader{
 		Engine:   a.engine,
 		Client:   a.request.client,
 		Province: a.file.District,
-		Checked:  a.showProgress(a.say("Checking the districts")),
-		Loaded:   a.showProgress(a.say("Loading the districts")),
+		Options:  admin.LoadOptions{Progress: a.showChangeProgress(false)},
 	}
 	result, notes, err := loader.Load(a.ctx(), files...)
 	switch {
 	case err == nil:
-		changed := slices.DeleteFunc(result.Districts, func(d admin.LoadedDistrict) bool { return d.Records == 0 })
+		part := a.newEffectPart(result)
+		changed := slices.DeleteFunc(result.Districts, func(d admin.DistrictEffect) bool { return d.Records == 0 })
 		text := a.say("The workbook is loaded: %d {district was|districts were} added or changed.", len(changed))
-		return a.renderMembers(http.StatusOK, &banner{Text: text, Lines: notes.Lines(a.lang)})
+		return a.renderMembers(http.StatusOK, &banner{Text: text, Lines: notes.Lines(a.lang)}, part)
 	case len(result.Districts) > 0: // the error page would say that nothing was recorded
 		a.logFailure("a workbook was interrupted", err)
 		text := a.say("The load stopped after %d {district|districts}. Upload the same workbook again to load the rest.",
 			len(result.Districts))
-		return a.renderMembers(http.StatusServiceUnavailable, &banner{Text: text, IsError: true})
+		return a.renderMembers(http.StatusServiceUnavailable, &banner{Text: text, IsError: true}, nil)
 	case errors.Is(err, engine.ErrInvalid):
 		lines := strings.Split(a.reasonOf(err), "\n")
 		notice := &banner{Text: sentence(lines[0]), Lines: lines[1:], IsError: true}
 		_, status := web.Classify(err)
-		return a.renderMembers(status, notice)
+		return a.renderMembers(status, notice, nil)
 	}
 	return err
 }

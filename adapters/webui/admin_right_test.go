@@ -50,7 +50,7 @@ func TestAStormClosesTheTickedWards(t *testing.T) {
 	act.expect(preview, http.StatusOK, "xa-a, xa-b")
 	act.expectNone(act.get("khoa", "/admin"), "Bão số 9")
 
-	act.expect(act.post("delta:lan", "/admin/storm", again(form, preview)), http.StatusSeeOther)
+	act.expect(act.post("delta:lan", "/admin/storm", again(form, preview)), http.StatusOK, "Đã ghi", "xa-a, xa-b")
 	act.expectFile("Bão số 9")
 	act.expect(act.get("xa-b:khoa", "/admin"), http.StatusOK, "Bão số 9")
 	act.expectNone(act.get("xa-c:khoa", "/admin"), "Bão số 9")

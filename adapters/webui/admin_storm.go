@@ -4,10 +4,7 @@ import (
 	"crypto/sha256"
 	"errors"
 	"fmt"
-	"maps"
 	"net/http"
-	"slices"
-	"strings"
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
@@ -51,7 +48,7 @@ func (a *administration) closeDistricts() error {
 	case err != nil:
 		return err
 	case page.Preview == nil:
-		return c.finish()
+		return c.finish(page)
 	}
 	return a.render(status, "admin_change.html", page)
 }
@@ -65,32 +62,15 @@ func (c *change) submitClosure(closure admin.Closure) (*preview, error) {
 	answers := fmt.Append(nil, closure.Districts, closure.From, closure.To, closure.Hours, closure.Reason)
 	digest := fmt.Sprintf("%x", sha256.Sum256(answers))
 	closure.DryRun = c.posted.Get("confirm") != digest || c.withheld != nil
-	closure.Progress = c.showProgress(c.say("Recalculating the due dates"))
-	result, err := admin.For(c.client).CloseDays(c.ctx(), closure)
+	closure.Progress = c.showChangeProgress(closure.DryRun)
+	effect, err := admin.For(c.client).CloseDays(c.ctx(), closure)
 	if err != nil {
 		return nil, err
 	}
+
+	c.effect = effect
 	if !closure.DryRun {
 		return nil, nil
 	}
-	return c.newPreview(sumOfClosures(result), digest), c.withheld
-}
-
-// sumOfClosures combines the effects of a closure on its districts. Districts with the same changes share a line.
-func sumOfClosures(result admin.LoadResult) *admin.LoadedDistrict {
-	var sum admin.LoadedDistrict
-	titles := map[string][]string{} // by changes
-	for _, loaded := range result.Districts {
-		if changes := strings.Join(loaded.Changes, "; "); changes != "" {
-			titles[changes] = append(titles[changes], loaded.Title)
-		}
-		sum.MovedDues = append(sum.MovedDues, loaded.MovedDues...)
-		sum.NoLongerLate = append(sum.NoLongerLate, loaded.NoLongerLate...)
-		sum.ConfidentialNoLongerLate += loaded.ConfidentialNoLongerLate
-	}
-
-	for _, changes := range slices.Sorted(maps.Keys(titles)) {
-		sum.Changes = append(sum.Changes, changes+": "+strings.Join(titles[changes], ", "))
-	}
-	return &sum
+	return c.newPreview(digest), c.withheld
 }

@@ -76,7 +76,7 @@ func TestFromAnImportThroughAPilotToIdenticalWards(t *testing.T) {
 		b.Click(ward)
 	}
 	b.Submit("Preview")
-	b.Expect("In force from now: Xã 3, Xã 4, Xã 5", "for 5 procedures: Văn phòng đất đai")
+	b.Expect("in force from now", "Xã 3, Xã 4, Xã 5", "for 5 procedures: Văn phòng đất đai")
 	b.Inspect("pilot")
 	b.Submit("Confirm")
 	b.Submit("See whether all wards")

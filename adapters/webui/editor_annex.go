@@ -159,7 +159,8 @@ func (req *request) processAnnexForm(page *annexPage) error {
 	}
 	// After a refusal there is no preview, because it would be of the earlier worksheet and not of what the user sent.
 	// The questions are shown instead, as they are when the form names no tab.
-	mayPreview := page.CanPublish && readErr == nil
+	// Nor does a download get a preview, whose progress would be sent in place of the workbook.
+	mayPreview := page.CanPublish && readErr == nil && !form.posted.Has("download")
 	isPreview := page.Tab == annexTabPreview && mayPreview
 	if !isPreview && page.Tab != annexTabActors && page.Tab != annexTabProcedures {
 		page.Tab = annexTabQuestions

@@ -7,7 +7,6 @@ import (
 	"net/http"
 	"slices"
 	"strconv"
-	"strings"
 
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
@@ -36,10 +35,11 @@ type rolloutPart struct {
 	Variant  *input   // asked if two procedures have one code
 	Problems []string // the reasons for asking that
 
-	Versions   []admin.RolloutVersion
+	Versions   []link
 	Wards      int
-	Unplaced   int // the Versions that an adoption brings to no ward
-	Outcome    []string
+	Named      int // the procedures of an import or a batch
+	Unplaced   int // those of them that the adoption brings to no ward
+	Outcome    *effectPart
 	Migrations []view.Choice // links, for the open cases that stay behind
 	// Previewed stands for the answers and the versions that Outcome is about. It is "" if they cannot be confirmed.
 	Previewed string
@@ -141,14 +141,14 @@ func isRolloutRefusal(err error) bool {
 
 // rollOut previews an adoption. It makes it only if the form is valid and confirms that preview.
 func (req *request) rollOut(part *rolloutPart, form *inputs, adoption admin.Adoption) error {
-	rollout, err := req.previewAdoption(part, form, &adoption)
-	part.Versions = rollout.Versions
+	effect, err := req.previewAdoption(part, form, &adoption)
+	part.Versions = versionLinks(effect)
 	isUnanswered := func(in *input) bool { return in.IsRequired && in.Value() == "" }
 	if slices.ContainsFunc(part.Bindings, isUnanswered) {
 		return nil // err says that roles are unbound, for which the page asks instead
 	}
-	if rollout.IsDuplicate {
-		part.Problems = rollout.Problems
+	if effect.IsDuplicate {
+		part.Problems = effect.Problems
 		return nil // the cases of one procedure share its code, so this is a question too
 	}
 	if err != nil {
@@ -156,12 +156,12 @@ func (req *request) rollOut(part *rolloutPart, form *inputs, adoption admin.Adop
 	}
 
 	// The confirm button sends the digest of the preview that the user saw.
-	digest := previewDigest(&adoption, &rollout)
+	digest := previewDigest(&adoption, &effect)
 	isConfirmed := form.posted.Get("sure") == digest && form.check() == nil
 	if isConfirmed {
 		adoption.DryRun = false
-		adoption.Progress = req.showProgress(req.say("The districts are copying the standard"))
-		if rollout, err = admin.For(req.client.Within("")).Adopt(req.ctx(), adoption); err != nil {
+		adoption.Progress = req.showChangeProgress(false)
+		if effect, err = admin.For(req.client.Within("")).Adopt(req.ctx(), adoption); err != nil {
 			return err
 		}
 		part.IsDone = true
@@ -173,15 +173,15 @@ func (req *request) rollOut(part *rolloutPart, form *inputs, adoption admin.Adop
 		}
 	}
 
-	req.addOutcome(part, &rollout)
+	req.addOutcome(part, &adoption, effect)
 	return nil
 }
 
 // previewAdoption asks where, and for what the standard lacks. It adds the answers to the adoption, and tries it.
-func (req *request) previewAdoption(part *rolloutPart, form *inputs, adoption *admin.Adoption) (admin.Rollout, error) {
+func (req *request) previewAdoption(part *rolloutPart, form *inputs, adoption *admin.Adoption) (admin.Effect, error) {
 	catalogue, err := req.client.Procedures(req.ctx())
 	if err != nil {
-		return admin.Rollout{}, err
+		return admin.Effect{}, err
 	}
 	adoption.Districts = req.askWhere(part, form, &catalogue)
 	variant := form.tick("variant", "", nil, []view.Choice{
@@ -192,19 +192,20 @@ func (req *request) previewAdoption(part *rolloutPart, form *inputs, adoption *a
 	// Adopt returns the details beside a refusal.
 	client := admin.For(req.client.Within(""))
 	adoption.DryRun = true
-	rollout, refusal := client.Adopt(req.ctx(), *adoption)
-	if adoption.Bindings, err = req.askBindings(part, form, rollout.Unbound, catalogue.Departments); err != nil {
-		return admin.Rollout{}, err
+	adoption.Progress = req.showChangeProgress(true)
+	effect, refusal := client.Adopt(req.ctx(), *adoption)
+	if adoption.Bindings, err = req.askBindings(part, form, effect.Unbound, catalogue.Departments); err != nil {
+		return admin.Effect{}, err
 	}
 	if len(adoption.Bindings) > 0 {
-		rollout, refusal = client.Adopt(req.ctx(), *adoption)
+		effect, refusal = client.Adopt(req.ctx(), *adoption)
 	}
 
 	// Once the box is ticked, the preview reports no duplicate, but the form must keep the answer.
-	if adoption.IsVariant || rollout.IsDuplicate {
+	if adoption.IsVariant || effect.IsDuplicate {
 		part.Variant = variant
 	}
-	return rollout, refusal
+	return effect, refusal
 }
 
 // askWhere offers the districts in which the user may adopt, and returns those to name.
@@ -298,41 +299,65 @@ func (req *request) unitsOfDepartments(departments []string) (units []view.Choic
 	return sortedChoices(units), nil
 }
 
-// addOutcome describes a rollout, and offers to migrate the cases that it leaves behind.
-func (req *request) addOutcome(part *rolloutPart, rollout *admin.Rollout) {
-	part.Wards = len(rollout.Districts)
-	for _, line := range render.RolloutLines(*rollout, req.lang) {
-		part.Outcome = append(part.Outcome, view.Capitalise(strings.TrimSpace(line)))
-	}
+// addOutcome describes the effect of an adoption, and offers to migrate the cases that it leaves behind.
+func (req *request) addOutcome(part *rolloutPart, adoption *admin.Adoption, effect admin.Effect) {
+	part.Outcome = req.newEffectPart(effect)
 
-	// A withdrawal is not meant to place a version, and one that a higher version has replaced is left alone on purpose.
-	for _, version := range rollout.Versions {
-		if !rollout.IsWithdrawal && version.Districts == 0 && !version.IsAmended {
-			part.Unplaced++
+	var inForce admin.Effect // cases cannot be migrated to a version that waits for its date
+	for _, district := range effect.Districts {
+		if len(district.Versions) > 0 || district.IsOnlyNamed { // a province only keeps the standard
+			part.Wards++
+		}
+		if district.On == nil {
+			inForce.Districts = append(inForce.Districts, district)
 		}
 	}
 
-	for _, left := range rollout.Left {
-		link := req.migrationLink(left.Procedure, left.From, left.To)
-		link.Title += ": " + left.Title
-		part.Migrations = append(part.Migrations, link)
+	part.Named = len(adoption.Files) + len(adoption.Versions)
+	if !adoption.Withdraw && part.Named > 0 {
+		part.Unplaced = part.Named - len(part.Versions)
 	}
+
+	for _, left := range render.EffectVersions(inForce) {
+		if left.OpenCases > 0 && left.To != 0 {
+			link := req.migrationLink(left.Procedure, left.From, left.To)
+			link.Title += ": " + left.Title
+			part.Migrations = append(part.Migrations, link)
+		}
+	}
+}
+
+// versionLinks returns a link for each procedure that an adoption brings to some district, or withdraws there.
+func versionLinks(effect admin.Effect) (links []link) {
+	isListed := map[string]bool{}
+	for _, change := range render.EffectVersions(effect) {
+		if isListed[change.Procedure] {
+			continue
+		}
+		isListed[change.Procedure] = true
+
+		version := change.To
+		if effect.IsWithdrawal {
+			version = change.From
+		}
+		links = append(links, link{change.Title, fmt.Sprintf("/procedures/%s?version=%d", change.Procedure, version)})
+	}
+	return links
 }
 
 // previewDigest identifies the answers, the files and the change of version in each ward, so that a confirmation
 // does not undo an adoption that somebody made after the preview.
-func previewDigest(a *admin.Adoption, preview *admin.Rollout) string {
+func previewDigest(a *admin.Adoption, preview *admin.Effect) string {
 	h := sha256.New()
-	fmt.Fprintln(h, a.On, a.Districts, a.IsVariant)
+	fmt.Fprintln(h, a.On, a.Districts, a.IsVariant, a.Versions)
 	for _, f := range a.Files {
 		fmt.Fprintf(h, "%q\n", f.Text)
 	}
 
-	for _, v := range preview.Versions {
-		fmt.Fprintln(h, v.Procedure, v.Version, v.Districts, v.Replaces)
-	}
 	for _, d := range preview.Districts {
-		fmt.Fprintln(h, d.District, d.From, d.To)
+		for _, v := range d.Versions {
+			fmt.Fprintln(h, d.District, v.Procedure, v.From, v.To)
+		}
 	}
 	return fmt.Sprintf("%x", h.Sum(nil))
 }

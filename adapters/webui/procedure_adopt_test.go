@@ -103,7 +103,7 @@ func TestADecisionIsOneAct(t *testing.T) {
 	b.Submit("Đọc bảng")
 	b.Expect(fmt.Sprintf("Đã đọc %d thủ tục; bỏ qua 1 phần", tables))
 	b.Submit("Xem trước việc áp dụng")
-	b.Expect(fmt.Sprintf("%d thủ tục mới", tables), "Có hiệu lực từ 18/11/2026")
+	b.Expect(fmt.Sprintf("%d thủ tục mới", tables), "có hiệu lực từ 18/11/2026")
 	b.Inspect("annex")
 	b.Submit("Công bố và áp dụng")
 	b.Expect(fmt.Sprintf(recorded, wards))
@@ -244,13 +244,13 @@ func TestPagesBuildOnTheVersionInForce(t *testing.T) {
 
 func TestAnOldPreviewUndoesNoLaterAdoption(t *testing.T) {
 	const page = "/procedures/permit/adopt?version=2"
-	p := newProvince(t, 1)
+	p := newProvince(t, 2)
 	for _, version := range []string{"version: 2", "version: 3"} {
 		_, err := admin.For(p.Operator()).Publish(t.Context(), engine.File{Name: "permit.yaml", Text: []byte(strings.Replace(permit, "version: 1", version, 1))})
 		p.check(err)
 	}
 	form := url.Values{"sure": {confirmation.FindStringSubmatch(p.post(jurist, page, url.Values{}).text)[1]}}
-	_, err := admin.For(p.Operator()).Adopt(t.Context(), admin.Adoption{Procedure: "permit", Version: 3})
+	_, err := admin.For(p.in("xa-a")).Adopt(t.Context(), admin.Adoption{Procedure: "permit", Version: 3})
 	p.check(err)
 	p.expect(p.post(jurist, page, form), http.StatusOK, "khác lúc xem trước, nên chưa ghi gì")
 }

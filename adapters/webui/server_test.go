@@ -146,7 +146,8 @@ func (act *fixture) in(district string) *engine.Client { return act.Operator().W
 // load loads a district file.
 func (act *fixture) load(text string) {
 	act.t.Helper()
-	_, err := admin.For(act.Operator()).LoadDistrict(act.t.Context(), engine.File{Name: "district.yaml", Text: []byte(text)}, admin.LoadOptions{})
+	files := []engine.File{{Name: "district.yaml", Text: []byte(text)}}
+	_, err := admin.For(act.Operator()).LoadDistricts(act.t.Context(), files, admin.LoadOptions{})
 	act.check(err)
 }
 

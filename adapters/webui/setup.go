@@ -529,7 +529,8 @@ func (s *setup) create(administrator string) error {
 func (s *setup) collectWarnings() error {
 	trial := *s.file
 	trial.Sessions = s.file.Sessions[:1] // without Saturday: the form has already said that counter hours do not count
-	tried, err := admin.For(s.client).LoadDistrict(s.ctx(), setupFile(&trial), admin.LoadOptions{DryRun: true})
+	files := []engine.File{setupFile(&trial)}
+	tried, err := admin.For(s.client).LoadDistricts(s.ctx(), files, admin.LoadOptions{DryRun: true})
 	if err != nil {
 		return err
 	}

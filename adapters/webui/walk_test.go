@@ -93,7 +93,7 @@ func newWalker(t *testing.T) *walker {
 		w.definitions = append(w.definitions, source.Read(text).Definition)
 	}
 	file := engine.File{Name: "ward.yaml", Text: procedures.DistrictSkeleton(starterWard, i18n.VI, "vietnam", w.definitions...), Beside: find}
-	_, err := admin.For(w.Operator()).LoadDistrict(t.Context(), file, admin.LoadOptions{})
+	_, err := admin.For(w.Operator()).LoadDistricts(t.Context(), []engine.File{file}, admin.LoadOptions{})
 	w.check(err)
 	return w
 }

@@ -158,7 +158,7 @@ func TestADistrictFileLooksInItsOwnFolderFirst(t *testing.T) {
 		var load districtLoad
 		must(t, load.readFiles(order))
 		for i, want := range []string{"beside a/ward.yaml", "beside b/ward.yaml"} {
-			got, err := load.districts[i].Beside("local")
+			got, err := load.files[i].Beside("local")
 			must(t, err)
 			if string(got) != want {
 				t.Errorf("%v: got %q, want %q", order, got, want)

@@ -86,7 +86,8 @@ func playRecipe(t *testing.T, file, story string) {
 		Builtins:   engine.AllBuiltins(),
 	})
 	must(t, err)
-	_, err = admin.For(eng.Operator()).LoadDistrict(ctx, engine.File{Name: "ward.yaml", Text: []byte(recipeWard)}, admin.LoadOptions{})
+	files := []engine.File{{Name: "ward.yaml", Text: []byte(recipeWard)}}
+	_, err = admin.For(eng.Operator()).LoadDistricts(ctx, files, admin.LoadOptions{})
 	must(t, err)
 	must(t, eng.Advance(ctx, now))
 	ward := eng.Operator().Within("ward")

@@ -25,11 +25,13 @@ func TestAnAuditorTakesTheJournalAlong(t *testing.T) {
 	must(t, err)
 	file, err := procedures.District("phuong-hoan-kiem")
 	must(t, err)
-	_, err = admin.For(eng.Operator()).LoadDistrict(t.Context(), engine.File{Name: "phuong-hoan-kiem.yaml", Text: file}, admin.LoadOptions{})
+	files := []engine.File{{Name: "phuong-hoan-kiem.yaml", Text: file}}
+	_, err = admin.For(eng.Operator()).LoadDistricts(t.Context(), files, admin.LoadOptions{})
 	must(t, err)
 	file, err = procedures.District("xa-dong-anh")
 	must(t, err)
-	_, err = admin.For(eng.Operator()).LoadDistrict(t.Context(), engine.File{Name: "xa-dong-anh.yaml", Text: file}, admin.LoadOptions{})
+	files = []engine.File{{Name: "xa-dong-anh.yaml", Text: file}}
+	_, err = admin.For(eng.Operator()).LoadDistricts(t.Context(), files, admin.LoadOptions{})
 	must(t, err)
 	scan := strings.Repeat("A", 86)
 	_, err = eng.Operator().Within("phuong-hoan-kiem").OpenCase(t.Context(), engine.Opening{Procedure: "certified-copy", Command: engine.Command{

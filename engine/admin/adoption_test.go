@@ -79,7 +79,7 @@ func (p testProvince) publish(files ...engine.File) {
 }
 
 // adopt adopts a version of the letter, or the calendar, which must succeed.
-func (p testProvince) adopt(a admin.Adoption) admin.Rollout {
+func (p testProvince) adopt(a admin.Adoption) admin.Effect {
 	p.T.Helper()
 	if a.Calendar == nil {
 		a.Procedure = "letter"
@@ -133,23 +133,51 @@ func wantText(t testing.TB, text string, parts ...string) {
 	}
 }
 
+// refuseList checks that a commune's file is refused with another list of procedures.
+func (p testProvince) refuseList(file, procedures, want string) {
+	p.T.Helper()
+	_, err := p.TryLoad(edited(file, "[letter]", procedures), admin.LoadOptions{})
+	if !errors.Is(err, engine.ErrInvalid) || !strings.Contains(err.Error(), want) {
+		p.T.Errorf("got %v, want ErrInvalid with %q", err, want)
+	}
+}
+
+// A file is refused for the missing part, but one whose date has come yields to the withdrawal.
+func TestAFileBringsNoVersionWithoutItsPart(t *testing.T) {
+	p := virtualProvince(t)
+	p.publish(decided("part", 1, "1/QĐ", "by: desk,", "by: parent,"))
+	p.publish(decided("whole", 1, "2/QĐ",
+		"duty: Ký | Sign,", "duty: Ký | Sign, waits_for: child, opens: {part: {procedure: part}},",
+		"title: Ký | Sign, to:", "title: Ký | Sign, after: all children, to:"))
+	p.refuseList(commune("a"), "[letter, whole]", "«part», which would not be in force")
+
+	p.Load(edited(commune("a"), "[letter]", "[letter, part]"))
+	planned := edited(commune("a"), "[letter]", "[letter, part, whole]", "chi:", "cam:")
+	Must(t, ErrOf(p.TryLoad(planned, admin.LoadOptions{On: dayAfter(1)})))
+	ward := admin.For(p.Within("a"))
+	Must(t, ErrOf(ward.Adopt(t.Context(), admin.Adoption{Procedure: "part", Withdraw: true})))
+	p.skipTo(2)
+
+	exported, err := ward.DistrictFile(t.Context())
+	Must(t, err)
+	if !strings.Contains(exported.File, "cam:") || strings.Contains(exported.File, "whole") {
+		t.Errorf("want the new officer without the new procedure:\n%s", exported.File)
+	}
+}
+
 func TestAdoptLeavesOpenCasesAndOutlastsFiles(t *testing.T) {
 	p := virtualProvince(t)
 	p.file("a")
-	wantText(t, render.Text(p.adopt(admin.Adoption{Version: 2}), i18n.EN), "in force from now: a, b, c", "Open cases that stay under version 1: 1")
+	wantText(t, render.Text(p.adopt(admin.Adoption{Version: 2}), i18n.EN),
+		"a, b, c: 1 change, in force from now", "Open cases that stay under version 1 of Letter: 1")
 	p.file("a")
 	p.file("b")
-	for file, warning := range map[string]string{
-		commune("a"): "",
-		edited(commune("a"), "[letter]", "{letter: {version: 1}}"): "version 2 of «letter» was adopted and stays in force; remove «version: 1»",
-		edited(commune("a"), "procedures: [letter]", ""):           "",
-	} {
-		l := p.Load(file)
-		if l.Records != 0 || (warning == "") != (len(l.Warnings) == 0) {
+	for _, file := range []string{commune("a"), edited(commune("a"), "procedures: [letter]", "")} {
+		if l := p.Load(file); l.Records != 0 || len(l.Warnings) != 0 {
 			t.Errorf("%d records, %v", l.Records, l.Warnings)
 		}
-		wantText(t, strings.Join(l.Warnings, ""), warning)
 	}
+	p.refuseList(commune("a"), "{letter: {version: 1}}", "version 2 of «letter» was adopted by hand")
 	p.expect("a2 b2 c2")
 	p.CheckAudit()
 }
@@ -196,7 +224,7 @@ func (p testProvince) runs(district string) string {
 func TestADecisionIsAdoptedAndTakenBackAsOne(t *testing.T) {
 	faulty := storetest.NewFaulty(memory.New(memory.Config{Virtual: true}))
 	p := newProvince(t, faulty)
-	adopt := func(a admin.Adoption, want string) (admin.Rollout, error) {
+	adopt := func(a admin.Adoption, want string) (admin.Effect, error) {
 		t.Helper()
 		doc, err := admin.For(p.Client).Adopt(t.Context(), a)
 		if got := p.runs("a") + "," + p.runs("b"); got != want {
@@ -217,14 +245,14 @@ func TestADecisionIsAdoptedAndTakenBackAsOne(t *testing.T) {
 	_, err = adopt(admin.Adoption{Decision: first}, "x1 yy1,")
 	wantText(t, fmt.Sprint(err), "recorded in 1 of 3 standards")
 	doc, _ := adopt(admin.Adoption{Decision: first}, "x1 yy1,x1 yy1")
-	wantText(t, render.Text(doc, i18n.EN), "concerns no district: z")
+	wantText(t, render.Text(doc, i18n.EN), "Concerns no district: z")
 
 	// A later decision amends x, in two versions. Adopting the first again leaves x alone.
 	p.publish(decided("x", 2, "2/QĐ"), decided("x", 3, "2/QĐ"), decided("v", 1, "2/QĐ"))
 	Must(t, ErrOf(adopt(admin.Adoption{Decision: "2/QĐ", On: dayAfter(5)}, "x1 yy1,x1 yy1")))
 	p.skipTo(6)
 	doc, _ = adopt(admin.Adoption{Decision: first, Withdraw: true}, "v1 x3,v1 x3")
-	wantText(t, render.Text(doc, i18n.EN), "left alone where a later version has replaced it: x")
+	wantText(t, render.Text(doc, i18n.EN), "Left alone where a later version has replaced it: x")
 	Must(t, ErrOf(adopt(admin.Adoption{Decision: first}, "v1 x3 yy1,v1 x3 yy1")))
 	Must(t, ErrOf(adopt(admin.Adoption{Decision: "2/QĐ", Withdraw: true}, "x1 yy1,x1 yy1")))
 	Must(t, ErrOf(adopt(admin.Adoption{Procedure: "z", Districts: []string{"b"}}, "x1 yy1,x1 yy1 z1")))
@@ -381,8 +409,8 @@ func TestAdoptWithdrawsABadVersion(t *testing.T) {
 	p.adopt(admin.Adoption{Version: 3, Districts: []string{"b"}, On: dayAfter(2)})
 	p.file("a")
 	wantText(t, render.Text(p.adopt(admin.Adoption{Version: 3, Withdraw: true}), i18n.EN),
-		"back to version 1 from now: a", "Open cases that stay under version 3: 1")
-	p.Load(edited(commune("a"), "[letter]", "{letter: {version: 3}}"))
+		"a: 2 changes, in force from now", "version 1; before: version 3", "Open cases that stay under version 3 of Letter: 1")
+	p.refuseList(commune("a"), "{letter: {version: 3}}", "withdrawn by hand")
 	p.skipTo(3)
 	p.expect("a1 b1 c1")
 
@@ -421,7 +449,9 @@ func TestAdoptFollowsAMerger(t *testing.T) {
 	p := virtualProvince(t)
 	p.adopt(admin.Adoption{Version: 2, Districts: []string{"a"}})
 	p.adopt(admin.Adoption{Version: 3, Districts: []string{"a"}, On: dayAfter(2)})
-	p.Load(edited(commune("m"), "[letter]", "{letter: {version: 1}}") + "continues: [a]\n")
+	merger := commune("m") + "continues: [a]\n"
+	p.refuseList(merger, "{letter: {version: 1}}", "adopted by hand")
+	p.Load(merger)
 	p.expect("b1 c1 m2")
 	p.skipTo(3)
 	p.expect("b1 c1 m3")
@@ -437,12 +467,12 @@ func TestAdoptACalendar(t *testing.T) {
 	england, _ := procedures.Calendar("england")
 	wantText(t, fmt.Sprint(ErrOf(admin.For(p.Within("a")).Adopt(t.Context(), admin.Adoption{Calendar: england}))), "another time zone")
 	p.adopt(admin.Adoption{Calendar: next, Districts: []string{"b"}, On: dayAfter(1)})
-	wantText(t, render.Text(p.adopt(admin.Adoption{Calendar: next, Districts: []string{"a"}}), i18n.EN), "Due dates of open cases that have moved: 1")
+	wantText(t, render.Text(p.adopt(admin.Adoption{Calendar: next, Districts: []string{"a"}}), i18n.EN), "Open cases that are affected: 1")
 	if l := p.Load(own); l.Records != 0 || len(l.Warnings) != 0 {
 		t.Errorf("the file undoes it: %+v", l)
 	}
 	p.skipTo(1)
-	wantText(t, render.Text(p.adopt(admin.Adoption{Calendar: next}), i18n.EN), "in force already: a, b", "in force from now: c")
+	wantText(t, render.Text(p.adopt(admin.Adoption{Calendar: next}), i18n.EN), "a, b: 0 changes", "c, province: 2 changes, in force from now")
 	for ward, isOpen := range map[string]bool{"a": false, "b": true, "c": true} {
 		if cal, err := p.Within(ward).Calendar(t.Context(), ""); err != nil || cal.Hours(dayAfter(3)) != nil || (cal.Hours(dayAfter(2)) != nil) != isOpen {
 			t.Errorf("Calendar of %s: error %v or wrong days; want day 3 closed, and day 2 open: %t", ward, err, isOpen)
@@ -454,7 +484,7 @@ func TestAdoptACalendar(t *testing.T) {
 func TestAdoptSaysWhatIsAmissWithACalendar(t *testing.T) {
 	p := virtualProvince(t)
 	data := stormCalendar(t).Data()
-	adopt := func(edition string) (admin.Rollout, error) {
+	adopt := func(edition string) (admin.Effect, error) {
 		data.Edition = edition
 		cal, err := calendar.New(data)
 		Must(t, err)
@@ -464,33 +494,41 @@ func TestAdoptSaysWhatIsAmissWithACalendar(t *testing.T) {
 	wantText(t, fmt.Sprint(err), "edition «1» is in force with other contents")
 
 	data.From, data.To = calendar.DateOf(2026, 1, 1), calendar.DateOf(2026, 12, 31)
-	doc, err := adopt("0") // it sorts before the edition that ships
+	_, err = adopt("0") // it sorts before the edition that ships
 	Must(t, err)
-	wantText(t, render.Text(doc, i18n.EN), "covers only 01/01/2026 to 31/12/2026")
 	if l := p.Load(commune("a")); l.Records != 0 || len(l.Warnings) != 0 {
 		t.Errorf("an unedited file: %+v", l)
 	}
+
+	p.file("a")
+	data.To--
+	wantText(t, fmt.Sprint(ErrOf(adopt("2"))), "must still cover 01/01/2026 to 31/12/2026")
 }
 
-// In any order of adoptions, files with any version, planned files and passing days, a ward runs the
+// In any order of adoptions, files with no higher version, planned files and passing days, a ward runs the
 // highest version that was adopted.
 func TestAdoptIsUndoneByNoFile(t *testing.T) {
 	for seed := range uint64(8) {
 		p, r, today := virtualProvince(t), rand.New(rand.NewPCG(seed, 0)), 0
-		want := p.adopt(admin.Adoption{Version: 2}).Version
+		want := 2
+		p.adopt(admin.Adoption{Version: want})
 		for range 15 {
-			version := 1 + r.IntN(3)
-			file := edited(commune("a"), "[letter]", []string{"[]", "[letter]", fmt.Sprintf("{letter: {version: %d}}", version)}[r.IntN(3)])
-			switch r.IntN(4) {
-			case 0:
-				want = max(want, p.adopt(admin.Adoption{Version: version}).Version)
-			case 1:
-				p.Load(file)
-			case 2:
-				Must(t, ErrOf(p.TryLoad(file, admin.LoadOptions{On: dayAfter(today + 1 + r.IntN(2))})))
-			default:
+			version := 1 + r.IntN(want)
+			list := []string{"[]", "[letter]", fmt.Sprintf("{letter: {version: %d}}", version)}[r.IntN(3)]
+			file := edited(commune("a"), "[letter]", list)
+			switch action := r.IntN(4); {
+			case action == 0:
+				want = max(want, 1+r.IntN(3))
+				p.adopt(admin.Adoption{Version: want})
+			case action == 1:
 				today++
 				p.skipTo(today)
+			case version < want && strings.Contains(list, "version"):
+				p.refuseList(commune("a"), list, "adopted by hand")
+			case action == 2:
+				p.Load(file)
+			default:
+				Must(t, ErrOf(p.TryLoad(file, admin.LoadOptions{On: dayAfter(today + 1 + r.IntN(2))})))
 			}
 			p.expect(fmt.Sprintf("a%[1]d b%[1]d c%[1]d", want))
 		}
@@ -606,7 +644,7 @@ func TestNoCountTellsAnAdministratorOfAConfidentialCase(t *testing.T) {
 			told += text
 		}
 		load := func(text string, o admin.LoadOptions) {
-			doc, err := admin.For(van).LoadDistrict(t.Context(), DistrictFile(text), o)
+			doc, err := admin.For(van).LoadDistricts(t.Context(), []engine.File{DistrictFile(text)}, o)
 			note(doc, err)
 			told += fmt.Sprint(doc.Districts[0].Warnings)
 		}
@@ -668,7 +706,7 @@ func TestAPlannedFileDoesNotBringBackTheCalendarBesideIt(t *testing.T) {
 		f.Beside = func(name string) ([]byte, error) {
 			return map[string][]byte{"weekdays": append(slices.Clip(base), closures...)}[name], nil
 		}
-		Must(t, ErrOf(admin.For(p.Client).LoadDistrict(t.Context(), f, admin.LoadOptions{On: on})))
+		Must(t, ErrOf(admin.For(p.Client).LoadDistricts(t.Context(), []engine.File{f}, admin.LoadOptions{On: on})))
 	}
 	load(commune("a"), "", 0)
 	load(edited(commune("a"), "chi:", "cam:"), "", dayAfter(1))
@@ -683,9 +721,9 @@ func TestAWardDoesNotDeposeTheProvince(t *testing.T) {
 	p := virtualProvince(t)
 	alone := edited(commune("a"), `[desk, "province:office"]`, "desk")
 	for _, o := range []admin.LoadOptions{{}, {On: dayAfter(1)}} {
-		_, err := admin.For(p.As(engine.Identity{District: "a", Officer: "quan"})).LoadDistrict(t.Context(), DistrictFile(alone), o)
+		_, err := admin.For(p.As(engine.Identity{District: "a", Officer: "quan"})).LoadDistricts(t.Context(), []engine.File{DistrictFile(alone)}, o)
 		if !errors.Is(err, engine.ErrDenied) {
-			t.Errorf("LoadDistrict without the province, with %+v = %v, want ErrDenied", o, err)
+			t.Errorf("LoadDistricts without the province, with %+v = %v, want ErrDenied", o, err)
 		}
 	}
 	p.Load(alone)

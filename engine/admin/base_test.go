@@ -125,16 +125,6 @@ func TestTheLaterAuthorIsToldOfAScheduledFile(t *testing.T) {
 	}
 }
 
-func TestStaffWithABaseUndoesNoDeparture(t *testing.T) {
-	c := wardWithHistory(t)
-	f := source.District("", []byte(editedFile(c, withPhone("115")))).File
-	c.Load(editedFile(c, leaving("binh")))
-	Must(t, ErrOf(admin.For(c.Client).SetStaff(t.Context(), admin.Staff{Units: f.Units, Base: f.Base})))
-	if got := content(c); strings.Contains(got, "binh") || !strings.Contains(got, "115") {
-		t.Errorf("district after SetStaff:\n%s\nwant the phone 115 and no binh", got)
-	}
-}
-
 // Both authors set the desk's telephone number. The second one's stays, and the first one's other changes are made.
 func TestAScheduledFileOverwritesOnlyWhatItsAuthorWasToldOf(t *testing.T) {
 	for name, x := range map[string]struct {

@@ -14,7 +14,7 @@ func TestAWardCannotChangeItsOwnClasses(t *testing.T) {
 	load := func(district, officer, classes string) error {
 		client := p.As(engine.Identity{District: district, Officer: officer}).Within("a")
 		file := engine.File{Name: "a.yaml", Text: []byte(commune("a") + classes)}
-		_, err := admin.For(client).LoadDistrict(t.Context(), file, admin.LoadOptions{})
+		_, err := admin.For(client).LoadDistricts(t.Context(), []engine.File{file}, admin.LoadOptions{})
 		return err
 	}
 

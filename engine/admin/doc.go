@@ -4,14 +4,17 @@
 //
 // [For] returns a [Client] that acts for the caller of an [engine.Client]:
 //
-//	result, err := admin.For(client).LoadDistrict(ctx, file, admin.LoadOptions{DryRun: true})
+//	effect, err := admin.For(client).LoadDistricts(ctx, files, admin.LoadOptions{DryRun: true})
+//
+// Every change is first rehearsed whole, in memory, and nothing is written if that fails. The rehearsal gives the
+// [Effect] in each district (effect.go). A dry run is the rehearsal alone.
 //
 // # Districts
 //
 // A district is a tenant, and its register is the history of its configuration. After a merger, a district continues
 // its predecessors and takes over their cases.
 //
-//   - [Client.LoadDistrict] creates or changes a district from a file, and [Client.DistrictFile] returns the current
+//   - [Client.LoadDistricts] creates or changes districts from files, and [Client.DistrictFile] returns the current
 //     file for editing. A program that keeps the staff in its own tables calls [Client.SetStaff] instead.
 //   - [Client.DistrictHistory] lists the recorded changes and the plans. A plan is a change that waits for its date;
 //     [Client.CancelPlan] discards a planned file.

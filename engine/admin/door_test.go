@@ -60,8 +60,8 @@ func newNeighbours(t *testing.T) *City {
 }
 
 // loadOwn has the administrator of a district load its file.
-func loadOwn(c *City, district, file string, opts admin.LoadOptions) (admin.LoadResult, error) {
-	return admin.For(c.AsOfficer(district, "son")).LoadDistrict(c.T.Context(), DistrictFile(file), opts)
+func loadOwn(c *City, district, file string, opts admin.LoadOptions) (admin.Effect, error) {
+	return admin.For(c.AsOfficer(district, "son")).LoadDistricts(c.T.Context(), []engine.File{DistrictFile(file)}, opts)
 }
 
 func TestADistrictsOwnFileOpensNoDoorToAnother(t *testing.T) {
@@ -170,7 +170,7 @@ func TestAPreviewCountsNoConfidentialCaseForAnAdministrator(t *testing.T) {
 	c.MustDo(c.Open("").Case, "withdraw", "an", tuesday)
 	closed := Replaced(StaffedWard, "units:", PowerCut)
 	for _, opts := range []admin.LoadOptions{{DryRun: true}, {On: April}} {
-		result, err := admin.For(c.AsOfficer("ward", "gam")).LoadDistrict(t.Context(), DistrictFile(closed), opts)
+		result, err := admin.For(c.AsOfficer("ward", "gam")).LoadDistricts(t.Context(), []engine.File{DistrictFile(closed)}, opts)
 		Must(t, err)
 		if n := result.Districts[0].ConfidentialNoLongerLate; n != 0 {
 			t.Errorf("with %+v: %d counted", opts, n)
@@ -245,7 +245,7 @@ func TestAdoptionListsTheUnboundOffices(t *testing.T) {
 	Must(t, err)
 
 	want := []admin.UnboundRole{{Role: "tax", Title: "Tax office", IsOffice: true}}
-	if rollout.Districts[0].Status != admin.RolloutAdopted || !slices.Equal(rollout.Unbound, want) {
+	if rollout.Districts[0].Status != admin.EffectChanged || !slices.Equal(rollout.Unbound, want) {
 		t.Errorf("Adopt = %+v, want it adopted with %+v", rollout, want)
 	}
 }

@@ -23,7 +23,7 @@ func Example() {
 	must(operator.Publish(ctx, secondVersion()))
 	rollout := must(operator.Adopt(ctx, admin.Adoption{Procedure: "permit", Version: 2}))
 	for _, d := range rollout.Districts {
-		fmt.Printf("%s: %s, from version %d to %d\n", d.District, d.Status, d.From, d.To)
+		fmt.Printf("%s: %s, from version %d to %d\n", d.District, d.Status, d.Versions[0].From, d.Versions[0].To)
 	}
 
 	// A clerk is not an administrator.
@@ -31,12 +31,12 @@ func Example() {
 	_, err := alice.Adopt(ctx, admin.Adoption{Procedure: "permit", Version: 2, Withdraw: true})
 	fmt.Println("denied:", errors.Is(err, engine.ErrDenied))
 	// Output:
-	// borough: adopted, from version 1 to 2
+	// borough: changed, from version 1 to 2
 	// denied: true
 }
 
 // To change a district, edit its current file. The file names its base, which protects other people's changes.
-func ExampleClient_LoadDistrict() {
+func ExampleClient_LoadDistricts() {
 	ctx := context.Background()
 	eng := openEngine(ctx)
 	borough := admin.For(eng.Operator().Within("borough"))
@@ -46,12 +46,12 @@ func ExampleClient_LoadDistrict() {
 		Name: "borough.yaml",
 		Text: []byte(strings.ReplaceAll(current.File, "Front desk", "Reception")),
 	}
-	result := must(borough.LoadDistrict(ctx, edited, admin.LoadOptions{}))
+	result := must(borough.LoadDistricts(ctx, []engine.File{edited}, admin.LoadOptions{}))
 	fmt.Println("records:", result.Districts[0].Records)
 
 	// A second edit starts from the same file, whose base is now out of date.
 	edited.Text = []byte(strings.ReplaceAll(current.File, "Front desk", "Counter"))
-	_, err := borough.LoadDistrict(ctx, edited, admin.LoadOptions{})
+	_, err := borough.LoadDistricts(ctx, []engine.File{edited}, admin.LoadOptions{})
 	fmt.Println("conflict:", errors.Is(err, engine.ErrConflict))
 	// Output:
 	// records: 1

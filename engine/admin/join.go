@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/core"
@@ -14,6 +13,8 @@ import (
 	"github.com/motcua/motcua/engine/internal/node/scheduler"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/organisation"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/procedure/source"
 )
 
 // Joining names the districts for [Client.Join].
@@ -22,6 +23,8 @@ type Joining struct {
 	Districts []string
 	// DryRun checks them and reports their changes, and writes nothing.
 	DryRun bool
+	// Progress is as in [LoadOptions].
+	Progress func(done, total int)
 }
 
 // Join makes independent districts members of the province that each names. They take its standard, and keep their own
@@ -30,87 +33,67 @@ type Joining struct {
 //
 // The caller needs [auth.OpDistrictLoad] in each district and in its province. The error is [engine.ErrInvalid] if
 // that province has no standard, if a due date would move, or if a [VacantRole] would appear.
-func (c Client) Join(ctx context.Context, req Joining) (LoadResult, error) {
+func (c Client) Join(ctx context.Context, req Joining) (Effect, error) {
 	_, call, err := c.begin(ctx, core.Change)
 	if err != nil {
-		return LoadResult{}, err
+		return Effect{}, err
 	}
 
-	var files []engine.File
-	dropped := map[string][]string{} // by district
-	for _, district := range slices.Compact(slices.Sorted(slices.Values(req.Districts))) {
-		current, err := For(c.client.Within(district)).DistrictFile(ctx)
-		if err != nil {
-			return LoadResult{}, err
-		}
-		file := engine.File{Name: district, Text: []byte(current.File)}
-		dropped[district], err = call.checkJoining(ctx, district, file)
-		if err != nil {
-			return LoadResult{}, err
-		}
-		files = append(files, file)
+	files, err := c.currentFiles(ctx, req.Districts)
+	if err != nil {
+		return Effect{}, err
 	}
-
-	doc := LoadResult{Districts: []LoadedDistrict{}}
 	for _, file := range files {
-		loaded, err := c.loadDistrict(ctx, file, districts.LoadOptions{Joins: true, DryRun: req.DryRun})
-		if err != nil {
-			return LoadResult{}, err
+		if parsed := source.District(file.Name, file.Text); parsed.Wards != nil {
+			return Effect{}, errs.New(errs.ErrInvalid, "%v is a province, and cannot become a member", parsed.Title)
 		}
-		joined := loaded.Districts[0]
-		if names := dropped[file.Name]; len(names) > 0 {
-			warning := i18n.T(
-				"the ward stops taking new cases of %s; to resume, adopt each for the province with motcua catalogue adopt",
-				strings.Join(names, ", "))
-			joined.Warnings = append(joined.Warnings, warning.In(call.Lang))
-			joined.Cautions = append(joined.Cautions, warning)
-		}
-		doc.Districts = append(doc.Districts, joined)
 	}
-	return doc, nil
+
+	load := call.newLoader(districts.LoadOptions{Joins: true}, req.DryRun, req.Progress)
+	load.check = call.checkJoining
+	doc, err := load.run(ctx, files)
+	for i := range doc.Districts {
+		doc.Districts[i].warnOfDropped(call.Lang)
+	}
+	return doc, err
 }
 
-// checkJoining checks that a district with its current file can join its province, and returns the procedures that it
-// would stop running.
-func (c *call) checkJoining(ctx context.Context, district string, file engine.File) (dropped []string, err error) {
-	by, err := c.authorOf(ctx, &file, "")
-	if err != nil {
-		return nil, err
+// warnOfDropped warns of the procedures that a joining district stops running.
+func (doc *DistrictEffect) warnOfDropped(lang i18n.Lang) {
+	var dropped []string
+	for _, version := range doc.Versions {
+		if version.To == 0 {
+			dropped = append(dropped, version.Procedure)
+		}
 	}
-	before, err := c.Districts.Register(ctx, district)
-	if err != nil {
-		return nil, err
-	}
-	if before.Timeline.Latest().Wards() != nil {
-		return nil, errs.New(errs.ErrInvalid, "%v is a province, and cannot become a member", before.Title)
+	if dropped == nil {
+		return
 	}
 
-	tried, err := c.Districts.Load(ctx, file, districts.LoadOptions{Joins: true, DryRun: true, By: by})
-	if err != nil {
-		return nil, err
-	}
-	after := tried.Previewed.Register.Timeline.Latest()
+	warning := i18n.T(
+		"the ward stops taking new cases of %s; to resume, adopt each for the province with motcua catalogue adopt",
+		strings.Join(dropped, ", "))
+	doc.Warnings = append(doc.Warnings, warning.In(lang))
+	doc.Cautions = append(doc.Cautions, warning)
+	doc.Faults = append(doc.Faults, source.Fault{Fault: procedure.Fault{Warning: true}, Message: warning})
+}
+
+// checkJoining is the [effectCheck] of a district that joins its province.
+func (c *call) checkJoining(ctx context.Context, effect *districts.Effect, adjusted []scheduler.Adjustment) error {
+	before := effect.Before
+	after := effect.After.Timeline.Latest()
 	if after.Membership() == nil {
-		return nil, errs.New(errs.ErrInvalid, "%v names no province that has a standard", before.Title).
+		return errs.New(errs.ErrInvalid, "%v names no province that has a standard", before.Title).
 			WithHint("give its file the key province, and give the file of that province the key wards")
 	}
 
 	movesDue := func(a scheduler.Adjustment) bool { return len(a.Dues) > 0 || len(a.Lifted) > 0 }
-	if slices.ContainsFunc(tried.Adjusted, movesDue) {
-		return nil, errs.New(errs.ErrInvalid, "%v cannot join, because the province's calendar would move a due date",
+	if slices.ContainsFunc(adjusted, movesDue) {
+		return errs.New(errs.ErrInvalid, "%v cannot join, because the province's calendar would move a due date",
 			before.Title).
 			WithHint("first give it the province's days off, and write its present hours into its file")
 	}
-	if err := c.checkNoNewVacancy(ctx, before, after); err != nil {
-		return nil, err
-	}
-
-	for _, name := range before.Timeline.Latest().Procedures() {
-		if after.Version(name) == 0 {
-			dropped = append(dropped, name)
-		}
-	}
-	return dropped, nil
+	return c.checkNoNewVacancy(ctx, before, after)
 }
 
 // checkNoNewVacancy returns ErrInvalid if an organisation has vacancies that a district does not have yet.

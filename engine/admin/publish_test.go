@@ -58,7 +58,7 @@ func catalogueOf(b *testing.B, s engine.Config, published, runs, districts int) 
 			for i := first; i < districts; i += callers {
 				name := fmt.Sprintf("xa-%d", i)
 				f := DistrictFile(strings.Replace(head, "district: xa-dong-anh", "district: "+name, 1))
-				if _, err := admin.For(e.Operator()).LoadDistrict(b.Context(), f, admin.LoadOptions{}); err != nil {
+				if _, err := admin.For(e.Operator()).LoadDistricts(b.Context(), []engine.File{f}, admin.LoadOptions{}); err != nil {
 					b.Error(err)
 				}
 			}

@@ -14,6 +14,6 @@ func TestAFileWithARemovedRoleIsToldWhatToDelete(t *testing.T) {
 
 	const want = "the role «list_keeper» was removed together with stored external cases; delete it here"
 	if err == nil || !strings.Contains(err.Error(), want) {
-		t.Errorf("LoadDistrict: got %v, want %q", err, want)
+		t.Errorf("LoadDistricts: got %v, want %q", err, want)
 	}
 }

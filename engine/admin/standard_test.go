@@ -345,7 +345,7 @@ func TestAnInterruptedRolloutFinishesByItself(t *testing.T) {
 	for call := 2; call <= 4; call++ { // the first call changes the standard
 		p, db := newStandard(t)
 		db.Inject(storetest.Fault{Op: "Append", Call: call, Persistent: true})
-		if doc := p.adopt(admin.Adoption{Version: 2}); doc.Districts[1].Status != admin.RolloutBehind {
+		if doc := p.adopt(admin.Adoption{Version: 2}); doc.Districts[1].Status != admin.EffectBehind {
 			t.Errorf("call %d: %+v, want b to be behind", call, doc.Districts)
 		}
 		p.expectLetter("b", 1, 11)

@@ -154,7 +154,7 @@ func playMatter(t *testing.T, story string) *matter {
 	m.must(eng.Advance(t.Context(), at("01/03/2026 08:00")))
 	for _, text := range []string{countyOfMatter, fmt.Sprintf(wardOfMatter, "north"), fmt.Sprintf(wardOfMatter, "south")} {
 		file := engine.File{Name: "district.yaml", Text: []byte(text)}
-		_, err := admin.For(eng.Operator()).LoadDistrict(t.Context(), file, admin.LoadOptions{})
+		_, err := admin.For(eng.Operator()).LoadDistricts(t.Context(), []engine.File{file}, admin.LoadOptions{})
 		m.must(err)
 	}
 

@@ -63,7 +63,7 @@ func TestWhoeverLosesPowerToAnAdministratorIsTold(t *testing.T) {
 	change := func(old, next, want string) []view.Notification {
 		t.Helper()
 		file = strings.Replace(file, old, next, 1)
-		_, err := admin.For(c.AsOfficer("ward", "binh")).LoadDistrict(t.Context(), engine.File{Text: []byte(file)}, admin.LoadOptions{})
+		_, err := admin.For(c.AsOfficer("ward", "binh")).LoadDistricts(t.Context(), []engine.File{{Text: []byte(file)}}, admin.LoadOptions{})
 		Must(t, err)
 		return c.expect(time.Second, want)
 	}

@@ -86,7 +86,7 @@ func Example_form() {
 		log.Fatal(err)
 	}
 	wardFile := engine.File{Name: "ward.yaml", Text: []byte(ward)}
-	if _, err := operator.LoadDistrict(ctx, wardFile, admin.LoadOptions{}); err != nil {
+	if _, err := operator.LoadDistricts(ctx, []engine.File{wardFile}, admin.LoadOptions{}); err != nil {
 		log.Fatal(err)
 	}
 

@@ -207,7 +207,7 @@ func (c *City) publishProcedures(ctx context.Context, files []File) ([]*organisa
 // addDistrict loads a district into the engine and, if it runs any procedure, adds it to the simulation.
 func (c *City) addDistrict(ctx context.Context, file File, parsed *organisation.File) error {
 	operator := admin.For(c.Engine.Operator())
-	_, err := operator.LoadDistrict(ctx, engine.File{Name: file.Name, Text: file.Text}, admin.LoadOptions{})
+	_, err := operator.LoadDistricts(ctx, []engine.File{{Name: file.Name, Text: file.Text}}, admin.LoadOptions{})
 	if err != nil {
 		return err
 	}

@@ -328,7 +328,7 @@ func (c *City) reload(d *district) error {
 	}
 
 	file := engine.File{Name: d.name + ".yaml", Text: []byte(d.text)}
-	loaded, err := admin.For(c.Engine.Operator()).LoadDistrict(c.ctx, file, admin.LoadOptions{})
+	loaded, err := admin.For(c.Engine.Operator()).LoadDistricts(c.ctx, []engine.File{file}, admin.LoadOptions{})
 	if err != nil {
 		return err
 	}

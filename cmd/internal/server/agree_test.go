@@ -129,7 +129,8 @@ func newTown(t *rapid.T, counts map[string]int) *town {
 	w.check(err)
 	w.check(eng.Advance(ctx, time.Date(2026, 11, 16, 2, 0, 0, 0, time.UTC)))
 	for _, file := range districtFiles {
-		_, err := admin.For(eng.Operator()).LoadDistrict(ctx, engine.File{Name: "district.yaml", Text: []byte(file)}, admin.LoadOptions{})
+		files := []engine.File{{Name: "district.yaml", Text: []byte(file)}}
+		_, err := admin.For(eng.Operator()).LoadDistricts(ctx, files, admin.LoadOptions{})
 		w.check(err)
 	}
 	s, err := server.New(ctx, server.Settings{}, server.Backend{Engine: eng}, slog.New(slog.DiscardHandler))

@@ -69,7 +69,8 @@ func TestATokenIsAnnouncedBeforeItEnds(t *testing.T) {
 	for _, d := range [][2]string{{"city", ""}, {"north", `administrator: [office, "city:office"]`}, {"south", ""}} {
 		file := "language: 1\ndistrict: " + d[0] + "\ncalendar: vietnam\nroles: {" + d[1] + "}\nprocedures: {}\n" +
 			"units: {office: {title: Văn phòng | Office, head: an, officers: {an: [administrator]}}}\n"
-		_, err := admin.For(eng.Operator()).LoadDistrict(ctx, engine.File{Name: "district.yaml", Text: []byte(file)}, admin.LoadOptions{})
+		files := []engine.File{{Name: "district.yaml", Text: []byte(file)}}
+		_, err := admin.For(eng.Operator()).LoadDistricts(ctx, files, admin.LoadOptions{})
 		must(t, err)
 	}
 	auth, err := signin.New(eng, signin.Config{})

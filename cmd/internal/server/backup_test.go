@@ -48,7 +48,8 @@ func newNightly(t *testing.T, folder string, s store.Store) nightly {
 }
 
 func (n nightly) setUp() nightly {
-	_, err := admin.For(n.Engine.Operator()).LoadDistrict(n.t.Context(), engine.File{Name: "district.yaml", Text: []byte(districtFiles[1])}, admin.LoadOptions{})
+	files := []engine.File{{Name: "district.yaml", Text: []byte(districtFiles[1])}}
+	_, err := admin.For(n.Engine.Operator()).LoadDistricts(n.t.Context(), files, admin.LoadOptions{})
 	must(n.t, err)
 	return n
 }

@@ -39,7 +39,8 @@ func TestAServerWithAnUntrustedClockSaysWhatToDo(t *testing.T) {
 		Builtins:   engine.AllBuiltins(),
 	})
 	check(err)
-	_, err = admin.For(eng.Operator()).LoadDistrict(t.Context(), engine.File{Name: "district.yaml", Text: []byte(districtFiles[1])}, admin.LoadOptions{})
+	files := []engine.File{{Name: "district.yaml", Text: []byte(districtFiles[1])}}
+	_, err = admin.For(eng.Operator()).LoadDistricts(t.Context(), files, admin.LoadOptions{})
 	check(err)
 	folder := t.TempDir()
 	s, err := server.New(t.Context(), server.Settings{Backups: folder}, server.Backend{

@@ -35,7 +35,8 @@ func TestAWardsAuditorTakesItsAuditCopy(t *testing.T) {
 	for _, district := range []string{"north", "south"} {
 		file := "language: 1\ndistrict: " + district + "\ncalendar: vietnam\nroles: {}\nprocedures: {}\n" +
 			"units: {office: {title: Văn phòng | Office, head: an, officers: {an: [administrator], em: [auditor]}}}\n"
-		_, err := admin.For(eng.Operator()).LoadDistrict(ctx, engine.File{Name: "district.yaml", Text: []byte(file)}, admin.LoadOptions{})
+		files := []engine.File{{Name: "district.yaml", Text: []byte(file)}}
+		_, err := admin.For(eng.Operator()).LoadDistricts(ctx, files, admin.LoadOptions{})
 		check(err)
 	}
 	s, err := server.New(ctx, server.Settings{}, server.Backend{Engine: eng, Backup: func(_ context.Context, file string, o backup.Options) ([]view.DamagedCase, error) {

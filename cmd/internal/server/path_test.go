@@ -39,7 +39,8 @@ func openWard(t *testing.T, config engine.Config) *engine.Engine {
 	if _, virtual, _ := config.Store.Now(t.Context()); virtual {
 		must(t, eng.Advance(t.Context(), time.Date(2026, 11, 16, 2, 0, 0, 0, time.UTC)))
 	}
-	_, err = admin.For(eng.Operator()).LoadDistrict(t.Context(), engine.File{Name: "district.yaml", Text: []byte(districtFiles[1])}, admin.LoadOptions{})
+	files := []engine.File{{Name: "district.yaml", Text: []byte(districtFiles[1])}}
+	_, err = admin.For(eng.Operator()).LoadDistricts(t.Context(), files, admin.LoadOptions{})
 	must(t, err)
 	return eng
 }

@@ -32,7 +32,8 @@ units:
 roles: {one_stop: [office], clerk: [office], van_phong: [office], signer: [office]}
 procedures: {civil-status-extract: {}}
 `
-	_, err = admin.For(eng.Operator()).LoadDistrict(t.Context(), engine.File{Name: "north.yaml", Text: []byte(file)}, admin.LoadOptions{})
+	files := []engine.File{{Name: "north.yaml", Text: []byte(file)}}
+	_, err = admin.For(eng.Operator()).LoadDistricts(t.Context(), files, admin.LoadOptions{})
 	must(t, err)
 	return eng
 }

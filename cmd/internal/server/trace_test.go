@@ -36,7 +36,8 @@ func TestEveryLookAtPersonalValuesIsLogged(t *testing.T) {
 	check(err)
 	check(eng.Advance(ctx, time.Date(2026, 11, 16, 2, 0, 0, 0, time.UTC)))
 	for _, file := range districtFiles {
-		_, err := admin.For(eng.Operator()).LoadDistrict(ctx, engine.File{Name: "district.yaml", Text: []byte(file)}, admin.LoadOptions{})
+		files := []engine.File{{Name: "district.yaml", Text: []byte(file)}}
+		_, err := admin.For(eng.Operator()).LoadDistricts(ctx, files, admin.LoadOptions{})
 		check(err)
 	}
 	opened, err := eng.As(engine.Identity{District: "xa-a", Officer: "an"}).OpenCase(ctx, engine.Opening{

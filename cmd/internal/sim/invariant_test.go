@@ -43,6 +43,7 @@ func newInvariants() map[string]invariant {
 		"right-branch":     &rightBranch{},
 		"silence":          &silence{},
 		"transfer":         &transfer{},
+		"rehearsal":        &rehearsal{},
 		"summaries":        &summaries{},
 	}
 }

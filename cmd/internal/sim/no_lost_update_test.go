@@ -12,12 +12,14 @@ import (
 )
 
 // noLostUpdate: a write that is sent late, or takes effect late, undoes nothing that its author had not seen. No
-// district file undoes an adoption.
+// district file undoes an adoption by hand.
 type noLostUpdate struct {
-	// file, the adopted versions and the position of the register are those of ward A before the current step.
+	// file, the versions and the position of the register are those of ward A before the current step.
 	file     facts
 	versions map[string]int
 	position int64
+	// byHand has the versions in force to which an adoption by hand has raised ward A.
+	byHand map[string]int
 }
 
 func (n *noLostUpdate) afterStep(w *world) {
@@ -66,10 +68,11 @@ func (n *noLostUpdate) checkFile(w *world) {
 	w.check(err)
 	before, after := *n, w.factsOf(doc.File)
 	n.file, n.position, n.versions = after, w.districts[wardA].Position, map[string]int{}
-	for _, name := range doc.Adopted {
-		n.versions[name] = versionIn(w.districts[wardA], name)
+	for _, p := range w.districts[wardA].Procedures {
+		n.versions[p.Procedure] = p.Version
 	}
 	if before.file == nil || w.restored == w.index || w.step().action() == "forget" {
+		n.byHand = map[string]int{}
 		return
 	}
 	var intended, dismissed []string
@@ -90,9 +93,22 @@ func (n *noLostUpdate) checkFile(w *world) {
 			w.fail("%s changes from %q to %q, which no author meant", key, before.file[key], after[key])
 		}
 	}
-	for name, version := range before.versions {
-		if now := versionIn(w.districts[wardA], name); now != version && !isAdopting {
-			w.fail("the adopted version %d of %s becomes %d", version, name, now)
+	n.checkVersions(w, before.versions, intended, isAdopting)
+}
+
+// checkVersions checks that a version changes only by an adoption, or by a file whose author has changed it.
+func (n *noLostUpdate) checkVersions(w *world, before map[string]int, intended []string, isAdopting bool) {
+	for _, name := range sortedKeys(before) {
+		was, now := before[name], n.versions[name]
+		switch {
+		case w.step().action() == "adopt" && now > was:
+			n.byHand[name] = now
+		case isAdopting:
+			delete(n.byHand, name) // it may have been withdrawn
+		case now < n.byHand[name]:
+			w.fail("the adopted version %d of %s becomes %d", n.byHand[name], name, now)
+		case now != was && !slices.Contains(intended, "procedures/"+name+"/version"):
+			w.fail("version %d of %s becomes %d, which no author meant", was, name, now)
 		}
 	}
 }

@@ -98,7 +98,7 @@ func drawProvinceStep(d dice, s step) step {
 	case 0:
 		return s.with("kill", 1+d.IntN(3)).with("at", "Append").with("written", d.maybe(2, "yes"))
 	case 1:
-		return s.with("kill", 1+d.IntN(80))
+		return s.with("kill", 1+d.IntN(160))
 	}
 	return s
 }
@@ -115,7 +115,9 @@ func (p *province) act(s step, change func() error) error {
 
 	before := p.countDecisions()
 	p.faulty.Inject(storetest.Fault{Call: s.number("kill"), Op: s.get("at"), After: s.has("written"), Persistent: true})
+	p.isDying = true
 	err := change()
+	p.isDying = false
 	time.Sleep(time.Minute) // whatever the process had begun dies with it
 	p.restart(s)
 	if err == nil || p.countDecisions() > before {
@@ -143,8 +145,7 @@ func (p *province) countDecisions() (count int) {
 
 // load exports the file of a district, edits it and loads it.
 func (p *province) load(by *engine.Client, district string, on calendar.Date, edit func(mapping)) error {
-	client := admin.For(by.Within(district))
-	exported, err := client.DistrictFile(p.ctx)
+	exported, err := admin.For(by.Within(district)).DistrictFile(p.ctx)
 	if err != nil {
 		return err
 	}
@@ -154,7 +155,7 @@ func (p *province) load(by *engine.Client, district string, on calendar.Date, ed
 	edit(file)
 	text, err := yaml.Marshal(file)
 	p.check(err)
-	return errorOf(client.LoadDistrict(p.ctx, engine.File{Name: district, Text: text}, admin.LoadOptions{On: on}))
+	return p.loadFile(by.Within(district), engine.File{Name: district, Text: text}, admin.LoadOptions{On: on})
 }
 
 // editing returns the change by which the province's administrator edits a district.
@@ -190,7 +191,7 @@ func (p *province) schedule(s step) (calendar.Date, time.Time) {
 func (p *province) sendAdoption(s step, req admin.Adoption) error {
 	req.Procedure = "letter"
 	req.Version = s.number("version")
-	return p.act(s, func() error { return errorOf(admin.For(p.administrator().Within(keeper)).Adopt(p.ctx, req)) })
+	return p.act(s, func() error { return p.adoptAs(p.administrator().Within(keeper), req) })
 }
 
 // adopt begins a pilot in some wards, or a rollout.
@@ -201,7 +202,15 @@ func (p *province) adopt(s step) {
 	}
 
 	on, from := p.schedule(s)
-	p.check(p.sendAdoption(s, admin.Adoption{Districts: wards, On: on}))
+	err := p.sendAdoption(s, admin.Adoption{Districts: wards, On: on})
+	wouldRun := func(name string) bool {
+		isMeant := p.model.isMember(name) && !p.isDown(name) && (len(wards) == 0 || slices.Contains(wards, name))
+		return isMeant && p.model.running(p.model.wards[name], from) <= s.number("version")
+	}
+	if errors.Is(err, engine.ErrInvalid) && !slices.ContainsFunc(p.model.liveWards(), wouldRun) {
+		return // higher versions hide it everywhere
+	}
+	p.check(err)
 	p.model.adopt(adoptionModel{version: s.number("version"), from: from, wards: wards}, p.now)
 }
 
@@ -237,7 +246,12 @@ func (p *province) shortenHours(s step) {
 // closing returns the change that closes some districts for a day.
 func (p *province) closing(day calendar.Date, districts ...string) func() error {
 	closure := admin.Closure{Districts: districts, From: day, Reason: i18n.Verbatim("Bão")}
-	return func() error { return errorOf(admin.For(p.administrator()).CloseDays(p.ctx, closure)) }
+	return func() error {
+		return p.rehearsed(func(isDryRun bool) (admin.Effect, error) {
+			closure.DryRun = isDryRun
+			return admin.For(p.administrator()).CloseDays(p.ctx, closure)
+		})
+	}
 }
 
 func (p *province) addHoliday(s step) {
@@ -286,7 +300,7 @@ func (p *province) found(s step) {
 	}
 
 	p.check(p.actOnWards(s, func() error {
-		return errorOf(admin.For(p.administrator()).LoadDistrict(p.ctx, file, admin.LoadOptions{}))
+		return p.loadFile(p.administrator(), file, admin.LoadOptions{})
 	}))
 	p.model.wards[name] = &wardModel{lineage: map[string]time.Time{name: {}}}
 	p.model.merge(name, continued, time.Time{})
@@ -326,7 +340,10 @@ func (p *province) join(s step) {
 		if err := p.load(p.engine.Operator(), name, 0, func(file mapping) { file["province"] = keeper }); err != nil {
 			return err
 		}
-		return errorOf(admin.For(p.engine.Operator()).Join(p.ctx, admin.Joining{Districts: []string{name}}))
+		return p.rehearsed(func(isDryRun bool) (admin.Effect, error) {
+			joining := admin.Joining{Districts: []string{name}, DryRun: isDryRun}
+			return admin.For(p.engine.Operator()).Join(p.ctx, joining)
+		})
 	})
 	if errors.Is(err, engine.ErrInvalid) && strings.Contains(err.Error(), "cannot join") {
 		return
@@ -372,7 +389,7 @@ func (p *province) deviate(s step) {
 	if err := p.load(by, name, on, deviations[s.get("what")]); err == nil {
 		p.fail("the file of the administrator of ward %s is accepted", name)
 	}
-	if _, err := admin.For(by).Adopt(p.ctx, admin.Adoption{Procedure: "letter", Version: 4, On: on}); err == nil {
+	if err := p.adoptAs(by, admin.Adoption{Procedure: "letter", Version: 4, On: on}); err == nil {
 		p.fail("the administrator of ward %s adopts a version", name)
 	}
 }

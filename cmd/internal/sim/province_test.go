@@ -43,6 +43,8 @@ type province struct {
 	engine *engine.Engine
 	// down is the district that does not answer, or "".
 	down string
+	// isDying is set while a change runs that is to be killed.
+	isDying bool
 
 	model standardModel
 	// centre is the number in the id of the wards' standard unit.
@@ -105,7 +107,7 @@ func (p *province) setUp() {
 		file := p.file("letter", "$VERSION", strconv.Itoa(version), "$DAYS", strconv.Itoa(limitOf[version]))
 		p.check(errorOf(operator.Publish(p.ctx, file)))
 	}
-	p.check(errorOf(operator.LoadDistrict(p.ctx, p.file(keeper), admin.LoadOptions{})))
+	p.check(errorOf(operator.LoadDistricts(p.ctx, []engine.File{p.file(keeper)}, admin.LoadOptions{})))
 }
 
 // restart replaces the engine with one that remembers nothing.

@@ -176,7 +176,7 @@ func (w *world) deliver(wr *write) {
 	if wr.step.get("via") == embedded {
 		got = w.sendEmbedded(wr)
 	} else {
-		got = w.send(wr.request)
+		got = w.sendRehearsed(wr.request)
 	}
 	wr.index, wr.response, wr.isAccepted, w.sent = w.index, got, got.ok(), append(w.sent, wr)
 	if warnings := warningsPattern.FindString(got.Body.String()); isVerbose && (!got.ok() || warnings != "") {

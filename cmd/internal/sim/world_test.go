@@ -165,7 +165,7 @@ func foundTown(t *testing.T) []byte {
 		}
 	}
 	for _, district := range []string{city, wardA, wardB} {
-		_, err := operator.LoadDistrict(w.ctx, w.townFile(district), admin.LoadOptions{})
+		_, err := operator.LoadDistricts(w.ctx, []engine.File{w.townFile(district)}, admin.LoadOptions{})
 		w.check(err)
 	}
 	w.pass(begin.Sub(w.now))

@@ -134,7 +134,7 @@ func (a *Access) SetUp(ctx context.Context, setup Setup) (invitation string, err
 
 	who := setup.Administrator
 	options := admin.LoadOptions{By: who.Officer}
-	if _, err := admin.For(operator.Within(who.District)).LoadDistrict(ctx, setup.File, options); err != nil {
+	if _, err := admin.For(operator.Within(who.District)).LoadDistricts(ctx, []engine.File{setup.File}, options); err != nil {
 		return "", err
 	}
 

@@ -96,7 +96,7 @@ func officeOver(t *testing.T, config engine.Config) *office {
 
 func (o *office) load(file string) {
 	o.Helper()
-	_, err := admin.For(o.engine.Operator()).LoadDistrict(o.Context(), engine.File{Name: "district.yaml", Text: []byte(file)}, admin.LoadOptions{})
+	_, err := admin.For(o.engine.Operator()).LoadDistricts(o.Context(), []engine.File{{Name: "district.yaml", Text: []byte(file)}}, admin.LoadOptions{})
 	must(o, err)
 }
 

@@ -143,7 +143,7 @@ func (w *ward) must(err error) {
 func (w *ward) load(text string) {
 	w.t.Helper()
 	file := engine.File{Name: "district.yaml", Text: []byte(text)}
-	_, err := admin.For(w.engine.Operator()).LoadDistrict(w.t.Context(), file, admin.LoadOptions{})
+	_, err := admin.For(w.engine.Operator()).LoadDistricts(w.t.Context(), []engine.File{file}, admin.LoadOptions{})
 	w.must(err)
 }
 

@@ -103,7 +103,7 @@ func newBorough(t *testing.T, district string) *borough {
 	b, permit := &borough{T: t, eng: eng, op: eng.Operator(), log: log}, engine.File{Name: "permit.yaml", Text: []byte(englishPermit)}
 	b.see(admin.For(b.op).Lint(t.Context(), permit))
 	b.see(admin.For(b.op).Publish(t.Context(), permit))
-	b.see(admin.For(b.op).LoadDistrict(t.Context(), engine.File{Name: "borough.yaml", Text: []byte(district)}, admin.LoadOptions{}))
+	b.see(admin.For(b.op).LoadDistricts(t.Context(), []engine.File{{Name: "borough.yaml", Text: []byte(district)}}, admin.LoadOptions{}))
 	if b.zone, err = eng.Zone(t.Context(), ""); err != nil {
 		t.Fatal(err)
 	}
@@ -249,7 +249,7 @@ func TestLocalDatesFollowSummerTime(t *testing.T) {
 	}
 
 	renamed := engine.File{Name: "borough.yaml", Text: []byte(strings.Replace(englishBorough, "Anytown", "Newtown", 1))}
-	b.see(admin.For(b.op).LoadDistrict(ctx, renamed, admin.LoadOptions{On: calendar.DateOf(2026, 7, 1)}))
+	b.see(admin.For(b.op).LoadDistricts(ctx, []engine.File{renamed}, admin.LoadOptions{On: calendar.DateOf(2026, 7, 1)}))
 	for _, x := range [][2]string{{"2026-06-30T23:59", "Anytown"}, {"2026-07-01T00:01", "Newtown"}} {
 		b.see(nil, b.eng.Advance(ctx, b.at(x[0])))
 		b.expect(b.see(b.op.Districts(ctx)), x[1])

@@ -145,7 +145,7 @@ func TestAnAdministratorIsNotToldWhichConfidentialCaseMoved(t *testing.T) {
 	p.MustDo(p.id, "pass", "an", probeTime)
 	p.MustDo(p.id, engine.Claim, "chi", probeTime)
 	Must(t, p.Advance(t.Context(), probeTime.AddDate(0, 0, 1)))
-	doc, err := admin.For(p.AsOfficer("ward", "gam")).LoadDistrict(t.Context(), DistrictFile(Replaced(p.file, "chi: [boss], ", "")), admin.LoadOptions{})
+	doc, err := admin.For(p.AsOfficer("ward", "gam")).LoadDistricts(t.Context(), []engine.File{DistrictFile(Replaced(p.file, "chi: [boss], ", ""))}, admin.LoadOptions{})
 	Must(t, err)
 	if holder := p.Row("ward", p.id).Holder; holder.Officer != "" || len(doc.Districts[0].Reorganised) > 0 {
 		t.Errorf("it is held by %+v, and she is told of %+v", holder, doc.Districts[0].Reorganised)

@@ -82,7 +82,7 @@ func operations() []operation {
 			return c.Advance(ctx, Monday.AddDate(0, 0, 2))
 		}},
 		{name: "another calendar", before: opened, ward: "recomputed", do: func(ctx context.Context, c *City, _ string) error {
-			_, err := admin.For(c.Client).LoadDistrict(ctx, DistrictFile(strings.Replace(Ward, "units:", PowerCut, 1)), admin.LoadOptions{})
+			_, err := admin.For(c.Client).LoadDistricts(ctx, []engine.File{DistrictFile(strings.Replace(Ward, "units:", PowerCut, 1))}, admin.LoadOptions{})
 			return err
 		}},
 	}

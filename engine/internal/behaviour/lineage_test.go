@@ -202,15 +202,15 @@ func TestRolesOfAnOlderVersionCount(t *testing.T) {
 	next := strings.NewReplacer("permit: {version: 1}", "permit: {version: 2}", "chi: [boss]", "chi: [chief]", "  boss: [office]", "  chief: [office]").Replace(Ward)
 	load := func() []string {
 		t.Helper()
-		l, err := admin.For(c.Client).LoadDistrict(t.Context(), engine.File{Name: "ward.yaml", Text: []byte(next), Beside: beside}, admin.LoadOptions{})
+		l, err := admin.For(c.Client).LoadDistricts(t.Context(), []engine.File{{Name: "ward.yaml", Text: []byte(next), Beside: beside}}, admin.LoadOptions{})
 		Must(t, err)
 		return l.Districts[0].Warnings
 	}
 	if w := load(); len(w) != 1 || !strings.Contains(w[0], "open cases of «permit» in «ward»: 1; nobody has role «boss» of version 1") {
-		t.Fatalf("warnings of LoadDistrict = %q, want one that nobody has the role boss of version 1", w)
+		t.Fatalf("warnings of LoadDistricts = %q, want one that nobody has the role boss of version 1", w)
 	}
 	next = strings.NewReplacer("chi: [chief]", "chi: [chief, boss]", "  chief: [office]", "  chief: [office]\n  boss: [office]").Replace(next)
 	if w := load(); len(w) != 0 {
-		t.Fatalf("warnings of LoadDistrict with the old role filled = %q, want none", w)
+		t.Fatalf("warnings of LoadDistricts with the old role filled = %q, want none", w)
 	}
 }

@@ -122,7 +122,7 @@ func (p province) loadNewWards(ctx context.Context, e *engine.Engine) (moved int
 		places <- struct{}{}
 		all.Go(func() {
 			defer func() { <-places }()
-			l, failed := admin.For(e.Operator()).LoadDistrict(ctx, DistrictFile(p.after(j)), admin.LoadOptions{})
+			l, failed := admin.For(e.Operator()).LoadDistricts(ctx, []engine.File{DistrictFile(p.after(j))}, admin.LoadOptions{})
 			mu.Lock()
 			defer mu.Unlock()
 			if failed != nil {

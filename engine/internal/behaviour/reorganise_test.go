@@ -115,12 +115,12 @@ func (l *country) load(w *township) error {
 		if err := l.stores[i].Advance(l.Context(), l.now); err != nil {
 			l.Fatal(err)
 		}
-		_, err := admin.For(e.Operator()).LoadDistrict(l.Context(), DistrictFile(w.file()), admin.LoadOptions{})
+		_, err := admin.For(e.Operator()).LoadDistricts(l.Context(), []engine.File{DistrictFile(w.file())}, admin.LoadOptions{})
 		if errors.Is(err, engine.ErrInvalid) {
 			return err
 		}
 		if err != nil {
-			l.Fatalf("LoadDistrict = %v, want no error or ErrInvalid for:\n%s", err, w.file())
+			l.Fatalf("LoadDistricts = %v, want no error or ErrInvalid for:\n%s", err, w.file())
 		}
 	}
 	return nil

@@ -55,7 +55,12 @@ func Open(ctx context.Context, config snapshot.Config) (*Engine, error) {
 	})
 
 	e := new(Engine)
-	above := districts.Above{OpenCases: e.openCases, History: e.describeHistory, Officer: e.findOfficer}
+	above := districts.Above{
+		OpenCases: e.openCases,
+		History:   e.describeHistory,
+		Officer:   e.findOfficer,
+		Rehearse:  e.rehearse,
+	}
 	e.Source = snapshot.NewSource(n, &config, above)
 
 	// The scan comes first in RunOnce, so that the deliveries of the same run know what other engines have stored.

@@ -288,7 +288,9 @@ func overruledCalendar(file source.DistrictFile, local source.Lookup, base *cale
 	if namesAnother || bringsUpdate {
 		edition := CalendarEdition(*base)
 		note := i18n.T("calendar «%s» was adopted and stays in force; another calendar or edition must be adopted, too", edition)
-		warnings = append(warnings, file.Warning("calendar", note))
+		warning := file.Warning("calendar", note)
+		warning.Cause = CauseKept
+		warnings = append(warnings, warning)
 	}
 	return warnings
 }

@@ -28,7 +28,8 @@
 //   - To read a district, use [Service.Register], [Service.DisplayNames], [Service.Logs] and [Service.PostOf].
 //     To read many, use [Service.ListMetadata].
 //   - To change a district, edit its [Service.CurrentFile] and call [Service.Load]. Loading first checks the file
-//     (check.go), and then previews it (preview.go), schedules it (plan_file.go) or records it (load.go).
+//     (check.go), and then schedules it (plan_file.go) or records it (load.go). [InLoadOrder] orders several files.
+//   - To preview any change, make it in a rehearsal, and ask [Rehearsed] for its effects (effect.go).
 //   - To change a standard, edit a [Draft] and call [Service.Commit]. [Service.Reconcile] then appends the
 //     [Difference] to each register that follows it.
 //   - To add other records to a register, use [Service.AppendToRegister] or [Service.AppendEvidence].

@@ -21,7 +21,7 @@ import (
 	"github.com/motcua/motcua/engine/procedure/source"
 )
 
-// planFile checks a district file and, except in a dry run, stores it for the date opts.On.
+// planFile checks a district file and stores it for the date opts.On.
 func (svc *Service) planFile(ctx context.Context, file source.File, opts LoadOptions, now time.Time) (Loaded, error) {
 	// The files that the check reads are needed again on the date, so the plan keeps them.
 	plan := Plan{IsAlone: opts.IsAlone, Name: file.Name, File: file.Text, Beside: map[string][]byte{}}
@@ -30,21 +30,31 @@ func (svc *Service) planFile(ctx context.Context, file source.File, opts LoadOpt
 	if err != nil {
 		return Loaded{}, err
 	}
-	loaded, err := svc.preview(ctx, checked)
+	rehearsed, err := svc.rehearseFile(ctx, file, opts)
 	if err != nil {
 		return Loaded{}, err
 	}
+	effect, err := rehearsed.EffectIn(ctx, checked.District)
+	if err != nil {
+		return Loaded{}, err
+	}
+	loaded := checked.result()
+	loaded.Position = effect.Before.Position
 
-	// The date begins in the district's time zone, which a new district has only in the preview.
-	plan.At = loaded.Previewed.Calendar().Midnight(opts.On)
+	// The date begins in the district's time zone, which a new district has only in the rehearsal.
+	plan.At = effect.After.LatestCalendar().Midnight(opts.On)
 	if !plan.At.After(now) {
 		return Loaded{}, errs.New(errs.ErrInvalid, "%s has already begun", opts.On.String()).
 			WithHint("load the file without a date")
 	}
+	plan.File = pinnedText(file.Text, opts.Offered)
 	plan.By = checked.opts.By
-	plan.Changes = loaded.Changes
 	plan.District = loaded.District
 	plan.ID = filePlanID(opts.On, plan.By, file.Name)
+	plan.Changes, err = rehearsed.linesInBothLanguages(ctx, effect)
+	if err != nil {
+		return Loaded{}, err
+	}
 
 	// For a district that exists, the plan keeps today's file, so that only its own changes are applied on the date.
 	if districtExists := loaded.Position > 0; districtExists {
@@ -56,9 +66,6 @@ func (svc *Service) planFile(ctx context.Context, file source.File, opts LoadOpt
 			return Loaded{}, err
 		}
 	}
-	if opts.DryRun {
-		return loaded, nil
-	}
 
 	// The procedures are published now, so nobody can give their version numbers to other rules before the date.
 	if err := checked.publish(ctx); err != nil {
@@ -67,11 +74,40 @@ func (svc *Service) planFile(ctx context.Context, file source.File, opts LoadOpt
 	if err := svc.addRights(ctx, &plan); err != nil {
 		return Loaded{}, err
 	}
-	loaded.Records = 0 // the preview has counted records that are written only on the date
 	if err := svc.putFile(ctx, plan, plan.By); err != nil {
 		return Loaded{}, err
 	}
 	return loaded, nil
+}
+
+// rehearseFile records a file in memory, whatever its date.
+func (svc *Service) rehearseFile(ctx context.Context, file source.File, opts LoadOptions) (*Rehearsed, error) {
+	opts.OnMember = nil
+	return svc.config.Above.Rehearse(ctx, func(stage *Service) error {
+		checked, err := stage.checkFile(ctx, file, opts)
+		if err != nil {
+			return err
+		}
+		_, err = stage.record(ctx, checked)
+		return err
+	})
+}
+
+// linesInBothLanguages is [Rehearsed.Lines] for a plan, whose readers are not known yet.
+func (r *Rehearsed) linesInBothLanguages(ctx context.Context, effect *Effect) (lines []i18n.Text, err error) {
+	vietnamese, err := r.Lines(ctx, effect, i18n.VI)
+	if err != nil {
+		return nil, err
+	}
+	english, err := r.Lines(ctx, effect, i18n.EN)
+	if err != nil {
+		return nil, err
+	}
+
+	for i := range min(len(vietnamese), len(english)) {
+		lines = append(lines, i18n.Text{VI: vietnamese[i], EN: english[i]})
+	}
+	return lines, nil
 }
 
 // filePlanID returns the id of a scheduled file. An author who schedules a file of the same name for the same date
@@ -166,7 +202,7 @@ func (svc *Service) addRights(ctx context.Context, plan *Plan) error {
 // of [Plan.AppliedTo].
 func (svc *Service) checkPlan(ctx context.Context, plan *Plan) (_ *checkedFile, conflicts []i18n.Text, err error) {
 	if plan.Base == nil { // the district did not exist, so the file describes all of it
-		checked, err := svc.checkPlanAs(ctx, plan, plan.File, 0)
+		checked, err := svc.checkFile(ctx, plan.fileWith(plan.File), plan.options(0))
 		return checked, nil, err
 	}
 
@@ -190,18 +226,23 @@ func (svc *Service) checkPlan(ctx context.Context, plan *Plan) (_ *checkedFile, 
 		merged.Revision = revision
 	}
 
-	checked, err := svc.checkPlanAs(ctx, plan, source.FormatDistrict(merged), position)
+	checked, err := svc.checkFile(ctx, plan.fileWith(source.FormatDistrict(merged)), plan.options(position))
 	if err != nil {
 		return nil, nil, err
 	}
 	return checked, conflicts, nil
 }
 
-// checkPlanAs checks a text in the place of a plan's file.
-func (svc *Service) checkPlanAs(ctx context.Context, p *Plan, text []byte, position int64) (*checkedFile, error) {
+// fileWith returns the plan's file with another text.
+func (p *Plan) fileWith(text []byte) source.File {
+	return source.File{Name: p.Name, Text: text, Beside: p.lookup}
+}
+
+// options returns how the plan's file is loaded, once it has been merged with the register at a position.
+func (p *Plan) options(position int64) LoadOptions {
 	opts := LoadOptions{By: p.By, IsAlone: p.IsAlone, Position: position, plannedFor: p.Date()}
 	opts.isForecast = p.Base != nil && position == 0
-	return svc.checkFile(ctx, source.File{Name: p.Name, Text: text, Beside: p.lookup}, opts)
+	return opts
 }
 
 // lookup finds a file that was beside the plan's file when it was scheduled.
@@ -311,7 +352,11 @@ func (svc *Service) reviewPlans(ctx context.Context, loaded *Loaded, now time.Ti
 		loaded.warnOfPlan(&plan, warning)
 	}
 
-	superseded, err := svc.dropSuperseded(ctx, loaded, now)
+	overdueUntil := now
+	if svc.IsRehearsal { // it has not tried the files that are due, so it cannot tell that they fail
+		overdueUntil = time.Time{}
+	}
+	superseded, err := svc.dropSuperseded(ctx, loaded, overdueUntil)
 	if err != nil {
 		return err
 	}
@@ -459,7 +504,7 @@ func (svc *Service) previewPlan(
 	text := source.FormatDistrict(after)
 
 	// If an earlier change removes a unit, the register has yet to learn who succeeds it. Then only the file
-	// itself can be checked. state is nil in a dry run for a district that so far has only scheduled files.
+	// itself can be checked. state is nil for a district that so far has only scheduled files.
 	state := svc.Node.Registers.Cached(plan.District)
 	isRemoved := func(u organisation.Unit) bool { return before.Unit(u.ID) == nil }
 	if state != nil && slices.ContainsFunc(state.Timeline.Latest().Units(), isRemoved) {
@@ -469,11 +514,7 @@ func (svc *Service) previewPlan(
 		return after, conflicts, nil
 	}
 
-	checked, err := svc.checkPlanAs(ctx, plan, text, 0)
-	if err != nil {
-		return nil, nil, err
-	}
-	if _, err := svc.preview(ctx, checked); err != nil {
+	if _, err := svc.rehearseFile(ctx, plan.fileWith(text), plan.options(0)); err != nil {
 		return nil, nil, err
 	}
 	return after, conflicts, nil

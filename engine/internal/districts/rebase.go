@@ -57,7 +57,8 @@ func (svc *Service) rebase(ctx context.Context, file *source.File, opts *LoadOpt
 
 	baseText := source.FormatDistrict(base)
 	currentText := source.FormatDistrict(current)
-	merged, conflicts, err := mergeFiles(organisation.Merge, baseText, file.Text, currentText)
+	editedText := pinnedText(file.Text, opts.Offered)
+	merged, conflicts, err := mergeFiles(organisation.Merge, baseText, editedText, currentText)
 	// A merge fails if both sides have given one new id to different people. That is a conflict too, and is reported
 	// together with the others.
 	if len(conflicts) > 0 {

@@ -11,7 +11,6 @@ import (
 	"github.com/motcua/motcua/engine/internal/concurrent"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/node/directory"
-	"github.com/motcua/motcua/engine/internal/node/scheduler"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/organisation"
 )
@@ -24,19 +23,18 @@ const (
 	catchUpTimeout = 3 * time.Second
 )
 
-// Reconcile makes the registers of a lineage agree with its standard, in one transaction each, and returns the cases
-// that this has adjusted. It is idempotent, and any number of nodes may call it at once.
-func (svc *Service) Reconcile(ctx context.Context, district string) ([]scheduler.Adjustment, error) {
+// Reconcile makes the registers of a lineage agree with its standard, in one transaction each, and corrects its cases.
+// It is idempotent, and any number of nodes may call it at once.
+func (svc *Service) Reconcile(ctx context.Context, district string) error {
 	logs, err := svc.Logs(ctx, district)
 	if err != nil {
-		return nil, err
+		return err
 	}
 
-	var adjusted []scheduler.Adjustment
 	for _, log := range logs {
 		update, err := svc.AppendToRegister(ctx, log, svc.differences(ctx))
 		if err != nil {
-			return adjusted, err
+			return err
 		}
 		if update.Records == 0 {
 			continue
@@ -44,11 +42,10 @@ func (svc *Service) Reconcile(ctx context.Context, district string) ([]scheduler
 
 		loaded := Loaded{registerUpdate: update}
 		if err := svc.correctCases(ctx, &loaded); err != nil {
-			return adjusted, err
+			return err
 		}
-		adjusted = append(adjusted, loaded.Adjusted...)
 	}
-	return adjusted, nil
+	return nil
 }
 
 // differences returns a function that gives the [Difference] between a register and its current standard.
@@ -131,9 +128,7 @@ func (svc *Service) catchUpLineage(ctx context.Context, file *organisation.File,
 
 // ReconcileEach reconciles some districts. One that fails does not stop the others. done gets the result of each, and
 // is never called concurrently.
-func (svc *Service) ReconcileEach(
-	ctx context.Context, districts []string, done func(i int, adjusted []scheduler.Adjustment, err error),
-) {
+func (svc *Service) ReconcileEach(ctx context.Context, districts []string, done func(district string, err error)) {
 	limit := parallelDistricts
 	if svc.IsVirtual { // each record moves a virtual clock, so parallel writes would have other times in each run
 		limit = 1
@@ -141,10 +136,10 @@ func (svc *Service) ReconcileEach(
 
 	var mu sync.Mutex
 	concurrent.Each(len(districts), limit, func(i int) {
-		adjusted, err := svc.Reconcile(ctx, districts[i])
+		err := svc.Reconcile(ctx, districts[i])
 		mu.Lock()
 		defer mu.Unlock()
-		done(i, adjusted, err)
+		done(districts[i], err)
 	})
 }
 
@@ -157,13 +152,48 @@ func (svc *Service) reconcileAll(ctx context.Context, now time.Time) error {
 	}
 
 	var failures concurrent.Errors
-	svc.ReconcileEach(ctx, behind, func(i int, _ []scheduler.Adjustment, err error) {
+	svc.ReconcileEach(ctx, behind, func(district string, err error) {
 		if err != nil {
-			failures.Add(fmt.Errorf("%s: %w", behind[i], err))
+			failures.Add(fmt.Errorf("%s: %w", district, err))
 		}
 	})
 
 	svc.nextReconcile.Store(calendar.Sooner(next, now.Add(planPollInterval)).UnixMicro())
+	return failures.Join()
+}
+
+// Members returns the ids of a province's members that answer.
+func (svc *Service) Members(ctx context.Context, province string) (ids []string, err error) {
+	logs, err := svc.Node.Districts.Logs(ctx)
+	if _, err := directory.Missing(err); err != nil {
+		return nil, errmap.Wrap(err)
+	}
+
+	all, _ := svc.ListMetadata(ctx, logs) // the work on cases reports a damaged register
+	for _, meta := range all {
+		if meta.IsMember && meta.Province == province && meta.ContinuedBy == "" && !meta.HasLeft {
+			ids = append(ids, meta.District)
+		}
+	}
+	return ids, nil
+}
+
+// reconcileMembers reconciles the members of a province. done, if not nil, is as in [Service.ReconcileEach].
+func (svc *Service) reconcileMembers(ctx context.Context, province string, done func(string, error)) error {
+	members, err := svc.Members(ctx, province)
+	if err != nil {
+		return err
+	}
+
+	var failures concurrent.Errors
+	svc.ReconcileEach(ctx, members, func(district string, err error) {
+		if err != nil {
+			failures.Add(fmt.Errorf("%s: %w", district, err))
+		}
+		if done != nil {
+			done(district, err)
+		}
+	})
 	return failures.Join()
 }
 

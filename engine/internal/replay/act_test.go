@@ -237,7 +237,7 @@ var fifteenDays = []string{"}, 5 working days]", "}, 15 working days]"}
 var acts = []attack{
 	{"a district chooses its own indicators", func(s *scene) {
 		o := newOffice(s)
-		loaded, err := admin.For(o.engine.Operator()).LoadDistrict(o.Context(), engine.File{Name: "ward.yaml", Text: []byte(wardFile + "indicators: logs\n")}, admin.LoadOptions{By: "an"})
+		loaded, err := admin.For(o.engine.Operator()).LoadDistricts(o.Context(), []engine.File{{Name: "ward.yaml", Text: []byte(wardFile + "indicators: logs\n")}}, admin.LoadOptions{By: "an"})
 		if text := render.Text(loaded, i18n.EN); err != nil || !strings.Contains(text+fmt.Sprint(loaded), "«indicators» is ignored") {
 			o.Errorf("no warning: %v\n%s", err, text)
 		}

@@ -98,18 +98,18 @@ func DistrictFile(text string) engine.File {
 }
 
 // Load loads the file of any district, which must be accepted.
-func (c *City) Load(text string) admin.LoadedDistrict {
+func (c *City) Load(text string) admin.DistrictEffect {
 	c.T.Helper()
 	loaded, err := c.TryLoad(text, admin.LoadOptions{})
 	Must(c.T, err)
 	return loaded
 }
 
-// TryLoad loads the file of any district as the operator, and returns the error of [admin.Client.LoadDistrict].
-func (c *City) TryLoad(text string, o admin.LoadOptions) (admin.LoadedDistrict, error) {
-	loaded, err := admin.For(c.Within("")).LoadDistrict(c.T.Context(), DistrictFile(text), o)
+// TryLoad loads the file of any district as the operator, and returns the error of [admin.Client.LoadDistricts].
+func (c *City) TryLoad(text string, o admin.LoadOptions) (admin.DistrictEffect, error) {
+	loaded, err := admin.For(c.Within("")).LoadDistricts(c.T.Context(), []engine.File{DistrictFile(text)}, o)
 	if err != nil {
-		return admin.LoadedDistrict{}, err
+		return admin.DistrictEffect{}, err
 	}
 	return loaded.Districts[0], nil
 }

@@ -226,8 +226,8 @@ func (g generator) fill() {
 	publish(licence)
 	publish(marketStall)
 	publish(quickStamp)
-	get(admin.For(operator).LoadDistrict(g.ctx, engine.File{Name: "list-ward.yaml", Text: []byte(listWard)}, admin.LoadOptions{}))
-	get(admin.For(operator).LoadDistrict(g.ctx, engine.File{Name: "ward.yaml", Text: []byte(ward)}, admin.LoadOptions{}))
+	get(admin.For(operator).LoadDistricts(g.ctx, []engine.File{{Name: "list-ward.yaml", Text: []byte(listWard)}}, admin.LoadOptions{}))
+	get(admin.For(operator).LoadDistricts(g.ctx, []engine.File{{Name: "ward.yaml", Text: []byte(ward)}}, admin.LoadOptions{}))
 	g.wait(time.Minute)
 
 	get(backup.BeginEpoch(g.ctx, g.eng, "list-ward"))
@@ -301,7 +301,7 @@ func (g generator) fill() {
 	surveyAudit := audit.For(operator.Within("survey"))
 	get(surveyAudit.Request(g.ctx))
 	planned := replace(get(admin.For(g.as("yen")).DistrictFile(g.ctx)).File, "      binh:", "      cuc: {name: Mai Thị Cúc, roles: [one_stop]}\n      binh:")
-	get(admin.For(g.as("yen")).LoadDistrict(g.ctx, engine.File{Name: "ward.yaml", Text: []byte(planned)}, admin.LoadOptions{On: calendar.DateOf(2026, 11, 12)}))
+	get(admin.For(g.as("yen")).LoadDistricts(g.ctx, []engine.File{{Name: "ward.yaml", Text: []byte(planned)}}, admin.LoadOptions{On: calendar.DateOf(2026, 11, 12)}))
 
 	for _, name := range []string{"bundle-filed", "bundle-accepted", "bundle-in-birth"} {
 		g.openCase(name, "an", engine.Opening{Procedure: "birth-bundle"}, values{
@@ -350,7 +350,7 @@ func (g generator) voidAndReplace() {
 func (g generator) closeYesterday() {
 	yen := admin.For(g.as("yen"))
 	text := get(yen.DistrictFile(g.ctx)).File + "closures:\n  - {date: \"2026-11-09\", title: Bão | Storm}\n"
-	get(yen.LoadDistrict(g.ctx, engine.File{Name: "ward.yaml", Text: []byte(text)}, admin.LoadOptions{}))
+	get(yen.LoadDistricts(g.ctx, []engine.File{{Name: "ward.yaml", Text: []byte(text)}}, admin.LoadOptions{}))
 	g.wait(time.Minute)
 }
 

@@ -463,7 +463,7 @@ func (g generator) changeTown() {
 
 // load loads a district's file as the operator.
 func (g generator) load(text string, options admin.LoadOptions) {
-	get(admin.For(g.eng.Operator()).LoadDistrict(g.ctx, engine.File{Name: "district.yaml", Text: []byte(text)}, options))
+	get(admin.For(g.eng.Operator()).LoadDistricts(g.ctx, []engine.File{{Name: "district.yaml", Text: []byte(text)}}, options))
 	g.wait(time.Minute)
 }
 

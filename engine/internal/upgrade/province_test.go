@@ -63,7 +63,7 @@ func (g generator) foundProvince() {
 	operator := admin.For(g.eng.Operator())
 	westbank := replace(westfield, "westfield", "westbank") + "closures: [{date: \"2026-11-13\", title: Lũ | Flood}]\n"
 	for _, text := range []string{west, westfield, westbank, westDepartment} {
-		get(operator.LoadDistrict(g.ctx, engine.File{Name: "west.yaml", Text: []byte(text)}, admin.LoadOptions{}))
+		get(operator.LoadDistricts(g.ctx, []engine.File{{Name: "west.yaml", Text: []byte(text)}}, admin.LoadOptions{}))
 	}
 
 	adopt := func(version, district string, on calendar.Date) {

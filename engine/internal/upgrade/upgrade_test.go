@@ -164,7 +164,7 @@ func (in *installation) checkVersions(t *testing.T) {
 	// province whose standard binds none of these roles would refuse it.
 	rollout, err := admin.For(in.operator()).Adopt(t.Context(), admin.Adoption{Procedure: "licence", DryRun: true})
 	must(t, err)
-	equal(t, "the version on offer", rollout.Version, 1)
+	equal(t, "the version on offer", rollout.Districts[0].Versions[0].To, 1)
 	opened, err := in.as("an").OpenCase(t.Context(), engine.Opening{Procedure: "licence"})
 	must(t, err)
 	c, err := in.operator().Case(t.Context(), opened.Number)
@@ -178,7 +178,7 @@ func (in *installation) checkWardFile(t *testing.T) {
 	file, err := admin.For(in.operator()).DistrictFile(t.Context())
 	must(t, err)
 	text := regexp.MustCompile(`\{version: \d+\}`).ReplaceAllString(file.File, "{}")
-	_, err = admin.For(in.operator()).LoadDistrict(t.Context(), engine.File{Name: "ward.yaml", Text: []byte(text)}, admin.LoadOptions{})
+	_, err = admin.For(in.operator()).LoadDistricts(t.Context(), []engine.File{{Name: "ward.yaml", Text: []byte(text)}}, admin.LoadOptions{})
 	must(t, err)
 	ward, err := in.operator().District(t.Context())
 	must(t, err)

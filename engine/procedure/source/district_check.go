@@ -137,10 +137,9 @@ func (d DistrictFile) CheckValidOn(procedures ProcedureLookup, on calendar.Date)
 		legal := def.Legal
 		switch {
 		case on < legal.From:
-			fault := check.report(pathOf(&p), "version %d of «%s» takes effect on %s, and no case opens under it before; load this file for that date",
+			fault := check.report(pathOf(&p), "version %d of «%s» takes effect on %s, and no case opens under it before",
 				p.Version, p.Name, legal.From)
 			fault.Warning = true
-			fault.Cause = causeEarly // for [Fault.IsEarly]
 		case legal.To != 0 && on > legal.To: // rules without an end have no To
 			fault := check.report(pathOf(&p), "version %d of «%s» was valid only until %s; use a later version",
 				p.Version, p.Name, legal.To)
@@ -274,13 +273,7 @@ func (f Fault) MissingDistrict() string {
 	return f.Args[0]
 }
 
-// IsEarly reports whether f warns of a procedure that takes effect only after its district file.
-func (f Fault) IsEarly() bool { return f.Cause == causeEarly }
-
-const (
-	causeMissingDistrict = "missing district"
-	causeEarly           = "early"
-)
+const causeMissingDistrict = "missing district"
 
 // checkAnswers warns about a consent to a district that is not loaded. It is no error, because that district's file
 // may be loaded next.

@@ -122,7 +122,8 @@ func loadCountry(ctx context.Context, db database, wards int, steps *progress) (
 	name := func(i int) string { return fmt.Sprintf("ward-%04d", i) }
 	for i := range wards {
 		file := engine.File{Name: name(i) + ".yaml", Text: []byte(strings.ReplaceAll(string(sample), sampleWard, name(i)))}
-		if _, err := admin.For(eng.Operator()).LoadDistrict(ctx, file, admin.LoadOptions{}); err != nil {
+		files := []engine.File{file}
+		if _, err := admin.For(eng.Operator()).LoadDistricts(ctx, files, admin.LoadOptions{}); err != nil {
 			return "", err
 		}
 		steps.step()

@@ -68,7 +68,7 @@ var weekdaysDistrictFile = strings.Replace(districtFile, "calendar: vietnam", "c
 // loadDistrict loads a district from districtFile, or from a variant of it.
 func loadDistrict(ctx context.Context, e *engine.Engine, name, template string) error {
 	file := engine.File{Name: name + ".yaml", Text: []byte(strings.Replace(template, "NAME", name, 1))}
-	_, err := admin.For(e.Operator()).LoadDistrict(ctx, file, admin.LoadOptions{})
+	_, err := admin.For(e.Operator()).LoadDistricts(ctx, []engine.File{file}, admin.LoadOptions{})
 	return err
 }
 

@@ -70,9 +70,6 @@ func (s *Snapshot) TitleOf(ctx context.Context, district string) i18n.Text {
 	return cmp.Or(title, i18n.Verbatim(district))
 }
 
-// Assume makes the call describe a district as d, instead of reading it.
-func (s *Snapshot) Assume(d *presenter.District) { s.described[d.Register.District] = d }
-
 // DistrictOfCase is District for a case. If the desk of another district took the case in and that district can be
 // read, it adds that district, so that the response can name the desk and its officers.
 func (s *Snapshot) DistrictOfCase(ctx context.Context, file *casefile.Case) (*presenter.District, error) {

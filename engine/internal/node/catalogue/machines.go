@@ -105,6 +105,24 @@ func (m *Machines) CopyFrom(other *Machines) {
 	maps.Copy(to.byRulesHash, from.byRulesHash)
 }
 
+// StartFrom replaces the cache with a copy of another, whose store has the first definitions of this one.
+func (m *Machines) StartFrom(other *Machines) {
+	from := other.cache.Load()
+	from.mu.RLock()
+	defer from.mu.RUnlock()
+
+	m.cache.Store(&cache{
+		defs:        from.defs,
+		byRulesHash: maps.Clone(from.byRulesHash),
+		byTextsHash: maps.Clone(from.byTextsHash),
+		rulesHashes: maps.Clone(from.rulesHashes),
+		summaries:   maps.Clone(from.summaries),
+		byFileHash:  maps.Clone(from.byFileHash),
+		listed:      from.listed,
+		listedDefs:  from.listedDefs,
+	})
+}
+
 // Source returns the file of a rules hash, with its latest texts.
 func (m *Machines) Source(ctx context.Context, rulesHash string) ([]byte, error) {
 	all, err := m.definitions(ctx)

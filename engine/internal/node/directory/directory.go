@@ -13,6 +13,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"sync"
@@ -79,6 +80,15 @@ type Directory struct {
 // New returns the directory of a store.
 func New(s store.Store) *Directory {
 	return &Directory{store: s, unreachableAt: map[string]time.Time{}}
+}
+
+// StartFrom gives an unused directory a copy of what another knows, so that it waits for no district that is down.
+func (d *Directory) StartFrom(other *Directory) {
+	other.mu.Lock()
+	defer other.mu.Unlock()
+	d.hosts = other.hosts
+	d.names = other.names
+	d.unreachableAt = maps.Clone(other.unreachableAt)
 }
 
 // Names returns the sorted names of all districts, without asking any. It may list one that does not exist, because

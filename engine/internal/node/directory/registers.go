@@ -165,6 +165,14 @@ func (rs *Registers) AllCached() map[string]*register.State {
 	return maps.Clone(rs.known)
 }
 
+// StartFrom fills an unused cache with a copy of another, whose store has the beginnings of the same registers.
+func (rs *Registers) StartFrom(other *Registers) {
+	other.mu.RLock()
+	defer other.mu.RUnlock()
+	rs.known = maps.Clone(other.known)
+	rs.metadata = maps.Clone(other.metadata)
+}
+
 // ClearCache drops all registers and metadata. A read that is under way starts over.
 func (rs *Registers) ClearCache() {
 	rs.mu.Lock()

@@ -29,8 +29,11 @@ func NewPreviewer(cases *txn.Cases, s *scheduler.Scheduler) *Previewer {
 
 // Preview returns the adjustments that [scheduler.Scheduler.Correct] would make for a change of the register from state
 // to next. It adds the open cases that wait for an officer who gets new leave, or that lose the last officer in the
-// holder's role or the last who may make one of the holder's moves. It writes nothing.
-func (p *Previewer) Preview(ctx context.Context, state, next *register.State) (all []scheduler.Adjustment, err error) {
+// holder's role or the last who may make one of the holder's moves. since is the time of the change's first record.
+// It writes nothing.
+func (p *Previewer) Preview(
+	ctx context.Context, state, next *register.State, since time.Time,
+) (all []scheduler.Adjustment, err error) {
 	newLeave := addedLeave(state, next)
 	zone := next.LatestCalendar().Zone()
 	now := next.At.Add(calendar.Tick) // a record counts only after its instant
@@ -50,7 +53,7 @@ func (p *Previewer) Preview(ctx context.Context, state, next *register.State) (a
 		if err := casefile.DecideIn(machine, next, next.Timeline, file, nil, now, &decision); err != nil {
 			return nil, fmt.Errorf("case %s: %w", row.Case, err)
 		}
-		all = append(all, scheduler.Adjustments(machine, &row, file, decision.Entries, next.At)...)
+		all = append(all, scheduler.Adjustments(machine, &row, file, decision.Entries, since)...)
 
 		before := step{machine: machine, org: state.Timeline, file: file, at: now}
 		file = decision.After()

@@ -1,0 +1,3 @@
+// Package province shows a province whose catalogue is in Config.Files. Its example deploys a new version to all
+// wards, and rolls it back.
+package province

@@ -1,0 +1,5 @@
+language: 1
+district: east
+province: county
+units:
+  desk: {head: alice, officers: {alice: [clerk]}}

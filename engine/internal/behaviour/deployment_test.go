@@ -1,0 +1,265 @@
+package behaviour
+
+import (
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"strings"
+	"testing"
+	"testing/fstest"
+
+	"github.com/motcua/motcua/adapters/memory"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/internal/kv"
+	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/procedure/source"
+	"github.com/motcua/motcua/engine/store"
+)
+
+const (
+	ownCounty = `
+language: 1
+district: county
+calendar: plain
+units: {hall: {title: Hall, level: province}}
+wards:
+  units: {desk: {title: Desk}}
+  roles: {clerk: [desk]}
+  procedures: {licence: {}}
+`
+	ownMember = `
+language: 1
+district: borough
+province: county
+units: {desk: {head: alice, officers: {alice: [clerk, checker]}}}
+`
+)
+
+// deployment is a program whose file keeper.yaml decides the versions of the borough.
+type deployment struct {
+	*testing.T
+	store  store.Store
+	keeper string // the district of keeper.yaml
+	city   *City  // of the last start
+}
+
+// forEachKeeper runs a test for an independent borough and for a county's ward. Both begin with version 1.
+func forEachKeeper(t *testing.T, test func(*deployment)) {
+	for _, keeper := range []string{"borough", "county"} {
+		t.Run(keeper, func(t *testing.T) {
+			d := &deployment{T: t, store: memory.New(memory.Config{Virtual: true}), keeper: keeper}
+			d.start(d.files(1, 1), 1, "")
+			Must(t, d.city.Advance(t.Context(), Monday))
+			test(d)
+			d.city.CheckAudit()
+		})
+	}
+}
+
+// files returns a release. edits are pairs of an old and a new text, for all its files.
+func (d *deployment) files(revision, version int, edits ...string) fstest.MapFS {
+	texts := map[string]string{
+		"keeper":  Replaced(ownBorough, "{version: 1}", "{}"),
+		"licence": strings.Replace(ownLicence, "version: 1", fmt.Sprint("version: ", version), 1),
+		"plain":   ownCalendar,
+	}
+	if d.keeper == "county" {
+		texts["keeper"] = ownCounty
+		texts["member"] = ownMember
+	}
+	texts["keeper"] += fmt.Sprint("revision: ", revision)
+
+	files := fstest.MapFS{}
+	for name, text := range texts {
+		files[name+".yaml"] = &fstest.MapFile{Data: []byte(strings.NewReplacer(edits...).Replace(text))}
+	}
+	return files
+}
+
+// start starts the program, and checks the borough's version and the warning, which is empty for none.
+func (d *deployment) start(files fstest.MapFS, version int, warning string) {
+	d.Helper()
+	var logged string
+	d.city, logged = start(d.T, d.store, files)
+	if !strings.Contains(logged, warning) || strings.Contains(logged, "WARN") != (warning != "") {
+		d.Errorf("the start logs %q, want %q", logged, warning)
+	}
+	d.wantVersion(version)
+}
+
+func (d *deployment) wantVersion(want int) {
+	d.Helper()
+	borough, err := d.city.Within("borough").District(d.Context())
+	Must(d.T, err)
+	got := 0
+	for _, running := range borough.Procedures {
+		got = running.Version
+	}
+	if got != want {
+		d.Errorf("the borough runs version %d, want %d", got, want)
+	}
+}
+
+func (d *deployment) adopt(adoption admin.Adoption) error {
+	return ErrOf(admin.For(d.city.Within(d.keeper)).Adopt(d.Context(), adoption))
+}
+
+// load loads the keeper and the procedure of a release by hand.
+func (d *deployment) load(files fstest.MapFS, options admin.LoadOptions) error {
+	keeper := engine.File{Name: "keeper.yaml", Text: files["keeper.yaml"].Data}
+	keeper.Beside = func(name string) ([]byte, error) { return files.ReadFile(name + ".yaml") }
+	return ErrOf(admin.For(d.city.Client).LoadDistricts(d.Context(), append(licenceIn(files), keeper), options))
+}
+
+func licenceIn(files fstest.MapFS) []engine.File {
+	return []engine.File{{Name: "licence.yaml", Text: files["licence.yaml"].Data}}
+}
+
+func wantInvalid(t *testing.T, err error, want string) {
+	t.Helper()
+	if !errors.Is(err, engine.ErrInvalid) || !strings.Contains(err.Error(), want) {
+		t.Errorf("got %v, want ErrInvalid with %q", err, want)
+	}
+}
+
+// refuseStart checks that a start fails, and writes no record, procedure or digest.
+func refuseStart(t *testing.T, s store.Store, files fstest.MapFS, want string) {
+	t.Helper()
+	stored := func() string {
+		heads, headsErr := s.Districts(t.Context())
+		definitions, definitionsErr := s.ListDefinitions(t.Context(), 0)
+		digests, digestsErr := kv.Revision.Items(t.Context(), s, "borough")
+		Must(t, errors.Join(headsErr, definitionsErr, digestsErr))
+		return fmt.Sprint(heads, len(definitions), digests)
+	}
+
+	before := stored()
+	wantInvalid(t, ErrOf(engine.Open(t.Context(), engine.Config{Store: s, Files: files, Language: "en"})), want)
+	if after := stored(); after != before {
+		t.Errorf("the refused start changed the store from %s to %s", before, after)
+	}
+}
+
+func TestDeploymentFollowsItsRevision(t *testing.T) {
+	forEachKeeper(t, func(d *deployment) {
+		refuseStart(d.T, d.store, d.files(1, 2), "«revision: 2»")
+		d.start(d.files(2, 2), 2, "")
+		d.start(d.files(2, 2), 2, "")
+		d.start(d.files(1, 1), 2, "«revision: 3»")
+		d.start(d.files(3, 1), 1, "")
+		d.start(d.files(4, 2, "licence: {}", "licence: {version: 1}"), 1, "names another")
+		d.start(d.files(5, 2), 2, "")
+		d.start(d.files(6, 2, "{licence: {}}", "{}"), 0, "")
+		d.start(d.files(7, 2), 2, "")
+	})
+}
+
+func TestDeploymentThatFailsWritesNothing(t *testing.T) {
+	forEachKeeper(t, func(d *deployment) {
+		files := d.files(2, 2)
+		west := strings.NewReplacer("borough", "west", "roles: {clerk: [desk]}", "").Replace(ownBorough)
+		files["west.yaml"] = &fstest.MapFile{Data: []byte(west)}
+		refuseStart(d.T, d.store, files, "west.yaml")
+		refuseStart(d.T, d.store, d.files(2, 2, withChecker...), "«checker»")
+		refuseStart(d.T, d.store, d.files(2, 2, "licence: {}", "licence: {}, lisence: {}"), "no procedure «lisence»")
+		d.start(d.files(1, 1), 1, "")
+	})
+}
+
+// withChecker are the edits that give the licence a second role.
+var withChecker = []string{"clerk: Clerk", "clerk: Clerk, checker: Checker", "owner: clerk", "owner: checker"}
+
+func TestDeploymentRollsBackANewRole(t *testing.T) {
+	forEachKeeper(t, func(d *deployment) {
+		bound := []string{"clerk: [desk]", "clerk: [desk], checker: [desk]", "[clerk]", "[clerk, checker]"}
+		d.start(d.files(2, 2, append(bound, withChecker...)...), 2, "")
+		d.start(d.files(3, 1), 1, "")
+	})
+}
+
+func TestDeploymentYieldsToAWithdrawal(t *testing.T) {
+	forEachKeeper(t, func(d *deployment) {
+		d.start(d.files(2, 2), 2, "")
+		Must(d.T, d.adopt(admin.Adoption{Procedure: "licence", Version: 2, Withdraw: true}))
+		d.start(d.files(2, 2), 1, "by hand")
+		wantInvalid(d.T, d.load(d.files(3, 2), admin.LoadOptions{}), "withdrawn by hand")
+		d.start(d.files(3, 2), 1, "withdrawn by hand")
+		d.start(d.files(4, 3), 3, "")
+	})
+}
+
+func TestDeploymentYieldsToAnAdoptionAndItsBindings(t *testing.T) {
+	forEachKeeper(t, func(d *deployment) {
+		second := licenceIn(d.files(1, 2, withChecker...))
+		Must(d.T, d.adopt(admin.Adoption{Files: second, Bindings: map[string][]string{"checker": {"desk"}}}))
+		d.start(d.files(1, 1), 2, "by hand")
+		wantInvalid(d.T, d.load(d.files(2, 1), admin.LoadOptions{}), "adopted by hand")
+		d.start(d.files(2, 1), 2, "adopted by hand")
+		d.start(d.files(3, 1, "{licence: {}}", "{}"), 2, "«checker» stays bound")
+	})
+}
+
+func TestDeploymentIsNotRolledBackByAHiddenVersion(t *testing.T) {
+	forEachKeeper(t, func(d *deployment) {
+		d.start(d.files(2, 2), 2, "")
+		wantInvalid(d.T, d.adopt(admin.Adoption{Procedure: "licence", Version: 1}), "no district would run version 1")
+	})
+}
+
+func TestDeploymentWaitsForTheLegalDate(t *testing.T) {
+	forEachKeeper(t, func(d *deployment) {
+		d.start(d.files(2, 2, "[An act]", `[An act], from: "2026-12-01"`), 1, "takes effect later")
+		// An export must keep the version that is to come.
+		keeper := admin.For(d.city.Within(d.keeper))
+		exported, err := keeper.DistrictFile(d.Context())
+		Must(d.T, err)
+		Must(d.T, ErrOf(d.city.TryLoad(exported.File, admin.LoadOptions{})))
+
+		Must(d.T, d.city.Advance(d.Context(), Monday.AddDate(0, 9, 2)))
+		d.wantVersion(2)
+	})
+}
+
+func TestDeploymentByHandMayBeScheduled(t *testing.T) {
+	forEachKeeper(t, func(d *deployment) {
+		on := calendar.Zone{}.DateOf(Monday) + 3
+		Must(d.T, d.load(d.files(2, 2), admin.LoadOptions{On: on}))
+		d.wantVersion(1)
+		Must(d.T, d.city.Advance(d.Context(), Monday.AddDate(0, 0, 5)))
+		d.wantVersion(2)
+	})
+}
+
+func TestDeploymentKeepsTheRangeOfACalendarWithCases(t *testing.T) {
+	forEachKeeper(t, func(d *deployment) {
+		d.start(d.files(2, 1, "2026-12-31", "2026-11-30"), 1, "")
+		opening := engine.Opening{Procedure: "licence"}
+		Must(d.T, ErrOf(d.city.AsOfficer("borough", "alice").OpenCase(d.Context(), opening)))
+
+		const want = "must still cover 01/01/2026 to 30/11/2026"
+		for i, edit := range [][]string{{"2026-12-31", "2026-10-31"}, {"2026-01-01", "2026-02-01"}} {
+			files := d.files(3+i, 2+i, append(edit, `edition: "1"`, `edition: "2"`)...)
+			shorter, err := source.Calendar("plain.yaml", files["plain.yaml"].Data)
+			Must(d.T, err)
+			wantInvalid(d.T, d.adopt(admin.Adoption{Calendar: shorter}), want)
+			wantInvalid(d.T, d.load(files, admin.LoadOptions{}), want)
+			d.start(files, 2+i, want)
+		}
+	})
+}
+
+// 0.5.0 stored a digest without versions, and started whatever had changed under the same revision.
+func TestDeploymentStartsWithAnOldDigest(t *testing.T) {
+	forEachKeeper(t, func(d *deployment) {
+		files := d.files(1, 1)
+		digest := fmt.Appendf(nil, "%x", sha256.Sum256([]byte(string(files["keeper.yaml"].Data)+ownCalendar)))
+		Must(d.T, kv.Revision.PutBytes(d.Context(), d.store, d.keeper, "1", digest))
+
+		d.start(files, 1, "")
+		d.start(d.files(1, 1, "title: Desk", "title: Counter"), 1, "«revision: 2»")
+		d.start(d.files(1, 2), 1, "«revision: 2»")
+		d.start(d.files(2, 2), 2, "")
+	})
+}

@@ -1,0 +1,87 @@
+package districts
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/errmap"
+	"github.com/motcua/motcua/engine/internal/node/directory"
+	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/store"
+)
+
+// IsShorter reports whether a calendar lacks days that the current one covers. No time limit can be counted on those
+// days, so cases would lose their due dates.
+func IsShorter(next, current calendar.Data) bool {
+	return next.From > current.From || next.To < current.To
+}
+
+// RangeText says why no shorter calendar can replace the current one.
+func RangeText(current calendar.Data, zone calendar.Zone) i18n.Text {
+	return i18n.T("the calendar must still cover %s to %s, or cases would lose their due dates; extend it, or enter a year's holidays under «closures» in the district's file",
+		zone.FormatDate(current.From), zone.FormatDate(current.To))
+}
+
+// HasCases reports whether any case, even a closed one, counts on a district's calendar: in its lineage or, for a
+// province, in a member. A district that does not answer may be such a member.
+func (svc *Service) HasCases(ctx context.Context, district *register.State) (bool, error) {
+	org := district.Timeline.Latest()
+	logs := append([]string{district.District}, org.Continues()...)
+	if org.Wards() != nil {
+		reachable, err := svc.Node.Districts.Logs(ctx)
+		missing, err := directory.Missing(err)
+		if err != nil {
+			return false, errmap.Wrap(err)
+		}
+		if len(missing) > 0 {
+			return true, nil
+		}
+
+		all, err := svc.ListMetadata(ctx, reachable)
+		if err != nil {
+			return false, err
+		}
+		for _, meta := range all {
+			if meta.Keeper() == district.District {
+				logs = appendNew(logs, meta.District)
+			}
+		}
+	}
+
+	heads, err := svc.Store.Districts(ctx, logs...)
+	return slices.ContainsFunc(heads, func(head store.District) bool { return head.Log > 0 }), errmap.Wrap(err)
+}
+
+// checkRange refuses a file whose calendar is shorter than one on which cases of its lineage count. A file that yields
+// gets the calendar in force instead.
+func (o *organisations) checkRange(file *checkedFile) error {
+	for _, district := range append([]string{file.District}, o.allContinued(file.File)...) {
+		state := o.register(district)
+		if state == nil || !IsShorter(file.calendar.Data(), state.LatestCalendar().Data()) {
+			continue
+		}
+		hasCases, err := o.service.HasCases(o.ctx, state)
+		if err != nil {
+			return err
+		}
+		if !hasCases {
+			continue
+		}
+
+		why := RangeText(state.LatestCalendar().Data(), state.Zone())
+		if file.standard != nil { // a member has no choice of calendar
+			return file.refusal("province", why)
+		}
+		refusal := file.conflict("calendar", why)
+		file.calendar = state.LatestCalendar()
+		file.SessionsFrom = 0
+		file.overrides, err = overridesOf(state)
+		if err := cmp.Or(refusal, err); err != nil {
+			return err
+		}
+	}
+	return errmap.Wrap(o.err)
+}
