@@ -123,7 +123,10 @@ func EffectNotes(effect admin.Effect, lang i18n.Lang) []string {
 		}
 	}
 	for _, v := range EffectVersions(effect) {
-		if v.OpenCases > 0 {
+		switch {
+		case v.OpenCases > 0 && v.To == 0:
+			lines = append(lines, p.Say("Open cases of %s that must still be finished: %s", v.Title, FormatCount(v.OpenCases)))
+		case v.OpenCases > 0:
 			lines = append(lines,
 				p.Say("Open cases that stay under version %d of %s: %s", v.From, v.Title, FormatCount(v.OpenCases)))
 		}

@@ -133,9 +133,9 @@ func (c *change) editYear() error {
 	}
 
 	february := func(day int) string { return zone.FormatDate(calendar.DateOf(year, time.February, day)) }
-	off := c.ask("closed", "long", c.say("Days off"), formatClosures(closed, c.lang, zone)).
+	off := c.askLines("closed", c.say("Days off"), formatClosures(closed, c.lang, zone)).
 		hint(c.say("One period on each line, like: %s - %s Lunar New Year", february(14), february(18)))
-	swapped := c.ask("worked", "long", c.say("Days worked by swap"), strings.Join(swaps, "\n")).
+	swapped := c.askLines("worked", c.say("Days worked by swap"), strings.Join(swaps, "\n")).
 		hint(c.say("One day on each line, like: %s instead of %s", february(20), february(19)))
 
 	// The answers replace what the file has for the year, except the closures of part of a day. The days off come

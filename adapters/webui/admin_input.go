@@ -74,6 +74,27 @@ func (f *inputs) ask(name, kind, label, current string) *input {
 	return f.add(&input{Name: name, Kind: kind, Label: label, Values: []string{value}, Was: current})
 }
 
+// askLines adds an input for a list with one item on each line. It applies only the lines that the user has added or
+// removed, because somebody else may have changed the others meanwhile.
+func (f *inputs) askLines(name, label, current string) *input {
+	split := func(text string) []string {
+		return strings.FieldsFunc(i18n.Normalise(text), func(r rune) bool { return r == '\n' })
+	}
+	shown := split(f.posted.Get(wasPrefix + name))
+	latest := split(current)
+
+	in := f.ask(name, "long", label, current)
+	isGone := func(line string) bool { return slices.Contains(shown, line) && !slices.Contains(latest, line) }
+	lines := slices.DeleteFunc(split(in.Value()), isGone)
+	for _, line := range latest {
+		if !slices.Contains(shown, line) && !slices.Contains(lines, line) {
+			lines = append(lines, line)
+		}
+	}
+	in.Values = []string{strings.Join(lines, "\n")}
+	return in
+}
+
 // choose adds a list from which one is chosen. none is the title of the empty choice.
 func (f *inputs) choose(name, label, current, none string, choices []view.Choice) *input {
 	in := f.ask(name, "select", label, current)

@@ -318,6 +318,8 @@ func TestAWardIsAdministeredInTheBrowser(t *testing.T) {
 	b.Expect(number)
 	b.Inspect("admin-absence")
 	b.Submit("Xác nhận")
+	b.Expect("Đã ghi thay đổi", number)
+	b.Submit("Tiếp tục")
 	b.Inspect("admin")
 
 	b.Submit("Nhập lịch nghỉ 2027")
@@ -326,4 +328,17 @@ func TestAWardIsAdministeredInTheBrowser(t *testing.T) {
 	b.Submit("Xem trước")
 	b.Submit("Xác nhận")
 	act.expectFile("announced: [2027]", `{date: "2027-02-12", title: Tết Nguyên đán | Lunar New Year}`, `for: "2027-02-12"`)
+}
+
+func TestTheFormOfAYearKeepsWhatWasChangedMeanwhile(t *testing.T) {
+	act, _ := newAdministered(t)
+	act.change("/admin/closure", url.Values{"date": {"2027-01-06"}, "reason": {"Bão"}})
+	act.change("/admin/closure", url.Values{"date": {"2027-01-12"}, "reason": {"Lũ"}})
+
+	// The form was shown before the 6th was closed, and while the 8th still was. Its user replaces the 12th.
+	act.change("/admin/year?year=2027", url.Values{
+		"was.closed": {"08/01/2027 Hội\r\n12/01/2027 Lũ"},
+		"closed":     {"08/01/2027 Hội\r\n14/01/2027 Lũ"},
+	})
+	act.expectFile("2027-01-06", "no 2027-01-08", "no 2027-01-12", "2027-01-14")
 }

@@ -7,7 +7,6 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"net/url"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -75,7 +74,7 @@ func (act *fixture) adoptShipped(officer, name string, answers url.Values) {
 	act.t.Helper()
 	address := "/decision?shipped=" + name
 	preview := act.post(officer, address, filledIn(act.get(officer, address), answers))
-	digest := regexp.MustCompile(`name="sure" value="(\w+)"`).FindStringSubmatch(preview.text)
+	digest := confirmation.FindStringSubmatch(preview.text)
 	if digest == nil {
 		act.t.Fatalf("the preview cannot be confirmed:\n%s", preview.text)
 	}
@@ -188,6 +187,31 @@ func TestALoneWardAddsAShippedProcedure(t *testing.T) {
 	act.adoptShipped("khoa", "certified-copy", url.Values{"bind.clerk": {"ubnd"}})
 	act.expect(act.get("an", "/reception?procedure=certified-copy"), http.StatusOK, "Số bản sao")
 	act.expect(act.get("khoa", "/decision?shipped=certified-copy"), http.StatusNotFound)
+}
+
+// The time that another commune takes must not be charged to the ward's own office.
+func TestALoneWardAddsAProcedureThatAsksAnotherCommune(t *testing.T) {
+	act := newFixtureOf(t, procedures.Load)
+	act.load(`{language: 1, district: xa-a, calendar: vietnam, procedures: {certified-copy: {}},
+  roles: {one_stop: ubnd, signer: ubnd, clerk: ubnd},
+  units: {ubnd: {title: UBND, head: khoa, officers: {khoa: [administrator, signer], an: [one_stop, clerk]}}}}`)
+	act.expect(act.get("khoa", "/decision?shipped=birth-registration"), http.StatusOK, "Cơ quan bên ngoài")
+
+	act.change("/admin/unit", url.Values{"title": {"Ngoài"}, "parent": {""}})
+	act.adoptShipped("khoa", "birth-registration", url.Values{"bind.van_phong": {"ubnd"}, "bind.elsewhere": {"ngoai"}})
+	act.change("/admin/officer?officer=an", url.Values{"unit": {"ngoai"}, "roles": {"elsewhere"}})
+
+	ward, err := act.in("xa-a").District(t.Context())
+	act.check(err)
+	for name, want := range map[string]string{"birth-registration": "ubnd", "verification-request": "ngoai"} {
+		if units := ward.Runs(name).Roles["officer@van_phong"]; !slices.Equal(units, []string{want}) {
+			t.Errorf("%s goes to %v, want %s", name, units, want)
+		}
+	}
+	outside := source.District("", []byte(act.districtFile())).Unit("ngoai")
+	if len(outside.OfficersInRole("officer")) == 0 {
+		t.Error("nobody can enter the answers")
+	}
 }
 
 func TestAFileWithTheFormerRolesRunsTheShippedProcedures(t *testing.T) {

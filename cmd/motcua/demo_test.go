@@ -92,7 +92,7 @@ func TestDemoBeginsWithACaseThatWasPassedRound(t *testing.T) {
 // The next steps go to standard error, so that the summary does not depend on where the city is kept.
 func TestDemoSpeaksEnglishAndSaysWhatToTypeNext(t *testing.T) {
 	status, out, errs := run("", append(small, "--lang", "en")...)
-	for _, want := range []string{"A sample city: 2 districts", "2 exceptions;", "Who holds it now:", "Overdue now", "Step late"} {
+	for _, want := range []string{"A sample city: 2 districts", "1 exception;", "Who holds it now:", "Overdue now", "Step late"} {
 		if status != 0 || !strings.Contains(out, want) {
 			t.Errorf("exit %d; nothing says %q", status, want)
 		}

@@ -86,9 +86,10 @@ func (x *adopter) listUnbound(arrival districts.Arrival, all []*register.State) 
 			continue
 		}
 
-		isSaid := slices.ContainsFunc(x.problems, why.Equal)
+		isSaid := slices.ContainsFunc(x.unbound, why.Equal)
 		if isRequired && !isSaid {
-			x.problems = append(x.problems, why)
+			x.unbound = append(x.unbound, why)
+			x.problems = append(x.problems, x.withFile(why, machine.Name))
 		}
 		i := slices.IndexFunc(x.doc.Unbound, func(listed UnboundRole) bool { return listed.Role == name })
 		if i < 0 {
@@ -104,6 +105,16 @@ func (x *adopter) listUnbound(arrival districts.Arrival, all []*register.State) 
 			listed.Title = title
 		}
 	}
+}
+
+// withFile adds the file of a procedure to the request for a binding, because the role may just be mistyped there.
+func (x *adopter) withFile(why i18n.Text, procedure string) i18n.Text {
+	for _, file := range x.req.Files {
+		if file.Name != "" && source.ReadHeading(file.Text).Name == procedure {
+			return i18n.T("%v; %s needs it", why, file.Name)
+		}
+	}
+	return why
 }
 
 // likelyUnit returns the id of the unit with the shortest title that has all the words of a name, or "".
@@ -163,8 +174,7 @@ func (x *adopter) checkRange(ctx context.Context, std *standard) error {
 		isOther := districts.CalendarEdition(*later.Calendar) != districts.CalendarEdition(next)
 		follows := isOther && later.From.After(adopted.at) && !later.HasEnded(adopted.at)
 		if follows && districts.IsShorter(*later.Calendar, next) {
-			x.refuse("the shorter calendar «%s» is scheduled to replace this one; withdraw it first",
-				districts.CalendarEdition(*later.Calendar))
+			x.refuse("%v", districts.ShorterFollowsText(*later.Calendar))
 		}
 	}
 

@@ -275,3 +275,20 @@ func TestARehearsalReportsItsProgress(t *testing.T) {
 		t.Errorf("the progress is %s", got)
 	}
 }
+
+func TestAHistoryNamesProceduresByTheirTitles(t *testing.T) {
+	p, _ := newStandard(t)
+	p.adopt(admin.Adoption{Version: 2})
+	p.adopt(admin.Adoption{Version: 2, Withdraw: true})
+
+	wants := map[string]string{"province": "Letter, version 2", "a": "version 2 of «Letter» is withdrawn"}
+	for district, want := range wants {
+		history, err := admin.For(p.Within(district)).DistrictHistory(t.Context())
+		Must(t, err)
+		var lines []string
+		for _, change := range history.Changes {
+			lines = append(lines, change.Lines...)
+		}
+		wantText(t, strings.Join(lines, "\n"), want)
+	}
+}

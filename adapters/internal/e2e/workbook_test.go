@@ -47,6 +47,7 @@ func TestANewProvinceRegistersABirth(t *testing.T) {
 	p.Submit("Áp dụng 28 thủ tục")
 	p.inspectInBothLanguages("shipped-adoption")
 	p.Submit("Xác nhận")
+	p.Expect("Đã ghi cho 1 địa phương")
 	p.Open(p.site + "/admin")
 	p.Expect("1 cơ quan trong tỉnh, 28 thủ tục")
 	p.inspectInBothLanguages("province-administration")

@@ -190,7 +190,10 @@ func (s deafStore) Append(ctx context.Context, district string, expect int64, re
 }
 
 func TestPlantedBugsOfAProvinceAreNoticed(t *testing.T) {
-	deafen := func(p *province) { p.faulty = storetest.NewFaulty(deafStore{p.disk}) }
+	deafen := func(p *province) {
+		p.faulty = storetest.NewFaulty(deafStore{p.disk})
+		p.failsOnPurpose = true
+	}
 	hide := func(kind admin.ExceptionKind) func(*province) {
 		return func(p *province) { p.hidden = kind }
 	}

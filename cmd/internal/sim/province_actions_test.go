@@ -115,9 +115,9 @@ func (p *province) act(s step, change func() error) error {
 
 	before := p.countDecisions()
 	p.faulty.Inject(storetest.Fault{Call: s.number("kill"), Op: s.get("at"), After: s.has("written"), Persistent: true})
-	p.isDying = true
+	p.failsOnPurpose = true
 	err := change()
-	p.isDying = false
+	p.failsOnPurpose = false
 	time.Sleep(time.Minute) // whatever the process had begun dies with it
 	p.restart(s)
 	if err == nil || p.countDecisions() > before {

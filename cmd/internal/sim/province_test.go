@@ -43,8 +43,8 @@ type province struct {
 	engine *engine.Engine
 	// down is the district that does not answer, or "".
 	down string
-	// isDying is set while a change runs that is to be killed.
-	isDying bool
+	// failsOnPurpose is set while a change is to be killed, or to meet a planted fault.
+	failsOnPurpose bool
 
 	model standardModel
 	// centre is the number in the id of the wards' standard unit.

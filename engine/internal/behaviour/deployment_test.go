@@ -250,6 +250,37 @@ func TestDeploymentKeepsTheRangeOfACalendarWithCases(t *testing.T) {
 	})
 }
 
+func TestDeploymentAddsNoDaysThatAScheduledCalendarLacks(t *testing.T) {
+	forEachKeeper(t, func(d *deployment) {
+		scheduled, err := source.Calendar("plain.yaml", []byte(Replaced(ownCalendar, `edition: "1"`, `edition: "2"`)))
+		Must(d.T, err)
+		Must(d.T, d.adopt(admin.Adoption{Calendar: scheduled, On: April}))
+
+		const want = "is scheduled to replace this one"
+		longer := []string{"2026-12-31", "2027-12-31"}
+		wantInvalid(d.T, d.load(d.files(2, 2, longer...), admin.LoadOptions{}), want)
+		d.start(d.files(2, 2, longer...), 2, want)
+
+		Must(d.T, d.adopt(admin.Adoption{Calendar: scheduled, Withdraw: true}))
+		d.start(d.files(3, 2, longer...), 2, "")
+	})
+}
+
+// The licence stands for a shipped procedure, which gets a version with another role when the library is upgraded.
+func TestDeploymentStartsAfterAShippedProcedureHasChanged(t *testing.T) {
+	for _, keeper := range []string{"borough", "county"} {
+		d := &deployment{T: t, store: memory.New(memory.Config{Virtual: true}), keeper: keeper}
+		releases := []fstest.MapFS{d.files(1, 1), d.files(1, 2, withChecker...), d.files(2, 2, withChecker...)}
+		for _, files := range releases {
+			shipped := fstest.MapFS{"licence": files["licence.yaml"]}
+			delete(files, "licence.yaml")
+			d.city = OpenCity(t, engine.Config{Store: d.store, Files: files, Procedures: shipped.ReadFile})
+			d.city.Client = d.city.Operator()
+			d.wantVersion(1)
+		}
+	}
+}
+
 // 0.5.0 stored a digest without versions, and started whatever had changed under the same revision.
 func TestDeploymentStartsWithAnOldDigest(t *testing.T) {
 	forEachKeeper(t, func(d *deployment) {

@@ -55,23 +55,51 @@ func (svc *Service) HasCases(ctx context.Context, district *register.State) (boo
 	return slices.ContainsFunc(heads, func(head store.District) bool { return head.Log > 0 }), errmap.Wrap(err)
 }
 
-// checkRange refuses a file whose calendar is shorter than one on which cases of its lineage count. A file that yields
-// gets the calendar in force instead.
+// ShorterFollowsText says why a calendar cannot be lengthened before a scheduled one.
+func ShorterFollowsText(scheduled calendar.Data) i18n.Text {
+	return i18n.T("the shorter calendar «%s» is scheduled to replace this one; withdraw it first",
+		CalendarEdition(scheduled))
+}
+
+// rangeObjection says how a file's calendar would make a district lose days, now or later, or returns the zero Text.
+func (o *organisations) rangeObjection(file *checkedFile, district *register.State) (i18n.Text, error) {
+	next := file.calendar.Data()
+	current := district.LatestCalendar().Data()
+	if addsDays := IsShorter(current, next); addsDays && file.draft != nil {
+		for _, later := range district.Adoptions(register.BaseCalendar) {
+			isScheduled := later.From.After(file.draft.Now) && !later.HasEnded(file.draft.Now)
+			if isScheduled && IsShorter(*later.Calendar, next) {
+				return ShorterFollowsText(*later.Calendar), nil
+			}
+		}
+	}
+
+	if !IsShorter(next, current) {
+		return i18n.Text{}, nil
+	}
+	hasCases, err := o.service.HasCases(o.ctx, district)
+	if err != nil || !hasCases {
+		return i18n.Text{}, err
+	}
+	return RangeText(current, district.Zone()), nil
+}
+
+// checkRange refuses a file whose calendar is shorter than one on which cases of its lineage count, or adds days that a
+// scheduled calendar would take away again. A file that yields gets the calendar in force instead.
 func (o *organisations) checkRange(file *checkedFile) error {
 	for _, district := range append([]string{file.District}, o.allContinued(file.File)...) {
 		state := o.register(district)
-		if state == nil || !IsShorter(file.calendar.Data(), state.LatestCalendar().Data()) {
+		if state == nil {
 			continue
 		}
-		hasCases, err := o.service.HasCases(o.ctx, state)
+		why, err := o.rangeObjection(file, state)
 		if err != nil {
 			return err
 		}
-		if !hasCases {
+		if why.IsZero() {
 			continue
 		}
 
-		why := RangeText(state.LatestCalendar().Data(), state.Zone())
 		if file.standard != nil { // a member has no choice of calendar
 			return file.refusal("province", why)
 		}

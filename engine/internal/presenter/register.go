@@ -18,10 +18,11 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// RegisterHistory describes the changes of the district's register. runs are the procedures whose titles it may need,
-// and elsewhere has the titles of the other districts and their units that the changes name; see [Elsewhere].
+// RegisterHistory describes the changes of the district's register. runs supply the titles of roles and procedures, and
+// published has those of any other procedure. elsewhere has the titles of the other districts and their units that the
+// changes name; see [Elsewhere].
 func (d *District) RegisterHistory(
-	changes []register.Change, runs []*source.Summary, elsewhere map[string]string,
+	changes []register.Change, runs []*source.Summary, published, elsewhere map[string]string,
 ) (view.RegisterHistory, error) {
 	doc := view.RegisterHistory{
 		District: d.Register.District,
@@ -30,7 +31,7 @@ func (d *District) RegisterHistory(
 		Zone:     d.Calendar().Zone(),
 	}
 
-	describer, err := d.newChangeDescriber(changes, runs, elsewhere)
+	describer, err := d.newChangeDescriber(changes, runs, published, elsewhere)
 	if err != nil {
 		return view.RegisterHistory{}, err
 	}
@@ -125,9 +126,9 @@ func (r *changeDescriber) officer(id string) string {
 }
 
 // newChangeDescriber collects the titles and names that the changes refer to. Its arguments are those of
-// [District.RegisterHistory]. It adds the district's own units to elsewhere.
+// [District.RegisterHistory]. It adds the district's own units to elsewhere, and runs to published.
 func (d *District) newChangeDescriber(
-	changes []register.Change, runs []*source.Summary, elsewhere map[string]string,
+	changes []register.Change, runs []*source.Summary, published, elsewhere map[string]string,
 ) (*changeDescriber, error) {
 	records := mapSlice(changes, func(change register.Change) register.Record { return change.Record })
 	describer := &changeDescriber{
@@ -136,7 +137,7 @@ func (d *District) newChangeDescriber(
 		zone:       d.Calendar().Zone(),
 		units:      elsewhere,
 		roles:      d.RoleTitles(runs),
-		procedures: map[string]string{},
+		procedures: published,
 		names:      register.NameChanges(records),
 	}
 
@@ -319,10 +320,11 @@ func (r *changeDescriber) webhook(id string, _, webhook *register.Webhook) strin
 }
 
 func (r *changeDescriber) withdrawal(_ string, _, withdrawal *register.Withdrawal) string {
+	title := titleOf(r.procedures, withdrawal.Procedure)
 	if withdrawal.IsLifted {
-		return r.Say("version %d of «%s» may be used again", withdrawal.Version, withdrawal.Procedure)
+		return r.Say("version %d of «%s» may be used again", withdrawal.Version, title)
 	}
-	return r.Say("version %d of «%s» is withdrawn", withdrawal.Version, withdrawal.Procedure)
+	return r.Say("version %d of «%s» is withdrawn", withdrawal.Version, title)
 }
 
 func (r *changeDescriber) omission(_ string, _, omission *register.Omission) string {

@@ -355,6 +355,20 @@ var acts = []attack{
 		o.do(march(20, 9), "favoured", "an", "grant")
 		o.lists("promise: favoured", "migration by command line: favoured")
 	}},
+	{"a closure saves a case, which is then migrated", func(s *scene) {
+		o := newOffice(s)
+		o.open(march(9, 9), "saved")
+		o.play(load(march(17, 8), "binh", closedOn("2026-03-10"))) // it was due on the 16th, and is now due today
+		o.adopt(march(17, 9), "licence", 2, fifteenDays...)
+		migration := engine.Migration{Procedure: "licence", From: 1, To: 2, Reason: "amended"}
+		done, err := o.engine.Operator().Migrate(o.Context(), migration)
+		must(o, err)
+		if done.Migrated != 1 {
+			o.Fatalf("%d cases were migrated, want 1", done.Migrated)
+		}
+		o.do(march(17, 10), "saved", "an", "grant")
+		o.lists("promise: saved", "closure by binh: saved")
+	}},
 	{"days are closed", func(s *scene) {
 		o := newOffice(s)
 		o.play(load(march(6, 10), "chi", closedOn("2026-03-10")))

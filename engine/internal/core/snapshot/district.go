@@ -189,7 +189,17 @@ func (s *Snapshot) History(
 		return view.RegisterHistory{}, err
 	}
 
-	doc, err := district.RegisterHistory(changes, runs, titles)
+	// A register also names procedures that its district does not run: those that have ended, or are for its wards.
+	versions, err := s.Node.Machines.List(ctx)
+	if err != nil {
+		return view.RegisterHistory{}, errmap.Wrap(err)
+	}
+	published := map[string]string{}
+	for i := range versions {
+		published[versions[i].Name] = versions[i].Title.In(district.Lang)
+	}
+
+	doc, err := district.RegisterHistory(changes, runs, published, titles)
 	return doc, errmap.Wrap(err)
 }
 
