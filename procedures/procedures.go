@@ -20,7 +20,7 @@ import (
 	"github.com/motcua/motcua/engine/procedure/source"
 )
 
-//go:embed catalogue/*.yaml examples/*.yaml districts/*.yaml calendars/*.yaml skeletons/*.yaml
+//go:embed catalogue/*.yaml examples/*.yaml retired/*.yaml districts/*.yaml calendars/*.yaml skeletons/*.yaml
 //go:embed LANGUAGE.md procedure.schema.json
 var files embed.FS
 
@@ -33,6 +33,7 @@ type collection struct {
 var (
 	catalogue = collection{i18n.T("procedure"), "catalogue"}
 	examples  = collection{catalogue.what, "examples"}
+	retired   = collection{catalogue.what, "retired"}
 	districts = collection{i18n.T("sample district"), "districts"}
 	calendars = collection{i18n.T("calendar"), "calendars"}
 )
@@ -76,11 +77,14 @@ func (e *UnknownError) Text() i18n.Text {
 // Names returns the names of the procedures in the catalogue, sorted.
 func Names() []string { return catalogue.names() }
 
-// Load returns the file of a shipped procedure: one of the catalogue, or an example, which no
-// Vietnamese district runs. The caller owns the bytes. The error is an *UnknownError.
+// Load returns the file of a shipped procedure: one of the catalogue; an example, which no
+// Vietnamese district runs; or one that has left the catalogue, which older files may still name.
+// The caller owns the bytes. The error is an *UnknownError.
 func Load(name string) ([]byte, error) {
-	if b, err := examples.load(name); err == nil {
-		return b, nil
+	for _, unlisted := range []collection{examples, retired} {
+		if b, err := unlisted.load(name); err == nil {
+			return b, nil
+		}
 	}
 	return catalogue.load(name)
 }

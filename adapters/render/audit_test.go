@@ -25,8 +25,25 @@ func TestAuditFiguresIncludeAnOfficeThatOnlyGivesOpinions(t *testing.T) {
 	}
 }
 
+func TestTheAuditShowsTheDistrictsWithMostToExplainFirst(t *testing.T) {
+	audit := view.Audit{Figures: make([]view.AuditFigures, 6), Passed: view.Passed{BuckPassing: 3, Explained: 1}}
+	audit.Figures = append(audit.Figures,
+		view.AuditFigures{District: "slow", Promises: map[casefile.PromiseStatus]int64{casefile.PromiseLate: 1}},
+		view.AuditFigures{District: "passer", BuckPassing: 2, Explained: 1})
+
+	text := AuditSummary{Audit: audit}.Text(i18n.EN)
+	for _, want := range []string{
+		"Buck-passing passer 0 0 0 0 0 2 (1 more explained) slow 0 0 0 1 0 0",
+		"in all 0 0 0 1 0 3 (1 more explained)",
+	} {
+		if !strings.Contains(strings.Join(strings.Fields(text), " "), want) {
+			t.Errorf("%q is not in\n%s", want, text)
+		}
+	}
+}
+
 func TestTheSummaryOfAnAuditFitsOnOneScreen(t *testing.T) {
-	var audit view.Audit
+	audit := view.Audit{Passed: view.Passed{BuckPassing: 30}}
 	for i := range int64(30) {
 		name := fmt.Sprint("w", i)
 		promises := map[casefile.PromiseStatus]int64{casefile.PromiseKept: 2, casefile.PromiseUnconfirmed: i + 1}
@@ -57,5 +74,18 @@ func TestTheSummaryOfAnAuditFitsOnOneScreen(t *testing.T) {
 	audit.Figures = audit.Figures[:6]
 	if text := (AuditSummary{Audit: audit}).Text(i18n.EN); strings.Count(text, "\nw") != 6 {
 		t.Errorf("one of six districts is missing:\n%s", text)
+	}
+}
+
+func TestTheSummarySaysWhyItsSampleExceedsItsTable(t *testing.T) {
+	promises := map[casefile.PromiseStatus]int64{casefile.PromiseUnconfirmed: 18}
+	audit := view.Audit{
+		Figures:  []view.AuditFigures{{District: "ward", Promises: promises}},
+		Findings: []view.AuditFinding{{Check: view.CheckPromise, Count: 23}},
+	}
+
+	const want = "23 cases rest on the office's word; the table counts 18, the others being confidential or counted in"
+	if text := (AuditSummary{Audit: audit}).Text(i18n.EN); !strings.Contains(text, want) {
+		t.Errorf("%q is not in\n%s", want, text)
 	}
 }

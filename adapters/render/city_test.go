@@ -23,3 +23,14 @@ func TestTheHeadlineCountsOverdueApplications(t *testing.T) {
 		}
 	}
 }
+
+func TestTheTableOfDistrictsShowsAnOfficesLateRequests(t *testing.T) {
+	p := NewPrinter(i18n.EN)
+	p.writeCityTable(&report.City{Districts: []report.DistrictCount{
+		{Title: "East", Cases: 1, ResultOverdue: 1},
+		{Title: "Land office", Children: 9, StepLate: 7},
+	}})
+	if got := strings.TrimSpace(p.String()); !strings.Contains(got, "Step late\n") || !strings.HasSuffix(got, " 7") {
+		t.Errorf("the last row lacks the 7 late requests:\n%s", got)
+	}
+}

@@ -68,10 +68,6 @@ func (c *change) editOfficer() error {
 	}
 
 	c.movePost(id, from, to, isHead, roles)
-	// An adoption can name the unit that stands for other communes, but cannot give it their inquiries.
-	if !c.district.IsMember && roles.Has(inquiryRole) && slices.Equal(c.boundTo(inquiryRole), []string{to}) {
-		c.hostInquiries()
-	}
 	// movePost gives no post to somebody who has no role and is not the head. Without another post, they would drop out
 	// of the file. Somebody with a role is unlisted only while no unit is chosen, which that input reports.
 	if _, isListed := c.file.People()[id]; !isListed && len(roles.Values) == 0 {

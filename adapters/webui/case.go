@@ -25,6 +25,7 @@ type casePage struct {
 	Applicant    string
 	Received     string
 	AskingOffice string // set for a request from another office
+	AskedAbout   string // the question of a request for an opinion
 	Parent       *relatedCase
 	Facts        []caseFact
 	Warnings     []string
@@ -70,7 +71,8 @@ type documentRow struct {
 // relatedCase is a parent, child, predecessor or follower of the case.
 type relatedCase struct {
 	Relation, Case, Number, State string
-	Links                         []requestLink // for an open request
+	Links                         []requestLink  // for an open request
+	AnswerFiles                   []documentLink // for an opinion that was given
 }
 
 // showCase renders a case as it is, as it was (?entry or ?at), or as its full journal (?journal). ?do opens the form
@@ -163,6 +165,7 @@ func (req *request) newCasePage(detail *view.CaseDetail) casePage {
 		Applicant:     detail.Applicant,
 		Received:      formatReceived(&detail.Case, detail.Calendar),
 		AskingOffice:  detail.AskingOffice,
+		AskedAbout:    detail.Question,
 		Facts:         req.caseFacts(detail),
 		Warnings:      req.caseWarnings(detail),
 		EarlierVisits: detail.EarlierVisits,
@@ -198,6 +201,9 @@ func (req *request) caseWarnings(c *view.CaseDetail) (warnings []string) {
 		warnings = append(warnings, req.say("Nobody there has this role; an administrator must add an officer or give the role to a substitute."))
 	}
 
+	if c.QuestionNote != "" {
+		warnings = append(warnings, c.QuestionNote)
+	}
 	for _, objection := range c.EarlierObjections {
 		warnings = append(warnings, objection.Objection)
 	}
@@ -243,17 +249,23 @@ func (req *request) documentRows(c *view.CaseDetail) []documentRow {
 			row.Note = req.say("Received on paper")
 		}
 
-		for i, file := range document.Files {
-			if file.Type != nil { // nil if the file is not stored here, or the user may not read it
-				// The name is nil for a file that was uploaded without one.
-				name := cmp.Or(deref(file.Name), req.say("file %d", i+1))
-				address := attachmentURL(c.Number, 0, view.EntryDocument{Document: file.Ref})
-				row.Files = append(row.Files, documentLink{name, address})
-			}
-		}
+		row.Files = req.fileLinks(c, document.Files)
 		rows = append(rows, row)
 	}
 	return rows
+}
+
+// fileLinks returns the links to those of some files of a case that the user can open.
+func (req *request) fileLinks(c *view.CaseDetail, files []view.CaseFile) (links []documentLink) {
+	for i, file := range files {
+		if file.Type != nil { // nil if the file is not stored here, or the user may not read it
+			// The name is nil for a file that was uploaded without one.
+			name := cmp.Or(deref(file.Name), req.say("file %d", i+1))
+			address := attachmentURL(c.Number, 0, view.EntryDocument{Document: file.Ref})
+			links = append(links, documentLink{name, address})
+		}
+	}
+	return links
 }
 
 // noteEvents have their buttons in the notes that they answer.
@@ -412,8 +424,13 @@ func (req *request) relatives(c *view.CaseDetail) []relatedCase {
 	for i := range c.Children {
 		child := &c.Children[i]
 		// A child has no title if its procedure is not published.
-		add(cmp.Or(child.Title, req.say("Child case")), child.Number, req.describeChildState(child), child.IsVisible)
+		title := cmp.Or(child.Title, req.say("Child case"))
+		if child.District != c.District {
+			title = child.DistrictTitle + ": " + title
+		}
+		add(title, child.Number, req.describeChildState(child), child.IsVisible)
 		list[i].Links = req.requestLinks(c, child)
+		list[i].AnswerFiles = req.fileLinks(c, child.AnswerFiles)
 	}
 
 	// The engine leaves out the followers that are hidden from the user. A hidden predecessor has no number, and so

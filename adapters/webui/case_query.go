@@ -95,6 +95,7 @@ func (q *caseQuery) periodParams() []listParam {
 		{name: "missed_in", text: (*string)(&q.Report.MissedIn), label: "Became late in %s"},
 		{name: "on_time_in", text: (*string)(&q.Report.OnTimeIn), label: "On time in %s"},
 		{name: "passed_in", text: (*string)(&q.Report.PassedIn), label: "Received in %s, and passed round"},
+		{name: "explained", flag: &q.Report.Explained, label: "With accepted answers", narrows: []string{"passed_in"}},
 
 		{name: "excess_in", text: (*string)(&q.Report.ExcessIn), label: "Took longer than allowed in %s"},
 		{

@@ -56,10 +56,9 @@ func (req *request) completeRequestForm(form *moveForm) {
 
 		switch {
 		case choosesRequest && offersAdvice:
-			field.Advice = req.say("An adviser gets all documents and values, and the case does not wait for the answer.")
-		// The date is optional while the user may still choose between advice and a declared request, which takes none.
-		case isDue(*field) && field.Optional:
-			field.Advice = req.say("(only for advice)")
+			field.Advice = req.say("An office that is asked for a further opinion gets all documents and values.")
+		case isDue(*field) && offersAdvice:
+			field.Advice = req.say("(only for a further opinion)")
 		}
 	}
 }

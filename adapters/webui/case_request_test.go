@@ -31,7 +31,7 @@ func TestAnOfficerAsksExtendsAndRecallsOnTheCasePage(t *testing.T) {
 
 	act.expectNone(act.get("chi", address), "?do="+engine.AskRequest)
 	form := act.get("binh", address+"?do="+engine.AskRequest)
-	act.expect(form, http.StatusOK, `value="height" required> Người ký`, "Lãnh đạo, để tham khảo")
+	act.expect(form, http.StatusOK, `value="height" required> Người ký`, "Lãnh đạo, lấy thêm ý kiến")
 	act.press("binh", form, number, engine.AskRequest, given)
 	act.check(act.Advance(t.Context(), hoursOn(1)))
 	act.expect(act.get("binh", address), http.StatusOK, "hạn 19/11/2026", "Gia hạn</a>", "Thu hồi</a>")

@@ -131,6 +131,11 @@ func (b *cityBuilder) page(scope string) cityPage {
 	total.Weeks = nil // the charts show them
 	page.Total = b.districtRow(&total)
 	page.Total.IsTotal = true
+	if b.doc.Passed != nil { // the total has chains, which are in no district's list
+		inAll := b.countsRow("", "", total.Counts)
+		page.Total.BuckPassing = inAll.BuckPassing
+		page.Total.Explained = inAll.Explained
+	}
 	return page
 }
 

@@ -117,7 +117,8 @@ func TestAWardIsNotBlamedForTheReturnsOfAnOfficeElsewhere(t *testing.T) {
 	}
 
 	p.expect(p.getInEnglish("chi", "/cases/"+number), http.StatusOK, "Survey office returned the case to")
-	page := p.getInEnglish("chi", "/city")
+	p.expect(p.getInEnglish("chi", "/city"), http.StatusOK, "/cases?passed_in=") // the total has it, whoever is named
+	page := p.getInEnglish("chi", "/city?district=xa-a")
 	p.expect(page, http.StatusOK, "received_in=")
 	p.expectNone(page, "passed_in=")
 }

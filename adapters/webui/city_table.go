@@ -47,13 +47,16 @@ type partyRow struct {
 	Title, URL, Tag string
 	IsTotal, isUnit bool
 
-	Received, BuckPassing figure
-	OnTime, PromiseKept   rate
+	Received, BuckPassing, Explained figure
+	OnTime, PromiseKept              rate
 	workloadCells
 	Excess figure // in seconds
 	Trend  trend
 	Praise string
 	missed int // in the period
+
+	// StepLate is shown for districts. It includes the late requests of an office that has no applications.
+	StepLate figure
 
 	Members []partyRow // of a unit: the officers whose work logs the user may read, and its remainder
 	IsOpen  bool
@@ -84,7 +87,8 @@ type partyColumn struct {
 	// value is what the column sorts by. The first click puts those on top who need attention.
 	value        func(*partyRow) float64
 	isDescending bool
-	isOfUnits    bool
+	// A column with neither of these is in both kinds of table.
+	isOfUnits, isOfDistricts bool
 }
 
 // partyColumns are the sortable columns after the name, in the order of the cells in city_table.html.
@@ -110,6 +114,9 @@ var partyColumns = []partyColumn{{
 	name: "excess", title: "column::Excess", isDescending: true, isOfUnits: true,
 	value: func(row *partyRow) float64 { return float64(row.Excess.N) },
 }, {
+	name: "step_late", title: "Step late", isDescending: true, isOfDistricts: true,
+	value: func(row *partyRow) float64 { return float64(row.StepLate.N) },
+}, {
 	name: "praised", title: "Well done", isDescending: true,
 	value: func(row *partyRow) float64 { return float64(btoi(row.Praise != "")) },
 }, {
@@ -131,7 +138,7 @@ func (b *cityBuilder) sortTable(table *partyTable, usual string) {
 
 	chosen, isReversed := strings.CutPrefix(cmp.Or(b.r.URL.Query().Get("sort"), usual), "-")
 	for _, column := range append([]partyColumn{names}, partyColumns...) {
-		if column.isOfUnits && !table.IsOfUnits {
+		if (column.isOfUnits && !table.IsOfUnits) || (column.isOfDistricts && table.IsOfUnits) {
 			continue
 		}
 
@@ -173,6 +180,8 @@ func (b *cityBuilder) districtRow(district *report.DistrictCount) partyRow {
 	row := b.countsRow(district.District, "", district.Counts)
 	row.Title = district.Title
 	row.Overdue = b.countIn(district.District, district.ResultOverdue, engine.Query{ResultOverdue: true})
+	stepLate := engine.Query{Report: view.ReportFilter{StepLate: true}}
+	row.StepLate = b.countIn(district.District, district.StepLate, stepLate)
 	row.Trend = newTrend(district.Weeks)
 	return row
 }
@@ -186,11 +195,14 @@ func (b *cityBuilder) countsRow(district, unit string, counts report.Counts) par
 
 	period := b.doc.Period
 	kept := view.ReportFilter{OnTimeIn: period, Promise: casefile.PromiseKept}
+	explained := count(counts.Explained, view.ReportFilter{PassedIn: period, Explained: true})
+	explained.Text = b.say("%d more explained", explained.N)
 	return partyRow{
 		Received:    count(counts.Received, view.ReportFilter{ReceivedIn: period}),
 		OnTime:      b.rate(count(counts.OnTime, view.ReportFilter{OnTimeIn: period}), counts.Due()),
 		PromiseKept: b.rate(count(counts.PromiseKept, kept), counts.Promised),
 		BuckPassing: count(counts.BuckPassing, view.ReportFilter{PassedIn: period}),
+		Explained:   explained,
 		missed:      counts.Missed,
 	}
 }

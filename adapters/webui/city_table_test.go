@@ -47,11 +47,11 @@ func TestAWardsRowInTheProvinceEqualsItsOwnPage(t *testing.T) {
 	page := p.getInEnglish("dung", province)
 	p.expectLines(page,
 		"67.7% of cases were on time. Nothing is overdue today.",
-		"Total 93 67.7% 63 of 93 67.7% 63 of 93 0 0",
-		"Ward xa-b 30 100.0% 30 of 30 100.0% 30 of 30 0 0 All 30 on time",
-		"Ward xa-c 30 80.0% 24 of 30 80.0% 24 of 30 0 0",
-		"Ward xa-d "+figures,
-		"Ward xa-e 3 100.0% 3 of 3 100.0% 3 of 3 0 0",
+		"Total 93 67.7% 63 of 93 67.7% 63 of 93 0 0 0",
+		"Ward xa-b 30 100.0% 30 of 30 100.0% 30 of 30 0 0 0 All 30 on time",
+		"Ward xa-c 30 80.0% 24 of 30 80.0% 24 of 30 0 0 0",
+		"Ward xa-d "+figures+" 0",
+		"Ward xa-e 3 100.0% 3 of 3 100.0% 3 of 3 0 0 0",
 	)
 	p.expect(page, http.StatusOK, "Bottleneck: <b>Sign</b>", "990 h of excess", ward) // 30 cases, each 33 hours over
 	p.expectLines(p.getInEnglish("dung", ward), "Total "+figures+" 0 792 h")          // it holds none, and 24 were over

@@ -117,7 +117,7 @@ type formField struct {
 	Hint        string // stands under the title, and has the help and the limits
 	Problem     string // why the engine has refused the input, or ""
 	Advice      string // follows the title, and says what to enter
-	Input       string // text, long, number, date, instant, file, one, many, or signed for a reason that is only shown
+	Input       string // text, long, number, date, instant, file, one, list, many, or signed for a reason only shown
 	Unit        string // of a number, or ""
 	Optional    bool
 	IsYesOrNo   bool // the reception shows it as one check box, and folds it away if it is optional
@@ -361,6 +361,9 @@ func (req *request) newField(asked *view.FormField) formField {
 	// A field with choices, which include yes and no, is chosen and not typed. Only a list takes several at once.
 	if len(field.Choices) > 0 && field.Input != "many" {
 		field.Input = "one"
+	}
+	if asked.ValueType == procedure.District { // a province has too many wards for radio buttons
+		field.Input = "list"
 	}
 	return field
 }

@@ -253,9 +253,6 @@ func (req *request) askBindings(
 		} else {
 			in = askUnitsOf(form, role, own).required()
 		}
-		if role.Role == inquiryRole {
-			in.hint(req.say("First add a unit «Outside bodies» that is part of no other unit, and choose it here. Afterwards, give this role there to whoever enters their answers."))
-		}
 
 		part.Bindings = append(part.Bindings, in)
 		if in.Value() != "" {

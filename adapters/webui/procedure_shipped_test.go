@@ -3,6 +3,7 @@ package webui_test
 import (
 	"bytes"
 	"context"
+	"maps"
 	"mime/multipart"
 	"net/http"
 	"net/http/httptest"
@@ -10,7 +11,9 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/fstest"
 
+	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/organisation"
@@ -22,10 +25,12 @@ import (
 const (
 	provinceAdministrator = "tinh-mau:lan"
 	shippedWard           = "xa-an-00004"
+	shippedNeighbour      = "xa-binh-00005"
 	shippedDepartment     = "dat-dai-900"
 
 	shippedDistricts = `Code,Title,Level,one_stop,van_phong_dang_ky
 00004,Xã An
+00005,Xã Bình
 900,Đất đai,province,900: Chi nhánh,900: Chi nhánh
 `
 	shippedStaff = `Code,Login,Name,Unit,Roles
@@ -38,6 +43,7 @@ const (
 00004,quynh,Đỗ Quỳnh,Phòng Kinh tế,officer
 00004,vy,Đỗ Vy,Phòng Văn hóa - Xã hội,head
 00004,xuan,Đỗ Xuân,Phòng Văn hóa - Xã hội,officer
+00005,son,Vũ Sơn,Văn phòng HĐND và UBND,"officer, administrator"
 900,thinh,Lê Thịnh,Chi nhánh,head
 900,van,Lê Vân,Chi nhánh,officer
 900,tram,Lê Trâm,Chi nhánh,one_stop
@@ -65,7 +71,7 @@ func newShippedProvince(t *testing.T) *fixture {
 	upload.Header.Set("Content-Type", parts.FormDataContentType())
 	recorder := httptest.NewRecorder()
 	act.ServeHTTP(recorder, upload)
-	act.expect(response{recorder, recorder.Body.String()}, http.StatusOK, "2 cơ quan trong tỉnh")
+	act.expect(response{recorder, recorder.Body.String()}, http.StatusOK, "3 cơ quan trong tỉnh")
 	return act
 }
 
@@ -86,13 +92,13 @@ func (act *fixture) adoptShipped(officer, name string, answers url.Values) {
 
 func TestTheShippedProvinceRunsEveryShippedProcedure(t *testing.T) {
 	act := newShippedProvince(t)
-	act.expect(act.get(provinceAdministrator, "/procedures"), http.StatusOK, "Áp dụng 28 thủ tục")
+	act.expect(act.get(provinceAdministrator, "/procedures"), http.StatusOK, "Áp dụng 27 thủ tục")
 	act.expectNone(act.get(shippedWard+":hanh", "/procedures"), "?shipped")
 	act.expectNone(act.get(provinceAdministrator, "/decision?shipped"), "bind.van_phong", "bind.chu_tri")
 	act.adoptShipped(provinceAdministrator, "", nil)
 	act.adoptShipped(provinceAdministrator, "land-transfer", url.Values{"district": {shippedDepartment}})
 	act.expectNone(act.get(provinceAdministrator, "/procedures"), "?shipped")
-	act.expect(act.get(provinceAdministrator, "/admin"), http.StatusOK, "2 cơ quan trong tỉnh", "29 thủ tục")
+	act.expect(act.get(provinceAdministrator, "/admin"), http.StatusOK, "3 cơ quan trong tỉnh", "28 thủ tục")
 
 	w := &walker{fixture: act, now: monday, done: map[string]bool{}, taken: map[string]int{}}
 	w.detours = map[string]string{"assigned-task": "ask_support"}
@@ -117,9 +123,59 @@ func TestTheShippedProvinceRunsEveryShippedProcedure(t *testing.T) {
 	}
 
 	for _, name := range procedures.Names() {
-		// The standard cannot say which other commune a ward asks to verify something.
-		if !w.done[name] && name != "verification-request" {
+		if !w.done[name] {
 			t.Errorf("no case of %s reached its result", name)
+		}
+	}
+
+	w.district, w.staff = shippedWard, strings.Fields("em anh minh kim")
+	w.walkVerifications(t)
+}
+
+// verifications are the moves by which the shipped procedures ask another commune.
+var verifications = map[string]string{
+	"birth-registration": "verify", "death-registration": "verify", "marital-status-certificate": "inquire",
+	"marriage-foreign-element": "verify", "marriage-registration": "verify",
+}
+
+// walkVerifications takes each of the verifications to its result, whatever the other commune does.
+func (w *walker) walkVerifications(t *testing.T) {
+	w.detours = verifications
+	neighbour := *w
+	neighbour.district, neighbour.staff = shippedNeighbour, []string{"son"}
+
+	for _, other := range []struct {
+		name, commune string
+		staff         *walker
+		heldIn        string
+		outcome       procedure.Outcome
+	}{
+		{"answers", shippedNeighbour, &neighbour, shippedNeighbour, procedure.Done},
+		{"is silent", shippedNeighbour, nil, shippedNeighbour, procedure.Cancelled},
+		{"answers on paper", procedure.OtherDistrict, nil, shippedWard, procedure.Done},
+	} {
+		w.commune, w.neighbour = other.commune, other.staff
+		for _, name := range slices.Sorted(maps.Keys(verifications)) {
+			t.Run(name+" asks a commune that "+other.name, func(t *testing.T) {
+				w.t = t
+				w.verify(name, other.heldIn, other.outcome)
+			})
+		}
+	}
+}
+
+// verify takes a new case to its result, and checks where its requests were held and how they ended.
+func (w *walker) verify(name, heldIn string, outcome procedure.Outcome) {
+	id := w.receive(name)
+	w.finish(id)
+
+	requests := w.read(id).Children
+	if len(requests) == 0 {
+		w.t.Fatal("no commune was asked")
+	}
+	for _, request := range requests {
+		if request.District != heldIn || request.Outcome == nil || *request.Outcome != string(outcome) {
+			w.t.Errorf("the request is %+v, want it %s in %s", request, outcome, heldIn)
 		}
 	}
 }
@@ -189,28 +245,82 @@ func TestALoneWardAddsAShippedProcedure(t *testing.T) {
 	act.expect(act.get("khoa", "/decision?shipped=certified-copy"), http.StatusNotFound)
 }
 
-// The time that another commune takes must not be charged to the ward's own office.
+// Release 0.5.0 set provinces up without a unit that answers other wards.
+func TestAnOlderProvinceIsToldThatItsWardsCannotBeAsked(t *testing.T) {
+	const warning = "«officer»"
+	act := newShippedProvince(t)
+	preview := func(name string) response {
+		address := "/decision?shipped=" + name
+		return act.post(provinceAdministrator, address, filledIn(act.get(provinceAdministrator, address), nil))
+	}
+	act.expectNone(preview("birth-registration"), warning)
+
+	province := admin.For(act.in("tinh-mau"))
+	exported, err := province.DistrictFile(t.Context())
+	act.check(err)
+	file := source.District("", []byte(exported.File)).File
+	file.Base = ""
+	file.Wards.Roles = organisation.WithBinding(file.Wards.Roles, "officer", nil)
+	act.load(string(source.FormatDistrict(file)))
+	act.expect(preview("birth-registration"), http.StatusOK, warning)
+	act.expectNone(preview("certified-copy"), warning)
+
+	file.WardProcedures = []organisation.Procedure{{Name: "birth-registration"}}
+	files := []engine.File{{Name: "province.yaml", Text: source.FormatDistrict(file)}}
+	effect, err := province.LoadDistricts(t.Context(), files, admin.LoadOptions{})
+	act.check(err)
+	if got := strings.Join(effect.Districts[0].Warnings, "\n"); !strings.Contains(got, warning) {
+		t.Errorf("an adoption by the file warns only of %q", got)
+	}
+}
+
+// verifyBirthAlone has the ward xa-a verify a birth with a commune that does not use motcua.
+func (act *fixture) verifyBirthAlone() {
+	text, err := procedures.Load("birth-registration")
+	act.check(err)
+	w := &walker{
+		fixture: act, district: "xa-a", staff: []string{"an", "khoa"}, detours: verifications,
+		definitions: []*procedure.Definition{source.Read(text).Definition},
+		now:         monday, done: map[string]bool{}, taken: map[string]int{},
+	}
+	w.verify("birth-registration", "xa-a", procedure.Done)
+}
+
 func TestALoneWardAddsAProcedureThatAsksAnotherCommune(t *testing.T) {
 	act := newFixtureOf(t, procedures.Load)
 	act.load(`{language: 1, district: xa-a, calendar: vietnam, procedures: {certified-copy: {}},
   roles: {one_stop: ubnd, signer: ubnd, clerk: ubnd},
-  units: {ubnd: {title: UBND, head: khoa, officers: {khoa: [administrator, signer], an: [one_stop, clerk]}}}}`)
-	act.expect(act.get("khoa", "/decision?shipped=birth-registration"), http.StatusOK, "Cơ quan bên ngoài")
+  units: {ubnd: {title: UBND, head: khoa, officers: {khoa: [administrator, signer], an: [one_stop, clerk, officer]}}}}`)
+	act.adoptShipped("khoa", "birth-registration", url.Values{"bind.van_phong": {"ubnd"}})
+	act.verifyBirthAlone()
+}
 
-	act.change("/admin/unit", url.Values{"title": {"Ngoài"}, "parent": {""}})
-	act.adoptShipped("khoa", "birth-registration", url.Values{"bind.van_phong": {"ubnd"}, "bind.elsewhere": {"ngoai"}})
-	act.change("/admin/officer?officer=an", url.Values{"unit": {"ngoai"}, "roles": {"elsewhere"}})
+func TestAFileThatBindsAnotherCommuneStillLoadsAndStarts(t *testing.T) {
+	const forAll = `
+language: 1
+district: xa-a
+calendar: vietnam
+units:
+  hall: {title: Hall, head: khoa, officers: {khoa: [signer], an: [one_stop, clerk, civil_status]}}
+  outside: {title: Outside, officers: {lan: [verifier], mai: [elsewhere]}}
+roles: {signer: hall, one_stop: hall, clerk: hall, civil_status: hall, verifier: outside, elsewhere: outside}
+procedures: {birth-registration: {}, verification-request: {version: 1}}
+`
+	forOne := strings.NewReplacer(
+		", mai: [elsewhere]", "", ", elsewhere: outside", "", "{}", "{roles: {elsewhere: outside}}",
+	).Replace(forAll)
 
-	ward, err := act.in("xa-a").District(t.Context())
-	act.check(err)
-	for name, want := range map[string]string{"birth-registration": "ubnd", "verification-request": "ngoai"} {
-		if units := ward.Runs(name).Roles["officer@van_phong"]; !slices.Equal(units, []string{want}) {
-			t.Errorf("%s goes to %v, want %s", name, units, want)
-		}
-	}
-	outside := source.District("", []byte(act.districtFile())).Unit("ngoai")
-	if len(outside.OfficersInRole("officer")) == 0 {
-		t.Error("nobody can enter the answers")
+	for _, file := range []string{forAll, forOne} {
+		act := newFixtureOf(t, procedures.Load)
+		act.load(file)
+		act.load(file)
+		act.verifyBirthAlone()
+
+		_, err := engine.Open(t.Context(), engine.Config{
+			Store: memory.New(memory.Config{}), Files: fstest.MapFS{"ward.yaml": {Data: []byte(file)}},
+			Procedures: procedures.Load, Calendars: procedures.Calendar,
+		})
+		act.check(err)
 	}
 }
 

@@ -27,7 +27,7 @@ var usualHolders = map[string][]string{
 const leaders = "chutich|chair|^p?ct(ubnd|$)|^lanhdao|^leader"
 
 // outsideRoles are usually those of other bodies.
-var outsideRoles = []string{inquiryRole, "van_phong_dang_ky"}
+var outsideRoles = []string{"van_phong_dang_ky"}
 
 // suggest returns the likely answer for a role, in the form of [change.fillRoles], or "".
 func (s *setup) suggest(role neededRole) string {

@@ -88,7 +88,7 @@ func staffNeededFor(definition *procedure.Definition, role string) (needsPerson,
 	return !onlyReceives, needsTwo
 }
 
-// outsideUnit holds the written child cases of bodies that do not work in this database, such as other communes. It is
+// outsideUnit holds the cases of bodies that do not work in this database, such as the land registry. It is
 // part of no other unit, so their time is charged to none of the ward's offices. An officer enters their answers. An
 // office that only gets steps or opinions needs no such unit, because it can stay unbound.
 const outsideUnit = "outside"
@@ -161,7 +161,6 @@ func (c *change) fillRoles(list []*procedure.Definition, suggest func(neededRole
 	}
 
 	c.fillOutside(ofOutside, suggest)
-	c.hostInquiries()
 }
 
 // askOffice asks whether an office is one of the district's own units. Without an answer it stays unbound.
@@ -195,30 +194,6 @@ func (c *change) fillTaskRoles() {
 
 	for _, body := range taskBodies {
 		c.file.Roles = organisation.WithBinding(c.file.Roles, body, units)
-	}
-}
-
-// By inquiryProcedure, the shipped procedures ask the commune in inquiryRole. There, inquiryBody answers.
-const (
-	inquiryProcedure = "verification-request"
-	inquiryRole      = "elsewhere"
-	inquiryBody      = "van_phong"
-)
-
-// hostInquiries lets the unit that stands for other communes hold the inquiries to them. Otherwise the ward's own
-// office would get them, and be charged with their time.
-func (c *change) hostInquiries() {
-	units := c.boundTo(inquiryRole)
-	i := slices.IndexFunc(c.file.Procedures, func(p organisation.Procedure) bool { return p.Name == inquiryProcedure })
-	if i < 0 || units == nil {
-		return
-	}
-
-	c.file.Procedures[i].Roles = organisation.WithBinding(nil, inquiryBody, units)
-	if host := c.file.Unit(units[0]); len(host.OfficersInRole(procedure.RankOfficer)) == 0 {
-		for _, officer := range host.Officers {
-			c.addRank(host.ID, officer.ID, procedure.RankOfficer)
-		}
 	}
 }
 
@@ -403,7 +378,7 @@ func (c *change) fillOutside(roles []neededRole, suggest func(neededRole) string
 	}
 
 	staff := len(unit.Officers) // before the answers add to them
-	hasAnswers := func(r neededRole) bool { return r.needsPerson || r.Name == inquiryRole }
+	hasAnswers := func(r neededRole) bool { return r.needsPerson }
 	if staff < 1 && slices.ContainsFunc(roles, hasAnswers) {
 		askOfficer(outsideUnit, c.say("Who enters the answers of outside bodies?"),
 			c.say("Only for the roles that you gave to «Outside bodies»; the desk enters the answers in interlinked cases. The waiting time does not count against your offices."))

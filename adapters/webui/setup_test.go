@@ -91,7 +91,7 @@ func TestAWardIsSetUp(t *testing.T) {
 	act.check(err)
 	f := source.District("", []byte(exported.File)).File
 	outside := f.Unit("outside")
-	if len(f.Procedures) != len(procedures.Names()) || outside.Parent != "" || !slices.Equal(slices.Sorted(slices.Values(outside.OfficersInRole("officer"))), []string{"khoatv", "lanmt"}) ||
+	if len(f.Procedures) != len(procedures.Names()) || outside.Parent != "" || !slices.Equal(slices.Sorted(slices.Values(outside.OfficersInRole("officer@van_phong_dang_ky"))), []string{"khoatv", "lanmt"}) ||
 		f.Unit("committee").Head != "anhnd" || !slices.Equal(f.Unit("lanh-dao-ubnd").OfficersInRole("decider"), []string{"anhnd"}) {
 		t.Errorf("the ward is\n%s", exported.File)
 	}
@@ -200,7 +200,7 @@ func TestTheSetupNeedsItsLink(t *testing.T) {
 	act.expect(act.get("", address), http.StatusOK, "Bốn bước")
 }
 
-// expectOutsideAnswers asks another commune, and has the clerk enter its answer.
+// expectOutsideAnswers asks another commune, and has the asker enter its answer.
 func (act *fixture) expectOutsideAnswers() {
 	ctx, as := act.t.Context(), func(officer string) *engine.Client {
 		return act.As(engine.Identity{District: "phuong-an-hoa", Officer: officer})
@@ -213,15 +213,18 @@ func (act *fixture) expectOutsideAnswers() {
 	act.check(err)
 	_, err = as("tamhm").Do(ctx, "wedding", engine.Command{
 		Event: "verify",
-		Input: map[string]any{"reason": "Từng ở nơi khác", "promised": "2026-11-23", "inquiry": engine.OnPaper},
+		Input: map[string]any{
+			"commune": "other", "reason": "Từng ở nơi khác", "promised": "2026-11-23", "inquiry": engine.OnPaper,
+		},
 	})
 	act.check(err)
 	act.check(act.RunOnce(ctx))
-	asked, err := as("lanmt").Cases(ctx, engine.Query{Procedure: "verification-request"})
-	if act.check(err); len(asked.Cases) != 1 || asked.Cases[0].Holder.Unit != "outside" {
-		act.t.Fatalf("the question is %+v", asked.Cases)
+	asked, err := as("tamhm").Case(ctx, "wedding")
+	if act.check(err); len(asked.Children) != 1 {
+		act.t.Fatalf("the requests are %+v", asked.Children)
 	}
-	_, err = as("lanmt").Do(ctx, asked.Cases[0].Number, engine.Command{Event: "confirm", Input: map[string]any{"reply": engine.OnPaper}})
+	answer := engine.Command{Event: "agree", Input: map[string]any{"opinion": engine.OnPaper}}
+	_, err = as("tamhm").Do(ctx, asked.Children[0].ID, answer)
 	act.check(err)
 }
 

@@ -64,6 +64,8 @@ type walker struct {
 	district    string
 	staff       []string
 	detours     map[string]string
+	commune     string  // the district that they ask to verify; "" for one that is not in the database
+	neighbour   *walker // the staff of that district; if nil, it never answers
 	definitions []*procedure.Definition
 	now         time.Time
 	attachments int
@@ -129,8 +131,9 @@ func (w *walker) finish(id string) {
 			w.done[c.Procedure] = true
 			return
 		}
-		if i := slices.IndexFunc(c.Children, func(ch view.Child) bool { return ch.Outcome == nil }); i >= 0 {
-			w.finish(c.Children[i].ID)
+		getsAnswer := func(ch view.Child) bool { return ch.Outcome == nil && w.staffOf(ch.District) != nil }
+		if i := slices.IndexFunc(c.Children, getsAnswer); i >= 0 {
+			w.staffOf(c.Children[i].District).finish(c.Children[i].ID)
 		} else if officer, event := w.choose(&c); event != "" {
 			w.act(officer, &c, event)
 		} else {
@@ -139,6 +142,14 @@ func (w *walker) finish(id string) {
 		}
 	}
 	w.t.Fatalf("the case is stuck in %s", w.read(id).State)
+}
+
+// staffOf returns those who work in a district, or nil.
+func (w *walker) staffOf(district string) *walker {
+	if district == w.district {
+		return w
+	}
+	return w.neighbour
 }
 
 // choose returns the first move that leads onward to another state and was taken least often, and
@@ -216,6 +227,9 @@ func (w *walker) send(officer string, form *html.Node) response {
 	parts, values := multipart.NewWriter(&body), map[string]string{}
 	for input := range form.Descendants() {
 		name, kind, value := attribute(input, "name"), attribute(input, "type"), attribute(input, "value")
+		if strings.HasSuffix(name, "commune") {
+			values[name] = cmp.Or(w.commune, procedure.OtherDistrict)
+		}
 		if _, isFilled := values[name]; isFilled || name == "" || input.Data != "input" && input.Data != "textarea" {
 			continue
 		}

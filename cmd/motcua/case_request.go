@@ -18,8 +18,8 @@ func caseRequestCmd(app *app) *cobra.Command {
 		Long: app.Say(`Ask for the request NAME of the procedure, whatever its condition says. It replaces the current one.
 With --due, extend that request while it is open. The time limits of the case do not move.
 
-If NAME is a UNIT or a DISTRICT:UNIT, --due asks that office for advice. It gets all documents and values,
-and the case does not wait for its answer.
+If NAME is a UNIT or a DISTRICT:UNIT, that office is asked for its opinion. It reads your reason and all documents
+and values, and has five working days, or until a later --due.
 
 You must hold the case, or be a head above its holder. Only a head can recall a step from another office.`),
 		Example: `  motcua case request 0001 fire --as binh --due 2026-03-16 --reason ` + app.Say("\"They need a week more\"") + `
@@ -31,7 +31,7 @@ You must hold the case, or be a head above its holder. Only a head can recall a 
 	flags.addForCase(app, cmd)
 	flags.addReason(app, cmd)
 	add := app.Flags(cmd)
-	add.Add(&flags.due, "--due DATE", "Extend the open request to this date, or ask for advice by then")
+	add.Add(&flags.due, "--due DATE", "Extend the open request to this date, or ask a unit to answer by then")
 	add.Add(flags.setter(engine.Unit), "--unit UNIT", "Ask this unit, if the procedure's role has several")
 	add.Add(&flags.recalls, "--recall", "Recall a request that the case does not require")
 	// Each of these belongs to another action: extending or asking for advice, making a declared request, or recalling.

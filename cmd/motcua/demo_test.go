@@ -113,9 +113,8 @@ func TestDemoCity(t *testing.T) {
 	var doc render.Demo
 	must(t, json.Unmarshal([]byte(runDemo(t, "--json", "--seed", "1", "--weeks", "3", "--db", db)), &doc))
 	t.Run("database is sound", func(t *testing.T) { testDatabaseIsSound(t, db, &doc) })
-	t.Run("only the storm and the pilot are exceptions", func(t *testing.T) {
-		const want = `2 exceptions; 1 of 3 wards follow the standard exactly.
-  02/12/2026: “Storm no. 12”: Dong Anh commune
+	t.Run("only the pilot is an exception, once the storm can move no case", func(t *testing.T) {
+		const want = `1 exception; 2 of 3 wards follow the standard exactly.
   Division of a parcel of land, version 1: Xuan Huong ward
 `
 		if _, out, errs := run("", "catalogue", "coverage", "--lang", "en", "--db", db); out != want {

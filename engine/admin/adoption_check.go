@@ -35,6 +35,9 @@ func (x *adopter) checkStandard(ctx context.Context, std *standard) error {
 		x.doc.IsDuplicate = x.doc.IsDuplicate || problem.IsDuplicate
 		x.refuse("%v", problem.Text)
 	}
+	if warning := check.Warning(); !warning.IsZero() {
+		x.note("%v", warning)
+	}
 	x.checkHidden(std, &check)
 	return nil
 }

@@ -18,9 +18,9 @@ province: shire
 calendar: vietnam
 units:
   hall: {title: Hall, head: anh, officers: {alice: [one_stop, officer, clerk, archivist, cashier], anh: [signer]}}
-roles: {one_stop: [hall], van_phong: [hall], elsewhere: [hall], signer: [hall], clerk: [hall],
+roles: {one_stop: [hall], van_phong: [hall], officer: [hall], signer: [hall], clerk: [hall],
   archivist: [hall], cashier: [hall]}
-procedures: {birth-bundle: {}, birth-registration: {}, record-answer: {}, verification-request: {}, archive-search: {}}
+procedures: {birth-bundle: {}, birth-registration: {}, record-answer: {}, archive-search: {}}
 `
 
 // fileInWard applies for a procedure that ships, with a scan for each of some documents.

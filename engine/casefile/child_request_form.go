@@ -56,8 +56,9 @@ func (d *env) askRequestForm(o *Option, refused error, now time.Time) error {
 		}
 	} else if d.m.Advisory() != nil {
 		// No declared request is chosen, so the date of an advisory one is asked for. A declared one takes none, so
-		// while the officer may still choose one, it is not known whether the date is needed.
+		// while the officer may still choose one, it is not known whether a date may be given.
 		due := d.requestDueField(now)
+		due.Need = Optional
 		if named == "" && declaresAny {
 			due.Need = Conditional
 		}
@@ -180,4 +181,4 @@ var (
 	labelRequestDue  = i18n.T("Date for the answer")
 )
 
-func textAdvice(office i18n.Text) i18n.Text { return i18n.T("%s, for advice", office) }
+func textAdvice(office i18n.Text) i18n.Text { return i18n.T("%s, for a further opinion", office) }

@@ -136,8 +136,7 @@ func TestWhatAnOfficerCannotDoToARequest(t *testing.T) {
 		"han request.ask power":                  CodeNotYours,
 		"duc request.ask nobody 2026-03-09":      CodeNeeds,
 		"duc request.ask d2:Mrs.Lan 2026-03-09":  CodeNeeds,
-		"duc request.ask north":                  CodeNeeds,
-		"duc request.ask north 2026-03-02":       CodeClock,
+		"duc request.ask north 2099-01-05":       CodeClock,
 		"duc request.ask power 2026-03-09":       CodeNeeds,
 		"duc request.extend safety 2026-03-06":   CodeClock,
 		"duc request.extend safety 2099-01-05":   CodeClock,
@@ -161,11 +160,80 @@ func TestARecalledRequestIsNotAwaited(t *testing.T) {
 	w.isIn(t, "sign", 2)
 }
 
-func TestAnAdviserNeitherHoldsUpNorPreventsTheResult(t *testing.T) {
+func TestAChosenOfficeHasAtLeastFiveWorkingDays(t *testing.T) {
+	for given, want := range map[string]string{
+		"":           "2026-03-09 17:00",
+		"2026-02-27": "2026-03-09 17:00",
+		"2026-03-06": "2026-03-09 17:00",
+		"2026-03-10": "2026-03-10 17:00",
+	} {
+		w, _ := askingSafety(t)
+		w.manage(t, "2026-03-02 10:00", "duc request.ask north "+given, "")
+		w.newestRequest(t).due(t, "answer", want)
+	}
+}
+
+// askNorth has an officer ask the unit north, which answers at once.
+func (w *world) askNorth(t *testing.T, when, officer, answer string) {
+	t.Helper()
+	w.manage(t, when, officer+" request.ask north", "")
+	north := w.newestRequest(t)
+	north.do(t, when, "hoa "+answer)
+	w.hear(t, when, north)
+}
+
+func TestAChosenOfficeIsAwaitedAndItsObjectionStandsUntilItAgrees(t *testing.T) {
 	w, safety := askingSafety(t)
-	w.manage(t, "2026-03-02 10:00", "duc request.ask north 2026-03-11", "")
+	w.manage(t, "2026-03-02 10:00", "duc request.ask north", "")
+	north := w.newestRequest(t)
+	safety.do(t, "2026-03-03 09:00", "phuc agree")
+	w.hear(t, "2026-03-03 09:00", safety)
+	w.isIn(t, "consult", 2)
+
+	north.do(t, "2026-03-03 10:00", "hoa object reason=ugly")
+	w.hear(t, "2026-03-03 10:00", north)
+	w.refused(t, "2026-03-03 10:00", "lam allow", CodeGuard)
+
+	w.manage(t, "2026-03-03 11:00", "lam request.ask north", "")
+	w.manage(t, "2026-03-03 11:00", "lam request.recall north", "")
+	w.refused(t, "2026-03-03 11:00", "lam allow", CodeGuard)
+
+	w.askNorth(t, "2026-03-04 09:00", "lam", "agree")
+	w.do(t, "2026-03-04 10:00", "lam allow")
+}
+
+func TestAChosenOfficeCarriesNoCase(t *testing.T) {
+	const first = "first: {title: Ý kiến đầu | First answer, after: any child, to: sign}\n      "
+	w := newWorld(t, strings.Replace(banner, "heard:", first+"heard:", 1))
+	w.do(t, "2026-03-02 09:00", "duc open lit=false")
+	w.askNorth(t, "2026-03-02 10:00", "duc", "agree")
+
+	w.isIn(t, "consult", 2)
+	if got := (&facts{c: w.c}).Outcomes(); len(got) > 0 {
+		t.Errorf("Outcomes() = %v, want none", got)
+	}
+}
+
+func TestAChosenOfficeVouchesForNothing(t *testing.T) {
+	w, _ := askingSafety(t)
+	w.manage(t, "2026-03-02 10:00", "duc request.ask elsewhere:board", "")
+	if got := w.c.voucherOfAnswer(&w.c.Children[1]); got != VouchedByOffice {
+		t.Errorf("its answer is vouched for by %s, want %s", got, VouchedByOffice)
+	}
+}
+
+func TestAdviceOfEdition5NeitherHoldsUpNorPreventsTheResult(t *testing.T) {
+	w, safety := askingSafety(t)
+	cmd := w.cmd("duc request.ask reason=so")
+	cmd.Request = RequestChange{Name: "north", Due: w.cal.DateOf(at("2026-03-04 09:00"))}
+	old := env{edition: 5, m: w.m, cal: w.cal, org: w.org, c: w.c, cmd: cmd}
+	if err := decide(old, at("2026-03-02 10:00"), &w.buf); err != nil {
+		t.Fatal(err)
+	}
+	w.applyEntries(t)
+
 	advice := w.newestRequest(t)
-	advice.due(t, "answer", "2026-03-11 17:00")
+	advice.due(t, "answer", "2026-03-04 17:00")
 	if advice.c.Holder.Unit != "north" || findDatum(advice.c.Data, "lit") == nil {
 		t.Errorf("the advice is held by %+v, with %+v", advice.c.Holder, advice.c.Data)
 	}

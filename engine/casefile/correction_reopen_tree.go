@@ -50,7 +50,7 @@ func (d *decider) childReopened(now time.Time) error {
 	}
 
 	// WasActedOn makes the engine ask the head, so it is set only if a return could help. A case that is still in that
-	// visit has nothing to return from, and no case waits for a request that is advisory or no longer current. A head
+	// visit has nothing to return from, and no case waits for mere advice or a request that is not current. A head
 	// who has declined has decided, and a return must not reopen a case for which that is too late.
 	isCurrent := d.c.IsCurrent(child)
 	hasMovedOn := child.EndedSeq < d.c.fold.visitSeq

@@ -31,6 +31,9 @@ func TestAnAnswerIsNoEvidence(t *testing.T) {
 		}
 		i := rapid.IntRange(0, len(found)-1).Draw(r, "finding")
 		f := found[i]
+		if f.IsChain() { // it asks for no answer
+			return
+		}
 		q := casefile.Question{Indicator: f.Indicator, Cites: f.Cites}
 		for _, p := range f.Parties {
 			q.Parties = append(q.Parties, casefile.Holder{Unit: p.Unit, Officer: p.Officer})
@@ -72,56 +75,47 @@ func TestAnAnswerIsNoEvidence(t *testing.T) {
 	}
 }
 
-func TestAnAnswerFollowsItsEpisode(t *testing.T) {
+func TestAnAnswerToPassesGoesByParty(t *testing.T) {
+	an, binh := finding.Party{Unit: "land", Officer: "an"}, finding.Party{Unit: "land", Officer: "binh"}
+	given := []*casefile.Entry{{Seq: 6, Questions: []casefile.Question{{
+		Indicator: "passed-on", Cites: []int64{2, 3}, Parties: []casefile.Holder{{Unit: "land", Officer: "an"}},
+	}}}}
+
+	for _, c := range []struct {
+		name, indicator     string
+		passes              []finding.Pass
+		belongs, isAnswered bool
+	}{
+		{"other entries", "passed-on", []finding.Pass{{By: an, Last: 5}}, true, true},
+		{"a later pass", "passed-on", []finding.Pass{{By: an, Last: 7}}, true, false},
+		{"a second passer", "passed-on", []finding.Pass{{By: an, Last: 3}, {By: binh, Last: 5}}, true, false},
+		{"only another passer", "passed-on", []finding.Pass{{By: binh, Last: 3}}, false, false},
+		{"grown into a loop", "ping-pong", []finding.Pass{{By: an, Last: 3}}, true, false},
+	} {
+		found := []finding.Finding{{Indicator: c.indicator, Family: finding.BuckPassing, Passes: c.passes}}
+		for _, pass := range c.passes {
+			found[0].Parties = append(found[0].Parties, pass.By)
+			found[0].Cites = append(found[0].Cites, pass.Last-1, pass.Last)
+		}
+		belongs, isAnswered := len(finding.AnswersTo(found, 0, given)) > 0, finding.IsAnswered(found, 0, given)
+		if belongs != c.belongs || isAnswered != c.isAnswered {
+			t.Errorf("%s: belongs %v, settles %v; want %v, %v", c.name, belongs, isAnswered, c.belongs, c.isAnswered)
+		}
+	}
+}
+
+func TestAChainKeepsItsIDAndAsksNobody(t *testing.T) {
 	w := newTask(t)
 	w.play(begun + `
 		03/03/2026 09:00 a forward unit=b reason
 		03/03/2026 10:00 b forward unit=c reason`)
 	id := finding.ID(w.findings(), 0)
-	asked := []casefile.Holder{{Unit: "a"}, {Unit: "b"}}
-	want := func(indicator string, cites []int64, belongs, isAnswered bool) {
-		t.Helper()
-		q := casefile.Question{Indicator: indicator, Cites: cites, Parties: asked}
-		given := []*casefile.Entry{{Questions: []casefile.Question{q}}}
-		found := w.findings()
-		if got := len(finding.AnswersTo(found, 0, given)) > 0; got != belongs {
-			t.Errorf("an answer to %s %v belongs to %s: %v", indicator, cites, found[0].Indicator, got)
-		}
-		if got := finding.IsAnswered(found, 0, given); got != isAnswered {
-			t.Errorf("an answer to %s %v settles %s: %v", indicator, cites, found[0].Indicator, got)
-		}
-	}
 
-	want("passed-on", []int64{3, 4}, true, true)
-
-	w.do("03/03/2026 11:00 c forward unit=d reason")
-	want("passed-on", []int64{3, 4}, true, false) // nobody has asked c
-	asked = append(asked, casefile.Holder{Unit: "c"})
-	want("passed-on", []int64{3, 4}, true, true)
-	want("passed-on", []int64{1}, false, false)
-	want("unknown", []int64{3, 4}, false, false)
-	want("idle", []int64{3, 4}, false, false)
-
-	w.do("03/03/2026 14:00 d forward unit=a reason")
-	want("passed-on", []int64{3, 4}, true, false)
-	want("ping-pong", []int64{3, 4, 5, 6}, true, true)
+	w.do("03/03/2026 11:00 c forward unit=a reason")
 	if finding.IndexByID(w.findings(), id) != 0 {
 		t.Errorf("%s no longer leads to its finding", id)
 	}
-}
-
-func TestAnAnswerDoesNotCoverALaterPasser(t *testing.T) {
-	first, second := finding.Party{Unit: "land", Officer: "an"}, finding.Party{Unit: "land", Officer: "binh"}
-	found := []finding.Finding{{Indicator: "passed-on", Cites: []int64{2, 3}, Passes: []finding.Pass{{By: first}}}}
-	given := []*casefile.Entry{{Questions: []casefile.Question{{
-		Indicator: "passed-on", Cites: []int64{2, 3}, Parties: []casefile.Holder{{Unit: "land", Officer: "an"}},
-	}}}}
-	if !finding.IsAnswered(found, 0, given) {
-		t.Error("IsAnswered with the first passer alone: got false, want true")
-	}
-
-	found[0].Passes = append(found[0].Passes, finding.Pass{By: second})
-	if finding.IsAnswered(found, 0, given) {
-		t.Error("IsAnswered with a second passer: got true, want false")
+	if open := finding.Unanswered(w.findings(), nil); len(open) > 0 {
+		t.Errorf("the findings %v await an answer", open)
 	}
 }

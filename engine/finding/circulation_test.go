@@ -80,7 +80,7 @@ const begun = `
 	02/03/2026 08:05 office place unit=a`
 
 // Each scenario lists exactly the findings that it must produce. Those without any are
-// honest, or look the same in a journal. A unit's first prompt forward to an earlier forwarder is no pass.
+// honest, or look the same in a journal. A finding without units is a chain.
 func TestCirculation(t *testing.T) {
 	for name, c := range map[string]struct{ story, want string }{
 		"a slip of the hand, three times taken back": {begun + `
@@ -96,7 +96,7 @@ func TestCirculation(t *testing.T) {
 			05/03/2025 10:00 a not_ours reason competent=b
 			05/03/2025 10:30 office place unit=b
 			07/03/2025 16:00 b not_ours reason competent=a
-			10/03/2025 09:00 office place unit=a`, "ping-pong 2: a b"},
+			10/03/2025 09:00 office place unit=a`, ""},
 		"a ruling came before it went to the same unit again": {`
 			03/03/2025 08:00 office open
 			03/03/2025 08:00 office place unit=a
@@ -108,7 +108,7 @@ func TestCirculation(t *testing.T) {
 		"in a circle": {begun + `
 			03/03/2026 09:00 a forward unit=b reason
 			05/03/2026 09:00 b forward unit=d reason
-			09/03/2026 09:00 d forward unit=a reason`, "ping-pong 2: a b"},
+			09/03/2026 09:00 d forward unit=a reason`, "ping-pong 3:"},
 		"four eyes: two corrections": {begun + `
 			05/03/2026 09:00 a submit draft
 			05/03/2026 10:00 head send_back reason
@@ -150,16 +150,16 @@ func TestCirculation(t *testing.T) {
 			05/03/2026 09:00 a forward unit=b reason
 			06/03/2026 09:00 b forward unit=a reason
 			09/03/2026 09:00 a forward unit=b reason
-			10/03/2026 09:00 b forward unit=a reason`, "ping-pong 4: a b"},
+			10/03/2026 09:00 b forward unit=a reason`, "ping-pong 6: a b"},
 		"there and back the same way": {begun + `
 			03/03/2026 09:00 a forward unit=b reason
 			04/03/2026 09:00 b forward unit=c reason
 			05/03/2026 09:00 c forward unit=b reason
-			06/03/2026 09:00 b forward unit=a reason`, "ping-pong 2: a b"},
+			06/03/2026 09:00 b forward unit=a reason`, "ping-pong 4:"},
 		"forwarded up without work, twice": {begun + `
 			03/03/2026 09:00 a forward unit=dept reason
 			17/03/2026 09:00 dept forward unit=a reason
-			18/03/2026 09:00 a forward unit=dept reason`, "ping-pong 2: a dept"},
+			18/03/2026 09:00 a forward unit=dept reason`, "ping-pong 3: a dept"},
 		"a declared disagreement": {begun + `
 			03/03/2026 09:00 a record position
 			03/03/2026 09:10 a forward unit=dept reason
@@ -169,10 +169,10 @@ func TestCirculation(t *testing.T) {
 			13/03/2026 09:00 b submit draft`, ""},
 		"a transfer that comes back": {begun + `
 			03/03/2026 09:00 a forward unit=b reason
-			04/03/2026 09:00 b forward unit=a reason`, ""},
+			04/03/2026 09:00 b forward unit=a reason`, "ping-pong 2:"},
 		"a transfer that goes on": {begun + `
 			03/03/2026 09:00 a forward unit=b reason
-			04/03/2026 09:00 b forward unit=c reason`, "passed-on 2: a b"},
+			04/03/2026 09:00 b forward unit=c reason`, "passed-on 2:"},
 		"a transfer that comes back with an answer": {begun + `
 			03/03/2026 09:00 a forward unit=b reason
 			04/03/2026 09:00 b record position
@@ -180,12 +180,12 @@ func TestCirculation(t *testing.T) {
 		"hot potato": {begun + `
 			02/03/2026 08:30 a forward unit=b reason
 			02/03/2026 09:00 b forward unit=c reason
-			02/03/2026 09:30 c forward unit=d reason`, "passed-on 3: a b c"},
+			02/03/2026 09:30 c forward unit=d reason`, "passed-on 3:"},
 		"only one of three works": {begun + `
 			02/03/2026 08:30 a forward unit=b reason
 			02/03/2026 09:00 b record position
 			02/03/2026 09:05 b forward unit=c reason
-			02/03/2026 09:30 c forward unit=d reason`, "passed-on 2: a c"},
+			02/03/2026 09:30 c forward unit=d reason`, "passed-on 2:"},
 		"returned unread, and again": {begun + `
 			02/03/2026 08:20 a not_ours reason
 			02/03/2026 10:00 office place unit=a
@@ -217,13 +217,13 @@ func TestCirculation(t *testing.T) {
 			03/03/2026 13:50 a2 release
 			03/03/2026 14:00 a claim
 			03/03/2026 14:10 a release
-			03/03/2026 14:20 a2 claim`, "ping-pong 2: a a"},
+			03/03/2026 14:20 a2 claim`, ""},
 		"two divisions, through several units": {begun + `
 			03/03/2026 09:00 a forward unit=b reason
 			04/03/2026 09:00 b forward unit=d reason
 			05/03/2026 09:00 d forward unit=c reason
 			06/03/2026 09:00 c forward unit=a reason
-			09/03/2026 09:00 a forward unit=b reason`, "ping-pong 3: a b d"},
+			09/03/2026 09:00 a forward unit=b reason`, "ping-pong 2: a"},
 		"one step, several units": {begun + `
 			03/03/2026 09:00 a ask reason
 			04/03/2026 09:00 dept answer reason
@@ -236,7 +236,7 @@ func TestCirculation(t *testing.T) {
 			03/03/2026 10:00 b forward unit=c reason
 			03/03/2026 11:00 c record position
 			04/03/2026 09:00 c forward unit=d reason
-			04/03/2026 10:00 d forward unit=dept reason`, "passed-on 3: a b d"},
+			04/03/2026 10:00 d forward unit=dept reason`, "passed-on 3:"},
 		"a return that is relayed": {begun + `
 			03/03/2026 09:00 a ask reason position
 			04/03/2026 09:00 dept answer reason
@@ -264,7 +264,7 @@ func TestCirculation(t *testing.T) {
 			03/03/2026 13:00 a claim
 			03/03/2026 14:00 a assign officer=a2
 			03/03/2026 15:00 a assign officer=a
-			03/03/2026 16:00 a assign officer=a2`, "ping-pong 2: a"},
+			03/03/2026 16:00 a assign officer=a2`, "ping-pong 3: a"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			w := newTask(t)
@@ -322,7 +322,7 @@ func TestRoundAndRound(t *testing.T) {
 			}
 		}
 	}
-	w.wantAll("ping-pong 16: a b c e")
+	w.wantAll("ping-pong 20: a b c e")
 }
 
 // An endless ping-pong is also reported once.
@@ -339,7 +339,7 @@ func TestToAndFro(t *testing.T) {
 			}
 		}
 	}
-	w.wantAll("ping-pong 16: a b")
+	w.wantAll("ping-pong 18: a b")
 }
 
 // The third return of one unit counts, however long the path in between was.
@@ -362,7 +362,7 @@ func TestReturnsAreNotForgotten(t *testing.T) {
 	w.play(`
 		10/03/2026 09:00 a submit draft
 		10/03/2026 10:00 head send_back reason`)
-	w.wantAll("ping-pong 13: head a b")
+	w.wantAll("ping-pong 15: head a b")
 }
 
 // The officer who opens a case has seen it and may send it on at once.

@@ -3,6 +3,7 @@ package finding_test
 import (
 	"fmt"
 	"os"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -22,21 +23,33 @@ func TestStoriesOfBuckPassing(t *testing.T) {
 	const (
 		filedAgain = "; 70 dan open plan=1 unit=land"
 		goesSouth  = "2 lea refuse reason; 9 south/dan open unit=land plan="
+
+		refusedTwice = "2 lea refuse reason; 3 dan open plan=1 unit=land; 4 lea refuse reason"
+		granted      = "; 75 lea submit draft=2; 76 sam sign"
+		supplemented = "; 71 lea request lacks=plan reason; 72 dan supplied plan=2"
+		grantedSouth = "; 9 south/dan open unit=land plan=1; 10 south/lea submit; 11 south/sam sign"
+		refusedSouth = "; 9 south/dan open unit=land plan=1; 10 south/lea refuse reason"
+		sentBack     = "; 43 south/lea case.transfer district=north reason"
+		releases     = "1 lea release; 2 lea claim; 3 lea release"
 	)
 	for _, c := range []struct{ name, story, want string }{
 		{"a late forward", "25 lea forward unit=roads reason", "passed-on land/lea"},
 		{"a forward at half time", "24 lea forward unit=roads reason", ""},
 		{"a late forward after work", "30 lea mark plan=2; 40 lea forward unit=roads reason", ""},
-		{"a prompt forward by a successor", "40 hal assign officer=lou; 41 lou forward unit=roads reason", ""},
-		{"a forward that is declined", "2 lea forward unit=roads reason; 18 ray forward unit=land reason", ""},
-		{"declined too late", "2 lea forward unit=roads reason; 19 ray forward unit=land reason", "ping-pong land/lea roads/ray"},
+		{"a prompt forward by a successor", "40 hal assign officer=lou; 41 lou forward unit=roads reason", "passed-on land"},
+		{"promptly from the queue", "1 lea release; 40 lou claim; 41 lou forward unit=roads reason", "passed-on land"},
+		{"a forward that is declined", "2 lea forward unit=roads reason; 18 ray forward unit=land reason", "ping-pong"},
+		{"declined too late", "2 lea forward unit=roads reason; 2 ray claim; 27 ray forward unit=land reason", "ping-pong roads/ray"},
 
-		{"left to each other", "17 lea release; 17 lou claim; 34 lou release; 35 lea claim", "ping-pong land/lea land/lou"},
+		{"left to each other", "25 lea release; 25 lou claim; 50 lou release", "passed-on land/lea land/lou"},
+		{"released twice", releases, ""},
+		{"released three times", releases + "; 4 lea claim; 5 lea release", "ping-pong land/lea"},
 		{"each stands aside once", "3 lea release; 30 lou claim; 31 lou release", ""},
 		{"a head's own case", "1 hal assign officer=hal; 30 hal assign officer=lou", "passed-on land/hal"},
 
 		{"advice at the last moment", "40 lea ask roads", "passed-on land/lea"},
-		{"advice after advice", "2 lea ask roads; 4 ray @agree; 5 lea ask county:police", "ping-pong land/lea"},
+		{"the same advice again", "2 lea ask roads; 4 ray @agree; 5 lea ask roads", "ping-pong land/lea"},
+		{"advice after advice", "2 lea ask roads; 4 ray @agree; 5 lea ask county:police", ""},
 		{"advice side by side", "2 lea ask roads; 3 lea ask county:police", ""},
 
 		{"the same draft", "2 lea submit draft=2; 3 sam back reason; 4 lea submit draft=2; 5 sam back reason; 6 lea submit", "ping-pong board/sam"},
@@ -56,18 +69,24 @@ func TestStoriesOfBuckPassing(t *testing.T) {
 		{"papers that the office had", "40 lea request lacks=plan reason; 50 dan supplied plan=1", "passed-on land/lea"},
 		{"papers that were lacking", "40 lea request lacks=plan reason; 50 dan supplied plan=2", ""},
 
-		{"withdrawn to gain time", "40 dan withdraw" + filedAgain, "passed-on land/lea"},
+		{"withdrawn to gain time", "40 dan withdraw" + filedAgain, "passed-on land"},
 		{"withdrawn for good", "40 dan withdraw", ""},
 		{"withdrawn by the applicant", "40 applicant withdraw" + filedAgain, ""},
 		{"withdrawn after a long wait", "2 lea request lacks=plan reason; 60 dan withdraw" + filedAgain, ""},
 		{"withdrawn from a new holder", "39 hal assign officer=lou; 40 dan withdraw" + filedAgain, ""},
 
-		{"refused in two wards", goesSouth + "1; 12 south/lea refuse reason", "passed-on north:land land/lea"},
-		{"refused, and back again", goesSouth + "1; 12 south/lea refuse reason" + filedAgain, "ping-pong land/lea south:land"},
+		{"refused in two wards", goesSouth + "1; 12 south/lea refuse reason", "passed-on"},
+		{"refused, and back again", goesSouth + "1; 12 south/lea refuse reason" + filedAgain, "ping-pong"},
+		{"refused once, then granted", "2 lea refuse reason" + filedAgain + granted, ""},
+		{"refused until granted", refusedTwice + filedAgain + granted, "ping-pong north:"},
+		{"granted on a better plan", refusedTwice + filedAgain + supplemented + granted, ""},
+		{"twice in the wrong ward", refusedTwice + grantedSouth, ""},
+		{"twice here and once there", refusedTwice + refusedSouth, "ping-pong"},
 		{"another plan is refused", goesSouth + "2; 12 south/lea refuse reason", ""},
 		{"refused twice in one ward", "40 lea refuse reason" + filedAgain + "; 72 lea refuse reason", ""},
 
-		{"transferred back", "2 lea case.transfer district=south reason; 4 south/lea case.transfer district=north reason", "ping-pong land/lea south:land"},
+		{"transferred back", "2 lea case.transfer district=south reason; 4 south/lea case.transfer district=north reason", "ping-pong"},
+		{"rightly transferred back", "40 lea case.transfer district=south reason" + sentBack, "ping-pong land"},
 		{"transferred late", "40 lea case.transfer district=south reason", "passed-on north:land"},
 		{"transferred promptly", "2 lea case.transfer district=south reason", ""},
 	} {
@@ -91,8 +110,8 @@ func TestTheMessageListsThePassesWithTheirReceivers(t *testing.T) {
 		lang        i18n.Lang
 		story, want string
 	}{
-		{i18n.EN, "30 lea forward unit=roads reason", "lea (Land) passed the case to Roads after it had been there for 30 h, with nothing new"},
-		{i18n.VI, "30 lea forward unit=roads reason", "lea (Land) chuyển hồ sơ cho Roads sau khi hồ sơ nằm tại đơn vị 30 giờ, chưa ghi nhận"},
+		{i18n.EN, "30 lea forward unit=roads reason", "lea (Land) passed the case to Roads, after holding it for 30 h in all"},
+		{i18n.VI, "30 lea forward unit=roads reason", "lea (Land) chuyển hồ sơ cho Roads, sau khi giữ hồ sơ tổng cộng 30 giờ"},
 		{i18n.EN, "30 lea ask roads; 30 lea ask county:police", "lea (Land) referred the case to Roads, County for advice"},
 		{i18n.EN, "2 lea consult; 32 county/pat @object reason; 34 lea consult", "Police returned the case to Land"},
 		{i18n.EN, "40 lea case.transfer district=south reason", "Ward north passed the case to Ward south"},
@@ -100,6 +119,53 @@ func TestTheMessageListsThePassesWithTheirReceivers(t *testing.T) {
 		found := playMatter(t, c.story).passing(c.lang)
 		if len(found) != 1 || !strings.HasPrefix(found[0].Message, c.want) {
 			t.Errorf("%s: found %+v, want %q", c.story, found, c.want)
+		}
+	}
+}
+
+// Sam holds the case for 1, 2 and 4 hours. Only the second return is empty.
+func TestTheHoursCoverEveryListedPass(t *testing.T) {
+	found := playMatter(t, "3 lea submit draft=2; 4 sam back reason; "+
+		"5 lea submit draft=3; 7 sam back reason; 9 lea submit; 13 sam back reason").passing(i18n.EN)
+
+	const want = "sam (Board) returned the case to Land 3 times, after holding it for 7 h in all (the step allows 8 h), " +
+		"with nothing new recorded for 1 of those passes"
+	if len(found) != 1 || found[0].Message != want || found[0].WorkingSeconds != 7*3600 {
+		t.Errorf("found %+v, want %q", found, want)
+	}
+}
+
+func TestTheHighestHeadAnswersForRefusals(t *testing.T) {
+	m := playMatter(t, "2 lea refuse reason; 3 dan open plan=1 unit=land; 4 lea refuse reason; "+
+		"5 dan open plan=1 unit=land; 6 lea submit draft=2; 7 sam sign")
+	found := m.passing(i18n.EN)
+	if len(found) != 1 || found[0].IsAnswered || !slices.Equal(found[0].RespondentIDs, []string{"sam"}) {
+		t.Fatalf("found %+v, want one finding that awaits Sam's answer", found)
+	}
+
+	m.do([]string{"8", "sam", engine.AnswerFinding, "reason"})
+	if !m.passing(i18n.EN)[0].IsAnswered {
+		t.Error("Sam's answer does not settle the finding")
+	}
+}
+
+func TestARequestThatRelaysAnObjectionNamesNobody(t *testing.T) {
+	const (
+		objection = "4 lea consult; 40 county/pat @object reason; "
+		asks      = " lea request lacks=plan reason"
+	)
+	for story, wantsNamed := range map[string]bool{
+		objection + "56" + asks: false,
+		objection + "57" + asks: true,
+		objection + "41" + asks + "; 42 dan supplied plan=2; 43" + asks:    true,
+		"1" + asks + "; 2 dan supplied plan=2; " + objection + "41" + asks: false,
+		"4 lea consult; 40 county/pat @agree; 41" + asks:                   true,
+		"4 lea refer; 40 county/sue @back reason; 41" + asks:               false,
+	} {
+		found := playMatter(t, story).show(i18n.EN).Findings
+		isNamed := slices.ContainsFunc(found, func(f view.Finding) bool { return f.Indicator == "improper-supplement" })
+		if isNamed != wantsNamed {
+			t.Errorf("%s: named is %t, want %t", story, isNamed, wantsNamed)
 		}
 	}
 }

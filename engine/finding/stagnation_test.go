@@ -129,7 +129,7 @@ func TestSentBackInsteadOfDecided(t *testing.T) {
 		}
 		w.do(day + "/05/2026 10:00 leader return reason=x")
 	}
-	w.wantFindings("ping-pong", "2,3,4,5,6,7,8,9,10,11 11/05/2026 10:00 33h0m0s")
+	w.wantFindings("ping-pong", "2,3,4,5,6,7,8,9,10,11 11/05/2026 10:00 4h0m0s") // the first hour was unassigned
 	w.wantParties("ping-pong", "returned leader/leader")
 }
 

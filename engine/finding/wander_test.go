@@ -1,6 +1,7 @@
 package finding_test
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"testing"
@@ -9,6 +10,8 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/motcua/motcua/engine/enginetest/testenv"
+	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/internal/account"
 )
 
 func init() { testenv.FixProperties(20) }
@@ -40,13 +43,21 @@ func wander(t *rapid.T, w *world, most int) {
 		if strings.HasPrefix(move, "place") || strings.HasPrefix(move, "forward") || strings.HasPrefix(move, "name") {
 			move += " unit=" + rapid.SampledFrom(units).Draw(t, "unit")
 		}
-		_ = w.execute(w.command(w.c.Holder.Unit+" "+move), now)
+
+		officer := w.c.Holder.Unit + rapid.SampledFrom([]string{"", "2"}).Draw(t, "officer")
+		_ = w.execute(w.command(cmp.Or(w.c.Holder.Officer, officer)+" "+move), now)
+
+		staffing := rapid.SampledFrom([]string{"", "claim", "claim", "release"}).Draw(t, "staffing")
+		if staffing != "" && !w.c.Ended() {
+			now = now.Add(time.Hour)
+			_ = w.execute(w.command(cmp.Or(w.c.Holder.Officer, w.c.Holder.Unit)+" "+staffing), now)
+		}
 	}
 }
 
 // However a case wanders, it has at most one finding on buck-passing, and each of its parties has sent the case away.
 func TestOnlyPassersAreNamed(t *testing.T) {
-	passes := []string{"forward", "not_ours", "answer", "send_back", "redo"}
+	passes := []string{"forward", "not_ours", "answer", "send_back", "redo", "release"}
 	named := 0
 	rapid.Check(t, func(r *rapid.T) {
 		w := newTask(t)
@@ -61,7 +72,8 @@ func TestOnlyPassersAreNamed(t *testing.T) {
 				named++
 				isTheirPass := func(seq int64) bool {
 					e := &w.entries[seq-1]
-					return e.Actor == party.Unit && slices.Contains(passes, e.Event)
+					isTheirs := e.Actor == party.Officer || (party.Officer == "" && strings.TrimSuffix(e.Actor, "2") == party.Unit)
+					return isTheirs && slices.Contains(passes, e.Event)
 				}
 				if !slices.ContainsFunc(f.Cites, isTheirPass) {
 					r.Fatalf("no cited entry is a pass of %v: %+v", party, f)
@@ -71,5 +83,41 @@ func TestOnlyPassersAreNamed(t *testing.T) {
 	})
 	if named == 0 {
 		t.Error("no finding named anybody, so nothing was checked")
+	}
+}
+
+func TestHoursInAFindingNeverExceedTheAccount(t *testing.T) {
+	var checked time.Duration
+	rapid.Check(t, func(r *rapid.T) {
+		w := newTask(t)
+		wander(r, w, 60)
+
+		left := map[finding.Party]time.Duration{}
+		for _, span := range account.Of(w.historyNow()).Spans {
+			if span.Reason == account.Held {
+				left[finding.Party{Unit: span.Party.Unit, Officer: span.Party.Officer}] += span.Time
+			}
+			if span.Reason == account.Held || span.Reason == account.Unassigned {
+				left[finding.Party{Unit: span.Party.Unit}] += span.Time
+			}
+		}
+
+		for _, f := range w.findings() {
+			var sum time.Duration
+			for _, pass := range f.Passes {
+				sum += pass.Held
+				left[pass.By] -= pass.Held
+				if left[pass.By] < 0 {
+					r.Fatalf("%v has %v more than in the account: %+v", pass.By, -left[pass.By], f)
+				}
+			}
+			if f.Lost != sum {
+				r.Fatalf("Lost = %v, but the passes have %v", f.Lost, sum)
+			}
+			checked += sum
+		}
+	})
+	if checked == 0 {
+		t.Error("no finding had any hours, so nothing was checked")
 	}
 }

@@ -2,7 +2,7 @@
 // journals, procedures or calendars.
 //
 // Passing the buck is sending a case away with nothing to show for it, after sitting on it or more than once. [Judge]
-// applies that rule to a list of passes, and says who did it.
+// applies that rule to a list of passes, and says who did it, if the passes show that.
 //
 // # Counting returns
 //

@@ -14,11 +14,14 @@ func Example() {
 	chair := loop.Party{Unit: "board", Officer: "chair"}
 
 	judgement := loop.Judge([]loop.Pass{
-		{Kind: loop.Forward, By: binh, IsEmpty: true, Step: "examine", Held: 60 * time.Hour, Allowed: 64 * time.Hour},
+		{
+			Kind: loop.Forward, By: binh, To: "roads", IsEmpty: true,
+			Step: "examine", Held: 62 * time.Hour, HeldInPerson: 60 * time.Hour, Allowed: 64 * time.Hour,
+		},
 		{Kind: loop.SendBack, By: chair, CameBack: true},
 	})
-	fmt.Println(judgement.Verdict, judgement.Passers)
-	// Output: passed-on [{land binh}]
+	fmt.Println(judgement.Verdict, judgement.Evidence)
+	// Output: passed-on [{0 {land binh} 60h0m0s}]
 }
 
 // The land office sends a dossier back to the desk twice. Handing over the result at the end is no return.

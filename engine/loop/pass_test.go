@@ -30,13 +30,18 @@ func TestJudge(t *testing.T) {
 		"slow is no loop":    {[]loop.Pass{cameBack(empty(loop.Forward, "a", "check", 21, 40))}, loop.PassedOn, []int{0}},
 		"slow in total":      {[]loop.Pass{brief, empty(loop.Advice, "a", "check", 9, 40)}, loop.PassedOn, []int{0, 1}},
 		"in two steps":       {[]loop.Pass{brief, empty(loop.Advice, "a", "sign", 9, 40)}, "", nil},
-		"twice":              {[]loop.Pass{brief, worked, empty(loop.Forward, "b", "check", 1, 40)}, loop.PassedOn, []int{0, 2}},
+		"a chain":            {[]loop.Pass{brief, worked, empty(loop.Forward, "b", "check", 1, 40)}, loop.PassedOn, []int{0, 2}},
 		"twice and back":     {[]loop.Pass{cameBack(brief), brief}, loop.PingPong, []int{0, 1}},
 		"twice with work":    {[]loop.Pass{worked, worked}, "", nil},
 		"three with work":    {[]loop.Pass{worked, brief, worked, worked}, loop.PingPong, []int{0, 2, 3}},
 		"blocked":            {[]loop.Pass{{Kind: loop.Blocked, CameBack: true}}, loop.PingPong, []int{0}},
 	} {
-		if got := loop.Judge(c.passes); got.Verdict != c.verdict || !slices.Equal(got.Evidence, c.evidence) {
+		got := loop.Judge(c.passes)
+		var indexes []int
+		for _, evidence := range got.Evidence {
+			indexes = append(indexes, evidence.Index)
+		}
+		if got.Verdict != c.verdict || !slices.Equal(indexes, c.evidence) {
 			t.Errorf("%s: got %+v, want %q by %v", name, got, c.verdict, c.evidence)
 		}
 	}

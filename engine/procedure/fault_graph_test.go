@@ -66,7 +66,12 @@ C29 states.collect.moves.give_result`},
 			s := d.stateDef("consult")
 			s.Moves = s.Moves[1:]
 		}, `C31 states.consult.opens`},
+		{"a wait for offices that an officer chooses", func(d *Definition) {
+			d.stateDef("consult").Opens = nil
+			d.Roles = slices.DeleteFunc(d.Roles, func(r Named) bool { return r.Name == "fire_police" })
+		}, ``},
 		{"a join before any child", func(d *Definition) {
+			d.moveDef("consult", "answered").After.Kind = TriggerAnyChild
 			s := d.stateDef("consult")
 			s.Opens = nil
 			d.Roles = slices.DeleteFunc(d.Roles, func(r Named) bool { return r.Name == "fire_police" })

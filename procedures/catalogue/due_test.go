@@ -216,6 +216,8 @@ func (p *people) bring(name string) string {
 			return name + "=2030-06-28T09:00:00+07:00"
 		case procedure.PersonalNumber:
 			return name + "=001226000001"
+		case procedure.District:
+			return name + "=" + procedure.OtherDistrict
 		case procedure.Enum:
 			return name + "=" + f.Values[0]
 		}

@@ -2,7 +2,7 @@
 language: 1
 district: phuong-hoan-kiem
 title: Phường Hoàn Kiếm | Hoan Kiem ward
-answers: [phuong-xuan-huong, xa-dong-anh]
+province: thanh-pho
 calendar: vietnam
 sessions:
   - {days: mon-fri, hours: ["08:00-12:00", "13:00-17:00"]}
@@ -122,7 +122,7 @@ roles:
   auditor: ["thanh-pho:thanh-tra-thanh-pho", "thanh-pho:uy-ban"]
   one_stop: [trung-tam]
   van_phong: [ho-tich]
-  elsewhere: ["xa-dong-anh:tu-phap", "phuong-xuan-huong:tu-phap"]
+  officer: [ho-tich]
   signer: [lanh-dao]
   decider: [lanh-dao]
   clerk: [van-thu]
@@ -164,4 +164,3 @@ procedures:
   register-copy: {}
   social-allowance: {}
   task-opinion: {}
-  verification-request: {}

@@ -2,7 +2,7 @@
 language: 1
 district: phuong-xuan-huong
 title: Phường Xuân Hương | Xuan Huong ward
-answers: [phuong-hoan-kiem, xa-dong-anh]
+province: thanh-pho
 calendar: vietnam
 sessions:
   - {days: mon-fri, hours: ["07:30-11:30", "13:30-17:00"]}
@@ -97,7 +97,7 @@ roles:
   auditor: ["thanh-pho:thanh-tra-thanh-pho", "thanh-pho:uy-ban"]
   one_stop: [mot-cua]
   van_phong: [tu-phap]
-  elsewhere: ["phuong-hoan-kiem:ho-tich", "xa-dong-anh:tu-phap"]
+  officer: [tu-phap]
   signer: [lanh-dao]
   decider: [lanh-dao]
   clerk: [van-phong]
@@ -139,4 +139,3 @@ procedures:
   register-copy: {}
   social-allowance: {}
   task-opinion: {}
-  verification-request: {}

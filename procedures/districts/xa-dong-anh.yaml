@@ -2,7 +2,7 @@
 language: 1
 district: xa-dong-anh
 title: Xã Đông Anh | Dong Anh commune
-answers: [phuong-hoan-kiem, phuong-xuan-huong]
+province: thanh-pho
 calendar: vietnam
 sessions:
   - {days: mon-thu, hours: ["07:30-11:30", "13:00-17:00"]}
@@ -85,7 +85,7 @@ roles:
   auditor: ["thanh-pho:thanh-tra-thanh-pho", "thanh-pho:uy-ban"]
   one_stop: [mot-cua]
   van_phong: [tu-phap]
-  elsewhere: ["phuong-hoan-kiem:ho-tich", "phuong-xuan-huong:tu-phap"]
+  officer: [tu-phap]
   signer: [lanh-dao]
   decider: [lanh-dao]
   clerk: [van-phong]
@@ -127,4 +127,3 @@ procedures:
   register-copy: {}
   social-allowance: {}
   task-opinion: {}
-  verification-request: {}

@@ -226,7 +226,8 @@ func workAtOnce(p *process) {
 	p.mustMake(advances, p.addOptional)
 }
 
-// forwardThrough forwards the case from unit to unit without work, and labels the units that passed it on.
+// forwardThrough forwards the case from unit to unit without work, and labels that. A single unit is to
+// blame for its pass. Several that each pass once make a chain, for which nobody may be named.
 func (p *process) forwardThrough(indicator string, d delay, to ...string) {
 	var units []string
 	since := p.activeSince
@@ -237,15 +238,19 @@ func (p *process) forwardThrough(indicator string, d delay, to ...string) {
 		units = append(units, p.latest.Holder.Unit)
 		p.forward(unit)
 	}
-	p.labelSince(indicator, since, units...)
+	if len(units) == 1 {
+		p.labelSince(indicator, since, units...)
+	} else {
+		p.labelSince(indicator, since)
+	}
 	p.returns++ // the new holder does not return it
 }
 
-// labelUnfinishedRun labels the units that had forwarded a case without work when the end of the simulation cut their
+// labelUnfinishedRun labels the chain of units that had forwarded a case when the end of the simulation cut their
 // script off. What was to become a loop is until then a case that was passed on.
 func (p *process) labelUnfinishedRun(since time.Time, units []string) {
 	if p.exited && len(units) >= 2 {
-		p.labelSince("passed-on", since, units...)
+		p.labelSince("passed-on", since)
 	}
 }
 
@@ -341,7 +346,13 @@ func bounceBetweenDivisions(p *process) {
 			p.forward(ours[i/2%len(ours)])
 		}
 	}
-	p.labelSince("ping-pong", since, senders...)
+
+	// Only the last forward can repeat an earlier one. Otherwise they make a chain, which names nobody.
+	if senders[forwardsInLoop] == senders[0] && p.latest.Holder.Unit == senders[1] {
+		p.labelSince("ping-pong", since, senders[0])
+	} else {
+		p.labelSince("ping-pong", since)
+	}
 }
 
 // higherUnits returns the units of a higher level to which the case may be forwarded.

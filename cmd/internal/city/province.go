@@ -73,7 +73,6 @@ func standardOf(model *organisation.File) *organisation.Wards {
 	}
 	bind(organisation.Administrator, "van-phong")
 	bind(organisation.Auditor) // the province's own auditors audit its members
-	bind("elsewhere")          // each ward asks different ones
 	bind("kinh_te", "do-thi")  // a standard cannot bind by procedure, and the stories need this team
 	bind("land_office", landOffice+":dang-ky")
 	return standard
@@ -88,14 +87,6 @@ func newMember(model File, n int, id string, title i18n.Text) File {
 	if id == stormWard {
 		ward.Closures = []calendar.Closure{storm}
 	}
-
-	var elsewhere []string
-	for _, other := range procedures.Wards() {
-		if other != id {
-			elsewhere = append(elsewhere, other+":ho-tich")
-		}
-	}
-	ward.Roles = organisation.WithBinding(nil, "elsewhere", elsewhere)
 	return File{Name: id + ".yaml", Text: source.FormatDistrict(ward)}
 }
 

@@ -369,6 +369,13 @@ func (p *process) backOff(actor, onBehalfOf string) {
 	p.failures++
 	if v := &p.latest; v.Holder.Officer != "" && v.WaitsFor == "" {
 		p.do(engine.Command{Event: engine.Release, Actor: actor, For: onBehalfOf, At: p.city.now})
+		// Refused moves leave no entry, so no reader of the journal could tell these releases from a loop.
+		if p.failures >= returnsInLoop {
+			p.label(Label{
+				Indicator: "ping-pong", Alternative: "passed-on", From: p.city.now, Units: []string{v.Holder.Unit},
+				Ambiguous: "the case was released again and again, because no move was accepted",
+			})
+		}
 	}
 	if p.latest.WaitsFor != "" {
 		p.waitForOthers()

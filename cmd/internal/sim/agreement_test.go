@@ -82,12 +82,15 @@ func compareFrontEnds(w *world, by string, c *view.CaseDetail) {
 		return
 	}
 	shown := decode[view.CaseDetail](w, api)
-	for _, marker := range valuesIn(fmt.Sprint(shown.Values)) {
+	for _, marker := range valuesIn(fmt.Sprint(shown.Values, shown.Question)) {
 		if !slices.Contains(onPage, marker) {
 			w.fail("%s gets %s from the API, but not on the page", by, marker)
 		}
 	}
 	mayRead := w.call(by, http.MethodGet, address+"/values", nil).ok()
+	if !mayRead {
+		checkNothingOfAnOpinionIn(w, by, shown)
+	}
 	switch isElsewhere := w.answersFor(identityOf(by).District).District != w.answersFor(c.District).District; {
 	case len(inAPI) > 0 && !mayRead:
 		w.fail("%s is shown %v, but may not read personal values", by, inAPI)

@@ -160,7 +160,8 @@ func (w *world) fill(wr *write, option *view.Option) formBody {
 			form.Input[casefile.RulingRevoke] = wr.step.get(casefile.RulingRevoke) // in place of the terms
 			continue
 		}
-		if given == "" && !f.Required {
+		isWrittenObjection := f.Name == "opinion" && isObjection(wr)
+		if given == "" && !f.Required && !isWrittenObjection {
 			continue
 		}
 		if given == "" && len(f.Choices) > 0 {
@@ -234,7 +235,7 @@ func (w *world) value(wr *write, f *view.FormField, given string) string {
 
 // document hands a document in on paper, or uploads a file with a marker in it.
 func (w *world) document(wr *write, name string) string {
-	if !wr.step.has("files") && wr.by != applicant {
+	if !wr.step.has("files") && wr.by != applicant && !isObjection(wr) {
 		return engine.OnPaper
 	}
 	path := "/api/v1/attachments"

@@ -52,6 +52,8 @@ func checkReaction(w *world, label string, r *rounds, e *casefile.Entry, changes
 		switch {
 		case !r.isHeeded(q) && (e.Kind == casefile.Moved || e.Kind == casefile.NotTaken):
 			w.fail("entry %d of case %s is triggered by %s, which is not current or is in doubt", e.Seq, label, q.label)
+		case q.IsAdvisory() && e.Event == "objected":
+			w.fail("entry %d of case %s follows any child, but an officer chose %s", e.Seq, label, q.label)
 		case !r.isHeeded(q) && changesValues && (e.Kind == casefile.ChildEnded || e.Kind == casefile.Corrected):
 			w.fail("entry %d of case %s takes a value from %s, which is not current or is in doubt", e.Seq, label, q.label)
 		case !r.isCurrent(q) && e.Kind == casefile.ChildReopened && e.Child.WasActedOn:

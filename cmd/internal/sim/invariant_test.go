@@ -39,6 +39,7 @@ func newInvariants() map[string]invariant {
 		"current-request":  &currentRequest{},
 		"objection":        &objection{},
 		"office":           &office{},
+		"opinion":          &opinion{},
 		"required-opinion": &requiredOpinion{},
 		"right-branch":     &rightBranch{},
 		"silence":          &silence{},

@@ -16,6 +16,8 @@ func TestPlantedFaultsAreNoticed(t *testing.T) {
 		unplaced = "open case=1 procedure=certificate by=binh place=other\noffice case=1.1 by=chi event=agree\n"
 		signed   = unplaced + "office case=1 by=binh event=posted\noffice case=1.2 by=city/rang event=enter\noffice case=1 by=chi event=sign\n"
 		sentAway = opened + "transfer fault=unacknowledged for=3h case=1 by=binh event=case.transfer district=xa-b\nredeliver\n"
+		askedNow = opened + "request case=1 by=an event=request.ask request=water\n"
+		answered = askedNow + "office case=1.2 by=chi event=object\n"
 		silent   = opened + "office case=1 by=binh event=halt\nwait for=168h\n"
 	)
 	for _, c := range []struct {
@@ -29,6 +31,12 @@ func TestPlantedFaultsAreNoticed(t *testing.T) {
 		{"the desk cannot act without a request", "office", atWard, "its desk can act: false", func(w *world) {
 			delete(w.cases, "1.2")
 			w.cases["1"].Holder.Office.Request = nil
+		}},
+		{"a question reaches an earlier request", "opinion", askedNow, "shows the question", func(w *world) {
+			w.cases["1.1"].Question = w.cases["1.2"].Question
+		}},
+		{"an open request gives a file", "opinion", answered, "is no answer", func(w *world) {
+			w.cases["1.2"].Outcome = nil
 		}},
 		{"a successor is lost", "transfer", sentAway, "has the successors []", func(w *world) { delete(w.cases, "1t") }},
 		{"a transferred case reopens", "transfer", sentAway, "is open beside", func(w *world) { w.cases["1"].Outcome = nil }},

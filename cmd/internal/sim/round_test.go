@@ -36,8 +36,8 @@ func (q *inquiry) isSilent() bool { return q.ending.Event == "silence" }
 // isAgreed reports whether an officer has agreed.
 func (q *inquiry) isAgreed() bool { return q.ending.Event == "agree" }
 
-// isObjection reports whether an office has objected. An adviser's objection binds nobody.
-func (q *inquiry) isObjection() bool { return q.outcome == procedure.Refused && !q.IsAdvisory() }
+// isObjection reports whether an office has objected.
+func (q *inquiry) isObjection() bool { return q.outcome == procedure.Refused }
 
 // awaitsHead reports whether the request was reopened and the parent's head has yet to decide about that. Until then,
 // its new answer must not move the parent.
@@ -175,14 +175,14 @@ func (r *rounds) current() []*inquiry { return filter(r.inquiries, r.isCurrent) 
 
 // isHeeded reports whether the parent reacts to the end of a request and takes its values.
 func (r *rounds) isHeeded(q *inquiry) bool {
-	return r.isCurrent(q) && !q.IsAdvisory() && q.doubted == 0
+	return r.isCurrent(q) && q.doubted == 0
 }
 
 // awaited returns the requests that keep a move after all children from being taken. Steps are not among them:
 // their answer is a move of their own state, and no such move in the town has a condition that could read it.
 func (r *rounds) awaited() []*inquiry {
 	return filter(r.inquiries, func(q *inquiry) bool {
-		return r.isCurrent(q) && !q.IsAdvisory() && !q.IsSteps && (q.ended == 0 || q.awaitsHead())
+		return r.isCurrent(q) && !q.IsSteps && (q.ended == 0 || q.awaitsHead())
 	})
 }
 

@@ -338,7 +338,7 @@ func (w *world) observe() {
 		}
 		label := w.labels[c.ID]
 		detail := deref(known[label])
-		if detail.ID != c.ID || detail.Seq != c.Seq || !detail.At.Equal(c.At) {
+		if detail.ID != c.ID || detail.Seq != c.Seq || !detail.At.Equal(c.At) || showsOtherSide(&detail) {
 			detail = w.readCase(c.ID)
 		}
 		detail.Case = c.Case

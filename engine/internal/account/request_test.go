@@ -199,22 +199,72 @@ func TestAWaitForARequestIsRuledOnInTheRequest(t *testing.T) {
 	}
 }
 
-func TestAnAdvisoryRequestBelongsToNoWaitAndCountsInNoSum(t *testing.T) {
-	thirdDay := instant(20 * 60).Format(time.DateOnly) // it ends at hour 24
-	w := newWard(t, licence, wardFile)
-	w.play(consults + `
-		19 binh request.ask request=works reason due=` + thirdDay + `
-		37 minh agree in=roads
-		38`)
-	w.want(`
-		check 4/8
-		examine 10/32
-		opinions 23
-		sign 1/16`)
+// asksWorks asks on the second day, so the five days of Works end at hour 56.
+const asksWorks = reachesBinh + `
+	10 binh request.ask request=works reason`
 
-	advice := account.Of(w.history()).Requests[2]
-	if advice.Wait != nil || !advice.Account.IsLate() || advice.Account.CountsOn() != 0 {
-		t.Errorf("the overdue advice has the wait %+v, and counts on day %d", advice.Wait, advice.Account.CountsOn())
+func TestTheTimeOfAChosenOffice(t *testing.T) {
+	for _, c := range []struct{ name, story, want string }{
+		{"is the asker's until its date", asksWorks + `
+			50 hai agree in=works`, `
+			examine 46/32: binh 14`},
+		{"is its own after that", asksWorks + `
+			98 hai agree in=works
+			100`, `
+			examine 54/32: binh 22
+			examine 42: works 42
+			late 12: works 42 (66%), binh 22 (34%)`},
+		{"stays its own after an extension", asksWorks + `
+			66 binh request.extend request=works due=2026-03-13 reason
+			70 hai agree in=works`, `
+			examine 56/32: binh 24
+			examine 10: works 10`},
+		{"ends with a recall", asksWorks + `
+			60 binh request.recall request=works reason
+			70`, `
+			examine 62/32: binh 30
+			examine 4: works 4`},
+		{"excuses no later step", asksWorks + `
+			12 binh submit
+			70`, `
+			examine 8/32
+			sign 58/16: chair 42`},
+		{"is the unit's where it prolongs a wait", asksWorks + `
+			14 binh consult
+			18 lam agree in=fire
+			18 minh agree in=roads
+			60 hai agree in=works
+			61`, `
+			examine 10/32
+			opinions 28: works 4
+			opinions 18/0: land 18
+			sign 1/16`},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			w := newWard(t, licence, wardFile)
+			w.play(c.story)
+			w.want("check 4/8" + c.want)
+		})
+	}
+}
+
+func TestALateChosenOfficeCountsInItsOwnFigures(t *testing.T) {
+	w := newWard(t, licence, wardFile)
+	w.play(asksWorks + "\n60")
+	if got := account.Of(w.history()).Requests[0].Account.CountsOn().String(); got != "2026-03-10" {
+		t.Errorf("the request counts on %s, want 2026-03-10", got)
+	}
+}
+
+func TestTheSuccessorOfAChosenOfficeCanLiftItsObjection(t *testing.T) {
+	w := newWard(t, licence, wardFile)
+	w.play(asksWorks + "\n11 hai object in=works reason\n12")
+	w.load(edited(wardFile, "works: {", "building: {succeeds: [works], ", "land, works", "land, building"))
+	w.play(`
+		13 binh request.ask request=building reason
+		14 hai agree in=works`)
+	if c := w.history().Case; c.Objects(&c.Children[0]) {
+		t.Error("the objection still stands")
 	}
 }
 

@@ -135,7 +135,7 @@ func (a *Account) whyNothingIsUnder(terms *casefile.Ruling) i18n.Text {
 	// A ruling of another district changes no figure of this case, so it would be no use to ask for one there.
 	isLocal := func(request *Request) bool { return !request.InOtherDistrict }
 	isWaitForLocalRequest := func(span *Span) bool {
-		return span.Reason == Asked && span.Visit.Row != nil && slices.ContainsFunc(span.Visit.Row.Requests, isLocal)
+		return span.Reason == Asked && a.RowOf(span) != nil && slices.ContainsFunc(a.RowOf(span).Requests, isLocal)
 	}
 
 	// With an officer named, the likelier mistake is that name.

@@ -208,7 +208,7 @@ func (b *borough) work() {
 	b.see([]any{register, register.Cases[0]}, err)
 }
 
-var vietnamese = regexp.MustCompile(`(?m)^.*([\x{c0}-\x{d6}\x{d8}-\x{f6}\x{f8}-\x{1b0}\x{1ea0}-\x{1ef9}]|(?i)viet|decree|circular \d|civil code|directive|decision 766|one-stop|the law allows|improper request|\bVND|\+07).*$`)
+var vietnamese = regexp.MustCompile(`(?m)^.*([\x{c0}-\x{d6}\x{d8}-\x{f6}\x{f8}-\x{1b0}\x{1ea0}-\x{1ef9}]|(?i)viet|decree|circular \d|civil code|directive|decision 766|one-stop|the law allows|requested late|\bVND|\+07).*$`)
 
 func TestEnglishWardMeetsNothingVietnamese(t *testing.T) {
 	t.Parallel()
@@ -227,7 +227,7 @@ func TestEnglishWardMeetsNothingVietnamese(t *testing.T) {
 	// The same ward in Viet Nam shows that the search finds what there is.
 	b = newBorough(t, strings.Replace(englishBorough, "england", "vietnam", 1))
 	b.work()
-	b.expect(strings.Join(vietnamese.FindAllString(b.shown.String(), -1), "\n"), "Civil Code", "đồng", "Thông tư", "Improper request", "+07:00")
+	b.expect(strings.Join(vietnamese.FindAllString(b.shown.String(), -1), "\n"), "Civil Code", "đồng", "Thông tư", "requested late", "+07:00")
 }
 
 // Half past midnight in summer is still the day before in UTC.

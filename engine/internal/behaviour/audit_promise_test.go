@@ -9,6 +9,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/audit"
 	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -126,6 +127,31 @@ func TestTheAuditListsAChildThatGaveItselfTime(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestAChainCountsOnlyInTheTotal(t *testing.T) {
+	withKiosks(t, func(t *testing.T, k kiosks) {
+		second := k.transfer("east", k.open("east", k.upload("plan")), "west")
+		time.Sleep(time.Minute)
+		k.transfer("west", second, "east")
+
+		verdict, err := audit.Store(t.Context(), k.Store, nil)
+		Must(t, err)
+		if verdict.Passed.BuckPassing != 1 || verdict.Figures[0].BuckPassing+verdict.Figures[1].BuckPassing != 0 {
+			t.Errorf("the audit has %+v in all, and %+v", verdict.Passed, verdict.Figures)
+		}
+
+		for district, want := range map[string]int{"": 1, "east": 0, "west": 0} {
+			client := k.Within(district)
+			doc, err := report.For(client).Overview(t.Context(), report.OverviewQuery{})
+			Must(t, err)
+			list, err := client.Cases(t.Context(), view.Query{Report: view.ReportFilter{PassedIn: doc.Period}})
+			Must(t, err)
+			if doc.Total().BuckPassing != want || len(list.Cases) != want {
+				t.Errorf("%q counts %d and lists %d, want %d", district, doc.Total().BuckPassing, len(list.Cases), want)
+			}
+		}
+	})
 }
 
 func TestTheAuditCountsBuckPassingForTheSenderOnly(t *testing.T) {

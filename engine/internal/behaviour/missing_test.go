@@ -195,6 +195,11 @@ func namesWhatItLacks(t *testing.T, c *engine.Client) {
 	}
 	overview, err := report.For(c).Overview(ctx, report.OverviewQuery{})
 	check(overview, overview.Missing, len(overview.Districts), err)
+	east, err := report.For(c.Within("east")).Overview(ctx, report.OverviewQuery{})
+	if err != nil || east.Missing != nil {
+		t.Errorf("the overview of the east lacks %v, %v", east.Missing, err)
+	}
+	start = time.Now()
 	list, err := c.Cases(ctx, engine.Query{})
 	check(list, list.AsOf.Missing, len(list.AsOf.Positions), err)
 	report, err := report.For(c).Report(ctx, report.ReportQuery{})

@@ -13,7 +13,7 @@ import (
 // renamedRole is a role that some shipped procedures had up to release 0.5.0.
 type renamedRole struct {
 	former     string
-	successors []string
+	successors []string // none if each case now chooses a district instead
 	procedures []string
 }
 
@@ -23,7 +23,10 @@ var renamedRoles = []renamedRole{
 		"death-registration", "marital-status-certificate", "marriage-foreign-element", "marriage-registration",
 		"register-copy",
 	}},
-	{"verifier", []string{"officer@van_phong"}, []string{"verification-request"}},
+	{"elsewhere", nil, []string{
+		"birth-registration", "death-registration", "marital-status-certificate", "marriage-foreign-element",
+		"marriage-registration",
+	}},
 	{"assigner", []string{"signer"}, []string{"assigned-task"}},
 	{"dialogue_host", []string{"signer"}, []string{"first-complaint"}},
 	{"office", []string{"clerk"}, []string{"assigned-task"}},
@@ -37,7 +40,7 @@ var renamedRoles = []renamedRole{
 // name.
 func (file *checkedFile) followRenamedRoles(known []*procedure.Machine) (warnings source.Faults) {
 	for _, renamed := range renamedRoles {
-		if !slices.Contains(rolesInFile(file.File), renamed.former) {
+		if !renamed.isNamedIn(file.File) {
 			continue
 		}
 
@@ -56,12 +59,53 @@ func (file *checkedFile) followRenamedRoles(known []*procedure.Machine) (warning
 			renamed.removeFrom(file.File)
 		}
 		if isObsolete || isPassedOn {
-			text := i18n.T("the shipped procedures now have «%s» in place of «%s»; change that in this file",
-				strings.Join(renamed.successors, ", "), renamed.former)
-			warnings = append(warnings, file.Warning("roles."+renamed.former, text))
+			warnings = append(warnings, file.Warning("roles."+renamed.former, renamed.advice()))
 		}
 	}
 	return warnings
+}
+
+// InheritedBindings returns the units that a standard, which may be nil, gives to the former roles of a shipped
+// procedure, under the bodies that have replaced them. The standard has already said where that work is done.
+func InheritedBindings(wards *organisation.Wards, m *procedure.Machine) map[string][]string {
+	if wards == nil {
+		return nil
+	}
+
+	inherited := map[string][]string{}
+	for _, renamed := range renamedRoles {
+		i := slices.IndexFunc(wards.Roles, func(b organisation.Binding) bool { return b.Role == renamed.former })
+		if i < 0 || !renamed.appliesTo(m) {
+			continue
+		}
+		for _, successor := range renamed.successors {
+			if _, body := procedure.SplitRole(successor); body != "" {
+				inherited[body] = wards.Roles[i].Units
+			}
+		}
+	}
+	return inherited
+}
+
+// isNamedIn reports whether a file has the former role, even if only in the bindings of one procedure.
+func (r renamedRole) isNamedIn(file *organisation.File) bool {
+	roles := rolesInFile(file)
+	for _, entry := range file.Procedures {
+		for _, binding := range entry.Roles {
+			roles = append(roles, binding.Role)
+		}
+	}
+	return slices.Contains(roles, r.former)
+}
+
+// advice tells the author of a file what to do about the former role.
+func (r renamedRole) advice() i18n.Text {
+	if r.successors == nil {
+		return i18n.T("the shipped procedures no longer have «%s», because an officer chooses the district in each case; remove it from this file",
+			r.former)
+	}
+	return i18n.T("the shipped procedures now have «%s» in place of «%s»; change that in this file",
+		strings.Join(r.successors, ", "), r.former)
 }
 
 // appliesTo reports whether a version, which may be nil, has the successors in place of the former role.
@@ -69,7 +113,8 @@ func (r renamedRole) appliesTo(m *procedure.Machine) bool {
 	if m == nil || !slices.Contains(r.procedures, m.Name) {
 		return false
 	}
-	return m.Role(r.former) == nil && m.Role(r.successors[0]) != nil
+	hasSuccessors := r.successors == nil || m.Role(r.successors[0]) != nil
+	return m.Role(r.former) == nil && hasSuccessors
 }
 
 // passOn gives the units and holders of the former role to its successors in one procedure. It skips a successor that

@@ -111,6 +111,9 @@ func (d *District) reasonText(span *account.Span) string {
 	case account.Leave:
 		return d.say("its officer was on leave")
 	}
+	if span.ProlongsWait() {
+		return d.say("it gave another office more time than the step allows")
+	}
 	return d.say("no officer held the case")
 }
 

@@ -154,17 +154,37 @@ func (c *Case) childLabels(procedure string) *Labels {
 }
 
 // changedRequest completes the title of an entry that asks for, extends or recalls a request. It names the request,
-// unless the entry opens it, which a later clause says. It adds the date that the officer gave.
+// unless the entry opens it, which a later clause says. It adds the date that the office was given.
 func (c *Case) changedRequest(entry *casefile.Entry) string {
 	var text string
 	if entry.Child.ID != "" {
 		number, _ := c.childOf(entry)
 		text = " → " + number
 	}
-	if due := entry.Request.Due; due != 0 {
+
+	due := entry.Request.Due
+	if made := entry.ChildRequests; len(made) > 0 && made[0].IsBinding { // the officer's date may have been raised
+		due = c.Calendar().DueDate(made[0].Due)
+	}
+	if due != 0 {
 		text += c.say(", to be answered by %s", c.Calendar().Zone().FormatDate(due))
 	}
 	return text
+}
+
+// questionHelp tells an officer that other offices will read the reason, if an option can ask for an opinion.
+func (c *Case) questionHelp(option *casefile.Option) string {
+	asks := option.Event == casefile.EventRequestAsk
+	if move := option.Move; move != nil && !slices.Equal(option.By, []string{procedure.ByApplicant}) {
+		asks = slices.ContainsFunc(move.Branches, c.opensOpinion)
+	}
+	return textIf(asks, c.say("Each office that is asked for its opinion will read this as your question."))
+}
+
+// opensOpinion reports whether a branch leads to a state that can ask for an opinion.
+func (c *Case) opensOpinion(branch procedure.Branch) bool {
+	to := c.Machine.State(branch.To)
+	return to != nil && slices.ContainsFunc(to.Opens, func(child procedure.Child) bool { return child.IsOpinion() })
 }
 
 // followingAction says how the parent has changed the time of this request.

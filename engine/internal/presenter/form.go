@@ -30,6 +30,12 @@ func (c *Case) form(option *casefile.Option, needs []procedure.Need) view.Form {
 		if field.Name == procedure.NeedReason && option.Move != nil {
 			field.Help = cmp.Or(c.refusalReasonHelp(option.Move), c.noticeReasonHelp(option.Move))
 		}
+		if field.Name == procedure.NeedReason {
+			field.Help = strings.TrimSpace(field.Help + " " + c.questionHelp(option))
+		}
+		if field.Name == casefile.RequestDue && option.Event == casefile.EventRequestAsk {
+			field.Help = c.say("The office gets at least five working days.")
+		}
 		if fields[i].IsDocument() {
 			field.Help = strings.TrimSpace(field.Help + " " + c.earlierFilesHelp(option, field.Name))
 		}

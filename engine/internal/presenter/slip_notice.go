@@ -116,7 +116,7 @@ func stateAsksApplicant(m *procedure.Machine, name string) bool {
 }
 
 // noticeReasonHelp tells an officer whether a move's notice will show its reason; see [Case.noticeReason]. It returns
-// "" if the move issues no notice, or if the case may have no applicant who reads it.
+// "" if the move issues no notice or apology, or if the case may have no applicant who reads it.
 func (c *Case) noticeReasonHelp(move *procedure.Move) string {
 	if c.Machine.Confidential || c.File.Parent.Case != "" || !c.File.Started() || isByApplicant(move) {
 		return ""
@@ -125,7 +125,7 @@ func (c *Case) noticeReasonHelp(move *procedure.Move) string {
 	help := ""
 	for _, branch := range move.Branches {
 		issued := slices.Concat(move.Issues, branch.Issues)
-		if !slices.Contains(issued, procedure.Notice) {
+		if !slices.Contains(issued, procedure.Notice) && !slices.Contains(issued, procedure.Apology) {
 			continue
 		}
 

@@ -57,7 +57,7 @@ func (b *timelineBuilder) officeSteps(request *account.Request, stay *account.Sp
 
 		// A suspension has no row. The step may have gone over its time only after this part, which is then not marked.
 		// If it never did, OverAt is zero, and so marks nothing.
-		if row := rowOf(request.Account, step); row != nil && row.OverAt.Before(to) {
+		if row := request.Account.RowOf(step); row != nil && row.OverAt.Before(to) {
 			segment.OverAt = row.OverAt
 		}
 		segments = append(segments, segment)

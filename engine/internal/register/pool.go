@@ -35,8 +35,11 @@ func IsEditionOf(recorded, common *finding.Framework) bool {
 // earlierEditions has the SHA-256 hashes of the frameworks that earlier releases shipped, by name. Whoever changes a
 // released framework must add its hash, or an audit would list every district that has recorded it.
 var earlierEditions = map[string][]string{
-	"standard": {"8f1ddeb4ef68901b0350b67c0de1ccfed74d4672f9b4dbfe77c6cdb66458cc40"}, // 0.4.0
-	"general":  {"e5fced70071c7ac7d004d0c4a85d74e346a861757643c343e233b8ddca4ddc17"}, // 0.4.0
+	"standard": {
+		"8f1ddeb4ef68901b0350b67c0de1ccfed74d4672f9b4dbfe77c6cdb66458cc40", // 0.4.0
+		"e123063246822749f1fd5df8a16ab1ee233914b82f1b64ca92afd1bdb54a1e31", // 0.5.0
+	},
+	"general": {"e5fced70071c7ac7d004d0c4a85d74e346a861757643c343e233b8ddca4ddc17"}, // 0.4.0
 }
 
 // maxPooledFrameworks is the number of different frameworks at which a Pool forgets them.

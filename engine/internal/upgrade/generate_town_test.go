@@ -113,6 +113,30 @@ states:
   refused: {title: Không cấp | Refused, outcome: lapsed}
 `
 
+// residence opens a written child in another district.
+const residence = `language: 1
+procedure: residence
+version: 1
+title: Xác nhận cư trú | Proof of residence
+legal: {basis: [Quy chế mẫu]}
+roles: {one_stop: Một cửa | One-stop desk, elsewhere: Xã khác | Another commune}
+documents: {inquiry: Đề nghị xác minh | Request for verification}
+open: {title: Nộp | File, by: one_stop, needs: [inquiry], to: verifying}
+states:
+  verifying:
+    owner: one_stop
+    duty: Theo dõi | Follow up
+    waits_for: child
+    within: 3 working days
+    opens:
+      inquiry: {procedure: verification-request, at: elsewhere, with: {inquiry: inquiry}}
+    moves:
+      answered: {title: Đã trả lời | Answered, after: all children, to: verified}
+      withdraw: {title: Rút | Withdraw, to: withdrawn}
+  verified: {title: Đã xác minh | Verified, outcome: done}
+  withdrawn: {title: Đã rút | Withdrawn, outcome: withdrawn}
+`
+
 const hamlet = `language: 1
 district: hamlet
 title: Xã Cũ | Former commune
@@ -188,6 +212,7 @@ procedures:
   archive-search: {}
   birth-registration: {}
   boundary: {}
+  residence: {}
   signboard: {version: 1}
 `
 
@@ -202,7 +227,7 @@ func because(reason string) values { return values{"reason": reason} }
 // foundTown loads the districts of the province north, and opens the cases that are to be late on the next day.
 func (g generator) foundTown() {
 	operator := admin.For(g.eng.Operator())
-	for _, text := range []string{boundary, signboard} {
+	for _, text := range []string{boundary, residence, signboard} {
 		get(operator.Publish(g.ctx, engine.File{Name: "procedure.yaml", Text: []byte(text)}))
 	}
 
@@ -435,11 +460,7 @@ func (g generator) failDeliveries() {
 
 // deferChild asks the survey office for a child case of a procedure that it does not run.
 func (g generator) deferChild() {
-	const name = "town/deferred"
-	input := values{"requester": "Tạ Văn Một", "child_name": "Tạ Minh Khôi"}
-	g.openCase(name, "my", engine.Opening{Procedure: "birth-registration"}, input, "declaration")
-	g.do(name, "my", "accept", nil)
-	g.do(name, "ha", "verify", values{"inquiry": engine.OnPaper, "promised": "2026-11-20", "reason": "Born elsewhere"})
+	g.openCase("town/deferred", "my", engine.Opening{Procedure: "residence"}, nil, "inquiry")
 	g.wait(time.Minute)
 }
 

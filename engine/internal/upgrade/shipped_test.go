@@ -40,11 +40,13 @@ func TestAShippedProcedureWithOtherRulesHasANewVersion(t *testing.T) {
 	}
 }
 
-// shippedProcedures compiles the catalogue and the examples, and returns them by name.
+// shippedProcedures compiles the catalogue, the examples and the retired procedures, and returns them by name.
 func shippedProcedures(t *testing.T) map[string]*procedure.Machine {
 	names := procedures.Names()
-	for _, path := range get(filepath.Glob(filepath.Join(root, "procedures/examples/*.yaml"))) {
-		names = append(names, strings.TrimSuffix(filepath.Base(path), ".yaml"))
+	for _, folder := range []string{"examples", "retired"} {
+		for _, path := range get(filepath.Glob(filepath.Join(root, "procedures", folder, "*.yaml"))) {
+			names = append(names, strings.TrimSuffix(filepath.Base(path), ".yaml"))
+		}
 	}
 
 	shipped := map[string]*procedure.Machine{}

@@ -54,6 +54,7 @@ func TestUpgrade(t *testing.T) {
 		if !f.isOf040() {
 			t.Run("standard", in.checkStandard)
 			t.Run("transfers", in.checkTransfers)
+			t.Run("reason for advice", in.checkReasonForAdvice)
 		}
 
 		t.Run("moves", in.moveOpenCases)
@@ -79,6 +80,13 @@ func (in *installation) checkStates(t *testing.T) {
 	for name := range in.want.Cases {
 		equal(t, name, in.state(t, name), in.want.States[name])
 	}
+}
+
+// The officer who asked for advice was not told that the adviser would read the reason.
+func (in *installation) checkReasonForAdvice(t *testing.T) {
+	advice := in.read(t, "town/advice")
+	equal(t, "readable", advice.IsReadable, true)
+	equal(t, "question", advice.Question+advice.QuestionNote, "")
 }
 
 func (in *installation) checkAttachments(t *testing.T) {
@@ -177,16 +185,22 @@ func (in *installation) checkVersions(t *testing.T) {
 func (in *installation) checkWardFile(t *testing.T) {
 	file, err := admin.For(in.operator()).DistrictFile(t.Context())
 	must(t, err)
-	text := regexp.MustCompile(`\{version: \d+\}`).ReplaceAllString(file.File, "{}")
-	_, err = admin.For(in.operator()).LoadDistricts(t.Context(), []engine.File{{Name: "ward.yaml", Text: []byte(text)}}, admin.LoadOptions{})
+	before, err := in.operator().District(t.Context())
 	must(t, err)
-	ward, err := in.operator().District(t.Context())
+
+	text := regexp.MustCompile(`version: \d+(, )?`).ReplaceAllString(file.File, "")
+	equal(t, "the file names a procedure without a version", strings.Contains(text, "record-answer: {}"), true)
+	files := []engine.File{{Name: "ward.yaml", Text: []byte(text)}}
+	_, err = admin.For(in.operator()).LoadDistricts(t.Context(), files, admin.LoadOptions{})
 	must(t, err)
-	for name, version := range map[string]int{"birth-bundle": 4, "birth-registration": 4, "record-answer": 2} {
-		equal(t, "the file names "+name+" without a version", strings.Contains(text, name+": {}"), true)
-		equal(t, "the version of "+name, ward.Runs(name).Version, version)
+
+	after, err := in.operator().District(t.Context())
+	must(t, err)
+	for _, name := range []string{"birth-bundle", "birth-registration", "record-answer"} {
+		equal(t, "the version of "+name, after.Runs(name).Version, before.Runs(name).Version)
 	}
-	_, err = admin.For(in.operator()).Adopt(t.Context(), admin.Adoption{Procedure: "birth-bundle", Version: 4, DryRun: true})
+	again := admin.Adoption{Procedure: "birth-bundle", Version: before.Runs("birth-bundle").Version, DryRun: true}
+	_, err = admin.For(in.operator()).Adopt(t.Context(), again)
 	must(t, err)
 }
 

@@ -49,6 +49,7 @@ type ListParams struct {
 	MissedIn      string   `query:"missed_in" maxLength:"18" doc:"Only cases that first missed their due date in this period, such as 2026-W50 or 2026-W38..2026-W50"`
 	OnTimeIn      string   `query:"on_time_in" maxLength:"18" doc:"Only applications that got their result, or ended, on time in this period"`
 	PassedIn      string   `query:"passed_in" maxLength:"18" doc:"Only cases received in this period that were passed round"`
+	Explained     bool     `query:"explained" doc:"With passed_in, the cases whose answers were accepted instead"`
 	ExcessIn      string   `query:"excess_in" maxLength:"18" doc:"Only the cases behind the excess time of this period in the overview"`
 	Charged       string   `query:"charged" maxLength:"128" doc:"Narrows a figure of the overview to this unit or, with excess_in, to this officer, which needs the right to their work log"`
 	Step          string   `query:"step" maxLength:"64" doc:"With excess_in or worked_in: count only this step"`

@@ -119,9 +119,11 @@ func loadCountry(ctx context.Context, db database, wards int, steps *progress) (
 		return "", err
 	}
 
+	// No province has all the wards of a country, so the copies are in none.
+	independent := strings.Replace(string(sample), "province: "+procedures.CityOffices+"\n", "", 1)
 	name := func(i int) string { return fmt.Sprintf("ward-%04d", i) }
 	for i := range wards {
-		file := engine.File{Name: name(i) + ".yaml", Text: []byte(strings.ReplaceAll(string(sample), sampleWard, name(i)))}
+		file := engine.File{Name: name(i) + ".yaml", Text: []byte(strings.ReplaceAll(independent, sampleWard, name(i)))}
 		files := []engine.File{file}
 		if _, err := admin.For(eng.Operator()).LoadDistricts(ctx, files, admin.LoadOptions{}); err != nil {
 			return "", err

@@ -26,13 +26,13 @@ motcua district load ward.yaml --on 2027-07-01
 restore loaded
 motcua catalogue diff birth-registration
 mkdir older
-for version in 1 3; do
+for version in 1 9; do
   sed "s/^version: .*/version: $version/" "$shipped/birth-registration.yaml" >"older/$version.yaml"
 done
 motcua catalogue publish older
 sed 's/^version: .*/version: 99/; s/within: 8 working hours/within: 4 working hours/' "$shipped/birth-registration.yaml" >new.yaml
 motcua catalogue diff birth-registration@1 new.yaml
-motcua catalogue adopt birth-registration@3 --on 2027-01-01
+motcua catalogue adopt birth-registration@9 --on 2027-01-01
 
 motcua calendar new vietnam --from 2026
 sed 's/^edition: "1"/edition: "2027"/; /^provisional:/d' vietnam.yaml >vietnam-2027.yaml

@@ -39,7 +39,8 @@ func (r *Reader) AddPrivate(ctx context.Context, c *presenter.Case) error {
 	key := record.CaseKey(c.File.District, c.File.ID)
 	c.Private, err = store.PrivateOf(ctx, r.Store, key.District, key.Case)
 	c.IsReadable = err == nil
-	if len(c.Private) > 0 {
+	// An opinion may have no values of its own, but its reader also gets the question, which the asking case keeps.
+	if len(c.Private) > 0 || (c.IsReadable && c.Machine.IsOpinion()) {
 		r.logPersonalRead(ctx, key.District, c.File.ID, access)
 	}
 	return errmap.Wrap(err)

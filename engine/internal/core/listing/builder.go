@@ -35,6 +35,7 @@ type builder struct {
 	office       string            // what precedes the day, if Query.Text is a number
 	directBudget int               // how many more cases a text search may load without summaries
 	receivers    []string          // the logs of the lineage of ReportFilter.TakenInBy
+	passers      []string          // the lineage for which ReportFilter.PassedIn counts, or nil for the total
 	loaded       []Item
 	streams      []*summaryStream
 	outline      *view.Outline // if set, a work list fills it instead of adding streams
@@ -106,6 +107,14 @@ func (b *builder) collect(ctx context.Context, district string) error {
 	logs, err := b.LogsInScope(ctx, b.Source, district)
 	if err != nil {
 		return err
+	}
+	// A district may have passed the cases of others. Its units count only its own.
+	if b.query.Report.PassedIn != "" && district != "" && b.query.Report.Charged == "" {
+		b.passers = logs
+		logs, err = b.LogsInScope(ctx, b.Source, "")
+		if err != nil {
+			return err
+		}
 	}
 	logs, err = b.rights.Allowed(ctx, auth.OpCaseList, logs)
 	if err != nil {

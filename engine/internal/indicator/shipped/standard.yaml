@@ -67,7 +67,7 @@ indicators:
     measures: [W7, W19, W21]
   # Applicants: what the law owes to the person who applied.
   improper-supplement:
-    title: Yêu cầu bổ sung chưa đúng quy định | Improper request for documents
+    title: Yêu cầu bổ sung muộn hoặc nhiều lần | Documents requested late or again
     detector: improper-supplement
     with: {allowed: 1, within: 3 working days, left: 10%}
     says: "{condition} | {condition}"
@@ -75,7 +75,7 @@ indicators:
     measures: [W9]
     source: ["Nghị định 61/2018/NĐ-CP: Điều 11, 15, 17, Điều 19 khoản 4"]
   missing-apology:
-    title: Xin lỗi, hẹn lại chưa đúng quy định | No proper apology for a delay
+    title: Chưa xin lỗi, gửi phiếu xin lỗi chậm hoặc hẹn lại nhiều lần | Apology missing, late or repeated
     detector: missing-apology
     says: "{condition} | {condition}"
     severity: warning

@@ -9,11 +9,9 @@ units:
 roles:
   one_stop: [desk]
   van_phong: [justice]
-  elsewhere: [justice]
   signer: [leaders]
   clerk: [registry]
 procedures:
   birth-bundle: {}
   birth-registration: {}
-  verification-request: {}
   record-answer: {}

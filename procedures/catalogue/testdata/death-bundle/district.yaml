@@ -10,13 +10,11 @@ units:
 roles:
   one_stop: [desk]
   van_phong: [justice]
-  elsewhere: [justice]
   van_hoa_xa_hoi: [culture]
   signer: [leaders]
   clerk: [registry]
 procedures:
   death-bundle: {}
   death-registration: {}
-  verification-request: {}
   funeral-support: {}
   record-answer: {}

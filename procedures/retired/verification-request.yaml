@@ -2,7 +2,7 @@
 # A child of birth registration and of the marital-status certificate: one commune asks another.
 language: 1
 procedure: verification-request
-version: 2
+version: 1
 title: Xác minh theo đề nghị của UBND cấp xã khác | Verification asked for by another commune
 sector: Nội bộ và phối hợp | Internal work
 legal:
@@ -10,7 +10,7 @@ legal:
   source: Cổng Dịch vụ công quốc gia, thủ tục 1.001193, bản lưu ngày 18/7/2026
   unverified: [im lặng không phải là đồng ý hay từ chối]
 roles:
-  officer@van_phong: Người làm công tác hộ tịch | Person in charge of civil status
+  verifier: Ủy ban nhân dân nơi được hỏi | The commune that is asked
 documents:
   inquiry: Văn bản đề nghị xác minh | Request for verification
   reply: Văn bản trả lời | Reply
@@ -24,7 +24,7 @@ open: {title: Hỏi | Ask, by: parent, needs: [inquiry], to: asked}
 states:
   asked:
     national_status: 4
-    owner: officer@van_phong
+    owner: verifier
     duty: "Tra cứu, trả lời nơi hỏi | Look it up, answer"
     within: 3 working days
     moves:

@@ -1,0 +1,67 @@
+package record
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/finding"
+)
+
+// Passing says for which districts a case counts as buck-passing. It is zero if the case does not count.
+type Passing struct {
+	// On is the day of the case's receipt.
+	On calendar.Date
+	// passers are sorted words such as "ward=open". They are one string, so that equal cases add up under one key.
+	passers string
+}
+
+// Standing is how a case counts in the figures of buck-passing. It is "" if the case is in neither.
+type Standing string
+
+// The standings.
+const (
+	Unexplained Standing = "open"
+	Explained   Standing = "explained"
+)
+
+// NewPassing returns the Passing of a case that was received on a day.
+func NewPassing(received calendar.Date, passers []finding.Passer) Passing {
+	if len(passers) == 0 {
+		return Passing{}
+	}
+
+	var words []string
+	for _, passer := range passers {
+		standing := Unexplained
+		if passer.IsExplained {
+			standing = Explained
+		}
+		words = append(words, passer.District+"="+string(standing))
+	}
+	slices.Sort(words)
+	return Passing{On: received, passers: strings.Join(slices.Compact(words), " ")}
+}
+
+// Districts returns the districts whose parties are named, sorted.
+func (p Passing) Districts() (districts []string) {
+	for word := range strings.FieldsSeq(p.passers) {
+		if district, _, _ := strings.Cut(word, "="); district != "" {
+			districts = append(districts, district)
+		}
+	}
+	return slices.Compact(districts)
+}
+
+// For returns how the case counts for the districts of one lineage. Given none, it returns how the case counts in a
+// total, which has chains and outside bodies too.
+func (p Passing) For(lineage ...string) (standing Standing) {
+	for word := range strings.FieldsSeq(p.passers) {
+		district, own, _ := strings.Cut(word, "=")
+		isAskedFor := len(lineage) == 0 || slices.Contains(lineage, district)
+		if isAskedFor && standing != Unexplained {
+			standing = Standing(own)
+		}
+	}
+	return standing
+}
