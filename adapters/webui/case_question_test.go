@@ -88,17 +88,18 @@ func TestAnOfficerPutsAQuestionToTwoFormerWardsInABrowser(t *testing.T) {
 	b.Submit("Confirm")
 
 	visit(shippedNeighbour+":son", ".1?do=agree&", "question-first")
-	b.Expect(question)
+	b.Expect(question, "Tạ Văn Nam")
 	b.Submit("Confirm")
 
 	visit("xa-cat:tu", ".2?do=object&", "question-second")
-	b.Expect(question)
+	b.Expect(question, "Tạ Văn Nam")
 	b.Type("Reason", "Đã kết hôn năm 2018")
 	b.Upload("Written opinion", writePage(t, "trich-luc.txt", "Số 12/2018"))
 	b.Submit("Confirm")
 
 	visit(shippedWard+":minh", "?", "question-answered")
 	b.Expect("Commune of a second former residence Xã Cát", "Xã Cát: Opinion", "the objection stands")
+	b.Expect("Look up, verify, submit for signature")
 	if _, content := b.Download("trich-luc.txt"); content != "Số 12/2018" {
 		t.Errorf("the answer's file has %q", content)
 	}

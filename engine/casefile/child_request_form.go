@@ -87,7 +87,7 @@ func (d *env) declaredChoices() (choices []Choice) {
 
 // adviserChoices returns the units that an advisory request may go to, as far as this district's register knows them:
 // its own that handle cases, except the holder's, and those of other districts to which it has bound a role of the
-// procedure.
+// procedure. A chosen office elsewhere whose objection stands is among them, however the roles are bound by now.
 func (d *env) adviserChoices() (choices []Choice) {
 	if d.m.Advisory() == nil { // the case is confidential, or is itself a request
 		return nil
@@ -107,6 +107,13 @@ func (d *env) adviserChoices() (choices []Choice) {
 			if isElsewhere := strings.Contains(unit, ":"); isElsewhere && !isListed {
 				choices = append(choices, Choice{Value: unit, Title: textAdvice(role.Title)})
 			}
+		}
+	}
+	for i := range d.c.Children {
+		child := &d.c.Children[i]
+		isListed := slices.ContainsFunc(choices, func(choice Choice) bool { return choice.Value == child.Name })
+		if child.IsBinding && child.District != d.c.District && d.c.Objects(child) && !isListed {
+			choices = append(choices, Choice{Value: child.Name, Title: textAdvice(d.requestTitle(child))})
 		}
 	}
 	return choices

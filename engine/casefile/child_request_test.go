@@ -202,6 +202,19 @@ func TestAChosenOfficeIsAwaitedAndItsObjectionStandsUntilItAgrees(t *testing.T) 
 	w.do(t, "2026-03-04 10:00", "lam allow")
 }
 
+func TestAChosenOfficeThatObjectedIsOfferedAgain(t *testing.T) {
+	w, _ := askingSafety(t)
+	w.manage(t, "2026-03-02 10:00", "duc request.ask elsewhere:board", "")
+	end := &ChildEnd{Case: w.c.Children[1].ID, State: "objected", Outcome: procedure.Refused, At: w.c.At}
+	w.hearEnd(t, "2026-03-02 11:00", end)
+
+	d := env{m: w.m, org: w.org, c: w.c, view: w.org.At(w.c.At)}
+	choices := d.adviserChoices()
+	if !slices.ContainsFunc(choices, func(choice Choice) bool { return choice.Value == "elsewhere:board" }) {
+		t.Errorf("the form offers only %+v", choices)
+	}
+}
+
 func TestAChosenOfficeCarriesNoCase(t *testing.T) {
 	const first = "first: {title: Ý kiến đầu | First answer, after: any child, to: sign}\n      "
 	w := newWorld(t, strings.Replace(banner, "heard:", first+"heard:", 1))

@@ -22,3 +22,43 @@ func TestAnOfficerIsNotIdleWhileTheOfficeThatSheAskedIsLate(t *testing.T) {
 		}
 	}
 }
+
+// findingsOfRequest returns those of the case's first request.
+func (m *matter) findingsOfRequest() []view.Finding {
+	request := *m
+	request.number += ".1"
+	return request.show(i18n.EN).Findings
+}
+
+// Land has three officers, and its five days end at hour 48.
+func TestAnOpinionMayStayUnassignedUntilItIsDue(t *testing.T) {
+	const (
+		asks    = "lea request.ask request=south:land reason"
+		extends = "2 lea request.extend request=south:land due=2026-03-12 reason; "
+	)
+	for story, want := range map[string]bool{
+		"40 south/lou @agree":           false,
+		"40 " + asks:                    false,
+		extends + "60 south/lou @agree": false,
+		"60 south/lou @agree":           true,
+	} {
+		if found := playMatter(t, "1 "+asks+"; "+story).findingsOfRequest(); (len(found) > 0) != want {
+			t.Errorf("%s: found %+v", story, found)
+		}
+	}
+}
+
+// Hal asks in Lea's case, so only Lou could answer for Land.
+func TestAskingOnesOwnUnitNamesNoColleague(t *testing.T) {
+	found := playMatter(t, "1 hal request.ask request=land reason; 70 lea mark plan=2").findingsOfRequest()
+	if len(found) == 0 {
+		t.Fatal("the late request has no finding")
+	}
+	for _, f := range found {
+		for _, party := range f.Parties {
+			if party.Officer != "" {
+				t.Errorf("%s names %s", f.Indicator, party.Officer)
+			}
+		}
+	}
+}

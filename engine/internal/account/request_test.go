@@ -219,6 +219,14 @@ func TestTheTimeOfAChosenOffice(t *testing.T) {
 			70 hai agree in=works`, `
 			examine 56/32: binh 24
 			examine 10: works 10`},
+		{"stays the asker's if it is their own unit", reachesBinh + `
+			10 binh request.ask request=land reason
+			70`, `
+			examine 66/32: binh 34`},
+		{"is the asker's if its district declines", reachesBinh + `
+			10 binh request.ask request=nowhere:works reason
+			70`, `
+			examine 66/32: binh 34`},
 		{"ends with a recall", asksWorks + `
 			60 binh request.recall request=works reason
 			70`, `

@@ -10,6 +10,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/store/storetest"
@@ -139,6 +140,44 @@ func TestTheQuestionOfADeclinedRequestGoesToTheDesk(t *testing.T) {
 	if got := q.shownTo("ward", "an", q.request().ID).Question; got != exitQuestion {
 		t.Errorf("the desk reads %q", got)
 	}
+}
+
+func TestTheDeskAnswersForNoChosenOfficeThatHasNotObjected(t *testing.T) {
+	q := newQuestioning(t, "brigade:prevention", "")
+	if requests := q.Row("ward", q.parent).Children; len(requests) != 1 || !requests[0].IsDeclined {
+		t.Errorf("the requests are %+v, want only the declined one", requests)
+	}
+}
+
+func TestTheDeskAnswersForAnObjectorThatCannotBeAskedAgain(t *testing.T) {
+	q := newQuestioning(t, "brigade:prevention", "answers: [ward]\n")
+	q.objectWithFile()
+	q.Load(askedBrigade + "answers: [town]\n")
+	objects := func() bool {
+		c := casefile.Case{Children: q.Row("ward", q.parent).Children}
+		return c.Objects(&c.Children[0])
+	}
+
+	input := map[string]any{"request": "brigade:prevention", engine.Reason: exitQuestion}
+	Must(t, q.do("ward", q.parent, engine.Command{Event: engine.AskRequest, Actor: "chi", Input: input}))
+	q.advance(Monday.AddDate(0, 0, 14))
+	if !objects() {
+		t.Fatal("the objection was lifted without an answer")
+	}
+	if steps := q.CaseOf("ward", q.parent).Account.Steps; len(steps) != 1 {
+		t.Errorf("the account has %+v, want only the asker's own step", steps)
+	}
+
+	if title := q.request().Title; !strings.Contains(title, "brigade:prevention") {
+		t.Errorf("the request has the title %q, which does not name the objector", title)
+	}
+
+	answer := map[string]any{"opinion": engine.OnPaper}
+	Must(t, q.do("ward", q.request().ID, engine.Command{Event: "agree", Actor: "chi", Input: answer}))
+	if objects() {
+		t.Error("the objection still stands")
+	}
+	q.CheckAudit()
 }
 
 func TestTheAskerOpensOnlyTheAnswerToTheQuestion(t *testing.T) {

@@ -33,6 +33,9 @@ func (c *Case) Child(i int) view.Child {
 	if child.IsAdvisory() { // the advisory opinions of a case share one title, so the unit tells them apart
 		doc.Title += " (" + c.adviserTitle(child) + ")"
 	}
+	if child.IsDeclined { // it was never in any state
+		doc.StateTitle = c.say("timeline::Not taken")
+	}
 	// A suspension pauses the requests that the case awaits, and their new dates are not known until it resumes.
 	if child.Open() && c.File.Suspended() {
 		doc.Due = nil
@@ -55,7 +58,7 @@ func (c *Case) Child(i int) view.Child {
 // adviserTitle names the unit of an advisory request. The titles of another district's units are not in this
 // district's register, so such a unit is written "district:unit".
 func (c *Case) adviserTitle(child *casefile.Child) string {
-	if child.District != c.File.District {
+	if child.District != c.File.District || child.AtDesk != "" {
 		return child.Name
 	}
 	return c.UnitTitleAt(child.Unit, c.present())

@@ -49,6 +49,6 @@ states:
     within: Lúc nào cũng được | At any time
     moves:
       give: {title: Trả | Give, issues: result, to: done}
-      joined: {title: Xong con | Joined, after: all children, to: done}
+      joined: {title: Xong con | Joined, after: any child, to: done}
   done: {title: Xong | Done, outcome: done}
   lapsed: {title: Hết hạn | Lapsed, outcome: lapsed}

@@ -171,6 +171,9 @@ func (f *Finder) childrenNumbered(ctx context.Context, parents []store.Key, suff
 		}
 
 		child := stored.Children[nth-1]
+		if child.IsDeclined { // it has used up a number, but never became a case
+			continue
+		}
 		key := record.CaseKey(child.District, child.ID)
 		series := stored.Number + strings.ToUpper(suffix[:digitsAt])
 		if f.mayHaveSeries(ctx, parent.District, key, series) {
