@@ -270,6 +270,19 @@ func (s *storeSource) Definitions() ([]store.Definition, error) {
 	return s.store.ListDefinitions(s.ctx, 0)
 }
 
+func (s *storeSource) Codes() (map[string]string, error) {
+	list, err := s.node.Machines.List(s.ctx)
+	if err != nil {
+		return nil, err
+	}
+
+	codes := make(map[string]string, len(list))
+	for i := range list {
+		codes[list[i].RulesHash] = list[i].Code
+	}
+	return codes, nil
+}
+
 func (s *storeSource) Compile(all []store.Definition, i int) (*procedure.Machine, error) {
 	if s.machines != nil {
 		found, err := s.machines.WithTexts(s.ctx, all[i].RulesHash, all[i].TextsHash)
@@ -294,7 +307,9 @@ func (s *storeSource) AttachmentDigest(commitment casefile.Commitment) (digest [
 	}
 
 	sum := sha256.New()
-	_, err = io.Copy(sum, file)
+	// io.Copy would allocate 32 KB for each file, however small it is.
+	buffer := make([]byte, min(max(file.Size, 1<<10), 32<<10))
+	_, err = io.CopyBuffer(sum, file, buffer)
 	return sum.Sum(nil), errors.Join(err, file.Close())
 }
 

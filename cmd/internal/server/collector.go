@@ -23,12 +23,14 @@ func PaceCollector(ctx context.Context) {
 	tick := time.NewTicker(time.Second)
 	defer tick.Stop()
 	for {
+		// The first adjustment does not wait for a tick, because the audit of a small city is over by then.
+		metrics.Read(live)
+		debug.SetGCPercent(gcPercent(live[0].Value.Uint64()))
+
 		select {
 		case <-ctx.Done():
 			return
 		case <-tick.C:
-			metrics.Read(live)
-			debug.SetGCPercent(gcPercent(live[0].Value.Uint64()))
 		}
 	}
 }

@@ -1,6 +1,10 @@
 package server
 
-import "testing"
+import (
+	"context"
+	"runtime/debug"
+	"testing"
+)
 
 // A large heap gets Go's default, so that pacing costs no more than minHeapGrowth.
 func TestOnlyASmallHeapMayGrowMore(t *testing.T) {
@@ -8,5 +12,19 @@ func TestOnlyASmallHeapMayGrowMore(t *testing.T) {
 		if got := gcPercent(live); got != want {
 			t.Errorf("%d bytes: GOGC %d, want %d", live, got, want)
 		}
+	}
+}
+
+func TestTheCollectorIsPacedAtOnce(t *testing.T) {
+	const unpaced = 99 // less than any result of gcPercent
+	t.Setenv("GOGC", "")
+	original := debug.SetGCPercent(unpaced)
+
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel()
+	PaceCollector(ctx)
+
+	if debug.SetGCPercent(original) == unpaced {
+		t.Error("the collector was not adjusted before the first tick")
 	}
 }

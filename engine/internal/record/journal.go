@@ -3,6 +3,7 @@ package record
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
@@ -52,6 +53,45 @@ func Resume(earlier *Journal, stored *store.Loaded) (*Journal, error) {
 		return nil, err
 	}
 	return folded, nil
+}
+
+// Decode returns the entries of a stored journal, for a caller that applies them itself, as a history does. They are
+// complete, chained and in order, and the first opens this case. Otherwise the error is that of [Fold].
+func Decode(stored *store.Loaded) ([]casefile.Entry, error) {
+	if entries, ok := decodeInOrder(stored); ok {
+		return entries, nil
+	}
+
+	// The first damaged entry may be an earlier one that cannot be applied, which only a fold can tell.
+	folded, err := Fold(stored)
+	if err != nil {
+		return nil, err
+	}
+	return folded.Entries, nil
+}
+
+// decodeInOrder decodes a journal, and reports whether it is as [Decode] promises.
+func decodeInOrder(stored *store.Loaded) (entries []casefile.Entry, ok bool) {
+	if checkComplete(stored) != nil {
+		return nil, false
+	}
+
+	entries = make([]casefile.Entry, len(stored.Journal))
+	var head [32]byte
+	var last time.Time
+	for i := range stored.Journal {
+		rec := &stored.Journal[i]
+		entry, why := decodeRecord(rec, int64(i)+1, head)
+		if !why.IsZero() || entry.Seq != rec.Seq || entry.At.Before(last) {
+			return nil, false
+		}
+		entries[i] = entry
+		head = rec.Hash
+		last = entry.At
+	}
+
+	opening := entries[0].Opening
+	return entries, opening != nil && opening.Case == stored.Case.String() && opening.District == stored.District
 }
 
 // IsIntact reports whether a stored journal has all its entries, and each matches its hash. That finds nearly all the
@@ -120,19 +160,9 @@ func (j *Journal) add(key store.Key, records []store.Record) error {
 
 // addOne decodes and applies the next record, or returns why it cannot.
 func (j *Journal) addOne(rec *store.Record) (why i18n.Text) {
-	if rec.Seq != j.Case.Seq+1 {
-		return journal.Missing
-	}
-
-	prev, entry, err := casefile.DecodeEntry(rec.Bytes)
-	if err != nil {
-		return journal.Unreadable(err)
-	}
-	if hash := journal.Hash(rec.Bytes); rec.Hash != hash {
-		return journal.Differs("hash", rec.Hash, hash)
-	}
-	if prev != j.Head {
-		return journal.Differs("prev", prev, j.Head)
+	entry, why := decodeRecord(rec, j.Case.Seq+1, j.Head)
+	if !why.IsZero() {
+		return why
 	}
 
 	j.Entries = append(j.Entries, entry)
@@ -145,6 +175,25 @@ func (j *Journal) addOne(rec *store.Record) (why i18n.Text) {
 		j.Base = NewBase(rec.Seq, rec.Hash)
 	}
 	return i18n.Text{}
+}
+
+// decodeRecord decodes the record that must have a sequence number and follow a hash, or returns why it cannot.
+func decodeRecord(rec *store.Record, seq int64, head [32]byte) (_ casefile.Entry, why i18n.Text) {
+	if rec.Seq != seq {
+		return casefile.Entry{}, journal.Missing
+	}
+
+	prev, entry, err := casefile.DecodeEntry(rec.Bytes)
+	if err != nil {
+		return casefile.Entry{}, journal.Unreadable(err)
+	}
+	if hash := journal.Hash(rec.Bytes); rec.Hash != hash {
+		return casefile.Entry{}, journal.Differs("hash", rec.Hash, hash)
+	}
+	if prev != head {
+		return casefile.Entry{}, journal.Differs("prev", prev, head)
+	}
+	return entry, i18n.Text{}
 }
 
 // isNewsOfRelative reports whether an entry only records a message about what a parent or a child has done. Such an

@@ -72,6 +72,31 @@ func TestFoldReturnsTheCaseOrThatThereIsNone(t *testing.T) {
 	}
 }
 
+func TestDecodeAgreesWithFold(t *testing.T) {
+	if entries, err := record.Decode(storedCase(t, 5, nil)); err != nil || len(entries) != 5 || entries[4].Seq != 5 {
+		t.Errorf("a sound journal: %+v, %v", entries, err)
+	}
+
+	altered := storedCase(t, 3, nil)
+	altered.Journal[2].Hash[0]++
+	renumbered := storedCase(t, 1, func(e *casefile.Entry) { e.Seq = 9 })
+	renumbered.Journal[0].Seq = 1
+	for name, stored := range map[string]*store.Loaded{
+		"no case":          {},
+		"altered":          altered,
+		"renumbered":       renumbered,
+		"no opening":       storedCase(t, 1, func(e *casefile.Entry) { e.Opening = nil }),
+		"another case":     storedCase(t, 1, func(e *casefile.Entry) { e.Opening.Case = "b" }),
+		"another district": storedCase(t, 1, func(e *casefile.Entry) { e.Opening.District = "b" }),
+		"back in time":     storedCase(t, 3, func(e *casefile.Entry) { e.At = e.At.AddDate(0, 0, -int(e.Seq)) }),
+	} {
+		_, want := record.Fold(stored)
+		if _, got := record.Decode(stored); got == nil || want == nil || got.Error() != want.Error() {
+			t.Errorf("%s: %v, want %v", name, got, want)
+		}
+	}
+}
+
 func TestDamageNamesItsEntry(t *testing.T) {
 	without := func(i int) func(*store.Loaded) {
 		return func(s *store.Loaded) { s.Journal = slices.Delete(s.Journal, i, i+1) }

@@ -49,10 +49,13 @@ func (a *audit) newLimitChanges() limitChanges {
 		rec := &a.records[i]
 		switch {
 		case isAdoption(rec):
-			rulesHash := a.versions[version{rec.Key, rec.Body}]
+			machine := a.machines[a.versions[version{rec.Key, rec.Body}]]
+			if machine == nil { // one case is audited, and it does not use this procedure
+				continue
+			}
 			changes.adoptions[rec.Key] = append(changes.adoptions[rec.Key], adoption{
 				record:  rec,
-				machine: a.machines[rulesHash],
+				machine: machine,
 				text:    i18n.T("put version %s of «%s» in force", rec.Body, rec.Key),
 			})
 

@@ -71,15 +71,14 @@ func (ca *caseAudit) rulingActs() []act {
 
 // excessMovedBy returns how much of the case's excess would be another party's without a ruling or a revocation.
 func (ca *caseAudit) excessMovedBy(entry *casefile.Entry) (moved time.Duration) {
-	with := account.Of(ca.history)
 	charged := map[account.Party]time.Duration{}
-	for _, row := range with.Rows {
+	for _, row := range ca.account.Rows {
 		for _, charge := range row.Charges {
 			charged[charge.Party] += charge.Time
 		}
 	}
 
-	for _, row := range with.Without(entry).Rows {
+	for _, row := range ca.account.Without(entry).Rows {
 		for _, charge := range row.Charges {
 			kept := min(charge.Time, charged[charge.Party])
 			charged[charge.Party] -= kept

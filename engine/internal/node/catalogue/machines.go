@@ -257,14 +257,14 @@ func (m *Machines) Former(ctx context.Context, c *casefile.Case) (former []*proc
 	return former, nil
 }
 
-// get is peek, and caches the result.
+// get returns the compiled procedure of a rules hash, and caches it.
 func (m *Machines) get(ctx context.Context, rulesHash string) (Published, error) {
 	cache := m.cache.Load()
 	if found := cache.find(rulesHash); found.Machine != nil {
 		return found, nil
 	}
 
-	found, err := m.peek(ctx, rulesHash)
+	found, err := m.peek(ctx, rulesHash, compileStored)
 	if err != nil {
 		return Published{}, err
 	}
@@ -275,8 +275,10 @@ func (m *Machines) get(ctx context.Context, rulesHash string) (Published, error)
 	return found, nil
 }
 
-// peek returns the procedure of a rules hash from the cache, or else compiles it with its latest texts.
-func (m *Machines) peek(ctx context.Context, rulesHash string) (Published, error) {
+// peek returns the procedure of a rules hash from the cache, or else builds it with its latest texts.
+func (m *Machines) peek(
+	ctx context.Context, rulesHash string, build func(all []store.Definition, i int) (Published, error),
+) (Published, error) {
 	if found := m.cache.Load().find(rulesHash); found.Machine != nil {
 		return found, nil
 	}
@@ -287,7 +289,7 @@ func (m *Machines) peek(ctx context.Context, rulesHash string) (Published, error
 	}
 	for i, def := range slices.Backward(all) { // the last one has the latest texts
 		if def.RulesHash == rulesHash {
-			return compileStored(all, i)
+			return build(all, i)
 		}
 	}
 	return Published{}, fmt.Errorf("procedure of rules hash %q: %w", rulesHash, store.ErrNotFound)

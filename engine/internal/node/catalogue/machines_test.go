@@ -3,6 +3,7 @@ package catalogue
 import (
 	"context"
 	"errors"
+	"strings"
 	"testing"
 
 	"github.com/motcua/motcua/adapters/memory"
@@ -71,6 +72,32 @@ states:
 	}
 	if _, _, err := New(stored).Prepare(t.Context(), []source.File{file}, nil, nil); err != nil {
 		t.Errorf("Prepare() = %v for the published file, want no error", err)
+	}
+}
+
+// Only compiling can tell that a stored hash is wrong, so that shows which calls compile.
+func TestASummaryNeedsAReadableFileButDoesNotCompileIt(t *testing.T) {
+	for file, want := range map[string]error{
+		extract: nil,
+		"[":     store.ErrCorrupt,
+		strings.Replace(extract, "open:", "# open:", 1): store.ErrCorrupt,
+	} {
+		stored := memory.New(memory.Config{})
+		wrong := strings.Repeat("0", 64)
+		def := store.Definition{
+			Procedure: "extract", Version: "1", RulesHash: wrong, TextsHash: wrong, Source: []byte(file),
+		}
+		if err := stored.PutDefinitions(t.Context(), []store.Definition{def}); err != nil {
+			t.Fatal(err)
+		}
+
+		machines := New(stored)
+		if _, err := machines.Summary(t.Context(), "extract", 1); !errors.Is(err, want) {
+			t.Errorf("Summary() of %q = %v, want %v", file, err, want)
+		}
+		if _, err := machines.Find(t.Context(), "extract", 1); !errors.Is(err, store.ErrCorrupt) {
+			t.Errorf("Find() of %q = %v, want ErrCorrupt", file, err)
+		}
 	}
 }
 

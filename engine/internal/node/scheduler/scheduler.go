@@ -160,8 +160,8 @@ func (s *Scheduler) NoteCommit(commit *txn.Committed) {
 		}
 	}
 
-	// The summary reader needs to know only which case has changed.
-	changed := []store.Record{{Case: commit.Case, Position: commit.Last()}}
+	// The summary reader needs to know only which case has changed, and up to which entry.
+	changed := []store.Record{{Case: commit.Case, Seq: commit.After.Seq, Position: commit.Last()}}
 
 	w := s.workers.get(commit.District)
 	w.delivery.Progress.AddOwn(commit.First, commit.Last(), messages)
