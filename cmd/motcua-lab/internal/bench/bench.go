@@ -101,7 +101,8 @@ type Row struct {
 	Ratio        float64 `json:"ratio"`
 	RatioLowest  float64 `json:"ratio_lowest"`
 	RatioHighest float64 `json:"ratio_highest"`
-	// PerSecond is the number of acknowledged transitions per second: the median, lowest and highest.
+	// PerSecond is the number of acknowledged transitions per second: the median, lowest and highest. Except for the
+	// ceiling, it includes the time for their summaries.
 	PerSecond float64 `json:"per_second"`
 	Lowest    float64 `json:"lowest"`
 	Highest   float64 `json:"highest"`
@@ -298,13 +299,15 @@ func (k *contender) measureMoves(ctx context.Context, db database, length time.D
 	return nil
 }
 
-// measureSummaries measures the summaries of the cases that the contender has just moved.
+// measureSummaries measures the summaries of the cases that the contender has just moved, and charges their time to
+// that round.
 func (k *contender) measureSummaries(ctx context.Context, fix *fixture) error {
 	summaries, err := fix.db.measure(ctx, func() (sample, error) { return fix.summarise(ctx) })
 	if err != nil {
 		return fmt.Errorf("summaries: %w", err)
 	}
 	k.summaries = append(k.summaries, summaries)
+	k.samples[len(k.samples)-1].catchUp = summaries.duration
 	return nil
 }
 

@@ -10,7 +10,8 @@ import (
 )
 
 // MoveRatio is the rate of moves over HTTP, relative to that through the library in the same round: the median,
-// lowest and highest of the rounds. The callers share the machine with the server and the database.
+// lowest and highest of the rounds. The callers share the machine with the server and the database. Each rate
+// includes the time for the summaries of its moves.
 type MoveRatio struct {
 	Callers int     `json:"callers"`
 	Ratio   float64 `json:"ratio"`
@@ -34,6 +35,10 @@ func (s *ServerResult) compareMoves(
 	if err := inParallel(len(served), func(i int) error { return served[i].move(ctx, web.move) }); err != nil {
 		return err
 	}
+	// Write the summaries of those moves now, so that no round pays for them.
+	if err := fix.engine.RunOnce(ctx); err != nil {
+		return err
+	}
 
 	bare, stop := serveBare(fix.engine, web.http)
 	defer stop()
@@ -50,6 +55,9 @@ func (s *ServerResult) compareMoves(
 				next := (i + round) % len(ways) // the order rotates from round to round
 				measured, err := runLoad(ctx, callers, opts.Time/4, opts.Time, moves[next])
 				if err != nil {
+					return err
+				}
+				if measured.catchUp, err = catchUp(ctx, fix.engine); err != nil {
 					return err
 				}
 				ways[next].samples = append(ways[next].samples, measured)

@@ -225,8 +225,16 @@ func (c *fixture) summarise(ctx context.Context) (l sample, err error) {
 	defer s.Close()
 	reconnect(c.store, s)
 	counting(c.store).summarised = func(rows []store.Summary) { l.total += len(rows) }
-	err = c.engine.RunOnce(ctx)
+	l.duration, err = catchUp(ctx, c.engine)
 	return l, err
+}
+
+// catchUp writes the summaries that moves have left to do, and returns how long that took. A running engine puts them
+// off for longer than a round lasts, so a rate without this time could not be sustained.
+func catchUp(ctx context.Context, eng *engine.Engine) (time.Duration, error) {
+	began := time.Now()
+	err := eng.RunOnce(ctx)
+	return time.Since(began), err
 }
 
 // mover sends a command, directly or over HTTP.

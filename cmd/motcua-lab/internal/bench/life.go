@@ -15,15 +15,16 @@ import (
 // LifeResult is the cost of a case in the sample city, from its opening to its result, waiting included.
 //
 // The earlier weeks fill the city with open cases of every age. The last week is measured, with the background work
-// done every quarter of an hour, day and night. Its costs are divided by the cases that it opened. They include
-// what the simulated officers read.
+// done every quarter of an hour, day and night. Its costs are divided by the cases that it opened. They exclude the
+// statements of the virtual clock, of polling and of the simulator, and nobody reads a page.
 type LifeResult struct {
 	Opened int `json:"opened"`
 	// Open is the average number of open cases.
 	Open float64 `json:"open"`
 	// Renewals is how many summaries were written for each open case and day, beside those for new entries.
 	Renewals float64 `json:"renewals"`
-	// CPU, Statements and WAL are costs per case. CPU includes the server's if it runs on this machine.
+	// CPU, Statements and WAL are costs per case. CPU includes the server's if it runs on this machine. It is an
+	// upper bound, because it also includes what the simulator computes.
 	CPU        float64 `json:"cpu_ms"`
 	Statements float64 `json:"statements"`
 	WAL        float64 `json:"wal_bytes"`
@@ -42,6 +43,8 @@ type life struct {
 	db    *postgresDB
 	store store.Store
 	town  *city.City
+
+	overhead overhead
 
 	next   time.Time // the next quarter of an hour
 	before *costs    // nil until the week begins
@@ -90,7 +93,7 @@ func (l *life) run(ctx context.Context, opts Options) (*LifeResult, error) {
 	counting(l.store).summarised = l.count
 
 	l.town, err = city.New(ctx, city.Config{
-		Store:    l.store,
+		Store:    engineStore{l.store.(countingWallStore), &l.overhead},
 		Seed:     1,
 		Weeks:    opts.Life,
 		Rate:     city.DemoRate,
@@ -100,6 +103,7 @@ func (l *life) run(ctx context.Context, opts Options) (*LifeResult, error) {
 	if err != nil {
 		return nil, errors.Join(err, l.store.Close())
 	}
+	l.town.Store = simulatorStore{l.store, &l.overhead} // the engine keeps the store that it was opened with
 
 	// passQuarters starts a week before the end, and sets l.before on its first quarter.
 	l.next = l.town.End().Add(-7 * day)
@@ -114,7 +118,12 @@ func (l *life) run(ctx context.Context, opts Options) (*LifeResult, error) {
 	if err != nil {
 		return nil, err
 	}
-	spent := after.since(*l.before)
+	unrelated, err := l.overhead.measure(ctx, l.db)
+	if err != nil {
+		return nil, err
+	}
+
+	spent := after.minus(*l.before).minus(unrelated)
 	cases := float64(l.opened)
 	return &LifeResult{
 		Opened:     l.opened,
@@ -157,6 +166,7 @@ func (l *life) begin(ctx context.Context) error {
 		return err
 	}
 	l.before = &before
+	l.overhead.begin()
 	// count has also run during the earlier weeks. Its totals start again, but it must still know the existing cases.
 	l.opened = 0
 	l.renewals = 0

@@ -14,6 +14,7 @@ type sample struct {
 	measured  int           // transitions acknowledged during the measurement
 	duration  time.Duration // of the measurement
 	total     int           // transitions including the warm-up
+	catchUp   time.Duration // spent afterwards on the summaries of all those transitions
 	latencies []time.Duration
 	costs
 }
@@ -27,15 +28,22 @@ type costs struct {
 	cpu                 time.Duration
 }
 
-// since returns the costs that have been added since an earlier reading of the same counters.
-func (c costs) since(b costs) costs {
+// minus returns the costs without a part of them, such as an earlier reading of the same counters.
+func (c costs) minus(b costs) costs {
 	return costs{
 		c.commits - b.commits, c.statements - b.statements, c.rows - b.rows,
 		c.updates - b.updates, c.hotUpdates - b.hotUpdates, c.wal - b.wal, c.cpu - b.cpu,
 	}
 }
 
-func (l *sample) rate() float64 { return float64(l.measured) / l.duration.Seconds() }
+// rate returns the actions per second. The measured ones bear their share of the time for summaries.
+func (l *sample) rate() float64 {
+	seconds := l.duration.Seconds()
+	if l.catchUp > 0 {
+		seconds += l.catchUp.Seconds() * float64(l.measured) / float64(l.total)
+	}
+	return float64(l.measured) / seconds
+}
 
 // quantile returns a percentile of the latencies, by nearest rank, in milliseconds.
 func (l *sample) quantile(p int) float64 {

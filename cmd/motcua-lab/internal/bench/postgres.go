@@ -147,7 +147,7 @@ func (p *postgresDB) measure(ctx context.Context, run func() (sample, error)) (s
 		return s, err
 	}
 	after, err := p.readCounters(ctx)
-	s.costs = after.since(before)
+	s.costs = after.minus(before)
 	return s, err
 }
 

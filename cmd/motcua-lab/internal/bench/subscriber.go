@@ -118,12 +118,15 @@ func runSubscribed(
 			return 0, sample{}, errors.Join(err, stopEngine())
 		}
 	}
-	rate = float64(load.measured) / (load.duration + time.Since(loadEnded)).Seconds()
+	load.duration += time.Since(loadEnded)
 
 	if err := stopEngine(); err != nil {
 		return 0, sample{}, err
 	}
-	return rate, sample{latencies: recorder.delays}, nil
+	if load.catchUp, err = catchUp(ctx, eng); err != nil {
+		return 0, sample{}, err
+	}
+	return load.rate(), sample{latencies: recorder.delays}, nil
 }
 
 // advanceOwnCase returns an action that writes the next entry of the caller's own case. A case ends with its entry
