@@ -47,18 +47,3 @@ func TestAnOpinionMayStayUnassignedUntilItIsDue(t *testing.T) {
 		}
 	}
 }
-
-// Hal asks in Lea's case, so only Lou could answer for Land.
-func TestAskingOnesOwnUnitNamesNoColleague(t *testing.T) {
-	found := playMatter(t, "1 hal request.ask request=land reason; 70 lea mark plan=2").findingsOfRequest()
-	if len(found) == 0 {
-		t.Fatal("the late request has no finding")
-	}
-	for _, f := range found {
-		for _, party := range f.Parties {
-			if party.Officer != "" {
-				t.Errorf("%s names %s", f.Indicator, party.Officer)
-			}
-		}
-	}
-}

@@ -82,11 +82,16 @@ func (in *installation) checkStates(t *testing.T) {
 	}
 }
 
-// The officer who asked for advice was not told that the adviser would read the reason.
+// Up to 0.5.0, an officer who asked for advice was not told that the adviser would read the reason.
 func (in *installation) checkReasonForAdvice(t *testing.T) {
 	advice := in.read(t, "town/advice")
 	equal(t, "readable", advice.IsReadable, true)
-	equal(t, "question", advice.Question+advice.QuestionNote, "")
+
+	want := ""
+	if in.isFresh {
+		want = "Is the wall sound?"
+	}
+	equal(t, "question", advice.Question+advice.QuestionNote, want)
 }
 
 func (in *installation) checkAttachments(t *testing.T) {
