@@ -66,7 +66,7 @@ type Config struct {
 	// ApplicantOpenID, if set, is the identity provider with which applicants sign in to Public.
 	ApplicantOpenID *OpenID
 	// Demo lets visitors from this machine sign in with one click: as any officer or, without ApplicantOpenID, as a
-	// sample citizen.
+	// sample citizen. Pages must then offer the officers at /demo, to which the sign-in page leads.
 	Demo bool
 }
 

@@ -203,7 +203,7 @@ func TestPlayingSomebodyNeedsADemonstration(t *testing.T) {
 	check(t, err)
 	expectPage(t, newBrowser(h, "https://motcua.example").send(t, "/sign-in", as), 401)
 	expectPage(t, newBrowser(h, "http://localhost:8080").send(t, "/sign-in", as, "X-Forwarded-For: 192.0.2.1"), 401)
-	expectPage(t, newBrowser(h, "http://localhost:8080").send(t, "/sign-in", nil), 200, "Trần An", "Nguyễn Văn An", `name="as" value="dung"`)
+	expectPage(t, newBrowser(h, "http://localhost:8080").send(t, "/sign-in", as), 303)
 }
 
 // replaced replaces old, which must occur in text, with new.

@@ -224,6 +224,47 @@ func TestTheBlankWorkbookIsFilledIn(t *testing.T) {
 	f.expectSample()
 }
 
+func TestRolesAreWrittenAndShownByTitle(t *testing.T) {
+	f := newFixture(t)
+	f.loadFile(strings.Replace(provinceFile, "signer: ubnd", "signer: ubnd, van_thu: ubnd", 1))
+	const districts, headings = "Code,Title\n4,Xã Tân An\n", "Code,Login,Name,Unit,Roles\n"
+	f.expectRefusal([]string{districts, headings + "4,yen,Yến,Ủy ban,Citizen reception"},
+		"b, row 2: «Citizen reception» has an unknown role; write roles that are bound to a unit, or some of these: "+
+			"One-stop desk, Responsible officer")
+
+	staff := headings + `4,yen,Yến,Ủy ban,"bộ phận một cửa; Lãnh đạo phòng, Signatory, signer, van_thu"`
+	f.mustLoad(districts, staff)
+	got := strings.Join(f.file(firstWard).Unit("ubnd").Officers[0].Roles, " ")
+	if got != "head one_stop signer van_thu" {
+		t.Errorf("the roles are %s", got)
+	}
+	if records, notes := f.mustLoad(districts, staff); records != 0 || notes != "" {
+		t.Errorf("a second load adds %d records, and says %q", records, notes)
+	}
+
+	ward, err := f.Engine.Operator().Within(firstWard).In(i18n.VI).District(t.Context())
+	f.must(err)
+	if ward.Roles["one_stop"] != "Bộ phận Một cửa" || ward.Roles["head"] != "Lãnh đạo phòng" {
+		t.Errorf("before any procedure is in force, the titles are %v", ward.Roles)
+	}
+}
+
+func TestARowGivesTheDeskItsAddressAndTelephone(t *testing.T) {
+	for desk, bindings := range map[string]string{"ubnd": "signer: ubnd", "van-hoa": "one_stop: van-hoa"} {
+		f := newFixture(t)
+		f.loadFile(strings.Replace(provinceFile, "signer: ubnd", bindings, 1))
+		const start = "Code,Title,Desk address,Điện thoại nơi tiếp nhận,Telephone\n4,Xã Tân An,"
+
+		if _, notes := f.mustLoad(start + "12 phố Chợ,900000100,"); !strings.Contains(notes, "lost its first 0") {
+			t.Errorf("the notes are %q", notes)
+		}
+		f.mustLoad(start + ",0900 000 100,0911 111 111")
+		if unit := f.file(firstWard).Unit(desk); unit.Address != "12 phố Chợ" || unit.Phone != "0900 000 100" {
+			t.Errorf("the desk is %+v", unit)
+		}
+	}
+}
+
 func TestAllFaultsAreReportedAndNothingIsLoaded(t *testing.T) {
 	f := newFixture(t)
 	f.expectRefusal([]string{districtSheet + `4,Xã Trùng

@@ -1,6 +1,7 @@
 package memberbook
 
 import (
+	"cmp"
 	"maps"
 	"regexp"
 	"slices"
@@ -86,7 +87,7 @@ func (p *plan) indexExisting() {
 
 		m := &member{id: id, isDepartment: org.Membership() != nil && org.Membership().IsDepartment}
 		for _, unit := range org.Units() {
-			m.units = append(m.units, organisation.StandardUnit{ID: unit.ID, Title: unit.Title})
+			m.units = append(m.units, organisation.StandardUnit{ID: unit.ID, Title: unit.Title, Parent: unit.Parent})
 		}
 		p.byCode[key] = m
 	}
@@ -244,8 +245,54 @@ func (p *plan) fill() {
 				p.bind(m, strings.ToLower(heading.EN), m.row.cells[i])
 			}
 		}
+		p.addContact(m) // after the bindings, which say where a department's desk is
 		p.checkRoles(m)
 	}
+}
+
+// phoneWithoutZero matches a telephone number that a spreadsheet has taken for a number. Hotlines begin with 1.
+var phoneWithoutZero = regexp.MustCompile(`^[2-9]\d{8,9}$`)
+
+// addContact gives a district's desk the address and the telephone of its row.
+func (p *plan) addContact(m *member) {
+	address, phone := m.row.cell(addressColumn), m.row.cell(phoneColumn)
+	if address == "" && phone == "" {
+		return
+	}
+	if phoneWithoutZero.MatchString(phone) {
+		p.notes.add(m.row.place, "the telephone number «%s» may have lost its first 0; write it with spaces, and load the workbook again", phone)
+	}
+
+	for _, id := range p.deskUnits(m) {
+		unit := m.unitInFile(id)
+		unit.Address = cmp.Or(address, unit.Address)
+		unit.Phone = cmp.Or(phone, unit.Phone)
+	}
+}
+
+// deskUnits returns the units that are bound to deskRole. If none is, it returns the topmost units, whose contact
+// details apply to all below them.
+func (p *plan) deskUnits(m *member) []string {
+	bindings := m.file.Roles
+	if m.isNew && !m.isDepartment { // it gets its copy of the standard when it is loaded
+		bindings = slices.Concat(bindings, p.province.Wards.Roles)
+	}
+
+	var desks, topmost []string
+	for _, unit := range m.units {
+		makesDesk := func(b organisation.Binding) bool { return b.Role == deskRole && slices.Contains(b.Units, unit.ID) }
+		switch {
+		case slices.ContainsFunc(bindings, makesDesk):
+			desks = append(desks, unit.ID)
+		case unit.Parent == "":
+			topmost = append(topmost, unit.ID)
+		}
+	}
+
+	if len(desks) == 0 {
+		return topmost
+	}
+	return desks
 }
 
 var (

@@ -27,13 +27,19 @@ var (
 	unitColumn    = i18n.Text{VI: "Đơn vị", EN: "Unit"}
 	rolesColumn   = i18n.Text{VI: "Vai trò", EN: "Roles"}
 	emailColumn   = i18n.Verbatim("Email")
+
+	// Applicants see these cells, so a column that an office merely calls «Telephone» is not taken for one of them.
+	addressColumn = i18n.Text{VI: "Địa chỉ nơi tiếp nhận", EN: "Desk address"}
+	phoneColumn   = i18n.Text{VI: "Điện thoại nơi tiếp nhận", EN: "Desk telephone"}
 )
 
 // The columns that each sheet must have, and all that have a fixed heading.
 var (
 	districtColumns = []i18n.Text{codeColumn, titleColumn}
 	staffColumns    = []i18n.Text{codeColumn, loginColumn, nameColumn, unitColumn, rolesColumn}
-	knownColumns    = slices.Concat(staffColumns, []i18n.Text{titleColumn, levelColumn, classesColumn, emailColumn})
+	knownColumns    = slices.Concat(staffColumns, []i18n.Text{
+		titleColumn, levelColumn, classesColumn, addressColumn, phoneColumn, emailColumn,
+	})
 )
 
 // An upload has one budget for all its files and sheets, because its size in bytes says little: it is compressed, and
@@ -275,6 +281,10 @@ func WriteBlank(out io.Writer, standard *organisation.Wards, lang i18n.Lang) err
 		// A choice cannot have these characters, and a unit is found without them.
 		unitTitles = append(unitTitles, strings.NewReplacer(",", "", `"`, "").Replace(unit.Title.In(lang)))
 	}
+	var roleTitles []string
+	for _, title := range offeredRoles(standard) {
+		roleTitles = append(roleTitles, title.In(lang))
+	}
 	column := func(heading i18n.Text, width int, choices ...string) render.TextColumn {
 		return render.TextColumn{Title: heading.In(lang), Width: width, Choices: choices}
 	}
@@ -284,13 +294,15 @@ func WriteBlank(out io.Writer, standard *organisation.Wards, lang i18n.Lang) err
 		column(titleColumn, 40),
 		column(levelColumn, 14, wardLevel, departmentLevel),
 		column(classesColumn, 20),
+		column(addressColumn, 40),
+		column(phoneColumn, 26),
 	}}
 	staff := render.TextSheet{Name: i18n.T("Staff").In(lang), Columns: []render.TextColumn{
 		column(codeColumn, 14),
 		column(loginColumn, 20),
 		column(nameColumn, 30),
 		column(unitColumn, 40, unitTitles...),
-		column(rolesColumn, 26, offeredRoles(standard)...),
+		column(rolesColumn, 36, roleTitles...),
 		column(emailColumn, 30),
 	}}
 	return districts.Write(out, &staff)

@@ -7,27 +7,10 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
 )
-
-// usualRoles are the roles that any district may give, whichever procedures it runs.
-var usualRoles = []string{"one_stop", "officer", "head", "signer", "clerk", "administrator", "auditor", "list_reader"}
-
-// appointments are the roles of the shipped complaint and denunciation. No rank implies them, because they admit their
-// holders to confidential cases.
-var appointments = []string{"reception", "inspector", "decider"}
-
-// offeredRoles returns the usual roles, and the appointments that a standard binds.
-func offeredRoles(standard *organisation.Wards) []string {
-	roles := slices.Clone(usualRoles)
-	for _, binding := range standard.Roles {
-		if slices.Contains(appointments, binding.Role) {
-			roles = append(roles, binding.Role)
-		}
-	}
-	return roles
-}
 
 // addAllStaff gives the staff rows to the districts that have no staff.
 func (p *plan) addAllStaff() {
@@ -105,7 +88,7 @@ func (p *plan) addPost(m *member, r row) {
 	unit.Head = cmp.Or(unit.Head, login)
 	person := cmp.Or(m.people[login], r.person())
 	m.people[login] = person
-	unit.Officers = append(unit.Officers, organisation.Officer{ID: login, Roles: r.names(rolesColumn), Person: person})
+	unit.Officers = append(unit.Officers, organisation.Officer{ID: login, Roles: r.roles(), Person: person})
 }
 
 // checkRoles reports the roles of new staff that are neither usual nor bound, and so are probably misspelt. The engine
@@ -123,9 +106,9 @@ func (p *plan) checkRoles(m *member) {
 	// In the order of the rows, so that the same faults are listed each time if there are too many.
 	byPlace := func(a, b row) int { return a.compare(b.place) }
 	for _, r := range slices.SortedFunc(maps.Values(m.posts), byPlace) {
-		if slices.ContainsFunc(r.names(rolesColumn), isUnknown) {
+		if slices.ContainsFunc(r.roles(), isUnknown) {
 			p.faults.add(r.place, "«%s» has an unknown role; write roles that are bound to a unit, or some of these: %s",
-				r.cell(rolesColumn), strings.Join(offeredRoles(p.province.Wards), ", "))
+				r.cell(rolesColumn), i18n.Join(offeredRoles(p.province.Wards), ", "))
 		}
 	}
 }
@@ -171,7 +154,7 @@ func (p *plan) keepStaff(m *member) {
 // hasPost reports whether the officer of a row has exactly its roles in some unit.
 func (m *member) hasPost(r row) bool {
 	isSame := func(o organisation.Officer) bool {
-		return o.ID == r.cell(loginColumn) && slices.Equal(slices.Sorted(slices.Values(o.Roles)), r.names(rolesColumn))
+		return o.ID == r.cell(loginColumn) && slices.Equal(slices.Sorted(slices.Values(o.Roles)), r.roles())
 	}
 	return slices.ContainsFunc(m.file.Units, func(u organisation.Unit) bool {
 		return slices.ContainsFunc(u.Officers, isSame)

@@ -68,7 +68,8 @@ type casePage struct {
 	Asks          []ask
 	Stages        []stage // none unless the applicant only has to wait
 	Papers        []paper
-	// Notice is the latest notice while the case is with the office. It may be an invitation, so it is shown first.
+	// Notice is the latest notice while the case is with the office, unless it is outdated. It may be an invitation,
+	// so it is shown first.
 	Notice *paper
 	// Downloads are the files that matter now: all of the decision or, during an ask, the latest paper, such as a draft.
 	Downloads []paper
@@ -160,7 +161,7 @@ func (req *request) showCase(own *ownCase) error {
 	switch {
 	case isWithOffice:
 		page.Stages = req.stages(&own.Case)
-		if i := slices.IndexFunc(own.Papers, isNotice); i >= 0 {
+		if i := slices.IndexFunc(own.Papers, isNotice); i >= 0 && !own.Papers[i].IsOutdated {
 			page.Notice = &page.Papers[i]
 		}
 	case isUnderWay && len(own.Papers) > 0 && own.Papers[0].Kind == applicant.FileKind:

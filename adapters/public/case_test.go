@@ -55,6 +55,41 @@ func TestAFeeIsAnAskWithoutAForm(t *testing.T) {
 		expectNone("/actions/", "Bản vẽ")
 }
 
+func TestAFeeIsAnnouncedOnlyWhileItMayBeOwed(t *testing.T) {
+	f := newEmptyFixture(t)
+	f.load(ward, map[string]string{"permit": strings.NewReplacer(
+		"data:\n", "data:\n  fee_paid: {type: money, title: Đã thu | Paid}\n",
+		"desk], to: sign", "desk], needs: [fee_paid], to: sign",
+		"      charge:", "      deny: {title: Bác | Deny, needs: [reason], issues: refusal, to: collect}\n      charge:",
+	).Replace(permit)})
+
+	for event, values := range map[string]input{"deny": {"reason": "Sai"}, "refuse": {"reason": "Sai"}, "withdraw": nil} {
+		receipt := f.receive("Đỗ Minh")
+		f.visit("").scan(receipt).expect(http.StatusOK, "75.000")
+		f.move(receipt.Number, "an", event, values)
+		f.visit("").scan(receipt).expect(http.StatusOK).expectNone("75.000")
+	}
+
+	pay := func(number string, amount int) {
+		f.move(number, "an", "charge", input{"fee_due": 75000})
+		f.move(number, "an", "paid", input{"fee_paid": amount})
+	}
+	inFull, inPart := f.receive("Đỗ Minh"), f.receive("Lê Hoa")
+	pay(inFull.Number, 75000)
+	pay(inPart.Number, 5000)
+	f.visit("").scan(inFull).expect(http.StatusOK).expectNone("75.000")
+	f.visit("").scan(inPart).expect(http.StatusOK, "75.000")
+}
+
+func TestAnOutdatedNoticeIsOnlyListed(t *testing.T) {
+	f := newEmptyFixture(t)
+	f.load(ward, map[string]string{"permit": strings.Replace(permit, "to: payment", "issues: notice, to: payment", 1)})
+	receipt := f.receive("Đỗ Minh")
+	f.move(receipt.Number, "an", "charge", input{"fee_due": 75000})
+	f.move(receipt.Number, "an", "paid", nil)
+	f.visit("").scan(receipt).expect(http.StatusOK, "Tính lệ phí", "Ông, bà không cần làm gì lúc này.")
+}
+
 func TestAnEarlierReceiptIsMarked(t *testing.T) {
 	f := newEmptyFixture(t)
 	f.load(ward, map[string]string{"permit": strings.Replace(permit, "desk], to: sign", "desk], issues: receipt, to: sign", 1)})

@@ -23,7 +23,7 @@ const (
 
 	tagHeight      = 18
 	numberOverhang = 7  // to the left of its card
-	bulletHeight   = 34 // with the allowance above the bar
+	bulletHeight   = 37 // with the allowance above the bar
 )
 
 // mapCard is a step, or the ending of a path, with its place. An ending has no number and no links.
@@ -151,7 +151,7 @@ func (l *pathLayout) excessText(card mapCard) string {
 	if !l.isBottleneck(card.Step) {
 		return ""
 	}
-	return l.say("map::%s of excess", l.duration(card.figures.ExcessSeconds))
+	return l.say("map::%s of excess", FormatExcess(card.figures.ExcessSeconds, l.Lang))
 }
 
 // excessURL returns the address of the cases behind the excess of the bottleneck. It is "" for any other card, and on
@@ -163,12 +163,12 @@ func (l *pathLayout) excessURL(card mapCard) string {
 	return l.casesURL(view.Query{Report: view.ReportFilter{ExcessIn: l.Figures.Period, Step: card.Name}})
 }
 
-// allowanceText says how long a step may take.
-func (l *pathLayout) allowanceText(card mapCard) string {
+// limitText names the time limit that the procedure declares for a step.
+func (l *pathLayout) limitText(card mapCard) string {
 	usual := l.usualAllowance(card.Step)
 	switch {
-	case card.hasBullet():
-		return l.measuredAllowance(card.Step)
+	case usual == "" && card.hasBullet(): // the measured cases had an allowance, as those of an older version may
+		return ""
 	case usual == "":
 		return l.say("map::no time limit")
 	case l.isPhone || l.hasMoves():
@@ -177,24 +177,25 @@ func (l *pathLayout) allowanceText(card mapCard) string {
 	return usual // the heading of the column says what it is
 }
 
-// allowanceLabel stands in the place of the times of a step that was not measured.
-func (l *pathLayout) allowanceLabel(card mapCard, room int) label {
+// limitLabel stands above the times of a step, or alone if they were not measured.
+func (l *pathLayout) limitLabel(card mapCard, room int) label {
 	class := "m-note"
 	if !l.isPhone && !l.hasMoves() && len(card.Within.Limits) > 0 { // on a bare map, limits are all that the column has
 		class = "m-title"
 	}
-	return wrap(class, l.allowanceText(card), room, 2)
+	return wrap(class, l.limitText(card), room, 2)
 }
 
 // timesHeight returns the height of what [pathDrawing.drawTimes] draws.
 func (l *pathLayout) timesHeight(card mapCard, room int) int {
-	switch {
-	case card.hasBullet():
-		return bulletHeight + 2*lineHeight
-	case card.figures.Measured > 0:
-		return 2 * lineHeight
+	height := l.limitLabel(card, room).height()
+	if card.hasBullet() {
+		height += bulletHeight
 	}
-	return l.allowanceLabel(card, room).height()
+	if card.figures.Measured > 0 {
+		height += 2 * lineHeight
+	}
+	return height
 }
 
 // drawStep draws the card of a step, with its number and its connectors. The card's tooltip is also its name for a
@@ -251,7 +252,7 @@ func (d *pathDrawing) describeStep(card mapCard) string {
 	}
 
 	return joinPhrases(". ", card.Number, card.Duty.In(d.Lang), d.roleTitle(roleOf(card.Step)), d.stepNote(card.Step),
-		d.excessText(card), card.queue.Text, times, d.allowanceText(card))
+		d.excessText(card), card.queue.Text, times, d.limitText(card), d.measuredAllowance(card.Step))
 }
 
 // drawDots draws the cases that are in a step as dots. It returns the top left corner of the text that counts them.
@@ -276,12 +277,15 @@ func (d *pathDrawing) drawDots(card mapCard, top int) image.Point {
 	return image.Pt(textX, top+rows*dotPitch)
 }
 
-// drawTimes draws how long a step takes or, if that was not measured, how long it may take.
+// drawTimes draws how long a step may take and, if that was measured, how long it takes.
 func (d *pathDrawing) drawTimes(card mapCard, room span, top int) {
+	limit := d.limitLabel(card, room.length())
+	d.writeLines(limit, room.start, top, alignStart)
 	if card.figures.Measured == 0 {
-		d.writeLines(d.allowanceLabel(card, room.length()), room.start, top, alignStart)
 		return
 	}
+	top += limit.height()
+
 	// A measured step may have no allowance to draw its times against, as with a wait or a step without a limit.
 	if card.hasBullet() {
 		d.drawBullet(card, room, top)
@@ -325,13 +329,9 @@ func (d *pathDrawing) drawBullet(card mapCard, room span, top int) {
 	}
 	d.line("m-limit", box{x: around(room.middle(), 0), y: band.grow(4)})
 
-	// The allowance is named beside its mark, or above the bar if that is in the way.
-	textTop := band.middle() - lineHeight/2 - 1
-	if *card.figures.P90Seconds > allowed {
-		textTop = band.start - lineHeight
-	}
-	name := wrap("m-note", d.allowanceText(card), room.length()/2, 1)
-	d.writeLines(name, room.middle()+labelPadding, textTop, alignStart)
+	// The allowance is named above its mark, because in Vietnamese it would not fit beside it.
+	name := wrap("m-note", d.measuredAllowance(card.Step), room.length(), 1)
+	d.writeLines(name, room.middle(), top, alignMiddle)
 }
 
 // connector stands for a link to another path.

@@ -101,7 +101,7 @@ func (d *pathDrawing) drawLanes() {
 // drawTimesColumn draws the times of the steps to the right of the lanes, each at the end of a guide from its card.
 // Screen readers skip the column, because the name of each card says the same.
 func (d *pathDrawing) drawTimesColumn() {
-	room := span{d.lanesWidth + timesGap, d.width - labelPadding}
+	room := d.timesColumn()
 	d.printf(`<g aria-hidden="true">`)
 
 	// A map without figures, or for a period in which no case moved, shows the limits that the procedure sets.

@@ -39,7 +39,7 @@ const (
 
 	portOffset  = 12 // between the places at which lines meet the side of a card
 	arrowLength = 24 // of the line between two cards of one lane
-	minRowPitch = 58 // between the middles of two cards, so that their times fit beside them
+	timesMargin = 14 // between the times of two steps
 )
 
 // chooseMapLanes returns the roles of each lane, in order of appearance. If there are too many, the roles of one office
@@ -110,6 +110,9 @@ func (l *pathLayout) laneSpan(lane int) span {
 	return span{lane * l.lanesWidth / len(l.lanes), (lane + 1) * l.lanesWidth / len(l.lanes)}
 }
 
+// timesColumn returns the horizontal room of the times in a wide drawing.
+func (l *pathLayout) timesColumn() span { return span{l.lanesWidth + timesGap, l.width - labelPadding} }
+
 // titleLanes sets the titles of the lanes, and the height that they need.
 func (l *pathLayout) titleLanes() {
 	const maxLines, padding = 4, 9
@@ -159,7 +162,7 @@ func (l *pathLayout) placeCards() {
 	for i := range l.cards {
 		top := l.titleHeight + margin + l.entrance.height() + arrowLength
 		if i > 0 {
-			top = topBelow(l.cards[i-1], l.cards[i])
+			top = l.topBelow(l.cards[i-1], l.cards[i])
 		}
 		l.cards[i].y = span{top, top + l.cards[i].y.length()}
 	}
@@ -175,7 +178,7 @@ func (l *pathLayout) rejoins() bool { return l.path.Next != nil && !l.path.Next.
 
 // topBelow returns the top of a card that follows another. Cards in different lanes may overlap in height, but
 // neither reaches into the band of the other.
-func topBelow(above, card mapCard) int {
+func (l *pathLayout) topBelow(above, card mapCard) int {
 	halfHeight := card.y.length() / 2
 	top := above.y.end + arrowLength
 	if card.lane != above.lane {
@@ -186,10 +189,12 @@ func topBelow(above, card mapCard) int {
 		top = max(above.y.middle()+portOffset+arrowLength+4, above.y.end+clearance+portOffset-halfHeight)
 	}
 
-	if card.Final() { // an ending has no times beside it
+	if card.Final() || l.isPhone { // it has no times beside it
 		return top
 	}
-	return max(top, above.y.middle()+minRowPitch-halfHeight)
+	room := l.timesColumn().length()
+	pitch := (l.timesHeight(above, room)+l.timesHeight(card, room))/2 + timesMargin
+	return max(top, above.y.middle()+pitch-halfHeight)
 }
 
 // jump is a link within a path, other than the way on. upper and lower are the indexes of its two cards.

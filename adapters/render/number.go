@@ -4,7 +4,9 @@ import (
 	"fmt"
 	"math"
 	"strings"
+	"time"
 
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 )
 
@@ -52,5 +54,15 @@ func (p *Printer) excessHours(seconds int64) string {
 	if seconds == 0 {
 		return FormatCount(0)
 	}
-	return accountHours(seconds, p.Lang)
+	return FormatExcess(seconds, p.Lang)
+}
+
+// FormatExcess formats a sum of the excess of many cases. Above a hundred hours it is rounded to the hour, because the
+// minutes would only make it harder to read.
+func FormatExcess(seconds int64, lang i18n.Lang) string {
+	sum := time.Duration(seconds) * time.Second
+	if sum > 100*time.Hour {
+		sum = sum.Round(time.Hour)
+	}
+	return calendar.DurationText(sum).In(lang)
 }

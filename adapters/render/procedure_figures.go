@@ -19,7 +19,7 @@ func procedureFiguresText(doc report.ProcedureMap, lang i18n.Lang) string {
 	if doc.Bottleneck != nil { // there is none if no step has gone over its time
 		step := doc.Step(*doc.Bottleneck)
 		p.Line("%s", p.Say("The bottleneck is step %[2]s: %[3]s of excess in %[1]d {case|cases}",
-			step.Over, step.Number, p.stepTime(&step.ExcessSeconds)))
+			step.Over, step.Number, FormatExcess(step.ExcessSeconds, p.Lang)))
 	}
 
 	p.Line("")

@@ -48,7 +48,7 @@ func (p *Printer) writeOfficerFigures(log *report.WorkLog) {
 	}
 	p.Line("%s", p.Say("Holds now: %d pending, %d overdue", log.Pending, log.ResultOverdue))
 	p.Line("%s", p.Say("Cases sent back: %d; excess in the cases that count in the period: %s",
-		log.Returns, p.stepTime(&log.ExcessSeconds)))
+		log.Returns, FormatExcess(log.ExcessSeconds, p.Lang)))
 	p.Line("%s", p.Say("A step that the officer did not finish is listed in the period in which they last held it."))
 }
 
@@ -59,8 +59,8 @@ func (p *Printer) writeWorkTotals(log *report.WorkLog) {
 	for _, work := range log.Items {
 		excess += fromSeconds(work.Excess)
 	}
-	ofSteps := calendar.DurationText(excess).In(p.Lang)
-	ofCases := p.stepTime(&log.ExcessSeconds)
+	ofSteps := FormatExcess(int64(excess/time.Second), p.Lang)
+	ofCases := FormatExcess(log.ExcessSeconds, p.Lang)
 
 	p.Line("%s", p.Say("Without an excess of their own %d, with one %d, without a limit %d; excess in all: %s",
 		log.InTime, countOver(log.WorkTotals), log.NoDue, ofSteps))

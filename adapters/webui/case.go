@@ -14,8 +14,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// casePage shows who holds a case, what they must do and by when. The next action, the picture, the findings, the
-// account, the details and the latest actions follow.
+// casePage shows who holds a case, what they must do and by when. After the next action, whoever holds the case
+// gets the application, and everybody else the picture, the findings and the account.
 type casePage struct {
 	layout
 	Notice *banner
@@ -39,6 +39,7 @@ type casePage struct {
 	Reviews          []reviewNote
 	Question         *promptNote // what a leader has asked the user to explain
 
+	IsOwnWork    bool // the user holds the case, or may take it up
 	Picture      *picture
 	FoldsPicture bool
 	Account      *accountTable
@@ -137,7 +138,9 @@ func (req *request) renderCase(status int, c *view.CaseDetail, notice *banner, o
 	page.layout = req.newLayout(page.Name+" "+page.Number, "")
 	page.Notice = notice
 	page.Picture = req.newPicture(c)
-	page.FoldsPicture = page.Picture != nil && !isLateOrPassedRound(c)
+	page.IsOwnWork = req.isOwnWork(c)
+	// The findings tell the holder whose the delay is, and the picture would say it again.
+	page.FoldsPicture = page.Picture != nil && (page.IsOwnWork || !isLateOrPassedRound(c))
 
 	// The order matters: addSupervision and addMoves make a button the primary one only if nothing that was added
 	// before it asks for a decision.
@@ -154,7 +157,23 @@ func (req *request) renderCase(status int, c *view.CaseDetail, notice *banner, o
 	if slices.ContainsFunc(mistakeKinds, func(k mistakeKind) bool { return isPossible(c.Next, k.event) }) {
 		page.CorrectURL = correctURL(c.Number, "")
 	}
+	if err := req.offerHolder(page.ClockBar, c); err != nil {
+		return err
+	}
 	return req.render(status, "case.html", page)
+}
+
+// isOwnWork reports whether the user holds a case, stands in for its holder, or may take it up while no officer has it.
+func (req *request) isOwnWork(c *view.CaseDetail) bool {
+	holder := deref(c.Holder).Officer
+	if holder != nil && *holder == req.user.Officer && !req.isElsewhere(c.District) {
+		return true
+	}
+
+	return slices.ContainsFunc(c.Next, func(option view.Option) bool {
+		doesTheWork := option.Possible && (option.Onward || option.Event == engine.Claim)
+		return doesTheWork && (holder == nil || *holder == deref(option.For))
+	})
 }
 
 // newCasePage returns the text of a case's page, without the layout, the picture and the moves.

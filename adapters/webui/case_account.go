@@ -1,7 +1,6 @@
 package webui
 
 import (
-	"slices"
 	"time"
 
 	"github.com/motcua/motcua/adapters/render"
@@ -19,8 +18,6 @@ type accountTable struct {
 	Shares  []shareLine
 	Notes   []string
 	Rulings []rulingLine
-	// IsOpen is false while there is nothing to explain, so that the table does not distract from the work.
-	IsOpen bool
 }
 
 // accountRow is one step of a case, or of one of its requests.
@@ -75,9 +72,6 @@ func (req *request) newAccountTable(c *view.CaseDetail) *accountTable {
 			Value:   share.Percent,
 		})
 	}
-
-	hasExcess := slices.ContainsFunc(table.Rows, func(row accountRow) bool { return row.IsOver })
-	table.IsOpen = isLate || hasExcess || len(table.Rulings) > 0
 	return table
 }
 

@@ -36,12 +36,13 @@ func TestThePageShowsTheArithmeticOfAStepThatTwoOfficersShared(t *testing.T) {
 	}
 
 	act.expect(act.get("an", "/cases/"+number), http.StatusOK,
-		`id="account" open`, "</small> 36 giờ</td>", "</small> 23 giờ</td>", `<b class="danger">13 giờ</b>`,
+		`id="account">`, "</small> 36 giờ</td>", "</small> 23 giờ</td>", `<b class="danger">13 giờ</b>`,
 		"Nguyễn Văn An (Một cửa): <b>13 giờ</b> <small>giữ hồ sơ 32 giờ trước khi hồ sơ được chuyển đi</small>",
 		"<span>20/11/2026 09:00 – 20/11/2026 14:00</span> <b>4 giờ</b> <span>Lê Thị Bình (Một cửa)</span>")
 
 	user := "an"
 	b, site := act.browse(&user)
 	b.Open(site + "/cases/" + number)
+	b.Eval(`document.querySelector("#account").open = true`)
 	b.Inspect("account")
 }

@@ -39,7 +39,7 @@ func TestLeaderAsksAndAccepts(t *testing.T) {
 	p.expect(p.get("chi", address+"?journal"), http.StatusOK, "<h2>Đã đôn đốc</h2>", "<q>Trình trong hôm nay</q> <small>09:00 16/11, Lê Thị Bình: giải trình")
 }
 
-// A late case unfolds its picture, but asks its holder for no answer, even once it has gone to a colleague.
+// A late case unfolds its picture for a leader. It asks its holder for no answer, even once it has gone to a colleague.
 func TestLeaderReassignsALateCase(t *testing.T) {
 	p := newFixture(t)
 	number := p.fileCase("Trần Thị Nở")
@@ -49,8 +49,9 @@ func TestLeaderReassignsALateCase(t *testing.T) {
 	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 8))) // idle for more than five working days
 	p.expectNone(p.get("binh", "/"), explain, "cần giải trình")
 	late := p.get("binh", "/cases/"+number)
-	p.expect(late, http.StatusOK, `class="picture"`, `id="findings"`)
-	p.expectNone(late, folded, explain, "Chưa có giải trình")
+	p.expect(late, http.StatusOK, folded, `id="findings"`)
+	p.expectNone(late, explain, "Chưa có giải trình")
+	p.expectNone(p.get("an", "/cases/"+number), folded)
 	if strings.Contains(p.get("binh", "/cases?officer=binh").text+p.get("chi", "/cases?officer=binh").text, link) {
 		t.Error("somebody who does not lead Binh is offered the reassignment")
 	}

@@ -130,6 +130,31 @@ func TestTheFindingsOfAFamilyShareOneLine(t *testing.T) {
 	}
 }
 
+func TestWhoeverHasToWorkOnALateCaseGetsTheApplicationFirst(t *testing.T) {
+	p := newFixture(t)
+	number := p.fileCase("Trần Thị Nở")
+	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 8)))
+	expectFirstFor := func(want string) {
+		t.Helper()
+		var users []string
+		for _, user := range []string{"an", "binh", "chi"} {
+			abovePicture, _, _ := strings.Cut(p.get(user, "/cases/"+number).text, `class="picture"`)
+			if strings.Contains(abovePicture, `id="details"`) {
+				users = append(users, user)
+			}
+		}
+		if got := strings.Join(users, " "); got != want {
+			t.Errorf("the application comes first for %q, want %q", got, want)
+		}
+	}
+
+	expectFirstFor("an binh") // either may claim it
+	p.move(number, "binh", engine.Claim)
+	expectFirstFor("binh")
+	p.move(number, "binh", "submit")
+	expectFirstFor("chi")
+}
+
 func TestTheCasePageInABrowser(t *testing.T) {
 	p := newFixture(t)
 	number := p.fileCase("Trần Thị Nở")
@@ -138,13 +163,21 @@ func TestTheCasePageInABrowser(t *testing.T) {
 		p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 3*round+4)))
 		p.move(number, "chi", "send_back")
 	}
-	b, site := p.browse(new("an"))
+	user := "an"
+	b, site := p.browse(&user)
 	address := site + "/cases/" + number
 	for _, lang := range []string{"vi", "en"} {
+		user = "chi"
 		b.Resize(1366, 768)
 		b.Open(address + "?lang=" + lang)
 		if b.Eval(`document.querySelector(".picture svg").getBoundingClientRect().top <= 400`) != "true" {
 			t.Errorf("%s: the picture starts below 400 pixels", lang)
+		}
+
+		user = "an"
+		b.Open(address)
+		if b.Eval(`document.querySelector("#details").getBoundingClientRect().top <= 400`) != "true" {
+			t.Errorf("%s: for its holder, the application starts below 400 pixels", lang)
 		}
 		if n := b.Controls(); n > 25 {
 			t.Errorf("%s: the page has %d controls", lang, n)

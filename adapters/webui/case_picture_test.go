@@ -88,7 +88,7 @@ func TestPictureShowsTheLoopAndWhoLostTheTime(t *testing.T) {
 		"<li>Chuyển qua chuyển lại: 3 lần trả lại", `<a href="/cases/`+number+`?entry=2"><title>Lãnh đạo: Ký, 1 giờ`)
 	act.expect(act.get("an", "/cases/"+number), http.StatusOK, "Hồ sơ quay lại không được tính thời hạn mới")
 
-	user := "an"
+	user := "chi"
 	b, site := act.browse(&user)
 	b.Open(site + "/cases/" + number)
 	b.Inspect("picture-loop")

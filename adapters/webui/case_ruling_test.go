@@ -48,6 +48,7 @@ func TestAHeadRulesFromARowOfTheAccount(t *testing.T) {
 	act.press("chi", form, number, engine.Rule, given)
 	page := act.get("binh", address)
 	act.expect(page, http.StatusOK, "Các kết luận đang có hiệu lực", "do Lê Thị Bình giữ hồ sơ được miễn trừ", "<q>Giấy ra viện số 7</q>")
+	act.expect(page, http.StatusOK, `id="account" open`)
 	act.expectNone(page, "Lê Thị Bình (Một cửa): <b>9 giờ</b>", "Thu hồi kết luận này")
 
 	user := "chi"

@@ -39,6 +39,10 @@ type bottleneckLine struct {
 	Step, Procedure string
 	MapURL          string // "" unless the overview is of one district, which runs the procedure
 	Excess          figure
+
+	// Only the overview of several districts names the one with the most of that excess.
+	District, DistrictURL string
+	DistrictExcess        figure
 }
 
 // overview returns the overview of a district, or of all that the user may see for "".
@@ -206,6 +210,14 @@ func (b *cityBuilder) bottleneck() *bottleneckLine {
 	if b.district.Runs(worst.Procedure).Version > 0 {
 		line.MapURL = periodURL("/procedures/"+worst.Procedure, b.district.District, b.doc.Period)
 	}
+
+	if worst.District != "" {
+		cases.Report.ExcessIn = b.doc.Period
+		line.District = b.doc.District(worst.District).Title
+		line.DistrictURL = periodURL("/city", worst.District, b.doc.Period)
+		line.DistrictExcess = b.countIn(worst.District, int(worst.DistrictSeconds), cases)
+		line.DistrictExcess.Text = render.FormatExcess(worst.DistrictSeconds, b.lang)
+	}
 	return line
 }
 
@@ -227,6 +239,6 @@ func (b *cityBuilder) count(n int, query engine.Query) figure {
 func (b *cityBuilder) excess(seconds int64, query engine.Query) figure {
 	query.Report.ExcessIn = cmp.Or(query.Report.ExcessIn, b.doc.Period)
 	excess := b.count(int(seconds), query)
-	excess.Text = b.hours(seconds)
+	excess.Text = render.FormatExcess(seconds, b.lang)
 	return excess
 }

@@ -123,21 +123,30 @@ func TestAWardIsNotBlamedForTheReturnsOfAnOfficeElsewhere(t *testing.T) {
 	p.expectNone(page, "passed_in=")
 }
 
-func TestNoOfficerHoldsAnOverdueCaseThatWaits(t *testing.T) {
-	permit := strings.Replace(surveyedPermit, "at: survey",
-		"waits_for: child\n    opens: {opinion: {at: survey, within: 30 days}}", 1)
-	permit = strings.Replace(permit, "title: Measured,", "title: Measured, after: all children,", 1)
+func TestAnOverdueCaseNamesTheOfficesThatHaveNotAnswered(t *testing.T) {
+	// No district is bound to the tax office, so the desk will record its answer.
+	const opens = "opens: {levy: {at: tax, within: 30 days}, opinion: {at: survey, within: 30 days}}"
+	permit := strings.NewReplacer(
+		"at: survey", "waits_for: child\n    "+opens,
+		"title: Measured,", "title: Measured, after: all children,",
+		"survey: Survey office", "survey: Survey office, tax: Tax office",
+	).Replace(surveyedPermit)
 	p := newSurveyedWard(t, permit)
-	p.move(p.fileCase("Trần Thị Nở"), "an", "send")
+	number := p.fileCase("Trần Thị Nở")
+	p.move(number, "an", "send")
 	p.check(p.RunOnce(t.Context()))
 	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 7)))
 	p.check(p.RunOnce(t.Context()))
 
-	const waiting = "Waiting for an applicant, a date or a request"
 	page := p.getInEnglish("chi", "/city")
-	p.expectLines(page, waiting+" 1 1")
-	_, holder, _ := strings.Cut(page.text, `data-label="Holds it now">`)
-	if !strings.HasPrefix(strings.TrimSpace(holder), waiting) {
-		t.Errorf("the case is held by %.60s", holder)
-	}
+	p.expect(page, http.StatusOK, "Waiting for Tax office; Field (Surveyors)")
+	p.expectLines(page, "Waiting for an applicant, a date or a request 1 1") // it counts once, and for no officer
+
+	_, err := p.in("survey").Do(t.Context(), number+".2", engine.Command{
+		Event: "agree", Actor: "thu", Input: map[string]any{"opinion": engine.OnPaper},
+	})
+	p.check(err)
+	p.check(p.RunOnce(t.Context()))
+	p.expect(p.getInEnglish("chi", "/city"), http.StatusOK, "Waiting for Tax office")
+	p.expect(p.getInEnglish("chi", "/city?message"), http.StatusOK, "now with Tax office")
 }

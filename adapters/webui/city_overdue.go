@@ -3,6 +3,7 @@ package webui
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/auth"
@@ -55,19 +56,22 @@ func (b *cityBuilder) overdueRows() ([]overdueRow, error) {
 	var rows []overdueRow
 	for _, overdue := range b.doc.AnyOverdue {
 		if i := slices.IndexFunc(found.Cases, func(c view.ListedCase) bool { return c.ID == overdue.ID }); i >= 0 {
-			rows = append(rows, b.overdueRow(&found.Cases[i], overdue.Shares))
+			rows = append(rows, b.overdueRow(&found.Cases[i], &overdue))
 		}
 	}
 	return rows, nil
 }
 
-func (b *cityBuilder) overdueRow(c *view.ListedCase, shares []view.Share) overdueRow {
+func (b *cityBuilder) overdueRow(c *view.ListedCase, overdue *view.OverdueCase) overdueRow {
 	listed := b.newCaseRow(c)
 	holder := deref(c.Holder)
 	// The holder is the other office that is doing the step, or else the officer, or else the unit of an unclaimed
 	// case. The user's own name is not replaced by "Me", because the page is handed round.
 	holderName := cmp.Or(deref(c.AtOffice()).Label, holder.OfficerLabel(), holder.UnitTitle, holder.Unit)
-	if c.WaitsFor != nil && c.AtOffice() == nil { // the table of units counts it in this row, and for no officer
+	switch {
+	case len(overdue.Awaited) > 0:
+		holderName = b.say("Waiting for %s", strings.Join(overdue.Awaited, "; "))
+	case c.WaitsFor != nil && c.AtOffice() == nil: // the table of units counts it in this row, and for no officer
 		holderName = b.say("Waiting for an applicant, a date or a request")
 	}
 
@@ -83,7 +87,7 @@ func (b *cityBuilder) overdueRow(c *view.ListedCase, shares []view.Share) overdu
 		Move:     b.followUpMove(c),
 	}
 
-	for _, share := range firstN(shares, maxShareCells) {
+	for _, share := range firstN(overdue.Shares, maxShareCells) {
 		row.Shares = append(row.Shares, b.shareCell(share))
 	}
 	return row

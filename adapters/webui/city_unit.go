@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
@@ -45,7 +46,7 @@ func (b *cityBuilder) unitRows() (rows []partyRow) {
 	// No list can be narrowed to another party, such as excused time, so its figure has no link.
 	for _, lost := range b.doc.Lost {
 		if lost.Party.Unit == nil && lost.Party.Agency == nil {
-			excess := figure{N: int(lost.Seconds), Text: b.hours(lost.Seconds)}
+			excess := figure{N: int(lost.Seconds), Text: render.FormatExcess(lost.Seconds, b.lang)}
 			rows = append(rows, partyRow{Title: lost.Party.Title, Excess: excess})
 		}
 	}

@@ -10,9 +10,11 @@ import (
 	"github.com/motcua/motcua/engine/admin"
 )
 
-// coveragePage says that all wards are identical, or lists the exceptions.
+// coveragePage says what is identical in all wards, and then lists the exceptions.
 type coveragePage struct {
 	layout
+	Headline                       string
+	Common                         shortList // the procedures that all wards run in the same version
 	Verdict                        string
 	Wards, Procedures              int
 	Exceptions, Vacancies, Classes []coverageRow
@@ -58,6 +60,14 @@ func (req *request) showCoverage() error {
 		Procedures: doc.Procedures,
 		Exceptions: req.exceptionRows(&doc),
 	}
+	page.Headline = page.Verdict
+	if hasCommonCatalogue(&doc) {
+		page.Common = slices.SortedFunc(slices.Values(doc.Common), compareTitles)
+		if len(doc.Exceptions) > 0 {
+			page.Headline = req.say("%d {procedure is|procedures are} identical in all %d wards.", len(doc.Common), doc.Wards)
+		}
+	}
+
 	for _, vacancy := range doc.Vacancies {
 		page.Vacancies = append(page.Vacancies, coverageRow{
 			Label:     req.say("%d {procedure|procedures}", len(vacancy.Procedures)),
@@ -72,6 +82,15 @@ func (req *request) showCoverage() error {
 		})
 	}
 	return req.render(http.StatusOK, "coverage.html", page)
+}
+
+// hasCommonCatalogue reports whether some procedures are known to be the same in all wards. That is not known while a
+// district is behind, cannot be read or keeps a standard of its own.
+func hasCommonCatalogue(doc *admin.Coverage) bool {
+	leavesDoubt := func(e admin.Exception) bool {
+		return e.Kind == admin.ExceptionBehind || e.Kind == admin.ExceptionIndependent
+	}
+	return doc.Wards > 1 && len(doc.Common) > 0 && !slices.ContainsFunc(doc.Exceptions, leavesDoubt)
 }
 
 // exceptionRows returns one row for the exceptions of a kind that the same districts have, so that the pilot of a whole

@@ -101,7 +101,7 @@ func TestFromAnImportThroughAPilotToIdenticalWards(t *testing.T) {
 	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 2)))
 	p.check(p.RunOnce(t.Context()))
 	b.Open(server.URL + "/coverage")
-	b.Expect("All 12 wards are identical.", "5 procedures are in force")
+	b.Expect("All 12 wards are identical.", "5 procedures are in force", "The same version in every ward")
 
 	b.Open(server.URL + "/procedures")
 	b.Click("Decisions in force")

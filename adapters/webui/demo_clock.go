@@ -19,7 +19,8 @@ type DemoClock interface {
 type clockBar struct {
 	IsPaused bool
 	Speed    int
-	Back     string // the page to return to
+	Back     string   // the page to return to
+	Holder   demoRole // on the page of a case, whoever has to act on it; otherwise it has no officer
 }
 
 // newClockBar returns nil outside a demo.

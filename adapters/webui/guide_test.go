@@ -92,7 +92,7 @@ func TestThePicturesOfTheGuideAreUpToDate(t *testing.T) {
 	c.checkPictures(
 		guidePicture{"work", "nga", "/", 540},
 		guidePicture{"counter", "em", "/reception", 970},
-		guidePicture{"case", "nga", "/cases/" + returned, 614},
+		guidePicture{"case", "nga", "/cases/" + returned, 586},
 	)
 
 	// A leader's pages need some weeks of work.

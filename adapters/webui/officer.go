@@ -6,6 +6,7 @@ import (
 	"net/url"
 	"slices"
 
+	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/procedure"
@@ -129,7 +130,8 @@ func (b *officerBuilder) page() officerPage {
 		page.UnitTitle = unit.Title
 	}
 	if len(log.Charged) > 0 {
-		page.Excess = b.say("%[2]s of excess in %[1]d {case|cases}", len(log.Charged), b.hours(log.ExcessSeconds))
+		excess := render.FormatExcess(log.ExcessSeconds, b.lang)
+		page.Excess = b.say("%[2]s of excess in %[1]d {case|cases}", len(log.Charged), excess)
 	}
 
 	// The page that reassigns cases looks for the officer in the user's own district. So it is offered only for that
@@ -241,7 +243,7 @@ func (b *officerBuilder) charts() []weekChart {
 	})
 	excess := b.chart(b.say("officer::Excess"), "warning", func(w report.OfficerWeek) figure {
 		amount := charged(int(w.ExcessSeconds), w.Week)
-		amount.Text = b.hours(w.ExcessSeconds)
+		amount.Text = render.FormatExcess(w.ExcessSeconds, b.lang)
 		return amount
 	})
 	return []weekChart{steps, returns, cases, excess}

@@ -121,7 +121,7 @@ func (req *request) newMapHeadline(figures *report.ProcedureMap) *mapHeadline {
 
 	if figures.Bottleneck != nil { // it is the step with the most excess, and nil if no step has any
 		step := figures.Step(*figures.Bottleneck)
-		excess := req.hours(step.ExcessSeconds)
+		excess := render.FormatExcess(step.ExcessSeconds, req.lang)
 		headline.Bottleneck = req.say("Step %s is the bottleneck, with %s of excess.", step.Number, excess)
 		headline.BottleneckURL = mapCasesURL(figures, engine.Query{
 			Report: view.ReportFilter{ExcessIn: figures.Period, Step: step.Step},

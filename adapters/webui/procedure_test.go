@@ -136,7 +136,8 @@ func TestACaseWithItsResultIsNotPendingOnTheMap(t *testing.T) {
 func TestAnAllowanceReadsTheSameOnEveryPage(t *testing.T) {
 	p, _ := newWardAtMeeting(t)
 	p.expect(p.getInEnglish("chi", "/procedures/permit"), http.StatusOK,
-		">allowed 15 h<", "Signatory · allowed 15 h · time limit 1 working day", "«Allowed» is")
+		">time limit 1 working day<", ">allowed 15 h<",
+		"Signatory · allowed 15 h · time limit 1 working day", "«Allowed» is")
 	p.expect(p.getInEnglish("chi", "/officers/chi"), http.StatusOK, ">allowed 15 h<", "«Allowed» is")
 }
 

@@ -86,7 +86,9 @@ func readJournals(t *testing.T, db string) (c circulation, secrets [][]byte) {
 			private, err := store.PrivateOf(ctx, st, d.Name, row.Case)
 			must(t, err)
 			for _, p := range private {
-				if len(p.Value) > 3 {
+				// A procedure has a move of this name. The other ways of getting a result would still show a leak.
+				isAlsoPublic := string(p.Value) == "post"
+				if len(p.Value) > 3 && !isAlsoPublic {
 					secrets = append(secrets, p.Value)
 				}
 			}

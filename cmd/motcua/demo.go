@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"regexp"
-	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -17,19 +16,17 @@ import (
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/store"
-	"github.com/motcua/motcua/procedures"
 )
 
 // demo is `motcua demo`.
 type demo struct {
 	*app
-	seed             uint64
-	districts, weeks int
-	keep             bool // --db was given
+	sample city.Demo
+	keep   bool // --db was given
 }
 
 func demoCmd(app *app) *cobra.Command {
-	demo := &demo{app: app, seed: 1, districts: city.DemoSize(), weeks: 6}
+	demo := &demo{app: app, sample: city.DefaultDemo()}
 	cmd := &cobra.Command{
 		Use:   "demo",
 		Short: app.Say("Simulate a few weeks of work in a small city"),
@@ -49,9 +46,9 @@ requests from the others.`),
 	}
 
 	flags := app.Flags(cmd)
-	flags.Add(&demo.seed, "--seed N", "Seed the simulation with N")
-	flags.Range(&demo.districts, 1, 200, "--districts N", "Simulate N districts")
-	flags.Range(&demo.weeks, 1, 52, "--weeks N", "Simulate N weeks")
+	flags.Add(&demo.sample.Seed, "--seed N", "Seed the simulation with N")
+	flags.Range(&demo.sample.Districts, 1, 200, "--districts N", "Simulate N districts")
+	flags.Range(&demo.sample.Weeks, 1, city.MaxDemoWeeks, "--weeks N", "Simulate N weeks")
 	return cmd
 }
 
@@ -61,7 +58,8 @@ func (d *demo) run(cmd *cobra.Command, _ []string) (err error) {
 	d.keep = cmd.Flags().Changed("db")
 
 	var st store.Store = memory.New(memory.Config{Virtual: true})
-	var attachments store.Attachments
+	// Without attachments, no applicant could ask for a result online, and the city would not be the served one.
+	var attachments store.Attachments = &memory.Attachments{}
 	if d.keep {
 		if attachments, err = d.Attachments(d.DB); err != nil {
 			return err
@@ -72,29 +70,15 @@ func (d *demo) run(cmd *cobra.Command, _ []string) (err error) {
 	}
 	defer st.Close()
 
-	files, err := city.DemoDistricts(d.districts)
-	if err != nil {
-		return err
-	}
-
-	bar := d.Progress(int64(7*d.weeks), d.Say("Simulating"))
+	bar := d.Progress(int64(d.sample.Days()), d.Say("Simulating"))
 	defer bar.Done()
-	config := city.Config{
-		Store:       st,
-		Attachments: attachments,
-		Seed:        d.seed,
-		Weeks:       d.weeks,
-		Rate:        city.DemoRate,
-		Progress:    bar.Set,
-	}
-	town, err := city.New(ctx, config, files)
+	town, err := d.sample.New(ctx, st, attachments)
 	if err != nil {
 		return err
 	}
 
-	// This asks for one case that is overdue and in a loop at the end, for the summary to begin with. A run that is too
-	// short for its script gets none.
-	town.StoryAt = town.End()
+	town.Progress = bar.Set
+	town.StopAt = d.sample.ShownAt()
 	stats, err := town.Run(ctx)
 	bar.Done()
 	if err != nil {
@@ -125,17 +109,14 @@ func (d *demo) summarise(
 	if err := addCensus(ctx, operator, &overview); err != nil {
 		return render.Demo{}, err
 	}
-	overview.Districts = slices.DeleteFunc(overview.Districts, func(count report.DistrictCount) bool {
-		return count.District == procedures.CityOffices // it runs no procedures
-	})
 
 	doc := render.Demo{
-		Seed:            d.seed,
-		Weeks:           d.weeks,
-		From:            city.Start,
+		Seed:            d.sample.Seed,
+		Weeks:           d.sample.Weeks,
+		From:            d.sample.From(),
 		Accepted:        stats.Accepted,
 		City:            overview,
-		ActiveDistricts: d.districts,
+		ActiveDistricts: d.sample.Districts,
 	}
 	doc.SetRefusals(stats.Refused)
 	if d.keep {
@@ -166,7 +147,7 @@ func (d *demo) printNextSteps(story *render.Story) {
 	switch {
 	case !d.keep: // the city must first be simulated again, into a file
 		dbFlag = " --db city.db"
-		fmt.Fprintf(d.Err, "\n%s\n  motcua demo --seed %d%s\n", d.Say("Try next:"), d.seed, dbFlag)
+		fmt.Fprintf(d.Err, "\n%s\n  motcua demo --seed %d%s\n", d.Say("Try next:"), d.sample.Seed, dbFlag)
 	case cli.IsPostgres(d.DB): // the address may contain a password
 		fmt.Fprintf(d.Err, "\n%s\n", d.Say("Try next, with MOTCUA_DB set to that URL:"))
 	default:

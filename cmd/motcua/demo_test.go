@@ -2,16 +2,21 @@ package main
 
 import (
 	"encoding/json"
+	"log/slog"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
+	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/adapters/postgres/pgtest"
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/cmd/internal/city"
 	"github.com/motcua/motcua/cmd/internal/cli"
+	"github.com/motcua/motcua/cmd/internal/server"
 	"github.com/motcua/motcua/engine/enginetest/testenv"
+	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -86,6 +91,40 @@ func TestDemoBeginsWithACaseThatWasPassedRound(t *testing.T) {
 	t.Setenv(envClockShift, "4800h")
 	if _, later, _ := run("", "demo", "--lang", "en"); later != out {
 		t.Errorf("in 200 days it prints:\n%s", later)
+	}
+}
+
+// The terminal has the rows of the served overview, whose charts show a city that was equally busy in all weeks.
+func TestDemoShowsTheServedCity(t *testing.T) {
+	testenv.NeedFull(t)
+	st := memory.New(memory.Config{Virtual: true})
+	log := slog.New(slog.DiscardHandler)
+	eng, stop, err := server.StartDemo(t.Context(), st, &memory.Attachments{}, &server.DemoClock{}, log, func(int) {})
+	must(t, err)
+	defer stop()
+	served, err := report.For(eng.Operator().In("en")).Overview(t.Context(), report.OverviewQuery{})
+	must(t, err)
+
+	words := func(text string) string { return strings.Join(strings.Fields(text), " ") }
+	overview := render.Text(served, "en")
+	_, out, errs := run("", "demo", "--lang", "en")
+	_, table, _ := strings.Cut(out, "Last 4 weeks")
+	if strings.Count(table, "\n") <= city.DemoSize() {
+		t.Fatalf("want a row for each district:\n%s%s", out, errs)
+	}
+	for row := range strings.Lines(table) {
+		if !strings.Contains(words(overview), words(row)) {
+			t.Errorf("the served overview lacks %q:\n%s", row, overview)
+		}
+	}
+
+	var received []int
+	for _, week := range served.Weeks {
+		received = append(received, week.Received)
+	}
+	// A holiday shortens one week, and the last is not over.
+	if len(received) != 13 || slices.Max(received) > 2*slices.Min(received) {
+		t.Errorf("the weeks received %v, want 13 of which none has twice as many as another", received)
 	}
 }
 

@@ -60,9 +60,10 @@ type survey struct {
 	*call
 	now        time.Time
 	doc        Coverage
-	procedures map[string]i18n.Text     // the titles of all that are published, by name
-	exceptions map[[3]string]*Exception // by kind, subject and title
-	differs    map[string]bool          // by district
+	procedures map[string]i18n.Text      // the titles of all that are published, by name
+	exceptions map[[3]string]*Exception  // by kind, subject and title
+	differs    map[string]bool           // by district
+	runBy      map[catalogue.Version]int // the number of wards
 	vacancies  *vacancyFinder
 }
 
@@ -80,6 +81,7 @@ func (c *call) newSurvey(ctx context.Context, all []districts.TitledDistrict) (*
 		procedures: map[string]i18n.Text{},
 		exceptions: map[[3]string]*Exception{},
 		differs:    map[string]bool{},
+		runBy:      map[catalogue.Version]int{},
 		vacancies:  c.newVacancyFinder(),
 	}
 	s.vacancies.leaveAt = now
@@ -173,6 +175,11 @@ func (s *survey) compare(ctx context.Context, member *register.State) error {
 	s.doc.Wards++
 	if !s.differs[member.District] {
 		s.doc.Identical++
+	}
+	for name := range s.procedures {
+		if number := org.Version(name); number > 0 {
+			s.runBy[catalogue.Version{Name: name, Number: number}]++
+		}
 	}
 	for _, class := range org.Classes() {
 		s.doc.Classes[class] = append(s.doc.Classes[class], member.District)
@@ -321,6 +328,13 @@ func (s *survey) finish(ctx context.Context) Coverage {
 	for _, key := range keys {
 		s.doc.Exceptions = append(s.doc.Exceptions, *s.exceptions[key])
 	}
+
+	for version, wards := range s.runBy {
+		if wards == s.doc.Wards {
+			s.doc.Common = append(s.doc.Common, s.procedures[version.Name].In(s.Lang))
+		}
+	}
+	slices.Sort(s.doc.Common)
 
 	s.doc.Vacancies = s.vacancies.list(ctx)
 	return s.doc

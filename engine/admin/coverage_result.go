@@ -12,6 +12,8 @@ type Coverage struct {
 	Titles     map[string]string `json:"district_titles"` // the names of all districts, by id
 	// Classes lists the ids of the wards in each class. Procedures may give a class other limits, which is no exception.
 	Classes map[string][]string `json:"classes"`
+	// Common are the sorted titles of the procedures that all of Wards run in the same version.
+	Common []string `json:"-"`
 }
 
 // Exception is one difference from the standard.

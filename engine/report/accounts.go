@@ -20,6 +20,14 @@ import (
 type periodSums struct {
 	steps   map[stepKey]account.Amounts
 	parties map[unique.Handle[account.Party]]*partySum
+	// largest has, for each step, the district with the most excess in it. Of equal ones it has the first.
+	largest map[stepKey]districtExcess
+}
+
+// districtExcess is the excess of one district in a step.
+type districtExcess struct {
+	district string
+	excess   time.Duration
 }
 
 // partySum is what one party has in all steps and gaps together.
@@ -40,7 +48,7 @@ func (o *overview) addAccounts(ctx context.Context) error {
 	if err := o.addParties(ctx, slices.SortedFunc(maps.Values(sums.parties), compareParties)); err != nil {
 		return err
 	}
-	return o.addBottlenecks(ctx, sums.steps)
+	return o.addBottlenecks(ctx, sums)
 }
 
 // sumPeriod adds up the totals of the period.
@@ -48,6 +56,7 @@ func (o *overview) sumPeriod() *periodSums {
 	sums := &periodSums{
 		steps:   map[stepKey]account.Amounts{},
 		parties: map[unique.Handle[account.Party]]*partySum{},
+		largest: map[stepKey]districtExcess{},
 	}
 
 	lines := map[figureKey]account.Amounts{}
@@ -69,11 +78,19 @@ func (o *overview) sumPeriod() *periodSums {
 			case key.Party != nobody:
 				sums.addParty(district, key, amounts)
 			case key.Step.Value().step != "":
-				sums.steps[key.Step] = sums.steps[key.Step].Plus(amounts)
+				sums.addStep(district, key.Step, amounts)
 			}
 		}
 	}
 	return sums
+}
+
+// addStep adds all that a district has in one step.
+func (s *periodSums) addStep(district string, step stepKey, amounts account.Amounts) {
+	s.steps[step] = s.steps[step].Plus(amounts)
+	if amounts.Excess > s.largest[step].excess {
+		s.largest[step] = districtExcess{district: district, excess: amounts.Excess}
+	}
 }
 
 // addParty adds what a party has in one step of a district's cases.

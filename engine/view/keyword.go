@@ -4,6 +4,7 @@ import (
 	"cmp"
 
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/procedure"
 )
 
 // keywords holds the display names of outcomes and of the keywords of procedure files.
@@ -33,8 +34,21 @@ var keywords = map[string]i18n.Text{
 	"auditor":            i18n.T("Auditor"),
 	"list_reader":        i18n.T("List reader"),
 	"administrator":      i18n.T("Administrator"),
+
+	// A ward gives these roles to its staff before any procedure that declares them is in force.
+	"one_stop":  i18n.T("One-stop desk"),
+	"reception": i18n.T("Citizen reception"),
+	"inspector": i18n.T("Verifying office"),
+	"decider":   i18n.T("Chairman of the People's Committee"),
 }
 
 // Keyword returns the display text of a word that no procedure declares: an outcome, an issued
-// document, a built-in actor or role. Any other word is returned as it is.
-func Keyword(name string) i18n.Text { return cmp.Or(keywords[name], i18n.Verbatim(name)) }
+// document, a built-in actor, a rank or a usual role. Any other word is returned as it is.
+func Keyword(name string) i18n.Text {
+	for _, rank := range procedure.Ranks {
+		if rank.Name == name {
+			return rank.Title
+		}
+	}
+	return cmp.Or(keywords[name], i18n.Verbatim(name))
+}

@@ -17,6 +17,8 @@ type OverdueCase struct {
 	// Shares divide the lateness of the case, the largest first. A case that is late only in a step has none.
 	Shares []Share `json:"shares"`
 
+	// Awaited names the offices that have yet to answer, if the case waits for its requests.
+	Awaited []string `json:"-"`
 	// Calendar is the district's.
 	Calendar *calendar.Calendar `json:"-"`
 }

@@ -71,7 +71,8 @@ func testDemoMeasures(t *testing.T, site string, lang i18n.Lang, story []string)
 	b.Submit(i18n.T("Open this case").In(lang))
 	b.Expect("Trần Thị Mai")
 	inspect("demo-case")
-	atMost("top of the picture on the case page", pixels(pictureTop), 400)
+	const detailsBottom = `document.querySelector(".case-application").getBoundingClientRect().bottom + scrollY`
+	atMost("bottom of the application on its holder's page", pixels(detailsBottom), 768)
 	atMost("controls on the case page", b.Controls(), 25)
 
 	b.Open(site + "/demo")
@@ -84,7 +85,11 @@ func testDemoMeasures(t *testing.T, site string, lang i18n.Lang, story []string)
 	inspect("demo-land-office")
 
 	b.Open(site + "/demo")
-	b.Submit(i18n.T("View as the chair").In(lang))
+	b.Submit(i18n.T("One catalogue in all wards").In(lang))
+	inspect("demo-coverage")
+
+	b.Open(site + "/demo")
+	b.Submit(i18n.T("Ward chair").In(lang))
 	inspect("demo-overview")
 	atMost("sheets of the printed week", b.Print("demo-week-"+string(lang)), 1)
 }
@@ -98,19 +103,23 @@ func testDemoRoles(t *testing.T, site string) {
 		b.TabTo(button)
 		b.Press("Enter")
 	}
-	choose("Other roles")
-	b.Expect("Dong Anh commune")
-	for _, role := range []struct{ button, officer, page string }{
-		{"Open this case", "Trần Văn Sang", "cases"},
-		{"A case between two offices", "Đỗ Đức Sơn", "cases"},
-		{"A citizen sent from ward to ward", "Trần Quang Hùng", "cases"},
-		{"Process map", "Nguyễn Đức Anh", "procedures"},
-		{"View as the chair", "Nguyễn Đức Anh", "city"},
-		{"View as the head of a unit", "Trần Văn Sang", ""},
-		{"View as a clerk at the counter", "Phạm Thị Em", "reception"},
+	for _, role := range []struct{ button, officer, page, text string }{
+		{"Open this case", "Trần Văn Sang", "cases", "Trần Thị Mai"},
+		{"The state machine", "Nguyễn Đức Anh", "procedures", "is the bottleneck"},
+		{"The proof of a due date", "Trần Văn Sang", "cases", "Time limits"},
+		{"A citizen sent from ward to ward", "Trần Quang Hùng", "cases", "Related cases"},
+		{"One catalogue in all wards", "Trần Khánh Linh", "coverage", "procedures are identical in all"},
+		{"An auditor’s replay", "Lý Minh Khuê", "cases", "Hash of this entry"},
+		{"Counter clerk", "Phạm Thị Em", "reception", ""},
+		{"Head of unit", "Trần Văn Sang", "", ""},
+		{"Ward chair", "Nguyễn Đức Anh", "city", ""},
+		{"City leader", "Trịnh Thu Vân", "city", "Dong Anh commune"},
+		{"Auditor", "Lý Minh Khuê", "audit", ""},
+		{"Administrator", "Trần Khánh Linh", "admin", ""},
+		{"A case between two offices", "Đỗ Đức Sơn", "cases", "Lê Văn Bình"},
 	} {
 		choose(role.button)
-		b.Expect("The clock is paused.")
+		b.Expect("The clock is paused.", role.text)
 		page := b.Eval(`location.pathname.split("/")[1]`)
 		bar := b.Eval(`document.querySelector("header").textContent`)
 		if page != role.page || !strings.Contains(bar, role.officer) {
@@ -120,6 +129,22 @@ func testDemoRoles(t *testing.T, site string) {
 			t.Error("the demo offers to change a password that nobody has")
 		}
 	}
+
+	// The last case is at the land office, whose officers are not among the roles.
+	b.TabTo("Handle this case as")
+	b.Press("Enter")
+	b.Expect("Requested by")
+	if strings.Contains(b.Text(), "Handle this case as") {
+		t.Error("the holder is offered their own role")
+	}
+
+	choose("The proof of a due date")
+	if strings.Contains(b.Eval(`document.body.textContent`), "which was extended") {
+		t.Error("the proof takes a return to a step for an extension")
+	}
+
+	b.Open(site + "/sign-in")
+	b.Expect("View as:")
 }
 
 // Standard error has the progress, and neither settings nor log records, however many pages were opened.
@@ -148,7 +173,7 @@ func takeReadmePicture(t *testing.T, site string) {
 func takeMapPicture(t *testing.T, site string) {
 	b := browsertest.Start(t)
 	b.Open(site + "/?lang=en")
-	b.Submit("Process map")
+	b.Submit("The state machine")
 	b.Expect("is the bottleneck")
 
 	height, err := strconv.Atoi(b.Eval(`Math.ceil(document.querySelector("main .card").getBoundingClientRect().bottom) + 14`))

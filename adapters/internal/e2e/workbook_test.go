@@ -37,10 +37,10 @@ func TestAWorkbookSetsUpAProvince(t *testing.T) {
 func TestANewProvinceRegistersABirth(t *testing.T) {
 	p := setUpProvince(t)
 	p.uploadSheets("Code,Title\n4,Xã Bình An\n", `Code,Login,Name,Unit,Roles
-4,anh,Đỗ Đức Anh,Ủy ban nhân dân,signer
-4,em,Đỗ Thị Em,Trung tâm Phục vụ hành chính công,one_stop
-4,kim,Đỗ Thị Kim,Văn phòng HĐND và UBND,"head, clerk"
-4,minh,Đỗ Văn Minh,Văn phòng HĐND và UBND,officer
+4,anh,Đỗ Đức Anh,Ủy ban nhân dân,Lãnh đạo
+4,em,Đỗ Thị Em,Trung tâm Phục vụ hành chính công,Bộ phận Một cửa
+4,kim,Đỗ Thị Kim,Văn phòng HĐND và UBND,"Lãnh đạo phòng, Văn thư"
+4,minh,Đỗ Văn Minh,Văn phòng HĐND và UBND,Công chức chuyên môn
 `)
 	p.Submit("Hoặc bắt đầu với các thủ tục có sẵn")
 	p.inspectInBothLanguages("shipped-offer")

@@ -17,14 +17,14 @@ func (c *City) scheduleArrivals(d *district) {
 	}
 
 	rushWeek := c.between(0, c.Weeks-1) // the week with twice as many arrivals
-	for day := range 7 * c.Weeks {
+	for day := c.firstDay(); day < 7*c.Weeks; day++ {
 		midnight := Start.AddDate(0, 0, day)
 		isWorkingDay := d.workingMinutes(midnight, midnight.AddDate(0, 0, 1)) > 0
 		count := c.between(0, 1) // on a day off, only an online application can arrive
 		if isWorkingDay {
 			count = c.between(c.Daily-1, c.Daily+1)
 		}
-		if day/7 == rushWeek {
+		if day/7 == rushWeek && !c.Live { // visitors would look for the cause of such a jump in the charts
 			count *= 2
 		}
 

@@ -48,8 +48,10 @@ type Config struct {
 	Seed uint64
 	// Weeks is the length of the simulation, from Start.
 	Weeks int
-	// HistoryWeeks, if set, has the first of the sample districts begin so many weeks before Start. Throughout, it then
-	// has a workload of its own with one bottleneck, in place of random arrivals and scenarios. Its delays have no
+	// StopAt, if set, ends the run early. Unlike fewer Weeks, it changes nothing that happens before it.
+	StopAt time.Time
+	// HistoryWeeks, if set, has the sample districts begin so many weeks before Start. Throughout, the first then has
+	// a workload of its own with one bottleneck, in place of random arrivals and scenarios. Its delays have no
 	// scenario, so a scored city must not set it.
 	HistoryWeeks int
 	// Rate is the percentage of cases with misconduct, at most 50. As many cases are controls. If Only is set, only the
@@ -62,12 +64,13 @@ type Config struct {
 	Daily int
 	// Live makes the city one for visitors. Applicants give their address and telephone number, and two units keep
 	// sending cases back and forth. Only the visitors change the districts, and no change of theirs stops the city.
+	// They arrive at StoryAt, if that is set.
 	Live bool
 	// StoryAt, if set, adds one scripted application that is overdue and in a loop at that time, for [ChooseStory] to
 	// find. It needs the sample districts and nine working days. Its loop has no label, so a scored city must not set it.
 	// With [DemoDistricts], it also adds one that has bounced between a ward and the land office.
 	StoryAt time.Time
-	// Progress, if set, is called with the number of days since Start, which is not positive before it.
+	// Progress, if set, is called with the number of days that have been simulated.
 	Progress func(day int)
 	// Pace, if set, is called before each event and may block to slow the simulation down. Its error ends the run.
 	Pace func(ctx context.Context, at time.Time) error
@@ -159,9 +162,12 @@ func New(ctx context.Context, config Config, files []File) (*City, error) {
 	return town, nil
 }
 
+// firstDay returns the first day of the simulation, counted from Start.
+func (c *City) firstDay() int { return -7 * c.HistoryWeeks }
+
 // setUpAt returns when the districts adopt their procedures: 09:00 on the Friday before the first week.
 func (c *City) setUpAt() time.Time {
-	return Start.AddDate(0, 0, -7*c.HistoryWeeks-3).Add(9 * time.Hour)
+	return Start.AddDate(0, 0, c.firstDay()-3).Add(9 * time.Hour)
 }
 
 // openEngine opens c.Engine, and moves its clock to the time of the set-up.
@@ -228,8 +234,11 @@ func (c *City) addDistrict(ctx context.Context, file File, parsed *organisation.
 	return nil
 }
 
-// End returns when the simulation ends: the last Friday at 15:00 local time.
+// End returns when the simulation ends: at StopAt, or else on the last Friday at 15:00 local time.
 func (c *City) End() time.Time {
+	if !c.StopAt.IsZero() {
+		return c.StopAt
+	}
 	return Start.AddDate(0, 0, 7*c.Weeks-3).Add(15 * time.Hour)
 }
 
@@ -284,7 +293,7 @@ func (c *City) scheduleInitialEvents() {
 	if c.Live {
 		c.scheduleQuarrel()
 	}
-	for day := -7 * c.HistoryWeeks; day < 7*c.Weeks; day++ {
+	for day := c.firstDay(); day < 7*c.Weeks; day++ {
 		c.scheduleSweeps(day)
 	}
 	if !c.StoryAt.IsZero() {
@@ -294,12 +303,12 @@ func (c *City) scheduleInitialEvents() {
 	}
 }
 
-// runEvent moves the simulation to the time of an event, and runs the event. It leaves a failure in c.err, but a live
-// city goes on if the event itself fails.
+// runEvent moves the simulation to the time of an event, and runs the event. It leaves a failure in c.err, but a city
+// with visitors goes on if the event itself fails.
 func (c *City) runEvent(next event) {
 	c.now = calendar.Later(c.now, next.at) // reload may have moved the time past the event
 	if c.Progress != nil {
-		c.Progress(int(c.now.Sub(Start) / (24 * time.Hour)))
+		c.Progress(int(c.now.Sub(Start.AddDate(0, 0, c.firstDay())) / (24 * time.Hour)))
 	}
 	c.rng = next.rng
 
@@ -317,7 +326,7 @@ func (c *City) runEvent(next event) {
 		}
 	}
 
-	if c.Live {
+	if hasVisitors := c.Live && c.now.After(c.StoryAt); hasVisitors {
 		c.runLive(next.run)
 	} else {
 		next.run()

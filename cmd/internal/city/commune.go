@@ -17,11 +17,11 @@ type commune struct {
 }
 
 var communes = []commune{
-	{"xa-song-xanh", i18n.Text{VI: "Xã Sông Xanh", EN: "Song Xanh commune"}, 45, 0},
-	{"xa-doi-che", i18n.Text{VI: "Xã Đồi Chè", EN: "Doi Che commune"}, 40, 75},
-	{"xa-ben-do", i18n.Text{VI: "Xã Bến Đò", EN: "Ben Do commune"}, 35, 15},
-	{"xa-dong-lua", i18n.Text{VI: "Xã Đồng Lúa", EN: "Dong Lua commune"}, 20, 15},
-	{"xa-nui-may", i18n.Text{VI: "Xã Núi Mây", EN: "Nui May commune"}, 4, 15},
+	{"xa-song-xanh", i18n.Text{VI: "Xã Sông Xanh", EN: "Song Xanh commune"}, 68, 0},
+	{"xa-doi-che", i18n.Text{VI: "Xã Đồi Chè", EN: "Doi Che commune"}, 60, 75},
+	{"xa-ben-do", i18n.Text{VI: "Xã Bến Đò", EN: "Ben Do commune"}, 40, 15},
+	{"xa-dong-lua", i18n.Text{VI: "Xã Đồng Lúa", EN: "Dong Lua commune"}, 25, 15},
+	{"xa-nui-may", i18n.Text{VI: "Xã Núi Mây", EN: "Nui May commune"}, 6, 15},
 }
 
 // communeProcedures are those for which the people of a commune apply.
@@ -33,7 +33,7 @@ func (m commune) scheduleArrivals(d *district) {
 	sites := c.sitesByFrequency(d)
 
 	hundredths := 0 // of an application; a small commune does not get one every day
-	for day := range 7 * c.Weeks {
+	for day := c.firstDay(); day < 7*c.Weeks; day++ {
 		midnight := Start.AddDate(0, 0, day)
 		if d.workingMinutes(midnight, midnight.AddDate(0, 0, 1)) == 0 {
 			continue

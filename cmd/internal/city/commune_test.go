@@ -17,7 +17,7 @@ func TestTheDemoHasAPraisedCommuneAndALateOne(t *testing.T) {
 	for i := range files {
 		files[i].Quiet = true // the wards would only slow the test down
 	}
-	config := city.Config{Store: memory.New(memory.Config{Virtual: true}), Seed: 1, Weeks: 2, Daily: 16}
+	config := city.Config{Store: memory.New(memory.Config{Virtual: true}), Seed: 1, Weeks: 2, Daily: 10}
 	town, err := city.New(t.Context(), config, files)
 	must(t, err)
 	_, err = town.Run(t.Context())

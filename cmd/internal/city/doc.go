@@ -11,7 +11,7 @@
 // People also make mistakes and correct them, and some abuse corrections.
 // Patterns across many cases have districts of their own: [HabitDistricts] and [DisruptedDistricts].
 // The demos are one province, with small communes for the overview to compare and a land office; see [DemoDistricts].
-// The served demo also gives its first ward a past, for the weekly charts and the map; see [Config.HistoryWeeks].
+// All its wards have a past, for the weekly charts and the map; see [Demo].
 //
 // Scripts select moves by effect, so they work with any procedure. Only habits and disruptions name procedures, those
 // in world/, and so do the scripted case, the history and the communes of the demos. The same Config and files

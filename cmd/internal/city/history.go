@@ -1,7 +1,8 @@
 package city
 
-// The ward with a history works well, except that one specialist falls ever further behind with the appraisal of
-// construction permits. That gives the map a bottleneck, the weekly charts a trend, and the overview units to praise.
+// In a city with a history, the first ward works well, except that one specialist falls ever further behind with
+// the appraisal of construction permits. That gives the map a bottleneck, the weekly charts a trend, and the overview
+// units to praise.
 const (
 	backlogProcedure = "house-construction-permit"
 	backlogStep      = "check" // it is allowed three working days, and the whole procedure seven
@@ -15,15 +16,15 @@ var everydayProcedures = []string{
 	"household-business", "household-business", "death-registration", "social-allowance",
 }
 
-// giveHistory replaces the random arrivals of a sample ward with a workload that begins before Start. As a quiet
-// district, it also gets no scenarios, which would make its last weeks unlike the others.
+// giveHistory replaces the random arrivals of a sample ward with that workload. As a quiet district, it also gets no
+// scenarios, which would hide the trend.
 func (d *district) giveHistory() {
 	d.quiet = true
 	d.setUp = (*district).scheduleHistory
 }
 
-// scheduleHistory schedules the applications of the ward with a history. It gets fewer than the other wards of the
-// served demo, because visitors wait while its past is simulated.
+// scheduleHistory schedules the applications of that ward. They are few, because visitors wait while the past is
+// simulated.
 func (d *district) scheduleHistory() {
 	c := d.city
 	permits := site{d, c.models[backlogProcedure]}
@@ -35,7 +36,7 @@ func (d *district) scheduleHistory() {
 			continue // a weekend or a holiday
 		}
 
-		for range c.between(6, 9) {
+		for range c.between(4, 6) {
 			c.scheduleArrival(site{d, c.models[pick(c, everydayProcedures)]}, midnight, routine)
 		}
 

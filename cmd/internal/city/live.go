@@ -21,12 +21,13 @@ func (c *City) runLive(run func()) {
 	run()
 }
 
-// scheduleQuarrel has two units of one district send a new case back and forth on every working day.
+// scheduleQuarrel has two units of one district send a new case back and forth every Wednesday.
 func (c *City) scheduleQuarrel() {
 	sites := c.feasibleSites(&scenario{feasible: func(at site) bool {
 		return at.LoopPolicy == nil && slices.ContainsFunc(at.States, at.returnsToOtherUnit)
 	}})
-	for day := 0; day < 7*c.Weeks && len(sites) > 0; day++ {
+	firstWednesday := c.firstDay() + 2
+	for day := firstWednesday; day < 7*c.Weeks && len(sites) > 0; day += 7 {
 		if midnight := Start.AddDate(0, 0, day); sites[0].workingMinutes(midnight, midnight.Add(24*time.Hour)) > 0 {
 			c.scheduleArrival(sites[0], midnight, func(p *process) { p.tryScript(quarrel) })
 		}

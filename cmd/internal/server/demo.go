@@ -3,10 +3,8 @@ package server
 import (
 	"context"
 	"log/slog"
-	"slices"
 	"time"
 
-	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/cmd/internal/city"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
@@ -14,23 +12,11 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// DemoWarmUpDays is how long the sample city runs at full speed, until 09:00 on the next day.
-const DemoWarmUpDays = 7*demoHistoryWeeks + 11
+// demoSession outlasts the sample city, by whose clock sessions expire.
+const demoSession = city.MaxDemoWeeks * 7 * 24 * time.Hour
 
-const (
-	demoDaily   = 16 // random arrivals per ward and day
-	demoWeeks   = 40
-	demoSession = demoWeeks * 7 * 24 * time.Hour
-	// demoHistoryWeeks gives the first ward 13 whole weeks before the one in which visitors arrive.
-	demoHistoryWeeks = 12
-)
-
-var (
-	// demoStart is when the warm-up begins.
-	demoStart = city.Start.AddDate(0, 0, -7*demoHistoryWeeks)
-	// demoMorning is when the warm-up ends, and visitors first see the city.
-	demoMorning = demoStart.AddDate(0, 0, DemoWarmUpDays).Add(9 * time.Hour)
-)
+// demoMorning is when the warm-up ends, and visitors first see the city.
+var demoMorning = city.DefaultDemo().ShownAt()
 
 // StartDemo builds a sample city in an empty store with a virtual clock, and returns after the warm-up, whose days it
 // reports to progress. The city then runs in the background, at the pace of clock, until stop is called, ctx ends or
@@ -39,25 +25,7 @@ func StartDemo(
 	ctx context.Context, st store.Store, attachments store.Attachments,
 	clock *DemoClock, log *slog.Logger, progress func(day int),
 ) (eng *engine.Engine, stop func(), err error) {
-	files, err := city.DemoDistricts(city.DemoSize())
-	if err != nil {
-		return nil, nil, err
-	}
-	for i := range files { // so that the public pages take the sample citizen's applications
-		files[i].Text = slices.Concat(files[i].Text, []byte("\napply_online: true\n"))
-	}
-
-	town, err := city.New(ctx, city.Config{
-		Store:        st,
-		Attachments:  attachments,
-		Seed:         1,
-		Weeks:        demoWeeks,
-		HistoryWeeks: demoHistoryWeeks,
-		Rate:         city.DemoRate,
-		Daily:        demoDaily,
-		Live:         true,
-		StoryAt:      demoMorning,
-	}, files)
+	town, err := city.DefaultDemo().New(ctx, st, attachments)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -99,20 +67,15 @@ func StartDemo(
 	}
 }
 
-// demoStory chooses the case of the first screen in the first ward. That screen leads to the overview and the map of
-// the case's ward, and only the first has a history to show there.
-func demoStory(ctx context.Context, client *engine.Client) (*render.Story, error) {
-	return city.ChooseStory(ctx, client.Within(procedures.Wards()[0]))
-}
-
 // demoPace returns the function that the city calls before each event. It lets the warm-up days run at full speed,
 // writes their summaries and closes warm. From then on it follows clock.
 func demoPace(
 	eng *engine.Engine, clock *DemoClock, cal *calendar.Calendar, progress func(day int), warm chan<- struct{},
 ) func(context.Context, time.Time) error {
+	demoStart := city.DefaultDemo().From()
 	var last time.Time // of the previous event; zero during the warm-up
 	return func(ctx context.Context, at time.Time) error {
-		if at.Before(demoMorning) {
+		if !at.After(demoMorning) {
 			progress(int(at.Sub(demoStart) / (24 * time.Hour)))
 			return ctx.Err()
 		}

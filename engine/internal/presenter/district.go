@@ -220,10 +220,23 @@ func markVacant(doc *view.District, role string, units []*organisation.Unit) {
 
 // RoleTitles returns the titles of all roles in a district that runs these procedures.
 func (d *District) RoleTitles(runs []*source.Summary) map[string]string {
-	titles := map[string]string{
-		organisation.ListReader:    view.Keyword(organisation.ListReader).In(d.Lang),
-		organisation.Auditor:       view.Keyword(organisation.Auditor).In(d.Lang),
-		organisation.Administrator: view.Keyword(organisation.Administrator).In(d.Lang),
+	org := d.Organisation()
+	names := []string{organisation.ListReader, organisation.Auditor, organisation.Administrator}
+	for _, binding := range deref(org.Membership()).Roles {
+		names = append(names, binding.Role)
+	}
+	for _, unit := range org.Units() {
+		for _, officer := range unit.Officers {
+			names = append(names, officer.Roles...)
+		}
+	}
+
+	// A usual role has a title even if no procedure in force declares it.
+	titles := map[string]string{}
+	for _, name := range names {
+		if title := view.Keyword(name); title.EN != name {
+			titles[name] = title.In(d.Lang)
+		}
 	}
 
 	for _, m := range runs {

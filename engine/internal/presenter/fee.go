@@ -17,6 +17,17 @@ func (c *Case) Fee() string {
 	return view.ShownFee(c.Machine, c.Definition).In(c.Lang)
 }
 
+// OutstandingFee is [Case.Fee] while the applicant may still have to pay. It is "" after a refusal, after a payment of
+// all that was charged, and once the case has ended.
+func (c *Case) OutstandingFee() string {
+	paid := c.File.Value(procedure.FeePaid)
+	isPaid := paid.Type == procedure.Money && paid.Int >= c.File.Value(procedure.FeeDue).Int
+	if isPaid || c.File.Ended() || c.refusal() != nil {
+		return ""
+	}
+	return c.Fee()
+}
+
 // Payment returns the fee that was paid, as corrected since, and when it was recorded. Both are zero if there is none.
 func (c *Case) Payment() (amount int64, at time.Time) {
 	for _, e := range c.History.Entries {

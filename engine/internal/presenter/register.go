@@ -407,7 +407,7 @@ func (r *changeDescriber) titleList(names *[]string, titles map[string]string) s
 func (r *changeDescriber) role(key string) string {
 	procedure, role, ok := strings.Cut(key, "/")
 	if !ok {
-		return r.Say("role ") + titleOf(r.roles, key)
+		return r.Say("role ") + cmp.Or(r.roles[key], view.Keyword(key).In(r.Lang))
 	}
 	return r.Say("role ") + titleOf(r.roles, role) + r.Say(" of ") + titleOf(r.procedures, procedure)
 }

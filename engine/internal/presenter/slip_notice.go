@@ -4,7 +4,9 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+	"time"
 
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/sla"
@@ -34,19 +36,43 @@ func (c *Case) issuedNotices(entries []casefile.Entry) []Paper {
 
 		// The title has the dates, so that an applicant who opens no paper still learns when to come.
 		notice := Paper{Seq: e.Seq, At: e.At, Slip: view.SlipNotice, Title: c.noticeTitle(e), Reason: c.noticeReason(e)}
-		dates := mapSlice(c.noticeDates(e), func(date view.Value) string { return date.Title + ": " + date.Value })
+		dates := mapSlice(c.fields(c.enteredDates(e)), func(date view.Value) string { return date.Title + ": " + date.Value })
 		if len(dates) > 0 {
 			notice.Title += " (" + strings.Join(dates, "; ") + ")"
 		}
+		notice.IsOutdated = c.hasMovedOn(e, entries[i+1:]) && !c.namesComingDay(e)
 		notices = append(notices, notice)
 	}
 	return notices
 }
 
+// hasMovedOn reports whether one of the later entries has ended the step or the suspension that an entry led to.
+func (c *Case) hasMovedOn(e *casefile.Entry, later []casefile.Entry) bool {
+	then := c.caseAfter(int(e.Seq - 1))
+	return slices.ContainsFunc(later, func(next casefile.Entry) bool {
+		after := c.caseAfter(int(next.Seq - 1))
+		isResumed := then.Suspended() && !after.Suspended()
+		return after.State != then.State || after.Ended() || isResumed
+	})
+}
+
+// namesComingDay reports whether a notice has a date or a time that has not passed, as an invitation does.
+func (c *Case) namesComingDay(e *casefile.Entry) bool {
+	for _, text := range c.enteredDates(e) {
+		if at, err := time.Parse(time.RFC3339Nano, text); err == nil && at.After(c.Now) {
+			return true
+		}
+		if day, isDate := calendar.ParseDate(text); isDate && day >= c.Calendar().DateOf(c.Now) {
+			return true
+		}
+	}
+	return false
+}
+
 // makeNotice turns a slip into the notice of an entry.
 func (c *Case) makeNotice(slip *view.Slip, e *casefile.Entry) {
 	slip.Title = c.noticeTitle(e)
-	slip.Values = c.noticeDates(e)
+	slip.Values = c.fields(c.enteredDates(e))
 	slip.Reason = c.noticeReason(e)
 
 	// On any other notice, the result's due date could pass for the day on which to come or to pay.
@@ -63,8 +89,8 @@ func (c *Case) noticeTitle(e *casefile.Entry) string {
 	return c.say("Notice: %s", c.title(c.Labels.Events, e.Event))
 }
 
-// noticeDates returns the dates and times that were entered with a notice, as corrected since.
-func (c *Case) noticeDates(e *casefile.Entry) []view.Value {
+// enteredDates returns the dates and times that were entered with a notice, as corrected since, by field.
+func (c *Case) enteredDates(e *casefile.Entry) map[string]string {
 	if e.Opening != nil { // its values are those of the application
 		return nil
 	}
@@ -80,7 +106,7 @@ func (c *Case) noticeDates(e *casefile.Entry) []view.Value {
 			dates[datum.Name] = text
 		}
 	}
-	return c.fields(dates)
+	return dates
 }
 
 // asCorrected returns a value of the entry seq with the corrections that it got before a move entered another.
