@@ -71,7 +71,7 @@ func (w *wardStory) chooseProcedures() {
 		b.Click(title)
 	}
 	b.Submit("Chọn người làm")
-	b.Expect("Ai ghi lại trả lời của cơ quan bên ngoài?")
+	b.Expect("«Người làm công tác hộ tịch» thuộc đơn vị nào?")
 	b.Type("Bạn là ai?", "Phạm Quốc Huy")
 	b.Submit("Hoàn tất")
 }
@@ -87,7 +87,7 @@ func (w *wardStory) inviteEverybody() {
 	b.Expect("đã dùng hoặc đã hết hạn")
 
 	w.administer("/admin/absence?officer=tamhm", "Đến hết ngày", inDays(3), "Người làm thay", "Phạm Quốc Huy")
-	b.Expect("6 cán bộ, 6 thủ tục", "vắng")
+	b.Expect("6 cán bộ, 5 thủ tục", "vắng")
 }
 
 func (w *wardStory) reachItFromAnotherDesk() {

@@ -34,14 +34,13 @@ sed 's/^version: .*/version: 99/; s/within: 8 working hours/within: 4 working ho
 motcua catalogue diff birth-registration@1 new.yaml
 motcua catalogue adopt birth-registration@9 --on 2027-01-01
 
-motcua calendar new vietnam --from 2026
-sed 's/^edition: "1"/edition: "2027"/; /^provisional:/d' vietnam.yaml >vietnam-2027.yaml
+sed 's/^edition: .*/edition: "2027"/' "$shipped/../calendars/vietnam.yaml" >vietnam-2027.yaml
 motcua catalogue adopt vietnam-2027.yaml
 
 # A decision.
 restore loaded
 motcua district export phuong-hoan-kiem |
-  awk '{ print } /^roles:$/ { print "  head: [kinh-te]\n  officer: [kinh-te]" }' >bound.yaml
+  awk '!/^  officer:/ { print } /^roles:$/ { print "  head: [kinh-te]\n  officer: [kinh-te]" }' >bound.yaml
 motcua district load bound.yaml
 cp "$annex" phu-luc.docx
 motcua procedure import phu-luc.docx --out imported --decision "15/QĐ-UBND ngày 05/01/2027" --from 2027-02-01
