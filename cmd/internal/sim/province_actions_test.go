@@ -247,7 +247,7 @@ func (p *province) shortenHours(s step) {
 func (p *province) closing(day calendar.Date, districts ...string) func() error {
 	closure := admin.Closure{Districts: districts, From: day, Reason: i18n.Verbatim("Bão")}
 	return func() error {
-		return p.rehearsed(func(isDryRun bool) (admin.Effect, error) {
+		return p.rehearsed(0, func(isDryRun bool) (admin.Effect, error) {
 			closure.DryRun = isDryRun
 			return admin.For(p.administrator()).CloseDays(p.ctx, closure)
 		})
@@ -340,7 +340,7 @@ func (p *province) join(s step) {
 		if err := p.load(p.engine.Operator(), name, 0, func(file mapping) { file["province"] = keeper }); err != nil {
 			return err
 		}
-		return p.rehearsed(func(isDryRun bool) (admin.Effect, error) {
+		return p.rehearsed(0, func(isDryRun bool) (admin.Effect, error) {
 			joining := admin.Joining{Districts: []string{name}, DryRun: isDryRun}
 			return admin.For(p.engine.Operator()).Join(p.ctx, joining)
 		})

@@ -69,6 +69,7 @@ func (svc *Service) rebase(ctx context.Context, file *source.File, opts *LoadOpt
 		return nil, err
 	}
 	merged.Revision = edited.Revision // a merge has none, and the load must still be able to refuse an older revision
+	merged.Base = current.Base        // a member that leaves its province needs no calendar if its file has a base
 	file.Text = source.FormatDistrict(merged)
 
 	// The edited file had no errors, so an error here comes from combining it with the later changes.
