@@ -159,7 +159,7 @@ type keptOverrides struct {
 // overridesOf returns the description of the latest calendar in a register.
 func overridesOf(s *register.State) (kept keptOverrides, err error) {
 	err = json.Unmarshal([]byte(s.LatestOverrides()), &kept)
-	return kept, errmap.Wrap(err)
+	return kept, errmap.Unreadable(err)
 }
 
 // counterWarnings tells the author of a file that the counter hours of its calendar are not working time.

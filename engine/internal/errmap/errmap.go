@@ -61,8 +61,7 @@ func Wrap(err error) error {
 	case isDamage && damage.Case != uuid.Nil:
 		return DamagedCase("", err)
 	case errors.Is(err, store.ErrCorrupt), isBroken: // a journal whose entries do not follow one another is damaged too
-		return errs.New(errs.ErrCorrupt, "the stored data cannot be read").
-			WithHint("audit the journals to find the damage").WithCause(err)
+		return Unreadable(err)
 	case errors.Is(err, store.ErrFull): // a series of case numbers covers one day, so only the next day has more
 		return errs.New(errs.ErrConflict, "today's case numbers are used up").
 			WithHint("open the case tomorrow").WithCause(err)
@@ -85,6 +84,16 @@ func Wrap(err error) error {
 	}
 	return errs.New(errs.ErrUnavailable, "the database did not respond").
 		WithHint("send the same command again with the same id").WithCause(err)
+}
+
+// Unreadable converts an error in decoding stored data into an ErrCorrupt, and returns nil unchanged. [Wrap] would take
+// a decoder's error for an outage, and advise a retry that cannot help.
+func Unreadable(err error) error {
+	if err == nil {
+		return nil
+	}
+	return errs.New(errs.ErrCorrupt, "the stored data cannot be read").
+		WithHint("audit the journals to find the damage").WithCause(err)
 }
 
 // NotFound is [Wrap], except that it returns specific if err says that something was not found.

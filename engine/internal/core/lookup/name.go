@@ -310,7 +310,7 @@ func (f *Finder) addStaff(ctx context.Context, candidates *match.Candidates, nou
 
 		unit, err := organisation.ParseBody[organisation.Unit](change.Before)
 		if err != nil {
-			return errmap.Wrap(err)
+			return errmap.Unreadable(err)
 		}
 		unit.ID = change.Key
 		add(&unit, true)

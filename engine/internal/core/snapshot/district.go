@@ -182,7 +182,7 @@ func (s *Snapshot) History(
 ) (view.RegisterHistory, error) {
 	otherDistricts, otherUnits, err := presenter.Elsewhere(changes)
 	if err != nil {
-		return view.RegisterHistory{}, errmap.Wrap(err)
+		return view.RegisterHistory{}, errmap.Unreadable(err)
 	}
 	titles, err := s.TitlesElsewhere(ctx, otherDistricts, otherUnits)
 	if err != nil {
@@ -200,7 +200,7 @@ func (s *Snapshot) History(
 	}
 
 	doc, err := district.RegisterHistory(changes, runs, published, titles)
-	return doc, errmap.Wrap(err)
+	return doc, errmap.Unreadable(err)
 }
 
 // districtKey identifies the response for a district in one language.

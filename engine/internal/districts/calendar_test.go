@@ -1,0 +1,16 @@
+package districts
+
+import (
+	"errors"
+	"testing"
+
+	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/internal/register"
+)
+
+func TestUnreadableOverridesAreDamageAndNotAnOutage(t *testing.T) {
+	_, err := overridesOf(new(register.State)) // its overrides are an empty text, which is not JSON
+	if !errors.Is(err, errs.ErrCorrupt) {
+		t.Errorf("got %v, want an ErrCorrupt", err)
+	}
+}
