@@ -11,8 +11,10 @@ import (
 
 // A list of days off is refused, or read as days of its year that are written back the same.
 func FuzzReadClosures(f *testing.F) {
-	for _, typed := range []string{"1/1 Tết", "04/02/2027 – 08/02/2027 Tết\n2.9 đến 3.9: Quốc khánh 2/9", "31/2 x", "1/1 - 31/12 x", "1/1/2028 x", "1/1", "1/1 a|b",
-		"1/1  31/\xa92 x", "30/4 «30 tháng 4»", "1/1: đến 5/1 x", "1/1 ««x»»"} {
+	for _, typed := range []string{
+		"1/1 Tết", "04/02/2027 – 08/02/2027 Tết\n2.9 đến 3.9: Quốc khánh 2/9", "31/2 x", "1/1 - 31/12 x", "1/1/2028 x",
+		"1/1", "1/1 a|b", "1/1  31/\xa92 x", "30/4 «30 tháng 4»", "1/1: đến 5/1 x", "1/1 ««x»»",
+	} {
 		f.Add(typed)
 	}
 	f.Fuzz(func(t *testing.T, typed string) {
@@ -32,7 +34,10 @@ func FuzzReadClosures(f *testing.F) {
 }
 
 func TestDaysOffAreTypedInTheCalendarsOrder(t *testing.T) {
-	closed := []calendar.Closure{{Date: calendar.DateOf(2027, 7, 4), Title: i18n.Verbatim("Fair")}, {Date: calendar.DateOf(2027, 7, 5), Title: i18n.Verbatim("Fair")}}
+	closed := []calendar.Closure{
+		{Date: calendar.DateOf(2027, 7, 4), Title: i18n.Verbatim("Fair")},
+		{Date: calendar.DateOf(2027, 7, 5), Title: i18n.Verbatim("Fair")},
+	}
 	for order, typed := range map[calendar.DateOrder]string{
 		calendar.DayFirst: "4/7 - 5/7 Fair", calendar.MonthFirst: "7/4 - 7/5 Fair", calendar.YearFirst: "2027-07-04 - 2027-07-05 Fair",
 	} {

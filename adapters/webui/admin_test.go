@@ -18,8 +18,8 @@ import (
 // newAdministered has two administrators, Khoa and Lan, an auditor, another ward, and a case that Binh holds.
 func newAdministered(t *testing.T) (act *fixture, number string) {
 	act = newFixture(t)
-	file := strings.Replace(wardFile, "roles: {desk", `  van-phong: {title: Văn phòng | Office, officers: {khoa: {name: Mai Văn Khoa, roles: [administrator]}, lan: [administrator], oanh: [auditor]}}
-roles: {desk`, 1)
+	const office = `  van-phong: {title: Văn phòng | Office, officers: {khoa: {name: Mai Văn Khoa, roles: [administrator]}, lan: [administrator], oanh: [auditor]}}`
+	file := strings.Replace(wardFile, "roles: {desk", office+"\nroles: {desk", 1)
 	act.load(file)
 	act.load(strings.ReplaceAll(file, "xa-a", "xa-b"))
 	number = act.fileCase("Trần Thị Nở")

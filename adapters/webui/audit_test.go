@@ -36,7 +36,8 @@ func TestJournalIsAuditedFromThePage(t *testing.T) {
 	audited, _ := newAdministered(t)
 	p.expect(audited.audit("oanh", "/audit"), 200, "Dấu đối chiếu", "Mã khởi tạo", "motcua audit witness",
 		`name="from" type="date" value="2026-11-01"`)
-	p.expect(p.get("an", "/cases/"+number+"?entry=1"), 200, "Đã kiểm tra lại <b>2 mục</b>", "Mã băm của mục này: <code>", `rel="next" href="/cases/`+number+`?entry=2"`)
+	p.expect(p.get("an", "/cases/"+number+"?entry=1"), 200,
+		"Đã kiểm tra lại <b>2 mục</b>", "Mã băm của mục này: <code>", `rel="next" href="/cases/`+number+`?entry=2"`)
 	p.expect(p.get("binh", "/audit"), http.StatusForbidden)
 	if page := p.get("binh", "/"); strings.Contains(page.text, `href="/audit"`) {
 		t.Error("who may not audit is shown the way there")

@@ -66,7 +66,25 @@ func TestConsoleFitsItsScreen(t *testing.T) {
 	p.fileCase("Lê Văn Tám")
 	p.move(number, "an", "claim")
 	frames := "<!doctype html>"
-	pages := []string{"/", "/?case=" + number + "&do=ask", "/cases/" + number, "/cases/" + number + "/correct?field=owner", "/cases/" + number + "?do=ask", "/cases/" + number + "?entry=2", "/audit", "/cases/" + number + "/receipt", "/cases/" + number + "/control_sheet", "/register", "/reception?procedure=permit", "/cases?q=nguyen", "/city", "/procedures/permit", "/?tab=unit", "/editor?from=permit", "/editor/walk?from=permit"}
+	pages := []string{
+		"/",
+		"/?case=" + number + "&do=ask",
+		"/cases/" + number,
+		"/cases/" + number + "/correct?field=owner",
+		"/cases/" + number + "?do=ask",
+		"/cases/" + number + "?entry=2",
+		"/audit",
+		"/cases/" + number + "/receipt",
+		"/cases/" + number + "/control_sheet",
+		"/register",
+		"/reception?procedure=permit",
+		"/cases?q=nguyen",
+		"/city",
+		"/procedures/permit",
+		"/?tab=unit",
+		"/editor?from=permit",
+		"/editor/walk?from=permit",
+	}
 	p.pictures("an", pages...)
 	for _, page := range pages {
 		for _, width := range []int{390, 1366} {
@@ -107,7 +125,8 @@ func TestConsoleFitsItsScreen(t *testing.T) {
 	}
 	found := regexp.MustCompile(`(/\S*) (\d+) over (-?\d+);`).FindAllStringSubmatch(out, -1)
 	if typed := regexp.MustCompile(`typed: Line 23, column 59: to\.`).FindString(out); typed == "" {
-		t.Errorf("what the linter says while somebody types does not lead to the line, or what they typed can be lost: %s", regexp.MustCompile(`typed: .*`).FindString(out))
+		t.Errorf("what the linter says while somebody types does not lead to the line, or what they typed can be lost: %s",
+			regexp.MustCompile(`typed: .*`).FindString(out))
 	}
 	if all := strings.Count(frames, "<iframe"); len(found) != all {
 		t.Fatalf("of %d frames %d were seen:\n%s", all, len(found), out)
@@ -135,7 +154,22 @@ func TestConsoleIsAccessible(t *testing.T) {
 	number := p.fileCase("Lê Văn Tám")
 	p.fileCase("Trần Thị Nở")
 	p.move(number, "an", "claim")
-	pages := []string{"/", "/?tab=unit", "/?case=" + number + "&do=ask", "/cases/" + number, "/cases/" + number + "/correct?field=owner", "/cases/" + number + "?entry=1", "/audit", "/reception?procedure=permit", "/cases?q=nguyen", "/city", "/procedures/permit", "/editor?from=permit", "/editor/walk?from=permit", "/planted"}
+	pages := []string{
+		"/",
+		"/?tab=unit",
+		"/?case=" + number + "&do=ask",
+		"/cases/" + number,
+		"/cases/" + number + "/correct?field=owner",
+		"/cases/" + number + "?entry=1",
+		"/audit",
+		"/reception?procedure=permit",
+		"/cases?q=nguyen",
+		"/city",
+		"/procedures/permit",
+		"/editor?from=permit",
+		"/editor/walk?from=permit",
+		"/planted",
+	}
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		switch r.URL.Path {
 		case "/frames":

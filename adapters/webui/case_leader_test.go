@@ -28,7 +28,8 @@ func TestLeaderAsksAndAccepts(t *testing.T) {
 	p.press("binh", p.get("binh", address), number, engine.Explain, url.Values{"value.reason": {"Tôi đi tập huấn"}})
 
 	page := p.get("chi", address)
-	p.expect(page, http.StatusOK, "Lê Thị Bình đã giải trình", "Phạm Chi: Vì sao chưa trình?", "<p><q>Tôi đi tập huấn</q></p>", `class="act">Chấp nhận giải trình<`)
+	p.expect(page, http.StatusOK, "Lê Thị Bình đã giải trình", "Phạm Chi: Vì sao chưa trình?",
+		"<p><q>Tôi đi tập huấn</q></p>", `class="act">Chấp nhận giải trình<`)
 	if strings.Count(page.text, `class="act"`) != 1 {
 		t.Error("the page has more than one filled button")
 	}
@@ -94,14 +95,16 @@ func TestAnAuditorAdmitsAReaderOnThePage(t *testing.T) {
 	for _, auditor := range []string{cityAuditor, "em"} {
 		p := newFixtureWith(t, permit+"confidential: true\n")
 		p.load(cityFile)
-		ward := strings.Replace(wardFile, "roles: {desk", "  kiem-tra: {title: Kiểm tra | Control, officers: {em: [auditor]}}\n"+`roles: {auditor: ["thanh-pho:thanh-tra"], desk`, 1)
+		const control = "  kiem-tra: {title: Kiểm tra | Control, officers: {em: [auditor]}}\n"
+		ward := strings.Replace(wardFile, "roles: {desk", control+`roles: {auditor: ["thanh-pho:thanh-tra"], desk`, 1)
 		p.load(ward)
 		p.check(p.Advance(t.Context(), monday.Add(time.Minute)))
 		number := p.fileCase("Trần Thị Nở")
 		address := "/cases/" + number
 		p.expect(p.get("an", address), http.StatusOK, "Người được tiếp cận hồ sơ", "<dd>Nguyễn Văn An, Lê Thị Bình</dd>", "?do="+engine.Admit)
 		p.load(strings.Replace(ward,
-			"head: an, officers: {an: {name: Nguyễn Văn An, roles: [desk]}, binh: {name: Lê Thị Bình, roles: [desk]}}", "officers: {moi: {name: Vũ Thị Mới, roles: [desk]}}", 1))
+			"head: an, officers: {an: {name: Nguyễn Văn An, roles: [desk]}, binh: {name: Lê Thị Bình, roles: [desk]}}",
+			"officers: {moi: {name: Vũ Thị Mới, roles: [desk]}}", 1))
 		p.check(p.Advance(t.Context(), monday.Add(time.Hour)))
 		p.expect(p.get("moi", address), http.StatusNotFound)
 

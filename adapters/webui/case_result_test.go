@@ -90,7 +90,8 @@ func TestAReplacedDraftStaysWithItsEntry(t *testing.T) {
 		t.Helper()
 		for ref, text := range want {
 			var got []byte
-			if file, err := act.As(engine.Identity{District: "xa-a", Officer: "chi"}).Attachment(t.Context(), number, ref); !errors.Is(err, engine.ErrNotFound) {
+			chi := act.As(engine.Identity{District: "xa-a", Officer: "chi"})
+			if file, err := chi.Attachment(t.Context(), number, ref); !errors.Is(err, engine.ErrNotFound) {
 				act.check(err)
 				got, err = io.ReadAll(file)
 				act.check(errors.Join(err, file.Close()))
@@ -141,7 +142,9 @@ func TestOnlyAnAdministratorFillsAVacantUnit(t *testing.T) {
 	bulk := act.get("ha", "/")
 	act.expect(bulk, http.StatusOK, `<option value="binh"`)
 	act.expectNone(bulk, `<option value="ha"`)
-	act.load(strings.Replace(licenceWard, "officers: {binh: {name: Lê Thị Bình, roles: [officer]}", "head: ha, officers: {ha: {name: Phạm Hà, roles: [head]}", 1))
+	act.load(strings.Replace(licenceWard,
+		"officers: {binh: {name: Lê Thị Bình, roles: [officer]}",
+		"head: ha, officers: {ha: {name: Phạm Hà, roles: [head]}", 1))
 	act.expectNone(act.get("ha", "/"), `name="officer"`)
 	act.expect(act.get("ha", "/cases/"+number), http.StatusOK, "quản trị viên phải thêm cán bộ")
 	act.pictures("ha", "/")
@@ -174,7 +177,10 @@ func TestASignedRefusalIsHandedOver(t *testing.T) {
 	act.press("an", act.get("an", "/cases/"+number), number, "give_refusal", url.Values{"value.collected_by": {"Trần Thị Nở"}})
 	act.expect(act.get("an", "/register?on=2026-11"), http.StatusOK, "<td>16/11/2026</td><td>17/11/2026</td><td></td><td>Trần Thị Nở</td>")
 	act.expectNone(act.get("an", "/cases/"+number), "có kết quả", "Có kết quả")
-	for _, cmd := range []engine.Command{{Actor: "an", Event: engine.Reopen, Input: map[string]any{"reason": "Bấm nhầm"}}, {Actor: "chi", Event: engine.Confirm}} {
+	for _, cmd := range []engine.Command{
+		{Actor: "an", Event: engine.Reopen, Input: map[string]any{"reason": "Bấm nhầm"}},
+		{Actor: "chi", Event: engine.Confirm},
+	} {
 		_, err := act.in("xa-a").Do(t.Context(), number, cmd)
 		act.check(err)
 	}
@@ -199,7 +205,10 @@ func TestTheHandOverIsToldApartFromTheDecision(t *testing.T) {
 	act.check(act.Advance(t.Context(), monday.AddDate(0, 0, 1)))
 	act.press("an", act.get("an", "/cases/"+number), number, "give_result", url.Values{"value.collected_by": {"Trần Thị Nở"}, "number.fee_paid": {"4000"}})
 	act.expect(act.get("an", "/cases/"+number), http.StatusOK, "<b>Đã trả kết quả</b>", "Có kết quả lúc 09:00 thứ hai 16/11", "Đã trả lúc 09:00 thứ ba 17/11")
-	for _, cmd := range []engine.Command{{Actor: "an", Event: engine.Reopen, Input: map[string]any{"reason": "Bấm nhầm"}}, {Actor: "chi", Event: engine.Confirm}} {
+	for _, cmd := range []engine.Command{
+		{Actor: "an", Event: engine.Reopen, Input: map[string]any{"reason": "Bấm nhầm"}},
+		{Actor: "chi", Event: engine.Confirm},
+	} {
 		_, err := act.in("xa-a").Do(t.Context(), number, cmd)
 		act.check(err)
 	}
@@ -218,7 +227,8 @@ func TestAViceChairSignsInTheChairsStead(t *testing.T) {
 func TestARowWithAnOpenFormHasNoOtherButton(t *testing.T) {
 	act, number := newLicence(t)
 	act.expect(act.get("binh", "/"), http.StatusOK, "Ghi thêm")
-	if page := act.get("binh", "/?do=examine&case="+number); strings.Count(page.text, `action="/cases/`+number) != 1 || !strings.Contains(page.text, "document.draft") {
+	page := act.get("binh", "/?do=examine&case="+number)
+	if strings.Count(page.text, `action="/cases/`+number) != 1 || !strings.Contains(page.text, "document.draft") {
 		t.Errorf("the row must have only the open form:\n%s", page.text)
 	}
 }
@@ -306,7 +316,8 @@ func TestOnlyAnApplicationIsHandedOverAtItsEnd(t *testing.T) {
 }
 
 func TestTheDeskDeclinesOnThePrescribedForm(t *testing.T) {
-	act := newFixtureWith(t, strings.Replace(permit, "needs: [floors]}", "needs: [reason], issues: refusal, to: refused}", 1)+"  refused: {title: Từ chối, outcome: refused}\n")
+	refusing := strings.Replace(permit, "needs: [floors]}", "needs: [reason], issues: refusal, to: refused}", 1)
+	act := newFixtureWith(t, refusing+"  refused: {title: Từ chối, outcome: refused}\n")
 	number := act.fileCase("Trần Thị Nở")
 	act.press("an", act.get("an", "/cases/"+number+"?do=measure"), number, "measure", url.Values{"value.reason": {"Sai nơi"}})
 	act.expect(act.get("an", "/cases/"+number+"/refusal"), http.StatusOK, "Mẫu số 03", "NGƯỜI TIẾP NHẬN HỒ SƠ", "<b>Nguyễn Văn An</b>")
@@ -448,7 +459,8 @@ func (c *counter) registerABirth() {
 func TestTheReceptionFoldsOptionalQuestions(t *testing.T) {
 	act := newEmptyWard(t)
 	usual, folded, _ := strings.Cut(act.get("em", "/reception?procedure=birth-bundle").text, `<summary>Trường hợp đặc biệt`)
-	if !strings.Contains(usual, `name="value.wants_identity_card" value="false"`) || strings.Contains(usual, "value.online") || !strings.Contains(folded, "value.must_verify") {
+	asksAboutCard := strings.Contains(usual, `name="value.wants_identity_card" value="false"`)
+	if !asksAboutCard || strings.Contains(usual, "value.online") || !strings.Contains(folded, "value.must_verify") {
 		t.Errorf("the form shows:\n%s\nand folds:\n%s", usual, folded)
 	}
 }
@@ -457,7 +469,8 @@ func TestARefusalNamesTheBodyThatSignedIt(t *testing.T) {
 	act := newFixtureOf(t, func(string) ([]byte, error) {
 		return []byte(strings.Replace(licence, "owner: signer,", "owner: signer@dat_dai,", 1)), nil
 	})
-	act.load(strings.Replace(licenceWard, "\nroles: {", "\n  dat-dai: {title: Văn phòng đăng ký đất đai, parent: ubnd, officers: {hung: [signer]}}\nroles: {dat_dai: [dat-dai], ", 1))
+	const landOffice = "\n  dat-dai: {title: Văn phòng đăng ký đất đai, parent: ubnd, officers: {hung: [signer]}}"
+	act.load(strings.Replace(licenceWard, "\nroles: {", landOffice+"\nroles: {dat_dai: [dat-dai], ", 1))
 	opened, err := act.in("xa-a").OpenCase(t.Context(), engine.Opening{Procedure: "permit", Command: engine.Command{Actor: "an"}})
 	act.check(err)
 	reason := map[string]any{"reason": "Gần trường học"}

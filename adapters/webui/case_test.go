@@ -243,7 +243,10 @@ func TestDeskCountsUnclaimedWork(t *testing.T) {
 // Applicants who must bring a paper or collect a result are listed with their telephone numbers,
 // and a call is recorded with one click.
 func TestCounterListsWhomToCall(t *testing.T) {
-	p := newFixtureWith(t, strings.NewReplacer("needs: [owner],", "needs: [owner], issues: receipt,", "Sign, to: done}", "Sign, to: collect}", "stops: [done]", "stops: [collect]",
+	p := newFixtureWith(t, strings.NewReplacer(
+		"needs: [owner],", "needs: [owner], issues: receipt,",
+		"Sign, to: done}", "Sign, to: collect}",
+		"stops: [done]", "stops: [collect]",
 		"  done: {", `  collect:
     owner: desk
     waits_for: applicant
@@ -287,7 +290,8 @@ func TestReplayIsAuditedForAuditorsOnly(t *testing.T) {
 	address := "/cases/" + number + "?entry="
 	p.expect(p.get(cityAuditor, address+"1"), http.StatusOK, "Đã kiểm tra lại <b>1 mục</b>", "Mã băm")
 	page := p.get("binh", address+"1")
-	if p.expect(page, http.StatusOK, "Hồ sơ tại thời điểm", "Mục 1/1"); strings.Contains(page.text, "Đã kiểm tra lại") || strings.Contains(page.text, "Mã băm") {
+	p.expect(page, http.StatusOK, "Hồ sơ tại thời điểm", "Mục 1/1")
+	if strings.Contains(page.text, "Đã kiểm tra lại") || strings.Contains(page.text, "Mã băm") {
 		t.Error("an officer who may not audit is shown the audit")
 	}
 	p.check(p.store.Advance(t.Context(), monday.AddDate(0, 0, 3))) // only the clock: nothing is settled

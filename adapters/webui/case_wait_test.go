@@ -56,7 +56,9 @@ func TestAPostingSaysWhenItCanBeEnded(t *testing.T) {
 	const button = `value="posted"`
 
 	page := act.get("binh", "/cases/"+number)
-	act.expect(page, http.StatusOK, "<b>Kết thúc niêm yết</b>: chưa hết thời gian chờ; việc này thực hiện được từ 00:00 ", "Đang chờ đến ngày", "Chờ đến hết thứ ba 01/12")
+	act.expect(page, http.StatusOK,
+		"<b>Kết thúc niêm yết</b>: chưa hết thời gian chờ; việc này thực hiện được từ 00:00 ",
+		"Đang chờ đến ngày", "Chờ đến hết thứ ba 01/12")
 	act.expectNone(page, button)
 	act.expectNone(act.get("binh", "/"), button)
 	if c := listed(); *c.Why != view.WhyWaiting {
@@ -123,5 +125,6 @@ func TestAResultWaitsForItsOwner(t *testing.T) {
 	p.expect(p.get("an", "/cases/"+number), http.StatusOK,
 		"Có kết quả lúc 09:00 thứ hai 16/11", "<b>Sớm 47 giờ</b>", "<b>Một cửa</b>", "Đang chờ người nộp", "<b>Trả giấy phép</b>", "Đến nhận lúc nào cũng được")
 	p.move(number, "an", "give")
-	p.expect(p.get("an", "/cases/"+number), http.StatusOK, "<b>Đã cấp</b>", "Có kết quả lúc 09:00 thứ hai 16/11", "<b>Sớm 47 giờ</b>", "Đã trả lúc 11:00 thứ tư 18/11")
+	p.expect(p.get("an", "/cases/"+number), http.StatusOK,
+		"<b>Đã cấp</b>", "Có kết quả lúc 09:00 thứ hai 16/11", "<b>Sớm 47 giờ</b>", "Đã trả lúc 11:00 thứ tư 18/11")
 }

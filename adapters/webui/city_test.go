@@ -133,7 +133,11 @@ func newTown(t *testing.T, overdue map[string]int) *fixture {
 	p.load(strings.NewReplacer("units:\n", "units:\n  thanh-tra: {title: Thanh tra | Audit, head: dung, officers: {dung: [auditor]}}\n",
 		"roles: {desk", "roles: {auditor: [thanh-tra], desk").Replace(wardFile))
 	for _, name := range townWards {
-		p.load(strings.NewReplacer("xa-a", name, "Xã A | Ward A", "Xã "+name+" | Ward "+name, "roles: {desk", `roles: {auditor: ["xa-a:thanh-tra"], desk`).Replace(wardFile))
+		p.load(strings.NewReplacer(
+			"xa-a", name,
+			"Xã A | Ward A", "Xã "+name+" | Ward "+name,
+			"roles: {desk", `roles: {auditor: ["xa-a:thanh-tra"], desk`,
+		).Replace(wardFile))
 		for range overdue[name] {
 			p.workIn(name)
 		}
@@ -153,7 +157,8 @@ func (act *fixture) workIn(district string, events ...string) string {
 	})
 	act.check(err)
 	for _, event := range events {
-		_, err = act.in(district).Do(act.t.Context(), opened.Number, engine.Command{Event: event, Actor: map[string]string{"submit": "an", "sign": "chi"}[event]})
+		actor := map[string]string{"submit": "an", "sign": "chi"}[event]
+		_, err = act.in(district).Do(act.t.Context(), opened.Number, engine.Command{Event: event, Actor: actor})
 		act.check(err)
 	}
 	return opened.Number

@@ -44,9 +44,13 @@ var costQueries = map[string][]string{
 
 	"/api/v1/reports/{district}/procedures/{name}": {"", "period=2026-11", "period=2026-W50"},
 
-	"/api/v1/work-log":           {"", "month=2026-11"},
-	"/audit/sample":              {"sample=2&seed=a"},
-	"/cases":                     {"limit=20", "q=Newcomer", "pending", "result_overdue", "suspended", "missed_in=2026-W45..2026-W50", "on_time_in=2026-11", "excess_in=2026-11&charged=an", "step_late", "received_in=2026-11", "pending_after=2026-11", "passed_in=2026-11", "measured_in=2026-11", "worked_in=2026-11", "found_in=2026-11"},
+	"/api/v1/work-log": {"", "month=2026-11"},
+	"/audit/sample":    {"sample=2&seed=a"},
+	"/cases": {
+		"limit=20", "q=Newcomer", "pending", "result_overdue", "suspended", "missed_in=2026-W45..2026-W50",
+		"on_time_in=2026-11", "excess_in=2026-11&charged=an", "step_late", "received_in=2026-11",
+		"pending_after=2026-11", "passed_in=2026-11", "measured_in=2026-11", "worked_in=2026-11", "found_in=2026-11",
+	},
 	"/city":                      {"", "message", "period=2026-11"},
 	"/city/excel":                {"", "period=2026-11"},
 	"/procedures/{name}":         {"", "period=2026-11"},
@@ -86,7 +90,8 @@ func compareHistories(t *testing.T) {
 				want, wantStatus := short.cost(officer, address)
 				got, status := long.cost(officer, address)
 				if status != wantStatus || max(got, want)*10 > min(got, want)*11 {
-					t.Errorf("%s as %s: %d rows (status %d) after two quarters, %d rows (status %d) after four", address, officer, want, wantStatus, got, status)
+					t.Errorf("%s as %s: %d rows (status %d) after two quarters, %d rows (status %d) after four",
+						address, officer, want, wantStatus, got, status)
 				}
 				isAnswered = isAnswered || status < http.StatusBadRequest
 			}

@@ -67,7 +67,8 @@ func TestProcedureIsMendedAsATable(t *testing.T) {
 		page = p.submit("an", "/editor", form)
 		p.expect(page, 200, words...)
 	}
-	p.expect(page, 200, `cộng lại <b class="danger">4 ngày làm việc</b>, ít hơn tổng thời hạn <b>05 ngày làm việc</b>`, "<small>Hội đồng tư vấn</small>", "chưa ghi số quyết định")
+	p.expect(page, 200, `cộng lại <b class="danger">4 ngày làm việc</b>, ít hơn tổng thời hạn <b>05 ngày làm việc</b>`,
+		"<small>Hội đồng tư vấn</small>", "chưa ghi số quyết định")
 	before := sent(page, "text").Get("text")
 	if press("", "", nil); sent(page, "text").Get("text") != before {
 		t.Errorf("an untouched table has changed the file:\n%s", page.text)
@@ -84,7 +85,8 @@ func TestProcedureIsMendedAsATable(t *testing.T) {
 	if got := fmt.Sprint(sent(page, "text")["cell.steps"]); got != "[tiep_nhan_kiem_tra tham_dinh_ho_so cho_y_kien_ve xem_xet ky_duyet collect]" {
 		t.Errorf("the steps are %s", got)
 	}
-	press("show", "file", nil, `<li id="L1">`, "owner: head@kinh_te", "fee: 50000", `needs: ["applicant_name?", "anh_chup_cay?", so_cay]`, "so_cay: {title: Số cây, type: integer}")
+	press("show", "file", nil, `<li id="L1">`, "owner: head@kinh_te", "fee: 50000",
+		`needs: ["applicant_name?", "anh_chup_cay?", so_cay]`, "so_cay: {title: Số cây, type: integer}")
 	press("show", "table", func(f url.Values) { f.Set("text", f.Get("text")+"warn_at: never\n") }, "Tệp YAML, dòng ")
 	press("cell.remove", "2", nil, "warn_at: never")
 	// The rows of the annex stay as they were imported.

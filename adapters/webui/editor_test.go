@@ -18,7 +18,8 @@ import (
 // formOf returns the form of a page as a browser would submit it, with a button pressed.
 func formOf(on response, more url.Values) url.Values {
 	form := url.Values{}
-	for _, f := range regexp.MustCompile(`<input type="(hidden|checkbox|datetime-local)" name="([^"]*)" value="([^"]*)"( checked)?`).FindAllStringSubmatch(on.text, -1) {
+	input := regexp.MustCompile(`<input type="(hidden|checkbox|datetime-local)" name="([^"]*)" value="([^"]*)"( checked)?`)
+	for _, f := range input.FindAllStringSubmatch(on.text, -1) {
 		if f[1] != "checkbox" || f[4] != "" {
 			form.Add(f[2], f[3])
 		}
@@ -141,16 +142,22 @@ func TestProcedureIsPublishedFromTheEditor(t *testing.T) {
 		t.Error("an officer is offered to publish")
 	}
 	p.expect(p.post("an", "/editor/publish", formOf(page, url.Values{"sure": {"1"}})), http.StatusForbidden, "procedure: permit")
-	p.load(strings.NewReplacer("[signer]}", "[signer, administrator]}", "signer: [lanh-dao]", "signer: [lanh-dao], administrator: [lanh-dao]").Replace(wardFile))
+	p.load(strings.NewReplacer(
+		"[signer]}", "[signer, administrator]}",
+		"signer: [lanh-dao]", "signer: [lanh-dao], administrator: [lanh-dao]",
+	).Replace(wardFile))
 	page = p.get("chi", "/editor?from=permit")
 	p.expect(page, 200, `formaction="/editor/publish"`)
-	p.expect(p.post("chi", "/editor/publish", formOf(p.get("chi", "/editor"), nil)), 200, "3 lỗi phải sửa", "còn như trong mẫu", `href="#c-procedure"`, `href="#c-title"`, `href="#c-legal"`)
+	p.expect(p.post("chi", "/editor/publish", formOf(p.get("chi", "/editor"), nil)), 200,
+		"3 lỗi phải sửa", "còn như trong mẫu", `href="#c-procedure"`, `href="#c-title"`, `href="#c-legal"`)
 	p.expect(p.post("chi", "/editor/publish", formOf(page, nil)), 200, "Công bố “Cấp giấy phép”, phiên bản 2, cho mọi địa phương?", `name="sure"`)
 	p.expect(p.get("an", "/procedures/permit?version=2"), http.StatusNotFound)
 	sure := url.Values{"sure": {"1"}}
 	p.expect(p.post("chi", "/editor/publish", formOf(page, sure)), 200, "1 lỗi phải sửa", "national_status")
 	form := formOf(page, sure)
-	form.Set("text", regexp.MustCompile(`(?m)^    (duty: .*)$`).ReplaceAllString(strings.ReplaceAll(form.Get("text"), "outcome:", "national_status: 9, outcome:"), "    $1\n    national_status: 4"))
+	duty := regexp.MustCompile(`(?m)^    (duty: .*)$`)
+	text := strings.ReplaceAll(form.Get("text"), "outcome:", "national_status: 9, outcome:")
+	form.Set("text", duty.ReplaceAllString(text, "    $1\n    national_status: 4"))
 	got := p.post("chi", "/editor/publish", form)
 	if to := got.Header().Get("Location"); to != "/procedures/permit/adopt?version=2" {
 		t.Fatalf("POST /editor/publish = %d to %q, want a redirect to the adoption of version 2:\n%s", got.Code, to, got.text)

@@ -37,8 +37,10 @@ func TestPeopleAreToldInTheBrowser(t *testing.T) {
 	b.Type("Ngôn ngữ của thông báo", "English")
 	b.Submit("Lưu")
 	b.Inspect("notifications")
-	if s, err := notification.For(p.As(engine.Identity{District: "xa-a", Officer: "binh"})).Settings(t.Context(), ""); err != nil || len(s.Topics) != 4 || s.Language != "en" {
-		t.Errorf("Settings after saving = %+v, %v; want 4 topics, in English", s, err)
+	binh := p.As(engine.Identity{District: "xa-a", Officer: "binh"})
+	saved, err := notification.For(binh).Settings(t.Context(), "")
+	if err != nil || len(saved.Topics) != 4 || saved.Language != "en" {
+		t.Errorf("Settings after saving = %+v, %v; want 4 topics, in English", saved, err)
 	}
 
 	b.Scripts(true)

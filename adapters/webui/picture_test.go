@@ -160,7 +160,9 @@ func TestNobodyActsInAnotherWard(t *testing.T) {
 	a, err := p.in("xa-dong-anh").OpenCase(t.Context(), o)
 	p.check(err)
 	for _, got := range []response{ // a user of this ward whose id also exists in the other
-		p.get("em", "/cases/"+a.Number), p.get("em", "/cases/"+a.Number+"/receipt"), p.post("em", "/cases/"+a.Number, url.Values{"do": {"claim"}, "base": {"1-0123456789abcdef"}}),
+		p.get("em", "/cases/"+a.Number),
+		p.get("em", "/cases/"+a.Number+"/receipt"),
+		p.post("em", "/cases/"+a.Number, url.Values{"do": {"claim"}, "base": {"1-0123456789abcdef"}}),
 		p.post("em", "/many", url.Values{"do": {"claim"}, "case": {a.Number + " 1-0123456789abcdef"}}),
 	} {
 		if got.Code != http.StatusNotFound || !strings.Contains(got.text, "Không có hồ sơ «"+a.Number+"».") || strings.Contains(got.text, "Lê Thị Xa") {
@@ -191,13 +193,23 @@ func TestThePageOfTheTutorialsCase(t *testing.T) {
 	for _, file := range heredoc.FindAllSubmatch(tutorial, -1) {
 		files[string(file[1])] = &fstest.MapFile{Data: file[2]}
 	}
-	p.Engine, err = engine.Open(t.Context(), engine.Config{Store: memory.New(memory.Config{Virtual: true}), Calendars: procedures.Calendar, Files: files, Language: "en", Builtins: engine.AllBuiltins()})
+	p.Engine, err = engine.Open(t.Context(), engine.Config{
+		Store:     memory.New(memory.Config{Virtual: true}),
+		Calendars: procedures.Calendar,
+		Files:     files,
+		Language:  "en",
+		Builtins:  engine.AllBuiltins(),
+	})
 	p.check(err)
 	as := func(officer string, day, hour, minute int) *engine.Client {
 		p.check(p.Advance(t.Context(), time.Date(2026, time.April, day, hour-1, minute, 0, 0, time.UTC))) // British Summer Time
 		return p.As(engine.Identity{District: "riverside", Officer: officer})
 	}
-	opened, err := as("alice", 13, 9, 30).OpenCase(t.Context(), engine.Opening{Procedure: "permit", Key: "CAFE-2", Command: engine.Command{Input: map[string]any{"site": "9 Mill Lane"}}})
+	opened, err := as("alice", 13, 9, 30).OpenCase(t.Context(), engine.Opening{
+		Procedure: "permit",
+		Key:       "CAFE-2",
+		Command:   engine.Command{Input: map[string]any{"site": "9 Mill Lane"}},
+	})
 	p.check(err)
 	validate := engine.Command{Event: "validate"}
 	sendBack := func(reason string) engine.Command {

@@ -155,7 +155,8 @@ var confirmation = regexp.MustCompile(`name="sure" value="([^"]*)"`)
 func TestAdoptionIsPreviewedAndKeepsToTheRights(t *testing.T) {
 	const page = "/procedures/permit/adopt?version=2"
 	p := newProvince(t, 3)
-	_, err := admin.For(p.Operator()).Publish(t.Context(), engine.File{Name: "permit.yaml", Text: []byte(strings.Replace(permit, "version: 1", "version: 2", 1))})
+	second := engine.File{Name: "permit.yaml", Text: []byte(strings.Replace(permit, "version: 1", "version: 2", 1))}
+	_, err := admin.For(p.Operator()).Publish(t.Context(), second)
 	p.check(err)
 	expectVersions := func(want string) {
 		t.Helper()
@@ -236,7 +237,8 @@ func TestPagesBuildOnTheVersionInForce(t *testing.T) {
 	p.check(err)
 	p.expect(p.get(jurist, "/editor?from=permit"), 200, "version: 7", "within: 5 working days", "So với phiên bản 1")
 	annex := strings.Replace(decisionAnnex(1), "Cấp phép loại 1 (Mã TTHC: 1.900001)", "Cấp giấy phép", 1)
-	p.expect(p.post(jurist, "/editor/annex", url.Values{"pasted": {annex}, "show": {"procedures"}}), 200, "procedure: permit\nversion: 7\n", "phiên bản 1 đã công bố")
+	p.expect(p.post(jurist, "/editor/annex", url.Values{"pasted": {annex}, "show": {"procedures"}}), 200,
+		"procedure: permit\nversion: 7\n", "phiên bản 1 đã công bố")
 	if page := p.get(jurist, "/procedures/permit"); page.Code != 200 || strings.Contains(page.text, "60 ngày") {
 		t.Errorf("GET /procedures/permit = %d, want 200 without the later version's 60 days:\n%s", page.Code, page.text)
 	}
@@ -246,7 +248,8 @@ func TestAnOldPreviewUndoesNoLaterAdoption(t *testing.T) {
 	const page = "/procedures/permit/adopt?version=2"
 	p := newProvince(t, 2)
 	for _, version := range []string{"version: 2", "version: 3"} {
-		_, err := admin.For(p.Operator()).Publish(t.Context(), engine.File{Name: "permit.yaml", Text: []byte(strings.Replace(permit, "version: 1", version, 1))})
+		file := engine.File{Name: "permit.yaml", Text: []byte(strings.Replace(permit, "version: 1", version, 1))}
+		_, err := admin.For(p.Operator()).Publish(t.Context(), file)
 		p.check(err)
 	}
 	form := url.Values{"sure": {confirmation.FindStringSubmatch(p.post(jurist, page, url.Values{}).text)[1]}}

@@ -210,7 +210,13 @@ func TestDeskReceivesForAnotherWard(t *testing.T) {
 	act.expect(act.get("far:binh", "/reception?district=xa-a&procedure=permit"), http.StatusForbidden)
 
 	const number = "xa-a-261116-0002"
-	opened := act.post("near:binh", "/reception", url.Values{"procedure": {"permit"}, "district": {"xa-a"}, "id": {"1"}, "value.owner": {"Đỗ Minh"}, "later": {"1"}})
+	opened := act.post("near:binh", "/reception", url.Values{
+		"procedure":   {"permit"},
+		"district":    {"xa-a"},
+		"id":          {"1"},
+		"value.owner": {"Đỗ Minh"},
+		"later":       {"1"},
+	})
 	if to := opened.Header().Get("Location"); to != "/cases/"+number {
 		t.Fatalf("the reception leads to %q:\n%s", to, opened.text)
 	}

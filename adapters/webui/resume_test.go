@@ -83,7 +83,8 @@ func TestAFormKeepsItsInput(t *testing.T) {
 	}
 	page := act.get("an", next)
 	act.expect(page, http.StatusUnprocessableEntity, "Mai Thị Hoa", "ban-ve.pdf", "chưa ghi gì")
-	act.expect(act.send("an", act.upload("/reception", form, bytes.NewReader(make([]byte, 64<<20+1)))), http.StatusUnprocessableEntity, "Mai Thị Hoa", "» lớn hơn 64 MB")
+	tooLarge := act.upload("/reception", form, bytes.NewReader(make([]byte, 64<<20+1)))
+	act.expect(act.send("an", tooLarge), http.StatusUnprocessableEntity, "Mai Thị Hoa", "» lớn hơn 64 MB")
 	act.expect(act.send("an", act.upload("/reception", form, bytes.NewReader(nil))), http.StatusUnprocessableEntity, "Mai Thị Hoa", "tệp không có nội dung")
 
 	form.Set("kept.drawing", act.kept(page))
@@ -148,8 +149,12 @@ func TestTheTextOfAFormIsBounded(t *testing.T) {
 
 // The applicant came in time, but the case lapsed. The scan outlives a mistyped time and the preview.
 func TestAReopeningKeepsItsFiles(t *testing.T) {
-	act := newFixtureWith(t, strings.NewReplacer("within: 30 days\n    moves:\n", "within: 2 days\n    moves:\n      lapse: {title: Hết hạn | Lapse, after: expiry, issues: notice, to: lapsed}\n",
-		"  done: {", "  lapsed: {title: Hết hạn | Lapsed, outcome: lapsed}\n  done: {").Replace(permit))
+	lapsing := strings.NewReplacer(
+		"within: 30 days\n    moves:\n",
+		"within: 2 days\n    moves:\n      lapse: {title: Hết hạn | Lapse, after: expiry, issues: notice, to: lapsed}\n",
+		"  done: {", "  lapsed: {title: Hết hạn | Lapsed, outcome: lapsed}\n  done: {",
+	).Replace(permit)
+	act := newFixtureWith(t, lapsing)
 	number := act.fileCase("Trần Thị Nở")
 	act.move(number, "binh", "ask")
 	act.check(act.Advance(t.Context(), monday.AddDate(0, 0, 4)))

@@ -154,7 +154,10 @@ func (act *fixture) load(text string) {
 // fileCase opens a case for an applicant and returns its number.
 func (act *fixture) fileCase(owner string) string {
 	act.t.Helper()
-	a, err := act.in("xa-a").OpenCase(act.t.Context(), engine.Opening{Procedure: "permit", Command: engine.Command{Actor: "an", Input: map[string]any{"owner": owner}}})
+	a, err := act.in("xa-a").OpenCase(act.t.Context(), engine.Opening{
+		Procedure: "permit",
+		Command:   engine.Command{Actor: "an", Input: map[string]any{"owner": owner}},
+	})
 	act.check(err)
 	return a.Number
 }
@@ -398,7 +401,10 @@ func TestCaseIsReplayed(t *testing.T) {
 	p.expect(p.get("an", "/cases/"+number+"?journal"), 200, `href="?entry=1">Xem lại từng mục</a>`)
 	p.expectNone(p.get("binh", "/cases/"+number+"?journal"), "Xem lại từng mục", "Xem tại ngày")
 	page := p.get("an", "/cases/"+number+"?entry=2")
-	p.expect(page, 200, "Mục 2/3", "tại thời điểm 09:00 thứ hai 16/11", `href="/cases/`+number+`?entry=1">Mục trước`, `href="/cases/`+number+`?entry=3">Mục sau`, "<b>Ký</b>")
+	p.expect(page, 200, "Mục 2/3", "tại thời điểm 09:00 thứ hai 16/11",
+		`href="/cases/`+number+`?entry=1">Mục trước`,
+		`href="/cases/`+number+`?entry=3">Mục sau`,
+		"<b>Ký</b>")
 	if strings.Contains(page.text, "<b>Trả lại") || strings.Contains(page.text, "?do=") || strings.Contains(page.text, `action="/cases/`) {
 		t.Errorf("what came later is known, or something can be done:\n%s", page.text)
 	}
@@ -458,7 +464,13 @@ func TestHeadHandsOutManyCases(t *testing.T) {
 	c := p.fileCase("Đỗ Minh")
 	p.load(strings.NewReplacer("[signer]}", "[signer, desk]}", "desk: [mot-cua]", "desk: [mot-cua, lanh-dao]").Replace(wardFile))
 	p.expect(p.post("an", "/many", url.Values{"do": {"forward"}, "case": {p.selected(c)}}), 200, "Chuyển cho", `<option value="lanh-dao">Lãnh đạo</option>`)
-	got = p.post("an", "/many", url.Values{"do": {"forward"}, "confirmed": {"1"}, "unit": {"lanh-dao"}, "value.reason": {"Sai nơi"}, "case": {c + " 1-0123456789abcdef"}})
+	got = p.post("an", "/many", url.Values{
+		"do":           {"forward"},
+		"confirmed":    {"1"},
+		"unit":         {"lanh-dao"},
+		"value.reason": {"Sai nơi"},
+		"case":         {c + " 1-0123456789abcdef"},
+	})
 	p.expect(got, http.StatusPreconditionFailed, `value="`+p.selected(c)+`" checked`, `name="unit" value="lanh-dao"`, `value="Sai nơi"`)
 }
 
@@ -501,7 +513,8 @@ func TestAFormComesAgain(t *testing.T) {
 	p.expect(send("Thiếu bản vẽ"), http.StatusPreconditionFailed, "nên chưa ghi gì", "Hoàn tác bước vừa làm")
 	corrected := send("Thiếu mặt cắt")
 	p.expect(corrected, http.StatusPreconditionFailed, "nên chưa ghi gì", ">Thiếu mặt cắt</textarea>")
-	p.expect(p.press("an", corrected, number, "ask", url.Values{"value.reason": {"Thiếu mặt cắt"}, "lacks": {"drawing"}}), http.StatusOK, "<q>Thiếu mặt cắt</q>")
+	resent := p.press("an", corrected, number, "ask", url.Values{"value.reason": {"Thiếu mặt cắt"}, "lacks": {"drawing"}})
+	p.expect(resent, http.StatusOK, "<q>Thiếu mặt cắt</q>")
 
 	page := url.Values{"procedure": {"permit"}, "id": {"1"}, "value.owner": {"Hồ Quang Khánh"}}
 	p.expect(p.post("an", "/reception", page), http.StatusSeeOther)

@@ -9,12 +9,18 @@ import (
 )
 
 var pastedStaff = []struct{ name, pasted, want, skipped string }{
-	{"three columns", "Lê Thu Hà\tMột cửa\tChuyên viên\r\n\r\n Đỗ  Thị My \tPhòng Kinh tế\t\r\n", "Lê Thu Hà|Một cửa|Chuyên viên|; Đỗ Thị My|Phòng Kinh tế||", ""},
+	{
+		"three columns",
+		"Lê Thu Hà\tMột cửa\tChuyên viên\r\n\r\n Đỗ  Thị My \tPhòng Kinh tế\t\r\n",
+		"Lê Thu Hà|Một cửa|Chuyên viên|; Đỗ Thị My|Phòng Kinh tế||",
+		"",
+	},
 	{"numbered, with commas", "1,Lê Thu Hà,Một cửa,Chuyên viên,ha@xa.example", "Lê Thu Hà|Một cửa|Chuyên viên|ha@xa.example", ""},
 	{"only names, decomposed", norm.NFD.String("1. Lê Thu Hà\nĐỖ THỊ MY"), "Lê Thu Hà|||; Đỗ Thị My|||", ""},
 	{
 		"a title, headings in another order, merged cells and a total",
-		"UBND PHƯỜNG AN HÒA\t\t\t\t\nDANH SÁCH CÁN BỘ\t\t\t\t\n\t\t\t\t\nSTT\tHọ và tên\tNgày sinh\t\"Chức vụ,\nchức danh\"\tĐơn vị công tác\n(1)\t(2)\t(3)\t(4)\t(5)\n" +
+		"UBND PHƯỜNG AN HÒA\t\t\t\t\nDANH SÁCH CÁN BỘ\t\t\t\t\n\t\t\t\t\n" +
+			"STT\tHọ và tên\tNgày sinh\t\"Chức vụ,\nchức danh\"\tĐơn vị công tác\n(1)\t(2)\t(3)\t(4)\t(5)\n" +
 			"1\tPhạm Quốc Huy\t01/02/1980\tTrưởng phòng\tPhòng Kinh tế\n2\tPhong Văn Ban\t\t\t\n\tTổng cộng\t\t\t\n",
 		"Phạm Quốc Huy|Phòng Kinh tế|Trưởng phòng|; Phong Văn Ban|Phòng Kinh tế||", "(1) (2) (3) (4) (5); Tổng cộng",
 	},
@@ -59,7 +65,11 @@ func TestTheChairAndHeadsAreProposedByTheirPosts(t *testing.T) {
 }
 
 func TestTheRolesOfAbbreviatedUnitsAreGuessed(t *testing.T) {
-	s := setup{staff: []staffMember{{staffRow: staffRow{Unit: "TT HCC"}}, {staffRow: staffRow{Unit: "Phòng KT, HT&ĐT"}}, {staffRow: staffRow{Unit: "VP HĐND&UBND"}}}}
+	s := setup{staff: []staffMember{
+		{staffRow: staffRow{Unit: "TT HCC"}},
+		{staffRow: staffRow{Unit: "Phòng KT, HT&ĐT"}},
+		{staffRow: staffRow{Unit: "VP HĐND&UBND"}},
+	}}
 	for i, role := range []string{"one_stop", "kinh_te", "van_phong"} {
 		if found := s.usuallyHolding(role); len(found) != 1 || found[0].Unit != s.staff[i].Unit {
 			t.Errorf("%s is guessed to be %v", role, found)

@@ -81,7 +81,9 @@ func TestAWardIsSetUp(t *testing.T) {
 	if done.Code != http.StatusSeeOther {
 		t.Fatalf("status %d:\n%.3000s", done.Code, done.text)
 	}
-	if to := done.Header().Get("Location"); !strings.HasPrefix(to, "/password?invitation=phuong-an-hoa.") || act.post("", address, form).Header().Get("Location") != to {
+	to := done.Header().Get("Location")
+	if !strings.HasPrefix(to, "/password?invitation=phuong-an-hoa.") ||
+		act.post("", address, form).Header().Get("Location") != to {
 		t.Errorf("the set-up leads to %q, or a double click elsewhere", to)
 	}
 	act.expect(act.post("", otherTab, form), http.StatusUnauthorized, "đã dùng hoặc đã hết hạn")
@@ -91,8 +93,11 @@ func TestAWardIsSetUp(t *testing.T) {
 	act.check(err)
 	f := source.District("", []byte(exported.File)).File
 	outside := f.Unit("outside")
-	if len(f.Procedures) != len(procedures.Names()) || outside.Parent != "" || !slices.Equal(slices.Sorted(slices.Values(outside.OfficersInRole("officer@van_phong_dang_ky"))), []string{"khoatv", "lanmt"}) ||
-		f.Unit("committee").Head != "anhnd" || !slices.Equal(f.Unit("lanh-dao-ubnd").OfficersInRole("decider"), []string{"anhnd"}) {
+	registrars := slices.Sorted(slices.Values(outside.OfficersInRole("officer@van_phong_dang_ky")))
+	if len(f.Procedures) != len(procedures.Names()) ||
+		outside.Parent != "" || !slices.Equal(registrars, []string{"khoatv", "lanmt"}) ||
+		f.Unit("committee").Head != "anhnd" ||
+		!slices.Equal(f.Unit("lanh-dao-ubnd").OfficersInRole("decider"), []string{"anhnd"}) {
 		t.Errorf("the ward is\n%s", exported.File)
 	}
 	for _, unit := range f.Units {
@@ -185,7 +190,14 @@ func TestTheSetupWarnsOnce(t *testing.T) {
 	act, address := newSetup(t)
 	page := act.post("", address, url.Values{"ward": {"Xã A"}, "pasted": {"Lê Thu Hà\nĐỗ Thị My"}, "procedures": {"certified-copy"}})
 	const only = "van-phong halt"
-	page = act.post("", address, filledIn(page, url.Values{"finish": {"1"}, "administrator": {"halt"}, "chair": {"no chair"}, "role.one_stop": {only}, "role.signer": {only}, "role.clerk": {only}}))
+	page = act.post("", address, filledIn(page, url.Values{
+		"finish":        {"1"},
+		"administrator": {"halt"},
+		"chair":         {"no chair"},
+		"role.one_stop": {only},
+		"role.signer":   {only},
+		"role.clerk":    {only},
+	}))
 	act.expect(page, http.StatusUnprocessableEntity, "để giữ nguyên", "Lê Thu Hà", "chỉ xem")
 	act.expect(act.post("", address, filledIn(page, url.Values{"finish": {"1"}})), http.StatusSeeOther)
 	act.expect(act.post("xa-a:halt", "/admin/invitation", nil), http.StatusOK, "Đỗ Thị My")

@@ -42,11 +42,14 @@ func TestAttachmentsArePrintedFromTheJournal(t *testing.T) {
 	}
 	p.expect(p.get("an", at+"receipt"), http.StatusNotFound)
 	p.move(number, "an", "ask")
-	p.expect(p.get("an", at+"supplement_request"), http.StatusOK, "Mẫu số 02, Thông tư 13/2026/TT-BTP", "<li>Bản vẽ</li>", "Thiếu bản vẽ", "NGƯỜI HƯỚNG DẪN", "<b>Nguyễn Văn An</b>", "ngày 16/12/2026")
+	p.expect(p.get("an", at+"supplement_request"), http.StatusOK, "Mẫu số 02, Thông tư 13/2026/TT-BTP",
+		"<li>Bản vẽ</li>", "Thiếu bản vẽ", "NGƯỜI HƯỚNG DẪN", "<b>Nguyễn Văn An</b>", "ngày 16/12/2026")
 	p.move(number, "an", "bring")
 	p.move(number, "an", "submit")
 	say("apologise", "Người ký đi vắng", map[string]any{"promised": "2026-11-27"})
-	p.expect(p.get("an", at+"apology"), http.StatusOK, "Mẫu số 04", "Kính gửi: Trần Thị Nở", "hẹn trả vào 17 giờ 00, thứ hai ngày 23/11/2026", "Người ký đi vắng", "thứ sáu ngày 27/11/2026", "THỦ TRƯỞNG", "<b>Phạm Chi</b>")
+	p.expect(p.get("an", at+"apology"), http.StatusOK, "Mẫu số 04", "Kính gửi: Trần Thị Nở",
+		"hẹn trả vào 17 giờ 00, thứ hai ngày 23/11/2026", "Người ký đi vắng", "thứ sáu ngày 27/11/2026",
+		"THỦ TRƯỞNG", "<b>Phạm Chi</b>")
 	p.move(number, "chi", "send_back")
 	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 3)))
 	p.move(number, "an", "submit")
@@ -67,7 +70,10 @@ func TestAttachmentsArePrintedFromTheJournal(t *testing.T) {
 	p.expect(p.get("chi", "/cases/"+other+"/stop_notice"), http.StatusForbidden)
 	p.expect(p.get("chi", "/cases/"+other+"/control_sheet"), http.StatusOK)
 
-	p.expect(p.get("an", "/register?on=2026-11"), http.StatusOK, "Mẫu số 08", "<td>1</td><td>"+number+"</td>", "<td>2</td><td>"+other+"</td>", "<td>Trần Thị Nở</td><td>12 Hàng Bông, 0912 345 678</td>", "<td>Đỗ Minh</td>", "<td>27/11/2026</td>", "Đã rút")
+	p.expect(p.get("an", "/register?on=2026-11"), http.StatusOK, "Mẫu số 08",
+		"<td>1</td><td>"+number+"</td>", "<td>2</td><td>"+other+"</td>",
+		"<td>Trần Thị Nở</td><td>12 Hàng Bông, 0912 345 678</td>", "<td>Đỗ Minh</td>",
+		"<td>27/11/2026</td>", "Đã rút")
 	if day := p.get("chi", "/register?on=2026-11-16"); strings.Contains(day.text, "Đỗ Minh") || !strings.Contains(day.text, other) {
 		t.Errorf("the register names somebody to who may not read it:\n%s", day.text)
 	}
