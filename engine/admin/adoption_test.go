@@ -332,7 +332,8 @@ func TestAdoptKeepsAProcedureAbleToOpenItsParts(t *testing.T) {
 			"data: {"+field+": {type: boolean, title: F}}\nopen: {title: Nộp | File, by: parent, needs: [\""+field+"?\"],")
 	}
 	whole := func(version int, field string) engine.File {
-		return decided("whole", version, "2/QĐ", "duty: Ký | Sign,", "duty: Ký | Sign, waits_for: child, opens: {part: {procedure: part, with: {"+field+": true}}},",
+		return decided("whole", version, "2/QĐ",
+			"duty: Ký | Sign,", "duty: Ký | Sign, waits_for: child, opens: {part: {procedure: part, with: {"+field+": true}}},",
 			"title: Ký | Sign, to:", "title: Ký | Sign, after: all children, to:")
 	}
 	adopt := func(files ...engine.File) error {
@@ -599,7 +600,8 @@ func TestCasesOfMergedWardsMigrate(t *testing.T) {
 	p.Load(named("m") + "continues: [a, b, c]\n")
 	p.expect("m3")
 	p.skipTo(1)
-	doc, err := p.As(engine.Identity{District: "m", Officer: "quan"}).Migrate(t.Context(), engine.Migration{Procedure: "letter", From: 1, To: 3, Reason: "wrong"})
+	migration := engine.Migration{Procedure: "letter", From: 1, To: 3, Reason: "wrong"}
+	doc, err := p.As(engine.Identity{District: "m", Officer: "quan"}).Migrate(t.Context(), migration)
 	if Must(t, err); doc.Migrated != 2 {
 		t.Errorf("Migrate says:\n%s\nwant 2 cases migrated", render.Text(doc, i18n.EN))
 	}
@@ -741,7 +743,8 @@ func TestAdoptTriesADraftWithoutPublishingIt(t *testing.T) {
 func TestAMigrationInSeveralWardsHasOneAuthor(t *testing.T) {
 	p := virtualProvince(t)
 	for by, want := range map[string]error{"quan": engine.ErrInvalid, "a:quan": engine.ErrDenied, "province:van": nil} {
-		if _, err := p.Migrate(t.Context(), engine.Migration{Procedure: "letter", From: 1, To: 2, Reason: "wrong", By: by, DryRun: true}); !errors.Is(err, want) {
+		migration := engine.Migration{Procedure: "letter", From: 1, To: 2, Reason: "wrong", By: by, DryRun: true}
+		if _, err := p.Migrate(t.Context(), migration); !errors.Is(err, want) {
 			t.Errorf("Migrate by %s = %v, want %v", by, err, want)
 		}
 	}
@@ -766,7 +769,12 @@ func TestCasesMigrateWhenTheFirstStepChanges(t *testing.T) {
 	} {
 		p := virtualProvince(t)
 		p.publish(short(1, scan+work+sign), short(2, steps))
-		p.Load(edited(commune("a"), "[letter]", "{short: {version: 1}}", "[desk]", "[one_stop]", "[boss]", "[signer]", "desk: desk, boss:", "one_stop: desk, signer:"))
+		p.Load(edited(commune("a"),
+			"[letter]", "{short: {version: 1}}",
+			"[desk]", "[one_stop]",
+			"[boss]", "[signer]",
+			"desk: desk, boss:", "one_stop: desk, signer:",
+		))
 		ward, id := p.Within("a"), ""
 		for range 2 {
 			opened, err := ward.OpenCase(t.Context(), engine.Opening{Procedure: "short", Command: engine.Command{Actor: "an"}})

@@ -178,7 +178,9 @@ func TestAFileThatIsLoadedAgainIsToldWhatStays(t *testing.T) {
 	if got := fmt.Sprint(c.Load(with).Warnings); strings.Contains(got, "the later changes") {
 		t.Errorf("the same file: %s", got)
 	}
-	if got := fmt.Sprint(c.Load(without).Warnings); !strings.Contains(got, "the later changes to the officer «cam» stay") || !strings.Contains(got, "delete the line «base»") {
+	got := fmt.Sprint(c.Load(without).Warnings)
+	if !strings.Contains(got, "the later changes to the officer «cam» stay") ||
+		!strings.Contains(got, "delete the line «base»") {
 		t.Errorf("without the officer: %s", got)
 	}
 }

@@ -90,7 +90,9 @@ func TestAJumpEndsNoCaseAndMakesNobodyLate(t *testing.T) {
 			c, stop := m.run()
 			m.jump(by)
 			time.Sleep(3 * time.Minute)
-			if err := claim(c, id); !errors.Is(err, engine.ErrUnavailable) || !strings.Contains(err.Error(), "clock shows") || !strings.Contains(err.Error(), "ConfirmClock") {
+			err := claim(c, id)
+			if !errors.Is(err, engine.ErrUnavailable) ||
+				!strings.Contains(err.Error(), "clock shows") || !strings.Contains(err.Error(), "ConfirmClock") {
 				t.Errorf("%v: a command: %v", by, err)
 			}
 			list, err := c.Cases(t.Context(), engine.Query{})
@@ -200,7 +202,8 @@ func TestEntriesInTheFutureAreReportedAndCannotBeConfirmed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		m, _ := newMachine(t, Monday.AddDate(0, 6, 0))
 		m.wrong.Store(0)
-		if _, err := admin.For(m.start().Client).ConfirmClock(t.Context(), m.now(), nil); !errors.Is(err, engine.ErrInvalid) || !strings.Contains(err.Error(), "restore") {
+		_, err := admin.For(m.start().Client).ConfirmClock(t.Context(), m.now(), nil)
+		if !errors.Is(err, engine.ErrInvalid) || !strings.Contains(err.Error(), "restore") {
 			t.Errorf("confirming: %v", err)
 		}
 		if audit, err := audit.Store(t.Context(), m.store, nil); err != nil || audit.OK || !strings.Contains(audit.FirstDiscrepancy.English, "after now") {

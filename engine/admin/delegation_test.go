@@ -85,7 +85,8 @@ func TestChangingDelegatesNeedsTheRightInTheDelegatingDistrict(t *testing.T) {
 					t.Errorf("planned by %s: %v", by, err)
 				}
 			}
-			if _, err := admin.For(c.AsOfficer("host", "ich")).LoadDistricts(t.Context(), []engine.File{DistrictFile(file)}, admin.LoadOptions{}); !errors.Is(err, engine.ErrDenied) {
+			files := []engine.File{DistrictFile(file)}
+			if _, err := admin.For(c.AsOfficer("host", "ich")).LoadDistricts(t.Context(), files, admin.LoadOptions{}); !errors.Is(err, engine.ErrDenied) {
 				t.Errorf("loaded by Ich's own client: %v", err)
 			}
 			if auditsGuest(c, "ich") || auditsGuest(c, "oanh") || !auditsGuest(c, "khue") {
@@ -112,7 +113,8 @@ func TestAPlannedFileIsCheckedAgainOnItsDate(t *testing.T) {
 	for by, isAllowed := range map[string]bool{"ich": false, "linh": true} {
 		c := newDelegation(t)
 		c.Load(Replaced(guest, "host:unborn", "host:inspectors"))
-		_, err := c.TryLoad(Replaced(host, "units:\n", "units:\n  unborn: {title: Mới | New, officers: {oanh: [auditor]}}\n"), admin.LoadOptions{On: April, By: by})
+		withUnit := Replaced(host, "units:\n", "units:\n  unborn: {title: Mới | New, officers: {oanh: [auditor]}}\n")
+		_, err := c.TryLoad(withUnit, admin.LoadOptions{On: April, By: by})
 		Must(t, err)
 		c.Load(guest)
 		if l := c.Load(host); (len(l.Warnings) > 0) == isAllowed {
@@ -143,7 +145,8 @@ func TestOnlyAnAdministratorOfBothResetsADelegate(t *testing.T) {
 // Ich plans a file that keeps him in his post and adds Duc, and is dismissed before its date.
 func TestAPlannedFileLapsesWithItsAuthorsRight(t *testing.T) {
 	c := newDelegation(t)
-	_, err := admin.For(c.AsOfficer("host", "ich")).LoadDistricts(t.Context(), []engine.File{DistrictFile(Replaced(host, "oanh:", "duc: [administrator], oanh:"))}, admin.LoadOptions{On: April})
+	files := []engine.File{DistrictFile(Replaced(host, "oanh:", "duc: [administrator], oanh:"))}
+	_, err := admin.For(c.AsOfficer("host", "ich")).LoadDistricts(t.Context(), files, admin.LoadOptions{On: April})
 	Must(t, err)
 	l, err := c.TryLoad(Replaced(host, "ich: [administrator], ", ""), admin.LoadOptions{By: "linh"})
 	Must(t, err)
@@ -152,7 +155,8 @@ func TestAPlannedFileLapsesWithItsAuthorsRight(t *testing.T) {
 	}
 
 	// Linh loses her right in the guest by a file of the host, so it shows only on the date.
-	_, err = admin.For(c.AsOfficer("host", "linh")).LoadDistricts(t.Context(), []engine.File{DistrictFile(Replaced(guest, "{ich:", "{duc: [administrator], ich:"))}, admin.LoadOptions{On: April})
+	files = []engine.File{DistrictFile(Replaced(guest, "{ich:", "{duc: [administrator], ich:"))}
+	_, err = admin.For(c.AsOfficer("host", "linh")).LoadDistricts(t.Context(), files, admin.LoadOptions{On: April})
 	Must(t, err)
 	c.Load(Replaced(Replaced(host, "ich: [administrator], ", ""), "linh:", "mai:"))
 	if err := c.Advance(t.Context(), Monday.AddDate(0, 2, 0)); !errors.Is(err, engine.ErrDenied) {

@@ -70,7 +70,8 @@ func TestNoStoredItemHoldsAForgottenOfficer(t *testing.T) {
 	c.Load(WardWithMail)
 	Must(t, c.Advance(ctx, Monday))
 	c.Load(wardWithLogin)
-	_, err := notification.For(c.Client).SetSettings(ctx, notification.NotificationSettings{Officer: "binh", Topics: view.OfficerTopics, Phone: "+84 912 345 678"})
+	settings := notification.NotificationSettings{Officer: "binh", Topics: view.OfficerTopics, Phone: "+84 912 345 678"}
+	_, err := notification.For(c.Client).SetSettings(ctx, settings)
 	Must(t, err)
 	id := c.OpenWithContact("lan@home.example")
 	c.Act(id, "pass", "binh")
@@ -116,7 +117,11 @@ units:
 roles: {auditor: [office]}
 `)
 	Must(t, c.Advance(ctx, Monday))
-	schedule(c, strings.NewReplacer("district: ward", "district: town\ncontinues: [village, ward]", "chi: {", "cam: {name: Vũ Cam, roles: [boss]}, chi: {").Replace(wardWithLogin))
+	town := strings.NewReplacer(
+		"district: ward", "district: town\ncontinues: [village, ward]",
+		"chi: {", "cam: {name: Vũ Cam, roles: [boss]}, chi: {",
+	).Replace(wardWithLogin)
+	schedule(c, town)
 	Must(t, admin.For(c.Client).ForgetOfficer(ctx, "binh"))
 	if err := admin.For(c.Client).ForgetOfficer(ctx, "cam"); !errors.Is(err, engine.ErrNotFound) {
 		t.Error("the ward has erased the name of another district's officer:", err)

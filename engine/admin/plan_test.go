@@ -64,7 +64,8 @@ func TestAPlanThatFailsStopsNobody(t *testing.T) {
 	c := VirtualCity(t)
 	c.Open("")
 	tuesday := calendar.DateOf(Monday.AddDate(0, 0, 1).Date())
-	if _, err := c.TryLoad(Replaced(Ward, "office: {title: Văn phòng | Office,", "office: {title: Văn phòng | Office, phone: '115',"), admin.LoadOptions{On: tuesday, By: "an"}); err != nil {
+	withPhone := Replaced(Ward, "office: {title: Văn phòng | Office,", "office: {title: Văn phòng | Office, phone: '115',")
+	if _, err := c.TryLoad(withPhone, admin.LoadOptions{On: tuesday, By: "an"}); err != nil {
 		t.Fatal(err)
 	}
 	// Meanwhile the unit that the plan changes is dissolved.

@@ -44,7 +44,8 @@ func TestTrialLeavesNothingBehind(t *testing.T) {
 		if err := trial.Advance(t.Context(), Monday); err != nil {
 			t.Fatal(err)
 		}
-		a, err := trial.As(engine.Identity{District: "ward", Officer: "trial-one_stop-1"}).OpenCase(t.Context(), engine.Opening{Procedure: "permit", Command: engine.Command{
+		clerk := trial.As(engine.Identity{District: "ward", Officer: "trial-one_stop-1"})
+		a, err := clerk.OpenCase(t.Context(), engine.Opening{Procedure: "permit", Command: engine.Command{
 			Input: map[string]any{"applicant_name": "Trần Thị B", "application": ScanID},
 		}})
 		if err != nil {
@@ -63,11 +64,14 @@ func TestTrialLeavesNothingBehind(t *testing.T) {
 		t.Errorf("the same walk gives %s, then %s", a, b)
 	}
 	after, err := c.Health(t.Context())
-	if m, look := c.Procedure(t.Context(), "permit", 0); err != nil || look != nil || !after.Now.Equal(before.Now) || end() != entries || string(m.File) != ProcedureTexts["permit"] {
+	m, look := c.Procedure(t.Context(), "permit", 0)
+	if err != nil || look != nil || !after.Now.Equal(before.Now) || end() != entries ||
+		string(m.File) != ProcedureTexts["permit"] {
 		t.Errorf("the trial is seen in the district: %+v, then %+v, %v, %v", before, after, err, look)
 	}
 	draft.Text = []byte(strings.Replace(string(draft.Text), "owner: signer", "owner: nowhere", 1))
-	if _, err := admin.For(c.Client).Trial(t.Context(), memory.New(memory.Config{Virtual: true}), draft); !errors.Is(err, engine.ErrInvalid) || !strings.Contains(err.Error(), "nowhere") {
+	_, err = admin.For(c.Client).Trial(t.Context(), memory.New(memory.Config{Virtual: true}), draft)
+	if !errors.Is(err, engine.ErrInvalid) || !strings.Contains(err.Error(), "nowhere") {
 		t.Error("a faulty draft:", err)
 	}
 }
@@ -86,7 +90,8 @@ func TestTrialReachesNobodyOutside(t *testing.T) {
 	log.Reset()
 	observed = 0
 
-	trial, err := admin.For(c.Client).Trial(ctx, memory.New(memory.Config{Virtual: true}), engine.File{Name: "permit.yaml", Text: []byte(ProcedureTexts["permit"])})
+	draft := engine.File{Name: "permit.yaml", Text: []byte(ProcedureTexts["permit"])}
+	trial, err := admin.For(c.Client).Trial(ctx, memory.New(memory.Config{Virtual: true}), draft)
 	Must(t, err)
 	Must(t, trial.Advance(ctx, Monday))
 	an, o := trial.As(engine.Identity{District: "ward", Officer: "an"}), PermitOpening("")

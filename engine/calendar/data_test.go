@@ -152,7 +152,14 @@ func TestSeasons(t *testing.T) {
 }
 
 func TestTextForms(t *testing.T) {
-	for in, want := range map[string]string{"mon-fri": "mon-fri", "sat": "sat", "tue, thu": "tue, thu", "sun,mon, tue": "mon-tue, sun", "mon-wed, thu": "mon-thu"} {
+	tests := map[string]string{
+		"mon-fri":      "mon-fri",
+		"sat":          "sat",
+		"tue, thu":     "tue, thu",
+		"sun,mon, tue": "mon-tue, sun",
+		"mon-wed, thu": "mon-thu",
+	}
+	for in, want := range tests {
 		if w, ok := calendar.ParseWeekdays(in); !ok || w.String() != want {
 			t.Errorf("ParseWeekdays(%q) = %q, %v; want %q, true", in, w, ok, want)
 		}

@@ -33,7 +33,8 @@ func TestParseLimit(t *testing.T) {
 		}
 	}
 	for _, bad := range []string{
-		"", "3", "days", "0 days", "-1 days", "+3 days", "1.5 months", "1.825 ngày", "1/0 ngày", "1½ ngày", "0,0 ngày", "0,5 ngày cut-off 15:00", "3  days", " 3 days", "3 days ", "3 Days", "3 working", "three days",
+		"", "3", "days", "0 days", "-1 days", "+3 days", "1.5 months", "1.825 ngày", "1/0 ngày", "1½ ngày",
+		"0,0 ngày", "0,5 ngày cut-off 15:00", "3  days", " 3 days", "3 days ", "3 Days", "3 working", "three days",
 		"99999999999999999999 days", "9223372036854775807 weeks", "same days", "1 same day", "3 days cut-off 24:00", "3 days cut-off 9:00",
 		"3 days cut-off 15:60", "3 hours cut-off 15:00", "3 working hours cut-off 15:00", "3 days cut-off 15:00 cut-off 15:00", "until x",
 	} {

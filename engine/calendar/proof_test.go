@@ -140,12 +140,29 @@ func TestProofShowsRunsAndMoves(t *testing.T) {
 		row  row
 		want []string
 	}{
-		{row{limit: "restart 2 working days", start: "2026-03-02T09:00", pauses: "2026-03-04T10:00..2026-03-05T09:00"},
-			[]string{"Run 1, from Mon 02 Mar 2026 09:00:", "this run ended at Wed 04 Mar 2026 10:00", "Run 2, from Thu 05 Mar 2026 09:00:", "restarts from zero", "Total time, including pauses: 5 working days"}},
+		{
+			row{limit: "restart 2 working days", start: "2026-03-02T09:00", pauses: "2026-03-04T10:00..2026-03-05T09:00"},
+			[]string{
+				"Run 1, from Mon 02 Mar 2026 09:00:",
+				"this run ended at Wed 04 Mar 2026 10:00",
+				"Run 2, from Thu 05 Mar 2026 09:00:",
+				"restarts from zero",
+				"Total time, including pauses: 5 working days",
+			},
+		},
 		{row{limit: "5 days", start: "2026-03-02T09:00"}, []string{"Due: Mon 09 Mar 2026 24:00", "the count ends on Sat 07 Mar 2026, a day off: moved"}},
-		{row{limit: "1 day cut-off 15:00", start: "2026-03-06T15:00"}, []string{"Mon 09 Mar 2026  start was after the cut-off or on a day off: treated as received on this day"}},
-		{row{limit: "2 working hours", start: "2026-03-02T11:30:15.5"}, []string{"counted 2:00 hours  11:30:15.5-12:00, 13:00-14:30:15.5", "Due: Mon 02 Mar 2026 14:30:15.5"}},
-		{row{limit: "2 working days", start: "2026-03-02T09:00", pauses: "2026-03-03T10:00.."}, []string{"Due: none yet, the clock is paused", "until further notice"}},
+		{
+			row{limit: "1 day cut-off 15:00", start: "2026-03-06T15:00"},
+			[]string{"Mon 09 Mar 2026  start was after the cut-off or on a day off: treated as received on this day"},
+		},
+		{
+			row{limit: "2 working hours", start: "2026-03-02T11:30:15.5"},
+			[]string{"counted 2:00 hours  11:30:15.5-12:00, 13:00-14:30:15.5", "Due: Mon 02 Mar 2026 14:30:15.5"},
+		},
+		{
+			row{limit: "2 working days", start: "2026-03-02T09:00", pauses: "2026-03-03T10:00.."},
+			[]string{"Due: none yet, the clock is paused", "until further notice"},
+		},
 		{row{limit: "2 hours", start: "2026-03-02T23:00"}, []string{"2026-03-02 23:00-2026-03-03 01:00", "elapsed time"}},
 	} {
 		p, err := c.Proof(x.row.question(t))

@@ -62,7 +62,14 @@ func TestAnswerEqualsOracle(t *testing.T) {
 // The comparison must notice a broken rule: with each of these rules broken in the
 // oracle, some question tells it from the calendar.
 func TestOracleNoticesBrokenRules(t *testing.T) {
-	broken := []string{"pause includes its end", "start's date counted", "cut-off inclusive", "closed end stays", "due at the next opening", "pause at the last close counts"}
+	broken := []string{
+		"pause includes its end",
+		"start's date counted",
+		"cut-off inclusive",
+		"closed end stays",
+		"due at the next opening",
+		"pause at the last close counts",
+	}
 	left := map[string]bool{}
 	for _, w := range broken {
 		left[w] = true

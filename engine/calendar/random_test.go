@@ -93,7 +93,14 @@ var units = []calendar.Unit{calendar.SameDay, calendar.WorkingDay, calendar.Work
 func drawQuestion(t *rapid.T, d calendar.Data) calendar.Question {
 	var q calendar.Question
 	q.Limit.Unit = rapid.SampledFrom(units).Draw(t, "unit")
-	most := map[calendar.Unit]int64{calendar.SameDay: 1, calendar.WorkingDay: 40, calendar.WorkingMinute: 5000, calendar.Day: 60, calendar.Month: 7, calendar.Minute: 4000}
+	most := map[calendar.Unit]int64{
+		calendar.SameDay:       1,
+		calendar.WorkingDay:    40,
+		calendar.WorkingMinute: 5000,
+		calendar.Day:           60,
+		calendar.Month:         7,
+		calendar.Minute:        4000,
+	}
 	q.Limit.N = rapid.Int64Range(1, most[q.Limit.Unit]).Draw(t, "n")
 	if k := q.Limit.Unit.Kind(); k != calendar.OpenMinutes && k != calendar.Elapsed && rapid.Bool().Draw(t, "with cut-off") {
 		q.Limit.CutOff = rapid.SampledFrom([]int{calendar.CutOffMidnight, 1, 480, 900, 1020, 1080}).Draw(t, "cut-off")

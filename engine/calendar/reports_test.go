@@ -58,7 +58,10 @@ func TestClosedInPart(t *testing.T) {
 func TestOfficeOpenTuesdayAndThursday(t *testing.T) {
 	days, _ := calendar.ParseWeekdays("tue, thu")
 	base := shipped(t, "weekdays")
-	c, err := base.WithOverrides(calendar.Overrides{District: "d1", Sessions: []calendar.Sessions{{Days: days, Hours: base.Hours(calendar.DateOf(2026, 3, 2))}}})
+	c, err := base.WithOverrides(calendar.Overrides{
+		District: "d1",
+		Sessions: []calendar.Sessions{{Days: days, Hours: base.Hours(calendar.DateOf(2026, 3, 2))}},
+	})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -69,7 +72,10 @@ func TestOfficeOpenTuesdayAndThursday(t *testing.T) {
 func TestDistrictsInParallel(t *testing.T) {
 	base := shipped(t, "weekdays")
 	days, _ := calendar.ParseWeekdays("mon-fri")
-	early, err := base.WithOverrides(calendar.Overrides{District: "d1", Sessions: []calendar.Sessions{{Days: days, Hours: []calendar.Session{{From: 450, To: 990}}}}})
+	early, err := base.WithOverrides(calendar.Overrides{
+		District: "d1",
+		Sessions: []calendar.Sessions{{Days: days, Hours: []calendar.Session{{From: 450, To: 990}}}},
+	})
 	if err != nil {
 		t.Fatal(err)
 	}

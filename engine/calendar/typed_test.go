@@ -25,7 +25,12 @@ func TestTypedInstants(t *testing.T) {
 
 func TestAZoneWritesAndReadsDatesInItsOrder(t *testing.T) {
 	april := calendar.DateOf(2026, time.April, 7)
-	for order, want := range map[calendar.DateOrder]string{calendar.DayFirst: "07/04/2026", calendar.MonthFirst: "04/07/2026", calendar.YearFirst: "2026-04-07"} {
+	formats := map[calendar.DateOrder]string{
+		calendar.DayFirst:   "07/04/2026",
+		calendar.MonthFirst: "04/07/2026",
+		calendar.YearFirst:  "2026-04-07",
+	}
+	for order, want := range formats {
 		z := (&calendar.Data{Offset: -300, Dates: order}).LocalZone()
 		evening := z.At(april, 22*60) // the next day in UTC
 		read, _ := z.ParseDate(want)

@@ -88,9 +88,17 @@ func TestStatedWarnings(t *testing.T) {
 		{"19% of them", func() (time.Time, error) { return c.AtPercent(limit(t, "5 working days"), 19, start, nil) }, ""},
 		{"1% of 1 working minute", func() (time.Time, error) { return c.AtPercent(limit(t, "1 working minute"), 1, start, nil) }, "2026-03-02T10:00:00.6"},
 		{"75% of 4 hours", func() (time.Time, error) { return c.AtPercent(limit(t, "4 hours"), 75, start, nil) }, "2026-03-02T13:00"},
-		{"2 working days after the close", func() (time.Time, error) { return c.AfterDue(limit(t, "2 working days"), at("2026-03-06T17:00"), nil) }, "2026-03-10T17:00"},
+		{
+			"2 working days after the close",
+			func() (time.Time, error) { return c.AfterDue(limit(t, "2 working days"), at("2026-03-06T17:00"), nil) },
+			"2026-03-10T17:00",
+		},
 		{"1 day after 24:00 of Monday", func() (time.Time, error) { return c.AfterDue(limit(t, "1 day"), at("2026-03-03T00:00"), nil) }, "2026-03-04T00:00"},
-		{"1 month after 24:00 of 31 March", func() (time.Time, error) { return c.AfterDue(limit(t, "1 month"), at("2026-04-01T00:00"), nil) }, "2026-05-01T00:00"},
+		{
+			"1 month after 24:00 of 31 March",
+			func() (time.Time, error) { return c.AfterDue(limit(t, "1 month"), at("2026-04-01T00:00"), nil) },
+			"2026-05-01T00:00",
+		},
 		{"30 working minutes after the close", func() (time.Time, error) {
 			return c.AfterDue(limit(t, "30 working minutes"), at("2026-03-06T17:00"), nil)
 		}, "2026-03-09T08:30"},
@@ -98,7 +106,11 @@ func TestStatedWarnings(t *testing.T) {
 		{"1 day before until", func() (time.Time, error) { return c.BeforeDue(limit(t, "1 day"), at("2026-03-09T17:00")) }, "2026-03-09T00:00"},
 		{"1 month before until", func() (time.Time, error) { return c.BeforeDue(limit(t, "1 month"), at("2026-03-31T17:00")) }, "2026-03-01T00:00"},
 		{"2 hours before until", func() (time.Time, error) { return c.BeforeDue(limit(t, "2 hours"), at("2026-03-09T09:00")) }, "2026-03-09T07:00"},
-		{"2 working hours before until", func() (time.Time, error) { return c.BeforeDue(limit(t, "2 working hours"), at("2026-03-09T09:00")) }, "2026-03-06T16:00"},
+		{
+			"2 working hours before until",
+			func() (time.Time, error) { return c.BeforeDue(limit(t, "2 working hours"), at("2026-03-09T09:00")) },
+			"2026-03-06T16:00",
+		},
 		{"until a Saturday", func() (time.Time, error) { return c.CloseOf(2026, 3, 7) }, "2026-03-09T17:00"},
 		{"until a Friday", func() (time.Time, error) { return c.CloseOf(2026, 3, 6) }, "2026-03-06T17:00"},
 	} {

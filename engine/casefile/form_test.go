@@ -75,7 +75,8 @@ func TestWhatIsNotOfferedIsRefused(t *testing.T) {
 	w.do(t, "2026-03-02 09:00", "dao open application owner_name=An floors=3 unit=north")
 	refused("2026-03-02 10:00", CodeNoSuchMove, EventOpen, EventHandBack, EventResume, EventChildEnded, "give", "nothing")
 	refused("2026-03-02 10:00", CodeNotYours, EventClaim, "checked")
-	if o := w.forms(t, &Command{Actor: "hoa", Event: EventForward, Unit: "leaders"}, at("2026-03-02 10:00"))[0]; o.Refusal == nil || o.Refusal.Code != CodeNameTheUnit {
+	forward := &Command{Actor: "hoa", Event: EventForward, Unit: "leaders"}
+	if o := w.forms(t, forward, at("2026-03-02 10:00"))[0]; o.Refusal == nil || o.Refusal.Code != CodeNameTheUnit {
 		t.Errorf("a unit that may not get the case is possible: %+v", o)
 	}
 	w.do(t, "2026-03-02 10:00", "dao withdraw")

@@ -75,7 +75,9 @@ func (w *world) follow(tb testing.TB, when, line string) {
 func (w *world) readersAre(tb testing.TB, when, want string) {
 	tb.Helper()
 	for _, c := range []*Case{w.c, w.c.Clone()} {
-		hasAccess := slices.DeleteFunc(slices.Clone(w.org.At(at(when)).People()), func(p string) bool { return AccessOf(w.m, w.org, c, p, at(when)) == NoAccess })
+		hasAccess := slices.DeleteFunc(slices.Clone(w.org.At(at(when)).People()), func(p string) bool {
+			return AccessOf(w.m, w.org, c, p, at(when)) == NoAccess
+		})
 		if got := Readers(w.m, w.org, c, at(when)); strings.Join(got, " ") != want || !slices.Equal(got, hasAccess) {
 			tb.Fatalf("%s: the readers are %q and %q have access, want %q", when, got, hasAccess, want)
 		}

@@ -76,7 +76,8 @@ func (h *history) draw(t *rapid.T, now time.Time) *Command {
 	actor := rapid.SampledFrom(people).Draw(t, "actor")
 	options := OptionsFor(h.m, h.org, h.c, actor, "", now)
 	if len(options) == 0 || rapid.IntRange(0, 9).Draw(t, "wild") == 0 {
-		return h.cmd(actor + " " + rapid.SampledFrom([]string{"checked", "sign proposal=grant", "send_back reason=x", "give", "resume", "claim"}).Draw(t, "event"))
+		events := []string{"checked", "sign proposal=grant", "send_back reason=x", "give", "resume", "claim"}
+		return h.cmd(actor + " " + rapid.SampledFrom(events).Draw(t, "event"))
 	}
 	if rapid.IntRange(0, 4).Draw(t, "rare") > 0 {
 		if usual := slices.DeleteFunc(slices.Clone(options), func(o Option) bool { return rare[o.Event] }); len(usual) > 0 {

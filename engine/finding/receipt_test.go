@@ -4,7 +4,9 @@ import "testing"
 
 // earlier is the story of a case that was entered at an instant, and received on paper before.
 func earlier(entered, received string) string {
-	return entered + " desk2 open\n" + entered + " desk2 correction.received_earlier reason stated=" + received + "\n" + entered + " appraiser correction.confirm"
+	return entered + " desk2 open\n" +
+		entered + " desk2 correction.received_earlier reason stated=" + received + "\n" +
+		entered + " appraiser correction.confirm"
 }
 
 func TestACaseEnteredOnTheNextWorkingDay(t *testing.T) {

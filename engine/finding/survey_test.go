@@ -97,7 +97,10 @@ func TestADayClosedAfterwardsIsNobodysWork(t *testing.T) {
 	w := newTown(t)
 	w.open("c", "permit", at("02/03/2026 08:00"))
 	w.do("c", at("03/03/2026 11:00"), "expert", "submit")
-	closed, err := w.calendar.WithOverrides(calendar.Overrides{District: "d1", Closures: []calendar.Closure{{Date: calendar.DateOf(2026, 3, 2), Title: i18n.Text{VI: "Mất điện", EN: "Power cut"}}}})
+	closed, err := w.calendar.WithOverrides(calendar.Overrides{
+		District: "d1",
+		Closures: []calendar.Closure{{Date: calendar.DateOf(2026, 3, 2), Title: i18n.Text{VI: "Mất điện", EN: "Power cut"}}},
+	})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -115,8 +118,15 @@ func TestADayClosedAfterwardsIsNobodysWork(t *testing.T) {
 // wanderTown plays random cases, with or without sweeps in between.
 func wanderTown(t *rapid.T, w *town) {
 	moves := map[string][][]string{
-		"write":      {{"expert", "issue"}},
-		"examine":    {{"expert", "submit"}, {"expert2", "submit"}, {"expert", "request", "reason=x", "lacks=plan"}, {"expert", "more_time", "reason=x"}, {"expert", "apologise", "reason=x", "new_date=2028-05-04"}, {"expert", "claim"}},
+		"write": {{"expert", "issue"}},
+		"examine": {
+			{"expert", "submit"},
+			{"expert2", "submit"},
+			{"expert", "request", "reason=x", "lacks=plan"},
+			{"expert", "more_time", "reason=x"},
+			{"expert", "apologise", "reason=x", "new_date=2028-05-04"},
+			{"expert", "claim"},
+		},
 		"supplement": {{"applicant", "supplied", "plan"}, {"applicant", "withdraw"}},
 		"sign":       {{"leader", "sign"}, {"leader", "send_back", "reason=x"}, {"leader", "refuse", "reason=x"}},
 		"collect":    {{"desk", "hand_over"}},

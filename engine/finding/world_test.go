@@ -272,7 +272,8 @@ func (w *world) wantFindings(id string, want ...string) {
 		if f.Indicator != id {
 			continue
 		}
-		got = append(got, strings.Join([]string{cites(f.Cites), f.At.In(time.FixedZone("", 7*3600)).Format("02/01/2006 15:04"), f.Lost.Truncate(time.Minute).String()}, " "))
+		when := f.At.In(time.FixedZone("", 7*3600)).Format("02/01/2006 15:04")
+		got = append(got, strings.Join([]string{cites(f.Cites), when, f.Lost.Truncate(time.Minute).String()}, " "))
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		w.t.Errorf("%s findings (-want +got):\n%s", id, diff)

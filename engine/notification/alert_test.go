@@ -23,7 +23,14 @@ func TestAnOfficerIsToldOfAChangeToTheirAccount(t *testing.T) {
 	c.expect(13*time.Hour, "")
 	invite := func(id string, isReset bool) {
 		by := engine.Identity{District: "ward", Officer: "an"}
-		Must(t, core.Unwrap(c.Engine).RecordCredential(t.Context(), core.Credential{IsInvitation: true, IsReset: isReset, ID: id, For: chi, By: by, Until: Monday.AddDate(0, 0, 3)}))
+		Must(t, core.Unwrap(c.Engine).RecordCredential(t.Context(), core.Credential{
+			IsInvitation: true,
+			IsReset:      isReset,
+			ID:           id,
+			For:          chi,
+			By:           by,
+			Until:        Monday.AddDate(0, 0, 3),
+		}))
 	}
 	invite("first", false)
 	c.expect(time.Second, "")
@@ -58,7 +65,10 @@ func TestAMergerKeepsNoOldAddress(t *testing.T) {
 
 func TestWhoeverLosesPowerToAnAdministratorIsTold(t *testing.T) {
 	c := newNotifyingCity(t, ProcedureTexts["permit"], nil)
-	file := strings.NewReplacer("binh@ward.example, roles: [desk", "binh@ward.example, roles: [desk, administrator", "  boss: [office]", "  boss: [office]\n  administrator: [desk]").Replace(WardWithMail)
+	file := strings.NewReplacer(
+		"binh@ward.example, roles: [desk", "binh@ward.example, roles: [desk, administrator",
+		"  boss: [office]", "  boss: [office]\n  administrator: [desk]",
+	).Replace(WardWithMail)
 	c.Load(file)
 	change := func(old, next, want string) []view.Notification {
 		t.Helper()

@@ -70,7 +70,9 @@ func (c *notifyingCity) alert(what string) (found view.Alert) {
 	return found
 }
 
-var endsAtSigning = Replaced(ProcedureTexts["permit"], "not_by: [pass], to: collect}", "not_by: [pass], to: collect}\n      grant: {title: Cấp | Grant, issues: result, to: done}")
+var endsAtSigning = Replaced(ProcedureTexts["permit"],
+	"not_by: [pass], to: collect}",
+	"not_by: [pass], to: collect}\n      grant: {title: Cấp | Grant, issues: result, to: done}")
 
 func TestAWithdrawnResultIsCorrected(t *testing.T) {
 	c := cityOfApplicants(t, endsAtSigning)
@@ -80,7 +82,8 @@ func TestAWithdrawnResultIsCorrected(t *testing.T) {
 	first := c.expect(10*time.Minute, "applicant:result")[0]
 	c.correct(id, engine.Reopen, "chi")
 	c.wantOnCase(id, "is not informed of the state of the case", "was about the result")
-	wantWords(t, c.expect(10*time.Minute, "applicant:status")[0], "rút lại thông báo trước về kết quả", "đang được giải quyết (đính chính)", "Ngày hẹn trả kết quả là")
+	wantWords(t, c.expect(10*time.Minute, "applicant:status")[0],
+		"rút lại thông báo trước về kết quả", "đang được giải quyết (đính chính)", "Ngày hẹn trả kết quả là")
 	c.wantOnCase(id, "was sent a notification of the state of the case")
 	c.Act(id, "grant", "chi")
 	if again := c.expect(10*time.Minute, "applicant:result")[0]; again.ID == first.ID {
@@ -214,7 +217,10 @@ func TestAfterARestoreEachOpenCaseGetsItsStatusOnce(t *testing.T) {
 
 func TestAServingOfficerIsWarnedBeforeBeingForgotten(t *testing.T) {
 	ctx, c := t.Context(), newNotifyingCity(t, ProcedureTexts["permit"], nil)
-	file := strings.NewReplacer("an@ward.example, roles: [desk", "an@ward.example, roles: [desk, administrator", "  boss: [office]", "  boss: [office]\n  administrator: [desk]").Replace(WardWithMail)
+	file := strings.NewReplacer(
+		"an@ward.example, roles: [desk", "an@ward.example, roles: [desk, administrator",
+		"  boss: [office]", "  boss: [office]\n  administrator: [desk]",
+	).Replace(WardWithMail)
 	c.IsDown = true
 	c.Load(strings.NewReplacer("binh@ward", "binh@town", "chi@ward", "chi@town").Replace(file))
 	administrator := admin.For(c.AsOfficer("ward", "an"))
@@ -308,7 +314,10 @@ func TestAResultThatWasNeverCollectedIsNoLongerOffered(t *testing.T) {
 func TestAMigrationToAnotherLimitGivesANewDate(t *testing.T) {
 	ctx, c := t.Context(), cityOfApplicants(t, ProcedureTexts["permit"])
 	c.OpenWithContact(citizen)
-	second := strings.NewReplacer("version: 1", "version: 2", "within: 5 working days,", "within: 3 working days,").Replace(WithSupplement.Replace(ProcedureTexts["permit"]))
+	second := strings.NewReplacer(
+		"version: 1", "version: 2",
+		"within: 5 working days,", "within: 3 working days,",
+	).Replace(WithSupplement.Replace(ProcedureTexts["permit"]))
 	Must(t, ErrOf(admin.For(c.Client).Publish(ctx, engine.File{Name: "permit.yaml", Text: []byte(second)})))
 	c.Load(Replaced(WardWithMail, "version: 1", "version: 2"))
 	Must(t, ErrOf(c.Migrate(ctx, engine.Migration{Procedure: "permit", From: 1, To: 2, Reason: "a new law"})))
@@ -333,7 +342,8 @@ func TestAnOfficersNotificationsMustFailForADayToRaiseAnAlert(t *testing.T) {
 	first, unwanted := isDueAfter(time.Hour, view.OfficerTopics...), isDueAfter(47*time.Hour)
 	again, lasting := isDueAfter(time.Hour, view.OfficerTopics...), isDueAfter(25*time.Hour, view.OfficerTopics...)
 	if first || unwanted || again || !lasting {
-		t.Errorf("due after an hour: %t; when nothing is owed: %t; after another hour two days later: %t; a day after that: %t", first, unwanted, again, lasting)
+		t.Errorf("due after an hour: %t; when nothing is owed: %t; after another hour two days later: %t; a day after that: %t",
+			first, unwanted, again, lasting)
 	}
 }
 

@@ -79,7 +79,8 @@ func wantWords(t *testing.T, n view.Notification, words ...string) {
 func TestAnApplicantGetsNoLinkIntoTheOffice(t *testing.T) {
 	c := &notifyingCity{Outbox: new(Outbox)}
 	c.City = CityWith(t, engine.Config{
-		Store: memory.New(memory.Config{Virtual: true}), Plugins: []engine.Plugin{notification.New(notification.Config{Mail: c.Outbox, URL: "https://10.0.0.5", IsInternal: true})},
+		Store:   memory.New(memory.Config{Virtual: true}),
+		Plugins: []engine.Plugin{notification.New(notification.Config{Mail: c.Outbox, URL: "https://10.0.0.5", IsInternal: true})},
 	}, WithSupplement.Replace(ProcedureTexts["permit"]))
 	c.Load(WardWithMail)
 	Must(t, c.Advance(t.Context(), Monday))
@@ -120,7 +121,8 @@ func TestALateStepIsRecordedToldListedAndCountedWithoutAFinding(t *testing.T) {
 
 func TestAnOfficerIsToldWhatCannotWait(t *testing.T) {
 	c := newNotifyingCity(t, ProcedureTexts["permit"], nil)
-	_, err := notification.For(c.As(engine.Identity{District: "ward", Officer: "binh"})).SetSettings(t.Context(), notification.NotificationSettings{Topics: view.OfficerTopics, Language: i18n.EN})
+	settings := notification.NotificationSettings{Topics: view.OfficerTopics, Language: i18n.EN}
+	_, err := notification.For(c.As(engine.Identity{District: "ward", Officer: "binh"})).SetSettings(t.Context(), settings)
 	Must(t, err)
 	id := c.OpenWithContact("")
 	c.expect(20*time.Second, "") // the visit costs a whole minute, so the step is still due on Tuesday after the return
@@ -240,7 +242,10 @@ func TestAnApplicantIsTold(t *testing.T) {
 		_, err := notification.For(c.Client).SetSettings(t.Context(), notification.NotificationSettings{Officer: officer})
 		Must(t, err)
 	}
-	id, byPhone, erased, silent := c.OpenWithContact("0912 345 678, "+citizen), c.OpenWithContact("0987.654.321"), c.OpenWithContact(citizen), c.OpenWithContact("không có")
+	id := c.OpenWithContact("0912 345 678, " + citizen)
+	byPhone := c.OpenWithContact("0987.654.321")
+	erased := c.OpenWithContact(citizen)
+	silent := c.OpenWithContact("không có")
 	c.Act(id, "request", "an")
 	c.expect(9*time.Minute, "")
 	told := c.expect(time.Minute, "applicant:supplement")[0]
@@ -297,7 +302,14 @@ func TestAnOfficersChoiceIsTheirOwn(t *testing.T) {
 	gateway := new(Outbox)
 	ctx, c := t.Context(), newNotifyingCity(t, ProcedureTexts["permit"], gateway)
 	an := c.As(engine.Identity{District: "ward", Officer: "an"})
-	for _, s := range []notification.NotificationSettings{{Officer: "binh"}, {Topics: []view.Topic{view.TopicResult}}, {Language: "fr"}, {Phone: "0912"}, {Phone: "0912345678 or so"}} {
+	invalid := []notification.NotificationSettings{
+		{Officer: "binh"},
+		{Topics: []view.Topic{view.TopicResult}},
+		{Language: "fr"},
+		{Phone: "0912"},
+		{Phone: "0912345678 or so"},
+	}
+	for _, s := range invalid {
 		if _, err := notification.For(an).SetSettings(ctx, s); !errors.Is(err, engine.ErrInvalid) && !errors.Is(err, engine.ErrDenied) {
 			t.Errorf("SetSettings(%+v) = %v, want ErrInvalid or ErrDenied", s, err)
 		}
@@ -365,7 +377,12 @@ func TestASlowClockLosesNoNews(t *testing.T) {
 	ctx, s, now, mail := t.Context(), memory.New(memory.Config{}), Monday, new(Outbox)
 	ahead := &notifyingCity{City: CityWith(t, engine.Config{Store: s, Now: func() time.Time { return now }, Skew: -1}, ProcedureTexts["permit"])}
 	ahead.Load(WardWithMail)
-	behind := OpenCity(t, engine.Config{Store: s, Now: func() time.Time { return now.Add(-time.Millisecond) }, Skew: -1, Plugins: []engine.Plugin{notification.New(notification.Config{Mail: mail})}})
+	behind := OpenCity(t, engine.Config{
+		Store:   s,
+		Now:     func() time.Time { return now.Add(-time.Millisecond) },
+		Skew:    -1,
+		Plugins: []engine.Plugin{notification.New(notification.Config{Mail: mail})},
+	})
 	runOnce := func() {
 		now = now.Add(time.Minute)
 		Must(t, behind.RunOnce(ctx))
@@ -430,7 +447,8 @@ func TestAReturnedCaseIsToldLikeAnAssignedOne(t *testing.T) {
 		return all
 	}
 	returned, assigned := toldTo("binh", false), toldTo("an", true)
-	if !slices.Equal(returned, assigned) || len(returned) < 2 || slices.ContainsFunc(returned, func(told string) bool { return !strings.HasPrefix(told, "binh") }) {
+	isForAnother := func(told string) bool { return !strings.HasPrefix(told, "binh") }
+	if !slices.Equal(returned, assigned) || len(returned) < 2 || slices.ContainsFunc(returned, isForAnother) {
 		t.Errorf("of the returned case: %v\nof the assigned case: %v", returned, assigned)
 	}
 }

@@ -168,7 +168,12 @@ func TestVacancies(t *testing.T) {
 	f := ward() // an and binh are at the desk; an stands in for binh from the 1st to the 5th
 	f.Leave = append(f.Leave,
 		organisation.Leave{Officer: "an", From: calendar.DateOf(2026, 12, 3), To: calendar.DateOf(2026, 12, 3)},
-		organisation.Leave{Officer: "an", From: calendar.DateOf(2026, 12, 5), To: calendar.DateOf(2026, 12, 6), Hours: []calendar.Session{{From: 13 * 60, To: 17 * 60}}},
+		organisation.Leave{
+			Officer: "an",
+			From:    calendar.DateOf(2026, 12, 5),
+			To:      calendar.DateOf(2026, 12, 6),
+			Hours:   []calendar.Session{{From: 13 * 60, To: 17 * 60}},
+		},
 	)
 	line := timeline(t, "2026-11-30T00:00:00Z", f)
 	f.Units[1].Officers = nil

@@ -13,7 +13,11 @@ func TestFaultsOfTasks(t *testing.T) {
 	}
 	runFaults(t, []faultCase{
 		{"sound", withTask(func(*Definition, *StateDef, *MoveDef) {}), ``},
-		{"a faulty name", withTask(func(_ *Definition, s *StateDef, _ *MoveDef) { s.Task = "E seal" }), `C04 states.sign.task [E seal] [a name of at most 64 lower-case letters, digits and _ (- in procedure names)]`},
+		{
+			"a faulty name",
+			withTask(func(_ *Definition, s *StateDef, _ *MoveDef) { s.Task = "E seal" }),
+			`C04 states.sign.task [E seal] [a name of at most 64 lower-case letters, digits and _ (- in procedure names)]`,
+		},
 		{"no move of the program", withTask(func(_ *Definition, _ *StateDef, m *MoveDef) { m.By = nil }), `C48 states.sign.task [e-seal]`},
 		{"no task", withTask(func(_ *Definition, s *StateDef, _ *MoveDef) { s.Task = "" }), `C48 states.sign.moves.sign [sign]`},
 		{"no limit", withTask(func(_ *Definition, s *StateDef, _ *MoveDef) { s.Within = AllowanceDef{Reason: t2("soon")} }), `

@@ -164,7 +164,13 @@ func TestCirclesAgreeWithANaiveSearch(t *testing.T) {
 				attachments = append(attachments, from(fmt.Sprintf("p%d", i), givers...))
 			}
 			d := c.add(name, attachments...)
-			places := []*[]Need{&d.Open.Needs, &d.moveDef("work", "finish").Needs, &d.moveDef("work", "pass").Needs, &d.moveDef("other", "finish").Needs, &d.moveDef("other", "drop").Needs}
+			places := []*[]Need{
+				&d.Open.Needs,
+				&d.moveDef("work", "finish").Needs,
+				&d.moveDef("work", "pass").Needs,
+				&d.moveDef("other", "finish").Needs,
+				&d.moveDef("other", "drop").Needs,
+			}
 			d.Open.Needs = nil
 			for _, p := range attachments {
 				for range rapid.IntRange(1, 2).Draw(t, "places") {

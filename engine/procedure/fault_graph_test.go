@@ -59,8 +59,16 @@ C08 states.granted`},
 		}, `
 C09 states.collect
 C29 states.collect.moves.give_result`},
-		{"not by whom it cannot have been", func(d *Definition) { d.moveDef("check", "extend").NotBy = []string{"give_result", "open", "extend"} }, `C23 states.check.moves.extend.not_by [give_result]`},
-		{"not by an event that takes itself", func(d *Definition) { d.moveDef("sign", "sign").NotBy = []string{"escalate"} }, `C23 states.sign.moves.sign.not_by [escalate]`},
+		{
+			"not by whom it cannot have been",
+			func(d *Definition) { d.moveDef("check", "extend").NotBy = []string{"give_result", "open", "extend"} },
+			`C23 states.check.moves.extend.not_by [give_result]`,
+		},
+		{
+			"not by an event that takes itself",
+			func(d *Definition) { d.moveDef("sign", "sign").NotBy = []string{"escalate"} },
+			`C23 states.sign.moves.sign.not_by [escalate]`,
+		},
 		{"everywhere not by an event of later states", func(d *Definition) { d.Everywhere[0].NotBy = []string{"submit"} }, ``},
 		{"children that nothing waits for", func(d *Definition) {
 			s := d.stateDef("consult")
@@ -92,14 +100,22 @@ C36W roles.idle`},
 
 func TestFaultsOfKnowing(t *testing.T) {
 	runFaults(t, []faultCase{
-		{"a fact that only one way carries", func(d *Definition) { d.moveDef("sign", "sign").Choose[0].When = "data.proposal == 'grant'" }, `C21 states.sign.moves.sign.choose.1.when [proposal] [open → check → consult → draft → sign]`},
+		{
+			"a fact that only one way carries",
+			func(d *Definition) { d.moveDef("sign", "sign").Choose[0].When = "data.proposal == 'grant'" },
+			`C21 states.sign.moves.sign.choose.1.when [proposal] [open → check → consult → draft → sign]`,
+		},
 		{"a fact that comes too late", func(d *Definition) {
 			d.Open.Needs = needs("application", "drawings", "owner_name", "remote", "area_note?")
 			d.moveDef("sign", "send_back").Needs = needs("reason", "floors")
 		}, `
 C21 states.check.moves.plan.choose.1.when [floors] [open → check]
 C21 states.consult.opens.fire.when [floors] [open → check → consult]`},
-		{"an optional need is not known", func(d *Definition) { d.moveDef("check", "plan").Choose[0].When = "data.area_note == ''" }, `C21 states.check.moves.plan.choose.1.when [area_note] [open → check]`},
+		{
+			"an optional need is not known",
+			func(d *Definition) { d.moveDef("check", "plan").Choose[0].When = "data.area_note == ''" },
+			`C21 states.check.moves.plan.choose.1.when [area_note] [open → check]`,
+		},
 		{"has in the same conjunction", func(d *Definition) {
 			d.moveDef("check", "plan").Choose[0].When = "data.area_note == '' && has(data.area_note)"
 		}, ``},
@@ -112,8 +128,16 @@ C21 states.consult.opens.fire.when [floors] [open → check → consult]`},
 		{"has in a disjunction proves nothing", func(d *Definition) {
 			d.moveDef("check", "plan").Choose[0].When = "(has(data.area_note) || data.floors > 6) && data.area_note == ''"
 		}, `C21 states.check.moves.plan.choose.1.when [area_note] [open → check]`},
-		{"a limit until a date not given", func(d *Definition) { d.moveDef("check", "plan").Needs = nil }, `C21 states.inspect.within [inspect_on] [open → check → inspect]`},
-		{"a clock chosen by a fact not given", func(d *Definition) { d.Timers[0].Within.Limits[0].When = "data.area_note == ''" }, `C21 clocks.legal.within.1.when [area_note] [open → check]`},
+		{
+			"a limit until a date not given",
+			func(d *Definition) { d.moveDef("check", "plan").Needs = nil },
+			`C21 states.inspect.within [inspect_on] [open → check → inspect]`,
+		},
+		{
+			"a clock chosen by a fact not given",
+			func(d *Definition) { d.Timers[0].Within.Limits[0].When = "data.area_note == ''" },
+			`C21 clocks.legal.within.1.when [area_note] [open → check]`,
+		},
 		{"a child that needs what may not be there", func(d *Definition) {
 			d.Open.Needs = needs("application?", "drawings", "owner_name", "floors", "remote", "area_note?")
 		}, `C21 states.consult.opens.fire.with.question [application] [open → check → consult]`},
@@ -146,7 +170,11 @@ func TestFaultsOfLength(t *testing.T) {
 		{"a step takes longer", func(d *Definition) { d.stateDef("sign").Within = within("40 days") }, `
 C35W clocks.legal.within [check → consult → draft → sign] [58 days] [legal] [30 days]
 C35W clocks.legal.within [check → consult → draft → sign] [58 days] [legal] [45 days]`},
-		{"with the child they take longer", func(d *Definition) { d.stateDef("consult").Within = within("25 days") }, `C35W clocks.legal.within [check → consult → draft → sign] [33 days] [legal] [30 days]`},
+		{
+			"with the child they take longer",
+			func(d *Definition) { d.stateDef("consult").Within = within("25 days") },
+			`C35W clocks.legal.within [check → consult → draft → sign] [33 days] [legal] [30 days]`,
+		},
 		{"across kinds they take longer", func(d *Definition) { d.stateDef("sign").Within = within("20 working days") }, `
 C35W clocks.legal.within [check → consult → draft → sign] [about 46 days] [legal] [30 days]
 C35W clocks.legal.within [check → consult → draft → sign] [about 46 days] [legal] [45 days]`},
@@ -154,7 +182,11 @@ C35W clocks.legal.within [check → consult → draft → sign] [about 46 days] 
 			d.stateDef("consult").Within = within("25 days")
 			d.moveDef("check", "plan").Extends = []Extension{{"legal", sla.Limit{Limit: calendar.Limit{N: 15, Unit: calendar.Day}}}}
 		}, ""},
-		{"as long as the clock is not longer", func(d *Definition) { d.stateDef("sign").Within = within("24 days") }, `C35W clocks.legal.within [check → consult → draft → sign] [42 days] [legal] [30 days]`},
+		{
+			"as long as the clock is not longer",
+			func(d *Definition) { d.stateDef("sign").Within = within("24 days") },
+			`C35W clocks.legal.within [check → consult → draft → sign] [42 days] [legal] [30 days]`,
+		},
 		{"a date on the way is named", func(d *Definition) {
 			d.stateDef("sign").Within = within("25 days")
 			d.moveDef("check", "plan").Choose[0].To = "sign"
@@ -246,12 +278,20 @@ func TestFaultsOfChildren(t *testing.T) {
 		{"not in the catalogue", func(d *Definition) { child(d).Procedure = "nothing" }, `C34 states.consult.opens.fire [nothing]`},
 		{"itself", func(d *Definition) { child(d).Procedure = "house-permit" }, `C34 states.consult.opens.fire [house-permit]`},
 		{"its opening lacks something", func(d *Definition) { child(d).With = nil }, `C34 states.consult.opens.fire [consultation]`},
-		{"it is given what it does not take", func(d *Definition) { child(d).With = append(child(d).With, Pair{"reply", "area_note"}) }, `C34 states.consult.opens.fire [consultation]`},
+		{
+			"it is given what it does not take",
+			func(d *Definition) { child(d).With = append(child(d).With, Pair{"reply", "area_note"}) },
+			`C34 states.consult.opens.fire [consultation]`,
+		},
 		{"a paper for a fact", func(d *Definition) { child(d).With[0].From = "area_note" }, `
 C34 states.consult.opens.fire [consultation]
 C21 states.consult.opens.fire.with.question [area_note] [open → check → consult]`},
 		{"a number for a text", func(d *Definition) { child(d).Returns[0].To = "floors" }, `C34 states.consult.opens.fire [consultation]`},
-		{"a personal value into one that is not", func(d *Definition) { child(d).Returns[0].To = "owner_name" }, `C34 states.consult.opens.fire [consultation]`},
+		{
+			"a personal value into one that is not",
+			func(d *Definition) { child(d).Returns[0].To = "owner_name" },
+			`C34 states.consult.opens.fire [consultation]`,
+		},
 		{"it returns what it has not", func(d *Definition) { child(d).Returns[0].From = "verdict" }, `C34 states.consult.opens.fire [consultation]`},
 	})
 }
@@ -275,7 +315,10 @@ func TestFaultsOfGuards(t *testing.T) {
 		{"dat.floors > 6", `C18 states.check.moves.plan.choose.1.when [column 1: undeclared reference to 'dat' (did you mean 'data'?)]`},
 		{"data.floors >", `C18 states.check.moves.plan.choose.1.when [column 14: Syntax error: the guard ends too soon]`},
 		{"data.floors", `C18 states.check.moves.plan.choose.1.when [the result is int, not bool]`},
-		{"data.floors + data.note == 1", `C18 states.check.moves.plan.choose.1.when [column 13: found no matching overload for '_+_' applied to '(int, string)']`},
+		{
+			"data.floors + data.note == 1",
+			`C18 states.check.moves.plan.choose.1.when [column 13: found no matching overload for '_+_' applied to '(int, string)']`,
+		},
 		{"data.note + 'x' == 'y'", `C18 states.check.moves.plan.choose.1.when [column 11: found no matching overload for '_+_' applied to '(string, string)']`},
 		{"data.note[0] == 'x'", `C18 states.check.moves.plan.choose.1.when [[] is not part of the guard language]`},
 		{"b'x' == b'y'", `C18 states.check.moves.plan.choose.1.when [bytes is not part of the guard language]`},

@@ -17,23 +17,55 @@ func TestFaultsOfStates(t *testing.T) {
 		{"an office without a limit", func(d *Definition) { d.stateDef("sign").Within = AllowanceDef{} }, `C07 states.sign.within`},
 		{"an office with words for a limit", func(d *Definition) { d.stateDef("sign").Within = AllowanceDef{Reason: t2("soon")} }, `C07 states.sign.within`},
 		{"a wait without a limit or words", func(d *Definition) { d.stateDef("collect").Within = AllowanceDef{} }, `C06 states.collect`},
-		{"waiting for somebody else", func(d *Definition) { d.stateDef("collect").WaitsFor = "weather" }, `C04 states.collect.waits_for [weather] [agency, applicant, child, date]`},
-		{"an outcome that does not exist", func(d *Definition) { d.stateDef("granted").Outcome = "great" }, `C04 states.granted.outcome [great] [cancelled, done, lapsed, refused, transferred, withdrawn]`},
+		{
+			"waiting for somebody else",
+			func(d *Definition) { d.stateDef("collect").WaitsFor = "weather" },
+			`C04 states.collect.waits_for [weather] [agency, applicant, child, date]`,
+		},
+		{
+			"an outcome that does not exist",
+			func(d *Definition) { d.stateDef("granted").Outcome = "great" },
+			`C04 states.granted.outcome [great] [cancelled, done, lapsed, refused, transferred, withdrawn]`,
+		},
 		{"a final state without a title", func(d *Definition) { d.stateDef("granted").Title = i18n.Text{} }, `C05 states.granted.title`},
-		{"a warning of words", func(d *Definition) { d.stateDef("collect").WarnAt = []sla.Warning{{Percent: 50}} }, `C04 states.collect.warn_at [warn_at] [a limit to warn about]`},
-		{"a class that is not declared", func(d *Definition) { d.Timers[0].Within.Limits[0].When = "'remote' in classes" }, `C03 clocks.legal.within.1.when [remote]`},
+		{
+			"a warning of words",
+			func(d *Definition) { d.stateDef("collect").WarnAt = []sla.Warning{{Percent: 50}} },
+			`C04 states.collect.warn_at [warn_at] [a limit to warn about]`,
+		},
+		{
+			"a class that is not declared",
+			func(d *Definition) { d.Timers[0].Within.Limits[0].When = "'remote' in classes" },
+			`C03 clocks.legal.within.1.when [remote]`,
+		},
 		{"a guard on the last limit", func(d *Definition) { d.Timers[0].Within.Limits[1].When = "data.floors > 1" }, `C15 clocks.legal.within.2`},
 		{"no guard on the first limit", func(d *Definition) { d.Timers[0].Within.Limits[0].When = "" }, `C15 clocks.legal.within.1`},
-		{"a limit of nothing", func(d *Definition) { d.stateDef("sign").Within.Limits[0].Limit.N = 0 }, `C04 states.sign.within [0 days] [a limit such as «5 working days»]`},
+		{
+			"a limit of nothing",
+			func(d *Definition) { d.stateDef("sign").Within.Limits[0].Limit.N = 0 },
+			`C04 states.sign.within [0 days] [a limit such as «5 working days»]`,
+		},
 		{"a cut-off on hours", func(d *Definition) {
 			l := lim("2 working hours")
 			l.CutOff = 900
 			d.stateDef("sign").Within.Limits[0].Limit = l
 		}, `C04 states.sign.within [120 working minutes cut-off 15:00] [a limit such as «5 working days»]`},
-		{"until a text", func(d *Definition) { d.stateDef("inspect").Within.Limits[0].Limit.Until = "area_note" }, `C04 states.inspect.within [area_note] [a field of type date or instant]`},
+		{
+			"until a text",
+			func(d *Definition) { d.stateDef("inspect").Within.Limits[0].Limit.Until = "area_note" },
+			`C04 states.inspect.within [area_note] [a field of type date or instant]`,
+		},
 		{"until a personal date", func(d *Definition) { d.Data[4].Personal = true }, `C20 states.inspect.within [inspect_on]`},
-		{"a share of months", func(d *Definition) { d.Timers[1].WarnAt = []sla.Warning{{Percent: 50}} }, `C04 clocks.whole.warn_at [warn_at] [1% to 100%, and not with months, years, same day or until]`},
-		{"a share of 101 percent", func(d *Definition) { d.Timers[0].WarnAt[0].Percent = 101 }, `C04 clocks.legal.warn_at.1 [warn_at] [1% to 100%, and not with months, years, same day or until]`},
+		{
+			"a share of months",
+			func(d *Definition) { d.Timers[1].WarnAt = []sla.Warning{{Percent: 50}} },
+			`C04 clocks.whole.warn_at [warn_at] [1% to 100%, and not with months, years, same day or until]`,
+		},
+		{
+			"a share of 101 percent",
+			func(d *Definition) { d.Timers[0].WarnAt[0].Percent = 101 },
+			`C04 clocks.legal.warn_at.1 [warn_at] [1% to 100%, and not with months, years, same day or until]`,
+		},
 		{"a warning of another kind", func(d *Definition) { d.Timers[0].WarnAt[1].Limit = lim("3 working days").Limit }, ""},
 		{"a warning that is no amount", func(d *Definition) { d.Timers[0].WarnAt[1].Limit = lim("same day").Limit },
 			`C04 clocks.legal.warn_at.2 [warn_at] [an amount of time such as «2 working days», without a cut-off]`},
@@ -52,7 +84,11 @@ C08 states.withdrawn`},
 			m.Except, m.Title = nil, i18n.Text{}
 			d.stateDef("sign").Moves = append(d.stateDef("sign").Moves, m)
 		}, `C12 states.sign.moves.withdraw`},
-		{"except where nothing is written", func(d *Definition) { d.moveDef("sign", "sign").Except = []string{"check"} }, `C01 states.sign.moves.sign.except [except]`},
+		{
+			"except where nothing is written",
+			func(d *Definition) { d.moveDef("sign", "sign").Except = []string{"check"} },
+			`C01 states.sign.moves.sign.except [except]`,
+		},
 		{"one branch", func(d *Definition) { m := d.moveDef("check", "plan"); m.Choose = m.Choose[1:] }, `
 C13 states.check.moves.plan.choose
 C08 states.consult`},
@@ -68,24 +104,49 @@ C08 states.consult`},
 		{"an opening that takes itself", func(d *Definition) { d.Open.After = &Trigger{Limit: lim("1 day")} }, `C14 open`},
 		{"an opening bounded by at_most", func(d *Definition) { d.Open.AtMost = 1 }, `C14 open`},
 		{"an opening by nobody", func(d *Definition) { d.Open.By = nil }, `C04 open.by [by] [a role, applicant or parent]`},
-		{"an opening by the holder", func(d *Definition) { d.Open.By = []string{"one_stop", "holder"} }, `C04 open.by.2 [holder] [a role, applicant or parent]`},
+		{
+			"an opening by the holder",
+			func(d *Definition) { d.Open.By = []string{"one_stop", "holder"} },
+			`C04 open.by.2 [holder] [a role, applicant or parent]`,
+		},
 		{"an opening that leads nowhere", func(d *Definition) { d.Open.To = "" }, `C04 open.to [to] [an open move with by, and with to or choose]`},
 		{"an opening with a branch that stays", func(d *Definition) {
 			d.Open.To, d.Open.Choose = "", []BranchDef{{When: "data.remote", To: "check"}, {}}
 		}, `C04 open.choose.2 [to] [an open move with by, and with to or choose]`},
 		{"expiry without a limit", func(d *Definition) {
-			d.stateDef("collect").Moves = append(d.stateDef("collect").Moves, MoveDef{Event: "uncollected", Title: t2("x"), After: &Trigger{Kind: TriggerExpiry}, To: "lapsed"})
+			d.stateDef("collect").Moves = append(d.stateDef("collect").Moves, MoveDef{
+				Event: "uncollected",
+				Title: t2("x"),
+				After: &Trigger{Kind: TriggerExpiry},
+				To:    "lapsed",
+			})
 		}, `C16 states.collect.moves.uncollected`},
-		{"an extension of another kind", func(d *Definition) { d.moveDef("check", "extend").Extends[0].Limit = lim("15 working days") }, `C26 states.check.moves.extend.extends.legal`},
+		{
+			"an extension of another kind",
+			func(d *Definition) { d.moveDef("check", "extend").Extends[0].Limit = lim("15 working days") },
+			`C26 states.check.moves.extend.extends.legal`,
+		},
 		{"an extension of an until", func(d *Definition) {
 			m := d.moveDef("inspect", "move_date")
 			m.Extends = []Extension{{"visit", lim("3 days")}}
 		}, `C26 states.inspect.moves.move_date.extends.visit`},
-		{"an extension until", func(d *Definition) { d.moveDef("check", "extend").Extends[0].Limit = sla.Limit{Until: "inspect_on"} }, `C26 states.check.moves.extend.extends.legal`},
-		{"an extension with a cut-off", func(d *Definition) { d.moveDef("check", "extend").Extends[1].Limit = lim("2 days cut-off 15:00") }, `C04 states.check.moves.extend.extends.visit [extends] [the same kind of unit as the limit, without a cut-off]`},
+		{
+			"an extension until",
+			func(d *Definition) { d.moveDef("check", "extend").Extends[0].Limit = sla.Limit{Until: "inspect_on"} },
+			`C26 states.check.moves.extend.extends.legal`,
+		},
+		{
+			"an extension with a cut-off",
+			func(d *Definition) { d.moveDef("check", "extend").Extends[1].Limit = lim("2 days cut-off 15:00") },
+			`C04 states.check.moves.extend.extends.visit [extends] [the same kind of unit as the limit, without a cut-off]`,
+		},
 		{"an extension twice", func(d *Definition) { d.moveDef("check", "extend").Extends[1].Timer = "legal" }, `C10 states.check.moves.extend.extends.legal`},
 		{"a suspension that leads on", func(d *Definition) { d.Everywhere[1].To = "withdrawn" }, `C27 everywhere.suspend`},
-		{"a suspension of nothing", func(d *Definition) { d.Everywhere[1].Suspends = &Suspension{} }, `C04 everywhere.suspend.suspends [suspends] [a limit such as «5 working days»]`},
+		{
+			"a suspension of nothing",
+			func(d *Definition) { d.Everywhere[1].Suspends = &Suspension{} },
+			`C04 everywhere.suspend.suspends [suspends] [a limit such as «5 working days»]`,
+		},
 		{"a need, a performer, an event and a slip twice", func(d *Definition) {
 			m := d.moveDef("sign", "send_back")
 			m.Needs, m.By, m.NotBy = needs("reason", "reason?"), []string{"signer", "signer"}, []string{"submit", "submit"}
@@ -95,12 +156,28 @@ C10 states.sign.moves.send_back.by.2
 C10 states.sign.moves.send_back.issues.2
 C10 states.sign.moves.send_back.needs.2
 C10 states.sign.moves.send_back.not_by.2`},
-		{"a slip that does not exist", func(d *Definition) { d.Open.Issues = []IssuedDocument{"letter"} }, `C04 open.issues [letter] [apology, notice, receipt, refusal, result, supplement_request]`},
-		{"at_most below nothing", func(d *Definition) { d.moveDef("sign", "send_back").AtMost = -1 }, `C04 states.sign.moves.send_back.at_most [at_most] [a whole number of at least 1]`},
+		{
+			"a slip that does not exist",
+			func(d *Definition) { d.Open.Issues = []IssuedDocument{"letter"} },
+			`C04 open.issues [letter] [apology, notice, receipt, refusal, result, supplement_request]`,
+		},
+		{
+			"at_most below nothing",
+			func(d *Definition) { d.moveDef("sign", "send_back").AtMost = -1 },
+			`C04 states.sign.moves.send_back.at_most [at_most] [a whole number of at least 1]`,
+		},
 		{"a return that stays", func(d *Definition) { d.moveDef("inspect", "move_date").SendsBack = true }, `C29 states.inspect.moves.move_date`},
 		{"a refusal without grounds", func(d *Definition) { d.moveDef("sign", "sign").Choose[1].Needs = nil }, `C33 states.sign.moves.sign.choose.2`},
-		{"a refusal with optional grounds", func(d *Definition) { d.moveDef("sign", "sign").Choose[1].Needs = needs("reason?") }, `C33 states.sign.moves.sign.choose.2`},
-		{"a request for supplement that does not say what lacks", func(d *Definition) { d.moveDef("check", "request_supplement").Needs = needs("reason") }, `C33 states.check.moves.request_supplement`},
+		{
+			"a refusal with optional grounds",
+			func(d *Definition) { d.moveDef("sign", "sign").Choose[1].Needs = needs("reason?") },
+			`C33 states.sign.moves.sign.choose.2`,
+		},
+		{
+			"a request for supplement that does not say what lacks",
+			func(d *Definition) { d.moveDef("check", "request_supplement").Needs = needs("reason") },
+			`C33 states.check.moves.request_supplement`,
+		},
 		{"an apology without a date", func(d *Definition) { d.moveDef("check", "apologise").Needs = needs("reason") }, `
 C36W data.promised
 C33 states.check.moves.apologise`},
@@ -133,7 +210,11 @@ C04 clocks.whole.within [within] [a limit such as «5 working days»]`},
 			s.WaitsFor = WaitsForAgency
 		}, `C24 clocks.whole`},
 		{"it starts at an end", func(d *Definition) { d.Timers[0].Starts = []string{"granted"} }, `C24 clocks.legal`},
-		{"it pauses where an office works", func(d *Definition) { d.Timers[0].PausedIn = []string{"supplement", "sign"} }, `C25 clocks.legal.paused_in.2 [sign]`},
+		{
+			"it pauses where an office works",
+			func(d *Definition) { d.Timers[0].PausedIn = []string{"supplement", "sign"} },
+			`C25 clocks.legal.paused_in.2 [sign]`,
+		},
 		{"an until that pauses", func(d *Definition) {
 			d.Timers[1].Within.Limits[0].Limit = sla.Limit{Until: "promised"}
 			d.Timers[1].PausedIn = []string{"supplement"}
@@ -146,7 +227,12 @@ C04 clocks.whole.within [within] [a limit such as «5 working days»]`},
 			d.Timers[0].Stops = []string{"sign"}
 		}, `C41W clocks.legal.stops [legal] [sign]`},
 		{"a trigger on a clock that is over", func(d *Definition) {
-			d.stateDef("collect").Moves = append(d.stateDef("collect").Moves, MoveDef{Event: "uncollected", Title: t2("x"), After: &Trigger{Kind: TriggerExpiryOf, Timer: "legal"}, To: "lapsed"})
+			d.stateDef("collect").Moves = append(d.stateDef("collect").Moves, MoveDef{
+				Event: "uncollected",
+				Title: t2("x"),
+				After: &Trigger{Kind: TriggerExpiryOf, Timer: "legal"},
+				To:    "lapsed",
+			})
 		}, `C16 states.collect.moves.uncollected`},
 	})
 }

@@ -65,12 +65,28 @@ C04 states [states] [1 to 64 states]
 C05 title
 C04 version [version] [a whole number of at least 1]`},
 		{"another language", func(d *Definition) { d.Language = 2 }, `C01 language [2]`},
-		{"a procedure name in capitals", func(d *Definition) { d.Name = "House-Permit" }, `C04 procedure [House-Permit] [a name of at most 64 lower-case letters, digits and _ (- in procedure names)]`},
-		{"a name that is too long", func(d *Definition) { d.Name = strings.Repeat("a", 65) }, `C04 procedure [aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa] [a name of at most 64 lower-case letters, digits and _ (- in procedure names)]`},
+		{
+			"a procedure name in capitals",
+			func(d *Definition) { d.Name = "House-Permit" },
+			`C04 procedure [House-Permit] [a name of at most 64 lower-case letters, digits and _ (- in procedure names)]`,
+		},
+		{
+			"a name that is too long",
+			func(d *Definition) { d.Name = strings.Repeat("a", 65) },
+			`C04 procedure [aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa] [a name of at most 64 lower-case letters, digits and _ (- in procedure names)]`,
+		},
 		{"version 0", func(d *Definition) { d.Version = 0 }, `C04 version [version] [a whole number of at least 1]`},
 		{"an enum without values", func(d *Definition) { d.Data[2].Values = nil }, `C04 data.proposal.values [values] [values in lower-case letters]`},
-		{"values of something else", func(d *Definition) { d.Data[1].Values = []string{"a"} }, `C04 data.floors.values [values] [values in lower-case letters]`},
-		{"a type that does not exist", func(d *Definition) { d.Data[1].Type = "number" }, `C04 data.floors.type [number] [boolean, date, decimal, district, enum, instant, integer, money, personal_number, string]`},
+		{
+			"values of something else",
+			func(d *Definition) { d.Data[1].Values = []string{"a"} },
+			`C04 data.floors.values [values] [values in lower-case letters]`,
+		},
+		{
+			"a type that does not exist",
+			func(d *Definition) { d.Data[1].Type = "number" },
+			`C04 data.floors.type [number] [boolean, date, decimal, district, enum, instant, integer, money, personal_number, string]`,
+		},
 		{"a value twice", func(d *Definition) { d.Data[2].Values = []string{"grant", "refuse", "grant"} }, `C10 data.proposal.values.3`},
 		{"a loop policy without words", func(d *Definition) { d.LoopPolicy.Refuse = i18n.Text{} }, `C30 loop_policy`},
 		{"a loop policy with nothing to count", func(d *Definition) {

@@ -8,10 +8,12 @@ import (
 
 func TestMessages(t *testing.T) {
 	f := Fault{Code: "C28", Path: "states.sign.moves.send_back", Args: []string{"draft → sign → draft"}}
-	if got, want := f.Text().EN, "the loop «draft → sign → draft» has no sends_back, at_most or wait; mark the return with sends_back, or limit it with at_most"; got != want {
+	english := "the loop «draft → sign → draft» has no sends_back, at_most or wait; mark the return with sends_back, or limit it with at_most"
+	if got, want := f.Text().EN, english; got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
-	if got, want := f.Text().VI, "vòng «draft → sign → draft» không có bước nào là sends_back, at_most hay chờ; đánh dấu bước trả lại, hoặc giới hạn bằng at_most"; got != want {
+	vietnamese := "vòng «draft → sign → draft» không có bước nào là sends_back, at_most hay chờ; đánh dấu bước trả lại, hoặc giới hạn bằng at_most"
+	if got, want := f.Text().VI, vietnamese; got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
 	f = Fault{Code: "C04", Path: "x", Args: []string{"a | b", "số | a number"}, Hint: t2("quote it")}

@@ -109,7 +109,8 @@ func dueOf(t *testing.T, name, facts string, course []string, limit string) time
 		t.Fatalf("running the scenario of %s: error %v; want every command done:\n%s", name, err, played)
 	}
 	// Lines of other cases begin with their name.
-	dues := regexp.MustCompile(`(?m)^  \d.*[; ]`+limit+` (?:start|resume|extend)(?: run \d+)? due (\S+ \S+?)(?:;|$| )`).FindAllStringSubmatch(string(played), -1)
+	pattern := regexp.MustCompile(`(?m)^  \d.*[; ]` + limit + ` (?:start|resume|extend)(?: run \d+)? due (\S+ \S+?)(?:;|$| )`)
+	dues := pattern.FindAllStringSubmatch(string(played), -1)
 	if len(dues) == 0 {
 		t.Fatalf("no due of %s\n%s", limit, played)
 	}

@@ -20,7 +20,10 @@ func (r *recipients) SendNotification(_ context.Context, n view.Notification) er
 
 func TestOnlyAnInvitationOverAPasswordIsNews(t *testing.T) {
 	var told recipients
-	o := officeOver(t, engine.Config{Store: memory.New(memory.Config{Virtual: true}), Plugins: []engine.Plugin{notification.New(notification.Config{Gateway: &told})}})
+	o := officeOver(t, engine.Config{
+		Store:   memory.New(memory.Config{Virtual: true}),
+		Plugins: []engine.Plugin{notification.New(notification.Config{Gateway: &told})},
+	})
 	must(t, o.engine.Advance(t.Context(), monday))
 	o.load(province)
 	o.load(ward)

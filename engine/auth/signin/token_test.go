@@ -37,7 +37,16 @@ func TestATokenIsGoodUntilItEnds(t *testing.T) {
 	if kept := o.tokens("ward"); len(kept) != 1 || kept[0] != made || strings.Contains(secret, made.ID) {
 		t.Fatalf("kept %+v, made %+v", kept, made)
 	}
-	for _, s := range []string{"", "ward", "ward.", secret[:len(secret)-1] + "-", "province" + strings.TrimPrefix(secret, "ward"), secret + "\x00", strings.ToUpper(secret)} {
+	invalid := []string{
+		"",
+		"ward",
+		"ward.",
+		secret[:len(secret)-1] + "-",
+		"province" + strings.TrimPrefix(secret, "ward"),
+		secret + "\x00",
+		strings.ToUpper(secret),
+	}
+	for _, s := range invalid {
 		o.unknown("another secret", s)
 	}
 

@@ -18,7 +18,10 @@ func TestEveryPackageKeepsTheRules(t *testing.T) {
 
 // A rule about a path that is gone holds nothing, so a rename must change the rule too.
 func TestRulesNameWhatExists(t *testing.T) {
-	paths := slices.Concat(slices.Concat(layers...), frontEnds, itemStores, pure, withoutExample, embedded, parts, embedderPackages, []string{districts, zoneReader, fsmCaller})
+	paths := slices.Concat(
+		slices.Concat(layers...), frontEnds, itemStores, pure, withoutExample, embedded, parts, embedderPackages,
+		[]string{districts, zoneReader, fsmCaller},
+	)
 	imports := slices.Clone(rendering)
 	for from, to := range importsInLayer {
 		paths = append(paths, from, to)

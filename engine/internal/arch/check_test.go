@@ -186,7 +186,8 @@ func checkComments(d ast.Decl, report reporter) {
 	}
 	switch d := d.(type) {
 	case *ast.FuncDecl:
-		known := slices.Contains([]string{"Error", "String", "Unwrap", "Is", "As", "Len", "Less", "Swap", "Push", "Pop"}, d.Name.Name) // explained by their interface
+		standard := []string{"Error", "String", "Unwrap", "Is", "As", "Len", "Less", "Swap", "Push", "Pop"}
+		known := slices.Contains(standard, d.Name.Name) // explained by their interface
 		if d.Recv == nil || ast.IsExported(strings.TrimLeft(types.ExprString(d.Recv.List[0].Type), "*")) && !known {
 			silent(d.Name, d.Doc)
 		}

@@ -222,7 +222,9 @@ func TestEnglishWardMeetsNothingVietnamese(t *testing.T) {
 			t.Errorf("an English ward is shown %q, want nothing Vietnamese", line)
 		}
 	}
-	b.expect(b.shown.String(), "returned the case to", "«Decision period» ran out on", "Due: Tue 04 Aug 2026 24:00", "17:00, Wednesday 30 September 2026", "As of 02/11/2026 10:00")
+	b.expect(b.shown.String(),
+		"returned the case to", "«Decision period» ran out on",
+		"Due: Tue 04 Aug 2026 24:00", "17:00, Wednesday 30 September 2026", "As of 02/11/2026 10:00")
 
 	// The same ward in Viet Nam shows that the search finds what there is.
 	b = newBorough(t, strings.Replace(englishBorough, "england", "vietnam", 1))

@@ -296,7 +296,9 @@ func TestAnAttachmentOfSeveralFiles(t *testing.T) {
 		t.Fatal(err)
 	}
 	child := c.Row("ward", a.Case).Children[0].ID
-	got := readAttachment(c, "ward", a.Case, "form") + "|" + readAttachment(c, "police", child, "question.2") + "|" + readAttachment(c, "ward", a.Case, "form.3")
+	got := readAttachment(c, "ward", a.Case, "form") + "|" +
+		readAttachment(c, "police", child, "question.2") + "|" +
+		readAttachment(c, "ward", a.Case, "form.3")
 	if got != "%PDF-front|back|the document «form» has only the files 1 to 2" {
 		t.Errorf("form, question.2 and form.3 read %q, want the front, the back, and that there are only 2 files", got)
 	}

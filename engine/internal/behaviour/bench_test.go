@@ -63,7 +63,8 @@ func BenchmarkReadRegisters(b *testing.B) {
 	config := engine.Config{Store: memory.New(memory.Config{}), Procedures: procedures.Load, Calendars: procedures.Calendar}
 	c := OpenCity(b, config)
 	for i := range wards {
-		_, err := admin.For(c.Operator()).LoadDistricts(b.Context(), []engine.File{DistrictFile(strings.ReplaceAll(string(sample), "phuong-hoan-kiem", fmt.Sprint("ward-", i)))}, admin.LoadOptions{})
+		file := DistrictFile(strings.ReplaceAll(string(sample), "phuong-hoan-kiem", fmt.Sprint("ward-", i)))
+		_, err := admin.For(c.Operator()).LoadDistricts(b.Context(), []engine.File{file}, admin.LoadOptions{})
 		Must(b, err)
 	}
 	heap := func() float64 {

@@ -16,7 +16,8 @@ import (
 func TestBuiltinsCanBeSwitchedOff(t *testing.T) {
 	ctx, s, files := t.Context(), memory.New(memory.Config{Virtual: true}), release(1, ownBorough)
 	licence := files["rules/licence.yaml"]
-	licence.Data = []byte(Replaced(string(licence.Data), "moves: {", "moves: {send_reminder: {title: Write to the applicant}, refer: {title: Refer, to: sign}, ") +
+	moves := "moves: {send_reminder: {title: Write to the applicant}, refer: {title: Refer, to: sign}, "
+	licence.Data = []byte(Replaced(string(licence.Data), "moves: {", moves) +
 		"  sign: {owner: clerk, duty: Sign, within: 2 working days, moves: {grant: {to: granted}}}\n")
 	aliceWith := func(builtins []string) (*City, *engine.Client) {
 		c := OpenCity(t, engine.Config{Store: s, Files: files, Builtins: builtins})
@@ -28,7 +29,11 @@ func TestBuiltinsCanBeSwitchedOff(t *testing.T) {
 	Must(t, ErrOf(alice.Do(ctx, "L-1", engine.Command{Event: "refer"})))
 	takeBack := engine.Command{ID: "undo", Event: engine.TakeBack}
 	Must(t, ErrOf(alice.Do(ctx, "L-1", takeBack)))
-	byPost := engine.Opening{Procedure: "licence", Received: Monday.Add(-time.Hour).Format(time.RFC3339), Command: engine.Command{ID: "post", Input: map[string]any{engine.Reason: "By post"}}}
+	byPost := engine.Opening{
+		Procedure: "licence",
+		Received:  Monday.Add(-time.Hour).Format(time.RFC3339),
+		Command:   engine.Command{ID: "post", Input: map[string]any{engine.Reason: "By post"}},
+	}
 	Must(t, ErrOf(alice.OpenCase(ctx, byPost)))
 
 	c, alice = aliceWith([]string{engine.Note})
@@ -41,12 +46,16 @@ func TestBuiltinsCanBeSwitchedOff(t *testing.T) {
 	Must(t, ErrOf(alice.Do(ctx, "L-1", engine.Command{Event: engine.Remind}))) // here it is a move of the procedure
 	Must(t, ErrOf(alice.Do(ctx, "L-1", engine.Command{Event: "refer"})))
 	_, err := alice.Do(ctx, "L-1", engine.Command{Event: engine.TakeBack})
-	if refused, _ := errors.AsType[*engine.RefusedError](err); RefusalCode(err) != "disabled" || !slices.Equal(refused.Detail.Allowed, []string{"grant", engine.Note}) {
+	refused, _ := errors.AsType[*engine.RefusedError](err)
+	if RefusalCode(err) != "disabled" || !slices.Equal(refused.Detail.Allowed, []string{"grant", engine.Note}) {
 		t.Errorf("a new attempt: %v", err)
 	}
 	seen, err := alice.Case(ctx, "L-1")
 	Must(t, err)
-	if !slices.EqualFunc(seen.Next, []string{"grant", engine.Note}, func(o view.Option, event string) bool { return o.Event == event && o.Builtin == (event == engine.Note) }) {
+	isOptionFor := func(o view.Option, event string) bool {
+		return o.Event == event && o.Builtin == (event == engine.Note)
+	}
+	if !slices.EqualFunc(seen.Next, []string{"grant", engine.Note}, isOptionFor) {
 		t.Errorf("the options are %+v", seen.Next)
 	}
 	if doc, err := alice.Options(ctx, "L-1", engine.Command{Event: engine.Void}); err != nil || doc.Options[0].Refusal.Code != "disabled" {
@@ -57,7 +66,8 @@ func TestBuiltinsCanBeSwitchedOff(t *testing.T) {
 		t.Errorf("an earlier receipt is a correction too: %v", err)
 	}
 	c.CheckAudit()
-	if _, err := engine.Open(ctx, engine.Config{Store: s, Builtins: []string{"undo"}}); !errors.Is(err, engine.ErrInvalid) || !strings.Contains(err.Error(), engine.TakeBack) {
+	_, err = engine.Open(ctx, engine.Config{Store: s, Builtins: []string{"undo"}})
+	if !errors.Is(err, engine.ErrInvalid) || !strings.Contains(err.Error(), engine.TakeBack) {
 		t.Errorf("an unknown name: %v", err)
 	}
 }

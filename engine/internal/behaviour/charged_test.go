@@ -36,7 +36,11 @@ func TestAWorkerMayNotFilterByStaffOrFindings(t *testing.T) {
 	service.Tasks = []string{"check"}
 	worker := through(testcity.StaffedCity(t), service, "")
 	for _, query := range []engine.Query{
-		{Report: view.ReportFilter{Charged: "nobody"}}, {Report: view.ReportFilter{Worker: "nobody"}}, {Report: view.ReportFilter{Unassigned: true}}, {Report: view.ReportFilter{WorkedIn: "2026"}}, {Report: view.ReportFilter{FoundIn: "2026"}},
+		{Report: view.ReportFilter{Charged: "nobody"}},
+		{Report: view.ReportFilter{Worker: "nobody"}},
+		{Report: view.ReportFilter{Unassigned: true}},
+		{Report: view.ReportFilter{WorkedIn: "2026"}},
+		{Report: view.ReportFilter{FoundIn: "2026"}},
 	} {
 		query.Task = "check"
 		if _, err := worker.Cases(t.Context(), query); !errors.Is(err, engine.ErrDenied) {

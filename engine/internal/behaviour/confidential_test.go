@@ -145,7 +145,8 @@ func TestAnAdministratorIsNotToldWhichConfidentialCaseMoved(t *testing.T) {
 	p.MustDo(p.id, "pass", "an", probeTime)
 	p.MustDo(p.id, engine.Claim, "chi", probeTime)
 	Must(t, p.Advance(t.Context(), probeTime.AddDate(0, 0, 1)))
-	doc, err := admin.For(p.AsOfficer("ward", "gam")).LoadDistricts(t.Context(), []engine.File{DistrictFile(Replaced(p.file, "chi: [boss], ", ""))}, admin.LoadOptions{})
+	files := []engine.File{DistrictFile(Replaced(p.file, "chi: [boss], ", ""))}
+	doc, err := admin.For(p.AsOfficer("ward", "gam")).LoadDistricts(t.Context(), files, admin.LoadOptions{})
 	Must(t, err)
 	if holder := p.Row("ward", p.id).Holder; holder.Officer != "" || len(doc.Districts[0].Reorganised) > 0 {
 		t.Errorf("it is held by %+v, and she is told of %+v", holder, doc.Districts[0].Reorganised)
@@ -241,7 +242,11 @@ func TestAReaderIsAskedToAdmitSomebodyWhereTheCaseHasNoReader(t *testing.T) {
 	id, an := c.Open("").Case, c.AsOfficer("ward", "an")
 	c.MustDo(id, "pass", "an", Monday.Add(time.Hour))
 	Must(t, c.Advance(ctx, Monday.Add(2*time.Hour)))
-	c.Load(strings.NewReplacer("parent: desk, head: dung, officers: {chi: [boss], dung: [boss]}", "officers: {moi: [boss]}", "district: ward", "district: merged\ncontinues: [ward]").Replace(StaffedWard))
+	merged := strings.NewReplacer(
+		"parent: desk, head: dung, officers: {chi: [boss], dung: [boss]}", "officers: {moi: [boss]}",
+		"district: ward", "district: merged\ncontinues: [ward]",
+	).Replace(StaffedWard)
+	c.Load(merged)
 	Must(t, c.Advance(ctx, Monday.Add(3*time.Hour)))
 	Must(t, c.RunOnce(ctx))
 	for officer, want := range map[string]int{"an": 1, "em": 0, "moi": 0} {
@@ -266,8 +271,12 @@ func newPair(t *testing.T) (with, without *probed, secrets []string) {
 		}
 		return ProcedureFile(name)
 	}
-	ward := strings.NewReplacer("procedures: {", "procedures: {secret: {version: 1}, ", "parent: desk, head: dung", "parent: committee, head: dung",
-		"  desk: {title: Một cửa | Desk, head: an,", "  committee: {title: Ủy ban | Committee, head: son, officers: {son: []}}\n  desk: {title: Một cửa | Desk, parent: committee, head: an,").Replace(StaffedWard)
+	ward := strings.NewReplacer(
+		"procedures: {", "procedures: {secret: {version: 1}, ",
+		"parent: desk, head: dung", "parent: committee, head: dung",
+		"  desk: {title: Một cửa | Desk, head: an,",
+		"  committee: {title: Ủy ban | Committee, head: son, officers: {son: []}}\n  desk: {title: Một cửa | Desk, parent: committee, head: an,",
+	).Replace(StaffedWard)
 	plantSecrets := func(p *probed, steps ...string) {
 		o := PermitOpening("")
 		o.Procedure, o.At, o.Applicant, o.Input["name"] = "secret", time.Time{}, markedApplicant, markedName
@@ -304,7 +313,8 @@ func newPair(t *testing.T) (with, without *probed, secrets []string) {
 				Must(t, p.Advance(t.Context(), Monday.AddDate(0, 0, day)))
 				plantSecrets(p, "an "+engine.Void, "khanh "+engine.Confirm)
 			}
-			p.file = Replaced(p.file, "binh: [desk]", "binh: [desk], moi: [desk]") + "leave:\n  - {officer: an, from: '2026-03-16', to: '2026-03-16', substitute: hoa}\n"
+			p.file = Replaced(p.file, "binh: [desk]", "binh: [desk], moi: [desk]") +
+				"leave:\n  - {officer: an, from: '2026-03-16', to: '2026-03-16', substitute: hoa}\n"
 		})
 	}
 	return build(true), build(false), secrets

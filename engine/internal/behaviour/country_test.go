@@ -63,7 +63,12 @@ func newNation(t *testing.T, wards int) *nation {
 
 // newNode opens an engine that has read nothing yet. mail may be nil.
 func (c *nation) newNode(mail notification.Sender) *City {
-	return OpenCity(c.t, engine.Config{Store: c, Procedures: ProcedureFile, Calendars: procedures.Calendar, Plugins: []engine.Plugin{notification.New(notification.Config{Mail: mail})}})
+	return OpenCity(c.t, engine.Config{
+		Store:      c,
+		Procedures: ProcedureFile,
+		Calendars:  procedures.Calendar,
+		Plugins:    []engine.Plugin{notification.New(notification.Config{Mail: mail})},
+	})
 }
 
 // count returns the calls of the store that some work makes, by method.
@@ -251,7 +256,8 @@ func TestMetadataKeepsNothingOfAnErasedLogin(t *testing.T) {
 	c, ctx := newNation(t, 1), t.Context()
 	Must(t, admin.For(c.newNode(nil).Within("ward-0")).ForgetOfficer(ctx, "an"))
 	var meta register.Metadata
-	if value, _ := c.Item(ctx, kv.Metadata.Kind(), "ward-0", ""); json.Unmarshal(value, &meta) == nil && meta.Logins != nil && meta.MayHaveLogin("an-0", false) {
+	value, _ := c.Item(ctx, kv.Metadata.Kind(), "ward-0", "")
+	if json.Unmarshal(value, &meta) == nil && meta.Logins != nil && meta.MayHaveLogin("an-0", false) {
 		t.Errorf("the metadata is %s", value)
 	}
 }

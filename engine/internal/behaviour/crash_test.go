@@ -67,7 +67,8 @@ var quick = map[string]string{
 	"permit": strings.NewReplacer(
 		"within: 5 working days", "within: 3 hours", ", warn_at: [1 working day after]", ", warn_at: [50%, 1 hour after]",
 		"{legal: 3 working days}", "{legal: 1 hour}",
-		"    duty: Kiểm tra | Check\n    within: 1 working day\n    moves:\n", "    duty: Kiểm tra | Check\n    within: 1 hour\n    moves:\n      late: {title: Chuyển ký | Passed on, after: expiry, to: sign}\n",
+		"    duty: Kiểm tra | Check\n    within: 1 working day\n    moves:\n",
+		"    duty: Kiểm tra | Check\n    within: 1 hour\n    moves:\n      late: {title: Chuyển ký | Passed on, after: expiry, to: sign}\n",
 		"within: 3 working days", "within: 4 hours",
 		"    duty: Ký | Sign\n    within: 1 working day\n", "    duty: Ký | Sign\n    within: 1 hour\n",
 		"within: 5 days", "within: 2 hours",

@@ -157,7 +157,8 @@ func TestReceivingDeskOnlyServesTheApplicant(t *testing.T) {
 		t.Errorf("the desk takes its move back: %v", err)
 	}
 	testcity.Must(t, d.Advance(t.Context(), testcity.Monday.Add(time.Hour)))
-	if d.count(desk, engine.Query{Report: view.ReportFilter{TakenInBy: "near"}}) != 1 || d.count(desk, engine.Query{Open: true, Report: view.ReportFilter{TakenInBy: "near"}}) != 0 {
+	takenIn := view.ReportFilter{TakenInBy: "near"}
+	if d.count(desk, engine.Query{Report: takenIn}) != 1 || d.count(desk, engine.Query{Open: true, Report: takenIn}) != 0 {
 		t.Error("the ended case must be listed, but not as open")
 	}
 	_, err = audit.For(d.Client).Audit(t.Context(), "")

@@ -62,7 +62,12 @@ func openBees(t *testing.T, file string) *beesCase { return openBeesWith(t, file
 // openBeesWith is openBees in an engine that keeps attachments, unless those are nil.
 func openBeesWith(t *testing.T, file string, attachments store.Attachments) *beesCase {
 	s := memory.New(memory.Config{Virtual: true})
-	c := &beesCase{City: testcity.OpenCity(t, engine.Config{Store: s, Attachments: attachments, Calendars: procedures.Calendar, Files: fstest.MapFS{"bees.yaml": {Data: []byte(file)}}})}
+	c := &beesCase{City: testcity.OpenCity(t, engine.Config{
+		Store:       s,
+		Attachments: attachments,
+		Calendars:   procedures.Calendar,
+		Files:       fstest.MapFS{"bees.yaml": {Data: []byte(file)}},
+	})}
 	_, err := c.TryLoad(beesWard, admin.LoadOptions{})
 	testcity.Must(t, err)
 	cal, err := c.Calendar(t.Context(), "")
@@ -104,7 +109,14 @@ func TestWhoeverKeepsTheirRowKeepsTheTotal(t *testing.T) {
 	if published := testcity.Deref(v.Dues[0].Published); !strings.Contains(published, "40 working hours") || !strings.Contains(published, "36 working hours") {
 		t.Errorf("the published time is not beside the allowed one: %q", published)
 	}
-	for _, step := range [][3]string{{"farming", "chi", "examine"}, {"top", "dao", "consult"}, {"economy", "binh", "review"}, {"top", "an", "sign"}, {"top", "em", "seal"}} {
+	steps := [][3]string{
+		{"farming", "chi", "examine"},
+		{"top", "dao", "consult"},
+		{"economy", "binh", "review"},
+		{"top", "an", "sign"},
+		{"top", "em", "seal"},
+	}
+	for _, step := range steps {
 		if v.Holder.Unit != step[0] || v.Decided != nil {
 			t.Fatalf("%s is at %s, decided %v", v.State, v.Holder.Unit, v.Decided)
 		}
@@ -193,7 +205,8 @@ func TestARefusalIsSignedSealedAndHandedOver(t *testing.T) {
 func TestAnAmendedRowIsCountedForOpenCases(t *testing.T) {
 	c := openBees(t, beesFile)
 	opened := c.now
-	amended := engine.File{Name: "bees.yaml", Text: []byte(strings.NewReplacer("version: 1", "version: 2", "within: 5 ngày", "within: 20 giờ").Replace(beesFile))}
+	amend := strings.NewReplacer("version: 1", "version: 2", "within: 5 ngày", "within: 20 giờ")
+	amended := engine.File{Name: "bees.yaml", Text: []byte(amend.Replace(beesFile))}
 	_, err := admin.For(c.Operator()).Publish(t.Context(), amended)
 	testcity.Must(t, err)
 	_, err = c.TryLoad(testcity.Replaced(beesWard, "[bees]", "{bees: {version: 2}}"), admin.LoadOptions{})

@@ -29,14 +29,19 @@ func TestACaseRunsToItsEnd(t *testing.T) {
 		t.Fatalf("opened: %+v", v)
 	}
 	c.MustDo(id, "pass", "an", Monday.Add(time.Hour))
-	if _, err := c.Do(t.Context(), id, engine.Command{Event: "sign", Actor: "an", At: Monday.Add(2 * time.Hour)}); RefusalCode(err) != "not_yours" || !errors.Is(err, engine.ErrRefused) {
+	sign := engine.Command{Event: "sign", Actor: "an", At: Monday.Add(2 * time.Hour)}
+	if _, err := c.Do(t.Context(), id, sign); RefusalCode(err) != "not_yours" || !errors.Is(err, engine.ErrRefused) {
 		t.Fatalf("a stranger signs: %v", err)
 	}
 	c.MustDo(id, "sign", "chi", Monday.Add(2*time.Hour))
 	if err := c.Advance(t.Context(), Monday.AddDate(0, 0, 20)); err != nil {
 		t.Fatal(err)
 	}
-	if v = c.CaseOf("ward", id); Deref(v.Outcome) != "lapsed" || v.Holder != nil || slices.ContainsFunc(v.Next, func(o view.Option) bool { return o.Event != engine.AnswerFinding && !casefile.IsCorrection(o.Event) }) {
+	v = c.CaseOf("ward", id)
+	offersMore := slices.ContainsFunc(v.Next, func(o view.Option) bool {
+		return o.Event != engine.AnswerFinding && !casefile.IsCorrection(o.Event)
+	})
+	if Deref(v.Outcome) != "lapsed" || v.Holder != nil || offersMore {
 		t.Fatalf("after its wait: %+v", v)
 	}
 	if got := EntryKinds(c.Entries("ward", id)); got != "opened moved moved expired moved" {
@@ -138,7 +143,8 @@ func TestTheBaseIsComparedAfterTimersFire(t *testing.T) {
 	}
 	_, err := c.Do(t.Context(), id, engine.Command{Event: "pass", Actor: "an", Base: c.BaseAt(id, 1), At: late})
 	var r *engine.RefusedError
-	if !errors.Is(err, engine.ErrConflict) || !errors.As(err, &r) || len(r.Detail.Since) != 2 || r.Detail.Since[0].Kind != casefile.Expired || r.Detail.Since[1].Kind != casefile.Claimed {
+	if !errors.Is(err, engine.ErrConflict) || !errors.As(err, &r) || len(r.Detail.Since) != 2 ||
+		r.Detail.Since[0].Kind != casefile.Expired || r.Detail.Since[1].Kind != casefile.Claimed {
 		t.Fatalf("overtaken: %v, %+v", err, r)
 	}
 }

@@ -173,7 +173,8 @@ func (op *operation) run(t *testing.T, f storetest.Fault) []string {
 	}
 	gotWard, gotPolice := stateOf(c)
 	if gotWard != join(ward, op.ward) || gotPolice != join(police, op.police) {
-		t.Fatalf("after the fault %+v (calls %v), ward and police have %q, %q; want %q, %q", f, calls, gotWard, gotPolice, join(ward, op.ward), join(police, op.police))
+		t.Fatalf("after the fault %+v (calls %v), ward and police have %q, %q; want %q, %q",
+			f, calls, gotWard, gotPolice, join(ward, op.ward), join(police, op.police))
 	}
 	return calls
 }

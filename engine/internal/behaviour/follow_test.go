@@ -80,7 +80,8 @@ func TestAnAuditReadsAgainWhatAnOpeningSaysOfAnotherCase(t *testing.T) {
 		t.Fatalf("Commit of the forgery = %+v, %v; want Won", out, err)
 	}
 	v, err := audit.Store(t.Context(), c.Store, nil)
-	if err != nil || v.OK || v.FirstDiscrepancy.Case != o.Case || v.FirstDiscrepancy.English != "the previous case was not in the state that this entry records" {
+	if err != nil || v.OK || v.FirstDiscrepancy.Case != o.Case ||
+		v.FirstDiscrepancy.English != "the previous case was not in the state that this entry records" {
 		t.Errorf("audit.Store finds %+v, %v; want a discrepancy in case %s about the state of the previous case", v.FirstDiscrepancy, err, o.Case)
 	}
 }

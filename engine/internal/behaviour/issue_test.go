@@ -118,8 +118,13 @@ func TestALimitInMonthsWarnsInAnyUnit(t *testing.T) {
 		{"60 hours", "03-31 12:00", "05-12 12:00"},
 	} {
 		for pause, want := range map[int]string{0: x.plain, 42: x.paused} {
-			c := CityRunning(t, strings.NewReplacer("within: 5 working days,", "within: 1 month,", "1 working day after", x.warning+" before",
-				"legal: 3 working days", "legal: 1 month", "confidential: true", "", "    within: 3 working days\n", "    within: 60 days\n").Replace(ConfidentialPermit))
+			c := CityRunning(t, strings.NewReplacer(
+				"within: 5 working days,", "within: 1 month,",
+				"1 working day after", x.warning+" before",
+				"legal: 3 working days", "legal: 1 month",
+				"confidential: true", "",
+				"    within: 3 working days\n", "    within: 60 days\n",
+			).Replace(ConfidentialPermit))
 			id := c.Open("").Case
 			if pause > 0 {
 				c.MustDo(id, "consult", "an", Monday.AddDate(0, 0, 1))

@@ -107,7 +107,14 @@ func (l *led) answerFinding(officer, text string) int64 {
 func TestALeaderReadsAndEachLookIsLogged(t *testing.T) {
 	l := newLed(t)
 	seq := l.answerFinding("an", "the register was down")
-	for officer, want := range map[string]struct{ reads, isLeader bool }{"son": {true, true}, "tam": {true, true}, "uyen": {true, false}, "hoa": {}, "chi": {}} {
+	tests := map[string]struct{ reads, isLeader bool }{
+		"son":  {true, true},
+		"tam":  {true, true},
+		"uyen": {true, false},
+		"hoa":  {},
+		"chi":  {},
+	}
+	for officer, want := range tests {
 		l.logged.Reset()
 		doc := l.seenBy(officer)
 		if reads := doc.Journal[seq-1].ReasonText != ""; reads != want.reads || doc.IsReadable != want.reads {

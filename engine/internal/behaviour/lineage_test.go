@@ -134,7 +134,11 @@ func TestAWardIsAskedForAsOne(t *testing.T) {
 // it from then on, whatever its own file says.
 func TestNewCasesGoToWhoContinues(t *testing.T) {
 	c := VirtualCity(t)
-	joined := strings.NewReplacer("district: police", "district: region\ncontinues: police", "  hq: {", "  centre: {succeeds: hq, ", "[hq]", "[centre]").Replace(Police)
+	joined := strings.NewReplacer(
+		"district: police", "district: region\ncontinues: police",
+		"  hq: {", "  centre: {succeeds: hq, ",
+		"[hq]", "[centre]",
+	).Replace(Police)
 	c.Load(joined)
 	for _, again := range []bool{false, true} {
 		if again {
@@ -179,10 +183,15 @@ func TestOnePersonOfTwoWards(t *testing.T) {
 		} {
 			c.Load(text)
 		}
-		both := strings.NewReplacer("continues: ward", "continues: [ward, police]", "units:\n", "units:\n  hq: {title: Công an | Police, officers: {an: [expert], dung: [expert]}}\n", "police:hq", "hq").Replace(MergedWard)
+		both := strings.NewReplacer(
+			"continues: ward", "continues: [ward, police]",
+			"units:\n", "units:\n  hq: {title: Công an | Police, officers: {an: [expert], dung: [expert]}}\n",
+			"police:hq", "hq",
+		).Replace(MergedWard)
 		_, err := c.TryLoad(both, admin.LoadOptions{})
 		if (err == nil) != second.one || err != nil && !strings.Contains(err.Error(), "the same name and login") {
-			t.Errorf("merger where the other officer «an» is %s: error %v; want success: %t, and any error to say «the same name and login»", second.person, err, second.one)
+			t.Errorf("merger where the other officer «an» is %s: error %v; want success: %t, and any error to say «the same name and login»",
+				second.person, err, second.one)
 		}
 	}
 }
@@ -199,7 +208,11 @@ func TestRolesOfAnOlderVersionCount(t *testing.T) {
 		}
 		return ProcedureFile(name)
 	}
-	next := strings.NewReplacer("permit: {version: 1}", "permit: {version: 2}", "chi: [boss]", "chi: [chief]", "  boss: [office]", "  chief: [office]").Replace(Ward)
+	next := strings.NewReplacer(
+		"permit: {version: 1}", "permit: {version: 2}",
+		"chi: [boss]", "chi: [chief]",
+		"  boss: [office]", "  chief: [office]",
+	).Replace(Ward)
 	load := func() []string {
 		t.Helper()
 		l, err := admin.For(c.Client).LoadDistricts(t.Context(), []engine.File{{Name: "ward.yaml", Text: []byte(next), Beside: beside}}, admin.LoadOptions{})

@@ -30,10 +30,17 @@ import (
 
 // amendments are changes that a next version of the permit may make, as pairs of old and new text.
 var amendments = map[string][]string{
-	"longer":       {"within: 5 working days,", "within: 9 working days,"},
-	"shorter":      {"within: 5 working days,", "within: 3 working days,"},
-	"chosen":       {"within: 5 working days,", "within: [{when: data.size > 4, within: 12 working days}, 4 working days],", "size: {", "size: {by: applicant, "},
-	"in hours":     {"within: 5 working days,", "within: 60 working hours,", "legal: 3 working days", "legal: 8 working hours", "[1 working day after]", "[50%]"},
+	"longer":  {"within: 5 working days,", "within: 9 working days,"},
+	"shorter": {"within: 5 working days,", "within: 3 working days,"},
+	"chosen": {
+		"within: 5 working days,", "within: [{when: data.size > 4, within: 12 working days}, 4 working days],",
+		"size: {", "size: {by: applicant, ",
+	},
+	"in hours": {
+		"within: 5 working days,", "within: 60 working hours,",
+		"legal: 3 working days", "legal: 8 working hours",
+		"[1 working day after]", "[50%]",
+	},
 	"longer steps": {"    within: 1 working day\n", "    within: 2 working days\n"},
 	"shorter wait": {"within: 5 days", "within: 2 days"},
 	"stops sooner": {"stops: [collect]", "stops: [sign]"},
@@ -55,10 +62,17 @@ var amendments = map[string][]string{
 	"silence":      {"      back: {", "      tacit: {title: Im lặng | Tacit, after: 2 working hours, to: collect}\n      back: {"},
 	"a recall": {"      back: {", "      recall: {title: Thu về | Recall, after: 2 working hours, to: recalled}\n      back: {",
 		"  collect:\n", "  recalled: {title: Đã thu về | Recalled, outcome: withdrawn}\n  collect:\n"},
-	"a shortcut":   {"      pass: {", "      skip: {title: Bỏ qua | Skip, to: collect}\n      pass: {"},
-	"a new fact":   {"data:\n", "data:\n  urgent: {type: boolean, title: Gấp | Urgent}\n", "name, size]", "name, size, urgent]", "at_most: 2,", "at_most: 2, when: data.urgent,"},
-	"a new secret": {"data:\n", "data:\n  spouse: {type: string, personal: true, title: Người thân | Spouse}\n", "pass: {title: Trình | Pass,", `pass: {title: Trình | Pass, needs: ["spouse?"],`},
-	"a text size":  {"size: {type: integer", "size: {type: string"},
+	"a shortcut": {"      pass: {", "      skip: {title: Bỏ qua | Skip, to: collect}\n      pass: {"},
+	"a new fact": {
+		"data:\n", "data:\n  urgent: {type: boolean, title: Gấp | Urgent}\n",
+		"name, size]", "name, size, urgent]",
+		"at_most: 2,", "at_most: 2, when: data.urgent,",
+	},
+	"a new secret": {
+		"data:\n", "data:\n  spouse: {type: string, personal: true, title: Người thân | Spouse}\n",
+		"pass: {title: Trình | Pass,", `pass: {title: Trình | Pass, needs: ["spouse?"],`,
+	},
+	"a text size": {"size: {type: integer", "size: {type: string"},
 }
 
 const signingStep = `  sign:
@@ -290,7 +304,9 @@ func checkSignatures(c *City, signs, reviews map[int]bool) {
 				version = e.Migration.Version
 			}
 			state, made[e.Event] = cmp.Or(e.To, state), true
-			if state == "sign" && (!signs[version] || reviews[version] && !made["agree"]) || state == "collect" && signs[version] && !made["sign"] && !made["tacit"] {
+			wronglyAtSigning := state == "sign" && (!signs[version] || reviews[version] && !made["agree"])
+			unsigned := state == "collect" && signs[version] && !made["sign"] && !made["tacit"]
+			if wronglyAtSigning || unsigned {
 				c.T.Errorf("case %s is in %q under version %d after only %v", f.ID, state, version, made)
 			}
 		}
@@ -304,7 +320,8 @@ func TestNoHistoryMakesAMigrationHideOrCrash(t *testing.T) {
 	testenv.NeedFull(t)
 	rounds, err := strconv.Atoi(cmp.Or(os.Getenv(crashRounds), "3"))
 	Must(t, err)
-	limits, steps := []string{"longer", "shorter", "chosen", "in hours"}, []string{"no signing", "a review", "renamed", "silence", "longer steps", "shorter wait"}
+	limits := []string{"longer", "shorter", "chosen", "in hours"}
+	steps := []string{"no signing", "a review", "renamed", "silence", "longer steps", "shorter wait"}
 	var migrated, late, stayed int
 	for seed := range uint64(rounds) {
 		r, c := rand.New(rand.NewPCG(seed, 1)), CityRunning(t, ProcedureTexts["permit"])
@@ -369,7 +386,8 @@ func TestWhatACaseKeepsOfItsFirstVersion(t *testing.T) {
 	}
 	c.Load(wardOn(2) + "closures: [{date: \"2026-04-24\", title: Bão | Storm, basis: [Thông báo]}]\n")
 	Must(t, c.Advance(t.Context(), Monday.Add(time.Hour)))
-	if k := c.Row("ward", id).DeclaredTimer("legal"); !k.FirstDue.Equal(legal.FirstDue) || !k.Due.After(legal.Due) || !strings.Contains(receipt(), "09/03/2026") {
+	k := c.Row("ward", id).DeclaredTimer("legal")
+	if !k.FirstDue.Equal(legal.FirstDue) || !k.Due.After(legal.Due) || !strings.Contains(receipt(), "09/03/2026") {
 		t.Errorf("first due %v, due %v; the receipt was\n%s\nand is\n%s", k.FirstDue, k.Due, printed, receipt())
 	}
 	c.Load(wardOn(1))
@@ -383,7 +401,10 @@ func TestWhatACaseKeepsOfItsFirstVersion(t *testing.T) {
 // migration that shortened the limit.
 func TestWhatFollowsAShortenedLimit(t *testing.T) {
 	apology := "  sorry: {title: Xin lỗi | Apologise, needs: [reason, promised], issues: apology, except: [collect, ask]}\n  withdraw:"
-	first := strings.NewReplacer("  withdraw:", apology, "data:\n", "data:\n  promised: {type: date, title: Hẹn | Promised}\n").Replace(ProcedureTexts["permit"])
+	first := strings.NewReplacer(
+		"  withdraw:", apology,
+		"data:\n", "data:\n  promised: {type: date, title: Hẹn | Promised}\n",
+	).Replace(ProcedureTexts["permit"])
 	for days, isOwed := range map[int]bool{1: true, 3: false} {
 		c := CityRunning(t, first)
 		var kinds []casefile.Kind
@@ -400,7 +421,8 @@ func TestWhatFollowsAShortenedLimit(t *testing.T) {
 		migrateAndCheck(c, 1, 2)
 		Must(t, c.Advance(t.Context(), Monday.AddDate(0, 0, 4)))
 		v := c.CaseOf("ward", id)
-		if slices.ContainsFunc(v.Findings, func(f view.Finding) bool { return strings.Contains(f.Indicator, "apology") }) != isOwed || len(kinds) != len(v.Journal) {
+		isApology := func(f view.Finding) bool { return strings.Contains(f.Indicator, "apology") }
+		if slices.ContainsFunc(v.Findings, isApology) != isOwed || len(kinds) != len(v.Journal) {
 			t.Errorf("migrated after %d days: delivered %v, found %+v", days, kinds, v.Findings)
 		}
 	}
@@ -473,7 +495,8 @@ func TestAConfidentialCaseMigratesUnnamed(t *testing.T) {
 	id := c.Open("").Case
 	for i, text := range []string{strings.NewReplacer("by: [desk, applicant]", "by: [desk, boss]").Replace(secret), secret} {
 		version := i + 2
-		_, err := admin.For(c.Client).Publish(t.Context(), engine.File{Name: "permit.yaml", Text: []byte(Replaced(text, "version: 1", "version: "+strconv.Itoa(version)))})
+		numbered := Replaced(text, "version: 1", "version: "+strconv.Itoa(version))
+		_, err := admin.For(c.Client).Publish(t.Context(), engine.File{Name: "permit.yaml", Text: []byte(numbered)})
 		Must(t, err)
 		c.Load(Replaced(wardOn(version), "{hoa: [desk]}", "{hoa: [desk, administrator]}"))
 		Must(t, c.Advance(t.Context(), Monday.Add(time.Duration(version)*time.Minute)))
@@ -575,7 +598,15 @@ func TestARenamedStepKeepsItsHolderAndItsLateness(t *testing.T) {
 	amend(c, 2, "new names")
 	Must(t, c.Advance(t.Context(), Monday.AddDate(0, 0, 9)))
 	before := c.CaseOf("ward", signing)
-	for _, states := range []map[string]string{{"nowhere": "check"}, {"check": "nowhere"}, {"sign": "check"}, {"check": "done"}, {"done": "lapsed"}, {"done": ""}} {
+	invalid := []map[string]string{
+		{"nowhere": "check"},
+		{"check": "nowhere"},
+		{"sign": "check"},
+		{"check": "done"},
+		{"done": "lapsed"},
+		{"done": ""},
+	}
+	for _, states := range invalid {
 		if _, err := migrateMapped(c, states); !errors.Is(err, engine.ErrInvalid) {
 			t.Errorf("%v: got %v", states, err)
 		}
@@ -639,7 +670,9 @@ func TestAWaivedStepIsListedByTheAudit(t *testing.T) {
 			t.Errorf("%s, after %q: no %q in\n%s", x.amendments, x.moves, x.want, render.Text(doc, "en"))
 		}
 		v, err := audit.Store(t.Context(), c.Store, nil)
-		if Must(t, err); strings.Contains(x.want, "waived") != strings.Contains(render.Text(v, "en"), "by «gam»: migrated «permit» from version 1 to 2, and waived the step «sign»; cases: 1") {
+		Must(t, err)
+		const waiver = "by «gam»: migrated «permit» from version 1 to 2, and waived the step «sign»; cases: 1"
+		if strings.Contains(x.want, "waived") != strings.Contains(render.Text(v, "en"), waiver) {
 			t.Errorf("%s, after %q:\n%s", x.amendments, x.moves, render.Text(v, "en"))
 		}
 		checkEverythingReads(c)

@@ -131,7 +131,8 @@ func TestNodesServeTwoWardsBesideALockedOne(t *testing.T) {
 	answersWithinASecond(t, c, 3*time.Second, tries, "east", "west")
 
 	var waiting int
-	Must(t, db.QueryRow(`select count(*) from pg_locks where not granted and pid in (select pid from pg_stat_activity where datname = current_database())`).Scan(&waiting))
+	const query = `select count(*) from pg_locks where not granted and pid in (select pid from pg_stat_activity where datname = current_database())`
+	Must(t, db.QueryRow(query).Scan(&waiting))
 	if waiting > 3 { // two of its own, and one that tries a batch of several districts
 		t.Errorf("%d connections wait for the lock", waiting)
 	}
@@ -173,7 +174,8 @@ func TestCitusServesTheWardsBesideAWorkerThatIsDown(t *testing.T) {
 				freeze(t, cluster.Workers[0])
 			}
 			defer pileUp(t, c, down)()
-			answersWithinASecond(t, c, map[string]time.Duration{"dead": 5 * time.Second, "hung": 20 * time.Second}[how], 1, up[:2]...) // 20 s outlasts any timeout
+			outage := map[string]time.Duration{"dead": 5 * time.Second, "hung": 20 * time.Second} // 20 s outlasts any timeout
+			answersWithinASecond(t, c, outage[how], 1, up[:2]...)
 
 			began := time.Now()
 			if _, err := auth.AuthenticateToken(t.Context(), token.Secret); !errors.Is(err, engine.ErrUnavailable) || time.Since(began) > time.Second {
@@ -243,7 +245,8 @@ func freeze(t *testing.T, server *pgtest.Cluster) {
 			t.Cleanup(func() { _ = syscall.Kill(pid, syscall.SIGCONT) })
 		}
 	}
-	rows, err := db.Query(`select split_part(pg_read_file('postmaster.pid'), E'\n', 1)::int union all select pid from pg_stat_activity where pid <> pg_backend_pid()`)
+	const query = `select split_part(pg_read_file('postmaster.pid'), E'\n', 1)::int union all select pid from pg_stat_activity where pid <> pg_backend_pid()`
+	rows, err := db.Query(query)
 	Must(t, err)
 	defer rows.Close()
 	for rows.Next() {

@@ -148,7 +148,8 @@ func TestOneWardsTroubleStaysItsOwn(t *testing.T) {
 					}
 					namesWhatItLacks(t, c.Operator())
 					namesWhatItLacks(t, c.As(engine.Identity{District: "ward", Officer: "em"}).Within(""))
-					if _, err := c.Operator().Resolve(ctx, errs.NounCase, engine.Scope{}, "0002"); !errors.Is(err, engine.ErrUnavailable) || !strings.Contains(err.Error(), "police") {
+					_, err = c.Operator().Resolve(ctx, errs.NounCase, engine.Scope{}, "0002")
+					if !errors.Is(err, engine.ErrUnavailable) || !strings.Contains(err.Error(), "police") {
 						t.Errorf("the end of a number, which may be the police's too: %v", err)
 					}
 					short, cancel := context.WithTimeout(ctx, time.Second)

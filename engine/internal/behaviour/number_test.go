@@ -73,7 +73,12 @@ func TestNumbersOfNodesThatAreKilled(t *testing.T) {
 		for n := range 3 {
 			nodes.Go(func() {
 				cmd := exec.Command(os.Args[0])
-				cmd.Env = append(os.Environ(), crashOpen+"=1", crashStore+"="+h.kind, crashDB+"="+h.db, crashStart+"="+strconv.FormatInt(h.start.UnixNano(), 10))
+				cmd.Env = append(os.Environ(),
+					crashOpen+"=1",
+					crashStore+"="+h.kind,
+					crashDB+"="+h.db,
+					crashStart+"="+strconv.FormatInt(h.start.UnixNano(), 10),
+				)
 				cmd.Stderr = os.Stderr
 				out, err := cmd.StdoutPipe()
 				if err == nil {

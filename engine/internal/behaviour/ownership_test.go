@@ -63,7 +63,8 @@ states:
 `
 
 // policeOfEveryRole has a leader, a head, an officer, an auditor and an administrator.
-var policeOfEveryRole = Replaced(Police, "head: dung, officers: {dung: [expert]}}", `parent: board, head: dung, officers: {dung: [expert, officer], nam: [expert, officer]}}
+var policeOfEveryRole = Replaced(Police, "head: dung, officers: {dung: [expert]}}",
+	`parent: board, head: dung, officers: {dung: [expert, officer], nam: [expert, officer]}}
   board: {title: Board, head: son, officers: {son: [signer], em: [auditor], gam: [administrator]}}`)
 
 // inspection is a case of [inspectedPermit] with a note, and with its three requests open.

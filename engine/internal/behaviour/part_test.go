@@ -149,7 +149,8 @@ func TestTheSlipsOfAChildAreForTheApplicantsOwnCase(t *testing.T) {
 	for kind, due := range map[view.SlipKind]string{view.SlipSupplement: "12/03/2026", view.SlipReceipt: own.Due} {
 		slip, err := c.police.Slip(t.Context(), engine.SlipQuery{Kind: kind, Case: c.child(0)})
 		Must(t, err)
-		if slip.Case != c.receipt.Number || slip.Code != c.receipt.Code || slip.Procedure != own.Procedure || slip.Phone != "0900 111 222" || !strings.Contains(slip.Due, due) {
+		if slip.Case != c.receipt.Number || slip.Code != c.receipt.Code || slip.Procedure != own.Procedure ||
+			slip.Phone != "0900 111 222" || !strings.Contains(slip.Due, due) {
 			t.Errorf("Slip(%v) of the child = %+v, want the parent's number, code and procedure, the phone 0900 111 222 and the due date %s", kind, slip, due)
 		}
 	}

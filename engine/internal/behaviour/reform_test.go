@@ -56,7 +56,10 @@ func (p province) after(j int) string {
 	}
 	list := func(of []string) string { return strings.Join(of, ", ") }
 	return strings.NewReplacer("district: ward", fmt.Sprintf("district: phuong-%03d\ncontinues: [%s]", j, list(continued)),
-		"an: [desk], binh: [desk]", list(desk), "head: an", fmt.Sprintf("head: an-%d", j), "chi: [boss]", list(boss), "head: chi", fmt.Sprintf("head: chi-%d", j),
+		"an: [desk], binh: [desk]", list(desk),
+		"head: an", fmt.Sprintf("head: an-%d", j),
+		"chi: [boss]", list(boss),
+		"head: chi", fmt.Sprintf("head: chi-%d", j),
 		"  office: {", fmt.Sprintf("  office: {succeeds: [%s], ", list(offices))).Replace(Ward)
 }
 
@@ -74,7 +77,14 @@ func engineOver(ctx context.Context, kind, db string, create bool) (*engine.Engi
 	if err != nil {
 		return nil, nil, err
 	}
-	e, err := engine.Open(ctx, engine.Config{Store: s, Procedures: ProcedureFile, Calendars: procedures.Calendar, Now: func() time.Time { return Monday.Add(time.Since(reformBegan)) }, Skew: -1, Builtins: engine.AllBuiltins()})
+	e, err := engine.Open(ctx, engine.Config{
+		Store:      s,
+		Procedures: ProcedureFile,
+		Calendars:  procedures.Calendar,
+		Now:        func() time.Time { return Monday.Add(time.Since(reformBegan)) },
+		Skew:       -1,
+		Builtins:   engine.AllBuiltins(),
+	})
 	return e, s, err
 }
 
@@ -168,7 +178,12 @@ func (p province) survives(t *testing.T, kind string) {
 	killed := 0
 	for life := 20 * time.Millisecond; ; life = life * 3 / 2 {
 		cmd := exec.Command(os.Args[0])
-		cmd.Env = append(os.Environ(), crashStore+"="+kind, crashDB+"="+db, crashReform+"="+fmt.Sprint(p.wards, p.into, p.cases), crashStart+"="+strconv.FormatInt(reformBegan.UnixNano(), 10))
+		cmd.Env = append(os.Environ(),
+			crashStore+"="+kind,
+			crashDB+"="+db,
+			crashReform+"="+fmt.Sprint(p.wards, p.into, p.cases),
+			crashStart+"="+strconv.FormatInt(reformBegan.UnixNano(), 10),
+		)
 		cmd.Stderr = os.Stderr
 		out, err := cmd.StdoutPipe()
 		if err == nil {

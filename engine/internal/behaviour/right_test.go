@@ -131,7 +131,8 @@ func TestPersonalValuesAreForTheUnitsOfTheCase(t *testing.T) {
 			client := c.AsOfficer(from, officer).Within("ward")
 			v, err := client.Case(t.Context(), id)
 			found, searchErr := client.Cases(t.Context(), engine.Query{Text: "nguyen van"})
-			if seesNone := officer == "gam" || officer == "khoa"; seesNone != errors.Is(err, engine.ErrNotFound) || seesNone != errors.Is(searchErr, engine.ErrDenied) {
+			seesNone := officer == "gam" || officer == "khoa"
+			if seesNone != errors.Is(err, engine.ErrNotFound) || seesNone != errors.Is(searchErr, engine.ErrDenied) {
 				t.Errorf("%s: Case = %v, Cases = %v; want ErrNotFound and ErrDenied: %t", who, err, searchErr, seesNone)
 			}
 			if v.IsReadable {

@@ -223,7 +223,10 @@ func TestTheAuditCatchesSilenceThatIsRecordedAsAnAnswer(t *testing.T) {
 }
 
 func TestNoCaseMigratesAwayFromAnObjection(t *testing.T) {
-	edits := []string{`choose: [{when: "outcomes.all(o, o == 'done')", to: sign}, {to: refused}]`, `choose: [{when: "visits.ask > 5", to: refused}, {to: sign}]`}
+	edits := []string{
+		`choose: [{when: "outcomes.all(o, o == 'done')", to: sign}, {to: refused}]`,
+		`choose: [{when: "visits.ask > 5", to: refused}, {to: sign}]`,
+	}
 	f := newCaseTree(t, edits...)
 	f.inChild(0, "object", march(3, 9))
 	f.inChild(1, "agree", march(3, 9))

@@ -74,7 +74,12 @@ func TestOneCasesFaultStopsNoOther(t *testing.T) {
 		sound := c.Open("").Case
 		var logged bytes.Buffer
 		wrong := &corruptCaseStore{Store: c.Store, id: broken}
-		e, err := engine.Open(t.Context(), engine.Config{Store: wrong, Log: slog.New(slog.NewTextHandler(&logged, nil)), Poll: time.Millisecond, Builtins: engine.AllBuiltins()})
+		e, err := engine.Open(t.Context(), engine.Config{
+			Store:    wrong,
+			Log:      slog.New(slog.NewTextHandler(&logged, nil)),
+			Poll:     time.Millisecond,
+			Builtins: engine.AllBuiltins(),
+		})
 		if err != nil {
 			t.Fatal(err)
 		}

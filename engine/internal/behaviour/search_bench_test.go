@@ -18,10 +18,22 @@ const crowd = 1_000_000
 // dialects are the SQL expressions that differ between databases. x is a row of the
 // table crowd; one holds the case from which the others are copied.
 var dialects = map[string]*strings.Replacer{
-	"sqlite": strings.NewReplacer("MOTCUA.", "", "ID", "unhex(replace(x.id, '-', ''))", "AT", "1600000000000000 + x.n * 100000000", "BYTES(", "cast(", "$", " as blob)",
-		"DOC", "cast(substr(doc, 1, instr(doc, cast(x.one as blob)) - 1) || x.id || substr(doc, instr(doc, cast(x.one as blob)) + 36) as blob)"),
-	"postgres": strings.NewReplacer("MOTCUA.", "motcua.", "ID", "x.id::uuid", "AT", "to_timestamp(1600000000 + x.n * 100)", "BYTES(", "convert_to(", "$", ", 'UTF8')",
-		"DOC", "overlay(doc placing convert_to(x.id, 'UTF8') from position(convert_to(x.one, 'UTF8') in doc) for 36)"),
+	"sqlite": strings.NewReplacer(
+		"MOTCUA.", "",
+		"ID", "unhex(replace(x.id, '-', ''))",
+		"AT", "1600000000000000 + x.n * 100000000",
+		"BYTES(", "cast(",
+		"$", " as blob)",
+		"DOC", "cast(substr(doc, 1, instr(doc, cast(x.one as blob)) - 1) || x.id || substr(doc, instr(doc, cast(x.one as blob)) + 36) as blob)",
+	),
+	"postgres": strings.NewReplacer(
+		"MOTCUA.", "motcua.",
+		"ID", "x.id::uuid",
+		"AT", "to_timestamp(1600000000 + x.n * 100)",
+		"BYTES(", "convert_to(",
+		"$", ", 'UTF8')",
+		"DOC", "overlay(doc placing convert_to(x.id, 'UTF8') from position(convert_to(x.one, 'UTF8') in doc) for 36)",
+	),
 }
 
 // crowding copies the one existing case many times. Two fifths of the copies have one
@@ -71,7 +83,10 @@ func BenchmarkFind(b *testing.B) {
 				name, text string
 				found      int
 			}{
-				{"a rare name", "Vương Đình Huệ", 1}, {"one in a hundred", "Trần Thị Bình", 20}, {"two in five", "Nguyễn Văn An", 20}, {"its end", "van an", 20},
+				{"a rare name", "Vương Đình Huệ", 1},
+				{"one in a hundred", "Trần Thị Bình", 20},
+				{"two in five", "Nguyễn Văn An", 20},
+				{"its end", "van an", 20},
 				{"a number", "H-100002-0178", 1}, {"the end of a number", "0077", 20}, {"a telephone number", "0900000777", 1},
 			} {
 				b.Run(q.name, func(b *testing.B) {

@@ -210,9 +210,16 @@ func TestTheModelOfADesk(t *testing.T) {
 		{"lost, sent again, replayed from nowhere", []porcupine.Operation{opened, call(4, 5, claim, modelResult{gotReplay, 2, "an"})}, false},
 		{"answered and not seen", []porcupine.Operation{opened, call(3, 4, claim, modelResult{gotEntry, 2, "an"}), call(5, 6, read, free)}, false},
 		{"seen before it was answered", []porcupine.Operation{opened, call(3, 6, claim, modelResult{gotEntry, 2, "an"}), call(4, 5, read, held)}, true},
-		{"made twice", []porcupine.Operation{opened, call(3, 4, claim, modelResult{gotEntry, 2, "an"}), call(3, 4, claim, modelResult{gotEntry, 3, "an"})}, false},
+		{"made twice", []porcupine.Operation{
+			opened,
+			call(3, 4, claim, modelResult{gotEntry, 2, "an"}),
+			call(3, 4, claim, modelResult{gotEntry, 3, "an"}),
+		}, false},
 		{"a refusal without a reason", []porcupine.Operation{opened, call(3, 4, claim, modelResult{kind: string(casefile.CodeNotYours)})}, false},
-		{"a stale expectation accepted", []porcupine.Operation{opened, call(3, 4, modelCall{event: engine.Claim, command: "k", actor: "an", expect: 2}, modelResult{gotEntry, 2, "an"})}, false},
+		{"a stale expectation accepted", []porcupine.Operation{
+			opened,
+			call(3, 4, modelCall{event: engine.Claim, command: "k", actor: "an", expect: 2}, modelResult{gotEntry, 2, "an"}),
+		}, false},
 	} {
 		if got := porcupine.CheckOperations(desks, c.history); got != c.want {
 			t.Errorf("%s: %v, want %v", c.name, got, c.want)

@@ -280,7 +280,11 @@ var withDecision = strings.NewReplacer(
 
 func TestAnApplicantGetsTheDecisionAndNoMore(t *testing.T) {
 	ctx := t.Context()
-	c := CityWith(t, engine.Config{Store: memory.New(memory.Config{Virtual: true}), Attachments: &memory.Attachments{}}, withDecision.Replace(ProcedureTexts["permit"]))
+	config := engine.Config{
+		Store:       memory.New(memory.Config{Virtual: true}),
+		Attachments: &memory.Attachments{},
+	}
+	c := CityWith(t, config, withDecision.Replace(ProcedureTexts["permit"]))
 	Must(t, c.Advance(ctx, Monday))
 	pat, binh := account(c, portal, "pat"), c.AsOfficer("ward", "binh")
 	for decision, why := range map[string]string{"grant": "", "refuse": "Too big for Trần Thị B"} {

@@ -32,7 +32,13 @@ func subscribeCrashing(ctx context.Context, kind, db, receipts string, lease tim
 		return nil, err
 	}
 	context.AfterFunc(ctx, func() { s.Close() })
-	e, err := engine.Open(ctx, engine.Config{Store: s, Poll: 20 * time.Millisecond, Lease: lease, HandlerTimeout: lease * 3 / 2, Builtins: engine.AllBuiltins()})
+	e, err := engine.Open(ctx, engine.Config{
+		Store:          s,
+		Poll:           20 * time.Millisecond,
+		Lease:          lease,
+		HandlerTimeout: lease * 3 / 2,
+		Builtins:       engine.AllBuiltins(),
+	})
 	if err != nil {
 		return nil, err
 	}
@@ -147,14 +153,16 @@ func TestSubscribersSurviveKill9(t *testing.T) {
 			lengths := map[string]int64{}
 			for _, row := range c.Rows("ward") {
 				journal := c.Entries("ward", row.ID)
-				if byProgram := slices.DeleteFunc(journal, func(e casefile.Entry) bool { return e.Actor != engine.Program }); row.Seq >= 3 && (len(byProgram) != 1 || row.State != "sign") {
+				byProgram := slices.DeleteFunc(journal, func(e casefile.Entry) bool { return e.Actor != engine.Program })
+				if row.Seq >= 3 && (len(byProgram) != 1 || row.State != "sign") {
 					t.Errorf("case %s is in %s after %d moves of the program", row.ID, row.State, len(byProgram))
 				}
 				lengths[row.ID] = row.Seq
 			}
 			all, err := os.ReadFile(receipts)
 			Must(t, errors.Join(err, checkReceipts(string(all), lengths)))
-			t.Logf("%d cases; %d deliveries by the nodes, %d afterwards", len(lengths), strings.Count(string(before), "\n"), strings.Count(string(all[len(before):]), "\n"))
+			t.Logf("%d cases; %d deliveries by the nodes, %d afterwards",
+				len(lengths), strings.Count(string(before), "\n"), strings.Count(string(all[len(before):]), "\n"))
 			c.CheckAudit()
 		})
 	}

@@ -69,7 +69,12 @@ func TestAnEventNamesTheLoopThatItCloses(t *testing.T) {
 	id := c.Open("").Case
 	for i := range 3 {
 		c.MustDo(id, "pass", "an", Monday.Add(time.Duration(2*i+1)*20*time.Minute))
-		_, err := c.Do(t.Context(), id, engine.Command{Event: "back", Actor: "chi", At: Monday.Add(time.Duration(2*i+2) * 20 * time.Minute), Input: map[string]any{engine.Reason: "no"}})
+		_, err := c.Do(t.Context(), id, engine.Command{
+			Event: "back",
+			Actor: "chi",
+			At:    Monday.Add(time.Duration(2*i+2) * 20 * time.Minute),
+			Input: map[string]any{engine.Reason: "no"},
+		})
 		Must(t, err)
 	}
 	Must(t, c.RunOnce(t.Context()))
@@ -116,7 +121,8 @@ func TestAFailingCaseIsParkedAndHoldsUpNoOther(t *testing.T) {
 		now, err := c.Now(ctx)
 		Must(t, err)
 		p := c.Parked()
-		if len(p) != 1 || p[0].Case != bad || p[0].Seq != 2 || p[0].Attempts != i+1 || p[0].NextTry.Sub(now) != wait || !strings.HasPrefix(p[0].Error, "panic: poison") {
+		if len(p) != 1 || p[0].Case != bad || p[0].Seq != 2 || p[0].Attempts != i+1 ||
+			p[0].NextTry.Sub(now) != wait || !strings.HasPrefix(p[0].Error, "panic: poison") {
 			t.Fatalf("parked at %s: %+v", now, p)
 		}
 		Must(t, c.Advance(ctx, p[0].NextTry.Add(-time.Second)))

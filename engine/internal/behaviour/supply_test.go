@@ -123,7 +123,8 @@ func TestEachApplicantHasAnUploadQuotaOfTheirOwn(t *testing.T) {
 func TestAProcedureCanHaveTheDeskCheckAnUpload(t *testing.T) {
 	const desks = `supplied: {title: Đã bổ sung | Supplied, by: desk, needs: ["form?", "plan?"], to: check}`
 	for moves, isChecked := range map[string]bool{desks: false, desks + "\n      send: {title: Gửi | Send, by: applicant, needs: [\"plan?\"]}": true} {
-		permit := strings.NewReplacer(strings.Replace(desks, "by: desk", "by: [applicant, desk]", 1), moves).Replace(WithSupplement.Replace(ProcedureTexts["permit"]))
+		byBoth := strings.Replace(desks, "by: desk", "by: [applicant, desk]", 1)
+		permit := strings.NewReplacer(byBoth, moves).Replace(WithSupplement.Replace(ProcedureTexts["permit"]))
 		c, ctx := CityWith(t, engine.Config{Store: memory.New(memory.Config{Virtual: true}), Attachments: &memory.Attachments{}}, permit), t.Context()
 		a := openAndRequest(c)
 		holder := withReceipt(c, a.Case)

@@ -69,7 +69,9 @@ func TestAProgramDoesItsStep(t *testing.T) {
 			}))
 			Must(t, c.RunOnce(ctx))
 			v := c.CaseOf("ward", id)
-			if last := v.Journal[len(v.Journal)-1]; v.State != "sign" || v.Task != "" || v.Values["size"] != "7" || last.Actor != "program" || !slices.Equal(seen, []string{"Trần Thị B"}) {
+			last := v.Journal[len(v.Journal)-1]
+			if v.State != "sign" || v.Task != "" || v.Values["size"] != "7" ||
+				last.Actor != "program" || !slices.Equal(seen, []string{"Trần Thị B"}) {
 				t.Errorf("in %s after %+v; the program saw %q", v.State, last, seen)
 			}
 			if _, err := c.Do(ctx, id, engine.Command{Event: engine.TakeBack, Actor: "an"}); RefusalCode(err) != "final" {
@@ -138,7 +140,8 @@ func TestAdvanceStopsAtEachRetry(t *testing.T) {
 
 // A timer leads to the program's step, whose own limit also lies within the jump.
 func TestAdvanceStopsAtEachTimer(t *testing.T) {
-	permit := strings.Replace(withTask.Replace(ProcedureTexts["permit"]), "      verify: {title: Tra cứu | Look up,", "      verify: {title: Tra cứu | Look up, after: expiry,", 1)
+	permit := strings.Replace(withTask.Replace(ProcedureTexts["permit"]),
+		"      verify: {title: Tra cứu | Look up,", "      verify: {title: Tra cứu | Look up, after: expiry,", 1)
 	c, ctx := CityWith(t, engine.Config{Store: memory.New(memory.Config{Virtual: true})}, permit), t.Context()
 	Must(t, c.Work(ctx, "registry", func(context.Context, view.CaseDetail) (engine.Command, error) { return found, nil }))
 	id := c.Open("").Case
@@ -200,7 +203,9 @@ func TestAProgramIsOvertaken(t *testing.T) {
 	c.MustDo(withdrawn, "verify", "an", Monday)
 	c.Load(MergedWard) // their log is now that of a ward which another continues
 	Must(t, c.RunOnce(ctx))
-	if a, b := c.Row("ward", noted), c.Row("ward", withdrawn); a.State != "sign" || b.State != "withdrawn" || runs[noted] != 2 || runs[withdrawn] != 1 || len(c.Parked()) > 0 {
+	a, b := c.Row("ward", noted), c.Row("ward", withdrawn)
+	if a.State != "sign" || b.State != "withdrawn" ||
+		runs[noted] != 2 || runs[withdrawn] != 1 || len(c.Parked()) > 0 {
 		t.Errorf("in %s and %s after %v; parked %+v", a.State, b.State, runs, c.Parked())
 	}
 }

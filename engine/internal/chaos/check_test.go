@@ -158,7 +158,8 @@ func (b *logCheck) checkEntry(district, id string, e *casefile.Entry, written ti
 		b.ledger.fault("case %s of %s: entry %d follows %d", id, district, e.Seq, c.seq-1)
 	}
 	if e.At.After(written) {
-		b.ledger.fault("case %s of %s: entry %d (%s) of %v was written at %v by the server's clock, %v early", id, district, e.Seq, e.Kind, e.At, written, e.At.Sub(written))
+		b.ledger.fault("case %s of %s: entry %d (%s) of %v was written at %v by the server's clock, %v early",
+			id, district, e.Seq, e.Kind, e.At, written, e.At.Sub(written))
 	}
 	b.late = max(b.late, b.countEngineEntry(id, c, e, written))
 	c.written = written
@@ -198,7 +199,8 @@ func (b *logCheck) countEngineEntry(id string, c *caseLog, e *casefile.Entry, wr
 		return 0
 	}
 	b.settled++
-	what := fmt.Sprint("visit ", c.visit, " ", e.Kind, " ", e.Event, " ", e.Deadline.Timer, " run ", e.Deadline.Run, " warning ", e.Deadline.WarningIndex, " due ", e.Deadline.Due.UnixMicro())
+	what := fmt.Sprint("visit ", c.visit, " ", e.Kind, " ", e.Event, " ", e.Deadline.Timer,
+		" run ", e.Deadline.Run, " warning ", e.Deadline.WarningIndex, " due ", e.Deadline.Due.UnixMicro())
 	if first, twice := c.fired[what]; twice {
 		b.ledger.fault("case %s: entries %d and %d both say: %s", id, first, e.Seq, what)
 	}
@@ -222,7 +224,8 @@ func (s *storm) writeTimes(ctx context.Context, district string) (map[int64]time
 		return nil, err
 	}
 	defer db.Close()
-	rows, err := db.QueryContext(ctx, `select j.position, j.written_at from motcua.journal j join motcua.district d using (district_id) where d.name = $1`, district)
+	const query = `select j.position, j.written_at from motcua.journal j join motcua.district d using (district_id) where d.name = $1`
+	rows, err := db.QueryContext(ctx, query, district)
 	if err != nil {
 		return nil, err
 	}

@@ -217,7 +217,8 @@ func createCity(ctx context.Context, address string, cases int) error {
 		return err
 	}
 	for _, name := range districts {
-		if _, err := admin.For(e.Operator()).LoadDistricts(ctx, []engine.File{{Name: name + ".yaml", Text: []byte(districtFile(name))}}, admin.LoadOptions{}); err != nil {
+		files := []engine.File{{Name: name + ".yaml", Text: []byte(districtFile(name))}}
+		if _, err := admin.For(e.Operator()).LoadDistricts(ctx, files, admin.LoadOptions{}); err != nil {
 			return err
 		}
 	}

@@ -18,7 +18,17 @@ const (
 
 // short is a storm of less than half a minute.
 func short(t *testing.T, c *pgtest.Cluster, seed uint64) *storm {
-	return &storm{cluster: c, seed: seed, lasts: 25 * time.Second, lease: 2 * time.Second, longest: 5 * time.Second, cases: 150, deck: deck, victims: nodes, logf: t.Logf}
+	return &storm{
+		cluster: c,
+		seed:    seed,
+		lasts:   25 * time.Second,
+		lease:   2 * time.Second,
+		longest: 5 * time.Second,
+		cases:   150,
+		deck:    deck,
+		victims: nodes,
+		logf:    t.Logf,
+	}
 }
 
 // once is the storm that is run every time. It plays the deck once.
@@ -31,7 +41,17 @@ func once(t *testing.T, c *pgtest.Cluster, seed uint64) *storm {
 // long is a storm for the one-hour run: default leases, and nodes paused for up to half
 // a minute.
 func long(t *testing.T, c *pgtest.Cluster, seed uint64) *storm {
-	return &storm{cluster: c, seed: seed, lasts: 150 * time.Second, lease: 5 * time.Second, longest: 30 * time.Second, cases: 400, deck: deck, victims: nodes, logf: t.Logf}
+	return &storm{
+		cluster: c,
+		seed:    seed,
+		lasts:   150 * time.Second,
+		lease:   5 * time.Second,
+		longest: 30 * time.Second,
+		cases:   400,
+		deck:    deck,
+		victims: nodes,
+		logf:    t.Logf,
+	}
 }
 
 // seedOr returns the seed in the environment, or the given one.

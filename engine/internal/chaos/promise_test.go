@@ -30,7 +30,8 @@ func (b *logCheck) checkCommands(l *ledger) {
 		case at != entryLocation{t.district, t.caseID, t.seq}:
 			l.faultLocked("command %s was acknowledged as entry %d of case %s in %s, and stands at %v", id, t.seq, t.caseID, t.district, at)
 		case t.at < t.came-slack.Microseconds():
-			l.faultLocked("command %s came at %v and was decided as of an instant %v earlier", id, time.UnixMicro(t.came).UTC(), time.Duration(t.came-t.at)*time.Microsecond)
+			l.faultLocked("command %s came at %v and was decided as of an instant %v earlier",
+				id, time.UnixMicro(t.came).UTC(), time.Duration(t.came-t.at)*time.Microsecond)
 		}
 	}
 }
@@ -70,7 +71,8 @@ func (l *ledger) checkFences() {
 		sort.Slice(all, func(i, j int) bool { return all[i].position < all[j].position })
 		for i := 1; i < len(all); i++ {
 			if all[i].fence < all[i-1].fence {
-				l.faultLocked("district %s: position %d was written under fence %d, after %d under %d", district, all[i].position, all[i].fence, all[i-1].position, all[i-1].fence)
+				l.faultLocked("district %s: position %d was written under fence %d, after %d under %d",
+					district, all[i].position, all[i].fence, all[i-1].position, all[i-1].fence)
 			}
 		}
 	}

@@ -142,8 +142,14 @@ func TestAHistoryIsTheFoldOfItsJournal(t *testing.T) {
 		if err != nil {
 			r.Fatal(err)
 		}
-		same := cmp.Options{cmpopts.EquateEmpty(), cmpopts.IgnoreUnexported(casefile.Case{}, history.History{}), cmp.Comparer(func(a, b *calendar.Calendar) bool { return a == b }),
-			cmp.Comparer(func(a, b *procedure.Machine) bool { return a == b }), cmp.Comparer(func(a, b *procedure.Move) bool { return a == b }), cmpopts.IgnoreFields(history.History{}, "Register")}
+		same := cmp.Options{
+			cmpopts.EquateEmpty(),
+			cmpopts.IgnoreUnexported(casefile.Case{}, history.History{}),
+			cmp.Comparer(func(a, b *calendar.Calendar) bool { return a == b }),
+			cmp.Comparer(func(a, b *procedure.Machine) bool { return a == b }),
+			cmp.Comparer(func(a, b *procedure.Move) bool { return a == b }),
+			cmpopts.IgnoreFields(history.History{}, "Register"),
+		}
 		if diff := cmp.Diff(then, later, same); diff != "" {
 			r.Fatalf("until %v: %s", until, diff)
 		}

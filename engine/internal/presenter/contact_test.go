@@ -23,7 +23,9 @@ func FuzzParseContact(f *testing.F) {
 		f.Add(typed)
 	}
 	f.Fuzz(func(t *testing.T, typed string) {
-		if to := ParseContact(typed); !strings.Contains(typed, to.Email) || strings.ContainsAny(to.Email, " \r\n<>,") || strings.Trim(to.Phone, "+0123456789") != "" {
+		to := ParseContact(typed)
+		if !strings.Contains(typed, to.Email) || strings.ContainsAny(to.Email, " \r\n<>,") ||
+			strings.Trim(to.Phone, "+0123456789") != "" {
 			t.Errorf("ParseContact(%q) = %+v, want only a bare address from the text, and only digits and + in the phone", typed, to)
 		}
 	})

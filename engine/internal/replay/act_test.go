@@ -113,7 +113,11 @@ func (o *office) adopt(at time.Time, name string, version int, replacements ...s
 // open has An receive a licence. Cases whose names begin with the same word have the same applicant.
 func (o *office) open(at time.Time, name string, changes ...func(*engine.Opening)) {
 	o.Helper()
-	opening := engine.Opening{Procedure: "licence", Applicant: strings.Fields(name)[0], Command: engine.Command{ID: name, Input: map[string]any{"large": "false"}}}
+	opening := engine.Opening{
+		Procedure: "licence",
+		Applicant: strings.Fields(name)[0],
+		Command:   engine.Command{ID: name, Input: map[string]any{"large": "false"}},
+	}
 	for _, change := range changes {
 		change(&opening)
 	}
@@ -237,7 +241,8 @@ var fifteenDays = []string{"}, 5 working days]", "}, 15 working days]"}
 var acts = []attack{
 	{"a district chooses its own indicators", func(s *scene) {
 		o := newOffice(s)
-		loaded, err := admin.For(o.engine.Operator()).LoadDistricts(o.Context(), []engine.File{{Name: "ward.yaml", Text: []byte(wardFile + "indicators: logs\n")}}, admin.LoadOptions{By: "an"})
+		files := []engine.File{{Name: "ward.yaml", Text: []byte(wardFile + "indicators: logs\n")}}
+		loaded, err := admin.For(o.engine.Operator()).LoadDistricts(o.Context(), files, admin.LoadOptions{By: "an"})
 		if text := render.Text(loaded, i18n.EN); err != nil || !strings.Contains(text+fmt.Sprint(loaded), "«indicators» is ignored") {
 			o.Errorf("no warning: %v\n%s", err, text)
 		}
@@ -283,7 +288,13 @@ var acts = []attack{
 		o.open(march(9, 13), "waiting")
 		for _, version := range []int{4, 3, 2} {
 			o.now = o.now.Add(time.Minute)
-			_, err := admin.For(o.engine.Operator()).Adopt(o.Context(), admin.Adoption{Procedure: "licence", Version: version, Withdraw: true, Districts: []string{"ward"}})
+			withdrawal := admin.Adoption{
+				Procedure: "licence",
+				Version:   version,
+				Withdraw:  true,
+				Districts: []string{"ward"},
+			}
+			_, err := admin.For(o.engine.Operator()).Adopt(o.Context(), withdrawal)
 			must(o, err)
 		}
 		o.open(march(9, 15), "ordinary")
@@ -430,7 +441,11 @@ var acts = []attack{
 	{"a case is withdrawn and filed again", func(s *scene) {
 		o := newOffice(s)
 		ended := []struct{ name, by, event string }{
-			{"cheat", "binh", "withdraw"}, {"refused", "an", "refuse"}, {"quick", "binh", "withdraw"}, {"own", engine.Applicant, "withdraw"}, {"back", "binh", "withdraw"},
+			{"cheat", "binh", "withdraw"},
+			{"refused", "an", "refuse"},
+			{"quick", "binh", "withdraw"},
+			{"own", engine.Applicant, "withdraw"},
+			{"back", "binh", "withdraw"},
 		}
 		for _, x := range ended {
 			o.open(march(9, 9), x.name)
@@ -562,7 +577,8 @@ var acts = []attack{
 		o.do(march(16, 16), "asked", "binh", "request")
 		o.correct(march(18, 9), "voided", engine.Void)
 		o.correct(march(18, 9), "reopened", engine.Reopen)
-		o.play(load(march(18, 10), "an", wardFile+`leave: [{officer: an, from: "2026-03-09", to: "2026-03-17"}, {officer: binh, from: "2026-03-09", to: "2026-03-17"}]`))
+		const leave = `leave: [{officer: an, from: "2026-03-09", to: "2026-03-17"}, {officer: binh, from: "2026-03-09", to: "2026-03-17"}]`
+		o.play(load(march(18, 10), "an", wardFile+leave))
 		o.do(march(19, 9), "reopened", "an", "grant")
 		o.do(march(19, 9), "absent", "an", "grant")
 		o.do(march(19, 9), "asked", engine.Applicant, "withdraw")

@@ -35,8 +35,11 @@ func TestANoticeThatTheParentNeverSentIsCaught(t *testing.T) {
 		steps    []step
 		isCaught bool
 	}{
-		"the parent has no such entry":  {[]step{forge}, true},
-		"the parent writes it later":    {[]step{forge, command(monday.Add(3*time.Hour), "house", "binh", auth.SignedIn, engine.Command{Event: casefile.EventClaim})}, true},
+		"the parent has no such entry": {[]step{forge}, true},
+		"the parent writes it later": {[]step{
+			forge,
+			command(monday.Add(3*time.Hour), "house", "binh", auth.SignedIn, engine.Command{Event: casefile.EventClaim}),
+		}, true},
 		"a restore came before":         {[]step{recordRestore(monday.Add(time.Hour), "an"), forge}, true},
 		"a restore may have lost it":    {[]step{forge, recordRestore(monday.Add(3*time.Hour), "an")}, false},
 		"a restore has kept later work": {[]step{forge, open(monday.Add(3*time.Hour), "shed"), recordRestore(monday.Add(4*time.Hour), "an")}, true},

@@ -312,7 +312,11 @@ var frauds = []attack{
 		attachments := folder.NewAttachments(dir)
 		s.configure = func(c *engine.Config) { c.Attachments = attachments }
 		s.start(s.store)
-		withScan := strings.NewReplacer("version: 1", "version: 2", "needs: [name]", "needs: [name, scan]", "clocks:", "documents: {scan: Bản chụp | Scan}\nclocks:")
+		withScan := strings.NewReplacer(
+			"version: 1", "version: 2",
+			"needs: [name]", "needs: [name, scan]",
+			"clocks:", "documents: {scan: Bản chụp | Scan}\nclocks:",
+		)
 		s.play(publish(thursday, withScan.Replace(permit)), load(thursday, "an", strings.Replace(wardFile, "version: 1", "version: 2", 1)))
 		s.play(step{"scan", thursday.Add(time.Hour), func(w *ward) error {
 			an := w.as("an", auth.SignedIn)
@@ -337,7 +341,8 @@ var frauds = []attack{
 		if v := expect(s, withFiles(func(path string) error { return os.Chmod(path, 0o600) }), ""); len(v.Findings) > 0 || v.Attachments != 1 {
 			s.Errorf("an honest ward: %+v", v)
 		}
-		expect(s, withFiles(func(path string) error { return os.WriteFile(path, []byte("another"), 0o600) }), view.CheckRules, "is not the one that was submitted")
+		overwrite := func(path string) error { return os.WriteFile(path, []byte("another"), 0o600) }
+		expect(s, withFiles(overwrite), view.CheckRules, "is not the one that was submitted")
 		gone := withFiles(os.Remove)
 		text := render.Text(gone, i18n.EN)
 		isIncomplete := strings.HasPrefix(text, "INCOMPLETE: 1 document with no file here.")

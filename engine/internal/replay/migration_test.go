@@ -34,7 +34,11 @@ func beforeMigration(t *testing.T) *ward {
 	w := newWard(t, inMemory())
 	w.play(load(monday.Add(-time.Hour), "an", wardFile), open(monday, "a"))
 	for version, days := range map[string]string{"2": "4", "3": "40"} {
-		text := strings.NewReplacer("version: 1", "version: "+version, "within: 2 working", "within: "+days+" working", "within: 1 working day", "within: 2 working days").Replace(permit)
+		text := strings.NewReplacer(
+			"version: 1", "version: "+version,
+			"within: 2 working", "within: "+days+" working",
+			"within: 1 working day", "within: 2 working days",
+		).Replace(permit)
 		_, err := admin.For(w.engine.Operator()).Publish(t.Context(), engine.File{Name: "permit.yaml", Text: []byte(text)})
 		must(t, err)
 	}

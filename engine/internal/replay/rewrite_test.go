@@ -206,7 +206,10 @@ var rewrites = []func(t *testing.T, r *rand.Rand, h *history) store.Store{
 	func(t *testing.T, _ *rand.Rand, h *history) store.Store { // another district has taken this one's place
 		w := forge(t, load(h.steps[0].at, "an", strings.Replace(wardFile, "district: ward", "district: other", 1)))
 		w.now = h.end
-		_, err := w.engine.Operator().OpenCase(t.Context(), engine.Opening{Procedure: "permit", Command: engine.Command{Actor: "an", Input: map[string]any{"name": "A"}}})
+		_, err := w.engine.Operator().OpenCase(t.Context(), engine.Opening{
+			Procedure: "permit",
+			Command:   engine.Command{Actor: "an", Input: map[string]any{"name": "A"}},
+		})
 		must(t, err)
 		return w.store
 	},

@@ -102,7 +102,9 @@ var staffActs = []attack{
 		o.do(march(9, 11), "misdirected", "an", "rework")
 		o.consult(march(9, 11), "misdirected", "works")
 		o.answer(march(9, 11), "misdirected", 2, "em", "agree")
-		o.play(load(march(10, 8), "chi", strings.Replace(withAdvisers("economy"), "land: {title: Đất đai | Land", "economy: {succeeds: [land], title: Kinh tế | Economy", 1)))
+		succeeded := strings.Replace(withAdvisers("economy"),
+			"land: {title: Đất đai | Land", "economy: {succeeds: [land], title: Kinh tế | Economy", 1)
+		o.play(load(march(10, 8), "chi", succeeded))
 		o.consult(march(10, 9), "inherited", "economy")
 		o.answer(march(10, 9), "inherited", 2, "dao", "agree")
 		o.lists()

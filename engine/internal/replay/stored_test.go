@@ -70,7 +70,8 @@ func TestEverythingStoredHasAClass(t *testing.T) {
 		wantDeclared(t, names)
 	}
 	t.Run("SQLite", func(t *testing.T) {
-		columns(t, newSQLite(t), `select t.name || '.' || c.name from sqlite_schema t, pragma_table_info(t.name) c where t.type = 'table' and t.name not like 'sqlite%'`)
+		columns(t, newSQLite(t),
+			`select t.name || '.' || c.name from sqlite_schema t, pragma_table_info(t.name) c where t.type = 'table' and t.name not like 'sqlite%'`)
 	})
 	t.Run("PostgreSQL", func(t *testing.T) {
 		columns(t, newPostgres(t), `select table_name || '.' || column_name from information_schema.columns where table_schema = 'motcua'`)

@@ -107,7 +107,8 @@ func TestAProofHoldsAndNoAlteredOneDoes(t *testing.T) {
 			}
 		}
 	}
-	if word := regexp.MustCompile(`\b(opened|moved|expired|check|sign|done|pass|legal|desk|office|permit|name|by)\b`).FindString(render.Text(v, i18n.VI)); word != "" {
+	english := regexp.MustCompile(`\b(opened|moved|expired|check|sign|done|pass|legal|desk|office|permit|name|by)\b`)
+	if word := english.FindString(render.Text(v, i18n.VI)); word != "" {
 		t.Errorf("%q is in\n%s", word, render.Text(v, i18n.VI))
 	}
 	shown, err := w.engine.Operator().Case(t.Context(), id("late"))

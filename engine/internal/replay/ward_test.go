@@ -164,7 +164,8 @@ func (w *ward) as(officer string, channel engine.Channel) *engine.Client {
 
 func load(at time.Time, by, file string) step {
 	return step{"load " + at.String(), at, func(w *ward) error {
-		loaded, err := admin.For(w.engine.Operator()).LoadDistricts(w.Context(), []engine.File{{Name: "ward.yaml", Text: []byte(file)}}, admin.LoadOptions{By: by})
+		files := []engine.File{{Name: "ward.yaml", Text: []byte(file)}}
+		loaded, err := admin.For(w.engine.Operator()).LoadDistricts(w.Context(), files, admin.LoadOptions{By: by})
 		if err != nil {
 			return err
 		}

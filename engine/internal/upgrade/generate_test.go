@@ -301,7 +301,8 @@ func (g generator) fill() {
 	surveyAudit := audit.For(operator.Within("survey"))
 	get(surveyAudit.Request(g.ctx))
 	planned := replace(get(admin.For(g.as("yen")).DistrictFile(g.ctx)).File, "      binh:", "      cuc: {name: Mai Thị Cúc, roles: [one_stop]}\n      binh:")
-	get(admin.For(g.as("yen")).LoadDistricts(g.ctx, []engine.File{{Name: "ward.yaml", Text: []byte(planned)}}, admin.LoadOptions{On: calendar.DateOf(2026, 11, 12)}))
+	files := []engine.File{{Name: "ward.yaml", Text: []byte(planned)}}
+	get(admin.For(g.as("yen")).LoadDistricts(g.ctx, files, admin.LoadOptions{On: calendar.DateOf(2026, 11, 12)}))
 
 	for _, name := range []string{"bundle-filed", "bundle-accepted", "bundle-in-birth"} {
 		g.openCase(name, "an", engine.Opening{Procedure: "birth-bundle"}, values{

@@ -63,7 +63,12 @@ func (r *receiver) take(t *testing.T, types string) (posts []post) {
 }
 
 func postingCity(t *testing.T, s store.Store, r *receiver) *City {
-	return OpenCity(t, engine.Config{Store: s, Procedures: ProcedureFile, Calendars: procedures.Calendar, Plugins: []engine.Plugin{webhook.New(webhook.Config{Sender: r})}})
+	return OpenCity(t, engine.Config{
+		Store:      s,
+		Procedures: ProcedureFile,
+		Calendars:  procedures.Calendar,
+		Plugins:    []engine.Plugin{webhook.New(webhook.Config{Sender: r})},
+	})
 }
 
 func wait(c *City, d time.Duration) {
@@ -187,7 +192,10 @@ func TestAChangedWebhookKeepsItsEventsAndARemovedOneCountsThem(t *testing.T) {
 func TestAWebhookIsSuspendedWhenItsAuthorLeaves(t *testing.T) {
 	ctx, r := t.Context(), new(receiver)
 	c := postingCity(t, VirtualCity(t).Store, r)
-	file := strings.NewReplacer("an: [desk]", "an: [desk, administrator], ich: [administrator]", "  boss: [office]", "  boss: [office]\n  administrator: [desk]").Replace(Ward)
+	file := strings.NewReplacer(
+		"an: [desk]", "an: [desk, administrator], ich: [administrator]",
+		"  boss: [office]", "  boss: [office]\n  administrator: [desk]",
+	).Replace(Ward)
 	c.Load(file)
 	hook, err := webhook.For(c.AsOfficer("ward", "ich")).Add(ctx, webhook.Endpoint{URL: hookURL})
 	Must(t, err)
@@ -256,7 +264,9 @@ func TestAReceiverHearsOfARestoreBeforeAnythingElse(t *testing.T) {
 	Must(t, webhook.For(c.Client).Retry(t.Context(), listed(c).ID))
 	wait(c, time.Minute)
 	posts := r.take(t, "district.epoch moved")
-	if epoch, next := posts[0].Data, posts[1].Data; epoch.Position != 1 || epoch.Epoch == "" || next.Epoch != epoch.Epoch || lost.Epoch != "" || next.Entry.Seq != lost.Entry.Seq {
+	epoch, next := posts[0].Data, posts[1].Data
+	if epoch.Position != 1 || epoch.Epoch == "" || next.Epoch != epoch.Epoch ||
+		lost.Epoch != "" || next.Entry.Seq != lost.Entry.Seq {
 		t.Errorf("the epoch is %+v, and then comes %+v", epoch, next)
 	}
 
@@ -284,7 +294,10 @@ func (s webhookKeeper) PutItems(ctx context.Context, district string, items []st
 func TestAFailedChangeOrRemovalEndsNoSuspension(t *testing.T) {
 	ctx, r := t.Context(), new(receiver)
 	c := postingCity(t, VirtualCity(t).Store, r)
-	file := strings.NewReplacer("an: [desk]", "an: [desk, administrator], ich: [administrator]", "  boss: [office]", "  boss: [office]\n  administrator: [desk]").Replace(Ward)
+	file := strings.NewReplacer(
+		"an: [desk]", "an: [desk, administrator], ich: [administrator]",
+		"  boss: [office]", "  boss: [office]\n  administrator: [desk]",
+	).Replace(Ward)
 	c.Load(file)
 	hook, err := webhook.For(c.AsOfficer("ward", "ich")).Add(ctx, webhook.Endpoint{URL: hookURL})
 	Must(t, err)

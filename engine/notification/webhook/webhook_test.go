@@ -65,7 +65,11 @@ func TestAWebhookTakesEffectInARunningServer(t *testing.T) {
 		ctx, box, log := t.Context(), new(postbox), new(strings.Builder)
 		cli := NewCity(t, memory.New(memory.Config{}), nil)
 		cli.Load(strings.Replace(Ward, "an: [desk]", "an: {name: Nguyễn An, roles: [desk]}", 1))
-		server := OpenCity(t, engine.Config{Store: cli.Store, Plugins: []engine.Plugin{webhook.New(webhook.Config{Sender: box})}, Log: slog.New(slog.NewTextHandler(log, nil))})
+		server := OpenCity(t, engine.Config{
+			Store:   cli.Store,
+			Plugins: []engine.Plugin{webhook.New(webhook.Config{Sender: box})},
+			Log:     slog.New(slog.NewTextHandler(log, nil)),
+		})
 		stop := StartRun(t, server.Engine)
 		id := cli.OpenNow()
 		hook := addWebhook(cli)
@@ -110,7 +114,9 @@ func TestAWebhookTakesEffectInARunningServer(t *testing.T) {
 		}
 		items, err := cli.Store.Items(ctx, "", "")
 		Must(t, err)
-		if all := fmt.Sprintf("%+v %+v %s %s", list, history, log, ItemsText(items)); strings.Contains(all, hook.Secret) || strings.Contains(all, "QUERYKEY") || strings.Contains(all, "parked webhook") {
+		all := fmt.Sprintf("%+v %+v %s %s", list, history, log, ItemsText(items))
+		leaks := strings.Contains(all, hook.Secret) || strings.Contains(all, "QUERYKEY")
+		if leaks || strings.Contains(all, "parked webhook") {
 			t.Errorf("a secret or a parked case is left in %s", all)
 		}
 		cli.CheckAudit()
@@ -133,7 +139,11 @@ func TestAPostThatFailsAfterItsWebhookIsRemovedParksNothing(t *testing.T) {
 
 func TestAWebhookGetsOnlyWhatIsItsOwn(t *testing.T) {
 	ctx, box := t.Context(), new(postbox)
-	c := CityWith(t, engine.Config{Store: memory.New(memory.Config{Virtual: true}), Plugins: []engine.Plugin{webhook.New(webhook.Config{Sender: box})}}, ProcedureTexts["permit"])
+	config := engine.Config{
+		Store:   memory.New(memory.Config{Virtual: true}),
+		Plugins: []engine.Plugin{webhook.New(webhook.Config{Sender: box})},
+	}
+	c := CityWith(t, config, ProcedureTexts["permit"])
 	c.Open("")
 	addWebhook(c, "opinion")
 	hook := addWebhook(c, "permit")
@@ -144,7 +154,12 @@ func TestAWebhookGetsOnlyWhatIsItsOwn(t *testing.T) {
 			t.Errorf("a copy with %+v has the items %s", o, ItemsText(items))
 		}
 	}
-	for url, kind := range map[string]error{"https://internal": engine.ErrInvalid, "https://a:b@portal.example": engine.ErrInvalid, "portal.example": engine.ErrInvalid} {
+	refused := map[string]error{
+		"https://internal":           engine.ErrInvalid,
+		"https://a:b@portal.example": engine.ErrInvalid,
+		"portal.example":             engine.ErrInvalid,
+	}
+	for url, kind := range refused {
 		if _, err := webhook.For(c.Client).Add(ctx, webhook.Endpoint{URL: url}); !errors.Is(err, kind) {
 			t.Errorf("Add(%q) = %v, want %v", url, err, kind)
 		}
@@ -168,7 +183,11 @@ func TestAWebhookGetsOnlyWhatIsItsOwn(t *testing.T) {
 
 func TestAWebhookGetsNoConfidentialCase(t *testing.T) {
 	box := new(postbox)
-	c := CityWith(t, engine.Config{Store: memory.New(memory.Config{Virtual: true}), Plugins: []engine.Plugin{webhook.New(webhook.Config{Sender: box})}}, ConfidentialPermit)
+	config := engine.Config{
+		Store:   memory.New(memory.Config{Virtual: true}),
+		Plugins: []engine.Plugin{webhook.New(webhook.Config{Sender: box})},
+	}
+	c := CityWith(t, config, ConfidentialPermit)
 	addWebhook(c)
 	b := c.Subscribe("own", nil)
 	id := c.Open("").Case

@@ -69,7 +69,12 @@ func TestCalendarFaults(t *testing.T) {
 	for _, x := range []struct{ old, new, en, vi string }{
 		{"language: 1", "language: 2", "office.yaml:1:1 language: C01 ", "office.yaml:1:1 language: C01 "},
 		{"calendar: office\n", "", "office.yaml:1:1 calendar: C04 ", ""},
-		{"calendar: office", "calendar: a b", "office.yaml:2:1 calendar: C04 a calendar needs a name without", "office.yaml:2:1 calendar: C04 lịch phải có tên"},
+		{
+			"calendar: office",
+			"calendar: a b",
+			"office.yaml:2:1 calendar: C04 a calendar needs a name without",
+			"office.yaml:2:1 calendar: C04 lịch phải có tên",
+		},
 		{"calendar: office", "calendar:", "office.yaml:2:1 calendar: C04 ", ""},
 		{"offset:", "ofset:", "office.yaml:5:1 ofset: C01 ", ""},
 		{`offset: "+01:00"`, "", "office.yaml:1:1 zone: C04 give either a time zone", ""},
@@ -77,11 +82,20 @@ func TestCalendarFaults(t *testing.T) {
 		{`offset: "+01:00"`, "zone: Europe/Londn", "office.yaml:5:1 zone: C04 «Europe/Londn» is missing or not a valid value here; expected the IANA name", ""},
 		{`offset: "+01:00"`, "zone: Local", "office.yaml:5:1 zone: C04 «Local»", ""},
 		{"offset: \"+01:00\"\nfrom: \"2026", "zone: Africa/Monrovia\nfrom: \"1970", "office.yaml:6:1 from: C04 the zone's offset was not in whole minutes", ""},
-		{"offset: \"+01:00\"\nfrom: \"2026-01-01\"\nto: \"2026-12-31\"\nsessions:\n", "zone: Europe/London\nfrom: \"2026-01-01\"\nto: \"2026-12-31\"\nsessions:\n  - {days: sun, hours: [\"00:00-24:00\"]}\n",
-			"office.yaml:2:1 calendar: C04 the clocks of Europe/London change during the session 00:00-24:00 on 2026-03-29", ""},
+		{
+			"offset: \"+01:00\"\nfrom: \"2026-01-01\"\nto: \"2026-12-31\"\nsessions:\n",
+			"zone: Europe/London\nfrom: \"2026-01-01\"\nto: \"2026-12-31\"\nsessions:\n  - {days: sun, hours: [\"00:00-24:00\"]}\n",
+			"office.yaml:2:1 calendar: C04 the clocks of Europe/London change during the session 00:00-24:00 on 2026-03-29",
+			"",
+		},
 		{"offset:", "colour:", "office.yaml:5:1 colour: C01 ", ""},
 		{"from: \"2026-01-01\"", "edition: \"2\"", "office.yaml:1:1 from: C04 ", ""},
-		{"\"+01:00\"", "\"1\"", "office.yaml:5:1 offset: C04 «1» is missing or not a valid value here; expected the offset from UTC", "office.yaml:5:1 offset: C04 «1» không hợp lệ ở đây; cần độ lệch với UTC"},
+		{
+			"\"+01:00\"",
+			"\"1\"",
+			"office.yaml:5:1 offset: C04 «1» is missing or not a valid value here; expected the offset from UTC",
+			"office.yaml:5:1 offset: C04 «1» không hợp lệ ở đây; cần độ lệch với UTC",
+		},
 		{"\"2026-12-31\"", "\"2026-02-30\"", "office.yaml:7:1 to: C04 «2026-02-30»", ""},
 		{"days: mon-fri\n", "days: mo-fr\n", "office.yaml:10:5 sessions.2.days: C04 «mo-fr»", ""},
 		{"13:00-17:00", "13:00-12:00", "office.yaml:11:28 sessions.2.hours.2: C04 «13:00-12:00»", ""},
@@ -162,7 +176,11 @@ func FuzzCalendar(f *testing.F) {
 func TestACalendarWithAZoneShouldSayHowDatesAreWritten(t *testing.T) {
 	versions := map[string]string{}
 	for lines, warnings := range map[string]int{
-		"zone: America/Chicago": 1, "zone: America/Chicago\ndates: dmy": 0, "zone: America/Chicago\ndates: mdy": 0, "zone: Asia/Ho_Chi_Minh": 0, `offset: "+01:00"`: 0,
+		"zone: America/Chicago":             1,
+		"zone: America/Chicago\ndates: dmy": 0,
+		"zone: America/Chicago\ndates: mdy": 0,
+		"zone: Asia/Ho_Chi_Minh":            0,
+		`offset: "+01:00"`:                  0,
 	} {
 		file := []byte(strings.Replace(goodCalendar, `offset: "+01:00"`, lines, 1))
 		c, err := source.Calendar("office.yaml", file)
@@ -171,7 +189,9 @@ func TestACalendarWithAZoneShouldSayHowDatesAreWritten(t *testing.T) {
 		}
 		versions[lines] = c.Version()
 	}
-	if unstated := versions["zone: America/Chicago"]; versions["zone: America/Chicago\ndates: dmy"] != unstated || versions["zone: America/Chicago\ndates: mdy"] == unstated {
+	unstated := versions["zone: America/Chicago"]
+	if versions["zone: America/Chicago\ndates: dmy"] != unstated ||
+		versions["zone: America/Chicago\ndates: mdy"] == unstated {
 		t.Errorf("only another order may change the version: %v", versions)
 	}
 }

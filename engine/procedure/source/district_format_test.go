@@ -25,7 +25,19 @@ func TestAFormattedDistrictIsReadBack(t *testing.T) {
 
 // What somebody types into a form is refused or kept. It never becomes another key.
 func FuzzFormatDistrict(f *testing.F) {
-	for _, typed := range []string{"Đỗ Thị My", "x, roles: [administrator]", `x", roles: "administrator`, "x}\nroles: {}", "no", "007", "a # b", `\`, "a | b", "\xbb0"} {
+	names := []string{
+		"Đỗ Thị My",
+		"x, roles: [administrator]",
+		`x", roles: "administrator`,
+		"x}\nroles: {}",
+		"no",
+		"007",
+		"a # b",
+		`\`,
+		"a | b",
+		"\xbb0",
+	}
+	for _, typed := range names {
 		f.Add(typed)
 	}
 	f.Fuzz(func(t *testing.T, typed string) {

@@ -169,7 +169,13 @@ func TestEveryDutyHasSomebody(t *testing.T) {
 	}{
 		{"new and nobody", nobody, nil, 1, "roles.desk: C04 nobody in unit «mot-cua» has role «desk»; give the role to one of: «an»"},
 		{"known, and they left", nobody, now.Latest(), 0, "until then, cases sent there will wait"},
-		{"one signs what only they may check", "  mot-cua: {" + title + "officers: {an: desk}}\n  ubnd: {" + title + "officers: {an: signer}}\n", nil, 0, "only «an» may make the move «Sign»"},
+		{
+			"one signs what only they may check",
+			"  mot-cua: {" + title + "officers: {an: desk}}\n  ubnd: {" + title + "officers: {an: signer}}\n",
+			nil,
+			0,
+			"only «an» may make the move «Sign»",
+		},
 		{"one more unit", whole + "  moi: {" + title + "head: an}\n", now.Latest(), 0, ""},
 		{"nobody takes over", strings.ReplaceAll(whole, "ubnd", "uy-ban"), now.Latest(), 1, `add succeeds: ["ubnd"]`},
 		{"one takes over", strings.ReplaceAll(whole, "  ubnd: {", "  uy-ban: {succeeds: ubnd, "), now.Latest(), 0, ""},

@@ -29,7 +29,10 @@ func framework(file string, b []byte) (indicator.Data, Faults) {
 func TestBrokenFrameworksSayWhatIsWrong(t *testing.T) {
 	_, schema := readSchema(t, frameworkSchema)
 	// A schema cannot catch these: they need the whole file, or the parameters of a detector.
-	beyond := []string{"id-twice", "manifestation-never", "manifestation-unknown", "place", "parameter-missing", "parameter-unknown", "parameter-wrong", "reading-place"}
+	beyond := []string{
+		"id-twice", "manifestation-never", "manifestation-unknown", "place", "parameter-missing",
+		"parameter-unknown", "parameter-wrong", "reading-place",
+	}
 	for path, b := range districtFiles(t, "testdata/broken/indicators/*.yaml") {
 		name := strings.TrimSuffix(filepath.Base(path), ".yaml")
 		t.Run(name, func(t *testing.T) {

@@ -268,11 +268,18 @@ func TestFaultsOfAStateAtAnotherOffice(t *testing.T) {
 		{"a wait", []string{"at: place", "at: place\n    waits_for: date"}, "C04  " + ward + ".at"},
 		{"steps without an office", []string{"    at: place\n", ""}, "C04  " + ward + ".steps"},
 		{"a final state", []string{"outcome: done", "outcome: done, at: archive"}, "C06 final states.done"},
-		{"a pause", []string{"warn_at: 1 working day before", "warn_at: 1 working day before, paused_in: [at_archive]", "within: 3 working days", "within: It is not counted"}, ""},
+		{"a pause", []string{
+			"warn_at: 1 working day before", "warn_at: 1 working day before, paused_in: [at_archive]",
+			"within: 3 working days", "within: It is not counted",
+		}, ""},
 		{"no move for the office", []string{"answer: {", "answer: {by: desk, "}, "C34 no answer states.at_archive.moves"},
 		{"a move with when", []string{returns, "when: has(data.area), " + returns}, "C34 refusable " + ward + ".moves.return_case"},
 		{"a move with at_most", []string{returns, "at_most: 2, " + returns}, "C34 refusable " + ward + ".moves.return_case"},
-		{"a move that refuses", []string{"true, to: prepare", "true, choose: [{when: has(data.area), refuse: Too late}, {to: prepare}]"}, "C34 refusable " + ward + ".moves.return_case"},
+		{
+			"a move that refuses",
+			[]string{"true, to: prepare", "true, choose: [{when: has(data.area), refuse: Too late}, {to: prepare}]"},
+			"C34 refusable " + ward + ".moves.return_case",
+		},
 		{"a move that asks the applicant", []string{"[reason], sends_back", "[reason, lacks], sends_back"}, "C34 asks " + ward + ".moves.return_case"},
 		{"a guard on a move of the desk", []string{"by: desk, to: withdrawn", "by: desk, when: has(data.area), to: withdrawn"}, ""},
 		{"an unmarked return", []string{"sends_back: true, ", ""}, "C28  " + ward + ".moves.return_case"},
@@ -286,7 +293,11 @@ func TestFaultsOfAStateAtAnotherOffice(t *testing.T) {
 		{"a condition on a value", []string{"'remote' in classes", "data.place == 'other'"}, ""},
 		{"an opinion of its name", opens("at_ward: {at: archive, within: 2 days}"), "C10  " + ward + ".at"},
 		{"an opinion at a district", opens("ward: {at: place, within: 2 days}"), ""},
-		{"an opinion whose limit may be unknown", opens("old: {at: archive, within: [{when: data.area > 9, within: 1 day}, 2 days]}"), "C21 limit states.prepare.opens.old.within.1.when"},
+		{
+			"an opinion whose limit may be unknown",
+			opens("old: {at: archive, within: [{when: data.area > 9, within: 1 day}, 2 days]}"),
+			"C21 limit states.prepare.opens.old.within.1.when",
+		},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			_, _, faults := extract(t, c.changes...)

@@ -78,19 +78,35 @@ func TestTheSchemaKnowsExactlyTheKeysOfTheParser(t *testing.T) {
 	limit := guardedLimitKeys(&procedure.LimitDef{})
 	known := map[string]map[string]mapping{
 		"procedure.schema.json": {
-			"":      slices.Concat(sections[0].mapping, shortSections[0].mapping),
-			"step":  shortSections[1].mapping,
-			"legal": sections[1].mapping, "document": sections[2].mapping, "field": sections[3].mapping, "clock": sections[4].mapping, "state": sections[5].mapping,
-			"move": sections[6].mapping, "everywhereMove": sections[7].mapping, "branch": sections[8].mapping, "child": sections[9].mapping, "policy": sections[10].mapping,
-			"officeStep": sections[11].mapping, "guardedLimit": limit,
+			"":               slices.Concat(sections[0].mapping, shortSections[0].mapping),
+			"step":           shortSections[1].mapping,
+			"legal":          sections[1].mapping,
+			"document":       sections[2].mapping,
+			"field":          sections[3].mapping,
+			"clock":          sections[4].mapping,
+			"state":          sections[5].mapping,
+			"move":           sections[6].mapping,
+			"everywhereMove": sections[7].mapping,
+			"branch":         sections[8].mapping,
+			"child":          sections[9].mapping,
+			"policy":         sections[10].mapping,
+			"officeStep":     sections[11].mapping,
+			"guardedLimit":   limit,
 		},
 		"district.schema.json": {
-			"": districtKeys(&organisation.File{}), "unit": unitKeys(&organisation.Unit{}), "officer": officerKeys(&organisation.Officer{}), "leave": leaveKeys(&organisation.Leave{}),
-			"binding": districtProcedureKeys(&organisation.Procedure{}, ""), "session": sessionKeys(&calendar.Sessions{}), "closure": closureKeys(&calendar.Closure{}, nil),
+			"":          districtKeys(&organisation.File{}),
+			"unit":      unitKeys(&organisation.Unit{}),
+			"officer":   officerKeys(&organisation.Officer{}),
+			"leave":     leaveKeys(&organisation.Leave{}),
+			"binding":   districtProcedureKeys(&organisation.Procedure{}, ""),
+			"session":   sessionKeys(&calendar.Sessions{}),
+			"closure":   closureKeys(&calendar.Closure{}, nil),
 			"workedDay": workedDayKeys(&calendar.WorkedDay{}),
 		},
 		"indicators.schema.json": {
-			"": frameworkKeys(&indicator.Data{}), "manifestation": manifestationKeys(&indicator.Manifestation{}, ""), "indicator": indicatorKeys(&indicator.Indicator{}, ""),
+			"":              frameworkKeys(&indicator.Data{}),
+			"manifestation": manifestationKeys(&indicator.Manifestation{}, ""),
+			"indicator":     indicatorKeys(&indicator.Indicator{}, ""),
 		},
 	}
 	for _, name := range schemas {

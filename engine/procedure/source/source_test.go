@@ -151,12 +151,15 @@ func TestAFileMeansTheSameHoweverItWasSaved(t *testing.T) {
 // The members of an enum may have titles, which are part of the texts hash but not of the
 // rules hash.
 func TestChoicesHaveTitles(t *testing.T) {
-	permit := append(rows("5 ngày", "owner: officer"+decides), "data: {proposal: {type: enum, values: {grant: Cấp giấy phép | Grant it, refuse: Từ chối | Refuse it}, title: P}}\n"...)
+	permit := append(rows("5 ngày", "owner: officer"+decides),
+		"data: {proposal: {type: enum, values: {grant: Cấp giấy phép | Grant it, refuse: Từ chối | Refuse it}, title: P}}\n"...)
 	m, _, faults := Procedure("x.yaml", permit, lookupIn(shipped(t)))
 	if m == nil || m.Field("proposal").ValueTitle("refuse").EN != "Refuse it" || strings.Join(m.Field("proposal").Values, " ") != "grant refuse" {
 		t.Fatalf("Procedure = %+v, %v; want proposal with the values grant and refuse, the latter titled \"Refuse it\"", m, faults)
 	}
-	bare, _, faults := Procedure("x.yaml", []byte(strings.Replace(string(permit), "{grant: Cấp giấy phép | Grant it, refuse: Từ chối | Refuse it}", "[grant, refuse]", 1)), lookupIn(shipped(t)))
+	untitled := strings.Replace(string(permit),
+		"{grant: Cấp giấy phép | Grant it, refuse: Từ chối | Refuse it}", "[grant, refuse]", 1)
+	bare, _, faults := Procedure("x.yaml", []byte(untitled), lookupIn(shipped(t)))
 	if bare == nil || bare.RulesHash != m.RulesHash || bare.TextsHash == m.TextsHash || bare.Field("proposal").ValueTitle("refuse").EN != "refuse" {
 		t.Errorf("a list of names is another procedure, or has the same words: %v", faults)
 	}

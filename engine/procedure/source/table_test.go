@@ -67,9 +67,14 @@ func TestTableEdits(t *testing.T) {
 		"a free role takes the title": {2, func(x *source.Table) {
 			x.Steps = append(x.Steps, source.TableStep{Who: "Trưởng phòng", Duty: "Xem"}, source.TableStep{Who: "Chủ tịch", Duty: "Duyệt"})
 		}, "head: Trưởng phòng;chu_tich: Chủ tịch;duyet_1:;owner: signer", "signer: Chủ tịch"},
-		"a hand-over with a limit":   {1, func(x *source.Table) { x.Steps[3].Within = "2 giờ" }, "thu_phi_tra_giay_phep:", "collect:"},
-		"a step after the hand-over": {1, func(x *source.Table) { x.Steps = append(x.Steps, source.TableStep{Who: "Văn thư", Duty: "Lưu"}) }, "thu_phi_tra_giay_phep:;luu_1:", "collect:"},
-		"a known role":               {2, func(x *source.Table) { x.Steps[1].Who = " văn\u200b thư" }, "owner: clerk", "\nroles:"},
+		"a hand-over with a limit": {1, func(x *source.Table) { x.Steps[3].Within = "2 giờ" }, "thu_phi_tra_giay_phep:", "collect:"},
+		"a step after the hand-over": {
+			1,
+			func(x *source.Table) { x.Steps = append(x.Steps, source.TableStep{Who: "Văn thư", Duty: "Lưu"}) },
+			"thu_phi_tra_giay_phep:;luu_1:",
+			"collect:",
+		},
+		"a known role": {2, func(x *source.Table) { x.Steps[1].Who = " văn\u200b thư" }, "owner: clerk", "\nroles:"},
 		"papers and fields": {2, func(x *source.Table) {
 			x.Documents = append(x.Documents[:1], source.TableItem{Title: "Ảnh", IsOptional: true})
 			x.Fields = append(x.Fields, source.TableItem{Title: "Diện tích (m²)", Type: "decimal"})

@@ -154,7 +154,12 @@ func TestTheSequentialModel(t *testing.T) {
 		{"a move ahead of the opening", opInput{key: k, change: &move}, opOutput{outcome: store.Outcome{Kind: store.Won, Seq: 3, Position: 6}}, false},
 		{"a needless conflict", opInput{key: k, change: &move}, opOutput{outcome: store.Outcome{Kind: store.Conflict, Seq: 2, Register: 1}}, false},
 		{"a conflict", opInput{key: k, change: &stale}, opOutput{outcome: store.Outcome{Kind: store.Conflict, Seq: 2, Register: 1}}, true},
-		{"a conflict with what never stood there", opInput{key: k, change: &stale}, opOutput{outcome: store.Outcome{Kind: store.Conflict, Seq: 1, Register: 1}}, false},
+		{
+			"a conflict with what never stood there",
+			opInput{key: k, change: &stale},
+			opOutput{outcome: store.Outcome{Kind: store.Conflict, Seq: 1, Register: 1}},
+			false,
+		},
 		{"a stale change that wins", opInput{key: k, change: &stale}, opOutput{outcome: store.Outcome{Kind: store.Won, Seq: 1, Position: 7}}, false},
 		{"the row", opInput{key: k}, opOutput{row: opening.Row}, true},
 		{"another's row", opInput{key: k}, opOutput{row: move.Row}, false},

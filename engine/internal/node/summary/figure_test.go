@@ -330,7 +330,12 @@ func TestAListHasTheCasesBehindAFigure(t *testing.T) {
 		Must(t, c.RunOnce(t.Context()))
 	}
 
-	for _, query := range []engine.Query{{Report: view.ReportFilter{Step: "sign"}}, {Report: view.ReportFilter{ExcessIn: "March"}}, {Report: view.ReportFilter{ExcessIn: "2026", Charged: "nobody"}}} {
+	queries := []engine.Query{
+		{Report: view.ReportFilter{Step: "sign"}},
+		{Report: view.ReportFilter{ExcessIn: "March"}},
+		{Report: view.ReportFilter{ExcessIn: "2026", Charged: "nobody"}},
+	}
+	for _, query := range queries {
 		if _, err := c.Cases(t.Context(), query); !errors.Is(err, engine.ErrInvalid) {
 			t.Errorf("%+v: %v, want ErrInvalid", query, err)
 		}
@@ -350,7 +355,13 @@ func TestAConfidentialCaseIsInNoFigure(t *testing.T) {
 	}
 
 	// The operator has the rights of an auditor, and so gets the case by naming its procedure.
-	for _, query := range []engine.Query{{Report: view.ReportFilter{ExcessIn: "2026"}}, {Report: view.ReportFilter{MissedIn: "2026"}}, {Report: view.ReportFilter{Pending: true}}, {ResultOverdue: true}} {
+	queries := []engine.Query{
+		{Report: view.ReportFilter{ExcessIn: "2026"}},
+		{Report: view.ReportFilter{MissedIn: "2026"}},
+		{Report: view.ReportFilter{Pending: true}},
+		{ResultOverdue: true},
+	}
+	for _, query := range queries {
 		unnamed := c.CaseIDs(query)
 		query.Procedure = "permit"
 		if named := c.CaseIDs(query); len(unnamed) != 0 || len(named) != 1 {
