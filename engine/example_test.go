@@ -48,7 +48,7 @@ func Example() {
 	check(eng.Advance(ctx, monday))
 
 	// The officer uploads two scans, and opens a case that refers to them.
-	diep := eng.As(engine.Identity{District: "phuong-hoan-kiem", Officer: "diep"})
+	diep := eng.As(view.Identity{District: "phuong-hoan-kiem", Officer: "diep"})
 	original, err := diep.Upload(ctx, strings.NewReader("a scan")) // usually an open file
 	check(err)
 	photocopy, err := diep.Upload(ctx, strings.NewReader("another scan"))
@@ -107,7 +107,7 @@ func ExampleClient_DoEach() {
 	check(err)
 	check(eng.Advance(ctx, time.Date(2026, 11, 16, 2, 0, 0, 0, time.UTC)))
 
-	diep := eng.As(engine.Identity{District: "phuong-hoan-kiem", Officer: "diep"})
+	diep := eng.As(view.Identity{District: "phuong-hoan-kiem", Officer: "diep"})
 	application := engine.Command{
 		Input: map[string]any{
 			"requester": "Nguyễn Văn A",
@@ -190,7 +190,7 @@ func ExampleOpen() {
 	})
 	check(err)
 
-	alice := eng.As(engine.Identity{District: "borough", Officer: "alice"})
+	alice := eng.As(view.Identity{District: "borough", Officer: "alice"})
 	borough, err := alice.District(ctx)
 	check(err)
 	for _, p := range borough.Procedures {
@@ -208,7 +208,7 @@ func ExampleClient_OpenCase() {
 	monday := time.Date(2026, time.November, 16, 10, 0, 0, 0, time.UTC)
 	check(eng.Advance(ctx, monday))
 
-	alice := eng.As(engine.Identity{District: "borough", Officer: "alice"})
+	alice := eng.As(view.Identity{District: "borough", Officer: "alice"})
 	site := engine.Command{Input: map[string]any{"site": "1 High St"}}
 	opened, err := alice.OpenCase(ctx, engine.Opening{Procedure: "permit", Key: "PP-1", Command: site})
 	check(err)
@@ -232,7 +232,7 @@ func ExampleClient_Do() {
 	eng, err := engine.Open(ctx, engine.Config{Store: db, Files: os.DirFS("examples/first"), Language: "en"})
 	check(err)
 
-	alice := eng.As(engine.Identity{District: "borough", Officer: "alice"})
+	alice := eng.As(view.Identity{District: "borough", Officer: "alice"})
 	site := engine.Command{Input: map[string]any{"site": "1 High St"}}
 	_, err = alice.OpenCase(ctx, engine.Opening{Procedure: "permit", Key: "PP-1", Command: site})
 	check(err)
@@ -262,7 +262,7 @@ func ExampleClient_Cases() {
 	check(err)
 
 	// Alice opens two cases, and hands the second to Bob, the inspector.
-	alice := eng.As(engine.Identity{District: "borough", Officer: "alice"})
+	alice := eng.As(view.Identity{District: "borough", Officer: "alice"})
 	site := engine.Command{Input: map[string]any{"site": "1 High St"}}
 	for _, key := range []string{"PP-1", "PP-2"} {
 		_, err := alice.OpenCase(ctx, engine.Opening{Procedure: "permit", Key: key, Command: site})
@@ -272,7 +272,7 @@ func ExampleClient_Cases() {
 	check(err)
 
 	for _, officer := range []string{"alice", "bob"} {
-		client := eng.As(engine.Identity{District: "borough", Officer: officer})
+		client := eng.As(view.Identity{District: "borough", Officer: officer})
 		work, err := client.Cases(ctx, engine.Query{Mine: officer, Limit: 20})
 		check(err)
 		for _, permit := range work.Cases {
@@ -302,7 +302,7 @@ func ExampleEngine_On() {
 	})
 	check(err)
 
-	alice := eng.As(engine.Identity{District: "borough", Officer: "alice"})
+	alice := eng.As(view.Identity{District: "borough", Officer: "alice"})
 	site := engine.Command{Input: map[string]any{"site": "1 High St"}}
 	_, err = alice.OpenCase(ctx, engine.Opening{Procedure: "permit", Key: "PP-1", Command: site})
 	check(err)
@@ -337,7 +337,7 @@ func ExampleCommand_inTx() {
 	eng, err := engine.Open(ctx, engine.Config{Store: db, Files: os.DirFS("examples/first"), Language: "en"})
 	check(err)
 
-	alice := eng.As(engine.Identity{District: "borough", Officer: "alice"})
+	alice := eng.As(view.Identity{District: "borough", Officer: "alice"})
 	site := engine.Command{Input: map[string]any{"site": "1 High St"}}
 	_, err = alice.OpenCase(ctx, engine.Opening{Procedure: "permit", Key: "PP-1", Command: site})
 	check(err)
@@ -384,7 +384,7 @@ func ExampleClient_Upload() {
 	check(err)
 
 	// Each upload returns an ID, which the command gives under the name of the document.
-	diep := eng.As(engine.Identity{District: "phuong-hoan-kiem", Officer: "diep"}).In(i18n.EN)
+	diep := eng.As(view.Identity{District: "phuong-hoan-kiem", Officer: "diep"}).In(i18n.EN)
 	input := map[string]any{"requester": "Nguyễn Văn A", "copies": 2}
 	for _, document := range []string{"original", "copy"} {
 		scan, err := diep.Upload(ctx, strings.NewReader("a scan"))

@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/admin"
-	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -30,7 +29,7 @@ func (c *call) createToken(
 	life := time.Duration(in.Body.Days) * 24 * time.Hour
 
 	if s := in.Body.Service; s != nil {
-		return account.NewServiceToken(c.ctx(), in.Body.District, auth.Service(*s), life)
+		return account.NewServiceToken(c.ctx(), in.Body.District, *s, life)
 	}
 
 	// The token of the caller belongs to their own district. Ignoring the field would let them expect another.

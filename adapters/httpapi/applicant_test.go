@@ -91,7 +91,7 @@ roles: {desk: [mot-cua]}
 procedures: {stall: {version: 1}}
 `, d[0], d[1]))
 	}
-	w.newService(t, "", auth.Service{Name: "portal", ForApplicants: true, Province: "song-hong"})
+	w.newService(t, "", view.Service{Name: "portal", ForApplicants: true, Province: "song-hong"})
 	return w
 }
 
@@ -151,7 +151,7 @@ func (c caller) read(t testing.TB, number string) (seen applicant.Case) {
 
 // desk returns the client of the officer of xa-p.
 func (w *fixture) desk() *engine.Client {
-	return w.As(engine.Identity{District: "xa-p", Officer: "thu"})
+	return w.As(view.Identity{District: "xa-p", Officer: "thu"})
 }
 
 func (w *fixture) move(t testing.TB, number, event string, input map[string]any) {
@@ -354,7 +354,7 @@ func TestAReceiptCannotBeGuessed(t *testing.T) {
 func TestApplicantsAndStaffKeepToTheirOwnRoutes(t *testing.T) {
 	w := newPortalFixture(t)
 	opened := w.account("hoa").apply(t, "xa-p")
-	w.newService(t, "xa-p", auth.Service{Name: "inbox", Procedures: []string{"stall"}, ForOfficers: true})
+	w.newService(t, "xa-p", view.Service{Name: "inbox", Procedures: []string{"stall"}, ForOfficers: true})
 	w.tokens["officer"] = w.newToken(t, "xa-p", "thu", time.Hour).Secret
 
 	for _, c := range []struct {

@@ -29,7 +29,7 @@ type call struct {
 	operation *huma.Operation
 	r         *http.Request
 	w         http.ResponseWriter
-	caller    engine.Identity
+	caller    view.Identity
 	lang      i18n.Lang
 	bodyTexts []inputText // the strings of a JSON body, or the whole of a file
 

@@ -15,6 +15,7 @@ import (
 	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // protect is the outermost middleware. It sets security headers, rejects foreign hosts and origins, and turns a panic
@@ -197,7 +198,7 @@ func (s *server) admit(next http.Handler, w http.ResponseWriter, r *http.Request
 // requestState holds the caller of a request, who changes with a sign-in.
 type requestState struct {
 	// caller is an officer or a service, or zero.
-	caller engine.Identity
+	caller view.Identity
 	// account is the applicant for whom the service acts, or who is signed in to the public pages, or "".
 	account string
 }
@@ -216,10 +217,10 @@ func stateOf(r *http.Request) *requestState {
 
 // Caller returns the officer who sent a request that passed through the handler of [New]. It
 // reports false for an anonymous request, and for a service, which gets no pages.
-func Caller(ctx context.Context) (engine.Identity, bool) {
+func Caller(ctx context.Context) (view.Identity, bool) {
 	state, ok := ctx.Value(requestStateKey{}).(*requestState)
 	if !ok || state.caller.Officer == "" || state.caller.Service != nil {
-		return engine.Identity{}, false
+		return view.Identity{}, false
 	}
 	return state.caller, true
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/enginetest/testenv"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // boundary is a procedure that begins with a step at the survey office.
@@ -61,7 +62,7 @@ func newAskingProvince(t *testing.T) (p *province, asking, confidential engine.R
 	check(t, p.Advance(t.Context(), monday.Add(time.Minute)))
 
 	open := func(procedure, owner string) engine.Result {
-		opened, err := p.As(engine.Identity{District: "xa-c", Officer: "mai"}).OpenCase(t.Context(), engine.Opening{
+		opened, err := p.As(view.Identity{District: "xa-c", Officer: "mai"}).OpenCase(t.Context(), engine.Opening{
 			Procedure: procedure, Applicant: owner, Command: engine.Command{Input: map[string]any{"owner": owner}},
 		})
 		check(t, err)

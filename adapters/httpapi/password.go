@@ -46,7 +46,7 @@ func (s *server) showPasswordChange(w http.ResponseWriter, r *http.Request, form
 
 // passwordPage tells when the officer's password was set, and who invited them. After an error, the page holds what
 // was read until then.
-func (s *server) passwordPage(r *http.Request, who engine.Identity) (page signInPage, err error) {
+func (s *server) passwordPage(r *http.Request, who view.Identity) (page signInPage, err error) {
 	info, err := s.Access.PasswordInfo(r.Context(), who)
 	if err != nil {
 		return page, err
@@ -192,7 +192,7 @@ func (s *server) acceptInvitation(w http.ResponseWriter, r *http.Request, invita
 // changePassword changes an officer's password. That ends their sessions, so a caller
 // who used a session gets a new one. The password stays changed even if that session cannot be started.
 func (s *server) changePassword(
-	w http.ResponseWriter, r *http.Request, who engine.Identity, password, code, newPassword string,
+	w http.ResponseWriter, r *http.Request, who view.Identity, password, code, newPassword string,
 ) error {
 	current := signin.Credentials{
 		Password: password,

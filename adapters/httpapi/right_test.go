@@ -16,6 +16,7 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/notification/webhook"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // posts is a ward where each officer has a single role: Mai works at the desk that Lan
@@ -115,7 +116,7 @@ func TestEveryRouteKeepsToTheTableOfRights(t *testing.T) {
 		return made.Secret, made.ID
 	}
 	open := func(district, officer, unit string) string {
-		client := w.As(engine.Identity{District: district, Officer: officer})
+		client := w.As(view.Identity{District: district, Officer: officer})
 		attachment, err := client.Upload(t.Context(), strings.NewReader("%PDF-1.7 a scan"))
 		check(t, err)
 		a, err := client.OpenCase(t.Context(), engine.Opening{Procedure: "extract", Command: engine.Command{

@@ -11,6 +11,7 @@ import (
 	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // actingForHeader says for whom a service acts: an officer's id, or applicantPrefix and an applicant's.
@@ -41,7 +42,7 @@ func actingForApplicantParam() *huma.Param {
 // addActingFor returns the sender of a request with the officer whom they say that they act for. The header of an
 // anonymous request is ignored. Otherwise only a service may send it, and may not name an applicant, who has operations
 // of their own. Beside an error it returns who unchanged, for the log.
-func addActingFor(r *http.Request, who engine.Identity) (engine.Identity, error) {
+func addActingFor(r *http.Request, who view.Identity) (view.Identity, error) {
 	hasHeader := len(r.Header.Values(actingForHeader)) > 0
 	isAnonymous := who.District == ""
 	// An anonymous caller gains nothing from the header, and should hear that they are not signed in, not a denial.

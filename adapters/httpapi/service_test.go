@@ -14,13 +14,12 @@ import (
 	"github.com/motcua/motcua/adapters/httpapi/internal/wire"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
-	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 )
 
 // newService issues the token of a service as the operator, and keeps it under the service's name.
-func (w *fixture) newService(t testing.TB, district string, s auth.Service) view.Token {
+func (w *fixture) newService(t testing.TB, district string, s view.Service) view.Token {
 	t.Helper()
 	token, err := w.people.Operator(i18n.EN).NewServiceToken(t.Context(), district, s, 24*time.Hour)
 	check(t, err)
@@ -56,13 +55,13 @@ func TestEveryRouteKeepsAServiceInItsPlace(t *testing.T) {
 	w := newFixture(t, stopped)
 	// Mai and Lan also audit and administer, which no service inherits.
 	w.loadOnline(t, strings.ReplaceAll(posts, "roles: [desk]", "roles: [desk, auditor, administrator]"))
-	portal := auth.Service{Name: "portal", Procedures: []string{"online"}, ForOfficers: true, ForApplicants: true}
-	trusted := auth.Service{Name: "trusted", Procedures: []string{"online"}, ForHeads: true}
+	portal := view.Service{Name: "portal", Procedures: []string{"online"}, ForOfficers: true, ForApplicants: true}
+	trusted := view.Service{Name: "trusted", Procedures: []string{"online"}, ForHeads: true}
 	token := w.newService(t, "xa-c", portal)
 	w.newService(t, "xa-c", trusted)
-	w.newService(t, "xa-c", auth.Service{Name: "robot", Procedures: []string{"online"}, Tasks: []string{"search"}})
-	check(t, w.people.Operator(i18n.EN).RevokeToken(t.Context(), "xa-c", w.newService(t, "xa-c", auth.Service{Name: "revoked", Procedures: []string{"online"}, ForHeads: true}).ID))
-	open := func(who engine.Identity, procedure, unit string) string {
+	w.newService(t, "xa-c", view.Service{Name: "robot", Procedures: []string{"online"}, Tasks: []string{"search"}})
+	check(t, w.people.Operator(i18n.EN).RevokeToken(t.Context(), "xa-c", w.newService(t, "xa-c", view.Service{Name: "revoked", Procedures: []string{"online"}, ForHeads: true}).ID))
+	open := func(who view.Identity, procedure, unit string) string {
 		attachment, err := w.As(who).Upload(t.Context(), strings.NewReader("%PDF-1.7 a scan"))
 		check(t, err)
 		r, err := w.As(who).OpenCase(t.Context(), engine.Opening{Procedure: procedure, Applicant: "pat", Command: engine.Command{
@@ -71,8 +70,8 @@ func TestEveryRouteKeepsAServiceInItsPlace(t *testing.T) {
 		check(t, err)
 		return r.Case
 	}
-	own := open(engine.Identity{District: "xa-c", Service: &portal, Officer: "mai"}, "online", "mot-cua")
-	foreign, elsewhere := open(engine.Identity{District: "xa-c", Officer: "mai"}, "extract", "mot-cua"), open(engine.Identity{District: "xa-b", Officer: "an"}, "extract", "")
+	own := open(view.Identity{District: "xa-c", Service: &portal, Officer: "mai"}, "online", "mot-cua")
+	foreign, elsewhere := open(view.Identity{District: "xa-c", Officer: "mai"}, "extract", "mot-cua"), open(view.Identity{District: "xa-b", Officer: "an"}, "extract", "")
 
 	forTasks := []string{"procedure-show", "case-show", "case-options", "case-do", "case-values", "attachment-upload", "document-get"} // and case-list with its task
 	forOfficers := append([]string{
@@ -128,10 +127,10 @@ func TestAServiceDoesItsOwnTasksOnly(t *testing.T) {
 	w := newFixture(t)
 	w.loadOnline(t, posts)
 	for _, task := range []string{"search", "charge"} {
-		w.newService(t, "xa-c", auth.Service{Name: task, Procedures: []string{"online"}, Tasks: []string{task}})
+		w.newService(t, "xa-c", view.Service{Name: task, Procedures: []string{"online"}, Tasks: []string{task}})
 	}
 	for _, key := range []string{"prompt", "slow"} {
-		_, err := w.As(engine.Identity{District: "xa-c", Officer: "mai"}).OpenCase(t.Context(), engine.Opening{
+		_, err := w.As(view.Identity{District: "xa-c", Officer: "mai"}).OpenCase(t.Context(), engine.Opening{
 			Procedure: "online", Key: key, Command: engine.Command{
 				Input: map[string]any{"unit": "mot-cua", "requester": "Đỗ Minh", "copies": "2"},
 			},
@@ -181,11 +180,11 @@ func TestAnAdministratorIssuesAService(t *testing.T) {
 		return w.send(t, who, http.MethodPost, "/api/v1/tokens", `{"days": 30, "service": {`+service+`}}`, headers...)
 	}
 	const portal = `"name": "portal", "procedures": ["extract"], "for_officers": true`
-	w.newService(t, "xa-a", auth.Service{Name: "national", Procedures: []string{"extract"}, ForApplicants: true})
+	w.newService(t, "xa-a", view.Service{Name: "national", Procedures: []string{"extract"}, ForApplicants: true})
 	issue("", portal, w.sessionHeader(t, "xa-a", "an")).expect(http.StatusForbidden)
 	issue("xa-a/chi", portal).expect(http.StatusForbidden) // a token shows no second factor
 	issue("", portal+`, "for_heads": true`, chi).expect(http.StatusForbidden)
-	gone := w.newService(t, "xa-a", auth.Service{Name: "vendor", Procedures: []string{"extract"}, ForApplicants: true})
+	gone := w.newService(t, "xa-a", view.Service{Name: "vendor", Procedures: []string{"extract"}, ForApplicants: true})
 	w.send(t, "", http.MethodDelete, "/api/v1/tokens/"+gone.ID, "", chi).expect(http.StatusOK)
 	issue("", strings.Replace(portal, "portal", "vendor", 1), chi).expect(http.StatusConflict) // it would get the vendor's applicants
 	for _, faulty := range [][2]string{{"portal", "Our Portal"}, {"extract", "nothing"}, {`"extract"`, ""}, {"true", "false"}, {"true", `true, "tasks": ["none"]`}} {
@@ -194,7 +193,7 @@ func TestAnAdministratorIssuesAService(t *testing.T) {
 	var token view.Token
 	issue("", portal, chi).expect(http.StatusOK, &token)
 	w.tokens["portal"] = token.Secret
-	if _, err := w.people.Operator(i18n.EN).NewServiceToken(t.Context(), "xa-a", auth.Service(*token.Service), time.Hour); !errors.Is(err, engine.ErrConflict) {
+	if _, err := w.people.Operator(i18n.EN).NewServiceToken(t.Context(), "xa-a", *token.Service, time.Hour); !errors.Is(err, engine.ErrConflict) {
 		t.Errorf("the operator shares the administrator's name: %v", err)
 	}
 

@@ -7,6 +7,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // officerCookie is the suffix of the cookie that holds an officer's session.
@@ -20,14 +21,14 @@ func bearerToken(r *http.Request) (secret string, ok bool) {
 
 // identify returns the sender of a request, from its bearer token or session cookie.
 // Without either, or with a session that is not valid, it returns the zero Identity and no error.
-func (s *server) identify(r *http.Request) (engine.Identity, error) {
+func (s *server) identify(r *http.Request) (view.Identity, error) {
 	if secret, hasToken := bearerToken(r); hasToken {
 		return s.Access.AuthenticateToken(r.Context(), secret)
 	}
 
 	cookie, err := r.Cookie(web.CookieName(r, officerCookie))
 	if err != nil { // there is no such cookie
-		return engine.Identity{}, nil
+		return view.Identity{}, nil
 	}
 
 	// What a browser does by itself must not keep the session alive: following the feed, and the refreshes that a
@@ -40,7 +41,7 @@ func (s *server) identify(r *http.Request) (engine.Identity, error) {
 
 	who, err := authenticate(r.Context(), cookie.Value)
 	if errors.Is(err, engine.ErrUnauthenticated) {
-		return engine.Identity{}, nil // the session has expired or is unknown; they can sign in again
+		return view.Identity{}, nil // the session has expired or is unknown; they can sign in again
 	}
 	return who, err
 }
@@ -71,7 +72,7 @@ func (s *server) baseURL(r *http.Request) string {
 }
 
 // replaceSession ends the browser's current session and sets the cookie of a new one.
-func (s *server) replaceSession(w http.ResponseWriter, r *http.Request, secret string, who engine.Identity) error {
+func (s *server) replaceSession(w http.ResponseWriter, r *http.Request, secret string, who view.Identity) error {
 	if err := s.endSession(r); err != nil {
 		return err
 	}

@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/adapters/httpapi"
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/auth/signin"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
@@ -85,7 +84,7 @@ func TestAnOfficerSetsAPasswordAndSignsIn(t *testing.T) {
 	})
 	check(t, err)
 	b := newBrowser(h, "https://motcua.example")
-	secret := invite(t, people.As(engine.Identity{District: "xa-a", Officer: "chi"}, i18n.EN), "binh")
+	secret := invite(t, people.As(view.Identity{District: "xa-a", Officer: "chi"}, i18n.EN), "binh")
 
 	expectPage(t, b.send(t, "/password?invitation="+secret, nil), 200, "Lê Thị Bình", "<svg", `pattern="[0-9]{3} ?[0-9]{3}" maxlength="7"`)
 	form := url.Values{"invitation": {secret}, "password": {"too short"}}

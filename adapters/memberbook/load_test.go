@@ -21,6 +21,7 @@ import (
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -79,7 +80,7 @@ func newFixture(t *testing.T) *fixture {
 	f.must(err)
 	f.must(eng.Advance(t.Context(), time.Date(2026, 2, 2, 1, 0, 0, 0, time.UTC)))
 
-	lan := eng.As(engine.Identity{District: "tinh", Officer: "lan"})
+	lan := eng.As(view.Identity{District: "tinh", Officer: "lan"})
 	f.Loader = Loader{Engine: eng, Client: lan}
 	f.loadFile(provinceFile)
 	return f
@@ -366,7 +367,7 @@ func TestWhoLoadsIntoWhichProvince(t *testing.T) {
 
 	f.Province = "tinh"
 	f.mustLoad(districtSheet, staffSheet)
-	f.Client = f.Engine.As(engine.Identity{District: firstWard, Officer: "yen"})
+	f.Client = f.Engine.As(view.Identity{District: firstWard, Officer: "yen"})
 	if _, _, err := f.load(districtSheet); !errors.Is(err, engine.ErrDenied) {
 		t.Errorf("by a ward's administrator: %v", err)
 	}

@@ -26,6 +26,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -99,7 +100,7 @@ func openShop(t *testing.T, driver, address string, isVirtual bool) shop {
 	s.must(err)
 	s.engine, err = engine.Open(ctx, engine.Config{Store: s.store, Files: shopFiles, Calendars: procedures.Calendar, Language: "en", Builtins: engine.AllBuiltins()})
 	s.must(err)
-	s.ann, s.ben = s.engine.As(engine.Identity{District: "town", Officer: "ann"}), s.engine.As(engine.Identity{District: "town", Officer: "ben"})
+	s.ann, s.ben = s.engine.As(view.Identity{District: "town", Officer: "ann"}), s.engine.As(view.Identity{District: "town", Officer: "ben"})
 	return s
 }
 
@@ -359,7 +360,7 @@ func TestAStoreThatCannotJoinSaysSoFirst(t *testing.T) {
 		})
 		shop{T: t}.must(err)
 		opening := engine.Opening{Procedure: "fee", Command: engine.Command{InTx: func(context.Context, *sql.Tx) error { panic("called") }}}
-		if _, err := eng.As(engine.Identity{District: "town", Officer: "ann"}).OpenCase(t.Context(), opening); !errors.Is(err, engine.ErrInvalid) {
+		if _, err := eng.As(view.Identity{District: "town", Officer: "ann"}).OpenCase(t.Context(), opening); !errors.Is(err, engine.ErrInvalid) {
 			t.Errorf("the error is %v", err)
 		}
 		for range s.Log(t.Context(), "town", 0) {

@@ -9,6 +9,7 @@ import (
 	"github.com/motcua/motcua/engine/applicant"
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // request is one request for a page. The handlers are its methods.
@@ -29,7 +30,7 @@ func (s *server) newRequest(w http.ResponseWriter, r *http.Request) *request {
 	if s.Account != nil {
 		id, req.isSignedIn = s.Account(r.Context())
 	}
-	pages := &auth.Service{Name: auth.PublicPages, ForApplicants: true}
+	pages := &view.Service{Name: auth.PublicPages, ForApplicants: true}
 	req.account = applicant.WithAccount(s.engine, pages, id).In(req.lang)
 	return req
 }

@@ -249,7 +249,7 @@ func (o *office) now() time.Time {
 }
 
 func (o *office) as(officer string) *engine.Client {
-	return o.As(engine.Identity{District: starterWard, Officer: officer})
+	return o.As(view.Identity{District: starterWard, Officer: officer})
 }
 
 // receive opens a case at the desk of the first officer who may, and returns its number.

@@ -85,7 +85,7 @@ func (a *administration) inviteAll() error {
 
 // hasPassword reports whether an officer has set a password.
 func (a *administration) hasPassword(district, officer string) (bool, error) {
-	_, err := a.Access.PasswordInfo(a.ctx(), engine.Identity{District: district, Officer: officer})
+	_, err := a.Access.PasswordInfo(a.ctx(), view.Identity{District: district, Officer: officer})
 	if errors.Is(err, engine.ErrUnauthenticated) {
 		return false, nil
 	}

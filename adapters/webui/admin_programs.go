@@ -7,7 +7,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/notification/webhook"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -104,7 +103,7 @@ func (a *administration) tokenRow(token view.Token) programRow {
 }
 
 // askService asks what a program may do, and for how long.
-func (a *administration) askService(form *inputs) (service auth.Service, validity time.Duration) {
+func (a *administration) askService(form *inputs) (service view.Service, validity time.Duration) {
 	name := form.ask("name", "text", a.say("Name of the program"), "").hint(a.say("In lower case, such as: portal"))
 	days := form.ask("days", "number", a.say("Days of validity"), "90")
 	whom := form.tick("for", a.say("It may act for"), nil, []view.Choice{
@@ -114,7 +113,7 @@ func (a *administration) askService(form *inputs) (service auth.Service, validit
 	tasks := form.ask("tasks", "text", a.say("Automatic tasks"), "").hint(a.say("If a procedure gives it any."))
 	procedures := a.askProcedures(form)
 
-	service = auth.Service{
+	service = view.Service{
 		Name:          name.Value(),
 		ForApplicants: whom.Has("applicants"),
 		ForOfficers:   whom.Has("officers"),

@@ -54,7 +54,7 @@ func TestPictureFollowsTheHolder(t *testing.T) {
 	const suspend = "everywhere:\n  suspend: {title: Dừng | Suspend, by: desk, suspends: Chờ tòa | Until the court rules}\n"
 	act := newFixtureWith(t, strings.Replace(permit, "everywhere:\n", suspend, 1))
 	number := act.fileCase("Trần Thị Nở")
-	if c, err := act.As(engine.Identity{District: "xa-a", Officer: "chi"}).Case(t.Context(), number); c.Applicant != "" || err != nil {
+	if c, err := act.As(view.Identity{District: "xa-a", Officer: "chi"}).Case(t.Context(), number); c.Applicant != "" || err != nil {
 		t.Errorf("an officer whose unit never had the case reads %q, %v", c.Applicant, err)
 	}
 	act.moveAt(1, number, "an", "claim")

@@ -90,7 +90,7 @@ func TestAReplacedDraftStaysWithItsEntry(t *testing.T) {
 		t.Helper()
 		for ref, text := range want {
 			var got []byte
-			chi := act.As(engine.Identity{District: "xa-a", Officer: "chi"})
+			chi := act.As(view.Identity{District: "xa-a", Officer: "chi"})
 			if file, err := chi.Attachment(t.Context(), number, ref); !errors.Is(err, engine.ErrNotFound) {
 				act.check(err)
 				got, err = io.ReadAll(file)

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // The desk is allowed 23 hours, and Bình has had the case for 32. Chi, who heads the unit above, excuses the nine that
@@ -78,7 +79,7 @@ func TestTheRulingOfARowCoversNoStepBetweenItsVisits(t *testing.T) {
 	act.move(number, "an", engine.Release)
 	act.check(act.Advance(t.Context(), hoursOn(96)))
 
-	c, err := act.As(engine.Identity{District: "xa-a", Officer: "chi"}).Case(t.Context(), number)
+	c, err := act.As(view.Identity{District: "xa-a", Officer: "chi"}).Case(t.Context(), number)
 	act.check(err)
 	want := map[string]string{"from": "2026-11-16T11:00", "to": "2026-11-20T09:00", "held_by": ""}
 	if got := c.Account.Steps[0].Ruling; !maps.Equal(got, want) {

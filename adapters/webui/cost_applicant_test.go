@@ -18,6 +18,7 @@ import (
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/store/storetest"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // Law 9: what an applicant reads, through the API or the public pages, does not grow with the history of the ward.
@@ -110,9 +111,9 @@ func newWardWithApplicants(t *testing.T, cases int, months ...time.Month) *appli
 		w.work(month)
 	}
 
-	portal := auth.Service{Name: "portal", District: "xa-a", ForApplicants: true}
+	portal := view.Service{Name: "portal", District: "xa-a", ForApplicants: true}
 	atPortal := w.fileOnline(applicant.WithAccount(w.Engine, &portal, "hoa"), cases, 1)
-	pages := auth.Service{Name: auth.PublicPages, ForApplicants: true}
+	pages := view.Service{Name: auth.PublicPages, ForApplicants: true}
 	onPages := w.fileOnline(applicant.WithAccount(w.Engine, &pages, "minh"), cases, 7)
 
 	w.setClock(december(17))

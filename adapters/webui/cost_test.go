@@ -28,6 +28,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/store/storetest"
+	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -267,11 +268,11 @@ func (w *costWard) adoptSecondVersion(permitText string) {
 
 // serve starts the API and the web UI, and gives each officer a token.
 func (w *costWard) serve() {
-	identityOf := func(name string) engine.Identity {
+	identityOf := func(name string) view.Identity {
 		if district, officer, isElsewhere := strings.Cut(name, ":"); isElsewhere {
-			return engine.Identity{District: district, Officer: officer}
+			return view.Identity{District: district, Officer: officer}
 		}
-		return engine.Identity{District: "xa-a", Officer: name}
+		return view.Identity{District: "xa-a", Officer: name}
 	}
 
 	people, err := signin.New(w.Engine, signin.Config{})
@@ -288,7 +289,7 @@ func (w *costWard) serve() {
 	w.access = people
 	w.api, err = httpapi.New(w.Engine, httpapi.Config{Access: people, Public: pages})
 	w.check(err)
-	caller := func(ctx context.Context) (engine.Identity, bool) {
+	caller := func(ctx context.Context) (view.Identity, bool) {
 		name, isKnown := ctx.Value(userKey{}).(string)
 		return identityOf(name), isKnown
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/motcua/motcua/adapters/webui"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/auth/signin"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // finishCopy opens a certified copy in the sample ward, and takes it as far as the hand-over.
@@ -105,8 +106,8 @@ func TestInternalServerWarnsOfAnOnlineResult(t *testing.T) {
 
 	people, err := signin.New(act.Engine, signin.Config{})
 	act.check(err)
-	clerk := func(context.Context) (engine.Identity, bool) {
-		return engine.Identity{District: "phuong-hoan-kiem", Officer: "em"}, true
+	clerk := func(context.Context) (view.Identity, bool) {
+		return view.Identity{District: "phuong-hoan-kiem", Officer: "em"}, true
 	}
 	act.Handler, err = webui.New(act.Engine, webui.Config{Access: people, IsInternal: true, Caller: clerk})
 	act.check(err)

@@ -388,7 +388,7 @@ func TestTheOutlineFollowsOtherNodesAndTheTime(t *testing.T) {
 	writer.check(err)
 
 	read := func(officer string, query engine.Query) view.Cases {
-		doc, err := reader.As(engine.Identity{District: "xa-a", Officer: officer}).Cases(t.Context(), query)
+		doc, err := reader.As(view.Identity{District: "xa-a", Officer: officer}).Cases(t.Context(), query)
 		writer.check(err)
 		return doc
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/motcua/motcua/adapters/browsertest"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/view"
 )
 
 const letter = `language: 1
@@ -32,7 +33,7 @@ func TestADayOffOfTheProvinceShowsTheCasesOfItsWards(t *testing.T) {
 	_, err := admin.For(p.Operator()).Adopt(t.Context(), admin.Adoption{Files: files})
 	p.check(err)
 	for i := 1; i <= wards; i++ {
-		clerk := p.As(engine.Identity{District: fmt.Sprint("xa-", i), Officer: "an"})
+		clerk := p.As(view.Identity{District: fmt.Sprint("xa-", i), Officer: "an"})
 		_, err := clerk.OpenCase(t.Context(), engine.Opening{Procedure: "letter"})
 		p.check(err)
 	}

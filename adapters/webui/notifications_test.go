@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/adapters/browsertest"
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/notification"
+	"github.com/motcua/motcua/engine/view"
 )
 
 func TestOnlyAnOfficerChoosesTheirNotifications(t *testing.T) {
@@ -37,7 +37,7 @@ func TestPeopleAreToldInTheBrowser(t *testing.T) {
 	b.Type("Ngôn ngữ của thông báo", "English")
 	b.Submit("Lưu")
 	b.Inspect("notifications")
-	binh := p.As(engine.Identity{District: "xa-a", Officer: "binh"})
+	binh := p.As(view.Identity{District: "xa-a", Officer: "binh"})
 	saved, err := notification.For(binh).Settings(t.Context(), "")
 	if err != nil || len(saved.Topics) != 4 || saved.Language != "en" {
 		t.Errorf("Settings after saving = %+v, %v; want 4 topics, in English", saved, err)

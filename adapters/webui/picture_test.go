@@ -70,9 +70,9 @@ func newEmptyWard(t testing.TB) *fixture {
 	p.load(string(file))
 	people, err := signin.New(eng, signin.Config{})
 	p.check(err)
-	p.Handler, err = webui.New(eng, webui.Config{Access: people, Caller: func(ctx context.Context) (engine.Identity, bool) {
+	p.Handler, err = webui.New(eng, webui.Config{Access: people, Caller: func(ctx context.Context) (view.Identity, bool) {
 		officer, _ := ctx.Value(userKey{}).(string)
-		return engine.Identity{District: "phuong-hoan-kiem", Officer: cmp.Or(officer, "em")}, true
+		return view.Identity{District: "phuong-hoan-kiem", Officer: cmp.Or(officer, "em")}, true
 	}})
 	p.check(err)
 	return p
@@ -203,7 +203,7 @@ func TestThePageOfTheTutorialsCase(t *testing.T) {
 	p.check(err)
 	as := func(officer string, day, hour, minute int) *engine.Client {
 		p.check(p.Advance(t.Context(), time.Date(2026, time.April, day, hour-1, minute, 0, 0, time.UTC))) // British Summer Time
-		return p.As(engine.Identity{District: "riverside", Officer: officer})
+		return p.As(view.Identity{District: "riverside", Officer: officer})
 	}
 	opened, err := as("alice", 13, 9, 30).OpenCase(t.Context(), engine.Opening{
 		Procedure: "permit",
@@ -231,8 +231,8 @@ func TestThePageOfTheTutorialsCase(t *testing.T) {
 
 	people, err := signin.New(p.Engine, signin.Config{})
 	p.check(err)
-	pages, err := webui.New(p.Engine, webui.Config{Access: people, Caller: func(context.Context) (engine.Identity, bool) {
-		return engine.Identity{District: "riverside", Officer: "bob"}, true
+	pages, err := webui.New(p.Engine, webui.Config{Access: people, Caller: func(context.Context) (view.Identity, bool) {
+		return view.Identity{District: "riverside", Officer: "bob"}, true
 	}})
 	p.check(err)
 	p.Handler = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

@@ -11,6 +11,7 @@ import (
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/auth/signin"
 	"github.com/motcua/motcua/engine/store/storetest"
+	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -30,8 +31,8 @@ func TestAMigrationNamesTheDistrictsThatItLeavesOut(t *testing.T) {
 	act.check(err)
 	people, err := signin.New(eng, signin.Config{})
 	act.check(err)
-	act.Handler, err = webui.New(eng, webui.Config{Access: people, Caller: func(context.Context) (engine.Identity, bool) {
-		return engine.Identity{District: "xa-a", Officer: "khoa"}, true
+	act.Handler, err = webui.New(eng, webui.Config{Access: people, Caller: func(context.Context) (view.Identity, bool) {
+		return view.Identity{District: "xa-a", Officer: "khoa"}, true
 	}})
 	act.check(err)
 

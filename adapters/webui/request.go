@@ -23,7 +23,7 @@ type request struct {
 	w    http.ResponseWriter
 	r    *http.Request
 	lang i18n.Lang
-	user engine.Identity
+	user view.Identity
 	// client asks as the user, in their language. In a trial run it is the trial's operator.
 	client         *engine.Client
 	now            time.Time

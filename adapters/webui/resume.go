@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/adapters/internal/web"
-	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // Limits on the forms that wait for a sign-in. No one officer can use up the shared capacity.
@@ -70,7 +70,7 @@ func newSavedForms() *savedForms {
 const ownerCookie = "owner"
 
 // ownerOf returns the value of ownerCookie for an officer. It does not reveal who they are.
-func (h *savedForms) ownerOf(who engine.Identity) string {
+func (h *savedForms) ownerOf(who view.Identity) string {
 	id := h.sign("officer " + who.District + "/" + who.Officer)
 	return id + "." + h.sign("cookie "+id)
 }
@@ -82,7 +82,7 @@ func (h *savedForms) sign(text string) string {
 }
 
 // markOwner gives ownerCookie to the browser of a signed-in officer.
-func (h *savedForms) markOwner(w http.ResponseWriter, r *http.Request, who engine.Identity) {
+func (h *savedForms) markOwner(w http.ResponseWriter, r *http.Request, who view.Identity) {
 	if owner := h.ownerOf(who); h.sender(r) != owner {
 		web.SetCookie(w, ownerCookie, owner, "/", 0)
 	}
@@ -170,7 +170,7 @@ func (h *savedForms) reserve(token string, form *savedForm) bool {
 }
 
 // take removes and returns the form under a token. It returns nil if the officer has none there, or it has expired.
-func (h *savedForms) take(token string, who engine.Identity) *savedForm {
+func (h *savedForms) take(token string, who view.Identity) *savedForm {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 

@@ -122,12 +122,12 @@ func newFixtureOf(t testing.TB, find func(string) ([]byte, error)) *fixture {
 		all, _ := admin.Alerts(ctx, eng) // some tests break the store
 		return all
 	}
-	p.Handler, err = webui.New(eng, webui.Config{Access: people, Alerts: alerts, Caller: func(ctx context.Context) (engine.Identity, bool) {
+	p.Handler, err = webui.New(eng, webui.Config{Access: people, Alerts: alerts, Caller: func(ctx context.Context) (view.Identity, bool) {
 		officer, known := ctx.Value(userKey{}).(string)
 		if district, officer, isElsewhere := strings.Cut(officer, ":"); isElsewhere {
-			return engine.Identity{District: district, Officer: officer}, known
+			return view.Identity{District: district, Officer: officer}, known
 		}
-		return engine.Identity{District: "xa-a", Officer: officer}, known
+		return view.Identity{District: "xa-a", Officer: officer}, known
 	}})
 	p.check(err)
 	return p

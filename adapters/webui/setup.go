@@ -517,7 +517,7 @@ func (s *setup) create(administrator string) error {
 		Link:          s.link,
 		Attempt:       s.attempt,
 		File:          setupFile(s.file),
-		Administrator: engine.Identity{District: s.file.District, Officer: administrator},
+		Administrator: view.Identity{District: s.file.District, Officer: administrator},
 	})
 	if err != nil {
 		return err

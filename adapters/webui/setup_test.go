@@ -15,6 +15,7 @@ import (
 	"github.com/motcua/motcua/engine/auth/signin"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure/source"
+	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -215,7 +216,7 @@ func TestTheSetupNeedsItsLink(t *testing.T) {
 // expectOutsideAnswers asks another commune, and has the asker enter its answer.
 func (act *fixture) expectOutsideAnswers() {
 	ctx, as := act.t.Context(), func(officer string) *engine.Client {
-		return act.As(engine.Identity{District: "phuong-an-hoa", Officer: officer})
+		return act.As(view.Identity{District: "phuong-an-hoa", Officer: officer})
 	}
 	_, err := as("halt").OpenCase(ctx, engine.Opening{Procedure: "marriage-registration", Key: "wedding", Command: engine.Command{
 		Input: map[string]any{"first_name": "A", "second_name": "B", "declaration": engine.OnPaper},

@@ -116,8 +116,8 @@ func TestAnInternalServerPrintsNoAddress(t *testing.T) {
 func (act *fixture) makeInternal(officer string) {
 	people, err := signin.New(act.Engine, signin.Config{})
 	act.check(err)
-	act.Handler, err = webui.New(act.Engine, webui.Config{Access: people, IsInternal: true, Caller: func(context.Context) (engine.Identity, bool) {
-		return engine.Identity{District: "xa-a", Officer: officer}, true
+	act.Handler, err = webui.New(act.Engine, webui.Config{Access: people, IsInternal: true, Caller: func(context.Context) (view.Identity, bool) {
+		return view.Identity{District: "xa-a", Officer: officer}, true
 	}})
 	act.check(err)
 }

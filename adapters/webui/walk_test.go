@@ -174,7 +174,7 @@ func (w *walker) choose(c *view.CaseDetail) (officer, event string) {
 			continue
 		}
 		for _, officer := range w.staff {
-			doc, err := w.As(engine.Identity{District: w.district, Officer: officer}).Options(w.t.Context(), c.ID, engine.Command{})
+			doc, err := w.As(view.Identity{District: w.district, Officer: officer}).Options(w.t.Context(), c.ID, engine.Command{})
 			if errors.Is(err, engine.ErrNotFound) {
 				continue // the case is confidential
 			}

@@ -17,9 +17,9 @@ import (
 
 	"github.com/motcua/motcua/adapters/sqlite"
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // export writes a city's journal to a file and returns it.
@@ -209,8 +209,8 @@ func openThroughAService(t *testing.T, db string) {
 	defer st.Close()
 	eng, err := openEngine(t.Context(), engine.Config{Store: st})
 	must(t, err)
-	portal := &auth.Service{Name: "portal", Procedures: []string{"certified-copy"}, ForOfficers: true, ForHeads: true}
-	_, err = eng.As(engine.Identity{District: "phuong-hoan-kiem", Officer: "diep", Service: portal}).OpenCase(t.Context(), engine.Opening{
+	portal := &view.Service{Name: "portal", Procedures: []string{"certified-copy"}, ForOfficers: true, ForHeads: true}
+	_, err = eng.As(view.Identity{District: "phuong-hoan-kiem", Officer: "diep", Service: portal}).OpenCase(t.Context(), engine.Opening{
 		Procedure: "certified-copy",
 		Command: engine.Command{
 			Input: map[string]any{"requester": "B", "copies": "1", "original": engine.OnPaper, "copy": engine.OnPaper},

@@ -92,7 +92,7 @@ func (s *session) viewAs(ctx context.Context, district, typed string) error {
 		return err
 	}
 
-	who := engine.Identity{District: home, Officer: officer, Channel: auth.CommandLine}
+	who := view.Identity{District: home, Officer: officer, Channel: auth.CommandLine}
 	s.Client = s.engine.As(who).Within(district).At(s.at)
 	return nil
 }

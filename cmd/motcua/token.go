@@ -11,7 +11,6 @@ import (
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/auth/signin"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/view"
@@ -114,7 +113,7 @@ func (f *serviceFlags) hasGrants() bool {
 func (f *serviceFlags) issue(
 	ctx context.Context, s *session, access *signin.Client, typedDistrict string, lifetime time.Duration,
 ) (view.Token, error) {
-	service := auth.Service{Name: f.name, Procedures: f.procedures, Tasks: f.tasks, Province: f.province}
+	service := view.Service{Name: f.name, Procedures: f.procedures, Tasks: f.tasks, Province: f.province}
 	for _, whom := range f.actsFor {
 		switch whom {
 		case "applicants":

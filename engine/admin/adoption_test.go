@@ -423,13 +423,13 @@ func TestAdoptWithdrawsABadVersion(t *testing.T) {
 
 func TestAdoptWhoMay(t *testing.T) {
 	p := virtualProvince(t)
-	quan, van := p.As(engine.Identity{District: "a", Officer: "quan"}), p.As(engine.Identity{District: "province", Officer: "van"}).Within("")
+	quan, van := p.As(view.Identity{District: "a", Officer: "quan"}), p.As(view.Identity{District: "province", Officer: "van"}).Within("")
 	for i, step := range []struct {
 		who     *engine.Client
 		what    admin.Adoption
 		allowed bool
 	}{
-		{p.As(engine.Identity{District: "a", Officer: "an"}), admin.Adoption{Version: 2}, false},
+		{p.As(view.Identity{District: "a", Officer: "an"}), admin.Adoption{Version: 2}, false},
 		{quan, admin.Adoption{Version: 2, Districts: []string{"b"}}, false},
 		{quan.Within(""), admin.Adoption{Version: 3}, true}, // only in his own ward
 		{van, admin.Adoption{Version: 2}, true},
@@ -601,7 +601,7 @@ func TestCasesOfMergedWardsMigrate(t *testing.T) {
 	p.expect("m3")
 	p.skipTo(1)
 	migration := engine.Migration{Procedure: "letter", From: 1, To: 3, Reason: "wrong"}
-	doc, err := p.As(engine.Identity{District: "m", Officer: "quan"}).Migrate(t.Context(), migration)
+	doc, err := p.As(view.Identity{District: "m", Officer: "quan"}).Migrate(t.Context(), migration)
 	if Must(t, err); doc.Migrated != 2 {
 		t.Errorf("Migrate says:\n%s\nwant 2 cases migrated", render.Text(doc, i18n.EN))
 	}
@@ -636,7 +636,7 @@ func TestNoCountTellsAnAdministratorOfAConfidentialCase(t *testing.T) {
 			}
 			Must(t, p.RunOnce(t.Context()))
 		}
-		van := p.As(engine.Identity{District: "province", Officer: "van"}).Within("a").In(i18n.EN)
+		van := p.As(view.Identity{District: "province", Officer: "van"}).Within("a").In(i18n.EN)
 		note := func(doc any, err error) {
 			Must(t, err)
 			text, ok := render.TextOf(doc, i18n.EN)
@@ -723,7 +723,7 @@ func TestAWardDoesNotDeposeTheProvince(t *testing.T) {
 	p := virtualProvince(t)
 	alone := edited(commune("a"), `[desk, "province:office"]`, "desk")
 	for _, o := range []admin.LoadOptions{{}, {On: dayAfter(1)}} {
-		_, err := admin.For(p.As(engine.Identity{District: "a", Officer: "quan"})).LoadDistricts(t.Context(), []engine.File{DistrictFile(alone)}, o)
+		_, err := admin.For(p.As(view.Identity{District: "a", Officer: "quan"})).LoadDistricts(t.Context(), []engine.File{DistrictFile(alone)}, o)
 		if !errors.Is(err, engine.ErrDenied) {
 			t.Errorf("LoadDistricts without the province, with %+v = %v, want ErrDenied", o, err)
 		}

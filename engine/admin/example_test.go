@@ -12,6 +12,7 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // A new version of a procedure is first published, and then adopted.
@@ -27,7 +28,7 @@ func Example() {
 	}
 
 	// A clerk is not an administrator.
-	alice := admin.For(eng.As(engine.Identity{District: "borough", Officer: "alice"}))
+	alice := admin.For(eng.As(view.Identity{District: "borough", Officer: "alice"}))
 	_, err := alice.Adopt(ctx, admin.Adoption{Procedure: "permit", Version: 2, Withdraw: true})
 	fmt.Println("denied:", errors.Is(err, engine.ErrDenied))
 	// Output:
@@ -62,7 +63,7 @@ func ExampleClient_LoadDistricts() {
 func ExampleClient_Trial() {
 	ctx := context.Background()
 	eng := openEngine(ctx)
-	alice := engine.Identity{District: "borough", Officer: "alice"}
+	alice := view.Identity{District: "borough", Officer: "alice"}
 
 	// A trial is a second engine, with a store of its own.
 	scratch := memory.New(memory.Config{Virtual: true})

@@ -13,6 +13,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/notification"
+	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -44,7 +45,7 @@ func TestTrialLeavesNothingBehind(t *testing.T) {
 		if err := trial.Advance(t.Context(), Monday); err != nil {
 			t.Fatal(err)
 		}
-		clerk := trial.As(engine.Identity{District: "ward", Officer: "trial-one_stop-1"})
+		clerk := trial.As(view.Identity{District: "ward", Officer: "trial-one_stop-1"})
 		a, err := clerk.OpenCase(t.Context(), engine.Opening{Procedure: "permit", Command: engine.Command{
 			Input: map[string]any{"applicant_name": "Trần Thị B", "application": ScanID},
 		}})
@@ -94,7 +95,7 @@ func TestTrialReachesNobodyOutside(t *testing.T) {
 	trial, err := admin.For(c.Client).Trial(ctx, memory.New(memory.Config{Virtual: true}), draft)
 	Must(t, err)
 	Must(t, trial.Advance(ctx, Monday))
-	an, o := trial.As(engine.Identity{District: "ward", Officer: "an"}), PermitOpening("")
+	an, o := trial.As(view.Identity{District: "ward", Officer: "an"}), PermitOpening("")
 	o.At = time.Time{}
 	opened, err := an.OpenCase(ctx, o)
 	Must(t, err)

@@ -8,7 +8,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/applicant"
-	"github.com/motcua/motcua/engine/auth"
+	"github.com/motcua/motcua/engine/view"
 )
 
 func TestOffers(t *testing.T) {
@@ -48,7 +48,7 @@ func TestOffers(t *testing.T) {
 	}
 
 	// The county runs only children, and this service deals with none of the town's online procedures.
-	narrow := &auth.Service{Name: "portal", Procedures: []string{"copy", "survey", "report"}, ForApplicants: true}
+	narrow := &view.Service{Name: "portal", Procedures: []string{"copy", "survey", "report"}, ForApplicants: true}
 	for district, want := range map[string]int{"county": 0, "town": 1} {
 		list, err := applicant.WithAccount(w.city.Engine, narrow, "").Offers(ctx, district)
 		w.ok(err)
@@ -62,7 +62,7 @@ func TestWhoMayApply(t *testing.T) {
 	holder := w.file(w.application(w.account("ann"), "town"), true)
 	application := w.application(w.account("ann"), "town")
 
-	worker := applicant.WithAccount(w.city.Engine, &auth.Service{Name: "portal", Tasks: []string{"payment"}}, "ann")
+	worker := applicant.WithAccount(w.city.Engine, &view.Service{Name: "portal", Tasks: []string{"payment"}}, "ann")
 	for name, client := range map[string]*applicant.Client{"no id": w.account(""), "a worker": worker} {
 		w.wantError(name+" applies", errOf(client.Apply(ctx, application)), engine.ErrDenied)
 		w.wantError(name+" lists", errOf(client.Cases(ctx)), engine.ErrDenied)
@@ -144,7 +144,7 @@ func TestApplyIsIdempotent(t *testing.T) {
 			w.wantError("other content", errOf(ann.Apply(t.Context(), by(ann))), engine.ErrConflict)
 
 			// A key is the district's, whereas an id is each applicant's own.
-			otherPortal := &auth.Service{Name: "other", ForApplicants: true}
+			otherPortal := &view.Service{Name: "other", ForApplicants: true}
 			otherAnn := applicant.WithAccount(w.city.Engine, otherPortal, "ann")
 			for _, stranger := range []*applicant.Client{w.account("bob"), otherAnn} {
 				theirs, err := stranger.Apply(t.Context(), by(stranger))

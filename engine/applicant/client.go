@@ -4,10 +4,10 @@ import (
 	"context"
 
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/core/snapshot"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // Client acts for one applicant. It is immutable, cheap to make and safe for concurrent use.
@@ -24,7 +24,7 @@ type Client struct {
 //
 // The service must have ForApplicants, and must not be changed afterwards. It limits the client to its districts and
 // procedures. No account can open or see a confidential case.
-func WithAccount(eng *engine.Engine, service *auth.Service, id string) *Client {
+func WithAccount(eng *engine.Engine, service *view.Service, id string) *Client {
 	return &Client{
 		operator: eng.Operator(),
 		who:      snapshot.Applicant{Service: service, Account: id},

@@ -11,7 +11,7 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/applicant"
-	"github.com/motcua/motcua/engine/auth"
+	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -29,7 +29,7 @@ func Example() {
 		log.Fatal(err)
 	}
 
-	portal := &auth.Service{Name: "portal", District: "town", ForApplicants: true}
+	portal := &view.Service{Name: "portal", District: "town", ForApplicants: true}
 	ann := applicant.WithAccount(eng, portal, "user-17")
 
 	form := must(ann.Upload(ctx, "form.pdf", strings.NewReader("%PDF-1.7 the form")))
@@ -41,7 +41,7 @@ func Example() {
 	}))
 	fmt.Println(filed.Title+":", filed.Status)
 
-	alice := eng.As(engine.Identity{District: "town", Officer: "alice"})
+	alice := eng.As(view.Identity{District: "town", Officer: "alice"})
 	request := map[string]any{"reason": "Where will the stalls stand?", "lacks": "plan"}
 	must(alice.Do(ctx, "order-1", engine.Command{Event: "accept"}))
 	must(alice.Do(ctx, "order-1", engine.Command{Event: "request", Input: request}))

@@ -9,7 +9,6 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/applicant"
 	"github.com/motcua/motcua/engine/audit"
-	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/notification"
@@ -119,7 +118,7 @@ func (j *journey) lookUp(number, code string) applicant.Case {
 
 // portalOf returns Ann's id in a service that has the portal's name, but acts in one district.
 func (j *journey) portalOf(district string) *applicant.Client {
-	service := &auth.Service{Name: portal.Name, District: district, ForApplicants: true}
+	service := &view.Service{Name: portal.Name, District: district, ForApplicants: true}
 	return applicant.WithAccount(j.city.Engine, service, "ann")
 }
 

@@ -8,9 +8,9 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/applicant"
-	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/store/storetest"
+	"github.com/motcua/motcua/engine/view"
 )
 
 var noFault storetest.Fault
@@ -39,7 +39,7 @@ func TestStrangersFindNothing(t *testing.T) {
 
 	bobs, err := w.account("bob").Apply(t.Context(), w.application(w.account("bob"), "town"))
 	w.ok(err)
-	serviceOf := func(service auth.Service) *applicant.Client {
+	serviceOf := func(service view.Service) *applicant.Client {
 		service.ForApplicants = true
 		return applicant.WithAccount(w.city.Engine, &service, "ann")
 	}
@@ -47,10 +47,10 @@ func TestStrangersFindNothing(t *testing.T) {
 		"another account":                   w.account("bob"),
 		"an id that differs only in case":   w.account("Ann"),
 		"another receipt":                   w.holder(bobs.Number).client,
-		"the same id of another service":    serviceOf(auth.Service{Name: "other", Province: "shire"}),
-		"the same name in another province": serviceOf(auth.Service{Name: "portal", Province: "wold"}),
-		"the same name in another district": serviceOf(auth.Service{Name: "portal", District: "county"}),
-		"a service for another procedure":   serviceOf(auth.Service{Name: "portal", Procedures: []string{"copy"}}),
+		"the same id of another service":    serviceOf(view.Service{Name: "other", Province: "shire"}),
+		"the same name in another province": serviceOf(view.Service{Name: "portal", Province: "wold"}),
+		"the same name in another district": serviceOf(view.Service{Name: "portal", District: "county"}),
+		"a service for another procedure":   serviceOf(view.Service{Name: "portal", Procedures: []string{"copy"}}),
 	}
 
 	ctx := t.Context()
@@ -91,7 +91,7 @@ func TestAccountOwnsOnlyWhatItsServiceOpened(t *testing.T) {
 	v.office("consult", nil)
 	child, err := w.city.Operator().Case(t.Context(), v.child("east"))
 	w.ok(err)
-	everywhere := applicant.WithAccount(w.city.Engine, &auth.Service{Name: "portal", ForApplicants: true}, "ann")
+	everywhere := applicant.WithAccount(w.city.Engine, &view.Service{Name: "portal", ForApplicants: true}, "ann")
 	w.wantError("her own child case", errOf(everywhere.Case(t.Context(), child.Number)), engine.ErrNotFound)
 	w.want("her list", w.numbers(everywhere), []string{v.number})
 

@@ -15,10 +15,10 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/applicant"
-	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/store/storetest"
+	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -28,7 +28,7 @@ const marker = "SECRET"
 // monday is when every test begins. London has no summer time yet, so its clocks show UTC.
 var monday = time.Date(2026, time.March, 2, 10, 0, 0, 0, time.UTC)
 
-var portal = &auth.Service{Name: "portal", Province: "shire", ForApplicants: true}
+var portal = &view.Service{Name: "portal", Province: "shire", ForApplicants: true}
 
 type input = map[string]any
 

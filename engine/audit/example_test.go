@@ -11,6 +11,7 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/audit"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // A store is audited, and one of its cases is proved to somebody who has no access to the store.
@@ -20,7 +21,7 @@ func Example() {
 	eng := must(engine.Open(ctx, engine.Config{Store: db, Files: os.DirFS("../examples/first"), Language: "en"}))
 	check(eng.Advance(ctx, time.Date(2026, time.March, 2, 10, 0, 0, 0, time.UTC)))
 
-	alice := eng.As(engine.Identity{District: "borough", Officer: "alice"})
+	alice := eng.As(view.Identity{District: "borough", Officer: "alice"})
 	site := engine.Command{Input: map[string]any{"site": "1 High St"}}
 	must(alice.OpenCase(ctx, engine.Opening{Procedure: "permit", Key: "PP-1", Command: site}))
 	must(alice.Do(ctx, "PP-1", engine.Command{Event: "validate"}))

@@ -88,7 +88,7 @@ type Right struct {
 }
 
 // Rights is the complete table of permissions. In a district where they have no post, an officer
-// may perform only the operations with ReachEverywhere. A [Service] has only a part of these rights. A desk that
+// may perform only the operations with ReachEverywhere. A service has only a part of these rights. A desk that
 // receives for another district has no post there; Client.OpenCase in package engine says what it may do.
 //
 // Every check reads this table, so it must not be changed. The columns after the title are the reaches of an officer,

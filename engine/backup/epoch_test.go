@@ -516,7 +516,7 @@ func TestACopySendsNothingUntilItIsApproved(t *testing.T) {
 	}
 	wantPaused(survivor.Case, "")
 
-	if _, err := admin.For(restored.Engine.As(engine.Identity{District: "ward", Officer: "binh"})).Approve(ctx, ""); !errors.Is(err, engine.ErrDenied) {
+	if _, err := admin.For(restored.Engine.As(view.Identity{District: "ward", Officer: "binh"})).Approve(ctx, ""); !errors.Is(err, engine.ErrDenied) {
 		t.Errorf("a clerk approves: %v", err)
 	}
 	other := AnotherNode(t, restored.Store, nil)
@@ -589,7 +589,7 @@ func TestANewDistrictSharesTheEpochOfTheOthers(t *testing.T) {
 	wantWaiting("other", 0)
 	o := PermitOpening("")
 	o.At = time.Time{}
-	a, err := c.Engine.As(engine.Identity{District: "other", Officer: "an"}).OpenCase(ctx, o)
+	a, err := c.Engine.As(view.Identity{District: "other", Officer: "an"}).OpenCase(ctx, o)
 	if err != nil || !strings.HasPrefix(a.Number, "other-260302-R") {
 		t.Errorf("number %s, %v", a.Number, err)
 	}

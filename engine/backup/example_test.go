@@ -12,6 +12,7 @@ import (
 	"github.com/motcua/motcua/adapters/sqlite"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/backup"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // A store in memory is backed up, and the backup is restored into a new SQLite database.
@@ -25,7 +26,7 @@ func Example() {
 		log.Fatal(err)
 	}
 
-	alice := engine.Identity{District: "borough", Officer: "alice"}
+	alice := view.Identity{District: "borough", Officer: "alice"}
 	site := engine.Command{Input: map[string]any{"site": "1 High St"}}
 	must(original.As(alice).OpenCase(ctx, engine.Opening{Procedure: "permit", Key: "PP-1", Command: site}))
 

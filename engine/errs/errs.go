@@ -24,7 +24,7 @@ var (
 	// ErrRefused means that the procedure does not allow the command. A [RefusedError] says why, and what would be
 	// allowed.
 	ErrRefused = errors.New("refused")
-	// ErrUnauthenticated means that the caller is not known: the engine.Identity is zero, or a credential was never
+	// ErrUnauthenticated means that the caller is not known: the view.Identity is zero, or a credential was never
 	// issued, has expired, was revoked, or belongs to someone who has left.
 	ErrUnauthenticated = errors.New("unknown identity")
 	// ErrDenied means that the officer is known but lacks the right.

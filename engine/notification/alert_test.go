@@ -17,12 +17,12 @@ import (
 // Neither the night, nor a choice, nor a new address keeps an officer from hearing of it.
 func TestAnOfficerIsToldOfAChangeToTheirAccount(t *testing.T) {
 	c := newNotifyingCity(t, ProcedureTexts["permit"], nil)
-	chi := engine.Identity{District: "ward", Officer: "chi"}
+	chi := view.Identity{District: "ward", Officer: "chi"}
 	_, err := notification.For(c.As(chi)).SetSettings(t.Context(), notification.NotificationSettings{Language: i18n.EN})
 	Must(t, err)
 	c.expect(13*time.Hour, "")
 	invite := func(id string, isReset bool) {
-		by := engine.Identity{District: "ward", Officer: "an"}
+		by := view.Identity{District: "ward", Officer: "an"}
 		Must(t, core.Unwrap(c.Engine).RecordCredential(t.Context(), core.Credential{
 			IsInvitation: true,
 			IsReset:      isReset,

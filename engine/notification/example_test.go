@@ -32,7 +32,7 @@ func Example() {
 	}))
 	check(eng.Advance(ctx, time.Date(2026, time.March, 2, 16, 0, 0, 0, time.UTC)))
 
-	alice := eng.As(engine.Identity{District: "borough", Officer: "alice"})
+	alice := eng.As(view.Identity{District: "borough", Officer: "alice"})
 	settings := must(notification.For(alice).Settings(ctx, "")) // her own
 	settings.Phone = "+44 7700 900123"
 	must(notification.For(alice).SetSettings(ctx, settings))

@@ -122,7 +122,7 @@ func TestALateStepIsRecordedToldListedAndCountedWithoutAFinding(t *testing.T) {
 func TestAnOfficerIsToldWhatCannotWait(t *testing.T) {
 	c := newNotifyingCity(t, ProcedureTexts["permit"], nil)
 	settings := notification.NotificationSettings{Topics: view.OfficerTopics, Language: i18n.EN}
-	_, err := notification.For(c.As(engine.Identity{District: "ward", Officer: "binh"})).SetSettings(t.Context(), settings)
+	_, err := notification.For(c.As(view.Identity{District: "ward", Officer: "binh"})).SetSettings(t.Context(), settings)
 	Must(t, err)
 	id := c.OpenWithContact("")
 	c.expect(20*time.Second, "") // the visit costs a whole minute, so the step is still due on Tuesday after the return
@@ -301,7 +301,7 @@ func TestNobodyIsToldOfAConfidentialCase(t *testing.T) {
 func TestAnOfficersChoiceIsTheirOwn(t *testing.T) {
 	gateway := new(Outbox)
 	ctx, c := t.Context(), newNotifyingCity(t, ProcedureTexts["permit"], gateway)
-	an := c.As(engine.Identity{District: "ward", Officer: "an"})
+	an := c.As(view.Identity{District: "ward", Officer: "an"})
 	invalid := []notification.NotificationSettings{
 		{Officer: "binh"},
 		{Topics: []view.Topic{view.TopicResult}},

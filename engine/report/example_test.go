@@ -11,6 +11,7 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/report"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // Two permits are received. One is granted the next day, and the other is left until it is overdue.
@@ -21,8 +22,8 @@ func Example() {
 		Files:    os.DirFS("../examples/first"),
 		Language: "en",
 	}))
-	alice := eng.As(engine.Identity{District: "borough", Officer: "alice"})
-	bob := eng.As(engine.Identity{District: "borough", Officer: "bob"})
+	alice := eng.As(view.Identity{District: "borough", Officer: "alice"})
+	bob := eng.As(view.Identity{District: "borough", Officer: "bob"})
 
 	monday := time.Date(2026, time.March, 2, 10, 0, 0, 0, time.UTC)
 	check(eng.Advance(ctx, monday))

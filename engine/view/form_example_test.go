@@ -13,6 +13,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -90,7 +91,7 @@ func Example_form() {
 		log.Fatal(err)
 	}
 
-	uy := eng.As(engine.Identity{District: "ward", Officer: "uy"}).In(i18n.EN)
+	uy := eng.As(view.Identity{District: "ward", Officer: "uy"}).In(i18n.EN)
 	handler := form{uy}
 	w := httptest.NewRecorder()
 	handler.ServeHTTP(w, httptest.NewRequest(http.MethodGet, "/permit", nil))

@@ -151,8 +151,8 @@ func killNotifyingNodes(t *testing.T, kind, db string) {
 	must(t, err)
 
 	now = now.Add(time.Minute)
-	an := e.As(engine.Identity{District: "ward", Officer: "an"})
-	chi := e.As(engine.Identity{District: "ward", Officer: "chi"})
+	an := e.As(view.Identity{District: "ward", Officer: "an"})
+	chi := e.As(view.Identity{District: "ward", Officer: "chi"})
 	for i := range applicants {
 		contact := engine.Command{Input: map[string]any{"phone": fmt.Sprintf("a%d@home.example", i)}}
 		opened, err := an.OpenCase(ctx, engine.Opening{Procedure: "permit", Applicant: "Trần Thị B", Command: contact})

@@ -14,6 +14,7 @@ import (
 	"github.com/motcua/motcua/adapters/sqlite"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/enginetest/testenv"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // provinceStory is the browser of a province's administrator. It counts what she does.
@@ -205,7 +206,7 @@ func applyEverywhere(t *testing.T, wards int) {
 	treatments := map[string]int{}
 	for district := range titles {
 		if code := regexp.MustCompile(`\d{5}$`).FindString(district); code != "" {
-			treatments[giveLand(t, eng.As(engine.Identity{District: district, Officer: "mc" + code}))]++
+			treatments[giveLand(t, eng.As(view.Identity{District: district, Officer: "mc" + code}))]++
 		}
 	}
 

@@ -18,6 +18,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/report"
+	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -61,8 +62,8 @@ func isOfficeHour(at time.Time) bool {
 func runLicences(t *testing.T, eng *engine.Engine, from, until time.Time) {
 	ctx := t.Context()
 	random := rand.New(rand.NewPCG(7, 7))
-	mai := eng.As(engine.Identity{District: "ward", Officer: "mai"})
-	son := eng.As(engine.Identity{District: "ward", Officer: "son"})
+	mai := eng.As(view.Identity{District: "ward", Officer: "mai"})
+	son := eng.As(view.Identity{District: "ward", Officer: "son"})
 
 	var examined, submitted []string
 	moveSome := func(ids []string, by *engine.Client, event string) (stayed, moved []string) {

@@ -124,7 +124,7 @@ func TestMetricsFollowWhatHappens(t *testing.T) {
 	awaitMetric(t, manage, `motcua_build_info{version="v1.2.3"`, 1, 1)
 	awaitMetric(t, manage, gauge("backup"), 25*3600, 26*3600)
 
-	an := eng.As(engine.Identity{District: "xa-a", Officer: "an"})
+	an := eng.As(view.Identity{District: "xa-a", Officer: "an"})
 	for i := range 3 {
 		opened, err := an.OpenCase(t.Context(), engine.Opening{Procedure: "permit", Command: engine.Command{
 			Input: map[string]any{"unit": "land", "owner": "A", "floors": "2"},

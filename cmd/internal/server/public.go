@@ -9,6 +9,7 @@ import (
 	"github.com/motcua/motcua/engine/applicant"
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/auth/signin"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // newPublicPages returns the pages for applicants. Nobody applies anonymously, so applying is off on them unless there
@@ -25,7 +26,7 @@ func (s *Server) newPublicPages(ctx context.Context, settings *Settings, access 
 
 // warnThatApplyingIsOff logs the districts whose file asks for applying online, if there are any.
 func (s *Server) warnThatApplyingIsOff(ctx context.Context) {
-	pages := &auth.Service{Name: auth.PublicPages, ForApplicants: true}
+	pages := &view.Service{Name: auth.PublicPages, ForApplicants: true}
 	served, err := applicant.WithAccount(s.Engine, pages, "").Districts(ctx)
 	if err != nil { // only a part of the database may be down, and the rest can then be served
 		s.Log.Warn("cannot tell which districts have apply_online", "error", err)

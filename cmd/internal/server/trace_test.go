@@ -14,6 +14,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/auth/signin"
+	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -40,7 +41,7 @@ func TestEveryLookAtPersonalValuesIsLogged(t *testing.T) {
 		_, err := admin.For(eng.Operator()).LoadDistricts(ctx, files, admin.LoadOptions{})
 		check(err)
 	}
-	opened, err := eng.As(engine.Identity{District: "xa-a", Officer: "an"}).OpenCase(ctx, engine.Opening{
+	opened, err := eng.As(view.Identity{District: "xa-a", Officer: "an"}).OpenCase(ctx, engine.Opening{
 		Procedure: "permit", Command: engine.Command{
 			Input: map[string]any{"unit": "land", "owner": "Nguyen secret1x", "phone": "secret2x", "floors": "1"},
 		},

@@ -4,7 +4,6 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -13,7 +12,7 @@ import (
 // issues one when it is first needed.
 func (w *world) serviceToken() string {
 	if w.token == "" {
-		service := auth.Service{Name: "portal", Procedures: []string{"permit", "survey", "consent"}, Tasks: []string{"lookup"}, ForApplicants: true}
+		service := view.Service{Name: "portal", Procedures: []string{"permit", "survey", "consent"}, Tasks: []string{"lookup"}, ForApplicants: true}
 		w.reseed("token")
 		token, _ := w.access.Operator(i18n.EN).NewServiceToken(w.ctx, wardA, service, 300*24*time.Hour) // a procedure may be withdrawn
 		w.token, w.tokenIssued = token.Secret, w.index

@@ -20,6 +20,7 @@ import (
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/store/storetest"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // keeper is the district that keeps the standard.
@@ -138,7 +139,7 @@ func (p *province) file(name string, replacements ...string) engine.File {
 
 // officer returns a client. Ids end with their district, because a merger allows no namesakes.
 func (p *province) officer(district, name string) *engine.Client {
-	return p.engine.As(engine.Identity{District: district, Officer: name + "-" + district})
+	return p.engine.As(view.Identity{District: district, Officer: name + "-" + district})
 }
 
 func (p *province) administrator() *engine.Client { return p.officer(keeper, "van") }

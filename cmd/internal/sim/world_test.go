@@ -386,11 +386,11 @@ func nameOf(district, officer string) string {
 }
 
 // identityOf is the inverse of nameOf.
-func identityOf(name string) engine.Identity {
+func identityOf(name string) view.Identity {
 	if district, officer, ok := strings.Cut(name, "/"); ok {
-		return engine.Identity{District: district, Officer: officer}
+		return view.Identity{District: district, Officer: officer}
 	}
-	return engine.Identity{District: wardA, Officer: name}
+	return view.Identity{District: wardA, Officer: name}
 }
 
 // staffOf returns the names of the officers of a district who have a role, or any role for "", sorted.

@@ -14,6 +14,7 @@ import (
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/auth/signin"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
 )
 
 func (o *office) signsIn(why string, in signin.Credentials) {
@@ -27,7 +28,7 @@ func (o *office) signsIn(why string, in signin.Credentials) {
 func (o *office) deviceOf(officers ...string) (device string) {
 	for _, officer := range officers {
 		var err error
-		device, err = o.RememberDevice(o.Context(), engine.Identity{District: "ward", Officer: officer}, device)
+		device, err = o.RememberDevice(o.Context(), view.Identity{District: "ward", Officer: officer}, device)
 		must(o, err)
 	}
 	return device
@@ -99,7 +100,7 @@ func TestWrongCodesGetAGrowingDelay(t *testing.T) {
 
 func TestATokenDoesNotOutrankTheSecondFactor(t *testing.T) {
 	o := newOffice(t)
-	binh := o.As(engine.Identity{District: "ward", Officer: "binh", Channel: auth.SignedIn}, i18n.EN)
+	binh := o.As(view.Identity{District: "ward", Officer: "binh", Channel: auth.SignedIn}, i18n.EN)
 	if _, err := binh.NewToken(t.Context(), "", "", 3650*24*time.Hour); !errors.Is(err, engine.ErrInvalid) {
 		t.Error("a token for ten years:", err)
 	}

@@ -22,12 +22,12 @@ import (
 type Client struct {
 	access *Access
 	engine *engine.Client
-	who    engine.Identity // zero for the operator
+	who    view.Identity // zero for the operator
 	lang   i18n.Lang
 }
 
 // As returns a client for an officer, whose responses are in the language lang.
-func (a *Access) As(who engine.Identity, lang i18n.Lang) *Client {
+func (a *Access) As(who view.Identity, lang i18n.Lang) *Client {
 	return &Client{access: a, engine: a.engine.As(who), who: who, lang: lang}
 }
 

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // A browser in which an officer has proven their password keeps a mark: a random number and its
@@ -22,7 +23,7 @@ const maxMarks = 8
 
 // RememberDevice returns what a browser should keep as Credentials.Device after an officer has set
 // or proven their password in it. device is what it has kept so far, or "".
-func (a *Access) RememberDevice(ctx context.Context, who engine.Identity, device string) (string, error) {
+func (a *Access) RememberDevice(ctx context.Context, who view.Identity, device string) (string, error) {
 	acc, err := a.loadAccount(ctx, who)
 	if errors.Is(err, engine.ErrUnauthenticated) { // they have no password to guess
 		return device, nil

@@ -1,6 +1,6 @@
 // Package signin signs officers in: by password and second factor, by session, or by token.
 //
-// It turns a credential into an [engine.Identity], with which a front end makes its [engine.Client]. What that
+// It turns a credential into a [view.Identity], with which a front end makes its [engine.Client]. What that
 // officer may do is the engine's decision, by the table [auth.Rights]. A right lasts as long as the post, because
 // each request looks the officer up in the register.
 //

@@ -26,10 +26,10 @@ import (
 
 // grant is the stored form of a token, a session or an invitation.
 type grant struct {
-	Officer string          `json:"officer"`
-	Created time.Time       `json:"made"`
-	Expires time.Time       `json:"until"`
-	By      engine.Identity `json:"by,omitzero"` // who issued a token or an invitation; zero for the command line
+	Officer string        `json:"officer"`
+	Created time.Time     `json:"made"`
+	Expires time.Time     `json:"until"`
+	By      view.Identity `json:"by,omitzero"` // who issued a token or an invitation; zero for the command line
 	// PasswordOnly marks a session that started without a second factor, or a token whose officer
 	// made it when their post required none.
 	PasswordOnly bool `json:"password_only,omitempty"`
@@ -47,13 +47,13 @@ type grant struct {
 func (g *grant) id() string { return g.name[:idLength] }
 
 // identity returns as whom a grant lets somebody in.
-func (g *grant) identity() engine.Identity {
-	who := engine.Identity{District: g.district, Officer: g.Officer}
+func (g *grant) identity() view.Identity {
+	who := view.Identity{District: g.district, Officer: g.Officer}
 	if g.Service == nil {
 		return who
 	}
 
-	who.Service = new(auth.Service(*g.Service))
+	who.Service = new(*g.Service)
 	// A service that names no place at all would act for applicants everywhere.
 	if !g.isOfProvince() {
 		who.Service.District = g.district
@@ -329,20 +329,20 @@ func explainUnreadable(err error) error {
 
 // AuthenticateSession returns the officer of a session cookie, or ErrUnauthenticated. It postpones the idle timeout
 // once more than an eighth of that has passed.
-func (a *Access) AuthenticateSession(ctx context.Context, secret string) (engine.Identity, error) {
+func (a *Access) AuthenticateSession(ctx context.Context, secret string) (view.Identity, error) {
 	who, activity, err := a.loadSession(ctx, secret)
 	if err != nil {
-		return engine.Identity{}, err
+		return view.Identity{}, err
 	}
 	now, err := a.engine.Now(ctx)
 	if err != nil {
-		return engine.Identity{}, err
+		return view.Identity{}, err
 	}
 
 	// Recent activity is not recorded again, which avoids a write on every request.
 	if now.Sub(activity.Created) > a.config.Idle/8 {
 		if err := a.recordActivity(ctx, activity); err != nil {
-			return engine.Identity{}, err
+			return view.Identity{}, err
 		}
 	}
 	return who, nil
@@ -366,28 +366,28 @@ const activityTimeout = time.Second
 
 // PeekSession is AuthenticateSession for requests that a page sends by itself. It does not
 // postpone the idle timeout.
-func (a *Access) PeekSession(ctx context.Context, secret string) (engine.Identity, error) {
+func (a *Access) PeekSession(ctx context.Context, secret string) (view.Identity, error) {
 	who, _, err := a.loadSession(ctx, secret)
 	return who, err
 }
 
 // loadSession returns the officer of a live session, and its last activity.
-func (a *Access) loadSession(ctx context.Context, secret string) (who engine.Identity, activity grant, err error) {
+func (a *Access) loadSession(ctx context.Context, secret string) (who view.Identity, activity grant, err error) {
 	session, err := a.authenticate(ctx, kv.Session, secret)
 	if err != nil {
-		return engine.Identity{}, grant{}, err
+		return view.Identity{}, grant{}, err
 	}
 
 	// The activity is stored under the session's name, and expires with the idle timeout.
 	activity, err = a.loadGrant(ctx, kv.Seen, session.district, session.name)
 	if err != nil {
-		return engine.Identity{}, grant{}, err
+		return view.Identity{}, grant{}, err
 	}
 	if err := a.checkFactor(ctx, &session); err != nil {
-		return engine.Identity{}, grant{}, err
+		return view.Identity{}, grant{}, err
 	}
 
-	who = engine.Identity{District: session.district, Officer: session.Officer, Channel: auth.SignedIn}
+	who = view.Identity{District: session.district, Officer: session.Officer, Channel: auth.SignedIn}
 	return who, activity, nil
 }
 
@@ -398,7 +398,7 @@ func (a *Access) checkFactor(ctx context.Context, g *grant) error {
 		return nil
 	}
 
-	needsFactor, err := a.needsFactor(ctx, engine.Identity{District: g.district, Officer: g.Officer})
+	needsFactor, err := a.needsFactor(ctx, view.Identity{District: g.district, Officer: g.Officer})
 	if err != nil {
 		return err
 	}
@@ -412,26 +412,26 @@ func (a *Access) checkFactor(ctx context.Context, g *grant) error {
 // cookie. It is for officers whom an identity provider has authenticated, and for the demo.
 func (a *Access) StartSession(
 	ctx context.Context, district, officer string,
-) (secret string, who engine.Identity, err error) {
+) (secret string, who view.Identity, err error) {
 	return a.startSession(ctx, grant{district: district, Officer: officer})
 }
 
 // startSession stores a session and its first activity, and returns the secret for its cookie.
-func (a *Access) startSession(ctx context.Context, session grant) (secret string, who engine.Identity, err error) {
+func (a *Access) startSession(ctx context.Context, session grant) (secret string, who view.Identity, err error) {
 	secret, issued, err := a.issue(ctx, kv.Session, session, a.config.Session)
 	if err != nil {
-		return "", engine.Identity{}, err
+		return "", view.Identity{}, err
 	}
 	if _, err := a.saveGrant(ctx, kv.Seen, issued, a.config.Idle); err != nil {
-		return "", engine.Identity{}, err
+		return "", view.Identity{}, err
 	}
 
 	// issue has deleted the expired sessions, but not the expired activity and used codes.
 	isExpired := func(old *grant) bool { return issued.Created.After(old.Expires) }
 	if err := a.deleteGrants(ctx, kv.Seen, session.district, isExpired); err != nil {
-		return "", engine.Identity{}, err
+		return "", view.Identity{}, err
 	}
-	return secret, engine.Identity{District: issued.district, Officer: issued.Officer, Channel: auth.SignedIn}, nil
+	return secret, view.Identity{District: issued.district, Officer: issued.Officer, Channel: auth.SignedIn}, nil
 }
 
 // SignOut ends a session. It is not an error if the session has already ended.
@@ -448,13 +448,13 @@ func (a *Access) SignOut(ctx context.Context, secret string) error {
 
 // AuthenticateToken returns the officer or the service of a bearer token, or ErrUnauthenticated or
 // [ErrUnapproved]. For a service, the caller adds whom it acts for; the engine checks whether it may.
-func (a *Access) AuthenticateToken(ctx context.Context, secret string) (engine.Identity, error) {
+func (a *Access) AuthenticateToken(ctx context.Context, secret string) (view.Identity, error) {
 	token, err := a.authenticate(ctx, kv.Token, secret)
 	if err != nil {
-		return engine.Identity{}, err
+		return view.Identity{}, err
 	}
 	if err := a.checkToken(ctx, &token); err != nil {
-		return engine.Identity{}, err
+		return view.Identity{}, err
 	}
 
 	who := token.identity()

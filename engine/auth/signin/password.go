@@ -17,6 +17,7 @@ import (
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/kv"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // account is the stored form of an officer's credentials.
@@ -32,20 +33,20 @@ type account struct {
 // PasswordInfo tells an officer when their password was set, and whose invitation set it. By
 // is zero if they changed it themselves or the invitation came from the command line.
 type PasswordInfo struct {
-	Since time.Time       `json:"since"`
-	By    engine.Identity `json:"by,omitzero"`
+	Since time.Time     `json:"since"`
+	By    view.Identity `json:"by,omitzero"`
 }
 
 // PasswordInfo describes the officer's password, or returns ErrUnauthenticated if they have
 // none.
-func (a *Access) PasswordInfo(ctx context.Context, who engine.Identity) (PasswordInfo, error) {
+func (a *Access) PasswordInfo(ctx context.Context, who view.Identity) (PasswordInfo, error) {
 	acc, err := a.loadAccount(ctx, who)
 	return acc.PasswordInfo, err
 }
 
 // loadAccount returns an officer's account. It returns ErrUnauthenticated if they have none, or
 // have been without a post since they set the password: their id may now be someone else's.
-func (a *Access) loadAccount(ctx context.Context, who engine.Identity) (account, error) {
+func (a *Access) loadAccount(ctx context.Context, who view.Identity) (account, error) {
 	acc, err := load[account](ctx, a, kv.Account, who.District, who.Officer)
 	if err != nil {
 		return account{}, err
@@ -98,10 +99,10 @@ type Credentials struct {
 // password and a wrong code all return ErrUnauthenticated after about the same time. It returns
 // ErrDenied if the password is right but the officer has not set up the second factor that
 // their post requires.
-func (a *Access) SignIn(ctx context.Context, in Credentials) (secret string, who engine.Identity, err error) {
+func (a *Access) SignIn(ctx context.Context, in Credentials) (secret string, who view.Identity, err error) {
 	who, _, err = a.verify(ctx, in)
 	if err != nil {
-		return "", engine.Identity{}, err
+		return "", view.Identity{}, err
 	}
 	return a.StartPasswordSession(ctx, who)
 }
@@ -110,11 +111,11 @@ func (a *Access) SignIn(ctx context.Context, in Credentials) (secret string, who
 // their password. Without a second factor, the session ends as soon as their post requires
 // one.
 func (a *Access) StartPasswordSession(
-	ctx context.Context, who engine.Identity,
-) (secret string, _ engine.Identity, err error) {
+	ctx context.Context, who view.Identity,
+) (secret string, _ view.Identity, err error) {
 	acc, err := a.loadAccount(ctx, who)
 	if err != nil {
-		return "", engine.Identity{}, err
+		return "", view.Identity{}, err
 	}
 	return a.startSession(ctx, grant{district: who.District, Officer: who.Officer, PasswordOnly: acc.Factor == nil})
 }
@@ -124,10 +125,10 @@ const maxLoginBytes = 200
 
 // verify finds the account of a login, and calls checkCredentials within the rate limits. It logs each attempt that is
 // wrong or over the limits. An unknown login is hashed and limited like a known one, so as not to reveal which exist.
-func (a *Access) verify(ctx context.Context, in Credentials) (engine.Identity, account, error) {
+func (a *Access) verify(ctx context.Context, in Credentials) (view.Identity, account, error) {
 	now, err := a.engine.Now(ctx)
 	if err != nil {
-		return engine.Identity{}, account{}, err
+		return view.Identity{}, account{}, err
 	}
 
 	// The login becomes a key of the limiter, and the password is hashed, so both need a bound. Longer credentials are
@@ -138,7 +139,7 @@ func (a *Access) verify(ctx context.Context, in Credentials) (engine.Identity, a
 	}
 	who, acc, err := a.findAccount(ctx, in)
 	if err != nil {
-		return engine.Identity{}, account{}, err
+		return view.Identity{}, account{}, err
 	}
 
 	// This account's mark, from RememberDevice, shows that the officer has used their password in this browser before.
@@ -147,26 +148,26 @@ func (a *Access) verify(ctx context.Context, in Credentials) (engine.Identity, a
 	sources := sourcesOf(in)
 	if !a.limiter.take(now, sources) {
 		a.logFailedSignIn(ctx, "too many attempts", in.Address, who)
-		return engine.Identity{}, account{}, errTooManyAttempts()
+		return view.Identity{}, account{}, errTooManyAttempts()
 	}
 
 	failure, err := a.checkCredentials(ctx, who, &acc, in, now)
 	if failure != "" {
 		a.logFailedSignIn(ctx, failure, in.Address, who)
-		return engine.Identity{}, account{}, errBadCredentials()
+		return view.Identity{}, account{}, errBadCredentials()
 	}
 
 	// No wrong guess was found, so the attempt does not count, even if it ends in an error.
 	a.limiter.refund(now, sources)
 	if err != nil {
-		return engine.Identity{}, account{}, err
+		return view.Identity{}, account{}, err
 	}
 	return who, acc, nil
 }
 
 // logFailedSignIn logs a failure with its officer, if the login has one. It never logs the login that was typed, which
 // may be a password in the wrong field.
-func (a *Access) logFailedSignIn(ctx context.Context, reason, address string, who engine.Identity) {
+func (a *Access) logFailedSignIn(ctx context.Context, reason, address string, who view.Identity) {
 	attrs := []any{"reason", reason, "address", address}
 	if who.Officer != "" {
 		attrs = append(attrs, "who", who.District+"/"+who.Officer)
@@ -176,15 +177,15 @@ func (a *Access) logFailedSignIn(ctx context.Context, reason, address string, wh
 
 // findAccount returns the officer with a login, or the zero Identity, and their account. Without an
 // account it returns a dummy that no password fits, but that takes as long to try.
-func (a *Access) findAccount(ctx context.Context, in Credentials) (engine.Identity, account, error) {
+func (a *Access) findAccount(ctx context.Context, in Credentials) (view.Identity, account, error) {
 	dummy := cost // it has no key
 
 	who, err := a.findByLogin(ctx, in.District, in.Login, true)
 	if errors.Is(err, engine.ErrUnauthenticated) { // the login is unknown or ambiguous
-		return engine.Identity{}, dummy, nil
+		return view.Identity{}, dummy, nil
 	}
 	if err != nil {
-		return engine.Identity{}, account{}, err
+		return view.Identity{}, account{}, err
 	}
 
 	acc, err := a.loadAccount(ctx, who)
@@ -193,7 +194,7 @@ func (a *Access) findAccount(ctx context.Context, in Credentials) (engine.Identi
 		return who, dummy, nil
 	}
 	if err != nil {
-		return engine.Identity{}, account{}, err
+		return view.Identity{}, account{}, err
 	}
 	return who, acc, nil
 }
@@ -201,7 +202,7 @@ func (a *Access) findAccount(ctx context.Context, in Credentials) (engine.Identi
 // checkCredentials returns what is wrong with a password and a code, for the log, or "". An error never comes with a
 // failure: either the check could not be made, or the password is right but a required second factor is not set up.
 func (a *Access) checkCredentials(
-	ctx context.Context, who engine.Identity, acc *account, in Credentials, now time.Time,
+	ctx context.Context, who view.Identity, acc *account, in Credentials, now time.Time,
 ) (failure string, err error) {
 	key, err := a.deriveKey(ctx, acc, in.Password)
 	if err != nil {
@@ -232,7 +233,7 @@ func (a *Access) checkCredentials(
 
 // checkCode is checkCredentials once the password is right.
 func (a *Access) checkCode(
-	ctx context.Context, who engine.Identity, acc *account, in Credentials, now time.Time,
+	ctx context.Context, who view.Identity, acc *account, in Credentials, now time.Time,
 ) (failure string, err error) {
 	// While the system clock is not trusted, now stands still, and no delay would end by it.
 	untrusted, err := a.host.Districts.UntrustedClock(ctx)
@@ -316,7 +317,7 @@ const (
 )
 
 // invitationLife returns how long a new invitation of an officer is valid.
-func (a *Access) invitationLife(ctx context.Context, who engine.Identity) (time.Duration, error) {
+func (a *Access) invitationLife(ctx context.Context, who view.Identity) (time.Duration, error) {
 	_, err := a.loadAccount(ctx, who)
 	if errors.Is(err, engine.ErrUnauthenticated) {
 		return firstInvitationLife, nil
@@ -329,7 +330,7 @@ func (a *Access) invitationLife(ctx context.Context, who engine.Identity) (time.
 
 // Invitation holds the details for the page on which an officer sets a password.
 type Invitation struct {
-	engine.Identity
+	view.Identity
 	// FactorURL is the otpauth URL that sets up the second factor. NeedsFactor reports that
 	// the officer's post requires one.
 	FactorURL   string
@@ -339,7 +340,7 @@ type Invitation struct {
 	Seed string
 
 	factor []byte
-	by     engine.Identity
+	by     view.Identity
 }
 
 // Invitation returns the invitation with this secret, or ErrUnauthenticated. An invitation is
@@ -372,7 +373,7 @@ func (a *Access) Invitation(ctx context.Context, secret, seed string) (Invitatio
 		}
 	}
 
-	who := engine.Identity{District: stored.district, Officer: stored.Officer}
+	who := view.Identity{District: stored.district, Officer: stored.Officer}
 	needsFactor, err := a.needsFactor(ctx, who)
 	if err != nil {
 		return Invitation{}, err
@@ -399,24 +400,24 @@ func (a *Access) Invitation(ctx context.Context, secret, seed string) (Invitatio
 // sessions end, and so do their tokens from a district that was merged into theirs. If they had a
 // password before, all their tokens end, because whoever knew it may have created them. A weak
 // password or a wrong code returns ErrInvalid and leaves the invitation valid.
-func (a *Access) SetPassword(ctx context.Context, secret, seed, password, code string) (engine.Identity, error) {
+func (a *Access) SetPassword(ctx context.Context, secret, seed, password, code string) (view.Identity, error) {
 	invitation, err := a.Invitation(ctx, secret, seed)
 	if err != nil {
-		return engine.Identity{}, err
+		return view.Identity{}, err
 	}
 	now, err := a.engine.Now(ctx)
 	if err != nil {
-		return engine.Identity{}, err
+		return view.Identity{}, err
 	}
 	if err := checkStrength(password); err != nil {
-		return engine.Identity{}, err
+		return view.Identity{}, err
 	}
 
 	// The code proves that the officer's app has the secret of the second factor.
 	acc := account{PasswordInfo: PasswordInfo{Since: now, By: invitation.by}}
 	if code != "" || invitation.NeedsFactor {
 		if a.matchCode(invitation.factor, code, now) == 0 {
-			return engine.Identity{}, &engine.Error{
+			return view.Identity{}, &engine.Error{
 				Kind:    engine.ErrInvalid,
 				Message: i18n.T("the code is wrong"),
 				Hint:    i18n.T("scan the QR code with an authenticator app, and check the time on your phone"),
@@ -428,7 +429,7 @@ func (a *Access) SetPassword(ctx context.Context, secret, seed, password, code s
 	who := invitation.Identity
 	hadPassword, err := a.hadPassword(ctx, who)
 	if err != nil {
-		return engine.Identity{}, err
+		return view.Identity{}, err
 	}
 	// The tokens of a district that was merged are honoured only until the officer accepts an invitation to the
 	// continuing one, because the old district's administrator could have obtained one for any id. A token of the
@@ -439,17 +440,17 @@ func (a *Access) SetPassword(ctx context.Context, secret, seed, password, code s
 	}
 	// The tokens end before saveAccount uses up the invitation, so that the officer can try again if this fails.
 	if err := a.deleteGrants(ctx, kv.Token, who.District, mustEnd); err != nil {
-		return engine.Identity{}, err
+		return view.Identity{}, err
 	}
 
 	if err := a.saveAccount(ctx, who, password, acc); err != nil {
-		return engine.Identity{}, err
+		return view.Identity{}, err
 	}
 	return who, nil
 }
 
 // hadPassword reports whether an officer has set a password in any district of their lineage.
-func (a *Access) hadPassword(ctx context.Context, who engine.Identity) (bool, error) {
+func (a *Access) hadPassword(ctx context.Context, who view.Identity) (bool, error) {
 	lineage, err := a.lineageDistricts(ctx, who.District)
 	if err != nil {
 		return false, err
@@ -472,7 +473,7 @@ func (a *Access) hadPassword(ctx context.Context, who engine.Identity) (bool, er
 // second factor, as for a sign-in. in.District and in.Login are ignored. Their sessions end;
 // their second factor and tokens remain. It returns ErrInvalid if the credentials are wrong,
 // or if the new password is weak or equals in.Password.
-func (a *Access) ChangePassword(ctx context.Context, who engine.Identity, in Credentials, password string) error {
+func (a *Access) ChangePassword(ctx context.Context, who view.Identity, in Credentials, password string) error {
 	if err := a.engine.As(who).Can(ctx, auth.OpPasswordChange, ""); err != nil {
 		return err
 	}
@@ -532,7 +533,7 @@ func (a *Access) ChangePassword(ctx context.Context, who engine.Identity, in Cre
 
 // saveAccount hashes the password into acc and stores it. It ends the officer's invitations
 // and sessions.
-func (a *Access) saveAccount(ctx context.Context, who engine.Identity, password string, acc account) error {
+func (a *Access) saveAccount(ctx context.Context, who view.Identity, password string, acc account) error {
 	acc.Passes = cost.Passes
 	acc.Memory = cost.Memory
 	acc.Salt = make([]byte, 16)

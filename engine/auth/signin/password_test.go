@@ -17,11 +17,12 @@ import (
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/auth/signin"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
 )
 
 const password = "ngựa đúng pin ghim"
 
-var gam = engine.Identity{District: "ward", Officer: "gam"}
+var gam = view.Identity{District: "ward", Officer: "gam"}
 
 // accept has an officer redeem an invitation, and returns the secret of their second factor.
 func (o *office) accept(officer, code string) []byte {
@@ -63,7 +64,7 @@ func TestAPasswordSignsIn(t *testing.T) {
 	o.refused(engine.ErrUnauthenticated, signin.Credentials{Login: "binh"})
 	o.accept("binh", "")
 	secret, who, err := o.SignIn(t.Context(), signin.Credentials{Login: "binh", Password: password})
-	if want := (engine.Identity{District: "ward", Officer: "binh", Channel: auth.SignedIn}); err != nil || who != want {
+	if want := (view.Identity{District: "ward", Officer: "binh", Channel: auth.SignedIn}); err != nil || who != want {
 		t.Fatalf("SignIn = %+v, %v; want %+v", who, err, want)
 	}
 	if again, err := o.AuthenticateSession(t.Context(), secret); err != nil || again != who {
@@ -159,7 +160,7 @@ func TestAPostBringsASecondFactor(t *testing.T) {
 // ends the tokens too, and the officer can see who issued it.
 func TestAPasswordIsChanged(t *testing.T) {
 	o := newOffice(t)
-	an := engine.Identity{District: "ward", Officer: "an"}
+	an := view.Identity{District: "ward", Officer: "an"}
 	if _, err := o.PasswordInfo(t.Context(), an); !errors.Is(err, engine.ErrUnauthenticated) {
 		t.Error("a password that nobody set:", err)
 	}
@@ -410,7 +411,7 @@ func TestAFirstPasswordEndsOnlyTokensFromBeforeAMerger(t *testing.T) {
 	o.token("ward", "binh", time.Hour)
 	o.load(replaced(ward, "district: ward", "district: merged\ncontinues: [ward]"))
 	kept := o.token("merged", "binh", time.Hour)
-	err := o.ChangePassword(t.Context(), engine.Identity{District: "ward", Officer: "binh"}, signin.Credentials{}, password)
+	err := o.ChangePassword(t.Context(), view.Identity{District: "ward", Officer: "binh"}, signin.Credentials{}, password)
 	if err == nil || !strings.Contains(err.Error(), "no password") {
 		t.Errorf("changing a password that was never set: %v", err)
 	}

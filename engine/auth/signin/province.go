@@ -15,7 +15,7 @@ import (
 // newProvinceToken is [Client.NewServiceToken] for a service that has a Province. keeper is the district that is to
 // keep the token, or "".
 func (c *Client) newProvinceToken(
-	ctx context.Context, keeper string, service auth.Service, life time.Duration,
+	ctx context.Context, keeper string, service view.Service, life time.Duration,
 ) (view.Token, error) {
 	// isOperator would also be true for a service that acts for no officer. No service has this right, so this check
 	// turns them away first.

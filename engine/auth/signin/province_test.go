@@ -12,7 +12,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-var portalOfNorth = auth.Service{Name: "portal", ForApplicants: true, Province: "north"}
+var portalOfNorth = view.Service{Name: "portal", ForApplicants: true, Province: "north"}
 
 // wardIn returns the file of a district like the ward, in a province.
 func wardIn(district, province string) string {
@@ -30,8 +30,8 @@ func newProvinces(t *testing.T) *office {
 
 // issueAsAdministrator has the administrator of a district issue a token for applicants.
 func (o *office) issueAsAdministrator(district, name string) (view.Token, error) {
-	administrator := o.As(engine.Identity{District: district, Officer: "gam"}, i18n.EN)
-	return administrator.NewServiceToken(o.Context(), "", auth.Service{Name: name, ForApplicants: true}, day)
+	administrator := o.As(view.Identity{District: district, Officer: "gam"}, i18n.EN)
+	return administrator.NewServiceToken(o.Context(), "", view.Service{Name: name, ForApplicants: true}, day)
 }
 
 // wantServed checks in which districts a token acts for applicants.
@@ -71,7 +71,7 @@ func TestOneTokenServesAProvince(t *testing.T) {
 
 func TestOnlyTheOperatorManagesTheTokenOfAProvince(t *testing.T) {
 	o := newProvinces(t)
-	administrator := o.As(engine.Identity{District: "east", Officer: "gam"}, i18n.EN)
+	administrator := o.As(view.Identity{District: "east", Officer: "gam"}, i18n.EN)
 	if _, err := administrator.NewServiceToken(t.Context(), "", portalOfNorth, day); !errors.Is(err, engine.ErrDenied) {
 		t.Errorf("an administrator issues it: %v", err)
 	}
@@ -121,13 +121,13 @@ func TestServicesThatGetNoToken(t *testing.T) {
 	leaflets := []string{"leaflet"}
 	for why, x := range map[string]struct {
 		district string
-		service  auth.Service
+		service  view.Service
 	}{
-		"an unknown province":         {"", auth.Service{Name: "portal", ForApplicants: true, Province: "moon"}},
+		"an unknown province":         {"", view.Service{Name: "portal", ForApplicants: true, Province: "moon"}},
 		"kept in another province":    {"far", portalOfNorth},
-		"a province's officers":       {"", auth.Service{Name: "portal", Procedures: leaflets, ForOfficers: true, Province: "north"}},
-		"officers, for any procedure": {"east", auth.Service{Name: "portal", ForApplicants: true, ForOfficers: true}},
-		"the name of the pages":       {"east", auth.Service{Name: auth.PublicPages, ForApplicants: true}},
+		"a province's officers":       {"", view.Service{Name: "portal", Procedures: leaflets, ForOfficers: true, Province: "north"}},
+		"officers, for any procedure": {"east", view.Service{Name: "portal", ForApplicants: true, ForOfficers: true}},
+		"the name of the pages":       {"east", view.Service{Name: auth.PublicPages, ForApplicants: true}},
 	} {
 		if _, err := o.operator().NewServiceToken(t.Context(), x.district, x.service, day); !errors.Is(err, engine.ErrInvalid) {
 			t.Errorf("%s: NewServiceToken = %v, want ErrInvalid", why, err)

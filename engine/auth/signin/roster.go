@@ -14,7 +14,7 @@ import (
 )
 
 // Officers holds the roster of each district, by district id. It is for code that signs people
-// in, which has no [engine.Identity] yet.
+// in, which has no [view.Identity] yet.
 type Officers map[string]Roster
 
 // Roster is the staff of one district. Its values are shared and must not be changed.

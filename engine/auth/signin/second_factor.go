@@ -16,6 +16,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/auth"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // The second factor is a TOTP code (RFC 6238), which an authenticator app computes from a
@@ -62,7 +63,7 @@ func matchStep(secret []byte, code string, now time.Time) int64 {
 }
 
 // factorURL returns the otpauth URL that passes the secret to an app, usually as a QR code.
-func factorURL(secret []byte, who engine.Identity) string {
+func factorURL(secret []byte, who view.Identity) string {
 	query := url.Values{
 		"secret": {base32.StdEncoding.WithPadding(base32.NoPadding).EncodeToString(secret)},
 		"issuer": {"motcua"},
@@ -94,7 +95,7 @@ func deriveFactor(seed, invitation string) []byte {
 
 // needsFactor reports whether the officer's post requires a second factor. Those of heads,
 // auditors and administrators do: the posts that may audit or load a district.
-func (a *Access) needsFactor(ctx context.Context, who engine.Identity) (bool, error) {
+func (a *Access) needsFactor(ctx context.Context, who view.Identity) (bool, error) {
 	for _, op := range []auth.Operation{auth.OpAudit, auth.OpDistrictLoad} {
 		err := a.engine.As(who).Can(ctx, op, "")
 		if errors.Is(err, engine.ErrDenied) {

@@ -32,7 +32,7 @@ import (
 // still stored. The error is ErrInvalid for a malformed name, a procedure that is unknown or confidential, an unknown
 // task, a service that could do nothing, or a life that is out of range.
 func (c *Client) NewServiceToken(
-	ctx context.Context, district string, service auth.Service, life time.Duration,
+	ctx context.Context, district string, service view.Service, life time.Duration,
 ) (view.Token, error) {
 	district = cmp.Or(district, c.who.District)
 	service.District = "" // that of the token counts
@@ -44,7 +44,7 @@ func (c *Client) NewServiceToken(
 
 // newServiceToken is [Client.NewServiceToken] once the district that keeps the token is known.
 func (c *Client) newServiceToken(
-	ctx context.Context, district string, service auth.Service, life time.Duration,
+	ctx context.Context, district string, service view.Service, life time.Duration,
 ) (view.Token, error) {
 	client := c.engine.Within(district)
 	if err := client.Can(ctx, auth.OpTokenService, ""); err != nil {
@@ -77,20 +77,20 @@ func (c *Client) newServiceToken(
 		return view.Token{}, err
 	}
 
-	token := grant{district: district, Service: (*view.Service)(&service), By: c.who}
+	token := grant{district: district, Service: &service, By: c.who}
 	return c.issueToken(ctx, token, life)
 }
 
 var serviceName = regexp.MustCompile(`^[a-z][a-z0-9-]{0,39}$`)
 
 // isOnlyForApplicants reports whether a service acts for applicants, and does nothing else.
-func isOnlyForApplicants(service *auth.Service) bool {
+func isOnlyForApplicants(service *view.Service) bool {
 	actsForStaff := service.ForOfficers || service.ForHeads
 	return service.ForApplicants && !actsForStaff && len(service.Tasks) == 0
 }
 
 // checkService returns ErrInvalid for a service that makes no sense in the client's district.
-func checkService(ctx context.Context, client *engine.Client, service *auth.Service) error {
+func checkService(ctx context.Context, client *engine.Client, service *view.Service) error {
 	invalid := func(msg i18n.Msg, args ...any) error {
 		return &engine.Error{Kind: engine.ErrInvalid, Message: i18n.T(msg, args...)}
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/kv"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // setupDistrict is where the links and leases of the set-up are stored, because no district exists yet.
@@ -90,7 +91,7 @@ type Setup struct {
 	Attempt string
 	// File describes the district of Administrator, who is recorded as its author.
 	File          engine.File
-	Administrator engine.Identity
+	Administrator view.Identity
 }
 
 // SetUp creates the first district, which ends all set-up links. It returns the secret of an invitation for

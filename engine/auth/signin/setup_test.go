@@ -12,6 +12,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/auth/signin"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // setupOf returns the set-up of a ward with one administrator.
@@ -19,7 +20,7 @@ func setupOf(link, district string) signin.Setup {
 	text := fmt.Sprintf("{language: 1, district: %s, calendar: vietnam, roles: {}, units: {ubnd: {title: UBND, officers: {an: [administrator]}}}}", district)
 	return signin.Setup{
 		Link: link, Attempt: "the attempt of " + district, File: engine.File{Name: "setup", Text: []byte(text)},
-		Administrator: engine.Identity{District: district, Officer: "an"},
+		Administrator: view.Identity{District: district, Officer: "an"},
 	}
 }
 

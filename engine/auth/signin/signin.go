@@ -17,6 +17,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // ErrTooManyAttempts is a kind of [engine.Error] that this package adds: too many attempts
@@ -121,19 +122,19 @@ func errUnauthenticated() error {
 // FindByLogin returns the officer to whom a district file gives a login, or else the one without a login whose id
 // is that e-mail address. A plain id does not count, because an identity provider may give that name to a stranger.
 // An empty district searches all. It returns ErrUnauthenticated unless exactly one officer matches.
-func (a *Access) FindByLogin(ctx context.Context, district, login string) (engine.Identity, error) {
+func (a *Access) FindByLogin(ctx context.Context, district, login string) (view.Identity, error) {
 	return a.findByLogin(ctx, district, login, strings.Contains(login, "@"))
 }
 
 // findByLogin is FindByLogin. mayBeID says whether an id counts.
-func (a *Access) findByLogin(ctx context.Context, district, login string, mayBeID bool) (engine.Identity, error) {
+func (a *Access) findByLogin(ctx context.Context, district, login string, mayBeID bool) (view.Identity, error) {
 	districtsByLogin := []string{district}
 	districtsByID := []string{district}
 	if district == "" {
 		var err error
 		districtsByLogin, districtsByID, err = a.host.Districts.DistrictsByLogin(ctx, login)
 		if err != nil {
-			return engine.Identity{}, err
+			return view.Identity{}, err
 		}
 	}
 
@@ -149,12 +150,12 @@ func (a *Access) findByLogin(ctx context.Context, district, login string, mayBeI
 // findOfficer returns the only officer who serves in one of the districts and matches, or ErrUnauthenticated.
 func (a *Access) findOfficer(
 	ctx context.Context, districts []string, match func(id string, person organisation.Person) bool,
-) (engine.Identity, error) {
-	var found engine.Identity
+) (view.Identity, error) {
+	var found view.Identity
 	for _, district := range districts {
 		roster, err := a.roster(ctx, district)
 		if err != nil {
-			return engine.Identity{}, err
+			return view.Identity{}, err
 		}
 
 		// An unknown district has no organisation. The officers of a continued district sign in to the continuing one.
@@ -166,14 +167,14 @@ func (a *Access) findOfficer(
 				continue
 			}
 			if found.Officer != "" { // the login is ambiguous, and choosing one could sign in the wrong person
-				return engine.Identity{}, errUnauthenticated()
+				return view.Identity{}, errUnauthenticated()
 			}
-			found = engine.Identity{District: district, Officer: id}
+			found = view.Identity{District: district, Officer: id}
 		}
 	}
 
 	if found.Officer == "" {
-		return engine.Identity{}, errUnauthenticated()
+		return view.Identity{}, errUnauthenticated()
 	}
 	return found, nil
 }

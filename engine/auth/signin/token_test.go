@@ -31,7 +31,7 @@ func TestATokenIsGoodUntilItEnds(t *testing.T) {
 	secret := made.Secret
 	made.Secret = "" // it is shown only once
 	who, err := o.AuthenticateToken(t.Context(), secret)
-	if want := (engine.Identity{District: "ward", Officer: "binh", Channel: auth.WithToken}); err != nil || who != want {
+	if want := (view.Identity{District: "ward", Officer: "binh", Channel: auth.WithToken}); err != nil || who != want {
 		t.Fatalf("AuthenticateToken = %+v, %v; want %+v", who, err, want)
 	}
 	if kept := o.tokens("ward"); len(kept) != 1 || kept[0] != made || strings.Contains(secret, made.ID) {
@@ -86,21 +86,21 @@ func TestATokenEndsWithItsOfficersPostOrWhenRevoked(t *testing.T) {
 func TestWhoManagesTokens(t *testing.T) {
 	o := newOffice(t)
 	o.load(replaced(province, "huong: [auditor]", "huong: [auditor], binh: [administrator]"))
-	binh := engine.Identity{District: "ward", Officer: "binh"}
+	binh := view.Identity{District: "ward", Officer: "binh"}
 	for _, c := range []struct {
-		who                   engine.Identity
+		who                   view.Identity
 		issues, sees, invites bool
 	}{
 		{binh, true, true, false},
-		{engine.Identity{District: "ward", Officer: "binh", Channel: auth.WithToken}, false, true, false},
+		{view.Identity{District: "ward", Officer: "binh", Channel: auth.WithToken}, false, true, false},
 		{gam, false, true, true},
-		{engine.Identity{District: "ward", Officer: "gam", Channel: auth.WithToken}, false, true, false},
-		{engine.Identity{District: "ward", Officer: "an"}, false, false, false},
-		{engine.Identity{District: "ward", Officer: "em"}, false, false, false},
-		{engine.Identity{District: "province", Officer: "huong"}, false, false, false},
-		{engine.Identity{District: "province", Officer: "binh"}, false, false, false},
-		{engine.Identity{Officer: "binh"}, false, false, false},
-		{engine.Identity{}, false, false, false},
+		{view.Identity{District: "ward", Officer: "gam", Channel: auth.WithToken}, false, true, false},
+		{view.Identity{District: "ward", Officer: "an"}, false, false, false},
+		{view.Identity{District: "ward", Officer: "em"}, false, false, false},
+		{view.Identity{District: "province", Officer: "huong"}, false, false, false},
+		{view.Identity{District: "province", Officer: "binh"}, false, false, false},
+		{view.Identity{Officer: "binh"}, false, false, false},
+		{view.Identity{}, false, false, false},
 	} {
 		client, token := o.As(c.who, i18n.EN), o.token("ward", "binh", day)
 		if _, err := client.NewToken(t.Context(), "ward", "binh", day); (err == nil) != c.issues {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/sqlite"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/view"
 )
 
 //go:embed permit.yaml england.yaml borough.yaml
@@ -18,7 +19,7 @@ func main() {
 	db := must(sqlite.Open(ctx, sqlite.Config{Path: "cases.db", Mode: sqlite.Create}))
 	defer db.Close()
 	eng := must(engine.Open(ctx, engine.Config{Store: db, Files: files, Language: "en"}))
-	alice := eng.As(engine.Identity{District: "borough", Officer: "alice"})
+	alice := eng.As(view.Identity{District: "borough", Officer: "alice"})
 
 	site := engine.Command{Input: map[string]any{"site": "1 High St"}}
 	must(alice.OpenCase(ctx, engine.Opening{Procedure: "permit", Key: "PP-1234567", Command: site}))

@@ -33,7 +33,7 @@ func TestCommandsAndDeliveriesAreTraced(t *testing.T) {
 	check(err)
 	check(eng.On(ctx, "mail", func(context.Context, view.Event) error { return errors.New("down") }))
 
-	alice := eng.As(engine.Identity{District: "borough", Officer: "alice"})
+	alice := eng.As(view.Identity{District: "borough", Officer: "alice"})
 	_, err = alice.OpenCase(ctx, engine.Opening{Procedure: "permit", Command: engine.Command{Input: map[string]any{"site": "1 High St"}}})
 	check(errors.Join(err, eng.RunOnce(ctx)))
 

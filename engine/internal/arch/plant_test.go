@@ -57,8 +57,9 @@ import _ "github.com/motcua/motcua/engine/casefile" // may not import
 
 import "github.com/motcua/motcua/engine"
 import _ "github.com/motcua/motcua/engine/report" // ask the applicant's client
+import "github.com/motcua/motcua/engine/view"
 
-func officer(e *engine.Engine) { e.As(engine.Identity{}) } // ask the applicant's client
+func officer(e *engine.Engine) { e.As(view.Identity{}) } // ask the applicant's client
 
 func operator(e *engine.Engine) { e.Operator() } // ask the applicant's client
 `,
@@ -73,12 +74,13 @@ import (
 `,
 	"engine/internal/districts/planted.go": `package planted
 
-import "github.com/motcua/motcua/engine" // may not import
+import _ "github.com/motcua/motcua/engine" // may not import
 import "github.com/motcua/motcua/engine/auth"
+import "github.com/motcua/motcua/engine/view"
 
 type Client struct{} // knows no caller
 
-var who engine.Identity // knows no caller
+var who view.Identity // knows no caller
 
 func may(op auth.Operation) {} // knows no caller
 `,

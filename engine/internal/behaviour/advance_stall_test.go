@@ -61,7 +61,7 @@ func stallsHeard(t *testing.T, calls int) map[string]string {
 		return err
 	}))
 
-	alice := eng.As(engine.Identity{District: "borough", Officer: "alice"})
+	alice := eng.As(view.Identity{District: "borough", Officer: "alice"})
 	open := func(key string, after time.Duration) {
 		Must(t, eng.Advance(ctx, start.Add(after)))
 		Must(t, ErrOf(alice.OpenCase(ctx, engine.Opening{Procedure: "permit", Key: key})))

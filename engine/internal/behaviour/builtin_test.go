@@ -77,7 +77,7 @@ func TestBuiltinsAreOffByDefault(t *testing.T) {
 	eng, err := engine.Open(ctx, engine.Config{Store: memory.New(memory.Config{Virtual: true}), Files: release(1, ownBorough)})
 	Must(t, err)
 	Must(t, eng.Advance(ctx, Monday))
-	alice := eng.As(engine.Identity{District: "borough", Officer: "alice"})
+	alice := eng.As(view.Identity{District: "borough", Officer: "alice"})
 	Must(t, ErrOf(alice.OpenCase(ctx, engine.Opening{Procedure: "licence", Key: "L-1"})))
 
 	if _, err := alice.Do(ctx, "L-1", engine.Command{Event: engine.Claim}); RefusalCode(err) != "disabled" {

@@ -15,7 +15,6 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/applicant"
 	"github.com/motcua/motcua/engine/audit"
-	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
@@ -385,7 +384,7 @@ func TestATrailTellsWhichRefilingBroughtANewFile(t *testing.T) {
 func TestAnApplicantFollowsATransferredCase(t *testing.T) {
 	withKiosks(t, func(t *testing.T, k kiosks) {
 		ctx := t.Context()
-		portal := &auth.Service{Name: "portal", Province: "north", ForApplicants: true}
+		portal := &view.Service{Name: "portal", Province: "north", ForApplicants: true}
 		account := applicant.WithAccount(k.Engine, portal, "lan")
 		input := map[string]any{"owner": "Lan", "area": 9}
 		filed, err := account.Apply(ctx, applicant.Application{District: "east", Procedure: "kiosk", Input: input})
@@ -404,7 +403,7 @@ func TestAnApplicantFollowsATransferredCase(t *testing.T) {
 		}
 
 		Must(t, ErrOf(account.Case(ctx, number)))
-		namesake := &auth.Service{Name: "portal", District: "west", ForApplicants: true}
+		namesake := &view.Service{Name: "portal", District: "west", ForApplicants: true}
 		if _, err := applicant.WithAccount(k.Engine, namesake, "lan").Case(ctx, number); !errors.Is(err, engine.ErrNotFound) {
 			t.Errorf("an account of another service reads the successor: %v", err)
 		}

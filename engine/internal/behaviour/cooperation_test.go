@@ -10,7 +10,6 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	. "github.com/motcua/motcua/engine/internal/testcity"
@@ -191,8 +190,8 @@ func TestAServiceHasTheRequestsOfItsProcedures(t *testing.T) {
 	parent := d.CaseOf("ward", id)
 
 	for name, want := range map[string]int{parent.Procedure: 1, parent.Children[0].Procedure: 1, "another": 0} {
-		service := auth.Service{Name: "inbox", Procedures: []string{name}, ForHeads: true}
-		hoa := d.As(engine.Identity{District: "brigade", Officer: "hoa", Service: &service})
+		service := view.Service{Name: "inbox", Procedures: []string{name}, ForHeads: true}
+		hoa := d.As(view.Identity{District: "brigade", Officer: "hoa", Service: &service})
 		work, err := hoa.Cases(t.Context(), engine.Query{Mine: "hoa"})
 		if err != nil || len(work.Cases) != want {
 			t.Errorf("a service for %s has %d requests, want %d: %v", name, len(work.Cases), want, err)

@@ -27,6 +27,7 @@ import (
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/store/storetest"
+	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -174,7 +175,7 @@ func TestMetadataThatIsMissingOrBehindChangesNoAnswer(t *testing.T) {
 	type answers struct {
 		coverage admin.Coverage
 		audited  []string
-		signsIn  engine.Identity
+		signsIn  view.Identity
 	}
 	ask := func() (a answers) {
 		n := c.newNode(nil)

@@ -12,7 +12,6 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/audit"
-	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/view"
@@ -179,7 +178,7 @@ func TestOpeningsThatADeskCannotMakeElsewhere(t *testing.T) {
 			t.Errorf("%s: OpenCase in another ward = %v, want not_yours or ErrInvalid", name, err)
 		}
 	}
-	service := engine.Identity{District: "near", Officer: "binh", Service: &auth.Service{Name: "portal", Procedures: []string{"licence"}, ForOfficers: true}}
+	service := view.Identity{District: "near", Officer: "binh", Service: &view.Service{Name: "portal", Procedures: []string{"licence"}, ForOfficers: true}}
 	if _, err := d.As(service).Within("ward").OpenCase(t.Context(), licenceFor("Minh")); !errors.Is(err, engine.ErrDenied) {
 		t.Errorf("a service: %v", err)
 	}

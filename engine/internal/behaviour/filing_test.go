@@ -13,6 +13,7 @@ import (
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/i18n"
 	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/view"
 )
 
 func TestAnAccountFilesTenApplicationsADayInADistrict(t *testing.T) {
@@ -75,7 +76,7 @@ func TestThePublicPagesApplyOnlyWhereTheDistrictLetsThem(t *testing.T) {
 	ctx := t.Context()
 	c := CityRunning(t, ProcedureTexts["permit"])
 	Must(t, c.Advance(ctx, march(3, 9)))
-	citizen := account(c, auth.Service{Name: auth.PublicPages, ForApplicants: true}, "citizen")
+	citizen := account(c, view.Service{Name: auth.PublicPages, ForApplicants: true}, "citizen")
 	wantDenied := func(when string) {
 		t.Helper()
 		if _, err := citizen.Apply(ctx, permitApplication(t, citizen)); !errors.Is(err, engine.ErrDenied) {

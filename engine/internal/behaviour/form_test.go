@@ -14,7 +14,6 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/applicant"
-	"github.com/motcua/motcua/engine/auth"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -155,7 +154,7 @@ func zippedDocument(t *testing.T, mainPart string, size int) string {
 
 func TestFileLimitsBindOnlyApplicants(t *testing.T) {
 	c := cityWithLimits(t)
-	citizen := applicant.WithAccount(c.Engine, &auth.Service{Name: "portal", District: "ward", ForApplicants: true}, "lan")
+	citizen := applicant.WithAccount(c.Engine, &view.Service{Name: "portal", District: "ward", ForApplicants: true}, "lan")
 	table := zippedDocument(t, "xl/workbook.xml", 1)
 	atLimit := zippedDocument(t, "xl/workbook.xml", 1+1024-len(table))
 	overLimit := zippedDocument(t, "xl/workbook.xml", 2+1024-len(table))

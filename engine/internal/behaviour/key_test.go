@@ -10,6 +10,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/applicant"
 	"github.com/motcua/motcua/engine/auth"
+	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/view"
@@ -24,7 +25,7 @@ func keyed(key string) engine.Opening {
 func TestAKeyOpensOneCaseAndNamesIt(t *testing.T) {
 	c := VirtualCity(t)
 	c.Open("") // its number ends with 0001
-	an := c.As(engine.Identity{District: "ward", Officer: "an"})
+	an := c.As(view.Identity{District: "ward", Officer: "an"})
 	for _, key := range []string{
 		"PP-1234567", "26/00123/FUL", "0001", "7", "ORD-260302-0001", "hồ sơ 12", "a//b/..", strings.Repeat("k", 128),
 		"0199a0f0-0000-7000-8000-000000000001",
@@ -57,7 +58,7 @@ func TestAKeyOpensOneCaseAndNamesIt(t *testing.T) {
 		if err != nil || seenBy(t, holder, key).Key != c.Row("ward", first.Case).Key {
 			t.Errorf("the public looks up %s: %v", key, err)
 		}
-		if _, err := c.As(engine.Identity{District: "police", Officer: "dung"}).Case(t.Context(), key); !errors.Is(err, engine.ErrNotFound) {
+		if _, err := c.As(view.Identity{District: "police", Officer: "dung"}).Case(t.Context(), key); !errors.Is(err, engine.ErrNotFound) {
 			t.Errorf("another district asks for %s: %v", key, err)
 		}
 	}
@@ -88,8 +89,8 @@ func TestAKeyThatCouldMisleadIsRefused(t *testing.T) {
 func TestAnUnknownKeyNamesNoOtherCase(t *testing.T) {
 	c, ctx := VirtualCity(t), t.Context()
 	first := c.Open("")
-	by := func(channel engine.Channel) *engine.Client {
-		return c.As(engine.Identity{District: "ward", Officer: "an", Channel: channel})
+	by := func(channel casefile.Channel) *engine.Client {
+		return c.As(view.Identity{District: "ward", Officer: "an", Channel: channel})
 	}
 	expect := func(who string, client *engine.Client, ref string, want error) {
 		t.Helper()
@@ -99,7 +100,7 @@ func TestAnUnknownKeyNamesNoOtherCase(t *testing.T) {
 			t.Errorf("%s, for %s: %v, %v; want %v", who, ref, readErr, moveErr, want)
 		}
 	}
-	service := engine.Identity{District: "ward", Officer: "binh", Service: &portal, Channel: auth.WithToken}
+	service := view.Identity{District: "ward", Officer: "binh", Service: &portal, Channel: auth.WithToken}
 	for _, ref := range []string{"0001", "02-0001", first.Case[:8]} {
 		expect("a program", by(""), ref, engine.ErrNotFound)
 		expect("the operator", c.Operator(), ref, engine.ErrNotFound)

@@ -21,6 +21,7 @@ import (
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -65,7 +66,7 @@ func pileUp(t *testing.T, c *City, wards []string) (stop func()) {
 
 // useWard opens, moves, lists and finds in a ward. It gives each request a second, and returns the first error.
 func useWard(ctx context.Context, c *City, district string) error {
-	clerk, o := c.As(engine.Identity{District: district, Officer: "an"}), PermitOpening("")
+	clerk, o := c.As(view.Identity{District: district, Officer: "an"}), PermitOpening("")
 	o.At = time.Time{}
 	var opened engine.Result
 	for _, step := range []func(ctx context.Context) error{

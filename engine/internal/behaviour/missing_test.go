@@ -52,7 +52,7 @@ func spreadCity(t *testing.T) (*City, spreadStore) {
 // clerkWorks does what a clerk of a ward does all day, and returns the case that it opens.
 func clerkWorks(t *testing.T, e *engine.Engine, district string) string {
 	t.Helper()
-	ctx, clerk := t.Context(), e.As(engine.Identity{District: district, Officer: "an"})
+	ctx, clerk := t.Context(), e.As(view.Identity{District: district, Officer: "an"})
 	sessions, err := signin.New(e, signin.Config{})
 	Must(t, err)
 	_, _, err = sessions.StartSession(ctx, district, "an")
@@ -147,7 +147,7 @@ func TestOneWardsTroubleStaysItsOwn(t *testing.T) {
 						t.Errorf("the wards to sign in to: %v, %v", titles, err)
 					}
 					namesWhatItLacks(t, c.Operator())
-					namesWhatItLacks(t, c.As(engine.Identity{District: "ward", Officer: "em"}).Within(""))
+					namesWhatItLacks(t, c.As(view.Identity{District: "ward", Officer: "em"}).Within(""))
 					_, err = c.Operator().Resolve(ctx, errs.NounCase, engine.Scope{}, "0002")
 					if !errors.Is(err, engine.ErrUnavailable) || !strings.Contains(err.Error(), "police") {
 						t.Errorf("the end of a number, which may be the police's too: %v", err)
@@ -265,7 +265,7 @@ func TestAChildIsFoundWhileItsParentsWardIsDown(t *testing.T) {
 		asked, err := c.Do(t.Context(), c.OpenNow(), engine.Command{Event: "consult", Actor: "an"})
 		Must(t, errors.Join(err, c.RunOnce(t.Context())))
 		s.Inject(storetest.Fault{District: "ward"})
-		expert := c.As(engine.Identity{District: "police", Officer: "dung"})
+		expert := c.As(view.Identity{District: "police", Officer: "dung"})
 		if doc, err := expert.Case(t.Context(), asked.Number+".1"); err != nil || len(doc.AsOf.Missing) != 1 {
 			t.Errorf("Case of the child is as of %+v, %v; want one district missing", doc.AsOf, err)
 		}

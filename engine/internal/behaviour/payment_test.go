@@ -9,7 +9,6 @@ import (
 
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/auth"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
@@ -65,8 +64,8 @@ func chargedSearch(t *testing.T, edits ...string) archive {
 
 // program returns the client of a service that has one task.
 func (a archive) program(task string) *engine.Client {
-	service := auth.Service{Name: "bank", Procedures: []string{"archive-search"}, Tasks: []string{task}}
-	return a.As(engine.Identity{District: "ward", Service: &service})
+	service := view.Service{Name: "bank", Procedures: []string{"archive-search"}, Tasks: []string{task}}
+	return a.As(view.Identity{District: "ward", Service: &service})
 }
 
 // pay sends a transfer of the bank for the case as it is now.

@@ -11,7 +11,6 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/applicant"
-	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/testcity"
@@ -82,7 +81,7 @@ func TestAWrongResultIsIssuedAgain(t *testing.T) {
 
 func TestTheApplicantIsNoLongerOfferedAReissuedResult(t *testing.T) {
 	c := openBeesWith(t, beesFile+"online: true\n", new(memory.Attachments))
-	portal := &auth.Service{Name: "portal", Procedures: []string{"bees"}, ForApplicants: true}
+	portal := &view.Service{Name: "portal", Procedures: []string{"bees"}, ForApplicants: true}
 	keeper := applicant.WithAccount(c.Engine, portal, "keeper")
 	filed, err := keeper.Apply(t.Context(), applicant.Application{District: "ward", Procedure: "bees"})
 	testcity.Must(t, err)

@@ -242,7 +242,7 @@ func (l *country) checkHolders() {
 			if c.Holder.Officer != nil {
 				who = *c.Holder.Officer
 			}
-			may, err := l.busy.As(engine.Identity{District: w.name, Officer: who}).Options(l.Context(), c.ID, engine.Command{})
+			may, err := l.busy.As(view.Identity{District: w.name, Officer: who}).Options(l.Context(), c.ID, engine.Command{})
 			if err != nil || !slices.ContainsFunc(may.Options, func(o view.Option) bool { return o.Possible && (o.Event == "pass" || o.Event == "settle") }) {
 				l.Fatalf("%s may do %v to case %s, %v", who, may, c.ID, err)
 			}

@@ -35,7 +35,7 @@ func TestTheTableOfRightsIsWhatHolds(t *testing.T) {
 	}
 	for i := range auth.Rights {
 		r := &auth.Rights[i]
-		try := func(want bool, who engine.Identity, district, officer string) {
+		try := func(want bool, who view.Identity, district, officer string) {
 			t.Helper()
 			err := c.As(who).Within(district).Can(t.Context(), r.Operation, officer)
 			if want != (err == nil) || !want && !errors.Is(err, engine.ErrDenied) {
@@ -44,7 +44,7 @@ func TestTheTableOfRightsIsWhatHolds(t *testing.T) {
 		}
 		everywhere := r.Officer == auth.ReachEverywhere
 		for _, p := range people {
-			who, reach := engine.Identity{District: p.district, Officer: p.officer}, p.reach(r)
+			who, reach := view.Identity{District: p.district, Officer: p.officer}, p.reach(r)
 			if reach == auth.ReachAllDistricts { // nobody has the post in every district
 				reach = auth.ReachNothing
 			}
@@ -59,10 +59,10 @@ func TestTheTableOfRightsIsWhatHolds(t *testing.T) {
 				try(everywhere, who, elsewhere, p.officer)
 			}
 		}
-		try(r.Auditor >= auth.ReachDistrict, engine.Identity{District: "province", Officer: "huong"}, "ward", "")
-		try(everywhere, engine.Identity{District: "province", Officer: "khoa"}, "ward", "")
-		try(false, engine.Identity{District: "province", Officer: "an"}, "ward", "") // An has no post there
-		if err := c.As(engine.Identity{}).Within("ward").Can(t.Context(), r.Operation, ""); !errors.Is(err, engine.ErrUnauthenticated) {
+		try(r.Auditor >= auth.ReachDistrict, view.Identity{District: "province", Officer: "huong"}, "ward", "")
+		try(everywhere, view.Identity{District: "province", Officer: "khoa"}, "ward", "")
+		try(false, view.Identity{District: "province", Officer: "an"}, "ward", "") // An has no post there
+		if err := c.As(view.Identity{}).Within("ward").Can(t.Context(), r.Operation, ""); !errors.Is(err, engine.ErrUnauthenticated) {
 			t.Errorf("%s, nobody: %v", r.Operation, err)
 		}
 	}

@@ -69,7 +69,7 @@ func TestACommonNameFindsEveryCase(t *testing.T) {
 
 	// Chi's office has held one case. She finds that one by name, and another only by its number.
 	chi := *c
-	chi.Client = c.As(engine.Identity{District: "ward", Officer: "chi"})
+	chi.Client = c.As(view.Identity{District: "ward", Officer: "chi"})
 	if got := chi.CaseIDs(engine.Query{Text: "nguyen van an"}); !slices.Equal(got, ids[7:8]) {
 		t.Errorf("by the name: %q", got)
 	}

@@ -21,15 +21,15 @@ import (
 )
 
 // portal may act for everybody whom an administrator can grant.
-var portal = auth.Service{Name: "portal", Procedures: []string{"permit"}, ForOfficers: true, ForApplicants: true}
+var portal = view.Service{Name: "portal", Procedures: []string{"permit"}, ForOfficers: true, ForApplicants: true}
 
 // through returns the client of a service of the ward that acts for an officer, or for nobody.
-func through(c *City, s auth.Service, officer string) *engine.Client {
-	return c.As(engine.Identity{District: "ward", Service: &s, Officer: officer}).In(i18n.EN)
+func through(c *City, s view.Service, officer string) *engine.Client {
+	return c.As(view.Identity{District: "ward", Service: &s, Officer: officer}).In(i18n.EN)
 }
 
 // account returns the client of an applicant of a service.
-func account(c *City, s auth.Service, id string) *applicant.Client {
+func account(c *City, s view.Service, id string) *applicant.Client {
 	return applicant.WithAccount(c.Engine, &s, id).In(i18n.EN)
 }
 
@@ -89,7 +89,7 @@ func TestOtherCasesDoNotExistForAService(t *testing.T) {
 	elsewhere, trusted := portal, portal
 	elsewhere.Procedures, trusted.ForHeads = []string{"certified-copy"}, true
 	for name, c := range map[string]struct {
-		service auth.Service
+		service view.Service
 		whom    string
 		city    func(*testing.T, bool) *probed
 	}{
@@ -327,7 +327,7 @@ func TestAServiceCannotSignForItself(t *testing.T) {
 	trusted.ForHeads, narrow.ForOfficers, narrow.ForApplicants = true, false, false
 	opened, err := apply(t, through(p.City, portal, "binh"), "1")
 	Must(t, err)
-	do := func(s auth.Service, whom, event string) error {
+	do := func(s view.Service, whom, event string) error {
 		_, err := through(p.City, s, whom).Do(t.Context(), opened.Case, engine.Command{Event: event})
 		return err
 	}

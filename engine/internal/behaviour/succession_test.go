@@ -12,7 +12,6 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/applicant"
 	"github.com/motcua/motcua/engine/audit"
-	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/casefile"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/store"
@@ -279,7 +278,7 @@ func TestAnUncheckedIdentityNumberDoesNotTakeOverATrail(t *testing.T) {
 		k.do(k.open("east", victim.booth(), ""), "refuse", anyReason)
 		Must(t, k.Advance(t.Context(), Monday.Add(2*time.Hour)))
 
-		portal := &auth.Service{Name: "portal", Province: "north", ForApplicants: true}
+		portal := &view.Service{Name: "portal", Province: "north", ForApplicants: true}
 		stranger := applicant.WithAccount(k.Engine, portal, "stranger")
 		application := applicant.Application{District: "hill", Procedure: "booth", Input: victim.booth().Input}
 		filed, err := stranger.Apply(t.Context(), application)

@@ -78,7 +78,7 @@ func TestAnOpenCaseHasADueOrAWait(t *testing.T) {
 		t.Fatal(err)
 	}
 	look("work", false, "Until power is back", "take_back", "claim", "assign", "note", "resume")
-	may, err := c.As(engine.Identity{District: "ward", Officer: "an"}).Options(t.Context(), a.Case, engine.Command{})
+	may, err := c.As(view.Identity{District: "ward", Officer: "an"}).Options(t.Context(), a.Case, engine.Command{})
 	possible := OptionEvents(slices.DeleteFunc(may.Options, func(o view.Option) bool { return !o.Possible || casefile.IsCorrection(o.Event) }))
 	if slices.Sort(possible); err != nil || !slices.Equal(possible, []string{"assign", "claim", "note", "resume", "rule", "take_back"}) {
 		t.Errorf("possible: %v, %v", possible, err)

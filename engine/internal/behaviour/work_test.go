@@ -59,7 +59,7 @@ func TestAProgramDoesItsStep(t *testing.T) {
 					t.Errorf("%s by %s: %v", cmd.Event, cmd.Actor, err)
 				}
 			}
-			if _, err := c.As(engine.Identity{District: "ward", Officer: engine.Program}).Do(ctx, id, found); err == nil {
+			if _, err := c.As(view.Identity{District: "ward", Officer: engine.Program}).Do(ctx, id, found); err == nil {
 				t.Fatal("an officer posed as the program")
 			}
 			var seen []string

@@ -165,7 +165,7 @@ func (x *migrator) author(ctx context.Context, district string) (string, error) 
 	}
 
 	// The operator may name only somebody who could have migrated the cases themselves.
-	_, named, err := core.Begin(ctx, x.As(auth.Identity{District: home, Officer: officer}), core.Present)
+	_, named, err := core.Begin(ctx, x.As(view.Identity{District: home, Officer: officer}), core.Present)
 	if err != nil {
 		return "", err
 	}

@@ -69,7 +69,7 @@ func BeginReassignment(
 		if err != nil {
 			return snapshot.Scope{}, view.Reassignment{}, err
 		}
-		leader.Who.Identity = auth.Identity{District: district, Officer: actor.ID, Channel: call.Who.Channel}
+		leader.Who.Identity = view.Identity{District: district, Officer: actor.ID, Channel: call.Who.Channel}
 		leader.IsOperator = false
 	}
 

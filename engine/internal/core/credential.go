@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"time"
 
-	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -17,9 +16,9 @@ type Credential struct {
 	IsReset bool
 	// ID identifies the credential. For is the officer or the service that it authenticates.
 	ID  string
-	For auth.Identity
+	For view.Identity
 	// By is the officer who issues the credential, or zero for the command line.
-	By auth.Identity
+	By view.Identity
 	// Until is the time at which the credential expires.
 	Until time.Time
 }
@@ -51,7 +50,7 @@ func (e *Engine) RecordCredential(ctx context.Context, cred Credential) error {
 	}
 	body := register.Credential{Officer: cred.For.Officer, Until: cred.Until}
 	if service := cred.For.Service; service != nil {
-		body.Service, _ = json.Marshal(view.Service(*service)) // strings and booleans cannot fail
+		body.Service, _ = json.Marshal(service) // strings and booleans cannot fail
 	}
 	err = e.Districts.AppendEvidence(ctx, district, author, func(*register.State) ([]register.Record, error) {
 		return []register.Record{register.Evidence(kind, cred.ID, body)}, nil

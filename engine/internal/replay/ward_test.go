@@ -21,6 +21,7 @@ import (
 	"github.com/motcua/motcua/engine/audit/seal"
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/node"
@@ -158,8 +159,8 @@ func (w *ward) play(steps ...step) {
 	}
 }
 
-func (w *ward) as(officer string, channel engine.Channel) *engine.Client {
-	return w.engine.As(engine.Identity{District: "ward", Officer: officer, Channel: channel})
+func (w *ward) as(officer string, channel casefile.Channel) *engine.Client {
+	return w.engine.As(view.Identity{District: "ward", Officer: officer, Channel: channel})
 }
 
 func load(at time.Time, by, file string) step {
@@ -188,7 +189,7 @@ func open(at time.Time, name string) step {
 	}}
 }
 
-func command(at time.Time, name, officer string, channel engine.Channel, cmd engine.Command) step {
+func command(at time.Time, name, officer string, channel casefile.Channel, cmd engine.Command) step {
 	return step{cmd.Event + " " + name, at, func(w *ward) error {
 		_, err := w.as(officer, channel).Do(w.Context(), id(name), cmd)
 		return err

@@ -12,6 +12,7 @@ import (
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -125,7 +126,7 @@ func CityOf(t testing.TB, e *engine.Engine, s store.Store) *City {
 
 // AsOfficer returns the client of an officer who has signed in, in English.
 func (c *City) AsOfficer(district, officer string) *engine.Client {
-	return c.As(engine.Identity{District: district, Officer: officer, Channel: auth.SignedIn}).In(i18n.EN)
+	return c.As(view.Identity{District: district, Officer: officer, Channel: auth.SignedIn}).In(i18n.EN)
 }
 
 // AsOf returns a copy of the city whose client reads as of the given time.

@@ -68,7 +68,7 @@ func (in *installation) moveOnward(t *testing.T, district, number, unit string) 
 	holder := units[slices.IndexFunc(units, func(u view.Unit) bool { return u.ID == unit })]
 
 	for _, officer := range slices.Sorted(maps.Keys(holder.Officers)) {
-		client := in.eng.As(engine.Identity{District: district, Officer: officer})
+		client := in.eng.As(view.Identity{District: district, Officer: officer})
 		offered, err := client.Options(t.Context(), number, engine.Command{})
 		if errors.Is(err, engine.ErrNotFound) { // the case is confidential
 			continue

@@ -8,12 +8,12 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/applicant"
-	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/auth/signin"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/notification/webhook"
+	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -217,7 +217,7 @@ procedures:
 `
 
 // portal is the service through which the applicant citizen files and follows cases in the town.
-var portal = auth.Service{Name: "portal", ForApplicants: true, Province: "north"}
+var portal = view.Service{Name: "portal", ForApplicants: true, Province: "north"}
 
 const citizen = "citizen-1"
 
@@ -412,9 +412,9 @@ func (g generator) applyAndPay() {
 	apply("town/paid", "archive-search", values{"subject": "The old mill", "phone": "citizen@mail.example"})
 	g.do("town/paid", "my", "charge", values{"fee_due": 15000, "reason": "Pay to account 12345678"})
 	g.wait(time.Minute)
-	bank := &auth.Service{Name: "bank", Procedures: []string{"archive-search"}, Tasks: []string{"payment"}}
+	bank := &view.Service{Name: "bank", Procedures: []string{"archive-search"}, Tasks: []string{"payment"}}
 	payment := engine.Command{Event: "paid", Base: g.read(g.t, "town/paid").Base, Input: values{"fee_paid": 15000}}
-	get(g.eng.As(engine.Identity{District: "town", Service: bank}).Do(g.ctx, g.want.Cases["town/paid"], payment))
+	get(g.eng.As(view.Identity{District: "town", Service: bank}).Do(g.ctx, g.want.Cases["town/paid"], payment))
 	g.want.ReceiptCode = get(g.in("town/paid", "my").ReceiptCode(g.ctx, g.want.Cases["town/paid"])).Code
 
 	declaration := get(account.Upload(g.ctx, "declaration.pdf", strings.NewReader("%PDF-1.4 declaration\n")))

@@ -59,7 +59,7 @@ func (in *installation) openEngine(t *testing.T) {
 func (in *installation) operator() *engine.Client { return in.eng.Operator().Within("ward") }
 
 func (in *installation) as(officer string) *engine.Client {
-	return in.eng.As(engine.Identity{District: "ward", Officer: officer})
+	return in.eng.As(view.Identity{District: "ward", Officer: officer})
 }
 
 // districtOf returns the district of a case by its name in expected.json, which is DISTRICT/CASE outside the ward.
@@ -73,7 +73,7 @@ func districtOf(name string) string {
 
 // in returns the client of an officer in the district of the case with that name.
 func (in *installation) in(name, officer string) *engine.Client {
-	return in.eng.As(engine.Identity{District: districtOf(name), Officer: officer})
+	return in.eng.As(view.Identity{District: districtOf(name), Officer: officer})
 }
 
 // read returns a case by its name in expected.json.

@@ -103,7 +103,7 @@ func (in *installation) checkStandard(t *testing.T) {
 
 // checkRefiling checks that a third application is linked by the release's pointer, and gets the scheduled version.
 func (in *installation) checkRefiling(t *testing.T) {
-	desk := in.eng.As(engine.Identity{District: "westfield", Officer: "kim"})
+	desk := in.eng.As(view.Identity{District: "westfield", Officer: "kim"})
 	opened, err := desk.OpenCase(t.Context(), refiling)
 	must(t, err)
 	in.want.Cases["westfield/third"] = opened.Number

@@ -212,7 +212,7 @@ func (in *installation) checkWardFile(t *testing.T) {
 func (in *installation) checkCredentials(t *testing.T) {
 	accounts, err := signin.New(in.eng, signin.Config{})
 	must(t, err)
-	check := func(credential string, who engine.Identity, err error) {
+	check := func(credential string, who view.Identity, err error) {
 		t.Helper()
 		if err != nil || who.District != "ward" || who.Officer != "binh" {
 			t.Errorf("the %s authenticates %+v, want binh of ward: %v", credential, who, err)

@@ -9,7 +9,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
@@ -21,6 +20,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/node/directory"
 	"github.com/motcua/motcua/engine/internal/node/subscription"
 	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // poster posts entries to webhooks on behalf of one engine.
@@ -173,7 +173,7 @@ func isSuspended(ctx context.Context, from *snapshot.Source, hook *storedWebhook
 
 	// An officer of another district is recorded as "district:officer".
 	if district, officer, isDelegate := strings.Cut(author.Officer, ":"); isDelegate {
-		author = engine.Identity{District: district, Officer: officer}
+		author = view.Identity{District: district, Officer: officer}
 	}
 
 	// If this store does not know the author's district, the author counts as gone.
@@ -196,10 +196,10 @@ func isSuspended(ctx context.Context, from *snapshot.Source, hook *storedWebhook
 // lastAuthor returns who last added or changed a webhook, and when. The time is zero if no register records that.
 func lastAuthor(
 	ctx context.Context, from *snapshot.Source, hook *storedWebhook,
-) (author engine.Identity, when time.Time, err error) {
+) (author view.Identity, when time.Time, err error) {
 	logs, err := from.Districts.LineageLogs(ctx, hook.district)
 	if err != nil {
-		return engine.Identity{}, time.Time{}, err
+		return view.Identity{}, time.Time{}, err
 	}
 
 	// After a merger, a change is recorded in the register of the district that continues the others. So each of their
@@ -207,10 +207,10 @@ func lastAuthor(
 	for _, log := range logs {
 		state, err := from.Districts.Register(ctx, log)
 		if err != nil {
-			return engine.Identity{}, time.Time{}, err
+			return view.Identity{}, time.Time{}, err
 		}
 		if by, at := state.WebhookAuthor(hook.id); at.After(when) {
-			author = engine.Identity{District: log, Officer: by}
+			author = view.Identity{District: log, Officer: by}
 			when = at
 		}
 	}

@@ -46,7 +46,7 @@ func (c *Checker) actorIn(ctx context.Context, district string) string {
 
 // IsHidden reports whether a case must seem not to exist to the caller. That is so in three situations:
 //
-//   - the caller is a service, and the case is not among those that [auth.Service] lets it see;
+//   - the caller is a service, and the case is not among those that [view.Identity] lets it see;
 //   - the caller is only a receiving desk in the case's district, and did not take the case in;
 //   - the case is confidential, and the caller is an officer who may not read it and is no auditor of the district.
 //

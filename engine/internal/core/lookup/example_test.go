@@ -11,6 +11,7 @@ import (
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/core"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // A case is found by its key, and a unit by its title in any spelling.
@@ -19,7 +20,7 @@ func Example() {
 	db := memory.New(memory.Config{})
 	eng := must(engine.Open(ctx, engine.Config{Store: db, Files: os.DirFS("../../../examples/first"), Language: "en"}))
 
-	alice := eng.As(engine.Identity{District: "borough", Officer: "alice"})
+	alice := eng.As(view.Identity{District: "borough", Officer: "alice"})
 	site := engine.Command{Input: map[string]any{"site": "1 High St"}}
 	opened := must(alice.OpenCase(ctx, engine.Opening{Procedure: "permit", Key: "PP-1", Command: site}))
 

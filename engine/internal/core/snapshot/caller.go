@@ -3,13 +3,13 @@ package snapshot
 import (
 	"slices"
 
-	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // Caller is the identity behind a scope.
-type Caller struct{ auth.Identity }
+type Caller struct{ view.Identity }
 
 // IsOutsider reports whether the caller is a service that acts for no officer, and so is a worker for its own tasks.
 func (c Caller) IsOutsider() bool { return c.Service != nil && c.Officer == "" }

@@ -10,6 +10,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/core/snapshot"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // A snapshot reads a district once, however often the call needs it.
@@ -17,7 +18,7 @@ func Example() {
 	ctx := context.Background()
 	db := memory.New(memory.Config{})
 	eng := must(engine.Open(ctx, engine.Config{Store: db, Files: os.DirFS("../../../examples/first"), Language: "en"}))
-	alice := eng.As(engine.Identity{District: "borough", Officer: "alice"})
+	alice := eng.As(view.Identity{District: "borough", Officer: "alice"})
 
 	s := snapshot.New(core.Unwrap(alice))
 	first := must(s.District(ctx, "borough"))

@@ -3,9 +3,9 @@ package snapshot
 import (
 	"time"
 
-	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // Scope says who asks, in which language, about which district and as of when. It is a plain value, so a copy shares
@@ -44,13 +44,13 @@ type EntryRef struct {
 }
 
 // As returns the scope of an officer or a service about their own district, as it is now.
-func (s *Source) As(who auth.Identity) Scope {
+func (s *Source) As(who view.Identity) Scope {
 	return Scope{Who: Caller{who}, Lang: s.Config.Language, Within: who.District, source: s.Today}
 }
 
 // Operator returns the scope of the operator about all districts, as they are now.
 func (s *Source) Operator() Scope {
-	scope := s.As(auth.Identity{Channel: s.Config.OperatorChannel})
+	scope := s.As(view.Identity{Channel: s.Config.OperatorChannel})
 	scope.IsOperator = true
 	return scope
 }

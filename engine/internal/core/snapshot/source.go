@@ -7,8 +7,8 @@ import (
 	"log/slog"
 	"time"
 
-	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/cache"
@@ -43,7 +43,7 @@ type Config struct {
 	// DisabledBuiltins are the built-in events that engine.Config.Builtins switches off.
 	DisabledBuiltins []string
 	// OperatorChannel is recorded with the operator's commands.
-	OperatorChannel auth.Channel
+	OperatorChannel casefile.Channel
 
 	// Now is the wall clock of this machine.
 	Now func() time.Time
