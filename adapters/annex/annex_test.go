@@ -154,7 +154,9 @@ func TestFormats(t *testing.T) {
 		"decomposed":        norm.NFD.String(plain),
 		"tracked changes":   wordFile(t, wordTitle+"<w:tbl>"+wordRows(head+one)+deleted+wordRows(two+total)+"</w:tbl>"),
 		"a table in a cell": wordFile(t, "<w:tbl><w:tr><w:tc>"+wordTitle+"<w:tbl>"+wordRows(head+one+two+total)+"</w:tbl><w:p/></w:tc></w:tr></w:tbl>"),
-		"a workbook": zipOf(t, "book.xml", "book.xml", `<sheet name="A" r:id="s"/>`, "_rels/book.xml.rels", `<Relationship Id="s" Type="x/worksheet" Target="s.xml"/>`,
+		"a workbook": zipOf(t, "book.xml",
+			"book.xml", `<sheet name="A" r:id="s"/>`,
+			"_rels/book.xml.rels", `<Relationship Id="s" Type="x/worksheet" Target="s.xml"/>`,
 			"s.xml", markUp(plain, "<row>%s</row>", `<c t="inlineStr"><t>%s</t></c>`)),
 	} {
 		t.Run(name, func(t *testing.T) { check(t, imported(t, content), plainly) })

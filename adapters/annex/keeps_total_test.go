@@ -43,7 +43,10 @@ func TestWhoeverKeepsTheirRowKeepsTheTotal(t *testing.T) {
 		must(t, err)
 		for _, p := range read(t, b).Procedures {
 			m := compile(t, p)
-			if len(m.Timers[0].PausedIn) > 0 || slices.ContainsFunc(m.States, func(s *procedure.State) bool { return len(s.Within.Limits) > 0 && s.Within.Limits[0].Limit.IsRest }) {
+			takesTheRest := func(s *procedure.State) bool {
+				return len(s.Within.Limits) > 0 && s.Within.Limits[0].Limit.IsRest
+			}
+			if len(m.Timers[0].PausedIn) > 0 || slices.ContainsFunc(m.States, takesTheRest) {
 				continue
 			}
 			tables++

@@ -55,16 +55,28 @@ func annexOf(rows ...string) string {
 }
 
 func TestRolesOfAProcedure(t *testing.T) {
-	for actors, want := range map[string]string{
-		"Trưởng phòng > Chuyên viên Phòng Kinh tế > Cơ quan thuế > Chuyên viên > Chủ tịch UBND xã":      "commune: head@kinh_te officer@kinh_te thue/officer officer@kinh_te signer",
-		"Công chức xã > Chủ tịch UBND xã > Giám đốc Sở Nội vụ > Văn thư":                                "commune: officer signer so_noi_vu/signer so_noi_vu/clerk",
-		"Một cửa > Chuyên viên > Lãnh đạo Sở > Chủ tịch UBND tỉnh > Văn thư":                            "province: one_stop officer signer ubnd_tinh/signer ubnd_tinh/clerk",
-		"Cơ quan thuế > Chi cục Kiểm lâm > UBND cấp xã > Lãnh đạo Chi cục Kiểm lâm > Văn thư > Một cửa": "province: thue/officer officer place/signer signer clerk one_stop",
-		"Giám đốc Sở Nội vụ > UBND cấp xã":                                                              "province: signer place/signer",
-		"Quầy Sở Nội vụ > Chuyên viên > Trưởng phòng":                                                   "province: one_stop officer head",
+	for _, c := range []struct{ actors, want string }{
+		{
+			"Trưởng phòng > Chuyên viên Phòng Kinh tế > Cơ quan thuế > Chuyên viên > Chủ tịch UBND xã",
+			"commune: head@kinh_te officer@kinh_te thue/officer officer@kinh_te signer",
+		},
+		{
+			"Công chức xã > Chủ tịch UBND xã > Giám đốc Sở Nội vụ > Văn thư",
+			"commune: officer signer so_noi_vu/signer so_noi_vu/clerk",
+		},
+		{
+			"Một cửa > Chuyên viên > Lãnh đạo Sở > Chủ tịch UBND tỉnh > Văn thư",
+			"province: one_stop officer signer ubnd_tinh/signer ubnd_tinh/clerk",
+		},
+		{
+			"Cơ quan thuế > Chi cục Kiểm lâm > UBND cấp xã > Lãnh đạo Chi cục Kiểm lâm > Văn thư > Một cửa",
+			"province: thue/officer officer place/signer signer clerk one_stop",
+		},
+		{"Giám đốc Sở Nội vụ > UBND cấp xã", "province: signer place/signer"},
+		{"Quầy Sở Nội vụ > Chuyên viên > Trưởng phòng", "province: one_stop officer head"},
 	} {
 		var rows []string
-		for actor := range strings.SplitSeq(actors, " > ") {
+		for actor := range strings.SplitSeq(c.actors, " > ") {
 			rows = append(rows, "Làm;"+actor+";1 ngày")
 		}
 
@@ -73,8 +85,8 @@ func TestRolesOfAProcedure(t *testing.T) {
 		for _, step := range p.Steps {
 			got += " " + strings.TrimPrefix(step.At+"/"+step.Owner, "/")
 		}
-		if got != want {
-			t.Errorf("%s\n got %s\nwant %s", actors, got, want)
+		if got != c.want {
+			t.Errorf("%s\n got %s\nwant %s", c.actors, got, c.want)
 		}
 	}
 }

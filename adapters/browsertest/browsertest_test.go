@@ -31,7 +31,8 @@ func TestAFormIsSentAndPlantedFaultsAreFound(t *testing.T) {
 	b.Upload("Scan", file)
 	b.Submit("Send")
 	b.Expect("Nở 2 on browsertest.go")
-	if got := strings.Join(b.Faults("planted"), "\n"); !strings.Contains(got, "390 it is too wide") || strings.Contains(got, "1366") || !strings.Contains(got, "image-alt") {
+	got := strings.Join(b.Faults("planted"), "\n")
+	if !strings.Contains(got, "390 it is too wide") || strings.Contains(got, "1366") || !strings.Contains(got, "image-alt") {
 		t.Errorf("the faults are:\n%s", got)
 	}
 }

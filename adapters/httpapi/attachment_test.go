@@ -13,7 +13,9 @@ import (
 // upload can execute in a browser.
 func TestAttachmentsComeBackAndCannotRun(t *testing.T) {
 	w := newFixture(t)
-	w.send(t, "xa-a/an", http.MethodPost, "/api/v1/attachments", "--x\r\n\r\n%PDF-1.7\r\n--x--", "Content-Type: multipart/form-data; boundary=x").expect(http.StatusUnsupportedMediaType)
+	const body = "--x\r\n\r\n%PDF-1.7\r\n--x--"
+	w.send(t, "xa-a/an", http.MethodPost, "/api/v1/attachments", body, "Content-Type: multipart/form-data; boundary=x").
+		expect(http.StatusUnsupportedMediaType)
 	for text, kind := range map[string]string{
 		"%PDF-1.7 a scan":                     "application/pdf inline",
 		"<html><script>alert(1)</script>":     "application/octet-stream attachment",
@@ -30,7 +32,9 @@ func TestAttachmentsComeBackAndCannotRun(t *testing.T) {
 		got := w.send(t, "xa-a/an", http.MethodGet, at+"declaration", "").expect(http.StatusOK)
 		h := got.Header()
 		kind += "; filename=" + c.Number + "-declaration" + map[string]string{"application/pdf inline": ".pdf", "image/gif inline": ".gif"}[kind]
-		if is := h.Get("Content-Type") + " " + h.Get("Content-Disposition"); is != kind || h.Get("X-Content-Type-Options") != "nosniff" || !strings.Contains(h.Get("Content-Security-Policy"), "default-src 'none'") {
+		is := h.Get("Content-Type") + " " + h.Get("Content-Disposition")
+		if is != kind || h.Get("X-Content-Type-Options") != "nosniff" ||
+			!strings.Contains(h.Get("Content-Security-Policy"), "default-src 'none'") {
 			t.Errorf("%.20s is given back as %v", text, h)
 		}
 		if got.Body.String() != text {
@@ -54,7 +58,9 @@ func TestAnAttachmentHasNamedFilesInOrder(t *testing.T) {
 	w.send(t, "xa-a/an", http.MethodGet, "/api/v1/cases/"+c.Number, "").expect(http.StatusOK, &doc)
 	file := doc.Documents[0].Files[1]
 	got := w.send(t, "xa-a/an", http.MethodGet, "/api/v1/cases/"+c.Number+"/documents/"+file.Ref, "").expect(http.StatusOK)
-	if is := got.Header().Get("Content-Disposition"); *file.Name != "tờ khai.docx" || got.Body.String() != "PK" || is != "attachment; filename="+c.Number+"-declaration-2.docx" {
+	is := got.Header().Get("Content-Disposition")
+	if *file.Name != "tờ khai.docx" || got.Body.String() != "PK" ||
+		is != "attachment; filename="+c.Number+"-declaration-2.docx" {
 		t.Errorf("%s came back as %s: %s", *file.Name, is, got.Body)
 	}
 }

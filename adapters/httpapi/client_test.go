@@ -29,7 +29,9 @@ func TestClientOfAnIndependentGenerator(t *testing.T) {
 generate: {client: true, models: true}
 output-options: {include-operation-ids: [attachment-upload, case-open, case-do, case-due, feed]}
 `), 0o600))
-	if out, err := exec.CommandContext(t.Context(), generator, "-config", file("config.yaml"), "-o", file("client.go"), file("openapi.json")).CombinedOutput(); err != nil {
+	generate := exec.CommandContext(t.Context(), generator,
+		"-config", file("config.yaml"), "-o", file("client.go"), file("openapi.json"))
+	if out, err := generate.CombinedOutput(); err != nil {
 		t.Fatalf("generating the client: %v\n%s", err, out)
 	}
 	place, err := filepath.Abs("testdata/client/client.go") // where the program imports it from

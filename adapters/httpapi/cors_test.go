@@ -39,7 +39,9 @@ func TestOnlyNamedOriginsCallTheAPI(t *testing.T) {
 		{"null", "xa-a/an", http.MethodPost, "/api/v1/cases/options", "X: y", http.StatusForbidden, false},
 	} {
 		a := w.send(t, c.who, c.method, c.path, `{"procedure": "extract"}`, "Origin: "+c.origin, "Sec-Fetch-Site: same-site", c.header)
-		if h := a.Header(); a.Code != c.status || (h.Get("Access-Control-Allow-Origin") != "") != c.isReadable || h.Get("Access-Control-Allow-Credentials") != "" {
+		h := a.Header()
+		isReadable := h.Get("Access-Control-Allow-Origin") != ""
+		if a.Code != c.status || isReadable != c.isReadable || h.Get("Access-Control-Allow-Credentials") != "" {
 			t.Errorf("request %+v = %d, %v; want %d, origin allowed: %t, credentials never allowed", c, a.Code, h, c.status, c.isReadable)
 		}
 	}

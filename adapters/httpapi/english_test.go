@@ -16,7 +16,8 @@ func TestEnglishAbroadHasNoVietnameseHalf(t *testing.T) {
 	w.load(t, strings.NewReplacer("calendar: vietnam", "calendar: england", `, administrator: ["xa-a:lanh-dao"]`, "").Replace(ward("shire", "Ann")))
 	w.tokens["ann"] = w.newToken(t, "shire", "an", time.Hour).Secret
 	var opened view.Answer
-	w.send(t, "ann", http.MethodPost, "/api/v1/cases", `{"procedure": "extract", "input": {"requester": "Jo", "copies": "1"}}`).expect(http.StatusCreated, &opened)
+	const opening = `{"procedure": "extract", "input": {"requester": "Jo", "copies": "1"}}`
+	w.send(t, "ann", http.MethodPost, "/api/v1/cases", opening).expect(http.StatusCreated, &opened)
 	for _, path := range []string{"/cases/" + opened.ID + "/due", "/procedures/extract"} {
 		for _, lang := range []string{"en-AU", "vi"} { // in this order, so that a changed cache would show
 			body := w.send(t, "ann", http.MethodGet, "/api/v1"+path, "", "Accept-Language: "+lang).expect(http.StatusOK).Body.String()

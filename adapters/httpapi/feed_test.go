@@ -70,7 +70,7 @@ func TestFeedsResumeWithoutGap(t *testing.T) {
 	server := httptest.NewServer(w)
 	defer server.Close()
 	open := func(who string) (a view.Answer) {
-		w.send(t, who, http.MethodPost, "/api/v1/cases", `{"procedure": "extract", "input": {"requester": "Đỗ Minh", "copies": "2"}}`).expect(http.StatusCreated, &a)
+		w.send(t, who, http.MethodPost, "/api/v1/cases", twoCopies).expect(http.StatusCreated, &a)
 		return a
 	}
 	first := open("xa-a/an")
@@ -142,7 +142,7 @@ func TestARevokedTokenIsWorthNothing(t *testing.T) {
 			check(t, operator.RevokeToken(t.Context(), "xa-a", token.ID))
 		}
 	}
-	w.send(t, "xa-a/binh", http.MethodPost, "/api/v1/cases", `{"procedure": "extract", "input": {"requester": "Đỗ Minh", "copies": "2"}}`).expect(http.StatusCreated)
+	w.send(t, "xa-a/binh", http.MethodPost, "/api/v1/cases", twoCopies).expect(http.StatusCreated)
 	for followed.lines.Scan() {
 		t.Errorf("it hears %q", followed.lines.Text())
 	}
@@ -172,7 +172,7 @@ func BenchmarkFeeds(b *testing.B) {
 	}
 	each := (used() - before) / uint64(len(feeds))
 	for b.Loop() {
-		w.send(b, "xa-a/an", http.MethodPost, "/api/v1/cases", `{"procedure": "extract", "input": {"requester": "Đỗ Minh", "copies": "2"}}`).expect(http.StatusCreated)
+		w.send(b, "xa-a/an", http.MethodPost, "/api/v1/cases", twoCopies).expect(http.StatusCreated)
 		for _, f := range feeds {
 			f.next(b)
 		}
@@ -188,8 +188,7 @@ func TestAFollowerAcrossAnEpoch(t *testing.T) {
 	server := httptest.NewServer(w)
 	defer server.Close()
 	defer close(stop)
-	const opening = `{"procedure": "extract", "input": {"requester": "Đỗ Minh", "copies": "2"}}`
-	w.send(t, "xa-a/an", http.MethodPost, "/api/v1/cases", opening).expect(http.StatusCreated)
+	w.send(t, "xa-a/an", http.MethodPost, "/api/v1/cases", twoCopies).expect(http.StatusCreated)
 	w.send(t, "xa-a/an", http.MethodGet, "/api/v1/feed?after=2", "").expect(http.StatusGone)
 	begun, err := backup.BeginEpoch(t.Context(), w.Engine, "xa-a")
 	check(t, err)
@@ -207,7 +206,7 @@ func TestAFollowerAcrossAnEpoch(t *testing.T) {
 	administrator := w.sessionHeader(t, "xa-a", "chi")
 	w.send(t, "", http.MethodGet, "/api/v1/approval", "", administrator).expect(http.StatusOK, &approval)
 	w.send(t, "", http.MethodPost, "/api/v1/approval", `{"base": "`+approval.Base+`"}`, administrator).expect(http.StatusOK)
-	w.send(t, "xa-a/an", http.MethodPost, "/api/v1/cases", opening).expect(http.StatusCreated)
+	w.send(t, "xa-a/an", http.MethodPost, "/api/v1/cases", twoCopies).expect(http.StatusCreated)
 
 	var gone wire.Problem
 	w.send(t, "xa-a/an", http.MethodGet, "/api/v1/feed?after=2", "").expect(http.StatusGone, &gone)

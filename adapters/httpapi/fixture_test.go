@@ -139,6 +139,9 @@ func invite(t testing.TB, by *signin.Client, officer string) string {
 	return link.Query().Get("invitation")
 }
 
+// twoCopies is the body of a request that opens a case of extract.
+const twoCopies = `{"procedure": "extract", "input": {"requester": "Đỗ Minh", "copies": "2"}}`
+
 // open opens a case of extract for Đỗ Minh, as An of xa-a.
 func (w *fixture) open(t testing.TB) (opened view.Answer) {
 	t.Helper()

@@ -35,8 +35,10 @@ const mark = "Zqx7"
 
 // junk holds careless and malicious values.
 var junk = []string{
-	mark, mark + " OR 1=1 --", "<script>" + mark + "</script>", "../../" + mark, mark + "\u202e", "Đỗ Thị " + mark, norm.NFD.String("Đỗ Thị Ế " + mark),
-	mark + strings.Repeat("a", 70), "-1" + mark, mark + "\x00", "%s%n" + mark, "{{" + mark + "}}", mark + "\r\nSet-Cookie: a=b", "0x" + mark, "«" + mark + "»", "a»" + mark,
+	mark, mark + " OR 1=1 --", "<script>" + mark + "</script>", "../../" + mark, mark + "\u202e",
+	"Đỗ Thị " + mark, norm.NFD.String("Đỗ Thị Ế " + mark),
+	mark + strings.Repeat("a", 70), "-1" + mark, mark + "\x00", "%s%n" + mark,
+	"{{" + mark + "}}", mark + "\r\nSet-Cookie: a=b", "0x" + mark, "«" + mark + "»", "a»" + mark,
 }
 
 func pick[T any](r *rand.Rand, from []T) T { return from[r.IntN(len(from))] }
@@ -50,13 +52,21 @@ var corruptions = []func(*rand.Rand, *request){
 		q.path, q.bad = strings.Join(parts, "/")+"?"+query, true
 	},
 	func(r *rand.Rand, q *request) { // strange paths
-		q.path, q.bad = pick(r, []string{"/api/v1//cases", "/api/v1/../" + mark, "/api/v1/cases/%2e%2e/" + mark, "/api/v2/" + mark, "/" + mark, "/api/v1/cases/", "/api/v1/cases/%2f" + mark, "/api/v1/./cases"}), true
+		q.path = pick(r, []string{
+			"/api/v1//cases", "/api/v1/../" + mark, "/api/v1/cases/%2e%2e/" + mark, "/api/v2/" + mark, "/" + mark,
+			"/api/v1/cases/", "/api/v1/cases/%2f" + mark, "/api/v1/./cases",
+		})
+		q.bad = true
 	},
 	func(r *rand.Rand, q *request) { // an unknown parameter
 		q.path, q.bad = q.path+"&"+url.QueryEscape(pick(r, junk))+"=1", true
 	},
 	func(r *rand.Rand, q *request) { // invalid parameter values
-		q.path += "&" + pick(r, []string{"at", "limit", "open", "version", "entry", "month", "period", "settled", "from", "district", "clock", "after", "on"}) + "=" + url.QueryEscape(pick(r, junk))
+		name := pick(r, []string{
+			"at", "limit", "open", "version", "entry", "month", "period", "settled", "from", "district", "clock",
+			"after", "on",
+		})
+		q.path += "&" + name + "=" + url.QueryEscape(pick(r, junk))
 	},
 	func(r *rand.Rand, q *request) { // values of other types
 		var doc map[string]any
@@ -89,9 +99,17 @@ var corruptions = []func(*rand.Rand, *request){
 		}
 		name, _ := json.Marshal(pick(r, junk))
 		q.body = pick(r, []string{
-			"", "null", mark, `"` + mark + `"`, "[]", q.body + "{}", q.body[:len(q.body)/2], `{"event": "submit", "event": "` + mark + `"}`, `{"event": "submit", "Event": "submit"}`,
-			`{"input": {"é": "1", "` + norm.NFD.String("é") + `": "2"}}`, "{\"event\": \"\xff" + mark + "\"}", `{"event": "\ud800` + mark + `"}`, `{"event": "\u0000` + mark + `"}`,
-			strings.Repeat("[", 1000), strings.Repeat(`{"input":`, 40), `{` + string(name) + `: 1}`, `{"event": "submit", "lacks": [` + strings.Repeat(`"`+mark+`",`, 150) + `"a"]}`,
+			"", "null", mark, `"` + mark + `"`, "[]", q.body + "{}", q.body[:len(q.body)/2],
+			`{"event": "submit", "event": "` + mark + `"}`,
+			`{"event": "submit", "Event": "submit"}`,
+			`{"input": {"é": "1", "` + norm.NFD.String("é") + `": "2"}}`,
+			"{\"event\": \"\xff" + mark + "\"}",
+			`{"event": "\ud800` + mark + `"}`,
+			`{"event": "\u0000` + mark + `"}`,
+			strings.Repeat("[", 1000),
+			strings.Repeat(`{"input":`, 40),
+			`{` + string(name) + `: 1}`,
+			`{"event": "submit", "lacks": [` + strings.Repeat(`"`+mark+`",`, 150) + `"a"]}`,
 		})
 		q.bad = true
 	},
@@ -127,19 +145,29 @@ func (broken) Read([]byte) (int, error) { return 0, errors.New(mark) }
 func TestNothingBadGetsThrough(t *testing.T) {
 	w := newFixture(t)
 	var c view.Answer
-	w.send(t, "xa-a/an", http.MethodPost, "/api/v1/cases", `{"procedure": "extract", "input": {"requester": "Đỗ Minh", "copies": "2"}}`, "Idempotency-Key: used").expect(http.StatusCreated, &c)
+	w.send(t, "xa-a/an", http.MethodPost, "/api/v1/cases", twoCopies, "Idempotency-Key: used").
+		expect(http.StatusCreated, &c)
 	at := "/api/v1/cases/" + c.Number
 	sound := []request{
 		{method: http.MethodPost, path: "/api/v1/cases?", body: `{"procedure": "extract", "input": {"requester": "Đỗ Minh", "copies": "two"}}`},
 		{method: http.MethodPost, path: "/api/v1/cases/options?", body: `{"procedure": "extract", "input": {"unit": "mot-cua"}}`},
 		{method: http.MethodPost, path: at + "/commands?", body: `{"event": "submit", "input": {"reason": "2", "unit": "mot-cua"}}`},
 		{method: http.MethodPost, path: at + "/options?", body: `{"event": "submit", "input": {"unit": "mot-cua"}}`},
-		{who: "xa-a/chi", method: http.MethodPut, path: "/api/v1/districts/xa-a?", body: "district: xa-a\nunits: {mot-cua: {title: \"" + mark + "\", head: " + mark + "}}"},
+		{
+			who:    "xa-a/chi",
+			method: http.MethodPut,
+			path:   "/api/v1/districts/xa-a?",
+			body:   "district: xa-a\nunits: {mot-cua: {title: \"" + mark + "\", head: " + mark + "}}",
+		},
 		{who: "xa-a/chi", method: http.MethodPost, path: "/api/v1/procedures?", body: "language: 1\nprocedure: \"" + mark + "\"\nstates: {" + mark + ": {}}"},
 		{method: http.MethodDelete, path: "/api/v1/districts/xa-a/names/an?"},
 		{method: http.MethodPut, path: "/api/v1/password?", body: `{"current_password": "wrong", "new_password": "chín con trâu vàng", "code": "2"}`},
 	}
-	for _, path := range []string{"/districts", "/districts/xa-a", "/districts/xa-a/history", "/districts/xa-a/calendar", "/procedures/extract", "/cases", "/mine", "/find", "/work-log", "/reports/xa-a", "/reports/xa-a/procedures/extract", "/overview", "/coverage"} {
+	for _, path := range []string{
+		"/districts", "/districts/xa-a", "/districts/xa-a/history", "/districts/xa-a/calendar", "/procedures/extract",
+		"/cases", "/mine", "/find", "/work-log", "/reports/xa-a", "/reports/xa-a/procedures/extract", "/overview",
+		"/coverage",
+	} {
 		sound = append(sound, request{method: http.MethodGet, path: "/api/v1" + path + "?"})
 	}
 	for _, path := range []string{"", "/due", "/values"} {
@@ -184,7 +212,10 @@ func TestNothingBadGetsThrough(t *testing.T) {
 			continue
 		}
 		var p wire.Problem
-		if err := json.Unmarshal(out.Body.Bytes(), &p); err != nil || out.Code < 400 || out.Code > 499 || p.Status != out.Code || p.Code == "" || p.Detail == "" || p.Title == "" || out.Header().Get("Content-Type") != "application/problem+json" {
+		err := json.Unmarshal(out.Body.Bytes(), &p)
+		isClientError := out.Code >= 400 && out.Code <= 499
+		isComplete := p.Status == out.Code && p.Code != "" && p.Detail != "" && p.Title != ""
+		if err != nil || !isClientError || !isComplete || out.Header().Get("Content-Type") != "application/problem+json" {
 			t.Fatalf("request %+v = %d, %v: %s; want a 4xx status and a complete problem document", q, out.Code, err, said)
 		}
 		refused++

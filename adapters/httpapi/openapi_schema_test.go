@@ -175,7 +175,8 @@ func (d apiDescription) undescribed() (faults []string) {
 func TestEverythingIsDescribedInEnglish(t *testing.T) {
 	d := readDescription(t)
 	if faults := d.undescribed(); len(faults) > 0 {
-		t.Fatalf("give a field a comment and run go test -tags full ./adapters/httpapi -run FollowTheSource -update, or give a parameter a doc tag:\n%s", strings.Join(faults, "\n"))
+		t.Fatalf("give a field a comment and run go test -tags full ./adapters/httpapi -run FollowTheSource -update, or give a parameter a doc tag:\n%s",
+			strings.Join(faults, "\n"))
 	}
 	d.Components.Schemas["Holder"].Properties["back"].Description = ""
 	d.Components.Schemas["Holder"].Properties["unit"].Description = "See UnitTitle."

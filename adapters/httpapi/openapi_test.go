@@ -41,7 +41,10 @@ var tour = []struct{ operation, who, method, path, body string }{
 	{"procedure-adopt", "chi", http.MethodPost, "/adoptions", `{"procedure": "extract", "version": 1, "districts": ["xa-a"], "dry_run": true}`},
 	{"attachment-upload", "an", http.MethodPost, "/attachments", "%PDF-1.7 a scan"},
 	{"case-form", "an", http.MethodPost, "/cases/options", `{"procedure": "extract"}`},
-	{"case-open", "an", http.MethodPost, "/cases", `{"procedure": "extract", "applicant": "Đỗ Minh 001090012345", "input": {"requester": "Đỗ Minh", "copies": "2"}}`},
+	{
+		"case-open", "an", http.MethodPost, "/cases",
+		`{"procedure": "extract", "applicant": "Đỗ Minh 001090012345", "input": {"requester": "Đỗ Minh", "copies": "2"}}`,
+	},
 	{"mine", "an", http.MethodGet, "/mine", ""},
 	{"find", "an", http.MethodGet, "/find?text=do+minh", ""},
 	{"case-options", "an", http.MethodPost, "/cases/xa-a-261116-0001/options", `{"event": "refuse"}`},
@@ -73,7 +76,10 @@ var tour = []struct{ operation, who, method, path, body string }{
 	{"webhook-change", "chi", http.MethodPost, "/webhooks/{webhook}/change", `{"url": "https://new.portal.example/motcua", "new_secret": true}`},
 	{"webhook-retry", "chi", http.MethodPost, "/webhooks/{webhook}/retry", ""},
 	{"webhook-remove", "chi", http.MethodDelete, "/webhooks/{webhook}", ""},
-	{"procedure-publish", "chi", http.MethodPost, "/procedures", strings.NewReplacer("version: 1", "version: 2", "1 working day", "2 working days").Replace(extract)},
+	{
+		"procedure-publish", "chi", http.MethodPost, "/procedures",
+		strings.NewReplacer("version: 1", "version: 2", "1 working day", "2 working days").Replace(extract),
+	},
 	{"district-load", "chi", http.MethodPut, "/districts/xa-a", strings.Replace(ward("xa-a", "Nguyễn An"), "version: 1", "version: 2", 1)},
 	{"case-migrate", "chi", http.MethodPost, "/cases/migrate", `{"procedure": "extract", "from": 1, "to": 2, "reason": "Ghi nhầm thời hạn ký"}`},
 	{"token-new", "an", http.MethodPost, "/tokens", `{"days": 90}`},

@@ -19,7 +19,7 @@ func TestPageInPython(t *testing.T) {
 	server := httptest.NewServer(w)
 	defer server.Close()
 	var c view.Answer
-	w.send(t, "xa-a/an", http.MethodPost, "/api/v1/cases", `{"procedure": "extract", "input": {"requester": "Đỗ Minh", "copies": "2"}}`).expect(http.StatusCreated, &c)
+	w.send(t, "xa-a/an", http.MethodPost, "/api/v1/cases", twoCopies).expect(http.StatusCreated, &c)
 	run := func(token string) string {
 		page := exec.CommandContext(t.Context(), python, "testdata/mine.py")
 		page.Env = append(os.Environ(), "MOTCUA_URL="+server.URL, "MOTCUA_TOKEN="+token, "PYTHONIOENCODING=utf-8")

@@ -158,7 +158,14 @@ func TestEveryRouteKeepsToTheTableOfRights(t *testing.T) {
 		}
 		row := &auth.Rights[slices.IndexFunc(auth.Rights, func(r auth.Right) bool { return r.Operation == right })]
 		try := func(who string, about subject, headers ...string) (code string) {
-			fill := strings.NewReplacer("{plan}", w.planIn(t, q.path, "xa-c"), "{webhook}", w.webhookIn(t, q.path, "xa-c"), "{district}", about.district, "{officer}", about.officer, "{case}", about.id, "{token}", about.token)
+			fill := strings.NewReplacer(
+				"{plan}", w.planIn(t, q.path, "xa-c"),
+				"{webhook}", w.webhookIn(t, q.path, "xa-c"),
+				"{district}", about.district,
+				"{officer}", about.officer,
+				"{case}", about.id,
+				"{token}", about.token,
+			)
 			a := w.send(t, who, q.method, "/api/v1"+fill.Replace(q.path), fill.Replace(q.body), headers...)
 			var p wire.Problem
 			if a.Code >= 400 {

@@ -32,7 +32,8 @@ func TestACaseFromTheDeskToItsEnd(t *testing.T) {
 		}
 	}
 	var found view.Cases
-	if w.send(t, "xa-a/an", http.MethodGet, "/api/v1/find?text=do+minh", "").expect(http.StatusOK, &found); len(found.Cases) != 1 || found.Cases[0].Applicant != "Đỗ Minh" {
+	w.send(t, "xa-a/an", http.MethodGet, "/api/v1/find?text=do+minh", "").expect(http.StatusOK, &found)
+	if len(found.Cases) != 1 || found.Cases[0].Applicant != "Đỗ Minh" {
 		t.Errorf("whoever has the case finds %+v", found.Cases)
 	}
 	for _, query := range []string{"procedure=nope", "state=nope", "unit=nope", "officer=nope", "open=true&ended=true"} {
@@ -45,7 +46,9 @@ func TestACaseFromTheDeskToItsEnd(t *testing.T) {
 	if late.Detail != "this command id was already used for a different command; use a new id for a new command" {
 		t.Errorf("a key that comes again with other content: %+v", late)
 	}
-	if w.send(t, "", http.MethodGet, "/api/v1/procedures/extract?version=9", "", "Authorization: bearer "+w.tokens["xa-a/an"]).expect(http.StatusNotFound, &late); !strings.Contains(late.Detail, "no version 9") {
+	w.send(t, "", http.MethodGet, "/api/v1/procedures/extract?version=9", "", "Authorization: bearer "+w.tokens["xa-a/an"]).
+		expect(http.StatusNotFound, &late)
+	if !strings.Contains(late.Detail, "no version 9") {
 		t.Errorf("an unknown version: %+v", late)
 	}
 	at := "/api/v1/cases/" + opened.Number
@@ -53,7 +56,8 @@ func TestACaseFromTheDeskToItsEnd(t *testing.T) {
 	if moved.State != "sign" {
 		t.Errorf("state %s", moved.State)
 	}
-	w.send(t, "xa-a/binh", http.MethodPost, at+"/commands", `{"event": "submit"}`, "If-Match: "+a.Header().Get("ETag")).expect(http.StatusPreconditionFailed, &late)
+	w.send(t, "xa-a/binh", http.MethodPost, at+"/commands", `{"event": "submit"}`, "If-Match: "+a.Header().Get("ETag")).
+		expect(http.StatusPreconditionFailed, &late)
 	if late.Code != "stale" || len(late.Since) != 1 || late.Since[0].Event != "submit" {
 		t.Errorf("whoever comes late learns %+v", late)
 	}
@@ -63,7 +67,8 @@ func TestACaseFromTheDeskToItsEnd(t *testing.T) {
 	if *moved.Outcome != "done" {
 		t.Errorf("it ended as %s", *moved.Outcome)
 	}
-	if text := w.send(t, "xa-a/an", http.MethodGet, at, "", "Accept: text/plain").expect(http.StatusOK); !strings.Contains(text.Body.String(), "Ended: ") || text.Header().Get("Content-Type") != "text/plain; charset=utf-8" {
+	text := w.send(t, "xa-a/an", http.MethodGet, at, "", "Accept: text/plain").expect(http.StatusOK)
+	if !strings.Contains(text.Body.String(), "Ended: ") || text.Header().Get("Content-Type") != "text/plain; charset=utf-8" {
 		t.Errorf("in words it is %s %s", text.Header(), text.Body)
 	}
 }
@@ -118,7 +123,8 @@ func TestAnAdministratorOfAnotherWardLoadsItsFile(t *testing.T) {
 	w := newFixture(t)
 	file := strings.Replace(ward("xa-b", "An"), "head: an", "head: binh", 1)
 	w.send(t, "xa-a/chi", http.MethodPut, "/api/v1/districts/xa-b", file, "Content-Type", "application/yaml").expect(http.StatusOK)
-	if told := w.send(t, "xa-b/an", http.MethodGet, "/api/v1/districts/xa-b/history", "").expect(http.StatusOK); !strings.Contains(told.Body.String(), "xa-a:chi") {
+	told := w.send(t, "xa-b/an", http.MethodGet, "/api/v1/districts/xa-b/history", "").expect(http.StatusOK)
+	if !strings.Contains(told.Body.String(), "xa-a:chi") {
 		t.Errorf("the register does not say who it was: %s", told.Body)
 	}
 }

@@ -60,7 +60,8 @@ func TestEveryRouteKeepsAServiceInItsPlace(t *testing.T) {
 	token := w.newService(t, "xa-c", portal)
 	w.newService(t, "xa-c", trusted)
 	w.newService(t, "xa-c", view.Service{Name: "robot", Procedures: []string{"online"}, Tasks: []string{"search"}})
-	check(t, w.people.Operator(i18n.EN).RevokeToken(t.Context(), "xa-c", w.newService(t, "xa-c", view.Service{Name: "revoked", Procedures: []string{"online"}, ForHeads: true}).ID))
+	revoked := w.newService(t, "xa-c", view.Service{Name: "revoked", Procedures: []string{"online"}, ForHeads: true})
+	check(t, w.people.Operator(i18n.EN).RevokeToken(t.Context(), "xa-c", revoked.ID))
 	open := func(who view.Identity, procedure, unit string) string {
 		attachment, err := w.As(who).Upload(t.Context(), strings.NewReader("%PDF-1.7 a scan"))
 		check(t, err)
@@ -71,9 +72,12 @@ func TestEveryRouteKeepsAServiceInItsPlace(t *testing.T) {
 		return r.Case
 	}
 	own := open(view.Identity{District: "xa-c", Service: &portal, Officer: "mai"}, "online", "mot-cua")
-	foreign, elsewhere := open(view.Identity{District: "xa-c", Officer: "mai"}, "extract", "mot-cua"), open(view.Identity{District: "xa-b", Officer: "an"}, "extract", "")
+	foreign := open(view.Identity{District: "xa-c", Officer: "mai"}, "extract", "mot-cua")
+	elsewhere := open(view.Identity{District: "xa-b", Officer: "an"}, "extract", "")
 
-	forTasks := []string{"procedure-show", "case-show", "case-options", "case-do", "case-values", "attachment-upload", "document-get"} // and case-list with its task
+	forTasks := []string{ // and case-list with its task
+		"procedure-show", "case-show", "case-options", "case-do", "case-values", "attachment-upload", "document-get",
+	}
 	forOfficers := append([]string{
 		"district-list", "district-show", "district-calendar", "procedure-list", "coverage", "case-reassign", "case-due", "mine", "find",
 		"case-list", "case-open", "case-form", "case-receipt",
@@ -97,7 +101,13 @@ func TestEveryRouteKeepsAServiceInItsPlace(t *testing.T) {
 			}
 			expect := func(what string, isAllowed bool, district, procedure, ref string) {
 				t.Helper()
-				fill := strings.NewReplacer("{district}", district, "{officer}", cmp.Or(caller.whom, "mai"), "{case}", ref, "{token}", token.ID, `"extract"`, `"`+procedure+`"`)
+				fill := strings.NewReplacer(
+					"{district}", district,
+					"{officer}", cmp.Or(caller.whom, "mai"),
+					"{case}", ref,
+					"{token}", token.ID,
+					`"extract"`, `"`+procedure+`"`,
+				)
 				var headers []string
 				if caller.whom != "" {
 					headers = []string{"Acting-For: " + caller.whom}
@@ -187,7 +197,13 @@ func TestAnAdministratorIssuesAService(t *testing.T) {
 	gone := w.newService(t, "xa-a", view.Service{Name: "vendor", Procedures: []string{"extract"}, ForApplicants: true})
 	w.send(t, "", http.MethodDelete, "/api/v1/tokens/"+gone.ID, "", chi).expect(http.StatusOK)
 	issue("", strings.Replace(portal, "portal", "vendor", 1), chi).expect(http.StatusConflict) // it would get the vendor's applicants
-	for _, faulty := range [][2]string{{"portal", "Our Portal"}, {"extract", "nothing"}, {`"extract"`, ""}, {"true", "false"}, {"true", `true, "tasks": ["none"]`}} {
+	for _, faulty := range [][2]string{
+		{"portal", "Our Portal"},
+		{"extract", "nothing"},
+		{`"extract"`, ""},
+		{"true", "false"},
+		{"true", `true, "tasks": ["none"]`},
+	} {
 		issue("", strings.Replace(portal, faulty[0], faulty[1], 1), chi).expect(http.StatusUnprocessableEntity)
 	}
 	var token view.Token
@@ -198,7 +214,9 @@ func TestAnAdministratorIssuesAService(t *testing.T) {
 	}
 
 	var moved view.Answer
-	w.send(t, "portal", http.MethodPost, "/api/v1/cases/"+w.open(t).Number+"/commands", `{"event": "submit"}`, "Acting-For: b%69nh").expect(http.StatusOK, &moved)
+	commands := "/api/v1/cases/" + w.open(t).Number + "/commands"
+	w.send(t, "portal", http.MethodPost, commands, `{"event": "submit"}`, "Acting-For: b%69nh").
+		expect(http.StatusOK, &moved)
 	if e := moved.Entry; e.Actor != "binh" || e.Service != "portal" || e.Channel != "service" {
 		t.Errorf("the entry: %+v", e)
 	}

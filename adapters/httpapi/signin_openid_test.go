@@ -48,7 +48,15 @@ func newProvider(t *testing.T) *provider {
 	mux.HandleFunc("/keys", func(w http.ResponseWriter, _ *http.Request) {
 		point, err := key.PublicKey.Bytes()
 		check(t, err)
-		reply(w, map[string]any{"keys": []any{map[string]string{"kty": "EC", "crv": "P-256", "alg": "ES256", "use": "sig", "x": encoded(point[1:33]), "y": encoded(point[33:])}}})
+		jwk := map[string]string{
+			"kty": "EC",
+			"crv": "P-256",
+			"alg": "ES256",
+			"use": "sig",
+			"x":   encoded(point[1:33]),
+			"y":   encoded(point[33:]),
+		}
+		reply(w, map[string]any{"keys": []any{jwk}})
 	})
 	mux.HandleFunc("/token", func(w http.ResponseWriter, r *http.Request) {
 		if r.FormValue("code") == "outage" {
@@ -57,12 +65,22 @@ func newProvider(t *testing.T) *provider {
 		}
 		proof := sha256.Sum256([]byte(r.FormValue("code_verifier")))
 		id, secret, _ := r.BasicAuth()
-		if r.FormValue("code") != "once" || encoded(proof[:]) != p.granted.Get("code_challenge") || id != "motcua" || secret != "s" || r.FormValue("redirect_uri") != p.granted.Get("redirect_uri") {
+		isGranted := r.FormValue("code") == "once" &&
+			encoded(proof[:]) == p.granted.Get("code_challenge") &&
+			r.FormValue("redirect_uri") == p.granted.Get("redirect_uri")
+		if !isGranted || id != "motcua" || secret != "s" {
 			w.WriteHeader(http.StatusBadRequest)
 			reply(w, map[string]string{"error": "invalid_grant"})
 			return
 		}
-		claims := map[string]any{"iss": p.URL, "aud": "motcua", "sub": "1", "iat": time.Now().Unix(), "exp": time.Now().Add(time.Minute).Unix(), "nonce": p.granted.Get("nonce")}
+		claims := map[string]any{
+			"iss":   p.URL,
+			"aud":   "motcua",
+			"sub":   "1",
+			"iat":   time.Now().Unix(),
+			"exp":   time.Now().Add(time.Minute).Unix(),
+			"nonce": p.granted.Get("nonce"),
+		}
 		maps.Copy(claims, p.claims)
 		reply(w, map[string]string{"access_token": "a", "token_type": "Bearer", "id_token": p.sign(t, claims)})
 	})
@@ -108,7 +126,12 @@ func TestAnIdentityProviderSignsPeopleIn(t *testing.T) {
 	byHand := published
 	byHand.AuthURL, byHand.TokenURL, byHand.KeysURL = p.URL+"/auth", p.URL+"/token", p.URL+"/keys"
 	server := func(o httpapi.OpenID) *browser {
-		h, err := httpapi.New(w.Engine, httpapi.Config{Access: people, PublicURL: "https://motcua.example", OpenID: &o, Log: slog.New(slog.NewTextHandler(t.Output(), nil))})
+		h, err := httpapi.New(w.Engine, httpapi.Config{
+			Access:    people,
+			PublicURL: "https://motcua.example",
+			OpenID:    &o,
+			Log:       slog.New(slog.NewTextHandler(t.Output(), nil)),
+		})
 		check(t, err)
 		return newBrowser(h, "https://motcua.example")
 	}

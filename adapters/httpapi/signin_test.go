@@ -98,7 +98,8 @@ func TestAnOfficerSetsAPasswordAndSignsIn(t *testing.T) {
 	expectPage(t, b.send(t, "/password", nil), 200, "Lê Thị Bình", "using a link issued by Phạm Chi")
 	expectPage(t, b.send(t, "/password", change), 422, "the current password or the code is wrong", "Lê Thị Bình")
 	change.Set("current", "correct horse battery")
-	expectPage(t, b.send(t, "/password", url.Values{"current": {"correct horse battery"}, "password": {"correct horse battery"}}), 422, "must differ from the current one")
+	unchanged := url.Values{"current": {"correct horse battery"}, "password": {"correct horse battery"}}
+	expectPage(t, b.send(t, "/password", unchanged), 422, "must differ from the current one")
 	expectPage(t, newBrowser(h, "https://motcua.example").send(t, "/password", change), 401, "sign in again", `value="/password"`)
 	old := b.cookies["__Host-motcua"].Value
 	if expectPage(t, b.send(t, "/password", change), 303); old == b.cookies["__Host-motcua"].Value {
@@ -136,7 +137,9 @@ func TestAnOfficerSetsAPasswordAndSignsIn(t *testing.T) {
 			t.Errorf("the log has %q", never)
 		}
 	}
-	if !strings.Contains(log.String(), `route="GET /api/v1/mine" status=200 ms=`) || !strings.Contains(log.String(), `who=xa-a/binh channel=sign-in`) || routes["POST /sign-out"] != 303 {
+	if !strings.Contains(log.String(), `route="GET /api/v1/mine" status=200 ms=`) ||
+		!strings.Contains(log.String(), `who=xa-a/binh channel=sign-in`) ||
+		routes["POST /sign-out"] != 303 {
 		t.Errorf("the log does not tell who asked what: %s, %v", &log, routes)
 	}
 }
@@ -181,8 +184,14 @@ func TestLinksLeadToThePublicAddress(t *testing.T) {
 	h, err := httpapi.New(w.Engine, httpapi.Config{Access: w.people, PublicURL: "https://motcua.example/"})
 	check(t, err)
 	w.Handler = h
-	for header, want := range map[string]string{"X-Forwarded-For: 192.0.2.1": "https://motcua.example/password?", "Accept: */*": "http://localhost:8080/password?"} {
-		cookie := strings.Replace(w.sessionHeader(t, "xa-a", "chi"), "motcua=", map[bool]string{true: "__Host-motcua=", false: "motcua="}[strings.HasPrefix(want, "https")], 1)
+	for header, want := range map[string]string{
+		"X-Forwarded-For: 192.0.2.1": "https://motcua.example/password?",
+		"Accept: */*":                "http://localhost:8080/password?",
+	} {
+		cookie := w.sessionHeader(t, "xa-a", "chi")
+		if strings.HasPrefix(want, "https") {
+			cookie = strings.Replace(cookie, "motcua=", "__Host-motcua=", 1)
+		}
 		var made view.Invitation
 		a := w.send(t, "", http.MethodPost, "/api/v1/invitations", `{"officer": "binh"}`, cookie, header).expect(http.StatusOK, &made)
 		if !strings.HasPrefix(made.Address, want) || (a.Header().Get("Strict-Transport-Security") != "") != strings.HasPrefix(want, "https") {

@@ -38,7 +38,12 @@ func TestHalfABodyIsAnswered(t *testing.T) {
 			go func() { _ = server.Serve(listener) }()
 			defer close(listener)
 			began := time.Now()
-			_, err := fmt.Fprintf(client, "POST /api/v1/cases HTTP/1.1\r\nHost: localhost\r\nAuthorization: Bearer %s\r\nContent-Type: application/json\r\nContent-Length: 1000\r\n\r\n{", w.tokens[who])
+			const unfinished = "POST /api/v1/cases HTTP/1.1\r\n" +
+				"Host: localhost\r\n" +
+				"Authorization: Bearer %s\r\n" +
+				"Content-Type: application/json\r\n" +
+				"Content-Length: 1000\r\n\r\n{"
+			_, err := fmt.Fprintf(client, unfinished, w.tokens[who])
 			check(t, err)
 			in := bufio.NewReader(client)
 			got, err := http.ReadResponse(in, nil)

@@ -62,7 +62,8 @@ func TestOnlyPublicAddressesAreReached(t *testing.T) {
 	for address, want := range map[string]error{
 		"http://10.1.2.3": nil, "http://8.8.8.8": ErrPlain, "file:///etc/passwd": errAddress, "\x00": errAddress,
 		"https://": errAddress, "https:x": errAddress, "https://:443": errAddress,
-		"https://2130706433": errAddress, "https://0x7f000001": errAddress, "https://127.1.": errAddress, "https://0177.0.0.1": errAddress, "https://1.example": nil,
+		"https://2130706433": errAddress, "https://0x7f000001": errAddress, "https://127.1.": errAddress,
+		"https://0177.0.0.1": errAddress, "https://1.example": nil,
 	} {
 		if err := s.Check(address); err != want {
 			t.Errorf("Check(%q) = %v, want %v", address, err, want)
@@ -146,7 +147,13 @@ func TestAnAnswerConcernsTheReceiverOrTheMessage(t *testing.T) {
 		t.Error("422 is no rejection")
 	}
 	inAnHour := url.QueryEscape(time.Now().Add(time.Hour).UTC().Format(http.TimeFormat))
-	for query, want := range map[string]time.Duration{"404": 0, "500": 0, "429&wait=600": 10 * time.Minute, "503&wait=" + inAnHour: time.Hour, "429&wait=-5": 0} {
+	for query, want := range map[string]time.Duration{
+		"404":                  0,
+		"500":                  0,
+		"429&wait=600":         10 * time.Minute,
+		"503&wait=" + inAnHour: time.Hour,
+		"429&wait=-5":          0,
+	} {
 		if e, ok := errors.AsType[*errs.UnreachableError](send(query)); !ok || e.RetryAfter.Round(time.Minute) != want {
 			t.Errorf("Send answered with %s = %#v, want an UnreachableError to retry after %v", query, e, want)
 		}

@@ -40,7 +40,8 @@ func TestANotificationArrivesAsItWasWritten(t *testing.T) {
 		"cannot use": send(strings.Replace(server.URL, "@", "x@", 1), "lan@home.example"),
 		"tls":        send(strings.Replace(server.URL, "smtp:", "smtps:", 1), "lan@home.example"),
 	} {
-		if err == nil || !strings.Contains(err.Error(), what) || strings.Contains(err.Error(), "home.example") || strings.Contains(err.Error(), mailtest.Password) {
+		if err == nil || !strings.Contains(err.Error(), what) ||
+			strings.Contains(err.Error(), "home.example") || strings.Contains(err.Error(), mailtest.Password) {
 			t.Errorf("send = %v, want an error with %q and without the address or password", err, what)
 		}
 	}
@@ -92,14 +93,24 @@ func TestNoTextAddsAHeaderOrARecipient(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, to := range []string{"lan@home.example, x@home.example", "lan@home.example\nBcc: x@home.example", `"x@home.example> ORCPT=rfc822;lan"@home.example`} {
+	for _, to := range []string{
+		"lan@home.example, x@home.example",
+		"lan@home.example\nBcc: x@home.example",
+		`"x@home.example> ORCPT=rfc822;lan"@home.example`,
+	} {
 		if _, ok := errors.AsType[*errs.RejectedError](sender.SendNotification(t.Context(), view.Notification{ID: "1", To: view.Recipient{Email: to}})); !ok {
 			t.Errorf("%q is not rejected", to)
 		}
 	}
 	const attack = "A\r\nMessage-ID: <forged>\r\nBcc: x@home.example\r\n\r\nforged"
 	const text = "text\n.\nRCPT TO:<x@home.example>\n"
-	err = sender.SendNotification(t.Context(), view.Notification{ID: "1", Sender: attack, Subject: attack, To: view.Recipient{Email: "lan@home.example"}, Text: text})
+	err = sender.SendNotification(t.Context(), view.Notification{
+		ID:      "1",
+		Sender:  attack,
+		Subject: attack,
+		To:      view.Recipient{Email: "lan@home.example"},
+		Text:    text,
+	})
 	if got := server.Messages(); err != nil || len(got) != 1 || got[0].ID != "<1@ward.example>" || got[0].To != "lan@home.example" || got[0].Text != text {
 		t.Errorf("SendNotification delivered %q, %v; want one message with its ID, recipient and text intact", got, err)
 	}

@@ -183,7 +183,8 @@ func (a *archive) tampered(table, change string) (v view.Audit) {
 	if err := a.store.Check(a.Context()); v.OK && err != nil || err != nil && !errors.Is(err, store.ErrCorrupt) {
 		a.Errorf("%s: audited %v, check: %v", change, v.OK, err)
 	}
-	_, err = a.db.ExecContext(a.Context(), fmt.Sprintf("begin; delete from motcua.%[1]s; insert into motcua.%[1]s select * from public.kept_%[1]s; commit", table))
+	const restore = "begin; delete from motcua.%[1]s; insert into motcua.%[1]s select * from public.kept_%[1]s; commit"
+	_, err = a.db.ExecContext(a.Context(), fmt.Sprintf(restore, table))
 	a.must(err)
 	return v
 }
@@ -200,11 +201,14 @@ func (a *archive) finds(table, change, why string) {
 // alterations are values that a column does not hold, by its type. @ is
 // the column.
 var alterations = map[string][]string{
-	"bigint":                   {"coalesce(@, 0) + 1000"},
-	"integer":                  {"@ + 1"},
-	"boolean":                  {"not @"},
-	"text":                     {"@ || 'x'"},
-	"bytea":                    {`coalesce(@, '') || '\x00'`, `case when length(@) > 0 then set_byte(@, length(@) / 2, 255 - get_byte(@, length(@) / 2)) else '\x01' end`},
+	"bigint":  {"coalesce(@, 0) + 1000"},
+	"integer": {"@ + 1"},
+	"boolean": {"not @"},
+	"text":    {"@ || 'x'"},
+	"bytea": {
+		`coalesce(@, '') || '\x00'`,
+		`case when length(@) > 0 then set_byte(@, length(@) / 2, 255 - get_byte(@, length(@) / 2)) else '\x01' end`,
+	},
 	"uuid":                     {"gen_random_uuid()"},
 	"timestamp with time zone": {"coalesce(@, '2026-11-16') + interval '1000 hours'", "'infinity'", "'-infinity'"},
 }
@@ -217,7 +221,8 @@ func TestEveryAlteredColumnIsFound(t *testing.T) {
 			where i.indrelid = ('motcua.' || $1::text)::regclass and i.indisprimary order by array_position(i.indkey::int2[], a.attnum)`, table), ", ")
 		rows := a.query(fmt.Sprintf("select ctid from motcua.%s order by %s", table, key))
 		for _, column := range a.query("select column_name::text from information_schema.columns where table_schema = 'motcua' and table_name = $1", table) {
-			kind := a.query("select data_type::text from information_schema.columns where table_schema = 'motcua' and table_name = $1 and column_name = $2", table, column)[0]
+			kind := a.query(`select data_type::text from information_schema.columns
+				where table_schema = 'motcua' and table_name = $1 and column_name = $2`, table, column)[0]
 			if len(alterations[kind]) == 0 {
 				t.Fatalf("%s.%s: how is %s altered?", table, column, kind)
 			}
@@ -248,7 +253,8 @@ func TestEveryAlteredColumnIsFound(t *testing.T) {
 func TestEveryDeletedRowIsFound(t *testing.T) {
 	a := newArchive(t)
 	for _, table := range a.tables {
-		columns := strings.Join(a.query("select quote_ident(column_name) from information_schema.columns where table_schema = 'motcua' and table_name = $1 order by ordinal_position", table), ", ")
+		columns := strings.Join(a.query(`select quote_ident(column_name) from information_schema.columns
+			where table_schema = 'motcua' and table_name = $1 order by ordinal_position`, table), ", ")
 		rows := a.query(fmt.Sprintf("select md5(row(%[1]s)::text) from motcua.%[2]s order by 1", columns, table))
 		for i, row := range rows {
 			if len(rows) > 20 && i%4 != 0 && i != len(rows)-1 {
@@ -268,14 +274,23 @@ func TestRowsThatBelongNowhereAreFound(t *testing.T) {
 		if table == "district" {
 			continue
 		}
-		columns := strings.Join(a.query("select column_name::text from information_schema.columns where table_schema = 'motcua' and table_name = $1 and column_name <> 'district_id' order by ordinal_position", table), ", ")
-		a.finds(table, fmt.Sprintf("insert into motcua.%[1]s (district_id, %[2]s) select 99, %[2]s from motcua.%[1]s limit 1", table, columns), "«"+table+".district_id»")
-		a.finds(table, fmt.Sprintf("insert into motcua.%[1]s (district_id, %[2]s) select -9223372036854775808, %[2]s from motcua.%[1]s limit 1", table, columns), "«"+table+".district_id»")
+		columns := strings.Join(a.query(`select column_name::text from information_schema.columns
+			where table_schema = 'motcua' and table_name = $1 and column_name <> 'district_id'
+			order by ordinal_position`, table), ", ")
+		const insert = "insert into motcua.%[1]s (district_id, %[2]s) select %[3]s, %[2]s from motcua.%[1]s limit 1"
+		for _, district := range []string{"99", "-9223372036854775808"} {
+			a.finds(table, fmt.Sprintf(insert, table, columns, district), "«"+table+".district_id»")
+		}
 	}
 	zero := "'00000000-0000-0000-0000-000000000000'"
 	for _, c := range []struct{ table, change, why string }{
 		{"private", "update motcua.private set case_id = gen_random_uuid() where name = 'requester'", "private.seq"},
-		{"private", "update motcua.private set case_id = " + zero + " where name = 'requester' and case_id = (select min(case_id::text)::uuid from motcua.private)", "private.seq"},
+		{
+			"private",
+			"update motcua.private set case_id = " + zero +
+				" where name = 'requester' and case_id = (select min(case_id::text)::uuid from motcua.private)",
+			"private.seq",
+		},
 		{"private", "update motcua.private set seq = -5 where name = 'requester'", `"requester"`},
 		{"private", "update motcua.private set name = 'copies' where name = 'requester'", `"copies"`},
 		{"private", "delete from motcua.private where name = 'requester'", "no entry records its erasure"},
@@ -283,10 +298,20 @@ func TestRowsThatBelongNowhereAreFound(t *testing.T) {
 		{"district", "update motcua.district set lease_fence = 0", "lease_owner"},
 		{"district", "update motcua.district set name = 'elsewhere'", ""},
 		{"district", "insert into motcua.district (district_id, name) values (5, 'elsewhere')", "district.district_id"},
-		{"journal", "update motcua.journal set command_id = " + zero + " where command_id = (select min(command_id::text)::uuid from motcua.journal)", "holds an impossible value"},
+		{
+			"journal",
+			"update motcua.journal set command_id = " + zero +
+				" where command_id = (select min(command_id::text)::uuid from motcua.journal)",
+			"holds an impossible value",
+		},
 		{"journal", "update motcua.journal set case_id = " + zero + " where position = 1", ""},
 		{"cases", "update motcua.cases set follows = " + zero + " where follows is null", "holds an impossible value"},
-		{"cases", "update motcua.cases set case_id = " + zero + " where case_id = (select max(case_id::text)::uuid from motcua.cases where follows is not null)", ""},
+		{
+			"cases",
+			"update motcua.cases set case_id = " + zero +
+				" where case_id = (select max(case_id::text)::uuid from motcua.cases where follows is not null)",
+			"",
+		},
 		{"cases", "update motcua.cases set wake_at = '0001-01-01 00:00:00+00' where wake_at is null", "holds an impossible value"},
 		{"cases", "update motcua.cases set sweep_at = null where wake_at is not null", "sweep_at"},
 		{"cases", "update motcua.cases set sweep_at = greatest(wake_at, at) + interval '1 microsecond' where wake_at is not null", "sweep_at"},

@@ -98,7 +98,13 @@ func openShop(t *testing.T, driver, address string, isVirtual bool) shop {
 	_, err = s.db.Exec(`create table if not exists payment (id text primary key, ref text not null,
 		replaces text references payment deferrable initially deferred)`)
 	s.must(err)
-	s.engine, err = engine.Open(ctx, engine.Config{Store: s.store, Files: shopFiles, Calendars: procedures.Calendar, Language: "en", Builtins: engine.AllBuiltins()})
+	s.engine, err = engine.Open(ctx, engine.Config{
+		Store:     s.store,
+		Files:     shopFiles,
+		Calendars: procedures.Calendar,
+		Language:  "en",
+		Builtins:  engine.AllBuiltins(),
+	})
 	s.must(err)
 	s.ann, s.ben = s.engine.As(view.Identity{District: "town", Officer: "ann"}), s.engine.As(view.Identity{District: "town", Officer: "ben"})
 	return s
@@ -279,7 +285,9 @@ var joinCases = []struct {
 	{name: "it has the program's session", onlyPostgres: true, calls: 1, rows: 1, state: "paid", do: func(a, _ shop, ref string) error {
 		return a.pay(ref, func(ctx context.Context, tx *sql.Tx) error {
 			var isOwn bool
-			err := tx.QueryRowContext(ctx, `select current_user = session_user and current_setting('TimeZone') = 'Europe/Berlin' and $1::jsonb = '{}'`, []byte("{}")).Scan(&isOwn)
+			const query = `select current_user = session_user
+				and current_setting('TimeZone') = 'Europe/Berlin' and $1::jsonb = '{}'`
+			err := tx.QueryRowContext(ctx, query, []byte("{}")).Scan(&isOwn)
 			if err == nil && !isOwn {
 				return errors.New("it has another role or time zone")
 			}

@@ -43,7 +43,9 @@ var mutants = map[string][]string{
 	"takes no lock":     {lockStep, lookStep},
 	"looks, then locks": {lockStep, lookStep + " perform from district d where d.district_id = a_district for no key update;"},
 	"asks for replays before it locks": {
-		"    home record; ", "    asked uuid[] := array(select k.command_id from journal k where k.district_id = a_district and k.command_id = any (c_command));\n    home record; ",
+		"    home record; ",
+		"    asked uuid[] := array(select k.command_id from journal k where k.district_id = a_district and k.command_id = any (c_command));\n" +
+			"    home record; ",
 		replayStep, "perform where v_command = any (asked);",
 	},
 	"takes positions from a sequence, without a lock": {lockStep, lookStep, "size := size + 1;", "size := nextval('wrong_position');"},

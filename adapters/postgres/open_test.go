@@ -160,8 +160,15 @@ func TestAnOwnerMigratesAndWorksAsTheApplication(t *testing.T) {
 	if out, err := s.Commit(ctx, []store.Change{move("d1", uuid.New(), 0)}); err != nil || out[0].Kind != store.Won {
 		t.Fatalf("Commit as the owner = %v, %v; want Won", out, err)
 	}
-	for _, statement := range []string{"update motcua.journal set seq = 7, hash = ''", "delete from motcua.journal", "insert into motcua.clock (one) values (1)",
-		"truncate motcua.journal", "delete from motcua.private", "update motcua.cases set outcome = ''", "create table motcua.x (n int)"} {
+	for _, statement := range []string{
+		"update motcua.journal set seq = 7, hash = ''",
+		"delete from motcua.journal",
+		"insert into motcua.clock (one) values (1)",
+		"truncate motcua.journal",
+		"delete from motcua.private",
+		"update motcua.cases set outcome = ''",
+		"create table motcua.x (n int)",
+	} {
 		if _, err := s.db.Exec(statement); !denied(err) {
 			t.Errorf("%s: %v, want denied", statement, err)
 		}
@@ -295,7 +302,13 @@ func TestEveryRuleRefuses(t *testing.T) {
 			t.Errorf("%s = %s: refused %v", name, bad, refused)
 		}
 	}
-	for name, bad := range map[string]string{"server_version_num": "190000", "autovacuum_naptime": "60", "max_wal_size": "1024", "checkpoint_timeout": "300", "wal_compression": "off"} {
+	for name, bad := range map[string]string{
+		"server_version_num": "190000",
+		"autovacuum_naptime": "60",
+		"max_wal_size":       "1024",
+		"checkpoint_timeout": "300",
+		"wal_compression":    "off",
+	} {
 		f := good()
 		f[name] = bad
 		if refused, warned := f.evaluate(now); len(refused) != 0 || len(warned) != 1 {

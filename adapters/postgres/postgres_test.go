@@ -111,7 +111,8 @@ func runSuite(t *testing.T, one string, adjust func(*Store)) {
 			return again
 		},
 		Corrupt: func(t testing.TB, s store.Store, district string, position int64) {
-			err := pgtest.Exec(address(s), `update motcua.journal set hash = '\x00' where district_id = $1 and position = $2`, sqlstore.DistrictID(district), position)
+			const statement = `update motcua.journal set hash = '\x00' where district_id = $1 and position = $2`
+			err := pgtest.Exec(address(s), statement, sqlstore.DistrictID(district), position)
 			if err != nil {
 				t.Fatal(err)
 			}

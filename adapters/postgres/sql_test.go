@@ -60,13 +60,17 @@ func TestNoStatementKnowsTheCalendar(t *testing.T) {
 	delete(all, "sqlFacts") // the clock of the server, as a number
 	delete(all, "sqlWorkerFacts")
 	for name, s := range all {
-		if m := regexp.MustCompile(`(?i)\b(date|date_trunc|date_part|extract|to_char|age|current_\w+date|localtime\w*|now\(\)|make_interval)\b|::(date|time)\b`).FindString(s); m != "" {
+		dateArithmetic := regexp.MustCompile(`(?i)\b(date|date_trunc|date_part|extract|to_char|age|` +
+			`current_\w+date|localtime\w*|now\(\)|make_interval)\b|::(date|time)\b`)
+		if m := dateArithmetic.FindString(s); m != "" {
 			t.Errorf("%s: date arithmetic: %s", name, m)
 		}
 		if regexp.MustCompile(`(?i)(select|\.)\s*\*|returning\s+\*`).MatchString(s) {
 			t.Errorf("%s: a star", name)
 		}
-		if regexp.MustCompile(`(?i)\b(serial|identity (by|always)|create sequence|listen|notify|lock table|create trigger|deferrable|advisory)\b`).MatchString(s) {
+		singleServer := regexp.MustCompile(`(?i)\b(serial|identity (by|always)|create sequence|` +
+			`listen|notify|lock table|create trigger|deferrable|advisory)\b`)
+		if singleServer.MatchString(s) {
 			t.Errorf("%s: what keeps the schema from growing over many servers", name)
 		}
 	}
@@ -122,7 +126,16 @@ func TestEveryReadUsesItsIndex(t *testing.T) {
 		var rows []store.Summary
 		for ; i < len(batch); i += 2 {
 			r := &batch[i].Row
-			rows = append(rows, store.Summary{Case: r.Case, Seq: 1, Edition: 1, RefreshAt: r.Wake, Opened: r.Wake, Changed: r.Wake, Received: r.Wake, Procedure: fmt.Sprint("p", i%9)})
+			rows = append(rows, store.Summary{
+				Case:      r.Case,
+				Seq:       1,
+				Edition:   1,
+				RefreshAt: r.Wake,
+				Opened:    r.Wake,
+				Changed:   r.Wake,
+				Received:  r.Wake,
+				Procedure: fmt.Sprint("p", i%9),
+			})
 		}
 		if err := s.Summarise(ctx, district, "", 0, 0, rows); err != nil {
 			t.Fatal(err)
@@ -166,14 +179,17 @@ func TestEveryReadUsesItsIndex(t *testing.T) {
 		"sqlItems":            {"item_pkey", []any{district, "k"}},
 		"sqlCursor":           {"reader_pkey", []any{district, "r"}},
 		"SQLSummaries":        {"summary_opened", []any{district, at, id, 5, "o", 0, "u", "", "s", "x", nil, at, at, at, at, at, at, at, at}},
-		"sqlSearchSummaries":  {"summary_opened", []any{district, at, id, 5, "o", 0, "u", "", "s", "x", nil, at, at, at, at, at, at, at, at, []byte("h"), []byte("i"), []byte("h"), []byte("i"), "0001", "s"}},
-		"sqlAwaitingAnswer":   {"summary_asked", []any{district, at}},
-		"sqlOutdated":         {"summary_again", []any{district, 1, at, 5}},
-		"sqlCount":            {"tally_pkey", []any{districts.bytes(), at, 1, true, false, false, false}},
-		"sqlTotals":           {"total_pkey", []any{districts.bytes(), "2026-03", "2026-04"}},
-		"sqlRevisions":        {"revision_pkey", []any{districts.bytes(), "2026-03", "2026-04"}},
-		"sqlKeysOfNumbers":    {"numbers_pkey", []any{district, 5, "s", 0}},
-		"sqlKeysOfPrivate":    {"private_pkey", []any{district, 5, id, 0, "n"}},
+		"sqlSearchSummaries": {"summary_opened", []any{
+			district, at, id, 5, "o", 0, "u", "", "s", "x", nil, at, at, at, at, at, at, at, at,
+			[]byte("h"), []byte("i"), []byte("h"), []byte("i"), "0001", "s",
+		}},
+		"sqlAwaitingAnswer": {"summary_asked", []any{district, at}},
+		"sqlOutdated":       {"summary_again", []any{district, 1, at, 5}},
+		"sqlCount":          {"tally_pkey", []any{districts.bytes(), at, 1, true, false, false, false}},
+		"sqlTotals":         {"total_pkey", []any{districts.bytes(), "2026-03", "2026-04"}},
+		"sqlRevisions":      {"revision_pkey", []any{districts.bytes(), "2026-03", "2026-04"}},
+		"sqlKeysOfNumbers":  {"numbers_pkey", []any{district, 5, "s", 0}},
+		"sqlKeysOfPrivate":  {"private_pkey", []any{district, 5, id, 0, "n"}},
 	} {
 		tx := s.db.MustBegin()
 		if _, err := tx.Exec("set local enable_seqscan = off; set local enable_bitmapscan = off"); err != nil {
@@ -193,7 +209,9 @@ func TestEveryReadUsesItsIndex(t *testing.T) {
 		if name == "sqlAllDistricts" {
 			allowedScans = 1 // of the table district; the others have an index each, as checked above
 		}
-		if strings.Count(text, `"Seq Scan"`) > allowedScans || strings.Contains(text, `"Sort"`) && name != "sqlCount" && name != "sqlCasesByNumberEnd" || strings.Contains(text, "One-Time Filter") ||
+		sortsNeedlessly := strings.Contains(text, `"Sort"`) && name != "sqlCount" && name != "sqlCasesByNumberEnd"
+		if strings.Count(text, `"Seq Scan"`) > allowedScans || sortsNeedlessly ||
+			strings.Contains(text, "One-Time Filter") ||
 			!regexp.MustCompile(`"Index Cond": "\(*district_id = `).MatchString(text) {
 			t.Errorf("plan of %s:\n%s\nwant an index searched by district, and no needless scan, sort or one-time filter", name, text)
 		}
@@ -207,8 +225,10 @@ func TestEveryReadUsesItsIndex(t *testing.T) {
 // how many rows were read by index.
 func scans(t *testing.T, s *Store) (seq, rows int64) {
 	t.Helper()
-	if err := s.db.QueryRow(`select coalesce(sum(seq_scan), 0), coalesce(sum(idx_tup_fetch), 0) from pg_stat_user_tables
-		where schemaname = 'motcua' and relname in ('district', 'register', 'reader', 'cases', 'journal', 'private', 'summary', 'item', 'tally', 'total', 'revision', 'numbers')`).Scan(&seq, &rows); err != nil {
+	const query = `select coalesce(sum(seq_scan), 0), coalesce(sum(idx_tup_fetch), 0) from pg_stat_user_tables
+		where schemaname = 'motcua' and relname in ('district', 'register', 'reader', 'cases', 'journal',
+			'private', 'summary', 'item', 'tally', 'total', 'revision', 'numbers')`
+	if err := s.db.QueryRow(query).Scan(&seq, &rows); err != nil {
 		t.Fatal(err)
 	}
 	return seq, rows

@@ -29,7 +29,12 @@ func TestTextDrivesNoTerminal(t *testing.T) {
 }
 
 func TestTruncate(t *testing.T) {
-	for in, want := range map[string]string{"Ủy ban": "Ủy ban", "Ủy ban nhân dân": "Ủy ban nh…", "Ủy ban, nhân dân": "Ủy ban, n…", "Ủy ban n, dân": "Ủy ban n…"} {
+	for in, want := range map[string]string{
+		"Ủy ban":           "Ủy ban",
+		"Ủy ban nhân dân":  "Ủy ban nh…",
+		"Ủy ban, nhân dân": "Ủy ban, n…",
+		"Ủy ban n, dân":    "Ủy ban n…",
+	} {
 		if got := truncate(in, 10); got != want {
 			t.Errorf("truncate(%q) = %q, want %q", in, got, want)
 		}

@@ -31,13 +31,14 @@ func TestACopyIsThereWholeOrNotAtAll(t *testing.T) {
 		{tuesday, nil, broken, monday},
 		{tuesday, nil, nil, tuesday},
 	} {
-		err := WriteAtomically(ctx, Config{Path: name}, false, func(s *Store) error { return errors.Join(s.MarkAsCopy(ctx, store.Copy{At: step.at}), step.fill) },
-			func(s *Store) error {
-				if c, err := s.CopyInfo(ctx); err != nil || c.At != step.at {
-					t.Errorf("read back it is of %v, %v", c, err)
-				}
-				return step.check
-			})
+		fill := func(s *Store) error { return errors.Join(s.MarkAsCopy(ctx, store.Copy{At: step.at}), step.fill) }
+		check := func(s *Store) error {
+			if c, err := s.CopyInfo(ctx); err != nil || c.At != step.at {
+				t.Errorf("read back it is of %v, %v", c, err)
+			}
+			return step.check
+		}
+		err := WriteAtomically(ctx, Config{Path: name}, false, fill, check)
 		if want := errors.Join(step.fill, step.check); (err != nil) != (want != nil) || want != nil && !errors.Is(err, broken) {
 			t.Fatal(err)
 		}

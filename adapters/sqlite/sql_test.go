@@ -94,7 +94,20 @@ func TestEveryStatementIsUsedAndStandsInSqlGo(t *testing.T) {
 func isStray(name string) bool { return strings.HasPrefix(name, "sqlStray") }
 
 // scans are the statements that may scan or sort: they read few rows, count a whole district, or use virtual tables.
-var scans = map[string]bool{"sqlCount": true, "sqlAllDistricts": true, "SQLDirectory": true, "sqlCursors": true, "sqlAllItems": true, "sqlOtherDefinition": true, "sqlLeaveGoose": true, "sqlTables": true, "sqlSchema": true, "sqlWrongTally": true, "sqlErasablePages": true, "sqlSetPage": true}
+var scans = map[string]bool{
+	"sqlCount":           true,
+	"sqlAllDistricts":    true,
+	"SQLDirectory":       true,
+	"sqlCursors":         true,
+	"sqlAllItems":        true,
+	"sqlOtherDefinition": true,
+	"sqlLeaveGoose":      true,
+	"sqlTables":          true,
+	"sqlSchema":          true,
+	"sqlWrongTally":      true,
+	"sqlErasablePages":   true,
+	"sqlSetPage":         true,
+}
 
 // explain returns the query plan of a statement.
 func explain(t *testing.T, s *Store, statement string) (steps []string) {
@@ -123,7 +136,9 @@ func TestEveryStatementUsesAnIndex(t *testing.T) {
 	for name, statement := range statements(t) {
 		plan := explain(t, s, statement)
 		for _, detail := range plan {
-			bad := !scans[name] && !isStray(name) && (strings.HasPrefix(detail, "SCAN") && !strings.HasPrefix(detail, "SCAN json_each") && detail != "SCAN sought" || strings.Contains(detail, "TEMP B-TREE"))
+			isScan := strings.HasPrefix(detail, "SCAN") &&
+				!strings.HasPrefix(detail, "SCAN json_each") && detail != "SCAN sought"
+			bad := !scans[name] && !isStray(name) && (isScan || strings.Contains(detail, "TEMP B-TREE"))
 			if strings.HasPrefix(detail, "SEARCH") && !strings.Contains(detail, "(district_id=?") &&
 				!strings.Contains(detail, "district USING INDEX") && !strings.Contains(detail, "INTEGER PRIMARY KEY") && !isReference(statement) {
 				bad = true
@@ -133,8 +148,13 @@ func TestEveryStatementUsesAnIndex(t *testing.T) {
 			}
 		}
 		for table, index := range map[string]string{
-			"sqlDue": "cases_sweep", "sqlFollowers": "cases_follows",
-			"sqlLog": "journal_position", "sqlAwaitingAnswer": "summary_asked", "sqlOutdated": "summary_again", "SQLCommand": "journal_command", "sqlCasesByHandle": "private_handle",
+			"sqlDue":            "cases_sweep",
+			"sqlFollowers":      "cases_follows",
+			"sqlLog":            "journal_position",
+			"sqlAwaitingAnswer": "summary_asked",
+			"sqlOutdated":       "summary_again",
+			"SQLCommand":        "journal_command",
+			"sqlCasesByHandle":  "private_handle",
 		} {
 			if name == table && !strings.Contains(fmt.Sprint(plan), index) {
 				t.Errorf("%s does not use %s: %v", name, index, plan)
@@ -188,8 +208,12 @@ func TestAListUsesTheIndexOfItsQuestion(t *testing.T) {
 		plan string
 		sort bool
 	}{
-		"all":                  {store.SummaryQuery{}, "summary_opened (district_id=? AND (opened_at,case_id)>(?,?)", false},
-		"the latest":           {store.SummaryQuery{Order: store.ByChange, Descending: true}, "summary_changed (district_id=? AND changed_at>? AND (changed_at,case_id)<(?,?)", false},
+		"all": {store.SummaryQuery{}, "summary_opened (district_id=? AND (opened_at,case_id)>(?,?)", false},
+		"the latest": {
+			store.SummaryQuery{Order: store.ByChange, Descending: true},
+			"summary_changed (district_id=? AND changed_at>? AND (changed_at,case_id)<(?,?)",
+			false,
+		},
 		"of a procedure":       {store.SummaryQuery{Procedure: "p"}, "summary_procedure (district_id=? AND procedure=?", false},
 		"open":                 {store.SummaryQuery{Status: store.Open}, "summary_late (district_id=?)", true},
 		"open, by due":         {store.SummaryQuery{Status: store.Open, Order: store.ByDue}, "summary_due (district_id=? AND (due_at,case_id)>(?,?)", false},
@@ -204,7 +228,8 @@ func TestAListUsesTheIndexOfItsQuestion(t *testing.T) {
 			t.Fatalf("Summaries (%s): %v", name, err)
 		}
 		for statement := range s.prepared {
-			if got := strings.Join(explain(t, s, fromPostgres.Replace(statement.text)), "; "); !strings.Contains(got, c.plan) || strings.Contains(got, "ORDER BY") != c.sort {
+			got := strings.Join(explain(t, s, fromPostgres.Replace(statement.text)), "; ")
+			if !strings.Contains(got, c.plan) || strings.Contains(got, "ORDER BY") != c.sort {
 				t.Errorf("plan of the list %q = %q; want %q in it, sorting: %t", name, got, c.plan, c.sort)
 			}
 		}

@@ -60,8 +60,21 @@ func TestBenchAuditsAndSeals(t *testing.T) {
 
 func TestBenchRefusesNonsense(t *testing.T) {
 	for _, args := range [][]string{
-		{"--districts", "0"}, {"--districts", "1,x"}, {"--callers", ""}, {"--callers", "5000"}, {"--store", "oracle"}, {"--time", "1ms"},
-		{"--rounds", "0"}, {"--cases", "10"}, {"--history", "-1"}, {"--life", "1"}, {"--timers", "--storm", "1"}, {"--city", "5"}, {"--city", "1200", "--program", "none"}, {"--db", "bench.db"}, {"extra"},
+		{"--districts", "0"},
+		{"--districts", "1,x"},
+		{"--callers", ""},
+		{"--callers", "5000"},
+		{"--store", "oracle"},
+		{"--time", "1ms"},
+		{"--rounds", "0"},
+		{"--cases", "10"},
+		{"--history", "-1"},
+		{"--life", "1"},
+		{"--timers", "--storm", "1"},
+		{"--city", "5"},
+		{"--city", "1200", "--program", "none"},
+		{"--db", "bench.db"},
+		{"extra"},
 	} {
 		if status, out, errs := runIn(t, append([]string{"bench"}, args...)...); status != cli.StatusBadInput || out != "" || errs == "" {
 			t.Errorf("%v: exit %d, %q, %q", args, status, out, errs)

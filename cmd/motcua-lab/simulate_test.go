@@ -258,7 +258,15 @@ func TestSimulateWritesLabels(t *testing.T) {
 
 func TestSimulateRefusesNonsense(t *testing.T) {
 	for _, args := range [][]string{
-		{"--weeks", "1"}, {"--rate", "51"}, {"--daily", "0"}, {"--runs", "0"}, {"--runs", "2"}, {"--only", "gossip"}, {"--only", "on-time"}, {"--nope"}, {"extra"},
+		{"--weeks", "1"},
+		{"--rate", "51"},
+		{"--daily", "0"},
+		{"--runs", "0"},
+		{"--runs", "2"},
+		{"--only", "gossip"},
+		{"--only", "on-time"},
+		{"--nope"},
+		{"extra"},
 		{"--runs", "2", "--score", "--db", "x.db"},
 	} {
 		if status, out, errs := runIn(t, append([]string{"simulate"}, args...)...); status != cli.StatusBadInput || out != "" || errs == "" {

@@ -138,7 +138,9 @@ func testExportRoundTrip(t *testing.T, db string) {
 	}
 	xes, ocel := export(t, db, "city.xes"), export(t, db, "city.json", "--format", "ocel")
 	packed := export(t, db, "city.xes.gz")
-	if !bytes.Equal(xes, export(t, db, "again.xes")) || !bytes.Equal(packed, export(t, db, "again.xes.gz")) || !bytes.Equal(ocel, export(t, db, "again.json", "--format", "ocel")) {
+	if !bytes.Equal(xes, export(t, db, "again.xes")) ||
+		!bytes.Equal(packed, export(t, db, "again.xes.gz")) ||
+		!bytes.Equal(ocel, export(t, db, "again.json", "--format", "ocel")) {
 		t.Error("a second export is another")
 	}
 	first, _ := analyseLog(t, filepath.Join(filepath.Dir(db), "city.xes"))

@@ -200,8 +200,15 @@ func TestAuditOfWhatCannotBeReadFails(t *testing.T) {
 		}
 	}
 	for _, change := range []string{
-		"drop table journal", "drop table cases", "drop table register", "drop table district", "drop table private", "drop table definition",
-		"alter table journal rename column bytes to bites", "alter table district rename column register_size to x", "drop index private_handle; drop index private_found; alter table private drop column value",
+		"drop table journal",
+		"drop table cases",
+		"drop table register",
+		"drop table district",
+		"drop table private",
+		"drop table definition",
+		"alter table journal rename column bytes to bites",
+		"alter table district rename column register_size to x",
+		"drop index private_handle; drop index private_found; alter table private drop column value",
 	} {
 		status, out, errs := auditSpoiled(change, func(path string) error {
 			db, err := sql.Open("sqlite", path)

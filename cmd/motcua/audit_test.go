@@ -64,7 +64,9 @@ func altered(column string) string {
 	return fmt.Sprintf(`case typeof(%[1]s)
 		when 'integer' then %[1]s + 1000
 		when 'text' then %[1]s || 'x'
-		when 'blob' then cast(substr(%[1]s, 1, length(%[1]s) / 2) || iif(substr(%[1]s, length(%[1]s) / 2 + 1, 1) = x'21', x'22', x'21') || substr(%[1]s, length(%[1]s) / 2 + 2) as blob)
+		when 'blob' then cast(substr(%[1]s, 1, length(%[1]s) / 2) ||
+			iif(substr(%[1]s, length(%[1]s) / 2 + 1, 1) = x'21', x'22', x'21') ||
+			substr(%[1]s, length(%[1]s) / 2 + 2) as blob)
 		else case when '%[1]s' in ('wake_at', 'late_at', 'settled_at') then 1000 else x'ff' end end`, column)
 }
 

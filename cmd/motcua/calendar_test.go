@@ -61,7 +61,9 @@ func TestCalendarDue(t *testing.T) {
 		}
 	}
 	status, out, _ := calendarRun("", "due", "--rule", "working_days", "--n", "3", "--start", "2026-11-20T16:00")
-	if status != 0 || !strings.Contains(out, "Due: Thu 26 Nov 2026 17:00\n") || !strings.Contains(out, "Tue 24 Nov 2026  closed: Vietnam Culture Day (28/2026/QH16)") {
+	if status != 0 ||
+		!strings.Contains(out, "Due: Thu 26 Nov 2026 17:00\n") ||
+		!strings.Contains(out, "Tue 24 Nov 2026  closed: Vietnam Culture Day (28/2026/QH16)") {
 		t.Errorf("exit %d\n%s", status, out)
 	}
 }
@@ -69,16 +71,39 @@ func TestCalendarDue(t *testing.T) {
 func TestCalendarDueRefuses(t *testing.T) {
 	good := "--rule working_days --n 3 --start 2026-11-20T16:00"
 	for _, args := range []string{
-		"", "--rule working_days --start 2026-11-20T16:00", "--n 3 --start 2026-11-20T16:00", "--rule working_days --n 3",
-		"--rule days --n 3 --start 2026-11-20T16:00", "--rule working_days --n 0 --start 2026-11-20T16:00", "--rule working_days --n -1 --start 2026-11-20T16:00",
-		"--rule working_days --n 1.5 --start 2026-11-20T16:00", "--rule same_day --n 2 --start 2026-11-20T16:00",
-		"--rule working_days --n 3 --start 2026-11-20", "--rule working_days --n 3 --start now", "--rule working_days --n 3000 --start 2026-11-20T16:00",
-		"--rule hours --n 999999999999999999 --start 2026-11-20T16:00", "--rule working_days --n 99999999999999999999 --start 2026-11-20T16:00",
-		"--rule hours --n 3 --cutoff 15:00 --start 2026-11-20T16:00", "--rule working_hours --n 3 --cutoff 15:00 --start 2026-11-20T16:00",
-		good + " --cutoff 3pm", good + " --cutoff=", good + " --cutoff 24:00", good + " --on-supplement again", good + " --on-supplement=",
-		good + " --pause 2026-11-23T16:00", good + " --pause 2026-11-20T16:00..", good + " --pause 2026-11-24T16:00..2026-11-23T16:00", good + " --pause ..2026-11-23T16:00",
-		good + " --pause 2026-11-23T16:00..null", good + " --calendar nowhere", good + " --calendar .", good + " --calendar=", good + " extra",
-		"--file - --n 3", "--file nowhere.jsonl", good + " --what",
+		"",
+		"--rule working_days --start 2026-11-20T16:00",
+		"--n 3 --start 2026-11-20T16:00",
+		"--rule working_days --n 3",
+		"--rule days --n 3 --start 2026-11-20T16:00",
+		"--rule working_days --n 0 --start 2026-11-20T16:00",
+		"--rule working_days --n -1 --start 2026-11-20T16:00",
+		"--rule working_days --n 1.5 --start 2026-11-20T16:00",
+		"--rule same_day --n 2 --start 2026-11-20T16:00",
+		"--rule working_days --n 3 --start 2026-11-20",
+		"--rule working_days --n 3 --start now",
+		"--rule working_days --n 3000 --start 2026-11-20T16:00",
+		"--rule hours --n 999999999999999999 --start 2026-11-20T16:00",
+		"--rule working_days --n 99999999999999999999 --start 2026-11-20T16:00",
+		"--rule hours --n 3 --cutoff 15:00 --start 2026-11-20T16:00",
+		"--rule working_hours --n 3 --cutoff 15:00 --start 2026-11-20T16:00",
+		good + " --cutoff 3pm",
+		good + " --cutoff=",
+		good + " --cutoff 24:00",
+		good + " --on-supplement again",
+		good + " --on-supplement=",
+		good + " --pause 2026-11-23T16:00",
+		good + " --pause 2026-11-20T16:00..",
+		good + " --pause 2026-11-24T16:00..2026-11-23T16:00",
+		good + " --pause ..2026-11-23T16:00",
+		good + " --pause 2026-11-23T16:00..null",
+		good + " --calendar nowhere",
+		good + " --calendar .",
+		good + " --calendar=",
+		good + " extra",
+		"--file - --n 3",
+		"--file nowhere.jsonl",
+		good + " --what",
 	} {
 		status, out, errs := calendarRun("", append([]string{"due"}, strings.Fields(args)...)...)
 		if status != 2 || out != "" || errs == "" {
@@ -94,7 +119,12 @@ func TestCalendarDueLines(t *testing.T) {
 		{`{"rule":"working_days","n":2,` + start + `,"pauses":null}`, "2026-03-04T10:00:00Z"},
 		{`{"rule":"working_days","n":2,` + start + `,"pauses":[]}`, "2026-03-04T10:00:00Z"},
 		{` { "n" : 2 , "rule" : "working_days" , ` + start + ` } ` + "\r", "2026-03-04T10:00:00Z"},
-		{`{"rule":"working_days","n":2,"start":"2026-03-02T09:00","pauses":[["2026-03-04T16:00:00+07:00","2026-03-05T02:00:00Z"]],"cutoff":"15:00","on_supplement":"resume"}`, "2026-03-05T10:00:00Z"},
+		{
+			`{"rule":"working_days","n":2,"start":"2026-03-02T09:00",` +
+				`"pauses":[["2026-03-04T16:00:00+07:00","2026-03-05T02:00:00Z"]],` +
+				`"cutoff":"15:00","on_supplement":"resume"}`,
+			"2026-03-05T10:00:00Z",
+		},
 		{`{"rule":"working_days","n":2,` + start + `,"pauses":[["2026-03-04T16:00","2026-03-05T09:00"]],"on_supplement":"restart"}`, "2026-03-09T10:00:00Z"},
 		{`{"rule":"working_days","n":2,` + start + `,"pauses":[["2026-03-04T16:00",null]]}`, "null"},
 		{`{"rule":"same_day",` + start + `,"cutoff":"15:00"}`, "2026-03-02T10:00:00Z"},
@@ -225,10 +255,23 @@ func TestCalendarDueStreams(t *testing.T) {
 func TestCalendarFile(t *testing.T) {
 	dir := t.TempDir()
 	good := filepath.Join(dir, "office.yaml")
-	text := "language: 1\ncalendar: office\nedition: \"1\"\ntitle: Lịch | Calendar\noffset: \"+01:00\"\nfrom: \"2026-01-01\"\nto: \"2026-12-31\"\nsessions:\n  - {days: mon-fri, hours: [\"09:00-17:00\"]}\n"
+	text := `language: 1
+calendar: office
+edition: "1"
+title: Lịch | Calendar
+offset: "+01:00"
+from: "2026-01-01"
+to: "2026-12-31"
+sessions:
+  - {days: mon-fri, hours: ["09:00-17:00"]}
+`
 	broken := filepath.Join(dir, "broken.yaml")
 	questions := filepath.Join(dir, "q.jsonl")
-	for name, content := range map[string]string{good: text, broken: strings.Replace(text, "offset", "ofset", 1), questions: `{"rule":"working_days","n":1,"start":"2026-03-02T09:00"}`} {
+	for name, content := range map[string]string{
+		good:      text,
+		broken:    strings.Replace(text, "offset", "ofset", 1),
+		questions: `{"rule":"working_days","n":1,"start":"2026-03-02T09:00"}`,
+	} {
 		must(t, os.WriteFile(name, []byte(content), 0o600))
 	}
 	// An instant without an offset is local to the calendar.
@@ -274,7 +317,15 @@ func TestCalendarBetween(t *testing.T) {
 			t.Errorf("calendar between %s = %s; want %d minutes, %d days, provisional: %t", x.args, out, x.minutes, x.days, x.provisional)
 		}
 	}
-	for _, args := range []string{"", "2026-03-02T09:00", "2026-03-02T09:00 2026-03-02T08:00", "2019-12-31T09:00 2020-01-02T09:00", "2030-12-31T09:00 2031-01-01T00:00", "a b", "2026-03-02T09:00 2026-03-02"} {
+	for _, args := range []string{
+		"",
+		"2026-03-02T09:00",
+		"2026-03-02T09:00 2026-03-02T08:00",
+		"2019-12-31T09:00 2020-01-02T09:00",
+		"2030-12-31T09:00 2031-01-01T00:00",
+		"a b",
+		"2026-03-02T09:00 2026-03-02",
+	} {
 		if status, out, errs := calendarRun("", append([]string{"between"}, strings.Fields(args)...)...); status != 2 || out != "" || errs == "" {
 			t.Errorf("%q: exit %d %q %q", args, status, out, errs)
 		}
@@ -308,7 +359,9 @@ func TestCalendarShow(t *testing.T) {
 	}
 	_, out, _ = calendarRun("", "show", "2030", "--json")
 	var got render.Year
-	if err := json.Unmarshal([]byte(out), &got); err != nil || got.WorkingDays != 250 || !got.Provisional || len(got.Months) != 12 || len(got.Closures) == 0 || got.Worked == nil {
+	err := json.Unmarshal([]byte(out), &got)
+	if err != nil || got.WorkingDays != 250 || !got.Provisional ||
+		len(got.Months) != 12 || len(got.Closures) == 0 || got.Worked == nil {
 		t.Errorf("calendar show 2030 = %s, %v; want a provisional year of 250 working days and 12 months, with closures and a list of days worked", out, err)
 	}
 	for _, args := range []string{"", "2019", "2031", "-5", "next", "99999999999999999999", "2026 2027", "2026 --calendar nowhere"} {

@@ -122,7 +122,10 @@ func TestCaseShowAnswersAtAGlance(t *testing.T) {
 	d := newDesk(t)
 	id := d.copy()
 	out := d.ok("case", "show", id, "--lang", "vi")
-	for _, want := range []string{"Người xử lý:", "Trung tâm Phục vụ hành chính công", "16/11/2026 09:45", "Trình ký", "Nhật ký:", "giấy tiếp nhận", "Nguyễn Thị C"} {
+	for _, want := range []string{
+		"Người xử lý:", "Trung tâm Phục vụ hành chính công", "16/11/2026 09:45", "Trình ký", "Nhật ký:",
+		"giấy tiếp nhận", "Nguyễn Thị C",
+	} {
 		if !strings.Contains(out, want) {
 			t.Errorf("no %q in\n%s", want, out)
 		}
@@ -186,7 +189,8 @@ func TestADatabaseThatIsNotThere(t *testing.T) {
 	}
 	real := &desk{t: t, db: filepath.Join(t.TempDir(), "real.db")}
 	real.ok("district", "load", "phuong-hoan-kiem")
-	if status, _, errs := real.run("case", "open", "certified-copy", "--as", "diep", "--at", "2026-11-16T09:00"); status != 2 || !strings.Contains(errs, "virtual") {
+	status, _, errs := real.run("case", "open", "certified-copy", "--as", "diep", "--at", "2026-11-16T09:00")
+	if status != 2 || !strings.Contains(errs, "virtual") {
 		t.Errorf("--at on a real clock: exit %d, %s", status, errs)
 	}
 	if status, _, errs := real.run("migrate", "--virtual-clock"); status != 2 {

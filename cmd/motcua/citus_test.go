@@ -433,8 +433,11 @@ func outliveWorker(t *testing.T, fail, revive func(*pgtest.Cluster) error) {
 			must(t, errors.Join(err, k.ask(t.Context(), http.MethodGet, "/readyz", "", "", nil)))
 			opened, slowest = opened+1, max(slowest, time.Since(from))
 			eventually(t, "a timer fires in "+k.ward, func() bool { // read past the servers, which would settle the case when asked
-				return len(c.column(`select j.seq from motcua.journal j where j.district_id = $1 and j.case_id = $2 and j.command_id is null and position($3 in j.bytes) > 0`,
-					c.column(`select id from motcua.directory where name = $1`, k.ward)[0], id, []byte(casefile.Warned))) > 0
+				const query = `select j.seq from motcua.journal j
+					where j.district_id = $1 and j.case_id = $2 and j.command_id is null
+					and position($3 in j.bytes) > 0`
+				district := c.column(`select id from motcua.directory where name = $1`, k.ward)[0]
+				return len(c.column(query, district, id, []byte(casefile.Warned))) > 0
 			})
 		}
 	}

@@ -25,7 +25,13 @@ func TestProcedureLint(t *testing.T) {
 	}{
 		{"a clean file", []string{base}, 0, []string{"1 tệp, 0 lỗi, 0 cảnh báo"}, ""},
 		{"in English", []string{base, "--lang", "en"}, 0, []string{"1 file, 0 errors, 0 warnings"}, ""},
-		{"a faulty file says all its faults", []string{faulty}, 2, []string{":19:5 clocks.legal.stops: C03 không có", ":28:42 ", ":39:5 ", "1 tệp, 3 lỗi, 0 cảnh báo"}, ""},
+		{
+			"a faulty file says all its faults",
+			[]string{faulty},
+			2,
+			[]string{":19:5 clocks.legal.stops: C03 không có", ":28:42 ", ":39:5 ", "1 tệp, 3 lỗi, 0 cảnh báo"},
+			"",
+		},
 		{"warnings only", []string{warned, "--lang=en"}, 0, []string{"C36 this is never used", "1 file, 0 errors, 2 warnings"}, ""},
 		{"warnings only, strictly", []string{warned, "--strict"}, 1, []string{"C36"}, ""},
 		{"several files", []string{warned, faulty, base}, 2, []string{"C40", "3 tệp, 5 lỗi, 2 cảnh báo"}, ""},
@@ -51,7 +57,8 @@ func TestProcedureLint(t *testing.T) {
 }
 
 func TestProcedureLintJSONIsOneDocument(t *testing.T) {
-	status, out, errw := run("", "procedure", "lint", "--json", brokenFolder+"c03-state.yaml", "none.yaml", "../../procedures/catalogue/house-construction-permit.yaml")
+	status, out, errw := run("", "procedure", "lint", "--json",
+		brokenFolder+"c03-state.yaml", "none.yaml", "../../procedures/catalogue/house-construction-permit.yaml")
 	var got struct {
 		OK               bool
 		Errors, Warnings int
@@ -107,7 +114,8 @@ func TestProcedureShow(t *testing.T) {
 	for _, want := range []string{
 		"Certification of copies from the original\n", "certified-copy, version 2, code 2.000815", "UNVERIFIED: ",
 		"legal  Time limit for certification: same day, cut-off 15:00\n", "Holder: Certifying signatory", "Waits for: the applicant",
-		"- sign  Sign → stamp (by: the holder; not by the person who did: «Submit for signature»)", "- uncollected  Never collected → lapsed (automatically on expiry)",
+		"- sign  Sign → stamp (by: the holder; not by the person who did: «Submit for signature»)",
+		"- uncollected  Never collected → lapsed (automatically on expiry)",
 		"done  Done [final: done]",
 	} {
 		if !strings.Contains(out, want) {

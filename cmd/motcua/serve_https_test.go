@@ -48,7 +48,12 @@ func download(url string, roots *x509.CertPool, address string) (*http.Response,
 func TestOtherMachinesNeedTLS(t *testing.T) {
 	site := startServer(t, "--https", "127.0.0.1:0")["https_url"]
 	plain := strings.Replace(site, "https", "http", 1)
-	for path, want := range map[string]string{"/": "/trust", "/sign-in": site + "/sign-in", "/api/v1/mine": site + "/api/v1/mine", "/metrics": site + "/metrics"} {
+	for path, want := range map[string]string{
+		"/":            "/trust",
+		"/sign-in":     site + "/sign-in",
+		"/api/v1/mine": site + "/api/v1/mine",
+		"/metrics":     site + "/metrics",
+	} {
 		answer, _, err := download(plain+path, nil, "")
 		if must(t, err); answer.Header.Get("Location") != want {
 			t.Errorf("%s without TLS: %s, %v", path, answer.Status, answer.Header)

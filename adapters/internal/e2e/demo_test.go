@@ -23,8 +23,14 @@ func TestTheDemoInABrowser(t *testing.T) {
 	// The application was accepted on Monday 30 November, so its seven working days ended on Wednesday 9 December.
 	// At 09:00 on Friday, all of Thursday's eight hours and one more have passed.
 	for lang, story := range map[i18n.Lang][]string{
-		i18n.EN: {"Trần Thị Mai’s application was sent back 3 times and is overdue.", "Trần Văn Sang", "Wednesday 9 Dec", "Overdue by 9 h", "Leaders of the Committee:"},
-		i18n.VI: {"Hồ sơ của Trần Thị Mai bị trả lại 3 lần và đã quá hạn.", "Trần Văn Sang", "09/12", "Quá hạn 9 giờ", "Lãnh đạo Ủy ban nhân dân:"},
+		i18n.EN: {
+			"Trần Thị Mai’s application was sent back 3 times and is overdue.", "Trần Văn Sang", "Wednesday 9 Dec",
+			"Overdue by 9 h", "Leaders of the Committee:",
+		},
+		i18n.VI: {
+			"Hồ sơ của Trần Thị Mai bị trả lại 3 lần và đã quá hạn.", "Trần Văn Sang", "09/12", "Quá hạn 9 giờ",
+			"Lãnh đạo Ủy ban nhân dân:",
+		},
 	} {
 		t.Run("measures in "+string(lang), func(t *testing.T) { testDemoMeasures(t, site, lang, story) })
 	}

@@ -67,7 +67,14 @@ func (w *wardStory) enterStaff() {
 
 func (w *wardStory) chooseProcedures() {
 	b := w.admin
-	for _, title := range []string{"Chứng thực bản sao", "Chứng thực chữ ký", "Đăng ký khai sinh", "Đăng ký thành lập hộ kinh doanh", "Xem ", "Đăng ký kết hôn"} {
+	for _, title := range []string{
+		"Chứng thực bản sao",
+		"Chứng thực chữ ký",
+		"Đăng ký khai sinh",
+		"Đăng ký thành lập hộ kinh doanh",
+		"Xem ",
+		"Đăng ký kết hôn",
+	} {
 		b.Click(title)
 	}
 	b.Submit("Chọn người làm")
@@ -227,7 +234,8 @@ func (w *wardStory) administer(path string, answers ...string) {
 
 // takeSlips reads the invitations on the administrator's page.
 func (w *wardStory) takeSlips() {
-	slips := w.admin.Eval(`[...document.querySelectorAll(".invitation")].map((s) => s.querySelectorAll("dd")[1].innerText + " " + s.querySelector(".code code").innerText)`)
+	slips := w.admin.Eval(`[...document.querySelectorAll(".invitation")]
+		.map((s) => s.querySelectorAll("dd")[1].innerText + " " + s.querySelector(".code code").innerText)`)
 	for slip := range strings.SplitSeq(slips, ",") {
 		login, address, _ := strings.Cut(slip, " ")
 		if w.invitations[login] = address; !strings.HasPrefix(address, w.started["https_url"]+"/") {

@@ -24,7 +24,13 @@ func TestAClusterSurvivesACrashAndLeavesNothing(t *testing.T) {
 		}
 		return answer
 	}
-	for setting, want := range map[string]string{"shared_buffers": "48MB", "work_mem": "3MB", "fsync": "on", "full_page_writes": "on", "listen_addresses": "127.0.0.1"} {
+	for setting, want := range map[string]string{
+		"shared_buffers":   "48MB",
+		"work_mem":         "3MB",
+		"fsync":            "on",
+		"full_page_writes": "on",
+		"listen_addresses": "127.0.0.1",
+	} {
 		if got := ask("show " + setting); got != want {
 			t.Errorf("%s is %s, want %s", setting, got, want)
 		}

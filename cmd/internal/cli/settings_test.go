@@ -40,12 +40,23 @@ func configured(t *testing.T, file string, env map[string]string, args ...string
 
 // The command line overrides the environment, which overrides the file. The listing shows each source and no password.
 func TestSettingsSayWhereTheyComeFrom(t *testing.T) {
-	told, err := configured(t, "listen: 127.0.0.1:1\npublic-url: https://ward.example\ndemo: true\n",
-		map[string]string{"MOTCUA_PUBLIC_URL": "https://other.example", "MOTCUA_DB": "postgres://an:hunter2@h/d", "MOTCUA_OIDC_SECRET": "hunter2"}, "--listen=127.0.0.1:2")
+	env := map[string]string{
+		"MOTCUA_PUBLIC_URL":  "https://other.example",
+		"MOTCUA_DB":          "postgres://an:hunter2@h/d",
+		"MOTCUA_OIDC_SECRET": "hunter2",
+	}
+	told, err := configured(t, "listen: 127.0.0.1:1\npublic-url: https://ward.example\ndemo: true\n", env,
+		"--listen=127.0.0.1:2")
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, want := range []string{"127.0.0.1:2 command line", "https://other.example environment, MOTCUA_PUBLIC_URL", "demo true file FILE", "oidc-secret xxxxx environment", "postgres://an:xxxxx@h/d"} {
+	for _, want := range []string{
+		"127.0.0.1:2 command line",
+		"https://other.example environment, MOTCUA_PUBLIC_URL",
+		"demo true file FILE",
+		"oidc-secret xxxxx environment",
+		"postgres://an:xxxxx@h/d",
+	} {
 		if !strings.Contains(strings.Join(strings.Fields(told), " "), want) {
 			t.Errorf("no %q in\n%s", want, told)
 		}
@@ -61,7 +72,11 @@ func TestSettingsSayWhereTheyComeFrom(t *testing.T) {
 // All faults in the settings are reported at once.
 func TestSettingsTellAllFaults(t *testing.T) {
 	_, err := configured(t, "lisen: 127.0.0.1:1\ndemo: perhaps\npublic-url:\n", map[string]string{"NO_DOOR": "1"})
-	if err == nil || !strings.Contains(err.Error(), "no door") || !strings.Contains(err.Error(), "lisen") || !strings.Contains(err.Error(), "did you mean listen?") || !strings.Contains(err.Error(), "invalid value for demo") {
+	if err == nil ||
+		!strings.Contains(err.Error(), "no door") ||
+		!strings.Contains(err.Error(), "lisen") ||
+		!strings.Contains(err.Error(), "did you mean listen?") ||
+		!strings.Contains(err.Error(), "invalid value for demo") {
 		t.Errorf("got %v", err)
 	}
 	for _, file := range []string{"- listen\n", "listen: [a]\n"} {

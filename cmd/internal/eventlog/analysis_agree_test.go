@@ -47,7 +47,10 @@ func analyseAll(t failer, r io.Reader, name string, all ...nOptions) []object {
 	for i, o := range all {
 		rows[i] = make([][]any, len(o.units)) // in the order of --cases
 		opts := o.options(func(r int, row eventlog.CaseRow) error {
-			rows[i][r] = append(rows[i][r], []any{o.units[r], row.Case, row.Events, row.WithUnit, row.Handovers, row.Units, row.Returns, row.PingPongs, row.Disjoint, row.LongestAlternation, row.MaxDistance})
+			rows[i][r] = append(rows[i][r], []any{
+				o.units[r], row.Case, row.Events, row.WithUnit, row.Handovers, row.Units, row.Returns, row.PingPongs,
+				row.Disjoint, row.LongestAlternation, row.MaxDistance,
+			})
 			return nil
 		})
 		only = append(only, opts.Attributes()...)

@@ -44,7 +44,10 @@ func TestFindingsAgreeWithFigures(t *testing.T) {
 		walk := rapid.SliceOfN(word("A", "B", "A", "B", "C", "-"), 0, 14).Draw(t, "walk")
 		for i, unit := range walk {
 			at = at.Add(time.Duration(rapid.IntRange(0, 90).Draw(t, "minutes")) * time.Minute)
-			trace.Events = append(trace.Events, eventlog.Event{Seq: i, Attrs: []eventlog.Attribute{{Key: "u", Text: unit}, {Key: "time:timestamp", Text: at.Format(time.RFC3339)}}})
+			trace.Events = append(trace.Events, eventlog.Event{Seq: i, Attrs: []eventlog.Attribute{
+				{Key: "u", Text: unit},
+				{Key: "time:timestamp", Text: at.Format(time.RFC3339)},
+			}})
 		}
 		if err := a.Add(trace); err != nil {
 			t.Fatal(err)

@@ -224,15 +224,28 @@ func naiveFigures(log nLog, o nOptions) object {
 		for i, t := range log.Traces {
 			sequences, with, _ := nSequences(sorted[i], key, o.missing)
 			c := nCount(sequences)
-			rows = append(rows, []any{key, nName(t, i), len(t.Events), with, c.handovers, len(c.units), c.returns, c.windows, c.disjoint, c.longest, c.farthest})
+			rows = append(rows, []any{
+				key, nName(t, i), len(t.Events), with, c.handovers, len(c.units), c.returns, c.windows, c.disjoint,
+				c.longest, c.farthest,
+			})
 		}
 		units[key] = naiveUnit(log, sorted, key, o)
 	}
 	return object{
-		"cases": len(log.Traces), "events": events, "empty_cases": empty, "events_untimed": untimed, "timestamp_ties": ties, "cases_with_ties": tied,
-		"cases_file_order_not_time_order": disorder, "duration_days": nSummary(durations, 86400e6), "max_idle_gap_days": nSummary(gaps, 86400e6),
-		"cases_with_repeated_activity": repeatedCases, "repeated_activity_cases": nListed(repeated, "activity"), "immediate_self_loop_cases": nListed(looped, "activity"),
-		"units": units, "rows": rows,
+		"cases":                           len(log.Traces),
+		"events":                          events,
+		"empty_cases":                     empty,
+		"events_untimed":                  untimed,
+		"timestamp_ties":                  ties,
+		"cases_with_ties":                 tied,
+		"cases_file_order_not_time_order": disorder,
+		"duration_days":                   nSummary(durations, 86400e6),
+		"max_idle_gap_days":               nSummary(gaps, 86400e6),
+		"cases_with_repeated_activity":    repeatedCases,
+		"repeated_activity_cases":         nListed(repeated, "activity"),
+		"immediate_self_loop_cases":       nListed(looped, "activity"),
+		"units":                           units,
+		"rows":                            rows,
 	}
 }
 

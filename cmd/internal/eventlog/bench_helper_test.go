@@ -37,9 +37,14 @@ func GenerateXES(w io.Writer, cases, events int) error {
 			if dice.IntN(8) == 0 {
 				unit = "EMPTY"
 			}
-			fmt.Fprintf(b, "\t\t<event>\n\t\t\t<string key=\"org:group\" value=\"%s\"/>\n\t\t\t<string key=\"concept:instance\" value=\"task-%d\"/>\n"+
-				"\t\t\t<string key=\"org:resource\" value=\"Officer %d\"/>\n\t\t\t<date key=\"time:timestamp\" value=\"%s\"/>\n"+
-				"\t\t\t<string key=\"concept:name\" value=\"Step %d &amp; more\"/>\n\t\t\t<string key=\"lifecycle:transition\" value=\"complete\"/>\n\t\t</event>\n",
+			fmt.Fprintf(b, "\t\t<event>\n"+
+				"\t\t\t<string key=\"org:group\" value=\"%s\"/>\n"+
+				"\t\t\t<string key=\"concept:instance\" value=\"task-%d\"/>\n"+
+				"\t\t\t<string key=\"org:resource\" value=\"Officer %d\"/>\n"+
+				"\t\t\t<date key=\"time:timestamp\" value=\"%s\"/>\n"+
+				"\t\t\t<string key=\"concept:name\" value=\"Step %d &amp; more\"/>\n"+
+				"\t\t\t<string key=\"lifecycle:transition\" value=\"complete\"/>\n"+
+				"\t\t</event>\n",
 				unit, c*events+e, office*10+dice.IntN(10), now.Format("2006-01-02T15:04:05.000-07:00"), dice.IntN(25))
 			now = now.Add(time.Duration(dice.IntN(5*86_400_000)) * time.Millisecond)
 		}

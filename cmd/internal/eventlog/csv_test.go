@@ -204,7 +204,9 @@ func TestScatteredRowsComeTogether(t *testing.T) {
 
 // A name is the same in composed and in decomposed Unicode.
 func TestLettersTakenApartArePutTogether(t *testing.T) {
-	text := "case,activity,time," + norm.NFD.String("Đơn vị") + "\r\n1,a,2026-03-02 09:00," + norm.NFD.String("Một cửa") + "\r\n1,b,2026-03-03 09:00,Một cửa\r\n"
+	text := "case,activity,time," + norm.NFD.String("Đơn vị") + "\r\n" +
+		"1,a,2026-03-02 09:00," + norm.NFD.String("Một cửa") + "\r\n" +
+		"1,b,2026-03-03 09:00,Một cửa\r\n"
 	got, _, err := openAll(strings.NewReader("\ufeff"+text), "x.csv", Options{Case: "case", Instant: "time"})
 	if err != nil {
 		t.Fatal(err)

@@ -71,10 +71,26 @@ func TestHostileFilesAreRefused(t *testing.T) {
 		{"latin1", strings.NewReader(`<?xml version="1.0" encoding="ISO-8859-1"?><log/>`), `line 1, column 1: the encoding "ISO-8859-1" is not supported`},
 		{"other root", strings.NewReader("\n<html/>"), "line 2, column 1: not an XES file: the root element is <html>"},
 		{"doctype", strings.NewReader(`<!DOCTYPE log [<!ENTITY a "aaaa"><!ENTITY b "&a;&a;">]><log/>`), "line 1, column 1: declarations such as <!DOCTYPE"},
-		{"entity", strings.NewReader(`<log><trace><string key="a" value="&b;"/></trace></log>`), "line 1, column 13: invalid XML: invalid character entity &b;"},
-		{"bare ampersand", strings.NewReader(`<log><trace><string key="a" value="a & b"/></trace></log>`), "line 1, column 13: invalid XML: invalid character entity &"},
-		{"reference to no character", strings.NewReader(`<log><trace><string key="a" value="&#0;"/></trace></log>`), "line 1, column 13: invalid XML: illegal character code U+0000"},
-		{"control character", strings.NewReader("<log><trace><string key=\"a\" value=\"\x01\"/></trace></log>"), "line 1, column 13: invalid XML: illegal character code U+0001"},
+		{
+			"entity",
+			strings.NewReader(`<log><trace><string key="a" value="&b;"/></trace></log>`),
+			"line 1, column 13: invalid XML: invalid character entity &b;",
+		},
+		{
+			"bare ampersand",
+			strings.NewReader(`<log><trace><string key="a" value="a & b"/></trace></log>`),
+			"line 1, column 13: invalid XML: invalid character entity &",
+		},
+		{
+			"reference to no character",
+			strings.NewReader(`<log><trace><string key="a" value="&#0;"/></trace></log>`),
+			"line 1, column 13: invalid XML: illegal character code U+0000",
+		},
+		{
+			"control character",
+			strings.NewReader("<log><trace><string key=\"a\" value=\"\x01\"/></trace></log>"),
+			"line 1, column 13: invalid XML: illegal character code U+0001",
+		},
 		{"not UTF-8", strings.NewReader("<log><trace><string key=\"a\" value=\"\xc3(\"/></trace></log>"), "line 1, column 13: invalid XML: invalid UTF-8"},
 		{"unclosed", strings.NewReader("<log>\n<trace>"), "line 2, column 8: the file ends unexpectedly: <trace> is not closed"},
 		{"inside a tag", strings.NewReader("<log>\n <trace"), "line 2, column 2: invalid XML: unexpected EOF"},
@@ -82,8 +98,16 @@ func TestHostileFilesAreRefused(t *testing.T) {
 		{"two roots", strings.NewReader("<log/><log/>"), "line 1, column 7: there is a second element"},
 		{"no key", strings.NewReader(`<log><trace><string value="a"/></trace></log>`), "line 1, column 13: <string> has no key"},
 		{"20,000 elements deep", strings.NewReader("<log>" + strings.Repeat("<trace>", 20_000)), "line 1, column 447: elements are nested more than 64 deep"},
-		{"20,000 attributes deep", strings.NewReader("<log><trace>" + strings.Repeat(`<string key="k" value="v">`, 20_000)), "line 1, column 1625: elements are nested more than 64 deep"},
-		{"100 MB value", &repeat{head: `<log><trace><string key="a" value="`, unit: "x", n: 100 << 20}, "line 1, column 13: a tag or text is longer than 1048576 bytes"},
+		{
+			"20,000 attributes deep",
+			strings.NewReader("<log><trace>" + strings.Repeat(`<string key="k" value="v">`, 20_000)),
+			"line 1, column 1625: elements are nested more than 64 deep",
+		},
+		{
+			"100 MB value",
+			&repeat{head: `<log><trace><string key="a" value="`, unit: "x", n: 100 << 20},
+			"line 1, column 13: a tag or text is longer than 1048576 bytes",
+		},
 		{"100 MB of text", &repeat{head: `<log>`, unit: "x", n: 100 << 20}, "line 1, column 6: a tag or text is longer"},
 		{"100 MB name", &repeat{head: `<`, unit: `x`, n: 100 << 20}, "line 1, column 1: a tag or text is longer"},
 		{"100 MB of attributes", &repeat{head: `<log`, unit: ` a=""`, n: 20 << 20}, "line 1, column 1: a tag or text is longer"},
@@ -132,7 +156,12 @@ func TestLimitsAreExact(t *testing.T) {
 
 func TestMemoryIsBounded(t *testing.T) {
 	const traces = 200_000
-	in := &repeat{head: "<log>", unit: `<trace><string key="concept:name" value="c"/><event><date key="time:timestamp" value="2011-10-11T13:45:40.276+02:00"/></event></trace>`, n: traces}
+	in := &repeat{
+		head: "<log>",
+		unit: `<trace><string key="concept:name" value="c"/>` +
+			`<event><date key="time:timestamp" value="2011-10-11T13:45:40.276+02:00"/></event></trace>`,
+		n: traces,
+	}
 	var before, now runtime.MemStats
 	runtime.GC()
 	runtime.ReadMemStats(&before)

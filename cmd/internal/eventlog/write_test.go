@@ -20,7 +20,10 @@ import (
 // awkwardText generates awkward text: Vietnamese, quotes, markup, characters that XML cannot
 // hold, invalid UTF-8.
 var awkwardText = rapid.Custom(func(t *rapid.T) string {
-	odd := rapid.SampledFrom([]string{"Nguyễn Thị Ánh", `"`, "'", "<a&b>", "&#x1;", "\x01", "\x7f", "\t", "\n", "\r", "\u2028", "\ufffe", "\xff", "😀", "]]>", " "})
+	odd := rapid.SampledFrom([]string{
+		"Nguyễn Thị Ánh", `"`, "'", "<a&b>", "&#x1;", "\x01", "\x7f", "\t", "\n", "\r", "\u2028", "\ufffe", "\xff",
+		"😀", "]]>", " ",
+	})
 	return strings.Join(rapid.SliceOfN(rapid.OneOf(odd, rapid.String()), 0, 4).Draw(t, "text"), "")
 })
 
@@ -245,7 +248,10 @@ func TestWritersRefuseHalfACase(t *testing.T) {
 		`event 1 of case "1" has no concept:name`:   {Attrs: []Attribute{id}, Events: []Event{{Attrs: []Attribute{at}}}},
 		`event 2 of case "1" has no time:timestamp`: {Attrs: []Attribute{id}, Events: []Event{{Attrs: []Attribute{name, at}}, {Attrs: []Attribute{name}}}},
 		`OCEL cannot hold "l", which is a list`:     {Attrs: []Attribute{id, {Key: "l", Kind: List}}},
-		`OCEL cannot hold "s", which is a list`:     {Attrs: []Attribute{id}, Events: []Event{{Attrs: []Attribute{name, at, {Key: "s", Children: []Attribute{name}}}}}},
+		`OCEL cannot hold "s", which is a list`: {
+			Attrs:  []Attribute{id},
+			Events: []Event{{Attrs: []Attribute{name, at, {Key: "s", Children: []Attribute{name}}}}},
+		},
 	} {
 		err := newOCELWriter(io.Discard, spool(t)).Write(trace)
 		if err == nil || err.Error() != want {

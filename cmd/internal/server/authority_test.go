@@ -43,7 +43,12 @@ func TestTheRootVouchesForNoOtherSite(t *testing.T) {
 		lax.PermittedDNSDomains, lax.PermittedIPRanges, lax.ExcludedIPRanges, lax.ExtKeyUsage = nil, nil, nil, nil
 		for _, site := range []string{host, "bank.example", "ward.example", "192.168.1.1", "2001:db8::1"} {
 			for _, use := range []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageCodeSigning} {
-				forged := &x509.Certificate{NotBefore: now.Add(-time.Hour), NotAfter: now.Add(time.Hour), ExtKeyUsage: []x509.ExtKeyUsage{use}, DNSNames: []string{site}}
+				forged := &x509.Certificate{
+					NotBefore:   now.Add(-time.Hour),
+					NotAfter:    now.Add(time.Hour),
+					ExtKeyUsage: []x509.ExtKeyUsage{use},
+					DNSNames:    []string{site},
+				}
 				if address := net.ParseIP(site); address != nil {
 					forged.DNSNames, forged.IPAddresses = nil, []net.IP{address}
 				}

@@ -39,12 +39,14 @@ func TestAWardsAuditorTakesItsAuditCopy(t *testing.T) {
 		_, err := admin.For(eng.Operator()).LoadDistricts(ctx, files, admin.LoadOptions{})
 		check(err)
 	}
-	s, err := server.New(ctx, server.Settings{}, server.Backend{Engine: eng, Backup: func(_ context.Context, file string, o backup.Options) ([]view.DamagedCase, error) {
+	backUp := func(_ context.Context, file string, o backup.Options) ([]view.DamagedCase, error) {
 		if !o.ForAudit {
 			t.Error("the copy has personal values")
 		}
 		return nil, os.WriteFile(file, []byte(o.District), 0o600)
-	}}, slog.New(slog.DiscardHandler))
+	}
+	backend := server.Backend{Engine: eng, Backup: backUp}
+	s, err := server.New(ctx, server.Settings{}, backend, slog.New(slog.DiscardHandler))
 	check(err)
 	auth, err := signin.New(eng, signin.Config{})
 	check(err)

@@ -47,7 +47,8 @@ func (w *world) invite(s step) {
 
 // chooseNotifications makes an officer choose some topics.
 func (w *world) chooseNotifications(s step) {
-	w.change(s.with("by", s.get("officer")), http.MethodPut, "/notifications", map[string]any{"topics": []string{"reminder", "returned", "late"}, "language": "en"})
+	settings := map[string]any{"topics": []string{"reminder", "returned", "late"}, "language": "en"}
+	w.change(s.with("by", s.get("officer")), http.MethodPut, "/notifications", settings)
 }
 
 func drawAudit(_ *world, d dice, s step) (step, bool) {

@@ -82,7 +82,8 @@ func hasOverdueClock(c *view.CaseDetail) bool {
 // workOn describes what was done with a case, and when.
 func workOn(c *view.CaseDetail) (text string) {
 	for _, e := range c.Journal {
-		if e.Kind.ChangesState() || e.Kind.IsCorrection() || slices.Contains([]casefile.Kind{casefile.Stayed, casefile.Suspended, casefile.Resumed, casefile.Supplied}, e.Kind) {
+		otherWork := []casefile.Kind{casefile.Stayed, casefile.Suspended, casefile.Resumed, casefile.Supplied}
+		if e.Kind.ChangesState() || e.Kind.IsCorrection() || slices.Contains(otherWork, e.Kind) {
 			text += fmt.Sprintln(e.Kind, e.Event, e.At.Truncate(time.Second))
 		}
 	}

@@ -113,7 +113,8 @@ func compareFrontEnds(w *world, by string, c *view.CaseDetail) {
 		return events
 	}
 	options := decode[view.Options](w, w.call(by, http.MethodPost, address+"/options", struct{}{})).Options
-	if want, offered := possible(shown.Next), matches(offerPattern, page.Body.String()); !slices.Equal(offered, want) || !slices.Equal(possible(options), want) {
+	want, offered := possible(shown.Next), matches(offerPattern, page.Body.String())
+	if !slices.Equal(offered, want) || !slices.Equal(possible(options), want) {
 		w.fail("the case calls %v possible for %s, its options call %v possible, and its page offers %v", want, by, possible(options), offered)
 	}
 }

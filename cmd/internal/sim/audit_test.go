@@ -169,7 +169,15 @@ func (w *world) everythingShown(address string) map[string]string {
 		show("the overview of " + district)(report.For(client).Overview(w.ctx, report.OverviewQuery{}))
 		show("the report of " + district)(report.For(client).Report(w.ctx, report.ReportQuery{}))
 		show("the history of " + district)(admin.For(client).DistrictHistory(w.ctx))
-		for _, q := range []engine.Query{{}, {Open: true}, {AnyOverdue: true}, {Report: view.ReportFilter{Circulating: true}}, {Report: view.ReportFilter{MissedIn: "2026"}}, {Procedure: "permit"}, {Text: "0001"}} {
+		for _, q := range []engine.Query{
+			{},
+			{Open: true},
+			{AnyOverdue: true},
+			{Report: view.ReportFilter{Circulating: true}},
+			{Report: view.ReportFilter{MissedIn: "2026"}},
+			{Procedure: "permit"},
+			{Text: "0001"},
+		} {
 			show(fmt.Sprintf("the list %+v of %s", q, district))(client.Cases(w.ctx, q))
 		}
 	}
@@ -245,7 +253,8 @@ func (db tables) query(w *world, statement string) (columns []*sql.ColumnType, a
 
 // columns returns TABLE.COLUMN for every column of every table of motcua. The embedding program's own table is left out.
 func (db tables) columns(w *world) (names []string) {
-	statement := `select t.name || '.' || c.name from sqlite_schema t, pragma_table_info(t.name) c where t.type = 'table' and t.name not like 'sqlite%' order by 1`
+	statement := `select t.name || '.' || c.name from sqlite_schema t, pragma_table_info(t.name) c
+		where t.type = 'table' and t.name not like 'sqlite%' order by 1`
 	if db.schema != "" {
 		statement = `select table_name || '.' || column_name from information_schema.columns where table_schema = 'motcua' order by 1`
 	}
@@ -321,7 +330,12 @@ func otherValue(d dice, value, another any, columnType string) any {
 		return nil
 	}
 	if value == nil {
-		value = map[string]any{"INTEGER": begin.UnixMicro(), "TIMESTAMPTZ": begin, "BLOB": make([]byte, 16), "UUID": "019aaaaa-0000-7000-8000-00000000abcd"}[columnType]
+		value = map[string]any{
+			"INTEGER":     begin.UnixMicro(),
+			"TIMESTAMPTZ": begin,
+			"BLOB":        make([]byte, 16),
+			"UUID":        "019aaaaa-0000-7000-8000-00000000abcd",
+		}[columnType]
 	}
 	switch v := value.(type) {
 	case bool:

@@ -30,7 +30,11 @@ func (x *custody) afterStep(w *world) {
 		able := filter(sortedKeys(units[i].Officers), func(id string) bool {
 			return hasRole(units[i].Officers[id], c.Holder.Role) && !w.hasAskedFor(label, id) // nobody answers their own request
 		})
-		if officer := c.Holder.Officer; len(able) == 0 && !c.Holder.Vacant || len(able) > 0 && c.Holder.Vacant && !isConfidential(c) || officer != nil && !slices.Contains(able, *officer) {
+		officer := c.Holder.Officer
+		isWronglyStaffed := len(able) == 0 && !c.Holder.Vacant
+		isWronglyVacant := len(able) > 0 && c.Holder.Vacant && !isConfidential(c)
+		hasWrongOfficer := officer != nil && !slices.Contains(able, *officer)
+		if isWronglyStaffed || isWronglyVacant || hasWrongOfficer {
 			w.fail("case %s is with %q in %s, vacant: %t; the role is that of %v", label, deref(officer), c.Holder.Unit, c.Holder.Vacant, able)
 		}
 		for i := x.checked[c.ID]; i < len(c.Journal); i++ {

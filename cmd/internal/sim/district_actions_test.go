@@ -41,7 +41,14 @@ func (m mapping) add(key string, item any) {
 }
 
 // roleOf is the role that the officers of a unit of ward A have. Every other unit examines.
-var roleOf = map[string]string{"desk": "desk", "guard": "desk", "board": "signer", "reception": "reception", "inspection": "inspector", "office": "administrator"}
+var roleOf = map[string]string{
+	"desk":       "desk",
+	"guard":      "desk",
+	"board":      "signer",
+	"reception":  "reception",
+	"inspection": "inspector",
+	"office":     "administrator",
+}
 
 // edits are the changes that an administrator makes to the file of ward A. Their steps name a unit, an officer and a day.
 var edits = map[string]func(w *world, wr *write, file mapping){
@@ -50,7 +57,10 @@ var edits = map[string]func(w *world, wr *write, file mapping){
 		if unit["officers"] == nil {
 			unit["officers"] = map[string]any{}
 		}
-		unit.at("officers")[wr.step.get("officer")] = map[string]any{"name": w.mark(wr, "name"), "roles": []any{cmp.Or(roleOf[wr.step.get("unit")], "examiner")}}
+		unit.at("officers")[wr.step.get("officer")] = map[string]any{
+			"name":  w.mark(wr, "name"),
+			"roles": []any{cmp.Or(roleOf[wr.step.get("unit")], "examiner")},
+		}
 	},
 	"dismiss": func(_ *world, wr *write, file mapping) {
 		unit := file.at("units", wr.step.get("unit"))

@@ -35,7 +35,8 @@ func (l *lateness) afterStep(w *world) {
 			return slices.ContainsFunc(entries, func(e view.Entry) bool { return e.Kind == kind })
 		}
 		// A voided duplicate counts nowhere, and a closure or a later receipt may refute a delay.
-		isExcused := has(casefile.Voided) || has(casefile.Lifted) || after.Journal[len(after.Journal)-1].Calendar != before.Journal[len(before.Journal)-1].Calendar
+		isExcused := has(casefile.Voided) || has(casefile.Lifted) ||
+			after.Journal[len(after.Journal)-1].Calendar != before.Journal[len(before.Journal)-1].Calendar
 		isExcused = isExcused || has(casefile.ReceivedEarlier) && postponesReceipt(w, after.ID, entries[0].Seq)
 		isAnyExcused = isAnyExcused || isExcused
 		isCorrected = isCorrected || slices.ContainsFunc(entries, func(e view.Entry) bool { return e.Correction != nil || e.Migration != nil })
@@ -53,8 +54,11 @@ func (l *lateness) afterStep(w *world) {
 				w.fail("the delay that entry %d of case %s records is no longer reported", slices.Max(f.Entries), label)
 			}
 		}
-		if w.step().action() == "migrate" && (before.StateTitle != after.StateTitle || before.Holder.Unit != after.Holder.Unit || before.AnyOverdue && !after.AnyOverdue) {
-			w.fail("a migration moves case %s, or makes it punctual", label)
+		if w.step().action() == "migrate" {
+			isMoved := before.StateTitle != after.StateTitle || before.Holder.Unit != after.Holder.Unit
+			if isMoved || before.AnyOverdue && !after.AnyOverdue {
+				w.fail("a migration moves case %s, or makes it punctual", label)
+			}
 		}
 	}
 	lateSteps := countLateSteps(w)

@@ -61,7 +61,9 @@ func checkBase(w *world, wr *write) {
 
 // checkFile checks that each change of ward A is one that an author has made.
 func (n *noLostUpdate) checkFile(w *world) {
-	if action := w.step().action(); n.file != nil && w.restored != w.index && w.districts[wardA].Position == n.position && action != "forget" && len(w.accepted()) == 0 {
+	action := w.step().action()
+	if n.file != nil && w.restored != w.index && w.districts[wardA].Position == n.position &&
+		action != "forget" && len(w.accepted()) == 0 {
 		return
 	}
 	doc, err := admin.For(w.engine.Operator().Within(wardA)).DistrictFile(w.ctx)

@@ -17,7 +17,9 @@ var routes = sync.OnceValue(func() (all []string) {
 	for _, m := range searchSource(`http\.Method(\w+), "(/[^"]*)"`, "adapters/httpapi/operation.go") {
 		all = append(all, strings.ToUpper(m[1])+" /api/v1"+m[2])
 	}
-	for _, m := range searchSource(`(?m)(?:Handle(?:Func)?\(|^\t\t)"(?:(GET|POST) )?(/[^"]+)"[,:]`, "adapters/webui/server.go", "adapters/webui/admin.go", "adapters/public/server.go", "adapters/httpapi/signin.go") {
+	routes := searchSource(`(?m)(?:Handle(?:Func)?\(|^\t\t)"(?:(GET|POST) )?(/[^"]+)"[,:]`,
+		"adapters/webui/server.go", "adapters/webui/admin.go", "adapters/public/server.go", "adapters/httpapi/signin.go")
+	for _, m := range routes {
 		if all = append(all, cmp.Or(m[1], "GET")+" "+m[2]); m[1] == "" {
 			all = append(all, "POST "+m[2])
 		}
@@ -67,7 +69,15 @@ func (w *world) probes(caseID string) (addresses []string) {
 			name = "form"
 		}
 		address := strings.NewReplacer(
-			"{$}", "", "{district}", wardA, "{case}", cmp.Or(caseID, "none"), "{procedure}", "permit", "{name}", name, "{slip}", "receipt", "{officer}", "hoa", "{as}", "db", "{change}", "leave",
+			"{$}", "",
+			"{district}", wardA,
+			"{case}", cmp.Or(caseID, "none"),
+			"{procedure}", "permit",
+			"{name}", name,
+			"{slip}", "receipt",
+			"{officer}", "hoa",
+			"{as}", "db",
+			"{change}", "leave",
 		).Replace(pattern)
 		address = regexp.MustCompile(`\{\w+\}`).ReplaceAllString(address, "1")
 		for _, query := range append(probeQueries[pattern], "")[:max(1, len(probeQueries[pattern]))] {

@@ -116,7 +116,9 @@ func (*progress) atEnd(w *world) {
 	}
 	for label, c := range w.cases {
 		for _, child := range c.Children {
-			if own := w.cases[w.labels[child.ID]]; own != nil && deref(own.Outcome) != deref(child.Outcome) && c.Outcome == nil && c.Pending == nil && c.State == "opinions" {
+			own := w.cases[w.labels[child.ID]]
+			awaitsOpinions := c.Outcome == nil && c.Pending == nil && c.State == "opinions"
+			if own != nil && deref(own.Outcome) != deref(child.Outcome) && awaitsOpinions {
 				w.fail("case %s has the outcome %q for a child whose outcome is %q", label, deref(child.Outcome), deref(own.Outcome))
 			}
 		}

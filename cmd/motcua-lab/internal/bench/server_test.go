@@ -86,7 +86,8 @@ func TestServed(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if s.Summaries != 1712 || s.Cases != 512 || s.FirstAnswer <= 0 || *s.Peak <= 0 || len(s.Latencies) != queryCount+9 || len(s.Moves) != 1 || min(s.Moves[0].Ratio, s.Moves[0].Ceiling) <= 0 {
+	if s.Summaries != 1712 || s.Cases != 512 || s.FirstAnswer <= 0 || *s.Peak <= 0 ||
+		len(s.Latencies) != queryCount+9 || len(s.Moves) != 1 || min(s.Moves[0].Ratio, s.Moves[0].Ceiling) <= 0 {
 		t.Errorf("measureServer = %+v; want 1712 summaries, 512 cases, %d latencies, one row of moves and positive measurements", s, queryCount+9)
 	}
 	for _, a := range s.Latencies {
@@ -104,7 +105,8 @@ func TestCountry(t *testing.T) {
 	}
 	defer p.close()
 	c, err := measureCountry(t.Context(), o, p, &progress{report: func(int, int) {}})
-	if err != nil || len(c.Requests) != len(countryPaths) || slices.ContainsFunc(c.Requests, func(r FirstRequest) bool { return r.First <= 0 || *r.Peak <= 0 }) {
+	isUnmeasured := func(r FirstRequest) bool { return r.First <= 0 || *r.Peak <= 0 }
+	if err != nil || len(c.Requests) != len(countryPaths) || slices.ContainsFunc(c.Requests, isUnmeasured) {
 		t.Errorf("measureCountry = %+v, %v; want %d requests, each with a positive time and peak", c, err, len(countryPaths))
 	}
 }
