@@ -55,15 +55,12 @@ func (c *Client) Procedure(ctx context.Context, name string, version int) (doc v
 	return query.Procedure(ctx, c.scope(), name, version)
 }
 
-// File is a procedure file or a district file, with a way to find the files that it refers to.
-type File = source.File
-
 // LookupIn returns a function for Config.Procedures that finds the procedures among files, by NAME or NAME@VERSION.
 // NAME alone finds the first file that declares it. The files are read once, on first use, because a folder may hold
 // those of a whole province. Asking for a NAME@VERSION that two files declare gives a [source.DuplicateError].
-func LookupIn(files iter.Seq[File]) source.Lookup {
-	found := map[string]File{}       // by NAME and NAME@VERSION
-	duplicates := map[string]error{} // by NAME@VERSION
+func LookupIn(files iter.Seq[source.File]) source.Lookup {
+	found := map[string]source.File{} // by NAME and NAME@VERSION
+	duplicates := map[string]error{}  // by NAME@VERSION
 
 	readFiles := sync.OnceFunc(func() {
 		for file := range files {

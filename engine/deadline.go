@@ -18,7 +18,7 @@ import (
 //
 // A case can have several SLA timers: one for its current step, and those that its procedure declares under "clocks:".
 // One of the latter gives the applicant's due date. That is the date on the receipt, as pauses and extensions have
-// moved it. [view.Case] and [Query] have two fields for a missed date:
+// moved it. [view.Case] and [view.Query] have two fields for a missed date:
 //
 //   - ResultOverdue says that the applicant's due date was missed. Texts for people call only such a case overdue.
 //   - AnyOverdue says that the case is open, and an office has missed the due date of any of its timers. If it alone

@@ -3,12 +3,12 @@ package engine
 import "github.com/motcua/motcua/engine/errs"
 
 // Every error of the engine and its features matches one of these with errors.Is, except a failure of Config.Random
-// and an error returned by Command.InTx. To show an error to a person, use errors.As to get the [Error] or
-// [RefusedError], and call its Text method.
+// and an error returned by Command.InTx. To show an error to a person, use errors.As to get the [errs.Error] or
+// [errs.RefusedError], and call its Text method.
 var (
 	ErrNotFound        = errs.ErrNotFound        // there is no such district, case or procedure
 	ErrConflict        = errs.ErrConflict        // someone else changed it first, or the command's id is in use
-	ErrRefused         = errs.ErrRefused         // the procedure does not allow the command; see [RefusedError]
+	ErrRefused         = errs.ErrRefused         // the procedure does not allow the command; see [errs.RefusedError]
 	ErrUnauthenticated = errs.ErrUnauthenticated // the caller is not known
 	ErrDenied          = errs.ErrDenied          // the caller lacks the right
 	ErrInvalid         = errs.ErrInvalid         // the command, file or configuration is invalid
@@ -17,11 +17,3 @@ var (
 	ErrCorrupt         = errs.ErrCorrupt         // the stored data is inconsistent or unreadable
 	ErrUnavailable     = errs.ErrUnavailable     // the store failed or the context ended; retry with the same id
 )
-
-// Error is any error other than a refusal. Get it with errors.As, as an *Error. Its method Text returns what happened
-// and what to do, for a person to read. [errs.Error] describes its fields.
-type Error = errs.Error
-
-// RefusedError reports that the procedure refused a command. Get it with errors.As, as a *RefusedError. Its field
-// Detail has the code, the reason and the events that would be allowed. [errs.RefusedError] describes the rest.
-type RefusedError = errs.RefusedError

@@ -19,8 +19,10 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
@@ -41,7 +43,7 @@ func Example() {
 	ward, err := procedures.District("phuong-hoan-kiem")
 	check(err)
 	operator := admin.For(eng.Operator())
-	_, err = operator.LoadDistricts(ctx, []engine.File{{Name: "ward.yaml", Text: ward}}, admin.LoadOptions{})
+	_, err = operator.LoadDistricts(ctx, []source.File{{Name: "ward.yaml", Text: ward}}, admin.LoadOptions{})
 	check(err)
 
 	monday := time.Date(2026, 11, 16, 2, 0, 0, 0, time.UTC) // 09:00 in Viet Nam
@@ -103,7 +105,7 @@ func ExampleClient_DoEach() {
 	ward, err := procedures.District("phuong-hoan-kiem")
 	check(err)
 	operator := admin.For(eng.Operator())
-	_, err = operator.LoadDistricts(ctx, []engine.File{{Name: "ward.yaml", Text: ward}}, admin.LoadOptions{})
+	_, err = operator.LoadDistricts(ctx, []source.File{{Name: "ward.yaml", Text: ward}}, admin.LoadOptions{})
 	check(err)
 	check(eng.Advance(ctx, time.Date(2026, 11, 16, 2, 0, 0, 0, time.UTC)))
 
@@ -135,7 +137,7 @@ func ExampleClient_DoEach() {
 	check(err)
 	for i, outcome := range results {
 		key := batch.Cases[i].Ref
-		if refused, ok := errors.AsType[*engine.RefusedError](outcome.Err); ok {
+		if refused, ok := errors.AsType[*errs.RefusedError](outcome.Err); ok {
 			fmt.Println(key, "is refused:", refused.Detail.Code)
 			continue
 		}
@@ -245,7 +247,7 @@ func ExampleClient_Do() {
 
 	// Only the inspector may grant the permit.
 	_, err = alice.Do(ctx, "PP-1", engine.Command{Event: "grant"})
-	if refused, ok := errors.AsType[*engine.RefusedError](err); ok {
+	if refused, ok := errors.AsType[*errs.RefusedError](err); ok {
 		fmt.Println("refused:", refused.Detail.Code)
 	}
 	// Output:
@@ -273,7 +275,7 @@ func ExampleClient_Cases() {
 
 	for _, officer := range []string{"alice", "bob"} {
 		client := eng.As(view.Identity{District: "borough", Officer: officer})
-		work, err := client.Cases(ctx, engine.Query{Mine: officer, Limit: 20})
+		work, err := client.Cases(ctx, view.Query{Mine: officer, Limit: 20})
 		check(err)
 		for _, permit := range work.Cases {
 			fmt.Printf("%s has %s: %s\n", officer, permit.Application.Key, *permit.Duty)
@@ -380,7 +382,7 @@ func ExampleClient_Upload() {
 	ward, err := procedures.District("phuong-hoan-kiem")
 	check(err)
 	operator := admin.For(eng.Operator())
-	_, err = operator.LoadDistricts(ctx, []engine.File{{Name: "ward.yaml", Text: ward}}, admin.LoadOptions{})
+	_, err = operator.LoadDistricts(ctx, []source.File{{Name: "ward.yaml", Text: ward}}, admin.LoadOptions{})
 	check(err)
 
 	// Each upload returns an ID, which the command gives under the name of the document.
@@ -404,7 +406,7 @@ func ExampleClient_Upload() {
 	submit := engine.Command{ID: "form 4711", Event: "submit", Base: seen.Base}
 	for range 2 {
 		result, err := diep.Do(ctx, seen.Number, submit)
-		if refused, ok := errors.AsType[*engine.RefusedError](err); ok {
+		if refused, ok := errors.AsType[*errs.RefusedError](err); ok {
 			fmt.Println(refused.Detail.Reason, refused.Detail.Allowed)
 		}
 		fmt.Println("replayed:", result.Replayed, "error:", err)

@@ -9,6 +9,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/procedure/source"
 )
 
 func TestTheCatalogueIsLoadedFromAStore(t *testing.T) {
@@ -24,7 +25,7 @@ func TestTheCatalogueIsLoadedFromAStore(t *testing.T) {
 
 	publish := func(file []byte) {
 		t.Helper()
-		if _, err := operator.Publish(ctx, engine.File{Name: "goats.yaml", Text: file}); err != nil {
+		if _, err := operator.Publish(ctx, source.File{Name: "goats.yaml", Text: file}); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/applicant"
 	"github.com/motcua/motcua/engine/auth"
+	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -78,7 +79,7 @@ states:
 func newPortalFixture(t testing.TB) *fixture {
 	t.Helper()
 	w := newFixture(t)
-	_, err := admin.For(w.Operator()).Publish(t.Context(), engine.File{Name: "stall.yaml", Text: []byte(stall)})
+	_, err := admin.For(w.Operator()).Publish(t.Context(), source.File{Name: "stall.yaml", Text: []byte(stall)})
 	check(t, err)
 	for _, d := range [][2]string{{"xa-p", "song-hong"}, {"xa-q", "song-hong"}, {"xa-r", "song-lam"}} {
 		w.load(t, fmt.Sprintf(`language: 1

@@ -19,7 +19,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/httpapi/internal/wire"
 	"github.com/motcua/motcua/adapters/internal/web"
-	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 )
 
@@ -78,7 +78,7 @@ func (c *call) readBody(isJSON bool) error {
 // readProblem converts an error from reading a body. Engine errors are returned
 // unchanged.
 func (c *call) readProblem(err error) error {
-	if _, ok := errors.AsType[*engine.Error](err); ok {
+	if _, ok := errors.AsType[*errs.Error](err); ok {
 		return err
 	}
 	if _, ok := errors.AsType[*http.MaxBytesError](err); ok {

@@ -5,7 +5,6 @@ import (
 
 	"github.com/motcua/motcua/adapters/httpapi/internal/wire"
 	"github.com/motcua/motcua/adapters/render"
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/procedure/source"
@@ -77,8 +76,8 @@ func (c *call) loadDistrict(
 	if source.DeclaresProcedure(in.RawBody) { // LoadDistricts would publish it
 		return doc, c.invalid("body", "this is a procedure; send a district file")
 	}
-	file := engine.File{Name: in.District + ".yaml", Text: in.RawBody}
-	return admin.For(c.within(in.District)).LoadDistricts(c.ctx(), []engine.File{file}, options)
+	file := source.File{Name: in.District + ".yaml", Text: in.RawBody}
+	return admin.For(c.within(in.District)).LoadDistricts(c.ctx(), []source.File{file}, options)
 }
 
 func (c *call) showDistrictFile(in *struct{ wire.DistrictParam }) (admin.DistrictFile, error) {

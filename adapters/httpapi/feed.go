@@ -18,6 +18,7 @@ import (
 	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/auth"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -80,7 +81,7 @@ func (c *call) admitFeed() error {
 	c.tails.mu.Lock()
 	defer c.tails.mu.Unlock()
 	if c.tails.open[who] >= limit {
-		return &engine.Error{
+		return &errs.Error{
 			Kind:    engine.ErrQuota,
 			Message: i18n.T("one person can have only %d feeds open", limit),
 			Hint:    i18n.T("close some pages or connections"),

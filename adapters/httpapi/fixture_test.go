@@ -21,6 +21,7 @@ import (
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/auth/signin"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
@@ -117,7 +118,7 @@ func newFixture(t testing.TB, stopping ...chan struct{}) *fixture {
 // load loads a district file as the operator.
 func (w *fixture) load(t testing.TB, file string) {
 	t.Helper()
-	files := []engine.File{{Name: "ward.yaml", Text: []byte(file)}}
+	files := []source.File{{Name: "ward.yaml", Text: []byte(file)}}
 	_, err := admin.For(w.Operator()).LoadDistricts(t.Context(), files, admin.LoadOptions{})
 	check(t, err)
 }

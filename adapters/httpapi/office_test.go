@@ -10,6 +10,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/enginetest/testenv"
+	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -56,7 +57,7 @@ func newAskingProvince(t *testing.T) (p *province, asking, confidential engine.R
 	p.load(t, strings.Replace(provinceWard("xa-c", "tinh", "Ward"), "roles: {", `roles: {survey: ["survey:field"], `, 1))
 
 	secret := strings.Replace(boundary, "procedure: boundary", "procedure: dispute\nconfidential: true", 1)
-	files := []engine.File{{Name: "boundary.yaml", Text: []byte(boundary)}, {Name: "dispute.yaml", Text: []byte(secret)}}
+	files := []source.File{{Name: "boundary.yaml", Text: []byte(boundary)}, {Name: "dispute.yaml", Text: []byte(secret)}}
 	_, err := admin.For(p.Operator().Within("xa-c")).Adopt(t.Context(), admin.Adoption{Files: files})
 	check(t, err)
 	check(t, p.Advance(t.Context(), monday.Add(time.Minute)))

@@ -17,11 +17,11 @@ import (
 
 	"github.com/santhosh-tekuri/jsonschema/v6"
 
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
@@ -271,7 +271,7 @@ func TestRarerAnswersMatchTheirSchemas(t *testing.T) {
 	for _, name := range procedures.Names() {
 		file, err := procedures.Load(name)
 		check(t, err)
-		_, err = admin.For(w.Operator()).Publish(t.Context(), engine.File{Name: name + ".yaml", Text: file, Beside: procedures.Load})
+		_, err = admin.For(w.Operator()).Publish(t.Context(), source.File{Name: name + ".yaml", Text: file, Beside: procedures.Load})
 		check(t, err)
 		get("/procedures/" + name)
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/auth/signin"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -36,7 +37,7 @@ func (s *server) showPasswordChange(w http.ResponseWriter, r *http.Request, form
 
 	page, err := s.passwordPage(r, who)
 	if errors.Is(err, engine.ErrUnauthenticated) {
-		err = &engine.Error{
+		err = &errs.Error{
 			Kind:    engine.ErrDenied,
 			Message: i18n.T("this account has no password; ask an administrator for a link to set one"),
 		}
@@ -89,7 +90,7 @@ func (s *server) showInvitation(w http.ResponseWriter, r *http.Request, secret s
 	invitation, err := s.Access.Invitation(r.Context(), secret, s.factorSeed(r))
 	// The error's own hint is to sign in again, which does not help a visitor who needs a link to set a password.
 	if errors.Is(err, engine.ErrUnauthenticated) {
-		err = &engine.Error{
+		err = &errs.Error{
 			Kind:    engine.ErrUnauthenticated,
 			Message: i18n.T("this link has been used or has expired; ask an administrator for a new one"),
 		}
@@ -158,7 +159,7 @@ func (s *server) setPassword(w http.ResponseWriter, r *http.Request) {
 func (s *server) submitPasswordChange(w http.ResponseWriter, r *http.Request) {
 	who, signedIn := Caller(r.Context())
 	if !signedIn {
-		s.renderSignIn(w, r, 0, signInPage{Next: "/password"}, &engine.Error{
+		s.renderSignIn(w, r, 0, signInPage{Next: "/password"}, &errs.Error{
 			Kind:    engine.ErrUnauthenticated,
 			Message: i18n.T("you are no longer signed in, and the password was not changed; sign in again"),
 		})

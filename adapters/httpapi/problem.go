@@ -13,6 +13,7 @@ import (
 	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure/source"
 )
@@ -52,7 +53,7 @@ func (c *call) toProblem(err error) *wire.Problem {
 	if problem, ok := errors.AsType[*wire.Problem](err); ok {
 		return problem
 	}
-	if refused, ok := errors.AsType[*engine.RefusedError](err); ok {
+	if refused, ok := errors.AsType[*errs.RefusedError](err); ok {
 		return c.refusalProblem(refused)
 	}
 	// Once the time limit of a query has ended its context, err may be anything that this caused.
@@ -114,7 +115,7 @@ func (c *call) fileFaults(fileErr *source.Error) (faults []wire.InvalidInput) {
 }
 
 // refusalProblem converts a procedure's refusal of a command.
-func (c *call) refusalProblem(refused *engine.RefusedError) *wire.Problem {
+func (c *call) refusalProblem(refused *errs.RefusedError) *wire.Problem {
 	r := refused.Detail
 	p := newProblem(string(r.Code), c.lang)
 	p.Place = c.redactRefusal(&r)

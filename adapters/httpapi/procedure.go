@@ -29,7 +29,7 @@ func (c *call) lintProcedure(
 		RawBody []byte `contentType:"application/yaml"`
 	},
 ) (doc admin.Lint, err error) {
-	return admin.For(c.client).Lint(c.ctx(), engine.File{Name: "procedure.yaml", Text: in.RawBody})
+	return admin.For(c.client).Lint(c.ctx(), source.File{Name: "procedure.yaml", Text: in.RawBody})
 }
 
 func (c *call) publishProcedure(
@@ -37,7 +37,7 @@ func (c *call) publishProcedure(
 		RawBody []byte `contentType:"application/yaml"`
 	},
 ) (doc view.Catalogue, err error) {
-	return admin.For(c.client).Publish(c.ctx(), engine.File{Name: "procedure.yaml", Text: in.RawBody})
+	return admin.For(c.client).Publish(c.ctx(), source.File{Name: "procedure.yaml", Text: in.RawBody})
 }
 
 func (c *call) adopt(

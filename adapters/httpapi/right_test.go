@@ -16,6 +16,7 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/notification/webhook"
+	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -215,7 +216,7 @@ func (w *fixture) planIn(t *testing.T, path, district string) string {
 	operator := w.Operator().Within(district)
 	current, err := admin.For(operator).DistrictFile(t.Context())
 	check(t, err)
-	files := []engine.File{{Text: []byte(current.File)}}
+	files := []source.File{{Text: []byte(current.File)}}
 	_, err = admin.For(operator).LoadDistricts(t.Context(), files, admin.LoadOptions{On: calendar.DateOf(2027, 1, 1)})
 	check(t, err)
 	history, err := admin.For(operator).DistrictHistory(t.Context())

@@ -15,6 +15,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -41,7 +42,7 @@ states:
 // loadOnline loads a version of the ward of posts that also runs online.
 func (w *fixture) loadOnline(t *testing.T, ward string) {
 	t.Helper()
-	_, err := admin.For(w.Operator()).Publish(t.Context(), engine.File{Name: "online.yaml", Text: []byte(online)})
+	_, err := admin.For(w.Operator()).Publish(t.Context(), source.File{Name: "online.yaml", Text: []byte(online)})
 	check(t, err)
 	w.load(t, strings.Replace(ward, "procedures: {", "procedures: {online: {version: 1}, ", 1))
 }

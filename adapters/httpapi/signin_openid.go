@@ -9,6 +9,7 @@ import (
 	"github.com/coreos/go-oidc/v3/oidc"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 )
 
@@ -59,7 +60,7 @@ func (s *server) signInByCallback(w http.ResponseWriter, r *http.Request) (next 
 	// officer is therefore denied, not unauthenticated.
 	who, err := s.Access.FindByLogin(r.Context(), "", login)
 	if errors.Is(err, engine.ErrUnauthenticated) {
-		return next, &engine.Error{
+		return next, &errs.Error{
 			Kind:    engine.ErrDenied,
 			Message: i18n.T("this account is not linked to an officer who holds a post here"),
 			Hint:    i18n.T("ask an administrator to add it as login in the district file"),

@@ -9,6 +9,7 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -20,7 +21,7 @@ func ExampleLoader_Load() {
 		log.Fatal(err)
 	}
 
-	province := engine.File{Name: "tinh.yaml", Text: []byte(`language: 1
+	province := source.File{Name: "tinh.yaml", Text: []byte(`language: 1
 district: tinh
 province: tinh
 calendar: weekdays
@@ -30,13 +31,13 @@ wards:
   units: {ubnd: {title: Ủy ban, level: commune}}
   roles: {signer: ubnd}
 `)}
-	files := []engine.File{province}
+	files := []source.File{province}
 	if _, err := admin.For(eng.Operator()).LoadDistricts(ctx, files, admin.LoadOptions{}); err != nil {
 		log.Fatal(err)
 	}
 
-	districts := engine.File{Name: "districts.csv", Text: []byte("Mã cơ quan,Tên cơ quan\n00004,Xã Tân An\n")}
-	staff := engine.File{Name: "staff.csv", Text: []byte(`Mã cơ quan,Tài khoản,Họ và tên,Đơn vị,Vai trò
+	districts := source.File{Name: "districts.csv", Text: []byte("Mã cơ quan,Tên cơ quan\n00004,Xã Tân An\n")}
+	staff := source.File{Name: "staff.csv", Text: []byte(`Mã cơ quan,Tài khoản,Họ và tên,Đơn vị,Vai trò
 00004,yen,Lê Yến,Ủy ban,signer administrator
 `)}
 	loader := memberbook.Loader{Engine: eng, Client: eng.Operator()}

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 )
 
@@ -98,5 +99,5 @@ func (r Remarks) Lines(lang i18n.Lang) (lines []string) {
 // refusal returns the error for a workbook that has these faults. Its message has a line for each.
 func (r Remarks) refusal() error {
 	heading := i18n.T("nothing was loaded; correct the following, and load the workbook again")
-	return &engine.Error{Kind: engine.ErrInvalid, Message: i18n.Join(slices.Insert(r.texts(), 0, heading), "\n")}
+	return &errs.Error{Kind: engine.ErrInvalid, Message: i18n.Join(slices.Insert(r.texts(), 0, heading), "\n")}
 }

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/procedure/source"
 )
 
 const staffHeadings = "Code,Login,Name,Unit,Roles\n"
@@ -70,7 +70,7 @@ func TestAnUploadHasOneBudget(t *testing.T) {
 
 func TestALargeProvinceIsWithinTheBudget(t *testing.T) {
 	const officer = "17611,can.bo.%d,Nguyễn Thị Thu Hà,Phòng Văn hóa - Xã hội,officer\n"
-	rows := readBook([]engine.File{
+	rows := readBook([]source.File{
 		{Name: "a", Text: []byte("Code,Title\n" + numbered("%d,Xã Tân An\n", 200))},
 		{Name: "b", Text: []byte(staffHeadings + numbered(officer, 40_000))},
 	})

@@ -14,6 +14,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure/source"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // Loader loads workbooks for one caller.
@@ -33,7 +34,7 @@ type Loader struct {
 // If any row is faulty, nothing is loaded, and the error is an [engine.ErrInvalid] whose message has a heading and then
 // a line for each fault, up to 100. Each district has a transaction of its own. After any other error, the effect has
 // those that were loaded, and the same call loads the rest.
-func (l Loader) Load(ctx context.Context, files ...engine.File) (effect admin.Effect, notes Remarks, err error) {
+func (l Loader) Load(ctx context.Context, files ...source.File) (effect admin.Effect, notes Remarks, err error) {
 	planned, err := l.plan(ctx, files)
 	if err != nil {
 		return admin.Effect{}, nil, err
@@ -59,7 +60,7 @@ func (l Loader) Load(ctx context.Context, files ...engine.File) (effect admin.Ef
 }
 
 // plan makes the district files of a workbook.
-func (l Loader) plan(ctx context.Context, files []engine.File) (*plan, error) {
+func (l Loader) plan(ctx context.Context, files []source.File) (*plan, error) {
 	existing, err := l.readDistricts(ctx)
 	if err != nil {
 		return nil, err
@@ -98,7 +99,7 @@ func (l Loader) readDistricts(ctx context.Context) (signin.Officers, error) {
 	}
 
 	// The rosters omit a district that does not answer, whose row would be taken for a new one. Any query names those.
-	probe, err := l.Engine.Operator().Cases(ctx, engine.Query{Limit: 1})
+	probe, err := l.Engine.Operator().Cases(ctx, view.Query{Limit: 1})
 	if err != nil {
 		return nil, err
 	}
@@ -148,9 +149,9 @@ func (l Loader) export(ctx context.Context, district string) (*organisation.File
 }
 
 // files returns the district files, each named by the id of its district.
-func (p *plan) files() (files []engine.File) {
+func (p *plan) files() (files []source.File) {
 	for _, m := range p.members {
-		files = append(files, engine.File{Name: m.id, Text: source.FormatDistrict(m.file)})
+		files = append(files, source.File{Name: m.id, Text: source.FormatDistrict(m.file)})
 	}
 	return files
 }

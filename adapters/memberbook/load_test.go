@@ -95,16 +95,16 @@ func (f *fixture) must(err error) {
 
 func (f *fixture) loadFile(text string) {
 	f.t.Helper()
-	file := engine.File{Name: "file", Text: []byte(text)}
-	_, err := admin.For(f.Engine.Operator()).LoadDistricts(f.t.Context(), []engine.File{file}, admin.LoadOptions{})
+	file := source.File{Name: "file", Text: []byte(text)}
+	_, err := admin.For(f.Engine.Operator()).LoadDistricts(f.t.Context(), []source.File{file}, admin.LoadOptions{})
 	f.must(err)
 }
 
 // load loads files with the names a, b and so on. It returns how many records they have added, and the notes.
 func (f *fixture) load(texts ...string) (records int, notes string, err error) {
-	var files []engine.File
+	var files []source.File
 	for i, text := range texts {
-		files = append(files, engine.File{Name: string(rune('a' + i)), Text: []byte(text)})
+		files = append(files, source.File{Name: string(rune('a' + i)), Text: []byte(text)})
 	}
 	result, remarks, err := f.Load(f.t.Context(), files...)
 	for _, district := range result.Districts {
@@ -380,7 +380,7 @@ func FuzzSheets(f *testing.F) {
 	province := source.District("", []byte(provinceFile)).File
 
 	f.Fuzz(func(t *testing.T, districts, staff string) {
-		rows := readBook([]engine.File{{Name: "a", Text: []byte(districts)}, {Name: "b", Text: []byte(staff)}})
+		rows := readBook([]source.File{{Name: "a", Text: []byte(districts)}, {Name: "b", Text: []byte(staff)}})
 		planned := newPlan(rows, province, nil)
 		planned.fill()
 		if lines := planned.faults.Lines(i18n.VI); lines != nil {

@@ -9,9 +9,9 @@ import (
 
 	"github.com/motcua/motcua/adapters/officefile"
 	"github.com/motcua/motcua/adapters/render"
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/organisation"
+	"github.com/motcua/motcua/engine/procedure/source"
 )
 
 // The headings of the columns.
@@ -87,7 +87,7 @@ func (r row) names(column i18n.Text) []string {
 }
 
 // readBook reads workbooks and CSV files. The headings tell the sheets apart, so their names and order do not matter.
-func readBook(files []engine.File) *book {
+func readBook(files []source.File) *book {
 	all := &book{}
 	for _, file := range files {
 		name := shorten(file.Name, maxQuoted)

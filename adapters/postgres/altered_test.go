@@ -15,6 +15,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/audit"
+	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
@@ -72,7 +73,7 @@ func newArchive(t *testing.T) *archive {
 	})
 	a.must(err)
 	client := e.Operator().Within(ward)
-	files := []engine.File{{Name: ward + ".yaml", Text: []byte(small)}}
+	files := []source.File{{Name: ward + ".yaml", Text: []byte(small)}}
 	_, err = admin.For(client).LoadDistricts(ctx, files, admin.LoadOptions{})
 	a.must(err)
 	at := time.Date(2026, 11, 16, 2, 0, 0, 0, time.UTC)

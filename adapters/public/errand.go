@@ -9,6 +9,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/applicant"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -75,7 +76,7 @@ func (req *request) check(task *errand, given *answers) error {
 	input[checkingKey] = true
 	_, err := task.send(given.formID, input)
 
-	refused, ok := errors.AsType[*engine.RefusedError](err)
+	refused, ok := errors.AsType[*errs.RefusedError](err)
 	isOtherwiseValid := ok && len(refused.Fields) == 1 && refused.Fields[0].Field == checkingKey
 	if isOtherwiseValid {
 		return nil
@@ -110,7 +111,7 @@ func (req *request) renderFormAgain(task *errand, given *answers, refusal error)
 
 // addProblems notes beside each field what a refusal says of it. Any other error concerns the whole form.
 func (req *request) addProblems(given *answers, fields view.Form, err error) {
-	refused, ok := errors.AsType[*engine.RefusedError](err)
+	refused, ok := errors.AsType[*errs.RefusedError](err)
 	if !ok || len(refused.Fields) == 0 { // a refusal may blame no input, as when the step cannot be done online
 		given.addProblem("", req.explain(err))
 		return

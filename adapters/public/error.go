@@ -6,11 +6,12 @@ import (
 
 	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 )
 
-var errNoPage = &engine.Error{Kind: engine.ErrNotFound, Message: i18n.T("there is no such page")}
+var errNoPage = &errs.Error{Kind: engine.ErrNotFound, Message: i18n.T("there is no such page")}
 
 // errorPage says that a page cannot be shown, and what to do. Its words depend only on the kind of error.
 type errorPage struct {
@@ -60,7 +61,7 @@ func (req *request) explain(err error) string {
 	}
 
 	// The text of a refusal would also name its event and the allowed ones, which are meant for programs.
-	if refused, ok := errors.AsType[*engine.RefusedError](err); ok {
+	if refused, ok := errors.AsType[*errs.RefusedError](err); ok {
 		return sentence(refused.Detail.Reason)
 	}
 	return sentence(i18n.ErrorText(err).In(req.lang))

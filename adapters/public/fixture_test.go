@@ -13,6 +13,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/auth/signin"
+	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
@@ -179,14 +180,14 @@ func (f *fixture) check(err error) {
 // load loads a district's file, with the procedures that lie beside it.
 func (f *fixture) load(district string, beside map[string]string) {
 	f.t.Helper()
-	file := engine.File{Name: "district.yaml", Text: []byte(district)}
+	file := source.File{Name: "district.yaml", Text: []byte(district)}
 	file.Beside = func(name string) ([]byte, error) {
 		if text, ok := beside[name]; ok {
 			return []byte(text), nil
 		}
 		return nil, nil
 	}
-	_, err := admin.For(f.Operator()).LoadDistricts(f.t.Context(), []engine.File{file}, admin.LoadOptions{})
+	_, err := admin.For(f.Operator()).LoadDistricts(f.t.Context(), []source.File{file}, admin.LoadOptions{})
 	f.check(err)
 }
 

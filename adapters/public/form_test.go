@@ -10,8 +10,8 @@ import (
 	"testing"
 
 	"github.com/motcua/motcua/adapters/public"
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/auth/signin"
+	"github.com/motcua/motcua/engine/view"
 )
 
 var requestFile = file{"file.request", "đơn.pdf", pdf + "request"}
@@ -48,7 +48,7 @@ func (p *page) problems() (targets []string) {
 
 func (f *fixture) expectCases(want int) {
 	f.t.Helper()
-	all, err := f.Operator().Cases(f.t.Context(), engine.Query{})
+	all, err := f.Operator().Cases(f.t.Context(), view.Query{})
 	f.check(err)
 	if len(all.Cases) != want {
 		f.t.Errorf("there are %d cases, want %d", len(all.Cases), want)

@@ -16,6 +16,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/enginetest/testenv"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
@@ -341,7 +342,7 @@ func (o *office) send(form view.Form, command func(input) error) {
 
 	err := command(values)
 	for attempt := 1; attempt < len(texts); attempt++ {
-		refused, ok := errors.AsType[*engine.RefusedError](err)
+		refused, ok := errors.AsType[*errs.RefusedError](err)
 		if !ok {
 			break
 		}

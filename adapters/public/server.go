@@ -8,6 +8,7 @@ import (
 	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/auth/signin"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 )
 
@@ -39,7 +40,7 @@ type server struct {
 // in progress, and signs applicants in and out.
 func New(eng *engine.Engine, config Config) (http.Handler, error) {
 	if eng == nil || config.Access == nil {
-		return nil, &engine.Error{Kind: engine.ErrInvalid, Message: i18n.T("the engine or Config.Access is missing")}
+		return nil, &errs.Error{Kind: engine.ErrInvalid, Message: i18n.T("the engine or Config.Access is missing")}
 	}
 	config.Log = web.Logger(config.Log)
 	s := &server{Config: config, engine: eng}

@@ -16,6 +16,7 @@ import (
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/notification"
 	"github.com/motcua/motcua/engine/organisation"
@@ -93,7 +94,7 @@ func administer(handler func(*administration) error) func(*request) error {
 	return about(func(a *administration) error {
 		exported, err := admin.For(a.client).DistrictFile(a.ctx())
 		if errors.Is(err, engine.ErrDenied) {
-			return &engine.Error{Kind: engine.ErrDenied, Message: i18n.T("this page is only for the district's administrators")}
+			return &errs.Error{Kind: engine.ErrDenied, Message: i18n.T("this page is only for the district's administrators")}
 		}
 		if err != nil {
 			return err

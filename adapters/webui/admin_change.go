@@ -154,7 +154,7 @@ func (c *change) submit(page *changePage) (isDone bool, err error) {
 		c.w.Header().Set("Cache-Control", "no-store") // printSlips sets it too late if progress is shown
 	}
 	options := admin.LoadOptions{On: c.on, DryRun: dryRun, Progress: c.showChangeProgress(dryRun)}
-	c.effect, err = admin.For(c.client).LoadDistricts(c.ctx(), []engine.File{{Name: digest[:12], Text: text}}, options)
+	c.effect, err = admin.For(c.client).LoadDistricts(c.ctx(), []source.File{{Name: digest[:12], Text: text}}, options)
 	if err != nil {
 		return false, err
 	}
@@ -186,8 +186,8 @@ func (c *change) dropOldWarnings(loaded *admin.DistrictEffect) error {
 		return nil
 	}
 
-	current := engine.File{Text: []byte(c.exported.File)}
-	files := []engine.File{current}
+	current := source.File{Text: []byte(c.exported.File)}
+	files := []source.File{current}
 	unchanged, err := admin.For(c.client).LoadDistricts(c.ctx(), files, admin.LoadOptions{DryRun: true})
 	if isRefusal(err) { // the current file has a fault, which the change mends
 		return nil

@@ -16,6 +16,7 @@ import (
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/auth/signin"
 	"github.com/motcua/motcua/engine/organisation"
+	"github.com/motcua/motcua/engine/procedure/source"
 )
 
 // membersPage takes the workbook of a province, and offers to invite the first administrators of its districts.
@@ -159,7 +160,7 @@ func (a *administration) loadMembers() error {
 }
 
 // uploadedSheets returns the files of the form.
-func (a *administration) uploadedSheets() (files []engine.File, err error) {
+func (a *administration) uploadedSheets() (files []source.File, err error) {
 	if err := a.parseUpload(); err != nil {
 		return nil, err
 	}
@@ -172,7 +173,7 @@ func (a *administration) uploadedSheets() (files []engine.File, err error) {
 		if err := errors.Join(err, file.Close()); err != nil {
 			return nil, err
 		}
-		files = append(files, engine.File{Name: header.Filename, Text: content})
+		files = append(files, source.File{Name: header.Filename, Text: content})
 	}
 
 	if files == nil {

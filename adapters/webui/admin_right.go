@@ -6,12 +6,13 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/auth"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 )
 
 // The engine decides who may change what in a member of a province. This file keeps the pages from offering the rest.
 
-var errLeftToProvince = &engine.Error{
+var errLeftToProvince = &errs.Error{
 	Kind:    engine.ErrDenied,
 	Message: i18n.T("the province decides this for all its members; ask its administrator"),
 }

@@ -10,13 +10,14 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
 
-var errGone = &engine.Error{Kind: engine.ErrNotFound, Message: i18n.T("the district no longer has this person, unit or day; somebody may just have changed it")}
+var errGone = &errs.Error{Kind: engine.ErrNotFound, Message: i18n.T("the district no longer has this person, unit or day; somebody may just have changed it")}
 
 // namedOfficer returns the officer of the URL, who must be in the file.
 func (a *administration) namedOfficer() (string, error) {

@@ -60,7 +60,7 @@ func (req *request) showSample() error {
 	if err != nil {
 		return err
 	}
-	query := engine.Query{Report: view.ReportFilter{Sample: &sample}}
+	query := view.Query{Report: view.ReportFilter{Sample: &sample}}
 	dates := engine.DateFilters{OpenedFrom: from.String(), OpenedUntil: to.String()}
 	if err := dates.Apply(&query, zone); err != nil {
 		return err

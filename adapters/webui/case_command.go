@@ -11,6 +11,7 @@ import (
 	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/sla"
@@ -122,9 +123,9 @@ func (req *request) renderRefusal(ref string, cause error) error {
 		return err
 	}
 
-	refused, ok := errors.AsType[*engine.RefusedError](cause)
+	refused, ok := errors.AsType[*errs.RefusedError](cause)
 	if !ok { // another cause, such as a failed upload, has only a message
-		refused = &engine.RefusedError{Detail: view.RefusalDetail{Reason: view.Capitalise(req.reasonOf(cause))}}
+		refused = &errs.RefusedError{Detail: view.RefusalDetail{Reason: view.Capitalise(req.reasonOf(cause))}}
 	}
 	form.markBadFields(refused.Fields)
 	notice := newCaseBanner(&detail, req.explainRefusal(refused, form))
@@ -192,7 +193,7 @@ func newCaseBanner(c *view.CaseDetail, text string) *banner {
 
 // explainRefusal returns the reason for a refusal as a sentence. If it is about fields of the form, which are marked
 // with the details, it only names them by their labels. A single wrong value is short enough to be explained here too.
-func (req *request) explainRefusal(refused *engine.RefusedError, form *moveForm) string {
+func (req *request) explainRefusal(refused *errs.RefusedError, form *moveForm) string {
 	var labels []string
 	for _, bad := range refused.Fields {
 		if field := form.field(bad.Field); field != nil {
@@ -265,7 +266,7 @@ func checkBase(base string) error {
 	if strings.Contains(base, "-") {
 		return nil
 	}
-	return &engine.Error{Kind: engine.ErrConflict, Message: i18n.T("the page was out of date, so nothing was recorded; review the case and send the form again")}
+	return &errs.Error{Kind: engine.ErrConflict, Message: i18n.T("the page was out of date, so nothing was recorded; review the case and send the form again")}
 }
 
 // resendIfStale takes the result and the error of a command, and returns them unless its id was stale. It then sends
@@ -290,7 +291,7 @@ func (req *request) resendIfStale(
 func (req *request) isStaleID(result *engine.Result, cmdErr error) (bool, error) {
 	// A conflict with the state of the case comes as a refusal, and a conflict of ids does not. Other conflicts that
 	// are no refusals, such as that of too many writers at once, are taken for a stale id too.
-	_, isRefused := errors.AsType[*engine.RefusedError](cmdErr)
+	_, isRefused := errors.AsType[*errs.RefusedError](cmdErr)
 	if errors.Is(cmdErr, engine.ErrConflict) && !isRefused {
 		return true, nil
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/procedure/source"
 )
 
 // correct submits the form of a correction as a browser would, and follows the redirect.
@@ -114,7 +115,7 @@ func TestReceptionShowsTheFormOfTheDayOfReceipt(t *testing.T) {
 	p := newFixture(t)
 	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 1)))
 	second := strings.NewReplacer("version: 1", "version: 2", "needs: [owner]", "needs: [owner, floors, drawing]").Replace(permit)
-	_, err := admin.For(p.Operator()).Publish(t.Context(), engine.File{Name: "permit.yaml", Text: []byte(second)})
+	_, err := admin.For(p.Operator()).Publish(t.Context(), source.File{Name: "permit.yaml", Text: []byte(second)})
 	p.check(err)
 	p.load(strings.Replace(wardFile, "version: 1", "version: 2", 1))
 	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 2)))

@@ -71,7 +71,7 @@ func (req *request) showCaseList() error {
 }
 
 // prepareList returns the client and the query that read a page of a list.
-func (req *request) prepareList(list *caseQuery) (client *engine.Client, query engine.Query, err error) {
+func (req *request) prepareList(list *caseQuery) (client *engine.Client, query view.Query, err error) {
 	query = list.Query
 	query.Order = list.order()
 	query.Applicants = true
@@ -135,7 +135,7 @@ func (req *request) explainListError(list *caseQuery, err error) error {
 
 	// The engine does not say which filter it has refused. So add them one by one to a trial query, until that is
 	// refused too. Its empty list of ids keeps it cheap by selecting no case, though the filter "mine" overrides that.
-	trial := caseQuery{Query: engine.Query{IDs: []string{}}}
+	trial := caseQuery{Query: view.Query{IDs: []string{}}}
 	trialParams := trial.params()
 	for i, param := range list.params() {
 		if param.value() == "" {
@@ -169,7 +169,7 @@ func (q *caseQuery) rewordRefusal(param listParam, err error) error {
 			param.value())
 	}
 
-	if refusal, ok := errors.AsType[*engine.Error](err); ok && refusal.Noun == errs.NounState {
+	if refusal, ok := errors.AsType[*errs.Error](err); ok && refusal.Noun == errs.NounState {
 		return badRequest(err, "there is no step «%s»", param.value())
 	}
 	return err
@@ -259,7 +259,7 @@ func (req *request) describeShares(shares []view.Share) string {
 
 // countList says how many cases a list has, given one of its pages.
 func (req *request) countList(
-	client *engine.Client, query engine.Query, list *caseQuery, page *view.Cases,
+	client *engine.Client, query view.Query, list *caseQuery, page *view.Cases,
 ) (string, error) {
 	isFirstPage := query.After == ""
 	if isFirstPage && page.Next == nil {
@@ -285,7 +285,7 @@ func (req *request) countList(
 }
 
 // findCases is [engine.Client.Cases] that has the page say which damaged cases it lacks.
-func (req *request) findCases(client *engine.Client, q engine.Query) (view.Cases, error) {
+func (req *request) findCases(client *engine.Client, q view.Query) (view.Cases, error) {
 	found, err := client.Cases(req.ctx(), q)
 	req.noteDamaged(found.AsOf.Damaged)
 	return found, err

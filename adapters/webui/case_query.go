@@ -14,14 +14,14 @@ import (
 
 // casesURL returns the URL of the list of the cases that match a query, in a district or, for "", in all that the user
 // may list. The URL has those fields of the query that [caseQuery.params] names.
-func casesURL(district string, query engine.Query) string {
+func casesURL(district string, query view.Query) string {
 	list := caseQuery{Query: query, district: district}
 	return buildURL("/cases", list.values())
 }
 
 // caseQuery is what the URL of the list of cases asks for.
 type caseQuery struct {
-	engine.Query
+	view.Query
 	district string
 	isMine   bool
 	// These are as they were typed.

@@ -49,7 +49,7 @@ func newPosting(t *testing.T, text string) (act *fixture, number string) {
 func TestAPostingSaysWhenItCanBeEnded(t *testing.T) {
 	act, number := newPosting(t, postedLicence)
 	listed := func() view.ListedCase {
-		work, err := act.in("xa-a").Cases(t.Context(), engine.Query{Mine: "binh"})
+		work, err := act.in("xa-a").Cases(t.Context(), view.Query{Mine: "binh"})
 		act.check(err)
 		return work.Cases[0]
 	}

@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"github.com/motcua/motcua/adapters/render"
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -182,8 +181,8 @@ func (b *cityBuilder) districtPage() (cityPage, error) {
 	for _, queue := range b.doc.Queues {
 		pending += queue.Here
 	}
-	page.Total.Pending = b.count(pending, engine.Query{Report: view.ReportFilter{Pending: true}})
-	page.Total.Excess = b.excess(b.doc.InPeriod.ExcessSeconds, engine.Query{})
+	page.Total.Pending = b.count(pending, view.Query{Report: view.ReportFilter{Pending: true}})
+	page.Total.Excess = b.excess(b.doc.InPeriod.ExcessSeconds, view.Query{})
 	page.Table = partyTable{IsOfUnits: true, Total: &page.Total, Rows: b.unitRows()}
 	b.sortTable(&page.Table, "excess")
 
@@ -201,7 +200,7 @@ func (b *cityBuilder) bottleneck() *bottleneckLine {
 	}
 
 	worst := &b.doc.Bottlenecks[0]
-	cases := engine.Query{Procedure: worst.Procedure, Report: view.ReportFilter{Step: worst.Step}}
+	cases := view.Query{Procedure: worst.Procedure, Report: view.ReportFilter{Step: worst.Step}}
 	line := &bottleneckLine{
 		Step:      worst.Title,
 		Procedure: shortTitle(worst.ProcedureTitle),
@@ -222,7 +221,7 @@ func (b *cityBuilder) bottleneck() *bottleneckLine {
 }
 
 // countIn returns a number with the link to the cases that it counts in a district or, for "", in all.
-func (b *cityBuilder) countIn(district string, n int, query engine.Query) figure {
+func (b *cityBuilder) countIn(district string, n int, query view.Query) figure {
 	if n == 0 {
 		return figure{Text: "0"}
 	}
@@ -230,13 +229,13 @@ func (b *cityBuilder) countIn(district string, n int, query engine.Query) figure
 }
 
 // count is countIn for all that the overview covers.
-func (b *cityBuilder) count(n int, query engine.Query) figure {
+func (b *cityBuilder) count(n int, query view.Query) figure {
 	return b.countIn(b.district.District, n, query)
 }
 
 // excess returns working time with the link to the list of the cases in which it arose. That list is of the overview's
 // period unless the query names another.
-func (b *cityBuilder) excess(seconds int64, query engine.Query) figure {
+func (b *cityBuilder) excess(seconds int64, query view.Query) figure {
 	query.Report.ExcessIn = cmp.Or(query.Report.ExcessIn, b.doc.Period)
 	excess := b.count(int(seconds), query)
 	excess.Text = render.FormatExcess(seconds, b.lang)

@@ -1,7 +1,6 @@
 package webui
 
 import (
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -19,7 +18,7 @@ func (b *cityBuilder) districtCharts() []weekChart {
 	}
 
 	excess := b.chart(b.say("officer::Excess"), "warning", func(w report.WeekCount) figure {
-		return b.excess(w.ExcessSeconds, engine.Query{Report: view.ReportFilter{ExcessIn: w.Week}})
+		return b.excess(w.ExcessSeconds, view.Query{Report: view.ReportFilter{ExcessIn: w.Week}})
 	})
 	return []weekChart{b.receivedChart(), b.lateChart(), overdue, excess}
 }
@@ -27,20 +26,20 @@ func (b *cityBuilder) districtCharts() []weekChart {
 // provinceCharts returns the charts of several districts, whose weeks have neither workloads nor excess.
 func (b *cityBuilder) provinceCharts() []weekChart {
 	onTime := b.chart(b.say("On time"), "", func(w report.WeekCount) figure {
-		return b.count(w.OnTime, engine.Query{Report: view.ReportFilter{OnTimeIn: w.Week}})
+		return b.count(w.OnTime, view.Query{Report: view.ReportFilter{OnTimeIn: w.Week}})
 	})
 	return []weekChart{b.receivedChart(), onTime, b.lateChart()}
 }
 
 func (b *cityBuilder) receivedChart() weekChart {
 	return b.chart(b.say("chart::Received"), "", func(w report.WeekCount) figure {
-		return b.count(w.Received, engine.Query{Report: view.ReportFilter{ReceivedIn: w.Week}})
+		return b.count(w.Received, view.Query{Report: view.ReportFilter{ReceivedIn: w.Week}})
 	})
 }
 
 func (b *cityBuilder) lateChart() weekChart {
 	return b.chart(b.say("Late"), "danger", func(w report.WeekCount) figure {
-		return b.count(w.Missed, engine.Query{Report: view.ReportFilter{MissedIn: w.Week}})
+		return b.count(w.Missed, view.Query{Report: view.ReportFilter{MissedIn: w.Week}})
 	})
 }
 
@@ -66,11 +65,11 @@ func (b *cityBuilder) isOver(period view.Period) bool {
 // workloadAfter links the workload of a period, which is that at its end or, if it is not over, that of now.
 func (b *cityBuilder) workloadAfter(period report.WeekCount) workloadCells {
 	if !b.isOver(period.Week) {
-		return b.workload(period.Workload, engine.Query{})
+		return b.workload(period.Workload, view.Query{})
 	}
 	return workloadCells{
-		Pending: b.count(period.Pending, engine.Query{Report: view.ReportFilter{PendingAfter: period.Week}}),
-		Overdue: b.count(period.ResultOverdue, engine.Query{
+		Pending: b.count(period.Pending, view.Query{Report: view.ReportFilter{PendingAfter: period.Week}}),
+		Overdue: b.count(period.ResultOverdue, view.Query{
 			Report: view.ReportFilter{PendingAfter: period.Week, WasOverdue: true},
 		}),
 	}

@@ -1,7 +1,6 @@
 package webui
 
 import (
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
@@ -24,8 +23,8 @@ type findingsLine struct {
 func (b *cityBuilder) findings() *findingsLine {
 	total := b.doc.Total()
 	line := &findingsLine{
-		Circling: b.count(total.Circulating, engine.Query{Report: view.ReportFilter{Circulating: true}}),
-		StepLate: b.count(total.StepLate, engine.Query{Report: view.ReportFilter{StepLate: true}}),
+		Circling: b.count(total.Circulating, view.Query{Report: view.ReportFilter{Circulating: true}}),
+		StepLate: b.count(total.StepLate, view.Query{Report: view.ReportFilter{StepLate: true}}),
 	}
 
 	findings := 0
@@ -47,14 +46,14 @@ func (b *cityBuilder) findings() *findingsLine {
 		}
 	}
 
-	line.Total = b.count(findings, engine.Query{Report: view.ReportFilter{FoundIn: b.doc.Period, Unanswered: true}})
+	line.Total = b.count(findings, view.Query{Report: view.ReportFilter{FoundIn: b.doc.Period, Unanswered: true}})
 	line.Total.Text = b.inCases(b.say("%d unanswered {finding|findings}", findings), findings, len(cases))
 	return line
 }
 
 // unanswered counts the findings of a family that await an answer.
 func (b *cityBuilder) unanswered(family *report.FamilyCount) figure {
-	query := engine.Query{
+	query := view.Query{
 		Report: view.ReportFilter{FoundIn: b.doc.Period, Family: string(family.Family), Unanswered: true},
 	}
 	counted := b.count(family.Unanswered, query)

@@ -45,7 +45,7 @@ func (b *cityBuilder) overdueRows() ([]overdueRow, error) {
 	}
 
 	// The overview has neither the applicants nor what the user can do.
-	query := engine.Query{IDs: ids, Applicants: true, Details: true}
+	query := view.Query{IDs: ids, Applicants: true, Details: true}
 	found, err := b.findCases(b.client.Within(b.district.District), query)
 	if err != nil {
 		return nil, err

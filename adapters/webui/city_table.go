@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"github.com/motcua/motcua/adapters/render"
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/report"
@@ -179,8 +178,8 @@ func (c partyColumn) sort(rows []partyRow, isReversed bool) string {
 func (b *cityBuilder) districtRow(district *report.DistrictCount) partyRow {
 	row := b.countsRow(district.District, "", district.Counts)
 	row.Title = district.Title
-	row.Overdue = b.countIn(district.District, district.ResultOverdue, engine.Query{ResultOverdue: true})
-	stepLate := engine.Query{Report: view.ReportFilter{StepLate: true}}
+	row.Overdue = b.countIn(district.District, district.ResultOverdue, view.Query{ResultOverdue: true})
+	stepLate := view.Query{Report: view.ReportFilter{StepLate: true}}
 	row.StepLate = b.countIn(district.District, district.StepLate, stepLate)
 	row.Trend = newTrend(district.Weeks)
 	return row
@@ -190,7 +189,7 @@ func (b *cityBuilder) districtRow(district *report.DistrictCount) partyRow {
 func (b *cityBuilder) countsRow(district, unit string, counts report.Counts) partyRow {
 	count := func(n int, filter view.ReportFilter) figure {
 		filter.Charged = unit
-		return b.countIn(district, n, engine.Query{Report: filter})
+		return b.countIn(district, n, view.Query{Report: filter})
 	}
 
 	period := b.doc.Period

@@ -15,7 +15,7 @@ import (
 type workloadCells struct{ Pending, Overdue figure }
 
 // workload links the numbers of a workload to the cases that a query selects, narrowed to the pending and the overdue.
-func (b *cityBuilder) workload(load report.Workload, query engine.Query) workloadCells {
+func (b *cityBuilder) workload(load report.Workload, query view.Query) workloadCells {
 	query.Report.Pending = true
 	pending := b.count(load.Pending, query)
 
@@ -34,7 +34,7 @@ func (b *cityBuilder) unitRows() (rows []partyRow) {
 			continue
 		}
 
-		query := engine.Query{Report: view.ReportFilter{Agency: body.Title}}
+		query := view.Query{Report: view.ReportFilter{Agency: body.Title}}
 		rows = append(rows, partyRow{
 			Title:         body.Title,
 			Tag:           b.say("tag::outside"),
@@ -54,7 +54,7 @@ func (b *cityBuilder) unitRows() (rows []partyRow) {
 	if waits := b.doc.OtherWaits; waits.Pending > 0 {
 		rows = append(rows, partyRow{
 			Title:         b.say("Waiting for an applicant, a date or a request"),
-			workloadCells: b.workload(waits, engine.Query{Report: view.ReportFilter{OtherWaits: true}}),
+			workloadCells: b.workload(waits, view.Query{Report: view.ReportFilter{OtherWaits: true}}),
 		})
 	}
 	return rows
@@ -106,8 +106,8 @@ func (req *request) unitWithoutWork(unit *view.Unit) report.UnitCount {
 func (b *cityBuilder) unitRow(unit *report.UnitCount) partyRow {
 	row := b.countsRow(b.district.District, unit.Unit, unit.Counts)
 	row.Title = unit.Label().In(b.lang)
-	row.workloadCells = b.workload(unit.Workload, engine.Query{Unit: unit.Unit})
-	row.Excess = b.excess(unit.ExcessSeconds, engine.Query{Report: view.ReportFilter{Charged: unit.Unit}})
+	row.workloadCells = b.workload(unit.Workload, view.Query{Unit: unit.Unit})
+	row.Excess = b.excess(unit.ExcessSeconds, view.Query{Report: view.ReportFilter{Charged: unit.Unit}})
 	row.Trend = newTrend(unit.Weeks)
 	row.isUnit = true
 	row.Praise = b.doc.UnitPraise(*unit).In(b.lang)
@@ -120,11 +120,11 @@ func (b *cityBuilder) unitRow(unit *report.UnitCount) partyRow {
 	if rest := deref(unit.Remainder); rest.Pending > 0 || rest.ExcessSeconds > 0 {
 		row.Members = append(row.Members, partyRow{
 			Title: b.say("The unit itself"),
-			workloadCells: b.workload(rest.Workload, engine.Query{
+			workloadCells: b.workload(rest.Workload, view.Query{
 				Unit:   unit.Unit,
 				Report: view.ReportFilter{Unassigned: true},
 			}),
-			Excess: b.excess(rest.ExcessSeconds, engine.Query{
+			Excess: b.excess(rest.ExcessSeconds, view.Query{
 				Report: view.ReportFilter{Charged: unit.Unit, Unassigned: true},
 			}),
 		})
@@ -136,8 +136,8 @@ func (b *cityBuilder) officerRow(unit string, officer report.OfficerCount) party
 	row := partyRow{
 		Title:         officer.Name,
 		URL:           officerURL(b.district.District, officer.Officer, b.doc.Period),
-		workloadCells: b.workload(officer.Workload, engine.Query{Unit: unit, Officer: officer.Officer}),
-		Excess: b.excess(officer.ExcessSeconds, engine.Query{
+		workloadCells: b.workload(officer.Workload, view.Query{Unit: unit, Officer: officer.Officer}),
+		Excess: b.excess(officer.ExcessSeconds, view.Query{
 			Report: view.ReportFilter{Charged: officer.Officer},
 		}),
 	}

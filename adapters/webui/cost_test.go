@@ -26,6 +26,7 @@ import (
 	"github.com/motcua/motcua/engine/auth/signin"
 	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/store/storetest"
 	"github.com/motcua/motcua/engine/view"
@@ -260,7 +261,7 @@ roles: {auditor: [van-phong], administrator: [van-phong], desk`, 1)
 // adoptSecondVersion gives the open cases a version to which they can migrate.
 func (w *costWard) adoptSecondVersion(permitText string) {
 	amended := strings.Replace(permitText, "version: 1", "version: 2", 1)
-	_, err := admin.For(w.Operator()).Publish(w.t.Context(), engine.File{Name: "permit.yaml", Text: []byte(amended)})
+	_, err := admin.For(w.Operator()).Publish(w.t.Context(), source.File{Name: "permit.yaml", Text: []byte(amended)})
 	w.check(err)
 	_, err = admin.For(w.in("xa-a")).Adopt(w.t.Context(), admin.Adoption{Procedure: "permit", Version: 2})
 	w.check(err)

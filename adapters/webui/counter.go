@@ -139,7 +139,7 @@ func (req *request) usualProcedure(page *counterPage) string {
 // searchAtCounter finds both cases and procedures. If no case matches, the query chooses the procedure. If at most one
 // of the cases is open, and the usual move of the first needs input, such as a supplement, it opens that form.
 func (req *request) searchAtCounter(page *counterPage) error {
-	found, err := req.counterCases(engine.Query{Text: page.Query, Limit: listPageSize})
+	found, err := req.counterCases(view.Query{Text: page.Query, Limit: listPageSize})
 	if err != nil {
 		return err
 	}

@@ -79,7 +79,7 @@ func (b *deskBuilder) queuedRow(c *view.ListedCase) (row caseRow) {
 }
 
 // counterCases lists cases of the user's district. There are none for a post that does not handle cases.
-func (req *request) counterCases(q engine.Query) ([]*view.ListedCase, error) {
+func (req *request) counterCases(q view.Query) ([]*view.ListedCase, error) {
 	found, err := req.findCases(req.client, q)
 	if errors.Is(err, engine.ErrDenied) {
 		return nil, nil

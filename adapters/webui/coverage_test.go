@@ -10,8 +10,8 @@ import (
 	"testing"
 
 	"github.com/motcua/motcua/adapters/browsertest"
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/procedure/source"
 )
 
 // memberWard is the file of a ward of newStandardProvince, given its number.
@@ -121,8 +121,8 @@ func TestCoverageShowsAStormToAnyClerk(t *testing.T) {
 
 func TestARoleThatNoTitleSuggestsIsAskedForBeforeAnyConfirmation(t *testing.T) {
 	p := newStandardProvince(t, 2)
-	draft := engine.File{Name: "draft.yaml", Text: []byte(strings.Replace(permit, "procedure: permit", "procedure: draft", 1))}
-	_, err := admin.For(p.Operator()).Publish(t.Context(), engine.File{Name: "permit.yaml", Text: []byte(permit)}, draft)
+	draft := source.File{Name: "draft.yaml", Text: []byte(strings.Replace(permit, "procedure: permit", "procedure: draft", 1))}
+	_, err := admin.For(p.Operator()).Publish(t.Context(), source.File{Name: "permit.yaml", Text: []byte(permit)}, draft)
 	p.check(err)
 	p.expect(p.get("xa-1:khoa", "/decision"), http.StatusForbidden)
 

@@ -154,7 +154,7 @@ func (req *request) addStory(page *demoPage, operator *engine.Client) error {
 // bouncedCaseRole returns the button that opens a case which is in a loop and at another office now. The visitor sees
 // it as the head of the unit that sent it. The button has no officer if there is no such case.
 func (req *request) bouncedCaseRole(operator *engine.Client) (demoRole, error) {
-	list, err := operator.Cases(req.ctx(), engine.Query{
+	list, err := operator.Cases(req.ctx(), view.Query{
 		Report: view.ReportFilter{Circulating: true, WaitsFor: procedure.WaitsForAgency},
 	})
 	if err != nil {

@@ -4,7 +4,6 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -21,7 +20,7 @@ type workList struct {
 
 // outlineWork returns the outline of the user's work, or an ErrDenied if their post does not handle cases.
 func (req *request) outlineWork() (view.Outline, error) {
-	found, err := req.findCases(req.client, engine.Query{Mine: req.user.Officer, Outline: true})
+	found, err := req.findCases(req.client, view.Query{Mine: req.user.Officer, Outline: true})
 	return found.Outline, err
 }
 
@@ -55,7 +54,7 @@ func (req *request) readWork(outlined []*view.OutlinedCase) (cases []*view.Liste
 		return nil, nil
 	}
 
-	query := engine.Query{Applicants: true, Details: true}
+	query := view.Query{Applicants: true, Details: true}
 	for _, c := range outlined {
 		query.IDs = append(query.IDs, c.ID)
 	}

@@ -56,7 +56,7 @@ func (act *fixture) fileForSignature(n int) (numbers []string) {
 
 func (act *fixture) expectSigned(want int) {
 	act.t.Helper()
-	signed, err := act.in("xa-a").Cases(act.t.Context(), engine.Query{State: "done"})
+	signed, err := act.in("xa-a").Cases(act.t.Context(), view.Query{State: "done"})
 	act.check(err)
 	if len(signed.Cases) != want {
 		act.t.Errorf("%d cases are signed, want %d", len(signed.Cases), want)
@@ -387,7 +387,7 @@ func TestTheOutlineFollowsOtherNodesAndTheTime(t *testing.T) {
 	reader, err := engine.Open(t.Context(), engine.Config{Store: writer.store, Calendars: procedures.Calendar})
 	writer.check(err)
 
-	read := func(officer string, query engine.Query) view.Cases {
+	read := func(officer string, query view.Query) view.Cases {
 		doc, err := reader.As(view.Identity{District: "xa-a", Officer: officer}).Cases(t.Context(), query)
 		writer.check(err)
 		return doc
@@ -395,15 +395,15 @@ func TestTheOutlineFollowsOtherNodesAndTheTime(t *testing.T) {
 	compare := func(stage, officer string) {
 		now, err := writer.Now(t.Context())
 		writer.check(err)
-		outline := read(officer, engine.Query{Mine: officer, Outline: true}).Outline
-		followUps := read(officer, engine.Query{Report: view.ReportFilter{FollowUp: true}}).Cases
+		outline := read(officer, view.Query{Mine: officer, Outline: true}).Outline
+		followUps := read(officer, view.Query{Report: view.ReportFilter{FollowUp: true}}).Cases
 
 		got := map[string]string{"follow-ups": fmt.Sprint(outline.FollowUps)}
 		for _, c := range outline.Cases {
 			got[c.Number] = fmt.Sprint(c.Why, c.Queue, c.Urgency, c.Deadline)
 		}
 		want := map[string]string{"follow-ups": fmt.Sprint(len(followUps))}
-		for _, c := range read(officer, engine.Query{Mine: officer}).Cases {
+		for _, c := range read(officer, view.Query{Mine: officer}).Cases {
 			want[c.Number] = fmt.Sprint(*c.Why, c.Queue, c.Urgency(c.Calendar, now), c.Deadline(now))
 		}
 		if !maps.Equal(got, want) {

@@ -83,7 +83,7 @@ type editorState struct {
 const fileView = "file"
 
 // newEditorState returns the state for f, with the view and the steps of the submitted form.
-func (req *request) newEditorState(f engine.File) editorState {
+func (req *request) newEditorState(f source.File) editorState {
 	form := req.r.PostForm
 	return editorState{string(f.Text), cmp.Or(form.Get("show"), form.Get("view")), form["step"]}
 }
@@ -104,7 +104,7 @@ const placeholderName, plainPlaceholderName = "thu-tuc-moi", "new-procedure"
 // editedFile returns the file being edited: the submitted text with the changes of its table, or
 // a copy of a published procedure (?from) as its next version, or a skeleton.
 // It unpacks a form in the URL into req.r.PostForm.
-func (req *request) editedFile() (engine.File, error) {
+func (req *request) editedFile() (source.File, error) {
 	query := req.r.URL.Query()
 	var err error
 	switch {
@@ -122,24 +122,24 @@ func (req *request) editedFile() (engine.File, error) {
 		return newProcedureFile(procedures.Skeleton(placeholderName, req.lang)), nil
 	}
 	if err != nil {
-		return engine.File{}, err
+		return source.File{}, err
 	}
 
 	if err := req.applyCells(req.r.PostForm); err != nil {
-		return engine.File{}, err
+		return source.File{}, err
 	}
 	return newProcedureFile([]byte(req.r.PostForm.Get("text"))), nil
 }
 
 // nextVersion returns a copy of a published version, with the first number that is free.
-func (req *request) nextVersion(name string, version int) (engine.File, error) {
+func (req *request) nextVersion(name string, version int) (source.File, error) {
 	copied, err := req.versionOrUsual(name, version)
 	if err != nil {
-		return engine.File{}, err
+		return source.File{}, err
 	}
 	text, err := req.renumbered(name, copied.File)
 	if err != nil {
-		return engine.File{}, err
+		return source.File{}, err
 	}
 	return newProcedureFile(text), nil
 }
@@ -156,10 +156,10 @@ func (req *request) renumbered(name string, text []byte) ([]byte, error) {
 var versionLine = regexp.MustCompile(`(?m)^version: *\d+`)
 
 // newProcedureFile returns a file named after the procedure that its text declares.
-func newProcedureFile(text []byte) engine.File {
+func newProcedureFile(text []byte) source.File {
 	text = bytes.ReplaceAll(text, []byte("\r\n"), []byte("\n")) // browsers submit CRLF
 	d, _, _ := source.Parse("", text)
-	return engine.File{Name: cmp.Or(d.Name, placeholderName) + ".yaml", Text: text}
+	return source.File{Name: cmp.Or(d.Name, placeholderName) + ".yaml", Text: text}
 }
 
 // formParam is the query parameter that carries a packed form.
@@ -232,7 +232,7 @@ func (req *request) checkFile() error {
 
 // renderEditor renders the editor with the faults in found or, if there are none, with those of the linter.
 // A notice that is not an error asks for the confirmation to publish.
-func (req *request) renderEditor(file engine.File, notice *banner, found ...source.Fault) error {
+func (req *request) renderEditor(file source.File, notice *banner, found ...source.Fault) error {
 	lint, err := admin.For(req.client).Lint(req.ctx(), file)
 	if err != nil {
 		return err
@@ -341,7 +341,7 @@ func isPlaceholderTitle(title string) bool {
 
 // placeholderFaults reports a name, a title or a legal basis that is still a placeholder. The linter allows them, so
 // that an unfinished file can be tried, but they must not be published.
-func placeholderFaults(file engine.File) (faults []source.Fault) {
+func placeholderFaults(file source.File) (faults []source.Fault) {
 	draft, positions, _ := source.Parse(file.Name, file.Text) // publishFile has checked that the file compiles
 	skeleton := placeholders()
 	plain := source.Read(procedures.PlainSkeleton(plainPlaceholderName)).Definition

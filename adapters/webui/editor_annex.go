@@ -18,6 +18,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/auth"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
@@ -289,7 +290,7 @@ func (p annexPage) LeftOut() faultList[annex.LeftOut] { return newFaultList(p.Re
 // refusedAnnex turns an error of the package annex into an ErrInvalid, whose message is shown with the form instead of
 // on an error page.
 func refusedAnnex(err error) error {
-	return &engine.Error{Kind: engine.ErrInvalid, Message: i18n.ErrorText(err)}
+	return &errs.Error{Kind: engine.ErrInvalid, Message: i18n.ErrorText(err)}
 }
 
 // worksheetCSV returns a worksheet as a file that [annex.Read] takes.
@@ -411,7 +412,7 @@ func (req *request) changesOf(table *annex.Procedure) ([]render.Difference, erro
 		return nil, err
 	}
 
-	lint, err := admin.For(req.client).Lint(req.ctx(), engine.File{Name: table.Name + ".yaml", Text: table.Text})
+	lint, err := admin.For(req.client).Lint(req.ctx(), source.File{Name: table.Name + ".yaml", Text: table.Text})
 	if err != nil {
 		return nil, err
 	}
@@ -470,7 +471,7 @@ func (req *request) adoptAnnex(page *annexPage, form *inputs) error {
 			continue
 		}
 
-		adoption.Files = append(adoption.Files, engine.File{Name: table.Name + ".yaml", Text: table.Text})
+		adoption.Files = append(adoption.Files, source.File{Name: table.Name + ".yaml", Text: table.Text})
 		// A published version keeps its date, so the page warns if the form gives another. from is 0 if it gives none.
 		if table.IsUnchanged && from != 0 && source.ReadHeading(table.Text).From != from {
 			page.KeepsDate = true

@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"github.com/motcua/motcua/adapters/annex"
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/procedure/source"
 )
 
 // sheetPart is what the page of an import shows of a catalogue sheet.
@@ -41,10 +41,10 @@ func (req *request) processSheet(page *annexPage) error {
 		return err
 	}
 
-	var files []engine.File
+	var files []source.File
 	for _, p := range page.Report.Procedures {
 		if !p.IsWithheld && !p.IsUnchanged {
-			files = append(files, engine.File{Name: p.Name + ".yaml", Text: p.Text})
+			files = append(files, source.File{Name: p.Name + ".yaml", Text: p.Text})
 		}
 	}
 	page.HasFiles = len(files) > 0

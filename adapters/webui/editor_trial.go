@@ -15,6 +15,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -327,7 +328,7 @@ func (t *trialRun) selectCase(number string) error {
 // explainStep turns the error of a step into a message for the user, or returns the error if
 // it is unexpected. f is the submitted form and may be nil.
 func (t *trialRun) explainStep(err error, f *moveForm) (string, error) {
-	var refused *engine.RefusedError
+	var refused *errs.RefusedError
 	switch {
 	case errors.As(err, &refused):
 		if f == nil {

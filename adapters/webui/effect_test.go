@@ -11,6 +11,7 @@ import (
 	"github.com/motcua/motcua/adapters/browsertest"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -29,7 +30,7 @@ states:
 func TestADayOffOfTheProvinceShowsTheCasesOfItsWards(t *testing.T) {
 	const wards = 12
 	b, p := browsertest.Start(t), newStandardProvince(t, wards)
-	files := []engine.File{{Name: "letter.yaml", Text: []byte(letter)}}
+	files := []source.File{{Name: "letter.yaml", Text: []byte(letter)}}
 	_, err := admin.For(p.Operator()).Adopt(t.Context(), admin.Adoption{Files: files})
 	p.check(err)
 	for i := 1; i <= wards; i++ {

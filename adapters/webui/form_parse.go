@@ -11,6 +11,7 @@ import (
 	"github.com/motcua/motcua/adapters/annex"
 	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 )
 
@@ -148,7 +149,7 @@ func (req *request) uploadRefusal(name string, err error) error {
 	}
 
 	req.logFailure("a file was not stored", err)
-	return &engine.Error{
+	return &errs.Error{
 		Kind:    engine.ErrUnavailable,
 		Message: i18n.T("nothing was recorded: the file «%s» could not be stored; choose it again and send the form again", name),
 	}
@@ -156,7 +157,7 @@ func (req *request) uploadRefusal(name string, err error) error {
 
 // isRefusal reports whether an error refuses a form that can be shown again with its input.
 func isRefusal(err error) bool {
-	_, isRefusedCommand := errors.AsType[*engine.RefusedError](err)
+	_, isRefusedCommand := errors.AsType[*errs.RefusedError](err)
 	isBadInput := errors.Is(err, engine.ErrInvalid) || errors.Is(err, engine.ErrConflict)
 	return isRefusedCommand || isBadInput || errors.Is(err, engine.ErrQuota) || web.IsClockUntrusted(err)
 }

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/motcua/motcua/adapters/internal/web"
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/view"
@@ -61,7 +60,7 @@ func (req *request) worksOnCases() (bool, error) {
 		return true, nil
 	}
 
-	work, err := req.counterCases(engine.Query{Mine: req.user.Officer})
+	work, err := req.counterCases(view.Query{Mine: req.user.Officer})
 	if err != nil {
 		return false, err
 	}

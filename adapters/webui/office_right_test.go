@@ -8,6 +8,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/procedure/source"
 )
 
 // boundary is a procedure that begins with a step at the survey office.
@@ -43,7 +44,7 @@ func newAskingWard(t *testing.T) (act *fixture, asking, confidential engine.Resu
 	act.load(strings.Replace(provinceWard("xa-a", "tinh", "Ward"), "roles: {", `roles: {survey: ["survey:field"], `, 1))
 
 	secret := strings.Replace(boundary, "procedure: boundary", "procedure: dispute\nconfidential: true", 1)
-	files := []engine.File{{Name: "boundary.yaml", Text: []byte(boundary)}, {Name: "dispute.yaml", Text: []byte(secret)}}
+	files := []source.File{{Name: "boundary.yaml", Text: []byte(boundary)}, {Name: "dispute.yaml", Text: []byte(secret)}}
 	_, err := admin.For(act.in("xa-a")).Adopt(t.Context(), admin.Adoption{Files: files})
 	act.check(err)
 	act.check(act.Advance(t.Context(), monday.Add(time.Minute)))

@@ -100,15 +100,15 @@ func (b *officerBuilder) page() officerPage {
 		OverviewURL: periodURL("/city", b.district.District, log.Period),
 		Dateline:    b.dateline(),
 		Name:        name,
-		Work:        b.work(log.Steps, log.Worked.All, engine.Query{Report: view.ReportFilter{WorkedIn: log.Period}}),
+		Work:        b.work(log.Steps, log.Worked.All, view.Query{Report: view.ReportFilter{WorkedIn: log.Period}}),
 
-		Pending: b.cases(log.Pending, engine.Query{Officer: log.Officer, Report: view.ReportFilter{Pending: true}}),
-		Overdue: b.cases(log.ResultOverdue, engine.Query{
+		Pending: b.cases(log.Pending, view.Query{Officer: log.Officer, Report: view.ReportFilter{Pending: true}}),
+		Overdue: b.cases(log.ResultOverdue, view.Query{
 			Officer:       log.Officer,
 			ResultOverdue: true,
 			Report:        view.ReportFilter{Pending: true},
 		}),
-		StepLate: b.cases(log.StepLate, engine.Query{
+		StepLate: b.cases(log.StepLate, view.Query{
 			Officer: log.Officer,
 			Report:  view.ReportFilter{Pending: true, StepLate: true},
 		}),
@@ -117,7 +117,7 @@ func (b *officerBuilder) page() officerPage {
 		Periods: b.newPeriodMenu(log.Period),
 		Steps:   b.stepRows(),
 		Visits:  b.visitRows(),
-		AllCases: b.cases(len(log.Charged), engine.Query{
+		AllCases: b.cases(len(log.Charged), view.Query{
 			Report: view.ReportFilter{ExcessIn: log.Period, Charged: log.Officer},
 		}),
 	}
@@ -144,12 +144,12 @@ func (b *officerBuilder) page() officerPage {
 }
 
 // cases returns a count with the link to its list.
-func (b *officerBuilder) cases(n int, query engine.Query) figure {
+func (b *officerBuilder) cases(n int, query view.Query) figure {
 	return figure{N: n, Text: groupDigits(n, b.lang), URL: casesURL(b.district.District, query)}
 }
 
 // work returns a count of the officer's steps with the link to their cases, which a query selects by period and kind.
-func (b *officerBuilder) work(steps, cases int, query engine.Query) figure {
+func (b *officerBuilder) work(steps, cases int, query view.Query) figure {
 	query.Report.Worker = b.log.Officer
 	counted := b.cases(steps, query)
 	counted.Text = b.inCases(counted.Text, steps, cases)
@@ -218,11 +218,11 @@ func (b *officerBuilder) absences() (sentences []string) {
 func (b *officerBuilder) charts() []weekChart {
 	log := b.log
 	charged := func(n int, period view.Period) figure {
-		return b.cases(n, engine.Query{Report: view.ReportFilter{ExcessIn: period, Charged: log.Officer}})
+		return b.cases(n, view.Query{Report: view.ReportFilter{ExcessIn: period, Charged: log.Officer}})
 	}
 
 	steps := b.chart(b.say("Steps, finished or not"), "", func(w report.OfficerWeek) figure {
-		return b.work(w.Steps, w.Worked.All, engine.Query{Report: view.ReportFilter{WorkedIn: w.Week}})
+		return b.work(w.Steps, w.Worked.All, view.Query{Report: view.ReportFilter{WorkedIn: w.Week}})
 	})
 	if median := log.UnitMedianSteps; median != nil { // nil if the officer had no role in the period, and so no unit
 		// A median of whole numbers is whole, or a half.
@@ -234,7 +234,7 @@ func (b *officerBuilder) charts() []weekChart {
 	}
 
 	returns := b.chart(b.say("Cases sent back"), "", func(w report.OfficerWeek) figure {
-		return b.work(w.Returns, w.Worked.Returned, engine.Query{
+		return b.work(w.Returns, w.Worked.Returned, view.Query{
 			Report: view.ReportFilter{WorkedIn: w.Week, SentBack: true},
 		})
 	})
@@ -277,7 +277,7 @@ func (b *officerBuilder) chargedRows(client *engine.Client) (rows []chargedRow, 
 		return nil, nil
 	}
 
-	query := engine.Query{Applicants: true, Details: true}
+	query := view.Query{Applicants: true, Details: true}
 	for _, charged := range shown {
 		query.IDs = append(query.IDs, charged.ID)
 	}

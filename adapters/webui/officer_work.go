@@ -1,7 +1,6 @@
 package webui
 
 import (
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -41,7 +40,7 @@ func (b *officerBuilder) stepRows() (rows []stepWorkRow) {
 			P90:      b.timeBar(*step.P90Seconds, allowed),
 		}
 
-		query := engine.Query{
+		query := view.Query{
 			Procedure: step.Procedure,
 			Report:    view.ReportFilter{WorkedIn: b.log.Period, Step: step.Step},
 		}

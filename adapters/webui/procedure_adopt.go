@@ -12,6 +12,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/auth"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
@@ -83,7 +84,7 @@ func (req *request) adopt() error {
 	return req.render(status, "procedure_adopt.html", page)
 }
 
-var errBatchIsGone = &engine.Error{
+var errBatchIsGone = &errs.Error{
 	Kind:    engine.ErrNotFound,
 	Message: i18n.T("these procedures have been put in force or withdrawn meanwhile; see the catalogue"),
 }

@@ -12,8 +12,8 @@ import (
 	"testing"
 
 	"github.com/motcua/motcua/adapters/browsertest"
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -155,7 +155,7 @@ var confirmation = regexp.MustCompile(`name="sure" value="([^"]*)"`)
 func TestAdoptionIsPreviewedAndKeepsToTheRights(t *testing.T) {
 	const page = "/procedures/permit/adopt?version=2"
 	p := newProvince(t, 3)
-	second := engine.File{Name: "permit.yaml", Text: []byte(strings.Replace(permit, "version: 1", "version: 2", 1))}
+	second := source.File{Name: "permit.yaml", Text: []byte(strings.Replace(permit, "version: 1", "version: 2", 1))}
 	_, err := admin.For(p.Operator()).Publish(t.Context(), second)
 	p.check(err)
 	expectVersions := func(want string) {
@@ -222,8 +222,8 @@ func TestAnAnnexSaysWhatItLeavesAsItIs(t *testing.T) {
 func TestAmendedCasesCanBeMigrated(t *testing.T) {
 	p := newProvince(t, 1)
 	p.fileCase("Lê Văn Tám")
-	next := engine.File{Name: "permit.yaml", Text: []byte(strings.Replace(permit, "version: 1", "version: 2", 1))}
-	_, err := admin.For(p.Operator()).Adopt(t.Context(), admin.Adoption{Files: []engine.File{next}})
+	next := source.File{Name: "permit.yaml", Text: []byte(strings.Replace(permit, "version: 1", "version: 2", 1))}
+	_, err := admin.For(p.Operator()).Adopt(t.Context(), admin.Adoption{Files: []source.File{next}})
 	p.check(err)
 	p.check(p.RunOnce(t.Context()))
 	p.expect(p.get(jurist, "/procedures/permit"), 200, "Chuyển hồ sơ của phiên bản 1 sang phiên bản 2")
@@ -233,7 +233,7 @@ func TestAmendedCasesCanBeMigrated(t *testing.T) {
 func TestPagesBuildOnTheVersionInForce(t *testing.T) {
 	p := newProvince(t, 1)
 	later := strings.NewReplacer("version: 1", "version: 6", "within: 5 working days", "within: 60 working days").Replace(permit)
-	_, err := admin.For(p.Operator()).Publish(t.Context(), engine.File{Name: "permit.yaml", Text: []byte(later)})
+	_, err := admin.For(p.Operator()).Publish(t.Context(), source.File{Name: "permit.yaml", Text: []byte(later)})
 	p.check(err)
 	p.expect(p.get(jurist, "/editor?from=permit"), 200, "version: 7", "within: 5 working days", "So với phiên bản 1")
 	annex := strings.Replace(decisionAnnex(1), "Cấp phép loại 1 (Mã TTHC: 1.900001)", "Cấp giấy phép", 1)
@@ -248,7 +248,7 @@ func TestAnOldPreviewUndoesNoLaterAdoption(t *testing.T) {
 	const page = "/procedures/permit/adopt?version=2"
 	p := newProvince(t, 2)
 	for _, version := range []string{"version: 2", "version: 3"} {
-		file := engine.File{Name: "permit.yaml", Text: []byte(strings.Replace(permit, "version: 1", version, 1))}
+		file := source.File{Name: "permit.yaml", Text: []byte(strings.Replace(permit, "version: 1", version, 1))}
 		_, err := admin.For(p.Operator()).Publish(t.Context(), file)
 		p.check(err)
 	}

@@ -64,7 +64,7 @@ func (req *request) mapOptions(figures *report.ProcedureMap) (render.MapOptions,
 		return options, nil
 	}
 
-	options.CasesURL = func(query engine.Query) string { return mapCasesURL(figures, query) }
+	options.CasesURL = func(query view.Query) string { return mapCasesURL(figures, query) }
 
 	// A lane has the title that the procedure gives its role. The overview names units, so a lane shows those too.
 	district, err := req.client.Within(figures.District).District(req.ctx())
@@ -97,7 +97,7 @@ func drawMap(doc *view.Procedure, options render.MapOptions) drawnMap {
 }
 
 // mapCasesURL returns the address of the list of those cases of a map that a query selects.
-func mapCasesURL(figures *report.ProcedureMap, query engine.Query) string {
+func mapCasesURL(figures *report.ProcedureMap, query view.Query) string {
 	query.Procedure = figures.Procedure
 	return casesURL(figures.District, query)
 }
@@ -105,12 +105,12 @@ func mapCasesURL(figures *report.ProcedureMap, query engine.Query) string {
 // newMapHeadline sums up the figures of a map, with links to the cases that they count and a menu of periods.
 func (req *request) newMapHeadline(figures *report.ProcedureMap) *mapHeadline {
 	// Open cases of older versions may be in steps that are gone from the version on the map.
-	inGoneSteps := engine.Query{Open: true, Report: view.ReportFilter{States: figures.GoneSteps}}
+	inGoneSteps := view.Query{Open: true, Report: view.ReportFilter{States: figures.GoneSteps}}
 	headline := &mapHeadline{
 		Pending:     figures.Pending,
-		PendingURL:  mapCasesURL(figures, engine.Query{Report: view.ReportFilter{Pending: true}}),
+		PendingURL:  mapCasesURL(figures, view.Query{Report: view.ReportFilter{Pending: true}}),
 		Overdue:     figures.ResultOverdue,
-		OverdueURL:  mapCasesURL(figures, engine.Query{ResultOverdue: true}),
+		OverdueURL:  mapCasesURL(figures, view.Query{ResultOverdue: true}),
 		InGoneSteps: figure{N: figures.InGoneSteps, URL: mapCasesURL(figures, inGoneSteps)},
 		Periods:     req.newPeriodMenu(figures.Period),
 	}
@@ -123,7 +123,7 @@ func (req *request) newMapHeadline(figures *report.ProcedureMap) *mapHeadline {
 		step := figures.Step(*figures.Bottleneck)
 		excess := render.FormatExcess(step.ExcessSeconds, req.lang)
 		headline.Bottleneck = req.say("Step %s is the bottleneck, with %s of excess.", step.Number, excess)
-		headline.BottleneckURL = mapCasesURL(figures, engine.Query{
+		headline.BottleneckURL = mapCasesURL(figures, view.Query{
 			Report: view.ReportFilter{ExcessIn: figures.Period, Step: step.Step},
 		})
 	}

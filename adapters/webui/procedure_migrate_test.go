@@ -10,6 +10,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/auth/signin"
+	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/store/storetest"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
@@ -18,8 +19,8 @@ import (
 func TestAMigrationNamesTheDistrictsThatItLeavesOut(t *testing.T) {
 	act, _ := newAdministered(t)
 	act.load(strings.NewReplacer("xa-a", "xa-c", "Ward A", "Ward C", "roles: {", `roles: {administrator: ["xa-a:van-phong"], `).Replace(wardFile))
-	second := engine.File{Name: "permit.yaml", Text: []byte(strings.Replace(permit, "version: 1", "version: 2", 1))}
-	_, err := admin.For(act.Operator()).Adopt(t.Context(), admin.Adoption{Files: []engine.File{second}})
+	second := source.File{Name: "permit.yaml", Text: []byte(strings.Replace(permit, "version: 1", "version: 2", 1))}
+	_, err := admin.For(act.Operator()).Adopt(t.Context(), admin.Adoption{Files: []source.File{second}})
 	act.check(err)
 
 	faulty := storetest.NewFaulty(act.store)

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
@@ -90,7 +89,7 @@ func (req *request) shippedAdoption(page *adoptPage, form *inputs, catalogue *vi
 		if err != nil {
 			return admin.Adoption{}, err
 		}
-		adoption.Files = append(adoption.Files, engine.File{Name: choice.Value, Text: text, Beside: procedures.Load})
+		adoption.Files = append(adoption.Files, source.File{Name: choice.Value, Text: text, Beside: procedures.Load})
 	}
 	page.Subject = req.say("%d {procedure|procedures}", len(adoption.Files))
 	return adoption, nil

@@ -266,7 +266,7 @@ func TestAnOlderProvinceIsToldThatItsWardsCannotBeAsked(t *testing.T) {
 	act.expectNone(preview("certified-copy"), warning)
 
 	file.WardProcedures = []organisation.Procedure{{Name: "birth-registration"}}
-	files := []engine.File{{Name: "province.yaml", Text: source.FormatDistrict(file)}}
+	files := []source.File{{Name: "province.yaml", Text: source.FormatDistrict(file)}}
 	effect, err := province.LoadDistricts(t.Context(), files, admin.LoadOptions{})
 	act.check(err)
 	if got := strings.Join(effect.Districts[0].Warnings, "\n"); !strings.Contains(got, warning) {

@@ -11,6 +11,7 @@ import (
 	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/notification"
 	"github.com/motcua/motcua/engine/procedure"
@@ -102,7 +103,7 @@ func (req *request) addDistricts(p *reception) error {
 	if i := slices.IndexFunc(p.Districts, func(d view.Choice) bool { return d.Value == chosen }); i >= 0 {
 		p.Elsewhere = p.Districts[i]
 	} else if req.isElsewhere(chosen) { // the request names a district that the page does not offer
-		return &engine.Error{Kind: engine.ErrDenied, Message: i18n.T("you cannot receive cases for that district")}
+		return &errs.Error{Kind: engine.ErrDenied, Message: i18n.T("you cannot receive cases for that district")}
 	}
 
 	if len(p.Districts) > 0 {
@@ -555,7 +556,7 @@ func (req *request) renderRefusedOpening(name string, cause error) error {
 	}
 
 	notice := &banner{IsError: true}
-	refused, isRefused := errors.AsType[*engine.RefusedError](cause)
+	refused, isRefused := errors.AsType[*errs.RefusedError](cause)
 	switch {
 	case isRefused:
 		form.markBadFields(refused.Fields)

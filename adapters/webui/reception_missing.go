@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 )
 
@@ -18,12 +19,12 @@ const (
 	missingReasonField  = "missing_reason"
 )
 
-var errNothingMissing = &engine.Error{
+var errNothingMissing = &errs.Error{
 	Kind:    engine.ErrInvalid,
 	Message: i18n.T("every required document is ticked or attached, so there is nothing to ask for"),
 }
 
-var errMissingAndEarlier = &engine.Error{
+var errMissingAndEarlier = &errs.Error{
 	Kind:    engine.ErrInvalid,
 	Message: i18n.T("clear the earlier time of receipt and ask for what is missing first; then correct that time on the page of the case"),
 }

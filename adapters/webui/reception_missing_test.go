@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/motcua/motcua/adapters/browsertest"
-	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/view"
 )
 
 func TestTheCounterRecordsAnIncompleteApplication(t *testing.T) {
@@ -35,7 +35,7 @@ func TestTheCounterRecordsAnIncompleteApplication(t *testing.T) {
 	// A double click records the visit once.
 	form.Set("despite", "on")
 	c.submit("em", "/reception", form)
-	listed, err := c.in("phuong-hoan-kiem").Cases(t.Context(), engine.Query{})
+	listed, err := c.in("phuong-hoan-kiem").Cases(t.Context(), view.Query{})
 	c.check(err)
 	if len(listed.Cases) != 1 {
 		t.Fatalf("%d cases were opened", len(listed.Cases))

@@ -21,6 +21,7 @@ import (
 	"github.com/motcua/motcua/engine/auth/signin"
 	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
@@ -146,7 +147,7 @@ func (act *fixture) in(district string) *engine.Client { return act.Operator().W
 // load loads a district file.
 func (act *fixture) load(text string) {
 	act.t.Helper()
-	files := []engine.File{{Name: "district.yaml", Text: []byte(text)}}
+	files := []source.File{{Name: "district.yaml", Text: []byte(text)}}
 	_, err := admin.For(act.Operator()).LoadDistricts(act.t.Context(), files, admin.LoadOptions{})
 	act.check(err)
 }

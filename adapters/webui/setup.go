@@ -11,7 +11,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/auth/signin"
 	"github.com/motcua/motcua/engine/i18n"
@@ -529,7 +528,7 @@ func (s *setup) create(administrator string) error {
 func (s *setup) collectWarnings() error {
 	trial := *s.file
 	trial.Sessions = s.file.Sessions[:1] // without Saturday: the form has already said that counter hours do not count
-	files := []engine.File{setupFile(&trial)}
+	files := []source.File{setupFile(&trial)}
 	tried, err := admin.For(s.client).LoadDistricts(s.ctx(), files, admin.LoadOptions{DryRun: true})
 	if err != nil {
 		return err
@@ -543,8 +542,8 @@ func (s *setup) collectWarnings() error {
 	return nil
 }
 
-func setupFile(f *organisation.File) engine.File {
-	return engine.File{Name: "setup", Text: source.FormatDistrict(f)}
+func setupFile(f *organisation.File) source.File {
+	return source.File{Name: "setup", Text: source.FormatDistrict(f)}
 }
 
 // leadToPassword sends the administrator to choose a password, and from there to invite the staff of a ward, or to

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 )
 
@@ -67,4 +68,4 @@ func (req *request) downloadRoot() error {
 	return nil
 }
 
-var errNoRoot = &engine.Error{Kind: engine.ErrNotFound, Message: i18n.T("this server uses no certificate of its own, so there is nothing to install")}
+var errNoRoot = &errs.Error{Kind: engine.ErrNotFound, Message: i18n.T("this server uses no certificate of its own, so there is nothing to install")}

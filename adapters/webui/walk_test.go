@@ -94,8 +94,8 @@ func newWalker(t *testing.T) *walker {
 		w.check(err)
 		w.definitions = append(w.definitions, source.Read(text).Definition)
 	}
-	file := engine.File{Name: "ward.yaml", Text: procedures.DistrictSkeleton(starterWard, i18n.VI, "vietnam", w.definitions...), Beside: find}
-	_, err := admin.For(w.Operator()).LoadDistricts(t.Context(), []engine.File{file}, admin.LoadOptions{})
+	file := source.File{Name: "ward.yaml", Text: procedures.DistrictSkeleton(starterWard, i18n.VI, "vietnam", w.definitions...), Beside: find}
+	_, err := admin.For(w.Operator()).LoadDistricts(t.Context(), []source.File{file}, admin.LoadOptions{})
 	w.check(err)
 	return w
 }

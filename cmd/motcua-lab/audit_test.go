@@ -18,6 +18,7 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/sla"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -93,7 +94,7 @@ func runHonestCity(t *testing.T, st store.Store, seed uint64) (town *city.City, 
 		operator := town.Engine.Operator()
 		switch {
 		case adopted.IsZero() && at.After(city.Start.AddDate(0, 0, 43)):
-			if _, err = admin.For(operator).Publish(ctx, engine.File{Name: "loose-letter.yaml", Text: []byte(mistyped)}); err == nil {
+			if _, err = admin.For(operator).Publish(ctx, source.File{Name: "loose-letter.yaml", Text: []byte(mistyped)}); err == nil {
 				_, err = admin.For(operator).Adopt(ctx, admin.Adoption{Procedure: "loose-letter", Version: 2})
 			}
 			adopted = at

@@ -103,7 +103,7 @@ func (s *session) resolveProcedure(ctx context.Context, arg string) (string, err
 
 // printRefusal returns the error with which a command ends. With --json, it first prints the document of a refusal.
 func (s *session) printRefusal(err error) error {
-	refused, ok := errors.AsType[*engine.RefusedError](err)
+	refused, ok := errors.AsType[*errs.RefusedError](err)
 	if !ok {
 		return err
 	}

@@ -220,7 +220,7 @@ func newCaseAnswer(typed string, r engine.BatchResult, lang i18n.Lang) caseAnswe
 		return caseAnswer{Case: typed, Seq: &r.Result.RawEntry.Seq, isReplay: r.Result.Replayed}
 	}
 	refusal := view.RefusalDetail{Code: errorCode(r.Err), Reason: i18n.ErrorText(r.Err).In(lang)}
-	if refused, ok := errors.AsType[*engine.RefusedError](r.Err); ok {
+	if refused, ok := errors.AsType[*errs.RefusedError](r.Err); ok {
 		refusal = refused.Detail
 	}
 	return caseAnswer{Case: typed, Error: &refusal, detail: refusal.Reason}
@@ -245,7 +245,7 @@ func errorCode(err error) casefile.Code {
 // details out.
 func (s *session) addDetails(ctx context.Context, answer *caseAnswer, result engine.BatchResult) {
 	// nameHolder may lengthen the reason of a refusal, so the detail is taken from it again.
-	if refused, ok := errors.AsType[*engine.RefusedError](result.Err); ok {
+	if refused, ok := errors.AsType[*errs.RefusedError](result.Err); ok {
 		s.nameHolder(ctx, refused.Case, refused.Refusal)
 		answer.detail = refused.Refusal.Reason.In(s.app.Lang)
 	}

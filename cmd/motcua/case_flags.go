@@ -357,7 +357,7 @@ func (f *commandFlags) resolveName(ctx context.Context, sess *session, noun errs
 	}
 	// Only an unknown name is passed on. An ambiguous name or a failed read ends the command here, and so does an
 	// unknown unit. A mistyped unit is thus bad input, with the nearest names, and not a refusal of the procedure.
-	unknown, ok := errors.AsType[*engine.Error](err)
+	unknown, ok := errors.AsType[*errs.Error](err)
 	if !ok || !errors.Is(unknown.Kind, engine.ErrNotFound) || noun == errs.NounUnit {
 		return "", err
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/errs"
 )
 
 func caseRequestCmd(app *app) *cobra.Command {
@@ -72,7 +73,7 @@ func (f *requestFlags) request(ctx context.Context, s *session, args []string) e
 // mayMeanAdvice reports whether an extension failed in a way that leaves --due its other meaning: no such request is
 // open, or --id is that of another command, as when the one that asked for advice is retried.
 func mayMeanAdvice(err error) bool {
-	if refused, ok := errors.AsType[*engine.RefusedError](err); ok {
+	if refused, ok := errors.AsType[*errs.RefusedError](err); ok {
 		return refused.Refusal.Code == casefile.CodeNoSuchMove
 	}
 	return errors.Is(err, engine.ErrConflict)

@@ -221,7 +221,7 @@ func (p rulingPreviews) status() (err error) {
 // asBadRuling turns the refusal of a ruling's values into bad input, as when the entry to revoke is no ruling. It
 // returns any other error as it is.
 func asBadRuling(err error) error {
-	refused, ok := errors.AsType[*engine.RefusedError](err)
+	refused, ok := errors.AsType[*errs.RefusedError](err)
 	if !ok || refused.Refusal.Code != casefile.CodeNeeds {
 		return err
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
@@ -37,10 +38,10 @@ func (a *app) openCatalogue(ctx context.Context) (*session, error) {
 		return a.open(ctx, a.DB, cli.ReadOnly)
 	}
 
-	var files []engine.File
+	var files []source.File
 	for _, name := range procedures.Names() {
 		text, _ := procedures.Load(name) // a shipped name is known
-		files = append(files, engine.File{Name: name, Text: text})
+		files = append(files, source.File{Name: name, Text: text})
 	}
 
 	s, err := a.openInMemory(ctx)

@@ -6,7 +6,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/motcua/motcua/cmd/internal/cli"
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/procedure/source"
 )
@@ -34,19 +33,19 @@ func cataloguePublishCmd(app *app) *cobra.Command {
 // district that is kept beside them. `catalogue publish` fills the catalogue that all districts share, so the files are
 // marked as national: publishing them requires the status codes of the national portal even from the operator, who is
 // exempt from that rule for other files, such as one given to `case open`.
-func catalogueFiles(folder string) ([]engine.File, error) {
+func catalogueFiles(folder string) ([]source.File, error) {
 	if !isFolder(folder) {
 		return nil, cli.BadInput("no such folder: %q", folder)
 	}
 
-	var files []engine.File
+	var files []source.File
 	for _, path := range yamlFiles(folder) {
 		text, err := cli.ReadFile(path)
 		if err != nil {
 			return nil, err
 		}
 		if source.KindOf(text) == source.KindProcedure {
-			files = append(files, engine.File{Name: path, Text: text, IsNational: true})
+			files = append(files, source.File{Name: path, Text: text, IsNational: true})
 		}
 	}
 

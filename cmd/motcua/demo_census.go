@@ -27,14 +27,14 @@ func addCensus(ctx context.Context, operator *engine.Client, city *report.City) 
 	for i := range city.Districts {
 		district := &city.Districts[i]
 		client := operator.Within(district.District)
-		open, err := client.Cases(ctx, engine.Query{Open: true})
+		open, err := client.Cases(ctx, view.Query{Open: true})
 		if err != nil {
 			return err
 		}
 		divideOpen(district, open.Cases)
 
 		// Details fills in Delay.
-		overdue, err := client.Cases(ctx, engine.Query{Open: true, AnyOverdue: true, Details: true})
+		overdue, err := client.Cases(ctx, view.Query{Open: true, AnyOverdue: true, Details: true})
 		if err != nil {
 			return err
 		}

@@ -69,13 +69,13 @@ func lookupInFolder(folder string) source.Lookup {
 
 // lookupInFiles looks procedures up in files, of which it skips the unreadable ones.
 func lookupInFiles(names ...string) source.Lookup {
-	return engine.LookupIn(func(yield func(engine.File) bool) {
+	return engine.LookupIn(func(yield func(source.File) bool) {
 		for _, name := range names {
 			text, err := os.ReadFile(name)
 			if err != nil {
 				continue
 			}
-			if !yield(engine.File{Name: name, Text: text}) {
+			if !yield(source.File{Name: name, Text: text}) {
 				return
 			}
 		}
@@ -83,8 +83,8 @@ func lookupInFiles(names ...string) source.Lookup {
 }
 
 // procedureFile returns a procedure for the engine, which looks up the procedures that it refers to in its folder.
-func procedureFile(path string, text []byte) engine.File {
-	return engine.File{Name: path, Text: text, Beside: lookupInFolder(filepath.Dir(path))}
+func procedureFile(path string, text []byte) source.File {
+	return source.File{Name: path, Text: text, Beside: lookupInFolder(filepath.Dir(path))}
 }
 
 // parsedProcedure is the result of reading a procedure. The machine is nil if the definition has errors.

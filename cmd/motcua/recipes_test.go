@@ -10,6 +10,7 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -86,7 +87,7 @@ func playRecipe(t *testing.T, file, story string) {
 		Builtins:   engine.AllBuiltins(),
 	})
 	must(t, err)
-	files := []engine.File{{Name: "ward.yaml", Text: []byte(recipeWard)}}
+	files := []source.File{{Name: "ward.yaml", Text: []byte(recipeWard)}}
 	_, err = admin.For(eng.Operator()).LoadDistricts(ctx, files, admin.LoadOptions{})
 	must(t, err)
 	must(t, eng.Advance(ctx, now))

@@ -15,6 +15,7 @@ import (
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -25,12 +26,12 @@ func TestAnAuditorTakesTheJournalAlong(t *testing.T) {
 	must(t, err)
 	file, err := procedures.District("phuong-hoan-kiem")
 	must(t, err)
-	files := []engine.File{{Name: "phuong-hoan-kiem.yaml", Text: file}}
+	files := []source.File{{Name: "phuong-hoan-kiem.yaml", Text: file}}
 	_, err = admin.For(eng.Operator()).LoadDistricts(t.Context(), files, admin.LoadOptions{})
 	must(t, err)
 	file, err = procedures.District("xa-dong-anh")
 	must(t, err)
-	files = []engine.File{{Name: "xa-dong-anh.yaml", Text: file}}
+	files = []source.File{{Name: "xa-dong-anh.yaml", Text: file}}
 	_, err = admin.For(eng.Operator()).LoadDistricts(t.Context(), files, admin.LoadOptions{})
 	must(t, err)
 	scan := strings.Repeat("A", 86)

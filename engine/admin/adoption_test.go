@@ -26,8 +26,8 @@ import (
 )
 
 // letterFile returns a version of a short procedure. Its last step belongs to the role signer.
-func letterFile(version int, signer string) engine.File {
-	return engine.File{Name: "letter.yaml", Text: fmt.Appendf(nil, `language: 1
+func letterFile(version int, signer string) source.File {
+	return source.File{Name: "letter.yaml", Text: fmt.Appendf(nil, `language: 1
 procedure: letter
 version: %d
 title: Thư | Letter
@@ -73,7 +73,7 @@ func virtualProvince(t testing.TB) testProvince {
 	return newProvince(t, memory.New(memory.Config{Virtual: true}))
 }
 
-func (p testProvince) publish(files ...engine.File) {
+func (p testProvince) publish(files ...source.File) {
 	p.T.Helper()
 	Must(p.T, ErrOf(admin.For(p.Client).Publish(p.T.Context(), files...)))
 }
@@ -187,7 +187,7 @@ func TestAdoptThatIsBrokenOffIsFinishedByRepeating(t *testing.T) {
 	for call := 1; call <= 3; call++ {
 		faulty := storetest.NewFaulty(memory.New(memory.Config{Virtual: true}))
 		p := newProvince(t, faulty)
-		p.publish(engine.File{Name: "note.yaml", Text: []byte(edited(string(letterFile(1, "boss").Text), "letter", "note"))})
+		p.publish(source.File{Name: "note.yaml", Text: []byte(edited(string(letterFile(1, "boss").Text), "letter", "note"))})
 		a := admin.Adoption{Procedure: "note", Version: 1} // new to all wards
 		faulty.Inject(storetest.Fault{Op: "Append", Call: call})
 		_, err := admin.For(p.Client).Adopt(t.Context(), a)
@@ -203,9 +203,9 @@ func TestAdoptThatIsBrokenOffIsFinishedByRepeating(t *testing.T) {
 }
 
 // decided returns a version of a procedure like the letter, which a decision has issued.
-func decided(name string, version int, decision string, more ...string) engine.File {
+func decided(name string, version int, decision string, more ...string) source.File {
 	text := edited(string(letterFile(version, "boss").Text), append(more, "letter", name, "Thư | Letter", name, "[Luật]", "[Luật], decision: "+decision)...)
-	return engine.File{Name: name + ".yaml", Text: []byte(text)}
+	return source.File{Name: name + ".yaml", Text: []byte(text)}
 }
 
 // runs returns what a district runs besides the letter, such as "x1 y2".
@@ -233,7 +233,7 @@ func TestADecisionIsAdoptedAndTakenBackAsOne(t *testing.T) {
 		return doc, err
 	}
 	const first = "1/QĐ ngày 02/03/2026"
-	files := []engine.File{decided("x", 1, first), decided("yy", 1, first), decided("z", 1, first, "legal:", "level: province\nlegal:")}
+	files := []source.File{decided("x", 1, first), decided("yy", 1, first), decided("z", 1, first, "legal:", "level: province\nlegal:")}
 	_, err := adopt(admin.Adoption{Files: append(files, decided("w", 1, "9/QĐ", "boss", "chair"))}, ",")
 	wantText(t, fmt.Sprint(err), "nothing was recorded", "«chair»")
 
@@ -304,18 +304,18 @@ func TestDecisionsOnOneProcedure(t *testing.T) {
 
 func TestARefusedAdoptionPublishesNothing(t *testing.T) {
 	p := virtualProvince(t)
-	_, err := admin.For(p.Client).Adopt(t.Context(), admin.Adoption{Files: []engine.File{letterFile(4, "chair")}})
+	_, err := admin.For(p.Client).Adopt(t.Context(), admin.Adoption{Files: []source.File{letterFile(4, "chair")}})
 	wantText(t, fmt.Sprint(err), "nothing was recorded")
-	Must(t, ErrOf(admin.For(p.Client).Adopt(t.Context(), admin.Adoption{Files: []engine.File{letterFile(4, "boss")}})))
+	Must(t, ErrOf(admin.For(p.Client).Adopt(t.Context(), admin.Adoption{Files: []source.File{letterFile(4, "boss")}})))
 	p.expect("a4 b4 c4")
 }
 
 func TestAdoptRefusesASecondProcedureUnderOneCode(t *testing.T) {
 	p := virtualProvince(t)
-	coded := func(name, level string) engine.File {
+	coded := func(name, level string) source.File {
 		return decided(name, 1, "1/QĐ", "legal:", "code: \"1.000001\"\nlevel: "+level+"\nlegal:")
 	}
-	adopt := func(isVariant bool, files ...engine.File) error {
+	adopt := func(isVariant bool, files ...source.File) error {
 		return ErrOf(admin.For(p.Client).Adopt(t.Context(), admin.Adoption{Files: files, IsVariant: isVariant, Districts: []string{"a"}}))
 	}
 	wantText(t, fmt.Sprint(adopt(false, coded("x", "commune"), coded("yy", "commune"))), "«yy» has the code 1.000001, like «x»")
@@ -327,16 +327,16 @@ func TestAdoptRefusesASecondProcedureUnderOneCode(t *testing.T) {
 
 func TestAdoptKeepsAProcedureAbleToOpenItsParts(t *testing.T) {
 	p := virtualProvince(t)
-	part := func(version int, field string) engine.File {
+	part := func(version int, field string) source.File {
 		return decided("part", version, "1/QĐ", "open: {title: Nộp | File, by: desk,",
 			"data: {"+field+": {type: boolean, title: F}}\nopen: {title: Nộp | File, by: parent, needs: [\""+field+"?\"],")
 	}
-	whole := func(version int, field string) engine.File {
+	whole := func(version int, field string) source.File {
 		return decided("whole", version, "2/QĐ",
 			"duty: Ký | Sign,", "duty: Ký | Sign, waits_for: child, opens: {part: {procedure: part, with: {"+field+": true}}},",
 			"title: Ký | Sign, to:", "title: Ký | Sign, after: all children, to:")
 	}
-	adopt := func(files ...engine.File) error {
+	adopt := func(files ...source.File) error {
 		return ErrOf(admin.For(p.Client).Adopt(t.Context(), admin.Adoption{Files: files}))
 	}
 	Must(t, adopt(decided("whole", 1, "2/QĐ")))
@@ -541,8 +541,8 @@ func TestAdoptIsUndoneByNoFile(t *testing.T) {
 func TestNoCaseRunsBeforeItsVersionApplies(t *testing.T) {
 	p := virtualProvince(t)
 	today := calendar.DateOf(Monday.Year(), Monday.Month(), Monday.Day())
-	dated := func(name string, from calendar.Date, more ...string) engine.File {
-		return engine.File{Name: name + ".yaml", Text: []byte(strings.NewReplacer(append(more,
+	dated := func(name string, from calendar.Date, more ...string) source.File {
+		return source.File{Name: name + ".yaml", Text: []byte(strings.NewReplacer(append(more,
 			"letter", name, "[Luật]", fmt.Sprintf("[Luật], from: %q", from))...).Replace(string(letterFile(1, "boss").Text)))}
 	}
 	p.publish(dated("reply", today+30, "by: desk", "by: parent"), dated("ask", today+1, "duty: Soạn | Draft,",
@@ -623,7 +623,7 @@ func TestNoCountTellsAnAdministratorOfAConfidentialCase(t *testing.T) {
 		p = virtualProvince(t)
 		for version, signer := range []string{"boss", "chair", "chair"} { // the cases of version 2 can migrate to 3
 			f := letterFile(version+1, signer)
-			p.publish(engine.File{Name: "secret.yaml", Text: []byte(edited(string(f.Text), "letter", "secret") + "confidential: true\n")})
+			p.publish(source.File{Name: "secret.yaml", Text: []byte(edited(string(f.Text), "letter", "secret") + "confidential: true\n")})
 		}
 		ward := edited(commune("a"), "chi: [boss]", "chi: [boss, chair]", "roles: {", "roles: {chair: desk, ")
 		on := func(version int) string {
@@ -646,7 +646,7 @@ func TestNoCountTellsAnAdministratorOfAConfidentialCase(t *testing.T) {
 			told += text
 		}
 		load := func(text string, o admin.LoadOptions) {
-			doc, err := admin.For(van).LoadDistricts(t.Context(), []engine.File{DistrictFile(text)}, o)
+			doc, err := admin.For(van).LoadDistricts(t.Context(), []source.File{DistrictFile(text)}, o)
 			note(doc, err)
 			told += fmt.Sprint(doc.Districts[0].Warnings)
 		}
@@ -667,7 +667,7 @@ func TestNoCountTellsAnAdministratorOfAConfidentialCase(t *testing.T) {
 		t.Errorf("without cases:\n%s\nwith:\n%s", none, some)
 	}
 	Must(t, p.RunOnce(t.Context()))
-	migrated, err := p.Within("a").Cases(t.Context(), engine.Query{})
+	migrated, err := p.Within("a").Cases(t.Context(), view.Query{})
 	if Must(t, err); len(migrated.Cases) != 4 || slices.ContainsFunc(migrated.Cases, func(c view.ListedCase) bool { return c.Version == 2 }) {
 		t.Errorf("after the migration: %+v", migrated.Cases)
 	}
@@ -708,7 +708,7 @@ func TestAPlannedFileDoesNotBringBackTheCalendarBesideIt(t *testing.T) {
 		f.Beside = func(name string) ([]byte, error) {
 			return map[string][]byte{"weekdays": append(slices.Clip(base), closures...)}[name], nil
 		}
-		Must(t, ErrOf(admin.For(p.Client).LoadDistricts(t.Context(), []engine.File{f}, admin.LoadOptions{On: on})))
+		Must(t, ErrOf(admin.For(p.Client).LoadDistricts(t.Context(), []source.File{f}, admin.LoadOptions{On: on})))
 	}
 	load(commune("a"), "", 0)
 	load(edited(commune("a"), "chi:", "cam:"), "", dayAfter(1))
@@ -723,7 +723,7 @@ func TestAWardDoesNotDeposeTheProvince(t *testing.T) {
 	p := virtualProvince(t)
 	alone := edited(commune("a"), `[desk, "province:office"]`, "desk")
 	for _, o := range []admin.LoadOptions{{}, {On: dayAfter(1)}} {
-		_, err := admin.For(p.As(view.Identity{District: "a", Officer: "quan"})).LoadDistricts(t.Context(), []engine.File{DistrictFile(alone)}, o)
+		_, err := admin.For(p.As(view.Identity{District: "a", Officer: "quan"})).LoadDistricts(t.Context(), []source.File{DistrictFile(alone)}, o)
 		if !errors.Is(err, engine.ErrDenied) {
 			t.Errorf("LoadDistricts without the province, with %+v = %v, want ErrDenied", o, err)
 		}
@@ -733,7 +733,7 @@ func TestAWardDoesNotDeposeTheProvince(t *testing.T) {
 
 func TestAdoptTriesADraftWithoutPublishingIt(t *testing.T) {
 	p := virtualProvince(t)
-	_, err := admin.For(p.Client).Adopt(t.Context(), admin.Adoption{Files: []engine.File{letterFile(4, "chair")}, DryRun: true})
+	_, err := admin.For(p.Client).Adopt(t.Context(), admin.Adoption{Files: []source.File{letterFile(4, "chair")}, DryRun: true})
 	wantText(t, fmt.Sprint(err), "«chair»")
 	if _, err := p.Procedure(t.Context(), "letter", 4); !errors.Is(err, engine.ErrNotFound) {
 		t.Error(err)
@@ -758,8 +758,8 @@ func TestCasesMigrateWhenTheFirstStepChanges(t *testing.T) {
 		ask  = "  ask: {owner: one_stop, pauses: true, duty: Hỏi | Ask}\n"
 		sign = "  sign: {owner: signer, within: 1 working day, duty: Ký | Sign, decides: true}\n"
 	)
-	short := func(version int, steps string) engine.File {
-		return engine.File{Name: "short.yaml", Text: fmt.Appendf(nil,
+	short := func(version int, steps string) source.File {
+		return source.File{Name: "short.yaml", Text: fmt.Appendf(nil,
 			"language: 1\nprocedure: short\nversion: %d\ntitle: Thư | Letter\nlegal: {basis: [Luật]}\nfollows: one-stop-3\nwithin: 5 working days\nsteps:\n%s", version, steps)}
 	}
 	for steps, want := range map[string]string{
@@ -805,7 +805,7 @@ roles: {officer: planning}
 `)
 	p.Load(Replaced(commune("b"), "head: an,", "level: commune, head: an,"))
 	table := decided("x", 1, "1/QĐ", "legal:", "level: commune\nlegal:")
-	Must(t, ErrOf(admin.For(p.Client).Adopt(t.Context(), admin.Adoption{Files: []engine.File{table}})))
+	Must(t, ErrOf(admin.For(p.Client).Adopt(t.Context(), admin.Adoption{Files: []source.File{table}})))
 	if got := p.runs("a") + "," + p.runs("b") + "," + p.runs("department"); got != "x1,x1," {
 		t.Errorf("in force: %s", got)
 	}
@@ -815,14 +815,14 @@ func TestAFailingStoreLetsNoVersionInWithoutItsPart(t *testing.T) {
 	whole := decided("whole", 2, "2/QĐ", "duty: Ký | Sign,", "duty: Ký | Sign, waits_for: child, opens: {part: {procedure: part}},",
 		"title: Ký | Sign, to:", "title: Ký | Sign, after: all children, to:")
 	p := virtualProvince(t)
-	Must(t, ErrOf(admin.For(p.Client).Adopt(t.Context(), admin.Adoption{Files: []engine.File{decided("whole", 1, "2/QĐ")}})))
+	Must(t, ErrOf(admin.For(p.Client).Adopt(t.Context(), admin.Adoption{Files: []source.File{decided("whole", 1, "2/QĐ")}})))
 	p.publish(decided("part", 1, "1/QĐ", "by: desk,", "by: parent,"))
 
 	for call := 1; ; call++ {
 		faulty := storetest.NewFaulty(p.Store)
 		node := AnotherNode(t, faulty, nil)
 		faulty.Inject(storetest.Fault{Op: "ListDefinitions", Call: call})
-		_, err := admin.For(node.Within("")).Adopt(t.Context(), admin.Adoption{Files: []engine.File{whole}, Districts: []string{"a"}})
+		_, err := admin.For(node.Within("")).Adopt(t.Context(), admin.Adoption{Files: []source.File{whole}, Districts: []string{"a"}})
 		if err == nil {
 			t.Fatalf("the version was adopted when read %d failed", call)
 		}

@@ -7,6 +7,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -14,8 +15,8 @@ func TestAWardCannotChangeItsOwnClasses(t *testing.T) {
 	p := virtualProvince(t)
 	load := func(district, officer, classes string) error {
 		client := p.As(view.Identity{District: district, Officer: officer}).Within("a")
-		file := engine.File{Name: "a.yaml", Text: []byte(commune("a") + classes)}
-		_, err := admin.For(client).LoadDistricts(t.Context(), []engine.File{file}, admin.LoadOptions{})
+		file := source.File{Name: "a.yaml", Text: []byte(commune("a") + classes)}
+		_, err := admin.For(client).LoadDistricts(t.Context(), []source.File{file}, admin.LoadOptions{})
 		return err
 	}
 

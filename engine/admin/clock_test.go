@@ -16,6 +16,7 @@ import (
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/backup"
 	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -95,7 +96,7 @@ func TestAJumpEndsNoCaseAndMakesNobodyLate(t *testing.T) {
 				!strings.Contains(err.Error(), "clock shows") || !strings.Contains(err.Error(), "ConfirmClock") {
 				t.Errorf("%v: a command: %v", by, err)
 			}
-			list, err := c.Cases(t.Context(), engine.Query{})
+			list, err := c.Cases(t.Context(), view.Query{})
 			if err != nil || list.AsOf.UntrustedClock == nil || list.AsOf.At.Sub(Monday).Round(time.Minute) != 3*time.Minute || list.Cases[0].AnyOverdue {
 				t.Errorf("%v: a query: %+v, %v", by, list, err)
 			}

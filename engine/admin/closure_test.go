@@ -11,10 +11,10 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/motcua/motcua/adapters/memory"
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // tuesday is 10 March 2026, 09:00 in Viet Nam. A permit of [Monday] was due the evening before, unless the office was
@@ -121,7 +121,7 @@ func TestAnotherNodeFinishesAnInterruptedRecount(t *testing.T) {
 		if shown := reader.CaseOf("ward", id); shown.Timers[0].Overdue || shown.Seq != written+2 {
 			t.Errorf("a query shows entry %d, and the clock %+v", shown.Seq, shown.Timers[0])
 		}
-		if listed := reader.FindCases("ward", engine.Query{Ended: true}); len(listed) != 1 || listed[0].Seq != written+2 {
+		if listed := reader.FindCases("ward", view.Query{Ended: true}); len(listed) != 1 || listed[0].Seq != written+2 {
 			t.Errorf("a list shows %+v", listed)
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/auth"
 	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/procedure/source"
 )
 
 // The host keeps the offices to which the guest delegates. Ich administers only the host, and
@@ -85,7 +86,7 @@ func TestChangingDelegatesNeedsTheRightInTheDelegatingDistrict(t *testing.T) {
 					t.Errorf("planned by %s: %v", by, err)
 				}
 			}
-			files := []engine.File{DistrictFile(file)}
+			files := []source.File{DistrictFile(file)}
 			if _, err := admin.For(c.AsOfficer("host", "ich")).LoadDistricts(t.Context(), files, admin.LoadOptions{}); !errors.Is(err, engine.ErrDenied) {
 				t.Errorf("loaded by Ich's own client: %v", err)
 			}
@@ -145,7 +146,7 @@ func TestOnlyAnAdministratorOfBothResetsADelegate(t *testing.T) {
 // Ich plans a file that keeps him in his post and adds Duc, and is dismissed before its date.
 func TestAPlannedFileLapsesWithItsAuthorsRight(t *testing.T) {
 	c := newDelegation(t)
-	files := []engine.File{DistrictFile(Replaced(host, "oanh:", "duc: [administrator], oanh:"))}
+	files := []source.File{DistrictFile(Replaced(host, "oanh:", "duc: [administrator], oanh:"))}
 	_, err := admin.For(c.AsOfficer("host", "ich")).LoadDistricts(t.Context(), files, admin.LoadOptions{On: April})
 	Must(t, err)
 	l, err := c.TryLoad(Replaced(host, "ich: [administrator], ", ""), admin.LoadOptions{By: "linh"})
@@ -155,7 +156,7 @@ func TestAPlannedFileLapsesWithItsAuthorsRight(t *testing.T) {
 	}
 
 	// Linh loses her right in the guest by a file of the host, so it shows only on the date.
-	files = []engine.File{DistrictFile(Replaced(guest, "{ich:", "{duc: [administrator], ich:"))}
+	files = []source.File{DistrictFile(Replaced(guest, "{ich:", "{duc: [administrator], ich:"))}
 	_, err = admin.For(c.AsOfficer("host", "linh")).LoadDistricts(t.Context(), files, admin.LoadOptions{On: April})
 	Must(t, err)
 	c.Load(Replaced(Replaced(host, "ich: [administrator], ", ""), "linh:", "mai:"))

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"io/fs"
 
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/errs"
@@ -89,7 +88,7 @@ type LoadOptions struct {
 //     client to another district;
 //   - [engine.ErrConflict] if the file's revision is lower than one that the district has had, if it conflicts with a
 //     change that was made after its base, or if its base is from another database or was lost by a restore.
-func (c Client) LoadDistricts(ctx context.Context, files []engine.File, o LoadOptions) (Effect, error) {
+func (c Client) LoadDistricts(ctx context.Context, files []source.File, o LoadOptions) (Effect, error) {
 	_, call, err := c.begin(ctx, core.Change)
 	if err != nil {
 		return Effect{}, err

@@ -12,6 +12,7 @@ import (
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/i18n"
 	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/procedure/source"
 )
 
 // Hill and lake are in one province, and shore is in none. Each has an administrator called Son.
@@ -61,7 +62,7 @@ func newNeighbours(t *testing.T) *City {
 
 // loadOwn has the administrator of a district load its file.
 func loadOwn(c *City, district, file string, opts admin.LoadOptions) (admin.Effect, error) {
-	return admin.For(c.AsOfficer(district, "son")).LoadDistricts(c.T.Context(), []engine.File{DistrictFile(file)}, opts)
+	return admin.For(c.AsOfficer(district, "son")).LoadDistricts(c.T.Context(), []source.File{DistrictFile(file)}, opts)
 }
 
 func TestADistrictsOwnFileOpensNoDoorToAnother(t *testing.T) {
@@ -170,7 +171,7 @@ func TestAPreviewCountsNoConfidentialCaseForAnAdministrator(t *testing.T) {
 	c.MustDo(c.Open("").Case, "withdraw", "an", tuesday)
 	closed := Replaced(StaffedWard, "units:", PowerCut)
 	for _, opts := range []admin.LoadOptions{{DryRun: true}, {On: April}} {
-		result, err := admin.For(c.AsOfficer("ward", "gam")).LoadDistricts(t.Context(), []engine.File{DistrictFile(closed)}, opts)
+		result, err := admin.For(c.AsOfficer("ward", "gam")).LoadDistricts(t.Context(), []source.File{DistrictFile(closed)}, opts)
 		Must(t, err)
 		if n := result.Districts[0].ConfidentialNoLongerLate; n != 0 {
 			t.Errorf("with %+v: %d counted", opts, n)
@@ -240,7 +241,7 @@ states:
 
 func TestAdoptionListsTheUnboundOffices(t *testing.T) {
 	c := VirtualCity(t)
-	files := []engine.File{{Name: "stall.yaml", Text: []byte(marketStall)}}
+	files := []source.File{{Name: "stall.yaml", Text: []byte(marketStall)}}
 	rollout, err := admin.For(c.Operator().In(i18n.EN)).Adopt(t.Context(), admin.Adoption{Files: files, Districts: []string{"ward"}})
 	Must(t, err)
 

@@ -16,6 +16,7 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/store/storetest"
 	"github.com/motcua/motcua/procedures"
 )
@@ -31,9 +32,9 @@ func dayOff(day int) string {
 }
 
 // districtFiles returns texts as files named 0.yaml, 1.yaml and so on.
-func districtFiles(texts ...string) (files []engine.File) {
+func districtFiles(texts ...string) (files []source.File) {
 	for i, text := range texts {
-		files = append(files, engine.File{Name: fmt.Sprint(i, ".yaml"), Text: []byte(text)})
+		files = append(files, source.File{Name: fmt.Sprint(i, ".yaml"), Text: []byte(text)})
 	}
 	return files
 }
@@ -137,7 +138,7 @@ func TestADryRunLeavesNoTrace(t *testing.T) {
 	for _, on := range []calendar.Date{0, dayAfter(1)} {
 		p.loadAll(admin.LoadOptions{DryRun: true, On: on},
 			standardKeeper+dayOff(3), followingWard("new"), string(letterFile(4, "chair").Text))
-		adoption := admin.Adoption{Files: []engine.File{letterFile(5, "boss")}, DryRun: true, On: on}
+		adoption := admin.Adoption{Files: []source.File{letterFile(5, "boss")}, DryRun: true, On: on}
 		Must(t, ErrOf(admin.For(p.Client).Adopt(t.Context(), adoption)))
 	}
 	wantNoWrite(t, db)

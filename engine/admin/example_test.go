@@ -12,6 +12,7 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -43,16 +44,16 @@ func ExampleClient_LoadDistricts() {
 	borough := admin.For(eng.Operator().Within("borough"))
 
 	current := must(borough.DistrictFile(ctx))
-	edited := engine.File{
+	edited := source.File{
 		Name: "borough.yaml",
 		Text: []byte(strings.ReplaceAll(current.File, "Front desk", "Reception")),
 	}
-	result := must(borough.LoadDistricts(ctx, []engine.File{edited}, admin.LoadOptions{}))
+	result := must(borough.LoadDistricts(ctx, []source.File{edited}, admin.LoadOptions{}))
 	fmt.Println("records:", result.Districts[0].Records)
 
 	// A second edit starts from the same file, whose base is now out of date.
 	edited.Text = []byte(strings.ReplaceAll(current.File, "Front desk", "Counter"))
-	_, err := borough.LoadDistricts(ctx, []engine.File{edited}, admin.LoadOptions{})
+	_, err := borough.LoadDistricts(ctx, []source.File{edited}, admin.LoadOptions{})
 	fmt.Println("conflict:", errors.Is(err, engine.ErrConflict))
 	// Output:
 	// records: 1
@@ -86,11 +87,11 @@ func openEngine(ctx context.Context) *engine.Engine {
 }
 
 // secondVersion returns version 2 of "permit", which allows less time for the inspection.
-func secondVersion() engine.File {
+func secondVersion() source.File {
 	text := must(os.ReadFile("../examples/first/permit.yaml"))
 	text = bytes.Replace(text, []byte("version: 1"), []byte("version: 2"), 1)
 	text = bytes.Replace(text, []byte("5 working days"), []byte("3 working days"), 1)
-	return engine.File{Name: "permit.yaml", Text: text}
+	return source.File{Name: "permit.yaml", Text: text}
 }
 
 func must[T any](v T, err error) T {

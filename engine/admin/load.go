@@ -5,7 +5,6 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
@@ -21,9 +20,9 @@ type loader struct {
 	*effectBuilder
 	opts districts.LoadOptions // those that all files share
 
-	files      []engine.File     // of districts; after the rehearsal, in the order in which they load
+	files      []source.File     // of districts; after the rehearsal, in the order in which they load
 	authors    map[string]string // by district
-	procedures []engine.File
+	procedures []source.File
 	faults     source.Faults // those that keep the procedures out of the catalogue
 }
 
@@ -32,16 +31,16 @@ func (c *call) newLoader(opts districts.LoadOptions, isDryRun bool, report func(
 }
 
 // loadDistrict is [Client.LoadDistricts] for one file, with the further options that [Client.SetStaff] needs.
-func (c Client) loadDistrict(ctx context.Context, file engine.File, opts districts.LoadOptions) (Effect, error) {
+func (c Client) loadDistrict(ctx context.Context, file source.File, opts districts.LoadOptions) (Effect, error) {
 	_, call, err := c.begin(ctx, core.Change)
 	if err != nil {
 		return Effect{}, err
 	}
-	return call.newLoader(opts, false, nil).run(ctx, []engine.File{file})
+	return call.newLoader(opts, false, nil).run(ctx, []source.File{file})
 }
 
 // run checks the caller's rights, rehearses the files and, except in a dry run, loads them.
-func (l *loader) run(ctx context.Context, files []engine.File) (Effect, error) {
+func (l *loader) run(ctx context.Context, files []source.File) (Effect, error) {
 	// Only the checks use the cache of registers, because it may miss another engine's new record.
 	if err := l.admit(directory.WithRegisterCache(ctx), files); err != nil {
 		return Effect{}, err
@@ -69,7 +68,7 @@ func (l *loader) run(ctx context.Context, files []engine.File) (Effect, error) {
 }
 
 // admit sorts the files by kind, and checks the caller's right to each.
-func (l *loader) admit(ctx context.Context, files []engine.File) (err error) {
+func (l *loader) admit(ctx context.Context, files []source.File) (err error) {
 	if l.IsConfined { // before parsing the files, which costs more
 		if err := l.Rights.Check(ctx, auth.OpDistrictLoad, l.Within, ""); err != nil {
 			return err
@@ -94,7 +93,7 @@ func (l *loader) admit(ctx context.Context, files []engine.File) (err error) {
 	return err
 }
 
-func (l *loader) admitDistrict(ctx context.Context, file engine.File) (err error) {
+func (l *loader) admitDistrict(ctx context.Context, file source.File) (err error) {
 	parsed := source.District(file.Name, file.Text).File
 	if l.authors[parsed.District], err = l.authorOf(ctx, parsed, l.opts.By); err != nil {
 		return err
@@ -125,12 +124,12 @@ func (l *loader) admitDistrict(ctx context.Context, file engine.File) (err error
 
 // rehearse loads the files in memory, and describes their effect.
 func (l *loader) rehearse(ctx context.Context) error {
-	var ordered []engine.File
+	var ordered []source.File
 	rehearsed, err := core.Rehearse(ctx, l.Today, func(stage *core.Engine) error {
 		if err := l.publish(ctx, stage.Districts); err != nil {
 			return err
 		}
-		return districts.InLoadOrder(l.files, func(file engine.File, _ []string) error {
+		return districts.InLoadOrder(l.files, func(file source.File, _ []string) error {
 			loaded, err := l.load(ctx, stage.Districts, file, l.opts)
 			if err != nil {
 				return err
@@ -219,7 +218,7 @@ func (l *loader) publish(ctx context.Context, svc *districts.Service) error {
 // load loads one file, in a rehearsal or in the store. After a conflict it checks the file again, if the district has
 // changed in the meantime.
 func (l *loader) load(
-	ctx context.Context, svc *districts.Service, file engine.File, opts districts.LoadOptions,
+	ctx context.Context, svc *districts.Service, file source.File, opts districts.LoadOptions,
 ) (loaded districts.Loaded, err error) {
 	district := source.District(file.Name, file.Text).District
 	opts.By = l.authors[district]
@@ -244,13 +243,13 @@ func (doc *DistrictEffect) setWarnings(warnings source.Faults, lang i18n.Lang) {
 }
 
 // currentFiles returns the files of some districts, each once, and named after its district.
-func (c Client) currentFiles(ctx context.Context, ids []string) (files []engine.File, err error) {
+func (c Client) currentFiles(ctx context.Context, ids []string) (files []source.File, err error) {
 	for _, district := range slices.Compact(slices.Sorted(slices.Values(ids))) {
 		current, err := For(c.client.Within(district)).DistrictFile(ctx)
 		if err != nil {
 			return nil, err
 		}
-		files = append(files, engine.File{Name: current.District, Text: []byte(current.File)})
+		files = append(files, source.File{Name: current.District, Text: []byte(current.File)})
 	}
 	return files, nil
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/procedure/source"
 )
 
 // The delta is a province, and the reed its member. The isle is independent. Each has an administrator called Son.
@@ -56,7 +57,7 @@ states:
 func newDelta(t *testing.T) *City {
 	c := VirtualCity(t)
 	operator := admin.For(c.Operator())
-	Must(t, ErrOf(operator.Publish(t.Context(), engine.File{Name: "deed.yaml", Text: []byte(deed)})))
+	Must(t, ErrOf(operator.Publish(t.Context(), source.File{Name: "deed.yaml", Text: []byte(deed)})))
 	for _, file := range []string{isle, delta, reed} {
 		c.Load(file)
 	}

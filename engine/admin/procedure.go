@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/core"
@@ -26,7 +25,7 @@ import (
 // errors, all of which it carries as a [*source.Error]. It is also ErrInvalid if two files have the same version, or if
 // the store has the version with another rules hash (C40). If the procedures are published but the catalogue cannot be
 // read, the error comes with their Warnings.
-func (c Client) Publish(ctx context.Context, files ...engine.File) (view.Catalogue, error) {
+func (c Client) Publish(ctx context.Context, files ...source.File) (view.Catalogue, error) {
 	ctx, call, err := c.begin(ctx, core.Change)
 	if err != nil {
 		return view.Catalogue{}, err
@@ -55,12 +54,12 @@ func (c Client) Publish(ctx context.Context, files ...engine.File) (view.Catalog
 
 // checkPublishing checks the caller's right to publish, and returns the faults that only keep files out of the
 // catalogue.
-func (c *call) checkPublishing(ctx context.Context, files []engine.File) (source.Faults, error) {
+func (c *call) checkPublishing(ctx context.Context, files []source.File) (source.Faults, error) {
 	if err := c.Rights.Check(ctx, auth.OpProcedurePublish, "", ""); err != nil {
 		return nil, err
 	}
 
-	isExempt := func(f engine.File) bool { return c.IsOperator && !f.IsNational }
+	isExempt := func(f source.File) bool { return c.IsOperator && !f.IsNational }
 	return missingStatuses(slices.DeleteFunc(slices.Clone(files), isExempt)), nil
 }
 
@@ -68,7 +67,7 @@ func (c *call) checkPublishing(ctx context.Context, files []engine.File) (source
 // and with Config.Procedures, not beside the file, and does not require national statuses.
 //
 // The caller needs [auth.OpProcedureLint]. Mistakes in the file are reported in the response, not as an error.
-func (c Client) Lint(ctx context.Context, f engine.File) (doc Lint, err error) {
+func (c Client) Lint(ctx context.Context, f source.File) (doc Lint, err error) {
 	ctx, call, err := c.begin(ctx, core.Present)
 	if err != nil {
 		return doc, err
@@ -87,7 +86,7 @@ func (c Client) Lint(ctx context.Context, f engine.File) (doc Lint, err error) {
 
 // missingStatuses returns an error (C44) for each file in which a state lacks the status code that the national portal
 // shows. That portal is Viet Nam's, so a procedure without Vietnamese text needs no codes.
-func missingStatuses(files []engine.File) source.Faults {
+func missingStatuses(files []source.File) source.Faults {
 	var codes []i18n.Text
 	// The codes are consecutive, and the first number past them has no text.
 	for status := procedure.NationalStatus(1); !status.Text().IsZero(); status++ {

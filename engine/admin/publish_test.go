@@ -16,6 +16,7 @@ import (
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/i18n"
 	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
@@ -31,7 +32,7 @@ func catalogueOf(b *testing.B, s engine.Config, published, runs, districts int) 
 	}
 	head, _, _ := strings.Cut(string(ward), "\nprocedures:")
 	head += "\nprocedures:\n"
-	var files []engine.File
+	var files []source.File
 	for names := procedures.Names(); len(files) < published; {
 		at := len(files)
 		text, err := procedures.Load(names[at%len(names)])
@@ -39,7 +40,7 @@ func catalogueOf(b *testing.B, s engine.Config, published, runs, districts int) 
 			b.Fatal(err)
 		}
 		name := fmt.Sprintf("%s-%d", names[at%len(names)], at/len(names))
-		files = append(files, engine.File{Name: name, Text: renamed.ReplaceAll(text, []byte("procedure: "+name)), Beside: procedures.Load})
+		files = append(files, source.File{Name: name, Text: renamed.ReplaceAll(text, []byte("procedure: "+name)), Beside: procedures.Load})
 		if at < runs {
 			head += "  " + name + ": {}\n"
 		}
@@ -58,7 +59,7 @@ func catalogueOf(b *testing.B, s engine.Config, published, runs, districts int) 
 			for i := first; i < districts; i += callers {
 				name := fmt.Sprintf("xa-%d", i)
 				f := DistrictFile(strings.Replace(head, "district: xa-dong-anh", "district: "+name, 1))
-				if _, err := admin.For(e.Operator()).LoadDistricts(b.Context(), []engine.File{f}, admin.LoadOptions{}); err != nil {
+				if _, err := admin.For(e.Operator()).LoadDistricts(b.Context(), []source.File{f}, admin.LoadOptions{}); err != nil {
 					b.Error(err)
 				}
 			}
@@ -164,7 +165,7 @@ func TestAPublishedFileCanBeOverwrittenAtOnce(t *testing.T) {
 	c := VirtualCity(t)
 	for i := range 20 {
 		text := fmt.Appendf(nil, "procedure: faulty-%d\n", i)
-		files := []engine.File{{Name: "a.yaml", Text: text}, {Name: "b.yaml", Text: text}}
+		files := []source.File{{Name: "a.yaml", Text: text}, {Name: "b.yaml", Text: text}}
 		if _, err := admin.For(c.Client).Publish(t.Context(), files...); !errors.Is(err, engine.ErrInvalid) {
 			t.Fatal(err)
 		}

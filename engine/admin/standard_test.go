@@ -17,6 +17,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/node/scheduler"
 	"github.com/motcua/motcua/engine/internal/record"
 	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/store/storetest"
 )
@@ -151,7 +152,7 @@ func TestOnlyDepartmentsRunAProcedureOfTheProvince(t *testing.T) {
 	}
 	for i, named := range [][]string{{"a", "land"}, nil} {
 		file := decided("x", i+1, "1/QĐ", "legal:", "level: province\nlegal:")
-		Must(t, ErrOf(admin.For(p.Client).Adopt(t.Context(), admin.Adoption{Files: []engine.File{file}, Districts: named})))
+		Must(t, ErrOf(admin.For(p.Client).Adopt(t.Context(), admin.Adoption{Files: []source.File{file}, Districts: named})))
 	}
 
 	if got := p.runs("a") + "," + p.runs("land") + "," + p.runs("tax"); got != ",x2," {
@@ -162,7 +163,7 @@ func TestOnlyDepartmentsRunAProcedureOfTheProvince(t *testing.T) {
 
 func TestTheStandardMustBindARoleButNobodyNeedHaveIt(t *testing.T) {
 	p, _ := newStandard(t)
-	adoption := admin.Adoption{Files: []engine.File{letterFile(4, "chair")}}
+	adoption := admin.Adoption{Files: []source.File{letterFile(4, "chair")}}
 	doc, err := admin.For(p.Client).Adopt(t.Context(), adoption)
 	if !errors.Is(err, engine.ErrInvalid) || len(doc.Unbound) != 1 || doc.Unbound[0].Role != "chair" {
 		t.Fatalf("Adopt = %+v, %v; want the chair to be unbound", doc, err)
@@ -289,7 +290,7 @@ func TestAChildInAWardThatWasDownGetsTheVersionOfTheStandard(t *testing.T) {
 		p.publish(file)
 	}
 	p.adopt(admin.Adoption{Version: 4})
-	p.publish(engine.File{Name: "enquiry.yaml", Text: []byte(enquiry)})
+	p.publish(source.File{Name: "enquiry.yaml", Text: []byte(enquiry)})
 	p.Load(edited(commune("asker"), "boss: desk", `writer: "b:desk"`, "[letter]", "[enquiry]"))
 	p.Load(followingWard("b") + "answers: [asker]\n")
 	p.adopt(admin.Adoption{Version: 5, On: dayAfter(1)})

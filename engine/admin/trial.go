@@ -17,6 +17,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -35,7 +36,7 @@ import (
 //
 // The caller needs [auth.OpDistrictShow]. The error is [engine.ErrInvalid] if the draft has errors, all of which it
 // carries as a [*source.Error].
-func (c Client) Trial(ctx context.Context, scratch store.Store, draft engine.File) (*engine.Engine, error) {
+func (c Client) Trial(ctx context.Context, scratch store.Store, draft source.File) (*engine.Engine, error) {
 	// checkCtx caches registers, so it serves only the check. The trial changes registers, and must see each change.
 	checkCtx, call, err := c.begin(ctx, core.Present)
 	if err != nil {
@@ -67,7 +68,7 @@ func (c Client) Trial(ctx context.Context, scratch store.Store, draft engine.Fil
 
 	// Reuse the compiled procedures, so that the trial need not compile them again.
 	trial.Node.Machines.CopyFrom(call.Node.Machines)
-	published, err := trial.Districts.Publish(ctx, []engine.File{draft})
+	published, err := trial.Districts.Publish(ctx, []source.File{draft})
 	if err != nil {
 		return nil, err
 	}

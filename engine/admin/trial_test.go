@@ -13,6 +13,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/notification"
+	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
@@ -32,7 +33,7 @@ func TestTrialLeavesNothingBehind(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	draft := engine.File{Name: "draft.yaml", Text: procedures.Skeleton("permit", i18n.VI)} // with the version that runs, and other content
+	draft := source.File{Name: "draft.yaml", Text: procedures.Skeleton("permit", i18n.VI)} // with the version that runs, and other content
 	walk := func() string {
 		trial, err := admin.For(c.Client).Trial(t.Context(), memory.New(memory.Config{Virtual: true}), draft)
 		if err != nil {
@@ -91,7 +92,7 @@ func TestTrialReachesNobodyOutside(t *testing.T) {
 	log.Reset()
 	observed = 0
 
-	draft := engine.File{Name: "permit.yaml", Text: []byte(ProcedureTexts["permit"])}
+	draft := source.File{Name: "permit.yaml", Text: []byte(ProcedureTexts["permit"])}
 	trial, err := admin.For(c.Client).Trial(ctx, memory.New(memory.Config{Virtual: true}), draft)
 	Must(t, err)
 	Must(t, trial.Advance(ctx, Monday))
@@ -116,7 +117,7 @@ func TestATrialInADistrictThatNamesItselfInABinding(t *testing.T) {
 	c.Load(strings.NewReplacer(`"police:hq"]`, `"ward:office"]`+"\n  expert: [office]", "chi: [boss]", "chi: [boss, expert]",
 		"procedures:", "procedures:\n  opinion: {version: 1}").Replace(Ward))
 
-	draft := engine.File{Name: "permit.yaml", Text: []byte(ProcedureTexts["permit"])}
+	draft := source.File{Name: "permit.yaml", Text: []byte(ProcedureTexts["permit"])}
 	trial, err := admin.For(c.Client).Trial(t.Context(), memory.New(memory.Config{Virtual: true}), draft)
 	Must(t, err)
 	Must(t, ErrOf(trial.Operator().Within("ward").OpenCase(t.Context(), PermitOpening(""))))

@@ -25,7 +25,7 @@ type Application struct {
 	ID string
 }
 
-// Apply files an application, and returns its case. Bad input is an *engine.RefusedError, whose Fields list every
+// Apply files an application, and returns its case. Bad input is an *errs.RefusedError, whose Fields list every
 // mistake. A procedure that is no offer is ErrNotFound. A receipt gets ErrDenied, and so does an application for an
 // offer that is not online. The eleventh application of a day in one district is ErrQuota.
 //

@@ -268,7 +268,7 @@ func TestOfficersFindAnApplicationByItsFirstNumberAndKey(t *testing.T) {
 	j.wait(24 * time.Hour) // so that the successor's number has another ending
 	j.ok(j.transferTo("village"))
 	search := func(district, text string) (numbers []string) {
-		for _, found := range j.city.FindCases(district, engine.Query{Text: text}) {
+		for _, found := range j.city.FindCases(district, view.Query{Text: text}) {
 			numbers = append(numbers, found.Number)
 		}
 		return numbers

@@ -9,6 +9,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/applicant"
+	"github.com/motcua/motcua/engine/errs"
 )
 
 // ward runs procedures that ship. Its first officer has the name that [visitor.office] uses.
@@ -187,7 +188,7 @@ func TestOnlineResultWithoutAFileIsAtTheDesk(t *testing.T) {
 // wantLacking checks that the office's command is refused for one input.
 func (v *visitor) wantLacking(key, ref, event string, answers input) {
 	_, err := v.city.Operator().Do(v.Context(), ref, engine.Command{Event: event, Actor: "alice", Input: answers})
-	refused, ok := errors.AsType[*engine.RefusedError](err)
+	refused, ok := errors.AsType[*errs.RefusedError](err)
 	if !ok || len(refused.Fields) != 1 || refused.Fields[0].Field != key {
 		v.Fatalf("%s gave %v, want a refusal for %s", event, err, key)
 	}

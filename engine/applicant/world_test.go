@@ -15,6 +15,7 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/applicant"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/store/storetest"
@@ -367,7 +368,7 @@ func events(actions []applicant.Action) (all []string) {
 
 // badFields returns the fields of a refusal, each with its code.
 func badFields(err error) (all []string) {
-	if refused, ok := errors.AsType[*engine.RefusedError](err); ok {
+	if refused, ok := errors.AsType[*errs.RefusedError](err); ok {
 		for _, field := range refused.Fields {
 			all = append(all, field.Field+":"+string(field.Code))
 		}

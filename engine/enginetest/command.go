@@ -12,6 +12,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -47,7 +48,7 @@ func (r *runner) runLine(ctx context.Context, l line) error {
 // runs the background work, such as opening the requested children, unless the scenario is asleep.
 func (r *runner) printOutcome(ctx context.Context, commandErr error) error {
 	// A refused command can still have written entries, such as those of the timers that fired before it.
-	if refused, ok := errors.AsType[*engine.RefusedError](commandErr); ok {
+	if refused, ok := errors.AsType[*errs.RefusedError](commandErr); ok {
 		if err := r.printNewEntries(ctx); err != nil {
 			return err
 		}
@@ -71,9 +72,9 @@ func (r *runner) printOutcome(ctx context.Context, commandErr error) error {
 	return r.printNewEntries(ctx)
 }
 
-// printError prints an *engine.Error as the result of a line, and returns any other error.
+// printError prints an *errs.Error as the result of a line, and returns any other error.
 func (r *runner) printError(err error) error {
-	var known *engine.Error
+	var known *errs.Error
 	if errors.As(err, &known) {
 		fmt.Fprintf(&r.out, "  not done: %s\n", strings.ReplaceAll(known.Text().String(), "\n", "; "))
 		return nil
@@ -289,7 +290,7 @@ func (r *runner) auditCase(ctx context.Context, named *namedCase) error {
 		}
 	}
 
-	listed, err := client.Cases(ctx, engine.Query{IDs: []string{named.id}})
+	listed, err := client.Cases(ctx, view.Query{IDs: []string{named.id}})
 	if err != nil {
 		return err
 	}

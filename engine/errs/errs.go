@@ -3,8 +3,7 @@
 // Test an error's kind with errors.Is and one of the Err variables. To show an error to a person, use errors.As to
 // get the [Error] or [RefusedError], and call its Text method, which returns the message in Vietnamese and English.
 //
-// Package engine repeats the Err variables, [Error] and [RefusedError] under the same names, so most programs do not
-// import this package.
+// Package engine repeats the Err variables, so a program needs this package only for the details of an error.
 package errs
 
 import (

@@ -14,6 +14,7 @@ import (
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
@@ -219,8 +220,8 @@ func playMatter(t *testing.T, story string) *matter {
 
 	m.must(eng.Advance(t.Context(), at("01/03/2026 08:00")))
 	for _, text := range []string{countyOfMatter, fmt.Sprintf(wardOfMatter, "north"), fmt.Sprintf(wardOfMatter, "south")} {
-		file := engine.File{Name: "district.yaml", Text: []byte(text)}
-		_, err := admin.For(eng.Operator()).LoadDistricts(t.Context(), []engine.File{file}, admin.LoadOptions{})
+		file := source.File{Name: "district.yaml", Text: []byte(text)}
+		_, err := admin.For(eng.Operator()).LoadDistricts(t.Context(), []source.File{file}, admin.LoadOptions{})
 		m.must(err)
 	}
 

@@ -5,12 +5,12 @@ import (
 	"testing"
 	"time"
 
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/core"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/notification"
+	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -73,7 +73,7 @@ func TestWhoeverLosesPowerToAnAdministratorIsTold(t *testing.T) {
 	change := func(old, next, want string) []view.Notification {
 		t.Helper()
 		file = strings.Replace(file, old, next, 1)
-		_, err := admin.For(c.AsOfficer("ward", "binh")).LoadDistricts(t.Context(), []engine.File{{Text: []byte(file)}}, admin.LoadOptions{})
+		_, err := admin.For(c.AsOfficer("ward", "binh")).LoadDistricts(t.Context(), []source.File{{Text: []byte(file)}}, admin.LoadOptions{})
 		Must(t, err)
 		return c.expect(time.Second, want)
 	}

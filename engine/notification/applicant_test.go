@@ -19,6 +19,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/notification"
+	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/store/storetest"
 	"github.com/motcua/motcua/engine/view"
@@ -318,7 +319,7 @@ func TestAMigrationToAnotherLimitGivesANewDate(t *testing.T) {
 		"version: 1", "version: 2",
 		"within: 5 working days,", "within: 3 working days,",
 	).Replace(WithSupplement.Replace(ProcedureTexts["permit"]))
-	Must(t, ErrOf(admin.For(c.Client).Publish(ctx, engine.File{Name: "permit.yaml", Text: []byte(second)})))
+	Must(t, ErrOf(admin.For(c.Client).Publish(ctx, source.File{Name: "permit.yaml", Text: []byte(second)})))
 	c.Load(Replaced(WardWithMail, "version: 1", "version: 2"))
 	Must(t, ErrOf(c.Migrate(ctx, engine.Migration{Procedure: "permit", From: 1, To: 2, Reason: "a new law"})))
 	wantWords(t, c.expect(10*time.Minute, "applicant:new_date")[0], "05/03")

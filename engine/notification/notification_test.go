@@ -109,7 +109,7 @@ func TestALateStepIsRecordedToldListedAndCountedWithoutAFinding(t *testing.T) {
 	}) {
 		t.Errorf("the holder is not told: %+v", news)
 	}
-	if got := c.CaseIDs(engine.Query{AnyOverdue: true}); !slices.Equal(got, []string{id}) {
+	if got := c.CaseIDs(view.Query{AnyOverdue: true}); !slices.Equal(got, []string{id}) {
 		t.Errorf("overdue cases: %v", got)
 	}
 	d := c.WardReport(report.ReportQuery{})

@@ -5,7 +5,6 @@ import (
 	"context"
 	"slices"
 
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -45,7 +44,7 @@ func (o *overview) addLate(ctx context.Context) error {
 // lateCases returns the late cases of a district, in no order. It builds no history.
 func (o *overview) lateCases(ctx context.Context, district string) ([]*lateCase, error) {
 	var cases []*lateCase
-	query := engine.Query{AnyOverdue: true, Open: true, Order: view.ByDue}
+	query := view.Query{AnyOverdue: true, Open: true, Order: view.ByDue}
 	err := o.List.Each(ctx, district, query, func(own *presenter.Case) bool {
 		cases = append(cases, &lateCase{Case: own.Summary(), own: own})
 		return true

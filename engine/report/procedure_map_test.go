@@ -10,6 +10,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -55,7 +56,7 @@ states:
 // newKioskMarket returns the market, which runs the procedure kiosk in place of stall.
 func newKioskMarket(t *testing.T) market {
 	m := market{VirtualCity(t)}
-	_, err := admin.For(m.Client).Publish(t.Context(), engine.File{Name: "kiosk.yaml", Text: []byte(kioskProcedure)})
+	_, err := admin.For(m.Client).Publish(t.Context(), source.File{Name: "kiosk.yaml", Text: []byte(kioskProcedure)})
 	Must(t, err)
 	m.Load(strings.Replace(marketWard, "stall", "kiosk", 1))
 	m.Client = m.Engine.Operator().Within("town")
@@ -187,7 +188,7 @@ func TestAMapOutlastsItsProcedure(t *testing.T) {
 	m.fileKiosks(3, 2)
 
 	neverRun := strings.Replace(kioskProcedure, "version: 1", "version: 2", 1)
-	_, err := admin.For(m.Client).Publish(t.Context(), engine.File{Name: "kiosk.yaml", Text: []byte(neverRun)})
+	_, err := admin.For(m.Client).Publish(t.Context(), source.File{Name: "kiosk.yaml", Text: []byte(neverRun)})
 	Must(t, err)
 	m.Load(strings.Replace(marketWard, "{stall: {version: 1}}", "{}", 1))
 

@@ -121,7 +121,7 @@ func TestAnOverviewKeepsWhatIsHeldApartFromWhoseTimeItWas(t *testing.T) {
 	if !slices.Equal(queues, []string{"permit check 1 1 0", "permit ask 1 0 0"}) || doc.OtherWaits.Pending != 1 {
 		t.Errorf("queues %q, other waits %+v", queues, doc.OtherWaits)
 	}
-	if held := c.FindCases("ward", engine.Query{Unit: "desk", Report: view.ReportFilter{Pending: true}}); len(held) != 1 {
+	if held := c.FindCases("ward", view.Query{Unit: "desk", Report: view.ReportFilter{Pending: true}}); len(held) != 1 {
 		t.Errorf("the list behind the desk's figure has %d cases", len(held))
 	}
 	wantText(t, doc, "Total · 0/2 0.0% 0/2 0.0% 1 · 154 h", "Bottleneck: Check", "whose time: binh (Desk) 100%")

@@ -11,6 +11,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/report"
 )
 
@@ -73,7 +74,7 @@ type market struct{ *City }
 
 func newMarket(t *testing.T, leave string) market {
 	m := market{VirtualCity(t)}
-	_, err := admin.For(m.Client).Publish(t.Context(), engine.File{Name: "stall.yaml", Text: []byte(stallProcedure)})
+	_, err := admin.For(m.Client).Publish(t.Context(), source.File{Name: "stall.yaml", Text: []byte(stallProcedure)})
 	Must(t, err)
 	m.Load(marketWard + leave)
 	m.Client = m.Engine.Operator().Within("town")

@@ -13,6 +13,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
@@ -82,12 +83,12 @@ func Example_form() {
 	}
 
 	operator := admin.For(eng.Operator())
-	permitFile := engine.File{Name: "permit.yaml", Text: []byte(permit)}
+	permitFile := source.File{Name: "permit.yaml", Text: []byte(permit)}
 	if _, err := operator.Publish(ctx, permitFile); err != nil {
 		log.Fatal(err)
 	}
-	wardFile := engine.File{Name: "ward.yaml", Text: []byte(ward)}
-	if _, err := operator.LoadDistricts(ctx, []engine.File{wardFile}, admin.LoadOptions{}); err != nil {
+	wardFile := source.File{Name: "ward.yaml", Text: []byte(ward)}
+	if _, err := operator.LoadDistricts(ctx, []source.File{wardFile}, admin.LoadOptions{}); err != nil {
 		log.Fatal(err)
 	}
 

@@ -11,7 +11,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/indicator/shipped"
 	"github.com/motcua/motcua/engine/internal/testcity"
@@ -116,7 +115,7 @@ func TestTheReferenceListsEveryEntry(t *testing.T) {
 	c := testcity.VirtualCity(t)
 	c.Open("")
 	c.WorkAtRandom(1, 80)
-	for _, id := range c.CaseIDs(engine.Query{}) {
+	for _, id := range c.CaseIDs(view.Query{}) {
 		for _, e := range c.CaseOf("ward", id).Journal {
 			var has map[string]any
 			text, _ := json.Marshal(e)

@@ -25,6 +25,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/auth/signin"
 	"github.com/motcua/motcua/engine/enginetest/testenv"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
@@ -200,7 +201,7 @@ func tryOpenings(t *testing.T, ward *engine.Client, name, actor string, count in
 		result, err := ward.OpenCase(t.Context(), opening)
 
 		var keys []string
-		if refused, isRefused := errors.AsType[*engine.RefusedError](err); isRefused {
+		if refused, isRefused := errors.AsType[*errs.RefusedError](err); isRefused {
 			for _, bad := range refused.Fields {
 				keys = append(keys, bad.Field)
 			}

@@ -119,7 +119,7 @@ func Classify(err error) (code string, status int) {
 }
 
 func codeOf(err error) string {
-	if refused, ok := errors.AsType[*engine.RefusedError](err); ok {
+	if refused, ok := errors.AsType[*errs.RefusedError](err); ok {
 		return string(refused.Refusal.Code)
 	}
 	for _, k := range errorCodes {
@@ -150,6 +150,6 @@ func Title(code string) i18n.Text { return kinds[code].title }
 // IsClockUntrusted reports whether a change failed because the engine doubts the clock. Unlike other
 // failures of the server, it is explained to the caller.
 func IsClockUntrusted(err error) bool {
-	e, ok := errors.AsType[*engine.Error](err)
+	e, ok := errors.AsType[*errs.Error](err)
 	return ok && e.Noun == errs.NounTime
 }

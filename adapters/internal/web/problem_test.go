@@ -16,6 +16,7 @@ import (
 	"github.com/motcua/motcua/engine/auth/signin"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -26,15 +27,15 @@ func TestClassify(t *testing.T) {
 		code   string
 		status int
 	}{
-		{&engine.Error{Kind: engine.ErrUnauthenticated}, "signed_out", http.StatusUnauthorized},
-		{&engine.Error{Kind: engine.ErrDenied}, "denied", http.StatusForbidden},
-		{&engine.Error{Kind: signin.ErrTooManyAttempts}, "guessing", http.StatusTooManyRequests},
-		{fmt.Errorf("wrapped: %w", &engine.Error{Kind: engine.ErrNotFound}), "not_found", http.StatusNotFound},
-		{&engine.Error{Kind: engine.ErrConflict}, "conflict", http.StatusConflict},
-		{&engine.Error{Kind: engine.ErrInvalid}, "invalid", http.StatusUnprocessableEntity},
-		{&engine.Error{Kind: engine.ErrCorrupt}, "corrupt", http.StatusInternalServerError},
-		{&engine.Error{Kind: engine.ErrUnavailable}, "unavailable", http.StatusServiceUnavailable},
-		{&engine.RefusedError{Refusal: &casefile.Refusal{Code: casefile.CodeStale}}, "stale", http.StatusPreconditionFailed}, // though it is an ErrConflict
+		{&errs.Error{Kind: engine.ErrUnauthenticated}, "signed_out", http.StatusUnauthorized},
+		{&errs.Error{Kind: engine.ErrDenied}, "denied", http.StatusForbidden},
+		{&errs.Error{Kind: signin.ErrTooManyAttempts}, "guessing", http.StatusTooManyRequests},
+		{fmt.Errorf("wrapped: %w", &errs.Error{Kind: engine.ErrNotFound}), "not_found", http.StatusNotFound},
+		{&errs.Error{Kind: engine.ErrConflict}, "conflict", http.StatusConflict},
+		{&errs.Error{Kind: engine.ErrInvalid}, "invalid", http.StatusUnprocessableEntity},
+		{&errs.Error{Kind: engine.ErrCorrupt}, "corrupt", http.StatusInternalServerError},
+		{&errs.Error{Kind: engine.ErrUnavailable}, "unavailable", http.StatusServiceUnavailable},
+		{&errs.RefusedError{Refusal: &casefile.Refusal{Code: casefile.CodeStale}}, "stale", http.StatusPreconditionFailed}, // though it is an ErrConflict
 		{unparsed, "invalid", http.StatusUnprocessableEntity},
 		{errors.New("a bug"), "failed", http.StatusInternalServerError},
 	} {

@@ -18,6 +18,7 @@ import (
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure/source"
@@ -213,7 +214,7 @@ func (c *City) publishProcedures(ctx context.Context, files []File) ([]*organisa
 // addDistrict loads a district into the engine and, if it runs any procedure, adds it to the simulation.
 func (c *City) addDistrict(ctx context.Context, file File, parsed *organisation.File) error {
 	operator := admin.For(c.Engine.Operator())
-	_, err := operator.LoadDistricts(ctx, []engine.File{{Name: file.Name, Text: file.Text}}, admin.LoadOptions{})
+	_, err := operator.LoadDistricts(ctx, []source.File{{Name: file.Name, Text: file.Text}}, admin.LoadOptions{})
 	if err != nil {
 		return err
 	}
@@ -378,7 +379,7 @@ type sender func() (engine.Result, error)
 // send sends a command and counts the answer. A refusal is a result, not an error.
 func (c *City) send(call sender) (engine.Result, *casefile.Refusal, error) {
 	result, err := call()
-	if refused, ok := errors.AsType[*engine.RefusedError](err); ok {
+	if refused, ok := errors.AsType[*errs.RefusedError](err); ok {
 		c.stats.Refused[refused.Refusal.Code]++
 		return engine.Result{}, refused.Refusal, nil
 	}

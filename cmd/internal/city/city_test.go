@@ -9,11 +9,11 @@ import (
 
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/cmd/internal/city"
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -35,7 +35,7 @@ func simulate(t *testing.T, seed uint64, weeks int, files []city.File, load func
 		t.Errorf("the simulation ends at %v, not at %v (%v)", now, town.End(), err)
 	}
 	var b strings.Builder
-	all, err := eng.Operator().Cases(ctx, engine.Query{})
+	all, err := eng.Operator().Cases(ctx, view.Query{})
 	if err != nil {
 		t.Fatal(err)
 	}

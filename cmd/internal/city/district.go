@@ -13,6 +13,7 @@ import (
 	"github.com/motcua/motcua/engine/auth/signin"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/organisation"
+	"github.com/motcua/motcua/engine/procedure/source"
 )
 
 // district is a district as the simulated people know it.
@@ -327,8 +328,8 @@ func (c *City) reload(d *district) error {
 		return err
 	}
 
-	file := engine.File{Name: d.name + ".yaml", Text: []byte(d.text)}
-	loaded, err := admin.For(c.Engine.Operator()).LoadDistricts(c.ctx, []engine.File{file}, admin.LoadOptions{})
+	file := source.File{Name: d.name + ".yaml", Text: []byte(d.text)}
+	loaded, err := admin.For(c.Engine.Operator()).LoadDistricts(c.ctx, []source.File{file}, admin.LoadOptions{})
 	if err != nil {
 		return err
 	}

@@ -98,7 +98,7 @@ func checkHours(t *testing.T, operator *engine.Client, overview *report.City, d 
 
 // chargesOfCases adds up the charges on the pages of the cases behind the figures of a period.
 func chargesOfCases(t *testing.T, operator *engine.Client, period view.Period) map[party]int64 {
-	found, err := operator.Cases(t.Context(), engine.Query{Report: view.ReportFilter{ExcessIn: period}})
+	found, err := operator.Cases(t.Context(), view.Query{Report: view.ReportFilter{ExcessIn: period}})
 	must(t, err)
 
 	charges := map[party]int64{}

@@ -8,7 +8,6 @@ import (
 
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/cmd/internal/city"
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -25,7 +24,7 @@ func TestACaseBouncesBetweenAWardAndTheLandOffice(t *testing.T) {
 	must(t, err)
 
 	ward := town.Engine.Operator().In("en").Within("phuong-xuan-huong")
-	list, err := ward.Cases(t.Context(), engine.Query{Report: view.ReportFilter{Pending: true, Agency: "Provincial land office", Circulating: true}})
+	list, err := ward.Cases(t.Context(), view.Query{Report: view.ReportFilter{Pending: true, Agency: "Provincial land office", Circulating: true}})
 	must(t, err)
 	if len(list.Cases) != 1 {
 		t.Fatalf("%d cases are in a loop at the land office, want 1", len(list.Cases))
@@ -44,7 +43,7 @@ func TestACaseBouncesBetweenAWardAndTheLandOffice(t *testing.T) {
 			t.Errorf("the other offices are %+v", week.Bodies)
 		}
 
-		atDesk, err := ward.Cases(t.Context(), engine.Query{Unit: "do-thi", Report: view.ReportFilter{Pending: true}})
+		atDesk, err := ward.Cases(t.Context(), view.Query{Unit: "do-thi", Report: view.ReportFilter{Pending: true}})
 		must(t, err)
 		if pending := week.Unit("phuong-xuan-huong", "do-thi").Pending; pending != 0 || len(atDesk.Cases) != 0 {
 			t.Errorf("the unit that follows up counts %d, and lists %d", pending, len(atDesk.Cases))

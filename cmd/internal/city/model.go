@@ -4,7 +4,6 @@ import (
 	"context"
 	"slices"
 
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/procedure"
@@ -35,7 +34,7 @@ func (c *City) publish(ctx context.Context, name string) error {
 
 // publishText publishes a version of a procedure, and returns its model. It also builds those of its opinions.
 func (c *City) publishText(ctx context.Context, name string, text []byte) (*model, error) {
-	file := engine.File{Name: name + ".yaml", Text: text, Beside: c.Procedures}
+	file := source.File{Name: name + ".yaml", Text: text, Beside: c.Procedures}
 	if _, err := admin.For(c.Engine.Operator()).Publish(ctx, file); err != nil {
 		return nil, err
 	}

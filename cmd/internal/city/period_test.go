@@ -16,8 +16,10 @@ import (
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/enginetest/testenv"
+	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -122,7 +124,7 @@ func migrateLetters(t *testing.T, office *engine.Client) {
 	text, err := city.World("loose-letter")
 	must(t, err)
 	amended := strings.NewReplacer("version: 1", "version: 2", "- 4 working days", "- 3 working days").Replace(string(text))
-	_, err = admin.For(office).Publish(t.Context(), engine.File{Name: "loose-letter.yaml", Text: []byte(amended)})
+	_, err = admin.For(office).Publish(t.Context(), source.File{Name: "loose-letter.yaml", Text: []byte(amended)})
 	must(t, err)
 	_, err = admin.For(office).Adopt(t.Context(), admin.Adoption{Procedure: "loose-letter", Version: 2})
 	must(t, err)
@@ -133,7 +135,7 @@ func migrateLetters(t *testing.T, office *engine.Client) {
 // checkNoFindingAfterTheEnd checks that time alone gives an ended case no finding. A report selects such a case by its last
 // entry, so it would miss that finding.
 func checkNoFindingAfterTheEnd(t *testing.T, client *engine.Client) {
-	ended, err := client.Cases(t.Context(), engine.Query{Ended: true})
+	ended, err := client.Cases(t.Context(), view.Query{Ended: true})
 	must(t, err)
 	lastEntry := map[string]time.Time{}
 	for _, c := range ended.Cases {

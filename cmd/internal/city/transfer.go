@@ -71,7 +71,7 @@ func (c *City) transfer(from casefile.CaseRef, move storyMove) (casefile.CaseRef
 
 // followFirstTransfer returns the case that continues the first transferred one of errandProcedure, or nil.
 func followFirstTransfer(ctx context.Context, client *engine.Client) (*view.CaseDetail, error) {
-	list, err := client.Cases(ctx, engine.Query{Procedure: errandProcedure, Outcome: string(procedure.Transferred)})
+	list, err := client.Cases(ctx, view.Query{Procedure: errandProcedure, Outcome: string(procedure.Transferred)})
 	if err != nil {
 		return nil, err
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/backup"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -122,7 +123,7 @@ func backupWriteError(file string, forAudit bool, err error) error {
 
 	// An error that is not the engine's, such as one of the file system, is reported as a failed write. So is the cause
 	// of an unavailable store, if the error has one. Any other error of the engine keeps its own message.
-	engineErr, ok := errors.AsType[*engine.Error](err)
+	engineErr, ok := errors.AsType[*errs.Error](err)
 	if !ok {
 		return WriteError(file, err)
 	}

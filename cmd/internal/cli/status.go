@@ -102,12 +102,12 @@ func classify(err error) (status int, message i18n.Text) {
 	status = statusOf(err)
 	message = translated.Text()
 	// A refusal also lists what the user can do instead.
-	if refused, ok := errors.AsType[*engine.RefusedError](err); ok {
+	if refused, ok := errors.AsType[*errs.RefusedError](err); ok {
 		hint := cmp.Or(hintForRefusal(refused), hintFor(err))
 		return status, view.WithAlternatives(explainRefusal(refused.Refusal, message, hint), refused.Refusal)
 	}
 
-	engineErr, ok := errors.AsType[*engine.Error](err)
+	engineErr, ok := errors.AsType[*errs.Error](err)
 	if !ok { // another translated error, such as the faults of a file, is shown as it is
 		return status, message
 	}
@@ -165,7 +165,7 @@ func explainRefusal(refusal *casefile.Refusal, message, hint i18n.Text) i18n.Tex
 
 // hintForRefusal names the flag for the first bad input that has one of its own: a document that cannot be used, an
 // officer or an answer.
-func hintForRefusal(refused *engine.RefusedError) i18n.Text {
+func hintForRefusal(refused *errs.RefusedError) i18n.Text {
 	machine := refused.Detail.Machine
 	for _, bad := range refused.Fields {
 		isDocument := machine != nil && machine.Document(bad.Field) != nil
@@ -187,9 +187,9 @@ func hintForRefusal(refused *engine.RefusedError) i18n.Text {
 // applies adds them: after its suggestions for an unknown name, and in place of any other hint. If none applies, the
 // engine's hint stands.
 func hintFor(err error) i18n.Text {
-	engineErr, ok := errors.AsType[*engine.Error](err)
+	engineErr, ok := errors.AsType[*errs.Error](err)
 	if !ok { // as for a refusal
-		engineErr = &engine.Error{} // the rules about the store may still apply
+		engineErr = &errs.Error{} // the rules about the store may still apply
 	}
 	noun := engineErr.Noun
 	isUnknown := errors.Is(engineErr.Kind, engine.ErrNotFound)

@@ -26,6 +26,7 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
@@ -129,7 +130,7 @@ func newTown(t *rapid.T, counts map[string]int) *town {
 	w.check(err)
 	w.check(eng.Advance(ctx, time.Date(2026, 11, 16, 2, 0, 0, 0, time.UTC)))
 	for _, file := range districtFiles {
-		files := []engine.File{{Name: "district.yaml", Text: []byte(file)}}
+		files := []source.File{{Name: "district.yaml", Text: []byte(file)}}
 		_, err := admin.For(eng.Operator()).LoadDistricts(ctx, files, admin.LoadOptions{})
 		w.check(err)
 	}

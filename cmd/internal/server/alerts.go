@@ -14,7 +14,6 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/adapters/sqlite"
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
@@ -244,7 +243,7 @@ func secondsLeft(a view.Alert) float64 { return math.Floor(a.Left.Seconds()) }
 // they did not answer when the database's first server started. A fault of the database has an alert of its own.
 func (s *Server) checkAttachments(ctx context.Context) ([]view.Alert, error) {
 	err := s.checkAndMarkAttachments(ctx)
-	if e, ok := errors.AsType[*engine.Error](err); ok && e.Noun != errs.NounDocument {
+	if e, ok := errors.AsType[*errs.Error](err); ok && e.Noun != errs.NounDocument {
 		return nil, nil
 	}
 	return nil, err

@@ -18,6 +18,7 @@ import (
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/auth/signin"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -69,7 +70,7 @@ func TestATokenIsAnnouncedBeforeItEnds(t *testing.T) {
 	for _, d := range [][2]string{{"city", ""}, {"north", `administrator: [office, "city:office"]`}, {"south", ""}} {
 		file := "language: 1\ndistrict: " + d[0] + "\ncalendar: vietnam\nroles: {" + d[1] + "}\nprocedures: {}\n" +
 			"units: {office: {title: Văn phòng | Office, head: an, officers: {an: [administrator]}}}\n"
-		files := []engine.File{{Name: "district.yaml", Text: []byte(file)}}
+		files := []source.File{{Name: "district.yaml", Text: []byte(file)}}
 		_, err := admin.For(eng.Operator()).LoadDistricts(ctx, files, admin.LoadOptions{})
 		must(t, err)
 	}

@@ -20,6 +20,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/backup"
+	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
@@ -48,7 +49,7 @@ func newNightly(t *testing.T, folder string, s store.Store) nightly {
 }
 
 func (n nightly) setUp() nightly {
-	files := []engine.File{{Name: "district.yaml", Text: []byte(districtFiles[1])}}
+	files := []source.File{{Name: "district.yaml", Text: []byte(districtFiles[1])}}
 	_, err := admin.For(n.Engine.Operator()).LoadDistricts(n.t.Context(), files, admin.LoadOptions{})
 	must(n.t, err)
 	return n

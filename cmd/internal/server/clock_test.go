@@ -19,6 +19,7 @@ import (
 	"github.com/motcua/motcua/engine/auth/signin"
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
@@ -39,7 +40,7 @@ func TestAServerWithAnUntrustedClockSaysWhatToDo(t *testing.T) {
 		Builtins:   engine.AllBuiltins(),
 	})
 	check(err)
-	files := []engine.File{{Name: "district.yaml", Text: []byte(districtFiles[1])}}
+	files := []source.File{{Name: "district.yaml", Text: []byte(districtFiles[1])}}
 	_, err = admin.For(eng.Operator()).LoadDistricts(t.Context(), files, admin.LoadOptions{})
 	check(err)
 	folder := t.TempDir()

@@ -14,6 +14,7 @@ import (
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/auth/signin"
 	"github.com/motcua/motcua/engine/backup"
+	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
@@ -35,7 +36,7 @@ func TestAWardsAuditorTakesItsAuditCopy(t *testing.T) {
 	for _, district := range []string{"north", "south"} {
 		file := "language: 1\ndistrict: " + district + "\ncalendar: vietnam\nroles: {}\nprocedures: {}\n" +
 			"units: {office: {title: Văn phòng | Office, head: an, officers: {an: [administrator], em: [auditor]}}}\n"
-		files := []engine.File{{Name: "district.yaml", Text: []byte(file)}}
+		files := []source.File{{Name: "district.yaml", Text: []byte(file)}}
 		_, err := admin.For(eng.Operator()).LoadDistricts(ctx, files, admin.LoadOptions{})
 		check(err)
 	}

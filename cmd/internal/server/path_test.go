@@ -19,6 +19,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/auth/signin"
+	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
@@ -39,7 +40,7 @@ func openWard(t *testing.T, config engine.Config) *engine.Engine {
 	if _, virtual, _ := config.Store.Now(t.Context()); virtual {
 		must(t, eng.Advance(t.Context(), time.Date(2026, 11, 16, 2, 0, 0, 0, time.UTC)))
 	}
-	files := []engine.File{{Name: "district.yaml", Text: []byte(districtFiles[1])}}
+	files := []source.File{{Name: "district.yaml", Text: []byte(districtFiles[1])}}
 	_, err = admin.For(eng.Operator()).LoadDistricts(t.Context(), files, admin.LoadOptions{})
 	must(t, err)
 	return eng

@@ -13,6 +13,7 @@ import (
 	"github.com/motcua/motcua/cmd/internal/server"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -32,7 +33,7 @@ units:
 roles: {one_stop: [office], clerk: [office], van_phong: [office], signer: [office]}
 procedures: {civil-status-extract: {}}
 `
-	files := []engine.File{{Name: "north.yaml", Text: []byte(file)}}
+	files := []source.File{{Name: "north.yaml", Text: []byte(file)}}
 	_, err = admin.For(eng.Operator()).LoadDistricts(t.Context(), files, admin.LoadOptions{})
 	must(t, err)
 	return eng

@@ -14,6 +14,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/auth/signin"
+	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
@@ -37,7 +38,7 @@ func TestEveryLookAtPersonalValuesIsLogged(t *testing.T) {
 	check(err)
 	check(eng.Advance(ctx, time.Date(2026, 11, 16, 2, 0, 0, 0, time.UTC)))
 	for _, file := range districtFiles {
-		files := []engine.File{{Name: "district.yaml", Text: []byte(file)}}
+		files := []source.File{{Name: "district.yaml", Text: []byte(file)}}
 		_, err := admin.For(eng.Operator()).LoadDistricts(ctx, files, admin.LoadOptions{})
 		check(err)
 	}

@@ -169,7 +169,7 @@ func (w *world) everythingShown(address string) map[string]string {
 		show("the overview of " + district)(report.For(client).Overview(w.ctx, report.OverviewQuery{}))
 		show("the report of " + district)(report.For(client).Report(w.ctx, report.ReportQuery{}))
 		show("the history of " + district)(admin.For(client).DistrictHistory(w.ctx))
-		for _, q := range []engine.Query{
+		for _, q := range []view.Query{
 			{},
 			{Open: true},
 			{AnyOverdue: true},
@@ -186,7 +186,7 @@ func (w *world) everythingShown(address string) map[string]string {
 		show("the case " + label)(client.Case(w.ctx, c.Number))
 		values, _ := json.Marshal(c)
 		if marker := markerPattern.Find(values); marker != nil {
-			show("the search for " + label)(client.Cases(w.ctx, engine.Query{Text: string(marker)}))
+			show("the search for " + label)(client.Cases(w.ctx, view.Query{Text: string(marker)}))
 		}
 	}
 	return shown

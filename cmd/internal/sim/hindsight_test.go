@@ -5,7 +5,6 @@ import (
 	"maps"
 	"time"
 
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -39,7 +38,7 @@ func (h *hindsight) afterStep(w *world) {
 
 func (h *hindsight) atEnd(w *world) {
 	for _, m := range filter(h.moments, func(m moment) bool { return w.survives(m.index) }) {
-		listed, err := w.engine.Operator().At(m.at).Cases(w.ctx, engine.Query{})
+		listed, err := w.engine.Operator().At(m.at).Cases(w.ctx, view.Query{})
 		if w.check(err); len(listed.Cases) != len(m.cases) {
 			w.fail("after step %d there were %d cases, but in hindsight %d", m.index+1, len(m.cases), len(listed.Cases))
 		}

@@ -13,6 +13,7 @@ import (
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/store/storetest"
 )
 
@@ -155,7 +156,7 @@ func (p *province) load(by *engine.Client, district string, on calendar.Date, ed
 	edit(file)
 	text, err := yaml.Marshal(file)
 	p.check(err)
-	return p.loadFile(by.Within(district), engine.File{Name: district, Text: text}, admin.LoadOptions{On: on})
+	return p.loadFile(by.Within(district), source.File{Name: district, Text: text}, admin.LoadOptions{On: on})
 }
 
 // editing returns the change by which the province's administrator edits a district.

@@ -108,7 +108,7 @@ func (p *province) setUp() {
 		file := p.file("letter", "$VERSION", strconv.Itoa(version), "$DAYS", strconv.Itoa(limitOf[version]))
 		p.check(errorOf(operator.Publish(p.ctx, file)))
 	}
-	p.check(errorOf(operator.LoadDistricts(p.ctx, []engine.File{p.file(keeper)}, admin.LoadOptions{})))
+	p.check(errorOf(operator.LoadDistricts(p.ctx, []source.File{p.file(keeper)}, admin.LoadOptions{})))
 }
 
 // restart replaces the engine with one that remembers nothing.
@@ -131,10 +131,10 @@ func (p *province) pass(d time.Duration) {
 }
 
 // file returns a file of testdata/province, with pairs of old and new texts replaced.
-func (p *province) file(name string, replacements ...string) engine.File {
+func (p *province) file(name string, replacements ...string) source.File {
 	text, err := os.ReadFile(filepath.Join("testdata", "province", name+".yaml"))
 	p.check(err)
-	return engine.File{Name: name + ".yaml", Text: []byte(strings.NewReplacer(replacements...).Replace(string(text)))}
+	return source.File{Name: name + ".yaml", Text: []byte(strings.NewReplacer(replacements...).Replace(string(text)))}
 }
 
 // officer returns a client. Ids end with their district, because a merger allows no namesakes.

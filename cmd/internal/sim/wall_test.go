@@ -42,7 +42,7 @@ func (*wall) atEnd(*world) {}
 
 // checkWallOf compares what a ward and one officer at its desk find with what the ward took in.
 func checkWallOf(w *world, ward *view.District) {
-	listed, err := w.engine.Operator().Cases(w.ctx, engine.Query{Report: view.ReportFilter{TakenInBy: ward.District}})
+	listed, err := w.engine.Operator().Cases(w.ctx, view.Query{Report: view.ReportFilter{TakenInBy: ward.District}})
 	w.check(err)
 	desks := filter(staffOf(ward, "desk"), func(name string) bool { return !slices.Contains(staffOf(ward, "auditor"), name) })
 	for _, label := range sortedKeys(w.cases) {

@@ -19,9 +19,10 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/adapters/folder"
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -165,7 +166,7 @@ func foundTown(t *testing.T) []byte {
 		}
 	}
 	for _, district := range []string{city, wardA, wardB} {
-		_, err := operator.LoadDistricts(w.ctx, []engine.File{w.townFile(district)}, admin.LoadOptions{})
+		_, err := operator.LoadDistricts(w.ctx, []source.File{w.townFile(district)}, admin.LoadOptions{})
 		w.check(err)
 	}
 	w.pass(begin.Sub(w.now))
@@ -175,14 +176,14 @@ func foundTown(t *testing.T) []byte {
 	return database
 }
 
-func (w *world) townFile(name string) engine.File {
+func (w *world) townFile(name string) source.File {
 	text, err := os.ReadFile(filepath.Join("testdata", "town", name+".yaml"))
 	w.check(err)
-	return engine.File{Name: name + ".yaml", Text: text}
+	return source.File{Name: name + ".yaml", Text: text}
 }
 
 // procedureFile returns a version of a procedure. Versions differ in their time limit, and version 2 needs one more document.
-func (w *world) procedureFile(name string, version int) engine.File {
+func (w *world) procedureFile(name string, version int) source.File {
 	file := w.townFile(name)
 	file.Text = []byte(strings.NewReplacer(
 		"$VERSION", strconv.Itoa(version), "$DAYS", []string{"5", "3", "8", "6"}[version-1], "$PAPERS", map[int]string{2: ", plan"}[version],
@@ -298,7 +299,7 @@ func (w *world) checkBackground(err error) {
 func (w *world) isExpected(err error) bool {
 	cause := errors.Unwrap(err)
 	switch outer := err.(type) { // each level is examined by itself
-	case *engine.Error: // it unwraps to its kind too, which is no cause
+	case *errs.Error: // it unwraps to its kind too, which is no cause
 		cause = outer.Err
 	case interface{ Unwrap() []error }:
 		return !slices.ContainsFunc(outer.Unwrap(), func(part error) bool { return !w.isExpected(part) })
@@ -322,7 +323,7 @@ func (w *world) observe() {
 	for i, d := range districts.Districts {
 		w.districts[d.District] = &districts.Districts[i]
 	}
-	listed, err := operator.Cases(w.ctx, engine.Query{})
+	listed, err := operator.Cases(w.ctx, view.Query{})
 	w.check(err)
 	known := w.cases
 	w.cases = map[string]*view.CaseDetail{}

@@ -72,7 +72,7 @@ func (c *Client) isOperator() bool { return c.who.Officer == "" }
 // roster cannot be read afterwards, it returns the token beside the error, because the secret cannot be had again.
 func (c *Client) issueToken(ctx context.Context, token grant, life time.Duration) (view.Token, error) {
 	if life <= 0 || life > MaxTokenLife {
-		return view.Token{}, &engine.Error{
+		return view.Token{}, &errs.Error{
 			Kind:    engine.ErrInvalid,
 			Message: i18n.T("a token's lifetime must be greater than zero and at most 366 days"),
 		}
@@ -216,7 +216,7 @@ func (c *Client) RevokeToken(ctx context.Context, district, id string) error {
 
 	i := slices.IndexFunc(tokens, func(token grant) bool { return token.id() == id })
 	if i < 0 {
-		return &engine.Error{Kind: engine.ErrNotFound, Message: i18n.T("no token has that id"), Noun: NounToken}
+		return &errs.Error{Kind: engine.ErrNotFound, Message: i18n.T("no token has that id"), Noun: NounToken}
 	}
 	return kv.Token.Delete(ctx, c.access.items, tokens[i].district, tokens[i].name)
 }

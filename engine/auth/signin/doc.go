@@ -7,7 +7,7 @@
 //	a, err := New(eng, Config{})
 //	token, err := a.Operator(i18n.EN).NewToken(ctx, "borough", "alice", 90*24*time.Hour)
 //	who, err := a.AuthenticateToken(ctx, token.Secret)
-//	cases, err := eng.As(who).Cases(ctx, engine.Query{Open: true})
+//	cases, err := eng.As(who).Cases(ctx, view.Query{Open: true})
 //
 // # Guarantees
 //

@@ -130,7 +130,7 @@ func (a *Access) issueWith(
 	if issued.Service == nil && !roster.HasServedSince(issued.Officer, now) {
 		// An unknown district has the zero roster, and so no title.
 		title := cmp.Or(roster.Title, i18n.Verbatim(district))
-		return "", grant{}, &engine.Error{
+		return "", grant{}, &errs.Error{
 			Kind:    engine.ErrNotFound,
 			Message: i18n.T("«%s» has no post in %s", issued.Officer, title),
 			Noun:    errs.NounOfficer,
@@ -320,7 +320,7 @@ func explainUnreadable(err error) error {
 	if !ok {
 		return err
 	}
-	return &engine.Error{
+	return &errs.Error{
 		Kind:    engine.ErrCorrupt,
 		Message: i18n.T("the sign-in data of «%s» cannot be read", corrupt.District),
 		Err:     err,
@@ -489,7 +489,7 @@ func (a *Access) checkToken(ctx context.Context, token *grant) error {
 
 	// This comes last, because it tells the program to keep its token.
 	if state.AwaitsApproval() {
-		return &engine.Error{
+		return &errs.Error{
 			Kind:    ErrUnapproved,
 			Message: i18n.T("the database was restored or moved, and no administrator has approved it yet"),
 			Hint:    i18n.T("keep the token, and try again later"),

@@ -26,7 +26,7 @@ var (
 )
 
 // source says whose failures are counted together. Fields that do not matter are empty.
-type source struct {
+type attemptSource struct {
 	rate                   rate
 	login, address, device string
 	isReceipt              bool // a look-up, whose login is a case number
@@ -34,13 +34,13 @@ type source struct {
 
 // sourcesOf returns what an attempt counts against. in.Device is the officer's own mark, or "".
 // The district plays no part: an officer has one login, with or without it.
-func sourcesOf(in Credentials) []source {
+func sourcesOf(in Credentials) []attemptSource {
 	if in.Device != "" {
-		return []source{{rate: perDevice, device: in.Device}}
+		return []attemptSource{{rate: perDevice, device: in.Device}}
 	}
 
 	from := addressKey(in.Address)
-	return []source{
+	return []attemptSource{
 		{rate: perLoginAndAddress, login: in.Login, address: from},
 		{rate: perAddress, address: from},
 		{rate: perLogin, login: in.Login},
@@ -51,7 +51,7 @@ func sourcesOf(in Credentials) []source {
 // many. It is safe for concurrent use.
 type limiter struct {
 	mu      sync.Mutex
-	buckets map[source]bucket
+	buckets map[attemptSource]bucket
 	kept    int // how many buckets were left when full ones were last dropped
 	codes   map[codeSource]wrongCodes
 }
@@ -82,14 +82,14 @@ const maxBuckets = 10_000
 
 // take charges an attempt as a failure in advance, so that parallel attempts cannot evade the
 // limit. If any bucket is empty, it charges nothing and returns false.
-func (l *limiter) take(now time.Time, sources []source) bool {
+func (l *limiter) take(now time.Time, sources []attemptSource) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 
 	// Dropping a full bucket loses nothing, because a missing one counts as full. Some take hours to fill, so their
 	// number must double before they are all read again, or guessers could make every attempt do that.
 	if len(l.buckets) > max(maxBuckets, 2*l.kept) {
-		maps.DeleteFunc(l.buckets, func(s source, _ bucket) bool { return l.available(s, now) >= s.rate.burst })
+		maps.DeleteFunc(l.buckets, func(s attemptSource, _ bucket) bool { return l.available(s, now) >= s.rate.burst })
 		l.kept = len(l.buckets)
 	}
 
@@ -103,16 +103,16 @@ func (l *limiter) take(now time.Time, sources []source) bool {
 }
 
 // refund undoes take for an attempt that did not fail.
-func (l *limiter) refund(now time.Time, sources []source) {
+func (l *limiter) refund(now time.Time, sources []attemptSource) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.add(now, sources, 1)
 }
 
 // add adds delta tokens to the bucket of each source, up to its burst. The caller holds l.mu.
-func (l *limiter) add(now time.Time, sources []source, delta float64) {
+func (l *limiter) add(now time.Time, sources []attemptSource, delta float64) {
 	if l.buckets == nil {
-		l.buckets = map[source]bucket{}
+		l.buckets = map[attemptSource]bucket{}
 	}
 	for _, s := range sources {
 		l.buckets[s] = bucket{tokens: min(s.rate.burst, l.available(s, now)+delta), updated: now}
@@ -120,7 +120,7 @@ func (l *limiter) add(now time.Time, sources []source, delta float64) {
 }
 
 // available returns the tokens of a source at now. A bucket that was never used is full.
-func (l *limiter) available(s source, now time.Time) float64 {
+func (l *limiter) available(s attemptSource, now time.Time) float64 {
 	b, ok := l.buckets[s]
 	if !ok {
 		return s.rate.burst

@@ -13,7 +13,7 @@ func TestFullBucketsAreDroppedWhenTheirNumberHasDoubled(t *testing.T) {
 	guess := func(at time.Time, times int) {
 		for range times {
 			guessers++
-			l.take(at, []source{{rate: reservePerAddress, address: strconv.Itoa(guessers)}})
+			l.take(at, []attemptSource{{rate: reservePerAddress, address: strconv.Itoa(guessers)}})
 		}
 	}
 

@@ -15,6 +15,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/auth"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/view"
@@ -76,7 +77,7 @@ func (a *Access) deriveKey(ctx context.Context, acc *account, password string) (
 		normalised := []byte(norm.NFC.String(password))
 		return argon2.IDKey(normalised, acc.Salt, acc.Passes, acc.Memory, threads, keyLength), nil
 	case <-ctx.Done():
-		return nil, &engine.Error{
+		return nil, &errs.Error{
 			Kind:    engine.ErrUnavailable,
 			Message: i18n.T("too many people are signing in at once"),
 			Hint:    i18n.T("try again"),
@@ -222,7 +223,7 @@ func (a *Access) checkCredentials(
 		return "", err
 	}
 	if needsFactor {
-		return "", &engine.Error{
+		return "", &errs.Error{
 			Kind:    engine.ErrDenied,
 			Message: i18n.T("this post requires an authenticator code, but no authenticator has been set up"),
 			Hint:    i18n.T("ask an administrator for a new link to set a password"),
@@ -292,7 +293,7 @@ func (a *Access) checkCode(
 }
 
 func errTooManyAttempts() error {
-	return &engine.Error{
+	return &errs.Error{
 		Kind:    ErrTooManyAttempts,
 		Message: i18n.T("too many failed attempts"),
 		Hint:    i18n.T("wait a minute, then try again"),
@@ -300,7 +301,7 @@ func errTooManyAttempts() error {
 }
 
 func errBadCredentials() error {
-	return &engine.Error{
+	return &errs.Error{
 		Kind:    engine.ErrUnauthenticated,
 		Message: i18n.T("the login, password or code is wrong"),
 		Hint:    i18n.T("after a few wrong codes, the wait before the next attempt grows longer each time"),
@@ -417,7 +418,7 @@ func (a *Access) SetPassword(ctx context.Context, secret, seed, password, code s
 	acc := account{PasswordInfo: PasswordInfo{Since: now, By: invitation.by}}
 	if code != "" || invitation.NeedsFactor {
 		if a.matchCode(invitation.factor, code, now) == 0 {
-			return view.Identity{}, &engine.Error{
+			return view.Identity{}, &errs.Error{
 				Kind:    engine.ErrInvalid,
 				Message: i18n.T("the code is wrong"),
 				Hint:    i18n.T("scan the QR code with an authenticator app, and check the time on your phone"),
@@ -483,7 +484,7 @@ func (a *Access) ChangePassword(ctx context.Context, who view.Identity, in Crede
 	// Saving the same password would report a change, although whoever knows the password could still use it.
 	// They are compared in NFC, as deriveKey hashes them.
 	if norm.NFC.String(password) == norm.NFC.String(in.Password) {
-		return &engine.Error{
+		return &errs.Error{
 			Kind:    engine.ErrInvalid,
 			Message: i18n.T("the new password must differ from the current one"),
 		}
@@ -498,7 +499,7 @@ func (a *Access) ChangePassword(ctx context.Context, who view.Identity, in Crede
 	// verify would report a missing account as a wrong password. Any other error is left to verify, which loads the
 	// account again.
 	if _, err := a.loadAccount(ctx, who); errors.Is(err, engine.ErrUnauthenticated) {
-		return &engine.Error{
+		return &errs.Error{
 			Kind:    engine.ErrInvalid,
 			Message: i18n.T("you have no password in this district yet"),
 			Hint:    i18n.T("ask an administrator for a link to set one"),
@@ -515,7 +516,7 @@ func (a *Access) ChangePassword(ctx context.Context, who view.Identity, in Crede
 	_, current, err := a.verify(ctx, in)
 	// The caller is still signed in, whereas ErrUnauthenticated would say that their session has ended.
 	if errors.Is(err, engine.ErrUnauthenticated) {
-		return &engine.Error{
+		return &errs.Error{
 			Kind:    engine.ErrInvalid,
 			Message: i18n.T("the current password or the code is wrong"),
 		}

@@ -62,16 +62,16 @@ func (a *Access) TryReceipt(ctx context.Context, number, from string, try func()
 
 // chargeReceipt charges an attempt to the usual limits, or else to the reserve. It returns the sources that it has
 // charged, or nil if neither allows the attempt.
-func (a *Access) chargeReceipt(now time.Time, number, address string) []source {
-	ofAddress := source{rate: perAddress, address: address, isReceipt: true}
-	usual := []source{ofAddress, {rate: perLogin, login: number, isReceipt: true}}
-	reserve := []source{
+func (a *Access) chargeReceipt(now time.Time, number, address string) []attemptSource {
+	ofAddress := attemptSource{rate: perAddress, address: address, isReceipt: true}
+	usual := []attemptSource{ofAddress, {rate: perLogin, login: number, isReceipt: true}}
+	reserve := []attemptSource{
 		ofAddress,
 		{rate: reservePerNumber, login: number, isReceipt: true},
 		{rate: reservePerAddress, address: address, isReceipt: true},
 	}
 
-	for _, sources := range [][]source{usual, reserve} {
+	for _, sources := range [][]attemptSource{usual, reserve} {
 		isAllowed := a.limiter.take(now, sources)
 		if isAllowed {
 			return sources

@@ -12,6 +12,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/auth"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/register"
@@ -67,7 +68,7 @@ func (c *Client) newServiceToken(
 
 	// With such a token, an administrator could sign as a head without that head's second factor.
 	if service.ForHeads && !c.isOperator() {
-		return view.Token{}, &engine.Error{
+		return view.Token{}, &errs.Error{
 			Kind:    engine.ErrDenied,
 			Message: i18n.T("an administrator cannot let a service act for heads"),
 			Hint:    i18n.T("ask the server's operator"),
@@ -92,7 +93,7 @@ func isOnlyForApplicants(service *view.Service) bool {
 // checkService returns ErrInvalid for a service that makes no sense in the client's district.
 func checkService(ctx context.Context, client *engine.Client, service *view.Service) error {
 	invalid := func(msg i18n.Msg, args ...any) error {
-		return &engine.Error{Kind: engine.ErrInvalid, Message: i18n.T(msg, args...)}
+		return &errs.Error{Kind: engine.ErrInvalid, Message: i18n.T(msg, args...)}
 	}
 
 	switch {
@@ -206,7 +207,7 @@ func (c *Client) checkNameForAdministrator(ctx context.Context, district, name s
 var nameIsOperators = i18n.T("that name belongs to a service that the server's operator has authorised")
 
 func errServiceNameTaken(message i18n.Text) error {
-	return &engine.Error{Kind: engine.ErrConflict, Message: message, Hint: i18n.T("choose another name")}
+	return &errs.Error{Kind: engine.ErrConflict, Message: message, Hint: i18n.T("choose another name")}
 }
 
 // checkIssuer returns ErrUnauthenticated if the administrator who issued a service's token, and so has seen its secret,
@@ -224,7 +225,7 @@ func (a *Access) checkIssuer(ctx context.Context, token *grant) error {
 		return err
 	}
 	if isReserved {
-		return &engine.Error{Kind: engine.ErrUnauthenticated, Message: nameIsOperators, Hint: i18n.T("ask for a new token")}
+		return &errs.Error{Kind: engine.ErrUnauthenticated, Message: nameIsOperators, Hint: i18n.T("ask for a new token")}
 	}
 
 	// The check of the right below sees only the present. This one keeps the token invalid if its issuer has left and
@@ -245,7 +246,7 @@ func (a *Access) checkIssuer(ctx context.Context, token *grant) error {
 }
 
 func errIssuerGone() error {
-	return &engine.Error{
+	return &errs.Error{
 		Kind:    engine.ErrUnauthenticated,
 		Message: i18n.T("the person who issued this token no longer administers the district"),
 		Hint:    i18n.T("ask for a new token"),

@@ -11,8 +11,10 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/kv"
+	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -76,7 +78,7 @@ func (a *Access) AuthenticateSetup(ctx context.Context, link string) (*engine.Cl
 }
 
 func errSetupLinkSpent() error {
-	return &engine.Error{
+	return &errs.Error{
 		Kind:    engine.ErrUnauthenticated,
 		Message: i18n.T("this set-up link has been used or has expired; only the link of the latest start is valid"),
 	}
@@ -90,7 +92,7 @@ type Setup struct {
 	// after a double click, returns the same invitation while that is unused.
 	Attempt string
 	// File describes the district of Administrator, who is recorded as its author.
-	File          engine.File
+	File          source.File
 	Administrator view.Identity
 }
 
@@ -101,7 +103,7 @@ func (a *Access) SetUp(ctx context.Context, setup Setup) (invitation string, err
 	// The attempt and the link together determine the invitation's secret. The link may have been logged, so the
 	// attempt must be too long to guess.
 	if len(setup.Attempt) < 16 {
-		return "", &engine.Error{Kind: engine.ErrInvalid, Message: i18n.T("the set-up names no attempt")}
+		return "", &errs.Error{Kind: engine.ErrInvalid, Message: i18n.T("the set-up names no attempt")}
 	}
 
 	// The second request of a double click waits here, and then finds the invitation of the first. With the lease alone
@@ -135,7 +137,8 @@ func (a *Access) SetUp(ctx context.Context, setup Setup) (invitation string, err
 
 	who := setup.Administrator
 	options := admin.LoadOptions{By: who.Officer}
-	if _, err := admin.For(operator.Within(who.District)).LoadDistricts(ctx, []engine.File{setup.File}, options); err != nil {
+	files := []source.File{setup.File}
+	if _, err := admin.For(operator.Within(who.District)).LoadDistricts(ctx, files, options); err != nil {
 		return "", err
 	}
 
@@ -189,7 +192,7 @@ func (a *Access) leaseSetup(ctx context.Context) (release func(), err error) {
 	// An expired lease was left by a set-up that was killed or failed to release it, and must not block all later ones.
 	isRival := func(lease grant) bool { return lease.name != own.name && saved.Created.Before(lease.Expires) }
 	if slices.ContainsFunc(leases, isRival) {
-		return release, &engine.Error{
+		return release, &errs.Error{
 			Kind:    engine.ErrConflict,
 			Message: i18n.T("the set-up is being finished elsewhere; wait two minutes, then try again"),
 		}

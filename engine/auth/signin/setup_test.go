@@ -11,6 +11,7 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/auth/signin"
+	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -19,7 +20,7 @@ import (
 func setupOf(link, district string) signin.Setup {
 	text := fmt.Sprintf("{language: 1, district: %s, calendar: vietnam, roles: {}, units: {ubnd: {title: UBND, officers: {an: [administrator]}}}}", district)
 	return signin.Setup{
-		Link: link, Attempt: "the attempt of " + district, File: engine.File{Name: "setup", Text: []byte(text)},
+		Link: link, Attempt: "the attempt of " + district, File: source.File{Name: "setup", Text: []byte(text)},
 		Administrator: view.Identity{District: district, Officer: "an"},
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/kv"
@@ -20,7 +21,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// ErrTooManyAttempts is a kind of [engine.Error] that this package adds: too many attempts
+// ErrTooManyAttempts is a kind of [errs.Error] that this package adds: too many attempts
 // failed recently. Retry after a minute.
 var ErrTooManyAttempts = errors.New("too many attempts")
 
@@ -62,7 +63,7 @@ type Access struct {
 // New returns an Access for the districts of e.
 func New(e *engine.Engine, config Config) (*Access, error) {
 	if config.Session < 0 || config.Idle < 0 {
-		return nil, &engine.Error{Kind: engine.ErrInvalid, Message: i18n.T("Session and Idle cannot be negative")}
+		return nil, &errs.Error{Kind: engine.ErrInvalid, Message: i18n.T("Session and Idle cannot be negative")}
 	}
 	config.Session = cmp.Or(config.Session, DefaultSession)
 	config.Idle = cmp.Or(config.Idle, DefaultIdle)
@@ -112,7 +113,7 @@ func (a *Access) lineageDistricts(ctx context.Context, district string) ([]strin
 }
 
 func errUnauthenticated() error {
-	return &engine.Error{
+	return &errs.Error{
 		Kind:    engine.ErrUnauthenticated,
 		Message: i18n.T("not signed in, or the session or token is no longer valid"),
 		Hint:    i18n.T("sign in again"),

@@ -11,6 +11,7 @@ import (
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/auth/signin"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
@@ -96,7 +97,7 @@ func officeOver(t *testing.T, config engine.Config) *office {
 
 func (o *office) load(file string) {
 	o.Helper()
-	_, err := admin.For(o.engine.Operator()).LoadDistricts(o.Context(), []engine.File{{Name: "district.yaml", Text: []byte(file)}}, admin.LoadOptions{})
+	_, err := admin.For(o.engine.Operator()).LoadDistricts(o.Context(), []source.File{{Name: "district.yaml", Text: []byte(file)}}, admin.LoadOptions{})
 	must(o, err)
 }
 

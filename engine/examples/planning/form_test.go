@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -44,7 +45,7 @@ func TestAFormBecomesACommand(t *testing.T) {
 
 	posted, problems := url.Values{"reason": {""}}, map[string]string{}
 	_, err = alice.Do(ctx, reference, commandOf(option, posted))
-	if refused, ok := errors.AsType[*engine.RefusedError](err); ok {
+	if refused, ok := errors.AsType[*errs.RefusedError](err); ok {
 		for _, bad := range refused.Fields {
 			problems[bad.Field] = bad.Detail // show it beside that field
 		}

@@ -13,6 +13,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -93,7 +94,7 @@ func TestACaseInGerman(t *testing.T) {
 	said := []string{g.entry(seen.Journal[0]), g.entry(seen.Journal[len(seen.Journal)-1]), g.finding(seen.Findings[0])}
 	for _, cmd := range []engine.Command{{Event: "reject"}, {Event: "validate", Input: demoForm}, {Event: engine.Forward}} {
 		_, err := alice.Do(ctx, reference, cmd)
-		if refused, ok := errors.AsType[*engine.RefusedError](err); ok {
+		if refused, ok := errors.AsType[*errs.RefusedError](err); ok {
 			said = append(said, g.refusal(refused.Detail))
 		}
 	}

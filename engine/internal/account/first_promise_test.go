@@ -57,7 +57,7 @@ func (w *ward) wantPromise(want string) {
 	}
 
 	for _, status := range []casefile.PromiseStatus{"late", "pending", "kept", "confirmed", "unconfirmed"} {
-		list, err := client.Cases(w.t.Context(), engine.Query{Report: view.ReportFilter{Promise: status}})
+		list, err := client.Cases(w.t.Context(), view.Query{Report: view.ReportFilter{Promise: status}})
 		w.must(err)
 		isListed := slices.ContainsFunc(list.Cases, func(listed view.ListedCase) bool { return listed.ID == w.id })
 		if isListed != (status == c.Promise.Status) {

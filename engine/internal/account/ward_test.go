@@ -21,6 +21,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -142,15 +143,15 @@ func (w *ward) must(err error) {
 // load loads the file of a district now.
 func (w *ward) load(text string) {
 	w.t.Helper()
-	file := engine.File{Name: "district.yaml", Text: []byte(text)}
-	_, err := admin.For(w.engine.Operator()).LoadDistricts(w.t.Context(), []engine.File{file}, admin.LoadOptions{})
+	file := source.File{Name: "district.yaml", Text: []byte(text)}
+	_, err := admin.For(w.engine.Operator()).LoadDistricts(w.t.Context(), []source.File{file}, admin.LoadOptions{})
 	w.must(err)
 }
 
 // publish publishes a procedure now.
 func (w *ward) publish(text string) {
 	w.t.Helper()
-	_, err := admin.For(w.engine.Operator()).Publish(w.t.Context(), engine.File{Name: "new.yaml", Text: []byte(text)})
+	_, err := admin.For(w.engine.Operator()).Publish(w.t.Context(), source.File{Name: "new.yaml", Text: []byte(text)})
 	w.must(err)
 }
 

@@ -18,6 +18,7 @@ import (
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
@@ -100,10 +101,10 @@ func newBorough(t *testing.T, district string) *borough {
 	if err != nil {
 		t.Fatal(err)
 	}
-	b, permit := &borough{T: t, eng: eng, op: eng.Operator(), log: log}, engine.File{Name: "permit.yaml", Text: []byte(englishPermit)}
+	b, permit := &borough{T: t, eng: eng, op: eng.Operator(), log: log}, source.File{Name: "permit.yaml", Text: []byte(englishPermit)}
 	b.see(admin.For(b.op).Lint(t.Context(), permit))
 	b.see(admin.For(b.op).Publish(t.Context(), permit))
-	b.see(admin.For(b.op).LoadDistricts(t.Context(), []engine.File{{Name: "borough.yaml", Text: []byte(district)}}, admin.LoadOptions{}))
+	b.see(admin.For(b.op).LoadDistricts(t.Context(), []source.File{{Name: "borough.yaml", Text: []byte(district)}}, admin.LoadOptions{}))
 	if b.zone, err = eng.Zone(t.Context(), ""); err != nil {
 		t.Fatal(err)
 	}
@@ -191,7 +192,7 @@ func (b *borough) work() {
 	b.see(b.op.Case(ctx, "P2"))
 	b.see(b.op.Case(ctx, "P1"))
 	b.see(b.op.Deadlines(ctx, "P1", ""))
-	b.see(b.op.Cases(ctx, engine.Query{}))
+	b.see(b.op.Cases(ctx, view.Query{}))
 	b.see(report.For(b.op).Report(ctx, report.ReportQuery{}))
 	b.see(report.For(b.op).Overview(ctx, report.OverviewQuery{}))
 	b.see(report.For(b.op).WorkLog(ctx, "alice", "2026-06"))
@@ -240,7 +241,7 @@ func TestLocalDatesFollowSummerTime(t *testing.T) {
 	b.expect(r.Number, "-260609-")
 	b.expect(b.see(b.op.Case(ctx, "P1")), "09/06/2026 00:30", "16/06/2026 17:00", "04/08/2026 24:00")
 	for day, want := range map[string]int{"2026-06-08": 0, "2026-06-09": 1} {
-		var q engine.Query
+		var q view.Query
 		b.see(nil, engine.DateFilters{OpenedFrom: day, OpenedUntil: day}.Apply(&q, b.zone))
 		if doc, err := b.op.Cases(ctx, q); err != nil || len(doc.Cases) != want {
 			t.Errorf("opened on %s: %d, %v", day, len(doc.Cases), err)
@@ -250,8 +251,8 @@ func TestLocalDatesFollowSummerTime(t *testing.T) {
 		t.Errorf("the day on which summer time ends lasts until %v, %v", end, err)
 	}
 
-	renamed := engine.File{Name: "borough.yaml", Text: []byte(strings.Replace(englishBorough, "Anytown", "Newtown", 1))}
-	b.see(admin.For(b.op).LoadDistricts(ctx, []engine.File{renamed}, admin.LoadOptions{On: calendar.DateOf(2026, 7, 1)}))
+	renamed := source.File{Name: "borough.yaml", Text: []byte(strings.Replace(englishBorough, "Anytown", "Newtown", 1))}
+	b.see(admin.For(b.op).LoadDistricts(ctx, []source.File{renamed}, admin.LoadOptions{On: calendar.DateOf(2026, 7, 1)}))
 	for _, x := range [][2]string{{"2026-06-30T23:59", "Anytown"}, {"2026-07-01T00:01", "Newtown"}} {
 		b.see(nil, b.eng.Advance(ctx, b.at(x[0])))
 		b.expect(b.see(b.op.Districts(ctx)), x[1])

@@ -10,6 +10,7 @@ import (
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/report"
@@ -42,7 +43,7 @@ func TestAQuestionFindsWhoCanAnswer(t *testing.T) {
 	}
 	mine := func(actor string) (why view.Why, asked bool) {
 		t.Helper()
-		work, err := c.Cases(t.Context(), engine.Query{Mine: actor})
+		work, err := c.Cases(t.Context(), view.Query{Mine: actor})
 		if err != nil || len(work.Cases) > 1 {
 			t.Fatalf("Cases of %s = %+v, %v; want at most one", actor, work, err)
 		}
@@ -96,7 +97,7 @@ func TestAQuestionFindsWhoCanAnswer(t *testing.T) {
 	if c.Entries("ward", id)[len(c.Entries("ward", id))-1].Kind != casefile.Answered {
 		t.Error("the answer is not the last entry")
 	}
-	var refused *engine.RefusedError
+	var refused *errs.RefusedError
 	_, err := c.Do(t.Context(), id, engine.Command{Actor: "an", Event: engine.AnswerFinding, Finding: "idle:99", Input: map[string]any{"reason": "x"}})
 	if !errors.As(err, &refused) || refused.Refusal.Code != casefile.CodeNoFinding {
 		t.Errorf("an answer to nothing: %v", err)

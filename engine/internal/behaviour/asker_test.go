@@ -139,7 +139,7 @@ func (a *asking) request() view.Child {
 }
 
 func (a *asking) isWorkOf(district, officer, id string) bool {
-	return slices.ContainsFunc(a.FindCases(district, engine.Query{Mine: officer}), func(c view.ListedCase) bool { return c.ID == id })
+	return slices.ContainsFunc(a.FindCases(district, view.Query{Mine: officer}), func(c view.ListedCase) bool { return c.ID == id })
 }
 
 // mustRefuse checks that a command is refused with a code.

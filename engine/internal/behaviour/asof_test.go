@@ -18,6 +18,7 @@ import (
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
 )
 
 func init() { testenv.FixProperties(5) }
@@ -47,7 +48,7 @@ func TestAsOfIsWhatWasTrueThen(t *testing.T) {
 			if err := prompt.Advance(t.Context(), now); err != nil {
 				r.Fatal(err)
 			}
-			for _, v := range prompt.FindCases("", engine.Query{}) {
+			for _, v := range prompt.FindCases("", view.Query{}) {
 				if written := prompt.Row(v.District, v.ID); written.Seq != v.Seq {
 					r.Fatalf("case %s is swept up to entry %d, and shown with %d", v.ID, written.Seq, v.Seq)
 				}
@@ -186,7 +187,7 @@ func TestAskingWritesNothing(t *testing.T) {
 		if v.State != "sign" || !v.AnyOverdue && name == "now" {
 			t.Errorf("%s: in %s, overdue %v", name, v.State, v.AnyOverdue)
 		}
-		if got := e.CaseIDs(engine.Query{AnyOverdue: true}); len(got) == 0 != !v.AnyOverdue {
+		if got := e.CaseIDs(view.Query{AnyOverdue: true}); len(got) == 0 != !v.AnyOverdue {
 			t.Errorf("%s: listed %q", name, got)
 		}
 		e.WardReport(report.ReportQuery{})
@@ -210,7 +211,7 @@ func TestQuestionsDisturbNobody(t *testing.T) {
 		others.Go(func() {
 			for n := put.Add(1); n <= questions; n = put.Add(1) {
 				then := asked.At(Monday.Add(time.Duration(n%7) * time.Minute))
-				first, err := then.Cases(t.Context(), engine.Query{AnyOverdue: n%2 == 0, Limit: 1})
+				first, err := then.Cases(t.Context(), view.Query{AnyOverdue: n%2 == 0, Limit: 1})
 				if err == nil && len(first.Cases) > 0 {
 					_, err = then.Case(t.Context(), first.Cases[0].ID)
 				}

@@ -11,6 +11,7 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/core"
 	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -96,7 +97,7 @@ func TestAnAutomaticAssignmentDoesNotLockTheCase(t *testing.T) {
 	if holder := c.CaseOf("ward", id).Holder; !holder.AutoAssigned || holder.Returned {
 		t.Errorf("the holder is %+v", holder)
 	}
-	if work := c.CaseIDs(engine.Query{Mine: "binh"}); len(work) != 1 {
+	if work := c.CaseIDs(view.Query{Mine: "binh"}); len(work) != 1 {
 		t.Errorf("a colleague may take over %q", work)
 	}
 

@@ -12,6 +12,7 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/audit"
+	"github.com/motcua/motcua/engine/errs"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/procedures"
@@ -43,7 +44,7 @@ func receive(c *City, text string) engine.Attachment {
 func readAttachment(c *City, district, id, name string) string {
 	c.T.Helper()
 	p, err := c.Within(district).Attachment(c.T.Context(), id, name)
-	var known *engine.Error
+	var known *errs.Error
 	if errors.As(err, &known) {
 		return known.Message.EN
 	}

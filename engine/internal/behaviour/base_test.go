@@ -6,7 +6,9 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/errs"
 	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // Two stores with the same case stand for a database before and after a restore: they reach the same sequence
@@ -22,7 +24,7 @@ func TestABaseFromALostHistoryIsRefused(t *testing.T) {
 		for _, cmd := range []engine.Command{{Event: engine.Release}, {Event: engine.Remind, Input: why}, Erasure("name")} {
 			cmd.Actor, cmd.Base, cmd.At = "an", lost.BaseAt(id, 2), at
 			_, err := c.Do(t.Context(), id, cmd)
-			if refused, ok := errors.AsType[*engine.RefusedError](err); !ok || !errors.Is(err, engine.ErrConflict) || len(refused.Detail.Since) > 0 {
+			if refused, ok := errors.AsType[*errs.RefusedError](err); !ok || !errors.Is(err, engine.ErrConflict) || len(refused.Detail.Since) > 0 {
 				t.Errorf("%s at %v: %v", cmd.Event, at, err)
 			}
 		}
@@ -40,7 +42,7 @@ func TestEveryResponseNamesTheSameBase(t *testing.T) {
 	Must(t, err)
 	options, err := c.Options(ctx, opened.Case, engine.Command{})
 	Must(t, err)
-	listed := c.FindCases("ward", engine.Query{})[0]
+	listed := c.FindCases("ward", view.Query{})[0]
 	if base == "" || answer.Base != base || replayed.Base != base || options.Base != base || listed.Base != base {
 		t.Errorf("case %q, answer %q, replay %q, options %q, list %q", base, answer.Base, replayed.Base, options.Base, listed.Base)
 	}

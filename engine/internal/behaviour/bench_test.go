@@ -13,6 +13,7 @@ import (
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/auth/signin"
 	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -64,7 +65,7 @@ func BenchmarkReadRegisters(b *testing.B) {
 	c := OpenCity(b, config)
 	for i := range wards {
 		file := DistrictFile(strings.ReplaceAll(string(sample), "phuong-hoan-kiem", fmt.Sprint("ward-", i)))
-		_, err := admin.For(c.Operator()).LoadDistricts(b.Context(), []engine.File{file}, admin.LoadOptions{})
+		_, err := admin.For(c.Operator()).LoadDistricts(b.Context(), []source.File{file}, admin.LoadOptions{})
 		Must(b, err)
 	}
 	heap := func() float64 {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/errs"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -46,7 +47,7 @@ func TestBuiltinsCanBeSwitchedOff(t *testing.T) {
 	Must(t, ErrOf(alice.Do(ctx, "L-1", engine.Command{Event: engine.Remind}))) // here it is a move of the procedure
 	Must(t, ErrOf(alice.Do(ctx, "L-1", engine.Command{Event: "refer"})))
 	_, err := alice.Do(ctx, "L-1", engine.Command{Event: engine.TakeBack})
-	refused, _ := errors.AsType[*engine.RefusedError](err)
+	refused, _ := errors.AsType[*errs.RefusedError](err)
 	if RefusalCode(err) != "disabled" || !slices.Equal(refused.Detail.Allowed, []string{"grant", engine.Note}) {
 		t.Errorf("a new attempt: %v", err)
 	}

@@ -167,7 +167,7 @@ func TestATransferTakesTheWholeCaseAlong(t *testing.T) {
 				t.Errorf("the successor has the document %+v", document)
 			}
 		}
-		if found := k.FindCases("west", engine.Query{Text: "Lan"}); len(found) != 1 {
+		if found := k.FindCases("west", view.Query{Text: "Lan"}); len(found) != 1 {
 			t.Errorf("a search for the applicant finds %d cases", len(found))
 		}
 

@@ -13,7 +13,7 @@ import (
 // An works in the ward and Dung for the police, so no list can be about both.
 func TestAChargedOfficerDoesNotMoveAListToAnotherDistrict(t *testing.T) {
 	c := testcity.NewCity(t, memory.New(memory.Config{Virtual: true}), nil)
-	query := engine.Query{Officer: "an", Report: view.ReportFilter{ExcessIn: "2026-03", Charged: "dung"}}
+	query := view.Query{Officer: "an", Report: view.ReportFilter{ExcessIn: "2026-03", Charged: "dung"}}
 	if _, err := c.Operator().Cases(t.Context(), query); !errors.Is(err, engine.ErrInvalid) {
 		t.Errorf("the list gives %v", err)
 	}
@@ -23,7 +23,7 @@ func TestAFilterHasAtMost200Names(t *testing.T) {
 	operator := testcity.StaffedCity(t).Operator()
 	for count, want := range map[int]error{200: nil, 201: engine.ErrInvalid} {
 		names := make([]string, count) // blank, so that none is refused as unknown
-		query := engine.Query{Report: view.ReportFilter{States: names}}
+		query := view.Query{Report: view.ReportFilter{States: names}}
 		if _, err := operator.Cases(t.Context(), query); !errors.Is(err, want) {
 			t.Errorf("%d states give %v", count, err)
 		}
@@ -35,7 +35,7 @@ func TestAWorkerMayNotFilterByStaffOrFindings(t *testing.T) {
 	service := portal
 	service.Tasks = []string{"check"}
 	worker := through(testcity.StaffedCity(t), service, "")
-	for _, query := range []engine.Query{
+	for _, query := range []view.Query{
 		{Report: view.ReportFilter{Charged: "nobody"}},
 		{Report: view.ReportFilter{Worker: "nobody"}},
 		{Report: view.ReportFilter{Unassigned: true}},

@@ -17,7 +17,9 @@ import (
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/enginetest/testenv"
+	"github.com/motcua/motcua/engine/errs"
 	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -35,7 +37,7 @@ func newConfidential(t *testing.T, withCases bool) *probed {
 		"  committee: {title: Ủy ban | Committee, head: son, officers: {son: []}}\n"+
 			"  desk: {title: Một cửa | Desk, parent: committee, head: an, officers: {an: [desk], binh: [desk], lan: [boss]}}")
 	p := probedWith(t, ward, confidentialFile, withCases)
-	for _, c := range p.FindCases("ward", engine.Query{}) {
+	for _, c := range p.FindCases("ward", view.Query{}) {
 		_, err := p.AsOfficer("ward", "an").Do(t.Context(), c.ID, engine.Command{
 			Event: engine.Exclude,
 			Input: map[string]any{"officer": "binh", engine.Reason: "because"},
@@ -57,7 +59,7 @@ func TestAConfidentialCaseDoesNotExistForOthers(t *testing.T) {
 		t.Run(officer, func(t *testing.T) {
 			full, empty := newConfidential(t, true), newConfidential(t, false)
 			var names []string
-			for _, c := range full.FindCases("ward", engine.Query{}) {
+			for _, c := range full.FindCases("ward", view.Query{}) {
 				names = append(names, c.ID, c.Number)
 			}
 			clients := func(p *probed) map[string]*engine.Client {
@@ -105,7 +107,7 @@ func TestAnExcludedOfficerGetsNoPartInTheCase(t *testing.T) {
 	try := func(want casefile.Code, cmd engine.Command) {
 		t.Helper()
 		_, err := p.Do(t.Context(), p.id, cmd)
-		if refused, ok := errors.AsType[*engine.RefusedError](err); want == "" && err != nil || want != "" && (!ok || refused.Refusal.Code != want) {
+		if refused, ok := errors.AsType[*errs.RefusedError](err); want == "" && err != nil || want != "" && (!ok || refused.Refusal.Code != want) {
 			t.Fatalf("%s by %s: %v, want %q", cmd.Event, cmd.Actor, err, want)
 		}
 	}
@@ -145,7 +147,7 @@ func TestAnAdministratorIsNotToldWhichConfidentialCaseMoved(t *testing.T) {
 	p.MustDo(p.id, "pass", "an", probeTime)
 	p.MustDo(p.id, engine.Claim, "chi", probeTime)
 	Must(t, p.Advance(t.Context(), probeTime.AddDate(0, 0, 1)))
-	files := []engine.File{DistrictFile(Replaced(p.file, "chi: [boss], ", ""))}
+	files := []source.File{DistrictFile(Replaced(p.file, "chi: [boss], ", ""))}
 	doc, err := admin.For(p.AsOfficer("ward", "gam")).LoadDistricts(t.Context(), files, admin.LoadOptions{})
 	Must(t, err)
 	if holder := p.Row("ward", p.id).Holder; holder.Officer != "" || len(doc.Districts[0].Reorganised) > 0 {
@@ -166,7 +168,7 @@ func TestTheOperatorMeetsAConfidentialCaseAsTheOfficerWhomTheyName(t *testing.T)
 			t.Errorf("a note by %s: %v", officer, err)
 		}
 	}
-	work, err := p.Within("ward").Cases(t.Context(), engine.Query{Mine: "binh"})
+	work, err := p.Within("ward").Cases(t.Context(), view.Query{Mine: "binh"})
 	if Must(t, err); len(work.Cases) > 0 {
 		t.Errorf("the work of binh: %+v", work.Cases)
 	}
@@ -204,7 +206,7 @@ func TestAnAuditorAdmitsAReaderIfNoneIsLeft(t *testing.T) {
 			}); !errors.Is(err, engine.ErrNotFound) {
 				t.Errorf("the new officer admits herself: %v", err)
 			}
-			work, err := c.AsOfficer("ward", "em").Cases(ctx, engine.Query{Mine: "em"})
+			work, err := c.AsOfficer("ward", "em").Cases(ctx, view.Query{Mine: "em"})
 			if Must(t, err); len(work.Cases) != 1 || *work.Cases[0].Why != view.WhyVacant {
 				t.Errorf("the auditor's work: %+v", work.Cases)
 			}
@@ -250,7 +252,7 @@ func TestAReaderIsAskedToAdmitSomebodyWhereTheCaseHasNoReader(t *testing.T) {
 	Must(t, c.Advance(ctx, Monday.Add(3*time.Hour)))
 	Must(t, c.RunOnce(ctx))
 	for officer, want := range map[string]int{"an": 1, "em": 0, "moi": 0} {
-		if work, err := c.AsOfficer("merged", officer).Cases(ctx, engine.Query{Mine: officer}); err != nil || len(work.Cases) != want {
+		if work, err := c.AsOfficer("merged", officer).Cases(ctx, view.Query{Mine: officer}); err != nil || len(work.Cases) != want {
 			t.Errorf("the work of %s: %+v, %v", officer, work.Cases, err)
 		}
 	}
@@ -444,7 +446,7 @@ func adoptText(t *testing.T, c *City, version int, text string) {
 	t.Helper()
 	at := Monday.Add(time.Duration(version-1) * time.Hour)
 	Must(t, c.Advance(t.Context(), at))
-	file := engine.File{Name: "permit.yaml", Text: []byte(Replaced(text, "version: 1", "version: "+strconv.Itoa(version)))}
+	file := source.File{Name: "permit.yaml", Text: []byte(Replaced(text, "version: 1", "version: "+strconv.Itoa(version)))}
 	Must(t, ErrOf(admin.For(c.Client).Publish(t.Context(), file)))
 	c.Load(wardOn(version))
 	Must(t, c.Advance(t.Context(), at.Add(time.Minute)))

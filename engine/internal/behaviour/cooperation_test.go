@@ -192,7 +192,7 @@ func TestAServiceHasTheRequestsOfItsProcedures(t *testing.T) {
 	for name, want := range map[string]int{parent.Procedure: 1, parent.Children[0].Procedure: 1, "another": 0} {
 		service := view.Service{Name: "inbox", Procedures: []string{name}, ForHeads: true}
 		hoa := d.As(view.Identity{District: "brigade", Officer: "hoa", Service: &service})
-		work, err := hoa.Cases(t.Context(), engine.Query{Mine: "hoa"})
+		work, err := hoa.Cases(t.Context(), view.Query{Mine: "hoa"})
 		if err != nil || len(work.Cases) != want {
 			t.Errorf("a service for %s has %d requests, want %d: %v", name, len(work.Cases), want, err)
 		}
@@ -228,7 +228,7 @@ func TestAnOfficeThatIsAskedAgainSeesItsStandingObjection(t *testing.T) {
 		request := a.ask("an")
 		c, err := hoa.Case(t.Context(), request)
 		Must(t, err)
-		work, err := hoa.Cases(t.Context(), engine.Query{Mine: "hoa", Details: true})
+		work, err := hoa.Cases(t.Context(), view.Query{Mine: "hoa", Details: true})
 		Must(t, err)
 		var got string
 		for _, objection := range c.EarlierObjections {

@@ -16,6 +16,7 @@ import (
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/errs"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/sla"
@@ -50,7 +51,7 @@ func (w *erring) must(err error) {
 func (w *erring) try(district, id string, cmd engine.Command) bool {
 	cmd.At = w.now
 	_, err := w.Within(district).Do(w.r.Context(), id, cmd)
-	if _, isRefused := errors.AsType[*engine.RefusedError](err); !isRefused {
+	if _, isRefused := errors.AsType[*errs.RefusedError](err); !isRefused {
 		w.must(err)
 	}
 	w.must(w.RunOnce(w.r.Context()))
@@ -341,7 +342,7 @@ func (w *erring) checkListed(doc *report.DistrictReport) {
 			}
 		}
 	}
-	if got := w.CaseIDs(engine.Query{Open: true}); !slices.Equal(slices.Sorted(slices.Values(got)), slices.Sorted(slices.Values(open))) {
+	if got := w.CaseIDs(view.Query{Open: true}); !slices.Equal(slices.Sorted(slices.Values(got)), slices.Sorted(slices.Values(open))) {
 		w.r.Fatalf("listed as open: %v, want %v", got, open)
 	}
 	if got := doc.Cases.Due.Open(); got != unsettled {

@@ -34,7 +34,7 @@ func wantMarchFigures(c *City, want marchFigures) {
 		Must(c.T, err)
 		check("overview", overview.Cases, overview.Total().Missed)
 
-		late, err := client.Cases(ctx, engine.Query{Report: view.ReportFilter{MissedIn: "2026-03"}})
+		late, err := client.Cases(ctx, view.Query{Report: view.ReportFilter{MissedIn: "2026-03"}})
 		Must(c.T, err)
 		check("rows and list", len(overview.Rows), len(late.Cases))
 
@@ -73,7 +73,7 @@ func TestAnApplicationThatIsEnteredAgainCountsOnce(t *testing.T) {
 	replaceLicence(c, id, march(2, 11))
 	wantMarchFigures(c, marchFigures{received: 1})
 
-	listed, err := c.Cases(t.Context(), engine.Query{Outcome: "cancelled"})
+	listed, err := c.Cases(t.Context(), view.Query{Outcome: "cancelled"})
 	Must(t, err)
 	if len(listed.Cases) != 1 {
 		t.Errorf("%d cancelled cases are listed, want the voided one", len(listed.Cases))

@@ -102,7 +102,7 @@ func TestAFirstRequestCostsTheSameAmongFewAndManyWards(t *testing.T) {
 		"administrator's coverage": func(n *City) error { return ErrOf(admin.For(administrator(n)).Coverage(ctx)) },
 		"administrator's wards":    func(n *City) error { return ErrOf(administrator(n).Districts(ctx)) },
 		"auditor's cases": func(n *City) error {
-			return ErrOf(n.AsOfficer("ward-0", "em").Within("").Cases(ctx, engine.Query{}))
+			return ErrOf(n.AsOfficer("ward-0", "em").Within("").Cases(ctx, view.Query{}))
 		},
 		"right to reset": func(n *City) error {
 			return n.AsOfficer("ward-0", "chi").Within("ward-0").Can(ctx, auth.OpPasswordReset, "chi")

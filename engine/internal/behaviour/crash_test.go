@@ -25,6 +25,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/replay"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -162,7 +163,7 @@ func act(ctx context.Context, e *engine.Engine) (engine.Result, error) {
 	o.At = time.Time{}
 	district := []string{"ward", "ward", "police"}[rand.IntN(3)]
 	client := e.Operator().Within(district)
-	list, err := client.Cases(ctx, engine.Query{Open: true})
+	list, err := client.Cases(ctx, view.Query{Open: true})
 	if err != nil {
 		return engine.Result{}, err
 	}

@@ -114,7 +114,7 @@ func (c *damageCity) checkQueries(when, sound string, want []view.DamagedCase) {
 	}
 
 	an := c.AsOfficer("ward", "an")
-	for what, query := range map[string]engine.Query{
+	for what, query := range map[string]view.Query{
 		"list": {Applicants: true, Details: true}, "work": {Mine: "an", Details: true},
 	} {
 		found, err := an.Cases(ctx, query)
@@ -125,7 +125,7 @@ func (c *damageCity) checkQueries(when, sound string, want []view.DamagedCase) {
 	}
 
 	// Its number would tell An, who may read only her own cases, whose name a damaged case has.
-	found, err := an.Cases(ctx, engine.Query{Text: "Trần"})
+	found, err := an.Cases(ctx, view.Query{Text: "Trần"})
 	isNamed := func(damaged view.DamagedCase) bool { return damaged.Number != "" }
 	if err != nil || len(found.Cases) == 0 || slices.ContainsFunc(found.AsOf.Damaged, isNamed) {
 		c.T.Errorf("%s, search: %d cases, damaged %v; error %v", when, len(found.Cases), found.AsOf.Damaged, err)
@@ -133,7 +133,7 @@ func (c *damageCity) checkQueries(when, sound string, want []view.DamagedCase) {
 
 	now, err := c.Engine.Now(ctx)
 	Must(c.T, err)
-	past, err := c.AsOf(now.Add(-time.Minute)).Cases(ctx, engine.Query{})
+	past, err := c.AsOf(now.Add(-time.Minute)).Cases(ctx, view.Query{})
 	check("past list", past.AsOf.Damaged, err)
 	register, err := an.Slip(ctx, engine.SlipQuery{Kind: view.SlipRegister, From: April - 31, Until: April})
 	check("register", register.Damaged, err)
@@ -193,7 +193,7 @@ func testDamagedJournal(t *testing.T, kind string, isSummarised, isRestarted boo
 		t.Error("there is no alert")
 	}
 	for text, want := range map[string][]view.DamagedCase{broken.Number: want, "Trần": {{District: "ward"}}} {
-		found, err := c.AsOfficer("ward", "an").Cases(ctx, engine.Query{Text: text})
+		found, err := c.AsOfficer("ward", "an").Cases(ctx, view.Query{Text: text})
 		if err != nil || !slices.Equal(found.AsOf.Damaged, want) {
 			t.Errorf("a search for %s: damaged %v, want %v; error %v", text, found.AsOf.Damaged, want, err)
 		}
@@ -356,7 +356,7 @@ func TestACaseOfWhichOnlyTheSummaryIsLeftIsDamaged(t *testing.T) {
 	c.lose(broken.Case, "journal", "cases")
 	c.restart()
 
-	found, err := c.Cases(ctx, engine.Query{})
+	found, err := c.Cases(ctx, view.Query{})
 	if err != nil || len(found.Cases) != 1 || !slices.Equal(found.AsOf.Damaged, []view.DamagedCase{{District: "ward"}}) {
 		t.Errorf("%d cases, damaged %v; error %v", len(found.Cases), found.AsOf.Damaged, err)
 	}

@@ -108,13 +108,13 @@ func (d *deployment) adopt(adoption admin.Adoption) error {
 
 // load loads the keeper and the procedure of a release by hand.
 func (d *deployment) load(files fstest.MapFS, options admin.LoadOptions) error {
-	keeper := engine.File{Name: "keeper.yaml", Text: files["keeper.yaml"].Data}
+	keeper := source.File{Name: "keeper.yaml", Text: files["keeper.yaml"].Data}
 	keeper.Beside = func(name string) ([]byte, error) { return files.ReadFile(name + ".yaml") }
 	return ErrOf(admin.For(d.city.Client).LoadDistricts(d.Context(), append(licenceIn(files), keeper), options))
 }
 
-func licenceIn(files fstest.MapFS) []engine.File {
-	return []engine.File{{Name: "licence.yaml", Text: files["licence.yaml"].Data}}
+func licenceIn(files fstest.MapFS) []source.File {
+	return []source.File{{Name: "licence.yaml", Text: files["licence.yaml"].Data}}
 }
 
 func wantInvalid(t *testing.T, err error, want string) {

@@ -13,6 +13,7 @@ import (
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
@@ -100,7 +101,7 @@ func (d twoWards) send(home, officer, id, event string) error {
 	return err
 }
 
-func (d twoWards) count(client *engine.Client, q engine.Query) int {
+func (d twoWards) count(client *engine.Client, q view.Query) int {
 	d.t.Helper()
 	list, err := client.Cases(d.t.Context(), q)
 	testcity.Must(d.t, err)
@@ -108,7 +109,7 @@ func (d twoWards) count(client *engine.Client, q engine.Query) int {
 }
 
 func isNotYours(err error) bool {
-	refused, ok := errors.AsType[*engine.RefusedError](err)
+	refused, ok := errors.AsType[*errs.RefusedError](err)
 	return ok && refused.Refusal.Code == casefile.CodeNotYours
 }
 
@@ -117,7 +118,7 @@ func TestAListByWorkerOmitsTheWorkOfANamesakeInAnotherDistrict(t *testing.T) {
 	d := newTwoWards(t)
 	testcity.Must(t, d.send("ward", "chi", d.receive("near", "Minh").Case, "sign"))
 
-	query := engine.Query{Report: view.ReportFilter{TakenInBy: "near", WorkedIn: "2026", Worker: "chi"}}
+	query := view.Query{Report: view.ReportFilter{TakenInBy: "near", WorkedIn: "2026", Worker: "chi"}}
 	for district, want := range map[string]int{"ward": 1, "near": 0} {
 		if got := d.count(d.Operator().Within(district), query); got != want {
 			t.Errorf("Chi of %s has worked on %d cases, want %d", district, got, want)
@@ -129,14 +130,14 @@ func TestReceivingDeskOnlyServesTheApplicant(t *testing.T) {
 	d := newTwoWards(t)
 	id := d.receive("near", "Minh").Case
 	desk := d.AsOfficer("near", "binh")
-	if err := d.send("near", "an", id, "withdraw"); !isNotYours(err) || d.count(desk, engine.Query{Mine: "binh"}) != 0 {
+	if err := d.send("near", "an", id, "withdraw"); !isNotYours(err) || d.count(desk, view.Query{Mine: "binh"}) != 0 {
 		t.Errorf("the desk has a part while the ward works on the case: %v", err)
 	}
 	if c, err := d.AsOfficer("ward", "binh").Case(t.Context(), id); err != nil || c.Applicant != "Minh" {
 		t.Errorf("the competent desk, which makes the corrections, reads %q: %v", c.Applicant, err)
 	}
 	testcity.Must(t, d.send("ward", "chi", id, "sign"))
-	if d.count(desk, engine.Query{Mine: "binh"}) != 1 || d.count(d.AsOfficer("near", "chi"), engine.Query{Mine: "chi"}) != 0 {
+	if d.count(desk, view.Query{Mine: "binh"}) != 1 || d.count(d.AsOfficer("near", "chi"), view.Query{Mine: "chi"}) != 0 {
 		t.Error("the result must be in the worklist of the desk, and of nobody else there")
 	}
 	for _, event := range append(casefile.BuiltinEvents(), "revoke") {
@@ -157,7 +158,7 @@ func TestReceivingDeskOnlyServesTheApplicant(t *testing.T) {
 	}
 	testcity.Must(t, d.Advance(t.Context(), testcity.Monday.Add(time.Hour)))
 	takenIn := view.ReportFilter{TakenInBy: "near"}
-	if d.count(desk, engine.Query{Report: takenIn}) != 1 || d.count(desk, engine.Query{Open: true, Report: takenIn}) != 0 {
+	if d.count(desk, view.Query{Report: takenIn}) != 1 || d.count(desk, view.Query{Open: true, Report: takenIn}) != 0 {
 		t.Error("the ended case must be listed, but not as open")
 	}
 	_, err = audit.For(d.Client).Audit(t.Context(), "")
@@ -182,7 +183,7 @@ func TestOpeningsThatADeskCannotMakeElsewhere(t *testing.T) {
 	if _, err := d.As(service).Within("ward").OpenCase(t.Context(), licenceFor("Minh")); !errors.Is(err, engine.ErrDenied) {
 		t.Errorf("a service: %v", err)
 	}
-	if n := d.count(d.Client, engine.Query{}); n != 0 {
+	if n := d.count(d.Client, view.Query{}); n != 0 {
 		t.Errorf("%d cases were opened", n)
 	}
 }
@@ -263,7 +264,7 @@ func TestDeskHasItsRightsOnlyAsLongAsTheRegistersGiveThem(t *testing.T) {
 			d.Load(c.file)
 			testcity.Must(t, d.Advance(t.Context(), testcity.Monday.Add(2*time.Hour)))
 			desk := d.AsOfficer(c.home, "binh")
-			for _, q := range []engine.Query{{Report: view.ReportFilter{TakenInBy: c.home}}, {Mine: "binh"}, {Text: "minh"}} {
+			for _, q := range []view.Query{{Report: view.ReportFilter{TakenInBy: c.home}}, {Mine: "binh"}, {Text: "minh"}} {
 				if n := d.count(desk, q); (n == 1) != c.isKept {
 					t.Errorf("%d cases for %+v", n, q)
 				}

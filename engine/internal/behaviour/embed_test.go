@@ -12,6 +12,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/errs"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -79,7 +80,7 @@ func TestRefusalsHaveTheirArguments(t *testing.T) {
 		{engine.Command{Event: "sign", Actor: "chi", Input: map[string]any{"size": "1"}}, "needs map[problem:not_accepted]"},
 		{engine.Command{Event: engine.TakeBack, Actor: "an", At: late}, "final map[until:" + Monday.Add(10*time.Minute).UTC().Format(time.RFC3339) + "]"},
 	} {
-		refused, ok := errors.AsType[*engine.RefusedError](ErrOf(c.Do(t.Context(), id, try.cmd)))
+		refused, ok := errors.AsType[*errs.RefusedError](ErrOf(c.Do(t.Context(), id, try.cmd)))
 		if !ok || fmt.Sprint(refused.Detail.Code, " ", refused.Detail.Args) != try.want {
 			t.Errorf("%s: %+v, want %s", try.cmd.Event, refused.Detail, try.want)
 		}
@@ -89,7 +90,7 @@ func TestRefusalsHaveTheirArguments(t *testing.T) {
 		{"sign", "an", "holder", "chi"}, {engine.Claim, "an", "holder", "chi"}, {engine.Assign, "an", "head", ""},
 		{engine.ReceivedEarlier, "chi", "receiver", ""},
 	} {
-		refused, ok := errors.AsType[*engine.RefusedError](ErrOf(c.Do(t.Context(), id, engine.Command{Event: try[0], Actor: try[1], At: late})))
+		refused, ok := errors.AsType[*errs.RefusedError](ErrOf(c.Do(t.Context(), id, engine.Command{Event: try[0], Actor: try[1], At: late})))
 		if !ok || refused.Detail.Args["by"] != try[2] || refused.Detail.Args["officer"] != try[3] {
 			t.Errorf("%s on a claimed case: %+v", try[0], refused)
 		}
@@ -100,7 +101,7 @@ func TestAMoveThatIsNotTheHoldersNamesNoOfficer(t *testing.T) {
 	c := CityRunning(t, strings.Replace(ProcedureTexts["permit"], "everywhere:\n", "everywhere:\n  ask: {title: Hỏi | Ask, by: applicant}\n", 1))
 	id := c.Open("").Case
 	c.MustDo(id, engine.Claim, "an", Monday)
-	refused, ok := errors.AsType[*engine.RefusedError](ErrOf(c.Do(t.Context(), id, engine.Command{Event: "ask", Actor: "an"})))
+	refused, ok := errors.AsType[*errs.RefusedError](ErrOf(c.Do(t.Context(), id, engine.Command{Event: "ask", Actor: "an"})))
 	if !ok || fmt.Sprint(refused.Detail.Args) != "map[by:applicant officer:]" {
 		t.Errorf("refusal of the applicant's move = %+v, want one that names the applicant and no officer", refused)
 	}

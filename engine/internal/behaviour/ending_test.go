@@ -13,6 +13,7 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/sla"
 	"github.com/motcua/motcua/engine/store"
@@ -206,7 +207,7 @@ func TestAnAmendedRowIsCountedForOpenCases(t *testing.T) {
 	c := openBees(t, beesFile)
 	opened := c.now
 	amend := strings.NewReplacer("version: 1", "version: 2", "within: 5 ngày", "within: 20 giờ")
-	amended := engine.File{Name: "bees.yaml", Text: []byte(amend.Replace(beesFile))}
+	amended := source.File{Name: "bees.yaml", Text: []byte(amend.Replace(beesFile))}
 	_, err := admin.For(c.Operator()).Publish(t.Context(), amended)
 	testcity.Must(t, err)
 	_, err = c.TryLoad(testcity.Replaced(beesWard, "[bees]", "{bees: {version: 2}}"), admin.LoadOptions{})

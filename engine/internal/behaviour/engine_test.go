@@ -142,7 +142,7 @@ func TestTheBaseIsComparedAfterTimersFire(t *testing.T) {
 		t.Fatal(err)
 	}
 	_, err := c.Do(t.Context(), id, engine.Command{Event: "pass", Actor: "an", Base: c.BaseAt(id, 1), At: late})
-	var r *engine.RefusedError
+	var r *errs.RefusedError
 	if !errors.Is(err, engine.ErrConflict) || !errors.As(err, &r) || len(r.Detail.Since) != 2 ||
 		r.Detail.Since[0].Kind != casefile.Expired || r.Detail.Since[1].Kind != casefile.Claimed {
 		t.Fatalf("overtaken: %v, %+v", err, r)

@@ -16,6 +16,7 @@ import (
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/enginetest/testenv"
 	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/store/storetest"
 )
@@ -82,7 +83,7 @@ func operations() []operation {
 			return c.Advance(ctx, Monday.AddDate(0, 0, 2))
 		}},
 		{name: "another calendar", before: opened, ward: "recomputed", do: func(ctx context.Context, c *City, _ string) error {
-			_, err := admin.For(c.Client).LoadDistricts(ctx, []engine.File{DistrictFile(strings.Replace(Ward, "units:", PowerCut, 1))}, admin.LoadOptions{})
+			_, err := admin.For(c.Client).LoadDistricts(ctx, []source.File{DistrictFile(strings.Replace(Ward, "units:", PowerCut, 1))}, admin.LoadOptions{})
 			return err
 		}},
 	}

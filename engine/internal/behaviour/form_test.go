@@ -14,6 +14,7 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/applicant"
+	"github.com/motcua/motcua/engine/errs"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -76,7 +77,7 @@ func formOf(c *City, ref, actor, event string) view.Form {
 // refusedKeys lists the bad inputs of a refusal, each with its code.
 func refusedKeys(t *testing.T, err error) string {
 	t.Helper()
-	refused, ok := errors.AsType[*engine.RefusedError](err)
+	refused, ok := errors.AsType[*errs.RefusedError](err)
 	if !ok {
 		Must(t, err)
 		return ""

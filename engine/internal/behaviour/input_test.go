@@ -10,7 +10,9 @@ import (
 
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/errs"
 	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/view"
 )
 
 func TestAContactThatCannotBeReachedIsRefused(t *testing.T) {
@@ -39,14 +41,14 @@ func TestACaseIsFoundWhileTheClockStandsStill(t *testing.T) {
 	c := NewCity(t, memory.New(memory.Config{}), func() time.Time { return Monday })
 	id := c.OpenNow()
 	Must(t, ErrOf(c.Case(t.Context(), id)))
-	if listed := c.FindCases("", engine.Query{}); len(listed) != 1 {
+	if listed := c.FindCases("", view.Query{}); len(listed) != 1 {
 		t.Errorf("listed: %+v", listed)
 	}
 }
 
 // badInputs returns the bad inputs of a refusal, written "key:code".
 func badInputs(err error) string {
-	refused, ok := errors.AsType[*engine.RefusedError](err)
+	refused, ok := errors.AsType[*errs.RefusedError](err)
 	if !ok {
 		return fmt.Sprint(err)
 	}

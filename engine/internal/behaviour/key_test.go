@@ -48,7 +48,7 @@ func TestAKeyOpensOneCaseAndNamesIt(t *testing.T) {
 		if r, err := an.Do(t.Context(), key, engine.Command{Event: engine.Claim}); err != nil || r.Case != first.Case {
 			t.Errorf("%s moves %s: %v", key, r.Number, err)
 		}
-		found, err := an.Cases(t.Context(), engine.Query{Text: key})
+		found, err := an.Cases(t.Context(), view.Query{Text: key})
 		if Must(t, err); !slices.ContainsFunc(found.Cases, func(v view.ListedCase) bool { return v.ID == first.Case }) {
 			t.Errorf("a search for %s finds %d others", key, len(found.Cases))
 		}

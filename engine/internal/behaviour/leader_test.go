@@ -14,6 +14,7 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/errs"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
@@ -76,7 +77,7 @@ func (l *led) mustSend(officer string, cmd engine.Command, reason string) int64 
 func (l *led) wantRefusal(code casefile.Code, officer string, cmd engine.Command) {
 	l.T.Helper()
 	_, err := l.send(officer, cmd, "because")
-	if refused, ok := errors.AsType[*engine.RefusedError](err); !ok || refused.Refusal.Code != code {
+	if refused, ok := errors.AsType[*errs.RefusedError](err); !ok || refused.Refusal.Code != code {
 		l.T.Errorf("%s, %s: %v, want %s", officer, cmd.Event, err, code)
 	}
 }
@@ -91,9 +92,9 @@ func (l *led) seenBy(officer string) view.CaseDetail {
 // work returns the work list of an officer, which must not depend on whether summaries are current.
 func (l *led) work(officer string) []view.ListedCase {
 	l.T.Helper()
-	before := l.FindCases("ward", engine.Query{Mine: officer})
+	before := l.FindCases("ward", view.Query{Mine: officer})
 	Must(l.T, l.RunOnce(l.T.Context()))
-	if after := l.FindCases("ward", engine.Query{Mine: officer, Limit: 10}); len(after) != len(before) {
+	if after := l.FindCases("ward", view.Query{Mine: officer, Limit: 10}); len(after) != len(before) {
 		l.T.Errorf("%s has %d cases, and %d by the summaries", officer, len(before), len(after))
 	}
 	return before

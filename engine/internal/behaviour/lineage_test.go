@@ -12,8 +12,10 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // tornStore is a store in which appending to a register fails after a number of calls.
@@ -110,7 +112,7 @@ func TestAWardIsAskedForAsOne(t *testing.T) {
 		}
 	}
 	listed := map[string]string{}
-	for _, x := range c.FindCases("city-ward", engine.Query{}) {
+	for _, x := range c.FindCases("city-ward", view.Query{}) {
 		listed[x.ID] = x.District
 	}
 	if len(listed) != 2 || listed[old] != "ward" || listed[next.Case] != "city-ward" {
@@ -215,7 +217,7 @@ func TestRolesOfAnOlderVersionCount(t *testing.T) {
 	).Replace(Ward)
 	load := func() []string {
 		t.Helper()
-		l, err := admin.For(c.Client).LoadDistricts(t.Context(), []engine.File{{Name: "ward.yaml", Text: []byte(next), Beside: beside}}, admin.LoadOptions{})
+		l, err := admin.For(c.Client).LoadDistricts(t.Context(), []source.File{{Name: "ward.yaml", Text: []byte(next), Beside: beside}}, admin.LoadOptions{})
 		Must(t, err)
 		return l.Districts[0].Warnings
 	}

@@ -20,6 +20,7 @@ import (
 	"github.com/motcua/motcua/adapters/postgres/pgtest"
 	"github.com/motcua/motcua/adapters/sqlite"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/record"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/store"
@@ -79,7 +80,7 @@ func (h *callHistory) ask(ctx context.Context, c *City, w modelCall) (modelResul
 		}
 		a, err = c.Do(ctx, w.c, cmd)
 	}
-	var r *engine.RefusedError
+	var r *errs.RefusedError
 	switch {
 	case errors.As(err, &r):
 		return modelResult{kind: string(r.Refusal.Code)}, nil

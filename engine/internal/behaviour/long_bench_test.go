@@ -216,10 +216,10 @@ func (w *bouncingWard) passDeadlines() {
 // readWork makes the two queries of the page "My work": the list, and then the details of its cases.
 func (w *bouncingWard) readWork(want int) {
 	client := w.AsOfficer("ward", "an")
-	work, err := client.Cases(w.T.Context(), engine.Query{Mine: "an"})
+	work, err := client.Cases(w.T.Context(), view.Query{Mine: "an"})
 	Must(w.T, err)
 
-	query := engine.Query{Applicants: true, Details: true}
+	query := view.Query{Applicants: true, Details: true}
 	for i := range work.Cases {
 		query.IDs = append(query.IDs, work.Cases[i].ID)
 	}

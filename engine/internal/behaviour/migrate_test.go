@@ -23,6 +23,7 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/enginetest/testenv"
 	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/store/storetest"
 	"github.com/motcua/motcua/engine/view"
@@ -91,7 +92,7 @@ func amend(c *City, version int, names ...string) {
 	for _, name := range names {
 		text = strings.NewReplacer(amendments[name]...).Replace(text)
 	}
-	_, err := admin.For(c.Client).Publish(c.T.Context(), engine.File{Name: "permit.yaml", Text: []byte(text)})
+	_, err := admin.For(c.Client).Publish(c.T.Context(), source.File{Name: "permit.yaml", Text: []byte(text)})
 	Must(c.T, err)
 	c.Load(wardOn(version))
 }
@@ -181,7 +182,7 @@ func TestNoCaseMigratesToAChangedCondition(t *testing.T) {
 		c := CityRunning(t, Replaced(ProcedureTexts["permit"], "to: sign}", x.was))
 		c.Open("")
 		second := Replaced(Replaced(ProcedureTexts["permit"], "version: 1", "version: 2"), "to: sign}", x.is)
-		Must(t, ErrOf(admin.For(c.Client).Publish(t.Context(), engine.File{Name: "permit.yaml", Text: []byte(second)})))
+		Must(t, ErrOf(admin.For(c.Client).Publish(t.Context(), source.File{Name: "permit.yaml", Text: []byte(second)})))
 		c.Load(wardOn(2))
 		Must(t, c.Advance(t.Context(), Monday.Add(time.Minute)))
 		if doc := migrate(c, 1, 2, false); doc.Migrated != x.migrated || x.migrated == 0 && !strings.Contains(render.Text(doc, "en"), "changes its condition") {
@@ -360,7 +361,7 @@ func checkEverythingReads(c *City) {
 	Must(t, err)
 	_, err = c.Feed(ctx, view.FeedID{}, 10_000)
 	Must(t, err)
-	for _, listed := range c.FindCases("ward", engine.Query{Details: true}) {
+	for _, listed := range c.FindCases("ward", view.Query{Details: true}) {
 		_, err := c.Slip(ctx, engine.SlipQuery{Kind: view.SlipControl, Case: listed.ID})
 		Must(t, err)
 	}
@@ -414,7 +415,7 @@ func TestWhatFollowsAShortenedLimit(t *testing.T) {
 		}))
 		id := c.Open("").Case
 		second := strings.NewReplacer("version: 1", "version: 2", "within: 5 working", "within: 3 working").Replace(first)
-		_, err := admin.For(c.Client).Publish(t.Context(), engine.File{Name: "permit.yaml", Text: []byte(second)})
+		_, err := admin.For(c.Client).Publish(t.Context(), source.File{Name: "permit.yaml", Text: []byte(second)})
 		Must(t, err)
 		c.Load(wardOn(2))
 		Must(t, c.Advance(t.Context(), Monday.AddDate(0, 0, days)))
@@ -437,7 +438,7 @@ func TestTheAuditSurvivesARewording(t *testing.T) {
 	for version := range 2 {
 		p, err := c.Procedure(t.Context(), "permit", version+1)
 		Must(t, err)
-		_, err = admin.For(c.Client).Publish(t.Context(), engine.File{Name: "permit.yaml", Text: []byte(Replaced(string(p.File), "| Check", "| Check well"))})
+		_, err = admin.For(c.Client).Publish(t.Context(), source.File{Name: "permit.yaml", Text: []byte(Replaced(string(p.File), "| Check", "| Check well"))})
 		Must(t, err)
 	}
 	if v, err := audit.Store(t.Context(), c.Store, nil); err != nil || !v.OK {
@@ -496,7 +497,7 @@ func TestAConfidentialCaseMigratesUnnamed(t *testing.T) {
 	for i, text := range []string{strings.NewReplacer("by: [desk, applicant]", "by: [desk, boss]").Replace(secret), secret} {
 		version := i + 2
 		numbered := Replaced(text, "version: 1", "version: "+strconv.Itoa(version))
-		_, err := admin.For(c.Client).Publish(t.Context(), engine.File{Name: "permit.yaml", Text: []byte(numbered)})
+		_, err := admin.For(c.Client).Publish(t.Context(), source.File{Name: "permit.yaml", Text: []byte(numbered)})
 		Must(t, err)
 		c.Load(Replaced(wardOn(version), "{hoa: [desk]}", "{hoa: [desk, administrator]}"))
 		Must(t, c.Advance(t.Context(), Monday.Add(time.Duration(version)*time.Minute)))

@@ -55,7 +55,7 @@ func pileUp(t *testing.T, c *City, wards []string) (stop func()) {
 				case 1:
 					_ = c.Store.PutItems(ctx, district, []store.Item{{Kind: "test", Name: "n", Value: []byte("v")}})
 				default:
-					_, _ = c.Within(district).Cases(ctx, engine.Query{Limit: 1})
+					_, _ = c.Within(district).Cases(ctx, view.Query{Limit: 1})
 				}
 				giveUp()
 			}
@@ -75,10 +75,10 @@ func useWard(ctx context.Context, c *City, district string) error {
 			return ErrOf(clerk.Do(ctx, opened.Number, engine.Command{Event: "claim"}))
 		},
 		func(ctx context.Context) error {
-			return ErrOf(clerk.Cases(ctx, engine.Query{Mine: "an", Limit: 5}))
+			return ErrOf(clerk.Cases(ctx, view.Query{Mine: "an", Limit: 5}))
 		},
 		func(ctx context.Context) error {
-			return ErrOf(clerk.Within("").Cases(ctx, engine.Query{Text: "tran", Limit: 5}))
+			return ErrOf(clerk.Within("").Cases(ctx, view.Query{Text: "tran", Limit: 5}))
 		},
 		func(ctx context.Context) error { return ErrOf(c.Health(ctx)) },
 	} {

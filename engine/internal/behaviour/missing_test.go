@@ -68,7 +68,7 @@ func clerkWorks(t *testing.T, e *engine.Engine, district string) string {
 	if _, err = clerk.Case(ctx, "no-such-case"); !errors.Is(err, engine.ErrNotFound) {
 		t.Errorf("%s: an unknown case: %v", district, err)
 	}
-	for _, q := range []engine.Query{{}, {Mine: "an"}, {Text: "tran thi"}} {
+	for _, q := range []view.Query{{}, {Mine: "an"}, {Text: "tran thi"}} {
 		found, err := clerk.Within("").Cases(ctx, q)
 		if err != nil || found.AsOf.Missing != nil || !slices.ContainsFunc(found.Cases, func(c view.ListedCase) bool { return c.ID == opened.Case }) {
 			t.Errorf("%s: Cases(%+v) = %+v, %v; want the new case and no district missing", district, q, found, err)
@@ -134,7 +134,7 @@ func TestOneWardsTroubleStaysItsOwn(t *testing.T) {
 							t.Errorf("a case with a child at the police: %+v, %v", doc.AsOf, err)
 						}
 					}
-					if doc, err := c.Cases(ctx, engine.Query{}); err != nil || len(doc.Cases) != 2 || len(doc.AsOf.Missing) != 1 {
+					if doc, err := c.Cases(ctx, view.Query{}); err != nil || len(doc.Cases) != 2 || len(doc.AsOf.Missing) != 1 {
 						t.Errorf("their list: %+v, %v", doc, err)
 					}
 					_, err = c.District(ctx)
@@ -154,7 +154,7 @@ func TestOneWardsTroubleStaysItsOwn(t *testing.T) {
 					}
 					short, cancel := context.WithTimeout(ctx, time.Second)
 					defer cancel()
-					if _, err := c.Within("police").Cases(short, engine.Query{}); !errors.Is(err, engine.ErrUnavailable) {
+					if _, err := c.Within("police").Cases(short, view.Query{}); !errors.Is(err, engine.ErrUnavailable) {
 						t.Errorf("the police's own list: %v", err)
 					}
 
@@ -201,7 +201,7 @@ func namesWhatItLacks(t *testing.T, c *engine.Client) {
 		t.Errorf("the overview of the east lacks %v, %v", east.Missing, err)
 	}
 	start = time.Now()
-	list, err := c.Cases(ctx, engine.Query{})
+	list, err := c.Cases(ctx, view.Query{})
 	check(list, list.AsOf.Missing, len(list.AsOf.Positions), err)
 	report, err := report.For(c).Report(ctx, report.ReportQuery{})
 	check(report, report.AsOf.Missing, len(report.Districts), err)

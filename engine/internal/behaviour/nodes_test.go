@@ -18,6 +18,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/enginetest/testenv"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/record"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/store"
@@ -319,7 +320,7 @@ func TestClocksTooFarApartDecideNothing(t *testing.T) {
 			r.ahead.Store(int64(ahead))
 			time.Sleep(3 * time.Second)
 			_, err := c.Do(t.Context(), id, claim)
-			var e *engine.Error
+			var e *errs.Error
 			if !errors.Is(err, engine.ErrUnavailable) || !errors.As(err, &e) || !strings.Contains(e.Text().VI, "đồng hồ") {
 				t.Errorf("clocks %s apart: %v", ahead, err)
 			}

@@ -15,6 +15,7 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/record"
 	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/store/storetest"
 	"github.com/motcua/motcua/engine/view"
@@ -66,7 +67,7 @@ func emptyCity(t *testing.T) *City {
 // adoptIn puts the text of a procedure in force in a district.
 func adoptIn(c *City, district, text string) {
 	c.T.Helper()
-	files := []engine.File{{Name: "procedure.yaml", Text: []byte(text)}}
+	files := []source.File{{Name: "procedure.yaml", Text: []byte(text)}}
 	Must(c.T, ErrOf(admin.For(c.Within(district)).Adopt(c.T.Context(), admin.Adoption{Files: files})))
 }
 

@@ -26,7 +26,7 @@ func returnedToBinh(c *City) (id string) {
 
 // whyListed returns why a case is in an officer's work list, or "".
 func whyListed(c *City, officer, id string) view.Why {
-	for _, listed := range c.FindCases("ward", engine.Query{Mine: officer}) {
+	for _, listed := range c.FindCases("ward", view.Query{Mine: officer}) {
 		if listed.ID == id {
 			return *listed.Why
 		}
@@ -46,7 +46,7 @@ func TestColleaguesSeeAReturnedCaseUntilItIsLocked(t *testing.T) {
 		}
 		Must(t, c.RunOnce(t.Context()))
 	}
-	list, err := c.AsOfficer("ward", "an").In(i18n.EN).Cases(t.Context(), engine.Query{Mine: "an", Order: view.ByOpening})
+	list, err := c.AsOfficer("ward", "an").In(i18n.EN).Cases(t.Context(), view.Query{Mine: "an", Order: view.ByOpening})
 	Must(t, err)
 	text := render.Text(list, i18n.EN)
 	if first := strings.Index(text, c.CaseOf("ward", unclaimed).Number); first < 0 || strings.Index(text, "with binh; you may take it over") < first {

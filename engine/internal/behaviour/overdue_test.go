@@ -19,7 +19,7 @@ func TestADelayNamesOnlyALimitThatIsStillMissed(t *testing.T) {
 	wantDelay := func(c *City, id string, today int, dueDay int) {
 		t.Helper()
 		Must(t, c.Advance(t.Context(), march(today, 9)))
-		delay := Deref(c.FindCases("ward", engine.Query{AnyOverdue: true, Details: true})[0].Delay)
+		delay := Deref(c.FindCases("ward", view.Query{AnyOverdue: true, Details: true})[0].Delay)
 		if delay.Limit != "legal" || !delay.PassedAt.Equal(march(dueDay, 17)) {
 			t.Errorf("the limit %q passed at %v", delay.Limit, delay.PassedAt)
 		}
@@ -93,7 +93,7 @@ func TestAnEarlierReceiptCanLeaveAShareTooSmallToName(t *testing.T) {
 		if shares, total := wardShares(account); !maps.Equal(shares, wantShares) || total != wantLate {
 			t.Errorf("%s, the ward's shares are %v of %v, want %v of %v", when, shares, total, wantShares, wantLate)
 		}
-		if listed := c.CaseIDs(engine.Query{AnyOverdue: true}); !slices.Contains(listed, id) {
+		if listed := c.CaseIDs(view.Query{AnyOverdue: true}); !slices.Contains(listed, id) {
 			t.Errorf("%s, the overdue cases are %v, want %s among them", when, listed, id)
 		}
 

@@ -14,6 +14,7 @@ import (
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/applicant"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/record"
@@ -195,23 +196,23 @@ func TestTwoChildrenAreAnsweredOneAtATime(t *testing.T) {
 	}
 
 	// Each answer has another plan, because the same files again would be a retry.
-	var errs [4]error
-	var inputs [len(errs)]map[string]any
+	var failures [4]error
+	var inputs [len(failures)]map[string]any
 	for i := range inputs {
 		plan, err := c.holder.Upload(t.Context(), "plan.pdf", strings.NewReader(fmt.Sprint(scanOfPaper, i)))
 		Must(t, err)
 		inputs[i] = scansFor(t, c.holder, first)
 		inputs[i]["plan"] = plan.ID
 	}
-	Together(len(errs), func(i int) (engine.Result, error) {
-		_, errs[i] = c.sendInput(first, inputs[i])
+	Together(len(failures), func(i int) (engine.Result, error) {
+		_, failures[i] = c.sendInput(first, inputs[i])
 		return engine.Result{}, nil
 	})
 	accepted := 0
-	for _, err := range errs {
+	for _, err := range failures {
 		if err == nil {
 			accepted++
-		} else if !errors.Is(err, engine.ErrConflict) || errors.As(err, new(*engine.RefusedError)) {
+		} else if !errors.Is(err, engine.ErrConflict) || errors.As(err, new(*errs.RefusedError)) {
 			t.Errorf("another answer at the same time: %v", err)
 		}
 	}

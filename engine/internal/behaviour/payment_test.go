@@ -77,7 +77,7 @@ func (a archive) pay(transfer string, amount int) error {
 
 func TestOnlyTheWholeFeeFromTheBankEndsAPayment(t *testing.T) {
 	a, ctx := chargedSearch(t), t.Context()
-	listed, err := a.program("payment").Cases(ctx, engine.Query{Task: "payment"})
+	listed, err := a.program("payment").Cases(ctx, view.Query{Task: "payment"})
 	Must(t, err)
 	if len(listed.Cases) != 1 || Deref(listed.Cases[0].WaitsFor) != "applicant" {
 		t.Fatalf("the bank sees %+v", listed.Cases)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/errs"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 )
 
@@ -18,19 +19,19 @@ func TestOfTwoOnOneSequenceOneWins(t *testing.T) {
 		id := c.Open("").Case
 		base := c.BaseAt(id, 1)
 		who := []string{"an", "binh"}
-		answers, errs := Together(2, func(i int) (engine.Result, error) {
+		answers, failures := Together(2, func(i int) (engine.Result, error) {
 			return c.Do(t.Context(), id, engine.Command{Event: "claim", Actor: who[i], Base: base, At: Monday.Add(time.Hour)})
 		})
-		if (errs[0] == nil) == (errs[1] == nil) {
-			t.Fatalf("round %d: %v, %v", round, errs[0], errs[1])
+		if (failures[0] == nil) == (failures[1] == nil) {
+			t.Fatalf("round %d: %v, %v", round, failures[0], failures[1])
 		}
 		lost, won := 0, 1
-		if errs[0] == nil {
+		if failures[0] == nil {
 			lost, won = 1, 0
 		}
-		var r *engine.RefusedError
-		if !errors.Is(errs[lost], engine.ErrConflict) || !errors.As(errs[lost], &r) {
-			t.Fatalf("round %d: %v", round, errs[lost])
+		var r *errs.RefusedError
+		if !errors.Is(failures[lost], engine.ErrConflict) || !errors.As(failures[lost], &r) {
+			t.Fatalf("round %d: %v", round, failures[lost])
 		}
 		if since := r.Detail.Since; len(since) != 1 || since[0].Actor != who[won] || since[0].Command != answers[won].Command {
 			t.Fatalf("round %d: told %+v", round, since)
@@ -42,13 +43,13 @@ func TestOfTwoOnOneSequenceOneWins(t *testing.T) {
 func TestTheSameIDAtOnceIsOneCase(t *testing.T) {
 	c := VirtualCity(t)
 	for round := range 30 {
-		answers, errs := Together(4, func(int) (engine.Result, error) {
+		answers, failures := Together(4, func(int) (engine.Result, error) {
 			return c.OpenCase(t.Context(), PermitOpening(fmt.Sprint("round ", round)))
 		})
 		first := 0
 		for i := range answers {
-			if errs[i] != nil || answers[i].Case != answers[0].Case || answers[i].RawEntry.Seq != 1 {
-				t.Fatalf("round %d: %+v, %v", round, answers[i], errs[i])
+			if failures[i] != nil || answers[i].Case != answers[0].Case || answers[i].RawEntry.Seq != 1 {
+				t.Fatalf("round %d: %+v, %v", round, answers[i], failures[i])
 			}
 			if !answers[i].Replayed {
 				first++
@@ -72,7 +73,7 @@ func TestManyCallersOnFewCases(t *testing.T) {
 	engines := []*City{c, AnotherNode(t, c.Store, nil)}
 	cases := []string{c.Open("").Case, c.Open("").Case, c.Open("").Case}
 	const callers, each = 8, 12
-	answers, errs := Together(callers, func(i int) (engine.Result, error) {
+	answers, failures := Together(callers, func(i int) (engine.Result, error) {
 		for n := range each {
 			cmd := engine.Command{
 				ID: fmt.Sprintf("%d-%d", i, n), Event: engine.Note, Actor: "an",
@@ -90,8 +91,8 @@ func TestManyCallersOnFewCases(t *testing.T) {
 		return engine.Result{}, nil
 	})
 	for i := range answers {
-		if errs[i] != nil {
-			t.Error(errs[i])
+		if failures[i] != nil {
+			t.Error(failures[i])
 		}
 	}
 	notes := 0
@@ -111,7 +112,7 @@ func TestDistrictsDoNotShareHours(t *testing.T) {
 		"sessions:\n  - {days: mon-fri, hours: [\"07:30-11:30\", \"12:30-16:30\"]}\nunits:", 1)
 	c.Load(early)
 	want := map[string]time.Time{"ward": Monday.Add(32 * time.Hour), "early": Monday.Add(31*time.Hour + 30*time.Minute)}
-	_, errs := Together(4, func(i int) (engine.Result, error) {
+	_, failures := Together(4, func(i int) (engine.Result, error) {
 		for n := range 25 {
 			district := []string{"early", "ward"}[(i+n)%2]
 			a, err := c.Within(district).OpenCase(t.Context(), PermitOpening(""))
@@ -124,7 +125,7 @@ func TestDistrictsDoNotShareHours(t *testing.T) {
 		}
 		return engine.Result{}, nil
 	})
-	if err := errors.Join(errs...); err != nil {
+	if err := errors.Join(failures...); err != nil {
 		t.Fatal(err)
 	}
 }

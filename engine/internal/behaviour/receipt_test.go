@@ -11,6 +11,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -19,7 +20,7 @@ func adoptLicence(c *City, version int, at time.Time, edits ...string) {
 	c.T.Helper()
 	Must(c.T, c.Advance(c.T.Context(), at))
 	text := strings.NewReplacer(append(edits, "version: 1", "version: "+strconv.Itoa(version))...).Replace(licence)
-	_, err := admin.For(c.Client).Publish(c.T.Context(), engine.File{Name: "licence.yaml", Text: []byte(text)})
+	_, err := admin.For(c.Client).Publish(c.T.Context(), source.File{Name: "licence.yaml", Text: []byte(text)})
 	Must(c.T, err)
 	_, err = admin.For(c.Client).Adopt(c.T.Context(), admin.Adoption{Procedure: "licence", Version: version})
 	Must(c.T, err)
@@ -217,7 +218,7 @@ func TestAReplacementTakesTheKeyOfAVoidedCase(t *testing.T) {
 	if got := c.CaseOf("ward", "HS-77"); got.ID != third || got.Application.Key != "HS-77" {
 		t.Errorf("the key leads to %s, not to %s", got.ID, third)
 	}
-	if got := c.CaseIDs(engine.Query{Text: "HS-77"}); len(got) != 3 || !slices.Contains(got, third) {
+	if got := c.CaseIDs(view.Query{Text: "HS-77"}); len(got) != 3 || !slices.Contains(got, third) {
 		t.Errorf("a search finds %v", got)
 	}
 	c.CheckAudit()
@@ -251,7 +252,7 @@ func wantDoubt(c *City, id, want string) {
 	got := c.CaseOf("ward", id).Doubt
 	options, err := c.Options(c.T.Context(), id, engine.Command{})
 	Must(c.T, err)
-	list, err := c.Cases(c.T.Context(), engine.Query{})
+	list, err := c.Cases(c.T.Context(), view.Query{})
 	Must(c.T, err)
 	isListed := slices.ContainsFunc(list.Cases, func(row view.ListedCase) bool { return row.ID == id && row.Doubt == got })
 	if !strings.Contains(got, want) || want == "" && got != "" || options.Doubt != got || !isListed {

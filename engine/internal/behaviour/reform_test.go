@@ -17,7 +17,9 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/enginetest/testenv"
 	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -132,7 +134,7 @@ func (p province) loadNewWards(ctx context.Context, e *engine.Engine) (moved int
 		places <- struct{}{}
 		all.Go(func() {
 			defer func() { <-places }()
-			l, failed := admin.For(e.Operator()).LoadDistricts(ctx, []engine.File{DistrictFile(p.after(j))}, admin.LoadOptions{})
+			l, failed := admin.For(e.Operator()).LoadDistricts(ctx, []source.File{DistrictFile(p.after(j))}, admin.LoadOptions{})
 			mu.Lock()
 			defer mu.Unlock()
 			if failed != nil {
@@ -218,7 +220,7 @@ func (p province) survives(t *testing.T, kind string) {
 	}
 	seen := map[string]bool{}
 	for j := range p.into {
-		for _, listed := range c.FindCases(fmt.Sprintf("phuong-%03d", j), engine.Query{Open: true}) {
+		for _, listed := range c.FindCases(fmt.Sprintf("phuong-%03d", j), view.Query{Open: true}) {
 			v, moved := c.Row(listed.District, listed.ID), 0
 			for _, entry := range c.Entries(v.District, v.ID) {
 				if entry.Kind == casefile.Recomputed || entry.Kind == casefile.Reorganised {

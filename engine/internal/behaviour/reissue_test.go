@@ -13,6 +13,7 @@ import (
 	"github.com/motcua/motcua/engine/applicant"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -125,7 +126,7 @@ func TestAReissuedResultNeedsItsFileAndNumberAfresh(t *testing.T) {
 		"result_number":        {Input: map[string]any{"signed": engine.OnPaper}},
 		"signed":               numbered("7/GP"),
 	} {
-		refused, ok := errors.AsType[*engine.RefusedError](c.seal(cmd))
+		refused, ok := errors.AsType[*errs.RefusedError](c.seal(cmd))
 		if !ok || strings.Join(refused.Refusal.Names, " ") != want {
 			t.Fatalf("without %s, the move gave %v", want, refused)
 		}
@@ -244,7 +245,7 @@ func TestTwoResultsShareANumberOnlyWithAReason(t *testing.T) {
 	testcity.Must(t, first.seal(sealFirst))
 
 	second := first.signAnother(first.now)
-	refused, ok := errors.AsType[*engine.RefusedError](second.seal(numbered(" 7 / qđ-ubnd")))
+	refused, ok := errors.AsType[*errs.RefusedError](second.seal(numbered(" 7 / qđ-ubnd")))
 	if !ok || refused.Refusal.Code != casefile.CodeNumberTaken || refused.Refusal.Args["case"] != first.id {
 		t.Fatalf("the second use gave %v", refused)
 	}
@@ -259,7 +260,7 @@ func TestTwoResultsShareANumberOnlyWithAReason(t *testing.T) {
 	first.sign()
 	testcity.Must(t, first.seal(numbered("7/QĐ-UBND")))
 
-	if found := first.FindCases("ward", engine.Query{Text: "7/QĐ-UBND"}); len(found) != 2 {
+	if found := first.FindCases("ward", view.Query{Text: "7/QĐ-UBND"}); len(found) != 2 {
 		t.Errorf("a search for the number finds %d cases", len(found))
 	}
 	first.CheckAudit()

@@ -18,6 +18,7 @@ import (
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/audit"
 	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
@@ -115,7 +116,7 @@ func (l *country) load(w *township) error {
 		if err := l.stores[i].Advance(l.Context(), l.now); err != nil {
 			l.Fatal(err)
 		}
-		_, err := admin.For(e.Operator()).LoadDistricts(l.Context(), []engine.File{DistrictFile(w.file())}, admin.LoadOptions{})
+		_, err := admin.For(e.Operator()).LoadDistricts(l.Context(), []source.File{DistrictFile(w.file())}, admin.LoadOptions{})
 		if errors.Is(err, engine.ErrInvalid) {
 			return err
 		}
@@ -219,7 +220,7 @@ func (l *country) checkHolders() {
 	listed := 0
 	for _, w := range l.wards {
 		client := l.busy.Operator().Within(w.name)
-		all, err := client.Cases(l.Context(), engine.Query{})
+		all, err := client.Cases(l.Context(), view.Query{})
 		if err != nil {
 			l.Fatal(err)
 		}

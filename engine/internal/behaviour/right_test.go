@@ -15,7 +15,9 @@ import (
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/errs"
 	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -130,7 +132,7 @@ func TestPersonalValuesAreForTheUnitsOfTheCase(t *testing.T) {
 			from, officer, _ := strings.Cut(who, " ")
 			client := c.AsOfficer(from, officer).Within("ward")
 			v, err := client.Case(t.Context(), id)
-			found, searchErr := client.Cases(t.Context(), engine.Query{Text: "nguyen van"})
+			found, searchErr := client.Cases(t.Context(), view.Query{Text: "nguyen van"})
 			seesNone := officer == "gam" || officer == "khoa"
 			if seesNone != errors.Is(err, engine.ErrNotFound) || seesNone != errors.Is(searchErr, engine.ErrDenied) {
 				t.Errorf("%s: Case = %v, Cases = %v; want ErrNotFound and ErrDenied: %t", who, err, searchErr, seesNone)
@@ -175,7 +177,7 @@ func TestTheReceivingUnitReadsACaseThatItNeverHeld(t *testing.T) {
 	c := StaffedCity(t)
 	direct := Replaced(Replaced(ProcedureTexts["permit"], "version: 1", "version: 2"), "issues: receipt, to: check}", "issues: receipt, to: sign}")
 	direct = Replaced(direct, "sends_back: true, ", "")
-	_, err := admin.For(c.Client).Publish(t.Context(), engine.File{Name: "permit.yaml", Text: []byte(direct)})
+	_, err := admin.For(c.Client).Publish(t.Context(), source.File{Name: "permit.yaml", Text: []byte(direct)})
 	Must(t, err)
 	c.Load(Replaced(StaffedWard, "version: 1", "version: 2"))
 	id := c.Open("").Case
@@ -189,12 +191,12 @@ func TestTheReceivingUnitReadsACaseThatItNeverHeld(t *testing.T) {
 func TestWhoOpenedACaseCanBeKeptFromAMove(t *testing.T) {
 	c := StaffedCity(t)
 	strict := Replaced(Replaced(ProcedureTexts["permit"], "version: 1", "version: 2"), "Pass, to: sign", "Pass, not_by: [open], to: sign")
-	_, err := admin.For(c.Client).Publish(t.Context(), engine.File{Name: "permit.yaml", Text: []byte(strict)})
+	_, err := admin.For(c.Client).Publish(t.Context(), source.File{Name: "permit.yaml", Text: []byte(strict)})
 	Must(t, err)
 	c.Load(Replaced(StaffedWard, "version: 1", "version: 2"))
 	id := c.Open("").Case
 	_, err = c.Do(t.Context(), id, engine.Command{Event: "pass", Actor: "an"})
-	if refused, ok := errors.AsType[*engine.RefusedError](err); !ok || refused.Detail.Code != casefile.CodeSeparation {
+	if refused, ok := errors.AsType[*errs.RefusedError](err); !ok || refused.Detail.Code != casefile.CodeSeparation {
 		t.Fatalf("the officer who opened it: %v", err)
 	}
 	c.MustDo(id, "pass", "binh", Monday)

@@ -18,6 +18,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/record"
 	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -231,7 +232,7 @@ func TestNoCaseMigratesAwayFromAnObjection(t *testing.T) {
 	f.inChild(0, "object", march(3, 9))
 	f.inChild(1, "agree", march(3, 9))
 	renamed := strings.NewReplacer(append(edits, "version: 1", "version: 2", "      fire: {", "      safety: {")...).Replace(works)
-	Must(t, ErrOf(admin.For(f.Client).Publish(t.Context(), engine.File{Name: "works.yaml", Text: []byte(renamed)})))
+	Must(t, ErrOf(admin.For(f.Client).Publish(t.Context(), source.File{Name: "works.yaml", Text: []byte(renamed)})))
 	f.Load(Replaced(licenceWard("office", ", em: [boss]", nil), "licence: {version: 1}", "works: {version: 2}"))
 	Must(t, f.Advance(t.Context(), march(3, 10)))
 	doc, err := f.Within("ward").Migrate(t.Context(), engine.Migration{Procedure: "works", From: 1, To: 2, Reason: "renamed"})

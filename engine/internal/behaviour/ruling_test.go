@@ -12,6 +12,7 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/errs"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -42,7 +43,7 @@ func excused(c view.CaseDetail) (sum time.Duration) {
 }
 
 func isRefusedWith(err error, code casefile.Code) bool {
-	refused, ok := errors.AsType[*engine.RefusedError](err)
+	refused, ok := errors.AsType[*errs.RefusedError](err)
 	return ok && refused.Refusal.Code == code
 }
 
@@ -78,7 +79,7 @@ func TestEachUnreadableTimeOfARulingIsNamed(t *testing.T) {
 	l := newLed(t)
 
 	_, err := l.AsOfficer("ward", "tam").Do(t.Context(), l.id, ruleOnTuesday("from", "2026-03-03", "to", "2026-03-04"))
-	refused, ok := errors.AsType[*engine.RefusedError](err)
+	refused, ok := errors.AsType[*errs.RefusedError](err)
 	if !ok || !slices.Equal(refused.Refusal.Names, []string{"from", "to"}) {
 		t.Errorf("got %v", err)
 	}

@@ -214,7 +214,7 @@ func TestConfigIsChecked(t *testing.T) {
 		t.Errorf("an instant on a real clock: %v", err)
 	}
 	_, err = e.Operator().Within("ward").OpenCase(t.Context(), engine.Opening{Procedure: "permit", Command: engine.Command{Actor: "an"}})
-	if known, ok := errors.AsType[*engine.Error](err); !ok || known.Kind != engine.ErrNotFound || known.Noun != errs.NounDistrict {
+	if known, ok := errors.AsType[*errs.Error](err); !ok || known.Kind != engine.ErrNotFound || known.Noun != errs.NounDistrict {
 		t.Errorf("no district: %v", err)
 	}
 }

@@ -28,7 +28,7 @@ func TestASampleCanBeDrawnAgainAndNotSteered(t *testing.T) {
 	slices.SortFunc(want, func(a, b string) int { return strings.Compare(rank(a), rank(b)) })
 	draw := func(from *engine.Client, upTo map[string]int64) (numbers []string, how *view.Sample) {
 		t.Helper()
-		doc, err := from.Cases(ctx, engine.Query{
+		doc, err := from.Cases(ctx, view.Query{
 			Report: view.ReportFilter{Sample: &view.Sampling{Size: 5, Seed: "xổ số 48213", UpTo: upTo}},
 		})
 		Must(t, err)
@@ -56,7 +56,7 @@ func TestASampleCanBeDrawnAgainAndNotSteered(t *testing.T) {
 			t.Errorf("%s draws %v from %d", name, got, how.Among)
 		}
 	}
-	for name, q := range map[string]engine.Query{
+	for name, q := range map[string]view.Query{
 		"without a seed":       {Report: view.ReportFilter{Sample: &view.Sampling{Size: 5}}},
 		"of what can be moved": {AnyOverdue: true, Report: view.ReportFilter{Sample: &view.Sampling{Size: 5, Seed: "x", UpTo: sealed.UpTo}}},
 		"beyond the log":       {Report: view.ReportFilter{Sample: &view.Sampling{Size: 5, Seed: "x", UpTo: map[string]int64{"ward": 1000}}}},

@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/motcua/motcua/engine"
 	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // crowd is how many cases the ward of BenchmarkFind has.
@@ -91,7 +91,7 @@ func BenchmarkFind(b *testing.B) {
 			} {
 				b.Run(q.name, func(b *testing.B) {
 					for b.Loop() {
-						p, err := c.Cases(b.Context(), engine.Query{Text: q.text, Limit: 20})
+						p, err := c.Cases(b.Context(), view.Query{Text: q.text, Limit: 20})
 						if err != nil || len(p.Cases) != q.found {
 							b.Fatalf("Cases(%q) = %d cases, %v; want %d", q.text, len(p.Cases), err, q.found)
 						}

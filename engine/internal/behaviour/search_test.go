@@ -17,6 +17,7 @@ import (
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/enginetest/testenv"
 	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -50,30 +51,30 @@ func TestACommonNameFindsEveryCase(t *testing.T) {
 	open(12, "Lê Thị Út", Monday.Add(time.Hour))
 
 	var all []view.Case
-	for _, v := range c.FindCases("ward", engine.Query{}) {
+	for _, v := range c.FindCases("ward", view.Query{}) {
 		if slices.Contains(ids, v.ID) {
 			all = append(all, v.Case)
 		}
 	}
 	for _, o := range view.Orders {
-		if got, want := paged(c, engine.Query{Text: "van AN", Order: o}, 150), sortNaively(o, all); !slices.Equal(got, want) {
+		if got, want := paged(c, view.Query{Text: "van AN", Order: o}, 150), sortNaively(o, all); !slices.Equal(got, want) {
 			t.Errorf("by %s: %d cases, want %d, or in another order", o, len(got), len(want))
 		}
 	}
-	if got := paged(c, engine.Query{Text: "nguyen", State: "sign"}, 9); !slices.Equal(got, ids[7:8]) {
+	if got := paged(c, view.Query{Text: "nguyen", State: "sign"}, 9); !slices.Equal(got, ids[7:8]) {
 		t.Errorf("to be signed: %q", got)
 	}
-	if got := c.AsOf(Monday.Add(30 * time.Minute)).CaseIDs(engine.Query{Text: "an van"}); len(got) != before {
+	if got := c.AsOf(Monday.Add(30 * time.Minute)).CaseIDs(view.Query{Text: "an van"}); len(got) != before {
 		t.Errorf("there were %d, want %d", len(got), before)
 	}
 
 	// Chi's office has held one case. She finds that one by name, and another only by its number.
 	chi := *c
 	chi.Client = c.As(view.Identity{District: "ward", Officer: "chi"})
-	if got := chi.CaseIDs(engine.Query{Text: "nguyen van an"}); !slices.Equal(got, ids[7:8]) {
+	if got := chi.CaseIDs(view.Query{Text: "nguyen van an"}); !slices.Equal(got, ids[7:8]) {
 		t.Errorf("by the name: %q", got)
 	}
-	if got := chi.CaseIDs(engine.Query{Text: c.CaseOf("ward", ids[0]).Number}); !slices.Equal(got, ids[:1]) {
+	if got := chi.CaseIDs(view.Query{Text: c.CaseOf("ward", ids[0]).Number}); !slices.Equal(got, ids[:1]) {
 		t.Errorf("by the number: %q", got)
 	}
 }
@@ -89,26 +90,26 @@ func TestCasesAreFoundByTheCurrentValueOfASearchableField(t *testing.T) {
 		return r.Case
 	}
 	lane, laneEnd, sign := open("Elm Lane"), open("Elm Lane End"), open("§")
-	check := func(q engine.Query, want ...string) {
+	check := func(q view.Query, want ...string) {
 		t.Helper()
 		if got := c.CaseIDs(q); !slices.Equal(slices.Sorted(slices.Values(got)), slices.Sorted(slices.Values(want))) {
 			t.Errorf("%q %v finds %v, want %v", q.Text, q.Values, got, want)
 		}
 	}
-	plot := func(value string) engine.Query { return engine.Query{Values: map[string]string{"plot": value}} }
-	check(engine.Query{Text: "elm la"}, lane, laneEnd)
+	plot := func(value string) view.Query { return view.Query{Values: map[string]string{"plot": value}} }
+	check(view.Query{Text: "elm la"}, lane, laneEnd)
 	check(plot("Elm Lane"), lane)
 	check(plot("elm lane"))
 	check(plot("§"), sign)
 	for _, field := range []string{"size", "plott", "plo", ""} {
-		if _, err := c.Cases(ctx, engine.Query{Values: map[string]string{"plot": "§", field: "1"}}); !errors.Is(err, engine.ErrInvalid) {
+		if _, err := c.Cases(ctx, view.Query{Values: map[string]string{"plot": "§", field: "1"}}); !errors.Is(err, engine.ErrInvalid) {
 			t.Errorf("a search by the field %q: %v", field, err)
 		}
 	}
 
 	Must(t, ErrOf(c.Do(ctx, lane, engine.Command{Event: engine.Correct, Actor: "an", Input: map[string]any{"plot": "Oak Road", engine.Reason: "misread"}})))
-	check(engine.Query{Text: "elm la"}, laneEnd)
-	check(engine.Query{Text: "oak"}, lane)
+	check(view.Query{Text: "elm la"}, laneEnd)
+	check(view.Query{Text: "oak"}, lane)
 	check(plot("Elm Lane"))
 	check(plot("Oak Road"), lane)
 	Must(t, c.RunOnce(ctx))
@@ -123,9 +124,9 @@ func TestCasesAreFoundByTheCurrentValueOfASearchableField(t *testing.T) {
 
 func TestAMigrationMakesAFieldSearchableButAConfidentialCaseStaysHidden(t *testing.T) {
 	ctx, c := t.Context(), CityRunning(t, ConfidentialPermit)
-	id, q := c.Open("").Case, engine.Query{Values: map[string]string{"size": PermitOpening("").Input["size"].(string)}}
+	id, q := c.Open("").Case, view.Query{Values: map[string]string{"size": PermitOpening("").Input["size"].(string)}}
 	text := strings.NewReplacer("version: 1", "version: 2", "size: {", "size: {search: true, ").Replace(ConfidentialPermit)
-	Must(t, ErrOf(admin.For(c.Client).Publish(ctx, engine.File{Name: "permit.yaml", Text: []byte(text)})))
+	Must(t, ErrOf(admin.For(c.Client).Publish(ctx, source.File{Name: "permit.yaml", Text: []byte(text)})))
 	c.Load(wardOn(2))
 	migrate(c, 1, 2, true)
 	for officer, want := range map[string]int{"an": 1, "chi": 0} {
@@ -142,7 +143,7 @@ func TestAWorkListCannotBeSearched(t *testing.T) {
 	Must(t, c.Advance(t.Context(), Monday))
 	alice := c.AsOfficer("borough", "alice")
 
-	for _, query := range []engine.Query{{Mine: "alice", Text: "L-1"}, {Mine: "alice", IDs: []string{}}} {
+	for _, query := range []view.Query{{Mine: "alice", Text: "L-1"}, {Mine: "alice", IDs: []string{}}} {
 		if _, err := alice.Cases(t.Context(), query); !errors.Is(err, engine.ErrInvalid) {
 			t.Errorf("Cases with Mine, Text %q and IDs %#v = %v, want ErrInvalid", query.Text, query.IDs, err)
 		}

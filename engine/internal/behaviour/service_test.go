@@ -372,7 +372,7 @@ func TestAServiceDoesNotFollowAMerger(t *testing.T) {
 	c := StaffedCity(t)
 	Must(t, through(c, portal, "binh").Can(t.Context(), auth.OpCaseList, ""))
 	c.Load(Replaced(StaffedWard, "district: ward", "district: town\ncontinues: ward"))
-	if _, err := through(c, portal, "binh").Within("town").Cases(t.Context(), engine.Query{}); !errors.Is(err, engine.ErrDenied) {
+	if _, err := through(c, portal, "binh").Within("town").Cases(t.Context(), view.Query{}); !errors.Is(err, engine.ErrDenied) {
 		t.Errorf("for an officer: %v", err)
 	}
 

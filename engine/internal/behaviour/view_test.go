@@ -90,10 +90,10 @@ func TestAnOpenCaseHasADueOrAWait(t *testing.T) {
 	}); err != nil {
 		t.Fatal(err)
 	}
-	if due := c.CaseIDs(engine.Query{Unit: "office", Due: view.TimeRange{Until: Monday.AddDate(0, 0, 7)}}); len(due) != 1 || due[0] != a.Case {
+	if due := c.CaseIDs(view.Query{Unit: "office", Due: view.TimeRange{Until: Monday.AddDate(0, 0, 7)}}); len(due) != 1 || due[0] != a.Case {
 		t.Errorf("due: %v", due)
 	}
-	if due := c.CaseIDs(engine.Query{Due: view.TimeRange{Until: Monday}}); len(due) != 0 {
+	if due := c.CaseIDs(view.Query{Due: view.TimeRange{Until: Monday}}); len(due) != 0 {
 		t.Errorf("due by now: %v", due)
 	}
 	if _, err := c.Do(t.Context(), a.Case, engine.Command{

@@ -217,7 +217,7 @@ func createCity(ctx context.Context, address string, cases int) error {
 		return err
 	}
 	for _, name := range districts {
-		files := []engine.File{{Name: name + ".yaml", Text: []byte(districtFile(name))}}
+		files := []source.File{{Name: name + ".yaml", Text: []byte(districtFile(name))}}
 		if _, err := admin.For(e.Operator()).LoadDistricts(ctx, files, admin.LoadOptions{}); err != nil {
 			return err
 		}

@@ -21,6 +21,7 @@ import (
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/indicator/shipped"
+	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -104,7 +105,7 @@ func (o *office) adopt(at time.Time, name string, version int, replacements ...s
 	o.now = at
 	replacements = append(replacements, "procedure: licence\nversion: 1", fmt.Sprintf("procedure: %s\nversion: %d", name, version))
 	operator := admin.For(o.engine.Operator())
-	_, err := operator.Publish(o.Context(), engine.File{Name: name + ".yaml", Text: []byte(strings.NewReplacer(replacements...).Replace(licence))})
+	_, err := operator.Publish(o.Context(), source.File{Name: name + ".yaml", Text: []byte(strings.NewReplacer(replacements...).Replace(licence))})
 	must(o, err)
 	_, err = operator.Adopt(o.Context(), admin.Adoption{Procedure: name, Version: version, IsVariant: true, Districts: []string{"ward"}})
 	must(o, err)
@@ -241,7 +242,7 @@ var fifteenDays = []string{"}, 5 working days]", "}, 15 working days]"}
 var acts = []attack{
 	{"a district chooses its own indicators", func(s *scene) {
 		o := newOffice(s)
-		files := []engine.File{{Name: "ward.yaml", Text: []byte(wardFile + "indicators: logs\n")}}
+		files := []source.File{{Name: "ward.yaml", Text: []byte(wardFile + "indicators: logs\n")}}
 		loaded, err := admin.For(o.engine.Operator()).LoadDistricts(o.Context(), files, admin.LoadOptions{By: "an"})
 		if text := render.Text(loaded, i18n.EN); err != nil || !strings.Contains(text+fmt.Sprint(loaded), "«indicators» is ignored") {
 			o.Errorf("no warning: %v\n%s", err, text)

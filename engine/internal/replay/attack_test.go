@@ -223,7 +223,7 @@ func (s *scene) hasNoFindings() {
 // wantOverdue fails unless that many cases are on the overdue list.
 func (s *scene) wantOverdue(n int) {
 	s.Helper()
-	found, err := s.engine.Operator().Cases(s.Context(), engine.Query{AnyOverdue: true})
+	found, err := s.engine.Operator().Cases(s.Context(), view.Query{AnyOverdue: true})
 	if err != nil || len(found.Cases) != n {
 		s.Errorf("%d cases are overdue, want %d: %v", len(found.Cases), n, err)
 	}

@@ -20,6 +20,7 @@ import (
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -39,7 +40,7 @@ const weekFigures = "ward: 3 cases, 1 open; 1 of 3 on time; 1 overdue or step la
 // publish publishes a procedure file.
 func publish(at time.Time, file string) step {
 	return step{"publish", at, func(w *ward) error {
-		_, err := admin.For(w.engine.Operator()).Publish(w.Context(), engine.File{Name: "permit.yaml", Text: []byte(file)})
+		_, err := admin.For(w.engine.Operator()).Publish(w.Context(), source.File{Name: "permit.yaml", Text: []byte(file)})
 		return err
 	}}
 }

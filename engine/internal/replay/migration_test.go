@@ -22,6 +22,7 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -39,7 +40,7 @@ func beforeMigration(t *testing.T) *ward {
 			"within: 2 working", "within: "+days+" working",
 			"within: 1 working day", "within: 2 working days",
 		).Replace(permit)
-		_, err := admin.For(w.engine.Operator()).Publish(t.Context(), engine.File{Name: "permit.yaml", Text: []byte(text)})
+		_, err := admin.For(w.engine.Operator()).Publish(t.Context(), source.File{Name: "permit.yaml", Text: []byte(text)})
 		must(t, err)
 	}
 	w.play(load(monday.Add(time.Hour), "an", strings.Replace(wardFile, "version: 1", "version: 2", 1)), fireTimers(migrationTime))
@@ -149,7 +150,7 @@ func TestAMigrationThatLengthensSeveralStepsIsListed(t *testing.T) {
 	w.play(load(monday.Add(-time.Hour), "an", wardFile), open(monday, "a"))
 
 	longer := strings.NewReplacer("version: 1", "version: 2", "within: 1 working day", "within: 2 working days")
-	file := engine.File{Name: "permit.yaml", Text: []byte(longer.Replace(permit))}
+	file := source.File{Name: "permit.yaml", Text: []byte(longer.Replace(permit))}
 	_, err := admin.For(w.engine.Operator()).Publish(t.Context(), file)
 	must(t, err)
 	w.play(
@@ -241,7 +242,7 @@ func TestAForgedOpeningIsCaught(t *testing.T) {
 			w := newWard(t, s)
 			w.play(load(monday.Add(-time.Hour), "an", wardFile), open(monday, "a"))
 			second := strings.Replace(permit, "version: 1", "version: 2", 1)
-			_, err := admin.For(w.engine.Operator()).Publish(t.Context(), engine.File{Name: "permit.yaml", Text: []byte(second)})
+			_, err := admin.For(w.engine.Operator()).Publish(t.Context(), source.File{Name: "permit.yaml", Text: []byte(second)})
 			must(t, err)
 			w.start(forger{s, t, func(e *casefile.Entry) { x.alter(w, e) }})
 			w.play(open(x.at, "b"))

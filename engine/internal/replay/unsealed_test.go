@@ -34,7 +34,7 @@ func TestASealedSampleStaysTheSameOrFails(t *testing.T) {
 			w := newWard(t, db.open(t))
 			w.play(week()...)
 			sample := view.Sampling{Size: 3, Seed: "lottery 48213", Seals: []seal.Checkpoint{w.seals["ward"][2].Checkpoint}}
-			draw := func(at time.Time, q engine.Query) (drawn []string, err error) {
+			draw := func(at time.Time, q view.Query) (drawn []string, err error) {
 				w.start(w.store)
 				q.Report.Sample = &sample
 				found, err := w.engine.Operator().At(at).Cases(t.Context(), q)
@@ -43,14 +43,14 @@ func TestASealedSampleStaysTheSameOrFails(t *testing.T) {
 				}
 				return drawn, err
 			}
-			honest, err := draw(time.Time{}, engine.Query{Procedure: "permit"})
+			honest, err := draw(time.Time{}, view.Query{Procedure: "permit"})
 			if err != nil || len(honest) != 3 {
 				t.Fatalf("drawn %v: %v", honest, err)
 			}
 			if db.exec(t, x.statement) == 0 {
 				t.Fatal("nothing was changed")
 			}
-			got, err := draw(time.Time{}, engine.Query{Procedure: "permit"})
+			got, err := draw(time.Time{}, view.Query{Procedure: "permit"})
 			if x.fails {
 				if !errors.Is(err, engine.ErrConflict) {
 					t.Errorf("drawn %v: %v", got, err)
@@ -60,7 +60,7 @@ func TestASealedSampleStaysTheSameOrFails(t *testing.T) {
 			if err != nil || fmt.Sprint(got) != fmt.Sprint(honest) {
 				t.Errorf("drawn %v, want %v: %v", got, honest, err)
 			}
-			got, err = draw(monday.Add(2*day), engine.Query{State: "sign"})
+			got, err = draw(monday.Add(2*day), view.Query{State: "sign"})
 			if err != nil || fmt.Sprint(got) != "[ward-260302-0002 sign]" {
 				t.Errorf("drawn %v from those that awaited a signature on Wednesday: %v", got, err)
 			}

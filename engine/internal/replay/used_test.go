@@ -12,6 +12,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/audit"
+	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -57,7 +58,7 @@ func wardOfManyProcedures(t *testing.T) *ward {
 		first,
 		strings.Replace(first, "version: 1", "version: 2", 1),
 	} {
-		_, err := admin.For(w.engine.Operator()).Publish(t.Context(), engine.File{Name: "p.yaml", Text: []byte(text)})
+		_, err := admin.For(w.engine.Operator()).Publish(t.Context(), source.File{Name: "p.yaml", Text: []byte(text)})
 		must(t, err)
 	}
 

@@ -27,6 +27,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
@@ -165,7 +166,7 @@ func (w *ward) as(officer string, channel casefile.Channel) *engine.Client {
 
 func load(at time.Time, by, file string) step {
 	return step{"load " + at.String(), at, func(w *ward) error {
-		files := []engine.File{{Name: "ward.yaml", Text: []byte(file)}}
+		files := []source.File{{Name: "ward.yaml", Text: []byte(file)}}
 		loaded, err := admin.For(w.engine.Operator()).LoadDistricts(w.Context(), files, admin.LoadOptions{By: by})
 		if err != nil {
 			return err

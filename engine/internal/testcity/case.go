@@ -5,7 +5,6 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/report"
@@ -22,7 +21,7 @@ func (c *City) CaseOf(district, id string) view.CaseDetail {
 }
 
 // FindCases returns the cases that a query finds in a district, or in all districts if district is empty.
-func (c *City) FindCases(district string, q engine.Query) []view.ListedCase {
+func (c *City) FindCases(district string, q view.Query) []view.ListedCase {
 	c.T.Helper()
 	found, err := c.Within(district).Cases(c.T.Context(), q)
 	Must(c.T, errors.Join(err, found.AsOf.Unsettled))
@@ -30,7 +29,7 @@ func (c *City) FindCases(district string, q engine.Query) []view.ListedCase {
 }
 
 // CaseIDs returns the ids of the ward's cases that a query finds, in the order of the list.
-func (c *City) CaseIDs(q engine.Query) (ids []string) {
+func (c *City) CaseIDs(q view.Query) (ids []string) {
 	c.T.Helper()
 	for _, v := range c.FindCases("ward", q) {
 		ids = append(ids, v.ID)

@@ -14,6 +14,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // Monday is Monday 2 March 2026, 09:00 in Viet Nam. Most tests open their cases then.
@@ -155,7 +156,7 @@ func (c *City) WorkAtRandom(seed uint64, commands int) {
 		{Event: "agree", Actor: "chi"},
 		{Event: engine.TakeBack, Actor: "an"},
 	}
-	ids := c.CaseIDs(engine.Query{Open: true})
+	ids := c.CaseIDs(view.Query{Open: true})
 
 	for i := range commands {
 		// About half of the commands come a minute after the last one, and the others up to about eight hours.

@@ -5,8 +5,8 @@ package testcity
 import (
 	"strings"
 
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/procedure/source"
 )
 
 // Ward is the file of the district "ward", which runs the permit. An heads the desk, Binh works there, and Chi signs.
@@ -93,8 +93,8 @@ const PowerCut = `closures:
 units:`
 
 // DistrictFile returns the text of a district as a file.
-func DistrictFile(text string) engine.File {
-	return engine.File{Name: "district.yaml", Text: []byte(text)}
+func DistrictFile(text string) source.File {
+	return source.File{Name: "district.yaml", Text: []byte(text)}
 }
 
 // Load loads the file of any district, which must be accepted.
@@ -107,7 +107,7 @@ func (c *City) Load(text string) admin.DistrictEffect {
 
 // TryLoad loads the file of any district as the operator, and returns the error of [admin.Client.LoadDistricts].
 func (c *City) TryLoad(text string, o admin.LoadOptions) (admin.DistrictEffect, error) {
-	loaded, err := admin.For(c.Within("")).LoadDistricts(c.T.Context(), []engine.File{DistrictFile(text)}, o)
+	loaded, err := admin.For(c.Within("")).LoadDistricts(c.T.Context(), []source.File{DistrictFile(text)}, o)
 	if err != nil {
 		return admin.DistrictEffect{}, err
 	}

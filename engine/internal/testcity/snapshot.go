@@ -6,7 +6,6 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -25,7 +24,7 @@ type Standing struct {
 func (c *City) Snapshot() map[string]Standing {
 	c.T.Helper()
 	all := map[string]Standing{}
-	for _, listed := range c.FindCases("", engine.Query{}) {
+	for _, listed := range c.FindCases("", view.Query{}) {
 		shown := c.CaseOf(listed.District, listed.ID)
 		if !reflect.DeepEqual(listed.Case, shown.Case) {
 			c.T.Errorf("case %s is listed otherwise than shown: %s", shown.ID, cmp.Diff(listed.Case, shown.Case))

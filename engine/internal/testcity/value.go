@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -23,7 +23,7 @@ func ErrOf[T any](_ T, err error) error { return err }
 
 // RefusalCode returns the code of a refusal, or the text of any other error.
 func RefusalCode(err error) string {
-	var r *engine.RefusedError
+	var r *errs.RefusedError
 	if errors.As(err, &r) {
 		return string(r.Refusal.Code)
 	}

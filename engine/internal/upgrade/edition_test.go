@@ -41,7 +41,7 @@ func (in *installation) endOpenCases(t *testing.T) {
 		open = nil
 		hasMoved := false
 		for _, district := range in.districtsWithCases() {
-			all, err := in.eng.Operator().Within(district).Cases(t.Context(), engine.Query{})
+			all, err := in.eng.Operator().Within(district).Cases(t.Context(), view.Query{})
 			must(t, err)
 			for _, c := range all.Cases {
 				if c.Outcome == nil {

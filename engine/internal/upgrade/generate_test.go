@@ -28,6 +28,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/notification"
 	"github.com/motcua/motcua/engine/notification/webhook"
+	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -221,13 +222,13 @@ func (g generator) fill() {
 	imported := get(annex.Read(g.ctx, []byte(annexTable), annex.Options{Lang: i18n.EN, Decision: "15/QĐ-UBND ngày 05/01/2026"})).Procedures[0]
 	licence := replace(string(imported.Text), imported.Name, "licence")
 	publish := func(text string) {
-		get(admin.For(operator).Publish(g.ctx, engine.File{Name: "licence.yaml", Text: []byte(text)}))
+		get(admin.For(operator).Publish(g.ctx, source.File{Name: "licence.yaml", Text: []byte(text)}))
 	}
 	publish(licence)
 	publish(marketStall)
 	publish(quickStamp)
-	get(admin.For(operator).LoadDistricts(g.ctx, []engine.File{{Name: "list-ward.yaml", Text: []byte(listWard)}}, admin.LoadOptions{}))
-	get(admin.For(operator).LoadDistricts(g.ctx, []engine.File{{Name: "ward.yaml", Text: []byte(ward)}}, admin.LoadOptions{}))
+	get(admin.For(operator).LoadDistricts(g.ctx, []source.File{{Name: "list-ward.yaml", Text: []byte(listWard)}}, admin.LoadOptions{}))
+	get(admin.For(operator).LoadDistricts(g.ctx, []source.File{{Name: "ward.yaml", Text: []byte(ward)}}, admin.LoadOptions{}))
 	g.wait(time.Minute)
 
 	get(backup.BeginEpoch(g.ctx, g.eng, "list-ward"))
@@ -301,7 +302,7 @@ func (g generator) fill() {
 	surveyAudit := audit.For(operator.Within("survey"))
 	get(surveyAudit.Request(g.ctx))
 	planned := replace(get(admin.For(g.as("yen")).DistrictFile(g.ctx)).File, "      binh:", "      cuc: {name: Mai Thị Cúc, roles: [one_stop]}\n      binh:")
-	files := []engine.File{{Name: "ward.yaml", Text: []byte(planned)}}
+	files := []source.File{{Name: "ward.yaml", Text: []byte(planned)}}
 	get(admin.For(g.as("yen")).LoadDistricts(g.ctx, files, admin.LoadOptions{On: calendar.DateOf(2026, 11, 12)}))
 
 	for _, name := range []string{"bundle-filed", "bundle-accepted", "bundle-in-birth"} {
@@ -351,7 +352,7 @@ func (g generator) voidAndReplace() {
 func (g generator) closeYesterday() {
 	yen := admin.For(g.as("yen"))
 	text := get(yen.DistrictFile(g.ctx)).File + "closures:\n  - {date: \"2026-11-09\", title: Bão | Storm}\n"
-	get(yen.LoadDistricts(g.ctx, []engine.File{{Name: "ward.yaml", Text: []byte(text)}}, admin.LoadOptions{}))
+	get(yen.LoadDistricts(g.ctx, []source.File{{Name: "ward.yaml", Text: []byte(text)}}, admin.LoadOptions{}))
 	g.wait(time.Minute)
 }
 

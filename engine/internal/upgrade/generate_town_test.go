@@ -13,6 +13,7 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/notification/webhook"
+	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
@@ -228,7 +229,7 @@ func because(reason string) values { return values{"reason": reason} }
 func (g generator) foundTown() {
 	operator := admin.For(g.eng.Operator())
 	for _, text := range []string{boundary, residence, signboard} {
-		get(operator.Publish(g.ctx, engine.File{Name: "procedure.yaml", Text: []byte(text)}))
+		get(operator.Publish(g.ctx, source.File{Name: "procedure.yaml", Text: []byte(text)}))
 	}
 
 	// An engine that is opened with a district's file stores that file's revision.
@@ -484,7 +485,7 @@ func (g generator) changeTown() {
 
 // load loads a district's file as the operator.
 func (g generator) load(text string, options admin.LoadOptions) {
-	get(admin.For(g.eng.Operator()).LoadDistricts(g.ctx, []engine.File{{Name: "district.yaml", Text: []byte(text)}}, options))
+	get(admin.For(g.eng.Operator()).LoadDistricts(g.ctx, []source.File{{Name: "district.yaml", Text: []byte(text)}}, options))
 	g.wait(time.Minute)
 }
 

@@ -12,6 +12,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/core/snapshot"
 	"github.com/motcua/motcua/engine/internal/node/txn"
+	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -63,12 +64,12 @@ func (g generator) foundProvince() {
 	operator := admin.For(g.eng.Operator())
 	westbank := replace(westfield, "westfield", "westbank") + "closures: [{date: \"2026-11-13\", title: Lũ | Flood}]\n"
 	for _, text := range []string{west, westfield, westbank, westDepartment} {
-		get(operator.LoadDistricts(g.ctx, []engine.File{{Name: "west.yaml", Text: []byte(text)}}, admin.LoadOptions{}))
+		get(operator.LoadDistricts(g.ctx, []source.File{{Name: "west.yaml", Text: []byte(text)}}, admin.LoadOptions{}))
 	}
 
 	adopt := func(version, district string, on calendar.Date) {
-		file := engine.File{Name: "ferry-pass.yaml", Text: []byte(replace(ferryPass, "version: 1", version))}
-		get(operator.Adopt(g.ctx, admin.Adoption{Files: []engine.File{file}, Districts: []string{district}, On: on}))
+		file := source.File{Name: "ferry-pass.yaml", Text: []byte(replace(ferryPass, "version: 1", version))}
+		get(operator.Adopt(g.ctx, admin.Adoption{Files: []source.File{file}, Districts: []string{district}, On: on}))
 	}
 	adopt("version: 1", "west", 0)
 	adopt("version: 2", "westbank", 0)

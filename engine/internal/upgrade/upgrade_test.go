@@ -21,6 +21,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/notification"
 	"github.com/motcua/motcua/engine/notification/webhook"
+	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -128,7 +129,7 @@ func (in *installation) checkConfidentialCase(t *testing.T) {
 		t.Errorf("an officer of another unit reads the case: got %v, want ErrNotFound", err)
 	}
 	for officer, want := range map[string]bool{"oanh": true, "binh": false} {
-		list, err := in.as(officer).Cases(t.Context(), engine.Query{})
+		list, err := in.as(officer).Cases(t.Context(), view.Query{})
 		must(t, err)
 		isListed := slices.ContainsFunc(list.Cases, func(c view.ListedCase) bool { return c.Number == number })
 		equal(t, "listed for "+officer, isListed, want)
@@ -137,7 +138,7 @@ func (in *installation) checkConfidentialCase(t *testing.T) {
 
 // checkTotals checks that the overview leaves out the confidential case and the voided one.
 func (in *installation) checkTotals(t *testing.T) {
-	all, err := in.operator().Cases(t.Context(), engine.Query{})
+	all, err := in.operator().Cases(t.Context(), view.Query{})
 	must(t, err)
 	overview, err := report.For(in.operator()).Overview(t.Context(), report.OverviewQuery{})
 	must(t, err)
@@ -195,7 +196,7 @@ func (in *installation) checkWardFile(t *testing.T) {
 
 	text := regexp.MustCompile(`version: \d+(, )?`).ReplaceAllString(file.File, "")
 	equal(t, "the file names a procedure without a version", strings.Contains(text, "record-answer: {}"), true)
-	files := []engine.File{{Name: "ward.yaml", Text: []byte(text)}}
+	files := []source.File{{Name: "ward.yaml", Text: []byte(text)}}
 	_, err = admin.For(in.operator()).LoadDistricts(t.Context(), files, admin.LoadOptions{})
 	must(t, err)
 
@@ -336,7 +337,7 @@ func (in *installation) checkDeliveries(t *testing.T) {
 
 	var events, posts []string
 	for _, district := range in.districtsWithCases() {
-		all, err := in.eng.Operator().Within(district).Cases(t.Context(), engine.Query{})
+		all, err := in.eng.Operator().Within(district).Cases(t.Context(), view.Query{})
 		must(t, err)
 		for _, c := range all.Cases {
 			for seq := int64(1); seq <= c.Seq; seq++ {

@@ -12,6 +12,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/auth/signin"
+	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -123,8 +124,8 @@ func loadCountry(ctx context.Context, db database, wards int, steps *progress) (
 	independent := strings.Replace(string(sample), "province: "+procedures.CityOffices+"\n", "", 1)
 	name := func(i int) string { return fmt.Sprintf("ward-%04d", i) }
 	for i := range wards {
-		file := engine.File{Name: name(i) + ".yaml", Text: []byte(strings.ReplaceAll(independent, sampleWard, name(i)))}
-		files := []engine.File{file}
+		file := source.File{Name: name(i) + ".yaml", Text: []byte(strings.ReplaceAll(independent, sampleWard, name(i)))}
+		files := []source.File{file}
 		if _, err := admin.For(eng.Operator()).LoadDistricts(ctx, files, admin.LoadOptions{}); err != nil {
 			return "", err
 		}

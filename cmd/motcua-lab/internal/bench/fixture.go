@@ -12,6 +12,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/procedures"
 )
@@ -67,8 +68,8 @@ var weekdaysDistrictFile = strings.Replace(districtFile, "calendar: vietnam", "c
 
 // loadDistrict loads a district from districtFile, or from a variant of it.
 func loadDistrict(ctx context.Context, e *engine.Engine, name, template string) error {
-	file := engine.File{Name: name + ".yaml", Text: []byte(strings.Replace(template, "NAME", name, 1))}
-	_, err := admin.For(e.Operator()).LoadDistricts(ctx, []engine.File{file}, admin.LoadOptions{})
+	file := source.File{Name: name + ".yaml", Text: []byte(strings.Replace(template, "NAME", name, 1))}
+	_, err := admin.For(e.Operator()).LoadDistricts(ctx, []source.File{file}, admin.LoadOptions{})
 	return err
 }
 

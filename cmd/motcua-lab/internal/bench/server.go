@@ -345,7 +345,7 @@ func (c *fixture) queries(web *client, lookup string) []query {
 	}
 
 	// The requests through the library.
-	list := func(q engine.Query) request {
+	list := func(q view.Query) request {
 		q.Limit = 50
 		return func(ctx context.Context) error {
 			_, err := c.engine.Operator().Within(anyDistrict()).Cases(ctx, q)
@@ -367,13 +367,13 @@ func (c *fixture) queries(web *client, lookup string) []query {
 		{"coverage", readCoverage, getAsAuditor("/api/v1/coverage")},
 		{
 			"list by due",
-			list(engine.Query{Open: true, Order: view.ByDue}),
+			list(view.Query{Open: true, Order: view.ByDue}),
 			get("binh", "/api/v1/cases?open=true&order=due&limit=50"),
 		},
-		{"list latest", list(engine.Query{Order: "-" + view.ByChange}), get("binh", "/api/v1/cases?order=-changed&limit=50")},
+		{"list latest", list(view.Query{Order: "-" + view.ByChange}), get("binh", "/api/v1/cases?order=-changed&limit=50")},
 		// 0007 is the end of the number of a district's seventh case of the day.
-		{"find", list(engine.Query{Text: "0007"}), get("binh", "/api/v1/find?text=0007&limit=50")},
-		{"mine", list(engine.Query{Mine: "binh"}), get("binh", "/api/v1/mine?limit=50")},
+		{"find", list(view.Query{Text: "0007"}), get("binh", "/api/v1/find?text=0007&limit=50")},
+		{"mine", list(view.Query{Mine: "binh"}), get("binh", "/api/v1/mine?limit=50")},
 		{"case", readCase, getCase("/api/v1/cases/")},
 		{"my work page", nil, get("binh", "/")},
 		{"reception page", nil, get("an", "/reception")},

@@ -12,6 +12,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/enginetest"
+	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -139,7 +140,7 @@ func measureTimers(ctx context.Context, opts Options, db database, steps *progre
 
 // loadTimerDistricts loads districts that run both the usual procedure and the timed one, and returns their names.
 func loadTimerDistricts(ctx context.Context, eng *engine.Engine) (names []string, err error) {
-	timed := engine.File{Name: "timed.yaml", Text: []byte(timedProcedureFile)}
+	timed := source.File{Name: "timed.yaml", Text: []byte(timedProcedureFile)}
 	template := strings.Replace(districtFile, "bench: {version: 1}", "bench: {version: 1}, timed: {version: 1}", 1)
 
 	for i := range timerDistricts {

@@ -31,11 +31,11 @@ func TestFollowUpsSendNoMoreStatementsForMoreCases(t *testing.T) {
 		Must(t, c.RunOnce(ctx))
 
 		head := c.AsOfficer("ward", "an")
-		Must(t, ErrOf(head.Cases(ctx, engine.Query{
+		Must(t, ErrOf(head.Cases(ctx, view.Query{
 			Report: view.ReportFilter{FollowUp: true},
 		}))) // fills the caches of districts and procedures
 		db.Inject(storetest.Fault{})
-		found, err := head.Cases(ctx, engine.Query{Report: view.ReportFilter{FollowUp: true}})
+		found, err := head.Cases(ctx, view.Query{Report: view.ReportFilter{FollowUp: true}})
 		Must(t, err)
 		if len(found.Cases) != cases {
 			t.Fatalf("the head has %d cases to follow up, want %d", len(found.Cases), cases)

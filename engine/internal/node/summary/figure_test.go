@@ -299,28 +299,28 @@ func TestAListHasTheCasesBehindAFigure(t *testing.T) {
 	Must(t, c.Advance(t.Context(), march(45, 10)))
 	for _, when := range []string{"without summaries", "with summaries"} {
 		for _, test := range []struct {
-			query engine.Query
+			query view.Query
 			want  []string
 		}{
-			{engine.Query{Report: view.ReportFilter{ExcessIn: "2026-03"}}, []string{slowDesk, slowBoss, forgotten}},
-			{engine.Query{Report: view.ReportFilter{ExcessIn: "2026-Q1", Charged: "desk"}}, []string{slowDesk, forgotten}},
-			{engine.Query{Report: view.ReportFilter{ExcessIn: "2026", Step: "sign"}}, []string{slowBoss}},
-			{engine.Query{Report: view.ReportFilter{ExcessIn: "2026-03", Step: "sign", Charged: "desk"}}, nil},
-			{engine.Query{Report: view.ReportFilter{ExcessIn: "2026-04"}}, nil},
+			{view.Query{Report: view.ReportFilter{ExcessIn: "2026-03"}}, []string{slowDesk, slowBoss, forgotten}},
+			{view.Query{Report: view.ReportFilter{ExcessIn: "2026-Q1", Charged: "desk"}}, []string{slowDesk, forgotten}},
+			{view.Query{Report: view.ReportFilter{ExcessIn: "2026", Step: "sign"}}, []string{slowBoss}},
+			{view.Query{Report: view.ReportFilter{ExcessIn: "2026-03", Step: "sign", Charged: "desk"}}, nil},
+			{view.Query{Report: view.ReportFilter{ExcessIn: "2026-04"}}, nil},
 
 			// The two slow cases were signed in time, in week 10. Monday 9 March begins week 11.
-			{engine.Query{Report: view.ReportFilter{ExcessIn: "2026-W10"}}, []string{slowDesk, slowBoss}},
-			{engine.Query{Report: view.ReportFilter{ExcessIn: "2026-W11..2026-W14"}}, []string{forgotten}},
-			{engine.Query{Report: view.ReportFilter{ExcessIn: "2026-W10", Charged: "chi"}}, []string{slowBoss}},
-			{engine.Query{Report: view.ReportFilter{OnTimeIn: "2026-W10"}}, []string{punctual, slowDesk, slowBoss}},
-			{engine.Query{Report: view.ReportFilter{OnTimeIn: "2026-W11"}}, nil},
-			{engine.Query{Report: view.ReportFilter{MissedIn: "2026-W10"}}, nil},
-			{engine.Query{Report: view.ReportFilter{MissedIn: "2026-W11"}}, []string{forgotten}},
-			{engine.Query{Report: view.ReportFilter{MissedIn: "2026-04"}}, nil},
-			{engine.Query{Report: view.ReportFilter{Pending: true}}, []string{forgotten}},
-			{engine.Query{ResultOverdue: true}, []string{forgotten}},
-			{engine.Query{Report: view.ReportFilter{PendingAfter: "2026-03", WasOverdue: true}}, []string{forgotten}},
-			{engine.Query{Report: view.ReportFilter{PendingAfter: "2026-04", WasOverdue: true}}, []string{forgotten}}, // April is not over
+			{view.Query{Report: view.ReportFilter{ExcessIn: "2026-W10"}}, []string{slowDesk, slowBoss}},
+			{view.Query{Report: view.ReportFilter{ExcessIn: "2026-W11..2026-W14"}}, []string{forgotten}},
+			{view.Query{Report: view.ReportFilter{ExcessIn: "2026-W10", Charged: "chi"}}, []string{slowBoss}},
+			{view.Query{Report: view.ReportFilter{OnTimeIn: "2026-W10"}}, []string{punctual, slowDesk, slowBoss}},
+			{view.Query{Report: view.ReportFilter{OnTimeIn: "2026-W11"}}, nil},
+			{view.Query{Report: view.ReportFilter{MissedIn: "2026-W10"}}, nil},
+			{view.Query{Report: view.ReportFilter{MissedIn: "2026-W11"}}, []string{forgotten}},
+			{view.Query{Report: view.ReportFilter{MissedIn: "2026-04"}}, nil},
+			{view.Query{Report: view.ReportFilter{Pending: true}}, []string{forgotten}},
+			{view.Query{ResultOverdue: true}, []string{forgotten}},
+			{view.Query{Report: view.ReportFilter{PendingAfter: "2026-03", WasOverdue: true}}, []string{forgotten}},
+			{view.Query{Report: view.ReportFilter{PendingAfter: "2026-04", WasOverdue: true}}, []string{forgotten}}, // April is not over
 		} {
 			got := c.CaseIDs(test.query)
 			if !slices.Equal(slices.Sorted(slices.Values(got)), slices.Sorted(slices.Values(test.want))) {
@@ -330,7 +330,7 @@ func TestAListHasTheCasesBehindAFigure(t *testing.T) {
 		Must(t, c.RunOnce(t.Context()))
 	}
 
-	queries := []engine.Query{
+	queries := []view.Query{
 		{Report: view.ReportFilter{Step: "sign"}},
 		{Report: view.ReportFilter{ExcessIn: "March"}},
 		{Report: view.ReportFilter{ExcessIn: "2026", Charged: "nobody"}},
@@ -350,12 +350,12 @@ func TestAConfidentialCaseIsInNoFigure(t *testing.T) {
 	if totals := wantRecount(c, "with a late case"); len(totals) > 0 {
 		t.Errorf("the totals are %v", totals)
 	}
-	if all := c.CaseIDs(engine.Query{}); len(all) != 1 {
+	if all := c.CaseIDs(view.Query{}); len(all) != 1 {
 		t.Errorf("the cases are %q", all)
 	}
 
 	// The operator has the rights of an auditor, and so gets the case by naming its procedure.
-	queries := []engine.Query{
+	queries := []view.Query{
 		{Report: view.ReportFilter{ExcessIn: "2026"}},
 		{Report: view.ReportFilter{MissedIn: "2026"}},
 		{Report: view.ReportFilter{Pending: true}},
@@ -375,7 +375,7 @@ func TestAUnitIsNotLateForItsNamesakeInAnotherDistrict(t *testing.T) {
 	lateWithLateRequest(c, "police", "dung")
 
 	for unit, want := range map[string]int{"": 1, "hq": 0} {
-		late, err := c.Cases(t.Context(), engine.Query{Report: view.ReportFilter{MissedIn: "2026-03", Charged: unit}})
+		late, err := c.Cases(t.Context(), view.Query{Report: view.ReportFilter{MissedIn: "2026-03", Charged: unit}})
 		Must(t, err)
 		if len(late.Cases) != want {
 			t.Errorf("%q has %d late cases, want %d", unit, len(late.Cases), want)
