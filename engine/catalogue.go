@@ -42,7 +42,7 @@ func (e *Engine) DistrictTitles(ctx context.Context) (map[string]i18n.Text, erro
 
 // Procedures returns every published version with its latest texts, sorted by procedure and
 // version, with the districts that open new cases under it. A client that was confined by
-// [Client.Within] reads only its own district.
+// [Client.InDistrict] reads only its own district.
 //
 // Every officer may call it, whatever their post. A service that acts for no officer gets ErrDenied.
 func (c *Client) Procedures(ctx context.Context) (view.Catalogue, error) {

@@ -386,7 +386,7 @@ func ExampleClient_Upload() {
 	check(err)
 
 	// Each upload returns an ID, which the command gives under the name of the document.
-	diep := eng.As(view.Identity{District: "phuong-hoan-kiem", Officer: "diep"}).In(i18n.EN)
+	diep := eng.As(view.Identity{District: "phuong-hoan-kiem", Officer: "diep"}).InLanguage(i18n.EN)
 	input := map[string]any{"requester": "Nguyễn Văn A", "copies": 2}
 	for _, document := range []string{"original", "copy"} {
 		scan, err := diep.Upload(ctx, strings.NewReader("a scan"))

@@ -57,7 +57,7 @@ func (c *call) showApproval(
 		District string `query:"district" maxLength:"64" doc:"The district; defaults to all that the caller administers"`
 	},
 ) (admin.Approval, error) {
-	return admin.For(c.client.Within(in.District)).Approval(c.ctx())
+	return admin.For(c.client.InDistrict(in.District)).Approval(c.ctx())
 }
 
 func (c *call) approve(
@@ -68,7 +68,7 @@ func (c *call) approve(
 		}
 	},
 ) (admin.Approval, error) {
-	return admin.For(c.client.Within(in.District)).Approve(c.ctx(), in.Body.Base)
+	return admin.For(c.client.InDistrict(in.District)).Approve(c.ctx(), in.Body.Base)
 }
 
 func (c *call) updatePassword(

@@ -77,7 +77,7 @@ func newProvince(t *testing.T) *province {
 	p.load(t, provinceWard("far", "other", "Far"))
 	check(t, p.Advance(t.Context(), monday.Add(time.Minute)))
 	open := func(home, requester string) engine.Result {
-		client := p.As(view.Identity{District: home, Officer: "mai"}).Within("xa-c")
+		client := p.As(view.Identity{District: home, Officer: "mai"}).InDistrict("xa-c")
 		attachment, err := client.Upload(t.Context(), strings.NewReader("%PDF-1.7 "+requester))
 		check(t, err)
 		result, err := client.OpenCase(t.Context(), engine.Opening{Procedure: "extract", Applicant: requester, Command: engine.Command{

@@ -12,7 +12,7 @@ import (
 )
 
 func (c *call) listDistricts(*struct{ wire.AsOfParam }) (view.Districts, error) {
-	return c.client.Within("").Districts(c.ctx())
+	return c.client.InDistrict("").Districts(c.ctx())
 }
 
 func (c *call) showDistrict(

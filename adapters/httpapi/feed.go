@@ -132,7 +132,7 @@ func (t *tail) poll(ctx context.Context, s *server, key tailKey) {
 	defer ticker.Stop()
 
 	// The operator reads everything. Each subscriber's right is checked before they get an event.
-	reader := s.engine.Operator().In(key.lang).Within(key.district)
+	reader := s.engine.Operator().InLanguage(key.lang).InDistrict(key.district)
 	for {
 		events, err := readEvents(ctx, reader, view.FeedID{Epoch: key.epoch, Position: t.end})
 		switch {

@@ -43,7 +43,7 @@ func (c *call) ctx() context.Context { return c.r.Context() }
 // within returns the client for a district that the request names, or for the caller's own if
 // it names none.
 func (c *call) within(district string) *engine.Client {
-	return c.client.Within(cmp.Or(district, c.caller.District))
+	return c.client.InDistrict(cmp.Or(district, c.caller.District))
 }
 
 // callKey is the context key of the call.
@@ -83,7 +83,7 @@ func (c *call) chooseClient() error {
 		if err != nil {
 			return err
 		}
-		c.applicant = client.In(c.lang)
+		c.applicant = client.InLanguage(c.lang)
 		return nil
 	}
 
@@ -91,7 +91,7 @@ func (c *call) chooseClient() error {
 	if isAnonymous && !isPublic(c.operation) {
 		return newProblem(web.CodeSignedOut, c.lang)
 	}
-	c.client = c.engine.As(c.caller).In(c.lang)
+	c.client = c.engine.As(c.caller).InLanguage(c.lang)
 	return nil
 }
 

@@ -58,7 +58,7 @@ func newAskingProvince(t *testing.T) (p *province, asking, confidential engine.R
 
 	secret := strings.Replace(boundary, "procedure: boundary", "procedure: dispute\nconfidential: true", 1)
 	files := []source.File{{Name: "boundary.yaml", Text: []byte(boundary)}, {Name: "dispute.yaml", Text: []byte(secret)}}
-	_, err := admin.For(p.Operator().Within("xa-c")).Adopt(t.Context(), admin.Adoption{Files: files})
+	_, err := admin.For(p.Operator().InDistrict("xa-c")).Adopt(t.Context(), admin.Adoption{Files: files})
 	check(t, err)
 	check(t, p.Advance(t.Context(), monday.Add(time.Minute)))
 

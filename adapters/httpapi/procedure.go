@@ -84,10 +84,10 @@ func (c *call) adopt(
 		}
 	}
 
-	// Within("") widens the scope to all districts. Otherwise a body that names none would mean the caller's own only.
-	// If a standard refuses, Adopt returns the details beside the error. For a dry run, those are the answer.
+	// InDistrict("") widens the scope to all districts. Otherwise a body that names none would mean the caller's own
+	// only. If a standard refuses, Adopt returns the details beside the error. For a dry run, those are the answer.
 	// An ErrInvalid without districts is about the request itself, such as fields that contradict each other.
-	doc, err = admin.For(c.client.Within("")).Adopt(c.ctx(), adoption)
+	doc, err = admin.For(c.client.InDistrict("")).Adopt(c.ctx(), adoption)
 	isRefused := errors.Is(err, engine.ErrInvalid) && doc.Districts != nil
 	if adoption.DryRun && isRefused {
 		return doc, nil

@@ -213,7 +213,7 @@ func (w *fixture) planIn(t *testing.T, path, district string) string {
 	if !strings.Contains(path, "{plan}") {
 		return ""
 	}
-	operator := w.Operator().Within(district)
+	operator := w.Operator().InDistrict(district)
 	current, err := admin.For(operator).DistrictFile(t.Context())
 	check(t, err)
 	files := []source.File{{Text: []byte(current.File)}}
@@ -229,7 +229,7 @@ func (w *fixture) webhookIn(t *testing.T, path, district string) string {
 	if !strings.Contains(path, "{webhook}") {
 		return ""
 	}
-	client := w.Operator().Within(district)
+	client := w.Operator().InDistrict(district)
 	all, err := webhook.For(client).List(t.Context())
 	if check(t, err); len(all.Webhooks) > 0 {
 		return all.Webhooks[0].ID

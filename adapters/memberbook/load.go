@@ -43,7 +43,7 @@ func (l Loader) Load(ctx context.Context, files ...source.File) (effect admin.Ef
 	// The files are tried even if some rows are known to be faulty, so that the user learns of all faults at once.
 	l.Options.DryRun = l.Options.DryRun || len(planned.faults) > 0
 	if !planned.faults.isOverfull() {
-		effect, err = admin.For(l.Client.Within("")).LoadDistricts(ctx, planned.files(), l.Options)
+		effect, err = admin.For(l.Client.InDistrict("")).LoadDistricts(ctx, planned.files(), l.Options)
 	}
 	if err != nil && len(effect.Districts) == 0 {
 		planned.addRefusal(err)
@@ -141,7 +141,7 @@ func (l Loader) findProvince(ctx context.Context, existing signin.Officers) (*or
 
 // export returns the file of a district. It names its base, so loading it undoes nothing that is done meanwhile.
 func (l Loader) export(ctx context.Context, district string) (*organisation.File, error) {
-	exported, err := admin.For(l.Client.Within(district)).DistrictFile(ctx)
+	exported, err := admin.For(l.Client.InDistrict(district)).DistrictFile(ctx)
 	if err != nil {
 		return nil, err
 	}

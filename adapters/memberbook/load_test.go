@@ -243,7 +243,7 @@ func TestRolesAreWrittenAndShownByTitle(t *testing.T) {
 		t.Errorf("a second load adds %d records, and says %q", records, notes)
 	}
 
-	ward, err := f.Engine.Operator().Within(firstWard).In(i18n.VI).District(t.Context())
+	ward, err := f.Engine.Operator().InDistrict(firstWard).InLanguage(i18n.VI).District(t.Context())
 	f.must(err)
 	if ward.Roles["one_stop"] != "Bộ phận Một cửa" || ward.Roles["head"] != "Lãnh đạo phòng" {
 		t.Errorf("before any procedure is in force, the titles are %v", ward.Roles)

@@ -72,7 +72,7 @@ func newArchive(t *testing.T) *archive {
 		Builtins:   engine.AllBuiltins(),
 	})
 	a.must(err)
-	client := e.Operator().Within(ward)
+	client := e.Operator().InDistrict(ward)
 	files := []source.File{{Name: ward + ".yaml", Text: []byte(small)}}
 	_, err = admin.For(client).LoadDistricts(ctx, files, admin.LoadOptions{})
 	a.must(err)

@@ -72,7 +72,7 @@ func checkWardsRun(t *testing.T, config engine.Config, version int) {
 		t.Fatal(err)
 	}
 	for _, id := range []string{"east", "west"} {
-		ward, err := eng.Operator().Within(id).District(t.Context())
+		ward, err := eng.Operator().InDistrict(id).District(t.Context())
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -31,7 +31,7 @@ func TestACitizenFollowsTwoTransfersOnAPhone(t *testing.T) {
 		reason        = "Chủ nhà đang bị hàng xóm khiếu nại."
 	)
 	f := newFixtureOfThreeWards(t)
-	opened, err := f.Operator().Within("xa-a").OpenCase(t.Context(), engine.Opening{
+	opened, err := f.Operator().InDistrict("xa-a").OpenCase(t.Context(), engine.Opening{
 		Procedure: "permit",
 		Command: engine.Command{Actor: "an", Input: input{
 			"owner": "Mai Thị Hoa", "work": "roof", "floors": 2, "request": engine.OnPaper, "result_by": "online",

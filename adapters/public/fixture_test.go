@@ -197,7 +197,7 @@ type input = map[string]any
 // receive opens a case of permit at the desk, and returns its receipt. The applicant wants the result online.
 func (f *fixture) receive(owner string) view.ReceiptCode {
 	f.t.Helper()
-	opened, err := f.Operator().Within("xa-a").OpenCase(f.t.Context(), engine.Opening{
+	opened, err := f.Operator().InDistrict("xa-a").OpenCase(f.t.Context(), engine.Opening{
 		Procedure: "permit",
 		Command: engine.Command{Actor: "an", Input: input{
 			"owner": owner, "work": "roof", "floors": 2, "request": engine.OnPaper, "result_by": "online",

@@ -107,7 +107,7 @@ func (req *request) withReceipt(given receipt) (*applicant.Client, error) {
 	if err != nil {
 		return nil, err
 	}
-	return client.In(req.lang), nil
+	return client.InLanguage(req.lang), nil
 }
 
 // isRefusedReceipt reports whether a receipt was wrong, or was not checked after too many wrong ones.

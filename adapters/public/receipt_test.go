@@ -98,7 +98,7 @@ func TestTheNumberInAnySpelling(t *testing.T) {
 	opening := engine.Opening{Procedure: "permit", Command: engine.Command{
 		Actor: "an", Input: input{"owner": "Lê Hà", "work": "roof", "floors": 1, "request": engine.OnPaper},
 	}}
-	_, err := f.Operator().Within("xa-2").OpenCase(t.Context(), opening)
+	_, err := f.Operator().InDistrict("xa-2").OpenCase(t.Context(), opening)
 	f.check(err)
 	try("261116-0001", receipt.Code).expect(http.StatusUnauthorized, "cả phần đầu của mã")
 

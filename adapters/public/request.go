@@ -31,7 +31,7 @@ func (s *server) newRequest(w http.ResponseWriter, r *http.Request) *request {
 		id, req.isSignedIn = s.Account(r.Context())
 	}
 	pages := &view.Service{Name: auth.PublicPages, ForApplicants: true}
-	req.account = applicant.WithAccount(s.engine, pages, id).In(req.lang)
+	req.account = applicant.WithAccount(s.engine, pages, id).InLanguage(req.lang)
 	return req
 }
 

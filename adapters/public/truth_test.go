@@ -84,7 +84,7 @@ func TestADraftDoesNotPassForTheResult(t *testing.T) {
 
 func TestNoNoteIsPrintedAndNoPostIsPromisedWithoutAnAddress(t *testing.T) {
 	f := newFixtureWithDraft(t)
-	opened, err := f.Operator().Within("xa-a").OpenCase(t.Context(), engine.Opening{
+	opened, err := f.Operator().InDistrict("xa-a").OpenCase(t.Context(), engine.Opening{
 		Procedure: "permit",
 		Command: engine.Command{Actor: "an", Input: input{
 			"owner": "Lê Hà", "work": "roof", "floors": 2, "request": engine.OnPaper, "result_by": "post", "remark": "Hay khiếu kiện",

@@ -68,7 +68,7 @@ func about(handler func(*administration) error) func(*request) error {
 	return func(req *request) error {
 		// A district that was merged into another lives on as part of it, so its staff get the successor by default.
 		id := cmp.Or(req.r.URL.Query().Get("district"), req.home.ContinuedBy, req.user.District)
-		client := req.client.Within(id)
+		client := req.client.InDistrict(id)
 
 		district, err := client.District(req.ctx())
 		if err != nil {
@@ -317,7 +317,7 @@ func (a *administration) othersAdministered() (others []view.Choice, err error) 
 	// The response about a province names its districts, which saves describing the procedures of each.
 	client := a.client
 	if !isProvince {
-		client = client.Within("")
+		client = client.InDistrict("")
 	}
 	all, err := client.Districts(a.ctx())
 	if err != nil {

@@ -21,7 +21,7 @@ const maxLossRows = 10
 
 // newApprovalForm returns nil if nothing awaits the user's approval.
 func (a *administration) newApprovalForm() (*approvalForm, error) {
-	doc, err := admin.For(a.client.Within("")).Approval(a.ctx())
+	doc, err := admin.For(a.client.InDistrict("")).Approval(a.ctx())
 	if err != nil {
 		return nil, err
 	}
@@ -41,7 +41,7 @@ func (a *administration) newApprovalForm() (*approvalForm, error) {
 
 	// One restore can affect many districts, and each row costs a read, so the rest are only counted.
 	for _, epoch := range firstN(doc.Epochs, maxLossRows) {
-		district, err := a.client.Within(epoch.District).District(a.ctx())
+		district, err := a.client.InDistrict(epoch.District).District(a.ctx())
 		if err != nil {
 			return nil, err
 		}
@@ -64,7 +64,7 @@ func (a *administration) approve() error {
 		return a.redirect(a.url("/admin"))
 	}
 
-	_, err := admin.For(a.client.Within("")).Approve(a.ctx(), base)
+	_, err := admin.For(a.client.InDistrict("")).Approve(a.ctx(), base)
 	if errors.Is(err, engine.ErrConflict) {
 		return a.redirect(a.url("/admin"))
 	}

@@ -58,7 +58,7 @@ func (req *request) requestAudit() error {
 	if err != nil {
 		return err
 	}
-	if _, err := audit.For(req.client.Within(district)).Request(req.ctx()); err != nil {
+	if _, err := audit.For(req.client.InDistrict(district)).Request(req.ctx()); err != nil {
 		return err
 	}
 	return req.redirect(buildURL("/audit", url.Values{"district": {district}, "progress": {""}}))
@@ -70,7 +70,7 @@ func (req *request) showAudit() error {
 	if err != nil {
 		return err
 	}
-	job, err := audit.For(req.client.Within(district)).Latest(req.ctx())
+	job, err := audit.For(req.client.InDistrict(district)).Latest(req.ctx())
 	if err != nil && !errors.Is(err, engine.ErrNotFound) { // ErrNotFound means that there has been no audit yet
 		return err
 	}
@@ -110,7 +110,7 @@ func (req *request) showAudit() error {
 
 // addAuditedDistricts adds the districts that the user may audit, and the details of the selected one.
 func (req *request) addAuditedDistricts(page *auditPage) error {
-	all, err := req.client.Within("").Districts(req.ctx())
+	all, err := req.client.InDistrict("").Districts(req.ctx())
 	if err != nil {
 		return err
 	}
@@ -213,7 +213,7 @@ func (req *request) export() error {
 	}
 
 	// Export does not know the caller, so their permission is checked here.
-	if err := req.client.Within(district).Can(req.ctx(), auth.OpAuditExport, ""); err != nil {
+	if err := req.client.InDistrict(district).Can(req.ctx(), auth.OpAuditExport, ""); err != nil {
 		return err
 	}
 	extension, ok := exportExtensions[format]

@@ -66,7 +66,7 @@ func (req *request) showSample() error {
 		return err
 	}
 
-	found, err := req.findCases(req.client.Within(district), query)
+	found, err := req.findCases(req.client.InDistrict(district), query)
 	if err != nil {
 		return err
 	}

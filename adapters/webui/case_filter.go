@@ -112,7 +112,7 @@ func (f *listFilters) chosenTitles() (titles []string) {
 func (b *filterBuilder) readTitles() {
 	// b.district begins as the user's own district, so only another one has to be read.
 	if b.list.district != "" && b.list.district != b.home.District {
-		b.district, _ = b.client.Within(b.list.district).District(b.ctx())
+		b.district, _ = b.client.InDistrict(b.list.district).District(b.ctx())
 	}
 	if b.list.Procedure == "" {
 		return
@@ -167,7 +167,7 @@ func (b *filterBuilder) wards() (wards []view.Choice) {
 		return nil
 	}
 
-	all, _ := b.client.Within("").Districts(b.ctx()) // the list is of use without the menu
+	all, _ := b.client.InDistrict("").Districts(b.ctx()) // the list is of use without the menu
 	for _, district := range all.Districts {
 		if len(district.Procedures) > 0 {
 			wards = append(wards, view.Choice{Value: district.District, Title: district.Title})

@@ -85,7 +85,7 @@ func (req *request) prepareList(list *caseQuery) (client *engine.Client, query v
 		query.Mine = req.user.Officer
 	}
 
-	client = req.client.Within(list.district)
+	client = req.client.InDistrict(list.district)
 	if list.at == "" && list.dates == (engine.DateFilters{}) { // without a date to parse, the time zone is not needed
 		return client, query, nil
 	}

@@ -44,7 +44,7 @@ func TestTheSenderOfATransferKnowsWhereTheCaseWent(t *testing.T) {
 	act.expectNone(slip, code.Code, "Heron Lane")
 	act.expect(act.get("third:an", address+"/transfer_notice"), http.StatusNotFound)
 
-	answer, err := act.Operator().In(i18n.EN).Describe(t.Context(), result)
+	answer, err := act.Operator().InLanguage(i18n.EN).Describe(t.Context(), result)
 	act.check(err)
 	if text := render.Text(answer, i18n.EN); !strings.Contains(text, "Ward near, near-261116-0001") {
 		t.Errorf("the answer lacks the receiver's number:\n%s", text)
@@ -64,7 +64,7 @@ func TestTheReceiverOfATransferSeesReasonAndPromiseFirst(t *testing.T) {
 
 	act.expect(act.get("near:binh", "/cases/"+arrived), http.StatusOK, "chuyển đến (Xã xa-a): “Heron Lane”")
 
-	detail, err := act.in("near").In(i18n.EN).Case(t.Context(), arrived)
+	detail, err := act.in("near").InLanguage(i18n.EN).Case(t.Context(), arrived)
 	act.check(err)
 	text := render.Text(detail, i18n.EN)
 	if !strings.Contains(text, "Heron Lane") || !strings.Contains(text, "The first due date given was 23/11/2026") {

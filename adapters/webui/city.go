@@ -46,7 +46,7 @@ type bottleneckLine struct {
 
 // overview returns the overview of a district, or of all that the user may see for "".
 func (req *request) overview(district string, q report.OverviewQuery) (report.City, error) {
-	doc, err := report.For(req.client.Within(district)).Overview(req.ctx(), q)
+	doc, err := report.For(req.client.InDistrict(district)).Overview(req.ctx(), q)
 	req.missing = doc.Missing
 	req.noteDamaged(doc.Damaged)
 	return doc, err
@@ -69,7 +69,7 @@ func (req *request) showCity() error {
 		return req.render(http.StatusOK, "city.html", builder.provincePage())
 	}
 
-	builder.district, err = req.client.Within(doc.Districts[0].District).District(req.ctx())
+	builder.district, err = req.client.InDistrict(doc.Districts[0].District).District(req.ctx())
 	if err != nil {
 		return err
 	}

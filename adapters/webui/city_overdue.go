@@ -46,7 +46,7 @@ func (b *cityBuilder) overdueRows() ([]overdueRow, error) {
 
 	// The overview has neither the applicants nor what the user can do.
 	query := view.Query{IDs: ids, Applicants: true, Details: true}
-	found, err := b.findCases(b.client.Within(b.district.District), query)
+	found, err := b.findCases(b.client.InDistrict(b.district.District), query)
 	if err != nil {
 		return nil, err
 	}
@@ -118,7 +118,7 @@ func (b *cityBuilder) shareCell(share view.Share) shareCell {
 	// The share is on the page of its case too, but the officer's page needs the right to their work log.
 	officer := *share.Party.Officer
 	cell.Title = b.district.OfficerName(officer)
-	if b.client.Within(b.district.District).Can(b.ctx(), auth.OpWorkLog, officer) == nil {
+	if b.client.InDistrict(b.district.District).Can(b.ctx(), auth.OpWorkLog, officer) == nil {
 		cell.URL = officerURL(b.district.District, officer, b.doc.Period)
 	}
 	return cell

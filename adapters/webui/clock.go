@@ -17,7 +17,7 @@ type clockPage struct {
 }
 
 func (req *request) showClock() error {
-	if err := req.client.Within("").Can(req.ctx(), auth.OpClockConfirm, ""); err != nil {
+	if err := req.client.InDistrict("").Can(req.ctx(), auth.OpClockConfirm, ""); err != nil {
 		return err
 	}
 	if req.untrustedClock == nil {

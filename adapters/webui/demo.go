@@ -39,12 +39,12 @@ type demoRole struct {
 // showDemo shows one case and the roles to play to a visitor, who need not be signed in.
 func (req *request) showDemo() error {
 	// The visitor may have no identity, so the city is read with the operator's rights.
-	operator := req.engine.Operator().In(req.lang)
+	operator := req.engine.Operator().InLanguage(req.lang)
 	story, err := req.DemoStory(req.ctx(), operator)
 	if err != nil {
 		return err
 	}
-	city, err := operator.Within(procedures.CityOffices).District(req.ctx())
+	city, err := operator.InDistrict(procedures.CityOffices).District(req.ctx())
 	if err != nil {
 		return err
 	}
@@ -103,7 +103,7 @@ func (req *request) addStory(page *demoPage, operator *engine.Client) error {
 		page.Picture.Heading = "" // the facts say where the time was lost
 	}
 
-	ward, err := operator.Within(story.District).District(req.ctx())
+	ward, err := operator.InDistrict(story.District).District(req.ctx())
 	if err != nil {
 		return err
 	}
@@ -127,7 +127,7 @@ func (req *request) addStory(page *demoPage, operator *engine.Client) error {
 			req.say("The proof of a due date"), req.say("Counted day by day")),
 	}
 	if other := story.Transferred; other != nil {
-		receiver, err := operator.Within(other.District).District(req.ctx())
+		receiver, err := operator.InDistrict(other.District).District(req.ctx())
 		if err != nil {
 			return err
 		}
@@ -170,7 +170,7 @@ func (req *request) bouncedCaseRole(operator *engine.Client) (demoRole, error) {
 	}
 	bounced := &list.Cases[i]
 
-	district, err := operator.Within(bounced.District).District(req.ctx())
+	district, err := operator.InDistrict(bounced.District).District(req.ctx())
 	if err != nil {
 		return demoRole{}, err
 	}
@@ -184,7 +184,7 @@ func (req *request) offerHolder(bar *clockBar, c *view.CaseDetail) error {
 		return nil
 	}
 
-	operator := req.engine.Operator().In(req.lang)
+	operator := req.engine.Operator().InLanguage(req.lang)
 	if number := deref(c.Holder.Office).Request; number != nil { // another office does the step, in a case of its own
 		asked, err := operator.Case(req.ctx(), *number)
 		if err != nil {
@@ -197,7 +197,7 @@ func (req *request) offerHolder(bar *clockBar, c *view.CaseDetail) error {
 	if !isElsewhere {
 		id, unit = c.District, c.Holder.Unit
 	}
-	district, err := operator.Within(id).District(req.ctx())
+	district, err := operator.InDistrict(id).District(req.ctx())
 	if err != nil {
 		return err
 	}

@@ -432,7 +432,7 @@ func (req *request) changesOf(table *annex.Procedure) ([]render.Difference, erro
 // that the user can see has bound. A district sends no request to an office that it has not bound, and its desk records
 // the answers.
 func (req *request) unboundOffices(sheet *worksheetView) ([]string, error) {
-	all, err := req.client.Within("").Districts(req.ctx())
+	all, err := req.client.InDistrict("").Districts(req.ctx())
 	if err != nil {
 		return nil, err
 	}

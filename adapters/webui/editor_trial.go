@@ -73,7 +73,7 @@ func (req *request) runTrial() error {
 
 	// The run changes the client, the user and the time of its request, so it gets a copy.
 	run := &trialRun{request: new(*req), trial: trial}
-	run.client = trial.Operator().In(req.lang).Within(req.user.District)
+	run.client = trial.Operator().InLanguage(req.lang).InDistrict(req.user.District)
 	run.r = req.r.WithContext(ctx)
 	run.current.District = req.user.District
 	run.current.Procedure = strings.TrimSuffix(file.Name, ".yaml")
@@ -314,14 +314,14 @@ func (t *trialRun) selectCase(number string) error {
 		return nil
 	}
 
-	c, err := t.client.Within("").Case(t.ctx(), number) // a child case can be in another district
+	c, err := t.client.InDistrict("").Case(t.ctx(), number) // a child case can be in another district
 	if err != nil {
 		return err
 	}
 
 	t.current = c
 	t.now = c.AsOf.At
-	t.client = t.client.Within(c.District)
+	t.client = t.client.InDistrict(c.District)
 	return nil
 }
 

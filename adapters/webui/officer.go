@@ -55,7 +55,7 @@ func officerURL(district, officer string, period view.Period) string {
 // showOfficer shows an officer of the district in the URL, or else of the user's.
 func (req *request) showOfficer() error {
 	params := req.r.URL.Query()
-	client := req.client.Within(cmp.Or(params.Get("district"), req.user.District))
+	client := req.client.InDistrict(cmp.Or(params.Get("district"), req.user.District))
 
 	log, err := report.For(client).WorkLog(req.ctx(), req.r.PathValue("officer"), params.Get("period"))
 	if err != nil {

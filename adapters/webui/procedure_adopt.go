@@ -162,7 +162,7 @@ func (req *request) rollOut(part *rolloutPart, form *inputs, adoption admin.Adop
 	if isConfirmed {
 		adoption.DryRun = false
 		adoption.Progress = req.showChangeProgress(false)
-		if effect, err = admin.For(req.client.Within("")).Adopt(req.ctx(), adoption); err != nil {
+		if effect, err = admin.For(req.client.InDistrict("")).Adopt(req.ctx(), adoption); err != nil {
 			return err
 		}
 		part.IsDone = true
@@ -191,7 +191,7 @@ func (req *request) previewAdoption(part *rolloutPart, form *inputs, adoption *a
 	adoption.IsVariant = variant.Has("yes")
 
 	// Adopt returns the details beside a refusal.
-	client := admin.For(req.client.Within(""))
+	client := admin.For(req.client.InDistrict(""))
 	adoption.DryRun = true
 	adoption.Progress = req.showChangeProgress(true)
 	effect, refusal := client.Adopt(req.ctx(), *adoption)
@@ -289,7 +289,7 @@ func (req *request) unitsOfDepartments(departments []string) (units []view.Choic
 		if !req.can(auth.OpProcedureAdopt, id) {
 			continue
 		}
-		department, err := req.client.Within(id).District(req.ctx())
+		department, err := req.client.InDistrict(id).District(req.ctx())
 		if err != nil {
 			return nil, err
 		}

@@ -46,7 +46,7 @@ func (req *request) mapFigures(name string) (*report.ProcedureMap, error) {
 		return nil, nil
 	}
 
-	figures, err := report.For(req.client.Within(district)).Procedure(req.ctx(), name, view.Period(query.Get("period")))
+	figures, err := report.For(req.client.InDistrict(district)).Procedure(req.ctx(), name, view.Period(query.Get("period")))
 	if errors.Is(err, engine.ErrNotFound) {
 		return nil, nil
 	}
@@ -67,7 +67,7 @@ func (req *request) mapOptions(figures *report.ProcedureMap) (render.MapOptions,
 	options.CasesURL = func(query view.Query) string { return mapCasesURL(figures, query) }
 
 	// A lane has the title that the procedure gives its role. The overview names units, so a lane shows those too.
-	district, err := req.client.Within(figures.District).District(req.ctx())
+	district, err := req.client.InDistrict(figures.District).District(req.ctx())
 	if err != nil {
 		return render.MapOptions{}, err
 	}

@@ -60,7 +60,7 @@ func (req *request) migrate() error {
 
 	report := req.showProgress(page.Title)
 	migration.Progress = func(cases int) { report(cases, 0) }
-	if page.Result, err = req.client.Within("").Migrate(req.ctx(), migration); err != nil {
+	if page.Result, err = req.client.InDistrict("").Migrate(req.ctx(), migration); err != nil {
 		return err
 	}
 	page.Missing = render.Text(page.Result.Missing, req.lang)

@@ -83,7 +83,7 @@ func (req *request) competent() *request {
 		return req
 	}
 	elsewhere := *req
-	elsewhere.client = req.client.Within(district)
+	elsewhere.client = req.client.InDistrict(district)
 	return &elsewhere
 }
 
@@ -92,7 +92,7 @@ func (req *request) addDistricts(p *reception) error {
 	// Desks receive for each other only within a province. The choice is for desk officers, so a user who may
 	// open no case in their own district does not get it. A replacement stays in the district of the voided case.
 	if req.home.Province != "" && req.canReceive() && p.Follows == "" {
-		own, err := req.client.Within(req.home.District).Districts(req.ctx())
+		own, err := req.client.InDistrict(req.home.District).Districts(req.ctx())
 		if err != nil {
 			return err
 		}
@@ -325,7 +325,7 @@ func (req *request) emptyOpeningForm(name string) (*moveForm, error) {
 
 // proceduresNotInForce returns the published procedures that the user's district does not run now.
 func (req *request) proceduresNotInForce() (list []catalogueRow, err error) {
-	all, err := req.client.Within(req.home.District).Procedures(req.ctx())
+	all, err := req.client.InDistrict(req.home.District).Procedures(req.ctx())
 	if err != nil {
 		return nil, err
 	}

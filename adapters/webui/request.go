@@ -42,7 +42,7 @@ func (s *server) newRequest(w http.ResponseWriter, r *http.Request) *request {
 
 // load reads what every signed-in page needs.
 func (req *request) load() (err error) {
-	req.client = req.engine.As(req.user).In(req.lang)
+	req.client = req.engine.As(req.user).InLanguage(req.lang)
 
 	if req.now, err = req.engine.Now(req.ctx()); err != nil {
 		return err
@@ -64,7 +64,7 @@ func (req *request) ward() (view.District, error) {
 	if len(req.home.Procedures) > 0 {
 		return req.home, nil
 	}
-	all, err := req.client.Within("").Districts(req.ctx())
+	all, err := req.client.InDistrict("").Districts(req.ctx())
 	if i := slices.IndexFunc(all.Districts, func(d view.District) bool { return len(d.Procedures) > 0 }); i >= 0 {
 		return all.Districts[i], err
 	}
@@ -77,7 +77,7 @@ func (req *request) say(msg i18n.Msg, args ...any) string { return say(req.lang,
 
 // can reports whether to offer the user a link to an operation in a district, or in all for "".
 func (req *request) can(op auth.Operation, district string) bool {
-	return req.client.Within(district).Can(req.ctx(), op, "") == nil
+	return req.client.InDistrict(district).Can(req.ctx(), op, "") == nil
 }
 
 // canReceive reports whether the user may open cases of some procedure.

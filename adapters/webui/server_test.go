@@ -142,7 +142,7 @@ func (act *fixture) check(err error) {
 }
 
 // in returns the operator's client for a district.
-func (act *fixture) in(district string) *engine.Client { return act.Operator().Within(district) }
+func (act *fixture) in(district string) *engine.Client { return act.Operator().InDistrict(district) }
 
 // load loads a district file.
 func (act *fixture) load(text string) {

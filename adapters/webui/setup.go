@@ -95,7 +95,7 @@ func (req *request) setUp() error {
 	if req.r.ContentLength != 0 {
 		_ = http.NewResponseController(req.w).SetReadDeadline(time.Now().Add(time.Minute))
 	}
-	form.client = client.In(req.lang)
+	form.client = client.InLanguage(req.lang)
 	form.page = setupPage{
 		layout: req.newPublicLayout(req.say("Set up")),
 		Action: buildURL("/setup", url.Values{"link": {form.link}, "attempt": {form.attempt}}),

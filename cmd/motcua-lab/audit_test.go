@@ -160,7 +160,7 @@ func (c *naiveCase) read(t *testing.T, eng *engine.Engine, id string) {
 	if check(t, err); shown.Settled != nil {
 		c.settled = *shown.Settled
 	}
-	c.calendar, err = eng.Operator().Within(c.District).Calendar(t.Context(), "")
+	c.calendar, err = eng.Operator().InDistrict(c.District).Calendar(t.Context(), "")
 	check(t, err)
 }
 

@@ -37,6 +37,6 @@ func (f *officerFlags) resolve(ctx context.Context, s *session) (err error) {
 	if f.district, err = s.Resolve(ctx, errs.NounDistrict, engine.Scope{}, f.district); err != nil {
 		return err
 	}
-	f.as, err = s.Within(f.district).Resolve(ctx, errs.NounOfficer, engine.Scope{}, f.as)
+	f.as, err = s.InDistrict(f.district).Resolve(ctx, errs.NounOfficer, engine.Scope{}, f.as)
 	return err
 }

@@ -134,7 +134,7 @@ func newExport(
 		return export, nil
 	}
 
-	doc, err := operator.Within(district).District(ctx)
+	doc, err := operator.InDistrict(district).District(ctx)
 	if err != nil {
 		return nil, err
 	}

@@ -100,7 +100,7 @@ func (f *commandFlags) completeForEach(ctx context.Context, sess *session, typed
 	// If the first case is from before a merger, the others may be anywhere in the merged district, so the search is
 	// widened to it. If the user has chosen a district with --district, the session stays as complete has confined it.
 	if district.ContinuedBy != "" && !isDistrictTyped {
-		sess.Client = sess.Within(district.ContinuedBy)
+		sess.Client = sess.InDistrict(district.ContinuedBy)
 	}
 
 	scope := engine.Scope{Actor: f.Actor}

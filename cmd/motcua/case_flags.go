@@ -221,7 +221,7 @@ func (f *commandFlags) complete(ctx context.Context, sess *session, typedCase st
 	if err := f.checkActorsDistrict(ctx, sess, typedDistrict); err != nil {
 		return err
 	}
-	sess.Client = sess.Within(f.district)
+	sess.Client = sess.InDistrict(f.district)
 
 	// Read --at again, now that the district and its zone are known.
 	if err := f.readTime(ctx, sess); err != nil {

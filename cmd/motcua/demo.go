@@ -85,7 +85,7 @@ func (d *demo) run(cmd *cobra.Command, _ []string) (err error) {
 		return err
 	}
 
-	doc, err := d.summarise(ctx, town.Engine.Operator().In(d.Lang), st, stats)
+	doc, err := d.summarise(ctx, town.Engine.Operator().InLanguage(d.Lang), st, stats)
 	if err != nil {
 		return err
 	}

@@ -26,7 +26,7 @@ func addCensus(ctx context.Context, operator *engine.Client, city *report.City) 
 
 	for i := range city.Districts {
 		district := &city.Districts[i]
-		client := operator.Within(district.District)
+		client := operator.InDistrict(district.District)
 		open, err := client.Cases(ctx, view.Query{Open: true})
 		if err != nil {
 			return err

@@ -102,7 +102,7 @@ func TestDemoShowsTheServedCity(t *testing.T) {
 	eng, stop, err := server.StartDemo(t.Context(), st, &memory.Attachments{}, &server.DemoClock{}, log, func(int) {})
 	must(t, err)
 	defer stop()
-	served, err := report.For(eng.Operator().In("en")).Overview(t.Context(), report.OverviewQuery{})
+	served, err := report.For(eng.Operator().InLanguage("en")).Overview(t.Context(), report.OverviewQuery{})
 	must(t, err)
 
 	words := func(text string) string { return strings.Join(strings.Fields(text), " ") }

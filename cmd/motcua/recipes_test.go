@@ -91,7 +91,7 @@ func playRecipe(t *testing.T, file, story string) {
 	_, err = admin.For(eng.Operator()).LoadDistricts(ctx, files, admin.LoadOptions{})
 	must(t, err)
 	must(t, eng.Advance(ctx, now))
-	ward := eng.Operator().Within("ward")
+	ward := eng.Operator().InDistrict("ward")
 	opened, err := ward.OpenCase(ctx, engine.Opening{Procedure: "permit", Command: engine.Command{Actor: "office"}})
 	must(t, err)
 

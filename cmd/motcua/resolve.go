@@ -34,7 +34,7 @@ func (s *session) within(ctx context.Context, typed *string) error {
 	if err != nil {
 		return err
 	}
-	s.Client = s.Within(*typed)
+	s.Client = s.InDistrict(*typed)
 	return s.setHome(ctx, *typed)
 }
 
@@ -87,13 +87,13 @@ func (s *session) viewAs(ctx context.Context, district, typed string) error {
 	if err != nil {
 		return err
 	}
-	officer, err := s.engine.Operator().Within(home).Resolve(ctx, errs.NounOfficer, engine.Scope{}, name)
+	officer, err := s.engine.Operator().InDistrict(home).Resolve(ctx, errs.NounOfficer, engine.Scope{}, name)
 	if err != nil {
 		return err
 	}
 
 	who := view.Identity{District: home, Officer: officer, Channel: auth.CommandLine}
-	s.Client = s.engine.As(who).Within(district).At(s.at)
+	s.Client = s.engine.As(who).InDistrict(district).At(s.at)
 	return nil
 }
 
@@ -106,7 +106,7 @@ func (s *session) locateOfficer(ctx context.Context, district, typed string) (ho
 	}
 
 	scope := engine.Scope{Officer: typed}
-	home, err = operator.Within(district).Resolve(ctx, errs.NounDistrict, scope, "")
+	home, err = operator.InDistrict(district).Resolve(ctx, errs.NounDistrict, scope, "")
 	if errors.Is(err, engine.ErrNotFound) && district != "" {
 		home, err = operator.Resolve(ctx, errs.NounDistrict, scope, "")
 	}

@@ -35,7 +35,7 @@ func TestAnAuditorTakesTheJournalAlong(t *testing.T) {
 	_, err = admin.For(eng.Operator()).LoadDistricts(t.Context(), files, admin.LoadOptions{})
 	must(t, err)
 	scan := strings.Repeat("A", 86)
-	_, err = eng.Operator().Within("phuong-hoan-kiem").OpenCase(t.Context(), engine.Opening{Procedure: "certified-copy", Command: engine.Command{
+	_, err = eng.Operator().InDistrict("phuong-hoan-kiem").OpenCase(t.Context(), engine.Opening{Procedure: "certified-copy", Command: engine.Command{
 		Actor: "diep",
 		Input: map[string]any{"requester": "Nguyễn Văn A", "copies": "2", "original": scan, "copy": scan},
 	}})

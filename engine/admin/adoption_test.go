@@ -58,7 +58,7 @@ type testProvince struct{ *City }
 
 func newProvince(t testing.TB, s store.Store) testProvince {
 	p := testProvince{AnotherNode(t, s, nil)}
-	p.Client = p.Within("")
+	p.Client = p.InDistrict("")
 	Must(t, p.Advance(t.Context(), Monday))
 	p.publish(letterFile(1, "boss"))
 	p.Load("language: 1\ndistrict: province\ncalendar: weekdays\nunits: {office: {title: Sở, officers: {van: [administrator]}}}\nroles: {administrator: office}")
@@ -110,7 +110,7 @@ func (p testProvince) expect(want string) {
 
 func (p testProvince) file(ward string) {
 	p.T.Helper()
-	Must(p.T, ErrOf(p.Within(ward).OpenCase(p.T.Context(), engine.Opening{Procedure: "letter", Command: engine.Command{Actor: "an"}})))
+	Must(p.T, ErrOf(p.InDistrict(ward).OpenCase(p.T.Context(), engine.Opening{Procedure: "letter", Command: engine.Command{Actor: "an"}})))
 }
 
 // dayAfter returns the date n days after Monday.
@@ -154,7 +154,7 @@ func TestAFileBringsNoVersionWithoutItsPart(t *testing.T) {
 	p.Load(edited(commune("a"), "[letter]", "[letter, part]"))
 	planned := edited(commune("a"), "[letter]", "[letter, part, whole]", "chi:", "cam:")
 	Must(t, ErrOf(p.TryLoad(planned, admin.LoadOptions{On: dayAfter(1)})))
-	ward := admin.For(p.Within("a"))
+	ward := admin.For(p.InDistrict("a"))
 	Must(t, ErrOf(ward.Adopt(t.Context(), admin.Adoption{Procedure: "part", Withdraw: true})))
 	p.skipTo(2)
 
@@ -210,7 +210,7 @@ func decided(name string, version int, decision string, more ...string) source.F
 
 // runs returns what a district runs besides the letter, such as "x1 y2".
 func (p testProvince) runs(district string) string {
-	d, err := p.Within(district).District(p.T.Context())
+	d, err := p.InDistrict(district).District(p.T.Context())
 	Must(p.T, err)
 	var list []string
 	for _, run := range d.Procedures {
@@ -366,7 +366,7 @@ func TestAdoptOnADate(t *testing.T) {
 	p.skipTo(10)
 	p.expect("a2 b2 c3")
 	for ward, officer := range map[string]string{"a": "dao", "b": "cam"} {
-		if d, err := p.Within(ward).District(t.Context()); err != nil || d.Units[0].Officers[officer] == nil {
+		if d, err := p.InDistrict(ward).District(t.Context()); err != nil || d.Units[0].Officers[officer] == nil {
 			t.Errorf("%s has lost %s: %v", ward, officer, err)
 		}
 	}
@@ -381,7 +381,7 @@ func TestAdoptKeepsToTheDateOfTheVersion(t *testing.T) {
 	ready := edited(commune("a"), "chi: [boss]", "chi: [boss, chair]", "roles: {", "roles: {chair: desk, ")
 	p.Load(ready)
 	for on, why := range map[calendar.Date]string{dayAfter(6): "applies only from 09/03/2026", dayAfter(-1): "is past"} {
-		_, err := admin.For(p.Within("a")).Adopt(t.Context(), admin.Adoption{Procedure: "letter", On: on})
+		_, err := admin.For(p.InDistrict("a")).Adopt(t.Context(), admin.Adoption{Procedure: "letter", On: on})
 		wantText(t, fmt.Sprint(err), why)
 	}
 	wantText(t, render.Text(p.adopt(admin.Adoption{Districts: []string{"a"}}), i18n.EN), "in force from 09/03/2026")
@@ -423,7 +423,7 @@ func TestAdoptWithdrawsABadVersion(t *testing.T) {
 
 func TestAdoptWhoMay(t *testing.T) {
 	p := virtualProvince(t)
-	quan, van := p.As(view.Identity{District: "a", Officer: "quan"}), p.As(view.Identity{District: "province", Officer: "van"}).Within("")
+	quan, van := p.As(view.Identity{District: "a", Officer: "quan"}), p.As(view.Identity{District: "province", Officer: "van"}).InDistrict("")
 	for i, step := range []struct {
 		who     *engine.Client
 		what    admin.Adoption
@@ -431,7 +431,7 @@ func TestAdoptWhoMay(t *testing.T) {
 	}{
 		{p.As(view.Identity{District: "a", Officer: "an"}), admin.Adoption{Version: 2}, false},
 		{quan, admin.Adoption{Version: 2, Districts: []string{"b"}}, false},
-		{quan.Within(""), admin.Adoption{Version: 3}, true}, // only in his own ward
+		{quan.InDistrict(""), admin.Adoption{Version: 3}, true}, // only in his own ward
 		{van, admin.Adoption{Version: 2}, true},
 	} {
 		step.what.Procedure = "letter"
@@ -440,7 +440,7 @@ func TestAdoptWhoMay(t *testing.T) {
 		}
 	}
 	p.expect("a3 b2 c2")
-	history, err := admin.For(p.Within("b")).DistrictHistory(t.Context())
+	history, err := admin.For(p.InDistrict("b")).DistrictHistory(t.Context())
 	if last := history.Changes[len(history.Changes)-1]; err != nil || last.By != "province:van" {
 		t.Errorf("last change of DistrictHistory = %+v, %v; want one by province:van", last, err)
 	}
@@ -466,7 +466,7 @@ func TestAdoptACalendar(t *testing.T) {
 	p.file("a")
 	next := stormCalendar(t)
 	england, _ := procedures.Calendar("england")
-	wantText(t, fmt.Sprint(ErrOf(admin.For(p.Within("a")).Adopt(t.Context(), admin.Adoption{Calendar: england}))), "another time zone")
+	wantText(t, fmt.Sprint(ErrOf(admin.For(p.InDistrict("a")).Adopt(t.Context(), admin.Adoption{Calendar: england}))), "another time zone")
 	p.adopt(admin.Adoption{Calendar: next, Districts: []string{"b"}, On: dayAfter(1)})
 	wantText(t, render.Text(p.adopt(admin.Adoption{Calendar: next, Districts: []string{"a"}}), i18n.EN), "Open cases that are affected: 1")
 	if l := p.Load(own); l.Records != 0 || len(l.Warnings) != 0 {
@@ -475,7 +475,7 @@ func TestAdoptACalendar(t *testing.T) {
 	p.skipTo(1)
 	wantText(t, render.Text(p.adopt(admin.Adoption{Calendar: next}), i18n.EN), "a, b: 0 changes", "c, province: 2 changes, in force from now")
 	for ward, isOpen := range map[string]bool{"a": false, "b": true, "c": true} {
-		if cal, err := p.Within(ward).Calendar(t.Context(), ""); err != nil || cal.Hours(dayAfter(3)) != nil || (cal.Hours(dayAfter(2)) != nil) != isOpen {
+		if cal, err := p.InDistrict(ward).Calendar(t.Context(), ""); err != nil || cal.Hours(dayAfter(3)) != nil || (cal.Hours(dayAfter(2)) != nil) != isOpen {
 			t.Errorf("Calendar of %s: error %v or wrong days; want day 3 closed, and day 2 open: %t", ward, err, isOpen)
 		}
 	}
@@ -550,7 +550,7 @@ func TestNoCaseRunsBeforeItsVersionApplies(t *testing.T) {
 	p.Load(strings.Replace(commune("a"), "[letter]", "[letter, ask, reply]", 1))
 	Must(t, p.Advance(t.Context(), Monday.AddDate(0, 0, 1)))
 
-	ward, reason := p.Within("a"), map[string]any{engine.Reason: "Mất điện"}
+	ward, reason := p.InDistrict("a"), map[string]any{engine.Reason: "Mất điện"}
 	o := engine.Opening{Procedure: "ask", Received: today.String() + " 10:00", Command: engine.Command{Actor: "an", Input: reason}}
 	_, early := ward.OpenCase(t.Context(), o)
 	opened, err := ward.OpenCase(t.Context(), engine.Opening{Procedure: "ask", Command: engine.Command{Actor: "an"}})
@@ -632,11 +632,11 @@ func TestNoCountTellsAnAdministratorOfAConfidentialCase(t *testing.T) {
 		p.Load(on(2))
 		open := func() {
 			for range cases {
-				Must(t, ErrOf(p.Within("a").OpenCase(t.Context(), engine.Opening{Procedure: "secret", Command: engine.Command{Actor: "an"}})))
+				Must(t, ErrOf(p.InDistrict("a").OpenCase(t.Context(), engine.Opening{Procedure: "secret", Command: engine.Command{Actor: "an"}})))
 			}
 			Must(t, p.RunOnce(t.Context()))
 		}
-		van := p.As(view.Identity{District: "province", Officer: "van"}).Within("a").In(i18n.EN)
+		van := p.As(view.Identity{District: "province", Officer: "van"}).InDistrict("a").InLanguage(i18n.EN)
 		note := func(doc any, err error) {
 			Must(t, err)
 			text, ok := render.TextOf(doc, i18n.EN)
@@ -667,7 +667,7 @@ func TestNoCountTellsAnAdministratorOfAConfidentialCase(t *testing.T) {
 		t.Errorf("without cases:\n%s\nwith:\n%s", none, some)
 	}
 	Must(t, p.RunOnce(t.Context()))
-	migrated, err := p.Within("a").Cases(t.Context(), view.Query{})
+	migrated, err := p.InDistrict("a").Cases(t.Context(), view.Query{})
 	if Must(t, err); len(migrated.Cases) != 4 || slices.ContainsFunc(migrated.Cases, func(c view.ListedCase) bool { return c.Version == 2 }) {
 		t.Errorf("after the migration: %+v", migrated.Cases)
 	}
@@ -714,7 +714,7 @@ func TestAPlannedFileDoesNotBringBackTheCalendarBesideIt(t *testing.T) {
 	load(edited(commune("a"), "chi:", "cam:"), "", dayAfter(1))
 	load(commune("a"), `closures: [{date: "2026-03-05", title: Bão | Storm, basis: [Thông báo]}]`, 0)
 	p.skipTo(2)
-	if cal, err := p.Within("a").Calendar(t.Context(), ""); err != nil || cal.Hours(dayAfter(3)) != nil {
+	if cal, err := p.InDistrict("a").Calendar(t.Context(), ""); err != nil || cal.Hours(dayAfter(3)) != nil {
 		t.Errorf("the day is open again: %v", err)
 	}
 }
@@ -775,7 +775,7 @@ func TestCasesMigrateWhenTheFirstStepChanges(t *testing.T) {
 			"[boss]", "[signer]",
 			"desk: desk, boss:", "one_stop: desk, signer:",
 		))
-		ward, id := p.Within("a"), ""
+		ward, id := p.InDistrict("a"), ""
 		for range 2 {
 			opened, err := ward.OpenCase(t.Context(), engine.Opening{Procedure: "short", Command: engine.Command{Actor: "an"}})
 			Must(t, err)
@@ -822,7 +822,7 @@ func TestAFailingStoreLetsNoVersionInWithoutItsPart(t *testing.T) {
 		faulty := storetest.NewFaulty(p.Store)
 		node := AnotherNode(t, faulty, nil)
 		faulty.Inject(storetest.Fault{Op: "ListDefinitions", Call: call})
-		_, err := admin.For(node.Within("")).Adopt(t.Context(), admin.Adoption{Files: []source.File{whole}, Districts: []string{"a"}})
+		_, err := admin.For(node.InDistrict("")).Adopt(t.Context(), admin.Adoption{Files: []source.File{whole}, Districts: []string{"a"}})
 		if err == nil {
 			t.Fatalf("the version was adopted when read %d failed", call)
 		}
@@ -841,7 +841,7 @@ func TestAdoptNamesTheFilesThatDeclareOneVersion(t *testing.T) {
 		Procedures: func(string) ([]byte, error) { return nil, twice },
 		Calendars:  procedures.Calendar,
 	})
-	_, err := admin.For(node.Within("")).Adopt(t.Context(), admin.Adoption{Procedure: "letter", Version: 4})
+	_, err := admin.For(node.InDistrict("")).Adopt(t.Context(), admin.Adoption{Procedure: "letter", Version: 4})
 	if !errors.Is(err, engine.ErrInvalid) {
 		t.Fatal(err)
 	}

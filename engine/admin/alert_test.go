@@ -67,7 +67,7 @@ func TestFailingWritesAreReportedWithTheirCause(t *testing.T) {
 				t.Helper()
 				o := PermitOpening("")
 				o.At = time.Time{}
-				if _, err := city.Within("ward").OpenCase(t.Context(), o); !errors.Is(err, engine.ErrUnavailable) {
+				if _, err := city.InDistrict("ward").OpenCase(t.Context(), o); !errors.Is(err, engine.ErrUnavailable) {
 					t.Fatalf("%v: the opening ends with %v", c.failure, err)
 				}
 			}

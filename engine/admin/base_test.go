@@ -34,7 +34,7 @@ func named(name string) edit {
 func wardWithHistory(t *testing.T) *City {
 	c := VirtualCity(t)
 	c.Load(editedFile(c, func(f *organisation.File) { named("Bình")(f); closing(2)(f) }))
-	c.Client = c.In(i18n.EN)
+	c.Client = c.InLanguage(i18n.EN)
 	return c
 }
 
@@ -162,7 +162,7 @@ func TestAConflictWithAScheduledFileIsToldToItsAuthorAndRecorded(t *testing.T) {
 		}
 	}
 	Must(t, c.Advance(t.Context(), Monday.AddDate(0, 0, 20)))
-	history, err := admin.For(c.Operator().Within("ward").In(i18n.EN)).DistrictHistory(t.Context())
+	history, err := admin.For(c.Operator().InDistrict("ward").InLanguage(i18n.EN)).DistrictHistory(t.Context())
 	Must(t, err)
 	if got := history.Changes[len(history.Changes)-2].Message; got != "their file scheduled for 10/03/2026 did not overwrite other changes to the unit «desk»" {
 		t.Errorf("the record before the end of the plan: %s", got)

@@ -14,7 +14,7 @@ import (
 func TestAWardCannotChangeItsOwnClasses(t *testing.T) {
 	p := virtualProvince(t)
 	load := func(district, officer, classes string) error {
-		client := p.As(view.Identity{District: district, Officer: officer}).Within("a")
+		client := p.As(view.Identity{District: district, Officer: officer}).InDistrict("a")
 		file := source.File{Name: "a.yaml", Text: []byte(commune("a") + classes)}
 		_, err := admin.For(client).LoadDistricts(t.Context(), []source.File{file}, admin.LoadOptions{})
 		return err

@@ -59,7 +59,7 @@ func loadAs(c *City, by, file string) error {
 
 // auditsGuest reports whether an officer of the host is an auditor of the guest.
 func auditsGuest(c *City, officer string) bool {
-	return c.AsOfficer("host", officer).Within("guest").Can(c.T.Context(), auth.OpAudit, "") == nil
+	return c.AsOfficer("host", officer).InDistrict("guest").Can(c.T.Context(), auth.OpAudit, "") == nil
 }
 
 func TestChangingDelegatesNeedsTheRightInTheDelegatingDistrict(t *testing.T) {

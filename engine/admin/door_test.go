@@ -141,7 +141,7 @@ func TestAMergerKeepsADelegation(t *testing.T) {
 			for _, merger := range x.mergers {
 				c.Load(merger)
 			}
-			Must(t, c.AsOfficer(x.auditing, "thu").Within(x.audited).Can(t.Context(), auth.OpAudit, ""))
+			Must(t, c.AsOfficer(x.auditing, "thu").InDistrict(x.audited).Can(t.Context(), auth.OpAudit, ""))
 
 			_, err := loadOwn(c, x.auditing, Replaced(x.file, "thu:", "van:"), admin.LoadOptions{})
 			if !errors.Is(err, engine.ErrDenied) {
@@ -242,7 +242,7 @@ states:
 func TestAdoptionListsTheUnboundOffices(t *testing.T) {
 	c := VirtualCity(t)
 	files := []source.File{{Name: "stall.yaml", Text: []byte(marketStall)}}
-	rollout, err := admin.For(c.Operator().In(i18n.EN)).Adopt(t.Context(), admin.Adoption{Files: files, Districts: []string{"ward"}})
+	rollout, err := admin.For(c.Operator().InLanguage(i18n.EN)).Adopt(t.Context(), admin.Adoption{Files: files, Districts: []string{"ward"}})
 	Must(t, err)
 
 	want := []admin.UnboundRole{{Role: "tax", Title: "Tax office", IsOffice: true}}

@@ -145,7 +145,7 @@ func TestADryRunLeavesNoTrace(t *testing.T) {
 
 	// The engine's caches know neither the holiday, nor the ward, nor the versions.
 	p.expectLetter("a", 1, 11)
-	if _, err := admin.For(p.Within("new")).DistrictFile(t.Context()); !errors.Is(err, engine.ErrNotFound) {
+	if _, err := admin.For(p.InDistrict("new")).DistrictFile(t.Context()); !errors.Is(err, engine.ErrNotFound) {
 		t.Errorf("the file of the rehearsed ward: %v, want ErrNotFound", err)
 	}
 	p.publish(letterFile(4, "boss"))
@@ -226,7 +226,7 @@ func TestAProvinceSeesNoConfidentialCaseOfItsWards(t *testing.T) {
 	p.adopt(admin.Adoption{Version: 4})
 	p.file("b")
 
-	p.Client = p.AsOfficer("province", "van").Within("province")
+	p.Client = p.AsOfficer("province", "van").InDistrict("province")
 	for _, opts := range []admin.LoadOptions{{DryRun: true}, {}} {
 		wantOutline(t, p.loadAll(opts, standardKeeper+dayOff(3)), "province changed 0, a changed 1, b changed 0")
 	}
@@ -250,7 +250,7 @@ func TestADistrictThatTheCallerDoesNotAdministerIsOnlyNamed(t *testing.T) {
 	p.Load(edited(Ward, "police:hq", "a:desk"))
 
 	// The merger redirects the other district's binding.
-	p.Client = p.AsOfficer("province", "van").Within("")
+	p.Client = p.AsOfficer("province", "van").InDistrict("")
 	effect := p.loadAll(admin.LoadOptions{DryRun: true}, followingWard("m")+"continues: [a]\n")
 	wantOutline(t, effect, "m changed 0, ward changed ?")
 }
@@ -284,7 +284,7 @@ func TestAHistoryNamesProceduresByTheirTitles(t *testing.T) {
 
 	wants := map[string]string{"province": "Letter, version 2", "a": "version 2 of «Letter» is withdrawn"}
 	for district, want := range wants {
-		history, err := admin.For(p.Within(district)).DistrictHistory(t.Context())
+		history, err := admin.For(p.InDistrict(district)).DistrictHistory(t.Context())
 		Must(t, err)
 		var lines []string
 		for _, change := range history.Changes {

@@ -41,7 +41,7 @@ func Example() {
 func ExampleClient_LoadDistricts() {
 	ctx := context.Background()
 	eng := openEngine(ctx)
-	borough := admin.For(eng.Operator().Within("borough"))
+	borough := admin.For(eng.Operator().InDistrict("borough"))
 
 	current := must(borough.DistrictFile(ctx))
 	edited := source.File{

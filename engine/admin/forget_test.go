@@ -56,7 +56,7 @@ func schedule(c *City, text string) {
 func fileAfterThursday(c *City, district string) string {
 	c.T.Helper()
 	Must(c.T, c.Advance(c.T.Context(), Monday.AddDate(0, 0, 4)))
-	f, err := admin.For(c.Within(district)).DistrictFile(c.T.Context())
+	f, err := admin.For(c.InDistrict(district)).DistrictFile(c.T.Context())
 	Must(c.T, err)
 	return f.File
 }

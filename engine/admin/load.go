@@ -245,7 +245,7 @@ func (doc *DistrictEffect) setWarnings(warnings source.Faults, lang i18n.Lang) {
 // currentFiles returns the files of some districts, each once, and named after its district.
 func (c Client) currentFiles(ctx context.Context, ids []string) (files []source.File, err error) {
 	for _, district := range slices.Compact(slices.Sorted(slices.Values(ids))) {
-		current, err := For(c.client.Within(district)).DistrictFile(ctx)
+		current, err := For(c.client.InDistrict(district)).DistrictFile(ctx)
 		if err != nil {
 			return nil, err
 		}

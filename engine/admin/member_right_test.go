@@ -116,15 +116,15 @@ func TestOnlyTheProvinceChangesMoreOfAMemberThanItsPeople(t *testing.T) {
 	}
 
 	for _, op := range []auth.Operation{auth.OpProcedureAdopt, auth.OpCaseMigrate} {
-		if err := c.AsOfficer("reed", "son").Within("reed").Can(t.Context(), op, ""); !errors.Is(err, engine.ErrDenied) {
+		if err := c.AsOfficer("reed", "son").InDistrict("reed").Can(t.Context(), op, ""); !errors.Is(err, engine.ErrDenied) {
 			t.Errorf("%s: %v", op, err)
 		}
-		Must(t, c.AsOfficer("delta", "son").Within("reed").Can(t.Context(), op, ""))
+		Must(t, c.AsOfficer("delta", "son").InDistrict("reed").Can(t.Context(), op, ""))
 	}
 }
 
 func exportOf(c *City, district string) string {
-	exported, err := admin.For(c.Operator().Within(district)).DistrictFile(c.T.Context())
+	exported, err := admin.For(c.Operator().InDistrict(district)).DistrictFile(c.T.Context())
 	Must(c.T, err)
 	return exported.File
 }
@@ -225,7 +225,7 @@ func TestJoiningMovesNoDueDateAndLeavesNoVacancy(t *testing.T) {
 	Must(t, join())
 	Must(t, join())
 	wantDue(17)
-	Must(t, c.AsOfficer("delta", "son").Within("isle").Can(t.Context(), auth.OpDistrictLoad, ""))
+	Must(t, c.AsOfficer("delta", "son").InDistrict("isle").Can(t.Context(), auth.OpDistrictLoad, ""))
 
 	// After leaving, it runs its copy, and the province's days off no longer reach it.
 	c.Load(Replaced(exportOf(c, "isle"), "province: delta\n", ""))

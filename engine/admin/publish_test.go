@@ -111,7 +111,7 @@ func BenchmarkProvince(b *testing.B) {
 			}
 			for b.Loop() {
 				at = at.Add(10 * time.Second) // a day has 9,999 numbers
-				_, err := e.Operator().Within("xa-0").OpenCase(b.Context(), engine.Opening{Procedure: "certified-copy-0", Command: engine.Command{
+				_, err := e.Operator().InDistrict("xa-0").OpenCase(b.Context(), engine.Opening{Procedure: "certified-copy-0", Command: engine.Command{
 					Actor: "kieu", At: at,
 					Input: map[string]any{"requester": "A", "copies": "2", "original": ScanID, "copy": ScanID},
 				}})
@@ -151,7 +151,7 @@ func BenchmarkCatalogue(b *testing.B) {
 	} {
 		b.Run(name, func(b *testing.B) {
 			for b.Loop() {
-				doc, err := ask(OpenCity(b, config).Within(""))
+				doc, err := ask(OpenCity(b, config).InDistrict(""))
 				Must(b, err)
 				render.TextOf(doc, i18n.VI)
 			}

@@ -58,7 +58,7 @@ func newStandard(t *testing.T) (testProvince, *storetest.Faulty) {
 
 func nodeOn(t *testing.T, db store.Store) testProvince {
 	p := testProvince{AnotherNode(t, db, nil)}
-	p.Client = p.Within("")
+	p.Client = p.InDistrict("")
 	return p
 }
 
@@ -71,7 +71,7 @@ func (p testProvince) sleepUntil(day int) {
 func (p testProvince) expectLetter(ward string, version, dueDay int) {
 	p.T.Helper()
 	opening := engine.Opening{Procedure: "letter", Command: engine.Command{Actor: "an"}}
-	opened, err := p.Within(ward).OpenCase(p.T.Context(), opening)
+	opened, err := p.InDistrict(ward).OpenCase(p.T.Context(), opening)
 	Must(p.T, err)
 
 	row := p.Row(ward, opened.Case)
@@ -90,7 +90,7 @@ func TestANewWardRunsTheStandardAndIsAuditedAlone(t *testing.T) {
 	p, _ := newStandard(t)
 	p.expectLetter("b", 1, 11)
 
-	exported, err := admin.For(p.Within("b")).DistrictFile(t.Context())
+	exported, err := admin.For(p.InDistrict("b")).DistrictFile(t.Context())
 	Must(t, err)
 	for _, file := range []string{exported.File, followingWard("b"), standardKeeper} {
 		if loaded := p.Load(file); loaded.Records != 0 || len(loaded.Warnings) != 0 {
@@ -221,19 +221,19 @@ func TestALateCopyHasTheProvincesDatesAndAuthors(t *testing.T) {
 	db.Inject(storetest.Fault{})
 
 	for _, ward := range []string{"a", "b"} {
-		opened, err := p.Within(ward).OpenCase(t.Context(), engine.Opening{
+		opened, err := p.InDistrict(ward).OpenCase(t.Context(), engine.Opening{
 			Procedure: "letter", Received: dayAfter(1).String() + " 16:00",
 			Command: engine.Command{Actor: "an", Input: map[string]any{engine.Reason: "Power cut"}},
 		})
 		Must(t, err)
-		cal, err := p.Within(ward).Calendar(t.Context(), "")
+		cal, err := p.InDistrict(ward).Calendar(t.Context(), "")
 		Must(t, err)
 		if version := p.Row(ward, opened.Case).Version; version != 2 || cal.Hours(dayAfter(3)) != nil {
 			t.Errorf("%s: version %d, hours on Thursday %v; want version 2 and none", ward, version, cal.Hours(dayAfter(3)))
 		}
 	}
 
-	history, err := admin.For(p.Within("b")).DistrictHistory(t.Context())
+	history, err := admin.For(p.InDistrict("b")).DistrictHistory(t.Context())
 	Must(t, err)
 	if version := history.Changes[len(history.Changes)-2]; version.By != "province:van" {
 		t.Errorf("the last version was recorded as %+v, want it by province:van", version)
@@ -321,7 +321,7 @@ func TestAWardKeepsItsOwnPastHoursWhenTheProvincesChange(t *testing.T) {
 	p.skipTo(14)
 	p.Load(standardKeeper + threeDayWeek)
 
-	cal, err := p.Within("a").Calendar(t.Context(), "")
+	cal, err := p.InDistrict("a").Calendar(t.Context(), "")
 	Must(t, err)
 	for thursday, want := range map[int]bool{-4: true, 3: false, 10: true, 17: false} {
 		if isOpen := cal.Hours(dayAfter(thursday)) != nil; isOpen != want {

@@ -39,7 +39,7 @@ func TestTrialLeavesNothingBehind(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		there, err := trial.Operator().Within("police").District(t.Context())
+		there, err := trial.Operator().InDistrict("police").District(t.Context())
 		if err != nil || len(there.Units[0].Officers) != 2 || there.Units[0].Officers["trial-hq-1"] == nil || Deref(there.Units[0].Head) == "dung" {
 			t.Errorf("who serves elsewhere is shown: %+v, %v", there.Units, err)
 		}
@@ -56,7 +56,7 @@ func TestTrialLeavesNothingBehind(t *testing.T) {
 		if err := trial.Advance(t.Context(), Monday.Add(9*24*time.Hour)); err != nil {
 			t.Fatal(err)
 		}
-		now, err := trial.Operator().In(i18n.EN).Case(t.Context(), a.Case)
+		now, err := trial.Operator().InLanguage(i18n.EN).Case(t.Context(), a.Case)
 		if err != nil || now.Holder.UnitTitle != "Responsible officer" || !now.AnyOverdue {
 			t.Errorf("Case in the trial = %+v, %v; want it overdue with the responsible officer", now, err)
 		}
@@ -120,5 +120,5 @@ func TestATrialInADistrictThatNamesItselfInABinding(t *testing.T) {
 	draft := source.File{Name: "permit.yaml", Text: []byte(ProcedureTexts["permit"])}
 	trial, err := admin.For(c.Client).Trial(t.Context(), memory.New(memory.Config{Virtual: true}), draft)
 	Must(t, err)
-	Must(t, ErrOf(trial.Operator().Within("ward").OpenCase(t.Context(), PermitOpening(""))))
+	Must(t, ErrOf(trial.Operator().InDistrict("ward").OpenCase(t.Context(), PermitOpening(""))))
 }

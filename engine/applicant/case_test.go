@@ -141,7 +141,7 @@ func TestLanguage(t *testing.T) {
 	w.ok(err)
 	w.want("a prescribed slip", []any{slip.Language, slip.Number, slip.Code}, []any{i18n.VI, "02", seen.Code})
 
-	v.client = v.client.In(i18n.VI)
+	v.client = v.client.InLanguage(i18n.VI)
 	w.want("in Vietnamese", v.seen().Asks[0].Title, "Bổ sung giấy tờ còn thiếu")
 }
 

@@ -55,9 +55,9 @@ func WithReceipt(ctx context.Context, eng *engine.Engine, number, code string) (
 	return &Client{operator: operator, who: snapshot.Applicant{Receipt: key}}, nil
 }
 
-// In returns a copy of the client whose responses are in a language. The default is the engine's.
-func (c *Client) In(lang i18n.Lang) *Client {
-	return &Client{operator: c.operator.In(lang), who: c.who}
+// InLanguage returns a copy of the client whose responses are in a language. The default is the engine's.
+func (c *Client) InLanguage(lang i18n.Lang) *Client {
+	return &Client{operator: c.operator.InLanguage(lang), who: c.who}
 }
 
 // begin starts a call that reads with the operator's rights. Whatever it reads must therefore pass [Client.own], or be
@@ -72,7 +72,7 @@ func (c *Client) begin(ctx context.Context, mode core.Mode) (context.Context, *c
 // sender returns the engine's client that sends this applicant's commands to a district, or to none for "". It does
 // not check whose case a command is for, and its errors are the operator's.
 func (c *Client) sender(district string) *engine.Client {
-	return core.ForApplicant(c.operator.Within(district), c.who)
+	return core.ForApplicant(c.operator.InDistrict(district), c.who)
 }
 
 // requirePerson returns ErrDenied for a service that has not said for whom it acts.

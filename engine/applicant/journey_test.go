@@ -156,7 +156,7 @@ func TestOnlyTheCurrentDeskPrintsTheCode(t *testing.T) {
 	j.move("accept", nil)
 
 	for when, client := range map[string]*engine.Client{
-		"now": sender, "in the past": sender.At(before), "for the operator": j.city.Within("town"),
+		"now": sender, "in the past": sender.At(before), "for the operator": j.city.InDistrict("town"),
 	} {
 		for _, ref := range []string{j.filed.Number, replacement, journeyKey} {
 			j.wantError("the code of "+ref+" "+when, errOf(client.ReceiptCode(ctx, ref)), engine.ErrDenied)

@@ -81,7 +81,7 @@ func TestStrangersFindNothing(t *testing.T) {
 func TestAccountOwnsOnlyWhatItsServiceOpened(t *testing.T) {
 	w := newWorld(t)
 	opening := engine.Opening{Procedure: "copy", Applicant: "ann", Command: engine.Command{Actor: "alice"}}
-	atDesk, err := w.city.Operator().Within("town").OpenCase(t.Context(), opening)
+	atDesk, err := w.city.Operator().InDistrict("town").OpenCase(t.Context(), opening)
 	w.ok(err)
 	w.wantError("a case from the desk", errOf(w.account("ann").Case(t.Context(), atDesk.Number)), engine.ErrNotFound)
 	w.want("its receipt", w.holder(atDesk.Number).seen().Status, applicant.InProgress)
@@ -214,7 +214,7 @@ func TestListIsNotCutShort(t *testing.T) {
 	opening := engine.Opening{Procedure: "copy", Applicant: "ann", Command: engine.Command{Actor: "alice"}}
 	opening.Follows = v.number // which spares each the search for a predecessor
 	for range 1000 {
-		w.ok(errOf(w.city.Operator().Within("town").OpenCase(t.Context(), opening)))
+		w.ok(errOf(w.city.Operator().InDistrict("town").OpenCase(t.Context(), opening)))
 	}
 	w.want("her list", w.numbers(v.client), []string{v.number})
 }

@@ -187,7 +187,7 @@ func TestResultsOfChildrenComeWithTheWhole(t *testing.T) {
 func TestConfidentialCase(t *testing.T) {
 	w := newWorld(t)
 	opening := engine.Opening{Procedure: "report", Applicant: "ann", Command: engine.Command{Actor: "alice"}}
-	opened, err := w.city.Operator().Within("town").OpenCase(t.Context(), opening)
+	opened, err := w.city.Operator().InDistrict("town").OpenCase(t.Context(), opening)
 	w.ok(err)
 	w.wantError("an account", errOf(w.account("ann").Case(t.Context(), opened.Number)), engine.ErrNotFound)
 

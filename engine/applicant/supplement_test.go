@@ -19,7 +19,7 @@ func askedForPlanAgain(t *testing.T, pages int) *visitor {
 	}
 	answers := input{"form": engine.OnPaper, "name": "Ann", "plan": plan}
 	opening := engine.Opening{Procedure: "licence", Command: engine.Command{Actor: "alice", Input: answers}}
-	opened, err := w.city.Operator().Within("town").OpenCase(t.Context(), opening)
+	opened, err := w.city.Operator().InDistrict("town").OpenCase(t.Context(), opening)
 	w.ok(err)
 
 	v := w.holder(opened.Number)

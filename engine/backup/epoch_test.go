@@ -576,13 +576,13 @@ func TestANewDistrictSharesTheEpochOfTheOthers(t *testing.T) {
 	c = c.MustBackUp(backup.Options{})
 	wantWaiting := func(district string, want int) {
 		t.Helper()
-		if shown, err := admin.For(c.Engine.Operator().Within(district)).Approval(ctx); err != nil || len(shown.Epochs) != want {
+		if shown, err := admin.For(c.Engine.Operator().InDistrict(district)).Approval(ctx); err != nil || len(shown.Epochs) != want {
 			t.Fatalf("in %q there wait %+v, %v", district, shown.Epochs, err)
 		}
 	}
 	c.Load(MergedWard)
 	wantWaiting("city-ward", 2)
-	Must(t, ErrOf(admin.For(c.Engine.Operator().Within("city-ward")).Approve(ctx, "")))
+	Must(t, ErrOf(admin.For(c.Engine.Operator().InDistrict("city-ward")).Approve(ctx, "")))
 	wantWaiting("", 1)
 
 	c.Load(OtherWard)
@@ -597,7 +597,7 @@ func TestANewDistrictSharesTheEpochOfTheOthers(t *testing.T) {
 
 	Must(t, c.Advance(ctx, Monday.AddDate(0, 0, 2)))
 	c.Load(Inspectorate)
-	if d, err := c.Engine.Operator().Within("province").District(ctx); err != nil || len(d.Epochs) > 0 {
+	if d, err := c.Engine.Operator().InDistrict("province").District(ctx); err != nil || len(d.Epochs) > 0 {
 		t.Errorf("two days later a new district has the epochs %+v, %v", d.Epochs, err)
 	}
 }
@@ -650,7 +650,7 @@ func TestANewDistrictSharesTheEpochOfARollback(t *testing.T) {
 	wantEpochs(c, "shrunk")
 
 	c.Load(strings.NewReplacer("district: ward", "district: other", `police: ["police:hq"]`, "police: [desk]").Replace(Ward))
-	if d, err := c.Engine.Operator().Within("other").District(ctx); err != nil || len(d.Epochs) != 1 {
+	if d, err := c.Engine.Operator().InDistrict("other").District(ctx); err != nil || len(d.Epochs) != 1 {
 		t.Errorf("the new district has the epochs %+v, %v", d.Epochs, err)
 	}
 }

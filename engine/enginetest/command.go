@@ -96,7 +96,7 @@ func (r *runner) runCommand(ctx context.Context, l line) error {
 	if err != nil {
 		return err
 	}
-	client := r.client.Within(c.district)
+	client := r.client.InDistrict(c.district)
 
 	// The base of a command says which state of the case its actor has seen. The engine refuses a program's command
 	// without one, so a program has seen the case at the line's time unless the line names an entry.
@@ -205,7 +205,7 @@ func (r *runner) setOption(req *request, key, value string) error {
 func (r *runner) openCase(ctx context.Context, req *request) error {
 	opening := req.opening
 	opening.Command = req.command
-	result, err := r.client.Within(req.district).OpenCase(ctx, opening)
+	result, err := r.client.InDistrict(req.district).OpenCase(ctx, opening)
 	if err != nil {
 		return err
 	}
@@ -279,7 +279,7 @@ func (r *runner) audit(ctx context.Context) error {
 // auditCase folds the journal of one case, and compares its last entry's number, its state, its outcome and its holder
 // with those that the engine lists.
 func (r *runner) auditCase(ctx context.Context, named *namedCase) error {
-	client := r.client.Within(named.district)
+	client := r.client.InDistrict(named.district)
 	folded := casefile.Case{ID: named.id, District: named.district}
 	for entry, err := range client.Journal(ctx, named.id, 0) {
 		if err != nil {
@@ -312,7 +312,7 @@ func (r *runner) auditCase(ctx context.Context, named *namedCase) error {
 
 // charge prints the account of a case up to now: its working time by party and reason, and the shares of its lateness.
 func (r *runner) charge(ctx context.Context, c *namedCase) error {
-	shown, err := r.client.Within(c.district).Case(ctx, c.id)
+	shown, err := r.client.InDistrict(c.district).Case(ctx, c.id)
 	if err != nil {
 		return err
 	}

@@ -97,7 +97,7 @@ func (r *runner) runQuery(ctx context.Context, l line) error {
 // show prints the outcome of a case or, while it is open, who holds it, what they owe and by when. Its clocks follow,
 // and then its dependency cycles, which are requested documents that the applicant cannot obtain.
 func (r *runner) show(ctx context.Context, c *namedCase) error {
-	detail, err := r.client.Within(c.district).Case(ctx, c.id)
+	detail, err := r.client.InDistrict(c.district).Case(ctx, c.id)
 	if err != nil {
 		return err
 	}
@@ -200,7 +200,7 @@ func deref[T any](p *T) (v T) {
 // findings prints the findings of a case: the indicator, when it was proven, the entries
 // that prove it, and its message.
 func (r *runner) findings(ctx context.Context, c *namedCase) error {
-	detail, err := r.client.Within(c.district).Case(ctx, c.id)
+	detail, err := r.client.InDistrict(c.district).Case(ctx, c.id)
 	if err != nil {
 		return err
 	}

@@ -246,7 +246,7 @@ func (m *matter) do(words []string) {
 	if !isElsewhere {
 		district, actor = "north", words[1]
 	}
-	client := m.engine.Operator().Within(district)
+	client := m.engine.Operator().InDistrict(district)
 	event, isForRequest := strings.CutPrefix(words[2], "@")
 	cmd := engine.Command{Actor: actor, Event: event, Input: m.inputs(words[3:])}
 
@@ -287,7 +287,7 @@ func (m *matter) inputs(words []string) map[string]any {
 }
 
 func (m *matter) show(lang i18n.Lang) view.CaseDetail {
-	c, err := m.engine.Operator().In(lang).Case(m.Context(), m.number)
+	c, err := m.engine.Operator().InLanguage(lang).Case(m.Context(), m.number)
 	m.must(err)
 	return c
 }

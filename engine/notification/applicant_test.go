@@ -277,7 +277,7 @@ func TestAResultThatRestedOnAReopenedChildIsCorrected(t *testing.T) {
 	id := c.OpenWithContact(citizen)
 	c.Act(id, "consult", "an")
 	c.expect(time.Minute, "")
-	police, child := c.Within("police"), c.Row("ward", id).Children[0].ID
+	police, child := c.InDistrict("police"), c.Row("ward", id).Children[0].ID
 	Must(t, ErrOf(police.Do(ctx, child, engine.Command{Event: "agree", Actor: "dung"})))
 	c.expect(time.Minute, "")
 	c.Act(id, "sign", "chi")

@@ -54,13 +54,13 @@ func (c *notifyingCity) wantHeadline(id string) (view.Notification, string) {
 	Must(c.T, err)
 	holder, err := applicant.WithReceipt(ctx, c.Engine, receipt.Number, receipt.Code)
 	Must(c.T, err)
-	page, err := holder.In(i18n.VI).Case(ctx, receipt.Number)
+	page, err := holder.InLanguage(i18n.VI).Case(ctx, receipt.Number)
 	Must(c.T, err)
 	if text := sent[0].Text; !strings.Contains(text, page.Message) || strings.Contains(text, receipt.Code) {
 		c.T.Errorf("the page says %q, and the notification:\n%s", page.Message, text)
 	}
 
-	page, err = holder.In(i18n.EN).Case(ctx, receipt.Number)
+	page, err = holder.InLanguage(i18n.EN).Case(ctx, receipt.Number)
 	Must(c.T, err)
 	return sent[0], page.Message
 }

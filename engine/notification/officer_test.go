@@ -76,7 +76,7 @@ func TestALateStepSaysIfItHadNoTimeLeft(t *testing.T) {
 	id := c.OpenWithContact("")
 	hasNote := func(want bool) {
 		t.Helper()
-		detail, err := c.Client.In(i18n.VI).Case(t.Context(), id)
+		detail, err := c.Client.InLanguage(i18n.VI).Case(t.Context(), id)
 		Must(t, err)
 		expiry := detail.Journal[len(detail.Journal)-1].Message
 		if strings.Contains(detail.LateStepNote, note) != want || strings.Contains(expiry, note) != want {

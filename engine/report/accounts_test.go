@@ -22,7 +22,7 @@ import (
 
 func overviewIn(c *City, district string, period view.Period) report.City {
 	c.T.Helper()
-	doc, err := report.For(c.Within(district)).Overview(c.T.Context(), report.OverviewQuery{Period: period})
+	doc, err := report.For(c.InDistrict(district)).Overview(c.T.Context(), report.OverviewQuery{Period: period})
 	Must(c.T, err)
 	return doc
 }

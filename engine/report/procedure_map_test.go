@@ -59,7 +59,7 @@ func newKioskMarket(t *testing.T) market {
 	_, err := admin.For(m.Client).Publish(t.Context(), source.File{Name: "kiosk.yaml", Text: []byte(kioskProcedure)})
 	Must(t, err)
 	m.Load(strings.Replace(marketWard, "stall", "kiosk", 1))
-	m.Client = m.Engine.Operator().Within("town")
+	m.Client = m.Engine.Operator().InDistrict("town")
 	return m
 }
 

@@ -13,7 +13,7 @@ import (
 func addWard(c *City, file, id string) *City {
 	c.Load(Replaced(file, "district: ward", "district: "+id))
 	ward := *c
-	ward.Client = c.Within(id)
+	ward.Client = c.InDistrict(id)
 	return &ward
 }
 

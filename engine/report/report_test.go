@@ -67,7 +67,7 @@ func TestAReportFindsWhatWasFound(t *testing.T) {
 	if known || r.Cases.Due.Within != 2 {
 		t.Errorf("before the first: %d findings, %+v", len(r.Findings), r.Cases)
 	}
-	if _, err := report.For(c.Within("nowhere")).Report(t.Context(), report.ReportQuery{}); !errors.Is(err, engine.ErrNotFound) {
+	if _, err := report.For(c.InDistrict("nowhere")).Report(t.Context(), report.ReportQuery{}); !errors.Is(err, engine.ErrNotFound) {
 		t.Errorf("no district: %v", err)
 	}
 }

@@ -112,7 +112,7 @@ func TestAnOverviewKeepsWhatIsHeldApartFromWhoseTimeItWas(t *testing.T) {
 		}
 	}
 
-	doc, err := report.For(c.Within("ward").In("en")).Overview(t.Context(), report.OverviewQuery{Period: "2026-W11"})
+	doc, err := report.For(c.InDistrict("ward").InLanguage("en")).Overview(t.Context(), report.OverviewQuery{Period: "2026-W11"})
 	Must(t, err)
 	var queues []string
 	for _, q := range doc.Queues {
@@ -178,7 +178,7 @@ func TestPassingOnOrShelvingAnOverdueCaseImprovesNoFigureOfItsOfficer(t *testing
 func TestTheMessageListsAnOverdueCaseUnderItsLargestShare(t *testing.T) {
 	c, shelved := threeWeeks(t)
 	c.MustDo(shelved, "pass", "binh", march(18, 9))
-	doc, err := report.For(c.Within("ward").In("en")).Overview(t.Context(), report.OverviewQuery{Urgent: true})
+	doc, err := report.For(c.InDistrict("ward").InLanguage("en")).Overview(t.Context(), report.OverviewQuery{Urgent: true})
 	Must(t, err)
 
 	message := render.OverviewMessage(doc, i18n.EN)
@@ -210,7 +210,7 @@ func TestAConfidentialCaseIsInNoWeekAndNoQueue(t *testing.T) {
 func TestBadWeeksAreRefusedAndQueuesAreForOneDistrict(t *testing.T) {
 	c, _ := threeWeeks(t)
 	for period, district := range map[view.Period]string{"2025-W53": "ward", "2026-W11..2026-W10": "ward"} {
-		_, err := report.For(c.Within(district)).Overview(t.Context(), report.OverviewQuery{Period: period})
+		_, err := report.For(c.InDistrict(district)).Overview(t.Context(), report.OverviewQuery{Period: period})
 		if !errors.Is(err, engine.ErrInvalid) {
 			t.Errorf("%s in %q: %v", period, district, err)
 		}

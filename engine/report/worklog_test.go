@@ -77,7 +77,7 @@ func newMarket(t *testing.T, leave string) market {
 	_, err := admin.For(m.Client).Publish(t.Context(), source.File{Name: "stall.yaml", Text: []byte(stallProcedure)})
 	Must(t, err)
 	m.Load(marketWard + leave)
-	m.Client = m.Engine.Operator().Within("town")
+	m.Client = m.Engine.Operator().InDistrict("town")
 	return m
 }
 

@@ -92,7 +92,7 @@ func Example_form() {
 		log.Fatal(err)
 	}
 
-	uy := eng.As(view.Identity{District: "ward", Officer: "uy"}).In(i18n.EN)
+	uy := eng.As(view.Identity{District: "ward", Officer: "uy"}).InLanguage(i18n.EN)
 	handler := form{uy}
 	w := httptest.NewRecorder()
 	handler.ServeHTTP(w, httptest.NewRequest(http.MethodGet, "/permit", nil))

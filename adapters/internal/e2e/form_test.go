@@ -219,7 +219,7 @@ func TestAValidatorAndTheEngineNameTheSameBadFields(t *testing.T) {
 	testenv.NeedFull(t)
 	nodeModules(t, "ajv", "ajv-formats")
 	t.Parallel()
-	ward := openSampleDistricts(t, nil).Operator().Within(formWard)
+	ward := openSampleDistricts(t, nil).Operator().InDistrict(formWard)
 	district, err := ward.District(t.Context())
 	must(t, err)
 
@@ -260,7 +260,7 @@ func TestAValidatorAndTheEngineNameTheSameBadFields(t *testing.T) {
 func TestTheValidatorFindsAPlantedDifference(t *testing.T) {
 	nodeModules(t, "ajv", "ajv-formats")
 	t.Parallel()
-	ward := openSampleDistricts(t, nil).Operator().Within(formWard)
+	ward := openSampleDistricts(t, nil).Operator().InDistrict(formWard)
 	honest, _, _ := tryOpenings(t, ward, stall, engine.Applicant, 400)
 
 	trials := []trial{honest}
@@ -378,7 +378,7 @@ func TestARendererDrawsAFormThatTheEngineAccepts(t *testing.T) {
 	b.Click("Submit")
 	await(`document.querySelector("main + output").value`)
 
-	opened, err := eng.Operator().Within(formWard).Case(t.Context(), b.Eval(`document.querySelector("main + output").value`))
+	opened, err := eng.Operator().InDistrict(formWard).Case(t.Context(), b.Eval(`document.querySelector("main + output").value`))
 	must(t, err)
 	if got := fmt.Sprint(opened.Values); got != "map[cooks:false goods:cloth tables:4 trader:Huệ]" {
 		t.Errorf("the case has %s", got)

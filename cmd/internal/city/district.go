@@ -43,7 +43,7 @@ func (d *district) refresh(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	d.client = d.city.Engine.Operator().Within(d.name)
+	d.client = d.city.Engine.Operator().InDistrict(d.name)
 	d.timeline = rosters[d.name].Timeline
 	d.units = d.timeline.Latest().Units()
 	d.people = rosters[d.name].People

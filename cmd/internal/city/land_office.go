@@ -97,7 +97,7 @@ func (c *City) playLandMove(ward site, id string, move landMove) error {
 	switch {
 	// The land office acts in the request, which is a case of its own district.
 	case move.officer != "" && hasRequest:
-		client = c.Engine.Operator().Within(landOffice)
+		client = c.Engine.Operator().InDistrict(landOffice)
 		id = *holder.Office.Request
 	// The sample ward lists the head of a unit first, and this is no work for a head, so the last officer does it.
 	case move.officer == "" && len(officers) > 0:

@@ -23,7 +23,7 @@ func TestACaseBouncesBetweenAWardAndTheLandOffice(t *testing.T) {
 	_, err = town.Run(t.Context())
 	must(t, err)
 
-	ward := town.Engine.Operator().In("en").Within("phuong-xuan-huong")
+	ward := town.Engine.Operator().InLanguage("en").InDistrict("phuong-xuan-huong")
 	list, err := ward.Cases(t.Context(), view.Query{Report: view.ReportFilter{Pending: true, Agency: "Provincial land office", Circulating: true}})
 	must(t, err)
 	if len(list.Cases) != 1 {

@@ -23,7 +23,7 @@ func TestALiveCityHasALoopAndOutlivesItsVisitors(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	ward, stopped := town.Engine.Operator().Within("phuong-hoan-kiem"), -1
+	ward, stopped := town.Engine.Operator().InDistrict("phuong-hoan-kiem"), -1
 	town.Pace = func(ctx context.Context, at time.Time) error {
 		if stopped >= 0 || at.Before(city.Start.AddDate(0, 0, 3)) {
 			return nil

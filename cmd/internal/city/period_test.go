@@ -56,7 +56,7 @@ func TestAPeriodGivesTheSameAsTheWholeLog(t *testing.T) {
 	must(t, err)
 	_, err = town.Run(ctx)
 	must(t, err)
-	office := town.Engine.Operator().Within("phuong-thu-1")
+	office := town.Engine.Operator().InDistrict("phuong-thu-1")
 	enterLetterLate(t, office)
 	migrateLetters(t, office)
 	must(t, town.Engine.RunOnce(ctx))

@@ -30,7 +30,7 @@ func StartDemo(
 		return nil, nil, err
 	}
 
-	cal, err := town.Engine.Operator().Within(procedures.CityOffices).Calendar(ctx, "")
+	cal, err := town.Engine.Operator().InDistrict(procedures.CityOffices).Calendar(ctx, "")
 	if err != nil {
 		return nil, nil, err
 	}

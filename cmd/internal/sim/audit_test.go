@@ -165,7 +165,7 @@ func (w *world) everythingShown(address string) map[string]string {
 	show("the cases in the overview")(overview.Districts, err)
 	show("the metrics")(report.Totals(w.ctx, eng))
 	for _, district := range sortedKeys(w.districts) {
-		client := eng.Operator().Within(district)
+		client := eng.Operator().InDistrict(district)
 		show("the overview of " + district)(report.For(client).Overview(w.ctx, report.OverviewQuery{}))
 		show("the report of " + district)(report.For(client).Report(w.ctx, report.ReportQuery{}))
 		show("the history of " + district)(admin.For(client).DistrictHistory(w.ctx))
@@ -182,7 +182,7 @@ func (w *world) everythingShown(address string) map[string]string {
 		}
 	}
 	for label, c := range w.cases {
-		client := eng.Operator().Within(w.answersFor(c.District).District)
+		client := eng.Operator().InDistrict(w.answersFor(c.District).District)
 		show("the case " + label)(client.Case(w.ctx, c.Number))
 		values, _ := json.Marshal(c)
 		if marker := markerPattern.Find(values); marker != nil {

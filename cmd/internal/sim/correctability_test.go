@@ -52,7 +52,7 @@ func checkVersion(w *world, label string) {
 		return // a transferred case keeps its version
 	}
 	received := receiptOf(w, c)
-	then, err := w.engine.Operator().Within(c.District).At(received).District(w.ctx)
+	then, err := w.engine.Operator().InDistrict(c.District).At(received).District(w.ctx)
 	w.check(err)
 	// Going back to an earlier version withdraws the later one, whose cases the earlier one then takes.
 	wasAdopted := slices.ContainsFunc(w.sent, func(wr *write) bool {
@@ -134,7 +134,7 @@ func allowForSuspension(w *world, m mistake, got, want *view.CaseDetail) {
 		return
 	}
 
-	cal, err := w.engine.Operator().Within(got.District).Calendar(w.ctx, "")
+	cal, err := w.engine.Operator().InDistrict(got.District).Calendar(w.ctx, "")
 	w.check(err)
 	lasted := w.steps[m.index].duration("for")
 	for i := range min(len(got.Timers), len(want.Timers)) {

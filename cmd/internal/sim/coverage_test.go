@@ -126,7 +126,7 @@ func (c *coverage) addStored(w *world) {
 		return
 	}
 	for _, district := range []string{wardA, wardB} {
-		history, err := admin.For(w.engine.Operator().Within(district)).DistrictHistory(w.ctx)
+		history, err := admin.For(w.engine.Operator().InDistrict(district)).DistrictHistory(w.ctx)
 		w.check(err)
 		for _, change := range history.Changes {
 			c.seen["record "+change.Kind] = true

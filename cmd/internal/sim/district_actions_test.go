@@ -322,12 +322,12 @@ func (w *world) migrate(s step) {
 
 // trial tries a draft in a copy of ward A: a case is opened, refused and left there for a day. Nobody outside may notice.
 func (w *world) trial(step) {
-	trial, err := admin.For(w.engine.Operator().Within(wardA)).Trial(w.ctx, memory.New(memory.Config{Virtual: true}), w.procedureFile("permit", 4))
+	trial, err := admin.For(w.engine.Operator().InDistrict(wardA)).Trial(w.ctx, memory.New(memory.Config{Virtual: true}), w.procedureFile("permit", 4))
 	if errors.Is(err, engine.ErrInvalid) { // the ward has nobody for a role
 		return
 	}
 	w.check(err)
-	client := trial.Operator().Within(wardA)
+	client := trial.Operator().InDistrict(wardA)
 	opened, err := client.OpenCase(w.ctx, engine.Opening{Procedure: "permit", Command: engine.Command{
 		Actor: engine.Applicant,
 		Input: map[string]any{

@@ -71,7 +71,7 @@ func (p *province) apply(ward string, ago time.Duration) letter {
 
 // read returns the case of a letter, and notes its version and due date.
 func (p *province) read(got *letter) view.CaseDetail {
-	c, err := p.engine.Operator().Within(got.ward).Case(p.ctx, got.id)
+	c, err := p.engine.Operator().InDistrict(got.ward).Case(p.ctx, got.id)
 	p.check(err)
 	got.version = c.Version
 	got.due = c.Timers[0].Due.In(p.now.Location())

@@ -66,7 +66,7 @@ func (n *noLostUpdate) checkFile(w *world) {
 		action != "forget" && len(w.accepted()) == 0 {
 		return
 	}
-	doc, err := admin.For(w.engine.Operator().Within(wardA)).DistrictFile(w.ctx)
+	doc, err := admin.For(w.engine.Operator().InDistrict(wardA)).DistrictFile(w.ctx)
 	w.check(err)
 	before, after := *n, w.factsOf(doc.File)
 	n.file, n.position, n.versions = after, w.districts[wardA].Position, map[string]int{}

@@ -38,7 +38,7 @@ func (w *world) wait(s step) {
 func (w *world) untilOpen() time.Duration {
 	var calendars []*calendar.Calendar
 	for district := range w.districts {
-		cal, err := w.engine.Operator().Within(district).Calendar(w.ctx, "")
+		cal, err := w.engine.Operator().InDistrict(district).Calendar(w.ctx, "")
 		w.check(err)
 		calendars = append(calendars, cal)
 	}

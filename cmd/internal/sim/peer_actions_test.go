@@ -42,7 +42,7 @@ func (w *world) lookUpPlot(_ context.Context, c view.CaseDetail) (engine.Command
 
 // currentWebhook returns the webhook of ward A, or nil. A run has at most one at a time.
 func (w *world) currentWebhook() *webhook.Webhook {
-	doc, err := webhook.For(w.engine.Operator().Within(wardA)).List(w.ctx)
+	doc, err := webhook.For(w.engine.Operator().InDistrict(wardA)).List(w.ctx)
 	if w.check(err); len(doc.Webhooks) == 0 {
 		return nil
 	}

@@ -146,7 +146,7 @@ func (p *province) countDecisions() (count int) {
 
 // load exports the file of a district, edits it and loads it.
 func (p *province) load(by *engine.Client, district string, on calendar.Date, edit func(mapping)) error {
-	exported, err := admin.For(by.Within(district)).DistrictFile(p.ctx)
+	exported, err := admin.For(by.InDistrict(district)).DistrictFile(p.ctx)
 	if err != nil {
 		return err
 	}
@@ -156,7 +156,7 @@ func (p *province) load(by *engine.Client, district string, on calendar.Date, ed
 	edit(file)
 	text, err := yaml.Marshal(file)
 	p.check(err)
-	return p.loadFile(by.Within(district), source.File{Name: district, Text: text}, admin.LoadOptions{On: on})
+	return p.loadFile(by.InDistrict(district), source.File{Name: district, Text: text}, admin.LoadOptions{On: on})
 }
 
 // editing returns the change by which the province's administrator edits a district.
@@ -192,7 +192,7 @@ func (p *province) schedule(s step) (calendar.Date, time.Time) {
 func (p *province) sendAdoption(s step, req admin.Adoption) error {
 	req.Procedure = "letter"
 	req.Version = s.number("version")
-	return p.act(s, func() error { return p.adoptAs(p.administrator().Within(keeper), req) })
+	return p.act(s, func() error { return p.adoptAs(p.administrator().InDistrict(keeper), req) })
 }
 
 // adopt begins a pilot in some wards, or a rollout.

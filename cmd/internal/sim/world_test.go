@@ -349,7 +349,7 @@ func (w *world) observe() {
 
 // readCase returns a case as the operator sees it now.
 func (w *world) readCase(id string) view.CaseDetail {
-	c, err := w.engine.Operator().In(i18n.EN).Case(w.ctx, id)
+	c, err := w.engine.Operator().InLanguage(i18n.EN).Case(w.ctx, id)
 	w.check(err)
 	return c
 }

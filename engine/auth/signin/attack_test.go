@@ -119,7 +119,7 @@ func TestTheRegisterRecordsTokensAndInvitations(t *testing.T) {
 	o := newOffice(t)
 	secret := o.invite(o.As(gam, i18n.EN), "ward", "binh")
 	token := o.token("ward", "an", time.Hour)
-	history, err := admin.For(o.engine.Operator().In(i18n.EN).Within("ward")).DistrictHistory(t.Context())
+	history, err := admin.For(o.engine.Operator().InLanguage(i18n.EN).InDistrict("ward")).DistrictHistory(t.Context())
 	must(t, err)
 	last := history.Changes[len(history.Changes)-2:]
 	if last[0].By != "gam" || !strings.HasPrefix(last[0].Message, "link to set a password issued for binh") ||

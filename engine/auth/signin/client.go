@@ -49,7 +49,7 @@ const idLength = 12
 func (c *Client) NewToken(ctx context.Context, district, officer string, life time.Duration) (view.Token, error) {
 	district = cmp.Or(district, c.who.District)
 	officer = cmp.Or(officer, c.who.Officer)
-	if err := c.engine.Within(district).Can(ctx, auth.OpTokenNew, officer); err != nil {
+	if err := c.engine.InDistrict(district).Can(ctx, auth.OpTokenNew, officer); err != nil {
 		return view.Token{}, err
 	}
 
@@ -160,7 +160,7 @@ func (c *Client) Tokens(ctx context.Context, district string) (view.Tokens, erro
 // gets those that cover the lineage's province or, without a district, the tokens of all districts.
 func (c *Client) tokens(ctx context.Context, op auth.Operation, district string) ([]grant, error) {
 	district = cmp.Or(district, c.who.District)
-	client := c.engine.Within(district)
+	client := c.engine.InDistrict(district)
 	if err := client.Can(ctx, op, ""); err != nil {
 		return nil, err
 	}
@@ -229,7 +229,7 @@ const NounToken errs.Noun = "token"
 // old password stays valid until they use the link.
 func (c *Client) Invite(ctx context.Context, district, officer, server string) (view.Invitation, error) {
 	district = cmp.Or(district, c.who.District)
-	if err := c.engine.Within(district).Can(ctx, auth.OpPasswordReset, officer); err != nil {
+	if err := c.engine.InDistrict(district).Can(ctx, auth.OpPasswordReset, officer); err != nil {
 		return view.Invitation{}, err
 	}
 

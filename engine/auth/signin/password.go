@@ -365,7 +365,7 @@ func (a *Access) Invitation(ctx context.Context, secret, seed string) (Invitatio
 	}
 
 	if stored.By.Officer != "" { // otherwise the operator issued it, who needs no right
-		err := a.engine.As(stored.By).Within(stored.district).Can(ctx, auth.OpPasswordReset, stored.Officer)
+		err := a.engine.As(stored.By).InDistrict(stored.district).Can(ctx, auth.OpPasswordReset, stored.Officer)
 		if errors.Is(err, engine.ErrDenied) {
 			return Invitation{}, errUnauthenticated()
 		}

@@ -261,7 +261,7 @@ func TestAPasswordDoesNotFollowAMerger(t *testing.T) {
 	}
 	who, err := o.AuthenticateSession(t.Context(), session)
 	must(t, err)
-	must(t, o.engine.As(who).Within("merged").Can(t.Context(), auth.OpCaseList, ""))
+	must(t, o.engine.As(who).InDistrict("merged").Can(t.Context(), auth.OpCaseList, ""))
 
 	invitation := o.invite(o.operator(), "merged", "binh")
 	_, err = o.SetPassword(t.Context(), invitation, "", password, "")

@@ -47,7 +47,7 @@ func (c *Client) NewServiceToken(
 func (c *Client) newServiceToken(
 	ctx context.Context, district string, service view.Service, life time.Duration,
 ) (view.Token, error) {
-	client := c.engine.Within(district)
+	client := c.engine.InDistrict(district)
 	if err := client.Can(ctx, auth.OpTokenService, ""); err != nil {
 		return view.Token{}, err
 	}
@@ -193,7 +193,7 @@ func (c *Client) checkNameForAdministrator(ctx context.Context, district, name s
 	}
 
 	for _, member := range lineage {
-		history, err := admin.For(c.engine.Within(member)).DistrictHistory(ctx)
+		history, err := admin.For(c.engine.InDistrict(member)).DistrictHistory(ctx)
 		if err != nil {
 			return err
 		}
@@ -238,7 +238,7 @@ func (a *Access) checkIssuer(ctx context.Context, token *grant) error {
 		return errIssuerGone()
 	}
 
-	err = a.engine.As(issuer).Within(token.district).Can(ctx, auth.OpTokenService, "")
+	err = a.engine.As(issuer).InDistrict(token.district).Can(ctx, auth.OpTokenService, "")
 	if errors.Is(err, engine.ErrDenied) {
 		return errIssuerGone()
 	}

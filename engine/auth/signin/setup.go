@@ -138,7 +138,7 @@ func (a *Access) SetUp(ctx context.Context, setup Setup) (invitation string, err
 	who := setup.Administrator
 	options := admin.LoadOptions{By: who.Officer}
 	files := []source.File{setup.File}
-	if _, err := admin.For(operator.Within(who.District)).LoadDistricts(ctx, files, options); err != nil {
+	if _, err := admin.For(operator.InDistrict(who.District)).LoadDistricts(ctx, files, options); err != nil {
 		return "", err
 	}
 

@@ -23,7 +23,7 @@ func Example_features() {
 	if err != nil {
 		log.Fatal(err)
 	}
-	client := eng.Operator().Within("borough")
+	client := eng.Operator().InDistrict("borough")
 	overview, err := report.For(client).Overview(ctx, report.OverviewQuery{})
 	if err != nil {
 		log.Fatal(err)

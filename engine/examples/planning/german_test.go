@@ -87,7 +87,7 @@ func (g german) finding(f view.Finding) string {
 func TestACaseInGerman(t *testing.T) {
 	ctx, s := t.Context(), applied(t, demoCouncil())
 	check(t, s.engine.Advance(ctx, at("2026-06-15T17:00:01+01:00")))
-	alice := s.officer("alice@ambridge.gov.uk").In("de")
+	alice := s.officer("alice@ambridge.gov.uk").InLanguage("de")
 	seen, err := alice.Case(ctx, reference)
 	check(t, err)
 	g := german{seen.Zone}

@@ -47,7 +47,7 @@ func deploy(db store.Store, files fstest.MapFS) {
 
 	versions := map[string]int{}
 	for _, ward := range []string{"east", "west"} {
-		versions[ward] = must(eng.Operator().Within(ward).District(ctx)).Procedures[0].Version
+		versions[ward] = must(eng.Operator().InDistrict(ward).District(ctx)).Procedures[0].Version
 	}
 	fmt.Println(versions)
 }

@@ -69,7 +69,7 @@ func TestTheDueDateOfAStepThatIsEnteredAgain(t *testing.T) {
 // wantEarlierVisits checks how a case explains the little time that its step has.
 func (w *ward) wantEarlierVisits(id, want string) {
 	w.t.Helper()
-	c, err := w.engine.Operator().Within("ward").In("en").Case(w.t.Context(), id)
+	c, err := w.engine.Operator().InDistrict("ward").InLanguage("en").Case(w.t.Context(), id)
 	w.must(err)
 	if !strings.Contains(c.EarlierVisits, want) {
 		w.t.Errorf("Case().EarlierVisits = %q, want %q in it", c.EarlierVisits, want)

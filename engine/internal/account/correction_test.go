@@ -379,7 +379,7 @@ func TestAStepThatAMigrationRenamesKeepsItsRow(t *testing.T) {
 	migration := engine.Migration{
 		Procedure: "licence", From: 1, To: 2, States: renamed, Reason: "A wrong name", By: "quan",
 	}
-	_, err := w.engine.Operator().Within("ward").Migrate(t.Context(), migration)
+	_, err := w.engine.Operator().InDistrict("ward").Migrate(t.Context(), migration)
 	w.must(err)
 
 	w.play(`

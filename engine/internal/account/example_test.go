@@ -25,7 +25,7 @@ func Example() {
 		Calendars: procedures.Calendar,
 		Builtins:  []string{engine.Claim, engine.Assign},
 	}))
-	ward := eng.Operator().Within("ward")
+	ward := eng.Operator().InDistrict("ward")
 
 	receipt := engine.Command{Actor: "em", At: instant(0)}
 	id := must(ward.OpenCase(ctx, engine.Opening{Procedure: "licence", Command: receipt})).Case

@@ -44,7 +44,7 @@ func promisedFor89(t *testing.T) *ward {
 // its status has the case.
 func (w *ward) wantPromise(want string) {
 	w.t.Helper()
-	client := w.engine.Operator().Within("ward")
+	client := w.engine.Operator().InDistrict("ward")
 	c, err := client.Case(w.t.Context(), w.id)
 	w.must(err)
 
@@ -139,7 +139,7 @@ func TestAMigrationToALongerLimitIsDeducted(t *testing.T) {
 	w.play("10")
 
 	migration := engine.Migration{Procedure: "licence", From: 1, To: 2, Reason: "A wrong limit", By: "quan"}
-	_, err := w.engine.Operator().Within("ward").Migrate(t.Context(), migration)
+	_, err := w.engine.Operator().InDistrict("ward").Migrate(t.Context(), migration)
 	w.must(err)
 	w.wantPromise("89 pending, 10 office")
 }

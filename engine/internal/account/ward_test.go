@@ -230,7 +230,7 @@ func (w *ward) send(command string) error {
 		}
 	}
 
-	client := w.engine.Operator().Within(target.District)
+	client := w.engine.Operator().InDistrict(target.District)
 	if cmd.Event == "open" {
 		cmd.Event = ""
 		opened, err := client.OpenCase(ctx, engine.Opening{Procedure: procedure, Follows: w.id, Command: cmd})

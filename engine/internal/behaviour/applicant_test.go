@@ -120,7 +120,7 @@ func TestAVoidedCaseOfACommonNameIsReplacedUnderAnotherProcedureAfterAMerger(t *
 
 	c.Load(Replaced(ward, "district: ward", "district: merged\ncontinues: [ward]"))
 	Must(t, c.Advance(t.Context(), march(3, 9)))
-	merged := c.Within("merged")
+	merged := c.InDistrict("merged")
 	Must(t, ErrOf(merged.Do(t.Context(), mistake, engine.Command{Event: engine.Void, Actor: "an", Input: anyReason})))
 
 	o.ID, o.Procedure = "", "licence"

@@ -97,7 +97,7 @@ func newAsking(t *testing.T, districts ...string) *asking {
 		c.Load(text)
 	}
 	Must(t, c.Advance(t.Context(), Monday))
-	opened, err := c.Within("ward").OpenCase(t.Context(), engine.Opening{Procedure: "licence", Command: engine.Command{
+	opened, err := c.InDistrict("ward").OpenCase(t.Context(), engine.Opening{Procedure: "licence", Command: engine.Command{
 		Actor: "chi",
 		Input: map[string]any{"about": "Lê Văn C", "plan": ScanID},
 	}})
@@ -114,7 +114,7 @@ func (a *asking) do(district, id string, cmd engine.Command) error {
 	if slices.Contains([]string{"object", "note", engine.Reopen, "forward"}, cmd.Event) {
 		cmd = WithInput(cmd, engine.Reason, "Thiếu lối thoát")
 	}
-	_, err = a.Within(district).Do(a.T.Context(), id, cmd)
+	_, err = a.InDistrict(district).Do(a.T.Context(), id, cmd)
 	Must(a.T, a.RunOnce(a.T.Context()))
 	return err
 }
@@ -246,7 +246,7 @@ func TestADistrictThatConsentsAnswersWithoutSeeingTheCase(t *testing.T) {
 	if err != nil || shown.Values["about"] != "Lê Văn C" || shown.IsParentVisible {
 		t.Errorf("the request: %v, %v", shown.Values, err)
 	}
-	if _, err := an.Within("ward").Case(t.Context(), a.parent); err == nil {
+	if _, err := an.InDistrict("ward").Case(t.Context(), a.parent); err == nil {
 		t.Error("the brigade sees the parent")
 	}
 	a.mustRefuse(casefile.CodeNotYours, "brigade", request, engine.Command{Event: "agree", Actor: "khoa"})

@@ -93,7 +93,7 @@ func TestAsOfIsWhatWasTrueThen(t *testing.T) {
 				withdrawn = cmd.Event == "withdraw"
 				var said []string
 				for _, c := range both {
-					_, err := c.Within(district).Do(t.Context(), id, cmd)
+					_, err := c.InDistrict(district).Do(t.Context(), id, cmd)
 					said = append(said, RefusalCode(err))
 				}
 				if said[0] != said[1] {

@@ -43,7 +43,7 @@ func receive(c *City, text string) engine.Attachment {
 // readAttachment returns the content of a case's attachment, or the error.
 func readAttachment(c *City, district, id, name string) string {
 	c.T.Helper()
-	p, err := c.Within(district).Attachment(c.T.Context(), id, name)
+	p, err := c.InDistrict(district).Attachment(c.T.Context(), id, name)
 	var known *errs.Error
 	if errors.As(err, &known) {
 		return known.Message.EN
@@ -303,7 +303,7 @@ func TestAnAttachmentOfSeveralFiles(t *testing.T) {
 	if got != "%PDF-front|back|the document «form» has only the files 1 to 2" {
 		t.Errorf("form, question.2 and form.3 read %q, want the front, the back, and that there are only 2 files", got)
 	}
-	back, err := c.Within("ward").Attachment(t.Context(), a.Case, "form.2")
+	back, err := c.InDistrict("ward").Attachment(t.Context(), a.Case, "form.2")
 	if err != nil || back.Name != "Hoa 2.DOCX" || back.SaveAs != a.Number+"-form-2.docx" || back.Type != "application/octet-stream" || back.Close() != nil {
 		t.Errorf("Attachment(form.2) = %+v, %v; want Hoa 2.DOCX, an octet stream saved as %s-form-2.docx that closes without error", back, err, a.Number)
 	}

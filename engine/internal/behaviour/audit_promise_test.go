@@ -142,7 +142,7 @@ func TestAChainCountsOnlyInTheTotal(t *testing.T) {
 		}
 
 		for district, want := range map[string]int{"": 1, "east": 0, "west": 0} {
-			client := k.Within(district)
+			client := k.InDistrict(district)
 			doc, err := report.For(client).Overview(t.Context(), report.OverviewQuery{})
 			Must(t, err)
 			list, err := client.Cases(t.Context(), view.Query{Report: view.ReportFilter{PassedIn: doc.Period}})

@@ -156,7 +156,7 @@ func TestATransferTakesTheWholeCaseAlong(t *testing.T) {
 		// The first ward's erasure leaves the copy whole.
 		erasure := Erasure("plan")
 		erasure.Actor = "mai"
-		Must(t, ErrOf(k.Within("east").Do(t.Context(), first, erasure)))
+		Must(t, ErrOf(k.InDistrict("east").Do(t.Context(), first, erasure)))
 		doc, err := k.AsOfficer("west", "mai").Case(t.Context(), second)
 		Must(t, err)
 		if doc.Version != 2 || doc.Values["owner"] != "Lan" || doc.Follows != nil || len(doc.Documents) != 2 {
@@ -173,7 +173,7 @@ func TestATransferTakesTheWholeCaseAlong(t *testing.T) {
 
 		// What was erased stays behind.
 		erasure.Input["field"] = "owner"
-		Must(t, ErrOf(k.Within("west").Do(t.Context(), second, erasure)))
+		Must(t, ErrOf(k.InDistrict("west").Do(t.Context(), second, erasure)))
 		third := k.CaseOf("east", k.transfer("west", second, "east"))
 		text := render.Text(third, i18n.EN)
 		if len(third.Trail) != 2 || third.Values["owner"] != "" || !strings.Contains(text, doc.Number+", transferred") {
@@ -185,7 +185,7 @@ func TestATransferTakesTheWholeCaseAlong(t *testing.T) {
 		k.CheckAudit()
 		for _, ward := range []string{"east", "west"} {
 			checkBackupWarnings(k.City, ward)
-			Must(t, ErrOf(report.For(k.Within(ward)).Overview(t.Context(), report.OverviewQuery{})))
+			Must(t, ErrOf(report.For(k.InDistrict(ward)).Overview(t.Context(), report.OverviewQuery{})))
 		}
 	})
 }
@@ -206,7 +206,7 @@ func TestATransferCountsAgainstItsSenderOnly(t *testing.T) {
 			"west": {Received: 1, OnTime: 1, Promised: 1, PromiseKept: 1},
 		} {
 			for _, scope := range []string{ward, ""} {
-				doc, err := report.For(k.Within(scope)).Overview(t.Context(), query)
+				doc, err := report.For(k.InDistrict(scope)).Overview(t.Context(), query)
 				Must(t, err)
 				if got := doc.District(ward).Counts; got != want {
 					t.Errorf("%s within %q has %+v, want %+v", ward, scope, got, want)

@@ -40,7 +40,7 @@ func openedAndJoined(t *testing.T, s store.Store) {
 		t.Fatalf("child: %+v", v)
 	}
 	answered := Monday.Add(26 * time.Hour)
-	if _, err := c.Within("police").Do(t.Context(), child, engine.Command{Event: "agree", Actor: "dung", At: answered}); err != nil {
+	if _, err := c.InDistrict("police").Do(t.Context(), child, engine.Command{Event: "agree", Actor: "dung", At: answered}); err != nil {
 		t.Fatal(err)
 	}
 	if err := c.Advance(t.Context(), answered.Add(5*time.Hour)); err != nil { // delivered late
@@ -137,7 +137,7 @@ func TestAChildWaitsForSomebodyWhoCanTakeIt(t *testing.T) {
 		t.Errorf("child: %+v", x)
 	}
 	cmd := engine.Command{Event: "agree", Actor: "dung", At: Monday.Add(3 * time.Hour)}
-	if _, err := c.Within("county").Do(t.Context(), v.Children[0].ID, cmd); err != nil {
+	if _, err := c.InDistrict("county").Do(t.Context(), v.Children[0].ID, cmd); err != nil {
 		t.Fatal(err)
 	}
 	if err := c.RunOnce(t.Context()); err != nil {

@@ -58,7 +58,7 @@ func (c renamingCity) wantObjectionHeard(parent, child string, version int) {
 	if got := c.Row("police", child).Version; got != version {
 		c.T.Errorf("the child has version %d, want %d", got, version)
 	}
-	_, err := c.Within("police").Do(c.T.Context(), child, because("object", "dung", march(2, 16)))
+	_, err := c.InDistrict("police").Do(c.T.Context(), child, because("object", "dung", march(2, 16)))
 	Must(c.T, err)
 	Must(c.T, c.RunOnce(c.T.Context()))
 	if got := c.Row("ward", parent).State; got != "lapsed" {
@@ -105,7 +105,7 @@ func TestAChildThatIsRefusedNeverEndsTheWait(t *testing.T) {
 	child := c.consult(parent, 10)
 
 	Must(t, c.Advance(t.Context(), march(4, 11)))
-	if _, err := c.Within("police").Case(t.Context(), child); !errors.Is(err, engine.ErrNotFound) {
+	if _, err := c.InDistrict("police").Case(t.Context(), child); !errors.Is(err, engine.ErrNotFound) {
 		t.Errorf("reading the child: %v, want that it is not found", err)
 	}
 	if row := c.Row("ward", parent); row.State != "ask" || !row.Children[0].Open() {

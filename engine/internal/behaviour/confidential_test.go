@@ -64,7 +64,7 @@ func TestAConfidentialCaseDoesNotExistForOthers(t *testing.T) {
 			}
 			clients := func(p *probed) map[string]*engine.Client {
 				all := full.copies(p.AsOfficer("ward", officer))
-				return map[string]*engine.Client{"now": all["In"], "then": all["At, in the ward"], "at an entry": all["AtEntry, of "+full.id]}
+				return map[string]*engine.Client{"now": all["InLanguage"], "then": all["At, in the ward"], "at an entry": all["AtEntry, of "+full.id]}
 			}
 			// Asked by name, it is like a case that was never opened.
 			refs, isOfCase := []string{full.id, full.number, "0001", full.number + ".1"}, func(q *question) bool { return q.is(ofCase) }
@@ -87,7 +87,7 @@ func TestOnlyThoseWhoWorkOnAConfidentialCaseReadIt(t *testing.T) {
 	t.Parallel()
 	p := newConfidential(t, true)
 	for who, reads := range map[[2]string]bool{{"ward", "an"}: true, {"ward", "dung"}: true, {"ward", "em"}: false, {"province", "huong"}: false} {
-		client := p.AsOfficer(who[0], who[1]).Within("ward")
+		client := p.AsOfficer(who[0], who[1]).InDistrict("ward")
 		if doc, err := client.Case(t.Context(), p.id); err != nil || len(doc.Journal) < 5 {
 			t.Errorf("%s does not see its entries: %v", who[1], err)
 		}
@@ -164,11 +164,11 @@ func TestTheOperatorMeetsAConfidentialCaseAsTheOfficerWhomTheyName(t *testing.T)
 		if _, err := p.Options(t.Context(), p.id, note); !errors.Is(err, want) {
 			t.Errorf("the options of %s: %v", officer, err)
 		}
-		if _, err := p.Within("ward").Do(t.Context(), p.id, note); !errors.Is(err, want) {
+		if _, err := p.InDistrict("ward").Do(t.Context(), p.id, note); !errors.Is(err, want) {
 			t.Errorf("a note by %s: %v", officer, err)
 		}
 	}
-	work, err := p.Within("ward").Cases(t.Context(), view.Query{Mine: "binh"})
+	work, err := p.InDistrict("ward").Cases(t.Context(), view.Query{Mine: "binh"})
 	if Must(t, err); len(work.Cases) > 0 {
 		t.Errorf("the work of binh: %+v", work.Cases)
 	}
@@ -178,7 +178,7 @@ func TestTheOperatorMeetsAConfidentialCaseAsTheOfficerWhomTheyName(t *testing.T)
 func TestAnAuditorAdmitsAReaderIfNoneIsLeft(t *testing.T) {
 	for name, auditor := range map[string]func(*City) (*engine.Client, string){
 		"em":             func(c *City) (*engine.Client, string) { return c.AsOfficer("ward", "em"), "" },
-		"province:huong": func(c *City) (*engine.Client, string) { return c.AsOfficer("province", "huong").Within("ward"), "" },
+		"province:huong": func(c *City) (*engine.Client, string) { return c.AsOfficer("province", "huong").InDistrict("ward"), "" },
 		"the operator":   func(c *City) (*engine.Client, string) { return c.Client, "em" },
 	} {
 		t.Run(name, func(t *testing.T) {

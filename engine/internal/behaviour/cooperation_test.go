@@ -89,7 +89,7 @@ func TestASupplementCountsFromWhenItCameToEitherDesk(t *testing.T) {
 			if (len(c.Findings) > 0) != isWardsFault {
 				t.Errorf("findings: %+v", c.Findings)
 			}
-			sheet, err := d.In(i18n.VI).Within("ward").Slip(t.Context(), engine.SlipQuery{Case: id, Kind: view.SlipControl})
+			sheet, err := d.InLanguage(i18n.VI).InDistrict("ward").Slip(t.Context(), engine.SlipQuery{Case: id, Kind: view.SlipControl})
 			Must(t, err)
 			if last := sheet.Handovers[len(sheet.Handovers)-1]; last.Result != "" || !strings.Contains(last.Note, "04/03/2026") {
 				t.Errorf("the control sheet ends with %+v", last)
@@ -97,7 +97,7 @@ func TestASupplementCountsFromWhenItCameToEitherDesk(t *testing.T) {
 			if heading := c.Timeline.Heading; strings.Contains(heading, "(near)") == isWardsFault {
 				t.Errorf("the picture says %q", heading)
 			}
-			overview, err := report.For(d.Within("ward")).Overview(t.Context(), report.OverviewQuery{Findings: true})
+			overview, err := report.For(d.InDistrict("ward")).Overview(t.Context(), report.OverviewQuery{Findings: true})
 			if err != nil || len(overview.Lost) != 1 || Deref(overview.Lost[0].Party.District) != home {
 				t.Errorf("time lost: %+v, %v", overview.Lost, err)
 			}
@@ -168,7 +168,7 @@ func TestReportsShowTheDelayOfAnAskedDistrict(t *testing.T) {
 	}
 	checkLoss := func(district string) {
 		t.Helper()
-		doc, err := report.For(d.Within(district)).Overview(t.Context(), report.OverviewQuery{Findings: true})
+		doc, err := report.For(d.InDistrict(district)).Overview(t.Context(), report.OverviewQuery{Findings: true})
 		if err != nil || len(doc.Lost) != 1 || Deref(doc.Lost[0].Party.Unit) != "prevention" || doc.Lost[0].Seconds != 17*3600 {
 			t.Errorf("time lost in %q: %+v, %v", district, doc.Lost, err)
 		}
@@ -219,7 +219,7 @@ func TestASlipNamesNoAbsentSigner(t *testing.T) {
 
 func TestAnOfficeThatIsAskedAgainSeesItsStandingObjection(t *testing.T) {
 	a := newAsking(t, askedBrigade+"answers: [ward]\n", wardAskingBrigade)
-	hoa := a.AsOfficer("brigade", "hoa").In(i18n.EN)
+	hoa := a.AsOfficer("brigade", "hoa").InLanguage(i18n.EN)
 	const stands = "This office objected on 02/03/2026, in request ward-260302-0001.1. That objection stands, and agreeing now lifts it."
 	for i, round := range []struct{ want, answer string }{{"", "object"}, {stands, "agree"}, {"", "agree"}} {
 		// An office that has agreed is asked again only about something new.

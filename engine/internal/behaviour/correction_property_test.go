@@ -50,7 +50,7 @@ func (w *erring) must(err error) {
 // try sends a command, and reports whether it was accepted.
 func (w *erring) try(district, id string, cmd engine.Command) bool {
 	cmd.At = w.now
-	_, err := w.Within(district).Do(w.r.Context(), id, cmd)
+	_, err := w.InDistrict(district).Do(w.r.Context(), id, cmd)
 	if _, isRefused := errors.AsType[*errs.RefusedError](err); !isRefused {
 		w.must(err)
 	}

@@ -91,7 +91,7 @@ func TestACorrectionReachesAnOpenChild(t *testing.T) {
 		t.Errorf("the child has %v", got.Values)
 	}
 
-	_, err := c.Within("police").Do(t.Context(), child, engine.Command{Event: "agree", Actor: "dung", At: march(2, 15)})
+	_, err := c.InDistrict("police").Do(t.Context(), child, engine.Command{Event: "agree", Actor: "dung", At: march(2, 15)})
 	Must(t, err)
 	Must(t, c.RunOnce(t.Context()))
 	options, err := c.Options(t.Context(), id, because(engine.Correct, "binh", time.Time{}, "name", "Mai Hòa"))
@@ -114,7 +114,7 @@ func TestAReopenedChildKeepsItsOwnLaterCorrection(t *testing.T) {
 		child := c.Row("ward", id).Children[0].ID
 		inChild := func(cmd engine.Command) {
 			t.Helper()
-			Must(t, errors.Join(ErrOf(c.Within("police").Do(t.Context(), child, cmd)), c.RunOnce(t.Context())))
+			Must(t, errors.Join(ErrOf(c.InDistrict("police").Do(t.Context(), child, cmd)), c.RunOnce(t.Context())))
 			if c.Row("police", child).Pending != nil {
 				t.Fatal("a head must confirm")
 			}
@@ -220,7 +220,7 @@ func TestThePreviewShowsThatAMistypedTimeMovesTheApplication(t *testing.T) {
 	c := licenceCity(t)
 	id := licenceOf(c, "Mai Thị Hòa", march(3, 8))
 	cmd := because(engine.ReceivedEarlier, "binh", march(3, 9), engine.Stated, "2026-02-03T09:00")
-	options, err := c.In("en").Options(t.Context(), id, cmd)
+	options, err := c.InLanguage("en").Options(t.Context(), id, cmd)
 	Must(t, err)
 
 	i := slices.IndexFunc(options.Options, func(o view.Option) bool { return o.Event == cmd.Event })

@@ -18,7 +18,7 @@ type marchFigures struct{ received, late int }
 // wantMarchFigures checks every response that has these figures, before and after the summaries catch up.
 func wantMarchFigures(c *City, want marchFigures) {
 	c.T.Helper()
-	ctx, client := c.T.Context(), c.Client.Within("ward")
+	ctx, client := c.T.Context(), c.Client.InDistrict("ward")
 	check := func(source string, received, late int) {
 		c.T.Helper()
 		if got := (marchFigures{received, late}); got != want {

@@ -85,8 +85,8 @@ func (c *nation) count(work func()) map[string]int {
 
 func TestAFirstRequestCostsTheSameAmongFewAndManyWards(t *testing.T) {
 	ctx := t.Context()
-	clerk := func(n *City) *engine.Client { return n.AsOfficer("ward-0", "an").Within("") }
-	administrator := func(n *City) *engine.Client { return n.AsOfficer("ward-0", "chi").Within("") }
+	clerk := func(n *City) *engine.Client { return n.AsOfficer("ward-0", "an").InDistrict("") }
+	administrator := func(n *City) *engine.Client { return n.AsOfficer("ward-0", "chi").InDistrict("") }
 	refused := func(err, kind error) error {
 		if errors.Is(err, kind) {
 			return nil
@@ -102,10 +102,10 @@ func TestAFirstRequestCostsTheSameAmongFewAndManyWards(t *testing.T) {
 		"administrator's coverage": func(n *City) error { return ErrOf(admin.For(administrator(n)).Coverage(ctx)) },
 		"administrator's wards":    func(n *City) error { return ErrOf(administrator(n).Districts(ctx)) },
 		"auditor's cases": func(n *City) error {
-			return ErrOf(n.AsOfficer("ward-0", "em").Within("").Cases(ctx, view.Query{}))
+			return ErrOf(n.AsOfficer("ward-0", "em").InDistrict("").Cases(ctx, view.Query{}))
 		},
 		"right to reset": func(n *City) error {
-			return n.AsOfficer("ward-0", "chi").Within("ward-0").Can(ctx, auth.OpPasswordReset, "chi")
+			return n.AsOfficer("ward-0", "chi").InDistrict("ward-0").Can(ctx, auth.OpPasswordReset, "chi")
 		},
 		"ward by its title": func(n *City) error {
 			return ErrOf(clerk(n).Resolve(ctx, errs.NounDistrict, engine.Scope{}, "Xã số 17"))
@@ -168,7 +168,7 @@ func TestLoadingAWardAsksAboutNoOther(t *testing.T) {
 
 func TestMetadataThatIsMissingOrBehindChangesNoAnswer(t *testing.T) {
 	c, ctx := newNation(t, 20), t.Context()
-	Must(t, ErrOf(c.newNode(nil).Within("ward-2").OpenCase(ctx, PermitOpening(""))))
+	Must(t, ErrOf(c.newNode(nil).InDistrict("ward-2").OpenCase(ctx, PermitOpening(""))))
 	old, err := c.Item(ctx, kv.Metadata.Kind(), "ward-2", "")
 	Must(t, err)
 	c.newNode(nil).Load(Replaced(Replaced(nationWard(2), "roles:\n", "roles:\n  auditor: [\"ward-0:office\"]\n"), "an-2", "moved"))
@@ -181,7 +181,7 @@ func TestMetadataThatIsMissingOrBehindChangesNoAnswer(t *testing.T) {
 		n := c.newNode(nil)
 		a.coverage, err = admin.For(n.AsOfficer("ward-0", "em")).Coverage(ctx)
 		Must(t, err)
-		wards, err := n.AsOfficer("ward-0", "em").Within("").Districts(ctx)
+		wards, err := n.AsOfficer("ward-0", "em").InDistrict("").Districts(ctx)
 		Must(t, err)
 		for _, d := range wards.Districts {
 			a.audited = append(a.audited, d.District)
@@ -201,7 +201,7 @@ func TestMetadataThatIsMissingOrBehindChangesNoAnswer(t *testing.T) {
 		if got := ask(); !reflect.DeepEqual(got, want) {
 			t.Errorf("%s: %+v, want %+v", name, got, want)
 		}
-		if doc, err := audit.For(c.newNode(nil).Within("ward-2")).Audit(ctx, ""); err != nil || !doc.Audit.OK {
+		if doc, err := audit.For(c.newNode(nil).InDistrict("ward-2")).Audit(ctx, ""); err != nil || !doc.Audit.OK {
 			t.Errorf("%s: the audit: %+v, %v", name, doc, err)
 		}
 	}
@@ -226,14 +226,14 @@ func TestAnAuditFindsAlteredMetadata(t *testing.T) {
 		`"codes":`:      `"continued_by":"ward-0","codes":`, // hides it at sign-in
 	} {
 		Must(t, c.PutItems(ctx, "ward-1", []store.Item{{Kind: kv.Metadata.Kind(), Value: []byte(Replaced(string(value), old, altered))}}))
-		if doc, err := audit.For(c.newNode(nil).Within("ward-1")).Audit(ctx, ""); err != nil || !strings.Contains(doc.Audit.Verdict.EN, "metadata") {
+		if doc, err := audit.For(c.newNode(nil).InDistrict("ward-1")).Audit(ctx, ""); err != nil || !strings.Contains(doc.Audit.Verdict.EN, "metadata") {
 			t.Errorf("Audit with %s planted says %q, %v; want it to name the metadata", altered, doc.Audit.Verdict.EN, err)
 		}
 	}
 
 	older := Replaced(stored, `"codes":`, `"calendar":"vietnam+ward-1","edition":"2026-09","codes":`)
 	Must(t, kv.Metadata.PutBytes(ctx, c, "ward-1", "", []byte(older)))
-	if doc, err := audit.For(c.newNode(nil).Within("ward-1")).Audit(ctx, ""); err != nil || strings.Contains(doc.Audit.Verdict.EN, "metadata") {
+	if doc, err := audit.For(c.newNode(nil).InDistrict("ward-1")).Audit(ctx, ""); err != nil || strings.Contains(doc.Audit.Verdict.EN, "metadata") {
 		t.Errorf("Audit with fields that only 0.4.0 wrote says %q, %v; want no fault in the metadata", doc.Audit.Verdict.EN, err)
 	}
 }
@@ -255,7 +255,7 @@ func TestNoMetadataIsStoredOfALostRegister(t *testing.T) {
 
 func TestMetadataKeepsNothingOfAnErasedLogin(t *testing.T) {
 	c, ctx := newNation(t, 1), t.Context()
-	Must(t, admin.For(c.newNode(nil).Within("ward-0")).ForgetOfficer(ctx, "an"))
+	Must(t, admin.For(c.newNode(nil).InDistrict("ward-0")).ForgetOfficer(ctx, "an"))
 	var meta register.Metadata
 	value, _ := c.Item(ctx, kv.Metadata.Kind(), "ward-0", "")
 	if json.Unmarshal(value, &meta) == nil && meta.Logins != nil && meta.MayHaveLogin("an-0", false) {
@@ -269,7 +269,7 @@ func TestAWardThatWasQuietIsToldAsAnyOther(t *testing.T) {
 	Must(t, n.RunOnce(ctx))
 	o := PermitOpening("")
 	o.At = time.Time{}
-	Must(t, ErrOf(n.Within("ward-3").OpenCase(ctx, o)))
+	Must(t, ErrOf(n.InDistrict("ward-3").OpenCase(ctx, o)))
 	n.Load(Replaced(nationWard(4), "an-4", "other"))
 	Must(t, n.Advance(ctx, Monday.Add(10*time.Minute)))
 	if got := mail.Take(); len(got) != 1 || got[0].District != "ward-4" {

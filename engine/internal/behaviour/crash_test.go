@@ -162,7 +162,7 @@ func act(ctx context.Context, e *engine.Engine) (engine.Result, error) {
 	o := PermitOpening(id)
 	o.At = time.Time{}
 	district := []string{"ward", "ward", "police"}[rand.IntN(3)]
-	client := e.Operator().Within(district)
+	client := e.Operator().InDistrict(district)
 	list, err := client.Cases(ctx, view.Query{Open: true})
 	if err != nil {
 		return engine.Result{}, err

@@ -183,7 +183,7 @@ func testDamagedJournal(t *testing.T, kind string, isSummarised, isRestarted boo
 
 	want := []view.DamagedCase{{District: "ward", Number: broken.Number}}
 	c.checkQueries("at once", sound.Case, want)
-	police, policeErr := report.For(c.Within("police")).Overview(ctx, report.OverviewQuery{})
+	police, policeErr := report.For(c.InDistrict("police")).Overview(ctx, report.OverviewQuery{})
 	if policeErr != nil || police.Damaged != nil {
 		t.Errorf("the overview of the police: damaged %v; error %v", police.Damaged, policeErr)
 	}

@@ -91,7 +91,7 @@ func (d *deployment) start(files fstest.MapFS, version int, warning string) {
 
 func (d *deployment) wantVersion(want int) {
 	d.Helper()
-	borough, err := d.city.Within("borough").District(d.Context())
+	borough, err := d.city.InDistrict("borough").District(d.Context())
 	Must(d.T, err)
 	got := 0
 	for _, running := range borough.Procedures {
@@ -103,7 +103,7 @@ func (d *deployment) wantVersion(want int) {
 }
 
 func (d *deployment) adopt(adoption admin.Adoption) error {
-	return ErrOf(admin.For(d.city.Within(d.keeper)).Adopt(d.Context(), adoption))
+	return ErrOf(admin.For(d.city.InDistrict(d.keeper)).Adopt(d.Context(), adoption))
 }
 
 // load loads the keeper and the procedure of a release by hand.
@@ -212,7 +212,7 @@ func TestDeploymentWaitsForTheLegalDate(t *testing.T) {
 	forEachKeeper(t, func(d *deployment) {
 		d.start(d.files(2, 2, "[An act]", `[An act], from: "2026-12-01"`), 1, "takes effect later")
 		// An export must keep the version that is to come.
-		keeper := admin.For(d.city.Within(d.keeper))
+		keeper := admin.For(d.city.InDistrict(d.keeper))
 		exported, err := keeper.DistrictFile(d.Context())
 		Must(d.T, err)
 		Must(d.T, ErrOf(d.city.TryLoad(exported.File, admin.LoadOptions{})))

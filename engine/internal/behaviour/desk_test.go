@@ -91,7 +91,7 @@ func licenceFor(owner string) engine.Opening {
 // receive opens a case in "ward" as An of a district.
 func (d twoWards) receive(home, owner string) engine.Result {
 	d.t.Helper()
-	result, err := d.AsOfficer(home, "an").Within("ward").OpenCase(d.t.Context(), licenceFor(owner))
+	result, err := d.AsOfficer(home, "an").InDistrict("ward").OpenCase(d.t.Context(), licenceFor(owner))
 	testcity.Must(d.t, err)
 	return result
 }
@@ -120,7 +120,7 @@ func TestAListByWorkerOmitsTheWorkOfANamesakeInAnotherDistrict(t *testing.T) {
 
 	query := view.Query{Report: view.ReportFilter{TakenInBy: "near", WorkedIn: "2026", Worker: "chi"}}
 	for district, want := range map[string]int{"ward": 1, "near": 0} {
-		if got := d.count(d.Operator().Within(district), query); got != want {
+		if got := d.count(d.Operator().InDistrict(district), query); got != want {
 			t.Errorf("Chi of %s has worked on %d cases, want %d", district, got, want)
 		}
 	}
@@ -175,12 +175,12 @@ func TestOpeningsThatADeskCannotMakeElsewhere(t *testing.T) {
 	} {
 		o := licenceFor("Minh")
 		change(&o)
-		if _, err := d.AsOfficer("near", "an").Within("ward").OpenCase(t.Context(), o); !isNotYours(err) && !errors.Is(err, engine.ErrInvalid) {
+		if _, err := d.AsOfficer("near", "an").InDistrict("ward").OpenCase(t.Context(), o); !isNotYours(err) && !errors.Is(err, engine.ErrInvalid) {
 			t.Errorf("%s: OpenCase in another ward = %v, want not_yours or ErrInvalid", name, err)
 		}
 	}
 	service := view.Identity{District: "near", Officer: "binh", Service: &view.Service{Name: "portal", Procedures: []string{"licence"}, ForOfficers: true}}
-	if _, err := d.As(service).Within("ward").OpenCase(t.Context(), licenceFor("Minh")); !errors.Is(err, engine.ErrDenied) {
+	if _, err := d.As(service).InDistrict("ward").OpenCase(t.Context(), licenceFor("Minh")); !errors.Is(err, engine.ErrDenied) {
 		t.Errorf("a service: %v", err)
 	}
 	if n := d.count(d.Client, view.Query{}); n != 0 {
@@ -194,7 +194,7 @@ func TestOneCommandIDOpensDifferentCasesInTwoDistricts(t *testing.T) {
 	o.ID = "1"
 	var results []engine.Result
 	for _, district := range []string{"near", "ward", "ward"} {
-		result, err := d.AsOfficer("near", "an").Within(district).OpenCase(t.Context(), o)
+		result, err := d.AsOfficer("near", "an").InDistrict(district).OpenCase(t.Context(), o)
 		testcity.Must(t, err)
 		results = append(results, result)
 	}
@@ -209,7 +209,7 @@ func TestRelativesOfATakenInCaseStayHidden(t *testing.T) {
 	testcity.Must(t, d.send("ward", "an", withdrawn.Case, "withdraw"))
 	original := d.receive("ward", "Lan")
 	desk := d.AsOfficer("near", "an")
-	if numbers, err := desk.Within("ward").Duplicates(t.Context(), licenceFor("Lan")); err != nil || len(numbers) > 0 {
+	if numbers, err := desk.InDistrict("ward").Duplicates(t.Context(), licenceFor("Lan")); err != nil || len(numbers) > 0 {
 		t.Errorf("the desk is warned of %v: %v", numbers, err)
 	}
 	byOperator := licenceFor("Minh")
@@ -275,7 +275,7 @@ func TestDeskHasItsRightsOnlyAsLongAsTheRegistersGiveThem(t *testing.T) {
 			if err := d.send(c.home, "binh", opened.Number, "give"); c.isKept && err != nil || !c.isKept && !errors.Is(err, engine.ErrNotFound) {
 				t.Errorf("the hand-over: %v", err)
 			}
-			_, err := audit.For(d.Within("")).Audit(t.Context(), opened.Case)
+			_, err := audit.For(d.InDistrict("")).Audit(t.Context(), opened.Case)
 			testcity.Must(t, err)
 		})
 	}

@@ -50,7 +50,7 @@ func TestADuplicateIsFoundAcrossAMerger(t *testing.T) {
 
 	c.Load(Replaced(Ward, "district: ward", "district: town\ncontinues: [ward]"))
 	Must(t, c.Advance(t.Context(), march(3, 9)))
-	town := c.Within("town")
+	town := c.InDistrict("town")
 	o.At = time.Time{}
 
 	for key, want := range map[string][]string{"": {first.Number}, "PP-2": {first.Number}, "PP-1": nil} {

@@ -27,7 +27,7 @@ func TestAChildsEventsNameItsParent(t *testing.T) {
 	Must(t, err)
 	c.MustDo(parent.Case, "consult", "an", Monday.Add(time.Hour))
 	Must(t, c.RunOnce(ctx))
-	fed, err := c.Within("police").Feed(ctx, view.FeedID{}, 100)
+	fed, err := c.InDistrict("police").Feed(ctx, view.FeedID{}, 100)
 	Must(t, err)
 	for _, events := range [][]view.Event{delivered, fed} {
 		if !slices.ContainsFunc(events, func(e view.Event) bool { return e.Case != parent.Case }) {

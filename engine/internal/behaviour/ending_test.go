@@ -127,7 +127,7 @@ func TestWhoeverKeepsTheirRowKeepsTheTotal(t *testing.T) {
 	if v.Timers[0].Overdue || !testcity.Deref(v.Decided).Equal(c.now) || v.HandedOver != nil {
 		t.Errorf("overdue %v, decided %v, handed over %v", v.Timers[0].Overdue, v.Decided, v.HandedOver)
 	}
-	r, err := report.For(c.At(c.now).In(i18n.EN)).Report(t.Context(), report.ReportQuery{})
+	r, err := report.For(c.At(c.now).InLanguage(i18n.EN)).Report(t.Context(), report.ReportQuery{})
 	testcity.Must(t, err)
 	if got := r.Districts[0].Agencies; len(got) != 1 || got[0] != (report.AgencyWait{Title: "Health", Asked: 1, Waited: 864 * 60}) {
 		t.Errorf("the outside body is charged with %+v", got)

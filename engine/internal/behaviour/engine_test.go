@@ -53,14 +53,14 @@ func TestACaseRunsToItsEnd(t *testing.T) {
 func TestACaseOfAnotherDistrictIsNotFound(t *testing.T) {
 	c := VirtualCity(t)
 	id := c.Open("").Case
-	_, err := c.Within("police").Do(t.Context(), id, engine.Command{Event: "pass", Actor: "an", At: Monday})
+	_, err := c.InDistrict("police").Do(t.Context(), id, engine.Command{Event: "pass", Actor: "an", At: Monday})
 	if !errors.Is(err, engine.ErrNotFound) {
 		t.Errorf("do: %v", err)
 	}
-	if _, err := c.Within("police").Case(t.Context(), id); !errors.Is(err, engine.ErrNotFound) {
+	if _, err := c.InDistrict("police").Case(t.Context(), id); !errors.Is(err, engine.ErrNotFound) {
 		t.Errorf("case: %v", err)
 	}
-	if _, err := c.Within("nowhere").Do(t.Context(), id, engine.Command{Event: "pass", Actor: "an", At: Monday}); !errors.Is(err, engine.ErrNotFound) {
+	if _, err := c.InDistrict("nowhere").Do(t.Context(), id, engine.Command{Event: "pass", Actor: "an", At: Monday}); !errors.Is(err, engine.ErrNotFound) {
 		t.Errorf("no district: %v", err)
 	}
 	if district, err := c.Operator().Resolve(t.Context(), errs.NounDistrict, engine.Scope{Case: id}, ""); err != nil || district != "ward" {

@@ -96,7 +96,7 @@ func TestThePublicPagesApplyOnlyWhereTheDistrictLetsThem(t *testing.T) {
 	wantDenied("once it is switched off")
 	seenBy(t, citizen, number)
 
-	history, err := admin.For(c.In(i18n.EN)).DistrictHistory(ctx)
+	history, err := admin.For(c.InLanguage(i18n.EN)).DistrictHistory(ctx)
 	Must(t, err)
 	var switches []string
 	for _, change := range history.Changes {

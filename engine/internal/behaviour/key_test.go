@@ -163,11 +163,11 @@ func TestKeysSurviveAMerger(t *testing.T) {
 	for district, actor := range map[string]string{"ward": "an", "hamlet": "ba"} {
 		o := keyed("PP-2")
 		o.Actor = actor
-		_, err := c.Within(district).OpenCase(t.Context(), o)
+		_, err := c.InDistrict(district).OpenCase(t.Context(), o)
 		Must(t, err)
 	}
 	c.Load(strings.Replace(MergedWard, "continues: ward", "continues: [ward, hamlet]", 1))
-	city, later := c.Within("city-ward"), keyed("PP-1")
+	city, later := c.InDistrict("city-ward"), keyed("PP-1")
 	later.At = Monday.AddDate(0, 0, 1)
 	if again, err := city.OpenCase(t.Context(), later); err != nil || !again.Replayed || again.Case != first.Case {
 		t.Errorf("opened again: %+v, %v", again, err)
@@ -198,11 +198,11 @@ func TestAReplacementKeepsItsKeyThroughASecondMerger(t *testing.T) {
 
 	merge("district: town\ncontinues: ward")
 	o.Follows, o.At = "HS-77", march(3, 10)
-	replacement, err := c.Within("town").OpenCase(t.Context(), o)
+	replacement, err := c.InDistrict("town").OpenCase(t.Context(), o)
 	Must(t, err)
 
 	merge("district: city\ncontinues: town")
-	found, err := c.Within("city").Case(t.Context(), "HS-77")
+	found, err := c.InDistrict("city").Case(t.Context(), "HS-77")
 	if Must(t, err); found.ID != replacement.Case {
 		t.Errorf("the key leads to %s, not to %s", found.Number, replacement.Number)
 	}

@@ -53,7 +53,7 @@ func TestAMergerBrokenOffIsCarriedOn(t *testing.T) {
 		t.Fatalf("loading without «continues» = %+v, %v; want no record and one continued ward", l, err)
 	}
 	cmd := engine.Command{Event: "pass", Actor: "binh", At: Monday.Add(time.Hour)}
-	if _, err := c.Within("city-ward").Do(t.Context(), id, cmd); err != nil {
+	if _, err := c.InDistrict("city-ward").Do(t.Context(), id, cmd); err != nil {
 		t.Fatal(err)
 	}
 	c.CheckAudit()
@@ -95,7 +95,7 @@ func TestAWardIsAskedForAsOne(t *testing.T) {
 	c := VirtualCity(t)
 	old := c.Open("").Case
 	c.Load(MergedWard)
-	c.Client = c.Within("city-ward")
+	c.Client = c.InDistrict("city-ward")
 	all, err := c.Operator().Districts(t.Context())
 	if err != nil || len(all.Districts) != 2 || all.Districts[0].District != "city-ward" || all.Districts[1].District != "police" {
 		t.Errorf("Districts = %v, %v; want city-ward and police", all, err)

@@ -462,13 +462,13 @@ func TestOnlyAnAdministratorMigrates(t *testing.T) {
 		want   error
 	}{
 		{c.AsOfficer("ward", "an"), with("", "so"), engine.ErrDenied},
-		{c.AsOfficer("other", "gam").Within("ward"), with("", "so"), engine.ErrDenied},
+		{c.AsOfficer("other", "gam").InDistrict("ward"), with("", "so"), engine.ErrDenied},
 		{c.AsOfficer("ward", "gam"), with("em", "so"), engine.ErrDenied},
 		{c.Client, with("an", "so"), engine.ErrDenied},
 		{c.AsOfficer("ward", "gam"), with("", " "), engine.ErrInvalid},
 		{c.AsOfficer("ward", "gam"), with("", strings.Repeat("x", 5000)), engine.ErrInvalid},
 		{c.AsOfficer("ward", "gam"), migration(1, 4, true), engine.ErrNotFound},
-		{c.AsOfficer("other", "gam").Within(""), with("", "so"), nil},
+		{c.AsOfficer("other", "gam").InDistrict(""), with("", "so"), nil},
 		{c.AsOfficer("ward", "gam"), migration(1, 3, true), nil}, // it is not in force
 	} {
 		if _, err := x.client.Migrate(t.Context(), x.m); !errors.Is(err, x.want) || c.Row("ward", id).Version != 1 {
@@ -588,7 +588,7 @@ func TestAMigrationSurvivesKill9(t *testing.T) {
 func migrateMapped(c *City, states map[string]string) (view.Migration, error) {
 	m := migration(1, 2, true)
 	m.States, m.By = states, "gam"
-	return c.Within("ward").Migrate(c.T.Context(), m)
+	return c.InDistrict("ward").Migrate(c.T.Context(), m)
 }
 
 // The new version gives the name of the first step to the second.

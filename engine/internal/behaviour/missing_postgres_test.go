@@ -51,11 +51,11 @@ func pileUp(t *testing.T, c *City, wards []string) (stop func()) {
 				switch o := PermitOpening(""); i % 3 {
 				case 0:
 					o.At = time.Time{}
-					_, _ = c.Within(district).OpenCase(ctx, o)
+					_, _ = c.InDistrict(district).OpenCase(ctx, o)
 				case 1:
 					_ = c.Store.PutItems(ctx, district, []store.Item{{Kind: "test", Name: "n", Value: []byte("v")}})
 				default:
-					_, _ = c.Within(district).Cases(ctx, view.Query{Limit: 1})
+					_, _ = c.InDistrict(district).Cases(ctx, view.Query{Limit: 1})
 				}
 				giveUp()
 			}
@@ -78,7 +78,7 @@ func useWard(ctx context.Context, c *City, district string) error {
 			return ErrOf(clerk.Cases(ctx, view.Query{Mine: "an", Limit: 5}))
 		},
 		func(ctx context.Context) error {
-			return ErrOf(clerk.Within("").Cases(ctx, view.Query{Text: "tran", Limit: 5}))
+			return ErrOf(clerk.InDistrict("").Cases(ctx, view.Query{Text: "tran", Limit: 5}))
 		},
 		func(ctx context.Context) error { return ErrOf(c.Health(ctx)) },
 	} {

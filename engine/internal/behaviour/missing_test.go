@@ -69,16 +69,16 @@ func clerkWorks(t *testing.T, e *engine.Engine, district string) string {
 		t.Errorf("%s: an unknown case: %v", district, err)
 	}
 	for _, q := range []view.Query{{}, {Mine: "an"}, {Text: "tran thi"}} {
-		found, err := clerk.Within("").Cases(ctx, q)
+		found, err := clerk.InDistrict("").Cases(ctx, q)
 		if err != nil || found.AsOf.Missing != nil || !slices.ContainsFunc(found.Cases, func(c view.ListedCase) bool { return c.ID == opened.Case }) {
 			t.Errorf("%s: Cases(%+v) = %+v, %v; want the new case and no district missing", district, q, found, err)
 		}
 	}
-	_, err = clerk.Within("").Districts(ctx)
+	_, err = clerk.InDistrict("").Districts(ctx)
 	Must(t, err)
 	_, err = report.For(clerk).Report(ctx, report.ReportQuery{})
 	Must(t, err)
-	_, err = report.For(clerk.Within("")).Overview(ctx, report.OverviewQuery{})
+	_, err = report.For(clerk.InDistrict("")).Overview(ctx, report.OverviewQuery{})
 	Must(t, err)
 	return opened.Case
 }
@@ -147,14 +147,14 @@ func TestOneWardsTroubleStaysItsOwn(t *testing.T) {
 						t.Errorf("the wards to sign in to: %v, %v", titles, err)
 					}
 					namesWhatItLacks(t, c.Operator())
-					namesWhatItLacks(t, c.As(view.Identity{District: "ward", Officer: "em"}).Within(""))
+					namesWhatItLacks(t, c.As(view.Identity{District: "ward", Officer: "em"}).InDistrict(""))
 					_, err = c.Operator().Resolve(ctx, errs.NounCase, engine.Scope{}, "0002")
 					if !errors.Is(err, engine.ErrUnavailable) || !strings.Contains(err.Error(), "police") {
 						t.Errorf("the end of a number, which may be the police's too: %v", err)
 					}
 					short, cancel := context.WithTimeout(ctx, time.Second)
 					defer cancel()
-					if _, err := c.Within("police").Cases(short, view.Query{}); !errors.Is(err, engine.ErrUnavailable) {
+					if _, err := c.InDistrict("police").Cases(short, view.Query{}); !errors.Is(err, engine.ErrUnavailable) {
 						t.Errorf("the police's own list: %v", err)
 					}
 
@@ -196,7 +196,7 @@ func namesWhatItLacks(t *testing.T, c *engine.Client) {
 	}
 	overview, err := report.For(c).Overview(ctx, report.OverviewQuery{})
 	check(overview, overview.Missing, len(overview.Districts), err)
-	east, err := report.For(c.Within("east")).Overview(ctx, report.OverviewQuery{})
+	east, err := report.For(c.InDistrict("east")).Overview(ctx, report.OverviewQuery{})
 	if err != nil || east.Missing != nil {
 		t.Errorf("the overview of the east lacks %v, %v", east.Missing, err)
 	}

@@ -273,7 +273,7 @@ func TestAQuerySeesWhatAnotherNodeHasAcknowledged(t *testing.T) {
 		Must(t, err)
 
 		id := writer.OpenNow()
-		client := reader.Operator().Within("ward")
+		client := reader.Operator().InDistrict("ward")
 		if _, err := client.Case(t.Context(), id); err != nil {
 			t.Errorf("the case that was just opened: %v", err)
 		}

@@ -58,7 +58,7 @@ func openNow(ctx context.Context, e *engine.Engine, id string) (engine.Result, e
 	}
 	o := PermitOpening(id)
 	o.At, o.Applicant = time.Time{}, ""
-	return e.Operator().Within("ward").OpenCase(ctx, o)
+	return e.Operator().InDistrict("ward").OpenCase(ctx, o)
 }
 
 // A hundred openings are always running on three nodes of one database, and the nodes

@@ -134,7 +134,7 @@ func (run tableRun) open(c *City, rows []publishedRow) (id string) {
 
 	Must(c.T, c.Advance(c.T.Context(), Monday))
 	filing := WithInput(engine.Command{Actor: "mai", Input: values}, "application", ScanID)
-	opened, err := c.Within("home").OpenCase(c.T.Context(), engine.Opening{Procedure: run.name, Command: filing})
+	opened, err := c.InDistrict("home").OpenCase(c.T.Context(), engine.Opening{Procedure: run.name, Command: filing})
 	Must(c.T, err)
 	return opened.Case
 }

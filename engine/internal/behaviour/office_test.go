@@ -68,14 +68,14 @@ func emptyCity(t *testing.T) *City {
 func adoptIn(c *City, district, text string) {
 	c.T.Helper()
 	files := []source.File{{Name: "procedure.yaml", Text: []byte(text)}}
-	Must(c.T, ErrOf(admin.For(c.Within(district)).Adopt(c.T.Context(), admin.Adoption{Files: files})))
+	Must(c.T, ErrOf(admin.For(c.InDistrict(district)).Adopt(c.T.Context(), admin.Adoption{Files: files})))
 }
 
 // openBoundary opens a case of [boundaryTable] in a district, and returns its id.
 func openBoundary(c *City, district string) string {
 	c.T.Helper()
 	opening := engine.Opening{Procedure: "boundary", Command: engine.Command{Actor: "mai"}}
-	opened, err := c.Within(district).OpenCase(c.T.Context(), opening)
+	opened, err := c.InDistrict(district).OpenCase(c.T.Context(), opening)
 	Must(c.T, err)
 	return opened.Case
 }
@@ -87,7 +87,7 @@ func moveIn(c *City, district, id, event, actor string) {
 	if event == "return_case" {
 		cmd.Input = anyReason
 	}
-	if _, err := c.Within(district).Do(c.T.Context(), id, cmd); err != nil {
+	if _, err := c.InDistrict(district).Do(c.T.Context(), id, cmd); err != nil {
 		c.T.Fatalf("%s by %s of %s: %v", event, actor, district, err)
 	}
 }
@@ -272,7 +272,7 @@ func checkStepsThroughOutages(c *City, ward, office string, takeDown func(distri
 	second, secondRequest := send()
 	time.Sleep(outage)
 	// An office that is down has not declined the request, so its steps do not fall to the desk.
-	_, err := c.Within(ward).Do(t.Context(), second, engine.Command{Event: "measure", Actor: "mai"})
+	_, err := c.InDistrict(ward).Do(t.Context(), second, engine.Command{Event: "measure", Actor: "mai"})
 	if RefusalCode(err) != "not_yours" {
 		t.Errorf("the desk answers for an office that is down: %v", err)
 	}
@@ -318,7 +318,7 @@ func awaitState(c *City, district, id, state string) {
 	}
 
 	for deadline := time.Now().Add(3 * time.Minute); ; time.Sleep(200 * time.Millisecond) {
-		doc, err := c.Within(district).Case(c.T.Context(), id)
+		doc, err := c.InDistrict(district).Case(c.T.Context(), id)
 		if err == nil && isStored() {
 			return
 		}
@@ -342,7 +342,7 @@ func TestARequestThatIsExtendedWhenOverdueStaysLateInEveryView(t *testing.T) {
 	Must(t, c.Advance(t.Context(), march(4, 11)))
 	values := map[string]any{"request": "measure", "due": "2026-03-05", "reason": "They need more time"}
 	extension := engine.Command{Event: engine.ExtendRequest, Actor: "son", Input: values}
-	Must(t, ErrOf(c.Within("ward").Do(t.Context(), id, extension)))
+	Must(t, ErrOf(c.InDistrict("ward").Do(t.Context(), id, extension)))
 	Must(t, c.RunOnce(t.Context()))
 
 	request := c.Row("ward", id).Children[0].ID

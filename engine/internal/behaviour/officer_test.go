@@ -46,7 +46,7 @@ func TestColleaguesSeeAReturnedCaseUntilItIsLocked(t *testing.T) {
 		}
 		Must(t, c.RunOnce(t.Context()))
 	}
-	list, err := c.AsOfficer("ward", "an").In(i18n.EN).Cases(t.Context(), view.Query{Mine: "an", Order: view.ByOpening})
+	list, err := c.AsOfficer("ward", "an").InLanguage(i18n.EN).Cases(t.Context(), view.Query{Mine: "an", Order: view.ByOpening})
 	Must(t, err)
 	text := render.Text(list, i18n.EN)
 	if first := strings.Index(text, c.CaseOf("ward", unclaimed).Number); first < 0 || strings.Index(text, "with binh; you may take it over") < first {

@@ -38,7 +38,7 @@ func TestOptionsNameWhatIsNotThere(t *testing.T) {
 	Must(t, c.Advance(t.Context(), Monday))
 	c.Load(copyingWard)
 	ask := func(district, id, procedure string) ([]view.Option, error) {
-		doc, err := optionsOf(t.Context(), c.Within(district), id, engine.Opening{Procedure: procedure, Command: engine.Command{Actor: "binh"}})
+		doc, err := optionsOf(t.Context(), c.InDistrict(district), id, engine.Opening{Procedure: procedure, Command: engine.Command{Actor: "binh"}})
 		return doc.Options, err
 	}
 	for _, q := range [][3]string{

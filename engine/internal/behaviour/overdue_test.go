@@ -128,7 +128,7 @@ func TestAFindingDatesFromTheCorrectionThatMadeTheCaseLate(t *testing.T) {
 	c.Load(officeFile("east", "commune"))
 	adoptIn(c, "east", Replaced(kioskProcedure, "within: 5 working days", "within: 5 working days, stops: [ready]"))
 	Must(t, c.Advance(t.Context(), march(16, 9)))
-	c.Client = c.Within("east")
+	c.Client = c.InDistrict("east")
 	filing := engine.Command{Actor: "mai", Input: map[string]any{"owner": "Lan", "area": 9}}
 	id := mustOpen(c, engine.Opening{Procedure: "kiosk", Command: filing})
 	moveIn(c, "east", id, "grant", "mai")

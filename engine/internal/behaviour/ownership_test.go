@@ -150,7 +150,7 @@ func (c *inspection) belongings(except string) map[string]any {
 	}
 
 	for _, who := range [][2]string{{"ward", "an"}, {"ward", "binh"}, {"ward", "chi"}, {"police", "dung"}, {"police", "nam"}} {
-		_, err := c.AsOfficer(who[0], who[1]).Within("ward").Attachment(c.T.Context(), c.id, "form")
+		_, err := c.AsOfficer(who[0], who[1]).InDistrict("ward").Attachment(c.T.Context(), c.id, "form")
 		all["read by "+who[1]] = err == nil
 	}
 	return all

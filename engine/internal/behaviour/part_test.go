@@ -373,7 +373,7 @@ func TestOnlyThoseWhoHandOutAReceiptGetItsCode(t *testing.T) {
 		"ward/an": true, "ward/dung": true, "ward/chi": false, "ward/em": false, "province/huong": false,
 	} {
 		district, officer, _ := strings.Cut(who, "/")
-		client := c.AsOfficer(district, officer).Within("ward")
+		client := c.AsOfficer(district, officer).InDistrict("ward")
 		receipt, err := client.ReceiptCode(t.Context(), id)
 		if (receipt.Code != "") != getsCode || errors.Is(err, engine.ErrDenied) == getsCode {
 			t.Errorf("ReceiptCode for %s = %q, %v; want a code: %t, or else ErrDenied", who, receipt.Code, err, getsCode)

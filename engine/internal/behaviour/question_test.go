@@ -48,7 +48,7 @@ func newQuestioningOf(t *testing.T, licence, name, consent string) *questioning 
 
 	q := &questioning{asking{City: c}, s, reads}
 	filed := engine.Command{Actor: "chi", Input: map[string]any{"about": "Lê Văn C", "plan": q.upload("ward", "plan")}}
-	opened, err := c.Within("ward").OpenCase(t.Context(), engine.Opening{Procedure: "licence", Command: filed})
+	opened, err := c.InDistrict("ward").OpenCase(t.Context(), engine.Opening{Procedure: "licence", Command: filed})
 	Must(t, err)
 	q.parent = opened.Case
 
@@ -58,14 +58,14 @@ func newQuestioningOf(t *testing.T, licence, name, consent string) *questioning 
 }
 
 func (q *questioning) upload(district, content string) string {
-	file, err := q.Within(district).Upload(q.T.Context(), strings.NewReader(content))
+	file, err := q.InDistrict(district).Upload(q.T.Context(), strings.NewReader(content))
 	Must(q.T, err)
 	return file.ID
 }
 
 func (q *questioning) shownTo(district, officer, id string) *view.CaseDetail {
 	q.T.Helper()
-	c, err := q.AsOfficer(district, officer).In(i18n.EN).Case(q.T.Context(), id)
+	c, err := q.AsOfficer(district, officer).InLanguage(i18n.EN).Case(q.T.Context(), id)
 	Must(q.T, err)
 	return &c
 }

@@ -115,7 +115,7 @@ func TestDistrictsDoNotShareHours(t *testing.T) {
 	_, failures := Together(4, func(i int) (engine.Result, error) {
 		for n := range 25 {
 			district := []string{"early", "ward"}[(i+n)%2]
-			a, err := c.Within(district).OpenCase(t.Context(), PermitOpening(""))
+			a, err := c.InDistrict(district).OpenCase(t.Context(), PermitOpening(""))
 			if err != nil {
 				return a, err
 			}

@@ -88,7 +88,7 @@ func TestAReassignmentLeavesConfidentialCasesOut(t *testing.T) {
 	p := newConfidential(t, true)
 	p.MustDo(p.id, engine.Claim, "an", time.Time{})
 	for leader, want := range map[string]int{"son": 0, "an": 1} { // An may see it, but Binh is excluded
-		doc, err := p.Within("ward").Reassign(t.Context(), engine.Reassignment{Actor: leader, From: "an", To: "binh"})
+		doc, err := p.InDistrict("ward").Reassign(t.Context(), engine.Reassignment{Actor: leader, From: "an", To: "binh"})
 		if Must(t, err); len(doc.Moved) > 0 || len(doc.Refused) != want {
 			t.Errorf("%s gets %+v", leader, doc)
 		}

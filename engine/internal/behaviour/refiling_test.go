@@ -80,7 +80,7 @@ func (f filer) booth() engine.Opening {
 // open opens a case, and checks the districts of its trail.
 func (k booths) open(ward string, o engine.Opening, trail string) engine.Result {
 	k.T.Helper()
-	opened, err := k.Within(ward).OpenCase(k.T.Context(), o)
+	opened, err := k.InDistrict(ward).OpenCase(k.T.Context(), o)
 	Must(k.T, err)
 	var districts []string
 	for _, earlier := range opened.RawEntry.Opening.Predecessor.Trail {
@@ -96,7 +96,7 @@ func (k booths) open(ward string, o engine.Opening, trail string) engine.Result 
 func (k booths) do(of engine.Result, event string, input map[string]any) engine.Result {
 	k.T.Helper()
 	cmd := engine.Command{Event: event, Actor: "mai", Input: input, At: of.RawEntry.At.Add(time.Hour)}
-	done, err := k.Within(of.District).Do(k.T.Context(), of.Case, cmd)
+	done, err := k.InDistrict(of.District).Do(k.T.Context(), of.Case, cmd)
 	Must(k.T, err)
 	Must(k.T, k.RunOnce(k.T.Context()))
 	return done
@@ -140,7 +140,7 @@ func TestAClerkLinksARefilingToACaseThatSheCannotRead(t *testing.T) {
 	if len(shown.Trail) != 1 || shown.Trail[0].Number != refused.Number {
 		t.Errorf("the trail is %+v, want only %s", shown.Trail, refused.Number)
 	}
-	if _, err := clerk.Within("east").Case(t.Context(), refused.Case); err == nil {
+	if _, err := clerk.InDistrict("east").Case(t.Context(), refused.Case); err == nil {
 		t.Error("the clerk reads the earlier case, want an error")
 	}
 	k.CheckAudit()
@@ -166,14 +166,14 @@ func TestACaseIsEitherReopenedOrContinued(t *testing.T) {
 	withdrawn := k.do(k.open("east", vendor.booth(), ""), "withdraw", anyReason)
 	reopen := engine.Command{Event: engine.Reopen, Actor: "mai", Input: anyReason}
 	mistake := k.open("west", vendor.booth(), "east")
-	if _, err := k.Within("east").Do(t.Context(), withdrawn.Case, reopen); RefusalCode(err) == "" {
+	if _, err := k.InDistrict("east").Do(t.Context(), withdrawn.Case, reopen); RefusalCode(err) == "" {
 		t.Errorf("reopening a continued case: %v", err)
 	}
 
 	correct := func(of engine.Result, event string) {
 		if k.do(of, event, anyReason).RawEntry.Kind == casefile.CorrectionRequested {
 			confirm := engine.Command{Event: engine.Confirm, Actor: "son"}
-			Must(t, ErrOf(k.Within(of.District).Do(t.Context(), of.Case, confirm)))
+			Must(t, ErrOf(k.InDistrict(of.District).Do(t.Context(), of.Case, confirm)))
 		}
 	}
 	correct(mistake, engine.Void)
@@ -250,7 +250,7 @@ func TestAnErasureNamesTheDistrictsThatStillHoldATransferredCopy(t *testing.T) {
 		of      engine.Result
 		remains string
 	}{{way[1], "east, hill"}, {way[0], "hill"}, {way[2], ""}} {
-		ward := k.Within(step.of.District).In("en")
+		ward := k.InDistrict(step.of.District).InLanguage("en")
 		erased, err := ward.Do(t.Context(), step.of.Case, erasure)
 		Must(t, err)
 		answer, err := ward.Describe(t.Context(), erased)
@@ -301,7 +301,7 @@ func TestAFileThatACaseOrItsPredecessorHasHadIsUnchanged(t *testing.T) {
 		add := engine.Command{ID: string(rune('a' + i)), Event: "add", Actor: "mai"}
 		add = WithInput(add, step.document, receive(k.City, step.text).ID)
 		for range 2 { // a retry must not find its own file
-			added, err := k.Within("west").Do(t.Context(), refiled.Case, add)
+			added, err := k.InDistrict("west").Do(t.Context(), refiled.Case, add)
 			Must(t, err)
 			if marks := added.RawEntry.Unchanged; slices.Contains(marks, step.document) != step.isUnchanged {
 				t.Errorf("%+v: the entry marks %q", step, marks)
@@ -320,7 +320,7 @@ func TestAFileThatAnotherOfficeSendsAgainIsUnchanged(t *testing.T) {
 	Must(t, c.Advance(t.Context(), Monday))
 	attach := func(district, id, event, actor, document string) {
 		cmd := WithInput(engine.Command{Event: event, Actor: actor}, document, receive(c, "drawing").ID)
-		Must(t, ErrOf(c.Within(district).Do(t.Context(), id, cmd)))
+		Must(t, ErrOf(c.InDistrict(district).Do(t.Context(), id, cmd)))
 		Must(t, c.RunOnce(t.Context()))
 	}
 

@@ -109,7 +109,7 @@ func (p province) populate(t testing.TB, kind string) string {
 				i := n % p.wards
 				o := PermitOpening("")
 				o.Actor, o.At, o.Applicant = fmt.Sprintf("an-%d", i), time.Time{}, ""
-				client := e.Operator().Within(oldWard(i))
+				client := e.Operator().InDistrict(oldWard(i))
 				a, err := client.OpenCase(t.Context(), o)
 				if err == nil && n/p.wards%2 == 1 {
 					_, err = client.Do(t.Context(), a.Case, engine.Command{Event: "pass", Actor: o.Actor})

@@ -333,7 +333,7 @@ func TestANumberStaysTakenAfterAMerger(t *testing.T) {
 	inherited := first.signAnother(first.now)
 
 	first.Load(testcity.Replaced(beesWard, "district: ward", "district: town\ncontinues: [ward]"))
-	first.Client = first.Within("town")
+	first.Client = first.InDistrict("town")
 	opened := first.signAnother(first.now.Add(time.Hour))
 	inherited.now = opened.now
 	if code := testcity.RefusalCode(opened.seal(numbered("7/GP"))); code != "number_taken" {

@@ -138,7 +138,7 @@ func (f caseTree) tryInChild(n int, event string, at time.Time) error {
 	cmd := engine.Command{Event: event, Actor: "dung", At: at, Input: map[string]map[string]any{
 		"object": {"ground": "hẹp"}, engine.Reopen: {engine.Reason: "nhầm nút"},
 	}[event]}
-	_, err := f.Within("police").Do(f.T.Context(), f.parent().Children[n].ID, cmd)
+	_, err := f.InDistrict("police").Do(f.T.Context(), f.parent().Children[n].ID, cmd)
 	return err
 }
 

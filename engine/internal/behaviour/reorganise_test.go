@@ -198,9 +198,9 @@ func (l *country) act() {
 		var a engine.Result
 		var err error
 		if open {
-			a, err = e.Operator().Within(w.name).OpenCase(l.Context(), engine.Opening{Procedure: "letter", Command: cmd})
+			a, err = e.Operator().InDistrict(w.name).OpenCase(l.Context(), engine.Opening{Procedure: "letter", Command: cmd})
 		} else {
-			a, err = e.Operator().Within(w.name).Do(l.Context(), id, cmd)
+			a, err = e.Operator().InDistrict(w.name).Do(l.Context(), id, cmd)
 		}
 		if said[i] = fmt.Sprint(err); err == nil && open && i == 0 {
 			l.cases = append(l.cases, a)
@@ -219,7 +219,7 @@ func (l *country) checkHolders() {
 	}
 	listed := 0
 	for _, w := range l.wards {
-		client := l.busy.Operator().Within(w.name)
+		client := l.busy.Operator().InDistrict(w.name)
 		all, err := client.Cases(l.Context(), view.Query{})
 		if err != nil {
 			l.Fatal(err)
@@ -268,7 +268,7 @@ func (l *country) journalOf(s store.Store, a engine.Result) []byte {
 
 // checkChargedTime checks that the spans of a case add up to its whole working time.
 func (l *country) checkChargedTime(a engine.Result) {
-	client := l.busy.Operator().Within(a.District)
+	client := l.busy.Operator().InDistrict(a.District)
 	cal, err := client.Calendar(l.Context(), "")
 	if err != nil {
 		l.Fatal(err)

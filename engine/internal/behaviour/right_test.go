@@ -39,7 +39,7 @@ func TestTheTableOfRightsIsWhatHolds(t *testing.T) {
 		r := &auth.Rights[i]
 		try := func(want bool, who view.Identity, district, officer string) {
 			t.Helper()
-			err := c.As(who).Within(district).Can(t.Context(), r.Operation, officer)
+			err := c.As(who).InDistrict(district).Can(t.Context(), r.Operation, officer)
 			if want != (err == nil) || !want && !errors.Is(err, engine.ErrDenied) {
 				t.Errorf("%s, %s, of %q in %q: %v, want %v", r.Operation, who.Officer, officer, district, err, want)
 			}
@@ -64,7 +64,7 @@ func TestTheTableOfRightsIsWhatHolds(t *testing.T) {
 		try(r.Auditor >= auth.ReachDistrict, view.Identity{District: "province", Officer: "huong"}, "ward", "")
 		try(everywhere, view.Identity{District: "province", Officer: "khoa"}, "ward", "")
 		try(false, view.Identity{District: "province", Officer: "an"}, "ward", "") // An has no post there
-		if err := c.As(view.Identity{}).Within("ward").Can(t.Context(), r.Operation, ""); !errors.Is(err, engine.ErrUnauthenticated) {
+		if err := c.As(view.Identity{}).InDistrict("ward").Can(t.Context(), r.Operation, ""); !errors.Is(err, engine.ErrUnauthenticated) {
 			t.Errorf("%s, nobody: %v", r.Operation, err)
 		}
 	}
@@ -130,7 +130,7 @@ func TestPersonalValuesAreForTheUnitsOfTheCase(t *testing.T) {
 		got := ""
 		for _, who := range []string{"ward binh", "ward chi", "ward hoa", "ward em", "ward gam", "province huong", "province khoa"} {
 			from, officer, _ := strings.Cut(who, " ")
-			client := c.AsOfficer(from, officer).Within("ward")
+			client := c.AsOfficer(from, officer).InDistrict("ward")
 			v, err := client.Case(t.Context(), id)
 			found, searchErr := client.Cases(t.Context(), view.Query{Text: "nguyen van"})
 			seesNone := officer == "gam" || officer == "khoa"

@@ -76,7 +76,7 @@ func TestAnOfficeCanStillAnswerAfterItsSilenceWasCounted(t *testing.T) {
 	if got := f.parent(); got.State != "sign" || !got.Children[0].IsInDoubt() {
 		t.Fatalf("before the head has decided, the case is in %s with %+v", got.State, got.Children[0])
 	}
-	doubted, err := f.In(i18n.EN).Within("ward").Case(t.Context(), f.id)
+	doubted, err := f.InLanguage(i18n.EN).InDistrict("ward").Case(t.Context(), f.id)
 	Must(t, err)
 	if !strings.Contains(doubted.Doubt, "The new answer is an objection") {
 		t.Errorf("the warning is %q", doubted.Doubt)
@@ -145,9 +145,9 @@ func TestADistrictFindsARequestFromElsewhereByItsNumber(t *testing.T) {
 	Must(t, c.RunOnce(t.Context()))
 	asking := c.CaseOf("ward", parent)
 
-	_, err := c.Within("police").Case(t.Context(), asking.Children[0].Number)
+	_, err := c.InDistrict("police").Case(t.Context(), asking.Children[0].Number)
 	Must(t, err)
-	if _, err := c.Within("police").Case(t.Context(), asking.Number); !errors.Is(err, engine.ErrNotFound) {
+	if _, err := c.InDistrict("police").Case(t.Context(), asking.Number); !errors.Is(err, engine.ErrNotFound) {
 		t.Errorf("the asking case: got %v, want ErrNotFound", err)
 	}
 }
@@ -168,7 +168,7 @@ func TestTheCaseShowsWhichRequestsCount(t *testing.T) {
 			t.Errorf("child %d is replaced: %t, silent: %t, and its objection stands: %t", i+1, ch.Replaced, ch.Silent, ch.ObjectionStands)
 		}
 	}
-	doc, err := f.In(i18n.EN).Within("ward").Case(t.Context(), f.id)
+	doc, err := f.InLanguage(i18n.EN).InDistrict("ward").Case(t.Context(), f.id)
 	Must(t, err)
 	text := render.Text(doc, i18n.EN)
 	for _, want := range []string{"objected on 03/03/2026, and the objection stands", "done; no longer counts", "done, by silence"} {
@@ -208,7 +208,7 @@ func TestTheAuditCatchesSilenceThatIsRecordedAsAnAnswer(t *testing.T) {
 	now = march(9, 9)
 	// Another node ends the child, so that the first learns of it from the log.
 	other := OpenCity(t, engine.Config{Store: s, Now: func() time.Time { return now }, Skew: -1})
-	_, err := other.Within("police").Do(t.Context(), c.Row("ward", parent).Children[0].ID, engine.Command{Event: "agree", Actor: "dung"})
+	_, err := other.InDistrict("police").Do(t.Context(), c.Row("ward", parent).Children[0].ID, engine.Command{Event: "agree", Actor: "dung"})
 	if RefusalCode(err) != "closed" {
 		t.Fatal(err)
 	}
@@ -235,7 +235,7 @@ func TestNoCaseMigratesAwayFromAnObjection(t *testing.T) {
 	Must(t, ErrOf(admin.For(f.Client).Publish(t.Context(), source.File{Name: "works.yaml", Text: []byte(renamed)})))
 	f.Load(Replaced(licenceWard("office", ", em: [boss]", nil), "licence: {version: 1}", "works: {version: 2}"))
 	Must(t, f.Advance(t.Context(), march(3, 10)))
-	doc, err := f.Within("ward").Migrate(t.Context(), engine.Migration{Procedure: "works", From: 1, To: 2, Reason: "renamed"})
+	doc, err := f.InDistrict("ward").Migrate(t.Context(), engine.Migration{Procedure: "works", From: 1, To: 2, Reason: "renamed"})
 	Must(t, err)
 	if shown := fmt.Sprintf("%+v", doc); f.parent().Version != 1 || !strings.Contains(shown, "Code:objection") {
 		t.Errorf("Migrate = %s, want the case kept at version 1 by the objection", shown)

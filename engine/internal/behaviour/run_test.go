@@ -209,11 +209,11 @@ func TestConfigIsChecked(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, err = e.Operator().Within("ward").OpenCase(t.Context(), engine.Opening{Command: engine.Command{At: Monday}})
+	_, err = e.Operator().InDistrict("ward").OpenCase(t.Context(), engine.Opening{Command: engine.Command{At: Monday}})
 	if !errors.Is(err, engine.ErrInvalid) {
 		t.Errorf("an instant on a real clock: %v", err)
 	}
-	_, err = e.Operator().Within("ward").OpenCase(t.Context(), engine.Opening{Procedure: "permit", Command: engine.Command{Actor: "an"}})
+	_, err = e.Operator().InDistrict("ward").OpenCase(t.Context(), engine.Opening{Procedure: "permit", Command: engine.Command{Actor: "an"}})
 	if known, ok := errors.AsType[*errs.Error](err); !ok || known.Kind != engine.ErrNotFound || known.Noun != errs.NounDistrict {
 		t.Errorf("no district: %v", err)
 	}

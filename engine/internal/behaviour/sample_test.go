@@ -37,7 +37,7 @@ func TestASampleCanBeDrawnAgainAndNotSteered(t *testing.T) {
 		}
 		return numbers, doc.Sample
 	}
-	got, sealed := draw(c.Within("ward"), nil)
+	got, sealed := draw(c.InDistrict("ward"), nil)
 	if !slices.Equal(got, want[:5]) || sealed.Among != 30 {
 		t.Fatalf("drawn %v from %d, want %v", got, sealed.Among, want[:5])
 	}
@@ -48,10 +48,10 @@ func TestASampleCanBeDrawnAgainAndNotSteered(t *testing.T) {
 			c.MustDo(ids[i], engine.Claim, "an", time.Time{})
 		}
 	}
-	if got, _ := draw(c.Within("ward"), nil); slices.Equal(got, want[:5]) {
+	if got, _ := draw(c.InDistrict("ward"), nil); slices.Equal(got, want[:5]) {
 		t.Error("the later cases change nothing, so this test shows nothing")
 	}
-	for name, from := range map[string]*engine.Client{"the ward": c.Within("ward"), "an audit copy": c.MustBackUp(backup.Options{ForAudit: true}).Within("")} {
+	for name, from := range map[string]*engine.Client{"the ward": c.InDistrict("ward"), "an audit copy": c.MustBackUp(backup.Options{ForAudit: true}).InDistrict("")} {
 		if got, how := draw(from, sealed.UpTo); !slices.Equal(got, want[:5]) || how.Among != 30 {
 			t.Errorf("%s draws %v from %d", name, got, how.Among)
 		}
@@ -61,7 +61,7 @@ func TestASampleCanBeDrawnAgainAndNotSteered(t *testing.T) {
 		"of what can be moved": {AnyOverdue: true, Report: view.ReportFilter{Sample: &view.Sampling{Size: 5, Seed: "x", UpTo: sealed.UpTo}}},
 		"beyond the log":       {Report: view.ReportFilter{Sample: &view.Sampling{Size: 5, Seed: "x", UpTo: map[string]int64{"ward": 1000}}}},
 	} {
-		if _, err := c.Within("ward").Cases(ctx, q); !errors.Is(err, engine.ErrInvalid) {
+		if _, err := c.InDistrict("ward").Cases(ctx, q); !errors.Is(err, engine.ErrInvalid) {
 			t.Errorf("a sample %s: %v", name, err)
 		}
 	}

@@ -85,7 +85,7 @@ func TestCasesAreFoundByTheCurrentValueOfASearchableField(t *testing.T) {
 	open := func(plot string) string {
 		o := PermitOpening("")
 		o.Input["plot"] = plot
-		r, err := c.Within("ward").OpenCase(ctx, o)
+		r, err := c.InDistrict("ward").OpenCase(ctx, o)
 		Must(t, err)
 		return r.Case
 	}

@@ -25,12 +25,12 @@ var portal = view.Service{Name: "portal", Procedures: []string{"permit"}, ForOff
 
 // through returns the client of a service of the ward that acts for an officer, or for nobody.
 func through(c *City, s view.Service, officer string) *engine.Client {
-	return c.As(view.Identity{District: "ward", Service: &s, Officer: officer}).In(i18n.EN)
+	return c.As(view.Identity{District: "ward", Service: &s, Officer: officer}).InLanguage(i18n.EN)
 }
 
 // account returns the client of an applicant of a service.
 func account(c *City, s view.Service, id string) *applicant.Client {
-	return applicant.WithAccount(c.Engine, &s, id).In(i18n.EN)
+	return applicant.WithAccount(c.Engine, &s, id).InLanguage(i18n.EN)
 }
 
 // permitApplication returns an application for a permit in the ward, with a form that an applicant has uploaded.
@@ -103,7 +103,7 @@ func TestOtherCasesDoNotExistForAService(t *testing.T) {
 			full, empty := c.city(t, true), c.city(t, false)
 			ask := func(p *probed) []reply {
 				all := full.copies(through(p.City, c.service, c.whom))
-				clients := map[string]*engine.Client{"now": all["Within, all"], "then": all["At, in the ward"]}
+				clients := map[string]*engine.Client{"now": all["InDistrict, all"], "then": all["At, in the ward"]}
 				return p.probe(clients, []string{full.id, full.number, full.number + ".1"}, func(q *question) bool {
 					return q.is(ofCase) || !q.is(changing) && !strings.HasPrefix(q.name, "Coverage")
 				})
@@ -372,7 +372,7 @@ func TestAServiceDoesNotFollowAMerger(t *testing.T) {
 	c := StaffedCity(t)
 	Must(t, through(c, portal, "binh").Can(t.Context(), auth.OpCaseList, ""))
 	c.Load(Replaced(StaffedWard, "district: ward", "district: town\ncontinues: ward"))
-	if _, err := through(c, portal, "binh").Within("town").Cases(t.Context(), view.Query{}); !errors.Is(err, engine.ErrDenied) {
+	if _, err := through(c, portal, "binh").InDistrict("town").Cases(t.Context(), view.Query{}); !errors.Is(err, engine.ErrDenied) {
 		t.Errorf("for an officer: %v", err)
 	}
 

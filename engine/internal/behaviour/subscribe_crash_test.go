@@ -95,7 +95,7 @@ func subscriberNode(db string) error {
 		return err
 	}
 	go func() { _ = e.Run(ctx) }() // it ends with the process
-	client, o := e.Operator().Within("ward"), PermitOpening("")
+	client, o := e.Operator().InDistrict("ward"), PermitOpening("")
 	for o.At = (time.Time{}); ; time.Sleep(40 * time.Millisecond) {
 		if a, err := client.OpenCase(ctx, o); err == nil { // the checks read from the log what was committed
 			fmt.Println()

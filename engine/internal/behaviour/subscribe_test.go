@@ -39,7 +39,7 @@ func TestASubscriptionStartsNowAndMissesNothing(t *testing.T) {
 	// While the program is down a ward is added, a limit passes and a value is corrected.
 	down := AnotherNode(t, c.Store, nil)
 	down.Load(strings.Replace(Ward, "district: ward", "district: new", 1))
-	later, err := down.Within("new").OpenCase(ctx, PermitOpening(""))
+	later, err := down.InDistrict("new").OpenCase(ctx, PermitOpening(""))
 	Must(t, err)
 	_, err = down.Do(ctx, id, engine.Command{Event: engine.Correct, Actor: "an", Input: map[string]any{"name": "Lê Thị C", engine.Reason: "Lê, not Trần"}})
 	Must(t, err)
@@ -231,7 +231,7 @@ func TestASubscriptionFollowsAMergedWard(t *testing.T) {
 	b := c.Subscribe("mail", nil)
 	old := c.Open("").Case
 	c.Load(MergedWard)
-	c.Client = c.Within("city-ward")
+	c.Client = c.InDistrict("city-ward")
 	c.MustDo(old, "pass", "an", Monday.Add(time.Hour))
 	o := PermitOpening("")
 	o.At = time.Time{}
@@ -512,7 +512,7 @@ func TestIdleWardsCostASubscriptionNothing(t *testing.T) {
 		for i := range 10 {
 			name := fmt.Sprint("ward-", i)
 			c.Load(strings.Replace(Ward, "district: ward", "district: "+name, 1))
-			(&City{Client: c.Within(name), T: t}).OpenNow()
+			(&City{Client: c.InDistrict(name), T: t}).OpenNow()
 		}
 		c.Subscribe("mail", nil)
 		counter := &cursorCounter{Store: c.Store}

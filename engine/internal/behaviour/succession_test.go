@@ -311,7 +311,7 @@ func TestARefilingLinksFromTheIssueOfARefusal(t *testing.T) {
 
 		// The first refusal is collected last, and must not hide the second.
 		handOver := engine.Command{Event: "give", Actor: "mai", At: Monday.Add(5 * time.Hour)}
-		Must(t, ErrOf(k.Within("east").Do(t.Context(), first.Case, handOver)))
+		Must(t, ErrOf(k.InDistrict("east").Do(t.Context(), first.Case, handOver)))
 		Must(t, k.RunOnce(t.Context()))
 		k.open("hill", vendor.booth(), "east "+ward)
 		k.CheckAudit()

@@ -24,7 +24,7 @@ func withReceipt(c *City, ref string) *applicant.Client {
 	Must(c.T, err)
 	client, err := applicant.WithReceipt(c.T.Context(), c.Engine, receipt.Number, receipt.Code)
 	Must(c.T, err)
-	return client.In(i18n.EN)
+	return client.InLanguage(i18n.EN)
 }
 
 // seenBy returns a case as its applicant sees it.

@@ -231,7 +231,7 @@ func createCity(ctx context.Context, address string, cases int) error {
 		}
 		if i%3 == 0 {
 			cmd := engine.Command{Event: "consult", Actor: "an"}
-			if _, err := e.Operator().Within(a.District).Do(ctx, a.Case, cmd); err != nil {
+			if _, err := e.Operator().InDistrict(a.District).Do(ctx, a.Case, cmd); err != nil {
 				return err
 			}
 		}

@@ -30,7 +30,7 @@ type request struct {
 
 // send sends the request as the operator.
 func (r *request) send(ctx context.Context, e *engine.Engine) (engine.Result, error) {
-	client := e.Operator().Within(r.District)
+	client := e.Operator().InDistrict(r.District)
 	if r.Procedure != "" {
 		return client.OpenCase(ctx, r.Opening)
 	}

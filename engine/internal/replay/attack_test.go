@@ -317,7 +317,7 @@ var attacks = []attack{
 		s.db.exec(s, "delete from @item where name in ('an', 'binh')")
 		s.isCaught(nil, view.CheckNames, "the name of «an» is missing")
 		for _, officer := range []string{"an", "binh"} {
-			_ = admin.For(s.engine.Operator().Within("merged")).ForgetOfficer(s.Context(), officer) // it finds no name, but records the erasure
+			_ = admin.For(s.engine.Operator().InDistrict("merged")).ForgetOfficer(s.Context(), officer) // it finds no name, but records the erasure
 		}
 		s.passes("by the command line", "name erased for binh")
 

@@ -15,7 +15,7 @@ import (
 // CaseOf returns a case as the client shows it, including what is due but not written yet.
 func (c *City) CaseOf(district, id string) view.CaseDetail {
 	c.T.Helper()
-	v, err := c.Within(district).Case(c.T.Context(), id)
+	v, err := c.InDistrict(district).Case(c.T.Context(), id)
 	Must(c.T, errors.Join(err, v.AsOf.Unsettled))
 	return v
 }
@@ -23,7 +23,7 @@ func (c *City) CaseOf(district, id string) view.CaseDetail {
 // FindCases returns the cases that a query finds in a district, or in all districts if district is empty.
 func (c *City) FindCases(district string, q view.Query) []view.ListedCase {
 	c.T.Helper()
-	found, err := c.Within(district).Cases(c.T.Context(), q)
+	found, err := c.InDistrict(district).Cases(c.T.Context(), q)
 	Must(c.T, errors.Join(err, found.AsOf.Unsettled))
 	return found.Cases
 }

@@ -121,12 +121,12 @@ func OpenCity(t testing.TB, config engine.Config) *City {
 
 // CityOf returns the city of an engine that is already open over s.
 func CityOf(t testing.TB, e *engine.Engine, s store.Store) *City {
-	return &City{Engine: e, Client: e.Operator().Within("ward").In(i18n.EN), T: t, Store: s}
+	return &City{Engine: e, Client: e.Operator().InDistrict("ward").InLanguage(i18n.EN), T: t, Store: s}
 }
 
 // AsOfficer returns the client of an officer who has signed in, in English.
 func (c *City) AsOfficer(district, officer string) *engine.Client {
-	return c.As(view.Identity{District: district, Officer: officer, Channel: auth.SignedIn}).In(i18n.EN)
+	return c.As(view.Identity{District: district, Officer: officer, Channel: auth.SignedIn}).InLanguage(i18n.EN)
 }
 
 // AsOf returns a copy of the city whose client reads as of the given time.

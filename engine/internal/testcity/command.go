@@ -211,7 +211,7 @@ func Together(n int, do func(i int) (engine.Result, error)) ([]engine.Result, []
 // BaseAt returns the base of a case of the ward as it was after an entry.
 func (c *City) BaseAt(id string, seq int64) string {
 	c.T.Helper()
-	then, err := c.Within("ward").AtEntry(id, seq).Case(c.T.Context(), id)
+	then, err := c.InDistrict("ward").AtEntry(id, seq).Case(c.T.Context(), id)
 	Must(c.T, err)
 	return then.Base
 }

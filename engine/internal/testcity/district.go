@@ -107,7 +107,7 @@ func (c *City) Load(text string) admin.DistrictEffect {
 
 // TryLoad loads the file of any district as the operator, and returns the error of [admin.Client.LoadDistricts].
 func (c *City) TryLoad(text string, o admin.LoadOptions) (admin.DistrictEffect, error) {
-	loaded, err := admin.For(c.Within("")).LoadDistricts(c.T.Context(), []source.File{DistrictFile(text)}, o)
+	loaded, err := admin.For(c.InDistrict("")).LoadDistricts(c.T.Context(), []source.File{DistrictFile(text)}, o)
 	if err != nil {
 		return admin.DistrictEffect{}, err
 	}

@@ -90,6 +90,6 @@ func CityOfParts(t testing.TB, config engine.Config, texts map[string]string) *C
 // AtPolice returns a copy of the city whose client is the operator's for the district "police".
 func (c *City) AtPolice() *City {
 	police := *c
-	police.Client = c.Within("police")
+	police.Client = c.InDistrict("police")
 	return &police
 }

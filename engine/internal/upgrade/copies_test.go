@@ -33,7 +33,7 @@ func (g generator) saveCopies() {
 	g.saveBackup(auditCopyName, backup.Options{ForAudit: true})
 
 	options := audit.ProofOptions{Seals: g.seals, Values: []string{engine.Applicant}}
-	proof := get(audit.For(g.eng.Operator().Within("town")).Prove(g.ctx, g.want.Cases[provedCase], options))
+	proof := get(audit.For(g.eng.Operator().InDistrict("town")).Prove(g.ctx, g.want.Cases[provedCase], options))
 	check(os.WriteFile(filepath.Join(g.dir, proofName), get(json.Marshal(proof)), 0o644))
 }
 

@@ -41,7 +41,7 @@ func (in *installation) endOpenCases(t *testing.T) {
 		open = nil
 		hasMoved := false
 		for _, district := range in.districtsWithCases() {
-			all, err := in.eng.Operator().Within(district).Cases(t.Context(), view.Query{})
+			all, err := in.eng.Operator().InDistrict(district).Cases(t.Context(), view.Query{})
 			must(t, err)
 			for _, c := range all.Cases {
 				if c.Outcome == nil {
@@ -64,7 +64,7 @@ func (in *installation) endOpenCases(t *testing.T) {
 
 // moveOnward lets an officer of a unit make a move towards the result of a case, and reports whether one could.
 func (in *installation) moveOnward(t *testing.T, district, number, unit string) bool {
-	units := get(in.eng.Operator().Within(district).District(t.Context())).Units
+	units := get(in.eng.Operator().InDistrict(district).District(t.Context())).Units
 	holder := units[slices.IndexFunc(units, func(u view.Unit) bool { return u.ID == unit })]
 
 	for _, officer := range slices.Sorted(maps.Keys(holder.Officers)) {

@@ -299,7 +299,7 @@ func (g generator) fill() {
 	g.fillTown()
 	g.refile()
 	g.confirmClock()
-	surveyAudit := audit.For(operator.Within("survey"))
+	surveyAudit := audit.For(operator.InDistrict("survey"))
 	get(surveyAudit.Request(g.ctx))
 	planned := replace(get(admin.For(g.as("yen")).DistrictFile(g.ctx)).File, "      binh:", "      cuc: {name: Mai Thị Cúc, roles: [one_stop]}\n      binh:")
 	files := []source.File{{Name: "ward.yaml", Text: []byte(planned)}}
@@ -313,7 +313,7 @@ func (g generator) fill() {
 	}
 	g.do("bundle-in-birth", "an", "accept", nil)
 	g.wait(time.Minute)
-	g.want.Cases["birth-part"] = get(operator.Within("ward").Case(g.ctx, g.want.Cases["bundle-in-birth"])).Children[0].Number
+	g.want.Cases["birth-part"] = get(operator.InDistrict("ward").Case(g.ctx, g.want.Cases["bundle-in-birth"])).Children[0].Number
 	g.openCase("parked", "an", birth, values{"requester": "Hà Văn Chín", "child_name": "Hà Thu Thủy"}, documents...)
 	g.receiver.refused = g.want.Cases["parked"]
 	g.failDeliveries()

@@ -56,7 +56,7 @@ func (in *installation) openEngine(t *testing.T) {
 	in.eng = eng
 }
 
-func (in *installation) operator() *engine.Client { return in.eng.Operator().Within("ward") }
+func (in *installation) operator() *engine.Client { return in.eng.Operator().InDistrict("ward") }
 
 func (in *installation) as(officer string) *engine.Client {
 	return in.eng.As(view.Identity{District: "ward", Officer: officer})
@@ -79,7 +79,7 @@ func (in *installation) in(name, officer string) *engine.Client {
 // read returns a case by its name in expected.json.
 func (in *installation) read(t *testing.T, name string) view.CaseDetail {
 	t.Helper()
-	c, err := in.eng.Operator().Within(districtOf(name)).Case(t.Context(), in.want.Cases[name])
+	c, err := in.eng.Operator().InDistrict(districtOf(name)).Case(t.Context(), in.want.Cases[name])
 	must(t, err)
 	return c
 }
@@ -96,7 +96,7 @@ func (in *installation) state(t *testing.T, name string) string {
 		s += ", due " + c.Due.UTC().Format(time.RFC3339)
 	}
 	for _, child := range c.Children {
-		part, err := in.eng.Operator().Within(child.District).Case(t.Context(), child.ID)
+		part, err := in.eng.Operator().InDistrict(child.District).Case(t.Context(), child.ID)
 		if errors.Is(err, engine.ErrNotFound) {
 			s += fmt.Sprintf(", part %s not open yet", child.Name)
 			continue

@@ -149,7 +149,7 @@ func (in *installation) checkTotals(t *testing.T) {
 	city, err := report.For(in.eng.Operator()).Overview(t.Context(), report.OverviewQuery{})
 	must(t, err)
 	for _, row := range city.Districts {
-		own, err := report.For(in.operator().Within(row.District)).Overview(t.Context(), report.OverviewQuery{})
+		own, err := report.For(in.operator().InDistrict(row.District)).Overview(t.Context(), report.OverviewQuery{})
 		must(t, err)
 		equal(t, "the counts of "+row.District, row.Counts, own.Total().Counts)
 	}
@@ -337,7 +337,7 @@ func (in *installation) checkDeliveries(t *testing.T) {
 
 	var events, posts []string
 	for _, district := range in.districtsWithCases() {
-		all, err := in.eng.Operator().Within(district).Cases(t.Context(), view.Query{})
+		all, err := in.eng.Operator().InDistrict(district).Cases(t.Context(), view.Query{})
 		must(t, err)
 		for _, c := range all.Cases {
 			for seq := int64(1); seq <= c.Seq; seq++ {

@@ -164,12 +164,12 @@ func TestAWebhookGetsOnlyWhatIsItsOwn(t *testing.T) {
 			t.Errorf("Add(%q) = %v, want %v", url, err, kind)
 		}
 	}
-	if _, err := webhook.For(c.Within("police")).Remove(ctx, hook.ID); !errors.Is(err, engine.ErrNotFound) {
+	if _, err := webhook.For(c.InDistrict("police")).Remove(ctx, hook.ID); !errors.Is(err, engine.ErrNotFound) {
 		t.Errorf("removed by another district: %v", err)
 	}
 
 	c.Load(MergedWard)
-	c.Client = c.Within("city-ward")
+	c.Client = c.InDistrict("city-ward")
 	fresh := c.OpenNow()
 	Must(t, c.RunOnce(ctx))
 	box.Want(t, old, EntryKinds(c.Entries("ward", old)))

@@ -94,7 +94,7 @@ func serveBare(eng *engine.Engine, caller *http.Client) (move mover, stop func()
 		parts := strings.Split(r.URL.Path[1:], "/")
 		district, id := parts[0], parts[1]
 		cmd := engine.Command{Event: parts[2], Actor: parts[3]}
-		if _, err := eng.Operator().Within(district).Do(r.Context(), id, cmd); err != nil {
+		if _, err := eng.Operator().InDistrict(district).Do(r.Context(), id, cmd); err != nil {
 			http.Error(w, err.Error(), http.StatusInternalServerError)
 		}
 	}))

@@ -243,7 +243,7 @@ type mover func(context.Context, *benchCase, engine.Command) error
 
 func direct(e *engine.Engine) mover {
 	return func(ctx context.Context, k *benchCase, cmd engine.Command) error {
-		_, err := e.Operator().Within(k.district).Do(ctx, k.id, cmd)
+		_, err := e.Operator().InDistrict(k.district).Do(ctx, k.id, cmd)
 		return err
 	}
 }
@@ -261,7 +261,7 @@ func moveRandomCase(ctx context.Context, cases []benchCase, do mover) func(int) 
 }
 
 func (k *benchCase) open(ctx context.Context, e *engine.Engine) error {
-	a, err := e.Operator().Within(k.district).OpenCase(ctx, opening("bench"))
+	a, err := e.Operator().InDistrict(k.district).OpenCase(ctx, opening("bench"))
 	k.id = a.Case
 	return err
 }

@@ -317,7 +317,7 @@ type query struct {
 // lookupPath returns the path that the code on a case's receipt leads to.
 func (c *fixture) lookupPath(ctx context.Context) (path string, err error) {
 	k := &c.cases[0]
-	receipt, err := c.engine.Operator().Within(k.district).Slip(ctx, engine.SlipQuery{Kind: view.SlipReceipt, Case: k.id})
+	receipt, err := c.engine.Operator().InDistrict(k.district).Slip(ctx, engine.SlipQuery{Kind: view.SlipReceipt, Case: k.id})
 	return "/lookup?" + url.Values{"number": {receipt.Case}, "letters": {receipt.Code}}.Encode(), err
 }
 
@@ -348,7 +348,7 @@ func (c *fixture) queries(web *client, lookup string) []query {
 	list := func(q view.Query) request {
 		q.Limit = 50
 		return func(ctx context.Context) error {
-			_, err := c.engine.Operator().Within(anyDistrict()).Cases(ctx, q)
+			_, err := c.engine.Operator().InDistrict(anyDistrict()).Cases(ctx, q)
 			return err
 		}
 	}
@@ -358,7 +358,7 @@ func (c *fixture) queries(web *client, lookup string) []query {
 	}
 	readCase := func(ctx context.Context) error {
 		k := anyCase()
-		_, err := c.engine.Operator().Within(k.district).Case(ctx, k.id)
+		_, err := c.engine.Operator().InDistrict(k.district).Case(ctx, k.id)
 		return err
 	}
 

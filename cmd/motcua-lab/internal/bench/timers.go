@@ -184,7 +184,7 @@ func seedCases(
 ) error {
 	originals := make([]store.Change, len(districts))
 	for i, district := range districts {
-		opened, err := eng.Operator().Within(district).OpenCase(ctx, opening(procedure))
+		opened, err := eng.Operator().InDistrict(district).OpenCase(ctx, opening(procedure))
 		if err != nil {
 			return err
 		}

@@ -35,7 +35,7 @@ func TestTheLogOfSQLiteIsCounted(t *testing.T) {
 	p.wal.reset()
 	before := size()
 	for range 20 {
-		if _, err := e.Operator().Within("d").OpenCase(t.Context(), opening("bench")); err != nil {
+		if _, err := e.Operator().InDistrict("d").OpenCase(t.Context(), opening("bench")); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -251,7 +251,7 @@ type plannedMove struct {
 func (w *ward) receive(ctx context.Context, eng *engine.Engine, n, ago int, agenda map[int][]plannedMove) error {
 	application := opening("bench")
 	application.Input["name"] = applicantName(n)
-	opened, err := eng.Operator().Within("ward").OpenCase(ctx, application)
+	opened, err := eng.Operator().InDistrict("ward").OpenCase(ctx, application)
 	if err != nil {
 		return err
 	}

@@ -121,7 +121,7 @@ func TestStoredTotalsEqualARecount(t *testing.T) {
 func lateWithLateRequest(c *City, asked, expert string) (parent, child string) {
 	c.T.Helper()
 	parent, child = c.Consult(march(2, 10))
-	_, err := c.Within(asked).Do(c.T.Context(), child, engine.Command{Event: "agree", Actor: expert, At: march(11, 10)})
+	_, err := c.InDistrict(asked).Do(c.T.Context(), child, engine.Command{Event: "agree", Actor: expert, At: march(11, 10)})
 	Must(c.T, err)
 	runAt(c, march(11, 10))
 
@@ -136,7 +136,7 @@ func excuse(c *City, district, id, head string) {
 	c.T.Helper()
 	values := map[string]any{"from": "2026-03-02T10:00", "to": "2026-03-11T10:00", engine.Reason: "Lũ"}
 	ruling := engine.Command{Event: engine.Rule, Actor: head, At: march(26, 9), Input: values}
-	Must(c.T, ErrOf(c.Within(district).Do(c.T.Context(), id, ruling)))
+	Must(c.T, ErrOf(c.InDistrict(district).Do(c.T.Context(), id, ruling)))
 }
 
 func TestAnEntryOfARequestRenewsItsEndedParent(t *testing.T) {
