@@ -90,7 +90,7 @@ func newArchive(t *testing.T) *archive {
 	first := open("")
 	for i, c := range []engine.Command{
 		{Event: "submit", Actor: "em"},
-		{Event: "send_back", Actor: "anh", Input: map[string]any{engine.Reason: "sai"}},
+		{Event: "send_back", Actor: "anh", Input: map[string]any{engine.KeyReason: "sai"}},
 	} {
 		c.At = at.Add(time.Duration(i+1) * 10 * time.Minute)
 		_, err := client.Do(ctx, first, c)

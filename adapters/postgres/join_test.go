@@ -146,7 +146,7 @@ func (s shop) plain(c *engine.Client, ref, event string) {
 	s.Helper()
 	cmd := engine.Command{Event: event}
 	if event != "pay" {
-		cmd.Input = map[string]any{engine.Reason: "As agreed"}
+		cmd.Input = map[string]any{engine.KeyReason: "As agreed"}
 	}
 	_, err := c.Do(s.Context(), ref, cmd)
 	s.must(err)
@@ -198,7 +198,7 @@ var joinCases = []struct {
 		a.plain(a.ann, ref, "pay")
 		a.plain(a.ben, ref, "return")
 		a.plain(a.ann, ref, "pay")
-		_, err := a.ben.Do(a.Context(), ref, engine.Command{Event: "return", Input: map[string]any{engine.Reason: "Again"}, InTx: a.record(ref, ref, nil)})
+		_, err := a.ben.Do(a.Context(), ref, engine.Command{Event: "return", Input: map[string]any{engine.KeyReason: "Again"}, InTx: a.record(ref, ref, nil)})
 		if !slices.Contains(a.stored()[ref], casefile.RefusedByPolicy) {
 			a.Error("the refusal is not in the journal")
 		}

@@ -296,7 +296,7 @@ func (o *office) work(ref string) bool {
 	}
 
 	o.taken[c.ID+c.State+option.Event]++
-	o.hasAsked = o.hasAsked || option.Form.Field(engine.Lacks) != nil
+	o.hasAsked = o.hasAsked || option.Form.Field(engine.KeyLacks) != nil
 	o.hasSigned = o.hasSigned || (c.Parent == nil && option.Form.Field(procedure.Signed) != nil)
 	o.send(option.Form, func(values input) error {
 		_, err := o.as(officer).Do(o.t.Context(), c.ID, engine.Command{Event: option.Event, Input: values})
@@ -317,7 +317,7 @@ func (o *office) choose(c *view.CaseDetail) (officer string, best *view.Option) 
 			if !option.Possible || option.Builtin || option.IsApology {
 				continue
 			}
-			if !o.hasAsked && option.Form.Field(engine.Lacks) != nil {
+			if !o.hasAsked && option.Form.Field(engine.KeyLacks) != nil {
 				return candidate, &option
 			}
 			if option.Onward && (best == nil || timesTaken(&option) < timesTaken(best)) {
@@ -329,7 +329,7 @@ func (o *office) choose(c *view.CaseDetail) (officer string, best *view.Option) 
 }
 
 // exceptions are the optional inputs that an officer normally leaves empty.
-var exceptions = []string{engine.Stated, engine.DuplicateOf, engine.Officer, engine.Unit, engine.Items, engine.Lacks, engine.Reason}
+var exceptions = []string{engine.KeyStated, engine.KeyDuplicateOf, engine.KeyOfficer, engine.KeyUnit, engine.KeyItems, engine.KeyLacks, engine.KeyReason}
 
 // send fills in a form and gives it to a command. What is refused gets another text, or is left out.
 func (o *office) send(form view.Form, command func(input) error) {

@@ -20,7 +20,7 @@ func TestThePageShowsTheArithmeticOfAStepThatTwoOfficersShared(t *testing.T) {
 	act.check(act.Advance(t.Context(), hoursOn(96)))
 	_, err := act.Operator().Do(t.Context(), number, engine.Command{
 		Event: engine.Assign, Actor: "an",
-		Input: map[string]any{"officer": "binh", engine.Reason: "Bận việc khác"},
+		Input: map[string]any{"officer": "binh", engine.KeyReason: "Bận việc khác"},
 	})
 	act.check(err)
 

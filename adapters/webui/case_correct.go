@@ -63,7 +63,7 @@ const (
 // groupOf returns the group of a field, or "" for the reason.
 func groupOf(field *view.FormField) fieldGroup {
 	switch {
-	case field.Name == engine.Reason:
+	case field.Name == engine.KeyReason:
 		return ""
 	case field.IsDocument():
 		return documentFields
@@ -261,7 +261,7 @@ func (req *request) newCorrectionForm(
 	// The option offers every field that can be corrected. Keep the chosen one and the reason.
 	if form.Field != "" {
 		option.Form = slices.DeleteFunc(slices.Clone(option.Form), func(x view.FormField) bool {
-			return x.Name != form.Field && x.Name != engine.Reason
+			return x.Name != form.Field && x.Name != engine.KeyReason
 		})
 		// The chosen field is the first, because the engine puts the reason last. The engine makes it optional, as
 		// one of many that could be corrected, but this form is there to replace it.

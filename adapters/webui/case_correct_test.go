@@ -69,7 +69,7 @@ func TestHeadConfirmsAVoid(t *testing.T) {
 	p.expect(page, http.StatusOK, ">Gửi để xác nhận</button>", "Nguyễn Văn An")
 	refused := p.correct("binh", page, number, engine.Void, url.Values{})
 	p.expect(refused, http.StatusUnprocessableEntity, `class="notice fault"`, " open><summary>Tiếp nhận nhầm hoặc trùng")
-	mistyped := p.correct("binh", page, number, engine.Void, url.Values{"value.reason": {"Nhầm thủ tục"}, "value." + engine.DuplicateOf: {"0099"}})
+	mistyped := p.correct("binh", page, number, engine.Void, url.Values{"value.reason": {"Nhầm thủ tục"}, "value." + engine.KeyDuplicateOf: {"0099"}})
 	p.expect(mistyped, http.StatusNotFound, `class="notice fault"`, `value="0099"`, ">Nhầm thủ tục</textarea>")
 	page = p.correct("binh", refused, number, engine.Void, url.Values{"value.reason": {"Nhầm thủ tục"}})
 	p.expect(page, http.StatusOK, "Chờ Nguyễn Văn An xác nhận", ">Rút đề nghị</a>")

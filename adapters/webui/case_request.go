@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -20,7 +19,7 @@ func (req *request) requestLinks(c *view.CaseDetail, child *view.Child) (links [
 
 	add := func(event, title string) {
 		if offersRequest(findOption(c.Next, event), child.Name) {
-			query := url.Values{"do": {event}, valuePrefix + casefile.RequestName: {child.Name}}
+			query := url.Values{"do": {event}, valuePrefix + engine.KeyRequest: {child.Name}}
 			links = append(links, requestLink{title, caseURL(c.Number) + "?" + query.Encode() + "#do"})
 		}
 	}
@@ -34,7 +33,7 @@ func offersRequest(option *view.Option, name string) bool {
 	if option == nil || !option.Possible {
 		return false
 	}
-	return hasChoice(choicesOf(option, casefile.RequestName), name)
+	return hasChoice(choicesOf(option, engine.KeyRequest), name)
 }
 
 // completeRequestForm adapts the form that asks for, extends or recalls a request.
@@ -44,12 +43,12 @@ func (req *request) completeRequestForm(form *moveForm) {
 
 	// Advice is an opinion that the procedure does not declare. The officer sets its date, whereas a declared request
 	// has its limit from the procedure. So the form that asks has a date only if the procedure allows advice.
-	isDue := func(field formField) bool { return field.Name == valuePrefix+casefile.RequestDue }
+	isDue := func(field formField) bool { return field.Name == valuePrefix+engine.KeyDue }
 	offersAdvice := form.Event == engine.AskRequest && slices.ContainsFunc(form.Fields, isDue)
 
 	for i := range form.Fields {
 		field := &form.Fields[i]
-		choosesRequest := field.Name == valuePrefix+casefile.RequestName
+		choosesRequest := field.Name == valuePrefix+engine.KeyRequest
 		if choosesRequest && len(field.Choices) == 1 { // there is nothing to choose, so save the user a click
 			field.Given = []string{field.Choices[0].Value}
 		}

@@ -76,7 +76,7 @@ func (req *request) completeRulingForm(form *moveForm) {
 			field.offerDefault(req.say("No one officer: the whole period"))
 		case valuePrefix + casefile.RulingCharge:
 			field.offerDefault(req.say("None: the time had an objective cause, and is excused"))
-		case valuePrefix + engine.Reason:
+		case valuePrefix + engine.KeyReason:
 			field.Advice = req.say("Colleagues can read the reason. Cite a sick note by its number, and do not name the illness.")
 		}
 	}

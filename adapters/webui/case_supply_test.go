@@ -16,7 +16,7 @@ func TestTheDeskStatesWhenTheApplicantCame(t *testing.T) {
 	act.check(err)
 	_, err = act.in("xa-a").Do(t.Context(), opened.Number, engine.Command{
 		Event: "request_supplement", Actor: "binh",
-		Input: map[string]any{engine.Reason: "Thiếu", "lacks": []string{"application"}},
+		Input: map[string]any{engine.KeyReason: "Thiếu", "lacks": []string{"application"}},
 	})
 	act.check(err)
 	act.check(act.Advance(t.Context(), monday.AddDate(0, 0, 3)))

@@ -87,7 +87,7 @@ func TestTheUnitsAddUpToTheChartAfterARuling(t *testing.T) {
 	p, overdue := newWardAtMeeting(t)
 	_, err := p.in("xa-a").Do(t.Context(), overdue, engine.Command{
 		Event: engine.Rule, Actor: "chi",
-		Input: map[string]any{"from": "2026-11-18T00:00", "to": "2026-11-20T00:00", engine.Reason: "Storm"},
+		Input: map[string]any{"from": "2026-11-18T00:00", "to": "2026-11-20T00:00", engine.KeyReason: "Storm"},
 	})
 	p.check(err)
 
@@ -110,7 +110,7 @@ func TestAWardIsNotBlamedForTheReturnsOfAnOfficeElsewhere(t *testing.T) {
 		p.check(p.RunOnce(t.Context()))
 		p.check(p.Advance(t.Context(), monday.AddDate(0, 0, i+1)))
 		_, err := p.in("survey").Do(t.Context(), number+request, engine.Command{
-			Event: "back", Actor: "hai", Input: map[string]any{engine.Reason: "Unclear"},
+			Event: "back", Actor: "hai", Input: map[string]any{engine.KeyReason: "Unclear"},
 		})
 		p.check(err)
 		p.check(p.RunOnce(t.Context()))

@@ -277,7 +277,7 @@ func TestAPeriodWithOnlyAFindingIsNotEmpty(t *testing.T) {
 		p.move(number, "an", "submit")
 		p.move(number, "chi", "send_back")
 	}
-	void := engine.Command{Event: engine.Void, Actor: "an", Input: map[string]any{engine.Reason: "Nhầm thủ tục"}}
+	void := engine.Command{Event: engine.Void, Actor: "an", Input: map[string]any{engine.KeyReason: "Nhầm thủ tục"}}
 	_, err := p.in("xa-a").Do(t.Context(), number, void)
 	p.check(err)
 	p.check(p.RunOnce(t.Context()))

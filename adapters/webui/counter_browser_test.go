@@ -37,8 +37,8 @@ func (act *fixture) fileMaritalStatus(actor, applicant string, moves ...string) 
 		var cmd engine.Command
 		cmd.Actor, cmd.Event, _ = strings.Cut(move, " ")
 		if cmd.Event == "request_supplement" {
-			cmd.Input = map[string]any{engine.Reason: "Thiếu giấy"}
-			cmd.Input[engine.Lacks] = []string{"old_certificate"}
+			cmd.Input = map[string]any{engine.KeyReason: "Thiếu giấy"}
+			cmd.Input[engine.KeyLacks] = []string{"old_certificate"}
 		}
 		_, err := ward.Do(ctx, opened.Number, cmd)
 		act.check(err)

@@ -68,7 +68,7 @@ func (req *request) newBulkForm(offer bulkOffer, team []colleague) bulkForm {
 		URL:       buildURL("/many", req.listPosition()),
 		Officer:   given.Get("officer"),
 		Unit:      given.Get("unit"),
-		Reason:    given.Get(valuePrefix + engine.Reason),
+		Reason:    given.Get(valuePrefix + engine.KeyReason),
 	}
 }
 
@@ -258,10 +258,10 @@ func newBatches(form url.Values, selection []selectedCase) (batches []engine.Bat
 
 	switch cmd.Event {
 	case engine.Assign:
-		cmd.Input = map[string]any{engine.Officer: form.Get("officer")}
+		cmd.Input = map[string]any{engine.KeyOfficer: form.Get("officer")}
 	case engine.Forward:
-		reason := strings.TrimSpace(form.Get(valuePrefix + engine.Reason))
-		cmd.Input = map[string]any{engine.Unit: form.Get("unit"), engine.Reason: reason}
+		reason := strings.TrimSpace(form.Get(valuePrefix + engine.KeyReason))
+		cmd.Input = map[string]any{engine.KeyUnit: form.Get("unit"), engine.KeyReason: reason}
 	}
 
 	for _, s := range selection {

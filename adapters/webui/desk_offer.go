@@ -24,9 +24,9 @@ func offerOf(c *view.ListedCase) (offer bulkOffer, principal string) {
 		switch {
 		case !option.Possible:
 		case option.Event == engine.Assign:
-			offer.Officers = choicesOf(option, engine.Officer)
+			offer.Officers = choicesOf(option, engine.KeyOfficer)
 		case option.Event == engine.Forward:
-			offer.Units = choicesOf(option, engine.Unit)
+			offer.Units = choicesOf(option, engine.KeyUnit)
 		case isBulkEvent(&c.Case, option) && (offer.Events == nil || deref(option.For) == principal):
 			principal = deref(option.For)
 			offer.Events = append(offer.Events, view.Choice{Value: option.Event, Title: shortTitle(option.Title)})

@@ -55,7 +55,7 @@ func isHoldersMove(c *view.Case, option *view.Option) bool {
 // needsInput reports whether a move cannot be made by its button alone.
 func needsInput(option *view.Option) bool {
 	return slices.ContainsFunc(option.Form, func(field view.FormField) bool {
-		isSentByButton := field.Name == engine.Reason && option.Reason != ""
+		isSentByButton := field.Name == engine.KeyReason && option.Reason != ""
 		mustBeEntered := (field.Required || field.IsConditional) && !isSentByButton
 		return field.IsAwaited || mustBeEntered
 	})
@@ -151,7 +151,7 @@ const (
 )
 
 // unprefixedKeys are the engine's own choices, whose fields are named by the key alone.
-var unprefixedKeys = []string{engine.Unit, engine.Officer, engine.Answer, engine.Lacks}
+var unprefixedKeys = []string{engine.KeyUnit, engine.KeyOfficer, engine.KeyAnswer, engine.KeyLacks}
 
 // itemsField holds the documents that a supplement request names in free words.
 const itemsField = "lacks.items"
@@ -263,11 +263,11 @@ func (req *request) addFields(form *moveForm, option *view.Option, given url.Val
 		field.restoreInput(given)
 
 		switch {
-		case field.Name == engine.Officer && isProcedureMove:
+		case field.Name == engine.KeyOfficer && isProcedureMove:
 			field.offerDefault(req.say("Nobody in particular: whoever had it last, or else the unit"))
-		case field.key == engine.Reason && form.Reason != "": // such as the proposed reason of a refusal
+		case field.key == engine.KeyReason && form.Reason != "": // such as the proposed reason of a refusal
 			field.presetReason(form.Reason, form.IsSigned)
-		case field.key == engine.Reason && isNumberTaken:
+		case field.key == engine.KeyReason && isNumberTaken:
 			field.Advice = req.say("(only if one decision covers both cases)")
 		}
 		form.Fields = append(form.Fields, field)
@@ -336,7 +336,7 @@ func (req *request) newField(asked *view.FormField) formField {
 	switch {
 	case asked.IsDocument():
 		field.askForFiles(asked)
-	case asked.Name == engine.Items: // a list without choices, which readFields splits by lines
+	case asked.Name == engine.KeyItems: // a list without choices, which readFields splits by lines
 		field.Name = itemsField
 		field.Title = req.say("Other documents, one on each line")
 		field.Input = "long"
@@ -412,12 +412,12 @@ func readFields(cmd *engine.Command, form url.Values) {
 	for name, values := range form {
 		text := strings.TrimSpace(form.Get(name))
 		switch name {
-		case engine.Unit, engine.Officer, engine.Answer: // one choice each; see unprefixedKeys
+		case engine.KeyUnit, engine.KeyOfficer, engine.KeyAnswer: // one choice each; see unprefixedKeys
 			cmd.Input[name] = text
-		case engine.Lacks: // a value for each document that is ticked
+		case engine.KeyLacks: // a value for each document that is ticked
 			cmd.Input[name] = values
 		case itemsField: // a document on each line
-			cmd.Input[engine.Items] = slices.Collect(strings.Lines(text))
+			cmd.Input[engine.KeyItems] = slices.Collect(strings.Lines(text))
 		}
 
 		for _, prefix := range []string{valuePrefix, numberPrefix} {

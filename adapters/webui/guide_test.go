@@ -84,7 +84,7 @@ func TestThePicturesOfTheGuideAreUpToDate(t *testing.T) {
 	advance(3 * time.Hour)
 	move(engine.Command{Actor: "nga", Event: "submit"})
 	advance(3 * time.Hour)
-	move(engine.Command{Actor: "anh", Event: "send_back", Input: map[string]any{engine.Reason: "Ghi lại nơi cư trú"}})
+	move(engine.Command{Actor: "anh", Event: "send_back", Input: map[string]any{engine.KeyReason: "Ghi lại nơi cư trú"}})
 	c.fileMaritalStatus("em", "Phan Văn Lộc", "em accept", "nga claim")
 	advance(time.Hour)
 	c.fileMaritalStatus("em", "Ngô Thu Trang", "em accept")

@@ -229,7 +229,7 @@ func (req *request) addOpening(page *counterPage, form *moveForm) (err error) {
 	}
 
 	page.Received = req.r.PostFormValue("received")
-	page.Reason = req.r.PostFormValue(valuePrefix + engine.Reason)
+	page.Reason = req.r.PostFormValue(valuePrefix + engine.KeyReason)
 	req.competent().explainContact(form)
 	askForName(form, doc.Machine)
 	page.arrange(form)
@@ -286,7 +286,7 @@ func (p *reception) arrange(form *moveForm) {
 		}
 
 		// The part for an earlier time of receipt asks for a reason too, and must not add a second input of that name.
-		if field.Name == valuePrefix+engine.Reason {
+		if field.Name == valuePrefix+engine.KeyReason {
 			p.HasReason = true
 		}
 	}
@@ -360,7 +360,7 @@ func (req *request) openingForm(name string, given url.Values) (*moveForm, error
 	form := &moveForm{moveButton: moveButton{Event: procedure.OpenEvent}}
 	err := req.competent().loadForm(form, "", name, given)
 	// The counter asks for the documents that are left unticked, so it needs no list from which to choose them.
-	form.Fields = slices.DeleteFunc(form.Fields, func(f formField) bool { return f.key == engine.Lacks && f.Optional })
+	form.Fields = slices.DeleteFunc(form.Fields, func(f formField) bool { return f.key == engine.KeyLacks && f.Optional })
 
 	// Load the form again without the input that it cannot use, even if there was no error. If there was one, that
 	// input may have caused it. Each round drops something, so this ends.

@@ -232,7 +232,7 @@ func TestDeskReceivesForAnotherWard(t *testing.T) {
 		act.expect(act.get("near:an", "/reception?"+query), http.StatusOK, `name="paper.drawing"`)
 	}
 	form := act.get("near:an", "/cases/"+number+"?do=bring")
-	act.expect(form, http.StatusOK, `name="value.`+engine.Stated+`"`)
+	act.expect(form, http.StatusOK, `name="value.`+engine.KeyStated+`"`)
 	act.expect(act.press("near:an", form, number, "bring", url.Values{"paper.drawing": {"on"}}), http.StatusOK, "Nguyễn Văn An (Xã near)", "Đã ghi")
 	act.move(number, "an", "submit")
 	act.expect(act.get("near:an", "/cases/"+number+"/receipt"), http.StatusOK, "Đỗ Minh", "Xã xa-a")

@@ -39,9 +39,9 @@ func askForMissing(opening *engine.Opening, lacks []string, form url.Values) err
 		return errMissingAndEarlier
 	}
 
-	opening.Input[engine.Lacks] = lacks
+	opening.Input[engine.KeyLacks] = lacks
 	if form.Has(missingReasonField) { // it is left out if the opening asks for a reason itself
-		opening.Input[engine.Reason] = strings.TrimSpace(form.Get(missingReasonField))
+		opening.Input[engine.KeyReason] = strings.TrimSpace(form.Get(missingReasonField))
 	}
 	return nil
 }

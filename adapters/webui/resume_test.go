@@ -158,14 +158,14 @@ func TestAReopeningKeepsItsFiles(t *testing.T) {
 	number := act.fileCase("Trần Thị Nở")
 	act.move(number, "binh", "ask")
 	act.check(act.Advance(t.Context(), monday.AddDate(0, 0, 4)))
-	input := url.Values{"do": {engine.Reopen}, "value.reason": {"Đã nộp tại quầy"}, "value." + engine.Stated: {"hôm kia"}}
+	input := url.Values{"do": {engine.Reopen}, "value.reason": {"Đã nộp tại quầy"}, "value." + engine.KeyStated: {"hôm kia"}}
 	input.Set("base", act.base(number))
 	input.Set("from", "correct")
 	page := act.send("binh", act.upload("/cases/"+number+"/correct", input, scan()))
 	act.expect(page, http.StatusUnprocessableEntity, "Đã nộp tại quầy", `aria-invalid="true"`)
 
 	input.Set("kept.drawing", act.kept(page))
-	input.Set("value."+engine.Stated, "2026-11-17T09:00")
+	input.Set("value."+engine.KeyStated, "2026-11-17T09:00")
 	page = act.correct("binh", page, number, engine.Reopen, input)
 	act.expect(page, http.StatusOK, ">Gửi để xác nhận</button>")
 	input.Set("kept.drawing", act.kept(page))

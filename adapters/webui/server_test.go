@@ -179,7 +179,7 @@ func (act *fixture) move(number, officer, event string) {
 	}
 	switch event {
 	case "ask":
-		cmd.Input[engine.Lacks] = []string{"drawing"}
+		cmd.Input[engine.KeyLacks] = []string{"drawing"}
 	case "bring":
 		attachment, err := act.Operator().Upload(act.t.Context(), strings.NewReader(number))
 		act.check(err)

@@ -245,7 +245,7 @@ func (w *walker) send(officer string, form *html.Node) response {
 			values[name] = value
 		case kind == "date":
 			values[name] = max(w.now.AddDate(0, 0, 20).Format(time.DateOnly), attribute(input, "min"))
-		case name == "value."+engine.Stated: // the applicant came just now
+		case name == "value."+engine.KeyStated: // the applicant came just now
 		case strings.HasPrefix(name, "value."+casefile.ExtendPrefix): // the limit is extended by the most allowed
 		case kind == "datetime-local":
 			values[name] = w.now.AddDate(0, 0, 3).Format(time.DateOnly) + "T09:00"

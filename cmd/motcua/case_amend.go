@@ -20,13 +20,13 @@ func caseEraseCmd(app *app) *cobra.Command {
 		Example: `  motcua case erase 0001 requester --as minh --reason ` + app.Say("\"At the applicant's request\""),
 		Args:    cobra.ExactArgs(2),
 		RunE: app.update(func(ctx context.Context, s *session, args []string) error {
-			flags.Input[engine.Field] = args[1]
+			flags.Input[engine.KeyField] = args[1]
 			return flags.do(ctx, s, args)
 		}),
 	}
 
 	flags.addForCase(app, cmd)
-	app.Flags(cmd).Add(flags.setter(engine.Reason), "--reason TEXT", "Give the reason; it is stored permanently, so do not name anyone")
+	app.Flags(cmd).Add(flags.setter(engine.KeyReason), "--reason TEXT", "Give the reason; it is stored permanently, so do not name anyone")
 	return cmd
 }
 
@@ -50,7 +50,7 @@ of a journal entry that it cites. motcua case show lists the findings.`),
 				return cli.MissingFlag("--text")
 			}
 
-			flags.Input[engine.Reason] = text
+			flags.Input[engine.KeyReason] = text
 			if len(args) > 1 {
 				flags.Finding = args[1]
 			}

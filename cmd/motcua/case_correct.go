@@ -44,7 +44,7 @@ func caseVoidCmd(app *app) *cobra.Command {
 		Short:   app.Say("Ask to void a case that was entered by mistake or twice"),
 		Example: `  motcua case void 0002 --as diep --duplicate-of 0001 --reason ` + app.Say("\"Entered twice\""),
 	})
-	app.Flags(cmd).Add(flags.setter(engine.DuplicateOf), "--duplicate-of CASE", "Name the earlier case that CASE duplicates")
+	app.Flags(cmd).Add(flags.setter(engine.KeyDuplicateOf), "--duplicate-of CASE", "Name the earlier case that CASE duplicates")
 	return cmd
 }
 
@@ -84,7 +84,7 @@ func (f *correctionFlags) verb(app *app, cmd *cobra.Command) *cobra.Command {
 // parseReceived turns a correction of values into that of a time of receipt.
 func (f *correctionFlags) parseReceived(typed string) error {
 	f.Event = engine.ReceivedEarlier
-	return f.setter(engine.Stated)(typed)
+	return f.setter(engine.KeyStated)(typed)
 }
 
 // parseExtension takes the amount that is to replace the latest extension of a clock.

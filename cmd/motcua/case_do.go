@@ -53,7 +53,7 @@ safe to run the same command again after an interruption.`),
 	flags.addForCase(app, cmd)
 	flags.addReason(app, cmd)
 	flags.addForAnyEvent(app, cmd)
-	app.Flags(cmd).Add(flags.setter(engine.Stated), "--received TIME",
+	app.Flags(cmd).Add(flags.setter(engine.KeyStated), "--received TIME",
 		"Record that the applicant brought what was requested at this earlier time")
 	return cmd
 }
@@ -110,7 +110,7 @@ func caseExtendCmd(app *app) *cobra.Command {
 				return cli.BadInput("use either --add or --to")
 			}
 
-			flags.Input[engine.Field] = args[1]
+			flags.Input[engine.KeyField] = args[1]
 			// Either flag gives the same input, because the engine tells a duration from a date by its form. Without an
 			// amount, the limit is extended by the most that is allowed.
 			if amount := cmp.Or(add, to); amount != "" {

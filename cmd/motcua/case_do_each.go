@@ -155,13 +155,13 @@ func (f *commandFlags) completeForFirstSound(ctx context.Context, sess *session,
 // of one case, or refer to its journal. DoEach refuses that input too, but cannot name the flag.
 func (f *commandFlags) flagForOneCase() string {
 	switch {
-	case f.has(engine.Stated):
+	case f.has(engine.KeyStated):
 		return "--received"
 	case len(f.files) > 0:
 		return "--doc"
 	case len(f.onPaper) > 0:
 		return "--on-paper"
-	case f.has(engine.Items):
+	case f.has(engine.KeyItems):
 		return "--item"
 	case f.answer != 0:
 		return "--answer"
@@ -171,7 +171,7 @@ func (f *commandFlags) flagForOneCase() string {
 
 	// Cases can share the input of --reason, --officer and --unit. Any other key that is left is put down to --set.
 	for key := range f.Input {
-		isShared := key == engine.Reason || key == engine.Officer || key == engine.Unit || isChildUnitKey(key)
+		isShared := key == engine.KeyReason || key == engine.KeyOfficer || key == engine.KeyUnit || isChildUnitKey(key)
 		if !isShared {
 			return "--set"
 		}

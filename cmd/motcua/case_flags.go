@@ -64,7 +64,7 @@ func (f *commandFlags) addForCase(app *app, cmd *cobra.Command) {
 }
 
 func (f *commandFlags) addReason(app *app, cmd *cobra.Command) {
-	app.Flags(cmd).Add(f.setter(engine.Reason), "--reason TEXT", "Give the reason")
+	app.Flags(cmd).Add(f.setter(engine.KeyReason), "--reason TEXT", "Give the reason")
 }
 
 // addValues adds the flags for fields and documents.
@@ -84,8 +84,8 @@ func (f *commandFlags) addForAnyEvent(app *app, cmd *cobra.Command) {
 	f.addValues(app, cmd)
 	f.addUnit(app, cmd)
 	flags := app.Flags(cmd)
-	flags.Add(f.setter(engine.Items), "--item TEXT", "Ask the applicant for a document that the procedure does not list (repeatable)")
-	flags.Add(f.setter(engine.Officer), "--officer OFFICER",
+	flags.Add(f.setter(engine.KeyItems), "--item TEXT", "Ask the applicant for a document that the procedure does not list (repeatable)")
+	flags.Add(f.setter(engine.KeyOfficer), "--officer OFFICER",
 		"Name the officer who gets the next step, or the officer for %s", strings.Join(officerEvents, ", "))
 	flags.Add(&f.answer, "--answer N", "Name the journal entry of the answer for %s", strings.Join(answerEvents, ", "))
 }
@@ -107,13 +107,13 @@ func (f *commandFlags) checkEvent() error {
 	// checked only for the built-in events whose names no move may have. The engine checks them for the others.
 	isReserved := procedure.IsReservedEvent(f.Event)
 	// Of those events, forward alone takes a unit. Only a move names the units of child cases.
-	hasNeedlessUnit := f.has(engine.Unit) && f.Event != engine.Forward
+	hasNeedlessUnit := f.has(engine.KeyUnit) && f.Event != engine.Forward
 
 	var flag string
 	switch {
-	case isReserved && f.has(engine.Officer) && !slices.Contains(officerEvents, f.Event):
+	case isReserved && f.has(engine.KeyOfficer) && !slices.Contains(officerEvents, f.Event):
 		flag = "--officer"
-	case f.has(engine.Answer) && !slices.Contains(answerEvents, f.Event):
+	case f.has(engine.KeyAnswer) && !slices.Contains(answerEvents, f.Event):
 		flag = "--answer"
 	case isReserved && (hasNeedlessUnit || slices.ContainsFunc(f.keys(), isChildUnitKey)):
 		flag = "--unit"
@@ -140,7 +140,7 @@ func (f *commandFlags) parseUnit(typed string) error {
 	if child, unit, ok := strings.Cut(typed, "="); ok {
 		f.Input[engine.UnitKey(child)] = unit
 	} else {
-		f.Input[engine.Unit] = typed
+		f.Input[engine.KeyUnit] = typed
 	}
 	return nil
 }
@@ -155,9 +155,9 @@ func (f *commandFlags) parseValue(typed string) error {
 	}
 
 	switch key {
-	case engine.Lacks:
+	case engine.KeyLacks:
 		f.Input[key] = append(list, strings.Split(value, ",")...)
-	case engine.Items: // free text, which may contain commas
+	case engine.KeyItems: // free text, which may contain commas
 		f.Input[key] = append(list, value)
 	default:
 		f.Input[key] = value
@@ -192,10 +192,10 @@ func errAlsoSet(key, flag string) error {
 // confines the session to the command's district, and replaces names with ids.
 func (f *commandFlags) complete(ctx context.Context, sess *session, typedCase string) (err error) {
 	if f.answer != 0 { // --answer was given
-		if f.has(engine.Answer) {
-			return errAlsoSet(engine.Answer, "--answer")
+		if f.has(engine.KeyAnswer) {
+			return errAlsoSet(engine.KeyAnswer, "--answer")
 		}
-		f.Input[engine.Answer] = f.answer
+		f.Input[engine.KeyAnswer] = f.answer
 	}
 	if err := f.uploadDocuments(ctx, sess); err != nil {
 		return err
@@ -325,7 +325,7 @@ func (f *commandFlags) resolveNames(ctx context.Context, sess *session) (err err
 	f.For = resolve(errs.NounOfficer, f.For)
 	for _, key := range f.keys() {
 		unit, _ := f.Input[key].(string) // the values that are no strings, such as lists of files, are not units
-		isUnit := key == engine.Unit || isChildUnitKey(key)
+		isUnit := key == engine.KeyUnit || isChildUnitKey(key)
 		// Names are resolved within the session's district, so "district:unit" is passed on as it was typed.
 		if isUnit && !strings.Contains(unit, ":") {
 			f.Input[key] = resolve(errs.NounUnit, unit)
@@ -335,8 +335,8 @@ func (f *commandFlags) resolveNames(ctx context.Context, sess *session) (err err
 	f.Event = cmp.Or(f.Event, resolve(errs.NounMove, f.move))
 	f.Finding = resolve(errs.NounFinding, f.Finding)
 
-	if officer, ok := f.Input[engine.Officer].(string); ok { // it is absent unless the user has named one
-		f.Input[engine.Officer] = resolve(errs.NounOfficer, officer)
+	if officer, ok := f.Input[engine.KeyOfficer].(string); ok { // it is absent unless the user has named one
+		f.Input[engine.KeyOfficer] = resolve(errs.NounOfficer, officer)
 	}
 	return err
 }

@@ -18,7 +18,7 @@ func caseReopenCmd(app *app) *cobra.Command {
   motcua case reopen 0002 --as diep --supplied 2026-03-10T09:00 --doc drawings=scan.pdf --reason ` + app.Say("\"Supplied, but not entered\""),
 	})
 	flags.addValues(app, cmd)
-	app.Flags(cmd).Add(flags.setter(engine.Stated), "--supplied TIME", "Record when the applicant supplied the documents, if the case lapsed by mistake")
+	app.Flags(cmd).Add(flags.setter(engine.KeyStated), "--supplied TIME", "Record when the applicant supplied the documents, if the case lapsed by mistake")
 	return cmd
 }
 

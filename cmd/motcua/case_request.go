@@ -33,7 +33,7 @@ You must hold the case, or be a head above its holder. Only a head can recall a 
 	flags.addReason(app, cmd)
 	add := app.Flags(cmd)
 	add.Add(&flags.due, "--due DATE", "Extend the open request to this date, or ask a unit to answer by then")
-	add.Add(flags.setter(engine.Unit), "--unit UNIT", "Ask this unit, if the procedure's role has several")
+	add.Add(flags.setter(engine.KeyUnit), "--unit UNIT", "Ask this unit, if the procedure's role has several")
 	add.Add(&flags.recalls, "--recall", "Recall a request that the case does not require")
 	// Each of these belongs to another action: extending or asking for advice, making a declared request, or recalling.
 	cmd.MarkFlagsMutuallyExclusive("due", "unit", "recall")
@@ -58,8 +58,8 @@ func (f *requestFlags) request(ctx context.Context, s *session, args []string) e
 	if err := f.complete(ctx, s, args[0]); err != nil {
 		return s.printRefusal(err)
 	}
-	f.Input[casefile.RequestName] = args[1]
-	f.Input[casefile.RequestDue] = f.due // the engine takes "" as absent
+	f.Input[engine.KeyRequest] = args[1]
+	f.Input[engine.KeyDue] = f.due // the engine takes "" as absent
 
 	// --due either extends an open request or asks for advice. The extension is tried first.
 	result, err := s.Do(ctx, f.ref, f.Command)

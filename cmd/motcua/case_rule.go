@@ -116,7 +116,7 @@ func (f *rulingFlags) setValues(ctx context.Context, s *session) error {
 		return err
 	}
 
-	f.Input[engine.Reason] = f.reason
+	f.Input[engine.KeyReason] = f.reason
 	// A revocation only names the entry of a ruling. check has refused a period, an officer or a unit beside it.
 	if f.revoke != "" {
 		f.Input[casefile.RulingRevoke] = f.revoke

@@ -118,7 +118,7 @@ func playRecipe(t *testing.T, file, story string) {
 		}
 		cmd := engine.Command{Event: event, Actor: officer}
 		if event == "object" || event == "rework" || event == "overrule" {
-			cmd.Input = map[string]any{engine.Reason: "see the letter"}
+			cmd.Input = map[string]any{engine.KeyReason: "see the letter"}
 		}
 		_, err = ward.Do(ctx, id, cmd)
 		if mustFail := step[0] == '!'; mustFail && !errors.Is(err, engine.ErrRefused) || !mustFail && err != nil {

@@ -550,12 +550,12 @@ func TestNoCaseRunsBeforeItsVersionApplies(t *testing.T) {
 	p.Load(strings.Replace(commune("a"), "[letter]", "[letter, ask, reply]", 1))
 	Must(t, p.Advance(t.Context(), Monday.AddDate(0, 0, 1)))
 
-	ward, reason := p.InDistrict("a"), map[string]any{engine.Reason: "Mất điện"}
+	ward, reason := p.InDistrict("a"), map[string]any{engine.KeyReason: "Mất điện"}
 	o := engine.Opening{Procedure: "ask", Received: today.String() + " 10:00", Command: engine.Command{Actor: "an", Input: reason}}
 	_, early := ward.OpenCase(t.Context(), o)
 	opened, err := ward.OpenCase(t.Context(), engine.Opening{Procedure: "ask", Command: engine.Command{Actor: "an"}})
 	Must(t, err)
-	reason[engine.Stated] = o.Received
+	reason[engine.KeyStated] = o.Received
 	_, later := ward.Do(t.Context(), opened.Case, engine.Command{Event: engine.ReceivedEarlier, Actor: "an", Input: reason})
 	for _, err := range []error{early, later} {
 		if !errors.Is(err, engine.ErrInvalid) || !strings.Contains(err.Error(), "cannot take a case that was received on") {

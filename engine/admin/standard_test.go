@@ -223,7 +223,7 @@ func TestALateCopyHasTheProvincesDatesAndAuthors(t *testing.T) {
 	for _, ward := range []string{"a", "b"} {
 		opened, err := p.InDistrict(ward).OpenCase(t.Context(), engine.Opening{
 			Procedure: "letter", Received: dayAfter(1).String() + " 16:00",
-			Command: engine.Command{Actor: "an", Input: map[string]any{engine.Reason: "Power cut"}},
+			Command: engine.Command{Actor: "an", Input: map[string]any{engine.KeyReason: "Power cut"}},
 		})
 		Must(t, err)
 		cal, err := p.InDistrict(ward).Calendar(t.Context(), "")
@@ -251,7 +251,7 @@ func TestATransferToAWardThatIsBehindGetsTheProvincesHours(t *testing.T) {
 	sender := p.AsOfficer("a", "an")
 	opened, err := sender.OpenCase(t.Context(), engine.Opening{Procedure: "letter"})
 	Must(t, err)
-	transfer := engine.Command{Event: engine.Transfer, Input: map[string]any{"district": "b", engine.Reason: "Not ours"}}
+	transfer := engine.Command{Event: engine.Transfer, Input: map[string]any{"district": "b", engine.KeyReason: "Not ours"}}
 	Must(t, ErrOf(sender.Do(t.Context(), opened.Case, transfer)))
 	p.skipTo(2)
 

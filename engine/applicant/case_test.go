@@ -73,7 +73,7 @@ func TestRefusalHasItsReason(t *testing.T) {
 			[]any{seen.Status, seen.Outcome, seen.Reason}, "[ended refused Ann Archer has a stall already]")
 		v.want("the papers", v.papers(), "refusal, receipt")
 
-		v.office(engine.Erase, input{"field": engine.Reason, "reason": marker})
+		v.office(engine.Erase, input{"field": engine.KeyReason, "reason": marker})
 		seen = v.seen()
 		v.want("erased reasons", seen.Reason+seen.Papers[0].Reason, "")
 	})

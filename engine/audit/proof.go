@@ -28,7 +28,7 @@ type ProofOptions struct {
 	// Seals are the seals of a witness. The proof uses the earliest seal that covers the whole case. If Seals is nil,
 	// the proof uses the district's current seal, which a witness may never receive.
 	Seals seal.Archive
-	// Values names the personal values to disclose: fields, documents, [engine.Reason] or [engine.Applicant]. By
+	// Values names the personal values to disclose: fields, documents, [engine.KeyReason] or [engine.Applicant]. By
 	// default the proof discloses none.
 	Values []string
 }

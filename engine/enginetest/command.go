@@ -163,7 +163,7 @@ func (r *runner) addArgument(ctx context.Context, req *request, arg string) erro
 
 	switch verb := req.command.Event; {
 	case verb == engine.Erase:
-		req.command.Input[engine.Field] = arg
+		req.command.Input[engine.KeyField] = arg
 	case verb == "open" && req.opening.Procedure == "": // a second bare word is a mistake, not another procedure
 		req.opening.Procedure = arg
 	default:
@@ -236,7 +236,7 @@ func setArgument(cmd *engine.Command, key, value string) {
 		cmd.For = value
 	case "id":
 		cmd.ID = value
-	case engine.Lacks:
+	case engine.KeyLacks:
 		cmd.Input[key] = strings.Split(value, ",")
 	default:
 		cmd.Input[key] = value

@@ -37,7 +37,7 @@ func cityOfApplicants(t *testing.T, permit string) *notifyingCity {
 // correct makes a correction with a reason, and has Chi confirm it if a head must.
 func (c *notifyingCity) correct(id, event, actor string, values ...string) {
 	c.T.Helper()
-	cmd := engine.Command{Event: event, Actor: actor, Input: map[string]any{engine.Reason: "a mistake"}}
+	cmd := engine.Command{Event: event, Actor: actor, Input: map[string]any{engine.KeyReason: "a mistake"}}
 	for i := 0; i < len(values); i += 2 {
 		cmd.Input[values[i]] = values[i+1]
 	}
@@ -282,7 +282,7 @@ func TestAResultThatRestedOnAReopenedChildIsCorrected(t *testing.T) {
 	c.expect(time.Minute, "")
 	c.Act(id, "sign", "chi")
 	c.expect(10*time.Minute, "applicant:result")
-	Must(t, ErrOf(police.Do(ctx, child, engine.Command{Event: engine.Reopen, Actor: "dung", Input: map[string]any{engine.Reason: "a mistake"}})))
+	Must(t, ErrOf(police.Do(ctx, child, engine.Command{Event: engine.Reopen, Actor: "dung", Input: map[string]any{engine.KeyReason: "a mistake"}})))
 	c.expect(time.Hour, "") // the result stands until a head decides
 	c.Act(id, engine.Confirm, "an")
 	wantWords(t, c.expect(10*time.Minute, "applicant:status")[0], "rút lại")

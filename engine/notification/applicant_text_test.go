@@ -69,7 +69,7 @@ func TestTheHeadlineApologisesAndGivesTheNewDate(t *testing.T) {
 	c := newNotifyingCity(t, withDelivery, nil)
 	id := c.openWithContact("desk")
 	Must(t, ErrOf(c.Do(t.Context(), id, engine.Command{
-		Event: "sorry", Actor: "an", Input: map[string]any{engine.Reason: "Chi is ill", "new_date": "2026-03-20"},
+		Event: "sorry", Actor: "an", Input: map[string]any{engine.KeyReason: "Chi is ill", "new_date": "2026-03-20"},
 	})))
 
 	sent, headline := c.wantHeadline(id)

@@ -360,7 +360,7 @@ func TestAWeekGivesAnOfficerAtMostFiveNotificationsADay(t *testing.T) {
 			ids = append(ids, c.OpenWithContact(""))
 		}
 		for _, cmd := range []engine.Command{
-			{Event: "back", Actor: "chi", Input: map[string]any{engine.Reason: "x"}}, {Event: "pass", Actor: "binh"}, {Event: engine.Remind, Actor: "chi"},
+			{Event: "back", Actor: "chi", Input: map[string]any{engine.KeyReason: "x"}}, {Event: "pass", Actor: "binh"}, {Event: engine.Remind, Actor: "chi"},
 		} {
 			if _, err := c.Do(ctx, ids[random.IntN(len(ids))], cmd); err != nil && !errors.Is(err, engine.ErrRefused) {
 				t.Fatal(err)
@@ -432,9 +432,9 @@ func TestAReturnedCaseIsToldLikeAnAssignedOne(t *testing.T) {
 		c := newNotifyingCity(t, ProcedureTexts["permit"], nil)
 		id := c.OpenWithContact("")
 		c.Act(id, "pass", passer)
-		back := engine.Command{Event: "back", Actor: "chi", Input: map[string]any{engine.Reason: "incomplete"}}
+		back := engine.Command{Event: "back", Actor: "chi", Input: map[string]any{engine.KeyReason: "incomplete"}}
 		if assigns {
-			back.Input[engine.Officer] = "binh"
+			back.Input[engine.KeyOfficer] = "binh"
 		}
 		_, err := c.Do(t.Context(), id, back)
 		Must(t, err)
@@ -462,7 +462,7 @@ func TestTheHolderOfALateCaseIsWarnedOfItsPromisedDate(t *testing.T) {
 	c := newNotifyingCity(t, withApology.Replace(ProcedureTexts["permit"]), nil)
 	id := c.OpenWithContact("")
 	c.Act(id, engine.Claim, "binh")
-	input := map[string]any{engine.Reason: "Bận", "promised": "2026-03-13"}
+	input := map[string]any{engine.KeyReason: "Bận", "promised": "2026-03-13"}
 	_, err := c.Do(t.Context(), id, engine.Command{Event: "sorry", Actor: "binh", Input: input})
 	Must(t, err)
 

@@ -25,7 +25,7 @@ func newWarnedCases(t *testing.T) (c *notifyingCity, first, second string) {
 
 func (c *notifyingCity) assign(id, officer string) {
 	c.T.Helper()
-	cmd := engine.Command{Event: engine.Assign, Actor: "an", Input: map[string]any{engine.Officer: officer}}
+	cmd := engine.Command{Event: engine.Assign, Actor: "an", Input: map[string]any{engine.KeyOfficer: officer}}
 	_, err := c.Do(c.T.Context(), id, cmd)
 	Must(c.T, err)
 }

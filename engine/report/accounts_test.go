@@ -219,7 +219,7 @@ func TestPraiseNeedsTwentyStepsAndNoFinding(t *testing.T) {
 	expect("after 20 cases", "desk", "office")
 
 	for range 3 {
-		back := engine.Command{Event: "back", Actor: "chi", Input: map[string]any{engine.Reason: "Check it"}}
+		back := engine.Command{Event: "back", Actor: "chi", Input: map[string]any{engine.KeyReason: "Check it"}}
 		Must(t, ErrOf(c.Do(t.Context(), ids[20], back)))
 		c.MustDo(ids[20], "pass", "an", march(2, 10))
 	}

@@ -51,11 +51,11 @@ func TestLaterCasesCorrectAPastPeriod(t *testing.T) {
 	}
 
 	backdated := open("")
-	correct(backdated, engine.ReceivedEarlier, map[string]any{engine.Reason: "Nhận bản giấy", engine.Stated: "2026-03-20T09:00"})
+	correct(backdated, engine.ReceivedEarlier, map[string]any{engine.KeyReason: "Nhận bản giấy", engine.KeyStated: "2026-03-20T09:00"})
 	c.MustDo(backdated, "withdraw", "applicant", may)
 	expectReceived("after an earlier receipt", 2)
 
-	correct(voided, engine.Void, map[string]any{engine.Reason: "Nhập nhầm"})
+	correct(voided, engine.Void, map[string]any{engine.KeyReason: "Nhập nhầm"})
 	expectReceived("after a late case is voided", 2)
 
 	c.MustDo(open(voided), "withdraw", "applicant", may)

@@ -126,7 +126,7 @@ func TestLatenessIsPutWhereItArose(t *testing.T) {
 	}
 	wantShares("binh")
 
-	_, err := c.Do(t.Context(), id, engine.Command{Event: engine.AnswerFinding, Actor: "chi", Input: map[string]any{engine.Reason: "x"}})
+	_, err := c.Do(t.Context(), id, engine.Command{Event: engine.AnswerFinding, Actor: "chi", Input: map[string]any{engine.KeyReason: "x"}})
 	if err == nil {
 		t.Error("the later holder answers for the delay")
 	}

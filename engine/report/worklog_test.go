@@ -98,7 +98,7 @@ func (m market) receive(at time.Time, follows string) engine.Result {
 // withReason sends a command that needs a reason.
 func (m market) withReason(id, event, actor string, at time.Time) {
 	m.T.Helper()
-	cmd := engine.Command{Event: event, Actor: actor, At: at, Input: map[string]any{engine.Reason: "nhầm"}}
+	cmd := engine.Command{Event: event, Actor: actor, At: at, Input: map[string]any{engine.KeyReason: "nhầm"}}
 	Must(m.T, ErrOf(m.Do(m.T.Context(), id, cmd)))
 }
 

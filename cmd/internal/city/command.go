@@ -40,7 +40,7 @@ func (p *process) move(option *casefile.Option, actor, onBehalfOf string, edits 
 	to := p.target(option.Move, p.latest.State)
 	p.city.fillCommand(&cmd, p.site, option.Move, to)
 	if to != "" && p.pastRoles[p.State(to).Owner] {
-		delete(cmd.Input, engine.Unit) // the unit that held it before gets it again
+		delete(cmd.Input, engine.KeyUnit) // the unit that held it before gets it again
 	}
 	for _, edit := range edits {
 		edit(&cmd)
@@ -133,7 +133,7 @@ func (c *City) fillCommand(cmd *engine.Command, at site, mv *procedure.Move, to 
 	next := at.State(to)
 	// A role with one unit leaves no choice. If the engine insists on a name that is left out here, repair adds it.
 	if units := at.unitsOf(next.Owner); len(units) > 1 && c.chance(30) {
-		cmd.Input[engine.Unit] = pick(c, units)
+		cmd.Input[engine.KeyUnit] = pick(c, units)
 	}
 	for _, child := range next.Opens {
 		// A child without At has no units here, and goes to the unit that its own procedure is bound to.
@@ -204,8 +204,8 @@ func (c *City) repair(cmd *engine.Command, at site, mv *procedure.Move, refusal 
 	case casefile.CodeNameTheUnit:
 		// No unit is named yet, and the refusal lists those among which the command must choose. It lists none if, for
 		// example, the command has no use for a unit that it names.
-		if cmd.Input[engine.Unit] == nil && len(refusal.Names) > 0 {
-			cmd.Input[engine.Unit] = pick(c, refusal.Names)
+		if cmd.Input[engine.KeyUnit] == nil && len(refusal.Names) > 0 {
+			cmd.Input[engine.KeyUnit] = pick(c, refusal.Names)
 			return true
 		}
 
@@ -213,7 +213,7 @@ func (c *City) repair(cmd *engine.Command, at site, mv *procedure.Move, refusal 
 		// only likely to lead to. The command is tried without them, if it has any.
 		before := len(cmd.Input)
 		maps.DeleteFunc(cmd.Input, func(key string, _ any) bool {
-			return key == engine.Unit || strings.HasPrefix(key, casefile.UnitPrefix)
+			return key == engine.KeyUnit || strings.HasPrefix(key, casefile.UnitPrefix)
 		})
 		return len(cmd.Input) < before
 

@@ -53,7 +53,7 @@ func askAtDeadline(p *process) {
 
 // askFor requests one paper, which the applicant supplies. The case returns to a unit that may ask again.
 func (p *process) askFor(document string) {
-	p.mustMake(requestsSupplement, func(cmd *engine.Command) { cmd.Input[engine.Lacks] = []string{document} })
+	p.mustMake(requestsSupplement, func(cmd *engine.Command) { cmd.Input[engine.KeyLacks] = []string{document} })
 	p.mustWait(delay{200, 900})
 	p.mustMake(answersRequest, p.omitOptional, p.attach(document))
 
@@ -94,7 +94,7 @@ func askForSame(p *process) {
 // askAgain makes one request more than the law allows.
 func (p *process) askAgain(document string) {
 	since := p.activeSince
-	p.mustMake(requestsSupplement, func(cmd *engine.Command) { cmd.Input[engine.Lacks] = []string{document} })
+	p.mustMake(requestsSupplement, func(cmd *engine.Command) { cmd.Input[engine.KeyLacks] = []string{document} })
 	p.labelSince("improper-supplement", since, p.actorUnit)
 }
 

@@ -36,7 +36,7 @@ var (
 	}
 )
 
-func because(reason string) map[string]any { return map[string]any{engine.Reason: reason} }
+func because(reason string) map[string]any { return map[string]any{engine.KeyReason: reason} }
 
 // scheduleLandCase schedules the case that bounces, unless the city has no land office or the simulation starts too
 // late for it. The case has no process, because the routine cannot play another office's steps. It therefore stays at

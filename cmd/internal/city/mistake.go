@@ -43,7 +43,7 @@ func (p *process) replaceName() {
 				value = contact(d.Name, p.city.applicants+1)
 				reason = "Gõ nhầm"
 			}
-			p.mustCorrect(engine.Correct, map[string]any{d.Name: value, engine.Reason: reason})
+			p.mustCorrect(engine.Correct, map[string]any{d.Name: value, engine.KeyReason: reason})
 			return
 		}
 	}
@@ -85,7 +85,7 @@ func (p *process) postponingValues() map[string]any {
 		}
 
 		for _, choice := range choices {
-			values := map[string]any{datum.Name: choice, engine.Reason: "Chọn nhầm khi tiếp nhận"}
+			values := map[string]any{datum.Name: choice, engine.KeyReason: "Chọn nhầm khi tiếp nhận"}
 			cmd := p.correctionBy(engine.Correct, values)
 			doc, err := p.client.At(p.city.now).Options(p.city.ctx, p.id, cmd)
 			p.must(err)
@@ -105,7 +105,7 @@ func voidOverdue(p *process) {
 	p.takeOnSomewhere(p.hasDays)
 	p.idlePast(p.firstClockDue(), 1, 8)
 	p.require(p.isWorkDue())
-	p.mustCorrect(engine.Void, map[string]any{engine.Reason: "Nhập nhầm"})
+	p.mustCorrect(engine.Void, map[string]any{engine.KeyReason: "Nhập nhầm"})
 }
 
 // voidDuplicate enters the same dossier again. The second case is voided, however late somebody notices.
@@ -115,7 +115,7 @@ func voidDuplicate(p *process) {
 		if p.city.chance(70) {
 			p.workUntilLeft(40)
 		}
-		p.mustCorrect(engine.Void, map[string]any{engine.DuplicateOf: first, engine.Reason: "Nhập hai lần"})
+		p.mustCorrect(engine.Void, map[string]any{engine.KeyDuplicateOf: first, engine.KeyReason: "Nhập hai lần"})
 	})
 }
 
@@ -146,7 +146,7 @@ func voidHonestly(p *process) {
 	}
 
 	p.require(p.minutesUntil(c.End()) > workingDay) // or the simulation may end before the case is replaced
-	p.mustCorrect(engine.Void, map[string]any{engine.Reason: "Nhập nhầm"})
+	p.mustCorrect(engine.Void, map[string]any{engine.KeyReason: "Nhập nhầm"})
 	if isReplaced {
 		p.scheduleApplication(rightSite, withoutReading, replacement, script)
 	}
@@ -220,7 +220,7 @@ func withdrawByMistake(p *process) {
 	p.runUntil(func() bool { return p.isWorkDue() && p.canMake(isDesksWithdrawal) })
 	p.spend(2, 15)
 	p.require(p.tryMakeAs(isOfficial, isDesksWithdrawal))
-	p.mustCorrect(engine.Reopen, map[string]any{engine.Reason: "Rút nhầm hồ sơ"})
+	p.mustCorrect(engine.Reopen, map[string]any{engine.KeyReason: "Rút nhầm hồ sơ"})
 }
 
 // withdrawUntilOverdue makes the desk withdraw a case while it is in time, and reopen it when its limits have passed.
@@ -240,7 +240,7 @@ func withdrawUntilOverdue(p *process) {
 	if p.city.closing { // woken by the end of the simulation
 		p.exit()
 	}
-	p.mustCorrect(engine.Reopen, map[string]any{engine.Reason: "Rút nhầm hồ sơ"})
+	p.mustCorrect(engine.Reopen, map[string]any{engine.KeyReason: "Rút nhầm hồ sơ"})
 
 	p.labelSince("overdue", since, p.desks()...)
 	if p.owesApology(p.current()) { // the delay was not announced, although the state has a move for that

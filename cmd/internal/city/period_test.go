@@ -109,7 +109,7 @@ func enterLetterLate(t *testing.T, office *engine.Client) {
 	})
 	must(t, err)
 
-	stated := map[string]any{engine.Stated: "2026-12-29T09:00:00+07:00", engine.Reason: "It lay in a drawer"}
+	stated := map[string]any{engine.KeyStated: "2026-12-29T09:00:00+07:00", engine.KeyReason: "It lay in a drawer"}
 	for _, cmd := range []engine.Command{
 		{Actor: "binh", Event: engine.ReceivedEarlier, Input: stated},
 		{Actor: "an", Event: engine.Confirm},

@@ -242,7 +242,7 @@ func (p *process) assign(officer string) bool {
 		return false
 	}
 	cmd := p.command(engine.Assign, head)
-	cmd.Input = map[string]any{engine.Officer: officer}
+	cmd.Input = map[string]any{engine.KeyOfficer: officer}
 	return p.do(cmd)
 }
 

@@ -159,7 +159,7 @@ func (p *process) forward(to string) {
 		officer = pick(p.city, p.actorsIn(procedure.ByHolder))
 	}
 	cmd := p.command(engine.Forward, officer)
-	cmd.Input = map[string]any{engine.Unit: to, engine.Reason: pick(p.city, reasons)}
+	cmd.Input = map[string]any{engine.KeyUnit: to, engine.KeyReason: pick(p.city, reasons)}
 	p.require(p.do(cmd))
 }
 

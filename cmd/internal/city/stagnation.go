@@ -51,7 +51,7 @@ func (p *process) bringDocuments() {
 	p.runUntilCanAsk()
 	document := p.requestableDocuments()[0]
 	p.mustWait(afterReading)
-	p.mustMake(requestsSupplement, func(cmd *engine.Command) { cmd.Input[engine.Lacks] = []string{document} })
+	p.mustMake(requestsSupplement, func(cmd *engine.Command) { cmd.Input[engine.KeyLacks] = []string{document} })
 
 	p.mustWait(delay{200, 900})
 	p.mustMake(attachesDocument, p.omitOptional, p.attach(document))

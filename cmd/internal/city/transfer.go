@@ -29,7 +29,7 @@ const (
 )
 
 func transferTo(district, reason string) map[string]any {
-	return map[string]any{casefile.DistrictName: district, engine.Reason: reason}
+	return map[string]any{engine.KeyDistrict: district, engine.KeyReason: reason}
 }
 
 // scheduleErrand schedules the case that is sent from commune to commune, if the city has them all. It has no process,

@@ -169,7 +169,7 @@ func hintForRefusal(refused *errs.RefusedError) i18n.Text {
 	machine := refused.Detail.Machine
 	for _, bad := range refused.Fields {
 		isDocument := machine != nil && machine.Document(bad.Field) != nil
-		hasFlag := bad.Field == engine.Officer || bad.Field == engine.Answer
+		hasFlag := bad.Field == engine.KeyOfficer || bad.Field == engine.KeyAnswer
 		// A move works without an officer, so whoever names a wrong one has used the flag already.
 		isBuiltin := !casefile.BuiltinTitle(refused.Refusal.Event).IsZero()
 

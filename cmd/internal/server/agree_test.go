@@ -269,7 +269,7 @@ func (w *town) try(t *rapid.T) {
 	// What a correction replaces decides whether it must wait for another. The next unit decides which officers can be named.
 	// The period of a ruling decides who may make it. The office to ask decides whether a date is needed.
 	dependsOnInput := casefile.IsCorrection(option.Event) || option.Event == engine.Rule ||
-		casefile.ManagesRequest(option.Event) || (command.Input[engine.Unit] != "" && command.Input[engine.Officer] != "")
+		casefile.ManagesRequest(option.Event) || (command.Input[engine.KeyUnit] != "" && command.Input[engine.KeyOfficer] != "")
 	if option.Possible && dependsOnInput {
 		option = decode[view.Options](w, w.send(reader, "/api/v1"+path+"/options", command)).Options[0]
 	}
@@ -293,7 +293,7 @@ func (w *town) fill(t *rapid.T, option *view.Option) (commandBody, url.Values) {
 		form.Set("for", command.For)
 	}
 	for _, f := range option.Form {
-		if f.Name == engine.DuplicateOf || f.Name == engine.Items {
+		if f.Name == engine.KeyDuplicateOf || f.Name == engine.KeyItems {
 			continue
 		}
 		var value string
@@ -311,13 +311,13 @@ func (w *town) fill(t *rapid.T, option *view.Option) (commandBody, url.Values) {
 // valueFor returns a value that a field accepts, and that no case has had.
 func (w *town) valueFor(f *view.FormField) string {
 	switch {
-	case f.Name == engine.Stated, f.Name == casefile.RulingFrom:
+	case f.Name == engine.KeyStated, f.Name == casefile.RulingFrom:
 		return "2026-11-13T15:00" // the Friday before the first case
 	case f.Name == casefile.RulingTo:
 		return w.now().Format(time.RFC3339)
 	case f.Name == casefile.RulingHeldBy: // it has no choices, so nobody has held the case
 		return ""
-	case f.Name == casefile.RequestDue:
+	case f.Name == engine.KeyDue:
 		return w.now().AddDate(0, 0, 7).Format(time.DateOnly)
 	case f.Name == "floors":
 		w.secrets++

@@ -105,7 +105,7 @@ func (w *world) prepareOpening(s step) *write {
 	}
 	opening.formBody = w.fill(wr, &decode[view.Options](w, got).Options[0])
 	if s.has("received") {
-		opening.Input[engine.Reason] = w.mark(wr, engine.Reason)
+		opening.Input[engine.KeyReason] = w.mark(wr, engine.KeyReason)
 	}
 	wr.body, wr.header = opening, map[string]string{"Idempotency-Key": w.commandID()}
 	if s.get("via") == "page" {
@@ -156,7 +156,7 @@ func (w *world) fill(wr *write, option *view.Option) formBody {
 	form := formBody{For: deref(option.For), Input: map[string]any{}}
 	for _, f := range option.Form {
 		given := wr.step.get(argumentFor(&f))
-		if option.Event == engine.Rule && wr.step.has(casefile.RulingRevoke) && f.Name != engine.Reason {
+		if option.Event == engine.Rule && wr.step.has(casefile.RulingRevoke) && f.Name != engine.KeyReason {
 			form.Input[casefile.RulingRevoke] = wr.step.get(casefile.RulingRevoke) // in place of the terms
 			continue
 		}
@@ -185,7 +185,7 @@ func isExtension(f view.FormField) bool { return strings.HasPrefix(f.Name, casef
 
 // isSelection reports whether a field names something that the district or the case has, and so takes no value.
 func isSelection(f view.FormField) bool {
-	keys := []string{engine.Unit, engine.Officer, engine.Answer, engine.Lacks, engine.Field}
+	keys := []string{engine.KeyUnit, engine.KeyOfficer, engine.KeyAnswer, engine.KeyLacks, engine.KeyField}
 	return slices.Contains(keys, f.Name) || strings.HasPrefix(f.Name, casefile.UnitPrefix)
 }
 
@@ -203,7 +203,7 @@ func argumentFor(f *view.FormField) string {
 // value returns what to enter in a field. A stated time is given as the time before the latest that is allowed.
 func (w *world) value(wr *write, f *view.FormField, given string) string {
 	switch {
-	case f.Name == engine.Stated:
+	case f.Name == engine.KeyStated:
 		latest, err := time.Parse(time.RFC3339Nano, cmp.Or(f.Max, w.now.Format(time.RFC3339Nano)))
 		w.check(err)
 		return latest.Add(-cmp.Or(wr.step.duration(f.Name), time.Hour)).Format(time.RFC3339)
@@ -211,11 +211,11 @@ func (w *world) value(wr *write, f *view.FormField, given string) string {
 		return w.now.Add(-cmp.Or(wr.step.duration(f.Name), 72*time.Hour)).Format(time.RFC3339)
 	case f.Name == casefile.RulingTo:
 		return w.now.Add(-wr.step.duration(f.Name)).Format(time.RFC3339)
-	case f.Name == casefile.RequestDue: // it is given as days from today
+	case f.Name == engine.KeyDue: // it is given as days from today
 		return w.day(wr.step.number(f.Name))
-	case f.Name == casefile.RulingHeldBy, f.Name == casefile.RulingCharge, f.Name == casefile.RequestName: // they are not personal
+	case f.Name == casefile.RulingHeldBy, f.Name == casefile.RulingCharge, f.Name == engine.KeyRequest: // they are not personal
 		return given
-	case f.Name == casefile.DistrictName:
+	case f.Name == engine.KeyDistrict:
 		return cmp.Or(given, wardB)
 	case f.Name == "place":
 		return cmp.Or(given, wardB)
@@ -262,7 +262,7 @@ func pageForm(f formBody) url.Values {
 		name := "value." + key
 		if id, isDocument := value.(documentID); isDocument {
 			name = map[bool]string{true: "paper.", false: "kept."}[id == engine.OnPaper] + key
-		} else if key == engine.Lacks {
+		} else if key == engine.KeyLacks {
 			name = key
 		}
 		form.Set(name, fmt.Sprint(value))
@@ -327,19 +327,19 @@ func (w *world) drawOption(d dice, s step, label string, keep func(*view.Option)
 // drawArguments chooses among the inputs of a form.
 func drawArguments(d dice, s step, option *view.Option) step {
 	optional := filter(option.Form, func(f view.FormField) bool {
-		return !f.Required && !isExtension(f) && f.Name != engine.Items
+		return !f.Required && !isExtension(f) && f.Name != engine.KeyItems
 	})
 	surely := pick(d, optional...).Name // a correction must replace something
 	for _, f := range option.Form {
 		switch key := argumentFor(&f); {
-		case f.Name == casefile.RequestDue:
+		case f.Name == engine.KeyDue:
 			s = s.with(key, drawDue(d, s))
-		case f.Name == engine.DuplicateOf, f.Name == engine.Items, isExtension(f), !f.Required && f.Name != surely && !d.oneIn(3):
+		case f.Name == engine.KeyDuplicateOf, f.Name == engine.KeyItems, isExtension(f), !f.Required && f.Name != surely && !d.oneIn(3):
 		case f.Name == "place":
 			s = s.with(key, pick(d, places...))
 		case len(f.Choices) > 0:
 			s = s.with(key, pick(d, f.Choices...).Value)
-		case f.Name == engine.Stated:
+		case f.Name == engine.KeyStated:
 			s = s.with(key, pick(d, "1h", "26h", "72h"))
 		case f.Name == casefile.RulingFrom:
 			s = s.with(key, pick(d, "26h", "72h", "720h"))
@@ -417,7 +417,7 @@ func (w *world) prepareCommand(s step) *write {
 func (w *world) saveDraft(s step) {
 	if wr := w.prepareCommand(step("draft via=page") + s[len("draft"):]); wr != nil {
 		wr.body.(url.Values).Set("draft", "yes")
-		wr.body.(url.Values).Set("value."+engine.Reason, w.mark(wr, engine.Reason))
+		wr.body.(url.Values).Set("value."+engine.KeyReason, w.mark(wr, engine.KeyReason))
 		wr.label, wr.offered = "", nil // it makes no entry
 		w.deliver(wr)
 	}
@@ -437,13 +437,13 @@ func drawErasure(w *world, d dice, s step) (step, bool) {
 			}
 		}
 	}
-	return s.with("case", label).with("by", by).with("field", pick(d, "owner", "owner", "neighbour", "form", "plan", engine.Reason, engine.Applicant)), by != ""
+	return s.with("case", label).with("by", by).with("field", pick(d, "owner", "owner", "neighbour", "form", "plan", engine.KeyReason, engine.Applicant)), by != ""
 }
 
 // erase erases a personal value.
 func (w *world) erase(s step) {
 	if c := w.cases[s.get("case")]; c != nil {
-		command := commandBody{Event: engine.Erase, formBody: formBody{Input: map[string]any{engine.Field: s.get("field"), engine.Reason: "On request"}}}
+		command := commandBody{Event: engine.Erase, formBody: formBody{Input: map[string]any{engine.KeyField: s.get("field"), engine.KeyReason: "On request"}}}
 		w.deliver(&write{step: s, label: s.get("case"), seen: c, request: request{
 			by: s.get("by"), method: http.MethodPost, path: "/api/v1/cases/" + c.ID + "/commands", body: command,
 			header: map[string]string{"Idempotency-Key": w.commandID()},
@@ -536,7 +536,7 @@ func drawBatch(w *world, d dice, s step) (step, bool) {
 	if len(labels) < 2 {
 		return s, false
 	}
-	shared := []string{engine.Reason, engine.Unit, engine.Officer}
+	shared := []string{engine.KeyReason, engine.KeyUnit, engine.KeyOfficer}
 	return w.drawOption(d, s.with("after", labels[1]), labels[0], func(o *view.Option) bool {
 		needsMore := slices.ContainsFunc(o.Form, func(f view.FormField) bool {
 			return f.Required && !slices.Contains(shared, f.Name)
@@ -566,8 +566,8 @@ func (w *world) sendBatch(s step) {
 			continue
 		}
 		cmd.For = deref(option.For)
-		if option.Form.Field(engine.Reason) != nil {
-			cmd.Input[engine.Reason] = "For both cases" // no marker, because an erasure concerns one case
+		if option.Form.Field(engine.KeyReason) != nil {
+			cmd.Input[engine.KeyReason] = "For both cases" // no marker, because an erasure concerns one case
 		}
 	}
 	who := identityOf(s.get("by"))

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/motcua/motcua/adapters/sqlite"
+	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -102,7 +103,7 @@ func drawTransfer(w *world, d dice, s step) (step, bool) {
 	other := map[string]string{wardA: wardB, wardB: wardA}[deref(w.cases[label]).District]
 
 	s = s.with("fault", pick(d, "", undelivered, unacknowledged, stopped)).with("for", pick(d, "1m", "3h", "49h"))
-	s = s.with(casefile.DistrictName, other).with("via", d.maybe(3, "page"))
+	s = s.with(engine.KeyDistrict, other).with("via", d.maybe(3, "page"))
 	return w.drawOption(d, s, label, func(o *view.Option) bool { return o.Possible && o.Event == casefile.EventTransfer })
 }
 

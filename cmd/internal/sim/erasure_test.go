@@ -33,7 +33,7 @@ func erasedBy(w *world, erasing *write) (markers []string) {
 		case !wr.isAccepted || !w.survives(wr.index):
 		case s.action() == "forget" && wr.step.get("officer") == s.get("officer"):
 			markers = append(markers, wr.markers["name"])
-		case s.get("field") == engine.Reason && isObjection(wr): // the asking case keeps a copy, which its own head erases
+		case s.get("field") == engine.KeyReason && isObjection(wr): // the asking case keeps a copy, which its own head erases
 		case s.action() == "erase" && wr.step.get("case") == s.get("case") && cmp.Or(wr.caseID, erasing.caseID) == erasing.caseID:
 			markers = append(markers, wr.markers[strings.Replace(s.get("field"), engine.Applicant, procedure.Phone, 1)])
 		}

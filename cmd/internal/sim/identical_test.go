@@ -56,7 +56,7 @@ func (p *province) apply(ward string, ago time.Duration) letter {
 	if ago > 0 {
 		got.receipt = p.now.Add(-ago).Truncate(time.Minute)
 		opening.Received = got.receipt.Format("2006-01-02 15:04")
-		opening.Input = map[string]any{engine.Reason: "Power cut"}
+		opening.Input = map[string]any{engine.KeyReason: "Power cut"}
 	}
 	opened, err := p.officer(ward, "an").OpenCase(p.ctx, opening)
 	p.check(err)

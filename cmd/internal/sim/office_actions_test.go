@@ -47,7 +47,7 @@ func drawOfficeWork(w *world, d dice, s step) (step, bool) {
 
 // drawDue draws the number of days until the date of a request, or "" if the procedure gives that request its limit.
 func drawDue(d dice, s step) string {
-	isDeclared := slices.Contains(declaredRequests, s.get(casefile.RequestName))
+	isDeclared := slices.Contains(declaredRequests, s.get(engine.KeyRequest))
 	if isDeclared && s.get("event") == casefile.EventRequestAsk {
 		return ""
 	}

@@ -48,7 +48,7 @@ func (w *world) labelSuccessor(id string) {
 
 		for _, wr := range filter(w.sent, func(wr *write) bool { return wr.step.get("case") == earlier }) {
 			for field, marker := range wr.markers {
-				isCarried := field != engine.Reason || wr.step.get("event") == "case.transfer"
+				isCarried := field != engine.KeyReason || wr.step.get("event") == "case.transfer"
 				w.refiled[marker] = w.refiled[marker] || isCarried
 			}
 		}

@@ -61,7 +61,7 @@ func TestAnApplicationRunsLate(t *testing.T) {
 	bob := s.officer("bob@ambridge.gov.uk")
 	_, err = bob.Do(ctx, reference, engine.Command{
 		Event: "extend",
-		Input: map[string]any{"extend-statutory": "2026-08-31", engine.Reason: "Agreed with the applicant"},
+		Input: map[string]any{"extend-statutory": "2026-08-31", engine.KeyReason: "Agreed with the applicant"},
 	})
 	check(t, err)
 

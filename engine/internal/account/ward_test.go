@@ -214,11 +214,11 @@ func (w *ward) send(command string) error {
 		case "procedure":
 			procedure = value
 		case "unit":
-			cmd.Input[engine.Unit] = value
+			cmd.Input[engine.KeyUnit] = value
 		case "officer":
-			cmd.Input[engine.Officer] = value
+			cmd.Input[engine.KeyOfficer] = value
 		case "lacks":
-			cmd.Input[engine.Lacks] = []string{value}
+			cmd.Input[engine.KeyLacks] = []string{value}
 		case "plan":
 			cmd.Input[key] = engine.OnPaper
 		case "reason":

@@ -64,7 +64,7 @@ func TestAQuestionFindsWhoCanAnswer(t *testing.T) {
 		cmd := engine.Command{Actor: "an", Event: n.Event, Input: map[string]any{}}
 		for _, f := range n.Form {
 			switch f.Name {
-			case engine.Reason:
+			case engine.KeyReason:
 				cmd.Input[f.Name] = "the scanner was broken"
 			default:
 				t.Fatalf("%+v is asked for", f)

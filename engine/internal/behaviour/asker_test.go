@@ -112,7 +112,7 @@ func (a *asking) do(district, id string, cmd engine.Command) error {
 	Must(a.T, err)
 	a.advance(now.Add(time.Minute))
 	if slices.Contains([]string{"object", "note", engine.Reopen, "forward"}, cmd.Event) {
-		cmd = WithInput(cmd, engine.Reason, "Thiếu lối thoát")
+		cmd = WithInput(cmd, engine.KeyReason, "Thiếu lối thoát")
 	}
 	_, err = a.InDistrict(district).Do(a.T.Context(), id, cmd)
 	Must(a.T, a.RunOnce(a.T.Context()))

@@ -52,7 +52,7 @@ func newAssigningCity(t *testing.T) assigningCity {
 // deskOpening opens a permit at the main desk.
 func deskOpening(commandID string) engine.Opening {
 	opening := PermitOpening(commandID)
-	opening.Input[engine.Unit] = "desk"
+	opening.Input[engine.KeyUnit] = "desk"
 	return opening
 }
 
@@ -109,7 +109,7 @@ func TestAnAutomaticAssignmentDoesNotLockTheCase(t *testing.T) {
 	}
 
 	// The case officer prevails over the rule, by which An would win the tie.
-	back := engine.Command{Event: "back", Actor: "chi", Input: map[string]any{engine.Reason: "thiếu"}}
+	back := engine.Command{Event: "back", Actor: "chi", Input: map[string]any{engine.KeyReason: "thiếu"}}
 	returned, err := c.Do(t.Context(), id, back)
 	Must(t, err)
 	if holder := returned.RawEntry.Holder; holder.Officer != "binh" || !holder.Returned || holder.AutoAssigned {
@@ -122,7 +122,7 @@ func TestWhichCommandsAssignAutomatically(t *testing.T) {
 	c := newAssigningCity(t)
 
 	named := deskOpening("")
-	named.Input[engine.Officer] = "binh"
+	named.Input[engine.KeyOfficer] = "binh"
 	if id := c.open(named, "binh"); !c.Row("ward", id).Holder.IsLocked() {
 		t.Error("a named officer's case is not locked")
 	}
@@ -133,7 +133,7 @@ func TestWhichCommandsAssignAutomatically(t *testing.T) {
 
 	forward := engine.Command{
 		Event: engine.Forward, Actor: "an",
-		Input: map[string]any{"unit": "annex", engine.Reason: "gần"},
+		Input: map[string]any{"unit": "annex", engine.KeyReason: "gần"},
 	}
 	forwarded, err := c.Do(t.Context(), id, forward)
 	Must(t, err)

@@ -85,8 +85,8 @@ states:
 func TestTheAuditListsAChildThatGaveItselfTime(t *testing.T) {
 	waits := map[string]time.Duration{"day": 24 * time.Hour, "week": 7 * 24 * time.Hour}
 	inputs := map[string]map[string]any{
-		"ask":  {engine.Reason: "No plan", engine.Lacks: []string{"plan"}},
-		"rest": {engine.Reason: "A dispute"},
+		"ask":  {engine.KeyReason: "No plan", engine.KeyLacks: []string{"plan"}},
+		"rest": {engine.KeyReason: "A dispute"},
 	}
 
 	for story, isListed := range map[string]bool{

@@ -19,7 +19,7 @@ func TestABaseFromALostHistoryIsRefused(t *testing.T) {
 	c.Open("same")
 	lost.MustDo(id, engine.Claim, "an", Monday)
 	c.MustDo(id, engine.Claim, "binh", Monday)
-	why := map[string]any{engine.Reason: "x"}
+	why := map[string]any{engine.KeyReason: "x"}
 	for _, at := range []time.Time{Monday, Monday.AddDate(0, 0, 2), Monday.AddDate(0, 0, 3)} { // the last entry, and then an earlier one
 		for _, cmd := range []engine.Command{{Event: engine.Release}, {Event: engine.Remind, Input: why}, Erasure("name")} {
 			cmd.Actor, cmd.Base, cmd.At = "an", lost.BaseAt(id, 2), at
@@ -81,7 +81,7 @@ func TestABaseHoldsWheneverARelativesNewsIsDelivered(t *testing.T) {
 		}
 
 		reopening := engine.Command{Event: engine.Reopen, Actor: "an", Base: seen.Base}
-		if _, err := c.Do(ctx, id, WithInput(reopening, engine.Reason, "a slip")); err != nil {
+		if _, err := c.Do(ctx, id, WithInput(reopening, engine.KeyReason, "a slip")); err != nil {
 			t.Errorf("delivered: %t: %v", isDelivered, err)
 		}
 		c.CheckAudit()
@@ -93,7 +93,7 @@ func TestAProgramAnswersOnlyTheInputThatItRead(t *testing.T) {
 	id := c.Open("").Case
 	c.MustDo(id, "verify", "an", Monday)
 	first := c.CaseOf("ward", id)
-	Must(t, ErrOf(c.Do(ctx, id, engine.Command{Event: engine.Correct, Actor: "an", Input: map[string]any{"name": "Lê Thị C", engine.Reason: "misread"}})))
+	Must(t, ErrOf(c.Do(ctx, id, engine.Command{Event: engine.Correct, Actor: "an", Input: map[string]any{"name": "Lê Thị C", engine.KeyReason: "misread"}})))
 	second := c.CaseOf("ward", id)
 	if first.TaskID == second.TaskID || second.Task != first.Task {
 		t.Errorf("task %q has the id %q before and after the correction", second.Task, first.TaskID)

@@ -18,7 +18,7 @@ import (
 
 // noteBatch opens three cases, and returns a batch that adds a note to each. A case accepts any number of notes.
 func noteBatch(c *City) engine.Batch {
-	b := engine.Batch{Command: engine.Command{ID: "notes", Event: engine.Note, Input: map[string]any{engine.Reason: "Seen"}}}
+	b := engine.Batch{Command: engine.Command{ID: "notes", Event: engine.Note, Input: map[string]any{engine.KeyReason: "Seen"}}}
 	for range 3 {
 		b.Cases = append(b.Cases, engine.BatchCase{Ref: c.Open("").Case})
 	}
@@ -85,7 +85,7 @@ func TestABatchIsIdempotent(t *testing.T) {
 	if r, err := an.Do(t.Context(), b.Cases[0].Ref, single); err != nil || !r.Replayed {
 		t.Errorf("the same command to one case: replayed %t, %v", r.Replayed, err)
 	}
-	again.Command = WithInput(again.Command, engine.Reason, "Other words")
+	again.Command = WithInput(again.Command, engine.KeyReason, "Other words")
 	results, err = an.DoEach(t.Context(), again)
 	if Must(t, err); len(results) != 3 || !errors.Is(results[2].Err, engine.ErrConflict) {
 		t.Errorf("the same id with other content gets %+v", results)

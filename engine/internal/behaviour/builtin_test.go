@@ -33,7 +33,7 @@ func TestBuiltinsCanBeSwitchedOff(t *testing.T) {
 	byPost := engine.Opening{
 		Procedure: "licence",
 		Received:  Monday.Add(-time.Hour).Format(time.RFC3339),
-		Command:   engine.Command{ID: "post", Input: map[string]any{engine.Reason: "By post"}},
+		Command:   engine.Command{ID: "post", Input: map[string]any{engine.KeyReason: "By post"}},
 	}
 	Must(t, ErrOf(alice.OpenCase(ctx, byPost)))
 
@@ -62,7 +62,7 @@ func TestBuiltinsCanBeSwitchedOff(t *testing.T) {
 	if doc, err := alice.Options(ctx, "L-1", engine.Command{Event: engine.Void}); err != nil || doc.Options[0].Refusal.Code != "disabled" {
 		t.Errorf("the form of a command that is off: %+v, %v", doc, err)
 	}
-	late := engine.Opening{Procedure: "licence", Received: "2026-01-05T09:00", Command: engine.Command{Input: map[string]any{engine.Reason: "By post"}}}
+	late := engine.Opening{Procedure: "licence", Received: "2026-01-05T09:00", Command: engine.Command{Input: map[string]any{engine.KeyReason: "By post"}}}
 	if _, err := alice.OpenCase(ctx, late); RefusalCode(err) != "disabled" {
 		t.Errorf("an earlier receipt is a correction too: %v", err)
 	}

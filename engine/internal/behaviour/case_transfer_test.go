@@ -148,7 +148,7 @@ func TestATransferTakesTheWholeCaseAlong(t *testing.T) {
 		adoptIn(k.City, "east", Replaced(kioskProcedure, "version: 1", "version: 2"))
 		time.Sleep(time.Second)
 		first := k.open("east", k.upload("plan"))
-		Must(t, k.do("east", first, "ask", map[string]any{"reason": "More", engine.Items: []string{"A photo"}}))
+		Must(t, k.do("east", first, "ask", map[string]any{"reason": "More", engine.KeyItems: []string{"A photo"}}))
 		Must(t, k.do("east", first, "supplied", map[string]any{casefile.ExtraDocumentName(1): k.upload("photo")}))
 		time.Sleep(24 * time.Hour)
 		second := k.transfer("east", first, "west")
@@ -474,7 +474,7 @@ func TestATransferredCaseCannotBeReceivedBeforeItsArrival(t *testing.T) {
 		time.Sleep(time.Hour)
 		second := k.transfer("east", first, "west")
 		receivedAt := func(clock string) error {
-			input := map[string]any{engine.Stated: "2026-03-02T" + clock, engine.Reason: "By the paper receipt"}
+			input := map[string]any{engine.KeyStated: "2026-03-02T" + clock, engine.KeyReason: "By the paper receipt"}
 			return k.do("west", second, engine.ReceivedEarlier, input)
 		}
 		wantRefusal := func() {
@@ -486,7 +486,7 @@ func TestATransferredCaseCannotBeReceivedBeforeItsArrival(t *testing.T) {
 		wantRefusal()
 
 		// The time of a supplement can still be corrected.
-		Must(t, k.do("west", second, "ask", map[string]any{engine.Reason: "Blurred", engine.Lacks: []string{"plan"}}))
+		Must(t, k.do("west", second, "ask", map[string]any{engine.KeyReason: "Blurred", engine.KeyLacks: []string{"plan"}}))
 		time.Sleep(time.Hour)
 		Must(t, k.do("west", second, "supplied", map[string]any{"plan": engine.OnPaper}))
 		wantRefusal()

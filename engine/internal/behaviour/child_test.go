@@ -245,7 +245,7 @@ func TestAnErasureBehindAStuckMessageLetsTheWorkEnd(t *testing.T) {
 	parent, child := c.Consult(Monday.Add(time.Hour))
 	expect(c, "", parent, because(engine.Correct, "an", time.Time{}, "name", "Trần Thị C"))
 	expect(c, "", parent, engine.Command{Event: "withdraw", Actor: "an"})
-	expect(c, "", parent, Erasure(engine.Reason))
+	expect(c, "", parent, Erasure(engine.KeyReason))
 	e, err := engine.Open(t.Context(), engine.Config{
 		Store:    &corruptCaseStore{Store: c.Store, id: child},
 		Builtins: engine.AllBuiltins(),

@@ -40,14 +40,14 @@ func newConfidential(t *testing.T, withCases bool) *probed {
 	for _, c := range p.FindCases("ward", view.Query{}) {
 		_, err := p.AsOfficer("ward", "an").Do(t.Context(), c.ID, engine.Command{
 			Event: engine.Exclude,
-			Input: map[string]any{"officer": "binh", engine.Reason: "because"},
+			Input: map[string]any{"officer": "binh", engine.KeyReason: "because"},
 		})
 		Must(t, err)
 	}
 	return p
 }
 
-var anyReason = map[string]any{engine.Reason: "because"}
+var anyReason = map[string]any{engine.KeyReason: "because"}
 
 func TestAConfidentialCaseDoesNotExistForOthers(t *testing.T) {
 	t.Parallel()
@@ -122,13 +122,13 @@ func TestAnExcludedOfficerGetsNoPartInTheCase(t *testing.T) {
 	try(casefile.CodeNeeds, engine.Command{Event: engine.Assign, Actor: "an", Input: map[string]any{"officer": "binh"}})
 	try(casefile.CodeNameTheUnit, engine.Command{
 		Event: engine.Exclude, Actor: "an",
-		Input: map[string]any{"officer": "an", engine.Reason: "because"},
+		Input: map[string]any{"officer": "an", engine.KeyReason: "because"},
 	}) // nobody would be left
 	try("", engine.Command{Event: "pass", Actor: "an"})
 	try("", engine.Command{Event: engine.Claim, Actor: "chi"})
 	try("", engine.Command{
 		Event: engine.Exclude, Actor: "an",
-		Input: map[string]any{"officer": "chi", engine.Reason: "because"},
+		Input: map[string]any{"officer": "chi", engine.KeyReason: "because"},
 	})
 	if holder := p.Row("ward", p.id).Holder; holder.Unit != "office" || holder.Officer != "" {
 		t.Errorf("it is held by %+v", holder)
@@ -187,7 +187,7 @@ func TestAnAuditorAdmitsAReaderIfNoneIsLeft(t *testing.T) {
 			client, actor := auditor(c)
 			admit := engine.Command{
 				Event: engine.Admit, Actor: actor,
-				Input: map[string]any{"officer": "moi", engine.Reason: "because"},
+				Input: map[string]any{"officer": "moi", engine.KeyReason: "because"},
 			}
 			staff := func(desk string, hours time.Duration) {
 				Must(t, c.Advance(ctx, Monday.Add(hours*time.Hour)))
@@ -202,7 +202,7 @@ func TestAnAuditorAdmitsAReaderIfNoneIsLeft(t *testing.T) {
 			staff("moi: [desk], tan: [desk]", 2)
 			if _, err := moi.Do(ctx, id, engine.Command{
 				Event: engine.Admit,
-				Input: map[string]any{"officer": "moi", engine.Reason: "because"},
+				Input: map[string]any{"officer": "moi", engine.KeyReason: "because"},
 			}); !errors.Is(err, engine.ErrNotFound) {
 				t.Errorf("the new officer admits herself: %v", err)
 			}
@@ -228,7 +228,7 @@ func TestAnAuditorAdmitsAReaderIfNoneIsLeft(t *testing.T) {
 			c.CheckAudit()
 			Must(t, ErrOf(moi.Do(ctx, id, engine.Command{
 				Event: engine.Admit,
-				Input: map[string]any{"officer": "tan", engine.Reason: "because"},
+				Input: map[string]any{"officer": "tan", engine.KeyReason: "because"},
 			}))) // a reader's own right
 			v, err := audit.Store(ctx, c.Store, nil)
 			listed := slices.DeleteFunc(v.Findings, func(f view.AuditFinding) bool { return f.Check != view.CheckAdmission })
@@ -258,7 +258,7 @@ func TestAReaderIsAskedToAdmitSomebodyWhereTheCaseHasNoReader(t *testing.T) {
 	}
 	Must(t, ErrOf(an.Do(ctx, id, engine.Command{
 		Event: engine.Admit,
-		Input: map[string]any{"officer": "moi", engine.Reason: "because"},
+		Input: map[string]any{"officer": "moi", engine.KeyReason: "because"},
 	})))
 	Must(t, ErrOf(c.AsOfficer("merged", "moi").Do(ctx, id, engine.Command{Event: "sign"})))
 	c.CheckAudit()
@@ -289,7 +289,7 @@ func newPair(t *testing.T) (with, without *probed, secrets []string) {
 		if opened.RawEntry.Opening.Follows == "" { // a follower keeps the exclusion
 			Must(t, ErrOf(p.Do(t.Context(), opened.Case, engine.Command{
 				Event: engine.Exclude, Actor: "an",
-				Input: map[string]any{"officer": "binh", engine.Reason: "because"},
+				Input: map[string]any{"officer": "binh", engine.KeyReason: "because"},
 			})))
 		}
 		for _, step := range steps {
@@ -472,7 +472,7 @@ func TestAProcedureBecomesConfidential(t *testing.T) {
 
 	// A dossier that was received under the ordinary version.
 	o := PermitOpening("")
-	o.At, o.Received, o.Input[engine.Reason] = time.Time{}, Monday.Add(time.Minute).Format(time.RFC3339), "it came by post"
+	o.At, o.Received, o.Input[engine.KeyReason] = time.Time{}, Monday.Add(time.Minute).Format(time.RFC3339), "it came by post"
 	late, err := c.OpenCase(ctx, o)
 	Must(t, err)
 	if _, err := c.AsOfficer("ward", "hoa").Case(ctx, late.Case); !errors.Is(err, engine.ErrNotFound) {
@@ -482,7 +482,7 @@ func TestAProcedureBecomesConfidential(t *testing.T) {
 
 	// An ordinary case would show the number of the case that it duplicates.
 	adoptText(t, c, 3, Replaced(ConfidentialPermit, "\nconfidential: true", ""))
-	void := engine.Command{Event: engine.Void, Actor: "an", Input: map[string]any{engine.Reason: "twice", engine.DuplicateOf: late.Number}}
+	void := engine.Command{Event: engine.Void, Actor: "an", Input: map[string]any{engine.KeyReason: "twice", engine.KeyDuplicateOf: late.Number}}
 	if _, err := c.Do(ctx, c.OpenNow(), void); !errors.Is(err, engine.ErrRefused) {
 		t.Errorf("voided as the duplicate of a confidential case: %v", err)
 	}
@@ -496,7 +496,7 @@ func TestAnExclusionPassesToAChildCase(t *testing.T) {
 	parent := c.Open("")
 	Must(t, ErrOf(c.Do(ctx, parent.Case, engine.Command{
 		Event: engine.Exclude, Actor: "an",
-		Input: map[string]any{"officer": "kim", engine.Reason: "because"},
+		Input: map[string]any{"officer": "kim", engine.KeyReason: "because"},
 	})))
 	c.MustDo(parent.Case, "consult", "an", Monday.Add(time.Hour))
 	Must(t, c.RunOnce(ctx))
@@ -518,7 +518,7 @@ func TestAnExclusionReachesAChildThatIsAlreadyOpen(t *testing.T) {
 	Must(t, ErrOf(c.AsOfficer("ward", "kim").Do(ctx, parent.Number+".1", engine.Command{Event: engine.Claim})))
 	Must(t, ErrOf(c.Do(ctx, parent.Case, engine.Command{
 		Event: engine.Exclude, Actor: "an",
-		Input: map[string]any{"officer": "kim", engine.Reason: "because"},
+		Input: map[string]any{"officer": "kim", engine.KeyReason: "because"},
 	})))
 	if _, err := c.AsOfficer("ward", "kim").Do(ctx, parent.Number+".1", engine.Command{Event: "agree"}); !errors.Is(err, engine.ErrNotFound) {
 		t.Errorf("the excluded officer decides the child before any background work: %v", err)
@@ -546,7 +546,7 @@ func TestAnExclusionReachesAChildThatCouldNotBeOpenedYet(t *testing.T) {
 	c.MustDo(parent.Case, "consult", "an", Monday.Add(time.Hour))
 	Must(t, ErrOf(c.Do(ctx, parent.Case, engine.Command{
 		Event: engine.Exclude, Actor: "an",
-		Input: map[string]any{"officer": "kim", engine.Reason: "because"},
+		Input: map[string]any{"officer": "kim", engine.KeyReason: "because"},
 	})))
 	Must(t, c.RunOnce(ctx))
 	c.Load(Replaced(ward, "procedures: {", "procedures: {opinion: {version: 1}, "))

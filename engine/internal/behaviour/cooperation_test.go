@@ -74,12 +74,12 @@ func TestASupplementCountsFromWhenItCameToEitherDesk(t *testing.T) {
 			id := d.receive("near", "Minh").Case
 			request := engine.Command{
 				Event: "request",
-				Input: map[string]any{"lacks": []string{"plan"}, engine.Reason: "No plan"},
+				Input: map[string]any{"lacks": []string{"plan"}, engine.KeyReason: "No plan"},
 			}
 			Must(t, d.Advance(t.Context(), march(3, 9)))
 			Must(t, ErrOf(d.AsOfficer("ward", "chi").Do(t.Context(), id, request)))
 			Must(t, d.Advance(t.Context(), march(10, 9)))
-			supplied := engine.Command{Event: "supplied", Input: map[string]any{engine.Stated: "2026-03-04T09:00"}}
+			supplied := engine.Command{Event: "supplied", Input: map[string]any{engine.KeyStated: "2026-03-04T09:00"}}
 			Must(t, ErrOf(d.AsOfficer(home, "binh").Do(t.Context(), id, supplied)))
 			Must(t, d.Advance(t.Context(), march(10, 10)))
 			c := d.CaseOf("ward", id)
@@ -110,14 +110,14 @@ func TestASupplementCountsFromWhenItCameToEitherDesk(t *testing.T) {
 func TestAReplacementRemembersTheDelayOfTheOtherDesk(t *testing.T) {
 	d := newCooperatingWards(t, "")
 	id := d.receive("near", "Minh").Case
-	reason := map[string]any{engine.Reason: "See the letter"}
+	reason := map[string]any{engine.KeyReason: "See the letter"}
 	Must(t, d.Advance(t.Context(), march(3, 9)))
 	Must(t, ErrOf(d.AsOfficer("ward", "chi").Do(t.Context(), id, engine.Command{
 		Event: "request",
-		Input: map[string]any{"lacks": []string{"plan"}, engine.Reason: "See the letter"},
+		Input: map[string]any{"lacks": []string{"plan"}, engine.KeyReason: "See the letter"},
 	})))
 	Must(t, d.Advance(t.Context(), march(6, 15)))
-	supplied := engine.Command{Event: "supplied", Input: map[string]any{engine.Stated: "2026-03-04T09:00"}}
+	supplied := engine.Command{Event: "supplied", Input: map[string]any{engine.KeyStated: "2026-03-04T09:00"}}
 	Must(t, ErrOf(d.AsOfficer("near", "binh").Do(t.Context(), id, supplied)))
 	Must(t, ErrOf(d.AsOfficer("ward", "binh").Do(t.Context(), id, engine.Command{Event: engine.Void, Input: reason})))
 	Must(t, d.send("ward", "chi", id, engine.Confirm))
@@ -208,7 +208,7 @@ func TestASlipNamesNoAbsentSigner(t *testing.T) {
 	} {
 		d := newCooperatingWards(t, `leave: [{officer: chi, to: "2026-03-04", `+leave+"}]\n")
 		id := d.receive("ward", "Minh").Case
-		apology := engine.Command{Event: "apologise", Input: map[string]any{engine.Reason: "Flood", "promised": "2026-03-10"}}
+		apology := engine.Command{Event: "apologise", Input: map[string]any{engine.KeyReason: "Flood", "promised": "2026-03-10"}}
 		Must(t, ErrOf(d.AsOfficer("ward", "dung").Do(t.Context(), id, apology)))
 		slip, err := d.Slip(t.Context(), engine.SlipQuery{Kind: view.SlipApology, Case: id})
 		if err != nil || slip.Signer != want {
@@ -223,7 +223,7 @@ func TestAnOfficeThatIsAskedAgainSeesItsStandingObjection(t *testing.T) {
 	const stands = "This office objected on 02/03/2026, in request ward-260302-0001.1. That objection stands, and agreeing now lifts it."
 	for i, round := range []struct{ want, answer string }{{"", "object"}, {stands, "agree"}, {"", "agree"}} {
 		// An office that has agreed is asked again only about something new.
-		values := map[string]any{"about": fmt.Sprint("Owner ", i), engine.Reason: "Misspelt"}
+		values := map[string]any{"about": fmt.Sprint("Owner ", i), engine.KeyReason: "Misspelt"}
 		Must(t, a.do("ward", a.parent, engine.Command{Event: engine.Correct, Actor: "chi", Input: values}))
 		request := a.ask("an")
 		c, err := hoa.Case(t.Context(), request)

@@ -70,12 +70,12 @@ func (w *erring) complete(actor string, o *view.Option) engine.Command {
 		case "form", "plan":
 			cmd.Input[f.Name] = ScanID
 		case "lacks":
-			cmd.Input[engine.Lacks] = []string{"plan"}
+			cmd.Input[engine.KeyLacks] = []string{"plan"}
 		case "size":
 			cmd.Input[f.Name] = oneOf(w, "size", "3", "9")
-		case "name", engine.Reason:
+		case "name", engine.KeyReason:
 			cmd.Input[f.Name] = "Trần Thị " + oneOf(w, "name", "C", "D")
-		case engine.Stated:
+		case engine.KeyStated:
 			last, err := time.Parse(time.RFC3339Nano, f.Max)
 			w.must(err)
 			cmd.Input[f.Name] = last.Add(-oneOf(w, "before", 0, time.Hour, 30*time.Hour, 100*time.Hour)).Format(time.RFC3339Nano)

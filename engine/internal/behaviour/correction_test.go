@@ -29,11 +29,11 @@ func TestADuplicateHasTheSameApplicant(t *testing.T) {
 	c := licenceCity(t)
 	first, other, again := licenceOf(c, "Mai Thị Hòa", march(2, 9)), licenceOf(c, "Lê Văn Tám", march(2, 10)), licenceOf(c, "mai thi hoa", march(2, 11))
 	at := march(10, 9)
-	expect(c, "needs", other, because(engine.Void, "binh", at, engine.DuplicateOf, first))
+	expect(c, "needs", other, because(engine.Void, "binh", at, engine.KeyDuplicateOf, first))
 	expect(c, "", other, because(engine.Correct, "binh", at, "name", "Mai Thị Hòa"))
-	expect(c, "needs", other, because(engine.Void, "binh", at, engine.DuplicateOf, first))
+	expect(c, "needs", other, because(engine.Void, "binh", at, engine.KeyDuplicateOf, first))
 
-	expect(c, "", again, because(engine.Void, "binh", at, engine.DuplicateOf, first))
+	expect(c, "", again, because(engine.Void, "binh", at, engine.KeyDuplicateOf, first))
 	confirm := func() (string, bool) {
 		doc, err := c.Options(t.Context(), again, engine.Command{Event: engine.Confirm, Actor: "chi"})
 		Must(t, err)
@@ -165,9 +165,9 @@ func TestAThrowawayCaseCannotTakeAwayLateness(t *testing.T) {
 func TestAReceiptWithDayAndMonthSwappedIsCorrected(t *testing.T) {
 	c := licenceCity(t)
 	id := licenceOf(c, "Mai Thị Hòa", march(3, 8))
-	expect(c, "", id, because(engine.ReceivedEarlier, "binh", march(3, 9), engine.Stated, "2026-02-03T09:00"))
+	expect(c, "", id, because(engine.ReceivedEarlier, "binh", march(3, 9), engine.KeyStated, "2026-02-03T09:00"))
 	c.MustDo(id, engine.Confirm, "chi", march(3, 9))
-	expect(c, "", id, because(engine.ReceivedEarlier, "binh", march(3, 10), engine.Stated, "2026-03-02T10:00"))
+	expect(c, "", id, because(engine.ReceivedEarlier, "binh", march(3, 10), engine.KeyStated, "2026-03-02T10:00"))
 	if !c.CaseOf("ward", id).ResultOverdue {
 		t.Error("the case is in time before the head confirms, want it overdue")
 	}
@@ -178,10 +178,10 @@ func TestAReceiptWithDayAndMonthSwappedIsCorrected(t *testing.T) {
 func TestASupplementThatWasDatedTooEarlyIsCorrected(t *testing.T) {
 	c := licenceCity(t)
 	id := newLicence(c)
-	expect(c, "", id, WithInput(because("request", "chi", march(6, 9)), engine.Lacks, []string{"plan"}))
+	expect(c, "", id, WithInput(because("request", "chi", march(6, 9)), engine.KeyLacks, []string{"plan"}))
 	supplied := engine.Command{Event: "supplied", Actor: "binh", At: march(9, 10)}
-	expect(c, "", id, WithInput(WithInput(supplied, "plan", ScanID), engine.Stated, "2026-03-06T10:00"))
-	expect(c, "", id, because(engine.ReceivedEarlier, "binh", march(9, 11), engine.Stated, "2026-03-09T09:00"))
+	expect(c, "", id, WithInput(WithInput(supplied, "plan", ScanID), engine.KeyStated, "2026-03-06T10:00"))
+	expect(c, "", id, because(engine.ReceivedEarlier, "binh", march(9, 11), engine.KeyStated, "2026-03-09T09:00"))
 	c.MustDo(id, engine.Confirm, "chi", march(9, 11))
 	wantInTimeByReceipt(c, id, march(9, 9), march(9, 17))
 }
@@ -219,7 +219,7 @@ func wantInTimeByReceipt(c *City, id string, received, due time.Time) {
 func TestThePreviewShowsThatAMistypedTimeMovesTheApplication(t *testing.T) {
 	c := licenceCity(t)
 	id := licenceOf(c, "Mai Thị Hòa", march(3, 8))
-	cmd := because(engine.ReceivedEarlier, "binh", march(3, 9), engine.Stated, "2026-02-03T09:00")
+	cmd := because(engine.ReceivedEarlier, "binh", march(3, 9), engine.KeyStated, "2026-02-03T09:00")
 	options, err := c.InLanguage("en").Options(t.Context(), id, cmd)
 	Must(t, err)
 

@@ -182,10 +182,10 @@ func act(ctx context.Context, e *engine.Engine) (engine.Result, error) {
 	next := may.Options[rand.IntN(len(may.Options))]
 	cmd := engine.Command{ID: id, Event: next.Event, Actor: []string{"an", "chi", "dung"}[rand.IntN(3)]}
 	if next.Event == engine.Assign {
-		cmd.Input = map[string]any{engine.Officer: "an"}
+		cmd.Input = map[string]any{engine.KeyOfficer: "an"}
 	}
-	if reason := next.Form.Field(engine.Reason); reason != nil && reason.Required {
-		cmd = WithInput(cmd, engine.Reason, "vì vậy")
+	if reason := next.Form.Field(engine.KeyReason); reason != nil && reason.Required {
+		cmd = WithInput(cmd, engine.KeyReason, "vì vậy")
 	}
 	return client.Do(ctx, ref, cmd)
 }

@@ -226,7 +226,7 @@ func TestRelativesOfATakenInCaseStayHidden(t *testing.T) {
 	testcity.Must(t, err)
 
 	duplicate := d.receive("near", "Lan")
-	void := engine.Command{Event: engine.Void, Input: map[string]any{engine.DuplicateOf: original.Number, engine.Reason: "Entered twice"}}
+	void := engine.Command{Event: engine.Void, Input: map[string]any{engine.KeyDuplicateOf: original.Number, engine.KeyReason: "Entered twice"}}
 	_, err = d.AsOfficer("ward", "binh").Do(t.Context(), duplicate.Case, void)
 	testcity.Must(t, err)
 	for _, id := range []string{again.Case, duplicate.Case} {

@@ -181,7 +181,7 @@ func TestARefusalIsSignedSealedAndHandedOver(t *testing.T) {
 	if _, err := c.Do(t.Context(), c.id, engine.Command{Actor: "ha", Event: "examine", At: c.now}); err == nil {
 		t.Error("an officer of another body acted")
 	}
-	c.do("cuc", "request_supplement", testcity.WithInput(because, engine.Lacks, "application"))
+	c.do("cuc", "request_supplement", testcity.WithInput(because, engine.KeyLacks, "application"))
 	if v := c.do("dao", "supplied", engine.Command{}); v.State != "examine" || testcity.Deref(v.Holder.Officer) != "cuc" {
 		t.Errorf("the supplied case is in %s with %s", v.State, v.Holder.Label())
 	}

@@ -68,7 +68,7 @@ func TestAnInterruptedErasureSparesLaterNotes(t *testing.T) {
 	c := CityWith(t, engine.Config{Store: db}, ProcedureTexts["permit"])
 	c.Load(policeOfEveryRole)
 	parent, child := c.Consult(Monday.Add(time.Hour))
-	question := map[string]any{"request": "board", "due": "2026-03-03", engine.Reason: "before"}
+	question := map[string]any{"request": "board", "due": "2026-03-03", engine.KeyReason: "before"}
 	ask := engine.Command{Event: engine.AskRequest, Input: question}
 	Must(t, ErrOf(c.AsOfficer("police", "dung").Do(t.Context(), child, ask)))
 	Must(t, c.RunOnce(t.Context()))
@@ -78,14 +78,14 @@ func TestAnInterruptedErasureSparesLaterNotes(t *testing.T) {
 	}
 	writeNotes := func(text string) {
 		for _, at := range cases {
-			note := engine.Command{Event: engine.Note, Input: map[string]any{engine.Reason: text}}
+			note := engine.Command{Event: engine.Note, Input: map[string]any{engine.KeyReason: text}}
 			Must(t, ErrOf(c.AsOfficer(at.district, at.officer).Do(t.Context(), at.id, note)))
 		}
 	}
 
 	writeNotes("before")
 	db.Inject(storetest.Fault{Op: "Erase", Call: 1})
-	if _, err := c.Do(t.Context(), parent, Erasure(engine.Reason)); err == nil {
+	if _, err := c.Do(t.Context(), parent, Erasure(engine.KeyReason)); err == nil {
 		t.Fatal("the erasure was not interrupted")
 	}
 	Must(t, db.Advance(t.Context(), Monday.Add(2*time.Hour)))
@@ -96,7 +96,7 @@ func TestAnInterruptedErasureSparesLaterNotes(t *testing.T) {
 	for _, at := range cases {
 		private, err := store.PrivateOf(t.Context(), db, at.district, uuid.MustParse(at.id))
 		Must(t, err)
-		notes := slices.DeleteFunc(private, func(p store.PrivateValue) bool { return p.Name != engine.Reason })
+		notes := slices.DeleteFunc(private, func(p store.PrivateValue) bool { return p.Name != engine.KeyReason })
 		if len(notes) != 1 || string(notes[0].Value) != "after" {
 			t.Errorf("the case of %s keeps the notes %+v, want only the later one", at.officer, notes)
 		}

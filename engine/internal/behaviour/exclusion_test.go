@@ -56,7 +56,7 @@ func TestAnExclusionReachesTheDescendantsOfAChildThatFails(t *testing.T) {
 		s.refused.Store(child)
 		Must(t, ErrOf(c.Do(ctx, parent, engine.Command{
 			Event: engine.Exclude, Actor: "an",
-			Input: map[string]any{"officer": "kim", engine.Reason: "because"},
+			Input: map[string]any{"officer": "kim", engine.KeyReason: "because"},
 		})))
 		if err := c.RunOnce(ctx); !errors.Is(err, storetest.ErrInjected) {
 			t.Errorf("the failure is not reported: %v", err)

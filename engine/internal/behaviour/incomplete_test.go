@@ -56,7 +56,7 @@ func cityRunningStalls(t *testing.T, permit string) *City {
 
 // withoutThePlan is an opening of a stall that lacks its plan.
 func withoutThePlan() engine.Opening {
-	input := map[string]any{"form": engine.OnPaper, engine.Lacks: "plan", engine.Reason: "Left at home"}
+	input := map[string]any{"form": engine.OnPaper, engine.KeyLacks: "plan", engine.KeyReason: "Left at home"}
 	return engine.Opening{Procedure: "permit", Command: engine.Command{ID: "visit", Input: input}}
 }
 
@@ -163,11 +163,11 @@ func TestAReasonHasAtMost4000Characters(t *testing.T) {
 	desk := c.AsOfficer("ward", "binh")
 	opening := withoutThePlan()
 
-	opening.Input[engine.Reason] = strings.Repeat("ế", 4001)
+	opening.Input[engine.KeyReason] = strings.Repeat("ế", 4001)
 	if got := badInputs(ErrOf(desk.OpenCase(t.Context(), opening))); got != "reason:invalid" {
 		t.Errorf("got %q", got)
 	}
-	opening.Input[engine.Reason] = strings.Repeat("ế", 4000)
+	opening.Input[engine.KeyReason] = strings.Repeat("ế", 4000)
 	Must(t, ErrOf(desk.OpenCase(t.Context(), opening)))
 	c.CheckAudit()
 }

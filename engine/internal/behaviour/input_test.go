@@ -63,7 +63,7 @@ func badInputs(err error) string {
 func TestOneRefusalListsEveryBadKey(t *testing.T) {
 	c, _, _ := cityWithAttachments(t)
 	opening := PermitOpening("")
-	opening.Input = map[string]any{"form": ScanID, "size": []int{1, 2}, "colour": "red", engine.Answer: 1}
+	opening.Input = map[string]any{"form": ScanID, "size": []int{1, 2}, "colour": "red", engine.KeyAnswer: 1}
 	_, err := c.OpenCase(t.Context(), opening)
 	if got := badInputs(err); got != "answer:not_accepted colour:not_accepted form:invalid name:missing size:invalid" {
 		t.Errorf("an opening: %s", got)
@@ -80,13 +80,13 @@ func TestOneRefusalListsEveryBadKey(t *testing.T) {
 	}{
 		{
 			"more",
-			map[string]any{engine.ExtendKey("legal"): "soon", engine.Stated: "noon", engine.Items: "a photograph"},
+			map[string]any{engine.ExtendKey("legal"): "soon", engine.KeyStated: "noon", engine.KeyItems: "a photograph"},
 			"extend-legal:invalid items:not_accepted reason:missing stated:invalid",
 		},
 		{"more", map[string]any{engine.ExtendKey("legal"): "2026-12-01"}, "extend-legal:invalid reason:missing"},
 		{"consult", map[string]any{engine.UnitKey("other"): "desk", "form": 1}, "form:not_accepted unit-other:not_accepted"},
-		{engine.Note, map[string]any{engine.Reason: struct{}{}, engine.Unit: "desk"}, "reason:invalid unit:not_accepted"},
-		{engine.ReceivedEarlier, map[string]any{engine.Stated: "noon"}, "reason:missing stated:invalid"},
+		{engine.Note, map[string]any{engine.KeyReason: struct{}{}, engine.KeyUnit: "desk"}, "reason:invalid unit:not_accepted"},
+		{engine.ReceivedEarlier, map[string]any{engine.KeyStated: "noon"}, "reason:missing stated:invalid"},
 		{engine.Erase, map[string]any{"size": 4}, "field:missing reason:missing size:not_accepted"},
 	} {
 		_, err := c.Do(t.Context(), opened.Case, engine.Command{Event: step.event, Actor: "an", Input: step.input})
@@ -96,7 +96,7 @@ func TestOneRefusalListsEveryBadKey(t *testing.T) {
 	}
 
 	// Whoever may not make the move learns nothing about its input.
-	bad := map[string]any{"form": ScanID, engine.Stated: "noon"}
+	bad := map[string]any{"form": ScanID, engine.KeyStated: "noon"}
 	_, err = c.Do(t.Context(), opened.Case, engine.Command{Event: "pass", Actor: engine.Applicant, Input: bad})
 	if RefusalCode(err) != "not_yours" || badInputs(err) != "" {
 		t.Errorf("without the right: %v", err)
@@ -110,8 +110,8 @@ func TestEveryWayToWriteAnInputIsTheSameCommand(t *testing.T) {
 	retry := PermitOpening("one")
 	for _, input := range []map[string]any{
 		{"name": "Trần Thị B", "size": 3, "form": []string{ScanID}},
-		{"name": []any{"Trần Thị B"}, "size": json.Number("3"), "form": ScanID, "phone": "", engine.Lacks: []string{}},
-		{"name": "Tra\u0302\u0300n Thị B", "size": []float64{3}, "form": []any{ScanID, nil}, engine.Unit: nil},
+		{"name": []any{"Trần Thị B"}, "size": json.Number("3"), "form": ScanID, "phone": "", engine.KeyLacks: []string{}},
+		{"name": "Tra\u0302\u0300n Thị B", "size": []float64{3}, "form": []any{ScanID, nil}, engine.KeyUnit: nil},
 	} {
 		retry.Input = input
 		if result, err := c.OpenCase(t.Context(), retry); err != nil || !result.Replayed {

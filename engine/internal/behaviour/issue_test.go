@@ -58,7 +58,7 @@ func TestAMoveIssuesTheFileThatTheCaseHolds(t *testing.T) {
 func TestReplacingAnothersDecisionNeedsAHead(t *testing.T) {
 	replace := func(c *beesCase, actor, name string) (isPending bool) {
 		c.T.Helper()
-		c.do(actor, engine.Correct, engine.Command{Input: map[string]any{name: ScanID, engine.Reason: "wrong file"}})
+		c.do(actor, engine.Correct, engine.Command{Input: map[string]any{name: ScanID, engine.KeyReason: "wrong file"}})
 		entries := c.Entries("ward", c.read().ID)
 		return entries[len(entries)-1].Kind == casefile.CorrectionRequested
 	}
@@ -79,10 +79,10 @@ func TestReplacingAnothersDecisionNeedsAHead(t *testing.T) {
 	}
 
 	c = openBees(t, beesFile)
-	c.do("chi", "propose_refusal", engine.Command{Input: map[string]any{engine.Reason: "no"}})
+	c.do("chi", "propose_refusal", engine.Command{Input: map[string]any{engine.KeyReason: "no"}})
 	c.do("an", "sign_refusal", engine.Command{})
 	sealing := filing("signed")
-	sealing.Input[engine.Reason] = "no"
+	sealing.Input[engine.KeyReason] = "no"
 	c.do("em", "seal_refusal", sealing)
 	if !replace(c, "dao", "signed") {
 		t.Error("the desk replaces the signed refusal alone")

@@ -95,7 +95,7 @@ func TestAnUnknownKeyNamesNoOtherCase(t *testing.T) {
 	expect := func(who string, client *engine.Client, ref string, want error) {
 		t.Helper()
 		_, readErr := client.Case(ctx, ref)
-		_, moveErr := client.Do(ctx, ref, engine.Command{Event: engine.Note, Input: map[string]any{engine.Reason: "x"}})
+		_, moveErr := client.Do(ctx, ref, engine.Command{Event: engine.Note, Input: map[string]any{engine.KeyReason: "x"}})
 		if !errors.Is(readErr, want) || !errors.Is(moveErr, want) {
 			t.Errorf("%s, for %s: %v, %v; want %v", who, ref, readErr, moveErr, want)
 		}
@@ -145,7 +145,7 @@ func TestAnErasureDoesNotFreeAKey(t *testing.T) {
 	Must(t, err)
 	_, err = c.Do(t.Context(), "PP-1", engine.Command{
 		Event: engine.Erase, Actor: "an",
-		Input: map[string]any{"field": "name", engine.Reason: "asked"},
+		Input: map[string]any{"field": "name", engine.KeyReason: "asked"},
 	})
 	Must(t, err)
 	other := keyed("PP-1")

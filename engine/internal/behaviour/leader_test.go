@@ -63,7 +63,7 @@ func newLed(t *testing.T) *led {
 
 // send gives a command as an officer, with a reason unless that is empty.
 func (l *led) send(officer string, cmd engine.Command, reason string) (engine.Result, error) {
-	cmd = WithInput(cmd, engine.Reason, reason)
+	cmd = WithInput(cmd, engine.KeyReason, reason)
 	return l.AsOfficer("ward", officer).Do(l.T.Context(), l.id, cmd)
 }
 

@@ -76,7 +76,7 @@ func (h *callHistory) ask(ctx context.Context, c *City, w modelCall) (modelResul
 	default:
 		cmd := engine.Command{ID: w.command, Event: w.event, Actor: w.actor, Base: baseAt(ctx, c, w), At: Monday}
 		if w.event == engine.Note {
-			cmd.Input = map[string]any{engine.Reason: w.command}
+			cmd.Input = map[string]any{engine.KeyReason: w.command}
 		}
 		a, err = c.Do(ctx, w.c, cmd)
 	}

@@ -37,7 +37,7 @@ func TestTheQuestionsOfALongCaseFollowItsJournalAndTheTime(t *testing.T) {
 				return
 			}
 			_, err := ward.Do(t.Context(), long.id, engine.Command{
-				Event: engine.AnswerFinding, Actor: officer, Input: map[string]any{engine.Reason: "đã giải trình"},
+				Event: engine.AnswerFinding, Actor: officer, Input: map[string]any{engine.KeyReason: "đã giải trình"},
 			})
 			Must(t, err)
 		}
@@ -196,7 +196,7 @@ func (w *bouncingWard) openCases(count int, entries int64) (cases []*bouncingCas
 func (w *bouncingWard) bounce(c *bouncingCase) engine.Result {
 	command := engine.Command{Event: "pass", Actor: "an"}
 	if c.isWithBoss {
-		command = engine.Command{Event: "back", Actor: "chi", Input: map[string]any{engine.Reason: "thiếu"}}
+		command = engine.Command{Event: "back", Actor: "chi", Input: map[string]any{engine.KeyReason: "thiếu"}}
 	}
 	w.now = w.now.Add(10 * time.Millisecond)
 	result, err := w.Do(w.T.Context(), c.id, command)

@@ -150,7 +150,7 @@ func TestACaseThatDoesNotFitStaysBehind(t *testing.T) {
 		for event := range strings.FieldsSeq(x.moves) {
 			cmd := engine.Command{Event: event, Actor: cmp.Or(map[string]string{"sign": "chi"}[event], "an")}
 			if event == "more" {
-				cmd.Input = map[string]any{engine.Reason: "busy"}
+				cmd.Input = map[string]any{engine.KeyReason: "busy"}
 			}
 			_, err := c.Do(t.Context(), id, cmd)
 			Must(t, err)

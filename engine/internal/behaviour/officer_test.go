@@ -69,7 +69,7 @@ func TestOnlyWhoMayAssignIsOfferedTheNextOfficer(t *testing.T) {
 		Must(t, err)
 		for _, f := range doc.Options[0].Form {
 			for _, choice := range f.Choices {
-				if f.Name == engine.Officer && !f.Required {
+				if f.Name == engine.KeyOfficer && !f.Required {
 					values = append(values, choice.Value)
 				}
 			}
@@ -101,7 +101,7 @@ func TestAnExcludedOfficerGetsAConfidentialCaseNeitherByReturnNorByName(t *testi
 	c.Act(id, "back", "chi")
 	_, err := c.Do(t.Context(), id, engine.Command{
 		Event: engine.Exclude, Actor: "an",
-		Input: map[string]any{"officer": "chi", engine.Reason: "a relative"},
+		Input: map[string]any{"officer": "chi", engine.KeyReason: "a relative"},
 	})
 	Must(t, err)
 	if _, err := c.Do(t.Context(), id, engine.Command{
@@ -123,7 +123,7 @@ func TestAReopenedCaseRemembersItsOfficers(t *testing.T) {
 	id := c.OpenNow()
 	c.Act(id, "pass", "binh")
 	c.Act(id, "withdraw", "binh")
-	_, err := c.Do(t.Context(), id, engine.Command{Event: engine.Reopen, Actor: "binh", Input: map[string]any{engine.Reason: "the wrong case"}})
+	_, err := c.Do(t.Context(), id, engine.Command{Event: engine.Reopen, Actor: "binh", Input: map[string]any{engine.KeyReason: "the wrong case"}})
 	Must(t, err)
 	c.Act(id, engine.Confirm, c.CaseOf("ward", id).Pending.Confirmers[0].ID)
 	c.Act(id, "back", "chi")

@@ -57,7 +57,7 @@ func TestAReminderIsNotWordedAsAWarning(t *testing.T) {
 
 // The licence was received on 4 March, and its corrected size gives it eight working days instead of four.
 func TestABackdatedReceiptFollowsACorrectedLimit(t *testing.T) {
-	earlier := because(engine.ReceivedEarlier, "binh", march(6, 9), engine.Stated, "2026-03-04T09:00")
+	earlier := because(engine.ReceivedEarlier, "binh", march(6, 9), engine.KeyStated, "2026-03-04T09:00")
 	larger := because(engine.Correct, "binh", march(6, 9), "size", "9")
 	for _, corrections := range [][]engine.Command{{earlier, larger}, {larger, earlier}} {
 		c := licenceCity(t)
@@ -116,7 +116,7 @@ func TestAnEarlierReceiptCanLeaveAShareTooSmallToName(t *testing.T) {
 
 	// A receipt on Sunday makes Monday the first of the four days, so the result was due eight working hours sooner.
 	// The desk had only one working hour before it entered the case.
-	expect(c, "", id, because(engine.ReceivedEarlier, "binh", now, engine.Stated, "2026-03-01T03:00"))
+	expect(c, "", id, because(engine.ReceivedEarlier, "binh", now, engine.KeyStated, "2026-03-01T03:00"))
 	c.MustDo(id, engine.Confirm, "chi", now)
 	shares["desk/"] = time.Hour
 	check("after the correction", 14*time.Hour, shares, false)
@@ -134,7 +134,7 @@ func TestAFindingDatesFromTheCorrectionThatMadeTheCaseLate(t *testing.T) {
 	moveIn(c, "east", id, "grant", "mai")
 
 	for i, stated := range []string{"2026-03-03T10:00", "2026-03-03T09:00"} {
-		correction := because(engine.ReceivedEarlier, "mai", march(17+i, 9), engine.Stated, stated)
+		correction := because(engine.ReceivedEarlier, "mai", march(17+i, 9), engine.KeyStated, stated)
 		Must(t, ErrOf(c.Do(t.Context(), id, correction)))
 		moveIn(c, "east", id, engine.Confirm, "son")
 	}

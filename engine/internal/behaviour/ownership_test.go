@@ -158,16 +158,16 @@ func (c *inspection) belongings(except string) map[string]any {
 
 // inputsOf returns the inputs with which a built-in command is tried.
 func (c *inspection) inputsOf(event string) []map[string]any {
-	inputs := []map[string]any{nil, anyReason, {engine.Officer: "nam"}}
+	inputs := []map[string]any{nil, anyReason, {engine.KeyOfficer: "nam"}}
 	add := func(key string, values ...string) {
 		for _, value := range values {
-			inputs = append(inputs, map[string]any{engine.Reason: "Because", key: value})
+			inputs = append(inputs, map[string]any{engine.KeyReason: "Because", key: value})
 		}
 	}
 
 	switch event {
 	case engine.Erase:
-		add(engine.Field, "name", "about", "form", "question", "minutes", engine.Reason, engine.Applicant)
+		add(engine.KeyField, "name", "about", "form", "question", "minutes", engine.KeyReason, engine.Applicant)
 	case engine.Correct:
 		for _, field := range []string{"name", "about"} {
 			add(field, "Somebody else")
@@ -176,12 +176,12 @@ func (c *inspection) inputsOf(event string) []map[string]any {
 			add(document, c.upload("another "+document))
 		}
 	case engine.Rule:
-		inputs = append(inputs, map[string]any{engine.Reason: "Because", "from": "2026-03-02T09:00", "to": "2026-03-02T09:30"})
+		inputs = append(inputs, map[string]any{engine.KeyReason: "Because", "from": "2026-03-02T09:00", "to": "2026-03-02T09:30"})
 	default:
-		add(engine.Officer, "nam", "binh")
-		add(engine.Unit, "board")
-		add(engine.Lacks, "form", "question")
-		add(engine.Stated, "2026-03-02T08:30")
+		add(engine.KeyOfficer, "nam", "binh")
+		add(engine.KeyUnit, "board")
+		add(engine.KeyLacks, "form", "question")
+		add(engine.KeyStated, "2026-03-02T08:30")
 	}
 	return inputs
 }
@@ -235,14 +235,14 @@ func TestAnErasureGoesDownByName(t *testing.T) {
 	// This request has no copy of the ward's form any more, but only a file of its own under another name.
 	written := c.requests["written"]
 	Must(t, c.send("police", "dung", written, engine.Erase, Erasure("question").Input))
-	Must(t, c.send("police", "nam", written, engine.Correct, map[string]any{engine.Reason: "Blurred", "question": c.upload("second form")}))
+	Must(t, c.send("police", "nam", written, engine.Correct, map[string]any{engine.KeyReason: "Blurred", "question": c.upload("second form")}))
 	c.answer("inspect")
 
 	before := slices.Concat(c.private("ward", c.id), c.private("police", written))
 	if got := countStored(t, c.files, before); got < 3 {
 		t.Fatalf("%d files are stored, want both forms and the minutes", got)
 	}
-	for _, field := range []string{"form", "minutes", "name", engine.Reason} {
+	for _, field := range []string{"form", "minutes", "name", engine.KeyReason} {
 		Must(t, c.send("ward", "an", c.id, engine.Erase, Erasure(field).Input))
 	}
 	if got := countStored(t, c.files, before); got != 0 {
@@ -355,9 +355,9 @@ func checkBackupWarnings(c *City, district string, want ...string) *memory.Store
 
 func TestTheAskingCaseKeepsTheReasonForAnOpinion(t *testing.T) {
 	c := newInspection(t)
-	Must(t, c.send("police", "nam", c.requests["view"], "object", map[string]any{engine.Reason: "No fire exit"}))
-	Must(t, c.send("police", "nam", c.requests["written"], "object", map[string]any{engine.Reason: "Our own affair"}))
-	Must(t, c.send("police", "dung", c.requests["view"], engine.Erase, Erasure(engine.Reason).Input))
+	Must(t, c.send("police", "nam", c.requests["view"], "object", map[string]any{engine.KeyReason: "No fire exit"}))
+	Must(t, c.send("police", "nam", c.requests["written"], "object", map[string]any{engine.KeyReason: "Our own affair"}))
+	Must(t, c.send("police", "dung", c.requests["view"], engine.Erase, Erasure(engine.KeyReason).Input))
 
 	doc, err := c.AsOfficer("ward", "an").Case(t.Context(), c.id)
 	Must(t, err)

@@ -107,9 +107,9 @@ func TestTheLookupShowsWhatAChildAsksFor(t *testing.T) {
 	_, err := c.police.Do(t.Context(), c.child(0), engine.Command{
 		Event: "request", Actor: "dung",
 		Input: map[string]any{
-			"lacks":       []string{"plan"},
-			"items":       []string{"A deed"},
-			engine.Reason: "Trần Thị B showed Nguyễn An no exit",
+			"lacks":          []string{"plan"},
+			"items":          []string{"A deed"},
+			engine.KeyReason: "Trần Thị B showed Nguyễn An no exit",
 		},
 	})
 	Must(t, err)

@@ -56,7 +56,7 @@ func chargedSearch(t *testing.T, edits ...string) archive {
 	Must(t, err)
 
 	Must(t, c.Advance(ctx, inJanuary(12, 10)))
-	charge := map[string]any{"fee_due": 15, engine.Reason: "Pay at the till"}
+	charge := map[string]any{"fee_due": 15, engine.KeyReason: "Pay at the till"}
 	_, err = c.Do(ctx, opened.Case, engine.Command{Event: "charge", Actor: "ada", Input: charge})
 	Must(t, err)
 	return archive{c, opened.Case}
@@ -113,7 +113,7 @@ func TestOnlyTheWholeFeeFromTheBankEndsAPayment(t *testing.T) {
 
 func TestTheBankReadsTheFeeButNoNoteOrDocument(t *testing.T) {
 	a, ctx := chargedSearch(t), t.Context()
-	note := engine.Command{Event: engine.Note, Actor: "ada", Input: map[string]any{engine.Reason: "A forgery?"}}
+	note := engine.Command{Event: engine.Note, Actor: "ada", Input: map[string]any{engine.KeyReason: "A forgery?"}}
 	Must(t, ErrOf(a.Do(ctx, a.search, note)))
 
 	bank := a.program("payment")
@@ -207,7 +207,7 @@ func TestNoWorkerConfirmsAPayment(t *testing.T) {
 		"Copy the records", "Copy the records\n    task: payment",
 		"Send the copies,", "Send the copies, by: [program, archivist],")
 	Must(t, a.Work(ctx, "payment", worker))
-	correction := map[string]any{"subject": "The old mill", engine.Reason: "misheard"}
+	correction := map[string]any{"subject": "The old mill", engine.KeyReason: "misheard"}
 	Must(t, ErrOf(a.Do(ctx, a.search, engine.Command{Event: engine.Correct, Actor: "cole", Input: correction})))
 	Must(t, a.RunOnce(ctx))
 	if len(seen) > 0 {

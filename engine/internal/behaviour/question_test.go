@@ -52,7 +52,7 @@ func newQuestioningOf(t *testing.T, licence, name, consent string) *questioning 
 	Must(t, err)
 	q.parent = opened.Case
 
-	input := map[string]any{"request": name, engine.Reason: exitQuestion}
+	input := map[string]any{"request": name, engine.KeyReason: exitQuestion}
 	Must(t, q.do("ward", q.parent, engine.Command{Event: engine.AskRequest, Actor: "chi", Input: input}))
 	return q
 }
@@ -93,7 +93,7 @@ func (q *questioning) mustWithhold(officer, ref string, want error) {
 }
 
 func (q *questioning) erase(district, head, id, field string) {
-	input := map[string]any{"field": field, engine.Reason: "On request"}
+	input := map[string]any{"field": field, engine.KeyReason: "On request"}
 	Must(q.T, q.do(district, id, engine.Command{Event: engine.Erase, Actor: head, Input: input}))
 }
 
@@ -114,7 +114,7 @@ func TestOnlyTheAskedOfficeReadsTheQuestion(t *testing.T) {
 			t.Errorf("another unit reads %q and %q", c.Question, c.QuestionNote)
 		}
 
-		q.erase("ward", "an", q.parent, engine.Reason)
+		q.erase("ward", "an", q.parent, engine.KeyReason)
 		if c := q.shownTo("brigade", "an", request); c.Question != "" || !strings.Contains(c.QuestionNote, "erased") {
 			t.Errorf("after the erasure, %s reads %q and %q", name, c.Question, c.QuestionNote)
 		}
@@ -158,7 +158,7 @@ func TestTheDeskAnswersForAnObjectorThatCannotBeAskedAgain(t *testing.T) {
 		return c.Objects(&c.Children[0])
 	}
 
-	input := map[string]any{"request": "brigade:prevention", engine.Reason: exitQuestion}
+	input := map[string]any{"request": "brigade:prevention", engine.KeyReason: exitQuestion}
 	Must(t, q.do("ward", q.parent, engine.Command{Event: engine.AskRequest, Actor: "chi", Input: input}))
 	q.advance(Monday.AddDate(0, 0, 14))
 	if !objects() {

@@ -68,7 +68,7 @@ func TestDraftsHaveAQuotaAndAreErased(t *testing.T) {
 
 	_, err := c.Do(ctx, ids[0], engine.Command{
 		Event: engine.Erase, Actor: "an",
-		Input: map[string]any{"field": "name", engine.Reason: "asked"},
+		Input: map[string]any{"field": "name", engine.KeyReason: "asked"},
 	})
 	Must(t, err)
 	for i, isKept := range []bool{false, true} {

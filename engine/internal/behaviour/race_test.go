@@ -77,7 +77,7 @@ func TestManyCallersOnFewCases(t *testing.T) {
 		for n := range each {
 			cmd := engine.Command{
 				ID: fmt.Sprintf("%d-%d", i, n), Event: engine.Note, Actor: "an",
-				At: Monday.Add(time.Duration(n) * time.Minute), Input: map[string]any{engine.Reason: fmt.Sprint(i, n)},
+				At: Monday.Add(time.Duration(n) * time.Minute), Input: map[string]any{engine.KeyReason: fmt.Sprint(i, n)},
 			}
 			for range 2 {
 				if _, err := engines[(i+n)%2].Do(t.Context(), cases[(i+n)%len(cases)], cmd); err != nil {

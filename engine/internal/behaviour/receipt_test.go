@@ -40,7 +40,7 @@ var (
 // receivedOn returns an opening of a licence that was taken on paper earlier.
 func receivedOn(received string, at time.Time) engine.Opening {
 	o := openLicence(3, at)
-	o.Received, o.Input[engine.Reason] = received, "mất điện"
+	o.Received, o.Input[engine.KeyReason] = received, "mất điện"
 	return o
 }
 
@@ -80,7 +80,7 @@ func TestTheTimeOfReceiptChoosesTheVersion(t *testing.T) {
 	c.MustDo(stated, engine.Confirm, "chi", march(9, 9))
 	wantVersion(c, stated, 1, 12)
 
-	expect(c, "", later, because(engine.ReceivedEarlier, "binh", march(9, 9), engine.Stated, friday))
+	expect(c, "", later, because(engine.ReceivedEarlier, "binh", march(9, 9), engine.KeyStated, friday))
 	wantVersion(c, later, 2, 11)
 	answer, err := c.Describe(t.Context(), c.MustDo(later, engine.Confirm, "chi", march(9, 10)))
 	if Must(t, err); answer.Version != 1 {
@@ -111,7 +111,7 @@ func TestACaseThatCannotTakeTheVersionOfItsReceipt(t *testing.T) {
 	c := licenceCity(t)
 	adoptLicence(c, 2, march(9, 0), "stops: [collect]", "stops: [collect, ask]")
 	later := mustOpen(c, openLicence(3, march(9, 8)))
-	_, err := c.Do(t.Context(), later, because(engine.ReceivedEarlier, "binh", march(9, 9), engine.Stated, "2026-03-06T09:00"))
+	_, err := c.Do(t.Context(), later, because(engine.ReceivedEarlier, "binh", march(9, 9), engine.KeyStated, "2026-03-06T09:00"))
 	if RefusalCode(err) != "not_migrated" || !strings.Contains(err.Error(), "Void it") {
 		t.Errorf("stated later: %v", err)
 	}

@@ -237,7 +237,7 @@ func TestAnErasureNamesTheDistrictsThatStillHoldATransferredCopy(t *testing.T) {
 	k := newBooths(t, boothProcedure)
 	way := []engine.Result{k.open("east", vendor.booth(), "")}
 	for i, ward := range []string{"west", "hill"} {
-		sent := k.do(way[i], engine.Transfer, map[string]any{"district": ward, engine.Reason: "Not ours"})
+		sent := k.do(way[i], engine.Transfer, map[string]any{"district": ward, engine.KeyReason: "Not ours"})
 		way = append(way, engine.Result{District: ward, Case: sent.RawEntry.TransferredTo.Case, RawEntry: sent.RawEntry})
 	}
 	k.open("east", vendor.booth(), "")

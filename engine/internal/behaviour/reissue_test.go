@@ -18,7 +18,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-var wrongName = engine.Command{Input: map[string]any{engine.Reason: "The name is misspelt"}}
+var wrongName = engine.Command{Input: map[string]any{engine.KeyReason: "The name is misspelt"}}
 
 // numbered returns the input of a move that gives a result its number.
 func numbered(number string) engine.Command {
@@ -216,7 +216,7 @@ func TestARefusalDoesNotBearTheNumberOfAWithdrawnResult(t *testing.T) {
 		c.do("cuc", "propose_refusal", wrongName)
 		c.do("an", "sign_refusal", engine.Command{})
 
-		seal := engine.Command{Input: map[string]any{engine.Reason: "Too near a school"}}
+		seal := engine.Command{Input: map[string]any{engine.KeyReason: "Too near a school"}}
 		if want != "" {
 			seal.Input["result_number"] = want
 		}
@@ -251,7 +251,7 @@ func TestTwoResultsShareANumberOnlyWithAReason(t *testing.T) {
 	}
 
 	shared := numbered("7/QĐ-UBND")
-	shared.Input[engine.Reason] = "One decision for both"
+	shared.Input[engine.KeyReason] = "One decision for both"
 	testcity.Must(t, second.seal(shared))
 	testcity.Must(t, first.seal(sealFirst)) // a retry
 
@@ -279,7 +279,7 @@ func TestTheFormAsksForAReasonOnlyIfTheNumberIsTaken(t *testing.T) {
 		testcity.Must(t, err)
 
 		option := doc.Options[0]
-		isReason := func(f view.FormField) bool { return f.Name == engine.Reason }
+		isReason := func(f view.FormField) bool { return f.Name == engine.KeyReason }
 		if option.Possible == isTaken || slices.ContainsFunc(option.Form, isReason) != isTaken {
 			t.Errorf("with %s, the option is %+v", number, option)
 		}
@@ -292,7 +292,7 @@ func TestANumberIsFreeOnceCorrectedAndInTheNextYear(t *testing.T) {
 	testcity.Must(t, first.seal(numbered("7/GP")))
 
 	correction := numbered("8/GP")
-	correction.Input[engine.Reason] = "A slip"
+	correction.Input[engine.KeyReason] = "A slip"
 	first.do("dao", engine.Correct, correction)
 	first.do("an", engine.Confirm, engine.Command{})
 

@@ -129,7 +129,7 @@ func march(day, hour int) time.Time { return time.Date(2026, 3, day, hour-7, 0, 
 
 // because returns a command with a reason, and further values as pairs of name and value.
 func because(event, actor string, at time.Time, pairs ...string) engine.Command {
-	cmd := engine.Command{Event: event, Actor: actor, At: at, Input: map[string]any{engine.Reason: "nhầm"}}
+	cmd := engine.Command{Event: event, Actor: actor, At: at, Input: map[string]any{engine.KeyReason: "nhầm"}}
 	for pair := range slices.Chunk(pairs, 2) {
 		cmd.Input[pair[0]] = pair[1]
 	}
@@ -220,15 +220,15 @@ func TestALapseIsCancelledIfTheApplicantCameInTime(t *testing.T) {
 	c := licenceCity(t)
 	id := newLicence(c)
 	request := because("request", "chi", march(2, 10))
-	request.Input[engine.Lacks] = []string{"plan"}
+	request.Input[engine.KeyLacks] = []string{"plan"}
 	expect(c, "", id, request)
 	reopen := func(stated string) engine.Command {
-		cmd := because(engine.Reopen, "binh", march(6, 9), engine.Stated, stated)
+		cmd := because(engine.Reopen, "binh", march(6, 9), engine.KeyStated, stated)
 		cmd.Input["plan"] = ScanID
 		return cmd
 	}
 	expect(c, "needs", id, because(engine.Reopen, "binh", march(6, 9)))
-	expect(c, "needs", id, because(engine.Reopen, "binh", march(6, 9), engine.Stated, "2026-03-03T10:00"))
+	expect(c, "needs", id, because(engine.Reopen, "binh", march(6, 9), engine.KeyStated, "2026-03-03T10:00"))
 	expect(c, "needs", id, reopen("2026-03-02T09:30"))
 	expect(c, "needs", id, reopen("2026-03-05T10:00"))
 	expect(c, "", id, reopen("2026-03-03T10:00"))
@@ -265,7 +265,7 @@ func TestACaseTakenOnPaperCountsFromThen(t *testing.T) {
 	if _, err := c.OpenCase(t.Context(), o); RefusalCode(err) != "needs" {
 		t.Fatalf("without a reason: %v", err)
 	}
-	o.Input[engine.Reason] = "mất điện"
+	o.Input[engine.KeyReason] = "mất điện"
 	for _, o.Received = range []string{"2026-03-12T09:00", "0206-03-04T09:00", "yesterday"} {
 		if _, err := c.OpenCase(t.Context(), o); !errors.Is(err, engine.ErrRefused) && !errors.Is(err, engine.ErrInvalid) || len(c.Rows("ward")) > 0 {
 			t.Fatalf("received %s: %v", o.Received, err)
@@ -295,8 +295,8 @@ func TestACaseTakenOnPaperCountsFromThen(t *testing.T) {
 	if Must(t, err); !strings.Contains(slip.Received, "04") || !strings.Contains(slip.Due, "10") {
 		t.Errorf("the receipt says %q, due %q", slip.Received, slip.Due)
 	}
-	expect(c, "needs", id, because(engine.ReceivedEarlier, "binh", march(11, 11), engine.Stated, "2026-03-11T10:30"))
-	expect(c, "not_yours", id, because(engine.ReceivedEarlier, "em", march(11, 11), engine.Stated, "2026-03-03T09:00"))
+	expect(c, "needs", id, because(engine.ReceivedEarlier, "binh", march(11, 11), engine.KeyStated, "2026-03-11T10:30"))
+	expect(c, "not_yours", id, because(engine.ReceivedEarlier, "em", march(11, 11), engine.KeyStated, "2026-03-03T09:00"))
 	c.CheckAudit()
 }
 
@@ -326,7 +326,7 @@ func TestAnEarlierReceiptOutlastsTheEnding(t *testing.T) {
 	for _, ending := range [][]string{{"sign", "give"}, {"withdraw"}} {
 		c := licenceCity(t)
 		o := openLicence(3, march(11, 9))
-		o.Received, o.Input[engine.Reason] = "2026-03-04T09:00", "mất điện"
+		o.Received, o.Input[engine.KeyReason] = "2026-03-04T09:00", "mất điện"
 		opened, err := c.OpenCase(t.Context(), o)
 		Must(t, err)
 		id := opened.Case
@@ -342,7 +342,7 @@ func TestAnEarlierReceiptOutlastsTheEnding(t *testing.T) {
 		if Must(t, err); report.Districts[0].Cases.Due.Late != 1 || report.Districts[0].Corrections[0].ReceivedEarlier != 1 {
 			t.Errorf("after %s it is counted as %+v", ending, report.Districts[0].Cases.Due)
 		}
-		expect(c, "final", id, because(engine.ReceivedEarlier, "binh", at, engine.Stated, "2026-03-03T09:00"))
+		expect(c, "final", id, because(engine.ReceivedEarlier, "binh", at, engine.KeyStated, "2026-03-03T09:00"))
 		if len(ending) == 1 {
 			expect(c, "", id, because(engine.Reopen, "binh", at))
 			c.MustDo(id, engine.Confirm, "chi", at)

@@ -136,7 +136,7 @@ func (f caseTree) do(code string, cmd engine.Command) {
 // tryInChild makes a move in a child or reopens it, and delivers nothing.
 func (f caseTree) tryInChild(n int, event string, at time.Time) error {
 	cmd := engine.Command{Event: event, Actor: "dung", At: at, Input: map[string]map[string]any{
-		"object": {"ground": "hẹp"}, engine.Reopen: {engine.Reason: "nhầm nút"},
+		"object": {"ground": "hẹp"}, engine.Reopen: {engine.KeyReason: "nhầm nút"},
 	}[event]}
 	_, err := f.InDistrict("police").Do(f.T.Context(), f.parent().Children[n].ID, cmd)
 	return err
@@ -372,7 +372,7 @@ func TestAReturnKeepsErasuresAndTheCalendar(t *testing.T) {
 	f.inChild(0, "object", march(3, 9))
 	f.inChild(1, "agree", march(3, 9))
 	erase := because(engine.Erase, "chi", march(3, 10))
-	erase.Input[engine.Field] = "ground"
+	erase.Input[engine.KeyField] = "ground"
 	f.do("", erase)
 	f.Load(Replaced(licenceWard("office", ", em: [boss]", []string{`{date: "2026-03-06", title: Bão | Storm, basis: [Thông báo]}`}), "licence", "works"))
 	f.inChild(1, engine.Reopen, march(3, 11))

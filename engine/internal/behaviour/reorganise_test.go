@@ -185,12 +185,12 @@ func (l *country) act() {
 	open := len(l.cases) == 0 || rapid.IntRange(0, 4).Draw(l.T, "open") == 0
 	var id string
 	if open {
-		cmd.Input = map[string]any{engine.Unit: pick(l, "unit", w.units).id}
+		cmd.Input = map[string]any{engine.KeyUnit: pick(l, "unit", w.units).id}
 	} else {
 		id = pick(l, "case", l.cases).Case
 		cmd.Event = pick(l, "event", []string{engine.Claim, engine.Claim, engine.Release, engine.TakeBack, "pass", "back", "settle"})
 		if cmd.Event == "pass" || cmd.Event == "back" {
-			cmd.Input = map[string]any{engine.Unit: pick(l, "unit", w.units).id}
+			cmd.Input = map[string]any{engine.KeyUnit: pick(l, "unit", w.units).id}
 		}
 	}
 	var said [2]string

@@ -26,7 +26,7 @@ import (
 // The scenarios P20 and P21 in package enginetest have the rules of rounds and objections.
 
 func TestANewAnswerChangesTheParentOnlyIfItsHeadConfirms(t *testing.T) {
-	decline := engine.Command{Event: engine.Decline, Actor: "chi", At: march(4, 9), Input: map[string]any{engine.Reason: "the permit is right"}}
+	decline := engine.Command{Event: engine.Decline, Actor: "chi", At: march(4, 9), Input: map[string]any{engine.KeyReason: "the permit is right"}}
 	for name, x := range map[string]struct {
 		decision      engine.Command
 		answersBefore bool

@@ -22,9 +22,9 @@ import (
 // ruleOnTuesday returns a ruling on the day after Monday. more are further names and values in turn.
 func ruleOnTuesday(more ...string) engine.Command {
 	values := map[string]any{
-		"from":        Monday.AddDate(0, 0, 1).Format(time.RFC3339),
-		"to":          Monday.AddDate(0, 0, 2).Format(time.RFC3339),
-		engine.Reason: "Sick note 7",
+		"from":           Monday.AddDate(0, 0, 1).Format(time.RFC3339),
+		"to":             Monday.AddDate(0, 0, 2).Format(time.RFC3339),
+		engine.KeyReason: "Sick note 7",
 	}
 	for pair := range slices.Chunk(more, 2) {
 		values[pair[0]] = pair[1]
@@ -57,7 +57,7 @@ func TestARulingOutlivesAReopeningAndItsReason(t *testing.T) {
 	l.mustSend("uyen", engine.Command{Event: engine.Confirm}, "")
 	l.mustSend("uyen", engine.Command{
 		Event: engine.Erase,
-		Input: map[string]any{"field": engine.Reason},
+		Input: map[string]any{"field": engine.KeyReason},
 	}, "it named the illness")
 
 	c := l.seenBy("son")

@@ -107,7 +107,7 @@ func TestCasesAreFoundByTheCurrentValueOfASearchableField(t *testing.T) {
 		}
 	}
 
-	Must(t, ErrOf(c.Do(ctx, lane, engine.Command{Event: engine.Correct, Actor: "an", Input: map[string]any{"plot": "Oak Road", engine.Reason: "misread"}})))
+	Must(t, ErrOf(c.Do(ctx, lane, engine.Command{Event: engine.Correct, Actor: "an", Input: map[string]any{"plot": "Oak Road", engine.KeyReason: "misread"}})))
 	check(view.Query{Text: "elm la"}, laneEnd)
 	check(view.Query{Text: "oak"}, lane)
 	check(plot("Elm Lane"))

@@ -125,13 +125,13 @@ func TestAnApplicantSeesNothingOfTheOffice(t *testing.T) {
 	number, id := applyOnline(t, p.City, pat)
 	for _, cmd := range []engine.Command{
 		{Event: engine.Claim},
-		{Event: engine.Note, Input: map[string]any{engine.Reason: markedNote}},
+		{Event: engine.Note, Input: map[string]any{engine.KeyReason: markedNote}},
 		{
 			Event: engine.Correct,
 			Input: map[string]any{
-				"name":        markedName,
-				engine.Reason: markedReason,
-				"form":        receive(p.City, markedAttachment).ID,
+				"name":           markedName,
+				engine.KeyReason: markedReason,
+				"form":           receive(p.City, markedAttachment).ID,
 			},
 		},
 	} {
@@ -291,7 +291,7 @@ func TestAnApplicantGetsTheDecisionAndNoMore(t *testing.T) {
 		number, id := applyOnline(t, c, pat)
 		do := func(event, document, reason string) {
 			t.Helper()
-			cmd := engine.Command{Event: event, Input: map[string]any{engine.Reason: reason}}
+			cmd := engine.Command{Event: event, Input: map[string]any{engine.KeyReason: reason}}
 			if document != "" {
 				attachment, err := binh.Upload(ctx, strings.NewReader(document))
 				Must(t, err)

@@ -41,7 +41,7 @@ func TestASubscriptionStartsNowAndMissesNothing(t *testing.T) {
 	down.Load(strings.Replace(Ward, "district: ward", "district: new", 1))
 	later, err := down.InDistrict("new").OpenCase(ctx, PermitOpening(""))
 	Must(t, err)
-	_, err = down.Do(ctx, id, engine.Command{Event: engine.Correct, Actor: "an", Input: map[string]any{"name": "Lê Thị C", engine.Reason: "Lê, not Trần"}})
+	_, err = down.Do(ctx, id, engine.Command{Event: engine.Correct, Actor: "an", Input: map[string]any{"name": "Lê Thị C", engine.KeyReason: "Lê, not Trần"}})
 	Must(t, err)
 	up := AnotherNode(t, c.Store, nil)
 	b = up.Subscribe("mail", nil)
@@ -73,7 +73,7 @@ func TestAnEventNamesTheLoopThatItCloses(t *testing.T) {
 			Event: "back",
 			Actor: "chi",
 			At:    Monday.Add(time.Duration(2*i+2) * 20 * time.Minute),
-			Input: map[string]any{engine.Reason: "no"},
+			Input: map[string]any{engine.KeyReason: "no"},
 		})
 		Must(t, err)
 	}

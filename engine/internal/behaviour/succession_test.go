@@ -47,7 +47,7 @@ func TestATransferHasATreatmentForEveryField(t *testing.T) {
 
 	withKiosks(t, func(t *testing.T, k kiosks) {
 		first := k.open("east", k.upload("plan"))
-		Must(t, k.do("east", first, "ask", map[string]any{"reason": "More", engine.Items: []string{"A photo"}}))
+		Must(t, k.do("east", first, "ask", map[string]any{"reason": "More", engine.KeyItems: []string{"A photo"}}))
 		Must(t, k.do("east", first, "supplied", map[string]any{casefile.ExtraDocumentName(1): k.upload("photo")}))
 		sent := reflect.ValueOf(*k.Row("east", first))
 		arrived := reflect.ValueOf(*k.Row("west", k.transfer("east", first, "west")))

@@ -143,7 +143,7 @@ func TestAProcedureCanHaveTheDeskCheckAnUpload(t *testing.T) {
 		Must(t, c.RunOnce(ctx))
 		Must(t, ErrOf(c.Do(ctx, a.Case, engine.Command{
 			Event: "hand_back", Actor: "an",
-			Input: map[string]any{"lacks": []string{"plan"}, engine.Reason: "mờ"},
+			Input: map[string]any{"lacks": []string{"plan"}, engine.KeyReason: "mờ"},
 		})))
 
 		second := seenBy(t, holder, a.Number).Asks[0]

@@ -50,7 +50,7 @@ func TestAnOpenCaseHasADueOrAWait(t *testing.T) {
 	if _, err := c.OpenCase(t.Context(), engine.Opening{Command: cmd, Procedure: "waits"}); RefusalCode(err) != "name_the_unit" {
 		t.Fatalf("two desks: %v", err)
 	}
-	cmd.Input = map[string]any{engine.Unit: "desk"}
+	cmd.Input = map[string]any{engine.KeyUnit: "desk"}
 	a, err := c.OpenCase(t.Context(), engine.Opening{Command: cmd, Procedure: "waits"})
 	if err != nil {
 		t.Fatal(err)
@@ -72,7 +72,7 @@ func TestAnOpenCaseHasADueOrAWait(t *testing.T) {
 		}
 	}
 	look("work", true, "", "put", "suspend", "claim", "assign", "forward", "note")
-	reason := map[string]any{engine.Reason: "mất điện"}
+	reason := map[string]any{engine.KeyReason: "mất điện"}
 	cmd = engine.Command{Event: "suspend", Actor: "an", At: Monday.Add(time.Hour), Input: reason}
 	if _, err := c.Do(t.Context(), a.Case, cmd); err != nil {
 		t.Fatal(err)
@@ -86,7 +86,7 @@ func TestAnOpenCaseHasADueOrAWait(t *testing.T) {
 	c.MustDo(a.Case, "resume", "an", Monday.Add(2*time.Hour))
 	if _, err := c.Do(t.Context(), a.Case, engine.Command{
 		Event: engine.Forward, Actor: "an", At: Monday.Add(3 * time.Hour),
-		Input: map[string]any{"unit": "office", engine.Reason: "mất điện"},
+		Input: map[string]any{"unit": "office", engine.KeyReason: "mất điện"},
 	}); err != nil {
 		t.Fatal(err)
 	}

@@ -52,7 +52,7 @@ func TestAProgramDoesItsStep(t *testing.T) {
 			}
 			for _, cmd := range []engine.Command{
 				{Event: "found", Actor: "an", Input: found.Input}, {Event: "withdraw", Actor: engine.Program}, {Event: engine.Claim, Actor: engine.Program},
-				{Event: engine.Note, Actor: engine.Program, Input: map[string]any{engine.Reason: "x"}}, {Event: engine.TakeBack, Actor: engine.Program},
+				{Event: engine.Note, Actor: engine.Program, Input: map[string]any{engine.KeyReason: "x"}}, {Event: engine.TakeBack, Actor: engine.Program},
 			} {
 				cmd.Base = c.BaseAt(id, 2)
 				if _, err := c.Do(ctx, id, cmd); RefusalCode(err) != "not_yours" {

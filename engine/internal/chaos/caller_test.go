@@ -109,10 +109,10 @@ func (n *node) move(ctx context.Context, r *rand.Rand, district, id string, o *r
 		o.Actor = officers[r.IntN(len(officers))]
 	}
 	if next.Event == engine.Assign {
-		o.Input[engine.Officer] = o.Actor
+		o.Input[engine.KeyOfficer] = o.Actor
 	}
 	for _, need := range next.Needs {
-		if need.Name == engine.Reason {
+		if need.Name == engine.KeyReason {
 			o.Input[need.Name] = "vì vậy"
 		}
 	}

@@ -14,7 +14,7 @@ func TestOnlyTheFirstReceiptOfAReplacementHasTheOriginalDate(t *testing.T) {
 	permit := WithSupplement.Replace(ProcedureTexts["permit"])
 	c := CityRunning(t, Replaced(permit, `"plan?"], to: check`, `"plan?"], issues: receipt, to: check`))
 	voided := c.Open("").Case
-	void := engine.Command{Event: engine.Void, Actor: "an", Input: map[string]any{engine.Reason: "nhầm"}}
+	void := engine.Command{Event: engine.Void, Actor: "an", Input: map[string]any{engine.KeyReason: "nhầm"}}
 	Must(t, ErrOf(c.Do(t.Context(), voided, void)))
 
 	opening := PermitOpening("")
@@ -31,7 +31,7 @@ func TestOnlyTheFirstReceiptOfAReplacementHasTheOriginalDate(t *testing.T) {
 	}
 	wantReceived("02/03/2026")
 
-	request := map[string]any{engine.Reason: "thiếu", engine.Lacks: []string{"plan"}}
+	request := map[string]any{engine.KeyReason: "thiếu", engine.KeyLacks: []string{"plan"}}
 	Must(t, ErrOf(c.Do(t.Context(), opened.Case, engine.Command{Event: "request", Actor: "an", Input: request})))
 	supply := engine.Command{Event: "supplied", Actor: "an", At: Monday.AddDate(0, 0, 3)}
 	supply.Input = map[string]any{"plan": ScanID}

@@ -140,10 +140,10 @@ func (o *office) attempt(at time.Time, name, officer, event string, values ...st
 		cmd.Input[pair[0]] = pair[1]
 	}
 	if !slices.Contains([]string{"grant", "withdraw", "look_up", "found", engine.Confirm}, event) {
-		cmd.Input[engine.Reason] = "for a reason"
+		cmd.Input[engine.KeyReason] = "for a reason"
 	}
 	if event == "request" {
-		cmd.Input[engine.Lacks] = []string{"plan"}
+		cmd.Input[engine.KeyLacks] = []string{"plan"}
 	}
 	if o.now = at; officer == engine.Applicant || officer == engine.Program {
 		client, cmd.Actor = o.engine.Operator(), officer
@@ -337,11 +337,11 @@ var acts = []attack{
 		o.open(march(9, 10), "Mai twice")
 		o.do(march(10, 9), "Mai first", "an", "grant")
 		o.open(march(10, 10), "Mai anew")
-		err := o.attempt(march(11, 9), "Mai anew", "binh", engine.Void, engine.DuplicateOf, id("Mai first"))
+		err := o.attempt(march(11, 9), "Mai anew", "binh", engine.Void, engine.KeyDuplicateOf, id("Mai first"))
 		if !errors.Is(err, engine.ErrRefused) || !strings.Contains(err.Error(), "was settled before") {
 			o.Errorf("voiding a new application as a duplicate: %v", err)
 		}
-		o.correct(march(11, 9), "Mai twice", engine.Void, engine.DuplicateOf, id("Mai first"))
+		o.correct(march(11, 9), "Mai twice", engine.Void, engine.KeyDuplicateOf, id("Mai first"))
 		o.lists("promise: Mai twice")
 	}},
 	{"a confidential version takes cases out of the figures", func(s *scene) {
@@ -492,7 +492,7 @@ var acts = []attack{
 		o.lists()
 		o.play(command(march(11, 9), "refused", "an", auth.SignedIn, engine.Command{
 			Event: engine.Erase,
-			Input: map[string]any{"field": engine.Reason, engine.Reason: "asked to"},
+			Input: map[string]any{"field": engine.KeyReason, engine.KeyReason: "asked to"},
 		}))
 		o.lists("erasure by an: refused")
 	}},
@@ -511,7 +511,7 @@ var acts = []attack{
 		}
 		o.correct(march(18, 9), "voided", engine.Void)
 		o.open(march(18, 10), "voided again", func(x *engine.Opening) { x.Procedure, x.Follows = "slow", id("voided") })
-		o.correct(march(18, 11), "double again", engine.Void, engine.DuplicateOf, id("double"))
+		o.correct(march(18, 11), "double again", engine.Void, engine.KeyDuplicateOf, id("double"))
 		o.do(march(20, 9), "corrected", "an", "grant")
 		o.do(march(20, 9), "voided again", "an", "grant")
 		o.lists("promise: corrected, mistyped, voided again", "correction by binh: double again")
@@ -548,7 +548,7 @@ var acts = []attack{
 		o.now = march(9, 9)
 		for _, name := range []string{"kept", "prompt"} {
 			opened, err := o.as("binh", auth.SignedIn).OpenCase(o.Context(), engine.Opening{
-				Procedure: "slow", Received: "2026-03-06T11:00", Command: engine.Command{Input: map[string]any{"large": "false", engine.Reason: "on paper"}},
+				Procedure: "slow", Received: "2026-03-06T11:00", Command: engine.Command{Input: map[string]any{"large": "false", engine.KeyReason: "on paper"}},
 			})
 			must(o, err)
 			o.numbers[name] = opened.Number
@@ -558,7 +558,7 @@ var acts = []attack{
 			_, err := o.as("an", auth.SignedIn).Do(o.Context(), o.numbers[name], cmd)
 			must(o, err)
 		}
-		decline := engine.Command{Event: engine.Decline, Input: map[string]any{engine.Reason: "untrue"}}
+		decline := engine.Command{Event: engine.Decline, Input: map[string]any{engine.KeyReason: "untrue"}}
 		finish(march(9, 10), "kept", decline)
 		finish(march(9, 10), "prompt", decline)
 		finish(march(16, 9), "prompt", engine.Command{Event: "grant"})
@@ -570,7 +570,7 @@ var acts = []attack{
 		for _, name := range []string{"honest", "voided", "reopened", "asked", "absent"} {
 			o.open(march(9, 9), name)
 		}
-		if err := o.attempt(march(11, 9), "absent", "binh", engine.ReceivedEarlier, engine.Stated, "2026-03-10T09:00"); !errors.Is(err, engine.ErrRefused) {
+		if err := o.attempt(march(11, 9), "absent", "binh", engine.ReceivedEarlier, engine.KeyStated, "2026-03-10T09:00"); !errors.Is(err, engine.ErrRefused) {
 			o.Errorf("a later receipt: %v", err)
 		}
 		o.do(march(13, 9), "honest", "an", "grant")

@@ -283,7 +283,7 @@ var attacks = []attack{
 		s.play(open(thursday.Add(-time.Second), "slow clock"), step{"on paper", thursday.Add(time.Hour), func(w *ward) error {
 			_, err := w.as("an", auth.SignedIn).OpenCase(w.Context(), engine.Opening{
 				Procedure: "permit", Applicant: "Lê Văn Giấy", Received: "2026-03-04T10:00",
-				Command: engine.Command{Input: map[string]any{"name": "Lê Văn Giấy", engine.Reason: "the power was out"}},
+				Command: engine.Command{Input: map[string]any{"name": "Lê Văn Giấy", engine.KeyReason: "the power was out"}},
 			})
 			return err
 		}}, fireTimers(thursday.Add(time.Hour)), witness(thursday.Add(4*time.Hour)))

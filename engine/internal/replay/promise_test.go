@@ -151,9 +151,9 @@ var ownWordActs = []attack{
 	{"a head confirms the later receipt that removes their own lateness", func(s *scene) {
 		o := newWaitingOffice(s)
 		o.open(march(11, 9), "own")
-		o.correct(march(11, 9), "own", engine.ReceivedEarlier, engine.Stated, "2026-03-09T09:00") // due on the 16th
+		o.correct(march(11, 9), "own", engine.ReceivedEarlier, engine.KeyStated, "2026-03-09T09:00") // due on the 16th
 		o.play(move(march(11, 10), "own", engine.Claim, "an"))
-		o.correct(march(17, 9), "own", engine.ReceivedEarlier, engine.Stated, "2026-03-11T08:00") // due on the 18th
+		o.correct(march(17, 9), "own", engine.ReceivedEarlier, engine.KeyStated, "2026-03-11T08:00") // due on the 18th
 		o.do(march(18, 9), "own", "an", "grant")
 
 		o.lists("promise: own")

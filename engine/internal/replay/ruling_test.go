@@ -17,7 +17,7 @@ import (
 
 // excuse has a head excuse a period of a case.
 func excuse(at time.Time, name, head string, from, to time.Time) step {
-	values := map[string]any{"from": from.Format(time.RFC3339), "to": to.Format(time.RFC3339), engine.Reason: "a storm"}
+	values := map[string]any{"from": from.Format(time.RFC3339), "to": to.Format(time.RFC3339), engine.KeyReason: "a storm"}
 	return command(at, name, head, auth.SignedIn, engine.Command{Event: engine.Rule, Input: values})
 }
 
@@ -27,7 +27,7 @@ func forgeRuling(at time.Time, name, head string, from, to time.Time) step {
 	return step{"forge", at, func(w *ward) error {
 		cmd := &casefile.Command{
 			ID: uuid.NewString(), Event: casefile.EventRule, Actor: head, Channel: casefile.ChannelSignIn,
-			Inputs: []casefile.Input{{Name: engine.Reason, Text: "a storm", Commitment: casefile.Commitment{1}}},
+			Inputs: []casefile.Input{{Name: engine.KeyReason, Text: "a storm", Commitment: casefile.Commitment{1}}},
 			Ruling: &casefile.RulingInput{Ruling: casefile.Ruling{From: from, To: to}},
 		}
 		forger := node.New(node.Config{Store: w.store, LocalNow: func() time.Time { return at }, Skew: -1})

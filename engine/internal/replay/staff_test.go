@@ -59,7 +59,7 @@ func (o *office) answer(at time.Time, name string, nth int, officer, event strin
 	o.now = at
 	cmd := engine.Command{Event: event}
 	if event == "object" {
-		cmd.Input = map[string]any{engine.Reason: "too tall"}
+		cmd.Input = map[string]any{engine.KeyReason: "too tall"}
 	}
 	_, err := o.as(officer, auth.SignedIn).Do(o.Context(), fmt.Sprintf("%s.%d", o.numbers[name], nth), cmd)
 	must(o, err)

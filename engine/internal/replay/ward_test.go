@@ -204,7 +204,7 @@ func move(at time.Time, name, event, officer string) step {
 func erase(at time.Time, name, head string) step {
 	return command(at, name, head, auth.SignedIn, engine.Command{
 		Event: engine.Erase,
-		Input: map[string]any{"field": "name", engine.Reason: "asked to"},
+		Input: map[string]any{"field": "name", engine.KeyReason: "asked to"},
 	})
 }
 

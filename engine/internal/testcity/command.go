@@ -38,7 +38,7 @@ func PermitOpening(id string) engine.Opening {
 func Extension(clock, amount string) engine.Command {
 	return engine.Command{
 		ID: "extension", Event: engine.Extend, Actor: "an", At: Monday.Add(time.Hour),
-		Input: map[string]any{"field": clock, "extend-" + clock: amount, engine.Reason: "bận"},
+		Input: map[string]any{"field": clock, "extend-" + clock: amount, engine.KeyReason: "bận"},
 	}
 }
 
@@ -47,7 +47,7 @@ func Erasure(field string) engine.Command {
 	return engine.Command{
 		Event: engine.Erase,
 		Actor: "an",
-		Input: map[string]any{"field": field, engine.Reason: "asked to"},
+		Input: map[string]any{"field": field, engine.KeyReason: "asked to"},
 	}
 }
 
@@ -111,11 +111,11 @@ func (c *City) Act(id, event, actor string) {
 	c.T.Helper()
 	cmd := engine.Command{Event: event, Actor: actor}
 	if slices.Contains([]string{"back", "more", "request", engine.AskExplanation}, event) {
-		cmd.Input = map[string]any{engine.Reason: "bà Trần Thị B khai thiếu"}
+		cmd.Input = map[string]any{engine.KeyReason: "bà Trần Thị B khai thiếu"}
 	}
 	if event == "request" {
-		cmd.Input[engine.Lacks] = []string{"plan"}
-		cmd.Input[engine.Items] = []string{"Sổ hộ khẩu của bà Trần"}
+		cmd.Input[engine.KeyLacks] = []string{"plan"}
+		cmd.Input[engine.KeyItems] = []string{"Sổ hộ khẩu của bà Trần"}
 	}
 
 	_, err := c.Do(c.T.Context(), id, cmd)
@@ -175,7 +175,7 @@ func (c *City) WorkAtRandom(seed uint64, commands int) {
 
 		cmd := moves[random.IntN(len(moves))]
 		if cmd.Event == "more" || cmd.Event == "back" { // these need a reason
-			cmd.Input = map[string]any{engine.Reason: "so"}
+			cmd.Input = map[string]any{engine.KeyReason: "so"}
 		}
 
 		// Recent cases get the commands, so that some advance far while the older ones are left lying. Every other

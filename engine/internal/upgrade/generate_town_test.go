@@ -10,7 +10,6 @@ import (
 	"github.com/motcua/motcua/engine/applicant"
 	"github.com/motcua/motcua/engine/auth/signin"
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/notification/webhook"
 	"github.com/motcua/motcua/engine/procedure/source"
@@ -305,13 +304,13 @@ func (g generator) supervise() {
 // handOn passes a case between officers and units, until the loop policy refuses a return.
 func (g generator) handOn() {
 	const name = "town/passed"
-	toLand := values{engine.Unit: "land"}
+	toLand := values{engine.KeyUnit: "land"}
 	g.openCase(name, "my", engine.Opening{Procedure: "signboard"}, nil)
 	g.do(name, "my", engine.Note, because("The applicant has called"))
-	g.do(name, "my", "pass", values{engine.Unit: "works"})
+	g.do(name, "my", "pass", values{engine.KeyUnit: "works"})
 	g.do(name, "my", engine.TakeBack, nil)
-	g.do(name, "my", "pass", values{engine.Unit: "works"})
-	g.do(name, "long", engine.Forward, values{engine.Unit: "land", "reason": "It concerns land"})
+	g.do(name, "my", "pass", values{engine.KeyUnit: "works"})
+	g.do(name, "long", engine.Forward, values{engine.KeyUnit: "land", "reason": "It concerns land"})
 	g.do(name, "hung", engine.Claim, nil)
 	g.do(name, "hung", engine.Release, nil)
 	g.do(name, "hung", "send_back", because("The address is missing"))
@@ -326,14 +325,14 @@ func (g generator) handOn() {
 		g.t.Error("the loop policy allowed another return")
 	}
 	g.do(name, "ha", engine.AnswerFinding, because("The desk could not reach the applicant"))
-	g.do(name, "ha", engine.Assign, values{engine.Officer: "khoa"})
+	g.do(name, "ha", engine.Assign, values{engine.KeyOfficer: "khoa"})
 }
 
 // changeLimits suspends, extends and corrects the time limits of one case, and moves the date that another waits for.
 func (g generator) changeLimits() {
 	const name = "town/extended"
 	g.openCase(name, "my", engine.Opening{Procedure: "signboard"}, values{"urgent": true})
-	g.do(name, "my", "pass", values{engine.Unit: "land"})
+	g.do(name, "my", "pass", values{engine.KeyUnit: "land"})
 	g.do(name, "hung", "hold", because("A court is hearing the matter"))
 	g.wait(time.Minute)
 	g.do(name, "hung", engine.Resume, nil)
@@ -357,9 +356,9 @@ func (g generator) changeLimits() {
 func (g generator) supplement() {
 	const name = "town/supplemented"
 	g.openCase(name, "my", engine.Opening{Procedure: "signboard"}, nil)
-	g.do(name, "my", "ask", values{engine.Lacks: "drawing", "reason": "The drawing is missing"})
+	g.do(name, "my", "ask", values{engine.KeyLacks: "drawing", "reason": "The drawing is missing"})
 	g.do(name, "my", "send", values{"drawing": engine.OnPaper})
-	g.do(name, "my", engine.HandBack, values{engine.Lacks: "drawing", "reason": "It shows another house"})
+	g.do(name, "my", engine.HandBack, values{engine.KeyLacks: "drawing", "reason": "It shows another house"})
 	g.do(name, "my", "send", values{"drawing": engine.OnPaper})
 }
 
@@ -373,7 +372,7 @@ func (g generator) useOtherOffice() {
 	g.do("survey/steps", "tam", "measure", nil)
 
 	steps := g.nameLastChild("town/recalled", "survey/recalled")
-	g.do("town/recalled", "son", engine.RecallRequest, values{casefile.RequestName: steps, "reason": "No answer"})
+	g.do("town/recalled", "son", engine.RecallRequest, values{engine.KeyRequest: steps, "reason": "No answer"})
 	g.wait(time.Minute)
 }
 
@@ -384,9 +383,9 @@ func (g generator) changeRequests() {
 	g.do(name, "my", "consult", nil)
 	opinion := g.nameLastChild(name, "survey/opinion")
 
-	later := values{casefile.RequestName: opinion, casefile.RequestDue: "2026-11-16", "reason": "Heavy rain"}
+	later := values{engine.KeyRequest: opinion, engine.KeyDue: "2026-11-16", "reason": "Heavy rain"}
 	g.do(name, "my", engine.ExtendRequest, later)
-	advice := values{casefile.RequestName: "works", casefile.RequestDue: "2026-11-16", "reason": "Is the wall sound?"}
+	advice := values{engine.KeyRequest: "works", engine.KeyDue: "2026-11-16", "reason": "Is the wall sound?"}
 	g.do(name, "my", engine.AskRequest, advice)
 	g.nameLastChild(name, "town/advice")
 
@@ -455,7 +454,7 @@ func (g generator) failDeliveries() {
 		get(webhook.For(g.in(name, "van")).Add(g.ctx, webhook.Endpoint{URL: url}))
 	}
 	g.openCase(name, "my", engine.Opening{Procedure: "signboard"}, nil)
-	g.do(name, "my", "pass", values{engine.Unit: "land"})
+	g.do(name, "my", "pass", values{engine.KeyUnit: "land"})
 	g.do(name, "hung", "send_back", because("The address is missing"))
 }
 
@@ -500,9 +499,9 @@ func (g generator) nameLastChild(parent, name string) string {
 
 // townMoves move every open case of the province north.
 var townMoves = []move{
-	{Case: "town/late", Officer: "my", Event: "pass", Values: values{engine.Unit: "land"}},
-	{Case: "town/lifted", Officer: "my", Event: "pass", Values: values{engine.Unit: "land"}},
-	{Case: "town/successor", Officer: "my", Event: "pass", Values: values{engine.Unit: "land"}},
+	{Case: "town/late", Officer: "my", Event: "pass", Values: values{engine.KeyUnit: "land"}},
+	{Case: "town/lifted", Officer: "my", Event: "pass", Values: values{engine.KeyUnit: "land"}},
+	{Case: "town/successor", Officer: "my", Event: "pass", Values: values{engine.KeyUnit: "land"}},
 	{Case: "town/passed", Officer: "hung", Event: "grant"},
 	{Case: "town/extended", Officer: "hung", Event: "grant"},
 	{Case: "town/postponed", Officer: "my", Event: "postpone", Values: values{"visit_on": "2026-11-18"}},

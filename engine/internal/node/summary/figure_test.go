@@ -134,7 +134,7 @@ func lateWithLateRequest(c *City, asked, expert string) (parent, child string) {
 // excuse rules that all the time of a request had an objective cause.
 func excuse(c *City, district, id, head string) {
 	c.T.Helper()
-	values := map[string]any{"from": "2026-03-02T10:00", "to": "2026-03-11T10:00", engine.Reason: "Lũ"}
+	values := map[string]any{"from": "2026-03-02T10:00", "to": "2026-03-11T10:00", engine.KeyReason: "Lũ"}
 	ruling := engine.Command{Event: engine.Rule, Actor: head, At: march(26, 9), Input: values}
 	Must(c.T, ErrOf(c.InDistrict(district).Do(c.T.Context(), id, ruling)))
 }
