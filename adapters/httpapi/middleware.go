@@ -237,9 +237,9 @@ func (s *server) logRequest(r *http.Request, state *requestState, status int, to
 	}
 	// An anonymous caller has no district. A service that acts for nobody has no officer, and is logged as the program.
 	if who := &state.caller; who.District != "" {
-		actor := cmp.Or(who.Officer, engine.Program)
+		actor := cmp.Or(who.Officer, engine.ActorProgram)
 		if state.account != "" { // an applicant's id is personal, and must not be logged
-			actor = engine.Applicant
+			actor = engine.ActorApplicant
 		}
 		attrs = append(attrs, slog.String("who", who.District+"/"+actor), slog.String("channel", string(who.Channel)))
 		if who.Service != nil {

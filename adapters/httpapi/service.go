@@ -18,7 +18,7 @@ import (
 // No officer's id has a colon.
 const (
 	actingForHeader = "Acting-For"
-	applicantPrefix = engine.Applicant + ":"
+	applicantPrefix = engine.ActorApplicant + ":"
 )
 
 // actingForOfficerParam describes that header. It is read before an operation begins, so no input has it.
@@ -95,7 +95,7 @@ func parseActingFor(value string) (id string, isApplicant, ok bool) {
 	}
 
 	isText := utf8.ValidString(id) && isLegible(id) && strings.TrimSpace(id) != ""
-	isReserved := !isApplicant && id == engine.Applicant // the engine would take this officer for the applicant
+	isReserved := !isApplicant && id == engine.ActorApplicant // the engine would take this officer for the applicant
 	return id, isApplicant, isText && !isReserved
 }
 

@@ -169,7 +169,7 @@ func TestAServiceDoesItsOwnTasksOnly(t *testing.T) {
 	finish("search", "prompt", `If-Match: "1"`).expect(http.StatusUnprocessableEntity)
 	finish("search", "prompt", once...).expect(http.StatusOK, &first)
 	finish("search", "prompt", once...).expect(http.StatusOK, &again)
-	if e := first.Entry; e.Actor != engine.Program || e.Service != "search" || first.Task != "charge" || !again.Replayed {
+	if e := first.Entry; e.Actor != engine.ActorProgram || e.Service != "search" || first.Task != "charge" || !again.Replayed {
 		t.Errorf("first %+v, again %+v", first, again)
 	}
 	next := `If-Match: "` + first.Base + `"`

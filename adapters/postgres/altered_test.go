@@ -99,7 +99,7 @@ func newArchive(t *testing.T) *archive {
 	at = at.Add(25 * time.Minute)
 	open(first)
 	ended := open("")
-	_, err = client.Do(ctx, ended, engine.Command{Event: "withdraw", Actor: engine.Applicant, At: at.Add(time.Minute)})
+	_, err = client.Do(ctx, ended, engine.Command{Event: "withdraw", Actor: engine.ActorApplicant, At: at.Add(time.Minute)})
 	a.must(err)
 	at = at.AddDate(0, 0, 14)
 	a.must(e.Advance(ctx, at)) // they are overdue

@@ -57,7 +57,7 @@ func newBusyCounter(t *testing.T) busyCounter {
 	act.fileMaritalStatus("em", "Lê Thu Hà", "em accept", "nga submit")
 	return busyCounter{
 		fixture: act,
-		online:  act.fileMaritalStatus(engine.Applicant, "Vũ Thu Hương"),
+		online:  act.fileMaritalStatus(engine.ActorApplicant, "Vũ Thu Hương"),
 		ready:   act.fileMaritalStatus("em", "Trần Quang Tâm", "em accept", "nga submit", "anh sign", "kim stamped"),
 		lacking: act.fileMaritalStatus("em", "Đỗ Đức Tuấn", "em accept", "nga request_supplement"),
 	}

@@ -117,7 +117,7 @@ func (req *request) describeWait(row *caseRow, c *view.ListedCase) {
 	switch {
 	// Not every queued application was filed online: a clerk may have left it for a later check. So the row says so
 	// only if the applicant is the last person who acted.
-	case c.Queue == view.QueueApplications && c.Latest.Actor == engine.Applicant:
+	case c.Queue == view.QueueApplications && c.Latest.Actor == engine.ActorApplicant:
 		row.Duty = req.say("Filed online on %s", day(c.Opened))
 	case len(c.Lacks) > 0:
 		row.Duty = req.say("Still to bring: %s", strings.Join(c.Lacks, "; "))

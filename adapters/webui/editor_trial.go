@@ -274,7 +274,7 @@ func (t *trialRun) execute(event string, step url.Values) error {
 		return t.trial.RunOnce(t.ctx())
 	}
 
-	if cmd.Actor == engine.Program {
+	if cmd.Actor == engine.ActorProgram {
 		// The engine requires a program to say which state of the case it saw, so the trial gives the present one. The
 		// page does not offer this actor, so only a form that was written by hand names it.
 		current, err := t.client.Case(t.ctx(), t.current.ID)
@@ -500,7 +500,7 @@ func (t *trialRun) actors(machine *procedure.Machine, district *view.District) (
 		}
 	}
 
-	return append(list, view.Choice{Value: engine.Applicant, Title: t.say("The applicant")})
+	return append(list, view.Choice{Value: engine.ActorApplicant, Title: t.say("The applicant")})
 }
 
 // suggestActor proposes the next actor: the holder if they can advance the case, or else

@@ -296,7 +296,7 @@ func (f *commandFlags) checkActorsDistrict(ctx context.Context, s *session, type
 	}
 
 	// An empty --as names nobody, the applicant is no officer, and DISTRICT:ID names its own district.
-	if f.Actor == "" || f.Actor == engine.Applicant || strings.Contains(f.Actor, ":") {
+	if f.Actor == "" || f.Actor == engine.ActorApplicant || strings.Contains(f.Actor, ":") {
 		return nil
 	}
 
@@ -347,7 +347,7 @@ func (f *commandFlags) resolveName(ctx context.Context, sess *session, noun errs
 	// The applicant is no officer, and "district:id" is not in the session's district, so neither can be resolved here.
 	isOfficer := noun == errs.NounOfficer
 	isOfOtherDistrict := strings.Contains(typed, ":")
-	if isOfficer && (typed == engine.Applicant || isOfOtherDistrict) {
+	if isOfficer && (typed == engine.ActorApplicant || isOfOtherDistrict) {
 		return typed, nil
 	}
 

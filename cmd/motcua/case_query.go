@@ -23,7 +23,7 @@ func caseShowCmd(app *app) *cobra.Command {
 		Args: cobra.ExactArgs(1),
 		RunE: app.query(&query.at, func(ctx context.Context, s *session, args []string) error {
 			// The applicant is not an officer to ask as, so the case is read as the operator.
-			isApplicant := person == engine.Applicant
+			isApplicant := person == engine.ActorApplicant
 			if !isApplicant {
 				query.viewer = person
 			}
@@ -39,7 +39,7 @@ func caseShowCmd(app *app) *cobra.Command {
 
 			// Reduce the case to what the applicant sees.
 			if isApplicant {
-				theirs, err := s.Options(ctx, ref, engine.Command{Actor: engine.Applicant})
+				theirs, err := s.Options(ctx, ref, engine.Command{Actor: engine.ActorApplicant})
 				if err != nil {
 					return err
 				}

@@ -194,7 +194,7 @@ func (s *telling) take(step string) {
 	case "reopen":
 		s.correct(engine.Reopen)
 	case "erase":
-		s.move(engine.Erase, input{"field": engine.Applicant, "reason": marker})
+		s.move(engine.Erase, input{"field": engine.ActorApplicant, "reason": marker})
 
 	case "delay":
 		s.clock = s.clock.AddDate(0, 0, 21)

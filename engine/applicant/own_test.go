@@ -96,7 +96,7 @@ func TestAccountOwnsOnlyWhatItsServiceOpened(t *testing.T) {
 	w.want("her list", w.numbers(everywhere), []string{v.number})
 
 	holder := w.holder(v.number)
-	v.office(engine.Erase, input{"field": engine.Applicant, "reason": marker})
+	v.office(engine.Erase, input{"field": engine.ActorApplicant, "reason": marker})
 	w.wantError("after her id was erased", errOf(v.client.Case(t.Context(), v.number)), engine.ErrNotFound)
 	w.want("her receipt still opens it", holder.seen().Status, applicant.InProgress)
 }

@@ -28,8 +28,8 @@ type ProofOptions struct {
 	// Seals are the seals of a witness. The proof uses the earliest seal that covers the whole case. If Seals is nil,
 	// the proof uses the district's current seal, which a witness may never receive.
 	Seals seal.Archive
-	// Values names the personal values to disclose: fields, documents, [engine.KeyReason] or [engine.Applicant]. By
-	// default the proof discloses none.
+	// Values names the personal values to disclose: fields, documents, [engine.KeyReason] or [engine.ActorApplicant].
+	// By default the proof discloses none.
 	Values []string
 }
 
@@ -179,7 +179,7 @@ func (c *call) disclose(ctx context.Context, key store.Key, names []string) ([]v
 		before := len(values)
 		for _, p := range private {
 			// The applicant is stored under a reserved name, which no field can have.
-			isNamed := p.Name == name || (name == engine.Applicant && p.Name == record.ApplicantName)
+			isNamed := p.Name == name || (name == engine.ActorApplicant && p.Name == record.ApplicantName)
 			// A search value has no salt, so no commitment in an entry could prove it. A store also allows a salt
 			// without a value, which leaves nothing to disclose.
 			if isNamed && len(p.Salt) > 0 && len(p.Value) > 0 {

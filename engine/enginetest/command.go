@@ -100,7 +100,7 @@ func (r *runner) runCommand(ctx context.Context, l line) error {
 
 	// The base of a command says which state of the case its actor has seen. The engine refuses a program's command
 	// without one, so a program has seen the case at the line's time unless the line names an entry.
-	if req.seen != 0 || req.command.Actor == engine.Program {
+	if req.seen != 0 || req.command.Actor == engine.ActorProgram {
 		reader := client.At(l.at)
 		if req.seen != 0 {
 			reader = client.AtEntry(c.id, req.seen)

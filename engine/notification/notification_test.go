@@ -269,7 +269,7 @@ func TestAnApplicantIsTold(t *testing.T) {
 		c.Act(id, "sign", "chi")
 	}
 	c.Act(byPhone, engine.TakeBack, "chi")
-	_, err := c.Do(t.Context(), erased, Erasure(engine.Applicant))
+	_, err := c.Do(t.Context(), erased, Erasure(engine.ActorApplicant))
 	Must(t, err)
 	wantWords(t, c.expect(10*time.Minute, "applicant:result")[0], "Đã có kết quả")
 	c.Act(id, "give", "an")

@@ -226,7 +226,7 @@ func TestAValidatorAndTheEngineNameTheSameBadFields(t *testing.T) {
 	var trials []trial
 	online := 0
 	for _, adopted := range district.Procedures {
-		for _, actor := range []string{engine.Applicant, formClerk} {
+		for _, actor := range []string{engine.ActorApplicant, formClerk} {
 			tried, opened, ok := tryOpenings(t, ward, adopted.Procedure, actor, 40)
 			if !ok {
 				continue
@@ -235,7 +235,7 @@ func TestAValidatorAndTheEngineNameTheSameBadFields(t *testing.T) {
 				t.Fatalf("%s: no input was accepted: %q", tried.name, tried.refused)
 			}
 			trials = append(trials, tried)
-			if actor == engine.Applicant {
+			if actor == engine.ActorApplicant {
 				online++
 			}
 
@@ -261,7 +261,7 @@ func TestTheValidatorFindsAPlantedDifference(t *testing.T) {
 	nodeModules(t, "ajv", "ajv-formats")
 	t.Parallel()
 	ward := openSampleDistricts(t, nil).Operator().InDistrict(formWard)
-	honest, _, _ := tryOpenings(t, ward, stall, engine.Applicant, 400)
+	honest, _, _ := tryOpenings(t, ward, stall, engine.ActorApplicant, 400)
 
 	trials := []trial{honest}
 	for name, plant := range map[string][2]string{

@@ -112,7 +112,7 @@ func (c *City) fillCommand(cmd *engine.Command, at site, mv *procedure.Move, to 
 	cmd.Input = map[string]any{}
 
 	filler := procedure.ByOffice
-	if cmd.Actor == engine.Applicant {
+	if cmd.Actor == engine.ActorApplicant {
 		filler = procedure.ByApplicant
 	}
 	for _, need := range mv.Needs {

@@ -103,7 +103,7 @@ func (w *workload) scheduleLetter(day int, hard bool, script func(*process)) {
 			if at.successor != nil {
 				at.district = at.successor
 			}
-			w.openCase(at, engine.Applicant, f, func(p *process) { p.tryScript(script) })
+			w.openCase(at, engine.ActorApplicant, f, func(p *process) { p.tryScript(script) })
 		}
 	})
 }

@@ -24,7 +24,7 @@ func (p *process) scheduleApplication(at site, d delay, f application, script fu
 	c := p.city
 	when, err := p.addWorkingMinutes(c.now, c.between(d.low, d.high))
 	p.require(err == nil)
-	actor := engine.Applicant
+	actor := engine.ActorApplicant
 	if !p.online || !slices.Contains(at.Open.By, procedure.ByApplicant) {
 		actor = pick(c, at.receptionists())
 	}

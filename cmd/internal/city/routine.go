@@ -250,7 +250,7 @@ func (p *process) assign(officer string) bool {
 func (p *process) actorsIn(role string) (actors []string) {
 	switch role {
 	case procedure.ByApplicant:
-		return []string{engine.Applicant}
+		return []string{engine.ActorApplicant}
 	case procedure.ByHolder:
 		return p.availableOfficers(p.latest.Holder.Unit, p.latest.Holder.Role)
 	}
@@ -266,13 +266,13 @@ func (p *process) actor() (actor, onBehalfOf string) {
 	// If the applicant has no move but to give up, it is for an officer to end the wait.
 	if p.latest.WaitsFor == procedure.WaitsForApplicant && p.applicantCanAct() {
 		if p.online { // the applicant has opened the case themselves
-			return engine.Applicant, ""
+			return engine.ActorApplicant, ""
 		}
 		// The applicant comes in person, and an officer enters the command for them.
 		if officers := p.availableOfficers(holder.Unit, holder.Role); len(officers) > 0 {
 			// A command is on behalf of one person, so it does not also name the officer whom a substitute covers for.
 			actor, _ = p.actorFor(pick(p.city, officers), p.city.now)
-			return actor, engine.Applicant
+			return actor, engine.ActorApplicant
 		}
 	}
 
@@ -318,7 +318,7 @@ func (p *process) tryIntervention() bool {
 	actor, _ := p.actorFor(pick(p.city, actors), p.city.now)
 
 	options := p.allowed(actor, "")
-	i := p.chooseMove(options, actor == engine.Applicant)
+	i := p.chooseMove(options, actor == engine.ActorApplicant)
 	if i < 0 { // the actor has no move that routine work would make now
 		return false
 	}
@@ -349,7 +349,7 @@ func (p *process) work() {
 	actor, onBehalfOf := p.actor()
 	options := p.allowed(actor, onBehalfOf)
 	for range maxAttempts {
-		i := p.chooseMove(options, actor == engine.Applicant || onBehalfOf == engine.Applicant)
+		i := p.chooseMove(options, actor == engine.ActorApplicant || onBehalfOf == engine.ActorApplicant)
 		if i < 0 { // no usual move is left, so take any decision
 			i = slices.IndexFunc(options, func(o casefile.Option) bool { return p.isDecision(o.Move) })
 		}

@@ -290,7 +290,7 @@ func concerned(district *view.District, c *view.CaseDetail) (names []string) {
 	for _, id := range append(ids, last.Actor, last.Officer) {
 		if home, officer, isElsewhere := strings.Cut(id, ":"); isElsewhere {
 			names = append(names, nameOf(home, officer))
-		} else if id != "" && id != engine.Applicant && id != engine.Program {
+		} else if id != "" && id != engine.ActorApplicant && id != engine.ActorProgram {
 			names = append(names, nameOf(district.District, id))
 		}
 	}
@@ -437,7 +437,7 @@ func drawErasure(w *world, d dice, s step) (step, bool) {
 			}
 		}
 	}
-	return s.with("case", label).with("by", by).with("field", pick(d, "owner", "owner", "neighbour", "form", "plan", engine.KeyReason, engine.Applicant)), by != ""
+	return s.with("case", label).with("by", by).with("field", pick(d, "owner", "owner", "neighbour", "form", "plan", engine.KeyReason, engine.ActorApplicant)), by != ""
 }
 
 // erase erases a personal value.

@@ -329,7 +329,7 @@ func (w *world) trial(step) {
 	w.check(err)
 	client := trial.Operator().InDistrict(wardA)
 	opened, err := client.OpenCase(w.ctx, engine.Opening{Procedure: "permit", Command: engine.Command{
-		Actor: engine.Applicant,
+		Actor: engine.ActorApplicant,
 		Input: map[string]any{
 			"unit":          "land",
 			"form":          engine.OnPaper,

@@ -35,7 +35,7 @@ func erasedBy(w *world, erasing *write) (markers []string) {
 			markers = append(markers, wr.markers["name"])
 		case s.get("field") == engine.KeyReason && isObjection(wr): // the asking case keeps a copy, which its own head erases
 		case s.action() == "erase" && wr.step.get("case") == s.get("case") && cmp.Or(wr.caseID, erasing.caseID) == erasing.caseID:
-			markers = append(markers, wr.markers[strings.Replace(s.get("field"), engine.Applicant, procedure.Phone, 1)])
+			markers = append(markers, wr.markers[strings.Replace(s.get("field"), engine.ActorApplicant, procedure.Phone, 1)])
 		}
 	}
 	return filter(markers, func(marker string) bool { return marker != "" && !w.refiled[marker] })

@@ -200,7 +200,7 @@ func TestAnApplicantDoesNotFollowTheVoidedCaseOfANamesake(t *testing.T) {
 	voided := tu.file(c, Monday).ID
 	Must(t, ErrOf(c.Do(t.Context(), voided, engine.Command{Event: engine.Void, Actor: "an", Input: anyReason})))
 	online := filer{id: "b", name: tu.name}.opening()
-	online.Actor = engine.Applicant
+	online.Actor = engine.ActorApplicant
 	opened, err := c.OpenCase(t.Context(), online)
 	Must(t, err)
 	if follows := c.Row("ward", opened.Case).Follows; follows != "" {

@@ -128,7 +128,7 @@ func TestWhichCommandsAssignAutomatically(t *testing.T) {
 	}
 
 	online := deskOpening("")
-	online.Actor = engine.Applicant
+	online.Actor = engine.ActorApplicant
 	id := c.open(online, "an")
 
 	forward := engine.Command{

@@ -354,7 +354,7 @@ func TestADocumentReceivedOnPaper(t *testing.T) {
 	if v, err := audit.Store(t.Context(), c.Store, attachments); err != nil || !v.OK || v.Attachments != 0 || v.MissingAttachments != 0 {
 		t.Errorf("audit.Store = %+v, %v; want OK with no attachment and none missing", v, err)
 	}
-	o.ID, o.Actor = "two", engine.Applicant
+	o.ID, o.Actor = "two", engine.ActorApplicant
 	if _, err := c.OpenCase(t.Context(), o); err == nil || !strings.Contains(err.Error(), "only an officer") {
 		t.Error(err)
 	}

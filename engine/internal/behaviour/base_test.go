@@ -100,11 +100,11 @@ func TestAProgramAnswersOnlyTheInputThatItRead(t *testing.T) {
 	}
 	for _, x := range []struct{ base, code string }{{"", "no_base"}, {first.Base, "stale"}} {
 		answer := found
-		answer.Actor, answer.Base = engine.Program, x.base
+		answer.Actor, answer.Base = engine.ActorProgram, x.base
 		if _, err := c.Do(ctx, id, answer); RefusalCode(err) != x.code {
 			t.Errorf("want %s: %v", x.code, err)
 		}
 	}
-	Must(t, ErrOf(c.Do(ctx, id, engine.Command{Event: found.Event, Input: found.Input, Actor: engine.Program, Base: second.Base})))
+	Must(t, ErrOf(c.Do(ctx, id, engine.Command{Event: found.Event, Input: found.Input, Actor: engine.ActorProgram, Base: second.Base})))
 	c.CheckAudit()
 }

@@ -120,7 +120,7 @@ func TestErasureEndsRecognition(t *testing.T) {
 	c := VirtualCity(t)
 	first := c.Open("").Case
 	c.MustDo(first, "withdraw", "applicant", Monday.Add(time.Hour))
-	if _, err := c.Do(t.Context(), first, Erasure(engine.Applicant)); err != nil {
+	if _, err := c.Do(t.Context(), first, Erasure(engine.ActorApplicant)); err != nil {
 		t.Fatal(err)
 	}
 	if second := openFollowing(c, "", Monday.Add(2*time.Hour)); second.Follows != nil {

@@ -104,7 +104,7 @@ func TestAnApplicantsFormHasOnlyTheirOwnQuestions(t *testing.T) {
 			"x-upload": {"types": ["application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"], "max_bytes": 1024}}
 	}, "required": ["owner"], "additionalProperties": false}`)))
 
-	theirs, desks := formOf(c, "", engine.Applicant, ""), formOf(c, "", "binh", "")
+	theirs, desks := formOf(c, "", engine.ActorApplicant, ""), formOf(c, "", "binh", "")
 	if got, err := json.Marshal(theirs); err != nil || string(got) != want.String() {
 		t.Errorf("got  %s, %v\nwant %s", got, err, &want)
 	}
@@ -126,12 +126,12 @@ func TestAnApplicantsFormHasOnlyTheirOwnQuestions(t *testing.T) {
 
 func TestAnApplicantCannotMoveTheDueDate(t *testing.T) {
 	c := cityWithLimits(t)
-	_, err := c.OpenCase(t.Context(), awning(engine.Applicant, map[string]any{"listed": true, "online": false, "width": 13}))
+	_, err := c.OpenCase(t.Context(), awning(engine.ActorApplicant, map[string]any{"listed": true, "online": false, "width": 13}))
 	if got := refusedKeys(t, err); got != "listed:not_accepted online:not_accepted width:invalid" {
 		t.Errorf("refused: %s", got)
 	}
 
-	opened, err := c.OpenCase(t.Context(), awning(engine.Applicant, map[string]any{}))
+	opened, err := c.OpenCase(t.Context(), awning(engine.ActorApplicant, map[string]any{}))
 	Must(t, err)
 	row := c.CaseOf("ward", opened.Case)
 	due := c.Row("ward", opened.Case).Timer("legal").Due
@@ -196,7 +196,7 @@ func TestADownloadIsNamedByItsBytes(t *testing.T) {
 	c := cityWithLimits(t)
 	table, err := c.Upload(t.Context(), strings.NewReader(zippedDocument(t, "xl/workbook.xml", 1)))
 	Must(t, err)
-	opened, err := c.OpenCase(t.Context(), awning(engine.Applicant, map[string]any{"costs": table.Named("costs.hta").ID}))
+	opened, err := c.OpenCase(t.Context(), awning(engine.ActorApplicant, map[string]any{"costs": table.Named("costs.hta").ID}))
 	Must(t, err)
 
 	file, err := c.Attachment(t.Context(), opened.Case, "costs")

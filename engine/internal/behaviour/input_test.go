@@ -97,7 +97,7 @@ func TestOneRefusalListsEveryBadKey(t *testing.T) {
 
 	// Whoever may not make the move learns nothing about its input.
 	bad := map[string]any{"form": ScanID, engine.KeyStated: "noon"}
-	_, err = c.Do(t.Context(), opened.Case, engine.Command{Event: "pass", Actor: engine.Applicant, Input: bad})
+	_, err = c.Do(t.Context(), opened.Case, engine.Command{Event: "pass", Actor: engine.ActorApplicant, Input: bad})
 	if RefusalCode(err) != "not_yours" || badInputs(err) != "" {
 		t.Errorf("without the right: %v", err)
 	}

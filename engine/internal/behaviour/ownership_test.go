@@ -167,7 +167,7 @@ func (c *inspection) inputsOf(event string) []map[string]any {
 
 	switch event {
 	case engine.Erase:
-		add(engine.KeyField, "name", "about", "form", "question", "minutes", engine.KeyReason, engine.Applicant)
+		add(engine.KeyField, "name", "about", "form", "question", "minutes", engine.KeyReason, engine.ActorApplicant)
 	case engine.Correct:
 		for _, field := range []string{"name", "about"} {
 			add(field, "Somebody else")

@@ -51,7 +51,7 @@ func chargedSearch(t *testing.T, edits ...string) archive {
 	c.Load(recordOffice)
 
 	Must(t, c.Advance(ctx, inJanuary(11, 10)))
-	filing := engine.Command{Actor: engine.Applicant, Input: map[string]any{"subject": "The mill"}}
+	filing := engine.Command{Actor: engine.ActorApplicant, Input: map[string]any{"subject": "The mill"}}
 	opened, err := c.OpenCase(ctx, engine.Opening{Procedure: "archive-search", Command: filing})
 	Must(t, err)
 
@@ -87,7 +87,7 @@ func TestOnlyTheWholeFeeFromTheBankEndsAPayment(t *testing.T) {
 	if _, err := a.program("post").Do(ctx, a.search, paid); !errors.Is(err, engine.ErrNotFound) {
 		t.Errorf("the program of another task: %v", err)
 	}
-	for _, paid.Actor = range []string{engine.Applicant, "ada"} {
+	for _, paid.Actor = range []string{engine.ActorApplicant, "ada"} {
 		if _, err := a.Do(ctx, a.search, paid); RefusalCode(err) != "not_yours" {
 			t.Errorf("%s says that it is paid: %v", paid.Actor, err)
 		}

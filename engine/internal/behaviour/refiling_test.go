@@ -214,7 +214,7 @@ func TestAnOpeningGoesOnUnlinkedDuringAnOutage(t *testing.T) {
 }
 
 func TestPointersGoWithTheirPurpose(t *testing.T) {
-	for _, cause := range []string{"expiry", engine.Applicant, "number"} {
+	for _, cause := range []string{"expiry", engine.ActorApplicant, "number"} {
 		k := newBooths(t, boothProcedure)
 		refused := k.refusedInEast()
 		if n := countItems(k.City, kv.Pointer); n != 2 {
@@ -244,7 +244,7 @@ func TestAnErasureNamesTheDistrictsThatStillHoldATransferredCopy(t *testing.T) {
 	k.do(way[2], "refuse", anyReason)
 	k.open("west", vendor.booth(), "east west hill")
 
-	erasure := Erasure(engine.Applicant)
+	erasure := Erasure(engine.ActorApplicant)
 	erasure.Actor = "mai"
 	for _, step := range []struct {
 		of      engine.Result

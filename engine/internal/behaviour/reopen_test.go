@@ -172,7 +172,7 @@ func TestACaseEndedByMistakeIsReopened(t *testing.T) {
 	c.MustDo(id, "withdraw", "binh", march(2, 10))
 	expect(c, "", id, because(engine.Correct, "binh", march(2, 11), "name", "Trần Thị C"))
 	c.MustDo(id, engine.Confirm, "chi", march(2, 11))
-	expect(c, "not_yours", id, because(engine.Reopen, engine.Applicant, march(3, 9)))
+	expect(c, "not_yours", id, because(engine.Reopen, engine.ActorApplicant, march(3, 9)))
 	expect(c, "", id, because(engine.Reopen, "binh", march(3, 9)))
 	if v := c.CaseOf("ward", id); v.Outcome == nil {
 		t.Fatal("the request alone reopened it")

@@ -173,7 +173,7 @@ func TestApplicantsOfAServiceAreApart(t *testing.T) {
 	filed, err := pat.Apply(ctx, application)
 	Must(t, err)
 	opening := p.Entries("ward", p.CaseOf("ward", filed.Number).ID)[0]
-	if opening.Actor != engine.Applicant || opening.Service != "portal" || opening.Channel != casefile.ChannelService {
+	if opening.Actor != engine.ActorApplicant || opening.Service != "portal" || opening.Channel != casefile.ChannelService {
 		t.Errorf("the entry: %+v", opening)
 	}
 
@@ -216,7 +216,7 @@ func TestAnErasedApplicantNoLongerOwnsTheCase(t *testing.T) {
 	number, id := applyOnline(t, p.City, pat)
 	Must(t, ErrOf(pat.Do(t.Context(), number, seenBy(t, pat, number).Actions[0].ID, nil)))
 
-	Must(t, ErrOf(p.Do(t.Context(), id, Erasure(engine.Applicant))))
+	Must(t, ErrOf(p.Do(t.Context(), id, Erasure(engine.ActorApplicant))))
 	if list, err := pat.Cases(t.Context()); err != nil || len(list.Cases) > 0 {
 		t.Errorf("their list: %+v, %v", list, err)
 	}
@@ -334,7 +334,7 @@ func TestAServiceCannotSignForItself(t *testing.T) {
 	Must(t, do(portal, "binh", "pass"))
 	for name, err := range map[string]error{
 		"a head": do(portal, "dung", "sign"), "the auditor": do(trusted, "em", "sign"), "the administrator": do(trusted, "gam", "sign"),
-		"one who left": do(trusted, "khanh", "sign"), "the applicant as an officer": do(trusted, engine.Applicant, "withdraw"),
+		"one who left": do(trusted, "khanh", "sign"), "the applicant as an officer": do(trusted, engine.ActorApplicant, "withdraw"),
 		"an officer without the grant": do(narrow, "chi", "sign"), "an applicant without it": ErrOf(account(p.City, narrow, "pat").Cases(t.Context())),
 		"nobody": do(trusted, "", "sign"), "an audit as a head": through(p.City, trusted, "dung").Can(t.Context(), auth.OpAudit, ""),
 	} {

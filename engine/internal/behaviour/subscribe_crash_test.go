@@ -153,7 +153,7 @@ func TestSubscribersSurviveKill9(t *testing.T) {
 			lengths := map[string]int64{}
 			for _, row := range c.Rows("ward") {
 				journal := c.Entries("ward", row.ID)
-				byProgram := slices.DeleteFunc(journal, func(e casefile.Entry) bool { return e.Actor != engine.Program })
+				byProgram := slices.DeleteFunc(journal, func(e casefile.Entry) bool { return e.Actor != engine.ActorProgram })
 				if row.Seq >= 3 && (len(byProgram) != 1 || row.State != "sign") {
 					t.Errorf("case %s is in %s after %d moves of the program", row.ID, row.State, len(byProgram))
 				}

@@ -87,7 +87,7 @@ func TestAnApplicantSendsAttachmentsWithTheCodeOnTheSlip(t *testing.T) {
 		t.Errorf("state after sending = %s (%s), want check, with the scan as plan.2", after.State, message)
 	}
 	entry := c.Entries("ward", own.Case)[2]
-	if entry.Actor != engine.Applicant || entry.Channel != casefile.ChannelReceipt || entry.Service != "" {
+	if entry.Actor != engine.ActorApplicant || entry.Channel != casefile.ChannelReceipt || entry.Service != "" {
 		t.Errorf("the entry: %+v", entry)
 	}
 	c.CheckAudit()

@@ -51,15 +51,15 @@ func TestAProgramDoesItsStep(t *testing.T) {
 				t.Fatalf("waiting: %+v", waiting)
 			}
 			for _, cmd := range []engine.Command{
-				{Event: "found", Actor: "an", Input: found.Input}, {Event: "withdraw", Actor: engine.Program}, {Event: engine.Claim, Actor: engine.Program},
-				{Event: engine.Note, Actor: engine.Program, Input: map[string]any{engine.KeyReason: "x"}}, {Event: engine.TakeBack, Actor: engine.Program},
+				{Event: "found", Actor: "an", Input: found.Input}, {Event: "withdraw", Actor: engine.ActorProgram}, {Event: engine.Claim, Actor: engine.ActorProgram},
+				{Event: engine.Note, Actor: engine.ActorProgram, Input: map[string]any{engine.KeyReason: "x"}}, {Event: engine.TakeBack, Actor: engine.ActorProgram},
 			} {
 				cmd.Base = c.BaseAt(id, 2)
 				if _, err := c.Do(ctx, id, cmd); RefusalCode(err) != "not_yours" {
 					t.Errorf("%s by %s: %v", cmd.Event, cmd.Actor, err)
 				}
 			}
-			if _, err := c.As(view.Identity{District: "ward", Officer: engine.Program}).Do(ctx, id, found); err == nil {
+			if _, err := c.As(view.Identity{District: "ward", Officer: engine.ActorProgram}).Do(ctx, id, found); err == nil {
 				t.Fatal("an officer posed as the program")
 			}
 			var seen []string
@@ -193,7 +193,7 @@ func TestAProgramIsOvertaken(t *testing.T) {
 	Must(t, c.Work(ctx, "registry", func(ctx context.Context, v view.CaseDetail) (_ engine.Command, err error) {
 		switch runs[v.ID]++; {
 		case v.ID == withdrawn:
-			_, err = c.Do(ctx, v.ID, engine.Command{Event: "withdraw", Actor: engine.Applicant})
+			_, err = c.Do(ctx, v.ID, engine.Command{Event: "withdraw", Actor: engine.ActorApplicant})
 		case runs[v.ID] == 1:
 			_, err = c.Do(ctx, v.ID, engine.Command{Event: engine.Claim, Actor: "an"})
 		}

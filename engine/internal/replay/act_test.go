@@ -145,7 +145,7 @@ func (o *office) attempt(at time.Time, name, officer, event string, values ...st
 	if event == "request" {
 		cmd.Input[engine.KeyLacks] = []string{"plan"}
 	}
-	if o.now = at; officer == engine.Applicant || officer == engine.Program {
+	if o.now = at; officer == engine.ActorApplicant || officer == engine.ActorProgram {
 		client, cmd.Actor = o.engine.Operator(), officer
 		c, err := client.Case(o.Context(), id(name))
 		must(o, err)
@@ -305,7 +305,7 @@ var acts = []attack{
 		for _, name := range []string{"favoured", "later", "unclocked"} {
 			o.do(march(20, 9), name, "an", "grant")
 		}
-		o.do(march(20, 9), "waiting", engine.Applicant, "withdraw")
+		o.do(march(20, 9), "waiting", engine.ActorApplicant, "withdraw")
 		o.lists("adoption by command line: favoured, later, unclocked")
 	}},
 	{"a lax copy of a procedure has another name", func(s *scene) {
@@ -445,7 +445,7 @@ var acts = []attack{
 			{"cheat", "binh", "withdraw"},
 			{"refused", "an", "refuse"},
 			{"quick", "binh", "withdraw"},
-			{"own", engine.Applicant, "withdraw"},
+			{"own", engine.ActorApplicant, "withdraw"},
 			{"back", "binh", "withdraw"},
 		}
 		for _, x := range ended {
@@ -473,11 +473,11 @@ var acts = []attack{
 			for _, name := range []string{"parked", "stuck", "retried", "answered"} {
 				o.do(march(day, 10), name, "binh", "look_up")
 			}
-			o.do(march(day, 11), "answered", engine.Program, "found")
+			o.do(march(day, 11), "answered", engine.ActorProgram, "found")
 		}
 		o.do(march(13, 9), "unlucky", "binh", "look_up")
 		o.do(march(13, 9), "retried", "binh", "look_up")
-		o.do(march(13, 10), "retried", engine.Program, "found")
+		o.do(march(13, 10), "retried", engine.ActorProgram, "found")
 		for _, name := range []string{"parked", "retried", "answered", "unlucky"} {
 			o.do(march(16, 9), name, "an", "grant")
 		}
@@ -582,7 +582,7 @@ var acts = []attack{
 		o.play(load(march(18, 10), "an", wardFile+leave))
 		o.do(march(19, 9), "reopened", "an", "grant")
 		o.do(march(19, 9), "absent", "an", "grant")
-		o.do(march(19, 9), "asked", engine.Applicant, "withdraw")
+		o.do(march(19, 9), "asked", engine.ActorApplicant, "withdraw")
 		o.finds("overdue", "absent", "reopened", "voided")
 		o.finds("improper-supplement", "asked")
 		o.lists()

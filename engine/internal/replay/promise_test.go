@@ -93,7 +93,7 @@ var ownWordActs = []attack{
 		o.moveAll(march(19, 9), "paid", "parked", "parked too")
 		c, err := o.engine.Operator().Case(o.Context(), id("confirmed"))
 		must(o, err)
-		_, err = o.engine.Operator().Do(o.Context(), c.ID, engine.Command{Event: "paid", Actor: engine.Applicant, Base: c.Base})
+		_, err = o.engine.Operator().Do(o.Context(), c.ID, engine.Command{Event: "paid", Actor: engine.ActorApplicant, Base: c.Base})
 		must(o, err)
 		o.moveAll(march(19, 17), "grant", "parked", "parked too", "confirmed")
 

@@ -32,7 +32,7 @@ func (g generator) saveCopies() {
 	g.saveBackup(backupName, backup.Options{Attachments: folder.NewAttachments(filepath.Join(g.dir, backupAttachments))})
 	g.saveBackup(auditCopyName, backup.Options{ForAudit: true})
 
-	options := audit.ProofOptions{Seals: g.seals, Values: []string{engine.Applicant}}
+	options := audit.ProofOptions{Seals: g.seals, Values: []string{engine.ActorApplicant}}
 	proof := get(audit.For(g.eng.Operator().InDistrict("town")).Prove(g.ctx, g.want.Cases[provedCase], options))
 	check(os.WriteFile(filepath.Join(g.dir, proofName), get(json.Marshal(proof)), 0o644))
 }

@@ -419,7 +419,7 @@ func (g generator) openCase(name, officer string, o engine.Opening, v values, do
 func (g generator) do(name, officer, event string, v values) {
 	cmd := engine.Command{Event: event, Input: v}
 	if event == engine.Erase {
-		cmd.Input = values{"field": engine.Applicant, "reason": "On request"}
+		cmd.Input = values{"field": engine.ActorApplicant, "reason": "On request"}
 	}
 	if _, err := g.in(name, officer).Do(g.ctx, g.want.Cases[name], cmd); err != nil {
 		g.t.Fatalf("%s by %s in %s: %v", event, officer, name, err)
