@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/motcua/motcua/adapters/officefile"
+	"github.com/motcua/motcua/adapters/internal/officefile"
 	"github.com/motcua/motcua/engine/i18n"
 )
 

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"github.com/motcua/motcua/adapters/officefile"
+	"github.com/motcua/motcua/adapters/internal/officefile"
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine/i18n"
 )

@@ -17,8 +17,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/motcua/motcua/adapters/browsertest"
 	"github.com/motcua/motcua/adapters/httpapi"
+	"github.com/motcua/motcua/adapters/internal/browsertest"
 	"github.com/motcua/motcua/engine/auth/signin"
 	"github.com/motcua/motcua/engine/enginetest/testenv"
 )

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/motcua/motcua/adapters/browsertest"
+	"github.com/motcua/motcua/adapters/internal/browsertest"
 )
 
 // browser is Chromium without scripts, at the pages of a fixture.

@@ -13,7 +13,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/motcua/motcua/adapters/browsertest"
+	"github.com/motcua/motcua/adapters/internal/browsertest"
 )
 
 // browse runs Chromium on a page and returns what it printed, the messages of

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/motcua/motcua/adapters/browsertest"
+	"github.com/motcua/motcua/adapters/internal/browsertest"
 )
 
 var listedApplicant = regexp.MustCompile(`<p class="row-case">\s*<a href="[^"]*">([^<]*)`)

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/motcua/motcua/adapters/browsertest"
 	"github.com/motcua/motcua/adapters/httpapi"
+	"github.com/motcua/motcua/adapters/internal/browsertest"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/auth/signin"
 )

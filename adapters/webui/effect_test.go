@@ -8,7 +8,7 @@ import (
 	"net/url"
 	"testing"
 
-	"github.com/motcua/motcua/adapters/browsertest"
+	"github.com/motcua/motcua/adapters/internal/browsertest"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/procedure/source"

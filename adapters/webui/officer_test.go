@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/motcua/motcua/adapters/browsertest"
+	"github.com/motcua/motcua/adapters/internal/browsertest"
 )
 
 // newSlowSigner returns a ward at 9:00 on Thursday 26 November. Chi, who has 8 hours to sign, signed one case in time in

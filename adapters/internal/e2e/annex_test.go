@@ -11,7 +11,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/motcua/motcua/adapters/browsertest"
+	"github.com/motcua/motcua/adapters/internal/browsertest"
 )
 
 // landDecision is an invented annex. A line with bars is a row of a table, and any other a paragraph.

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/motcua/motcua/adapters/browsertest"
+	"github.com/motcua/motcua/adapters/internal/browsertest"
 	"github.com/motcua/motcua/engine/i18n"
 )
 

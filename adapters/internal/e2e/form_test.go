@@ -18,9 +18,9 @@ import (
 	"testing/fstest"
 	"time"
 
-	"github.com/motcua/motcua/adapters/browsertest"
 	"github.com/motcua/motcua/adapters/folder"
 	"github.com/motcua/motcua/adapters/httpapi"
+	"github.com/motcua/motcua/adapters/internal/browsertest"
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/auth/signin"

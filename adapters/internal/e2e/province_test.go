@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/motcua/motcua/adapters/browsertest"
+	"github.com/motcua/motcua/adapters/internal/browsertest"
 	"github.com/motcua/motcua/adapters/sqlite"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/enginetest/testenv"

@@ -14,7 +14,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/motcua/motcua/adapters/browsertest"
+	"github.com/motcua/motcua/adapters/internal/browsertest"
 	"github.com/motcua/motcua/adapters/postgres/pgtest"
 )
 

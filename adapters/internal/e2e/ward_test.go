@@ -14,7 +14,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/motcua/motcua/adapters/browsertest"
+	"github.com/motcua/motcua/adapters/internal/browsertest"
 )
 
 // wardSheet is the staff as a ward keeps it: with a title, headings, merged cells, an empty row and namesakes.

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"testing"
 
-	"github.com/motcua/motcua/adapters/browsertest"
+	"github.com/motcua/motcua/adapters/internal/browsertest"
 )
 
 // An empty folder becomes a province with 12 wards and a land office, and a ward's administrator gets a password.

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"log"
 
-	"github.com/motcua/motcua/adapters/officefile"
+	"github.com/motcua/motcua/adapters/internal/officefile"
 )
 
 // Many systems export a web page and name it .xls.
