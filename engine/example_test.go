@@ -73,7 +73,7 @@ func Example() {
 	check(err)
 	fmt.Println(seen.Holder.UnitTitle)
 	fmt.Println(*seen.Duty)
-	fmt.Println("for", seen.Values["requester"], "by", seen.Due.Format(time.RFC3339))
+	fmt.Println("for", seen.Values["requester"], "by", seen.EarliestDue.Format(time.RFC3339))
 
 	// Two weeks pass, in which nobody works on it.
 	check(eng.Advance(ctx, monday.AddDate(0, 0, 14)))
@@ -219,7 +219,7 @@ func ExampleClient_OpenCase() {
 	permit, err := alice.Case(ctx, "PP-1")
 	check(err)
 	fmt.Printf("%s: %s\n", permit.Holder.UnitTitle, *permit.Duty)
-	fmt.Println("due", permit.Due.Format("Monday 15:04"))
+	fmt.Println("due", permit.EarliestDue.Format("Monday 15:04"))
 	// Output:
 	// borough-261116-0001
 	// Front desk: Check the application

@@ -116,7 +116,7 @@ func membersOf[T ~string](values []T) (members []member) {
 	return members
 }
 
-// sourceCode is what the generator has read. Names have the form "view.Case" or "view.Case.Due".
+// sourceCode is what the generator has read. Names have the form "view.Case" or "view.Case.EarliestDue".
 type sourceCode struct {
 	packages []*packages.Package
 	comments map[string]string // of types and fields

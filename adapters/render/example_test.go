@@ -13,13 +13,13 @@ import (
 func ExampleText() {
 	// A program gets this page from Client.Cases.
 	permit := view.Case{
-		Number:        "PP-0001",
-		DistrictTitle: "Borough",
-		Title:         "Permit",
-		StateTitle:    "Validation",
-		Holder:        &view.Holder{UnitTitle: "Front desk", OfficerName: "Alice"},
-		DueText:       "04/03/2026 17:00",
-		AnyOverdue:    true,
+		Number:          "PP-0001",
+		DistrictTitle:   "Borough",
+		Title:           "Permit",
+		StateTitle:      "Validation",
+		Holder:          &view.Holder{UnitTitle: "Front desk", OfficerName: "Alice"},
+		EarliestDueText: "04/03/2026 17:00",
+		AnyOverdue:      true,
 	}
 	page := view.Cases{Cases: []view.ListedCase{{Case: permit}}}
 

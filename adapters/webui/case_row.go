@@ -82,7 +82,7 @@ func (req *request) newCaseRow(listed *view.ListedCase) caseRow {
 	if countsDownToStep(&listed.Case, req.now) {
 		row.StepLeft = rowTag{row.Left, row.Tone}
 
-		withoutStep := view.Case{Due: listed.ResultDue, ResultDue: listed.ResultDue}
+		withoutStep := view.Case{EarliestDue: listed.ResultDue, ResultDue: listed.ResultDue}
 		result := withoutStep.Standing(cal, req.now)
 		row.Left = result.Headline.In(req.lang)
 		row.Tone = urgencyTones[result.Urgency]

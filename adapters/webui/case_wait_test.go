@@ -71,8 +71,8 @@ func TestAPostingSaysWhenItCanBeEnded(t *testing.T) {
 	act.expect(page, http.StatusOK, button)
 	act.expectNone(page, "chưa hết thời gian chờ", "chờ đến ngày", `class="warning"`, `class="danger"`)
 	act.expect(act.get("binh", "/"), http.StatusOK, button)
-	if c := listed(); *c.Why == view.WhyWaiting || c.Due != nil {
-		t.Errorf("after the posting, the case is listed as %s, due %v", *c.Why, c.Due)
+	if c := listed(); *c.Why == view.WhyWaiting || c.EarliestDue != nil {
+		t.Errorf("after the posting, the case is listed as %s, due %v", *c.Why, c.EarliestDue)
 	}
 }
 

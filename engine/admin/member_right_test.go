@@ -73,7 +73,7 @@ func openDeed(c *City, district, clerk string) (wantDue func(day int)) {
 	Must(c.T, err)
 	return func(day int) {
 		c.T.Helper()
-		if due := c.CaseOf(district, opened.Case).Due; due.Day() != day {
+		if due := c.CaseOf(district, opened.Case).EarliestDue; due.Day() != day {
 			c.T.Errorf("the deed of %s is due on %s, want %d March", district, due, day)
 		}
 	}

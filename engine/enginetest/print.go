@@ -155,8 +155,8 @@ func (r *runner) formatDue(c *view.Case) string {
 
 	// Due is the earliest date of all running limits, and nil if there is none. If the step sets it, it has been
 	// printed above.
-	if c.Due != nil && *c.DueOf != sla.Step {
-		parts = append(parts, "first "+*c.DueOf+" "+r.formatTime(*c.Due))
+	if c.EarliestDue != nil && *c.EarliestDueOf != sla.Step {
+		parts = append(parts, "first "+*c.EarliestDueOf+" "+r.formatTime(*c.EarliestDue))
 	}
 	return strings.Join(parts, ", ")
 }

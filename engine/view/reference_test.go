@@ -155,7 +155,7 @@ func TestTheReferenceListsEveryIndicator(t *testing.T) {
 
 // notInJSON says, for each field of a case that its JSON omits, where a program gets the same facts.
 var notInJSON = map[string]string{
-	"Case.DueText":          "due, due_of and due_is_provisional",
+	"Case.EarliestDueText":  "due, due_of and due_is_provisional",
 	"Case.DueRows":          "result_due, step_due, wait and clocks",
 	"Case.ResultDueText":    "result_due",
 	"CaseDetail.Dues":       "the response of Client.Deadlines",

@@ -51,8 +51,8 @@ func TestAnApplicationRunsLate(t *testing.T) {
 	alice := s.officer("alice@ambridge.gov.uk")
 	seen, err := alice.Case(ctx, reference)
 	check(t, err)
-	if want := at("2026-06-15T17:00:00+01:00"); !seen.Due.Equal(want) { // closing time, in summer time
-		t.Errorf("due %s, want %s", seen.Due, want)
+	if want := at("2026-06-15T17:00:00+01:00"); !seen.EarliestDue.Equal(want) { // closing time, in summer time
+		t.Errorf("due %s, want %s", seen.EarliestDue, want)
 	}
 	_, err = alice.Do(ctx, reference, engine.Command{ID: "form 4711", Event: "validate", Base: seen.Base})
 	check(t, err)

@@ -25,7 +25,7 @@ func TestACaseRunsToItsEnd(t *testing.T) {
 	c := VirtualCity(t)
 	id := c.Open("").Case
 	v := c.CaseOf("ward", id)
-	if v.State != "check" || v.Holder.Unit != "desk" || v.Due == nil || Deref(v.Duty) != "Check" {
+	if v.State != "check" || v.Holder.Unit != "desk" || v.EarliestDue == nil || Deref(v.Duty) != "Check" {
 		t.Fatalf("opened: %+v", v)
 	}
 	c.MustDo(id, "pass", "an", Monday.Add(time.Hour))

@@ -64,8 +64,8 @@ func TestTheNewHolderIsNotChargedWithEarlierDelay(t *testing.T) {
 	l.reassign("son", engine.Reassignment{From: "an", To: "binh"}, 1, 0)
 	Must(t, l.Advance(t.Context(), Monday.AddDate(0, 0, 14).Add(time.Hour)))
 	after := l.seenBy("son")
-	if !after.AnyOverdue || !after.Due.Equal(*before.Due) {
-		t.Errorf("overdue %v, due %v", after.AnyOverdue, after.Due)
+	if !after.AnyOverdue || !after.EarliestDue.Equal(*before.EarliestDue) {
+		t.Errorf("overdue %v, due %v", after.AnyOverdue, after.EarliestDue)
 	}
 	if charges := asJSON(t, after.Account.Steps); !strings.Contains(charges, `"an"`) || strings.Contains(charges, `"binh"`) {
 		t.Errorf("want a charge for An, and none for Binh: %s", charges)

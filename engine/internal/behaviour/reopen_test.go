@@ -375,8 +375,8 @@ func TestARequestKeepsTheWholeSuspensionOfAReopenedCase(t *testing.T) {
 	}
 
 	got := c.CaseOf("police", child)
-	if !Deref(got.Due).Equal(march(11, 17)) || got.AnyOverdue || len(got.Findings) > 0 {
-		t.Errorf("the request is due %v with the findings %v, want %v and none", got.Due, got.Findings, march(11, 17))
+	if !Deref(got.EarliestDue).Equal(march(11, 17)) || got.AnyOverdue || len(got.Findings) > 0 {
+		t.Errorf("the request is due %v with the findings %v, want %v and none", got.EarliestDue, got.Findings, march(11, 17))
 	}
 	c.CheckAccount(&got)
 	c.CheckProofs(&got)

@@ -67,8 +67,8 @@ func TestAnOpenCaseHasADueOrAWait(t *testing.T) {
 				t.Errorf("%s: nobody may %s", state, n.Event)
 			}
 		}
-		if v.State != state || (v.Due != nil) != due || Deref(v.Wait) != wait || strings.Join(next, " ") != strings.Join(events, " ") {
-			t.Errorf("%s: due %s, wait %q, next %v", v.State, v.Due, Deref(v.Wait), next)
+		if v.State != state || (v.EarliestDue != nil) != due || Deref(v.Wait) != wait || strings.Join(next, " ") != strings.Join(events, " ") {
+			t.Errorf("%s: due %s, wait %q, next %v", v.State, v.EarliestDue, Deref(v.Wait), next)
 		}
 	}
 	look("work", true, "", "put", "suspend", "claim", "assign", "forward", "note")
@@ -90,10 +90,10 @@ func TestAnOpenCaseHasADueOrAWait(t *testing.T) {
 	}); err != nil {
 		t.Fatal(err)
 	}
-	if due := c.CaseIDs(view.Query{Unit: "office", Due: view.TimeRange{Until: Monday.AddDate(0, 0, 7)}}); len(due) != 1 || due[0] != a.Case {
+	if due := c.CaseIDs(view.Query{Unit: "office", EarliestDue: view.TimeRange{Until: Monday.AddDate(0, 0, 7)}}); len(due) != 1 || due[0] != a.Case {
 		t.Errorf("due: %v", due)
 	}
-	if due := c.CaseIDs(view.Query{Due: view.TimeRange{Until: Monday}}); len(due) != 0 {
+	if due := c.CaseIDs(view.Query{EarliestDue: view.TimeRange{Until: Monday}}); len(due) != 0 {
 		t.Errorf("due by now: %v", due)
 	}
 	if _, err := c.Do(t.Context(), a.Case, engine.Command{

@@ -57,7 +57,7 @@ func (c *Case) AddMigration(doc *view.Migration, to *procedure.Machine, result M
 
 	// If no limit moves, the row shows the due date that the case keeps.
 	if row.Dues == nil {
-		row.Dues = []string{cmp.Or(summary.DueText, c.say("no due date"))}
+		row.Dues = []string{cmp.Or(summary.EarliestDueText, c.say("no due date"))}
 	}
 	if isShown {
 		doc.Cases = append(doc.Cases, row)

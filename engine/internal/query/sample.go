@@ -61,7 +61,7 @@ func filtersByChangingData(query *view.Query) bool {
 	byStatus := query.Open || query.Ended || query.AnyOverdue || query.Suspended
 	byWait := query.Report.WaitsFor != "" || query.Report.OtherWaits || query.Report.Agency != ""
 	byHolder := query.Unit != "" || query.Officer != "" || query.Report.Unassigned || byWait
-	byTime := query.Due != view.TimeRange{} || query.Changed != view.TimeRange{}
+	byTime := query.EarliestDue != view.TimeRange{} || query.Changed != view.TimeRange{}
 	if byState || byStatus || byHolder || byTime {
 		return true
 	}

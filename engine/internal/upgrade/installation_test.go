@@ -92,8 +92,8 @@ func (in *installation) state(t *testing.T, name string) string {
 	if c.Holder != nil {
 		s += ", held by " + c.Holder.Unit
 	}
-	if c.Due != nil {
-		s += ", due " + c.Due.UTC().Format(time.RFC3339)
+	if c.EarliestDue != nil {
+		s += ", due " + c.EarliestDue.UTC().Format(time.RFC3339)
 	}
 	for _, child := range c.Children {
 		part, err := in.eng.Operator().InDistrict(child.District).Case(t.Context(), child.ID)

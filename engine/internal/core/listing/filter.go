@@ -62,7 +62,7 @@ func matchesQuery(q *view.Query, c *view.Case) bool {
 		return false
 	}
 
-	return q.Due.Contains(deref(c.Due)) && q.Opened.Contains(c.Opened) && q.Changed.Contains(c.At)
+	return q.EarliestDue.Contains(deref(c.EarliestDue)) && q.Opened.Contains(c.Opened) && q.Changed.Contains(c.At)
 }
 
 // fits reports whether a value passes a filter, which is "" if it is not set.

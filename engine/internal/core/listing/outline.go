@@ -343,12 +343,12 @@ func (c *indexedCase) fill(item *Item, org *organisation.View) {
 	}
 	listed := view.Case{
 		ID: c.summary.Case.String(), Number: c.number, Holder: &holder, Suspended: outline.IsSuspended,
-		Due: &outline.Limit, BindingDue: &outline.Limit, ResultDue: &outline.ResultDue,
+		EarliestDue: &outline.Limit, BindingDue: &outline.Limit, ResultDue: &outline.ResultDue,
 		AnyOverdue: outline.IsLate, ResultOverdue: outline.IsOverdue,
 	}
 	if !outline.Target.IsZero() {
-		listed.Due = &outline.Target
-		listed.DueIsTarget = true
+		listed.EarliestDue = &outline.Target
+		listed.EarliestDueIsTarget = true
 	}
 	if outline.WaitsFor != "" {
 		listed.WaitsFor = new(string(outline.WaitsFor))

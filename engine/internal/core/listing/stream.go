@@ -98,7 +98,7 @@ func (b *builder) summaryQuery(district string) store.SummaryQuery {
 		Outcome:    query.Outcome,
 		Unit:       query.Unit,
 		Officer:    query.Officer,
-		Due:        store.TimeRange(query.Due),
+		Due:        store.TimeRange(query.EarliestDue),
 		Opened:     store.TimeRange(query.Opened),
 		Changed:    store.TimeRange(query.Changed),
 		Received:   store.TimeRange(b.received),
