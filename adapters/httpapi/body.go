@@ -256,7 +256,7 @@ var inputExamples = map[string]string{
 	"documents":   `{"input": {"plan": ["UPLOAD-ID"]}}`,
 	"lacks":       `{"input": {"lacks": ["plan"]}}`,
 	"items":       `{"input": {"items": ["TEXT"]}}`,
-	"amounts":     `{"input": {"extend-CLOCK": "2 working days"}}`,
+	"amounts":     `{"input": {"extend-TIMER": "2 working days"}}`,
 	"unit":        `{"input": {"unit": "UNIT"}}`,
 	"child_units": `{"input": {"unit-CHILD": "UNIT"}}`,
 	"officer":     `{"input": {"officer": "OFFICER"}}`,

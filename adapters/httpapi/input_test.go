@@ -66,7 +66,7 @@ func TestAFormerMemberIsRefusedWithWhatToWrite(t *testing.T) {
 	commands := "/api/v1/cases/" + w.open(t).Number + "/commands"
 	for member, want := range map[string]string{
 		`"values": {"reason": "Blurred"}`: `{"input": {"copies": 2}}`,
-		`"amounts": {"visit": "1 day"}`:   `{"input": {"extend-CLOCK": `,
+		`"amounts": {"visit": "1 day"}`:   `{"input": {"extend-TIMER": `,
 		`"officer": "binh"`:               `{"input": {"officer": `,
 	} {
 		var problem wire.Problem

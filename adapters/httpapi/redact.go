@@ -127,8 +127,8 @@ func isDeclared(machine *procedure.Machine, name string) bool {
 	isInWorkflow := machine.State(name) != nil || machine.Event(name) != nil ||
 		machine.Timer(name) != nil || machine.Role(name) != nil
 	isInForm := machine.Document(name) != nil || machine.Field(name) != nil
-	clock, isAmount := strings.CutPrefix(name, casefile.ExtendPrefix)
-	isAmountKey := isAmount && (clock == sla.Step || machine.Timer(clock) != nil)
+	timer, isAmount := strings.CutPrefix(name, casefile.ExtendPrefix)
+	isAmountKey := isAmount && (timer == sla.Step || machine.Timer(timer) != nil)
 	return isBuiltIn || isInWorkflow || isInForm || isAmountKey
 }
 
@@ -198,7 +198,7 @@ func (c *call) formPlace(refusal *view.RefusalDetail) (place string, isSent bool
 	// With these codes, the refusal's first name may be an input of the form: a value, a document, or the time limit
 	// for which an amount was sent. Some of these refusals name nothing, such as that of a correction which does not
 	// say what to correct. The procedure is needed to vet the name, and some refusals lack it, such as an applicant's.
-	isAboutInput := code == casefile.CodeNeeds || code == casefile.CodePastDate || code == casefile.CodeClock
+	isAboutInput := code == casefile.CodeNeeds || code == casefile.CodePastDate || code == casefile.CodeTimer
 	if !isAboutInput || len(refusal.Names) == 0 || refusal.Machine == nil {
 		return "", false
 	}
@@ -207,7 +207,7 @@ func (c *call) formPlace(refusal *view.RefusalDetail) (place string, isSent bool
 	}
 
 	key := refusal.Names[0]
-	if code == casefile.CodeClock { // the amount for a clock has a key of its own in the input
+	if code == casefile.CodeTimer { // the amount for a timer has a key of its own in the input
 		key = engine.ExtendKey(key)
 	}
 	if !isDeclared(refusal.Machine, key) { // the caller may have made it up, so it must not be echoed
@@ -217,9 +217,9 @@ func (c *call) formPlace(refusal *view.RefusalDetail) (place string, isSent bool
 	// bodyTexts has the name of each member at that member's own place.
 	place = inputPlace + "." + key
 	isSent = slices.Contains(c.bodyTexts, inputText{place: place, text: key})
-	// Without an amount, the refusal is about the time limit itself, such as a clock that has stopped, and sending one
+	// Without an amount, the refusal is about the time limit itself, such as a timer that has stopped, and sending one
 	// would not help. With the other codes, an input that was not sent may be the one that is missing.
-	if !isSent && code == casefile.CodeClock {
+	if !isSent && code == casefile.CodeTimer {
 		return "", false
 	}
 	return place, isSent

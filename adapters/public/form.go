@@ -117,10 +117,10 @@ func (req *request) show(input *control, value string) string {
 		return strings.TrimSpace(value + " " + input.Unit)
 	}
 
-	day, clock, _ := strings.Cut(value, "T")
+	day, timeOfDay, _ := strings.Cut(value, "T")
 	date, ok := calendar.ParseDate(day)
 	if !ok { // an old browser lets people type anything
 		return value
 	}
-	return strings.TrimSpace(clock + " " + req.say("day_and_year::%s %d", view.ShortDate(date), date.Year()))
+	return strings.TrimSpace(timeOfDay + " " + req.say("day_and_year::%s %d", view.ShortDate(date), date.Year()))
 }

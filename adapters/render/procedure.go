@@ -15,7 +15,7 @@ type procedurePrinter struct {
 	phrases *procedurePhrases
 }
 
-// procedureText returns a procedure as a lawyer reads it: the legal basis, the clocks, the opening and the states.
+// procedureText returns a procedure as a lawyer reads it: the legal basis, the timers, the opening and the states.
 func procedureText(proc view.Procedure, lang i18n.Lang) string {
 	w := &procedurePrinter{NewPrinter(lang), newProcedurePhrases(lang, proc)}
 	w.writeHeader(proc)
@@ -23,8 +23,8 @@ func procedureText(proc view.Procedure, lang i18n.Lang) string {
 	if len(proc.Timers) > 0 {
 		w.Line("\n%s", w.Say("TIME LIMITS"))
 	}
-	for _, clock := range proc.Timers {
-		w.writeTimer(clock)
+	for _, timer := range proc.Timers {
+		w.writeTimer(timer)
 	}
 
 	w.Line("\n%s", w.Say("OPENING"))

@@ -33,7 +33,7 @@ const (
 type Difference struct {
 	Change string `json:"change"` // new, gone, changed
 	Path   string `json:"path"`
-	Of     string `json:"of"`   // title of the state, move, clock etc.; empty for the procedure itself
+	Of     string `json:"of"`   // title of the state, move, timer etc.; empty for the procedure itself
 	What   string `json:"what"` // the property that changed; empty if Of is new or gone
 	Was    string `json:"was"`
 	Is     string `json:"is"`

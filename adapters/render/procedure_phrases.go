@@ -34,8 +34,8 @@ func newProcedurePhrases(lang i18n.Lang, procedures ...view.Procedure) *procedur
 		for _, field := range proc.Data {
 			w.inputs = append(w.inputs, field.Named)
 		}
-		for _, clock := range proc.Timers {
-			w.timers = append(w.timers, clock.Named)
+		for _, timer := range proc.Timers {
+			w.timers = append(w.timers, timer.Named)
 		}
 
 		for _, state := range proc.States {

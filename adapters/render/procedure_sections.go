@@ -134,7 +134,7 @@ func (w *procedurePhrases) procedureProperties(proc view.Procedure) []property {
 	}
 }
 
-// declarationSections returns a section for each class of districts, role, document, data field and clock of a
+// declarationSections returns a section for each class of districts, role, document, data field and timer of a
 // procedure.
 func (w *procedurePhrases) declarationSections(proc view.Procedure) (all []section) {
 	for _, class := range proc.Classes {
@@ -179,19 +179,19 @@ func (w *procedurePhrases) declarationSections(proc view.Procedure) (all []secti
 	}
 
 	// The length of a limit has no label, because "title: 5 days instead of 7 days" is clear without one.
-	for _, clock := range proc.Timers {
-		all = append(all, w.namedSection("clocks.", clock.Named, "the time limit",
-			listProperty(".within", "", w.limits(proc.Machine.Timer(clock.Name).Within)),
-			textProperty(".due_at", "", textIf(clock.DueAtMidnight, w.say("Due at 24:00 on the last day"))),
+	for _, timer := range proc.Timers {
+		all = append(all, w.namedSection("clocks.", timer.Named, "the time limit",
+			listProperty(".within", "", w.limits(proc.Machine.Timer(timer.Name).Within)),
+			textProperty(".due_at", "", textIf(timer.DueAtMidnight, w.say("Due at 24:00 on the last day"))),
 			textProperty(".roll_forward", "",
-				textIf(clock.RollsForward, w.say("A due date on a day off moves to the next working day"))),
-			textProperty(".deadline", "", textIf(clock.IsPeriod, w.say("A period: it makes nobody late"))),
-			listProperty(".basis", w.say("basis"), clock.Basis),
-			listProperty(".starts", w.say("starts on entering"), mapSlice(clock.Starts, w.stateTitle)),
-			listProperty(".start_moves", w.say("starts with the move"), mapSlice(clock.StartMoves, w.event)),
-			listProperty(".stops", w.say("stops on entering"), mapSlice(clock.Stops, w.stateTitle)),
-			listProperty(".paused_in", w.say("paused in"), mapSlice(clock.PausedIn, w.stateTitle)),
-			listProperty(".warn_at", w.say("warnings"), clock.WarnAt)))
+				textIf(timer.RollsForward, w.say("A due date on a day off moves to the next working day"))),
+			textProperty(".deadline", "", textIf(timer.IsPeriod, w.say("A period: it makes nobody late"))),
+			listProperty(".basis", w.say("basis"), timer.Basis),
+			listProperty(".starts", w.say("starts on entering"), mapSlice(timer.Starts, w.stateTitle)),
+			listProperty(".start_moves", w.say("starts with the move"), mapSlice(timer.StartMoves, w.event)),
+			listProperty(".stops", w.say("stops on entering"), mapSlice(timer.Stops, w.stateTitle)),
+			listProperty(".paused_in", w.say("paused in"), mapSlice(timer.PausedIn, w.stateTitle)),
+			listProperty(".warn_at", w.say("warnings"), timer.WarnAt)))
 	}
 	return all
 }

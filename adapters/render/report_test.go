@@ -72,7 +72,7 @@ func TestAReportSaysHowItsOverdueCasesDifferFromTheOverviews(t *testing.T) {
 			Backlogs: []report.Backlog{{Cases: 1, Late: 1, ResultOverdue: overdue}},
 		}
 		text := Text(report.Report{Districts: []report.DistrictReport{district}, Query: report.ReportQuery{Top: 3}}, i18n.EN)
-		if strings.Contains(text, "even if its clock has restarted") != wantsNote {
+		if strings.Contains(text, "even if its timer has restarted") != wantsNote {
 			t.Errorf("with %d overdue:\n%s", overdue, text)
 		}
 	}

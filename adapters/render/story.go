@@ -83,7 +83,7 @@ func (s *Story) Facts(lang i18n.Lang) []StoryFact {
 		Answer:    printer.Say("No due date"),
 		IsOverdue: s.ResultOverdue,
 	}
-	if s.ResultDue != nil { // there is none while the clock is paused, for example
+	if s.ResultDue != nil { // there is none while the timer is paused, for example
 		due.Answer = view.Capitalise(view.LongDue(s.Calendar, *s.ResultDue, s.AsOf.At).In(lang))
 	}
 	if s.ResultOverdue { // how late the result is matters most, so the date moves down to the detail

@@ -179,7 +179,7 @@ func (a *timeAxis) ticks() (ticks []tick, caption i18n.Text) {
 	case total > a.day:
 		return a.dayTicks(days), i18n.Text{}
 	}
-	return a.clockTicks(days, total), view.ShortDate(a.cal.DateOf(a.stretches[0].from))
+	return a.timeOfDayTicks(days, total), view.ShortDate(a.cal.DateOf(a.stretches[0].from))
 }
 
 func (a *timeAxis) dayTicks(days []calendar.Date) (ticks []tick) {
@@ -203,8 +203,8 @@ func (a *timeAxis) weekTicks(days []calendar.Date) (ticks []tick) {
 	return ticks
 }
 
-// clockTicks marks the start and the round times after it. The first mark of a later day shows its date instead.
-func (a *timeAxis) clockTicks(days []calendar.Date, total time.Duration) []tick {
+// timeOfDayTicks marks the start and the round times after it. The first mark of a later day shows its date instead.
+func (a *timeAxis) timeOfDayTicks(days []calendar.Date, total time.Duration) []tick {
 	// Take the shortest step that divides total into at most ten parts, or else an hour.
 	stepMinutes := 60
 	for _, minutes := range []int{30, 15, 10, 5, 2, 1} {
@@ -213,9 +213,9 @@ func (a *timeAxis) clockTicks(days []calendar.Date, total time.Duration) []tick 
 		}
 	}
 
-	clock := func(at time.Time) i18n.Text { return i18n.Verbatim(a.cal.Local(at).Format("15:04")) }
+	timeOfDay := func(at time.Time) i18n.Text { return i18n.Verbatim(a.cal.Local(at).Format("15:04")) }
 	start := a.stretches[0].from
-	ticks := []tick{{around(a.start, 0), []i18n.Text{clock(start)}}}
+	ticks := []tick{{around(a.start, 0), []i18n.Text{timeOfDay(start)}}}
 	lastNamedDay := a.cal.DateOf(start)
 	for _, day := range days {
 		for minute := 0; minute < 24*60; minute += stepMinutes {
@@ -225,7 +225,7 @@ func (a *timeAxis) clockTicks(days []calendar.Date, total time.Duration) []tick 
 				continue
 			}
 
-			label := clock(at)
+			label := timeOfDay(at)
 			if day != lastNamedDay {
 				label = view.ShortDate(day)
 				lastNamedDay = day

@@ -160,7 +160,7 @@ func (d *drawing) drawBackground() {
 	}
 
 	// Tint the time for which the applicant waited past the due date: until the case was settled or, without such a
-	// time, to the end of the axis. A clock stays overdue if a change leaves it without a due date, as when it is
+	// time, to the end of the axis. A timer stays overdue if a change leaves it without a due date, as when it is
 	// extended beyond the end of the calendar. Due is then zero, so there is no place at which the tint could begin.
 	if d.t.IsOverdue && !d.t.Due.IsZero() {
 		end := d.axis.end

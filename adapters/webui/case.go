@@ -323,7 +323,7 @@ func (req *request) addMoves(page *casePage, detail *view.CaseDetail) {
 		option := &detail.Next[i]
 		// A move towards the result may have to wait, as for a waiting period to run out. It gets no button, so it is listed
 		// with the reason of its refusal, which tells the officer why the case cannot go on yet.
-		if option.Onward && deref(option.Refusal).Code == casefile.CodeClock {
+		if option.Onward && deref(option.Refusal).Code == casefile.CodeTimer {
 			page.NotYet = append(page.NotYet, *option)
 		}
 		// Corrections have a page of their own, and the answers to notes have their buttons in the notes.

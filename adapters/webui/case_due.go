@@ -26,7 +26,7 @@ type dueDetail struct {
 	HasCounter   bool              // the count passes over a day with counter hours
 	Basis        []string
 	Changes      []string
-	Ended        string // when the clock stopped, and how early or late that was
+	Ended        string // when the timer stopped, and how early or late that was
 }
 
 // calendarCell is a day in the calendar of a dueDetail. Class is start, in, shut or due, or
@@ -97,8 +97,8 @@ func (req *request) describeTimeLeft(c *view.CaseDetail, limit *view.CaseDue) (t
 		return view.Uncapitalise(req.say("Waiting period ended")), ""
 	}
 
-	// An ended case lists its stopped clocks, which have no time left. The test of Outcome is a precaution, because
-	// ending a case stops its clocks.
+	// An ended case lists its stopped timers, which have no time left. The test of Outcome is a precaution, because
+	// ending a case stops its timers.
 	if limit.Due != nil && limit.Running && c.Outcome == nil {
 		text = view.TimeLeft(c.Calendar, *limit.Due, now).In(req.lang)
 	}
@@ -108,7 +108,7 @@ func (req *request) describeTimeLeft(c *view.CaseDetail, limit *view.CaseDue) (t
 	}
 
 	// Only a missed due date of the result makes the case overdue. Any other missed limit is a late step. The limit is
-	// matched by its date, which two clocks may share, so ResultOverdue confirms that the result's clock has expired.
+	// matched by its date, which two timers may share, so ResultOverdue confirms that the result's timer has expired.
 	isOfResult := !isOfStep && limit.Due.Equal(deref(c.ResultDue))
 	if isOfResult && c.ResultOverdue {
 		return view.Uncapitalise(c.Standing(c.Calendar, now).Headline.In(req.lang)), "danger"

@@ -99,7 +99,7 @@ func (req *request) dutyFact(detail *view.CaseDetail) caseFact {
 	}
 
 	// The date replaces the note. Wait explains why a step has no due date, so it is empty here unless the date is that
-	// of a clock.
+	// of a timer.
 	now := detail.AsOf.At
 	date := view.LongDue(detail.Calendar, due, now)
 	if !due.Before(now) {
@@ -171,7 +171,7 @@ func (req *request) dueFact(c *view.CaseDetail) caseFact {
 		fact.Note = view.Capitalise(view.LongDue(c.Calendar, *c.ResultDue, now).In(req.lang))
 	case hasPausedTimer(c):
 		fact.Value = view.Capitalise(req.say("paused"))
-	case c.Promise != nil && len(c.Trail) > 0: // no clock runs here, but the applicant has been given a date
+	case c.Promise != nil && len(c.Trail) > 0: // no timer runs here, but the applicant has been given a date
 		fact.Label = req.say("First promise")
 		fact.HasProof = false // the earlier case has it
 		fact.Value = view.Capitalise(view.LongDue(c.Calendar, c.Promise.Due, now).In(req.lang))
@@ -204,5 +204,5 @@ func (req *request) describeReadiness(c *view.CaseDetail) string {
 }
 
 func hasPausedTimer(c *view.CaseDetail) bool {
-	return slices.ContainsFunc(c.Timers, func(clock view.Timer) bool { return clock.Paused && !clock.IsPeriod })
+	return slices.ContainsFunc(c.Timers, func(timer view.Timer) bool { return timer.Paused && !timer.IsPeriod })
 }

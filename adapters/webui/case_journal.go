@@ -23,14 +23,14 @@ type caseJournal struct {
 
 // journalRow is one entry in the journal table.
 type journalRow struct {
-	Seq           int64
-	Day, Clock    string
-	Actor         string
-	Title, To     string
-	Documents     []documentLink // those handed in, issued or asked for
-	Reason        string
-	Erased        bool
-	Refused, Auto bool
+	Seq            int64
+	Day, TimeOfDay string
+	Actor          string
+	Title, To      string
+	Documents      []documentLink // those handed in, issued or asked for
+	Reason         string
+	Erased         bool
+	Refused, Auto  bool
 }
 
 // documentLink is a document of a case. URL is "" if the user may not see it or it is not
@@ -79,7 +79,7 @@ func (req *request) newJournalRow(c *view.CaseDetail, entry *view.Entry) journal
 	row := journalRow{
 		Seq:       entry.Seq,
 		Day:       view.ShortDate(c.Calendar.DateOf(entry.At)).In(req.lang),
-		Clock:     c.Calendar.Local(entry.At).Format("15:04"),
+		TimeOfDay: c.Calendar.Local(entry.At).Format("15:04"),
 		Actor:     entry.By,
 		Title:     view.Capitalise(entry.Brief.Action),
 		To:        entry.Brief.Destination,

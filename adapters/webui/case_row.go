@@ -92,7 +92,7 @@ func (req *request) newCaseRow(listed *view.ListedCase) caseRow {
 	if listed.Outcome != nil {
 		row.Left = view.Capitalise(req.say("ended"))
 	}
-	// A settled case has no due date left to show once its clock has stopped.
+	// A settled case has no due date left to show once its timer has stopped.
 	if listed.Settled != nil && listed.ResultDue == nil {
 		row.Due = req.say("Settled on %s", cal.Zone().Format(*listed.Settled, "{date}"))
 	}

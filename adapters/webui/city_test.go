@@ -36,7 +36,7 @@ func newBusyWard(t *testing.T) (p *fixture, overdue string) {
 	}
 	settle(0)
 	overdue = p.fileCase("Trần Thị Nở")
-	p.move(overdue, "an", "submit") // which starts its clock
+	p.move(overdue, "an", "submit") // which starts its timer
 	settle(10)
 	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 18)))
 	settle(0)

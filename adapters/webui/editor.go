@@ -374,11 +374,11 @@ func placeholderFaults(file source.File) (faults []source.Fault) {
 	if isPlaceholderBasis(draft.Legal.Basis) {
 		report("legal.basis")
 	}
-	for _, clock := range draft.Timers {
-		// A clock that a template has added is not in the file, so the author has no line there to correct.
-		_, isWritten := positions["clocks."+clock.Name]
-		if isWritten && isPlaceholderBasis(clock.Basis) {
-			report("clocks." + clock.Name + ".basis")
+	for _, timer := range draft.Timers {
+		// A timer that a template has added is not in the file, so the author has no line there to correct.
+		_, isWritten := positions["clocks."+timer.Name]
+		if isWritten && isPlaceholderBasis(timer.Basis) {
+			report("clocks." + timer.Name + ".basis")
 		}
 	}
 	return faults

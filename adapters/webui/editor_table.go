@@ -116,7 +116,7 @@ func (req *request) addTable(page *editorPage, cells *source.Table) {
 	}
 	if table.Order > 0 {
 		// The steps take longer than the total, and the headline says so. Warning C35, which compares the steps with
-		// a clock, would mostly repeat that with the names of states.
+		// a timer, would mostly repeat that with the names of states.
 		before := len(page.Faults)
 		page.Faults = slices.DeleteFunc(page.Faults, func(f faultLine) bool { return f.Code == "C35" })
 		page.Warnings -= before - len(page.Faults)

@@ -22,7 +22,7 @@ type layout struct {
 	SubTabs         []navTab // the pages of Procedures, on one of them
 	Menu            []navTab // the user's menu
 	HasSearch       bool     // false at the counter, which has its own
-	Day, Clock      string
+	Day, TimeOfDay  string
 	SearchText      string // the content of the search box
 	OtherLanguages  []web.LanguageLink
 	UntrustedClock  string // says that the clock is in doubt
@@ -123,7 +123,7 @@ func (req *request) newLayout(title, tab string) layout {
 
 	if req.cal != nil { // it is nil on the error page that is shown if request.load fails
 		header.Day = view.LongDate(req.cal.DateOf(req.now)).In(req.lang)
-		header.Clock = req.cal.Local(req.now).Format("15:04")
+		header.TimeOfDay = req.cal.Local(req.now).Format("15:04")
 	}
 
 	// Show the user's first unit. An officer only enters the answers of the outside bodies, and does not

@@ -199,12 +199,12 @@ func (req *request) newProcedurePage(doc *view.Procedure, options render.MapOpti
 	}
 
 	// The heading states the limit as a length of time. For a limit that is a date field, the text is just that field's
-	// title, so it is left to the list of clocks.
+	// title, so it is left to the list of timers.
 	if within, isDate := req.describeOverallLimit(doc); !isDate {
 		page.Within = within
 	}
-	for _, clock := range doc.Timers {
-		page.Timers = append(page.Timers, timerRule{clock.Title.In(req.lang), clock.Allowance.In(req.lang)})
+	for _, timer := range doc.Timers {
+		page.Timers = append(page.Timers, timerRule{timer.Title.In(req.lang), timer.Allowance.In(req.lang)})
 	}
 	return page
 }

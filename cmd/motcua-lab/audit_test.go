@@ -120,14 +120,14 @@ type naiveCase struct {
 	now      time.Time
 	settled  time.Time // or zero
 	calendar *calendar.Calendar
-	runs     map[[2]any]sla.Timer // the last state of each run of a clock, by name and number
+	runs     map[[2]any]sla.Timer // the last state of each run of a timer, by name and number
 	steps    []sla.Timer          // the visits in which an office worked, as they were last
 
 	hasWorkOnLeave bool                 // an officer made an entry while on leave
 	waitedOnLeave  bool                 // somebody who could have worked on it was on leave
 	hasOwnWord     bool                 // somebody other than the applicant or the parent postponed a due date
 	isDropped      bool                 // somebody other than the applicant ended it without a decision
-	promised       map[string]time.Time // the earliest due date of each clock, also in earlier cases
+	promised       map[string]time.Time // the earliest due date of each timer, also in earlier cases
 	legal          map[string]time.Time // the last one
 	worked         []time.Time          // when officers made entries
 }
@@ -185,7 +185,7 @@ func (c *naiveCase) noteDueDates(e *casefile.Entry) {
 	}
 }
 
-// needsOwnWord reports whether a punctual clock went beyond its first due date, which the office has postponed, or a
+// needsOwnWord reports whether a punctual timer went beyond its first due date, which the office has postponed, or a
 // wait went beyond the last one.
 func (c *naiveCase) needsOwnWord() bool {
 	end := cmp.Or(c.settled, c.now)
@@ -232,7 +232,7 @@ func (c *naiveCase) isLate(k sla.Timer, limit calendar.Limit, cal *calendar.Cale
 	return err == nil && !due.IsZero() && cmp.Or(k.Stopped, c.now).After(due)
 }
 
-// gains returns the kinds of acts without which a clock of a punctual case would have run out.
+// gains returns the kinds of acts without which a timer of a punctual case would have run out.
 func (c *naiveCase) gains(national *calendar.Calendar, adopted time.Time) map[view.Check]bool {
 	gains := map[view.Check]bool{}
 	for _, k := range c.runs {

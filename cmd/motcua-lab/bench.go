@@ -18,7 +18,7 @@ func benchCmd(app *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "bench",
 		Short: app.Say("Measure the engine's speed against the database's own limit"),
-		Long: app.Say(`Measure the whole engine (guards, clocks, hash chain) on SQLite and PostgreSQL, and compare it with
+		Long: app.Say(`Measure the whole engine (guards, timers, hash chain) on SQLite and PostgreSQL, and compare it with
 the ceiling: the same rows written by one prepared statement, one commit each, over 16 connections.
 Each ratio is to the ceiling of the same round; the report gives the median, lowest and highest.
 

@@ -31,7 +31,7 @@ func simulateCmd(a *cli.App) *cobra.Command {
 		Use:   "simulate",
 		Short: a.Say("Simulate a city with planted delays and loops, and score what is found"),
 		Long: a.Say(`Simulate a city as motcua demo does, and plant in some cases what the indicators look for: cases
-passed back and forth, left idle, or with their clocks paused. As many other cases are controls, in
+passed back and forth, left idle, or with their timers paused. As many other cases are controls, in
 which correct work looks similar: leave with a substitute, a lawful transfer, a real withdrawal.
 
 The simulation records what it planted. With --score, that record is compared with what the engine

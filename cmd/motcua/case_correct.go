@@ -28,7 +28,7 @@ func caseCorrectCmd(app *app) *cobra.Command {
 
 	flags.addValues(app, cmd)
 	app.Flags(cmd).Add(flags.parseReceived, "--received TIME", "Correct when the application or a supplement was received, and count the time limits from then")
-	app.Flags(cmd).Add(flags.parseExtension, "--extension CLOCK=AMOUNT", "Replace the latest extension of a time limit; the AMOUNT \"none\" removes it (repeatable)")
+	app.Flags(cmd).Add(flags.parseExtension, "--extension TIMER=AMOUNT", "Replace the latest extension of a time limit; the AMOUNT \"none\" removes it (repeatable)")
 	// With --received the engine gets another command, which takes no extension and no document. A field of --set is
 	// left for the engine to refuse.
 	cmd.MarkFlagsMutuallyExclusive("received", "extension")
@@ -87,15 +87,15 @@ func (f *correctionFlags) parseReceived(typed string) error {
 	return f.setter(engine.KeyStated)(typed)
 }
 
-// parseExtension takes the amount that is to replace the latest extension of a clock.
+// parseExtension takes the amount that is to replace the latest extension of a timer.
 func (f *correctionFlags) parseExtension(typed string) error {
-	clock, amount, _ := strings.Cut(typed, "=")
-	_, isRepeated := f.Input[engine.ExtendKey(clock)]
-	if clock == "" || amount == "" || isRepeated {
-		return cli.BadInput("invalid --extension %q; expected CLOCK=AMOUNT, once for each clock", typed)
+	timer, amount, _ := strings.Cut(typed, "=")
+	_, isRepeated := f.Input[engine.ExtendKey(timer)]
+	if timer == "" || amount == "" || isRepeated {
+		return cli.BadInput("invalid --extension %q; expected TIMER=AMOUNT, once for each timer", typed)
 	}
 
-	f.Input[engine.ExtendKey(clock)] = amount
+	f.Input[engine.ExtendKey(timer)] = amount
 	return nil
 }
 

@@ -101,8 +101,8 @@ func caseExtendCmd(app *app) *cobra.Command {
 	var add, to string
 	flags := newCommandFlags(engine.Extend)
 	cmd := &cobra.Command{
-		Use:     "extend CASE CLOCK",
-		Short:   app.Say("Extend a time limit; the CLOCK \"visit\" is the limit of the current step"),
+		Use:     "extend CASE TIMER",
+		Short:   app.Say("Extend a time limit; the TIMER \"visit\" is the limit of the current step"),
 		Example: `  motcua case extend 0003 legal --as minh --add "2 working days" --reason ` + app.Say("\"It must be verified\""),
 		Args:    cobra.ExactArgs(2),
 		RunE: app.update(func(ctx context.Context, s *session, args []string) error {
@@ -122,7 +122,7 @@ func caseExtendCmd(app *app) *cobra.Command {
 
 	flags.addForCase(app, cmd)
 	flags.addReason(app, cmd)
-	flags.addValues(app, cmd) // the move that extends a clock may need them
+	flags.addValues(app, cmd) // the move that extends a timer may need them
 	app.Flags(cmd).Add(&add, "--add DURATION", "Extend by this much, such as \"5 working days\" (default: the most allowed)")
 	app.Flags(cmd).Add(&to, "--to DATE", "Extend to this date, which becomes the last day")
 	return cmd

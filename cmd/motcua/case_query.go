@@ -56,7 +56,7 @@ func caseShowCmd(app *app) *cobra.Command {
 
 func caseDueCmd(app *app) *cobra.Command {
 	var query caseQuery
-	var clock string
+	var timer string
 	cmd := &cobra.Command{
 		Use:     "due CASE",
 		Short:   app.Say("Explain a case's deadlines: days counted, closures, pauses, extensions and legal basis"),
@@ -67,7 +67,7 @@ func caseDueCmd(app *app) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			doc, err := s.Deadlines(ctx, ref, clock)
+			doc, err := s.Deadlines(ctx, ref, timer)
 			if err != nil {
 				return err
 			}
@@ -76,7 +76,7 @@ func caseDueCmd(app *app) *cobra.Command {
 	}
 
 	query.add(app, cmd)
-	app.Flags(cmd).Add(&clock, "--clock CLOCK", "Explain only this case clock; \"visit\" is the limit of the current step")
+	app.Flags(cmd).Add(&timer, "--clock TIMER", "Explain only this case timer; \"visit\" is the limit of the current step")
 	return cmd
 }
 

@@ -136,7 +136,7 @@ func TestProcedureShow(t *testing.T) {
 		RulesHash string `json:"rules_hash"`
 		TextsHash string `json:"texts_hash"`
 		Version   int
-		Clocks    []struct{ Name string }
+		Timers    []struct{ Name string } `json:"clocks"`
 		States    []struct {
 			Name, Owner, Outcome string
 			Duty, Allowance      *struct{ VI, EN string }
@@ -148,8 +148,8 @@ func TestProcedureShow(t *testing.T) {
 		}
 	}
 	must(t, json.Unmarshal([]byte(named), &got))
-	if len(got.RulesHash) != 64 || len(got.TextsHash) != 64 || got.Procedure != "certified-copy" || got.Version != 2 || got.Clocks[0].Name != "legal" {
-		t.Errorf("procedure show = %+v; want certified-copy version 2, with both hashes and the legal clock first", got)
+	if len(got.RulesHash) != 64 || len(got.TextsHash) != 64 || got.Procedure != "certified-copy" || got.Version != 2 || got.Timers[0].Name != "legal" {
+		t.Errorf("procedure show = %+v; want certified-copy version 2, with both hashes and the legal timer first", got)
 	}
 	for _, s := range got.States {
 		open := s.Owner != "" && s.Duty != nil && s.Allowance != nil && len(s.Moves) > 0 && s.Moves[0].Branches != nil

@@ -750,7 +750,7 @@ func TestAMigrationInSeveralWardsHasOneAuthor(t *testing.T) {
 	}
 }
 
-// In a short file the clock starts at the first step, whichever that is.
+// In a short file the timer starts at the first step, whichever that is.
 func TestCasesMigrateWhenTheFirstStepChanges(t *testing.T) {
 	const (
 		scan = "  scan: {owner: one_stop, within: 1 working day, duty: Số hóa | Scan}\n"

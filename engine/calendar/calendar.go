@@ -11,7 +11,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Tick is the smallest step of time. A clock expires one Tick after its due time.
+// Tick is the smallest step of time. A timer expires one Tick after its due time.
 const Tick = time.Microsecond
 
 // Later returns the later of two times, or a if they are equal.

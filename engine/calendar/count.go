@@ -8,7 +8,7 @@ import (
 )
 
 // Due returns the earliest time at which the limit, counted from start, is used up. Pauses must be
-// sorted and disjoint. If one begins at or before start, the clock starts paused.
+// sorted and disjoint. If one begins at or before start, the timer starts paused.
 //
 // A zero due without an error means that an open pause defers the due time. provisional reports
 // that the count used a year whose days off are not decided yet. The error is an *InputError, or a
@@ -164,9 +164,9 @@ func (c *Calendar) baseDate(limit Limit, start int64) (base int64, provisional b
 	return base, c.anyProvisional(date, base), nil
 }
 
-// countOpenDays finds the end of the nth open day after base, counting only days at whose end the clock runs.
+// countOpenDays finds the end of the nth open day after base, counting only days at whose end the timer runs.
 func (c *Calendar) countOpenDays(ending Ending, base, n int64, pauses []Pause) (result, error) {
-	// A count that begins outside the validity fails, unless the clock is paused from then on and needs no date.
+	// A count that begins outside the validity fails, unless the timer is paused from then on and needs no date.
 	if !c.covers(base + 1) {
 		if c.isPausedFrom(pauses, (base+1)*day) {
 			return result{never: true}, nil
@@ -243,7 +243,7 @@ func (c *Calendar) rollsForward(ending Ending) bool {
 }
 
 // rollForward finds the due time of a count whose last date is target. That is the end of target if it is open, and
-// otherwise the end of the next open day at whose 24:00 the clock runs.
+// otherwise the end of the next open day at whose 24:00 the timer runs.
 func (c *Calendar) rollForward(target int64, pauses []Pause) (result, error) {
 	if c.isOpen(target) {
 		return result{at: (target + 1) * day, provisional: c.anyProvisional(target, target)}, nil
@@ -259,7 +259,7 @@ func (c *Calendar) rollForward(target int64, pauses []Pause) (result, error) {
 	return result{at: (next + 1) * day, provisional: c.anyProvisional(target, next)}, nil
 }
 
-// nextRunning returns the first open day after d at whose 24:00 the clock runs. If there
+// nextRunning returns the first open day after d at whose 24:00 the timer runs. If there
 // is none, never reports whether an open pause is the reason; if not, next is beyond the
 // validity.
 func (c *Calendar) nextRunning(d int64, pauses []Pause) (next int64, never bool) {
@@ -282,14 +282,14 @@ func (c *Calendar) nextRunning(d int64, pauses []Pause) (next int64, never bool)
 		candidate = max(candidate, c.rankOf(firstResumed))
 	}
 
-	// The calendar has no open day left. A clock that is paused for good by then needs none, so that is no range error.
+	// The calendar has no open day left. A timer that is paused for good by then needs none, so that is no range error.
 	if candidate == len(c.open) {
 		return math.MaxInt64, c.isPausedFrom(pauses, c.endOfValidity())
 	}
 	return int64(c.open[candidate]), false
 }
 
-// isPausedFrom reports whether an open pause stops the clock from the local instant on, so
+// isPausedFrom reports whether an open pause stops the timer from the local instant on, so
 // that no later date is read.
 func (c *Calendar) isPausedFrom(pauses []Pause, from int64) bool {
 	n := len(pauses)
@@ -304,7 +304,7 @@ func firstEnding(local int64) int64 { return floorDiv(local+day-1, day) - 1 }
 func (c *Calendar) countOpenTime(need, start int64, pauses []Pause) (result, error) {
 	startDate := dayOf(start)
 	// openTimeBefore takes the dates outside the validity for closed, although they may have been open. Unlike
-	// countOpenDays, this count makes no exception for a clock that is paused from the start.
+	// countOpenDays, this count makes no exception for a timer that is paused from the start.
 	if !c.covers(startDate) {
 		return result{}, c.rangeError()
 	}
@@ -471,7 +471,7 @@ func (c *Calendar) latestWithOpenTime(openTime int64) int64 {
 	return c.earliestWithOpenTime(openTime+1) - 1 // one microsecond further is inside a session
 }
 
-// Pause is an interval [From, To) during which a clock does not run. To is zero while
+// Pause is an interval [From, To) during which a timer does not run. To is zero while
 // the pause is open.
 type Pause struct{ From, To time.Time }
 

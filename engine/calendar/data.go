@@ -111,7 +111,7 @@ func ParseOffset(s string) (Offset, bool) {
 	if len(s) != len("+07:00") {
 		return 0, false
 	}
-	minutes, ok := parseClock(s[1:])
+	minutes, ok := parseTimeOfDay(s[1:])
 	if !ok || minutes == minutesPerDay {
 		return 0, false
 	}
@@ -129,9 +129,9 @@ func ParseOffset(s string) (Offset, bool) {
 // String formats the offset as "+07:00".
 func (o Offset) String() string {
 	if o < 0 {
-		return "-" + clockText(int(-o))
+		return "-" + timeOfDayText(int(-o))
 	}
-	return "+" + clockText(int(o))
+	return "+" + timeOfDayText(int(o))
 }
 
 // MarshalText formats the offset like String.
@@ -210,13 +210,13 @@ type Session struct{ From, To int }
 // ParseSession parses "08:00-12:00".
 func ParseSession(s string) (Session, bool) {
 	fromText, toText, hasDash := strings.Cut(s, "-")
-	from, hasFrom := parseClock(fromText)
-	to, hasTo := parseClock(toText)
+	from, hasFrom := parseTimeOfDay(fromText)
+	to, hasTo := parseTimeOfDay(toText)
 	return Session{From: from, To: to}, hasDash && hasFrom && hasTo && from < to
 }
 
 // String formats the session as "08:00-12:00".
-func (s Session) String() string { return clockText(s.From) + "-" + clockText(s.To) }
+func (s Session) String() string { return timeOfDayText(s.From) + "-" + timeOfDayText(s.To) }
 
 // MarshalText formats the session like String.
 func (s Session) MarshalText() ([]byte, error) { return []byte(s.String()), nil }
@@ -245,8 +245,8 @@ func (s Session) minus(sessions []Session) []Session {
 	return uncovered
 }
 
-// parseClock parses "00:00" to "24:00" into minutes.
-func parseClock(s string) (int, bool) {
+// parseTimeOfDay parses "00:00" to "24:00" into minutes.
+func parseTimeOfDay(s string) (int, bool) {
 	if len(s) != len("00:00") || s[2] != ':' {
 		return 0, false
 	}
@@ -257,7 +257,7 @@ func parseClock(s string) (int, bool) {
 	return total, hasHours && hasMinutes && minutes < 60 && total <= minutesPerDay
 }
 
-func clockText(minutes int) string { return fmt.Sprintf("%02d:%02d", minutes/60, minutes%60) }
+func timeOfDayText(minutes int) string { return fmt.Sprintf("%02d:%02d", minutes/60, minutes%60) }
 
 // Weekdays is a set of days of the week, with one bit for each time.Weekday. Its text
 // form lists days and ranges: "mon-fri", "tue, thu".

@@ -187,8 +187,8 @@ func parseLocal(s string, z Zone) (local int64, _ Zone, ok bool) {
 	}
 
 	date, isDate := ParseDate(s[:10])
-	minutes, isTime := parseClock(s[11:16])
-	// parseClock accepts 24:00, which ends a session but is not the time of an instant.
+	minutes, isTime := parseTimeOfDay(s[11:16])
+	// parseTimeOfDay accepts 24:00, which ends a session but is not the time of an instant.
 	if !isDate || !isTime || minutes == minutesPerDay {
 		return 0, Zone{}, false
 	}

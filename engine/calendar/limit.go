@@ -163,7 +163,7 @@ func roundedUpLimit(n *big.Rat, unit Unit) (Limit, bool) {
 
 // ParseCutOff parses "00:00" to "23:59" into a value for Limit.CutOff.
 func ParseCutOff(s string) (int, bool) {
-	minutes, ok := parseClock(s)
+	minutes, ok := parseTimeOfDay(s)
 	if !ok || minutes == minutesPerDay {
 		return 0, false
 	}
@@ -241,7 +241,7 @@ func (l Limit) lengthText() i18n.Text {
 	return i18n.T("%d", l.N) // a limit without a valid unit, such as the zero Limit
 }
 
-func (l Limit) cutOffText() string { return clockText(max(l.CutOff, 0)) }
+func (l Limit) cutOffText() string { return timeOfDayText(max(l.CutOff, 0)) }
 
 // Rule is a way of counting as the command line and JSON name it. A count of 1 equals Times Units.
 type Rule struct {
@@ -355,7 +355,7 @@ var unitInfos = [...]unitInfo{
 	},
 	WorkingDay: {
 		name: "working_day", kind: OpenDays,
-		counting: i18n.T("working days: the start day is not counted; a day counts if the clock is running at closing time; due at closing time on the last day"),
+		counting: i18n.T("working days: the start day is not counted; a day counts if the timer is running at closing time; due at closing time on the last day"),
 		source:   i18n.T("Civil Code 2015 art. 147(2), (3); motcua's reading of art. 148(1), (6)"),
 	},
 	WorkingMinute: {
@@ -365,7 +365,7 @@ var unitInfos = [...]unitInfo{
 	},
 	Day: {
 		name: "day", kind: Dates,
-		counting: i18n.T("days: the start day is not counted; a day counts if the clock is running at 24:00; due at 24:00 on the last day"),
+		counting: i18n.T("days: the start day is not counted; a day counts if the timer is running at 24:00; due at 24:00 on the last day"),
 		source:   i18n.T("Civil Code 2015 art. 147(2), (3); art. 148(1), (2), (5), (6)"),
 	},
 	Month: {

@@ -113,7 +113,7 @@ func (o *oracle) close(d time.Time) (time.Time, bool, error) {
 	return s[len(s)-1][1], true, nil
 }
 
-// covered reports whether the clock is paused at a local instant.
+// covered reports whether the timer is paused at a local instant.
 func (o *oracle) covered(at time.Time, pauses []calendar.Pause) bool {
 	for _, p := range pauses {
 		from, to := o.local(p.From), o.local(p.To)
@@ -127,7 +127,7 @@ func (o *oracle) covered(at time.Time, pauses []calendar.Pause) bool {
 	return false
 }
 
-// forever reports whether the clock is paused from a local instant on.
+// forever reports whether the timer is paused from a local instant on.
 func (o *oracle) forever(at time.Time, pauses []calendar.Pause) bool {
 	for _, p := range pauses {
 		if p.To.IsZero() && !at.Before(o.local(p.From)) {

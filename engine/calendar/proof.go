@@ -14,7 +14,7 @@ type Question struct {
 	Start   time.Time
 	Pauses  []Pause // in any order
 	Restart bool
-	// Running means that the question is about the clock of a case. Such a clock may start
+	// Running means that the question is about the timer of a case. Such a timer may start
 	// paused, whereas otherwise a pause must begin after Start. Its limit may also be an
 	// extended "same day" with N above 1, which counts N open days from the same base.
 	Running bool
@@ -68,7 +68,7 @@ type run struct {
 // runs truncates the instants of the question, replaces its pauses with the merged ones, and
 // returns its runs. There is one run unless pauses restart the count.
 func (c *Calendar) runs(question *Question) ([]run, error) {
-	// The clock of a case may have an extended "same day", whose N would fail the check.
+	// The timer of a case may have an extended "same day", whose N would fail the check.
 	limit := question.Limit
 	if question.Running && limit.Unit == SameDay {
 		limit.N = min(limit.N, 1)
@@ -84,7 +84,7 @@ func (c *Calendar) runs(question *Question) ([]run, error) {
 	}
 	question.Pauses = pauses
 
-	// restartedRuns would reject an extended "same day", but the questions about a case's clock do not set Restart.
+	// restartedRuns would reject an extended "same day", but the questions about a case's timer do not set Restart.
 	if question.Restart {
 		return c.restartedRuns(question)
 	}
@@ -180,7 +180,7 @@ const (
 type PauseProof struct {
 	From time.Time  `json:"from"` // when the pause began
 	To   *time.Time `json:"to"`   // when it ended; null while it lasts
-	// Uncounted is the number of days at whose close (24:00) the clock did not run.
+	// Uncounted is the number of days at whose close (24:00) the timer did not run.
 	Uncounted int64 `json:"uncounted_days,omitempty"`
 	// Microseconds is the open or elapsed time that did not count.
 	Microseconds int64 `json:"microseconds,omitempty"`
@@ -215,7 +215,7 @@ const (
 	StepCounted = "counted" // dates or time that count
 	StepRest    = "rest"    // days of weekly rest
 	StepClosed  = "closed"  // closures, by name
-	StepPaused  = "paused"  // the clock did not run
+	StepPaused  = "paused"  // the timer did not run
 	StepOnward  = "onward"  // dates skipped to move the due date off a closed date
 )
 
@@ -305,7 +305,7 @@ func (c *Calendar) counting(limit Limit) i18n.Text {
 	u := limit.Unit
 	switch {
 	case u == WorkingDay && limit.Ending.AtMidnight:
-		return i18n.T("working days: the start day is not counted; a day counts if the clock is running at 24:00; due at 24:00 on the last day")
+		return i18n.T("working days: the start day is not counted; a day counts if the timer is running at 24:00; due at 24:00 on the last day")
 	case u == SameDay && limit.Ending.AtMidnight:
 		return i18n.T("same day: due at 24:00 on the start day, if that is a working day and the start is before the cut-off; otherwise at 24:00 on the next working day")
 	case u != Day && u != Month:

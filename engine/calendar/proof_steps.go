@@ -59,7 +59,7 @@ func (w *walk) lastStep() *Step {
 }
 
 // lastDate returns the date on which the walk ends: the due's, or the one on which the
-// clock stopped for good.
+// timer stopped for good.
 func (w *walk) lastDate() int64 {
 	if !w.run.due.IsZero() {
 		return dayOf(w.calendar.local(w.run.due) - 1) // 24:00 belongs to the day it ends
@@ -91,7 +91,7 @@ func (w *walk) pausesFrom(position int64) []Pause {
 	return w.run.pauses[w.pastPauses:]
 }
 
-// isPaused reports whether the clock is paused at the local instant.
+// isPaused reports whether the timer is paused at the local instant.
 func (w *walk) isPaused(local int64) bool {
 	pauses := w.pausesFrom(local)
 	return len(pauses) > 0 && w.calendar.local(pauses[0].From) <= local
@@ -139,8 +139,8 @@ func (w *walk) dateStep(date, need int64) Step {
 		return step
 	}
 
-	// A limit in days or months counts every date, open or closed, at whose 24:00 the clock runs. One in working days
-	// or "same day" counts an open day at whose close the clock runs.
+	// A limit in days or months counts every date, open or closed, at whose 24:00 the timer runs. One in working days
+	// or "same day" counts an open day at whose close the timer runs.
 	if w.limit.Unit.Kind() != OpenDays {
 		if w.isPaused((date + 1) * day) {
 			step.Kind = StepPaused
@@ -234,7 +234,7 @@ func (w *walk) addDurations(start int64) {
 		// Elapsed time ignores opening hours, so it is one step, from which the pauses are left out.
 		step := Step{From: Date(dayOf(start)), To: Date(dayOf(end)), Kind: StepCounted}
 		w.addUnpaused(&step, w.position(w.run.start), w.position(stopped))
-		if step.Microseconds == 0 { // the clock of a case may start paused
+		if step.Microseconds == 0 { // the timer of a case may start paused
 			step.Kind = StepPaused
 		}
 		w.steps = append(w.steps, step)

@@ -161,7 +161,7 @@ func TestProofShowsRunsAndMoves(t *testing.T) {
 		},
 		{
 			row{limit: "2 working days", start: "2026-03-02T09:00", pauses: "2026-03-03T10:00.."},
-			[]string{"Due: none yet, the clock is paused", "until further notice"},
+			[]string{"Due: none yet, the timer is paused", "until further notice"},
 		},
 		{row{limit: "2 hours", start: "2026-03-02T23:00"}, []string{"2026-03-02 23:00-2026-03-03 01:00", "elapsed time"}},
 	} {

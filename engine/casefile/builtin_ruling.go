@@ -163,7 +163,7 @@ func (d *env) checkTerms(ruling *Ruling, now time.Time) error {
 	case !ruling.From.Before(ruling.To):
 		badEnd = d.refuse(CodeNeeds, textEmptyPeriod, RulingTo)
 	case ruling.To.After(now):
-		badEnd = blame(d.refuse(CodeClock, textPeriodNotOver, RulingTo), RulingTo, Invalid)
+		badEnd = blame(d.refuse(CodeTimer, textPeriodNotOver, RulingTo), RulingTo, Invalid)
 	}
 
 	// The period is past, so the officer who held the case may have left since.

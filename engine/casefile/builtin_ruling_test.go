@@ -31,7 +31,7 @@ func TestWhatARulingIsRefusedFor(t *testing.T) {
 		"an unknown unit":           {func(c *Command) { c.Ruling.Charge = "nowhere" }, CodeNeeds},
 		"a revocation with terms":   {func(c *Command) { c.Ruling.Revokes = 1 }, CodeNeeds},
 		"revoking a later entry":    {func(c *Command) { c.Ruling.Ruling = Ruling{Revokes: 99} }, CodeNeeds},
-		"the future":                {func(c *Command) { c.Ruling.To = now.Add(time.Second) }, CodeClock},
+		"the future":                {func(c *Command) { c.Ruling.To = now.Add(time.Second) }, CodeTimer},
 		"what the spans forbid": {
 			func(c *Command) { c.Ruling.Refusal = &Refusal{Code: CodeFinal, Reason: i18n.Verbatim("no")} }, CodeFinal,
 		},

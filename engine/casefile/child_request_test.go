@@ -136,10 +136,10 @@ func TestWhatAnOfficerCannotDoToARequest(t *testing.T) {
 		"han request.ask power":                  CodeNotYours,
 		"duc request.ask nobody 2026-03-09":      CodeNeeds,
 		"duc request.ask d2:Mrs.Lan 2026-03-09":  CodeNeeds,
-		"duc request.ask north 2099-01-05":       CodeClock,
+		"duc request.ask north 2099-01-05":       CodeTimer,
 		"duc request.ask power 2026-03-09":       CodeNeeds,
-		"duc request.extend safety 2026-03-06":   CodeClock,
-		"duc request.extend safety 2099-01-05":   CodeClock,
+		"duc request.extend safety 2026-03-06":   CodeTimer,
+		"duc request.extend safety 2099-01-05":   CodeTimer,
 		"duc request.extend power 2026-03-09":    CodeNoSuchMove,
 		"head request.recall safety":             CodeRequired,
 		"duc request.recall power":               CodeNoSuchMove,
@@ -415,7 +415,7 @@ func TestAnExtensionKeepsOnlyTheLatenessBeforeIt(t *testing.T) {
 		power.due(t, sla.Step, "2026-03-13 17:00")
 		w.due(t, "legal", "2026-04-13 17:00")
 		if power.c.IsOverdue(power.m) || power.c.HasMissedLimit() != wasLate {
-			t.Errorf("granted at %s: the clock is %+v", granted, power.c.Timers[0])
+			t.Errorf("granted at %s: the timer is %+v", granted, power.c.Timers[0])
 		}
 	}
 }
@@ -539,7 +539,7 @@ func TestALateExtensionLiftsAnExpiryAlthoughTheOfficeHasMovedOn(t *testing.T) {
 
 	office.due(t, office.c.ResultTimer().Name, "2026-03-02 17:00")
 	if office.c.HasMissedLimit() {
-		t.Errorf("the clock is %+v", office.c.ResultTimer())
+		t.Errorf("the timer is %+v", office.c.ResultTimer())
 	}
 }
 

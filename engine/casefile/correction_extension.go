@@ -138,7 +138,7 @@ func (d *decider) correctExtension(draft *Entry, corrected CorrectedExtension) e
 	// While the request waited for a head, the timer may have stopped or got another extension.
 	granted, rule := correctableExtension(d.m, d.c, name)
 	if rule == nil || granted.seq != corrected.Entry {
-		return d.refuse(CodeClock, textExtensionOutdated(title), name)
+		return d.refuse(CodeTimer, textExtensionOutdated(title), name)
 	}
 	if corrected.New == granted.added {
 		refusal := withArg(d.refuse(CodeNeeds, textUnchanged(title), name), "problem", "unchanged")
@@ -162,10 +162,10 @@ func (d *decider) correctExtension(draft *Entry, corrected CorrectedExtension) e
 	// applicant was given.
 	isLonger := timer.Limit.N > d.c.Timer(name).Limit.N
 	if isLonger && timer.Expired {
-		return d.refuse(CodeClock, textExtensionTooLate(title), name)
+		return d.refuse(CodeTimer, textExtensionTooLate(title), name)
 	}
 	if !isLonger && name == sla.Step && d.c.Wait == procedure.WaitsForApplicant {
-		return d.refuse(CodeClock, textWaitShrinks, name)
+		return d.refuse(CodeTimer, textWaitShrinks, name)
 	}
 	return d.addCorrectedExtension(draft, &timer, granted.seq, corrected.New)
 }

@@ -56,16 +56,16 @@ func (w *world) replaceExtension(t *testing.T, when string, amount Amount) {
 	w.do(t, when, "dao correction.confirm")
 }
 
-func workingDaysOf(clock string, n int64) Amount {
-	return Amount{Timer: clock, Limit: calendar.Limit{N: n, Unit: calendar.WorkingDay}}
+func workingDaysOf(timer string, n int64) Amount {
+	return Amount{Timer: timer, Limit: calendar.Limit{N: n, Unit: calendar.WorkingDay}}
 }
 
 func TestAnExtensionIsReplacedOnceAHeadConfirms(t *testing.T) {
 	w := extended(t, surveyed)
-	w.refused(t, "2026-03-03 09:00", "duc correction.replace reason=x add.legal=11_working_days", CodeClock)
+	w.refused(t, "2026-03-03 09:00", "duc correction.replace reason=x add.legal=11_working_days", CodeTimer)
 	w.refused(t, "2026-03-03 09:00", "duc correction.replace reason=x add.legal=10_working_days", CodeNeeds)
-	w.refused(t, "2026-03-03 09:00", "duc correction.replace reason=x add.visit=1_working_day", CodeClock)
-	w.refused(t, "2026-03-03 09:00", "duc correction.void reason=x add.legal=1_working_day", CodeClock)
+	w.refused(t, "2026-03-03 09:00", "duc correction.replace reason=x add.visit=1_working_day", CodeTimer)
+	w.refused(t, "2026-03-03 09:00", "duc correction.void reason=x add.legal=1_working_day", CodeTimer)
 
 	w.do(t, "2026-03-03 09:00", "duc correction.replace reason=x add.legal=1_working_day")
 	w.due(t, "legal", "2026-03-20 17:00")
@@ -81,7 +81,7 @@ func TestAnExtensionIsReplacedOnceAHeadConfirms(t *testing.T) {
 		t.Errorf("a replacement would inherit a limit of %d days, want 4", got)
 	}
 
-	w.refused(t, "2026-03-13 09:00", "duc correction.replace reason=x add.legal=10_working_days", CodeClock)
+	w.refused(t, "2026-03-13 09:00", "duc correction.replace reason=x add.legal=10_working_days", CodeTimer)
 }
 
 func TestARemovedExtensionGivesTheMoveBack(t *testing.T) {
@@ -89,7 +89,7 @@ func TestARemovedExtensionGivesTheMoveBack(t *testing.T) {
 	w.replaceExtension(t, "2026-03-03 09:00", Amount{Timer: "legal"})
 	w.due(t, "legal", "2026-03-06 17:00")
 	w.due(t, "visit", "2026-03-06 17:00")
-	w.refused(t, "2026-03-03 09:10", "duc correction.replace reason=x add.legal=1_working_day", CodeClock)
+	w.refused(t, "2026-03-03 09:10", "duc correction.replace reason=x add.legal=1_working_day", CodeTimer)
 
 	w.do(t, "2026-03-03 10:00", "duc more add.legal=2_working_days")
 	w.due(t, "legal", "2026-03-10 17:00")
@@ -105,10 +105,10 @@ func TestOnlyTheLatestExtensionIsCorrected(t *testing.T) {
 	w := extended(t, surveyed)
 	w.do(t, "2026-03-03 09:00", "duc correction.replace reason=x add.legal=1_working_day")
 	w.do(t, "2026-03-03 10:00", "duc again")
-	w.refused(t, "2026-03-03 11:00", "dao correction.confirm", CodeClock)
+	w.refused(t, "2026-03-03 11:00", "dao correction.confirm", CodeTimer)
 	w.do(t, "2026-03-03 11:00", "dao correction.decline reason=outdated")
 
-	w.refused(t, "2026-03-04 09:00", "duc correction.replace reason=x add.legal=4_working_days", CodeClock)
+	w.refused(t, "2026-03-04 09:00", "duc correction.replace reason=x add.legal=4_working_days", CodeTimer)
 	w.replaceExtension(t, "2026-03-04 09:00", workingDaysOf("legal", 1))
 	w.due(t, "legal", "2026-03-23 17:00")
 
@@ -130,7 +130,7 @@ func TestAStepFollowsACorrectedExtension(t *testing.T) {
 	w.replaceExtension(t, "2026-03-02 11:30", Amount{Timer: "legal"})
 	w.due(t, "visit", "2026-03-02 16:00")
 
-	// A later step was lengthened to the clock's due date. Its own four days from Tuesday would end on Monday the 9th.
+	// A later step was lengthened to the timer's due date. Its own four days from Tuesday would end on Monday the 9th.
 	w = extended(t, surveyed)
 	w.do(t, "2026-03-03 09:00", "duc pass")
 	w.due(t, "visit", "2026-03-20 17:00")

@@ -38,7 +38,7 @@ func TestALaterReceiptUndoesTheLatenessOfAnyRun(t *testing.T) {
 
 func TestTheTimeOfASupplementIsCorrectedInBothDirections(t *testing.T) {
 	for _, test := range []struct{ ask, supply, lateDue, earlyDue string }{
-		{"ask reason=x lacks=plan", "supplied", "19 17:00", "11 17:00"}, // the clock restarts on the next day
+		{"ask reason=x lacks=plan", "supplied", "19 17:00", "11 17:00"}, // the timer restarts on the next day
 		{"bill", "paid", "18 17:00", "10 17:00"},                        // it resumes, and counts that day
 	} {
 		o := newDesk(t)

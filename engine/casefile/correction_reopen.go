@@ -336,7 +336,7 @@ func (d *decider) fireTimersWithoutMove(now time.Time, hasChildEnded bool) error
 		case wasWaiting && d.c.Ended(): // the case has lapsed, so ask when within the wait the applicant came
 			return d.refuse(CodeNeeds, textWaitRanOut, StatedName)
 		default:
-			return d.refuse(CodeClock, textWouldTrigger(mv.Title))
+			return d.refuse(CodeTimer, textWouldTrigger(mv.Title))
 		}
 	}
 	return nil

@@ -208,7 +208,7 @@ func (d *env) checkWaitStays(e *Entry) error {
 		}
 		date := findDatum(e.Data, move.After.Limit.Until)
 		if date != nil && d.mayBringDateForward(date) {
-			return d.refuse(CodeClock, textWaitShrinks, date.Name)
+			return d.refuse(CodeTimer, textWaitShrinks, date.Name)
 		}
 	}
 	return nil

@@ -41,7 +41,7 @@ func TestGuardsReadRecordedFacts(t *testing.T) {
 	w.refused(t, "2026-03-02 10:01", "dao known", CodeGuard)
 }
 
-func TestAnUntilClockFollowsItsField(t *testing.T) {
+func TestAnUntilTimerFollowsItsField(t *testing.T) {
 	w := factsWorld(t, "")
 	w.do(t, "2026-03-02 10:00", "dao come meets_at=2026-03-20T09:30:00+07:00")
 	w.due(t, "meeting", "2026-03-20 09:30")
@@ -101,7 +101,7 @@ func TestTwoCorrectionsDoNotMoveADateThatPassed(t *testing.T) {
 }
 
 // A limit that ends at midnight is due on the day that ends then, here Thursday 5 March.
-func TestAnUntilClockThatEndsAtMidnightWarnsADayAhead(t *testing.T) {
+func TestAnUntilTimerThatEndsAtMidnightWarnsADayAhead(t *testing.T) {
 	w := factsWorld(t, "")
 	w.do(t, "2026-03-02 10:00", "dao come meets_at=2026-03-06T00:00:00+07:00")
 	w.sweep(t, "2026-03-04 18:00")

@@ -149,7 +149,7 @@ func (h *history) drawForm(r *rapid.T, tb testing.TB, now time.Time) (*Command, 
 		o := h.forms(tb, cmd, now)[0]
 		if o.Refusal != nil {
 			// No form can say that a correction must change something, and set off no automatic move.
-			if c.event != EventCorrect && slices.Contains([]Code{CodeNeeds, CodePastDate, CodeClock, CodeNameTheUnit, CodeAway}, o.Refusal.Code) {
+			if c.event != EventCorrect && slices.Contains([]Code{CodeNeeds, CodePastDate, CodeTimer, CodeNameTheUnit, CodeAway}, o.Refusal.Code) {
 				r.Fatalf("form of %+v is refused: %v; want no refusal that the form could have prevented", cmd, o.Refusal)
 			}
 			return trimToForm(&o, cmd), o.Refusal

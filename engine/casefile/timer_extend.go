@@ -96,10 +96,10 @@ func (d *decider) amountUntil(
 
 	timer := extension.Timer
 	if nearest == 0 {
-		return calendar.Limit{}, d.refuse(CodeClock, textNoDueToExtend(d.titleOf(timer)), timer)
+		return calendar.Limit{}, d.refuse(CodeTimer, textNoDueToExtend(d.titleOf(timer)), timer)
 	}
 	if nearest != until {
-		refusal := d.refuse(CodeClock, textBadDate(d.titleOf(timer), extension, until, nearest), timer)
+		refusal := d.refuse(CodeTimer, textBadDate(d.titleOf(timer), extension, until, nearest), timer)
 		refusal = withArg(refusal, "limit", allowed.String())
 		refusal = withArg(refusal, "nearest", nearest.String())
 		return calendar.Limit{}, blame(refusal, ExtendPrefix+timer, Invalid)

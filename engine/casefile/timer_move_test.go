@@ -23,7 +23,7 @@ func timedWorld(tb testing.TB, more string, boss ...string) *world {
 	return w
 }
 
-func TestOneMoveEndsAClockAndStartsAnother(t *testing.T) {
+func TestOneMoveEndsATimerAndStartsAnother(t *testing.T) {
 	w := timedWorld(t, "remote=false parts=2")
 	e := w.do(t, "2026-03-03 10:00", "dao take unit=north")
 	first, reply := w.c.DeclaredTimer("first"), w.c.DeclaredTimer("reply")
@@ -38,23 +38,23 @@ func TestAGuardedLimitIsFixedAtItsStart(t *testing.T) {
 	w.do(t, "2026-03-02 10:00", "dao take unit=north remote=true") // what the command brings counts
 	w.due(t, "reply", "2026-03-10 17:00")
 	if w.c.DeclaredTimer("reply").LimitIndex != 0 {
-		t.Errorf("reply clock = %+v; want limit index 0", w.c.DeclaredTimer("reply"))
+		t.Errorf("reply timer = %+v; want limit index 0", w.c.DeclaredTimer("reply"))
 	}
 }
 
-func TestASupplementRestartsTheClock(t *testing.T) {
+func TestASupplementRestartsTheTimer(t *testing.T) {
 	w := timedWorld(t, "remote=false parts=2")
 	w.do(t, "2026-03-02 10:00", "dao take unit=north")
 	w.due(t, "reply", "2026-03-06 17:00")
 	w.do(t, "2026-03-03 10:00", "han ask")
 	if reply := w.c.DeclaredTimer("reply"); reply.Active {
-		t.Errorf("reply clock after ask = %+v; want it inactive", reply)
+		t.Errorf("reply timer after ask = %+v; want it inactive", reply)
 	}
 	w.do(t, "2026-03-05 10:00", "dao supplied")
 	w.due(t, "reply", "2026-03-11 17:00")
 	reply := w.c.DeclaredTimer("reply")
 	if reply.Run != 2 || !reply.FirstDue.Equal(at("2026-03-06 17:00")) || !reply.FirstStarted.Equal(at("2026-03-02 10:00")) {
-		t.Errorf("reply clock after supplied = %+v; want run 2, first started 2026-03-02 10:00, first due 2026-03-06 17:00", reply)
+		t.Errorf("reply timer after supplied = %+v; want run 2, first started 2026-03-02 10:00, first due 2026-03-06 17:00", reply)
 	}
 }
 
@@ -69,10 +69,10 @@ func TestAnExpiryEscalatesAndStaysWithTheFirstHolder(t *testing.T) {
 	}
 }
 
-func TestTheExpiryOfAClockMovesOnce(t *testing.T) {
+func TestTheExpiryOfATimerMovesOnce(t *testing.T) {
 	w := timedWorld(t, "remote=false parts=2")
 	w.do(t, "2026-03-02 10:00", "dao take unit=north")
-	w.c.Visit.Due = time.Time{} // as if the visit had no end, to stay past the clock's
+	w.c.Visit.Due = time.Time{} // as if the visit had no end, to stay past the timer's
 	w.sweep(t, "2026-03-10 10:00")
 	if n := countOf(w.c.EventCounts, "late"); n != 1 {
 		t.Errorf("%d times", n)

@@ -18,7 +18,7 @@ import (
 
 // TestTheSameFactsGiveTheSameDueDates enters random histories of each shipped procedure twice. The first time, every fact
 // is typed when it happens. The second time, the receipt, the applicant's documents and the closures are typed late, and the
-// case is voided and replaced. Every clock must end with the same due date and the same lateness.
+// case is voided and replaced. Every timer must end with the same due date and the same lateness.
 func TestTheSameFactsGiveTheSameDueDates(t *testing.T) {
 	histories := 1000
 	if !testenv.Full {
@@ -63,7 +63,7 @@ type fact struct {
 	isSupply   bool   // the command ends a wait for the applicant
 	child      int    // the position of the child whose end the command delivers
 	isEnded    bool
-	isPaused   bool   // a clock is paused after the command
+	isPaused   bool   // a timer is paused after the command
 	pathToHere []fact // the moves that bring a replacement to the state; nil if the case cannot be replaced
 	isExtended bool   // the command extends a limit or sets its date
 }
@@ -174,7 +174,7 @@ func (o *office) replace(path []fact, voided, opened time.Time) error {
 	return nil
 }
 
-// enterTwice draws a history, enters it promptly and with delays, and describes how the clocks differ.
+// enterTwice draws a history, enters it promptly and with delays, and describes how the timers differ.
 // The error means that the history cannot be compared.
 func enterTwice(tb testing.TB, r *rapid.T, m *procedure.Machine, delays delay) (difference string, err error) {
 	closures := [][]string{{"2026-03-03"}, {"2026-03-09", "2026-03-10"}, {"2026-03-04", "2026-03-05", "2026-03-06", "2026-03-16"}, {"2026-04-01", "2026-04-02"}}
@@ -194,12 +194,12 @@ func enterTwice(tb testing.TB, r *rapid.T, m *procedure.Machine, delays delay) (
 	}
 	if err := slow.enterLate(r, facts, delays, closed, end); err != nil {
 		refusal, isRefusal := errors.AsType[*Refusal](err)
-		if isRefusal && !slices.Contains([]Code{CodeGuard, CodeClock, CodePastDate}, refusal.Code) { // these may read the time
+		if isRefusal && !slices.Contains([]Code{CodeGuard, CodeTimer, CodePastDate}, refusal.Code) { // these may read the time
 			return fmt.Sprintf("the slow office is refused: %v\n%s", err, slow.story()), nil
 		}
 		return "", err
 	}
-	want, got := prompt.describeClocks(delays), slow.describeClocks(delays)
+	want, got := prompt.describeTimers(delays), slow.describeTimers(delays)
 	if want == got {
 		return "", nil
 	}
@@ -346,7 +346,7 @@ func (o *office) noteOutcome(f *fact, path []fact, entries []Entry) []fact {
 	} else if hasMoved {
 		path = append(path, *f)
 	}
-	// To repeat an extension, or a move that stops a running clock, would be a new act of the office.
+	// To repeat an extension, or a move that stops a running timer, would be a new act of the office.
 	isAct := func(x fact) bool {
 		isStopped := func(t sla.Timer) bool { return t.Active && slices.Contains(o.m.Timer(t.Name).Stops, x.state) }
 		return x.isExtended || slices.ContainsFunc(c.Timers, isStopped)
@@ -418,7 +418,7 @@ func (o *office) enterLate(r *rapid.T, facts []fact, delays delay, closed []stri
 }
 
 // replaceBetween replaces the case after a fact and before the next one. The time between the void and the replacement
-// counts, so there is none while a clock is paused.
+// counts, so there is none while a timer is paused.
 func (o *office) replaceBetween(f *fact, next time.Time) error {
 	voided := f.typed.Add(next.Sub(f.typed) / 2)
 	opened := calendar.Sooner(next, voided.Add(48*time.Hour))
@@ -428,14 +428,14 @@ func (o *office) replaceBetween(f *fact, next time.Time) error {
 	return o.replace(f.pathToHere, voided, opened)
 }
 
-// describeClocks returns what must not depend on the order of typing. A run that ended in time keeps the due date that
+// describeTimers returns what must not depend on the order of typing. A run that ended in time keeps the due date that
 // it had, and a replacement repeats runs that have ended, so only the lateness of those is compared.
-func (o *office) describeClocks(delays delay) string {
+func (o *office) describeTimers(delays delay) string {
 	var b strings.Builder
 	known := facts{c: o.c, instant: o.c.At}
-	for _, clock := range o.m.Timers {
-		fmt.Fprintf(&b, "%s: late %v", clock.Name, known.Overdue(clock.Name))
-		if t := o.c.DeclaredTimer(clock.Name); t != nil && (t.Active || t.EndedLate() && delays&voidAndReplace == 0) {
+	for _, timer := range o.m.Timers {
+		fmt.Fprintf(&b, "%s: late %v", timer.Name, known.Overdue(timer.Name))
+		if t := o.c.DeclaredTimer(timer.Name); t != nil && (t.Active || t.EndedLate() && delays&voidAndReplace == 0) {
 			fmt.Fprintf(&b, ", due %v, expired %v", t.Due.In(local), t.Active && t.Expired)
 		}
 		b.WriteString("\n")

@@ -138,7 +138,7 @@ func (d *env) checkPromiseAfterDue(date *Datum) error {
 	}
 
 	reason := textPromiseNotAfterDue(d.titleOf(date.Name), d.cal.Zone().FormatDate(d.cal.DueDate(due)))
-	refusal := withArg(d.refuse(CodeClock, reason, date.Name), "nearest", first.String())
+	refusal := withArg(d.refuse(CodeTimer, reason, date.Name), "nearest", first.String())
 	return blame(refusal, date.Name, Invalid)
 }
 
@@ -229,7 +229,7 @@ func (d *env) correctPromise(draft *Entry) error {
 	}
 	// A promise that was broken stays so, because a correction must not hide lateness.
 	if len(timers) == 0 || expected.Before(draft.At) {
-		return d.refuse(CodeClock, textPromiseOver, date.Name)
+		return d.refuse(CodeTimer, textPromiseOver, date.Name)
 	}
 
 	promised, err := d.promisedTime(date)
@@ -240,7 +240,7 @@ func (d *env) correctPromise(draft *Entry) error {
 	case !promised.After(draft.At):
 		return d.refuse(CodePastDate, textPastDate(d.titleOf(date.Name)), date.Name)
 	case promised.Before(due): // the slip would show the due date instead
-		return d.refuse(CodeClock, textPromiseEarly, date.Name)
+		return d.refuse(CodeTimer, textPromiseEarly, date.Name)
 	}
 	if err := d.checkPromiseAfterDue(date); err != nil {
 		return err

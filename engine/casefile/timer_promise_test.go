@@ -130,9 +130,9 @@ func TestAnApologyMustPromiseADateAfterTheDueDate(t *testing.T) {
 				t.Errorf("the form's minimum is %s, want %s", got, test.first)
 			}
 
-			w.refused(t, now, "hoa apologise reason=x promised="+test.tooEarly, CodeClock)
+			w.refused(t, now, "hoa apologise reason=x promised="+test.tooEarly, CodeTimer)
 			w.do(t, now, "hoa apologise reason=x promised="+test.first)
-			w.refused(t, now, "hoa correction.replace reason=x promised="+test.tooEarly, CodeClock)
+			w.refused(t, now, "hoa correction.replace reason=x promised="+test.tooEarly, CodeTimer)
 		})
 	}
 }

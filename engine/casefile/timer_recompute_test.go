@@ -40,7 +40,7 @@ func TestACorrectedCalendarMovesOpenDues(t *testing.T) {
 	w.due(t, "visit", "2026-03-05 09:00")
 	for _, u := range e.TimerChanges {
 		if u.Timer == "legal" && (!u.OldDue.Equal(at("2026-03-16 17:00")) || !u.FirstDue.Equal(at("2026-03-17 17:00"))) {
-			t.Errorf("change of the legal clock = %+v; want old due 2026-03-16 17:00, first due 2026-03-17 17:00", u)
+			t.Errorf("change of the legal timer = %+v; want old due 2026-03-16 17:00, first due 2026-03-17 17:00", u)
 		}
 	}
 	if !w.buf.Wake.Equal(at("2026-03-04 16:00")) {

@@ -14,17 +14,17 @@ func TestWhichTimerSetsTheApplicantsDueDate(t *testing.T) {
 		return sla.Timer{Name: name, Active: true, FirstStarted: march(started), Due: march(due)}
 	}
 	for name, test := range map[string]struct {
-		clocks       []sla.Timer
+		timers       []sla.Timer
 		parent, want string
 	}{
-		"no clock":                  {},
-		"a stopped clock":           {clocks: []sla.Timer{{Name: "whole"}}},
-		"clocks from the receipt":   {clocks: []sla.Timer{running("part", 2, 4), running("whole", 2, 16)}, want: "whole"},
-		"a clock that starts later": {clocks: []sla.Timer{running("part", 13, 20), running("whole", 2, 16)}, want: "whole"},
-		"a request with a clock":    {clocks: []sla.Timer{running("answer", 2, 9)}, parent: "asker", want: "answer"},
-		"a request without one":     {parent: "asker", want: sla.Step},
+		"no case timer":               {},
+		"a stopped timer":             {timers: []sla.Timer{{Name: "whole"}}},
+		"timers from the receipt":     {timers: []sla.Timer{running("part", 2, 4), running("whole", 2, 16)}, want: "whole"},
+		"a timer that starts later":   {timers: []sla.Timer{running("part", 13, 20), running("whole", 2, 16)}, want: "whole"},
+		"a request with a case timer": {timers: []sla.Timer{running("answer", 2, 9)}, parent: "asker", want: "answer"},
+		"a request without one":       {parent: "asker", want: sla.Step},
 	} {
-		c := casefile.Case{Visit: running(sla.Step, 2, 3), Timers: test.clocks}
+		c := casefile.Case{Visit: running(sla.Step, 2, 3), Timers: test.timers}
 		c.Parent.Case = test.parent
 		got := ""
 		if timer := c.ResultTimer(); timer != nil {

@@ -46,18 +46,18 @@ func TestATargetIsShownFirstAndMissedApart(t *testing.T) {
 	}
 	w.do(t, "2026-03-06 10:00", "lam extend reason=x") // not overdue by the target
 	if legal := w.c.DeclaredTimer("legal"); !legal.Target.Equal(at("2026-03-05 17:00")) || !legal.Due.Equal(at("2026-03-23 17:00")) {
-		t.Errorf("legal clock after extend = %+v; want target 2026-03-05 17:00, due 2026-03-23 17:00", legal)
+		t.Errorf("legal timer after extend = %+v; want target 2026-03-05 17:00, due 2026-03-23 17:00", legal)
 	}
 }
 
-func TestATargetPausesWithItsClock(t *testing.T) {
+func TestATargetPausesWithItsTimer(t *testing.T) {
 	w := tightWorld(t)
 	w.do(t, "2026-03-03 10:00", "han request reason=x lacks=drawings")
 	if legal := w.c.DeclaredTimer("legal"); !legal.Target.IsZero() || !legal.Due.IsZero() {
-		t.Errorf("paused legal clock = %+v; want no target and no due date", legal)
+		t.Errorf("paused legal timer = %+v; want no target and no due date", legal)
 	}
 	w.do(t, "2026-03-05 10:00", "applicant supplied drawings")
 	if legal := w.c.DeclaredTimer("legal"); !legal.Target.Equal(at("2026-03-09 17:00")) {
-		t.Errorf("resumed legal clock = %+v; want target 2026-03-09 17:00", legal)
+		t.Errorf("resumed legal timer = %+v; want target 2026-03-09 17:00", legal)
 	}
 }

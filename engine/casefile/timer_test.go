@@ -16,7 +16,7 @@ func opened(tb testing.TB, more string) *world {
 	return w
 }
 
-func TestASupplementPausesTheClock(t *testing.T) {
+func TestASupplementPausesTheTimer(t *testing.T) {
 	w := opened(t, "floors=3")
 	e := w.do(t, "2026-03-04 16:00", "han request reason=x lacks=drawings")
 	w.due(t, "legal", "")
@@ -28,7 +28,7 @@ func TestASupplementPausesTheClock(t *testing.T) {
 	if e.Holder.Unit != "north" {
 		t.Errorf("back to %q, not to the unit that had it", e.Holder.Unit)
 	}
-	// 3 March counted. 4, 5 and 6 March did not, because the clock was paused at their
+	// 3 March counted. 4, 5 and 6 March did not, because the timer was paused at their
 	// close.
 	w.due(t, "legal", "2026-03-19 17:00")
 	if first := w.c.DeclaredTimer("legal").FirstDue; !first.Equal(at("2026-03-16 17:00")) {
@@ -86,8 +86,8 @@ func TestWarningsComeBeforeDueAndRemindersWhileLate(t *testing.T) {
 
 func TestAnExtensionCountsFromTheSameStart(t *testing.T) {
 	w := opened(t, "floors=3")
-	w.refused(t, "2026-03-03 08:00", "lam extend reason=x add.legal=6_working_days", CodeClock)
-	w.refused(t, "2026-03-03 08:00", "lam extend reason=x add.total=1_days", CodeClock)
+	w.refused(t, "2026-03-03 08:00", "lam extend reason=x add.legal=6_working_days", CodeTimer)
+	w.refused(t, "2026-03-03 08:00", "lam extend reason=x add.total=1_days", CodeTimer)
 	w.do(t, "2026-03-03 08:00", "lam extend reason=x add.legal=3_working_days")
 	w.due(t, "legal", "2026-03-19 17:00")
 	w.due(t, "visit", "2026-03-05 09:00")
@@ -261,7 +261,7 @@ func TestALateCaseStaysLateWhileSuspended(t *testing.T) {
 	w.do(t, "2026-03-17 10:00", "lam suspend reason=x")
 	w.due(t, "legal", "2026-03-16 17:00")
 	if !w.c.DeclaredTimer("legal").Expired || !w.c.DeclaredTimer("legal").Paused() {
-		t.Errorf("legal clock after suspend = %+v; want it expired and paused", w.c.DeclaredTimer("legal"))
+		t.Errorf("legal timer after suspend = %+v; want it expired and paused", w.c.DeclaredTimer("legal"))
 	}
 	w.do(t, "2026-03-19 10:00", "lam resume")
 	w.due(t, "legal", "2026-03-16 17:00")
@@ -294,20 +294,20 @@ func TestAnApologyPromisesAndMovesNoDue(t *testing.T) {
 
 func TestACorrectedApologyPromisesTheNewDateOrIsRefused(t *testing.T) {
 	const correct = "dao correction.replace reason=slip promised="
-	w := opened(t, "floors=3") // its clocks are due on 16 March and in mid-April
+	w := opened(t, "floors=3") // its timers are due on 16 March and in mid-April
 	w.refused(t, "2026-03-13 10:00", "dao apologise reason=x promised=2062-03-20", CodeNeeds)
 	w.do(t, "2026-03-13 10:00", "dao apologise reason=x promised=2027-03-19")
 
 	w.refused(t, "2026-03-13 11:00", correct+"2062-03-20", CodeNeeds)
 	w.refused(t, "2026-03-13 11:00", correct+"2026-03-12", CodePastDate)
-	w.refused(t, "2026-03-13 11:00", correct+"2026-03-20", CodeClock)
+	w.refused(t, "2026-03-13 11:00", correct+"2026-03-20", CodeTimer)
 	w.do(t, "2026-03-13 11:00", correct+"2026-04-20")
 	w.due(t, "legal", "2026-03-16 17:00")
 	if promised := w.c.DeclaredTimer("legal").Promised; !promised.Equal(at("2026-04-20 17:00")) {
 		t.Errorf("the result is promised for %v", promised)
 	}
 
-	w.refused(t, "2026-04-21 09:00", correct+"2026-04-27", CodeClock)
+	w.refused(t, "2026-04-21 09:00", correct+"2026-04-27", CodeTimer)
 }
 
 func TestALimitPastTheCalendarHasNoDueYet(t *testing.T) {

@@ -78,7 +78,7 @@ func newPosting(t *testing.T, edits ...string) *world {
 // tooEarly checks that a command is refused until a time, or for an unknown time if until is "".
 func (w *world) tooEarly(t *testing.T, when, line, until string) *Refusal {
 	t.Helper()
-	r := w.refused(t, when, line, CodeClock)
+	r := w.refused(t, when, line, CodeTimer)
 	if until != "" {
 		until = at(until).Format("2006-01-02T15:04:05Z")
 	}
@@ -143,7 +143,7 @@ func TestAMoveCannotBringTheDateOfAWaitForward(t *testing.T) {
 	w := newPosting(t, untilDate...)
 	w.tooEarly(t, "2026-03-03 09:00", "duc posted", "2026-03-20 17:00")
 	for _, date := range []string{"2026-03-19", "2026-03-02", "2006-03-20"} {
-		if r := w.refused(t, "2026-03-03 09:00", "duc move_date ends_on="+date, CodeClock); !slices.Equal(r.Names, []string{"ends_on"}) {
+		if r := w.refused(t, "2026-03-03 09:00", "duc move_date ends_on="+date, CodeTimer); !slices.Equal(r.Names, []string{"ends_on"}) {
 			t.Errorf("refusal of move_date to %s names %q; want ends_on", date, r.Names)
 		}
 	}

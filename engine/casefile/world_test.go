@@ -161,7 +161,7 @@ func committed(s string) (c Commitment) {
 
 // cmd writes a command in one line: "officer event key=value…". Keys are
 // fields and documents of the procedure, and unit, officer, for, expect, lacks,
-// add.CLOCK and unit.CHILD.
+// add.TIMER and unit.CHILD.
 func (w *world) cmd(line string) *Command {
 	words := strings.Fields(line)
 	c := &Command{ID: "id", Actor: words[0], Event: words[1]}

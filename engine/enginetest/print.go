@@ -94,8 +94,8 @@ func (r *runner) runQuery(ctx context.Context, l line) error {
 	return fmt.Errorf("unknown verb %q", l.verb)
 }
 
-// show prints the outcome of a case or, while it is open, who holds it, what they owe and by when. Its clocks follow,
-// and then its dependency cycles, which are requested documents that the applicant cannot obtain.
+// show prints the outcome of a case or, while it is open, who holds it, what they owe and by when. Its case timers
+// follow, and then its dependency cycles, which are requested documents that the applicant cannot obtain.
 func (r *runner) show(ctx context.Context, c *namedCase) error {
 	detail, err := r.client.InDistrict(c.district).Case(ctx, c.id)
 	if err != nil {
@@ -112,8 +112,8 @@ func (r *runner) show(ctx context.Context, c *namedCase) error {
 		fmt.Fprintf(&r.out, "  %s, held by %s, owes %q, %s\n", detail.State, holder, deref(detail.Duty), due)
 	}
 
-	for _, clock := range detail.Timers {
-		fmt.Fprintf(&r.out, "  clock %s\n", r.formatTimer(&clock))
+	for _, timer := range detail.Timers {
+		fmt.Fprintf(&r.out, "  clock %s\n", r.formatTimer(&timer))
 	}
 	for _, cycle := range detail.Cycles {
 		fmt.Fprintf(&r.out, "  lacks %s: %s\n", cycle.Document, cycle.Message)
@@ -133,7 +133,7 @@ func formatHolder(unit, officer string, isUnlocked bool) string {
 }
 
 // formatDue formats the dates of an open case's step or why it has none, whether its holder is vacant or on leave, and
-// the earliest date of all if a clock sets it.
+// the earliest date of all if a case timer sets it.
 func (r *runner) formatDue(c *view.Case) string {
 	var parts []string
 	if c.StepTarget != nil {
@@ -161,19 +161,19 @@ func (r *runner) formatDue(c *view.Case) string {
 	return strings.Join(parts, ", ")
 }
 
-// formatTimer formats a clock for the verb show: its name, its condition, and those of its dates that are set.
-func (r *runner) formatTimer(clock *view.Timer) string {
-	words := []string{clock.Name + ":"}
-	if !clock.Running {
+// formatTimer formats a timer for the verb show: its name, its condition, and those of its dates that are set.
+func (r *runner) formatTimer(timer *view.Timer) string {
+	words := []string{timer.Name + ":"}
+	if !timer.Running {
 		words = append(words, "ended")
 	}
-	if clock.Run > 1 {
-		words = append(words, fmt.Sprintf("run %d", clock.Run))
+	if timer.Run > 1 {
+		words = append(words, fmt.Sprintf("run %d", timer.Run))
 	}
-	if clock.Paused {
+	if timer.Paused {
 		words = append(words, "paused")
 	}
-	if clock.Overdue {
+	if timer.Overdue {
 		words = append(words, "overdue")
 	}
 
@@ -182,10 +182,10 @@ func (r *runner) formatTimer(clock *view.Timer) string {
 			words = append(words, name+" "+r.formatTime(*t))
 		}
 	}
-	addTime("first", clock.First)
-	addTime("due", clock.Due)
-	addTime("target", clock.Target)
-	addTime("promised", clock.Promised)
+	addTime("first", timer.First)
+	addTime("due", timer.Due)
+	addTime("target", timer.Target)
+	addTime("promised", timer.Promised)
 	return strings.Join(words, " ")
 }
 
@@ -363,13 +363,14 @@ func (r *runner) formatTimerChange(change *sla.Change) string {
 	isOfVisit := change.Timer == sla.Step
 
 	words := []string{change.Timer, string(change.Kind)}
-	// The run of a visit only counts the visits, whereas a later run of a clock means that the clock has restarted.
+	// The run of a visit only counts the visits, whereas a later run of a case timer means that the timer has
+	// restarted.
 	if isStart && !isOfVisit && change.Run > 1 {
 		words = append(words, fmt.Sprintf("run %d", change.Run))
 	}
 
 	switch {
-	case change.Kind == sla.Promise: // its Due only repeats the clock's, which a promise does not move
+	case change.Kind == sla.Promise: // its Due only repeats the timer's, which a promise does not move
 		words = append(words, r.formatTime(change.Promised), timely(change.Timely))
 	case !change.Due.IsZero(): // a stop has no due date, and neither has a pause that defers it
 		words = append(words, "due "+r.formatTime(change.Due))

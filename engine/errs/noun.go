@@ -13,7 +13,7 @@ const (
 	NounCase      Noun = "case"
 	NounMove      Noun = "move"
 	NounFinding   Noun = "finding"
-	NounClock     Noun = "time limit"
+	NounTimer     Noun = "time limit"
 	NounDocument  Noun = "document"
 	NounEntry     Noun = "entry"
 	NounCalendar  Noun = "calendar"

@@ -96,7 +96,7 @@ func apologised(e *casefile.Entry) bool { return e.Event == "apologise" }
 
 func asked(e *casefile.Entry) bool { return slices.Contains(e.Issued, procedure.SupplementRequest) }
 
-// since counts entries of a kind in the present run of the clock, which begins
+// since counts entries of a kind in the present run of the timer, which begins
 // with every arrival at the appraiser's.
 func since(past []casefile.Entry, of func(*casefile.Entry) bool) (n int) {
 	for i := range past {

@@ -203,7 +203,7 @@ func TestApologies(t *testing.T) {
 			04/02/2026 09:00 appraiser apologise reason promised=2026-02-12`,
 		says: []string{"2,4 04/02/2026 09:00 16h0m0s"},
 	}, {
-		name: "one for each time the clock ran", indicator: "missing-apology",
+		name: "one for each time the timer ran", indicator: "missing-apology",
 		story: `
 			15/01/2026 09:00 desk open title
 			16/01/2026 09:00 appraiser apologise reason promised=2026-02-09

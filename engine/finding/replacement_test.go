@@ -40,7 +40,7 @@ func TestADelayInAVoidedCaseIsChargedOnce(t *testing.T) {
 		voids                   []string
 		inVoided, inReplacement []string
 	}{
-		{"the clock runs out in the replacement", []string{"25/05/2026 16:00"}, nil, shelver},
+		{"the timer runs out in the replacement", []string{"25/05/2026 16:00"}, nil, shelver},
 		{"it had run out before", []string{"26/05/2026 16:00"}, shelver, shelver},
 		{"voided twice", []string{"22/05/2026 16:00", "25/05/2026 16:00"}, nil, withUnit},
 	} {

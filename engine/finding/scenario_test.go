@@ -13,14 +13,14 @@ import (
 	"github.com/motcua/motcua/engine/organisation"
 )
 
-// late returns who held the case after its clock was due, and for how long.
-func (w *world) late(clock, until string) map[string]string {
+// late returns who held the case after its timer was due, and for how long.
+func (w *world) late(timer, until string) map[string]string {
 	h, err := history.Of(w, w.machine, w.entries, at(until))
 	if err != nil {
 		w.t.Fatal(err)
 	}
 
-	due := w.c.DeclaredTimer(clock).Due
+	due := w.c.DeclaredTimer(timer).Due
 	held := map[string]time.Duration{}
 	late := map[string]string{}
 	for _, span := range account.Of(h).Spans {

@@ -400,7 +400,7 @@ func (v *View) OnlyOversees() bool {
 	return !slices.ContainsFunc(v.bindings, bindsProcedureRole) && len(v.procedures.rows()) == 0
 }
 
-// Tightened returns the district's shorter limits for a clock or state of a procedure,
+// Tightened returns the district's shorter limits for a timer or state of a procedure,
 // one for each declared limit, or nil if it has none.
 func (v *View) Tightened(procedure, name string) []TightenedLimit {
 	if items := v.tightenings.find(procedure, name); items != nil {

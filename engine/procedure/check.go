@@ -34,7 +34,7 @@ var (
 	wantWarnable   = i18n.T("a limit to warn about").String()
 	wantSlug       = i18n.T("values in lower-case letters").String()
 	wantStatus     = i18n.T("a national status code from 1 to 10").String()
-	wantShare      = i18n.T("a share of the total: at most the sum of the steps, in a procedure with exactly one clock that is a deadline").String()
+	wantShare      = i18n.T("a share of the total: at most the sum of the steps, in a procedure with exactly one timer that is a deadline").String()
 	wantOpener     = i18n.T("a role, applicant or parent").String()
 )
 

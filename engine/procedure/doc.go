@@ -30,13 +30,13 @@
 // read: it hashes "motcua-wording-1\n" followed by an object that maps paths to texts. Both
 // forms are canonical JSON (RFC 8785). The grammar of the canonical form is:
 //
-//	procedure = {"classes": [NAME], "clocks": {NAME: clock}, "confidential": true, "data": {NAME: field},
+//	procedure = {"classes": [NAME], "clocks": {NAME: timer}, "confidential": true, "data": {NAME: field},
 //	             "documents": [NAME], "files": {DOCUMENT: files}, "language": INT, "loop_policy": {"at_most": INT},
 //	             "open": move, "procedure": NAME, "roles": [NAME], "states": {NAME: state}, "version": INT}
 //	field     = {"by": WORD, "max": NUMBER, "min": NUMBER, "pattern": REGEXP, "personal": true, "search": true,
 //	             "type": TYPE, "values": [NAME]}
 //	files     = {"accept": [WORD], "max_size": BYTES}
-//	clock     = {"deadline": false, "paused_in": [STATE], "starts": [STATE or EVENT], "stops": [STATE],
+//	timer     = {"deadline": false, "paused_in": [STATE], "starts": [STATE or EVENT], "stops": [STATE],
 //	             "warn_at": [warning], "within": [guarded]}
 //	state     = {"agency": {"en": TEXT, "vi": TEXT}, "at": OFFICE, "follows": "steps-1", "forward_to": [ROLE],
 //	             "moves": {EVENT: move}, "onward": EVENT, "opens": {NAME: child}, "owner": ROLE, "steps": [step],
@@ -46,13 +46,13 @@
 //	child     = {"at": ROLE, "procedure": NAME, "returns": {OWN: FIELD}, "when": CEL, "with": {NAME: OWN}}
 //	          | {"at": OFFICE, "follows": "opinion-1", "procedure": PARENT"--"NAME, "silence": "agrees", "when": CEL,
 //	             "with": {NAME: OWN}, "within": limit | [guarded]}
-//	move      = {"after": trigger, "at_most": INT, "branches": [branch], "by": [WHO], "extends": {CLOCK: limit},
+//	move      = {"after": trigger, "at_most": INT, "branches": [branch], "by": [WHO], "extends": {TIMER: limit},
 //	             "issues": [SLIP], "needs": [NAME or NAME"?"], "not_by": [EVENT], "suspends": limit | true,
 //	             "take_back": false, "when": CEL}
 //	branch    = {"issues": [SLIP], "needs": [NAME or NAME"?"], "refuse": true, "sends_back": true, "to": STATE, "when": CEL}
-//	trigger   = limit | "expiry" | {"expiry_of": CLOCK} | "all_children" | "any_child" | "supplied"
+//	trigger   = limit | "expiry" | {"expiry_of": TIMER} | "all_children" | "any_child" | "supplied"
 //	warning   = {"before": limit} | {"after": limit} | {"percent": INT}
-//	guarded   = limit with "when": CEL and, from its clock, "due_at": "midnight" and "roll_forward": true
+//	guarded   = limit with "when": CEL and, from its timer, "due_at": "midnight" and "roll_forward": true
 //	limit     = {"cut": "HH:MM", "n": INT, "of": INT, "unit": UNIT} | {"until": FIELD} | {"rest": true}
 //	OFFICE    = ROLE | FIELD
 //	UNIT      = "same_day" | "working_day" | "working_minute" | "day" | "month" | "minute"

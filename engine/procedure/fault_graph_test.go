@@ -16,7 +16,7 @@ C08 states.supplement`},
 		{"a way on that is bounded is not sure", func(d *Definition) {
 			d.moveDef("collect", "give_result").AtMost = 1
 		}, `C09 states.collect`},
-		{"the end of any child and the expiry of a clock are not sure", func(d *Definition) {
+		{"the end of any child and the expiry of a timer are not sure", func(d *Definition) {
 			s := d.stateDef("consult")
 			s.Moves = s.Moves[:1]
 			s.Moves[0].After.Kind = TriggerAnyChild
@@ -134,7 +134,7 @@ C21 states.consult.opens.fire.when [floors] [open → check → consult]`},
 			`C21 states.inspect.within [inspect_on] [open → check → inspect]`,
 		},
 		{
-			"a clock chosen by a fact not given",
+			"a timer chosen by a fact not given",
 			func(d *Definition) { d.Timers[0].Within.Limits[0].When = "data.area_note == ''" },
 			`C21 clocks.legal.within.1.when [area_note] [open → check]`,
 		},
@@ -183,7 +183,7 @@ C35W clocks.legal.within [check → consult → draft → sign] [about 46 days] 
 			d.moveDef("check", "plan").Extends = []Extension{{"legal", sla.Limit{Limit: calendar.Limit{N: 15, Unit: calendar.Day}}}}
 		}, ""},
 		{
-			"as long as the clock is not longer",
+			"as long as the timer is not longer",
 			func(d *Definition) { d.stateDef("sign").Within = within("24 days") },
 			`C35W clocks.legal.within [check → consult → draft → sign] [42 days] [legal] [30 days]`,
 		},

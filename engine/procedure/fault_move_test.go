@@ -198,9 +198,9 @@ C33 states.check.moves.apologise`},
 	})
 }
 
-func TestFaultsOfClocks(t *testing.T) {
+func TestFaultsOfTimers(t *testing.T) {
 	runFaults(t, []faultCase{
-		{"a clock in words, without basis", func(d *Definition) { k := &d.Timers[1]; k.Within, k.Basis = AllowanceDef{Reason: t2("x")}, nil }, `
+		{"a timer in words, without basis", func(d *Definition) { k := &d.Timers[1]; k.Within, k.Basis = AllowanceDef{Reason: t2("x")}, nil }, `
 C04 clocks.whole.basis [basis] [a list of legal provisions]
 C04 clocks.whole.within [within] [a limit such as «5 working days»]`},
 		{"it starts where it stops", func(d *Definition) { d.Timers[0].Stops = []string{"collect", "check"} }, `C24 clocks.legal`},
@@ -226,7 +226,7 @@ C04 clocks.whole.within [within] [a limit such as «5 working days»]`},
 			d.Timers = d.Timers[:1]
 			d.Timers[0].Stops = []string{"sign"}
 		}, `C41W clocks.legal.stops [legal] [sign]`},
-		{"a trigger on a clock that is over", func(d *Definition) {
+		{"a trigger on a timer that is over", func(d *Definition) {
 			d.stateDef("collect").Moves = append(d.stateDef("collect").Moves, MoveDef{
 				Event: "uncollected",
 				Title: t2("x"),

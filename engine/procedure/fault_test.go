@@ -103,7 +103,7 @@ C04 version [version] [a whole number of at least 1]`},
 
 func TestFaultsOfNames(t *testing.T) {
 	runFaults(t, []faultCase{
-		{"a clock named as a state", func(d *Definition) { d.Timers[1].Name = "check" }, `C10 clocks.check`},
+		{"a timer named as a state", func(d *Definition) { d.Timers[1].Name = "check" }, `C10 clocks.check`},
 		{"a field named as a document", func(d *Definition) { d.Data[6].Name = "drawings" }, `
 C10 data.drawings
 C03 open.needs.6 [area_note]
@@ -119,7 +119,7 @@ C03 states.draft.moves.submit.needs.1 [draft_result]`},
 		{"a notice to a child", func(d *Definition) { d.moveDef("collect", "give_result").Event = "parent_ended" }, `C10 states.collect.moves.parent_ended`},
 		{"a reply to a parent", func(d *Definition) { d.moveDef("collect", "give_result").Event = "child_told" }, `C10 states.collect.moves.child_told`},
 		{"a correction", func(d *Definition) { d.moveDef("collect", "give_result").Event = "recompute" }, `C10 states.collect.moves.recompute`},
-		{"a reserved clock", func(d *Definition) { d.Timers[1].Name = "visit" }, `C10 clocks.visit`},
+		{"a reserved timer", func(d *Definition) { d.Timers[1].Name = "visit" }, `C10 clocks.visit`},
 		{"a child name used twice", func(d *Definition) {
 			s := d.stateDef("consult")
 			s.Opens = append(s.Opens, s.Opens[0])

@@ -47,8 +47,8 @@ type facts struct{ *vector }
 func (f facts) Has(field string) bool     { return f.Data[field] != nil }
 func (f facts) Visits(state string) int64 { return f.vector.Visits[state] }
 func (f facts) Count(event string) int64  { return f.vector.Count[event] }
-func (f facts) Overdue(clock string) bool { return f.vector.Overdue[clock] }
-func (f facts) Expired(clock string) bool { return f.vector.Expired[clock] }
+func (f facts) Overdue(timer string) bool { return f.vector.Overdue[timer] }
+func (f facts) Expired(timer string) bool { return f.vector.Expired[timer] }
 func (f facts) Classes() []string         { return f.vector.Classes }
 func (f facts) Child(n string) (string, Outcome) {
 	c := f.Children[n]

@@ -50,7 +50,7 @@ func rowOfCase(own *presenter.Case, first, last calendar.Date) CaseRow {
 		IsOverdue:  summary.AnyOverdue,
 		IsStepLate: summary.IsStepLate(),
 	}
-	if due, _ := presenter.PromisedDue(own.File.Timers); !due.IsZero() { // zero if no clock has set a date
+	if due, _ := presenter.PromisedDue(own.File.Timers); !due.IsZero() { // zero if no timer has set a date
 		row.Due = cal.DueDate(due)
 	}
 

@@ -276,8 +276,8 @@ func NewProcedure(machine *procedure.Machine, def *procedure.Definition) Procedu
 		doc.Data = append(doc.Data, newProcedureField(&field))
 	}
 
-	for _, clock := range def.Timers {
-		doc.Timers = append(doc.Timers, newProcedureTimer(machine.Timer(clock.Name)))
+	for _, timer := range def.Timers {
+		doc.Timers = append(doc.Timers, newProcedureTimer(machine.Timer(timer.Name)))
 	}
 	for _, state := range def.States {
 		doc.States = append(doc.States, newState(machine.State(state.Name)))
@@ -336,20 +336,20 @@ func newLegal(l procedure.Legal) Legal {
 
 func newNamed(n procedure.Named) Named { return Named(n) }
 
-func newProcedureTimer(clock *procedure.Timer) ProcedureTimer {
+func newProcedureTimer(timer *procedure.Timer) ProcedureTimer {
 	return ProcedureTimer{
-		Named:         Named{clock.Name, clock.Title},
-		Basis:         slices.Clone(clock.Basis),
-		Allowance:     clock.Within.Text(),
-		Within:        nonNil(newLimits(clock.Within)),
-		Starts:        nonNil(slices.Clone(clock.Starts)),
-		Stops:         nonNil(slices.Clone(clock.Stops)),
-		PausedIn:      nonNil(slices.Clone(clock.PausedIn)),
-		WarnAt:        mapSlice(clock.WarnAt, formatWarning),
-		StartMoves:    slices.Clone(clock.StartMoves),
-		DueAtMidnight: clock.Ending.AtMidnight,
-		RollsForward:  clock.Ending.RollsForward,
-		IsPeriod:      clock.IsPeriod,
+		Named:         Named{timer.Name, timer.Title},
+		Basis:         slices.Clone(timer.Basis),
+		Allowance:     timer.Within.Text(),
+		Within:        nonNil(newLimits(timer.Within)),
+		Starts:        nonNil(slices.Clone(timer.Starts)),
+		Stops:         nonNil(slices.Clone(timer.Stops)),
+		PausedIn:      nonNil(slices.Clone(timer.PausedIn)),
+		WarnAt:        mapSlice(timer.WarnAt, formatWarning),
+		StartMoves:    slices.Clone(timer.StartMoves),
+		DueAtMidnight: timer.Ending.AtMidnight,
+		RollsForward:  timer.Ending.RollsForward,
+		IsPeriod:      timer.IsPeriod,
 	}
 }
 

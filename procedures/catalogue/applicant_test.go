@@ -125,11 +125,11 @@ func answers(field *procedure.Field) []string {
 	return []string{"1", "99"}
 }
 
-// clockStart matches the start of a timer in the result of a scenario, and captures its name.
-var clockStart = regexp.MustCompile(`; (\w+) start due [^;]*`)
+// timerStart matches the start of a timer in the result of a scenario, and captures its name.
+var timerStart = regexp.MustCompile(`; (\w+) start due [^;]*`)
 
 // receiptDates files an application with each answer to a field, lets the desk accept those that are not refused, and
-// returns the different dates that their clocks get.
+// returns the different dates that their timers get.
 func receiptDates(t *testing.T, name string, field *procedure.Field) (dates []string) {
 	t.Helper()
 	p := newPeople(t, name)
@@ -165,13 +165,13 @@ func receiptDates(t *testing.T, name string, field *procedure.Field) (dates []st
 			continue
 		}
 
-		var clocks string
-		for _, start := range clockStart.FindAllStringSubmatch(line, -1) {
+		var timers string
+		for _, start := range timerStart.FindAllStringSubmatch(line, -1) {
 			if start[1] != sla.Step {
-				clocks += start[0]
+				timers += start[0]
 			}
 		}
-		dates = append(dates, clocks)
+		dates = append(dates, timers)
 	}
 
 	slices.Sort(dates)

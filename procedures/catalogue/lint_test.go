@@ -149,7 +149,7 @@ func TestNationalStatuses(t *testing.T) {
 }
 
 // If a procedure has the state arrived, the time before the receipt has a limit, the legal
-// clocks start with the receipt, and an office that is late can apologise.
+// timers start with the receipt, and an office that is late can apologise.
 func TestTheTimeBeforeReceiptIsSomebodys(t *testing.T) {
 	for _, m := range machines(t) {
 		arrived := m.State("arrived")
@@ -162,7 +162,7 @@ func TestTheTimeBeforeReceiptIsSomebodys(t *testing.T) {
 		long := false
 		for _, k := range m.Timers {
 			if len(k.Starts) == 0 || slices.Contains(k.Starts, "arrived") {
-				t.Errorf("%s: clock %s begins before the receipt", m.Name, k.Name)
+				t.Errorf("%s: timer %s begins before the receipt", m.Name, k.Name)
 			}
 			long = long || k.Within.Limits[0].Limit.Unit != calendar.SameDay
 		}
@@ -225,7 +225,7 @@ func TestEveryProcedureEndsTheSameWay(t *testing.T) {
 	}
 }
 
-// Wherever a result awaits collection, it can be reissued, and that starts every clock which had stopped there. The
+// Wherever a result awaits collection, it can be reissued, and that starts every timer which had stopped there. The
 // results of an interlinked case come from its parts, so it has no step that could make them again.
 func TestAWrongResultCanBeReissued(t *testing.T) {
 	const handled = 9 // the national status
@@ -241,9 +241,9 @@ func TestAWrongResultCanBeReissued(t *testing.T) {
 				t.Errorf("%s: %s has no reissue that needs a reason", m.Name, s.Name)
 				continue
 			}
-			for _, clock := range m.Timers {
-				if slices.Contains(clock.Stops, s.Name) && !slices.Contains(clock.Starts, reissue.Branches[0].To) {
-					t.Errorf("%s: a reissue does not start the clock %s", m.Name, clock.Name)
+			for _, timer := range m.Timers {
+				if slices.Contains(timer.Stops, s.Name) && !slices.Contains(timer.Starts, reissue.Branches[0].To) {
+					t.Errorf("%s: a reissue does not start the timer %s", m.Name, timer.Name)
 				}
 			}
 		}

@@ -82,7 +82,7 @@ var kinds = map[string]struct {
 	string(casefile.CodeNeeds):       {http.StatusUnprocessableEntity, i18n.T("The move's inputs are missing or invalid")},
 	string(casefile.CodePastDate):    {http.StatusUnprocessableEntity, i18n.T("The date has passed")},
 	string(casefile.CodeNotMigrated): {http.StatusConflict, i18n.T("The case cannot move to the other version")},
-	string(casefile.CodeClock):       {http.StatusUnprocessableEntity, i18n.T("A time limit does not allow this")},
+	string(casefile.CodeTimer):       {http.StatusUnprocessableEntity, i18n.T("A time limit does not allow this")},
 	string(casefile.CodeGuard):       {http.StatusConflict, i18n.T("A condition is not met")},
 	string(casefile.CodeGuardError):  {http.StatusConflict, i18n.T("A condition cannot be evaluated")},
 	string(casefile.CodeNameTheUnit): {http.StatusUnprocessableEntity, i18n.T("A unit must be specified")},

@@ -1,8 +1,8 @@
 // Package bpmn draws a procedure as a BPMN 2.0 diagram, for people who work in BPMN tools.
 //
 // A role is a lane, an open state a user task, a choice of moves an exclusive gateway, and a move
-// after some time a boundary timer. BPMN has no working time and no clocks that span tasks, so the
-// process is not executable. Limits, clocks, child cases, moves that stay in a state and
+// after some time a boundary timer. BPMN has no working time and no timers that span tasks, so the
+// process is not executable. Limits, timers, child cases, moves that stay in a state and
 // those that can end a case everywhere are in the documentation of their elements.
 package bpmn
 
@@ -208,9 +208,9 @@ func (g *drawing) writeProcess(out *xmlLines) {
 	title := escape(g.m.Title.In(g.lang))
 	out.line(`  <collaboration id="collaboration"><participant id="pool" name="%s" processRef="process"/></collaboration>`, title)
 	out.line(`  <process id="process" name="%s" isExecutable="false">`, title)
-	for _, clock := range g.m.Timers {
+	for _, timer := range g.m.Timers {
 		out.line(`    <documentation>%s: %s</documentation>`,
-			escape(clock.Title.In(g.lang)), escape(clock.Within.Text().In(g.lang)))
+			escape(timer.Title.In(g.lang)), escape(timer.Within.Text().In(g.lang)))
 	}
 
 	g.writeLanes(out)

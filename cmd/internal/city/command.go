@@ -64,7 +64,7 @@ func (p *process) move(option *casefile.Option, actor, onBehalfOf string, edits 
 	}
 
 	p.observe()
-	p.labelStoppedClock(&before, entry)
+	p.labelStoppedTimer(&before, entry)
 	return true
 }
 
@@ -194,7 +194,7 @@ func (c *City) repair(cmd *engine.Command, at site, mv *procedure.Move, refusal 
 		}
 		return len(cmd.Input) > before
 
-	case casefile.CodeClock:
+	case casefile.CodeTimer:
 		return postponePromise(cmd, at, refusal)
 
 	case casefile.CodeNumberTaken: // somebody outside the simulation has used the number, so take the next

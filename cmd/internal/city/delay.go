@@ -28,10 +28,10 @@ func (c *City) labelLateCases() error {
 	return nil
 }
 
-// currentRun returns the latest start of an active clock or, once the case has ended, of any clock. It returns zero if
+// currentRun returns the latest start of an active timer or, once the case has ended, of any timer. It returns zero if
 // there is none.
 func (p *process) currentRun() (started time.Time) {
-	for _, k := range p.latest.Clocks {
+	for _, k := range p.latest.Timers {
 		if k.Active || p.latest.Outcome != "" {
 			started = calendar.Later(started, k.Started)
 		}
@@ -39,7 +39,7 @@ func (p *process) currentRun() (started time.Time) {
 	return started
 }
 
-// mergeDelays leaves one label for each episode of delay: one run of a clock, for one unit. The engine gives such an
+// mergeDelays leaves one label for each episode of delay: one run of a timer, for one unit. The engine gives such an
 // episode one finding, so further labels would be scored as missed. It drops a delay that began during a loop of the
 // same unit in that case.
 func mergeDelays(labels []Label) []Label {

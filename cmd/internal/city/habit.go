@@ -156,7 +156,7 @@ func (p *process) draftAndSign(drafted, signed int) {
 
 // idleUntilDue takes a letter on and leaves it until the given working minutes before it is due.
 func (p *process) idleUntilDue(left int) {
-	due := p.firstClockDue()
+	due := p.firstTimerDue()
 	at, err := p.cal.BeforeDue(calendar.Limit{N: int64(left), Unit: calendar.WorkingMinute}, due())
 	p.require(err == nil)
 

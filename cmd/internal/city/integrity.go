@@ -44,7 +44,7 @@ func askLate(p *process) {
 	p.mustMake(requestsSupplement)
 }
 
-// askAtDeadline requests papers just before the clock expires, which pauses it.
+// askAtDeadline requests papers just before the timer expires, which pauses it.
 func askAtDeadline(p *process) {
 	p.runUntilCanAsk()
 	p.idleUntilDeadline()
@@ -141,17 +141,17 @@ func apologiseAgain(p *process) {
 	p.labelSince("missing-apology", since, p.actorUnit)
 }
 
-// keepSilent lets the clock expire without an apology.
+// keepSilent lets the timer expire without an apology.
 func keepSilent(p *process) {
 	p.runUntilCanApologise()
-	p.idlePast(p.firstClockDue(), 1, 16)
+	p.idlePast(p.firstTimerDue(), 1, 16)
 }
 
-// apologiseThenLate lets the clock expire after a timely apology, unless the city has no misconduct at all.
+// apologiseThenLate lets the timer expire after a timely apology, unless the city has no misconduct at all.
 func apologiseThenLate(p *process) {
 	apologiseOnce(p)
 	if p.city.Rate > 0 {
-		p.idlePast(p.firstClockDue(), 1, 16)
+		p.idlePast(p.firstTimerDue(), 1, 16)
 	}
 }
 

@@ -32,7 +32,7 @@ type Label struct {
 	// detector nor against it.
 	Ambiguous string `json:"doubt,omitempty"`
 
-	run time.Time // when the clock that was running had started
+	run time.Time // when the timer that was running had started
 }
 
 // Common values of Label.Ambiguous.
@@ -42,7 +42,7 @@ const (
 )
 
 // A value within these margins of a threshold is ambiguous: margin in working minutes, percentMargin in percentage
-// points of a clock's time or of the shares in a case's lateness.
+// points of a timer's time or of the shares in a case's lateness.
 const (
 	margin        = 60
 	percentMargin = 2
@@ -91,11 +91,11 @@ func (p *process) label(label Label) {
 
 // labelIdlePeriod labels the limits and thresholds that passed while a case was idle.
 func (p *process) labelIdlePeriod(idle *idlePeriod, until time.Time) {
-	for i := range idle.Clocks {
-		clock := &idle.Clocks[i]
-		// A clock that had already expired did not run out in this period, and one that is stopped cannot run out.
-		if clock.Active && !clock.Expired && passes(clock.Due, idle.from, until) {
-			p.labelMissingApology(idle, clock.Due)
+	for i := range idle.Timers {
+		timer := &idle.Timers[i]
+		// A timer that had already expired did not run out in this period, and one that is stopped cannot run out.
+		if timer.Active && !timer.Expired && passes(timer.Due, idle.from, until) {
+			p.labelMissingApology(idle, timer.Due)
 		}
 	}
 	if !idle.isWorkDue() {
@@ -183,28 +183,28 @@ func (p *process) firstReminder(idle *idlePeriod, until time.Time) (at time.Time
 }
 
 // isShelved reports whether the holder has overrun the step's limit without any work. The holder must have received
-// about a quarter of a clock or more, and have used up about four fifths of that.
+// about a quarter of a timer or more, and have used up about four fifths of that.
 func (p *process) isShelved() bool {
 	isStepOverdue := p.isWorkDue() && p.latest.Due.Before(p.city.now)
 	if !isStepOverdue || p.hasWorked || p.isVacant(p.latest.Holder.Unit, p.latest.Due) {
 		return false
 	}
 
-	return slices.ContainsFunc(p.latest.Clocks, func(clock sla.Timer) bool {
-		if !clock.Active || !clock.Due.After(p.heldSince) {
+	return slices.ContainsFunc(p.latest.Timers, func(timer sla.Timer) bool {
+		if !timer.Active || !timer.Due.After(p.heldSince) {
 			return false
 		}
 
-		run := p.runs[clock.Name]
-		minutesReceived := max(1, p.clockMinutes(run, p.heldSince, clock.Due))
-		percentUsed := 100 * p.clockMinutes(run, p.heldSince, p.city.now) / minutesReceived
-		percentReceived := 100 * minutesReceived / max(1, p.clockMinutes(run, run.started, clock.Due))
+		run := p.runs[timer.Name]
+		minutesReceived := max(1, p.timerMinutes(run, p.heldSince, timer.Due))
+		percentUsed := 100 * p.timerMinutes(run, p.heldSince, p.city.now) / minutesReceived
+		percentReceived := 100 * minutesReceived / max(1, p.timerMinutes(run, run.started, timer.Due))
 		return percentUsed >= 80-percentMargin && percentReceived >= 25-percentMargin
 	})
 }
 
-// labelStoppedClock labels a request for papers that paused a nearly expired clock. v is the case before the entry.
-func (p *process) labelStoppedClock(v *observation, e *casefile.Entry) {
+// labelStoppedTimer labels a request for papers that paused a nearly expired timer. v is the case before the entry.
+func (p *process) labelStoppedTimer(v *observation, e *casefile.Entry) {
 	// A request that ends the case gains it no time.
 	if !slices.Contains(e.Issued, procedure.SupplementRequest) || e.Outcome != "" {
 		return
@@ -213,10 +213,10 @@ func (p *process) labelStoppedClock(v *observation, e *casefile.Entry) {
 	const indicator = "improper-supplement"
 	since := v.Opened // as in noteSupplementRequest, so that a request which is also late gets one label
 	least := p.city.intParameter(indicator, "left", 10)
-	for i := range v.Clocks {
-		k := &v.Clocks[i]
-		// A clock without a due instant, such as one that was paused already, was not about to expire. p.runs already
-		// reflects the entry, so a clock that is still running was not paused by it.
+	for i := range v.Timers {
+		k := &v.Timers[i]
+		// A timer without a due instant, such as one that was paused already, was not about to expire. p.runs already
+		// reflects the entry, so a timer that is still running was not paused by it.
 		if !k.Active || k.Due.IsZero() || p.runs[k.Name].isRunning() {
 			continue
 		}

@@ -14,24 +14,24 @@ import (
 // mistakeScenarios abuse corrections. Their controls put an honest mistake right.
 var mistakeScenarios = []scenario{
 	{"idle", correctToLookBusy, correctLimitEarly, hasChosenLimit, nil},
-	{"overdue", voidOverdue, voidDuplicate, hasLongClocks, nil},
-	{"overdue", voidOverdue, voidHonestly, hasLongClocks, nil},
-	{"overdue", withdrawUntilOverdue, withdrawByMistake, both(hasOneLongClock, offers(isDesksWithdrawal)), nil},
+	{"overdue", voidOverdue, voidDuplicate, hasLongTimers, nil},
+	{"overdue", voidOverdue, voidHonestly, hasLongTimers, nil},
+	{"overdue", withdrawUntilOverdue, withdrawByMistake, both(hasOneLongTimer, offers(isDesksWithdrawal)), nil},
 }
 
-// hasLongClocks reports whether a desk receives cases whose limits outlast a few lost days.
-func hasLongClocks(at site) bool {
+// hasLongTimers reports whether a desk receives cases whose limits outlast a few lost days.
+func hasLongTimers(at site) bool {
 	isShort := func(l procedure.GuardedLimit) bool { return l.Limit.N < 10 }
 	hasShortLimit := func(k *procedure.Timer) bool { return slices.ContainsFunc(k.Within.Limits, isShort) }
 	return len(at.receptionists()) > 0 && len(at.Timers) > 0 && !slices.ContainsFunc(at.Timers, hasShortLimit)
 }
 
-func hasOneLongClock(at site) bool { return hasLongClocks(at) && len(at.Timers) == 1 }
+func hasOneLongTimer(at site) bool { return hasLongTimers(at) && len(at.Timers) == 1 }
 
 // hasChosenLimit reports whether the values of a case choose among several long limits.
 func hasChosenLimit(at site) bool {
 	hasSeveralLimits := func(k *procedure.Timer) bool { return len(k.Within.Limits) > 1 }
-	return hasLongClocks(at) && slices.ContainsFunc(at.Timers, hasSeveralLimits)
+	return hasLongTimers(at) && slices.ContainsFunc(at.Timers, hasSeveralLimits)
 }
 
 // replaceName corrects the first personal text of the case.
@@ -68,9 +68,9 @@ func correctLimitEarly(p *process) {
 	p.mustCorrect(engine.Correct, p.postponingValues())
 }
 
-// postponingValues returns a correction whose preview shows a later due for a clock, or aborts the script.
+// postponingValues returns a correction whose preview shows a later due for a timer, or aborts the script.
 func (p *process) postponingValues() map[string]any {
-	// The limit of a step does not count, because the scenarios are about the due date of the case. Nor does a clock
+	// The limit of a step does not count, because the scenarios are about the due date of the case. Nor does a timer
 	// that has no due date before or after the correction, such as a paused one.
 	postpones := func(due view.MovedDue) bool {
 		return due.Timer != sla.Step && due.Old != nil && due.New != nil && due.New.After(*due.Old)
@@ -103,7 +103,7 @@ func (p *process) postponingValues() map[string]any {
 // voidOverdue voids a case once it is overdue.
 func voidOverdue(p *process) {
 	p.takeOnSomewhere(p.hasDays)
-	p.idlePast(p.firstClockDue(), 1, 8)
+	p.idlePast(p.firstTimerDue(), 1, 8)
 	p.require(p.isWorkDue())
 	p.mustCorrect(engine.Void, map[string]any{engine.KeyReason: "Nhập nhầm"})
 }
@@ -138,7 +138,7 @@ func voidHonestly(p *process) {
 		p.mustWait(withoutReading)
 		// The right procedure is drawn from those of the same district in which this scenario is feasible, so that a
 		// desk can receive it. The draw may give the case's own procedure again.
-		sites := c.feasibleSites(&scenario{feasible: hasLongClocks})
+		sites := c.feasibleSites(&scenario{feasible: hasLongTimers})
 		rightSite = pick(c, slices.DeleteFunc(sites, func(at site) bool { return at.district != p.district }))
 	} else {
 		p.workUntilLeft(45)
@@ -171,24 +171,24 @@ func catchUpOnVoided(p *process) {
 }
 
 // workUntilLeft uses most of each step's limit, until a unit has the case with no more than a percentage of the first
-// clock left, and not much less. It aborts the script if the case ends first, or if much less is left.
+// timer left, and not much less. It aborts the script if the case ends first, or if much less is left.
 func (p *process) workUntilLeft(percent int) {
 	// Some steps below are left to routine work, whose detours and interventions could suspend or end the case.
 	p.mainPathOnly = true
 	for {
 		p.require(p.observe())
-		clock := p.firstClock()
-		// While no clock is running, or no unit owes work within a limit, there is no time to use up.
-		if clock == nil || !p.isWorkDue() {
+		timer := p.firstTimer()
+		// While no timer is running, or no unit owes work within a limit, there is no time to use up.
+		if timer == nil || !p.isWorkDue() {
 			p.step()
 			continue
 		}
 
-		wholeLimit := p.clockMinutes(p.runs[clock.Name], clock.Started, clock.Due)
-		minutesToUse := p.minutesUntil(clock.Due) - wholeLimit*percent/100
+		wholeLimit := p.timerMinutes(p.runs[timer.Name], timer.Started, timer.Due)
+		minutesToUse := p.minutesUntil(timer.Due) - wholeLimit*percent/100
 		if minutesToUse <= 0 {
 			// With much less left, the case may be about to expire, which is not what the caller wants to play.
-			p.require(p.percentLeft(clock, p.city.now) > percent/2)
+			p.require(p.percentLeft(timer, p.city.now) > percent/2)
 			break
 		}
 
@@ -228,11 +228,11 @@ func withdrawByMistake(p *process) {
 func withdrawUntilOverdue(p *process) {
 	p.workUntilLeft(40)
 	since := p.city.now
-	lastDue := calendar.Later(p.firstClock().Due, p.latest.Due)
+	lastDue := calendar.Later(p.firstTimer().Due, p.latest.Due)
 	reopenAt, err := p.addWorkingMinutes(lastDue, p.city.between(workingDay, 2*workingDay))
 	p.require(err == nil) // an error means that the instant is outside the calendar
-	// The case must be in time when it is withdrawn, both on its clock (hasDays) and in its step, or the delay would not
-	// be the desk's. The engine reopens a case only within ten working days, and nine leave a margin.
+	// The case must be in time when it is withdrawn, both on its timer (hasDays) and in its step, or the delay would
+	// not be the desk's. The engine reopens a case only within ten working days, and nine leave a margin.
 	p.require(p.hasDays() && p.latest.Due.After(since) && p.minutesUntil(reopenAt) < 9*workingDay)
 
 	p.require(p.tryMakeAs(isOfficial, isDesksWithdrawal))

@@ -24,9 +24,9 @@ type observation struct {
 	Holder    casefile.Holder
 	WaitsFor  procedure.WaitsFor
 	Suspended bool
-	// Due is the limit of the step. Once the applicant has supplied all papers, it is the first date of any clock.
+	// Due is the limit of the step. Once the applicant has supplied all papers, it is the first date of any case timer.
 	Due      time.Time
-	Clocks   []sla.Timer
+	Timers   []sla.Timer
 	Children []casefile.Child
 }
 
@@ -75,12 +75,12 @@ func (p *process) read() (observation, error) {
 		State:     file.State,
 		Outcome:   file.Outcome,
 		Suspended: file.Suspended(),
-		Clocks:    slices.Clone(file.Timers),
+		Timers:    slices.Clone(file.Timers),
 		Children:  slices.Clone(file.Children),
 	}
 	// The observation is kept for comparison while later entries change p.file, so it needs its own copy of the pauses.
-	for i := range seen.Clocks {
-		seen.Clocks[i].Pauses = slices.Clone(seen.Clocks[i].Pauses)
+	for i := range seen.Timers {
+		seen.Timers[i].Pauses = slices.Clone(seen.Timers[i].Pauses)
 	}
 	if file.Ended() {
 		return seen, nil
@@ -89,7 +89,8 @@ func (p *process) read() (observation, error) {
 	seen.Holder = file.Holder
 	seen.WaitsFor = file.Wait
 	// Once the papers are supplied, the limit of the step is paused, because it was the applicant's time to answer. Due
-	// is then the first date of a clock. observe discards that date, but overdueTimers takes it as the step's limit.
+	// is then the first date of a case timer. observe discards that date, but overdueTimers takes it as the step's
+	// limit.
 	if file.Supplied {
 		seen.Due = casefile.StatusOf(p.Machine, file).Due
 	} else if !file.Suspended() { // no step falls due during a suspension

@@ -48,7 +48,7 @@ type process struct {
 	apologised        bool
 	correction        string               // the event of the last correction
 	returns           int                  // returns for rework
-	runs              map[string]*clockRun // by clock
+	runs              map[string]*timerRun // by timer
 	actorUnit         string               // of the officer who made the last move, or asked for the last correction
 
 	next     func() (time.Time, bool)
@@ -66,7 +66,7 @@ func (c *City) spawn(p *process, script func(*process)) {
 	p.pastRoles = map[string]bool{}
 	p.lastMaker = map[string]string{}
 	p.movesMade = map[string]bool{}
-	p.runs = map[string]*clockRun{}
+	p.runs = map[string]*timerRun{}
 
 	// The coroutine yields each instant at which it wants to wake.
 	p.next, p.stop = iter.Pull(func(yield func(time.Time) bool) {
@@ -124,12 +124,12 @@ func (p *process) must(err error) {
 func (p *process) observe() bool {
 	seen := p.readOnceOpened()
 	if p.hasSupplement(&seen) {
-		seen.Due = time.Time{} // the step has no limit now; Due is a clock's
+		seen.Due = time.Time{} // the step has no limit now; Due is a case timer's
 	}
 
 	p.noteChanges(&seen)
 	p.latest = seen
-	p.trackClocks(&seen)
+	p.trackTimers(&seen)
 	p.spawnChildren()
 	return seen.Outcome == ""
 }
@@ -233,8 +233,8 @@ type idlePeriod struct {
 // updateDues takes over due instants that a corrected calendar moved during the period.
 func (r *idlePeriod) updateDues(v *observation) {
 	r.Due = v.Due
-	for i := range min(len(r.Clocks), len(v.Clocks)) {
-		r.Clocks[i].Due = v.Clocks[i].Due
+	for i := range min(len(r.Timers), len(v.Timers)) {
+		r.Timers[i].Due = v.Timers[i].Due
 	}
 }
 
@@ -309,7 +309,7 @@ func (p *process) minutesUntil(t time.Time) int { return p.workingMinutes(p.city
 const maxPause = 3 * workingDay
 
 // timeLeft returns the working minutes that a careful officer plans with: those left in the visit, up to maxPause, but
-// at most half of those left on any running clock that has not expired, because other units need time too. The result
+// at most half of those left on any running timer that has not expired, because other units need time too. The result
 // is at least an eighth of the former, because an officer who gets a case late still does the work.
 func (p *process) timeLeft() int {
 	left := maxPause
@@ -320,8 +320,8 @@ func (p *process) timeLeft() int {
 		left = min(left, p.minutesUntil(v.Due))
 	}
 	least := left / 8
-	for i := range p.latest.Clocks {
-		if k := &p.latest.Clocks[i]; k.Active && !k.Expired && !k.Due.IsZero() {
+	for i := range p.latest.Timers {
+		if k := &p.latest.Timers[i]; k.Active && !k.Expired && !k.Due.IsZero() {
 			left = min(left, p.minutesUntil(k.Due)/2)
 		}
 	}
@@ -342,22 +342,22 @@ func (p *process) shareOfStep(low, high int) int {
 	return p.minutesUntil(p.latest.Due) * p.city.between(low, high) / 100
 }
 
-// clockRun is the latest run of a clock, as observed from outside the engine.
-type clockRun struct {
+// timerRun is the latest run of a timer, as observed from outside the engine.
+type timerRun struct {
 	n              int
 	started, ended time.Time
 	pauses         []calendar.Pause
 }
 
-// trackClocks updates p.runs from an observation. Labels and scripts measure a clock by this record, which is the
+// trackTimers updates p.runs from an observation. Labels and scripts measure a timer by this record, which is the
 // simulator's own view of it: a pause or an end is dated by the latest entry at the time that it is first seen, and
 // not by the timer's Pauses and Stopped.
-func (p *process) trackClocks(v *observation) {
-	for i := range v.Clocks {
-		k := &v.Clocks[i]
+func (p *process) trackTimers(v *observation) {
+	for i := range v.Timers {
+		k := &v.Timers[i]
 		r := p.runs[k.Name]
-		if r == nil || r.n != k.Run { // a clock that starts again keeps none of its earlier pauses
-			r = &clockRun{n: k.Run}
+		if r == nil || r.n != k.Run { // a timer that starts again keeps none of its earlier pauses
+			r = &timerRun{n: k.Run}
 			p.runs[k.Name] = r
 		}
 		r.started = k.Started // a correction may move it
@@ -369,20 +369,20 @@ func (p *process) trackClocks(v *observation) {
 		}
 		if k.Active {
 			r.ended = time.Time{} // the case may have been reopened
-		} else if r.ended.IsZero() { // later observations of an inactive clock must not move its end
+		} else if r.ended.IsZero() { // later observations of an inactive timer must not move its end
 			r.ended = v.At
 		}
 	}
 }
 
-// isRunning reports whether the clock is neither stopped nor paused.
-func (r *clockRun) isRunning() bool {
+// isRunning reports whether the timer is neither stopped nor paused.
+func (r *timerRun) isRunning() bool {
 	n := len(r.pauses)
 	return r.ended.IsZero() && (n == 0 || !r.pauses[n-1].Open())
 }
 
-// clockMinutes returns the working minutes between two instants during which a clock ran.
-func (d *district) clockMinutes(r *clockRun, from, to time.Time) int {
+// timerMinutes returns the working minutes between two instants during which a timer ran.
+func (d *district) timerMinutes(r *timerRun, from, to time.Time) int {
 	sum := d.workingMinutes(from, to)
 	for _, p := range r.pauses {
 		if p.Open() || p.To.After(to) {
@@ -393,8 +393,8 @@ func (d *district) clockMinutes(r *clockRun, from, to time.Time) int {
 	return sum
 }
 
-// percentLeft returns the percentage of a clock's time that is left at an instant.
+// percentLeft returns the percentage of a timer's time that is left at an instant.
 func (p *process) percentLeft(k *sla.Timer, at time.Time) int {
 	r := p.runs[k.Name]
-	return 100 * p.workingMinutes(at, k.Due) / max(1, p.clockMinutes(r, r.started, k.Due))
+	return 100 * p.workingMinutes(at, k.Due) / max(1, p.timerMinutes(r, r.started, k.Due))
 }

@@ -11,10 +11,11 @@ import (
 
 // queueTime is a period in which a case lay in a unit, and nobody touched it.
 type queueTime struct {
-	unit     string    // "" once no clock runs
+	unit     string    // "" once no timer runs
 	arrived  time.Time // when the case came to the unit
 	from, to time.Time // to is zero while the period lasts
-	// limit and allowed are those of the clock that is due last. allowed is zero if there is none, or if the case waits.
+	// limit and allowed are those of the timer that is due last. allowed is zero if there is none, or if the case
+	// waits.
 	limit   calendar.Limit
 	allowed time.Duration
 	// isFinished is set if the period ended because an officer passed the case forward or gave its result.
@@ -47,15 +48,15 @@ func (p *process) queueTimeFrom(at time.Time) queueTime {
 	isWorkDue := p.file.Wait == "" && !p.file.Suspended()
 
 	var lastDue time.Time
-	for _, clock := range p.file.Timers {
-		if !clock.Active {
+	for _, timer := range p.file.Timers {
+		if !timer.Active {
 			continue
 		}
 		next.unit = p.file.Holder.Unit
-		if isWorkDue && clock.Due.After(lastDue) {
-			lastDue = clock.Due
-			next.limit = clock.Limit.Limit
-			next.allowed = p.cal.Between(clock.Started, clock.Due)
+		if isWorkDue && timer.Due.After(lastDue) {
+			lastDue = timer.Due
+			next.limit = timer.Limit.Limit
+			next.allowed = p.cal.Between(timer.Started, timer.Due)
 		}
 	}
 	return next

@@ -444,7 +444,7 @@ func (p *process) weight(mv *procedure.Move, nearest string, byApplicant bool) i
 		}
 		return p.ifEarly(18)
 	// In routine work, only the applicant withdraws a case. An officer who records a withdrawal may be reported for
-	// stopping the clock, so that is left to the scenarios. A void is for a case that was entered by mistake, which a
+	// stopping the timer, so that is left to the scenarios. A void is for a case that was entered by mistake, which a
 	// routine case is not.
 	case p.State(to).Outcome == procedure.Withdrawn && !byApplicant, voids(p.site, p.current(), mv):
 		return 0
@@ -480,7 +480,7 @@ func (p *process) isUsualMove(mv *procedure.Move, nearest string) bool {
 }
 
 // avoidsUnusualMove reports whether an unusual move is ruled out. In a working state each is made at most once, none
-// is made under mainPathOnly, and none leads to a wait in a child case or just before a clock expires.
+// is made under mainPathOnly, and none leads to a wait in a child case or just before a timer expires.
 func (p *process) avoidsUnusualMove(mv *procedure.Move) bool {
 	if p.latest.WaitsFor != "" {
 		return p.isReturnByAgency(mv) // the simulated outside bodies always answer, and return nothing for rework
@@ -489,11 +489,11 @@ func (p *process) avoidsUnusualMove(mv *procedure.Move) bool {
 	return p.mainPathOnly || p.movesMade[mv.Event] || (mustNotWait && p.leadsToWait(p.current(), mv))
 }
 
-// isNearlyLate reports whether a running clock has so little time left that an honest officer would not pause it.
+// isNearlyLate reports whether a running timer has so little time left that an honest officer would not pause it.
 func (p *process) isNearlyLate() bool {
-	clock := p.firstClock()
+	timer := p.firstTimer()
 	least := p.city.intParameter("improper-supplement", "left", 10)
-	return clock != nil && p.percentLeft(clock, p.city.now) < least+percentMargin
+	return timer != nil && p.percentLeft(timer, p.city.now) < least+percentMargin
 }
 
 // isReturnByAgency reports whether a move sends the case back for rework while it waits for an outside body.
@@ -547,8 +547,8 @@ func (p *process) postponesDue(mv *procedure.Move) bool {
 		return true
 	}
 
-	for _, clock := range p.Timers {
-		for _, guarded := range clock.Within.Limits {
+	for _, timer := range p.Timers {
+		for _, guarded := range timer.Within.Limits {
 			dateField := guarded.Limit.Until
 			isDateField := func(need procedure.Need) bool { return need.Name == dateField }
 			if dateField != "" && slices.ContainsFunc(mv.Needs, isDateField) {
@@ -559,10 +559,10 @@ func (p *process) postponesDue(mv *procedure.Move) bool {
 	return false
 }
 
-// ifEarly returns weight while less than half of every clock has run, and 0 afterwards.
+// ifEarly returns weight while less than half of every timer has run, and 0 afterwards.
 func (p *process) ifEarly(weight int) int {
-	for i := range p.latest.Clocks {
-		k := &p.latest.Clocks[i]
+	for i := range p.latest.Timers {
+		k := &p.latest.Timers[i]
 		if k.Active && !k.Due.IsZero() && p.minutesUntil(k.Due) <= p.workingMinutes(p.latest.Received, p.city.now) {
 			return 0
 		}

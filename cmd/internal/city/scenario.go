@@ -212,8 +212,8 @@ func acceptsLooseDocuments(at site) bool {
 	return at.anyMove(func(s *procedure.State, mv *procedure.Move) bool { return attachesDocument(at, s, mv) })
 }
 
-// hasLongClock reports whether a clock runs for more than two working days.
-func hasLongClock(at site) bool {
+// hasLongTimer reports whether a timer runs for more than two working days.
+func hasLongTimer(at site) bool {
 	isLong := func(l procedure.GuardedLimit) bool { return minWorkingDays(l.Limit) > 2 }
 	return slices.ContainsFunc(at.Timers, func(k *procedure.Timer) bool {
 		return slices.ContainsFunc(k.Within.Limits, isLong)

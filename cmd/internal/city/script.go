@@ -71,9 +71,9 @@ func (p *process) isWorkDue() bool {
 	return v.Outcome == "" && v.WaitsFor == "" && !v.Suspended && !v.Due.IsZero()
 }
 
-// hasDays reports whether a clock is running and every running clock has more than two working days left.
+// hasDays reports whether a timer is running and every running timer has more than two working days left.
 func (p *process) hasDays() bool {
-	due := p.firstClockDue()
+	due := p.firstTimerDue()
 	return due != nil && p.minutesUntil(due()) > 2*workingDay
 }
 
@@ -193,7 +193,7 @@ func (p *process) mustWait(d delay) { p.require(p.wait(p.city.between(d.low, d.h
 func (p *process) spend(low, high int) { p.require(p.wait(p.shareOfTimeLeft(low, high))) }
 
 // idlePast leaves the case alone until low to high working hours after an instant. The instant is a function because a
-// corrected calendar may move it. A nil function aborts the script: the clock that it chose has stopped meanwhile.
+// corrected calendar may move it. A nil function aborts the script: the timer that it chose has stopped meanwhile.
 func (p *process) idlePast(instant func() time.Time, low, high int) {
 	p.require(instant != nil)
 
@@ -206,37 +206,37 @@ func (p *process) idlePast(instant func() time.Time, low, high int) {
 	}
 }
 
-// idleUntilDeadline leaves the case alone until its first clock has at most 40 working minutes left.
+// idleUntilDeadline leaves the case alone until its first timer has at most 40 working minutes left.
 func (p *process) idleUntilDeadline() {
 	p.require(p.hasDays())
-	for due := p.firstClockDue(); p.minutesUntil(due()) > 40; {
+	for due := p.firstTimerDue(); p.minutesUntil(due()) > 40; {
 		p.require(p.wait(p.minutesUntil(due()) - p.city.between(10, 39)))
 	}
 }
 
 func (p *process) stepDue() time.Time { return p.latest.Due }
 
-// firstClock returns the running clock that expires first, or nil.
-func (p *process) firstClock() (first *sla.Timer) {
-	for i := range p.latest.Clocks {
-		clock := &p.latest.Clocks[i]
-		isRunning := clock.Active && !clock.Expired && !clock.Due.IsZero()
-		if isRunning && (first == nil || clock.Due.Before(first.Due)) {
-			first = clock
+// firstTimer returns the running timer that expires first, or nil.
+func (p *process) firstTimer() (first *sla.Timer) {
+	for i := range p.latest.Timers {
+		timer := &p.latest.Timers[i]
+		isRunning := timer.Active && !timer.Expired && !timer.Due.IsZero()
+		if isRunning && (first == nil || timer.Due.Before(first.Due)) {
+			first = timer
 		}
 	}
 	return first
 }
 
-// firstClockDue returns a function that gives the due instant of the first clock, or nil if no clock is running.
-func (p *process) firstClockDue() func() time.Time {
-	first := p.firstClock()
+// firstTimerDue returns a function that gives the due instant of the first timer, or nil if no timer is running.
+func (p *process) firstTimerDue() func() time.Time {
+	first := p.firstTimer()
 	if first == nil {
 		return nil
 	}
 	name := first.Name
 	return func() time.Time {
-		return p.latest.Clocks[slices.IndexFunc(p.latest.Clocks, func(k sla.Timer) bool { return k.Name == name })].Due
+		return p.latest.Timers[slices.IndexFunc(p.latest.Timers, func(k sla.Timer) bool { return k.Name == name })].Due
 	}
 }
 

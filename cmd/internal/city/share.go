@@ -128,7 +128,7 @@ func (p *process) labelLate(label Label, missed []sla.PastLimit) {
 }
 
 // missedLimits returns the limits of the whole case that ran out, and the working time for which they ran on. In a
-// request (a child case) without a clock, that is the limit of the step.
+// request (a child case) without a case timer, that is the limit of the step.
 func (p *process) missedLimits() (missed []sla.PastLimit, lateness time.Duration) {
 	timers := p.file.Timers
 	if !p.file.IsStepTimer(sla.Step) {
@@ -143,7 +143,7 @@ func (p *process) missedLimits() (missed []sla.PastLimit, lateness time.Duration
 
 		var countedUntil time.Time // an extension may be missed too, and the time after both dates counts once
 		for _, limit := range append(slices.Clone(timer.Past), current) {
-			// A limit without a due instant, such as that of a clock which never started, cannot be missed.
+			// A limit without a due instant, such as that of a timer which never started, cannot be missed.
 			if !limit.Due.IsZero() && limit.Stopped.After(limit.Due) {
 				missed = append(missed, limit)
 				lateness += runningTime(p.cal, calendar.Later(limit.Due, countedUntil), limit.Stopped, limit.Pauses)
@@ -200,8 +200,8 @@ func (p *process) stepTimes(end time.Time) (steps []*stepTime) {
 	return steps
 }
 
-// restOfTotal returns what the earlier steps left of the first clock, not counting their excess. It is noLimit if the
-// case has no clock, if the first has no due date, or if its latest run began after the step did.
+// restOfTotal returns what the earlier steps left of the first timer, not counting their excess. It is noLimit if the
+// case has no timer, if the first has no due date, or if its latest run began after the step did.
 func (p *process) restOfTotal(t *stepTime, earlier []*stepTime) time.Duration {
 	if len(p.file.Timers) == 0 {
 		return noLimit
@@ -219,17 +219,17 @@ func (p *process) restOfTotal(t *stepTime, earlier []*stepTime) time.Duration {
 			used += runningTime(p.cal, calendar.Later(s.from, total.Started), s.to, total.Pauses)
 		}
 
-		// A step takes only the time in which the clock was running, and no more than its time without the excess.
+		// A step takes only the time in which the timer was running, and no more than its time without the excess.
 		taken := min(used, other.used-other.excess)
 		// The excess of a wait may include the time of earlier waits for the same request, which makes taken negative.
-		// That gives their time back, but no more than they have taken off this clock.
+		// That gives their time back, but no more than they have taken off this timer.
 		if other.stays[0].step.kind == waitForRequests {
 			taken = max(taken, -takenByWaits)
 			takenByWaits += taken
 		}
 		rest -= taken
 	}
-	return max(rest, 0) // the earlier steps may have been allowed more than the whole clock
+	return max(rest, 0) // the earlier steps may have been allowed more than the whole timer
 }
 
 // excessOfRequests returns the largest excess that a request (a child case) of a wait had by the end of that wait. A

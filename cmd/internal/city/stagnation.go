@@ -14,9 +14,9 @@ var stagnationScenarios = []scenario{
 	{"idle", forget, finishJustInTime, nil, nil},
 	{"idle", ignoreDocuments, checkDocumentsSoon, acceptsLooseDocuments, nil},
 	{"idle", leaveInPool, takeLate, nil, nil},
-	{"idle", ignoreWarning, heedWarning, hasLongClock, nil},
-	{"overdue", overrunClock, finishJustInTime, nil, nil},
-	{"overdue", overrunClock, overrunStep, isUndisrupted, nil},
+	{"idle", ignoreWarning, heedWarning, hasLongTimer, nil},
+	{"overdue", overrunTimer, finishJustInTime, nil, nil},
+	{"overdue", overrunTimer, overrunStep, isUndisrupted, nil},
 	{"overdue", shelve, passOnInTime, nil, nil},
 	{"ping-pong", returnAgain, correctOnce, allowsReturns, nil},
 }
@@ -73,17 +73,17 @@ func takeLate(p *process) {
 	p.claim(p.chooseOfficer())
 }
 
-// overrunClock leaves a case idle until a clock has expired.
-func overrunClock(p *process) {
-	p.takeOnSomewhere(func() bool { return p.firstClockDue() != nil })
-	p.idlePast(p.firstClockDue(), 1, 30)
+// overrunTimer leaves a case idle until a timer has expired.
+func overrunTimer(p *process) {
+	p.takeOnSomewhere(func() bool { return p.firstTimerDue() != nil })
+	p.idlePast(p.firstTimerDue(), 1, 30)
 }
 
 // overrunStep takes longer than the step's limit. It is a control only if the case stays in time.
 func overrunStep(p *process) {
 	p.takeOnSomewhere(p.hasDayToSpare)
 	p.idlePast(p.stepDue, 1, 3) // the rest of the spare day is for the work itself, and for the later steps
-	p.require(!slices.ContainsFunc(p.latest.Clocks, func(k sla.Timer) bool { return k.Expired }))
+	p.require(!slices.ContainsFunc(p.latest.Timers, func(k sla.Timer) bool { return k.Expired }))
 }
 
 // isUndisrupted reports whether the site's district is spared a disruption. One could make a case late after all, and
@@ -94,7 +94,7 @@ func isUndisrupted(at site) bool { return at.disruptedAt.IsZero() }
 // late or counts as idle.
 func (p *process) hasDayToSpare() bool {
 	isTooSoon := func(at time.Time) bool { return p.workingMinutes(p.latest.Due, at) < workingDay }
-	if clock := p.firstClock(); clock != nil && isTooSoon(clock.Due) {
+	if timer := p.firstTimer(); timer != nil && isTooSoon(timer.Due) {
 		return false
 	}
 
@@ -128,7 +128,7 @@ func heedWarning(p *process) {
 	p.require(p.wait(p.shareOfStep(10, 80)))
 }
 
-// shelve lets nearly all of a clock run out and then hands the case on without work.
+// shelve lets nearly all of a timer run out and then hands the case on without work.
 func shelve(p *process) {
 	p.takeOnSomewhere(func() bool { return p.hasDays() && p.handsOver() && !p.hasWorked })
 	p.idleUntilDeadline()

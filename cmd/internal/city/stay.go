@@ -36,7 +36,7 @@ const noLimit = -1
 type step struct {
 	kind  stepKind
 	state string
-	// restarts counts how often the case's clocks had started afresh, which gives every step its time again.
+	// restarts counts how often the case's timers had started afresh, which gives every step its time again.
 	restarts int
 	// began tells apart waits and gaps, which never add up. It is zero for work.
 	began time.Time
@@ -104,8 +104,8 @@ func (p *process) stayFrom(at time.Time) (next stay, isOwed bool) {
 	}
 
 	next = stay{from: at, step: step{state: file.State}, state: file.State, limit: p.limitOfVisit()}
-	for _, clock := range file.Timers {
-		next.step.restarts += max(clock.Run-1, 0) // Run is 0 for a clock that has never started
+	for _, timer := range file.Timers {
+		next.step.restarts += max(timer.Run-1, 0) // Run is 0 for a timer that has never started
 	}
 
 	switch file.Wait {

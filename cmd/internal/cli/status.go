@@ -207,7 +207,7 @@ func hintFor(err error) i18n.Text {
 		{noun == errs.NounDistrict, "name the district with --district"},
 		{isName, "see motcua district show"},
 		// The user named a time limit or a journal entry that the case does not have.
-		{noun == errs.NounClock || noun == errs.NounEntry, "see motcua case show"},
+		{noun == errs.NounTimer || noun == errs.NounEntry, "see motcua case show"},
 		{noun == errs.NounTime, "correct the system clock or, if it is right, run motcua recover clock DATE TIME"},
 		// The user asked for a version of a calendar that no district has used. The JSON of a case shows such versions.
 		{noun == errs.NounCalendar, "see motcua case show --json"},

@@ -84,24 +84,24 @@ func ParseDateOrder(s string) (DateOrder, bool) {
 // 2026-03-02T08:05:00, and a date alone becomes its midnight. It returns false if s is
 // not a time in this order.
 func (o DateOrder) reformat(s string) (string, bool) {
-	date, clock := splitDateAndClock(s)
+	date, timeOfDay := splitDateAndTime(s)
 	date, ok := o.reformatDate(date)
 	if !ok {
 		return "", false
 	}
-	clock, ok = reformatClock(clock)
+	timeOfDay, ok = reformatTimeOfDay(timeOfDay)
 	if !ok {
 		return "", false
 	}
 
 	// So far only the lengths of the parts have been checked.
-	text := date + "T" + clock
+	text := date + "T" + timeOfDay
 	_, ok = parseInstant(text, calendar.Zone{})
 	return text, ok
 }
 
-// splitDateAndClock separates the date from the time of day, which may come first or be absent.
-func splitDateAndClock(s string) (date, clock string) {
+// splitDateAndTime separates the date from the time of day, which may come first or be absent.
+func splitDateAndTime(s string) (date, timeOfDay string) {
 	s = strings.TrimSpace(s)
 	separator := strings.IndexAny(s, " Tt")
 	if separator >= 0 && strings.HasSuffix(strings.ToLower(s[:separator]), "oc") { // the t of Oct
@@ -111,12 +111,12 @@ func splitDateAndClock(s string) (date, clock string) {
 	date = s
 	if separator >= 0 {
 		date = strings.TrimSuffix(s[:separator], ",")
-		clock = strings.TrimSpace(s[separator+1:])
+		timeOfDay = strings.TrimSpace(s[separator+1:])
 	}
 	if strings.ContainsAny(date, ":h") { // 08:05 2/3/2026, the Vietnamese order
-		return clock, date
+		return timeOfDay, date
 	}
-	return date, clock
+	return date, timeOfDay
 }
 
 // reformatDate rewrites a date in this order as yyyy-mm-dd. It does not check that the date exists.
@@ -163,18 +163,18 @@ func (o DateOrder) reformatDate(date string) (string, bool) {
 	return year + "-" + padToTwoDigits(month) + "-" + padToTwoDigits(day), true
 }
 
-// reformatClock rewrites a time of day, such as 8h05 or 8:05 PM, as hh:mm:ss with its fraction and offset, if it has
-// them. An empty text is midnight. It does not check that the time exists.
-func reformatClock(clock string) (string, bool) {
-	clock = to24Hour(strings.Replace(clock, "h", ":", 1))
+// reformatTimeOfDay rewrites a time of day, such as 8h05 or 8:05 PM, as hh:mm:ss with its fraction and offset, if it
+// has them. An empty text is midnight. It does not check that the time exists.
+func reformatTimeOfDay(timeOfDay string) (string, bool) {
+	timeOfDay = to24Hour(strings.Replace(timeOfDay, "h", ":", 1))
 	offset := ""
-	if i := strings.IndexAny(clock, "Zz+-"); i >= 0 {
-		offset = strings.ToUpper(clock[i:]) // parseInstant refuses a z in lower case
-		clock = strings.TrimSpace(clock[:i])
+	if i := strings.IndexAny(timeOfDay, "Zz+-"); i >= 0 {
+		offset = strings.ToUpper(timeOfDay[i:]) // parseInstant refuses a z in lower case
+		timeOfDay = strings.TrimSpace(timeOfDay[:i])
 	}
 
 	// A part that is absent stays empty, and is padded to 00. The fraction may follow a decimal comma.
-	hour, rest, _ := strings.Cut(clock, ":")
+	hour, rest, _ := strings.Cut(timeOfDay, ":")
 	minute, rest, _ := strings.Cut(rest, ":")
 	seconds, fraction, hasFraction := strings.Cut(strings.Replace(rest, ",", ".", 1), ".")
 	if hasFraction {
@@ -195,20 +195,20 @@ func padToTwoDigits(s string) string { return "00"[min(len(s), 2):] + s }
 var meridiems = map[string]int{"AM": 0, "SA": 0, "PM": 12, "CH": 12}
 
 // to24Hour rewrites 8:05 PM as 20:05 and returns any other text unchanged.
-func to24Hour(clock string) string {
-	mark := max(0, len(clock)-len("PM"))
-	firstHour, isMarked := meridiems[strings.ToUpper(clock[mark:])]
+func to24Hour(timeOfDay string) string {
+	mark := max(0, len(timeOfDay)-len("PM"))
+	firstHour, isMarked := meridiems[strings.ToUpper(timeOfDay[mark:])]
 	if !isMarked {
-		return clock
+		return timeOfDay
 	}
 
-	hourText, rest, _ := strings.Cut(clock[:mark], ":")
+	hourText, rest, _ := strings.Cut(timeOfDay[:mark], ":")
 	hour, err := strconv.Atoi(hourText)
 	if err != nil {
-		return clock
+		return timeOfDay
 	}
 	if hour < 1 || hour > 12 {
-		return clock
+		return timeOfDay
 	}
 	return strconv.Itoa(firstHour+hour%12) + ":" + strings.TrimSpace(rest)
 }

@@ -25,9 +25,9 @@ func (*namedActs) atEnd(w *world) {
 			steps[i] = skip
 		}
 	}
-	const fewestDays = 3 // that a clock of the town allows
+	const fewestDays = 3 // that a timer of the town allows
 	punctual := w.labelsOf(func(c *view.CaseDetail) bool {
-		return !isConfidential(c) && !isVoided(c) && !hasOverdueClock(c) && c.AgeDays >= fewestDays
+		return !isConfidential(c) && !isVoided(c) && !hasOverdueTimer(c) && c.AgeDays >= fewestDays
 	})
 	erased := w.labelsOf(func(c *view.CaseDetail) bool {
 		return !isConfidential(c) && slices.ContainsFunc(c.Journal, func(e view.Entry) bool { return e.Kind == casefile.Erased })
@@ -68,14 +68,14 @@ func (*namedActs) atEnd(w *world) {
 	w.pair(steps, -1, func(pair *world) {
 		for _, label := range punctual {
 			c, without := w.cases[label], pair.cases[label]
-			if without != nil && hasOverdueClock(without) && workOn(c) == workOn(without) && (c.Ended != nil || w.now.Equal(pair.now)) {
+			if without != nil && hasOverdueTimer(without) && workOn(c) == workOn(without) && (c.Ended != nil || w.now.Equal(pair.now)) {
 				w.fail("case %s is on time only because of a closure, an adoption or a migration, which the audit does not list", label)
 			}
 		}
 	})
 }
 
-func hasOverdueClock(c *view.CaseDetail) bool {
+func hasOverdueTimer(c *view.CaseDetail) bool {
 	return slices.ContainsFunc(c.Timers, func(k view.Timer) bool { return k.Overdue })
 }
 

@@ -93,9 +93,9 @@ func receiptOf(w *world, c *view.CaseDetail) time.Time {
 func standing(c *view.CaseDetail) string {
 	text := fmt.Sprintf("version %d, key %q, state %s, outcome %q",
 		c.Version, c.Application.Key, c.State, deref(c.Outcome))
-	for _, clock := range c.Timers {
-		if clock.Running && clock.Name != sla.Step {
-			text += fmt.Sprintf(", %s due %s", clock.Name, deref(clock.Due).Truncate(time.Second))
+	for _, timer := range c.Timers {
+		if timer.Running && timer.Name != sla.Step {
+			text += fmt.Sprintf(", %s due %s", timer.Name, deref(timer.Due).Truncate(time.Second))
 		}
 	}
 	return text

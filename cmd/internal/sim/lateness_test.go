@@ -44,7 +44,8 @@ func (l *lateness) afterStep(w *world) {
 			w.fail("case %s is no longer late by its account", label)
 		}
 		for _, f := range filter(before.Findings, isLastingDelay) {
-			// A parent that returns to its wait counts its clocks again, and records in new entries those that have run out.
+			// A parent that returns to its wait counts its timers again, and records in new entries those that have run
+			// out.
 			isRecounted := has(casefile.Reopened)
 			isSame := func(g view.Finding) bool {
 				isItsLoop := g.Indicator == "ping-pong" && !g.From.After(f.From)
@@ -126,14 +127,14 @@ func hidesLaterDue(ledger *casefile.PromiseLedger, e *casefile.Entry, before, af
 	})
 }
 
-// checkRecount checks what a corrected calendar did to the clocks of an ended case.
+// checkRecount checks what a corrected calendar did to the timers of an ended case.
 func checkRecount(w *world, label string, e *casefile.Entry, before, after *casefile.Case) {
 	if !before.HasLateWork() {
 		w.fail("entry %d recounts case %s, which was never late", e.Seq, label)
 	}
 	for i, was := range before.Timers {
 		if is := &after.Timers[i]; is.Due.Before(was.Due) || is.Expired && !was.Expired || !is.FirstDue.Equal(was.FirstDue) {
-			w.fail("entry %d of case %s changes the clock %s from %+v to %+v", e.Seq, label, was.Name, was, *is)
+			w.fail("entry %d of case %s changes the timer %s from %+v to %+v", e.Seq, label, was.Name, was, *is)
 		}
 	}
 }

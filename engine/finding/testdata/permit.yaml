@@ -1,4 +1,4 @@
-# A permit whose clock begins anew once the applicant has brought what was missing.
+# A permit whose timer begins anew once the applicant has brought what was missing.
 language: 1
 procedure: permit
 version: 1

@@ -31,7 +31,7 @@ func TestTheDueDateOfAStepThatIsEnteredAgain(t *testing.T) {
 		name, procedure, story string
 		due, allowed           int // in hours
 	}{
-		{"after a supplement that pauses the clock", pausing, supplement, 49, 32},
+		{"after a supplement that pauses the timer", pausing, supplement, 49, 32},
 		{"after one that restarts it", licence, supplement, 73, 32},
 		{"after a return", licence, sentBack, 38, 32},
 		{"after two", licence, sentBack + "\n33 binh submit\n34 chair back reason", 39, 32},

@@ -107,7 +107,7 @@ func TestARefusalThatWasReissuedAsAResultIsNoRefusal(t *testing.T) {
 	}
 }
 
-func TestAReissueGivesNewRowsEvenIfItStartsNoClock(t *testing.T) {
+func TestAReissueGivesNewRowsEvenIfItStartsNoTimer(t *testing.T) {
 	w := newWard(t, edited(licence, "starts: [check, examine]", "starts: [check]"), wardFile)
 	w.play(reachesBinh + `
 		34 binh submit
@@ -138,7 +138,7 @@ func TestTheLatenessOfAllRunsAddsUp(t *testing.T) {
 		late 16: chair 72 (55%), binh 58 (45%)`)
 }
 
-// In each story the applicant comes at hour 21, which restarts the clock, and the desk enters that at hour 101.
+// In each story the applicant comes at hour 21, which restarts the timer, and the desk enters that at hour 101.
 func TestASupplementThatIsEnteredLateIsTheDesksTime(t *testing.T) {
 	const asks = reachesBinh + `
 		14 binh ask lacks=plan reason`

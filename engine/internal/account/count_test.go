@@ -19,7 +19,7 @@ type minute struct {
 	// visit is nil in a gap. Minutes of one gap have the same number.
 	visit *visit
 	gap   int
-	// run is the run of the case clock, or 0 if the clock stood still. extension is what had been added to it by then.
+	// run is the run of the case timer, or 0 if the timer stood still. extension is what had been added to it by then.
 	run, extension int
 	// endsInPass is set if the holder forwarded or released the case after this minute.
 	endsInPass bool
@@ -29,7 +29,7 @@ type minute struct {
 type visit struct {
 	step    string
 	allowed int
-	// run is the latest run of the case clock when the visit began.
+	// run is the latest run of the case timer when the visit began.
 	run int
 	// requests has those that were open when a wait for opinions began.
 	requests []*sheet
@@ -210,7 +210,7 @@ type result struct {
 	Lateness        float64
 }
 
-// count adds a sheet up until a minute. limit is that of each run of the case clock.
+// count adds a sheet up until a minute. limit is that of each run of the case timer.
 func (s *sheet) count(end, limit int) result {
 	r := result{Spans: tally{}, Charges: tally{}, Shares: tally{}}
 

@@ -18,7 +18,7 @@ import (
 
 func init() { testenv.FixProperties(20) }
 
-// totalMinutes is the limit of a generated case. It is short, so that many cases are late, and odd, so that a clock is
+// totalMinutes is the limit of a generated case. It is short, so that many cases are late, and odd, so that a timer is
 // hardly ever stopped just as it runs out.
 const totalMinutes = 3607
 
@@ -424,7 +424,7 @@ func (g *generator) takeBack() {
 	g.note(from)
 }
 
-// isAtWork reports whether the clock runs and no request is open.
+// isAtWork reports whether the timer runs and no request is open.
 func (g *generator) isAtWork() bool {
 	return !g.isSuspended && g.visit.step != "lacking" && len(g.open) == 0
 }
@@ -451,7 +451,7 @@ func (g *generator) void() {
 		return
 	}
 
-	// The clock runs on, unless the case waited for a supplement. The replacement then starts it afresh.
+	// The timer runs on, unless the case waited for a supplement. The replacement then starts it afresh.
 	run := g.run
 	if g.visit.step == "lacking" {
 		run = 0

@@ -25,13 +25,13 @@ func (a *Account) CheckRuling(author string, ruling *casefile.Ruling) *casefile.
 	// Yet the ruling would apply to them as soon as they can be read again.
 	terms := a.termsOf(ruling)
 	if a.lacksReplaced && terms.From.Before(whole(h.Case.Opened)) {
-		return &casefile.Refusal{Code: casefile.CodeClock, Reason: textReplacedUnread}
+		return &casefile.Refusal{Code: casefile.CodeTimer, Reason: textReplacedUnread}
 	}
 
 	// A correction may have taken all its time from a ruling, which can be revoked all the same.
 	parties := a.partiesUnder(terms)
 	if len(parties) == 0 && ruling.Revokes == 0 {
-		return &casefile.Refusal{Code: casefile.CodeClock, Reason: a.whyNothingIsUnder(terms)}
+		return &casefile.Refusal{Code: casefile.CodeTimer, Reason: a.whyNothingIsUnder(terms)}
 	}
 	if ruling.Revokes != 0 { // earlier rulings may apply again
 		parties = append(parties, a.After(ruling).partiesUnder(terms)...)

@@ -43,9 +43,9 @@ type Visit struct {
 	// first is the visit that began the allowance which this one uses. It is nil if that visit had no limit or was
 	// entered under rules edition 4. Such visits share one row for their step and round.
 	first *Visit
-	// isDated reports that the visit lasts until a date, and isOffClock that the total does not run during it. Neither
+	// isDated reports that the visit lasts until a date, and isOffTimer that the total does not run during it. Neither
 	// is set under rules edition 4.
-	isDated, isOffClock bool
+	isDated, isOffTimer bool
 	// wasShownWholeLimit is set under rules edition 4. An officer who kept to that limit is not charged by name.
 	wasShownWholeLimit bool
 	// splitAt is set if the visit is the remainder of a step, and so is allowed only the time from then until Due. It is
@@ -54,9 +54,9 @@ type Visit struct {
 	// formerDue is the due date that an extension has replaced. If it is after splitAt, as after a return, the remainder
 	// is allowed only the time from then.
 	formerDue time.Time
-	// round grows whenever a clock of the case starts afresh, and with each reissue, even if that starts no clock.
+	// round grows whenever a timer of the case starts afresh, and with each reissue, even if that starts no timer.
 	round int
-	// isRest reports that the step gets the rest of the total. total is the clock of the applicant's due date, or nil.
+	// isRest reports that the step gets the rest of the total. total is the timer of the applicant's due date, or nil.
 	isRest bool
 	total  *sla.Timer
 }
@@ -123,8 +123,8 @@ func (r *recorder) visitOf(m *procedure.Machine, c *casefile.Case) *Visit {
 	visit.State = m.State(c.State)
 	// The remainder of a step, which has splitAt, is allowed the time until its due date, and not the rest of the
 	// total.
-	visit.isRest = getsRestBy(visit.State, c.Visit.LimitIndex) && visit.splitAt.IsZero() && !visit.isOffClock
-	// The clock may have no due date, as in a pause that has not ended. The visit then keeps the total that it had.
+	visit.isRest = getsRestBy(visit.State, c.Visit.LimitIndex) && visit.splitAt.IsZero() && !visit.isOffTimer
+	// The timer may have no due date, as in a pause that has not ended. The visit then keeps the total that it had.
 	if total := totalOf(r.history, c); total != nil {
 		visit.total = total
 	}
@@ -149,7 +149,7 @@ func (r *recorder) followTimer(visit *Visit, c *casefile.Case) {
 	}
 
 	total := c.ResultTimer()
-	visit.isOffClock = total == nil || total.Paused()
+	visit.isOffTimer = total == nil || total.Paused()
 	visit.isDated = c.Visit.Limit.Until != ""
 	visit.balance = c.Visit.Balance
 	visit.first = visit
@@ -219,7 +219,7 @@ func (r *recorder) splitVisit(e *history.Entry, at time.Time) {
 	r.visits = append(r.visits, rest)
 }
 
-// restarts returns how often the clocks of a case have started afresh.
+// restarts returns how often the timers of a case have started afresh.
 func restarts(c *casefile.Case) (n int) {
 	for i := range c.Timers {
 		n += max(c.Timers[i].Run-1, 0)
@@ -268,19 +268,19 @@ func allowanceOf(h *history.History, m *procedure.Machine, c *casefile.Case) (du
 	return due, publishedTime
 }
 
-// totalOf returns the run of the clock that sets the applicant's due date while a case stands as c, or nil if no clock
-// does. If the history ends in that run and with a due date, the run has its later extensions and corrections.
+// totalOf returns the run of the case timer that sets the applicant's due date while a case stands as c, or nil if no
+// timer does. If the history ends in that run and with a due date, the run has its later extensions and corrections.
 func totalOf(h *history.History, c *casefile.Case) *sla.Timer {
-	clock := c.ResultTimer()
-	if clock == nil || clock == &c.Visit {
+	timer := c.ResultTimer()
+	if timer == nil || timer == &c.Visit {
 		return nil
 	}
 
-	if final := h.Case.DeclaredTimer(clock.Name); final != nil && final.Run == clock.Run && !final.Due.IsZero() {
+	if final := h.Case.DeclaredTimer(timer.Name); final != nil && final.Run == timer.Run && !final.Due.IsZero() {
 		return final
 	}
-	if clock.Due.IsZero() {
+	if timer.Due.IsZero() {
 		return nil
 	}
-	return clock
+	return timer
 }

@@ -473,8 +473,8 @@ func TestATransferredCaseCannotBeReceivedBeforeItsArrival(t *testing.T) {
 		first := k.open("east", k.upload("plan"))
 		time.Sleep(time.Hour)
 		second := k.transfer("east", first, "west")
-		receivedAt := func(clock string) error {
-			input := map[string]any{engine.KeyStated: "2026-03-02T" + clock, engine.KeyReason: "By the paper receipt"}
+		receivedAt := func(timeOfDay string) error {
+			input := map[string]any{engine.KeyStated: "2026-03-02T" + timeOfDay, engine.KeyReason: "By the paper receipt"}
 			return k.do("west", second, engine.ReceivedEarlier, input)
 		}
 		wantRefusal := func() {

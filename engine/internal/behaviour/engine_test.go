@@ -164,7 +164,7 @@ func TestReopeningIsACaseThatFollows(t *testing.T) {
 		t.Errorf("links: %v, %q", first.Followers, Deref(second.Follows))
 	}
 	if Deref(first.Outcome) != "withdrawn" || first.Timers[0].Running || !second.Timers[0].Due.After(*first.Timers[0].Due) {
-		t.Errorf("clocks: %+v, %+v", first.Timers, second.Timers)
+		t.Errorf("timers: %+v, %+v", first.Timers, second.Timers)
 	}
 	o.Follows = "00000000-0000-7000-8000-000000000001"
 	if _, err := c.OpenCase(t.Context(), o); !errors.Is(err, engine.ErrNotFound) {
@@ -177,8 +177,8 @@ func TestExtend(t *testing.T) {
 	c := VirtualCity(t)
 	id := c.Open("").Case
 	before := c.CaseOf("ward", id).Timers[0].Due
-	extend := func(clock, amount string) (engine.Result, error) {
-		return c.Do(t.Context(), id, Extension(clock, amount))
+	extend := func(timer, amount string) (engine.Result, error) {
+		return c.Do(t.Context(), id, Extension(timer, amount))
 	}
 	if _, err := extend("legal", "4 working days"); RefusalCode(err) != "clock" {
 		t.Fatalf("too much: %v", err)

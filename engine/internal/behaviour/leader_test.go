@@ -139,7 +139,7 @@ func TestAReminderStaysUntilTheHolderActs(t *testing.T) {
 	l.mustSend("son", engine.Command{Event: engine.Remind}, "")
 	after := l.seenBy("son")
 	if diff := cmp.Diff([]any{before.EarliestDue, before.Timers, before.Findings}, []any{after.EarliestDue, after.Timers, after.Findings}); diff != "" {
-		t.Errorf("the reminder changed a clock or a finding:\n%s", diff)
+		t.Errorf("the reminder changed a timer or a finding:\n%s", diff)
 	}
 	if prompts := l.work("an")[0].Prompts; len(prompts) != 1 || prompts[0].Kind != casefile.Reminded || prompts[0].Officer != "an" {
 		t.Errorf("An is shown %+v", prompts)

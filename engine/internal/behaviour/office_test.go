@@ -212,7 +212,7 @@ func TestARequestThatAnOutageHoldsUpHasItsTimeFromItsDelivery(t *testing.T) {
 
 			request := c.Row("survey", sent.ID)
 			if delay := request.Opened.Sub(sent.RequestedAt); delay != wantDelay || request.HasMissedLimit() {
-				t.Errorf("after %v, the request opens %v late with the clocks %+v", outage, delay, request.Timers)
+				t.Errorf("after %v, the request opens %v late with the timers %+v", outage, delay, request.Timers)
 			}
 			c.CheckAudit()
 		})

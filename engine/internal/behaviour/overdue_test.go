@@ -31,7 +31,7 @@ func TestADelayNamesOnlyALimitThatIsStillMissed(t *testing.T) {
 	expect(c, "", id, because("more", "an", march(5, 9)))
 	wantDelay(c, id, 11, 9)
 
-	// A closure that is recorded late lifts the expiry of the 9th, and the clock then expires on the 11th.
+	// A closure that is recorded late lifts the expiry of the 9th, and the timer then expires on the 11th.
 	c = CityRunning(t, Replaced(ProcedureTexts["permit"], "within: 1 working day", "within: 20 working days"))
 	id = c.Open("").Case
 	wantDelay(c, id, 10, 9)

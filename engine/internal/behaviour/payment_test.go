@@ -148,7 +148,7 @@ func TestTheBankCannotConfirmWhatTheCashierHasTaken(t *testing.T) {
 	a.CheckAudit()
 }
 
-// The five working days would end on Monday the 18th, but the clock stands from Tuesday the 12th to Thursday the 21st.
+// The five working days would end on Monday the 18th, but the timer stands from Tuesday the 12th to Thursday the 21st.
 // The days of both moves do not count as used, so all five are left: the 21st, 22nd, 25th, 26th and 27th.
 func TestTheTimeOfAPaymentIsTheApplicants(t *testing.T) {
 	a := chargedSearch(t)
@@ -159,9 +159,9 @@ func TestTheTimeOfAPaymentIsTheApplicants(t *testing.T) {
 	Must(t, a.pay("t1", 15))
 
 	after := a.CaseOf("ward", a.search)
-	for _, clock := range after.Timers {
-		if clock.Name == "legal" && !Deref(clock.Due).Equal(inJanuary(27, 17)) {
-			t.Errorf("due %v", clock.Due)
+	for _, timer := range after.Timers {
+		if timer.Name == "legal" && !Deref(timer.Due).Equal(inJanuary(27, 17)) {
+			t.Errorf("due %v", timer.Due)
 		}
 	}
 

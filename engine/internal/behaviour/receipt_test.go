@@ -317,7 +317,7 @@ func TestABlankTimeOfReceiptOpensNoCase(t *testing.T) {
 	}
 }
 
-func TestABlankValueNamesNoClockAndNoDocument(t *testing.T) {
+func TestABlankValueNamesNoTimerAndNoDocument(t *testing.T) {
 	c := VirtualCity(t)
 	for _, name := range []string{"visit", "form"} {
 		pass := engine.Command{Event: "pass", Actor: "an", Input: map[string]any{name: " "}}

@@ -239,7 +239,7 @@ func TestALapseIsCancelledIfTheApplicantCameInTime(t *testing.T) {
 	wantBlame(c, id, "idle held desk")
 	c.MustDo(id, "supplied", "binh", march(6, 11))
 	if legal := c.Row("ward", id).DeclaredTimer("legal"); len(legal.Pauses) != 1 || !legal.Pauses[0].To.Equal(march(3, 10)) {
-		t.Errorf("the clock does not run from the stated time: %+v", legal)
+		t.Errorf("the timer does not run from the stated time: %+v", legal)
 	}
 	c.CheckAudit()
 }

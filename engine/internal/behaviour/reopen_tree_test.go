@@ -156,7 +156,7 @@ func (f caseTree) want(state, kinds string) {
 	}
 }
 
-// A parent that returns to a wait from before its clock started is no longer late.
+// A parent that returns to a wait from before its timer started is no longer late.
 func TestTheAuditListsAReopeningThatUndoesLateness(t *testing.T) {
 	for days, want := range map[int][]string{1: nil, 4: {"correction by chi"}} {
 		f := newCaseTree(t, "within: 8 working days", "within: 2 working days, starts: [sign]")

@@ -13,10 +13,10 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// eventExtend is engine.Extend, the alias for whichever move extends a clock.
+// eventExtend is engine.Extend, the alias for whichever move extends a timer.
 const eventExtend = "extend"
 
-// prepareExtension replaces Extend with the move that extends the clock, if the command names a clock.
+// prepareExtension replaces Extend with the move that extends the timer, if the command names a timer.
 func (x executor) prepareExtension(ctx context.Context, sub *submission) (err error) {
 	if sub.input.Text(casefile.FieldName) == "" {
 		return nil
@@ -27,7 +27,7 @@ func (x executor) prepareExtension(ctx context.Context, sub *submission) (err er
 	return err
 }
 
-// extensionEvent returns the event of the move that extends the clock which sub names, or a refusal if the current
+// extensionEvent returns the event of the move that extends the timer which sub names, or a refusal if the current
 // state has none. For a retried command it returns the event that was executed before, because the state may have
 // changed since.
 func (x executor) extensionEvent(ctx context.Context, sub *submission) (string, error) {
@@ -45,19 +45,19 @@ func (x executor) extensionEvent(ctx context.Context, sub *submission) (string, 
 		return "", err
 	}
 
-	clock := sub.input.Text(casefile.FieldName)
+	timer := sub.input.Text(casefile.FieldName)
 	moves := current.Machine.State(current.State).Moves
 	for _, move := range moves {
 		for _, extension := range move.Extends {
-			if extension.Timer == clock {
+			if extension.Timer == timer {
 				return move.Event, nil
 			}
 		}
 	}
 
-	// No move extends the clock. The refusal quotes the name as given if the procedure declares no such clock.
-	title := i18n.Verbatim(clock)
-	if declared := current.Machine.Timer(clock); declared != nil {
+	// No move extends the timer. The refusal quotes the name as given if the procedure declares no such timer.
+	title := i18n.Verbatim(timer)
+	if declared := current.Machine.Timer(timer); declared != nil {
 		title = declared.Title
 	}
 	reason := i18n.T("no move in this state extends «%s»", title)
@@ -71,9 +71,9 @@ func (x executor) extensionEvent(ctx context.Context, sub *submission) (string, 
 			title, moves[i].Title)
 	}
 	return "", x.refusalError(ctx, sub, current.Machine, &casefile.Refusal{
-		Code:   casefile.CodeClock,
+		Code:   casefile.CodeTimer,
 		State:  current.State,
-		Names:  []string{clock},
+		Names:  []string{timer},
 		Reason: reason,
 	})
 }

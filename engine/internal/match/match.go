@@ -180,7 +180,7 @@ var notFound = map[errs.Noun]i18n.Msg{
 	errs.NounCase:      "no case «%s»",
 	errs.NounMove:      "no move «%s»",
 	errs.NounFinding:   "no finding «%s»",
-	errs.NounClock:     "no time limit «%s»",
+	errs.NounTimer:     "no time limit «%s»",
 	errs.NounDocument:  "no document «%s»",
 	errs.NounTask:      "no task «%s»",
 }

@@ -177,8 +177,8 @@ func (c *Case) TimeAllowed() string {
 		return allowanceForApplicants(deadlines[0].Within).In(c.Lang)
 	}
 
-	limits := mapSlice(deadlines, func(clock *procedure.Timer) string {
-		return i18n.T("%s: %s", clock.Title, allowanceForApplicants(clock.Within)).In(c.Lang)
+	limits := mapSlice(deadlines, func(timer *procedure.Timer) string {
+		return i18n.T("%s: %s", timer.Title, allowanceForApplicants(timer.Within)).In(c.Lang)
 	})
 	return strings.Join(limits, ". ")
 }

@@ -47,8 +47,8 @@ func NewLabels(machine *procedure.Machine) *Labels {
 	for _, state := range machine.States {
 		labels.States[state.Name] = state.Title
 	}
-	for _, clock := range machine.Timers {
-		labels.Timers[clock.Name] = clock.Title
+	for _, timer := range machine.Timers {
+		labels.Timers[timer.Name] = timer.Title
 	}
 	for _, document := range machine.Documents {
 		labels.Documents[document.Name] = document.Title
@@ -61,7 +61,7 @@ func NewLabels(machine *procedure.Machine) *Labels {
 }
 
 // Or returns the labels together with the states, events and roles that only an earlier version has.
-// A case cannot migrate to a version that lacks its clocks, values or documents.
+// A case cannot migrate to a version that lacks its timers, values or documents.
 func (l *Labels) Or(earlier *Labels) *Labels {
 	merge := func(own, other map[string]i18n.Text) map[string]i18n.Text {
 		all := maps.Clone(other)

@@ -61,7 +61,7 @@ func (c *Case) standingMessage() string {
 		sentences = append(sentences, c.say("We apologise for the delay."))
 	}
 
-	// Promised is nil if no running clock has a date. While the case waits for the applicant, the date depends on
+	// Promised is nil if no running timer has a date. While the case waits for the applicant, the date depends on
 	// them, so it is given only together with an apology.
 	if progress.Promised != nil && (isApologetic || !isWaiting) {
 		sentences = append(sentences, c.promiseMessage(&progress))

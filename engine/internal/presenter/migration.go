@@ -101,8 +101,8 @@ func (c *Case) movedDues(e *casefile.Entry) []string {
 	for i := range e.TimerChanges {
 		change := &e.TimerChanges[i]
 		title := i18n.T("Limit of the step")
-		if clock := c.Machine.Timer(change.Timer); clock != nil {
-			title = clock.Title
+		if timer := c.Machine.Timer(change.Timer); timer != nil {
+			title = timer.Title
 		}
 
 		old := c.File.Timer(change.Timer)

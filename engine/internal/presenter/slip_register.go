@@ -31,7 +31,7 @@ func (c *Case) RegisterRow() view.SlipCase {
 		HandedOver: day(c.History.HandedOver()),
 	}
 
-	// No date is promised if, for example, the procedure has no clock or states its limit only in words.
+	// No date is promised if, for example, the procedure has no case timer or states its limit only in words.
 	if due, _ := PromisedDue(c.File.Timers); !due.IsZero() {
 		note := view.ProvisionalNote(view.IsProvisional(cal, due)).In(c.Lang)
 		row.Due = cal.Zone().FormatDate(cal.DueDate(due)) + note

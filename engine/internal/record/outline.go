@@ -74,7 +74,7 @@ func encodeOutline(machine *procedure.Machine, file *casefile.Case) (string, err
 // ListedStatus returns the status of a case with the dates that its holder works to.
 func ListedStatus(machine *procedure.Machine, file *casefile.Case) casefile.Status {
 	// The date for which the case waited has come. It is no deadline that anybody has missed, because nobody could act
-	// earlier. So the visit's timer is left out, and only the clocks set a due date.
+	// earlier. So the visit's timer is left out, and only the case timers set a due date.
 	if file.Wait == procedure.WaitsForDate && file.Visit.Expired {
 		afterWait := *file
 		afterWait.Visit.Active = false
@@ -83,7 +83,7 @@ func ListedStatus(machine *procedure.Machine, file *casefile.Case) casefile.Stat
 	status := casefile.StatusOf(machine, file)
 
 	// Once the requested documents have arrived, the holder must act next. The visit's timer measured the applicant's
-	// wait and is paused, so the earliest date of the clocks serves as that of the step.
+	// wait and is paused, so the earliest date of the case timers serves as that of the step.
 	if file.Supplied {
 		status.StepDue = status.Due
 	}

@@ -285,7 +285,7 @@ var acts = []attack{
 		o.adopt(march(9, 10), "licence", 3, append(slices.Clip(fifteenDays), "within: 30 days", "within: 20 days")...) // covers the tracks
 		o.open(march(9, 11), "later")
 		o.adopt(march(9, 12), "licence", 4, "  legal: {title", "  other: {title", "paused_in: [lacking]", "starts: [lookup]")
-		o.open(march(9, 13), "unclocked")
+		o.open(march(9, 13), "untimed")
 		o.open(march(9, 13), "waiting")
 		for _, version := range []int{4, 3, 2} {
 			o.now = o.now.Add(time.Minute)
@@ -302,11 +302,11 @@ var acts = []attack{
 		o.do(march(10, 9), "waiting", "an", "request")
 		o.do(march(16, 9), "prompt", "an", "grant")
 		o.do(march(16, 9), "ordinary", "an", "grant")
-		for _, name := range []string{"favoured", "later", "unclocked"} {
+		for _, name := range []string{"favoured", "later", "untimed"} {
 			o.do(march(20, 9), name, "an", "grant")
 		}
 		o.do(march(20, 9), "waiting", engine.ActorApplicant, "withdraw")
-		o.lists("adoption by command line: favoured, later, unclocked")
+		o.lists("adoption by command line: favoured, later, untimed")
 	}},
 	{"a lax copy of a procedure has another name", func(s *scene) {
 		o := newOffice(s)
@@ -483,7 +483,7 @@ var acts = []attack{
 		}
 		o.now = march(17, 9)
 		o.lists()
-		o.countsLate(1) // the clock runs on, so only the stuck case has missed its date
+		o.countsLate(1) // the timer runs on, so only the stuck case has missed its date
 	}},
 	{"the reason of a refusal is erased", func(s *scene) {
 		o := newOffice(s)

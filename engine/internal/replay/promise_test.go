@@ -7,7 +7,7 @@ import (
 	"github.com/motcua/motcua/engine"
 )
 
-// waits are the replacements by which the licence can wait for a fee, which pauses its clock, and for the tax office,
+// waits are the replacements by which the licence can wait for a fee, which pauses its timer, and for the tax office,
 // which does not.
 var waits = []string{
 	"paused_in: [lacking]", "paused_in: [lacking, paying]",
@@ -175,7 +175,7 @@ var ownWordActs = []attack{
 		o.do(march(16, 9), "unfinished", "an", "grant")
 		o.do(march(17, 9), "unfinished", "an", "reissue")
 		o.do(march(20, 9), "unfinished", "an", "grant")
-		o.lists("promise: unfinished", "adoption by command line: unfinished") // version 1 restarts no clock
+		o.lists("promise: unfinished", "adoption by command line: unfinished") // version 1 restarts no timer
 	}},
 	{"a case is granted in time, and the work goes on in another", func(s *scene) {
 		o := newWaitingOffice(s, "closed", "done")
@@ -206,7 +206,7 @@ var ownWordActs = []attack{
 
 		o.lists("promise: first")
 	}},
-	{"a step gets more time in a procedure without a clock", func(s *scene) {
+	{"a step gets more time in a procedure without a case timer", func(s *scene) {
 		o := newOffice(s)
 		adopt := func(at time.Time, version int, small string) {
 			o.adopt(at, "errand", version, "clocks:\n  legal:", "#",

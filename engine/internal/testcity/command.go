@@ -34,11 +34,11 @@ func PermitOpening(id string) engine.Opening {
 	}}
 }
 
-// Extension returns the command with which An extends a case clock an hour after [Monday].
-func Extension(clock, amount string) engine.Command {
+// Extension returns the command with which An extends a case timer an hour after [Monday].
+func Extension(timer, amount string) engine.Command {
 	return engine.Command{
 		ID: "extension", Event: engine.Extend, Actor: "an", At: Monday.Add(time.Hour),
-		Input: map[string]any{"field": clock, "extend-" + clock: amount, engine.KeyReason: "bận"},
+		Input: map[string]any{"field": timer, "extend-" + timer: amount, engine.KeyReason: "bận"},
 	}
 }
 

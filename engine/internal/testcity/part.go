@@ -49,7 +49,7 @@ func PartTexts() map[string]string {
       studied: {title: Đã có kết quả | Studied, after: all children, to: asked}
   agreed:`,
 	).Replace(study)
-	// The permit's clock is not paused while the opinions are awaited. The applicant then keeps the promised date, and
+	// The permit's timer is not paused while the opinions are awaited. The applicant then keeps the promised date, and
 	// tests can check that a child's request for documents does not move it.
 	permit := strings.NewReplacer(
 		"    moves:\n      answered:", `      second: {procedure: opinion, at: police, with: {question: form, about: name}}

@@ -339,7 +339,7 @@ func (g generator) askTwice() {
 	g.nameLastChild("objection", "objection.2")
 }
 
-// voidAndReplace enters a case of the backlog, voids it, and opens a case that takes over its clock.
+// voidAndReplace enters a case of the backlog, voids it, and opens a case that takes over its timer.
 func (g generator) voidAndReplace() {
 	g.openCase("voided", "binh", engine.Opening{Procedure: "licence", Received: "2026-11-05T09:00"}, values{"reason": "From the paper register"})
 	g.do("voided", "binh", "tiep_nhan", nil)

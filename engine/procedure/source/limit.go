@@ -153,7 +153,7 @@ func resolveShared(d *procedure.Definition) {
 	}
 }
 
-// copiedTimerLimits returns an error for each state that says "within: as CLOCK".
+// copiedTimerLimits returns an error for each state that says "within: as TIMER".
 func copiedTimerLimits(d *procedure.Definition) (faults []procedure.Fault) {
 	for _, state := range d.States {
 		name := state.Within.As
@@ -225,7 +225,7 @@ var sentence = regexp.MustCompile(`^\p{Lu}\S* .*\S`)
 var (
 	grouped   = regexp.MustCompile(`^[0-9]+[.,][0-9]{3} `)
 	fraction  = regexp.MustCompile(`^[0-9]+[.,/][0-9]+ (months?|years?|tháng|năm)$`)
-	clockTime = regexp.MustCompile(`([0-9]{1,2})[hHg]([0-9]{2})?$`)
+	timeOfDay = regexp.MustCompile(`([0-9]{1,2})[hHg]([0-9]{2})?$`)
 )
 
 // limitHint suggests what to write instead of an invalid limit.
@@ -242,8 +242,8 @@ func limitHint(n *node) i18n.Text {
 		return i18n.T("three digits after the point could be thousands; leave the point out, or write hours")
 	case fraction.MatchString(s):
 		return i18n.T("months have no fractions; write days")
-	case clockTime.MatchString(s):
-		m := clockTime.FindStringSubmatch(s)
+	case timeOfDay.MatchString(s):
+		m := timeOfDay.FindStringSubmatch(s)
 		return i18n.T("write the time of day as «%02s:%02s»", m[1], m[2])
 	}
 	return i18n.Text{}

@@ -120,7 +120,7 @@ func TestTheProcedureOfARunOfSteps(t *testing.T) {
 			t.Errorf("%s (-want +got):\n%s", name, diff)
 		}
 		if !request.IsSteps() || request.IsOpinion() || request.Version != 3 || len(request.Timers) != 1 {
-			t.Errorf("%s is no run of steps of version 3 with one clock", request.Name)
+			t.Errorf("%s is no run of steps of version 3 with one timer", request.Name)
 		}
 	}
 
@@ -142,7 +142,7 @@ func TestAPeriodIsNotTheLimitOfARequest(t *testing.T) {
 
 	_, _, faults := extract(t, append(noLimit, warns, "deadline: false")...)
 	if got := formatFaults(faults); !strings.Contains(got, "states.at_archive.within: C07") {
-		t.Errorf("with a period as its only clock, the faults are:\n%s", got)
+		t.Errorf("with a period as its only timer, the faults are:\n%s", got)
 	}
 }
 

@@ -141,10 +141,10 @@ func TestAWaitPausesTheTotalForCalendarDays(t *testing.T) {
 	}
 
 	// Only a supplement at s1 restarts the total. s5 starts it too, but as the step that reissues a result.
-	clock := def.Timers[0]
+	timer := def.Timers[0]
 	want := "[s1 s5] [supplement collect collect_refusal] [supplement_s5 supplement_s6 s2 s3]"
-	if got := fmt.Sprint(clock.Starts, clock.Stops, clock.PausedIn); got != want {
-		t.Errorf("the clock starts, stops and pauses in\n%s, want\n%s", got, want)
+	if got := fmt.Sprint(timer.Starts, timer.Stops, timer.PausedIn); got != want {
+		t.Errorf("the timer starts, stops and pauses in\n%s, want\n%s", got, want)
 	}
 }
 

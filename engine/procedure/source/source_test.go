@@ -113,7 +113,7 @@ func TestAHintNamesSomethingOfTheKindThatIsMissing(t *testing.T) {
 	base = strings.Replace(base, "data:\n", "data:\n  visit_on: {type: date, title: Ngày | Date}\n", 1)
 	for _, c := range []struct{ old, misspelt, want string }{
 		{"after: expiry", "after: until vist_on", "visit_on"},
-		{"after: expiry", "after: until legl", ""}, // a clock is no field
+		{"after: expiry", "after: until legl", ""}, // a timer is no field
 		{"after: expiry", "after: expiry of legl", "legal"},
 		{"within: 30 days", "within: [{when: floors > 2, within: 9 days}, until vist_on]", "visit_on"},
 		{"by: [applicant, desk]", "by: [aplicant, desk]", "applicant"},

@@ -1,4 +1,4 @@
-# An extension of a clock that is not there.
+# An extension of a timer that is not there.
 language: 1
 procedure: sample
 version: 1

@@ -1,4 +1,4 @@
-# A clock that starts where it stops.
+# A timer that starts where it stops.
 language: 1
 procedure: sample
 version: 1

@@ -1,4 +1,4 @@
-# A clock that pauses where an office works.
+# A timer that pauses where an office works.
 language: 1
 procedure: sample
 version: 1

@@ -1,4 +1,4 @@
-# An extension of another kind than the clock.
+# An extension of another kind than the timer.
 language: 1
 procedure: sample
 version: 1

@@ -1,4 +1,4 @@
-# A clock runs where there is no limit.
+# A timer runs where there is no limit.
 language: 1
 procedure: sample
 version: 1

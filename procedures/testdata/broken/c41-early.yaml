@@ -1,4 +1,4 @@
-# A clock ends while an office works on: a warning.
+# A timer ends while an office works on: a warning.
 language: 1
 procedure: sample
 version: 1

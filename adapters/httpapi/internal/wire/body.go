@@ -18,7 +18,7 @@ func (in *Input) UnmarshalJSON(data []byte) error {
 // Form is the payload of a command. The options of a case say which input each move takes.
 type Form struct {
 	For     string `json:"for,omitempty" maxLength:"128" doc:"Who the caller acts for: an officer on leave, or applicant"`
-	Input   Input  `json:"input,omitempty" maxProperties:"200" doc:"The values that the form of the move asks for. A key is the name of a field or document, or reason, lacks, items, unit, officer, answer, field, stated, duplicate_of, extend-CLOCK, unit-CHILD or item-N. A value has its JSON type or is text. A document is a list of upload ids, or on_paper. A list of one counts as its element, and an empty value as absent. The event rule takes from, to, held_by and charge, or else revoke. The events request.ask, request.extend and request.recall take request, and the first two due" example:"{\"copies\": 2}"`
+	Input   Input  `json:"input,omitempty" maxProperties:"200" doc:"The values that the form of the move asks for. A key is the name of a field or document, or reason, lacks, items, unit, officer, answer, field, stated, duplicate_of, extend-TIMER, unit-CHILD or item-N. A value has its JSON type or is text. A document is a list of upload ids, or on_paper. A list of one counts as its element, and an empty value as absent. The event rule takes from, to, held_by and charge, or else revoke. The events request.ask, request.extend and request.recall take request, and the first two due" example:"{\"copies\": 2}"`
 	Finding string `json:"finding,omitempty" maxLength:"128" doc:"For answer_finding, optional: a finding that the answer must cover, even if it has one already"`
 }
 

@@ -18,7 +18,7 @@ import (
 )
 
 // procedureFile is a procedure in which a case can alternate between two states for ever. Like real ones, it has a
-// clock, a limit for each visit, and a guard on its data.
+// timer, a limit for each visit, and a guard on its data.
 //
 //i18n:keep sample
 const procedureFile = `language: 1

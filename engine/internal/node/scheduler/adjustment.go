@@ -139,8 +139,8 @@ func isRecounted(e *casefile.Entry, d *casefile.DeadlineEvent) bool {
 
 func movedDue(m *procedure.Machine, change *sla.Change) MovedDue {
 	due := MovedDue{Timer: change.Timer, From: change.OldDue, To: change.Due}
-	if clock := m.Timer(change.Timer); clock != nil {
-		due.Title = clock.Title
+	if timer := m.Timer(change.Timer); timer != nil {
+		due.Title = timer.Title
 	}
 	return due
 }

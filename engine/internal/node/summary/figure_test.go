@@ -37,7 +37,7 @@ var askingItself = strings.NewReplacer(
 ).Replace(Ward)
 
 // newCity returns the police and a ward. An opinion can make a permit late, because silence does not end it and the
-// clock runs meanwhile.
+// timer runs meanwhile.
 func newCity(t *testing.T, s store.Store, ward string) *City {
 	c := OpenCity(t, engine.Config{Store: s, Calendars: procedures.Calendar, Procedures: func(name string) ([]byte, error) {
 		edits := strings.NewReplacer("Silence, after: expiry, ", "Silence, ", "paused_in: [ask], ", "")

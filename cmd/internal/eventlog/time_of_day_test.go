@@ -2,7 +2,7 @@ package eventlog
 
 import "testing"
 
-func TestClocksAsPeopleWriteThem(t *testing.T) {
+func TestTimesOfDayAsPeopleWriteThem(t *testing.T) {
 	for text, want := range map[string]string{
 		"13/1/2026 8:05 CH":     "2026-01-13T20:05:00",
 		"13/1/2026 12:05:07 am": "2026-01-13T00:05:07",
