@@ -78,7 +78,7 @@ func (s *sourceCode) closedSets() []closedSet {
 		ofType("PartyKind", "Whom working time is charged to.", "account.Kind", "view.Party.Kind"),
 		ofType("SpanReason", "Why the time of a span went by. The first that applies decides.", "account.Reason", "view.Span.Reason"),
 		ofType("Part", "How a party is involved in a finding.", "finding.Part"),
-		ofType("PromiseStatus", "What has become of a first promise.", "casefile.PromiseStatus", "?promise"),
+		ofType("PromiseStatus", "What has become of a first promise.", "casefile.FirstPromiseStatus", "?promise"),
 		ofType("Voucher", "On whose word a deduction rests.", "casefile.Voucher"),
 		ofType("RefusalCode", "Why a command is not possible.", "casefile.Code"),
 		ofType("ExceptionKind", "How a district differs from the standard.", "admin.ExceptionKind"),

@@ -70,7 +70,7 @@ func (c *call) findInput(text string) (at inputText, found bool) {
 // echo.
 var quotedPattern = regexp.MustCompile(`«[^»]*»|"(?:[^"\\]|\\.)+"`)
 
-// redact replaces the caller's input that a message quotes with an ellipsis, because the API promises that a problem
+// redact replaces the caller's input that a message quotes with an ellipsis, because the API guarantees that a problem
 // is safe to log, and the input may be personal. The names that the procedure declares stay, unless machine is nil, as
 // for an error that is no refusal. It also returns the place of one of the quoted inputs, or "" if it finds none.
 func (c *call) redact(message string, machine *procedure.Machine) (redacted, place string) {

@@ -61,7 +61,7 @@ func TestWhatTheDeskDoesInTheApplicantsNameIsTold(t *testing.T) {
 	f.move(receipt.Number, "an", "agree", nil)
 	f.visit("").scan(receipt).expect(http.StatusOK, "ghi nhận «Đồng ý» thay ông, bà")
 
-	f.expectListed(view.CheckPromise, number)
+	f.expectListed(view.CheckFirstPromise, number)
 }
 
 func TestADraftDoesNotPassForTheResult(t *testing.T) {
@@ -106,7 +106,7 @@ func TestAWithdrawalByMistakeIsNotListed(t *testing.T) {
 	number := f.visit("hoa").apply().number()
 	f.move(number, "an", "withdraw", nil)
 	f.move(number, "an", engine.Reopen, input{"reason": "Rút nhầm hồ sơ"})
-	f.expectListed(view.CheckPromise, "")
+	f.expectListed(view.CheckFirstPromise, "")
 }
 
 func TestTheAdviceOnAFileSuitsItsField(t *testing.T) {

@@ -30,7 +30,7 @@ func auditText(audit view.Audit, lang i18n.Lang) string {
 	}
 	p.auditDates(&audit)
 	p.auditFigures(audit.Figures)
-	p.auditPromises(&audit, len(audit.Figures))
+	p.auditFirstPromises(&audit, len(audit.Figures))
 	if !audit.IsUnverified { // a failed audit may not have hashed every log
 		p.Line("%s: %s", p.Say("Fingerprint"), ShortFingerprint(audit.Fingerprint))
 	}

@@ -28,7 +28,7 @@ func TestAuditFiguresIncludeAnOfficeThatOnlyGivesOpinions(t *testing.T) {
 func TestTheAuditShowsTheDistrictsWithMostToExplainFirst(t *testing.T) {
 	audit := view.Audit{Figures: make([]view.AuditFigures, 6), Passed: view.Passed{BuckPassing: 3, Explained: 1}}
 	audit.Figures = append(audit.Figures,
-		view.AuditFigures{District: "slow", Promises: map[casefile.PromiseStatus]int64{casefile.PromiseLate: 1}},
+		view.AuditFigures{District: "slow", FirstPromises: map[casefile.FirstPromiseStatus]int64{casefile.FirstPromiseLate: 1}},
 		view.AuditFigures{District: "passer", BuckPassing: 2, Explained: 1})
 
 	text := AuditSummary{Audit: audit}.Text(i18n.EN)
@@ -46,11 +46,11 @@ func TestTheSummaryOfAnAuditFitsOnOneScreen(t *testing.T) {
 	audit := view.Audit{Passed: view.Passed{BuckPassing: 30}}
 	for i := range int64(30) {
 		name := fmt.Sprint("w", i)
-		promises := map[casefile.PromiseStatus]int64{casefile.PromiseKept: 2, casefile.PromiseUnconfirmed: i + 1}
-		audit.Figures = append(audit.Figures, view.AuditFigures{District: name, Promises: promises, BuckPassing: 1})
+		promises := map[casefile.FirstPromiseStatus]int64{casefile.FirstPromiseKept: 2, casefile.FirstPromiseUnconfirmed: i + 1}
+		audit.Figures = append(audit.Figures, view.AuditFigures{District: name, FirstPromises: promises, BuckPassing: 1})
 		audit.Findings = append(audit.Findings,
 			view.AuditFinding{Check: view.Check(fmt.Sprint("check", i%20)), District: name, Message: i18n.Verbatim("it")},
-			view.AuditFinding{Check: view.CheckPromise, Count: i + 1, Cases: strings.Fields("a b c d e f g")})
+			view.AuditFinding{Check: view.CheckFirstPromise, Count: i + 1, Cases: strings.Fields("a b c d e f g")})
 	}
 
 	text := AuditSummary{Audit: audit, DetailsOption: "--details"}.Text(i18n.EN)
@@ -78,10 +78,10 @@ func TestTheSummaryOfAnAuditFitsOnOneScreen(t *testing.T) {
 }
 
 func TestTheSummarySaysWhyItsSampleExceedsItsTable(t *testing.T) {
-	promises := map[casefile.PromiseStatus]int64{casefile.PromiseUnconfirmed: 18}
+	promises := map[casefile.FirstPromiseStatus]int64{casefile.FirstPromiseUnconfirmed: 18}
 	audit := view.Audit{
-		Figures:  []view.AuditFigures{{District: "ward", Promises: promises}},
-		Findings: []view.AuditFinding{{Check: view.CheckPromise, Count: 23}},
+		Figures:  []view.AuditFigures{{District: "ward", FirstPromises: promises}},
+		Findings: []view.AuditFinding{{Check: view.CheckFirstPromise, Count: 23}},
 	}
 
 	const want = "23 cases rest on the office's word; the table counts 18, the others being confidential or counted in"

@@ -457,7 +457,7 @@ func TestOnlyAnErasureSearchesForCopiesOfAnItem(t *testing.T) {
 	}
 }
 
-func TestTheFileIsSetAsPromised(t *testing.T) {
+func TestTheFileIsSetAsDocumented(t *testing.T) {
 	s := create(t, false)
 	defer s.Close()
 	for pragma, want := range map[string]string{

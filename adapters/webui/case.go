@@ -47,7 +47,7 @@ type casePage struct {
 	Prompts      []promptNote
 	// EarlierVisits says why little time is left for the step, or is "".
 	EarlierVisits string
-	Promise       *view.FirstPromise
+	FirstPromise  *view.FirstPromise
 
 	Values, ResultValues       []valueRow
 	Documents, ResultDocuments []documentRow
@@ -203,8 +203,8 @@ func (req *request) newCasePage(detail *view.CaseDetail) casePage {
 		Way:           detail.Way(req.lang),
 	}
 	// Without a deduction or an earlier case, the first promise only repeats the due date.
-	if len(deref(detail.Promise).Deductions) > 0 || len(detail.Trail) > 0 {
-		page.Promise = detail.Promise
+	if len(deref(detail.FirstPromise).Deductions) > 0 || len(detail.Trail) > 0 {
+		page.FirstPromise = detail.FirstPromise
 	}
 	req.addResult(&page, detail)
 	return page

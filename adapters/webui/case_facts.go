@@ -171,10 +171,10 @@ func (req *request) dueFact(c *view.CaseDetail) caseFact {
 		fact.Note = view.Capitalise(view.LongDue(c.Calendar, *c.ResultDue, now).In(req.lang))
 	case hasPausedTimer(c):
 		fact.Value = view.Capitalise(req.say("paused"))
-	case c.Promise != nil && len(c.Trail) > 0: // no timer runs here, but the applicant has been given a date
+	case c.FirstPromise != nil && len(c.Trail) > 0: // no timer runs here, but the applicant has been given a date
 		fact.Label = req.say("First promise")
 		fact.HasProof = false // the earlier case has it
-		fact.Value = view.Capitalise(view.LongDue(c.Calendar, c.Promise.Due, now).In(req.lang))
+		fact.Value = view.Capitalise(view.LongDue(c.Calendar, c.FirstPromise.Due, now).In(req.lang))
 	default:
 		fact.Value = req.say("No due date")
 	}

@@ -259,7 +259,7 @@ func (b *filterBuilder) titleOf(name, value string) string {
 	case "procedure":
 		title = b.procedureTitle
 	case "promise":
-		if value == string(casefile.PromiseKept) {
+		if value == string(casefile.FirstPromiseKept) {
 			title = b.say("promise::kept")
 		}
 	case "family":

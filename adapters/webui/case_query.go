@@ -57,7 +57,7 @@ func (q *caseQuery) params() []listParam {
 		{name: "states", names: &q.Report.States, label: "Steps: %s"},
 		{name: "unassigned", flag: &q.Report.Unassigned, label: "Without an officer"},
 		{name: "outcome", text: &q.Outcome, label: "Outcome: %s"},
-		{name: "promise", text: (*string)(&q.Report.Promise), label: "First promise: %s"},
+		{name: "promise", text: (*string)(&q.Report.FirstPromise), label: "First promise: %s"},
 		{name: "waits_for", text: (*string)(&q.Report.WaitsFor), label: "Waits for: %s"},
 		{name: "other_waits", flag: &q.Report.OtherWaits, label: "Waiting for an applicant, a date or a request"},
 		{name: "agency", text: &q.Report.Agency, label: "Another office: %s"},

@@ -51,7 +51,7 @@ func TestTheSenderOfATransferKnowsWhereTheCaseWent(t *testing.T) {
 	}
 }
 
-func TestTheReceiverOfATransferSeesReasonAndPromiseFirst(t *testing.T) {
+func TestTheReceiverOfATransferBeginsWithReasonAndFirstPromise(t *testing.T) {
 	act := newReceivingWards(t)
 	number := act.fileCase("Vũ Văn Ba")
 	act.move(number, "an", "submit") // five working days from Monday 16 November
@@ -68,7 +68,7 @@ func TestTheReceiverOfATransferSeesReasonAndPromiseFirst(t *testing.T) {
 	act.check(err)
 	text := render.Text(detail, i18n.EN)
 	if !strings.Contains(text, "Heron Lane") || !strings.Contains(text, "The first due date given was 23/11/2026") {
-		t.Errorf("the terminal lacks the reason or the promise:\n%s", text)
+		t.Errorf("the terminal lacks the reason or the first promise:\n%s", text)
 	}
 }
 

@@ -47,7 +47,7 @@ type partyRow struct {
 	IsTotal, isUnit bool
 
 	Received, BuckPassing, Explained figure
-	OnTime, PromiseKept              rate
+	OnTime, FirstPromiseKept         rate
 	workloadCells
 	Excess figure // in seconds
 	Trend  trend
@@ -99,7 +99,7 @@ var partyColumns = []partyColumn{{
 	value: func(row *partyRow) float64 { return row.OnTime.share() },
 }, {
 	name: "promise", title: "First promise kept",
-	value: func(row *partyRow) float64 { return row.PromiseKept.share() },
+	value: func(row *partyRow) float64 { return row.FirstPromiseKept.share() },
 }, {
 	name: "pending", title: "Holds now", isDescending: true, isOfUnits: true,
 	value: func(row *partyRow) float64 { return float64(row.Pending.N) },
@@ -193,16 +193,16 @@ func (b *cityBuilder) countsRow(district, unit string, counts report.Counts) par
 	}
 
 	period := b.doc.Period
-	kept := view.ReportFilter{OnTimeIn: period, Promise: casefile.PromiseKept}
+	kept := view.ReportFilter{OnTimeIn: period, FirstPromise: casefile.FirstPromiseKept}
 	explained := count(counts.Explained, view.ReportFilter{PassedIn: period, Explained: true})
 	explained.Text = b.say("%d more explained", explained.N)
 	return partyRow{
-		Received:    count(counts.Received, view.ReportFilter{ReceivedIn: period}),
-		OnTime:      b.rate(count(counts.OnTime, view.ReportFilter{OnTimeIn: period}), counts.Due()),
-		PromiseKept: b.rate(count(counts.PromiseKept, kept), counts.Promised),
-		BuckPassing: count(counts.BuckPassing, view.ReportFilter{PassedIn: period}),
-		Explained:   explained,
-		missed:      counts.Missed,
+		Received:         count(counts.Received, view.ReportFilter{ReceivedIn: period}),
+		OnTime:           b.rate(count(counts.OnTime, view.ReportFilter{OnTimeIn: period}), counts.Due()),
+		FirstPromiseKept: b.rate(count(counts.FirstPromiseKept, kept), counts.FirstPromised),
+		BuckPassing:      count(counts.BuckPassing, view.ReportFilter{PassedIn: period}),
+		Explained:        explained,
+		missed:           counts.Missed,
 	}
 }
 

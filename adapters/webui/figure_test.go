@@ -17,8 +17,8 @@ var (
 	digits       = regexp.MustCompile(`\d+`)
 )
 
-// claimOf returns how many cases the content of a link promises. That is 0 if it has no number, and -1 for an amount of
-// time, which has at least one case behind it.
+// claimOf returns how many cases the content of a link announces. That is 0 if it has no number, and -1 for an amount
+// of time, which has at least one case behind it.
 func claimOf(content string) int {
 	if dots := strings.Count(content, `class="m-dot`); dots > 0 { // a card of the map
 		return dots

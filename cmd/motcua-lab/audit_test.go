@@ -127,14 +127,14 @@ type naiveCase struct {
 	waitedOnLeave  bool                 // somebody who could have worked on it was on leave
 	hasOwnWord     bool                 // somebody other than the applicant or the parent postponed a due date
 	isDropped      bool                 // somebody other than the applicant ended it without a decision
-	promised       map[string]time.Time // the earliest due date of each timer, also in earlier cases
+	firstPromised  map[string]time.Time // the earliest due date of each timer, also in earlier cases
 	legal          map[string]time.Time // the last one
 	worked         []time.Time          // when officers made entries
 }
 
 func (c *naiveCase) read(t *testing.T, eng *engine.Engine, id string) {
 	c.runs = map[[2]any]sla.Timer{}
-	c.promised, c.legal = map[string]time.Time{}, map[string]time.Time{}
+	c.firstPromised, c.legal = map[string]time.Time{}, map[string]time.Time{}
 	for e, err := range eng.Operator().Journal(t.Context(), id, 0) {
 		check(t, err)
 		if visit := c.Visit; e.Kind.ChangesState() && c.Started() && c.Wait == "" {
@@ -171,14 +171,14 @@ func (c *naiveCase) noteDueDates(e *casefile.Entry) {
 		c.isDropped = isOwnWord && e.Outcome != procedure.Done && e.Outcome != procedure.Refused
 	}
 	if e.Kind == casefile.Opened {
-		for _, earlier := range c.Predecessor.Promises {
-			c.promised[earlier.Timer] = earlier.Due
+		for _, earlier := range c.Predecessor.FirstPromises {
+			c.firstPromised[earlier.Timer] = earlier.Due
 			c.hasOwnWord = true
 		}
 	}
 
 	for _, k := range c.Timers {
-		c.promised[k.Name] = calendar.Sooner(c.promised[k.Name], calendar.Sooner(k.FirstDue, k.Due))
+		c.firstPromised[k.Name] = calendar.Sooner(c.firstPromised[k.Name], calendar.Sooner(k.FirstDue, k.Due))
 		isLater := k.Due.After(cmp.Or(c.legal[k.Name], k.FirstDue)) || e.Kind == casefile.Recomputed
 		c.hasOwnWord = c.hasOwnWord || (isOwnWord && isLater)
 		c.legal[k.Name] = cmp.Or(k.Due, c.legal[k.Name])
@@ -190,7 +190,7 @@ func (c *naiveCase) noteDueDates(e *casefile.Entry) {
 func (c *naiveCase) needsOwnWord() bool {
 	end := cmp.Or(c.settled, c.now)
 	return slices.ContainsFunc(c.Timers, func(k sla.Timer) bool {
-		return !k.Expired && (end.After(c.legal[k.Name]) || (c.hasOwnWord && end.After(c.promised[k.Name])))
+		return !k.Expired && (end.After(c.legal[k.Name]) || (c.hasOwnWord && end.After(c.firstPromised[k.Name])))
 	})
 }
 
@@ -258,7 +258,7 @@ func (c *naiveCase) mayGain(kind view.Check, national *calendar.Calendar) bool {
 		return len(national.Hours(date)) > 0 && len(c.calendar.Hours(date)) == 0
 	}
 	switch kind {
-	case view.CheckPromise:
+	case view.CheckFirstPromise:
 		return c.Parent.Case == "" && (c.isDropped || c.needsOwnWord())
 	case view.CheckOwnWord:
 		return c.Parent.Case != "" && c.needsOwnWord()

@@ -119,7 +119,7 @@ func (b *benchFlags) resolve(app *cli.App, given func(flag string) bool) (err er
 		return cli.BadInput("--years starts two databases of its own; leave out --db")
 	}
 	if b.Years > 0 && !given("cases") {
-		b.Cases = 5000 // with --years, Cases is the number for each year, and the flag's help promises this one
+		b.Cases = 5000 // with --years, Cases is the number for each year, and the flag's help states this one
 	}
 
 	// These benchmarks replace the comparison with the ceiling, which needs Districts. Giving --districts brings it

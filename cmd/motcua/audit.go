@@ -64,7 +64,7 @@ sealed entries and you have not accepted that restore with --accept.`),
 
 	flags := app.Flags(cmd)
 	flags.Add(&replay.showsDetails, "--details", "List every district, and everything that is to be explained")
-	flags.Add((*string)(&replay.period), "--period PERIOD", "Count promises and findings for the cases received in this period, such as 2026-03 or 2026-Q1")
+	flags.Add((*string)(&replay.period), "--period PERIOD", "Count first promises and findings for the cases received in this period, such as 2026-03 or 2026-Q1")
 	flags.Add(&replay.sealFolder, "--seals FOLDER", "Compare the database with the seals in this folder")
 	flags.Add(&replay.until, "--until TIME", "Ignore seals received after this time, such as those that are newer than the copy")
 	flags.Add(&replay.accepted, "--accept CODE", "Accept the restore with this code, although it has lost sealed entries")

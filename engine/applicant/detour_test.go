@@ -317,7 +317,7 @@ func (s *telling) count() {
 	for _, district := range []string{"town", "village", "hamlet"} {
 		counts := overview.District(district).Counts
 		received += counts.Received
-		promised += counts.Promised
+		promised += counts.FirstPromised
 		due += counts.Due()
 	}
 	s.counts = fmt.Sprintf("%d received, %d promised, %d on time or missed", received, promised, due)

@@ -176,8 +176,8 @@ func Sealed(
 
 type periodKey struct{}
 
-// WithPeriod returns a context in which an audit counts promises and buck-passing only for the cases that were received
-// in a period. It still checks every case. An empty or invalid period selects all.
+// WithPeriod returns a context in which an audit counts first promises and buck-passing only for the cases that were
+// received in a period. It still checks every case. An empty or invalid period selects all.
 func WithPeriod(ctx context.Context, period view.Period) context.Context {
 	return context.WithValue(ctx, periodKey{}, period)
 }

@@ -11,8 +11,8 @@ type Origin struct {
 	Received time.Time
 	// WasLate reports that a case of the application was transferred after it had missed a due date.
 	WasLate bool
-	// WasPromised reports that one was transferred with a first promise, too late to pass that on.
-	WasPromised bool
+	// WasFirstPromised reports that one was transferred with a first promise, too late to pass that on.
+	WasFirstPromised bool
 }
 
 // Application returns the origin of the case's application. number is the case's own, which its journal lacks.
@@ -28,6 +28,6 @@ func (c *Case) Application(number string) Origin {
 		}
 	}
 	origin.WasLate = origin.WasLate || c.wasTransferredLate()
-	origin.WasPromised = origin.WasPromised || c.brokePromiseByTransfer()
+	origin.WasFirstPromised = origin.WasFirstPromised || c.brokeFirstPromiseByTransfer()
 	return origin
 }

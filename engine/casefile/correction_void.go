@@ -64,7 +64,7 @@ func (c *Case) applyEndInPlace(e *Entry) {
 	c.Outcome = e.Outcome
 	c.Voided = e.Kind == Voided
 	c.TransferredTo = e.TransferredTo
-	c.fold.endingBreaksPromise = e.BreaksPromise
+	c.fold.endingBreaksFirstPromise = e.BreaksFirstPromise
 	c.Suspension = Suspension{}
 	c.fold.parentMove = ""
 

@@ -42,7 +42,7 @@ func TestAResubmittedCaseKeepsItsAge(t *testing.T) {
 			Since: at("2026-03-02 09:00"), Due: at("2026-03-04 09:00"),
 			HeldFrom: at("2026-03-02 09:00"), HeldUntil: at("2026-03-04 10:00"),
 		}},
-		Promises: []FirstPromise{
+		FirstPromises: []FirstPromise{
 			{Timer: "legal", Due: at("2026-03-16 17:00"), NextVoucher: VouchedByApplicant},
 			{Timer: "total", Due: at("2026-04-14 00:00"), NextVoucher: VouchedByApplicant}, // day 40 is a Saturday
 		},

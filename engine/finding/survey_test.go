@@ -39,7 +39,7 @@ func TestAPeriodAndAUnit(t *testing.T) {
 	want := finding.Sum{
 		Filed: finding.Tally{
 			Carried: 1, New: 1, OnTime: 1, Missed: 1, Results: 1, Worked: 81 * time.Hour, Ages: []int{5},
-			FirstPromises: finding.PromiseCounts{Late: 1}, Due: finding.Outcomes{InTime: 1, Overdue: 1}, Promised: finding.Outcomes{InTime: 1, Overdue: 1},
+			FirstPromises: finding.FirstPromiseCounts{Late: 1}, Due: finding.Outcomes{InTime: 1, Overdue: 1}, Promised: finding.Outcomes{InTime: 1, Overdue: 1},
 		},
 		// The permit was settled in the period, and the letter became late in it.
 		Units: []finding.UnitWork{

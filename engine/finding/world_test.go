@@ -83,7 +83,7 @@ var codesReference = sync.OnceValues(func() (string, error) {
 	return section, err
 })
 
-// checkArguments fails unless a finding that states a condition has every argument that the reference promises.
+// checkArguments fails unless a finding that states a condition has every argument that the reference lists.
 func checkArguments(t testing.TB, f *finding.Finding) {
 	t.Helper()
 	section, err := codesReference()
@@ -101,7 +101,7 @@ func checkArguments(t testing.TB, f *finding.Finding) {
 	row, _, _ = strings.Cut(row, "` |")
 	for argument := range strings.SplitSeq(row, "`, `") {
 		if !has[argument] {
-			t.Errorf("reference/codes.md promises the argument %s, which this finding lacks: %+v", argument, *f)
+			t.Errorf("reference/codes.md lists the argument %s, which this finding lacks: %+v", argument, *f)
 		}
 	}
 }

@@ -55,7 +55,7 @@ func TestAClosureOfAprilCorrectsMarch(t *testing.T) {
 	if want := (finding.Outcomes{InTime: 1, Stopped: 1, Late: 1, Within: 1}); after.Cases.Due != want {
 		t.Errorf("by the due date: %+v, want %+v", after.Cases.Due, want)
 	}
-	if want := (finding.PromiseCounts{Confirmed: 1, Unconfirmed: 1, Late: 2}); after.Cases.FirstPromises != want {
+	if want := (finding.FirstPromiseCounts{Confirmed: 1, Unconfirmed: 1, Late: 2}); after.Cases.FirstPromises != want {
 		t.Errorf("by the first promise: %+v, want %+v", after.Cases.FirstPromises, want)
 	}
 	i := slices.IndexFunc(after.Units, func(u report.UnitReport) bool { return u.Unit == "office" })
@@ -75,7 +75,7 @@ func TestAClosureOfAprilCorrectsMarch(t *testing.T) {
 
 	overview, err := report.For(c.Client).Overview(t.Context(), report.OverviewQuery{Period: "2026-03"})
 	Must(t, err)
-	if got, want := overview.Districts[0].Counts, (report.Counts{Received: 4, OnTime: 2, Missed: 1, Promised: 3}); got != want {
+	if got, want := overview.Districts[0].Counts, (report.Counts{Received: 4, OnTime: 2, Missed: 1, FirstPromised: 3}); got != want {
 		t.Errorf("the overview has %+v, want %+v", got, want)
 	}
 	c.CheckAudit()

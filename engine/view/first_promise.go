@@ -8,9 +8,9 @@ import (
 
 // FirstPromise is the earliest due date that a matter was ever given, in this case or in an earlier one.
 type FirstPromise struct {
-	Due        time.Time              `json:"due"`        // that date
-	Status     casefile.PromiseStatus `json:"status"`     // what has become of it
-	Deductions []Deduction            `json:"deductions"` // whatever has moved the legal date later, in order
+	Due        time.Time                   `json:"due"`        // that date
+	Status     casefile.FirstPromiseStatus `json:"status"`     // what has become of it
+	Deductions []Deduction                 `json:"deductions"` // whatever has moved the legal date later, in order
 	// Message gives the date and the status in the reader's language.
 	Message string `json:"-"`
 }

@@ -183,9 +183,9 @@ func (w *wardStory) forgetPassword() {
 }
 
 func (w *wardStory) closeForStorm() {
-	before := w.promise()
+	before := w.headline()
 	w.administer("/admin/closure", "Ngày", inDays(1), "Đến hết ngày", inDays(14), "Lý do", "Bão số 3")
-	if after := w.promise(); after == before {
+	if after := w.headline(); after == before {
 		w.Errorf("after a storm the result is still promised for %s", after)
 	}
 }
@@ -259,8 +259,8 @@ func (w *wardStory) signIn(login string) {
 	w.desk.Submit("Đăng nhập")
 }
 
-// promise returns the headline of the open dossier, which says when it is due.
-func (w *wardStory) promise() string {
+// headline returns the headline of the open dossier, which says when it is due.
+func (w *wardStory) headline() string {
 	w.desk.Open(w.started["https_url"] + w.paperwork)
 	return w.desk.Eval(`document.querySelector(".facts > :last-child").innerText`)
 }

@@ -45,7 +45,7 @@ func (*namedActs) atEnd(w *world) {
 	}
 	isListed := func(label string, checks ...view.Check) bool {
 		return slices.ContainsFunc(verdict.Findings, func(f view.AuditFinding) bool {
-			hasAuthor := f.By != "" || f.Check == view.CheckPromise // a deduction names its entry
+			hasAuthor := f.By != "" || f.Check == view.CheckFirstPromise // a deduction names its entry
 			return hasAuthor && slices.Contains(checks, f.Check) && slices.Contains(f.Cases, w.cases[label].Number)
 		})
 	}
@@ -60,7 +60,7 @@ func (*namedActs) atEnd(w *world) {
 		}
 	}
 	punctual = slices.DeleteFunc(punctual, func(label string) bool {
-		return isListed(label, view.CheckClosure, view.CheckAdoption, view.CheckPromise)
+		return isListed(label, view.CheckClosure, view.CheckAdoption, view.CheckFirstPromise)
 	})
 	if len(punctual) == 0 {
 		return

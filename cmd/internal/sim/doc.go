@@ -48,8 +48,8 @@
 //
 // Joining is compulsory. testdata/operations.txt must name an action, or a reason why there is none, for each
 // operation of the library, each route and each command. A new GET route, move or built-in event takes part by itself.
-// Write an action as a user would act, and never for one bug. If the feature makes a promise that no invariant covers,
-// add one.
+// Write an action as a user would act, and never for one bug. If the feature gives a guarantee that no invariant
+// covers, add one.
 //
 // # Limits
 //

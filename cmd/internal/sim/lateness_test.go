@@ -9,8 +9,8 @@ import (
 )
 
 // lateness: no correction or migration hides that a case or a step was late, and no correction wins time unless a head has
-// confirmed it and the promise shows it. A migration moves no case. A closure never makes an ended case late, and leaves
-// its first due dates.
+// confirmed it and the first promise shows it. A migration moves no case. A closure never makes an ended case late, and
+// leaves its first due dates.
 type lateness struct {
 	lateSteps int // in the accounts after the previous step
 }
@@ -93,7 +93,7 @@ func (*lateness) atEnd(w *world) {
 	for _, label := range sortedKeys(w.cases) {
 		c, open := w.readCase(w.cases[label].ID), &casefile.Case{} // open is the case when it last was so
 		last := open
-		var ledger casefile.PromiseLedger
+		var ledger casefile.FirstPromiseLedger
 		w.fold(c.ID, func(e *casefile.Entry, after *casefile.Case) {
 			ledger.Step(after, e)
 			if e.Correction != nil && e.Child.ID == "" && !last.Ended() && hidesLaterDue(&ledger, e, last, after) {
@@ -113,7 +113,7 @@ func (*lateness) atEnd(w *world) {
 }
 
 // hidesLaterDue reports whether an entry has postponed the legal date without a deduction on the office's word.
-func hidesLaterDue(ledger *casefile.PromiseLedger, e *casefile.Entry, before, after *casefile.Case) bool {
+func hidesLaterDue(ledger *casefile.FirstPromiseLedger, e *casefile.Entry, before, after *casefile.Case) bool {
 	was, is := before.Timer("legal"), after.Timer("legal")
 	if was == nil || is == nil || was.Due.IsZero() || !is.Due.After(was.Due) {
 		return false
@@ -122,7 +122,7 @@ func hidesLaterDue(ledger *casefile.PromiseLedger, e *casefile.Entry, before, af
 	isOfEntry := func(d casefile.Deduction) bool {
 		return d.Entry == e.Seq && d.To.Equal(is.Due) && d.VouchedBy == casefile.VouchedByOffice
 	}
-	return !slices.ContainsFunc(ledger.Promises, func(p casefile.FirstPromise) bool {
+	return !slices.ContainsFunc(ledger.FirstPromises, func(p casefile.FirstPromise) bool {
 		return slices.ContainsFunc(p.Deductions, isOfEntry)
 	})
 }

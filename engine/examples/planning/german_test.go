@@ -121,7 +121,7 @@ var quotedName = regexp.MustCompile("`(\\w+)`")
 // setString sets a field whose type is a kind of string.
 func setString[T ~string](field *T, value string) { *field = T(value) }
 
-// Each code of the reference is worded from the arguments that the reference promises for it. The tests of package
+// Each code of the reference is worded from the arguments that the reference lists for it. The tests of package
 // view check that those are the arguments which the engine gives.
 func TestEveryCodeInGerman(t *testing.T) {
 	text, err := os.ReadFile("../../../cmd/motcua/docs/reference/codes.md")

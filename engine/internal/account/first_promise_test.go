@@ -33,35 +33,35 @@ var pausingLicence = edited(licence,
   lacking:
 `)
 
-// promisedFor89 returns a ward whose case was received at hour 1, and is being examined.
-func promisedFor89(t *testing.T) *ward {
+// firstPromisedFor89 returns a ward whose case was received at hour 1, and is being examined.
+func firstPromisedFor89(t *testing.T) *ward {
 	w := newWardAskingProvince(t, pausingLicence)
 	w.play("1 em open complex=false\n2 em pass unit=land")
 	return w
 }
 
-// wantPromise compares the first promise, written as "hour status, hours voucher, …", and checks that only the list of
-// its status has the case.
-func (w *ward) wantPromise(want string) {
+// wantFirstPromise compares the first promise, written as "hour status, hours voucher, …", and checks that only the
+// list of its status has the case.
+func (w *ward) wantFirstPromise(want string) {
 	w.t.Helper()
 	client := w.engine.Operator().InDistrict("ward")
 	c, err := client.Case(w.t.Context(), w.id)
 	w.must(err)
 
-	got := fmt.Sprint(hours(w.history().Entries[0].DayCalendar.Between(instant(0), c.Promise.Due)), " ", c.Promise.Status)
-	for _, d := range c.Promise.Deductions {
+	got := fmt.Sprint(hours(w.history().Entries[0].DayCalendar.Between(instant(0), c.FirstPromise.Due)), " ", c.FirstPromise.Status)
+	for _, d := range c.FirstPromise.Deductions {
 		got += fmt.Sprint(", ", hours(time.Duration(d.Seconds)*time.Second), " ", d.VouchedBy)
 	}
 	if got != want {
 		w.t.Errorf("the first promise is %q, want %q", got, want)
 	}
 
-	for _, status := range []casefile.PromiseStatus{"late", "pending", "kept", "confirmed", "unconfirmed"} {
-		list, err := client.Cases(w.t.Context(), view.Query{Report: view.ReportFilter{Promise: status}})
+	for _, status := range []casefile.FirstPromiseStatus{"late", "pending", "kept", "confirmed", "unconfirmed"} {
+		list, err := client.Cases(w.t.Context(), view.Query{Report: view.ReportFilter{FirstPromise: status}})
 		w.must(err)
 		isListed := slices.ContainsFunc(list.Cases, func(listed view.ListedCase) bool { return listed.ID == w.id })
-		if isListed != (status == c.Promise.Status) {
-			w.t.Errorf("a case that is %s is listed as %s: %t", c.Promise.Status, status, isListed)
+		if isListed != (status == c.FirstPromise.Status) {
+			w.t.Errorf("a case that is %s is listed as %s: %t", c.FirstPromise.Status, status, isListed)
 		}
 	}
 }
@@ -102,14 +102,14 @@ func TestWhateverMovesTheLegalDateIsDeducted(t *testing.T) {
 		"replaced":            {"10 em correction.void reason\n10 head correction.confirm\n11 em open complex=true\n90", "89 unconfirmed, 32 office"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			w := promisedFor89(t)
+			w := firstPromisedFor89(t)
 			w.play(test.story)
-			w.wantPromise(test.want)
+			w.wantFirstPromise(test.want)
 		})
 	}
 }
 
-func TestACorrectedReceiptLeavesTheEarliestPromise(t *testing.T) {
+func TestACorrectedReceiptLeavesTheEarliestFirstPromise(t *testing.T) {
 	w := newWard(t, licence, wardFile)
 	w.play("21 em open")
 	for _, stated := range []string{"5", "15"} {
@@ -118,22 +118,22 @@ func TestACorrectedReceiptLeavesTheEarliestPromise(t *testing.T) {
 			w.play("22 head correction.confirm")
 		}
 	}
-	w.wantPromise("93 pending, 10 office")
+	w.wantFirstPromise("93 pending, 10 office")
 }
 
 // The miss has no working time under the new calendar, so the applicant's two hours would cover it.
 func TestADayOffDeclaredAfterwardsIsTheOfficesWord(t *testing.T) {
-	w := promisedFor89(t)
+	w := firstPromisedFor89(t)
 	w.play("2 binh ask reason\n3 applicant supplied\n10 binh submit\n11 chair sign\n94 kim issue\n99")
-	w.wantPromise("89 late, 2 applicant")
+	w.wantFirstPromise("89 late, 2 applicant")
 
 	w.load(askingProvince + `closures: [{date: "2026-03-17", title: Repairs}]`)
 	w.play("101")
-	w.wantPromise("89 unconfirmed, 2 applicant, 8 office")
+	w.wantFirstPromise("89 unconfirmed, 2 applicant, 8 office")
 }
 
 func TestAMigrationToALongerLimitIsDeducted(t *testing.T) {
-	w := promisedFor89(t)
+	w := firstPromisedFor89(t)
 	w.publish(edited(pausingLicence, "version: 1", "version: 2", "88 working", "98 working"))
 	w.load(edited(askingProvince, "version: 1", "version: 2"))
 	w.play("10")
@@ -141,14 +141,14 @@ func TestAMigrationToALongerLimitIsDeducted(t *testing.T) {
 	migration := engine.Migration{Procedure: "licence", From: 1, To: 2, Reason: "A wrong limit", By: "quan"}
 	_, err := w.engine.Operator().InDistrict("ward").Migrate(t.Context(), migration)
 	w.must(err)
-	w.wantPromise("89 pending, 10 office")
+	w.wantFirstPromise("89 pending, 10 office")
 }
 
-func TestDeductionsLeadFromThePromiseToTheLegalDate(t *testing.T) {
+func TestDeductionsLeadFromTheFirstPromiseToTheLegalDate(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		h := generate(t).history()
 		promise := h.FirstPromise()
-		if isLate := promise.Status == casefile.PromiseLate; isLate != account.Of(h).IsLate() {
+		if isLate := promise.Status == casefile.FirstPromiseLate; isLate != account.Of(h).IsLate() {
 			t.Errorf("the status %s disagrees with the account", promise.Status)
 		}
 

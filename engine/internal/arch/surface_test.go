@@ -80,7 +80,7 @@ func exportedMethods(o *types.TypeName) (methods []*types.Func) {
 	return slices.DeleteFunc(methods, func(m *types.Func) bool { return !m.Exported() })
 }
 
-// Whatever is exported is a promise. This test makes each new one show in a review.
+// Whatever is exported is a commitment. This test makes each new one show in a review.
 func TestSurface(t *testing.T) {
 	const file = "testdata/surface.txt"
 	got := surface(load(t).sorted())

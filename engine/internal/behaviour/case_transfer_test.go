@@ -202,8 +202,8 @@ func TestATransferCountsAgainstItsSenderOnly(t *testing.T) {
 
 		query := report.OverviewQuery{Period: view.WeeksUntil(calendar.DateOf(time.Now().Date())+1, 8)}
 		for ward, want := range map[string]report.Counts{
-			"east": {Received: 1, Missed: 1, Promised: 1, BuckPassing: 1},
-			"west": {Received: 1, OnTime: 1, Promised: 1, PromiseKept: 1},
+			"east": {Received: 1, Missed: 1, FirstPromised: 1, BuckPassing: 1},
+			"west": {Received: 1, OnTime: 1, FirstPromised: 1, FirstPromiseKept: 1},
 		} {
 			for _, scope := range []string{ward, ""} {
 				doc, err := report.For(k.InDistrict(scope)).Overview(t.Context(), query)
@@ -294,9 +294,9 @@ func TestAVoidedSuccessorDoesNotCancelTheFirstPromise(t *testing.T) {
 		time.Sleep(48 * time.Hour)
 		Must(t, k.RunOnce(t.Context()))
 
-		again, want := k.CaseOf("east", k.open("east", nil)), k.CaseOf("east", first).Promise.Due
-		if len(again.Trail) != 1 || !again.Promise.Due.Equal(want) {
-			t.Errorf("the refiling has the trail %v and the promise %v, want one case and %v", again.Trail, again.Promise.Due, want)
+		again, want := k.CaseOf("east", k.open("east", nil)), k.CaseOf("east", first).FirstPromise.Due
+		if len(again.Trail) != 1 || !again.FirstPromise.Due.Equal(want) {
+			t.Errorf("the refiling has the trail %v and the first promise %v, want one case and %v", again.Trail, again.FirstPromise.Due, want)
 		}
 		k.CheckAudit()
 	})

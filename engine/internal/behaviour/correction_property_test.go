@@ -270,7 +270,7 @@ func (w *erring) checkTime(id string) {
 // checkDues checks what each correction of a case did to its timers, and counts the corrections.
 func (w *erring) checkDues(id string, seen map[string]int) {
 	c, open := &casefile.Case{}, &casefile.Case{} // open is the case when it last was so
-	var ledger casefile.PromiseLedger
+	var ledger casefile.FirstPromiseLedger
 	for _, e := range w.Entries("ward", id) {
 		wasEnded := c.Ended()
 		if !wasEnded {
@@ -317,7 +317,7 @@ func (w *erring) checkDues(id string, seen map[string]int) {
 }
 
 // hidesLaterDue reports whether an entry has postponed the legal date without a deduction on the office's word.
-func hidesLaterDue(ledger *casefile.PromiseLedger, e *casefile.Entry, before, after *casefile.Case) bool {
+func hidesLaterDue(ledger *casefile.FirstPromiseLedger, e *casefile.Entry, before, after *casefile.Case) bool {
 	was, is := before.Timer("legal"), after.Timer("legal")
 	if was == nil || is == nil || was.Due.IsZero() || !is.Due.After(was.Due) {
 		return false
@@ -326,7 +326,7 @@ func hidesLaterDue(ledger *casefile.PromiseLedger, e *casefile.Entry, before, af
 	isOfEntry := func(d casefile.Deduction) bool {
 		return d.Entry == e.Seq && d.To.Equal(is.Due) && d.VouchedBy == casefile.VouchedByOffice
 	}
-	return !slices.ContainsFunc(ledger.Promises, func(p casefile.FirstPromise) bool {
+	return !slices.ContainsFunc(ledger.FirstPromises, func(p casefile.FirstPromise) bool {
 		return slices.ContainsFunc(p.Deductions, isOfEntry)
 	})
 }

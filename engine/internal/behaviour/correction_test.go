@@ -209,7 +209,7 @@ func wantInTimeByReceipt(c *City, id string, received, due time.Time) {
 	verdict, err := audit.Store(c.T.Context(), c.Store, nil)
 	Must(c.T, err)
 	tellsGain := func(f view.AuditFinding) bool {
-		return f.Check == view.CheckPromise && strings.Contains(f.Message.EN, "working time gained")
+		return f.Check == view.CheckFirstPromise && strings.Contains(f.Message.EN, "working time gained")
 	}
 	if !verdict.OK || !slices.ContainsFunc(verdict.Findings, tellsGain) {
 		c.T.Errorf("the audit gives %+v, want it to pass and list the time gained", verdict)

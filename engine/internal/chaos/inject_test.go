@@ -17,7 +17,7 @@ var deck = []string{
 	"rob", "rob", "rob",
 }
 
-// injectFaults injects faults until the time is up and the whole deck was played, or a promise is broken.
+// injectFaults injects faults until the time is up and the whole deck was played, or a guarantee is broken.
 func (s *storm) injectFaults(ctx context.Context) error {
 	var cards []string
 	end := time.Now().Add(s.lasts)

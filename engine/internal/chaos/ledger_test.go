@@ -7,7 +7,7 @@ import (
 	"github.com/google/uuid"
 )
 
-// ledger collects what the nodes of a storm have reported, and the broken promises. It
+// ledger collects what the nodes of a storm have reported, and the broken guarantees. It
 // is safe for concurrent use.
 type ledger struct {
 	mu     sync.Mutex
@@ -48,7 +48,7 @@ func newLedger() *ledger {
 	return &ledger{tries: map[uuid.UUID]*try{}, said: map[string]int{}, fences: map[string][]fenced{}}
 }
 
-// fault records a broken promise.
+// fault records a broken guarantee.
 func (l *ledger) fault(format string, args ...any) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -62,7 +62,7 @@ func (l *ledger) faultLocked(format string, args ...any) {
 	}
 }
 
-// broken returns the first broken promises.
+// broken returns the first broken guarantees.
 func (l *ledger) broken() []string {
 	l.mu.Lock()
 	defer l.mu.Unlock()

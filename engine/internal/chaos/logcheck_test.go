@@ -8,9 +8,9 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 )
 
-// Each broken promise gets its own complaint. The checks must notice even faults that no
+// Each broken guarantee gets its own complaint. The checks must notice even faults that no
 // store in this repository has any more.
-func TestTheLogCheckNoticesABrokenPromise(t *testing.T) {
+func TestTheLogCheckNoticesABrokenGuarantee(t *testing.T) {
 	const command, other = "01900000-0000-7000-8000-000000000001", "01900000-0000-7000-8000-000000000002"
 	noon := time.Date(2026, 3, 2, 5, 0, 0, 0, time.UTC)
 	heard := func(l *ledger, what string, at time.Time, seq int64) {

@@ -1,4 +1,4 @@
-// Package chaos shows that many nodes on one PostgreSQL keep the engine's promises while
+// Package chaos shows that many nodes on one PostgreSQL keep the engine's guarantees while
 // nodes are killed, paused and given wrong clocks, the server crashes, connections are
 // cut and leases run out. It has only tests.
 //

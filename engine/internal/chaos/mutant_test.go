@@ -25,7 +25,7 @@ const (
 //
 // There is no mutant without the fence check. Commands fire most of what falls due, so
 // a storm meets a write under a lost lease only by luck. The store suite shows that the
-// check is there, and TestTheLogCheckNoticesABrokenPromise that a storm would complain.
+// check is there, and TestTheLogCheckNoticesABrokenGuarantee that a storm would complain.
 var mutants = []struct {
 	name, guard, instead string
 	plain                string        // an index to make non-unique, and its columns

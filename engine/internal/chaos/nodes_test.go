@@ -72,7 +72,7 @@ func seedOr(t *testing.T, other uint64) uint64 {
 // acknowledged command is lost and none is there twice, timers fire once and
 // never early, children are opened and joined once, logs have no gaps, and
 // every row is what its journal says.
-func TestNodesKeepTheirPromises(t *testing.T) {
+func TestNodesKeepTheirGuarantees(t *testing.T) {
 	c := pgtest.OwnCluster(t)
 	seed := seedOr(t, rand.Uint64N(1_000_000))
 	make, end, again := once, time.Now(), ""

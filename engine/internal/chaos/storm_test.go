@@ -47,7 +47,7 @@ type storm struct {
 // nodes is the number of nodes.
 const nodes = 3
 
-// run creates a city, runs the storm and returns the broken promises. The error is a
+// run creates a city, runs the storm and returns the broken guarantees. The error is a
 // failure of the harness itself.
 func (s *storm) run(ctx context.Context) (broken []string, err error) {
 	name := fmt.Sprintf("storm_%d_%d", s.seed, time.Now().UnixNano())

@@ -10,12 +10,12 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-var promiseTexts = map[casefile.PromiseStatus]i18n.Text{
-	casefile.PromiseLate:        i18n.T("The legal due date was missed too."),
-	casefile.PromisePending:     i18n.T("The case is still within that promise."),
-	casefile.PromiseKept:        i18n.T("That promise was kept."),
-	casefile.PromiseConfirmed:   i18n.T("This case has not met it, for reasons that do not rest on the office's word."),
-	casefile.PromiseUnconfirmed: i18n.T("This case has not met it, and the added time rests on the word of the office that added it."),
+var firstPromiseTexts = map[casefile.FirstPromiseStatus]i18n.Text{
+	casefile.FirstPromiseLate:        i18n.T("The legal due date was missed too."),
+	casefile.FirstPromisePending:     i18n.T("The case is still within that promise."),
+	casefile.FirstPromiseKept:        i18n.T("That promise was kept."),
+	casefile.FirstPromiseConfirmed:   i18n.T("This case has not met it, for reasons that do not rest on the office's word."),
+	casefile.FirstPromiseUnconfirmed: i18n.T("This case has not met it, and the added time rests on the word of the office that added it."),
 }
 
 var voucherTexts = map[casefile.Voucher]i18n.Text{
@@ -32,9 +32,10 @@ func (c *Case) firstPromise() *view.FirstPromise {
 		return nil
 	}
 
-	status := promiseTexts[promise.Status]
+	status := firstPromiseTexts[promise.Status]
 	isAbandoned := slices.ContainsFunc(promise.Deductions, func(d history.Deduction) bool { return d.IsAll })
-	if isAbandoned && promise.Status != casefile.PromiseLate { // the date may still lie ahead, and a successor meet it
+	// The date may still lie ahead, and a successor meet it.
+	if isAbandoned && promise.Status != casefile.FirstPromiseLate {
 		status = i18n.T("This case has ended without a result or a refusal.")
 	}
 

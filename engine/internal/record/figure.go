@@ -11,13 +11,14 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// PromiseStep, followed by a status, is the step of the figure that counts the case itself. No state has such a name.
-// In place of a party it has the [Days] of the case. The status of the first promise is empty until the account counts.
-const PromiseStep = "promise:"
+// FirstPromiseStep, followed by a status, is the step of the figure that counts the case itself. No state has such a
+// name. In place of a party it has the [Days] of the case. The status of the first promise is empty until the account
+// counts.
+const FirstPromiseStep = "promise:"
 
-// MayHavePromise reports whether the first promise of a summary's case may have a status. Time alone changes that of an
-// open case, so only its journal can tell.
-func MayHavePromise(summary *store.Summary, status casefile.PromiseStatus) bool {
+// MayHaveFirstPromise reports whether the first promise of a summary's case may have a status. Time alone changes that
+// of an open case, so only its journal can tell.
+func MayHaveFirstPromise(summary *store.Summary, status casefile.FirstPromiseStatus) bool {
 	if summary.Group().IsChild() {
 		return false
 	}
@@ -26,7 +27,7 @@ func MayHavePromise(summary *store.Summary, status casefile.PromiseStatus) bool 
 	}
 
 	figures, _ := summary.Figures.List() // the audit reports malformed ones
-	return slices.ContainsFunc(figures, func(f store.Figure) bool { return f.Step == PromiseStep+string(status) })
+	return slices.ContainsFunc(figures, func(f store.Figure) bool { return f.Step == FirstPromiseStep+string(status) })
 }
 
 // figuresOf returns the figures of an account as a summary stores them.

@@ -70,7 +70,7 @@ func Decode(stored *store.Loaded) ([]casefile.Entry, error) {
 	return folded.Entries, nil
 }
 
-// decodeInOrder decodes a journal, and reports whether it is as [Decode] promises.
+// decodeInOrder decodes a journal, and reports whether it is as [Decode] guarantees.
 func decodeInOrder(stored *store.Loaded) (entries []casefile.Entry, ok bool) {
 	if checkComplete(stored) != nil {
 		return nil, false

@@ -192,11 +192,11 @@ func (o *office) lists(want ...string) {
 	})
 }
 
-// countsLate fails unless the audit counts n late promises, beside the two of the scene's first week.
+// countsLate fails unless the audit counts n late first promises, beside the two of the scene's first week.
 func (o *office) countsLate(n int64) {
 	o.Helper()
-	if got := o.passes().Figures[0].Promises[casefile.PromiseLate] - 2; got != n {
-		o.Errorf("%d promises are late, want %d", got, n)
+	if got := o.passes().Figures[0].FirstPromises[casefile.FirstPromiseLate] - 2; got != n {
+		o.Errorf("%d first promises are late, want %d", got, n)
 	}
 }
 

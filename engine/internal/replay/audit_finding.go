@@ -128,7 +128,7 @@ func (a *audit) reportRecord(check view.Check, rec *register.Record, affected *t
 
 // reportCases adds what was found in the district's cases.
 func (a *audit) reportCases() {
-	a.reportPromises()
+	a.reportFirstPromises()
 	a.reportActs()
 
 	// These late cases have entries that their stored summaries lack, the earliest of them from uncountedSince. That is

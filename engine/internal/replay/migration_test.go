@@ -161,7 +161,7 @@ func TestAMigrationThatLengthensSeveralStepsIsListed(t *testing.T) {
 
 	verdict := auditOf(t, w.store, nil)
 	isMigration := func(f view.AuditFinding) bool { return f.Check == view.CheckMigration }
-	if !slices.ContainsFunc(verdict.Findings, isMigration) || verdict.Figures[0].Promises[casefile.PromiseLate] != 1 {
+	if !slices.ContainsFunc(verdict.Findings, isMigration) || verdict.Figures[0].FirstPromises[casefile.FirstPromiseLate] != 1 {
 		t.Errorf("the audit:\n%s", render.Text(verdict, "en"))
 	}
 }

@@ -221,7 +221,7 @@ var rewrites = []func(t *testing.T, r *rand.Rand, h *history) store.Store{
 		return h.then(t, open(at, "slow"), move(at, "slow", "pass", "an"),
 			load(at.Add(3*day), "an", closedOn("2026-03-24")), move(at.Add(3*day+time.Hour), "slow", "sign", "chi")).store
 	},
-	func(t *testing.T, _ *rand.Rand, h *history) store.Store { // a day is closed beforehand, so that no promise shows it
+	func(t *testing.T, _ *rand.Rand, h *history) store.Store { // a day is closed beforehand, so that no first promise shows it
 		at := march(23, 9)
 		return h.then(t, load(at.Add(-time.Hour), "an", closedOn("2026-03-24")),
 			open(at, "slow"), move(at, "slow", "pass", "an"), move(at.Add(3*day), "slow", "sign", "chi")).store

@@ -45,7 +45,7 @@ type ListParams struct {
 	Overdue       bool     `query:"overdue" doc:"Only cases that are overdue or step late"`
 	Suspended     bool     `query:"suspended" doc:"Only suspended cases"`
 	Circulating   bool     `query:"circulating" doc:"Only open cases that are in a loop"`
-	Promise       string   `query:"promise" enum:"kept,confirmed,unconfirmed,late,pending" doc:"Only cases whose first promise has this status"`
+	FirstPromise  string   `query:"promise" enum:"kept,confirmed,unconfirmed,late,pending" doc:"Only cases whose first promise has this status"`
 	MissedIn      string   `query:"missed_in" maxLength:"18" doc:"Only cases that first missed their due date in this period, such as 2026-W50 or 2026-W38..2026-W50"`
 	OnTimeIn      string   `query:"on_time_in" maxLength:"18" doc:"Only applications that got their result, or ended, on time in this period"`
 	PassedIn      string   `query:"passed_in" maxLength:"18" doc:"Only cases received in this period that were passed round"`

@@ -222,7 +222,7 @@ func needsOfficer(q *view.Query) bool {
 	namesPeople := q.Mine != "" || q.Officer != "" || q.Report.Worker != "" || q.Report.Unassigned
 	namesOffices := q.Unit != "" || q.Report.Charged != "" || q.Report.TakenInBy != ""
 	asksForFindings := q.Report.Circulating || q.Report.FollowUp || q.Report.FoundIn != "" || needsAccount(q)
-	asksForExtras := q.Applicants || q.Details || q.Report.Promise != ""
+	asksForExtras := q.Applicants || q.Details || q.Report.FirstPromise != ""
 
 	namesStaff := namesPeople || namesOffices
 	return picksCases || namesStaff || asksForFindings || asksForExtras
@@ -308,8 +308,8 @@ func checkFilters(q *view.Query) error {
 			WithHint("choose done, refused, withdrawn, lapsed, transferred or cancelled")
 	}
 
-	if !q.Report.Promise.Valid() {
-		return errs.New(errs.ErrInvalid, "a first promise cannot be «%s»", string(q.Report.Promise)).
+	if !q.Report.FirstPromise.Valid() {
+		return errs.New(errs.ErrInvalid, "a first promise cannot be «%s»", string(q.Report.FirstPromise)).
 			WithHint("choose kept, confirmed, unconfirmed, late or pending")
 	}
 

@@ -113,7 +113,7 @@ func (b *builder) summaryQuery(district string) store.SummaryQuery {
 	asksForUnfinishedWork := query.Report.FollowUp || query.Report.Circulating || query.Task != ""
 	asksForLate := query.ResultOverdue || query.Report.StepLate
 	asksForWait := query.Report.OtherWaits || asksForAwaitedBody(query)
-	asksForPending := query.Report.Promise == casefile.PromisePending
+	asksForPending := query.Report.FirstPromise == casefile.FirstPromisePending
 	if asksForOpen || asksForPending || asksForLate || asksForWait || asksForUnfinishedWork {
 		filter.Status = store.Open
 	} else if query.Ended {

@@ -177,7 +177,7 @@ func (dp *Dispatcher) Begin(ctx context.Context, name string) error {
 
 	// Another node may have begun the subscription meanwhile, at earlier ends. A log that was empty then still has no
 	// cursor, and SkipTo would skip entries that are owed to the subscription. If the name is still new, no node has
-	// promised to deliver an entry before these ends.
+	// guaranteed to deliver an entry before these ends.
 	isKnown, err = kv.Subscribed.Has(ctx, dp.store, kv.WholeStore, name)
 	if err != nil {
 		return err

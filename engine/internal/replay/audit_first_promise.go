@@ -16,9 +16,9 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// notePromise counts the first promise of the case and its buck-passing, if it was received in the audit's period. A
-// voided case counts too, or a void would hide it. A confidential one is in no figure, but may have to be explained.
-func (ca *caseAudit) notePromise() {
+// noteFirstPromise counts the first promise of the case and its buck-passing, if it was received in the audit's period.
+// A voided case counts too, or a void would hide it. A confidential one is in no figure, but may have to be explained.
+func (ca *caseAudit) noteFirstPromise() {
 	if !ca.isOfPeriod() {
 		return
 	}
@@ -30,11 +30,11 @@ func (ca *caseAudit) notePromise() {
 	if promise == nil {
 		return
 	}
-	if status := ca.history.CountedPromise(); status != "" && !ca.m.Confidential && !ca.isCountedAcrossVoid() {
-		ca.figures.Promises[status]++
+	if status := ca.history.CountedFirstPromise(); status != "" && !ca.m.Confidential && !ca.isCountedAcrossVoid() {
+		ca.figures.FirstPromises[status]++
 	}
 	// The sample keeps every case, because a receiver can take time on its own word too.
-	if promise.Status != casefile.PromiseUnconfirmed {
+	if promise.Status != casefile.FirstPromiseUnconfirmed {
 		return
 	}
 
@@ -46,8 +46,9 @@ func (ca *caseAudit) notePromise() {
 	}
 }
 
-// isCountedAcrossVoid reports whether the case's promise counts in its replacement, or in the case that it replaces.
-// The two share one promise. A late void keeps it, or a replacement with a longer limit would hide the lateness.
+// isCountedAcrossVoid reports whether the case's first promise counts in its replacement, or in the case that it
+// replaces. The two share one promise. A late void keeps it, or a replacement with a longer limit would hide the
+// lateness.
 func (ca *caseAudit) isCountedAcrossVoid() bool {
 	isReplacement := ca.earlier != nil && !ca.c.Predecessor.Receipt.IsZero()
 	if isReplacement && ca.earlier.HasMissedLimit() {
@@ -92,7 +93,7 @@ func (a *audit) figuresOf(district string) *view.AuditFigures {
 	i := slices.IndexFunc(a.verdict.Figures, func(f view.AuditFigures) bool { return f.District == district })
 	if i < 0 {
 		i = len(a.verdict.Figures)
-		row := view.AuditFigures{District: district, Promises: map[casefile.PromiseStatus]int64{}}
+		row := view.AuditFigures{District: district, FirstPromises: map[casefile.FirstPromiseStatus]int64{}}
 		a.verdict.Figures = append(a.verdict.Figures, row)
 	}
 	return &a.verdict.Figures[i]
@@ -108,8 +109,8 @@ func (ca *caseAudit) isOfPeriod() bool {
 	return !isValid || (first <= received && received <= last)
 }
 
-// reportPromises adds one finding with all the district's cases whose promise is unconfirmed.
-func (a *audit) reportPromises() {
+// reportFirstPromises adds one finding with all the district's cases whose first promise is unconfirmed.
+func (a *audit) reportFirstPromises() {
 	all := &a.unconfirmed
 	if all.count == 0 {
 		return
@@ -122,14 +123,14 @@ func (a *audit) reportPromises() {
 	if a.deducted > 0 {
 		message = i18n.T("%v; working time gained or moved: %v", message, calendar.DurationText(a.deducted))
 	}
-	a.reportTally(view.CheckPromise, all, message)
+	a.reportTally(view.CheckFirstPromise, all, message)
 }
 
 // cutOffMinutes is how long after a cut-off an application may have been held back until then.
 const cutOffMinutes = 30
 
 // cutOffActs returns the opening of a punctual case that an officer entered just after a cut-off, if the case needed
-// the day that this gained. Its promise cannot show that, because the first due date includes the day.
+// the day that this gained. Its first promise cannot show that, because the first due date includes the day.
 func (ca *caseAudit) cutOffActs() []act {
 	opening := &ca.entries[0]
 	if !opening.ByOfficer() || ca.history.Case.HasMissedLimit() {
@@ -160,7 +161,7 @@ func (ca *caseAudit) cutOffActs() []act {
 }
 
 // continuingActs returns the opening of a case that continues one which was just granted, perhaps before the work was
-// done. Its promise cannot show that, because a grant passes none on.
+// done. Its first promise cannot show that, because a grant passes none on.
 func (ca *caseAudit) continuingActs() []act {
 	opening := &ca.entries[0]
 	if !ca.c.Predecessor.ContinuesGrant(ca.history.Calendar, opening.At) {
@@ -170,7 +171,7 @@ func (ca *caseAudit) continuingActs() []act {
 	return []act{evidenceAct(view.CheckReceipt, opening, opening.Actor, what)}
 }
 
-// childActs returns the time that a child has gained on its office's word. A child has no promise to show that.
+// childActs returns the time that a child has gained on its office's word. A child has no first promise to show that.
 func (ca *caseAudit) childActs() []act {
 	gain := ca.history.TimeGainedAsChild()
 	if gain == 0 {
@@ -180,15 +181,15 @@ func (ca *caseAudit) childActs() []act {
 	return []act{{actKey: actKey{check: view.CheckOwnWord, what: what}, at: ca.c.Opened, gain: gain}}
 }
 
-// correctionActs returns the corrections that may have given a step more time, which no promise shows. It leaves out a
-// case that is listed for its promise anyway.
+// correctionActs returns the corrections that may have given a step more time, which no first promise shows. It leaves
+// out a case that is listed for its first promise anyway.
 func (ca *caseAudit) correctionActs() []act {
 	var acts []act
 	isReadByRules := func(datum casefile.Datum) bool { return ca.m.Reads(datum.Name) }
 
 	for i := range ca.entries {
 		entry := &ca.entries[i]
-		if entry.Kind != casefile.Corrected || ca.history.PromiseStatus() == casefile.PromiseUnconfirmed {
+		if entry.Kind != casefile.Corrected || ca.history.FirstPromiseStatus() == casefile.FirstPromiseUnconfirmed {
 			continue
 		}
 

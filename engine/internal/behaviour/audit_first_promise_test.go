@@ -122,8 +122,8 @@ func TestTheAuditListsAChildThatGaveItselfTime(t *testing.T) {
 
 			shown := k.CaseOf("east", child)
 			listed := listedUnder(k.City, view.CheckOwnWord)
-			if slices.Contains(listed, shown.Number) != isListed || shown.Promise != nil {
-				t.Errorf("%s: the audit lists %q, and the child's promise is %+v", story, listed, shown.Promise)
+			if slices.Contains(listed, shown.Number) != isListed || shown.FirstPromise != nil {
+				t.Errorf("%s: the audit lists %q, and the child's promise is %+v", story, listed, shown.FirstPromise)
 			}
 		})
 	}
