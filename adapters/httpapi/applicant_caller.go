@@ -15,7 +15,7 @@ const applicantPath = "/applicant"
 // isApplicantAPI reports whether the path of a request belongs to the applicant's operations.
 func isApplicantAPI(path string) bool { return strings.HasPrefix(path, apiPrefix+applicantPath+"/") }
 
-// identifyPortal records in the request's state the service whose token it has, and the account for which that service
+// identifyPortal records in the request's state the service whose token it has, and the login for which that service
 // acts, if any. It refuses an officer's token, and a service that says that it acts for an officer.
 func (s *server) identifyPortal(r *http.Request, token string) error {
 	who, err := s.Access.AuthenticateToken(r.Context(), token)
@@ -40,7 +40,7 @@ func (s *server) identifyPortal(r *http.Request, token string) error {
 	if id != "" && !isApplicant {
 		return actingForProblem(r, web.CodeDenied, "here a service acts only for applicants; write applicant: before the id")
 	}
-	state.account = id
+	state.login = id
 	return nil
 }
 
@@ -48,7 +48,7 @@ func (s *server) identifyPortal(r *http.Request, token string) error {
 // request's Basic authentication.
 func (c *call) applicantClient() (*applicant.Client, error) {
 	if service := c.caller.Service; service != nil {
-		return applicant.WithAccount(c.engine, service, stateOf(c.r).account), nil
+		return applicant.WithLogin(c.engine, service, stateOf(c.r).login), nil
 	}
 
 	number, code, hasReceipt := c.r.BasicAuth()

@@ -103,7 +103,7 @@ type caller struct {
 	headers []string
 }
 
-func (w *fixture) account(id string) caller {
+func (w *fixture) login(id string) caller {
 	return caller{w, "portal", []string{"Acting-For: applicant:" + id}}
 }
 
@@ -189,7 +189,7 @@ func paperPath(t testing.TB, c applicant.Case, kind string) string {
 // tourAsApplicant calls each of the applicant's operations, and passes the request and the response to record.
 func tourAsApplicant(t *testing.T, record func(operation, method, path, body string, got response)) {
 	w := newPortalFixture(t)
-	hoa := w.account("u-4711")
+	hoa := w.login("u-4711")
 	get := func(operation, path string) {
 		record(operation, http.MethodGet, "/applicant"+path, "", hoa.get(t, path))
 	}
@@ -214,7 +214,7 @@ func tourAsApplicant(t *testing.T, record func(operation, method, path, body str
 
 func TestAPortalServesItsProvince(t *testing.T) {
 	w := newPortalFixture(t)
-	hoa, nobody := w.account("hoa"), caller{w, "portal", nil}
+	hoa, nobody := w.login("hoa"), caller{w, "portal", nil}
 
 	var served applicant.Districts
 	if nobody.get(t, "/districts", "Accept: text/plain").expect(http.StatusOK, &served); len(served.Districts) != 2 {
@@ -238,7 +238,7 @@ func TestAPortalServesItsProvince(t *testing.T) {
 
 	for id, want := range map[string]int{"hoa": 2, "lan": 0} {
 		var own applicant.Cases
-		if w.account(id).get(t, "/cases").expect(http.StatusOK, &own); len(own.Cases) != want {
+		if w.login(id).get(t, "/cases").expect(http.StatusOK, &own); len(own.Cases) != want {
 			t.Errorf("%s has the cases %+v, want %d", id, own.Cases, want)
 		}
 	}
@@ -246,12 +246,12 @@ func TestAPortalServesItsProvince(t *testing.T) {
 
 func TestOneRefusalNamesEveryBadAnswer(t *testing.T) {
 	w := newPortalFixture(t)
-	hoa := w.account("hoa")
+	hoa := w.login("hoa")
 	apply := func(members string) response {
 		return hoa.post(t, "/cases", `{"district": "xa-p", "procedure": "stall", `+members+`}`)
 	}
 
-	bad := apply(`"input": {"metres": 13, "fee_paid": 1, "plan": ` + w.account("lan").upload(t) + `}`).badFields()
+	bad := apply(`"input": {"metres": 13, "fee_paid": 1, "plan": ` + w.login("lan").upload(t) + `}`).badFields()
 	if want := "fee_paid:not_accepted metres:invalid plan:invalid trader:missing"; bad != want {
 		t.Errorf("the bad fields are %q, want %q", bad, want)
 	}
@@ -261,11 +261,11 @@ func TestOneRefusalNamesEveryBadAnswer(t *testing.T) {
 	hoa.post(t, "/uploads", "<html><script>", "File-Name: scan.pdf", "Content-Type: application/pdf").expect(http.StatusUnprocessableEntity)
 }
 
-func TestAnAccountAndAReceiptAreServedAlike(t *testing.T) {
-	for _, by := range []string{"account", "receipt"} {
+func TestALoginAndAReceiptAreServedAlike(t *testing.T) {
+	for _, by := range []string{"login", "receipt"} {
 		t.Run(by, func(t *testing.T) {
 			w := newPortalFixture(t)
-			hoa, stranger := w.account("hoa"), w.account("lan")
+			hoa, stranger := w.login("hoa"), w.login("lan")
 			opened, other := hoa.apply(t, "xa-p"), stranger.apply(t, "xa-p")
 			number := opened.Number
 			if by == "receipt" {
@@ -316,7 +316,7 @@ func TestAnAccountAndAReceiptAreServedAlike(t *testing.T) {
 
 func TestAResultIsOnlyDownloaded(t *testing.T) {
 	w := newPortalFixture(t)
-	hoa := w.account("hoa")
+	hoa := w.login("hoa")
 	opened := hoa.apply(t, "xa-p")
 	const permit = "%PDF-1.7 the permit"
 	signed, err := w.desk().Upload(t.Context(), strings.NewReader(permit))
@@ -331,13 +331,13 @@ func TestAResultIsOnlyDownloaded(t *testing.T) {
 	if got.Body.String() != permit || !isDownload || got.Header().Get("Cache-Control") != "no-store" {
 		t.Errorf("the permit comes as %v %s", got.Header(), got.Body)
 	}
-	w.account("lan").get(t, path).expect(http.StatusNotFound)
+	w.login("lan").get(t, path).expect(http.StatusNotFound)
 	w.receipt(opened.Number, opened.Code).get(t, path).expect(http.StatusNotFound) // she did not choose an online result
 }
 
 func TestAReceiptCannotBeGuessed(t *testing.T) {
 	w := newPortalFixture(t)
-	opened := w.account("hoa").apply(t, "xa-p")
+	opened := w.login("hoa").apply(t, "xa-p")
 	holder := w.receipt(opened.Number, opened.Code)
 	holder.post(t, "/cases", `{"district": "xa-p", "procedure": "stall"}`).expect(http.StatusForbidden)
 
@@ -354,7 +354,7 @@ func TestAReceiptCannotBeGuessed(t *testing.T) {
 
 func TestApplicantsAndStaffKeepToTheirOwnRoutes(t *testing.T) {
 	w := newPortalFixture(t)
-	opened := w.account("hoa").apply(t, "xa-p")
+	opened := w.login("hoa").apply(t, "xa-p")
 	w.newService(t, "xa-p", view.Service{Name: "inbox", Procedures: []string{"stall"}, ForOfficers: true})
 	w.tokens["officer"] = w.newToken(t, "xa-p", "thu", time.Hour).Secret
 
@@ -383,7 +383,7 @@ func TestApplicantsAndStaffKeepToTheirOwnRoutes(t *testing.T) {
 	}
 
 	for caller, status := range map[*caller]int{
-		new(w.account("hoa")):                      http.StatusForbidden,
+		new(w.login("hoa")):                        http.StatusForbidden,
 		new(w.receipt(opened.Number, opened.Code)): http.StatusUnauthorized,
 	} {
 		w.send(t, caller.who, http.MethodGet, "/api/v1/cases/"+opened.Number, "", caller.headers...).expect(status)

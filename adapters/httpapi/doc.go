@@ -14,7 +14,7 @@
 //
 //	go test -tags full ./adapters/httpapi -run FollowTheSource -update
 //
-// The operations under /api/v1/applicant call an applicant.Client instead, for a service's account or for a receipt in
+// The operations under /api/v1/applicant call an applicant.Client instead, for a service's login or for a receipt in
 // Basic authentication; cmd/motcua/docs/portal.md is their guide. Only so many requests for them and for the public
 // pages are served at once, so that a flood leaves room for the staff.
 //

@@ -199,8 +199,8 @@ func (s *server) admit(next http.Handler, w http.ResponseWriter, r *http.Request
 type requestState struct {
 	// caller is an officer or a service, or zero.
 	caller view.Identity
-	// account is the applicant for whom the service acts, or who is signed in to the public pages, or "".
-	account string
+	// login is the applicant for whom the service acts, or who is signed in to the public pages, or "".
+	login string
 }
 
 type requestStateKey struct{}
@@ -238,7 +238,7 @@ func (s *server) logRequest(r *http.Request, state *requestState, status int, to
 	// An anonymous caller has no district. A service that acts for nobody has no officer, and is logged as the program.
 	if who := &state.caller; who.District != "" {
 		actor := cmp.Or(who.Officer, engine.ActorProgram)
-		if state.account != "" { // an applicant's id is personal, and must not be logged
+		if state.login != "" { // an applicant's id is personal, and must not be logged
 			actor = engine.ActorApplicant
 		}
 		attrs = append(attrs, slog.String("who", who.District+"/"+actor), slog.String("channel", string(who.Channel)))

@@ -89,7 +89,7 @@ var operationDescriptions = map[string]string{
 	"token-revoke":    "The response lists the tokens that remain.",
 	"approval-show":   "After a restore, a district sends no messages and rejects every token with `awaiting_approval`, so the caller must be signed in.",
 	"approval-give":   "The register records who approved. Tokens that were revoked after the backup was taken become valid again, so revoke them first.",
-	"password-change": "Needs the current password, and the second factor if the account has one. Tokens are not revoked.",
+	"password-change": "Needs the current password, and the second factor if the login has one. Tokens are not revoked.",
 	"invitation-new":  "The link works once, until it expires. It replaces any earlier link for the same officer.",
 
 	"report": "Analyses the district's journals over a period. A finding needs review and is not an accusation. Officers are never ranked.",
@@ -99,7 +99,7 @@ var operationDescriptions = map[string]string{
 		"Auditors share one latest audit. All other callers share another, which does not count confidential cases. " +
 		"The state is `done` even if there is a discrepancy: check `audit.ok`. The server does not have the witnesses' seals, so this audit cannot rule out a rewritten history.",
 	"seal-list": "Requires no sign-in. A witness requests the seal of each listed district. A district that was merged into another still has its own seal.",
-	"district-seal": "Requires no sign-in, so the operator cannot lock a witness out by disabling its account. A seal (a signed checkpoint) reveals only how many " +
+	"district-seal": "Requires no sign-in, so the operator cannot lock a witness out by disabling its login. A seal (a signed checkpoint) reveals only how many " +
 		"entries and register records there are. Store `seal` together with the time at which you received it.",
 	"case-audit": "Replays one case as a district audit does, and also returns the hash of each entry.",
 	"coverage":   "Compares each district's register with the standard of its province. It has no figures of cases.",

@@ -231,7 +231,7 @@ func (c *openIDClient) verifyIDToken(
 func notVerified(err error) error {
 	return &errs.Error{
 		Kind:    engine.ErrUnauthenticated,
-		Message: i18n.T("the account could not be verified"),
+		Message: i18n.T("the login could not be verified"),
 		Hint:    i18n.T("sign in again"), Err: err,
 	}
 }

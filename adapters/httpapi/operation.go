@@ -244,7 +244,7 @@ var operations = []operation{
 		i18n.T("Retry a webhook's undelivered events now"),
 	},
 
-	// account.go
+	// access.go
 	{
 		"token-list", http.MethodGet, "/tokens", auth.OpTokenList, handle((*call).listTokens),
 		i18n.T("List API tokens"),

@@ -39,7 +39,7 @@ func (s *server) showPasswordChange(w http.ResponseWriter, r *http.Request, form
 	if errors.Is(err, engine.ErrUnauthenticated) {
 		err = &errs.Error{
 			Kind:    engine.ErrDenied,
-			Message: i18n.T("this account has no password; ask an administrator for a link to set one"),
+			Message: i18n.T("this login has no password; ask an administrator for a link to set one"),
 		}
 	}
 	s.renderSignIn(w, r, http.StatusOK, page, cmp.Or(formErr, err))

@@ -39,9 +39,9 @@ const (
 	maxPortalRequests = 256
 	// maxRequestsPerPortal keeps one service from taking all of those.
 	maxRequestsPerPortal = 128
-	// maxRequestsPerAccount keeps one user of a portal from taking all of that portal's.
-	maxRequestsPerAccount = 32
-	// maxRequestsWhenCrowded takes the place of the limit for an address or an account once a quarter of the requests are
+	// maxRequestsPerLogin keeps one user of a portal from taking all of that portal's.
+	maxRequestsPerLogin = 32
+	// maxRequestsWhenCrowded takes the place of the limit for an address or a login once a quarter of the requests are
 	// in progress. So a few senders cannot take the rest.
 	maxRequestsWhenCrowded = 2
 )
@@ -129,21 +129,21 @@ func (s *server) servePublic(next http.Handler, w http.ResponseWriter, r *http.R
 	defer limits.release(sender)
 
 	// All users of a portal share its quota, so each of them is limited too.
-	if isForPortalsUser := state.account != ""; isForPortalsUser {
-		user := sender + " " + state.account
-		isAdmitted = s.accountQuota.take(user)
+	if isForPortalsUser := state.login != ""; isForPortalsUser {
+		user := sender + " " + state.login
+		isAdmitted = s.loginQuota.take(user)
 		if !isAdmitted {
 			s.rejectAsBusy(w, r)
 			return
 		}
-		defer s.accountQuota.release(user)
+		defer s.loginQuota.release(user)
 	}
 
 	// An applicant's session counts only on the pages; the API takes a token or a receipt. A server that offers
 	// applicants no sign-in ignores their cookie.
 	if !isAPI(r) && s.hasApplicantSignIn() {
 		var err error
-		state.account, err = s.identifyApplicant(r)
+		state.login, err = s.identifyApplicant(r)
 		if err != nil {
 			s.writeError(w, r, err)
 			return

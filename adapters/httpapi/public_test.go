@@ -76,7 +76,7 @@ func TestAFloodLeavesRoomForTheStaff(t *testing.T) {
 	expect(http.StatusOK, "2001:db8::1", "/public", "")
 }
 
-func TestSlowUploadsOfOneAccountLeaveRoomForTheOthers(t *testing.T) {
+func TestSlowUploadsOfOneLoginLeaveRoomForTheOthers(t *testing.T) {
 	w := newPortalFixture(t)
 	var uploads sync.WaitGroup
 	defer uploads.Wait()
@@ -92,8 +92,8 @@ func TestSlowUploadsOfOneAccountLeaveRoomForTheOthers(t *testing.T) {
 		check(t, err)
 	}
 
-	w.account("hoa").get(t, "/cases").expect(http.StatusServiceUnavailable)
-	w.account("minh").get(t, "/cases").expect(http.StatusOK)
+	w.login("hoa").get(t, "/cases").expect(http.StatusServiceUnavailable)
+	w.login("minh").get(t, "/cases").expect(http.StatusOK)
 }
 
 // The clock of this test is virtual.
@@ -199,7 +199,7 @@ func TestHugeRequestsOfApplicantsAreCutOff(t *testing.T) {
 
 	// Each of these is small, but would take far more memory than its bytes.
 	for _, input := range []string{`"a": [` + strings.Repeat(`"",`, 1000) + `""]`, `"` + strings.Repeat("a", 257) + `": 1`} {
-		w.account("hoa").post(t, "/cases", `{"district": "xa-p", "procedure": "stall", "input": {`+input+`}}`).expect(http.StatusBadRequest)
+		w.login("hoa").post(t, "/cases", `{"district": "xa-p", "procedure": "stall", "input": {`+input+`}}`).expect(http.StatusBadRequest)
 	}
 }
 

@@ -56,7 +56,7 @@ type Config struct {
 	// who is signed in.
 	Pages http.Handler
 	// Public, if set, handles the pages for applicants: /lookup, /public and the paths under /public. It can call
-	// [Account] to learn who is signed in. No officer is signed in there.
+	// [Login] to learn who is signed in. No officer is signed in there.
 	Public http.Handler
 	// IsInternal says that applicants cannot reach PublicURL, so their slips do not lead there.
 	IsInternal bool
@@ -80,8 +80,8 @@ type server struct {
 	// openID and applicantOpenID are nil without Config.OpenID and Config.ApplicantOpenID.
 	openID, applicantOpenID *openIDClient
 	// publicQuota counts the requests of applicants by their address, and portalQuota those of services by name.
-	// accountQuota counts the latter again, by the account for which they act.
-	publicQuota, portalQuota, accountQuota *quota
+	// loginQuota counts the latter again, by the login for which they act.
+	publicQuota, portalQuota, loginQuota *quota
 	// host and base are the host name and the path in PublicURL; origins detects cross-origin requests.
 	host, base string
 	origins    *http.CrossOriginProtection
@@ -105,9 +105,9 @@ func New(eng *engine.Engine, config Config) (http.Handler, error) {
 		origins: http.NewCrossOriginProtection(),
 		tails:   tails{all: map[tailKey]*tail{}},
 
-		publicQuota:  newQuota(maxPublicRequests, maxRequestsPerAddress, maxRequestsWhenCrowded),
-		portalQuota:  newQuota(maxPortalRequests, maxRequestsPerPortal, maxRequestsPerPortal),
-		accountQuota: newQuota(maxPortalRequests, maxRequestsPerAccount, maxRequestsWhenCrowded),
+		publicQuota: newQuota(maxPublicRequests, maxRequestsPerAddress, maxRequestsWhenCrowded),
+		portalQuota: newQuota(maxPortalRequests, maxRequestsPerPortal, maxRequestsPerPortal),
+		loginQuota:  newQuota(maxPortalRequests, maxRequestsPerLogin, maxRequestsWhenCrowded),
 	}
 	if err := srv.parseAddresses(); err != nil {
 		return nil, err

@@ -20,7 +20,7 @@ import (
 // applicantCookie is the suffix of the cookie that holds an applicant's session.
 const applicantCookie = "-applicant"
 
-// sampleCitizen is the account of a demo's visitors. No account from a provider equals it, as those are hexadecimal.
+// sampleCitizen is the login of a demo's visitors. No login from a provider equals it, as those are hexadecimal.
 const sampleCitizen = "sample-citizen"
 
 // applicantsAudience is how applicants use their provider. They share computers, so the provider is told to ask who is
@@ -32,14 +32,14 @@ var applicantsAudience = openIDAudience{
 	options:      []oauth2.AuthCodeOption{oauth2.SetAuthURLParam("prompt", "login")},
 }
 
-// Account returns the id of the applicant who is signed in, for a request that the handler of [New] has passed to
+// Login returns the id of the applicant who is signed in, for a request that the handler of [New] has passed to
 // Config.Public. The id is a hash of the provider's issuer and its "sub" for that person.
-func Account(ctx context.Context) (id string, ok bool) {
+func Login(ctx context.Context) (id string, ok bool) {
 	state, ok := ctx.Value(requestStateKey{}).(*requestState)
 	if !ok {
 		return "", false
 	}
-	return state.account, state.account != ""
+	return state.login, state.login != ""
 }
 
 // mountApplicantSignIn registers the routes by which applicants sign in to the public pages, if there is a way to.
@@ -58,18 +58,18 @@ func (s *server) mountApplicantSignIn() {
 
 func (s *server) hasApplicantSignIn() bool { return s.applicantOpenID != nil || s.Demo }
 
-// identifyApplicant returns the account whose session the browser has, or "" if it has none that is valid.
-func (s *server) identifyApplicant(r *http.Request) (account string, err error) {
+// identifyApplicant returns the login whose session the browser has, or "" if it has none that is valid.
+func (s *server) identifyApplicant(r *http.Request) (login string, err error) {
 	cookie, err := r.Cookie(web.CookieName(r, applicantCookie))
 	if err != nil { // there is no such cookie
 		return "", nil
 	}
 
-	account, err = s.Access.AuthenticateApplicant(r.Context(), cookie.Value)
+	login, err = s.Access.AuthenticateApplicant(r.Context(), cookie.Value)
 	if errors.Is(err, engine.ErrUnauthenticated) {
 		return "", nil // they can sign in again
 	}
-	return account, err
+	return login, err
 }
 
 // beginApplicantSignIn redirects the browser to the provider. A demo without one signs the sample citizen in.
@@ -93,7 +93,7 @@ func (s *server) finishApplicantSignIn(w http.ResponseWriter, r *http.Request) {
 		s.failApplicantSignIn(w, r, err)
 		return
 	}
-	if idToken.Subject == "" { // everybody without one would share an account
+	if idToken.Subject == "" { // everybody without one would share a login
 		s.failApplicantSignIn(w, r, errors.New("claim sub is missing"))
 		return
 	}
@@ -103,13 +103,13 @@ func (s *server) finishApplicantSignIn(w http.ResponseWriter, r *http.Request) {
 	s.signApplicantIn(w, r, hex.EncodeToString(sum[:]), next)
 }
 
-// signApplicantIn replaces the browser's session by one of an account, and redirects to next if that is a public page.
-func (s *server) signApplicantIn(w http.ResponseWriter, r *http.Request, account, next string) {
+// signApplicantIn replaces the browser's session by one of a login, and redirects to next if that is a public page.
+func (s *server) signApplicantIn(w http.ResponseWriter, r *http.Request, login, next string) {
 	if err := s.endApplicantSession(r); err != nil {
 		s.failApplicantSignIn(w, r, err)
 		return
 	}
-	secret, err := s.Access.StartApplicantSession(r.Context(), account)
+	secret, err := s.Access.StartApplicantSession(r.Context(), login)
 	if err != nil {
 		s.failApplicantSignIn(w, r, err)
 		return

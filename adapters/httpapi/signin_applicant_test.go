@@ -106,9 +106,9 @@ var (
 
 // whoIsThere stands for the pages. It writes the applicant and the officer who are signed in.
 var whoIsThere = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-	account, _ := httpapi.Account(r.Context())
+	login, _ := httpapi.Login(r.Context())
 	officer, _ := httpapi.Caller(r.Context())
-	fmt.Fprintf(w, "applicant=%s officer=%s", account, officer.Officer)
+	fmt.Fprintf(w, "applicant=%s officer=%s", login, officer.Officer)
 })
 
 // newNode returns a server that shares nothing with others but the database.
@@ -148,7 +148,7 @@ func TestARealProviderSignsApplicantsAndOfficersIn(t *testing.T) {
 	w.load(t, replaced(ward("xa-c", "Trần An"), "{name: Lê Thị Bình,", "{name: Lê Thị Bình, login: binh.le,"))
 	config := httpapi.Config{OpenID: p.config(), ApplicantOpenID: p.config()}
 	first, second := w.newNode(t, config), w.newNode(t, config)
-	accountOf := func(login string) string { return fmt.Sprintf("%x", sha256.Sum256([]byte(p.issuer+" "+login))) }
+	loginOf := func(subject string) string { return fmt.Sprintf("%x", sha256.Sum256([]byte(p.issuer+" "+subject))) }
 	callback := func(b *browser, next, login string) string {
 		return p.signIn(t, b.redirect(t, "/public/sign-in?next="+url.QueryEscape(next), nil), login)
 	}
@@ -166,7 +166,7 @@ func TestARealProviderSignsApplicantsAndOfficersIn(t *testing.T) {
 		}
 
 		b.Handler = first
-		b.expectSignedIn(t, "/public", accountOf("binh.le"), "")
+		b.expectSignedIn(t, "/public", loginOf("binh.le"), "")
 		b.expectSignedIn(t, "/cases", "", "")
 		b.cookies["__Secure-motcua"] = &http.Cookie{Name: "__Secure-motcua", Value: session.Value}
 		b.expectSignedIn(t, "/cases", "", "")
@@ -182,7 +182,7 @@ func TestARealProviderSignsApplicantsAndOfficersIn(t *testing.T) {
 
 		// The provider still remembers the last person at this computer, and must ask all the same.
 		b.redirect(t, callback(b, "", "hoa"), nil)
-		b.expectSignedIn(t, "/public", accountOf("hoa"), "")
+		b.expectSignedIn(t, "/public", loginOf("hoa"), "")
 	})
 
 	t.Run("never to another site, or to a page of the staff", func(t *testing.T) {

@@ -62,7 +62,7 @@ func (s *server) signInByCallback(w http.ResponseWriter, r *http.Request) (next 
 	if errors.Is(err, engine.ErrUnauthenticated) {
 		return next, &errs.Error{
 			Kind:    engine.ErrDenied,
-			Message: i18n.T("this account is not linked to an officer who holds a post here"),
+			Message: i18n.T("this login is not linked to an officer who holds a post here"),
 			Hint:    i18n.T("ask an administrator to add it as login in the district file"),
 		}
 	}

@@ -29,9 +29,9 @@ func (req *request) apply() error {
 		back:   link{req.say("Documents, fee and time"), about},
 		button: req.say("Send the application"),
 		fields: offered.Offer.Form,
-		client: req.account,
+		client: req.login,
 		send: func(formID string, input map[string]any) (applicant.Case, error) {
-			return req.account.Apply(req.ctx(), applicant.Application{
+			return req.login.Apply(req.ctx(), applicant.Application{
 				District:  offered.District.District,
 				Procedure: offered.Offer.Procedure,
 				Input:     input,

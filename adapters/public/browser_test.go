@@ -16,15 +16,15 @@ type browser struct {
 	site string
 }
 
-// browse starts a browser, in which an account is signed in unless it is "".
-func (f *fixture) browse(account string) browser {
+// browse starts a browser, which is signed in with a login unless that is "".
+func (f *fixture) browse(login string) browser {
 	b := browsertest.Start(f.t)
 	server := httptest.NewServer(f.handler)
 	f.t.Cleanup(server.Close)
 
 	b.Open(server.URL + "/public")
-	if account != "" {
-		b.Eval(`document.cookie = "` + accountCookie + "=" + account + `; path=/"`)
+	if login != "" {
+		b.Eval(`document.cookie = "` + loginCookie + "=" + login + `; path=/"`)
 	}
 	b.Scripts(false)
 	return browser{b, server.URL}

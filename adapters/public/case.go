@@ -14,7 +14,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// casesPage lists the cases of an account.
+// casesPage lists the cases of a login.
 type casesPage struct {
 	layout
 	Cases        []listedCase
@@ -33,7 +33,7 @@ func (req *request) showCases() error {
 		return req.redirect("/lookup")
 	}
 
-	all, err := req.account.Cases(req.ctx())
+	all, err := req.login.Cases(req.ctx())
 	if err != nil {
 		return err
 	}
@@ -75,7 +75,7 @@ type casePage struct {
 	Downloads []paper
 	Actions   []link // those that no ask holds
 
-	Code  string    // for an account, which may have no receipt yet
+	Code  string    // for a login, which may have no receipt yet
 	Hours []openDay // when the desk is open
 	Dial  string    // the digits of its telephone number
 	// CanBring says that documents are awaited, which the desk takes. CanSend says that these pages take them too.

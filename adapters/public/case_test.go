@@ -158,7 +158,7 @@ func TestARefusalThatAwaitsCollectionIsNoGoodNews(t *testing.T) {
 	}
 }
 
-func TestOnlyAnAccountWithdraws(t *testing.T) {
+func TestOnlyALoginWithdraws(t *testing.T) {
 	f := newFixture(t)
 	hoa := f.visit("hoa")
 	own := hoa.apply().expectNone("Muốn rút hồ sơ")

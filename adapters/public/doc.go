@@ -4,7 +4,7 @@
 // Of the engine's clients, the pages use only [applicant.Client], and package signin for the limit on guesses. So they
 // show that a portal needs nothing more. They know no procedure, and draw every form from its [view.Form].
 //
-// Applying is off unless [Config.Account] is set and the district's file has apply_online. In Viet Nam the national
+// Applying is off unless [Config.Login] is set and the district's file has apply_online. In Viet Nam the national
 // portal is the official place to file, so a ward needs its province's consent to switch applying on.
 //
 // The pages work without JavaScript, and keep nothing on the server between requests. A receipt is in a cookie, and

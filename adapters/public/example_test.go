@@ -14,7 +14,7 @@ import (
 	"github.com/motcua/motcua/engine/auth/signin"
 )
 
-// Without Config.Account, applicants can follow and answer their cases, but cannot apply.
+// Without Config.Login, applicants can follow and answer their cases, but cannot apply.
 func Example() {
 	eng, err := engine.Open(context.Background(), engine.Config{Store: memory.New(memory.Config{})})
 	if err != nil {

@@ -139,32 +139,32 @@ func newEmptyFixture(t *testing.T) *fixture {
 	f := &fixture{Engine: eng, t: t, store: stored}
 	f.check(err)
 	f.check(eng.Advance(t.Context(), monday))
-	f.serve(accountOf)
+	f.serve(loginOf)
 	return f
 }
 
-// accountCookie names the applicant who is signed in. Package httpapi tests the sign-in itself.
-const accountCookie = "test-account"
+// loginCookie names the applicant who is signed in. Package httpapi tests the sign-in itself.
+const loginCookie = "test-login"
 
-type accountKey struct{}
+type loginKey struct{}
 
-func accountOf(ctx context.Context) (string, bool) {
-	id, ok := ctx.Value(accountKey{}).(string)
+func loginOf(ctx context.Context) (string, bool) {
+	id, ok := ctx.Value(loginKey{}).(string)
 	return id, ok
 }
 
-// serve starts the pages afresh. account is their Config.Account.
-func (f *fixture) serve(account func(context.Context) (string, bool)) {
+// serve starts the pages afresh. login is their Config.Login.
+func (f *fixture) serve(login func(context.Context) (string, bool)) {
 	access, err := signin.New(f.Engine, signin.Config{})
 	f.check(err)
-	pages, err := public.New(f.Engine, public.Config{Access: access, Account: account})
+	pages, err := public.New(f.Engine, public.Config{Access: access, Login: login})
 	f.check(err)
 	server, err := httpapi.New(f.Engine, httpapi.Config{Access: access, Public: pages})
 	f.check(err)
 
 	f.handler = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if cookie, err := r.Cookie(accountCookie); err == nil {
-			r = r.WithContext(context.WithValue(r.Context(), accountKey{}, cookie.Value))
+		if cookie, err := r.Cookie(loginCookie); err == nil {
+			r = r.WithContext(context.WithValue(r.Context(), loginKey{}, cookie.Value))
 		}
 		server.ServeHTTP(w, r)
 	})

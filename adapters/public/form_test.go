@@ -182,17 +182,17 @@ func TestLittleOfAHugeFormIsRead(t *testing.T) {
 	f := newFixture(t)
 	const start = "--b\r\nContent-Disposition: form-data; name=\""
 	for _, c := range []struct {
-		name, account, address, start string
-		status, atMost                int
+		name, login, address, start string
+		status, atMost              int
 	}{
 		{"a value", "hoa", permitOffer + "/apply", start + "value.owner\"\r\n\r\n", http.StatusUnprocessableEntity, 300 << 10},
 		{"a header", "hoa", permitOffer + "/apply", start, http.StatusUnprocessableEntity, 32 << 10},
-		{"without an account", "", permitOffer + "/apply", start, http.StatusUnauthorized, 0},
+		{"without a login", "", permitOffer + "/apply", start, http.StatusUnauthorized, 0},
 		{"without a receipt", "", "/public/cases/1/actions/1", start, http.StatusNotFound, 0},
 	} {
 		rest := new(endless)
 		body := io.MultiReader(strings.NewReader(c.start), rest)
-		f.visit(c.account).send(http.MethodPost, c.address, "multipart/form-data; boundary=b", body).expect(c.status)
+		f.visit(c.login).send(http.MethodPost, c.address, "multipart/form-data; boundary=b", body).expect(c.status)
 		if rest.read > c.atMost {
 			t.Errorf("%s: %d bytes were read, want at most %d", c.name, rest.read, c.atMost)
 		}

@@ -46,7 +46,7 @@ type layout struct {
 	Title          string             // of the browser's tab
 	Place          string             // the title of the district, or "" if the page concerns none
 	OtherLanguages []web.LanguageLink // none in the answer to a form
-	IsSignedIn     bool               // the applicant has an account's session
+	IsSignedIn     bool               // the applicant has a session from a sign-in
 	HasReceipt     bool               // the browser remembers a receipt
 }
 

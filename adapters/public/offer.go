@@ -37,7 +37,7 @@ type districtOffers struct {
 
 // showHome lists the districts or, if there are only a few, their offers.
 func (req *request) showHome() error {
-	all, err := req.account.Districts(req.ctx())
+	all, err := req.login.Districts(req.ctx())
 	if err != nil {
 		return err
 	}
@@ -83,7 +83,7 @@ func (req *request) renderOffers(page offersPage, districts []applicant.District
 	}
 	var rows []row
 	for i, district := range districts {
-		all, err := req.account.Offers(req.ctx(), district.District)
+		all, err := req.login.Offers(req.ctx(), district.District)
 		if err != nil {
 			return err
 		}
@@ -111,7 +111,7 @@ func compareTitles(a, b string) int { return cmp.Compare(i18n.Fold(a), i18n.Fold
 
 // district returns the district that the address names.
 func (req *request) district() (applicant.District, error) {
-	all, err := req.account.Districts(req.ctx())
+	all, err := req.login.Districts(req.ctx())
 	if err != nil {
 		return applicant.District{}, err
 	}
@@ -122,7 +122,7 @@ func (req *request) district() (applicant.District, error) {
 	}
 
 	// The district does not exist, or cannot be reached now. The error of Offers says which.
-	if _, err := req.account.Offers(req.ctx(), id); err != nil {
+	if _, err := req.login.Offers(req.ctx(), id); err != nil {
 		return applicant.District{}, err
 	}
 	return applicant.District{}, errNoPage
@@ -130,7 +130,7 @@ func (req *request) district() (applicant.District, error) {
 
 // isApplyingOn reports whether both the district and the server allow applying on these pages.
 func (req *request) isApplyingOn(district applicant.District) bool {
-	return district.ApplyOnline && req.Account != nil
+	return district.ApplyOnline && req.Login != nil
 }
 
 // offerPage says what a procedure needs, costs and takes, and where to apply for it.
@@ -158,7 +158,7 @@ func (req *request) newOfferPage() (*offerPage, error) {
 	if err != nil {
 		return nil, err
 	}
-	offer, err := req.account.Offer(req.ctx(), district.District, req.r.PathValue("procedure"))
+	offer, err := req.login.Offer(req.ctx(), district.District, req.r.PathValue("procedure"))
 	if err != nil {
 		return nil, err
 	}

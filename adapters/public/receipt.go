@@ -127,7 +127,7 @@ func (req *request) renderRefusedReceipt(given receipt, err error) error {
 func (req *request) renderLookup(status int, given receipt, problem string) error {
 	title := req.say("page_title::Where is my case?")
 	page := lookupPage{layout: req.newLayout(title, ""), Receipt: given, Problem: problem}
-	if req.Account != nil && !req.isSignedIn {
+	if req.Login != nil && !req.isSignedIn {
 		page.SignInURL = signInURL("/public/cases")
 	}
 	return req.render(status, "lookup.html", page)
@@ -161,14 +161,14 @@ func (s *server) handleCase(handler func(*request, *ownCase) error) http.Handler
 	})
 }
 
-// openCase opens a case with the account, which may do more, or else with the remembered receipt.
+// openCase opens a case with the login, which may do more, or else with the remembered receipt.
 func (req *request) openCase(number string) (*ownCase, error) {
 	if req.isSignedIn {
-		found, err := req.account.Case(req.ctx(), number)
+		found, err := req.login.Case(req.ctx(), number)
 		if err == nil {
-			return &ownCase{Case: found, client: req.account}, nil
+			return &ownCase{Case: found, client: req.login}, nil
 		}
-		// A case that is not the account's, such as one filed at the desk, may still be opened by its receipt.
+		// A case that is not the login's, such as one filed at the desk, may still be opened by its receipt.
 		if !errors.Is(err, engine.ErrNotFound) {
 			return nil, err
 		}

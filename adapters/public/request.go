@@ -18,8 +18,8 @@ type request struct {
 	w    http.ResponseWriter
 	r    *http.Request
 	lang i18n.Lang
-	// account acts for the applicant who is signed in. If nobody is, it reads only districts and offers.
-	account    *applicant.Client
+	// login acts for the applicant who is signed in. If nobody is, it reads only districts and offers.
+	login      *applicant.Client
 	isSignedIn bool
 }
 
@@ -27,11 +27,11 @@ func (s *server) newRequest(w http.ResponseWriter, r *http.Request) *request {
 	req := &request{server: s, w: w, r: r, lang: web.PageLanguage(r)}
 
 	var id string
-	if s.Account != nil {
-		id, req.isSignedIn = s.Account(r.Context())
+	if s.Login != nil {
+		id, req.isSignedIn = s.Login(r.Context())
 	}
 	pages := &view.Service{Name: auth.PublicPages, ForApplicants: true}
-	req.account = applicant.WithAccount(s.engine, pages, id).InLanguage(req.lang)
+	req.login = applicant.WithLogin(s.engine, pages, id).InLanguage(req.lang)
 	return req
 }
 

@@ -42,7 +42,7 @@ func newCatalogueFixture(t *testing.T) *fixture {
 }
 
 // A robot that knows no procedure takes every offer to its result with nothing but the pages' links and forms: with an
-// account, if the offer is online, and with a receipt from the desk.
+// login, if the offer is online, and with a receipt from the desk.
 func TestARobotTakesEveryOfferToItsResult(t *testing.T) {
 	f := newCatalogueFixture(t)
 	offers := f.visit("").open("/public").links("/offers/")
@@ -55,11 +55,11 @@ func TestARobotTakesEveryOfferToItsResult(t *testing.T) {
 
 	supplements := 0
 	for _, offer := range offers {
-		for _, way := range []string{"account", "receipt"} {
+		for _, way := range []string{"login", "receipt"} {
 			t.Run(path.Base(offer)+"/"+way, func(t *testing.T) {
 				f.t = t
 				staff := &office{fixture: f, taken: map[string]int{}}
-				if way == "account" {
+				if way == "login" {
 					(&robot{visitor: f.visit(path.Base(offer)), office: staff}).applyOnline(offer)
 				} else {
 					(&robot{visitor: f.visit(""), office: staff}).applyAtDesk(offer)

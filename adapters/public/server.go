@@ -16,9 +16,9 @@ import (
 type Config struct {
 	// Access limits the guesses at the code of a receipt. Required.
 	Access *signin.Access
-	// Account returns the id of the applicant who is signed in, from the context of a request. If it is nil, nobody
+	// Login returns the id of the applicant who is signed in, from the context of a request. If it is nil, nobody
 	// can apply, and the pages offer no sign-in.
-	Account func(context.Context) (id string, ok bool)
+	Login func(context.Context) (id string, ok bool)
 	// PublicURL is the server's address, for the QR code on a slip. If it is empty, the address is taken from the
 	// request.
 	PublicURL string

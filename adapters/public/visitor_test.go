@@ -28,12 +28,12 @@ type visitor struct {
 	from   string      // its address, if not the default of package httptest
 }
 
-// visit returns a new browser, in which an account is signed in unless it is "".
-func (f *fixture) visit(account string) *visitor {
+// visit returns a new browser, which is signed in with a login unless that is "".
+func (f *fixture) visit(login string) *visitor {
 	jar, err := cookiejar.New(nil)
 	f.check(err)
-	if account != "" {
-		jar.SetCookies(&url.URL{Scheme: "http", Host: "localhost"}, []*http.Cookie{{Name: accountCookie, Value: account}})
+	if login != "" {
+		jar.SetCookies(&url.URL{Scheme: "http", Host: "localhost"}, []*http.Cookie{{Name: loginCookie, Value: login}})
 	}
 	return &visitor{fixture: f, jar: jar, header: http.Header{}}
 }

@@ -61,19 +61,19 @@ func (a *administration) tokens() error {
 		Inputs:      form.all,
 	}
 
-	account := a.Access.As(a.user, a.lang)
+	client := a.Access.As(a.user, a.lang)
 	district := a.district.District
 	var postErr error // showPrograms reports a refusal on the page with the list
 	switch {
 	case form.posted.Has("revoke"):
-		postErr = account.RevokeToken(a.ctx(), district, form.posted.Get("revoke"))
+		postErr = client.RevokeToken(a.ctx(), district, form.posted.Get("revoke"))
 	case form.posted != nil:
 		var token view.Token
-		token, postErr = account.NewServiceToken(a.ctx(), district, service, validity)
+		token, postErr = client.NewServiceToken(a.ctx(), district, service, validity)
 		page.Secret = token.Secret
 	}
 
-	doc, err := account.Tokens(a.ctx(), district)
+	doc, err := client.Tokens(a.ctx(), district)
 	if err != nil {
 		return err
 	}

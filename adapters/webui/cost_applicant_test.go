@@ -34,7 +34,7 @@ func TestAnApplicantsRequestCostsWhatItAsksFor(t *testing.T) {
 	})
 }
 
-// Law 9: no GET route for applicants calls the store for each case of an account.
+// Law 9: no GET route for applicants calls the store for each case of a login.
 func TestAnApplicantsPageCostsTheSameForFiveCasesAsForForty(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		few := newWardWithApplicants(t, 5)
@@ -80,7 +80,7 @@ var onlinePermit = strings.NewReplacer(
 	"Bring them, ", "Bring them, by: [applicant, desk], ",
 ).Replace(consultingPermit)
 
-// applicantsWard is a ward in which a portal's account and an account of the public pages have filed cases.
+// applicantsWard is a ward in which a portal's login and a login of the public pages have filed cases.
 type applicantsWard struct {
 	*costWard
 	visitors []visitor
@@ -88,21 +88,21 @@ type applicantsWard struct {
 
 // visitor is one of the ways in which an applicant is known.
 type visitor struct {
-	name    string
-	header  http.Header
-	account string         // who is signed in to the public pages, or ""
-	own     applicant.Case // it has a paper, and an ask with an action
+	name   string
+	header http.Header
+	login  string         // who is signed in to the public pages, or ""
+	own    applicant.Case // it has a paper, and an ask with an action
 }
 
-type accountKey struct{}
+type loginKey struct{}
 
-// accountOf returns the applicant who is signed in to the public pages.
-func accountOf(ctx context.Context) (string, bool) {
-	id, _ := ctx.Value(accountKey{}).(string)
+// loginOf returns the applicant who is signed in to the public pages.
+func loginOf(ctx context.Context) (string, bool) {
+	id, _ := ctx.Value(loginKey{}).(string)
 	return id, id != ""
 }
 
-// newWardWithApplicants returns a ward on 17 December 2026 that has served other people in some months. Each account has
+// newWardWithApplicants returns a ward on 17 December 2026 that has served other people in some months. Each login has
 // a number of cases, of five kinds in equal shares.
 func newWardWithApplicants(t *testing.T, cases int, months ...time.Month) *applicantsWard {
 	ward := strings.Replace(auditedWard, "roles: {auditor", `roles: {police: ["cong-an:truc-ban"], auditor`, 1)
@@ -112,9 +112,9 @@ func newWardWithApplicants(t *testing.T, cases int, months ...time.Month) *appli
 	}
 
 	portal := view.Service{Name: "portal", District: "xa-a", ForApplicants: true}
-	atPortal := w.fileOnline(applicant.WithAccount(w.Engine, &portal, "hoa"), cases, 1)
+	atPortal := w.fileOnline(applicant.WithLogin(w.Engine, &portal, "hoa"), cases, 1)
 	pages := view.Service{Name: auth.PublicPages, ForApplicants: true}
-	onPages := w.fileOnline(applicant.WithAccount(w.Engine, &pages, "minh"), cases, 7)
+	onPages := w.fileOnline(applicant.WithLogin(w.Engine, &pages, "minh"), cases, 7)
 
 	w.setClock(december(17))
 	w.serve()
@@ -123,16 +123,16 @@ func newWardWithApplicants(t *testing.T, cases int, months ...time.Month) *appli
 
 	bearer := http.Header{"Authorization": {"Bearer " + token.Secret}, "Acting-For": {"applicant:hoa"}}
 	w.visitors = []visitor{
-		{name: "a portal's account", header: bearer, own: atPortal},
-		{name: "an account of the pages", account: "minh", own: onPages},
+		{name: "a portal's login", header: bearer, own: atPortal},
+		{name: "a login of the pages", login: "minh", own: onPages},
 		{name: "a receipt", header: w.headerOfReceipt(onPages), own: onPages},
 	}
 	return w
 }
 
-// fileOnline files cases for an account, and returns one that waits for a supplement. It takes five days of December,
-// from firstDay on, because an account may file only ten a day.
-func (w *applicantsWard) fileOnline(account *applicant.Client, cases, firstDay int) applicant.Case {
+// fileOnline files cases for a login, and returns one that waits for a supplement. It takes five days of December,
+// from firstDay on, because a login may file only ten a day.
+func (w *applicantsWard) fileOnline(login *applicant.Client, cases, firstDay int) applicant.Case {
 	kinds := [][]string{
 		{},
 		{"submit"},
@@ -146,14 +146,14 @@ func (w *applicantsWard) fileOnline(account *applicant.Client, cases, firstDay i
 		w.setClock(december(firstDay + day))
 		for i := range cases / len(kinds) {
 			input := map[string]any{"owner": fmt.Sprint("Relative ", firstDay+day, i)}
-			filed, err := account.Apply(w.t.Context(), applicant.Application{District: "xa-a", Procedure: "permit", Input: input})
+			filed, err := login.Apply(w.t.Context(), applicant.Application{District: "xa-a", Procedure: "permit", Input: input})
 			w.check(err)
 			w.moveAll(filed.Number, moves...)
 			last = filed
 		}
 	}
 
-	last, err := account.Case(w.t.Context(), last.Number)
+	last, err := login.Case(w.t.Context(), last.Number)
 	w.check(err)
 	return last
 }
@@ -208,7 +208,7 @@ func (w *applicantsWard) visit(who visitor, route string) visit {
 		"{district}", "xa-a", "{procedure}", "permit", "{case}", who.own.Number,
 		"papers/{id}", "papers/"+who.own.Papers[0].ID, "actions/{id}", "actions/"+who.own.Asks[0].Actions[0].ID,
 	).Replace(route)
-	ctx := context.WithValue(w.t.Context(), accountKey{}, who.account)
+	ctx := context.WithValue(w.t.Context(), loginKey{}, who.login)
 	r := httptest.NewRequestWithContext(ctx, http.MethodGet, "http://localhost"+address, nil)
 	if who.header != nil {
 		r.Header = who.header.Clone()

@@ -285,7 +285,7 @@ func (w *costWard) serve() {
 		w.tokens[name] = token.Secret
 	}
 
-	pages, err := public.New(w.Engine, public.Config{Access: people, Account: accountOf})
+	pages, err := public.New(w.Engine, public.Config{Access: people, Login: loginOf})
 	w.check(err)
 	w.access = people
 	w.api, err = httpapi.New(w.Engine, httpapi.Config{Access: people, Public: pages})

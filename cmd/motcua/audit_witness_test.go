@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// A witness needs no account. It goes on after a district that fails, and exits with 1 once a server
+// A witness needs no login. It goes on after a district that fails, and exits with 1 once a server
 // has another history.
 func TestWitnessAsksAServer(t *testing.T) {
 	fixClock(t)

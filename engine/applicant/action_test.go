@@ -40,11 +40,11 @@ func TestSupplementMustBeComplete(t *testing.T) {
 
 func TestAskHoldsOnlyTheAnswersOfItsState(t *testing.T) {
 	forBoth(t, func(v *visitor) {
-		others := func(ofAccount ...string) []string {
+		others := func(ofLogin ...string) []string {
 			if v.isReceipt { // it cannot withdraw, under any name
 				return nil
 			}
-			return ofAccount
+			return ofLogin
 		}
 
 		v.accept()
@@ -66,13 +66,13 @@ func TestAskHoldsOnlyTheAnswersOfItsState(t *testing.T) {
 	})
 }
 
-func TestOnlyAnAccountWithdraws(t *testing.T) {
+func TestOnlyALoginWithdraws(t *testing.T) {
 	w := newWorld(t)
-	owner := w.file(w.application(w.account("ann"), "town"), false)
+	owner := w.file(w.application(w.login("ann"), "town"), false)
 	withdraw := owner.action("withdraw")
 
 	w.wantError("a receipt", errOf(w.holder(owner.number).try(withdraw, nil)), engine.ErrNotFound)
-	w.want("the account", owner.do(withdraw, nil).Outcome, "withdrawn")
+	w.want("the login", owner.do(withdraw, nil).Outcome, "withdrawn")
 	w.want("its retry", owner.do(withdraw, nil).Outcome, "withdrawn")
 	w.want("the papers", owner.papers(), "stop_notice")
 }
@@ -186,7 +186,7 @@ func TestRequestToAnotherOfficeShowsNothing(t *testing.T) {
 		list, err := v.client.Cases(t.Context())
 		v.ok(err)
 		v.want("missing", list.Missing, "[]")
-		v.wantError("a stranger", errOf(v.account("bob").Case(t.Context(), v.number)), engine.ErrNotFound)
+		v.wantError("a stranger", errOf(v.login("bob").Case(t.Context(), v.number)), engine.ErrNotFound)
 	})
 }
 
@@ -224,7 +224,7 @@ func TestUpload(t *testing.T) {
 			v.wantError("a disguised "+name, errOf(upload(name, "<script>")), engine.ErrInvalid)
 		}
 
-		strangers := input{"plan": v.scan(v.account("bob"))}
+		strangers := input{"plan": v.scan(v.login("bob"))}
 		v.want("another person's upload", badFields(errOf(v.try(v.action("supplied"), strangers))), "[plan:invalid]")
 	})
 }
@@ -244,7 +244,7 @@ func TestRefusalNamesNobodyOfTheOffice(t *testing.T) {
 
 func TestRefusedUploadTakesNoSpace(t *testing.T) {
 	w := newWorld(t)
-	ann := w.account("ann")
+	ann := w.login("ann")
 	for range 513 { // one more than the number of files that the quota allows
 		w.wantError("a script", errOf(ann.Upload(t.Context(), "", strings.NewReader("<script>"))), engine.ErrInvalid)
 	}
@@ -258,12 +258,12 @@ func TestRefusedUploadTakesNoSpace(t *testing.T) {
 // A form can be checked by sending it with a key that nothing takes, as the public pages do.
 func TestRefusedInputSpendsNothing(t *testing.T) {
 	w := newWorld(t)
-	ann := w.account("ann")
+	ann := w.login("ann")
 	application := w.application(ann, "town")
 	application.ID = "form-1"
 
 	application.Input["no-such-key"] = true
-	for range 11 { // one more than an account may file in a day
+	for range 11 { // one more than a login may file in a day
 		w.want("the bad input", badFields(errOf(ann.Apply(t.Context(), application))), "[no-such-key:not_accepted]")
 	}
 	delete(application.Input, "no-such-key")

@@ -21,7 +21,7 @@ type Application struct {
 	// be erased, so it must not be personal. A district has one case for each key, whoever filed it, so a key also
 	// makes the call idempotent.
 	Key string
-	// ID makes a call without a Key idempotent. It need be unique only among this account's applications.
+	// ID makes a call without a Key idempotent. It need be unique only among this login's applications.
 	ID string
 }
 

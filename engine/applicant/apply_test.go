@@ -13,7 +13,7 @@ import (
 
 func TestOffers(t *testing.T) {
 	w := newWorld(t)
-	ctx, anybody := t.Context(), w.account("")
+	ctx, anybody := t.Context(), w.login("")
 
 	districts, err := anybody.Districts(ctx)
 	w.ok(err)
@@ -41,7 +41,7 @@ func TestOffers(t *testing.T) {
 	for _, name := range []string{"chore", "report", "licence--police", "survey", "nothing"} {
 		w.wantError(name, errOf(anybody.Offer(ctx, "town", name)), engine.ErrNotFound)
 		application := applicant.Application{District: "town", Procedure: name}
-		w.wantError("applying for "+name, errOf(w.account("ann").Apply(ctx, application)), engine.ErrNotFound)
+		w.wantError("applying for "+name, errOf(w.login("ann").Apply(ctx, application)), engine.ErrNotFound)
 	}
 	for _, district := range []string{"county", "nowhere", ""} {
 		w.wantError("the offers of "+district, errOf(anybody.Offers(ctx, district)), engine.ErrNotFound)
@@ -50,7 +50,7 @@ func TestOffers(t *testing.T) {
 	// The county runs only children, and this service deals with none of the town's online procedures.
 	narrow := &view.Service{Name: "portal", Procedures: []string{"copy", "survey", "report"}, ForApplicants: true}
 	for district, want := range map[string]int{"county": 0, "town": 1} {
-		list, err := applicant.WithAccount(w.city.Engine, narrow, "").Offers(ctx, district)
+		list, err := applicant.WithLogin(w.city.Engine, narrow, "").Offers(ctx, district)
 		w.ok(err)
 		w.want("offers of "+district, len(list.Offers), want)
 	}
@@ -59,11 +59,11 @@ func TestOffers(t *testing.T) {
 func TestWhoMayApply(t *testing.T) {
 	w := newWorld(t)
 	ctx := t.Context()
-	holder := w.file(w.application(w.account("ann"), "town"), true)
-	application := w.application(w.account("ann"), "town")
+	holder := w.file(w.application(w.login("ann"), "town"), true)
+	application := w.application(w.login("ann"), "town")
 
-	worker := applicant.WithAccount(w.city.Engine, &view.Service{Name: "portal", Tasks: []string{"payment"}}, "ann")
-	for name, client := range map[string]*applicant.Client{"no id": w.account(""), "a worker": worker} {
+	worker := applicant.WithLogin(w.city.Engine, &view.Service{Name: "portal", Tasks: []string{"payment"}}, "ann")
+	for name, client := range map[string]*applicant.Client{"no id": w.login(""), "a worker": worker} {
 		w.wantError(name+" applies", errOf(client.Apply(ctx, application)), engine.ErrDenied)
 		w.wantError(name+" lists", errOf(client.Cases(ctx)), engine.ErrDenied)
 		w.wantError(name+" reads", errOf(client.Case(ctx, holder.number)), engine.ErrDenied)
@@ -72,7 +72,7 @@ func TestWhoMayApply(t *testing.T) {
 	w.wantError("a receipt applies", errOf(holder.client.Apply(ctx, application)), engine.ErrDenied)
 
 	atDesk := applicant.Application{District: "town", Procedure: "copy"}
-	w.wantError("an offer of the desk", errOf(w.account("ann").Apply(ctx, atDesk)), engine.ErrDenied)
+	w.wantError("an offer of the desk", errOf(w.login("ann").Apply(ctx, atDesk)), engine.ErrDenied)
 }
 
 func TestApplyListsEveryBadInput(t *testing.T) {
@@ -80,7 +80,7 @@ func TestApplyListsEveryBadInput(t *testing.T) {
 	answers := input{"stalls": "many", "fee_paid": 1}
 	application := applicant.Application{District: "town", Procedure: "licence", Input: answers}
 
-	err := errOf(w.account("ann").Apply(t.Context(), application))
+	err := errOf(w.login("ann").Apply(t.Context(), application))
 	w.wantError("the refusal", err, engine.ErrRefused)
 	w.want("its fields", slices.Sorted(slices.Values(badFields(err))),
 		"[fee_paid:not_accepted form:missing name:missing stalls:invalid]")
@@ -89,7 +89,7 @@ func TestApplyListsEveryBadInput(t *testing.T) {
 func TestAnApplicantChoosesNothingInsideTheOffice(t *testing.T) {
 	w := newWorld(t)
 	w.loadLike("units:\n", "units:\n  kiosk: {title: SECRET kiosk, officers: {kim: [clerk]}}\n", "clerk: [desk]", "clerk: [desk, kiosk]")
-	ann := w.account("ann")
+	ann := w.login("ann")
 	offer, err := ann.Offer(t.Context(), "town", "licence")
 	w.ok(err)
 	w.checkPublic(offer)
@@ -110,8 +110,8 @@ func TestAnApplicantChoosesNothingInsideTheOffice(t *testing.T) {
 
 func TestANameInAnUploadsIDCannotDisguiseTheFile(t *testing.T) {
 	w := newWorld(t)
-	application := w.application(w.account("ann"), "town")
-	application.Input["form"] = engine.Attachment{ID: w.scan(w.account("ann"))}.Named("e.exe").ID
+	application := w.application(w.login("ann"), "town")
+	application.Input["form"] = engine.Attachment{ID: w.scan(w.login("ann"))}.Named("e.exe").ID
 
 	shown, err := w.city.Operator().Case(t.Context(), w.file(application, false).number)
 	w.ok(err)
@@ -132,7 +132,7 @@ func TestApplyIsIdempotent(t *testing.T) {
 				application.Key, application.ID = test.key, test.id
 				return application
 			}
-			ann := w.account("ann")
+			ann := w.login("ann")
 			application := by(ann)
 			first := w.file(application, false)
 			first.accept()
@@ -145,8 +145,8 @@ func TestApplyIsIdempotent(t *testing.T) {
 
 			// A key is the district's, whereas an id is each applicant's own.
 			otherPortal := &view.Service{Name: "other", ForApplicants: true}
-			otherAnn := applicant.WithAccount(w.city.Engine, otherPortal, "ann")
-			for _, stranger := range []*applicant.Client{w.account("bob"), otherAnn} {
+			otherAnn := applicant.WithLogin(w.city.Engine, otherPortal, "ann")
+			for _, stranger := range []*applicant.Client{w.login("bob"), otherAnn} {
 				theirs, err := stranger.Apply(t.Context(), by(stranger))
 				if test.key != "" {
 					w.wantError("a stranger with her key", err, engine.ErrConflict)
@@ -163,10 +163,10 @@ func TestApplyIsIdempotent(t *testing.T) {
 
 func TestOfferStatesTheLimitOfTheReceipt(t *testing.T) {
 	w := newWorld(t)
-	offer, err := w.account("").Offer(t.Context(), "town", "licence")
+	offer, err := w.login("").Offer(t.Context(), "town", "licence")
 	w.ok(err)
 
-	v := w.file(w.application(w.account("ann"), "town"), false)
+	v := w.file(w.application(w.login("ann"), "town"), false)
 	v.accept()
 	seen := v.seen()
 	receipt, err := v.client.Slip(t.Context(), v.number, seen.Papers[0].ID)

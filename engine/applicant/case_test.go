@@ -97,7 +97,7 @@ func TestPaymentIsAnAskWithoutAction(t *testing.T) {
 
 func TestResponsesHaveExactlyTheirFields(t *testing.T) {
 	w := newWorld(t)
-	v := w.file(w.application(w.account("ann"), "town"), false)
+	v := w.file(w.application(w.login("ann"), "town"), false)
 	v.accept()
 	v.office("request", input{"reason": "Where?", "lacks": "plan"})
 
@@ -129,7 +129,7 @@ func TestResponsesHaveExactlyTheirFields(t *testing.T) {
 func TestLanguage(t *testing.T) {
 	w := newWorld(t)
 	w.loadLike("district: town", "district: ward", "calendar: england", "calendar: vietnam")
-	v := w.file(w.application(w.account("ann"), "ward"), false)
+	v := w.file(w.application(w.login("ann"), "ward"), false)
 	v.accept()
 	v.office("request", input{"reason": "Ở đâu?", "lacks": "plan"})
 
@@ -150,9 +150,9 @@ func TestListSendsNoMoreStatementsForMoreCases(t *testing.T) {
 		w := newWorld(t)
 		for i := range cases {
 			if i%10 == 0 {
-				w.wait(24 * time.Hour) // an account may file ten applications a day
+				w.wait(24 * time.Hour) // a login may file ten applications a day
 			}
-			v := w.file(w.application(w.account("ann"), "town"), false)
+			v := w.file(w.application(w.login("ann"), "town"), false)
 			v.office("accept", nil)
 			switch i % 5 {
 			case 0:
@@ -171,9 +171,9 @@ func TestListSendsNoMoreStatementsForMoreCases(t *testing.T) {
 			}
 		}
 
-		w.ok(errOf(w.account("ann").Cases(t.Context()))) // fills the caches of districts and procedures
+		w.ok(errOf(w.login("ann").Cases(t.Context()))) // fills the caches of districts and procedures
 		w.store.Inject(noFault)
-		list, err := w.account("ann").Cases(t.Context())
+		list, err := w.login("ann").Cases(t.Context())
 		w.ok(err)
 		w.want("cases", len(list.Cases), cases)
 		isLater := func(a, b applicant.Case) int { return b.Received.Compare(a.Received) }
@@ -190,7 +190,7 @@ func TestListSendsNoMoreStatementsForMoreCases(t *testing.T) {
 // Every response in these tests is searched for the marker. This shows that the search finds it wherever it gets out.
 func TestSearchForLeaksFindsPlantedOnes(t *testing.T) {
 	w := newWorld(t)
-	v := w.file(w.application(w.account("ann"), "town"), false)
+	v := w.file(w.application(w.login("ann"), "town"), false)
 	v.accept()
 	v.office("request", input{"reason": marker, "lacks": "plan"})
 
@@ -215,7 +215,7 @@ func TestSearchForLeaksFindsPlantedOnes(t *testing.T) {
 func TestFirstPromiseOutlastsALaterReceipt(t *testing.T) {
 	w := newWorld(t)
 	w.revise("town", "licence", `"photo?"], to: check}`, `"photo?"], issues: receipt, to: check}`)
-	v := w.file(w.application(w.account("ann"), "town"), false)
+	v := w.file(w.application(w.login("ann"), "town"), false)
 	v.accept()
 	v.office("request", input{"reason": "Where?", "lacks": "plan"})
 

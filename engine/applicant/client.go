@@ -18,16 +18,16 @@ type Client struct {
 	who      snapshot.Applicant
 }
 
-// WithAccount returns the client of a user whom a service, such as a portal, has signed in. id is any text that is
+// WithLogin returns the client of a user whom a service, such as a portal, has signed in. id is any text that is
 // unique to that person in the service. It is personal data, and is stored outside the journal. With an empty id, the
 // client reads only districts and offers.
 //
 // The service must have ForApplicants, and must not be changed afterwards. It limits the client to its districts and
-// procedures. No account can open or see a confidential case.
-func WithAccount(eng *engine.Engine, service *view.Service, id string) *Client {
+// procedures. No login can open or see a confidential case.
+func WithLogin(eng *engine.Engine, service *view.Service, id string) *Client {
 	return &Client{
 		operator: eng.Operator(),
-		who:      snapshot.Applicant{Service: service, Account: id},
+		who:      snapshot.Applicant{Service: service, Login: id},
 	}
 }
 
@@ -38,7 +38,7 @@ func WithAccount(eng *engine.Engine, service *view.Service, id string) *Client {
 // The number may be written as the receipt prints it ("Số: H29-261201-0001/TNHS"), with any spaces and dashes, and
 // without the office's code if only one office has such a number.
 //
-// A receipt proves less than an account, because it can be lost and officers can read its code. So it opens one case,
+// A receipt proves less than a login, because it can be lost and officers can read its code. So it opens one case,
 // and cannot apply or withdraw. It opens the files of the result only if the applicant chose to get the result online.
 // For a confidential case it gets no reason and no paper.
 func WithReceipt(ctx context.Context, eng *engine.Engine, number, code string) (*Client, error) {
@@ -80,7 +80,7 @@ func (c *Client) requirePerson() error {
 	if err := c.who.Check(); err != nil {
 		return err
 	}
-	if !c.who.IsReceipt() && c.who.Account == "" {
+	if !c.who.IsReceipt() && c.who.Login == "" {
 		return errNobody()
 	}
 	return nil

@@ -130,7 +130,7 @@ func tell(t *testing.T, steps []string, at int, route string) *telling {
 		s.ok(s.city.Advance(t.Context(), s.clock))
 		s.take(step)
 		s.look("the receipt after "+step, s.byReceipt(), s.filed.Number)
-		s.look("the account after "+step, s.byAccount(), journeyKey)
+		s.look("the login after "+step, s.byLogin(), journeyKey)
 	}
 
 	s.wait(time.Hour)
@@ -181,7 +181,7 @@ func (s *telling) take(step string) {
 	case "retry":
 		s.resend()
 	case "withdraw":
-		s.byAccount().do(s.byAccount().action(step), nil)
+		s.byLogin().do(s.byLogin().action(step), nil)
 
 	case "charge":
 		s.move(step, input{"fee_due": 40})
@@ -258,7 +258,7 @@ func (s *telling) hear(_ context.Context, event view.Event) error {
 func (s *telling) look(when string, v *visitor, ref string) {
 	got := sight{When: when, Listed: s.numbers(v.client)}
 	seen, err := v.client.Case(s.Context(), ref)
-	if errors.Is(err, engine.ErrNotFound) { // as is right for an account whose id was erased
+	if errors.Is(err, engine.ErrNotFound) { // as is right for a login whose id was erased
 		got.Error = err.Error()
 	} else {
 		s.ok(err)

@@ -3,7 +3,7 @@
 //
 // An applicant is known in one of two ways, and both get the same [Client]:
 //
-//   - [WithAccount] is for a portal that has signed its user in. The account owns the cases that a service of the same
+//   - [WithLogin] is for a portal that has signed its user in. The login owns the cases that a service of the same
 //     name opened for it.
 //   - [WithReceipt] is for whoever has the number and the code that are printed on a receipt. It opens that one case.
 //

@@ -30,7 +30,7 @@ func Example() {
 	}
 
 	portal := &view.Service{Name: "portal", District: "town", ForApplicants: true}
-	ann := applicant.WithAccount(eng, portal, "user-17")
+	ann := applicant.WithLogin(eng, portal, "user-17")
 
 	form := must(ann.Upload(ctx, "form.pdf", strings.NewReader("%PDF-1.7 the form")))
 	filed := must(ann.Apply(ctx, applicant.Application{

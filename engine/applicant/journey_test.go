@@ -32,17 +32,17 @@ func newJourney(t *testing.T) *journey {
 	w.loadLike("district: town", "district: village", "Ambridge", "Darrington")
 	w.loadLike("district: town", "district: hamlet", "Ambridge", "Edgeley")
 
-	application := w.application(w.account("ann"), "town")
+	application := w.application(w.login("ann"), "town")
 	application.Key = journeyKey
 	application.Input["phone"] = "ann@example.org"
-	filed, err := w.account("ann").Apply(t.Context(), application)
+	filed, err := w.login("ann").Apply(t.Context(), application)
 	w.ok(err)
 	return &journey{world: w, filed: filed, district: "town", current: filed.Number}
 }
 
-// byAccount and byReceipt return Ann with nothing but what she was first given.
-func (j *journey) byAccount() *visitor {
-	return &visitor{world: j.world, client: j.account("ann"), number: j.filed.Number}
+// byLogin and byReceipt return Ann with nothing but what she was first given.
+func (j *journey) byLogin() *visitor {
+	return &visitor{world: j.world, client: j.login("ann"), number: j.filed.Number}
 }
 
 func (j *journey) byReceipt() *visitor {
@@ -119,7 +119,7 @@ func (j *journey) lookUp(number, code string) applicant.Case {
 // portalOf returns Ann's id in a service that has the portal's name, but acts in one district.
 func (j *journey) portalOf(district string) *applicant.Client {
 	service := &view.Service{Name: portal.Name, District: district, ForApplicants: true}
-	return applicant.WithAccount(j.city.Engine, service, "ann")
+	return applicant.WithLogin(j.city.Engine, service, "ann")
 }
 
 func TestTheFirstReceiptAndKeyFollowTwoTransfers(t *testing.T) {
@@ -129,11 +129,11 @@ func TestTheFirstReceiptAndKeyFollowTwoTransfers(t *testing.T) {
 	j.move("accept", nil)
 	j.move("request", input{"reason": "Where?", "lacks": "plan"})
 
-	byKey, err := j.account("ann").Case(t.Context(), journeyKey)
+	byKey, err := j.login("ann").Case(t.Context(), journeyKey)
 	j.ok(err)
 	ask := byKey.Asks[0]
 	j.want("by the key", []any{byKey.District, ask.Reason, events(ask.Actions)}, "[hamlet Where? [supplied]]")
-	j.want("her list", j.numbers(j.account("ann")), []string{j.filed.Number})
+	j.want("her list", j.numbers(j.login("ann")), []string{j.filed.Number})
 	j.want("the new number with the first code", j.lookUp(j.current, j.filed.Code).Number, j.filed.Number)
 
 	v := j.byReceipt()
@@ -205,10 +205,10 @@ func TestAReplacementReachesOnlyAnUnchangedApplicant(t *testing.T) {
 				j.want("the application goes on", status != applicant.Ended, true)
 			}
 			j.want("her receipt", j.byReceipt().seen().Status, status)
-			byKey, err := j.account("ann").Case(t.Context(), journeyKey)
+			byKey, err := j.login("ann").Case(t.Context(), journeyKey)
 			j.ok(err)
 			j.want("her key", []any{byKey.Number, byKey.Status}, []any{j.filed.Number, status})
-			j.wantError("a stranger", errOf(j.account("bob").Case(t.Context(), journeyKey)), engine.ErrNotFound)
+			j.wantError("a stranger", errOf(j.login("bob").Case(t.Context(), journeyKey)), engine.ErrNotFound)
 
 			answer, err := j.clerk().Describe(t.Context(), opened)
 			j.ok(err)
@@ -225,18 +225,18 @@ func TestATransferOpensNothingToStrangers(t *testing.T) {
 	j.ok(j.transferTo("village"))
 
 	// Bob uses her name and her key in the district that has her case.
-	application := j.application(j.account("bob"), "village")
+	application := j.application(j.login("bob"), "village")
 	application.Key = journeyKey
-	bobs, err := j.account("bob").Apply(ctx, application)
+	bobs, err := j.login("bob").Apply(ctx, application)
 	j.ok(err)
 	for id, want := range map[string]string{"ann": j.filed.Number, "bob": bobs.Number} {
-		seen, err := j.account(id).Case(ctx, journeyKey)
+		seen, err := j.login(id).Case(ctx, journeyKey)
 		j.ok(err)
 		j.want("the key of "+id, seen.Number, want)
 	}
 
 	for _, number := range []string{j.filed.Number, j.current} {
-		j.wantError("his account", errOf(j.account("bob").Case(ctx, number)), engine.ErrNotFound)
+		j.wantError("his login", errOf(j.login("bob").Case(ctx, number)), engine.ErrNotFound)
 		j.wantError("his receipt", errOf(j.holder(bobs.Number).client.Case(ctx, number)), engine.ErrNotFound)
 		j.wantError("the receiver's portal", errOf(j.portalOf("village").Case(ctx, number)), engine.ErrNotFound)
 		_, err := applicant.WithReceipt(ctx, j.city.Engine, number, bobs.Code)
@@ -245,7 +245,7 @@ func TestATransferOpensNothingToStrangers(t *testing.T) {
 
 	j.replace("another-matter")
 	j.want("her receipt after a replacement with another key", j.byReceipt().seen().Status, applicant.Ended)
-	j.wantError("her account", errOf(j.account("ann").Case(ctx, j.current)), engine.ErrNotFound)
+	j.wantError("her login", errOf(j.login("ann").Case(ctx, j.current)), engine.ErrNotFound)
 }
 
 func TestTheSendersPortalAnswersButCannotWithdraw(t *testing.T) {
@@ -256,7 +256,7 @@ func TestTheSendersPortalAnswersButCannotWithdraw(t *testing.T) {
 
 	v := &visitor{world: j.world, client: j.portalOf("town"), number: j.filed.Number}
 	j.want("its actions", events(v.seen().Actions), "[]")
-	j.wantError("a withdrawal", errOf(v.try(j.byAccount().action("withdraw"), nil)), engine.ErrNotFound)
+	j.wantError("a withdrawal", errOf(v.try(j.byLogin().action("withdraw"), nil)), engine.ErrNotFound)
 	j.want("an answer", v.do(v.action("supplied"), input{"plan": v.scan(v.client)}).Status, applicant.InProgress)
 
 	j.ok(j.transferTo("town"))
@@ -307,7 +307,7 @@ func TestAnApplicationOutlastsAnOutageOnItsWay(t *testing.T) {
 	j.store.Inject(down("village"))
 	seen = j.lookUp(j.filed.Number, j.filed.Code)
 	j.want("the first receipt", []any{seen.Status, seen.Outcome, seen.Incomplete}, "[in_progress  true]")
-	j.want("her list", j.numbers(j.account("ann")), []string{j.current})
+	j.want("her list", j.numbers(j.login("ann")), []string{j.current})
 }
 
 func TestAnApplicationInADistrictThatIsRestoredAlone(t *testing.T) {
@@ -323,7 +323,7 @@ func TestAnApplicationInADistrictThatIsRestoredAlone(t *testing.T) {
 	own := j.printed()
 	seen = j.lookUp(own.Number, own.Code)
 	j.want("without the sender", []any{seen.Number, seen.Incomplete}, []any{j.current, false})
-	j.want("her list", j.numbers(j.account("ann")), []string{j.current})
+	j.want("her list", j.numbers(j.login("ann")), []string{j.current})
 	j.city.CheckAudit()
 }
 
@@ -356,7 +356,7 @@ func TestAnApplicationIsReplacedAfterAMerger(t *testing.T) {
 	j.replace("")
 	j.move("accept", nil)
 
-	for _, v := range []*visitor{j.byAccount(), j.byReceipt()} {
+	for _, v := range []*visitor{j.byLogin(), j.byReceipt()} {
 		seen := v.seen()
 		j.want("the application", []any{seen.District, seen.Status}, "[city in_progress]")
 	}

@@ -30,22 +30,22 @@ func (w *world) numbers(client *applicant.Client) (all []string) {
 
 func TestStrangersFindNothing(t *testing.T) {
 	w := newWorld(t)
-	application := w.application(w.account("ann"), "town")
+	application := w.application(w.login("ann"), "town")
 	application.Key = "order-1"
 	v := w.file(application, false)
 	v.accept()
 	v.office("show", input{"draft": w.pdf("draft")})
 	agree, file, slip := v.action("agree"), v.seen().Papers[0].ID, v.seen().Papers[1].ID
 
-	bobs, err := w.account("bob").Apply(t.Context(), w.application(w.account("bob"), "town"))
+	bobs, err := w.login("bob").Apply(t.Context(), w.application(w.login("bob"), "town"))
 	w.ok(err)
 	serviceOf := func(service view.Service) *applicant.Client {
 		service.ForApplicants = true
-		return applicant.WithAccount(w.city.Engine, &service, "ann")
+		return applicant.WithLogin(w.city.Engine, &service, "ann")
 	}
 	strangers := map[string]*applicant.Client{
-		"another account":                   w.account("bob"),
-		"an id that differs only in case":   w.account("Ann"),
+		"another login":                     w.login("bob"),
+		"an id that differs only in case":   w.login("Ann"),
 		"another receipt":                   w.holder(bobs.Number).client,
 		"the same id of another service":    serviceOf(view.Service{Name: "other", Province: "shire"}),
 		"the same name in another province": serviceOf(view.Service{Name: "portal", Province: "wold"}),
@@ -67,7 +67,7 @@ func TestStrangersFindNothing(t *testing.T) {
 	}
 
 	// A case of their own is no way in either.
-	bob := w.account("bob")
+	bob := w.login("bob")
 	w.wantError("her action", errOf(bob.Do(ctx, bobs.Number, agree, nil)), engine.ErrNotFound)
 	w.wantError("her slip", errOf(bob.Slip(ctx, bobs.Number, slip)), engine.ErrNotFound)
 	w.wantError("her file", errOf(bob.File(ctx, bobs.Number, file)), engine.ErrNotFound)
@@ -78,20 +78,20 @@ func TestStrangersFindNothing(t *testing.T) {
 	w.ok(errOf(w.holder(v.number).client.Case(ctx, "order-1")))
 }
 
-func TestAccountOwnsOnlyWhatItsServiceOpened(t *testing.T) {
+func TestLoginOwnsOnlyWhatItsServiceOpened(t *testing.T) {
 	w := newWorld(t)
 	opening := engine.Opening{Procedure: "copy", Applicant: "ann", Command: engine.Command{Actor: "alice"}}
 	atDesk, err := w.city.Operator().InDistrict("town").OpenCase(t.Context(), opening)
 	w.ok(err)
-	w.wantError("a case from the desk", errOf(w.account("ann").Case(t.Context(), atDesk.Number)), engine.ErrNotFound)
+	w.wantError("a case from the desk", errOf(w.login("ann").Case(t.Context(), atDesk.Number)), engine.ErrNotFound)
 	w.want("its receipt", w.holder(atDesk.Number).seen().Status, applicant.InProgress)
 
-	v := w.file(w.application(w.account("ann"), "town"), false)
+	v := w.file(w.application(w.login("ann"), "town"), false)
 	v.accept()
 	v.office("consult", nil)
 	child, err := w.city.Operator().Case(t.Context(), v.child("east"))
 	w.ok(err)
-	everywhere := applicant.WithAccount(w.city.Engine, &view.Service{Name: "portal", ForApplicants: true}, "ann")
+	everywhere := applicant.WithLogin(w.city.Engine, &view.Service{Name: "portal", ForApplicants: true}, "ann")
 	w.wantError("her own child case", errOf(everywhere.Case(t.Context(), child.Number)), engine.ErrNotFound)
 	w.want("her list", w.numbers(everywhere), []string{v.number})
 
@@ -103,7 +103,7 @@ func TestAccountOwnsOnlyWhatItsServiceOpened(t *testing.T) {
 
 func TestWrongReceipt(t *testing.T) {
 	w := newWorld(t)
-	seen := w.file(w.application(w.account("ann"), "town"), false).seen()
+	seen := w.file(w.application(w.login("ann"), "town"), false).seen()
 
 	wrongCode := errOf(applicant.WithReceipt(t.Context(), w.city.Engine, seen.Number, "BCDFGHJK"))
 	w.wantError("a wrong code", wrongCode, engine.ErrUnauthenticated)
@@ -112,14 +112,14 @@ func TestWrongReceipt(t *testing.T) {
 	w.ok(errOf(applicant.WithReceipt(t.Context(), w.city.Engine, seen.Number, strings.ToLower(seen.Code))))
 }
 
-// After a restore, a true receipt or an account may name a case that is lost. Only the desk can help then.
+// After a restore, a true receipt or a login may name a case that is lost. Only the desk can help then.
 func TestLostCaseLeadsToTheDesk(t *testing.T) {
 	w := newWorld(t)
 	const lost = "town-260302-0099"
 
 	byReceipt := errOf(applicant.WithReceipt(t.Context(), w.city.Engine, lost, "BCDFGHJK"))
-	byAccount := errOf(w.account("ann").Case(t.Context(), lost))
-	for _, err := range []error{byReceipt, byAccount} {
+	byLogin := errOf(w.login("ann").Case(t.Context(), lost))
+	for _, err := range []error{byReceipt, byLogin} {
 		if err == nil || !strings.Contains(err.Error(), "ask at the desk") {
 			t.Errorf("got %v, want an error that leads to the desk", err)
 		}
@@ -129,7 +129,7 @@ func TestLostCaseLeadsToTheDesk(t *testing.T) {
 func TestCasesAcrossDistricts(t *testing.T) {
 	w := newWorld(t)
 	w.loadLike("district: town", "district: village", "Ambridge", "Darrington")
-	ann := w.account("ann")
+	ann := w.login("ann")
 	apply := func(district string) *visitor {
 		application := w.application(ann, district)
 		application.Key = "order-1"
@@ -160,7 +160,7 @@ func TestMergedDistrict(t *testing.T) {
 		v.want("the papers", v.papers(), "draft, receipt")
 		v.want("an answer from before", v.do(agree, nil).Status, applicant.InProgress)
 
-		ann := v.account("ann")
+		ann := v.login("ann")
 		districts, err := ann.Districts(t.Context())
 		v.ok(err)
 		v.want("the districts", districts.Districts, "[{city Felpersham shire false}]")
@@ -180,7 +180,7 @@ func TestRestoreLosesAnAction(t *testing.T) {
 
 		// In the restored store, another draft gets the same place in the journal, at the same time.
 		v.connect(copied)
-		v.client = v.account("ann")
+		v.client = v.login("ann")
 		if v.isReceipt {
 			v.client = v.holder(v.number).client
 		}
@@ -194,10 +194,10 @@ func TestRestoreLosesAnAction(t *testing.T) {
 
 func TestAccessLogNamesOnlyWhatWasShown(t *testing.T) {
 	w := newWorld(t)
-	v := w.file(w.application(w.account("ann"), "town"), false)
+	v := w.file(w.application(w.login("ann"), "town"), false)
 
 	w.reads.Reset()
-	w.wantError("a stranger", errOf(w.account("bob").Case(t.Context(), v.number)), engine.ErrNotFound)
+	w.wantError("a stranger", errOf(w.login("bob").Case(t.Context(), v.number)), engine.ErrNotFound)
 	w.want("the log after a stranger's attempt", w.reads.String(), "")
 
 	v.seen()
@@ -207,7 +207,7 @@ func TestAccessLogNamesOnlyWhatWasShown(t *testing.T) {
 
 func TestListIsNotCutShort(t *testing.T) {
 	w := newWorld(t)
-	v := w.file(w.application(w.account("ann"), "town"), false)
+	v := w.file(w.application(w.login("ann"), "town"), false)
 	v.office("withdraw", nil)
 
 	// The store finds these first, and by the same handle.
@@ -221,9 +221,9 @@ func TestListIsNotCutShort(t *testing.T) {
 
 func TestAKeyIsNotTheNumberOfAReceipt(t *testing.T) {
 	w := newWorld(t)
-	application := w.application(w.account("ann"), "town")
+	application := w.application(w.login("ann"), "town")
 	application.Key = "order-1"
-	filed, err := w.account("ann").Apply(t.Context(), application)
+	filed, err := w.login("ann").Apply(t.Context(), application)
 	w.ok(err)
 
 	err = errOf(applicant.WithReceipt(t.Context(), w.city.Engine, "order-1", filed.Code))

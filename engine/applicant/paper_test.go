@@ -33,7 +33,7 @@ func TestResultIsDeliveredOnline(t *testing.T) {
 func TestReceiptOpensNoResultThatIsCollected(t *testing.T) {
 	for _, resultBy := range []string{"", "post"} {
 		w := newWorld(t)
-		application := w.application(w.account("ann"), "town")
+		application := w.application(w.login("ann"), "town")
 		application.Input["result_by"] = resultBy
 		application.Input["address"] = "3 Mill Lane"
 		owner := w.file(application, false)
@@ -43,7 +43,7 @@ func TestReceiptOpensNoResultThatIsCollected(t *testing.T) {
 		owner.office("grant", input{"signed": w.pdf("licence")})
 
 		holder := w.holder(owner.number)
-		w.want("the account's papers", owner.papers(), "licence, draft, receipt")
+		w.want("the login's papers", owner.papers(), "licence, draft, receipt")
 		w.want("the receipt's papers", holder.papers(), "draft, receipt")
 		result := owner.seen().Papers[0].ID
 		w.wantError("the result by its id",
@@ -79,13 +79,13 @@ func TestPapersThatNoLongerStand(t *testing.T) {
 
 func TestAMissingFileIsLogged(t *testing.T) {
 	w := newWorld(t)
-	v := w.file(w.application(w.account("ann"), "town"), false)
+	v := w.file(w.application(w.login("ann"), "town"), false)
 	v.accept()
 	v.office("grant", input{"signed": v.pdf("licence")})
 
 	w.files = new(memory.Attachments) // as after a restore without them
 	w.connect(w.store)
-	err := errOf(w.account("ann").File(t.Context(), v.number, v.seen().Papers[0].ID))
+	err := errOf(w.login("ann").File(t.Context(), v.number, v.seen().Papers[0].ID))
 	w.wantError("the result", err, engine.ErrNotFound)
 	w.want("the applicant is told why", strings.Contains(err.Error(), "is not available"), true)
 	w.want("the operator is told", strings.Contains(w.log.String(), "the file of a document is missing"), true)
@@ -95,7 +95,7 @@ func TestAReissueEndsARefusalAndAnApology(t *testing.T) {
 	w := newWorld(t)
 	turnDown := "      turn_down: {title: Turn down, needs: [reason], issues: refusal, to: collect}\n"
 	w.revise("town", "licence", "      give_now:", turnDown+"      give_now:")
-	application := w.application(w.account("ann"), "town")
+	application := w.application(w.login("ann"), "town")
 	application.Input["result_by"] = "post"
 	application.Input["address"] = "3 Mill Lane"
 	v := w.file(application, false)
@@ -113,7 +113,7 @@ func TestAReissueEndsARefusalAndAnApology(t *testing.T) {
 
 func TestAReissueAfterTheHandOverAdvisesReopening(t *testing.T) {
 	w := newWorld(t)
-	v := w.file(w.application(w.account("ann"), "town"), false)
+	v := w.file(w.application(w.login("ann"), "town"), false)
 	v.accept()
 	v.office("grant", input{"signed": v.pdf("licence")})
 	v.office("give", nil)
@@ -189,7 +189,7 @@ func TestConfidentialCase(t *testing.T) {
 	opening := engine.Opening{Procedure: "report", Applicant: "ann", Command: engine.Command{Actor: "alice"}}
 	opened, err := w.city.Operator().InDistrict("town").OpenCase(t.Context(), opening)
 	w.ok(err)
-	w.wantError("an account", errOf(w.account("ann").Case(t.Context(), opened.Number)), engine.ErrNotFound)
+	w.wantError("a login", errOf(w.login("ann").Case(t.Context(), opened.Number)), engine.ErrNotFound)
 
 	v := w.holder(opened.Number)
 	v.office("request", input{"reason": marker, "lacks": "proof", "items": marker + " diary"})

@@ -31,7 +31,7 @@ func fileInWard(t *testing.T, procedure string, answers input, documents ...stri
 	w.wait(time.Minute)
 
 	for _, name := range documents {
-		answers[name] = w.scan(w.account("ann"))
+		answers[name] = w.scan(w.login("ann"))
 	}
 	return w.file(applicant.Application{District: "ward", Procedure: procedure, Input: answers}, false)
 }
@@ -102,7 +102,7 @@ func TestAnApplicantIsSuggestedOnlyTheirOwnKeys(t *testing.T) {
 	w.wait(time.Minute)
 
 	typos := input{"child_nmae": "Bo", "must_verfy": true}
-	_, err := w.account("ann").Apply(t.Context(), applicant.Application{
+	_, err := w.login("ann").Apply(t.Context(), applicant.Application{
 		District: "ward", Procedure: "birth-bundle", Input: typos,
 	})
 	w.want("its own key", strings.Contains(err.Error(), "nearest: «child_name»"), true)
@@ -214,8 +214,8 @@ func TestTheChosenDeliveryNeedsItsMeans(t *testing.T) {
 	v.act("anh", v.number, engine.Confirm, nil)
 	v.wantSaid("you can download it")
 
-	posted := v.application(v.account("bo"), "town")
+	posted := v.application(v.login("bo"), "town")
 	posted.Input["result_by"] = "post"
-	_, err := v.account("bo").Apply(t.Context(), posted)
+	_, err := v.login("bo").Apply(t.Context(), posted)
 	v.want("an application without an address", strings.Contains(fmt.Sprint(err), "enter the address"), true)
 }

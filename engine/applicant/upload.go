@@ -42,8 +42,8 @@ func (c *Client) Upload(ctx context.Context, name string, content io.Reader) (Up
 	return Upload{ID: named.ID, Name: named.Name, Type: stored.Type, Size: stored.Size}, nil
 }
 
-// checkRightToUpload returns nil for an account that has an id, and for a receipt that has an action which takes a
-// file. An account may need a file for a new application, but a receipt cannot apply, and has no other use for one.
+// checkRightToUpload returns nil for a login that has an id, and for a receipt that has an action which takes a
+// file. A login may need a file for a new application, but a receipt cannot apply, and has no other use for one.
 func (c *Client) checkRightToUpload(ctx context.Context) error {
 	if !c.who.IsReceipt() {
 		return c.requirePerson()

@@ -148,8 +148,8 @@ func (w *world) wait(d time.Duration) {
 	w.ok(w.city.Advance(w.Context(), now.Add(d)))
 }
 
-func (w *world) account(id string) *applicant.Client {
-	return applicant.WithAccount(w.city.Engine, portal, id)
+func (w *world) login(id string) *applicant.Client {
+	return applicant.WithLogin(w.city.Engine, portal, id)
 }
 
 // scan uploads a PDF as an applicant.
@@ -193,29 +193,29 @@ type visitor struct {
 	isReceipt bool
 }
 
-// forBoth runs a test for an account and for a receipt, each with a new application for a licence.
+// forBoth runs a test for a login and for a receipt, each with a new application for a licence.
 func forBoth(t *testing.T, test func(v *visitor)) { forBothAfter(t, func(*world) {}, test) }
 
 // forBothAfter is forBoth in a world that is changed before the application.
 func forBothAfter(t *testing.T, change func(*world), test func(v *visitor)) {
-	for _, kind := range []string{"account", "receipt"} {
+	for _, kind := range []string{"login", "receipt"} {
 		t.Run(kind, func(t *testing.T) {
 			w := newWorld(t)
 			change(w)
-			test(w.file(w.application(w.account("ann"), "town"), kind == "receipt"))
+			test(w.file(w.application(w.login("ann"), "town"), kind == "receipt"))
 		})
 	}
 }
 
-// file makes an application of Ann's, and returns her with her account or with the receipt.
+// file makes an application of Ann's, and returns her with her login or with the receipt.
 func (w *world) file(application applicant.Application, isReceipt bool) *visitor {
 	w.Helper()
-	filed, err := w.account("ann").Apply(w.Context(), application)
+	filed, err := w.login("ann").Apply(w.Context(), application)
 	w.ok(err)
 	if isReceipt {
 		return w.holder(filed.Number)
 	}
-	return &visitor{world: w, client: w.account("ann"), number: filed.Number}
+	return &visitor{world: w, client: w.login("ann"), number: filed.Number}
 }
 
 // holder returns whoever holds the receipt of a case.

@@ -42,7 +42,7 @@ type SealedLogs struct {
 	Districts []string `json:"districts"`
 }
 
-// Sealer makes the seals of an engine's districts. Its methods check no right, so that a witness needs no account that
+// Sealer makes the seals of an engine's districts. Its methods check no right, so that a witness needs no login that
 // the operator could withdraw. A seal reveals only how many entries and records there are.
 //
 // A Sealer is safe for concurrent use. It makes one seal at a time, so that its anonymous callers together cannot

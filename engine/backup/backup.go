@@ -31,7 +31,7 @@ type Result struct {
 }
 
 // Write copies the engine's store into to, which must be empty and may be of another kind. The copy has the journals,
-// registers and procedures and, unless opts.ForAudit is set, the personal values, accounts and secrets. It shows one
+// registers and procedures and, unless opts.ForAudit is set, the personal values, logins and secrets. It shows one
 // point in time, although other writers continue meanwhile and are not blocked.
 //
 // A copy in a [store.CopyMarker], such as SQLite, answers as of that time while it is only read. An engine that writes

@@ -18,7 +18,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// alert warns an officer of a change with which somebody could take over the officer's account or powers. It is the
+// alert warns an officer of a change with which somebody could take over the officer's login or powers. It is the
 // only notification that is stored with its address, because the address may be what has changed.
 type alert struct {
 	To view.Recipient
@@ -130,7 +130,7 @@ func (nf *notifier) alertsOfNames(
 
 // alertOfErasure sends an officer who still has a post their waiting alerts, and one about the erasure of their login.
 // It cannot store that alert, which would keep the address. If an alert has to be tried again, it refuses the erasure,
-// because an administrator could otherwise hide the takeover of an account. The operator may go ahead: they can write
+// because an administrator could otherwise hide the takeover of a login. The operator may go ahead: they can write
 // to the database anyway, and an erasure must remain possible while nothing can be sent.
 func (nf *notifier) alertOfErasure(ctx context.Context, district, officer, by string) error {
 	sending := &round{notifier: nf, districtID: district}
@@ -186,7 +186,7 @@ func (nf *notifier) alertOfErasure(ctx context.Context, district, officer, by st
 
 // alertOfPowers stores the alerts about records that by has added to a register: about substitutes named for others,
 // and about powers that by has gained. It does not judge the change, because an administrator may give any post.
-// Changes by the operator cause no alert: the alerts guard against an administrator's misuse of their account, and the
+// Changes by the operator cause no alert: the alerts guard against an administrator's misuse of their login, and the
 // operator can write to the database anyway.
 func (nf *notifier) alertOfPowers(ctx context.Context, before, after *register.State, by string) error {
 	// If both views are the same, the records have not touched the organisation. A new district has no earlier staff
@@ -315,9 +315,9 @@ func (r *round) sendAlert(ctx context.Context, item store.Item, now time.Time) (
 }
 
 // describeAlert replaces the ids in an alert by the names of the officers and the titles of the units.
-func (r *round) describeAlert(a alert, lang i18n.Lang) accountNotification {
+func (r *round) describeAlert(a alert, lang i18n.Lang) loginNotification {
 	names := r.district.Names
-	about := accountNotification{
+	about := loginNotification{
 		name:  names.Officer(a.To.Officer),
 		login: a.Login,
 		by:    names.Officer(a.By),

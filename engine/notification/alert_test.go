@@ -15,7 +15,7 @@ import (
 )
 
 // Neither the night, nor a choice, nor a new address keeps an officer from hearing of it.
-func TestAnOfficerIsToldOfAChangeToTheirAccount(t *testing.T) {
+func TestAnOfficerIsToldOfAChangeToTheirLogin(t *testing.T) {
 	c := newNotifyingCity(t, ProcedureTexts["permit"], nil)
 	chi := view.Identity{District: "ward", Officer: "chi"}
 	_, err := notification.For(c.As(chi)).SetSettings(t.Context(), notification.NotificationSettings{Language: i18n.EN})

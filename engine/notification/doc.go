@@ -1,4 +1,4 @@
-// Package notification tells officers about their work and their accounts, and tells applicants about their cases, by
+// Package notification tells officers about their work and their logins, and tells applicants about their cases, by
 // e-mail or through a message gateway.
 //
 // The package has two parts. [New] returns the [Plugin] that makes an engine send notifications:

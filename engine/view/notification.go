@@ -40,8 +40,8 @@ const (
 	TopicDue      Topic = "due"      // a limit that is about to pass
 	TopicDigest   Topic = "digest"   // all their work, each morning
 	TopicLate     Topic = "late"     // new findings and late cases under a head, each morning
-	// TopicAccount is a change with which somebody could sign in as them or use their powers; it cannot be turned off.
-	TopicAccount Topic = "account"
+	// TopicLogin is a change with which somebody could sign in as them or use their powers; it cannot be turned off.
+	TopicLogin Topic = "account"
 
 	TopicSupplement Topic = "supplement" // a request for documents or for a fee
 	TopicNewDate    Topic = "new_date"   // another date for the result

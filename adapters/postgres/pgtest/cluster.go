@@ -143,16 +143,16 @@ func findBinaries() (string, error) {
 
 // serverUser returns the user postgres, or ErrMissing.
 func serverUser() (*syscall.Credential, error) {
-	account, err := user.Lookup("postgres")
+	owner, err := user.Lookup("postgres")
 	if err != nil {
 		return nil, fmt.Errorf("%w: root cannot run it, and there is no user postgres", ErrMissing)
 	}
 
-	uid, err := strconv.ParseUint(account.Uid, 10, 32)
+	uid, err := strconv.ParseUint(owner.Uid, 10, 32)
 	if err != nil {
 		return nil, err
 	}
-	gid, err := strconv.ParseUint(account.Gid, 10, 32)
+	gid, err := strconv.ParseUint(owner.Gid, 10, 32)
 	if err != nil {
 		return nil, err
 	}

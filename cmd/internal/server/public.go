@@ -17,7 +17,7 @@ import (
 func (s *Server) newPublicPages(ctx context.Context, settings *Settings, access *signin.Access) (http.Handler, error) {
 	config := public.Config{Access: access, PublicURL: settings.PublicURL, Log: s.Log}
 	if settings.ApplicantOpenID.Issuer != "" || settings.Demo {
-		config.Account = httpapi.Account
+		config.Login = httpapi.Login
 	} else {
 		s.warnThatApplyingIsOff(ctx)
 	}
@@ -27,7 +27,7 @@ func (s *Server) newPublicPages(ctx context.Context, settings *Settings, access 
 // warnThatApplyingIsOff logs the districts whose file asks for applying online, if there are any.
 func (s *Server) warnThatApplyingIsOff(ctx context.Context) {
 	pages := &view.Service{Name: auth.PublicPages, ForApplicants: true}
-	served, err := applicant.WithAccount(s.Engine, pages, "").Districts(ctx)
+	served, err := applicant.WithLogin(s.Engine, pages, "").Districts(ctx)
 	if err != nil { // only a part of the database may be down, and the rest can then be served
 		s.Log.Warn("cannot tell which districts have apply_online", "error", err)
 		return

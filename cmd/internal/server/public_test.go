@@ -78,7 +78,7 @@ func TestTheFlagsOfTheApplicantsProviderGoTogether(t *testing.T) {
 }
 
 func TestTheTitleOfAProviderNeedsItsIssuer(t *testing.T) {
-	settings := server.Settings{Listen: "127.0.0.1:8080", OpenIDTitle: "Provincial account"}
+	settings := server.Settings{Listen: "127.0.0.1:8080", OpenIDTitle: "Provincial login"}
 	if faults := settings.Check(); len(faults) != 1 || !strings.Contains(faults[0].EN, "--openid-issuer") {
 		t.Errorf("the faults are %v", faults)
 	}

@@ -59,7 +59,7 @@ func init() { // a paired run plays actions, so they cannot initialise the varia
 		{"adopt", 3, drawAdoption, (*world).adopt},
 		{"migrate", 2, drawMigration, (*world).migrate},
 		{"trial", 1, always, (*world).trial},
-		// account_actions_test.go
+		// access_actions_test.go
 		{"token", 1, drawToken, (*world).manageToken},
 		{"invite", 1, drawOfficer, (*world).invite},
 		{"choose", 1, drawOfficer, (*world).chooseNotifications},

@@ -12,8 +12,8 @@ import (
 	"github.com/motcua/motcua/engine/internal/kv"
 )
 
-// applicantSession is the stored form of an applicant's session. It is kept under the hash of the account, so signing
-// in again replaces it, and no account can fill the store with sessions.
+// applicantSession is the stored form of an applicant's session. It is kept under the hash of the login, so signing
+// in again replaces it, and no login can fill the store with sessions.
 type applicantSession struct {
 	// SecretHash is the hash of the cookie's secret.
 	SecretHash string    `json:"secret_hash"`
@@ -21,9 +21,9 @@ type applicantSession struct {
 }
 
 // StartApplicantSession starts a session for an applicant whom an identity provider has authenticated, and returns the
-// secret for its cookie. It ends the account's earlier session. Requests do not prolong the session, so it lasts twice
+// secret for its cookie. It ends the login's earlier session. Requests do not prolong the session, so it lasts twice
 // Config.Idle. Its secret signs no officer in.
-func (a *Access) StartApplicantSession(ctx context.Context, account string) (secret string, err error) {
+func (a *Access) StartApplicantSession(ctx context.Context, login string) (secret string, err error) {
 	now, err := a.engine.Now(ctx)
 	if err != nil {
 		return "", err
@@ -33,10 +33,10 @@ func (a *Access) StartApplicantSession(ctx context.Context, account string) (sec
 		return "", err
 	}
 
-	// The secret names the account, which leads to the stored session.
-	secret = rand.Text() + "." + account
+	// The secret names the login, which leads to the stored session.
+	secret = rand.Text() + "." + login
 	session := applicantSession{SecretHash: hash(secret), Expires: now.Add(2 * a.config.Idle)}
-	if err := kv.ApplicantSession.Put(ctx, a.items, kv.WholeStore, hash(account), session); err != nil {
+	if err := kv.ApplicantSession.Put(ctx, a.items, kv.WholeStore, hash(login), session); err != nil {
 		return "", err
 	}
 	return secret, nil
@@ -71,10 +71,10 @@ func (a *Access) sweepApplicantSessions(ctx context.Context, now time.Time) erro
 	return kv.ApplicantSession.Delete(ctx, a.items, kv.WholeStore, expired...)
 }
 
-// AuthenticateApplicant returns the account of an applicant's session, or ErrUnauthenticated.
-func (a *Access) AuthenticateApplicant(ctx context.Context, secret string) (account string, err error) {
-	_, account, _ = strings.Cut(secret, ".")
-	session, err := load[applicantSession](ctx, a, kv.ApplicantSession, kv.WholeStore, hash(account))
+// AuthenticateApplicant returns the login of an applicant's session, or ErrUnauthenticated.
+func (a *Access) AuthenticateApplicant(ctx context.Context, secret string) (login string, err error) {
+	_, login, _ = strings.Cut(secret, ".")
+	session, err := load[applicantSession](ctx, a, kv.ApplicantSession, kv.WholeStore, hash(login))
 	if err != nil {
 		return "", err
 	}
@@ -87,17 +87,17 @@ func (a *Access) AuthenticateApplicant(ctx context.Context, secret string) (acco
 	if !isItsSecret || !now.Before(session.Expires) {
 		return "", errUnauthenticated()
 	}
-	return account, nil
+	return login, nil
 }
 
 // SignOutApplicant ends an applicant's session. It is not an error if the session has already ended.
 func (a *Access) SignOutApplicant(ctx context.Context, secret string) error {
-	account, err := a.AuthenticateApplicant(ctx, secret)
+	login, err := a.AuthenticateApplicant(ctx, secret)
 	if errors.Is(err, engine.ErrUnauthenticated) {
 		return nil
 	}
 	if err != nil {
 		return err
 	}
-	return kv.ApplicantSession.Delete(ctx, a.items, kv.WholeStore, hash(account))
+	return kv.ApplicantSession.Delete(ctx, a.items, kv.WholeStore, hash(login))
 }

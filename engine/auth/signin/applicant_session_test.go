@@ -14,9 +14,9 @@ import (
 func TestExpiredSessionsOfApplicantsAreDeleted(t *testing.T) {
 	o := newOffice(t)
 	ctx := t.Context()
-	signInAfter := func(wait time.Duration, account string) (secret string) {
+	signInAfter := func(wait time.Duration, login string) (secret string) {
 		must(t, o.engine.Advance(ctx, o.now().Add(wait)))
-		secret, err := o.StartApplicantSession(ctx, account)
+		secret, err := o.StartApplicantSession(ctx, login)
 		must(t, err)
 		return secret
 	}
@@ -29,8 +29,8 @@ func TestExpiredSessionsOfApplicantsAreDeleted(t *testing.T) {
 	if _, err := o.AuthenticateApplicant(ctx, expired); !errors.Is(err, engine.ErrUnauthenticated) {
 		t.Errorf("the expired session: %v", err)
 	}
-	if account, err := o.AuthenticateApplicant(ctx, live); account != "bob" {
-		t.Errorf("the live session: %q, %v", account, err)
+	if login, err := o.AuthenticateApplicant(ctx, live); login != "bob" {
+		t.Errorf("the live session: %q, %v", login, err)
 	}
 	stored, err := kv.ApplicantSession.Items(ctx, core.Unwrap(o.engine).Store, kv.WholeStore)
 	must(t, err)

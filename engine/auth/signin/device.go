@@ -24,19 +24,19 @@ const maxMarks = 8
 // RememberDevice returns what a browser should keep as Credentials.Device after an officer has set
 // or proven their password in it. device is what it has kept so far, or "".
 func (a *Access) RememberDevice(ctx context.Context, who view.Identity, device string) (string, error) {
-	acc, err := a.loadAccount(ctx, who)
+	stored, err := a.loadCredentials(ctx, who)
 	if errors.Is(err, engine.ErrUnauthenticated) { // they have no password to guess
 		return device, nil
 	}
 	if err != nil {
 		return device, err
 	}
-	if acc.markIn(device) != "" {
+	if stored.markIn(device) != "" {
 		return device, nil
 	}
 
 	// The new mark comes first, so that the oldest is dropped if there are too many.
-	marks := append([]string{acc.mark(rand.Text())}, marksOf(device)...)
+	marks := append([]string{stored.mark(rand.Text())}, marksOf(device)...)
 	return strings.Join(marks[:min(len(marks), maxMarks)], "."), nil
 }
 
@@ -46,23 +46,23 @@ func marksOf(device string) []string {
 	return marks[:min(len(marks), maxMarks)]
 }
 
-// mark returns a random text followed by its HMAC under the account's salt.
-func (acc *account) mark(random string) string {
-	mac := hmac.New(sha256.New, acc.Salt)
+// mark returns a random text followed by its HMAC under the officer's salt.
+func (stored *credentials) mark(random string) string {
+	mac := hmac.New(sha256.New, stored.Salt)
 	mac.Write([]byte(random))
 	return random + "~" + base64.RawURLEncoding.EncodeToString(mac.Sum(nil)[:16])
 }
 
-// markIn returns the account's mark among those of a browser, or "".
-func (acc *account) markIn(device string) string {
+// markIn returns the officer's mark among those of a browser, or "".
+func (stored *credentials) markIn(device string) string {
 	marks := marksOf(device)
 	i := slices.IndexFunc(marks, func(mark string) bool {
 		random, _, _ := strings.Cut(mark, "~")
-		return hmac.Equal([]byte(mark), []byte(acc.mark(random)))
+		return hmac.Equal([]byte(mark), []byte(stored.mark(random)))
 	})
 
-	// The dummy account of an unknown login has no salt, so anybody could compute its marks.
-	if i < 0 || acc.Salt == nil {
+	// The dummy credentials of an unknown login have no salt, so anybody could compute their marks.
+	if i < 0 || stored.Salt == nil {
 		return ""
 	}
 	return marks[i]

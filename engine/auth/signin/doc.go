@@ -33,7 +33,7 @@
 //   - A set-up link creates one district, and only in a store that has none: see [Access.SetUp].
 //   - An invitation does not reveal the second factor. Each browser that opens the link is
 //     offered a random secret of its own.
-//   - Accounts cannot be discovered by guessing. Unknown logins, wrong passwords and wrong codes
+//   - Logins cannot be discovered by guessing. Unknown logins, wrong passwords and wrong codes
 //     get the same response after the same time, and are rate-limited alike. Each failure is logged
 //     with its address and officer.
 //   - Other people's failures cannot lock an officer out of a browser in which that officer has
@@ -58,7 +58,7 @@
 //   - Anyone who can open the database is trusted. The command line checks no rights, except
 //     that it does not record an officer as the author of a change of delegates that they
 //     could not have made.
-//   - A signed-in administrator can take over an account with an invitation. The officer is
+//   - A signed-in administrator can take over a login with an invitation. The officer is
 //     then signed out and loses their password and tokens. The register names both
 //     people, and the page for changing a password shows whose invitation set it.
 //   - Whoever has an unused invitation can redeem it. Someone who opens it in the officer's

@@ -175,7 +175,7 @@ func (a *Access) recordGrant(ctx context.Context, table kv.Table, g *grant, unti
 	}
 
 	if credential.IsInvitation {
-		switch _, err := a.loadAccount(ctx, g.identity()); {
+		switch _, err := a.loadCredentials(ctx, g.identity()); {
 		case err == nil:
 			credential.IsReset = true
 		case !errors.Is(err, engine.ErrUnauthenticated):

@@ -21,8 +21,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// account is the stored form of an officer's credentials.
-type account struct {
+// credentials is the stored form of an officer's password and second factor.
+type credentials struct {
 	Salt   []byte `json:"salt"`
 	Key    []byte `json:"key"` // argon2id of the password
 	Passes uint32 `json:"passes"`
@@ -41,41 +41,41 @@ type PasswordInfo struct {
 // PasswordInfo describes the officer's password, or returns ErrUnauthenticated if they have
 // none.
 func (a *Access) PasswordInfo(ctx context.Context, who view.Identity) (PasswordInfo, error) {
-	acc, err := a.loadAccount(ctx, who)
-	return acc.PasswordInfo, err
+	stored, err := a.loadCredentials(ctx, who)
+	return stored.PasswordInfo, err
 }
 
-// loadAccount returns an officer's account. It returns ErrUnauthenticated if they have none, or
+// loadCredentials returns an officer's credentials. It returns ErrUnauthenticated if they have none, or
 // have been without a post since they set the password: their id may now be someone else's.
-func (a *Access) loadAccount(ctx context.Context, who view.Identity) (account, error) {
-	acc, err := load[account](ctx, a, kv.Account, who.District, who.Officer)
+func (a *Access) loadCredentials(ctx context.Context, who view.Identity) (credentials, error) {
+	stored, err := load[credentials](ctx, a, kv.Credentials, who.District, who.Officer)
 	if err != nil {
-		return account{}, err
+		return credentials{}, err
 	}
 
-	hasServed, err := a.hasServedSince(ctx, who.District, who.Officer, acc.Since)
+	hasServed, err := a.hasServedSince(ctx, who.District, who.Officer, stored.Since)
 	if err != nil {
-		return account{}, err
+		return credentials{}, err
 	}
 	if !hasServed {
-		return account{}, errUnauthenticated()
+		return credentials{}, errUnauthenticated()
 	}
-	return acc, nil
+	return stored, nil
 }
 
 // cost is OWASP's recommendation for argon2id, in the variant with 19 MiB of memory.
-var cost = account{Passes: 2, Memory: 19 * 1024}
+var cost = credentials{Passes: 2, Memory: 19 * 1024}
 
-// deriveKey hashes a password with the salt and cost of acc. It normalises the password to NFC
+// deriveKey hashes a password with the salt and cost of the credentials. It normalises the password to NFC
 // first, because keyboards differ.
-func (a *Access) deriveKey(ctx context.Context, acc *account, password string) ([]byte, error) {
+func (a *Access) deriveKey(ctx context.Context, stored *credentials, password string) ([]byte, error) {
 	const threads, keyLength = 1, 32
 
 	select {
 	case a.hashSlots <- struct{}{}: // many sign-ins at once cost time, not memory
 		defer func() { <-a.hashSlots }()
 		normalised := []byte(norm.NFC.String(password))
-		return argon2.IDKey(normalised, acc.Salt, acc.Passes, acc.Memory, threads, keyLength), nil
+		return argon2.IDKey(normalised, stored.Salt, stored.Passes, stored.Memory, threads, keyLength), nil
 	case <-ctx.Done():
 		return nil, &errs.Error{
 			Kind:    engine.ErrUnavailable,
@@ -114,22 +114,23 @@ func (a *Access) SignIn(ctx context.Context, in Credentials) (secret string, who
 func (a *Access) StartPasswordSession(
 	ctx context.Context, who view.Identity,
 ) (secret string, _ view.Identity, err error) {
-	acc, err := a.loadAccount(ctx, who)
+	stored, err := a.loadCredentials(ctx, who)
 	if err != nil {
 		return "", view.Identity{}, err
 	}
-	return a.startSession(ctx, grant{district: who.District, Officer: who.Officer, PasswordOnly: acc.Factor == nil})
+	return a.startSession(ctx, grant{district: who.District, Officer: who.Officer, PasswordOnly: stored.Factor == nil})
 }
 
 // maxLoginBytes is the length above which a login is taken to be nobody's.
 const maxLoginBytes = 200
 
-// verify finds the account of a login, and calls checkCredentials within the rate limits. It logs each attempt that is
-// wrong or over the limits. An unknown login is hashed and limited like a known one, so as not to reveal which exist.
-func (a *Access) verify(ctx context.Context, in Credentials) (view.Identity, account, error) {
+// verify finds the credentials of a login, and calls checkCredentials within the rate limits. It logs each attempt that
+// is wrong or over the limits. An unknown login is hashed and limited like a known one, so as not to reveal which
+// exist.
+func (a *Access) verify(ctx context.Context, in Credentials) (view.Identity, credentials, error) {
 	now, err := a.engine.Now(ctx)
 	if err != nil {
-		return view.Identity{}, account{}, err
+		return view.Identity{}, credentials{}, err
 	}
 
 	// The login becomes a key of the limiter, and the password is hashed, so both need a bound. Longer credentials are
@@ -138,32 +139,32 @@ func (a *Access) verify(ctx context.Context, in Credentials) (view.Identity, acc
 		in.Login = ""
 		in.Password = ""
 	}
-	who, acc, err := a.findAccount(ctx, in)
+	who, stored, err := a.findCredentials(ctx, in)
 	if err != nil {
-		return view.Identity{}, account{}, err
+		return view.Identity{}, credentials{}, err
 	}
 
-	// This account's mark, from RememberDevice, shows that the officer has used their password in this browser before.
+	// This officer's mark, from RememberDevice, shows that the officer has used their password in this browser before.
 	// Such a browser has a limit of its own, so a stranger's guesses cannot lock it out.
-	in.Device = acc.markIn(in.Device)
+	in.Device = stored.markIn(in.Device)
 	sources := sourcesOf(in)
 	if !a.limiter.take(now, sources) {
 		a.logFailedSignIn(ctx, "too many attempts", in.Address, who)
-		return view.Identity{}, account{}, errTooManyAttempts()
+		return view.Identity{}, credentials{}, errTooManyAttempts()
 	}
 
-	failure, err := a.checkCredentials(ctx, who, &acc, in, now)
+	failure, err := a.checkCredentials(ctx, who, &stored, in, now)
 	if failure != "" {
 		a.logFailedSignIn(ctx, failure, in.Address, who)
-		return view.Identity{}, account{}, errBadCredentials()
+		return view.Identity{}, credentials{}, errBadCredentials()
 	}
 
 	// No wrong guess was found, so the attempt does not count, even if it ends in an error.
 	a.limiter.refund(now, sources)
 	if err != nil {
-		return view.Identity{}, account{}, err
+		return view.Identity{}, credentials{}, err
 	}
-	return who, acc, nil
+	return who, stored, nil
 }
 
 // logFailedSignIn logs a failure with its officer, if the login has one. It never logs the login that was typed, which
@@ -176,9 +177,9 @@ func (a *Access) logFailedSignIn(ctx context.Context, reason, address string, wh
 	a.config.Log.WarnContext(ctx, "a sign-in failed", attrs...)
 }
 
-// findAccount returns the officer with a login, or the zero Identity, and their account. Without an
-// account it returns a dummy that no password fits, but that takes as long to try.
-func (a *Access) findAccount(ctx context.Context, in Credentials) (view.Identity, account, error) {
+// findCredentials returns the officer with a login, or the zero Identity, and their credentials. Without
+// credentials it returns a dummy that no password fits, but that takes as long to try.
+func (a *Access) findCredentials(ctx context.Context, in Credentials) (view.Identity, credentials, error) {
 	dummy := cost // it has no key
 
 	who, err := a.findByLogin(ctx, in.District, in.Login, true)
@@ -186,36 +187,36 @@ func (a *Access) findAccount(ctx context.Context, in Credentials) (view.Identity
 		return view.Identity{}, dummy, nil
 	}
 	if err != nil {
-		return view.Identity{}, account{}, err
+		return view.Identity{}, credentials{}, err
 	}
 
-	acc, err := a.loadAccount(ctx, who)
+	stored, err := a.loadCredentials(ctx, who)
 	// The officer has no valid password. They are returned even so, for the log to name them.
 	if errors.Is(err, engine.ErrUnauthenticated) {
 		return who, dummy, nil
 	}
 	if err != nil {
-		return view.Identity{}, account{}, err
+		return view.Identity{}, credentials{}, err
 	}
-	return who, acc, nil
+	return who, stored, nil
 }
 
 // checkCredentials returns what is wrong with a password and a code, for the log, or "". An error never comes with a
 // failure: either the check could not be made, or the password is right but a required second factor is not set up.
 func (a *Access) checkCredentials(
-	ctx context.Context, who view.Identity, acc *account, in Credentials, now time.Time,
+	ctx context.Context, who view.Identity, stored *credentials, in Credentials, now time.Time,
 ) (failure string, err error) {
-	key, err := a.deriveKey(ctx, acc, in.Password)
+	key, err := a.deriveKey(ctx, stored, in.Password)
 	if err != nil {
 		return "", err
 	}
-	if !hmac.Equal(key, acc.Key) {
+	if !hmac.Equal(key, stored.Key) {
 		return "wrong login or password", nil
 	}
 
 	// An officer who has set up a second factor relies on it, so it is checked even if their post does not require one.
-	if acc.Factor != nil {
-		return a.checkCode(ctx, who, acc, in, now)
+	if stored.Factor != nil {
+		return a.checkCode(ctx, who, stored, in, now)
 	}
 
 	needsFactor, err := a.needsFactor(ctx, who)
@@ -234,7 +235,7 @@ func (a *Access) checkCredentials(
 
 // checkCode is checkCredentials once the password is right.
 func (a *Access) checkCode(
-	ctx context.Context, who view.Identity, acc *account, in Credentials, now time.Time,
+	ctx context.Context, who view.Identity, stored *credentials, in Credentials, now time.Time,
 ) (failure string, err error) {
 	// While the system clock is not trusted, now stands still, and no delay would end by it.
 	untrusted, err := a.host.Districts.UntrustedClock(ctx)
@@ -248,15 +249,15 @@ func (a *Access) checkCode(
 
 	// After a few wrong codes, each further one must wait longer, or whoever knows the password could try them all. The
 	// salt stands for the password, so a new password starts a new count.
-	source := codeSource{salt: string(acc.Salt), device: in.Device}
+	source := codeSource{salt: string(stored.Salt), device: in.Device}
 	if !a.limiter.takeCode(systemTime, source) {
 		return "right password, too soon after wrong codes", nil
 	}
 
-	step := a.matchCode(acc.Factor, in.Code, now)
+	step := a.matchCode(stored.Factor, in.Code, now)
 	if step == 0 { // the code fits no time step near now
 		// An untrusted clock may be right, and then an administrator must be able to sign in to confirm it.
-		step = matchStep(acc.Factor, in.Code, systemTime)
+		step = matchStep(stored.Factor, in.Code, systemTime)
 	}
 	if step == 0 {
 		return "right password, wrong code", nil
@@ -311,7 +312,7 @@ func errBadCredentials() error {
 const (
 	// firstInvitationLife lets the invitation of an officer without a password outlast a long weekend.
 	firstInvitationLife = 7 * 24 * time.Hour
-	// resetLife is shorter, because a reset takes over an account that is in use.
+	// resetLife is shorter, because a reset takes over a login that is in use.
 	resetLife = 3 * 24 * time.Hour
 	// setupLife is that of a set-up link, and of the invitation to which the same link leads again.
 	setupLife = 3 * 24 * time.Hour
@@ -319,7 +320,7 @@ const (
 
 // invitationLife returns how long a new invitation of an officer is valid.
 func (a *Access) invitationLife(ctx context.Context, who view.Identity) (time.Duration, error) {
-	_, err := a.loadAccount(ctx, who)
+	_, err := a.loadCredentials(ctx, who)
 	if errors.Is(err, engine.ErrUnauthenticated) {
 		return firstInvitationLife, nil
 	}
@@ -415,7 +416,7 @@ func (a *Access) SetPassword(ctx context.Context, secret, seed, password, code s
 	}
 
 	// The code proves that the officer's app has the secret of the second factor.
-	acc := account{PasswordInfo: PasswordInfo{Since: now, By: invitation.by}}
+	stored := credentials{PasswordInfo: PasswordInfo{Since: now, By: invitation.by}}
 	if code != "" || invitation.NeedsFactor {
 		if a.matchCode(invitation.factor, code, now) == 0 {
 			return view.Identity{}, &errs.Error{
@@ -424,7 +425,7 @@ func (a *Access) SetPassword(ctx context.Context, secret, seed, password, code s
 				Hint:    i18n.T("scan the QR code with an authenticator app, and check the time on your phone"),
 			}
 		}
-		acc.Factor = invitation.factor
+		stored.Factor = invitation.factor
 	}
 
 	who := invitation.Identity
@@ -439,12 +440,12 @@ func (a *Access) SetPassword(ctx context.Context, secret, seed, password, code s
 		isFromBeforeMerger := token.district != who.District
 		return token.Officer == who.Officer && (hadPassword || isFromBeforeMerger)
 	}
-	// The tokens end before saveAccount uses up the invitation, so that the officer can try again if this fails.
+	// The tokens end before saveCredentials uses up the invitation, so that the officer can try again if this fails.
 	if err := a.deleteGrants(ctx, kv.Token, who.District, mustEnd); err != nil {
 		return view.Identity{}, err
 	}
 
-	if err := a.saveAccount(ctx, who, password, acc); err != nil {
+	if err := a.saveCredentials(ctx, who, password, stored); err != nil {
 		return view.Identity{}, err
 	}
 	return who, nil
@@ -458,7 +459,7 @@ func (a *Access) hadPassword(ctx context.Context, who view.Identity) (bool, erro
 	}
 
 	for _, district := range lineage {
-		_, err := load[account](ctx, a, kv.Account, district, who.Officer)
+		_, err := load[credentials](ctx, a, kv.Credentials, district, who.Officer)
 		if errors.Is(err, engine.ErrUnauthenticated) {
 			continue
 		}
@@ -496,9 +497,9 @@ func (a *Access) ChangePassword(ctx context.Context, who view.Identity, in Crede
 		return err
 	}
 	who.District = lineage[0]
-	// verify would report a missing account as a wrong password. Any other error is left to verify, which loads the
-	// account again.
-	if _, err := a.loadAccount(ctx, who); errors.Is(err, engine.ErrUnauthenticated) {
+	// verify would report missing credentials as a wrong password. Any other error is left to verify, which loads the
+	// credentials again.
+	if _, err := a.loadCredentials(ctx, who); errors.Is(err, engine.ErrUnauthenticated) {
 		return &errs.Error{
 			Kind:    engine.ErrInvalid,
 			Message: i18n.T("you have no password in this district yet"),
@@ -529,29 +530,30 @@ func (a *Access) ChangePassword(ctx context.Context, who view.Identity, in Crede
 	if err != nil {
 		return err
 	}
-	return a.saveAccount(ctx, who, password, account{Factor: current.Factor, PasswordInfo: PasswordInfo{Since: now}})
+	renewed := credentials{Factor: current.Factor, PasswordInfo: PasswordInfo{Since: now}}
+	return a.saveCredentials(ctx, who, password, renewed)
 }
 
-// saveAccount hashes the password into acc and stores it. It ends the officer's invitations
+// saveCredentials hashes the password into the credentials and stores them. It ends the officer's invitations
 // and sessions.
-func (a *Access) saveAccount(ctx context.Context, who view.Identity, password string, acc account) error {
-	acc.Passes = cost.Passes
-	acc.Memory = cost.Memory
-	acc.Salt = make([]byte, 16)
-	rand.Read(acc.Salt) // never fails
+func (a *Access) saveCredentials(ctx context.Context, who view.Identity, password string, stored credentials) error {
+	stored.Passes = cost.Passes
+	stored.Memory = cost.Memory
+	stored.Salt = make([]byte, 16)
+	rand.Read(stored.Salt) // never fails
 
-	key, err := a.deriveKey(ctx, &acc, password)
+	key, err := a.deriveKey(ctx, &stored, password)
 	if err != nil {
 		return err
 	}
-	acc.Key = key
+	stored.Key = key
 
 	// Invitations end first, so that a failure cannot leave the new password stored with its link still usable.
 	isTheirs := func(g *grant) bool { return g.Officer == who.Officer }
 	if err := a.deleteGrants(ctx, kv.Invitation, who.District, isTheirs); err != nil {
 		return err
 	}
-	if err := kv.Account.Put(ctx, a.items, who.District, who.Officer, acc); err != nil {
+	if err := kv.Credentials.Put(ctx, a.items, who.District, who.Officer, stored); err != nil {
 		return err
 	}
 	// Sessions end last, so that one that was started with the old password during the steps above ends too.

@@ -39,7 +39,7 @@ func (o *office) wantServed(token view.Token, want ...string) {
 	o.Helper()
 	who, err := o.AuthenticateToken(o.Context(), token.Secret)
 	must(o, err)
-	served, err := applicant.WithAccount(o.engine, who.Service, "").Districts(o.Context())
+	served, err := applicant.WithLogin(o.engine, who.Service, "").Districts(o.Context())
 	must(o, err)
 
 	var got []string

@@ -59,7 +59,7 @@ func serve(ctx context.Context, db store.Store, c council) error {
 	if err != nil {
 		return err
 	}
-	if err := s.apply(ctx, "account-17", "26/00123/HOU", demoForm); err != nil {
+	if err := s.apply(ctx, "login-17", "26/00123/HOU", demoForm); err != nil {
 		return err
 	}
 	return s.engine.Run(ctx) // timers, workers and subscribers, until ctx ends

@@ -37,7 +37,7 @@ func applied(t *testing.T, c council) *service {
 	s, err := start(ctx, memory.New(memory.Config{Virtual: true}), c)
 	check(t, err)
 	check(t, s.engine.Advance(ctx, at("2026-06-08T10:00:00+01:00")))
-	check(t, s.apply(ctx, "account-17", reference, demoForm))
+	check(t, s.apply(ctx, "login-17", reference, demoForm))
 	return s
 }
 
@@ -92,12 +92,12 @@ func TestASilentRegistryHoldsNobodyUp(t *testing.T) {
 
 func TestAnApplicantHasOnlyTheirOwnCase(t *testing.T) {
 	ctx, s := t.Context(), applied(t, demoCouncil())
-	check(t, s.apply(ctx, "account-17", reference, demoForm)) // the form was sent twice
-	if _, err := s.applicant("account-18").Case(ctx, reference); !errors.Is(err, engine.ErrNotFound) {
+	check(t, s.apply(ctx, "login-17", reference, demoForm)) // the form was sent twice
+	if _, err := s.applicant("login-18").Case(ctx, reference); !errors.Is(err, engine.ErrNotFound) {
 		t.Errorf("a neighbour: %v", err)
 	}
 
-	jill := s.applicant("account-17")
+	jill := s.applicant("login-17")
 	own, err := jill.Case(ctx, reference)
 	check(t, err)
 	if len(own.Actions) != 1 || own.Actions[0].Event != "withdraw" {
@@ -119,7 +119,7 @@ func TestAFeeIsStoredOnlyWithItsMove(t *testing.T) {
 	check(t, err)
 	s, err := start(ctx, db, demoCouncil())
 	check(t, err)
-	check(t, s.apply(ctx, "account-17", reference, demoForm))
+	check(t, s.apply(ctx, "login-17", reference, demoForm))
 	check(t, s.engine.RunOnce(ctx))
 	for range 2 { // the form was sent twice
 		check(t, s.recordFee(ctx, "alice@ambridge.gov.uk", reference, "R-1", 25800))

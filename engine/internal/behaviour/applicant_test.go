@@ -160,7 +160,7 @@ func TestAPortalShowsTheDateOfAVoidedCaseOnlyToItsApplicant(t *testing.T) {
 	c := CityRunning(t, Replaced(permitWithNumber, "by: [desk], needs", "by: [desk, applicant], needs"))
 	application := applicant.Application{District: "ward", Procedure: "permit", Input: map[string]any{"name": "Hà Văn Tư"}}
 	Must(t, c.Advance(t.Context(), march(2, 10)))
-	first, err := account(c, portal, "tu").Apply(t.Context(), application)
+	first, err := login(c, portal, "tu").Apply(t.Context(), application)
 	Must(t, err)
 	Must(t, ErrOf(c.Do(t.Context(), first.Number, engine.Command{Event: engine.Void, Actor: "an", Input: anyReason})))
 	Must(t, c.Advance(t.Context(), march(4, 9)))
@@ -173,9 +173,9 @@ func TestAPortalShowsTheDateOfAVoidedCaseOnlyToItsApplicant(t *testing.T) {
 		client *applicant.Client
 		due    time.Time
 	}{
-		{"a namesake", account(c, portal, "namesake"), march(10, 17)},
-		{"the same id at another service", account(c, rival, "tu"), march(10, 17)},
-		{"its applicant", account(c, portal, "tu"), march(6, 17)},
+		{"a namesake", login(c, portal, "namesake"), march(10, 17)},
+		{"the same id at another service", login(c, rival, "tu"), march(10, 17)},
+		{"its applicant", login(c, portal, "tu"), march(6, 17)},
 	} {
 		filed, err := x.client.Apply(t.Context(), application)
 		Must(t, err)

@@ -385,9 +385,9 @@ func TestAnApplicantFollowsATransferredCase(t *testing.T) {
 	withKiosks(t, func(t *testing.T, k kiosks) {
 		ctx := t.Context()
 		portal := &view.Service{Name: "portal", Province: "north", ForApplicants: true}
-		account := applicant.WithAccount(k.Engine, portal, "lan")
+		login := applicant.WithLogin(k.Engine, portal, "lan")
 		input := map[string]any{"owner": "Lan", "area": 9}
-		filed, err := account.Apply(ctx, applicant.Application{District: "east", Procedure: "kiosk", Input: input})
+		filed, err := login.Apply(ctx, applicant.Application{District: "east", Procedure: "kiosk", Input: input})
 		Must(t, err)
 		second := k.transfer("east", k.CaseOf("east", filed.Number).ID, "west")
 		Must(t, k.do("west", second, "ask", map[string]any{"reason": "No plan", "lacks": []string{"plan"}}))
@@ -402,10 +402,10 @@ func TestAnApplicantFollowsATransferredCase(t *testing.T) {
 			t.Errorf("the first receipt shows %+v", got)
 		}
 
-		Must(t, ErrOf(account.Case(ctx, number)))
+		Must(t, ErrOf(login.Case(ctx, number)))
 		namesake := &view.Service{Name: "portal", District: "west", ForApplicants: true}
-		if _, err := applicant.WithAccount(k.Engine, namesake, "lan").Case(ctx, number); !errors.Is(err, engine.ErrNotFound) {
-			t.Errorf("an account of another service reads the successor: %v", err)
+		if _, err := applicant.WithLogin(k.Engine, namesake, "lan").Case(ctx, number); !errors.Is(err, engine.ErrNotFound) {
+			t.Errorf("a login of another service reads the successor: %v", err)
 		}
 	})
 }

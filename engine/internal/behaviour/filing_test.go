@@ -16,14 +16,14 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-func TestAnAccountFilesTenApplicationsADayInADistrict(t *testing.T) {
+func TestALoginFilesTenApplicationsADayInADistrict(t *testing.T) {
 	ctx := t.Context()
 	c := CityRunning(t, ProcedureTexts["permit"])
 	c.Load(Replaced(Ward, "district: ward", "district: hamlet"))
 	Must(t, c.Advance(ctx, march(3, 9)))
-	pat := account(c, portal, "pat")
+	pat := login(c, portal, "pat")
 
-	// What the desk has entered under the same id is not the account's.
+	// What the desk has entered under the same id is not the login's.
 	atDesk := PermitOpening("")
 	atDesk.At, atDesk.Applicant = time.Time{}, "pat"
 	Must(t, ErrOf(c.OpenCase(ctx, atDesk)))
@@ -57,7 +57,7 @@ func TestAnAccountFilesTenApplicationsADayInADistrict(t *testing.T) {
 	if again, err := pat.Apply(ctx, applications[0]); err != nil || again.Number != first.Number {
 		t.Errorf("a retry: %s, %v", again.Number, err)
 	}
-	applyOnline(t, c, account(c, portal, "Pat"))
+	applyOnline(t, c, login(c, portal, "Pat"))
 	elsewhere := permitApplication(t, pat)
 	elsewhere.District = "hamlet"
 	Must(t, ErrOf(pat.Apply(ctx, elsewhere)))
@@ -76,7 +76,7 @@ func TestThePublicPagesApplyOnlyWhereTheDistrictLetsThem(t *testing.T) {
 	ctx := t.Context()
 	c := CityRunning(t, ProcedureTexts["permit"])
 	Must(t, c.Advance(ctx, march(3, 9)))
-	citizen := account(c, view.Service{Name: auth.PublicPages, ForApplicants: true}, "citizen")
+	citizen := login(c, view.Service{Name: auth.PublicPages, ForApplicants: true}, "citizen")
 	wantDenied := func(when string) {
 		t.Helper()
 		if _, err := citizen.Apply(ctx, permitApplication(t, citizen)); !errors.Is(err, engine.ErrDenied) {
@@ -85,7 +85,7 @@ func TestThePublicPagesApplyOnlyWhereTheDistrictLetsThem(t *testing.T) {
 	}
 
 	wantDenied("by default")
-	applyOnline(t, c, account(c, portal, "citizen")) // a portal needs no such key
+	applyOnline(t, c, login(c, portal, "citizen")) // a portal needs no such key
 
 	c.Load(StaffedWard + "apply_online: true\n")
 	Must(t, c.Advance(ctx, march(3, 10)))

@@ -155,7 +155,7 @@ func zippedDocument(t *testing.T, mainPart string, size int) string {
 
 func TestFileLimitsBindOnlyApplicants(t *testing.T) {
 	c := cityWithLimits(t)
-	citizen := applicant.WithAccount(c.Engine, &view.Service{Name: "portal", District: "ward", ForApplicants: true}, "lan")
+	citizen := applicant.WithLogin(c.Engine, &view.Service{Name: "portal", District: "ward", ForApplicants: true}, "lan")
 	table := zippedDocument(t, "xl/workbook.xml", 1)
 	atLimit := zippedDocument(t, "xl/workbook.xml", 1+1024-len(table))
 	overLimit := zippedDocument(t, "xl/workbook.xml", 2+1024-len(table))

@@ -23,7 +23,7 @@ func TestAMoveIssuesTheFileThatTheCaseHolds(t *testing.T) {
 	ctx := t.Context()
 	c := CityWith(t, engine.Config{Store: memory.New(memory.Config{Virtual: true}), Attachments: new(memory.Attachments)}, releasing)
 	Must(t, c.Advance(ctx, Monday))
-	citizen := account(c, portal, "citizen")
+	citizen := login(c, portal, "citizen")
 	number, id := applyOnline(t, c, citizen)
 	file := func(name, content string) {
 		t.Helper()

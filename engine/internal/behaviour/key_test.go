@@ -126,11 +126,11 @@ func TestAnUnknownKeyNamesNoOtherCase(t *testing.T) {
 
 	rival := portal
 	rival.Name = "rival"
-	pat := account(c, portal, "pat")
+	pat := login(c, portal, "pat")
 	application := permitApplication(t, pat)
 	application.Key = "PP-1"
 	Must(t, ErrOf(pat.Apply(ctx, application)))
-	if r, err := account(c, rival, "pat").Apply(ctx, application); !errors.Is(err, engine.ErrConflict) {
+	if r, err := login(c, rival, "pat").Apply(ctx, application); !errors.Is(err, engine.ErrConflict) {
 		t.Errorf("another service got %s: %v", r.Number, err)
 	}
 	application.Key = first.Case

@@ -135,7 +135,7 @@ func TestAReopenedCaseRemembersItsOfficers(t *testing.T) {
 
 func TestAnApplicantLearnsOfNoReturn(t *testing.T) {
 	c := CityRunning(t, ProcedureTexts["permit"])
-	client := account(c, portal, "b")
+	client := login(c, portal, "b")
 	number, id := applyOnline(t, c, client)
 	c.Act(id, "pass", "binh")
 	c.Act(id, "back", "chi")

@@ -304,7 +304,7 @@ func TestAConfidentialCaseShowsNoWordsOfItsChild(t *testing.T) {
 
 func TestAnApplicantAtAPortalSeesWhatAChildAsksFor(t *testing.T) {
 	city := cityOfParts(t, PartTexts())
-	lan := account(city, portal, "lan")
+	lan := login(city, portal, "lan")
 	_, id := applyOnline(t, city, lan)
 	c := consultIn(city, id)
 	c.holder = lan

@@ -85,7 +85,7 @@ func TestAnApplicantsFiledUploadsCountForADay(t *testing.T) {
 		Now: func() time.Time { return time.Now().Add(ahead) },
 	}, ProcedureTexts["permit"])
 	c.Load(Ward + "apply_online: true\n")
-	pat := account(c, portal, "pat")
+	pat := login(c, portal, "pat")
 	upload := func() error { return ErrOf(pat.Upload(t.Context(), "scan.pdf", strings.NewReader(scanOfPaper))) }
 
 	Must(t, ErrOf(pat.Apply(t.Context(), permitApplication(t, pat))))
@@ -106,7 +106,7 @@ func TestALowDiskStopsOnlyApplicants(t *testing.T) {
 		IsDiskLow: func() bool { return scan.Len() < 1<<19 }, // from the middle of that upload
 	}, ProcedureTexts["permit"])
 
-	_, err := account(c, portal, "pat").Upload(t.Context(), "scan.pdf", scan)
+	_, err := login(c, portal, "pat").Upload(t.Context(), "scan.pdf", scan)
 	if !errors.Is(err, engine.ErrQuota) || scan.Len() == 0 {
 		t.Errorf("the applicant's Upload = %v with %d bytes unread, want ErrQuota before the end", err, scan.Len())
 	}

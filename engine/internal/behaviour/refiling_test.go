@@ -47,7 +47,7 @@ states:
   lapsed: {title: Lapsed, outcome: lapsed}
 `
 
-var vendor = filer{id: "account-7", number: "001090012345", name: "Hà Văn Tư"}
+var vendor = filer{id: "login-7", number: "001090012345", name: "Hà Văn Tư"}
 
 // booths has the wards east, west and hill of the province north, and the ward far of another.
 type booths struct {
@@ -198,7 +198,7 @@ func TestOnlyARecordedOpeningTellsOfACaseInAnotherWard(t *testing.T) {
 		Must(t, err)
 		return string(shown)
 	}
-	if known, stranger := probe(vendor.id), probe("account-8"); known != stranger {
+	if known, stranger := probe(vendor.id), probe("login-8"); known != stranger {
 		t.Errorf("the clerk sees\n%s\nbut for a stranger\n%s", known, stranger)
 	}
 	k.open("west", vendor.booth(), "east")

@@ -83,7 +83,7 @@ func TestAWrongResultIsIssuedAgain(t *testing.T) {
 func TestTheApplicantIsNoLongerOfferedAReissuedResult(t *testing.T) {
 	c := openBeesWith(t, beesFile+"online: true\n", new(memory.Attachments))
 	portal := &view.Service{Name: "portal", Procedures: []string{"bees"}, ForApplicants: true}
-	keeper := applicant.WithAccount(c.Engine, portal, "keeper")
+	keeper := applicant.WithLogin(c.Engine, portal, "keeper")
 	filed, err := keeper.Apply(t.Context(), applicant.Application{District: "ward", Procedure: "bees"})
 	testcity.Must(t, err)
 	c.id = c.CaseOf("ward", filed.Number).ID

@@ -28,9 +28,9 @@ func through(c *City, s view.Service, officer string) *engine.Client {
 	return c.As(view.Identity{District: "ward", Service: &s, Officer: officer}).InLanguage(i18n.EN)
 }
 
-// account returns the client of an applicant of a service.
-func account(c *City, s view.Service, id string) *applicant.Client {
-	return applicant.WithAccount(c.Engine, &s, id).InLanguage(i18n.EN)
+// login returns the client of an applicant of a service.
+func login(c *City, s view.Service, id string) *applicant.Client {
+	return applicant.WithLogin(c.Engine, &s, id).InLanguage(i18n.EN)
 }
 
 // permitApplication returns an application for a permit in the ward, with a form that an applicant has uploaded.
@@ -121,7 +121,7 @@ func TestOtherCasesDoNotExistForAService(t *testing.T) {
 func TestAnApplicantSeesNothingOfTheOffice(t *testing.T) {
 	t.Parallel()
 	p := newProbed(t, binhOfTheWard, false)
-	pat, binh := account(p.City, portal, "pat"), p.AsOfficer("ward", "binh")
+	pat, binh := login(p.City, portal, "pat"), p.AsOfficer("ward", "binh")
 	number, id := applyOnline(t, p.City, pat)
 	for _, cmd := range []engine.Command{
 		{Event: engine.Claim},
@@ -168,7 +168,7 @@ func TestApplicantsOfAServiceAreApart(t *testing.T) {
 		return application
 	}
 
-	pat := account(p.City, portal, "pat")
+	pat := login(p.City, portal, "pat")
 	application := withID(pat)
 	filed, err := pat.Apply(ctx, application)
 	Must(t, err)
@@ -179,9 +179,9 @@ func TestApplicantsOfAServiceAreApart(t *testing.T) {
 
 	withdraw := filed.Actions[0].ID
 	for name, other := range map[string]*applicant.Client{
-		"another applicant":              account(p.City, portal, "sam"),
-		"one who is spelt alike":         account(p.City, portal, "Pat"),
-		"the same id at another service": account(p.City, rival, "pat"),
+		"another applicant":              login(p.City, portal, "sam"),
+		"one who is spelt alike":         login(p.City, portal, "Pat"),
+		"the same id at another service": login(p.City, rival, "pat"),
 	} {
 		_, readErr := other.Case(ctx, filed.Number)
 		_, moveErr := other.Do(ctx, filed.Number, withdraw, nil)
@@ -212,7 +212,7 @@ func TestApplicantsOfAServiceAreApart(t *testing.T) {
 
 func TestAnErasedApplicantNoLongerOwnsTheCase(t *testing.T) {
 	p := newProbed(t, binhOfTheWard, false)
-	pat := account(p.City, portal, "pat")
+	pat := login(p.City, portal, "pat")
 	number, id := applyOnline(t, p.City, pat)
 	Must(t, ErrOf(pat.Do(t.Context(), number, seenBy(t, pat, number).Actions[0].ID, nil)))
 
@@ -230,7 +230,7 @@ func TestOnlyTheUploaderHandsAFileIn(t *testing.T) {
 	p := newProbed(t, binhOfTheWard, false)
 	rival := portal
 	rival.Name = "rival"
-	pat := account(p.City, portal, "pat")
+	pat := login(p.City, portal, "pat")
 	patsApplication := permitApplication(t, pat)
 	binhsFile, err := p.AsOfficer("ward", "binh").Upload(t.Context(), strings.NewReader(scanOfPaper))
 	Must(t, err)
@@ -248,8 +248,8 @@ func TestOnlyTheUploaderHandsAFileIn(t *testing.T) {
 
 	for _, file := range []any{patsApplication.Input["form"], binhsFile.Named("passport.pdf").ID} {
 		for thief, err := range map[string]error{
-			"another applicant":              asApplicant(account(p.City, portal, "sam"), file),
-			"the same id at another service": asApplicant(account(p.City, rival, "pat"), file),
+			"another applicant":              asApplicant(login(p.City, portal, "sam"), file),
+			"the same id at another service": asApplicant(login(p.City, rival, "pat"), file),
 			"another officer":                asOfficer(p.AsOfficer("ward", "an"), file),
 		} {
 			if err == nil || !strings.Contains(err.Error(), "uploaded by someone other") {
@@ -286,7 +286,7 @@ func TestAnApplicantGetsTheDecisionAndNoMore(t *testing.T) {
 	}
 	c := CityWith(t, config, withDecision.Replace(ProcedureTexts["permit"]))
 	Must(t, c.Advance(ctx, Monday))
-	pat, binh := account(c, portal, "pat"), c.AsOfficer("ward", "binh")
+	pat, binh := login(c, portal, "pat"), c.AsOfficer("ward", "binh")
 	for decision, why := range map[string]string{"grant": "", "refuse": "Too big for Trần Thị B"} {
 		number, id := applyOnline(t, c, pat)
 		do := func(event, document, reason string) {
@@ -305,7 +305,7 @@ func TestAnApplicantGetsTheDecisionAndNoMore(t *testing.T) {
 			do("told", "", "between us")
 		}
 
-		for reader, client := range map[string]*applicant.Client{"account": pat, "receipt": withReceipt(c, id)} {
+		for reader, client := range map[string]*applicant.Client{"login": pat, "receipt": withReceipt(c, id)} {
 			seen := seenBy(t, client, number)
 			shown, err := json.Marshal(seen)
 			if err != nil || seen.Reason != why || strings.Contains(string(shown), "between us") {
@@ -335,7 +335,7 @@ func TestAServiceCannotSignForItself(t *testing.T) {
 	for name, err := range map[string]error{
 		"a head": do(portal, "dung", "sign"), "the auditor": do(trusted, "em", "sign"), "the administrator": do(trusted, "gam", "sign"),
 		"one who left": do(trusted, "khanh", "sign"), "the applicant as an officer": do(trusted, engine.ActorApplicant, "withdraw"),
-		"an officer without the grant": do(narrow, "chi", "sign"), "an applicant without it": ErrOf(account(p.City, narrow, "pat").Cases(t.Context())),
+		"an officer without the grant": do(narrow, "chi", "sign"), "an applicant without it": ErrOf(login(p.City, narrow, "pat").Cases(t.Context())),
 		"nobody": do(trusted, "", "sign"), "an audit as a head": through(p.City, trusted, "dung").Can(t.Context(), auth.OpAudit, ""),
 	} {
 		if !errors.Is(err, engine.ErrDenied) {
@@ -378,7 +378,7 @@ func TestAServiceDoesNotFollowAMerger(t *testing.T) {
 
 	ofWard := portal
 	ofWard.District = "ward"
-	if served, err := account(c, ofWard, "pat").Districts(t.Context()); err != nil || len(served.Districts) > 0 {
+	if served, err := login(c, ofWard, "pat").Districts(t.Context()); err != nil || len(served.Districts) > 0 {
 		t.Errorf("for an applicant: %+v, %v", served, err)
 	}
 }

@@ -279,7 +279,7 @@ func TestAnUncheckedIdentityNumberDoesNotTakeOverATrail(t *testing.T) {
 		Must(t, k.Advance(t.Context(), Monday.Add(2*time.Hour)))
 
 		portal := &view.Service{Name: "portal", Province: "north", ForApplicants: true}
-		stranger := applicant.WithAccount(k.Engine, portal, "stranger")
+		stranger := applicant.WithLogin(k.Engine, portal, "stranger")
 		application := applicant.Application{District: "hill", Procedure: "booth", Input: victim.booth().Input}
 		filed, err := stranger.Apply(t.Context(), application)
 		Must(t, err)

@@ -104,7 +104,7 @@ func TestEachApplicantHasAnUploadQuotaOfTheirOwn(t *testing.T) {
 	}
 
 	for name, pair := range map[string][2]*applicant.Client{
-		"accounts": {account(c, portal, "pat"), account(c, portal, "sam")},
+		"logins":   {login(c, portal, "pat"), login(c, portal, "sam")},
 		"receipts": {withReceipt(c, first.Case), withReceipt(c, second.Case)},
 	} {
 		for range 512 {

@@ -11,11 +11,11 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// maxFilingsPerDay is how many applications an account may file in a district on one local date. Each starts a legal
+// maxFilingsPerDay is how many applications a login may file in a district on one local date. Each starts a legal
 // time limit, so one person could otherwise swamp an office.
 const maxFilingsPerDay = 10
 
-// FilingLocks makes the openings of one account take turns. Accounts share the locks, so that their number is fixed.
+// FilingLocks makes the openings of one login take turns. Logins share the locks, so that their number is fixed.
 // Other engines have locks of their own, so each of them may let one opening too many pass.
 type FilingLocks [256]sync.Mutex
 
@@ -27,7 +27,7 @@ func (locks *FilingLocks) of(person string) *sync.Mutex {
 // checkFiling returns an error unless the applicant for whom the operator acts may open a case in a district now. The
 // daily quota does not apply to a retry.
 func (x executor) checkFiling(ctx context.Context, sub *submission, district string) error {
-	if x.Applicant.Account == "" { // the service has signed nobody in, or the applicant is known only by a receipt
+	if x.Applicant.Login == "" { // the service has signed nobody in, or the applicant is known only by a receipt
 		return errs.New(errs.ErrDenied, "only an applicant who has signed in can apply")
 	}
 
@@ -54,10 +54,10 @@ func (x executor) checkFiling(ctx context.Context, sub *submission, district str
 	})
 }
 
-// hasFiledEnough reports whether the applicant's account has opened maxFilingsPerDay cases in a district on the date of
+// hasFiledEnough reports whether the applicant's login has opened maxFilingsPerDay cases in a district on the date of
 // a submission. Those that it has withdrawn since count too.
 func (x executor) hasFiledEnough(ctx context.Context, sub *submission, district string) (bool, error) {
-	keys, err := x.CasesOfAccount(ctx, district, x.Applicant.Account)
+	keys, err := x.CasesOfLogin(ctx, district, x.Applicant.Login)
 	if err != nil {
 		return false, err
 	}
@@ -88,7 +88,7 @@ func (x executor) hasFiledEnough(ctx context.Context, sub *submission, district 
 		if stored.Opened.Before(midnight) {
 			continue
 		}
-		// CasesOfAccount also finds cases that a desk or another service has opened for the same id, or a similar one.
+		// CasesOfLogin also finds cases that a desk or another service has opened for the same id, or a similar one.
 		isOwn, err := x.IsApplicantsCase(ctx, stored)
 		if err != nil {
 			return false, err

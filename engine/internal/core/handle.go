@@ -27,7 +27,7 @@ type clientPointer[Client any] interface {
 
 // ForApplicant returns a copy of the operator's client that sends commands and uploads for an applicant. Its commands
 // have the actor "applicant", with the applicant's service and channel. Its command ids and its uploads are the
-// applicant's own, and it opens cases only as their account may.
+// applicant's own, and it opens cases only as their login may.
 //
 // In everything else it remains the operator. So the caller must check that a case is the applicant's, and must not
 // pass on a response or an error as it is.

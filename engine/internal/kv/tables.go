@@ -88,9 +88,9 @@ var (
 
 // The tables of package signin. Their values refer to officers only by id.
 var (
-	// Account holds an officer's password hash and second factor, under the officer's id. It stays
+	// Credentials holds an officer's password hash and second factor, under the officer's id. It stays
 	// when the officer's name is erased, because the officer may still have a post.
-	Account = declare("password", ToBackup, Nobody)
+	Credentials = declare("password", ToBackup, Nobody)
 	// Token holds the bearer tokens, each under the hash of its secret.
 	Token = declare("token", ToBackup, Nobody)
 	// Invitation holds the invitations to set a password, each under the hash of its secret.
@@ -130,7 +130,7 @@ var (
 	AuditQueue = declare("audit-queue", Never, Nobody)
 	// AuditResult holds the last audit that has ended, under the same name. It refers to officers only by id.
 	AuditResult = declare("audit-result", Never, Nobody)
-	// ApplicantSession holds each applicant's latest session on the public pages, under the hash of their account.
+	// ApplicantSession holds each applicant's latest session on the public pages, under the hash of their login.
 	ApplicantSession = declare("applicant-session", Never, Nobody)
 	// Subscribed has an item, under the name of a subscription, once that subscription has its cursors.
 	Subscribed = declare("subscribed", ToBackup, Nobody)

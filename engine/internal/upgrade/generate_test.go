@@ -217,8 +217,8 @@ func (g generator) recordReports() {
 func (g generator) fill() {
 	operator := g.eng.Operator()
 	check(g.eng.Advance(g.ctx, time.Date(2026, 11, 9, 1, 0, 0, 0, time.UTC)))
-	accounts := get(signin.New(g.eng, signin.Config{}))
-	get(accounts.NewSetupLink(g.ctx))
+	access := get(signin.New(g.eng, signin.Config{}))
+	get(access.NewSetupLink(g.ctx))
 	imported := get(annex.Read(g.ctx, []byte(annexTable), annex.Options{Lang: i18n.EN, Decision: "15/QĐ-UBND ngày 05/01/2026"})).Procedures[0]
 	licence := replace(string(imported.Text), imported.Name, "licence")
 	publish := func(text string) {
@@ -241,9 +241,9 @@ func (g generator) fill() {
 	g.receiver.webhookSecret = g.want.WebhookSecret
 	check(g.eng.On(g.ctx, "archive", g.receiver.handle))
 	get(notification.For(g.as("chi")).SetSettings(g.ctx, notification.NotificationSettings{Topics: []view.Topic{view.TopicDigest}, Language: i18n.EN}))
-	g.want.Token = get(accounts.Operator(i18n.EN).NewToken(g.ctx, "ward", "binh", 90*24*time.Hour)).Secret
-	link := get(accounts.Operator(i18n.EN).Invite(g.ctx, "ward", "binh", "https://ward.example")).Address
-	get(accounts.SetPassword(g.ctx, link[strings.LastIndexAny(link, "/=#")+1:], "", "seven herons cross the river", ""))
+	g.want.Token = get(access.Operator(i18n.EN).NewToken(g.ctx, "ward", "binh", 90*24*time.Hour)).Secret
+	link := get(access.Operator(i18n.EN).Invite(g.ctx, "ward", "binh", "https://ward.example")).Address
+	get(access.SetPassword(g.ctx, link[strings.LastIndexAny(link, "/=#")+1:], "", "seven herons cross the river", ""))
 
 	g.openCase("imported", "an", engine.Opening{Procedure: "licence", Key: "26/00123"}, nil)
 	g.openCase("ended", "an", engine.Opening{Procedure: "licence"}, nil)
@@ -319,13 +319,13 @@ func (g generator) fill() {
 	g.failDeliveries()
 	g.wait(time.Minute)
 	check(g.as("an").SaveDraft(g.ctx, g.want.Cases["parked"], "decline", map[string][]string{"reason": {"Half a sentence"}}))
-	session, _, err := accounts.SignIn(g.ctx, signin.Credentials{Login: "binh", Password: "seven herons cross the river"})
+	session, _, err := access.SignIn(g.ctx, signin.Credentials{Login: "binh", Password: "seven herons cross the river"})
 	g.want.Session = get(session, err)
 
 	// No background work follows, so this bundle's first part is still to be opened, and the move to be delivered.
 	g.do("bundle-accepted", "an", "accept", nil)
 	get(surveyAudit.Request(g.ctx))
-	get(accounts.Operator(i18n.EN).Invite(g.ctx, "ward", "binh", "https://ward.example"))
+	get(access.Operator(i18n.EN).Invite(g.ctx, "ward", "binh", "https://ward.example"))
 	g.seal()
 }
 

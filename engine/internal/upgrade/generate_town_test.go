@@ -398,15 +398,15 @@ func (g generator) changeRequests() {
 
 // applyAndPay files two applications online. The fee of the first is paid, and the second has an upload.
 func (g generator) applyAndPay() {
-	accounts := get(signin.New(g.eng, signin.Config{}))
-	token := get(accounts.Operator(i18n.EN).NewServiceToken(g.ctx, "town", portal, 90*24*time.Hour))
+	access := get(signin.New(g.eng, signin.Config{}))
+	token := get(access.Operator(i18n.EN).NewServiceToken(g.ctx, "town", portal, 90*24*time.Hour))
 	g.want.PortalToken = token.Secret
-	g.want.ApplicantSession = get(accounts.StartApplicantSession(g.ctx, citizen))
+	g.want.ApplicantSession = get(access.StartApplicantSession(g.ctx, citizen))
 
-	account := applicant.WithAccount(g.eng, &portal, citizen)
+	login := applicant.WithLogin(g.eng, &portal, citizen)
 	apply := func(name, procedure string, input values) {
 		application := applicant.Application{District: "town", Procedure: procedure, Input: input}
-		g.want.Cases[name] = get(account.Apply(g.ctx, application)).Number
+		g.want.Cases[name] = get(login.Apply(g.ctx, application)).Number
 	}
 
 	apply("town/paid", "archive-search", values{"subject": "The old mill", "phone": "citizen@mail.example"})
@@ -417,7 +417,7 @@ func (g generator) applyAndPay() {
 	get(g.eng.As(view.Identity{District: "town", Service: bank}).Do(g.ctx, g.want.Cases["town/paid"], payment))
 	g.want.ReceiptCode = get(g.in("town/paid", "my").ReceiptCode(g.ctx, g.want.Cases["town/paid"])).Code
 
-	declaration := get(account.Upload(g.ctx, "declaration.pdf", strings.NewReader("%PDF-1.4 declaration\n")))
+	declaration := get(login.Upload(g.ctx, "declaration.pdf", strings.NewReader("%PDF-1.4 declaration\n")))
 	apply("town/reissued", "birth-registration", values{
 		"requester": "Lý Thị Mười", "child_name": "Lý Gia Hân", "declaration": declaration.ID,
 		"phone": deadAddress,
@@ -436,9 +436,9 @@ func (g generator) reissue() {
 	g.do(name, "my", "accept", nil)
 	draft := get(g.in(name, "ha").Upload(g.ctx, strings.NewReader("%PDF-1.4 draft\n")))
 	g.do(name, "ha", "submit", values{"personal_number": "001226000002", "draft": draft.ID})
-	account := applicant.WithAccount(g.eng, &portal, citizen)
-	confirm := get(account.Case(g.ctx, g.want.Cases[name])).Asks[0].Actions[0]
-	get(account.Do(g.ctx, g.want.Cases[name], confirm.ID, nil))
+	login := applicant.WithLogin(g.eng, &portal, citizen)
+	confirm := get(login.Case(g.ctx, g.want.Cases[name])).Asks[0].Actions[0]
+	get(login.Do(g.ctx, g.want.Cases[name], confirm.ID, nil))
 	issue("1/2026")
 
 	g.do(name, "my", "reissue", because("The name is misspelt"))

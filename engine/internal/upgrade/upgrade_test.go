@@ -211,7 +211,7 @@ func (in *installation) checkWardFile(t *testing.T) {
 }
 
 func (in *installation) checkCredentials(t *testing.T) {
-	accounts, err := signin.New(in.eng, signin.Config{})
+	access, err := signin.New(in.eng, signin.Config{})
 	must(t, err)
 	check := func(credential string, who view.Identity, err error) {
 		t.Helper()
@@ -219,11 +219,11 @@ func (in *installation) checkCredentials(t *testing.T) {
 			t.Errorf("the %s authenticates %+v, want binh of ward: %v", credential, who, err)
 		}
 	}
-	who, err := accounts.AuthenticateToken(t.Context(), in.want.Token)
+	who, err := access.AuthenticateToken(t.Context(), in.want.Token)
 	check("token", who, err)
-	who, err = accounts.AuthenticateSession(t.Context(), in.want.Session)
+	who, err = access.AuthenticateSession(t.Context(), in.want.Session)
 	check("session", who, err)
-	_, who, err = accounts.SignIn(t.Context(), signin.Credentials{Login: "binh", Password: "seven herons cross the river"})
+	_, who, err = access.SignIn(t.Context(), signin.Credentials{Login: "binh", Password: "seven herons cross the river"})
 	check("password", who, err)
 }
 
@@ -244,25 +244,25 @@ func (in *installation) checkKeyDraftAndSettings(t *testing.T) {
 
 // checkApplicant checks that the applicant still gets in by every way, and no longer gets the withdrawn certificate.
 func (in *installation) checkApplicant(t *testing.T) {
-	accounts, err := signin.New(in.eng, signin.Config{})
+	access, err := signin.New(in.eng, signin.Config{})
 	must(t, err)
-	id, err := accounts.AuthenticateApplicant(t.Context(), in.want.ApplicantSession)
+	id, err := access.AuthenticateApplicant(t.Context(), in.want.ApplicantSession)
 	must(t, err)
-	who, err := accounts.AuthenticateToken(t.Context(), in.want.PortalToken)
+	who, err := access.AuthenticateToken(t.Context(), in.want.PortalToken)
 	must(t, err)
-	account := applicant.WithAccount(in.eng, who.Service, id)
-	own, err := account.Cases(t.Context())
+	login := applicant.WithLogin(in.eng, who.Service, id)
+	own, err := login.Cases(t.Context())
 	must(t, err)
-	equal(t, "the cases of the account", len(own.Cases), 2)
+	equal(t, "the cases of the login", len(own.Cases), 2)
 
-	birth, err := account.Case(t.Context(), in.want.Cases["town/reissued"])
+	birth, err := login.Case(t.Context(), in.want.Cases["town/reissued"])
 	must(t, err)
 	var files []string
 	for _, paper := range birth.Papers {
 		if paper.Kind != applicant.FileKind {
 			continue
 		}
-		file, err := account.File(t.Context(), birth.Number, paper.ID)
+		file, err := login.File(t.Context(), birth.Number, paper.ID)
 		must(t, err)
 		content, err := io.ReadAll(file)
 		must(t, errors.Join(err, file.Close()))

@@ -93,7 +93,7 @@ func (r *Receiver) receiveWithinQuota(
 	own.mu.Unlock()
 
 	charged := &chargingReader{
-		source: content, account: own, upload: arriving, quota: quota,
+		source: content, sender: own, upload: arriving, quota: quota,
 		isApplicant: from.isApplicant, isDiskLow: r.IsDiskLow,
 	}
 	stored, err := receive(ctx, charged, config.Attachments, config.Random, from)
@@ -161,11 +161,11 @@ func (own *uploads) release(match func(*upload) bool) {
 
 // chargingReader charges an upload as it arrives, so that parallel ones cannot evade the quota.
 type chargingReader struct {
-	source  io.Reader
-	account *uploads // all uploads of the sender
-	upload  *upload
-	read    int64 // bytes so far
-	quota   int64 // bytes
+	source io.Reader
+	sender *uploads // all uploads of the sender
+	upload *upload
+	read   int64 // bytes so far
+	quota  int64 // bytes
 
 	isApplicant bool
 	isDiskLow   func() bool // may be nil
@@ -181,11 +181,11 @@ func (c *chargingReader) Read(b []byte) (int, error) {
 			WithHint("try again later, or bring them to the one-stop desk")
 	}
 
-	c.account.mu.Lock()
-	defer c.account.mu.Unlock()
+	c.sender.mu.Lock()
+	defer c.sender.mu.Unlock()
 
 	more := max(c.read, c.quota/minUploadShare) - c.upload.charged
-	isOver := c.account.used+more > c.quota
+	isOver := c.sender.used+more > c.quota
 	if isOver && c.isApplicant {
 		return 0, errs.New(errs.ErrQuota, "you can send at most %d MB or %d files in 24 hours", c.quota>>20, minUploadShare).
 			WithHint("try again later, or bring them to the one-stop desk")
@@ -196,7 +196,7 @@ func (c *chargingReader) Read(b []byte) (int, error) {
 		hint := i18n.T("submit them, or wait a day until they are removed")
 		return 0, &errs.Error{Kind: errs.ErrQuota, Message: message, Hint: hint}
 	}
-	c.account.used += more
+	c.sender.used += more
 	c.upload.charged += more
 	return n, err
 }

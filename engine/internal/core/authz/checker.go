@@ -159,9 +159,9 @@ func (c *Checker) districtsConcerned(
 		return append(all, home), nil // home keeps the result from being empty
 	}
 
-	// Resetting a password or erasing a login can be a step in taking over an account. That account is also good in
-	// the districts where the officer is a delegated auditor or administrator, so the caller needs the right there too.
-	// Without an officer the account is the caller's own, so there is nothing to take over.
+	// Resetting a password or erasing a login can be a step in taking over an officer's access. That access is also
+	// good in the districts where the officer is a delegated auditor or administrator, so the caller needs the right
+	// there too. Without an officer the login is the caller's own, so there is nothing to take over.
 	affectsSignIn := right.Operation == auth.OpPasswordReset || right.Operation == auth.OpDistrictErase
 	if affectsSignIn && officer != "" {
 		delegating, err := c.Today.Districts.DelegatingDistricts(ctx, district, officer)

@@ -72,7 +72,7 @@ func (s *Snapshot) ApplicationAt(ctx context.Context, key store.Key) (Applicatio
 // Heir reports whether a case that follows a voided one takes its place.
 type Heir func(voided, follower *casefile.Case) bool
 
-// HasOrigin is the [Heir] to an application, and so to its receipt and its account.
+// HasOrigin is the [Heir] to an application, and so to its receipt and its login.
 func HasOrigin(_, follower *casefile.Case) bool { return follower.Origin.Case != "" }
 
 // Onward returns a case, followed by its successors and heirs. It ends with a transferred case if the next has not

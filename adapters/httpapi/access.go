@@ -25,18 +25,18 @@ func (c *call) createToken(
 		}
 	},
 ) (doc view.Token, err error) {
-	account := c.Access.As(c.caller, c.lang)
+	client := c.Access.As(c.caller, c.lang)
 	life := time.Duration(in.Body.Days) * 24 * time.Hour
 
 	if s := in.Body.Service; s != nil {
-		return account.NewServiceToken(c.ctx(), in.Body.District, *s, life)
+		return client.NewServiceToken(c.ctx(), in.Body.District, *s, life)
 	}
 
 	// The token of the caller belongs to their own district. Ignoring the field would let them expect another.
 	if in.Body.District != "" {
 		return doc, c.invalid("body.district", "goes only with service")
 	}
-	return account.NewToken(c.ctx(), "", "", life) // the district and the officer default to the caller's
+	return client.NewToken(c.ctx(), "", "", life) // the district and the officer default to the caller's
 }
 
 func (c *call) revokeToken(
@@ -45,11 +45,11 @@ func (c *call) revokeToken(
 		District string `query:"district" maxLength:"64" doc:"The token's district; defaults to the caller's"`
 	},
 ) (doc view.Tokens, err error) {
-	account := c.Access.As(c.caller, c.lang)
-	if err := account.RevokeToken(c.ctx(), in.District, in.Token); err != nil {
+	client := c.Access.As(c.caller, c.lang)
+	if err := client.RevokeToken(c.ctx(), in.District, in.Token); err != nil {
 		return doc, err
 	}
-	return account.Tokens(c.ctx(), in.District)
+	return client.Tokens(c.ctx(), in.District)
 }
 
 func (c *call) showApproval(
@@ -76,7 +76,7 @@ func (c *call) updatePassword(
 		Body struct {
 			Current string `json:"current_password" maxLength:"1000" doc:"The current password"`
 			New     string `json:"new_password" maxLength:"1000" doc:"The new password, at least 12 characters"`
-			Code    string `json:"code,omitempty" maxLength:"7" doc:"The second-factor code, if the account has one" example:"123456"`
+			Code    string `json:"code,omitempty" maxLength:"7" doc:"The second-factor code, if the login has one" example:"123456"`
 		}
 	},
 ) (doc view.Tokens, err error) {

@@ -9,8 +9,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// accountNotification tells an officer of a change with which somebody could sign in as them, or use their powers.
-type accountNotification struct {
+// loginNotification tells an officer of a change with which somebody could sign in as them, or use their powers.
+type loginNotification struct {
 	name string // of the officer
 	// login is the login that they had before it or their e-mail address was changed.
 	login string
@@ -27,7 +27,7 @@ type accountNotification struct {
 
 // notification words the alert in a language: what was done, by whom and when. Without a substitute, units or a login,
 // it is about a slip that resets the password. The caller fills in the id and the recipient.
-func (n accountNotification) notification(lang i18n.Lang) view.Notification {
+func (n loginNotification) notification(lang i18n.Lang) view.Notification {
 	p := &i18n.Printer{Lang: lang}
 	subject := p.Say("A slip to reset your password was issued")
 	detail := p.Say("Whoever has that slip can set a new password and act in your name.")
@@ -48,5 +48,5 @@ func (n accountNotification) notification(lang i18n.Lang) view.Notification {
 	p.Line("%s", p.Say("Hello %s,\n", n.name))
 	p.Line("%s", p.Say("%s at %s. Done by: %s.\n%s\n", subject, view.FormatTime(n.at, n.zone), n.by, detail))
 	p.Line("%s", p.Say("If you did not ask for this, tell a leader or another administrator at once."))
-	return view.Notification{Topics: []view.Topic{view.TopicAccount}, Language: lang, Subject: subject, Text: p.String()}
+	return view.Notification{Topics: []view.Topic{view.TopicLogin}, Language: lang, Subject: subject, Text: p.String()}
 }
