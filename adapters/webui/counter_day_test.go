@@ -72,7 +72,7 @@ func TestInboxDiscardsNoTyping(t *testing.T) {
 	expect(`document.querySelector(".do [name='number.fee_paid']").value`, "8000")
 }
 
-func TestRegisterListsACaseOnTheDayOfItsReceipt(t *testing.T) {
+func TestLogbookListsACaseOnTheDayOfItsReceipt(t *testing.T) {
 	act := newFixtureWith(t, strings.Replace(permit, "starts: [sign], ", "", 1))
 	act.check(act.Advance(t.Context(), monday.AddDate(0, 0, 1)))
 	opened, err := act.in("xa-a").OpenCase(t.Context(), engine.Opening{
@@ -91,7 +91,7 @@ func TestRegisterListsACaseOnTheDayOfItsReceipt(t *testing.T) {
 	}
 }
 
-func TestRegisterNamesThePaymentForAnOlderCase(t *testing.T) {
+func TestLogbookNamesThePaymentForAnOlderCase(t *testing.T) {
 	act := newEmptyWard(t)
 	number := act.finishCopy("desk")
 	act.check(act.Advance(t.Context(), time.Date(2026, 12, 2, 2, 0, 0, 0, time.UTC)))

@@ -86,9 +86,9 @@ func (req *request) addNavigation(header *layout, current string) {
 		header.Tabs = append(header.Tabs, audit)
 	}
 
-	// The register lists the cases that are received here, and a district that runs no procedure receives none.
+	// The logbook lists the cases that are received here, and a district that runs no procedure receives none.
 	if len(req.home.Procedures) > 0 && req.can(auth.OpCaseList, district) {
-		header.Menu = append(header.Menu, link("/register", req.say("Case register")))
+		header.Menu = append(header.Menu, link("/register", req.say("Case logbook")))
 	}
 	if req.can(auth.OpAudit, district) && !slices.Contains(header.Tabs, audit) {
 		header.Menu = append(header.Menu, audit)

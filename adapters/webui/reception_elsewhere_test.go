@@ -188,8 +188,8 @@ func TestEveryPageKeepsToTheRightsOfAReceivingDesk(t *testing.T) {
 	}
 
 	// The walk must notice each kind of leak, which an officer of the district itself plays here.
-	withoutRegister := slices.DeleteFunc(slices.Clone(routesForTakenIn), func(route string) bool { return route == "GET /register" })
-	faults := strings.Join(walk("an", true, withoutRegister), "\n")
+	withoutLogbook := slices.DeleteFunc(slices.Clone(routesForTakenIn), func(route string) bool { return route == "GET /register" })
+	faults := strings.Join(walk("an", true, withoutLogbook), "\n")
 	for _, kind := range []string{"shows Zhidden", "shows Served", "from a missing case"} {
 		if !strings.Contains(faults, kind) {
 			t.Errorf("the walk does not report %q", kind)

@@ -75,7 +75,7 @@ func TestAttachmentsArePrintedFromTheJournal(t *testing.T) {
 		"<td>Trần Thị Nở</td><td>12 Hàng Bông, 0912 345 678</td>", "<td>Đỗ Minh</td>",
 		"<td>27/11/2026</td>", "Đã rút")
 	if day := p.get("chi", "/register?on=2026-11-16"); strings.Contains(day.text, "Đỗ Minh") || !strings.Contains(day.text, other) {
-		t.Errorf("the register names somebody to who may not read it:\n%s", day.text)
+		t.Errorf("the logbook names somebody to who may not read it:\n%s", day.text)
 	}
 	p.expect(p.get("an", "/register?on=2026-11-17"), http.StatusOK, "Không tiếp nhận hồ sơ nào")
 	p.expect(p.get("an", "/register?on=x"), http.StatusUnprocessableEntity)

@@ -31,7 +31,7 @@ type Sheet struct {
 	Slip   view.Slip     // what is drawn
 	Site   string        // where the applicant can look the case up; "" if nowhere
 	QRCode template.HTML // leads to the case at Site; "" without a site or a code
-	First  int           // the number of the first row of a register
+	First  int           // the number of the first row of a logbook
 }
 
 // New returns the sheet of a slip. site is the server's public address. If it is empty, the sheet has no QR code.
@@ -54,7 +54,7 @@ func LookupURL(site, number, letters string) string {
 	return site + "/lookup?" + url.Values{"number": {number}, "letters": {letters}}.Encode()
 }
 
-// Row returns the number of the register row with index i.
+// Row returns the number of the logbook row with index i.
 func (s Sheet) Row(i int) int { return s.First + i }
 
 // Draw returns the slip as an article, for a page in a language.

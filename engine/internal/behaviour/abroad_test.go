@@ -205,8 +205,8 @@ func (b *borough) work() {
 	for _, kind := range []view.SlipKind{view.SlipReceipt, view.SlipSupplement, view.SlipApology, view.SlipStop, view.SlipControl} {
 		b.see(b.op.Slip(ctx, engine.SlipQuery{Kind: kind, Case: "P1"}))
 	}
-	register, err := b.op.Slip(ctx, engine.SlipQuery{Kind: view.SlipRegister, From: calendar.DateOf(2026, 6, 9), Until: calendar.DateOf(2026, 6, 10)})
-	b.see([]any{register, register.Cases[0]}, err)
+	logbook, err := b.op.Slip(ctx, engine.SlipQuery{Kind: view.SlipLogbook, From: calendar.DateOf(2026, 6, 9), Until: calendar.DateOf(2026, 6, 10)})
+	b.see([]any{logbook, logbook.Cases[0]}, err)
 }
 
 var vietnamese = regexp.MustCompile(`(?m)^.*([\x{c0}-\x{d6}\x{d8}-\x{f6}\x{f8}-\x{1b0}\x{1ea0}-\x{1ef9}]|(?i)viet|decree|circular \d|civil code|directive|decision 766|one-stop|the law allows|requested late|\bVND|\+07).*$`)

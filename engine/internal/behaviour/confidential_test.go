@@ -353,7 +353,7 @@ func TestNoSharedTotalCountsAConfidentialCaseWhoeverAsks(t *testing.T) {
 	}
 	isTotal := func(q *question) bool {
 		method, _, _ := strings.Cut(q.name, ",")
-		return slices.Contains([]string{"Overview", "Report", "WorkLog"}, method) || q.name == "Slip, the register"
+		return slices.Contains([]string{"Overview", "Report", "WorkLog"}, method) || q.name == "Slip, the logbook"
 	}
 	sameReplies(t, with.probe(clients(with), nil, isTotal), without.probe(clients(without), nil, isTotal), isLogPosition)
 	metrics, err := report.Totals(t.Context(), with.Engine)

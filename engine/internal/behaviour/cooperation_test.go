@@ -247,7 +247,7 @@ func TestAnOfficeThatIsAskedAgainSeesItsStandingObjection(t *testing.T) {
 	}
 }
 
-func TestTheRegisterOfADeskHasWhatItTookIn(t *testing.T) {
+func TestTheLogbookOfADeskHasWhatItTookIn(t *testing.T) {
 	d := newTwoWards(t)
 	d.receive("near", "The day before")
 	Must(t, d.Advance(t.Context(), march(3, 9)))
@@ -262,7 +262,7 @@ func TestTheRegisterOfADeskHasWhatItTookIn(t *testing.T) {
 		"binh": {"ward-260303-0002 Minh", "near-260303-0001 Lan", "ward-260303-0003 Hoa"},
 		"chi":  {"near-260303-0001 Lan"}, // who is not at the desk
 	} {
-		query := engine.SlipQuery{Kind: view.SlipRegister, From: calendar.DateOf(2026, 3, 3), Until: calendar.DateOf(2026, 3, 4), Limit: 1}
+		query := engine.SlipQuery{Kind: view.SlipLogbook, From: calendar.DateOf(2026, 3, 3), Until: calendar.DateOf(2026, 3, 4), Limit: 1}
 		var got []string
 		for hasMore := true; hasMore; hasMore = query.After != "" {
 			page, err := d.AsOfficer("near", officer).Slip(t.Context(), query)
@@ -273,7 +273,7 @@ func TestTheRegisterOfADeskHasWhatItTookIn(t *testing.T) {
 			query.After = page.Next
 		}
 		if !slices.Equal(got, want) {
-			t.Errorf("register for %s = %q, want %q", officer, got, want)
+			t.Errorf("logbook for %s = %q, want %q", officer, got, want)
 		}
 	}
 }

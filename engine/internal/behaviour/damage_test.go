@@ -135,8 +135,8 @@ func (c *damageCity) checkQueries(when, sound string, want []view.DamagedCase) {
 	Must(c.T, err)
 	past, err := c.AsOf(now.Add(-time.Minute)).Cases(ctx, view.Query{})
 	check("past list", past.AsOf.Damaged, err)
-	register, err := an.Slip(ctx, engine.SlipQuery{Kind: view.SlipRegister, From: April - 31, Until: April})
-	check("register", register.Damaged, err)
+	logbook, err := an.Slip(ctx, engine.SlipQuery{Kind: view.SlipLogbook, From: April - 31, Until: April})
+	check("logbook", logbook.Damaged, err)
 
 	reports := report.For(c.Client)
 	overview, err := reports.Overview(ctx, report.OverviewQuery{Rows: true, Findings: true})

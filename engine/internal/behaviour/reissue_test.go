@@ -228,11 +228,11 @@ func TestARefusalDoesNotBearTheNumberOfAWithdrawnResult(t *testing.T) {
 			t.Errorf("the refusal has the number %q, want %q", slip.ResultNumber, want)
 		}
 
-		register, err := c.Slip(t.Context(), engine.SlipQuery{Kind: view.SlipRegister, From: calendar.DateOf(2026, 3, 1), Until: calendar.DateOf(2026, 4, 1)})
+		logbook, err := c.Slip(t.Context(), engine.SlipQuery{Kind: view.SlipLogbook, From: calendar.DateOf(2026, 3, 1), Until: calendar.DateOf(2026, 4, 1)})
 		testcity.Must(t, err)
-		notes := strings.Join(register.Cases[0].Notes, "; ")
+		notes := strings.Join(logbook.Cases[0].Notes, "; ")
 		if strings.Contains(notes, "7/GP") || !strings.Contains(notes, want) {
-			t.Errorf("the register notes %q, want the number %q", notes, want)
+			t.Errorf("the logbook notes %q, want the number %q", notes, want)
 		}
 	}
 }

@@ -25,8 +25,8 @@ import (
 type builder struct {
 	*Lister
 	query        *view.Query
-	addsTakenIn  bool           // also list what the district's desk took in for others, as its register does
-	received     view.TimeRange // the register's period, which must contain the receipt from which a case counts
+	addsTakenIn  bool           // also list what the district's desk took in for others, as its logbook does
+	received     view.TimeRange // the logbook's period, which must contain the receipt from which a case counts
 	after        *position      // the parsed Query.After, or nil for the first page
 	order        store.Order
 	descending   bool

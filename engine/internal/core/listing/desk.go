@@ -90,7 +90,7 @@ func (b *builder) asksForTakenIn(logs []string) bool {
 	case query.Report.TakenInBy != "":
 		// For the desk of another lineage, the filter only narrows this lineage's own cases.
 		return slices.Contains(logs, query.Report.TakenInBy)
-	case query.Mine != "" || b.addsTakenIn: // a desk's worklist and its register include such cases
+	case query.Mine != "" || b.addsTakenIn: // a desk's worklist and its logbook include such cases
 		return true
 	case b.IsOperator: // IDs and Text search only the caller's own desk, and the operator has none
 		return false

@@ -61,7 +61,7 @@ func (l *Lister) Page(ctx context.Context, district string, q *view.Query) (page
 	return b.page(ctx, district)
 }
 
-// PageWithTakenIn is [Lister.Page] with the cases that the district's desk took in for others, which its register of
+// PageWithTakenIn is [Lister.Page] with the cases that the district's desk took in for others, which its logbook of
 // applications shows too.
 // It keeps to the cases that were received in a period, whenever they were entered.
 func (l *Lister) PageWithTakenIn(

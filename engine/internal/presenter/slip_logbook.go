@@ -9,14 +9,14 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// RegisterSlip returns the register of cases without its rows, on the form in force on a date.
-func (d *District) RegisterSlip(on calendar.Date) view.Slip {
-	form, _ := d.formOf(view.SlipRegister, on)
+// LogbookSlip returns the logbook of cases without its rows, on the form in force on a date.
+func (d *District) LogbookSlip(on calendar.Date) view.Slip {
+	form, _ := d.formOf(view.SlipLogbook, on)
 	return view.Slip{SlipForm: form, DistrictTitle: d.Title()}
 }
 
-// RegisterRow returns the row of the case in the register.
-func (c *Case) RegisterRow() view.SlipCase {
+// LogbookRow returns the row of the case in the logbook.
+func (c *Case) LogbookRow() view.SlipCase {
 	cal := c.Calendar()
 	day := func(t time.Time) string { return textIf(!t.IsZero(), cal.Zone().Format(t, "{date}")) }
 	address, phone, resultBy := c.contact()
@@ -49,7 +49,7 @@ func (c *Case) RegisterRow() view.SlipCase {
 		row.Notes = []string{c.say("Refused")}
 	}
 
-	// Of the remaining values, the register records only the result's number, and how it was handed over and paid for.
+	// Of the remaining values, the logbook records only the result's number, and how it was handed over and paid for.
 	for _, field := range c.fields(c.Values()) {
 		switch field.Name {
 		case procedure.CollectedBy:
